@@ -36,13 +36,13 @@ forbid:
 # certifiers:
 #   - {code: provincial-ca, zh: 省数字证书认证中心, en: Provincial CA, root: 64 hexadecimal digits}
 
-# Working days are those of the State Council's notices for 2025 and 2026. Add each new
+# Working days are those of the State Council's notices for 2025 to 2027. Add each new
 # year when its notice comes (in November), weekends within a holiday included:
 # calendar:
-#   - year: 2027
+#   - year: 2028
 #     notice: the notice's document number
-#     off: [2027-01-01, 2027-02-05..2027-02-11]
-#     work: [2027-02-14]
+#     off: [2028-01-01..2028-01-03, 2028-01-25..2028-02-01]
+#     work: [2028-01-23]
 
 # Decided each time the file is read, so that a change cannot say what nobody meant.
 examples:

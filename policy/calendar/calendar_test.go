@@ -17,7 +17,7 @@ func day(t testing.TB, s string) time.Time {
 	return d
 }
 
-// TestDeadlines holds periods of both shipped years that cross a holiday or end on a
+// TestDeadlines holds periods of shipped years that cross a holiday or end on a
 // worked weekend, counted by hand from the notices.
 func TestDeadlines(t *testing.T) {
 	t.Parallel()
@@ -50,19 +50,19 @@ func TestDeadlines(t *testing.T) {
 func TestUnknownYear(t *testing.T) {
 	t.Parallel()
 	c := Shipped()
-	from := day(t, "2026-12-30")
+	from := day(t, "2027-12-30")
 	before := c.After(from, 3)
-	if want := day(t, "2027-01-05"); !before.Provisional || !before.End.Equal(want) {
+	if want := day(t, "2028-01-05"); !before.Provisional || !before.End.Equal(want) {
 		t.Errorf("before the notice: %+v, want %v", before, want)
 	}
-	next, err := c.With(Year{Year: 2027, Notice: "test", Off: []Span{{"2027-01-01", "2027-01-03"}}, Work: []string{"2027-01-09"}})
+	next, err := c.With(Year{Year: 2028, Notice: "test", Off: []Span{{"2028-01-01", "2028-01-03"}}, Work: []string{"2028-01-09"}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := next.After(from, 3), day(t, "2027-01-06"); got.Provisional || !got.End.Equal(want) {
+	if got, want := next.After(from, 3), day(t, "2028-01-06"); got.Provisional || !got.End.Equal(want) {
 		t.Errorf("with the notice: %+v, want %v", got, want)
 	}
-	if _, known := c.Workday(day(t, "2027-01-01")); known {
+	if _, known := c.Workday(day(t, "2028-01-01")); known {
 		t.Error("With changed the calendar that it was asked of")
 	}
 }
