@@ -28,7 +28,7 @@ is whole.
 In it are the ledger, sealed details, answers under way and evidence, as of one moment; and
 what the configuration names: the configuration itself, genesis, certificates and
 the HTTPS key, revocation lists, the keyring file (encrypted as it is), rules, catalogue, the records of the built-in
-source, the URL of the department's database, and the systems' public keys.
+source, the URL of the department's database, its texts for consents, and the public keys of systems and operators.
 
 Whoever opens it reads the sealed details and the records of the built-in source, and has the key of the
 HTTPS certificate and the database's password: change those two when a backup has leaked.

@@ -179,7 +179,7 @@ func (n *Node) backup(ctx context.Context, r BackupRequest, w io.Writer, place f
 	if err := p.put(part{Head: &backupHead{Genesis: genesis, Config: r.Config}}, nil); err != nil {
 		return s, err
 	}
-	if err := n.backupFiles(p); err != nil {
+	if err := n.cfg.asIn(r.Config).backupFiles(p); err != nil {
 		return s, err
 	}
 	if err := p.put(part{Position: &at}, nil); err != nil {
@@ -376,6 +376,7 @@ func (c Config) keptFiles() []keptFile {
 	for i, from := range c.PersonCRLFrom {
 		list = append(list, keptFile{fmt.Sprintf("person_crl_from.%d", i), from.CA, false})
 	}
+	list = append(list, numbered("notices", c.Notices)...)
 	for _, s := range c.Systems {
 		list = append(list, keptFile{"systems." + s.Name, s.Key, false})
 	}
@@ -385,12 +386,31 @@ func (c Config) keptFiles() []keptFile {
 	return slices.DeleteFunc(list, func(f keptFile) bool { return f.path == "" })
 }
 
+// numbered names the files of a list by number and name: by its number alone, one would come back with
+// another's content where the list has changed since.
+func numbered(key string, files []string) (list []keptFile) {
+	for i, file := range files {
+		list = append(list, keptFile{fmt.Sprintf("%s.%d.%s", key, i, filepath.Base(file)), file, false})
+	}
+	return list
+}
+
 // forksName is what the evidence in the data directory is called in a backup.
 const forksName = "forks"
 
 func (c Config) forksDir() string { return filepath.Join(c.Data, "forks") }
 
-func (n *Node) backupFiles(p partWriter) error {
+// asIn returns the configuration with the systems and operators of its file's present text, which
+// goes into the backup: they come and go while a node runs, and the restored one wants the keys of
+// those that the text names. A text that cannot be read names none, and keeps nobody from a backup.
+func (c Config) asIn(text []byte) Config {
+	if now, err := readConfig(c.file, text); err == nil {
+		c.Systems, c.Operators = now.Systems, now.Operators
+	}
+	return c
+}
+
+func (c Config) backupFiles(p partWriter) error {
 	put := func(name, path string) error {
 		b, err := os.ReadFile(path)
 		if err != nil {
@@ -398,9 +418,9 @@ func (n *Node) backupFiles(p partWriter) error {
 		}
 		return p.put(part{File: name}, b)
 	}
-	for _, f := range append(n.cfg.keptFiles(), keptFile{forksName, n.cfg.forksDir(), true}) {
+	for _, f := range append(c.keptFiles(), keptFile{forksName, c.forksDir(), true}) {
 		if !f.dir {
-			// Somebody may have left since the node has started, with their key: who is on the
+			// Operators are a draft, whose keys may be yet to come: who is on the
 			// roster, and with which, stands among the rules.
 			if err := put(f.name, f.path); err != nil && !(errors.Is(err, os.ErrNotExist) && strings.HasPrefix(f.name, operatorKeys)) {
 				return err

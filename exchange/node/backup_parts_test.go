@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -78,6 +81,33 @@ func TestBackupHasOperatorsKeys(t *testing.T) {
 	}
 }
 
+// TestBackupHasWhatIsNamed: whichever file the example can name beside itself is in a backup, also
+// that of a system that was added while the node ran. Without one of them a node does not start.
+func TestBackupHasWhatIsNamed(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("../../deploy/config/node.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text = regexp.MustCompile(`(?m)^# ((crl|person_crl|notices): )`).ReplaceAll(text, []byte("$1"))
+	started, err := readConfig("/beside/node.yaml", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text = regexp.MustCompile(`(?m)^  # (- name: |  \w+: )`).ReplaceAll(text, []byte("  $1"))
+	now, err := readConfig("/beside/node.yaml", text)
+	if err != nil || len(now.Systems) <= len(started.Systems) || len(now.Notices) == 0 {
+		t.Fatalf("the example has changed: %+v, %v", now, err)
+	}
+	kept := started.asIn(text).keptFiles()
+	for _, path := range regexp.MustCompile(`/beside/[\w./-]+`).FindAllString(fmt.Sprint(now), -1) {
+		has := slices.ContainsFunc(kept, func(f keptFile) bool { return f.path == path })
+		if want := path != now.PassphraseFile && path != now.file; has != want {
+			t.Errorf("%s is among the files of a backup: %t", path, has)
+		}
+	}
+}
+
 // TestBackupOfLongFiles: a scan that belongs to a licence may be longer than anything else in a
 // backup, and keeps no department from having one.
 func TestBackupOfLongFiles(t *testing.T) {
@@ -92,7 +122,7 @@ func TestBackupOfLongFiles(t *testing.T) {
 	}
 	var out bytes.Buffer
 	p := partWriter{t.Context(), &out}
-	if err := errors.Join((&Node{cfg: Config{Vault: vault, Data: t.TempDir()}}).backupFiles(p), p.put(part{End: &backupEnd{}}, nil)); err != nil {
+	if err := errors.Join(Config{Vault: vault, Data: t.TempDir()}.backupFiles(p), p.put(part{End: &backupEnd{}}, nil)); err != nil {
 		t.Fatal(err)
 	}
 	s := restoring{n: &Node{cfg: Config{Vault: back}}, in: &backupReader{from: &out}}

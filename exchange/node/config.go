@@ -90,6 +90,8 @@ type Config struct {
 	Engine string `yaml:"engine"`
 	// LogLevel is debug, info (the default), warn or error.
 	LogLevel string `yaml:"log_level"`
+
+	file string // where Load has read it
 }
 
 // Listen are listening addresses.
@@ -181,6 +183,7 @@ func readConfig(path string, raw []byte) (Config, error) {
 	if err := c.check(); err != nil {
 		return Config{}, fmt.Errorf("%s: %w", filepath.Base(path), err)
 	}
+	c.file = path
 	base := filepath.Dir(path)
 	for _, p := range []*string{&c.Genesis, &c.Data, &c.PassphraseFile, &c.SignCert, &c.EncCert, &c.CRL, &c.PersonCRL, &c.Web.Cert,
 		&c.Web.Key, &c.Rules, &c.Catalogue, &c.Vault} {
