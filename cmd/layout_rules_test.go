@@ -85,7 +85,7 @@ func house() houseRules {
 				"ledger/merkle", "ledger/verify", "policy", "policy/authority", "policy/profile", "policy/rule"},
 			// Measures whole exchanges, over the demo's processes.
 			"exchange/bench": {"crypto/cert", "crypto/channel", "crypto/gm", "exchange", "exchange/client", "exchange/demo", "ledger/bench"},
-			"cmd/xinqiao": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/keyring", "exchange", "exchange/bench", "exchange/client",
+			"cmd/xinqiao": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/httpsig", "crypto/keyring", "exchange", "exchange/bench", "exchange/client",
 				"exchange/demo", "exchange/node", "ledger", "ledger/archive", "ledger/audit", "ledger/bench", "ledger/checkpoint", "ledger/verify", "policy", "policy/authority", "policy/calendar", "policy/catalogue", "policy/profile", "policy/rule"},
 			"cmd/xqverify": {"crypto/gm", "exchange", "exchange/rejudge", "ledger/verify", "policy", "policy/profile"},
 			"cmd":          {},

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -34,20 +33,7 @@ The sources are held to it as at a start: an item that one names has to be in it
 			if err != nil {
 				return &hintError{err, "mend what is named and publish again"}
 			}
-			return show(cmd, c, func(w io.Writer) {
-				if len(c.Added)+len(c.Changed)+len(c.Removed) == 0 {
-					fmt.Fprintln(w, "in force already")
-				}
-				for _, list := range []struct {
-					what  string
-					items any
-					n     int
-				}{{"new", c.Added, len(c.Added)}, {"changed", c.Changed, len(c.Changed)}, {"out of force", c.Removed, len(c.Removed)}} {
-					if list.n > 0 {
-						fmt.Fprintf(w, "%s: %v\n", list.what, list.items)
-					}
-				}
-			})
+			return show(cmd, c, func(w io.Writer) { printReread(w, c.Added, c.Changed, c.Removed) })
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration")

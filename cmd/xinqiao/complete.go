@@ -130,8 +130,11 @@ func catalogued(cmd *cobra.Command) (list []exchange.CatalogueItem) {
 		}
 		return ""
 	}
-	if flag("node") != "" && flag("token-file") != "" {
-		f := nodeFlags{url: flag("node"), ca: flag("ca"), token: flag("token-file"), lang: "zh"}
+	f := nodeFlags{lang: "zh"}
+	for _, s := range f.settings() {
+		*s.value = flag(s.name)
+	}
+	if f.check() == nil {
 		if c, err := f.client(cmd); err == nil {
 			list, _ = c.Catalogue(ctx, "") // a shell has no place for an error
 		}

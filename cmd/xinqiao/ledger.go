@@ -2,11 +2,9 @@ package main
 
 import (
 	"context"
-	"crypto/x509"
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,63 +15,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/client"
 	"xinqiao/policy"
 	law "xinqiao/policy/profile"
 )
-
-// nodeFlags say which node to ask, and as whom.
-type nodeFlags struct {
-	url, ca, token, lang string
-	output               output
-}
-
-func (f *nodeFlags) add(cmd *cobra.Command) {
-	flags := cmd.PersistentFlags()
-	flags.StringVar(&f.url, "node", os.Getenv("XINQIAO_NODE"), "the node's address, https://host:port (or XINQIAO_NODE)")
-	flags.StringVar(&f.ca, "ca", os.Getenv("XINQIAO_CA"), "the web CA's certificate, PEM (or XINQIAO_CA)")
-	flags.StringVar(&f.token, "token-file", os.Getenv("XINQIAO_TOKEN_FILE"), "file with the calling system's token (or XINQIAO_TOKEN_FILE)")
-	f.output.offer(flags)
-	flags.StringVar(&f.lang, "lang", "zh", "zh or en, of what the node says")
-}
-
-func (f *nodeFlags) client(cmd *cobra.Command) (*client.Client, error) {
-	var missing []string
-	for _, v := range [][2]string{{f.url, "--node (or XINQIAO_NODE)"}, {f.ca, "--ca (or XINQIAO_CA)"}, {f.token, "--token-file (or XINQIAO_TOKEN_FILE)"}} {
-		if v[0] == "" {
-			missing = append(missing, v[1])
-		}
-	}
-	if missing != nil {
-		return nil, usageError(cmd, fmt.Errorf("which node, and as which system? Missing: %s", strings.Join(missing, ", ")))
-	}
-	lang, known := map[string]string{"zh": "zh-CN", "en": "en"}[f.lang]
-	if !known {
-		return nil, usageError(cmd, fmt.Errorf("--lang %q: want zh or en", f.lang))
-	}
-	pool, err := readPool(f.ca)
-	if err != nil {
-		return nil, err
-	}
-	token, err := os.ReadFile(f.token)
-	if err != nil {
-		return nil, fmt.Errorf("read the token: %w", err)
-	}
-	return client.New(f.url, pool, strings.TrimSpace(string(exchange.Typed(token)))).In(lang), nil
-}
-
-// readPool reads the web CA's certificate.
-func readPool(path string) (*x509.CertPool, error) {
-	ca, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fmt.Errorf("read the CA: %w", err)
-	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(ca) {
-		return nil, &hintError{fmt.Errorf("%s holds no certificate in PEM form", path), "the certificate of the web CA is web-ca.pem in the CA's directory"}
-	}
-	return pool, nil
-}
 
 // answerWithin bounds how long a person waits for a node that does not answer;
 // until then the call is tried again.

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"text/tabwriter"
 
@@ -60,4 +61,16 @@ func printJSON(w io.Writer, v any) error {
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
 	return e.Encode(v)
+}
+
+// printReread says what a running node has made of a file that it has read again.
+func printReread[T any](w io.Writer, added, changed, removed []T) {
+	if len(added)+len(changed)+len(removed) == 0 {
+		fmt.Fprintln(w, "in force already")
+	}
+	for i, list := range [][]T{added, changed, removed} {
+		if len(list) > 0 {
+			fmt.Fprintf(w, "%s: %v\n", []string{"new", "changed", "out of force"}[i], list)
+		}
+	}
 }

@@ -14,25 +14,24 @@ import (
 	"unicode"
 )
 
-// TestStart does what deploy/START.md says, and before its end what deploy/UNITS.md does in the
+// TestStart does what deploy/START.md says, and before its end what UNITS.md and SYSTEMS.md do in the
 // same trial, with every command and every file as they stand there. It holds that the newcomer
 // gets what the texts promise. Only the three addresses are others, so that several runs can go
 // on at once.
 func TestStart(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../deploy/START.md")
-	if err != nil {
-		t.Fatal(err)
+	page := func(name string) string {
+		text, err := os.ReadFile("../../deploy/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
 	}
-	units, err := os.ReadFile("../../deploy/UNITS.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	steps, end, found := strings.Cut(string(text), "\n## 9. ")
+	steps, end, found := strings.Cut(page("START.md"), "\n## 9. ")
 	if !found {
 		t.Fatal("the text has no step 9")
 	}
-	script := "set -e -o pipefail\n" + shellBlocks(steps) + shellBlocks(string(units)) + shellBlocks(end)
+	script := "set -e -o pipefail\n" + shellBlocks(steps+page("UNITS.md")+page("SYSTEMS.md")+end)
 	script = strings.ReplaceAll(script, "127.0.0.", fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256)))
 	home := t.TempDir()
 	if err := os.Symlink(filepath.Dir(bin(t, "xinqiao")), filepath.Join(home, "bin")); err != nil { // as make demo leaves it
@@ -93,6 +92,11 @@ func TestStart(t *testing.T) {
 	b, err := os.ReadFile(filepath.Join(trial, "town-found.json"))
 	if err != nil || strings.Count(string(b), `"index"`) != 1 || !strings.Contains(string(b), `"unit": "桃源乡便民服务中心"`) || !strings.Contains(string(b), `"outcome": "denied"`) {
 		t.Errorf("the other township finds %s, %v", b, err)
+	}
+	for name, want := range map[string]string{"by-certificate.json": "civil/marriage-record", "by-both.json": "civil/marriage-record", "by-old-token.json": "XQ-AUTH-CREDENTIALS"} {
+		if b, err := os.ReadFile(filepath.Join(trial, name)); err != nil || !strings.Contains(string(b), want) {
+			t.Errorf("%s has no %s: %s, %v", name, want, b, err)
+		}
 	}
 	if code, out := verified(t, filepath.Join(trial, "evidence.zip"), filepath.Join(trial, "trust.json")); code != 0 || !strings.Contains(out, "civil/marriage-record") {
 		t.Errorf("the evidence: exit code %d\n%s", code, out)

@@ -102,6 +102,8 @@ operators:
 # as `openssl pkey -in KEY -pubout` writes it; KEY itself never leaves the system.
 # With signed: true its token, if there is one, is not accepted. Then nothing that a
 # node or a log holds can be used to ask. deploy/examples/ask.sh is such a system.
+# With certificates it has to show one of them when it connects (mutual TLS).
+# `xinqiao system reload` puts changes here in force (SYSTEMS.md).
 systems:
   - name: marriage-counter
     token_sm3: "0000000000000000000000000000000000000000000000000000000000000000"
@@ -111,6 +113,7 @@ systems:
   # - name: marriage-archive
   #   key: systems/marriage-archive.pem
   #   signed: true
+  #   certificates: [systems/marriage-archive-tls.pem]
   #   scopes: [exchange]
   #   expires: "2027-06-30T00:00:00+08:00"
 

@@ -18,38 +18,76 @@ import (
 // once: 218 a second when each is good for the longest time.
 const maxNonces = 1 << 16
 
-const howToAuthenticate = "sign the request (RFC 9421 with SM2) or send the system's token as Authorization: Bearer; the node's operator enters keys and issues tokens"
+const howToAuthenticate = "sign the request (RFC 9421 with SM2), send the system's token as Authorization: Bearer, or connect with its client certificate; the node's operator enters each"
 
 func stranger(msg string) *exchange.Error {
 	return &exchange.Error{Kind: exchange.Unauthenticated, Code: exchange.CodeCredentials, Msg: msg, Hint: howToAuthenticate}
 }
 
-// authenticate returns the system that sent the request. Which one a request
-// with a signature and a token comes from would depend on who reads it.
-func (s *server) authenticate(w http.ResponseWriter, r *http.Request) (System, *exchange.Error) {
+// authenticate returns the system that sent the request. Which one a request with a signature and a
+// token comes from, or with one's certificate and another's token, would depend on who reads it.
+func (s *server) authenticate(w http.ResponseWriter, r *http.Request, known *callers) (System, *exchange.Error) {
 	signed, bearer := httpsig.Carries(r.Header), len(r.Header.Values("Authorization")) > 0
-	var sys System
-	var refused *exchange.Error
+	connected, refused := s.byCertificate(r, known)
+	sys := connected
 	switch {
+	case refused != nil:
+		return System{}, reconnect(w, refused)
 	case signed && bearer:
 		return System{}, stranger("the request carries an Authorization header and a signature; send one of them")
 	case signed:
-		sys, refused = s.bySignature(w, r)
-	default:
-		sys, refused = s.byToken(r)
+		sys, refused = s.bySignature(w, r, known)
+	case bearer:
+		sys, refused = s.byToken(r, known)
+	case connected.Name == "":
+		refused = reconnect(w, stranger("the request carries no signature and no Authorization header, and its connection no system's certificate"))
+	case !connected.byCertificateAlone():
+		refused = stranger("the system has to send its token or sign, beside showing its certificate")
+	case r.Header.Get("Sec-Fetch-Site") != "":
+		refused = stranger("a browser shows a certificate for whichever page asks, so that alone is not accepted from one")
 	}
-	if refused == nil && !s.cfg.Clock().Before(sys.Expires) {
+	switch {
+	case refused != nil:
+		return System{}, refused
+	case connected.Name != sys.Name && (connected.Name != "" || len(sys.Certificates) > 0):
+		return System{}, reconnect(w, stranger("the connection has not shown this system's certificate"))
+	case !s.cfg.Clock().Before(sys.Expires):
 		return System{}, stranger("the system's access has expired")
 	}
-	return sys, refused
+	return sys, nil
+}
+
+// reconnect ends the connection with the refusal. A certificate is shown once, in the handshake, and a
+// caller that kept the connection would never come to show the right one.
+func reconnect(w http.ResponseWriter, refused *exchange.Error) *exchange.Error {
+	w.Header().Set("Connection", "close")
+	return refused
+}
+
+// byCertificate returns the system whose certificate the connection has shown, or the zero System.
+// That the caller has its key, the handshake has proven. One that is nobody's is no error: some clients
+// show what they have.
+func (s *server) byCertificate(r *http.Request, known *callers) (System, *exchange.Error) {
+	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 {
+		return System{}, nil
+	}
+	shown := r.TLS.PeerCertificates[0] // of the others it has proven nothing
+	i := slices.IndexFunc(known.systems, func(sys System) bool { return sys.has(shown) })
+	if i < 0 {
+		return System{}, nil
+	}
+	if now := s.cfg.Clock(); now.Before(shown.NotBefore) || now.After(shown.NotAfter) {
+		return System{}, stranger("the system's certificate has ended, or has not begun")
+	}
+	return known.systems[i], nil
 }
 
 // byToken compares with every configured system, in constant time, so that the
 // time taken does not tell which one came close.
-func (s *server) byToken(r *http.Request) (System, *exchange.Error) {
+func (s *server) byToken(r *http.Request, known *callers) (System, *exchange.Error) {
 	headers := r.Header.Values("Authorization")
 	if len(headers) != 1 {
-		return System{}, stranger("the request carries neither a signature nor a single Authorization header")
+		return System{}, stranger("the request carries several Authorization headers")
 	}
 	scheme, token, _ := strings.Cut(headers[0], " ")
 	if !strings.EqualFold(scheme, "Bearer") || token == "" || len(token) > 512 {
@@ -57,29 +95,29 @@ func (s *server) byToken(r *http.Request) (System, *exchange.Error) {
 	}
 	hash := s.cfg.Engine.Sum([]byte(token))
 	found := -1
-	for i := range s.cfg.Systems {
-		if has := s.cfg.Systems[i].TokenHash; subtle.ConstantTimeCompare(hash[:], has[:]) == 1 && has != (gm.Digest{}) {
+	for i := range known.systems {
+		if has := known.systems[i].TokenHash; subtle.ConstantTimeCompare(hash[:], has[:]) == 1 && has != (gm.Digest{}) {
 			found = i
 		}
 	}
 	if found < 0 {
 		return System{}, stranger("the token is unknown")
 	}
-	if s.cfg.Systems[found].Signed {
+	if known.systems[found].Signed {
 		return System{}, stranger("the system must sign its requests; its token is not accepted")
 	}
-	return s.cfg.Systems[found], nil
+	return known.systems[found], nil
 }
 
 // bySignature verifies the request with its body, which the handler then reads
 // from memory.
-func (s *server) bySignature(w http.ResponseWriter, r *http.Request) (System, *exchange.Error) {
-	verified, err := s.verifier.Verify(s.cfg.Clock(), httpsig.Received(r, "https"), func() ([]byte, error) { return read(w, r) })
+func (s *server) bySignature(w http.ResponseWriter, r *http.Request, known *callers) (System, *exchange.Error) {
+	verified, err := known.verifier.Verify(s.cfg.Clock(), httpsig.Received(r, "https"), func() ([]byte, error) { return read(w, r) })
 	if err != nil {
 		return System{}, unverified(err)
 	}
 	r.Body = io.NopCloser(bytes.NewReader(verified.Body))
-	return s.cfg.Systems[s.signers[verified.KeyID]], nil
+	return known.byName[verified.KeyID], nil
 }
 
 // unverified gives the refusal of a signature its stable code.

@@ -3,10 +3,8 @@ package api
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
-	"slices"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -175,38 +173,6 @@ type Unit interface {
 	Notices
 }
 
-// Scope is what a system may use the API for.
-type Scope string
-
-// The scopes.
-const (
-	ScopeExchange   Scope = "exchange"   // ask, and read own answers
-	ScopeConsent    Scope = "consent"    // register and withdraw authority records
-	ScopePortal     Scope = "portal"     // with consent: say that the person has logged in to it themselves
-	ScopeDuty       Scope = "duty"       // register statutory duties, for which nobody is asked
-	ScopeEmergency  Scope = "emergency"  // declare emergencies
-	ScopeCatalogue  Scope = "catalogue"  // read the catalogue
-	ScopeLedger     Scope = "ledger"     // search the ledger and take evidence
-	ScopeNotice     Scope = "notice"     // tell people what was asked about them, whichever system asked, and ask them about consents
-	ScopeDisposal   Scope = "disposal"   // see what may not be kept any longer, and certify that it was disposed of
-	ScopeLicence    Scope = "licence"    // issue electronic licences, and say how they stand
-	ScopeCorrection Scope = "correction" // file and answer corrections, and see those of all systems
-)
-
-// System is one department system that may call the API. It has a token, a key
-// or both. The zero System is refused.
-type System struct {
-	Name      string       // appears in logs and is given to the broker; the keyid of its signatures
-	TokenHash gm.Digest    // SM3 of the bearer token; the token itself is held nowhere
-	Key       gm.PublicKey // with which its signed requests verify
-	Signed    bool         // the token is not accepted: the system must sign
-	Scopes    []Scope      //
-	Expires   time.Time    // required: a credential without an end is not accepted
-	Rate      int          // requests a second; 0: as many as there is room for
-	// Unit is the part of the department whose system it is; "" is the department itself.
-	Unit exchange.Unit
-}
-
 // Config is what the API needs. Fields are required unless said otherwise.
 type Config struct {
 	Exchanges   Exchanges
@@ -218,7 +184,7 @@ type Config struct {
 	Disposals   Disposals
 	Licences    Licences
 	Files       Files
-	Systems     []System
+	Systems     []System // until Handler.Admit names others
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a
 	// unit. Required when a system has one.
 	Unit func(exchange.Unit) Unit
@@ -244,32 +210,6 @@ func (c *Config) check() error {
 		return errors.New("api: Exchanges, Authorities, Catalogue, Ledger, Notices, Corrections, Disposals, Licences and Files are required")
 	case c.Explain == nil || c.Engine == nil || c.Clock == nil || c.Log == nil:
 		return errors.New("api: Explain, Engine, Clock and Log are required")
-	}
-	seen, keys := map[string]bool{}, map[gm.PublicKey]bool{}
-	for _, s := range c.Systems {
-		switch {
-		case !exchange.Dept(s.Name).Valid() || seen[s.Name]:
-			return fmt.Errorf("api: system %q: name is malformed or used twice (want 2 to 32 of a-z, 0-9, -)", s.Name)
-		case s.TokenHash == gm.Digest{} && s.Key.IsZero():
-			return fmt.Errorf("api: system %s: neither a token hash nor a key", s.Name)
-		case s.Signed && s.Key.IsZero():
-			return fmt.Errorf("api: system %s: it must sign and has no key", s.Name)
-		case !s.Key.IsZero() && (keys[s.Key] || c.Host == nil):
-			return fmt.Errorf("api: system %s: its key is another system's too, or Host is missing", s.Name)
-		case s.Expires.IsZero():
-			return fmt.Errorf("api: system %s: no expiry", s.Name)
-		case s.Unit != "" && c.Unit == nil:
-			return fmt.Errorf("api: system %s: Unit is missing", s.Name)
-		}
-		for _, scope := range s.Scopes {
-			if !slices.Contains([]Scope{ScopeExchange, ScopeConsent, ScopePortal, ScopeDuty, ScopeEmergency, ScopeCatalogue, ScopeLedger, ScopeNotice, ScopeCorrection, ScopeDisposal, ScopeLicence}, scope) {
-				return fmt.Errorf("api: system %s: unknown scope %q", s.Name, scope)
-			}
-			if s.Unit != "" && !slices.Contains([]Scope{ScopeExchange, ScopeConsent, ScopePortal, ScopeDuty, ScopeCatalogue, ScopeLedger, ScopeNotice}, scope) {
-				return fmt.Errorf("api: system %s: the scope %q is the department's, and the system is a unit's: leave out scope or unit", s.Name, scope)
-			}
-		}
-		seen[s.Name], keys[s.Key] = true, true
 	}
 	if c.MaxInFlight <= 0 {
 		c.MaxInFlight = 256

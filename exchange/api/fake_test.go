@@ -286,7 +286,7 @@ func (f *fake) Evidence(_ context.Context, system string, indices []uint64) ([]b
 // rig is a handler over a fake, and what it logged and observed.
 type rig struct {
 	*fake
-	handler http.Handler
+	handler *api.Handler
 	log     *bytes.Buffer
 	seeing  sync.Mutex // of seen
 	seen    []string

@@ -29,6 +29,7 @@ servers:
 security:
   - token: []
   - signature: []
+  - certificate: []
 tags:
   - {name: exchanges, description: 查询 / asking other departments}
   - {name: authorities, description: 授权记录 / authority records}
@@ -909,6 +910,11 @@ components:
         no alg. The signature is SM2 with SM3 over the signature base, id 1234567812345678, in DER. Codes of refusal:
         XQ-MSG-SIGNATURE, XQ-MSG-EXPIRED, XQ-MSG-REPLAY, XQ-AUTH-CREDENTIALS; and XQ-NODE-BUSY (503) for a time before the
         node started and for too many at once: sign again. deploy/examples/ask.sh does it with openssl.
+    certificate:
+      type: mutualTLS
+      description: |
+        A TLS client certificate that the node's operator has entered for the system. A system that has one shows it on every
+        connection, and sends its token or signs as well if it has those. Another system's token or signature is refused on that connection.
   headers:
     Location: {description: Where the thing is., schema: {type: string}}
     RetryAfter: {description: Seconds to wait., schema: {type: integer, minimum: 1}}

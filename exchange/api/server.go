@@ -14,9 +14,9 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
 )
@@ -24,16 +24,22 @@ import (
 //go:embed openapi.yaml
 var openAPI string
 
+// Handler serves everything under /api/. It is safe for concurrent use. Its only state, in memory, are
+// the systems that may call, how fast each sends, and the nonces of signed requests.
+type Handler struct {
+	server  *server
+	mux     *http.ServeMux
+	callers atomic.Pointer[callers]
+	replays *httpsig.Replays
+}
+
 type server struct {
 	cfg      Config
 	texts    map[exchange.Code]map[string]message
 	inFlight chan struct{}   // one token per request that is being served
 	files    []chan struct{} // one more in each for every file that is on its way: the unit's, then all
-	signers  map[string]int  // index of each system with a key, by its name
-	verifier *httpsig.Verifier
 	pace     *pace
-	units    map[exchange.Unit]*server // the same for the systems of a unit, with what these reach
-	places   chan struct{}             // one token per request of the unit's; nil of the department's
+	places   chan struct{} // one token per request of the unit's; nil of the department's
 }
 
 // route is one line of the table of routes.
@@ -99,10 +105,8 @@ func routes() []route {
 	}
 }
 
-// New returns the handler of everything under /api/. It is safe for concurrent
-// use. Its only state, in memory, are how fast each system sends and the nonces of signed requests; signatures
-// from before the call are refused.
-func New(cfg Config) (http.Handler, error) {
+// New returns the API over cfg. It refuses signatures from before the call.
+func New(cfg Config) (*Handler, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
@@ -111,8 +115,11 @@ func New(cfg Config) (http.Handler, error) {
 		return nil, err
 	}
 	s := &server{cfg: cfg, texts: texts, inFlight: make(chan struct{}, cfg.MaxInFlight), files: []chan struct{}{make(chan struct{}, max(1, cfg.MaxInFlight/4))}, pace: &pace{sys: map[string]allowance{}}}
-	s.verify()
-	s.confine()
+	h := &Handler{server: s, mux: http.NewServeMux(), replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
+	h.callers.Store(&callers{})
+	if err := h.Admit(cfg.Systems); err != nil {
+		return nil, err
+	}
 	byPath := map[string]map[string]route{}
 	for _, rt := range routes() {
 		if byPath[rt.path] == nil {
@@ -120,47 +127,17 @@ func New(cfg Config) (http.Handler, error) {
 		}
 		byPath[rt.path][rt.method] = rt
 	}
-	mux := http.NewServeMux()
 	for pattern, methods := range byPath {
-		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { s.dispatch(w, r, pattern, methods) })
+		h.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { s.dispatch(w, r, h.callers.Load(), pattern, methods) })
 	}
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+	h.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		s.problem(w, r, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "there is no such address"})
 	})
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { s.serve(mux, w, r) }), nil
+	return h, nil
 }
 
-// confine prepares what the systems of units reach.
-func (s *server) confine() {
-	s.units = map[exchange.Unit]*server{"": s}
-	for _, sys := range s.cfg.Systems {
-		if s.units[sys.Unit] == nil {
-			one, u := *s, s.cfg.Unit(sys.Unit)
-			one.cfg.Exchanges, one.cfg.Authorities, one.cfg.Ledger, one.cfg.Notices = u, u, u, u
-			one.places = make(chan struct{}, max(1, s.cfg.MaxInFlight/4))
-			one.files = append([]chan struct{}{make(chan struct{}, max(1, s.cfg.MaxInFlight/16))}, s.files...)
-			s.units[sys.Unit] = &one
-		}
-	}
-}
-
-// verify sets up the verification of signed requests.
-func (s *server) verify() {
-	s.signers = map[string]int{}
-	for i, sys := range s.cfg.Systems {
-		if !sys.Key.IsZero() {
-			s.signers[sys.Name] = i
-		}
-	}
-	s.verifier = &httpsig.Verifier{Engine: s.cfg.Engine, Host: s.cfg.Host, Replays: httpsig.NewReplays(s.cfg.Engine, s.cfg.Clock(), maxNonces),
-		Key: func(id string) (gm.PublicKey, bool) {
-			i, ok := s.signers[id]
-			if !ok {
-				return gm.PublicKey{}, false
-			}
-			return s.cfg.Systems[i].Key, true
-		}}
-}
+// ServeHTTP answers as openapi.yaml says.
+func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) { h.server.serve(h.mux, w, r) }
 
 // info is what the canonical log line says about a request. Nothing in it comes
 // from a body or a query.
@@ -279,7 +256,7 @@ func method(r *http.Request) string {
 	return "other"
 }
 
-func (s *server) dispatch(w http.ResponseWriter, r *http.Request, pattern string, methods map[string]route) {
+func (s *server) dispatch(w http.ResponseWriter, r *http.Request, known *callers, pattern string, methods map[string]route) {
 	in := infoOf(r)
 	in.route = pattern
 	m := r.Method
@@ -308,7 +285,7 @@ func (s *server) dispatch(w http.ResponseWriter, r *http.Request, pattern string
 	var sys System
 	if rt.scope != "" {
 		var refused *exchange.Error
-		if sys, refused = s.authenticate(w, r); refused != nil {
+		if sys, refused = s.authenticate(w, r, known); refused != nil {
 			s.problem(w, r, refused)
 			return
 		}
@@ -323,7 +300,7 @@ func (s *server) dispatch(w http.ResponseWriter, r *http.Request, pattern string
 			return
 		}
 	}
-	on := s.units[sys.Unit]
+	on := known.units[sys.Unit]
 	if on.places != nil {
 		select {
 		case on.places <- struct{}{}:

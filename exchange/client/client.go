@@ -64,6 +64,12 @@ func New(baseURL string, ca *x509.CertPool, token string) *Client {
 	return c
 }
 
+// NewMutual is New for a system that the node knows by its TLS client certificate alone (mutual
+// TLS, RFC 8446 section 4.3.2).
+func NewMutual(baseURL string, ca *x509.CertPool, cert tls.Certificate) *Client {
+	return dial(baseURL, ca).WithCertificate(cert)
+}
+
 // dial returns a client without credentials.
 func dial(baseURL string, ca *x509.CertPool) *Client {
 	c := &Client{base: strings.TrimSuffix(baseURL, "/"), lang: "zh-CN", retry: true, wait: sleep}
@@ -91,11 +97,23 @@ func stay(*http.Request, []*http.Request) error { return http.ErrUseLastResponse
 // demonstrations of failures. It opens a connection per call, because net/http
 // itself sends a keyed request again when a kept connection turns out closed.
 func (c *Client) Once() *Client {
-	other := *c
+	other := c.over(func(tr *http.Transport) { tr.DisableKeepAlives = true })
 	other.retry = false
+	return other
+}
+
+// WithCertificate returns a copy that shows the system's TLS client certificate, beside its token
+// or signature.
+func (c *Client) WithCertificate(cert tls.Certificate) *Client {
+	return c.over(func(tr *http.Transport) { tr.TLSClientConfig.Certificates = []tls.Certificate{cert} })
+}
+
+// over returns a copy with connections of its own.
+func (c *Client) over(change func(*http.Transport)) *Client {
+	other := *c
 	if tr, ok := c.http.Transport.(*http.Transport); ok {
 		tr = tr.Clone()
-		tr.DisableKeepAlives = true
+		change(tr)
 		other.http = &http.Client{Timeout: c.http.Timeout, CheckRedirect: c.http.CheckRedirect, Transport: tr}
 	}
 	return &other

@@ -52,8 +52,10 @@ func SignQuestion(q exchange.Question, ledger string, requester exchange.Dept, b
 // credentials adds to a request what says whose it is. It comes last: the
 // signature covers the other headers.
 func (c *Client) credentials(req *http.Request, body []byte) *exchange.Error {
-	if c.sign == nil {
+	if c.token != "" {
 		req.Header.Set("Authorization", "Bearer "+c.token)
+	}
+	if c.sign == nil {
 		return nil
 	}
 	nonce, err := httpsig.NewNonce(rand.Reader)

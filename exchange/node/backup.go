@@ -379,6 +379,7 @@ func (c Config) keptFiles() []keptFile {
 	list = append(list, numbered("notices", c.Notices)...)
 	for _, s := range c.Systems {
 		list = append(list, keptFile{"systems." + s.Name, s.Key, false})
+		list = append(list, numbered("systems."+s.Name, s.Certificates)...)
 	}
 	for _, o := range c.Operators { // whose names may have a slash, which divides directories here
 		list = append(list, keptFile{operatorKeys + url.PathEscape(string(o.ID)), o.Key, false})

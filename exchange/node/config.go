@@ -111,7 +111,7 @@ type Web struct {
 const DefaultRate = 500
 
 // System is one department system that may call the exchange API. It has a
-// token, a key or both.
+// token, a key, certificates, or several of these.
 type System struct {
 	Name string `yaml:"name"`
 	// Token is the SM3 hash, hexadecimal, of the system's bearer token: what
@@ -120,6 +120,9 @@ type System struct {
 	// Key is the file with the SM2 public key with which the system signs its
 	// requests (RFC 9421): PEM, as `openssl pkey -pubout` writes it.
 	Key string `yaml:"key,omitempty"`
+	// Certificates are files with its TLS client certificates, PEM, of each the first: one, and
+	// two while it changes over. It then has to connect with one, whatever else it has.
+	Certificates []string `yaml:"certificates,omitempty"`
 	// Signed means that the system must sign and its token is not accepted.
 	Signed  bool        `yaml:"signed,omitempty"`
 	Scopes  []api.Scope `yaml:"scopes"`  // exchange, consent, duty, emergency, catalogue, ledger, notice, correction, disposal, licence
@@ -204,8 +207,11 @@ func readConfig(path string, raw []byte) (Config, error) {
 		}
 	}
 	c.Keyring = relativeKeyring(base, c.Keyring)
-	for i := range c.Systems {
-		c.Systems[i].Key = relative(base, c.Systems[i].Key)
+	for i, s := range c.Systems {
+		c.Systems[i].Key = relative(base, s.Key)
+		for j, file := range s.Certificates {
+			s.Certificates[j] = relative(base, file)
+		}
 	}
 	for i := range c.Operators {
 		c.Operators[i].Key = relative(base, c.Operators[i].Key)
@@ -258,8 +264,8 @@ func (c Config) check() error {
 	errs = append(errs, checkOperators(c.Operators), c.Retention.check())
 	for _, s := range c.Systems {
 		switch {
-		case s.Token == "" && s.Key == "":
-			errs = append(errs, fmt.Errorf("system %q has neither token_sm3 nor key", s.Name))
+		case s.Token == "" && s.Key == "" && len(s.Certificates) == 0:
+			errs = append(errs, fmt.Errorf("system %q has neither token_sm3 nor key nor certificates", s.Name))
 		case s.Signed && s.Key == "":
 			errs = append(errs, fmt.Errorf("system %q is signed and has no key", s.Name))
 		case s.Rate < 0:

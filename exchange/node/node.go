@@ -21,6 +21,7 @@ import (
 	"xinqiao/crypto/channel"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/peer"
@@ -61,6 +62,7 @@ type Node struct {
 	index     *index.Index
 	indexed   atomic.Uint64 // how far the ledger is in it, details included
 	broker    *broker.Broker
+	api       *api.Handler
 	metrics   *metrics
 	client    *peer.Client
 	end       *channel.Endpoint
@@ -89,6 +91,7 @@ type Node struct {
 
 	sharing    sync.Mutex // held while share requests are read and acted upon
 	catalogues sync.Mutex // held while the catalogue changes
+	reloading  sync.Mutex // held while the systems change
 
 	mu    sync.Mutex
 	stops []stop // mu protects stops

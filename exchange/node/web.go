@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"crypto/tls"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -31,11 +30,11 @@ import (
 // openWeb opens the HTTPS listener for department systems, officers and
 // Prometheus, and the local socket for this node's administrator.
 func (n *Node) openWeb(ctx context.Context) error {
-	systems, err := n.systems()
+	systems, err := n.cfg.readSystems()
 	if err != nil {
 		return err
 	}
-	handler, err := api.New(api.Config{Exchanges: answers{n}, Authorities: n.broker, Catalogue: n.broker, Ledger: access{n, exchange.BySystem}, Notices: notices{n}, Corrections: corrections{n}, Disposals: disposals{n}, Licences: licences{n}, Files: files{n},
+	n.api, err = api.New(api.Config{Exchanges: answers{n}, Authorities: n.broker, Catalogue: n.broker, Ledger: access{n, exchange.BySystem}, Notices: notices{n}, Corrections: corrections{n}, Disposals: disposals{n}, Licences: licences{n}, Files: files{n},
 		Systems: systems, Unit: func(u exchange.Unit) api.Unit { return within{n, u} }, Host: n.reachedAs, Population: n.cfg.Population, Explain: n.explain, Engine: n.id.engine, Clock: n.clock, Log: n.log,
 		Observe: n.metrics.observeRequest})
 	if err != nil {
@@ -60,13 +59,22 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("listen.web: %w", err)
 	}
-	server := n.serve("web", faces(handler, pages, mux))
-	// Asked for each connection, so that a new certificate needs no restart.
-	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"},
-		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return n.id.web.Load(), nil }}
+	server := n.serve("web", faces(n.api, pages, mux))
+	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: n.webTLS}
 	n.push("web", server.Shutdown)
 	n.wg.Go(func() { n.served("web", server.ServeTLS(l, "", "")) })
 	return n.openAdmin(ctx)
+}
+
+// webTLS is asked for each connection, so that new certificates need no restart, the node's or its
+// systems'. Whose certificate a caller shows is the API's matter, with each request.
+func (n *Node) webTLS(*tls.ClientHelloInfo) (*tls.Config, error) {
+	c := &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}, Certificates: []tls.Certificate{*n.id.web.Load()}}
+	if c.ClientCAs = n.api.Issuers(); c.ClientCAs != nil {
+		c.ClientAuth = tls.RequestClientCert
+		c.SessionTicketsDisabled = true // a resumed session goes on with the certificate of then, or without one
+	}
+	return c, nil
 }
 
 // faces hands a request on by the beginning of its path, as it is: a ServeMux in
@@ -253,6 +261,8 @@ func (n *Node) openAdmin(ctx context.Context) error {
 		}
 		administered(w, r, func(ctx context.Context) ([]Ordered, error) { return n.Erase(ctx, q.Get("entry"), reason) })
 	})
+	mux.HandleFunc("POST /systems", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.Systems) })
+	mux.HandleFunc("POST /systems/reload", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.ReloadSystems) })
 	mux.HandleFunc("POST /roster", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.PublishRoster) })
 	mux.HandleFunc("POST "+suspendPath, acted("this names nobody to suspend", n.Suspend))
 	mux.HandleFunc("POST /catalogue", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.PublishCatalogue) })
@@ -321,36 +331,3 @@ func administered[T any](w http.ResponseWriter, r *http.Request, do func(context
 // reachedAs reports whether the web certificate stands for host: callers reach
 // this node under no other.
 func (n *Node) reachedAs(host string) bool { return n.id.web.Load().Leaf.VerifyHostname(host) == nil }
-
-// systems reads the configured systems into the form the API compares with.
-func (n *Node) systems() ([]api.System, error) {
-	list := make([]api.System, 0, len(n.cfg.Systems))
-	for _, s := range n.cfg.Systems {
-		until, err := time.Parse(time.RFC3339, s.Expires)
-		if err != nil {
-			return nil, fmt.Errorf("system %s: expires: %w", s.Name, err)
-		}
-		sys := api.System{Name: s.Name, Signed: s.Signed, Scopes: s.Scopes, Expires: until, Rate: s.Rate, Unit: s.Unit}
-		if sys.Rate == 0 {
-			sys.Rate = DefaultRate
-		}
-		if s.Token != "" {
-			hash, err := hex.DecodeString(s.Token)
-			if err != nil || len(hash) != gm.HashSize {
-				return nil, fmt.Errorf("system %s: token_sm3 is not an SM3 hash of 64 hexadecimal digits", s.Name)
-			}
-			sys.TokenHash = gm.Digest(hash)
-		}
-		if s.Key != "" {
-			file, err := os.ReadFile(s.Key)
-			if err != nil {
-				return nil, fmt.Errorf("system %s: key: %w", s.Name, err)
-			}
-			if sys.Key, err = gm.ParsePublicPEM(file); err != nil {
-				return nil, fmt.Errorf("system %s: key: %w", s.Name, err)
-			}
-		}
-		list = append(list, sys)
-	}
-	return list, nil
-}

@@ -1,0 +1,131 @@
+package main
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/httpsig"
+	"xinqiao/exchange"
+	"xinqiao/exchange/client"
+)
+
+// nodeFlags say which node to ask, and as which system.
+type nodeFlags struct {
+	url, ca, lang         string
+	token                 string
+	system, systemKey     string
+	clientCert, clientKey string
+	output                output
+}
+
+// setting is a flag that the environment can stand in for: XINQIAO_ and its name.
+type setting struct {
+	name, help string
+	value      *string
+}
+
+func (f *nodeFlags) settings() []setting {
+	return []setting{
+		{"node", "the node's address, https://host:port", &f.url},
+		{"ca", "the web CA's certificate, PEM", &f.ca},
+		{"token-file", "file with the calling system's token", &f.token},
+		{"system", "name of a calling system that signs its requests", &f.system},
+		{"system-key", "its SM2 private key, PEM", &f.systemKey},
+		{"client-cert", "the calling system's TLS certificate, PEM", &f.clientCert},
+		{"client-key", "that certificate's private key, PEM", &f.clientKey},
+	}
+}
+
+func (f *nodeFlags) add(cmd *cobra.Command) {
+	flags := cmd.PersistentFlags()
+	for _, s := range f.settings() {
+		env := "XINQIAO_" + strings.ToUpper(strings.ReplaceAll(s.name, "-", "_"))
+		flags.StringVar(s.value, s.name, os.Getenv(env), s.help+" (or "+env+")")
+	}
+	f.output.offer(flags)
+	flags.StringVar(&f.lang, "lang", "zh", "zh or en, of what the node says")
+}
+
+// check refuses flags that name no node, or not exactly one system.
+func (f *nodeFlags) check() error {
+	switch {
+	case (f.system == "") != (f.systemKey == ""):
+		return errors.New("--system and --system-key go together")
+	case (f.clientCert == "") != (f.clientKey == ""):
+		return errors.New("--client-cert and --client-key go together")
+	case f.token != "" && f.system != "":
+		return errors.New("a system shows its token or signs: leave out --token-file (and unset XINQIAO_TOKEN_FILE), or --system")
+	}
+	var missing []string
+	for _, v := range [][2]string{{f.url, "--node (or XINQIAO_NODE)"}, {f.ca, "--ca (or XINQIAO_CA)"},
+		{f.token + f.system + f.clientCert, "--token-file (or XINQIAO_TOKEN_FILE) or --system or --client-cert"}} {
+		if v[0] == "" {
+			missing = append(missing, v[1])
+		}
+	}
+	if missing != nil {
+		return fmt.Errorf("which node, and as which system? Missing: %s", strings.Join(missing, ", "))
+	}
+	return nil
+}
+
+func (f *nodeFlags) client(cmd *cobra.Command) (*client.Client, error) {
+	if err := f.check(); err != nil {
+		return nil, usageError(cmd, err)
+	}
+	lang, known := map[string]string{"zh": "zh-CN", "en": "en"}[f.lang]
+	if !known {
+		return nil, usageError(cmd, fmt.Errorf("--lang %q: want zh or en", f.lang))
+	}
+	pool, err := readPool(f.ca)
+	if err != nil {
+		return nil, err
+	}
+	var cert tls.Certificate
+	if f.clientCert != "" {
+		if cert, err = tls.LoadX509KeyPair(f.clientCert, f.clientKey); err != nil {
+			return nil, fmt.Errorf("read the client certificate: %w", err)
+		}
+	}
+	var c *client.Client
+	switch {
+	case f.token != "":
+		token, err := os.ReadFile(f.token)
+		if err != nil {
+			return nil, fmt.Errorf("read the token: %w", err)
+		}
+		c = client.New(f.url, pool, strings.TrimSpace(string(exchange.Typed(token))))
+	case f.system != "":
+		key, err := readPrivateKey(cmd, f.systemKey)
+		if err != nil {
+			return nil, err
+		}
+		c = client.NewSigned(f.url, pool, f.system, httpsig.NewKey(gm.Emmansun(), key))
+	default:
+		return client.NewMutual(f.url, pool, cert).In(lang), nil
+	}
+	if f.clientCert != "" {
+		c = c.WithCertificate(cert)
+	}
+	return c.In(lang), nil
+}
+
+// readPool reads the web CA's certificate.
+func readPool(path string) (*x509.CertPool, error) {
+	ca, err := os.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("read the CA: %w", err)
+	}
+	pool := x509.NewCertPool()
+	if !pool.AppendCertsFromPEM(ca) {
+		return nil, &hintError{fmt.Errorf("%s holds no certificate in PEM form", path), "the certificate of the web CA is web-ca.pem in the CA's directory"}
+	}
+	return pool, nil
+}

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange/node"
+)
+
+// newSystemCommand returns `xinqiao system`: which of the department's systems may call its node.
+func newSystemCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "system",
+		Short: "Which of this department's systems may call its node: list, reload",
+	}
+	cmd.AddCommand(newSystemList(), newSystemReload())
+	return cmd
+}
+
+func newSystemList() *cobra.Command {
+	var own ownNode
+	cmd := &cobra.Command{
+		Use:     "list --config FILE",
+		Short:   "List the systems that the running node lets in, and until when",
+		Example: "  xinqiao system list --config node.yaml",
+		Args:    usageArgs(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			list, err := askOwn[[]node.Caller](cmd, own, "/systems", nil)
+			if err != nil {
+				return err
+			}
+			return show(cmd, list, func(w io.Writer) {
+				fmt.Fprintln(w, "SYSTEM\tKNOWN BY\tUNTIL\tSCOPES\tUNIT")
+				for _, s := range list {
+					until := s.Ends.Local().Format("2006-01-02 15:04 MST")
+					if s.Ends.Before(time.Now()) {
+						until += " (ended)"
+					}
+					fmt.Fprintf(w, "%s\t%s\t%s\t%v\t%s\n", s.Name, knownBy(s), until, s.Scopes, s.Unit)
+				}
+			})
+		},
+	}
+	own.add(cmd)
+	return cmd
+}
+
+func knownBy(s node.Caller) string {
+	var all []string
+	if s.Certificates > 0 {
+		all = append(all, "certificate")
+	}
+	switch {
+	case s.Token && s.Signature:
+		all = append(all, "token or signature")
+	case s.Token:
+		all = append(all, "token")
+	case s.Signature:
+		all = append(all, "signature")
+	}
+	return strings.Join(all, " with ")
+}
+
+func newSystemReload() *cobra.Command {
+	var own ownNode
+	cmd := &cobra.Command{
+		Use:   "reload --config FILE",
+		Short: "Have the running node take the systems as its configuration has them now",
+		Long: `Have the running node read systems in its configuration again, with their keys and certificates.
+Once this returns, no request begins with a token, key or certificate that was taken out. The other
+systems notice nothing, and no other node is needed. A file with a mistake in it changes nothing.`,
+		Example: "  xinqiao system reload --config node.yaml",
+		Args:    usageArgs(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := askOwn[node.SystemsChange](cmd, own, "/systems/reload", nil)
+			if err != nil {
+				return fmt.Errorf("the systems were not read again, so whoever could call still can: %w", err)
+			}
+			fmt.Fprintf(cmd.ErrOrStderr(), "the node has read %s\n", c.File)
+			return show(cmd, c, func(w io.Writer) { printReread(w, c.Added, c.Changed, c.Removed) })
+		},
+	}
+	own.add(cmd)
+	return cmd
+}

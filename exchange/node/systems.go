@@ -1,0 +1,154 @@
+package node
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/hex"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"os"
+	"reflect"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/api"
+)
+
+// readSystems reads the configured systems into the form the API compares with.
+func (c Config) readSystems() ([]api.System, error) {
+	list := make([]api.System, len(c.Systems))
+	for i, s := range c.Systems {
+		var err error
+		if list[i], err = s.read(); err != nil {
+			return nil, fmt.Errorf("system %s: %w", s.Name, err)
+		}
+	}
+	return list, nil
+}
+
+func (s System) read() (api.System, error) {
+	until, err := time.Parse(time.RFC3339, s.Expires)
+	if err != nil {
+		return api.System{}, fmt.Errorf("expires: %w", err)
+	}
+	sys := api.System{Name: s.Name, Signed: s.Signed, Scopes: s.Scopes, Expires: until.UTC(), Rate: s.Rate, Unit: s.Unit}
+	if sys.Rate == 0 {
+		sys.Rate = DefaultRate
+	}
+	if s.Token != "" {
+		hash, err := hex.DecodeString(s.Token)
+		// Zeros stand in the example. They would read as no token, and let a certificate alone do.
+		if err != nil || len(hash) != gm.HashSize || gm.Digest(hash) == (gm.Digest{}) {
+			return api.System{}, errors.New("token_sm3 is not the SM3 hash of a token, in 64 hexadecimal digits")
+		}
+		sys.TokenHash = gm.Digest(hash)
+	}
+	if s.Key != "" {
+		file, err := os.ReadFile(s.Key)
+		if err == nil {
+			sys.Key, err = gm.ParsePublicPEM(file)
+		}
+		if err != nil {
+			return api.System{}, fmt.Errorf("key: %w", err)
+		}
+	}
+	for _, path := range s.Certificates {
+		c, err := readClientCertificate(path)
+		if err != nil {
+			return api.System{}, fmt.Errorf("certificates: %w", err)
+		}
+		sys.Certificates = append(sys.Certificates, c)
+	}
+	return sys, nil
+}
+
+func readClientCertificate(path string) (*x509.Certificate, error) {
+	file, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	block, _ := pem.Decode(exchange.Typed(file))
+	if block == nil || block.Type != "CERTIFICATE" {
+		return nil, fmt.Errorf("%s does not begin with a certificate in PEM form; the private key stays with the system", path)
+	}
+	c, err := x509.ParseCertificate(block.Bytes)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w; TLS 1.3 takes P-256 or RSA here, and an SM2 public key goes under key", path, err)
+	}
+	return c, nil
+}
+
+// Caller is a system that may call, as its administrator sees it.
+type Caller struct {
+	Name         string        `json:"name"`
+	Unit         exchange.Unit `json:"unit,omitempty"`
+	Token        bool          `json:"token"`        // its token is accepted
+	Signature    bool          `json:"signature"`    // its signature is
+	Certificates int           `json:"certificates"` // of which it has to show one, if there are any
+	Scopes       []api.Scope   `json:"scopes"`
+	Ends         time.Time     `json:"ends"` // by its expiry or its last certificate
+}
+
+// Systems returns who may call now, whatever the configuration's file says by now.
+func (n *Node) Systems(context.Context) ([]Caller, error) {
+	list := []Caller{}
+	for _, s := range n.api.Systems() {
+		list = append(list, Caller{Name: s.Name, Unit: s.Unit, Token: s.TokenHash != gm.Digest{} && !s.Signed, Signature: !s.Key.IsZero(),
+			Certificates: len(s.Certificates), Scopes: s.Scopes, Ends: s.Ends()})
+	}
+	return list, nil
+}
+
+// SystemsChange names the systems that ReloadSystems has done something about.
+type SystemsChange struct {
+	File    string   `json:"file"` // that the node has read
+	Added   []string `json:"added,omitempty"`
+	Changed []string `json:"changed,omitempty"`
+	Removed []string `json:"removed,omitempty"`
+}
+
+// ReloadSystems reads the file that the node was started with again, and takes its systems and
+// nothing else. It needs no quorum: a stolen token has to end while the other nodes are out of reach too.
+// When anything in the file is at fault, all systems stay as they were.
+func (n *Node) ReloadSystems(context.Context) (SystemsChange, error) {
+	n.reloading.Lock()
+	defer n.reloading.Unlock()
+	cfg, err := Load(n.cfg.file)
+	if err != nil {
+		return SystemsChange{}, err
+	}
+	next, err := cfg.readSystems()
+	if err != nil {
+		return SystemsChange{}, err
+	}
+	before := n.api.Systems()
+	if err := n.api.Admit(next); err != nil {
+		return SystemsChange{}, err
+	}
+	c := compareSystems(before, next)
+	c.File = cfg.file
+	n.log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed)
+	return c, nil
+}
+
+func compareSystems(before, next []api.System) (c SystemsChange) {
+	find := func(list []api.System, name string) int {
+		return slices.IndexFunc(list, func(s api.System) bool { return s.Name == name })
+	}
+	for _, s := range next {
+		if i := find(before, s.Name); i < 0 {
+			c.Added = append(c.Added, s.Name)
+		} else if !reflect.DeepEqual(before[i], s) {
+			c.Changed = append(c.Changed, s.Name)
+		}
+	}
+	for _, s := range before {
+		if find(next, s.Name) < 0 {
+			c.Removed = append(c.Removed, s.Name)
+		}
+	}
+	return c
+}
