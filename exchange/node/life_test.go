@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -183,12 +184,15 @@ func (n *network) restart(t *testing.T, answer exchange.Answer) {
 // holdIndex has the search index of a department that starts stop with half of the details, while more
 // rows are there.
 func (n *network) holdIndex(dept exchange.Dept) (goOn func()) {
-	held, half := make(chan struct{}), false
+	held, half := make(chan struct{}), new(atomic.Bool)
 	fn := func(at exchange.Dept, point string) {
 		if at != dept {
 			return
 		}
-		if half = half || point == "feed-half"; half && point == "rows-alone" {
+		if point == "feed-half" {
+			half.Store(true)
+		}
+		if half.Load() && point == "rows-alone" {
 			<-held
 		}
 	}

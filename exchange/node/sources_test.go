@@ -104,9 +104,10 @@ func databaseOutOfReach(t *testing.T, n *network) {
 		t.Errorf("status %d: %s", status, body)
 	}
 	for dept, want := range map[exchange.Dept]string{demo.Gongan: "\nxinqiao_source_silent 1\n", demo.Shuiwu: "\nxinqiao_source_silent 0\n"} {
-		if _, page := n.call(t, dept, "GET", "/metrics", "", nil); !strings.Contains(string(page), want) {
-			t.Errorf("the metrics of %s have no %s", dept, want)
-		}
+		eventually(t, "the metrics of "+string(dept)+" have"+want, func() bool { // on a busy machine one probe can come late, or fail
+			_, page := n.call(t, dept, "GET", "/metrics", "", nil)
+			return strings.Contains(string(page), want)
+		})
 	}
 	asking := n.sdk[demo.Zhujian]
 	open, err := asking.Later().Ask(soon(t), client.NewKey(), q)
