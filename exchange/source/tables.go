@@ -223,7 +223,7 @@ func (t Table) text(raw []byte) ([]byte, error) {
 	if err == nil && bytes.ContainsRune(text, utf8.RuneError) {
 		err = fmt.Errorf("it is not in %s", encodingGB)
 	}
-	return text, err
+	return exchange.Typed(text), err
 }
 
 // parse reads the rows. Its errors quote no cell.

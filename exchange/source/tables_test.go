@@ -154,6 +154,7 @@ func TestTablesInGB18030(t *testing.T) {
 		is             error
 	}{
 		"as named":        {"gb18030", gb, nil},
+		"with its mark":   {"gb18030", "\x84\x31\x95\x33" + gb, nil},
 		"not named":       {"", gb, source.ErrAnswer},
 		"UTF-8 after all": {"gb18030", text, source.ErrAnswer},
 		"neither":         {"gb18030", gb + "\xff\xff", source.ErrAnswer},
