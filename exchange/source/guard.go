@@ -36,7 +36,7 @@ type guard struct {
 	until  time.Time // nobody asks before
 }
 
-func newGuard() guard { return guard{places: make(chan struct{}, atOnce), by: map[exchange.Dept]int{}} }
+func newGuard(places chan struct{}) guard { return guard{places: places, by: map[exchange.Dept]int{}} }
 
 // pass runs ask within the time given, unless the source rests.
 func (g *guard) pass(caller context.Context, by exchange.Dept, within time.Duration, clock func() time.Time, ask func(context.Context) error) (err error) {

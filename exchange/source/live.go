@@ -75,6 +75,7 @@ type attached struct {
 	about   exchange.SubjectKind // whose identifiers it takes: nobody else has a record
 	records *schema.Records
 	guard   guard
+	probes  guard // with the same places: what fails about nobody rests no question about somebody
 }
 
 const (
@@ -105,7 +106,8 @@ func openLive(name string, c Config, o Office) (*live, error) {
 			return nil, fmt.Errorf("%w: %w", ErrMapping, err)
 		}
 		items = append(items, o.Items[i])
-		l.items[item] = &attached{CatalogueItem: o.Items[i], about: about, records: records, guard: newGuard()}
+		places := make(chan struct{}, atOnce)
+		l.items[item] = &attached{CatalogueItem: o.Items[i], about: about, records: records, guard: newGuard(places), probes: newGuard(places)}
 	}
 	if l.system, err = k.open(o.Engine, items); err != nil {
 		return nil, err
@@ -147,7 +149,7 @@ func (l *live) issue(ctx context.Context, item *attached, by exchange.Dept, subj
 	if err != nil {
 		return material.Material{}, err
 	}
-	fields, err := l.ask(ctx, item, by, subject.ID)
+	fields, err := l.ask(ctx, item, &item.guard, by, subject.ID)
 	if err != nil {
 		return material.Material{}, err
 	}
@@ -157,9 +159,9 @@ func (l *live) issue(ctx context.Context, item *attached, by exchange.Dept, subj
 
 // ask returns an identifier's values in the catalogue's order. Whatever the system
 // answers, they are those of the subject asked about and conform to the item's schema.
-func (l *live) ask(ctx context.Context, item *attached, by exchange.Dept, id string) ([]material.FieldValue, error) {
+func (l *live) ask(ctx context.Context, item *attached, g *guard, by exchange.Dept, id string) ([]material.FieldValue, error) {
 	var found record
-	err := item.guard.pass(ctx, by, l.within, l.office.Clock, func(ctx context.Context) (err error) {
+	err := g.pass(ctx, by, l.within, l.office.Clock, func(ctx context.Context) (err error) {
 		if found, err = l.system.find(ctx, item.CatalogueItem, id); err == nil && found.subject == id {
 			found.values, err = l.withFiles(ctx, item, found.values)
 		}
@@ -230,7 +232,7 @@ func nobody(kind exchange.SubjectKind) string {
 
 func (l *live) probe(ctx context.Context, item exchange.Item) error {
 	a := l.items[item]
-	if _, err := l.ask(ctx, a, a.Holder, nobody(a.about)); !errors.Is(err, ErrNoRecord) {
+	if _, err := l.ask(ctx, a, &a.probes, a.Holder, nobody(a.about)); !errors.Is(err, ErrNoRecord) {
 		return err
 	}
 	return nil

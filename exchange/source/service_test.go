@@ -475,6 +475,33 @@ func TestSlowItem(t *testing.T) {
 	}
 }
 
+// TestProbesRestNobody: a register that fails on the number of nobody alone goes on answering about people.
+func TestProbesRestNobody(t *testing.T) {
+	t.Parallel()
+	srv := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.Contains(r.URL.Path, wife().ID) {
+			panic(http.ErrAbortHandler)
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = io.WriteString(w, `{"code":"NO_RECORD"}`)
+	}))
+	t.Cleanup(srv.Close)
+	s := service(t, srv.Listener.Addr().String())
+	s.Items[household] = source.Question{About: exchange.Person, Path: "/v1/households/{subject}", Subject: "/id", Fields: map[exchange.Field]string{"members": "/members"}}
+	d, err := attach(t, newKeys(t), source.Config{Service: s}, &clock{now: now()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 5 {
+		if d.Probe(t.Context()) == nil {
+			t.Fatal("the probe finds nothing wrong")
+		}
+	}
+	if _, err := d.Fetch(t.Context(), permit(t, "minzheng", household), wife()); !errors.Is(err, source.ErrNoRecord) {
+		t.Error(err)
+	}
+}
+
 // TestServiceConfig: what is wrong is said before the node serves.
 func TestServiceConfig(t *testing.T) {
 	t.Parallel()
