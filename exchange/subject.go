@@ -97,6 +97,12 @@ func (s Subject) Check(p Population) *Error {
 	return nil
 }
 
+// Has reports whether id can be that of a person or an organisation of the population. A search for
+// a number with a slip in it would find nothing, which reads as if nobody had asked.
+func (p Population) Has(id string) bool {
+	return Subject{Kind: Person, ID: id}.Check(p) == nil || Subject{Kind: Organisation, ID: id}.Check(p) == nil
+}
+
 // CitizenCheck returns the check character of the first 17 digits of a citizen
 // identification number (GB 11643, ISO 7064 MOD 11-2).
 func CitizenCheck(digits string) byte {

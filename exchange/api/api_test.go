@@ -575,6 +575,9 @@ func TestLedgerRows(t *testing.T) {
 	if r.query.Subject != subject || r.query.Page.Limit != 50 {
 		t.Errorf("subject search: %+v", r.query.Page)
 	}
+	if w := r.call(t, "POST", "/api/v1/ledger/entries/search", `{"subject":"`+subject[:17]+`x"}`); w.Code != http.StatusBadRequest {
+		t.Errorf("a number that can be nobody's is searched for: %d", w.Code)
+	}
 	if strings.Contains(r.log.String(), subject) {
 		t.Error("the subject was logged")
 	}

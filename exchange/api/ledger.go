@@ -46,7 +46,7 @@ func (s *server) search(w http.ResponseWriter, r *http.Request, sys System) erro
 }
 
 func (s *server) page(w http.ResponseWriter, r *http.Request, sys System, in LedgerSearch) error {
-	q, err := in.noun()
+	q, err := in.noun(s.cfg.Population)
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func (s *server) feed(w http.ResponseWriter, r *http.Request, _ System) error {
 	return reply(w, http.StatusOK, s.toPage(r, rows, ""))
 }
 
-func (in LedgerSearch) noun() (exchange.LedgerQuery, error) {
+func (in LedgerSearch) noun(people exchange.Population) (exchange.LedgerQuery, error) {
 	q := exchange.LedgerQuery{Dept: in.Department, Kind: in.Kind, From: in.From, To: in.To, Item: in.Item, Purpose: in.Purpose, Case: in.Case, Operator: in.Operator, Unit: in.Unit, Authority: in.Authority, Reason: in.Reason,
 		Subject: in.Subject, Page: exchange.Page{Cursor: in.Cursor, Limit: in.Limit}}
 	bad := func(name, what string) (exchange.LedgerQuery, error) {
@@ -125,8 +125,8 @@ func (in LedgerSearch) noun() (exchange.LedgerQuery, error) {
 		return bad("operator", "is not an operator's identifier")
 	case in.Unit != "" && !in.Unit.Valid():
 		return bad("unit", "is not the name of a unit")
-	case in.Subject != "" && (len(in.Subject) != 18 || !only(in.Subject, "")):
-		return bad("subject", "is not an identifier of 18 characters")
+	case in.Subject != "" && !people.Has(in.Subject):
+		return bad("subject", "is not an identifier of 18 characters, letters in upper case, or its check character does not fit")
 	case len(in.Cursor) > 256 || !only(in.Cursor, "._~=-"):
 		return bad("cursor", "is not one that this node gave")
 	case in.Limit < 1 || in.Limit > maxLimit:

@@ -156,7 +156,7 @@ func TestInABrowser(t *testing.T) {
 	wants("search", "Denied", "2 of 8 entries")
 	shot(t, ctx, "ledger-en")
 
-	run(t, ctx, chromedp.SetValue(chromedp.CSS("#subject"), "990102198808080037"), chromedp.Click(chromedp.CSS("#about")), chromedp.WaitVisible(chromedp.CSS("#older")))
+	run(t, ctx, chromedp.SetValue(chromedp.CSS("#subject"), "99010219880808028X"), chromedp.Click(chromedp.CSS("#about")), chromedp.WaitVisible(chromedp.CSS("#older")))
 	shot(t, ctx, "person-en")
 
 	run(t, ctx, chromedp.EmulateViewport(375, 800))

@@ -38,9 +38,10 @@ type Login interface {
 
 // Config is what the console needs. Fields are required unless said otherwise.
 type Config struct {
-	Self   exchange.Dept // whose node this is
-	Ledger Ledger
-	Login  Login
+	Self       exchange.Dept       // whose node this is
+	Population exchange.Population // zero: real people
+	Ledger     Ledger
+	Login      Login
 	// Admits reports whether an officer may read now. It is asked with each request: a
 	// session lasts no longer than its officer's key.
 	Admits func(ctx context.Context, officer string) bool

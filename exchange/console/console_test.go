@@ -534,13 +534,13 @@ func TestSearchForAPerson(t *testing.T) {
 	t.Parallel()
 	r := newReplica(t, 4)
 	g := newRig(t, r)
-	const id = "99010219880808003X"
+	const id = "99010219880808028X"
 	if w := g.do(t, "POST", "/console/ledger", url.Values{"subject": {id}}); w.Code != 303 || r.query.Subject != "" {
 		t.Errorf("without a session: %d", w.Code)
 	}
 	g.enter(t)
 	r.next = "c2"
-	w := g.do(t, "POST", "/console/ledger", url.Values{"subject": {" 990102 19880808 003x "}, "cursor": {"c1"}})
+	w := g.do(t, "POST", "/console/ledger", url.Values{"subject": {" 990102 19880808 028x "}, "cursor": {"c1"}})
 	if diff := cmp.Diff(exchange.LedgerQuery{Subject: id, Page: exchange.Page{Cursor: "c1", Limit: 50}}, r.query); diff != "" || r.officer != "auditor" {
 		t.Errorf("%q searches: %s", r.officer, diff)
 	}
@@ -556,7 +556,7 @@ func TestSearchForAPerson(t *testing.T) {
 		t.Error("the number stands in the log")
 	}
 	r.query = exchange.LedgerQuery{}
-	for _, bad := range []string{"", "990102", "<script>alert(1)</script>", id + "1"} {
+	for _, bad := range []string{"", "990102", "<script>alert(1)</script>", id + "1", strings.Replace(id, "1988", "1989", 1)} {
 		if w := g.do(t, "POST", "/console/ledger", url.Values{"subject": {bad}}); w.Code != 400 || strings.Contains(w.Body.String(), "<SCRIPT") {
 			t.Errorf("%q: %d", bad, w.Code)
 		}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,9 +17,6 @@ const (
 	pageSize  = 50
 	inputTime = "2006-01-02T15:04"
 )
-
-// identifierForm is that of identity numbers and of unified social credit codes.
-var identifierForm = regexp.MustCompile(`^[0-9A-Z]{18}$`)
 
 // timeView is a moment: Local for reading, UTC as its tooltip.
 type timeView struct{ Local, UTC string }
@@ -114,7 +110,7 @@ func (c *console) about(w http.ResponseWriter, r *http.Request) error {
 	}
 	id := strings.ToUpper(strings.Join(strings.Fields(r.PostForm.Get("subject")), "")) // as people copy it
 	view := ledgerView{Filtered: true, Outcomes: outcomes(), Kinds: kinds(), Person: person{ID: id}}
-	if !identifierForm.MatchString(id) {
+	if !c.cfg.Population.Has(id) {
 		view.Person.Bad = true
 		return c.page(w, r, http.StatusBadRequest, "ledger", view)
 	}

@@ -40,7 +40,7 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	pages, err := console.New(console.Config{Self: n.cfg.Department, Ledger: access{n, exchange.ByOfficer}, Login: n.codes, Admits: n.admits,
+	pages, err := console.New(console.Config{Self: n.cfg.Department, Population: n.cfg.Population, Ledger: access{n, exchange.ByOfficer}, Login: n.codes, Admits: n.admits,
 		Engines: []gm.Engine{n.id.engine, n.id.second}, Members: n.memberKeys, Explain: n.explain, Name: n.departmentName, Purpose: n.purposeName,
 		Catalogue: n.broker, Clock: n.clock, Log: n.log, Observe: n.metrics.observeRequest})
 	if err != nil {
