@@ -91,10 +91,7 @@ func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.He
 	if before, err := record.Encode(); err != nil || bytes.Equal(raw, before) {
 		return info, err
 	}
-	if err := b.heard(ctx, system, from, "narrowed", info); err != nil {
-		return info, err
-	}
-	change, err := b.supersede(ctx, id, raw)
+	change, err := b.supersede(ctx, id, raw, func() error { return b.heard(ctx, system, from, "narrowed", info) })
 	if err != nil {
 		return info, err
 	}
@@ -113,8 +110,9 @@ func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.He
 
 // supersede keeps the record that is to take the place of the present one, and returns the
 // change that says so. It is kept before, and for good: an entry that was given up may still
-// come, and without the record nobody could use the consent.
-func (b *Broker) supersede(ctx context.Context, id string, record []byte) (c ledger.FactChange, err error) {
+// come, and without the record nobody could use the consent. first is called once there is room
+// for another, and before any is taken.
+func (b *Broker) supersede(ctx context.Context, id string, record []byte, first func() error) (c ledger.FactChange, err error) {
 	var own authorityRecord
 	if _, err := b.load(kindAuthority, []byte(id), &own); err != nil {
 		return c, err
@@ -129,6 +127,9 @@ func (b *Broker) supersede(ctx context.Context, id string, record []byte) (c led
 	if len(present.Wider()) >= ledger.MaxNarrowings || len(own.Narrower) >= 4*ledger.MaxNarrowings {
 		return c, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Narrow",
 			Msg: "the consent was narrowed too often", Hint: "withdraw it and register another"}
+	}
+	if err := first(); err != nil {
+		return c, err
 	}
 	at := slices.IndexFunc(own.Narrower, func(o authority.Opening) bool { return bytes.Equal(o.Record, record) })
 	if at < 0 {

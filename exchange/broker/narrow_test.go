@@ -106,8 +106,12 @@ func TestNarrowRefuses(t *testing.T) {
 		for n := range ledger.MaxNarrowings {
 			w.narrow(id, exchange.Narrowing{NotAfter: w.now().Add(time.Duration(48-n) * time.Hour)})
 		}
-		if _, err := a.Narrow(t.Context(), "counter", id, atWindow, oneField()); !exchange.Is(err, exchange.Conflict) {
+		heard := len(w.viewings(asker))
+		if _, err := a.Narrow(t.Context(), "counter", id, exchange.Heard{By: boss}, oneField()); !exchange.Is(err, exchange.Conflict) {
 			t.Errorf("once too often: %v", err)
+		}
+		if len(w.viewings(asker)) != heard {
+			t.Error("what was refused is on record as done")
 		}
 		w.settled(id, "k")
 	})
@@ -202,7 +206,7 @@ func TestCalledNarrower(t *testing.T) {
 				w.ok(err)
 				now := was
 				now.Views = append([]exchange.ItemView{more}, was.Views...)
-				change := must[ledger.FactChange](t)(b.supersede(t.Context(), id, must[[]byte](t)(now.Encode())))
+				change := must[ledger.FactChange](t)(b.supersede(t.Context(), id, must[[]byte](t)(now.Encode()), func() error { return nil }))
 				change.NotAfter, change.MaxReads = now.NotAfter, now.Use.MaxReads
 				w.ok(b.append(t.Context(), "test", must[ledger.Entry](t)(b.factEntry(change))))
 				for _, views := range [][]exchange.View{{more.View}, {value("marital_status")}} {

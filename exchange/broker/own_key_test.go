@@ -316,7 +316,7 @@ func TestOwnKeyNarrowed(t *testing.T) {
 		wide := w.request(question(id)).Authority
 		r := must[authority.Record](t)(authority.Decode(wide.Record))
 		r.Use.MaxReads = 4
-		change := must[ledger.FactChange](t)(b.supersede(t.Context(), id, must[[]byte](t)(r.Encode())))
+		change := must[ledger.FactChange](t)(b.supersede(t.Context(), id, must[[]byte](t)(r.Encode()), func() error { return nil }))
 		change.NotAfter, change.MaxReads = r.NotAfter, r.Use.MaxReads
 		w.ok(b.append(t.Context(), "test", must[ledger.Entry](t)(b.factEntry(change))))
 		signed := w.request(question(id))
