@@ -13,7 +13,6 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/catalogue"
 )
 
@@ -164,19 +163,6 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, question g
 	}
 	msg, err := sign(key, grounds.DomainRequest, r)
 	return asked{Question: question, ID: id, Request: msg, Expires: r.Expires}, err
-}
-
-// vouch takes the ticket of somebody on the roster who asks or, supervising, approves.
-// Who may do both asks in the other role. Somebody without a ticket is named all the
-// same: the holder denies, and that is recorded.
-func (b *Broker) vouch(o exchange.Operator, supervising bool) operatorProof {
-	p := operatorProof{Operator: o}
-	for _, t := range b.cfg.Roster() {
-		if t.Operator == o && (p.Role == "" || (t.Role == policy.Supervisor) == supervising) {
-			p.Role, p.Salt, p.Key, p.Unit = t.Role, t.Salt, t.Key, t.Unit
-		}
-	}
-	return p
 }
 
 // findHolder makes sure that the question can reach anyone.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
@@ -218,7 +217,7 @@ func (b *Broker) newConsent(ctx context.Context, system string, id ledger.ID, f 
 		}
 	}
 	if f.Signature == nil {
-		if err := b.witnessed("broker.Register", f.Officers); err != nil {
+		if err := b.witnessed(ctx, "broker.Register", f.Officers); err != nil {
 			return registered{}, err
 		}
 	}
@@ -233,21 +232,6 @@ func (b *Broker) newConsent(ctx context.Context, system string, id ledger.ID, f 
 		}
 	}
 	return b.keepRecord(id, record)
-}
-
-// witnessed refuses officers who are not two people of this department's roster. The holder takes its
-// word for them, so an officer who invents a colleague would forge a consent alone.
-func (b *Broker) witnessed(op string, officers []exchange.Operator) error {
-	var seen []authority.Ticket
-	for i, o := range officers {
-		p := b.vouch(o, false)
-		if t := p.Ticket(); p.Role == "" || slices.ContainsFunc(seen, t.SamePerson) {
-			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: fmt.Sprintf("/officers/%d", i),
-				Msg: "not on this department's roster, or the same person as another officer", Hint: "name the two who were there, as operators in node.yaml has them"}
-		}
-		seen = append(seen, p.Ticket())
-	}
-	return nil
 }
 
 // keepRecord makes a record of authority durable, with the entry that commits to it.

@@ -21,7 +21,7 @@ func (b *Broker) RegisterDeceased(ctx context.Context, system, key string, f exc
 		if err := b.mayAsk(ctx, system, f.Covered); err != nil {
 			return registered{}, err
 		}
-		if err := b.witnessed(op, f.Officers); err != nil {
+		if err := b.witnessed(ctx, op, f.Officers); err != nil {
 			return registered{}, err
 		}
 		law, err := b.Law(ctx)

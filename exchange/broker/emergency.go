@@ -21,14 +21,14 @@ func (b *Broker) Declare(ctx context.Context, system, key string, f exchange.Eme
 }
 
 func (b *Broker) newEmergency(ctx context.Context, id ledger.ID, f exchange.EmergencyForm) (registered, error) {
-	bad := func(pointer, msg, hint string, err error) (registered, error) {
-		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Declare", Pointer: pointer, Msg: msg, Hint: hint, Err: err}
+	const op = "broker.Declare"
+	officer, err := b.serving(ctx, op, "/officer", f.Officer, false)
+	if err != nil {
+		return registered{}, err
 	}
-	officer, second := b.vouch(f.Officer, false), b.vouch(f.Second, true)
-	for pointer, p := range map[string]operatorProof{"/officer": officer, "/second": second} {
-		if p.Role == "" {
-			return bad(pointer, "not on this department's roster", "two people of the roster declare an emergency", nil)
-		}
+	second, err := b.serving(ctx, op, "/second", f.Second, true)
+	if err != nil {
+		return registered{}, err
 	}
 	salt, err := b.cfg.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+subjectKey(f.Subject)))
 	if err != nil {
@@ -38,9 +38,10 @@ func (b *Broker) newEmergency(ctx context.Context, id ledger.ID, f exchange.Emer
 	if err != nil {
 		return registered{}, err
 	}
-	record, err := authority.FromEmergency(id, b.cfg.Self, f, officer.Ticket(), second.Ticket(), salt, law, b.cfg.Clock())
+	record, err := authority.FromEmergency(id, b.cfg.Self, f, officer, second, salt, law, b.cfg.Clock())
 	if err != nil {
-		return bad("", err.Error(), "see the API description for what an emergency must say", err)
+		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
+			Hint: "see the API description for what an emergency must say", Err: err}
 	}
 	tag := record.Tag(b.cfg.Engine)
 	if err := b.mayDeclare(ctx, f, tag, law); err != nil {

@@ -99,18 +99,20 @@ func TestLiesAboutStrikes(t *testing.T) {
 	t.Run("denied as struck off", func(t *testing.T) {
 		t.Parallel()
 		c.play(t, func(t *testing.T, w *world) {
+			id := w.consent(5)
 			w.strike(asker, boss)
 			w.lies(saying(exchange.DenyOperator, ""))
-			must[exchange.Answer](t)(w.askWith("k", question(w.consent(5))))
+			must[exchange.Answer](t)(w.askWith("k", question(id)))
 			w.wantConvicted("on the roster", verify.ReasonDecision)
 		})
 	})
 	t.Run("answered on the roster", func(t *testing.T) {
 		t.Parallel()
 		c.play(t, func(t *testing.T, w *world) {
+			id := w.consent(5)
 			w.strike(asker, handler)
 			w.lies(lie{body: hides})
-			must[exchange.Answer](t)(w.askWith("k", question(w.consent(5))))
+			must[exchange.Answer](t)(w.askWith("k", question(id)))
 			w.wantConvicted("struck off", verify.ReasonBasis)
 		})
 	})
@@ -118,10 +120,11 @@ func TestLiesAboutStrikes(t *testing.T) {
 		t.Parallel()
 		c.play(t, func(t *testing.T, w *world) {
 			next := w.signedRoster(asker, 5, w.sites[asker].tickets[0])
+			id := w.consent(5)
 			w.strike(asker, handler)
 			w.publish(asker, next)
 			w.lies(lie{body: hides})
-			must[exchange.Answer](t)(w.askWith("k", question(w.consent(5))))
+			must[exchange.Answer](t)(w.askWith("k", question(id)))
 			w.wantJudged("") // until somebody shows the strike
 			w.wantConvicted("with the strike", verify.ReasonBasis, w.changes(ledger.FactRoster, ledger.Strike)...)
 		})

@@ -46,7 +46,7 @@ func (b *Broker) keepGiven(id ledger.ID, r authority.Record) error {
 // withdrawn, the newest first. That somebody has looked for them is recorded before anything is
 // shown.
 func (b *Broker) Given(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
-	by, err := b.seeker(q)
+	by, err := b.seeker(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -83,13 +83,13 @@ func (b *Broker) Given(ctx context.Context, system string, q exchange.GivenSearc
 
 // seeker returns what a viewing keeps of who looks for a person's consents. A system alone has no
 // reason to: it says which officer has, or what shows that the person does so themselves.
-func (b *Broker) seeker(q exchange.GivenSearch) (map[string]string, error) {
+func (b *Broker) seeker(ctx context.Context, q exchange.GivenSearch) (map[string]string, error) {
 	bad := func(pointer, msg, hint string) error {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Given", Pointer: pointer, Msg: msg, Hint: hint}
 	}
 	switch q.Channel {
 	case "window":
-		return map[string]string{"consents": q.Channel, exchange.LookedBy: string(q.Officer)}, b.onRoster("broker.Given", q.Officer)
+		return map[string]string{"consents": q.Channel, exchange.LookedBy: string(q.Officer)}, b.onRoster(ctx, "broker.Given", q.Officer)
 	case "authenticated":
 		if len(q.Evidence) == 0 {
 			return nil, bad("/evidence", "nothing shows that the person has logged in", "send the SM3 of what the log-in gave, and keep that; at a window, name the officer")
@@ -97,15 +97,6 @@ func (b *Broker) seeker(q exchange.GivenSearch) (map[string]string, error) {
 		return map[string]string{"consents": q.Channel, "evidence": strings.Join(q.Evidence, " ")}, nil
 	}
 	return nil, bad("/channel", "neither window nor authenticated", "say how the person has come")
-}
-
-// onRoster refuses an officer of whom this department's roster knows nothing.
-func (b *Broker) onRoster(op string, officer exchange.Operator) error {
-	if b.vouch(officer, false).Role != "" {
-		return nil
-	}
-	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: "/officer",
-		Msg: "not on this department's roster", Hint: "name who does this, as operators in node.yaml has them"}
 }
 
 // givenNow returns a consent as it stands, and whether there is anything left to withdraw.

@@ -22,14 +22,11 @@ func (b *Broker) heard(ctx context.Context, system string, from exchange.Heard, 
 			Hint: "an identifier from this department's roster; a system in which people log in themselves needs none, and the scope portal"}
 	}
 	if len(b.cfg.Roster()) > 0 {
-		if err := b.onRoster(op, from.By); err != nil {
+		if err := b.onRoster(ctx, op, from.By); err != nil {
 			return err
 		}
 	}
-	r, _, err := b.ownRecord(ctx, info.ID)
-	if err != nil {
-		return err
-	}
+	// Without the person's mark: beside the consent, it would say whom an access was about after its erasure.
 	return b.view(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: exchange.BySystem, By: system,
-		For: map[string]string{"authority": info.ID, "done": done, exchange.LookedBy: string(from.By)}}, r.Subject.ID, always)
+		For: map[string]string{"authority": info.ID, "done": done, exchange.LookedBy: string(from.By)}}, "", always)
 }

@@ -45,7 +45,7 @@ func TestWhoHasHeard(t *testing.T) {
 				t.Fatalf("%s: %d viewings, %d before", done, len(list), before)
 			}
 			v := must[exchange.Viewing](t)(b.Viewed(list[before].ID, exchange.Viewing{}))
-			if v.By != "counter" || v.For["officer"] != string(handler) || v.For["authority"] != id || v.For["done"] != done || v.For["person"] == "" {
+			if v.By != "counter" || v.For["officer"] != string(handler) || v.For["authority"] != id || v.For["done"] != done || v.For["person"] != "" {
 				t.Errorf("on record is %+v", v)
 			}
 			id = w.consent(5)

@@ -373,7 +373,12 @@ func (b *Broker) DeferNotice(ctx context.Context, system, id string, d exchange.
 			return false, noticeField("/reason", "the law knows no such reason to withhold a notice", "confidentiality or obstructs_duty; otherwise tell the person")
 		case !d.Until.After(now) || d.Until.After(law.NoticeDeferred.From(now)):
 			return false, noticeField("/until", "the date is over, or more than "+law.NoticeDeferred.String()+" ahead", "name the date on which the reason is looked at again")
-		case b.vouch(d.Supervisor, true).Role != policy.Supervisor:
+		}
+		approver, err := b.serving(ctx, "broker.Notices", "/supervisor", d.Supervisor, true)
+		if err != nil {
+			return false, err
+		}
+		if approver.Role != policy.Supervisor {
 			return false, noticeField("/supervisor", "nobody of that name is on this department's roster as a supervisor", "have a supervisor approve it")
 		}
 		n.Deferral = &said

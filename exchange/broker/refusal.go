@@ -83,7 +83,7 @@ func (b *Broker) silenced(ctx context.Context, system string, f exchange.Refusal
 // that they agree after all. Nobody is asked for that: who has said no is left in peace, and whoever
 // claims this stands on record.
 func (b *Broker) Reconsider(ctx context.Context, system string, officer exchange.Operator, f exchange.Refusal) error {
-	if err := b.onRoster("broker.Reconsider", officer); err != nil {
+	if err := b.onRoster(ctx, "broker.Reconsider", officer); err != nil {
 		return err
 	}
 	keys, err := b.refusalKeys(b.cfg.Self, f)

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"slices"
 	"testing"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -114,6 +115,40 @@ func TestOneKeyIsOnePerson(t *testing.T) {
 			if _, err := w.sites[asker].broker.RegisterDeceased(t.Context(), "counter", name, d); exchange.AsError(err).Pointer != "/officers/1" {
 				t.Errorf("a relative's application before %s: %v", name, err)
 			}
+		}
+	})
+}
+
+// TestSuspendedAtTheWindow: holders refuse the questions of who is suspended. What they take this
+// department's word for, its own node has to refuse.
+func TestSuspendedAtTheWindow(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		b, ctx, id := w.sites[asker].broker, t.Context(), w.consent(5)
+		answer := must[exchange.Answer](t)(w.askWith("k", question(id)))
+		w.strike(asker, handler)
+		w.strike(asker, boss)
+		size := w.sites[asker].ledger.Size()
+		fails := func(_ any, err error) error { return err }
+		for _, c := range []struct {
+			act, pointer string
+			err          error
+		}{
+			{"witness a consent", "/officers/0", fails(w.register("other", w.form(1)))},
+			{"witness a relative", "/officers/0", fails(b.RegisterDeceased(ctx, "counter", "dead", w.bereaved()))},
+			{"declare an emergency", "/officer", fails(w.declare(w.urgent("120-1")))},
+			{"look for consents", "/officer", fails(b.Given(ctx, "counter", exchange.GivenSearch{Subject: wife(), Channel: "window", Officer: handler}))},
+			{"end a refusal", "/officer", b.Reconsider(ctx, "counter", handler, exchange.Refusal{Provider: holder, Subject: wife(), Purposes: w.form(1).Purposes})},
+			{"narrow", "/officer", fails(b.Narrow(ctx, "counter", id, atWindow, oneField()))},
+			{"withdraw", "/officer", fails(b.Withdraw(ctx, "counter", id, atWindow, "x"))},
+			{"withhold a notice", "/supervisor", fails(b.DeferNotice(ctx, "counter", answer.ID, exchange.Deferral{Reason: exchange.ObstructsDuty, Until: w.now().Add(time.Hour), Supervisor: boss}))},
+		} {
+			if !exchange.Is(c.err, exchange.Invalid) || exchange.AsError(c.err).Pointer != c.pointer {
+				t.Errorf("they %s: %v", c.act, c.err)
+			}
+		}
+		if more := w.sites[asker].ledger.Size() - size; more != 0 {
+			t.Errorf("%d entries came of it", more)
 		}
 	})
 }
