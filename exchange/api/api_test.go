@@ -565,7 +565,7 @@ func TestLedgerRows(t *testing.T) {
 	if diff := cmp.Diff(want, r.query); diff != "" || r.system != "portal" {
 		t.Errorf("%s asks: %s", r.system, diff)
 	}
-	if len(page.Rows) != 2 || page.Next != "more" || page.Rows[0].Reasons[0].Text != "The rule does not permit this field in this mode." {
+	if len(page.Rows) != 2 || page.Next == "" || page.Rows[0].Reasons[0].Text != "The rule does not permit this field in this mode." {
 		t.Errorf("%s", w.Body)
 	}
 	if strings.Contains(w.Body.String(), "hidden/item") {

@@ -2,7 +2,6 @@ package api
 
 import (
 	"cmp"
-	"encoding/base64"
 	"net/http"
 	"net/url"
 	"slices"
@@ -52,7 +51,7 @@ func limitOf(s string) (int, error) {
 
 func itemKey(c exchange.CatalogueItem) string { return string(c.Holder) + " " + string(c.Item) }
 
-func (s *server) catalogue(w http.ResponseWriter, r *http.Request, _ System) error {
+func (s *server) catalogue(w http.ResponseWriter, r *http.Request, sys System) error {
 	q, err := query(r, "", "q", "cursor", "limit")
 	if err != nil {
 		return err
@@ -61,15 +60,16 @@ func (s *server) catalogue(w http.ResponseWriter, r *http.Request, _ System) err
 	if err != nil {
 		return err
 	}
-	after, err := base64.RawURLEncoding.DecodeString(q.Get("cursor"))
+	l := s.listing(sys, "catalogue", q.Get("q"))
+	after, err := l.place(q.Get("cursor"))
 	if err != nil {
-		return invalid(exchange.CodeField, "/cursor", "the cursor is not one that this node gave")
+		return err
 	}
 	items, err := s.cfg.Catalogue.Catalogue(r.Context())
 	if err != nil {
 		return err
 	}
-	from, known := slices.BinarySearchFunc(items, string(after), func(c exchange.CatalogueItem, key string) int { return cmp.Compare(itemKey(c), key) })
+	from, known := slices.BinarySearchFunc(items, after, func(c exchange.CatalogueItem, key string) int { return cmp.Compare(itemKey(c), key) })
 	if known {
 		from++
 	}
@@ -80,7 +80,7 @@ func (s *server) catalogue(w http.ResponseWriter, r *http.Request, _ System) err
 			continue
 		}
 		if len(page.Items) == limit {
-			page.Next = base64.RawURLEncoding.EncodeToString([]byte(itemKey(page.Items[limit-1])))
+			page.Next = l.cursor(itemKey(page.Items[limit-1]))
 			break
 		}
 		page.Items = append(page.Items, c)

@@ -36,7 +36,7 @@ func BenchmarkCatalogue(b *testing.B) {
 		item.Item = exchange.Item(fmt.Sprintf("many/record-%05d", i))
 		r.items = append(r.items, item)
 	}
-	for name, query := range map[string]string{"page": "limit=50&cursor=bWluemhlbmcgbWFueS9yZWNvcmQtMDkwMDA", "search": "q=nowhere"} {
+	for name, query := range map[string]string{"page": "limit=50&cursor=" + r.next(b, "/api/v1/catalogue?limit=200"), "search": "q=nowhere"} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				req := httptest.NewRequestWithContext(b.Context(), http.MethodGet, "/api/v1/catalogue?"+query, nil)

@@ -197,6 +197,8 @@ type Config struct {
 	Engine  gm.Engine // hashes tokens, verifies signatures
 	Clock   func() time.Time
 	Log     *slog.Logger
+	// CursorKey is the secret that signs cursors (HMAC-SM3). They hold for as long as it stays the same.
+	CursorKey gm.Digest
 	// Observe, when not nil, is called once per request with the route's
 	// pattern, never with a path.
 	Observe func(route string, status int, seconds float64)
@@ -208,8 +210,8 @@ func (c *Config) check() error {
 	switch {
 	case c.Exchanges == nil || c.Authorities == nil || c.Catalogue == nil || c.Ledger == nil || c.Notices == nil || c.Corrections == nil || c.Disposals == nil || c.Licences == nil || c.Files == nil:
 		return errors.New("api: Exchanges, Authorities, Catalogue, Ledger, Notices, Corrections, Disposals, Licences and Files are required")
-	case c.Explain == nil || c.Engine == nil || c.Clock == nil || c.Log == nil:
-		return errors.New("api: Explain, Engine, Clock and Log are required")
+	case c.Explain == nil || c.Engine == nil || c.Clock == nil || c.Log == nil || c.CursorKey == gm.Digest{}:
+		return errors.New("api: Explain, Engine, Clock, Log and CursorKey are required")
 	}
 	if c.MaxInFlight <= 0 {
 		c.MaxInFlight = 256

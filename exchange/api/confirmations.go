@@ -7,11 +7,9 @@ import (
 )
 
 func (s *server) inquiries(w http.ResponseWriter, r *http.Request, sys System) error {
-	p, err := pageAsked(r)
-	if err != nil {
-		return err
-	}
-	list, next, err := s.cfg.Notices.Inquiries(r.Context(), sys.Name, p)
+	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.Inquiry, string, error) {
+		return s.cfg.Notices.Inquiries(r.Context(), sys.Name, p)
+	})
 	if err != nil {
 		return err
 	}

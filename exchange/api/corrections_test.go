@@ -15,8 +15,8 @@ const wrongValue = `{"exchange":"` + someID + `","field":"spouse_name","value":"
 func TestCorrections(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	w := r.call(t, "GET", "/api/v1/corrections?cursor="+someID+"&limit=7", "")
-	if w.Code != http.StatusOK || r.page != (exchange.Page{Cursor: someID, Limit: 7}) || !strings.Contains(w.Body.String(), `"next":"more"`) {
+	w := r.call(t, "GET", "/api/v1/corrections?limit=7", "")
+	if w.Code != http.StatusOK || r.page != (exchange.Page{Limit: 7}) || !strings.Contains(w.Body.String(), `"next":"`) {
 		t.Errorf("%d, page %+v: %s", w.Code, r.page, w.Body)
 	}
 	w = r.call(t, "POST", "/api/v1/corrections", wrongValue, "Idempotency-Key", "")

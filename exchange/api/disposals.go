@@ -6,12 +6,10 @@ import (
 	"xinqiao/exchange"
 )
 
-func (s *server) overdue(w http.ResponseWriter, r *http.Request, _ System) error {
-	p, err := pageAsked(r)
-	if err != nil {
-		return err
-	}
-	list, next, err := s.cfg.Disposals.Overdue(r.Context(), p)
+func (s *server) overdue(w http.ResponseWriter, r *http.Request, sys System) error {
+	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.Overdue, string, error) {
+		return s.cfg.Disposals.Overdue(r.Context(), p)
+	})
 	if err != nil {
 		return err
 	}

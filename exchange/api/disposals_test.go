@@ -11,7 +11,7 @@ import (
 func TestDisposals(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	if w := r.call(t, "GET", "/api/v1/disposals?limit=7", ""); w.Code != http.StatusOK || r.page.Limit != 7 || !strings.Contains(w.Body.String(), `"next":"more"`) {
+	if w := r.call(t, "GET", "/api/v1/disposals?limit=7", ""); w.Code != http.StatusOK || r.page.Limit != 7 || !strings.Contains(w.Body.String(), `"next":"`) {
 		t.Errorf("%d, page %+v: %s", w.Code, r.page, w.Body)
 	}
 	w := r.call(t, "POST", "/api/v1/disposals", `{"accesses":[7,9],"how":"destroyed"}`, "Idempotency-Key", "")

@@ -318,7 +318,7 @@ func newRig(t testing.TB, change ...func(*api.Config)) *rig {
 	r.licence = exchange.Licence{ID: someLicence, Item: "civil/marriage-record", Issuer: "minzheng", Subject: r.notice.Subject, State: exchange.LicenceSuspended,
 		Since: noon, IssuedAt: noon, ValidFrom: noon, ValidTo: noon.Add(time.Hour), Reason: "court-order", Material: someID}
 	e := gm.Emmansun()
-	cfg := api.Config{Exchanges: r, Authorities: r, Catalogue: r, Ledger: r, Notices: r, Corrections: r, Disposals: r, Licences: r, Files: r, Population: exchange.Synthetic, Explain: explain, Engine: e,
+	cfg := api.Config{Exchanges: r, Authorities: r, Catalogue: r, Ledger: r, Notices: r, Corrections: r, Disposals: r, Licences: r, Files: r, Population: exchange.Synthetic, Explain: explain, Engine: e, CursorKey: gm.Digest{1},
 		Clock: func() time.Time { return noon }, Log: slog.New(slog.NewJSONHandler(r.log, nil)),
 		Observe: func(route string, status int, _ float64) {
 			r.seeing.Lock()

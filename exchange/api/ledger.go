@@ -50,11 +50,18 @@ func (s *server) page(w http.ResponseWriter, r *http.Request, sys System, in Led
 	if err != nil {
 		return err
 	}
+	// A page may be of another length than the one before, and a time be written in another zone.
+	conditions := in
+	conditions.Cursor, conditions.Limit, conditions.From, conditions.To = "", 0, time.Time{}, time.Time{}
+	l := s.listing(sys, "ledger", conditions, in.From.UnixMilli(), in.To.UnixMilli())
+	if q.Page.Cursor, err = l.place(in.Cursor); err != nil {
+		return err
+	}
 	rows, next, err := s.cfg.Ledger.Search(r.Context(), sys.Name, q)
 	if err != nil {
 		return err
 	}
-	page := s.toPage(r, rows, next)
+	page := s.toPage(r, rows, l.cursor(next))
 	if u := s.cfg.Ledger.Unsearched(); u.Entries > 0 && q.From.Before(u.Before) {
 		page.Unsearched = &Unsearched{Entries: u.Entries, Before: u.Before}
 	}
@@ -96,7 +103,7 @@ func (s *server) feed(w http.ResponseWriter, r *http.Request, _ System) error {
 
 func (in LedgerSearch) noun(people exchange.Population) (exchange.LedgerQuery, error) {
 	q := exchange.LedgerQuery{Dept: in.Department, Kind: in.Kind, From: in.From, To: in.To, Item: in.Item, Purpose: in.Purpose, Case: in.Case, Operator: in.Operator, Unit: in.Unit, Authority: in.Authority, Reason: in.Reason,
-		Subject: in.Subject, Page: exchange.Page{Cursor: in.Cursor, Limit: in.Limit}}
+		Subject: in.Subject, Page: exchange.Page{Limit: in.Limit}}
 	bad := func(name, what string) (exchange.LedgerQuery, error) {
 		return exchange.LedgerQuery{}, invalid(exchange.CodeField, "/"+name, "%s %s", name, what)
 	}
@@ -127,8 +134,6 @@ func (in LedgerSearch) noun(people exchange.Population) (exchange.LedgerQuery, e
 		return bad("unit", "is not the name of a unit")
 	case in.Subject != "" && !people.Has(in.Subject):
 		return bad("subject", "is not an identifier of 18 characters, letters in upper case, or its check character does not fit")
-	case len(in.Cursor) > 256 || !only(in.Cursor, "._~=-"):
-		return bad("cursor", "is not one that this node gave")
 	case in.Limit < 1 || in.Limit > maxLimit:
 		return bad("limit", "is not a number from 1 to 200")
 	case !in.From.IsZero() && !in.To.IsZero() && in.To.Before(in.From):

@@ -53,11 +53,9 @@ func (s *server) licence(w http.ResponseWriter, r *http.Request, _ System) error
 }
 
 func (s *server) lapsed(w http.ResponseWriter, r *http.Request, sys System) error {
-	p, err := pageAsked(r)
-	if err != nil {
-		return err
-	}
-	list, next, err := s.cfg.Licences.Lapsed(r.Context(), sys.Name, p)
+	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.Lapsed, string, error) {
+		return s.cfg.Licences.Lapsed(r.Context(), sys.Name, p)
+	})
 	if err != nil {
 		return err
 	}

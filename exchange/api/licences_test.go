@@ -33,8 +33,8 @@ func TestLicences(t *testing.T) {
 	if w.Code != http.StatusOK || r.reason != someLicence || !strings.Contains(w.Body.String(), someLicence) {
 		t.Errorf("%d: %s", w.Code, w.Body)
 	}
-	w = r.call(t, "GET", "/api/v1/licences/lapsed?cursor="+someID+"&limit=7", "")
-	if w.Code != http.StatusOK || r.page != (exchange.Page{Cursor: someID, Limit: 7}) || r.system != "portal" || !strings.Contains(w.Body.String(), `"state":"revoked"`) {
+	w = r.call(t, "GET", "/api/v1/licences/lapsed?limit=7", "")
+	if w.Code != http.StatusOK || r.page != (exchange.Page{Limit: 7}) || r.system != "portal" || !strings.Contains(w.Body.String(), `"state":"revoked"`) {
 		t.Errorf("%d, page %+v: %s", w.Code, r.page, w.Body)
 	}
 	if strings.Contains(r.log.String(), "20230329701") {

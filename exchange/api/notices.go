@@ -6,22 +6,10 @@ import (
 	"xinqiao/exchange"
 )
 
-// pageAsked reads which page of a listing is wanted.
-func pageAsked(r *http.Request) (exchange.Page, error) {
-	q, err := query(r, "", "cursor", "limit")
-	if err != nil {
-		return exchange.Page{}, err
-	}
-	limit, err := limitOf(q.Get("limit"))
-	return exchange.Page{Cursor: q.Get("cursor"), Limit: limit}, err
-}
-
 func (s *server) notices(w http.ResponseWriter, r *http.Request, sys System) error {
-	p, err := pageAsked(r)
-	if err != nil {
-		return err
-	}
-	list, next, err := s.cfg.Notices.DueNotices(r.Context(), sys.Name, p)
+	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.OwedNotice, string, error) {
+		return s.cfg.Notices.DueNotices(r.Context(), sys.Name, p)
+	})
 	if err != nil {
 		return err
 	}

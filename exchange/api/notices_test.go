@@ -12,8 +12,8 @@ import (
 func TestNotices(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	w := r.call(t, "GET", "/api/v1/notices?cursor="+someID+"&limit=7", "")
-	if w.Code != http.StatusOK || r.page != (exchange.Page{Cursor: someID, Limit: 7}) || !strings.Contains(w.Body.String(), `"next":"more"`) {
+	w := r.call(t, "GET", "/api/v1/notices?limit=7", "")
+	if w.Code != http.StatusOK || r.page != (exchange.Page{Limit: 7}) || !strings.Contains(w.Body.String(), `"next":"`) {
 		t.Errorf("%d, page %+v: %s", w.Code, r.page, w.Body)
 	}
 	w = r.call(t, "POST", "/api/v1/notices/"+someID+"/delivery", `{"channel":"sms","at":"2026-11-23T12:00:00+08:00"}`, "Idempotency-Key", "")
@@ -32,7 +32,7 @@ func TestConfirmations(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	w := r.call(t, "GET", "/api/v1/confirmations?limit=7", "")
-	if w.Code != http.StatusOK || r.page.Limit != 7 || !strings.Contains(w.Body.String(), `"next":"more"`) || !strings.Contains(w.Body.String(), subject) {
+	if w.Code != http.StatusOK || r.page.Limit != 7 || !strings.Contains(w.Body.String(), `"next":"`) || !strings.Contains(w.Body.String(), subject) {
 		t.Errorf("%d: %s", w.Code, w.Body)
 	}
 	const path = "/api/v1/confirmations/" + someID

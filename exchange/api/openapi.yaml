@@ -928,7 +928,7 @@ components:
       schema: {type: string, pattern: '^[A-Za-z0-9._:-]{8,128}$'}
     ID: {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/ID'}}
     Index: {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Count'}}
-    Cursor: {name: cursor, in: query, description: The `next` of the page before., schema: {type: string, maxLength: 256}}
+    Cursor: {name: cursor, in: query, description: 'The `next` of the page before. It holds for the same system, list and conditions.', schema: {type: string, maxLength: 256}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
   responses:
     Upload:

@@ -294,7 +294,7 @@ func handler(t *testing.T, b *broker) http.Handler {
 	t.Helper()
 	e := gm.Emmansun()
 	h, err := api.New(api.Config{Exchanges: b, Authorities: b, Catalogue: b, Ledger: b, Notices: b, Corrections: b, Disposals: b, Licences: b, Files: b, Population: exchange.Synthetic, Explain: explain,
-		Engine: e, Clock: func() time.Time { return noon }, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		Engine: e, CursorKey: gm.Digest{1}, Clock: func() time.Time { return noon }, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		Host: func(host string) bool { return host == "127.0.0.1" },
 		Systems: []api.System{{Name: "signer", Key: testKey(t).Public(), Signed: true, Expires: noon.Add(time.Hour),
 			Scopes: []api.Scope{api.ScopeExchange, api.ScopeCatalogue}}, {Name: "portal", TokenHash: e.Sum([]byte(token)), Expires: noon.Add(time.Hour),
@@ -394,10 +394,13 @@ func TestNounsSurviveTheWire(t *testing.T) {
 	same("the reason", nil, "subject-request", b.reason)
 	same("who has heard of it", nil, exchange.Heard{By: "zj-2", LoggedIn: true}, b.heard)
 	query := exchange.LedgerQuery{Dept: "minzheng", Outcome: exchange.Refused, Kind: "access", From: noon, To: noon, Item: question.Item,
-		Case: "GJJ-1", Operator: "zj-1", Unit: "城关镇", Reason: "XQ-DENY-PURPOSE", Subject: subject, Page: exchange.Page{Cursor: "abc", Limit: 7}}
-	rows, next, err := c.Search(ctx, query)
-	same("Search", err, "more", next)
-	same("rows", nil, []exchange.LedgerRow{row, erased}, rows)
+		Case: "GJJ-1", Operator: "zj-1", Unit: "城关镇", Reason: "XQ-DENY-PURPOSE", Subject: subject, Page: exchange.Page{Cursor: "more", Limit: 7}}
+	rows, err := secondPage(ctx, 7, func(ctx context.Context, p exchange.Page) ([]exchange.LedgerRow, string, error) {
+		q := query
+		q.Page = p
+		return c.Search(ctx, q)
+	})
+	same("Search", err, []exchange.LedgerRow{row, erased}, rows)
 	same("the query", nil, query, b.query)
 	for after, want := range map[int64][]exchange.LedgerRow{-1: {row}, 6: {row}, 7: nil} {
 		fed, err := c.Feed(ctx, after)
@@ -411,9 +414,8 @@ func TestNounsSurviveTheWire(t *testing.T) {
 	same("Checkpoint", err, "note\n", note)
 	zip, err := c.Evidence(ctx, 7, 8)
 	same("Evidence", err, []byte("PK"), zip)
-	due, next, err := c.DueNotices(ctx, query.Page)
+	due, err := secondPage(ctx, 7, c.DueNotices)
 	same("DueNotices", err, []exchange.OwedNotice{owed}, due)
-	same("their cursor", nil, "more", next)
 	same("their page", nil, query.Page, b.page)
 	n, err := c.DeliverNotice(ctx, someID, delivery)
 	same("DeliverNotice", err, owed, n)
@@ -421,9 +423,9 @@ func TestNounsSurviveTheWire(t *testing.T) {
 	n, err = c.DeferNotice(ctx, someID, deferral)
 	same("DeferNotice", err, owed, n)
 	same("the deferral", nil, deferral, b.put)
-	asked, next, err := c.Inquiries(ctx, query.Page)
+	asked, err := secondPage(ctx, 7, c.Inquiries)
 	same("Inquiries", err, []exchange.Inquiry{inquiry}, asked)
-	same("their cursor", nil, "more", next)
+	same("their page", nil, query.Page, b.page)
 	info, err = c.Confirm(ctx, someID, exchange.Reply{Given: true, Channel: "window", Officer: "zj-1"})
 	same("Confirm", err, authority, info)
 	same("the reply", nil, exchange.Reply{Given: true, Channel: "window", Officer: "zj-1"}, b.reply)
@@ -438,20 +440,18 @@ func TestNounsSurviveTheWire(t *testing.T) {
 	same("who heard it", nil, exchange.Operator("op-1"), b.officer)
 	printed, err := c.PrintedReceipt(ctx, someID)
 	same("PrintedReceipt", err, "回执\n", printed)
-	list, next, err := c.Corrections(ctx, exchange.Page{Cursor: someID, Limit: 3})
+	list, err := secondPage(ctx, 3, c.Corrections)
 	same("Corrections", err, []exchange.Correction{correction}, list)
-	same("their cursor", nil, "more", next)
-	same("their page", nil, exchange.Page{Cursor: someID, Limit: 3}, b.page)
+	same("their page", nil, exchange.Page{Cursor: "more", Limit: 3}, b.page)
 	mended, err := c.FileCorrection(ctx, wrong)
 	same("FileCorrection", err, correction, mended)
 	same("what is wrong", nil, wrong, b.wrong)
 	mended, err = c.AnswerCorrection(ctx, someID, ruling)
 	same("AnswerCorrection", err, correction, mended)
 	same("the ruling", nil, ruling, b.ruling)
-	late, next, err := c.Overdue(ctx, exchange.Page{Cursor: someID, Limit: 4})
+	late, err := secondPage(ctx, 4, c.Overdue)
 	same("Overdue", err, []exchange.Overdue{overdue}, late)
-	same("their cursor", nil, "more", next)
-	same("their page", nil, exchange.Page{Cursor: someID, Limit: 4}, b.page)
+	same("their page", nil, exchange.Page{Cursor: "more", Limit: 4}, b.page)
 	certified, err := c.Dispose(ctx, gone)
 	same("Dispose", err, exchange.Certified{By: noon}, certified)
 	same("what was disposed of", nil, gone, b.gone)

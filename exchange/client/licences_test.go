@@ -57,8 +57,7 @@ func TestLicencesSurviveTheWire(t *testing.T) {
 	same("the change", nil, changed, b.changed)
 	held, err = c.Licence(ctx, licenceID)
 	same("Licence", err, licence, held)
-	over, next, err := c.Lapsed(ctx, exchange.Page{Cursor: someID, Limit: 5})
+	over, err := secondPage(ctx, 5, c.Lapsed)
 	same("Lapsed", err, []exchange.Lapsed{lapsed}, over)
-	same("their cursor", nil, "more", next)
-	same("their page", nil, exchange.Page{Cursor: someID, Limit: 5}, b.page)
+	same("their page", nil, exchange.Page{Cursor: "more", Limit: 5}, b.page)
 }

@@ -34,9 +34,13 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	cursorKey, err := n.id.keys.LocalTag("cursor", nil) // the same after a restart
+	if err != nil {
+		return err
+	}
 	n.api, err = api.New(api.Config{Exchanges: answers{n}, Authorities: n.broker, Catalogue: n.broker, Ledger: access{n, exchange.BySystem}, Notices: notices{n}, Corrections: corrections{n}, Disposals: disposals{n}, Licences: licences{n}, Files: files{n},
 		Systems: systems, Unit: func(u exchange.Unit) api.Unit { return within{n, u} }, Host: n.reachedAs, Population: n.cfg.Population, Explain: n.explain, Engine: n.id.engine, Clock: n.clock, Log: n.log,
-		Observe: n.metrics.observeRequest})
+		CursorKey: cursorKey, Observe: n.metrics.observeRequest})
 	if err != nil {
 		return err
 	}
