@@ -85,7 +85,7 @@ func (s *server) catalogue(w http.ResponseWriter, r *http.Request, sys System) e
 		}
 		page.Items = append(page.Items, c)
 	}
-	return reply(w, http.StatusOK, page)
+	return s.keepableJSON(w, r, page)
 }
 
 func mentions(c exchange.CatalogueItem, want string) bool {
@@ -134,7 +134,7 @@ func (s *server) catalogueItem(w http.ResponseWriter, r *http.Request, _ System)
 	if len(page.Items) == 0 {
 		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Msg: "no department's catalogue has this item"}
 	}
-	return reply(w, http.StatusOK, page)
+	return s.keepableJSON(w, r, page)
 }
 
 // schema returns what the records of a department's item look like.
@@ -151,5 +151,5 @@ func (s *server) schema(w http.ResponseWriter, r *http.Request, _ System) error 
 	if i < 0 {
 		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Msg: "the department's catalogue does not have this item"}
 	}
-	return reply(w, http.StatusOK, items[i].Schema())
+	return s.keepableJSON(w, r, items[i].Schema())
 }

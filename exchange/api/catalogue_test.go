@@ -26,6 +26,36 @@ func TestCatalogueSearch(t *testing.T) {
 	}
 }
 
+// TestETag: what is about nobody may be kept until it changes, and nothing else at all.
+func TestETag(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for _, target := range []string{"catalogue", "catalogue/civil/marriage-record", "schemas/minzheng/civil/marriage-record", "openapi.yaml"} {
+		get := func(headers ...string) *httptest.ResponseRecorder {
+			return r.call(t, "GET", "/api/v1/"+target, "", headers...)
+		}
+		tag := get().Header().Get("ETag")
+		for has, want := range map[string]int{tag: 304, `"other", W/` + tag: 304, "*": 304, `"other"`: 200} {
+			if w := get("If-None-Match", has); w.Code != want || (w.Body.Len() == 0) != (want == 304) || w.Header().Get("ETag") != tag {
+				t.Errorf("%s for who has %s: %d with %d bytes", target, has, w.Code, w.Body.Len())
+			}
+		}
+		if target == "openapi.yaml" {
+			continue // everybody's, and built in
+		}
+		if w := get("If-None-Match", tag, "Authorization", ""); w.Code != http.StatusUnauthorized {
+			t.Errorf("%s for a stranger: %d", target, w.Code)
+		}
+		r.items[0].Fields = r.items[0].Fields[1:]
+		if w := get("If-None-Match", tag); w.Code != http.StatusOK {
+			t.Errorf("%s after a change: %d", target, w.Code)
+		}
+	}
+	if w := r.call(t, "GET", "/api/v1/exchanges/"+someID, "", "If-None-Match", "*"); w.Code != http.StatusOK || w.Header().Get("Cache-Control") != "no-store" {
+		t.Errorf("an answer: %d %v", w.Code, w.Header())
+	}
+}
+
 // BenchmarkCatalogue is one page of ten thousand items, and a search through all of them
 // that finds nothing.
 func BenchmarkCatalogue(b *testing.B) {

@@ -425,8 +425,10 @@ paths:
           schema: {type: string}
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/IfNoneMatch'
       responses:
         '200': {$ref: '#/components/responses/Catalogue'}
+        '304': {$ref: '#/components/responses/NotModified'}
         default: {$ref: '#/components/responses/Problem'}
   /api/v1/catalogue/{class}/{name}:
     get:
@@ -437,8 +439,10 @@ paths:
       parameters:
         - {name: class, in: path, required: true, schema: {type: string}}
         - {name: name, in: path, required: true, schema: {type: string}}
+        - $ref: '#/components/parameters/IfNoneMatch'
       responses:
         '200': {$ref: '#/components/responses/Catalogue'}
+        '304': {$ref: '#/components/responses/NotModified'}
         default: {$ref: '#/components/responses/Problem'}
   /api/v1/schemas/{holder}/{class}/{name}:
     get:
@@ -452,12 +456,16 @@ paths:
         - {name: holder, in: path, required: true, schema: {type: string}}
         - {name: class, in: path, required: true, schema: {type: string}}
         - {name: name, in: path, required: true, schema: {type: string}}
+        - $ref: '#/components/parameters/IfNoneMatch'
       responses:
         '200':
           description: The schema.
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
           content:
             application/json:
               schema: {type: object, required: [$schema, $id, properties]}
+        '304': {$ref: '#/components/responses/NotModified'}
         default: {$ref: '#/components/responses/Problem'}
   /api/v1/ledger/entries:
     get:
@@ -884,12 +892,17 @@ paths:
       operationId: spec
       summary: 接口契约 / This file
       security: []
+      parameters:
+        - $ref: '#/components/parameters/IfNoneMatch'
       responses:
         '200':
           description: OpenAPI 3.1.
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
           content:
             application/yaml:
               schema: {}
+        '304': {$ref: '#/components/responses/NotModified'}
         default: {$ref: '#/components/responses/Problem'}
 components:
   securitySchemes:
@@ -917,6 +930,7 @@ components:
         connection, and sends its token or signs as well if it has those. Another system's token or signature is refused on that connection.
   headers:
     Location: {description: Where the thing is., schema: {type: string}}
+    ETag: {description: Names this content; send it as If-None-Match next time., schema: {type: string}}
     RetryAfter: {description: Seconds to wait., schema: {type: integer, minimum: 1}}
     TraceId: {description: Give it to the node's operator., schema: {$ref: '#/components/schemas/ID'}}
   parameters:
@@ -929,6 +943,7 @@ components:
     ID: {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/ID'}}
     Index: {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Count'}}
     Cursor: {name: cursor, in: query, description: 'The `next` of the page before. It holds for the same system, list and conditions.', schema: {type: string, maxLength: 256}}
+    IfNoneMatch: {name: If-None-Match, in: header, description: The `ETag` of what the system has kept., schema: {type: string}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
   responses:
     Upload:
@@ -1011,8 +1026,14 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Silence'}
+    NotModified:
+      description: What the system has kept is still right.
+      headers:
+        ETag: {$ref: '#/components/headers/ETag'}
     Catalogue:
       description: A page of items.
+      headers:
+        ETag: {$ref: '#/components/headers/ETag'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/CataloguePage'}

@@ -357,9 +357,6 @@ func plain(w http.ResponseWriter, text string) error {
 	return nil
 }
 
-func (s *server) spec(w http.ResponseWriter, _ *http.Request, _ System) error {
-	w.Header().Set("Content-Type", "application/yaml; charset=utf-8")
-	w.WriteHeader(http.StatusOK)
-	io.WriteString(w, openAPI)
-	return nil
+func (s *server) spec(w http.ResponseWriter, r *http.Request, _ System) error {
+	return s.keepable(w, r, "application/yaml; charset=utf-8", []byte(openAPI))
 }
