@@ -72,6 +72,7 @@ type contract struct {
 	Tags       []struct{ Name, Description string }
 	Paths      map[string]map[string]operation
 	Components struct {
+		Security   map[string]struct{ Description string } `yaml:"securitySchemes"`
 		Parameters map[string]parameter
 		Responses  map[string]response
 		Schemas    properties

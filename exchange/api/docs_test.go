@@ -51,6 +51,11 @@ func TestDocs(t *testing.T) {
 			t.Errorf("the schema %s is missing", name)
 		}
 	}
+	for name := range doc.Components.SecuritySchemes {
+		if !ids["by-"+name] {
+			t.Errorf("how a system is known by its %s is missing", name)
+		}
+	}
 	for _, code := range codes(t) {
 		if !ids[string(code)] {
 			t.Errorf("the code %s is missing", code)

@@ -909,12 +909,17 @@ components:
     token:
       type: http
       scheme: bearer
-      description: Issued to one system by the node's operator, with scopes and an expiry.
+      description: |
+        令牌由节点运维人员发给单个业务系统，带有权限范围和到期时间，以 `Authorization: Bearer` 发送。
+
+        Issued to one system by the node's operator, with scopes and an expiry. It is sent as `Authorization: Bearer`.
     signature:
       type: apiKey
       in: header
       name: Signature
       description: |
+        用业务系统的 SM2 密钥对每个请求签名（RFC 9421），代替令牌；两者同时出现的请求一律拒收。deploy/examples/ask.sh 是用 openssl 签名的示例。
+
         HTTP Message Signatures (RFC 9421) with the system's SM2 key, in place of the token; a request with both is refused.
         Exactly one signature. It covers "@method" "@authority" "@target-uri", and "content-digest" "content-type"
         "idempotency-key" whenever these headers are there; a request with a body has `Content-Digest: sm3=:base64:` and
@@ -926,6 +931,8 @@ components:
     certificate:
       type: mutualTLS
       description: |
+        由节点运维人员登记的 TLS 客户端证书。登记了证书的系统每次连接都须出示；另有令牌或签名密钥的，仍须发送令牌或签名。
+
         A TLS client certificate that the node's operator has entered for the system. A system that has one shows it on every
         connection, and sends its token or signs as well if it has those. Another system's token or signature is refused on that connection.
   headers:
