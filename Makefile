@@ -57,6 +57,8 @@ check:
 	@go run $(STATICCHECK) ./...
 	@echo 'oasdiff: what the API promised'
 	@go run $(OASDIFF) breaking exchange/api/testdata/promised.yaml exchange/api/openapi.yaml --fail-on ERR
+	@echo 'oapi-codegen: what integrators make of the contract'
+	@.ci/generate
 	@echo 'govulncheck'
 	@.ci/vulncheck
 

@@ -70,7 +70,7 @@ paths:
         '200': {$ref: '#/components/responses/Ended'}
         '202': {$ref: '#/components/responses/Undetermined'}
         '403': {$ref: '#/components/responses/Denied'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/exchanges/{id}:
     get:
       tags: [exchanges]
@@ -80,12 +80,12 @@ paths:
         Scope `exchange`; only the system that asked. The responses are those of the POST. An answer is not given again
         when what it rested on has been withdrawn.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       responses:
         '200': {$ref: '#/components/responses/Ended'}
         '202': {$ref: '#/components/responses/Undetermined'}
         '403': {$ref: '#/components/responses/Denied'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
     delete:
       tags: [exchanges]
       operationId: cancel
@@ -93,7 +93,7 @@ paths:
       description: |
         Scope `exchange`; only the system that asked, with `Prefer: respond-async`. Once this returns, the node does not ask any more. What has ended stays as it ended: GET says so.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       responses:
         '200':
           description: The question is not open any more.
@@ -105,7 +105,7 @@ paths:
                 required: [id]
                 properties:
                   id: {$ref: '#/components/schemas/ID'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/exchanges/{id}/files/{field}:
     get:
       tags: [exchanges]
@@ -116,13 +116,13 @@ paths:
         a note for whom the copy was made and what for, which the holder has signed (`xinqiao copy check`). It comes from the holder as it is read, within an hour of the answer: when
         what the answer rests on is withdrawn meanwhile, it breaks off before its end (Content-Length). `Range: bytes=N-` goes on from byte N; other ranges are ignored.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
         - {name: field, in: path, required: true, schema: {$ref: '#/components/schemas/Name'}}
         - {name: Range, in: header, schema: {type: string}}
       responses:
         '200': {$ref: '#/components/responses/Copy'}
         '206': {$ref: '#/components/responses/Copy'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/exchanges/{id}/receipt:
     get:
       tags: [exchanges]
@@ -130,14 +130,14 @@ paths:
       summary: 台账回执 / The receipt of an exchange
       description: Scope `exchange`. Denials have receipts too.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       responses:
         '200':
           description: The entry of the exchange.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Receipt'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/authorities:
     post:
       tags: [authorities]
@@ -159,7 +159,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Authority'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/authorities/statement:
     post:
       tags: [authorities]
@@ -181,7 +181,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ToSign'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/duties:
     post:
       tags: [authorities]
@@ -206,7 +206,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Authority'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/deceased:
     post:
       tags: [authorities]
@@ -231,7 +231,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Authority'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/emergencies:
     post:
       tags: [authorities]
@@ -257,7 +257,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Authority'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/authorities/notice:
     post:
       tags: [authorities]
@@ -277,7 +277,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Shown'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/authorities/search:
     post:
       tags: [authorities]
@@ -298,7 +298,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/GivenList'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/authorities/{id}:
     get:
       tags: [authorities]
@@ -306,10 +306,10 @@ paths:
       summary: 授权记录的状态 / The state of an authority record
       description: Scope `consent`.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       responses:
-        '200': {$ref: '#/components/responses/Authority'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/AuthorityResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/refusals:
     post:
       tags: [authorities]
@@ -325,8 +325,8 @@ paths:
           application/json:
             schema: {$ref: '#/components/schemas/Refusal'}
       responses:
-        '200': {$ref: '#/components/responses/Silence'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/SilenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/refusals/search:
     post:
       tags: [authorities]
@@ -339,8 +339,8 @@ paths:
           application/json:
             schema: {$ref: '#/components/schemas/Refusal'}
       responses:
-        '200': {$ref: '#/components/responses/Silence'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/SilenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/refusals/end:
     post:
       tags: [authorities]
@@ -355,8 +355,8 @@ paths:
           application/json:
             schema: {$ref: '#/components/schemas/Reconsidered'}
       responses:
-        '200': {$ref: '#/components/responses/Silence'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/SilenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/authorities/{id}/receipt:
     get:
       tags: [authorities]
@@ -366,14 +366,14 @@ paths:
         Scope `consent`. For whoever gives or withdraws a consent at a window: who gets what, why and until when, how to withdraw, and the ledger's receipt, with
         which anybody can check it; in Chinese and in English. It names no person. The department that registered the consent has it.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       responses:
         '200':
           description: The text.
           content:
             text/plain:
               schema: {type: string}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/authorities/{id}/narrowing:
     post:
       tags: [authorities]
@@ -384,15 +384,15 @@ paths:
         Once this returns, no node releases anything on what was covered before; reads that were used stay used. More than before is refused (400): that is another
         consent, for which the person is asked. Sending it again changes nothing, so it needs no idempotency key. Up to 8 times for one consent. `officer` is as in a withdrawal.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Narrowing'}
       responses:
-        '200': {$ref: '#/components/responses/Authority'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/AuthorityResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/authorities/{id}/withdrawal:
     post:
       tags: [authorities]
@@ -403,15 +403,15 @@ paths:
         the request needs no idempotency key. At a window, `officer` says who has heard it from the person, and is on record: without it the answer is 400 at `/officer`. A system in which
         people have logged in themselves (scope `portal`) names nobody, and neither does whoever ends a duty or an emergency.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Withdrawal'}
       responses:
-        '200': {$ref: '#/components/responses/Authority'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/AuthorityResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/catalogue:
     get:
       tags: [catalogue]
@@ -429,7 +429,7 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Catalogue'}
         '304': {$ref: '#/components/responses/NotModified'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/catalogue/{class}/{name}:
     get:
       tags: [catalogue]
@@ -443,7 +443,7 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Catalogue'}
         '304': {$ref: '#/components/responses/NotModified'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/schemas/{holder}/{class}/{name}:
     get:
       tags: [catalogue]
@@ -466,7 +466,7 @@ paths:
             application/json:
               schema: {type: object, required: [$schema, $id, properties]}
         '304': {$ref: '#/components/responses/NotModified'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/ledger/entries:
     get:
       tags: [ledger]
@@ -493,8 +493,8 @@ paths:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
       responses:
-        '200': {$ref: '#/components/responses/LedgerPage'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/LedgerPageResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/ledger/entries/search:
     post:
       tags: [ledger]
@@ -507,8 +507,8 @@ paths:
           application/json:
             schema: {$ref: '#/components/schemas/LedgerSearch'}
       responses:
-        '200': {$ref: '#/components/responses/LedgerPage'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/LedgerPageResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/ledger/feed:
     get:
       tags: [ledger]
@@ -525,8 +525,8 @@ paths:
           schema: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1}
         - $ref: '#/components/parameters/Limit'
       responses:
-        '200': {$ref: '#/components/responses/LedgerPage'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/LedgerPageResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/ledger/entries/{index}:
     get:
       tags: [ledger]
@@ -541,7 +541,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Row'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/ledger/entries/{index}/proof:
     get:
       tags: [ledger]
@@ -556,7 +556,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Proof'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/ledger/checkpoint:
     get:
       tags: [ledger]
@@ -569,7 +569,7 @@ paths:
           content:
             text/plain:
               schema: {type: string}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/ledger/evidence:
     get:
       tags: [ledger]
@@ -591,7 +591,7 @@ paths:
           content:
             application/zip:
               schema: {type: string, format: binary}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/notices:
     get:
       tags: [notices]
@@ -610,7 +610,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/NoticePage'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/notices/{id}/delivery:
     post:
       tags: [notices]
@@ -620,15 +620,15 @@ paths:
         Scope `notice`. `id` is that of the exchange. To say the same again changes nothing, so the request needs no idempotency key; to say otherwise is
         a conflict (XQ-REQ-NOTICE-DONE).
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Delivery'}
       responses:
-        '200': {$ref: '#/components/responses/Notice'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/NoticeResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/notices/{id}/deferral:
     post:
       tags: [notices]
@@ -637,15 +637,15 @@ paths:
       description: |
         Scope `notice`. On its date the notice is due again by itself; it can be deferred anew. To say the same again changes nothing.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Deferral'}
       responses:
-        '200': {$ref: '#/components/responses/Notice'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/NoticeResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/confirmations:
     get:
       tags: [notices]
@@ -664,7 +664,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/InquiryPage'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/confirmations/{id}:
     post:
       tags: [notices]
@@ -674,15 +674,15 @@ paths:
         Scope `notice`. The answer stands on the ledger for every department to see, without the person. A no ends the consent for good, before this returns. To say
         the same again changes nothing, so the request needs no idempotency key; to say otherwise is a conflict (XQ-REQ-ANSWERED).
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Reply'}
       responses:
-        '200': {$ref: '#/components/responses/Authority'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/AuthorityResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/corrections:
     get:
       tags: [corrections]
@@ -700,7 +700,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/CorrectionPage'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
     post:
       tags: [corrections]
       operationId: correct
@@ -715,8 +715,8 @@ paths:
           application/json:
             schema: {$ref: '#/components/schemas/CorrectionForm'}
       responses:
-        '200': {$ref: '#/components/responses/Correction'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/CorrectionResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/corrections/{id}/answer:
     post:
       tags: [corrections]
@@ -726,15 +726,15 @@ paths:
         Scope `correction`; only the holder, and once. Correct the record first: from then on the node tells every department whose answers rested on the value. To say
         the same again changes nothing; to say otherwise is a conflict (XQ-REQ-CORRECTION).
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/CorrectionRuling'}
       responses:
-        '200': {$ref: '#/components/responses/Correction'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/CorrectionResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/disposals:
     get:
       tags: [disposals]
@@ -752,7 +752,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/OverduePage'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
     post:
       tags: [disposals]
       operationId: dispose
@@ -772,7 +772,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Certified'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/licences:
     post:
       tags: [licences]
@@ -788,8 +788,8 @@ paths:
           application/json:
             schema: {$ref: '#/components/schemas/LicenceForm'}
       responses:
-        '200': {$ref: '#/components/responses/Licence'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/LicenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/files:
     post:
       tags: [licences]
@@ -813,7 +813,7 @@ paths:
                 size: {type: integer, minimum: 1, maximum: 536870912}
       responses:
         '200': {$ref: '#/components/responses/Upload'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/files/{id}/pieces/{number}:
     put:
       tags: [licences]
@@ -823,7 +823,7 @@ paths:
         Scope `licence`; only the system that has begun the file. Pieces come in their order; one that is there already changes nothing. With the last the node holds the file to its hash and size, refuses an archive that unpacks
         outside of its folder or into more than a document has, and stores it sealed.
       parameters:
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PathID'
         - {name: number, in: path, required: true, schema: {type: integer, minimum: 0}, description: From 0.}
       requestBody:
         required: true
@@ -832,7 +832,7 @@ paths:
             schema: {type: string, format: binary, maxLength: 1048576}
       responses:
         '200': {$ref: '#/components/responses/Upload'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/licences/changes:
     post:
       tags: [licences]
@@ -847,8 +847,8 @@ paths:
           application/json:
             schema: {$ref: '#/components/schemas/LicenceChange'}
       responses:
-        '200': {$ref: '#/components/responses/Licence'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/LicenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/licences/search:
     post:
       tags: [licences]
@@ -866,8 +866,8 @@ paths:
               properties:
                 id: {$ref: '#/components/schemas/ECertID'}
       responses:
-        '200': {$ref: '#/components/responses/Licence'}
-        default: {$ref: '#/components/responses/Problem'}
+        '200': {$ref: '#/components/responses/LicenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/licences/lapsed:
     get:
       tags: [licences]
@@ -885,7 +885,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/LapsedPage'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/openapi.yaml:
     get:
       tags: [contract]
@@ -903,7 +903,7 @@ paths:
             application/yaml:
               schema: {}
         '304': {$ref: '#/components/responses/NotModified'}
-        default: {$ref: '#/components/responses/Problem'}
+        default: {$ref: '#/components/responses/ProblemResult'}
 components:
   securitySchemes:
     token:
@@ -947,7 +947,7 @@ components:
       required: true
       description: New for each question or consent; the same when trying again.
       schema: {type: string, pattern: '^[A-Za-z0-9._:-]{8,128}$'}
-    ID: {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/ID'}}
+    PathID: {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/ID'}}
     Index: {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Count'}}
     Cursor: {name: cursor, in: query, description: 'The `next` of the page before. It holds for the same system, list and conditions.', schema: {type: string, maxLength: 256}}
     IfNoneMatch: {name: If-None-Match, in: header, description: The `ETag` of what the system has kept., schema: {type: string}}
@@ -988,7 +988,7 @@ components:
       content:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
-    Problem:
+    ProblemResult:
       description: |
         400 malformed, 401 no valid token or signature, 403 no scope, 404 no such thing, 405 method, 409 conflict, 413 too large,
         415 content type, 422 expired, 429 this system sends too fast, 500 internal, 502 what the other node sent does not verify, 503 nothing
@@ -999,17 +999,17 @@ components:
       content:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
-    Authority:
+    AuthorityResult:
       description: The record.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Authority'}
-    Notice:
+    NoticeResult:
       description: The notice as it stands now.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/OwedNotice'}
-    Correction:
+    CorrectionResult:
       description: The correction as it stands now.
       content:
         application/json:
@@ -1023,12 +1023,12 @@ components:
       content:
         application/zip:
           schema: {type: string, format: binary}
-    Licence:
+    LicenceResult:
       description: The licence as it stands now.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Licence'}
-    Silence:
+    SilenceResult:
       description: Until when the person may not be asked.
       content:
         application/json:
@@ -1044,7 +1044,7 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/CataloguePage'}
-    LedgerPage:
+    LedgerPageResult:
       description: A page of rows, newest first.
       content:
         application/json:
