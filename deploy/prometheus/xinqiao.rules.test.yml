@@ -511,6 +511,44 @@ tests:
               summary_zh: "节点 zhujian:8443：证书 web 已经到期"
               runbook: deploy/runbooks/XinqiaoCertificateEnds.md
 
+  - name: a system's access ends, and a node without systems has nothing to renew
+    interval: 1m
+    input_series:
+      - series: xinqiao_systems_not_after_timestamp_seconds{instance="minzheng:8443", job="xinqiao"}
+        values: 2592900x40 99999999x10
+      - series: xinqiao_systems_not_after_timestamp_seconds{instance="zhujian:8443", job="xinqiao"}
+        values: 0+0x50
+    alert_rule_test:
+      - {eval_time: 15m, alertname: XinqiaoSystemEnds}
+      - eval_time: 30m
+        alertname: XinqiaoSystemEnds
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node minzheng:8443: a system's access ends within 30 days, or has ended"
+              summary_zh: "节点 minzheng:8443：有业务系统的调用权限将在 30 天内到期，或者已经到期"
+              runbook: deploy/runbooks/XinqiaoSystemEnds.md
+      - {eval_time: 50m, alertname: XinqiaoSystemEnds}
+
+  - name: next year's holidays are missing
+    interval: 1m
+    input_series:
+      - series: xinqiao_calendar_not_after_timestamp_seconds{instance="minzheng:8443", job="xinqiao"}
+        values: 2592900x40 99999999x10
+      - series: xinqiao_calendar_not_after_timestamp_seconds{instance="zhujian:8443", job="xinqiao"}
+        values: 99999999+0x50
+    alert_rule_test:
+      - {eval_time: 15m, alertname: XinqiaoCalendarEnds}
+      - eval_time: 30m
+        alertname: XinqiaoCalendarEnds
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node minzheng:8443: deadlines reach into a year whose holidays it does not know"
+              summary_zh: "节点 minzheng:8443：期限即将或已经进入尚无节假日安排的年份"
+              runbook: deploy/runbooks/XinqiaoCalendarEnds.md
+      - {eval_time: 50m, alertname: XinqiaoCalendarEnds}
+
   - name: a disk that fills up
     interval: 1m
     input_series:

@@ -233,6 +233,28 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：证书 {{ $labels.cert }} {{ if lt $value 0.0 }}已经到期{{ else }}将在 {{ $value | humanizeDuration }} 后到期{{ end }}"
           runbook: deploy/runbooks/XinqiaoCertificateEnds.md
 
+      # Each system's access ends, and its counters would be the first to notice.
+      - alert: XinqiaoSystemEnds
+        expr: (xinqiao_systems_not_after_timestamp_seconds > 0) - time() < 30 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: a system's access ends within 30 days, or has ended"
+          summary_zh: "节点 {{ $labels.instance }}：有业务系统的调用权限将在 30 天内到期，或者已经到期"
+          runbook: deploy/runbooks/XinqiaoSystemEnds.md
+
+      # The notice comes in November, and from early December periods of 20 working days reach into its year.
+      - alert: XinqiaoCalendarEnds
+        expr: xinqiao_calendar_not_after_timestamp_seconds - time() < 30 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: deadlines reach into a year whose holidays it does not know"
+          summary_zh: "节点 {{ $labels.instance }}：期限即将或已经进入尚无节假日安排的年份"
+          runbook: deploy/runbooks/XinqiaoCalendarEnds.md
+
       # A node that cannot write stops, and never half-writes. 5 GiB are some days of a busy one.
       - alert: XinqiaoDiskFull
         expr: xinqiao_disk_free_bytes < 5 * 1024^3

@@ -12,7 +12,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/calendar"
 	"xinqiao/policy/catalogue"
@@ -98,14 +97,7 @@ func (n *Node) catalogueStanding(ctx context.Context) (Standing, error) {
 // catalogueReviews returns what the members' catalogues list, and what says by when the authority
 // has to have looked at something in it, and how many working days late it is.
 func (n *Node) catalogueReviews(ctx context.Context) (list []grounds.Listed, due func(grounds.Listed) (by calendar.Deadline, late int), err error) {
-	base, err := n.broker.Baseline(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
-	if base == nil {
-		base = &policy.Baseline{}
-	}
-	days, err := calendar.Shipped().With(base.Calendar...)
+	base, days, err := n.workingDays(ctx)
 	if err != nil {
 		return nil, nil, err
 	}

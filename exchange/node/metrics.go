@@ -114,6 +114,8 @@ type reading struct {
 	free     uint64 // bytes on the disk
 	owed     broker.NoticeStats
 	rules    map[rule.Kind]int64 // when they end
+	systems  time.Time           // when the first ends
+	calendar time.Time           // when it ends
 	people   *cert.PersonLists
 	now      time.Time
 }
@@ -125,7 +127,7 @@ func (n *Node) readFigures() reading {
 		free = 0 // a disk that does not say is as good as a full one
 	}
 	return reading{ledger: n.ledger.Stats(), indexLag: lag, replica: n.replica.Stats(), store: n.store.Stats(), channel: n.end.Stats(), denials: n.broker.Denials(), id: n.id, late: &n.late, unmended: &n.unmended, overdue: &n.overdue, unseen: &n.unseen, lapsing: &n.lapsing, urgent: &n.urgent,
-		silent: n.sources.silent.Load(), free: free, owed: *n.owed.Load(), rules: n.rulesEnd(), people: n.people.now(), now: n.clock()}
+		silent: n.sources.silent.Load(), free: free, owed: *n.owed.Load(), rules: n.rulesEnd(), systems: n.systemsEnd(), calendar: n.calendarEnds(), people: n.people.now(), now: n.clock()}
 }
 
 func newSampler(n *Node) *sampler {
@@ -200,6 +202,10 @@ func newSampler(n *Node) *sampler {
 		gauge("rules_not_after_timestamp_seconds", "When this department's signed rules end, Unix time; 0 when none are in force.",
 			func(r reading) float64 { return float64(r.rules[kind]) }, "kind", string(kind))
 	}
+	gauge("systems_not_after_timestamp_seconds", "When the first of the department's systems cannot call any more, Unix time; 0 without any.",
+		func(r reading) float64 { return unix(r.systems) })
+	gauge("calendar_not_after_timestamp_seconds", "When the first year begins whose holidays this node does not know, Unix time.",
+		func(r reading) float64 { return unix(r.calendar) })
 	gauge("person_crl_not_after_timestamp_seconds", "When the first revocation list of the CAs of people's own keys ends, Unix time; 0 without any.",
 		func(r reading) float64 { return unix(r.people.Ends()) })
 	for name, end := range map[string]func(*identity) time.Time{

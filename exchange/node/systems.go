@@ -102,6 +102,16 @@ func (n *Node) Systems(context.Context) ([]Caller, error) {
 	return list, nil
 }
 
+// systemsEnd returns when the first system cannot call any more, the zero time without any.
+func (n *Node) systemsEnd() (first time.Time) {
+	for _, s := range n.api.Systems() {
+		if end := s.Ends(); first.IsZero() || end.Before(first) {
+			first = end
+		}
+	}
+	return first
+}
+
 // SystemsChange names the systems that ReloadSystems has done something about.
 type SystemsChange struct {
 	File    string   `json:"file"` // that the node has read

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -22,6 +23,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/policy/calendar"
 )
 
 // clientCertificate writes a certificate from a CA that no node knows.
@@ -105,6 +107,12 @@ func TestSystemsComeAndGo(t *testing.T) {
 	}
 	if list, err := running.Systems(t.Context()); err != nil || len(list) != 2 || !list[0].Ends.Equal(end) || list[0].Token || !list[1].Token {
 		t.Errorf("listed: %+v, %v", list, err)
+	}
+	_, page := n.call(t, demo.Zhujian, "GET", "/metrics", "", nil)
+	for what, end := range map[string]time.Time{"systems": end, "calendar": calendar.Shipped().KnownUntil(time.Now())} {
+		if want := fmt.Sprintf("\nxinqiao_%s_not_after_timestamp_seconds %g\n", what, float64(end.Unix())); !strings.Contains(string(page), want) {
+			t.Errorf("the metrics have no%s", want)
+		}
 	}
 	for _, wrong := range []string{"certificates: [none.pem]", "certificates: [web.key]", "certificates: [sign.pem]", "certificates: []", "certificate: second.pem",
 		"certificates: [second.pem], token_sm3: '" + strings.Repeat("0", 64) + "'"} {

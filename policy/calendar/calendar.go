@@ -145,6 +145,15 @@ func (c Calendar) Workday(t time.Time) (work, known bool) {
 	return !weekend(day), known
 }
 
+// KnownUntil returns when the first year without a notice begins, from the year of t on.
+func (c Calendar) KnownUntil(t time.Time) time.Time {
+	year := t.In(exchange.Zone()).Year()
+	for c.notices[year] != "" {
+		year++
+	}
+	return time.Date(year, time.January, 1, 0, 0, 0, 0, exchange.Zone())
+}
+
 // Deadline is the end of a period of working days.
 type Deadline struct {
 	End time.Time `json:"end"` // midnight behind the last day: who acts before it is in time

@@ -62,6 +62,9 @@ func TestUnknownYear(t *testing.T) {
 	if got, want := next.After(from, 3), day(t, "2028-01-06"); got.Provisional || !got.End.Equal(want) {
 		t.Errorf("with the notice: %+v, want %v", got, want)
 	}
+	if was, is := c.KnownUntil(from), next.KnownUntil(from); !was.Equal(day(t, "2028-01-01")) || !is.Equal(day(t, "2029-01-01")) {
+		t.Errorf("known until %v, and with the notice until %v", was, is)
+	}
 	if _, known := c.Workday(day(t, "2028-01-01")); known {
 		t.Error("With changed the calendar that it was asked of")
 	}
