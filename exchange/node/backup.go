@@ -179,7 +179,7 @@ func (n *Node) backup(ctx context.Context, r BackupRequest, w io.Writer, place f
 	if err := p.put(part{Head: &backupHead{Genesis: genesis, Config: r.Config}}, nil); err != nil {
 		return s, err
 	}
-	if err := n.cfg.asIn(r.Config).backupFiles(p); err != nil {
+	if err := n.backupFiles(p); err != nil {
 		return s, err
 	}
 	if err := p.put(part{Position: &at}, nil); err != nil {
@@ -347,9 +347,6 @@ func (w partWriter) putLong(name, path string) error {
 	}
 }
 
-// operatorKeys is how the names of operators' keys begin in a backup.
-const operatorKeys = "operators."
-
 // keptFile is a file, or a directory of files, that a node needs beside its data
 // directory. Its name is what the configuration calls it.
 type keptFile struct {
@@ -382,7 +379,7 @@ func (c Config) keptFiles() []keptFile {
 		list = append(list, numbered("systems."+s.Name, s.Certificates)...)
 	}
 	for _, o := range c.Operators { // whose names may have a slash, which divides directories here
-		list = append(list, keptFile{operatorKeys + url.PathEscape(string(o.ID)), o.Key, false})
+		list = append(list, keptFile{"operators." + url.PathEscape(string(o.ID)), o.Key, false})
 	}
 	return slices.DeleteFunc(list, func(f keptFile) bool { return f.path == "" })
 }
@@ -401,17 +398,23 @@ const forksName = "forks"
 
 func (c Config) forksDir() string { return filepath.Join(c.Data, "forks") }
 
-// asIn returns the configuration with the systems and operators of its file's present text, which
-// goes into the backup: they come and go while a node runs, and the restored one wants the keys of
-// those that the text names. A text that cannot be read names none, and keeps nobody from a backup.
-func (c Config) asIn(text []byte) Config {
-	if now, err := readConfig(c.file, text); err == nil {
-		c.Systems, c.Operators = now.Systems, now.Operators
+// asNow returns the configuration with the systems, operators and notices that its file has by now.
+// That file goes into the backup, and a restored node wants what it names. One that cannot be read keeps
+// nobody from a backup.
+func (c Config) asNow() Config {
+	if now, err := Load(c.file); err == nil {
+		c.Systems, c.Operators, c.Notices = now.Systems, now.Operators, now.Notices
 	}
 	return c
 }
 
-func (c Config) backupFiles(p partWriter) error {
+// drafted reports a file of those lists: it may be named before it is there.
+func (f keptFile) drafted() bool {
+	list, _, _ := strings.Cut(f.name, ".")
+	return list == "systems" || list == "operators" || list == "notices"
+}
+
+func (n *Node) backupFiles(p partWriter) error {
 	put := func(name, path string) error {
 		b, err := os.ReadFile(path)
 		if err != nil {
@@ -419,11 +422,11 @@ func (c Config) backupFiles(p partWriter) error {
 		}
 		return p.put(part{File: name}, b)
 	}
-	for _, f := range append(c.keptFiles(), keptFile{forksName, c.forksDir(), true}) {
+	for _, f := range append(n.cfg.asNow().keptFiles(), keptFile{forksName, n.cfg.forksDir(), true}) {
 		if !f.dir {
-			// Operators are a draft, whose keys may be yet to come: who is on the
-			// roster, and with which, stands among the rules.
-			if err := put(f.name, f.path); err != nil && !(errors.Is(err, os.ErrNotExist) && strings.HasPrefix(f.name, operatorKeys)) {
+			if err := put(f.name, f.path); errors.Is(err, os.ErrNotExist) && f.drafted() {
+				n.log.Warn("the configuration names a file that is not there, so the backup lacks it", "err", err)
+			} else if err != nil {
 				return err
 			}
 			continue

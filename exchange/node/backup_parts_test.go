@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -82,25 +83,29 @@ func TestBackupHasOperatorsKeys(t *testing.T) {
 }
 
 // TestBackupHasWhatIsNamed: whichever file the example can name beside itself is in a backup, also
-// that of a system that was added while the node ran. Without one of them a node does not start.
+// one that was entered while the node ran. Without one of them a node does not start.
 func TestBackupHasWhatIsNamed(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../deploy/config/node.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	text = regexp.MustCompile(`(?m)^# ((crl|person_crl|notices): )`).ReplaceAll(text, []byte("$1"))
-	started, err := readConfig("/beside/node.yaml", text)
+	text = regexp.MustCompile(`(?m)^# ((crl|person_crl): )`).ReplaceAll(text, []byte("$1"))
+	dir := t.TempDir()
+	started, err := readConfig(filepath.Join(dir, "node.yaml"), text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	text = regexp.MustCompile(`(?m)^  # (- name: |  \w+: )`).ReplaceAll(text, []byte("  $1"))
-	now, err := readConfig("/beside/node.yaml", text)
+	if err := os.WriteFile(started.file, bytes.Replace(text, []byte("# notices: "), []byte("notices: "), 1), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	now, err := Load(started.file)
 	if err != nil || len(now.Systems) <= len(started.Systems) || len(now.Notices) == 0 {
 		t.Fatalf("the example has changed: %+v, %v", now, err)
 	}
-	kept := started.asIn(text).keptFiles()
-	for _, path := range regexp.MustCompile(`/beside/[\w./-]+`).FindAllString(fmt.Sprint(now), -1) {
+	kept := started.asNow().keptFiles()
+	for _, path := range regexp.MustCompile(regexp.QuoteMeta(dir)+`/[\w./-]+`).FindAllString(fmt.Sprint(now), -1) {
 		has := slices.ContainsFunc(kept, func(f keptFile) bool { return f.path == path })
 		if want := path != now.PassphraseFile && path != now.file; has != want {
 			t.Errorf("%s is among the files of a backup: %t", path, has)
@@ -122,7 +127,9 @@ func TestBackupOfLongFiles(t *testing.T) {
 	}
 	var out bytes.Buffer
 	p := partWriter{t.Context(), &out}
-	if err := errors.Join(Config{Vault: vault, Data: t.TempDir()}.backupFiles(p), p.put(part{End: &backupEnd{}}, nil)); err != nil {
+	draft := []System{{Name: "new", Key: filepath.Join(back, "to-come.pem")}} // nor does a key that is yet to come
+	n := &Node{cfg: Config{Vault: vault, Data: t.TempDir(), Systems: draft}, log: slog.New(slog.DiscardHandler)}
+	if err := errors.Join(n.backupFiles(p), p.put(part{End: &backupEnd{}}, nil)); err != nil {
 		t.Fatal(err)
 	}
 	s := restoring{n: &Node{cfg: Config{Vault: back}}, in: &backupReader{from: &out}}
