@@ -81,6 +81,9 @@ systems notice nothing, and no other node is needed. A file with a mistake in it
 				return fmt.Errorf("the systems were not read again, so whoever could call still can: %w", err)
 			}
 			fmt.Fprintf(cmd.ErrOrStderr(), "the node has read %s\n", c.File)
+			for _, name := range c.Looser {
+				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s needed two credentials, and now the one that is left lets it in; to shut it out, take the whole system out\n", name)
+			}
 			return show(cmd, c, func(w io.Writer) { printReread(w, c.Added, c.Changed, c.Removed) })
 		},
 	}

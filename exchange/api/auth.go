@@ -20,6 +20,8 @@ const maxNonces = 1 << 16
 
 const howToAuthenticate = "sign the request (RFC 9421 with SM2), send the system's token as Authorization: Bearer, or connect with its client certificate; the node's operator enters each"
 
+const notItsConnection = "the connection has not shown this system's certificate"
+
 func stranger(msg string) *exchange.Error {
 	return &exchange.Error{Kind: exchange.Unauthenticated, Code: exchange.CodeCredentials, Msg: msg, Hint: howToAuthenticate}
 }
@@ -36,7 +38,7 @@ func (s *server) authenticate(w http.ResponseWriter, r *http.Request, known *cal
 	case signed && bearer:
 		return System{}, stranger("the request carries an Authorization header and a signature; send one of them")
 	case signed:
-		sys, refused = s.bySignature(w, r, known)
+		sys, refused = s.bySignature(w, r, known, connected)
 	case bearer:
 		sys, refused = s.byToken(r, known)
 	case connected.Name == "":
@@ -49,8 +51,8 @@ func (s *server) authenticate(w http.ResponseWriter, r *http.Request, known *cal
 	switch {
 	case refused != nil:
 		return System{}, refused
-	case connected.Name != sys.Name && (connected.Name != "" || len(sys.Certificates) > 0):
-		return System{}, reconnect(w, stranger("the connection has not shown this system's certificate"))
+	case !sys.over(connected):
+		return System{}, reconnect(w, stranger(notItsConnection))
 	case !s.cfg.Clock().Before(sys.Expires):
 		return System{}, stranger("the system's access has expired")
 	}
@@ -111,13 +113,22 @@ func (s *server) byToken(r *http.Request, known *callers) (System, *exchange.Err
 
 // bySignature verifies the request with its body, which the handler then reads
 // from memory.
-func (s *server) bySignature(w http.ResponseWriter, r *http.Request, known *callers) (System, *exchange.Error) {
-	verified, err := known.verifier.Verify(s.cfg.Clock(), httpsig.Received(r, "https"), func() ([]byte, error) { return read(w, r) })
+func (s *server) bySignature(w http.ResponseWriter, r *http.Request, known *callers, connected System) (System, *exchange.Error) {
+	var named System
+	verifier := httpsig.Verifier{Engine: s.cfg.Engine, Host: s.cfg.Host, Replays: s.replays, Key: func(name string) (gm.PublicKey, bool) {
+		// Before a nonce is noted: who has stolen the key alone could fill the system's room for them.
+		named = known.byName[name]
+		return named.Key, !named.Key.IsZero() && named.over(connected)
+	}}
+	verified, err := verifier.Verify(s.cfg.Clock(), httpsig.Received(r, "https"), func() ([]byte, error) { return read(w, r) })
+	if named.Name != "" && !named.over(connected) {
+		return System{}, reconnect(w, stranger(notItsConnection))
+	}
 	if err != nil {
 		return System{}, unverified(err)
 	}
 	r.Body = io.NopCloser(bytes.NewReader(verified.Body))
-	return known.byName[verified.KeyID], nil
+	return named, nil
 }
 
 // unverified gives the refusal of a signature its stable code.

@@ -30,7 +30,6 @@ type Handler struct {
 	server  *server
 	mux     *http.ServeMux
 	callers atomic.Pointer[callers]
-	replays *httpsig.Replays
 }
 
 type server struct {
@@ -39,6 +38,7 @@ type server struct {
 	inFlight chan struct{}   // one token per request that is being served
 	files    []chan struct{} // one more in each for every file that is on its way: the unit's, then all
 	pace     *pace
+	replays  *httpsig.Replays
 	places   chan struct{} // one token per request of the unit's; nil of the department's
 }
 
@@ -114,8 +114,9 @@ func New(cfg Config) (*Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &server{cfg: cfg, texts: texts, inFlight: make(chan struct{}, cfg.MaxInFlight), files: []chan struct{}{make(chan struct{}, max(1, cfg.MaxInFlight/4))}, pace: &pace{sys: map[string]allowance{}}}
-	h := &Handler{server: s, mux: http.NewServeMux(), replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
+	s := &server{cfg: cfg, texts: texts, inFlight: make(chan struct{}, cfg.MaxInFlight), files: []chan struct{}{make(chan struct{}, max(1, cfg.MaxInFlight/4))},
+		pace: &pace{sys: map[string]allowance{}}, replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
+	h := &Handler{server: s, mux: http.NewServeMux()}
 	h.callers.Store(&callers{})
 	if err := h.Admit(cfg.Systems); err != nil {
 		return nil, err

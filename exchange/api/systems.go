@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
 )
 
@@ -60,6 +59,9 @@ func (sys System) Ends() time.Time {
 	return sys.Expires
 }
 
+// NeedsBoth reports a system that has to show a certificate, and its token or signature too.
+func (sys System) NeedsBoth() bool { return len(sys.Certificates) > 0 && !sys.byCertificateAlone() }
+
 // byCertificateAlone reports a system that has nothing to put into a request.
 func (sys System) byCertificateAlone() bool { return sys.TokenHash == gm.Digest{} && sys.Key.IsZero() }
 
@@ -102,8 +104,8 @@ func (sys System) shares(other System) string {
 		return "token"
 	case sys.Key == other.Key && !sys.Key.IsZero():
 		return "key"
-	case slices.ContainsFunc(sys.Certificates, other.has):
-		return "certificate"
+	case slices.ContainsFunc(sys.Certificates, other.hasKeyOf):
+		return "key in a certificate"
 	}
 	return ""
 }
@@ -112,14 +114,25 @@ func (sys System) has(c *x509.Certificate) bool {
 	return slices.ContainsFunc(sys.Certificates, c.Equal)
 }
 
+func (sys System) hasKeyOf(c *x509.Certificate) bool {
+	return slices.ContainsFunc(sys.Certificates, func(own *x509.Certificate) bool {
+		return slices.Equal(own.RawSubjectPublicKeyInfo, c.RawSubjectPublicKeyInfo)
+	})
+}
+
+// over reports whether the system may call over a connection that has shown the certificate of
+// connected, which is the zero System for none.
+func (sys System) over(connected System) bool {
+	return connected.Name == sys.Name || connected.Name == "" && len(sys.Certificates) == 0
+}
+
 // callers are the systems that may call at one time. Nothing in it changes: a request is judged by
 // one of these from its beginning to its end.
 type callers struct {
-	systems  []System
-	byName   map[string]System
-	issuers  *x509.CertPool // see Handler.Issuers
-	verifier *httpsig.Verifier
-	units    map[exchange.Unit]*server // what serves the systems of each, "" being the department
+	systems []System
+	byName  map[string]System
+	issuers *x509.CertPool            // see Handler.Issuers
+	units   map[exchange.Unit]*server // what serves the systems of each, "" being the department
 }
 
 // Admit makes systems the ones that may call, in the place of all before. Requests that begin after
@@ -144,11 +157,6 @@ func (h *Handler) Admit(systems []System) error {
 			next.units[sys.Unit] = s.confined(sys.Unit)
 		}
 	}
-	next.verifier = &httpsig.Verifier{Engine: s.cfg.Engine, Host: s.cfg.Host, Replays: h.replays,
-		Key: func(name string) (gm.PublicKey, bool) {
-			key := next.byName[name].Key
-			return key, !key.IsZero()
-		}}
 	h.callers.Store(next)
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 
 // certificate is as much of one as the API looks at; package node has real handshakes.
 func certificate(name string, from, to time.Duration) *x509.Certificate {
-	return &x509.Certificate{Raw: []byte(name), NotBefore: noon.Add(from), NotAfter: noon.Add(to)}
+	return &x509.Certificate{Raw: []byte(name), RawSubjectPublicKeyInfo: []byte(name), NotBefore: noon.Add(from), NotAfter: noon.Add(to)}
 }
 
 func TestClientCertificates(t *testing.T) {
@@ -68,6 +68,11 @@ func TestClientCertificates(t *testing.T) {
 			t.Errorf("%s: %d as %q, want %q", name, w.Code, r.system, c.is)
 		}
 	}
+	own := signedRequest(t, newKey(t, 9), by("signing", 2), "GET", target, "")
+	own.TLS = &tls.ConnectionState{PeerCertificates: shown{signing}}
+	if w := r.serve(t, own); w.Code != http.StatusOK {
+		t.Errorf("the thief's nonce was noted among the system's: %d", w.Code)
+	}
 }
 
 // TestAdmit: a change of systems is whole or not at all, and gives nobody a second use of a signature
@@ -86,9 +91,9 @@ func TestAdmit(t *testing.T) {
 	}
 	one := []*x509.Certificate{certificate("one", 0, time.Hour)}
 	for name, more := range map[string][]api.System{
-		"name":        {{Name: "reader", Certificates: one, Expires: noon}},
-		"token":       {{Name: "twin", TokenHash: all[1].TokenHash, Expires: noon}},
-		"certificate": {{Name: "one", Certificates: one, Expires: noon}, {Name: "twin", Certificates: one, Expires: noon}},
+		"name":    {{Name: "reader", Certificates: one, Expires: noon}},
+		"token":   {{Name: "twin", TokenHash: all[1].TokenHash, Expires: noon}},
+		"TLS key": {{Name: "one", Certificates: one, Expires: noon}, {Name: "twin", Certificates: []*x509.Certificate{{Raw: []byte("twin"), RawSubjectPublicKeyInfo: []byte("one")}}, Expires: noon}},
 	} {
 		if err := r.handler.Admit(slices.Concat(all[1:], more)); err == nil {
 			t.Errorf("two systems have one %s", name)

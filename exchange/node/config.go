@@ -266,6 +266,8 @@ func (c Config) check() error {
 		switch {
 		case s.Token == "" && s.Key == "" && len(s.Certificates) == 0:
 			errs = append(errs, fmt.Errorf("system %q has neither token_sm3 nor key nor certificates", s.Name))
+		case s.Certificates != nil && len(s.Certificates) == 0:
+			errs = append(errs, fmt.Errorf("system %q: certificates is empty: name another one, or take the system out; without the line it needs none", s.Name))
 		case s.Signed && s.Key == "":
 			errs = append(errs, fmt.Errorf("system %q is signed and has no key", s.Name))
 		case s.Rate < 0:

@@ -118,6 +118,8 @@ type SystemsChange struct {
 	Added   []string `json:"added,omitempty"`
 	Changed []string `json:"changed,omitempty"`
 	Removed []string `json:"removed,omitempty"`
+	// Looser are those of Changed that needed a certificate and a token or key, and now one of the two.
+	Looser []string `json:"looser,omitempty"`
 }
 
 // ReloadSystems reads the file that the node was started with again, and takes its systems and
@@ -140,7 +142,7 @@ func (n *Node) ReloadSystems(context.Context) (SystemsChange, error) {
 	}
 	c := compareSystems(before, next)
 	c.File = cfg.file
-	n.log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed)
+	n.log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed, "looser", c.Looser)
 	return c, nil
 }
 
@@ -153,6 +155,9 @@ func compareSystems(before, next []api.System) (c SystemsChange) {
 			c.Added = append(c.Added, s.Name)
 		} else if !reflect.DeepEqual(before[i], s) {
 			c.Changed = append(c.Changed, s.Name)
+			if before[i].NeedsBoth() && !s.NeedsBoth() {
+				c.Looser = append(c.Looser, s.Name)
+			}
 		}
 	}
 	for _, s := range before {

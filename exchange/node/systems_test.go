@@ -114,12 +114,15 @@ func TestSystemsComeAndGo(t *testing.T) {
 			t.Errorf("the metrics have no%s", want)
 		}
 	}
-	for _, wrong := range []string{"certificates: [none.pem]", "certificates: [web.key]", "certificates: [sign.pem]", "certificates: []", "certificate: second.pem",
+	token := ", token_sm3: " + strings.Repeat("a", 64)
+	for _, wrong := range []string{"certificates: [none.pem]", "certificates: [web.key]", "certificates: [sign.pem]", "certificates: []" + token, "certificate: second.pem",
 		"certificates: [second.pem], token_sm3: '" + strings.Repeat("0", 64) + "'"} {
 		if _, err := reload(wrong); err == nil || old() != 200 {
 			t.Errorf("%q is taken, or has changed something: %v", wrong, err)
 		}
 	}
 	step("certificates: [second.pem]", node.SystemsChange{Changed: archive}, 401, 200)
+	step("certificates: [second.pem]"+token, node.SystemsChange{Changed: archive}, 401, 401)
+	step("certificates: [second.pem]", node.SystemsChange{Changed: archive, Looser: archive}, 401, 200)
 	step("", node.SystemsChange{Removed: archive}, 401, 401)
 }
