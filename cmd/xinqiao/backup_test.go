@@ -196,7 +196,14 @@ func TestRestoreLostExchange(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	head := p.headOver(ctx, before.Receipt.Index)
+	var acks []exchange.LedgerRow // the last entry to come: neither backup is to be newer than the other
+	for ; len(acks) == 0; time.Sleep(20 * time.Millisecond) {
+		var err error
+		if acks, _, err = c.Client(demo.Zhujian).Search(ctx, exchange.LedgerQuery{Kind: "ack"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	head := p.headOver(ctx, acks[0].Index)
 	p.must("backup", "--config", p.config(demo.Minzheng), "--out", "minzheng.xqb", "--to", "offline.pub")
 	p.must("backup", "--config", p.config(demo.Zhujian), "--out", "zhujian.xqb")
 	for _, s := range c.Sites {

@@ -47,6 +47,11 @@ func signsWithOwnKey(t *testing.T, c *demo.Cluster) {
 	if given["state"] != "active" || nonce == "" {
 		t.Errorf("given: %v", given)
 	}
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+		if _, err := c.Client(demo.Minzheng).Authority(t.Context(), id); err == nil {
+			break // it has reached the other node
+		}
+	}
 	if gone := run(demo.Minzheng, "withdraw", id, "--ledger", c.Origin, "--nonce", nonce); gone["state"] != "withdrawn" {
 		t.Errorf("taken back: %v", gone)
 	}

@@ -117,7 +117,7 @@ func TestEmergencyByHand(t *testing.T) {
 	signed := []string{"--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq"}
 	h.standing()
 	h.run(append([]string{"policy", "baseline", "next.yaml"}, signed...)...)
-	h.run("member", "submit", "--config", "gongan/node.yaml", "order.xq")
+	h.run("member", "submit", "--config", "minzheng/node.yaml", "order.xq")
 	writeFile(t, filepath.Join(h.dir, "minzheng", marriageRule), urgentRule)
 	h.signRules(demo.Minzheng)
 	h.run("policy", "publish", "--config", "minzheng/node.yaml")

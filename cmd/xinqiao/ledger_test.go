@@ -34,6 +34,9 @@ func TestLedgerCommands(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if _, err := eventually(t.Context(), c.Client(demo.Gongan), denied.Receipt.Index); err != nil {
+		t.Fatal(err)
+	}
 	subject := filepath.Join(t.TempDir(), "subject")
 	writeFile(t, subject, q.Subject.ID+"\n")
 

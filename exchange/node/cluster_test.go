@@ -343,6 +343,15 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	}
 }
 
+// reaches waits until a node has an entry: one that is no party to it may be behind.
+func (n *network) reaches(t *testing.T, dept exchange.Dept, index uint64) {
+	t.Helper()
+	eventually(t, "the entry reaches "+string(dept), func() bool {
+		_, err := n.sdk[dept].Proof(soon(t), index)
+		return err == nil
+	})
+}
+
 func value(f exchange.Field) exchange.View { return exchange.View{Field: f, Mode: exchange.Value} }
 
 const (

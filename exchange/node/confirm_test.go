@@ -59,6 +59,10 @@ func confirmedByThePerson(t *testing.T, n *network) {
 		rows, _, rowsErr := n.sdk[demo.Minzheng].Search(soon(t), exchange.LedgerQuery{Kind: "confirmation-denied"})
 		return err == nil && rowsErr == nil && info.State == "invalid" && info.Confirmation == exchange.Disowned && len(rows) == 1 && rows[0].Holder == demo.Zhujian
 	})
+	eventually(t, "it reaches a department without a part in it", func() bool {
+		denied, all := node.Forged(n.standingWith(t, demo.Gongan, "shares").Answers, demo.Minzheng)
+		return denied > 0 && all > 1
+	})
 	standing := n.standingWith(t, demo.Gongan, "shares")
 	i := slices.IndexFunc(standing.Answers, func(a node.ConsentAnswer) bool { return a.Consent == no.ID })
 	if i < 0 || standing.Answers[i].Said != exchange.Disowned || standing.Answers[i].Grantee != demo.Minzheng || standing.Answers[i].Holder != demo.Zhujian {

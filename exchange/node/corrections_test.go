@@ -77,6 +77,10 @@ func corrections(t *testing.T, n *network) {
 		c, _ := find(demo.Shuiwu, func(c exchange.Correction) bool { return c.ID == filed.ID })
 		return c.Others == 1 && c.Untold == 0
 	})
+	eventually(t, "it reaches a department without a part in it", func() bool {
+		all, _ := n.nodes[demo.Gongan].Corrections(soon(t))
+		return len(all) > 0 && all[0].State == exchange.CorrectionDone
+	})
 	all, err := n.nodes[demo.Gongan].Corrections(soon(t))
 	if err != nil || len(all) != 1 || all[0].State != exchange.CorrectionDone || all[0].Access != 0 || all[0].Field != "" {
 		t.Errorf("a department without a part in it sees %+v, %v", all, err)

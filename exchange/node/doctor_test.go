@@ -158,11 +158,15 @@ func TestDoctor(t *testing.T) {
 	n := grow(t)
 	p := patient{t, n, n.dir(demo.Gongan)}
 	for _, dept := range []exchange.Dept{demo.Gongan, demo.Renshe} {
-		for _, f := range (patient{t, n, n.dir(dept)}).look(0, nil) {
-			if f.State != node.FindingOK && f.Reason != node.ReasonSlowDisk && f.Reason != node.ReasonSpace {
-				t.Errorf("all is well, and at %s %+v", dept, f)
+		eventually(t, "all is well at "+string(dept), func() bool { // a node is ready before its first checkpoint
+			for _, f := range (patient{t, n, n.dir(dept)}).look(0, nil) {
+				if f.State != node.FindingOK && f.Reason != node.ReasonSlowDisk && f.Reason != node.ReasonSpace {
+					t.Logf("at %s %+v", dept, f)
+					return false
+				}
 			}
-		}
+			return true
+		})
 	}
 	p.finds("a clock behind", p.look(-8*time.Second, nil), "clock", node.FindingFail, node.ReasonClock)
 	p.finds("a clock ahead", p.look(3*time.Second, nil), "clock", node.FindingWarn, node.ReasonClock)

@@ -45,6 +45,7 @@ func erasedForGood(t *testing.T, n *network) {
 		return row.Open
 	}
 
+	n.reaches(t, demo.Gongan, at)
 	refused, err := n.nodes[demo.Gongan].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseCourt)
 	if err != nil || len(refused) != 1 || refused[0].Result != "refused" || refused[0].Slot != "rights" {
 		t.Errorf("a third party's erasure: %+v, %v", refused, err)

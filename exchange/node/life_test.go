@@ -247,6 +247,7 @@ func (n *network) proves(t *testing.T, answer exchange.Answer) {
 	t.Helper()
 	trust := n.trusts(t)
 	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Weijian} { // a party, and one that reads no body
+		n.reaches(t, dept, answer.Receipt.Index)
 		file, err := n.sdk[dept].Evidence(soon(t), answer.Receipt.Index)
 		if err != nil {
 			t.Fatalf("evidence from %s: %v", dept, err)

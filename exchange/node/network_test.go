@@ -23,14 +23,10 @@ func TestNetwork(t *testing.T) {
 			{"compared and not shown", comparedAndNotShown},
 			{"denials", denials},
 			{"minors", minors},
-			{"rosters", rosters},
-			{"catalogue and rules while they are used", activations},
 			{"notices", notices},
 			{"confirmed by the person", confirmedByThePerson},
 			{"signed by the person", signedByThePerson},
 			{"corrections", corrections},
-			{"published and read", publishedAndRead},
-			{"licences", licences},
 			{"database out of reach", databaseOutOfReach},
 			{"service of the department", serviceOfTheDepartment},
 			{"withdrawn at either side", withdrawnAtEitherSide},
@@ -60,6 +56,12 @@ func TestNetwork(t *testing.T) {
 			})
 		}
 	})
+	// One after the other: these change what the others' answers rest on, which would then be decided twice,
+	// or not be given again.
+	t.Run("rosters", func(t *testing.T) { rosters(t, n) })
+	t.Run("catalogue and rules while they are used", func(t *testing.T) { activations(t, n) })
+	t.Run("published and read", func(t *testing.T) { publishedAndRead(t, n) })
+	t.Run("licences", func(t *testing.T) { licences(t, n) })
 	t.Run("exported as a range", func(t *testing.T) { exportsRanges(t, n) })
 	t.Run("past decisions", func(t *testing.T) { pastDecisions(t, n) })
 	t.Run("every operation attacked", func(t *testing.T) { everyOperationAttacked(t, n) })

@@ -197,6 +197,7 @@ func TestRotationOfALostKey(t *testing.T) {
 	}
 	made := n.rotate(t, demo.Minzheng)
 	n.renew(t, demo.Minzheng, true)
+	n.reaches(t, demo.Weijian, before.Receipt.Index)
 	eventually(t, "evidence of what was signed before says that the key was forgotten since", func() bool {
 		file, err := n.sdk[demo.Weijian].Evidence(soon(t), before.Receipt.Index)
 		if err != nil {
