@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"errors"
 
 	"xinqiao/exchange"
 	"xinqiao/policy"
@@ -21,10 +22,11 @@ func (b *Broker) heard(ctx context.Context, system string, from exchange.Heard, 
 			Msg:  "officer is missing: say who at the window has heard this from the person",
 			Hint: "an identifier from this department's roster; a system in which people log in themselves needs none, and the scope portal"}
 	}
-	if len(b.cfg.Roster()) > 0 {
-		if err := b.onRoster(ctx, op, from.By); err != nil {
-			return err
-		}
+	switch err := b.onRoster(ctx, op, from.By); {
+	case errors.Is(err, errNoRoster):
+	case errors.Is(err, errNoTickets) && done != exchange.Confirmed: // a yes opens data, and can wait
+	case err != nil:
+		return err
 	}
 	// Without the person's mark: beside the consent, it would say whom an access was about after its erasure.
 	return b.view(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: exchange.BySystem, By: system,

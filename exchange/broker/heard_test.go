@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
 
@@ -54,8 +55,13 @@ func TestWhoHasHeard(t *testing.T) {
 				t.Errorf("%s by the person themselves: %d viewings, %d before", done, n, before+1)
 			}
 		}
-		id := w.consent(5)
-		b.cfg.Roster = func() []authority.Ticket { return nil } // as at a department that asks nobody anything
+		id, another := w.consent(5), w.consent(5)
+		b.cfg.Roster = func() []authority.Ticket { return nil } // its file is lost
+		if err := b.heard(t.Context(), "counter", atWindow, exchange.Confirmed, exchange.AuthorityInfo{ID: id}); err == nil {
+			t.Error("a yes counts that nobody on the roster has heard")
+		}
 		w.ok(withdraw(exchange.Heard{By: "op-none"}, id))
+		w.publish(asker, ledger.FactChange{Type: ledger.FactRoster, Key: string(asker), Action: ledger.Withdraw}) // as at a department that asks nobody anything
+		w.ok(withdraw(exchange.Heard{By: "op-none"}, another))
 	})
 }

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -24,28 +25,36 @@ func (b *Broker) vouch(o exchange.Operator, supervising bool) operatorProof {
 	return p
 }
 
-// serving is vouch for an act that no holder judges: it refuses, at pointer, somebody who is not on
-// the roster or whom the ledger has struck off it.
+// Why nobody at all is serving.
+var (
+	errNoRoster  = errors.New("no roster of this department is in force")
+	errNoTickets = errors.New("this node cannot read the names on its roster")
+)
+
+// serving is vouch for an act that no holder judges. It refuses, at pointer, whom a holder would: it
+// goes by the ledger, since the node's own files know of no suspension and may be older.
 func (b *Broker) serving(ctx context.Context, op, pointer string, o exchange.Operator, supervising bool) (authority.Ticket, error) {
 	p := b.vouch(o, supervising)
 	t := p.Ticket()
-	if t.Role == "" {
-		return t, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: pointer,
-			Msg: "not on this department's roster", Hint: "name who does this, as operators in node.yaml has them"}
-	}
-	digest, struck := t.Digest(b.cfg.Engine), false
+	var serves, rostered bool
 	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		f := v.Fact(ledger.FactRoster, string(b.cfg.Self))
-		struck = f != nil && slices.ContainsFunc(f.Struck, func(s ledger.Struck) bool { return s.Digest == digest })
-		return nil
+		serves, rostered = b.reader.Serves(v, b.cfg.Self, t)
+		return b.founded(op, v)
 	}); err != nil {
 		return t, appendError(op, err)
 	}
-	if struck {
-		return t, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: pointer,
-			Msg: "suspended from this department's roster", Hint: "have a colleague do this"}
+	if serves {
+		return t, nil
 	}
-	return t, nil
+	e := &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: pointer,
+		Msg: "not on this department's roster in force, or suspended", Hint: "name who does this as the signed roster has them, or have a colleague do it"}
+	switch {
+	case !rostered:
+		e.Err, e.Hint = errNoRoster, "two administrators have to sign a roster: xinqiao roster sign"
+	case len(b.cfg.Roster()) == 0:
+		e.Err, e.Hint = errNoTickets, "tell the node's operator: xinqiao doctor says what is missing"
+	}
+	return t, e
 }
 
 // onRoster refuses the officer of a request who is not serving.

@@ -123,11 +123,25 @@ func TestOneKeyIsOnePerson(t *testing.T) {
 // department's word for, its own node has to refuse.
 func TestSuspendedAtTheWindow(t *testing.T) {
 	t.Parallel()
+	refusedAtTheWindow(t, func(w *world) {
+		w.strike(asker, handler)
+		w.strike(asker, boss)
+	})
+}
+
+// TestGoneAtTheWindow: the node's files are older than the roster in force, as after a restore.
+func TestGoneAtTheWindow(t *testing.T) {
+	t.Parallel()
+	refusedAtTheWindow(t, func(w *world) {
+		w.publish(asker, w.signedRoster(asker, 5, authority.Ticket{Operator: "op-new", Role: "case_handler"}))
+	})
+}
+
+func refusedAtTheWindow(t *testing.T, gone func(*world)) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		b, ctx, id := w.sites[asker].broker, t.Context(), w.consent(5)
 		answer := must[exchange.Answer](t)(w.askWith("k", question(id)))
-		w.strike(asker, handler)
-		w.strike(asker, boss)
+		gone(w)
 		size := w.sites[asker].ledger.Size()
 		fails := func(_ any, err error) error { return err }
 		for _, c := range []struct {

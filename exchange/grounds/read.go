@@ -195,6 +195,13 @@ func (rd *Reader) roster(v *ledger.View, dept exchange.Dept, reading *Reading, p
 	return r, err == nil
 }
 
+// Serves reports whether somebody is on a department's roster and not struck off it, as a decision
+// would find, and whether any roster is in force.
+func (rd *Reader) Serves(v *ledger.View, dept exchange.Dept, t authority.Ticket) (serves, rostered bool) {
+	r, ok := rd.roster(v, dept, &Reading{}, t)
+	return ok && r.Holds(rd.engine, t), ok
+}
+
 // BundleTerms is what the ledger says about the signed bundle in a fact: rules,
 // restrictions or roster of the member, nil when there is none.
 func BundleTerms(origin string, f, member *ledger.Fact, now time.Time) (rule.Terms, error) {

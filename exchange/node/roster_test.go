@@ -62,6 +62,9 @@ func rosters(t *testing.T, n *network) {
 	publish(append(slices.Clone(was), node.Operator{ID: came, Role: "case_handler"}))
 	allowed(gone, "ZJ-ROSTER-3", false)
 	allowed(came, "ZJ-ROSTER-4", true)
+	for _, role := range []exchange.Role{"reviewer", "supervisor"} { // neither is published
+		sign(append(slices.Clone(was), node.Operator{ID: came, Role: role}), time.Now())
+	}
 	suspendedFromAfar(t, n, node.Suspension{Operators: []exchange.Operator{came, "op-9999"}}, came)
 	allowed(came, "ZJ-ROSTER-5", false)
 	if _, err := here.Suspend(soon(t), node.Suspension{Operators: []exchange.Operator{came}}); !errors.Is(err, node.ErrNobody) {

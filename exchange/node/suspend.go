@@ -122,6 +122,7 @@ func (n *Node) strike(ctx context.Context, meant func(authority.Ticket) bool) ([
 	if err != nil {
 		return nil, err
 	}
+	all = append(all, n.tickets()...) // the file loses those in force when a roster is signed twice before its publication
 	var ids []exchange.Operator
 	c := &ledger.FactChange{Type: ledger.FactRoster, Key: string(n.cfg.Department), Action: ledger.Strike}
 	err = n.ledger.Read(ctx, func(v *ledger.View) error {
@@ -134,6 +135,7 @@ func (n *Node) strike(ctx context.Context, meant func(authority.Ticket) bool) ([
 		struck := HeldBundle{Struck: digestsOf(f)}.struck()
 		for _, t := range all { // of what waits for its publication as well
 			if digest := t.Digest(n.id.engine); meant(t) && !struck[digest] {
+				struck[digest] = true
 				ids, c.Content = append(ids, t.Operator), append(c.Content, digest[:]...)
 			}
 		}
