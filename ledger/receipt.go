@@ -147,12 +147,16 @@ func (l *Ledger) Current(a *Access) (Slot, bool) {
 
 // stillHolds is basisHolds for an access that has been counted, at time now: the
 // quota is not asked, for its own read may have been the last. What was merely
-// replaced no longer holds either, but for certificates that were renewed.
+// replaced no longer holds either, but for certificates that were renewed. SlotStatus is
+// named only when all others hold: a caller may find that the change was of another licence.
 func (s *State) stillHolds(a *Access, now time.Time) Slot {
 	for _, slot := range Slots() {
-		if !s.slotHolds(a, slot, now) {
+		if slot != SlotStatus && !s.slotHolds(a, slot, now) {
 			return slot
 		}
+	}
+	if !s.slotHolds(a, SlotStatus, now) {
+		return SlotStatus
 	}
 	return SlotNone
 }

@@ -98,6 +98,9 @@ type Config struct {
 	Crash        func(point string)
 	AnswerWithin time.Duration // how long Ask waits for its own replica; 10 s when zero
 	KeepFiles    time.Duration // of a licence, once it was replaced or revoked, or has expired
+	// CatchUp returns once this node has verified what the leader had applied at the call, or says that
+	// it cannot. What appends nothing has no other way to know of a withdrawal elsewhere.
+	CatchUp func(ctx context.Context) error
 	// LogsKept returns until when this department keeps who has looked at the ledger at a time.
 	LogsKept func(law profile.Profile, at time.Time) time.Time
 }

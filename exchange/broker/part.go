@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
+	"xinqiao/policy/catalogue"
 )
 
 // named is what a holder keeps of an answer that names files: which ones, whose they are, and
@@ -141,6 +142,9 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	}
 	sealed, err := envelope.Seal(b.cfg.Engine, rand.Reader, pieceContext(msg), piece, to)
 	if err != nil {
+		return nil, err
+	}
+	if err := b.stillOffered(ctx, b.cfg.Self, n.Item, catalogue.Open); err != nil {
 		return nil, err
 	}
 	// Last, so that nothing comes between the gate and the door.

@@ -164,7 +164,8 @@ func TestCopyStops(t *testing.T) {
 			}))
 			w.changeLicence(l.ID, exchange.LicenceRevoked)
 		},
-		"an hour is over": func(w *world, _ exchange.Answer) { w.advance(ledger.FilesWithin + time.Second) },
+		"an hour is over":      func(w *world, _ exchange.Answer) { w.advance(ledger.FilesWithin + time.Second) },
+		"the item is given up": func(w *world, _ exchange.Answer) { w.list(holder, 0) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"xinqiao/exchange"
@@ -27,9 +28,9 @@ func (n *Node) hearLeader(ctx context.Context) error {
 	if n.replica.IsLeader() { // it leads only with all that was committed before
 		return n.ledger.AwaitVerified(ctx, n.ledger.Size())
 	}
-	leader := n.replica.Leader()
-	if leader == "" || leader == n.cfg.Department {
-		return errors.New("nobody leads")
+	leader, err := n.otherLeader()
+	if err != nil {
+		return err
 	}
 	asking, cancel := context.WithTimeout(ctx, recallWithin)
 	defer cancel()
@@ -38,6 +39,53 @@ func (n *Node) hearLeader(ctx context.Context) error {
 		err = errors.Join(err, witness{n}.Accept(ctx, note))
 	}
 	return err
+}
+
+// levelWithin is how long a caller waits for levelWithLeader: longer than an election takes.
+const levelWithin = 8 * time.Second
+
+// levelWithLeader returns once this node has verified what the leader has applied by now. A leader that
+// is cut off takes itself for one until its lease is over, half a second.
+func (n *Node) levelWithLeader(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, levelWithin)
+	defer cancel()
+	for {
+		size, err := n.leadersSize(ctx)
+		if err == nil {
+			err = n.ledger.AwaitVerified(ctx, size)
+		}
+		if err == nil {
+			return nil
+		}
+		if sleep(ctx, 100*time.Millisecond); ctx.Err() != nil {
+			return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.CatchUp", Err: err,
+				Msg: "this node is cut off or behind, and does not know what was withdrawn meanwhile", Hint: "try again in a moment; it needs to reach the other departments' nodes"}
+		}
+	}
+}
+
+func (n *Node) leadersSize(ctx context.Context) (uint64, error) {
+	if n.replica.IsLeader() {
+		return n.ledger.Size(), nil
+	}
+	leader, err := n.otherLeader()
+	if err != nil {
+		return 0, err
+	}
+	s, err := n.client.Status(ctx, leader)
+	if err == nil && (s.Leader != leader || s.Halted) {
+		err = fmt.Errorf("%s leads no longer", leader)
+	}
+	return s.Size, err
+}
+
+// otherLeader returns who leads, to a node that does not.
+func (n *Node) otherLeader() (exchange.Dept, error) {
+	leader := n.replica.Leader()
+	if leader == "" || leader == n.cfg.Department {
+		return "", errors.New("nobody leads")
+	}
+	return leader, nil
 }
 
 // notCurrent is what a caller gets who asks for a detail too early.
