@@ -53,8 +53,29 @@ type unsaid struct {
 	State    exchange.LicenceState `cbor:"2,keyasint"`
 }
 
+// final reports a state that no licence leaves.
+func final(s exchange.LicenceState) bool {
+	return s == exchange.LicenceRevoked || s == exchange.LicenceReplaced
+}
+
+// reconcile has a line of the register say what the ledger does, and reports whether it did before. They
+// differ once the register is an older copy; what waits to be said counts unless it comes too late.
+func (b *Broker) reconcile(ctx context.Context, l *licence) (agreed bool, err error) {
+	said, _, err := b.licenceNow(ctx, b.cfg.Self, &licenceShown{Material: l.Material})
+	if err != nil {
+		return false, appendError("broker.Licence", err)
+	}
+	if said == "" || said == l.State || len(l.Unsaid) > 0 && !final(said) {
+		return true, nil
+	}
+	if !final(l.State) {
+		l.State, l.Reason = said, ""
+	}
+	return false, nil
+}
+
 func (l *licence) stateAt(now time.Time) (exchange.LicenceState, time.Time) {
-	if l.ValidTo != 0 && now.Unix() >= l.ValidTo && l.State != exchange.LicenceRevoked {
+	if l.ValidTo != 0 && now.Unix() >= l.ValidTo && !final(l.State) {
 		return exchange.LicenceExpired, millis(l.ValidTo * 1000)
 	}
 	return l.State, millis(l.Since)
@@ -128,6 +149,14 @@ func (b *Broker) IssueLicence(ctx context.Context, system string, f exchange.Lic
 		return none, err
 	}
 	if !known || l.Form != form {
+		if known { // it may have been revoked, and the register be from before
+			if err := b.cfg.CatchUp(ctx); err != nil {
+				return none, err
+			}
+			if _, err := b.reconcile(ctx, &l); err != nil {
+				return none, err
+			}
+		}
 		before := l.Files
 		if l, err = b.newLicence(l, known, f, item); err != nil {
 			return none, err
@@ -142,7 +171,7 @@ func (b *Broker) IssueLicence(ctx context.Context, system string, f exchange.Lic
 		return none, err
 	}
 	b.cfg.Log.Info("licence issued", "system", system, "item", string(f.Item), "material", ledger.ID(l.Material).String())
-	return l.public(b.cfg.Self, b.cfg.Clock()), nil
+	return b.shownLicence(ctx, l)
 }
 
 // CheckLicence reports what would keep a licence from being issued for what the form itself says.
@@ -213,7 +242,7 @@ func (b *Broker) newLicence(before licence, known bool, f exchange.LicenceForm, 
 	l = licence{Item: f.Item, Subject: f.Subject, State: exchange.LicenceValid, Since: now.UnixMilli(), IssuedAt: now.Unix(),
 		ValidFrom: seconds(f.ValidFrom), ValidTo: seconds(f.ValidTo), Unsaid: before.Unsaid}
 	switch state, _ := before.stateAt(now); {
-	case f.Replaces != "" && (!known || before.ID != f.Replaces || state == exchange.LicenceRevoked):
+	case f.Replaces != "" && (!known || before.ID != f.Replaces || final(state)):
 		return l, licenceError("/replaces", "this is not the version in force of a licence that the subject has, or it was revoked", "xinqiao licence show says which is")
 	case f.Replaces != "":
 		last, err := exchange.ParseECertID(before.ID)
@@ -222,7 +251,7 @@ func (b *Broker) newLicence(before licence, known bool, f exchange.LicenceForm, 
 		}
 		id.Version = last.Version + 1
 		l.Unsaid = append(l.Unsaid, unsaid{before.Material, exchange.LicenceReplaced})
-	case known && state != exchange.LicenceRevoked && state != exchange.LicenceExpired:
+	case known && !final(state) && state != exchange.LicenceExpired:
 		return l, licenceError("/subject", "the subject has such a licence already", "name it in replaces to issue its next version, or revoke it")
 	default:
 		if err := b.unused(id); err != nil {
@@ -369,12 +398,16 @@ func (b *Broker) ChangeLicence(ctx context.Context, system string, c exchange.Li
 	if _, err = b.load(kindLicence, key, &l); err != nil {
 		return none, err
 	}
+	agreed, err := b.reconcile(ctx, &l)
+	if err != nil {
+		return none, err
+	}
 	switch state, _ := l.stateAt(b.cfg.Clock()); {
 	case l.ID != c.ID:
 		return none, licenceError("/id", "another version of the licence is in force, or another licence", "xinqiao licence show says which is")
-	case l.State == c.State: // again, after a failure perhaps
-	case state == exchange.LicenceRevoked:
-		return none, licenceError("/state", "the licence was revoked, which is for good", "issue a new one")
+	case l.State == c.State && agreed: // again, after a failure perhaps
+	case final(state) && state != c.State:
+		return none, licenceError("/state", "the licence was "+string(state)+", which is for good", "issue a new one")
 	case state == exchange.LicenceExpired && c.State == exchange.LicenceValid:
 		return none, licenceError("/state", "the licence has expired", "issue its next version with a later end")
 	default:
@@ -388,13 +421,20 @@ func (b *Broker) ChangeLicence(ctx context.Context, system string, c exchange.Li
 		return none, err
 	}
 	b.cfg.Log.Info("licence changed", "system", system, "state", string(c.State), "reason", c.Reason, "material", ledger.ID(l.Material).String())
-	return l.public(b.cfg.Self, b.cfg.Clock()), nil
+	return b.shownLicence(ctx, l)
 }
 
 // Licence returns a licence of this department by its identifier.
-func (b *Broker) Licence(_ context.Context, id string) (exchange.Licence, error) {
+func (b *Broker) Licence(ctx context.Context, id string) (exchange.Licence, error) {
 	_, l, err := b.findLicence(id)
 	if err != nil {
+		return exchange.Licence{}, err
+	}
+	return b.shownLicence(ctx, l)
+}
+
+func (b *Broker) shownLicence(ctx context.Context, l licence) (exchange.Licence, error) {
+	if _, err := b.reconcile(ctx, &l); err != nil {
 		return exchange.Licence{}, err
 	}
 	return l.public(b.cfg.Self, b.cfg.Clock()), nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -271,7 +272,7 @@ func TestLicenceWithheld(t *testing.T) {
 }
 
 // TestStandingsHaveRoom: more changes than one fact has room for are kept, and what was said
-// last counts.
+// last counts, until a licence is revoked or replaced.
 func TestStandingsHaveRoom(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
@@ -283,7 +284,9 @@ func TestStandingsHaveRoom(t *testing.T) {
 			var list []unsaid
 			for i := from; i < to; i++ {
 				list = append(list, unsaid{id(i), states[(i+shift)%len(states)]})
-				want[id(i)] = states[(i+shift)%len(states)]
+				if was := want[id(i)]; was != exchange.LicenceRevoked && was != exchange.LicenceReplaced {
+					want[id(i)] = states[(i+shift)%len(states)]
+				}
 			}
 			w.ok(b.sayStandings(t.Context(), list))
 		}
@@ -295,14 +298,53 @@ func TestStandingsHaveRoom(t *testing.T) {
 		w.ok(w.sites[asker].ledger.Read(context.Background(), func(v *ledger.View) error {
 			said, err := w.sites[asker].broker.reader.Standings(v, holder)
 			if err != nil || len(said) != 3 {
-				t.Fatalf("%d parts: %v", len(said), err)
+				return fmt.Errorf("%d parts: %v", len(said), err)
 			}
 			for id, state := range want {
 				if said.Of(id) != state {
-					t.Fatalf("%s stands as %s, not %s", id, said.Of(id), state)
+					return fmt.Errorf("%s stands as %s, not %s", id, said.Of(id), state)
 				}
 			}
 			return nil
 		}))
 	})
+}
+
+// TestLicenceAfterARestore: the register is an older copy, and the ledger knows better.
+func TestLicenceAfterARestore(t *testing.T) {
+	t.Parallel()
+	c := newCast(t)
+	for _, since := range []exchange.LicenceState{exchange.LicenceRevoked, exchange.LicenceReplaced, exchange.LicenceValid} {
+		c.play(t, func(t *testing.T, w *world) {
+			w.licences()
+			s, first, next := w.sites[holder], w.issueLicence(licenceForm("A1", "married")), licenceForm("A1", "divorced")
+			w.changeLicence(first.ID, exchange.LicenceSuspended)
+			backup := maps.Clone(s.store.rows[kindLicence])
+			if next.Replaces = first.ID; since == exchange.LicenceReplaced {
+				w.issueLicence(next)
+			} else {
+				w.changeLicence(first.ID, since)
+			}
+			s.store.rows[kindLicence] = backup
+			if l := must[exchange.Licence](t)(s.broker.Licence(t.Context(), first.ID)); l.State != since {
+				t.Errorf("%s, and shown as %s", since, l.State)
+			}
+			shown := &licenceShown{Material: must[ledger.ID](t)(ledger.ParseID(first.Material))}
+			want := since
+			if since == exchange.LicenceValid {
+				want = w.changeLicence(first.ID, exchange.LicenceSuspended).State
+			} else {
+				_, resumed := s.broker.ChangeLicence(t.Context(), "register", exchange.LicenceChange{ID: first.ID, State: exchange.LicenceValid, Reason: "court-order"})
+				_, followed := s.broker.IssueLicence(t.Context(), "register", next)
+				if !exchange.Is(resumed, exchange.Conflict) || !exchange.Is(followed, exchange.Conflict) {
+					t.Fatalf("%s, and resumed: %v, followed: %v", since, resumed, followed)
+				}
+				w.ok(s.broker.sayStandings(t.Context(), []unsaid{{shown.Material, exchange.LicenceValid}})) // as a node that was still behind has noted it
+				w.issueLicence(licenceForm("A2", "married"))
+			}
+			if state, _, err := s.broker.licenceNow(t.Context(), holder, shown); err != nil || state != want {
+				t.Errorf("%s, and in the end %s on the ledger: %v", since, state, err)
+			}
+		})
+	}
 }

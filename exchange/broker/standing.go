@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"slices"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -23,6 +24,9 @@ const maxRecent = 256
 
 // sayStandings has the ledger say how licences of this department stand.
 func (b *Broker) sayStandings(ctx context.Context, list []unsaid) error {
+	if err := b.cfg.CatchUp(ctx); err != nil { // a replica that is behind may seem to say so already
+		return err
+	}
 	defer b.locks.lock("standings")()
 	for range decideAgain {
 		changes, err := b.standingChanges(ctx, list)
@@ -55,10 +59,10 @@ func (b *Broker) sayStandings(ctx context.Context, list []unsaid) error {
 func (b *Broker) standingChanges(ctx context.Context, list []unsaid) (changes []ledger.FactChange, err error) {
 	var head, last *ledger.Fact
 	var recent, earlier material.Standings
+	var said grounds.Standings
 	parts := 0
-	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		said, err := b.reader.Standings(v, b.cfg.Self)
-		if err != nil {
+	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		if said, err = b.reader.Standings(v, b.cfg.Self); err != nil {
 			return err
 		}
 		recent, earlier, last = said[0], material.Standings{}, nil
@@ -75,6 +79,7 @@ func (b *Broker) standingChanges(ctx context.Context, list []unsaid) (changes []
 	if err != nil {
 		return nil, appendError("broker.Licence", err)
 	}
+	list = slices.DeleteFunc(slices.Clone(list), func(u unsaid) bool { return final(said.Of(u.Material)) })
 	next := recent
 	for _, u := range list {
 		next = next.Say(u.Material, u.State)
