@@ -101,6 +101,8 @@ type Config struct {
 	// CatchUp returns once this node has verified what the leader had applied at the call, or says that
 	// it cannot. What appends nothing has no other way to know of a withdrawal elsewhere.
 	CatchUp func(ctx context.Context) error
+	// MayAsk reports whether a system still may, for which this node goes on asking.
+	MayAsk func(system string) bool
 	// LogsKept returns until when this department keeps who has looked at the ledger at a time.
 	LogsKept func(law profile.Profile, at time.Time) time.Time
 }

@@ -309,6 +309,10 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 			return b.keepTask(id, t.erased())
 		}
 	}
+	if !b.cfg.MayAsk(t.System) {
+		t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeExpired, "the system's access ended before there was an answer"}
+		return b.keepTask(id, t)
+	}
 	if t.Waits {
 		heard := ""
 		if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {

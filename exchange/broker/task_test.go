@@ -194,3 +194,18 @@ func TestAskLaterErased(t *testing.T) {
 		})
 	}
 }
+
+// TestAskLaterForNobody: what was left to the node with a stolen token ends with its system.
+func TestAskLaterForNobody(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		w.sites[holder].source.fail = errDisk
+		id := w.askLater(question(w.consent(5)))
+		w.sites[holder].source.fail = nil
+		w.sites[asker].broker.cfg.MayAsk = func(system string) bool { return system != "counter" }
+		w.asked(time.Minute)
+		if _, err := w.outcome("counter", id); !exchange.Is(err, exchange.Expired) || w.released(holder) != 0 {
+			t.Errorf("%d answers, %v", w.released(holder), err)
+		}
+	})
+}

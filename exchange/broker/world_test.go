@@ -416,6 +416,7 @@ func (s *site) restart() {
 		Signers: s.signers, Openers: s.openers,
 		Authority:   envelope.Recipient{ID: c.engine.Sum(c.authority.enc), Key: c.authority.keys.EncPublic()},
 		SigningCert: c.identify(cert.Signing), SealingCert: c.identify(cert.Encryption), PersonRevoked: s.w.people.revoked, Source: s.source, Vault: s.source, Stage: s.source, Peer: carrier{s.w, s.dept},
+		MayAsk:  func(string) bool { return true },
 		CatchUp: func(context.Context) error { return nil }, // tests say what is delivered
 		Answers: s.answersAbout, Store: s.store, Roster: func() []authority.Ticket { return s.tickets }, Clock: s.w.now, Log: s.w.logger(), Observe: func(string, time.Duration, time.Duration) {},
 		Crash: func(point string) {

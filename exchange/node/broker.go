@@ -57,7 +57,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 				Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons})
 		},
 		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.index.Forget(author, entry.String()) }, Answers: n.answersAbout,
-		CatchUp: n.levelWithLeader, KeepFiles: n.cfg.Retention.files(), LogsKept: n.cfg.Retention.logs})
+		MayAsk: n.mayAsk, CatchUp: n.levelWithLeader, KeepFiles: n.cfg.Retention.files(), LogsKept: n.cfg.Retention.logs})
 	return nil
 }
 

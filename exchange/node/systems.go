@@ -102,6 +102,13 @@ func (n *Node) Systems(context.Context) ([]Caller, error) {
 	return list, nil
 }
 
+// mayAsk reports whether a system could put a question now.
+func (n *Node) mayAsk(system string) bool {
+	return slices.ContainsFunc(n.api.Systems(), func(s api.System) bool {
+		return s.Name == system && slices.Contains(s.Scopes, api.ScopeExchange) && n.clock().Before(s.Ends())
+	})
+}
+
 // systemsEnd returns when the first system cannot call any more, the zero time without any.
 func (n *Node) systemsEnd() (first time.Time) {
 	for _, s := range n.api.Systems() {
