@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"xinqiao/crypto/canon"
@@ -55,7 +57,30 @@ func (n *Node) PublishCatalogue(ctx context.Context) (CatalogueChange, error) {
 		return CatalogueChange{}, fmt.Errorf("the ledger does not have all of it yet, publish it again: %w", err)
 	}
 	n.log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
-	return change, nil
+	return change, os.RemoveAll(n.cfg.oldCataloguePath())
+}
+
+// oldCataloguePath marks a restored node, until its catalogue's file is known to be the one that is meant.
+func (c Config) oldCataloguePath() string { return filepath.Join(c.Data, "catalogue-restored") }
+
+// publishAtStart is publishItems, unless the file may be from a backup: it would offer again what was
+// taken out or narrowed since.
+func (n *Node) publishAtStart(ctx context.Context, items []exchange.CatalogueItem) error {
+	if _, err := os.Stat(n.cfg.oldCataloguePath()); errors.Is(err, os.ErrNotExist) {
+		return n.publishItems(ctx, items)
+	}
+	if err := n.levelWithLeader(ctx); err != nil {
+		return err
+	}
+	parts, err := n.catalogueParts(ctx)
+	if err != nil {
+		return err
+	}
+	if c, err := CompareCatalogues(slices.Concat(parts...), items); err != nil || len(c.Added)+len(c.Changed)+len(c.Removed) > 0 {
+		n.log.Warn("the catalogue on the ledger stays in force, and the file of this restored node differs: bring it up to date, then xinqiao catalogue publish")
+		return nil
+	}
+	return os.Remove(n.cfg.oldCataloguePath())
 }
 
 // CompareCatalogues tells what is new, and refuses another content under an old version:

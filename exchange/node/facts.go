@@ -69,7 +69,7 @@ func (n *Node) publishLoop(ctx context.Context, own []ownFact, items []exchange.
 	for ctx.Err() == nil {
 		err := n.publish(ctx, own)
 		if err == nil {
-			err = n.publishItems(ctx, items)
+			err = n.publishAtStart(ctx, items)
 		}
 		if err == nil {
 			err = n.publishSigned(ctx)

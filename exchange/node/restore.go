@@ -282,12 +282,31 @@ func (s *restoring) finish(end backupEnd) (err error) {
 		}
 		s.Cosigned = size
 	}
-	if end.Cosigned > 0 {
-		if err := st.PutCosigned(end.Cosigned, end.Root); err != nil {
-			return err
-		}
+	if err := s.bind(end.Cosigned, end.Root); err != nil {
+		return err
 	}
 	return s.n.sameGenesis()
+}
+
+// bind records what the node had cosigned, as far as the backup has the entries. A node goes on cosigning
+// while its backup is written; bound to that, it would halt when others take the place of entries that are
+// lost everywhere. Where they are not, the other nodes tell it what it has cosigned, as after any backup.
+func (s *restoring) bind(size uint64, root gm.Digest) error {
+	if size == 0 {
+		return nil
+	}
+	if size > s.at.Leaves {
+		raw, err := s.rebuild.Manifest()
+		if err != nil {
+			return err
+		}
+		m, err := ledger.DecodeManifest(raw)
+		if err != nil {
+			return err
+		}
+		size, root = m.Leaves, m.Root
+	}
+	return s.n.store.PutCosigned(size, root)
 }
 
 // end makes the raft directory of a node that rejoins, and takes the mark away: from then
@@ -302,6 +321,9 @@ func (s *restoring) end() error {
 		return err
 	}
 	if err := replica.Restore(c.raftDir(), s.at.Place, manifest); err != nil {
+		return err
+	}
+	if err := writeDurable(c.oldCataloguePath(), []byte("This node was restored. It publishes no catalogue by itself: see deploy/BACKUP.md.\n")); err != nil {
 		return err
 	}
 	s.Alone = s.at.Place.Term > 0

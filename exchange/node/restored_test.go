@@ -1,0 +1,95 @@
+package node_test
+
+import (
+	"bytes"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/ledger/store"
+)
+
+// slowFile has something happen while a backup is being written.
+type slowFile struct {
+	bytes.Buffer
+	meanwhile func()
+}
+
+func (f *slowFile) Write(p []byte) (int, error) {
+	f.meanwhile()
+	return f.Buffer.Write(p)
+}
+
+// TestRestoredFromBehind: the exchange goes on while a backup is written. The node that comes back from it
+// is bound to no entry that the backup lacks, which may be lost everywhere, and offers nothing
+// again that was taken out of its catalogue since.
+func TestRestoredFromBehind(t *testing.T) {
+	t.Parallel()
+	n := grow(t)
+	cfg := n.config(t, demo.Gongan)
+	file := &slowFile{meanwhile: sync.OnceFunc(func() {
+		n.stop(t, demo.Weijian, demo.Shuiwu) // no checkpoint comes about without this node now
+		n.reaches(t, demo.Gongan, n.consent(t, form(demo.Wife(), "ZJ-MEANWHILE", 1)).Receipt.Index)
+	})}
+	saved, err := n.nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{}, file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	offered := func() bool {
+		status, _ := n.call(t, demo.Gongan, "GET", "/api/v1/catalogue/"+string(demo.HouseholdRecord), "", nil)
+		return status == http.StatusOK
+	}
+	if err := os.WriteFile(cfg.Catalogue, []byte("[]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := n.nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || offered() {
+		t.Fatalf("the item is not taken out: %v", err)
+	}
+	n.stop(t, demo.Gongan)
+	for _, lost := range []string{cfg.Data, cfg.Catalogue} {
+		if err := os.RemoveAll(lost); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Gongan).Config, From: bytes.NewReader(file.Bytes())}, n.options(demo.Gongan)); err != nil {
+		t.Fatal(err)
+	}
+	st, err := store.Open(filepath.Join(cfg.Data, "ledger.db"), store.Options{Origin: n.Origin})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if size, _, err := st.Cosigned(); err != nil || size != saved.Entries {
+		t.Errorf("with %d entries it is bound to a head of %d: %v", saved.Entries, size, err)
+	}
+	if err := st.Close(); err != nil {
+		t.Fatal(err)
+	}
+	n.start(t, demo.Gongan)
+	n.ready(t)
+	n.logs.forget(func(line []byte) bool { return bytes.Contains(line, []byte("cosigned more than its disk remembers")) })
+	if offered() {
+		t.Error("the restored node offers the item again")
+	}
+	if _, err := n.nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || !offered() {
+		t.Errorf("not even when it is told to: %v", err)
+	}
+	cutOff(t, n)
+}
+
+// cutOff: a node that reaches nobody cannot know what was withdrawn, and gives no answer again.
+func cutOff(t *testing.T, n *network) {
+	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-CUT-OFF", n.consent(t, form(demo.Wife(), "ZJ-CUT-OFF", 5)).ID))
+	if again, err := n.sdk[demo.Zhujian].Answer(soon(t), a.ID); err != nil || len(again.Fields) == 0 {
+		t.Fatalf("%s, %v", again.Outcome, err)
+	}
+	n.stop(t, demo.Gongan, demo.Minzheng, demo.Renshe)
+	eventually(t, "it is refused, by a leader once its lease is over", func() bool {
+		again, err := n.sdk[demo.Zhujian].Once().Answer(soon(t), a.ID)
+		return exchange.Is(err, exchange.Unavailable) && len(again.Fields) == 0
+	})
+}
