@@ -22,9 +22,10 @@ func (b *Broker) heard(ctx context.Context, system string, from exchange.Heard, 
 			Msg:  "officer is missing: say who at the window has heard this from the person",
 			Hint: "an identifier from this department's roster; a system in which people log in themselves needs none, and the scope portal"}
 	}
+	yes := done == exchange.Confirmed // opens data, and can wait until a roster that has ended is signed again
 	switch err := b.onRoster(ctx, op, from.By); {
-	case errors.Is(err, errNoRoster):
-	case errors.Is(err, errNoTickets) && done != exchange.Confirmed: // a yes opens data, and can wait
+	case errors.Is(err, errNoRoster) && (!yes || len(b.cfg.Roster()) == 0):
+	case errors.Is(err, errNoTickets) && !yes:
 	case err != nil:
 		return err
 	}

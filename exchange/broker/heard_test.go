@@ -55,13 +55,21 @@ func TestWhoHasHeard(t *testing.T) {
 				t.Errorf("%s by the person themselves: %d viewings, %d before", done, n, before+1)
 			}
 		}
-		id, another := w.consent(5), w.consent(5)
-		b.cfg.Roster = func() []authority.Ticket { return nil } // its file is lost
-		if err := b.heard(t.Context(), "counter", atWindow, exchange.Confirmed, exchange.AuthorityInfo{ID: id}); err == nil {
-			t.Error("a yes counts that nobody on the roster has heard")
+		id, another, tickets := w.consent(5), w.consent(5), b.cfg.Roster
+		none := func() []authority.Ticket { return nil }
+		wantYes := func(when string, counts bool) {
+			t.Helper()
+			if err := b.heard(t.Context(), "counter", atWindow, exchange.Confirmed, exchange.AuthorityInfo{ID: id}); (err == nil) != counts {
+				t.Errorf("a yes %s: %v", when, err)
+			}
 		}
+		b.cfg.Roster = none
+		wantYes("while the roster's names are lost", false)
 		w.ok(withdraw(exchange.Heard{By: "op-none"}, id))
-		w.publish(asker, ledger.FactChange{Type: ledger.FactRoster, Key: string(asker), Action: ledger.Withdraw}) // as at a department that asks nobody anything
+		w.publish(asker, ledger.FactChange{Type: ledger.FactRoster, Key: string(asker), Action: ledger.Withdraw})
+		wantYes("at a department that asks nobody anything", true)
+		b.cfg.Roster = tickets
+		wantYes("once the roster has ended", false)
 		w.ok(withdraw(exchange.Heard{By: "op-none"}, another))
 	})
 }
