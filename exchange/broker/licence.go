@@ -59,7 +59,7 @@ func final(s exchange.LicenceState) bool {
 }
 
 // reconcile has a line of the register say what the ledger does, and reports whether it did before. They
-// differ once the register is an older copy; what waits to be said counts unless it comes too late.
+// differ after a restore, and answers go by the ledger; what waits to be said counts unless it comes too late.
 func (b *Broker) reconcile(ctx context.Context, l *licence) (agreed bool, err error) {
 	said, _, err := b.licenceNow(ctx, b.cfg.Self, &licenceShown{Material: l.Material})
 	if err != nil {
@@ -68,9 +68,7 @@ func (b *Broker) reconcile(ctx context.Context, l *licence) (agreed bool, err er
 	if said == "" || said == l.State || len(l.Unsaid) > 0 && !final(said) {
 		return true, nil
 	}
-	if !final(l.State) {
-		l.State, l.Reason = said, ""
-	}
+	l.State, l.Reason = said, ""
 	return false, nil
 }
 
@@ -397,6 +395,11 @@ func (b *Broker) ChangeLicence(ctx context.Context, system string, c exchange.Li
 	defer b.locks.lock(string(key))()
 	if _, err = b.load(kindLicence, key, &l); err != nil {
 		return none, err
+	}
+	if l.State == c.State && len(l.Unsaid) == 0 { // nothing would be appended, which would show that this node is behind
+		if err := b.cfg.CatchUp(ctx); err != nil {
+			return none, err
+		}
 	}
 	agreed, err := b.reconcile(ctx, &l)
 	if err != nil {

@@ -348,3 +348,18 @@ func TestLicenceAfterARestore(t *testing.T) {
 		})
 	}
 }
+
+// TestLicenceWhileCutOff: that a licence is suspended already, a node cannot say which may have missed
+// that it was resumed.
+func TestLicenceWhileCutOff(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		w.licences()
+		b, l := w.sites[holder].broker, w.issueLicence(licenceForm("A1", "married"))
+		w.changeLicence(l.ID, exchange.LicenceSuspended)
+		b.cfg.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
+		if _, err := b.ChangeLicence(t.Context(), "register", exchange.LicenceChange{ID: l.ID, State: exchange.LicenceSuspended, Reason: "court-order"}); !exchange.Is(err, exchange.Unavailable) {
+			t.Error(err)
+		}
+	})
+}
