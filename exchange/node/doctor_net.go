@@ -28,9 +28,14 @@ import (
 
 // status is what this node tells another about itself.
 func (n *Node) status() peer.Status {
+	// Elected, it may still lack what the leader before has acknowledged; others take a leader's size for all there is.
+	leader := n.replica.Leader()
+	if leader == n.cfg.Department && !n.replica.IsLeader() {
+		leader = ""
+	}
 	s := n.ledger.Stats()
 	return peer.Status{Dept: n.cfg.Department, Origin: n.id.anchors.Origin, Size: s.Size, Verified: s.Verified, Cosigned: s.CosignedSize,
-		Leader: n.replica.Leader(), Time: n.clock().UnixMilli(), Halted: s.Halted}
+		Leader: leader, Time: n.clock().UnixMilli(), Halted: s.Halted}
 }
 
 // ports finds out whether this node listens, or could.
