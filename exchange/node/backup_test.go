@@ -103,7 +103,7 @@ func TestErasedStaysErased(t *testing.T) {
 		row, err := n.sdk[demo.Zhujian].Row(soon(t), a.Receipt.Index)
 		return err == nil && row.Erasure != nil
 	})
-	n.ready(t)
+	n.readyFromBehind(t, demo.Zhujian)
 	// To order it again is no error, and returns when nothing is left.
 	if _, err := n.nodes[demo.Zhujian].Erase(t.Context(), a.Receipt.Entry, ledger.EraseRequest); err != nil {
 		t.Error(err)
@@ -112,7 +112,6 @@ func TestErasedStaysErased(t *testing.T) {
 	if n.keepsDetail(t, demo.Zhujian, a) {
 		t.Error("the restored node keeps the erased detail")
 	}
-	n.logs.forget(func(line []byte) bool { return bytes.Contains(line, []byte("its data directory is an older copy")) })
 }
 
 // TestBackupEnds: a node stops although somebody takes a backup and does not read on.

@@ -122,6 +122,7 @@ func erasedForGood(t *testing.T, n *network) {
 			t.Fatalf("the older copy's answer is handed out with %d fields", len(a.Fields))
 		}
 	}
+	n.readyFromBehind(t, demo.Renshe)
 	eventually(t, "the detail is erased again", func() bool { return says(demo.Renshe, at) && !tells(demo.Renshe) })
 	again, err := n.nodes[demo.Renshe].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRequest)
 	if err != nil || len(again) != 1 || again[0].Result != "stale" {

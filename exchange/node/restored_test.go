@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"bytes"
+	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -11,8 +12,28 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
 )
+
+// readyFromBehind is ready for a node on an older copy. One that finds that out after its start, since
+// the others were slow, ends to be started again, as its service would.
+func (n *network) readyFromBehind(t *testing.T, dept exchange.Dept) {
+	t.Helper()
+	n.ready(t)
+	fatal := n.nodes[dept].Fatal()
+	if len(fatal) > 0 {
+		for len(fatal) > 0 {
+			if err := <-fatal; !errors.Is(err, replica.ErrForgotten) {
+				t.Fatal(err)
+			}
+		}
+		n.stop(t, dept)
+		n.start(t, dept)
+		n.ready(t)
+	}
+	n.logs.forget(func(line []byte) bool { return bytes.Contains(line, []byte("its data directory is an older copy")) })
+}
 
 // slowFile has something happen while a backup is being written.
 type slowFile struct {
@@ -70,8 +91,7 @@ func TestRestoredFromBehind(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.start(t, demo.Gongan)
-	n.ready(t)
-	n.logs.forget(func(line []byte) bool { return bytes.Contains(line, []byte("cosigned more than its disk remembers")) })
+	n.readyFromBehind(t, demo.Gongan)
 	if offered() {
 		t.Error("the restored node offers the item again")
 	}
