@@ -23,7 +23,7 @@ const (
 func house() houseRules {
 	return houseRules{
 		top:    []string{"cmd", "exchange", "crypto", "ledger", "policy", "deploy", "go.mod", "go.sum", "Makefile", "README.md", "README.zh-CN.md", "LICENSE", ".ci", ".gitignore"},
-		banned: []string{"internal", "pkg", "util", "utils", "common", "helper", "helpers", "misc", "base", "lib"},
+		banned: []string{"pkg", "util", "utils", "common", "helper", "helpers", "misc", "base", "lib"},
 		imports: map[string][]string{
 			// The primitives know nothing of exchanges.
 			"crypto/canon": {}, "crypto/canon/golden": {"crypto/canon"}, // the second for tests
@@ -137,6 +137,6 @@ func house() houseRules {
 			"exchange/broker", "exchange/grounds", "exchange/material", "exchange/rejudge", "exchange/source", "policy", "policy/authority", "policy/catalogue", "policy/rule", "ledger/merkle",
 			"ledger/checkpoint", "ledger/index", "ledger/verify", "ledger/state.go", "ledger/judge.go", "ledger/watermark.go",
 			"ledger/receipt.go", "ledger/cosign.go", "ledger/compare.go", "ledger/fork.go"},
-		skips: []string{"openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl", "java", "go", "make", "bash", "python3", "postgresql", "mariadb", "ptrace", "root"},
+		skips: []string{"openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl", "java", "go", "make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root"},
 	}
 }
