@@ -44,6 +44,9 @@ func house() houseRules {
 			"policy/catalogue": {"crypto/canon", "crypto/gm", "exchange", "policy/authority", "policy/calendar", "policy/profile"},
 			"policy/rule":      {"crypto/canon", "crypto/gm", "exchange", "policy", "policy/calendar", "policy/profile"},
 
+			// Input is converted to its canonical form in one place.
+			"exchange/normalize": {"exchange"},
+
 			// The ledger records judgements and never sees the judge.
 			"ledger/merkle":     {"crypto/gm"},
 			"ledger/checkpoint": {"crypto/canon", "crypto/gm"},
@@ -106,7 +109,7 @@ func house() houseRules {
 			"github.com/spf13/cobra":        {"cmd/xinqiao"},
 			"github.com/spf13/pflag":        {"cmd/xinqiao"},
 			"golang.org/x/sys":              {"ledger/store", "ledger/replica", "cmd/xinqiao"},
-			"golang.org/x/text":             {"exchange", "exchange/console", "exchange/source"},
+			"golang.org/x/text":             {"exchange", "exchange/console", "exchange/normalize", "exchange/source"},
 			"net/http":                      {"crypto/httpsig", "exchange/api", "exchange/bench", "exchange/client", "exchange/console", "exchange/demo", "exchange/node", "exchange/peer", "exchange/source", "cmd/xinqiao"},
 			"plugin":                        {},
 			"unsafe":                        {},

@@ -100,8 +100,12 @@ func (m Matter) Valid() bool {
 	return len(m) >= 6 && len(m) <= 31 && strings.Trim(string(m), "0123456789") == ""
 }
 
-// Valid reports whether c has the form of a case number.
-func (c Case) Valid() bool { return reference.MatchString(string(c)) }
+var caseNumber = regexp.MustCompile(`^[A-Za-z0-9\p{Han}(〔][A-Za-z0-9\p{Han}()〔〕·._/-]{0,63}$`)
+
+// Valid reports whether c is a case number, such as ZJ-2026-0012 or 住建〔2026〕12号.
+func (c Case) Valid() bool {
+	return caseNumber.MatchString(string(c)) && !strings.ContainsFunc(string(c), again)
+}
 
 // Valid reports whether u has the form of a unit's name: 2 to 40 letters and digits of any
 // script, and between them single hyphens, points (·) and spaces. Two that look the same

@@ -1,0 +1,73 @@
+package normalize
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"xinqiao/exchange"
+)
+
+// Error says why a value cannot be read and how to fix it.
+type Error struct {
+	Cause  string
+	Remedy string
+}
+
+// Error returns the cause and the remedy.
+func (e *Error) Error() string { return e.Cause + ": " + e.Remedy }
+
+// Format holds what cannot be seen from a value itself. The zero value uses China time.
+type Format struct {
+	DateOrder DateOrder
+	Zone      *time.Location
+}
+
+var (
+	formulaError = regexp.MustCompile(`^#(?:N/A|REF!|VALUE!|DIV/0!|NAME\?|NUM!|NULL!|SPILL!|#{3,})$`)
+	roundedText  = regexp.MustCompile(`^[1-9](?:\.\d+)?[Ee]\+[1-9]\d$`)
+)
+
+// Value returns the canonical form of a value for the field's type; "" is no value. It does not enforce the field's
+// list of values or its pattern. Errors are of type *Error.
+func (f Format) Value(field exchange.CatalogueField, raw string) (string, error) {
+	switch {
+	case field.Type == "date":
+		return f.Date(raw)
+	case field.Type == "number":
+		return Number(raw)
+	case slices.Contains(field.Values, raw):
+		return raw, nil
+	}
+	s := Text(raw)
+	switch {
+	case !utf8.ValidString(s) || strings.ContainsFunc(s, binary) || s == "" && strings.ContainsFunc(raw, binaryFlag):
+		return "", &Error{"the value is binary data or not in the source's encoding",
+			"convert it to text in the query or export"}
+	case strings.Contains(s, "\ufffd"):
+		return "", &Error{"the value has lost a character (U+FFFD)", "export it again in UTF-8 or GB 18030"}
+	case strings.HasPrefix(s, "#") && formulaError.MatchString(s):
+		return "", &Error{"the value is a spreadsheet error", "fix the formula or the column width and export again"}
+	case strings.Contains(s, "+") && roundedText.MatchString(s):
+		return "", roundedValue()
+	case len(s) == longID && s[longID-1] == 'x' && wellFormed(exchange.Person, strings.ToUpper(s)):
+		return strings.ToUpper(s), nil
+	}
+	return s, nil
+}
+
+func binary(r rune) bool { return r < '\t' }
+
+// binaryFlag finds a byte such as 0x01, which must not be trimmed to "no value". Zero bytes are padding.
+func binaryFlag(r rune) bool { return r != 0 && binary(r) }
+
+// noValue reports whether s stands for a missing date or number. In a text field these are ordinary values.
+func noValue(s string) bool {
+	switch strings.ToUpper(s) {
+	case "", "-", "--", "/", "N/A", "NA", "NAN", "NAT", "NONE", "NULL", "无", "空":
+		return true
+	}
+	return false
+}
