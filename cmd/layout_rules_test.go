@@ -22,77 +22,9 @@ const (
 // house returns the rules of this repository.
 func house() houseRules {
 	return houseRules{
-		top:    []string{"cmd", "exchange", "crypto", "ledger", "policy", "deploy", "go.mod", "go.sum", "Makefile", "README.md", "README.zh-CN.md", "LICENSE", ".ci", ".gitignore"},
-		banned: []string{"pkg", "util", "utils", "common", "helper", "helpers", "misc", "base", "lib"},
-		imports: map[string][]string{
-			// The primitives know nothing of exchanges.
-			"crypto/canon": {}, "crypto/canon/golden": {"crypto/canon"}, // the second for tests
-			"crypto/gm":       {},
-			"crypto/keyring":  {"crypto/canon", "crypto/gm"},
-			"crypto/envelope": {"crypto/canon", "crypto/gm"},
-			"crypto/cert":     {"crypto/canon", "crypto/gm"},
-			"crypto/channel":  {"crypto/canon", "crypto/cert", "crypto/gm"},
-			"crypto/httpsig":  {"crypto/gm"},
-
-			// The nouns are standard library only, the judge sees nothing but nouns.
-			"exchange": {}, "exchange/loopback": {},
-			"policy/calendar":  {"exchange"},
-			"policy/profile":   {"crypto/gm", "policy/calendar"},
-			"policy":           {"exchange", "policy/calendar", "policy/profile"},
-			"policy/authority": {"crypto/canon", "crypto/gm", "exchange", "policy", "policy/calendar", "policy/profile"},
-			// What may be published, so that rules, nodes and the authority hold it to the same.
-			"policy/catalogue": {"crypto/canon", "crypto/gm", "exchange", "policy/authority", "policy/calendar", "policy/profile"},
-			"policy/rule":      {"crypto/canon", "crypto/gm", "exchange", "policy", "policy/calendar", "policy/profile"},
-
-			// Input is converted to its canonical form in one place.
-			"exchange/normalize": {"exchange"},
-
-			// The ledger records judgements and never sees the judge.
-			"ledger/merkle":     {"crypto/gm"},
-			"ledger/checkpoint": {"crypto/canon", "crypto/gm"},
-			"ledger":            {"crypto/canon", "crypto/gm", "exchange", "ledger/checkpoint", "ledger/merkle"},
-			"ledger/store":      {"crypto/canon", "crypto/gm", "exchange", "ledger", "ledger/merkle"},
-			"ledger/replica":    {"crypto/canon", "crypto/gm", "exchange", "ledger"},
-			"ledger/chaos":      {}, "ledger/byzantine": {}, "ledger/bitflip": {}, // tests alone
-			"ledger/index":   {"crypto/gm", "exchange", "ledger"},
-			"ledger/verify":  {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle"},
-			"ledger/archive": {"crypto/cert", "crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle", "ledger/store", "ledger/verify"},
-			"ledger/audit":   {"crypto/canon", "crypto/gm", "exchange", "ledger", "ledger/index", "ledger/merkle", "ledger/verify"},
-
-			// Measures a whole ledger, in one process.
-			"ledger/bench": {"crypto/canon", "crypto/cert", "crypto/gm", "crypto/keyring", "exchange", "ledger", "ledger/checkpoint",
-				"ledger/archive", "ledger/index", "ledger/merkle", "ledger/replica", "ledger/store", "ledger/verify"},
-
-			// The broker is where policy, ledger, keys and materials meet, and nothing else.
-			"exchange/material": {"crypto/canon", "crypto/gm", "exchange"},
-			"exchange/schema":   {"exchange"},
-			"exchange/source":   {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/schema", "policy"},
-			"exchange/grounds":  {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material", "ledger", "policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
-			"exchange/rejudge":  {"crypto/gm", "exchange", "exchange/grounds", "ledger", "ledger/verify", "policy", "policy/authority", "policy/rule"},
-			"exchange/broker": {"crypto/canon", "crypto/envelope", "crypto/gm", "exchange", "exchange/grounds", "exchange/material", "exchange/schema", "ledger", "policy",
-				"policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
-
-			// Faces of a node: they decode, call and encode.
-			"exchange/api":     {"crypto/gm", "crypto/httpsig", "exchange"},
-			"exchange/console": {"crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle"},
-			"exchange/client":  {"crypto/gm", "crypto/httpsig", "exchange", "exchange/api", "ledger", "ledger/checkpoint", "ledger/merkle"}, // the wire form is the api's
-			"exchange/peer":    {"crypto/canon", "crypto/channel", "crypto/gm", "exchange", "ledger", "ledger/checkpoint"},
-
-			// Assembly.
-			"exchange/node": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope", "crypto/gm", "crypto/keyring",
-				"exchange", "exchange/api", "exchange/broker", "exchange/console", "exchange/grounds", "exchange/material", "exchange/peer", "exchange/source", "ledger",
-				"ledger/archive", "ledger/audit", "ledger/checkpoint", "ledger/index", "ledger/replica", "ledger/store", "ledger/verify", "policy", "policy/authority",
-				"policy/calendar", "policy/catalogue", "policy/profile", "policy/rule"},
-			"exchange/demo": {"crypto/canon", "crypto/cert", "crypto/gm", "crypto/keyring", "exchange", "exchange/api",
-				"exchange/client", "exchange/loopback", "exchange/material", "exchange/node", "exchange/rejudge", "exchange/source", "ledger", "ledger/checkpoint",
-				"ledger/merkle", "ledger/verify", "policy", "policy/authority", "policy/profile", "policy/rule"},
-			// Measures whole exchanges, over the demo's processes.
-			"exchange/bench": {"crypto/cert", "crypto/channel", "crypto/gm", "exchange", "exchange/client", "exchange/demo", "ledger/bench"},
-			"cmd/xinqiao": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/httpsig", "crypto/keyring", "exchange", "exchange/bench", "exchange/client",
-				"exchange/demo", "exchange/node", "ledger", "ledger/archive", "ledger/audit", "ledger/bench", "ledger/checkpoint", "ledger/verify", "policy", "policy/authority", "policy/calendar", "policy/catalogue", "policy/profile", "policy/rule"},
-			"cmd/xqverify": {"crypto/gm", "exchange", "exchange/rejudge", "ledger/verify", "policy", "policy/profile"},
-			"cmd":          {},
-		},
+		top:     []string{"cmd", "exchange", "crypto", "ledger", "policy", "deploy", "go.mod", "go.sum", "Makefile", "README.md", "README.zh-CN.md", "LICENSE", ".ci", ".gitignore"},
+		banned:  []string{"pkg", "util", "utils", "common", "helper", "helpers", "misc", "base", "lib"},
+		imports: allowedImports(),
 		doors: map[string][]string{
 			"go.etcd.io/bbolt":              {"ledger/store"},
 			"github.com/hashicorp":          {"ledger/replica"},
@@ -141,5 +73,78 @@ func house() houseRules {
 			"ledger/checkpoint", "ledger/index", "ledger/verify", "ledger/state.go", "ledger/judge.go", "ledger/watermark.go",
 			"ledger/receipt.go", "ledger/cosign.go", "ledger/compare.go", "ledger/fork.go"},
 		skips: []string{"openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl", "java", "go", "make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root"},
+	}
+}
+
+// allowedImports lists, for each package, the packages of this module that it may import.
+func allowedImports() map[string][]string {
+	return map[string][]string{
+		// The primitives know nothing of exchanges.
+		"crypto/canon": {}, "crypto/canon/golden": {"crypto/canon"}, // the second for tests
+		"crypto/gm":       {},
+		"crypto/keyring":  {"crypto/canon", "crypto/gm"},
+		"crypto/envelope": {"crypto/canon", "crypto/gm"},
+		"crypto/cert":     {"crypto/canon", "crypto/gm"},
+		"crypto/channel":  {"crypto/canon", "crypto/cert", "crypto/gm"},
+		"crypto/httpsig":  {"crypto/gm"},
+
+		// The nouns are standard library only, the judge sees nothing but nouns.
+		"exchange": {}, "exchange/loopback": {},
+		"policy/calendar":  {"exchange"},
+		"policy/profile":   {"crypto/gm", "policy/calendar"},
+		"policy":           {"exchange", "policy/calendar", "policy/profile"},
+		"policy/authority": {"crypto/canon", "crypto/gm", "exchange", "policy", "policy/calendar", "policy/profile"},
+		// What may be published, so that rules, nodes and the authority hold it to the same.
+		"policy/catalogue": {"crypto/canon", "crypto/gm", "exchange", "policy/authority", "policy/calendar", "policy/profile"},
+		"policy/rule":      {"crypto/canon", "crypto/gm", "exchange", "policy", "policy/calendar", "policy/profile"},
+
+		// Input is converted to its canonical form in one place.
+		"exchange/normalize": {"exchange"},
+
+		// The ledger records judgements and never sees the judge.
+		"ledger/merkle":     {"crypto/gm"},
+		"ledger/checkpoint": {"crypto/canon", "crypto/gm"},
+		"ledger":            {"crypto/canon", "crypto/gm", "exchange", "ledger/checkpoint", "ledger/merkle"},
+		"ledger/store":      {"crypto/canon", "crypto/gm", "exchange", "ledger", "ledger/merkle"},
+		"ledger/replica":    {"crypto/canon", "crypto/gm", "exchange", "ledger"},
+		"ledger/chaos":      {}, "ledger/byzantine": {}, "ledger/bitflip": {}, // tests alone
+		"ledger/index":   {"crypto/gm", "exchange", "ledger"},
+		"ledger/verify":  {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle"},
+		"ledger/archive": {"crypto/cert", "crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle", "ledger/store", "ledger/verify"},
+		"ledger/audit":   {"crypto/canon", "crypto/gm", "exchange", "ledger", "ledger/index", "ledger/merkle", "ledger/verify"},
+
+		// Measures a whole ledger, in one process.
+		"ledger/bench": {"crypto/canon", "crypto/cert", "crypto/gm", "crypto/keyring", "exchange", "ledger", "ledger/checkpoint",
+			"ledger/archive", "ledger/index", "ledger/merkle", "ledger/replica", "ledger/store", "ledger/verify"},
+
+		// The broker is where policy, ledger, keys and materials meet, and nothing else.
+		"exchange/material": {"crypto/canon", "crypto/gm", "exchange"},
+		"exchange/schema":   {"exchange"},
+		"exchange/source":   {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/schema", "policy"},
+		"exchange/grounds":  {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material", "ledger", "policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
+		"exchange/rejudge":  {"crypto/gm", "exchange", "exchange/grounds", "ledger", "ledger/verify", "policy", "policy/authority", "policy/rule"},
+		"exchange/broker": {"crypto/canon", "crypto/envelope", "crypto/gm", "exchange", "exchange/grounds", "exchange/material", "exchange/schema", "ledger", "policy",
+			"policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
+
+		// Faces of a node: they decode, call and encode.
+		"exchange/api":     {"crypto/gm", "crypto/httpsig", "exchange"},
+		"exchange/console": {"crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle"},
+		"exchange/client":  {"crypto/gm", "crypto/httpsig", "exchange", "exchange/api", "ledger", "ledger/checkpoint", "ledger/merkle"}, // the wire form is the api's
+		"exchange/peer":    {"crypto/canon", "crypto/channel", "crypto/gm", "exchange", "ledger", "ledger/checkpoint"},
+
+		// Assembly.
+		"exchange/node": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope", "crypto/gm", "crypto/keyring",
+			"exchange", "exchange/api", "exchange/broker", "exchange/console", "exchange/grounds", "exchange/material", "exchange/peer", "exchange/source", "ledger",
+			"ledger/archive", "ledger/audit", "ledger/checkpoint", "ledger/index", "ledger/replica", "ledger/store", "ledger/verify", "policy", "policy/authority",
+			"policy/calendar", "policy/catalogue", "policy/profile", "policy/rule"},
+		"exchange/demo": {"crypto/canon", "crypto/cert", "crypto/gm", "crypto/keyring", "exchange", "exchange/api",
+			"exchange/client", "exchange/loopback", "exchange/material", "exchange/node", "exchange/rejudge", "exchange/source", "ledger", "ledger/checkpoint",
+			"ledger/merkle", "ledger/verify", "policy", "policy/authority", "policy/profile", "policy/rule"},
+		// Measures whole exchanges, over the demo's processes.
+		"exchange/bench": {"crypto/cert", "crypto/channel", "crypto/gm", "exchange", "exchange/client", "exchange/demo", "ledger/bench"},
+		"cmd/xinqiao": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/httpsig", "crypto/keyring", "exchange", "exchange/bench", "exchange/client",
+			"exchange/demo", "exchange/node", "ledger", "ledger/archive", "ledger/audit", "ledger/bench", "ledger/checkpoint", "ledger/verify", "policy", "policy/authority", "policy/calendar", "policy/catalogue", "policy/profile", "policy/rule"},
+		"cmd/xqverify": {"crypto/gm", "exchange", "exchange/rejudge", "ledger/verify", "policy", "policy/profile"},
+		"cmd":          {},
 	}
 }
