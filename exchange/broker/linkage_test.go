@@ -3,8 +3,10 @@ package broker
 import (
 	"crypto/rand"
 	"fmt"
+	"math"
 	"math/bits"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -78,18 +80,15 @@ func TestEntriesDoNotLink(t *testing.T) {
 			}
 			w.pass(30 * 24 * time.Hour)
 		}
-		looks, pairs, apart := map[likeness]map[string]int{}, map[likeness]int{}, map[likeness]int{}
+		looks, pairs := map[likeness]map[string]int{}, map[likeness]int{}
 		for i, a := range all {
 			for _, b := range all[:i] {
-				kind := likeness{a.Epoch == b.Epoch, a.Holder == b.Holder, a.subject == b.subject}
+				kind := a.compare(b)
 				if looks[kind] == nil {
 					looks[kind] = map[string]int{}
 				}
 				looks[kind][a.resembles(b)]++
 				pairs[kind]++
-				for at := range a.HolderTag {
-					apart[kind] += bits.OnesCount8(a.HolderTag[at] ^ b.HolderTag[at])
-				}
 			}
 		}
 		for _, kind := range []likeness{{}, {month: true}, {holder: true}, {month: true, holder: true}} {
@@ -103,10 +102,37 @@ func TestEntriesDoNotLink(t *testing.T) {
 				t.Errorf("%+v: entries tell with an advantage of %.2f that they are about one person: %v, %v", kind, advantage, looks[one], looks[two])
 			}
 		}
-		for kind, n := range pairs {
-			if mean := float64(apart[kind]) / float64(n); !(kind.month && kind.holder) && (mean < 62 || mean > 66) {
-				t.Errorf("the tags of %d pairs differ in %.1f bits of 128 on average", n, mean)
+		checkTagDistances(t, all)
+	})
+}
+
+// checkTagDistances checks that holder tags are as far apart as random 128-bit strings, whose Hamming distance has
+// mean 64 and variance 32. Entries of one subject, holder and month share a tag, so they count as one sample.
+func checkTagDistances(t *testing.T, entries []seen) {
+	t.Helper()
+	var samples []seen
+	pairs, distance := map[likeness]float64{}, map[likeness]int{}
+	for _, a := range entries {
+		if slices.ContainsFunc(samples, func(b seen) bool { return a.compare(b) == likeness{true, true, true} }) {
+			continue
+		}
+		for _, b := range samples {
+			kind := a.compare(b)
+			pairs[kind]++
+			for i := range a.HolderTag {
+				distance[kind] += bits.OnesCount8(a.HolderTag[i] ^ b.HolderTag[i])
 			}
 		}
-	})
+		samples = append(samples, a)
+	}
+	const standardErrors = 6
+	for kind, n := range pairs {
+		if mean := float64(distance[kind]) / n; math.Abs(mean-64) > standardErrors*math.Sqrt(32/n) {
+			t.Errorf("%+v: the tags of %.0f pairs differ in %.1f bits of 128 on average", kind, n, mean)
+		}
+	}
+}
+
+func (a seen) compare(b seen) likeness {
+	return likeness{a.Epoch == b.Epoch, a.Holder == b.Holder, a.subject == b.subject}
 }

@@ -538,7 +538,13 @@ func (s *site) Propose(_ context.Context, frame []byte) error {
 	if err := s.ledger.CheckFrame(frame); err != nil {
 		return err
 	}
+	// Append returns as soon as the proposer has applied the frame, even while Propose is still running.
+	// Deliver to the proposer last, so that its caller finds the entry on every node that is not held.
+	held := s.held
+	s.held = true
 	w.commit(frame)
+	s.held = held
+	w.catchUp(s)
 	if f == lose {
 		return ledger.ErrUndetermined
 	}
@@ -621,8 +627,7 @@ type access struct {
 	result ledger.Result
 }
 
-// delivered waits until what is being committed has reached every node: it
-// reaches the requester, who goes on, before the last.
+// delivered waits until a frame that another goroutine is committing has reached every node.
 func (w *world) delivered() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
