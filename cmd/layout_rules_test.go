@@ -41,7 +41,8 @@ func house() houseRules {
 			"github.com/spf13/cobra":        {"cmd/xinqiao"},
 			"github.com/spf13/pflag":        {"cmd/xinqiao"},
 			"golang.org/x/sys":              {"ledger/store", "ledger/replica", "cmd/xinqiao"},
-			"golang.org/x/text":             {"exchange", "exchange/console", "exchange/normalize", "exchange/source"},
+			"golang.org/x/text":             {"exchange", "exchange/console", "exchange/normalize", "exchange/source", "exchange/table"},
+			"github.com/xuri/excelize":      {"exchange/table"},
 			"net/http":                      {"crypto/httpsig", "exchange/api", "exchange/bench", "exchange/client", "exchange/console", "exchange/demo", "exchange/node", "exchange/peer", "exchange/source", "cmd/xinqiao"},
 			"plugin":                        {},
 			"unsafe":                        {},
@@ -100,6 +101,7 @@ func allowedImports() map[string][]string {
 
 		// Input is converted to its canonical form in one place.
 		"exchange/normalize": {"exchange"},
+		"exchange/table":     {},
 
 		// The ledger records judgements and never sees the judge.
 		"ledger/merkle":     {"crypto/gm"},

@@ -1,0 +1,107 @@
+package table
+
+import (
+	"bytes"
+	"encoding/xml"
+	"io"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf16"
+)
+
+// content is what a cell or a shared string contains.
+type content struct {
+	text    string
+	stored  bool // there is a value, possibly empty
+	formula bool
+}
+
+// readContent consumes the rest of an element. It joins rich-text runs and omits phonetic guides.
+func readContent(d *xml.Decoder) (c content, err error) {
+	var text strings.Builder
+	for depth, inValue := 1, false; depth > 0 && err == nil; {
+		var token xml.Token
+		token, err = d.Token()
+		switch t := token.(type) {
+		case xml.StartElement:
+			if name := t.Name.Local; name == "f" || name == "rPh" {
+				c.formula, err = c.formula || name == "f", d.Skip()
+			} else {
+				depth, inValue = depth+1, name == "v" || name == "t"
+				c.stored = c.stored || inValue
+			}
+		case xml.EndElement:
+			depth, inValue = depth-1, false
+		case xml.CharData:
+			if inValue {
+				text.Write(t)
+			}
+		}
+	}
+	c.text = unescape(text.String())
+	return c, err
+}
+
+var escapes = regexp.MustCompile(`(_x[0-9A-Fa-f]{4}_)+`)
+
+// unescape decodes the _xHHHH_ notation for UTF-16 code units.
+func unescape(text string) string {
+	if !strings.Contains(text, "_x") {
+		return text
+	}
+	return escapes.ReplaceAllStringFunc(text, func(run string) string {
+		var units []uint16
+		for ; run != ""; run = run[len("_xHHHH_"):] {
+			unit, _ := strconv.ParseUint(run[2:6], 16, 16) // the pattern admits only hexadecimal digits
+			units = append(units, uint16(unit))
+		}
+		return string(utf16.Decode(units))
+	})
+}
+
+func sharedStrings(part []byte) (list []string, err error) {
+	for d := xml.NewDecoder(bytes.NewReader(part)); err == nil; {
+		var token xml.Token
+		if token, err = d.Token(); err == io.EOF {
+			return list, nil
+		}
+		if start, ok := token.(xml.StartElement); ok && start.Name.Local == "si" {
+			var c content
+			c, err = readContent(d)
+			list = append(list, c.text)
+		}
+	}
+	return nil, errDamaged
+}
+
+// cellText converts a stored value to text. An error value such as #N/A is returned as it would be saved in CSV.
+func (b *workbook) cellText(kind, style, value string) (string, error) {
+	if value == "" {
+		return "", nil
+	}
+	switch kind {
+	case "s":
+		i, err := strconv.Atoi(strings.TrimSpace(value))
+		if err != nil || i < 0 || i >= len(b.strings) {
+			return "", errDamaged
+		}
+		return unguard(b.strings[i]), nil
+	case "b":
+		truth, err := strconv.ParseBool(value)
+		return strings.ToUpper(strconv.FormatBool(truth)), err
+	case "d":
+		day, clock, _ := strings.Cut(strings.TrimSuffix(value, "Z"), "T")
+		if strings.Trim(clock, "0:.") == "" {
+			return day, nil
+		}
+		return strings.TrimSpace(day + " " + clock), nil
+	case "", "n":
+		var format numberFormat
+		if i, err := strconv.Atoi(style); err == nil && i >= 0 && i < len(b.formats) {
+			format = b.formats[i]
+		}
+		return format.apply(value, b.date1904), nil
+	}
+	return unguard(value), nil
+}

@@ -1,0 +1,12 @@
+// Package table reads CSV files and .xlsx workbooks as departments export them.
+//
+// Text may be separated by commas, semicolons or tabs, use any line ending, and be encoded in UTF-8, UTF-16 or
+// GB 18030. Titles, repeated headers, totals and empty rows are skipped.
+//
+// A row that is missed can become a signed "no record". A row with a cell that resembles an identifier is therefore
+// always returned, or reading fails. Hidden rows and sheets count like visible ones. Errors name lines, columns and
+// sheets but never the value of a data cell, so they can be logged.
+//
+// Limits: a file has at most 256 MiB, a workbook at most 512 MiB when unpacked, and a row at most 16,384 cells.
+// The header must be among the first 100 rows that are not empty. Nothing is written to disk.
+package table

@@ -1,0 +1,120 @@
+package table
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// header is the row that names the columns.
+type header struct {
+	line   int
+	cells  int // including unnamed columns at the end
+	names  []string
+	keys   []string // names, folded
+	known  map[string]bool
+	wanted []string // Options.Columns, folded
+	score  int      // compares the headers that different delimiters give
+}
+
+func newHeader(row Row, score int) header {
+	names := row.Cells
+	for len(names) > 0 && fold(names[len(names)-1]) == "" {
+		names = names[:len(names)-1]
+	}
+	h := header{line: row.Line, cells: len(row.Cells), names: names, keys: foldAll(names), score: score}
+	h.known = map[string]bool{}
+	for _, key := range h.keys {
+		h.known[key] = key != ""
+	}
+	return h
+}
+
+// findHeader returns the first row that has all the columns. On failure the header still carries the best score.
+func findHeader(rows []Row, columns []string) (header, error) {
+	if len(rows) == 0 {
+		return header{}, errors.New("the table is empty: it needs a header row that names the columns")
+	}
+	if len(columns) == 0 {
+		return detectHeader(rows)
+	}
+	wanted := foldAll(columns)
+	var fewest []string
+	for _, row := range rows {
+		h := newHeader(row, len(columns))
+		var missing []string
+		for i, key := range wanted {
+			if !h.known[key] {
+				missing = append(missing, strconv.Quote(columns[i]))
+			}
+		}
+		if missing == nil {
+			h.wanted = wanted
+			if slices.ContainsFunc(row.Cells, func(c string) bool { return isMultiline(c) && isIdentifier(c) }) {
+				return h, strayQuote(row.Line)
+			}
+			return h, row.Err
+		}
+		if fewest == nil || len(missing) < len(fewest) {
+			fewest = missing
+		}
+	}
+	return header{score: len(columns) - len(fewest)}, fmt.Errorf("column %s is missing from the header: "+
+		"check its name, and that cells are separated by commas, semicolons or tabs", strings.Join(fewest, ", "))
+}
+
+// detectHeader returns the first row with the most labels above the data.
+func detectHeader(rows []Row) (header, error) {
+	var best header
+	belowData := false
+	for i, row := range rows {
+		if hasIdentifier(row.Cells) {
+			if best.score > 1 {
+				break
+			}
+			belowData = true
+			continue
+		}
+		score := 0
+		for _, key := range foldAll(row.Cells) {
+			if strings.ContainsFunc(key, unicode.IsLetter) && !strings.Contains(key, ":") {
+				score++
+			}
+		}
+		// In a table of one column, only its position tells the header from a title.
+		single := score == 1 && best.score == 1 && !belowData && i+1 < len(rows) && hasIdentifier(rows[i+1].Cells)
+		if (score > best.score || single) && row.Err == nil && !(belowData && isFooter(row.Cells)) {
+			best = newHeader(row, score)
+		}
+	}
+	if best.score == 0 {
+		return best, errors.New("no header row found: add a row that names the columns above the data")
+	}
+	return best, nil
+}
+
+// resembles reports whether cells contain enough column names to be another header.
+func (h *header) resembles(cells []string) bool {
+	matches := 0
+	for _, cell := range cells {
+		if h.known[fold(cell)] {
+			matches++
+		}
+	}
+	return matches >= min(2, len(h.keys))
+}
+
+// repeatedBy reports whether cells name the same columns in the same order. The second tier of a two-row header
+// may also bring new names.
+func (h *header) repeatedBy(cells []string, secondTier bool) bool {
+	for i, key := range foldAll(cells) {
+		same := key == "" || i < len(h.keys) && key == h.keys[i]
+		if !same && (!secondTier || h.known[key]) {
+			return false
+		}
+	}
+	return true
+}

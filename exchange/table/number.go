@@ -1,0 +1,109 @@
+package table
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// numberFormat is the part of a cell's number format that affects its meaning.
+type numberFormat struct {
+	date   bool
+	clock  bool // a time of day or a duration
+	digits int  // the integer part is padded with zeros to this length
+}
+
+var (
+	formatLiterals = regexp.MustCompile(`"[^"]*"|[\\_*].|\[[^\]]*\]|general|am/pm`)
+	zeroPadding    = regexp.MustCompile(`^(0{2,32})(\.0+)?$`)
+)
+
+// numberFormats returns the format of each cell style.
+func numberFormats(f *excelize.File) (formats []numberFormat) {
+	if f.Styles == nil || f.Styles.CellXfs == nil {
+		return nil
+	}
+	custom := map[int]numberFormat{}
+	if f.Styles.NumFmts != nil {
+		for _, n := range f.Styles.NumFmts.NumFmt {
+			custom[n.NumFmtID] = parseFormat(n.FormatCode)
+		}
+	}
+	for _, style := range f.Styles.CellXfs.Xf {
+		id := 0
+		if style.NumFmtID != nil {
+			id = *style.NumFmtID
+		}
+		format, ok := custom[id]
+		if !ok {
+			format = builtinFormat(id)
+		}
+		formats = append(formats, format)
+	}
+	return formats
+}
+
+// builtinFormat interprets the locale-dependent formats 27 to 36 and 50 to 58 as in zh-CN.
+func builtinFormat(id int) numberFormat {
+	in := func(first, last int) bool { return first <= id && id <= last }
+	if in(18, 21) || in(32, 35) || in(45, 47) || in(55, 56) {
+		return numberFormat{clock: true}
+	}
+	return numberFormat{date: in(14, 22) || in(27, 36) || in(50, 58)}
+}
+
+func parseFormat(code string) numberFormat {
+	code, _, _ = strings.Cut(formatLiterals.ReplaceAllString(strings.ToLower(code), ""), ";")
+	if m := zeroPadding.FindStringSubmatch(strings.TrimSpace(code)); m != nil {
+		return numberFormat{digits: len(m[1])}
+	}
+	if strings.ContainsAny(code, "yd") {
+		return numberFormat{date: true}
+	}
+	clock := strings.ContainsAny(code, "hs") || strings.Contains(code, ":m")
+	return numberFormat{clock: clock, date: !clock && strings.Contains(code, "m")}
+}
+
+// apply renders a stored number. Spreadsheets keep 15 significant digits, so a longer number is written in
+// scientific notation: in full it would pass for somebody else's identifier.
+func (f numberFormat) apply(value string, date1904 bool) string {
+	const lastDay = 2958465 // 9999-12-31
+	n, err := strconv.ParseFloat(strings.TrimSpace(value), 64)
+	if err != nil || math.IsNaN(n) {
+		return value
+	}
+	scientific := strconv.FormatFloat(n, 'E', 14, 64)
+	if n, err = strconv.ParseFloat(scientific, 64); err != nil || math.Abs(n) >= 1e15 {
+		return scientific
+	}
+	seconds := int64(math.Round(n * 86400))
+	switch {
+	case n < 0 || n >= lastDay+1:
+	case f.clock:
+		return fmt.Sprintf("%02d:%02d:%02d", seconds/3600, seconds/60%60, seconds%60)
+	case f.date && (date1904 || n >= 1 && int(n) != 60): // day 60 is 1900-02-29, which did not exist
+		return serialDate(seconds, date1904)
+	}
+	text := strconv.FormatFloat(math.Abs(n), 'f', -1, 64)
+	whole, _, _ := strings.Cut(text, ".")
+	text = strings.Repeat("0", max(0, f.digits-len(whole))) + text
+	if n < 0 {
+		return "-" + text
+	}
+	return text
+}
+
+func serialDate(seconds int64, date1904 bool) string {
+	epoch := time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC)
+	if date1904 {
+		epoch = time.Date(1904, 1, 1, 0, 0, 0, 0, time.UTC)
+	} else if seconds < 60*86400 {
+		epoch = epoch.AddDate(0, 0, 1)
+	}
+	return strings.TrimSuffix(time.Unix(epoch.Unix()+seconds, 0).UTC().Format(time.DateTime), " 00:00:00")
+}

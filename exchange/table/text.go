@@ -1,0 +1,151 @@
+package table
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	sepDirective = regexp.MustCompile(`(?i)^"?sep=([,;\t|])"?[,;\t]*(\r\n|\r|\n)`)
+	anyDelimiter = regexp.MustCompile(`[,;\t，]`)
+)
+
+// textTable checks the records of delimited text against the shape of its header.
+type textTable struct {
+	splitter
+	header header
+	usual  int // cells in a row; differs from the header if only one of them has trailing delimiters
+}
+
+func openText(data []byte, o Options) (scanner, header, error) {
+	text, err := decode(data, o.Encoding)
+	if err != nil {
+		return nil, header{}, err
+	}
+	text = strings.TrimSuffix(strings.TrimLeft(text, bom), "\x1a") // DOS tools end a file with Ctrl-Z
+	if markup.MatchString(text) {
+		return nil, header{}, unsupported("HTML or XML, whatever its name says")
+	}
+	delimiters, line := ",;\t", 1
+	if m := sepDirective.FindStringSubmatch(text); m != nil {
+		delimiters, line, text = m[1], 2, text[len(m[0]):]
+	}
+	var best *textTable
+	for _, delimiter := range []byte(delimiters) {
+		start := splitter{rest: text, line: line, delimiter: delimiter}
+		trial := start
+		rows, scanErr := preview(&trial)
+		h, headerErr := findHeader(rows, o.Columns)
+		if best == nil || h.score > best.header.score {
+			best, err = &textTable{splitter: start, header: h, usual: usualWidth(rows, h)}, nil
+			if headerErr != nil {
+				err = cmp.Or(scanErr, headerErr)
+			}
+		}
+	}
+	return best, best.header, err
+}
+
+// usualWidth returns the number of cells in a data row. Empty surplus cells count as trailing delimiters only if
+// every complete row has them: in an occasional row, an unquoted comma may have shifted the cells.
+func usualWidth(rows []Row, h header) int {
+	var widths []int
+	for _, row := range rows {
+		if row.Line > h.line && len(row.Cells) >= len(h.names) && hasIdentifier(row.Cells) {
+			widths = append(widths, len(row.Cells))
+		}
+	}
+	if widths == nil {
+		return h.cells
+	}
+	return slices.Min(widths)
+}
+
+func (t *textTable) scan() (record, error) {
+	before := t.splitter
+	rec, err := t.splitter.scan()
+	if err != nil || rec.Line <= t.header.line {
+		if err == nil && rec.Line < t.header.line && t.multiline && hasIdentifier(rec.Cells) {
+			err = strayQuote(rec.Line)
+		}
+		return rec, err
+	}
+	if t.endedByCR && !before.endedByCR {
+		rec = t.rejoin(before, rec)
+	}
+	fits := t.fits(rec.Cells)
+	if t.multiline && (!fits && hasIdentifier(rec.Cells) || t.swallowsRows(rec.Cells)) {
+		return rec, strayQuote(rec.Line)
+	}
+	if !fits && rec.Err == nil {
+		rec.Err = fmt.Errorf("line %d: the row has %d cells and the header has %d: "+
+			"add missing cells, and quote any cell that contains the delimiter", rec.Line, len(rec.Cells), t.header.cells)
+	}
+	if rec.Err != nil {
+		rec.Cells = t.separate(rec.Cells)
+	}
+	return rec, nil
+}
+
+// separate splits a malformed row at every delimiter, so that neither misplaced quotes nor the delimiter of another
+// export hide its identifier inside a longer cell.
+func (t *textTable) separate(cells []string) []string {
+	if len(cells) == 1 {
+		return anyDelimiter.Split(cells[0], maxColumns)
+	}
+	return strings.SplitN(strings.Join(cells, string(t.delimiter)), string(t.delimiter), maxColumns)
+}
+
+func (t *textTable) fits(cells []string) bool {
+	n, named := len(cells), len(t.header.names)
+	return n == t.header.cells || n == named || n == t.usual && isBlank(cells[named:])
+}
+
+// rejoin handles a lone CR among lines that end in LF. The CR is part of a cell if the whole line is exactly one row.
+func (t *textTable) rejoin(from splitter, rec record) record {
+	tail := t.rest[:from.cellEnd(t.rest, true)]
+	from.cells, from.literalCR = nil, true
+	whole, err := from.scan()
+	if err != nil || whole.Err != nil || len(whole.Cells) != t.header.cells || t.header.cells == 1 || isIdentifier(tail) {
+		return rec
+	}
+	from.literalCR = false
+	t.splitter = from
+	return whole
+}
+
+// swallowsRows reports whether a quoted cell of several lines is really rows between two stray quotes, which is
+// valid CSV. It is if it has an identifier in a column where this row has one, or in lines shaped like rows.
+func (t *textTable) swallowsRows(cells []string) bool {
+	delimiter := string(t.delimiter)
+	for column, cell := range cells {
+		if !isMultiline(cell) || len(cells) > 1 && !strings.Contains(cell, delimiter) {
+			continue
+		}
+		if len(cells) == 1 && !isMultiline(strings.TrimSpace(cell)) {
+			continue
+		}
+		// Restore the positions that the parts would have without the quotes.
+		unquoted := strings.Repeat(delimiter, column) + cell + strings.Repeat(delimiter, max(0, len(cells)-column-1))
+		shaped, identified := 0, false
+		for line := range strings.FieldsFuncSeq(unquoted, isLineEnd) {
+			parts := strings.Split(line, delimiter)
+			if len(parts) >= len(t.header.names) {
+				shaped++
+				identified = identified || slices.ContainsFunc(parts, isIdentifier)
+			}
+			for i, part := range parts[:min(len(parts), len(cells))] {
+				if i != column && isIdentifier(part) && shortIdentifier.MatchString(fold(part)) && isIdentifier(cells[i]) {
+					return true
+				}
+			}
+		}
+		if shaped > 1 && identified {
+			return true
+		}
+	}
+	return false
+}

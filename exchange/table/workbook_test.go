@@ -1,0 +1,147 @@
+package table_test
+
+import (
+	"archive/zip"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+
+	"xinqiao/exchange/table"
+)
+
+const first = "Sheet1"
+
+func check(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// fill writes comma-separated lines to a sheet as text cells.
+func fill(t *testing.T, f *excelize.File, sheet, text string) *excelize.File {
+	_, err := f.NewSheet(sheet)
+	for i, line := range strings.Split(expand(text), "\n") {
+		check(t, err, f.SetSheetRow(sheet, fmt.Sprint("A", i+1), new(strings.Split(line, ","))))
+	}
+	return f
+}
+
+func save(t *testing.T, f *excelize.File, o ...excelize.Options) []byte {
+	var out bytes.Buffer
+	check(t, f.Write(&out, o...))
+	return out.Bytes()
+}
+
+func archive(t *testing.T, parts map[string]string) []byte {
+	var out bytes.Buffer
+	w := zip.NewWriter(&out)
+	for name, content := range parts {
+		part, err := w.CreateHeader(&zip.FileHeader{Name: name})
+		check(t, err)
+		_, err = io.WriteString(part, content)
+		check(t, err)
+	}
+	check(t, w.Close())
+	return out.Bytes()
+}
+
+const rawRows = `<row><c t="inlineStr"><is><t>身份证号</t></is></c><c t="str"><v>状况</v></c></row>` +
+	`<row r="3"><c r="A3" t="str"><f>Z1</f><v>$A</v></c>` +
+	`<c t="inlineStr"><is><r><t>已</t></r><r><t>_x5A5A_</t></r><rPh><t>yi</t></rPh></is></c></row>`
+
+// rawWorkbook returns a minimal workbook, without styles or shared strings, as report generators write them.
+func rawWorkbook(t *testing.T, rows string) []byte {
+	const ns = "http://schemas.openxmlformats.org/"
+	const rels = `<Relationships xmlns="` + ns + `package/2006/relationships"><Relationship Id="r1" Type="` +
+		ns + `officeDocument/2006/relationships/%s" Target="%s"/></Relationships>`
+	return archive(t, map[string]string{
+		"_rels/.rels":                fmt.Sprintf(rels, "officeDocument", "xl/workbook.xml"),
+		"xl/_rels/workbook.xml.rels": fmt.Sprintf(rels, "worksheet", "/xl/Data.xml"),
+		"xl/Data.xml":                "<worksheet><sheetData>" + expand(rows) + "</sheetData></worksheet>",
+		"xl/workbook.xml": `<workbook xmlns="` + ns + `spreadsheetml/2006/main" xmlns:r="` + ns +
+			`officeDocument/2006/relationships"><sheets><sheet name="S" sheetId="1" r:id="r1"/></sheets></workbook>`,
+	})
+}
+
+func TestWorkbookCells(t *testing.T) {
+	for _, c := range []struct {
+		value, format any
+		want          string
+	}{
+		{42875, 14, "2017-05-20"}, {42875, 31, "2017-05-20"}, {42875, `[$-804]yyyy"年"m"月"d"日";@`, "2017-05-20"},
+		{42875.729166666664, 22, "2017-05-20 17:30:00"}, {1, 14, "1900-01-01"}, {2958465, 14, "9999-12-31"},
+		{20170520, 14, "20170520"}, {0.5, "h:mm", "12:00:00"}, {0.30000000000000004, 0, "0.3"},
+		{-1450.5, `[Red]#,##0.00" yd"`, "-1450.5"}, {7, "000", "007"}, {990102880808003, 11, "990102880808003"},
+		{990102198808080037, 1, "9.90102198808080E+17"}, {"007", 14, "007"}, {true, 0, "TRUE"},
+	} {
+		f, style := fill(t, excelize.NewFile(), first, "$H\n$A"), excelize.Style{}
+		if code, ok := c.format.(string); ok {
+			style.CustomNumFmt = &code
+		}
+		style.NumFmt, _ = c.format.(int)
+		id, err := f.NewStyle(&style)
+		check(t, err, f.SetCellValue(first, "B2", c.value), f.SetCellStyle(first, "B2", "B2", id))
+		wantRows(t, fmt.Sprint(c), save(t, f), table.Options{}, "2:$A|"+c.want)
+		if c.value == 42875 {
+			check(t, f.SetWorkbookProps(&excelize.WorkbookPropsOptions{Date1904: new(true)}))
+			wantRows(t, "1904", save(t, f), table.Options{}, "2:$A|2021-05-21")
+		}
+	}
+	wantRows(t, "minimal", rawWorkbook(t, rawRows), table.Options{}, "3:$A|已婚")
+}
+
+func TestWorkbookLayout(t *testing.T) {
+	f := fill(t, excelize.NewFile(), first, "登记表\n$H\n$A,a\n,b\n$X\n\n合计")
+	check(t, f.MergeCell(first, "A1", "B1"), f.MergeCell(first, "A3", "A4"), f.MergeCell(first, "B4", "B6"),
+		f.SetRowVisible(first, 5, false), f.SetCellFormula(first, "B7", "COUNTA(B3:B5)"),
+		f.SetCellFormula(first, "C3", "1+1"))
+	o := table.Options{Columns: columns}
+	wantRows(t, "merged and hidden", save(t, f), o, "3:$A|a 4:$A|b 5:$X|b -2")
+	check(t, f.SetCellFormula(first, "A8", "A3"))
+	wantError(t, "uncomputed", save(t, f), o, "line 8, column 1: the formula")
+}
+
+func TestWorkbookSheets(t *testing.T) {
+	for _, o := range []table.Options{{}, {Columns: columns}} {
+		f := fill(t, fill(t, excelize.NewFile(), first, "代码,含义,说明\n1,已婚"), "数据", "$H\n$A,a")
+		wantRows(t, "code list", save(t, f), o, "2:$A|a")
+		for _, more := range []string{"$X,b", "$H\n$X,b"} {
+			check(t, fill(t, f, "续", more).SetSheetVisible("续", false))
+			wantError(t, more, save(t, f), o, "set sheet")
+		}
+		o.Sheet = "续"
+		wantRows(t, "named", save(t, f), o, "2:$X|b")
+		o.Sheet = "other"
+		wantError(t, "unknown", save(t, f), o, "数据")
+	}
+}
+
+func TestWorkbookErrors(t *testing.T) {
+	var bomb bytes.Buffer
+	w := zip.NewWriter(&bomb)
+	_, err := w.CreateRaw(&zip.FileHeader{Name: "xl/worksheets/sheet1.xml", UncompressedSize64: 1 << 30})
+	check(t, err, w.Close())
+	good := rawWorkbook(t, rawRows)
+	for name, c := range map[string]struct {
+		data []byte
+		want string
+	}{
+		"truncated":      {good[:len(good)/2], "damaged"},
+		"checksum":       {bytes.Replace(good, []byte(idA), []byte(idX), 1), "damaged"},
+		"malformed XML":  {rawWorkbook(t, rawRows+"<row><c><v>&$X;</v></c></row>"), "line 4: the workbook is damaged"},
+		"missing string": {rawWorkbook(t, rawRows+`<row><c t="s"><v>7</v></c></row>`), "damaged"},
+		"row order":      {rawWorkbook(t, rawRows+`<row r="1"/>`), "damaged"},
+		"too large":      {bomb.Bytes(), "when unpacked"},
+		"ODS":            {archive(t, map[string]string{"content.xml": ""}), ".ods"},
+		"ZIP":            {archive(t, map[string]string{"a.csv": ""}), "ZIP archive"},
+		"encrypted":      {save(t, excelize.NewFile(), excelize.Options{Password: "secret"}), "encrypted"},
+	} {
+		wantError(t, name, c.data, table.Options{}, c.want)
+	}
+}
