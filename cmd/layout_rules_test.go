@@ -35,7 +35,7 @@ func house() houseRules {
 			"github.com/fxamacker/cbor":     {"crypto/canon"},
 			"golang.org/x/crypto":           {"crypto/gm", "crypto/cert", "crypto/channel", "crypto/keyring"},
 			"github.com/cedar-policy":       {"policy/rule"},
-			"github.com/goccy/go-yaml":      {"policy/profile", "policy/rule", "exchange/api", "exchange/node", "exchange/demo"},
+			"github.com/goccy/go-yaml":      {"policy/profile", "policy/rule", "exchange/api", "exchange/node", "exchange/source", "exchange/demo"},
 			"github.com/google/uuid":        {"ledger"},
 			"github.com/prometheus":         {"exchange/node"},
 			"github.com/spf13/cobra":        {"cmd/xinqiao"},
@@ -122,17 +122,26 @@ func allowedImports() map[string][]string {
 		// The broker is where policy, ledger, keys and materials meet, and nothing else.
 		"exchange/material": {"crypto/canon", "crypto/gm", "exchange"},
 		"exchange/schema":   {"exchange"},
-		"exchange/source":   {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/schema", "policy"},
-		"exchange/grounds":  {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material", "ledger", "policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
-		"exchange/rejudge":  {"crypto/gm", "exchange", "exchange/grounds", "ledger", "ledger/verify", "policy", "policy/authority", "policy/rule"},
+		"exchange/source": {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "policy",
+			"exchange/normalize",
+			"exchange/table"},
+		"exchange/grounds": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material", "ledger", "policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
+		"exchange/rejudge": {"crypto/gm", "exchange", "exchange/grounds", "ledger", "ledger/verify", "policy", "policy/authority", "policy/rule"},
 		"exchange/broker": {"crypto/canon", "crypto/envelope", "crypto/gm", "exchange", "exchange/grounds", "exchange/material", "exchange/schema", "ledger", "policy",
-			"policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
+			"policy/authority", "policy/catalogue", "policy/profile", "policy/rule",
+			"exchange/normalize",
+			"exchange/internal/capability"},
+
+		"exchange/internal/capability": {},
 
 		// Faces of a node: they decode, call and encode.
-		"exchange/api":     {"crypto/gm", "crypto/httpsig", "exchange"},
-		"exchange/console": {"crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle"},
-		"exchange/client":  {"crypto/gm", "crypto/httpsig", "exchange", "exchange/api", "ledger", "ledger/checkpoint", "ledger/merkle"}, // the wire form is the api's
-		"exchange/peer":    {"crypto/canon", "crypto/channel", "crypto/gm", "exchange", "ledger", "ledger/checkpoint"},
+		"exchange/api": {"crypto/gm", "crypto/httpsig", "exchange",
+			"exchange/normalize"},
+		"exchange/console": {"crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle",
+			"exchange/normalize"},
+		"exchange/client": {"crypto/gm", "crypto/httpsig", "exchange", "exchange/api", "ledger", "ledger/checkpoint", "ledger/merkle"}, // the wire form is the api's
+		"exchange/peer": {"crypto/canon", "crypto/channel", "crypto/gm", "exchange", "ledger", "ledger/checkpoint",
+			"exchange/internal/capability"},
 
 		// Assembly.
 		"exchange/node": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope", "crypto/gm", "crypto/keyring",
@@ -145,7 +154,9 @@ func allowedImports() map[string][]string {
 		// Measures whole exchanges, over the demo's processes.
 		"exchange/bench": {"crypto/cert", "crypto/channel", "crypto/gm", "exchange", "exchange/client", "exchange/demo", "ledger/bench"},
 		"cmd/xinqiao": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/httpsig", "crypto/keyring", "exchange", "exchange/bench", "exchange/client",
-			"exchange/demo", "exchange/node", "ledger", "ledger/archive", "ledger/audit", "ledger/bench", "ledger/checkpoint", "ledger/verify", "policy", "policy/authority", "policy/calendar", "policy/catalogue", "policy/profile", "policy/rule"},
+			"exchange/demo", "exchange/node", "ledger", "ledger/archive", "ledger/audit", "ledger/bench", "ledger/checkpoint", "ledger/verify", "policy", "policy/authority", "policy/calendar", "policy/catalogue", "policy/profile", "policy/rule",
+			"exchange/normalize",
+			"exchange/source"},
 		"cmd/xqverify": {"crypto/gm", "exchange", "exchange/rejudge", "ledger/verify", "policy", "policy/profile"},
 		"cmd":          {},
 	}

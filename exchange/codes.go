@@ -85,3 +85,11 @@ const (
 	DenyUnknownItem  Code = "XQ-DENY-UNKNOWN-ITEM" // the holder's catalogue has no such item
 	DenyUndetermined Code = "XQ-DENY-UNDETERMINED" // a fact needed for the decision could not be read
 )
+
+// Codes of a permitted request that the holder's data cannot answer. They are final until the holder fixes the data.
+const (
+	DenyQuarantined  Code = "XQ-DENY-DATA-QUARANTINED"  // a row with a damaged identifier could be the subject's
+	DenyIncomplete   Code = "XQ-DENY-DATA-INCOMPLETE"   // too few rows are identified to certify "no record"
+	DenyBadValue     Code = "XQ-DENY-DATA-VALUE"        // a requested field cannot be read; the detail names it
+	DenyIncomparable Code = "XQ-DENY-DATA-INCOMPARABLE" // a value cannot be compared; the detail names the field
+)

@@ -17,7 +17,7 @@ type Question struct {
 	SubjectName string
 	Views       []View // what is asked for; never empty
 	// Expect holds, for each field in mode Compare, the value to compare it with. The
-	// answer says whether it is the same, character by character.
+	// answer says whether it is the same, apart from spelling (normalize.Equal).
 	Expect   map[Field]string
 	Purpose  Purpose  //
 	Matter   Matter   //

@@ -70,7 +70,7 @@ const (
 func (s Subject) Check(p Population) *Error {
 	bad := func(msg string) *Error {
 		return &Error{Kind: Invalid, Code: CodeSubject, Msg: msg,
-			Hint: "send the 18-character identifier exactly as it stands on the certificate, letters in upper case"}
+			Hint: "send the 18-character citizen number or credit code; other identity documents are not supported"}
 	}
 	if len(s.ID) != 18 {
 		return bad("the subject's identifier does not have 18 characters")

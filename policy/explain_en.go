@@ -66,6 +66,18 @@ func explainEN(code exchange.Code) explanation {
 		return explanation{"The material is revoked, or its status cannot be confirmed.", "Try again later; if it persists, contact the holder."}
 	case exchange.DenyIdentity:
 		return explanation{"The holder has another name under this number, or several records, and nobody can say which of them is meant.", "Compare name and number with the person's document. If both are right, the holder has to put its register in order: send the person or the case there, with the receipt."}
+	case exchange.DenyQuarantined:
+		return explanation{"A row of the holder's register is damaged and could be this subject's.",
+			"Do not treat this as no record. Send the receipt to the holder, who has to correct the row."}
+	case exchange.DenyIncomplete:
+		return explanation{"The holder's register is empty or has too many unidentified rows to certify no record.",
+			"Do not treat this as no record. Ask the holder to check its source."}
+	case exchange.DenyBadValue:
+		return explanation{"A requested field has an unreadable value in the holder's register.",
+			"Request the other fields without it, or send the receipt to the holder to have it corrected."}
+	case exchange.DenyIncomparable:
+		return explanation{"The values cannot be compared: one has a private-use or lost character, or is malformed.",
+			"Do not treat this as a mismatch. Check the value you sent, or verify it with the holder."}
 	case exchange.DenyUnknownItem:
 		return explanation{"The holder's catalogue does not offer this item, or not for such a subject, purpose or mode.", "Look the item up in the catalogue, which says what it is shared for."}
 	case exchange.DenyUndetermined:

@@ -66,6 +66,18 @@ func explainZH(code exchange.Code) explanation {
 		return explanation{"材料已被撤销，或其状态无法确认。", "稍后重试；仍被拒绝的，请联系提供部门。"}
 	case exchange.DenyIdentity:
 		return explanation{"提供部门在该证件号码下登记的姓名与所填不符，或有多条记录而无法确定是哪一条。", "请与当事人证件核对姓名和号码；均无误的，须由提供部门清理其登记信息，请凭本次查询的回执转请该部门处理。"}
+	case exchange.DenyQuarantined:
+		return explanation{"提供部门的登记数据中有一条损坏的记录，可能属于该当事人。",
+			"不得视为无记录；请凭回执联系提供部门更正该记录。"}
+	case exchange.DenyIncomplete:
+		return explanation{"提供部门的登记数据为空，或无法识别主体的记录过多，不能出具无记录的结论。",
+			"不得视为无记录；请联系提供部门检查数据源。"}
+	case exchange.DenyBadValue:
+		return explanation{"所查询的数据项在提供部门的登记数据中无法识别。",
+			"可去掉该数据项后重新查询，或凭回执联系提供部门更正。"}
+	case exchange.DenyIncomparable:
+		return explanation{"无法比对：其中一方含有自造字、缺失的字符，或格式有误。",
+			"不得视为不一致；请核对所填内容，或与提供部门人工核实。"}
 	case exchange.DenyUnknownItem:
 		return explanation{"提供部门的目录未提供该目录项，或该目录项不适用于此类对象、此用途或此提供方式。", "查阅政务数据目录中该目录项的共享属性和使用条件。"}
 	case exchange.DenyUndetermined:

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 	"xinqiao/policy"
 	law "xinqiao/policy/profile"
 )
@@ -114,7 +115,7 @@ func (s *searchFlags) add(flags *pflag.FlagSet) {
 
 func (s *searchFlags) query(cmd *cobra.Command) (exchange.LedgerQuery, error) {
 	q := exchange.LedgerQuery{Dept: exchange.Dept(s.dept), Kind: s.kind, Item: exchange.Item(s.item), Purpose: exchange.Purpose(s.purpose), Authority: s.authority,
-		Case: exchange.Case(s.number), Operator: exchange.Operator(s.operator), Unit: exchange.Unit(s.unit), Reason: exchange.Code(s.reason), Page: exchange.Page{Cursor: s.cursor, Limit: s.limit}}
+		Case: normalize.Case(exchange.Case(s.number)), Operator: exchange.Operator(s.operator), Unit: exchange.Unit(s.unit), Reason: exchange.Code(s.reason), Page: exchange.Page{Cursor: s.cursor, Limit: s.limit}}
 	var err error
 	if s.outcome != "" {
 		if q.Outcome, err = exchange.ParseOutcome(s.outcome); err != nil {

@@ -16,6 +16,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/ledger/audit"
 	"xinqiao/ledger/verify"
@@ -82,6 +83,12 @@ so is each access whose detail was erased: nobody can say any more whom it was a
 			q, err := s.query(cmd)
 			if err != nil {
 				return usageError(cmd, err)
+			}
+			if q.Subject != "" { // no node checks this search, and a mistyped identifier would find nothing
+				q.Subject = normalize.SearchID(q.Subject, exchange.Real)
+				if !exchange.Real.Has(q.Subject) && !exchange.Synthetic.Has(q.Subject) {
+					return usageError(cmd, fmt.Errorf("%s holds no citizen number or credit code", s.subjectFile))
+				}
 			}
 			a, err := f.begin()
 			if err != nil {

@@ -237,7 +237,7 @@ func TestBadBodies(t *testing.T) {
 		"newline in case":   {with("ZJ-2026", `ZJ\n2026`), 400, exchange.CodeField, "/case"},
 		"bad operator":      {with("zj-0417", `<script>`), 400, exchange.CodeField, "/operator"},
 		"bad authority":     {with(`"operator"`, `"authority":"xyz","operator"`), 400, exchange.CodeField, "/authority"},
-		"space in a name":   {with(`"fields"`, `"subjectName":"李秀英 ","fields"`), 400, exchange.CodeField, "/subjectName"},
+		"blank name":        {with(`"fields"`, `"subjectName":" ","fields"`), 400, exchange.CodeField, "/subjectName"},
 		"long name":         {with(`"fields"`, `"subjectName":"`+strings.Repeat("李", 342)+`","fields"`), 400, exchange.CodeField, "/subjectName"},
 		"real person":       {with(subject, "110101199003070011"), 400, exchange.CodeSubject, "/subject/id"},
 		"short id":          {with(subject, "1101"), 400, exchange.CodeSubject, "/subject/id"},
@@ -575,7 +575,7 @@ func TestLedgerRows(t *testing.T) {
 	if r.query.Subject != subject || r.query.Page.Limit != 50 {
 		t.Errorf("subject search: %+v", r.query.Page)
 	}
-	if w := r.call(t, "POST", "/api/v1/ledger/entries/search", `{"subject":"`+subject[:17]+`x"}`); w.Code != http.StatusBadRequest {
+	if w := r.call(t, "POST", "/api/v1/ledger/entries/search", `{"subject":"`+subject[:17]+`*"}`); w.Code != http.StatusBadRequest {
 		t.Errorf("a number that can be nobody's is searched for: %d", w.Code)
 	}
 	if strings.Contains(r.log.String(), subject) {

@@ -50,7 +50,7 @@ func (s *server) put(w http.ResponseWriter, r *http.Request, in interface {
 	if err != nil {
 		return err
 	}
-	if err := body(w, r, in); err != nil {
+	if err := s.body(w, r, in); err != nil {
 		return err
 	}
 	if err := in.check(s.cfg.Population); err != nil {
@@ -94,7 +94,7 @@ func (s *server) withdraw(w http.ResponseWriter, r *http.Request, sys System) er
 		return err
 	}
 	var in Withdrawal
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	if in.Signature != nil {

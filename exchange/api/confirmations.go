@@ -28,7 +28,7 @@ func (s *server) confirm(w http.ResponseWriter, r *http.Request, sys System) err
 		return err
 	}
 	var in Reply
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	switch {

@@ -18,7 +18,7 @@ func (s *server) corrections(w http.ResponseWriter, r *http.Request, sys System)
 
 func (s *server) correct(w http.ResponseWriter, r *http.Request, sys System) error {
 	var f exchange.CorrectionForm
-	if err := body(w, r, &f); err != nil {
+	if err := s.body(w, r, &f); err != nil {
 		return err
 	}
 	if err := f.Check(); err != nil {
@@ -37,7 +37,7 @@ func (s *server) rule(w http.ResponseWriter, r *http.Request, sys System) error 
 		return err
 	}
 	var in exchange.CorrectionRuling
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	if err := in.Check(); err != nil {

@@ -28,8 +28,8 @@ func invalid(code exchange.Code, pointer, format string, args ...any) *exchange.
 	return &exchange.Error{Kind: exchange.Invalid, Code: code, Msg: fmt.Sprintf(format, args...), Pointer: pointer}
 }
 
-// body reads the request's JSON into v, a pointer to a struct.
-func body(w http.ResponseWriter, r *http.Request, v any) error {
+// body reads the request's JSON into v, a pointer to a struct, with subjects and case numbers in canonical form.
+func (s *server) body(w http.ResponseWriter, r *http.Request, v any) error {
 	media, params, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	charset := params["charset"]
 	if err != nil || media != "application/json" || (charset != "" && !strings.EqualFold(charset, "utf-8")) ||
@@ -41,7 +41,11 @@ func body(w http.ResponseWriter, r *http.Request, v any) error {
 	if err != nil {
 		return err
 	}
-	return Decode(raw, v)
+	if err := Decode(raw, v); err != nil {
+		return err
+	}
+	canonicalize(reflect.ValueOf(v).Elem(), s.cfg.Population)
+	return nil
 }
 
 // read returns the request's body, up to the limit.

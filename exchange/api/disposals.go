@@ -18,7 +18,7 @@ func (s *server) overdue(w http.ResponseWriter, r *http.Request, sys System) err
 
 func (s *server) dispose(w http.ResponseWriter, r *http.Request, sys System) error {
 	var f exchange.DisposalForm
-	if err := body(w, r, &f); err != nil {
+	if err := s.body(w, r, &f); err != nil {
 		return err
 	}
 	if err := f.Check(); err != nil {

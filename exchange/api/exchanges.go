@@ -1,12 +1,14 @@
 package api
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"strconv"
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 )
 
 // idempotencyKey returns the request's key: 8 to 128 characters of A-Z, a-z,
@@ -49,9 +51,10 @@ func (s *server) ask(w http.ResponseWriter, r *http.Request, sys System) error {
 		return err
 	}
 	var q Question
-	if err := body(w, r, &q); err != nil {
+	if err := s.body(w, r, &q); err != nil {
 		return err
 	}
+	q.SubjectName = cmp.Or(normalize.Trim(q.SubjectName), q.SubjectName) // a blank name must not turn the check off
 	noun := q.noun()
 	if err := noun.Check(s.cfg.Population); err != nil {
 		return err

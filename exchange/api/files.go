@@ -75,7 +75,7 @@ func (s *server) atFiles() (done func(), err error) {
 
 func (s *server) upload(w http.ResponseWriter, r *http.Request, sys System) error {
 	var f exchange.FileForm
-	if err := body(w, r, &f); err != nil {
+	if err := s.body(w, r, &f); err != nil {
 		return err
 	}
 	if err := f.Check(s.cfg.Population); err != nil {

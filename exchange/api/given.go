@@ -31,7 +31,7 @@ type GivenList struct {
 
 func (s *server) given(w http.ResponseWriter, r *http.Request, sys System) error {
 	var in GivenSearch
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	switch {
@@ -79,7 +79,7 @@ type Shown struct {
 
 func (s *server) notice(w http.ResponseWriter, r *http.Request, sys System) error {
 	var in ToShow
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	if in.Template == "" {

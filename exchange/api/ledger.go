@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 )
 
 // maxEntries bounds the entries of one evidence file.
@@ -36,7 +37,7 @@ func (s *server) entries(w http.ResponseWriter, r *http.Request, sys System) err
 
 func (s *server) search(w http.ResponseWriter, r *http.Request, sys System) error {
 	var in LedgerSearch
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	if in.Limit == 0 {
@@ -46,6 +47,7 @@ func (s *server) search(w http.ResponseWriter, r *http.Request, sys System) erro
 }
 
 func (s *server) page(w http.ResponseWriter, r *http.Request, sys System, in LedgerSearch) error {
+	in.Subject, in.Case = normalize.SearchID(in.Subject, s.cfg.Population), normalize.Case(in.Case)
 	q, err := in.noun(s.cfg.Population)
 	if err != nil {
 		return err
@@ -133,7 +135,7 @@ func (in LedgerSearch) noun(people exchange.Population) (exchange.LedgerQuery, e
 	case in.Unit != "" && !in.Unit.Valid():
 		return bad("unit", "is not the name of a unit")
 	case in.Subject != "" && !people.Has(in.Subject):
-		return bad("subject", "is not an identifier of 18 characters, letters in upper case, or its check character does not fit")
+		return bad("subject", "is not an identifier of 18 characters, or its check character does not fit")
 	case in.Limit < 1 || in.Limit > maxLimit:
 		return bad("limit", "is not a number from 1 to 200")
 	case !in.From.IsZero() && !in.To.IsZero() && in.To.Before(in.From):

@@ -8,7 +8,7 @@ import (
 
 func (s *server) issue(w http.ResponseWriter, r *http.Request, sys System) error {
 	var f exchange.LicenceForm
-	if err := body(w, r, &f); err != nil {
+	if err := s.body(w, r, &f); err != nil {
 		return err
 	}
 	if err := f.Check(s.cfg.Population); err != nil {
@@ -23,7 +23,7 @@ func (s *server) issue(w http.ResponseWriter, r *http.Request, sys System) error
 
 func (s *server) change(w http.ResponseWriter, r *http.Request, sys System) error {
 	var c exchange.LicenceChange
-	if err := body(w, r, &c); err != nil {
+	if err := s.body(w, r, &c); err != nil {
 		return err
 	}
 	if err := c.Check(); err != nil {
@@ -38,7 +38,7 @@ func (s *server) change(w http.ResponseWriter, r *http.Request, sys System) erro
 
 func (s *server) licence(w http.ResponseWriter, r *http.Request, _ System) error {
 	var in LicenceSearch
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	if _, err := exchange.ParseECertID(in.ID); err != nil {

@@ -24,7 +24,7 @@ func (s *server) narrow(w http.ResponseWriter, r *http.Request, sys System) erro
 		return err
 	}
 	var in Narrowing
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	if err := in.check(); err != nil {

@@ -26,7 +26,7 @@ func (s *server) deliver(w http.ResponseWriter, r *http.Request, sys System) err
 		return err
 	}
 	var in Delivery
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	switch {
@@ -48,7 +48,7 @@ func (s *server) postpone(w http.ResponseWriter, r *http.Request, sys System) er
 		return err
 	}
 	var in Deferral
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	switch {

@@ -485,7 +485,7 @@ paths:
         - {name: to, in: query, schema: {type: string, format: date-time}}
         - {name: item, in: query, schema: {$ref: '#/components/schemas/Item'}}
         - {name: purpose, in: query, schema: {$ref: '#/components/schemas/Name'}}
-        - {name: case, in: query, schema: {$ref: '#/components/schemas/Reference'}}
+        - {name: case, in: query, schema: {$ref: '#/components/schemas/CaseNumber'}}
         - {name: operator, in: query, description: 'Who asked, approved or looked.', schema: {$ref: '#/components/schemas/Reference'}}
         - {name: unit, in: query, schema: {$ref: '#/components/schemas/Unit'}}
         - {name: authority, in: query, description: 'The consent, duty or emergency that an access rested on.', schema: {$ref: '#/components/schemas/ID'}}
@@ -1058,6 +1058,12 @@ components:
     Name: {type: string, pattern: '^[a-z][a-z0-9_-]{0,63}$'}
     Matter: {type: string, pattern: '^[0-9]{6,31}$'}
     Reference: {type: string, pattern: '^[A-Za-z0-9][A-Za-z0-9._/-]{0,63}$'}
+    CaseNumber:
+      type: string
+      description: >-
+        Up to 64 letters, digits, Chinese characters and `()〔〕·._/-`, such as `ZJ-2026-0012` or `住建〔2026〕12号`. The node
+        converts full-width characters to half-width and square brackets to `〔〕`.
+      pattern: '^([A-Za-z0-9(]|[^\x00-\x7F])([A-Za-z0-9()._/-]|[^\x00-\x7F]){0,63}$'
     Unit:
       type: string
       minLength: 2
@@ -1072,7 +1078,10 @@ components:
       enum: [exists, compare, predicate, mask, value]
     Subject:
       type: object
-      description: 数据主体. A person's citizen identification number or an organisation's unified social credit code.
+      description: >-
+        数据主体. A person's citizen identification number or an organisation's unified social credit code. The node also
+        reads lower case, full width, white space and, in a real population, the 15-digit citizen number. Responses and
+        signatures use the canonical 18 characters.
       additionalProperties: false
       required: [kind, id]
       properties:
@@ -1098,7 +1107,7 @@ components:
           type: string
           minLength: 1
           maxLength: 1024
-          description: 'Exactly when mode is compare: the value to compare with, character by character. Each question is a read, and on record.'
+          description: 'Exactly when mode is compare: the value to compare with. Numbers compare as decimals, dates as days, and text without regard to width, spacing and the kind of middle dot. Each question is a read, and on record.'
     Question:
       type: object
       additionalProperties: false
@@ -1109,7 +1118,7 @@ components:
         subject: {$ref: '#/components/schemas/Subject'}
         subjectName:
           description: >-
-            The subject's name as this department has it. Where the holder's record under the number has another, character by character, the question is denied with `XQ-DENY-IDENTITY` and
+            The subject's name as this department has it. Where the holder's record under the number has another, apart from width, spacing and middle dots, the question is denied with `XQ-DENY-IDENTITY` and
             nothing is released. Each such denial uses up a guess about the record, and with none left no name is compared (`XQ-DENY-PROBES`). Only items with a `nameField` take one.
           type: string
           minLength: 1
@@ -1121,7 +1130,7 @@ components:
           items: {$ref: '#/components/schemas/Wanted'}
         purpose: {$ref: '#/components/schemas/Name'}
         matter: {$ref: '#/components/schemas/Matter'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         operator: {$ref: '#/components/schemas/Reference'}
         supervisor:
           description: Who approved this access, another than the operator, on the roster in the role `supervisor`. Access to the information of anyone under 18 needs it.
@@ -1166,7 +1175,7 @@ components:
         outcome: {type: string, enum: [allowed, no_record]}
         holder: {$ref: '#/components/schemas/Dept'}
         item: {$ref: '#/components/schemas/Item'}
-        asOf: {type: string, format: date-time, description: The state of the holder's source that the answer speaks of.}
+        asOf: {type: string, format: date-time, description: 'The time of the data: for an exported file, when it was written.'}
         issuedAt: {type: string, format: date-time}
         fields: {type: array, items: {$ref: '#/components/schemas/Released'}}
         retain: {type: string, description: How long the requester may keep it (ISO 8601 duration).}
@@ -1263,7 +1272,7 @@ components:
               exchange: {$ref: '#/components/schemas/ID'}
               holder: {$ref: '#/components/schemas/Dept'}
               item: {$ref: '#/components/schemas/Item'}
-              case: {$ref: '#/components/schemas/Reference'}
+              case: {$ref: '#/components/schemas/CaseNumber'}
               state: {$ref: '#/components/schemas/LicenceState'}
         next: {type: string, description: The cursor of the next page; missing at the end.}
     Undecided:
@@ -1304,7 +1313,7 @@ components:
         provider: {$ref: '#/components/schemas/Dept'}
         subject: {$ref: '#/components/schemas/Subject'}
         matter: {$ref: '#/components/schemas/Matter'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
         views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
         notAfter: {type: string, format: date-time}
@@ -1335,7 +1344,7 @@ components:
         provider: {$ref: '#/components/schemas/Dept'}
         subject: {$ref: '#/components/schemas/Subject'}
         matter: {$ref: '#/components/schemas/Matter'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
         views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
         notBefore: {type: string, format: date-time, description: From registration when missing.}
@@ -1360,7 +1369,7 @@ components:
         provider: {$ref: '#/components/schemas/Dept'}
         subject: {$ref: '#/components/schemas/Subject'}
         matter: {$ref: '#/components/schemas/Matter'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
         views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
         notAfter: {type: string, format: date-time, description: At most a year from now.}
@@ -1385,7 +1394,7 @@ components:
         provider: {$ref: '#/components/schemas/Dept'}
         subject: {$ref: '#/components/schemas/Subject'}
         matter: {$ref: '#/components/schemas/Matter'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
         views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
         notAfter: {type: string, format: date-time, description: 'At most four hours from now, and from the first record of this incident about the person.'}
@@ -1406,7 +1415,7 @@ components:
         provider: {$ref: '#/components/schemas/Dept'}
         subject: {$ref: '#/components/schemas/Subject'}
         matter: {$ref: '#/components/schemas/Matter'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
         views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
         notAfter: {type: string, format: date-time, description: At most 30 days from now.}
@@ -1519,7 +1528,7 @@ components:
             properties:
               authority: {$ref: '#/components/schemas/Authority'}
               matter: {$ref: '#/components/schemas/Matter'}
-              case: {$ref: '#/components/schemas/Reference'}
+              case: {$ref: '#/components/schemas/CaseNumber'}
               purposes: {type: array, items: {$ref: '#/components/schemas/Name'}}
               views: {type: array, items: {$ref: '#/components/schemas/ConsentView'}}
     Narrowing:
@@ -1605,7 +1614,7 @@ components:
         outcome: {type: string, enum: [allowed, no_record]}
         purpose: {$ref: '#/components/schemas/Name'}
         matter: {$ref: '#/components/schemas/Matter'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         basis: {type: string, enum: [consent, statutory_duty, emergency, legal_claim, subject_request, deceased]}
         at: {type: string, format: date-time, description: When this department got the answer.}
         retain: {type: string, description: How long it may keep it (ISO 8601 duration).}
@@ -1733,7 +1742,7 @@ components:
           description: The id of the answer at the requester.
           allOf: [{$ref: '#/components/schemas/ID'}]
         item: {$ref: '#/components/schemas/Item'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
     DisposalForm:
       type: object
       additionalProperties: false
@@ -1771,7 +1780,7 @@ components:
         provider: {$ref: '#/components/schemas/Dept'}
         subject: {$ref: '#/components/schemas/Subject'}
         matter: {$ref: '#/components/schemas/Matter'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
         views: {type: array, minItems: 1, items: {$ref: '#/components/schemas/ConsentView'}}
         notAfter: {type: string, format: date-time}
@@ -1934,7 +1943,7 @@ components:
         to: {type: string, format: date-time}
         item: {$ref: '#/components/schemas/Item'}
         purpose: {$ref: '#/components/schemas/Name'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         operator: {$ref: '#/components/schemas/Reference'}
         unit: {$ref: '#/components/schemas/Unit'}
         authority: {$ref: '#/components/schemas/ID'}
@@ -1979,7 +1988,7 @@ components:
         item: {$ref: '#/components/schemas/Item'}
         fields: {type: array, items: {$ref: '#/components/schemas/Field'}}
         purpose: {$ref: '#/components/schemas/Name'}
-        case: {$ref: '#/components/schemas/Reference'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
         operator: {$ref: '#/components/schemas/Reference'}
         unit: {$ref: '#/components/schemas/Unit'}
         supervisor: {$ref: '#/components/schemas/Reference'}

@@ -77,7 +77,7 @@ func (s *OwnSignature) check() error {
 // the registration, still without the signature.
 func (s *server) toSign(w http.ResponseWriter, r *http.Request, sys System) error {
 	var c Consent
-	if err := body(w, r, &c); err != nil {
+	if err := s.body(w, r, &c); err != nil {
 		return err
 	}
 	if c.Channel != "subject_key" || c.Signature != nil {

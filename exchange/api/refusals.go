@@ -19,7 +19,7 @@ func (s *server) refused(w http.ResponseWriter, r *http.Request, sys System) err
 // reconsider ends a refusal: the person agrees after all.
 func (s *server) reconsider(w http.ResponseWriter, r *http.Request, sys System) error {
 	var in Reconsidered
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	f, err := s.refusalOf(in.Refusal)
@@ -35,7 +35,7 @@ func (s *server) reconsider(w http.ResponseWriter, r *http.Request, sys System) 
 // silence reads a refusal and answers until when the person is left in peace.
 func (s *server) silence(w http.ResponseWriter, r *http.Request, sys System, until func(context.Context, string, exchange.Refusal) (time.Time, error)) error {
 	var in Refusal
-	if err := body(w, r, &in); err != nil {
+	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
 	f, err := s.refusalOf(in)

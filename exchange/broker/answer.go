@@ -276,6 +276,7 @@ type draft struct {
 	encCert   []byte
 	to        envelope.Recipient // of the sealed response; unset when refused
 	asOf      time.Time
+	dataTime  int64 // see response.DataTime
 	outcome   exchange.Outcome
 	shown     *material.Presentation
 	files     map[exchange.Field]exchange.Part // that it names
@@ -308,7 +309,13 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	if d.to, err = b.recipient(d.from, d.encCert); err != nil {
 		return deny(exchange.DenyMember, "nothing can be sealed to the requester", err)
 	}
-	m, err := b.cfg.Source.Fetch(ctx, permit, d.q.Subject)
+	m, err := d.fetchFrom(ctx, b.cfg.Source, permit)
+	if why, ok := dataFault(err); ok {
+		b.cfg.Log.Warn("request denied because of the source's data; run xinqiao source check",
+			"item", string(permit.Item()), "err", err)
+		d.denyForData(why)
+		return nil
+	}
 	if exchange.Is(err, exchange.NotFound) {
 		d.outcome = exchange.NoRecord
 		return nil
@@ -341,8 +348,8 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	if head.Item != permit.Item() || head.Issuer != b.cfg.Self || !m.About(b.cfg.Engine, d.q.Subject) {
 		return deny(exchange.DenyMaterial, "the source gave a record of another subject or item", nil)
 	}
-	if d.q.SubjectName != "" && !m.Says(r.NameField, d.q.SubjectName) {
-		d.misnamed()
+	expect, ok := d.compare(m, r)
+	if !ok {
 		return nil
 	}
 	if state := r.Licences.Of(head.ID); state != exchange.LicenceValid {
@@ -352,7 +359,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	if head.Licence {
 		b.askedFor(permit.Item(), d.q.Subject)
 	}
-	shown, err := m.Present(permit.Views(), d.q.Expect, d.asOf)
+	shown, err := m.Present(permit.Views(), expect, d.asOf)
 	if errors.Is(err, material.ErrValidity) {
 		d.lapsed(exchange.LicenceExpired)
 		return nil
@@ -410,7 +417,8 @@ func (b *Broker) prepare(d draft) (prepared, error) {
 		return p, err
 	}
 	answer, err := sign(key, domainResponse, response{Suite: gm.Suite, Request: d.digest, Entry: id, Holder: b.cfg.Self,
-		Requester: d.from, Outcome: d.outcome, AsOf: d.asOf.UnixMilli(), Presentation: d.shown, Reasons: d.reasons, Retain: d.retain, Annotations: notes})
+		Requester: d.from, Outcome: d.outcome, AsOf: d.asOf.UnixMilli(), Presentation: d.shown, Reasons: d.reasons, Retain: d.retain, Annotations: notes,
+		DataTime: d.dataTime})
 	if err != nil {
 		return p, err
 	}

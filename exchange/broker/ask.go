@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -350,7 +351,10 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 	if resp.Outcome != exchange.Refused && (asOf.Before(millis(q.Issued).Add(-grounds.ClockSkew)) || asOf.After(millis(q.Expires).Add(grounds.ClockSkew))) {
 		return none, untrue(exchange.CodeBinding, "the signed response is of another time", nil)
 	}
-	answer := answerRecord{Outcome: resp.Outcome, Holder: q.Holder, Item: q.Item, AsOf: resp.AsOf, Reasons: resp.Reasons, Retain: resp.Retain}
+	if resp.DataTime < 0 || resp.DataTime > resp.AsOf {
+		return none, untrue(exchange.CodeBinding, "the signed response has an impossible data time", nil)
+	}
+	answer := answerRecord{Outcome: resp.Outcome, Holder: q.Holder, Item: q.Item, AsOf: cmp.Or(resp.DataTime, resp.AsOf), Reasons: resp.Reasons, Retain: resp.Retain}
 	if resp.Presentation == nil {
 		return answer, nil
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 )
 
 const (
@@ -108,7 +109,7 @@ func (c *console) about(w http.ResponseWriter, r *http.Request) error {
 	if err := form(w, r); err != nil {
 		return err
 	}
-	id := strings.ToUpper(strings.Join(strings.Fields(r.PostForm.Get("subject")), "")) // as people copy it
+	id := normalize.SearchID(r.PostForm.Get("subject"), c.cfg.Population)
 	view := ledgerView{Filtered: true, Outcomes: outcomes(), Kinds: kinds(), Person: person{ID: id}}
 	if !c.cfg.Population.Has(id) {
 		view.Person.Bad = true
@@ -148,7 +149,7 @@ func (c *console) find(r *http.Request, q exchange.LedgerQuery, view *ledgerView
 
 // query returns what the form asks for and notes the first malformed member.
 func (f *filter) query() exchange.LedgerQuery {
-	q := exchange.LedgerQuery{Dept: exchange.Dept(f.Department), Kind: f.Kind, Item: exchange.Item(f.Item), Purpose: exchange.Purpose(f.Purpose), Authority: f.Authority, Case: exchange.Case(f.Case),
+	q := exchange.LedgerQuery{Dept: exchange.Dept(f.Department), Kind: f.Kind, Item: exchange.Item(f.Item), Purpose: exchange.Purpose(f.Purpose), Authority: f.Authority, Case: normalize.Case(exchange.Case(f.Case)),
 		Operator: exchange.Operator(f.Operator), Unit: exchange.Unit(f.Unit), Reason: exchange.Code(f.Reason)}
 	check := func(ok bool, name string) {
 		if !ok && f.Bad == "" {

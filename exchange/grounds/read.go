@@ -53,6 +53,8 @@ type Reading struct {
 	Own       *OwnConsent    // where it rests on one
 	Beside    []ledger.Named // versions read at that have no slot in the basis; see ledger.Body
 
+	Fields []exchange.CatalogueField // of the item
+
 	Emergencies ledger.Seen // of the requester, with their reviews, where it rests on one
 }
 
@@ -351,7 +353,7 @@ func (rd *Reader) readStatus(v *ledger.View, q Request, r *Reading) error {
 	*r.Basis.At(ledger.SlotReview) = holds.review.Ref()
 	if item, known := holds.Item(q.Item); known {
 		r.Facts.ItemKnown, r.Gate = catalogue.Offers(item, q.Subject.Kind, q.Purpose, q.Views), gateOf(item, q.Views)
-		r.NameField = item.NameField
+		r.NameField, r.Fields = item.NameField, item.Fields
 		if r.Facts.Named && item.NameField == "" {
 			r.Facts.ItemKnown = false // an answer would say that the name is right
 		}

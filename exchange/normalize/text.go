@@ -1,6 +1,7 @@
 package normalize
 
 import (
+	"cmp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -23,9 +24,9 @@ func Text(s string) string {
 func Trim(s string) string { return strings.TrimFunc(s, blank) }
 
 // Case returns the canonical spelling of a case number: half-width letters, digits and parentheses, and 〔〕 for
-// every kind of square bracket.
+// every kind of square bracket. A blank one stays as it is, and so stays invalid.
 func Case(c exchange.Case) exchange.Case {
-	return exchange.Case(squeeze(brackets.Replace(unguard(fold(string(c))))))
+	return cmp.Or(exchange.Case(squeeze(brackets.Replace(unguard(fold(string(c)))))), c)
 }
 
 var brackets = strings.NewReplacer("[", "〔", "]", "〕", "【", "〔", "】", "〕", "〖", "〔", "〗", "〕")

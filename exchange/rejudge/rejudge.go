@@ -225,7 +225,9 @@ func withheld(reasons []exchange.Reason) bool {
 		details = []string{"", string(exchange.LicenceSuspended), string(exchange.LicenceExpired), string(exchange.LicenceReplaced), string(exchange.LicenceRevoked)}
 	case exchange.DenyIdentity:
 		details = []string{"", "name"}
-	case exchange.DenyField, exchange.DenyMember:
+	case exchange.DenyBadValue, exchange.DenyIncomparable:
+		return exchange.Field(r.Detail).Valid()
+	case exchange.DenyField, exchange.DenyMember, exchange.DenyQuarantined, exchange.DenyIncomplete:
 		details = []string{""}
 	}
 	return slices.Contains(details, reasons[0].Detail)

@@ -4,6 +4,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -111,7 +112,7 @@ func TestJudgesAgree(t *testing.T) {
 	}
 	for _, quoted := range codes {
 		c := exchange.Code(quoted[1 : len(quoted)-1])
-		if c == exchange.DenyJudges || c == exchange.DenyIdentity { // what disagreement is called, and what only the register shows
+		if c == exchange.DenyJudges || c == exchange.DenyIdentity || strings.HasPrefix(string(c), "XQ-DENY-DATA-") { // what disagreement is called, and what only the register shows
 			continue
 		}
 		if n := seen.codes[c]; n < seen.requests/1000 {

@@ -30,5 +30,9 @@ XQ-DENY-BAD-MESSAGE: {zh: 政务数据共享条例 第二十条, en: Government 
 XQ-DENY-JUDGES: {zh: 政务数据共享条例 第三十五条, en: Government Data Sharing Regulation Art. 35}
 XQ-DENY-MATERIAL: {zh: 政务数据共享条例 第十八条, en: Government Data Sharing Regulation Art. 18}
 XQ-DENY-IDENTITY: {zh: 政务数据共享条例 第十八条, en: Government Data Sharing Regulation Art. 18}
+XQ-DENY-DATA-QUARANTINED: {zh: 政务数据共享条例 第十八条, en: Government Data Sharing Regulation Art. 18}
+XQ-DENY-DATA-INCOMPLETE: {zh: 政务数据共享条例 第十八条, en: Government Data Sharing Regulation Art. 18}
+XQ-DENY-DATA-VALUE: {zh: 政务数据共享条例 第十八条, en: Government Data Sharing Regulation Art. 18}
+XQ-DENY-DATA-INCOMPARABLE: {zh: 政务数据共享条例 第十八条, en: Government Data Sharing Regulation Art. 18}
 XQ-DENY-UNKNOWN-ITEM: {zh: 政务数据共享条例 第十二条, en: Government Data Sharing Regulation Art. 12}
 XQ-DENY-UNDETERMINED: {zh: 政务数据共享条例 第三十五条, en: Government Data Sharing Regulation Art. 35}

@@ -1,0 +1,51 @@
+package broker
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/capability"
+	"xinqiao/exchange/material"
+	"xinqiao/policy"
+)
+
+// datedSource is a Source whose data can be older than the request, as an export is.
+type datedSource interface {
+	// FetchDated is Fetch, and also returns the time of the data, zero if it is current. "No record" has one too.
+	FetchDated(context.Context, policy.Permit, exchange.Subject) (material.Material, time.Time, error)
+}
+
+// fetchFrom fetches the subject's material, and notes the time of the data if the requester can decode it.
+func (d *draft) fetchFrom(ctx context.Context, s Source, permit policy.Permit) (material.Material, error) {
+	dated, ok := s.(datedSource)
+	if !ok || !capability.Has(ctx, capability.DataTime) {
+		return s.Fetch(ctx, permit, d.q.Subject)
+	}
+	m, at, err := dated.FetchDated(ctx, permit, d.q.Subject)
+	if !at.IsZero() && at.Before(d.asOf) {
+		d.dataTime = max(at.UnixMilli(), 1) // zero would mean "current"
+	}
+	return m, err
+}
+
+// dataFault returns the reason for a denial if err says that the source's data about the subject is unreliable.
+func dataFault(err error) (exchange.Reason, bool) {
+	if !exchange.Is(err, exchange.Integrity) {
+		return exchange.Reason{}, false
+	}
+	switch e := exchange.AsError(err); e.Code {
+	case exchange.DenyQuarantined, exchange.DenyIncomplete, exchange.DenyBadValue:
+		if len(e.Reasons) == 1 {
+			return e.Reasons[0], true
+		}
+		return exchange.Reason{Code: e.Code}, true
+	}
+	return exchange.Reason{}, false
+}
+
+// denyForData denies a permitted request because of the holder's data. The reason says something about the subject's
+// record, so it goes on the ledger instead of being returned as a plain error.
+func (d *draft) denyForData(why exchange.Reason) {
+	d.outcome, d.retain, d.reasons, d.told = exchange.Refused, "", []exchange.Reason{why}, true
+}
