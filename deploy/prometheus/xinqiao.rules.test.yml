@@ -580,3 +580,19 @@ tests:
               summary: "Node minzheng:8443: a system of the department does not answer it, and others get no records from there"
               summary_zh: "节点 minzheng:8443：本部门的一个业务系统没有应答，其他部门查询不到其中的记录"
               runbook: deploy/runbooks/XinqiaoSourceSilent.md
+
+  - name: a faulty export alerts unless it is replaced soon
+    interval: 1m
+    input_series:
+      - series: xinqiao_source_items_unreliable{instance="minzheng:8443", job="xinqiao"}
+        values: 0 1x5 0x2 1x15
+    alert_rule_test:
+      - {eval_time: 6m, alertname: XinqiaoSourceData}
+      - eval_time: 22m
+        alertname: XinqiaoSourceData
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node minzheng:8443: some requests are denied because of faults in a source's data"
+              summary_zh: "节点 minzheng:8443：数据源中的数据有误，部分查询会被拒绝"
+              runbook: deploy/runbooks/XinqiaoSourceData.md

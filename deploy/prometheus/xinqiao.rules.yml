@@ -277,3 +277,14 @@ groups:
           summary: "Node {{ $labels.instance }}: a system of the department does not answer it, and others get no records from there"
           summary_zh: "节点 {{ $labels.instance }}：本部门的一个业务系统没有应答，其他部门查询不到其中的记录"
           runbook: deploy/runbooks/XinqiaoSourceSilent.md
+
+      # Bad data does not heal by itself. The delay leaves time to repeat a faulty export.
+      - alert: XinqiaoSourceData
+        expr: xinqiao_source_items_unreliable > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: some requests are denied because of faults in a source's data"
+          summary_zh: "节点 {{ $labels.instance }}：数据源中的数据有误，部分查询会被拒绝"
+          runbook: deploy/runbooks/XinqiaoSourceData.md

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
@@ -18,11 +19,12 @@ import (
 
 // openBroker opens what the broker works with, and then the broker.
 func (n *Node) openBroker(ctx context.Context) error {
-	items, err := readCatalogue(n.cfg)
+	items, drafts, err := ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
 	if err != nil {
 		return err
 	}
-	opened, err := n.openSources(ctx, items)
+	n.sources.configs, n.sources.inForce = sourceConfigs(n.cfg), items
+	opened, err := n.openSources(ctx, slices.Concat(items, drafts))
 	if err != nil {
 		return err
 	}

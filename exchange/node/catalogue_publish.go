@@ -26,7 +26,7 @@ type CatalogueChange struct {
 }
 
 // PublishCatalogue puts the catalogue's file in force while exchanges go on: what stays as it
-// was is there all the time. A file of which one item is wrong changes nothing.
+// was is there all the time. A file of which one item is wrong changes nothing. It also reloads the sources.
 func (n *Node) PublishCatalogue(ctx context.Context) (CatalogueChange, error) {
 	n.catalogues.Lock()
 	defer n.catalogues.Unlock()
@@ -37,7 +37,9 @@ func (n *Node) PublishCatalogue(ctx context.Context) (CatalogueChange, error) {
 	if err != nil {
 		return CatalogueChange{}, err
 	}
-	parts, err := n.catalogueParts(ctx)
+	reading, stop := context.WithTimeout(ctx, administerWithin)
+	defer stop()
+	parts, err := n.catalogueParts(reading)
 	if err != nil {
 		return CatalogueChange{}, err
 	}
@@ -53,6 +55,9 @@ func (n *Node) PublishCatalogue(ctx context.Context) (CatalogueChange, error) {
 	if err := n.sources.use(opened); err != nil {
 		n.log.Warn("a source did not close", "err", err)
 	}
+	n.sources.inForce = items
+	ctx, cancel := context.WithTimeout(ctx, administerWithin)
+	defer cancel()
 	if err := n.publishItems(ctx, items); err != nil {
 		return CatalogueChange{}, fmt.Errorf("the ledger does not have all of it yet, publish it again: %w", err)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -16,7 +15,6 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange/source"
 	"xinqiao/policy/rule"
 )
 
@@ -79,6 +77,10 @@ const (
 	ReasonNotRunning   Reason = "not-running"
 	ReasonCheckpoint   Reason = "checkpoint-old"
 	ReasonIndexing     Reason = "indexing"
+
+	ReasonSourceData      Reason = "source-data"
+	ReasonSourceStale     Reason = "source-stale"
+	ReasonSourceUnscanned Reason = "source-unscanned"
 )
 
 // Reasons lists them.
@@ -87,7 +89,7 @@ func Reasons() []Reason {
 		ReasonCertForeign, ReasonCertKey, ReasonCertEnded, ReasonCertEnds, ReasonCRL, ReasonOwnFiles, ReasonSource, ReasonSourceSilent, ReasonUnsigned, ReasonRulesEnd, ReasonDataWrite,
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
-		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing}
+		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned}
 }
 
 // When a look is not well.
@@ -313,27 +315,6 @@ func (d *doctor) signatures() {
 		default:
 			d.add(check, FindingOK, "", value)
 		}
-	}
-}
-
-// sources asks each of the department's own systems for a record of nobody, as the node does. A
-// description that does not fit keeps the node from starting, a silent system does not.
-func (d *doctor) sources(ctx context.Context) {
-	items, err := readCatalogue(d.cfg)
-	if err != nil {
-		return // ownFiles has said so
-	}
-	for _, name := range slices.Sorted(maps.Keys(d.cfg.Sources)) {
-		var own source.Department
-		begun := time.Now() // a duration is measured, not a time told
-		err, why := own.Attach(name, d.cfg.Sources[name], source.Office{Items: items, Engine: gm.Emmansun(), Clock: d.clock}), ReasonSource
-		if err == nil {
-			err = errors.Join(own.Probe(ctx), own.Close())
-			if !errors.Is(err, source.ErrMapping) {
-				why = ReasonSourceSilent
-			}
-		}
-		d.judge("source "+name, err, why, time.Since(begun).Round(time.Millisecond).String())
 	}
 }
 

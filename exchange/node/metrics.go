@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
@@ -110,6 +111,7 @@ type reading struct {
 	overdue  *lateSteps
 	unseen   *lateSteps
 	lapsing  *lapses
+	sources  []source.Report
 	silent   bool   // a source of the department
 	free     uint64 // bytes on the disk
 	owed     broker.NoticeStats
@@ -127,7 +129,8 @@ func (n *Node) readFigures() reading {
 		free = 0 // a disk that does not say is as good as a full one
 	}
 	return reading{ledger: n.ledger.Stats(), indexLag: lag, replica: n.replica.Stats(), store: n.store.Stats(), channel: n.end.Stats(), denials: n.broker.Denials(), id: n.id, late: &n.late, unmended: &n.unmended, overdue: &n.overdue, unseen: &n.unseen, lapsing: &n.lapsing, urgent: &n.urgent,
-		silent: n.sources.silent.Load(), free: free, owed: *n.owed.Load(), rules: n.rulesEnd(), systems: n.systemsEnd(), calendar: n.calendarEnds(), people: n.people.now(), now: n.clock()}
+		sources: n.sources.reports(),
+		silent:  n.sources.silent.Load(), free: free, owed: *n.owed.Load(), rules: n.rulesEnd(), systems: n.systemsEnd(), calendar: n.calendarEnds(), people: n.people.now(), now: n.clock()}
 }
 
 func newSampler(n *Node) *sampler {
@@ -147,6 +150,7 @@ func newSampler(n *Node) *sampler {
 	}
 	ledgerFigures(gauge, counter)
 	raftFigures(gauge, counter)
+	sourceFigures(gauge)
 	counter("exchange_denials_counted_total", "Denials beyond a requester's quota, counted instead of recorded one by one.", func(r reading) float64 { return float64(r.denials.Counted) })
 	counter("exchange_denials_summarised_total", "Denials whose summary this node has put on the ledger.", func(r reading) float64 { return float64(r.denials.Summarised) })
 	gauge("share_requests_late", "Share requests whose next step is late, by whose step it is.", func(r reading) float64 { return float64(r.late.own.Load()) }, "turn", "own")
@@ -317,4 +321,26 @@ func flag(b bool) float64 {
 		return 1
 	}
 	return 0
+}
+
+// sourceFigures declares the metrics about loaded data, summed over all items.
+func sourceFigures(gauge func(name, help string, read func(reading) float64, label ...string)) {
+	sum := func(of func(source.Report) float64) func(reading) float64 {
+		return func(r reading) (total float64) {
+			for _, report := range r.sources {
+				total += of(report)
+			}
+			return total
+		}
+	}
+	gauge("source_rows", "Rows in the loaded exports and database scans.",
+		sum(func(r source.Report) float64 { return float64(r.Rows) }))
+	gauge("source_items_unreliable", "Items for which some requests are denied because of the loaded data.",
+		sum(func(r source.Report) float64 { return flag(r.Error == "" && !r.Reliable()) }))
+	for _, kind := range []source.FindingKind{
+		source.Repaired, source.Quarantined, source.Unidentified, source.Duplicate, source.BadCell,
+	} {
+		gauge("source_findings", "Irregular rows and cells in the loaded exports and database scans.",
+			sum(func(r source.Report) float64 { return float64(r.Count(kind)) }), "kind", string(kind))
+	}
 }

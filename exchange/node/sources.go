@@ -6,6 +6,7 @@ import (
 	"io"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -18,6 +19,10 @@ import (
 // not give what the catalogue lists keeps the node from starting; a system that cannot be
 // reached does not, since it may come later.
 func (n *Node) openSources(ctx context.Context, items []exchange.CatalogueItem) (_ *source.Department, err error) {
+	configs, err := n.sources.configs()
+	if err != nil {
+		return nil, err
+	}
 	vault, err := source.OpenVault(n.cfg.Vault, n.id.keys, n.id.engine)
 	if err != nil {
 		return nil, err
@@ -28,8 +33,8 @@ func (n *Node) openSources(ctx context.Context, items []exchange.CatalogueItem) 
 			err = errors.Join(err, all.Close())
 		}
 	}()
-	office := source.Office{Items: items, Engine: n.id.engine, Signer: n.issuer, Clock: n.clock}
-	for name, own := range n.cfg.Sources {
+	office := source.Office{Items: items, Engine: n.id.engine, Signer: n.issuer, Clock: n.clock, Population: n.cfg.Population}
+	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err
 		}
@@ -48,14 +53,9 @@ func (n *Node) openSources(ctx context.Context, items []exchange.CatalogueItem) 
 // one is away is known before somebody's case depends on it.
 func (n *Node) watchSources(ctx context.Context) {
 	for sleep(ctx, countEvery); ctx.Err() == nil; sleep(ctx, countEvery) {
-		now, done, err := n.sources.take()
-		if err != nil {
+		if probeSources(ctx, n) != nil {
 			return // the node stops
 		}
-		if err = now.Probe(ctx); ctx.Err() == nil {
-			n.noteSilence(err)
-		}
-		done()
 	}
 }
 
@@ -75,6 +75,9 @@ type sources struct {
 	mu     sync.Mutex // protects now, and its count against one that goes up while it is waited for
 	now    *asked
 	silent atomic.Bool // one of them did not answer when it was asked last, or not as described
+
+	configs func() (map[string]source.Config, error)
+	inForce []exchange.CatalogueItem // the published items; protected by Node.catalogues
 }
 
 type asked struct {
@@ -101,6 +104,32 @@ func (s *sources) Fetch(ctx context.Context, permit policy.Permit, subject excha
 	}
 	defer done()
 	return now.Fetch(ctx, permit, subject)
+}
+
+// FetchDated is Fetch with the time of the data.
+func (s *sources) FetchDated(
+	ctx context.Context, permit policy.Permit, subject exchange.Subject,
+) (material.Material, time.Time, error) {
+	now, done, err := s.take()
+	if err != nil {
+		return material.Material{}, time.Time{}, err
+	}
+	defer done()
+	return now.FetchDated(ctx, permit, subject)
+}
+
+// reports returns the counts of what is loaded, without the single findings.
+func (s *sources) reports() []source.Report {
+	now, done, err := s.take()
+	if err != nil {
+		return nil
+	}
+	defer done()
+	reports := now.Reports()
+	for i := range reports {
+		reports[i].Findings = nil
+	}
+	return reports
 }
 
 // Place implements broker.Vault.

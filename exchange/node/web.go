@@ -205,6 +205,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	}
 	mux := http.NewServeMux()
 	n.serveFiles(mux)
+	serveSources(mux, n)
 	mux.HandleFunc("POST /disclosures", func(w http.ResponseWriter, r *http.Request) {
 		since, err := time.Parse(time.RFC3339, r.URL.Query().Get("since"))
 		if err != nil {
@@ -269,7 +270,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	mux.HandleFunc("POST /systems/reload", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.ReloadSystems) })
 	mux.HandleFunc("POST /roster", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.PublishRoster) })
 	mux.HandleFunc("POST "+suspendPath, acted("this names nobody to suspend", n.Suspend))
-	mux.HandleFunc("POST /catalogue", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.PublishCatalogue) })
+	mux.HandleFunc("POST /catalogue", withoutTimeout(n.PublishCatalogue))
 	mux.HandleFunc("POST /rules", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.Publish) })
 	mux.HandleFunc("POST /replays", func(w http.ResponseWriter, r *http.Request) {
 		var req ReplayRequest

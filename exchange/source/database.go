@@ -7,14 +7,15 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 )
 
@@ -23,7 +24,7 @@ import (
 // still.
 type Database struct {
 	// URLFile holds the connection URL, postgres://ROLE:PASSWORD@HOST/NAME or the same with
-	// mariadb://.
+	// mariadb:// or mysql://.
 	URLFile string                  `yaml:"url_file"`
 	Queries map[exchange.Item]Query `yaml:"queries"`
 }
@@ -35,6 +36,11 @@ type Query struct {
 	// PostgreSQL and ? for MariaDB. Its columns are subject_id, the identifier as it stands
 	// in the row, and the item's fields, named as in the catalogue, all of them.
 	SQL string `yaml:"sql"`
+	// Scan is an optional SELECT without parameters that returns the same columns for all rows. It finds the
+	// identifiers that SQL would miss.
+	Scan string `yaml:"scan,omitempty"`
+
+	Options *Options `yaml:",inline"`
 }
 
 // subjectColumn says whose record a row is. A join gone wrong, or a comparison that takes
@@ -56,23 +62,33 @@ func (d *Database) about() map[exchange.Item]exchange.SubjectKind {
 	return all
 }
 
-func (d *Database) open(_ gm.Engine, items []exchange.CatalogueItem) (finder, error) {
+func (d *Database) options(item exchange.Item) *Options { return d.Queries[item].Options }
+
+func (d *Database) open(o Office, items []*mapping) (finder, error) {
+	db, err := d.connect()
+	if err != nil {
+		return nil, err
+	}
+	db.SetMaxOpenConns((atOnce + 1) * len(items)) // so no item waits for another, or for a scan
+	db.SetMaxIdleConns(atOnce)
+	db.SetConnMaxIdleTime(idleWithin)
+	t := &tables{db: db, office: o, queries: map[exchange.Item]*query{}}
+	for _, item := range items {
+		t.queries[item.Item] = &query{Query: d.Queries[item.Item], item: item}
+	}
+	return t, nil
+}
+
+func (d *Database) connect() (*sql.DB, error) {
 	url, err := os.ReadFile(d.URLFile)
 	if err != nil {
 		return nil, err
 	}
-	db, err := connector(strings.TrimSpace(string(exchange.Typed(url))))
-	if err != nil {
-		return nil, err
-	}
-	db.SetMaxOpenConns(atOnce * len(items)) // so no item waits for another
-	db.SetMaxIdleConns(atOnce)
-	db.SetConnMaxIdleTime(idleWithin)
-	return &tables{db: db, queries: d.Queries}, nil
+	return connector(strings.TrimSpace(string(exchange.Typed(url))))
 }
 
 // errURL does not quote the URL, which holds a password.
-var errURL = errors.New("the file that url_file names holds no URL of a postgres:// or mariadb:// database")
+var errURL = errors.New("the file that url_file names holds no URL of a postgres://, mariadb:// or mysql:// database")
 
 // connector returns the database that a URL names. Left out, sslmode is verify-full.
 func connector(text string) (*sql.DB, error) {
@@ -94,8 +110,12 @@ func connector(text string) (*sql.DB, error) {
 		if err != nil {
 			return nil, errURL
 		}
+		if !options.Has("default_query_exec_mode") {
+			// Named prepared statements survive neither a pooler in transaction mode nor a changed column type.
+			cfg.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
+		}
 		return stdlib.OpenDB(*cfg), nil
-	case "mariadb":
+	case "mariadb", "mysql":
 		return openMariaDB(u)
 	}
 	return nil, errURL
@@ -104,104 +124,34 @@ func connector(text string) (*sql.DB, error) {
 // tables is a database at work.
 type tables struct {
 	db      *sql.DB
-	queries map[exchange.Item]Query
+	office  Office
+	queries map[exchange.Item]*query
+}
+
+// query is one item of an open database.
+type query struct {
+	Query
+	item     *mapping
+	scanning sync.Mutex // held during a scan
+	scanned  atomic.Pointer[scan]
 }
 
 func (t *tables) close() error { return t.db.Close() }
 
-func (t *tables) find(ctx context.Context, item exchange.CatalogueItem, id string) (found record, err error) {
-	tx, err := t.db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
-	if err != nil {
-		return found, err
+// begin starts a read-only transaction for an item in this time zone.
+func (t *tables) begin(ctx context.Context, zone *time.Location) (*sql.Tx, error) {
+	tx, err := readOnly(ctx, t.db)
+	if _, mariadb := t.db.Driver().(*mysql.MySQLDriver); err != nil || !mariadb {
+		return tx, err
 	}
-	defer func() { _ = tx.Rollback() }() // there is nothing to commit
-	rows, err := tx.QueryContext(ctx, t.queries[item.Item].SQL, id)
-	if err != nil {
-		return found, withoutValues(err)
+	if err := setSessionZone(ctx, tx, t.office.Clock().In(zone)); err != nil {
+		return nil, errors.Join(err, tx.Rollback())
 	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
-	columns, err := columnsOf(item, rows)
-	if err != nil {
-		return found, err
-	}
-	if !rows.Next() {
-		if err := rows.Err(); err != nil {
-			return found, withoutValues(err)
-		}
-		return found, ErrNoRecord
-	}
-	if found, err = read(rows, columns); err != nil {
-		return found, err
-	}
-	if rows.Next() {
-		return found, ErrAmbiguous
-	}
-	return found, rows.Err()
+	return tx, nil
 }
 
-// columnsOf returns the columns' names, which are those that the item needs.
-func columnsOf(item exchange.CatalogueItem, rows *sql.Rows) ([]string, error) {
-	columns, err := rows.Columns()
-	if err != nil {
-		return nil, err
-	}
-	missing := map[string]bool{subjectColumn: true}
-	for _, f := range item.Fields {
-		missing[string(f.Name)] = true
-	}
-	for _, name := range columns {
-		if !missing[name] {
-			return nil, fmt.Errorf("%w: column %q is none of them, or stands twice", ErrMapping, name)
-		}
-		delete(missing, name)
-	}
-	for name := range missing {
-		return nil, fmt.Errorf("%w: there is no column %q", ErrMapping, name)
-	}
-	return columns, nil
-}
-
-func read(rows *sql.Rows, columns []string) (record, error) {
-	found := record{values: map[exchange.Field]string{}}
-	values := make([]any, len(columns))
-	into := make([]any, len(columns))
-	for i := range values {
-		into[i] = &values[i]
-	}
-	if err := rows.Scan(into...); err != nil {
-		return found, withoutValues(err)
-	}
-	for i, name := range columns {
-		text, err := textOf(values[i])
-		if err != nil {
-			return found, fmt.Errorf("%w: %s: %w", ErrMapping, name, err)
-		}
-		found.values[exchange.Field(name)] = text
-	}
-	found.subject = found.values[subjectColumn]
-	return found, nil
-}
-
-// textOf returns a column's value as materials have it. NULL is no value.
-func textOf(v any) (string, error) {
-	switch v := v.(type) {
-	case nil:
-		return "", nil
-	case string:
-		return v, nil
-	case []byte:
-		return string(v), nil
-	case int64:
-		return strconv.FormatInt(v, 10), nil
-	case bool:
-		return strconv.FormatBool(v), nil
-	case time.Time:
-		if v.Equal(v.Truncate(24 * time.Hour)) {
-			return v.Format(time.DateOnly), nil
-		}
-		return v.Format(time.RFC3339), nil
-	}
-	return "", fmt.Errorf("a value of type %T: cast it to text in the query", v)
+func readOnly(ctx context.Context, db *sql.DB) (*sql.Tx, error) {
+	return db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
 }
 
 // withoutValues keeps what a database says about its tables and its state, and leaves

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
@@ -30,8 +29,10 @@ type kind interface {
 	about() map[exchange.Item]exchange.SubjectKind
 	// files returns where it names files, by the name of the key.
 	files() map[string]*string
+	// options returns an item's options, which may be nil.
+	options(item exchange.Item) *Options
 	// open connects to nothing yet. items are those of about, as catalogued.
-	open(e gm.Engine, items []exchange.CatalogueItem) (finder, error)
+	open(o Office, items []*mapping) (finder, error)
 }
 
 func (c Config) kind() (kind, error) {
@@ -106,10 +107,20 @@ func (d *Department) of(item exchange.Item) *live {
 
 // Fetch asks the source that has the permit's item.
 func (d *Department) Fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (material.Material, error) {
+	m, _, err := d.FetchDated(ctx, permit, subject)
+	return m, err
+}
+
+// FetchDated is Fetch, and also returns when the data was exported, even with ErrNoRecord. The time is zero for a
+// source that is read live.
+func (d *Department) FetchDated(
+	ctx context.Context, permit policy.Permit, subject exchange.Subject,
+) (material.Material, time.Time, error) {
 	if l := d.of(permit.Item()); l != nil {
-		return l.Fetch(ctx, permit, subject)
+		return l.fetch(ctx, permit, subject)
 	}
-	return d.Vault.Fetch(ctx, permit, subject)
+	m, err := d.Vault.Fetch(ctx, permit, subject)
+	return m, time.Time{}, err
 }
 
 // Place stores a material that this department issues in the vault. An item of one of its own
@@ -146,7 +157,7 @@ func (d *Department) DropPart(s exchange.Subject, item exchange.Item, p exchange
 
 // Probe asks each system for a record of nobody, item by item, and reports which items
 // are not really attached. ErrMapping is the department's mistake, anything else a
-// system that cannot be asked now, or not in this way.
+// system that cannot be asked now, or not in this way. It also loads new exports and repeats expired scans.
 func (d *Department) Probe(ctx context.Context) error {
 	var (
 		wg   sync.WaitGroup

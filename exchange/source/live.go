@@ -5,15 +5,14 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
-	"xinqiao/exchange/schema"
 	"xinqiao/policy"
 )
 
@@ -35,6 +34,11 @@ type Office struct {
 	// Signer returns the signing certificate in force and its key.
 	Signer func() (cert gm.Digest, key Signer, err error)
 	Clock  func() time.Time
+	// Population is that of the exchange. The check characters of stored identifiers are verified only if it is set
+	// to exchange.Real.
+	Population exchange.Population
+	// Progress, if set, is called while a large export or table is read, from several goroutines.
+	Progress func(item exchange.Item, rows int)
 }
 
 // Signer signs materials as they are issued.
@@ -53,12 +57,17 @@ type finder interface {
 
 // record is what a system has about one subject.
 type record struct {
-	subject string // whose it is, as the system says
-	values  map[exchange.Field]string
+	subject string                    // whose it is, as the system says
+	values  map[exchange.Field]string // as stored
+
+	// Only an export sets these.
+	asOf    time.Time
+	line    int
+	columns map[exchange.Field]string
 }
 
 // live gives materials from one of the department's own systems. A material is issued,
-// that is signed, each time it is asked for, and speaks of that moment. A live is safe
+// that is signed, each time it is asked for. A live is safe
 // for concurrent use.
 type live struct {
 	name   string
@@ -71,11 +80,10 @@ type live struct {
 
 // attached is an item that a system has.
 type attached struct {
-	exchange.CatalogueItem
-	about   exchange.SubjectKind // whose identifiers it takes: nobody else has a record
-	records *schema.Records
-	guard   guard
-	probes  guard // with the same places: what fails about nobody rests no question about somebody
+	*mapping
+	probed atomic.Pointer[error] // result of the last probe
+	guard  guard
+	probes guard // with the same places: what fails about nobody rests no question about somebody
 }
 
 const (
@@ -92,7 +100,7 @@ func openLive(name string, c Config, o Office) (*live, error) {
 	if l.within == 0 {
 		l.within = defaultWithin
 	}
-	var items []exchange.CatalogueItem
+	var items []*mapping
 	for item, about := range k.about() {
 		i := slices.IndexFunc(o.Items, func(c exchange.CatalogueItem) bool { return c.Item == item })
 		switch {
@@ -101,15 +109,15 @@ func openLive(name string, c Config, o Office) (*live, error) {
 		case about != exchange.Person && about != exchange.Organisation:
 			return nil, fmt.Errorf("%w: %s is about neither person nor organisation", ErrMapping, item)
 		}
-		records, err := schema.Of(o.Items[i])
+		m, err := newMapping(o.Items[i], about, k.options(item), o.Population)
 		if err != nil {
-			return nil, fmt.Errorf("%w: %w", ErrMapping, err)
+			return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item, err)
 		}
-		items = append(items, o.Items[i])
+		items = append(items, m)
 		places := make(chan struct{}, atOnce)
-		l.items[item] = &attached{CatalogueItem: o.Items[i], about: about, records: records, guard: newGuard(places), probes: newGuard(places)}
+		l.items[item] = &attached{mapping: m, guard: newGuard(places), probes: newGuard(places)}
 	}
-	if l.system, err = k.open(o.Engine, items); err != nil {
+	if l.system, err = k.open(o, items); err != nil {
 		return nil, err
 	}
 	if from, has := l.system.(originals); has {
@@ -123,93 +131,84 @@ func openLive(name string, c Config, o Office) (*live, error) {
 	return l, nil
 }
 
-// Fetch issues the subject's record of the permit's item as it is now. ErrNoRecord says
-// that there is none.
-func (l *live) Fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (material.Material, error) {
+// fetch issues the subject's record of the permit's item, and returns the time of the data. ErrNoRecord says that
+// there is none.
+func (l *live) fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (m material.Material, asOf time.Time, err error) {
 	item, has := l.items[permit.Item()]
 	switch {
 	case !permit.Valid():
-		return material.Material{}, ErrPermit
+		return m, asOf, ErrPermit
 	case !has:
-		return material.Material{}, ErrNoRecord
+		return m, asOf, ErrNoRecord
 	case item.Holder != permit.Holder():
-		return material.Material{}, ErrPermit
+		return m, asOf, ErrPermit
 	case item.about != subject.Kind || subject.ID == "":
-		return material.Material{}, ErrNoRecord
+		return m, asOf, ErrNoRecord
 	}
-	m, err := l.issue(ctx, item, permit.Requester(), subject)
-	if err != nil {
-		return material.Material{}, fmt.Errorf("fetch %s: %w", item.Item, err)
+	draft := material.Draft{Item: item.Item, Schema: item.Version, Subject: subject, Issuer: item.Holder}
+	var key Signer
+	if draft.Cert, key, err = l.office.Signer(); err != nil {
+		return m, asOf, fmt.Errorf("fetch %s: %w", item.Item, err)
 	}
-	return m, nil
-}
-
-func (l *live) issue(ctx context.Context, item *attached, by exchange.Dept, subject exchange.Subject) (material.Material, error) {
-	cert, key, err := l.office.Signer()
-	if err != nil {
-		return material.Material{}, err
-	}
-	fields, err := l.ask(ctx, item, &item.guard, by, subject.ID)
-	if err != nil {
-		return material.Material{}, err
-	}
-	return material.Issue(l.office.Engine, key, rand.Reader, material.Draft{Item: item.Item, Schema: item.Version, Subject: subject,
-		Issuer: item.Holder, Cert: cert, IssuedAt: l.office.Clock(), Fields: fields})
-}
-
-// ask returns an identifier's values in the catalogue's order. Whatever the system
-// answers, they are those of the subject asked about and conform to the item's schema.
-func (l *live) ask(ctx context.Context, item *attached, g *guard, by exchange.Dept, id string) ([]material.FieldValue, error) {
-	var found record
-	err := g.pass(ctx, by, l.within, l.office.Clock, func(ctx context.Context) (err error) {
-		if found, err = l.system.find(ctx, item.CatalogueItem, id); err == nil && found.subject == id {
-			found.values, err = l.withFiles(ctx, item, found.values)
+	err = item.guard.pass(ctx, permit.Requester(), l.within, l.office.Clock, func(ctx context.Context) error {
+		found, err := l.find(ctx, item, subject.ID)
+		if asOf = found.asOf; err == nil {
+			draft.Fields, err = l.fields(ctx, item, found, permit.Views())
 		}
 		return err
 	})
-	switch {
-	case err != nil:
-		return nil, withhold(err, id)
-	case found.subject != id:
-		return nil, fmt.Errorf("%w: the identifier in it is not, letter by letter, the one asked for", ErrMismatch)
+	if err == nil {
+		draft.IssuedAt = l.office.Clock()
+		m, err = material.Issue(l.office.Engine, key, rand.Reader, draft)
 	}
-	values := map[exchange.Field]string{}
+	if err != nil {
+		err = fmt.Errorf("fetch %s: %w", item.Item, withhold(err, subject.ID))
+	}
+	return m, asOf, err
+}
+
+// find returns the subject's own record, whatever the system responds.
+func (l *live) find(ctx context.Context, item *attached, id string) (record, error) {
+	found, err := l.system.find(ctx, item.CatalogueItem, id)
+	if err == nil {
+		err = item.checkOwner(found.subject, id)
+	}
+	return found, err
+}
+
+// fields converts a record's values, in the catalogue's order. A bad cell is an error if a view asks for it.
+// Otherwise its field is left out: an empty value would certify that there is none.
+func (l *live) fields(ctx context.Context, item *attached, r record, views []exchange.View) ([]material.FieldValue, error) {
+	var fields []material.FieldValue
 	for _, f := range item.Fields {
-		if v, has := found.values[f.Name]; has {
-			values[f.Name] = v
+		var cause error
+		value, bad := item.convert(f, r.values[f.Name])
+		if bad != nil {
+			cause = fmt.Errorf("%w: %w", ErrMapping, bad)
+		} else if f.Type == exchange.PartType && value != "" {
+			var err error
+			if value, err = l.files.describe(ctx, value); errors.Is(err, ErrNoRecord) || errors.Is(err, ErrPart) {
+				cause = fmt.Errorf("%w: the file: %v", ErrAnswer, err) // not %w: the subject does have a record
+			} else if err != nil {
+				return nil, err
+			}
 		}
-	}
-	if flaws := item.records.Check(values); flaws != nil {
-		return nil, fmt.Errorf("%w: %w", ErrMapping, flaws)
-	}
-	fields := make([]material.FieldValue, len(item.Fields))
-	for i, f := range item.Fields {
-		fields[i] = material.FieldValue{Field: f.Name, Value: values[f.Name]}
+		if cause == nil {
+			fields = append(fields, material.FieldValue{Field: f.Name, Value: value})
+		} else if slices.ContainsFunc(views, func(v exchange.View) bool { return v.Field == f.Name }) {
+			return nil, r.badValue(f.Name, cause)
+		}
 	}
 	return fields, nil
 }
 
-// withFiles puts what a file is in the place of its name.
-func (l *live) withFiles(ctx context.Context, item *attached, values map[exchange.Field]string) (map[exchange.Field]string, error) {
-	cloned := false
-	for _, f := range item.Fields {
-		name := values[f.Name]
-		if f.Type != exchange.PartType || name == "" {
-			continue
-		}
-		file, err := l.files.describe(ctx, name)
-		if errors.Is(err, ErrNoRecord) || errors.Is(err, ErrPart) { // of the file, not of the subject
-			return nil, fmt.Errorf("%w: the file in field %s: %v", ErrAnswer, f.Name, err)
-		}
-		if err != nil {
-			return nil, err
-		}
-		if !cloned { // others read the same record
-			values, cloned = maps.Clone(values), true
-		}
-		values[f.Name] = file
+func (r record) badValue(field exchange.Field, cause error) error {
+	where := "field " + string(field)
+	if r.line > 0 {
+		where = fmt.Sprintf("line %d, column %s", r.line, r.columns[field])
 	}
-	return values, nil
+	return &exchange.Error{Kind: exchange.Integrity, Code: exchange.DenyBadValue, Msg: where, Err: cause,
+		Reasons: []exchange.Reason{{Code: exchange.DenyBadValue, Detail: string(field)}}}
 }
 
 // Piece returns a piece of a file that a record of the item names.
@@ -232,10 +231,20 @@ func nobody(kind exchange.SubjectKind) string {
 
 func (l *live) probe(ctx context.Context, item exchange.Item) error {
 	a := l.items[item]
-	if _, err := l.ask(ctx, a, &a.probes, a.Holder, nobody(a.about)); !errors.Is(err, ErrNoRecord) {
+	err := a.probes.pass(ctx, a.Holder, l.within, l.office.Clock, func(ctx context.Context) error {
+		_, err := l.find(ctx, a, nobody(a.about))
 		return err
+	})
+	if errors.Is(err, ErrNoRecord) || errors.Is(err, ErrIncomplete) || errors.Is(err, ErrQuarantined) {
+		err = nil // the source responds; its Report covers the data
 	}
-	return nil
+	if db, ok := l.system.(*tables); ok && err == nil {
+		err = db.refresh(ctx, item)
+	}
+	if last := a.probed.Load(); last == nil || !errors.Is(err, ErrResting) { // which would hide the cause
+		a.probed.Store(&err)
+	}
+	return err
 }
 
 // withheld is an error whose text would name the subject.

@@ -1,14 +1,18 @@
 package source
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"database/sql"
 	"errors"
+	"fmt"
 	"net"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/go-sql-driver/mysql"
 )
@@ -75,4 +79,30 @@ func stateOfMariaDB(err error) string {
 		return ""
 	}
 	return string(e.SQLState[:])
+}
+
+// setSessionZone makes MariaDB print TIMESTAMP columns in the zone of now. A session that has this offset already
+// keeps its own zone, which also knows the offsets of the past.
+func setSessionZone(ctx context.Context, tx *sql.Tx, now time.Time) error {
+	_, offset := now.Zone()
+	_, err := tx.ExecContext(ctx, fmt.Sprintf(
+		"SET time_zone = IF(TIMESTAMPDIFF(SECOND, UTC_TIMESTAMP(), NOW()) = %d, @@time_zone, '%s')",
+		offset, now.Format("-07:00")))
+	return err
+}
+
+// keepZeroFill wraps a statement so that the server formats its unsigned columns. The driver drops the leading zeros
+// of ZEROFILL columns and only reports them as unsigned. ok is false if there is nothing to wrap.
+func keepZeroFill(statement string, names, types []string) (wrapped string, ok bool) {
+	columns := make([]string, len(names))
+	for i, name := range names {
+		if slices.Contains(names[:i], name) {
+			return "", false // the caller reports the duplicate
+		}
+		columns[i] = "`" + strings.ReplaceAll(name, "`", "``") + "`"
+		if strings.HasPrefix(types[i], "UNSIGNED ") {
+			columns[i], ok = "CONCAT("+columns[i]+")", true
+		}
+	}
+	return "SELECT " + strings.Join(columns, ", ") + " FROM (\n" + strings.TrimRight(statement, "; \t\r\n") + "\n) AS q", ok
 }

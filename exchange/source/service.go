@@ -16,7 +16,6 @@ import (
 	"slices"
 	"strings"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 )
 
@@ -55,6 +54,8 @@ type Question struct {
 	Subject string                    `yaml:"subject"` // the identifier of whom the record is about
 	Fields  map[exchange.Field]string `yaml:"fields"`  // all of the item's
 	Ignore  []string                  `yaml:"ignore,omitempty"`
+
+	Options *Options `yaml:",inline"`
 }
 
 // placeholder is where the identifier goes; quoted, as a JSON string.
@@ -75,7 +76,9 @@ func (s *Service) about() map[exchange.Item]exchange.SubjectKind {
 	return all
 }
 
-func (s *Service) open(_ gm.Engine, items []exchange.CatalogueItem) (finder, error) {
+func (s *Service) options(item exchange.Item) *Options { return s.Items[item].Options }
+
+func (s *Service) open(_ Office, items []*mapping) (finder, error) {
 	base, err := url.Parse(s.URL)
 	switch {
 	case err != nil || base.Scheme != "https" || base.Host == "" || base.User != nil || base.RawQuery+base.Fragment != "":
@@ -84,7 +87,7 @@ func (s *Service) open(_ gm.Engine, items []exchange.CatalogueItem) (finder, err
 		return nil, errors.New("none is missing: without it a wrong path would read as \"no record\"")
 	}
 	for _, item := range items {
-		if err := s.Items[item.Item].check(item); err != nil {
+		if err := s.Items[item.Item].check(item.CatalogueItem); err != nil {
 			return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item.Item, err)
 		}
 	}
@@ -257,7 +260,7 @@ func (q Question) read(item exchange.CatalogueItem, answer any) (record, error) 
 	for _, f := range item.Fields {
 		member, present := at(v, q.Fields[f.Name])
 		text, ok := member.(string)
-		if number, is := member.(json.Number); is && f.Type == "number" {
+		if number, is := member.(json.Number); is && (f.Type == "number" || q.Options != nil && q.Options.Codes[f.Name] != nil) {
 			text, ok = number.String(), true
 		}
 		if !present || !ok && member != nil {

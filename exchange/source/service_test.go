@@ -291,6 +291,12 @@ func TestServiceAnswers(t *testing.T) {
 				if err != nil || m.Disclosures[0].Value != "canary" {
 					t.Errorf("%v", err)
 				}
+			case name == "a date that is none": // spoils that field only
+				_, dateErr := d.Fetch(t.Context(), permitField(t, "zhujian", "minzheng", marriage, "registered_on"), wife())
+				if err != nil || len(m.Disclosures) != 2 || !errors.Is(dateErr, c.is) {
+					t.Fatalf("other fields: %v; the date: %v", err, dateErr)
+				}
+				quotesNobody(t, dateErr)
 			case c.is == source.ErrNoRecord:
 				if !exchange.Is(err, exchange.NotFound) {
 					t.Errorf("%v", err)

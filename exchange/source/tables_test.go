@@ -105,15 +105,15 @@ func TestTablesAreWhole(t *testing.T) {
 		is           error
 	}{
 		"whole":               {columns + row, columns + row, nil},
-		"nobody in it":        {columns, columns, source.ErrNoRecord},
+		"nobody in it":        {columns, columns, source.ErrIncomplete},
 		"half":                {columns, columns + row, source.ErrAnswer},
 		"empty":               {"", "", source.ErrAnswer},
 		"a column less":       {strings.Replace(columns+row, "备注", "其他", 1), strings.Replace(columns+row, "备注", "其他", 1), source.ErrAnswer},
 		"a column twice":      {strings.Replace(columns+row, "序号", "备注", 1), strings.Replace(columns+row, "序号", "备注", 1), source.ErrAnswer},
-		"a cell less":         {columns + wife().ID + ",canary\r\n", columns + wife().ID + ",canary\r\n", source.ErrAnswer},
-		"a quote in the open": {columns + wife().ID + `,7,"can"ary",,` + "\r\n", columns + wife().ID + `,7,"can"ary",,` + "\r\n", source.ErrAnswer},
+		"a cell less":         {columns + wife().ID + ",canary\r\n", columns + wife().ID + ",canary\r\n", source.ErrQuarantined},
+		"a quote in the open": {columns + wife().ID + `,7,"can"ary",,` + "\r\n", columns + wife().ID + `,7,"can"ary",,` + "\r\n", source.ErrQuarantined},
 		"GB 18030":            {"\xc9\xed\xb7\xdd", "\xc9\xed\xb7\xdd", source.ErrAnswer},
-		"another type":        {strings.Replace(columns+row, "2017-05-20", "2017/5/20", 1), strings.Replace(columns+row, "2017-05-20", "2017/5/20", 1), source.ErrMapping},
+		"a date with slashes": {strings.Replace(columns+row, "2017-05-20", "2017/5/20", 1), strings.Replace(columns+row, "2017-05-20", "2017/5/20", 1), nil},
 	} {
 		x := newExports(t)
 		d, err := attach(t, newKeys(t), x.config(), &clock{now: now()})
@@ -155,7 +155,7 @@ func TestTablesInGB18030(t *testing.T) {
 	}{
 		"as named":        {"gb18030", gb, nil},
 		"with its mark":   {"gb18030", "\x84\x31\x95\x33" + gb, nil},
-		"not named":       {"", gb, source.ErrAnswer},
+		"not named":       {"", gb, nil},
 		"UTF-8 after all": {"gb18030", text, source.ErrAnswer},
 		"neither":         {"gb18030", gb + "\xff\xff", source.ErrAnswer},
 		"UTF-8":           {"utf-8", text, nil},

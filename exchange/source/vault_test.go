@@ -67,8 +67,16 @@ func permit(t testing.TB, holder exchange.Dept, item exchange.Item) policy.Permi
 
 func permitTo(t testing.TB, requester, holder exchange.Dept, item exchange.Item) policy.Permit {
 	t.Helper()
+	if item == scans {
+		return permitField(t, requester, holder, item, "scan")
+	}
+	return permitField(t, requester, holder, item, "marital_status")
+}
+
+func permitField(t testing.TB, requester, holder exchange.Dept, item exchange.Item, field exchange.Field) policy.Permit {
+	t.Helper()
 	const purpose, matter, role = exchange.Purpose("housing-eligibility"), exchange.Matter("000725001000"), exchange.Role("case_handler")
-	views := []exchange.View{{Field: "marital_status", Mode: exchange.Value}}
+	views := []exchange.View{{Field: field, Mode: exchange.Value}}
 	later := now().AddDate(1, 0, 0)
 	d := policy.Decide(policy.Facts{At: now(), Holder: holder, Requester: requester, HolderActive: true, RequesterActive: true, Item: item,
 		Views: views, Purpose: purpose, Matter: matter, Role: role, Signing: policy.Asserted, Age: policy.Adult, CaseOpen: true, Rostered: true, ItemKnown: true, MaterialsCurrent: true,
@@ -76,7 +84,7 @@ func permitTo(t testing.TB, requester, holder exchange.Dept, item exchange.Item)
 			Roles: []policy.Term{{Code: string(role)}}, Bases: []policy.BasisKind{policy.Consent}},
 		Rules: []policy.Rule{{ID: "r", Item: item, Provider: holder, Purposes: []exchange.Purpose{purpose}, Basis: []policy.BasisKind{policy.Consent},
 			To:     []policy.Recipient{{Dept: requester, Matters: []exchange.Matter{matter}, Roles: []exchange.Role{role}}},
-			Fields: map[exchange.Field][]exchange.View{"marital_status": views}, NotAfter: later}},
+			Fields: map[exchange.Field][]exchange.View{field: views}, NotAfter: later}},
 		Restrictions: &policy.Restrictions{Dept: requester},
 		Grant: policy.Grant{Present: true, Active: true, NotAfter: later, Items: []policy.GrantItem{{Item: item, Views: views,
 			Purposes: []exchange.Purpose{purpose}}}},

@@ -1,0 +1,134 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/source"
+)
+
+// findingsShown is how many findings of each kind the table lists per item.
+const findingsShown = 20
+
+func newSourceCommand() *cobra.Command {
+	cmd := &cobra.Command{Use: "source", Short: "Check and reload this department's data sources"}
+	cmd.AddCommand(newSourceCheck(), newSourceReload())
+	return cmd
+}
+
+func newSourceCheck() *cobra.Command {
+	var config string
+	cmd := &cobra.Command{
+		Use:   "check --config FILE",
+		Short: "Read every source as the node would, and report irregular rows",
+		Long: `Read every source as the node would. Report repaired, quarantined, unidentified and duplicate
+identifiers and bad cells, each with its line and remedy. No identifier or value is printed.
+
+A database is read in full if its item has a scan query beside sql in the configuration.
+Otherwise, and for a service, one test request is made. The node need not be running.
+
+The exit code is 1 if an item cannot be read, or some requests would be denied because of its data.`,
+		Example: "  xinqiao source check --config node.yaml",
+		Args:    usageArgs(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			cfg, err := loadNode(config)
+			if err != nil {
+				return err
+			}
+			fmt.Fprintf(cmd.ErrOrStderr(), "reading the sources of %s\n", cfg.Department)
+			var printing sync.Mutex
+			reports, err := node.CheckSources(cmd.Context(), cfg, func(item exchange.Item, rows int) {
+				printing.Lock()
+				defer printing.Unlock()
+				fmt.Fprintf(cmd.ErrOrStderr(), "%s: %d rows read\n", item, rows)
+			})
+			if err != nil {
+				return err
+			}
+			if err := showSourceReports(cmd, reports); err != nil {
+				return err
+			}
+			unreliable := 0
+			for _, r := range reports {
+				if !r.Reliable() {
+					unreliable++
+				}
+			}
+			if unreliable > 0 {
+				return &hintError{fmt.Errorf("%d of %d items cannot be answered reliably", unreliable, len(reports)),
+					"apply the remedies and check again; see deploy/SOURCES.md"}
+			}
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
+	mustRequire(cmd, "config")
+	offerOutput(cmd)
+	return cmd
+}
+
+func newSourceReload() *cobra.Command {
+	var own ownNode
+	cmd := &cobra.Command{
+		Use:   "reload --config FILE",
+		Short: "Make the running node read its sources' configuration and data again",
+		Long: `Make the running node read sources in its configuration again, with their credentials, exports and
+scan queries. Requests continue meanwhile. Nothing changes if an item that works would stop working.
+
+A new export needs no reload: the node loads it when its .sm3 file is written.`,
+		Example: "  xinqiao source reload --config node.yaml",
+		Args:    usageArgs(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			reports, err := askOwn[[]source.Report](cmd, own, "/sources/reload", nil)
+			if err != nil {
+				return fmt.Errorf("the sources were not reloaded: %w", err)
+			}
+			return showSourceReports(cmd, reports)
+		},
+	}
+	own.add(cmd)
+	return cmd
+}
+
+func showSourceReports(cmd *cobra.Command, reports []source.Report) error {
+	return show(cmd, map[string]any{"items": reports}, func(w io.Writer) {
+		if len(reports) == 0 {
+			fmt.Fprintln(w, "no sources are configured")
+		}
+		for _, r := range reports {
+			printSourceReport(w, r)
+		}
+	})
+}
+
+func printSourceReport(w io.Writer, r source.Report) {
+	state := "ok"
+	if !r.Reliable() {
+		state = "UNRELIABLE"
+	}
+	fmt.Fprintf(w, "%s (source %s): %s\n  %s\n", dash(string(r.Item)), r.Source, state, r.Summary())
+	if r.Skipped > 0 {
+		fmt.Fprintf(w, "  title, repeated header and total rows skipped: %d\n", r.Skipped)
+	}
+	for _, note := range [][2]string{{"error", r.Error}, {`"no record" is withheld`, r.Incomplete}, {"warning", r.Warning}} {
+		if note[1] != "" {
+			fmt.Fprintf(w, "  %s: %s\n", note[0], visible(note[1]))
+		}
+	}
+	shown, omitted := map[source.FindingKind]int{}, false
+	for _, f := range r.Findings {
+		if shown[f.Kind]++; shown[f.Kind] > findingsShown {
+			omitted = true
+			continue
+		}
+		fmt.Fprintf(w, "  line %d\t%s\t%s: %s; remedy: %s\n", f.Line, f.Kind, dash(visible(f.Column)), f.Cause, f.Remedy)
+	}
+	if omitted {
+		fmt.Fprintf(w, "  only the first %d of each kind are listed; -o json has more\n", findingsShown)
+	}
+}

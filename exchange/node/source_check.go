@@ -1,0 +1,117 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/source"
+)
+
+// CheckSources reads every source as a starting node would, and reports on each item. It needs neither keys nor a
+// running node. progress may be nil; see source.Office.
+func CheckSources(ctx context.Context, c Config, progress func(exchange.Item, int)) ([]source.Report, error) {
+	items, err := readCatalogue(c)
+	if err != nil {
+		return nil, err
+	}
+	office := source.Office{Items: items, Engine: gm.Emmansun(), Clock: time.Now, Population: c.Population,
+		Progress: progress}
+	var all source.Department
+	var refused []source.Report
+	for _, name := range slices.Sorted(maps.Keys(c.Sources)) {
+		if err := all.Attach(name, c.Sources[name], office); err != nil {
+			refused = append(refused, source.Report{Source: name, Error: err.Error()})
+		}
+	}
+	_ = all.Probe(ctx) // the reports carry its errors
+	return append(all.Reports(), refused...), all.Close()
+}
+
+// sources reports what the running node has loaded. Where none runs, it reads the sources itself.
+func (d *doctor) sources(ctx context.Context) {
+	items, err := readCatalogue(d.cfg)
+	if err != nil {
+		return // ownFiles has said so
+	}
+	loaded, err := loadedSources(ctx, d.cfg)
+	running := err == nil
+	office := source.Office{Items: items, Engine: gm.Emmansun(), Clock: d.clock, Population: d.cfg.Population}
+	for _, name := range slices.Sorted(maps.Keys(d.cfg.Sources)) {
+		var own source.Department
+		if err := own.Attach(name, d.cfg.Sources[name], office); err != nil {
+			d.add("source "+name, FindingFail, ReasonSource, err.Error())
+			continue
+		}
+		if running {
+			d.notLoaded(own.Reports(), loaded)
+		} else if err := own.Probe(ctx); errors.Is(err, source.ErrMapping) {
+			d.add("source "+name, FindingFail, ReasonSource, err.Error())
+		} else {
+			loaded = append(loaded, own.Reports()...)
+		}
+		_ = own.Close() // nothing was written
+	}
+	for _, r := range loaded {
+		state, why, value := judgeSource(r)
+		d.add("source "+r.Source, state, why, fmt.Sprintf("%s: %s", r.Item, value))
+	}
+}
+
+// notLoaded warns of configured items that the running node does not have.
+func (d *doctor) notLoaded(configured, loaded []source.Report) {
+	for _, c := range configured {
+		if !slices.ContainsFunc(loaded, func(r source.Report) bool { return r.Source == c.Source && r.Item == c.Item }) {
+			d.add("source "+c.Source, FindingWarn, ReasonSourceStale, string(c.Item))
+		}
+	}
+}
+
+func judgeSource(r source.Report) (state string, why Reason, value string) {
+	switch {
+	case r.Error != "":
+		return FindingFail, ReasonSourceSilent, r.Error
+	case r.Incomplete != "":
+		return FindingFail, ReasonSourceData, r.Incomplete
+	case r.Warning != "" && !r.Scanned:
+		return FindingWarn, ReasonSourceUnscanned, r.Summary()
+	case r.Warning != "":
+		return FindingWarn, ReasonSourceStale, r.Summary() + "; " + r.Warning
+	case r.Rows > 0 && r.Quarantined == r.Rows:
+		return FindingFail, ReasonSourceData, r.Summary()
+	case !r.Reliable() || r.Unidentified > 0:
+		return FindingWarn, ReasonSourceData, r.Summary()
+	}
+	return FindingOK, "", r.Summary()
+}
+
+// loadedSources asks the running node over its admin socket.
+func loadedSources(ctx context.Context, c Config) (reports []source.Report, err error) {
+	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(c.Data, AdminSocket))
+	}
+	client := http.Client{Timeout: administerWithin, Transport: &http.Transport{DisableKeepAlives: true, DialContext: dial}}
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://node"+sourcesPath, nil)
+	if err != nil {
+		return nil, err
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return nil, errors.New(resp.Status)
+	}
+	err = json.NewDecoder(resp.Body).Decode(&reports)
+	return reports, err
+}

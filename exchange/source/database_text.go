@@ -1,0 +1,128 @@
+package source
+
+import (
+	"bytes"
+	"context"
+	"database/sql"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"math/big"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+)
+
+// textRows reads the result of a query as text.
+type textRows struct {
+	*sql.Rows
+	names []string
+	types []string // as the driver names them
+	zone  *time.Location
+}
+
+// selectText runs a statement. The caller closes the result.
+func selectText(ctx context.Context, tx *sql.Tx, zone *time.Location, statement string, args ...any) (*textRows, error) {
+	rows, err := tx.QueryContext(ctx, statement, args...)
+	if err != nil {
+		return nil, withoutValues(err)
+	}
+	columns, err := rows.ColumnTypes()
+	if err != nil {
+		return nil, errors.Join(withoutValues(err), rows.Close())
+	}
+	result := &textRows{Rows: rows, zone: zone}
+	for _, c := range columns {
+		result.names, result.types = append(result.names, c.Name()), append(result.types, c.DatabaseTypeName())
+	}
+	if wrapped, ok := keepZeroFill(statement, result.names, result.types); ok {
+		if err := rows.Close(); err != nil {
+			return nil, withoutValues(err)
+		}
+		if result.Rows, err = tx.QueryContext(ctx, wrapped, args...); err != nil {
+			return nil, withoutValues(err)
+		}
+	}
+	return result, nil
+}
+
+// cells returns the current row. NULL is "".
+func (r *textRows) cells() ([]string, error) {
+	values, into := make([]any, len(r.names)), make([]any, len(r.names))
+	for i := range values {
+		into[i] = &values[i]
+	}
+	if err := r.Scan(into...); err != nil {
+		return nil, withoutValues(err)
+	}
+	cells := make([]string, len(values))
+	for i, v := range values {
+		cells[i] = r.text(v, r.types[i])
+	}
+	return cells, nil
+}
+
+func (r *textRows) text(v any, columnType string) string {
+	switch v := v.(type) {
+	case nil:
+		return ""
+	case string:
+		if columnType == "BPCHAR" {
+			return strings.TrimRight(v, " ")
+		}
+		return v
+	case []byte:
+		if columnType == "BIT" {
+			return new(big.Int).SetBytes(v).String()
+		}
+		if bytes.HasPrefix(v, []byte("0000-00-00")) && (strings.HasPrefix(columnType, "DATE") || columnType == "TIMESTAMP") {
+			return "" // MariaDB's zero date
+		}
+		return string(v)
+	case float32:
+		return strconv.FormatFloat(float64(v), 'f', -1, 32)
+	case float64:
+		if columnType == "FLOAT4" {
+			return r.text(float32(v), columnType)
+		}
+		return doubleText(v)
+	case time.Time:
+		return r.timeText(v, columnType)
+	}
+	return fmt.Sprint(v) // integers and booleans
+}
+
+// doubleText prints the 15 digits that a double is sure of, so 0.1+0.2 is 0.3. From 1e15 on it uses scientific
+// notation, which marks the value as rounded.
+func doubleText(v float64) string {
+	s := strconv.FormatFloat(v, 'g', 15, 64)
+	if rounded, err := strconv.ParseFloat(s, 64); err == nil && !strings.Contains(s, "e+") {
+		return strconv.FormatFloat(rounded, 'f', -1, 64)
+	}
+	return s
+}
+
+func (r *textRows) timeText(t time.Time, columnType string) string {
+	switch {
+	case columnType == "TIMESTAMPTZ":
+		return t.In(r.zone).Format(time.RFC3339)
+	case t.Equal(t.Truncate(24 * time.Hour)):
+		return t.Format(time.DateOnly)
+	}
+	// The driver labels a timestamp without a zone as UTC.
+	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), 0, r.zone).Format(time.RFC3339)
+}
+
+// imageURL returns a binary image as a data URL, and anything else unchanged.
+func imageURL(value string) string {
+	if utf8.ValidString(value) {
+		return value
+	}
+	raw := []byte(value)
+	if mediaType := http.DetectContentType(raw); strings.HasPrefix(mediaType, "image/") {
+		return "data:" + mediaType + ";base64," + base64.StdEncoding.EncodeToString(raw)
+	}
+	return value
+}

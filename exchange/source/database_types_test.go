@@ -1,0 +1,184 @@
+package source_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/source"
+)
+
+const selectAll = "SELECT id AS subject_id, name, sex, day, at, amount, photo FROM register.reg"
+
+// liveRegister is a real database with a table as departments have it.
+type liveRegister struct {
+	*holder
+	db *register
+}
+
+func newLiveRegister(t *testing.T, p product, columns string) liveRegister {
+	r := liveRegister{newHolder(t), &register{server: newServer(t, p), t: t}}
+	r.db.owner = r.db.start()
+	r.db.exec("CREATE SCHEMA register; CREATE TABLE register.reg " + columns + "; " + p.role)
+	r.db.exec(`INSERT INTO register.reg (id, name, sex, day, at, amount) VALUES
+		('` + idA + `', '测一', 1, '2017-05-20', '2017-05-20 17:30:00', 89.5),
+		('99010219900101001x', '测二', 2, '2017-05-20 09:00:00', NULL, 1),
+		('990102650303004', '测三', 1, NULL, NULL, 1), ('` + idOther + `', '', NULL, NULL, NULL, NULL)`)
+	r.useURL(strings.Replace(p.url("exchange", r.db.server), "mariadb://", "mysql://", 1))
+	r.query(selectAll+" WHERE id = "+p.identity+";", "")
+	return r
+}
+
+func (r liveRegister) useURL(url string) {
+	r.must(os.WriteFile(filepath.Join(r.dir, "url"), []byte(url), 0o600))
+}
+
+func (r liveRegister) query(sql, scan string) {
+	r.t.Helper()
+	r.must(r.attach(fmt.Sprintf("{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q}}}}",
+		filepath.Join(r.dir, "url"), marriage, sql, scan), exchange.Synthetic,
+		[]exchange.CatalogueField{{Name: "name", Type: "text"}, {Name: "sex", Type: "code"}, {Name: "day", Type: "date"},
+			{Name: "at", Type: "text"}, {Name: "amount", Type: "number"}, {Name: "photo", Type: "image"}}...))
+	r.must(r.Probe(r.t.Context()))
+}
+
+// after checks a field of idA after a statement, on connections that were open before it.
+func (r liveRegister) after(statement string, field exchange.Field, want string) {
+	r.t.Helper()
+	r.db.exec(statement)
+	r.want(idA, field, want)
+}
+
+func (r liveRegister) checkSpellings() {
+	r.want(idA, "name", "测一")
+	r.want(idA, "amount", "89.50")
+	r.want(idX, "name", "测二")
+	r.want(idX, "day", "2017-05-20")
+	r.want("990102196503030040", "name", "测三")
+	r.want(idOther, "name", "")
+	r.want(idNone, "name", noRecord)
+	if report := r.Reports()[0]; report.Scanned || report.Warning == "" {
+		r.t.Errorf("without a scan: %+v", report)
+	}
+	database := source.Database{URLFile: filepath.Join(r.dir, "url")}
+	columns, rows, err := database.Sample(r.t.Context(), "SELECT name, sex FROM register.reg ORDER BY id", 2)
+	if got := fmt.Sprint(columns, rows, err); got != "[name sex] [[测一 1] [测二 2]] <nil>" {
+		r.t.Errorf("sample: %s", got)
+	}
+}
+
+// checkAggregate uses a query that returns a row for every identifier.
+func (r liveRegister) checkAggregate() {
+	r.query("SELECT q.id AS subject_id, q.id AS name, '' AS sex, '' AS day, '' AS at, '' AS photo, "+
+		"(SELECT count(*) FROM register.reg WHERE reg.id = q.id) AS amount "+
+		"FROM (SELECT CAST("+r.db.identity+" AS char(18)) AS id) q", "")
+	for id, count := range map[string]string{idA: "1", idX: "1", "990102196503030040": "1", idNone: "0"} {
+		r.want(id, "amount", count)
+	}
+}
+
+func (r liveRegister) checkScan() {
+	r.db.exec(`INSERT INTO register.reg (id, name) VALUES
+		(' 990405197303030033', '测四'), ('9.90505E+17', '测五'), ('990102880808003', '测六')`)
+	r.query(selectAll+" WHERE id = "+r.db.identity, selectAll)
+	r.want("990405197303030033", "name", "测四")
+	r.want("990505197303030033", "name", quarantined)
+	r.want(idA, "name", ambiguous)
+	r.want(idNone, "name", noRecord)
+	if s := r.Reports()[0]; s.Rows != 7 || s.Repaired != 4 || s.Quarantined != 1 || s.Duplicates != 1 {
+		r.t.Errorf("scan: %+v", s)
+	}
+	r.db.exec("DELETE FROM register.reg")
+	r.clock.move(time.Hour)
+	r.must(r.Probe(r.t.Context()))
+	r.want(idA, "name", incomplete)
+}
+
+const postgresColumns = "(id char(20), name char(10), sex smallint, day timestamp, at timestamp, " +
+	"amount numeric(12,2), photo bytea)"
+
+func TestPostgreSQLTypes(t *testing.T) {
+	t.Parallel()
+	r := newLiveRegister(t, postgres(t), postgresColumns)
+	r.checkSpellings()
+	r.want(idA, "at", "2017-05-20T17:30:00+08:00")
+	const alter = "ALTER TABLE register.reg ALTER "
+	r.after(alter+"at TYPE timestamptz USING '2017-05-20 08:00+08'", "at", "2017-05-20T08:00:00+08:00")
+	r.after(alter+"day TYPE timestamptz USING '2017-05-20 00:00+08'", "day", "2017-05-20")
+	r.after("UPDATE register.reg SET day = '1988-08-08 00:00 Asia/Shanghai'", "day", "1988-08-08")
+	r.after("UPDATE register.reg SET day = 'infinity'", "day", badValue)
+	r.after(alter+"amount TYPE numeric(40,20)", "amount", "89.5")
+	r.after(alter+"amount TYPE double precision USING 0.1::float8 + 0.2", "amount", "0.3")
+	r.after(alter+"amount TYPE real USING 89.3", "amount", "89.3")
+	r.after("UPDATE register.reg SET amount = 'NaN'", "amount", "")
+	r.after(alter+"sex TYPE bit(1) USING B'1'", "sex", "1")
+	r.after(`UPDATE register.reg SET photo = '\xffd8ffe000'`, "photo", "data:image/jpeg;base64,/9j/4AA=")
+	r.after(`UPDATE register.reg SET photo = '\xfe01'`, "photo", badValue)
+	r.want(idA, "name", "测一")
+	r.checkAggregate()
+	r.checkScan()
+}
+
+func TestMariaDBTypes(t *testing.T) {
+	t.Parallel()
+	r := newLiveRegister(t, mariadb(t),
+		"(id char(20), name char(10), sex tinyint, day date, at datetime, amount decimal(12,2), photo blob) CHARSET gbk")
+	r.checkSpellings()
+	r.want(idA, "at", "2017-05-20 17:30:00")
+	const set, modify = "SET sql_mode = ''; UPDATE register.reg SET ", "ALTER TABLE register.reg MODIFY "
+	r.after(set+"day = '0000-00-00'", "day", "")
+	r.after(set+"at = '0000-00-00 00:00:00'", "at", "")
+	r.after(set+"day = NULL; "+modify+"day timestamp NULL; "+set+"day = FROM_UNIXTIME(1495209600)", "day", "2017-05-20")
+	r.after(modify+"amount double", "amount", "89.5")
+	r.after(modify+"amount float; "+set+"amount = 89.3", "amount", "89.3")
+	r.after(set+"sex = 1; "+modify+"sex bit(1)", "sex", "1")
+	r.after(modify+"sex int(6) zerofill; "+set+"sex = 417", "sex", "000417")
+	r.after(set+"name = _gbk x'B2E2FE9F' WHERE id = '"+idA+"'", "name", badValue) // the server sends 测?
+	r.want(idA, "amount", "89.3")
+	r.checkAggregate()
+	r.checkScan()
+}
+
+func TestPgBouncerInTransactionMode(t *testing.T) {
+	t.Parallel()
+	program, err := exec.LookPath("pgbouncer")
+	if err != nil {
+		if program, err = exec.LookPath("/usr/sbin/pgbouncer"); err != nil {
+			t.Skip("pgbouncer is not installed")
+		}
+	}
+	r := newLiveRegister(t, postgres(t), postgresColumns)
+	url := func(s *server) string { return "postgres://exchange@127.0.0.1:" + s.port + "/postgres?sslmode=disable" }
+	pooler := newServer(t, product{driver: "pgx", owner: url, key: r.db.key, fail: syscall.SIGKILL,
+		prepare: func(*server) []string { return []string{program, "--version"} },
+		serve:   func(s *server) []string { return []string{program, s.file("pgbouncer.ini")} }})
+	r.must(os.WriteFile(pooler.file("pgbouncer.ini"), fmt.Appendf(nil, `[databases]
+postgres = host=127.0.0.1 port=%s user=exchange
+[pgbouncer]
+listen_addr = 127.0.0.1
+listen_port = %s
+unix_socket_dir =
+auth_type = any
+pool_mode = transaction
+default_pool_size = 2
+`, r.db.port, pooler.port), 0o644))
+	pooler.start()
+	r.useURL(url(pooler))
+	r.query(selectAll+" WHERE id = $1", selectAll)
+	var callers sync.WaitGroup
+	for range 4 {
+		callers.Go(func() {
+			for range 25 {
+				r.want(idX, "name", "测二")
+			}
+		})
+	}
+	callers.Wait()
+}

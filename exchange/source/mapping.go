@@ -1,0 +1,192 @@
+package source
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	_ "time/tzdata" // servers often have no zone database
+
+	"github.com/goccy/go-yaml/ast"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/material"
+	"xinqiao/exchange/normalize"
+)
+
+// Options says how to read the data of one item. In YAML its keys stand beside the item's other keys.
+type Options struct {
+	// Codes maps stored values to shared values, by field.
+	Codes map[exchange.Field]map[Literal]Literal `yaml:"codes,omitempty"`
+	// DateOrder resolves dates such as 03/04/2017.
+	DateOrder normalize.DateOrder `yaml:"date_order,omitempty"`
+	// Zone is the source's time zone, as a name or an offset such as +08:00. The default is Asia/Shanghai.
+	Zone string `yaml:"zone,omitempty"`
+	// AllowEmpty lets a register without rows give "no record".
+	AllowEmpty bool `yaml:"allow_empty,omitempty"`
+	// MaxUnidentifiedPercent is the share of rows without a usable identifier above which the item gives no
+	// "no record". The default is 1.
+	MaxUnidentifiedPercent *float64 `yaml:"max_unidentified_percent,omitempty"`
+}
+
+// Literal is a YAML scalar as it is written. Decoded as a plain string, the code 010 would become 8.
+type Literal string
+
+// UnmarshalYAML implements yaml.NodeUnmarshaler.
+func (l *Literal) UnmarshalYAML(node ast.Node) error {
+	switch node.Type() {
+	case ast.StringType, ast.IntegerType, ast.FloatType, ast.BoolType:
+		*l = Literal(node.GetToken().Value)
+		return nil
+	}
+	return fmt.Errorf("line %d: codes must be plain or quoted values", node.GetToken().Position.Line)
+}
+
+const (
+	// defaultZone is not UTC+8: China had summer time from 1986 to 1991, which would move dates of birth by a day.
+	defaultZone                = "Asia/Shanghai"
+	defaultUnidentifiedPercent = 1
+)
+
+// mapping converts what a source stores about one item to what the catalogue describes. It is immutable.
+type mapping struct {
+	exchange.CatalogueItem
+	about           exchange.SubjectKind
+	population      exchange.Population
+	format          normalize.Format
+	codes           map[exchange.Field]map[Literal]Literal
+	patterns        map[exchange.Field]*regexp.Regexp
+	allowEmpty      bool
+	maxUnidentified float64 // percent
+}
+
+func newMapping(item exchange.CatalogueItem, about exchange.SubjectKind, o *Options, p exchange.Population) (*mapping, error) {
+	o = cmp.Or(o, &Options{})
+	zone, err := loadZone(cmp.Or(o.Zone, defaultZone))
+	m := &mapping{CatalogueItem: item, about: about, population: cmp.Or(p, exchange.Synthetic), codes: o.Codes,
+		format: normalize.Format{DateOrder: o.DateOrder, Zone: zone}, patterns: map[exchange.Field]*regexp.Regexp{},
+		allowEmpty: o.AllowEmpty, maxUnidentified: defaultUnidentifiedPercent}
+	if o.MaxUnidentifiedPercent != nil {
+		m.maxUnidentified = *o.MaxUnidentifiedPercent
+	}
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("zone %q is neither a name such as Asia/Shanghai nor an offset such as +08:00", o.Zone)
+	case o.DateOrder != "" && o.DateOrder != normalize.DayFirst && o.DateOrder != normalize.MonthFirst:
+		return nil, errors.New("date_order must be dmy or mdy")
+	case !(m.maxUnidentified >= 0 && m.maxUnidentified <= 100):
+		return nil, errors.New("max_unidentified_percent must be between 0 and 100")
+	}
+	for _, f := range item.Fields {
+		if f.Pattern == "" {
+			continue
+		}
+		if m.patterns[f.Name], err = regexp.Compile("^(?:" + f.Pattern + ")$"); err != nil {
+			return nil, fmt.Errorf("pattern of %s: %w", f.Name, err)
+		}
+	}
+	return m, m.checkCodes()
+}
+
+func loadZone(name string) (*time.Location, error) {
+	if t, err := time.Parse("-07:00", name); err == nil {
+		_, offset := t.Zone()
+		return time.FixedZone(name, offset), nil
+	}
+	return time.LoadLocation(name)
+}
+
+func (m *mapping) checkCodes() error {
+	for name, codes := range m.codes {
+		f, ok := m.field(name)
+		if !ok {
+			return fmt.Errorf("codes: the catalogue has no field %s", name)
+		}
+		for code := range codes {
+			if _, bad := m.convert(f, string(code)); bad != nil {
+				return fmt.Errorf("codes: %s: %q: %s", name, code, bad.Cause)
+			}
+		}
+	}
+	return nil
+}
+
+func (m *mapping) field(name exchange.Field) (exchange.CatalogueField, bool) {
+	i := slices.IndexFunc(m.Fields, func(f exchange.CatalogueField) bool { return f.Name == name })
+	if i < 0 {
+		return exchange.CatalogueField{}, false
+	}
+	return m.Fields[i], true
+}
+
+func (m *mapping) parseID(raw string) normalize.ID {
+	return normalize.ParseID(m.about, raw, m.population)
+}
+
+func (m *mapping) keys(id string) []string {
+	return normalize.Keys(exchange.Subject{Kind: m.about, ID: id})
+}
+
+// checkOwner verifies that the identifier stored in a record is a spelling of the requested one.
+func (m *mapping) checkOwner(stored, id string) error {
+	if stored == id {
+		return nil
+	}
+	switch parsed := m.parseID(stored); {
+	case parsed.State == normalize.Valid && slices.Contains(m.keys(id), parsed.Key):
+		return nil
+	case parsed.CouldBe(m.keys(id)):
+		return ErrQuarantined
+	}
+	return fmt.Errorf("%w: its identifier is not the requested one", ErrMismatch)
+}
+
+// convert returns the canonical value of a cell, which conforms to the item's schema, or why it has none.
+func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *normalize.Error) {
+	fail := func(cause, remedy string) (string, *normalize.Error) {
+		return "", &normalize.Error{Cause: cause, Remedy: remedy}
+	}
+	if len(raw) > material.MaxValue {
+		return fail("the value is larger than 3 MiB", "share it in a field of type file")
+	}
+	raw, ok := m.decode(f, raw)
+	if !ok {
+		return fail("the code is not mapped", "add it to codes in the source's configuration, or correct the cell")
+	}
+	value, err := m.format.Value(f, raw)
+	if bad, ok := errors.AsType[*normalize.Error](err); ok {
+		return "", bad
+	}
+	switch {
+	case value == "":
+	case len(f.Values) > 0 && !slices.Contains(f.Values, value):
+		return fail("the value is not in the catalogue's list", "map it with codes, or correct the cell")
+	case f.Pattern != "" && !m.patterns[f.Name].MatchString(value):
+		return fail("the value does not match the catalogue's pattern", "correct the cell or the pattern")
+	case f.Name == m.NameField && strings.Contains(value, "?"):
+		return fail("a character of the name was replaced by a question mark",
+			"store and export the column in UTF-8 or GB 18030, not GBK")
+	}
+	return value, nil
+}
+
+// decode applies the field's codes. A text field with codes takes only those, and the values that they stand for.
+func (m *mapping) decode(f exchange.CatalogueField, raw string) (string, bool) {
+	codes := m.codes[f.Name]
+	if len(codes) == 0 {
+		return raw, true
+	}
+	text := normalize.Text(raw)
+	if value, ok := codes[Literal(text)]; ok {
+		return string(value), true
+	}
+	for _, value := range codes {
+		if string(value) == text {
+			return text, true
+		}
+	}
+	return raw, text == "" || f.Type == "date" || f.Type == "number" || slices.Contains(f.Values, text)
+}

@@ -1,0 +1,128 @@
+package source
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// Report describes the data that is loaded for one item. It contains no identifier or value.
+type Report struct {
+	Source string        `json:"source"`
+	Item   exchange.Item `json:"item"`
+	// Error says why the item cannot be read.
+	Error string `json:"error,omitempty"`
+	// Incomplete says why the item gives no "no record".
+	Incomplete string `json:"incomplete,omitempty"`
+	// Warning says what the counts below do not cover.
+	Warning string `json:"warning,omitempty"`
+
+	// Scanned is true if all rows were read: of an export, or of a database with a scan query.
+	Scanned bool      `json:"scanned"`
+	AsOf    time.Time `json:"asOf,omitzero"` // when the export was written or the scan began
+	Rows    int       `json:"rows"`
+	Skipped int       `json:"skipped"` // titles, repeated headers and totals
+
+	Repaired     int `json:"repaired"`
+	Quarantined  int `json:"quarantined"`
+	Unidentified int `json:"unidentified"`
+	Duplicates   int `json:"duplicates"`
+	BadCells     int `json:"badCells"`
+	// Findings holds the first 10,000 of each kind, ordered by line.
+	Findings []Finding `json:"findings,omitempty"`
+}
+
+// FindingKind classifies a Finding.
+type FindingKind string
+
+// The kinds of finding.
+const (
+	Repaired     FindingKind = "repaired"     // the identifier is read despite its spelling
+	Quarantined  FindingKind = "quarantined"  // requests about anyone the row could be are denied
+	Unidentified FindingKind = "unidentified" // the row could be anybody's
+	Duplicate    FindingKind = "duplicate"    // requests about the subject are denied
+	BadCell      FindingKind = "bad_cell"     // requests for this field of the subject are denied
+)
+
+// Finding is one irregular row or cell.
+type Finding struct {
+	Kind   FindingKind `json:"kind"`
+	Line   int         `json:"line"` // of a database scan: the row's position, from 1
+	Column string      `json:"column,omitempty"`
+	Cause  string      `json:"cause"`
+	Remedy string      `json:"remedy"`
+}
+
+const maxFindings = 10_000
+
+func (r *Report) add(f Finding) {
+	count := r.counter(f.Kind)
+	if *count++; *count <= maxFindings {
+		r.Findings = append(r.Findings, f)
+	}
+}
+
+// Count returns the number of findings of a kind, including those that Findings omits.
+func (r Report) Count(kind FindingKind) int { return *r.counter(kind) }
+
+func (r *Report) counter(kind FindingKind) *int {
+	switch kind {
+	case Repaired:
+		return &r.Repaired
+	case Quarantined:
+		return &r.Quarantined
+	case Unidentified:
+		return &r.Unidentified
+	case Duplicate:
+		return &r.Duplicates
+	case BadCell:
+		return &r.BadCells
+	}
+	return new(int)
+}
+
+// Reliable reports whether no request is known to fail because of the source.
+func (r Report) Reliable() bool {
+	return r.Error == "" && r.Incomplete == "" && r.Quarantined+r.Duplicates+r.BadCells == 0
+}
+
+// Summary returns the counts in one line.
+func (r Report) Summary() string {
+	if !r.Scanned {
+		return "rows not read"
+	}
+	return fmt.Sprintf("rows %d, repaired %d, quarantined %d, unidentified %d, duplicates %d, bad cells %d, as of %s",
+		r.Rows, r.Repaired, r.Quarantined, r.Unidentified, r.Duplicates, r.BadCells,
+		r.AsOf.In(exchange.Zone()).Format(time.RFC3339))
+}
+
+// reporter is a finder that knows about all rows of an item.
+type reporter interface {
+	// report describes what is loaded. It does no I/O and does not wait for a load in progress.
+	report(item exchange.Item) Report
+}
+
+// Reports describes what is loaded now, ordered by source and item. Errors are those of the last Probe.
+func (d *Department) Reports() []Report {
+	reports := []Report{}
+	for _, l := range d.live {
+		for name, item := range l.items {
+			var r Report
+			if system, ok := l.system.(reporter); ok {
+				r = system.report(name)
+			}
+			r.Source, r.Item = l.name, name
+			if err := item.probed.Load(); err != nil && *err != nil {
+				r.Error = (*err).Error()
+			}
+			reports = append(reports, r)
+		}
+	}
+	slices.SortFunc(reports, func(a, b Report) int {
+		return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Item, b.Item))
+	})
+	return reports
+}
