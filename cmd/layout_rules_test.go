@@ -41,8 +41,8 @@ func house() houseRules {
 			"github.com/spf13/cobra":        {"cmd/xinqiao"},
 			"github.com/spf13/pflag":        {"cmd/xinqiao"},
 			"golang.org/x/sys":              {"ledger/store", "ledger/replica", "cmd/xinqiao"},
-			"golang.org/x/text":             {"exchange", "exchange/console", "exchange/normalize", "exchange/source", "exchange/table"},
-			"github.com/xuri/excelize":      {"exchange/table"},
+			"golang.org/x/text":             {"exchange", "exchange/console", "exchange/normalize", "exchange/source", "exchange/table", "cmd/xinqiao"},
+			"github.com/xuri/excelize":      {"exchange/table", "cmd/xinqiao"}, // the second in tests only
 			"net/http":                      {"crypto/httpsig", "exchange/api", "exchange/bench", "exchange/client", "exchange/console", "exchange/demo", "exchange/node", "exchange/peer", "exchange/source", "cmd/xinqiao"},
 			"plugin":                        {},
 			"unsafe":                        {},
@@ -154,6 +154,7 @@ func allowedImports() map[string][]string {
 		// Measures whole exchanges, over the demo's processes.
 		"exchange/bench": {"crypto/cert", "crypto/channel", "crypto/gm", "exchange", "exchange/client", "exchange/demo", "ledger/bench"},
 		"cmd/xinqiao": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/httpsig", "crypto/keyring", "exchange", "exchange/bench", "exchange/client",
+			"exchange/table",
 			"exchange/demo", "exchange/node", "ledger", "ledger/archive", "ledger/audit", "ledger/bench", "ledger/checkpoint", "ledger/verify", "policy", "policy/authority", "policy/calendar", "policy/catalogue", "policy/profile", "policy/rule",
 			"exchange/normalize",
 			"exchange/source"},

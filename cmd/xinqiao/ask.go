@@ -27,6 +27,8 @@ type asked struct {
 	Outcome  string          `json:"outcome"`  // allowed, no_record, denied, or failed
 	Answer   json.RawMessage `json:"answer,omitempty"`
 	Error    string          `json:"error,omitempty"` // of one that failed
+
+	retryable bool
 }
 
 func newAskCommand() *cobra.Command {
@@ -40,14 +42,14 @@ func newAskCommand() *cobra.Command {
 question after the other, each in JSON as the API takes it (GET /api/v1/openapi.yaml). Each
 answer is a line, in the order of the questions, with its receipt or its reasons.
 
-With --table FILE has one question, which is asked about each row of a CSV file: {name} in it
+With --table FILE has one question, which is asked about each row of a table: {name} in it
 stands for the cell in the column of that name, and an empty cell for nothing. With --duty each
 question rests on a statutory duty that is registered for it: --duty names a file with the
 statutes and notAfter, as POST /api/v1/duties takes them.
 
-Interrupted or failed, run it again with the same --key and the same file: what was answered is
-answered again from the record, and nothing is asked twice. A question that has changed is a
-new one.
+Temporary errors are retried for two minutes; final errors are not. After an interruption or a
+temporary error, run it again with the same --key and the same file: stored responses are
+returned, and nothing is asked twice. A question that has changed is a new one.
 
 Exit code 4 means that some were denied, 1 that some failed.`,
 		Example: `  xinqiao ask question.json
@@ -66,7 +68,7 @@ Exit code 4 means that some were denied, 1 that some failed.`,
 			if err == nil && table != "" {
 				var rows []byte
 				if rows, err = readTable(cmd, table); err == nil {
-					bodies, err = eachRow(bodies, rows)
+					bodies, err = eachRow(bodies, rows, cmd.ErrOrStderr())
 				}
 			}
 			if err != nil {
@@ -80,12 +82,12 @@ Exit code 4 means that some were denied, 1 that some failed.`,
 				key = client.NewKey()
 				fmt.Fprintf(cmd.ErrOrStderr(), "to go on after an interruption: --key %s\n", key)
 			}
-			return askAll(cmd, c, key, questions, atOnce, stillTrying(cmd, f.url))
+			return askAll(cmd, c, key, questions, atOnce)
 		},
 	}
 	f.add(cmd)
 	cmd.Flags().StringVar(&key, "key", "", "names this file of questions; the same when trying again")
-	cmd.Flags().StringVar(&table, "table", "", "a CSV file (UTF-8): ask about each of its rows")
+	cmd.Flags().StringVar(&table, "table", "", "a CSV or .xlsx file: ask about each of its rows")
 	cmd.Flags().StringVar(&duty, "duty", "", "a file with the statutory duty to register for each question")
 	cmd.Flags().IntVar(&atOnce, "at-once", 4, "questions under way at a time")
 	return cmd
@@ -117,7 +119,9 @@ func readQuestions(cmd *cobra.Command, name string) (list []json.RawMessage, err
 }
 
 // askAll asks several questions at a time and writes the answers in order.
-func askAll(cmd *cobra.Command, c *client.Client, key string, questions []question, atOnce int, answered func() bool) error {
+func askAll(cmd *cobra.Command, c *client.Client, key string, questions []question, atOnce int) error {
+	progress := newRetryProgress(cmd.ErrOrStderr())
+	defer progress.stop()
 	answers, free := make([]chan asked, len(questions)), make(chan struct{}, atOnce)
 	var all sync.WaitGroup
 	defer all.Wait()
@@ -131,43 +135,58 @@ func askAll(cmd *cobra.Command, c *client.Client, key string, questions []questi
 			free <- struct{}{}
 			all.Go(func() {
 				defer func() { <-free }()
-				answers[i] <- askOne(ctx, c, key, i+1, q)
+				answers[i] <- askOne(ctx, c, progress, key, i+1, q)
 			})
 		}
 	})
-	out, denied, failed := json.NewEncoder(cmd.OutOrStdout()), 0, 0
+	out, denied, failed, temporary := json.NewEncoder(cmd.OutOrStdout()), 0, 0, 0
 	for i := range answers {
 		a := <-answers[i]
-		answered()
+		progress.stop()
 		switch a.Outcome {
 		case "denied":
 			denied++
 		case "failed":
 			failed++
+			if a.retryable {
+				temporary++
+			}
 		}
 		if err := out.Encode(a); err != nil {
 			return err
 		}
 		if n := i + 1; len(questions) > 1 && (n%100 == 0 || n == len(questions)) {
-			fmt.Fprintf(cmd.ErrOrStderr(), "%d of %d, %d denied, %d failed\n", n, len(questions), denied, failed)
+			progress.print(fmt.Sprintf("%d of %d, %d denied, %d failed", n, len(questions), denied, failed))
 		}
 	}
 	switch {
 	case failed > 0:
-		return &hintError{fmt.Errorf("%d of %d questions failed", failed, len(questions)), "run it again with the same --key: nothing is asked twice"}
+		return &hintError{fmt.Errorf("%d of %d questions failed", failed, len(questions)), failureHint(failed, temporary)}
 	case denied > 0:
 		return exitError{exitDenied, fmt.Errorf("%d of %d questions were denied", denied, len(questions))}
 	}
 	return nil
 }
 
-func askOne(ctx context.Context, c *client.Client, key string, n int, q question) asked {
+func failureHint(failed, temporary int) string {
+	const retry = "run it again with the same --key: nothing is asked twice"
+	const final = `retrying does not help: "error" in the output gives the cause and the fix`
+	switch temporary {
+	case failed:
+		return retry
+	case 0:
+		return final
+	}
+	return fmt.Sprintf("for %d of them, %s\nfor the rest, %s", temporary, retry, final)
+}
+
+func askOne(ctx context.Context, c *client.Client, progress *retryProgress, key string, n int, q question) asked {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
 	// Of the question's own bytes: one that was mended is a new one.
 	send := func(path string, body []byte) ([]byte, bool, error) {
 		own := gm.Emmansun().Sum([]byte(key), []byte{0}, body)
-		return c.Send(ctx, http.MethodPost, path, fmt.Sprintf("ask-%x", own[:16]), body)
+		return progress.send(ctx, c, http.MethodPost, path, fmt.Sprintf("ask-%x", own[:16]), body)
 	}
 	body, err := []byte(q.body), error(nil)
 	if q.duty != nil {
@@ -189,7 +208,7 @@ func askOne(ctx context.Context, c *client.Client, key string, n int, q question
 		a.Outcome = said.Outcome
 	}
 	if err != nil {
-		a.Outcome, a.Answer, a.Error = "failed", nil, err.Error()
+		a.Outcome, a.Answer, a.Error, a.retryable = "failed", nil, err.Error(), retryable(err)
 		if e := exchange.AsError(err); e.Hint != "" {
 			a.Error += ": " + e.Hint
 		}

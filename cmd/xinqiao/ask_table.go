@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"encoding/csv"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,12 +8,11 @@ import (
 	"maps"
 	"os"
 	"regexp"
-	"strings"
-	"unicode/utf8"
-
-	"github.com/spf13/cobra"
+	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/table"
 )
 
 // question is what the API takes.
@@ -24,86 +21,70 @@ type question struct {
 	duty json.RawMessage // to be registered before, for the question to rest on; nil for none
 }
 
-// readTable reads a CSV file as spreadsheets save it.
-func readTable(cmd *cobra.Command, path string) ([]byte, error) {
-	in, err := openInput(cmd, path)
-	if err != nil {
-		return nil, err
-	}
-	defer in.Close()
-	raw, err := io.ReadAll(in)
-	if err == nil && !utf8.Valid(raw) {
-		err = &hintError{fmt.Errorf("%s is not in UTF-8", path), "save it as CSV UTF-8"}
-	}
-	return exchange.Typed(raw), err
-}
-
 var placeholder = regexp.MustCompile(`\{[^{}]+\}`)
 
 // eachRow returns the question of a file for each row of a table: {name} in one of its texts is the
 // cell in the column of that name.
-func eachRow(templates []json.RawMessage, table []byte) (list []json.RawMessage, err error) {
+func eachRow(templates []json.RawMessage, data []byte, notes io.Writer) (list []json.RawMessage, err error) {
 	if len(templates) != 1 {
 		return nil, fmt.Errorf("there are %d questions, and a table is asked about with one", len(templates))
 	}
-	rows, err := csv.NewReader(bytes.NewReader(table)).ReadAll()
+	var template any
+	if err := json.Unmarshal(templates[0], &template); err != nil {
+		return nil, err
+	}
+	columns := map[string]int{}
+	fillTemplate(template, func(name string) string {
+		columns[name] = 0
+		return ""
+	})
+	names := slices.Sorted(maps.Keys(columns))
+	r, err := openTable(data, names)
 	if err != nil {
-		return nil, err // with the line
+		return nil, err
 	}
-	if len(rows) < 2 {
-		return nil, errors.New("the table has no row below the names of its columns")
-	}
-	head := rows[0]
-	for i := range head {
-		head[i] = "{" + strings.TrimSpace(head[i]) + "}"
-	}
-	for _, row := range rows[1:] {
-		r := tableRow{cells: map[string]string{}}
-		for i, cell := range row {
-			r.cells[head[i]] = strings.TrimSpace(cell)
-		}
-		var q any
-		if err := json.Unmarshal(templates[0], &q); err != nil {
+	defer r.Close()
+	for _, name := range names {
+		if columns[name], err = r.Index(name); err != nil {
 			return nil, err
 		}
-		body, err := json.Marshal(r.fill(q))
-		if err != nil {
-			return nil, err
+		for i, other := range r.Columns() { // Index prefers an exact match, but users do not see padding
+			if i != columns[name] && normalize.Trim(other) == name {
+				return nil, fmt.Errorf("column %q appears twice: rename one of them", name)
+			}
 		}
-		if r.lacks != "" {
-			return nil, fmt.Errorf("the question has %s, and the table only these columns: %s", r.lacks, strings.Join(head, "  "))
-		}
+	}
+	err = forEachRow(r, notes, func(row table.Row) error {
+		cell := func(name string) string { return normalize.Text(row.Cells[columns[name]]) }
+		body, err := json.Marshal(fillTemplate(template, cell))
 		list = append(list, body)
+		return errors.Join(row.Err, err)
+	})
+	if err == nil && len(list) == 0 {
+		err = errors.New("the table has no row below the names of its columns")
 	}
-	return list, nil
+	return list, err
 }
 
-type tableRow struct {
-	cells map[string]string // by {name}
-	lacks string            // a column that was looked for
-}
-
-// fill puts cells into the texts of a JSON value. A member that is an empty cell is left out.
-func (r *tableRow) fill(v any) any {
+// fillTemplate returns a copy of a JSON value with its placeholders replaced. It omits fields that become empty.
+func fillTemplate(v any, cell func(column string) string) any {
 	switch v := v.(type) {
 	case string:
-		return placeholder.ReplaceAllStringFunc(v, func(name string) string {
-			cell, has := r.cells[name]
-			if !has {
-				r.lacks = name
-			}
-			return cell
-		})
+		return placeholder.ReplaceAllStringFunc(v, func(p string) string { return cell(p[1 : len(p)-1]) })
 	case []any:
+		list := make([]any, len(v))
 		for i := range v {
-			v[i] = r.fill(v[i])
+			list[i] = fillTemplate(v[i], cell)
 		}
+		return list
 	case map[string]any:
-		for name, member := range v {
-			if v[name] = r.fill(member); v[name] == "" {
-				delete(v, name)
+		object := map[string]any{}
+		for name, field := range v {
+			if filled := fillTemplate(field, cell); filled != "" {
+				object[name] = filled
 			}
 		}
+		return object
 	}
 	return v
 }

@@ -100,16 +100,9 @@ key to what needs one. Exit code 4 says that the exchange was denied.`,
 func (f *nodeFlags) send(cmd *cobra.Command, c *client.Client, method, path, key string, body []byte) (answer []byte, denied bool, err error) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), askWithin)
 	defer cancel()
-	defer stillTrying(cmd, f.url)()
-	return c.Send(ctx, method, path, key, body)
-}
-
-// stillTrying tells whoever waits, after some seconds without an answer, that the command goes on
-// trying. The caller calls what it returns once there is one.
-func stillTrying(cmd *cobra.Command, node string) func() bool {
-	return time.AfterFunc(5*time.Second, func() {
-		fmt.Fprintf(cmd.ErrOrStderr(), "no answer from %s yet, tries for up to %s; Ctrl-C ends it\n", node, askWithin)
-	}).Stop
+	progress := newRetryProgress(cmd.ErrOrStderr())
+	defer progress.stop()
+	return progress.send(ctx, c, method, path, key, body)
 }
 
 // member returns one member of an answer, as a shell can use it.

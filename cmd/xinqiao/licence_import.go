@@ -1,11 +1,10 @@
 package main
 
 import (
-	"bytes"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -28,10 +27,11 @@ func newLicenceImport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import TABLE --item ITEM --type TYPE --config FILE",
 		Short: "Issue the licences of a table, and say of each row what became of it",
-		Long: `Issue many licences. TABLE is a CSV file in UTF-8, or - for standing input. Its first line
+		Long: `Issue many licences. TABLE is a CSV or .xlsx file, or - for standard input. Its header
 names the columns: subject, serial, and where there are any validFrom, validTo and replaces;
 every other column is a field of the catalogue's entry, by its name or its Chinese title. An
-empty cell is no value. Of a date in validTo the licence is valid until the end of that day.
+empty cell is no value. Of a date in validTo the licence is valid until the end of that day;
+长期 or 永久 means that it does not expire.
 
 Rows that conform are issued. Of every other the answer has the line, the field, what was
 expected and what to do: mend those and import the same table again. What was issued stays as
@@ -44,7 +44,7 @@ it is.`,
 	f.add(cmd)
 	cmd.Flags().StringVar(&f.item, "item", "", "the catalogue's item")
 	cmd.Flags().StringVar(&f.kind, "type", "", "证照类型代码: an organisation's code and three digits")
-	cmd.Flags().BoolVar(&f.check, "check", false, "say what is wrong with the rows, and issue none")
+	cmd.Flags().BoolVar(&f.check, "check", false, "report the rows that the import would refuse, and issue nothing")
 	mustRequire(cmd, "item")
 	mustRequire(cmd, "type")
 	return cmd
@@ -58,7 +58,11 @@ type importedRow struct {
 }
 
 func (f *licenceImport) run(cmd *cobra.Command, path string) error {
-	item, err := f.entry(cmd)
+	cfg, err := loadNode(f.config)
+	if err != nil {
+		return err
+	}
+	item, err := f.entry(cmd, cfg)
 	if err != nil {
 		return err
 	}
@@ -66,19 +70,17 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return err
 	}
-	rows, err := licenceTable(raw, item, f.kind)
+	rows, err := licenceTable{item, f.kind, cfg.Population}.read(raw, cmd.ErrOrStderr())
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
+	if err := importRows(rows, time.Now(), func(batch []importedRow) error { return f.issue(cmd, batch) }); err != nil {
+		return &hintError{err, "import the same table again: what was issued stays as it is"}
+	}
 	refused := 0
-	for some := range slices.Chunk(rows, importAtOnce) {
-		if err := f.issue(cmd, some); err != nil {
-			return &hintError{fmt.Errorf("line %d and what follows: %w", some[0].Line, err), "import the same table again: what was issued stays as it is"}
-		}
-		for _, row := range some {
-			if row.Refused != nil {
-				refused++
-			}
+	for _, row := range rows {
+		if row.Refused != nil {
+			refused++
 		}
 	}
 	if err := f.print(cmd, rows); err != nil {
@@ -92,6 +94,55 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 
 // importAtOnce bounds one message to the node, and how much of a table is unknown when it breaks off.
 const importAtOnce = 100
+
+// importRows sends the rows in batches and refuses those that conflict with an accepted row above them. The node
+// handles a batch concurrently, so rows with the same subject or serial number go into different batches.
+func importRows(rows []importedRow, now time.Time, send func([]importedRow) error) error {
+	bySubject, bySerial := map[exchange.Subject]*importedRow{}, map[string]*importedRow{}
+	for len(rows) > 0 {
+		n := 0
+		for ; n < min(len(rows), importAtOnce) && !slices.ContainsFunc(rows[:n], rows[n].overlaps); n++ {
+			if row := &rows[n]; row.Refused == nil {
+				row.Refused = licenceConflict(row.form, bySubject[row.form.Subject], bySerial[row.form.Serial], now)
+			}
+		}
+		if err := send(rows[:n]); err != nil {
+			return fmt.Errorf("line %d and what follows: %w", rows[0].Line, err)
+		}
+		for i := range n {
+			if row := &rows[i]; row.Refused == nil {
+				bySubject[row.form.Subject], bySerial[row.form.Serial] = row, row
+			}
+		}
+		rows = rows[n:]
+	}
+	return nil
+}
+
+func (r *importedRow) overlaps(above importedRow) bool {
+	return above.Refused == nil && (r.form.Subject == above.form.Subject || r.form.Serial == above.form.Serial)
+}
+
+// licenceConflict compares a form with the last accepted rows that have its subject and its serial number, if any.
+func licenceConflict(form exchange.LicenceForm, sameSubject, sameSerial *importedRow, now time.Time) *node.Refused {
+	if sameSubject != nil {
+		above := sameSubject.form
+		expired := !above.ValidTo.IsZero() && !now.Before(above.ValidTo)
+		nextVersion := form.Replaces != "" && form.Replaces != above.Replaces && form.Serial == above.Serial
+		switch {
+		case nextVersion || reflect.DeepEqual(form, above):
+			return nil
+		case !expired || form.Replaces != "":
+			return &node.Refused{Code: exchange.CodeLicence, Pointer: "/subject",
+				Msg: fmt.Sprintf("line %d has the same subject", sameSubject.Line), Hint: "keep one row per subject"}
+		}
+	}
+	if sameSerial != nil {
+		return &node.Refused{Code: exchange.CodeLicence, Pointer: "/serial",
+			Msg: fmt.Sprintf("line %d has the same serial number", sameSerial.Line), Hint: "choose an unused one"}
+	}
+	return nil
+}
 
 // issue has the node issue the rows that read.
 func (f *licenceImport) issue(cmd *cobra.Command, rows []importedRow) error {
@@ -117,11 +168,7 @@ func (f *licenceImport) issue(cmd *cobra.Command, rows []importedRow) error {
 }
 
 // entry returns this department's entry of the item.
-func (f *licenceImport) entry(cmd *cobra.Command) (exchange.CatalogueItem, error) {
-	cfg, err := loadNode(f.config)
-	if err != nil {
-		return exchange.CatalogueItem{}, err
-	}
+func (f *licenceImport) entry(cmd *cobra.Command, cfg node.Config) (exchange.CatalogueItem, error) {
 	from := standingReading{config: f.config}
 	s, err := withCatalogue(from.readFrom(cmd, cataloguePath))
 	if err != nil {
@@ -141,7 +188,7 @@ func (f *licenceImport) print(cmd *cobra.Command, rows []importedRow) error {
 		for _, r := range rows {
 			switch {
 			case r.Refused != nil:
-				fmt.Fprintf(w, "%d\trefused\t%s. %s\n", r.Line, r.Refused.Msg, r.Refused.Hint)
+				fmt.Fprintf(w, "%d\trefused\t%s. %s\n", r.Line, strings.Map(quiet, r.Refused.Msg), r.Refused.Hint)
 			case r.Licence != nil:
 				fmt.Fprintf(w, "%d\tissued\t%s\n", r.Line, r.Licence.ID)
 			default:
@@ -149,103 +196,4 @@ func (f *licenceImport) print(cmd *cobra.Command, rows []importedRow) error {
 			}
 		}
 	})
-}
-
-// licenceTable reads the rows of a table as forms. A row that does not read is refused by itself.
-func licenceTable(raw []byte, item exchange.CatalogueItem, kind string) (rows []importedRow, err error) {
-	table := csv.NewReader(bytes.NewReader(raw))
-	head, err := table.Read()
-	if err != nil {
-		return nil, fmt.Errorf("the line that names the columns: %w", err)
-	}
-	columns := make([]exchange.Field, len(head))
-	for i, name := range head {
-		if columns[i], err = licenceColumn(strings.TrimSpace(name), item); err != nil {
-			return nil, err
-		}
-		if slices.Contains(columns[:i], columns[i]) {
-			return nil, fmt.Errorf("two columns are %s", name)
-		}
-	}
-	for _, name := range []exchange.Field{"=subject", "=serial"} {
-		if !slices.Contains(columns, name) {
-			return nil, fmt.Errorf("no column is called %s", name[1:])
-		}
-	}
-	for {
-		cells, err := table.Read()
-		if errors.Is(err, io.EOF) {
-			return rows, nil
-		}
-		if err != nil && !errors.Is(err, csv.ErrFieldCount) {
-			return nil, err // with the line
-		}
-		row := importedRow{form: exchange.LicenceForm{Item: item.Item, Type: kind, Subject: exchange.Subject{Kind: item.About[0]}}}
-		row.Line, _ = table.FieldPos(0)
-		if err != nil {
-			row.Refused = &node.Refused{Code: exchange.CodeField, Msg: fmt.Sprintf("the row has %d cells and the first line %d", len(cells), len(head)), Hint: "put a cell with a comma into quotes"}
-			cells = nil
-		}
-		for i, cell := range cells {
-			if !fillIn(&row.form, columns[i], strings.TrimSpace(cell), item) {
-				row.Refused = &node.Refused{Code: exchange.CodeField, Pointer: "/" + head[i], Msg: head[i] + " is no date", Hint: "write it as 2027-12-31"}
-			}
-		}
-		rows = append(rows, row)
-	}
-}
-
-// licenceColumn returns what a column is about. What belongs to the licence itself begins with
-// "=", as no field does.
-func licenceColumn(name string, item exchange.CatalogueItem) (exchange.Field, error) {
-	if slices.Contains([]string{"subject", "serial", "validFrom", "validTo", "replaces"}, name) {
-		return exchange.Field("=" + name), nil
-	}
-	var known []string
-	for _, f := range item.Fields {
-		if f.Name == exchange.ECertField || f.Type == exchange.PartType {
-			continue
-		}
-		if string(f.Name) == name || f.Title == name {
-			return f.Name, nil
-		}
-		known = append(known, string(f.Name))
-	}
-	return "", &hintError{fmt.Errorf("column %s is no field of %s", visible(name), item.Item), "take it out, or give it one of the names " + strings.Join(known, ", ")}
-}
-
-// fillIn reports whether the cell reads.
-func fillIn(form *exchange.LicenceForm, column exchange.Field, cell string, item exchange.CatalogueItem) (ok bool) {
-	ok = true
-	switch column {
-	case "=subject":
-		form.Subject.ID = cell
-		person := exchange.Subject{Kind: exchange.Person, ID: cell}
-		if len(item.About) > 1 && person.Check(exchange.Real) != nil && person.Check(exchange.Synthetic) != nil {
-			form.Subject.Kind = exchange.Organisation
-		}
-	case "=serial":
-		form.Serial = cell
-	case "=replaces":
-		form.Replaces = cell
-	case "=validFrom":
-		form.ValidFrom, ok = dayOrTime(cell, 0)
-	case "=validTo":
-		form.ValidTo, ok = dayOrTime(cell, 1)
-	default:
-		form.Fields = append(form.Fields, exchange.LicenceField{Field: column, Value: cell})
-	}
-	return ok
-}
-
-// dayOrTime reads a time, or a day of China as its beginning, so many days later.
-func dayOrTime(cell string, later int) (time.Time, bool) {
-	if cell == "" {
-		return time.Time{}, true
-	}
-	if day, err := time.ParseInLocation(time.DateOnly, cell, exchange.Zone()); err == nil {
-		return day.AddDate(0, 0, later).UTC(), true
-	}
-	t, err := time.Parse(time.RFC3339, cell)
-	return t, err == nil
 }

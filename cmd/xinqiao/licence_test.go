@@ -68,7 +68,7 @@ func importsLicences(t *testing.T, c *demo.Cluster) {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "certificates.csv")
 	good := "\ufeffsubject,serial,validTo,户主姓名,household_size,monthly_amount\r\n" + demo.Widow().ID + ",W1,2027-12-31,\"某,某\",1,1450\r\n"
-	bad := demo.Unmarried().ID + ",W2,2027/12/31,某某,1,1450\r\n" + demo.Husband().ID + ",W3,,某某,一,\"1,450\"\r\n" + "9.9E+17,W4,,某某,1,1450\r\n" + demo.Wife().ID + ",W5\r\n"
+	bad := demo.Unmarried().ID + ",W2,03/04/2027,某某,1,1450\r\n" + demo.Husband().ID + ",W3,,某某,一,\"1,45\"\r\n" + "9.9E+17,W4,,某某,1,1450\r\n" + demo.Wife().ID + ",W5\r\n"
 	run := func(want int, flags ...string) (rows []importedRow) {
 		t.Helper()
 		code, out := exits(t, "xinqiao", append([]string{"licence", "import", name, "--item", string(demo.AssistanceCertificate), "--type", "11990100MB1A000221001",
@@ -100,5 +100,19 @@ func importsLicences(t *testing.T, c *demo.Cluster) {
 	writeFile(t, name, good+demo.Husband().ID+",W3,,某某,1,1450\r\n")
 	if again := run(0); len(again) != 2 || again[0].Licence.ID != rows[0].Licence.ID || again[1].Licence == nil {
 		t.Errorf("imported again: %+v", again)
+	}
+
+	// Conflicts with issued licences and within the file: the check and the import refuse the same rows.
+	const rest = ",,某某,1,1450\n"
+	writeFile(t, name, good+demo.Husband().ID+",W6"+rest+"990102197101010011,W3"+rest+
+		"99010219900101001x,W7"+rest+"99010219900101001X,W8"+rest+"990102197201010011,W7"+rest)
+	for _, flags := range [][]string{{"--check"}, nil} {
+		if got := refusals(run(exitFailed, flags...)); got != "3/subject 4/serial 6/subject 7/serial" {
+			t.Errorf("%v refuses %s", flags, got)
+		}
+	}
+	for _, serial := range []string{"W9", "W10"} { // the second would be refused if the first check had issued
+		writeFile(t, name, good+"990102197301010011,"+serial+rest)
+		run(0, "--check")
 	}
 }

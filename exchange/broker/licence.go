@@ -119,6 +119,13 @@ func (b *Broker) licenceName(id exchange.ECertID) ([]byte, error) {
 // IssueLicence issues an electronic licence of this department, or the next version of one.
 // To issue the same again gives the same licence.
 func (b *Broker) IssueLicence(ctx context.Context, system string, f exchange.LicenceForm) (exchange.Licence, error) {
+	return issueLicence(ctx, b, system, f, false)
+}
+
+// issueLicence serves IssueLicence and CheckLicence, so that both refuse the same forms. A dry run returns before
+// the first write.
+func issueLicence(ctx context.Context, b *Broker, system string, f exchange.LicenceForm, dryRun bool) (
+	exchange.Licence, error) {
 	var none exchange.Licence
 	if err := f.Check(b.cfg.Population); err != nil {
 		return none, err
@@ -156,7 +163,7 @@ func (b *Broker) IssueLicence(ctx context.Context, system string, f exchange.Lic
 			}
 		}
 		before := l.Files
-		if l, err = b.newLicence(l, known, f, item); err != nil {
+		if l, err = b.newLicence(l, known, f, item); err != nil || dryRun {
 			return none, err
 		}
 		l.Form = form
@@ -165,6 +172,9 @@ func (b *Broker) IssueLicence(ctx context.Context, system string, f exchange.Lic
 		}
 		b.cfg.Crash("licence-before-vault")
 	}
+	if dryRun {
+		return none, nil
+	}
 	if l, err = b.settle(ctx, key); err != nil {
 		return none, err
 	}
@@ -172,12 +182,9 @@ func (b *Broker) IssueLicence(ctx context.Context, system string, f exchange.Lic
 	return b.shownLicence(ctx, l)
 }
 
-// CheckLicence reports what would keep a licence from being issued for what the form itself says.
+// CheckLicence returns the error with which IssueLicence would refuse the form now. It changes nothing.
 func (b *Broker) CheckLicence(ctx context.Context, f exchange.LicenceForm) error {
-	if err := f.Check(b.cfg.Population); err != nil {
-		return err
-	}
-	_, err := b.licensed(ctx, f)
+	_, err := issueLicence(ctx, b, "", f, true)
 	return err
 }
 

@@ -48,6 +48,8 @@ type Client struct {
 	later bool // does not wait for what is answered later
 	wait  func(ctx context.Context, d time.Duration) error
 	err   *exchange.Error // what is wrong with the arguments of New
+
+	onRetry func(exchange.Error)
 }
 
 // New returns a client of the node at baseURL ("https://node.example:8443"). ca
@@ -132,6 +134,14 @@ func (c *Client) Later() *Client {
 func (c *Client) In(lang string) *Client {
 	other := *c
 	other.lang = lang
+	return &other
+}
+
+// OnRetry returns a copy that calls fn with the error of each attempt that it is going to repeat. fn runs on the
+// goroutine that made the call.
+func (c *Client) OnRetry(fn func(exchange.Error)) *Client {
+	other := *c
+	other.onRetry = fn
 	return &other
 }
 

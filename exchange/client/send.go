@@ -81,6 +81,9 @@ func (c *Client) do(ctx context.Context, in call) (attempt, error) {
 		if !a.again || !c.retry || c.later && a.status == http.StatusAccepted {
 			return a, a.failure(nil)
 		}
+		if c.onRetry != nil && a.err != nil {
+			c.onRetry(*a.err)
+		}
 		delay := a.after
 		if delay <= 0 {
 			delay = backoff

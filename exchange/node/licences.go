@@ -98,8 +98,10 @@ func (n *Node) LicenseAll(ctx context.Context, in LicenceRows) ([]LicenceRow, er
 
 func (n *Node) licenseRow(ctx context.Context, f exchange.LicenceForm, check bool) LicenceRow {
 	var l exchange.Licence
-	err := n.broker.CheckLicence(ctx, f)
-	if err == nil && !check {
+	var err error
+	if check {
+		err = n.broker.CheckLicence(ctx, f)
+	} else {
 		l, err = n.broker.IssueLicence(ctx, byHand, f)
 	}
 	switch {

@@ -19,6 +19,9 @@ const (
 // ErrSheets reports a workbook with data on several sheets when Options.Sheet is empty.
 var ErrSheets = errors.New("several sheets contain data")
 
+// ErrNoColumn is wrapped by the error of Index for a missing column.
+var ErrNoColumn = errors.New("missing from the header")
+
 // Options overrides what Open would otherwise detect.
 type Options struct {
 	Encoding string   // "utf-8", "utf-16" or "gb18030"; empty detects it. Workbooks ignore it.
@@ -94,7 +97,7 @@ func (r *Reader) Index(name string) (int, error) {
 	}
 	i := slices.Index(names, key)
 	if i < 0 {
-		return 0, fmt.Errorf("line %d: column %q is missing from the header", r.header.line, name)
+		return 0, fmt.Errorf("line %d: column %q is %w", r.header.line, name, ErrNoColumn)
 	}
 	if j := slices.Index(names[i+1:], key); j >= 0 {
 		return 0, fmt.Errorf("line %d: column %q appears twice (columns %d and %d): rename one of them",

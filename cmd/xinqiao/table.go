@@ -1,0 +1,50 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange/table"
+)
+
+// readTable reads a file, or standard input for "-". openTable rejects it if it is too large.
+func readTable(cmd *cobra.Command, path string) ([]byte, error) {
+	in, err := openInput(cmd, path)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	return io.ReadAll(io.LimitReader(in, table.MaxSize+1))
+}
+
+// openTable opens a table for a command that has no sheet setting.
+func openTable(data []byte, columns []string) (*table.Reader, error) {
+	r, err := table.Open(data, table.Options{Columns: columns})
+	if errors.Is(err, table.ErrSheets) {
+		return nil, &hintError{table.ErrSheets, "put all rows on one sheet, or save the sheet you need as its own file"}
+	}
+	return r, err
+}
+
+// forEachRow calls fn with each data row, then reports skipped rows to notes.
+func forEachRow(r *table.Reader, notes io.Writer, fn func(table.Row) error) error {
+	for {
+		row, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err == nil {
+			err = fn(row)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if n := r.Skipped(); n > 0 {
+		fmt.Fprintf(notes, "title, repeated header and totals rows skipped: %d\n", n)
+	}
+	return nil
+}
