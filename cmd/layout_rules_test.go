@@ -35,7 +35,7 @@ func house() houseRules {
 			"github.com/fxamacker/cbor":     {"crypto/canon"},
 			"golang.org/x/crypto":           {"crypto/gm", "crypto/cert", "crypto/channel", "crypto/keyring"},
 			"github.com/cedar-policy":       {"policy/rule"},
-			"github.com/goccy/go-yaml":      {"policy/profile", "policy/rule", "exchange/api", "exchange/node", "exchange/source", "exchange/demo"},
+			"github.com/goccy/go-yaml":      {"policy/profile", "policy/rule", "exchange/api", "exchange/node", "exchange/source", "exchange/demo", "cmd/xinqiao/internal/itemdraft"},
 			"github.com/google/uuid":        {"ledger"},
 			"github.com/prometheus":         {"exchange/node"},
 			"github.com/spf13/cobra":        {"cmd/xinqiao"},
@@ -49,7 +49,7 @@ func house() houseRules {
 			"math/rand":                     {"exchange/demo"},
 			"math/rand/v2":                  {"exchange/client", "exchange/demo", "exchange/loopback", "ledger/bench"}, // jitter, and what to prove; no secret is drawn from it
 			"testing":                       {"crypto/canon/golden"},
-			"os":                            {"crypto/canon/golden", "crypto/keyring", "exchange/source", "exchange/node", "exchange/demo", "ledger/archive", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify"},
+			"os":                            {"crypto/canon/golden", "crypto/keyring", "exchange/source", "exchange/node", "exchange/demo", "ledger/archive", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify", "cmd/xinqiao/internal/itemdraft"},
 			"os/exec":                       {"exchange/demo", "cmd/xinqiao"},
 			"database/sql":                  {"exchange/source"},
 			"github.com/jackc/pgx":          {"exchange/source"},
@@ -154,11 +154,15 @@ func allowedImports() map[string][]string {
 		// Measures whole exchanges, over the demo's processes.
 		"exchange/bench": {"crypto/cert", "crypto/channel", "crypto/gm", "exchange", "exchange/client", "exchange/demo", "ledger/bench"},
 		"cmd/xinqiao": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/httpsig", "crypto/keyring", "exchange", "exchange/bench", "exchange/client",
-			"exchange/table",
+			"cmd/xinqiao/internal/itemdraft", "exchange/table",
 			"exchange/demo", "exchange/node", "ledger", "ledger/archive", "ledger/audit", "ledger/bench", "ledger/checkpoint", "ledger/verify", "policy", "policy/authority", "policy/calendar", "policy/catalogue", "policy/profile", "policy/rule",
 			"exchange/normalize",
 			"exchange/source"},
 		"cmd/xqverify": {"crypto/gm", "exchange", "exchange/rejudge", "ledger/verify", "policy", "policy/profile"},
 		"cmd":          {},
+
+		// The logic of single commands.
+		"cmd/xinqiao/internal/itemdraft": {"crypto/gm", "exchange", "exchange/node", "exchange/normalize", "exchange/source",
+			"exchange/table", "policy", "policy/authority", "policy/rule"},
 	}
 }

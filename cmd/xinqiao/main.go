@@ -56,7 +56,7 @@ Exit codes: 0 done, 1 failed, 2 usage, 3 verification failed, 4 denied (xinqiao 
 		PersistentPreRunE: usageFlags,
 	}
 	root.SetFlagErrorFunc(usageError)
-	root.AddCommand(newExitCodes(), newAdminCommand(), newAskCommand(), newBackupCommand(), newBenchCommand(), newCallCommand(), newCatalogueCommand(), newConsentCommand(), newCopyCommand(), newCorrectionCommand(), newDemoCommand(), newSandboxCommand(), newDisposalCommand(), newDoctorCommand(), newDutyCommand(), newEmergencyCommand(), newGenesisCommand(), newInitCommand(), newJoinCommand(), newKeyringCommand(), newServeCommand(), newShareCommand(), newLedgerCommand(), newLicenceCommand(), newLoginCommand(), newMemberCommand(), newNoticeCommand(), newPolicyCommand(), newRosterCommand(),
+	root.AddCommand(newExitCodes(), newAdminCommand(), newAskCommand(), newBackupCommand(), newBenchCommand(), newCallCommand(), newCatalogueCommand(), newConsentCommand(), newCopyCommand(), newCorrectionCommand(), newDemoCommand(), newSandboxCommand(), newDisposalCommand(), newDoctorCommand(), newDutyCommand(), newEmergencyCommand(), newGenesisCommand(), newInitCommand(), newItemCommand(), newJoinCommand(), newKeyringCommand(), newServeCommand(), newShareCommand(), newLedgerCommand(), newLicenceCommand(), newLoginCommand(), newMemberCommand(), newNoticeCommand(), newPolicyCommand(), newRosterCommand(),
 		newPKICommand(), newRecoverCommand(), newRejoinCommand(), newRenewCommand(), newRestoreCommand(), newSMCommand(), newSourceCommand(), newSystemCommand(), newTrustCommand())
 	helpful(root)
 	completable(root)

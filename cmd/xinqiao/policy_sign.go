@@ -65,14 +65,18 @@ func (f *policyFlags) publish(cmd *cobra.Command, what, path string) error {
 	case f.output == "json":
 		return printJSON(cmd.OutOrStdout(), list)
 	}
+	printPublished(cmd.OutOrStdout(), list)
+	return nil
+}
+
+func printPublished(w io.Writer, list []node.Published) {
 	for _, p := range list {
 		state := "in force already"
 		if p.Changed {
 			state = "in force now, on every node"
 		}
-		fmt.Fprintf(cmd.OutOrStdout(), "%s version %d: %s\n", p.Kind, p.Version, state)
+		fmt.Fprintf(w, "%s version %d: %s\n", p.Kind, p.Version, state)
 	}
-	return nil
 }
 
 func newPolicySign(f *policyFlags) *cobra.Command {

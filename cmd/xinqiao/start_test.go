@@ -33,8 +33,19 @@ func TestStart(t *testing.T) {
 	}
 	script := "set -e -o pipefail\n" + shellBlocks(steps+page("UNITS.md")+page("SYSTEMS.md")+end)
 	script = strings.ReplaceAll(script, "127.0.0.", fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256)))
+	// With one signature, publishing must fail and leave the catalogue to the tutorial's own publish command.
+	const secondSignature = "xinqiao policy sign --config minzheng/node.yaml --keyring people/minzheng-security.xq"
+	script = strings.Replace(script, secondSignature,
+		"! xinqiao item publish --config minzheng/node.yaml\n"+secondSignature, 1)
 	home := t.TempDir()
 	if err := os.Symlink(filepath.Dir(bin(t, "xinqiao")), filepath.Join(home, "bin")); err != nil { // as make demo leaves it
+		t.Fatal(err)
+	}
+	deploy, err := filepath.Abs("../../deploy")
+	if err == nil {
+		err = os.Symlink(deploy, filepath.Join(home, "deploy"))
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 	said, err := os.Create(filepath.Join(home, "said"))
@@ -64,8 +75,15 @@ func TestStart(t *testing.T) {
 		t.Fatalf("%v:\n%s", err, log)
 	}
 
+	for _, want := range []string{"rows 3, repaired 2, quarantined 0", "do not have two signatures",
+		"catalogue: new: [civil/marriage-record]", "decision: made again"} {
+		if !strings.Contains(string(log), want) {
+			t.Errorf("the output lacks %q:\n%s", want, log)
+		}
+	}
 	trial := filepath.Join(home, "xinqiao-trial")
-	for name, want := range map[string]string{"answer.json": "allowed 已婚", "denied.json": "denied", "town-answer.json": "allowed 已婚", "town-denied.json": "denied"} {
+	for name, want := range map[string]string{"answer.json": "allowed 已婚", "denied.json": "denied",
+		"second-answer.json": "allowed 2017-05-20", "town-answer.json": "allowed 已婚", "town-denied.json": "denied"} {
 		b, err := os.ReadFile(filepath.Join(trial, name))
 		if err != nil {
 			t.Fatal(err)

@@ -1,0 +1,110 @@
+package itemdraft
+
+import (
+	"regexp"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
+)
+
+const (
+	sampleRows = 10_000 // values per column from which its type is inferred
+	maxCodes   = 64     // the longest list of values that a catalogue allows
+)
+
+var (
+	shortCode     = regexp.MustCompile(`^(\d\d?|[A-Z])$`)
+	serialDigits  = regexp.MustCompile(`^(0\d+|\d{11,})$`)
+	quantityTitle = regexp.MustCompile(`(?i)(数|量|额|价|费|龄|面积|收入|工资|年限|人口|序号|(^|[_ ])(amount|count|size|age))([(（].*)?$`)
+	codeTitle     = regexp.MustCompile(`(?i)(号|码|电话|邮编|(^|[_ ])(id|no|code|phone))$`)
+)
+
+// column is what the data shows about one column.
+type column struct {
+	name   string          // as in the header
+	values map[string]bool // up to maxCodes+1 distinct values
+
+	filled, persons, creditCodes, orgCodes, dates, numbers, shortCodes, serials int
+	ambiguousDate                                                               bool
+}
+
+func newColumns(names []string) []*column {
+	columns := make([]*column, len(names))
+	for i, name := range names {
+		columns[i] = &column{name: name, values: map[string]bool{}}
+	}
+	return columns
+}
+
+// title is the column's name on one line.
+func (c *column) title() string { return strings.Join(strings.Fields(normalize.Trim(c.name)), " ") }
+
+func (c *column) observe(cell string, p exchange.Population) {
+	if cell = normalize.Text(cell); cell != "" && len(c.values) <= maxCodes {
+		c.values[cell] = true
+	}
+	if c.filled >= sampleRows {
+		return
+	}
+	number, numberErr := normalize.Number(cell)
+	date, dateErr := normalize.Format{}.Date(cell)
+	if numberErr == nil && number == "" || numberErr != nil && dateErr == nil && date == "" {
+		return // a marker for no value says nothing about the type
+	}
+	if dateErr != nil {
+		date, _ = normalize.Format{DateOrder: normalize.DayFirst}.Date(cell)
+		c.ambiguousDate = c.ambiguousDate || date != ""
+	}
+	count := func(counter *int, matches bool) {
+		if matches {
+			*counter++
+		}
+	}
+	c.filled++
+	person := normalize.ParseID(exchange.Person, cell, p).State == normalize.Valid
+	org := normalize.ParseID(exchange.Organisation, cell, p)
+	count(&c.persons, person)
+	count(&c.orgCodes, !person && org.State == normalize.Valid)
+	count(&c.creditCodes, !person && org.State == normalize.Valid && len(org.Key) == 18)
+	count(&c.dates, date != "")
+	count(&c.numbers, numberErr == nil)
+	count(&c.shortCodes, shortCode.MatchString(cell))
+	count(&c.serials, serialDigits.MatchString(cell))
+}
+
+// mostly tolerates a few bad cells, which the source check then reports.
+func (c *column) mostly(n int) bool { return n > 0 && 4*n >= 3*c.filled }
+
+// identifies reports whether the column could be the subject's. One valid identifier is enough: a damaged column
+// must not lose to an intact column about somebody else.
+func (c *column) identifies() bool { return c.persons+c.creditCodes > 0 || c.mostly(c.orgCodes) }
+
+func (c *column) kind() exchange.SubjectKind {
+	if c.orgCodes > c.persons {
+		return exchange.Organisation
+	}
+	return exchange.Person
+}
+
+// coded reports whether the values look like codes whose meaning only the owner knows.
+func (c *column) coded() bool {
+	return c.mostly(c.shortCodes) && len(c.values) <= maxCodes && !quantityTitle.MatchString(c.title())
+}
+
+func (c *column) fieldType() string {
+	quantity := quantityTitle.MatchString(c.title())
+	switch {
+	case quantity && c.mostly(c.numbers):
+		return "number"
+	case c.coded(), c.mostly(c.persons + c.creditCodes), codeTitle.MatchString(c.title()):
+		return "code"
+	case c.mostly(c.dates):
+		return "date"
+	case c.mostly(c.numbers) && c.serials > 0: // as a number it would lose its leading zeros
+		return "code"
+	case c.mostly(c.numbers):
+		return "number"
+	}
+	return "text"
+}

@@ -1,0 +1,154 @@
+package itemdraft
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"xinqiao/policy/authority"
+)
+
+// Question is something that Add may need to know. The word in backquotes in Help names the flag's value.
+type Question struct{ Flag, Help string }
+
+// Questions lists the questions in the order in which they are asked.
+func Questions() []Question {
+	return []Question{
+		{"subject", "the `column` that identifies whom a row is about"},
+		{"field", "the `columns` to put in the catalogue, each as COLUMN or field_name=COLUMN"},
+		{"codes", "the `meanings` of a field's codes, as FIELD:1=男,2=女; or FIELD:keep, or FIELD:number"},
+		{"date-order", "the `order` of day and month in dates such as 03/04/2017"},
+		{"allow", "the `fields` that the rule permits, each as FIELD or FIELD:MODE (exists, compare, mask, value)"},
+		{"to", "the `departments` that may request the item"},
+		{"purpose", "the permitted `purposes`"},
+		{"matter", "the permitted `matters`"},
+		{"role", "the `roles` that may request the item"},
+		{"basis", "the accepted legal `bases`"},
+		{"statute", "the `statute` and article that create the statutory duty"},
+		{"title", "the item's Chinese `title` (名称)"},
+		{"class", "your `classification` of the data (分类)"},
+		{"updated", "the update `frequency` (更新频率)"},
+		{"grade", "the data's `grade` (分级)"},
+		{"sensitive", "the `fields` with sensitive personal information, each as FIELD:CATEGORY; or none"},
+		{"privacy-assessment", "the `number` of the privacy impact assessment (个人信息保护影响评估)"},
+		{"privacy-report", "the `file` with the privacy impact assessment; only its hash is recorded"},
+		{"risk-assessment", "the `number` of the risk assessment of important data (风险评估)"},
+		{"risk-report", "the `file` with the risk assessment; only its hash is recorded"},
+		{"approval", "the `number` of the document by which the head of the department approved publication"},
+		{"secrets", "`none` declares that the data was examined and has no state or work secret (非涉密声明)"},
+	}
+}
+
+// InputError lists every missing or invalid answer.
+type InputError struct{ Problems []string }
+
+// Error returns one problem per line.
+func (e *InputError) Error() string {
+	return "missing or invalid input; nothing was written:\n  " + strings.Join(e.Problems, "\n  ")
+}
+
+// interview takes answers from flags or prompts. Without a prompt it collects problems and continues.
+type interview struct {
+	answers  map[string][]string
+	prompt   func(string) (string, error)
+	problems []string
+	aborted  error
+}
+
+func (v *interview) err() error {
+	if v.aborted == nil && v.problems != nil {
+		return &InputError{v.problems}
+	}
+	return v.aborted
+}
+
+func (v *interview) given(flag string) bool { return len(v.answers[flag]) > 0 }
+
+// ask passes the answer to a question to accept. Repeated flags are joined with commas.
+func (v *interview) ask(flag, choices string, accept func(string) error) {
+	all := Questions()
+	help := all[slices.IndexFunc(all, func(q Question) bool { return q.Flag == flag })].Help
+	if choices != "" {
+		help += "\n      " + choices
+	}
+	v.resolve("--"+flag, strings.ReplaceAll(help, "`", ""), strings.Join(v.answers[flag], ","), accept)
+}
+
+// resolve prompts until accept takes an answer, starting with the one given.
+func (v *interview) resolve(label, help, answer string, accept func(string) error) {
+	for v.aborted == nil {
+		question := label + ": " + help
+		if answer = strings.TrimSpace(answer); answer != "" {
+			err := accept(answer)
+			if err == nil {
+				return
+			}
+			question = fmt.Sprintf("%s: %v\n      expected: %s", label, err, help)
+		}
+		if v.prompt == nil {
+			v.problems = append(v.problems, question)
+			return
+		}
+		answer, v.aborted = v.prompt(question)
+	}
+}
+
+func (v *interview) text(flag string) (text string) {
+	v.ask(flag, "", func(answer string) error {
+		text = answer
+		if !authority.Printable(answer) {
+			return errors.New("write one line of printable text")
+		}
+		return nil
+	})
+	return text
+}
+
+func (v *interview) oneOf(flag string, choices ...string) (choice string) {
+	v.ask(flag, "one of: "+strings.Join(choices, ", "), func(answer string) error {
+		choice = answer
+		return checkChoices(choices, answer)
+	})
+	return choice
+}
+
+// someOf does not ask if there is only one choice.
+func (v *interview) someOf(flag string, choices []string) (chosen []string) {
+	if len(choices) == 1 && !v.given(flag) {
+		return choices
+	}
+	v.ask(flag, "one or more of: "+strings.Join(choices, ", "), func(answer string) error {
+		chosen = splitList(answer)
+		return checkChoices(choices, chosen...)
+	})
+	return chosen
+}
+
+func checkChoices(choices []string, answers ...string) error {
+	for _, answer := range answers {
+		if !slices.Contains(choices, answer) {
+			return fmt.Errorf("%q is not one of the choices", answer)
+		}
+	}
+	return nil
+}
+
+// splitList splits at commas of either width and drops repeats. The result is never empty.
+func splitList(answer string) (list []string) {
+	for part := range strings.SplitSeq(strings.Trim(strings.ReplaceAll(answer, "，", ","), ", "), ",") {
+		if part = strings.TrimSpace(part); !slices.Contains(list, part) {
+			list = append(list, part)
+		}
+	}
+	return list
+}
+
+// cutColon splits at the first colon of either width.
+func cutColon(s string) (before, after string) {
+	i := strings.IndexAny(s, ":：")
+	if i < 0 {
+		return s, ""
+	}
+	return strings.TrimSpace(s[:i]), strings.TrimLeft(s[i:], ":： ")
+}

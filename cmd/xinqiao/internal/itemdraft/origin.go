@@ -1,0 +1,70 @@
+package itemdraft
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+
+	"xinqiao/exchange/source"
+)
+
+// origin is an export or a database query.
+type origin interface {
+	// format is the catalogue's name for this kind of data.
+	format() string
+	// location says where the item's mapping belongs in the configuration.
+	location() location
+	// mapping returns the keys that select the columns.
+	mapping(subject *column, fields []*field) mapping
+	// files returns the files to create beside the drafts.
+	files() []file
+	// stage narrows a loaded source to the new item and makes it readable, using the scratch directory dir.
+	stage(c source.Config, dir string) error
+}
+
+// location is the path sources.SOURCE.KIND.LIST in the configuration.
+type location struct {
+	source, kind, list string
+	settings           mapping // of a source that has to be created; otherwise nil
+}
+
+// insertMapping adds the item to the text of the node's configuration.
+func (d *draft) insertMapping(config []byte) ([]byte, error) {
+	item := append(mapping{{"about", string(d.subject.kind())}}, d.origin.mapping(d.subject, d.fields)...)
+	var coded mapping
+	for _, f := range d.fields {
+		var codes mapping
+		for _, code := range slices.Sorted(maps.Keys(f.codes)) {
+			codes = append(codes, pair{code, f.codes[code]})
+		}
+		if codes != nil {
+			coded = append(coded, pair{string(f.Name), codes})
+		}
+	}
+	if coded != nil {
+		item = append(item, pair{"codes", coded})
+	}
+	item = item.with("date_order", d.dateOrder)
+	at := d.origin.location()
+	if at.settings == nil {
+		return insertYAML(config, []string{"sources", at.source, at.kind, at.list, string(d.Item)}, item)
+	}
+	settings := slices.Concat(at.settings, mapping{{at.list, mapping{{string(d.Item), item}}}})
+	return insertYAML(config, []string{"sources", at.source}, mapping{{at.kind, settings}})
+}
+
+func unusedSourceName(sources map[string]source.Config, base string) string {
+	for name, n := base, 2; ; n++ {
+		if _, taken := sources[name]; !taken {
+			return name
+		}
+		name = fmt.Sprint(base, "-", n)
+	}
+}
+
+func sameFile(a, b string) bool {
+	x, errX := os.Stat(a)
+	y, errY := os.Stat(b)
+	return errX == nil && errY == nil && os.SameFile(x, y)
+}

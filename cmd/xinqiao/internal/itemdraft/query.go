@@ -1,0 +1,105 @@
+package itemdraft
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/source"
+)
+
+// subjectAlias is the name that a source's query must give to the subject's column.
+const subjectAlias = "subject_id"
+
+// query is an item's data in a database.
+type query struct {
+	item             exchange.Item
+	at               location
+	sql, urlFile     string
+	quote, parameter string // of the SQL dialect
+}
+
+func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
+	q := &query{item: r.Item, sql: strings.Trim(r.Query, "; \t\r\n"), quote: "`", parameter: "?"}
+	if err := q.locate(r); err != nil {
+		return nil, nil, err
+	}
+	url, err := os.ReadFile(q.urlFile)
+	if err != nil {
+		return nil, nil, err
+	}
+	if scheme, _, _ := strings.Cut(string(url), ":"); strings.Contains(strings.ToLower(scheme), "postgres") {
+		q.quote, q.parameter = `"`, "$1"
+	}
+	names, rows, err := (&source.Database{URLFile: q.urlFile}).Sample(ctx, q.sql, sampleRows)
+	if err != nil {
+		return nil, nil, fmt.Errorf("run --query (one SELECT of all rows, without parameters): %w", err)
+	}
+	columns := newColumns(names)
+	for _, row := range rows {
+		for i, c := range columns {
+			c.observe(row[i], r.Config.Population)
+		}
+	}
+	return q, columns, nil
+}
+
+// locate picks the configured database with the URL file, or the only one, or a new one.
+func (q *query) locate(r Request) error {
+	q.at = location{kind: "database", list: "queries"}
+	matches := 0
+	for _, name := range slices.Sorted(maps.Keys(r.Config.Sources)) {
+		if db := r.Config.Sources[name].Database; db != nil && (r.URLFile == "" || sameFile(db.URLFile, r.URLFile)) {
+			q.at.source, q.urlFile, matches = name, db.URLFile, matches+1
+		}
+	}
+	if r.URLFile == "" && matches != 1 {
+		return &InputError{[]string{"--url-file: the file with the database's URL, as postgres://ROLE:PASSWORD@HOST/NAME"}}
+	}
+	if matches > 0 {
+		return nil
+	}
+	path, pathErr := filepath.Abs(r.URLFile)
+	base, baseErr := filepath.Abs(filepath.Dir(r.ConfigPath))
+	if rel, err := filepath.Rel(base, path); err == nil && filepath.IsLocal(rel) {
+		path = rel
+	}
+	q.urlFile = r.URLFile
+	q.at.source, q.at.settings = unusedSourceName(r.Config.Sources, "database"), mapping{{"url_file", path}}
+	return errors.Join(pathErr, baseErr)
+}
+
+func (q *query) format() string     { return "database" }
+func (q *query) location() location { return q.at }
+func (q *query) files() []file      { return nil }
+
+// mapping uses the user's query as a subquery, so it need not be parsed. Both databases push the condition into a
+// simple subquery and use its indexes.
+func (q *query) mapping(subject *column, fields []*field) mapping {
+	list := []string{q.identifier(subject.name) + " AS " + subjectAlias}
+	for _, f := range fields {
+		list = append(list, q.identifier(f.column.name)+" AS "+q.identifier(string(f.Name)))
+	}
+	inner := q.sql
+	if strings.Contains(inner, "--") || strings.Contains(inner, "#") {
+		inner += "\n" // ends a comment
+	}
+	scan := fmt.Sprintf("SELECT %s FROM (%s) AS q", strings.Join(list, ", "), inner)
+	return mapping{{"sql", scan + " WHERE q." + q.identifier(subject.name) + " = " + q.parameter}, {"scan", scan}}
+}
+
+func (q *query) identifier(name string) string {
+	return q.quote + strings.ReplaceAll(name, q.quote, q.quote+q.quote) + q.quote
+}
+
+func (q *query) stage(c source.Config, _ string) error {
+	only := map[exchange.Item]source.Query{q.item: c.Database.Queries[q.item]}
+	*c.Database = source.Database{URLFile: q.urlFile, Queries: only}
+	return nil
+}

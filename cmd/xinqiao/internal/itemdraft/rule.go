@@ -1,0 +1,122 @@
+package itemdraft
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/policy"
+)
+
+// ruleTerms says who may request the item, and why.
+type ruleTerms struct{ departments, purposes, matters, roles, bases, statutes []string }
+
+func codesOf(terms []policy.Term, except ...string) (codes []string) {
+	for _, term := range terms {
+		if !slices.Contains(except, term.Code) {
+			codes = append(codes, term.Code)
+		}
+	}
+	return codes
+}
+
+func (d *draft) askRule() {
+	words, t := d.Book.Words, &d.terms
+	d.ask("allow", d.fieldNames(), d.setAllowed)
+	t.departments = d.someOf("to", codesOf(words.Depts, string(d.Config.Department), string(exchange.Authority)))
+	t.purposes = d.someOf("purpose", codesOf(words.Purposes))
+	t.matters = d.someOf("matter", codesOf(words.Matters))
+	t.roles = d.someOf("role", codesOf(words.Roles))
+	var bases []string
+	for _, basis := range d.Book.Baseline.Bases {
+		bases = append(bases, string(basis))
+	}
+	t.bases, t.statutes = d.someOf("basis", bases), d.answers["statute"]
+	if slices.Contains(t.bases, string(policy.StatutoryDuty)) && len(t.statutes) == 0 {
+		t.statutes = []string{d.text("statute")}
+	}
+}
+
+func (d *draft) setAllowed(answer string) error {
+	for _, f := range d.fields {
+		f.allowed = exchange.Never
+	}
+	for _, spec := range splitList(answer) {
+		name, mode := cutColon(spec)
+		f, err := d.field(name)
+		if err = cmp.Or(err, checkChoices([]string{"", "exists", "compare", "mask", "value"}, mode)); err != nil {
+			return err
+		}
+		if f.allowed != exchange.Never {
+			return fmt.Errorf("%s is given with two modes", name)
+		}
+		if f.allowed, err = exchange.ParseMode(cmp.Or(mode, "value")); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ruleName returns an unused rule ID, and the path of an unused file of that name.
+func (d *draft) ruleName() (id, path string) {
+	for n := 1; ; n++ {
+		id = fmt.Sprintf("%.58s-%02d", strings.ReplaceAll(string(d.Item), "/", "-"), n)
+		path = filepath.Join(d.Config.Rules, id+".yaml")
+		_, err := os.Lstat(path)
+		if err != nil && !slices.ContainsFunc(d.Book.Rules, func(r policy.Rule) bool { return r.ID == id }) {
+			return id, path
+		}
+	}
+}
+
+// ruleText returns a rule that permits what was answered and nothing else, for one year.
+func (d *draft) ruleText(id string) []byte {
+	var text []byte
+	line := func(format string, args ...any) { text = fmt.Appendf(text, format+"\n", args...) }
+	day := func(years, days int) string {
+		return d.Now.In(exchange.Zone()).AddDate(years, 0, days).Format(time.DateOnly)
+	}
+	t := d.terms
+	line("# Whatever this rule does not list is denied. Review it before signing; see deploy/RULES.md.")
+	line("rule: %s\nitem: %s\nprovider: %s\nto:", id, d.Item, scalar(string(d.Config.Department)))
+	for _, dept := range t.departments {
+		line("  - {dept: %s, matters: %s, roles: %s}", scalar(dept), sequence(t.matters), sequence(t.roles))
+	}
+	line("purposes: %s\nbasis: %s", sequence(t.purposes), sequence(t.bases))
+	if len(t.statutes) > 0 {
+		line("statute: %s", sequence(t.statutes))
+	}
+	line("fields:")
+	var open, closed mapping
+	for _, f := range d.fields {
+		line("  %s: %s", scalar(string(f.Name)), f.allowed)
+		if f.allowed == exchange.Never {
+			closed = append(closed, pair{string(f.Name), "value"})
+		} else {
+			open = append(open, pair{string(f.Name), f.allowed.String()})
+		}
+	}
+	line("limits: {per_case: 10, batch: 1}\nretain: P30D\nonward: deny")
+	line("valid: {from: %s, to: %s}", day(0, 0), day(1, 0))
+	line("examples: # checked whenever the rule is read; update them when you change it")
+	line("  - allow: {views: %s}", open.flow())
+	line("  - allow: {at: %s, views: %s}", day(1, -1), open[:1].flow())
+	deny := func(condition string, views mapping, reason string) {
+		line("  - deny: {%sviews: %s}\n    because: %s", condition, views[:1].flow(), reason)
+	}
+	deny("at: "+day(1, 0)+", ", open, "rule_expired")
+	deny("authority: withdrawn, ", open, "withdrawn")
+	deny("grant: missing, ", open, "no_grant")
+	if others := codesOf(d.Book.Words.Depts, append([]string{string(d.Config.Department)}, t.departments...)...); others != nil {
+		deny("dept: "+scalar(others[0])+", ", open, "no_rule")
+	}
+	if closed != nil {
+		deny("", closed, "field")
+	}
+	return text
+}

@@ -1,0 +1,167 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/itemdraft"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/table"
+	"xinqiao/policy/rule"
+)
+
+func newItemCommand() *cobra.Command {
+	cmd := &cobra.Command{Use: "item", Short: "Share a new item from a file or a database query"}
+	cmd.AddCommand(newItemAdd(), newItemPublish())
+	return cmd
+}
+
+func newItemAdd() *cobra.Command {
+	r, answers := itemdraft.Request{Answers: map[string][]string{}}, map[string]*[]string{}
+	cmd := &cobra.Command{
+		Use:   "add CLASS/NAME --config FILE (--file FILE | --query SQL)",
+		Short: "Draft the source mapping, catalogue entry and rule of a new item",
+		Long: `Draft the source mapping, catalogue entry and rule of a new item from a CSV file, an .xlsx
+workbook or a database query. The subject column and the field types are inferred from the data.
+
+On a terminal the command prompts for what it cannot infer. Otherwise it lists every missing
+flag and exits with code 2. Separate list values with commas, or repeat the flag.
+
+The drafts are checked before any file changes. No data is shared until two administrators
+have signed the rule (xinqiao policy sign) and it is published (xinqiao item publish).`,
+		Example: `  xinqiao item add civil/marriage-record --config node.yaml --file marriages.xlsx
+  xinqiao item add civil/marriage-record --config node.yaml --query 'SELECT * FROM marriage' --url-file db.url`,
+		Args: usageArgs(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			r.Item = exchange.Item(args[0])
+			for flag, values := range answers {
+				r.Answers[flag] = *values
+			}
+			return addItem(cmd, r)
+		},
+	}
+	flags := cmd.Flags()
+	flags.SortFlags = false
+	flags.StringVar(&r.ConfigPath, "config", "", "the node's configuration `file`")
+	flags.StringVar(&r.File, "file", "", "the CSV or .xlsx `file`; it is copied to the exports directory")
+	flags.StringVar(&r.Sheet, "sheet", "", "the `name` of the sheet, if several contain data")
+	flags.StringVar(&r.Encoding, "encoding", "", "utf-8, utf-16 or gb18030 (default: detected)")
+	flags.StringVar(&r.Query, "query", "", "a `SELECT` of all rows, without parameters")
+	flags.StringVar(&r.URLFile, "url-file", "", "the `file` with the database's URL (default: the configured database)")
+	for _, q := range itemdraft.Questions() {
+		answers[q.Flag] = flags.StringArray(q.Flag, nil, q.Help)
+	}
+	offerOutput(cmd)
+	mustRequire(cmd, "config")
+	cmd.MarkFlagsOneRequired("file", "query")
+	for _, pair := range [][]string{{"file", "query"}, {"file", "url-file"}, {"query", "sheet"}, {"query", "encoding"}} {
+		cmd.MarkFlagsMutuallyExclusive(pair...)
+	}
+	return cmd
+}
+
+func addItem(cmd *cobra.Command, r itemdraft.Request) error {
+	cfg, standing, err := (&policyFlags{config: r.ConfigPath, lang: "en"}).ledger(cmd)
+	if err != nil {
+		return err
+	}
+	if r.Book, err = node.ReadRuleBook(cfg, "", standing); err != nil {
+		return &hintError{err, "fix the existing catalogue and rules first"}
+	}
+	if r.Provider = standing.Member(cfg.Department).USCC; r.Provider == "" {
+		return &hintError{fmt.Errorf("no membership of %s is known here", cfg.Department), "start the node first"}
+	}
+	r.Config, r.Now, r.Prompt, r.Progress = cfg, time.Now(), terminalPrompt(cmd), cmd.ErrOrStderr()
+	result, err := itemdraft.Add(cmd.Context(), r)
+	if _, input := errors.AsType[*itemdraft.InputError](err); input {
+		return usageError(cmd, err)
+	} else if err != nil {
+		return withHint(err, []hinted{{table.ErrSheets, exitUsage, "name the sheet with --sheet"}})
+	}
+	err = show(cmd, result, func(w io.Writer) { printDraftedItem(w, result) })
+	fmt.Fprintf(cmd.ErrOrStderr(), `
+Review the files. Defaults: %[2]s is the source department; sharing is conditional on the rule's
+purposes; the rule is valid for one year, with 10 reads per case and 30 days' retention. Then:
+  xinqiao policy sign --config %[1]s --keyring OWNER.xq
+  xinqiao policy sign --config %[1]s --keyring SECURITY.xq
+  xinqiao item publish --config %[1]s
+Each requester also needs a share grant for the item (xinqiao share request).
+`, visible(r.ConfigPath), cfg.Department)
+	return err
+}
+
+func printDraftedItem(w io.Writer, r itemdraft.Result) {
+	fmt.Fprintf(w, "subject: %s, in column %s\nFIELD\tTYPE\tCOLUMN\n", r.Entry.About[0], visible(r.Subject))
+	for _, f := range r.Entry.Fields {
+		note := ""
+		if f.Name == r.Entry.NameField {
+			note = " (nameField: requesters can check a subjectName against it)"
+		} else if f.Values != nil {
+			note = " (" + strings.Join(f.Values, ", ") + ")"
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\n", f.Name, f.Type, visible(f.Title+note))
+	}
+	printSourceReport(w, r.Report)
+	for _, path := range r.Files {
+		fmt.Fprintln(w, "wrote", visible(path))
+	}
+}
+
+func newItemPublish() *cobra.Command {
+	var own ownNode
+	cmd := &cobra.Command{
+		Use:   "publish --config FILE",
+		Short: "Publish the sources, catalogue and signed rules through the running node",
+		Long: `Reload the sources, then publish the catalogue and the signed rules, without a restart.
+All changes in those files are published. Nothing is published while a changed rule lacks a
+signature. The command can safely be repeated.`,
+		Example: "  xinqiao item publish --config node.yaml",
+		Args:    usageArgs(cobra.NoArgs),
+		RunE:    func(cmd *cobra.Command, _ []string) error { return publishItems(cmd, own.config) },
+	}
+	own.add(cmd)
+	return cmd
+}
+
+func publishItems(cmd *cobra.Command, config string) error {
+	cfg, standing, err := (&policyFlags{config: config, lang: "en"}).ledger(cmd)
+	if err != nil {
+		return err
+	}
+	if _, err := node.ReadRuleBook(cfg, "", standing); err != nil {
+		return err
+	}
+	now := time.Now()
+	pending, err := node.Signings(gm.Emmansun(), cfg.Department, cfg.Rules, standing, now, now.AddDate(1, 0, 0))
+	if err != nil {
+		return err
+	}
+	for _, s := range pending {
+		if s.Kind == rule.KindRules && !maps.EqualFunc(s.Files, s.Last, bytes.Equal) { // not merely due for renewal
+			return &hintError{errors.New("the changed rules do not have two signatures; nothing was published"),
+				"the owner and the security administrator each run xinqiao policy sign"}
+		}
+	}
+	change, err := answered[node.CatalogueChange](cmd.Context(), cfg, "/catalogue", nil)
+	if err != nil {
+		return fmt.Errorf("publish the catalogue: %w", err)
+	}
+	rules, err := answered[[]node.Published](cmd.Context(), cfg, "/rules", nil)
+	if err != nil {
+		return &hintError{fmt.Errorf("publish the rules: %w", err), "the catalogue is published; fix this and repeat"}
+	}
+	return show(cmd, map[string]any{"catalogue": change, "rules": rules}, func(w io.Writer) {
+		fmt.Fprint(w, "catalogue: ")
+		printReread(w, change.Added, change.Changed, change.Removed)
+		printPublished(w, rules)
+	})
+}

@@ -1,0 +1,38 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sys/unix"
+)
+
+// terminalPrompt returns a function that asks for one line, or nil if standard input is not a terminal. The function
+// must not be called again after an error.
+func terminalPrompt(cmd *cobra.Command) func(question string) (string, error) {
+	in, ok := cmd.InOrStdin().(*os.File)
+	if !ok {
+		return nil
+	}
+	if _, err := unix.IoctlGetTermios(int(in.Fd()), unix.TCGETS); err != nil {
+		return nil
+	}
+	lines := bufio.NewScanner(in)
+	return func(question string) (string, error) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "\n%s\n> ", strings.Map(quiet, question))
+		scanned := make(chan bool, 1)
+		go func() { scanned <- lines.Scan() }() // Ctrl-C cancels the context but does not interrupt the read
+		select {
+		case ok := <-scanned:
+			if ok {
+				return lines.Text(), nil
+			}
+		case <-cmd.Context().Done():
+		}
+		return "", errors.New("cancelled; nothing was written")
+	}
+}
