@@ -21,6 +21,8 @@ var (
 	scientific = regexp.MustCompile(`^([1-9])(?:[.,](\d+))?E\+?0*(8|1[4-7])$`)
 	// mask matches the characters that hide a part of an identifier. One X is a check character.
 	mask = regexp.MustCompile(`[*#?_×●•○■□\x{FFFD}]+|\.{2,}|X{3,}`)
+	// zeroBirthDate matches a citizen number whose date of birth is hidden with zeros.
+	zeroBirthDate = regexp.MustCompile(`^([1-9]\d{5})0{8}(\w{4})$`)
 	// lookalikes maps letters that no identifier contains to the digits that they are mistaken for.
 	lookalikes = strings.NewReplacer("O", "0", "I", "1", "S", "5", "Z", "2")
 )
@@ -29,14 +31,14 @@ var (
 // subject. Anything else, such as a telephone or passport number, is Unidentified.
 func (id *ID) classifyDamage(kind exchange.SubjectKind) {
 	id.State = Damaged
-	if id.Rounded() && !digits(id.Key) {
+	if id.Rounded() && (!digits(id.Key) || strings.HasSuffix(id.Key, "000000")) { // rounding has reached the date
 		id.Cause = causeRounded
 		return
 	}
 	id.rounded = interval{}
 	id.Key = lookalikes.Replace(id.Key)
 	if kind == exchange.Person {
-		id.Key = strings.ReplaceAll(id.Key, "L", "1")
+		id.Key = zeroBirthDate.ReplaceAllString(strings.ReplaceAll(id.Key, "L", "1"), "$1*$2")
 	}
 	visible := mask.ReplaceAllString(id.Key, "")
 	switch {
@@ -152,7 +154,7 @@ func roundedFrom(s string) interval {
 	var significant string
 	length := longID
 	if len(s) == longID && strings.HasSuffix(s, "000") && digits(s) {
-		significant = s
+		significant = s[:max(minFragment, len(strings.TrimRight(s, "0")))] // 9.90102E+17 may have been expanded again
 	} else if !strings.Contains(s, "E") || alphanumeric(s) {
 		return interval{}
 	} else if m := scientific.FindStringSubmatch(s); m != nil {

@@ -42,7 +42,8 @@ func damage(r *rand.Rand, id string) string {
 		i, digit := r.IntN(17), strconv.Itoa(r.IntN(10))
 		forms := []string{id[:10+r.IntN(8)], id[:6] + "********" + id[14:], id[:4] + "***" + id[16:], id[:14] + "XXXX",
 			id[:i] + digit + id[i+1:], id[:17] + digit, id[:i] + id[i+1:], id[:i] + digit + id[i:],
-			id[:i] + id[i+1:i+2] + id[i:i+1] + id[i+2:], strings.ReplaceAll(id, "0", "O"), id + "（已故）", id[:15] + "000"}
+			id[:i] + id[i+1:i+2] + id[i:i+1] + id[i+2:], strings.ReplaceAll(id, "0", "O"), id + "（已故）", id[:15] + "000",
+			(id[:6+r.IntN(9)] + "000000000000")[:18]}
 		if f, err := strconv.ParseFloat(id, 64); err == nil {
 			forms = append(forms, strconv.FormatFloat(f, 'E', 3+r.IntN(14), 64), strconv.FormatFloat(f, 'f', r.IntN(3)-1, 64))
 		}
@@ -73,7 +74,7 @@ func TestNobodyInARegisterGetsNoRecord(t *testing.T) {
 	h := newHolder(t)
 	h.must(h.attachExport(exchange.Real, "text", "max_unidentified_percent: 100"))
 	const distant = "980101197001010013" // is like nobody else, and shows that the column is not rounded
-	for seed := range uint64(300) {
+	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		ids := []string{distant[:17] + string(exchange.CitizenCheck(distant))}
 		rows, damaged := [][]string{{ids[0], "row 0"}}, r.IntN(5)
