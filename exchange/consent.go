@@ -125,7 +125,7 @@ type Unsearched struct {
 // match only rows whose body this node may open. Viewings are among them where Operator asks who
 // has looked, or Kind for viewings: whoever only asks about a person or a case gets accesses.
 type LedgerQuery struct {
-	Dept     Dept // as holder, requester or author
+	Dept     Dept // as holder, requester or author; with Operator, the operator's department
 	Outcome  Outcome
 	Kind     string // entry kind's name
 	From, To time.Time

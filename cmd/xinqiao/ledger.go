@@ -53,7 +53,8 @@ from a file, so that it stands in no command line or shell history. A search for
 case, an operator or an authority record is recorded: --kind view shows this department's
 people who has looked at what, and for whom or for which case, with --subject-file or --case.
 --operator finds what somebody has asked for, approved and looked at: under the name by which an
-officer is on the roster, an administrator logs in, a system is called, or the machine knows them.`,
+officer is on the roster, an administrator logs in, a system is called, or the machine knows them.
+Departments can use the same names: add --department to search for one department's operator.`,
 		Example: "  xinqiao ledger search --outcome denied --from 2026-11-23T00:00:00+08:00\n  xinqiao ledger search --operator op-0417",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -98,7 +99,7 @@ officer is on the roster, an administrator logs in, a system is called, or the m
 
 // add offers the conditions.
 func (s *searchFlags) add(flags *pflag.FlagSet) {
-	flags.StringVar(&s.dept, "department", "", "as author, holder or requester")
+	flags.StringVar(&s.dept, "department", "", "as author, holder or requester; with --operator, the operator's")
 	flags.StringVar(&s.outcome, "outcome", "", "allowed, no_record or denied")
 	flags.StringVar(&s.kind, "kind", "", "access, ack, view, authority, authority-withdrawn, …")
 	flags.StringVar(&s.from, "from", "", "not before this time, RFC 3339")

@@ -127,6 +127,7 @@ func TestSearchAgreesWithAScan(t *testing.T) {
 		want := []uint64{}
 		for _, f := range slices.Backward(model) {
 			if q.Dept != "" && f.Author != q.Dept && f.Holder != q.Dept && f.Requester != q.Dept ||
+				q.Dept != "" && q.Operator != "" && f.Requester != q.Dept ||
 				q.Outcome != 0 && f.Outcome != q.Outcome ||
 				f.Time.Before(q.From) || !q.To.IsZero() && !f.Time.Before(q.To) ||
 				q.Item != "" && (f.d == nil || f.d.Item != q.Item) ||

@@ -1,6 +1,7 @@
 package index
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -24,12 +25,23 @@ func (m *matcher) matches(at int32) bool {
 	i := m.x.rows[at].group
 	if m.known[i] == 0 {
 		m.known[i] = -1
-		if q, g := &m.q, &m.x.groups[i]; (q.Dept == "" || g.author == q.Dept || g.holder == q.Dept || g.requester == q.Dept) &&
+		if q, g := &m.q, &m.x.groups[i]; (q.Dept == "" || slices.Contains(m.departments(g), q.Dept)) &&
 			(q.Outcome == exchange.Undecided || g.outcome == q.Outcome) && (q.Kind == "" && m.looks(g) || g.kind == q.Kind) {
 			m.known[i] = 1
 		}
 	}
 	return m.known[i] > 0 && !slices.ContainsFunc(m.lists, func(list []int32) bool { _, on := slices.BinarySearch(list, at); return !on })
+}
+
+// departments returns the departments under which the query finds the rows of g. Operator names are unique only
+// within a department, so a query for an operator finds a row only under the department that the operator belongs to.
+func (m *matcher) departments(g *group) []exchange.Dept {
+	if m.q.Operator != "" {
+		return []exchange.Dept{cmp.Or(g.requester, g.author)}
+	}
+	parties := []exchange.Dept{g.author, g.holder, g.requester}
+	slices.Sort(parties)
+	return slices.Compact(parties)
 }
 
 // looks reports whether a query that names no kind asks for rows like these: who only wants to
@@ -101,7 +113,7 @@ func (x *Index) Count(q exchange.LedgerQuery) exchange.LedgerCounts {
 		if g.purpose != "" {
 			n.Purposes[g.purpose] += count
 		}
-		for dept := range map[exchange.Dept]bool{g.author: true, g.holder: true, g.requester: true} {
+		for _, dept := range m.departments(&g) {
 			if dept != "" {
 				n.Depts[dept] += count
 			}

@@ -53,3 +53,25 @@ func TestViewings(t *testing.T) {
 	want(exchange.LedgerQuery{Operator: "li"}, 4, 3, 0)
 	want(person)
 }
+
+// Operator names are unique only within a department.
+func TestOperatorOfDepartment(t *testing.T) {
+	t.Parallel()
+	x := New(tag)
+	for _, r := range []exchange.LedgerRow{
+		row(0, "minzheng", "minzheng", "zhujian", exchange.Allowed),
+		row(1, "zhujian", "zhujian", "minzheng", exchange.Allowed),
+	} {
+		x.Add(r)
+		x.Open(r.Author, r.Entry, Detail{Operator: "op-0417"})
+	}
+	view := row(2, "minzheng", "", "", exchange.Undecided)
+	view.Kind = "view"
+	x.Add(view)
+	x.Look(view.Author, view.Entry, exchange.Viewing{Sight: exchange.ByOfficer, By: "op-0417"})
+	for dept, want := range map[exchange.Dept][]uint64{"zhujian": {0}, "minzheng": {2, 1}, "": {2, 1, 0}} {
+		if got := all(t, x, exchange.LedgerQuery{Dept: dept, Operator: "op-0417"}); !slices.Equal(got, want) {
+			t.Errorf("department %q: rows %v, want %v", dept, got, want)
+		}
+	}
+}
