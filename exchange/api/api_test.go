@@ -77,6 +77,30 @@ func TestDenialIsAProblemWithCompleteReasons(t *testing.T) {
 	}
 }
 
+func TestMissingConsentIsTheDenialCode(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		reasons []exchange.Code
+		want    exchange.Code
+	}{
+		{[]exchange.Code{exchange.DenyCase, exchange.DenyNoAuthority}, exchange.DenyNoAuthority},
+		{[]exchange.Code{exchange.DenyCase, exchange.DenyField, exchange.DenyNoAuthority}, exchange.DenyNoAuthority},
+		{[]exchange.Code{exchange.DenyCase, exchange.DenyAuthScope}, exchange.DenyCase},
+		{[]exchange.Code{exchange.DenyMember, exchange.DenyCase, exchange.DenyNoAuthority}, exchange.DenyMember},
+	} {
+		r := newRig(t)
+		r.answer = refused()
+		r.answer.Reasons = nil
+		for _, code := range test.reasons {
+			r.answer.Reasons = append(r.answer.Reasons, exchange.Reason{Code: code})
+		}
+		p := problemOf(t, r.call(t, "POST", "/api/v1/exchanges", question))
+		if p.Code != test.want || len(p.Reasons) != len(test.reasons) || p.Reasons[0].Code != test.want {
+			t.Errorf("%v: code %s with reasons %v, want %s first", test.reasons, p.Code, p.Reasons, test.want)
+		}
+	}
+}
+
 func TestNoRecordCarriesNoFields(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

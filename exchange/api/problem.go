@@ -3,6 +3,7 @@ package api
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"xinqiao/exchange"
@@ -88,13 +89,26 @@ func exact(c exchange.Code) bool {
 
 // denial writes an exchange that ended in a denial.
 func (s *server) denial(w http.ResponseWriter, r *http.Request, a exchange.Answer) {
-	e := &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyUndetermined, Reasons: a.Reasons}
-	if len(a.Reasons) > 0 {
-		e.Code = a.Reasons[0].Code
+	e := &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyUndetermined, Reasons: causeFirst(a.Reasons)}
+	if len(e.Reasons) > 0 {
+		e.Code = e.Reasons[0].Code
 	}
 	p := s.document(r, e)
 	p.ID, p.Outcome, p.Holder, p.Item, p.Receipt = a.ID, a.Outcome.String(), a.Holder, a.Item, toReceipt(a.Receipt)
 	s.write(w, r, p)
+}
+
+// causeFirst moves a missing authority record ahead of the missing case. Registering a record opens its case, so the
+// first causes the second. The policy's own order cannot change: verifiers compare it with recorded decisions.
+func causeFirst(reasons []exchange.Reason) []exchange.Reason {
+	index := func(code exchange.Code) int {
+		return slices.IndexFunc(reasons, func(r exchange.Reason) bool { return r.Code == code })
+	}
+	effect, cause := index(exchange.DenyCase), index(exchange.DenyNoAuthority)
+	if effect < 0 || cause < effect {
+		return reasons
+	}
+	return slices.Concat(reasons[:effect], reasons[cause:cause+1], reasons[effect:cause], reasons[cause+1:])
 }
 
 func (s *server) write(w http.ResponseWriter, r *http.Request, p Problem) {

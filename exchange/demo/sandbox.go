@@ -126,10 +126,8 @@ func (s *story) try(ctx context.Context, t trial) error {
 			got += ", no " + string(f.View.Field)
 		}
 	}
-	for _, r := range a.Reasons {
-		if string(r.Code) == t.want {
-			got = t.want
-		}
+	if len(a.Reasons) > 0 {
+		got = string(a.Reasons[0].Code) // the code of the API's problem document
 	}
 	if got != t.want {
 		return fmt.Errorf("it gives %s %v, want %s", got, a.Reasons, t.want)
