@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -236,35 +237,46 @@ func accessLines(list []rule.Access) (lines []string) {
 func newPolicyDiff(f *policyFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "diff --config FILE OLD NEW",
-		Short: "List the accesses that one version of the rules permits and the other does not",
+		Short: "List the accesses and settings that differ between two versions of the rules",
 		Long: `List the accesses that one version of a department's rules permits and the other does
-not, whatever their texts look like: what whoever approves a new version has to see.`,
+not, and every changed setting of the rules and restrictions, such as limits, retention and
+validity. Comments, examples and the order of lists are ignored.`,
 		Example: "  xinqiao policy diff --config node.yaml rules/ drafts/",
 		Args:    usageArgs(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var can [2][]rule.Access
+			var bundles [2]rule.Bundle
 			for i, dir := range args {
-				var err error
-				if _, can[i], err = f.read(cmd, dir); err != nil {
+				book, accesses, err := f.read(cmd, dir)
+				if err != nil {
 					return fmt.Errorf("%s: %w", dir, err)
 				}
+				can[i], bundles[i] = accesses, rule.Bundle{Rules: book.Rules, Restrictions: &book.Restrictions}
 			}
 			gained, lost := rule.Changes(can[0], can[1])
+			changed := rule.SettingChanges(bundles[0], bundles[1])
 			if f.output == "json" {
-				return printJSON(cmd.OutOrStdout(), map[string][]rule.Access{"gained": slices.Concat([]rule.Access{}, gained), "lost": slices.Concat([]rule.Access{}, lost)})
+				return printJSON(cmd.OutOrStdout(), map[string]any{"gained": gained, "lost": lost, "changed": changed})
 			}
-			return printChanges(cmd.OutOrStdout(), gained, lost)
+			return printChanges(cmd.OutOrStdout(), gained, lost, changed)
 		},
 	}
 }
 
-func printChanges(to io.Writer, gained, lost []rule.Access) error {
-	if len(gained)+len(lost) == 0 {
+func printChanges(to io.Writer, gained, lost []rule.Access, changed []rule.SettingChange) error {
+	if len(gained)+len(lost)+len(changed) == 0 {
 		_, err := fmt.Fprintln(to, "both permit the same")
 		return err
 	}
 	w := tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "\t"+accessHeader)
+	fmt.Fprintln(w, "SOURCE\tSETTING\tBEFORE\tAFTER")
+	for _, c := range changed {
+		before, after := cmp.Or(visible(c.Before), "(not set)"), cmp.Or(visible(c.After), "(not set)")
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", c.Source, c.Setting, before, after)
+	}
+	if len(gained)+len(lost) > 0 {
+		fmt.Fprintln(w, "\n\t"+accessHeader)
+	}
 	for _, part := range []struct {
 		sign string
 		list []rule.Access

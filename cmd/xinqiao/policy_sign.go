@@ -241,7 +241,8 @@ func (f *policyFlags) show(to io.Writer, next node.Signing, book node.RuleBook) 
 		return err
 	}
 	gained, lost := rule.Changes(could, can)
-	return printChanges(to, gained, lost)
+	changed := rule.SettingChanges(rule.Bundle{Rules: before.Rules}, rule.Bundle{Rules: now.Rules})
+	return printChanges(to, gained, lost, changed)
 }
 
 // showText prints a text whole, and then the lines from the first to the last in which it

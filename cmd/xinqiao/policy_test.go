@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -67,6 +68,14 @@ func TestPolicyCommands(t *testing.T) {
 	}
 	if len(d.Gained) != 0 || len(d.Lost) != 4 || d.Lost[0].Basis != "statutory_duty" || d.Lost[0].Requester != demo.Zhujian {
 		t.Errorf("without the statutory basis: %+v", d)
+	}
+	relaxed := draft("per_case: 10", "per_case: 1000", "P30D", "P365D")
+	for _, args := range [][]string{{"diff", rules, relaxed}, {"diff", "-o", "json", rules, relaxed}, {"sign", relaxed}} {
+		out, code := policy(append(args, "--config", config)...)
+		changes := regexp.MustCompile(`(?s)limits\.per_case.*\b10\b.*1000.*retain.*P30D.*P365D`)
+		if code != 0 || !changes.MatchString(out) || strings.Contains(out, "both permit the same") {
+			t.Errorf("%v with a higher limit and longer retention: exit %d: %s", args, code, out)
+		}
 	}
 	out, code = policy("who-sees-what", "--config", config, "-o", "json")
 	var can []rule.Access
