@@ -66,6 +66,16 @@ type Basis [slotEnd - 1]Ref
 // At returns the reference in slot s.
 func (b *Basis) At(s Slot) *Ref { return &b[s-1] }
 
+// Revalidated returns b with its department-wide facts at the versions in current. The caller must have evaluated
+// the access against those versions. Certificates, grant, authority record and case keep their recorded versions.
+func (b Basis) Revalidated(current Basis) Basis {
+	for _, s := range []Slot{SlotBaseline, SlotHolderRules, SlotRequesterRules, SlotHolderMember, SlotRequesterMember,
+		SlotRoster, SlotStatus, SlotReview} {
+		*b.At(s) = *current.At(s)
+	}
+	return b
+}
+
 func (b Basis) check() error {
 	for i, r := range b {
 		if (r.Version == 0) != (r.Key == "") || len(r.Key) > maxKey {

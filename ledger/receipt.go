@@ -46,6 +46,12 @@ func (r Receipt) ForFiles() Receipt {
 	return r
 }
 
+// Revalidated returns a receipt for which Release compares the versions that Basis.Revalidated returns.
+func (r Receipt) Revalidated(current Basis) Receipt {
+	r.access.Basis = r.access.Basis.Revalidated(current)
+	return r
+}
+
 // Public returns the receipt as it is shown to callers.
 func (r Receipt) Public() exchange.Receipt {
 	if r.ledger == nil {

@@ -78,7 +78,7 @@ paths:
       summary: 查询的结果 / How an exchange ended
       description: |
         Scope `exchange`; only the system that asked. The responses are those of the POST. An answer is not given again
-        when what it rested on has been withdrawn.
+        when what it rested on has been withdrawn, or after its retention period (422, `XQ-LEDGER-RELEASE-LATE`).
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
@@ -478,7 +478,7 @@ paths:
         To search by subject, POST to /api/v1/ledger/entries/search. After a start the node reads its ledger first: until
         then it answers 503 with XQ-LEDGER-INDEXING and how far it is, and leaves nothing out.
       parameters:
-        - {name: department, in: query, description: 'As holder, requester or author.', schema: {$ref: '#/components/schemas/Dept'}}
+        - {name: department, in: query, description: 'As holder, requester or author. With `operator`, the department of that operator.', schema: {$ref: '#/components/schemas/Dept'}}
         - {name: outcome, in: query, schema: {$ref: '#/components/schemas/EndedOutcome'}}
         - {name: kind, in: query, description: Kind of entry., schema: {$ref: '#/components/schemas/Name'}}
         - {name: from, in: query, schema: {type: string, format: date-time}}

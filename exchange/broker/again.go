@@ -39,25 +39,32 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 	}
 	out := a.Answer.public(eid, receipt)
 	if entry.Access.Outcome != exchange.Refused {
-		if err := b.stillGiven(ctx, entry.Access, a.Answer, &out); err != nil {
-			return exchange.Answer{}, err
-		}
-		if err := b.stillAskable(ctx, a); err != nil {
+		if err := b.stillGiven(ctx, entry, a, &out); err != nil {
 			return exchange.Answer{}, err
 		}
 	}
 	return out, nil
 }
 
-// stillGiven refuses an answer whose ground is gone. What its holder has said of other
-// licences since changes nothing; of the one that it shows, it does.
-func (b *Broker) stillGiven(ctx context.Context, access *ledger.Access, a answerRecord, out *exchange.Answer) error {
-	slot, ok := b.cfg.Ledger.Current(access)
+// stillGiven refuses a stored response once the facts or the catalogue no longer permit it, or its retention period
+// has ended. It updates the ledger position of the licence in out.
+func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answered, out *exchange.Answer) error {
+	const op = "broker.Answered"
+	var sent asked
+	if _, err := b.load(kindIdempotency, stored.Key, &sent); err != nil {
+		return err
+	}
+	q, _ := readUnverified(sent.Request) // of one that was erased a moment ago, nothing is offered
+	a := stored.Answer
+	slot, ok, err := b.revalidator.current(ctx, *entry.Access, q, responseTerms{Retain: a.Retain})
+	if err != nil {
+		return err
+	}
 	code, detail := exchange.DenyWithdrawn, slot.String()
 	if slot == ledger.SlotStatus || ok && a.Licence != nil {
 		state, at, err := b.licenceNow(ctx, a.Holder, a.Licence)
 		if err != nil {
-			return appendError("broker.Answered", err)
+			return appendError(op, err)
 		}
 		if ok = state == exchange.LicenceValid; ok && a.Licence != nil {
 			out.Licence.Position = at
@@ -66,30 +73,22 @@ func (b *Broker) stillGiven(ctx context.Context, access *ledger.Access, a answer
 			code, detail = exchange.DenyMaterial, string(state)
 		}
 	}
-	if ok {
-		return nil
+	if !ok {
+		return groundGone(code, detail)
 	}
-	return groundGone(code, detail)
-}
-
-// stillAskable refuses an answer whose question the holder's catalogue offers no more.
-func (b *Broker) stillAskable(ctx context.Context, a answered) error {
-	var sent asked
-	if _, err := b.load(kindIdempotency, a.Key, &sent); err != nil {
-		return err
+	if !b.cfg.Clock().Before(later(millis(entry.Origin), a.Retain)) {
+		return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: op,
+			Msg: "the retention period of the response has ended", Hint: "send a new request with a new key"}
 	}
-	q, _ := readUnverified(sent.Request) // of one that was erased a moment ago, nothing is offered
-	return b.stillOffered(ctx, a.Author, a.Answer.Item, func(c exchange.CatalogueItem) bool {
-		return catalogue.Offers(c, q.Subject.Kind, q.Purpose, q.Views)
-	})
+	return b.stillOffered(ctx, q)
 }
 
 // stillOffered holds what goes out after its decision to the catalogue of now, which is no slot of a basis.
-func (b *Broker) stillOffered(ctx context.Context, holder exchange.Dept, name exchange.Item, offers func(exchange.CatalogueItem) bool) error {
+func (b *Broker) stillOffered(ctx context.Context, q request) error {
 	offered := false
 	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		item, known := b.reader.Holdings(v, holder).Item(name)
-		offered = known && offers(item)
+		item, known := b.reader.Holdings(v, q.Holder).Item(q.Item)
+		offered = known && catalogue.Offers(item, q.Subject.Kind, q.Purpose, q.Views)
 		return nil
 	}); err != nil {
 		return appendError("broker.Answered", err)

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/capability"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -29,6 +30,8 @@ type prepared struct {
 	// Gate is that of the sealed answer: chosen with the decision, so that nothing
 	// that changes later opens a wider one.
 	Gate ledger.Gate `cbor:"5,keyasint,omitempty"`
+	// Terms is nil for a denial and in records written by earlier versions.
+	Terms *responseTerms `cbor:"6,keyasint,omitempty"`
 
 	entry ledger.Entry // what Entry says
 	body  []byte       // sealed; it lies where all bodies do
@@ -63,7 +66,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]
 			return nil, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeReplay, Op: "broker.Answer",
 				Msg: "the request's id was used for another request", Hint: "choose a new id for each request"}
 		}
-		out, stale, err := b.record(ctx, p)
+		out, stale, err := b.record(ctx, q, p)
 		if err != nil || stale.IsZero() {
 			return out, err
 		}
@@ -81,7 +84,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]
 		} else if err != nil {
 			return nil, err
 		}
-		out, stale, err := b.record(ctx, p)
+		out, stale, err := b.record(ctx, q, p)
 		if err != nil {
 			return nil, err
 		}
@@ -279,6 +282,7 @@ type draft struct {
 	dataTime  int64 // see response.DataTime
 	outcome   exchange.Outcome
 	shown     *material.Presentation
+	material  [16]byte                         // id of the material shown
 	files     map[exchange.Field]exchange.Part // that it names
 	rule      string
 	retain    string
@@ -373,7 +377,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	if d.files, err = b.filesIn(ctx, permit.Item(), &shown); err != nil {
 		return appendError("broker.Answer", err)
 	}
-	d.shown, d.outcome = &shown, exchange.Allowed
+	d.shown, d.material, d.outcome = &shown, head.ID, exchange.Allowed
 	b.cfg.Crash("holder-after-fetch")
 	return nil
 }
@@ -440,7 +444,7 @@ func (b *Broker) prepare(d draft) (prepared, error) {
 		if p.Sealed, err = b.seal(d, id, answer); err != nil {
 			return p, err
 		}
-		p.Gate = d.gate
+		p.Gate, p.Terms = d.gate, &responseTerms{Material: d.material, Retain: d.retain}
 		access.Response, access.Size = b.cfg.Engine.Sum(p.Sealed), ledger.SizeBucket(len(p.Sealed))
 	}
 	raw, commitment, err := detail.Encode(b.cfg.Engine)
@@ -473,7 +477,7 @@ func (b *Broker) recipient(dept exchange.Dept, der []byte) (envelope.Recipient, 
 
 // record appends the prepared entry and, once this node has verified it, lets
 // the answer out. A non-zero stale names an entry that no answer may rest on.
-func (b *Broker) record(ctx context.Context, p prepared) (out []byte, stale ledger.ID, err error) {
+func (b *Broker) record(ctx context.Context, q request, p prepared) (out []byte, stale ledger.ID, err error) {
 	entry := p.entry
 	placed, err := b.cfg.Ledger.Append(ctx, entry)
 	if err != nil {
@@ -498,7 +502,7 @@ func (b *Broker) record(ctx context.Context, p prepared) (out []byte, stale ledg
 					Msg: "no quorum of departments has cosigned the record of this answer yet", Hint: "ask again with the same key in a moment"}
 			}
 		}
-		r.Sealed, err = b.release(receipt, p.Gate, p.Sealed)
+		r.Sealed, err = b.release(ctx, receipt, q, p)
 		if exchange.Is(err, exchange.Denied) {
 			return nil, entry.ID, nil
 		}
@@ -514,12 +518,15 @@ func (b *Broker) record(ctx context.Context, p prepared) (out []byte, stale ledg
 }
 
 // release is the one door through which a sealed response leaves.
-func (b *Broker) release(r ledger.Receipt, g ledger.Gate, sealed []byte) ([]byte, error) {
-	if len(sealed) == 0 {
+func (b *Broker) release(ctx context.Context, r ledger.Receipt, q request, p prepared) ([]byte, error) {
+	if len(p.Sealed) == 0 {
 		return nil, errors.New("no response to release")
 	}
-	if err := b.cfg.Ledger.Release(r, g, b.cfg.Engine.Sum(sealed)); err != nil {
+	if !capability.Has(ctx, capability.Revalidation) {
+		p.Terms = nil // the requester would reject a revalidated response on every retry
+	}
+	if err := b.revalidator.release(ctx, r, p.Gate, b.cfg.Engine.Sum(p.Sealed), q, p.Terms); err != nil {
 		return nil, err
 	}
-	return sealed, nil
+	return p.Sealed, nil
 }

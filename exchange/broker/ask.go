@@ -254,7 +254,7 @@ func (b *Broker) receive(ctx context.Context, to caller, q exchange.Question, a 
 	if err := b.matches(entry, leaf, req, digest, r); err != nil {
 		return exchange.Answer{}, err
 	}
-	if err := b.inForce(entry.Access); err != nil {
+	if err := b.inForce(ctx, entry.Access, req); err != nil {
 		return exchange.Answer{}, err
 	}
 	if err := b.refuseErased("broker.Ask", entry.Author, entry.ID); err != nil {
@@ -288,11 +288,16 @@ func (b *Broker) receive(ctx context.Context, to caller, q exchange.Question, a 
 
 // inForce refuses an answer that was held up until what it rests on was
 // withdrawn. Asking again reaches the holder, which then decides anew.
-func (b *Broker) inForce(a *ledger.Access) error {
+func (b *Broker) inForce(ctx context.Context, a *ledger.Access, q request) error {
 	if a.Outcome == exchange.Refused {
 		return nil
 	}
-	if slot, ok := b.cfg.Ledger.Current(a); !ok {
+	// The response is still sealed; open checks the status of the licence in it.
+	slot, ok, err := b.revalidator.current(ctx, *a, q, responseTerms{})
+	if err != nil {
+		return err
+	}
+	if !ok {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Ask",
 			Msg:  "what the answer rests on was withdrawn or changed while it was on its way: " + slot.String() + "; it was not opened",
 			Hint: "ask again with the same key; the decision is made anew"}

@@ -132,6 +132,9 @@ type Broker struct {
 	texts    map[string]texts // by the name of the law's profile
 	bodyKeys bodyKeys
 
+	revalidator  revalidator
+	earlierReads *earlierReads
+
 	mu sync.Mutex
 	// mu protects the caches and figures.
 	listing  listing
@@ -152,8 +155,11 @@ func New(cfg Config) *Broker {
 	if cfg.AnswerWithin == 0 {
 		cfg.AnswerWithin = 10 * time.Second
 	}
-	return &Broker{cfg: cfg, reader: grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log), locks: newKeyed(),
+	b := &Broker{cfg: cfg, reader: grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log), locks: newKeyed(),
 		texts: shippedTexts(cfg.Engine, cfg.Notices), sealers: map[string]*envelope.Sealer{}, acts: map[gm.Digest]time.Time{}, left: map[string]int{}}
+	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.reader, engine: cfg.Engine}
+	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.bodyOf}
+	return b
 }
 
 // Kinds of record in the Store.

@@ -25,7 +25,7 @@ import (
 type Copy struct {
 	b      *Broker
 	answer answered
-	access *ledger.Access
+	entry  ledger.Entry
 	file   exchange.Part
 	hashes []byte // of the pieces
 	head   []byte // what stands in front of the file
@@ -55,11 +55,9 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 	if c.file.Hash == "" || signed == nil {
 		return nil, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Copy", Msg: "the answer names no file in this field", Hint: "ask for the field in mode value"}
 	}
-	_, entry, err := b.access(c.answer.Author, c.answer.Entry)
-	if err != nil {
+	if _, c.entry, err = b.access(c.answer.Author, c.answer.Entry); err != nil {
 		return nil, err
 	}
-	c.access = entry.Access
 	notes, err := c.seal(ctx, signed, text)
 	if err != nil {
 		return nil, err
@@ -195,7 +193,7 @@ func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
 	}
 	var still exchange.Answer
 	still.Licence = &exchange.LicenceStanding{}
-	if err := c.b.stillGiven(ctx, c.access, c.answer.Answer, &still); err != nil {
+	if err := c.b.stillGiven(ctx, c.entry, c.answer, &still); err != nil {
 		return nil, err
 	}
 	asked, err := canon.Marshal(pieceAsked{Entry: c.answer.Entry, Hash: c.file.Hash, Number: uint32(n)})

@@ -27,6 +27,8 @@ type account struct {
 	draws []gm.Digest // what this request uses up, if it is answered
 	tries []gm.Digest // what it uses up instead, if the name in it is wrong
 	uses  []use       // what counts now
+
+	earlier []gm.Digest // reads that precede a daily limit; see earlierReads
 }
 
 // use is one thing that an answer has used up.
@@ -201,7 +203,7 @@ func (b *Broker) count(a accounts, f *policy.Facts) error {
 // withDraws counts the different things that are used up at most if the request is answered.
 func (a *account) withDraws() uint32 {
 	seen := map[gm.Digest]bool{}
-	for _, d := range slices.Concat(a.draws, a.tries) {
+	for _, d := range slices.Concat(a.draws, a.tries, a.earlier) {
 		seen[d] = true
 	}
 	for _, u := range a.uses {

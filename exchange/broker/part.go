@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 
 	"xinqiao/crypto/canon"
@@ -16,7 +17,6 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
-	"xinqiao/policy/catalogue"
 )
 
 // named is what a holder keeps of an answer that names files: which ones, whose they are, and
@@ -144,14 +144,44 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if err != nil {
 		return nil, err
 	}
-	if err := b.stillOffered(ctx, b.cfg.Self, n.Item, catalogue.Open); err != nil {
+	req, terms, err := servedRequest(b, q.Entry)
+	if err != nil {
+		return nil, err
+	}
+	if err := b.stillOffered(ctx, req); err != nil {
 		return nil, err
 	}
 	// Last, so that nothing comes between the gate and the door.
-	if err := b.cfg.Ledger.Release(receipt.ForFiles(), n.Gate, n.Response); err != nil {
+	if err := b.revalidator.release(ctx, receipt.ForFiles(), n.Gate, n.Response, req, terms); err != nil {
 		return nil, err
 	}
 	return sealed, nil
+}
+
+// servedRequest returns the request that this holder served with an entry, and the terms of its response.
+// The terms are nil if the outbox no longer has that response.
+func servedRequest(b *Broker, id ledger.ID) (q request, terms *responseTerms, err error) {
+	_, entry, err := b.access(b.cfg.Self, id)
+	if err != nil {
+		return q, nil, err
+	}
+	body, gap, err := b.bodyOf(entry)
+	switch {
+	case err != nil:
+		return q, nil, err
+	case gap == GapErased:
+		return q, nil, erasedError("broker.Piece")
+	case gap != "":
+		return q, nil, fmt.Errorf("read the request of entry %s: %s", id, gap)
+	}
+	if q, err = readUnverified(body.Request); err != nil {
+		return q, nil, err
+	}
+	p, _, err := b.outbox(outboxKey(q.Requester, q.ID, entry.Access.Request, false))
+	if p.entry.ID != id {
+		return q, nil, err
+	}
+	return q, p.Terms, err
 }
 
 // placed reports whether a value names a file that the subject's record has, or none.

@@ -18,7 +18,10 @@ type reading struct {
 
 // read gathers the facts of a request.
 func (b *Broker) read(ctx context.Context, q request) (r reading, err error) {
+	var rules, restrictions *ledger.Fact
 	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		rules = v.Fact(ledger.FactRules, string(q.Holder))
+		restrictions = v.Fact(ledger.FactRestrictions, string(q.Requester))
 		r.Reading, err = b.reader.Read(v, q)
 		return err
 	})
@@ -28,6 +31,12 @@ func (b *Broker) read(ctx context.Context, q request) (r reading, err error) {
 	b.checkRevoked(q, &r)
 	r.Facts.Signing = q.Signing(b.cfg.Engine)
 	if r.accounts, err = b.accountsOf(q, r.Facts); err != nil {
+		return r, err
+	}
+	if err := b.earlierReads.addTo(r.accounts.reads, operatorCounter(q), rules); err != nil {
+		return r, err
+	}
+	if err := b.earlierReads.addTo(r.accounts.unit, unitCounter(q), restrictions); err != nil {
 		return r, err
 	}
 	return r, b.count(r.accounts, &r.Facts)

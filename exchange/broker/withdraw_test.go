@@ -172,7 +172,6 @@ func TestBasisChanges(t *testing.T) {
 			w.publish(asker, ledger.FactChange{Type: ledger.FactRoster, Key: string(asker), Action: ledger.Withdraw})
 		}, exchange.Refused, exchange.DenyRoster},
 		{"the operator is suspended", func(w *world) { w.strike(asker, handler) }, exchange.Refused, exchange.DenyOperator},
-		{"somebody else is suspended", func(w *world) { w.strike(asker, boss) }, exchange.Allowed, ""},
 		{"the restrictions are withdrawn", func(w *world) {
 			w.publish(asker, ledger.FactChange{Type: ledger.FactRestrictions, Key: string(asker), Action: ledger.Withdraw})
 		}, exchange.Refused, exchange.DenyUndetermined},

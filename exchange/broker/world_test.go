@@ -20,6 +20,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/capability"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -363,7 +364,7 @@ func (c *cast) newWorld(t testing.TB) *world {
 	w.clock.Store(c.base.UnixMilli())
 	w.people.clock = w.now
 	w.ask = func(ctx context.Context, from, to exchange.Dept, msg []byte) ([]byte, error) {
-		return w.sites[to].broker.Answer(ctx, from, msg)
+		return w.sites[to].broker.Answer(capability.NewContext(ctx, capability.Revalidation), from, msg)
 	}
 	w.tell = func(ctx context.Context, from, to exchange.Dept, word []byte) error {
 		return w.sites[to].broker.Hear(ctx, from, word)

@@ -19,6 +19,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/capability"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -139,6 +140,16 @@ func TestLeaves(t *testing.T) {
 	none := serve(t, &backend{}, func(c *ServerConfig) { c.Archive = nil })
 	if _, err := none.client.Leaves(t.Context(), "minzheng", 3, 10); exchange.KindOf(err) != exchange.Unavailable {
 		t.Errorf("a node without an archive: %v", err)
+	}
+}
+
+func TestClientAnnouncesRevalidation(t *testing.T) {
+	t.Parallel()
+	h := serve(t, &backend{answer: func(ctx context.Context, _ exchange.Dept, _ []byte) ([]byte, error) {
+		return fmt.Append(nil, capability.Has(ctx, capability.Revalidation)), nil
+	}}, nil)
+	if got, err := h.client.Ask(t.Context(), "minzheng", []byte("request")); err != nil || string(got) != "true" {
+		t.Errorf("announced: %s, %v", got, err)
 	}
 }
 

@@ -16,6 +16,9 @@ const Header = "Xinqiao-Capabilities"
 // DataTime is the response field with the time of the source's data.
 const DataTime = "data-time"
 
+// Revalidation is accepting a response whose basis was replaced by facts that still permit it.
+const Revalidation = "revalidation"
+
 type contextKey struct{}
 
 // NewContext returns a context that carries the value of a peer's Header.

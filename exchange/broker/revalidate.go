@@ -1,0 +1,92 @@
+package broker
+
+import (
+	"context"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+)
+
+// A revalidator checks a committed access against facts that were replaced after its commit.
+//
+// The ledger has already counted the read, and a second entry would count it again. So when a department-wide fact
+// changes and the request is still permitted, the response stays valid under its original entry.
+type revalidator struct {
+	ledger *ledger.Ledger
+	reader *grounds.Reader
+	engine gm.Engine
+}
+
+// responseTerms are the properties of a response that newer facts can invalidate. A zero field imposes no condition.
+type responseTerms struct {
+	Material [16]byte `cbor:"1,keyasint"`
+	Retain   string   `cbor:"2,keyasint"`
+}
+
+// release passes a response through the ledger's gate. If terms is nil, any replaced fact denies the release.
+func (r revalidator) release(ctx context.Context, receipt ledger.Receipt, gate ledger.Gate, response gm.Digest,
+	q request, terms *responseTerms) error {
+	verdict := r.ledger.Release(receipt, gate, response)
+	if terms == nil || !exchange.Is(verdict, exchange.Denied) {
+		return verdict
+	}
+	if err := r.revalidate(ctx, q, *terms, func(basis ledger.Basis) bool {
+		verdict = r.ledger.Release(receipt.Revalidated(basis), gate, response)
+		return !exchange.Is(verdict, exchange.Denied)
+	}); err != nil {
+		return err
+	}
+	return verdict
+}
+
+// current is Ledger.Current, except that it accepts replaced facts that still permit the request.
+func (r revalidator) current(ctx context.Context, a ledger.Access, q request, terms responseTerms) (
+	slot ledger.Slot, ok bool, err error) {
+	if slot, ok = r.ledger.Current(&a); ok {
+		return slot, ok, nil
+	}
+	err = r.revalidate(ctx, q, terms, func(basis ledger.Basis) bool {
+		a.Basis = a.Basis.Revalidated(basis)
+		slot, ok = r.ledger.Current(&a)
+		return ok
+	})
+	return slot, ok, err
+}
+
+// revalidate calls accept with the current basis if that basis permits the response. A fact can change between the
+// evaluation and accept, so it repeats until accept succeeds or the basis stays the same.
+func (r revalidator) revalidate(ctx context.Context, q request, terms responseTerms,
+	accept func(ledger.Basis) bool) error {
+	const op = "broker.revalidate"
+	signing := q.Signing(r.engine)
+	var rejected ledger.Basis
+	for ctx.Err() == nil {
+		var now grounds.Reading
+		var unreadable error // denies, as it does in a first decision
+		if err := r.ledger.Read(ctx, func(v *ledger.View) error {
+			now, unreadable = r.reader.Read(v, q)
+			return nil
+		}); err != nil {
+			return appendError(op, err)
+		}
+		now.Facts.Signing = signing
+		if unreadable != nil || now.Basis == rejected || !terms.permittedBy(now) || accept(now.Basis) {
+			return nil
+		}
+		rejected = now.Basis
+	}
+	return appendError(op, ctx.Err())
+}
+
+// permittedBy evaluates the policy without its counters, because the access has been counted already.
+func (t responseTerms) permittedBy(r grounds.Reading) bool {
+	f, unused := r.Facts, policy.Count{Known: true}
+	f.Authority.ReadsLeft = 1
+	f.OfficerReads, f.CaseReads, f.UnitReads, f.Probes = unused, unused, unused, unused
+	d := policy.Decide(f)
+	return d.Allow && !later(f.At, d.Obligations.Retain).Before(later(f.At, t.Retain)) &&
+		r.Licences.Of(t.Material) == exchange.LicenceValid
+}
