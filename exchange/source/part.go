@@ -10,6 +10,7 @@ import (
 	"hash/crc32"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -269,17 +270,21 @@ const (
 // expects. Its directory is bounded before it is read.
 func checkArchive(r io.ReaderAt, size int64) error {
 	bad := func(why string) error { return notTaken("the archive in it %s", why) }
-	const end = 22 // the record that ends an archive without a comment
-	var tail [end]byte
-	if size < end {
-		return bad("is cut off")
-	}
-	if _, err := r.ReadAt(tail[:], size-end); err != nil {
+	const end = 22 // the record that ends an archive, without its comment
+	tail := make([]byte, min(size, end+math.MaxUint16))
+	if _, err := r.ReadAt(tail, size-int64(len(tail))); err != nil {
 		return err
 	}
-	entries, length, at := binary.LittleEndian.Uint16(tail[10:]), binary.LittleEndian.Uint32(tail[12:]), binary.LittleEndian.Uint32(tail[16:])
-	if string(tail[:4]) != "PK\x05\x06" || binary.LittleEndian.Uint16(tail[20:]) != 0 || entries == 0 || entries > maxEntries || length > maxDirectory ||
-		int64(at)+int64(length)+end != size {
+	// Readers search backwards for the end record, so the last one counts, even inside a comment.
+	start := bytes.LastIndex(tail[:max(0, len(tail)-end+4)], []byte("PK\x05\x06"))
+	if start < 0 {
+		return bad("is cut off")
+	}
+	tail = tail[start:]
+	le := binary.LittleEndian
+	entries, length, at, comment := le.Uint16(tail[10:]), le.Uint32(tail[12:]), le.Uint32(tail[16:]), le.Uint16(tail[20:])
+	if end+int(comment) != len(tail) || entries == 0 || entries > maxEntries || length > maxDirectory ||
+		int64(at)+int64(length)+int64(len(tail)) != size {
 		return bad("is cut off, or has too many entries or something behind them")
 	}
 	z, err := zip.NewReader(r, size)

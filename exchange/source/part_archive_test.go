@@ -1,0 +1,48 @@
+package source
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"strings"
+	"testing"
+)
+
+func ofdWithComment(t *testing.T, comment string) []byte {
+	t.Helper()
+	file := archive(t, 10, "OFD.xml")
+	binary.LittleEndian.PutUint16(file[len(file)-2:], uint16(len(comment)))
+	return append(file, comment...)
+}
+
+func TestArchiveComment(t *testing.T) {
+	t.Parallel()
+	file := ofdWithComment(t, "KRC")
+	for name, test := range map[string]struct {
+		file []byte
+		want error
+	}{
+		"short comment":        {file, nil},
+		"longest comment":      {ofdWithComment(t, strings.Repeat("c", 65535)), nil},
+		"truncated comment":    {file[:len(file)-1], ErrPart},
+		"trailing data":        {append(bytes.Clone(file), 0), ErrPart},
+		"archive in a comment": {ofdWithComment(t, string(file)), ErrPart},
+		"signature only":       {file[:4], ErrPart},
+	} {
+		if err := checkArchive(bytes.NewReader(test.file), int64(len(test.file))); !errors.Is(err, test.want) {
+			t.Errorf("%s: %v, want %v", name, err, test.want)
+		}
+	}
+}
+
+func FuzzArchiveComment(f *testing.F) {
+	f.Add("KRC")
+	f.Add("PK\x05\x06" + strings.Repeat("\x00", 18))
+	f.Fuzz(func(t *testing.T, comment string) {
+		file := ofdWithComment(t, comment)
+		plain := len(comment) <= 65535 && !strings.Contains(comment, "\x05\x06")
+		if err := checkArchive(bytes.NewReader(file), int64(len(file))); err != nil && (plain || !errors.Is(err, ErrPart)) {
+			t.Error(err)
+		}
+	})
+}
