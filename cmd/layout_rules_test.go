@@ -64,6 +64,8 @@ func house() houseRules {
 			"golang.org/x/tools":            {}, "github.com/santhosh-tekuri": {"exchange/schema"},
 			"go.yaml.in/yaml/v4":            {},
 			"github.com/go-json-experiment": {},
+
+			"github.com/emmansun/gmsm/pkcs7": {"crypto/cert"},
 		},
 		closed: map[string][]string{
 			"cmd/xqverify": {"exchange/node", "exchange/broker", "exchange/api", "exchange/peer", "ledger/store", "ledger/replica",
@@ -82,10 +84,10 @@ func allowedImports() map[string][]string {
 	return map[string][]string{
 		// The primitives know nothing of exchanges.
 		"crypto/canon": {}, "crypto/canon/golden": {"crypto/canon"}, // the second for tests
-		"crypto/gm":       {},
+		"crypto/gm": {"crypto/internal/armor"}, "crypto/internal/armor": {},
 		"crypto/keyring":  {"crypto/canon", "crypto/gm"},
 		"crypto/envelope": {"crypto/canon", "crypto/gm"},
-		"crypto/cert":     {"crypto/canon", "crypto/gm"},
+		"crypto/cert":     {"crypto/canon", "crypto/gm", "crypto/internal/armor"},
 		"crypto/channel":  {"crypto/canon", "crypto/cert", "crypto/gm"},
 		"crypto/httpsig":  {"crypto/gm"},
 

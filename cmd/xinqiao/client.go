@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
@@ -90,7 +92,7 @@ func (f *nodeFlags) client(cmd *cobra.Command) (*client.Client, error) {
 	}
 	var cert tls.Certificate
 	if f.clientCert != "" {
-		if cert, err = tls.LoadX509KeyPair(f.clientCert, f.clientKey); err != nil {
+		if cert, err = readWebKeyPair(f.clientCert, f.clientKey); err != nil {
 			return nil, fmt.Errorf("read the client certificate: %w", err)
 		}
 	}
@@ -117,6 +119,16 @@ func (f *nodeFlags) client(cmd *cobra.Command) (*client.Client, error) {
 	return c.In(lang), nil
 }
 
+// readWebKeyPair reads a TLS certificate and its private key.
+func readWebKeyPair(certPath, keyPath string) (tls.Certificate, error) {
+	certFile, certErr := readSmall(certPath)
+	keyFile, keyErr := readSmall(keyPath)
+	if err := cmp.Or(certErr, keyErr); err != nil {
+		return tls.Certificate{}, err
+	}
+	return cert.WebKeyPair(certFile, keyFile)
+}
+
 // readPool reads the web CA's certificate.
 func readPool(path string) (*x509.CertPool, error) {
 	ca, err := os.ReadFile(path)
@@ -124,8 +136,9 @@ func readPool(path string) (*x509.CertPool, error) {
 		return nil, fmt.Errorf("read the CA: %w", err)
 	}
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(ca) {
-		return nil, &hintError{fmt.Errorf("%s holds no certificate in PEM form", path), "the certificate of the web CA is web-ca.pem in the CA's directory"}
+	if ca, err = cert.ToPEM(ca); err != nil || !pool.AppendCertsFromPEM(ca) {
+		return nil, &hintError{fmt.Errorf("%s holds no certificate for TLS: %w", path, cmp.Or(err, cert.ErrFile)),
+			"the certificate of the web CA is web-ca.pem in the CA's directory"}
 	}
 	return pool, nil
 }

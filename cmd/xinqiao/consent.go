@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
@@ -66,6 +67,9 @@ func (f *ownPen) sign(cmd *cobra.Command, nonce string, statement []byte) (ownSi
 	chain, err := os.ReadFile(f.certificate)
 	if err != nil {
 		return ownSignature{}, err
+	}
+	if chain, err = cert.ToPEM(chain); err != nil {
+		return ownSignature{}, fmt.Errorf("%s: %w", f.certificate, err)
 	}
 	sig, err := gm.Emmansun().Sign(key, statement)
 	return ownSignature{string(chain), nonce, sig.ASN1()}, err

@@ -25,7 +25,8 @@ func newKeyringImport() *cobra.Command {
 		Long: `Take over keys that exist, for a department that holds certificates of a licensed
 CA. With --sign-key a new keyring is made from a signing key (plain PKCS #8) and an
 encryption key: plain PKCS #8, or enveloped under the signing key as key centres
-deliver it (GM/T 0009, GB/T 35276; DER or PEM). With --enveloped alone the encryption
+deliver it (GM/T 0009, GB/T 35276, or an SKF blob; binary, base64, hex or PEM).
+With --enveloped alone the encryption
 key is added to an existing keyring, so that the signing key never leaves it.`,
 		Example: `  xinqiao keyring import --keyring minzheng/keys.xq --sign-key sign.key --enveloped enc.p7
   xinqiao keyring import --keyring minzheng/keys.xq --enveloped renewed.der`,
@@ -33,8 +34,8 @@ key is added to an existing keyring, so that the signing key never leaves it.`,
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.run(cmd, time.Now()) }
 	offerOutput(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.sign, "sign-key", "", "the signing key, plain PKCS #8 PEM")
-	flags.StringVar(&f.enc, "enc-key", "", "the encryption key, plain PKCS #8 PEM")
+	flags.StringVar(&f.sign, "sign-key", "", "the signing key, unencrypted (PEM, DER, base64 or hex)")
+	flags.StringVar(&f.enc, "enc-key", "", "the encryption key, unencrypted (PEM, DER, base64 or hex)")
 	flags.StringVar(&f.enveloped, "enveloped", "", "the encryption key, enveloped under the signing key")
 	return cmd
 }

@@ -138,7 +138,7 @@ func (f *auditFlags) begin() (*audit.Audit, error) {
 	if file, err = os.ReadFile(f.encCert); err != nil {
 		return nil, err
 	}
-	der, err := cert.DecodePEM(file)
+	der, err := cert.DecodeChain(file)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.encCert, err)
 	}

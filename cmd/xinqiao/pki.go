@@ -87,7 +87,7 @@ func readCertificate(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	der, err := cert.DecodePEM(b)
+	der, err := cert.DecodeChain(b)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

@@ -29,7 +29,7 @@ func (l *licensedFlags) define(cmd *cobra.Command, withRoot bool) {
 	flags := cmd.Flags()
 	flags.StringVar(&l.sign, "licensed-sign", "", "the department's signing certificate of a licensed CA")
 	flags.StringVar(&l.enc, "licensed-enc", "", "its encryption certificate of the licensed CA")
-	flags.StringVar(&l.chain, "licensed-chain", "", "the CAs between them and the licensed CA's root, the issuer first")
+	flags.StringVar(&l.chain, "licensed-chain", "", "the CAs between them and the licensed CA's root")
 	if withRoot {
 		flags.StringVar(&l.root, "licensed-ca", "", "the licensed CA's root certificate, from the CA itself")
 	}
@@ -53,12 +53,13 @@ func (l *licensedFlags) copies(sign, enc gm.PublicKey) ([]file, error) {
 		return nil, nil
 	}
 	var files []file
+	var chain []byte
 	for _, one := range []struct {
 		usage      cert.Usage
 		path, name string
 		key        gm.PublicKey
 	}{{cert.Signing, l.sign, pkiLicensedSign, sign}, {cert.Encryption, l.enc, pkiLicensedEnc, enc}} {
-		der, err := readCertificate(one.path)
+		der, between, err := l.read(one.path, one.key)
 		if err != nil {
 			return nil, err
 		}
@@ -70,16 +71,46 @@ func (l *licensedFlags) copies(sign, enc gm.PublicKey) ([]file, error) {
 			return nil, &hintError{fmt.Errorf("%s: %w: the keyring's %s key is another", one.path, errLicensedKey, one.usage),
 				"xinqiao keyring import brings a licensed CA's keys into the keyring"}
 		}
-		files = append(files, file{one.name, 0o644, cert.EncodePEM(der)})
-	}
-	if l.chain != "" {
-		between, err := readCertificate(l.chain)
-		if err != nil {
-			return nil, err
+		content := cert.EncodePEM(der)
+		if len(between) > 0 && l.chain == "" {
+			content = append(content, cert.EncodePEM(between)...)
+		} else {
+			chain = between
 		}
-		files = append(files, file{pkiLicensedChain, 0o644, cert.EncodePEM(between)})
+		files = append(files, file{one.name, 0o644, content})
+	}
+	if len(chain) > 0 {
+		files = append(files, file{pkiLicensedChain, 0o644, cert.EncodePEM(chain)})
 	}
 	return files, nil
+}
+
+// read returns the certificate of key from a file, and the intermediate CAs from --licensed-chain or else from
+// the same file. A root in either file is ignored: only --licensed-ca is trusted.
+func (l *licensedFlags) read(path string, key gm.PublicKey) (leaf, between []byte, err error) {
+	bundle, err := readBundle(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	if leaf, err = bundle.Leaf(key); err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", path, err)
+	}
+	if l.chain != "" {
+		bundle, err = readBundle(l.chain)
+	}
+	return leaf, bundle.Intermediates, err
+}
+
+func readBundle(path string) (cert.Bundle, error) {
+	content, err := readSmall(path)
+	if err != nil {
+		return cert.Bundle{}, err
+	}
+	bundle, err := cert.DecodeBundle(content)
+	if err != nil {
+		return bundle, fmt.Errorf("%s: %w", path, err)
+	}
+	return bundle, nil
 }
 
 // verify holds the licensed certificates to the licensed CA's root and to the keys
@@ -88,26 +119,26 @@ func (l *licensedFlags) verify(cmd *cobra.Command, g grant, now time.Time) (map[
 	if l.sign == "" {
 		return nil, nil
 	}
-	root, err := readCertificate(l.root)
+	trusted, err := readBundle(l.root)
 	if err != nil {
 		return nil, err
 	}
-	var between []byte
-	if l.chain != "" {
-		if between, err = readCertificate(l.chain); err != nil {
-			return nil, err
-		}
+	if len(trusted.Roots) != 1 {
+		return nil, fmt.Errorf("%s: %w: want one root certificate, found %d", l.root, cert.ErrLicensed, len(trusted.Roots))
 	}
 	found := map[cert.Usage]*cert.Licensed{}
 	for _, one := range []struct {
 		path string
 		cert.Request
 	}{{l.sign, g.sign}, {l.enc, g.enc}} {
-		leaf, err := readCertificate(one.path)
+		leaf, between, err := l.read(one.path, one.Key)
 		if err != nil {
 			return nil, err
 		}
-		licensed, key, err := cert.VerifyLicensed(root, leaf, between, one.Usage, now)
+		if len(between) == 0 {
+			between = trusted.Intermediates
+		}
+		licensed, key, err := cert.VerifyLicensed(trusted.Roots[0], leaf, between, one.Usage, now)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", one.path, err)
 		}

@@ -103,4 +103,21 @@ func TestPKILicensed(t *testing.T) {
 	if got := o.rows(t); len(got) != 2 {
 		t.Errorf("%d certificates on the register after refusals", len(got))
 	}
+
+	// The same certificates as CAs deliver them: one unordered PKCS #7 file, and the root in DER.
+	mustOpenssl(t, "crl2pkcs7", "-nocrl", "-certfile", p("l/root.pem"), "-certfile", p("l/enc.pem"),
+		"-certfile", p("l/sub.pem"), "-certfile", p("l/sign.pem"), "-outform", "DER", "-out", p("l/all.p7b"))
+	mustOpenssl(t, "x509", "-in", p("l/root.pem"), "-outform", "DER", "-out", p("l/root.cer"))
+	mustPKI(t, append(csr, licensed("l/all.p7b", "l/all.p7b", "", "")...)...)
+	mustPKI(t, o.args("issue", "minzheng", "m", licensed("m/"+pkiLicensedSign, "m/"+pkiLicensedEnc, "l/root.cer", "")...)...)
+	if got := o.rows(t); len(got) != 4 {
+		t.Errorf("%d certificates on the register, want 4", len(got))
+	}
+	untrusted := licensed("l/all.p7b", "l/all.p7b", "offline/root.pem", "")
+	if _, _, err := runPKI(t, o.args("issue", "minzheng", "m", untrusted...)...); !errors.Is(err, cert.ErrLicensed) {
+		t.Errorf("the root inside the bundle is trusted: %v", err)
+	}
+	if out, _ := mustPKI(t, "show", p("l/all.p7b"), "-o", "json"); strings.Count(out, `"fingerprint"`) != 4 {
+		t.Errorf("pki show: %s", out)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +18,9 @@ const (
 	kindCSR         cert.Kind = "request"
 	kindRevocations cert.Kind = "revocations"
 )
+
+// maxShownFile bounds a file for `pki show`, in bytes. The CRLs of licensed CAs can be large.
+const maxShownFile = 64 << 20
 
 func newPKIShow() *cobra.Command {
 	cmd := &cobra.Command{
@@ -39,12 +43,14 @@ type shown struct {
 	Status  string         `json:"status"`           // valid, expiring, expired or not_yet_valid; of a request "signed"
 	Number  uint64         `json:"number,omitempty"` // of a revocation list
 	Revoked []cert.Revoked `json:"revoked,omitempty"`
+
+	external bool // outside the exchange's profile
 }
 
 func showFiles(cmd *cobra.Command, paths []string, now time.Time) error {
 	rows := make([]shown, 0, len(paths))
 	for _, path := range paths {
-		b, err := readSmall(path)
+		b, err := readInput(cmd, path, maxShownFile)
 		if err != nil {
 			return err
 		}
@@ -73,55 +79,67 @@ func wrote(cmd *cobra.Command, paths ...string) error {
 	return showFiles(cmd, paths, time.Now())
 }
 
-// showFile reads a file by what its first block says it is.
-func showFile(path string, b []byte, now time.Time) ([]shown, error) {
-	block, _ := pem.Decode(b)
-	switch {
-	case block != nil && block.Type == "CERTIFICATE REQUEST":
-		der, err := cert.DecodeCSR(b)
-		if err != nil {
-			return nil, err
-		}
-		csr, err := cert.ParseCSR(der)
-		return []shown{{File: path, Status: "signed", Description: cert.Description{Kind: kindCSR, Name: csr.Dept,
-			Usage: csr.Usage.String(), Hosts: csr.Hosts, Fingerprint: cert.KeyFingerprint(csr.Key)}}}, err
-	case block != nil && block.Type == "X509 CRL":
-		return showLists(path, b, now)
-	}
-	chain, err := cert.DecodePEM(b)
+// showFile returns a row for each certificate, request and CRL in a file.
+func showFile(path string, content []byte, now time.Time) (rows []shown, err error) {
+	blocks, err := cert.DecodeAll(content)
 	if err != nil {
 		return nil, err
 	}
-	rows := []shown{}
-	for _, der := range [][]byte{chain, cert.Issuer(chain)} {
-		if der == nil {
-			continue
+	for i, block := range blocks {
+		var row shown
+		switch block.Type {
+		case "CERTIFICATE REQUEST":
+			row, err = showRequest(block.Bytes)
+		case "X509 CRL":
+			row, err = showList(block.Bytes, now)
+		default:
+			row, err = showCertificate(blocks[i:], now)
 		}
-		d, err := cert.Describe(der)
 		if err != nil {
 			return nil, err
 		}
-		rows = append(rows, shown{File: path, Description: d, Status: cert.Status(d.NotBefore, d.NotAfter, now, pkiNearEnd)})
+		if row.Kind == cert.KindIssuingCA && i > 0 && blocks[i-1].Type == "X509 CRL" {
+			continue // an issuing CA's list includes its certificate
+		}
+		row.File = path
+		rows = append(rows, row)
 	}
 	return rows, nil
 }
 
-func showLists(path string, b []byte, now time.Time) (rows []shown, err error) {
-	lists, err := cert.DecodeRevocations(b)
-	if err != nil {
-		return nil, err
-	}
-	for _, der := range lists {
-		list, err := cert.InspectRevocations(der)
-		if err != nil {
-			return nil, err
+func showRequest(der []byte) (shown, error) {
+	csr, err := cert.ParseCSR(der)
+	return shown{Status: "signed", Description: cert.Description{Kind: kindCSR, Name: csr.Dept,
+		Usage: csr.Usage.String(), Hosts: csr.Hosts, Fingerprint: cert.KeyFingerprint(csr.Key)}}, err
+}
+
+// showCertificate describes the first block. A department's fingerprint also covers its issuing CA, if that is next.
+func showCertificate(blocks []*pem.Block, now time.Time) (row shown, err error) {
+	der := blocks[0].Bytes
+	if row.Description, err = cert.Describe(der); err != nil {
+		row.external = true
+		row.Description, err = cert.DescribeLicensed(der)
+	} else if len(blocks) > 1 {
+		if chain, err := cert.Describe(slices.Concat(der, blocks[1].Bytes)); err == nil {
+			row.Description = chain
 		}
-		rows = append(rows, shown{File: path, Number: list.Number, Revoked: list.List,
-			Status: cert.Status(list.ThisUpdate, list.NextUpdate, now, pkiListNearEnd),
-			Description: cert.Description{Kind: kindRevocations, Name: list.Issuer, Issuer: list.Issuer,
-				NotBefore: list.ThisUpdate, NotAfter: list.NextUpdate}})
 	}
-	return rows, nil
+	row.Status = cert.Status(row.NotBefore, row.NotAfter, now, pkiNearEnd)
+	return row, err
+}
+
+func showList(der []byte, now time.Time) (shown, error) {
+	list, err := cert.InspectRevocations(der)
+	external := err != nil
+	if external {
+		if list, err = cert.InspectLicensedRevocations(der); err != nil {
+			return shown{}, err
+		}
+	}
+	return shown{Number: list.Number, Revoked: list.List, external: external,
+		Status: cert.Status(list.ThisUpdate, list.NextUpdate, now, pkiListNearEnd),
+		Description: cert.Description{Kind: kindRevocations, Name: list.Issuer, Issuer: list.Issuer,
+			NotBefore: list.ThisUpdate, NotAfter: list.NextUpdate}}, nil
 }
 
 func showTable(w io.Writer, rows []shown) {
@@ -144,6 +162,8 @@ func nextStep(r shown) string {
 		return ""
 	case r.Status == "not_yet_valid":
 		return "compare this machine's clock with the CA's"
+	case r.external:
+		return "get a current one from its issuer, " + r.Issuer
 	}
 	switch r.Kind {
 	case cert.KindDepartment:
@@ -156,7 +176,8 @@ func nextStep(r shown) string {
 	case cert.KindIssuingCA:
 		return "make a new one with xinqiao pki init --under ROOT, and renew with it what the old one issued"
 	case kindRevocations:
-		return "xinqiao pki revoke --ca DIR --refresh, and give the list to every node"
+		return "xinqiao pki revoke --ca DIR --refresh, and give the list to every node; " +
+			"for a licensed CA, download its current list"
 	}
 	return "make a new one with xinqiao pki init, and issue anew what the old one issued"
 }

@@ -30,9 +30,9 @@ func newSMCommand() *cobra.Command {
 		Short: "Hash, sign, verify, seal and open files with SM2, SM3 and SM4",
 		Long: `Hash, sign, verify, seal and open files with SM2, SM3 and SM4.
 
-Keys are PEM files (PKCS #8, SubjectPublicKeyInfo) and signatures DER, as openssl 3
-writes and reads them; the signer id is 1234567812345678. A file named - is
-standard input or output.`,
+Keys are written as PEM (PKCS #8, SubjectPublicKeyInfo) and signatures as DER, as in
+openssl 3. DER, base64 and hex keys, compressed points and raw signatures (r and s) are
+also read. The signer id is 1234567812345678. A file named - is standard input or output.`,
 	}
 	cmd.AddCommand(newSMHash(), newSMKeygen(), newSMSign(), newSMVerify(), newSMSeal(), newSMOpen())
 	return cmd
@@ -129,7 +129,7 @@ func newSMSign() *cobra.Command {
 			return writeOutput(cmd, out, sig.ASN1(), 0o644)
 		},
 	}
-	cmd.Flags().StringVar(&keyPath, "key", "", "private key (PEM)")
+	cmd.Flags().StringVar(&keyPath, "key", "", "private key (PEM, DER, base64 or hex)")
 	cmd.Flags().StringVar(&in, "in", "", "file to sign")
 	cmd.Flags().StringVar(&out, "out", "", "write the signature (DER) to this file")
 	return smVerb(cmd, "key", "in", "out")
@@ -150,11 +150,11 @@ func newSMVerify() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			der, err := readInput(cmd, sigPath, maxSignature)
+			file, err := readInput(cmd, sigPath, maxSignature)
 			if err != nil {
 				return err
 			}
-			sig, err := gm.ParseSignature(der)
+			sig, err := gm.DecodeSignature(file)
 			if err != nil {
 				return exitError{exitUnverified, fmt.Errorf("signature not valid: %s: %w", sigPath, err)}
 			}
@@ -168,9 +168,9 @@ func newSMVerify() *cobra.Command {
 			return exitError{exitUnverified, errors.New("signature not valid: the file, the key or the signer id (1234567812345678) is not what was signed with")}
 		},
 	}
-	cmd.Flags().StringVar(&keyPath, "key", "", "public key (PEM)")
+	cmd.Flags().StringVar(&keyPath, "key", "", "public key (PEM, DER, base64 or hex)")
 	cmd.Flags().StringVar(&in, "in", "", "file that was signed")
-	cmd.Flags().StringVar(&sigPath, "sig", "", "signature (DER)")
+	cmd.Flags().StringVar(&sigPath, "sig", "", "signature: DER or raw r and s, as binary, base64 or hex")
 	return smVerb(cmd, "key", "in", "sig")
 }
 
@@ -212,7 +212,7 @@ func newSMSeal() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringArrayVar(&to, "to", nil, "public key (PEM) of a recipient; repeat for more")
+	cmd.Flags().StringArrayVar(&to, "to", nil, "public key (PEM, DER, base64 or hex) of a recipient; repeat for more")
 	cmd.Flags().StringVar(&in, "in", "", "file to encrypt")
 	cmd.Flags().StringVar(&out, "out", "", "write the sealed file here")
 	cmd.Flags().StringVar(&context, "context", "", "words that opening must repeat, such as a case number")
@@ -269,7 +269,7 @@ authentic. To standard output (--out -) goes what is authentic so far: only exit
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&keyPath, "key", "", "private key (PEM)")
+	cmd.Flags().StringVar(&keyPath, "key", "", "private key (PEM, DER, base64 or hex)")
 	cmd.Flags().StringVar(&in, "in", "", "sealed file")
 	cmd.Flags().StringVar(&out, "out", "", "write the content here, readable by its owner only")
 	cmd.Flags().StringVar(&context, "context", "", "the words given when it was sealed")

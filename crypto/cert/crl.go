@@ -383,7 +383,7 @@ func EncodeRevocations(list []byte) []byte {
 // DecodeRevocations returns the lists of a file, each with the certificate that
 // follows it: the lists of several CAs may stand in one file. Errors are ErrFile.
 func DecodeRevocations(file []byte) ([][]byte, error) {
-	blocks, err := decodeBlocks(file, maxLists, pemCRL, pemCertificate)
+	blocks, err := decodeFile(file, maxLists, pemCRL, pemCertificate)
 	if err != nil {
 		return nil, err
 	}

@@ -212,7 +212,7 @@ func EncodeCSR(der []byte) []byte {
 
 // DecodeCSR returns the one request of a file. Errors are ErrFile.
 func DecodeCSR(file []byte) ([]byte, error) {
-	blocks, err := decodeBlocks(file, 1, pemCSR)
+	blocks, err := decodeFile(file, 1, pemCSR)
 	if err != nil {
 		return nil, err
 	}

@@ -46,7 +46,7 @@ func TestCSR(t *testing.T) {
 	}
 	_, root := newCA(t)
 	for name, file := range map[string][]byte{
-		"two": bytes.Repeat(cert.EncodeCSR(der), 2), "certificate": cert.EncodePEM(root), "DER": der, "empty": nil,
+		"two": bytes.Repeat(cert.EncodeCSR(der), 2), "certificate": cert.EncodePEM(root), "truncated DER": der[:len(der)-1], "empty": nil,
 		"mislabelled": cert.EncodePEM(der), "chain in one": pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: bytes.Repeat(der, 2)}),
 	} {
 		if _, err := cert.DecodeCSR(file); !errors.Is(err, cert.ErrFile) {

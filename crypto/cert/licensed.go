@@ -19,15 +19,15 @@ import (
 // ErrLicensed reports a certificate of a licensed CA on which nothing can rest.
 var ErrLicensed = errors.New("not a certificate of the licensed CA for this use")
 
-// Bits that tell a licensed signing certificate from an encryption certificate
-// (GM/T 0015): each has some of its own and none of the other's.
-const (
-	licensedSign = tx509.KeyUsageDigitalSignature
-	licensedEnc  = tx509.KeyUsageKeyEncipherment | tx509.KeyUsageDataEncipherment
-)
+// permitsUsage reports whether a licensed certificate has at least one key usage bit for the use. CAs combine the
+// bits in different ways, and some certify one key for both uses.
+func permitsUsage(c *tx509.Certificate, usage Usage) bool {
+	return usage == Signing && c.KeyUsage&signUsage != 0 ||
+		usage == Encryption && c.KeyUsage&(encUsage|tx509.KeyUsageKeyAgreement) != 0
+}
 
 // InspectLicensed reads a department's certificate (DER) of a licensed CA, without
-// trusting it: its form, its one use, its key. Errors are ErrLicensed.
+// trusting it: its form, its use, its key. Errors are ErrLicensed.
 //
 // The exchange issues certificates of its own for keys that a licensed CA has
 // certified already, so that one narrow profile is verified wherever it matters. The
@@ -73,7 +73,7 @@ func verifyLicensed(root, leaf, between []byte, usage Usage, at time.Time) error
 	}
 	keys := []gm.PublicKey{key}
 	for i, der := range append(above, root) {
-		ca, key, err := parse(der)
+		ca, key, err := parseExternal(der)
 		if err != nil {
 			return fmt.Errorf("%w: CA: %w", ErrLicensed, err)
 		}
@@ -112,18 +112,17 @@ func mayCertify(ca *tx509.Certificate, below int) bool {
 
 // parseLicensed reads a licensed certificate for one of the two uses.
 func parseLicensed(der []byte, usage Usage) (*tx509.Certificate, gm.PublicKey, error) {
-	c, key, err := parse(der)
+	c, key, err := parseExternal(der)
 	if err != nil {
 		return nil, key, fmt.Errorf("%w: %w", ErrLicensed, err)
 	}
-	sign, enc := c.KeyUsage&licensedSign != 0, c.KeyUsage&licensedEnc != 0
 	switch {
 	case c.IsCA || c.KeyUsage&rootUsage != 0:
 		return nil, key, fmt.Errorf("%w: it is a CA's", ErrLicensed)
-	case usage == Signing && sign && !enc, usage == Encryption && enc && !sign:
+	case permitsUsage(c, usage):
 		return c, key, nil
 	}
-	return nil, key, fmt.Errorf("%w: its key usage is not that of a key for %s alone", ErrLicensed, usage)
+	return nil, key, fmt.Errorf("%w: its key usage does not permit %s", ErrLicensed, usage)
 }
 
 // printable returns a name from somebody else's certificate as a terminal may show it.

@@ -128,7 +128,6 @@ func TestLicensed(t *testing.T) {
 		"leaf expired":             leafWith(signs, func(c *tx509.Certificate) { c.NotAfter = epoch.Add(-time.Second) }),
 		"leaf not yet valid":       leafWith(signs, func(c *tx509.Certificate) { c.NotBefore = epoch.Add(time.Second) }),
 		"leaf, unknown critical":   leafWith(signs, extra(extension(true, []byte{5, 0}, 1, 2, 3))),
-		"a key for both":           leafWith(signs|encrypts, nil),
 		"a key for encryption":     leafWith(encrypts, nil),
 		"a key that certifies":     leafWith(signs|tx509.KeyUsageCertSign, nil),
 		"a key for nothing":        leafWith(0, nil),

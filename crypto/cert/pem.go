@@ -39,6 +39,14 @@ func DecodePEM(file []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	return joinChain(blocks)
+}
+
+// joinChain concatenates at most maxLinks distinct certificates.
+func joinChain(blocks []*pem.Block) ([]byte, error) {
+	if len(blocks) > maxLinks {
+		return nil, fmt.Errorf("%w: it holds more than %d blocks", ErrFile, maxLinks)
+	}
 	if len(blocks) > 1 && bytes.Equal(blocks[0].Bytes, blocks[1].Bytes) {
 		return nil, fmt.Errorf("%w: it holds one certificate twice", ErrFile)
 	}

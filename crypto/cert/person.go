@@ -4,6 +4,7 @@ import (
 	"encoding/asn1"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/crypto/cryptobyte"
@@ -15,12 +16,13 @@ import (
 // Person is a person or an organisation whose key a licensed CA has certified.
 type Person struct {
 	Organisation bool
-	ID           string // citizen identification number, or unified social credit code
+	ID           string // citizen identification number, unified social credit code or organisation code
 	Key          gm.PublicKey
 	Root         gm.Digest // SM3 of the CA's root certificate: whose word all this is
 }
 
-// Extensions in which a licensed CA says whose key it is (GB/T 20518).
+// Extensions in which a licensed CA says whose key it is: IdentifyCode and OrganizationCode (GM/T 0015,
+// GB/T 20518).
 var (
 	extCitizen      = asn1.ObjectIdentifier{1, 2, 156, 10260, 4, 1, 1}
 	extOrganisation = asn1.ObjectIdentifier{1, 2, 156, 10260, 4, 1, 4}
@@ -29,14 +31,15 @@ var (
 // maxPersonLinks is a person's certificate, at most two CAs and the root.
 const maxPersonLinks = 4
 
-// DecodePerson returns the certificates of a file (PEM) as VerifyPerson takes them: the
+// DecodePerson returns the certificates of a file (see ToPEM) as VerifyPerson takes them: the
 // person's own first, then each one's issuer. Errors are ErrFile.
 func DecodePerson(file []byte) (chain []byte, err error) {
-	blocks, err := decodeBlocks(file, maxPersonLinks, pemCertificate)
+	blocks, err := decodeFile(file, maxPersonLinks, pemCertificate)
+	var list [][]byte
 	for _, b := range blocks {
-		chain = append(chain, b.Bytes...)
+		list = append(list, b.Bytes)
 	}
-	return chain, err
+	return slices.Concat(leafFirst(list)...), err
 }
 
 // personLinks takes such a chain apart.
@@ -89,8 +92,8 @@ func VerifyPerson(chain []byte, at time.Time) (Person, error) {
 		if p.ID != "" {
 			return Person{}, fmt.Errorf("%w: it names two holders", ErrLicensed)
 		}
-		if p.ID, p.Organisation = innerText(e.Value), organisation; p.ID == "" {
-			return Person{}, fmt.Errorf("%w: its holder's number cannot be read", ErrLicensed)
+		if p.ID, p.Organisation = holderNumber(e.Value), organisation; p.ID == "" {
+			return Person{}, fmt.Errorf("%w: its holder's citizen number or organisation code cannot be read", ErrLicensed)
 		}
 	}
 	if p.ID == "" {
@@ -99,20 +102,33 @@ func VerifyPerson(chain []byte, at time.Time) (Person, error) {
 	return p, nil
 }
 
-// innerText returns the one text in an extension. The standard wraps a citizen's number in a
-// choice of documents, and CAs write that with one tag, with two or with none.
-func innerText(value []byte) string {
+// holderNumber returns the number in a holder extension, in upper case, or "" unless there is exactly one.
+//
+// IdentifyCode has a resident identity card [0], a military officer's card [1] and a passport [2]; only the first
+// is a citizen number. CAs write it with implicit or explicit tags, inside a set or sequence, or as a plain string.
+func holderNumber(value []byte) string {
 	in := cryptobyte.String(value)
-	for depth := 0; depth < 4; depth++ {
-		var inner cryptobyte.String
-		var tag cbasn1.Tag
-		if !in.ReadAnyASN1(&inner, &tag) || !in.Empty() {
+	for range 4 {
+		var content cryptobyte.String
+		var constructed bool
+		found := 0
+		for !in.Empty() {
+			var element cryptobyte.String
+			var tag cbasn1.Tag
+			if !in.ReadAnyASN1(&element, &tag) {
+				return ""
+			}
+			if otherDocument := tag == tag.ContextSpecific() && tag&0x1f != 0; !otherDocument {
+				content, constructed, found = element, tag == tag.Constructed(), found+1
+			}
+		}
+		if found != 1 {
 			return ""
 		}
-		if tag&0x20 == 0 { // primitive
-			return string(inner)
+		if !constructed {
+			return strings.ToUpper(strings.TrimSpace(string(content)))
 		}
-		in = inner
+		in = content
 	}
 	return ""
 }

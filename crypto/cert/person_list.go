@@ -39,10 +39,10 @@ type personList struct {
 	by map[gm.PublicKey]bool // whether the list is signed by the key; mu protects it
 }
 
-// ReadPersonLists reads the revocation lists of a file (PEM). Whose they are shows when a
+// ReadPersonLists reads the revocation lists of a file (see ToPEM). Whose they are shows when a
 // certificate is held against them. Errors are ErrList or ErrFile.
 func ReadPersonLists(file []byte) (*PersonLists, error) {
-	blocks, err := decodeBlocks(file, maxLists, pemCRL)
+	blocks, err := decodeFile(file, maxLists, pemCRL)
 	if err != nil {
 		return nil, err
 	}
@@ -73,11 +73,11 @@ func (p *PersonLists) Check(chain []byte, relied, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	child, _, err := parse(ders[0])
+	child, _, err := parseExternal(ders[0])
 	for i := 1; i < len(ders) && err == nil; i++ {
 		var ca *tx509.Certificate
 		var key gm.PublicKey
-		if ca, key, err = parse(ders[i]); err == nil {
+		if ca, key, err = parseExternal(ders[i]); err == nil {
 			err = p.check(child, ca, key, relied, now)
 		}
 		child = ca

@@ -11,24 +11,29 @@ import (
 	cbasn1 "golang.org/x/crypto/cryptobyte/asn1"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/internal/armor"
 )
 
 // RenewPersonLists returns a file of revocation lists, as ReadPersonLists takes it, in which a list
 // that was just fetched stands in the place of the one before it, of the same CA and for the same
 // part of its certificates. Where that is there already the file comes back as it is.
 //
-// The list is DER, as CAs publish it, or PEM, and ca the certificate (PEM) of who has to have signed
+// The list is DER, as CAs publish it, PEM or base64, and ca the certificate of who has to have signed
 // it: whoever is on the way to the CA could send anything. It has to be current at now, and never goes
 // back behind the one that is there (ErrListOlder). Errors are those of ReadPersonLists besides.
 func RenewPersonLists(file, list, ca []byte, now time.Time) ([]byte, error) {
-	if block, _ := pem.Decode(list); block != nil && block.Type == pemCRL {
-		list = block.Bytes
+	if _, isDER := splitSigned(list); !isDER {
+		if block, _ := pem.Decode(armor.Text(list)); block != nil && block.Type == pemCRL {
+			list = block.Bytes
+		} else {
+			list, _ = armor.Decode(list)
+		}
 	}
-	blocks, err := decodeBlocks(ca, 1, pemCertificate)
+	blocks, err := decodeFile(ca, 1, pemCertificate)
 	if err != nil {
 		return nil, err
 	}
-	issuer, key, err := parse(blocks[0].Bytes)
+	issuer, key, err := parseExternal(blocks[0].Bytes)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +56,7 @@ func RenewPersonLists(file, list, ca []byte, now time.Time) ([]byte, error) {
 	}
 	var kept []byte
 	if len(bytes.TrimSpace(file)) > 0 {
-		if blocks, err = decodeBlocks(file, maxLists, pemCRL); err != nil {
+		if blocks, err = decodeFile(file, maxLists, pemCRL); err != nil {
 			return nil, err
 		}
 		for _, b := range blocks {

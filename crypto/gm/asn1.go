@@ -1,10 +1,13 @@
 package gm
 
 import (
+	"fmt"
 	"math/big"
 
 	"golang.org/x/crypto/cryptobyte"
 	"golang.org/x/crypto/cryptobyte/asn1"
+
+	"xinqiao/crypto/internal/armor"
 )
 
 // ASN1 returns the DER form SEQUENCE{r, s} that openssl writes.
@@ -32,4 +35,23 @@ func ParseSignature(der []byte) (Signature, error) {
 	r.FillBytes(sig[:32])
 	s.FillBytes(sig[32:])
 	return sig, nil
+}
+
+// ParseClientSignature reads a signature made by other software: DER, or r and s of 32 bytes each. Stored and
+// signed objects use ParseSignature, which accepts one encoding. Errors are ErrSignature.
+func ParseClientSignature(b []byte) (Signature, error) {
+	sig, err := ParseSignature(b)
+	switch {
+	case err == nil:
+		return sig, nil
+	case len(b) == SignatureSize:
+		return Signature(b), nil
+	}
+	return sig, fmt.Errorf("%w, nor r and s of 32 bytes each", err)
+}
+
+// DecodeSignature is ParseClientSignature for a file, which may also be hex or base64.
+func DecodeSignature(file []byte) (Signature, error) {
+	data, _ := armor.Decode(file)
+	return ParseClientSignature(data)
 }

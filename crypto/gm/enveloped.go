@@ -10,6 +10,8 @@ import (
 	esm4 "github.com/emmansun/gmsm/sm4"
 	"golang.org/x/crypto/cryptobyte"
 	"golang.org/x/crypto/cryptobyte/asn1"
+
+	"xinqiao/crypto/internal/armor"
 )
 
 // ErrEnveloped reports an enveloped key that is malformed, wrapped to another
@@ -101,6 +103,11 @@ func MarshalEnvelopedKey(e Engine, rand io.Reader, to PublicKey, key *PrivateKey
 	}
 	scalar := key.Scalar()
 	defer clear(scalar)
+	return marshalEnvelope(wrapped, key.public.point[:], ecb(block.Encrypt, scalar))
+}
+
+// marshalEnvelope encodes an SM2EnvelopedKey.
+func marshalEnvelope(wrapped, point, encryptedScalar []byte) ([]byte, error) {
 	var b cryptobyte.Builder
 	b.AddASN1(asn1.SEQUENCE, func(b *cryptobyte.Builder) {
 		b.AddASN1(asn1.SEQUENCE, func(b *cryptobyte.Builder) {
@@ -108,22 +115,29 @@ func MarshalEnvelopedKey(e Engine, rand io.Reader, to PublicKey, key *PrivateKey
 			b.AddASN1NULL()
 		})
 		b.AddBytes(wrapped)
-		b.AddASN1BitString(key.public.point[:])
-		b.AddASN1BitString(ecb(block.Encrypt, scalar))
+		b.AddASN1BitString(point)
+		b.AddASN1BitString(encryptedScalar)
 	})
 	return b.Bytes()
 }
 
-// EnvelopedDER returns the DER of a file with an enveloped key, which may be PEM
-// under any label: key centres do not agree on one.
+// EnvelopedDER returns the DER of a file with an enveloped key: an SM2EnvelopedKey or an SKF blob (GM/T 0016), as
+// binary, base64, hex, or PEM under any label.
 func EnvelopedDER(file []byte) ([]byte, error) {
 	if len(file) > maxEnveloped {
 		return nil, fmt.Errorf("%w: it has %d bytes", ErrEnveloped, len(file))
 	}
-	if block, _ := pem.Decode(file); block != nil {
-		return block.Bytes, nil
+	data, _ := armor.Decode(file)
+	if block, _ := pem.Decode(armor.Text(file)); block != nil {
+		data = block.Bytes
 	}
-	return file, nil
+	if armor.IsPKCS12(data) {
+		return nil, fmt.Errorf("%w: %w", ErrEnveloped, armor.ErrPKCS12)
+	}
+	if blob, ok := parseSKFEnvelope(data); ok {
+		return blob.der()
+	}
+	return data, nil
 }
 
 // emptyParameters reports whether what follows an algorithm's OID is nothing or

@@ -66,7 +66,8 @@ func forbiddenUses(fset *token.FileSet, dir string, file *ast.File) []string {
 			continue
 		}
 		certDoor := dir == "crypto/cert" || dir == "crypto/channel"
-		if dir != "crypto/gm" && !(certDoor && strings.HasPrefix(path, tjfocModule)) {
+		pkcs7Door := dir == "crypto/cert" && path == emmansunModule+"pkcs7"
+		if dir != "crypto/gm" && !pkcs7Door && !(certDoor && strings.HasPrefix(path, tjfocModule)) {
 			report(spec, "%s is imported outside its door", path)
 		}
 		name := path[strings.LastIndex(path, "/")+1:]

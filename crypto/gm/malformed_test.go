@@ -205,19 +205,21 @@ func TestTrap07MalformedKeyFiles(t *testing.T) {
 			digits[i-1] |= b >> 4
 		}
 	}
+	negated := compressed(key.Public())
+	negated[0] ^= 1
 	change := func(f func(k *keyParts)) []byte { k := good; f(&k); return k.file() }
 	for name, bad := range map[string][]byte{
 		"version 1":             change(func(k *keyParts) { k.version = der(2, []byte{1}) }),
 		"no version":            change(func(k *keyParts) { k.version = nil }),
 		"no algorithm":          change(func(k *keyParts) { k.algorithm = nil }),
 		"EC version 0":          change(func(k *keyParts) { k.ecVersion = der(2, []byte{0}) }),
-		"scalar of 31 bytes":    change(func(k *keyParts) { k.scalar = der(4, key.Scalar()[1:]) }),
-		"scalar of 33 bytes":    change(func(k *keyParts) { k.scalar = der(4, []byte{0}, key.Scalar()) }),
+		"truncated scalar":      change(func(k *keyParts) { k.scalar = der(4, key.Scalar()[:31]) }),
+		"scalar of 33 bytes":    change(func(k *keyParts) { k.scalar = der(4, []byte{1}, key.Scalar()) }),
 		"no scalar":             change(func(k *keyParts) { k.scalar = nil }),
 		"scalar as number":      change(func(k *keyParts) { k.scalar = der(2, key.Scalar()) }),
 		"point with padding":    change(func(k *keyParts) { k.point = der(0xa1, der(3, []byte{4}, digits)) }),
 		"padding of 8 bits":     change(func(k *keyParts) { k.point = der(0xa1, der(3, []byte{8}, key.Public().Bytes())) }),
-		"compressed point":      change(func(k *keyParts) { k.point = der(0xa1, der(3, []byte{0, 2}, key.Public().Bytes()[1:33])) }),
+		"negated point":         change(func(k *keyParts) { k.point = der(0xa1, der(3, []byte{0}, negated)) }),
 		"two points":            change(func(k *keyParts) { k.point = append(bytes.Clone(k.point), k.point...) }),
 		"element behind":        good.file([]byte{5, 0}),
 		"number behind":         good.file(der(2, []byte{1})),

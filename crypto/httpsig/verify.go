@@ -94,9 +94,9 @@ func signatureOf(m Message) (input, gm.Signature, error) {
 	if !ok || name != in.label {
 		return input{}, none, fail(Malformed, "Signature is not one byte sequence under the label of Signature-Input")
 	}
-	sig, err := gm.ParseSignature(der)
+	sig, err := gm.ParseClientSignature(der)
 	if err != nil {
-		return input{}, none, fail(Malformed, "the signature is not SM2 in DER")
+		return input{}, none, fail(Malformed, "the signature is not SM2 in DER, nor r and s of 32 bytes each")
 	}
 	return in, sig, nil
 }

@@ -3,6 +3,7 @@ package api
 import (
 	"time"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 )
 
@@ -20,6 +21,7 @@ func (q Question) noun() exchange.Question {
 	}
 	var signatures []exchange.Signature
 	for _, s := range q.Signatures {
+		s.Value = signatureDER(s.Value)
 		signatures = append(signatures, exchange.Signature(s))
 	}
 	return exchange.Question{Holder: q.Holder, Item: q.Item, Subject: exchange.Subject(q.Subject), SubjectName: q.SubjectName, Views: views, Expect: expect, Purpose: q.Purpose,
@@ -130,4 +132,12 @@ func utc(t time.Time) time.Time {
 		return t
 	}
 	return t.UTC()
+}
+
+// signatureDER converts a raw signature to DER. Malformed input is returned unchanged, for the broker to reject.
+func signatureDER(value []byte) []byte {
+	if sig, err := gm.ParseClientSignature(value); err == nil {
+		return sig.ASN1()
+	}
+	return value
 }

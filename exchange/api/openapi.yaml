@@ -925,7 +925,8 @@ components:
         "idempotency-key" whenever these headers are there; a request with a body has `Content-Digest: sm3=:base64:` and
         Content-Type. `Signature-Input` has created, expires (at most 300 s later), nonce (16 to 64 characters, new for
         every sending, also of a retry under the same idempotency key), keyid (the system's name) and tag="xinqiao-v1", and
-        no alg. The signature is SM2 with SM3 over the signature base, id 1234567812345678, in DER. Codes of refusal:
+        no alg. The signature is SM2 with SM3 over the signature base, id 1234567812345678,
+        in DER or as r and s of 32 bytes each. Codes of refusal:
         XQ-MSG-SIGNATURE, XQ-MSG-EXPIRED, XQ-MSG-REPLAY, XQ-AUTH-CREDENTIALS; and XQ-NODE-BUSY (503) for a time before the
         node started and for too many at once: sign again. deploy/examples/ask.sh does it with openssl.
     certificate:
@@ -1152,7 +1153,7 @@ components:
       properties:
         by: {$ref: '#/components/schemas/Reference'}
         at: {type: string, format: date-time, description: 'In whole seconds, UTC, ending in Z.'}
-        value: {type: string, format: byte, description: 'DER, standard base64.'}
+        value: {type: string, format: byte, description: 'DER, or r and s of 32 bytes each; standard base64.'}
     Released:
       type: object
       additionalProperties: false
@@ -1554,7 +1555,7 @@ components:
             Whose key it is, PEM: the subject's certificate, then those of its CAs, the root's last. The sharing authority's baseline names the root. To withdraw,
             the first is enough, and it may have ended.
         nonce: {$ref: '#/components/schemas/ID'}
-        value: {type: string, format: byte, description: 'The signature, DER.'}
+        value: {type: string, format: byte, description: 'The signature: DER, or r and s of 32 bytes each.'}
     ToSign:
       type: object
       additionalProperties: false

@@ -50,7 +50,7 @@ func (s *OwnSignature) noun() *exchange.OwnSignature {
 	if s == nil {
 		return nil
 	}
-	out := &exchange.OwnSignature{Nonce: s.Nonce, Value: s.Value}
+	out := &exchange.OwnSignature{Nonce: s.Nonce, Value: signatureDER(s.Value)}
 	for block, rest := pem.Decode([]byte(s.Certificate)); block != nil; block, rest = pem.Decode(rest) {
 		out.Certificate = append(out.Certificate, block.Bytes...)
 	}

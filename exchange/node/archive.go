@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
@@ -126,7 +127,10 @@ func (a archived) Standing(ctx context.Context) (st archive.Standing, err error)
 	}
 	st.Sealed, st.Certificates = a.n.store.Shards(), archive.EncodeCertificates(certs)
 	if path := a.n.cfg.CRL; path != "" {
-		if st.Revoked, err = os.ReadFile(path); err != nil {
+		if st.Revoked, err = os.ReadFile(path); err == nil {
+			st.Revoked, err = cert.ToPEM(st.Revoked)
+		}
+		if err != nil {
 			return st, err
 		}
 	}

@@ -111,7 +111,7 @@ type BackupRequest struct {
 
 // recipient reads a certificate for encryption, or a public key.
 func recipient(file []byte) (gm.PublicKey, error) {
-	der, err := cert.DecodePEM(file)
+	der, err := cert.DecodeChain(file)
 	if err != nil {
 		return gm.ParsePublicPEM(file)
 	}

@@ -238,7 +238,7 @@ func (d *doctor) certificate(name, path string, usage cert.Usage) {
 	file, err := os.ReadFile(path)
 	var der []byte
 	if err == nil {
-		der, err = cert.DecodePEM(file)
+		der, err = cert.DecodeChain(file)
 	}
 	var who cert.Identity
 	if err == nil {

@@ -127,7 +127,7 @@ func (n *Node) CheckCopy(ctx context.Context, a CopyAct) (exchange.Annotation, e
 // CheckCopyAlone is CheckCopy without a node: root is the exchange's root certificate, and holder
 // the one in the copy, both in PEM. That the holder's was not withdrawn only a node knows.
 func CheckCopyAlone(root, holder []byte, c CopyAct) (a exchange.Annotation, err error) {
-	trusted, err := cert.DecodePEM(root)
+	trusted, err := cert.DecodeChain(root)
 	if err != nil {
 		return a, err
 	}

@@ -139,7 +139,7 @@ func (c Charter) founding(base string, now time.Time) (Founding, error) {
 		if err != nil {
 			return err
 		}
-		*der, err = cert.DecodePEM(file)
+		*der, err = cert.DecodeChain(file)
 		return err
 	}
 	if err := errors.Join(pem(base, c.Root, &f.Root), pem(base, c.SignCert, &f.Sign), pem(base, c.EncCert, &f.Enc)); err != nil {

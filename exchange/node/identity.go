@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -94,7 +95,12 @@ func openIdentity(c Config, now time.Time, log *slog.Logger) (*identity, error) 
 
 // readWeb reads the certificate of the HTTPS listener and its key.
 func readWeb(c Config) (*tls.Certificate, error) {
-	pair, err := tls.LoadX509KeyPair(c.Web.Cert, c.Web.Key)
+	certFile, certErr := os.ReadFile(c.Web.Cert)
+	keyFile, keyErr := os.ReadFile(c.Web.Key)
+	if err := cmp.Or(certErr, keyErr); err != nil {
+		return nil, fmt.Errorf("web certificate: %w", err)
+	}
+	pair, err := cert.WebKeyPair(certFile, keyFile)
 	if err != nil {
 		return nil, fmt.Errorf("web certificate: %w", err)
 	}
@@ -106,7 +112,7 @@ func (id *identity) certificate(c Config, path string, usage cert.Usage, now tim
 	if err != nil {
 		return nil, cert.Identity{}, fmt.Errorf("read the certificate: %w", err)
 	}
-	der, err := cert.DecodePEM(file)
+	der, err := cert.DecodeChain(file)
 	if err != nil {
 		return nil, cert.Identity{}, fmt.Errorf("certificate: %w", err)
 	}

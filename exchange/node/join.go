@@ -3,7 +3,6 @@ package node
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"crypto/x509"
 	"encoding/hex"
 	"errors"
@@ -124,7 +123,7 @@ func checkOwn(c Config, in Invitation, a *anchors, now time.Time) (ledger.Certs,
 		der   *[]byte
 		usage cert.Usage
 	}{{in.Sign, &certs.Sign, cert.Signing}, {in.Enc, &certs.Enc, cert.Encryption}} {
-		der, err := cert.DecodePEM(f.pem)
+		der, err := cert.DecodeChain(f.pem)
 		if err != nil {
 			return certs, fmt.Errorf("%s certificate: %w", f.usage, err)
 		}
@@ -150,7 +149,7 @@ func checkOwn(c Config, in Invitation, a *anchors, now time.Time) (ledger.Certs,
 
 // checkWeb checks the certificate of HTTPS and returns when it ends.
 func checkWeb(c Config, in Invitation, now time.Time) (time.Time, error) {
-	pair, err := tls.X509KeyPair(in.WebCert, in.WebKey)
+	pair, err := cert.WebKeyPair(in.WebCert, in.WebKey)
 	if err != nil {
 		return time.Time{}, fmt.Errorf("web certificate and key: %w", err)
 	}

@@ -79,6 +79,11 @@ func signedQuestions(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	raw, err := gm.ParseSignature(signed.Signatures[0].Value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	signed.Signatures[0].Value = raw[:] // r and s; the script below sends DER
 	if a, err := n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), signed); err != nil || a.Outcome != exchange.Allowed {
 		t.Fatal(a.Outcome, a.Reasons, err)
 	}

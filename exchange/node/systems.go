@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
@@ -70,7 +71,10 @@ func readClientCertificate(path string) (*x509.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	block, _ := pem.Decode(exchange.Typed(file))
+	if file, err = cert.ToPEM(file); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	block, _ := pem.Decode(file)
 	if block == nil || block.Type != "CERTIFICATE" {
 		return nil, fmt.Errorf("%s does not begin with a certificate in PEM form; the private key stays with the system", path)
 	}
