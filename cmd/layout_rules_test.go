@@ -127,7 +127,7 @@ func allowedImports() map[string][]string {
 		"exchange/source": {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "policy",
 			"exchange/normalize",
 			"exchange/table"},
-		"exchange/grounds": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material", "ledger", "policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
+		"exchange/grounds": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material", "exchange/normalize", "ledger", "policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
 		"exchange/rejudge": {"crypto/gm", "exchange", "exchange/grounds", "ledger", "ledger/verify", "policy", "policy/authority", "policy/rule"},
 		"exchange/broker": {"crypto/canon", "crypto/envelope", "crypto/gm", "exchange", "exchange/grounds", "exchange/material", "exchange/schema", "ledger", "policy",
 			"policy/authority", "policy/catalogue", "policy/profile", "policy/rule",

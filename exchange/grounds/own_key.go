@@ -4,12 +4,14 @@ import (
 	"encoding/hex"
 	"errors"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -82,22 +84,28 @@ func (rd *Reader) readOwnKey(record authority.Record, f *ledger.Fact, r *Reading
 // baseline has certified as theirs, and it came onto the ledger in time.
 func (rd *Reader) OwnSigned(base *policy.Baseline, r authority.Record, registered time.Time) error {
 	who, err := cert.VerifyPerson(r.Collection.Own.Chain, registered)
-	whose := exchange.Subject{Kind: exchange.Person, ID: who.ID}
-	if who.Organisation {
-		whose.Kind = exchange.Organisation
-	}
 	named := func(ca policy.Certifier) bool { return ca.Root == hex.EncodeToString(who.Root[:]) }
 	switch {
 	case err != nil:
 		return err
 	case base == nil || !slices.ContainsFunc(base.Certifiers, named):
 		return errors.New("the sharing authority names no such CA in its baseline")
-	case whose != r.Subject:
+	case !certifies(who, r.Subject):
 		return errors.New("the certificate is somebody else's")
 	case !r.SignedBy(rd.engine, who.Key, rd.origin, registered):
 		return errors.New("the signature is of something else, or of more than a day ago")
 	}
 	return nil
+}
+
+// certifies reports whether a certificate's holder is the subject. The OrganizationCode of GM/T 0015 may be the
+// 9-character code inside the credit code, with a hyphen before its check character.
+func certifies(holder cert.Person, subject exchange.Subject) bool {
+	if holder.Organisation {
+		return subject.Kind == exchange.Organisation &&
+			slices.Contains(normalize.Keys(subject), strings.ReplaceAll(holder.ID, "-", ""))
+	}
+	return subject == exchange.Subject{Kind: exchange.Person, ID: holder.ID}
 }
 
 // OwnID returns the key with which a subject has signed, without trusting it, and the id of the
