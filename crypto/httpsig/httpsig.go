@@ -82,13 +82,13 @@ type Message struct {
 	Authority string      // as in the Host header or :authority
 	Target    string      // path and query as they stand on the wire ("/a?b=c")
 	Header    http.Header //
-	HasBody   bool        // false only when it is certain that there is none
+	HasBody   bool        // known to be non-empty; Verify checks a body of unknown length after reading it
 }
 
 // Received describes a request that a server got. The scheme is the one by
 // which callers reach the server.
 func Received(r *http.Request, scheme string) Message {
-	return Message{Method: r.Method, Scheme: scheme, Authority: r.Host, Target: r.RequestURI, Header: r.Header, HasBody: r.ContentLength != 0}
+	return Message{Method: r.Method, Scheme: scheme, Authority: r.Host, Target: r.RequestURI, Header: r.Header, HasBody: r.ContentLength > 0}
 }
 
 // Carries reports whether h claims a signature, complete or not.

@@ -192,6 +192,11 @@ func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Trace-Id", in.trace)
+	if len(r.TransferEncoding) > 0 {
+		// net/http hides a Content-Length sent with a chunked body. A proxy that used it would disagree about where
+		// the next request starts, so the connection is not reused (RFC 9112, section 6.1).
+		h.Set("Connection", "close")
+	}
 	defer s.finish(r, in, start)
 	defer func() {
 		if p := recover(); p != nil {
@@ -207,13 +212,6 @@ func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request
 		defer func() { <-s.inFlight }()
 	default:
 		s.problem(w, r, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "too many requests are being served"})
-		return
-	}
-	if len(r.TransferEncoding) > 0 {
-		// Beside a length, chunks can carry a second request past a proxy that counts differently.
-		h.Set("Connection", "close")
-		s.problem(w, r, &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType, Msg: "the body comes in chunks",
-			Hint: "send the body's length in Content-Length"})
 		return
 	}
 	if r.URL.Path != path.Clean(r.URL.Path) { // the mux would answer with a redirect, in HTML

@@ -45,6 +45,8 @@ func TestNetwork(t *testing.T) {
 			{"ledger pages", ledgerPages},
 			{"who looked", whoLooked},
 			{"signed requests", signedRequests},
+			{"chunked bodies", chunkedBodies},
+			{"behind nginx", behindNginx},
 			{"curl and openssl", curlAndOpenSSL},
 			{"a module of one's own", ownModule},
 			{"proven receipts", provenReceipts},

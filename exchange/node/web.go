@@ -86,12 +86,12 @@ func (n *Node) webTLS(*tls.ClientHelloInfo) (*tls.Config, error) {
 // the pages each have an error of their own.
 func faces(api, pages, rest http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if len(r.TransferEncoding) > 0 {
+			w.Header().Set("Connection", "close") // prevents request smuggling, as in package api
+		}
 		switch {
 		case strings.HasPrefix(r.URL.Path, "/api/"):
 			api.ServeHTTP(w, r)
-		case len(r.TransferEncoding) > 0: // refused by the API too, which says why
-			w.Header().Set("Connection", "close")
-			http.Error(w, "send the body's length in Content-Length", http.StatusUnsupportedMediaType)
 		case strings.HasPrefix(r.URL.Path, "/console/"):
 			pages.ServeHTTP(w, r)
 		default:
