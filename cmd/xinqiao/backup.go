@@ -23,7 +23,7 @@ func newBackupCommand() *cobra.Command {
 		Short: "Back a node up, while it runs or stopped, into one encrypted file",
 		Long: `Write one encrypted file from which xinqiao restore makes this node again. The node may
 run, under load too; a stopped one is read from its directory. The file appears when it
-is whole.
+is whole. If a file that the configuration names is missing or unreadable, the backup fails.
 
 In it are the ledger, sealed details, answers under way and evidence, as of one moment; and
 what the configuration names: the configuration itself, genesis, certificates and
@@ -37,6 +37,7 @@ Not in it are
   the keyring's passphrase, so that whoever opens a backup does not have the department's SM2 keys;
   the keys themselves when an agent holds them (keyring: unix:…): back up the agent's file;
   raft's log and votes: a node that voted by an old copy could lose entries for all;
+  the data of the department's own sources, including the exports in tables.dir;
   officers' sessions, and logs.
 
 It is encrypted to the department's own encryption key, and opens with the keyring. A keyring

@@ -14,7 +14,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -168,6 +167,11 @@ func (n *Node) backup(ctx context.Context, r BackupRequest, w io.Writer, place f
 	if err != nil {
 		return s, err
 	}
+	// Before the first byte is written: a running node cannot report the cause of a later failure to the client.
+	files, err := listBackupFiles(n.cfg)
+	if err != nil {
+		return s, err
+	}
 	creds := n.id.creds.Load() // one for both signatures, though the keys may rotate
 	sealer, seal, err := n.sealBackup(creds, r.To, w)
 	if err != nil {
@@ -179,7 +183,7 @@ func (n *Node) backup(ctx context.Context, r BackupRequest, w io.Writer, place f
 	if err := p.put(part{Head: &backupHead{Genesis: genesis, Config: r.Config}}, nil); err != nil {
 		return s, err
 	}
-	if err := n.backupFiles(p); err != nil {
+	if err := p.putFiles(files); err != nil {
 		return s, err
 	}
 	if err := p.put(part{Position: &at}, nil); err != nil {
@@ -364,6 +368,9 @@ func (c Config) keptFiles() []keptFile {
 	}
 	for name, own := range c.Sources {
 		for key, file := range own.Files() {
+			if key == "tables.dir" {
+				continue // the source system's data, like a database; a restored export would give outdated answers
+			}
 			list = append(list, keptFile{"sources." + name + "." + key, *file, false})
 		}
 	}
@@ -397,60 +404,6 @@ func numbered(key string, files []string) (list []keptFile) {
 const forksName = "forks"
 
 func (c Config) forksDir() string { return filepath.Join(c.Data, "forks") }
-
-// asNow returns the configuration with the systems, operators and notices that its file has by now.
-// That file goes into the backup, and a restored node wants what it names. One that cannot be read keeps
-// nobody from a backup.
-func (c Config) asNow() Config {
-	if now, err := Load(c.file); err == nil {
-		c.Systems, c.Operators, c.Notices = now.Systems, now.Operators, now.Notices
-	}
-	return c
-}
-
-// drafted reports a file of those lists: it may be named before it is there.
-func (f keptFile) drafted() bool {
-	list, _, _ := strings.Cut(f.name, ".")
-	return list == "systems" || list == "operators" || list == "notices"
-}
-
-func (n *Node) backupFiles(p partWriter) error {
-	put := func(name, path string) error {
-		b, err := os.ReadFile(path)
-		if err != nil {
-			return fmt.Errorf("back up %s: %w", name, err)
-		}
-		return p.put(part{File: name}, b)
-	}
-	for _, f := range append(n.cfg.asNow().keptFiles(), keptFile{forksName, n.cfg.forksDir(), true}) {
-		if !f.dir {
-			if err := put(f.name, f.path); errors.Is(err, os.ErrNotExist) && f.drafted() {
-				n.log.Warn("the configuration names a file that is not there, so the backup lacks it", "err", err)
-			} else if err != nil {
-				return err
-			}
-			continue
-		}
-		entries, err := os.ReadDir(f.path)
-		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("back up %s: %w", f.name, err)
-		}
-		for _, e := range entries {
-			if !e.Type().IsRegular() || strings.HasPrefix(e.Name(), ".") || strings.HasSuffix(e.Name(), ".tmp") || strings.HasSuffix(e.Name(), ".new") {
-				continue
-			}
-			write := put
-			if f.name == "vault" { // where the files lie that belong to licences
-				write = p.putLong
-			}
-			err := write(f.name+"/"+e.Name(), filepath.Join(f.path, e.Name()))
-			if err != nil && !errors.Is(err, os.ErrNotExist) { // removed meanwhile
-				return err
-			}
-		}
-	}
-	return nil
-}
 
 // serveBackup streams a backup to the administrator.
 func (n *Node) serveBackup(w http.ResponseWriter, r *http.Request) {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,6 +14,7 @@ import (
 	"testing"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/source"
 )
 
 // TestBackupPartsAreSigned: whoever can open a backup has the key of its envelope and can
@@ -104,7 +104,11 @@ func TestBackupHasWhatIsNamed(t *testing.T) {
 	if err != nil || len(now.Systems) <= len(started.Systems) || len(now.Notices) == 0 {
 		t.Fatalf("the example has changed: %+v, %v", now, err)
 	}
-	kept := started.asNow().keptFiles()
+	current, err := started.asNow()
+	if err != nil {
+		t.Fatal(err)
+	}
+	kept := current.keptFiles()
 	for _, path := range regexp.MustCompile(regexp.QuoteMeta(dir)+`/[\w./-]+`).FindAllString(fmt.Sprint(now), -1) {
 		has := slices.ContainsFunc(kept, func(f keptFile) bool { return f.path == path })
 		if want := path != now.PassphraseFile && path != now.file; has != want {
@@ -127,9 +131,8 @@ func TestBackupOfLongFiles(t *testing.T) {
 	}
 	var out bytes.Buffer
 	p := partWriter{t.Context(), &out}
-	draft := []System{{Name: "new", Key: filepath.Join(back, "to-come.pem")}} // nor does a key that is yet to come
-	n := &Node{cfg: Config{Vault: vault, Data: t.TempDir(), Systems: draft}, log: slog.New(slog.DiscardHandler)}
-	if err := errors.Join(n.backupFiles(p), p.put(part{End: &backupEnd{}}, nil)); err != nil {
+	files, err := listBackupFiles(Config{Vault: vault, Data: t.TempDir()})
+	if err := errors.Join(err, p.putFiles(files), p.put(part{End: &backupEnd{}}, nil)); err != nil {
 		t.Fatal(err)
 	}
 	s := restoring{n: &Node{cfg: Config{Vault: back}}, in: &backupReader{from: &out}}
@@ -139,6 +142,33 @@ func TestBackupOfLongFiles(t *testing.T) {
 	for name, content := range want {
 		if got, err := os.ReadFile(filepath.Join(back, name)); err != nil || !bytes.Equal(got, content) {
 			t.Errorf("%s has %d bytes of %d, %v", name, len(got), len(content), err)
+		}
+	}
+}
+
+func TestListBackupFiles(t *testing.T) {
+	t.Parallel()
+	c := Config{Rules: t.TempDir(), Data: t.TempDir(),
+		Sources: map[string]source.Config{"register": {Tables: &source.Tables{Dir: t.TempDir()}}}}
+	target, link := filepath.Join(t.TempDir(), "rule"), filepath.Join(c.Rules, "linked.yaml")
+	if err := os.Symlink(target, link); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := listBackupFiles(c); err == nil || !strings.Contains(err.Error(), link) {
+		t.Errorf("a dangling link: %v", err)
+	}
+	if err := os.WriteFile(target, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := listBackupFiles(c); err != nil || !slices.Equal(got, []keptFile{{"rules/linked.yaml", link, false}}) {
+		t.Errorf("a linked rule and a table source: %v, %v", got, err)
+	}
+	gone := filepath.Join(c.Data, "gone")
+	c.Rules, c.Vault, c.Notices, c.Operators = gone, gone, []string{gone}, []Operator{{ID: "op-1", Key: gone}}
+	_, err := listBackupFiles(c)
+	for _, name := range []string{"rules:", "vault:", "notices.0", "operators.op-1"} {
+		if err == nil || !strings.Contains(err.Error(), name) {
+			t.Errorf("%s is not reported: %v", name, err)
 		}
 	}
 }

@@ -1,0 +1,103 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// asNow returns the configuration with the optional files that its file names by now. That file goes into the
+// backup, and a restored node needs everything that it names.
+func (c Config) asNow() (Config, error) {
+	if c.file == "" {
+		return c, nil
+	}
+	now, err := Load(c.file)
+	c.Systems, c.Operators, c.Notices, c.Sources = now.Systems, now.Operators, now.Notices, now.Sources
+	c.CRL, c.PersonCRL, c.PersonCRLFrom = now.CRL, now.PersonCRL, now.PersonCRLFrom
+	return c, err
+}
+
+// listBackupFiles returns the files of a backup, with directories expanded. Its error names every file that is
+// missing or unreadable.
+func listBackupFiles(c Config) (files []keptFile, err error) {
+	if c, err = c.asNow(); err != nil {
+		return nil, err
+	}
+	var problems []string
+	for _, f := range append(c.keptFiles(), keptFile{forksName, c.forksDir(), true}) {
+		found, err := f.expand()
+		if optional := f.name == forksName && errors.Is(err, fs.ErrNotExist); err != nil && !optional {
+			problems = append(problems, fmt.Sprintf("%s: %v", f.name, err))
+		}
+		files = append(files, found...)
+	}
+	if len(problems) > 0 {
+		return nil, fmt.Errorf("the backup would be incomplete: %s; restore each file or correct the configuration",
+			strings.Join(problems, "; "))
+	}
+	return files, nil
+}
+
+// expand returns f, or the files directly in it if it is a directory. It follows symbolic links, as the node does.
+func (f keptFile) expand() (files []keptFile, err error) {
+	if !f.dir {
+		return []keptFile{f}, checkReadable(f.path)
+	}
+	entries, err := os.ReadDir(f.path)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range entries {
+		if ext := filepath.Ext(e.Name()); strings.HasPrefix(e.Name(), ".") || ext == ".tmp" || ext == ".new" {
+			continue
+		}
+		file := keptFile{name: f.name + "/" + e.Name(), path: filepath.Join(f.path, e.Name())}
+		switch err := checkReadable(file.path); {
+		case err == nil:
+			files = append(files, file)
+		case errors.Is(err, errNotRegular): // such as a subdirectory, which the node does not read
+		case errors.Is(err, fs.ErrNotExist) && e.Type().IsRegular(): // deleted since the listing
+		default:
+			return nil, err
+		}
+	}
+	return files, nil
+}
+
+var errNotRegular = errors.New("not a regular file")
+
+func checkReadable(path string) error {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return fmt.Errorf("%s: %w", path, errNotRegular)
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return f.Close()
+}
+
+// putFiles writes the files that listBackupFiles returned.
+func (w partWriter) putFiles(files []keptFile) error {
+	for _, f := range files {
+		if strings.HasPrefix(f.name, "vault/") {
+			// Attachments can be large, and a running node deletes expired ones.
+			if err := w.putLong(f.name, f.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err
+			}
+			continue
+		}
+		content, err := os.ReadFile(f.path)
+		if err != nil {
+			return fmt.Errorf("back up %s: %w", f.name, err)
+		}
+		if err := w.put(part{File: f.name}, content); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,33 @@
+package node_test
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+)
+
+// TestBackupWithMissingFile: the failure precedes any output, so the admin socket can return its cause.
+func TestBackupWithMissingFile(t *testing.T) {
+	t.Parallel()
+	n := found(t)
+	giveKeys(t, n)
+	n.start(t, n.all()...)
+	n.ready(t)
+	if err := os.Remove(filepath.Join(n.dir(demo.Zhujian), "archive.pem")); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	_, running := n.nodes[demo.Zhujian].Backup(t.Context(), node.BackupRequest{}, &out)
+	n.stop(t, demo.Zhujian)
+	_, stopped := node.Backup(t.Context(), n.config(t, demo.Zhujian), node.BackupRequest{}, &out, n.options(demo.Zhujian))
+	for state, err := range map[string]error{"running": running, "stopped": stopped} {
+		if err == nil || !strings.Contains(err.Error(), "systems.archive") || out.Len() > 0 {
+			t.Errorf("%s: %d bytes written, %v", state, out.Len(), err)
+		}
+	}
+}
