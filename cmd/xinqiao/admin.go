@@ -181,7 +181,7 @@ func (f *applyFlags) application(engine gm.Engine, path string) (a node.Applicat
 			return a, err
 		}
 		if add, err = node.ReadAdministrators(text); err != nil {
-			return a, err
+			return a, fmt.Errorf("%s: %w", f.add, err)
 		}
 	}
 	return was.Apply(engine, s.Origin, add, f.leave, since, now)

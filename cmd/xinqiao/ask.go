@@ -94,16 +94,11 @@ Exit code 4 means that some were denied, 1 that some failed.`,
 }
 
 func readQuestions(cmd *cobra.Command, name string) (list []json.RawMessage, err error) {
-	in, err := openInput(cmd, name)
+	text, err := readText(cmd, name, maxQuestions)
 	if err != nil {
 		return nil, err
 	}
-	defer in.Close()
-	text, err := io.ReadAll(io.LimitReader(in, maxQuestions))
-	if err != nil {
-		return nil, err
-	}
-	for d := json.NewDecoder(bytes.NewReader(exchange.Typed(text))); ; {
+	for d := json.NewDecoder(bytes.NewReader(text)); ; {
 		var q json.RawMessage
 		if err := d.Decode(&q); errors.Is(err, io.EOF) {
 			break
@@ -218,12 +213,14 @@ func askOne(ctx context.Context, c *client.Client, progress *retryProgress, key 
 
 // receipts returns where the answers in a file of `xinqiao ask` stand on the ledger.
 func receipts(name string) (indices []uint64, err error) {
-	file, err := os.Open(name)
+	text, err := os.ReadFile(name)
+	if err == nil {
+		text, err = decodeText(name, text)
+	}
 	if err != nil {
 		return nil, err
 	}
-	defer file.Close()
-	for d := json.NewDecoder(io.LimitReader(file, maxQuestions)); ; {
+	for d := json.NewDecoder(bytes.NewReader(text)); ; {
 		var a struct {
 			Answer struct{ Receipt *struct{ Index uint64 } }
 		}

@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"slices"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/table"
 )
@@ -101,7 +100,10 @@ func withDuties(bodies []json.RawMessage, file string) (list []question, err err
 	said := map[string]any{}
 	text, err := os.ReadFile(file)
 	if err == nil {
-		err = json.Unmarshal(exchange.Typed(text), &said)
+		text, err = decodeText(file, text)
+	}
+	if err == nil {
+		err = json.Unmarshal(text, &said)
 	}
 	if err != nil {
 		return nil, &hintError{fmt.Errorf("the duty: %w", err), `write {"statutes": [{"act": "…", "article": "…", "duty": "…"}], "notAfter": "…"}`}

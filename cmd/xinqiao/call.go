@@ -5,10 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -54,10 +52,8 @@ key to what needs one. Exit code 4 says that the exchange was denied.`,
 				c = c.Later()
 			}
 			var body []byte
-			if in == "-" {
-				body, err = io.ReadAll(io.LimitReader(cmd.InOrStdin(), maxCall))
-			} else if in != "" {
-				body, err = os.ReadFile(in)
+			if in != "" {
+				body, err = readText(cmd, in, maxCall)
 			}
 			if err != nil {
 				return err

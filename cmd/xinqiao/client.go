@@ -14,7 +14,6 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/httpsig"
-	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 )
 
@@ -100,10 +99,13 @@ func (f *nodeFlags) client(cmd *cobra.Command) (*client.Client, error) {
 	switch {
 	case f.token != "":
 		token, err := os.ReadFile(f.token)
+		if err == nil {
+			token, err = decodeText(f.token, token)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("read the token: %w", err)
 		}
-		c = client.New(f.url, pool, strings.TrimSpace(string(exchange.Typed(token))))
+		c = client.New(f.url, pool, strings.TrimSpace(string(token)))
 	case f.system != "":
 		key, err := readPrivateKey(cmd, f.systemKey)
 		if err != nil {

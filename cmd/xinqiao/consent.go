@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
@@ -104,7 +103,7 @@ withdrawing takes.`,
 		Example: "  xinqiao consent give consent.json --key company.key --certificate company.pem",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			raw, err := readForm(cmd, args[0])
+			raw, err := readText(cmd, args[0], maxCall)
 			if err != nil {
 				return err
 			}
@@ -208,14 +207,4 @@ takes --ledger and --nonce; the certificate may have ended since.`,
 	cmd.Flags().StringVar(&nonce, "nonce", "", "that was printed when the consent was given")
 	cmd.Flags().StringVar(&ledger, "ledger", "", "the exchange's ledger: receipt.origin of the consent")
 	return cmd
-}
-
-// readForm reads a file with JSON, - for standard input.
-func readForm(cmd *cobra.Command, name string) ([]byte, error) {
-	in, err := openInput(cmd, name)
-	if err != nil {
-		return nil, err
-	}
-	defer in.Close()
-	return io.ReadAll(io.LimitReader(in, maxCall))
 }

@@ -110,7 +110,7 @@ func (e errand) command() *cobra.Command {
 func (e errand) fill(cmd *cobra.Command, file string, given [][]string) (map[string]any, error) {
 	form := map[string]any{}
 	if file != "" {
-		b, err := readForm(cmd, file)
+		b, err := readText(cmd, file, maxCall)
 		if err != nil {
 			return nil, err
 		}

@@ -145,7 +145,10 @@ func readSubject(cmd *cobra.Command, file string) (string, error) {
 	}
 	defer in.Close()
 	b, err := io.ReadAll(io.LimitReader(in, 256))
-	return strings.TrimSpace(string(exchange.Typed(b))), err
+	if err == nil {
+		b, err = decodeText(file, b)
+	}
+	return strings.TrimSpace(string(b)), err
 }
 
 func printRows(w io.Writer, rows []exchange.LedgerRow) {

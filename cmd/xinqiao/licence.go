@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -42,13 +43,12 @@ it has a beginning or an end. The node makes the identifier and signs.`,
 		Example: "  xinqiao licence issue certificate.json --config node.yaml\n  xinqiao licence issue certificate.json --replaces 1.2.156.3005.2.11100000000013338W011.11110000000021135M.20230329701.003.Y --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			in, err := openInput(cmd, args[0])
+			text, err := readText(cmd, args[0], maxInput)
 			if err != nil {
 				return err
 			}
-			defer in.Close()
 			var form exchange.LicenceForm
-			dec := json.NewDecoder(in)
+			dec := json.NewDecoder(bytes.NewReader(text))
 			dec.DisallowUnknownFields()
 			if err := dec.Decode(&form); err != nil {
 				return &hintError{fmt.Errorf("%s: %w", args[0], err), "deploy/LICENCES.md shows a form"}

@@ -39,6 +39,9 @@ func (f *orderFlags) offer(cmd *cobra.Command) {
 
 func (f *orderFlags) read() (node.Standing, error) {
 	b, err := os.ReadFile(f.standing)
+	if err == nil {
+		b, err = decodeText(f.standing, b)
+	}
 	if err != nil {
 		return node.Standing{}, err
 	}

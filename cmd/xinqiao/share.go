@@ -61,6 +61,9 @@ func (r *standingReading) read(cmd *cobra.Command) (node.Standing, error) {
 // readFrom reads the file or asks the node for that part of its standing.
 func (r *standingReading) readFrom(cmd *cobra.Command, path string) (node.Standing, error) {
 	b, err := os.ReadFile(r.standing)
+	if err == nil {
+		b, err = decodeText(r.standing, b)
+	}
 	if r.standing == "" {
 		var cfg node.Config
 		if cfg, err = loadNode(r.config); err == nil {

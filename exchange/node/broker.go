@@ -70,7 +70,10 @@ func readNotices(e gm.Engine, files []string) (list []broker.ConsentNotice, err 
 		if err != nil {
 			return nil, fmt.Errorf("notices: %w", err)
 		}
-		n, err := broker.ReadConsentNotice(e, raw)
+		if err := exchange.CheckUTF8(raw); err != nil {
+			return nil, fmt.Errorf("notices: %s: %w", filepath.Base(file), err)
+		}
+		n, err := broker.ReadConsentNotice(e, exchange.Typed(raw))
 		if err != nil {
 			return nil, fmt.Errorf("notices: %s: %w", filepath.Base(file), err)
 		}

@@ -30,6 +30,10 @@ func ReadCatalogue(path string, dept exchange.Dept) (published, drafts []exchang
 		return nil, nil, fmt.Errorf("read the catalogue: %w", err)
 	}
 	f := &catalogueFile{name: filepath.Base(path), src: blankComments(exchange.Typed(src))}
+	// Comments are not published, so they alone may have another encoding.
+	if bad := exchange.CheckUTF8(f.src); bad != nil && exchange.CheckUTF8(src) != nil {
+		return nil, nil, errors.Join(&rule.Error{File: f.name, Line: bad.Line, Column: 1, Msg: bad.Reason()})
+	}
 	var raw []json.RawMessage
 	if err := json.Unmarshal(f.src, &raw); err != nil {
 		f.unread("", f.src, err)

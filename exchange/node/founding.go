@@ -1,15 +1,12 @@
 package node
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
-
-	"github.com/goccy/go-yaml"
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
@@ -90,15 +87,6 @@ func ReadCharter(path string, now time.Time) (Founding, error) {
 	return f, nil
 }
 
-// decodeStrictly reads YAML that people write; its error shows the place.
-func decodeStrictly(text []byte, to any) error {
-	err := yaml.NewDecoder(bytes.NewReader(exchange.Typed(text)), yaml.Strict(), yaml.DisallowUnknownField()).Decode(to)
-	if err != nil {
-		return errors.New(yaml.FormatError(err, false, true))
-	}
-	return nil
-}
-
 // admit takes over what the department has written of itself. The file is another's: it
 // names no files but those beside it, and decides nothing that is the authority's.
 func (m *CharterMember) admit(base string) error {
@@ -165,7 +153,7 @@ func (c Charter) founding(base string, now time.Time) (Founding, error) {
 			a.Member.Administrators, err = (StandingMember{}).Appoint(gm.Emmansun(), c.Origin, who, now)
 		}
 		if err != nil {
-			return f, fmt.Errorf("member %s: administrators: %w", m.Department, err)
+			return f, fmt.Errorf("member %s: administrators: %s: %w", m.Department, m.Administrators, err)
 		}
 		if err := errors.Join(pem(base, m.SignCert, &a.Certs.Sign), pem(base, m.EncCert, &a.Certs.Enc)); err != nil {
 			return f, fmt.Errorf("member %s: %w", m.Department, err)

@@ -95,8 +95,9 @@ func parse(name string, src []byte) (root node, err error) {
 	if len(src) > maxFile {
 		return node{doc: d}, &Error{File: name, Msg: fmt.Sprintf("%d bytes are over the limit of %d", len(src), maxFile)}
 	}
-	if !utf8.Valid(src) {
-		return node{doc: d}, &Error{File: name, Msg: "not UTF-8"}
+	// Valid UTF-8 that only resembles GBK is accepted: all versions must agree on which signed bundles parse.
+	if bad := exchange.CheckUTF8(src); bad != nil && (bad.UTF16 || !utf8.Valid(src)) {
+		return node{doc: d}, &Error{File: name, Line: bad.Line, Column: 1, Msg: bad.Reason()}
 	}
 	for i, line := range strings.Split(string(src), "\n") {
 		switch {
