@@ -86,7 +86,8 @@ func TestNULLParameters(t *testing.T) {
 	if _, _, err := cert.VerifyLicensed(h.root.der, h.leaf, h.ca.der, cert.Signing, epoch); err != nil {
 		t.Errorf("department: %v", err)
 	}
-	if d, err := cert.DescribeLicensed(h.ca.der); err != nil || d.Kind != cert.KindLicensedCA || d.Name != "provincial CA" {
+	if d, err := cert.DescribeLicensed(h.ca.der); err != nil || d.Kind != cert.KindLicensedCA ||
+		d.Name != "provincial CA" {
 		t.Errorf("description: %+v, %v", d, err)
 	}
 	if _, _, err := cert.InspectLicensed(h.ca.resignWithNULL(t, h.leaf, withoutNULL), cert.Signing); err == nil {
@@ -188,7 +189,8 @@ func FuzzExternal(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, file []byte) {
-		if _, err := cert.DecodeBundle(file); err != nil && !errors.Is(err, cert.ErrFile) && !errors.Is(err, cert.ErrProfile) {
+		if _, err := cert.DecodeBundle(file); err != nil && !errors.Is(err, cert.ErrFile) &&
+			!errors.Is(err, cert.ErrProfile) {
 			t.Error(err)
 		}
 		if _, err := cert.DescribeLicensed(file); err != nil && !errors.Is(err, cert.ErrProfile) {

@@ -34,7 +34,8 @@ func (n *network) postHTTP1(t *testing.T, url string, body []byte, signed, chunk
 	if signed {
 		key, err := gm.ParsePrivatePEM(mustRead(t, filepath.Join(n.dir(demo.Zhujian), "counter.key")))
 		if err == nil {
-			p := httpsig.Params{KeyID: "counter", Created: time.Now(), Expires: time.Now().Add(time.Minute), Nonce: client.NewKey()}
+			p := httpsig.Params{KeyID: "counter", Created: time.Now(), Expires: time.Now().Add(time.Minute),
+				Nonce: client.NewKey()}
 			err = httpsig.Sign(gm.Emmansun(), httpsig.NewKey(gm.Emmansun(), key), p, req, body)
 		}
 		if err != nil {
