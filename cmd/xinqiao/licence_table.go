@@ -94,7 +94,8 @@ func (t licenceTable) form(columns map[int]exchange.CatalogueField, row table.Ro
 			name, pointer = "field "+name, fmt.Sprint("/fields/", len(form.Fields)-1)
 		}
 		pointers, causes = append(pointers, pointer), append(causes, name+": "+bad.Cause)
-		remedies = append(remedies, bad.Remedy)
+		remedy, _, _ := strings.Cut(bad.Remedy, ", or set ") // an import has no source settings
+		remedies = append(remedies, remedy)
 	}
 	if causes == nil {
 		return form, nil

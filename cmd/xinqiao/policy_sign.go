@@ -163,6 +163,9 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 		next := "now the other administrator signs: xinqiao " + what + " sign"
 		if s.Second {
 			next = "signed by two: xinqiao " + what + " publish"
+			if s.Kind == rule.KindRules {
+				next += ", or for a new item: xinqiao item publish"
+			}
 		}
 		fmt.Fprintf(cmd.ErrOrStderr(), "Signed %s version %d; %s\n", s.Kind, s.Manifest.Version, next)
 	}

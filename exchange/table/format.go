@@ -7,7 +7,8 @@ import (
 	"regexp"
 )
 
-var markup = regexp.MustCompile(`(?i)^\s*(<(!doctype|!--|\?xml|html|head|meta|body|table|style|div)[\s>]|mime-version:)`)
+var markup = regexp.MustCompile(
+	`(?i)^\s*(<(!doctype|!--|\?xml|html|head|meta|body|table|style|div)[\s>]|mime-version:)`)
 
 func unsupported(format string) error {
 	return fmt.Errorf("the file is %s: save it as .xlsx or CSV", format)

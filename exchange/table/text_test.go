@@ -102,10 +102,11 @@ var textCases = map[string]struct{ file, want string }{
 	"other delimiter":    {"$H\n$A;a\n\"$X,b\"\n", "2!$A|a 3!$X|b"},
 	"NUL":                {"$H\n$A,\x00\n", "2:$A|\x00"},
 	"GB 18030":           {gb("\ufeff$H\n$A,𠮷\n"), "2:$A|𠮷"},
-	"user-defined":       {gb("$H\n$A,") + "\xaa\xa1\xfe\xfe\xa1\x40\xa7\xa0\xd7\xfa", "2:$A|\ue000\ue4c5\ue4c6\ue765\ue810"},
-	"UTF-16":             {encode(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "$H\n$A,𠮷"), "2:$A|𠮷"},
-	"UTF-16LE":           {encode(unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "$H\n$A,一"), "2:$A|一"},
-	"UTF-16BE":           {encode(unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "$H\n$A,一"), "2:$A|一"},
+	"user-defined": {gb("$H\n$A,") + "\xaa\xa1\xfe\xfe\xa1\x40\xa7\xa0\xd7\xfa",
+		"2:$A|\ue000\ue4c5\ue4c6\ue765\ue810"},
+	"UTF-16":   {encode(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "$H\n$A,𠮷"), "2:$A|𠮷"},
+	"UTF-16LE": {encode(unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "$H\n$A,一"), "2:$A|一"},
+	"UTF-16BE": {encode(unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "$H\n$A,一"), "2:$A|一"},
 }
 
 func TestText(t *testing.T) {
@@ -157,7 +158,8 @@ func TestIndex(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, want := range map[string]string{"id": "0 <nil>", "a": "2 <nil>", "b": `"b" appears twice`, "c": `"c" is missing`} {
+	for name, want := range map[string]string{"id": "0 <nil>", "a": "2 <nil>",
+		"b": `"b" appears twice`, "c": `"c" is missing`} {
 		if got := fmt.Sprint(r.Index(name)); !strings.Contains(got, want) {
 			t.Errorf("Index(%q) = %s, want %s", name, got, want)
 		}

@@ -57,7 +57,8 @@ func newRequest(t *testing.T, register string) Request {
 		Provider: "11990100MB1A000221", Now: time.Date(2028, 2, 29, 0, 0, 0, 0, time.UTC), Progress: io.Discard}
 	check(t, os.WriteFile(r.ConfigPath, []byte(testConfig), 0o600), os.WriteFile(r.File, []byte(register), 0o600),
 		os.WriteFile(filepath.Join(dir, "catalogue.json"), []byte("[\n// none [yet]\n]\n// end ]"), 0o600))
-	words := rule.Vocabulary{Published: true, Depts: []policy.Term{{Code: "minzheng"}, {Code: "zhujian"}, {Code: "gongan"}}}
+	words := rule.Vocabulary{Published: true,
+		Depts: []policy.Term{{Code: "minzheng"}, {Code: "zhujian"}, {Code: "gongan"}}}
 	tutorial, err := os.ReadFile("../../../../deploy/START.md")
 	check(t, err)
 	text := regexp.MustCompile(`(?s)\n(baseline: trial.*?)EOF`).FindSubmatch(tutorial)[1]
@@ -95,6 +96,8 @@ func snapshot(t *testing.T, r Request) map[string]string {
 
 func TestAdd(t *testing.T) {
 	r := newRequest(t, testRegister)
+	exported := time.Date(2020, 1, 2, 0, 0, 0, 0, time.UTC)
+	check(t, os.Chtimes(r.File, exported, exported))
 	r.Answers["statute"] = []string{"某法 第一条: #1"}
 	for i, basis := range policy.Bases() { // later items join the first one's source and file
 		r.Item, r.Answers["basis"] = exchange.Item(fmt.Sprint("civil/item-", i)), []string{string(basis)}
@@ -110,7 +113,8 @@ func TestAdd(t *testing.T) {
 		reload(t, &r)
 	}
 	reports, err := node.CheckSources(t.Context(), r.Config, nil)
-	if err != nil || len(reports) != len(policy.Bases()) || !reports[0].Reliable() || reports[0].Rows != 2 {
+	if err != nil || len(reports) != len(policy.Bases()) || !reports[0].Reliable() || reports[0].Rows != 2 ||
+		!reports[0].AsOf.Equal(exported) {
 		t.Errorf("%+v, %v", reports, err)
 	}
 	files := snapshot(t, r)

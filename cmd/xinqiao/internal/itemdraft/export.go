@@ -39,6 +39,11 @@ func readExport(r Request) (origin, []*column, error) {
 	x.at, dir = exportsDirectory(r)
 	path, sum := filepath.Join(dir, filepath.Base(r.File)), sm3(data)
 	x.data, x.hash = file{path: path, content: data}, file{path: path + ".sm3", content: []byte(sum + "\n")}
+	info, err := os.Stat(r.File)
+	if err != nil {
+		return nil, nil, err
+	}
+	x.data.modified, x.hash.modified = info.ModTime(), info.ModTime() // responses state it as the time of the data
 	for _, f := range []file{x.data, x.hash} {
 		switch old, err := readBounded(f.path); {
 		case errors.Is(err, fs.ErrNotExist):
@@ -117,5 +122,5 @@ func (x *export) stage(c source.Config, dir string) error {
 	*c.Tables = source.Tables{Dir: dir, Items: map[exchange.Item]source.Table{x.item: c.Tables.Items[x.item]}}
 	path := filepath.Join(dir, filepath.Base(x.data.path))
 	return errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(path, x.data.content, 0o600),
-		os.WriteFile(path+".sm3", x.hash.content, 0o600))
+		os.WriteFile(path+".sm3", x.hash.content, 0o600), os.Chtimes(path, x.data.modified, x.data.modified))
 }

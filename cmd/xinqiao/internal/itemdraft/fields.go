@@ -73,7 +73,8 @@ func (d *draft) describe(columns []*column) string {
 // column finds a column by its title or its position from 1.
 func (d *draft) column(name string) (*column, error) {
 	titled := func(c *column) bool { return name != "" && strings.EqualFold(c.title(), name) }
-	if n, err := strconv.Atoi(name); err == nil && n >= 1 && n <= len(d.columns) && !slices.ContainsFunc(d.columns, titled) {
+	n, err := strconv.Atoi(name)
+	if err == nil && n >= 1 && n <= len(d.columns) && !slices.ContainsFunc(d.columns, titled) {
 		name = d.columns[n-1].title()
 	}
 	i := slices.IndexFunc(d.columns, titled)
@@ -136,6 +137,7 @@ func (d *draft) askFields() {
 
 func (d *draft) setFields(answer string) error {
 	var fields []*field
+	var unnamed []string
 	for _, spec := range splitList(answer) {
 		name, title, named := strings.Cut(spec, "=")
 		if !named {
@@ -145,18 +147,23 @@ func (d *draft) setFields(answer string) error {
 		if err != nil {
 			return err
 		}
-		name = cmp.Or(strings.TrimSpace(name), usualNames[c.title()], strings.ToLower(strings.ReplaceAll(c.title(), " ", "_")))
+		name = cmp.Or(strings.TrimSpace(name), usualNames[c.title()],
+			strings.ToLower(strings.ReplaceAll(c.title(), " ", "_")))
 		f := &field{column: c}
 		f.Name, f.Title, f.Type = exchange.Field(name), c.title(), c.fieldType()
 		switch {
 		case !f.Name.Valid() || f.Name == subjectAlias || f.Name == exchange.ECertField:
-			return fmt.Errorf("give column %q a name of lower-case letters, digits and underscores: field_name=%s",
-				f.Title, title)
+			unnamed = append(unnamed, f.Title)
+			continue
 		case slices.ContainsFunc(fields, func(other *field) bool { return other.Name == f.Name }):
 			return fmt.Errorf("two fields are named %s", name)
 		}
 		f.TitleEN = englishTitle(name)
 		fields = append(fields, f)
+	}
+	if unnamed != nil {
+		return fmt.Errorf("choose field names for %q: lower-case letters, digits and underscores, as in my_name=%s",
+			unnamed, unnamed[0])
 	}
 	d.fields = fields
 	return nil

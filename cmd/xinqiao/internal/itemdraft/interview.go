@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
 
@@ -16,7 +17,7 @@ type Question struct{ Flag, Help string }
 func Questions() []Question {
 	return []Question{
 		{"subject", "the `column` that identifies whom a row is about"},
-		{"field", "the `columns` to put in the catalogue, each as COLUMN or field_name=COLUMN"},
+		{"field", "the `columns` to put in the catalogue, by title or position: COLUMN,field_name=COLUMN,…"},
 		{"codes", "the `meanings` of a field's codes, as FIELD:1=男,2=女; or FIELD:keep, or FIELD:number"},
 		{"date-order", "the `order` of day and month in dates such as 03/04/2017"},
 		{"allow", "the `fields` that the rule permits, each as FIELD or FIELD:MODE (exists, compare, mask, value)"},
@@ -114,11 +115,15 @@ func (v *interview) oneOf(flag string, choices ...string) (choice string) {
 }
 
 // someOf does not ask if there is only one choice.
-func (v *interview) someOf(flag string, choices []string) (chosen []string) {
+func (v *interview) someOf(flag string, terms []policy.Term) (chosen []string) {
+	var choices, labels []string
+	for _, term := range terms {
+		choices, labels = append(choices, term.Code), append(labels, strings.TrimSpace(term.Code+" "+term.ZH))
+	}
 	if len(choices) == 1 && !v.given(flag) {
 		return choices
 	}
-	v.ask(flag, "one or more of: "+strings.Join(choices, ", "), func(answer string) error {
+	v.ask(flag, "one or more of these codes: "+strings.Join(labels, ", "), func(answer string) error {
 		chosen = splitList(answer)
 		return checkChoices(choices, chosen...)
 	})

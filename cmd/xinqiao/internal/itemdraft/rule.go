@@ -16,25 +16,23 @@ import (
 // ruleTerms says who may request the item, and why.
 type ruleTerms struct{ departments, purposes, matters, roles, bases, statutes []string }
 
-func codesOf(terms []policy.Term, except ...string) (codes []string) {
-	for _, term := range terms {
-		if !slices.Contains(except, term.Code) {
-			codes = append(codes, term.Code)
-		}
-	}
-	return codes
+// otherDepartments returns the members that could request the item and have not been chosen.
+func (d *draft) otherDepartments() []policy.Term {
+	return slices.DeleteFunc(slices.Clone(d.Book.Words.Depts), func(t policy.Term) bool {
+		return t.Code == string(d.Config.Department) || slices.Contains(d.terms.departments, t.Code)
+	})
 }
 
 func (d *draft) askRule() {
 	words, t := d.Book.Words, &d.terms
 	d.ask("allow", d.fieldNames(), d.setAllowed)
-	t.departments = d.someOf("to", codesOf(words.Depts, string(d.Config.Department), string(exchange.Authority)))
-	t.purposes = d.someOf("purpose", codesOf(words.Purposes))
-	t.matters = d.someOf("matter", codesOf(words.Matters))
-	t.roles = d.someOf("role", codesOf(words.Roles))
-	var bases []string
+	t.departments = d.someOf("to", d.otherDepartments())
+	t.purposes = d.someOf("purpose", words.Purposes)
+	t.matters = d.someOf("matter", words.Matters)
+	t.roles = d.someOf("role", words.Roles)
+	var bases []policy.Term
 	for _, basis := range d.Book.Baseline.Bases {
-		bases = append(bases, string(basis))
+		bases = append(bases, policy.Term{Code: string(basis)})
 	}
 	t.bases, t.statutes = d.someOf("basis", bases), d.answers["statute"]
 	if slices.Contains(t.bases, string(policy.StatutoryDuty)) && len(t.statutes) == 0 {
@@ -112,8 +110,8 @@ func (d *draft) ruleText(id string) []byte {
 	deny("at: "+day(1, 0)+", ", open, "rule_expired")
 	deny("authority: withdrawn, ", open, "withdrawn")
 	deny("grant: missing, ", open, "no_grant")
-	if others := codesOf(d.Book.Words.Depts, append([]string{string(d.Config.Department)}, t.departments...)...); others != nil {
-		deny("dept: "+scalar(others[0])+", ", open, "no_rule")
+	if others := d.otherDepartments(); len(others) > 0 {
+		deny("dept: "+scalar(others[0].Code)+", ", open, "no_rule")
 	}
 	if closed != nil {
 		deny("", closed, "field")

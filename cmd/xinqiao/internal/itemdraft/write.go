@@ -9,13 +9,15 @@ import (
 	"path/filepath"
 	"slices"
 	"syscall"
+	"time"
 )
 
 // file is a file to create or replace.
 type file struct {
-	path    string
-	content []byte
-	old     []byte // what it replaces; nil for a new file
+	path     string
+	content  []byte
+	old      []byte    // what it replaces; nil for a new file
+	modified time.Time // zero for now
 }
 
 // editFile prepares a change to an existing file, or to the target of a symbolic link.
@@ -62,6 +64,9 @@ func writeAll(files []file, model string) (err error) {
 			return fmt.Errorf("write %s: %w", f.path, err)
 		}
 		undo = append(undo, revert)
+		if err := os.Chtimes(f.path, time.Time{}, f.modified); err != nil {
+			return err
+		}
 	}
 	return nil
 }
