@@ -115,7 +115,8 @@ func printSourceReport(w io.Writer, r source.Report) {
 	if r.Skipped > 0 {
 		fmt.Fprintf(w, "  title, repeated header and total rows skipped: %d\n", r.Skipped)
 	}
-	for _, note := range [][2]string{{"error", r.Error}, {`"no record" is withheld`, r.Incomplete}, {"warning", r.Warning}} {
+	notes := [][2]string{{"error", r.Error}, {`"no record" is withheld`, r.Incomplete}, {"warning", r.Warning}}
+	for _, note := range notes {
 		if note[1] != "" {
 			fmt.Fprintf(w, "  %s: %s\n", note[0], visible(note[1]))
 		}

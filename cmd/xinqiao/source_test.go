@@ -66,7 +66,8 @@ func TestUntidyRegister(t *testing.T) {
 		t.Fatal(err)
 	}
 	const content = "身份证号,状况,姓名,日期,空\n99010219900101001x,01,阿测•买试,03/04/2017,\n9.90205E+17,01,测二,,\n"
-	file, exported := filepath.Join(filepath.Dir(config), "marriages.csv"), time.Now().Add(-48*time.Hour).Truncate(time.Second)
+	file := filepath.Join(filepath.Dir(config), "marriages.csv")
+	exported := time.Now().Add(-48 * time.Hour).Truncate(time.Second)
 	writeFile(t, config, string(original)+marriageExport)
 	writeFile(t, file, content)
 	writeFile(t, file+".sm3", fmt.Sprintf("%x\n", gm.Emmansun().Sum([]byte(content))))
@@ -86,7 +87,8 @@ func TestUntidyRegister(t *testing.T) {
 	}
 	var checked struct{ Items []source.Report }
 	out, _, _ := runHere(t, "", "source", "check", "--config", config, "-o", "json")
-	if err := json.Unmarshal([]byte(out), &checked); err != nil || len(checked.Items) != 1 || checked.Items[0].BadCells != 1 {
+	err = json.Unmarshal([]byte(out), &checked)
+	if err != nil || len(checked.Items) != 1 || checked.Items[0].BadCells != 1 {
 		t.Errorf("source check: %v\n%s", err, out)
 	}
 	run("has not loaded this change", "doctor", "--lang", "en")
@@ -104,7 +106,8 @@ func TestUntidyRegister(t *testing.T) {
 	if a := askStatus(t, c, " 99010219900101001x", "阿测·买试"); len(a.Fields) != 1 || a.Fields[0].Value != "married" {
 		t.Errorf("repaired row: %+v", a)
 	}
-	if a := askStatus(t, c, "990205197101010011", ""); len(a.Reasons) != 1 || a.Reasons[0].Code != exchange.DenyQuarantined {
+	a := askStatus(t, c, "990205197101010011", "")
+	if len(a.Reasons) != 1 || a.Reasons[0].Code != exchange.DenyQuarantined {
 		t.Errorf("quarantined row: %+v", a)
 	}
 	if a := askStatus(t, c, "990305197202020022", ""); a.Outcome != exchange.NoRecord || !a.AsOf.Equal(exported) {

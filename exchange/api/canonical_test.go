@@ -16,7 +16,8 @@ func TestRequestsAreNormalised(t *testing.T) {
 	if w := r.call(t, "POST", "/api/v1/exchanges", body); w.Code != http.StatusOK {
 		t.Fatalf("%d: %s", w.Code, w.Body)
 	}
-	if q := r.question; q.Subject.ID != subject || q.SubjectName != "测一" || !strings.HasPrefix(string(q.Case), "住建〔2026〕") {
+	q := r.question
+	if q.Subject.ID != subject || q.SubjectName != "测一" || !strings.HasPrefix(string(q.Case), "住建〔2026〕") {
 		t.Errorf("got %q, %q, %q", q.Subject.ID, q.SubjectName, q.Case)
 	}
 	r.call(t, "POST", "/api/v1/ledger/entries/search", `{"subject":"`+spelled+`"}`)

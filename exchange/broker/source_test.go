@@ -67,7 +67,9 @@ type exported struct {
 	at time.Time
 }
 
-func (e exported) FetchDated(ctx context.Context, p policy.Permit, s exchange.Subject) (material.Material, time.Time, error) {
+func (e exported) FetchDated(
+	ctx context.Context, p policy.Permit, s exchange.Subject,
+) (material.Material, time.Time, error) {
 	m, err := e.Fetch(ctx, p, s)
 	return m, e.at, err
 }

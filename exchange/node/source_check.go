@@ -99,7 +99,8 @@ func loadedSources(ctx context.Context, c Config) (reports []source.Report, err 
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(c.Data, AdminSocket))
 	}
-	client := http.Client{Timeout: administerWithin, Transport: &http.Transport{DisableKeepAlives: true, DialContext: dial}}
+	client := http.Client{Timeout: administerWithin,
+		Transport: &http.Transport{DisableKeepAlives: true, DialContext: dial}}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://node"+sourcesPath, nil)
 	if err != nil {
 		return nil, err

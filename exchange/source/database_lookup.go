@@ -120,7 +120,9 @@ func (q *query) findOne(ctx context.Context, tx *sql.Tx, spelling string) (found
 
 // each runs a statement and calls visit with each row's identifier and values, in the catalogue's order. The slice
 // is reused.
-func (q *query) each(ctx context.Context, tx *sql.Tx, statement string, args []any, visit func(string, []string) error) error {
+func (q *query) each(
+	ctx context.Context, tx *sql.Tx, statement string, args []any, visit func(string, []string) error,
+) error {
 	result, err := selectText(ctx, tx, q.item.format.Zone, statement, args...)
 	if err != nil {
 		return err

@@ -24,7 +24,9 @@ type textRows struct {
 }
 
 // selectText runs a statement. The caller closes the result.
-func selectText(ctx context.Context, tx *sql.Tx, zone *time.Location, statement string, args ...any) (*textRows, error) {
+func selectText(
+	ctx context.Context, tx *sql.Tx, zone *time.Location, statement string, args ...any,
+) (*textRows, error) {
 	rows, err := tx.QueryContext(ctx, statement, args...)
 	if err != nil {
 		return nil, withoutValues(err)

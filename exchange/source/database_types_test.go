@@ -42,7 +42,8 @@ func (r liveRegister) useURL(url string) {
 
 func (r liveRegister) query(sql, scan string) {
 	r.t.Helper()
-	r.must(r.attach(fmt.Sprintf("{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q}}}}",
+	r.must(r.attach(fmt.Sprintf(
+		"{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q}}}}",
 		filepath.Join(r.dir, "url"), marriage, sql, scan), exchange.Synthetic,
 		[]exchange.CatalogueField{{Name: "name", Type: "text"}, {Name: "sex", Type: "code"}, {Name: "day", Type: "date"},
 			{Name: "at", Type: "text"}, {Name: "amount", Type: "number"}, {Name: "photo", Type: "image"}}...))

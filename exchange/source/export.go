@@ -59,7 +59,8 @@ func (x *export) find(id string) (record, error) {
 	if err != nil {
 		return record{asOf: s.modified}, err
 	}
-	found := record{subject: id, values: map[exchange.Field]string{}, asOf: s.modified, line: int(at.line), columns: x.Fields}
+	found := record{subject: id, values: map[exchange.Field]string{},
+		asOf: s.modified, line: int(at.line), columns: x.Fields}
 	for i, f := range x.item.Fields {
 		found.values[f.Name] = s.values[int(at.number)*len(x.item.Fields)+i]
 	}

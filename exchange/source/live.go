@@ -133,7 +133,9 @@ func openLive(name string, c Config, o Office) (*live, error) {
 
 // fetch issues the subject's record of the permit's item, and returns the time of the data. ErrNoRecord says that
 // there is none.
-func (l *live) fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (m material.Material, asOf time.Time, err error) {
+func (l *live) fetch(
+	ctx context.Context, permit policy.Permit, subject exchange.Subject,
+) (m material.Material, asOf time.Time, err error) {
 	item, has := l.items[permit.Item()]
 	switch {
 	case !permit.Valid():
@@ -178,7 +180,9 @@ func (l *live) find(ctx context.Context, item *attached, id string) (record, err
 
 // fields converts a record's values, in the catalogue's order. A bad cell is an error if a view asks for it.
 // Otherwise its field is left out: an empty value would certify that there is none.
-func (l *live) fields(ctx context.Context, item *attached, r record, views []exchange.View) ([]material.FieldValue, error) {
+func (l *live) fields(
+	ctx context.Context, item *attached, r record, views []exchange.View,
+) ([]material.FieldValue, error) {
 	var fields []material.FieldValue
 	for _, f := range item.Fields {
 		var cause error

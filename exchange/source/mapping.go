@@ -63,7 +63,9 @@ type mapping struct {
 	maxUnidentified float64 // percent
 }
 
-func newMapping(item exchange.CatalogueItem, about exchange.SubjectKind, o *Options, p exchange.Population) (*mapping, error) {
+func newMapping(
+	item exchange.CatalogueItem, about exchange.SubjectKind, o *Options, p exchange.Population,
+) (*mapping, error) {
 	o = cmp.Or(o, &Options{})
 	zone, err := loadZone(cmp.Or(o.Zone, defaultZone))
 	m := &mapping{CatalogueItem: item, about: about, population: cmp.Or(p, exchange.Synthetic), codes: o.Codes,

@@ -104,5 +104,6 @@ func keepZeroFill(statement string, names, types []string) (wrapped string, ok b
 			columns[i], ok = "CONCAT("+columns[i]+")", true
 		}
 	}
-	return "SELECT " + strings.Join(columns, ", ") + " FROM (\n" + strings.TrimRight(statement, "; \t\r\n") + "\n) AS q", ok
+	statement = strings.TrimRight(statement, "; \t\r\n")
+	return "SELECT " + strings.Join(columns, ", ") + " FROM (\n" + statement + "\n) AS q", ok
 }

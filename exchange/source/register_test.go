@@ -69,7 +69,8 @@ func (h *holder) attach(config string, p exchange.Population, fields ...exchange
 
 // attachExport maps the columns 号码 and 值 to the subject and to the field v.
 func (h *holder) attachExport(p exchange.Population, fieldType, options string) error {
-	return h.attach(fmt.Sprintf("tables: {dir: %q, items: {%s: {about: %s, file: r.csv, subject: 号码, fields: {v: 值}, %s}}}",
+	return h.attach(fmt.Sprintf(
+		"tables: {dir: %q, items: {%s: {about: %s, file: r.csv, subject: 号码, fields: {v: 值}, %s}}}",
 		h.dir, marriage, h.about, options), p, exchange.CatalogueField{Name: "v", Type: fieldType})
 }
 
@@ -186,7 +187,8 @@ func TestBadOptionsAreNamed(t *testing.T) {
 	for _, option := range []string{"zone: Beijing", "date_order: ymd", "max_unidentified_percent: 101",
 		"codes: {w: {1: a}}", "codes: {v: {1: soon}}", "allow_emtpy: true"} {
 		key, _, _ := strings.Cut(option, ":")
-		if err := newHolder(t).attachExport(exchange.Real, "date", option); err == nil || !strings.Contains(err.Error(), key) {
+		err := newHolder(t).attachExport(exchange.Real, "date", option)
+		if err == nil || !strings.Contains(err.Error(), key) {
 			t.Errorf("%s: got %v", option, err)
 		}
 	}
