@@ -87,7 +87,7 @@ func (h *handmade) registers(dept exchange.Dept) {
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	writeFile(h.t, file, string(config)+"sources: {register: {tables: {dir: exports, items: {civil/marriage-record: {about: person, file: marriages.csv, subject: id, fields: {"+strings.Join(fields, ", ")+"}}}}}}\n")
+	writeFile(h.t, file, string(config)+"sources: {register: {tables: {dir: exports, items: {civil/marriage-record: {about: person, file: marriages.csv, allow_empty: true, subject: id, fields: {"+strings.Join(fields, ", ")+"}}}}}}\n")
 	h.restart(dept)
 }
 

@@ -56,12 +56,15 @@ func TestFormat(t *testing.T) {
 	q := fixedRequest()
 	golden.Whole(t, "request", q)
 	golden.Whole(t, "signed", signed{Body: []byte("a body"), Sig: gm.Signature{1, 63: 2}})
-	golden.Whole(t, "response", response{Suite: gm.Suite, Request: run(1), Entry: ledger.ID{1, 15: 3}, Holder: "minzheng", Requester: "zhujian",
+	resp := response{Suite: gm.Suite, Request: run(1), Entry: ledger.ID{1, 15: 3}, Holder: "minzheng", Requester: "zhujian",
 		Outcome: exchange.Refused, AsOf: 1795426201000, Retain: "P30D", Annotations: [][]byte{[]byte("a note")},
 		Presentation: &material.Presentation{Body: []byte("a material"), Sig: gm.Signature{3, 63: 4}, SubjectSalt: run(5),
 			Disclosed: []material.Disclosure{{Salt: run(6), Field: "marital_status", Value: "已婚"}},
 			Findings:  []material.Finding{{Field: "birth_date", Predicate: "age>=18", Holds: true, Mode: exchange.Mask, Part: "1994******"}}},
-		Reasons: []exchange.Reason{{Code: exchange.DenyPurpose, Article: "809-21", Detail: "housing"}}})
+		Reasons: []exchange.Reason{{Code: exchange.DenyPurpose, Article: "809-21", Detail: "housing"}}}
+	golden.Value(t, "response", resp) // as sent to a node without capability.DataTime
+	resp.DataTime = 1795339801000
+	golden.Whole(t, "response-dated", resp)
 	golden.Whole(t, "piece", pieceAsked{Entry: ledger.ID{1, 15: 3}, Hash: strings.Repeat("ab", 32), Number: 2})
 	golden.Whole(t, "reply", reply{Entry: ledger.ID{1, 15: 3}, Sealed: []byte("an envelope"), Denial: []byte("a response"), Body: []byte("another")})
 	basis := exchange.LegalBasis{Kind: "law", Title: "中华人民共和国税收征收管理法", Number: "中华人民共和国主席令第四十九号", Article: "第八条"}
