@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/ledger"
 )
 
@@ -140,23 +141,7 @@ const ackEvery = 500 * time.Millisecond
 // AcknowledgeLoop appends, in batches, that this department has opened answers,
 // until ctx ends. What is not appended stays queued.
 func (b *Broker) AcknowledgeLoop(ctx context.Context) {
-	b.every(ctx, ackEvery, "acknowledgements wait", b.acknowledge)
-}
-
-// every does work again and again until ctx ends, and logs what keeps it.
-func (b *Broker) every(ctx context.Context, pause time.Duration, waits string, work func(context.Context) error) {
-	tick := time.NewTicker(pause)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		if err := work(ctx); err != nil && ctx.Err() == nil {
-			b.cfg.Log.Warn(waits, "err", err)
-		}
-	}
+	jobs.Every(ctx, b.cfg.Log, ackEvery, "acknowledgements wait", b.acknowledge)
 }
 
 func (b *Broker) acknowledge(ctx context.Context) error {

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/ledger"
 )
 
@@ -34,13 +35,13 @@ func wordContext(from, to exchange.Dept) []byte {
 // CorrectLoop says to other departments what this one has to say about values, until ctx
 // ends. What is not heard is said again.
 func (b *Broker) CorrectLoop(ctx context.Context) {
-	b.every(ctx, sayEvery, "corrections wait to be told", b.sayAll)
+	jobs.Every(ctx, b.cfg.Log, sayEvery, "corrections wait to be told", b.sayAll)
 }
 
 // VoidLoop answers corrections whose detail never comes, until ctx ends: nobody can look into
 // them, and a department that only asks on the ledger would make this one late.
 func (b *Broker) VoidLoop(ctx context.Context) {
-	b.every(ctx, voidEvery, "corrections without a detail are not answered", b.voidAll)
+	jobs.Every(ctx, b.cfg.Log, voidEvery, "corrections without a detail are not answered", b.voidAll)
 }
 
 func (b *Broker) voidAll(ctx context.Context) error {

@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/ledger"
 )
 
@@ -103,7 +104,7 @@ func (b *Broker) spend(requester exchange.Dept, request gm.Digest) error {
 
 // SummariseLoop puts on the ledger what was counted, until ctx ends.
 func (b *Broker) SummariseLoop(ctx context.Context) {
-	b.every(ctx, summariseEvery, "summaries of denials wait", b.summarise)
+	jobs.Every(ctx, b.cfg.Log, summariseEvery, "summaries of denials wait", b.summarise)
 }
 
 // summarise appends the summaries of the windows that have ended. One that fails

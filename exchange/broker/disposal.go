@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/ledger"
 )
 
@@ -185,7 +186,7 @@ func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalFo
 
 // CertifyLoop appends the certificates of disposals when their time has come, until ctx ends.
 func (b *Broker) CertifyLoop(ctx context.Context) {
-	b.every(ctx, certifyEvery, "certificates of disposal wait", b.certify)
+	jobs.Every(ctx, b.cfg.Log, certifyEvery, "certificates of disposal wait", b.certify)
 }
 
 // certify appends what is due in any order: after a stop that can be much at once.

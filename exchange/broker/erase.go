@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/ledger"
 )
 
@@ -36,7 +37,7 @@ func (b *Broker) Erase(holder exchange.Dept, entry ledger.ID) {
 // EraseLoop deletes what was erased, until ctx ends. What fails is tried again, and
 // after a restart as well; it does not hold up the others.
 func (b *Broker) EraseLoop(ctx context.Context) {
-	b.every(ctx, eraseEvery, "erased details wait to be deleted", func(ctx context.Context) error {
+	jobs.Every(ctx, b.cfg.Log, eraseEvery, "erased details wait to be deleted", func(ctx context.Context) error {
 		b.mu.Lock()
 		list := b.erasures
 		b.erasures = nil

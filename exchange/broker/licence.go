@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/schema"
 	"xinqiao/ledger"
@@ -367,7 +368,7 @@ const settleEvery = time.Second
 
 // LicenceLoop finishes what a stop or a ledger without a quorum has held up, until ctx ends.
 func (b *Broker) LicenceLoop(ctx context.Context) {
-	b.every(ctx, settleEvery, "changes of licences wait to be recorded", b.settleAll)
+	jobs.Every(ctx, b.cfg.Log, settleEvery, "changes of licences wait to be recorded", b.settleAll)
 }
 
 func (b *Broker) settleAll(ctx context.Context) error {

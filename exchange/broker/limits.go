@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -328,7 +329,7 @@ const forgetEvery = 10 * time.Minute
 // ForgetLoop throws away what no limit counts any more, and files whose time is over, until ctx
 // ends.
 func (b *Broker) ForgetLoop(ctx context.Context) {
-	b.every(ctx, forgetEvery, "what is not needed any more is still kept", func(ctx context.Context) error {
+	jobs.Every(ctx, b.cfg.Log, forgetEvery, "what is not needed any more is still kept", func(ctx context.Context) error {
 		return errors.Join(b.forget(ctx), b.dropFiles(ctx), b.dropUploads(ctx), b.dropViewings(ctx))
 	})
 }

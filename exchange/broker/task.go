@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -246,7 +247,7 @@ func (b *Broker) Cancel(ctx context.Context, system, id string) error {
 
 // TaskLoop asks what systems have left to this node, until ctx ends.
 func (b *Broker) TaskLoop(ctx context.Context) {
-	b.every(ctx, askEvery, "questions wait to be asked again", b.askDue)
+	jobs.Every(ctx, b.cfg.Log, askEvery, "questions wait to be asked again", b.askDue)
 }
 
 func (b *Broker) askDue(ctx context.Context) error {
