@@ -5,6 +5,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 )
 
 func (q Question) noun() exchange.Question {
@@ -104,7 +105,7 @@ func toAuthority(a exchange.AuthorityInfo) Authority {
 		NotAfter: utc(a.NotAfter), MaxReads: a.MaxReads, Reads: a.Reads, Confirmation: a.Confirmation, Receipt: toReceipt(a.Receipt)}
 }
 
-func (s *server) toRow(r exchange.LedgerRow, lang string) Row {
+func (s *server) toRow(r exchange.LedgerRow, l lang.Language) Row {
 	out := Row{Index: r.Index, Entry: r.Entry, Kind: r.Kind, Result: r.Result, Time: utc(r.Time), Author: r.Author, Holder: r.Holder,
 		Requester: r.Requester, Class: r.Class, Emergency: r.Emergency, LeafHash: r.Leaf, Cosigned: r.Cosigned, Open: r.Open, Disposed: r.Disposed, Viewing: r.Viewing}
 	if r.Outcome != exchange.Undecided {
@@ -122,7 +123,7 @@ func (s *server) toRow(r exchange.LedgerRow, lang string) Row {
 	for _, v := range r.Views {
 		out.Fields = append(out.Fields, Field(v))
 	}
-	out.Reasons = s.reasons(r.Reasons, lang)
+	out.Reasons = s.reasons(r.Reasons, l)
 	return out
 }
 

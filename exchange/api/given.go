@@ -91,7 +91,7 @@ func (s *server) notice(w http.ResponseWriter, r *http.Request, sys System) erro
 	if err := in.check(s.cfg.Population); err != nil {
 		return err
 	}
-	n, text, err := s.cfg.Authorities.Notice(r.Context(), sys.Name, in.Noun(), in.Template, language(r))
+	n, text, err := s.cfg.Authorities.Notice(r.Context(), sys.Name, in.Noun(), in.Template, string(language(r)))
 	if err != nil {
 		return err
 	}

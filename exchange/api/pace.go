@@ -3,19 +3,18 @@ package api
 import (
 	"sync"
 	"time"
+
+	"golang.org/x/time/rate"
 )
 
 // pace bounds how fast each system sends requests, so that one that runs wild does not take
 // the node from the others. A system may save up one second's worth.
 type pace struct {
 	mu  sync.Mutex
-	sys map[string]allowance // by name; mu protects it
+	sys map[string]*rate.Limiter // by name; mu protects it
 }
 
-type allowance struct {
-	left float64 // requests
-	at   time.Time
-}
+func newPace() *pace { return &pace{sys: map[string]*rate.Limiter{}} }
 
 // takes counts a request, and reports whether the system may still send it.
 func (p *pace) takes(sys System, now time.Time) bool {
@@ -24,18 +23,14 @@ func (p *pace) takes(sys System, now time.Time) bool {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	most := float64(sys.Rate)
-	a, known := p.sys[sys.Name]
-	if !known {
-		a.left = most
-	} else if passed := now.Sub(a.at); passed > 0 { // a clock that was put back gives nothing and takes nothing
-		a.left = min(most, a.left+passed.Seconds()*most)
+	limiter := p.sys[sys.Name]
+	if limiter == nil {
+		limiter = rate.NewLimiter(rate.Limit(sys.Rate), sys.Rate)
+		p.sys[sys.Name] = limiter
 	}
-	a.at = now
-	may := a.left >= 1
-	if may {
-		a.left--
-	}
-	p.sys[sys.Name] = a
-	return may
+	// A reload can change the rate. Setting it also moves the limiter to now, without which an empty
+	// bucket would not refill after the clock is set back.
+	limiter.SetLimitAt(now, rate.Limit(sys.Rate))
+	limiter.SetBurstAt(now, sys.Rate)
+	return limiter.AllowN(now, 1)
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 )
 
 // status is the one table from kinds to HTTP. A code is looked at only where a
@@ -57,15 +58,15 @@ func (s *server) problem(w http.ResponseWriter, r *http.Request, e *exchange.Err
 }
 
 func (s *server) document(r *http.Request, e *exchange.Error) Problem {
-	lang := language(r)
+	l := language(r)
 	if e.Code == "" {
 		e = &exchange.Error{Kind: e.Kind, Code: exchange.CodeInternal, Err: e}
 	}
 	p := Problem{Type: "urn:xinqiao:problem:" + string(e.Code), Status: status(e), Kind: e.Kind.String(), Code: e.Code, Detail: e.Msg,
-		Hint: e.Hint, Instance: r.URL.EscapedPath(), TraceID: trace(r), Pointer: e.Pointer, Reasons: s.reasons(e.Reasons, lang),
+		Hint: e.Hint, Instance: r.URL.EscapedPath(), TraceID: trace(r), Pointer: e.Pointer, Reasons: s.reasons(e.Reasons, l),
 		Retryable: retryable(e.Kind)}
-	text, known := s.texts[e.Code][lang]
-	if title, _, remedy := s.cfg.Explain(e.Code, lang); title != "" {
+	text, known := s.texts[e.Code][l]
+	if title, _, remedy := s.cfg.Explain(e.Code, string(l)); title != "" {
 		text, known = message{Title: title, Hint: remedy}, true
 	}
 	if known {
@@ -73,10 +74,10 @@ func (s *server) document(r *http.Request, e *exchange.Error) Problem {
 	} else {
 		p.Title = http.StatusText(p.Status)
 	}
-	if p.Hint == "" || (lang == langZH && known) {
+	if p.Hint == "" || (l == lang.ZH && known) {
 		p.Hint = text.Hint
 	}
-	if lang == langZH && e.Kind != exchange.Invalid && known && !exact(e.Code) {
+	if l == lang.ZH && e.Kind != exchange.Invalid && known && !exact(e.Code) {
 		p.Detail = text.Title // the exact words exist in English only
 	}
 	return p
@@ -122,7 +123,7 @@ func (s *server) write(w http.ResponseWriter, r *http.Request, p Problem) {
 	}
 	h := w.Header()
 	h.Set("Content-Type", "application/problem+json")
-	h.Set("Content-Language", language(r))
+	h.Set("Content-Language", string(language(r)))
 	h.Set("Vary", "Accept-Language")
 	switch p.Status {
 	case http.StatusUnauthorized:
@@ -135,10 +136,10 @@ func (s *server) write(w http.ResponseWriter, r *http.Request, p Problem) {
 }
 
 // reasons adds to each reason what a person needs to know about it.
-func (s *server) reasons(in []exchange.Reason, lang string) []Reason {
+func (s *server) reasons(in []exchange.Reason, l lang.Language) []Reason {
 	var out []Reason
 	for _, r := range in {
-		text, article, remedy := s.cfg.Explain(r.Code, lang)
+		text, article, remedy := s.cfg.Explain(r.Code, string(l))
 		if article == "" {
 			article = r.Article
 		}

@@ -19,6 +19,7 @@ import (
 
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 )
 
 //go:embed openapi.yaml
@@ -34,7 +35,7 @@ type Handler struct {
 
 type server struct {
 	cfg      Config
-	texts    map[exchange.Code]map[string]message
+	texts    map[exchange.Code]map[lang.Language]message
 	inFlight chan struct{}   // one token per request that is being served
 	files    []chan struct{} // one more in each for every file that is on its way: the unit's, then all
 	pace     *pace
@@ -115,7 +116,7 @@ func New(cfg Config) (*Handler, error) {
 		return nil, err
 	}
 	s := &server{cfg: cfg, texts: texts, inFlight: make(chan struct{}, cfg.MaxInFlight), files: []chan struct{}{make(chan struct{}, max(1, cfg.MaxInFlight/4))},
-		pace: &pace{sys: map[string]allowance{}}, replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
+		pace: newPace(), replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
 	h := &Handler{server: s, mux: http.NewServeMux()}
 	h.callers.Store(&callers{})
 	if err := h.Admit(cfg.Systems); err != nil {

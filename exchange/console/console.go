@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 )
 
 //go:embed templates/*.html static/* i18n/*.json
@@ -23,7 +24,7 @@ var files embed.FS
 
 type console struct {
 	cfg      Config
-	words    map[string]words // by language
+	words    lang.Catalogue
 	pages    map[string]*template.Template
 	assets   map[string]asset // by address
 	css      string           // address of the style sheet
@@ -40,7 +41,7 @@ func New(cfg Config) (http.Handler, error) {
 	}
 	c := &console{cfg: cfg, sessions: newSessions(cfg)}
 	var err error
-	if c.words, err = readWords(); err != nil {
+	if c.words, err = lang.Load(files, "i18n"); err != nil {
 		return nil, err
 	}
 	if c.pages, err = readPages(); err != nil {
@@ -85,7 +86,7 @@ type visit struct {
 	trace   string
 	route   string
 	officer string
-	lang    string
+	lang    lang.Language
 	status  int
 	err     error
 }
@@ -121,7 +122,7 @@ func (c *console) serve(next http.Handler, rw http.ResponseWriter, r *http.Reque
 	start := c.cfg.Clock()
 	var id [16]byte
 	rand.Read(id[:]) // never fails
-	v := &visit{trace: hex.EncodeToString(id[:]), route: "none", lang: c.languageOf(r)}
+	v := &visit{trace: hex.EncodeToString(id[:]), route: "none", lang: languageOf(r)}
 	r = r.WithContext(context.WithValue(r.Context(), visitKey{}, v))
 	w := &recorder{ResponseWriter: rw, visit: v}
 	h := w.Header()

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/normalize"
 )
 
@@ -201,7 +202,7 @@ type titles struct {
 	fields map[exchange.Item]map[exchange.Field]string
 }
 
-func (c *console) titles(ctx context.Context, lang string) (titles, error) {
+func (c *console) titles(ctx context.Context, l lang.Language) (titles, error) {
 	t := titles{items: map[exchange.Item]string{}, fields: map[exchange.Item]map[exchange.Field]string{}}
 	if c.cfg.Catalogue == nil {
 		return t, nil
@@ -210,12 +211,7 @@ func (c *console) titles(ctx context.Context, lang string) (titles, error) {
 	if err != nil {
 		return t, fmt.Errorf("read the catalogue: %w", err)
 	}
-	pick := func(zh, en string) string {
-		if lang == "en" {
-			return en
-		}
-		return zh
-	}
+	pick := func(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(l) }
 	for _, i := range items {
 		t.items[i.Item] = pick(i.Title, i.TitleEN)
 		t.fields[i.Item] = map[exchange.Field]string{}
@@ -291,12 +287,12 @@ func (c *console) entry(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	ctx, lang := r.Context(), visitOf(r).lang
+	ctx, language := r.Context(), visitOf(r).lang
 	row, err := c.cfg.Ledger.Row(ctx, visitOf(r).officer, index)
 	if err != nil {
 		return err
 	}
-	titles, err := c.titles(ctx, lang)
+	titles, err := c.titles(ctx, language)
 	if err != nil {
 		return err
 	}
@@ -304,7 +300,7 @@ func (c *console) entry(w http.ResponseWriter, r *http.Request) error {
 	if row.Open {
 		for _, reason := range row.Reasons {
 			v := reasonView{Code: reason.Code, Detail: reason.Detail}
-			v.Text, v.Article, v.Remedy = c.cfg.Explain(reason.Code, lang)
+			v.Text, v.Article, v.Remedy = c.cfg.Explain(reason.Code, string(language))
 			if v.Article == "" {
 				v.Article = reason.Article
 			}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 )
 
 const maxForm = 8 << 10
@@ -67,11 +68,11 @@ func (c *console) language(w http.ResponseWriter, r *http.Request) error {
 	if err := form(w, r); err != nil {
 		return err
 	}
-	lang := r.PostForm.Get("lang")
-	if _, known := c.words[lang]; !known {
+	l, known := lang.Parse(r.PostForm.Get("lang"))
+	if !known {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "unknown language"}
 	}
-	ck := cookie(languageCookie, lang)
+	ck := cookie(languageCookie, string(l))
 	ck.MaxAge = 365 * 24 * 3600
 	http.SetCookie(w, ck)
 	http.Redirect(w, r, local(r.PostForm.Get("next")), http.StatusSeeOther)

@@ -3,7 +3,6 @@ package console
 import (
 	"bytes"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"html/template"
 	"io/fs"
@@ -13,42 +12,20 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 )
 
 const languageCookie = "__Host-xinqiao-lang"
 
-// words are the texts of one language.
-type words map[string]string
-
-func readWords() (map[string]words, error) {
-	all := map[string]words{}
-	for _, lang := range []string{"zh-CN", "en"} {
-		raw, err := files.ReadFile("i18n/" + lang + ".json")
-		if err != nil {
-			return nil, err
-		}
-		w := words{}
-		if err := json.Unmarshal(raw, &w); err != nil {
-			return nil, fmt.Errorf("read i18n/%s.json: %w", lang, err)
-		}
-		all[lang] = w
-	}
-	return all, nil
-}
-
 // languageOf returns the language of the cookie, then of the browser, then
 // Chinese.
-func (c *console) languageOf(r *http.Request) string {
+func languageOf(r *http.Request) lang.Language {
 	if ck, err := r.Cookie(languageCookie); err == nil {
-		if _, known := c.words[ck.Value]; known {
-			return ck.Value
+		if l, known := lang.Parse(ck.Value); known {
+			return l
 		}
 	}
-	first, _, _ := strings.Cut(r.Header.Get("Accept-Language"), ",")
-	if strings.HasPrefix(strings.ToLower(strings.TrimSpace(first)), "en") {
-		return "en"
-	}
-	return "zh-CN"
+	return lang.Negotiate(r.Header.Values("Accept-Language")...)
 }
 
 func readPages() (map[string]*template.Template, error) {
@@ -71,10 +48,9 @@ func readPages() (map[string]*template.Template, error) {
 
 // frame is what the layout shows around a page. The page's own view is V.
 type frame struct {
-	words   words
 	console *console
-	Lang    string
-	Other   string // the language to switch to
+	Lang    lang.Language
+	Other   lang.Language // the language to switch to
 	Officer string
 	Self    string
 	CSS     string
@@ -87,7 +63,7 @@ type frame struct {
 // T returns the text for a key, with arguments put into its verbs. One that ends in -withdrawn is
 // that of what was withdrawn. A missing key shows itself; tests see to it that none is missing.
 func (f frame) T(key string, args ...any) string {
-	text, ok := f.words[key]
+	text, ok := f.console.words[key]
 	if fact, withdrawn := strings.CutSuffix(key, "-withdrawn"); withdrawn && !ok {
 		return f.T("withdrawn", f.T(fact))
 	}
@@ -95,9 +71,9 @@ func (f frame) T(key string, args ...any) string {
 		return key
 	}
 	if len(args) > 0 {
-		return fmt.Sprintf(text, args...)
+		return fmt.Sprintf(text.In(f.Lang), args...)
 	}
-	return text
+	return text.In(f.Lang)
 }
 
 // Name returns what people call a department.
@@ -105,18 +81,18 @@ func (f frame) Name(d exchange.Dept) string {
 	if d == "" {
 		return ""
 	}
-	return f.console.cfg.Name(d, f.Lang)
+	return f.console.cfg.Name(d, string(f.Lang))
 }
 
 // Purpose returns what people call a purpose.
-func (f frame) Purpose(p exchange.Purpose) string { return f.console.cfg.Purpose(p, f.Lang) }
+func (f frame) Purpose(p exchange.Purpose) string { return f.console.cfg.Purpose(p, string(f.Lang)) }
 
 func (c *console) page(w http.ResponseWriter, r *http.Request, status int, name string, view any) error {
 	v := visitOf(r)
-	f := frame{words: c.words[v.lang], console: c, Lang: v.lang, Other: "en", Officer: v.officer, CSS: c.css, Icon: c.icon,
+	f := frame{console: c, Lang: v.lang, Other: lang.EN, Officer: v.officer, CSS: c.css, Icon: c.icon,
 		Here: local(r.URL.RequestURI()), Page: name, V: view}
-	if v.lang == "en" {
-		f.Other = "zh-CN"
+	if v.lang == lang.EN {
+		f.Other = lang.ZH
 	}
 	f.Self = f.Name(c.cfg.Self)
 	var b bytes.Buffer // so that a failing page is not half sent
@@ -124,7 +100,7 @@ func (c *console) page(w http.ResponseWriter, r *http.Request, status int, name 
 		return fmt.Errorf("make page %s: %w", name, err)
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	w.Header().Set("Content-Language", v.lang)
+	w.Header().Set("Content-Language", string(v.lang))
 	w.WriteHeader(status)
 	w.Write(b.Bytes()) // a browser that has gone cannot be told
 	return nil

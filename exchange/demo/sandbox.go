@@ -132,6 +132,6 @@ func (s *story) try(ctx context.Context, t trial) error {
 	if got != t.want {
 		return fmt.Errorf("it gives %s %v, want %s", got, a.Reasons, t.want)
 	}
-	s.say("%s → %s   %s", "%s → %s   %s", path, got, map[bool]string{true: t.en, false: t.zh}[s.Lang == "en"])
+	s.say("%s → %s   %s", "%s → %s   %s", path, got, s.text(t.zh, t.en))
 	return nil
 }

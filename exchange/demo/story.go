@@ -15,6 +15,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/merkle"
@@ -136,11 +137,7 @@ func emptyDir(dir string) error {
 
 // say prints a line with the time since the start, in the language chosen.
 func (s *story) say(zh, en string, args ...any) {
-	text := zh
-	if s.Lang == "en" {
-		text = en
-	}
-	fmt.Fprintf(s.Out, "[%5.1fs] %s\n", time.Since(s.start).Seconds(), fmt.Sprintf(text, args...))
+	fmt.Fprintf(s.Out, "[%5.1fs] %s\n", time.Since(s.start).Seconds(), fmt.Sprintf(s.text(zh, en), args...))
 }
 
 func (s *story) nodesUp(ctx context.Context) error {
@@ -250,7 +247,7 @@ func (s *story) deny(ctx context.Context) (err error) {
 		return fmt.Errorf("a question without consent was denied for %v", s.denied.Reasons)
 	}
 	s.deniedFor = codesOf(s.denied.Reasons)
-	_, _, remedy := policy.Explain(policy.Baseline{}.Law, code, s.policyLang())
+	_, _, remedy := policy.Explain(policy.Baseline{}.Law, code, s.Lang)
 	s.say("住建 → 民政 无同意书     拒绝  %s  台账 #%d  办法: %s", "housing → civil affairs, no consent  DENY  %s  ledger #%d  remedy: %s",
 		s.deniedFor, s.denied.Receipt.Index, remedy)
 	return nil
@@ -265,12 +262,8 @@ func codesOf(reasons []exchange.Reason) string {
 	return strings.Join(codes, " ")
 }
 
-func (s *story) policyLang() string {
-	if s.Lang == "en" {
-		return "en"
-	}
-	return "zh-CN"
-}
+// text returns zh or en, according to Options.Lang.
+func (s *story) text(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(lang.Of(s.Lang)) }
 
 // withdraw takes the consent back at another department's window than the one
 // that registered it.

@@ -267,10 +267,7 @@ func (s *story) tryNext(ctx context.Context) error {
 	ca, token := filepath.Join(s.Dir, "web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token")
 	curl := fmt.Sprintf("curl --cacert %s -H \"Authorization: Bearer $(cat %s)\"", ca, token)
 	line := func(zh, en, command string) {
-		if s.Lang == "en" {
-			zh = en
-		}
-		fmt.Fprintf(s.Out, "  %s\n    %s\n", zh, command)
+		fmt.Fprintf(s.Out, "  %s\n    %s\n", s.text(zh, en), command)
 	}
 	fmt.Fprintln(s.Out)
 	line("再看一次被拒绝的查询:", "The denied question again:", curl+" "+site.URL+"/api/v1/exchanges/"+s.denied.ID)
@@ -288,11 +285,7 @@ func (s *story) tryNext(ctx context.Context) error {
 		fmt.Fprintf(s.Out, "    %-48s %s → %s\n", name, s.before[name], s.after[name])
 	}
 	line("离线验证:", "Verify offline:", fmt.Sprintf("%s %s --trust %s", s.verifier(), filepath.Join(s.Dir, "evidence.zip"), filepath.Join(s.Dir, "trust.json")))
-	if s.Lang == "en" {
-		fmt.Fprintln(s.Out, "Demo data and throw-away keys only. Ctrl-C ends it.")
-	} else {
-		fmt.Fprintln(s.Out, "仅为演示数据和一次性密钥。Ctrl-C 结束。")
-	}
+	fmt.Fprintln(s.Out, s.text("仅为演示数据和一次性密钥。Ctrl-C 结束。", "Demo data and throw-away keys only. Ctrl-C ends it."))
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 )
 
 // atWindow: who has no phone consents on paper, before two officers, and leaves with a
@@ -25,7 +26,7 @@ func (s *story) atWindow(ctx context.Context) error {
 	if a.Outcome != exchange.Allowed {
 		return fmt.Errorf("with a consent given at a window: %s for %v", a.Outcome, a.Reasons)
 	}
-	receipt, err := housing.In(s.policyLang()).PrintedReceipt(ctx, info.ID)
+	receipt, err := housing.In(string(lang.Of(s.Lang))).PrintedReceipt(ctx, info.ID)
 	if err != nil {
 		return err
 	}

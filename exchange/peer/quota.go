@@ -4,6 +4,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"xinqiao/exchange"
 )
 
@@ -12,12 +14,12 @@ import (
 // so their number bounds the maps.
 type quota struct {
 	places int
-	rate   float64 // frames a second, and the burst
+	rate   rate.Limit // frames a second, and the burst
 	clock  func() time.Time
 
 	mu      sync.Mutex
 	running map[place]int
-	buckets map[exchange.Dept]bucket
+	buckets map[exchange.Dept]*rate.Limiter
 }
 
 type place struct {
@@ -25,13 +27,9 @@ type place struct {
 	route string
 }
 
-type bucket struct {
-	left float64
-	at   time.Time
-}
-
-func newQuota(places int, rate float64, clock func() time.Time) *quota {
-	return &quota{places: places, rate: rate, clock: clock, running: map[place]int{}, buckets: map[exchange.Dept]bucket{}}
+func newQuota(places int, perSecond float64, clock func() time.Time) *quota {
+	return &quota{places: places, rate: rate.Limit(perSecond), clock: clock,
+		running: map[place]int{}, buckets: map[exchange.Dept]*rate.Limiter{}}
 }
 
 // enter takes a place for a call; release gives it back.
@@ -55,18 +53,11 @@ func (q *quota) spend(dept exchange.Dept) bool {
 	now := q.clock()
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	b, known := q.buckets[dept]
-	if !known {
-		b = bucket{q.rate, now}
+	limiter := q.buckets[dept]
+	if limiter == nil {
+		limiter = rate.NewLimiter(q.rate, int(q.rate))
+		q.buckets[dept] = limiter
 	}
-	if passed := now.Sub(b.at); passed > 0 {
-		b.left = min(q.rate, b.left+passed.Seconds()*q.rate)
-	}
-	b.at = now
-	ok := b.left >= 1
-	if ok {
-		b.left--
-	}
-	q.buckets[dept] = b
-	return ok
+	limiter.SetLimitAt(now, q.rate) // lets an empty bucket refill after the clock is set back
+	return limiter.AllowN(now, 1)
 }

@@ -1,12 +1,14 @@
 package rule
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 	"xinqiao/policy"
 	"xinqiao/policy/calendar"
 )
@@ -17,9 +19,9 @@ import (
 // Chinese. Departments stand with their codes: their names can come from a node that
 // calls one by the name of another. Fields of the item that the rule does not mention are
 // listed among those never shown.
-func Paraphrase(r policy.Rule, v Vocabulary, lang string) string {
+func Paraphrase(r policy.Rule, v Vocabulary, language string) string {
 	w := wordsZH()
-	if lang == policy.LangEN {
+	if lang.Of(language) == lang.EN {
 		w = wordsEN()
 	}
 	var b strings.Builder
@@ -84,7 +86,7 @@ func guesses(r policy.Rule, c exchange.CatalogueItem) bool {
 
 // wording is one language of Paraphrase.
 type wording struct {
-	english                     bool
+	language                    lang.Language
 	comma                       string
 	title, who, why, statute    string
 	signed                      string
@@ -121,7 +123,7 @@ func wordsZH() wording {
 
 func wordsEN() wording {
 	return wording{
-		english: true, comma: ", ", title: "%s: %s (rule %s)\n", who: "Who: %s, %s, while handling %s\n",
+		language: lang.EN, comma: ", ", title: "%s: %s (rule %s)\n", who: "Who: %s, %s, while handling %s\n",
 		signed: "    Everybody named in a question, operator and supervisor, signs it\n",
 		probes: "At most %d different comparisons, predicates and wrong names about one person's record are answered in %s\n",
 		why:    "Purpose: %s; basis: %s\n", statute: "Law: %s\n", perCase: "At most %d reads about one person in one case\n",
@@ -143,21 +145,11 @@ func wordsEN() wording {
 }
 
 func (w *wording) pick(zh, en, code string) string {
-	s := zh
-	if w.english {
-		s = en
-	}
-	if s == "" {
-		return code
-	}
-	return s
+	return cmp.Or(lang.Text{ZH: zh, EN: en}.In(w.language), code)
 }
 
 func (w *wording) period(p calendar.Period) string {
-	if w.english {
-		return p.String()
-	}
-	return p.ZH()
+	return lang.Text{ZH: p.ZH(), EN: p.String()}.In(w.language)
 }
 
 // span says an ISO 8601 duration of years, months, weeks and days in words; another stays as it is.
