@@ -144,7 +144,7 @@ func (a archived) certificates(ctx context.Context) (certs [][]byte, entries []u
 	if err := a.n.awaitWhole(ctx, "node.Archived"); err != nil {
 		return nil, nil, err
 	}
-	certs = [][]byte{a.n.id.anchors.authoritySign}
+	certs = [][]byte{a.n.id.anchors.AuthoritySignDER}
 	for _, kind := range []string{ledger.FactCert.String(), ledger.FactCert.String() + "-withdrawn"} {
 		q := exchange.LedgerQuery{Kind: kind}
 		for more := true; more; more = q.Page.Cursor != "" {

@@ -33,7 +33,7 @@ func TestBackupPartsAreSigned(t *testing.T) {
 		p := partWriter{t.Context(), io.MultiWriter(&out, written)}
 		err := errors.Join(p.put(part{File: "rules/marriage.yaml"}, []byte(rule)), p.put(part{End: &backupEnd{}}, nil))
 		if sig == nil {
-			own, err := testKey{private}.Sign(partsDomain, written.Sum(nil))
+			own, err := engine.Sign(private, gm.Preimage(partsDomain, written.Sum(nil)))
 			if err != nil {
 				t.Fatal(err)
 			}

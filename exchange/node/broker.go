@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
@@ -19,7 +20,7 @@ import (
 
 // openBroker opens what the broker works with, and then the broker.
 func (n *Node) openBroker(ctx context.Context) error {
-	items, drafts, err := ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
+	items, drafts, err := governance.ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 )
 
@@ -33,7 +34,7 @@ func (n *Node) PublishCatalogue(ctx context.Context) (CatalogueChange, error) {
 	if !n.published.Load() {
 		return CatalogueChange{}, errors.New("the node is still putting on the ledger what it started with; try again in a moment")
 	}
-	items, drafts, err := ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
+	items, drafts, err := governance.ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
 	if err != nil {
 		return CatalogueChange{}, err
 	}

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/internal/strictyaml"
 	"xinqiao/exchange/source"
 )
 
@@ -180,7 +181,7 @@ func Load(path string) (Config, error) {
 // readConfig is Load for a file that may not be there yet.
 func readConfig(path string, raw []byte) (Config, error) {
 	var c Config
-	if err := decodeStrictly(raw, &c); err != nil {
+	if err := strictyaml.Decode(raw, &c); err != nil {
 		return Config{}, fmt.Errorf("%s: %w", filepath.Base(path), err)
 	}
 	if err := c.check(); err != nil {

@@ -7,28 +7,17 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
 )
 
-// ConsentAnswer is what a person has said to a provider about a consent that another
-// department had registered. Who denies a consent says that it was forged.
-type ConsentAnswer struct {
-	Consent string        `json:"consent"`
-	Grantee exchange.Dept `json:"grantee"` // that registered it
-	Holder  exchange.Dept `json:"holder"`  // whose data it opened, and who has asked
-	Said    string        `json:"said"`    // exchange.Confirmed or exchange.Disowned
-	At      time.Time     `json:"at"`
-	Index   uint64        `json:"index"` // of the answer on the ledger
-	Reads   uint32        `json:"reads"` // on the consent, before or since
-}
-
 // consentAnswers lists them, oldest first.
-func (n *Node) consentAnswers(ctx context.Context) (list []ConsentAnswer, err error) {
+func (n *Node) consentAnswers(ctx context.Context) (list []governance.ConsentAnswer, err error) {
 	err = n.ledger.Read(ctx, func(v *ledger.View) error {
 		list = nil
 		for _, f := range v.All(ledger.FactConfirmation) {
-			a := ConsentAnswer{Consent: f.Key, Grantee: f.Grantee, Holder: f.Provider, Said: grounds.Heard(v, f.Key), At: f.Time, Index: f.Version - 1}
+			a := governance.ConsentAnswer{Consent: f.Key, Grantee: f.Grantee, Holder: f.Provider, Said: grounds.Heard(v, f.Key), At: f.Time, Index: f.Version - 1}
 			if of := v.Fact(ledger.FactAuthority, f.Key); of != nil {
 				a.Reads = of.Reads
 			}
@@ -36,7 +25,7 @@ func (n *Node) consentAnswers(ctx context.Context) (list []ConsentAnswer, err er
 		}
 		return nil
 	})
-	slices.SortFunc(list, func(a, b ConsentAnswer) int { return cmp.Compare(a.Index, b.Index) })
+	slices.SortFunc(list, func(a, b governance.ConsentAnswer) int { return cmp.Compare(a.Index, b.Index) })
 	return list, err
 }
 
@@ -67,17 +56,4 @@ func (n *Node) Inquiries(ctx context.Context, cursor string) (page InquiryPage, 
 	}
 	page.Next = next
 	return page, err
-}
-
-// Forged counts, of what people have said about a department's consents, how many they denied.
-func Forged(list []ConsentAnswer, dept exchange.Dept) (denied, all int) {
-	for _, a := range list {
-		if a.Grantee == dept {
-			all++
-		}
-		if a.Grantee == dept && a.Said == exchange.Disowned {
-			denied++
-		}
-	}
-	return denied, all
 }

@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange/governance"
 	"xinqiao/policy/rule"
 )
 
@@ -111,8 +112,8 @@ type doctor struct {
 	found []Finding
 	runs  bool // a node answers its administrator in the data directory
 
-	anchors *anchors         // nil when the genesis does not hold
-	keys    *keyring.Keyring // nil when it does not open
+	anchors *governance.Anchors // nil when the genesis does not hold
+	keys    *keyring.Keyring    // nil when it does not open
 }
 
 // Runs reports whether a node answers its administrator in the data directory.
@@ -222,7 +223,7 @@ func (d *doctor) certificates() {
 		d.until("web.cert", web.Leaf.NotAfter)
 	}
 	if d.cfg.CRL != "" && d.anchors != nil {
-		_, err := openRevocations(d.cfg.CRL, d.anchors.root, d.log, d.clock())
+		_, err := openRevocations(d.cfg.CRL, d.anchors.RootDER, d.log, d.clock())
 		d.judge("crl", err, ReasonCRL, d.cfg.CRL)
 	}
 	if d.cfg.PersonCRL != "" {
@@ -249,7 +250,7 @@ func (d *doctor) certificate(name, path string, usage cert.Usage) {
 		return
 	}
 	if d.anchors != nil {
-		if _, err := cert.Verify(d.anchors.root, der, d.clock()); err != nil && !errors.Is(err, cert.ErrExpired) {
+		if _, err := cert.Verify(d.anchors.RootDER, der, d.clock()); err != nil && !errors.Is(err, cert.ErrExpired) {
 			d.add(name, FindingFail, ReasonCertForeign, err.Error())
 			return
 		}
@@ -284,7 +285,7 @@ func (d *doctor) until(name string, end time.Time) {
 
 // ownFiles reads what the department publishes: a node does not start without it.
 func (d *doctor) ownFiles() {
-	_, _, err := readRules(d.cfg.Rules)
+	_, _, err := governance.ReadRules(d.cfg.Rules)
 	if d.judge("rules", err, ReasonOwnFiles, d.cfg.Rules) {
 		d.signatures()
 	}
@@ -296,9 +297,9 @@ func (d *doctor) ownFiles() {
 // when. Without restrictions and a roster nobody at the department can ask.
 func (d *doctor) signatures() {
 	different := unsigned(gm.Emmansun(), d.cfg)
-	for _, kind := range bundleKinds {
+	for _, kind := range governance.BundleKinds() {
 		check := "signed " + string(kind)
-		_, m, err := readSigned(signedFile(d.cfg.Rules, kind))
+		_, m, err := governance.ReadSigned(d.cfg.Rules, kind)
 		left := time.Unix(m.NotAfter, 0).Sub(d.clock())
 		switch value := time.Unix(m.NotAfter, 0).Local().Format(time.RFC3339); {
 		case err != nil:
@@ -310,7 +311,7 @@ func (d *doctor) signatures() {
 		case m.Version == 0: // a department that only asks
 		case left < 0:
 			d.add(check, FindingFail, ReasonRulesEnd, value)
-		case left < renewsBefore:
+		case left < governance.RenewalWindow:
 			d.add(check, FindingWarn, ReasonRulesEnd, value)
 		default:
 			d.add(check, FindingOK, "", value)

@@ -77,7 +77,7 @@ func (d *doctor) peers(ctx context.Context, id *identity) {
 	if err != nil {
 		return // the configuration was checked
 	}
-	end, err := channel.New(channel.Config{Root: id.anchors.root, Credentials: id.creds.Load().channel(), Mode: mode,
+	end, err := channel.New(channel.Config{Root: id.anchors.RootDER, Credentials: id.creds.Load().channel(), Mode: mode,
 		Admit: func(who cert.Identity) error { return id.revoked.refuse(who, d.clock()) }, Clock: d.clock, Log: d.log})
 	if err != nil {
 		d.add("peers", FindingFail, ReasonPeerRefuses, err.Error())
@@ -90,14 +90,14 @@ func (d *doctor) peers(ctx context.Context, id *identity) {
 			},
 			Address: func(dept exchange.Dept) (string, bool) { m, ok := members[dept]; return m.Peer, ok }})
 	}
-	members := id.anchors.members
+	members := id.anchors.Members
 	first := reach(members)
 	defer first.Close()
 	for _, dept := range slices.Sorted(maps.Keys(members)) { // who belongs to the ledger now
 		within, cancel := context.WithTimeout(ctx, reachWithin)
 		list, err := first.Members(within, dept)
 		cancel()
-		if now := openMembers(id, list, d.clock()).members; err == nil && len(now) > 0 {
+		if now := id.anchors.VerifyMembers(id.engine, list, d.clock()).Members; err == nil && len(now) > 0 {
 			members = now
 			break
 		}

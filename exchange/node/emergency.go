@@ -5,11 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"sync/atomic"
-	"time"
 
-	"xinqiao/crypto/gm"
-	"xinqiao/exchange"
-	"xinqiao/ledger"
+	"xinqiao/exchange/governance"
 	"xinqiao/policy/authority"
 )
 
@@ -49,42 +46,9 @@ func (n *Node) countEmergencies(ctx context.Context) error {
 	return nil
 }
 
-// ReviewAct is the review of an emergency as a person says it.
-type ReviewAct struct {
-	Emergency string            `json:"emergency"`
-	Verdict   authority.Verdict `json:"verdict"`
-	Text      string            `json:"text"`
-}
-
-// Review returns what by has to put on the ledger to review an emergency. It refuses a
-// review that would not count.
-func (s Standing) Review(a ReviewAct, by exchange.Dept, now time.Time) (ledger.FactChange, error) {
-	i := slices.IndexFunc(s.Emergencies, func(e authority.Emergency) bool { return e.ID == a.Emergency })
-	if i < 0 {
-		return ledger.FactChange{}, fmt.Errorf("%w: there is no emergency %q: see xinqiao emergency list", authority.ErrReview, a.Emergency)
-	}
-	e := s.Emergencies[i]
-	var members []exchange.Dept
-	for _, m := range s.Members {
-		if m.Active {
-			members = append(members, m.Department)
-		}
-	}
-	r := authority.Review{Suite: gm.Suite, Emergency: e.ID, Verdict: a.Verdict, Text: a.Text}
-	content, err := r.Encode()
-	if err != nil {
-		return ledger.FactChange{}, err
-	}
-	if _, err := e.Take(authority.Reviewed{Review: r, By: by, At: now}, members); err != nil {
-		return ledger.FactChange{}, err
-	}
-	key, err := ledger.NewID()
-	return ledger.FactChange{Type: ledger.FactReview, Key: key.String(), Action: ledger.Set, Provider: e.Provider, Grantee: e.Grantee, Content: content}, err
-}
-
 // Review reviews another department's emergency in this one's name and returns how it
 // stands then.
-func (n *Node) Review(ctx context.Context, a ReviewAct) (authority.Emergency, error) {
+func (n *Node) Review(ctx context.Context, a governance.ReviewAct) (authority.Emergency, error) {
 	s, err := n.wholeStanding(ctx)
 	if err != nil {
 		return authority.Emergency{}, err

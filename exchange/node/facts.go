@@ -6,15 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
-	"xinqiao/policy/rule"
 )
 
 // ownFact is one fact that this department itself puts on the ledger. Without
@@ -29,37 +27,11 @@ type ownFact struct {
 // readOwnFacts reads what this department's node publishes by itself beside the catalogue: a first
 // list of how licences stand.
 func (n *Node) readOwnFacts() ([]ownFact, error) {
-	if _, _, err := readRules(n.cfg.Rules); err != nil {
+	if _, _, err := governance.ReadRules(n.cfg.Rules); err != nil {
 		return nil, err // what two administrators have signed there is published by Publish
 	}
 	standings, err := broker.NoStandings()
 	return []ownFact{{typ: ledger.FactStatus, content: standings, first: true}}, err
-}
-
-// readRules reads the directory of rules: the rules themselves and the restrictions. A
-// department that only asks has no rule; restrictions.yaml shows that the directory
-// is the right one.
-func readRules(dir string) (rules, restrictions map[string][]byte, err error) {
-	names, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
-	if err != nil {
-		return nil, nil, err
-	}
-	rules, restrictions = map[string][]byte{}, map[string][]byte{}
-	for _, name := range names {
-		b, err := os.ReadFile(name)
-		if err != nil {
-			return nil, nil, fmt.Errorf("read the rules: %w", err)
-		}
-		if base := filepath.Base(name); base == rule.RestrictionsFile {
-			restrictions[base] = b
-		} else {
-			rules[base] = b
-		}
-	}
-	if len(restrictions) == 0 {
-		return nil, nil, fmt.Errorf("the rules directory %s needs %s, which binds this department's own people", dir, rule.RestrictionsFile)
-	}
-	return rules, restrictions, nil
 }
 
 // publishLoop brings the ledger's copy of this department's own facts in line

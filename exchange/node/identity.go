@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 )
 
@@ -25,7 +26,7 @@ type identity struct {
 	engine  gm.Engine
 	second  gm.Engine
 	asked   struct{ engine, second gm.Counts }
-	anchors *anchors
+	anchors *governance.Anchors
 	own     *ownCerts
 	revoked *revocations
 
@@ -49,14 +50,14 @@ func openIdentity(c Config, now time.Time, log *slog.Logger) (*identity, error) 
 		}
 	}
 	id.engine, id.second = gm.Count(id.engine, &id.asked.engine), gm.Count(id.second, &id.asked.second)
-	genesis, err := ReadGenesis(c.Genesis)
+	genesis, err := governance.ReadGenesis(c.Genesis)
 	if err != nil {
 		return nil, err
 	}
-	if id.anchors, err = genesis.open(now); err != nil {
+	if id.anchors, err = genesis.Verify(now); err != nil {
 		return nil, err
 	}
-	if id.revoked, err = openRevocations(c.CRL, id.anchors.root, log, now); err != nil {
+	if id.revoked, err = openRevocations(c.CRL, id.anchors.RootDER, log, now); err != nil {
 		return nil, fmt.Errorf("crl: %w", err)
 	}
 	web, err := readWeb(c)
@@ -66,7 +67,7 @@ func openIdentity(c Config, now time.Time, log *slog.Logger) (*identity, error) 
 	id.web.Store(web)
 	// Parsed once: this is asked about in every exchange, and a root's own signature
 	// does not change.
-	root, err := cert.ParseRoot(id.anchors.root)
+	root, err := cert.ParseRoot(id.anchors.RootDER)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +117,7 @@ func (id *identity) certificate(c Config, path string, usage cert.Usage, now tim
 	if err != nil {
 		return nil, cert.Identity{}, fmt.Errorf("certificate: %w", err)
 	}
-	who, err := cert.Verify(id.anchors.root, der, now)
+	who, err := cert.Verify(id.anchors.RootDER, der, now)
 	switch {
 	case err != nil:
 		return nil, who, fmt.Errorf("certificate: %w", err)
@@ -136,9 +137,9 @@ func (id *identity) sealing(der []byte, at time.Time) (string, gm.PublicKey, err
 
 // authorityEnc returns the authority's encryption key from the genesis.
 func (id *identity) authorityEnc(now time.Time) (gm.PublicKey, gm.Digest, error) {
-	dept, key, err := id.sealing(id.anchors.authorityEnc, now)
+	dept, key, err := id.sealing(id.anchors.AuthorityEncDER, now)
 	if err == nil && dept != string(exchange.Authority) {
 		err = errors.New("genesis: the authority's encryption certificate names another")
 	}
-	return key, id.engine.Sum(id.anchors.authorityEnc), err
+	return key, id.engine.Sum(id.anchors.AuthorityEncDER), err
 }

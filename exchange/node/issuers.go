@@ -21,7 +21,7 @@ func (n *Node) issuers() [][]byte {
 	}
 	for dept := range n.members() {
 		applied, _ := n.ledger.AppliedCerts(dept)
-		for _, pair := range append(applied.Pairs(), n.id.anchors.certs[dept].Pairs()...) {
+		for _, pair := range append(applied.Pairs(), n.id.anchors.Certs[dept].Pairs()...) {
 			add(pair.Sign)
 			add(pair.Enc)
 		}

@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -80,7 +81,7 @@ func CheckInvitation(c Config, in Invitation, digest string, now time.Time) (Joi
 	if err != nil {
 		return j, err
 	}
-	j.Origin, j.Authority = a.Origin, verify.Fingerprint(engine, a.authoritySign)
+	j.Origin, j.Authority = a.Origin, verify.Fingerprint(engine, a.AuthoritySignDER)
 	certs, err := checkOwn(c, in, a, now)
 	if err != nil {
 		return j, err
@@ -94,19 +95,19 @@ func CheckInvitation(c Config, in Invitation, digest string, now time.Time) (Joi
 		}
 	}
 	if len(in.Trust) > 0 {
-		if err := a.sameTrust(in.Trust, j.Authority); err != nil {
+		if err := sameTrust(a, in.Trust, j.Authority); err != nil {
 			return j, err
 		}
 	}
 	return j, j.admitted(c, in, a, certs)
 }
 
-func openGenesis(raw []byte, now time.Time) (*anchors, error) {
-	g, err := parseGenesis(raw)
+func openGenesis(raw []byte, now time.Time) (*governance.Anchors, error) {
+	g, err := governance.ParseGenesis(raw)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrGenesis, err)
 	}
-	a, err := g.open(now)
+	a, err := g.Verify(now)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrGenesis, err)
 	}
@@ -115,7 +116,7 @@ func openGenesis(raw []byte, now time.Time) (*anchors, error) {
 
 // checkOwn checks that the two certificates are the department's, of this exchange,
 // and for the keys in its keyring.
-func checkOwn(c Config, in Invitation, a *anchors, now time.Time) (ledger.Certs, error) {
+func checkOwn(c Config, in Invitation, a *governance.Anchors, now time.Time) (ledger.Certs, error) {
 	var certs ledger.Certs
 	var keys [2]gm.PublicKey
 	for i, f := range []struct {
@@ -127,7 +128,7 @@ func checkOwn(c Config, in Invitation, a *anchors, now time.Time) (ledger.Certs,
 		if err != nil {
 			return certs, fmt.Errorf("%s certificate: %w", f.usage, err)
 		}
-		who, err := cert.Verify(a.root, der, now)
+		who, err := cert.Verify(a.RootDER, der, now)
 		switch {
 		case err != nil:
 			return certs, fmt.Errorf("%s certificate, under the root of the genesis: %w", f.usage, err)
@@ -171,12 +172,12 @@ func checkWeb(c Config, in Invitation, now time.Time) (time.Time, error) {
 }
 
 // sameTrust holds a verifier's file to the genesis.
-func (a *anchors) sameTrust(b []byte, authority string) error {
+func sameTrust(a *governance.Anchors, b []byte, authority string) error {
 	t, err := verify.ParseTrust(b)
 	if err != nil {
 		return fmt.Errorf("trust file: %w", err)
 	}
-	if t.Origin != a.Origin || !bytes.Equal(t.Root, a.root) || t.Authority != authority {
+	if t.Origin != a.Origin || !bytes.Equal(t.Root, a.RootDER) || t.Authority != authority {
 		return fmt.Errorf("%w: the trust file is of another ledger or authority than the genesis", ErrNotAdmitted)
 	}
 	return nil
@@ -185,12 +186,12 @@ func (a *anchors) sameTrust(b []byte, authority string) error {
 // admitted compares what the authority has signed about the department with its
 // configuration: in the order if there is one, else in the genesis. Neither need be
 // there, when the order went to the ledger without this department.
-func (j *Joining) admitted(c Config, in Invitation, a *anchors, certs ledger.Certs) error {
-	member, founding := a.members[c.Department]
-	signed := a.certs[c.Department]
+func (j *Joining) admitted(c Config, in Invitation, a *governance.Anchors, certs ledger.Certs) error {
+	member, founding := a.Members[c.Department]
+	signed := a.Certs[c.Department]
 	if j.Founding = founding; len(in.Order) > 0 {
 		var err error
-		if member, signed, err = a.order(in.Order, c.Department); err != nil {
+		if member, signed, err = readAdmission(a, in.Order, c.Department); err != nil {
 			return err
 		}
 		j.Ordered = true
@@ -218,15 +219,15 @@ func (c Config) hasLedger() bool {
 	return err == nil
 }
 
-// order returns what an order of the authority of the genesis says of a department.
-func (a *anchors) order(raw []byte, dept exchange.Dept) (m ledger.Member, certs ledger.Certs, err error) {
+// readAdmission returns what an order of the authority of the genesis says of a department.
+func readAdmission(a *governance.Anchors, raw []byte, dept exchange.Dept) (m ledger.Member, certs ledger.Certs, err error) {
 	engine := gm.Emmansun()
-	body, entries, err := ledger.OpenFrame(engine, raw, a.authority.Key)
+	body, entries, err := ledger.OpenFrame(engine, raw, a.Authority.Key)
 	switch {
 	case errors.Is(err, ledger.ErrSignature):
 		return m, certs, fmt.Errorf("%w: the order is not signed by the authority, or with another key than the genesis names: if it has renewed its own, leave the order out", ErrNotAdmitted)
 	case err != nil:
-		return m, certs, fmt.Errorf("%w: %w", ErrOrder, err)
+		return m, certs, fmt.Errorf("%w: %w", governance.ErrOrder, err)
 	case body.Origin != a.Origin || body.Dept != exchange.Authority:
 		return m, certs, fmt.Errorf("%w: the order is for the ledger %s", ErrNotAdmitted, body.Origin)
 	}
@@ -272,7 +273,7 @@ func (j *Joining) Reach(ctx context.Context, c Config, genesis []byte, now time.
 		}
 	}
 	var d net.Dialer
-	for dept, m := range a.members {
+	for dept, m := range a.Members {
 		if dept == c.Department {
 			continue
 		}

@@ -6,9 +6,8 @@ import (
 	"maps"
 	"time"
 
-	"xinqiao/crypto/cert"
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 )
@@ -16,16 +15,6 @@ import (
 // meetEvery is the pause between two attempts of a node that knows no leader to hear
 // from the others who may lead.
 const meetEvery = 2 * time.Second
-
-// met is who belongs to the ledger by the authority's signed word, as others have
-// told a node whose own ledger does not know it yet: a department that joins when
-// those of the genesis do not lead any more, or a node that was away for long. A lying
-// member can leave out or repeat what once held. It decides only with whom this node
-// talks until its own ledger says so; what they say is verified as ever.
-type met struct {
-	members map[exchange.Dept]ledger.Member
-	certs   map[exchange.Dept]ledger.Certs
-}
 
 // flushWithin is how long signedMembers waits for entries that are new to reach the disk.
 const flushWithin = 2 * time.Second
@@ -114,60 +103,19 @@ func (n *Node) meet(ctx context.Context) {
 			answers <- list
 		}()
 	}
-	all := met{members: map[exchange.Dept]ledger.Member{}, certs: map[exchange.Dept]ledger.Certs{}}
+	all := governance.Membership{Members: map[exchange.Dept]ledger.Member{}, Certs: map[exchange.Dept]ledger.Certs{}}
 	for range known {
-		told := openMembers(n.id, <-answers, n.clock())
-		maps.Copy(all.members, told.members)
-		maps.Copy(all.certs, told.certs)
+		told := n.id.anchors.VerifyMembers(n.id.engine, <-answers, n.clock())
+		maps.Copy(all.Members, told.Members)
+		maps.Copy(all.Certs, told.Certs)
 	}
 	// What this node's own ledger knows counts, unless a vote has come since.
 	for dept, m := range n.ledger.AppliedMembers() {
-		if next, told := all.members[dept]; !told || !next.Voter || m.Voter {
-			delete(all.members, dept)
+		if next, told := all.Members[dept]; !told || !next.Voter || m.Voter {
+			delete(all.Members, dept)
 		}
 	}
 	n.met.Store(&all)
-}
-
-// openMembers takes what the authority has signed out of what a node has told.
-func openMembers(id *identity, list []ledger.Signed, now time.Time) met {
-	told := met{members: map[exchange.Dept]ledger.Member{}, certs: map[exchange.Dept]ledger.Certs{}}
-	keys := []gm.PublicKey{id.anchors.authority.Key}
-	// The authority may have renewed its certificate since the genesis: the root says
-	// whether it is one.
-	for _, s := range list {
-		e, err := ledger.DecodeEntry(s.Entry)
-		if err != nil || e.Fact == nil || e.Fact.Type != ledger.FactCert || e.Fact.Key != string(exchange.Authority) {
-			continue
-		}
-		if c, err := ledger.DecodeCerts(e.Fact.Content); err == nil {
-			for _, pair := range c.Pairs() {
-				if who, err := cert.Verify(id.anchors.root, pair.Sign, now); err == nil && who.Dept == string(exchange.Authority) && who.Usage == cert.Signing {
-					keys = append(keys, who.Key)
-				}
-			}
-		}
-	}
-	for _, s := range list {
-		for _, key := range keys {
-			body, e, err := s.Open(id.engine, key)
-			if err != nil || body.Origin != id.anchors.Origin || body.Dept != exchange.Authority || e.Fact == nil || e.Fact.Action != ledger.Set {
-				continue
-			}
-			switch dept := exchange.Dept(e.Fact.Key); e.Fact.Type {
-			case ledger.FactMember:
-				if m, err := ledger.DecodeMember(e.Fact.Content); err == nil {
-					told.members[dept] = m
-				}
-			case ledger.FactCert:
-				if c, err := ledger.DecodeCerts(e.Fact.Content); err == nil {
-					told.certs[dept] = c
-				}
-			}
-			break
-		}
-	}
-	return told
 }
 
 // metMember returns a department of which others have told, and which this node's own
@@ -177,14 +125,14 @@ func (n *Node) metMember(dept exchange.Dept) (ledger.Member, ledger.Certs, bool)
 	if m == nil {
 		return ledger.Member{}, ledger.Certs{}, false
 	}
-	member, ok := m.members[dept]
-	return member, m.certs[dept], ok
+	member, ok := m.Members[dept]
+	return member, m.Certs[dept], ok
 }
 
 // metVoters lists those of them that may lead.
 func (n *Node) metVoters() (list []replica.Peer) {
 	if m := n.met.Load(); m != nil {
-		for dept, member := range m.members {
+		for dept, member := range m.Members {
 			if member.Voter {
 				list = append(list, replica.Peer{Dept: dept, Addr: member.Raft, Voter: true})
 			}

@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
@@ -202,7 +203,7 @@ func newSampler(n *Node) *sampler {
 	}
 	cryptoFigures(add)
 	gauge("channel_connections", "Open connections with other nodes.", func(r reading) float64 { return float64(r.channel.Open) })
-	for _, kind := range bundleKinds {
+	for _, kind := range governance.BundleKinds() {
 		gauge("rules_not_after_timestamp_seconds", "When this department's signed rules end, Unix time; 0 when none are in force.",
 			func(r reading) float64 { return float64(r.rules[kind]) }, "kind", string(kind))
 	}

@@ -24,6 +24,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -75,7 +76,7 @@ type Node struct {
 	sources   sources
 	published atomic.Bool
 	lacking   atomic.Uint64 // how far the ledger goes that others have left to an archive which it cannot read
-	met       atomic.Pointer[met]
+	met       atomic.Pointer[governance.Membership]
 	late      lateSteps // of share requests
 	unmended  lateSteps // answers to corrections
 	overdue   lateSteps // disposals
@@ -201,7 +202,7 @@ func (n *Node) openLedger(context.Context) (err error) {
 }
 
 func (n *Node) ledgerConfig(forks ledger.Evidence) ledger.Config {
-	return ledger.Config{Origin: n.id.anchors.Origin, Self: n.cfg.Department, AuthorityCert: n.id.anchors.authoritySign,
+	return ledger.Config{Origin: n.id.anchors.Origin, Self: n.cfg.Department, AuthorityCert: n.id.anchors.AuthoritySignDER,
 		Engine: n.id.engine, Second: n.id.second, Signers: n.id.own.signer, Storage: n.store, Identify: n.id.signing, Clock: n.clock, Log: n.log, Verified: n.verified, Crash: n.crash, Evidence: forks}
 }
 
@@ -373,7 +374,7 @@ func (n *Node) openPeers() error {
 	if err != nil {
 		return err
 	}
-	n.end, err = channel.New(channel.Config{Root: n.id.anchors.root, Credentials: n.id.creds.Load().channel(), Mode: mode,
+	n.end, err = channel.New(channel.Config{Root: n.id.anchors.RootDER, Credentials: n.id.creds.Load().channel(), Mode: mode,
 		Admit: n.admit, Issuers: n.issuers, Clock: n.clock, Log: n.log})
 	if err != nil {
 		return err
@@ -406,7 +407,7 @@ func ignoreClosed(err error) error {
 func (n *Node) replicaConfig() replica.Config {
 	cfg := replica.Config{Self: n.cfg.Department, Dir: n.cfg.raftDir(), Addr: n.cfg.Listen.Raft,
 		Members: n.raftMembers, Met: n.metVoters, Recovered: n.recovered, CaughtUp: n.ledger.CaughtUp, CatchUp: n.catchUp, Genesis: n.id.anchors.Frames, Check: n.ledger.CheckFrame, PeerOf: peerOf, Clock: n.clock, Log: n.log, KeepLog: n.keepLog}
-	for dept, m := range n.id.anchors.members {
+	for dept, m := range n.id.anchors.Members {
 		if m.Voter {
 			cfg.Voters = append(cfg.Voters, replica.Peer{Dept: dept, Addr: m.Raft, Voter: true})
 		}
@@ -421,7 +422,7 @@ func (n *Node) replicaConfig() replica.Config {
 func (n *Node) members() map[exchange.Dept]ledger.Member {
 	found := n.ledger.AppliedMembers()
 	if len(found) == 0 {
-		return n.id.anchors.members
+		return n.id.anchors.Members
 	}
 	return found
 }
@@ -479,7 +480,7 @@ func (n *Node) admit(who cert.Identity) error {
 	case !ok && isMet:
 		held = told
 	case !ok && n.ledger.Size() == 0:
-		held = n.id.anchors.certs[dept]
+		held = n.id.anchors.Certs[dept]
 	}
 	for _, pair := range held.Pairs() {
 		if n.id.engine.Sum(cert.Leaf(pair.Sign)) == who.Leaf {
@@ -498,7 +499,7 @@ func (n *Node) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	items, _, err := ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
+	items, _, err := governance.ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
 	if err != nil {
 		return err
 	}

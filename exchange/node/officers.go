@@ -342,7 +342,7 @@ func (a access) certificates(ctx context.Context, sel *verify.Selection) (ledger
 			return err
 		}
 		add(a.n.cfg.Department, own)
-		add(exchange.Authority, ledger.Certs{Sign: a.n.id.anchors.authoritySign})
+		add(exchange.Authority, ledger.Certs{Sign: a.n.id.anchors.AuthoritySignDER})
 		for _, f := range v.All(ledger.FactCert) {
 			certs, err := ledger.DecodeCerts(f.Content)
 			if err != nil {

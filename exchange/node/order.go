@@ -1,83 +1,20 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"encoding/hex"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"reflect"
-	"slices"
 	"time"
 
-	"xinqiao/crypto/canon"
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
-	"xinqiao/policy"
-	"xinqiao/policy/authority"
 )
-
-// Standing is what the sharing authority, which runs no node, has to know of the
-// ledger to sign its next frame. It comes from a node that may lie: a wrong chain
-// makes a frame that nobody takes, and memberships are proven.
-type Standing struct {
-	Format string `json:"format"` // "xinqiao-standing/1"
-	Origin string `json:"origin"`
-	Seq    uint64 `json:"seq"`  // of the authority's last frame
-	Last   string `json:"last"` // its hash, hexadecimal
-	Cert   string `json:"cert"` // fingerprint of the authority's certificate in force
-	// Recovery is the version of the authority's last recovery, 0 without one.
-	Recovery uint64           `json:"recovery,omitempty"`
-	Baseline uint64           `json:"baseline"` // its version
-	Members  []StandingMember `json:"members"`
-	// Signed are the authority's own entries about the members in force: it believes
-	// nobody else about them. See Proven.
-	Signed []ledger.Signed `json:"signed"`
-	// Shares, Rules, Emergencies, Corrections and Answers are there only for whoever deals with them.
-	Shares      *ShareStanding        `json:"shares,omitempty"`
-	Rules       *RuleStanding         `json:"rules,omitempty"`
-	Emergencies []authority.Emergency `json:"emergencies,omitempty"` // oldest first
-	Corrections []exchange.Correction `json:"corrections,omitempty"` // oldest first
-	Answers     []ConsentAnswer       `json:"answers,omitempty"`     // oldest first
-	// Catalogue is there only for whoever reads or reviews catalogues.
-	Catalogue *CatalogueStanding `json:"catalogue,omitempty"`
-	Node      StandingNode       `json:"node"` // that gives it
-}
-
-// StandingMember is one department as the ledger has it.
-type StandingMember struct {
-	Department exchange.Dept `json:"department"`
-	ledger.Member
-	Active      bool   `json:"active"`
-	Version     uint64 `json:"version"` // of its member entry
-	Serial      uint64 `json:"serial"`  // of the last membership that the authority signed for it
-	CertVersion uint64 `json:"certVersion"`
-	CertActive  bool   `json:"certActive"`
-	Vote        Vote   `json:"vote"`
-
-	withdrawn bool // by the authority's own word: see Standing.Readmit
-}
-
-// Vote is how a department stands in Raft, beside what is signed.
-type Vote string
-
-// The votes.
-const (
-	Votes      Vote = "votes"
-	Replicates Vote = "replicates"
-	Promised   Vote = "promised" // signed as a voter, and not caught up yet
-	Unsigned   Vote = "unsigned" // votes, and is not signed as a voter
-	Absent     Vote = "absent"   // not in Raft's configuration
-)
-
-const standingFormat = "xinqiao-standing/1"
 
 // Standing returns the ledger's standing as this node has verified it.
-func (n *Node) Standing(ctx context.Context) (Standing, error) {
-	s := Standing{Format: standingFormat, Origin: n.ledger.Origin()}
+func (n *Node) Standing(ctx context.Context) (governance.Standing, error) {
+	s := governance.Standing{Format: governance.StandingFormat, Origin: n.ledger.Origin()}
 	peers := n.replica.Peers()
 	var err error
 	if s.Node, err = n.standingNode(); err != nil {
@@ -92,7 +29,7 @@ func (n *Node) Standing(ctx context.Context) (Standing, error) {
 			s.Recovery = f.Version
 		}
 		for _, f := range v.All(ledger.FactMember) {
-			m := StandingMember{Department: exchange.Dept(f.Key), Active: f.Active, Version: f.Version, Serial: f.Serial}
+			m := governance.StandingMember{Department: exchange.Dept(f.Key), Active: f.Active, Version: f.Version, Serial: f.Serial}
 			var err error
 			if m.Member, err = ledger.DecodeMember(f.Content); err != nil {
 				return err
@@ -111,60 +48,9 @@ func (n *Node) Standing(ctx context.Context) (Standing, error) {
 	return s, err
 }
 
-// ErrUnproven: the standing tells of a member what the authority has not signed.
-var ErrUnproven = errors.New("the standing tells of a member what the authority has not signed")
-
-// Proven refuses changes of memberships that build on what the authority, whose keys these
-// are, never signed: a node that lies could have its own administrators appointed, or
-// another's node moved. What the authority has signed since, the standing may hide: then
-// the ledger has had the serial of the change, and refuses it.
-func (s Standing) Proven(e gm.Engine, keys []gm.PublicKey, changes []ledger.FactChange) error {
-	for _, c := range changes {
-		if c.Type != ledger.FactMember || c.Action != ledger.Set {
-			continue
-		}
-		m := s.Member(exchange.Dept(c.Key))
-		if m.admits() {
-			continue
-		}
-		told := canon.MustMarshal(m.Member)
-		if !m.Active || !slices.ContainsFunc(s.Signed, func(proof ledger.Signed) bool {
-			return slices.ContainsFunc(keys, func(key gm.PublicKey) bool {
-				body, entry, err := proof.Open(e, key)
-				f := entry.Fact
-				return err == nil && body.Origin == s.Origin && f != nil && f.Type == c.Type && f.Key == c.Key && f.Action == ledger.Set &&
-					f.Serial+1 == c.Serial && bytes.Equal(f.Content, told)
-			})
-		}) {
-			return fmt.Errorf("%w: %s", ErrUnproven, c.Key)
-		}
-	}
-	return nil
-}
-
-// admits reports whether the department's next membership begins with nothing that a node
-// has told. That it was no member a node can say of everybody: where it was one, the ledger
-// refuses a change that replaces no version.
-func (m StandingMember) admits() bool {
-	return !m.Active && (m.Version == 0 || m.withdrawn) && reflect.DeepEqual(m.Member, ledger.Member{})
-}
-
-// Readmit has a department begin anew, as at its first admission, because the authority
-// says that it has withdrawn the membership: the word of the node that gives the standing
-// is not enough.
-func (s *Standing) Readmit(dept exchange.Dept) error {
-	at := slices.IndexFunc(s.Members, func(m StandingMember) bool { return m.Department == dept })
-	if at < 0 || s.Members[at].Active || s.Members[at].Version == 0 {
-		return fmt.Errorf("%w: %s is not told to be withdrawn", ErrUnproven, dept)
-	}
-	s.Members = slices.Clone(s.Members)
-	s.Members[at].Member, s.Members[at].withdrawn = ledger.Member{}, true
-	return nil
-}
-
 // wholeStanding is Standing with what grows: share requests, emergencies, corrections and what
 // people have said about consents.
-func (n *Node) wholeStanding(ctx context.Context) (Standing, error) {
+func (n *Node) wholeStanding(ctx context.Context) (governance.Standing, error) {
 	s, err := n.Standing(ctx)
 	if err != nil {
 		return s, err
@@ -184,104 +70,21 @@ func (n *Node) wholeStanding(ctx context.Context) (Standing, error) {
 	return s, err
 }
 
-func voteOf(peers []replica.Peer, m StandingMember) Vote {
+func voteOf(peers []replica.Peer, m governance.StandingMember) governance.Vote {
 	for _, p := range peers {
 		switch signed := m.Active && m.Voter; {
 		case p.Dept != m.Department:
 		case p.Voter && signed:
-			return Votes
+			return governance.Votes
 		case p.Voter:
-			return Unsigned
+			return governance.Unsigned
 		case signed:
-			return Promised
+			return governance.Promised
 		default:
-			return Replicates
+			return governance.Replicates
 		}
 	}
-	return Absent
-}
-
-// ReadStanding decodes a standing.
-func ReadStanding(b []byte) (s Standing, err error) {
-	if err := json.Unmarshal(b, &s); err != nil {
-		return s, fmt.Errorf("standing: %w", err)
-	}
-	if s.Format != standingFormat {
-		return s, fmt.Errorf("standing: format is not %q", standingFormat)
-	}
-	return s, nil
-}
-
-// Member returns a department's standing, or a new one's: without a version.
-func (s Standing) Member(dept exchange.Dept) StandingMember {
-	for _, m := range s.Members {
-		if m.Department == dept {
-			return m
-		}
-	}
-	return StandingMember{Department: dept, Vote: Absent}
-}
-
-// terms are the members' names, as rules use them.
-func (s Standing) terms() []policy.Term {
-	depts := make([]policy.Term, len(s.Members))
-	for i, m := range s.Members {
-		depts[i] = policy.Term{Code: string(m.Department), ZH: m.Name, EN: m.NameEN}
-	}
-	return depts
-}
-
-// Become is the authority's change that makes a department the member next.
-func (m StandingMember) Become(next ledger.Member) ledger.FactChange {
-	return ledger.FactChange{Type: ledger.FactMember, Key: string(m.Department), Action: ledger.Set, Replaces: m.Version, Serial: m.Serial + 1,
-		Content: canon.MustMarshal(next)}
-}
-
-// Certify is the authority's change that puts a department's certificates in force,
-// in the place of those on the ledger.
-func (m StandingMember) Certify(c ledger.Certs) ledger.FactChange {
-	return ledger.FactChange{Type: ledger.FactCert, Key: string(m.Department), Action: ledger.Set, Replaces: m.CertVersion, Content: canon.MustMarshal(c)}
-}
-
-// NewBaseline is the authority's change that puts a baseline in the place of the one in
-// force. It is read by the members of the standing.
-func (s Standing) NewBaseline(text []byte) (ledger.FactChange, error) {
-	content, err := baselineBundle(text, s.terms())
-	return ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set, Replaces: s.Baseline, Content: content}, err
-}
-
-// Order signs the authority's next frame: all of changes or, when another frame of
-// the authority comes first, none.
-func (s Standing) Order(e gm.Engine, key ledger.Signer, now time.Time, changes ...ledger.FactChange) ([]byte, error) {
-	last, err := digest(s.Last)
-	if err != nil {
-		return nil, err
-	}
-	cert, err := digest(s.Cert)
-	if err != nil {
-		return nil, err
-	}
-	var entries [][]byte
-	for i := range changes {
-		id, err := ledger.NewID()
-		if err != nil {
-			return nil, err
-		}
-		b, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority, Origin: now.UnixMilli(), Fact: &changes[i]}.Encode()
-		if err != nil {
-			return nil, err
-		}
-		entries = append(entries, b)
-	}
-	return ledger.NewFrame(e, key, s.Origin, exchange.Authority, cert, s.Seq+1, last, entries)
-}
-
-func digest(text string) (gm.Digest, error) {
-	b, err := hex.DecodeString(text)
-	if err != nil || len(b) != gm.HashSize {
-		return gm.Digest{}, errors.New("standing: a digest is malformed")
-	}
-	return gm.Digest(b), nil
+	return governance.Absent
 }
 
 // Ordered is what became of one entry of an order.
@@ -292,13 +95,10 @@ type Ordered struct {
 	Slot   string `json:"slot,omitempty"` // why it was not committed
 }
 
-// ErrOrder: this is not an order of the authority.
-var ErrOrder = errors.New("not an order of the authority")
-
 // Submit carries an order of the authority to the leader and returns what became
 // of its entries on this node. An order that was committed before is found again.
 func (n *Node) Submit(ctx context.Context, order []byte) ([]Ordered, error) {
-	ids, err := orderEntries(order)
+	ids, err := governance.OrderEntryIDs(order)
 	if err != nil {
 		return nil, err
 	}
@@ -342,23 +142,3 @@ func (n *Node) proposeOrder(ctx context.Context, order []byte, first ledger.ID) 
 
 // orderRetry is the pause between two attempts to reach a leader.
 const orderRetry = 200 * time.Millisecond
-
-func orderEntries(order []byte) ([]ledger.ID, error) {
-	var f ledger.Frame
-	var body ledger.FrameBody
-	if err := errors.Join(canon.Unmarshal(order, &f), canon.Unmarshal(f.Body, &body)); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrOrder, err)
-	}
-	var ids []ledger.ID
-	for _, raw := range f.Entries {
-		e, err := ledger.DecodeEntry(raw)
-		if err != nil || e.Author != exchange.Authority {
-			return nil, fmt.Errorf("%w: an entry is malformed or another's", ErrOrder)
-		}
-		ids = append(ids, e.ID)
-	}
-	if body.Dept != exchange.Authority || len(ids) == 0 {
-		return nil, fmt.Errorf("%w: it is signed by another department, or empty", ErrOrder)
-	}
-	return ids, nil
-}

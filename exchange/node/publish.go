@@ -5,11 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -32,7 +31,7 @@ var ErrOlder = errors.New("the ledger has gone on since this version: it has to 
 // version before is made again. A bundle that everybody would refuse is refused here,
 // with an error of package rule, and the one in force stays.
 func (n *Node) Publish(ctx context.Context) ([]Published, error) {
-	return n.publishBundles(ctx, ruleKinds[:]...)
+	return n.publishBundles(ctx, governance.RuleKinds()...)
 }
 
 func (n *Node) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]Published, error) {
@@ -56,7 +55,7 @@ func (n *Node) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]Publis
 // signedChange returns the change that puts a signed bundle in force, nil when it is, and
 // its version, 0 when there is none.
 func (n *Node) signedChange(ctx context.Context, kind rule.Kind) (change *ledger.FactChange, version uint64, err error) {
-	signed, m, err := readSigned(signedFile(n.cfg.Rules, kind))
+	signed, m, err := governance.ReadSigned(n.cfg.Rules, kind)
 	if err != nil || m.Version == 0 {
 		return nil, 0, err
 	}
@@ -108,7 +107,7 @@ func factOf(k rule.Kind) ledger.FactType {
 // starting: the ledger goes on with what it has, or denies.
 func (n *Node) publishSigned(ctx context.Context) error {
 	for _, publish := range []func(context.Context) ([]Published, error){n.Publish, n.PublishRoster} {
-		if _, err := publish(ctx); errors.Is(err, rule.ErrBundle) || errors.Is(err, ErrOlder) || errors.Is(err, ErrTickets) || errors.Is(err, authority.ErrRoster) {
+		if _, err := publish(ctx); errors.Is(err, rule.ErrBundle) || errors.Is(err, ErrOlder) || errors.Is(err, governance.ErrTickets) || errors.Is(err, authority.ErrRoster) {
 			n.log.Warn("what was signed is not published", "err", err)
 		} else if errors.Is(err, profile.ErrUnknown) {
 			n.log.Error("this node denies everything, and votes and replicates for others", "err", err)
@@ -122,27 +121,6 @@ func (n *Node) publishSigned(ctx context.Context) error {
 	return nil
 }
 
-// unsigned lists the kinds of which the texts of a configuration are not those that were
-// signed. A department need have neither rules nor a roster.
-func unsigned(e gm.Engine, c Config) (list []rule.Kind) {
-	dir := c.Rules
-	rules, restrictions, err := readRules(dir)
-	if !rosterSigned(e, c) {
-		list = append(list, rule.KindRoster)
-	}
-	for _, kind := range ruleKinds {
-		files := rules
-		if kind == rule.KindRestrictions {
-			files = restrictions
-		}
-		s, _, signedErr := readSigned(signedFile(dir, kind))
-		if errors.Join(err, signedErr) != nil || !maps.EqualFunc(s.Files, files, bytes.Equal) {
-			list = append(list, kind)
-		}
-	}
-	return list
-}
-
 // rulesEnd returns when the bundles in force end, Unix seconds; nothing of those that are not.
 func (n *Node) rulesEnd() map[rule.Kind]int64 {
 	ends := map[rule.Kind]int64{}
@@ -150,7 +128,7 @@ func (n *Node) rulesEnd() map[rule.Kind]int64 {
 	defer cancel()
 	// A ledger that cannot be read has figures of its own.
 	_ = n.ledger.Read(ctx, func(v *ledger.View) error {
-		for _, kind := range bundleKinds {
+		for _, kind := range governance.BundleKinds() {
 			if f := v.Fact(factOf(kind), string(n.cfg.Department)); f.In(v.Now()) {
 				ends[kind] = f.NotAfter
 			}
@@ -169,23 +147,23 @@ func digestsOf(f *ledger.Fact) (list [][]byte) {
 }
 
 // RuleStanding returns what the department's rules go by, and which of them hold.
-func (n *Node) RuleStanding(ctx context.Context) (Standing, error) {
+func (n *Node) RuleStanding(ctx context.Context) (governance.Standing, error) {
 	s, err := n.Standing(ctx)
 	if err != nil {
 		return s, err
 	}
 	return s, n.ledger.Read(ctx, func(v *ledger.View) error {
-		s.Rules = &RuleStanding{Bundles: map[rule.Kind]HeldBundle{}}
+		s.Rules = &governance.RuleStanding{Bundles: map[rule.Kind]governance.HeldBundle{}}
 		if f := v.Fact(ledger.FactBaseline, string(exchange.Authority)); f != nil {
 			s.Rules.Baseline = f.Content
 		}
 		member := v.Fact(ledger.FactMember, string(n.cfg.Department))
-		for _, kind := range bundleKinds {
+		for _, kind := range governance.BundleKinds() {
 			f := v.Fact(factOf(kind), string(n.cfg.Department))
 			if f == nil {
 				continue
 			}
-			held := HeldBundle{Serial: f.Serial, Struck: digestsOf(f)}
+			held := governance.HeldBundle{Serial: f.Serial, Struck: digestsOf(f)}
 			terms, err := grounds.BundleTerms(n.ledger.Origin(), f, member, v.Now())
 			if err != nil {
 				return err

@@ -6,47 +6,21 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 	"strings"
 	"time"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
 )
 
-// Errors of recovering a ledger that has lost the majority of its voters.
-var (
-	// ErrRecovery: this is not a recovery that the authority has signed for this node.
-	ErrRecovery = errors.New("not the authority's recovery of this node")
-	// ErrRecoveryOld: the ledger has moved on since it was signed, or too much time
-	// has passed.
-	ErrRecoveryOld = errors.New("the recovery is too old")
-	// ErrLedgerShort: this node lacks what the recovery goes on from, or holds another
-	// ledger.
-	ErrLedgerShort = errors.New("this node does not hold the ledger that the recovery goes on from")
-	// ErrNotLost: there is no need, somebody who is called lost answers or the voters
-	// that are left are a majority.
-	ErrNotLost = errors.New("the majority is not lost")
-)
-
-// StandingNode is what the node that gives a standing has of the ledger: from it the
-// authority sees which of several can go on when the majority is lost.
-type StandingNode struct {
-	Department exchange.Dept `json:"department"`
-	Leader     exchange.Dept `json:"leader"` // that it knows, "" without one
-	Size       uint64        `json:"size"`   // leaves that it has verified
-	Root       string        `json:"root"`   // of the tree over them, hexadecimal
-	Term       uint64        `json:"term"`   // of the last entry of its replicated log
-	Index      uint64        `json:"index"`  // and its position
-}
-
 // standingNode describes this node.
-func (n *Node) standingNode() (StandingNode, error) {
-	s := StandingNode{Department: n.cfg.Department, Leader: n.replica.Leader(), Size: n.ledger.Stats().Verified}
+func (n *Node) standingNode() (governance.StandingNode, error) {
+	s := governance.StandingNode{Department: n.cfg.Department, Leader: n.replica.Leader(), Size: n.ledger.Stats().Verified}
 	root, err := n.ledger.Root(s.Size)
 	if err != nil {
 		return s, err
@@ -54,106 +28,6 @@ func (n *Node) standingNode() (StandingNode, error) {
 	s.Root = hex.EncodeToString(root[:])
 	s.Term, s.Index, err = n.replica.End()
 	return s, err
-}
-
-// Lost is what the authority decides about voters that are gone for good.
-type Lost struct {
-	Voters   []exchange.Dept
-	Withdraw bool // they are no members any more, until they are admitted again
-	Reason   string
-}
-
-// RecoveryOf chooses, from the standings of the nodes that are left, the one whose log
-// is the most recent, and returns its standing and the authority's changes that let it
-// go on alone. Every voter has to be lost or to have given its standing: one that was
-// overlooked may hold what none of these has.
-func RecoveryOf(standings []Standing, lost Lost) (Standing, []ledger.FactChange, error) {
-	var none Standing
-	if len(standings) == 0 {
-		return none, nil, errors.New("no standing: at least one voter has to be left")
-	}
-	slices.Sort(lost.Voters)
-	lost.Voters = slices.Compact(lost.Voters)
-	best, head, chain := standings[0], standings[0].Node, standings[0]
-	left := map[exchange.Dept]bool{}
-	for _, s := range standings {
-		switch n := s.Node; {
-		case s.Origin != best.Origin:
-			return none, nil, fmt.Errorf("%w: the standings are of two ledgers, %s and %s", ErrRecovery, best.Origin, s.Origin)
-		case n.Department == "" || n.Size == 0 || n.Index == 0:
-			return none, nil, errors.New("a standing does not say which node it is of and what that has: take it from a node of this version")
-		case n.Leader != "":
-			return none, nil, fmt.Errorf("%w: %s knows a leader, %s", ErrNotLost, n.Department, n.Leader)
-		case left[n.Department] || slices.Contains(lost.Voters, n.Department):
-			return none, nil, fmt.Errorf("%w: %s has given a standing, and again or as one that is lost", ErrNotLost, n.Department)
-		}
-		left[s.Node.Department] = true
-		if n := s.Node; n.Term > best.Node.Term || n.Term == best.Node.Term && n.Index > best.Node.Index {
-			best = s
-		}
-		if s.Node.Size > head.Size {
-			head = s.Node
-		}
-		if s.Seq > chain.Seq {
-			chain = s
-		}
-	}
-	if err := majorityLost(best, left, lost.Voters); err != nil {
-		return none, nil, err
-	}
-	if m := best.Member(best.Node.Department); !m.Active || !m.Voter {
-		return none, nil, fmt.Errorf("%s has the most recent log and is no voter by the ledger: sign nothing before somebody has looked", best.Node.Department)
-	}
-	root, err := digest(head.Root)
-	if err != nil {
-		return none, nil, err
-	}
-	content, err := ledger.Recovery{Node: best.Node.Department, Size: head.Size, Root: root, Term: best.Node.Term, Index: best.Node.Index,
-		Lost: lost.Voters, Reason: lost.Reason}.Encode()
-	if err != nil {
-		return none, nil, err
-	}
-	changes := []ledger.FactChange{{Type: ledger.FactRecovery, Key: string(exchange.Authority), Action: ledger.Set, Replaces: chain.Recovery, Content: content}}
-	for _, d := range lost.Voters {
-		m := chain.Member(d)
-		switch next := m.Member; {
-		case m.Active && lost.Withdraw:
-			changes = append(changes, ledger.FactChange{Type: ledger.FactMember, Key: string(d), Action: ledger.Withdraw})
-		case m.Active && m.Voter:
-			next.Voter = false
-			changes = append(changes, m.Become(next))
-		}
-	}
-	chain.Node = best.Node
-	return chain, changes, nil
-}
-
-// majorityLost holds what was said to Raft's own configuration, as the node with the
-// most recent log has it: by it nothing is committed any more.
-func majorityLost(best Standing, left map[exchange.Dept]bool, lost []exchange.Dept) error {
-	voters, gone := 0, 0
-	for _, m := range best.Members {
-		if m.Vote != Votes && m.Vote != Unsigned {
-			if slices.Contains(lost, m.Department) {
-				return fmt.Errorf("%w: %s has no vote that could be lost", ErrNotLost, m.Department)
-			}
-			continue
-		}
-		voters++
-		switch {
-		case slices.Contains(lost, m.Department):
-			gone++
-		case !left[m.Department]:
-			return fmt.Errorf("%w: %s votes: give its standing, or say that it is lost", ErrNotLost, m.Department)
-		}
-	}
-	switch {
-	case gone < len(lost):
-		return fmt.Errorf("%w: not all of %v are members", ErrNotLost, lost)
-	case voters-gone > voters/2:
-		return fmt.Errorf("%w: of %d voters %d are left: start them, they go on by themselves", ErrNotLost, voters, voters-gone)
-	}
-	return nil
 }
 
 // recoveryWithin is how long after it was signed a recovery can be used: the ledger
@@ -193,7 +67,7 @@ func (n *Node) recover(ctx context.Context, order []byte) (rec ledger.Recovery, 
 		return rec, err
 	}
 	if forgotten {
-		return rec, fmt.Errorf("%w: it has forgotten a part", ErrLedgerShort)
+		return rec, fmt.Errorf("%w: it has forgotten a part", governance.ErrLedgerShort)
 	}
 	if err := n.noneAnswers(ctx, rec.Lost); err != nil {
 		return rec, err
@@ -203,7 +77,7 @@ func (n *Node) recover(ctx context.Context, order []byte) (rec ledger.Recovery, 
 	case errors.Is(err, replica.ErrLocked):
 		err = fmt.Errorf("%w: %w", ErrRuns, err)
 	case errors.Is(err, replica.ErrLogBehind), errors.Is(err, replica.ErrForgotten), errors.Is(err, replica.ErrNoVoter):
-		err = fmt.Errorf("%w: %w", ErrLedgerShort, err)
+		err = fmt.Errorf("%w: %w", governance.ErrLedgerShort, err)
 	}
 	return rec, err
 }
@@ -228,7 +102,7 @@ func (n *Node) checkRecovery(ctx context.Context, order []byte) (ledger.Recovery
 		return err
 	})
 	if n.ledger.Size() == 0 {
-		return rec, fmt.Errorf("%w: it holds none", ErrLedgerShort)
+		return rec, fmt.Errorf("%w: it holds none", governance.ErrLedgerShort)
 	}
 	if err != nil {
 		return rec, err
@@ -241,23 +115,23 @@ func (n *Node) checkRecovery(ctx context.Context, order []byte) (ledger.Recovery
 	body, entries, err := ledger.OpenFrame(n.id.engine, order, key)
 	switch {
 	case err != nil:
-		return rec, fmt.Errorf("%w: %w", ErrRecovery, err)
+		return rec, fmt.Errorf("%w: %w", governance.ErrRecovery, err)
 	case body.Dept != exchange.Authority || body.Cert != cert || body.Origin != n.id.anchors.Origin:
-		return rec, fmt.Errorf("%w: it is for the ledger %s, or signed under another certificate than this ledger has", ErrRecovery, body.Origin)
+		return rec, fmt.Errorf("%w: it is for the ledger %s, or signed under another certificate than this ledger has", governance.ErrRecovery, body.Origin)
 	case entries[0].Fact == nil || entries[0].Fact.Type != ledger.FactRecovery:
-		return rec, fmt.Errorf("%w: it is another order", ErrRecovery)
+		return rec, fmt.Errorf("%w: it is another order", governance.ErrRecovery)
 	}
 	if rec, err = ledger.DecodeRecovery(entries[0].Fact.Content); err != nil {
-		return rec, fmt.Errorf("%w: %w", ErrRecovery, err)
+		return rec, fmt.Errorf("%w: %w", governance.ErrRecovery, err)
 	}
 	age := now.Sub(time.UnixMilli(entries[0].Origin))
 	switch {
 	case rec.Node != n.cfg.Department:
-		return rec, fmt.Errorf("%w: %s is to go on", ErrRecovery, rec.Node)
+		return rec, fmt.Errorf("%w: %s is to go on", governance.ErrRecovery, rec.Node)
 	case body.Seq != seq+1 || body.Prev != last:
-		return rec, fmt.Errorf("%w: it is the authority's order %d, and this ledger has %d", ErrRecoveryOld, body.Seq, seq)
+		return rec, fmt.Errorf("%w: it is the authority's order %d, and this ledger has %d", governance.ErrRecoveryOld, body.Seq, seq)
 	case age > recoveryWithin || age < -time.Minute:
-		return rec, fmt.Errorf("%w: it was signed %v ago by this node's clock, and may be at most %v old", ErrRecoveryOld, age.Round(time.Second), recoveryWithin)
+		return rec, fmt.Errorf("%w: it was signed %v ago by this node's clock, and may be at most %v old", governance.ErrRecoveryOld, age.Round(time.Second), recoveryWithin)
 	}
 	return rec, n.holds(rec, true)
 }
@@ -270,10 +144,10 @@ func (n *Node) holds(rec ledger.Recovery, before bool) error {
 	}
 	root, err := n.ledger.Root(rec.Size)
 	if err != nil {
-		return fmt.Errorf("%w: it has %d entries, the recovery %d", ErrLedgerShort, n.ledger.Size(), rec.Size)
+		return fmt.Errorf("%w: it has %d entries, the recovery %d", governance.ErrLedgerShort, n.ledger.Size(), rec.Size)
 	}
 	if root != rec.Root {
-		return fmt.Errorf("%w: another root at %d", ErrLedgerShort, rec.Size)
+		return fmt.Errorf("%w: another root at %d", governance.ErrLedgerShort, rec.Size)
 	}
 	return nil
 }
@@ -287,7 +161,7 @@ func (n *Node) noneAnswers(ctx context.Context, lost []exchange.Dept) error {
 		for _, addr := range []string{members[dept].Raft, members[dept].Peer} {
 			conn, err := d.DialContext(ctx, "tcp", addr)
 			if err == nil {
-				return errors.Join(fmt.Errorf("%w: %s listens at %s", ErrNotLost, dept, addr), conn.Close())
+				return errors.Join(fmt.Errorf("%w: %s listens at %s", governance.ErrNotLost, dept, addr), conn.Close())
 			}
 		}
 	}
@@ -298,7 +172,7 @@ func (n *Node) noneAnswers(ctx context.Context, lost []exchange.Dept) error {
 // ledger. Its own log has been applied by then, so the ledger must be the one that
 // the recovery names.
 func (n *Node) recovered(order []byte) (bool, error) {
-	ids, err := orderEntries(order)
+	ids, err := governance.OrderEntryIDs(order)
 	if err != nil {
 		return false, err
 	}
@@ -308,7 +182,7 @@ func (n *Node) recovered(order []byte) (bool, error) {
 	}
 	first, err := ledger.DecodeEntry(f.Entries[0])
 	if err != nil || first.Fact == nil || first.Fact.Type != ledger.FactRecovery {
-		return false, fmt.Errorf("%w: it is another order: %w", ErrRecovery, err)
+		return false, fmt.Errorf("%w: it is another order: %w", governance.ErrRecovery, err)
 	}
 	rec, err := ledger.DecodeRecovery(first.Fact.Content)
 	if err != nil {

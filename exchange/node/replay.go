@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/governance"
 )
 
 // ReplayRequest holds a draft of rules against a part of the past, one page at a time.
@@ -20,7 +21,7 @@ type ReplayRequest struct {
 
 // ReadDraft reads the rules in dir, signed or not.
 func ReadDraft(dir string) (r ReplayRequest, err error) {
-	r.Rules, r.Restrictions, err = readRules(dir)
+	r.Rules, r.Restrictions, err = governance.ReadRules(dir)
 	return r, err
 }
 
@@ -67,11 +68,11 @@ func (n *Node) Replay(ctx context.Context, req ReplayRequest) (page Replayed, er
 	if err := n.awaitWhole(ctx, "node.Replay"); err != nil {
 		return page, err
 	}
-	var book RuleBook
+	var book governance.RuleBook
 	if book.Words, err = n.broker.Words(ctx); err != nil {
 		return page, err
 	}
-	if err := book.take(n.cfg.Department, req.Rules, req.Restrictions); err != nil {
+	if err := book.Parse(n.cfg.Department, req.Rules, req.Restrictions); err != nil {
 		return page, err
 	}
 	draft := n.broker.Draft(book.Rules, book.Restrictions)

@@ -18,6 +18,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger/checkpoint"
 )
 
@@ -236,22 +237,22 @@ func (s *restoring) whose(c Config, sm3 string, head backupHead, seal backupSeal
 	if (missing || sm3 != "") && sm3 != fmt.Sprintf("%x", gm.Emmansun().Sum(raw)) {
 		return ErrBackupGenesis
 	}
-	g, err := parseGenesis(raw)
+	g, err := governance.ParseGenesis(raw)
 	if err != nil {
 		return err
 	}
-	a, err := g.open(now)
+	a, err := g.Verify(now)
 	if err != nil {
 		return err
 	}
 	if err := sameDept(c, body.Dept); err != nil {
 		return err
 	}
-	theirs, err := parseGenesis(head.Genesis)
+	theirs, err := governance.ParseGenesis(head.Genesis)
 	if err != nil || body.Origin != a.Origin || !slices.EqualFunc(theirs.Frames, a.Frames, bytes.Equal) {
 		return fmt.Errorf("%w: it is of the ledger %q with its own genesis, and genesis.json founds %q", ErrBackupForeign, body.Origin, a.Origin)
 	}
-	who, err := cert.Verify(a.root, body.Cert, time.UnixMilli(body.At))
+	who, err := cert.Verify(a.RootDER, body.Cert, time.UnixMilli(body.At))
 	if err != nil || who.Usage != cert.Signing || who.Dept != string(body.Dept) ||
 		!gm.Emmansun().Verify(who.Key, gm.Preimage(backupDomain, seal.Body), seal.Sig) {
 		return errors.Join(fmt.Errorf("%w: %s has not signed it", ErrBackup, body.Dept), err)

@@ -2,222 +2,15 @@ package node
 
 import (
 	"context"
-	"crypto/rand"
-	"errors"
-	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
-	"time"
 
-	"xinqiao/crypto/canon"
-	"xinqiao/crypto/cert"
-	"xinqiao/crypto/gm"
-	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
 
-// ticketsFile is where the names and salts lie that are behind a roster's digests, beside
-// what the administrators have signed of it. They stay with the department.
-func ticketsFile(dir string) string { return filepath.Join(dir, "roster.tickets") }
-
-func readTickets(dir string) (list []authority.Ticket, err error) {
-	b, err := os.ReadFile(ticketsFile(dir))
-	switch {
-	case errors.Is(err, os.ErrNotExist):
-		return nil, nil
-	case err == nil:
-		err = canon.Unmarshal(b, &list)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrTickets, err)
-	}
-	return list, nil
-}
-
-// ErrTickets: without them nobody can show that they are on the roster.
-var ErrTickets = errors.New("roster.tickets does not have the people who are on the signed roster")
-
-// signedTickets returns the tickets of those who are on the roster that lies signed in dir,
-// none when there is no such roster.
-func signedTickets(e gm.Engine, dir string) ([]authority.Ticket, error) {
-	signed, m, err := readSigned(signedFile(dir, rule.KindRoster))
-	if err != nil || m.Version == 0 {
-		return nil, err
-	}
-	r, err := authority.DecodeRoster(signed.Files[rule.RosterFile])
-	if err != nil {
-		return nil, err
-	}
-	list, err := readTickets(dir)
-	list = slices.DeleteFunc(list, func(t authority.Ticket) bool { return !r.Holds(e, t) })
-	if err == nil && len(list) != len(r.Digests) {
-		err = fmt.Errorf("%w: it has %d of %d", ErrTickets, len(list), len(r.Digests))
-	}
-	return list, err
-}
-
-// operatorsOf reads the configured people with their keys.
-func operatorsOf(c Config) ([]authority.Operator, error) {
-	list := make([]authority.Operator, len(c.Operators))
-	for i, o := range c.Operators {
-		list[i] = authority.Operator{ID: o.ID, Role: o.Role, Unit: o.Unit}
-		if o.Key == "" {
-			continue
-		}
-		file, err := os.ReadFile(o.Key)
-		if err == nil {
-			list[i].Key, err = gm.ParsePublicPEM(file)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("operator %s: key: %w", o.ID, err)
-		}
-	}
-	return list, nil
-}
-
-// rosterSigned reports whether those on the signed roster are the configured people.
-func rosterSigned(e gm.Engine, c Config) bool {
-	people, err := operatorsOf(c)
-	tickets, signedErr := signedTickets(e, c.Rules)
-	return err == nil && signedErr == nil && len(people) == len(tickets) && !slices.ContainsFunc(people, func(o authority.Operator) bool {
-		return !slices.ContainsFunc(tickets, func(t authority.Ticket) bool { return t.Of(o) })
-	})
-}
-
-// RosterSigning is a roster that an administrator is about to sign.
-type RosterSigning struct {
-	Signing
-	Change RosterChange
-
-	tickets []authority.Ticket
-}
-
-// NextRoster returns the roster of those whom the configuration lists as operators, when it
-// waits for a signature; nil when it is the one that was signed. Whoever has not changed
-// keeps the salt: a question of theirs that is on its way stays good. Who was suspended
-// gets another, or would never come back.
-func NextRoster(e gm.Engine, c Config, s Standing, now, until time.Time) (*RosterSigning, error) {
-	people, err := operatorsOf(c)
-	if err != nil {
-		return nil, err
-	}
-	known, err := readTickets(c.Rules)
-	if err != nil {
-		return nil, err
-	}
-	d, err := newDrafts(e, c.Department, c.Rules, s, now, until)
-	if err != nil {
-		return nil, err
-	}
-	last, _, _, err := d.last(rule.KindRoster)
-	if err != nil {
-		return nil, err
-	}
-	var before authority.Roster
-	if len(last.Files) > 0 {
-		if before, err = authority.DecodeRoster(last.Files[rule.RosterFile]); err != nil {
-			return nil, err
-		}
-	} else if len(people) == 0 {
-		return nil, nil // a department that asks nobody anything
-	}
-	struck := s.Rules.Bundles[rule.KindRoster].struck()
-	suspended := func(t authority.Ticket) bool { return struck[t.Digest(e)] }
-	roster, tickets, err := authority.NewRoster(e, rand.Reader, people, slices.DeleteFunc(slices.Clone(known), suspended)...)
-	if err != nil {
-		return nil, err
-	}
-	text, err := roster.Encode()
-	if err != nil {
-		return nil, err
-	}
-	next, err := d.next(rule.KindRoster, map[string][]byte{rule.RosterFile: text})
-	if err != nil || next == nil {
-		return nil, err
-	}
-	was := slices.DeleteFunc(known, func(t authority.Ticket) bool { return !before.Holds(e, t) })
-	r := &RosterSigning{Signing: *next, Change: rosterChange(e, was, tickets, suspended)}
-	r.Change.Unnamed = len(before.Digests) - len(was)
-	for _, t := range was { // the node goes on with them until the new ones are in force
-		if !slices.Contains(tickets, t) {
-			tickets = append(tickets, t)
-		}
-	}
-	r.tickets = tickets
-	return r, nil
-}
-
-// Sign is Signing.Sign, and keeps the names for the second administrator and for the node.
-func (r *RosterSigning) Sign(by rule.Signer) error {
-	if err := r.Signing.Sign(by); err != nil {
-		return err
-	}
-	return os.WriteFile(ticketsFile(r.dir), canon.MustMarshal(r.tickets), 0o600)
-}
-
-// Listed is somebody on a roster: of which unit, in which roles, and with which key they sign
-// questions.
-type Listed struct {
-	ID        exchange.Operator
-	Unit      exchange.Unit // "" is the department itself
-	Roles     []exchange.Role
-	Key       string // its fingerprint; "" is none
-	Suspended bool
-}
-
-// RosterChange says what a roster changes against the one before.
-type RosterChange struct {
-	Added, Removed []Listed
-	Changed        [][2]Listed // as they were, and as they are to be
-	Stay           int
-	Unnamed        int // on the one before, and nobody here knows who they are
-}
-
-// rosterChange compares those of two rosters person by person, in order of their names. Who
-// was suspended counts as added.
-func rosterChange(e gm.Engine, was, now []authority.Ticket, suspended func(authority.Ticket) bool) (c RosterChange) {
-	before, after := listed(was, suspended), listed(now, suspended)
-	for _, a := range after {
-		i := slices.IndexFunc(before, func(b Listed) bool { return b.ID == a.ID })
-		switch {
-		case i < 0 || before[i].Suspended:
-			a.Suspended = i >= 0
-			c.Added = append(c.Added, a)
-		case slices.Equal(before[i].Roles, a.Roles) && before[i].Key == a.Key && before[i].Unit == a.Unit:
-			c.Stay++
-		default:
-			c.Changed = append(c.Changed, [2]Listed{before[i], a})
-		}
-	}
-	for _, b := range before {
-		if !slices.ContainsFunc(after, func(a Listed) bool { return a.ID == b.ID }) {
-			c.Removed = append(c.Removed, b)
-		}
-	}
-	return c
-}
-
-func listed(tickets []authority.Ticket, suspended func(authority.Ticket) bool) (list []Listed) {
-	for _, t := range slices.SortedFunc(slices.Values(tickets), func(a, b authority.Ticket) int {
-		return slices.Compare([]string{string(a.Operator), string(a.Role)}, []string{string(b.Operator), string(b.Role)})
-	}) {
-		if len(list) == 0 || list[len(list)-1].ID != t.Operator {
-			list = append(list, Listed{ID: t.Operator, Unit: t.Unit})
-			if key, err := gm.ParsePublicKey(t.Key[:]); err == nil {
-				list[len(list)-1].Key = cert.KeyFingerprint(key)
-			}
-		}
-		who := &list[len(list)-1]
-		who.Roles, who.Suspended = append(who.Roles, t.Role), who.Suspended || suspended(t)
-	}
-	return list
-}
-
 // openRoster makes those the department's staff who are on its signed roster.
 func (n *Node) openRoster() error {
-	tickets, err := signedTickets(n.id.engine, n.cfg.Rules)
+	tickets, err := governance.SignedTickets(n.id.engine, n.cfg.Rules)
 	if err == nil {
 		n.staff.Store(&tickets)
 	}
@@ -236,7 +29,7 @@ func (n *Node) tickets() []authority.Ticket {
 // exchanges go on. Once it returns, no node answers a question of anybody who is off it, nor
 // takes a signature by a key that was replaced; those who stay are not disturbed.
 func (n *Node) PublishRoster(ctx context.Context) ([]Published, error) {
-	if _, err := signedTickets(n.id.engine, n.cfg.Rules); err != nil {
+	if _, err := governance.SignedTickets(n.id.engine, n.cfg.Rules); err != nil {
 		return nil, err
 	}
 	if err := n.suspendAgain(ctx); err != nil {

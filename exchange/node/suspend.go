@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
@@ -69,11 +70,11 @@ func (n *Node) suspendAgain(ctx context.Context) error {
 	if change, _, err := n.signedChange(ctx, rule.KindRoster); change == nil || err != nil {
 		return err
 	}
-	_, m, err := readSigned(signedFile(n.cfg.Rules, rule.KindRoster))
+	_, m, err := governance.ReadSigned(n.cfg.Rules, rule.KindRoster)
 	if err != nil {
 		return err
 	}
-	all, err := readTickets(n.cfg.Rules)
+	all, err := governance.ReadTickets(n.cfg.Rules)
 	if err != nil {
 		return err
 	}
@@ -105,7 +106,7 @@ func (n *Node) suspendAgain(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if leaf.At().Add(-backdated).Unix() > m.NotBefore {
+		if leaf.At().Add(-governance.ClockSkewAllowance).Unix() > m.NotBefore {
 			since = append(since, t)
 		}
 	}
@@ -118,7 +119,7 @@ func (n *Node) suspendAgain(ctx context.Context) error {
 
 // strike takes the digests of whoever is meant off the roster, and returns who that was.
 func (n *Node) strike(ctx context.Context, meant func(authority.Ticket) bool) ([]exchange.Operator, error) {
-	all, err := readTickets(n.cfg.Rules)
+	all, err := governance.ReadTickets(n.cfg.Rules)
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +133,7 @@ func (n *Node) strike(ctx context.Context, meant func(authority.Ticket) bool) ([
 		if f == nil {
 			return nil
 		}
-		struck := HeldBundle{Struck: digestsOf(f)}.struck()
+		struck := governance.HeldBundle{Struck: digestsOf(f)}.Suspended()
 		for _, t := range all { // of what waits for its publication as well
 			if digest := t.Digest(n.id.engine); meant(t) && !struck[digest] {
 				struck[digest] = true

@@ -1,4 +1,4 @@
-package node
+package governance
 
 import (
 	"crypto/rand"
@@ -45,9 +45,9 @@ func (k testKey) told(t *testing.T, origin string, author exchange.Dept, c ledge
 	return ledger.Signed{Record: canon.MustMarshal(ledger.FrameRecord{Body: f.Body, Sig: f.Sig, Leaves: []gm.Digest{body.Root}}), Entry: b}
 }
 
-// TestOpenMembers: of what another node tells, a newcomer takes the authority's signed
+// TestVerifyMembers: of what another node tells, a newcomer takes the authority's signed
 // word about members of this ledger, and nothing else: no member makes itself a voter.
-func TestOpenMembers(t *testing.T) {
+func TestVerifyMembers(t *testing.T) {
 	t.Parallel()
 	var keys [2]testKey
 	for i := range keys {
@@ -59,7 +59,7 @@ func TestOpenMembers(t *testing.T) {
 	}
 	authority, liar := keys[0], keys[1]
 	const origin = "city.gov.example/ledger"
-	id := &identity{engine: gm.Emmansun(), anchors: &anchors{Genesis: Genesis{Origin: origin}, authority: cert.Identity{Key: authority.Public()}}}
+	a := &Anchors{Genesis: Genesis{Origin: origin}, Authority: cert.Identity{Key: authority.Public()}}
 	member := func(dept exchange.Dept) ledger.FactChange {
 		return ledger.FactChange{Type: ledger.FactMember, Key: string(dept), Action: ledger.Set,
 			Content: canon.MustMarshal(ledger.Member{Name: "n", Voter: true, Raft: "10.1.0.7:1", Peer: "10.1.0.7:2"})}
@@ -76,8 +76,8 @@ func TestOpenMembers(t *testing.T) {
 		authority.told(t, origin, exchange.Authority, ledger.FactChange{Type: ledger.FactMember, Key: "huanbao", Action: ledger.Withdraw}), // a withdrawal
 		changed, {},
 	}
-	told := openMembers(id, list, time.UnixMilli(1795426200000))
-	if len(told.members) != 1 || !told.members["renshe"].Voter || len(told.certs) != 0 {
+	told := a.VerifyMembers(gm.Emmansun(), list, time.UnixMilli(1795426200000))
+	if len(told.Members) != 1 || !told.Members["renshe"].Voter || len(told.Certs) != 0 {
 		t.Errorf("taken: %+v", told)
 	}
 }

@@ -1,4 +1,4 @@
-package node
+package governance
 
 import (
 	"errors"
@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/strictyaml"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/verify"
@@ -72,7 +73,7 @@ func ReadCharter(path string, now time.Time) (Founding, error) {
 		return Founding{}, fmt.Errorf("read the charter: %w", err)
 	}
 	var c Charter
-	if err := decodeStrictly(raw, &c); err != nil {
+	if err := strictyaml.Decode(raw, &c); err != nil {
 		return Founding{}, fmt.Errorf("%s: %w", filepath.Base(path), err)
 	}
 	for i := range c.Members {
@@ -101,7 +102,7 @@ func (m *CharterMember) admit(base string) error {
 		return err
 	}
 	var own CharterMember
-	if err := decodeStrictly(text, &own); err != nil {
+	if err := strictyaml.Decode(text, &own); err != nil {
 		return fmt.Errorf("%s: %w", m.Admission, err)
 	}
 	if own.Department != m.Department || own.Voter || own.Admission != "" {

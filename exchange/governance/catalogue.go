@@ -1,4 +1,4 @@
-package node
+package governance
 
 import (
 	"bytes"
@@ -70,12 +70,6 @@ func ReadCatalogue(path string, dept exchange.Dept) (published, drafts []exchang
 		}
 	}
 	return published, drafts, errors.Join(f.found...)
-}
-
-// readCatalogue reads what the department has rules and sources for, drafts too.
-func readCatalogue(c Config) ([]exchange.CatalogueItem, error) {
-	published, drafts, err := ReadCatalogue(c.Catalogue, c.Department)
-	return append(published, drafts...), err
 }
 
 // blankComments keeps the length, so that every offset stays what it is.

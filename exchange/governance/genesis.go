@@ -1,4 +1,4 @@
-package node
+package governance
 
 import (
 	"bytes"
@@ -31,13 +31,13 @@ type Genesis struct {
 
 const genesisFormat = "xinqiao-genesis/1"
 
-// anchors are a genesis in the form that is worked with.
-type anchors struct {
+// Anchors are the trust anchors and first members of a verified genesis.
+type Anchors struct {
 	Genesis
-	root, authoritySign, authorityEnc []byte // DER
-	authority                         cert.Identity
-	members                           map[exchange.Dept]ledger.Member
-	certs                             map[exchange.Dept]ledger.Certs
+	RootDER, AuthoritySignDER, AuthorityEncDER []byte
+	Authority                                  cert.Identity
+	Members                                    map[exchange.Dept]ledger.Member
+	Certs                                      map[exchange.Dept]ledger.Certs
 }
 
 // ReadGenesis reads and checks a genesis file.
@@ -46,16 +46,16 @@ func ReadGenesis(path string) (Genesis, error) {
 	if err != nil {
 		return Genesis{}, fmt.Errorf("read the genesis: %w", err)
 	}
-	g, err := parseGenesis(raw)
+	g, err := ParseGenesis(raw)
 	if err != nil {
 		return Genesis{}, fmt.Errorf("%s: %w", filepath.Base(path), err)
 	}
-	_, err = g.open(time.Now())
+	_, err = g.Verify(time.Now())
 	return g, err
 }
 
-// parseGenesis decodes a genesis; open checks it.
-func parseGenesis(raw []byte) (g Genesis, err error) {
+// ParseGenesis decodes a genesis; Genesis.Verify checks it.
+func ParseGenesis(raw []byte) (g Genesis, err error) {
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&g); err != nil {
@@ -73,21 +73,22 @@ func (g Genesis) Write(path string) error {
 	return os.WriteFile(path, append(b, '\n'), 0o644)
 }
 
-func (g Genesis) open(now time.Time) (*anchors, error) {
+// Verify checks the authority's certificate and signatures at now, and returns the trust anchors.
+func (g Genesis) Verify(now time.Time) (*Anchors, error) {
 	if g.Format != genesisFormat {
 		return nil, fmt.Errorf("genesis: format is not %q", genesisFormat)
 	}
 	var err error
-	a := &anchors{Genesis: g, members: map[exchange.Dept]ledger.Member{}, certs: map[exchange.Dept]ledger.Certs{}}
-	for text, der := range map[string]*[]byte{g.Root: &a.root, g.AuthoritySign: &a.authoritySign, g.AuthorityEnc: &a.authorityEnc} {
+	a := &Anchors{Genesis: g, Members: map[exchange.Dept]ledger.Member{}, Certs: map[exchange.Dept]ledger.Certs{}}
+	for text, der := range map[string]*[]byte{g.Root: &a.RootDER, g.AuthoritySign: &a.AuthoritySignDER, g.AuthorityEnc: &a.AuthorityEncDER} {
 		if *der, err = cert.DecodePEM([]byte(text)); err != nil {
 			return nil, fmt.Errorf("genesis: %w", err)
 		}
 	}
-	if a.authority, err = cert.Verify(a.root, a.authoritySign, now); err != nil {
+	if a.Authority, err = cert.Verify(a.RootDER, a.AuthoritySignDER, now); err != nil {
 		return nil, fmt.Errorf("genesis: the authority's certificate: %w", err)
 	}
-	if a.authority.Dept != string(exchange.Authority) || a.authority.Usage != cert.Signing {
+	if a.Authority.Dept != string(exchange.Authority) || a.Authority.Usage != cert.Signing {
 		return nil, errors.New("genesis: the authority's certificate is not the authority's signing certificate")
 	}
 	return a, a.readMembers()
@@ -95,9 +96,9 @@ func (g Genesis) open(now time.Time) (*anchors, error) {
 
 // readMembers takes the first members out of the authority's frames: what a
 // node trusts until it has the ledger itself.
-func (a *anchors) readMembers() error {
+func (a *Anchors) readMembers() error {
 	for _, raw := range a.Frames {
-		body, entries, err := ledger.OpenFrame(gm.Emmansun(), raw, a.authority.Key)
+		body, entries, err := ledger.OpenFrame(gm.Emmansun(), raw, a.Authority.Key)
 		if err != nil {
 			return fmt.Errorf("genesis: %w", err)
 		}
@@ -110,16 +111,16 @@ func (a *anchors) readMembers() error {
 			}
 			switch dept := exchange.Dept(e.Fact.Key); e.Fact.Type {
 			case ledger.FactMember:
-				a.members[dept], err = ledger.DecodeMember(e.Fact.Content)
+				a.Members[dept], err = ledger.DecodeMember(e.Fact.Content)
 			case ledger.FactCert:
-				a.certs[dept], err = ledger.DecodeCerts(e.Fact.Content)
+				a.Certs[dept], err = ledger.DecodeCerts(e.Fact.Content)
 			}
 			if err != nil {
 				return fmt.Errorf("genesis: %w", err)
 			}
 		}
 	}
-	if len(a.members) == 0 {
+	if len(a.Members) == 0 {
 		return errors.New("genesis: it admits no member")
 	}
 	return nil
@@ -182,6 +183,57 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 		return g, err
 	}
 	g.Frames = [][]byte{frame}
-	_, err = g.open(f.At)
+	_, err = g.Verify(f.At)
 	return g, err
+}
+
+// Membership is who belongs to the ledger by the authority's signed word, as others have
+// told a node whose own ledger does not know it yet: a department that joins when
+// those of the genesis do not lead any more, or a node that was away for long. A lying
+// member can leave out or repeat what once held. It decides only with whom this node
+// talks until its own ledger says so; what they say is verified as ever.
+type Membership struct {
+	Members map[exchange.Dept]ledger.Member
+	Certs   map[exchange.Dept]ledger.Certs
+}
+
+// VerifyMembers takes what the authority has signed out of what a node has told.
+func (a *Anchors) VerifyMembers(engine gm.Engine, list []ledger.Signed, now time.Time) Membership {
+	told := Membership{Members: map[exchange.Dept]ledger.Member{}, Certs: map[exchange.Dept]ledger.Certs{}}
+	keys := []gm.PublicKey{a.Authority.Key}
+	// The authority may have renewed its certificate since the genesis: the root says
+	// whether it is one.
+	for _, s := range list {
+		e, err := ledger.DecodeEntry(s.Entry)
+		if err != nil || e.Fact == nil || e.Fact.Type != ledger.FactCert || e.Fact.Key != string(exchange.Authority) {
+			continue
+		}
+		if c, err := ledger.DecodeCerts(e.Fact.Content); err == nil {
+			for _, pair := range c.Pairs() {
+				if who, err := cert.Verify(a.RootDER, pair.Sign, now); err == nil && who.Dept == string(exchange.Authority) && who.Usage == cert.Signing {
+					keys = append(keys, who.Key)
+				}
+			}
+		}
+	}
+	for _, s := range list {
+		for _, key := range keys {
+			body, e, err := s.Open(engine, key)
+			if err != nil || body.Origin != a.Origin || body.Dept != exchange.Authority || e.Fact == nil || e.Fact.Action != ledger.Set {
+				continue
+			}
+			switch dept := exchange.Dept(e.Fact.Key); e.Fact.Type {
+			case ledger.FactMember:
+				if m, err := ledger.DecodeMember(e.Fact.Content); err == nil {
+					told.Members[dept] = m
+				}
+			case ledger.FactCert:
+				if c, err := ledger.DecodeCerts(e.Fact.Content); err == nil {
+					told.Certs[dept] = c
+				}
+			}
+			break
+		}
+	}
+	return told
 }

@@ -1,4 +1,4 @@
-package node
+package governance
 
 import (
 	"bytes"
@@ -15,17 +15,17 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// bundleKinds are the signed bundles that a department publishes; ruleKinds are those that
-// it writes as text.
-var (
-	bundleKinds = [...]rule.Kind{rule.KindRules, rule.KindRestrictions, rule.KindRoster}
-	ruleKinds   = [...]rule.Kind{rule.KindRules, rule.KindRestrictions}
-)
+// RuleKinds lists the signed bundles that a department writes as text.
+func RuleKinds() []rule.Kind { return []rule.Kind{rule.KindRules, rule.KindRestrictions} }
+
+// BundleKinds lists all signed bundles that a department publishes.
+func BundleKinds() []rule.Kind { return append(RuleKinds(), rule.KindRoster) }
 
 // signedFile is where a bundle lies that its administrators have signed, in the directory
 // of the rules; halfFile where it waits for the second of them.
 func signedFile(dir string, k rule.Kind) string { return filepath.Join(dir, string(k)+".signed") }
-func halfFile(dir string, k rule.Kind) string   { return filepath.Join(dir, string(k)+".half") }
+
+func halfFile(dir string, k rule.Kind) string { return filepath.Join(dir, string(k)+".half") }
 
 // Signing is a bundle that an administrator is about to sign.
 type Signing struct {
@@ -43,8 +43,8 @@ type Signing struct {
 	known  []exchange.Administrator // none where the standing does not have the department yet
 }
 
-// renewsBefore is how long before its end a bundle may be signed again without a change.
-const renewsBefore = 30 * 24 * time.Hour
+// RenewalWindow is how long before its end a bundle may be signed again without a change.
+const RenewalWindow = 30 * 24 * time.Hour
 
 // Errors of Signing.Sign.
 var (
@@ -83,10 +83,10 @@ func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, unti
 		return nil, err
 	}
 	texts := map[rule.Kind]map[string][]byte{}
-	if texts[rule.KindRules], texts[rule.KindRestrictions], err = readRules(dir); err != nil {
+	if texts[rule.KindRules], texts[rule.KindRestrictions], err = ReadRules(dir); err != nil {
 		return nil, err
 	}
-	for _, kind := range ruleKinds {
+	for _, kind := range RuleKinds() {
 		next, err := d.next(kind, texts[kind])
 		if err != nil {
 			return nil, err
@@ -112,8 +112,8 @@ func (d drafts) last(kind rule.Kind) (last rule.Signed, was rule.Manifest, prove
 	return last, was, proven, nil
 }
 
-// backdated is how long before its signing a bundle begins: clocks are apart.
-const backdated = time.Hour
+// ClockSkewAllowance is how long before its signing a bundle begins: clocks are apart.
+const ClockSkewAllowance = time.Hour
 
 // next returns the bundle of these files when it waits for a signature, nil when it does not.
 func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) {
@@ -122,11 +122,11 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 		return nil, err
 	}
 	same := maps.EqualFunc(last.Files, files, bytes.Equal)
-	if same && (was.Version == 0 || d.now.Add(renewsBefore).Before(time.Unix(was.NotAfter, 0))) {
+	if same && (was.Version == 0 || d.now.Add(RenewalWindow).Before(time.Unix(was.NotAfter, 0))) {
 		return nil, nil // nothing was written, or nothing has changed
 	}
 	m := rule.Manifest{Origin: d.standing.Origin, Publisher: d.dept, Kind: kind, Version: max(d.standing.Rules.Bundles[kind].Serial, was.Version) + 1,
-		NotBefore: d.now.Add(-backdated).Unix(), NotAfter: d.until.Unix()}
+		NotBefore: d.now.Add(-ClockSkewAllowance).Unix(), NotAfter: d.until.Unix()}
 	next := &Signing{Kind: kind, Files: files, dir: d.dir, engine: d.engine, now: d.now, known: d.known}
 	if proven {
 		m.Previous, next.Last, next.Before = d.engine.Sum(last.Manifest), last.Files, was.Version
@@ -135,7 +135,7 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 	if next.next, err = rule.NewSigned(d.engine, m, files); err != nil {
 		return nil, err
 	}
-	half, begun, err := readSigned(halfFile(d.dir, kind))
+	half, begun, err := readBundleFile(halfFile(d.dir, kind))
 	if err != nil {
 		return nil, err
 	}
@@ -189,7 +189,7 @@ func (s *Signing) Sign(by rule.Signer) error {
 
 // newestSigned returns the newest bundle of a kind that is there; none is zero.
 func newestSigned(dir string, kind rule.Kind, s Standing) (last rule.Signed, m rule.Manifest, err error) {
-	if last, m, err = readSigned(signedFile(dir, kind)); err != nil {
+	if last, m, err = ReadSigned(dir, kind); err != nil {
 		return last, m, err
 	}
 	held := s.Rules.Bundles[kind]
@@ -211,8 +211,8 @@ func signedBefore(e gm.Engine, dept exchange.Dept, kind rule.Kind, last rule.Sig
 		NotAfter: m.NotAfter, Published: began, Now: began, Administrators: known}) == nil
 }
 
-// readSigned reads a bundle from a file, without a version when there is none.
-func readSigned(path string) (s rule.Signed, m rule.Manifest, err error) {
+// readBundleFile reads a bundle from a file, without a version when there is none.
+func readBundleFile(path string) (s rule.Signed, m rule.Manifest, err error) {
 	b, err := os.ReadFile(path)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
@@ -224,4 +224,9 @@ func readSigned(path string) (s rule.Signed, m rule.Manifest, err error) {
 		return s, m, fmt.Errorf("%s: %w", filepath.Base(path), err)
 	}
 	return s, m, nil
+}
+
+// ReadSigned reads the fully signed bundle of a kind from a rules directory. Its version is 0 if there is none.
+func ReadSigned(dir string, kind rule.Kind) (rule.Signed, rule.Manifest, error) {
+	return readBundleFile(signedFile(dir, kind))
 }

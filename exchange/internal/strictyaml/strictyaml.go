@@ -1,4 +1,5 @@
-package node
+// Package strictyaml decodes hand-written YAML files. Unknown and duplicate keys are errors.
+package strictyaml
 
 import (
 	"bytes"
@@ -13,8 +14,8 @@ import (
 	"xinqiao/exchange"
 )
 
-// decodeStrictly reads YAML that people write; its error shows the place.
-func decodeStrictly(text []byte, to any) error {
+// Decode reads YAML that people write; its error shows the place.
+func Decode(text []byte, to any) error {
 	// The parser miscounts lines that end in CRLF.
 	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 	if err := checkYAMLEncoding(text); err != nil {

@@ -1,8 +1,10 @@
-package node
+package governance
 
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"reflect"
 	"time"
 
@@ -22,29 +24,6 @@ type RuleBook struct {
 	Restrictions policy.Restrictions
 }
 
-// ReadRuleBook reads the rules in dir, or in the configuration's own directory if dir
-// is empty, by the members and the baseline of the standing and by its catalogue. It
-// checks every example that stands in them; errors are those of package rule, with
-// file and line. Restrictions may speak of other departments' items, which a
-// catalogue of one department cannot confirm.
-func ReadRuleBook(c Config, dir string, s Standing) (book RuleBook, err error) {
-	if dir == "" {
-		dir = c.Rules
-	}
-	if err := book.goBy(c.Department, s); err != nil {
-		return book, fmt.Errorf("baseline: %w", err)
-	}
-	if book.Words.Items, err = readCatalogue(c); err != nil {
-		return book, err
-	}
-	rules, restrictions, err := readRules(dir)
-	if err != nil {
-		return book, err
-	}
-	err = book.take(c.Department, rules, restrictions)
-	return book, err
-}
-
 // Instead returns the book with other rules of the same department, which its words have
 // to fit: none when there are no files.
 func (b RuleBook) Instead(rules map[string][]byte) (RuleBook, error) {
@@ -61,8 +40,8 @@ func (b RuleBook) Instead(rules map[string][]byte) (RuleBook, error) {
 
 var errNoRules = errors.New("the standing says nothing of rules: make it with xinqiao policy standing")
 
-// take reads a department's rules, if it has any, and its restrictions by the book's words.
-func (b *RuleBook) take(dept exchange.Dept, rules, restrictions map[string][]byte) error {
+// Parse reads a department's rules, if it has any, and its restrictions by the book's words.
+func (b *RuleBook) Parse(dept exchange.Dept, rules, restrictions map[string][]byte) error {
 	var problems []error
 	parse := func(files map[string][]byte, words rule.Vocabulary) rule.Bundle {
 		parsed, err := rule.ParseBundle(files, words)
@@ -83,9 +62,9 @@ func (b *RuleBook) take(dept exchange.Dept, rules, restrictions map[string][]byt
 	return errors.Join(problems...)
 }
 
-// goBy takes members and baseline from the standing. A department that is about to join
+// LoadBaseline takes members and baseline from the standing. A department that is about to join
 // stands in none.
-func (b *RuleBook) goBy(self exchange.Dept, s Standing) error {
+func (b *RuleBook) LoadBaseline(self exchange.Dept, s Standing) error {
 	b.Words.Depts = s.terms()
 	if s.Member(self).Name == "" {
 		b.Words.Depts = append(b.Words.Depts, policy.Term{Code: string(self), ZH: string(self), EN: string(self)})
@@ -126,7 +105,8 @@ type HeldBundle struct {
 	Struck [][]byte `json:"struck,omitempty"`
 }
 
-func (b HeldBundle) struck() map[gm.Digest]bool {
+// Suspended returns Struck as a set.
+func (b HeldBundle) Suspended() map[gm.Digest]bool {
 	set := make(map[gm.Digest]bool, len(b.Struck))
 	for _, s := range b.Struck {
 		if len(s) == gm.HashSize { // a node may tell anything
@@ -143,7 +123,7 @@ func FoundingStanding(path string) (Standing, error) {
 	if err != nil {
 		return Standing{}, err
 	}
-	s := Standing{Format: standingFormat, Origin: g.Origin, Rules: &RuleStanding{}}
+	s := Standing{Format: StandingFormat, Origin: g.Origin, Rules: &RuleStanding{}}
 	for _, raw := range g.Frames {
 		var f ledger.Frame
 		if err := canon.Unmarshal(raw, &f); err != nil {
@@ -181,13 +161,39 @@ func (s Standing) Vouched(genesis string, dept exchange.Dept, now time.Time) err
 	if err != nil {
 		return err
 	}
-	a, err := g.open(now)
+	a, err := g.Verify(now)
 	if err != nil {
 		return err
 	}
-	told := openMembers(&identity{engine: gm.Emmansun(), anchors: a}, s.Signed, now).members
+	told := a.VerifyMembers(gm.Emmansun(), s.Signed, now).Members
 	if m := s.Member(dept); s.Origin != g.Origin || m.Active && !reflect.DeepEqual(told[dept], m.Member) {
 		return fmt.Errorf("%w: %s", ErrUnproven, dept)
 	}
 	return nil
+}
+
+// ReadRules reads the directory of rules: the rules themselves and the restrictions. A
+// department that only asks has no rule; restrictions.yaml shows that the directory
+// is the right one.
+func ReadRules(dir string) (rules, restrictions map[string][]byte, err error) {
+	names, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
+	if err != nil {
+		return nil, nil, err
+	}
+	rules, restrictions = map[string][]byte{}, map[string][]byte{}
+	for _, name := range names {
+		b, err := os.ReadFile(name)
+		if err != nil {
+			return nil, nil, fmt.Errorf("read the rules: %w", err)
+		}
+		if base := filepath.Base(name); base == rule.RestrictionsFile {
+			restrictions[base] = b
+		} else {
+			rules[base] = b
+		}
+	}
+	if len(restrictions) == 0 {
+		return nil, nil, fmt.Errorf("the rules directory %s needs %s, which binds this department's own people", dir, rule.RestrictionsFile)
+	}
+	return rules, restrictions, nil
 }

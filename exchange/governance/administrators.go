@@ -1,4 +1,4 @@
-package node
+package governance
 
 import (
 	"bytes"
@@ -10,13 +10,14 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/strictyaml"
 	"xinqiao/policy/rule"
 )
 
 // ReadAdministrators reads a list of administrators as xinqiao admin key writes its lines.
 // Whether anything can be signed by them exchange.CheckAdministrators says.
 func ReadAdministrators(text []byte) (list []exchange.Administrator, err error) {
-	if err := decodeStrictly(text, &list); err != nil {
+	if err := strictyaml.Decode(text, &list); err != nil {
 		return nil, fmt.Errorf("%w: %w", exchange.ErrAdministrators, err)
 	}
 	return list, nil

@@ -1,0 +1,188 @@
+package node
+
+import (
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/ledger"
+)
+
+// Admission is [governance.Admission].
+type Admission = governance.Admission
+
+// Application is [governance.Application].
+type Application = governance.Application
+
+// CatalogueEntry is [governance.CatalogueEntry].
+type CatalogueEntry = governance.CatalogueEntry
+
+// CatalogueStanding is [governance.CatalogueStanding].
+type CatalogueStanding = governance.CatalogueStanding
+
+// CatalogueState is [governance.CatalogueState].
+type CatalogueState = governance.CatalogueState
+
+// Charter is [governance.Charter].
+type Charter = governance.Charter
+
+// CharterGrant is [governance.CharterGrant].
+type CharterGrant = governance.CharterGrant
+
+// CharterMember is [governance.CharterMember].
+type CharterMember = governance.CharterMember
+
+// ConsentAnswer is [governance.ConsentAnswer].
+type ConsentAnswer = governance.ConsentAnswer
+
+// Founding is [governance.Founding].
+type Founding = governance.Founding
+
+// Genesis is [governance.Genesis].
+type Genesis = governance.Genesis
+
+// HeldBundle is [governance.HeldBundle].
+type HeldBundle = governance.HeldBundle
+
+// Listed is [governance.Listed].
+type Listed = governance.Listed
+
+// Lost is [governance.Lost].
+type Lost = governance.Lost
+
+// ReviewAct is [governance.ReviewAct].
+type ReviewAct = governance.ReviewAct
+
+// RosterChange is [governance.RosterChange].
+type RosterChange = governance.RosterChange
+
+// RosterSigning is [governance.RosterSigning].
+type RosterSigning = governance.RosterSigning
+
+// RuleBook is [governance.RuleBook].
+type RuleBook = governance.RuleBook
+
+// RuleStanding is [governance.RuleStanding].
+type RuleStanding = governance.RuleStanding
+
+// ShareAct is [governance.ShareAct].
+type ShareAct = governance.ShareAct
+
+// ShareInfo is [governance.ShareInfo].
+type ShareInfo = governance.ShareInfo
+
+// ShareStanding is [governance.ShareStanding].
+type ShareStanding = governance.ShareStanding
+
+// ShareStepInfo is [governance.ShareStepInfo].
+type ShareStepInfo = governance.ShareStepInfo
+
+// Signing is [governance.Signing].
+type Signing = governance.Signing
+
+// Standing is [governance.Standing].
+type Standing = governance.Standing
+
+// StandingGrant is [governance.StandingGrant].
+type StandingGrant = governance.StandingGrant
+
+// StandingMember is [governance.StandingMember].
+type StandingMember = governance.StandingMember
+
+// StandingNode is [governance.StandingNode].
+type StandingNode = governance.StandingNode
+
+// StandingReviews is [governance.StandingReviews].
+type StandingReviews = governance.StandingReviews
+
+// StandingStep is [governance.StandingStep].
+type StandingStep = governance.StandingStep
+
+// Vote is [governance.Vote].
+type Vote = governance.Vote
+
+// Constants that other packages define and document.
+const (
+	Absent         = governance.Absent
+	ItemInForce    = governance.ItemInForce
+	ItemIncomplete = governance.ItemIncomplete
+	ItemObjected   = governance.ItemObjected
+	Promised       = governance.Promised
+	Replicates     = governance.Replicates
+	Unsigned       = governance.Unsigned
+	Votes          = governance.Votes
+)
+
+// Errors that other packages define and document.
+var (
+	ErrLedgerShort   = governance.ErrLedgerShort
+	ErrNotLost       = governance.ErrNotLost
+	ErrNotSigner     = governance.ErrNotSigner
+	ErrOrder         = governance.ErrOrder
+	ErrRecovery      = governance.ErrRecovery
+	ErrRecoveryOld   = governance.ErrRecoveryOld
+	ErrSignedAlready = governance.ErrSignedAlready
+	ErrTickets       = governance.ErrTickets
+	ErrUnproven      = governance.ErrUnproven
+)
+
+// ReadAdministrators calls [governance.ReadAdministrators].
+func ReadAdministrators(text []byte) (list []exchange.Administrator, err error) {
+	return governance.ReadAdministrators(text)
+}
+
+// ReadApplication calls [governance.ReadApplication].
+func ReadApplication(e gm.Engine, content []byte) (a Application, err error) {
+	return governance.ReadApplication(e, content)
+}
+
+// ReadCatalogue calls [governance.ReadCatalogue].
+func ReadCatalogue(path string, dept exchange.Dept) (published, drafts []exchange.CatalogueItem, err error) {
+	return governance.ReadCatalogue(path, dept)
+}
+
+// Forged calls [governance.Forged].
+func Forged(list []ConsentAnswer, dept exchange.Dept) (denied, all int) {
+	return governance.Forged(list, dept)
+}
+
+// ReadCharter calls [governance.ReadCharter].
+func ReadCharter(path string, now time.Time) (Founding, error) {
+	return governance.ReadCharter(path, now)
+}
+
+// ReadGenesis calls [governance.ReadGenesis].
+func ReadGenesis(path string) (Genesis, error) {
+	return governance.ReadGenesis(path)
+}
+
+// Found calls [governance.Found].
+func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
+	return governance.Found(e, s, f)
+}
+
+// ReadStanding calls [governance.ReadStanding].
+func ReadStanding(b []byte) (s Standing, err error) {
+	return governance.ReadStanding(b)
+}
+
+// RecoveryOf calls [governance.RecoveryOf].
+func RecoveryOf(standings []Standing, lost Lost) (Standing, []ledger.FactChange, error) {
+	return governance.RecoveryOf(standings, lost)
+}
+
+// FoundingStanding calls [governance.FoundingStanding].
+func FoundingStanding(path string) (Standing, error) {
+	return governance.FoundingStanding(path)
+}
+
+// ReadShareRequest calls [governance.ReadShareRequest].
+func ReadShareRequest(path string, asking exchange.Dept) (*CharterGrant, error) {
+	return governance.ReadShareRequest(path, asking)
+}
+
+// Signings calls [governance.Signings].
+func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, until time.Time) (list []Signing, err error) {
+	return governance.Signings(e, dept, dir, s, now, until)
+}
