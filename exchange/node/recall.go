@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/ledger/durable"
 	"xinqiao/ledger/replica"
 )
 
@@ -23,7 +24,8 @@ const recallWithin = 3 * time.Second
 // would otherwise hide it from the next start.
 const forgottenFile = "forgotten"
 
-func (c Config) raftDir() string       { return filepath.Join(c.Data, "raft") }
+func (c Config) raftDir() string { return filepath.Join(c.Data, "raft") }
+
 func (c Config) forgottenPath() string { return filepath.Join(c.Data, forgottenFile) }
 
 // recall asks the members for the checkpoints that this node has cosigned, and
@@ -72,23 +74,10 @@ func (n *Node) remember(note []byte) (forgotten bool, err error) {
 	}
 	n.log.Error("this node has cosigned more than its disk remembers: its data directory is an older copy, or was emptied", "cosigned", head.Size)
 	text := fmt.Sprintf("This node has cosigned a checkpoint of %d entries and does not remember it.\nSee deploy/MEMBERS.md, \"A node's disk was lost or put back\".\n", head.Size)
-	if err := writeDurable(n.cfg.forgottenPath(), []byte(text)); err != nil {
+	if err := durable.WriteFile(n.cfg.forgottenPath(), []byte(text)); err != nil {
 		return true, err
 	}
 	return true, n.ledger.Remember(head)
-}
-
-// writeDurable writes a new file of a directory and has both on disk.
-func writeDurable(path string, b []byte) error {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(b)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return syncDir(filepath.Dir(path))
 }
 
 // forgottenError says who may go on and how.

@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/durable"
 	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
 )
@@ -168,7 +169,7 @@ func (s *restoring) clear() error {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(c.Data, e.Name())))
 		}
 	}
-	return errors.Join(err, syncDir(c.Data))
+	return errors.Join(err, durable.SyncDir(c.Data))
 }
 
 // ownName reports names in a data directory that a restore leaves alone: its own mark,
@@ -323,20 +324,12 @@ func (s *restoring) end() error {
 	if err := replica.Restore(c.raftDir(), s.at.Place, manifest); err != nil {
 		return err
 	}
-	if err := writeDurable(c.oldCataloguePath(), []byte("This node was restored. It publishes no catalogue by itself: see deploy/BACKUP.md.\n")); err != nil {
+	if err := durable.WriteFile(c.oldCataloguePath(), []byte("This node was restored. It publishes no catalogue by itself: see deploy/BACKUP.md.\n")); err != nil {
 		return err
 	}
 	s.Alone = s.at.Place.Term > 0
 	s.n.crash("restore-raft")
-	return errors.Join(os.Remove(c.restoringPath()), syncDir(c.Data))
-}
-
-func syncDir(path string) error {
-	d, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return errors.Join(os.Remove(c.restoringPath()), durable.SyncDir(c.Data))
 }
 
 // BackupKey is a private key that may open a backup.

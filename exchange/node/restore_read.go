@@ -20,6 +20,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger/checkpoint"
+	"xinqiao/ledger/durable"
 )
 
 // backupReader reads the parts of a backup whose seal holds.
@@ -302,7 +303,7 @@ func (s *restoring) files() error {
 		if within && p.At > 0 {
 			err = goOn(filepath.Join(f.path+".restoring", name), p.At, content)
 		} else if within {
-			err = writeDurable(filepath.Join(f.path+".restoring", name), content)
+			err = durable.WriteFile(filepath.Join(f.path+".restoring", name), content)
 		} else {
 			err = s.file(f, content)
 		}
@@ -351,7 +352,7 @@ func (s *restoring) placeDirs(places map[string]keptFile, dirs []string) error {
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // an empty one
 			return err
 		}
-		if err := errors.Join(os.Rename(path+".restoring", path), syncDir(filepath.Dir(path))); err != nil {
+		if err := durable.Rename(path+".restoring", path); err != nil {
 			return err
 		}
 		s.Placed = append(s.Placed, unit)
@@ -364,8 +365,8 @@ func placeFile(path string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	if err := writeDurable(path+".restoring", content); err != nil {
+	if err := durable.WriteFile(path+".restoring", content); err != nil {
 		return err
 	}
-	return errors.Join(os.Rename(path+".restoring", path), syncDir(filepath.Dir(path)))
+	return durable.Rename(path+".restoring", path)
 }

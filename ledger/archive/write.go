@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/ledger/checkpoint"
+	"xinqiao/ledger/durable"
 	"xinqiao/ledger/store"
 )
 
@@ -109,29 +110,11 @@ func write(dir, name string, content func(io.Writer) error, check func(path stri
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o644)
-	if err != nil {
-		return err
-	}
-	err = content(f)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil && check != nil {
-		err = check(path + ".new")
-	}
-	if err == nil {
-		err = os.Rename(path+".new", path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(path+".new"))
-	}
-	d, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return durable.Replace(path, 0o644, content, check)
 }
 
 func writeBytes(dir, name string, b []byte) error {
-	return write(dir, name, func(w io.Writer) error { _, err := w.Write(b); return err }, nil)
+	return write(dir, name, durable.Bytes(b), nil)
 }
 
 // Dir returns the files of an archive in a directory.

@@ -14,6 +14,7 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 
 	"xinqiao/exchange"
+	"xinqiao/ledger/durable"
 )
 
 // ErrNoVoter: the node had no vote, so its log may lack any number of entries.
@@ -124,7 +125,7 @@ func votesAgain(mark string) error {
 	if !exists(mark) {
 		return nil
 	}
-	return errors.Join(os.Remove(mark), syncDir(filepath.Dir(mark)))
+	return errors.Join(os.Remove(mark), durable.SyncDir(filepath.Dir(mark)))
 }
 
 // known is the end of what a stopped node has: of its log, or of the snapshot that
@@ -217,7 +218,7 @@ func (r *Replica) recovered() bool {
 		_ = r.fault.set(fmt.Errorf("recovery: %w", err)) // it comes out of Fatal
 		return false
 	}
-	if err := errors.Join(os.Remove(filepath.Join(r.cfg.Dir, recoveryFile)), syncDir(r.cfg.Dir)); err != nil {
+	if err := errors.Join(os.Remove(filepath.Join(r.cfg.Dir, recoveryFile)), durable.SyncDir(r.cfg.Dir)); err != nil {
 		r.cfg.Log.Warn("the order of the recovery is not cleared away", "err", err)
 		return false
 	}

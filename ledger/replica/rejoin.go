@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"xinqiao/ledger/durable"
 )
 
 // ErrForgotten: the node has known more than its directory holds. It was put back
@@ -56,7 +58,7 @@ func Rejoin(dir string) (aside string, err error) {
 	if err := os.Rename(fresh, dir); err != nil {
 		return aside, err
 	}
-	return aside, syncDir(filepath.Dir(dir))
+	return aside, durable.SyncDir(filepath.Dir(dir))
 }
 
 func exists(path string) bool {
@@ -66,14 +68,6 @@ func exists(path string) bool {
 
 func markRejoin(dir string) error {
 	return replaceFile(filepath.Join(dir, rejoinFile), []byte("takes no part in elections before it has caught up\n"), func(string) {})
-}
-
-func syncDir(path string) error {
-	d, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }
 
 // mute keeps a node that has forgotten out of elections: it grants no vote, asks for
@@ -168,7 +162,7 @@ func (r *Replica) rejoinLoop() {
 			rounds = 0
 		}
 	}
-	if err := errors.Join(os.Remove(r.mute.path), syncDir(r.cfg.Dir)); err != nil {
+	if err := errors.Join(os.Remove(r.mute.path), durable.SyncDir(r.cfg.Dir)); err != nil {
 		r.cfg.Log.Error("this node has caught up and stays out of elections", "err", err)
 		return
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
+
+	"xinqiao/ledger/durable"
 )
 
 // A Place is where a ledger's position stands in the replicated log. It is all that a
@@ -88,7 +90,7 @@ func Restore(dir string, p Place, manifest []byte) error {
 	if err := errors.Join(os.RemoveAll(dir), os.Rename(fresh, dir)); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(dir))
+	return durable.SyncDir(filepath.Dir(dir))
 }
 
 func putSnapshot(dir string, p Place, manifest []byte) error {

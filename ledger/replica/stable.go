@@ -6,11 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"os"
-	"path/filepath"
 	"sync"
 
 	"xinqiao/crypto/canon"
+	"xinqiao/ledger/durable"
 )
 
 // ErrVotes: the file of this node's votes is damaged. A node that forgot its
@@ -170,24 +171,17 @@ func (s *stable) write(next votes) error {
 	return nil
 }
 
+// replaceFile is durable.Replace with a crash point around each step.
 func replaceFile(path string, b []byte, crash func(point string)) error {
 	crash("votes-before-write")
-	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
+	write := func(w io.Writer) error {
+		_, err := w.Write(b)
+		crash("votes-after-write")
 		return err
 	}
-	_, err = f.Write(b)
-	crash("votes-after-write")
+	err := durable.Replace(path, 0o600, write, func(string) error { crash("votes-after-fsync"); return nil })
 	if err == nil {
-		err = f.Sync()
+		crash("votes-after-rename")
 	}
-	crash("votes-after-fsync")
-	if err := errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(path+".new", path); err != nil {
-		return err
-	}
-	crash("votes-after-rename")
-	return syncDir(filepath.Dir(path))
+	return err
 }

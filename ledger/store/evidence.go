@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"xinqiao/ledger/durable"
 )
 
 // Evidence keeps fork files as files in a directory, where an operator finds them
@@ -30,19 +32,10 @@ func (e Evidence) Keep(name string, file []byte) error {
 	if name != filepath.Base(name) || !strings.HasSuffix(name, evidenceFile) {
 		return fmt.Errorf("%w: evidence named %q", ErrRecord, name)
 	}
-	path := filepath.Join(e.dir, name)
-	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
+	if err := durable.Replace(filepath.Join(e.dir, name), 0o600, durable.Bytes(file), nil); err != nil {
 		return fmt.Errorf("keep evidence: %w", err)
 	}
-	_, err = f.Write(file)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return fmt.Errorf("keep evidence: %w", err)
-	}
-	if err := os.Rename(path+".new", path); err != nil {
-		return fmt.Errorf("keep evidence: %w", err)
-	}
-	return syncDir(e.dir)
+	return nil
 }
 
 // Kept returns all files, by name.

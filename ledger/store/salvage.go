@@ -16,6 +16,8 @@ import (
 
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
+
+	"xinqiao/ledger/durable"
 )
 
 // Read looks at the database of a stopped store without believing it. A damaged one may
@@ -206,7 +208,7 @@ func Rebuild(ctx context.Context, path, origin string, read Elsewhere) (saved Sa
 	if err := os.Rename(fresh, path); err != nil {
 		return saved, err
 	}
-	return saved, errors.Join(removeShards(path), syncDir(filepath.Dir(path)))
+	return saved, errors.Join(removeShards(path), durable.SyncDir(filepath.Dir(path)))
 }
 
 func kvBuckets() (list []string) {
@@ -332,7 +334,7 @@ func linkAside(path string) (dir string, err error) {
 			return dir, err
 		}
 	}
-	return dir, errors.Join(syncDir(dir), syncDir(filepath.Dir(path)))
+	return dir, errors.Join(durable.SyncDir(dir), durable.SyncDir(filepath.Dir(path)))
 }
 
 func removeShards(path string) error {

@@ -17,6 +17,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/ledger"
+	"xinqiao/ledger/durable"
 	"xinqiao/ledger/merkle"
 )
 
@@ -251,7 +252,7 @@ func (s *Store) writeShard(ctx context.Context, from shardSource, right func(sha
 		return nil, errors.Join(err, sh.close())
 	}
 	s.crash("shard-after-rename")
-	return sh, syncDir(filepath.Dir(path))
+	return sh, durable.SyncDir(filepath.Dir(path))
 }
 
 // rest lets others have the processor and the disk for as long as the work since began

@@ -45,6 +45,7 @@ import (
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"xinqiao/ledger"
+	"xinqiao/ledger/durable"
 )
 
 // Errors of this package.
@@ -220,15 +221,7 @@ func (s *Store) prepare(origin string, fresh bool) error {
 	if err != nil || !fresh {
 		return err
 	}
-	return syncDir(filepath.Dir(s.path)) // or a crash may lose the file's name
-}
-
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return durable.SyncDir(filepath.Dir(s.path)) // or a crash may lose the file's name
 }
 
 func identify(meta *bbolt.Bucket, origin string) error {
