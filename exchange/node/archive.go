@@ -17,9 +17,9 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
-	"xinqiao/ledger/store"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy/profile"
 )
@@ -82,17 +82,11 @@ func (n *Node) keeps(law profile.Profile, now time.Time, raw []byte) (bool, erro
 	return now.Before(n.cfg.Retention.records(law, leaf.At())), nil
 }
 
-// Pruned is what Prune has left of a shard.
-type Pruned struct {
-	store.Sealed
-	Before uint64 `json:"before"` // how many were kept before
-}
-
 // Prune lets go of entries whose time of retention is over now, where an archive has them: it is
 // read and held to what this node has sealed first. It returns the shards that got smaller, also
 // with an error.
-func (n *Node) Prune(ctx context.Context, now time.Time) (done []Pruned, err error) {
-	done = []Pruned{}
+func (n *Node) Prune(ctx context.Context, now time.Time) (done []admin.Pruned, err error) {
+	done = []admin.Pruned{}
 	law, err := n.broker.Law(ctx)
 	if err != nil {
 		return done, err
@@ -103,7 +97,7 @@ func (n *Node) Prune(ctx context.Context, now time.Time) (done []Pruned, err err
 			return done, fmt.Errorf("entries %d to %d stay: %w", sh.First, sh.Next-1, err)
 		}
 		if kept < sh.Kept {
-			p := Pruned{Sealed: sh, Before: sh.Kept}
+			p := admin.Pruned{Sealed: sh, Before: sh.Kept}
 			p.Kept = kept
 			done = append(done, p)
 			n.log.Info("entries are left to the archive", "first", sh.First, "next", sh.Next, "kept", kept)

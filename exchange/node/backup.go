@@ -21,6 +21,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
@@ -102,12 +103,6 @@ type backupEnd struct {
 // ErrNoLedger: there is nothing to back up.
 var ErrNoLedger = errors.New("this node has no ledger yet")
 
-// BackupRequest is what a backup needs beside the node.
-type BackupRequest struct {
-	Config []byte   `json:"config"`       // the configuration file
-	To     [][]byte `json:"to,omitempty"` // who may open it: certificates or public keys, PEM; the department's own key when there is none
-}
-
 // recipient reads a certificate for encryption, or a public key.
 func recipient(file []byte) (gm.PublicKey, error) {
 	der, err := cert.DecodeChain(file)
@@ -121,24 +116,16 @@ func recipient(file []byte) (gm.PublicKey, error) {
 	return who.Key, err
 }
 
-// Saved describes a backup.
-type Saved struct {
-	Department exchange.Dept `json:"department"`
-	Entries    uint64        `json:"entries"`
-	Until      time.Time     `json:"until"`    // ledger time of the last entry
-	Cosigned   uint64        `json:"cosigned"` // entries under the newest cosigned checkpoint
-}
-
 // Backup writes a backup of the running node to w. It takes one moment of the ledger, and
 // a later one of what the broker keeps, as a crash leaves them: the ledger's last
 // entries come from the others then, and everything that belongs to the earlier ones is
 // there. Half a backup, after an error, does not open.
-func (n *Node) Backup(ctx context.Context, r BackupRequest, w io.Writer) (Saved, error) {
+func (n *Node) Backup(ctx context.Context, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
 	return n.backup(ctx, r, w, n.replica.Place)
 }
 
 // Backup is Node.Backup for the stopped node of a configuration.
-func Backup(ctx context.Context, c Config, r BackupRequest, w io.Writer, o Options) (s Saved, err error) {
+func Backup(ctx context.Context, c Config, r admin.BackupRequest, w io.Writer, o Options) (s admin.Saved, err error) {
 	n := &Node{cfg: c, log: o.Log, clock: o.Clock, crash: func(string) {}, shard: o.ShardLeaves, fatal: make(chan error, 4), cancel: func() {}}
 	if _, err := os.Stat(c.ledgerFile()); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrNoLedger, err) // and none is made
@@ -155,7 +142,7 @@ func Backup(ctx context.Context, c Config, r BackupRequest, w io.Writer, o Optio
 	return s, errors.Join(err, n.Stop(context.WithoutCancel(ctx)))
 }
 
-func (n *Node) backup(ctx context.Context, r BackupRequest, w io.Writer, place func(uint64) (replica.Place, error)) (s Saved, err error) {
+func (n *Node) backup(ctx context.Context, r admin.BackupRequest, w io.Writer, place func(uint64) (replica.Place, error)) (s admin.Saved, err error) {
 	at, err := n.backupPosition(ctx)
 	if err != nil {
 		return s, err
@@ -209,7 +196,7 @@ func (n *Node) backup(ctx context.Context, r BackupRequest, w io.Writer, place f
 	if err := p.put(part{Sig: &sig}, nil); err != nil {
 		return s, err
 	}
-	s = Saved{Department: n.cfg.Department, Entries: at.Leaves, Until: time.UnixMilli(at.Time).UTC()}
+	s = admin.Saved{Department: n.cfg.Department, Entries: at.Leaves, Until: time.UnixMilli(at.Time).UTC()}
 	s.Cosigned, _, err = n.store.Checkpoint()
 	s.Cosigned = min(s.Cosigned, s.Entries)
 	return s, errors.Join(err, sealer.Close())
@@ -407,7 +394,7 @@ func (c Config) forksDir() string { return filepath.Join(c.Data, "forks") }
 
 // serveBackup streams a backup to the administrator.
 func (n *Node) serveBackup(w http.ResponseWriter, r *http.Request) {
-	var req BackupRequest
+	var req admin.BackupRequest
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxPart)).Decode(&req); err != nil {
 		http.Error(w, "not a request for a backup: "+err.Error(), http.StatusBadRequest)
 		return

@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 )
@@ -18,49 +19,41 @@ import (
 // ErrNotRaised reports items that are to replace another content under the same version.
 var ErrNotRaised = errors.New("a changed item has a higher version")
 
-// CatalogueChange says which items of the department's catalogue a change has put in force,
-// and which it has taken out.
-type CatalogueChange struct {
-	Added   []exchange.Item `json:"added"`
-	Changed []exchange.Item `json:"changed"`
-	Removed []exchange.Item `json:"removed"`
-}
-
 // PublishCatalogue puts the catalogue's file in force while exchanges go on: what stays as it
 // was is there all the time. A file of which one item is wrong changes nothing. It also reloads the sources.
-func (n *Node) PublishCatalogue(ctx context.Context) (CatalogueChange, error) {
+func (n *Node) PublishCatalogue(ctx context.Context) (admin.CatalogueChange, error) {
 	n.catalogues.Lock()
 	defer n.catalogues.Unlock()
 	if !n.published.Load() {
-		return CatalogueChange{}, errors.New("the node is still putting on the ledger what it started with; try again in a moment")
+		return admin.CatalogueChange{}, errors.New("the node is still putting on the ledger what it started with; try again in a moment")
 	}
 	items, drafts, err := governance.ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
 	if err != nil {
-		return CatalogueChange{}, err
+		return admin.CatalogueChange{}, err
 	}
-	reading, stop := context.WithTimeout(ctx, administerWithin)
+	reading, stop := context.WithTimeout(ctx, admin.Timeout)
 	defer stop()
 	parts, err := n.catalogueParts(reading)
 	if err != nil {
-		return CatalogueChange{}, err
+		return admin.CatalogueChange{}, err
 	}
 	change, err := CompareCatalogues(slices.Concat(parts...), items)
 	if err != nil {
-		return CatalogueChange{}, err
+		return admin.CatalogueChange{}, err
 	}
 	// Before the ledger: an item that can be asked for has a source.
 	opened, err := n.openSources(ctx, slices.Concat(items, drafts))
 	if err != nil {
-		return CatalogueChange{}, err
+		return admin.CatalogueChange{}, err
 	}
 	if err := n.sources.use(opened); err != nil {
 		n.log.Warn("a source did not close", "err", err)
 	}
 	n.sources.inForce = items
-	ctx, cancel := context.WithTimeout(ctx, administerWithin)
+	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
 	defer cancel()
 	if err := n.publishItems(ctx, items); err != nil {
-		return CatalogueChange{}, fmt.Errorf("the ledger does not have all of it yet, publish it again: %w", err)
+		return admin.CatalogueChange{}, fmt.Errorf("the ledger does not have all of it yet, publish it again: %w", err)
 	}
 	n.log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
 	return change, os.RemoveAll(n.cfg.oldCataloguePath())
@@ -91,7 +84,7 @@ func (n *Node) publishAtStart(ctx context.Context, items []exchange.CatalogueIte
 
 // CompareCatalogues tells what is new, and refuses another content under an old version:
 // whoever has seen that version would take it for the same.
-func CompareCatalogues(was, now []exchange.CatalogueItem) (c CatalogueChange, err error) {
+func CompareCatalogues(was, now []exchange.CatalogueItem) (c admin.CatalogueChange, err error) {
 	stands := map[exchange.Item]exchange.CatalogueItem{}
 	for _, item := range was {
 		stands[item.Item] = item

@@ -5,9 +5,91 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 )
+
+// BackupRequest is [admin.BackupRequest].
+type BackupRequest = admin.BackupRequest
+
+// Caller is [admin.Caller].
+type Caller = admin.Caller
+
+// CatalogueChange is [admin.CatalogueChange].
+type CatalogueChange = admin.CatalogueChange
+
+// CopyAct is [admin.CopyAct].
+type CopyAct = admin.CopyAct
+
+// CorrectionAct is [admin.CorrectionAct].
+type CorrectionAct = admin.CorrectionAct
+
+// Disclosed is [admin.Disclosed].
+type Disclosed = admin.Disclosed
+
+// Exported is [admin.Exported].
+type Exported = admin.Exported
+
+// Flip is [admin.Flip].
+type Flip = admin.Flip
+
+// InquiryInfo is [admin.InquiryInfo].
+type InquiryInfo = admin.InquiryInfo
+
+// InquiryPage is [admin.InquiryPage].
+type InquiryPage = admin.InquiryPage
+
+// LapsingList is [admin.LapsingList].
+type LapsingList = admin.LapsingList
+
+// LicenceAct is [admin.LicenceAct].
+type LicenceAct = admin.LicenceAct
+
+// LicenceRow is [admin.LicenceRow].
+type LicenceRow = admin.LicenceRow
+
+// LicenceRows is [admin.LicenceRows].
+type LicenceRows = admin.LicenceRows
+
+// NoticeInfo is [admin.NoticeInfo].
+type NoticeInfo = admin.NoticeInfo
+
+// NoticePage is [admin.NoticePage].
+type NoticePage = admin.NoticePage
+
+// Ordered is [admin.Ordered].
+type Ordered = admin.Ordered
+
+// OverduePage is [admin.OverduePage].
+type OverduePage = admin.OverduePage
+
+// Pruned is [admin.Pruned].
+type Pruned = admin.Pruned
+
+// Published is [admin.Published].
+type Published = admin.Published
+
+// Refused is [admin.Refused].
+type Refused = admin.Refused
+
+// Renewed is [admin.Renewed].
+type Renewed = admin.Renewed
+
+// ReplayRequest is [admin.ReplayRequest].
+type ReplayRequest = admin.ReplayRequest
+
+// Replayed is [admin.Replayed].
+type Replayed = admin.Replayed
+
+// Saved is [admin.Saved].
+type Saved = admin.Saved
+
+// Suspension is [admin.Suspension].
+type Suspension = admin.Suspension
+
+// SystemsChange is [admin.SystemsChange].
+type SystemsChange = admin.SystemsChange
 
 // Admission is [governance.Admission].
 type Admission = governance.Admission
@@ -104,6 +186,8 @@ type Vote = governance.Vote
 
 // Constants that other packages define and document.
 const (
+	AdminSocket    = admin.SocketName
+	WholeTrailer   = admin.WholeTrailer
 	Absent         = governance.Absent
 	ItemInForce    = governance.ItemInForce
 	ItemIncomplete = governance.ItemIncomplete
@@ -170,6 +254,11 @@ func ReadStanding(b []byte) (s Standing, err error) {
 // RecoveryOf calls [governance.RecoveryOf].
 func RecoveryOf(standings []Standing, lost Lost) (Standing, []ledger.FactChange, error) {
 	return governance.RecoveryOf(standings, lost)
+}
+
+// ReadDraft calls [admin.ReadDraft].
+func ReadDraft(dir string) (r ReplayRequest, err error) {
+	return admin.ReadDraft(dir)
 }
 
 // FoundingStanding calls [governance.FoundingStanding].

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
@@ -29,29 +29,12 @@ func (n *Node) consentAnswers(ctx context.Context) (list []governance.ConsentAns
 	return list, err
 }
 
-// InquiryPage lists the consents about which this department has to ask people, without
-// telling whom or what.
-type InquiryPage struct {
-	Inquiries []InquiryInfo `json:"inquiries"`
-	Next      string        `json:"next,omitempty"`
-}
-
-// InquiryInfo is an inquiry for whoever runs the node or audits it.
-type InquiryInfo struct {
-	Consent   string        `json:"consent"`
-	Requester exchange.Dept `json:"requester"`
-	Assurance string        `json:"assurance"`
-	Given     bool          `json:"given"` // something was given on it already
-	AskBy     time.Time     `json:"askBy"`
-	Late      bool          `json:"late"`
-}
-
 // Inquiries returns a page of them.
-func (n *Node) Inquiries(ctx context.Context, cursor string) (page InquiryPage, err error) {
-	page.Inquiries = []InquiryInfo{}
+func (n *Node) Inquiries(ctx context.Context, cursor string) (page admin.InquiryPage, err error) {
+	page.Inquiries = []admin.InquiryInfo{}
 	list, next, err := n.inquiries(ctx, exchange.Page{Cursor: cursor})
 	for _, q := range list {
-		page.Inquiries = append(page.Inquiries, InquiryInfo{Consent: q.ID, Requester: q.Requester, Assurance: q.Assurance, Given: q.Given, AskBy: q.AskBy,
+		page.Inquiries = append(page.Inquiries, admin.InquiryInfo{Consent: q.ID, Requester: q.Requester, Assurance: q.Assurance, Given: q.Given, AskBy: q.AskBy,
 			Late: !n.clock().Before(q.AskBy)})
 	}
 	page.Next = next

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 )
 
@@ -119,20 +120,12 @@ func (n *Node) ledgerCorrections(ctx context.Context) ([]exchange.Correction, er
 	return all, err
 }
 
-// CorrectionAct is what a person does about a correction: files one, answers one, or looks at
-// it.
-type CorrectionAct struct {
-	File   *exchange.CorrectionForm   `json:"file,omitempty"`
-	ID     string                     `json:"id,omitempty"` // of the one to be answered or shown
-	Answer *exchange.CorrectionRuling `json:"answer,omitempty"`
-}
-
 // byHand stands in the log where a system would.
 const byHand = "administrator"
 
 // Correct does what a person wants done about a correction, and returns how it stands then.
 // Who looks at one is recorded, since it tells whom it is about.
-func (n *Node) Correct(ctx context.Context, a CorrectionAct) (c exchange.Correction, err error) {
+func (n *Node) Correct(ctx context.Context, a admin.CorrectionAct) (c exchange.Correction, err error) {
 	switch {
 	case a.File != nil:
 		c, err = corrections{n}.FileCorrection(ctx, byHand, *a.File)

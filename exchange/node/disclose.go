@@ -11,29 +11,22 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
 	"xinqiao/ledger/audit"
 	"xinqiao/ledger/verify"
 )
 
-// Disclosed is what a department has disclosed to the sharing authority.
-type Disclosed struct {
-	Department exchange.Dept `json:"department"`
-	First      uint64        `json:"first"` // index of the first entry
-	Next       uint64        `json:"next"`  // the one after the last
-	Details    int           `json:"details"`
-}
-
 // Disclose writes the ledger since a time, up to the newest cosigned tree head, with the
 // details that this department holds, sealed to the authority. That it was done is recorded
 // first, where everybody sees it. The entry before the time and that record are in it: they
 // show that nothing between them is missing.
-func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d Disclosed, err error) {
+func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d admin.Disclosed, err error) {
 	if !n.current.Load() {
 		return d, notCurrent("node.Disclose")
 	}
-	d = Disclosed{Department: n.cfg.Department, Next: n.ledger.Size()}
+	d = admin.Disclosed{Department: n.cfg.Department, Next: n.ledger.Size()}
 	d.First = uint64(sort.Search(int(d.Next), func(i int) bool {
 		leaf, _, readErr := n.leaf(uint64(i))
 		if readErr != nil {
@@ -101,7 +94,7 @@ func (n *Node) disclosureHead(ctx context.Context, first uint64) (size uint64, h
 // eachDetail goes through the entries that are disclosed, and counts the details. With a
 // sealer they are sealed by it: the authority's key may be another than when they were made,
 // and the one who made them may have sealed them to nobody.
-func (n *Node) eachDetail(ctx context.Context, d *Disclosed, to *envelope.Sealer, do func(audit.Disclosed) error) error {
+func (n *Node) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelope.Sealer, do func(audit.Disclosed) error) error {
 	d.Details = 0
 	for at := d.First; at < d.Next; at++ {
 		raw, err := n.ledger.Leaf(at)

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 )
 
 // disposals is the broker towards those who dispose of data. Like a notice, what was due may
@@ -26,14 +27,8 @@ func (d disposals) Dispose(ctx context.Context, system string, f exchange.Dispos
 	return d.n.broker.Dispose(ctx, system, f)
 }
 
-// OverduePage lists answers whose time is over.
-type OverduePage struct {
-	Overdue []exchange.Overdue `json:"overdue"`
-	Next    string             `json:"next,omitempty"`
-}
-
 // Overdue returns a page of them, for people.
-func (n *Node) Overdue(ctx context.Context, cursor string) (page OverduePage, err error) {
+func (n *Node) Overdue(ctx context.Context, cursor string) (page admin.OverduePage, err error) {
 	page.Overdue = []exchange.Overdue{}
 	list, next, err := disposals{n}.Overdue(ctx, exchange.Page{Cursor: cursor})
 	page.Overdue, page.Next = append(page.Overdue, list...), next

@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/policy/rule"
 )
@@ -118,7 +119,7 @@ type doctor struct {
 
 // Runs reports whether a node answers its administrator in the data directory.
 func (c Config) Runs() bool {
-	conn, err := net.Dial("unix", filepath.Join(c.Data, AdminSocket))
+	conn, err := net.Dial("unix", filepath.Join(c.Data, admin.SocketName))
 	if err == nil {
 		_ = conn.Close() // nothing was sent
 	}
@@ -334,7 +335,7 @@ func (d *doctor) data() {
 		dir = filepath.Dir(dir)
 	}
 	took, err := syncTime(dir)
-	if err == nil && len(filepath.Join(c.Data, AdminSocket)) > maxSocketPath {
+	if err == nil && len(filepath.Join(c.Data, admin.SocketName)) > admin.MaxSocketPath {
 		err = errors.New("the path is too long for a socket")
 	}
 	if !d.judge("data", err, ReasonDataWrite, c.Data) {

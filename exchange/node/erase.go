@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 )
 
@@ -16,12 +17,12 @@ import (
 // the entries that say so, once this node itself has deleted what it holds. access is
 // the index of the access or its id. What was decided on the same request before, and
 // was stale, says the same and is erased with it. To repeat it is no error.
-func (n *Node) Erase(ctx context.Context, access string, reason ledger.EraseReason) ([]Ordered, error) {
+func (n *Node) Erase(ctx context.Context, access string, reason ledger.EraseReason) ([]admin.Ordered, error) {
 	index, err := n.find(ctx, access)
 	if err != nil {
 		return nil, err
 	}
-	var list []Ordered
+	var list []admin.Ordered
 	for {
 		leaf, e, err := n.leaf(index)
 		if err != nil {
@@ -63,17 +64,17 @@ func (n *Node) retained(ctx context.Context, index uint64, leaf ledger.Leaf) err
 	return nil
 }
 
-func (n *Node) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.EraseReason) (Ordered, error) {
+func (n *Node) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.EraseReason) (admin.Ordered, error) {
 	id, err := ledger.NewID()
 	if err != nil {
-		return Ordered{}, err
+		return admin.Ordered{}, err
 	}
 	placed, err := n.record(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: id, Author: n.cfg.Department, Origin: n.clock().UnixMilli(),
 		Erase: &ledger.Erase{Holder: access.Author, Entry: access.ID, Reason: reason}})
 	if err != nil {
-		return Ordered{}, fmt.Errorf("the erasure is not recorded, so nothing was erased: %w", err)
+		return admin.Ordered{}, fmt.Errorf("the erasure is not recorded, so nothing was erased: %w", err)
 	}
-	done := Ordered{Entry: id.String(), Index: placed.Index, Result: placed.Result.String()}
+	done := admin.Ordered{Entry: id.String(), Index: placed.Index, Result: placed.Result.String()}
 	if placed.Result != ledger.Committed {
 		done.Slot = placed.Slot.String()
 	}

@@ -11,19 +11,14 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
 
-// Exported is what an evidence file of a range holds.
-type Exported struct {
-	verify.Range
-	Details uint64 `json:"details"`
-}
-
 // Export writes an evidence file of all entries of a range, up to the newest there is where its end is 0. With details, those that this department can open are in it. The
 // export is recorded first.
-func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Writer) (x Exported, err error) {
+func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Writer) (x admin.Exported, err error) {
 	if !n.current.Load() {
 		return x, notCurrent("node.Export")
 	}

@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/source"
@@ -113,20 +114,14 @@ const AnnotationHolder = broker.AnnotationHolder
 // NotesOf returns the files that an annotated copy has in front of it, by what its holder has signed.
 func NotesOf(signed []byte) ([]broker.Note, error) { return broker.NotesOf(signed) }
 
-// CopyAct asks what an annotated copy says of itself.
-type CopyAct struct {
-	Signed []byte `json:"signed"`
-	File   string `json:"sm3"` // of the file in it
-}
-
 // CheckCopy returns that, if the holder has signed it about this very file.
-func (n *Node) CheckCopy(ctx context.Context, a CopyAct) (exchange.Annotation, error) {
+func (n *Node) CheckCopy(ctx context.Context, a admin.CopyAct) (exchange.Annotation, error) {
 	return n.broker.ReadAnnotation(ctx, a.Signed, a.File)
 }
 
 // CheckCopyAlone is CheckCopy without a node: root is the exchange's root certificate, and holder
 // the one in the copy, both in PEM. That the holder's was not withdrawn only a node knows.
-func CheckCopyAlone(root, holder []byte, c CopyAct) (a exchange.Annotation, err error) {
+func CheckCopyAlone(root, holder []byte, c admin.CopyAct) (a exchange.Annotation, err error) {
 	trusted, err := cert.DecodeChain(root)
 	if err != nil {
 		return a, err

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 )
 
 // licences is the broker towards those who issue licences, or were shown some. What a system
@@ -35,16 +36,9 @@ func (l licences) Lapsed(ctx context.Context, system string, p exchange.Page) ([
 	return l.n.broker.Lapsed(ctx, system, p)
 }
 
-// LicenceAct is what a person does about a licence: issues one, changes one, or looks at it.
-type LicenceAct struct {
-	Issue  *exchange.LicenceForm   `json:"issue,omitempty"`
-	Change *exchange.LicenceChange `json:"change,omitempty"`
-	ID     string                  `json:"id,omitempty"` // of the one to be shown
-}
-
 // License does what a person wants done about a licence, and returns how it stands then. Who
 // looks at one is recorded, since it tells whose it is.
-func (n *Node) License(ctx context.Context, a LicenceAct) (l exchange.Licence, err error) {
+func (n *Node) License(ctx context.Context, a admin.LicenceAct) (l exchange.Licence, err error) {
 	switch {
 	case a.Issue != nil:
 		return n.broker.IssueLicence(ctx, byHand, *a.Issue)
@@ -57,32 +51,12 @@ func (n *Node) License(ctx context.Context, a LicenceAct) (l exchange.Licence, e
 	return l, err
 }
 
-// LicenceRows are licences that a person has issued in one go.
-type LicenceRows struct {
-	Forms []exchange.LicenceForm `json:"forms"`
-	Check bool                   `json:"check,omitempty"` // say what is wrong with them, and issue none
-}
-
-// LicenceRow is what became of one of them. Neither: it was only checked, and conforms.
-type LicenceRow struct {
-	Licence *exchange.Licence `json:"licence,omitempty"`
-	Refused *Refused          `json:"refused,omitempty"`
-}
-
-// Refused says why something was not done, and what to do.
-type Refused struct {
-	Code    exchange.Code `json:"code"`
-	Pointer string        `json:"pointer,omitempty"` // JSON pointer into the form
-	Msg     string        `json:"message"`
-	Hint    string        `json:"hint,omitempty"`
-}
-
 // issueAtOnce is how many licences of one list are issued at a time.
 const issueAtOnce = 8
 
 // LicenseAll issues each of the licences that can be, and says of each what became of it.
-func (n *Node) LicenseAll(ctx context.Context, in LicenceRows) ([]LicenceRow, error) {
-	rows := make([]LicenceRow, len(in.Forms))
+func (n *Node) LicenseAll(ctx context.Context, in admin.LicenceRows) ([]admin.LicenceRow, error) {
+	rows := make([]admin.LicenceRow, len(in.Forms))
 	free := make(chan struct{}, issueAtOnce)
 	var all sync.WaitGroup
 	for i, f := range in.Forms {
@@ -96,7 +70,7 @@ func (n *Node) LicenseAll(ctx context.Context, in LicenceRows) ([]LicenceRow, er
 	return rows, ctx.Err()
 }
 
-func (n *Node) licenseRow(ctx context.Context, f exchange.LicenceForm, check bool) LicenceRow {
+func (n *Node) licenseRow(ctx context.Context, f exchange.LicenceForm, check bool) admin.LicenceRow {
 	var l exchange.Licence
 	var err error
 	if check {
@@ -110,30 +84,24 @@ func (n *Node) licenseRow(ctx context.Context, f exchange.LicenceForm, check boo
 		if e.Kind == exchange.Internal {
 			n.log.Warn("a licence of a list is not issued", "err", err)
 		}
-		return LicenceRow{Refused: &Refused{e.Code, e.Pointer, e.Msg, e.Hint}}
+		return admin.LicenceRow{Refused: &admin.Refused{Code: e.Code, Pointer: e.Pointer, Msg: e.Msg, Hint: e.Hint}}
 	case check:
-		return LicenceRow{}
+		return admin.LicenceRow{}
 	}
-	return LicenceRow{Licence: &l}
-}
-
-// LapsingList is what the issuer of licences should look at.
-type LapsingList struct {
-	Licences []exchange.Lapsing `json:"licences"`
-	More     bool               `json:"more,omitempty"`
+	return admin.LicenceRow{Licence: &l}
 }
 
 // lapses counts the licences that somebody asks for and that end soon, or have ended.
 type lapses struct{ soon, ended atomic.Int64 }
 
 // Lapsing lists them. Who looks is recorded, since it tells whose they are.
-func (n *Node) Lapsing(ctx context.Context) (LapsingList, error) {
+func (n *Node) Lapsing(ctx context.Context) (admin.LapsingList, error) {
 	list, more, err := n.broker.Lapsing()
 	if err == nil && len(list) > 0 {
 		err = n.view(ctx, "show", len(list), map[string]string{"licence": "ending"})
 	}
 	if err != nil {
-		return LapsingList{}, err
+		return admin.LapsingList{}, err
 	}
-	return LapsingList{Licences: append([]exchange.Lapsing{}, list...), More: more}, nil
+	return admin.LapsingList{Licences: append([]exchange.Lapsing{}, list...), More: more}, nil
 }

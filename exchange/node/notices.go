@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
 	"xinqiao/ledger/store"
 )
@@ -89,35 +90,15 @@ func (s notices) Confirm(ctx context.Context, system, id string, r exchange.Repl
 	return s.n.broker.Confirm(ctx, system, id, r)
 }
 
-// NoticePage lists what people were not told yet, without telling whom or what.
-type NoticePage struct {
-	Notices []NoticeInfo `json:"notices"`
-	Next    string       `json:"next,omitempty"`
-}
-
-// NoticeInfo is a notice for whoever runs the node or audits it.
-type NoticeInfo struct {
-	Exchange string               `json:"exchange"`
-	Index    uint64               `json:"index"` // of the access on the ledger
-	Holder   exchange.Dept        `json:"holder"`
-	Unit     exchange.Unit        `json:"unit,omitempty"` // whose people have asked
-	State    exchange.NoticeState `json:"state"`
-	Due      time.Time            `json:"due"`
-	// Of one that is or was deferred: the latest reason, who approved it, and how often.
-	Reason     exchange.Withholding `json:"reason,omitempty"`
-	Supervisor exchange.Operator    `json:"supervisor,omitempty"`
-	Deferred   uint32               `json:"deferred,omitempty"`
-}
-
 // Notices returns a page of what people were not told yet, deferred or due.
-func (n *Node) Notices(ctx context.Context, cursor string) (page NoticePage, err error) {
-	page.Notices = []NoticeInfo{}
+func (n *Node) Notices(ctx context.Context, cursor string) (page admin.NoticePage, err error) {
+	page.Notices = []admin.NoticeInfo{}
 	if !n.current.Load() {
 		return page, notCurrent("node.Notices")
 	}
 	list, next, err := n.broker.UndeliveredNotices(ctx, exchange.Page{Cursor: cursor})
 	for _, o := range list {
-		info := NoticeInfo{Exchange: o.ID, Index: o.Receipt.Index, Holder: o.Holder, Unit: o.Unit, State: o.State, Due: o.Due, Deferred: o.Deferred}
+		info := admin.NoticeInfo{Exchange: o.ID, Index: o.Receipt.Index, Holder: o.Holder, Unit: o.Unit, State: o.State, Due: o.Due, Deferred: o.Deferred}
 		if o.Deferral != nil {
 			info.Reason, info.Supervisor = o.Deferral.Reason, o.Deferral.Supervisor
 		}

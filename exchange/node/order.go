@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
@@ -87,17 +88,9 @@ func voteOf(peers []replica.Peer, m governance.StandingMember) governance.Vote {
 	return governance.Absent
 }
 
-// Ordered is what became of one entry of an order.
-type Ordered struct {
-	Entry  string `json:"entry"`
-	Index  uint64 `json:"index"`
-	Result string `json:"result"`
-	Slot   string `json:"slot,omitempty"` // why it was not committed
-}
-
 // Submit carries an order of the authority to the leader and returns what became
 // of its entries on this node. An order that was committed before is found again.
-func (n *Node) Submit(ctx context.Context, order []byte) ([]Ordered, error) {
+func (n *Node) Submit(ctx context.Context, order []byte) ([]admin.Ordered, error) {
 	ids, err := governance.OrderEntryIDs(order)
 	if err != nil {
 		return nil, err
@@ -105,13 +98,13 @@ func (n *Node) Submit(ctx context.Context, order []byte) ([]Ordered, error) {
 	if err := n.proposeOrder(ctx, order, ids[0]); err != nil {
 		return nil, fmt.Errorf("the leader does not take the order: if it was signed on an older standing, sign it again on a new one: %w", err)
 	}
-	var list []Ordered
+	var list []admin.Ordered
 	for _, id := range ids {
 		index, leaf, _, err := n.ledger.Await(ctx, exchange.Authority, id)
 		if err != nil {
 			return nil, fmt.Errorf("the order was committed and did not take effect here: another frame of the authority came first, or this node is behind: %w", err)
 		}
-		done := Ordered{Entry: id.String(), Index: index, Result: leaf.Result.String()}
+		done := admin.Ordered{Entry: id.String(), Index: index, Result: leaf.Result.String()}
 		if leaf.Result != ledger.Committed {
 			done.Slot = leaf.Slot.String()
 		}

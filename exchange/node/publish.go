@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
@@ -16,13 +17,6 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// Published says what became of a signed bundle in the rules directory.
-type Published struct {
-	Kind    rule.Kind `json:"kind"`
-	Version uint64    `json:"version"`
-	Changed bool      `json:"changed"` // it is in force since this call; otherwise since before
-}
-
 // ErrOlder: the ledger has had this version of the rules, or a newer one.
 var ErrOlder = errors.New("the ledger has gone on since this version: it has to be signed again")
 
@@ -30,12 +24,12 @@ var ErrOlder = errors.New("the ledger has gone on since this version: it has to 
 // in the rules directory now. Exchanges go on meanwhile: a decision that rested on the
 // version before is made again. A bundle that everybody would refuse is refused here,
 // with an error of package rule, and the one in force stays.
-func (n *Node) Publish(ctx context.Context) ([]Published, error) {
+func (n *Node) Publish(ctx context.Context) ([]admin.Published, error) {
 	return n.publishBundles(ctx, governance.RuleKinds()...)
 }
 
-func (n *Node) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]Published, error) {
-	var list []Published
+func (n *Node) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]admin.Published, error) {
+	var list []admin.Published
 	for _, kind := range kinds {
 		change, version, err := n.signedChange(ctx, kind)
 		if err == nil && change != nil {
@@ -45,7 +39,7 @@ func (n *Node) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]Publis
 			return list, fmt.Errorf("%s: %w", kind, err)
 		}
 		if version > 0 {
-			list = append(list, Published{Kind: kind, Version: version, Changed: change != nil})
+			list = append(list, admin.Published{Kind: kind, Version: version, Changed: change != nil})
 			n.log.Info("signed bundle in force", "kind", string(kind), "version", version, "changed", change != nil)
 		}
 	}
@@ -106,7 +100,7 @@ func factOf(k rule.Kind) ledger.FactType {
 // publishSigned is Publish at a start. What is refused is said and keeps nobody from
 // starting: the ledger goes on with what it has, or denies.
 func (n *Node) publishSigned(ctx context.Context) error {
-	for _, publish := range []func(context.Context) ([]Published, error){n.Publish, n.PublishRoster} {
+	for _, publish := range []func(context.Context) ([]admin.Published, error){n.Publish, n.PublishRoster} {
 		if _, err := publish(ctx); errors.Is(err, rule.ErrBundle) || errors.Is(err, ErrOlder) || errors.Is(err, governance.ErrTickets) || errors.Is(err, authority.ErrRoster) {
 			n.log.Warn("what was signed is not published", "err", err)
 		} else if errors.Is(err, profile.ErrUnknown) {

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 )
 
@@ -100,37 +101,29 @@ func older(c *credentials, held ledger.Certs) (bool, error) {
 	return err == nil && c.sign.NotBefore.Before(inForce.NotBefore), err
 }
 
-// Renewed says what Renew came to.
-type Renewed struct {
-	Serial  string    `json:"serial"` // of the signing certificate in use now
-	Until   time.Time `json:"until"`
-	Web     time.Time `json:"web_until"` // of the HTTPS certificate in use now
-	Changed bool      `json:"changed"`   // the ledger holds them since this call
-}
-
 // Renew reads keyring and certificates again, that of HTTPS among them, shows the
 // new ones to whoever connects and puts the department's on the ledger, under
 // those in force. Exchanges go on meanwhile: what rests on the earlier certificates
 // stays, unless forget says that they must not be believed any more. When a file is
 // at fault, the node goes on with all that it had; when the ledger does not take the
 // change, it shows the new ones already, and Renew may be called again.
-func (n *Node) Renew(ctx context.Context, forget bool) (Renewed, error) {
+func (n *Node) Renew(ctx context.Context, forget bool) (admin.Renewed, error) {
 	if err := n.id.keys.Reload(); err != nil {
-		return Renewed{}, fmt.Errorf("read the keyring again: %w", err)
+		return admin.Renewed{}, fmt.Errorf("read the keyring again: %w", err)
 	}
 	creds, err := n.id.readCredentials(n.cfg, n.clock())
 	if err != nil {
-		return Renewed{}, err
+		return admin.Renewed{}, err
 	}
 	web, err := readWeb(n.cfg)
 	if err != nil {
-		return Renewed{}, err
+		return admin.Renewed{}, err
 	}
 	if now := n.clock(); now.After(web.Leaf.NotAfter) {
-		return Renewed{}, fmt.Errorf("web certificate: it has ended at %s", web.Leaf.NotAfter.UTC().Format(time.RFC3339))
+		return admin.Renewed{}, fmt.Errorf("web certificate: it has ended at %s", web.Leaf.NotAfter.UTC().Format(time.RFC3339))
 	}
 	if err := n.end.Reload(creds.channel()); err != nil {
-		return Renewed{}, err
+		return admin.Renewed{}, err
 	}
 	n.id.use(creds)
 	n.id.web.Store(web)
@@ -143,10 +136,10 @@ func (n *Node) Renew(ctx context.Context, forget bool) (Renewed, error) {
 		err = n.appendFact(ctx, change)
 	}
 	if err != nil {
-		return Renewed{}, fmt.Errorf("put the certificates on the ledger: %w", err)
+		return admin.Renewed{}, fmt.Errorf("put the certificates on the ledger: %w", err)
 	}
 	n.log.Info("certificates read again", "serial", creds.sign.Serial, "changed", change != nil, "forget", forget)
-	return Renewed{Serial: creds.sign.Serial, Until: creds.sign.NotAfter, Web: web.Leaf.NotAfter, Changed: change != nil}, nil
+	return admin.Renewed{Serial: creds.sign.Serial, Until: creds.sign.NotAfter, Web: web.Leaf.NotAfter, Changed: change != nil}, nil
 }
 
 // use makes the certificates those that this node shows and answers for.

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
 	"xinqiao/ledger/replica"
@@ -64,7 +65,7 @@ type RestoreRequest struct {
 
 // Restored describes what Restore has done.
 type Restored struct {
-	Saved
+	admin.Saved
 	At      time.Time `json:"at"`                // the backup was made
 	Proven  bool      `json:"proven"`            // a quorum has cosigned a head of what was restored
 	Placed  []string  `json:"placed,omitempty"`  // files that were missing beside the data directory, as the configuration calls them

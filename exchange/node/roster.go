@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
@@ -28,7 +29,7 @@ func (n *Node) tickets() []authority.Ticket {
 // PublishRoster puts the roster in force that two administrators have signed, while
 // exchanges go on. Once it returns, no node answers a question of anybody who is off it, nor
 // takes a signature by a key that was replaced; those who stay are not disturbed.
-func (n *Node) PublishRoster(ctx context.Context) ([]Published, error) {
+func (n *Node) PublishRoster(ctx context.Context) ([]admin.Published, error) {
 	if _, err := governance.SignedTickets(n.id.engine, n.cfg.Rules); err != nil {
 		return nil, err
 	}

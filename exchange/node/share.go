@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
@@ -85,7 +86,7 @@ func (n *Node) watchDeadlines(ctx context.Context) {
 }
 
 func (n *Node) lookAfterShares(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, administerWithin) // so that nobody waits for longer who takes a step
+	ctx, cancel := context.WithTimeout(ctx, admin.Timeout) // so that nobody waits for longer who takes a step
 	defer cancel()
 	n.sharing.Lock()
 	defer n.sharing.Unlock()

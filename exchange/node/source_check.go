@@ -14,6 +14,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/source"
 )
 
@@ -97,9 +98,9 @@ func judgeSource(r source.Report) (state string, why Reason, value string) {
 // loadedSources asks the running node over its admin socket.
 func loadedSources(ctx context.Context, c Config) (reports []source.Report, err error) {
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(c.Data, AdminSocket))
+		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(c.Data, admin.SocketName))
 	}
-	client := http.Client{Timeout: administerWithin,
+	client := http.Client{Timeout: admin.Timeout,
 		Transport: &http.Transport{DisableKeepAlives: true, DialContext: dial}}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://node"+sourcesPath, nil)
 	if err != nil {

@@ -7,14 +7,13 @@ import (
 	"io"
 	"net/http"
 	"time"
-)
 
-// WholeTrailer is the HTTP trailer that ends a file which came whole: what is in it, as JSON.
-const WholeTrailer = "Xinqiao-Whole"
+	"xinqiao/exchange/admin"
+)
 
 // stream answers the administrator with a file of any length.
 func (n *Node) stream(w http.ResponseWriter, r *http.Request, write func(context.Context, io.Writer) (about any, err error)) {
-	w.Header().Set("Trailer", WholeTrailer)
+	w.Header().Set("Trailer", admin.WholeTrailer)
 	to := &patient{ResponseWriter: w, ctx: r.Context(), control: http.NewResponseController(w)}
 	_ = to.control.SetWriteDeadline(time.Time{}) // before it begins there may be much to do
 	defer context.AfterFunc(r.Context(), func() { _ = to.control.SetWriteDeadline(time.Now()) })()
@@ -32,7 +31,7 @@ func (n *Node) stream(w http.ResponseWriter, r *http.Request, write func(context
 			panic(http.ErrAbortHandler)
 		}
 		n.log.Info("a file for the administrator was written", "path", r.URL.Path)
-		w.Header().Set(WholeTrailer, string(b))
+		w.Header().Set(admin.WholeTrailer, string(b))
 	}
 }
 

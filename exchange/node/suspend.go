@@ -9,18 +9,12 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
-
-// Suspension names who is to be off the roster at once.
-type Suspension struct {
-	Operators []exchange.Operator `json:"operators,omitempty"`
-	Key       []byte              `json:"key,omitempty"`  // whoever signs with this public key
-	Unit      exchange.Unit       `json:"unit,omitempty"` // all of this part of the department
-}
 
 // DomainSuspension separates signatures of suspensions from all others.
 const DomainSuspension = "xinqiao/suspension/v1"
@@ -29,7 +23,7 @@ const suspendPath = "/suspensions"
 
 // SuspendBy is Suspend at a running node by one of its department's administrators, in whatever role,
 // from wherever they reach its HTTPS listener, https://host:port.
-func SuspendBy(ctx context.Context, c *http.Client, node string, by rule.Signer, who Suspension) (gone []exchange.Operator, err error) {
+func SuspendBy(ctx context.Context, c *http.Client, node string, by rule.Signer, who admin.Suspension) (gone []exchange.Operator, err error) {
 	about, err := json.Marshal(who)
 	if err != nil {
 		return nil, err
@@ -43,7 +37,7 @@ func (n *Node) serveSuspension(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	var who Suspension
+	var who admin.Suspension
 	if err := json.Unmarshal(about, &who); err != nil {
 		http.Error(w, "this names nobody to suspend", http.StatusBadRequest)
 		return
@@ -58,7 +52,7 @@ var ErrNobody = errors.New("nobody on the roster is meant, or they are suspended
 // Suspend takes people off the roster. It needs no signature, since it only narrows, and
 // once it returns no node answers a question of theirs. They come back by a roster that two
 // administrators sign after it; one that was signed before does not bring them back.
-func (n *Node) Suspend(ctx context.Context, who Suspension) ([]exchange.Operator, error) {
+func (n *Node) Suspend(ctx context.Context, who admin.Suspension) ([]exchange.Operator, error) {
 	return n.strike(ctx, func(t authority.Ticket) bool {
 		return slices.Contains(who.Operators, t.Operator) || len(who.Key) > 0 && slices.Equal(who.Key, t.Key[:]) || who.Unit != "" && who.Unit == t.Unit
 	})

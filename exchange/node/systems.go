@@ -14,7 +14,7 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 )
 
@@ -85,22 +85,11 @@ func readClientCertificate(path string) (*x509.Certificate, error) {
 	return c, nil
 }
 
-// Caller is a system that may call, as its administrator sees it.
-type Caller struct {
-	Name         string        `json:"name"`
-	Unit         exchange.Unit `json:"unit,omitempty"`
-	Token        bool          `json:"token"`        // its token is accepted
-	Signature    bool          `json:"signature"`    // its signature is
-	Certificates int           `json:"certificates"` // of which it has to show one, if there are any
-	Scopes       []api.Scope   `json:"scopes"`
-	Ends         time.Time     `json:"ends"` // by its expiry or its last certificate
-}
-
 // Systems returns who may call now, whatever the configuration's file says by now.
-func (n *Node) Systems(context.Context) ([]Caller, error) {
-	list := []Caller{}
+func (n *Node) Systems(context.Context) ([]admin.Caller, error) {
+	list := []admin.Caller{}
 	for _, s := range n.api.Systems() {
-		list = append(list, Caller{Name: s.Name, Unit: s.Unit, Token: s.TokenHash != gm.Digest{} && !s.Signed, Signature: !s.Key.IsZero(),
+		list = append(list, admin.Caller{Name: s.Name, Unit: s.Unit, Token: s.TokenHash != gm.Digest{} && !s.Signed, Signature: !s.Key.IsZero(),
 			Certificates: len(s.Certificates), Scopes: s.Scopes, Ends: s.Ends()})
 	}
 	return list, nil
@@ -123,33 +112,23 @@ func (n *Node) systemsEnd() (first time.Time) {
 	return first
 }
 
-// SystemsChange names the systems that ReloadSystems has done something about.
-type SystemsChange struct {
-	File    string   `json:"file"` // that the node has read
-	Added   []string `json:"added,omitempty"`
-	Changed []string `json:"changed,omitempty"`
-	Removed []string `json:"removed,omitempty"`
-	// Looser are those of Changed that needed a certificate and a token or key, and now one of the two.
-	Looser []string `json:"looser,omitempty"`
-}
-
 // ReloadSystems reads the file that the node was started with again, and takes its systems and
 // nothing else. It needs no quorum: a stolen token has to end while the other nodes are out of reach too.
 // When anything in the file is at fault, all systems stay as they were.
-func (n *Node) ReloadSystems(context.Context) (SystemsChange, error) {
+func (n *Node) ReloadSystems(context.Context) (admin.SystemsChange, error) {
 	n.reloading.Lock()
 	defer n.reloading.Unlock()
 	cfg, err := Load(n.cfg.file)
 	if err != nil {
-		return SystemsChange{}, err
+		return admin.SystemsChange{}, err
 	}
 	next, err := cfg.readSystems()
 	if err != nil {
-		return SystemsChange{}, err
+		return admin.SystemsChange{}, err
 	}
 	before := n.api.Systems()
 	if err := n.api.Admit(next); err != nil {
-		return SystemsChange{}, err
+		return admin.SystemsChange{}, err
 	}
 	c := compareSystems(before, next)
 	c.File = cfg.file
@@ -157,7 +136,7 @@ func (n *Node) ReloadSystems(context.Context) (SystemsChange, error) {
 	return c, nil
 }
 
-func compareSystems(before, next []api.System) (c SystemsChange) {
+func compareSystems(before, next []api.System) (c admin.SystemsChange) {
 	find := func(list []api.System, name string) int {
 		return slices.IndexFunc(list, func(s api.System) bool { return s.Name == name })
 	}

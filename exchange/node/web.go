@@ -20,6 +20,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/console"
 	"xinqiao/ledger"
@@ -177,24 +178,14 @@ func (n *Node) served(name string, err error) {
 	}
 }
 
-// AdminSocket is where the node's administrator reaches it, inside Data: whoever
-// may open the socket administers the node.
-const AdminSocket = "admin.sock"
-
-// maxSocketPath is what the kernel takes as a socket's path, unix(7).
-const maxSocketPath = 107
-
-// administerWithin bounds how long an administrator waits for the ledger.
-const administerWithin = 30 * time.Second
-
 // openAdmin opens the local socket. It takes new certificates and signed rules, carries between the ledger and the authority, and gives out backups.
 func (n *Node) openAdmin(ctx context.Context) error {
-	path := filepath.Join(n.cfg.Data, AdminSocket)
+	path := filepath.Join(n.cfg.Data, admin.SocketName)
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	if len(path) > maxSocketPath {
-		return fmt.Errorf("admin socket: the path of the data directory is too long by %d bytes: choose a shorter one", len(path)-maxSocketPath)
+	if len(path) > admin.MaxSocketPath {
+		return fmt.Errorf("admin socket: the path of the data directory is too long by %d bytes: choose a shorter one", len(path)-admin.MaxSocketPath)
 	}
 	l, err := net.Listen("unix", path)
 	if err != nil {
@@ -215,7 +206,9 @@ func (n *Node) openAdmin(ctx context.Context) error {
 		n.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) { return n.Disclose(ctx, since, to) })
 	})
 	mux.HandleFunc("POST /certificates", func(w http.ResponseWriter, r *http.Request) {
-		administered(w, r, func(ctx context.Context) (Renewed, error) { return n.Renew(ctx, r.URL.Query().Get("forget") == "true") })
+		administered(w, r, func(ctx context.Context) (admin.Renewed, error) {
+			return n.Renew(ctx, r.URL.Query().Get("forget") == "true")
+		})
 	})
 	mux.HandleFunc("POST /standing", func(w http.ResponseWriter, r *http.Request) {
 		with := r.URL.Query()
@@ -236,7 +229,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 			http.Error(w, "the order is longer than a frame may be, or was cut short", http.StatusRequestEntityTooLarge)
 			return
 		}
-		administered(w, r, func(ctx context.Context) ([]Ordered, error) { return n.Submit(ctx, order) })
+		administered(w, r, func(ctx context.Context) ([]admin.Ordered, error) { return n.Submit(ctx, order) })
 	})
 	mux.HandleFunc("POST /shares", acted("this is no step of a share request", n.Share))
 	mux.HandleFunc("POST /emergencies", acted("this is no review of an emergency", n.Review))
@@ -248,14 +241,20 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	mux.HandleFunc("POST /lapsing", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.Lapsing) })
 	mux.HandleFunc("POST /licences", acted("this is no list of licences", n.LicenseAll))
 	mux.HandleFunc("POST /disposals", func(w http.ResponseWriter, r *http.Request) {
-		administered(w, r, func(ctx context.Context) (OverduePage, error) { return n.Overdue(ctx, r.URL.Query().Get("cursor")) })
+		administered(w, r, func(ctx context.Context) (admin.OverduePage, error) {
+			return n.Overdue(ctx, r.URL.Query().Get("cursor"))
+		})
 	})
 	mux.HandleFunc("POST /disposal", acted("this certifies no disposal", n.Dispose))
 	mux.HandleFunc("POST /notices", func(w http.ResponseWriter, r *http.Request) {
-		administered(w, r, func(ctx context.Context) (NoticePage, error) { return n.Notices(ctx, r.URL.Query().Get("cursor")) })
+		administered(w, r, func(ctx context.Context) (admin.NoticePage, error) {
+			return n.Notices(ctx, r.URL.Query().Get("cursor"))
+		})
 	})
 	mux.HandleFunc("POST /inquiries", func(w http.ResponseWriter, r *http.Request) {
-		administered(w, r, func(ctx context.Context) (InquiryPage, error) { return n.Inquiries(ctx, r.URL.Query().Get("cursor")) })
+		administered(w, r, func(ctx context.Context) (admin.InquiryPage, error) {
+			return n.Inquiries(ctx, r.URL.Query().Get("cursor"))
+		})
 	})
 	mux.HandleFunc("POST /erasures", func(w http.ResponseWriter, r *http.Request) {
 		q := r.URL.Query()
@@ -264,7 +263,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		administered(w, r, func(ctx context.Context) ([]Ordered, error) { return n.Erase(ctx, q.Get("entry"), reason) })
+		administered(w, r, func(ctx context.Context) ([]admin.Ordered, error) { return n.Erase(ctx, q.Get("entry"), reason) })
 	})
 	mux.HandleFunc("POST /systems", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.Systems) })
 	mux.HandleFunc("POST /systems/reload", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.ReloadSystems) })
@@ -273,12 +272,12 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	mux.HandleFunc("POST /catalogue", withoutTimeout(n.PublishCatalogue))
 	mux.HandleFunc("POST /rules", func(w http.ResponseWriter, r *http.Request) { administered(w, r, n.Publish) })
 	mux.HandleFunc("POST /replays", func(w http.ResponseWriter, r *http.Request) {
-		var req ReplayRequest
+		var req admin.ReplayRequest
 		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4*rule.MaxBundle)).Decode(&req); err != nil {
 			http.Error(w, "not a request for a replay: "+err.Error(), http.StatusBadRequest)
 			return
 		}
-		administered(w, r, func(ctx context.Context) (Replayed, error) { return n.Replay(ctx, req) })
+		administered(w, r, func(ctx context.Context) (admin.Replayed, error) { return n.Replay(ctx, req) })
 	})
 	server := n.serve("admin", mux)
 	server.BaseContext = func(net.Listener) context.Context { return ctx } // nobody's backup keeps the node from stopping
@@ -317,7 +316,7 @@ func acted[In, Out any](not string, do func(context.Context, In) (Out, error)) h
 
 // administered answers the administrator with what do returns.
 func administered[T any](w http.ResponseWriter, r *http.Request, do func(context.Context) (T, error)) {
-	ctx, cancel := context.WithTimeout(r.Context(), administerWithin)
+	ctx, cancel := context.WithTimeout(r.Context(), admin.Timeout)
 	defer cancel()
 	done, err := do(ctx)
 	if err != nil {
