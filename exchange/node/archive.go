@@ -2,7 +2,6 @@ package node
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,45 +23,6 @@ import (
 	"xinqiao/policy/profile"
 )
 
-// Retention says how long a node keeps entries itself. What is older may be left to an archive
-// (Node.Prune). It is never less than the law allows, whatever stands here. Facts, with the certificates among
-// them, and accesses whose detail is here are kept longer than that.
-type Retention struct {
-	// Records are accesses and what was done with the data: how a department has used it.
-	Records int `yaml:"records_years,omitempty"`
-	// Logs are searches by people, and the ledger's own clock.
-	Logs int `yaml:"logs_months,omitempty"`
-	// Files are those of licences which were replaced or revoked, or have expired; 30 days when
-	// left out.
-	Files int `yaml:"files_days,omitempty"`
-}
-
-func (r Retention) check() error {
-	if r.Records < 0 || r.Logs < 0 || r.Files < 0 {
-		return errors.New("retention: a time cannot be negative")
-	}
-	return nil
-}
-
-// files returns how long the file of a licence outlives it.
-func (r Retention) files() time.Duration { return time.Duration(cmp.Or(r.Files, 30)) * 24 * time.Hour }
-
-// records returns until when a record of a time has to be kept.
-func (r Retention) records(law profile.Profile, at time.Time) time.Time {
-	return latest(at.AddDate(r.Records, 0, 0), law.UseKept.From(at))
-}
-
-func (r Retention) logs(law profile.Profile, at time.Time) time.Time {
-	return latest(at.AddDate(0, r.Logs, 0), law.LogKept.From(at))
-}
-
-func latest(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
-}
-
 // keeps reports whether this node goes on keeping a leaf at a time.
 func (n *Node) keeps(law profile.Profile, now time.Time, raw []byte) (bool, error) {
 	leaf, e, err := ledger.DecodeLeaf(raw)
@@ -73,13 +33,13 @@ func (n *Node) keeps(law profile.Profile, now time.Time, raw []byte) (bool, erro
 	case ledger.KindFact, ledger.KindErase: // decisions rest on them, and what people are shown
 		return true, nil
 	case ledger.KindView, ledger.KindClock:
-		return now.Before(n.cfg.Retention.logs(law, leaf.At())), nil
+		return now.Before(n.host.Config.Retention.LogsUntil(law, leaf.At())), nil
 	case ledger.KindAccess:
-		if !now.Before(n.cfg.Retention.records(law, leaf.At())) {
+		if !now.Before(n.host.Config.Retention.RecordsUntil(law, leaf.At())) {
 			return n.broker.Holds(e)
 		}
 	}
-	return now.Before(n.cfg.Retention.records(law, leaf.At())), nil
+	return now.Before(n.host.Config.Retention.RecordsUntil(law, leaf.At())), nil
 }
 
 // Prune lets go of entries whose time of retention is over now, where an archive has them: it is
@@ -91,8 +51,8 @@ func (n *Node) Prune(ctx context.Context, now time.Time) (done []admin.Pruned, e
 	if err != nil {
 		return done, err
 	}
-	for _, sh := range n.store.Shards() {
-		kept, err := n.store.Prune(ctx, sh.Number, func(_ uint64, leaf []byte) (bool, error) { return n.keeps(law, now, leaf) })
+	for _, sh := range n.host.Store.Shards() {
+		kept, err := n.host.Store.Prune(ctx, sh.Number, func(_ uint64, leaf []byte) (bool, error) { return n.keeps(law, now, leaf) })
 		if err != nil {
 			return done, fmt.Errorf("entries %d to %d stay: %w", sh.First, sh.Next-1, err)
 		}
@@ -100,7 +60,7 @@ func (n *Node) Prune(ctx context.Context, now time.Time) (done []admin.Pruned, e
 			p := admin.Pruned{Sealed: sh, Before: sh.Kept}
 			p.Kept = kept
 			done = append(done, p)
-			n.log.Info("entries are left to the archive", "first", sh.First, "next", sh.Next, "kept", kept)
+			n.host.Log.Info("entries are left to the archive", "first", sh.First, "next", sh.Next, "kept", kept)
 		}
 	}
 	return done, nil
@@ -119,8 +79,8 @@ func (a archived) Standing(ctx context.Context) (st archive.Standing, err error)
 	if err != nil {
 		return st, err
 	}
-	st.Sealed, st.Certificates = a.n.store.Shards(), archive.EncodeCertificates(certs)
-	if path := a.n.cfg.CRL; path != "" {
+	st.Sealed, st.Certificates = a.n.host.Store.Shards(), archive.EncodeCertificates(certs)
+	if path := a.n.host.Config.CRL; path != "" {
 		if st.Revoked, err = os.ReadFile(path); err == nil {
 			st.Revoked, err = cert.ToPEM(st.Revoked)
 		}
@@ -128,7 +88,7 @@ func (a archived) Standing(ctx context.Context) (st archive.Standing, err error)
 			return st, err
 		}
 	}
-	_, st.Note, err = a.n.ledger.Checkpoint()
+	_, st.Note, err = a.n.host.Ledger.Checkpoint()
 	return st, err
 }
 
@@ -138,7 +98,7 @@ func (a archived) certificates(ctx context.Context) (certs [][]byte, entries []u
 	if err := a.n.awaitWhole(ctx, "node.Archived"); err != nil {
 		return nil, nil, err
 	}
-	certs = [][]byte{a.n.id.anchors.AuthoritySignDER}
+	certs = [][]byte{a.n.host.ID.Anchors.AuthoritySignDER}
 	for _, kind := range []string{ledger.FactCert.String(), ledger.FactCert.String() + "-withdrawn"} {
 		q := exchange.LedgerQuery{Kind: kind}
 		for more := true; more; more = q.Page.Cursor != "" {
@@ -181,12 +141,12 @@ func distinct(certs [][]byte) (out [][]byte) {
 
 // Shard implements archive.Source.
 func (a archived) Shard(ctx context.Context, number uint64, w io.Writer) error {
-	return a.n.store.CopyShard(ctx, number, w)
+	return a.n.host.Store.CopyShard(ctx, number, w)
 }
 
 // Evidence implements archive.Source. No detail is in it.
 func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) error {
-	all := a.n.store.Shards()
+	all := a.n.host.Store.Shards()
 	if number >= uint64(len(all)) {
 		return fmt.Errorf("there is no shard %d", number)
 	}
@@ -198,7 +158,7 @@ func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) erro
 	entries = slices.DeleteFunc(entries, func(i uint64) bool { return i >= sh.Next })
 	entries = append(entries, sh.Next-1)
 	at, signed := sh.First, map[gm.Digest]bool{}
-	err = ledger.EachFrame(a.n.store, sh.First, sh.Next, func(f ledger.Carried) error {
+	err = ledger.EachFrame(a.n.host.Store, sh.First, sh.Next, func(f ledger.Carried) error {
 		_, body, err := ledger.DecodeFrameRecord(f.Record)
 		if err == nil && !signed[body.Cert] {
 			signed[body.Cert] = true
@@ -211,7 +171,7 @@ func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) erro
 		return err
 	}
 	slices.Sort(entries)
-	sel := verify.Selection{Exporter: a.n.cfg.Department, Created: a.n.clock()}
+	sel := verify.Selection{Exporter: a.n.host.Config.Department, Created: a.n.host.Clock()}
 	for _, at := range slices.Compact(entries) {
 		p, err := access{n: a.n}.Proof(ctx, at)
 		if err != nil {
@@ -229,7 +189,7 @@ func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) erro
 // Hashes implements archive.Source.
 func (a archived) Hashes(ctx context.Context, from, to uint64, w io.Writer) error {
 	out := bufio.NewWriterSize(w, 1<<16)
-	err := a.n.ledger.LeafHashes(from, to, func(h gm.Digest) error {
+	err := a.n.host.Ledger.LeafHashes(from, to, func(h gm.Digest) error {
 		_, err := out.Write(h[:])
 		return errors.Join(err, ctx.Err())
 	})
@@ -242,7 +202,7 @@ func (n *Node) serveFiles(mux *http.ServeMux) {
 	mux.HandleFunc("POST /backup", n.serveBackup)
 	mux.HandleFunc("POST /archive", func(w http.ResponseWriter, r *http.Request) { administered(w, r, archived{n}.Standing) })
 	mux.HandleFunc("POST /prune", func(w http.ResponseWriter, r *http.Request) {
-		n.stream(w, r, func(ctx context.Context, _ io.Writer) (any, error) { return n.Prune(ctx, n.clock()) })
+		n.stream(w, r, func(ctx context.Context, _ io.Writer) (any, error) { return n.Prune(ctx, n.host.Clock()) })
 	})
 	part := func(path string, write func(ctx context.Context, a, b uint64, to io.Writer) error) {
 		mux.HandleFunc("POST /archive/"+path, func(w http.ResponseWriter, r *http.Request) {
@@ -264,31 +224,6 @@ func (n *Node) serveFiles(mux *http.ServeMux) {
 	part("hashes", archived{n}.Hashes)
 }
 
-// archives gives this node what it lacks of the ledger: what other nodes have left to an
-// archive comes from the one that is mounted here.
-type archives struct{ n *Node }
-
-// Leaves implements ledger.Archives.
-func (a archives) Leaves(ctx context.Context, dept exchange.Dept, from, size uint64) (ledger.Stretch, error) {
-	s, err := a.n.client.Leaves(ctx, dept, from, size)
-	if err != nil || s.Until == 0 {
-		return s, err
-	}
-	if s.Until <= from || s.Until > min(size, from+ledger.MaxArchived) {
-		return s, ledger.ErrStretch
-	}
-	kept := a.n.store.Archive()
-	defer kept.Close()
-	err = ledger.EachFrame(kept, from, s.Until, func(f ledger.Carried) error {
-		s.Frames = append(s.Frames, f)
-		return nil
-	})
-	if err != nil {
-		return s, fmt.Errorf("%s has left leaf %d to an archive; name one under archives in the configuration: %w", dept, from, err)
-	}
-	return s, nil
-}
-
 // noArchive tells a caller that an entry is out of reach.
 func noArchive(err error) error {
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeArchived, Op: "node.ledger",
@@ -299,7 +234,7 @@ func noArchive(err error) error {
 func (n *Node) gapAfter(index int64) error {
 	away := n.index.Missing()
 	where := "in an archive, and the node's configuration names none"
-	if dirs := n.cfg.Archives; len(dirs) > 0 {
+	if dirs := n.host.Config.Archives; len(dirs) > 0 {
 		where = "in the archive " + strings.Join(dirs, " or ") + ", which this node could not read when it started"
 	}
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeArchived, Op: "node.Feed",

@@ -5,11 +5,9 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -22,6 +20,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
@@ -116,55 +115,50 @@ func recipient(file []byte) (gm.PublicKey, error) {
 	return who.Key, err
 }
 
-// Backup writes a backup of the running node to w. It takes one moment of the ledger, and
-// a later one of what the broker keeps, as a crash leaves them: the ledger's last
-// entries come from the others then, and everything that belongs to the earlier ones is
-// there. Half a backup, after an error, does not open.
-func (n *Node) Backup(ctx context.Context, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
-	return n.backup(ctx, r, w, n.replica.Place)
-}
-
-// Backup is Node.Backup for the stopped node of a configuration.
-func Backup(ctx context.Context, c Config, r admin.BackupRequest, w io.Writer, o Options) (s admin.Saved, err error) {
-	n := &Node{cfg: c, log: o.Log, clock: o.Clock, crash: func(string) {}, shard: o.ShardLeaves, fatal: make(chan error, 4), cancel: func() {}}
-	if _, err := os.Stat(c.ledgerFile()); err != nil {
+// Backup is WriteBackup for the stopped node of a configuration.
+func Backup(ctx context.Context, c host.Config, r admin.BackupRequest, w io.Writer, o host.Options) (s admin.Saved, err error) {
+	h := host.New(c, o)
+	if _, err := os.Stat(host.LedgerFile(c)); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrNoLedger, err) // and none is made
 	}
-	if err = n.openIdentity(ctx); err == nil {
-		err = n.openStore(ctx)
+	if err = h.OpenIdentity(); err == nil {
+		err = h.OpenStore()
 	}
 	if err == nil {
-		s, err = n.backup(ctx, r, w, func(at uint64) (replica.Place, error) { return replica.PlaceOf(c.raftDir(), at) })
+		s, err = WriteBackup(ctx, h, r, w, func(at uint64) (replica.Place, error) { return replica.PlaceOf(host.RaftDir(c), at) })
 	}
 	if errors.Is(err, store.ErrLocked) || errors.Is(err, replica.ErrLocked) {
 		err = fmt.Errorf("%w: %w", ErrRuns, err)
 	}
-	return s, errors.Join(err, n.Stop(context.WithoutCancel(ctx)))
+	return s, errors.Join(err, h.Close(context.WithoutCancel(ctx)))
 }
 
-func (n *Node) backup(ctx context.Context, r admin.BackupRequest, w io.Writer, place func(uint64) (replica.Place, error)) (s admin.Saved, err error) {
-	at, err := n.backupPosition(ctx)
+// WriteBackup writes a backup to w; place finds a position in the Raft log. It takes one moment of the ledger and a
+// later one of the local records, as a crash leaves them: the last entries then come from other nodes, and every record
+// that belongs to the earlier ones is there. Half a backup, after an error, does not open.
+func WriteBackup(ctx context.Context, h *host.Host, r admin.BackupRequest, w io.Writer, place func(uint64) (replica.Place, error)) (s admin.Saved, err error) {
+	at, err := choosePosition(ctx, h)
 	if err != nil {
 		return s, err
 	}
 	if at.Place, err = place(at.Applied); err != nil {
 		return s, err
 	}
-	genesis, err := os.ReadFile(n.cfg.Genesis)
+	genesis, err := os.ReadFile(h.Config.Genesis)
 	if err != nil {
 		return s, err
 	}
 	// Before the first byte is written: a running node cannot report the cause of a later failure to the client.
-	files, err := listBackupFiles(n.cfg)
+	files, err := listBackupFiles(h.Config)
 	if err != nil {
 		return s, err
 	}
-	creds := n.id.creds.Load() // one for both signatures, though the keys may rotate
-	sealer, seal, err := n.sealBackup(creds, r.To, w)
+	creds := h.ID.Credentials.Load() // one for both signatures, though the keys may rotate
+	sealer, seal, err := sealBackup(h, creds, r.To, w)
 	if err != nil {
 		return s, err
 	}
-	written := n.id.engine.NewHash()
+	written := h.ID.Engine.NewHash()
 	written.Write(seal)
 	p := partWriter{ctx, io.MultiWriter(sealer, written)}
 	if err := p.put(part{Head: &backupHead{Genesis: genesis, Config: r.Config}}, nil); err != nil {
@@ -176,28 +170,28 @@ func (n *Node) backup(ctx context.Context, r admin.BackupRequest, w io.Writer, p
 	if err := p.put(part{Position: &at}, nil); err != nil {
 		return s, err
 	}
-	if err := ledger.EachFrame(n.store, at.First, at.Leaves, func(c ledger.Carried) error { return p.put(part{Frame: &c}, nil) }); err != nil {
+	if err := ledger.EachFrame(h.Store, at.First, at.Leaves, func(c ledger.Carried) error { return p.put(part{Frame: &c}, nil) }); err != nil {
 		return s, err
 	}
-	if err := n.store.Snapshot(func(r store.Record) error { return p.put(part{Kind: r.Kind, Key: r.Key}, r.Value) }); err != nil {
+	if err := h.Store.Snapshot(func(r store.Record) error { return p.put(part{Kind: r.Kind, Key: r.Key}, r.Value) }); err != nil {
 		return s, err
 	}
 	end := backupEnd{}
-	if end.Cosigned, end.Root, err = n.store.Cosigned(); err != nil {
+	if end.Cosigned, end.Root, err = h.Store.Cosigned(); err != nil {
 		return s, err
 	}
 	if err := p.put(part{End: &end}, nil); err != nil {
 		return s, err
 	}
-	sig, err := creds.signKey.Sign(partsDomain, written.Sum(nil))
+	sig, err := creds.SignKey.Sign(partsDomain, written.Sum(nil))
 	if err != nil {
 		return s, fmt.Errorf("sign the backup: %w", err)
 	}
 	if err := p.put(part{Sig: &sig}, nil); err != nil {
 		return s, err
 	}
-	s = admin.Saved{Department: n.cfg.Department, Entries: at.Leaves, Until: time.UnixMilli(at.Time).UTC()}
-	s.Cosigned, _, err = n.store.Checkpoint()
+	s = admin.Saved{Department: h.Config.Department, Entries: at.Leaves, Until: time.UnixMilli(at.Time).UTC()}
+	s.Cosigned, _, err = h.Store.Checkpoint()
 	s.Cosigned = min(s.Cosigned, s.Entries)
 	return s, errors.Join(err, sealer.Close())
 }
@@ -206,19 +200,19 @@ func (n *Node) backup(ctx context.Context, r admin.BackupRequest, w io.Writer, p
 // quorum has cosigned; it takes some 200 ms where anything writes.
 const flushedWithin = 3 * time.Second
 
-// backupPosition chooses the moment: the newest checkpoint has to be covered, or it would
+// choosePosition chooses the moment: the newest checkpoint has to be covered, or it would
 // prove nothing. A node that was killed may have its last leaves in the raft log alone.
-func (n *Node) backupPosition(ctx context.Context) (at backupPosition, err error) {
-	size, note, err := n.store.Checkpoint()
+func choosePosition(ctx context.Context, h *host.Host) (at backupPosition, err error) {
+	size, note, err := h.Store.Checkpoint()
 	if err != nil {
 		return at, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, flushedWithin)
 	defer cancel()
-	p, err := n.store.Position()
-	for err == nil && p.Leaves < size && n.ledger != nil && ctx.Err() == nil {
-		sleep(ctx, 10*time.Millisecond)
-		p, err = n.store.Position()
+	p, err := h.Store.Position()
+	for err == nil && p.Leaves < size && h.Ledger != nil && ctx.Err() == nil {
+		host.Sleep(ctx, 10*time.Millisecond)
+		p, err = h.Store.Position()
 	}
 	if err == nil && p.Leaves == 0 {
 		err = ErrNoLedger
@@ -226,8 +220,8 @@ func (n *Node) backupPosition(ctx context.Context) (at backupPosition, err error
 	if err != nil {
 		return at, err
 	}
-	at = backupPosition{First: min(n.firstWhole(), p.Leaves), Applied: p.Applied, Leaves: p.Leaves, Time: p.Time, Witnessed: p.Witnessed, Checkpoint: note}
-	return at, n.store.Records(ledger.TableDisputed, func(key, _ []byte) error {
+	at = backupPosition{First: min(firstWhole(h), p.Leaves), Applied: p.Applied, Leaves: p.Leaves, Time: p.Time, Witnessed: p.Witnessed, Checkpoint: note}
+	return at, h.Store.Records(ledger.TableDisputed, func(key, _ []byte) error {
 		at.Disputed = append(at.Disputed, gm.Digest(key))
 		return nil
 	})
@@ -235,8 +229,8 @@ func (n *Node) backupPosition(ctx context.Context) (at backupPosition, err error
 
 // firstWhole returns the leaf from which on this node has left nothing to an archive. A backup
 // begins there: a restore takes from the archive what comes before.
-func (n *Node) firstWhole() (first uint64) {
-	for _, sh := range n.store.Shards() {
+func firstWhole(h *host.Host) (first uint64) {
+	for _, sh := range h.Store.Shards() {
 		if sh.Kept < sh.Next-sh.First {
 			first = sh.Next
 		}
@@ -246,8 +240,8 @@ func (n *Node) firstWhole() (first uint64) {
 
 // sealBackup begins a backup: what is written to the result comes out of w encrypted,
 // behind the signed body of the seal.
-func (n *Node) sealBackup(creds *credentials, to [][]byte, w io.Writer) (parts *envelope.Writer, body []byte, err error) {
-	engine := n.id.engine
+func sealBackup(h *host.Host, creds *host.Credentials, to [][]byte, w io.Writer) (parts *envelope.Writer, body []byte, err error) {
+	engine := h.ID.Engine
 	var recipients []envelope.Recipient
 	for i, file := range to {
 		key, err := recipient(file)
@@ -257,7 +251,7 @@ func (n *Node) sealBackup(creds *credentials, to [][]byte, w io.Writer) (parts *
 		recipients = append(recipients, envelope.Recipient{ID: envelope.KeyID(engine, key), Key: key})
 	}
 	if len(to) == 0 {
-		recipients = []envelope.Recipient{{ID: envelope.KeyID(engine, creds.enc.Key), Key: creds.enc.Key}}
+		recipients = []envelope.Recipient{{ID: envelope.KeyID(engine, creds.Enc.Key), Key: creds.Enc.Key}}
 	}
 	s, err := envelope.NewSealer(engine, rand.Reader, recipients...)
 	if err != nil {
@@ -268,9 +262,9 @@ func (n *Node) sealBackup(creds *credentials, to [][]byte, w io.Writer) (parts *
 	if parts, err = s.NewWriter(out, []byte(backupDomain)); err != nil {
 		return nil, nil, err
 	}
-	seal := backupSeal{Body: canon.MustMarshal(sealed{Suite: gm.Suite, Origin: n.id.anchors.Origin, Dept: n.cfg.Department,
-		At: n.clock().UnixMilli(), Cert: creds.pair.Sign, Begins: begins.Bytes()})}
-	if seal.Sig, err = creds.signKey.Sign(backupDomain, seal.Body); err != nil {
+	seal := backupSeal{Body: canon.MustMarshal(sealed{Suite: gm.Suite, Origin: h.ID.Anchors.Origin, Dept: h.Config.Department,
+		At: h.Clock().UnixMilli(), Cert: creds.Pair.Sign, Begins: begins.Bytes()})}
+	if seal.Sig, err = creds.SignKey.Sign(backupDomain, seal.Body); err != nil {
 		return nil, nil, fmt.Errorf("sign the backup: %w", err)
 	}
 	out.Writer = w
@@ -347,10 +341,10 @@ type keptFile struct {
 
 // keptFiles lists what a backup has beside the ledger. The passphrase is not among them:
 // a backup that somebody opens does not open the keyring in it.
-func (c Config) keptFiles() []keptFile {
+func keptFiles(c host.Config) []keptFile {
 	list := []keptFile{{"genesis", c.Genesis, false}, {"sign_cert", c.SignCert, false}, {"enc_cert", c.EncCert, false}, {"crl", c.CRL, false},
 		{"web.cert", c.Web.Cert, false}, {"web.key", c.Web.Key, false}, {"catalogue", c.Catalogue, false}, {"rules", c.Rules, true}, {"vault", c.Vault, true}}
-	if _, agent := agentSocket(c.Keyring); !agent {
+	if _, agent := host.AgentSocket(c.Keyring); !agent {
 		list = append(list, keptFile{"keyring", c.Keyring, false})
 	}
 	for name, own := range c.Sources {
@@ -389,15 +383,3 @@ func numbered(key string, files []string) (list []keptFile) {
 
 // forksName is what the evidence in the data directory is called in a backup.
 const forksName = "forks"
-
-func (c Config) forksDir() string { return filepath.Join(c.Data, "forks") }
-
-// serveBackup streams a backup to the administrator.
-func (n *Node) serveBackup(w http.ResponseWriter, r *http.Request) {
-	var req admin.BackupRequest
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxPart)).Decode(&req); err != nil {
-		http.Error(w, "not a request for a backup: "+err.Error(), http.StatusBadRequest)
-		return
-	}
-	n.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) { return n.Backup(ctx, req, to) })
-}

@@ -7,15 +7,17 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"xinqiao/exchange/node/internal/host"
 )
 
 // asNow returns the configuration with the optional files that its file names by now. That file goes into the
 // backup, and a restored node needs everything that it names.
-func (c Config) asNow() (Config, error) {
-	if c.file == "" {
+func asNow(c host.Config) (host.Config, error) {
+	if host.ConfigFile(c) == "" {
 		return c, nil
 	}
-	now, err := Load(c.file)
+	now, err := host.Load(host.ConfigFile(c))
 	c.Systems, c.Operators, c.Notices, c.Sources = now.Systems, now.Operators, now.Notices, now.Sources
 	c.CRL, c.PersonCRL, c.PersonCRLFrom = now.CRL, now.PersonCRL, now.PersonCRLFrom
 	return c, err
@@ -23,12 +25,12 @@ func (c Config) asNow() (Config, error) {
 
 // listBackupFiles returns the files of a backup, with directories expanded. Its error names every file that is
 // missing or unreadable.
-func listBackupFiles(c Config) (files []keptFile, err error) {
-	if c, err = c.asNow(); err != nil {
+func listBackupFiles(c host.Config) (files []keptFile, err error) {
+	if c, err = asNow(c); err != nil {
 		return nil, err
 	}
 	var problems []string
-	for _, f := range append(c.keptFiles(), keptFile{forksName, c.forksDir(), true}) {
+	for _, f := range append(keptFiles(c), keptFile{forksName, host.ForksDir(c), true}) {
 		found, err := f.expand()
 		if optional := f.name == forksName && errors.Is(err, fs.ErrNotExist); err != nil && !optional {
 			problems = append(problems, fmt.Sprintf("%s: %v", f.name, err))

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
 
@@ -70,9 +71,9 @@ func TestBackupPartsAreSigned(t *testing.T) {
 // configuration names.
 func TestBackupHasOperatorsKeys(t *testing.T) {
 	t.Parallel()
-	c := Config{Operators: []Operator{{ID: "zj/0417", Role: "case_handler", Key: "a.pem"}, {ID: "zj-0502", Role: "reviewer"}}}
+	c := host.Config{Operators: []host.Operator{{ID: "zj/0417", Role: "case_handler", Key: "a.pem"}, {ID: "zj-0502", Role: "reviewer"}}}
 	var got []keptFile
-	for _, f := range c.keptFiles() {
+	for _, f := range keptFiles(c) {
 		if strings.HasPrefix(f.name, "operators.") {
 			got = append(got, f)
 		}
@@ -92,26 +93,26 @@ func TestBackupHasWhatIsNamed(t *testing.T) {
 	}
 	text = regexp.MustCompile(`(?m)^# ((crl|person_crl): )`).ReplaceAll(text, []byte("$1"))
 	dir := t.TempDir()
-	started, err := readConfig(filepath.Join(dir, "node.yaml"), text)
+	started, err := host.ParseConfig(filepath.Join(dir, "node.yaml"), text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	text = regexp.MustCompile(`(?m)^  # (- name: |  \w+: )`).ReplaceAll(text, []byte("  $1"))
-	if err := os.WriteFile(started.file, bytes.Replace(text, []byte("# notices: "), []byte("notices: "), 1), 0o600); err != nil {
+	if err := os.WriteFile(host.ConfigFile(started), bytes.Replace(text, []byte("# notices: "), []byte("notices: "), 1), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	now, err := Load(started.file)
+	now, err := host.Load(host.ConfigFile(started))
 	if err != nil || len(now.Systems) <= len(started.Systems) || len(now.Notices) == 0 {
 		t.Fatalf("the example has changed: %+v, %v", now, err)
 	}
-	current, err := started.asNow()
+	current, err := asNow(started)
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept := current.keptFiles()
+	kept := keptFiles(current)
 	for _, path := range regexp.MustCompile(regexp.QuoteMeta(dir)+`/[\w./-]+`).FindAllString(fmt.Sprint(now), -1) {
 		has := slices.ContainsFunc(kept, func(f keptFile) bool { return f.path == path })
-		if want := path != now.PassphraseFile && path != now.file; has != want {
+		if want := path != now.PassphraseFile && path != host.ConfigFile(now); has != want {
 			t.Errorf("%s is among the files of a backup: %t", path, has)
 		}
 	}
@@ -131,11 +132,11 @@ func TestBackupOfLongFiles(t *testing.T) {
 	}
 	var out bytes.Buffer
 	p := partWriter{t.Context(), &out}
-	files, err := listBackupFiles(Config{Vault: vault, Data: t.TempDir()})
+	files, err := listBackupFiles(host.Config{Vault: vault, Data: t.TempDir()})
 	if err := errors.Join(err, p.putFiles(files), p.put(part{End: &backupEnd{}}, nil)); err != nil {
 		t.Fatal(err)
 	}
-	s := restoring{n: &Node{cfg: Config{Vault: back}}, in: &backupReader{from: &out}}
+	s := restoring{host: host.New(host.Config{Vault: back}, host.Options{}), in: &backupReader{from: &out}}
 	if err := s.files(); err != nil {
 		t.Fatal(err)
 	}
@@ -148,7 +149,7 @@ func TestBackupOfLongFiles(t *testing.T) {
 
 func TestListBackupFiles(t *testing.T) {
 	t.Parallel()
-	c := Config{Rules: t.TempDir(), Data: t.TempDir(),
+	c := host.Config{Rules: t.TempDir(), Data: t.TempDir(),
 		Sources: map[string]source.Config{"register": {Tables: &source.Tables{Dir: t.TempDir()}}}}
 	target, link := filepath.Join(t.TempDir(), "rule"), filepath.Join(c.Rules, "linked.yaml")
 	if err := os.Symlink(target, link); err != nil {
@@ -164,7 +165,7 @@ func TestListBackupFiles(t *testing.T) {
 		t.Errorf("a linked rule and a table source: %v, %v", got, err)
 	}
 	gone := filepath.Join(c.Data, "gone")
-	c.Rules, c.Vault, c.Notices, c.Operators = gone, gone, []string{gone}, []Operator{{ID: "op-1", Key: gone}}
+	c.Rules, c.Vault, c.Notices, c.Operators = gone, gone, []string{gone}, []host.Operator{{ID: "op-1", Key: gone}}
 	_, err := listBackupFiles(c)
 	for _, name := range []string{"rules:", "vault:", "notices.0", "operators.op-1"} {
 		if err == nil || !strings.Contains(err.Error(), name) {

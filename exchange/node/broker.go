@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
@@ -20,47 +21,48 @@ import (
 
 // openBroker opens what the broker works with, and then the broker.
 func (n *Node) openBroker(ctx context.Context) error {
-	items, drafts, err := governance.ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
+	n.metrics, n.index = newMetrics(n), newIndex(n.host.ID.Engine)
+	items, drafts, err := governance.ReadCatalogue(n.host.Config.Catalogue, n.host.Config.Department)
 	if err != nil {
 		return err
 	}
-	n.sources.configs, n.sources.inForce = sourceConfigs(n.cfg), items
+	n.sources.configs, n.sources.inForce = sourceConfigs(n.host.Config), items
 	opened, err := n.openSources(ctx, slices.Concat(items, drafts))
 	if err != nil {
 		return err
 	}
 	n.sources.use(opened)
-	n.push("sources", func(context.Context) error { return n.sources.use(nil) })
-	key, id, err := n.id.authorityEnc(n.clock())
+	n.host.OnClose("sources", func(context.Context) error { return n.sources.use(nil) })
+	key, id, err := n.host.ID.AuthorityKey(n.host.Clock())
 	if err != nil {
 		return err
 	}
 	if err := n.openRoster(); err != nil {
-		n.log.Warn("nobody can ask", "err", err)
+		n.host.Log.Warn("nobody can ask", "err", err)
 	}
-	stage, err := source.OpenVault(n.cfg.Vault, n.id.keys, n.id.engine)
+	stage, err := source.OpenVault(n.host.Config.Vault, n.host.ID.Keys, n.host.ID.Engine)
 	if err != nil {
 		return err
 	}
-	n.people, err = openPersonLists(n.cfg.PersonCRL, n.log, n.clock)
-	if err != nil && (len(n.cfg.PersonCRLFrom) == 0 || !errors.Is(err, os.ErrNotExist)) {
+	n.people, err = host.OpenPersonLists(n.host.Config.PersonCRL, n.host.Log, n.host.Clock)
+	if err != nil && (len(n.host.Config.PersonCRLFrom) == 0 || !errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("person_crl: %w", err)
 	}
-	told, err := readNotices(n.id.engine, n.cfg.Notices)
+	told, err := readNotices(n.host.ID.Engine, n.host.Config.Notices)
 	if err != nil {
 		return err
 	}
-	n.broker = broker.New(broker.Config{Self: n.cfg.Department, Population: n.cfg.Population, Engine: n.id.engine, Ledger: n.ledger,
-		Keys: n.id.keys, Signers: n.id.own.signer, Openers: n.id.own.all,
-		Authority: envelope.Recipient{ID: id, Key: key}, SigningCert: n.id.signing, SealingCert: n.id.sealing, PersonRevoked: n.people.revoked,
-		Source: &n.sources, Vault: &n.sources, Stage: stage, Peer: n.client, Store: records{n.store}, Roster: n.tickets, Contact: n.cfg.Contact, Notices: told, CallBacks: n.cfg.callBacks(), Clock: n.clock, Log: n.log,
-		Observe: n.metrics.observeExchange, Crash: n.crash,
+	n.broker = broker.New(broker.Config{Self: n.host.Config.Department, Population: n.host.Config.Population, Engine: n.host.ID.Engine, Ledger: n.host.Ledger,
+		Keys: n.host.ID.Keys, Signers: n.host.ID.Own.Signer, Openers: n.host.ID.Own.Openers,
+		Authority: envelope.Recipient{ID: id, Key: key}, SigningCert: n.host.ID.SigningKey, SealingCert: n.host.ID.SealingKey, PersonRevoked: n.people.Check,
+		Source: &n.sources, Vault: &n.sources, Stage: stage, Peer: n.host.Peers, Store: records{n.host.Store}, Roster: n.tickets, Contact: n.host.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(n.host.Config), Clock: n.host.Clock, Log: n.host.Log,
+		Observe: n.metrics.observeExchange, Crash: n.host.Crash,
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
 			n.index.Open(author, entry.String(), index.Detail{Subject: d.Subject.ID, Item: d.Item, Views: d.Views, Purpose: d.Purpose,
 				Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons})
 		},
 		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.index.Forget(author, entry.String()) }, Answers: n.answersAbout,
-		MayAsk: n.mayAsk, CatchUp: n.levelWithLeader, KeepFiles: n.cfg.Retention.files(), LogsKept: n.cfg.Retention.logs})
+		MayAsk: n.mayAsk, CatchUp: n.levelWithLeader, KeepFiles: n.host.Config.Retention.FilesKept(), LogsKept: n.host.Config.Retention.LogsUntil})
 	return nil
 }
 

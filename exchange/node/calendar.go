@@ -29,5 +29,5 @@ func (n *Node) calendarEnds() time.Time {
 	if err != nil {
 		days = calendar.Shipped() // that the ledger cannot be read, other metrics say
 	}
-	return days.KnownUntil(n.clock())
+	return days.KnownUntil(n.host.Clock())
 }

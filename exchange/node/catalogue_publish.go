@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 )
 
@@ -27,7 +27,7 @@ func (n *Node) PublishCatalogue(ctx context.Context) (admin.CatalogueChange, err
 	if !n.published.Load() {
 		return admin.CatalogueChange{}, errors.New("the node is still putting on the ledger what it started with; try again in a moment")
 	}
-	items, drafts, err := governance.ReadCatalogue(n.cfg.Catalogue, n.cfg.Department)
+	items, drafts, err := governance.ReadCatalogue(n.host.Config.Catalogue, n.host.Config.Department)
 	if err != nil {
 		return admin.CatalogueChange{}, err
 	}
@@ -47,7 +47,7 @@ func (n *Node) PublishCatalogue(ctx context.Context) (admin.CatalogueChange, err
 		return admin.CatalogueChange{}, err
 	}
 	if err := n.sources.use(opened); err != nil {
-		n.log.Warn("a source did not close", "err", err)
+		n.host.Log.Warn("a source did not close", "err", err)
 	}
 	n.sources.inForce = items
 	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
@@ -55,17 +55,14 @@ func (n *Node) PublishCatalogue(ctx context.Context) (admin.CatalogueChange, err
 	if err := n.publishItems(ctx, items); err != nil {
 		return admin.CatalogueChange{}, fmt.Errorf("the ledger does not have all of it yet, publish it again: %w", err)
 	}
-	n.log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
-	return change, os.RemoveAll(n.cfg.oldCataloguePath())
+	n.host.Log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
+	return change, os.RemoveAll(host.RestoredCatalogueMarker(n.host.Config))
 }
-
-// oldCataloguePath marks a restored node, until its catalogue's file is known to be the one that is meant.
-func (c Config) oldCataloguePath() string { return filepath.Join(c.Data, "catalogue-restored") }
 
 // publishAtStart is publishItems, unless the file may be from a backup: it would offer again what was
 // taken out or narrowed since.
 func (n *Node) publishAtStart(ctx context.Context, items []exchange.CatalogueItem) error {
-	if _, err := os.Stat(n.cfg.oldCataloguePath()); errors.Is(err, os.ErrNotExist) {
+	if _, err := os.Stat(host.RestoredCatalogueMarker(n.host.Config)); errors.Is(err, os.ErrNotExist) {
 		return n.publishItems(ctx, items)
 	}
 	if err := n.levelWithLeader(ctx); err != nil {
@@ -76,10 +73,10 @@ func (n *Node) publishAtStart(ctx context.Context, items []exchange.CatalogueIte
 		return err
 	}
 	if c, err := CompareCatalogues(slices.Concat(parts...), items); err != nil || len(c.Added)+len(c.Changed)+len(c.Removed) > 0 {
-		n.log.Warn("the catalogue on the ledger stays in force, and the file of this restored node differs: bring it up to date, then xinqiao catalogue publish")
+		n.host.Log.Warn("the catalogue on the ledger stays in force, and the file of this restored node differs: bring it up to date, then xinqiao catalogue publish")
 		return nil
 	}
-	return os.Remove(n.cfg.oldCataloguePath())
+	return os.Remove(host.RestoredCatalogueMarker(n.host.Config))
 }
 
 // CompareCatalogues tells what is new, and refuses another content under an old version:
@@ -120,10 +117,10 @@ func sameItem(a, b exchange.CatalogueItem) bool {
 // catalogueParts returns this department's items as they stand on the ledger, part by part.
 func (n *Node) catalogueParts(ctx context.Context) ([][]exchange.CatalogueItem, error) {
 	var contents [][]byte
-	err := n.ledger.Read(ctx, func(v *ledger.View) error {
+	err := n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		contents = nil
 		for i := range ledger.MaxCatalogueParts {
-			f := v.Fact(ledger.FactCatalogue, ledger.CatalogueKey(n.cfg.Department, i))
+			f := v.Fact(ledger.FactCatalogue, ledger.CatalogueKey(n.host.Config.Department, i))
 			if f == nil {
 				break
 			}
@@ -155,7 +152,7 @@ func (n *Node) publishItems(ctx context.Context, items []exchange.CatalogueItem)
 	if err != nil {
 		return err
 	}
-	first, then, err := catalogueFacts(n.cfg.Department, parts, items)
+	first, then, err := catalogueFacts(n.host.Config.Department, parts, items)
 	if err != nil {
 		return err
 	}

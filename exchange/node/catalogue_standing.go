@@ -40,7 +40,7 @@ func (n *Node) catalogueStanding(ctx context.Context) (governance.Standing, erro
 		}
 		s.Catalogue.Items = append(s.Catalogue.Items, e)
 	}
-	err = n.ledger.Read(ctx, func(v *ledger.View) error {
+	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		s.Catalogue.Reviews = nil
 		for _, m := range s.Members {
 			r := governance.StandingReviews{Department: m.Department}
@@ -65,7 +65,7 @@ func (n *Node) catalogueReviews(ctx context.Context) (list []grounds.Listed, due
 	list, err = n.broker.Listed(ctx)
 	return list, func(l grounds.Listed) (calendar.Deadline, int) {
 		by := catalogue.Due(l.At, base.Law, days)
-		return by, days.Late(by, n.clock())
+		return by, days.Late(by, n.host.Clock())
 	}, err
 }
 
@@ -75,7 +75,7 @@ func (n *Node) countReviews(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.unseen.count(n.cfg.Department, unreviewed(list, func(l grounds.Listed) bool {
+	n.unseen.count(n.host.Config.Department, unreviewed(list, func(l grounds.Listed) bool {
 		_, late := due(l)
 		return late > 0
 	}))

@@ -1,12 +1,14 @@
 package node
 
 import (
+	"context"
 	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 )
 
@@ -184,6 +186,30 @@ type StandingStep = governance.StandingStep
 // Vote is [governance.Vote].
 type Vote = governance.Vote
 
+// Config is [host.Config].
+type Config = host.Config
+
+// ListSource is [host.ListSource].
+type ListSource = host.ListSource
+
+// Listen is [host.Listen].
+type Listen = host.Listen
+
+// Operator is [host.Operator].
+type Operator = host.Operator
+
+// Options is [host.Options].
+type Options = host.Options
+
+// Retention is [host.Retention].
+type Retention = host.Retention
+
+// System is [host.System].
+type System = host.System
+
+// Web is [host.Web].
+type Web = host.Web
+
 // Constants that other packages define and document.
 const (
 	AdminSocket    = admin.SocketName
@@ -196,6 +222,7 @@ const (
 	Replicates     = governance.Replicates
 	Unsigned       = governance.Unsigned
 	Votes          = governance.Votes
+	DefaultRate    = host.DefaultRate
 )
 
 // Errors that other packages define and document.
@@ -209,6 +236,10 @@ var (
 	ErrSignedAlready = governance.ErrSignedAlready
 	ErrTickets       = governance.ErrTickets
 	ErrUnproven      = governance.ErrUnproven
+	ErrForeignData   = host.ErrForeignData
+	ErrHalfRestored  = host.ErrHalfRestored
+	ErrNotInForce    = host.ErrNotInForce
+	ErrRevoked       = host.ErrRevoked
 )
 
 // ReadAdministrators calls [governance.ReadAdministrators].
@@ -224,6 +255,11 @@ func ReadApplication(e gm.Engine, content []byte) (a Application, err error) {
 // ReadCatalogue calls [governance.ReadCatalogue].
 func ReadCatalogue(path string, dept exchange.Dept) (published, drafts []exchange.CatalogueItem, err error) {
 	return governance.ReadCatalogue(path, dept)
+}
+
+// Load calls [host.Load].
+func Load(path string) (Config, error) {
+	return host.Load(path)
 }
 
 // Forged calls [governance.Forged].
@@ -261,6 +297,16 @@ func ReadDraft(dir string) (r ReplayRequest, err error) {
 	return admin.ReadDraft(dir)
 }
 
+// NextRoster calls [host.NextRoster].
+func NextRoster(e gm.Engine, c Config, s Standing, now, until time.Time) (*RosterSigning, error) {
+	return host.NextRoster(e, c, s, now, until)
+}
+
+// ReadRuleBook calls [host.ReadRuleBook].
+func ReadRuleBook(c Config, dir string, s Standing) (book RuleBook, err error) {
+	return host.ReadRuleBook(c, dir, s)
+}
+
 // FoundingStanding calls [governance.FoundingStanding].
 func FoundingStanding(path string) (Standing, error) {
 	return governance.FoundingStanding(path)
@@ -274,4 +320,9 @@ func ReadShareRequest(path string, asking exchange.Dept) (*CharterGrant, error) 
 // Signings calls [governance.Signings].
 func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, until time.Time) (list []Signing, err error) {
 	return governance.Signings(e, dept, dir, s, now, until)
+}
+
+// Renew calls [host.Host.Renew].
+func (n *Node) Renew(ctx context.Context, forget bool) (Renewed, error) {
+	return n.host.Renew(ctx, forget)
 }

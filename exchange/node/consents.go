@@ -14,7 +14,7 @@ import (
 
 // consentAnswers lists them, oldest first.
 func (n *Node) consentAnswers(ctx context.Context) (list []governance.ConsentAnswer, err error) {
-	err = n.ledger.Read(ctx, func(v *ledger.View) error {
+	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		list = nil
 		for _, f := range v.All(ledger.FactConfirmation) {
 			a := governance.ConsentAnswer{Consent: f.Key, Grantee: f.Grantee, Holder: f.Provider, Said: grounds.Heard(v, f.Key), At: f.Time, Index: f.Version - 1}
@@ -35,7 +35,7 @@ func (n *Node) Inquiries(ctx context.Context, cursor string) (page admin.Inquiry
 	list, next, err := n.inquiries(ctx, exchange.Page{Cursor: cursor})
 	for _, q := range list {
 		page.Inquiries = append(page.Inquiries, admin.InquiryInfo{Consent: q.ID, Requester: q.Requester, Assurance: q.Assurance, Given: q.Given, AskBy: q.AskBy,
-			Late: !n.clock().Before(q.AskBy)})
+			Late: !n.host.Clock().Before(q.AskBy)})
 	}
 	page.Next = next
 	return page, err

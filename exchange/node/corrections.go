@@ -48,7 +48,7 @@ func (c corrections) Correction(ctx context.Context, id string) (exchange.Correc
 // answersAbout lists the entries by which this department has answered about a subject's
 // item. The search index knows them once it has read as far as upTo.
 func (n *Node) answersAbout(s exchange.Subject, item exchange.Item, upTo ledger.ID) (ids []ledger.ID, err error) {
-	if row, ok := n.index.Lookup(n.cfg.Department, upTo.String()); !ok || row.Index >= n.indexed.Load() || !n.current.Load() {
+	if row, ok := n.index.Lookup(n.host.Config.Department, upTo.String()); !ok || row.Index >= n.indexed.Load() || !n.current.Load() {
 		return nil, notCurrent("node.answersAbout")
 	}
 	q := exchange.LedgerQuery{Subject: s.ID, Item: item, Kind: ledger.KindAccess.String(), Outcome: exchange.Allowed}
@@ -58,7 +58,7 @@ func (n *Node) answersAbout(s exchange.Subject, item exchange.Item, upTo ledger.
 			return nil, err
 		}
 		for _, row := range rows {
-			if row.Author != n.cfg.Department {
+			if row.Author != n.host.Config.Department {
 				continue // it asked, and another department holds its own
 			}
 			id, err := ledger.ParseID(row.Entry)
@@ -83,7 +83,7 @@ func (n *Node) countCorrections(ctx context.Context) error {
 			late = append(late, c.Holder)
 		}
 	}
-	n.unmended.count(n.cfg.Department, late)
+	n.unmended.count(n.host.Config.Department, late)
 	return nil
 }
 

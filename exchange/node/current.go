@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/host"
 )
 
 // becomeCurrent returns once this node has verified what the newest checkpoint of the
@@ -19,22 +20,22 @@ func (n *Node) becomeCurrent(ctx context.Context) {
 			n.current.Store(true)
 			return
 		}
-		n.log.Debug("this node does not know yet what it has missed", "err", err)
-		sleep(ctx, 200*time.Millisecond)
+		n.host.Log.Debug("this node does not know yet what it has missed", "err", err)
+		host.Sleep(ctx, 200*time.Millisecond)
 	}
 }
 
 func (n *Node) hearLeader(ctx context.Context) error {
 	if n.replica.IsLeader() { // it leads only with all that was committed before
-		return n.ledger.AwaitVerified(ctx, n.ledger.Size())
+		return n.host.Ledger.AwaitVerified(ctx, n.host.Ledger.Size())
 	}
 	leader, err := n.otherLeader()
 	if err != nil {
 		return err
 	}
-	asking, cancel := context.WithTimeout(ctx, recallWithin)
+	asking, cancel := context.WithTimeout(ctx, host.PeerTimeout)
 	defer cancel()
-	notes, err := n.client.Notes(asking, leader)
+	notes, err := n.host.Peers.Notes(asking, leader)
 	for _, note := range notes { // none where too few members run to have ever cosigned one
 		err = errors.Join(err, witness{n}.Accept(ctx, note))
 	}
@@ -52,12 +53,12 @@ func (n *Node) levelWithLeader(ctx context.Context) error {
 	for {
 		size, err := n.leadersSize(ctx)
 		if err == nil {
-			err = n.ledger.AwaitVerified(ctx, size)
+			err = n.host.Ledger.AwaitVerified(ctx, size)
 		}
 		if err == nil {
 			return nil
 		}
-		if sleep(ctx, 100*time.Millisecond); ctx.Err() != nil {
+		if host.Sleep(ctx, 100*time.Millisecond); ctx.Err() != nil {
 			return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.CatchUp", Err: err,
 				Msg: "this node is cut off or behind, and does not know what was withdrawn meanwhile", Hint: "try again in a moment; it needs to reach the other departments' nodes"}
 		}
@@ -66,13 +67,13 @@ func (n *Node) levelWithLeader(ctx context.Context) error {
 
 func (n *Node) leadersSize(ctx context.Context) (uint64, error) {
 	if n.replica.IsLeader() {
-		return n.ledger.Size(), nil
+		return n.host.Ledger.Size(), nil
 	}
 	leader, err := n.otherLeader()
 	if err != nil {
 		return 0, err
 	}
-	s, err := n.client.Status(ctx, leader)
+	s, err := n.host.Peers.Status(ctx, leader)
 	if err == nil && (s.Leader != leader || s.Halted) {
 		err = fmt.Errorf("%s leads no longer", leader)
 	}
@@ -82,7 +83,7 @@ func (n *Node) leadersSize(ctx context.Context) (uint64, error) {
 // otherLeader returns who leads, to a node that does not.
 func (n *Node) otherLeader() (exchange.Dept, error) {
 	leader := n.replica.Leader()
-	if leader == "" || leader == n.cfg.Department {
+	if leader == "" || leader == n.host.Config.Department {
 		return "", errors.New("nobody leads")
 	}
 	return leader, nil

@@ -26,7 +26,7 @@ func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d ad
 	if !n.current.Load() {
 		return d, notCurrent("node.Disclose")
 	}
-	d = admin.Disclosed{Department: n.cfg.Department, Next: n.ledger.Size()}
+	d = admin.Disclosed{Department: n.host.Config.Department, Next: n.host.Ledger.Size()}
 	d.First = uint64(sort.Search(int(d.Next), func(i int) bool {
 		leaf, _, readErr := n.leaf(uint64(i))
 		if readErr != nil {
@@ -53,19 +53,19 @@ func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d ad
 	if err != nil {
 		return d, err
 	}
-	h.Signer = n.id.engine.Sum(sel.Certificates[0].DER)
+	h.Signer = n.host.ID.Engine.Sum(sel.Certificates[0].DER)
 	for _, c := range sel.Certificates {
 		h.Certificates = append(h.Certificates, c.DER)
 	}
-	to, id, err := n.id.authorityEnc(n.clock())
+	to, id, err := n.host.ID.AuthorityKey(n.host.Clock())
 	if err != nil {
 		return d, err
 	}
-	sealer, err := envelope.NewSealer(n.id.engine, rand.Reader, envelope.Recipient{ID: id, Key: to})
+	sealer, err := envelope.NewSealer(n.host.ID.Engine, rand.Reader, envelope.Recipient{ID: id, Key: to})
 	if err != nil {
 		return d, err
 	}
-	out, err := audit.NewWriter(n.id.engine, w, h)
+	out, err := audit.NewWriter(n.host.ID.Engine, w, h)
 	if err == nil {
 		err = n.eachDetail(ctx, &d, sealer, out.Put)
 	}
@@ -79,15 +79,15 @@ func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d ad
 func (n *Node) disclosureHead(ctx context.Context, first uint64) (size uint64, h audit.Head, err error) {
 	wait, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	if err := n.ledger.AwaitCheckpoint(wait, n.ledger.Size()); err != nil {
+	if err := n.host.Ledger.AwaitCheckpoint(wait, n.host.Ledger.Size()); err != nil {
 		return 0, h, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Disclose", Err: err,
 			Msg: "no quorum of departments has cosigned the ledger of now, so nothing was disclosed", Hint: "try again when the other departments' nodes can be reached"}
 	}
-	h = audit.Head{Dept: n.cfg.Department, First: first, Created: n.clock().Unix()}
-	if size, h.Note, err = n.ledger.Checkpoint(); err != nil {
+	h = audit.Head{Dept: n.host.Config.Department, First: first, Created: n.host.Clock().Unix()}
+	if size, h.Note, err = n.host.Ledger.Checkpoint(); err != nil {
 		return 0, h, err
 	}
-	h.Edge, err = n.ledger.Edge(first)
+	h.Edge, err = n.host.Ledger.Edge(first)
 	return size, h, err
 }
 
@@ -97,7 +97,7 @@ func (n *Node) disclosureHead(ctx context.Context, first uint64) (size uint64, h
 func (n *Node) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelope.Sealer, do func(audit.Disclosed) error) error {
 	d.Details = 0
 	for at := d.First; at < d.Next; at++ {
-		raw, err := n.ledger.Leaf(at)
+		raw, err := n.host.Ledger.Leaf(at)
 		if err != nil {
 			return err
 		}
@@ -110,7 +110,7 @@ func (n *Node) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelope.
 			if x.Detail, err = n.detail(e, to); err != nil {
 				return err
 			}
-			by, _, err := n.ledger.Erased(e.Author, e.ID)
+			by, _, err := n.host.Ledger.Erased(e.Author, e.ID)
 			if err != nil {
 				return err
 			}
@@ -142,7 +142,7 @@ func (n *Node) detail(e ledger.Entry, to *envelope.Sealer) ([]byte, error) {
 	case exchange.Is(err, exchange.Unavailable): // the keys are away
 		return nil, err
 	case err != nil:
-		n.log.Warn("a detail does not open here: it is disclosed as it is", "entry", e.ID.String(), "err", err)
+		n.host.Log.Warn("a detail does not open here: it is disclosed as it is", "entry", e.ID.String(), "err", err)
 		return sealed, nil
 	case !ok: // erased a moment ago
 		return nil, nil

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/policy/rule"
 )
 
@@ -97,7 +97,6 @@ func Reasons() []Reason {
 // When a look is not well.
 const (
 	certEndsSoon = 30 * 24 * time.Hour
-	leastSpace   = 1 << 30 // the raft log alone sets 200 MiB aside
 	littleSpace  = 5 << 30
 	slowSync     = 30 * time.Millisecond // a leader with such a disk hands over
 	syncs        = 9
@@ -107,7 +106,7 @@ const (
 
 // doctor looks at one node and gathers what it finds.
 type doctor struct {
-	cfg   Config
+	cfg   host.Config
 	clock func() time.Time
 	log   *slog.Logger
 	found []Finding
@@ -117,22 +116,13 @@ type doctor struct {
 	keys    *keyring.Keyring    // nil when it does not open
 }
 
-// Runs reports whether a node answers its administrator in the data directory.
-func (c Config) Runs() bool {
-	conn, err := net.Dial("unix", filepath.Join(c.Data, admin.SocketName))
-	if err == nil {
-		_ = conn.Close() // nothing was sent
-	}
-	return err == nil
-}
-
 // Doctor looks at everything that the node of a configuration file needs, whether it runs
 // or not, and changes nothing. It goes on where it can: one thing that is not well does
 // not hide another.
-func Doctor(ctx context.Context, path string, o Options) []Finding {
+func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d := &doctor{clock: o.Clock, log: o.Log}
 	var err error
-	if d.cfg, err = Load(path); err != nil {
+	if d.cfg, err = host.Load(path); err != nil {
 		d.add("config", FindingFail, ReasonConfig, err.Error())
 		return d.found
 	}
@@ -155,14 +145,14 @@ func Doctor(ctx context.Context, path string, o Options) []Finding {
 // others looks at what only somebody with this node's identity can: the other members, and the
 // ledger with them.
 func (d *doctor) others(ctx context.Context) {
-	id, err := openIdentity(d.cfg, d.clock(), d.log)
+	id, err := host.LoadIdentity(d.cfg, d.clock(), d.log)
 	if err != nil {
 		if !slices.ContainsFunc(d.found, func(f Finding) bool { return f.State == FindingFail }) { // or it was said
 			d.add("config", FindingFail, ReasonConfig, err.Error())
 		}
 		return
 	}
-	defer id.keys.Close()
+	defer id.Keys.Close()
 	d.peers(ctx, id)
 	d.ledger(ctx, id)
 }
@@ -198,7 +188,7 @@ func (d *doctor) keyring() {
 		}
 	}
 	var err error
-	d.keys, err = openKeyring(d.cfg, gm.Emmansun())
+	d.keys, err = host.OpenKeyring(d.cfg, gm.Emmansun())
 	why := ReasonKeyring
 	switch _, noFile := d.cfg.Passphrase(); {
 	case errors.Is(err, keyring.ErrPermissions):
@@ -218,19 +208,19 @@ func (d *doctor) certificates() {
 	}{{"sign_cert", d.cfg.SignCert, cert.Signing}, {"enc_cert", d.cfg.EncCert, cert.Encryption}} {
 		d.certificate(c.name, c.path, c.usage)
 	}
-	if web, err := readWeb(d.cfg); err != nil {
+	if web, err := host.ReadWebCertificate(d.cfg); err != nil {
 		d.add("web.cert", FindingFail, ReasonCertKey, err.Error())
 	} else {
 		d.until("web.cert", web.Leaf.NotAfter)
 	}
 	if d.cfg.CRL != "" && d.anchors != nil {
-		_, err := openRevocations(d.cfg.CRL, d.anchors.RootDER, d.log, d.clock())
+		_, err := host.OpenRevocations(d.cfg.CRL, d.anchors.RootDER, d.log, d.clock())
 		d.judge("crl", err, ReasonCRL, d.cfg.CRL)
 	}
 	if d.cfg.PersonCRL != "" {
-		p, err := openPersonLists(d.cfg.PersonCRL, d.log, d.clock)
+		p, err := host.OpenPersonLists(d.cfg.PersonCRL, d.log, d.clock)
 		if err == nil {
-			err = p.lists.Current(d.clock())
+			err = p.Latest().Current(d.clock())
 		}
 		d.judge("person_crl", err, ReasonCRL, d.cfg.PersonCRL)
 	}
@@ -290,14 +280,14 @@ func (d *doctor) ownFiles() {
 	if d.judge("rules", err, ReasonOwnFiles, d.cfg.Rules) {
 		d.signatures()
 	}
-	_, err = readCatalogue(d.cfg)
+	_, err = host.ReadAllItems(d.cfg)
 	d.judge("catalogue", err, ReasonOwnFiles, d.cfg.Catalogue)
 }
 
 // signatures looks whether the rules are what two administrators have signed, and until
 // when. Without restrictions and a roster nobody at the department can ask.
 func (d *doctor) signatures() {
-	different := unsigned(gm.Emmansun(), d.cfg)
+	different := host.UnsignedKinds(gm.Emmansun(), d.cfg)
 	for _, kind := range governance.BundleKinds() {
 		check := "signed " + string(kind)
 		_, m, err := governance.ReadSigned(d.cfg.Rules, kind)
@@ -323,11 +313,11 @@ func (d *doctor) signatures() {
 // data looks at the data directory, or at where it is going to be.
 func (d *doctor) data() {
 	c := d.cfg
-	if _, err := os.Stat(c.restoringPath()); err == nil {
+	if _, err := os.Stat(host.RestoringMarker(c)); err == nil {
 		d.add("data", FindingFail, ReasonHalfRestored, c.Data)
 		return
 	}
-	if b, err := os.ReadFile(c.forgottenPath()); err == nil && !d.runs {
+	if b, err := os.ReadFile(host.ForgottenMarker(c)); err == nil && !d.runs {
 		d.add("data", FindingFail, ReasonForgotten, string(b))
 	}
 	dir := c.Data
@@ -383,7 +373,7 @@ func judgeSync(median time.Duration) Finding {
 func judgeSpace(free uint64) Finding {
 	f := Finding{Check: "space", State: FindingOK, Value: fmt.Sprintf("%.1f GiB", float64(free)/(1<<30))}
 	switch {
-	case free < leastSpace:
+	case free < host.MinFreeSpace:
 		f.State, f.Reason = FindingFail, ReasonSpace
 	case free < littleSpace:
 		f.State, f.Reason = FindingWarn, ReasonSpace

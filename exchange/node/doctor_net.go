@@ -21,22 +21,11 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
-
-// status is what this node tells another about itself.
-func (n *Node) status() peer.Status {
-	// Elected, it may still lack what the leader before has acknowledged; others take a leader's size for all there is.
-	leader := n.replica.Leader()
-	if leader == n.cfg.Department && !n.replica.IsLeader() {
-		leader = ""
-	}
-	s := n.ledger.Stats()
-	return peer.Status{Dept: n.cfg.Department, Origin: n.id.anchors.Origin, Size: s.Size, Verified: s.Verified, Cosigned: s.CosignedSize,
-		Leader: leader, Time: n.clock().UnixMilli(), Halted: s.Halted}
-}
 
 // ports finds out whether this node listens, or could.
 func (d *doctor) ports(ctx context.Context) {
@@ -72,13 +61,13 @@ type told struct {
 }
 
 // peers asks every member's node how it is, as this node would.
-func (d *doctor) peers(ctx context.Context, id *identity) {
+func (d *doctor) peers(ctx context.Context, id *host.Identity) {
 	mode, err := channel.ParseMode(d.cfg.Channel)
 	if err != nil {
 		return // the configuration was checked
 	}
-	end, err := channel.New(channel.Config{Root: id.anchors.RootDER, Credentials: id.creds.Load().channel(), Mode: mode,
-		Admit: func(who cert.Identity) error { return id.revoked.refuse(who, d.clock()) }, Clock: d.clock, Log: d.log})
+	end, err := channel.New(channel.Config{Root: id.Anchors.RootDER, Credentials: id.Credentials.Load().Channel(), Mode: mode,
+		Admit: func(who cert.Identity) error { return id.Revocations.Check(who, d.clock()) }, Clock: d.clock, Log: d.log})
 	if err != nil {
 		d.add("peers", FindingFail, ReasonPeerRefuses, err.Error())
 		return
@@ -90,14 +79,14 @@ func (d *doctor) peers(ctx context.Context, id *identity) {
 			},
 			Address: func(dept exchange.Dept) (string, bool) { m, ok := members[dept]; return m.Peer, ok }})
 	}
-	members := id.anchors.Members
+	members := id.Anchors.Members
 	first := reach(members)
 	defer first.Close()
 	for _, dept := range slices.Sorted(maps.Keys(members)) { // who belongs to the ledger now
 		within, cancel := context.WithTimeout(ctx, reachWithin)
 		list, err := first.Members(within, dept)
 		cancel()
-		if now := id.anchors.VerifyMembers(id.engine, list, d.clock()).Members; err == nil && len(now) > 0 {
+		if now := id.Anchors.VerifyMembers(id.Engine, list, d.clock()).Members; err == nil && len(now) > 0 {
 			members = now
 			break
 		}
@@ -105,7 +94,7 @@ func (d *doctor) peers(ctx context.Context, id *identity) {
 	client := reach(members)
 	defer client.Close()
 	answers := d.ask(ctx, client, members)
-	d.reached(members, answers, id.anchors.Origin)
+	d.reached(members, answers, id.Anchors.Origin)
 	d.clocks(answers)
 }
 
@@ -208,34 +197,35 @@ func (d *doctor) clocks(answers map[exchange.Dept]told) {
 
 // ledger asks the running node how it is, and opens the ledger of a stopped one as a start
 // does, which compares its end and its root with what was cosigned.
-func (d *doctor) ledger(ctx context.Context, id *identity) {
+func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	if d.runs {
 		d.running(ctx, id)
 		return
 	}
-	if !d.cfg.hasLedger() {
+	if !hasLedger(d.cfg) {
 		d.add("ledger", FindingOK, "", "0")
 		return
 	}
-	n := &Node{cfg: d.cfg, log: d.log, clock: d.clock, crash: func(string) {}, fatal: make(chan error, 4), cancel: func() {}, id: id}
-	err := n.openStore(ctx)
+	h := host.New(d.cfg, host.Options{Log: d.log, Clock: d.clock})
+	h.ID = id
+	err := h.OpenStore()
 	if err == nil {
-		err = n.openLedger(ctx)
+		err = h.OpenLedger()
 	}
 	why, value := ReasonLedger, ""
 	if errors.Is(err, store.ErrLocked) {
 		why = ReasonLocked
 	}
 	if err == nil {
-		s := n.ledger.Stats()
+		s := h.Ledger.Stats()
 		value = fmt.Sprintf("%d, %d cosigned", s.Size, s.CosignedSize)
 	}
-	d.judge("ledger", errors.Join(err, n.Stop(context.WithoutCancel(ctx))), why, value)
+	d.judge("ledger", errors.Join(err, h.Close(context.WithoutCancel(ctx))), why, value)
 }
 
 // running reads what the node says of itself where Prometheus reads it.
-func (d *doctor) running(ctx context.Context, id *identity) {
-	own := id.web.Load().Certificate[0]
+func (d *doctor) running(ctx context.Context, id *host.Identity) {
+	own := id.Web.Load().Certificate[0]
 	client := http.Client{Timeout: 2 * reachWithin, Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS13,
 		InsecureSkipVerify: true, // it is this node's own certificate, or nothing
 		VerifyConnection: func(s tls.ConnectionState) error {
@@ -281,7 +271,7 @@ func (d *doctor) running(ctx context.Context, id *identity) {
 			d.found = append(d.found, f, judgeIndex(figures))
 			return
 		}
-		sleep(ctx, reachWithin)
+		host.Sleep(ctx, reachWithin)
 	}
 }
 

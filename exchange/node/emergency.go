@@ -25,14 +25,14 @@ func (n *Node) countEmergencies(ctx context.Context) error {
 	}
 	var requester, holder, others, doubted int64
 	for _, e := range list {
-		if e.Doubted() && (e.Grantee == n.cfg.Department || e.Provider == n.cfg.Department) {
+		if e.Doubted() && (e.Grantee == n.host.Config.Department || e.Provider == n.host.Config.Department) {
 			doubted++
 		}
 		switch {
 		case e.Verdict != "":
-		case e.Grantee == n.cfg.Department:
+		case e.Grantee == n.host.Config.Department:
 			requester++
-		case e.Provider == n.cfg.Department:
+		case e.Provider == n.host.Config.Department:
 			holder++
 		default:
 			others++
@@ -42,7 +42,7 @@ func (n *Node) countEmergencies(ctx context.Context) error {
 	n.urgent.holder.Store(holder)
 	n.urgent.others.Store(others)
 	n.urgent.doubted.Store(doubted)
-	n.urgent.suspended.Store(len(authority.Suspended(list, n.cfg.Department, n.clock())) > 0)
+	n.urgent.suspended.Store(len(authority.Suspended(list, n.host.Config.Department, n.host.Clock())) > 0)
 	return nil
 }
 
@@ -53,11 +53,11 @@ func (n *Node) Review(ctx context.Context, a governance.ReviewAct) (authority.Em
 	if err != nil {
 		return authority.Emergency{}, err
 	}
-	change, err := s.Review(a, n.cfg.Department, n.clock())
+	change, err := s.Review(a, n.host.Config.Department, n.host.Clock())
 	if err != nil {
 		return authority.Emergency{}, err
 	}
-	if err := n.appendFact(ctx, &change); err != nil {
+	if err := n.host.AppendFact(ctx, &change); err != nil {
 		return authority.Emergency{}, err
 	}
 	list, err := n.broker.Emergencies(ctx)
@@ -65,8 +65,8 @@ func (n *Node) Review(ctx context.Context, a governance.ReviewAct) (authority.Em
 		return authority.Emergency{}, err
 	}
 	for _, e := range list {
-		if e.ID == a.Emergency && e.By == n.cfg.Department && (e.Verdict == a.Verdict || slices.Contains(e.Doubts, e.By)) {
-			n.log.Info("emergency reviewed", "emergency", e.ID, "verdict", string(a.Verdict))
+		if e.ID == a.Emergency && e.By == n.host.Config.Department && (e.Verdict == a.Verdict || slices.Contains(e.Doubts, e.By)) {
+			n.host.Log.Info("emergency reviewed", "emergency", e.ID, "verdict", string(a.Verdict))
 			return e, nil
 		}
 	}

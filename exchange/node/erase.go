@@ -44,7 +44,7 @@ func (n *Node) Erase(ctx context.Context, access string, reason ledger.EraseReas
 		if e.Access.Corrects.IsZero() || done.Result == ledger.Rejected.String() {
 			return list, nil
 		}
-		before, ok, err := n.ledger.Lookup(e.Author, e.Access.Corrects)
+		before, ok, err := n.host.Ledger.Lookup(e.Author, e.Access.Corrects)
 		if err != nil || !ok || before >= index {
 			return list, err
 		}
@@ -58,7 +58,7 @@ func (n *Node) retained(ctx context.Context, index uint64, leaf ledger.Leaf) err
 	if err != nil {
 		return err
 	}
-	if until := n.cfg.Retention.records(law, leaf.At()); n.clock().Before(until) {
+	if until := n.host.Config.Retention.RecordsUntil(law, leaf.At()); n.host.Clock().Before(until) {
 		return fmt.Errorf("the detail of entry %d has to be kept until %s: its time of retention is not over", index, until.Format(time.DateOnly))
 	}
 	return nil
@@ -69,7 +69,7 @@ func (n *Node) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.
 	if err != nil {
 		return admin.Ordered{}, err
 	}
-	placed, err := n.record(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: id, Author: n.cfg.Department, Origin: n.clock().UnixMilli(),
+	placed, err := n.host.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: id, Author: n.host.Config.Department, Origin: n.host.Clock().UnixMilli(),
 		Erase: &ledger.Erase{Holder: access.Author, Entry: access.ID, Reason: reason}})
 	if err != nil {
 		return admin.Ordered{}, fmt.Errorf("the erasure is not recorded, so nothing was erased: %w", err)
@@ -81,7 +81,7 @@ func (n *Node) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.
 	if placed.Result == ledger.Rejected {
 		return done, nil
 	}
-	n.log.Info("detail erased", "access", access.ID.String(), "reason", reason.String(), "result", done.Result)
+	n.host.Log.Info("detail erased", "access", access.ID.String(), "reason", reason.String(), "result", done.Result)
 	return done, n.broker.Forget(access.Author, access.ID)
 }
 
@@ -95,14 +95,14 @@ func (n *Node) find(ctx context.Context, name string) (uint64, error) {
 		return 0, fmt.Errorf("%q is neither the index of an entry nor an id", name)
 	}
 	var members []*ledger.Fact // former ones too
-	err = n.ledger.Read(ctx, func(v *ledger.View) error { members = v.All(ledger.FactMember); return nil })
+	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error { members = v.All(ledger.FactMember); return nil })
 	if err != nil {
 		return 0, err
 	}
 	// Ids are unique to their author; that two authors have drawn the same is no accident.
 	var found []uint64
 	for _, f := range members {
-		index, ok, err := n.ledger.Lookup(exchange.Dept(f.Key), id)
+		index, ok, err := n.host.Ledger.Lookup(exchange.Dept(f.Key), id)
 		if err != nil {
 			return 0, err
 		}
@@ -118,7 +118,7 @@ func (n *Node) find(ctx context.Context, name string) (uint64, error) {
 
 // leaf returns an entry as the ledger has it here.
 func (n *Node) leaf(index uint64) (leaf ledger.Leaf, e ledger.Entry, err error) {
-	raw, err := n.ledger.Leaf(index)
+	raw, err := n.host.Ledger.Leaf(index)
 	if errors.Is(err, ledger.ErrNotFound) {
 		return leaf, e, noEntry(err)
 	}
@@ -137,20 +137,20 @@ func (n *Node) erasure(at uint64) (*exchange.Erasure, error) {
 	if err != nil || e.Erase == nil {
 		return nil, err
 	}
-	of, _, err := n.ledger.Lookup(e.Erase.Holder, e.Erase.Entry)
+	of, _, err := n.host.Ledger.Lookup(e.Erase.Holder, e.Erase.Entry)
 	return &exchange.Erasure{Access: of, Entry: at, By: e.Author, Reason: e.Erase.Reason.String(), Time: leaf.At()}, err
 }
 
 // shown makes rows what a person may see now: without the detail while this node may not know
 // yet that it was erased, and once it was.
 func (n *Node) shown(rows []exchange.LedgerRow) error {
-	erased, err := n.ledger.Erasures(rows)
+	erased, err := n.host.Ledger.Erasures(rows)
 	if err != nil {
 		return err
 	}
 	for i := range rows {
 		row := &rows[i]
-		if row.Viewing != nil && row.Author == n.cfg.Department {
+		if row.Viewing != nil && row.Author == n.host.Config.Department {
 			if *row, err = n.viewed(*row); err != nil {
 				return err
 			}

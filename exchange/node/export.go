@@ -22,15 +22,15 @@ func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Wr
 	if !n.current.Load() {
 		return x, notCurrent("node.Export")
 	}
-	if size := n.ledger.Size(); r.First >= size || r.Next > size {
+	if size := n.host.Ledger.Size(); r.First >= size || r.Next > size {
 		return x, noEntry(ledger.ErrNotFound)
 	}
 	wait, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	if r.Next == 0 {
-		err = n.ledger.AwaitCheckpoint(wait, n.ledger.Size())
+		err = n.host.Ledger.AwaitCheckpoint(wait, n.host.Ledger.Size())
 	}
-	whole, next, wholeErr := n.ledger.Whole(wait, r.First, r.Next)
+	whole, next, wholeErr := n.host.Ledger.Whole(wait, r.First, r.Next)
 	if err = errors.Join(err, wholeErr); err != nil {
 		return x, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Export", Err: err,
 			Msg: "no quorum of departments has cosigned a ledger with all of these entries", Hint: "try again when the other departments' nodes can be reached"}
@@ -65,9 +65,9 @@ func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Wr
 		raw, _, err := n.broker.Body(e.Author, e.ID)
 		return raw, err
 	}
-	x.Details, err = verify.ExportRange(w, n.id.engine, key, verify.RangeSelection{Range: r, Exporter: n.cfg.Department, Created: n.clock(),
-		Note: whole.Note, Edge: whole.Edge, Path: whole.Path, Certificates: sel.Certificates, Parts: verify.PartsOf(n.store, r, detail),
-		Rests: n.ledger.Proving, Fact: func(index uint64) (exchange.LedgerProof, error) { return n.ledger.Under(index, whole.Size) }})
+	x.Details, err = verify.ExportRange(w, n.host.ID.Engine, key, verify.RangeSelection{Range: r, Exporter: n.host.Config.Department, Created: n.host.Clock(),
+		Note: whole.Note, Edge: whole.Edge, Path: whole.Path, Certificates: sel.Certificates, Parts: verify.PartsOf(n.host.Store, r, detail),
+		Rests: n.host.Ledger.Proving, Fact: func(index uint64) (exchange.LedgerProof, error) { return n.host.Ledger.Under(index, whole.Size) }})
 	if errors.Is(err, ledger.ErrArchived) {
 		err = noArchive(err)
 	}

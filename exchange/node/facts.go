@@ -5,13 +5,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 )
 
@@ -27,7 +26,7 @@ type ownFact struct {
 // readOwnFacts reads what this department's node publishes by itself beside the catalogue: a first
 // list of how licences stand.
 func (n *Node) readOwnFacts() ([]ownFact, error) {
-	if _, _, err := governance.ReadRules(n.cfg.Rules); err != nil {
+	if _, _, err := governance.ReadRules(n.host.Config.Rules); err != nil {
 		return nil, err // what two administrators have signed there is published by Publish
 	}
 	standings, err := broker.NoStandings()
@@ -50,20 +49,20 @@ func (n *Node) publishLoop(ctx context.Context, own []ownFact, items []exchange.
 			n.published.Store(true)
 			return
 		}
-		n.log.Debug("own facts are not on the ledger yet", "err", err)
-		sleep(ctx, 200*time.Millisecond)
+		n.host.Log.Debug("own facts are not on the ledger yet", "err", err)
+		host.Sleep(ctx, 200*time.Millisecond)
 	}
 }
 
 func (n *Node) publish(ctx context.Context, own []ownFact) error {
 	var changes []ledger.FactChange
-	err := n.ledger.Read(ctx, func(v *ledger.View) error {
+	err := n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		changes = nil
-		if m := v.Fact(ledger.FactMember, string(n.cfg.Department)); !m.In(v.Now()) {
+		if m := v.Fact(ledger.FactMember, string(n.host.Config.Department)); !m.In(v.Now()) {
 			return errors.New("the ledger does not hold this department's membership yet")
 		}
 		for _, f := range own {
-			c := ledger.FactChange{Type: f.typ, Key: cmp.Or(f.key, string(n.cfg.Department)), Action: ledger.Set, Content: f.content}
+			c := ledger.FactChange{Type: f.typ, Key: cmp.Or(f.key, string(n.host.Config.Department)), Action: ledger.Set, Content: f.content}
 			old := v.Fact(f.typ, c.Key)
 			if f.first && old != nil {
 				c.Content, f.content = old.Content, old.Content
@@ -78,7 +77,7 @@ func (n *Node) publish(ctx context.Context, own []ownFact) error {
 			}
 			changes = append(changes, c)
 		}
-		c, err := n.renewal(v, false)
+		c, err := n.host.RenewalChange(v, false)
 		if c != nil {
 			changes = append(changes, *c)
 		}
@@ -89,55 +88,10 @@ func (n *Node) publish(ctx context.Context, own []ownFact) error {
 	}
 	errs := make(chan error, len(changes))
 	for i := range changes { // together, so that they share a frame
-		go func() { errs <- n.appendFact(ctx, &changes[i]) }()
+		go func() { errs <- n.host.AppendFact(ctx, &changes[i]) }()
 	}
 	for range changes {
 		err = errors.Join(err, <-errs)
 	}
 	return err
-}
-
-// appendFact has one change recorded.
-func (n *Node) appendFact(ctx context.Context, c *ledger.FactChange) error {
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
-	placed, err := n.record(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: n.cfg.Department, Origin: n.clock().UnixMilli(), Fact: c})
-	if err == nil && placed.Result != ledger.Committed {
-		err = fmt.Errorf("%s: %s by %s", c.Type, placed.Result, placed.Slot)
-	}
-	return err
-}
-
-// record puts an entry of this department on the ledger and returns once this node has
-// verified it. While the outcome is open it appends the same entry again: another
-// would be recorded beside the first.
-func (n *Node) record(ctx context.Context, e ledger.Entry) (ledger.Placed, error) {
-	for ctx.Err() == nil {
-		within, cancel := context.WithTimeout(ctx, 5*time.Second)
-		placed, err := n.ledger.Append(within, e)
-		cancel()
-		switch {
-		case errors.Is(err, ledger.ErrNotProposed), errors.Is(err, ledger.ErrUndetermined), errors.Is(err, ledger.ErrBusy):
-			n.log.Debug("own entry waits", "kind", kindName(e), "err", err)
-			sleep(ctx, 200*time.Millisecond)
-			continue
-		case err != nil:
-			return placed, err
-		}
-		// Decisions, pages and searches read behind the watermark: before it has
-		// passed the entry, this node does not yet go by what it has published.
-		return placed, n.ledger.AwaitVerified(ctx, placed.Index+1)
-	}
-	return ledger.Placed{}, ctx.Err()
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-	case <-t.C:
-	}
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"syscall"
 	"time"
 
 	"xinqiao/crypto/cert"
@@ -16,6 +15,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
 
@@ -35,27 +35,13 @@ func (f files) Copy(ctx context.Context, system, id string, field exchange.Field
 	return c, nil
 }
 
-// free returns the bytes left where the node writes: on the fuller disk, if data and vault lie on two.
-func (c Config) free() (least uint64, err error) {
-	for i, dir := range []string{c.Data, c.Vault} {
-		var disk syscall.Statfs_t
-		if err := syscall.Statfs(dir, &disk); err != nil {
-			return 0, err
-		}
-		if left := disk.Bavail * uint64(disk.Bsize); i == 0 || left < least {
-			least = left
-		}
-	}
-	return least, nil
-}
-
 // roomFor refuses files for which there is not enough room on the disk: a node that cannot write its
 // ledger stops, and with it everything that its department gives and asks.
 func (f files) roomFor(size int64) error {
-	switch left, err := f.n.cfg.free(); {
+	switch left, err := host.FreeSpace(f.n.host.Config); {
 	case err != nil:
 		return err
-	case left < leastSpace+uint64(size):
+	case left < host.MinFreeSpace+uint64(size):
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "node.Upload", Msg: "the node's disk has no room for the file",
 			Hint: "tell whoever runs the node (xinqiao doctor), and go on with the same file afterwards"}
 	}

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"net/http"
 	"time"
+
+	"xinqiao/exchange/node/internal/host"
 )
 
 // check is one condition of readiness.
@@ -16,7 +18,7 @@ type check struct {
 
 // readiness lists why this node can or cannot conduct exchanges now.
 func (n *Node) readiness() []check {
-	stats, raft := n.ledger.Stats(), n.replica.Stats()
+	stats, raft := n.host.Ledger.Stats(), n.replica.Stats()
 	checks := []check{
 		{Name: "leader", OK: raft.Leader != "", Why: "no leader is known: the voters have no quorum or cannot be reached"},
 		{Name: "archive", OK: stats.Size >= n.lacking.Load(), Why: "the others have left entries that this node lacks to an archive, and it can read none that has them: " +
@@ -25,7 +27,7 @@ func (n *Node) readiness() []check {
 		{Name: "ledger", OK: !stats.Halted, Why: "the ledger has halted: it does not verify, or a write failed"},
 		{Name: "watermark", OK: stats.Size-stats.Verified < 1000, Why: "this node is behind in verifying entries"},
 		{Name: "facts", OK: n.published.Load(), Why: "this department's rules and catalogue are not on the ledger yet"},
-		{Name: "store", OK: n.store.Err() == nil, Why: "the store has failed"},
+		{Name: "store", OK: n.host.Store.Err() == nil, Why: "the store has failed"},
 	}
 	for i := range checks {
 		if checks[i].OK {
@@ -48,7 +50,7 @@ func (n *Node) Ready() bool {
 // WaitReady blocks until the node is ready or ctx ends.
 func (n *Node) WaitReady(ctx context.Context) error {
 	for !n.Ready() {
-		sleep(ctx, 20*time.Millisecond)
+		host.Sleep(ctx, 20*time.Millisecond)
 		if err := ctx.Err(); err != nil {
 			return err
 		}

@@ -2,19 +2,23 @@ package node
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"runtime"
 	"sync"
 	"time"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
+	"xinqiao/ledger/index"
 )
 
 // indexLag returns how many entries the search index has yet to take of those that it should
 // have. It is more than none only after a start, until the stored ones are read again.
 func (n *Node) indexLag() (lag, of uint64) {
-	of = n.ledger.Verified() // first: the index is told of an entry before this counts it
+	of = n.host.Ledger.Verified() // first: the index is told of an entry before this counts it
 	return of - min(of, n.indexed.Load()), of
 }
 
@@ -56,24 +60,34 @@ func (n *Node) awaitWhole(ctx context.Context, op string) error {
 		if err == nil || ctx.Err() != nil {
 			return err
 		}
-		sleep(ctx, 20*time.Millisecond)
+		host.Sleep(ctx, 20*time.Millisecond)
 	}
 }
 
 // logIndexing says now and then how far the index is, until it has all entries.
 func (n *Node) logIndexing(ctx context.Context) {
 	began, told := time.Now(), false
-	for next := began.Add(5 * time.Second); ctx.Err() == nil; sleep(ctx, 100*time.Millisecond) {
+	for next := began.Add(5 * time.Second); ctx.Err() == nil; host.Sleep(ctx, 100*time.Millisecond) {
 		lag, of := n.indexLag()
 		switch {
 		case lag == 0 && told:
-			n.log.Info("the search index has all entries", "entries", of, "seconds", int(time.Since(began).Seconds()))
+			n.host.Log.Info("the search index has all entries", "entries", of, "seconds", int(time.Since(began).Seconds()))
 			return
 		case lag == 0:
 			return
 		case time.Now().After(next):
 			next, told = time.Now().Add(5*time.Second), true
-			n.log.Info("the search index is read from the ledger; searches wait for it", "indexed", of-lag, "entries", of)
+			n.host.Log.Info("the search index is read from the ledger; searches wait for it", "indexed", of-lag, "entries", of)
 		}
 	}
+}
+
+// newIndex returns an empty search index. It lives in this process only, and so does the key of its subject tags.
+func newIndex(engine gm.Engine) *index.Index {
+	key := make([]byte, gm.HashSize)
+	_, _ = rand.Read(key) // never fails
+	return index.New(func(subject string) index.Tag {
+		d := gm.HMAC(engine, key, []byte(subject))
+		return index.Tag(d[:16])
+	})
 }

@@ -16,6 +16,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -67,7 +68,7 @@ var (
 // node would be its own with it, on the ledger that was meant, where the authority
 // says: whoever carried the files may have changed them. digest, if it is not
 // empty, is the SM3 of the genesis as the authority has told it.
-func CheckInvitation(c Config, in Invitation, digest string, now time.Time) (Joining, error) {
+func CheckInvitation(c host.Config, in Invitation, digest string, now time.Time) (Joining, error) {
 	engine := gm.Emmansun()
 	sum := engine.Sum(in.Genesis)
 	j := Joining{Department: c.Department, Genesis: hex.EncodeToString(sum[:])}
@@ -116,7 +117,7 @@ func openGenesis(raw []byte, now time.Time) (*governance.Anchors, error) {
 
 // checkOwn checks that the two certificates are the department's, of this exchange,
 // and for the keys in its keyring.
-func checkOwn(c Config, in Invitation, a *governance.Anchors, now time.Time) (ledger.Certs, error) {
+func checkOwn(c host.Config, in Invitation, a *governance.Anchors, now time.Time) (ledger.Certs, error) {
 	var certs ledger.Certs
 	var keys [2]gm.PublicKey
 	for i, f := range []struct {
@@ -137,7 +138,7 @@ func checkOwn(c Config, in Invitation, a *governance.Anchors, now time.Time) (le
 		}
 		*f.der, keys[i] = der, who.Key
 	}
-	ring, err := openKeyring(c, gm.Emmansun())
+	ring, err := host.OpenKeyring(c, gm.Emmansun())
 	if err != nil {
 		return certs, fmt.Errorf("open the keyring: %w", err)
 	}
@@ -149,7 +150,7 @@ func checkOwn(c Config, in Invitation, a *governance.Anchors, now time.Time) (le
 }
 
 // checkWeb checks the certificate of HTTPS and returns when it ends.
-func checkWeb(c Config, in Invitation, now time.Time) (time.Time, error) {
+func checkWeb(c host.Config, in Invitation, now time.Time) (time.Time, error) {
 	pair, err := cert.WebKeyPair(in.WebCert, in.WebKey)
 	if err != nil {
 		return time.Time{}, fmt.Errorf("web certificate and key: %w", err)
@@ -186,7 +187,7 @@ func sameTrust(a *governance.Anchors, b []byte, authority string) error {
 // admitted compares what the authority has signed about the department with its
 // configuration: in the order if there is one, else in the genesis. Neither need be
 // there, when the order went to the ledger without this department.
-func (j *Joining) admitted(c Config, in Invitation, a *governance.Anchors, certs ledger.Certs) error {
+func (j *Joining) admitted(c host.Config, in Invitation, a *governance.Anchors, certs ledger.Certs) error {
 	member, founding := a.Members[c.Department]
 	signed := a.Certs[c.Department]
 	if j.Founding = founding; len(in.Order) > 0 {
@@ -201,11 +202,11 @@ func (j *Joining) admitted(c Config, in Invitation, a *governance.Anchors, certs
 	}
 	j.Vote = member.Voter
 	// A department that has renewed since the founding has newer ones than the genesis.
-	if (j.Ordered || !c.hasLedger()) && (!bytes.Equal(signed.Sign, certs.Sign) || !bytes.Equal(signed.Enc, certs.Enc)) {
+	if (j.Ordered || !hasLedger(c)) && (!bytes.Equal(signed.Sign, certs.Sign) || !bytes.Equal(signed.Enc, certs.Enc)) {
 		return fmt.Errorf("%w: the authority has signed other certificates for it than these", ErrNotAdmitted)
 	}
 	for _, p := range []struct{ key, own, signed string }{{"listen.raft", c.Listen.Raft, member.Raft}, {"listen.peer", c.Listen.Peer, member.Peer}} {
-		if (j.Ordered || !c.hasLedger()) && p.own != p.signed {
+		if (j.Ordered || !hasLedger(c)) && p.own != p.signed {
 			return fmt.Errorf("%w: %s is %s, signed is %s", ErrAddress, p.key, p.own, p.signed)
 		}
 	}
@@ -214,8 +215,8 @@ func (j *Joining) admitted(c Config, in Invitation, a *governance.Anchors, certs
 
 // hasLedger reports whether this node has ever had a ledger: what was signed at the
 // founding may have changed on it since.
-func (c Config) hasLedger() bool {
-	_, err := os.Stat(c.ledgerFile())
+func hasLedger(c host.Config) bool {
+	_, err := os.Stat(host.LedgerFile(c))
 	return err == nil
 }
 
@@ -258,7 +259,7 @@ const reachWithin = 2 * time.Second
 // this node's own addresses cannot be listened on, or when nobody answers a
 // department that joins a running ledger. The leader comes to a new node by itself;
 // that some member answers shows that the network between is open.
-func (j *Joining) Reach(ctx context.Context, c Config, genesis []byte, now time.Time) error {
+func (j *Joining) Reach(ctx context.Context, c host.Config, genesis []byte, now time.Time) error {
 	a, err := openGenesis(genesis, now)
 	if err != nil {
 		return err

@@ -82,7 +82,7 @@ func (n *Node) licenseRow(ctx context.Context, f exchange.LicenceForm, check boo
 	case err != nil:
 		e := exchange.AsError(err)
 		if e.Kind == exchange.Internal {
-			n.log.Warn("a licence of a list is not issued", "err", err)
+			n.host.Log.Warn("a licence of a list is not issued", "err", err)
 		}
 		return admin.LicenceRow{Refused: &admin.Refused{Code: e.Code, Pointer: e.Pointer, Msg: e.Msg, Hint: e.Hint}}
 	case check:

@@ -38,7 +38,7 @@ func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "too many codes wait to be used", http.StatusServiceUnavailable)
 		return
 	}
-	n.log.Info("login code issued", "officer", who)
+	n.host.Log.Info("login code issued", "officer", who)
 	answerWord(w, oneTime{code})
 }
 

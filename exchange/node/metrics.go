@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
@@ -51,7 +52,7 @@ func newMetrics(n *Node) *metrics {
 		m.exchanges.WithLabelValues(o.String())
 	}
 	info := prometheus.NewGauge(prometheus.GaugeOpts{Name: "xinqiao_build_info", Help: "Always 1; what runs here.",
-		ConstLabels: prometheus.Labels{"go": runtime.Version(), "engine": n.id.engine.Name()}})
+		ConstLabels: prometheus.Labels{"go": runtime.Version(), "engine": n.host.ID.Engine.Name()}})
 	info.Set(1)
 	m.registry.MustRegister(m.exchanges, m.decide, m.record, m.requests, m.seconds, info, newSampler(n),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -105,7 +106,7 @@ type reading struct {
 	store    store.Stats
 	channel  channel.Stats
 	denials  broker.DenialStats
-	id       *identity
+	id       *host.Identity
 	late     *lateSteps
 	unmended *lateSteps
 	urgent   *openEmergencies
@@ -125,13 +126,13 @@ type reading struct {
 
 func (n *Node) readFigures() reading {
 	lag, _ := n.indexLag()
-	free, err := n.cfg.free()
+	free, err := host.FreeSpace(n.host.Config)
 	if err != nil {
 		free = 0 // a disk that does not say is as good as a full one
 	}
-	return reading{ledger: n.ledger.Stats(), indexLag: lag, replica: n.replica.Stats(), store: n.store.Stats(), channel: n.end.Stats(), denials: n.broker.Denials(), id: n.id, late: &n.late, unmended: &n.unmended, overdue: &n.overdue, unseen: &n.unseen, lapsing: &n.lapsing, urgent: &n.urgent,
+	return reading{ledger: n.host.Ledger.Stats(), indexLag: lag, replica: n.replica.Stats(), store: n.host.Store.Stats(), channel: n.host.Endpoint.Stats(), denials: n.broker.Denials(), id: n.host.ID, late: &n.late, unmended: &n.unmended, overdue: &n.overdue, unseen: &n.unseen, lapsing: &n.lapsing, urgent: &n.urgent,
 		sources: n.sources.reports(),
-		silent:  n.sources.silent.Load(), free: free, owed: *n.owed.Load(), rules: n.rulesEnd(), systems: n.systemsEnd(), calendar: n.calendarEnds(), people: n.people.now(), now: n.clock()}
+		silent:  n.sources.silent.Load(), free: free, owed: *n.owed.Load(), rules: n.rulesEnd(), systems: n.systemsEnd(), calendar: n.calendarEnds(), people: n.people.Latest(), now: n.host.Clock()}
 }
 
 func newSampler(n *Node) *sampler {
@@ -213,10 +214,10 @@ func newSampler(n *Node) *sampler {
 		func(r reading) float64 { return unix(r.calendar) })
 	gauge("person_crl_not_after_timestamp_seconds", "When the first revocation list of the CAs of people's own keys ends, Unix time; 0 without any.",
 		func(r reading) float64 { return unix(r.people.Ends()) })
-	for name, end := range map[string]func(*identity) time.Time{
-		"sign": func(id *identity) time.Time { return id.creds.Load().sign.NotAfter },
-		"enc":  func(id *identity) time.Time { return id.creds.Load().enc.NotAfter },
-		"web":  func(id *identity) time.Time { return id.web.Load().Leaf.NotAfter },
+	for name, end := range map[string]func(*host.Identity) time.Time{
+		"sign": func(id *host.Identity) time.Time { return id.Credentials.Load().Sign.NotAfter },
+		"enc":  func(id *host.Identity) time.Time { return id.Credentials.Load().Enc.NotAfter },
+		"web":  func(id *host.Identity) time.Time { return id.Web.Load().Leaf.NotAfter },
 	} {
 		gauge("certificate_not_after_timestamp_seconds", "When this node's certificate ends, Unix time.",
 			func(r reading) float64 { return float64(end(r.id).Unix()) }, "cert", name)
@@ -291,17 +292,17 @@ func raftFigures(gauge addGauge, counter addCounter) {
 // cryptoFigures tells what this node's answers cost: operations and, where their
 // price goes by length, bytes.
 func cryptoFigures(add func(kind prometheus.ValueType, name, help string, read func(reading) float64, label ...string)) {
-	for operation, read := range map[string]func(*identity) uint64{
-		"sign": func(id *identity) uint64 { return id.asked.engine.Signed.Load() }, "verify": func(id *identity) uint64 { return id.asked.engine.Verified.Load() },
-		"verify_again": func(id *identity) uint64 { return id.asked.second.Verified.Load() },
-		"encrypt":      func(id *identity) uint64 { return id.asked.engine.Encrypted.Load() }, "decrypt": func(id *identity) uint64 { return id.asked.engine.Decrypted.Load() },
-		"hash": func(id *identity) uint64 { return id.asked.engine.Hashed.Load() }, "seal": func(id *identity) uint64 { return id.asked.engine.Sealed.Load() },
+	for operation, read := range map[string]func(*host.Identity) uint64{
+		"sign": func(id *host.Identity) uint64 { return id.Counts.Engine.Signed.Load() }, "verify": func(id *host.Identity) uint64 { return id.Counts.Engine.Verified.Load() },
+		"verify_again": func(id *host.Identity) uint64 { return id.Counts.Second.Verified.Load() },
+		"encrypt":      func(id *host.Identity) uint64 { return id.Counts.Engine.Encrypted.Load() }, "decrypt": func(id *host.Identity) uint64 { return id.Counts.Engine.Decrypted.Load() },
+		"hash": func(id *host.Identity) uint64 { return id.Counts.Engine.Hashed.Load() }, "seal": func(id *host.Identity) uint64 { return id.Counts.Engine.Sealed.Load() },
 	} {
 		add(prometheus.CounterValue, "crypto_operations_total", "Operations of SM2, SM3 and SM4 on messages, entries and materials.",
 			func(r reading) float64 { return float64(read(r.id)) }, "operation", operation)
 	}
 	for operation, read := range map[string]func(reading) uint64{
-		"hash": func(r reading) uint64 { return r.id.asked.engine.HashedBytes.Load() }, "seal": func(r reading) uint64 { return r.id.asked.engine.SealedBytes.Load() },
+		"hash": func(r reading) uint64 { return r.id.Counts.Engine.HashedBytes.Load() }, "seal": func(r reading) uint64 { return r.id.Counts.Engine.SealedBytes.Load() },
 		"channel": func(r reading) uint64 { return r.channel.Bytes },
 	} {
 		add(prometheus.CounterValue, "crypto_bytes_total", "Bytes hashed, sealed or opened, and carried by channels to and from other nodes.",

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/store"
 )
 
@@ -123,8 +124,8 @@ func (n *Node) countNotices(ctx context.Context) {
 			n.overdue.own.Store(own)
 			n.overdue.others.Store(others)
 		} else if ctx.Err() == nil {
-			n.log.Debug("notices, disposals and licences are not counted", "err", err)
+			n.host.Log.Debug("notices, disposals and licences are not counted", "err", err)
 		}
-		sleep(ctx, max(time.Second, 100*time.Since(begun)))
+		host.Sleep(ctx, max(time.Second, 100*time.Since(begun)))
 	}
 }

@@ -109,8 +109,8 @@ func (a access) Feed(_ context.Context, after int64, limit int) ([]exchange.Ledg
 		return nil, err
 	}
 	for i, row := range rows {
-		own := row.Holder == a.n.cfg.Department || row.Requester == a.n.cfg.Department
-		if own && row.Kind == ledger.KindAccess.String() && !row.Open && row.Erasure == nil && a.n.clock().Sub(row.Time) < detailWithin {
+		own := row.Holder == a.n.host.Config.Department || row.Requester == a.n.host.Config.Department
+		if own && row.Kind == ledger.KindAccess.String() && !row.Open && row.Erasure == nil && a.n.host.Clock().Sub(row.Time) < detailWithin {
 			return rows[:i], nil
 		}
 	}
@@ -151,7 +151,7 @@ func noEntry(err error) error {
 func (a access) Proof(ctx context.Context, at uint64) (exchange.LedgerProof, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	p, err := a.n.ledger.Proof(ctx, at)
+	p, err := a.n.host.Ledger.Proof(ctx, at)
 	switch {
 	case errors.Is(err, ledger.ErrNotFound):
 		return p, noEntry(err)
@@ -166,7 +166,7 @@ func (a access) Proof(ctx context.Context, at uint64) (exchange.LedgerProof, err
 
 // Checkpoint returns the newest cosigned checkpoint.
 func (a access) Checkpoint(context.Context) (string, error) {
-	_, note, err := a.n.ledger.Checkpoint()
+	_, note, err := a.n.host.Ledger.Checkpoint()
 	if errors.Is(err, ledger.ErrNotFound) {
 		return "", &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "node.Checkpoint",
 			Msg: "there is no cosigned checkpoint yet", Hint: "try again in a moment"}
@@ -181,7 +181,7 @@ func (a access) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 	if !a.n.current.Load() {
 		return nil, notCurrent("node.Evidence")
 	}
-	sel := verify.Selection{Exporter: a.n.cfg.Department, Created: a.n.clock(), Bodies: map[uint64][]byte{}}
+	sel := verify.Selection{Exporter: a.n.host.Config.Department, Created: a.n.host.Clock(), Bodies: map[uint64][]byte{}}
 	for _, at := range indices {
 		p, err := a.Proof(ctx, at)
 		if err != nil {
@@ -225,7 +225,7 @@ func (a access) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 // pack makes an evidence file. Signing certificates that are in force no more, and were not
 // renewed, are the caller's to give.
 func (a access) pack(ctx context.Context, sel verify.Selection, former [][]byte) ([]byte, error) {
-	if err := sel.SameHead(a.n.ledger.Under); err != nil {
+	if err := sel.SameHead(a.n.host.Ledger.Under); err != nil {
 		return nil, err
 	}
 	key, err := a.certificates(ctx, &sel)
@@ -237,7 +237,7 @@ func (a access) pack(ctx context.Context, sel verify.Selection, former [][]byte)
 			sel.Certificates = append(sel.Certificates, verify.Certificate{Dept: exchange.Dept(who.Dept), DER: der, Key: who.Key})
 		}
 	}
-	return verify.Export(a.n.id.engine, key, sel)
+	return verify.Export(a.n.host.ID.Engine, key, sel)
 }
 
 // facts adds the leaves that show what the disclosed decisions rested on.
@@ -252,13 +252,13 @@ func (a access) facts(ctx context.Context, sel *verify.Selection) error {
 		if err != nil {
 			return err
 		}
-		body, _, err := ledger.DecodeBody(a.n.id.engine, raw)
+		body, _, err := ledger.DecodeBody(a.n.host.ID.Engine, raw)
 		if err != nil {
 			return err
 		}
-		proving, err := a.n.ledger.Proving(e.Access, body)
+		proving, err := a.n.host.Ledger.Proving(e.Access, body)
 		if err != nil {
-			a.n.log.Warn("the evidence cannot show what a decision rested on", "entry", e.ID.String(), "err", err)
+			a.n.host.Log.Warn("the evidence cannot show what a decision rested on", "entry", e.ID.String(), "err", err)
 		}
 		for _, at := range proving {
 			wanted[at] = true
@@ -267,7 +267,7 @@ func (a access) facts(ctx context.Context, sel *verify.Selection) error {
 	for _, at := range slices.Sorted(maps.Keys(wanted)) {
 		p, err := a.Proof(ctx, at)
 		if errors.Is(err, ledger.ErrArchived) {
-			a.n.log.Warn("the evidence cannot show what a decision rested on", "index", at, "err", err)
+			a.n.host.Log.Warn("the evidence cannot show what a decision rested on", "index", at, "err", err)
 			continue
 		}
 		if err != nil {
@@ -289,7 +289,7 @@ func (a access) endings(ctx context.Context, sel *verify.Selection, about []uint
 		}
 		said = append(said, ledger.Recorded{Index: at, Leaf: leaf, Entry: e})
 	}
-	all, size := verify.EndingsOf(a.n.id.engine, said), sel.Proofs[0].Size
+	all, size := verify.EndingsOf(a.n.host.ID.Engine, said), sel.Proofs[0].Size
 	there := map[uint64]bool{}
 	for _, p := range sel.Proofs {
 		there[p.Index] = true
@@ -331,9 +331,9 @@ func (a access) certificates(ctx context.Context, sel *verify.Selection) (ledger
 		}
 	}
 	var own ledger.Certs
-	err := a.n.ledger.Read(ctx, func(v *ledger.View) error {
+	err := a.n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		sel.Certificates = nil
-		self := v.Fact(ledger.FactCert, string(a.n.cfg.Department))
+		self := v.Fact(ledger.FactCert, string(a.n.host.Config.Department))
 		if self == nil {
 			return nil
 		}
@@ -341,14 +341,14 @@ func (a access) certificates(ctx context.Context, sel *verify.Selection) (ledger
 		if own, err = ledger.DecodeCerts(self.Content); err != nil {
 			return err
 		}
-		add(a.n.cfg.Department, own)
-		add(exchange.Authority, ledger.Certs{Sign: a.n.id.anchors.AuthoritySignDER})
+		add(a.n.host.Config.Department, own)
+		add(exchange.Authority, ledger.Certs{Sign: a.n.host.ID.Anchors.AuthoritySignDER})
 		for _, f := range v.All(ledger.FactCert) {
 			certs, err := ledger.DecodeCerts(f.Content)
 			if err != nil {
 				return err
 			}
-			if f.Key != string(a.n.cfg.Department) {
+			if f.Key != string(a.n.host.Config.Department) {
 				add(exchange.Dept(f.Key), certs)
 			}
 		}
@@ -357,7 +357,7 @@ func (a access) certificates(ctx context.Context, sel *verify.Selection) (ledger
 	if err != nil {
 		return ledger.SigningKey{}, err
 	}
-	key, ok := a.n.id.own.signer(a.n.id.engine.Sum(own.Sign))
+	key, ok := a.n.host.ID.Own.Signer(a.n.host.ID.Engine.Sum(own.Sign))
 	if !ok {
 		return key, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: "node.Evidence",
 			Msg:  "this node has no key for the certificate that the ledger holds for its department, so it can sign no evidence",

@@ -6,22 +6,24 @@ import (
 	"fmt"
 	"time"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 )
 
 // Standing returns the ledger's standing as this node has verified it.
 func (n *Node) Standing(ctx context.Context) (governance.Standing, error) {
-	s := governance.Standing{Format: governance.StandingFormat, Origin: n.ledger.Origin()}
+	s := governance.Standing{Format: governance.StandingFormat, Origin: n.host.Ledger.Origin()}
 	peers := n.replica.Peers()
 	var err error
 	if s.Node, err = n.standingNode(); err != nil {
 		return s, err
 	}
-	err = n.ledger.Read(ctx, func(v *ledger.View) error {
+	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		s.Baseline = v.Fact(ledger.FactBaseline, string(exchange.Authority)).Ref().Version
 		seq, last := v.Chain(exchange.Authority)
 		cert := v.SignCert(exchange.Authority)
@@ -44,7 +46,7 @@ func (n *Node) Standing(ctx context.Context) (governance.Standing, error) {
 		return nil
 	})
 	if err == nil {
-		s.Signed, err = n.signedMembers(ctx)
+		s.Signed, err = n.host.SignedMembers(ctx)
 	}
 	return s, err
 }
@@ -100,7 +102,7 @@ func (n *Node) Submit(ctx context.Context, order []byte) ([]admin.Ordered, error
 	}
 	var list []admin.Ordered
 	for _, id := range ids {
-		index, leaf, _, err := n.ledger.Await(ctx, exchange.Authority, id)
+		index, leaf, _, err := n.host.Ledger.Await(ctx, exchange.Authority, id)
 		if err != nil {
 			return nil, fmt.Errorf("the order was committed and did not take effect here: another frame of the authority came first, or this node is behind: %w", err)
 		}
@@ -110,7 +112,7 @@ func (n *Node) Submit(ctx context.Context, order []byte) ([]admin.Ordered, error
 		}
 		list = append(list, done)
 	}
-	n.log.Info("order of the authority submitted", "entries", len(list))
+	n.host.Log.Info("order of the authority submitted", "entries", len(list))
 	return list, nil
 }
 
@@ -118,7 +120,7 @@ func (n *Node) Submit(ctx context.Context, order []byte) ([]admin.Ordered, error
 // what it is: an election passes.
 func (n *Node) proposeOrder(ctx context.Context, order []byte, first ledger.ID) error {
 	for {
-		if _, known, err := n.ledger.Lookup(exchange.Authority, first); known || err != nil {
+		if _, known, err := n.host.Ledger.Lookup(exchange.Authority, first); known || err != nil {
 			return err
 		}
 		err := n.replica.Propose(ctx, order)
@@ -129,9 +131,48 @@ func (n *Node) proposeOrder(ctx context.Context, order []byte, first ledger.ID) 
 		if err == nil || ctx.Err() != nil {
 			return err
 		}
-		sleep(ctx, orderRetry)
+		host.Sleep(ctx, orderRetry)
 	}
 }
 
 // orderRetry is the pause between two attempts to reach a leader.
 const orderRetry = 200 * time.Millisecond
+
+// standingNode describes this node.
+func (n *Node) standingNode() (governance.StandingNode, error) {
+	s := governance.StandingNode{Department: n.host.Config.Department, Leader: n.replica.Leader(), Size: n.host.Ledger.Stats().Verified}
+	root, err := n.host.Ledger.Root(s.Size)
+	if err != nil {
+		return s, err
+	}
+	s.Root = hex.EncodeToString(root[:])
+	s.Term, s.Index, err = n.replica.End()
+	return s, err
+}
+
+// recovered reports whether the order of a recovery has taken effect on this node's
+// ledger. Its own log has been applied by then, so the ledger must be the one that
+// the recovery names.
+func (n *Node) recovered(order []byte) (bool, error) {
+	ids, err := governance.OrderEntryIDs(order)
+	if err != nil {
+		return false, err
+	}
+	var f ledger.Frame
+	if err := canon.Unmarshal(order, &f); err != nil {
+		return false, err
+	}
+	first, err := ledger.DecodeEntry(f.Entries[0])
+	if err != nil || first.Fact == nil || first.Fact.Type != ledger.FactRecovery {
+		return false, fmt.Errorf("%w: it is another order: %w", governance.ErrRecovery, err)
+	}
+	rec, err := ledger.DecodeRecovery(first.Fact.Content)
+	if err != nil {
+		return false, err
+	}
+	if err := n.host.CheckRecoveryHead(rec, false); err != nil {
+		return false, err
+	}
+	_, known, err := n.host.Ledger.Lookup(exchange.Authority, ids[0])
+	return known, err
+}

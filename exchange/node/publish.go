@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
@@ -33,14 +34,14 @@ func (n *Node) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]admin.
 	for _, kind := range kinds {
 		change, version, err := n.signedChange(ctx, kind)
 		if err == nil && change != nil {
-			err = n.appendFact(ctx, change)
+			err = n.host.AppendFact(ctx, change)
 		}
 		if err != nil {
 			return list, fmt.Errorf("%s: %w", kind, err)
 		}
 		if version > 0 {
 			list = append(list, admin.Published{Kind: kind, Version: version, Changed: change != nil})
-			n.log.Info("signed bundle in force", "kind", string(kind), "version", version, "changed", change != nil)
+			n.host.Log.Info("signed bundle in force", "kind", string(kind), "version", version, "changed", change != nil)
 		}
 	}
 	return list, nil
@@ -49,7 +50,7 @@ func (n *Node) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]admin.
 // signedChange returns the change that puts a signed bundle in force, nil when it is, and
 // its version, 0 when there is none.
 func (n *Node) signedChange(ctx context.Context, kind rule.Kind) (change *ledger.FactChange, version uint64, err error) {
-	signed, m, err := governance.ReadSigned(n.cfg.Rules, kind)
+	signed, m, err := governance.ReadSigned(n.host.Config.Rules, kind)
 	if err != nil || m.Version == 0 {
 		return nil, 0, err
 	}
@@ -62,8 +63,8 @@ func (n *Node) signedChange(ctx context.Context, kind rule.Kind) (change *ledger
 		return nil, 0, err
 	}
 	words.Published = true // another's catalogue may not be there yet
-	err = n.ledger.Read(ctx, func(v *ledger.View) error {
-		c := &ledger.FactChange{Type: factOf(kind), Key: string(n.cfg.Department), Action: ledger.Set, Serial: m.Version,
+	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		c := &ledger.FactChange{Type: factOf(kind), Key: string(n.host.Config.Department), Action: ledger.Set, Serial: m.Version,
 			NotBefore: m.NotBefore, NotAfter: m.NotAfter, Content: content}
 		old := v.Fact(c.Type, c.Key)
 		switch {
@@ -74,17 +75,17 @@ func (n *Node) signedChange(ctx context.Context, kind rule.Kind) (change *ledger
 		}
 		c.Replaces = old.Ref().Version
 		now := v.Now()
-		terms, err := grounds.BundleTerms(n.ledger.Origin(), &ledger.Fact{Type: c.Type, Key: c.Key, Serial: c.Serial, NotBefore: c.NotBefore,
+		terms, err := grounds.BundleTerms(n.host.Ledger.Origin(), &ledger.Fact{Type: c.Type, Key: c.Key, Serial: c.Serial, NotBefore: c.NotBefore,
 			NotAfter: c.NotAfter, Time: now}, v.Fact(ledger.FactMember, c.Key), now)
 		if err != nil {
 			return err
 		}
 		change = c
 		if kind != rule.KindRoster {
-			_, err = rule.Open(n.id.engine, content, terms, words)
+			_, err = rule.Open(n.host.ID.Engine, content, terms, words)
 			return err
 		}
-		files, err := rule.OpenFiles(n.id.engine, content, terms)
+		files, err := rule.OpenFiles(n.host.ID.Engine, content, terms)
 		if err == nil {
 			_, err = authority.DecodeRoster(files[rule.RosterFile])
 		}
@@ -102,15 +103,15 @@ func factOf(k rule.Kind) ledger.FactType {
 func (n *Node) publishSigned(ctx context.Context) error {
 	for _, publish := range []func(context.Context) ([]admin.Published, error){n.Publish, n.PublishRoster} {
 		if _, err := publish(ctx); errors.Is(err, rule.ErrBundle) || errors.Is(err, ErrOlder) || errors.Is(err, governance.ErrTickets) || errors.Is(err, authority.ErrRoster) {
-			n.log.Warn("what was signed is not published", "err", err)
+			n.host.Log.Warn("what was signed is not published", "err", err)
 		} else if errors.Is(err, profile.ErrUnknown) {
-			n.log.Error("this node denies everything, and votes and replicates for others", "err", err)
+			n.host.Log.Error("this node denies everything, and votes and replicates for others", "err", err)
 		} else if err != nil {
 			return err
 		}
 	}
-	if different := unsigned(n.id.engine, n.cfg); len(different) > 0 {
-		n.log.Warn("rules or operators are not those that two administrators have signed: nobody goes by them", "kinds", fmt.Sprint(different))
+	if different := host.UnsignedKinds(n.host.ID.Engine, n.host.Config); len(different) > 0 {
+		n.host.Log.Warn("rules or operators are not those that two administrators have signed: nobody goes by them", "kinds", fmt.Sprint(different))
 	}
 	return nil
 }
@@ -121,9 +122,9 @@ func (n *Node) rulesEnd() map[rule.Kind]int64 {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second) // no scrape waits for a ledger that is behind
 	defer cancel()
 	// A ledger that cannot be read has figures of its own.
-	_ = n.ledger.Read(ctx, func(v *ledger.View) error {
+	_ = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		for _, kind := range governance.BundleKinds() {
-			if f := v.Fact(factOf(kind), string(n.cfg.Department)); f.In(v.Now()) {
+			if f := v.Fact(factOf(kind), string(n.host.Config.Department)); f.In(v.Now()) {
 				ends[kind] = f.NotAfter
 			}
 		}
@@ -146,23 +147,23 @@ func (n *Node) RuleStanding(ctx context.Context) (governance.Standing, error) {
 	if err != nil {
 		return s, err
 	}
-	return s, n.ledger.Read(ctx, func(v *ledger.View) error {
+	return s, n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		s.Rules = &governance.RuleStanding{Bundles: map[rule.Kind]governance.HeldBundle{}}
 		if f := v.Fact(ledger.FactBaseline, string(exchange.Authority)); f != nil {
 			s.Rules.Baseline = f.Content
 		}
-		member := v.Fact(ledger.FactMember, string(n.cfg.Department))
+		member := v.Fact(ledger.FactMember, string(n.host.Config.Department))
 		for _, kind := range governance.BundleKinds() {
-			f := v.Fact(factOf(kind), string(n.cfg.Department))
+			f := v.Fact(factOf(kind), string(n.host.Config.Department))
 			if f == nil {
 				continue
 			}
 			held := governance.HeldBundle{Serial: f.Serial, Struck: digestsOf(f)}
-			terms, err := grounds.BundleTerms(n.ledger.Origin(), f, member, v.Now())
+			terms, err := grounds.BundleTerms(n.host.Ledger.Origin(), f, member, v.Now())
 			if err != nil {
 				return err
 			}
-			if signed, _, err := rule.DecodeSigned(f.Content); f.In(v.Now()) && err == nil && signed.Check(n.id.engine, terms) == nil {
+			if signed, _, err := rule.DecodeSigned(f.Content); f.In(v.Now()) && err == nil && signed.Check(n.host.ID.Engine, terms) == nil {
 				held.Content = f.Content
 			}
 			s.Rules.Bundles[kind] = held

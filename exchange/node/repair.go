@@ -5,12 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
+	"os"
 	"slices"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
+	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
 )
 
@@ -33,21 +37,21 @@ type RepairedShard struct {
 // the root that this node recorded. A damaged database is put aside: a new one has what
 // only this node knew, and the node fetches the ledger when it is started next, out of
 // elections until it has all of it, as after Rejoin.
-func Repair(ctx context.Context, c Config, o Options, read Elsewhere) (r Repaired, err error) {
+func Repair(ctx context.Context, c host.Config, o host.Options, read Elsewhere) (r Repaired, err error) {
 	if r.Database, err = readApart(ctx, c, read); err != nil {
 		return r, err
 	}
-	n := stopped(c, o)
-	if err = n.openIdentity(ctx); err == nil && r.Database == nil {
-		err = n.repairStore(ctx, &r)
+	h := host.New(c, o)
+	if err = h.OpenIdentity(); err == nil && r.Database == nil {
+		err = repairStore(ctx, h, &r)
 	}
-	if err = errors.Join(err, n.Stop(context.WithoutCancel(ctx)), ctx.Err()); err != nil || r.Database == nil {
+	if err = errors.Join(err, h.Close(context.WithoutCancel(ctx)), ctx.Err()); err != nil || r.Database == nil {
 		return r, err
 	}
 	// The mark first: whatever happens in between, the node does not vote with a
 	// ledger that it has lost.
 	if _, err = Rejoin(c); err == nil {
-		r.Saved, err = store.Rebuild(ctx, c.ledgerFile(), n.id.anchors.Origin, func(ctx context.Context, path, bucket string, back bool, w io.Writer) error {
+		r.Saved, err = store.Rebuild(ctx, host.LedgerFile(c), h.ID.Anchors.Origin, func(ctx context.Context, path, bucket string, back bool, w io.Writer) error {
 			err := read(ctx, path, bucket, back, w)
 			if errors.Is(err, ErrDamaged) {
 				err = errors.Join(store.ErrCorrupt, err)
@@ -71,34 +75,34 @@ func doubtful(err error) bool {
 
 // repairStore mends shards and then judges everything again. What does not hold even so
 // is the database's.
-func (n *Node) repairStore(ctx context.Context, r *Repaired) error {
-	err := n.openStore(ctx)
-	if err != nil && (n.store == nil || n.store.Err() != nil || !errors.Is(err, store.ErrCorrupt)) {
+func repairStore(ctx context.Context, h *host.Host, r *Repaired) error {
+	err := h.OpenStore()
+	if err != nil && (h.Store == nil || h.Store.Err() != nil || !errors.Is(err, store.ErrCorrupt)) {
 		return err // a damaged shard alone is what this is for
 	}
-	if err := n.openLedger(ctx); doubtful(err) {
+	if err := h.OpenLedger(); doubtful(err) {
 		r.Database = err
 		return nil
 	} else if err != nil {
 		return err
 	}
-	damaged, err := n.store.Damaged(ctx)
+	damaged, err := h.Store.Damaged(ctx)
 	if err != nil {
 		return err
 	}
 	if len(damaged) > 0 {
-		if err := n.openPeers(); err != nil {
+		if err := h.OpenPeers(); err != nil {
 			return err
 		}
 	}
 	for _, d := range damaged {
-		m, err := n.mend(ctx, d.Shard)
+		m, err := mend(ctx, h, d.Shard)
 		if err != nil {
 			return fmt.Errorf("%w: %w; it is not mended: %w", ErrDamaged, d.Err, err)
 		}
 		r.Shards = append(r.Shards, RepairedShard{d, m})
 	}
-	if r.Entries, err = n.scrub(ctx); errors.Is(err, store.ErrPoisoned) && !errors.Is(err, store.ErrCorrupt) {
+	if r.Entries, err = scrub(ctx, h); errors.Is(err, store.ErrPoisoned) && !errors.Is(err, store.ErrCorrupt) {
 		return err // a write has failed
 	} else if errors.Is(err, ErrDamaged) {
 		r.Database, err = err, nil
@@ -109,14 +113,14 @@ func (n *Node) repairStore(ctx context.Context, r *Repaired) error {
 // mend has a shard written again with the help of one member after the other: who gives
 // wrong leaves costs an attempt. Where all attempts fail, what is left of the shard may
 // be what is wrong.
-func (n *Node) mend(ctx context.Context, shard uint64) (m store.Mended, err error) {
-	others := slices.Sorted(maps.Keys(n.members()))
-	others = slices.DeleteFunc(others, func(d exchange.Dept) bool { return d == n.cfg.Department })
+func mend(ctx context.Context, h *host.Host, shard uint64) (m store.Mended, err error) {
+	others := slices.Sorted(maps.Keys(h.Members()))
+	others = slices.DeleteFunc(others, func(d exchange.Dept) bool { return d == h.Config.Department })
 	for _, fresh := range []bool{false, true} {
 		for i := range max(1, len(others)) {
 			asked := slices.Concat(others[min(i, len(others)):], others[:min(i, len(others))])
-			m, e := n.store.Mend(ctx, shard, fresh, func(ctx context.Context, from, size uint64) (ledger.Stretch, error) {
-				return n.leavesOf(ctx, asked, from, size)
+			m, e := h.Store.Mend(ctx, shard, fresh, func(ctx context.Context, from, size uint64) (ledger.Stretch, error) {
+				return leavesOf(ctx, h, asked, from, size)
 			})
 			if e == nil {
 				return m, nil
@@ -130,14 +134,37 @@ func (n *Node) mend(ctx context.Context, shard uint64) (m store.Mended, err erro
 }
 
 // leavesOf asks members in turn.
-func (n *Node) leavesOf(ctx context.Context, depts []exchange.Dept, from, size uint64) (ledger.Stretch, error) {
+func leavesOf(ctx context.Context, h *host.Host, depts []exchange.Dept, from, size uint64) (ledger.Stretch, error) {
 	err := fmt.Errorf("no member gives leaf %d", from)
 	for _, dept := range depts {
-		s, e := archives{n}.Leaves(ctx, dept, from, size)
+		s, e := h.Leaves(ctx, dept, from, size)
 		if e == nil {
 			return s, nil
 		}
 		err = errors.Join(err, fmt.Errorf("%s: %w", dept, e))
 	}
 	return ledger.Stretch{}, err
+}
+
+// ErrRuns: the node's process holds its directory.
+var ErrRuns = errors.New("the node is running")
+
+// Rejoin prepares the stopped node of a configuration to come back although it has
+// forgotten what it once knew: its raft log is put aside, the others give it the
+// ledger again, and it takes no part in elections before it has all of it. What the
+// store holds stays, and what it has cosigned above all. It returns where the old raft
+// log is.
+func Rejoin(c host.Config) (aside string, err error) {
+	if err := os.MkdirAll(c.Data, 0o700); err != nil {
+		return "", err
+	}
+	if aside, err = replica.Rejoin(host.RaftDir(c)); errors.Is(err, replica.ErrLocked) {
+		return "", fmt.Errorf("%w: %w", ErrRuns, err)
+	} else if err != nil {
+		return aside, err
+	}
+	if err := os.Remove(host.ForgottenMarker(c)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return aside, err
+	}
+	return aside, nil
 }

@@ -27,11 +27,11 @@ func (n *Node) Replay(ctx context.Context, req admin.ReplayRequest) (page admin.
 	if book.Words, err = n.broker.Words(ctx); err != nil {
 		return page, err
 	}
-	if err := book.Parse(n.cfg.Department, req.Rules, req.Restrictions); err != nil {
+	if err := book.Parse(n.host.Config.Department, req.Rules, req.Restrictions); err != nil {
 		return page, err
 	}
 	draft := n.broker.Draft(book.Rules, book.Restrictions)
-	rows, next, err := n.index.Search(exchange.LedgerQuery{Dept: n.cfg.Department, From: req.From, Page: exchange.Page{Cursor: req.Cursor, Limit: replayPage}})
+	rows, next, err := n.index.Search(exchange.LedgerQuery{Dept: n.host.Config.Department, From: req.From, Page: exchange.Page{Cursor: req.Cursor, Limit: replayPage}})
 	page = admin.Replayed{Flips: []admin.Flip{}, Unjudged: map[broker.Gap]uint64{}, Next: next}
 	for _, row := range rows {
 		if err := ctx.Err(); err != nil {

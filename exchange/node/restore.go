@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
 	"xinqiao/ledger/replica"
@@ -36,16 +37,9 @@ var (
 	ErrBackupArchive = errors.New("the node had left older entries to an archive, which is not here")
 	// ErrHolds: the data directory is not empty.
 	ErrHolds = errors.New("the data directory holds something")
-	// ErrHalfRestored: a restore began in this data directory and did not end.
-	ErrHalfRestored = errors.New("the data directory is half restored: run xinqiao restore again, it begins anew")
 	// ErrRestoring: another process restores into the same directory.
 	ErrRestoring = errors.New("another restore is at work in the data directory")
 )
-
-// restoringFile marks a data directory while a backup is being restored into it.
-const restoringFile = "restoring"
-
-func (c Config) restoringPath() string { return filepath.Join(c.Data, restoringFile) }
 
 // RestoreRequest says what to restore and how to open it.
 type RestoreRequest struct {
@@ -76,7 +70,7 @@ type Restored struct {
 // restoring is a restore on its way.
 type restoring struct {
 	Restored
-	n       *Node
+	host    *host.Host
 	in      *backupReader
 	by      gm.PublicKey // signed the backup
 	lock    *os.File
@@ -93,17 +87,14 @@ type restoring struct {
 //
 // Until all of it is done the directory is marked: a node does not start in it, and
 // another Restore replaces what is there.
-func Restore(ctx context.Context, r RestoreRequest, o Options) (done Restored, err error) {
-	if o.Crash == nil {
-		o.Crash = func(string) {}
-	}
+func Restore(ctx context.Context, r RestoreRequest, o host.Options) (done Restored, err error) {
 	s := &restoring{}
 	cfg, err := s.open(r, o)
 	if err != nil {
 		return s.Restored, err
 	}
-	s.n = &Node{cfg: cfg, log: o.Log, clock: o.Clock, crash: o.Crash, shard: o.ShardLeaves, fatal: make(chan error, 4), cancel: func() {}}
-	defer func() { err = errors.Join(err, s.n.Stop(context.WithoutCancel(ctx))) }()
+	s.host = host.New(cfg, o)
+	defer func() { err = errors.Join(err, s.host.Close(context.WithoutCancel(ctx))) }()
 	if err := s.begin(); err != nil {
 		return s.Restored, err
 	}
@@ -111,16 +102,16 @@ func Restore(ctx context.Context, r RestoreRequest, o Options) (done Restored, e
 	if err := s.files(); err != nil {
 		return s.Restored, err
 	}
-	if err := s.n.openIdentity(ctx); err != nil {
+	if err := s.host.OpenIdentity(); err != nil {
 		return s.Restored, err
 	}
-	o.Crash("restore-begun")
+	s.host.Crash("restore-begun")
 	if err := s.take(ctx); err != nil {
 		return s.Restored, err
 	}
-	o.Crash("restore-written")
+	s.host.Crash("restore-written")
 	if r.Verify {
-		if _, err := s.n.scrub(ctx); err != nil {
+		if _, err := scrub(ctx, s.host); err != nil {
 			return s.Restored, err
 		}
 	}
@@ -129,8 +120,8 @@ func Restore(ctx context.Context, r RestoreRequest, o Options) (done Restored, e
 
 // begin claims the data directory and clears away what an earlier restore has left.
 func (s *restoring) begin() error {
-	c := s.n.cfg
-	half, err := c.mayRestore()
+	c := s.host.Config
+	half, err := mayRestore(c)
 	if err != nil {
 		return err
 	}
@@ -141,7 +132,7 @@ func (s *restoring) begin() error {
 	if !half {
 		flag |= os.O_CREATE | os.O_EXCL
 	}
-	if s.lock, err = os.OpenFile(c.restoringPath(), flag, 0o600); errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrExist) {
+	if s.lock, err = os.OpenFile(host.RestoringMarker(c), flag, 0o600); errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrExist) {
 		return ErrRestoring // it has just begun or ended
 	} else if err != nil {
 		return err
@@ -153,7 +144,7 @@ func (s *restoring) begin() error {
 }
 
 func (s *restoring) clear() error {
-	c := s.n.cfg
+	c := s.host.Config
 	if err := syscall.Flock(int(s.lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		return ErrRestoring
 	}
@@ -161,7 +152,7 @@ func (s *restoring) clear() error {
 	if err != nil {
 		return err
 	}
-	if there, err := os.Stat(c.restoringPath()); err != nil || !os.SameFile(held, there) {
+	if there, err := os.Stat(host.RestoringMarker(c)); err != nil || !os.SameFile(held, there) {
 		return ErrRestoring // it ended before the lock was taken, and what is there is whole
 	}
 	list, err := os.ReadDir(c.Data)
@@ -175,11 +166,11 @@ func (s *restoring) clear() error {
 
 // ownName reports names in a data directory that a restore leaves alone: its own mark,
 // and what a file system puts into its root.
-func ownName(name string) bool { return name == restoringFile || name == "lost+found" }
+func ownName(name string) bool { return name == host.RestoringFile || name == "lost+found" }
 
 // mayRestore refuses a data directory that holds anything but half a restore.
-func (c Config) mayRestore() (half bool, err error) {
-	if _, err := os.Lstat(c.restoringPath()); err == nil {
+func mayRestore(c host.Config) (half bool, err error) {
+	if _, err := os.Lstat(host.RestoringMarker(c)); err == nil {
 		return true, nil
 	}
 	list, err := os.ReadDir(c.Data)
@@ -196,12 +187,11 @@ func (c Config) mayRestore() (half bool, err error) {
 
 // take writes the ledger and the records into a new store.
 func (s *restoring) take(ctx context.Context) (err error) {
-	n := s.n
-	if n.store, err = store.Open(n.cfg.ledgerFile(), store.Options{Origin: n.id.anchors.Origin, ShardLeaves: n.shard, Archives: n.cfg.Archives}); err != nil {
+	h := s.host
+	if err := h.OpenStoreUnchecked(); err != nil {
 		return err
 	}
-	n.push("store", func(context.Context) error { return n.store.Close() })
-	if s.forks, err = store.OpenEvidence(n.cfg.forksDir()); err != nil {
+	if s.forks, err = store.OpenEvidence(host.ForksDir(h.Config)); err != nil {
 		return err
 	}
 	for {
@@ -231,9 +221,9 @@ func (s *restoring) piece(p part, following []byte) (err error) {
 			return fmt.Errorf("%w: it does not say where its ledger ends", ErrBackup)
 		}
 		s.at = *p.Position
-		s.rebuild, err = ledger.NewRebuild(s.n.ledgerConfig(nil), s.at.Checkpoint, s.at.Disputed)
+		s.rebuild, err = ledger.NewRebuild(s.host.LedgerConfig(nil), s.at.Checkpoint, s.at.Disputed)
 		if err == nil {
-			kept := s.n.store.Archive()
+			kept := s.host.Store.Archive()
 			defer kept.Close()
 			err = ledger.EachFrame(kept, 0, s.at.First, s.rebuild.Add)
 		}
@@ -255,7 +245,7 @@ func (s *restoring) piece(p part, following []byte) (err error) {
 
 // records writes those that were gathered.
 func (s *restoring) records() error {
-	err := s.n.store.Update(s.batch)
+	err := s.host.Store.Update(s.batch)
 	s.batch, s.bytes = nil, 0
 	return err
 }
@@ -273,7 +263,7 @@ func (s *restoring) finish(end backupEnd) (err error) {
 		return err
 	}
 	s.Entries, s.Until = s.at.Leaves, time.UnixMilli(s.at.Time).UTC()
-	st := s.n.store
+	st := s.host.Store
 	if s.Proven {
 		size, err := checkpointSize(s.at.Checkpoint)
 		if err == nil {
@@ -287,7 +277,7 @@ func (s *restoring) finish(end backupEnd) (err error) {
 	if err := s.bind(end.Cosigned, end.Root); err != nil {
 		return err
 	}
-	return s.n.sameGenesis()
+	return s.host.CheckGenesis()
 }
 
 // bind records what the node had cosigned, as far as the backup has the entries. A node goes on cosigning
@@ -308,7 +298,7 @@ func (s *restoring) bind(size uint64, root gm.Digest) error {
 		}
 		size, root = m.Leaves, m.Root
 	}
-	return s.n.store.PutCosigned(size, root)
+	return s.host.Store.PutCosigned(size, root)
 }
 
 // end makes the raft directory of a node that rejoins, and takes the mark away: from then
@@ -318,19 +308,19 @@ func (s *restoring) end() error {
 	if err != nil {
 		return err
 	}
-	c := s.n.cfg
-	if err := s.n.store.Close(); err != nil {
+	c := s.host.Config
+	if err := s.host.Store.Close(); err != nil {
 		return err
 	}
-	if err := replica.Restore(c.raftDir(), s.at.Place, manifest); err != nil {
+	if err := replica.Restore(host.RaftDir(c), s.at.Place, manifest); err != nil {
 		return err
 	}
-	if err := durable.WriteFile(c.oldCataloguePath(), []byte("This node was restored. It publishes no catalogue by itself: see deploy/BACKUP.md.\n")); err != nil {
+	if err := durable.WriteFile(host.RestoredCatalogueMarker(c), []byte("This node was restored. It publishes no catalogue by itself: see deploy/BACKUP.md.\n")); err != nil {
 		return err
 	}
 	s.Alone = s.at.Place.Term > 0
-	s.n.crash("restore-raft")
-	return errors.Join(os.Remove(c.restoringPath()), durable.SyncDir(c.Data))
+	s.host.Crash("restore-raft")
+	return errors.Join(os.Remove(host.RestoringMarker(c)), durable.SyncDir(c.Data))
 }
 
 // BackupKey is a private key that may open a backup.
@@ -350,7 +340,7 @@ func BackupKeys(k *keyring.Keyring) (keys []BackupKey) {
 }
 
 // sameDept refuses a backup for another department's configuration.
-func sameDept(c Config, dept exchange.Dept) error {
+func sameDept(c host.Config, dept exchange.Dept) error {
 	if c.Department != dept {
 		return fmt.Errorf("%w: it is of %s, the configuration of %s", ErrBackupForeign, dept, c.Department)
 	}

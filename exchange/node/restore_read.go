@@ -19,6 +19,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/durable"
 )
@@ -112,8 +113,8 @@ func (r *backupReader) whole(by gm.PublicKey) error {
 
 // open decides whether a backup is whole and this node's, before anything is written, and
 // begins it again. It writes the configuration if there is none.
-func (s *restoring) open(r RestoreRequest, o Options) (Config, error) {
-	cfg, err := Load(r.Config)
+func (s *restoring) open(r RestoreRequest, o host.Options) (host.Config, error) {
+	cfg, err := host.Load(r.Config)
 	bare := errors.Is(err, fs.ErrNotExist)
 	if err != nil && !bare {
 		return cfg, err
@@ -123,7 +124,7 @@ func (s *restoring) open(r RestoreRequest, o Options) (Config, error) {
 		if bare {
 			return cfg, fmt.Errorf("%w: there is no configuration that names a keyring", ErrBackupKey)
 		}
-		ring, err := openKeyring(cfg, gm.Emmansun())
+		ring, err := host.OpenKeyring(cfg, gm.Emmansun())
 		if err != nil {
 			return cfg, fmt.Errorf("open the keyring: %w", err)
 		}
@@ -135,14 +136,14 @@ func (s *restoring) open(r RestoreRequest, o Options) (Config, error) {
 		return cfg, err
 	}
 	if bare {
-		if cfg, err = readConfig(r.Config, head.Config); err != nil {
+		if cfg, err = host.ParseConfig(r.Config, head.Config); err != nil {
 			return cfg, err
 		}
 	}
 	if r.Data != "" {
 		cfg.Data = r.Data
 	}
-	if _, err := cfg.mayRestore(); err != nil {
+	if _, err := mayRestore(cfg); err != nil {
 		return cfg, err
 	}
 	if err := s.whose(cfg, strings.ToLower(r.GenesisSM3), head, seal, o.Clock()); err != nil {
@@ -158,7 +159,7 @@ func (s *restoring) open(r RestoreRequest, o Options) (Config, error) {
 		return cfg, err
 	}
 	s.Placed = append(s.Placed, "config")
-	return cfg, placeFile(r.Config, head.Config)
+	return cfg, host.PlaceFile(r.Config, head.Config)
 }
 
 // beginBackup reads what stands in front of the files.
@@ -222,7 +223,7 @@ func (u unwrapper) Unwrap(b []byte) ([]byte, error) { return u(b) }
 // the backup's own is as good as the SM3 that the authority names: a stranger can make a
 // backup, with a genesis of his that vouches for it and a configuration that has files
 // written anywhere.
-func (s *restoring) whose(c Config, sm3 string, head backupHead, seal backupSeal, now time.Time) error {
+func (s *restoring) whose(c host.Config, sm3 string, head backupHead, seal backupSeal, now time.Time) error {
 	var body sealed
 	if err := canon.Unmarshal(seal.Body, &body); err != nil {
 		return damaged(err)
@@ -274,7 +275,7 @@ func forkName(file string) (string, bool) { return strings.CutPrefix(file, forks
 // again because the file is missing.
 func (s *restoring) files() error {
 	places := map[string]keptFile{}
-	for _, f := range s.n.cfg.keptFiles() {
+	for _, f := range keptFiles(s.host.Config) {
 		places[f.name] = f
 	}
 	var dirs []string // begun beside their places
@@ -337,7 +338,7 @@ func (s *restoring) file(f keptFile, content []byte) error {
 	switch have, err := os.ReadFile(f.path); {
 	case errors.Is(err, fs.ErrNotExist):
 		s.Placed = append(s.Placed, f.name)
-		return placeFile(f.path, content)
+		return host.PlaceFile(f.path, content)
 	case err != nil:
 		return err
 	case !bytes.Equal(have, content):
@@ -358,15 +359,4 @@ func (s *restoring) placeDirs(places map[string]keptFile, dirs []string) error {
 		s.Placed = append(s.Placed, unit)
 	}
 	return nil
-}
-
-// placeFile writes a file that is missing, whole or not at all.
-func placeFile(path string, content []byte) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return err
-	}
-	if err := durable.WriteFile(path+".restoring", content); err != nil {
-		return err
-	}
-	return durable.Rename(path+".restoring", path)
 }

@@ -11,7 +11,7 @@ import (
 
 // openRoster makes those the department's staff who are on its signed roster.
 func (n *Node) openRoster() error {
-	tickets, err := governance.SignedTickets(n.id.engine, n.cfg.Rules)
+	tickets, err := governance.SignedTickets(n.host.ID.Engine, n.host.Config.Rules)
 	if err == nil {
 		n.staff.Store(&tickets)
 	}
@@ -30,7 +30,7 @@ func (n *Node) tickets() []authority.Ticket {
 // exchanges go on. Once it returns, no node answers a question of anybody who is off it, nor
 // takes a signature by a key that was replaced; those who stay are not disturbed.
 func (n *Node) PublishRoster(ctx context.Context) ([]admin.Published, error) {
-	if _, err := governance.SignedTickets(n.id.engine, n.cfg.Rules); err != nil {
+	if _, err := governance.SignedTickets(n.host.ID.Engine, n.host.Config.Rules); err != nil {
 		return nil, err
 	}
 	if err := n.suspendAgain(ctx); err != nil {

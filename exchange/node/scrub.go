@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -17,17 +18,17 @@ var ErrDamaged = errors.New("the stored ledger does not hold")
 // Scrub reads the whole ledger of the stopped node of a configuration and believes
 // nothing of it (ledger.Scrub). It returns how many entries hold; an error that is
 // ErrDamaged says what does not.
-func Scrub(ctx context.Context, c Config, o Options, read Elsewhere) (entries uint64, err error) {
+func Scrub(ctx context.Context, c host.Config, o host.Options, read Elsewhere) (entries uint64, err error) {
 	damage, err := readApart(ctx, c, read)
 	if err = errors.Join(err, damage); err != nil {
 		return 0, err
 	}
-	n := stopped(c, o)
-	if err = n.openIdentity(ctx); err == nil {
-		err = n.openStore(ctx)
+	h := host.New(c, o)
+	if err = h.OpenIdentity(); err == nil {
+		err = h.OpenStore()
 	}
 	if err == nil {
-		entries, err = n.scrub(ctx)
+		entries, err = scrub(ctx, h)
 	}
 	switch {
 	case errors.Is(err, store.ErrLocked):
@@ -35,7 +36,7 @@ func Scrub(ctx context.Context, c Config, o Options, read Elsewhere) (entries ui
 	case errors.Is(err, store.ErrCorrupt) && !errors.Is(err, ErrDamaged): // found as the file was opened
 		err = fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
-	return entries, errors.Join(err, n.Stop(context.WithoutCancel(ctx)))
+	return entries, errors.Join(err, h.Close(context.WithoutCancel(ctx)))
 }
 
 // ReadStored is store.Read for the process of its own that Scrub and Repair need. Its
@@ -57,11 +58,11 @@ type Elsewhere func(ctx context.Context, path, bucket string, back bool, w io.Wr
 
 // readApart has the database of a stopped node read where it may end the process. The
 // damage that it finds is ErrDamaged.
-func readApart(ctx context.Context, c Config, read Elsewhere) (damage, err error) {
-	if _, err := os.Stat(c.ledgerFile()); err != nil {
+func readApart(ctx context.Context, c host.Config, read Elsewhere) (damage, err error) {
+	if _, err := os.Stat(host.LedgerFile(c)); err != nil {
 		return nil, err
 	}
-	switch err := read(ctx, c.ledgerFile(), "", false, io.Discard); {
+	switch err := read(ctx, host.LedgerFile(c), "", false, io.Discard); {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case errors.Is(err, ErrDamaged):
@@ -71,15 +72,10 @@ func readApart(ctx context.Context, c Config, read Elsewhere) (damage, err error
 	}
 }
 
-// stopped returns a node of which nothing runs, to look at what it has stored.
-func stopped(c Config, o Options) *Node {
-	return &Node{cfg: c, log: o.Log, clock: o.Clock, crash: func(string) {}, shard: o.ShardLeaves, fatal: make(chan error, 4), cancel: func() {}}
-}
-
 // scrub looks at the whole ledger of a node that is not running.
-func (n *Node) scrub(ctx context.Context) (entries uint64, err error) {
-	if _, err = n.store.Check(); err == nil {
-		entries, err = ledger.Scrub(ctx, n.ledgerConfig(nil))
+func scrub(ctx context.Context, h *host.Host) (entries uint64, err error) {
+	if _, err = h.Store.Check(); err == nil {
+		entries, err = ledger.Scrub(ctx, h.LedgerConfig(nil))
 	}
 	if err != nil && ctx.Err() == nil && !errors.Is(err, ledger.ErrArchived) {
 		err = fmt.Errorf("%w: %w", ErrDamaged, err)

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -33,12 +34,12 @@ func (n *Node) readShares(ctx context.Context) (s governance.ShareStanding, err 
 		s.Profile, s.Calendar = base.Law.Ref, base.Calendar
 	}
 	s.Codes = map[exchange.Dept]string{}
-	for dept, m := range n.members() {
+	for dept, m := range n.host.Members() {
 		s.Codes[dept] = m.USCC
 	}
 	var grants, steps []*ledger.Fact
 	var now time.Time
-	err = n.ledger.Read(ctx, func(v *ledger.View) error {
+	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		grants, steps, now = v.All(ledger.FactGrant), v.All(ledger.FactStep), v.Now()
 		return nil
 	})
@@ -79,9 +80,9 @@ const countEvery = time.Minute
 func (n *Node) watchDeadlines(ctx context.Context) {
 	for ctx.Err() == nil {
 		if err := errors.Join(n.lookAfterShares(ctx), n.countEmergencies(ctx), n.countCorrections(ctx), n.countReviews(ctx)); err != nil && ctx.Err() == nil {
-			n.log.Debug("share requests, emergencies, corrections and catalogues are not looked after", "err", err)
+			n.host.Log.Debug("share requests, emergencies, corrections and catalogues are not looked after", "err", err)
 		}
-		sleep(ctx, countEvery)
+		host.Sleep(ctx, countEvery)
 	}
 }
 
@@ -98,7 +99,7 @@ func (n *Node) lookAfterShares(ctx context.Context) error {
 }
 
 func (n *Node) countLate(s governance.ShareStanding) error {
-	list, err := s.Shares(n.clock())
+	list, err := s.Shares(n.host.Clock())
 	if err != nil {
 		return err
 	}
@@ -108,19 +109,19 @@ func (n *Node) countLate(s governance.ShareStanding) error {
 			late = append(late, share.Turn)
 		}
 	}
-	n.late.count(n.cfg.Department, late)
+	n.late.count(n.host.Config.Department, late)
 	return nil
 }
 
 // tidy withdraws the grants of this department whose request has been suspended or ended.
 // The step that said so may have come while the grant was being made.
 func (n *Node) tidy(ctx context.Context, s governance.ShareStanding) error {
-	changes, err := s.DueWithdrawals(n.cfg.Department)
+	changes, err := s.DueWithdrawals(n.host.Config.Department)
 	for _, c := range changes {
-		if err := n.appendFact(ctx, &c); err != nil {
+		if err := n.host.AppendFact(ctx, &c); err != nil {
 			return err
 		}
-		n.log.Info("share grant withdrawn: its request is over", "grant", c.Key, "requester", c.Grantee)
+		n.host.Log.Info("share grant withdrawn: its request is over", "grant", c.Key, "requester", c.Grantee)
 	}
 	return err
 }
@@ -145,12 +146,12 @@ func (n *Node) Share(ctx context.Context, a governance.ShareAct) (governance.Sha
 	if err := n.listed(ctx, a.Wanted); err != nil {
 		return governance.ShareInfo{}, err
 	}
-	id, changes, err := s.Act(a, n.cfg.Department, n.clock())
+	id, changes, err := s.Act(a, n.host.Config.Department, n.host.Clock())
 	if err != nil {
 		return governance.ShareInfo{}, err
 	}
 	for i := range changes {
-		if err := n.appendFact(ctx, &changes[i]); err != nil {
+		if err := n.host.AppendFact(ctx, &changes[i]); err != nil {
 			return governance.ShareInfo{}, err
 		}
 	}
@@ -160,14 +161,16 @@ func (n *Node) Share(ctx context.Context, a governance.ShareAct) (governance.Sha
 	if err := n.tidy(ctx, s); err != nil {
 		return governance.ShareInfo{}, err
 	}
-	list, err := s.Shares(n.clock())
+	list, err := s.Shares(n.host.Clock())
 	if err != nil {
 		return governance.ShareInfo{}, err
 	}
 	i := slices.IndexFunc(list, func(have governance.ShareInfo) bool { return have.ID == id })
-	if i < 0 || !slices.ContainsFunc(list[i].Steps, func(t governance.ShareStepInfo) bool { return string(t.Kind) == a.Kind && t.By == n.cfg.Department }) {
+	if i < 0 || !slices.ContainsFunc(list[i].Steps, func(t governance.ShareStepInfo) bool {
+		return string(t.Kind) == a.Kind && t.By == n.host.Config.Department
+	}) {
 		return governance.ShareInfo{}, fmt.Errorf("%w: somebody else's step came first: see how the request stands now", authority.ErrStep)
 	}
-	n.log.Info("share request", "step", a.Kind, "request", id)
+	n.host.Log.Info("share request", "step", a.Kind, "request", id)
 	return list[i], nil
 }

@@ -15,13 +15,14 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
 
 // CheckSources reads every source as a starting node would, and reports on each item. It needs neither keys nor a
 // running node. progress may be nil; see source.Office.
-func CheckSources(ctx context.Context, c Config, progress func(exchange.Item, int)) ([]source.Report, error) {
-	items, err := readCatalogue(c)
+func CheckSources(ctx context.Context, c host.Config, progress func(exchange.Item, int)) ([]source.Report, error) {
+	items, err := host.ReadAllItems(c)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +41,7 @@ func CheckSources(ctx context.Context, c Config, progress func(exchange.Item, in
 
 // sources reports what the running node has loaded. Where none runs, it reads the sources itself.
 func (d *doctor) sources(ctx context.Context) {
-	items, err := readCatalogue(d.cfg)
+	items, err := host.ReadAllItems(d.cfg)
 	if err != nil {
 		return // ownFiles has said so
 	}
@@ -96,7 +97,7 @@ func judgeSource(r source.Report) (state string, why Reason, value string) {
 }
 
 // loadedSources asks the running node over its admin socket.
-func loadedSources(ctx context.Context, c Config) (reports []source.Report, err error) {
+func loadedSources(ctx context.Context, c host.Config) (reports []source.Report, err error) {
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(c.Data, admin.SocketName))
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
 
@@ -54,7 +55,7 @@ func probeSources(ctx context.Context, n *Node) error {
 func reloadSources(ctx context.Context, n *Node) error {
 	n.catalogues.Lock()
 	defer n.catalogues.Unlock()
-	written, err := readCatalogue(n.cfg)
+	written, err := host.ReadAllItems(n.host.Config)
 	if err != nil {
 		return err
 	}
@@ -78,17 +79,17 @@ func reloadSources(ctx context.Context, n *Node) error {
 		}
 	}
 	if err := n.sources.use(next); err != nil {
-		n.log.Warn("failed to close the previous sources", "err", err)
+		n.host.Log.Warn("failed to close the previous sources", "err", err)
 	}
-	n.log.Info("sources reloaded")
+	n.host.Log.Info("sources reloaded")
 	return nil
 }
 
 // sourceConfigs returns a function that reads the sources from c's file again. Sources that a program has set itself
 // stay as they are.
-func sourceConfigs(c Config) func() (map[string]source.Config, error) {
+func sourceConfigs(c host.Config) func() (map[string]source.Config, error) {
 	read := func() (map[string]source.Config, error) {
-		now, err := Load(c.file)
+		now, err := host.Load(host.ConfigFile(c))
 		return now.Sources, err
 	}
 	if onFile, err := read(); err == nil && reflect.DeepEqual(onFile, c.Sources) {

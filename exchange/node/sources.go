@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 	"xinqiao/policy"
 )
@@ -23,7 +24,7 @@ func (n *Node) openSources(ctx context.Context, items []exchange.CatalogueItem) 
 	if err != nil {
 		return nil, err
 	}
-	vault, err := source.OpenVault(n.cfg.Vault, n.id.keys, n.id.engine)
+	vault, err := source.OpenVault(n.host.Config.Vault, n.host.ID.Keys, n.host.ID.Engine)
 	if err != nil {
 		return nil, err
 	}
@@ -33,14 +34,14 @@ func (n *Node) openSources(ctx context.Context, items []exchange.CatalogueItem) 
 			err = errors.Join(err, all.Close())
 		}
 	}()
-	office := source.Office{Items: items, Engine: n.id.engine, Signer: n.issuer, Clock: n.clock, Population: n.cfg.Population}
+	office := source.Office{Items: items, Engine: n.host.ID.Engine, Signer: n.issuer, Clock: n.host.Clock, Population: n.host.Config.Population}
 	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err
 		}
 	}
 	if left, err := all.Unattached(items); err != nil || len(left) > 0 {
-		n.log.Warn("the catalogue has items that no source has: no question about them is answered", "items", left, "err", err)
+		n.host.Log.Warn("the catalogue has items that no source has: no question about them is answered", "items", left, "err", err)
 	}
 	if err = all.Probe(ctx); errors.Is(err, source.ErrMapping) {
 		return nil, err
@@ -52,7 +53,7 @@ func (n *Node) openSources(ctx context.Context, items []exchange.CatalogueItem) 
 // watchSources asks the department's own systems again and again for a record of nobody: that
 // one is away is known before somebody's case depends on it.
 func (n *Node) watchSources(ctx context.Context) {
-	for sleep(ctx, countEvery); ctx.Err() == nil; sleep(ctx, countEvery) {
+	for host.Sleep(ctx, countEvery); ctx.Err() == nil; host.Sleep(ctx, countEvery) {
 		if probeSources(ctx, n) != nil {
 			return // the node stops
 		}
@@ -63,9 +64,9 @@ func (n *Node) watchSources(ctx context.Context) {
 func (n *Node) noteSilence(err error) {
 	switch was := n.sources.silent.Swap(err != nil); {
 	case err != nil && !was:
-		n.log.Warn("items of the catalogue are not attached now: questions about them will fail", "err", err)
+		n.host.Log.Warn("items of the catalogue are not attached now: questions about them will fail", "err", err)
 	case err == nil && was:
-		n.log.Info("all items of the department's own systems are attached again")
+		n.host.Log.Info("all items of the department's own systems are attached again")
 	}
 }
 
@@ -190,10 +191,10 @@ func (s *sources) use(next *source.Department) error {
 // issuer returns what this department issues materials with: the certificate in force
 // here and its key.
 func (n *Node) issuer() (cert gm.Digest, key source.Signer, err error) {
-	certs, ok := n.ledger.AppliedCerts(n.cfg.Department)
+	certs, ok := n.host.Ledger.AppliedCerts(n.host.Config.Department)
 	if ok {
-		cert = n.id.engine.Sum(certs.Sign)
-		if signer, ok := n.id.own.signer(cert); ok {
+		cert = n.host.ID.Engine.Sum(certs.Sign)
+		if signer, ok := n.host.ID.Own.Signer(cert); ok {
 			return cert, signer.Signer, nil
 		}
 	}

@@ -23,14 +23,14 @@ func (n *Node) stream(w http.ResponseWriter, r *http.Request, write func(context
 		w.Header().Del("Trailer")
 		http.Error(w, refusal(err), http.StatusConflict)
 	case err != nil:
-		n.log.Warn("a file for the administrator was broken off", "path", r.URL.Path, "err", err)
+		n.host.Log.Warn("a file for the administrator was broken off", "path", r.URL.Path, "err", err)
 		panic(http.ErrAbortHandler) // the reader must not take it for whole
 	default:
 		b, err := json.Marshal(about)
 		if err != nil {
 			panic(http.ErrAbortHandler)
 		}
-		n.log.Info("a file for the administrator was written", "path", r.URL.Path)
+		n.host.Log.Info("a file for the administrator was written", "path", r.URL.Path)
 		w.Header().Set(admin.WholeTrailer, string(b))
 	}
 }

@@ -42,7 +42,7 @@ func (n *Node) serveSuspension(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "this names nobody to suspend", http.StatusBadRequest)
 		return
 	}
-	n.log.Warn("an administrator suspends people", "administrator", by)
+	n.host.Log.Warn("an administrator suspends people", "administrator", by)
 	administered(w, r, func(ctx context.Context) ([]exchange.Operator, error) { return n.Suspend(ctx, who) })
 }
 
@@ -64,17 +64,17 @@ func (n *Node) suspendAgain(ctx context.Context) error {
 	if change, _, err := n.signedChange(ctx, rule.KindRoster); change == nil || err != nil {
 		return err
 	}
-	_, m, err := governance.ReadSigned(n.cfg.Rules, rule.KindRoster)
+	_, m, err := governance.ReadSigned(n.host.Config.Rules, rule.KindRoster)
 	if err != nil {
 		return err
 	}
-	all, err := governance.ReadTickets(n.cfg.Rules)
+	all, err := governance.ReadTickets(n.host.Config.Rules)
 	if err != nil {
 		return err
 	}
 	struck := map[gm.Digest]uint64{}
-	if err := n.ledger.Read(ctx, func(v *ledger.View) error {
-		if f := v.Fact(ledger.FactRoster, string(n.cfg.Department)); f != nil {
+	if err := n.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		if f := v.Fact(ledger.FactRoster, string(n.host.Config.Department)); f != nil {
 			for _, s := range f.Struck {
 				struck[s.Digest] = s.Version
 			}
@@ -85,11 +85,11 @@ func (n *Node) suspendAgain(ctx context.Context) error {
 	}
 	var since []authority.Ticket
 	for _, t := range all {
-		version := struck[t.Digest(n.id.engine)]
+		version := struck[t.Digest(n.host.ID.Engine)]
 		if version == 0 {
 			continue
 		}
-		raw, err := n.ledger.Leaf(version - 1)
+		raw, err := n.host.Ledger.Leaf(version - 1)
 		if errors.Is(err, ledger.ErrArchived) {
 			continue // longer ago than anything signed can wait
 		}
@@ -113,14 +113,14 @@ func (n *Node) suspendAgain(ctx context.Context) error {
 
 // strike takes the digests of whoever is meant off the roster, and returns who that was.
 func (n *Node) strike(ctx context.Context, meant func(authority.Ticket) bool) ([]exchange.Operator, error) {
-	all, err := governance.ReadTickets(n.cfg.Rules)
+	all, err := governance.ReadTickets(n.host.Config.Rules)
 	if err != nil {
 		return nil, err
 	}
 	all = append(all, n.tickets()...) // the file loses those in force when a roster is signed twice before its publication
 	var ids []exchange.Operator
-	c := &ledger.FactChange{Type: ledger.FactRoster, Key: string(n.cfg.Department), Action: ledger.Strike}
-	err = n.ledger.Read(ctx, func(v *ledger.View) error {
+	c := &ledger.FactChange{Type: ledger.FactRoster, Key: string(n.host.Config.Department), Action: ledger.Strike}
+	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		ids, c.Content = nil, nil
 		f := v.Fact(c.Type, c.Key)
 		c.Replaces = f.Ref().Version
@@ -129,7 +129,7 @@ func (n *Node) strike(ctx context.Context, meant func(authority.Ticket) bool) ([
 		}
 		struck := governance.HeldBundle{Struck: digestsOf(f)}.Suspended()
 		for _, t := range all { // of what waits for its publication as well
-			if digest := t.Digest(n.id.engine); meant(t) && !struck[digest] {
+			if digest := t.Digest(n.host.ID.Engine); meant(t) && !struck[digest] {
 				struck[digest] = true
 				ids, c.Content = append(ids, t.Operator), append(c.Content, digest[:]...)
 			}
@@ -140,13 +140,13 @@ func (n *Node) strike(ctx context.Context, meant func(authority.Ticket) bool) ([
 		err = ErrNobody
 	}
 	if err == nil {
-		err = n.appendFact(ctx, c)
+		err = n.host.AppendFact(ctx, c)
 	}
 	if err != nil {
 		return nil, err
 	}
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
-	n.log.Warn("suspended", "operators", len(ids))
+	n.host.Log.Warn("suspended", "operators", len(ids))
 	return ids, nil
 }

@@ -16,28 +16,29 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/node/internal/host"
 )
 
 // readSystems reads the configured systems into the form the API compares with.
-func (c Config) readSystems() ([]api.System, error) {
+func readSystems(c host.Config) ([]api.System, error) {
 	list := make([]api.System, len(c.Systems))
 	for i, s := range c.Systems {
 		var err error
-		if list[i], err = s.read(); err != nil {
+		if list[i], err = readSystem(s); err != nil {
 			return nil, fmt.Errorf("system %s: %w", s.Name, err)
 		}
 	}
 	return list, nil
 }
 
-func (s System) read() (api.System, error) {
+func readSystem(s host.System) (api.System, error) {
 	until, err := time.Parse(time.RFC3339, s.Expires)
 	if err != nil {
 		return api.System{}, fmt.Errorf("expires: %w", err)
 	}
 	sys := api.System{Name: s.Name, Signed: s.Signed, Scopes: s.Scopes, Expires: until.UTC(), Rate: s.Rate, Unit: s.Unit}
 	if sys.Rate == 0 {
-		sys.Rate = DefaultRate
+		sys.Rate = host.DefaultRate
 	}
 	if s.Token != "" {
 		hash, err := hex.DecodeString(s.Token)
@@ -98,7 +99,7 @@ func (n *Node) Systems(context.Context) ([]admin.Caller, error) {
 // mayAsk reports whether a system could put a question now.
 func (n *Node) mayAsk(system string) bool {
 	return slices.ContainsFunc(n.api.Systems(), func(s api.System) bool {
-		return s.Name == system && slices.Contains(s.Scopes, api.ScopeExchange) && n.clock().Before(s.Ends())
+		return s.Name == system && slices.Contains(s.Scopes, api.ScopeExchange) && n.host.Clock().Before(s.Ends())
 	})
 }
 
@@ -118,11 +119,11 @@ func (n *Node) systemsEnd() (first time.Time) {
 func (n *Node) ReloadSystems(context.Context) (admin.SystemsChange, error) {
 	n.reloading.Lock()
 	defer n.reloading.Unlock()
-	cfg, err := Load(n.cfg.file)
+	cfg, err := host.Load(host.ConfigFile(n.host.Config))
 	if err != nil {
 		return admin.SystemsChange{}, err
 	}
-	next, err := cfg.readSystems()
+	next, err := readSystems(cfg)
 	if err != nil {
 		return admin.SystemsChange{}, err
 	}
@@ -131,8 +132,8 @@ func (n *Node) ReloadSystems(context.Context) (admin.SystemsChange, error) {
 		return admin.SystemsChange{}, err
 	}
 	c := compareSystems(before, next)
-	c.File = cfg.file
-	n.log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed, "looser", c.Looser)
+	c.File = host.ConfigFile(cfg)
+	n.host.Log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed, "looser", c.Looser)
 	return c, nil
 }
 

@@ -182,7 +182,7 @@ func (w within) TakeBack(ctx context.Context, system, id string, s exchange.OwnS
 
 // asked reports whether a row is of an access for which the unit's people have asked.
 func (w within) asked(r exchange.LedgerRow) bool {
-	return r.Open && r.Requester == w.n.cfg.Department && r.Unit == w.unit
+	return r.Open && r.Requester == w.n.host.Config.Department && r.Unit == w.unit
 }
 
 // Search returns a page of the unit's own rows. It may be short while there is a next one.

@@ -52,7 +52,7 @@ func viewing(e ledger.Entry) *exchange.Viewing {
 func (n *Node) reopenViewing(e ledger.Entry) {
 	v, err := n.broker.Viewed(e.ID, exchange.Viewing{})
 	if err != nil {
-		n.log.Warn("who has looked cannot be read", "entry", e.ID.String(), "err", err)
+		n.host.Log.Warn("who has looked cannot be read", "entry", e.ID.String(), "err", err)
 		return
 	}
 	n.index.Look(e.Author, e.ID.String(), v)

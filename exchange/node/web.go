@@ -31,23 +31,23 @@ import (
 // openWeb opens the HTTPS listener for department systems, officers and
 // Prometheus, and the local socket for this node's administrator.
 func (n *Node) openWeb(ctx context.Context) error {
-	systems, err := n.cfg.readSystems()
+	systems, err := readSystems(n.host.Config)
 	if err != nil {
 		return err
 	}
-	cursorKey, err := n.id.keys.LocalTag("cursor", nil) // the same after a restart
+	cursorKey, err := n.host.ID.Keys.LocalTag("cursor", nil) // the same after a restart
 	if err != nil {
 		return err
 	}
 	n.api, err = api.New(api.Config{Exchanges: answers{n}, Authorities: n.broker, Catalogue: n.broker, Ledger: access{n, exchange.BySystem}, Notices: notices{n}, Corrections: corrections{n}, Disposals: disposals{n}, Licences: licences{n}, Files: files{n},
-		Systems: systems, Unit: func(u exchange.Unit) api.Unit { return within{n, u} }, Host: n.reachedAs, Population: n.cfg.Population, Explain: n.explain, Engine: n.id.engine, Clock: n.clock, Log: n.log,
+		Systems: systems, Unit: func(u exchange.Unit) api.Unit { return within{n, u} }, Host: n.reachedAs, Population: n.host.Config.Population, Explain: n.explain, Engine: n.host.ID.Engine, Clock: n.host.Clock, Log: n.host.Log,
 		CursorKey: cursorKey, Observe: n.metrics.observeRequest})
 	if err != nil {
 		return err
 	}
-	pages, err := console.New(console.Config{Self: n.cfg.Department, Population: n.cfg.Population, Ledger: access{n, exchange.ByOfficer}, Login: n.codes, Admits: n.admits,
-		Engines: []gm.Engine{n.id.engine, n.id.second}, Members: n.memberKeys, Explain: n.explain, Name: n.departmentName, Purpose: n.purposeName,
-		Catalogue: n.broker, Clock: n.clock, Log: n.log, Observe: n.metrics.observeRequest})
+	pages, err := console.New(console.Config{Self: n.host.Config.Department, Population: n.host.Config.Population, Ledger: access{n, exchange.ByOfficer}, Login: n.codes, Admits: n.admits,
+		Engines: []gm.Engine{n.host.ID.Engine, n.host.ID.Second}, Members: n.memberKeys, Explain: n.explain, Name: n.departmentName, Purpose: n.purposeName,
+		Catalogue: n.broker, Clock: n.host.Clock, Log: n.host.Log, Observe: n.metrics.observeRequest})
 	if err != nil {
 		return err
 	}
@@ -56,17 +56,17 @@ func (n *Node) openWeb(ctx context.Context) error {
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusSeeOther))
 	mux.Handle("GET /docs", docs)
 	mux.Handle("GET /docs.css", docs)
-	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelWarn)}))
+	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{ErrorLog: slog.NewLogLogger(n.host.Log.Handler(), slog.LevelWarn)}))
 	mux.HandleFunc("POST "+loginPath, n.serveLogin)
 	mux.HandleFunc("POST "+suspendPath, n.serveSuspension)
 	n.health(mux)
-	l, err := net.Listen("tcp", n.cfg.Listen.Web)
+	l, err := net.Listen("tcp", n.host.Config.Listen.Web)
 	if err != nil {
 		return fmt.Errorf("listen.web: %w", err)
 	}
 	server := n.serve("web", faces(n.api, pages, mux))
 	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: n.webTLS}
-	n.push("web", server.Shutdown)
+	n.host.OnClose("web", server.Shutdown)
 	n.wg.Go(func() { n.served("web", server.ServeTLS(l, "", "")) })
 	return n.openAdmin(ctx)
 }
@@ -74,7 +74,7 @@ func (n *Node) openWeb(ctx context.Context) error {
 // webTLS is asked for each connection, so that new certificates need no restart, the node's or its
 // systems'. Whose certificate a caller shows is the API's matter, with each request.
 func (n *Node) webTLS(*tls.ClientHelloInfo) (*tls.Config, error) {
-	c := &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}, Certificates: []tls.Certificate{*n.id.web.Load()}}
+	c := &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}, Certificates: []tls.Certificate{*n.host.ID.Web.Load()}}
 	if c.ClientCAs = n.api.Issuers(); c.ClientCAs != nil {
 		c.ClientAuth = tls.RequestClientCert
 		c.SessionTicketsDisabled = true // a resumed session goes on with the certificate of then, or without one
@@ -107,7 +107,7 @@ func (n *Node) explain(code exchange.Code, lang string) (text, article, remedy s
 	defer cancel()
 	law, err := n.broker.Law(ctx)
 	if err != nil {
-		n.log.Debug("a denial is explained without its article", "err", err)
+		n.host.Log.Debug("a denial is explained without its article", "err", err)
 	}
 	return policy.Explain(law, code, lang)
 }
@@ -115,7 +115,7 @@ func (n *Node) explain(code exchange.Code, lang string) (text, article, remedy s
 // memberKeys returns the signing keys with which members cosign.
 func (n *Node) memberKeys(ctx context.Context) (map[string]gm.PublicKey, error) {
 	keys := map[string]gm.PublicKey{}
-	err := n.ledger.Read(ctx, func(v *ledger.View) error {
+	err := n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		for _, f := range v.All(ledger.FactCert) {
 			if m := v.Fact(ledger.FactMember, f.Key); !m.In(v.Now()) || !f.In(v.Now()) {
 				continue
@@ -124,7 +124,7 @@ func (n *Node) memberKeys(ctx context.Context) (map[string]gm.PublicKey, error) 
 			if err != nil {
 				return err
 			}
-			if dept, key, err := n.id.signing(certs.Sign, v.Now()); err == nil && dept == f.Key {
+			if dept, key, err := n.host.ID.SigningKey(certs.Sign, v.Now()); err == nil && dept == f.Key {
 				keys[dept] = key
 			}
 		}
@@ -135,7 +135,7 @@ func (n *Node) memberKeys(ctx context.Context) (map[string]gm.PublicKey, error) 
 
 // departmentName is what people call a department, as the authority admitted it.
 func (n *Node) departmentName(dept exchange.Dept, lang string) string {
-	m, ok := n.members()[dept]
+	m, ok := n.host.Members()[dept]
 	switch {
 	case dept == exchange.Authority && lang == policy.LangEN:
 		return "Sharing authority"
@@ -169,18 +169,18 @@ func (n *Node) purposeName(p exchange.Purpose, lang string) string {
 
 func (n *Node) serve(name string, h http.Handler) *http.Server {
 	return &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 20 * time.Second, WriteTimeout: 60 * time.Second,
-		IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 32 << 10, ErrorLog: slog.NewLogLogger(n.log.With("server", name).Handler(), slog.LevelDebug)}
+		IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 32 << 10, ErrorLog: slog.NewLogLogger(n.host.Log.With("server", name).Handler(), slog.LevelDebug)}
 }
 
 func (n *Node) served(name string, err error) {
 	if !errors.Is(err, http.ErrServerClosed) {
-		n.fail(fmt.Errorf("%s: %w", name, err))
+		n.host.Fail(fmt.Errorf("%s: %w", name, err))
 	}
 }
 
 // openAdmin opens the local socket. It takes new certificates and signed rules, carries between the ledger and the authority, and gives out backups.
 func (n *Node) openAdmin(ctx context.Context) error {
-	path := filepath.Join(n.cfg.Data, admin.SocketName)
+	path := filepath.Join(n.host.Config.Data, admin.SocketName)
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
@@ -207,7 +207,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	})
 	mux.HandleFunc("POST /certificates", func(w http.ResponseWriter, r *http.Request) {
 		administered(w, r, func(ctx context.Context) (admin.Renewed, error) {
-			return n.Renew(ctx, r.URL.Query().Get("forget") == "true")
+			return n.host.Renew(ctx, r.URL.Query().Get("forget") == "true")
 		})
 	})
 	mux.HandleFunc("POST /standing", func(w http.ResponseWriter, r *http.Request) {
@@ -284,7 +284,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		return context.WithValue(ctx, userKey{}, userOf(c))
 	}
-	n.push("admin", server.Shutdown)
+	n.host.OnClose("admin", server.Shutdown)
 	n.wg.Go(func() { n.served("admin", server.Serve(l)) })
 	return nil
 }
@@ -334,4 +334,16 @@ func administered[T any](w http.ResponseWriter, r *http.Request, do func(context
 
 // reachedAs reports whether the web certificate stands for host: callers reach
 // this node under no other.
-func (n *Node) reachedAs(host string) bool { return n.id.web.Load().Leaf.VerifyHostname(host) == nil }
+func (n *Node) reachedAs(host string) bool {
+	return n.host.ID.Web.Load().Leaf.VerifyHostname(host) == nil
+}
+
+// serveBackup streams a backup to the administrator.
+func (n *Node) serveBackup(w http.ResponseWriter, r *http.Request) {
+	var req admin.BackupRequest
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxPart)).Decode(&req); err != nil {
+		http.Error(w, "not a request for a backup: "+err.Error(), http.StatusBadRequest)
+		return
+	}
+	n.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) { return n.Backup(ctx, req, to) })
+}

@@ -100,7 +100,7 @@ func say(ctx context.Context, c *http.Client, node, path, domain string, about [
 // challenge is the time with this process's mark on it: it need not be kept.
 func (n *Node) challenge(at time.Time) string {
 	text := at.UTC().Format(time.RFC3339)
-	mark := gm.HMAC(n.id.engine, n.words.key, []byte(text))
+	mark := gm.HMAC(n.host.ID.Engine, n.words.key, []byte(text))
 	return text + " " + hex.EncodeToString(mark[:])
 }
 
@@ -113,14 +113,14 @@ func (n *Node) heard(w http.ResponseWriter, r *http.Request, domain string, role
 		return "", nil, false
 	}
 	if in.Key == "" {
-		answerWord(w, word{Challenge: n.challenge(n.clock())})
+		answerWord(w, word{Challenge: n.challenge(n.host.Clock())})
 		return "", nil, false
 	}
 	who, err := n.whose(r.Context(), r.Host, domain, in, roles)
 	if err != nil {
 		// One line a second: whoever reaches the node can try.
-		if now := n.clock().Unix(); n.words.refused.Swap(now) != now {
-			n.log.Warn("an administrator's word is refused", "path", r.URL.Path, "remote", r.RemoteAddr, "err", err)
+		if now := n.host.Clock().Unix(); n.words.refused.Swap(now) != now {
+			n.host.Log.Warn("an administrator's word is refused", "path", r.URL.Path, "remote", r.RemoteAddr, "err", err)
 		}
 		http.Error(w, "no administrator of this department who may has signed this, for this address, within a minute", http.StatusForbidden)
 		return "", nil, false
@@ -142,7 +142,7 @@ func (n *Node) whose(ctx context.Context, host, domain string, in word, roles []
 	}
 	text, _, _ := strings.Cut(in.Challenge, " ")
 	at, err := time.Parse(time.RFC3339, text)
-	switch now := n.clock(); {
+	switch now := n.host.Clock(); {
 	case !n.reachedAs(name):
 		return "", errors.New("signed for another address")
 	case err != nil || !gm.Equal([]byte(n.challenge(at)), []byte(in.Challenge)) || now.Before(at) || now.Sub(at) > wordWithin:
@@ -154,7 +154,7 @@ func (n *Node) whose(ctx context.Context, host, domain string, in word, roles []
 		return "", err
 	}
 	key, err := rule.ReadAdminKey(in.Key)
-	if err != nil || id == "" || !n.id.engine.Verify(key, gm.Preimage(domain, in.body(host)), gm.Signature(in.Signature)) {
+	if err != nil || id == "" || !n.host.ID.Engine.Verify(key, gm.Preimage(domain, in.body(host)), gm.Signature(in.Signature)) {
 		return "", errors.New("not the signature of an administrator who may")
 	}
 	return id, nil
@@ -163,9 +163,9 @@ func (n *Node) whose(ctx context.Context, host, domain string, in word, roles []
 // administrator returns the id of the department's administrator in one of the roles who is meant,
 // "" if that one's key has ended or there is none.
 func (n *Node) administrator(ctx context.Context, roles []exchange.AdminRole, meant func(exchange.Administrator) bool) (id string, err error) {
-	err = n.ledger.Read(ctx, func(v *ledger.View) error {
+	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		id = ""
-		f := v.Fact(ledger.FactMember, string(n.cfg.Department))
+		f := v.Fact(ledger.FactMember, string(n.host.Config.Department))
 		if !f.In(v.Now()) {
 			return errors.New("the department is no member")
 		}

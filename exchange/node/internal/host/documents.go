@@ -1,4 +1,4 @@
-package node
+package host
 
 import (
 	"bytes"
@@ -28,7 +28,7 @@ func ReadRuleBook(c Config, dir string, s governance.Standing) (book governance.
 	if err := book.LoadBaseline(c.Department, s); err != nil {
 		return book, fmt.Errorf("baseline: %w", err)
 	}
-	if book.Words.Items, err = readCatalogue(c); err != nil {
+	if book.Words.Items, err = ReadAllItems(c); err != nil {
 		return book, err
 	}
 	rules, restrictions, err := governance.ReadRules(dir)
@@ -39,8 +39,8 @@ func ReadRuleBook(c Config, dir string, s governance.Standing) (book governance.
 	return book, err
 }
 
-// readCatalogue reads what the department has rules and sources for, drafts too.
-func readCatalogue(c Config) ([]exchange.CatalogueItem, error) {
+// ReadAllItems reads what the department has rules and sources for, drafts too.
+func ReadAllItems(c Config) ([]exchange.CatalogueItem, error) {
 	published, drafts, err := governance.ReadCatalogue(c.Catalogue, c.Department)
 	return append(published, drafts...), err
 }
@@ -73,9 +73,9 @@ func rosterSigned(e gm.Engine, c Config) bool {
 	})
 }
 
-// unsigned lists the kinds of which the texts of a configuration are not those that were
+// UnsignedKinds lists the kinds of which the texts of a configuration are not those that were
 // signed. A department need have neither rules nor a roster.
-func unsigned(e gm.Engine, c Config) (list []rule.Kind) {
+func UnsignedKinds(e gm.Engine, c Config) (list []rule.Kind) {
 	dir := c.Rules
 	rules, restrictions, err := governance.ReadRules(dir)
 	if !rosterSigned(e, c) {

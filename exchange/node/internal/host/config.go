@@ -1,19 +1,23 @@
-package node
+package host
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/strictyaml"
 	"xinqiao/exchange/source"
+	"xinqiao/policy/profile"
 )
 
 // Config is one node's configuration, the YAML file that `xinqiao serve
@@ -161,7 +165,8 @@ func checkOperators(list []Operator) error {
 	return errors.Join(errs...)
 }
 
-func (c Config) callBacks() uint8 {
+// CallBackPercent returns Config.CallBacks or its default.
+func CallBackPercent(c Config) uint8 {
 	if c.CallBacks == nil {
 		return 10
 	}
@@ -175,11 +180,11 @@ func Load(path string) (Config, error) {
 	if err != nil {
 		return Config{}, fmt.Errorf("read the configuration: %w", err)
 	}
-	return readConfig(path, raw)
+	return ParseConfig(path, raw)
 }
 
-// readConfig is Load for a file that may not be there yet.
-func readConfig(path string, raw []byte) (Config, error) {
+// ParseConfig is Load for a file that may not be there yet.
+func ParseConfig(path string, raw []byte) (Config, error) {
 	var c Config
 	if err := strictyaml.Decode(raw, &c); err != nil {
 		return Config{}, fmt.Errorf("%s: %w", filepath.Base(path), err)
@@ -230,7 +235,7 @@ func (c Config) check() error {
 	if !c.Department.Valid() || c.Department == exchange.Authority {
 		errs = append(errs, errors.New("department is missing or malformed"))
 	}
-	if c.callBacks() > 100 {
+	if CallBackPercent(c) > 100 {
 		errs = append(errs, errors.New("call_backs is over 100: it is a share in percent"))
 	}
 	if len(c.PersonCRLFrom) > 0 {
@@ -280,9 +285,6 @@ func (c Config) check() error {
 	return errors.Join(errs...)
 }
 
-// ledgerFile is where the ledger is kept.
-func (c Config) ledgerFile() string { return filepath.Join(c.Data, "ledger.db") }
-
 // Passphrase returns what opens the keyring.
 func (c Config) Passphrase() ([]byte, error) {
 	if c.PassphraseFile == "" {
@@ -296,4 +298,63 @@ func (c Config) Passphrase() ([]byte, error) {
 		return nil, fmt.Errorf("read the passphrase: %w", err)
 	}
 	return bytes.TrimRight(b, "\r\n"), nil
+}
+
+// ConfigFile returns the path that c was loaded from, or "" if a program built c.
+func ConfigFile(c Config) string { return c.file }
+
+// Retention says how long a node keeps entries itself. What is older may be left to an archive
+// (Node.Prune). It is never less than the law allows, whatever stands here. Facts, with the certificates among
+// them, and accesses whose detail is here are kept longer than that.
+type Retention struct {
+	// Records are accesses and what was done with the data: how a department has used it.
+	Records int `yaml:"records_years,omitempty"`
+	// Logs are searches by people, and the ledger's own clock.
+	Logs int `yaml:"logs_months,omitempty"`
+	// Files are those of licences which were replaced or revoked, or have expired; 30 days when
+	// left out.
+	Files int `yaml:"files_days,omitempty"`
+}
+
+func (r Retention) check() error {
+	if r.Records < 0 || r.Logs < 0 || r.Files < 0 {
+		return errors.New("retention: a time cannot be negative")
+	}
+	return nil
+}
+
+// FilesKept returns how long the file of a licence outlives it.
+func (r Retention) FilesKept() time.Duration {
+	return time.Duration(cmp.Or(r.Files, 30)) * 24 * time.Hour
+}
+
+// RecordsUntil returns until when a record of a time has to be kept.
+func (r Retention) RecordsUntil(law profile.Profile, at time.Time) time.Time {
+	return latest(at.AddDate(r.Records, 0, 0), law.UseKept.From(at))
+}
+
+// LogsUntil returns until when a log entry made at a time must be kept.
+func (r Retention) LogsUntil(law profile.Profile, at time.Time) time.Time {
+	return latest(at.AddDate(0, r.Logs, 0), law.LogKept.From(at))
+}
+
+func latest(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+// ListSource is where a CA publishes a revocation list. Each department names its own: one on a
+// government network may reach a mirror alone.
+type ListSource struct {
+	URL string `yaml:"url"` // http or https: the list proves itself
+	CA  string `yaml:"ca"`  // the certificate, PEM, of who signs it
+}
+
+func (s ListSource) check() error {
+	if at, err := url.Parse(s.URL); err != nil || at.Scheme != "http" && at.Scheme != "https" || at.Host == "" || s.CA == "" {
+		return fmt.Errorf("person_crl_from: %q: want url: http://…, and ca: the certificate of who signs the list", s.URL)
+	}
+	return nil
 }

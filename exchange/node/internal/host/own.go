@@ -1,4 +1,4 @@
-package node
+package host
 
 import (
 	"slices"
@@ -25,9 +25,9 @@ func (r ring) signerOf(key gm.PublicKey) (ledger.Signer, bool) { return r.Signer
 
 func (r ring) openerOf(key gm.PublicKey) (envelope.Unwrapper, bool) { return r.DecrypterOf(key) }
 
-// ownCerts are this department's certificates that were ever in force or are to
+// OwnCerts are this department's certificates that were ever in force or are to
 // be, with the key of each that this node holds. It is safe for concurrent use.
-type ownCerts struct {
+type OwnCerts struct {
 	keys keychain
 
 	mu      sync.Mutex
@@ -35,13 +35,13 @@ type ownCerts struct {
 	openers []broker.Opener // newest first; replaced, never changed
 }
 
-func newOwnCerts(keys keychain) *ownCerts {
-	return &ownCerts{keys: keys, signers: map[gm.Digest]ledger.SigningKey{}}
+func newOwnCerts(keys keychain) *OwnCerts {
+	return &OwnCerts{keys: keys, signers: map[gm.Digest]ledger.SigningKey{}}
 }
 
 // add takes in pairs, the newest first. Certificates that do not read, or whose
 // key is not here, are left out: what needs them says so.
-func (o *ownCerts) add(pairs ...ledger.CertPair) {
+func (o *OwnCerts) add(pairs ...ledger.CertPair) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, p := range slices.Backward(pairs) {
@@ -62,22 +62,24 @@ func (o *ownCerts) add(pairs ...ledger.CertPair) {
 
 // learn takes in certificates that were put in force for this department, by
 // itself or by the authority; at start all that ever were.
-func (n *Node) learn(e ledger.Entry) {
-	if f := e.Fact; f != nil && f.Type == ledger.FactCert && f.Action == ledger.Set && f.Key == string(n.cfg.Department) {
+func (h *Host) learn(t ledger.Told) {
+	if f := t.Entry.Fact; f != nil && f.Type == ledger.FactCert && f.Action == ledger.Set && f.Key == string(h.Config.Department) {
 		if certs, err := ledger.DecodeCerts(f.Content); err == nil {
-			n.id.own.add(certs.Pairs()...)
+			h.ID.Own.add(certs.Pairs()...)
 		}
 	}
 }
 
-func (o *ownCerts) signer(cert gm.Digest) (ledger.SigningKey, bool) {
+// Signer returns the key of the signing certificate with this fingerprint.
+func (o *OwnCerts) Signer(cert gm.Digest) (ledger.SigningKey, bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	key, ok := o.signers[cert]
 	return key, ok
 }
 
-func (o *ownCerts) all() []broker.Opener {
+// Openers returns the decryption keys, newest first.
+func (o *OwnCerts) Openers() []broker.Opener {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.openers

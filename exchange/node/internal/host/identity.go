@@ -1,4 +1,4 @@
-package node
+package host
 
 import (
 	"cmp"
@@ -18,56 +18,56 @@ import (
 	"xinqiao/ledger"
 )
 
-// identity is who this node is: its keys and the certificates that name them.
-type identity struct {
-	keys    *keyring.Keyring
-	creds   atomic.Pointer[credentials]
-	web     atomic.Pointer[tls.Certificate]
-	engine  gm.Engine
-	second  gm.Engine
-	asked   struct{ engine, second gm.Counts }
-	anchors *governance.Anchors
-	own     *ownCerts
-	revoked *revocations
+// Identity is who this node is: its keys and the certificates that name them.
+type Identity struct {
+	Keys        *keyring.Keyring
+	Credentials atomic.Pointer[Credentials]
+	Web         atomic.Pointer[tls.Certificate]
+	Engine      gm.Engine
+	Second      gm.Engine
+	Counts      struct{ Engine, Second gm.Counts }
+	Anchors     *governance.Anchors
+	Own         *OwnCerts
+	Revocations *Revocations
 
 	// What was found out about certificates of either use.
 	signers *ledger.Identities
 	sealers *ledger.Identities
 }
 
-// openIdentity opens keyring, certificates and genesis and checks that they are
+// LoadIdentity opens keyring, certificates and genesis and checks that they are
 // one department's: a node that starts with another's keys would sign what
 // nobody accepts.
-func openIdentity(c Config, now time.Time, log *slog.Logger) (*identity, error) {
-	id := &identity{}
+func LoadIdentity(c Config, now time.Time, log *slog.Logger) (*Identity, error) {
+	id := &Identity{}
 	var err error
-	if id.engine, id.second, err = gm.ByName(c.Engine); err != nil {
+	if id.Engine, id.Second, err = gm.ByName(c.Engine); err != nil {
 		return nil, err
 	}
-	for _, e := range []gm.Engine{id.engine, id.second} {
+	for _, e := range []gm.Engine{id.Engine, id.Second} {
 		if err := gm.SelfTest(e); err != nil {
 			return nil, fmt.Errorf("self-test of the %s engine: %w", e.Name(), err)
 		}
 	}
-	id.engine, id.second = gm.Count(id.engine, &id.asked.engine), gm.Count(id.second, &id.asked.second)
+	id.Engine, id.Second = gm.Count(id.Engine, &id.Counts.Engine), gm.Count(id.Second, &id.Counts.Second)
 	genesis, err := governance.ReadGenesis(c.Genesis)
 	if err != nil {
 		return nil, err
 	}
-	if id.anchors, err = genesis.Verify(now); err != nil {
+	if id.Anchors, err = genesis.Verify(now); err != nil {
 		return nil, err
 	}
-	if id.revoked, err = openRevocations(c.CRL, id.anchors.RootDER, log, now); err != nil {
+	if id.Revocations, err = OpenRevocations(c.CRL, id.Anchors.RootDER, log, now); err != nil {
 		return nil, fmt.Errorf("crl: %w", err)
 	}
-	web, err := readWeb(c)
+	web, err := ReadWebCertificate(c)
 	if err != nil {
 		return nil, err
 	}
-	id.web.Store(web)
+	id.Web.Store(web)
 	// Parsed once: this is asked about in every exchange, and a root's own signature
 	// does not change.
-	root, err := cert.ParseRoot(id.anchors.RootDER)
+	root, err := cert.ParseRoot(id.Anchors.RootDER)
 	if err != nil {
 		return nil, err
 	}
@@ -80,22 +80,22 @@ func openIdentity(c Config, now time.Time, log *slog.Logger) (*identity, error) 
 			return who.Dept, who.Key, err
 		}
 	}
-	id.signers = ledger.NewIdentities(id.engine, identify(cert.Signing))
-	id.sealers = ledger.NewIdentities(id.engine, identify(cert.Encryption))
-	if id.keys, err = openKeyring(c, id.engine); err != nil {
+	id.signers = ledger.NewIdentities(id.Engine, identify(cert.Signing))
+	id.sealers = ledger.NewIdentities(id.Engine, identify(cert.Encryption))
+	if id.Keys, err = OpenKeyring(c, id.Engine); err != nil {
 		return nil, fmt.Errorf("open the keyring: %w", err)
 	}
-	id.own = newOwnCerts(ring{id.keys})
+	id.Own = newOwnCerts(ring{id.Keys})
 	creds, err := id.readCredentials(c, now)
 	if err != nil {
-		return nil, errors.Join(err, id.keys.Close())
+		return nil, errors.Join(err, id.Keys.Close())
 	}
 	id.use(creds)
 	return id, nil
 }
 
-// readWeb reads the certificate of the HTTPS listener and its key.
-func readWeb(c Config) (*tls.Certificate, error) {
+// ReadWebCertificate reads the certificate of the HTTPS listener and its key.
+func ReadWebCertificate(c Config) (*tls.Certificate, error) {
 	certFile, certErr := os.ReadFile(c.Web.Cert)
 	keyFile, keyErr := os.ReadFile(c.Web.Key)
 	if err := cmp.Or(certErr, keyErr); err != nil {
@@ -108,7 +108,7 @@ func readWeb(c Config) (*tls.Certificate, error) {
 	return &pair, nil
 }
 
-func (id *identity) certificate(c Config, path string, usage cert.Usage, now time.Time) ([]byte, cert.Identity, error) {
+func (id *Identity) certificate(c Config, path string, usage cert.Usage, now time.Time) ([]byte, cert.Identity, error) {
 	file, err := os.ReadFile(path)
 	if err != nil {
 		return nil, cert.Identity{}, fmt.Errorf("read the certificate: %w", err)
@@ -117,7 +117,7 @@ func (id *identity) certificate(c Config, path string, usage cert.Usage, now tim
 	if err != nil {
 		return nil, cert.Identity{}, fmt.Errorf("certificate: %w", err)
 	}
-	who, err := cert.Verify(id.anchors.RootDER, der, now)
+	who, err := cert.Verify(id.Anchors.RootDER, der, now)
 	switch {
 	case err != nil:
 		return nil, who, fmt.Errorf("certificate: %w", err)
@@ -127,19 +127,21 @@ func (id *identity) certificate(c Config, path string, usage cert.Usage, now tim
 	return der, who, nil
 }
 
-func (id *identity) signing(der []byte, at time.Time) (string, gm.PublicKey, error) {
+// SigningKey verifies a signing certificate at a time, and returns its department and key.
+func (id *Identity) SigningKey(der []byte, at time.Time) (string, gm.PublicKey, error) {
 	return id.signers.At(der, at)
 }
 
-func (id *identity) sealing(der []byte, at time.Time) (string, gm.PublicKey, error) {
+// SealingKey is SigningKey for an encryption certificate.
+func (id *Identity) SealingKey(der []byte, at time.Time) (string, gm.PublicKey, error) {
 	return id.sealers.At(der, at)
 }
 
-// authorityEnc returns the authority's encryption key from the genesis.
-func (id *identity) authorityEnc(now time.Time) (gm.PublicKey, gm.Digest, error) {
-	dept, key, err := id.sealing(id.anchors.AuthorityEncDER, now)
+// AuthorityKey returns the authority's encryption key from the genesis.
+func (id *Identity) AuthorityKey(now time.Time) (gm.PublicKey, gm.Digest, error) {
+	dept, key, err := id.SealingKey(id.Anchors.AuthorityEncDER, now)
 	if err == nil && dept != string(exchange.Authority) {
 		err = errors.New("genesis: the authority's encryption certificate names another")
 	}
-	return key, id.engine.Sum(id.anchors.AuthorityEncDER), err
+	return key, id.Engine.Sum(id.Anchors.AuthorityEncDER), err
 }

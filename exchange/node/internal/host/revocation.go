@@ -1,4 +1,4 @@
-package node
+package host
 
 import (
 	"errors"
@@ -14,7 +14,7 @@ import (
 // ErrRevoked reports a peer whose certificate a CA's revocation list names.
 var ErrRevoked = errors.New("the certificate is revoked")
 
-// revocations are the CAs' lists that the configuration names. They only narrow
+// Revocations are the CAs' lists that the configuration names. They only narrow
 // whom the channel admits: what the ledger says about an entry must not depend on
 // when a file reached a node, or nodes would judge alike entries differently.
 //
@@ -22,7 +22,7 @@ var ErrRevoked = errors.New("the certificate is revoked")
 // CAs', or older than what was there does not replace the old one, and an
 // expired list goes on revoking what it revokes: in either case more is refused
 // than without the file, and the log says what to do.
-type revocations struct {
+type Revocations struct {
 	path string
 	root []byte
 	log  *slog.Logger
@@ -33,19 +33,19 @@ type revocations struct {
 	told  string                       // the last complaint, so that each is made once
 }
 
-// openRevocations reads the file, which must be there and be good: a node whose
+// OpenRevocations reads the file, which must be there and be good: a node whose
 // operator named it does not start without it. No path means no lists.
-func openRevocations(path string, root []byte, log *slog.Logger, now time.Time) (*revocations, error) {
-	r := &revocations{path: path, root: root, log: log}
+func OpenRevocations(path string, root []byte, log *slog.Logger, now time.Time) (*Revocations, error) {
+	r := &Revocations{path: path, root: root, log: log}
 	if path == "" {
 		return r, nil
 	}
 	return r, r.read(now)
 }
 
-// refuse returns ErrRevoked if a list names the certificate that a peer shows, or
+// Check returns ErrRevoked if a list names the certificate that a peer shows, or
 // the CA that issued it.
-func (r *revocations) refuse(who cert.Identity, now time.Time) error {
+func (r *Revocations) Check(who cert.Identity, now time.Time) error {
 	if r.path == "" {
 		return nil
 	}
@@ -68,7 +68,7 @@ func (r *revocations) refuse(who cert.Identity, now time.Time) error {
 }
 
 // tell warns about one thing once, until there is another.
-func (r *revocations) tell(what string, err error) {
+func (r *Revocations) tell(what string, err error) {
 	if said := what + err.Error(); said != r.told {
 		r.told = said
 		r.log.Warn(what, "err", err)
@@ -80,7 +80,7 @@ func sameFile(a, b os.FileInfo) bool {
 }
 
 // read replaces the lists by those of the file, all of them or none.
-func (r *revocations) read(now time.Time) error {
+func (r *Revocations) read(now time.Time) error {
 	info, err := os.Stat(r.path)
 	if err != nil {
 		return err

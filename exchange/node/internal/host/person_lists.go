@@ -1,4 +1,4 @@
-package node
+package host
 
 import (
 	"log/slog"
@@ -9,10 +9,10 @@ import (
 	"xinqiao/crypto/cert"
 )
 
-// personLists are the revocation lists of the CAs that certify people's own keys. Their file is read
+// PersonLists are the revocation lists of the CAs that certify people's own keys. Their file is read
 // again when it changes. One that cannot be read leaves those before it, which are soon too old
 // to say anything.
-type personLists struct {
+type PersonLists struct {
 	path  string
 	log   *slog.Logger
 	clock func() time.Time
@@ -22,17 +22,17 @@ type personLists struct {
 	lists *cert.PersonLists //
 }
 
-// openPersonLists reads the lists of a file, which must be good. Without a path there
+// OpenPersonLists reads the lists of a file, which must be good. Without a path there
 // are no lists, and no consent counts that somebody has signed with their own key.
-func openPersonLists(path string, log *slog.Logger, clock func() time.Time) (*personLists, error) {
-	p := &personLists{path: path, log: log, clock: clock, lists: &cert.PersonLists{}}
+func OpenPersonLists(path string, log *slog.Logger, clock func() time.Time) (*PersonLists, error) {
+	p := &PersonLists{path: path, log: log, clock: clock, lists: &cert.PersonLists{}}
 	if path == "" {
 		return p, nil
 	}
 	return p, p.read()
 }
 
-func (p *personLists) read() error {
+func (p *PersonLists) read() error {
 	info, err := os.Stat(p.path)
 	if err != nil || sameFile(info, p.seen) {
 		return err
@@ -49,13 +49,13 @@ func (p *personLists) read() error {
 	return err
 }
 
-// revoked holds a chain against the lists; see broker.Config.
-func (p *personLists) revoked(chain []byte, relied time.Time) error {
-	return p.now().Check(chain, relied, p.clock())
+// Check holds a chain against the lists; see broker.Config.
+func (p *PersonLists) Check(chain []byte, relied time.Time) error {
+	return p.Latest().Check(chain, relied, p.clock())
 }
 
-// now returns the lists as the file has them.
-func (p *personLists) now() *cert.PersonLists {
+// Latest returns the lists as the file has them.
+func (p *PersonLists) Latest() *cert.PersonLists {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.path != "" {

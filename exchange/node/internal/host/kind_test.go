@@ -1,4 +1,4 @@
-package node
+package host
 
 import (
 	"encoding/json"
@@ -12,7 +12,7 @@ import (
 // TestKindsHaveNames: the ledger pages know each kind of entry that a node lists.
 func TestKindsHaveNames(t *testing.T) {
 	t.Parallel()
-	raw, err := os.ReadFile("../console/i18n/zh-CN.json")
+	raw, err := os.ReadFile("../../../console/i18n/zh-CN.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,7 +21,7 @@ func TestKindsHaveNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	known := func(e ledger.Entry) {
-		if name := strings.TrimSuffix(kindName(e), "-withdrawn"); words["kind."+name] == "" {
+		if name := strings.TrimSuffix(KindName(e), "-withdrawn"); words["kind."+name] == "" {
 			t.Errorf("%s has no name on the ledger pages", name)
 		}
 	}

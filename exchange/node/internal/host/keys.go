@@ -1,4 +1,4 @@
-package node
+package host
 
 import (
 	"errors"
@@ -14,13 +14,13 @@ import (
 // agentPrefix marks a keyring that another process holds.
 const agentPrefix = "unix:"
 
-// agentSocket returns the agent's socket, if the configured keyring is one.
-func agentSocket(name string) (path string, ok bool) { return strings.CutPrefix(name, agentPrefix) }
+// AgentSocket returns the agent's socket, if the configured keyring is one.
+func AgentSocket(name string) (path string, ok bool) { return strings.CutPrefix(name, agentPrefix) }
 
-// openKeyring opens the file that the configuration names, or connects to the
+// OpenKeyring opens the file that the configuration names, or connects to the
 // agent that holds it; then this process never has the keys, nor the passphrase.
-func openKeyring(c Config, engine gm.Engine) (*keyring.Keyring, error) {
-	socket, ok := agentSocket(c.Keyring)
+func OpenKeyring(c Config, engine gm.Engine) (*keyring.Keyring, error) {
+	socket, ok := AgentSocket(c.Keyring)
 	if ok {
 		device, err := keyring.Dial(socket)
 		if err != nil {
@@ -38,7 +38,7 @@ func openKeyring(c Config, engine gm.Engine) (*keyring.Keyring, error) {
 
 // relativeKeyring makes a configured keyring relative to the configuration.
 func relativeKeyring(base, name string) string {
-	if socket, ok := agentSocket(name); ok {
+	if socket, ok := AgentSocket(name); ok {
 		return agentPrefix + relative(base, socket)
 	}
 	return relative(base, name)

@@ -1,4 +1,4 @@
-package node
+package host
 
 import (
 	"context"
@@ -7,26 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"net/http"
-	"net/url"
 	"os"
 	"time"
 
 	"xinqiao/crypto/cert"
 )
-
-// ListSource is where a CA publishes a revocation list. Each department names its own: one on a
-// government network may reach a mirror alone.
-type ListSource struct {
-	URL string `yaml:"url"` // http or https: the list proves itself
-	CA  string `yaml:"ca"`  // the certificate, PEM, of who signs it
-}
-
-func (s ListSource) check() error {
-	if at, err := url.Parse(s.URL); err != nil || at.Scheme != "http" && at.Scheme != "https" || at.Host == "" || s.CA == "" {
-		return fmt.Errorf("person_crl_from: %q: want url: http://…, and ca: the certificate of who signs the list", s.URL)
-	}
-	return nil
-}
 
 const (
 	listsEvery = time.Hour
@@ -35,24 +20,24 @@ const (
 	maxList    = 64 << 20 // of a CA with a million revoked certificates
 )
 
-// fetchLists keeps the revocation lists of people's CAs current. While one cannot be fetched, or is
+// FetchPersonLists keeps the revocation lists of people's CAs current. While one cannot be fetched, or is
 // not what its CA has signed, the one before stays. It ends by itself, and then nothing is given on
 // what was signed with a key of that CA's.
-func (n *Node) fetchLists(ctx context.Context) {
-	if len(n.cfg.PersonCRLFrom) == 0 {
+func (h *Host) FetchPersonLists(ctx context.Context) {
+	if len(h.Config.PersonCRLFrom) == 0 {
 		return
 	}
 	c := listClient()
 	defer c.CloseIdleConnections()
 	for ctx.Err() == nil {
 		wait := listsEvery
-		for _, from := range n.cfg.PersonCRLFrom {
-			if err := fetchList(ctx, c, n.cfg.PersonCRL, from, n.clock()); err != nil && ctx.Err() == nil {
+		for _, from := range h.Config.PersonCRLFrom {
+			if err := fetchList(ctx, c, h.Config.PersonCRL, from, h.Clock()); err != nil && ctx.Err() == nil {
 				wait = listsAgain
-				n.log.Warn("a revocation list of people's certificates cannot be renewed: the one before stays until it ends", "url", from.URL, "err", err)
+				h.Log.Warn("a revocation list of people's certificates cannot be renewed: the one before stays until it ends", "url", from.URL, "err", err)
 			}
 		}
-		sleep(ctx, wait)
+		Sleep(ctx, wait)
 	}
 }
 
@@ -96,5 +81,5 @@ func fetchList(ctx context.Context, c *http.Client, path string, from ListSource
 	if err != nil || string(next) == string(file) {
 		return err
 	}
-	return placeFile(path, next)
+	return PlaceFile(path, next)
 }

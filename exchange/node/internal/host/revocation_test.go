@@ -1,4 +1,4 @@
-package node
+package host
 
 import (
 	"bytes"
@@ -87,32 +87,32 @@ func TestRevocations(t *testing.T) {
 	r := newRevoker(t)
 	good, _ := r.issue("minzheng")
 	bad, serial := r.issue("gongan")
-	none, err := openRevocations("", r.root, r.logger, r.now)
-	if err != nil || none.refuse(bad, r.now) != nil {
+	none, err := OpenRevocations("", r.root, r.logger, r.now)
+	if err != nil || none.Check(bad, r.now) != nil {
 		t.Errorf("without a file: %v", err)
 	}
-	if _, err := openRevocations(r.path, r.root, r.logger, r.now); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := OpenRevocations(r.path, r.root, r.logger, r.now); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a file that is named and missing: %v", err)
 	}
 	r.write([]byte("x"))
-	if _, err := openRevocations(r.path, r.root, r.logger, r.now); !errors.Is(err, cert.ErrFile) {
+	if _, err := OpenRevocations(r.path, r.root, r.logger, r.now); !errors.Is(err, cert.ErrFile) {
 		t.Errorf("a malformed file: %v", err)
 	}
 	r.write(newRevoker(t).list(1))
-	if _, err := openRevocations(r.path, r.root, r.logger, r.now); !errors.Is(err, cert.ErrForeign) {
+	if _, err := OpenRevocations(r.path, r.root, r.logger, r.now); !errors.Is(err, cert.ErrForeign) {
 		t.Errorf("another exchange's list: %v", err)
 	}
 	r.write(r.list(5))
-	lists, err := openRevocations(r.path, r.root, r.logger, r.now)
+	lists, err := OpenRevocations(r.path, r.root, r.logger, r.now)
 	if err != nil {
 		t.Fatal(err)
 	}
 	check := func(what string, at time.Time, want error) {
 		t.Helper()
-		if err := lists.refuse(good, at); err != nil {
+		if err := lists.Check(good, at); err != nil {
 			t.Errorf("%s: a good peer: %v", what, err)
 		}
-		if err := lists.refuse(bad, at); !errors.Is(err, want) {
+		if err := lists.Check(bad, at); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", what, err, want)
 		}
 	}

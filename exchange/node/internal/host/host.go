@@ -1,0 +1,187 @@
+// Package host opens and closes what a running node and the offline tools share: configuration, keys, store, ledger and
+// peer client.
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/channel"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/peer"
+	"xinqiao/ledger"
+	"xinqiao/ledger/store"
+)
+
+// Options are what a caller may set beside the Config.
+type Options struct {
+	Clock func() time.Time // time.Now when nil
+	Log   *slog.Logger     // required
+	// Crash is called at named points and may end the process there; tests of
+	// crashes set it.
+	Crash func(point string)
+	// ShardLeaves is store.Options.ShardLeaves; tests set it, for which a real shard is
+	// too large.
+	ShardLeaves uint64
+	// KeepLog is replica.Config.KeepLog; tests set it, for which the real one is too long.
+	KeepLog uint64
+}
+
+// Host holds a node's open resources. Each Open method sets its fields and needs the ones before it: OpenIdentity,
+// OpenStore, OpenLedger, OpenPeers. Offline tools stop at the step that they need. Call Close even if a step fails.
+type Host struct {
+	Options
+	Config Config
+
+	ID       *Identity
+	Store    *store.Store
+	Ledger   *ledger.Ledger
+	Endpoint *channel.Endpoint
+	Peers    *peer.Client
+
+	// Recalled is set once a peer has reported which tree heads this node may have cosigned.
+	Recalled atomic.Bool
+
+	met         atomic.Pointer[governance.Membership]
+	subscribers []Subscriber
+	fatal       chan error
+
+	mu    sync.Mutex
+	stops []stop // protected by mu
+}
+
+type stop struct {
+	name string
+	fn   func(context.Context) error
+}
+
+// New returns a host with nothing open.
+func New(c Config, o Options) *Host {
+	if o.Clock == nil {
+		o.Clock = time.Now
+	}
+	if o.Crash == nil {
+		o.Crash = func(string) {}
+	}
+	return &Host{Options: o, Config: c, fatal: make(chan error, 4)}
+}
+
+// Close releases everything that OnClose registered, last first.
+func (h *Host) Close(ctx context.Context) error {
+	h.mu.Lock()
+	stops := h.stops
+	h.stops = nil
+	h.mu.Unlock()
+	var err error
+	for i := len(stops) - 1; i >= 0; i-- {
+		if e := stops[i].fn(ctx); e != nil {
+			err = errors.Join(err, fmt.Errorf("stop %s: %w", stops[i].name, e))
+		}
+	}
+	return err
+}
+
+// OnClose registers fn to run in Close.
+func (h *Host) OnClose(name string, fn func(context.Context) error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.stops = append(h.stops, stop{name, fn})
+}
+
+// Fail reports that the node must stop. It never blocks.
+func (h *Host) Fail(err error) {
+	select {
+	case h.fatal <- err:
+	default:
+	}
+}
+
+// Fatal yields the errors passed to Fail.
+func (h *Host) Fatal() <-chan error { return h.fatal }
+
+// ErrHalfRestored: a restore began in this data directory and did not end.
+var ErrHalfRestored = errors.New("the data directory is half restored: run xinqiao restore again, it begins anew")
+
+// OpenIdentity opens the keyring, certificates and genesis, and sets ID.
+func (h *Host) OpenIdentity() (err error) {
+	if h.ID, err = LoadIdentity(h.Config, h.Clock(), h.Log); err != nil {
+		return err
+	}
+	h.OnClose("keyring", func(context.Context) error { return h.ID.Keys.Close() })
+	return nil
+}
+
+// OpenStore sets Store. It refuses a data directory that is half restored or belongs to another genesis.
+func (h *Host) OpenStore() (err error) {
+	if _, err := os.Stat(RestoringMarker(h.Config)); err == nil {
+		return ErrHalfRestored
+	}
+	if err := os.MkdirAll(h.Config.Data, 0o700); err != nil {
+		return err
+	}
+	if err := h.OpenStoreUnchecked(); err != nil {
+		return err
+	}
+	return h.CheckGenesis()
+}
+
+// OpenStoreUnchecked opens the store without the checks of OpenStore, so that a restore can fill it.
+func (h *Host) OpenStoreUnchecked() (err error) {
+	options := store.Options{Origin: h.ID.Anchors.Origin, ShardLeaves: h.ShardLeaves, Archives: h.Config.Archives}
+	if h.Store, err = store.Open(LedgerFile(h.Config), options); err == nil {
+		h.OnClose("store", func(context.Context) error { return h.Store.Close() })
+	}
+	return err
+}
+
+// OpenLedger sets Ledger. A caller that starts the ledger must also close it.
+func (h *Host) OpenLedger() (err error) {
+	forks, err := store.OpenEvidence(ForksDir(h.Config))
+	if err != nil {
+		return err
+	}
+	h.Subscribe(Subscriber{Entry: h.learn}, Subscriber{Entry: h.tellRecovery})
+	h.Ledger, err = ledger.Open(h.LedgerConfig(forks))
+	return err
+}
+
+// LedgerConfig returns the ledger's configuration. Tools that record no fork evidence pass nil.
+func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
+	return ledger.Config{Origin: h.ID.Anchors.Origin, Self: h.Config.Department, AuthorityCert: h.ID.Anchors.AuthoritySignDER,
+		Engine: h.ID.Engine, Second: h.ID.Second, Signers: h.ID.Own.Signer, Storage: h.Store, Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Verified: h.deliver, Crash: h.Crash, Evidence: forks}
+}
+
+// ErrForeignData reports a data directory that holds the ledger of another
+// genesis. An origin alone does not tell two foundings apart, and a node that
+// began with the one and went on with the other would cosign a fork.
+var ErrForeignData = errors.New("the data directory holds the ledger of another genesis: name another directory, or restore this ledger's genesis")
+
+// CheckGenesis compares the first leaf with the genesis's first frame.
+func (h *Host) CheckGenesis() error {
+	b, err := h.Store.Leaf(0)
+	if errors.Is(err, ledger.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	leaf, _, err := ledger.DecodeLeaf(b)
+	if err != nil {
+		return err
+	}
+	var first ledger.Frame
+	if err := canon.Unmarshal(h.ID.Anchors.Frames[0], &first); err != nil {
+		return fmt.Errorf("genesis: frame: %w", err)
+	}
+	if leaf.Frame != ledger.FrameHash(h.ID.Engine, first.Body, first.Sig) {
+		return ErrForeignData
+	}
+	return nil
+}

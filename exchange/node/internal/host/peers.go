@@ -1,0 +1,132 @@
+package host
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net"
+	"slices"
+
+	"xinqiao/crypto/cert"
+	"xinqiao/crypto/channel"
+	"xinqiao/exchange"
+	"xinqiao/exchange/peer"
+	"xinqiao/ledger"
+)
+
+// OpenPeers makes the channel and the client to the other nodes.
+func (h *Host) OpenPeers() error {
+	mode, err := channel.ParseMode(h.Config.Channel)
+	if err != nil {
+		return err
+	}
+	h.Endpoint, err = channel.New(channel.Config{Root: h.ID.Anchors.RootDER, Credentials: h.ID.Credentials.Load().Channel(), Mode: mode,
+		Admit: h.admit, Issuers: h.issuers, Clock: h.Clock, Log: h.Log})
+	if err != nil {
+		return err
+	}
+	h.Peers = peer.NewClient(peer.ClientConfig{Self: h.Config.Department, Dial: h.Dial, Address: h.peerAddress})
+	h.OnClose("peer client", func(context.Context) error { h.Peers.Close(); return nil })
+	return nil
+}
+
+// Dial opens an authenticated channel to a department's node.
+func (h *Host) Dial(ctx context.Context, addr string, dept exchange.Dept) (net.Conn, error) {
+	return h.Endpoint.Dial(ctx, addr, string(dept))
+}
+
+// Members returns the active members as the applied ledger has them, or as the
+// genesis does while there is no ledger yet. Admission does not wait for the
+// watermark: without replication there would be none.
+func (h *Host) Members() map[exchange.Dept]ledger.Member {
+	found := h.Ledger.AppliedMembers()
+	if len(found) == 0 {
+		return h.ID.Anchors.Members
+	}
+	return found
+}
+
+func (h *Host) peerAddress(dept exchange.Dept) (string, bool) {
+	if m, ok := h.Members()[dept]; ok {
+		return m.Peer, true
+	}
+	m, _, ok := h.metMember(dept)
+	return m.Peer, ok
+}
+
+// admit is asked at every handshake: the peer must be an active member and show
+// a certificate that the ledger lists for it, or one that is newer: it may have
+// been put on the ledger where this node has not yet caught up, and this node can
+// only learn that from the others. What passes over the channel is signed and
+// sealed by what the ledger holds, whatever was shown here.
+func (h *Host) admit(who cert.Identity) error {
+	dept := exchange.Dept(who.Dept)
+	_, told, isMet := h.metMember(dept)
+	if _, ok := h.Members()[dept]; !ok && !isMet {
+		return fmt.Errorf("%s is not a member", who.Dept)
+	}
+	held, ok := h.Ledger.AppliedCerts(dept)
+	switch {
+	case !ok && isMet && told.Sign == nil:
+		// It has renewed its certificates itself, and that word needs a ledger: the
+		// root and the revocation lists decide.
+		return h.ID.Revocations.Check(who, h.Clock())
+	case !ok && isMet:
+		held = told
+	case !ok && h.Ledger.Size() == 0:
+		held = h.ID.Anchors.Certs[dept]
+	}
+	for _, pair := range held.Pairs() {
+		if h.ID.Engine.Sum(cert.Leaf(pair.Sign)) == who.Leaf {
+			return h.ID.Revocations.Check(who, h.Clock())
+		}
+	}
+	if newest, err := cert.Inspect(held.Sign); err == nil && who.NotBefore.After(newest.NotBefore) {
+		return h.ID.Revocations.Check(who, h.Clock())
+	}
+	return fmt.Errorf("%s shows another certificate than the ledger holds", who.Dept)
+}
+
+// issuers returns the issuing CAs in the certificates that the applied ledger, or
+// the genesis, holds for members. Peers show their leaves alone, and the channel
+// makes chains of them again. Naming a CA here trusts nothing: the channel holds
+// each to the root.
+func (h *Host) issuers() [][]byte {
+	var list [][]byte
+	add := func(chain []byte) {
+		ca := cert.Issuer(chain)
+		if ca != nil && !slices.ContainsFunc(list, func(have []byte) bool { return bytes.Equal(have, ca) }) {
+			list = append(list, ca)
+		}
+	}
+	for dept := range h.Members() {
+		applied, _ := h.Ledger.AppliedCerts(dept)
+		for _, pair := range append(applied.Pairs(), h.ID.Anchors.Certs[dept].Pairs()...) {
+			add(pair.Sign)
+			add(pair.Enc)
+		}
+	}
+	return list
+}
+
+// Leaves implements ledger.Archives. It fetches entries from a member, and reads those that the member has pruned from
+// the archive mounted here.
+func (h *Host) Leaves(ctx context.Context, dept exchange.Dept, from, size uint64) (ledger.Stretch, error) {
+	s, err := h.Peers.Leaves(ctx, dept, from, size)
+	if err != nil || s.Until == 0 {
+		return s, err
+	}
+	if s.Until <= from || s.Until > min(size, from+ledger.MaxArchived) {
+		return s, ledger.ErrStretch
+	}
+	kept := h.Store.Archive()
+	defer kept.Close()
+	err = ledger.EachFrame(kept, from, s.Until, func(f ledger.Carried) error {
+		s.Frames = append(s.Frames, f)
+		return nil
+	})
+	if err != nil {
+		return s, fmt.Errorf("%s has left leaf %d to an archive; name one under archives in the configuration: %w", dept, from, err)
+	}
+	return s, nil
+}

@@ -1,0 +1,107 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"xinqiao/exchange/governance"
+	"xinqiao/ledger"
+	"xinqiao/ledger/durable"
+)
+
+// PeerTimeout bounds how long a node that starts asks the others what it may have
+// forgotten. Where nobody answers it starts: a whole network comes up that way.
+const PeerTimeout = 3 * time.Second
+
+// Recall asks the members for the checkpoints that this node has cosigned, and
+// reports whether one of them is beyond what its disk remembers.
+func (h *Host) Recall(ctx context.Context) (forgotten bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
+	defer cancel()
+	var mu sync.Mutex
+	var found [][]byte
+	var wg sync.WaitGroup
+	for dept := range h.Members() {
+		if dept == h.Config.Department {
+			continue
+		}
+		wg.Go(func() {
+			notes, err := h.Peers.Notes(ctx, dept)
+			if err != nil {
+				h.Log.Debug("nothing to recall", "dept", string(dept), "err", err)
+				return
+			}
+			h.Recalled.Store(true)
+			mu.Lock()
+			defer mu.Unlock()
+			found = append(found, notes...)
+		})
+	}
+	wg.Wait()
+	for _, note := range found {
+		if _, err := h.Remember(note); err != nil {
+			h.Log.Warn("a member tells of a checkpoint that does not hold", "err", err)
+		}
+	}
+	_, err = os.Stat(ForgottenMarker(h.Config))
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// Remember looks for proof in a checkpoint that this node has forgotten, and records
+// what it proves.
+func (h *Host) Remember(note []byte) (forgotten bool, err error) {
+	head, forgotten, err := h.Ledger.Forgotten(note, h.ID.Keys.SignKeys())
+	if err != nil || !forgotten {
+		return false, err
+	}
+	h.Log.Error("this node has cosigned more than its disk remembers: its data directory is an older copy, or was emptied", "cosigned", head.Size)
+	text := fmt.Sprintf("This node has cosigned a checkpoint of %d entries and does not remember it.\nSee deploy/MEMBERS.md, \"A node's disk was lost or put back\".\n", head.Size)
+	if err := durable.WriteFile(ForgottenMarker(h.Config), []byte(text)); err != nil {
+		return true, err
+	}
+	return true, h.Ledger.Remember(head)
+}
+
+// CheckRecoveryHead compares the head of a recovery with this node's own tree. before is set while
+// the replicated log may still bring more.
+func (h *Host) CheckRecoveryHead(rec ledger.Recovery, before bool) error {
+	if size := h.Ledger.Size(); size < rec.Size && before {
+		return nil
+	}
+	root, err := h.Ledger.Root(rec.Size)
+	if err != nil {
+		return fmt.Errorf("%w: it has %d entries, the recovery %d", governance.ErrLedgerShort, h.Ledger.Size(), rec.Size)
+	}
+	if root != rec.Root {
+		return fmt.Errorf("%w: another root at %d", governance.ErrLedgerShort, rec.Size)
+	}
+	return nil
+}
+
+// tellRecovery says in every member's log that the ledger was recovered, and whether
+// what it went on from is in this node's own.
+func (h *Host) tellRecovery(t ledger.Told) {
+	f := t.Entry.Fact
+	if f == nil || f.Type != ledger.FactRecovery || t.Leaf.Result != ledger.Committed {
+		return
+	}
+	rec, err := ledger.DecodeRecovery(f.Content)
+	if err != nil {
+		h.Log.Error("a recovery on the ledger does not read", "err", err)
+		return
+	}
+	var lost []string
+	for _, d := range rec.Lost {
+		lost = append(lost, string(d))
+	}
+	h.Log.Warn("the authority has recovered the ledger", "node", string(rec.Node), "size", rec.Size, "lost", strings.Join(lost, " "), "reason", rec.Reason)
+}
