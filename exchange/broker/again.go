@@ -17,8 +17,8 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 	if err != nil {
 		return exchange.Answer{}, missing
 	}
-	var a answered
-	if ok, err := b.load(kindAnswer, eid[:], &a); err != nil {
+	a, ok, err := b.tables.answers.Get(eid[:])
+	if err != nil {
 		return exchange.Answer{}, err
 	} else if !ok || a.System != system {
 		return exchange.Answer{}, missing
@@ -50,8 +50,8 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 // has ended. It updates the ledger position of the licence in out.
 func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answered, out *exchange.Answer) error {
 	const op = "broker.Answered"
-	var sent asked
-	if _, err := b.load(kindIdempotency, stored.Key, &sent); err != nil {
+	sent, _, err := b.tables.requests.Get(stored.Key)
+	if err != nil {
 		return err
 	}
 	q, _ := readUnverified(sent.Request) // of one that was erased a moment ago, nothing is offered

@@ -56,7 +56,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]
 	}
 	q, refusal := b.authenticate(ctx, from, msg)
 	key := outboxKey(from, q.ID, digest, refusal != nil)
-	defer b.locks.lock(string(key))()
+	defer b.db.Lock(string(key))()
 
 	var corrects ledger.ID
 	if p, ok, err := b.outbox(key); err != nil {
@@ -170,7 +170,7 @@ func outboxKey(from exchange.Dept, id ledger.ID, digest gm.Digest, refused bool)
 }
 
 func (b *Broker) outbox(key []byte) (p prepared, ok bool, err error) {
-	raw, ok, err := b.cfg.Store.Get(kindOutbox, key)
+	raw, ok, err := b.tables.outbox.Get(key)
 	if err != nil || !ok {
 		return p, false, err
 	}
@@ -180,7 +180,7 @@ func (b *Broker) outbox(key []byte) (p prepared, ok bool, err error) {
 	if p.entry, err = ledger.DecodeEntry(p.Entry); err != nil {
 		return p, true, err
 	}
-	p.body, _, err = b.cfg.Store.Get(kindBody, bodyKey(p.entry.Author, p.entry.ID))
+	p.body, _, err = b.tables.bodies.Get(bodyKey(p.entry.Author, p.entry.ID))
 	return p, true, err
 }
 
@@ -201,16 +201,16 @@ func (b *Broker) keep(key []byte, p prepared, d draft) error {
 	if err != nil {
 		return err
 	}
-	changes := append(append(used, called...), Change{Kind: kindOutbox, Key: key, Value: canon.MustMarshal(p)},
-		Change{Kind: kindBody, Key: bodyKey(p.entry.Author, p.entry.ID), Value: p.body})
+	changes := append(append(used, called...), b.tables.outbox.Set(key, canon.MustMarshal(p)),
+		b.tables.bodies.Set(bodyKey(p.entry.Author, p.entry.ID), p.body))
 	if d.outcome == exchange.Allowed {
 		files, err := b.letOut(d, p)
 		if err != nil {
 			return err
 		}
-		changes = append(append(changes, retainedUntil(p.entry, d.retain)), files...)
+		changes = append(append(changes, b.retainedUntil(p.entry, d.retain)), files...)
 	}
-	if err := b.cfg.Store.Update(changes); err != nil {
+	if err := b.db.Commit(changes...); err != nil {
 		return fmt.Errorf("keep the prepared answer: %w", err)
 	}
 	b.cfg.Crash("holder-after-outbox")

@@ -58,11 +58,11 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	if err := q.Check(b.cfg.Population); err != nil {
 		return exchange.Answer{}, err
 	}
-	name, err := b.cfg.Keys.LocalTag(kindIdempotency, []byte("ask\x00"+system+"\x00"+key))
+	name, err := b.cfg.Keys.LocalTag("idempotency", []byte("ask\x00"+system+"\x00"+key))
 	if err != nil {
 		return exchange.Answer{}, err
 	}
-	defer b.locks.lock(string(name[:]))()
+	defer b.db.Lock(string(name[:]))()
 	same := q
 	same.Signatures = nil // who asks again under the same key may have signed again
 	question, err := b.cfg.Keys.LocalTag("question", canon.MustMarshal(same))
@@ -70,8 +70,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 		return exchange.Answer{}, err
 	}
 
-	var a asked
-	known, err := b.load(kindIdempotency, name[:], &a)
+	a, known, err := b.tables.requests.Get(name[:])
 	if err != nil {
 		return exchange.Answer{}, err
 	}
@@ -92,7 +91,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 		if a, err = b.newRequest(ctx, q, question); err != nil {
 			return exchange.Answer{}, err
 		}
-		if err := b.save(kindIdempotency, name[:], a); err != nil {
+		if err := b.tables.requests.Put(name[:], a); err != nil {
 			return exchange.Answer{}, err
 		}
 	}
@@ -264,14 +263,14 @@ func (b *Broker) receive(ctx context.Context, to caller, q exchange.Question, a 
 	if err != nil {
 		return exchange.Answer{}, err
 	}
-	body := Change{Kind: kindBody, Key: bodyKey(entry.Author, entry.ID), Value: r.Body}
+	body := b.tables.bodies.Set(bodyKey(entry.Author, entry.ID), r.Body)
 	answer, err := b.open(ctx, req, digest, entry, r)
 	if err == nil && (!slices.Equal(answer.Reasons, detail.Reasons) || (len(detail.Reasons) > 0) != (answer.Outcome == exchange.Refused)) {
 		err = untrue(exchange.CodeBinding, "the holder gives other reasons than it has recorded", nil)
 	}
 	if err != nil {
 		// The access stands, and its detail is what the holder can be held to.
-		return exchange.Answer{}, errors.Join(err, b.cfg.Store.Update([]Change{body}))
+		return exchange.Answer{}, errors.Join(err, b.db.Commit(body))
 	}
 	b.cfg.Crash("requester-before-store")
 	if err := b.keepAnswer(ctx, to, req, entry, answer, body); err != nil {
@@ -416,25 +415,22 @@ func untrue(code exchange.Code, msg string, err error) error {
 // the detail of its entry, its acknowledgement and the notice that a person is owed: there is
 // none without the others.
 func (b *Broker) keepAnswer(ctx context.Context, to caller, q request, entry ledger.Entry, answer answerRecord, detail Change) error {
-	kept, err := b.sealLocal(kindAnswer, q.ID[:], answered{System: to.system, Author: entry.Author, Entry: entry.ID, Answer: answer, Key: to.key})
-	if err != nil {
-		return err
-	}
-	changes := []Change{detail, kept}
+	changes := []Change{detail}
 	if answer.Outcome != exchange.Refused {
 		owed, err := b.owe(ctx, q, entry, answer)
 		if err != nil {
 			return err
 		}
 		if answer.Outcome == exchange.Allowed {
-			changes = append(changes, retainedUntil(entry, answer.Retain))
+			changes = append(changes, b.retainedUntil(entry, answer.Retain))
 		}
 		if l := answer.Licence; l != nil {
-			changes = append(changes, Change{Kind: kindHeld, Key: l.heldKey(q.ID), Value: canon.MustMarshal(l.held(answer.Holder))})
+			changes = append(changes, b.tables.held.Set(l.heldKey(q.ID), canon.MustMarshal(l.held(answer.Holder))))
 		}
-		changes = append(append(changes, owed...), Change{Kind: kindAck, Key: bodyKey(entry.Author, entry.ID), Value: []byte(entry.Author)})
+		changes = append(append(changes, owed...), b.tables.acks.Set(bodyKey(entry.Author, entry.ID), entry.Author))
 	}
-	return b.cfg.Store.Update(changes)
+	kept := answered{System: to.system, Author: entry.Author, Entry: entry.ID, Answer: answer, Key: to.key}
+	return b.tables.answers.Put(q.ID[:], kept, changes...)
 }
 
 // receipt names an entry that this node has verified, or is about to.
@@ -457,39 +453,4 @@ func (a answerRecord) public(id ledger.ID, r exchange.Receipt) exchange.Answer {
 		out.Licence = &exchange.LicenceStanding{State: exchange.LicenceValid, Position: r.Index, ValidFrom: instant(l.ValidFrom), ValidTo: instant(l.ValidTo)}
 	}
 	return out
-}
-
-// sealLocal returns what keeps v under this node's own key, bound to its place.
-func (b *Broker) sealLocal(kind string, key []byte, v any) (Change, error) {
-	raw, err := canon.Marshal(v)
-	if err != nil {
-		return Change{}, err
-	}
-	sealed, err := b.cfg.Keys.SealLocal(kind, key, raw)
-	return Change{Kind: kind, Key: key, Value: sealed}, err
-}
-
-// save keeps v, sealed.
-func (b *Broker) save(kind string, key []byte, v any) error {
-	c, err := b.sealLocal(kind, key, v)
-	if err != nil {
-		return err
-	}
-	return b.cfg.Store.Put(kind, key, c.Value)
-}
-
-func (b *Broker) load(kind string, key []byte, v any) (bool, error) {
-	sealed, ok, err := b.cfg.Store.Get(kind, key)
-	if err != nil || !ok {
-		return false, err
-	}
-	return true, b.openLocal(kind, key, sealed, v)
-}
-
-func (b *Broker) openLocal(kind string, key, sealed []byte, v any) error {
-	raw, err := b.cfg.Keys.OpenLocal(kind, key, sealed)
-	if err != nil {
-		return fmt.Errorf("a stored %s record does not open: %w", kind, err)
-	}
-	return canon.Unmarshal(raw, v)
 }

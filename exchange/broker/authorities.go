@@ -42,7 +42,7 @@ type registered struct {
 // provider if this is the first consent for it.
 func (b *Broker) Register(ctx context.Context, system, key string, f exchange.ConsentForm) (exchange.AuthorityInfo, error) {
 	if f.Signature != nil { // one consent, under whatever keys it is registered
-		defer b.locks.lock(ownLock(f.Signature.Nonce))()
+		defer b.db.Lock(ownLock(f.Signature.Nonce))()
 		id, _, err := b.ownID(*f.Signature)
 		if err == nil {
 			err = b.notTakenBack(id.String())
@@ -59,17 +59,16 @@ func (b *Broker) Register(ctx context.Context, system, key string, f exchange.Co
 // registered under it, and opens c; create makes the record.
 func (b *Broker) register(ctx context.Context, op, key string, form any, c exchange.Covered,
 	create func(ledger.ID) (registered, error)) (exchange.AuthorityInfo, error) {
-	name, err := b.cfg.Keys.LocalTag(kindIdempotency, []byte(key))
+	name, err := b.cfg.Keys.LocalTag("idempotency", []byte(key))
 	if err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	defer b.locks.lock(string(name[:]))()
+	defer b.db.Lock(string(name[:]))()
 	digest, err := b.cfg.Keys.LocalTag("form", canon.MustMarshal(form))
 	if err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	var r registered
-	known, err := b.load(kindIdempotency, name[:], &r)
+	r, known, err := b.tables.registrations.Get(name[:])
 	if err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
@@ -104,7 +103,7 @@ func (b *Broker) register(ctx context.Context, op, key string, form any, c excha
 			}
 		}
 		r.Form = digest
-		if err := b.save(kindIdempotency, name[:], r); err != nil {
+		if err := b.tables.registrations.Put(name[:], r); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
 	}
@@ -250,7 +249,7 @@ func (b *Broker) keepRecord(id ledger.ID, record authority.Record) (registered, 
 	if err != nil {
 		return registered{}, err
 	}
-	if err := b.save(kindAuthority, []byte(id.String()), rec); err != nil {
+	if err := b.tables.authorities.Put([]byte(id.String()), rec); err != nil {
 		return registered{}, err
 	}
 	if record.Basis == policy.Consent {
@@ -296,9 +295,8 @@ func (b *Broker) openCase(ctx context.Context, c exchange.Case, holder exchange.
 	if err != nil {
 		return err
 	}
-	defer b.locks.lock(string(name))()
-	var rec caseRecord
-	known, err := b.load(kindAuthority, name, &rec)
+	defer b.db.Lock(string(name))()
+	rec, known, err := b.tables.cases.Get(name)
 	if err != nil {
 		return err
 	}
@@ -319,7 +317,7 @@ func (b *Broker) openCase(ctx context.Context, c exchange.Case, holder exchange.
 		if rec.Entry, err = entry.Encode(); err != nil {
 			return err
 		}
-		if err := b.save(kindAuthority, name, rec); err != nil {
+		if err := b.tables.cases.Put(name, rec); err != nil {
 			return err
 		}
 	}
@@ -342,8 +340,7 @@ func (b *Broker) attachCase(r *request) error {
 	if err != nil {
 		return err
 	}
-	var rec caseRecord
-	known, err := b.load(kindAuthority, name, &rec)
+	rec, known, err := b.tables.cases.Get(name)
 	if known {
 		r.Case.Key, r.Case.Salt = rec.Key, rec.Salt
 	}
@@ -423,7 +420,7 @@ func (b *Broker) Withdraw(ctx context.Context, system, id string, from exchange.
 
 // end is Withdraw, on whatever word first accepts.
 func (b *Broker) end(ctx context.Context, system, id, reason string, first func(exchange.AuthorityInfo) error) (exchange.AuthorityInfo, error) {
-	defer b.locks.lock("withdraw\x00" + id)()
+	defer b.db.Lock("withdraw\x00" + id)()
 	info, err := b.Authority(ctx, id)
 	if err != nil || ended(info) {
 		return info, err
@@ -436,7 +433,7 @@ func (b *Broker) end(ctx context.Context, system, id, reason string, first func(
 	if err != nil {
 		return info, err
 	}
-	if err := b.save(kindAuthority, []byte("withdrawal "+id), withdrawal{System: system, Reason: reason, Entry: entry.ID}); err != nil {
+	if err := b.tables.withdrawals.Put([]byte("withdrawal "+id), withdrawal{System: system, Reason: reason, Entry: entry.ID}); err != nil {
 		return info, err
 	}
 	placed, err := b.cfg.Ledger.Append(ctx, entry)

@@ -62,7 +62,7 @@ func (b *Broker) takeBody(entry ledger.Entry, sealed []byte, q request, msg []by
 // SealedBody returns a sealed body that this node holds and may give out: one that was
 // erased may be here for a moment more.
 func (b *Broker) SealedBody(author exchange.Dept, entry ledger.ID) (sealed []byte, ok bool, err error) {
-	sealed, _, err = b.cfg.Store.Get(kindBody, bodyKey(author, entry))
+	sealed, _, err = b.tables.bodies.Get(bodyKey(author, entry))
 	if err != nil || len(sealed) == 0 {
 		return nil, false, err
 	}
@@ -74,7 +74,7 @@ func (b *Broker) SealedBody(author exchange.Dept, entry ledger.ID) (sealed []byt
 // is needed for as long, also to erase that. A requester that never got the answer has no detail,
 // and has its own signed request all the same.
 func (b *Broker) Holds(access ledger.Entry) (bool, error) {
-	sealed, known, err := b.cfg.Store.Get(kindBody, bodyKey(access.Author, access.ID))
+	sealed, known, err := b.tables.bodies.Get(bodyKey(access.Author, access.ID))
 	party := access.Author == b.cfg.Self || access.Access.Requester == b.cfg.Self
 	return len(sealed) > 0 || party && !known, err
 }
@@ -146,8 +146,7 @@ func (b *Broker) AcknowledgeLoop(ctx context.Context) {
 
 func (b *Broker) acknowledge(ctx context.Context) error {
 	byHolder := map[exchange.Dept][]ledger.ID{}
-	err := b.cfg.Store.Each(kindAck, func(key, value []byte) error {
-		holder := exchange.Dept(value)
+	err := b.tables.acks.Each(func(key []byte, holder exchange.Dept) error {
 		if len(key) > len(ledger.ID{}) && len(byHolder[holder]) < 256 {
 			byHolder[holder] = append(byHolder[holder], ledger.ID(key[:len(ledger.ID{})]))
 		}
@@ -168,9 +167,9 @@ func (b *Broker) acknowledge(ctx context.Context) error {
 		}
 		done := make([]Change, len(ids))
 		for i, opened := range ids {
-			done[i] = Change{Kind: kindAck, Key: bodyKey(holder, opened), Delete: true}
+			done[i] = b.tables.acks.Unset(bodyKey(holder, opened))
 		}
-		if err := b.cfg.Store.Update(done); err != nil {
+		if err := b.db.Commit(done...); err != nil {
 			return err
 		}
 	}

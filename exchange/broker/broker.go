@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -36,25 +37,6 @@ type Peer interface {
 	Tell(ctx context.Context, to exchange.Dept, word []byte) error
 	// Piece asks a holder's node for a piece of a file, sealed.
 	Piece(ctx context.Context, holder exchange.Dept, asked []byte) ([]byte, error)
-}
-
-// Store keeps small records by kind and key, durable when a write returns.
-type Store interface {
-	Put(kind string, key, value []byte) error
-	// Update makes several changes in one write: all of them or none.
-	Update(changes []Change) error
-	Get(kind string, key []byte) (value []byte, ok bool, err error)
-	// Each goes through the records of a kind in the order of their keys.
-	Each(kind string, fn func(key, value []byte) error) error
-	Delete(kind string, key []byte) error
-}
-
-// A Change is one key's new value, or its deletion.
-type Change struct {
-	Kind   string
-	Key    []byte
-	Value  []byte
-	Delete bool // then there is no Value
 }
 
 // Identify returns whose certificate der is and its key, or an error when it
@@ -128,7 +110,8 @@ type Detail struct {
 type Broker struct {
 	cfg      Config
 	reader   *grounds.Reader
-	locks    keyed
+	db       *records.DB
+	tables   tables
 	texts    map[string]texts // by the name of the law's profile
 	bodyKeys bodyKeys
 
@@ -155,44 +138,13 @@ func New(cfg Config) *Broker {
 	if cfg.AnswerWithin == 0 {
 		cfg.AnswerWithin = 10 * time.Second
 	}
-	b := &Broker{cfg: cfg, reader: grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log), locks: newKeyed(),
+	db := records.NewDB(cfg.Store, cfg.Keys)
+	b := &Broker{cfg: cfg, reader: grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log), db: db, tables: newTables(db),
 		texts: shippedTexts(cfg.Engine, cfg.Notices), sealers: map[string]*envelope.Sealer{}, acts: map[gm.Digest]time.Time{}, left: map[string]int{}}
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.bodyOf}
 	return b
 }
-
-// Kinds of record in the Store.
-const (
-	kindOutbox      = "outbox"      // what the holder has prepared, by requester and request
-	kindBody        = "body"        // sealed bodies, by entry and its author; empty ones of what was erased
-	kindAnswer      = "answer"      // what the requester has opened, by request
-	kindAuthority   = "authority"   // authority records and cases
-	kindIdempotency = "idempotency" // what a system's key stands for
-	kindAck         = "ack"         // answers to acknowledge, by entry
-	kindDenials     = "denials"     // what was denied, by requester and window, until it is summed up
-	kindNotice      = "notice"      // what a person has to be told, by request
-	kindDue         = "due"         // from when on, by request, until it is delivered
-	kindUse         = "use"         // what answers have used up of limits, by account
-	kindInquiry     = "inquiry"     // which denial waits for a person's word, by authority record
-	kindCorrection  = "correction"  // what is said about a value that was found wrong, by correction
-	kindRetained    = "retained"    // until when an answer may be kept, by entry, until it is certified to be disposed of
-	kindDisposed    = "disposed"    // when and how to certify that an answer was disposed of, by entry
-	kindUnsaid      = "unsaid"      // corrections about which something is left to be said
-	kindLicence     = "licence"     // the register of the licences that this department has issued
-	kindLicenceName = "licencename" // which line of it an identifier leads to
-	kindUnsettled   = "unsettled"   // lines of which the vault or the ledger does not know all yet
-	kindHeld        = "held"        // which answers have shown a licence, by its material
-	kindTask        = "task"        // questions that this node goes on asking, by system and key
-	kindTaskDue     = "taskdue"     // when it asks them next
-	kindNamed       = "named"       // which files an answer of this department names, by entry
-	kindFile        = "file"        // when a file in the vault goes, by file
-	kindUpload      = "upload"      // how far files have come that systems send
-	kindUploaded    = "uploaded"    // and what became of them
-	kindEnd         = "end"         // when licences of this department end
-	kindAskedFor    = "askedfor"    // and when one that ends soon, or has ended, was last asked for
-	kindViewing     = "viewing"     // who has looked at what, by the entry that says that somebody did
-)
 
 func nonce() gm.Digest {
 	var d gm.Digest
@@ -215,39 +167,6 @@ func anyOrder(n int) []int {
 		order[i], order[j] = order[j], i
 	}
 	return order
-}
-
-// keyed is a set of mutexes by key, so that one request is worked on once.
-type keyed struct {
-	mu    *sync.Mutex
-	inUse map[string]*waiters
-}
-
-type waiters struct {
-	sync.Mutex
-	n int
-}
-
-func newKeyed() keyed { return keyed{mu: &sync.Mutex{}, inUse: map[string]*waiters{}} }
-
-func (k keyed) lock(key string) (unlock func()) {
-	k.mu.Lock()
-	w := k.inUse[key]
-	if w == nil {
-		w = &waiters{}
-		k.inUse[key] = w
-	}
-	w.n++
-	k.mu.Unlock()
-	w.Lock()
-	return func() {
-		w.Unlock()
-		k.mu.Lock()
-		if w.n--; w.n == 0 {
-			delete(k.inUse, key)
-		}
-		k.mu.Unlock()
-	}
 }
 
 // founded refuses to say anything of a ledger that this node has not been given yet, as in the

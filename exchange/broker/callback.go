@@ -29,13 +29,13 @@ func (b *Broker) callBack(d draft, answer ledger.ID) (changes []Change, done fun
 	if drawn, err := b.drawn(d.q.Authority.Key); err != nil || !drawn {
 		return nil, done, err
 	}
-	done = b.locks.lock("inquiry\x00" + d.q.Authority.Key)
+	done = b.db.Lock("inquiry\x00" + d.q.Authority.Key)
 	id, asks, err := b.inquiryOf(d.q)
 	if err != nil || asks.given {
 		return nil, done, err
 	}
 	asks.Record, asks.Answers = d.q.Authority.Record, append(asks.Answers, answer)
-	c, err := b.sealLocal(kindInquiry, id[:], asks)
+	c, err := b.tables.inquiries.Set(id[:], asks)
 	return []Change{c}, done, err
 }
 
@@ -69,7 +69,7 @@ func (b *Broker) inquiryOf(q request) (id ledger.ID, asks inquiry, err error) {
 }
 
 func (b *Broker) loadInquiry(id ledger.ID) (asks inquiry, known bool, err error) {
-	if known, err = b.load(kindInquiry, id[:], &asks); err != nil || !known {
+	if asks, known, err = b.tables.inquiries.Get(id[:]); err != nil || !known {
 		return asks, known, err
 	}
 	for _, answer := range asks.Answers {

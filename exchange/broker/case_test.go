@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/ledger/store"
 )
 
 // thrice is a rule by which somebody's record may be read three times in a case.
@@ -54,7 +55,7 @@ func TestCaseReads(t *testing.T) {
 		kept := func(want int) {
 			t.Helper()
 			w.ok(s.broker.forget(t.Context()))
-			if n := len(s.store.rows[kindUse]); n != want {
+			if n := len(s.store.rows[store.KindUse]); n != want {
 				t.Errorf("%d accounts, want %d", n, want)
 			}
 		}

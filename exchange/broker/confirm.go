@@ -36,7 +36,7 @@ type inquiry struct {
 // is left in peace (eachInquiry), but can give it: it may have been somebody else's forgery that
 // they said no to.
 func (b *Broker) inquire(q request, denial prepared) error {
-	defer b.locks.lock("inquiry\x00" + q.Authority.Key)()
+	defer b.db.Lock("inquiry\x00" + q.Authority.Key)()
 	id, asks, err := b.inquiryOf(q)
 	if err != nil {
 		return err
@@ -47,13 +47,13 @@ func (b *Broker) inquire(q request, denial prepared) error {
 		asks.AskBy = until.Add(askWithin).UnixMilli()
 	}
 	asks.Denial = denial.entry.ID
-	return b.save(kindInquiry, id[:], asks)
+	return b.tables.inquiries.Put(id[:], asks)
 }
 
 // eachInquiry goes through the consents about which somebody had to be asked, in order, but
 // for those who have since said no to the same and about whom nothing was given.
 func (b *Broker) eachInquiry(fn func(authority ledger.ID, asks inquiry) error) error {
-	return b.cfg.Store.Each(kindInquiry, func(key, _ []byte) error {
+	return b.tables.inquiries.Raw().Each(func(key, _ []byte) error {
 		if len(key) != len(ledger.ID{}) {
 			return fmt.Errorf("a malformed record says that somebody has to be asked about %x", key)
 		}
@@ -148,7 +148,7 @@ func (b *Broker) unheard(ctx context.Context, id ledger.ID) (r authority.Record,
 	case err != nil:
 		return r, asks, false, appendError("broker.Inquiries", err)
 	case over:
-		return r, asks, false, b.cfg.Store.Delete(kindInquiry, id[:])
+		return r, asks, false, b.tables.inquiries.Delete(id[:])
 	case !open:
 		return r, asks, false, nil
 	}
@@ -186,7 +186,7 @@ type confirmation struct {
 // once it returns, nothing is released on it any more. To say the same again is no error.
 // Only the department that had to ask can say anything.
 func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Reply) (exchange.AuthorityInfo, error) {
-	defer b.locks.lock("confirm\x00" + id)()
+	defer b.db.Lock("confirm\x00" + id)()
 	info, err := b.Authority(ctx, id)
 	if err != nil {
 		return info, err
@@ -195,8 +195,7 @@ func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Repl
 	if err != nil {
 		return info, err
 	}
-	var asks inquiry
-	asked, err := b.load(kindInquiry, key[:], &asks)
+	asks, asked, err := b.tables.inquiries.Get(key[:])
 	if err != nil {
 		return info, err
 	}
@@ -229,7 +228,7 @@ func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Repl
 	if err != nil {
 		return info, err
 	}
-	if err := b.save(kindAuthority, []byte("confirmation "+id), confirmation{System: system, Channel: r.Channel, Given: r.Given, Entry: entry.ID}); err != nil {
+	if err := b.tables.confirmations.Put([]byte("confirmation "+id), confirmation{System: system, Channel: r.Channel, Given: r.Given, Entry: entry.ID}); err != nil {
 		return info, err
 	}
 	placed, err := b.cfg.Ledger.Append(ctx, entry)

@@ -43,7 +43,7 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 		return nil, err
 	}
 	c := &Copy{b: b}
-	if _, err := b.load(kindAnswer, eid[:], &c.answer); err != nil {
+	if c.answer, _, err = b.tables.answers.Get(eid[:]); err != nil {
 		return nil, err
 	}
 	for _, d := range given.Fields {

@@ -97,7 +97,7 @@ func (c *correction) settled(self exchange.Dept) bool {
 func (b *Broker) correctionID(ctx context.Context, holder exchange.Dept, entry ledger.ID, field exchange.Field) (id ledger.ID, err error) {
 	about := append(append(bodyKey(holder, entry), 0), field...)
 	for n := range 256 {
-		tag, err := b.cfg.Keys.LocalTag(kindCorrection, append(about, 0, byte(n)))
+		tag, err := b.cfg.Keys.LocalTag("correction", append(about, 0, byte(n)))
 		if err != nil {
 			return id, err
 		}
@@ -116,13 +116,13 @@ func (b *Broker) correctionID(ctx context.Context, holder exchange.Dept, entry l
 }
 
 // correctionLock guards a correction against two systems, and against its erasure.
-func correctionLock(id ledger.ID) string { return kindCorrection + "\x00" + string(id[:]) }
+func correctionLock(id ledger.ID) string { return "correction\x00" + string(id[:]) }
 
 // changeCorrection has change change what is kept, and marks it as something to be said.
 func (b *Broker) changeCorrection(id ledger.ID, change func(c *correction) error) error {
-	defer b.locks.lock(correctionLock(id))()
-	var c correction
-	if _, err := b.load(kindCorrection, id[:], &c); err != nil {
+	defer b.db.Lock(correctionLock(id))()
+	c, _, err := b.tables.corrections.Get(id[:])
+	if err != nil {
 		return err
 	}
 	if err := change(&c); err != nil {
@@ -134,11 +134,7 @@ func (b *Broker) changeCorrection(id ledger.ID, change func(c *correction) error
 			return err
 		}
 	}
-	kept, err := b.sealLocal(kindCorrection, id[:], c)
-	if err != nil {
-		return err
-	}
-	return b.cfg.Store.Update([]Change{kept, {Kind: kindUnsaid, Key: id[:]}})
+	return b.tables.corrections.Put(id[:], c, b.tables.unsent.Set(id[:], struct{}{}))
 }
 
 // FileCorrection asks the holder of a value that this department got to correct it. To
@@ -185,7 +181,7 @@ func (b *Broker) given(f exchange.CorrectionForm) (a answered, err error) {
 	if err != nil {
 		return a, err
 	}
-	known, err := b.load(kindAnswer, id[:], &a)
+	a, known, err := b.tables.answers.Get(id[:])
 	if err != nil {
 		return a, err
 	}
@@ -268,8 +264,8 @@ func (b *Broker) putOn(c *correction, key string, w word, content []byte) error 
 // enter has the ledger hold what this department says of a correction. What the ledger
 // refuses was never said.
 func (b *Broker) enter(ctx context.Context, id ledger.ID) error {
-	var c correction
-	if known, err := b.load(kindCorrection, id[:], &c); err != nil || !known || len(c.Fact) == 0 {
+	c, known, err := b.tables.corrections.Get(id[:])
+	if err != nil || !known || len(c.Fact) == 0 {
 		return err
 	}
 	entry, err := ledger.DecodeEntry(c.Fact)
@@ -295,9 +291,9 @@ func (b *Broker) enter(ctx context.Context, id ledger.ID) error {
 // unsay takes back what this department was about to say with the fact, so that it can be
 // said again.
 func (b *Broker) unsay(id ledger.ID, fact []byte) error {
-	defer b.locks.lock(correctionLock(id))()
-	var c correction
-	if known, err := b.load(kindCorrection, id[:], &c); err != nil || !known || !bytes.Equal(c.Fact, fact) {
+	defer b.db.Lock(correctionLock(id))()
+	c, known, err := b.tables.corrections.Get(id[:])
+	if err != nil || !known || !bytes.Equal(c.Fact, fact) {
 		return err
 	}
 	if c.Fact = nil; c.Holder == b.cfg.Self {
@@ -308,7 +304,7 @@ func (b *Broker) unsay(id ledger.ID, fact []byte) error {
 	if c.Filed == nil && c.Told == nil {
 		return b.dropCorrection(id)
 	}
-	return b.save(kindCorrection, id[:], c)
+	return b.tables.corrections.Put(id[:], c)
 }
 
 func corrected(msg, hint string) error {

@@ -81,8 +81,7 @@ func (b *Broker) Correction(ctx context.Context, name string) (exchange.Correcti
 	if err != nil && !exchange.Is(err, exchange.NotFound) {
 		return exchange.Correction{}, err
 	}
-	var c correction
-	if known, loadErr := b.load(kindCorrection, id[:], &c); loadErr != nil || !known && err != nil {
+	if _, known, loadErr := b.tables.corrections.Get(id[:]); loadErr != nil || !known && err != nil {
 		return exchange.Correction{}, errors.Join(loadErr, err)
 	}
 	return b.publicCorrection(ctx, id, stands)
@@ -102,7 +101,7 @@ func (b *Broker) Corrections(ctx context.Context, p exchange.Page) (list []excha
 			stand[c.ID] = c
 		}
 	}
-	err = b.cfg.Store.Each(kindCorrection, func(key, _ []byte) error {
+	err = b.tables.corrections.Raw().Each(func(key, _ []byte) error {
 		name := ledger.ID(key).String()
 		if _, known := stand[name]; !known {
 			stand[name] = authority.Correction{}
@@ -145,8 +144,8 @@ func (b *Broker) Corrections(ctx context.Context, p exchange.Page) (list []excha
 // departments have said to each other.
 func (b *Broker) publicCorrection(ctx context.Context, id ledger.ID, stands authority.Correction) (exchange.Correction, error) {
 	out := stands.Correction
-	var c correction
-	if known, err := b.load(kindCorrection, id[:], &c); err != nil || !known {
+	c, known, err := b.tables.corrections.Get(id[:])
+	if err != nil || !known {
 		return out, err
 	}
 	out.ID, out.Holder, out.Requester = id.String(), c.Holder, c.Requester
@@ -190,21 +189,18 @@ func (b *Broker) publicCorrection(ctx context.Context, id ledger.ID, stands auth
 
 // dropCorrection forgets a correction.
 func (b *Broker) dropCorrection(id ledger.ID) error {
-	return b.cfg.Store.Update([]Change{{Kind: kindCorrection, Key: id[:], Delete: true}, {Kind: kindUnsaid, Key: id[:], Delete: true}})
+	return b.db.Commit(b.tables.corrections.Unset(id[:]), b.tables.unsent.Unset(id[:]))
 }
 
 // forgetCorrections deletes what was said about the values of an access whose detail was
 // erased, or whose answer was disposed of.
 func (b *Broker) forgetCorrections(holder exchange.Dept, access ledger.ID) error {
-	var ids []ledger.ID
-	if err := b.cfg.Store.Each(kindCorrection, func(key, _ []byte) error {
-		ids = append(ids, ledger.ID(key))
-		return nil
-	}); err != nil {
+	keys, err := b.tables.corrections.Keys()
+	if err != nil {
 		return err
 	}
-	for _, id := range ids {
-		if err := b.forgetCorrection(id, holder, access); err != nil {
+	for _, key := range keys {
+		if err := b.forgetCorrection(ledger.ID(key), holder, access); err != nil {
 			return err
 		}
 	}
@@ -212,9 +208,8 @@ func (b *Broker) forgetCorrections(holder exchange.Dept, access ledger.ID) error
 }
 
 func (b *Broker) forgetCorrection(id ledger.ID, holder exchange.Dept, access ledger.ID) error {
-	defer b.locks.lock(correctionLock(id))()
-	var c correction
-	known, err := b.load(kindCorrection, id[:], &c)
+	defer b.db.Lock(correctionLock(id))()
+	c, known, err := b.tables.corrections.Get(id[:])
 	if entry, _ := c.about(); err != nil || !known || c.Holder != holder || entry != access {
 		return err
 	}

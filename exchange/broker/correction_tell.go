@@ -54,7 +54,7 @@ func (b *Broker) voidAll(ctx context.Context) error {
 		id, err := ledger.ParseID(stands.ID)
 		var c correction
 		if err == nil {
-			_, err = b.load(kindCorrection, id[:], &c)
+			c, _, err = b.tables.corrections.Get(id[:])
 		}
 		if err == nil && c.Filed == nil {
 			_, err = b.AnswerCorrection(ctx, "node", stands.ID, exchange.CorrectionRuling{State: exchange.CorrectionVoid})
@@ -68,7 +68,7 @@ func (b *Broker) voidAll(ctx context.Context) error {
 // department fails at, the others behind it get their turn.
 func (b *Broker) sayAll(ctx context.Context) error {
 	var ids []ledger.ID
-	err := b.cfg.Store.Each(kindUnsaid, func(key, _ []byte) error {
+	err := b.tables.unsent.Each(func(key []byte, _ struct{}) error {
 		ids = append(ids, ledger.ID(key))
 		return nil
 	})
@@ -93,8 +93,8 @@ func (b *Broker) say(ctx context.Context, id ledger.ID, away map[exchange.Dept]b
 	if err := b.enter(ctx, id); err != nil { // the node may have stopped in between
 		return err
 	}
-	var c correction
-	if _, err := b.load(kindCorrection, id[:], &c); err != nil {
+	c, _, err := b.tables.corrections.Get(id[:])
+	if err != nil {
 		return err
 	}
 	if to, w := c.unheard(b.cfg.Self); w != nil && b.tell(ctx, to, *w, away) {
@@ -112,25 +112,23 @@ func (b *Broker) say(ctx context.Context, id ledger.ID, away map[exchange.Dept]b
 
 // note notes what was heard, unless the correction was erased meanwhile.
 func (b *Broker) note(id ledger.ID, heard func(c *correction)) error {
-	defer b.locks.lock(correctionLock(id))()
-	var c correction
-	known, err := b.load(kindCorrection, id[:], &c)
+	defer b.db.Lock(correctionLock(id))()
+	c, known, err := b.tables.corrections.Get(id[:])
 	if err != nil || !known {
 		return err
 	}
 	heard(&c)
-	return b.save(kindCorrection, id[:], c)
+	return b.tables.corrections.Put(id[:], c)
 }
 
 // rest looks no more at a correction about which nothing is left to be said.
 func (b *Broker) rest(id ledger.ID) error {
-	defer b.locks.lock(correctionLock(id))()
-	var c correction
-	known, err := b.load(kindCorrection, id[:], &c)
+	defer b.db.Lock(correctionLock(id))()
+	c, known, err := b.tables.corrections.Get(id[:])
 	if err != nil || known && !c.settled(b.cfg.Self) {
 		return err
 	}
-	return b.cfg.Store.Delete(kindUnsaid, id[:])
+	return b.tables.unsent.Delete(id[:])
 }
 
 // tell says w to another department and reports whether it need not be said again: it was

@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
 )
 
@@ -114,7 +115,7 @@ func TestCorrection(t *testing.T) {
 		w.advance(inFlight)
 		w.spoken()
 		for _, dept := range w.order {
-			w.ok(w.sites[dept].store.Each(kindUnsaid, func([]byte, []byte) error { return errors.New("something is left to be said") }))
+			w.ok(w.sites[dept].store.Each(store.KindUnsaid, func([]byte, []byte) error { return errors.New("something is left to be said") }))
 		}
 		if got := w.corrections(asker); len(got) != 2 {
 			t.Errorf("the answer %s came after the correction and is called wrong", later.ID)
@@ -157,9 +158,8 @@ func TestCorrectionPastTheDeaf(t *testing.T) {
 					heard := func(dept exchange.Dept) bool {
 						if dept == asker {
 							id := must[ledger.ID](t)(ledger.ParseID(filed.ID))
-							var c correction
-							must[bool](t)(w.sites[asker].broker.load(kindCorrection, id[:], &c))
-							return c.Ruled != nil
+							const ruling = 4
+							return w.sites[asker].storedField(store.KindCorrection, id[:], ruling) != nil
 						}
 						list := w.corrections(dept)
 						return len(list) == 1 && list[0].Exchange == theirs.ID && list[0].State == exchange.CorrectionDone
@@ -205,7 +205,7 @@ func TestCorrectionLeavesNothingOnTheLedger(t *testing.T) {
 			open = append(open, must[[]byte](t)(l.Leaf(i)))
 		}
 		for _, dept := range w.order {
-			w.ok(w.sites[dept].store.Each(kindCorrection, func(key, value []byte) error { open = append(open, key, value); return nil }))
+			w.ok(w.sites[dept].store.Each(store.KindCorrection, func(key, value []byte) error { open = append(open, key, value); return nil }))
 		}
 		entry := must[ledger.ID](t)(ledger.ParseID(a.Receipt.Entry))
 		for _, b := range open {
@@ -320,10 +320,10 @@ func TestCorrectionUnderATakenKey(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		take := func(s *site, point string) {
 			s.once(point, func() {
-				w.ok(s.store.Each(kindCorrection, func(id, _ []byte) error {
-					var c correction
-					must[bool](t)(s.broker.load(kindCorrection, id, &c))
-					key := must[ledger.Entry](t)(ledger.DecodeEntry(c.Fact)).Fact.Key
+				w.ok(s.store.Each(store.KindCorrection, func(id, _ []byte) error {
+					const entry = 6
+					fact := s.storedField(store.KindCorrection, id, entry).([]byte)
+					key := must[ledger.Entry](t)(ledger.DecodeEntry(fact)).Fact.Key
 					b := w.sites[other].broker
 					return b.append(t.Context(), "test", must[ledger.Entry](t)(b.factEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set,
 						Provider: holder, Grantee: other, Commitment: nonce()})))
@@ -471,7 +471,7 @@ func TestErasedCorrection(t *testing.T) {
 		check("from the moment it is erased")
 		for _, dept := range []exchange.Dept{asker, holder} {
 			w.ok(w.sites[dept].broker.Forget(holder, entry))
-			w.ok(w.sites[dept].store.Each(kindCorrection, func([]byte, []byte) error { return errors.New("a correction is left") }))
+			w.ok(w.sites[dept].store.Each(store.KindCorrection, func([]byte, []byte) error { return errors.New("a correction is left") }))
 		}
 		check("afterwards")
 		if _, err := b.FileCorrection(t.Context(), "counter", wrong(a)); !exchange.Is(err, exchange.NotFound) {

@@ -62,18 +62,15 @@ func tallyLock(requester exchange.Dept) string { return "\x00denials\x00" + stri
 // own, and otherwise the error that the requester gets instead of an answer. It
 // must not be called for what is not denied: nobody's answers count.
 func (b *Broker) spend(requester exchange.Dept, request gm.Digest) error {
-	defer b.locks.lock(tallyLock(requester))()
+	defer b.db.Lock(tallyLock(requester))()
 	window := windowOf(b.cfg.Clock())
-	var t tally
-	for {
-		known, err := b.load(kindDenials, tallyKey(requester, window), &t)
-		if err != nil {
-			return err
-		}
-		if !known || !t.Closed {
-			break
-		}
-		window, t = window+1, tally{} // the clock has gone back behind a summary
+	t, _, err := b.tables.tallies.Get(tallyKey(requester, window))
+	for err == nil && t.Closed { // the clock has gone back behind a summary
+		window++
+		t, _, err = b.tables.tallies.Get(tallyKey(requester, window))
+	}
+	if err != nil {
+		return err
 	}
 	over := t.Recorded >= denialQuota
 	if !over {
@@ -89,7 +86,7 @@ func (b *Broker) spend(requester exchange.Dept, request gm.Digest) error {
 		t.Counted++
 		t.Chain = ledger.ChainDenial(b.cfg.Engine, t.Chain, request)
 	}
-	if err := b.save(kindDenials, tallyKey(requester, window), t); err != nil {
+	if err := b.tables.tallies.Put(tallyKey(requester, window), t); err != nil {
 		return err
 	}
 	if !over {
@@ -111,7 +108,7 @@ func (b *Broker) SummariseLoop(ctx context.Context) {
 // does not hold up the others.
 func (b *Broker) summarise(ctx context.Context) error {
 	var failed error
-	err := b.cfg.Store.Each(kindDenials, func(key, _ []byte) error {
+	err := b.tables.tallies.Raw().Each(func(key, _ []byte) error {
 		requester, window, ok := readTallyKey(key)
 		if !ok {
 			return fmt.Errorf("tally of denials under a malformed key %x", key)
@@ -152,17 +149,17 @@ func (b *Broker) sumUp(ctx context.Context, requester exchange.Dept, window int6
 		b.countDenials(0, t.Counted)
 		b.cfg.Crash("holder-after-summary")
 	}
-	return b.cfg.Store.Delete(kindDenials, key)
+	return b.tables.tallies.Delete(key)
 }
 
 func (b *Broker) closeTally(requester exchange.Dept, key []byte) (t tally, err error) {
-	defer b.locks.lock(tallyLock(requester))()
-	known, err := b.load(kindDenials, key, &t)
+	defer b.db.Lock(tallyLock(requester))()
+	t, known, err := b.tables.tallies.Get(key)
 	if err != nil || !known || t.Closed {
 		return t, err
 	}
 	t.Closed = true
-	return t, b.save(kindDenials, key, t)
+	return t, b.tables.tallies.Put(key, t)
 }
 
 func (b *Broker) countDenials(counted, summarised uint64) {

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 )
 
 // summaries lists the summary entries that a node's replica holds.
@@ -117,7 +118,7 @@ func TestFloodOfDenials(t *testing.T) {
 		if got := s.broker.Denials(); got.Summarised != flood-denialQuota {
 			t.Errorf("figures: %+v", got)
 		}
-		if n := len(s.store.rows[kindDenials]); n != 0 {
+		if n := len(s.store.rows[store.KindDenials]); n != 0 {
 			t.Errorf("%d tallies are left", n)
 		}
 		if counted, _ := w.flood(asker, "anew", 2, gm.Digest{}); counted != 0 {

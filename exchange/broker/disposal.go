@@ -3,7 +3,6 @@ package broker
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -13,15 +12,15 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 )
 
 // retainedUntil notes at both parties until when the requester may keep an answer: in the
 // clear, so that to find what is due costs no key. A holder that does not say how long gives
 // no time at all.
-func retainedUntil(e ledger.Entry, retain string) Change {
-	until := later(millis(e.Origin), retain)
-	return Change{Kind: kindRetained, Key: bodyKey(e.Author, e.ID), Value: binary.BigEndian.AppendUint64(nil, uint64(until.UnixMilli()))}
+func (b *Broker) retainedUntil(e ledger.Entry, retain string) Change {
+	return b.tables.retained.Set(bodyKey(e.Author, e.ID), later(millis(e.Origin), retain))
 }
 
 // ofBody returns the author and the entry that bodyKey was made of.
@@ -53,11 +52,10 @@ func later(t time.Time, span string) time.Time {
 // overdue goes through the answers whose time was over by then, of others' data here and of
 // this department's elsewhere.
 func (b *Broker) overdue(then time.Time, fn func(key []byte, until time.Time) error) error {
-	return b.cfg.Store.Each(kindRetained, func(key, value []byte) error {
-		if len(key) <= len(ledger.ID{}) || len(value) != 8 {
+	return b.tables.retained.Each(func(key []byte, until time.Time) error {
+		if len(key) <= len(ledger.ID{}) {
 			return fmt.Errorf("a malformed record says how long answer %x is kept", key)
 		}
-		until := millis(int64(binary.BigEndian.Uint64(value)))
 		if until.After(then) {
 			return nil
 		}
@@ -111,12 +109,12 @@ func (b *Broker) Overdue(ctx context.Context, p exchange.Page) (list []exchange.
 		}
 		if len(page) == p.Limit {
 			next = hex.EncodeToString(page[len(page)-1].key)
-			return errFound
+			return records.ErrStop
 		}
 		page = append(page, found{append([]byte(nil), key...), until})
 		return nil
 	})
-	if err != nil && !errors.Is(err, errFound) {
+	if err != nil {
 		return nil, "", err
 	}
 	for _, f := range page {
@@ -173,11 +171,11 @@ func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalFo
 			return c, err
 		}
 		when := now.Add(time.Duration(below(int(certifyWithin))))
-		changes = append(changes, Change{Kind: kindRetained, Key: key, Delete: true},
-			Change{Kind: kindDisposed, Key: key, Value: append(binary.BigEndian.AppendUint64(nil, uint64(when.UnixMilli())), f.How...)})
+		changes = append(changes, b.tables.retained.Unset(key),
+			b.tables.disposals.Set(key, records.Stamp{At: when, Label: string(f.How)}))
 	}
 	b.cfg.Crash("disposal-before-certificate")
-	if err := b.cfg.Store.Update(changes); err != nil {
+	if err := b.db.Commit(changes...); err != nil {
 		return c, err
 	}
 	b.cfg.Log.Info("data disposed of", "system", system, "accesses", len(f.Accesses), "how", string(f.How))
@@ -193,12 +191,12 @@ func (b *Broker) CertifyLoop(ctx context.Context) {
 func (b *Broker) certify(ctx context.Context) error {
 	var due []Change
 	now := b.cfg.Clock()
-	err := b.cfg.Store.Each(kindDisposed, func(key, value []byte) error {
-		if len(key) <= len(ledger.ID{}) || len(value) <= 8 {
+	err := b.tables.disposals.Each(func(key []byte, s records.Stamp) error {
+		if len(key) <= len(ledger.ID{}) || s.Label == "" {
 			return fmt.Errorf("a malformed record says that answer %x was disposed of", key)
 		}
-		if !millis(int64(binary.BigEndian.Uint64(value))).After(now) {
-			due = append(due, Change{Key: bytes.Clone(key), Value: bytes.Clone(value)})
+		if !s.At.After(now) {
+			due = append(due, Change{Key: bytes.Clone(key), Value: []byte(s.Label)})
 		}
 		return nil
 	})
@@ -212,10 +210,10 @@ func (b *Broker) certify(ctx context.Context) error {
 			return err
 		}
 		if err := b.append(ctx, "broker.Dispose", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.cfg.Self, Origin: now.UnixMilli(),
-			Ack: &ledger.Ack{Holder: holder, Entries: []ledger.ID{of}, Disposed: exchange.Disposal(due[i].Value[8:])}}); err != nil {
+			Ack: &ledger.Ack{Holder: holder, Entries: []ledger.ID{of}, Disposed: exchange.Disposal(due[i].Value)}}); err != nil {
 			return err
 		}
-		if err := b.cfg.Store.Delete(kindDisposed, due[i].Key); err != nil {
+		if err := b.tables.disposals.Delete(due[i].Key); err != nil {
 			return err
 		}
 	}
@@ -248,7 +246,7 @@ func (b *Broker) discard(holder exchange.Dept, id ledger.ID) error {
 	if err != nil {
 		return err
 	}
-	if err := b.forgetAnswer(id, e.Access, body.Request, kindAnswer); err != nil {
+	if err := b.forgetAnswer(id, e.Access, body.Request, false); err != nil {
 		return err
 	}
 	return b.forgetCorrections(holder, id)
@@ -259,7 +257,7 @@ func (b *Broker) discard(holder exchange.Dept, id ledger.ID) error {
 func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 	for _, id := range entries {
 		key := bodyKey(b.cfg.Self, id)
-		_, kept, err := b.cfg.Store.Get(kindRetained, key)
+		_, kept, err := b.tables.retained.Get(key)
 		if err != nil {
 			return err
 		}
@@ -268,7 +266,7 @@ func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 		}
 		_, e, err := b.access(b.cfg.Self, id)
 		if err == nil && e.Access.Requester == by {
-			err = b.cfg.Store.Delete(kindRetained, key)
+			err = b.tables.retained.Delete(key)
 		}
 		if err != nil && !errors.Is(err, ledger.ErrNotFound) {
 			return err

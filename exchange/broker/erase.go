@@ -64,7 +64,7 @@ func (b *Broker) EraseLoop(ctx context.Context) {
 // in the place of the erased one. It lies in the same file, so an older copy of that
 // file brings back neither without the other.
 func (b *Broker) isForgotten(holder exchange.Dept, entry ledger.ID) (bool, error) {
-	sealed, ok, err := b.cfg.Store.Get(kindBody, bodyKey(holder, entry))
+	sealed, ok, err := b.tables.bodies.Get(bodyKey(holder, entry))
 	return ok && len(sealed) == 0, err
 }
 
@@ -82,7 +82,7 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 		return err
 	}
 	a := entry.Access
-	sealed, kept, err := b.cfg.Store.Get(kindBody, bodyKey(holder, id))
+	sealed, kept, err := b.tables.bodies.Get(bodyKey(holder, id))
 	if err != nil {
 		return err
 	}
@@ -98,15 +98,15 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 	case a.Requester != b.cfg.Self:
 		return nil
 	case leaf.Result == ledger.Committed: // nothing was answered on any other
-		err = errors.Join(b.forgetTasks(id), b.forgetAnswer(id, a, msg, kindAnswer, kindNotice, kindDue))
+		err = errors.Join(b.forgetTasks(id), b.forgetAnswer(id, a, msg, true))
 	}
 	if err = errors.Join(err, b.forgetCorrections(holder, id)); err != nil {
 		return err
 	}
 	b.cfg.Crash("erase-before-body")
 	// The body goes last: until it has, all of this is done again.
-	if err := b.cfg.Store.Update([]Change{{Kind: kindBody, Key: bodyKey(holder, id)}, {Kind: kindRetained, Key: bodyKey(holder, id), Delete: true},
-		{Kind: kindNamed, Key: bodyKey(holder, id), Delete: true}}); err != nil {
+	if err := b.db.Commit(b.tables.bodies.Set(bodyKey(holder, id), nil), b.tables.retained.Unset(bodyKey(holder, id)),
+		b.tables.named.Unset(bodyKey(holder, id))); err != nil {
 		return err
 	}
 	if b.cfg.BodyErased != nil {
@@ -135,16 +135,13 @@ func (b *Broker) access(holder exchange.Dept, id ledger.ID) (leaf ledger.Leaf, e
 	return leaf, entry, err
 }
 
-// errFound ends a search.
-var errFound = errors.New("found")
-
 // forgetPrepared empties the outbox record of a holder's access. What is left refuses
 // the same request when it comes again; without it, it would be decided anew.
 func (b *Broker) forgetPrepared(id ledger.ID, a *ledger.Access, msg []byte) error {
 	keys := [][]byte{outboxKey(a.Requester, ledger.ID{}, a.Request, true)}
 	if q, err := readUnverified(msg); err == nil {
 		keys = append(keys, outboxKey(a.Requester, q.ID, a.Request, false))
-	} else if err := b.cfg.Store.Each(kindOutbox, func(key, raw []byte) error {
+	} else if err := b.tables.outbox.Each(func(key, raw []byte) error {
 		var p prepared
 		if canon.Unmarshal(raw, &p) == nil && p.Request == a.Request {
 			keys = append(keys, bytes.Clone(key))
@@ -164,7 +161,7 @@ func (b *Broker) forgetPrepared(id ledger.ID, a *ledger.Access, msg []byte) erro
 // emptyOutbox waits for who is working on the request. A decision that has taken the
 // erased one's place stays.
 func (b *Broker) emptyOutbox(key []byte, id ledger.ID) error {
-	defer b.locks.lock(string(key))()
+	defer b.db.Lock(string(key))()
 	p, ok, err := b.outbox(key)
 	if err != nil || !ok {
 		return err
@@ -172,43 +169,42 @@ func (b *Broker) emptyOutbox(key []byte, id ledger.ID) error {
 	if p.entry.ID != id {
 		return nil
 	}
-	return b.cfg.Store.Put(kindOutbox, key, canon.MustMarshal(prepared{Request: p.Request, Entry: p.Entry}))
+	return b.db.Commit(b.tables.outbox.Set(key, canon.MustMarshal(prepared{Request: p.Request, Entry: p.Entry})))
 }
 
-// forgetAnswer deletes what there is of these kinds about a requester's answer, in one write,
+// forgetAnswer deletes a requester's answer and optionally its notice, in one write,
 // and before it empties what its system's key stands for: the answer names the key.
-func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, kinds ...string) error {
+func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNotice bool) error {
 	key, request, err := b.askedAs(id, a, msg)
 	if err != nil {
 		return err
 	}
 	if key != nil {
-		defer b.locks.lock(string(key))()
-		var q asked
-		known, err := b.load(kindIdempotency, key, &q)
+		defer b.db.Lock(string(key))()
+		q, known, err := b.tables.requests.Get(key)
 		if err != nil {
 			return err
 		}
 		if known && q.ID == request {
-			if err := b.save(kindIdempotency, key, asked{ID: q.ID}); err != nil {
+			if err := b.tables.requests.Put(key, asked{ID: q.ID}); err != nil {
 				return err
 			}
 		}
 	}
-	defer b.locks.lock(noticeLock(request))()
+	defer b.db.Lock(noticeLock(request))()
 	b.cfg.Crash("erase-before-answer")
-	var gone []Change
-	var was answered
-	if _, err := b.load(kindAnswer, request[:], &was); err != nil {
+	gone := []Change{b.tables.answers.Unset(request[:])}
+	was, _, err := b.tables.answers.Get(request[:])
+	if err != nil {
 		return err
 	}
 	if l := was.Answer.Licence; l != nil {
-		gone = append(gone, Change{Kind: kindHeld, Key: l.heldKey(request), Delete: true})
+		gone = append(gone, b.tables.held.Unset(l.heldKey(request)))
 	}
-	for _, kind := range kinds {
-		gone = append(gone, Change{Kind: kind, Key: request[:], Delete: true})
+	if withNotice {
+		gone = append(gone, b.tables.notices.Unset(request[:]), b.tables.due.Unset(request[:]))
 	}
-	return b.cfg.Store.Update(gone)
+	return b.db.Commit(gone...)
 }
 
 // askedAs returns the id of the request that an access is about, and the name of the
@@ -218,11 +214,11 @@ func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte
 	var was answered
 	if q, err := readUnverified(msg); err == nil {
 		request = q.ID
-		if _, err := b.load(kindAnswer, request[:], &was); err != nil {
+		if was, _, err = b.tables.answers.Get(request[:]); err != nil {
 			return nil, request, err
 		}
 	} else {
-		name, found, err := search(b, kindAnswer, func(v *answered) bool { return v.Author == a.Holder && v.Entry == id })
+		name, found, err := b.tables.answers.Find(func(v *answered) bool { return v.Author == a.Holder && v.Entry == id })
 		if err != nil {
 			return nil, request, err
 		}
@@ -233,7 +229,7 @@ func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte
 		return was.Key, request, nil
 	}
 	// Anybody can copy the digest of a request into an entry of its own and erase that.
-	key, q, err := search(b, kindIdempotency, func(v *asked) bool {
+	key, q, err := b.tables.requests.Find(func(v *asked) bool {
 		q, err := readUnverified(v.Request)
 		return err == nil && q.Holder == a.Holder && grounds.Digest(b.cfg.Engine, v.Request) == a.Request
 	})
@@ -241,28 +237,6 @@ func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte
 		request = q.ID
 	}
 	return key, request, err
-}
-
-// search returns the first record of a kind that is a T and meets is, with its key, or
-// nil. What nobody can open tells nobody anything and is passed over, but not while the
-// keys are away.
-func search[T any](b *Broker, kind string, is func(*T) bool) (key []byte, found T, err error) {
-	err = b.cfg.Store.Each(kind, func(name, sealed []byte) error {
-		var v T
-		raw, err := b.cfg.Keys.OpenLocal(kind, name, sealed)
-		if exchange.Is(err, exchange.Unavailable) {
-			return err
-		}
-		if err != nil || canon.Unmarshal(raw, &v) != nil || !is(&v) {
-			return nil
-		}
-		key, found = bytes.Clone(name), v
-		return errFound
-	})
-	if errors.Is(err, errFound) {
-		err = nil
-	}
-	return key, found, err
 }
 
 // refuseErased refuses to go on with an exchange whose detail was erased.

@@ -16,6 +16,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 )
 
 // erase puts the erasure of a holder's access on the ledger, by a department.
@@ -44,18 +45,18 @@ func (s *site) detailed() []string {
 		return false
 	}
 	for _, kind := range slices.Collect(maps.Keys(s.store.rows)) {
-		if kind == kindAuthority {
+		if kind == store.KindAuthority {
 			continue
 		}
 		s.w.ok(s.store.Each(kind, func(key, raw []byte) error {
 			plain, err := s.keys.OpenLocal(kind, key, raw)
 			found[kind] = found[kind] || tells(raw) || err == nil && tells(plain)
-			if kind == kindBody && len(raw) > 0 {
+			if kind == store.KindBody && len(raw) > 0 {
 				_, body, _, err := s.broker.unsealBody(ledger.ID(key[:16]), raw)
 				found[kind] = found[kind] || err == nil && tells(body)
 			}
 			var p prepared
-			if kind == kindOutbox && canon.Unmarshal(raw, &p) == nil {
+			if kind == store.KindOutbox && canon.Unmarshal(raw, &p) == nil {
 				found[kind] = found[kind] || len(p.Sealed)+len(p.Denial) > 0
 			}
 			return nil
@@ -97,10 +98,10 @@ func TestErasedEverywhere(t *testing.T) {
 					id = w.consent(5)
 				}
 				answer := must[exchange.Answer](t)(w.askWith("k", question(id)))
-				w.wantDetail(holder, kindBody, kindOutbox)
-				kept := []string{kindAnswer, kindBody, kindIdempotency}
+				w.wantDetail(holder, store.KindBody, store.KindOutbox)
+				kept := []string{store.KindAnswer, store.KindBody, store.KindIdempotency}
 				if consented {
-					kept = append(kept, kindNotice)
+					kept = append(kept, store.KindNotice)
 				}
 				w.wantDetail(asker, kept...)
 
@@ -155,7 +156,7 @@ func TestHoldsUntilErased(t *testing.T) {
 		id := w.accesses(holder)[0].id
 		_, access, err := w.sites[asker].broker.access(holder, id)
 		w.ok(err)
-		w.wantDetail(asker, kindIdempotency)
+		w.wantDetail(asker, store.KindIdempotency)
 		want := map[exchange.Dept]bool{asker: true, holder: true, other: false}
 		for dept, holds := range want {
 			if got := must[bool](t)(w.sites[dept].broker.Holds(access)); got != holds {
@@ -215,7 +216,7 @@ func TestErasureSurvives(t *testing.T) {
 			s.store.setFault(func(string) (bool, bool) { defer func() { first = false }(); return first, false })
 		},
 		"keys away": func(_ *world, s *site, _ ledger.ID) {
-			s.broker.cfg.Keys, s.broker.cfg.Openers = keysAway{s.broker.cfg.Keys}, func() []Opener { return nil }
+			s.reconfigure(func(c *Config) { c.Keys, c.Openers = keysAway{c.Keys}, func() []Opener { return nil } })
 		},
 		"older copy": func(w *world, s *site, entry ledger.ID) {
 			old := map[string]map[string][]byte{}
@@ -297,7 +298,7 @@ func TestOthersStay(t *testing.T) {
 		for _, dept := range w.order {
 			w.ok(w.sites[dept].broker.Forget(holder, entryOf(t, first)))
 		}
-		w.wantDetail(holder, kindBody, kindOutbox)
+		w.wantDetail(holder, store.KindBody, store.KindOutbox)
 		again := must[exchange.Answer](t)(w.askWith("two", question(id)))
 		if d := cmp.Diff(second, again); d != "" {
 			t.Errorf("the other answer (-before +after):\n%s", d)

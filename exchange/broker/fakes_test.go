@@ -19,8 +19,8 @@ import (
 	"xinqiao/policy"
 )
 
-// records is the holder's own system.
-type records struct {
+// memSource is the holder's own system.
+type memSource struct {
 	mu    sync.Mutex
 	held  map[string]material.Material
 	files map[string][]byte
@@ -31,7 +31,7 @@ type records struct {
 	fail  error
 }
 
-func (r *records) put(s exchange.Subject, m material.Material) {
+func (r *memSource) put(s exchange.Subject, m material.Material) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.held == nil {
@@ -41,13 +41,13 @@ func (r *records) put(s exchange.Subject, m material.Material) {
 }
 
 // Place makes the records a Vault.
-func (r *records) Place(s exchange.Subject, m material.Material) error {
+func (r *memSource) Place(s exchange.Subject, m material.Material) error {
 	r.put(s, m)
 	return nil
 }
 
 // PlacePart keeps a file as it is.
-func (r *records) PlacePart(s exchange.Subject, item exchange.Item, p exchange.Part, content io.Reader) error {
+func (r *memSource) PlacePart(s exchange.Subject, item exchange.Item, p exchange.Part, content io.Reader) error {
 	b, err := io.ReadAll(content)
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -59,7 +59,7 @@ func (r *records) PlacePart(s exchange.Subject, item exchange.Item, p exchange.P
 }
 
 // DropPart deletes it.
-func (r *records) DropPart(s exchange.Subject, item exchange.Item, p exchange.Part) error {
+func (r *memSource) DropPart(s exchange.Subject, item exchange.Item, p exchange.Part) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.files, s.ID+string(item)+p.String())
@@ -67,7 +67,7 @@ func (r *records) DropPart(s exchange.Subject, item exchange.Item, p exchange.Pa
 }
 
 // Piece gives it out as a vault does.
-func (r *records) Piece(s exchange.Subject, item exchange.Item, p exchange.Part, n int) (piece []byte, err error) {
+func (r *memSource) Piece(s exchange.Subject, item exchange.Item, p exchange.Part, n int) (piece []byte, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	b, ok := r.files[s.ID+string(item)+p.String()]
@@ -84,13 +84,13 @@ func (r *records) Piece(s exchange.Subject, item exchange.Item, p exchange.Part,
 	return piece, nil
 }
 
-func (r *records) opened() int {
+func (r *memSource) opened() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.opens
 }
 
-func (r *records) Fetch(_ context.Context, p policy.Permit, s exchange.Subject) (material.Material, error) {
+func (r *memSource) Fetch(_ context.Context, p policy.Permit, s exchange.Subject) (material.Material, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.opens++
@@ -295,7 +295,7 @@ func (m *memLedger) Cosigned() (uint64, gm.Digest, error) {
 }
 
 // Stage keeps a piece as it is.
-func (r *records) Stage(id [16]byte, n int, piece []byte) error {
+func (r *memSource) Stage(id [16]byte, n int, piece []byte) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.staged == nil {
@@ -306,7 +306,7 @@ func (r *records) Stage(id [16]byte, n int, piece []byte) error {
 }
 
 // Staged reads them.
-func (r *records) Staged(id [16]byte, pieces int) io.Reader {
+func (r *memSource) Staged(id [16]byte, pieces int) io.Reader {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var all []byte
@@ -317,7 +317,7 @@ func (r *records) Staged(id [16]byte, pieces int) io.Reader {
 }
 
 // Unstage deletes them.
-func (r *records) Unstage(id [16]byte, pieces int) error {
+func (r *memSource) Unstage(id [16]byte, pieces int) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for n := range pieces {
@@ -327,7 +327,7 @@ func (r *records) Unstage(id [16]byte, pieces int) error {
 }
 
 // Describe says what a file is.
-func (r *records) Describe(from io.Reader) (exchange.Part, error) {
+func (r *memSource) Describe(from io.Reader) (exchange.Part, error) {
 	b, err := io.ReadAll(from)
 	return partOf(b), err
 }

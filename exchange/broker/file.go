@@ -2,7 +2,6 @@ package broker
 
 import (
 	"context"
-	"encoding/binary"
 	"io"
 	"slices"
 	"time"
@@ -24,13 +23,11 @@ const unusedFor = 24 * time.Hour
 
 // goes notes when a file of a subject's licence goes; the zero time: it stays.
 func (b *Broker) goes(s exchange.Subject, item exchange.Item, file string, at time.Time) (Change, error) {
-	key, err := b.cfg.Keys.LocalTag(kindFile, []byte(string(item)+"\x00"+subjectKey(s)+"\x00"+file))
+	key, err := b.cfg.Keys.LocalTag("file", []byte(string(item)+"\x00"+subjectKey(s)+"\x00"+file))
 	if err != nil || at.IsZero() {
-		return Change{Kind: kindFile, Key: key[:], Delete: true}, err
+		return b.tables.files.Unset(key[:]), err
 	}
-	c, err := b.sealLocal(kindFile, key[:], placed{s, item, file})
-	c.Value = append(binary.BigEndian.AppendUint64(nil, uint64(at.UnixMilli())), c.Value...)
-	return c, err
+	return b.tables.files.Set(key[:], at, placed{s, item, file})
 }
 
 // filesGo notes when the files of a licence go, and now those that the version before had and it
@@ -93,47 +90,34 @@ func (b *Broker) awaitLicence(f exchange.PartForm) error {
 	if err != nil {
 		return err
 	}
-	defer b.locks.lock(string(key))()
-	var l licence
-	if _, err := b.load(kindLicence, key, &l); err != nil || slices.Contains(l.Files, f.Part.String()) {
+	defer b.db.Lock(string(key))()
+	l, _, err := b.tables.licences.Get(key)
+	if err != nil || slices.Contains(l.Files, f.Part.String()) {
 		return err
 	}
 	c, err := b.goes(f.Subject, f.Item, f.Part.String(), b.cfg.Clock().Add(unusedFor))
 	if err != nil {
 		return err
 	}
-	return b.cfg.Store.Update([]Change{c})
+	return b.db.Commit(c)
 }
 
 // dropFiles deletes the files whose time has come.
 func (b *Broker) dropFiles(ctx context.Context) error {
-	return b.cfg.Store.Each(kindFile, func(key, raw []byte) error {
-		if at, _, ok := lapses(raw); !ok || b.cfg.Clock().Before(at) {
-			return ctx.Err()
-		}
-		return b.dropFile(slices.Clone(key), slices.Clone(raw))
-	})
-}
-
-func (b *Broker) dropFile(key, raw []byte) error {
 	var f placed
-	_, sealed, _ := lapses(raw)
-	if err := b.openLocal(kindFile, key, sealed, &f); err != nil {
-		return err
-	}
-	of, err := b.licenceKey(f.Item, f.Subject)
-	if err != nil {
-		return err
-	}
-	defer b.locks.lock(string(of))() // nobody issues a licence with it meanwhile
-	raw, known, err := b.cfg.Store.Get(kindFile, key)
-	if at, _, ok := lapses(raw); err != nil || !known || !ok || b.cfg.Clock().Before(at) {
-		return err
-	}
-	if p, ok := exchange.ParsePart(f.File); ok {
-		if err := b.cfg.Vault.DropPart(f.Subject, f.Item, p); err != nil {
-			return err
+	licenceLock := func(key []byte) (name string, err error) { // nobody issues a licence with the file meanwhile
+		if f, _, err = b.tables.files.Get(key); err != nil {
+			return "", err
 		}
+		of, err := b.licenceKey(f.Item, f.Subject)
+		return string(of), err
 	}
-	return b.cfg.Store.Delete(kindFile, key)
+	return b.tables.files.Sweep(ctx, b.cfg.Clock(), licenceLock, func(key []byte) error {
+		if p, ok := exchange.ParsePart(f.File); ok {
+			if err := b.cfg.Vault.DropPart(f.Subject, f.Item, p); err != nil {
+				return err
+			}
+		}
+		return b.tables.files.Delete(key)
+	})
 }

@@ -32,14 +32,14 @@ func (b *Broker) keepGiven(id ledger.ID, r authority.Record) error {
 	if err != nil {
 		return err
 	}
-	defer b.locks.lock(string(key))()
-	var list []given
-	if _, err := b.load(kindAuthority, key, &list); err != nil {
+	defer b.db.Lock(string(key))()
+	list, _, err := b.tables.bySubject.Get(key)
+	if err != nil {
 		return err
 	}
 	list = slices.DeleteFunc(list, func(g given) bool { return g.ID == id || g.NotAfter <= b.cfg.Clock().Unix() })
 	list = append(list, given{ID: id, NotAfter: r.NotAfter})
-	return b.save(kindAuthority, key, list[max(0, len(list)-maxGiven):])
+	return b.tables.bySubject.Put(key, list[max(0, len(list)-maxGiven):])
 }
 
 // Given lists the consents of a person that this department has registered and that can still be
@@ -54,8 +54,8 @@ func (b *Broker) Given(ctx context.Context, system string, q exchange.GivenSearc
 	if err != nil {
 		return nil, err
 	}
-	var known []given
-	if _, err := b.load(kindAuthority, key, &known); err != nil {
+	known, _, err := b.tables.bySubject.Get(key)
+	if err != nil {
 		return nil, err
 	}
 	list := []exchange.Given{}

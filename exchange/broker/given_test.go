@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/exchange"
+	"xinqiao/ledger/store"
 )
 
 // TestGiven: who has lost the number of a consent is found it by the officers of the department
@@ -94,7 +95,7 @@ func TestGiven(t *testing.T) {
 		if ids := must[[]string](t)(find(asker, look)); len(ids) > 0 {
 			t.Errorf("found after their end: %v", ids)
 		}
-		for key, raw := range w.sites[asker].store.rows[kindAuthority] {
+		for key, raw := range w.sites[asker].store.rows[store.KindAuthority] {
 			if bytes.Contains([]byte(key), []byte(wife().ID)) || bytes.Contains(raw, []byte(wife().ID)) {
 				t.Error("the disk tells who has given a consent")
 			}

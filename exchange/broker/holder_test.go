@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 	"xinqiao/policy"
 )
 
@@ -190,7 +191,7 @@ func TestDishonestHolder(t *testing.T) {
 				if !exchange.Is(err, exchange.Forged) || exchange.AsError(err).Code != test.code || len(got.Fields) > 0 {
 					t.Fatalf("answer with %d fields, error %v, want %s", len(got.Fields), err, test.code)
 				}
-				if n := len(w.sites[asker].store.rows[kindAnswer]) + len(w.sites[asker].store.rows[kindAck]); n > 0 {
+				if n := len(w.sites[asker].store.rows[store.KindAnswer]) + len(w.sites[asker].store.rows[store.KindAck]); n > 0 {
 					t.Errorf("%d answers or acknowledgements are kept", n)
 				}
 				// The key still leads to the truth.

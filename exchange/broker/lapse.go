@@ -2,7 +2,6 @@ package broker
 
 import (
 	"bytes"
-	"encoding/binary"
 	"slices"
 	"time"
 
@@ -20,11 +19,11 @@ const (
 
 // endOf notes in the clear when a licence ends by its date, so that to find those which lapse costs
 // no key. One that was revoked is nobody's oversight.
-func endOf(key []byte, l licence) Change {
+func (b *Broker) endOf(key []byte, l licence) Change {
 	if l.ValidTo == 0 || l.State == exchange.LicenceRevoked {
-		return Change{Kind: kindEnd, Key: key, Delete: true}
+		return b.tables.expiries.Unset(key)
 	}
-	return Change{Kind: kindEnd, Key: key, Value: binary.BigEndian.AppendUint64(nil, uint64(l.ValidTo*1000))}
+	return b.tables.expiries.Set(key, time.Unix(l.ValidTo, 0))
 }
 
 // askedFor notes that somebody has asked for a licence of this department which ends soon, or has
@@ -33,30 +32,23 @@ func (b *Broker) askedFor(item exchange.Item, s exchange.Subject) {
 	now := b.cfg.Clock()
 	key, err := b.licenceKey(item, s)
 	if err == nil {
-		var end, last []byte
+		var end, last time.Time
 		var ends bool
-		end, ends, err = b.cfg.Store.Get(kindEnd, key)
-		if err == nil && (!ends || moment(end).After(now.Add(lapsesSoon))) {
+		end, ends, err = b.tables.expiries.Get(key)
+		if err == nil && (!ends || end.After(now.Add(lapsesSoon))) {
 			return
 		}
 		if err == nil {
-			last, _, err = b.cfg.Store.Get(kindAskedFor, key)
+			last, _, err = b.tables.lastAsked.Get(key)
 		}
 		// The first question after the end counts, however close it follows the one before.
-		if err == nil && (now.Sub(moment(last)) >= notedEvery || moment(last).Before(moment(end)) && !moment(end).After(now)) {
-			err = b.cfg.Store.Put(kindAskedFor, key, binary.BigEndian.AppendUint64(nil, uint64(now.UnixMilli())))
+		if err == nil && (now.Sub(last) >= notedEvery || last.Before(end) && !end.After(now)) {
+			err = b.db.Commit(b.tables.lastAsked.Set(key, now))
 		}
 	}
 	if err != nil { // the answer does not wait for it
 		b.cfg.Log.Warn("it is not noted that a licence was asked for which lapses", "err", err)
 	}
-}
-
-func moment(raw []byte) time.Time {
-	if len(raw) != 8 {
-		return time.Time{}
-	}
-	return millis(int64(binary.BigEndian.Uint64(raw)))
 }
 
 // lapsing is a licence that ends soon, or has ended, and is asked for all the same.
@@ -67,13 +59,13 @@ type lapsing struct {
 
 func (b *Broker) lapsing() (list []lapsing, err error) {
 	now := b.cfg.Clock()
-	err = b.cfg.Store.Each(kindAskedFor, func(key, raw []byte) error {
-		l := lapsing{asked: moment(raw)}
+	err = b.tables.lastAsked.Each(func(key []byte, asked time.Time) error {
+		l := lapsing{asked: asked}
 		if now.Sub(l.asked) > askedLately {
 			return nil
 		}
-		end, ends, err := b.cfg.Store.Get(kindEnd, key)
-		l.end = moment(end)
+		end, ends, err := b.tables.expiries.Get(key)
+		l.end = end
 		if err != nil || !ends || l.end.After(now.Add(lapsesSoon)) || !l.end.After(now) && l.asked.Before(l.end) {
 			return err
 		}
@@ -112,8 +104,8 @@ func (b *Broker) Lapsing() (out []exchange.Lapsing, more bool, err error) {
 		list = list[:maxLapsing]
 	}
 	for _, found := range list {
-		var l licence
-		if known, err := b.load(kindLicence, found.key, &l); err != nil {
+		l, known, err := b.tables.licences.Get(found.key)
+		if err != nil {
 			return nil, false, err
 		} else if known {
 			out = append(out, exchange.Lapsing{Licence: l.public(b.cfg.Self, b.cfg.Clock()), Asked: found.asked})

@@ -107,13 +107,13 @@ func licenceError(pointer, msg, hint string) error {
 
 // licenceKey names the register's line about a subject's licence of an item.
 func (b *Broker) licenceKey(item exchange.Item, s exchange.Subject) ([]byte, error) {
-	tag, err := b.cfg.Keys.LocalTag(kindLicence, []byte(string(item)+"\x00"+subjectKey(s)))
+	tag, err := b.cfg.Keys.LocalTag("licence", []byte(string(item)+"\x00"+subjectKey(s)))
 	return tag[:], err
 }
 
 // licenceName leads from an identifier, whatever its version, to that line.
 func (b *Broker) licenceName(id exchange.ECertID) ([]byte, error) {
-	tag, err := b.cfg.Keys.LocalTag(kindLicenceName, []byte(id.Type+"\x00"+id.Issuer+"\x00"+id.Serial))
+	tag, err := b.cfg.Keys.LocalTag("licencename", []byte(id.Type+"\x00"+id.Issuer+"\x00"+id.Serial))
 	return tag[:], err
 }
 
@@ -135,7 +135,7 @@ func issueLicence(ctx context.Context, b *Broker, system string, f exchange.Lice
 	if err != nil {
 		return none, err
 	}
-	defer b.locks.lock(string(key))()
+	defer b.db.Lock(string(key))()
 	item, err := b.licensed(ctx, f) // under the lock, so that no file goes that it names
 	if err != nil {
 		return none, err
@@ -148,9 +148,8 @@ func issueLicence(ctx context.Context, b *Broker, system string, f exchange.Lice
 	if err != nil {
 		return none, err
 	}
-	defer b.locks.lock(kindLicenceName + "\x00" + string(name))() // no two subjects get one serial number
-	var l licence
-	known, err := b.load(kindLicence, key, &l)
+	defer b.db.Lock("licencename\x00" + string(name))() // no two subjects get one serial number
+	l, known, err := b.tables.licences.Get(key)
 	if err != nil {
 		return none, err
 	}
@@ -209,7 +208,7 @@ func (b *Broker) licensed(ctx context.Context, f exchange.LicenceForm) (item exc
 // conforms holds what is to be issued to the item's schema, and the files that it names to what
 // this node was given for the subject.
 func (b *Broker) conforms(f exchange.LicenceForm, item exchange.CatalogueItem) error {
-	records, err := schema.Of(item)
+	itemSchema, err := schema.Of(item)
 	if err != nil {
 		return err
 	}
@@ -230,7 +229,7 @@ func (b *Broker) conforms(f exchange.LicenceForm, item exchange.CatalogueItem) e
 		}
 		at[field.Field], values[field.Field] = i, field.Value
 	}
-	if flaws := records.Check(values); flaws != nil {
+	if flaws := itemSchema.Check(values); flaws != nil {
 		return bad(flaws[0].Field, flaws.Error())
 	}
 	for _, c := range item.Fields {
@@ -303,7 +302,7 @@ func (b *Broker) unused(id exchange.ECertID) error {
 	if err != nil {
 		return err
 	}
-	_, taken, err := b.cfg.Store.Get(kindLicenceName, name)
+	_, taken, err := b.tables.serials.Get(name)
 	if err == nil && taken {
 		return licenceError("/serial", "another licence has this serial number, or had it", "choose a new one: a licence that was revoked does not come back")
 	}
@@ -313,10 +312,6 @@ func (b *Broker) unused(id exchange.ECertID) error {
 // keepLicence keeps a line of the register, and marks it as something to be settled. before are
 // the files that the line named.
 func (b *Broker) keepLicence(key []byte, l licence, before []string) error {
-	kept, err := b.sealLocal(kindLicence, key, l)
-	if err != nil {
-		return err
-	}
 	id, bad := exchange.ParseECertID(l.ID)
 	if bad != nil {
 		return bad
@@ -329,12 +324,14 @@ func (b *Broker) keepLicence(key []byte, l licence, before []string) error {
 	if err != nil {
 		return err
 	}
-	return b.cfg.Store.Update(append(changes, kept, endOf(key, l), Change{Kind: kindLicenceName, Key: name, Value: key}, Change{Kind: kindUnsettled, Key: key}))
+	changes = append(changes, b.endOf(key, l), b.tables.serials.Set(name, key), b.tables.unsettled.Set(key, struct{}{}))
+	return b.tables.licences.Put(key, l, changes...)
 }
 
 // settle has the vault and the ledger hold what the register's line says.
 func (b *Broker) settle(ctx context.Context, key []byte) (l licence, err error) {
-	if known, err := b.load(kindLicence, key, &l); err != nil || !known {
+	l, known, err := b.tables.licences.Get(key)
+	if err != nil || !known {
 		return l, err
 	}
 	if l.Unplaced == nil && l.Unsaid == nil {
@@ -356,11 +353,7 @@ func (b *Broker) settle(ctx context.Context, key []byte) (l licence, err error) 
 		}
 	}
 	l.Unplaced, l.Unsaid = nil, nil
-	kept, err := b.sealLocal(kindLicence, key, l)
-	if err != nil {
-		return l, err
-	}
-	return l, b.cfg.Store.Update([]Change{kept, {Kind: kindUnsettled, Key: key, Delete: true}})
+	return l, b.tables.licences.Put(key, l, b.tables.unsettled.Unset(key))
 }
 
 // settleEvery bounds how long the ledger waits for what a stop has left unsaid.
@@ -372,13 +365,9 @@ func (b *Broker) LicenceLoop(ctx context.Context) {
 }
 
 func (b *Broker) settleAll(ctx context.Context) error {
-	var keys [][]byte
-	err := b.cfg.Store.Each(kindUnsettled, func(key, _ []byte) error {
-		keys = append(keys, slices.Clone(key))
-		return nil
-	})
+	keys, err := b.tables.unsettled.Keys()
 	for _, key := range keys {
-		unlock := b.locks.lock(string(key))
+		unlock := b.db.Lock(string(key))
 		_, failed := b.settle(ctx, key)
 		unlock()
 		if !passes(failed) {
@@ -400,8 +389,8 @@ func (b *Broker) ChangeLicence(ctx context.Context, system string, c exchange.Li
 	if err != nil {
 		return none, err
 	}
-	defer b.locks.lock(string(key))()
-	if _, err = b.load(kindLicence, key, &l); err != nil {
+	defer b.db.Lock(string(key))()
+	if l, _, err = b.tables.licences.Get(key); err != nil {
 		return none, err
 	}
 	if l.State == c.State && len(l.Unsaid) == 0 { // nothing would be appended, which would show that this node is behind
@@ -462,9 +451,9 @@ func (b *Broker) findLicence(id string) (key []byte, l licence, err error) {
 	if err != nil {
 		return nil, l, err
 	}
-	key, known, err := b.cfg.Store.Get(kindLicenceName, name)
+	key, known, err := b.tables.serials.Get(name)
 	if err == nil && known {
-		known, err = b.load(kindLicence, key, &l)
+		l, known, err = b.tables.licences.Get(key)
 	}
 	if err == nil && !known {
 		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Pointer: "/id", Op: "broker.Licence",

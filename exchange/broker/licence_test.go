@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 )
 
 // licences has the holder issue its marriage records as electronic licences.
@@ -319,13 +320,13 @@ func TestLicenceAfterARestore(t *testing.T) {
 			w.licences()
 			s, first, next := w.sites[holder], w.issueLicence(licenceForm("A1", "married")), licenceForm("A1", "divorced")
 			w.changeLicence(first.ID, exchange.LicenceSuspended)
-			backup := maps.Clone(s.store.rows[kindLicence])
+			backup := maps.Clone(s.store.rows[store.KindLicence])
 			if next.Replaces = first.ID; since == exchange.LicenceReplaced {
 				w.issueLicence(next)
 			} else {
 				w.changeLicence(first.ID, since)
 			}
-			s.store.rows[kindLicence] = backup
+			s.store.rows[store.KindLicence] = backup
 			if l := must[exchange.Licence](t)(s.broker.Licence(t.Context(), first.ID)); l.State != since {
 				t.Errorf("%s, and shown as %s", since, l.State)
 			}

@@ -3,7 +3,6 @@ package broker
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -140,7 +139,7 @@ func dayEnds(at time.Time) time.Time {
 }
 
 func (b *Broker) account(until time.Time, draws []gm.Digest, name ...string) (*account, error) {
-	key, err := b.cfg.Keys.LocalTag(kindUse, canon.MustMarshal(name))
+	key, err := b.cfg.Keys.LocalTag("use", canon.MustMarshal(name))
 	return &account{key: key, until: until, draws: draws}, err
 }
 
@@ -217,17 +216,8 @@ func (a *account) withDraws() uint32 {
 // ledger or may still come to be.
 func (b *Broker) readUses(a *account) error {
 	a.uses = nil
-	raw, ok, err := b.cfg.Store.Get(kindUse, a.key[:])
+	all, ok, err := b.tables.uses.Get(a.key[:])
 	if err != nil || !ok {
-		return err
-	}
-	var all []use
-	if _, sealed, ok := lapses(raw); !ok {
-		return errors.New("a stored account is malformed")
-	} else if raw, err = b.cfg.Keys.OpenLocal(kindUse, a.key[:], sealed); err != nil {
-		return fmt.Errorf("a stored account does not open: %w", err)
-	}
-	if err := canon.Unmarshal(raw, &all); err != nil {
 		return err
 	}
 	now := b.cfg.Clock().UnixMilli()
@@ -285,7 +275,7 @@ func (b *Broker) charge(d draft, answer ledger.ID) (changes []Change, done func(
 		return nil, done, nil
 	}
 	for _, a := range list {
-		unlock = append(unlock, b.locks.lock(string(a.key[:])))
+		unlock = append(unlock, b.db.Lock(string(a.key[:])))
 	}
 	if err := b.count(d.accounts, &d.facts); err != nil {
 		return nil, done, err
@@ -303,24 +293,14 @@ func (b *Broker) charge(d draft, answer ledger.ID) (changes []Change, done func(
 		if len(a.uses) == 0 {
 			continue // the name was right, and nothing else was guessed
 		}
-		c, err := b.sealLocal(kindUse, a.key[:], a.uses)
+		last := slices.MaxFunc(a.uses, func(x, y use) int { return int(x.Until - y.Until) })
+		c, err := b.tables.uses.Set(a.key[:], millis(last.Until), a.uses)
 		if err != nil {
 			return nil, done, err
 		}
-		last := slices.MaxFunc(a.uses, func(x, y use) int { return int(x.Until - y.Until) })
-		c.Value = append(binary.BigEndian.AppendUint64(nil, uint64(last.Until)), c.Value...)
 		changes = append(changes, c)
 	}
 	return changes, done, nil
-}
-
-// lapses splits a stored account: when nothing in it counts any more, in the clear so that
-// it can be thrown away without a key, and its sealed uses.
-func lapses(raw []byte) (at time.Time, sealed []byte, ok bool) {
-	if len(raw) < 8 {
-		return at, nil, false
-	}
-	return time.UnixMilli(int64(binary.BigEndian.Uint64(raw))), raw[8:], true
 }
 
 // forgetEvery bounds how long an account outlives its last use.
@@ -335,18 +315,6 @@ func (b *Broker) ForgetLoop(ctx context.Context) {
 }
 
 func (b *Broker) forget(ctx context.Context) error {
-	return b.cfg.Store.Each(kindUse, func(key, seen []byte) error {
-		if at, _, ok := lapses(seen); !ok || b.cfg.Clock().Before(at) {
-			return ctx.Err() // one that is damaged denies, and stays
-		}
-		defer b.locks.lock(string(key))()
-		raw, ok, err := b.cfg.Store.Get(kindUse, key) // it may have been used since
-		if err != nil || !ok {
-			return err
-		}
-		if at, _, ok := lapses(raw); !ok || b.cfg.Clock().Before(at) {
-			return ctx.Err()
-		}
-		return b.cfg.Store.Delete(kindUse, key)
-	})
+	accountLock := func(key []byte) (string, error) { return string(key), nil }
+	return b.tables.uses.Sweep(ctx, b.cfg.Clock(), accountLock, b.tables.uses.Delete)
 }

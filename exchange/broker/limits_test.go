@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
@@ -58,12 +59,12 @@ func TestOfficerDay(t *testing.T) {
 		w.pass(7*time.Hour - time.Second) // 17:00 in Beijing
 		w.wantCodes(w.reading(q), exchange.DenyExhausted)
 		w.ok(s.broker.forget(t.Context()))
-		if n := len(s.store.rows[kindUse]); n != 1 {
+		if n := len(s.store.rows[store.KindUse]); n != 1 {
 			t.Errorf("%d accounts before midnight", n)
 		}
 		w.pass(time.Second)
 		w.ok(s.broker.forget(t.Context()))
-		if n := len(s.store.rows[kindUse]); n != 0 {
+		if n := len(s.store.rows[store.KindUse]); n != 0 {
 			t.Errorf("%d accounts after midnight", n)
 		}
 		w.wantCodes(w.reading(q))
@@ -197,7 +198,7 @@ func TestAccountsOnDisk(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		w.publishRule(daily...)
 		s, id := w.sites[holder], w.consent(5)
-		s.store.setFault(func(kind string) (bool, bool) { return kind == kindUse, false })
+		s.store.setFault(func(kind string) (bool, bool) { return kind == store.KindUse, false })
 		if a, err := w.askWith("disk", question(id)); err == nil || w.released(holder) != 0 {
 			t.Errorf("%v without an account", a.Outcome)
 		}
@@ -205,11 +206,11 @@ func TestAccountsOnDisk(t *testing.T) {
 		guess := question(id)
 		guess.Views, guess.Expect = []exchange.View{{Field: "marital_status", Mode: exchange.Compare}}, map[exchange.Field]string{"marital_status": "single"}
 		must[exchange.Answer](t)(w.askWith("k", guess))
-		if n := len(s.store.rows[kindUse]); n != 2 {
+		if n := len(s.store.rows[store.KindUse]); n != 2 {
 			t.Fatalf("%d accounts", n)
 		}
 		entry := w.accesses(holder)[0].id
-		for key, value := range s.store.rows[kindUse] {
+		for key, value := range s.store.rows[store.KindUse] {
 			for _, what := range []string{wife().ID, string(handler), string(asker), string(marriage), string(testCase), string(entry[:])} {
 				if bytes.Contains([]byte(key), []byte(what)) || bytes.Contains(value, []byte(what)) {
 					t.Errorf("an account can be read: %q", what)
@@ -217,8 +218,8 @@ func TestAccountsOnDisk(t *testing.T) {
 			}
 		}
 		// A damaged account denies.
-		for key := range s.store.rows[kindUse] {
-			s.store.rows[kindUse][key][20] ^= 1
+		for key := range s.store.rows[store.KindUse] {
+			s.store.rows[store.KindUse][key][20] ^= 1
 		}
 		w.wantCodes(w.reading(question("")), exchange.DenyUndetermined)
 	})

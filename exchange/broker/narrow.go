@@ -18,8 +18,8 @@ import (
 // standsAs returns what opens an authority record of this department as the ledger has it, and
 // after that what it has superseded, newest first. There is nothing for one of another.
 func (b *Broker) standsAs(ctx context.Context, id string) ([]authority.Opening, error) {
-	var own authorityRecord
-	if known, err := b.load(kindAuthority, []byte(id), &own); err != nil || !known {
+	own, known, err := b.tables.authorities.Get([]byte(id))
+	if err != nil || !known {
 		return nil, err
 	}
 	if len(own.Narrower) == 0 {
@@ -56,7 +56,7 @@ func (r authorityRecord) find(e gm.Engine, commitment gm.Digest) int {
 // another access that rests on what it covered before. To say the same again is no error.
 func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.Heard, to exchange.Narrowing) (exchange.AuthorityInfo, error) {
 	const op = "broker.Narrow"
-	defer b.locks.lock("withdraw\x00" + id)()
+	defer b.db.Lock("withdraw\x00" + id)()
 	info, err := b.Authority(ctx, id)
 	if err != nil {
 		return info, err
@@ -113,8 +113,8 @@ func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.He
 // come, and without the record nobody could use the consent. first is called once there is room
 // for another, and before any is taken.
 func (b *Broker) supersede(ctx context.Context, id string, record []byte, first func() error) (c ledger.FactChange, err error) {
-	var own authorityRecord
-	if _, err := b.load(kindAuthority, []byte(id), &own); err != nil {
+	own, _, err := b.tables.authorities.Get([]byte(id))
+	if err != nil {
 		return c, err
 	}
 	var present *ledger.Fact
@@ -135,7 +135,7 @@ func (b *Broker) supersede(ctx context.Context, id string, record []byte, first 
 	if at < 0 {
 		at = len(own.Narrower)
 		own.Narrower = append(own.Narrower, authority.Opening{Record: record, Salt: nonce()})
-		if err := b.save(kindAuthority, []byte(id), own); err != nil {
+		if err := b.tables.authorities.Put([]byte(id), own); err != nil {
 			return c, err
 		}
 	}

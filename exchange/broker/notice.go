@@ -3,14 +3,13 @@ package broker
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
-	"errors"
 	"fmt"
 	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -98,21 +97,17 @@ func (b *Broker) owe(ctx context.Context, q request, entry ledger.Entry, a answe
 	case policy.Relative:
 		n.Relative = &d.Subject
 	}
-	kept, err := b.sealLocal(kindNotice, q.ID[:], n)
-	return []Change{kept, dueFrom(q.ID, n.from())}, err
-}
-
-func dueFrom(id ledger.ID, at time.Time) Change {
-	return Change{Kind: kindDue, Key: id[:], Value: binary.BigEndian.AppendUint64(nil, uint64(at.UnixMilli()))}
+	kept, err := b.tables.notices.Set(q.ID[:], n)
+	return []Change{kept, b.tables.due.Set(q.ID[:], n.from())}, err
 }
 
 // undelivered goes through the notices that nobody was told yet, the oldest first.
 func (b *Broker) undelivered(fn func(id ledger.ID, due time.Time) error) error {
-	return b.cfg.Store.Each(kindDue, func(key, value []byte) error {
-		if len(key) != len(ledger.ID{}) || len(value) != 8 {
+	return b.tables.due.Each(func(key []byte, due time.Time) error {
+		if len(key) != len(ledger.ID{}) {
 			return fmt.Errorf("a malformed record says when notice %x is due", key)
 		}
-		return fn(ledger.ID(key), millis(int64(binary.BigEndian.Uint64(value))))
+		return fn(ledger.ID(key), due)
 	})
 }
 
@@ -204,14 +199,11 @@ func pageOf(p exchange.Page, each func(take func(ledger.ID) error) error) (ids [
 		}
 		if len(ids) == p.Limit {
 			next = ids[len(ids)-1].String()
-			return errFound
+			return records.ErrStop
 		}
 		ids = append(ids, id)
 		return nil
 	})
-	if errors.Is(err, errFound) {
-		err = nil
-	}
 	return ids, next, err
 }
 
@@ -231,7 +223,7 @@ func (b *Broker) names(ctx context.Context) (s names, err error) {
 
 // loadNotice returns a notice, unless it is gone with the access's detail.
 func (b *Broker) loadNotice(id ledger.ID) (n notice, err error) {
-	known, err := b.load(kindNotice, id[:], &n)
+	n, known, err := b.tables.notices.Get(id[:])
 	if err != nil {
 		return n, err
 	}
@@ -301,7 +293,7 @@ func (b *Broker) changeNotice(ctx context.Context, exchangeID string, change fun
 	if err != nil {
 		return none, err
 	}
-	defer b.locks.lock(noticeLock(id))()
+	defer b.db.Lock(noticeLock(id))()
 	n, err := b.loadNotice(id)
 	if err != nil {
 		return none, err
@@ -311,16 +303,16 @@ func (b *Broker) changeNotice(ctx context.Context, exchangeID string, change fun
 		return none, err
 	}
 	if changed {
-		kept, err := b.sealLocal(kindNotice, id[:], n)
+		kept, err := b.tables.notices.Set(id[:], n)
 		if err != nil {
 			return none, err
 		}
-		due := Change{Kind: kindDue, Key: id[:], Delete: true}
+		due := b.tables.due.Unset(id[:])
 		if n.Delivery == nil {
-			due = dueFrom(id, n.from())
+			due = b.tables.due.Set(id[:], n.from())
 		}
 		b.logNotice(exchangeID, n)
-		if err := b.cfg.Store.Update([]Change{kept, due}); err != nil {
+		if err := b.db.Commit(kept, due); err != nil {
 			return none, err
 		}
 	}

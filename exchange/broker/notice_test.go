@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
@@ -215,7 +216,7 @@ func TestNoticePages(t *testing.T) {
 			want = append(want, must[exchange.Answer](t)(w.askWith(fmt.Sprint("k", i), question(consent))).ID)
 		}
 		broken := must[ledger.ID](t)(ledger.ParseID(want[1]))
-		w.ok(w.sites[asker].store.Put(kindNotice, broken[:], []byte("rot")))
+		w.ok(w.sites[asker].store.Put(store.KindNotice, broken[:], []byte("rot")))
 		want = append(want[:1], want[2:]...)
 		var got []string
 		for cursor, pages := "", 0; pages == 0 || cursor != ""; pages++ {
@@ -234,7 +235,7 @@ func TestNoticePages(t *testing.T) {
 		if _, _, err := b.DueNotices(t.Context(), exchange.Page{Cursor: "x"}); !exchange.Is(err, exchange.Invalid) {
 			t.Errorf("an invented cursor: %v", err)
 		}
-		b.cfg.Keys = keysAway{b.cfg.Keys}
+		b = w.sites[asker].reconfigure(func(c *Config) { c.Keys = keysAway{c.Keys} })
 		if _, _, err := b.DueNotices(t.Context(), exchange.Page{}); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("while the keys are away: %v", err)
 		}

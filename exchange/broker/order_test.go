@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 )
 
 // result is what an Ask in the background came to.
@@ -108,7 +109,7 @@ func TestOutboxFirst(t *testing.T) {
 			if from != holder {
 				return deliver
 			}
-			w.ok(s.store.Each(kindOutbox, func(_, raw []byte) error {
+			w.ok(s.store.Each(store.KindOutbox, func(_, raw []byte) error {
 				var p prepared
 				if err := canon.Unmarshal(raw, &p); err != nil {
 					return err
@@ -117,7 +118,7 @@ func TestOutboxFirst(t *testing.T) {
 				if err != nil {
 					return err
 				}
-				body, _, err := s.store.Get(kindBody, bodyKey(e.Author, e.ID))
+				body, _, err := s.store.Get(store.KindBody, bodyKey(e.Author, e.ID))
 				if err == nil && e.Access.Response == w.engine.Sum(p.Sealed) && len(body) > 0 {
 					seen++
 				}
@@ -163,7 +164,7 @@ func TestStoreFaults(t *testing.T) {
 	for _, at := range []struct {
 		dept exchange.Dept
 		kind string
-	}{{holder, kindOutbox}, {holder, kindBody}, {asker, kindIdempotency}, {asker, kindBody}, {asker, kindAck}, {asker, kindAnswer}, {asker, kindNotice}, {asker, kindDue}} {
+	}{{holder, store.KindOutbox}, {holder, store.KindBody}, {asker, store.KindIdempotency}, {asker, store.KindBody}, {asker, store.KindAck}, {asker, store.KindAnswer}, {asker, store.KindNotice}, {asker, store.KindDue}} {
 		for _, done := range []bool{false, true} {
 			for _, restart := range []bool{false, true} {
 				t.Run(fmt.Sprintf("%s/%s/done=%v/restart=%v", at.dept, at.kind, done, restart), func(t *testing.T) {
@@ -381,14 +382,14 @@ func TestSource(t *testing.T) {
 	foreign := c.issue(t, stranger(), marriage)
 	for _, test := range []struct {
 		name string
-		do   func(w *world, s *records, q *exchange.Question)
+		do   func(w *world, s *memSource, q *exchange.Question)
 		want exchange.Outcome
 		code exchange.Code
 	}{
-		{"no record", func(_ *world, s *records, _ *exchange.Question) { s.held = nil }, exchange.NoRecord, ""},
-		{"another person's record", func(_ *world, s *records, _ *exchange.Question) { s.put(wife(), foreign) }, exchange.Refused, exchange.DenyMaterial},
-		{"another item", func(_ *world, s *records, _ *exchange.Question) { s.put(wife(), adopted) }, exchange.Refused, exchange.DenyMaterial},
-		{"a revoked material", func(w *world, s *records, _ *exchange.Question) {
+		{"no record", func(_ *world, s *memSource, _ *exchange.Question) { s.held = nil }, exchange.NoRecord, ""},
+		{"another person's record", func(_ *world, s *memSource, _ *exchange.Question) { s.put(wife(), foreign) }, exchange.Refused, exchange.DenyMaterial},
+		{"another item", func(_ *world, s *memSource, _ *exchange.Question) { s.put(wife(), adopted) }, exchange.Refused, exchange.DenyMaterial},
+		{"a revoked material", func(w *world, s *memSource, _ *exchange.Question) {
 			head, err := w.record.Head()
 			w.ok(err)
 			w.publish(holder, ledger.FactChange{Type: ledger.FactStatus, Key: string(holder), Action: ledger.Set, Content: canon.MustMarshal(material.Standings{Revoked: head.ID[:]})})

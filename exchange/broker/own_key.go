@@ -92,12 +92,12 @@ func (b *Broker) TakeBack(ctx context.Context, system, id string, s exchange.Own
 	if err != nil || !b.cfg.Engine.Verify(key, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(b.cfg.Ledger.Origin(), s.Nonce)), sig) {
 		return exchange.AuthorityInfo{}, badSignature("broker.TakeBack", "the signature is not of this withdrawal", err)
 	}
-	defer b.locks.lock(ownLock(s.Nonce))()
+	defer b.db.Lock(ownLock(s.Nonce))()
 	info, err := b.end(ctx, system, id, signedReason, byTheirOwnWord)
 	if !exchange.Is(err, exchange.NotFound) {
 		return info, err
 	}
-	if err := b.save(kindAuthority, takenBackKey(id), withdrawal{System: system, Reason: signedReason}); err != nil {
+	if err := b.tables.withdrawals.Put(takenBackKey(id), withdrawal{System: system, Reason: signedReason}); err != nil {
 		return info, err
 	}
 	return info, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.TakeBack",
@@ -115,8 +115,7 @@ func ownLock(nonce string) string { return "own\x00" + nonce }
 func takenBackKey(id string) []byte { return []byte("taken back " + id) }
 
 func (b *Broker) notTakenBack(id string) error {
-	var w withdrawal
-	known, err := b.load(kindAuthority, takenBackKey(id), &w)
+	_, known, err := b.tables.withdrawals.Get(takenBackKey(id))
 	if err == nil && known {
 		err = &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Register",
 			Msg: "who has signed this consent has taken it back", Hint: "ask them again, and have them sign another"}
@@ -154,8 +153,7 @@ func (b *Broker) sameOwn(id ledger.ID, f exchange.ConsentForm, law profile.Profi
 // ownSalt returns the salt for a consent that its subject has signed: that of the first time,
 // since what was appended then may still come.
 func (b *Broker) ownSalt(id ledger.ID, record []byte) (gm.Digest, error) {
-	var before authorityRecord
-	known, err := b.load(kindAuthority, []byte(id.String()), &before)
+	before, known, err := b.tables.authorities.Get([]byte(id.String()))
 	switch {
 	case err != nil || !known:
 		return nonce(), err

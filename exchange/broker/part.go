@@ -95,7 +95,7 @@ func (b *Broker) letOut(d draft, p prepared) ([]Change, error) {
 		n.Files = append(n.Files, file.String())
 	}
 	slices.Sort(n.Files)
-	kept, err := b.sealLocal(kindNamed, bodyKey(p.entry.Author, p.entry.ID), n)
+	kept, err := b.tables.named.Set(bodyKey(p.entry.Author, p.entry.ID), n)
 	return []Change{kept}, err
 }
 
@@ -108,8 +108,8 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if err := canon.Unmarshal(msg, &q); err != nil {
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Piece", Msg: "this asks for no piece of a file", Err: err}
 	}
-	var n named
-	if known, err := b.load(kindNamed, bodyKey(b.cfg.Self, q.Entry), &n); err != nil {
+	n, known, err := b.tables.named.Get(bodyKey(b.cfg.Self, q.Entry))
+	if err != nil {
 		return nil, err
 	} else if !known || n.Requester != from {
 		return nil, none

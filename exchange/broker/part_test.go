@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 )
 
 // scan is a file of three pieces, as the vault of these tests has it.
@@ -157,12 +158,10 @@ func TestCopyStops(t *testing.T) {
 			w.publish(holder, ledger.FactChange{Type: ledger.FactRules, Key: string(holder), Action: ledger.Withdraw})
 		},
 		"the licence is revoked": func(w *world, _ exchange.Answer) {
-			var l licence
-			w.ok(w.sites[holder].store.Each(kindLicence, func(key, _ []byte) error {
-				_, err := w.sites[holder].broker.load(kindLicence, key, &l)
-				return err
-			}))
-			w.changeLicence(l.ID, exchange.LicenceRevoked)
+			const identifier = 1
+			s := w.sites[holder]
+			keys := must[[][]byte](w.t)(tableAt[any](s, store.KindLicence).Keys())
+			w.changeLicence(s.storedField(store.KindLicence, keys[0], identifier).(string), exchange.LicenceRevoked)
 		},
 		"an hour is over":      func(w *world, _ exchange.Answer) { w.advance(ledger.FilesWithin + time.Second) },
 		"the item is given up": func(w *world, _ exchange.Answer) { w.list(holder, 0) },

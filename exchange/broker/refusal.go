@@ -48,13 +48,13 @@ func (b *Broker) keepRefusal(ctx context.Context, keys [][]byte, system string) 
 	until := law.RefusalRests.From(b.cfg.Clock())
 	var kept []Change
 	for _, key := range keys {
-		c, err := b.sealLocal(kindAuthority, key, refusal{Until: until.UnixMilli(), System: system})
+		c, err := b.tables.refusals.Set(key, refusal{Until: until.UnixMilli(), System: system})
 		if err != nil {
 			return time.Time{}, err
 		}
 		kept = append(kept, c)
 	}
-	return until, b.cfg.Store.Update(kept)
+	return until, b.db.Commit(kept...)
 }
 
 // Refused returns until when this department may not ask the person for one of the purposes;
@@ -96,15 +96,15 @@ func (b *Broker) Reconsider(ctx context.Context, system string, officer exchange
 	}
 	var gone []Change
 	for _, key := range keys {
-		gone = append(gone, Change{Kind: kindAuthority, Key: key, Delete: true})
+		gone = append(gone, b.tables.refusals.Unset(key))
 	}
-	return b.cfg.Store.Update(gone)
+	return b.db.Commit(gone...)
 }
 
 func (b *Broker) refusedUnder(keys [][]byte) (until time.Time, err error) {
 	for _, key := range keys {
-		var r refusal
-		if _, err := b.load(kindAuthority, key, &r); err != nil {
+		r, _, err := b.tables.refusals.Get(key)
+		if err != nil {
 			return time.Time{}, err
 		}
 		if at := millis(r.Until); at.After(b.cfg.Clock()) && at.After(until) {

@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
@@ -112,7 +113,7 @@ func TestNotRejudged(t *testing.T) {
 	t.Parallel()
 	c := newCast(t)
 	bodies := func(w *world) []map[string][]byte {
-		return []map[string][]byte{w.sites[holder].store.rows[kindBody], w.sites[asker].store.rows[kindBody]}
+		return []map[string][]byte{w.sites[holder].store.rows[store.KindBody], w.sites[asker].store.rows[store.KindBody]}
 	}
 	for want, do := range map[Gap]func(w *world, key string){
 		GapErased: func(w *world, key string) { w.erase(holder, ledger.ID([]byte(key)[:16])) },
@@ -169,7 +170,7 @@ func TestNotRejudged(t *testing.T) {
 			id := w.consent(5)
 			one := entryOf(t, must[exchange.Answer](t)(w.askWith("one", question(id))))
 			two := entryOf(t, must[exchange.Answer](t)(w.askWith("two", question(id))))
-			rows := w.sites[holder].store.rows[kindBody]
+			rows := w.sites[holder].store.rows[store.KindBody]
 			rows[string(bodyKey(holder, one))] = bytes.Clone(rows[string(bodyKey(holder, two))])
 			w.wantRejudged(w.draft(holder), "altered", "allowed")
 

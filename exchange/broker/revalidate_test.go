@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/capability"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 	"xinqiao/policy"
 	"xinqiao/policy/catalogue"
 	"xinqiao/policy/rule"
@@ -142,7 +143,7 @@ func TestOlderVersionsGetNewDecision(t *testing.T) {
 		p, _, err := w.sites[holder].broker.outbox(key)
 		w.ok(err)
 		p.Terms = nil
-		w.ok(w.sites[holder].store.Put(kindOutbox, key, canon.MustMarshal(p)))
+		w.ok(w.sites[holder].store.Put(store.KindOutbox, key, canon.MustMarshal(p)))
 		w.revokeOtherLicence()
 		if r := w.replyTo(capability.Revalidation, msg); r.Sealed == nil || w.released(holder) != 3 {
 			t.Errorf("older record: %d sealed bytes, %d accesses", len(r.Sealed), w.released(holder))

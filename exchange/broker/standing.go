@@ -27,7 +27,7 @@ func (b *Broker) sayStandings(ctx context.Context, list []unsaid) error {
 	if err := b.cfg.CatchUp(ctx); err != nil { // a replica that is behind may seem to say so already
 		return err
 	}
-	defer b.locks.lock("standings")()
+	defer b.db.Lock("standings")()
 	for range decideAgain {
 		changes, err := b.standingChanges(ctx, list)
 		if err != nil {
@@ -187,7 +187,7 @@ func (b *Broker) Lapsed(ctx context.Context, system string, p exchange.Page) (li
 		state exchange.LicenceState
 	}
 	var all []found
-	err = b.cfg.Store.Each(kindHeld, func(key, value []byte) error {
+	err = b.tables.held.Each(func(key, value []byte) error {
 		var h held
 		if hex.EncodeToString(key) <= p.Cursor || len(key) != 2*len(ledger.ID{}) || canon.Unmarshal(value, &h) != nil {
 			return nil
@@ -202,16 +202,15 @@ func (b *Broker) Lapsed(ctx context.Context, system string, p exchange.Page) (li
 			return list, next, nil
 		}
 		id := ledger.ID(f.key[len(ledger.ID{}):])
-		var a answered
-		known, err := b.load(kindAnswer, id[:], &a)
+		a, known, err := b.tables.answers.Get(id[:])
 		if err != nil {
 			return nil, "", err
 		}
 		if next = hex.EncodeToString(f.key); !known || a.System != system {
 			continue
 		}
-		var q asked // empty when it was erased a moment ago
-		if _, err := b.load(kindIdempotency, a.Key, &q); err != nil {
+		q, _, err := b.tables.requests.Get(a.Key) // empty when it was erased a moment ago
+		if err != nil {
 			return nil, "", err
 		}
 		r, _ := readUnverified(q.Request)

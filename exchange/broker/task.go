@@ -2,7 +2,6 @@ package broker
 
 import (
 	"context"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -63,11 +63,11 @@ func (t *task) key() string {
 	return fmt.Sprintf("%s\x00%d", t.Key, t.Round)
 }
 
-func taskLock(id ledger.ID) string { return kindTask + "\x00" + string(id[:]) }
+func taskLock(id ledger.ID) string { return "task\x00" + string(id[:]) }
 
 // taskID is the same for the same system and key, whatever failed in between.
 func (b *Broker) taskID(system, key string) (ledger.ID, error) {
-	tag, err := b.cfg.Keys.LocalTag(kindTask, []byte(system+"\x00"+key))
+	tag, err := b.cfg.Keys.LocalTag("task", []byte(system+"\x00"+key))
 	return ledger.ID(tag[:len(ledger.ID{})]), err
 }
 
@@ -78,9 +78,8 @@ func (b *Broker) AskLater(ctx context.Context, system, key string, q exchange.Qu
 	if err != nil {
 		return exchange.Answer{}, err
 	}
-	defer b.locks.lock(taskLock(id))()
-	var t task
-	known, err := b.load(kindTask, id[:], &t)
+	defer b.db.Lock(taskLock(id))()
+	t, known, err := b.tables.tasks.Get(id[:])
 	if err != nil {
 		return exchange.Answer{}, err
 	}
@@ -149,23 +148,19 @@ func (t *task) deniedIn(a exchange.Answer) (err error) {
 
 // forgetTasks takes back the open questions that were denied in an entry which was erased.
 func (b *Broker) forgetTasks(entry ledger.ID) error {
-	var open []ledger.ID
-	err := b.cfg.Store.Each(kindTaskDue, func(key, _ []byte) error {
+	open, err := b.tables.taskDue.Keys()
+	for _, key := range open {
 		if len(key) == len(ledger.ID{}) {
-			open = append(open, ledger.ID(key))
+			err = errors.Join(err, b.forgetTask(ledger.ID(key), entry))
 		}
-		return nil
-	})
-	for _, id := range open {
-		err = errors.Join(err, b.forgetTask(id, entry))
 	}
 	return err
 }
 
 func (b *Broker) forgetTask(id, entry ledger.ID) error {
-	defer b.locks.lock(taskLock(id))()
-	var t task
-	if known, err := b.load(kindTask, id[:], &t); err != nil || !known || t.Question == nil || t.Denied != entry {
+	defer b.db.Lock(taskLock(id))()
+	t, known, err := b.tables.tasks.Get(id[:])
+	if err != nil || !known || t.Question == nil || t.Denied != entry {
 		return err
 	}
 	return b.keepTask(id, t.erased())
@@ -182,15 +177,11 @@ func (f *failed) err() error {
 
 // keepTask keeps a task, and beside it in the clear when its next attempt is due, while it is open.
 func (b *Broker) keepTask(id ledger.ID, t task) error {
-	kept, err := b.sealLocal(kindTask, id[:], t)
-	if err != nil {
-		return err
+	if t.Question == nil {
+		return b.tables.tasks.Put(id[:], t, b.tables.taskDue.Unset(id[:]))
 	}
-	due := Change{Kind: kindTaskDue, Key: id[:], Delete: true}
-	if t.Question != nil {
-		due = Change{Kind: kindTaskDue, Key: id[:], Value: append(binary.BigEndian.AppendUint64(nil, uint64(b.cfg.Clock().UnixMilli()+t.Pause)), t.System...)}
-	}
-	return b.cfg.Store.Update([]Change{kept, due})
+	next := records.Stamp{At: b.cfg.Clock().Add(time.Duration(t.Pause) * time.Millisecond), Label: t.System}
+	return b.tables.tasks.Put(id[:], t, b.tables.taskDue.Set(id[:], next))
 }
 
 // Outcome returns how an exchange ended that a system asked for, now or later.
@@ -219,7 +210,7 @@ func (b *Broker) Outcome(ctx context.Context, system, id string) (exchange.Answe
 func (b *Broker) taskOf(system, id string) (eid ledger.ID, t task, err error) {
 	known := false
 	if eid, err = ledger.ParseID(id); err == nil {
-		known, err = b.load(kindTask, eid[:], &t)
+		t, known, err = b.tables.tasks.Get(eid[:])
 	}
 	if err == nil && (!known || t.System != system) {
 		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Outcome",
@@ -235,7 +226,7 @@ func (b *Broker) Cancel(ctx context.Context, system, id string) error {
 	if err != nil {
 		return err
 	}
-	defer b.locks.lock(taskLock(eid))()
+	defer b.db.Lock(taskLock(eid))()
 	_, t, err := b.taskOf(system, id)
 	if err != nil || t.Question == nil {
 		return err
@@ -271,12 +262,12 @@ func (b *Broker) askDue(ctx context.Context) error {
 func (b *Broker) dueTasks() (turn []ledger.ID, err error) {
 	left, due := map[string]int{}, map[string][]ledger.ID{}
 	now := b.cfg.Clock().UnixMilli()
-	err = b.cfg.Store.Each(kindTaskDue, func(key, value []byte) error {
-		if len(key) != len(ledger.ID{}) || len(value) < 8 {
+	err = b.tables.taskDue.Each(func(key []byte, next records.Stamp) error {
+		if len(key) != len(ledger.ID{}) {
 			return nil
 		}
-		system := string(value[8:])
-		if left[system]++; int64(binary.BigEndian.Uint64(value)) <= now {
+		system := next.Label
+		if left[system]++; next.At.UnixMilli() <= now {
 			due[system] = append(due[system], ledger.ID(key))
 		}
 		return nil
@@ -294,10 +285,10 @@ func (b *Broker) dueTasks() (turn []ledger.ID, err error) {
 
 // askAgain makes one attempt at a task.
 func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
-	defer b.locks.lock(taskLock(id))()
-	var t task
+	defer b.db.Lock(taskLock(id))()
 	var q exchange.Question
-	if known, err := b.load(kindTask, id[:], &t); err != nil || !known || t.Question == nil {
+	t, known, err := b.tables.tasks.Get(id[:])
+	if err != nil || !known || t.Question == nil {
 		return err // taken back a moment ago
 	}
 	if err := json.Unmarshal(t.Question, &q); err != nil {

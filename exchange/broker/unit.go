@@ -18,12 +18,12 @@ func (b *Broker) assign(id string, u exchange.Unit) error {
 	if u == "" {
 		return nil
 	}
-	return b.save(kindAuthority, unitKey(id), u)
+	return b.tables.owners.Put(unitKey(id), u)
 }
 
 // unitOf returns for which unit an authority record was registered, "" for the department itself.
 func (b *Broker) unitOf(id string) (u exchange.Unit, err error) {
-	_, err = b.load(kindAuthority, unitKey(id), &u)
+	u, _, err = b.tables.owners.Get(unitKey(id))
 	return u, err
 }
 

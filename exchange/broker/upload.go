@@ -2,15 +2,14 @@ package broker
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"time"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 )
 
@@ -45,7 +44,7 @@ const (
 	stalledFor = time.Hour
 )
 
-func uploadLock(id ledger.ID) string { return kindUpload + "\x00" + string(id[:]) }
+func uploadLock(key []byte) string { return "upload\x00" + string(key) }
 
 // Upload begins to take a file for a licence, or says how far it has come. The same system and
 // form are the same file, for a day after its last piece.
@@ -53,26 +52,26 @@ func (b *Broker) Upload(ctx context.Context, system string, f exchange.FileForm)
 	if err := f.Check(b.cfg.Population); err != nil {
 		return exchange.Upload{}, err
 	}
-	tag, err := b.cfg.Keys.LocalTag(kindUpload, append([]byte(system+"\x00"), canon.MustMarshal(f)...))
+	tag, err := b.cfg.Keys.LocalTag("upload", append([]byte(system+"\x00"), canon.MustMarshal(f)...))
 	if err != nil {
 		return exchange.Upload{}, err
 	}
 	id := ledger.ID(tag[:len(ledger.ID{})])
-	defer b.locks.lock(uploadLock(id))()
+	defer b.db.Lock(uploadLock(id[:]))()
 	u, known, err := b.upload(id)
 	if known || err != nil {
 		return u.public(id), err
 	}
-	open, err := b.openUploads()
-	if err == nil && open >= maxUploads {
-		if err = b.dropIdle(ctx, kindUpload, stalledFor); err == nil {
-			open, err = b.openUploads()
+	open, err := b.tables.uploading.Keys()
+	if err == nil && len(open) >= maxUploads {
+		if err = b.dropIdle(ctx, b.tables.uploading, stalledFor); err == nil {
+			open, err = b.tables.uploading.Keys()
 		}
 	}
 	if err != nil {
 		return exchange.Upload{}, err
 	}
-	if open >= maxUploads {
+	if len(open) >= maxUploads {
 		return exchange.Upload{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "broker.Upload", Msg: "too many files are on their way", Hint: "finish those that were begun, or try again in an hour"}
 	}
 	u = upload{System: system, Form: f}
@@ -81,32 +80,23 @@ func (b *Broker) Upload(ctx context.Context, system string, f exchange.FileForm)
 
 // upload finds one by its id, be it on its way or whole.
 func (b *Broker) upload(id ledger.ID) (u upload, known bool, err error) {
-	for _, kind := range []string{kindUpload, kindUploaded} {
-		raw, found, err := b.cfg.Store.Get(kind, id[:])
-		if err != nil || !found {
-			if err != nil {
-				return u, false, err
-			}
-			continue
-		}
-		_, sealed, _ := lapses(raw)
-		return u, true, b.openLocal(kind, id[:], sealed, &u)
+	if u, known, err = b.tables.uploading.Get(id[:]); known || err != nil {
+		return u, known, err
 	}
-	return u, false, nil
+	return b.tables.uploaded.Get(id[:])
 }
 
 // keepUpload keeps it for another day.
 func (b *Broker) keepUpload(id ledger.ID, u upload) error {
-	kind, changes := kindUpload, []Change(nil)
+	table, changes := b.tables.uploading, []Change(nil)
 	if u.Value != "" {
-		kind, changes = kindUploaded, []Change{{Kind: kindUpload, Key: id[:], Delete: true}}
+		table, changes = b.tables.uploaded, []Change{b.tables.uploading.Unset(id[:])}
 	}
-	c, err := b.sealLocal(kind, id[:], u)
+	c, err := table.Set(id[:], b.cfg.Clock().Add(unusedFor), u)
 	if err != nil {
 		return err
 	}
-	c.Value = append(binary.BigEndian.AppendUint64(nil, uint64(b.cfg.Clock().Add(unusedFor).UnixMilli())), c.Value...)
-	return b.cfg.Store.Update(append(changes, c))
+	return b.db.Commit(append(changes, c)...)
 }
 
 // Receive takes a piece of a file, the next one. A piece that is there already changes nothing.
@@ -117,7 +107,7 @@ func (b *Broker) Receive(_ context.Context, system, id string, n int, piece []by
 	if err != nil {
 		return none, noUpload()
 	}
-	defer b.locks.lock(uploadLock(eid))()
+	defer b.db.Lock(uploadLock(eid[:]))()
 	u, known, err := b.upload(eid)
 	switch {
 	case err != nil:
@@ -180,38 +170,22 @@ func (b *Broker) dropUpload(id ledger.ID, pieces int) error {
 	if err := b.cfg.Stage.Unstage(id, pieces); err != nil {
 		return err
 	}
-	return b.cfg.Store.Update([]Change{{Kind: kindUpload, Key: id[:], Delete: true}, {Kind: kindUploaded, Key: id[:], Delete: true}})
+	return b.db.Commit(b.tables.uploading.Unset(id[:]), b.tables.uploaded.Unset(id[:]))
 }
 
 // dropUploads throws away what nobody has gone on with for a day.
 func (b *Broker) dropUploads(ctx context.Context) error {
-	return errors.Join(b.dropIdle(ctx, kindUpload, unusedFor), b.dropIdle(ctx, kindUploaded, unusedFor))
-}
-
-func (b *Broker) openUploads() (n int, err error) {
-	err = b.cfg.Store.Each(kindUpload, func(_, _ []byte) error { n++; return nil })
-	return n, err
+	return errors.Join(b.dropIdle(ctx, b.tables.uploading, unusedFor), b.dropIdle(ctx, b.tables.uploaded, unusedFor))
 }
 
 // dropIdle throws away those of a kind that nobody has gone on with for so long.
-func (b *Broker) dropIdle(ctx context.Context, kind string, idle time.Duration) error {
-	rests := func(raw []byte) bool {
-		at, _, ok := lapses(raw)
-		return ok && !b.cfg.Clock().Before(at.Add(idle-unusedFor))
-	}
-	return b.cfg.Store.Each(kind, func(key, raw []byte) error {
-		if len(key) != len(ledger.ID{}) || !rests(raw) {
-			return ctx.Err()
-		}
-		id := ledger.ID(slices.Clone(key))
-		defer b.locks.lock(uploadLock(id))()
-		if raw, _, err := b.cfg.Store.Get(kind, id[:]); err != nil || !rests(raw) {
-			return err // somebody has gone on with it while others were thrown away
-		}
-		u, known, err := b.upload(id)
-		if err != nil || !known {
+func (b *Broker) dropIdle(ctx context.Context, table records.Timed[upload], idle time.Duration) error {
+	lock := func(key []byte) (string, error) { return uploadLock(key), nil }
+	return table.Sweep(ctx, b.cfg.Clock().Add(unusedFor-idle), lock, func(key []byte) error {
+		u, _, err := table.Get(key)
+		if err != nil {
 			return err
 		}
-		return b.dropUpload(id, u.Form.Pieces())
+		return b.dropUpload(ledger.ID(key), u.Form.Pieces())
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/ledger/store"
 )
 
 // TestUpload: a file comes in pieces, over a restart, and only from the system that has begun it.
@@ -107,16 +108,16 @@ func TestResumedUploadStays(t *testing.T) {
 		for i := range int64(3) {
 			must[exchange.Upload](t)(s.broker.Upload(t.Context(), "register", exchange.FileForm{Subject: wife(), Item: marriage, Hash: file.Hash, Size: i + 1}))
 		}
-		w.advance(stalledFor)
+		w.advance(unusedFor)
 		until := uint64(s.broker.cfg.Clock().Add(unusedFor).UnixMilli())
 		s.store.setFault(func(kind string) (fails, done bool) {
-			for id, raw := range s.store.rows[kindUpload] { // a piece of each has come
-				s.store.rows[kindUpload][id] = append(binary.BigEndian.AppendUint64(nil, until), raw[8:]...)
+			for id, raw := range s.store.rows[store.KindUpload] { // a piece of each has come
+				s.store.rows[store.KindUpload][id] = append(binary.BigEndian.AppendUint64(nil, until), raw[8:]...)
 			}
 			return false, true
 		})
-		w.ok(s.broker.dropIdle(t.Context(), kindUpload, stalledFor))
-		if n := must[int](t)(s.broker.openUploads()); n != 2 {
+		w.ok(s.broker.dropUploads(t.Context()))
+		if n := len(s.store.rows[store.KindUpload]); n != 2 {
 			t.Errorf("%d of 3 are left, after one was thrown away", n)
 		}
 	})

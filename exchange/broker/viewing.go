@@ -2,9 +2,7 @@ package broker
 
 import (
 	"context"
-	"encoding/binary"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"maps"
 	"time"
@@ -12,6 +10,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 )
 
@@ -70,7 +69,7 @@ func (b *Broker) view(ctx context.Context, v exchange.Viewing, subject string, m
 		l.For[exchange.LookedFor] = mark
 	}
 	act := b.cfg.Engine.Sum(append([]byte(v.Action), canon.MustMarshal(l)...))
-	defer b.locks.lock(kindViewing + string(act[:]))()
+	defer b.db.Lock("viewing" + string(act[:]))()
 	if v.Action != "export" && b.goesOn(act) {
 		return nil
 	}
@@ -91,7 +90,7 @@ func (b *Broker) view(ctx context.Context, v exchange.Viewing, subject string, m
 
 // Mark returns what stands for a person in this department's viewings.
 func (b *Broker) Mark(subject string) (string, error) {
-	mark, err := b.cfg.Keys.LocalTag(kindViewing, []byte(subject))
+	mark, err := b.cfg.Keys.LocalTag("viewing", []byte(subject))
 	return hex.EncodeToString(mark[:8]), err
 }
 
@@ -124,18 +123,17 @@ func (b *Broker) recordView(ctx context.Context, v exchange.Viewing, l looked) e
 		return err
 	}
 	l.Salt = nonce()
-	c, err := b.sealLocal(kindViewing, id[:], l)
+	now := b.cfg.Clock()
+	c, err := b.tables.viewings.Set(id[:], now, l)
 	if err != nil {
 		return err
 	}
-	now := b.cfg.Clock().UnixMilli()
-	c.Value = append(binary.BigEndian.AppendUint64(nil, uint64(now)), c.Value...)
-	if err := b.cfg.Store.Update([]Change{c}); err != nil {
+	if err := b.db.Commit(c); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, appendView)
 	defer cancel()
-	if _, err = b.cfg.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindView, ID: id, Author: b.cfg.Self, Origin: now,
+	if _, err = b.cfg.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindView, ID: id, Author: b.cfg.Self, Origin: now.UnixMilli(),
 		View: &ledger.Viewing{Action: v.Action, Rows: uint32(v.Entries), Body: gm.Commit(b.cfg.Engine, ledger.DomainView, l.Salt[:], canon.MustMarshal(l))}}); err != nil {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "broker.View",
 			Msg: "the viewing cannot be recorded, so nothing is shown", Hint: "try again when the ledger has a quorum", Err: err}
@@ -145,13 +143,8 @@ func (b *Broker) recordView(ctx context.Context, v exchange.Viewing, l looked) e
 
 // Viewed adds to a viewing of this department who looked at what, while that is known.
 func (b *Broker) Viewed(entry ledger.ID, v exchange.Viewing) (exchange.Viewing, error) {
-	raw, ok, err := b.cfg.Store.Get(kindViewing, entry[:])
+	l, ok, err := b.tables.viewings.Get(entry[:])
 	if err != nil || !ok {
-		return v, err
-	}
-	_, sealed, _ := lapses(raw)
-	var l looked
-	if err := b.openLocal(kindViewing, entry[:], sealed, &l); err != nil {
 		return v, err
 	}
 	v.Sight, v.By, v.For = l.Sight, l.By, l.For
@@ -164,12 +157,12 @@ func (b *Broker) dropViewings(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = b.cfg.Store.Each(kindViewing, func(key, raw []byte) error {
-		if at, _, ok := lapses(raw); ok && b.cfg.Clock().Before(b.cfg.LogsKept(law, at)) {
-			return errFound // ids of one author sort by time: those behind it are younger
+	return b.tables.viewings.Each(func(key []byte, at time.Time) error {
+		if b.cfg.Clock().Before(b.cfg.LogsKept(law, at)) {
+			return records.ErrStop // ids of one author sort by time: those behind it are younger
 		}
 		id := ledger.ID(key)
-		if err := b.cfg.Store.Delete(kindViewing, id[:]); err != nil {
+		if err := b.tables.viewings.Delete(id[:]); err != nil {
 			return err
 		}
 		if b.cfg.BodyErased != nil {
@@ -177,8 +170,4 @@ func (b *Broker) dropViewings(ctx context.Context) error {
 		}
 		return ctx.Err()
 	})
-	if errors.Is(err, errFound) {
-		return nil
-	}
-	return err
 }

@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 	"xinqiao/policy/profile"
 )
 
@@ -135,17 +136,18 @@ func TestListsOfPeople(t *testing.T) {
 // committedTo: the kept record opens the entry's commitment, and another name does not.
 func (w *world) committedTo(s *site, e ledger.Entry) {
 	w.t.Helper()
-	raw, _, err := s.store.Get(kindViewing, e.ID[:])
+	raw, _, err := s.store.Get(store.KindViewing, e.ID[:])
 	w.ok(err)
-	var l looked
-	w.ok(s.broker.openLocal(kindViewing, e.ID[:], raw[8:], &l))
+	const salt, by = 1, 3 // CBOR keys
+	var l map[uint64]any
+	w.ok(canon.Unmarshal(must[[]byte](w.t)(s.keys.OpenLocal(store.KindViewing, e.ID[:], raw[8:])), &l))
 	opens := func() bool {
-		return gm.Commit(w.engine, ledger.DomainView, l.Salt[:], canon.MustMarshal(l)) == e.View.Body
+		return gm.Commit(w.engine, ledger.DomainView, l[salt].([]byte), canon.MustMarshal(l)) == e.View.Body
 	}
 	if !opens() {
 		w.t.Error("the record does not open the entry's commitment")
 	}
-	if l.By = "somebody else"; opens() {
+	if l[by] = "somebody else"; opens() {
 		w.t.Error("the entry would stand for another officer as well")
 	}
 }
@@ -171,7 +173,7 @@ func TestLookedForPerson(t *testing.T) {
 		if len(m) != 3 || m[0] == "" || m[0] != m[1] || m[0] == m[2] || strings.Contains(strings.Join(m, " "), wife().ID) {
 			t.Errorf("marks %q", m)
 		}
-		for _, raw := range s.store.rows[kindViewing] {
+		for _, raw := range s.store.rows[store.KindViewing] {
 			if bytes.Contains(raw, []byte(wife().ID)) || bytes.Contains(raw, []byte("wang")) {
 				t.Error("the disk tells who looked, or for whom")
 			}
@@ -185,8 +187,8 @@ func TestLookedForPerson(t *testing.T) {
 		}
 		w.clock.Add(time.Second.Milliseconds())
 		w.ok(s.broker.dropViewings(t.Context()))
-		if left := marks(); !slices.Equal(left, make([]string, 3)) || len(s.store.rows[kindViewing]) > 0 || len(closed) != 3 {
-			t.Errorf("after its time: %q, %d records, %d no longer searched by", left, len(s.store.rows[kindViewing]), len(closed))
+		if left := marks(); !slices.Equal(left, make([]string, 3)) || len(s.store.rows[store.KindViewing]) > 0 || len(closed) != 3 {
+			t.Errorf("after its time: %q, %d records, %d no longer searched by", left, len(s.store.rows[store.KindViewing]), len(closed))
 		}
 	})
 }

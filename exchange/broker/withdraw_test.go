@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
+	"xinqiao/ledger/store"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
@@ -59,7 +60,7 @@ func TestWithdrawalRaces(t *testing.T) {
 						t.Errorf("the ledger holds %+v", all)
 					}
 					// The answer that was prepared is gone from the outbox.
-					w.ok(w.sites[holder].store.Each(kindOutbox, func(_, raw []byte) error {
+					w.ok(w.sites[holder].store.Each(store.KindOutbox, func(_, raw []byte) error {
 						var p prepared
 						if err := canon.Unmarshal(raw, &p); err != nil || len(p.Sealed) > 0 {
 							t.Errorf("the outbox holds a response: %v", err)
@@ -110,7 +111,7 @@ func TestHeldUpAnswer(t *testing.T) {
 		id := w.consent(5)
 		w.sites[asker].once("requester-after-reply", func() { w.withdrawBy(holder, id) })
 		got, err := w.askWith("k", question(id))
-		if !exchange.Is(err, exchange.Unavailable) || len(got.Fields) > 0 || len(w.sites[asker].store.rows[kindAnswer]) > 0 {
+		if !exchange.Is(err, exchange.Unavailable) || len(got.Fields) > 0 || len(w.sites[asker].store.rows[store.KindAnswer]) > 0 {
 			t.Fatalf("%v, %v", got.Outcome, err)
 		}
 		if got, err = w.askWith("k", question(id)); err != nil || got.Outcome != exchange.Refused {
@@ -145,12 +146,11 @@ func TestBasisChanges(t *testing.T) {
 	t.Parallel()
 	c := newCast(t)
 	caseKey := func(w *world) string {
-		var rec caseRecord
-		name := must[[]byte](w.t)(caseName(w.members[asker].keys, testCase, holder))
-		if ok, err := w.sites[asker].broker.load(kindAuthority, name, &rec); err != nil || !ok {
+		r := request{Holder: holder, Case: caseProof{Case: testCase}}
+		if err := w.sites[asker].broker.attachCase(&r); err != nil || r.Case.Key == "" {
 			w.t.Fatal("no case", err)
 		}
-		return rec.Key
+		return r.Case.Key
 	}
 	for _, test := range []struct {
 		name string
@@ -391,7 +391,7 @@ func TestAcknowledged(t *testing.T) {
 		must[exchange.Answer](t)(w.askWith("k1", question(id)))
 		must[exchange.Answer](t)(w.askWith("k2", question(id)))
 		b := w.sites[asker].broker
-		w.ok(b.cfg.Store.Put(kindAck, bodyKey(other, w.accesses(asker)[0].id), []byte(other)))
+		w.ok(b.cfg.Store.Put(store.KindAck, bodyKey(other, w.accesses(asker)[0].id), []byte(other)))
 		w.setFate(func(exchange.Dept) fate { return refuse })
 		if err := b.acknowledge(t.Context()); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("without a quorum: %v", err)

@@ -21,6 +21,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/capability"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -324,7 +325,7 @@ type site struct {
 	ledger *ledger.Ledger
 	broker *Broker
 	store  *memStore
-	source *records
+	source *memSource
 	later  atomic.Pointer[member] // the keys and certificates that renew member's
 	crash  atomic.Pointer[func(point string)]
 	gate   atomic.Pointer[func(e ledger.Entry)] // before a leaf counts as verified
@@ -370,7 +371,7 @@ func (c *cast) newWorld(t testing.TB) *world {
 		return w.sites[to].broker.Hear(ctx, from, word)
 	}
 	for _, dept := range w.order {
-		s := &site{member: c.members[dept], w: w, store: newMemStore(), source: &records{}}
+		s := &site{member: c.members[dept], w: w, store: newMemStore(), source: &memSource{}}
 		if dept == holder {
 			s.source.put(wife(), c.record)
 		}
@@ -425,6 +426,27 @@ func (s *site) restart() {
 				(*fn)(point)
 			}
 		}})
+}
+
+// reconfigure restarts the node with a changed configuration and returns its new Broker.
+func (s *site) reconfigure(change func(*Config)) *Broker {
+	cfg := s.broker.cfg
+	change(&cfg)
+	s.broker = New(cfg)
+	return s.broker
+}
+
+// tableAt opens a kind in a node's store, bypassing the package that owns it.
+func tableAt[T any](s *site, kind string) records.Table[T] {
+	return records.NewTable[T](records.NewDB(s.store, s.keys), kind, records.Indefinite, records.Kept)
+}
+
+// storedField returns a field of an encrypted record by its CBOR key, or nil if it is absent.
+func (s *site) storedField(kind string, key []byte, field uint64) any {
+	s.w.t.Helper()
+	fields, _, err := tableAt[map[uint64]any](s, kind).Get(key)
+	s.w.ok(err)
+	return fields[field]
 }
 
 // signers and openers have the keys of the first certificates and of the later.

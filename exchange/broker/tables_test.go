@@ -1,0 +1,57 @@
+package broker
+
+import (
+	"slices"
+	"testing"
+
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger/store"
+)
+
+func TestEveryRecordKindHasRules(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		declared := map[string]bool{store.KindRequest: true, store.KindSession: true} // nothing writes these two
+		for _, d := range w.sites[holder].broker.db.Declarations() {
+			declared[d.Kind] = true
+			if d.Retention == 0 || d.Erasure == 0 {
+				t.Errorf("kind %q needs a retention rule and an erasure rule", d.Kind)
+			}
+			if !slices.Contains(store.Kinds(), d.Kind) {
+				t.Errorf("kind %q is missing from store.Kinds", d.Kind)
+			}
+		}
+		for _, kind := range store.Kinds() {
+			if !declared[kind] {
+				t.Errorf("no table declares the rules of kind %q", kind)
+			}
+		}
+	})
+}
+
+func TestErasureFollowsTheDeclaredRules(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		w.licences()
+		w.issueLicence(licenceForm("A1", "married"))
+		answer := w.asks(asker, "ZJ-1")
+		w.file(answer)
+		w.spoken()
+		entry := entryOf(t, answer)
+		w.erase(holder, entry)
+		for _, s := range []*site{w.sites[holder], w.sites[asker]} {
+			want := map[string]int{}
+			for _, d := range s.broker.db.Declarations() {
+				if d.Erasure != records.Deleted {
+					want[d.Kind] = len(s.store.rows[d.Kind])
+				}
+			}
+			w.ok(s.broker.Forget(holder, entry))
+			for kind, rows := range s.store.rows {
+				if len(rows) != want[kind] {
+					t.Errorf("%s has %d %s records after the erasure, want %d", s.dept, len(rows), kind, want[kind])
+				}
+			}
+		}
+	})
+}

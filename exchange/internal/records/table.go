@@ -1,0 +1,117 @@
+package records
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+)
+
+// ErrStop is returned by the callback of a scan to end the scan without an error.
+var ErrStop = errors.New("stop the scan")
+
+// bucket has the operations that do not depend on the type of a table's values.
+type bucket struct {
+	db   *DB
+	kind string
+}
+
+func (db *DB) declare(kind string, r Retention, e Erasure) bucket {
+	db.tables = append(db.tables, Declaration{kind, r, e})
+	return bucket{db, kind}
+}
+
+// Kind returns the name of the table in the store.
+func (b bucket) Kind() string { return b.kind }
+
+// Unset returns the change that deletes a record.
+func (b bucket) Unset(key []byte) Change { return Change{Kind: b.kind, Key: key, Delete: true} }
+
+// Delete deletes a record now.
+func (b bucket) Delete(key []byte) error { return b.db.store.Delete(b.kind, key) }
+
+// Keys returns all keys in order.
+func (b bucket) Keys() (keys [][]byte, err error) {
+	err = b.scan(func(key, _ []byte) error {
+		keys = append(keys, bytes.Clone(key))
+		return nil
+	})
+	return keys, err
+}
+
+func (b bucket) scan(fn func(key, raw []byte) error) error {
+	if err := b.db.store.Each(b.kind, fn); !errors.Is(err, ErrStop) {
+		return err
+	}
+	return nil
+}
+
+func (b bucket) seal(key []byte, v any) (Change, error) {
+	raw, err := canon.Marshal(v)
+	if err != nil {
+		return Change{}, err
+	}
+	sealed, err := b.db.cipher.SealLocal(b.kind, key, raw)
+	return Change{Kind: b.kind, Key: key, Value: sealed}, err
+}
+
+func open[T any](b bucket, key, sealed []byte) (v T, err error) {
+	raw, err := b.db.cipher.OpenLocal(b.kind, key, sealed)
+	if err != nil {
+		return v, fmt.Errorf("a stored %s record does not open: %w", b.kind, err)
+	}
+	err = canon.Unmarshal(raw, &v)
+	return v, err
+}
+
+// A Table stores values as encrypted CBOR, bound to their kind and key.
+type Table[T any] struct{ bucket }
+
+// NewTable declares a Table.
+func NewTable[T any](db *DB, kind string, r Retention, e Erasure) Table[T] {
+	return Table[T]{db.declare(kind, r, e)}
+}
+
+// Get returns a record, or the zero value if there is none.
+func (t Table[T]) Get(key []byte) (v T, found bool, err error) {
+	sealed, found, err := t.db.store.Get(t.kind, key)
+	if err != nil || !found {
+		return v, false, err
+	}
+	v, err = open[T](t.bucket, key, sealed)
+	return v, true, err
+}
+
+// Set returns the change that stores a record.
+func (t Table[T]) Set(key []byte, v T) (Change, error) { return t.seal(key, v) }
+
+// Put stores a record now, in one transaction with the other changes.
+func (t Table[T]) Put(key []byte, v T, with ...Change) error {
+	c, err := t.Set(key, v)
+	if err != nil {
+		return err
+	}
+	return t.db.Commit(append([]Change{c}, with...)...)
+}
+
+// Find returns the first matching record, or a nil key. It skips records that are damaged or of another type, but
+// fails while the cipher is unavailable.
+func (t Table[T]) Find(match func(*T) bool) (key []byte, found T, err error) {
+	err = t.scan(func(k, sealed []byte) error {
+		v, err := open[T](t.bucket, k, sealed)
+		if exchange.Is(err, exchange.Unavailable) {
+			return err
+		}
+		if err != nil || !match(&v) {
+			return nil
+		}
+		key, found = bytes.Clone(k), v
+		return ErrStop
+	})
+	return key, found, err
+}
+
+// Raw returns a view of the ciphertexts, for scans that need only the keys.
+func (t Table[T]) Raw() Plain[[]byte] { return Plain[[]byte]{t.bucket, Bytes[[]byte]()} }
