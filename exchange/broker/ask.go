@@ -427,7 +427,7 @@ func (b *Broker) keepAnswer(ctx context.Context, to caller, q request, entry led
 		if l := answer.Licence; l != nil {
 			changes = append(changes, b.tables.held.Set(l.heldKey(q.ID), canon.MustMarshal(l.held(answer.Holder))))
 		}
-		changes = append(append(changes, owed...), b.tables.acks.Set(bodyKey(entry.Author, entry.ID), entry.Author))
+		changes = append(append(changes, owed...), b.queues.acks.Enqueue(bodyKey(entry.Author, entry.ID), entry.Author))
 	}
 	kept := answered{System: to.system, Author: entry.Author, Entry: entry.ID, Answer: answer, Key: to.key}
 	return b.tables.answers.Put(q.ID[:], kept, changes...)

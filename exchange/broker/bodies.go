@@ -145,33 +145,25 @@ func (b *Broker) AcknowledgeLoop(ctx context.Context) {
 }
 
 func (b *Broker) acknowledge(ctx context.Context) error {
-	byHolder := map[exchange.Dept][]ledger.ID{}
-	err := b.tables.acks.Each(func(key []byte, holder exchange.Dept) error {
-		if len(key) > len(ledger.ID{}) && len(byHolder[holder]) < 256 {
-			byHolder[holder] = append(byHolder[holder], ledger.ID(key[:len(ledger.ID{})]))
+	return b.queues.acks.RunBatches(ctx, func(ctx context.Context, batch []ackJob) error {
+		ack := ledger.Ack{Holder: batch[0].Value}
+		var done []Change
+		for _, job := range batch {
+			ack.Entries, done = append(ack.Entries, ledger.ID(job.Key)), append(done, b.queues.acks.Done(job.Key))
 		}
-		return nil
+		return b.appendAck(ctx, "broker.acknowledge", ack, b.cfg.Clock(), done...)
 	})
+}
+
+// appendAck records an acknowledgement or a disposal certificate on the ledger, and then commits done.
+func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at time.Time, done ...Change) error {
+	id, err := ledger.NewID()
 	if err != nil {
 		return err
 	}
-	for holder, ids := range byHolder {
-		id, err := ledger.NewID()
-		if err != nil {
-			return err
-		}
-		entry := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.cfg.Self, Origin: b.cfg.Clock().UnixMilli(),
-			Ack: &ledger.Ack{Holder: holder, Entries: ids}}
-		if err := b.append(ctx, "broker.acknowledge", entry); err != nil {
-			return err
-		}
-		done := make([]Change, len(ids))
-		for i, opened := range ids {
-			done[i] = b.tables.acks.Unset(bodyKey(holder, opened))
-		}
-		if err := b.db.Commit(done...); err != nil {
-			return err
-		}
+	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.cfg.Self, Origin: at.UnixMilli(), Ack: &ack}
+	if err := b.append(ctx, op, e); err != nil {
+		return err
 	}
-	return nil
+	return b.db.Commit(done...)
 }

@@ -3,7 +3,6 @@ package broker
 import (
 	"context"
 	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"log/slog"
 	"sync"
@@ -112,6 +111,7 @@ type Broker struct {
 	reader   *grounds.Reader
 	db       *records.DB
 	tables   tables
+	queues   queues
 	texts    map[string]texts // by the name of the law's profile
 	bodyKeys bodyKeys
 
@@ -127,7 +127,7 @@ type Broker struct {
 	units    today[exchange.Unit]    // records that they have registered
 	looks    today[string]           // acts of looking, by who has looked
 	acts     map[gm.Digest]time.Time // of looking at the ledger, when they began
-	left     map[string]int          // questions that systems have left to this node, by system
+
 }
 
 // New returns a broker.
@@ -140,7 +140,8 @@ func New(cfg Config) *Broker {
 	}
 	db := records.NewDB(cfg.Store, cfg.Keys)
 	b := &Broker{cfg: cfg, reader: grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log), db: db, tables: newTables(db),
-		texts: shippedTexts(cfg.Engine, cfg.Notices), sealers: map[string]*envelope.Sealer{}, acts: map[gm.Digest]time.Time{}, left: map[string]int{}}
+		texts: shippedTexts(cfg.Engine, cfg.Notices), sealers: map[string]*envelope.Sealer{}, acts: map[gm.Digest]time.Time{}}
+	b.queues = newQueues(db, b.tables, cfg.Clock)
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.bodyOf}
 	return b
@@ -151,22 +152,6 @@ func nonce() gm.Digest {
 	// crypto/rand.Read does not fail (Go 1.24 and later).
 	_, _ = rand.Read(d[:])
 	return d
-}
-
-// below returns a random number below n.
-func below(n int) int {
-	d := nonce()
-	return int(binary.BigEndian.Uint64(d[:]) % uint64(n))
-}
-
-// anyOrder returns the numbers below n in a random order.
-func anyOrder(n int) []int {
-	order := make([]int, n)
-	for i := range order {
-		j := below(i + 1)
-		order[i], order[j] = order[j], i
-	}
-	return order
 }
 
 // founded refuses to say anything of a ledger that this node has not been given yet, as in the

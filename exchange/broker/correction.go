@@ -134,7 +134,7 @@ func (b *Broker) changeCorrection(id ledger.ID, change func(c *correction) error
 			return err
 		}
 	}
-	return b.tables.corrections.Put(id[:], c, b.tables.unsent.Set(id[:], struct{}{}))
+	return b.tables.corrections.Put(id[:], c, b.queues.unsent.Enqueue(id[:], struct{}{}))
 }
 
 // FileCorrection asks the holder of a value that this department got to correct it. To

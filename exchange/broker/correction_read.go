@@ -189,7 +189,7 @@ func (b *Broker) publicCorrection(ctx context.Context, id ledger.ID, stands auth
 
 // dropCorrection forgets a correction.
 func (b *Broker) dropCorrection(id ledger.ID) error {
-	return b.db.Commit(b.tables.corrections.Unset(id[:]), b.tables.unsent.Unset(id[:]))
+	return b.db.Commit(b.tables.corrections.Unset(id[:]), b.queues.unsent.Done(id[:]))
 }
 
 // forgetCorrections deletes what was said about the values of an access whose detail was

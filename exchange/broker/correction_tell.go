@@ -67,19 +67,10 @@ func (b *Broker) voidAll(ctx context.Context) error {
 // sayAll goes through the corrections in another order each time: with whatever one
 // department fails at, the others behind it get their turn.
 func (b *Broker) sayAll(ctx context.Context) error {
-	var ids []ledger.ID
-	err := b.tables.unsent.Each(func(key []byte, _ struct{}) error {
-		ids = append(ids, ledger.ID(key))
-		return nil
-	})
 	away := map[exchange.Dept]bool{}
-	errs := []error{err}
-	for _, i := range anyOrder(len(ids)) {
-		if err := b.say(ctx, ids[i], away); err != nil && !passes(err) {
-			errs = append(errs, err)
-		}
-	}
-	return errors.Join(errs...)
+	return b.queues.unsent.RunOnce(ctx, func(ctx context.Context, job jobs.Job[struct{}]) error {
+		return b.say(ctx, ledger.ID(job.Key), away)
+	})
 }
 
 // passes reports whether an error is one that goes away by itself.
@@ -128,7 +119,7 @@ func (b *Broker) rest(id ledger.ID) error {
 	if err != nil || known && !c.settled(b.cfg.Self) {
 		return err
 	}
-	return b.tables.unsent.Delete(id[:])
+	return b.db.Commit(b.queues.unsent.Done(id[:]))
 }
 
 // tell says w to another department and reports whether it need not be said again: it was
@@ -188,7 +179,7 @@ func (b *Broker) tellOthers(ctx context.Context, id ledger.ID, c correction, awa
 		}
 		c.Others = list
 	}
-	for _, i := range anyOrder(len(c.Others)) {
+	for _, i := range jobs.RandomOrder(len(c.Others)) {
 		o := c.Others[i]
 		if o.Heard || !b.tell(ctx, o.Requester, word{Suite: gm.Suite, Salt: nonce(), Entry: o.Entry, Field: c.Ruled.Field, State: exchange.CorrectionDone,
 			At: c.Ruled.At}, away) {

@@ -54,6 +54,11 @@ func readTallyKey(key []byte) (requester exchange.Dept, window int64, ok bool) {
 
 func windowOf(t time.Time) int64 { return t.UnixMilli() / denialWindow.Milliseconds() }
 
+func windowEnd(job jobs.Job[[]byte]) time.Time {
+	_, window, _ := readTallyKey(job.Key)
+	return millis((window + 1) * denialWindow.Milliseconds())
+}
+
 // tallyLock guards the windows of a requester. No department's name begins with
 // a zero byte, so no request has the name of a lock like it.
 func tallyLock(requester exchange.Dept) string { return "\x00denials\x00" + string(requester) }
@@ -107,24 +112,13 @@ func (b *Broker) SummariseLoop(ctx context.Context) {
 // summarise appends the summaries of the windows that have ended. One that fails
 // does not hold up the others.
 func (b *Broker) summarise(ctx context.Context) error {
-	var failed error
-	err := b.tables.tallies.Raw().Each(func(key, _ []byte) error {
-		requester, window, ok := readTallyKey(key)
-		if !ok {
-			return fmt.Errorf("tally of denials under a malformed key %x", key)
-		}
-		if window >= windowOf(b.cfg.Clock()) {
-			return nil
-		}
+	return b.queues.summaries.RunOnce(ctx, func(ctx context.Context, job jobs.Job[[]byte]) error {
+		requester, window, _ := readTallyKey(job.Key)
 		if err := b.sumUp(ctx, requester, window); err != nil {
-			failed = fmt.Errorf("denials to %s: %w", requester, err)
+			return fmt.Errorf("denials to %s: %w", requester, err)
 		}
-		return ctx.Err()
+		return nil
 	})
-	if err == nil {
-		err = failed
-	}
-	return err
 }
 
 // sumUp closes a window, appends its summary and forgets it. Whatever fails, the

@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"bytes"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -9,7 +8,6 @@ import (
 	"strconv"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/jobs"
 	"xinqiao/exchange/internal/records"
@@ -170,9 +168,9 @@ func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalFo
 		if err := b.discard(ofBody(key)); err != nil {
 			return c, err
 		}
-		when := now.Add(time.Duration(below(int(certifyWithin))))
+		when := now.Add(jobs.Jitter(certifyWithin))
 		changes = append(changes, b.tables.retained.Unset(key),
-			b.tables.disposals.Set(key, records.Stamp{At: when, Label: string(f.How)}))
+			b.queues.disposals.Enqueue(key, records.Stamp{At: when, Label: string(f.How)}))
 	}
 	b.cfg.Crash("disposal-before-certificate")
 	if err := b.db.Commit(changes...); err != nil {
@@ -189,35 +187,12 @@ func (b *Broker) CertifyLoop(ctx context.Context) {
 
 // certify appends what is due in any order: after a stop that can be much at once.
 func (b *Broker) certify(ctx context.Context) error {
-	var due []Change
 	now := b.cfg.Clock()
-	err := b.tables.disposals.Each(func(key []byte, s records.Stamp) error {
-		if len(key) <= len(ledger.ID{}) || s.Label == "" {
-			return fmt.Errorf("a malformed record says that answer %x was disposed of", key)
-		}
-		if !s.At.After(now) {
-			due = append(due, Change{Key: bytes.Clone(key), Value: []byte(s.Label)})
-		}
-		return nil
+	return b.queues.disposals.RunOnce(ctx, func(ctx context.Context, job stampedJob) error {
+		holder, entry := ofBody(job.Key)
+		ack := ledger.Ack{Holder: holder, Entries: []ledger.ID{entry}, Disposed: exchange.Disposal(job.Value.Label)}
+		return b.appendAck(ctx, "broker.Dispose", ack, now, b.queues.disposals.Done(job.Key))
 	})
-	if err != nil {
-		return err
-	}
-	for _, i := range anyOrder(len(due)) {
-		holder, of := ofBody(due[i].Key)
-		id, err := ledger.NewID()
-		if err != nil {
-			return err
-		}
-		if err := b.append(ctx, "broker.Dispose", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.cfg.Self, Origin: now.UnixMilli(),
-			Ack: &ledger.Ack{Holder: holder, Entries: []ledger.ID{of}, Disposed: exchange.Disposal(due[i].Value)}}); err != nil {
-			return err
-		}
-		if err := b.tables.disposals.Delete(due[i].Key); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 var errNothingGot = errors.New("the entry is no answer to this department")

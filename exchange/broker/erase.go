@@ -37,27 +37,29 @@ func (b *Broker) Erase(holder exchange.Dept, entry ledger.ID) {
 // EraseLoop deletes what was erased, until ctx ends. What fails is tried again, and
 // after a restart as well; it does not hold up the others.
 func (b *Broker) EraseLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, eraseEvery, "erased details wait to be deleted", func(ctx context.Context) error {
-		b.mu.Lock()
-		list := b.erasures
-		b.erasures = nil
-		b.mu.Unlock()
-		var errs []error
-		var left []erasure
-		for _, e := range list {
-			err := ctx.Err()
-			if err == nil {
-				err = b.Forget(e.holder, e.entry)
-			}
-			if err != nil {
-				errs, left = append(errs, err), append(left, e)
-			}
+	jobs.Every(ctx, b.cfg.Log, eraseEvery, "erased details wait to be deleted", b.erasePending)
+}
+
+func (b *Broker) erasePending(ctx context.Context) error {
+	b.mu.Lock()
+	list := b.erasures
+	b.erasures = nil
+	b.mu.Unlock()
+	var errs []error
+	var left []erasure
+	for _, e := range list {
+		err := ctx.Err()
+		if err == nil {
+			err = b.Forget(e.holder, e.entry)
 		}
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		b.erasures = append(left, b.erasures...)
-		return errors.Join(errs...)
-	})
+		if err != nil {
+			errs, left = append(errs, err), append(left, e)
+		}
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.erasures = append(left, b.erasures...)
+	return errors.Join(errs...)
 }
 
 // isForgotten reports whether an erasure was carried out here: an empty body stands

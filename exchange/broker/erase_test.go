@@ -7,8 +7,6 @@ import (
 	"maps"
 	"slices"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -242,12 +240,8 @@ func TestErasureSurvives(t *testing.T) {
 					}()
 					s.store.setFault(nil)
 					s.restart()
-					ctx, stop := context.WithCancel(t.Context())
-					go s.broker.EraseLoop(ctx)
 					s.broker.Erase(holder, entry)
-					time.Sleep(2 * eraseEvery)
-					stop()
-					synctest.Wait()
+					w.ok(s.broker.erasePending(t.Context()))
 					w.wantDetail(dept)
 					if s.broker.Erase(holder, entry); len(s.broker.erasures) > 0 {
 						t.Errorf("%s: what was carried out is done again", dept)

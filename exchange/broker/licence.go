@@ -324,7 +324,7 @@ func (b *Broker) keepLicence(key []byte, l licence, before []string) error {
 	if err != nil {
 		return err
 	}
-	changes = append(changes, b.endOf(key, l), b.tables.serials.Set(name, key), b.tables.unsettled.Set(key, struct{}{}))
+	changes = append(changes, b.endOf(key, l), b.tables.serials.Set(name, key), b.queues.unsettled.Enqueue(key, struct{}{}))
 	return b.tables.licences.Put(key, l, changes...)
 }
 
@@ -353,7 +353,7 @@ func (b *Broker) settle(ctx context.Context, key []byte) (l licence, err error) 
 		}
 	}
 	l.Unplaced, l.Unsaid = nil, nil
-	return l, b.tables.licences.Put(key, l, b.tables.unsettled.Unset(key))
+	return l, b.tables.licences.Put(key, l, b.queues.unsettled.Done(key))
 }
 
 // settleEvery bounds how long the ledger waits for what a stop has left unsaid.
@@ -365,16 +365,11 @@ func (b *Broker) LicenceLoop(ctx context.Context) {
 }
 
 func (b *Broker) settleAll(ctx context.Context) error {
-	keys, err := b.tables.unsettled.Keys()
-	for _, key := range keys {
-		unlock := b.db.Lock(string(key))
-		_, failed := b.settle(ctx, key)
-		unlock()
-		if !passes(failed) {
-			err = errors.Join(err, failed)
-		}
-	}
-	return err
+	return b.queues.unsettled.RunOnce(ctx, func(ctx context.Context, job jobs.Job[struct{}]) error {
+		defer b.db.Lock(string(job.Key))()
+		_, err := b.settle(ctx, job.Key)
+		return err
+	})
 }
 
 // ChangeLicence suspends, resumes or revokes a licence of this department. Once it returns,

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -211,7 +212,7 @@ func TestWindowOpensNoBodies(t *testing.T) {
 		q := question(platform)
 		q.Views = q.Views[1:]
 		go func() {
-			time.Sleep(time.Second)
+			synctest.Wait()
 			w.cosign() // sensitive answers wait for that
 		}()
 		w.wantCodes(codesIn(must[exchange.Answer](t)(w.askWith("platform", q)).Reasons))

@@ -357,7 +357,6 @@ func TestSensitiveWaitsForACheckpoint(t *testing.T) {
 			a, err := w.askWith("k", q)
 			done <- result{a, err}
 		}()
-		time.Sleep(time.Second)
 		synctest.Wait()
 		select {
 		case r := <-done:

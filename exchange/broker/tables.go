@@ -7,36 +7,31 @@ import (
 	"xinqiao/exchange/internal/records"
 )
 
-// tables are the broker's local records.
+// tables are the broker's local records, apart from its queues.
 type tables struct {
-	outbox        records.Plain[[]byte]        // prepared responses, by requester and request
-	requests      records.Table[asked]         // sent requests, by system and idempotency key
-	answers       records.Table[answered]      // opened responses, by request
-	held          records.Plain[[]byte]        // licences in those responses, by material and request
-	retained      records.Plain[time.Time]     // when a response must be disposed of, by entry
-	named         records.Table[named]         // attachments of a served response, by entry
-	uses          records.Timed[[]use]         // usage of limits, by account
-	tallies       records.Table[tally]         // denial counts, by requester and time window
-	tasks         records.Table[task]          // asynchronous requests, by system and idempotency key
-	taskDue       records.Plain[records.Stamp] // next attempt and system of an open task
-	acks          records.Plain[exchange.Dept] // holder of a response to acknowledge, by entry
-	disposals     records.Plain[records.Stamp] // when to certify a disposal, and its method, by entry
-	bodies        records.Plain[[]byte]        // sealed bodies, by BodyKey
-	corrections   records.Table[correction]    // by correction ID
-	unsent        records.Plain[struct{}]      // corrections with messages to deliver
-	viewings      records.Timed[looked]        // by ledger entry
-	licences      records.Table[licence]       // by item and subject
-	serials       records.Plain[[]byte]        // key in licences, by serial number
-	unsettled     records.Plain[struct{}]      // licences with changes to commit to the vault or the ledger
-	expiries      records.Plain[time.Time]     // when a licence expires
-	lastAsked     records.Plain[time.Time]     // when an expiring licence was last requested
-	files         records.Timed[placed]        // when to delete a file from the vault
-	uploading     records.Timed[upload]        // uploads in progress
-	uploaded      records.Timed[upload]        // completed uploads
-	notices       records.Table[notice]        // by request
-	due           records.Plain[time.Time]     // when an undelivered notice is due, by request
-	registrations records.Table[registered]    // by system and idempotency key
-	inquiries     records.Table[inquiry]       // consents to confirm with their subject
+	outbox        records.Plain[[]byte]     // prepared responses, by requester and request
+	requests      records.Table[asked]      // sent requests, by system and idempotency key
+	answers       records.Table[answered]   // opened responses, by request
+	held          records.Plain[[]byte]     // licences in those responses, by material and request
+	retained      records.Plain[time.Time]  // when a response must be disposed of, by entry
+	named         records.Table[named]      // attachments of a served response, by entry
+	uses          records.Timed[[]use]      // usage of limits, by account
+	tallies       records.Table[tally]      // denial counts, by requester and time window
+	tasks         records.Table[task]       // asynchronous requests, by system and idempotency key
+	bodies        records.Plain[[]byte]     // sealed bodies, by BodyKey
+	corrections   records.Table[correction] // by correction ID
+	viewings      records.Timed[looked]     // by ledger entry
+	licences      records.Table[licence]    // by item and subject
+	serials       records.Plain[[]byte]     // key in licences, by serial number
+	expiries      records.Plain[time.Time]  // when a licence expires
+	lastAsked     records.Plain[time.Time]  // when an expiring licence was last requested
+	files         records.Timed[placed]     // when to delete a file from the vault
+	uploading     records.Timed[upload]     // uploads in progress
+	uploaded      records.Timed[upload]     // completed uploads
+	notices       records.Table[notice]     // by request
+	due           records.Plain[time.Time]  // when an undelivered notice is due, by request
+	registrations records.Table[registered] // by system and idempotency key
+	inquiries     records.Table[inquiry]    // consents to confirm with their subject
 	authorities   records.Table[authorityRecord]
 	cases         records.Table[caseRecord]
 	withdrawals   records.Table[withdrawal]
@@ -57,16 +52,11 @@ func newTables(db *records.DB) tables {
 		uses:          records.NewTimed[[]use](db, "use", records.UntilExpired, records.Kept),
 		tallies:       records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),
 		tasks:         records.NewTable[task](db, "task", records.Indefinite, records.Emptied),
-		taskDue:       records.NewPlain(db, "taskdue", records.Stamps(), records.UntilDone, records.Deleted),
-		acks:          records.NewPlain(db, "ack", records.Bytes[exchange.Dept](), records.UntilDone, records.Kept),
-		disposals:     records.NewPlain(db, "disposed", records.Stamps(), records.UntilDone, records.Kept),
 		bodies:        records.NewPlain(db, "body", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
 		corrections:   records.NewTable[correction](db, "correction", records.UntilDisposed, records.Deleted),
-		unsent:        records.NewPlain(db, "unsaid", records.Empty(), records.UntilDone, records.Deleted),
 		viewings:      records.NewTimed[looked](db, "viewing", records.UntilExpired, records.Kept),
 		licences:      records.NewTable[licence](db, "licence", records.Indefinite, records.Kept),
 		serials:       records.NewPlain(db, "licencename", records.Bytes[[]byte](), records.Indefinite, records.Kept),
-		unsettled:     records.NewPlain(db, "unsettled", records.Empty(), records.UntilDone, records.Kept),
 		expiries:      records.NewPlain(db, "end", records.Times(), records.Indefinite, records.Kept),
 		lastAsked:     records.NewPlain(db, "askedfor", records.Times(), records.Indefinite, records.Kept),
 		files:         records.NewTimed[placed](db, "file", records.UntilExpired, records.Kept),

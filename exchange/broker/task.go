@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"xinqiao/exchange"
@@ -106,8 +105,8 @@ func (b *Broker) AskLater(ctx context.Context, system, key string, q exchange.Qu
 	}
 	t.System, t.Key = system, key
 	a, err := b.Ask(ctx, system, t.key(), q)
-	if t.Waits = awaitsWord(a, err); !t.Waits && !passes(err) || !b.leaves(system) {
-		return a, err
+	if t.Waits = awaitsWord(a, err); !t.Waits && !passes(err) || !b.queues.tasks.Admit(system, maxTasks) {
+		return a, err // a system at its limit gets the result of this attempt, as from Ask
 	}
 	if err := t.deniedIn(a); err != nil {
 		return a, err
@@ -119,18 +118,6 @@ func (b *Broker) AskLater(ctx context.Context, system, key string, q exchange.Qu
 	}
 	b.cfg.Log.Info("a question is answered later", "system", system, "exchange", id.String(), "holder", string(q.Holder))
 	return exchange.Answer{ID: id.String(), Holder: q.Holder, Item: q.Item}, b.keepTask(id, t)
-}
-
-// leaves counts another question that a system leaves to this node, or reports that it has left as
-// many as it may: then it is told at once why there is no answer, as if it had waited.
-func (b *Broker) leaves(system string) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.left[system] >= maxTasks {
-		return false
-	}
-	b.left[system]++
-	return true
 }
 
 // awaitsWord reports a denial that lacks nothing but the person's own word.
@@ -148,7 +135,7 @@ func (t *task) deniedIn(a exchange.Answer) (err error) {
 
 // forgetTasks takes back the open questions that were denied in an entry which was erased.
 func (b *Broker) forgetTasks(entry ledger.ID) error {
-	open, err := b.tables.taskDue.Keys()
+	open, err := b.queues.tasks.Keys()
 	for _, key := range open {
 		if len(key) == len(ledger.ID{}) {
 			err = errors.Join(err, b.forgetTask(ledger.ID(key), entry))
@@ -178,10 +165,10 @@ func (f *failed) err() error {
 // keepTask keeps a task, and beside it in the clear when its next attempt is due, while it is open.
 func (b *Broker) keepTask(id ledger.ID, t task) error {
 	if t.Question == nil {
-		return b.tables.tasks.Put(id[:], t, b.tables.taskDue.Unset(id[:]))
+		return b.tables.tasks.Put(id[:], t, b.queues.tasks.Done(id[:]))
 	}
 	next := records.Stamp{At: b.cfg.Clock().Add(time.Duration(t.Pause) * time.Millisecond), Label: t.System}
-	return b.tables.tasks.Put(id[:], t, b.tables.taskDue.Set(id[:], next))
+	return b.tables.tasks.Put(id[:], t, b.queues.tasks.Enqueue(id[:], next))
 }
 
 // Outcome returns how an exchange ended that a system asked for, now or later.
@@ -242,45 +229,14 @@ func (b *Broker) TaskLoop(ctx context.Context) {
 }
 
 func (b *Broker) askDue(ctx context.Context) error {
-	due, err := b.dueTasks()
-	var all sync.WaitGroup
-	free := make(chan struct{}, askAtOnce)
-	for _, i := range anyOrder(len(due)) { // a holder that is slow has nobody else's wait for it each time
-		free <- struct{}{}
-		all.Go(func() {
-			defer func() { <-free }()
-			if err := b.askAgain(ctx, due[i]); err != nil && ctx.Err() == nil {
-				b.cfg.Log.Warn("a question that was left to this node is not asked", "exchange", due[i].String(), "err", err)
-			}
-		})
-	}
-	all.Wait()
-	return err
-}
-
-// dueTasks returns the questions whose turn it is, of each system a few.
-func (b *Broker) dueTasks() (turn []ledger.ID, err error) {
-	left, due := map[string]int{}, map[string][]ledger.ID{}
-	now := b.cfg.Clock().UnixMilli()
-	err = b.tables.taskDue.Each(func(key []byte, next records.Stamp) error {
-		if len(key) != len(ledger.ID{}) {
-			return nil
+	return b.queues.tasks.RunOnce(ctx, func(ctx context.Context, job stampedJob) error {
+		id := ledger.ID(job.Key)
+		err := b.askAgain(ctx, id)
+		if err != nil && ctx.Err() == nil {
+			b.cfg.Log.Warn("a question that was left to this node is not asked", "exchange", id.String(), "err", err)
 		}
-		system := next.Label
-		if left[system]++; next.At.UnixMilli() <= now {
-			due[system] = append(due[system], ledger.ID(key))
-		}
-		return nil
+		return err
 	})
-	b.mu.Lock()
-	b.left = left
-	b.mu.Unlock()
-	for _, list := range due {
-		for _, i := range anyOrder(len(list))[:min(len(list), askInTurn)] {
-			turn = append(turn, list[i])
-		}
-	}
-	return turn, err
 }
 
 // askAgain makes one attempt at a task.
@@ -329,7 +285,7 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 	case b.cfg.Clock().UnixMilli() >= t.Until && (t.Waits || passes(err)):
 		t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeExpired, "there was no answer within seven days"}
 	case t.Waits || passes(err):
-		t.Pause = min(max(2*t.Pause, firstPause.Milliseconds()), longPause.Milliseconds())
+		t.Pause = jobs.Backoff(time.Duration(t.Pause)*time.Millisecond, firstPause, longPause).Milliseconds()
 	case err != nil:
 		e := exchange.AsError(err)
 		t.Question, t.Failed = nil, &failed{e.Kind, e.Code, e.Msg}

@@ -100,7 +100,8 @@ func TestAskLaterInTurn(t *testing.T) {
 		}
 		w.sites[holder].source.fail = errDisk
 		q = question(w.consent(5))
-		b.left["township"] = maxTasks
+		for b.queues.tasks.Admit("township", maxTasks) { // use up its limit
+		}
 		if _, err := leave("township", "one more"); !passes(err) {
 			t.Errorf("one more than it may: %v", err)
 		}

@@ -1,2 +1,2 @@
-// Package jobs runs background work. It starts no goroutine that outlives a call, so callers control every lifetime.
+// Package jobs runs periodic work and durable retry queues. It starts no goroutine that outlives a call.
 package jobs

@@ -1,0 +1,186 @@
+package jobs
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"xinqiao/exchange/internal/records"
+)
+
+// A Job is one record in a Queue.
+type Job[T any] struct {
+	Key   []byte
+	Value T
+}
+
+// Options say how a Queue schedules its jobs. By default, each run handles every job, one at a time in key order.
+type Options[T any] struct {
+	Valid    func(Job[T]) bool      // a job that fails this check is reported and never handled
+	Due      func(Job[T]) time.Time // the earliest time to handle a job
+	Group    func(Job[T]) string    // for PerGroup, Admit and RunBatches
+	PerGroup int                    // the most jobs of one group that a run handles
+	Shuffle  bool                   // select and handle jobs in an unpredictable order
+	Workers  int                    // the most handlers that run at once
+	FailFast bool                   // end a run at its first failure
+	Quiet    func(error) bool       // failures that a run counts but does not return
+}
+
+// Stats is a snapshot of a Queue. Depth and Age describe the jobs that the latest run found when it began.
+type Stats struct {
+	Name     string        // the record kind
+	Depth    int           // includes jobs that are not due yet
+	Age      time.Duration // since the oldest job became due or, without Options.Due, since a run first saw it
+	Failures uint64        // failed scans and handler calls since the process started
+}
+
+// A Queue is a table of pending work. A job is handled in every run from its due time until its handler commits
+// Done, so handlers must be idempotent. A Queue is safe for concurrent use, but runs must not overlap.
+type Queue[T any] struct {
+	table    records.Plain[T]
+	clock    func() time.Time
+	opts     Options[T]
+	failures atomic.Uint64
+
+	mu       sync.Mutex // protects the fields below
+	depth    int
+	groups   map[string]int       // jobs by group, plus admissions since the last scan
+	dueSince map[string]time.Time // by key; replaced by each scan, never modified
+}
+
+// NewQueue returns a queue of the records in table.
+func NewQueue[T any](table records.Plain[T], clock func() time.Time, opts Options[T]) *Queue[T] {
+	if opts.Group == nil {
+		opts.Group = func(Job[T]) string { return "" }
+	}
+	return &Queue[T]{table: table, clock: clock, opts: opts, groups: map[string]int{}}
+}
+
+// Enqueue returns the change that adds or reschedules a job, for the caller's transaction.
+func (q *Queue[T]) Enqueue(key []byte, v T) records.Change { return q.table.Set(key, v) }
+
+// Done returns the change that removes a job, for the caller's transaction.
+func (q *Queue[T]) Done(key []byte) records.Change { return q.table.Unset(key) }
+
+// Keys returns the keys of all jobs, due or not.
+func (q *Queue[T]) Keys() ([][]byte, error) { return q.table.Keys() }
+
+// Admit counts one more job for a group unless it already has limit jobs. Each run resets the count from the table.
+func (q *Queue[T]) Admit(group string, limit int) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.groups[group] >= limit {
+		return false
+	}
+	q.groups[group]++
+	return true
+}
+
+// Stats returns a snapshot without reading the store.
+func (q *Queue[T]) Stats() Stats {
+	now := q.clock()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	s := Stats{Name: q.table.Kind(), Depth: q.depth, Failures: q.failures.Load()}
+	for _, since := range q.dueSince {
+		s.Age = max(s.Age, now.Sub(since))
+	}
+	return s
+}
+
+// RunOnce calls handle for each due job and returns the failures.
+func (q *Queue[T]) RunOnce(ctx context.Context, handle func(context.Context, Job[T]) error) error {
+	batches, err := q.scan()
+	due := slices.Concat(batches...)
+	if q.opts.Shuffle {
+		shuffle(due)
+	}
+	return errors.Join(err, q.run(ctx, len(due), func(i int) error { return handle(ctx, due[i]) }))
+}
+
+// RunBatches is like RunOnce, with one call for each group that has due jobs. Groups come in no fixed order.
+func (q *Queue[T]) RunBatches(ctx context.Context, handle func(context.Context, []Job[T]) error) error {
+	batches, err := q.scan()
+	return errors.Join(err, q.run(ctx, len(batches), func(i int) error { return handle(ctx, batches[i]) }))
+}
+
+// scan returns the jobs for one run, by group. With an error, it still returns the jobs that it could read.
+func (q *Queue[T]) scan() (batches [][]Job[T], err error) {
+	q.mu.Lock()
+	seen := q.dueSince
+	q.mu.Unlock()
+	now, depth := q.clock(), 0
+	groups, dueSince, due := map[string]int{}, map[string]time.Time{}, map[string][]Job[T]{}
+	var invalid error
+	err = q.table.Each(func(key []byte, v T) error {
+		depth++
+		job := Job[T]{bytes.Clone(key), v}
+		if q.opts.Valid != nil && !q.opts.Valid(job) {
+			invalid = fmt.Errorf("malformed %s job %x", q.table.Kind(), key)
+			return nil
+		}
+		group, since := q.opts.Group(job), cmp.Or(seen[string(key)], now)
+		groups[group]++
+		if q.opts.Due != nil {
+			if since = q.opts.Due(job); since.After(now) {
+				return nil
+			}
+		}
+		dueSince[string(key)], due[group] = since, append(due[group], job)
+		return nil
+	})
+	if err = cmp.Or(err, invalid); err != nil {
+		q.failures.Add(1)
+	}
+	for _, batch := range due {
+		if q.opts.Shuffle {
+			shuffle(batch)
+		}
+		if q.opts.PerGroup > 0 {
+			batch = batch[:min(len(batch), q.opts.PerGroup)]
+		}
+		batches = append(batches, batch)
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.depth, q.groups, q.dueSince = depth, groups, dueSince
+	return batches, err
+}
+
+// run calls handle with the numbers below n. The calling goroutine is one of the workers.
+func (q *Queue[T]) run(ctx context.Context, n int, handle func(int) error) error {
+	errs := make([]error, n)
+	var next atomic.Int64
+	work := func() {
+		for ctx.Err() == nil {
+			i := int(next.Add(1)) - 1
+			if i >= n {
+				return
+			}
+			err := handle(i)
+			if err == nil {
+				continue
+			}
+			q.failures.Add(1)
+			if q.opts.Quiet == nil || !q.opts.Quiet(err) {
+				errs[i] = err
+			}
+			if q.opts.FailFast {
+				next.Store(int64(n))
+			}
+		}
+	}
+	var workers sync.WaitGroup
+	for range min(q.opts.Workers, n) - 1 {
+		workers.Go(work)
+	}
+	work()
+	workers.Wait()
+	return cmp.Or(errors.Join(errs...), ctx.Err())
+}
