@@ -62,7 +62,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 				Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons})
 		},
 		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.index.Forget(author, entry.String()) }, Answers: n.answersAbout,
-		MayAsk: n.mayAsk, CatchUp: n.levelWithLeader, KeepFiles: n.host.Config.Retention.FilesKept(), LogsKept: n.host.Config.Retention.LogsUntil})
+		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: n.host.Config.Retention.FilesKept(), LogsKept: n.host.Config.Retention.LogsUntil})
 	return nil
 }
 

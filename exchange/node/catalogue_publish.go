@@ -65,7 +65,7 @@ func (n *Node) publishAtStart(ctx context.Context, items []exchange.CatalogueIte
 	if _, err := os.Stat(host.RestoredCatalogueMarker(n.host.Config)); errors.Is(err, os.ErrNotExist) {
 		return n.publishItems(ctx, items)
 	}
-	if err := n.levelWithLeader(ctx); err != nil {
+	if err := n.cluster.SyncWithLeader(ctx); err != nil {
 		return err
 	}
 	parts, err := n.catalogueParts(ctx)

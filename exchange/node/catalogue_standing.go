@@ -17,7 +17,7 @@ import (
 
 // catalogueStanding is Standing with the catalogues.
 func (n *Node) catalogueStanding(ctx context.Context) (governance.Standing, error) {
-	s, err := n.Standing(ctx)
+	s, err := n.cluster.Standing(ctx)
 	if err != nil {
 		return s, err
 	}
@@ -117,4 +117,26 @@ func (n *Node) listed(ctx context.Context, wanted *governance.CharterGrant) erro
 		return fmt.Errorf("%w: the catalogue of %s has no item %s in force: see xinqiao catalogue list", authority.ErrStep, wanted.Provider, wanted.Item)
 	}
 	return nil
+}
+
+// wholeStanding is Standing with what grows: share requests, emergencies, corrections and what
+// people have said about consents.
+func (n *Node) wholeStanding(ctx context.Context) (governance.Standing, error) {
+	s, err := n.cluster.Standing(ctx)
+	if err != nil {
+		return s, err
+	}
+	shares, err := n.readShares(ctx)
+	if err != nil {
+		return s, err
+	}
+	s.Shares = &shares
+	if s.Emergencies, err = n.broker.Emergencies(ctx); err != nil {
+		return s, err
+	}
+	if s.Answers, err = n.consentAnswers(ctx); err != nil {
+		return s, err
+	}
+	s.Corrections, err = n.ledgerCorrections(ctx)
+	return s, err
 }

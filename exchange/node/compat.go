@@ -322,6 +322,16 @@ func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, unti
 	return governance.Signings(e, dept, dir, s, now, until)
 }
 
+// Standing calls [cluster.Cluster.Standing].
+func (n *Node) Standing(ctx context.Context) (Standing, error) {
+	return n.cluster.Standing(ctx)
+}
+
+// Submit calls [cluster.Cluster.Submit].
+func (n *Node) Submit(ctx context.Context, order []byte) ([]Ordered, error) {
+	return n.cluster.Submit(ctx, order)
+}
+
 // Renew calls [host.Host.Renew].
 func (n *Node) Renew(ctx context.Context, forget bool) (Renewed, error) {
 	return n.host.Renew(ctx, forget)

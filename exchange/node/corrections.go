@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/ledger"
 )
 
@@ -15,32 +16,32 @@ type corrections struct{ n *Node }
 
 // Corrections returns a page of the corrections to which this department is a party.
 func (c corrections) Corrections(ctx context.Context, p exchange.Page) ([]exchange.Correction, string, error) {
-	if !c.n.current.Load() {
-		return nil, "", notCurrent("node.Corrections")
+	if !c.n.cluster.Current() {
+		return nil, "", cluster.NotCurrent("node.Corrections")
 	}
 	return c.n.broker.Corrections(ctx, p)
 }
 
 // FileCorrection asks a holder to correct a value.
 func (c corrections) FileCorrection(ctx context.Context, system string, f exchange.CorrectionForm) (exchange.Correction, error) {
-	if !c.n.current.Load() {
-		return exchange.Correction{}, notCurrent("node.FileCorrection")
+	if !c.n.cluster.Current() {
+		return exchange.Correction{}, cluster.NotCurrent("node.FileCorrection")
 	}
 	return c.n.broker.FileCorrection(ctx, system, f)
 }
 
 // AnswerCorrection says what this department has done about a value of its own.
 func (c corrections) AnswerCorrection(ctx context.Context, system, id string, r exchange.CorrectionRuling) (exchange.Correction, error) {
-	if !c.n.current.Load() {
-		return exchange.Correction{}, notCurrent("node.AnswerCorrection")
+	if !c.n.cluster.Current() {
+		return exchange.Correction{}, cluster.NotCurrent("node.AnswerCorrection")
 	}
 	return c.n.broker.AnswerCorrection(ctx, system, id, r)
 }
 
 // Correction returns one of them.
 func (c corrections) Correction(ctx context.Context, id string) (exchange.Correction, error) {
-	if !c.n.current.Load() {
-		return exchange.Correction{}, notCurrent("node.Correction")
+	if !c.n.cluster.Current() {
+		return exchange.Correction{}, cluster.NotCurrent("node.Correction")
 	}
 	return c.n.broker.Correction(ctx, id)
 }
@@ -48,8 +49,8 @@ func (c corrections) Correction(ctx context.Context, id string) (exchange.Correc
 // answersAbout lists the entries by which this department has answered about a subject's
 // item. The search index knows them once it has read as far as upTo.
 func (n *Node) answersAbout(s exchange.Subject, item exchange.Item, upTo ledger.ID) (ids []ledger.ID, err error) {
-	if row, ok := n.index.Lookup(n.host.Config.Department, upTo.String()); !ok || row.Index >= n.indexed.Load() || !n.current.Load() {
-		return nil, notCurrent("node.answersAbout")
+	if row, ok := n.index.Lookup(n.host.Config.Department, upTo.String()); !ok || row.Index >= n.indexed.Load() || !n.cluster.Current() {
+		return nil, cluster.NotCurrent("node.answersAbout")
 	}
 	q := exchange.LedgerQuery{Subject: s.ID, Item: item, Kind: ledger.KindAccess.String(), Outcome: exchange.Allowed}
 	for first := true; first || q.Page.Cursor != ""; first = false {

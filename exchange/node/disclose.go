@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/ledger"
 	"xinqiao/ledger/audit"
 	"xinqiao/ledger/verify"
@@ -23,8 +24,8 @@ import (
 // first, where everybody sees it. The entry before the time and that record are in it: they
 // show that nothing between them is missing.
 func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d admin.Disclosed, err error) {
-	if !n.current.Load() {
-		return d, notCurrent("node.Disclose")
+	if !n.cluster.Current() {
+		return d, cluster.NotCurrent("node.Disclose")
 	}
 	d = admin.Disclosed{Department: n.host.Config.Department, Next: n.host.Ledger.Size()}
 	d.First = uint64(sort.Search(int(d.Next), func(i int) bool {

@@ -5,6 +5,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/cluster"
 )
 
 // disposals is the broker towards those who dispose of data. Like a notice, what was due may
@@ -13,16 +14,16 @@ type disposals struct{ n *Node }
 
 // Overdue returns a page of the answers whose time is over.
 func (d disposals) Overdue(ctx context.Context, p exchange.Page) ([]exchange.Overdue, string, error) {
-	if !d.n.current.Load() {
-		return nil, "", notCurrent("node.Overdue")
+	if !d.n.cluster.Current() {
+		return nil, "", cluster.NotCurrent("node.Overdue")
 	}
 	return d.n.broker.Overdue(ctx, p)
 }
 
 // Dispose has it certified that data was disposed of.
 func (d disposals) Dispose(ctx context.Context, system string, f exchange.DisposalForm) (exchange.Certified, error) {
-	if !d.n.current.Load() {
-		return exchange.Certified{}, notCurrent("node.Dispose")
+	if !d.n.cluster.Current() {
+		return exchange.Certified{}, cluster.NotCurrent("node.Dispose")
 	}
 	return d.n.broker.Dispose(ctx, system, f)
 }

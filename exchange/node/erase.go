@@ -160,7 +160,7 @@ func (n *Node) shown(rows []exchange.LedgerRow) error {
 		if row.Kind == ledger.KindErase.String() && row.Result == ledger.Committed.String() {
 			at, gone = row.Index, true
 		}
-		if gone || !n.current.Load() {
+		if gone || !n.cluster.Current() {
 			row.Open, row.Item, row.Views, row.Purpose, row.Case, row.Operator, row.Unit, row.Supervisor, row.Authority, row.Signed, row.Rule, row.Reasons = false, "", nil, "", "", "", "", "", "", nil, "", nil
 		}
 		if gone {

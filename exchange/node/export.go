@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -19,8 +20,8 @@ import (
 // Export writes an evidence file of all entries of a range, up to the newest there is where its end is 0. With details, those that this department can open are in it. The
 // export is recorded first.
 func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Writer) (x admin.Exported, err error) {
-	if !n.current.Load() {
-		return x, notCurrent("node.Export")
+	if !n.cluster.Current() {
+		return x, cluster.NotCurrent("node.Export")
 	}
 	if size := n.host.Ledger.Size(); r.First >= size || r.Next > size {
 		return x, noEntry(ledger.ErrNotFound)

@@ -36,7 +36,7 @@ func (n *Node) readOwnFacts() ([]ownFact, error) {
 // publishLoop brings the ledger's copy of this department's own facts in line
 // with its files once this node is current, until it has or ctx ends.
 func (n *Node) publishLoop(ctx context.Context, own []ownFact, items []exchange.CatalogueItem) {
-	n.becomeCurrent(ctx)
+	n.cluster.AwaitCurrent(ctx)
 	for ctx.Err() == nil {
 		err := n.publish(ctx, own)
 		if err == nil {

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
@@ -25,8 +26,8 @@ type files struct{ n *Node }
 
 // Copy returns the annotated copy of one.
 func (f files) Copy(ctx context.Context, system, id string, field exchange.Field) (api.Copy, error) {
-	if !f.n.current.Load() {
-		return nil, notCurrent("node.Copy")
+	if !f.n.cluster.Current() {
+		return nil, cluster.NotCurrent("node.Copy")
 	}
 	c, err := f.n.broker.Copy(ctx, system, id, field)
 	if err != nil {

@@ -18,10 +18,10 @@ type check struct {
 
 // readiness lists why this node can or cannot conduct exchanges now.
 func (n *Node) readiness() []check {
-	stats, raft := n.host.Ledger.Stats(), n.replica.Stats()
+	stats, raft := n.host.Ledger.Stats(), n.cluster.Replica.Stats()
 	checks := []check{
 		{Name: "leader", OK: raft.Leader != "", Why: "no leader is known: the voters have no quorum or cannot be reached"},
-		{Name: "archive", OK: stats.Size >= n.lacking.Load(), Why: "the others have left entries that this node lacks to an archive, and it can read none that has them: " +
+		{Name: "archive", OK: !n.cluster.NeedsArchive(), Why: "the others have left entries that this node lacks to an archive, and it can read none that has them: " +
 			"name the directory of one under archives in its configuration and restart it (deploy/ARCHIVE.md)"},
 		{Name: "replica", OK: raft.CommitIndex-min(raft.CommitIndex, stats.Applied) < 100, Why: "this node is behind in applying entries"},
 		{Name: "ledger", OK: !stats.Halted, Why: "the ledger has halted: it does not verify, or a write failed"},

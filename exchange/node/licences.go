@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/cluster"
 )
 
 // licences is the broker towards those who issue licences, or were shown some. What a system
@@ -30,8 +31,8 @@ func (l licences) Licence(ctx context.Context, id string) (exchange.Licence, err
 
 // Lapsed returns a page of a system's answers about licences that are not valid any more.
 func (l licences) Lapsed(ctx context.Context, system string, p exchange.Page) ([]exchange.Lapsed, string, error) {
-	if !l.n.current.Load() {
-		return nil, "", notCurrent("node.Lapsed")
+	if !l.n.cluster.Current() {
+		return nil, "", cluster.NotCurrent("node.Lapsed")
 	}
 	return l.n.broker.Lapsed(ctx, system, p)
 }

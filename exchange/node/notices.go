@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/store"
 )
@@ -36,8 +37,8 @@ func (s notices) DueNotices(ctx context.Context, system string, p exchange.Page)
 
 // due is DueNotices without some that are not the system's.
 func (s notices) due(ctx context.Context, system string, p exchange.Page, foreign func(exchange.OwedNotice) bool) ([]exchange.OwedNotice, string, error) {
-	if !s.n.current.Load() {
-		return nil, "", notCurrent("node.DueNotices")
+	if !s.n.cluster.Current() {
+		return nil, "", cluster.NotCurrent("node.DueNotices")
 	}
 	list, next, err := s.n.broker.DueNotices(ctx, p)
 	if err != nil {
@@ -52,16 +53,16 @@ func (s notices) due(ctx context.Context, system string, p exchange.Page, foreig
 
 // DeliverNotice records that the person was told.
 func (s notices) DeliverNotice(ctx context.Context, system, id string, d exchange.Delivery) (exchange.OwedNotice, error) {
-	if !s.n.current.Load() {
-		return exchange.OwedNotice{}, notCurrent("node.DeliverNotice")
+	if !s.n.cluster.Current() {
+		return exchange.OwedNotice{}, cluster.NotCurrent("node.DeliverNotice")
 	}
 	return s.n.broker.DeliverNotice(ctx, system, id, d)
 }
 
 // DeferNotice withholds a notice until a date.
 func (s notices) DeferNotice(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
-	if !s.n.current.Load() {
-		return exchange.OwedNotice{}, notCurrent("node.DeferNotice")
+	if !s.n.cluster.Current() {
+		return exchange.OwedNotice{}, cluster.NotCurrent("node.DeferNotice")
 	}
 	return s.n.broker.DeferNotice(ctx, system, id, d)
 }
@@ -80,8 +81,8 @@ func (s notices) Inquiries(ctx context.Context, system string, p exchange.Page) 
 }
 
 func (n *Node) inquiries(ctx context.Context, p exchange.Page) ([]exchange.Inquiry, string, error) {
-	if !n.current.Load() {
-		return nil, "", notCurrent("node.Inquiries")
+	if !n.cluster.Current() {
+		return nil, "", cluster.NotCurrent("node.Inquiries")
 	}
 	return n.broker.Inquiries(ctx, p)
 }
@@ -94,8 +95,8 @@ func (s notices) Confirm(ctx context.Context, system, id string, r exchange.Repl
 // Notices returns a page of what people were not told yet, deferred or due.
 func (n *Node) Notices(ctx context.Context, cursor string) (page admin.NoticePage, err error) {
 	page.Notices = []admin.NoticeInfo{}
-	if !n.current.Load() {
-		return page, notCurrent("node.Notices")
+	if !n.cluster.Current() {
+		return page, cluster.NotCurrent("node.Notices")
 	}
 	list, next, err := n.broker.UndeliveredNotices(ctx, exchange.Page{Cursor: cursor})
 	for _, o := range list {

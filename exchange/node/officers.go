@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -30,8 +31,8 @@ func (a access) Search(ctx context.Context, who string, q exchange.LedgerQuery) 
 	if err := a.n.whole("node.Search"); err != nil {
 		return nil, "", err
 	}
-	if byDetail && !a.n.current.Load() {
-		return nil, "", notCurrent("node.Search")
+	if byDetail && !a.n.cluster.Current() {
+		return nil, "", cluster.NotCurrent("node.Search")
 	}
 	q, err := a.marked(q)
 	if err != nil {
@@ -74,15 +75,15 @@ func (a access) Count(_ context.Context, q exchange.LedgerQuery) (exchange.Ledge
 	if err := a.n.whole("node.Count"); err != nil {
 		return exchange.LedgerCounts{}, err
 	}
-	if q.ByDetail() && !a.n.current.Load() {
-		return exchange.LedgerCounts{}, notCurrent("node.Count")
+	if q.ByDetail() && !a.n.cluster.Current() {
+		return exchange.LedgerCounts{}, cluster.NotCurrent("node.Count")
 	}
 	q, err := a.marked(q)
 	if err != nil {
 		return exchange.LedgerCounts{}, err
 	}
 	counts := a.n.index.Count(q)
-	if !a.n.current.Load() {
+	if !a.n.cluster.Current() {
 		counts.Purposes = nil // of details that may have been erased meanwhile
 	}
 	return counts, nil
@@ -98,8 +99,8 @@ func (a access) Feed(_ context.Context, after int64, limit int) ([]exchange.Ledg
 	if err := a.n.whole("node.Feed"); err != nil {
 		return nil, err
 	}
-	if !a.n.current.Load() {
-		return nil, notCurrent("node.Feed")
+	if !a.n.cluster.Current() {
+		return nil, cluster.NotCurrent("node.Feed")
 	}
 	rows, gap := a.n.index.After(after, limit)
 	if gap {
@@ -178,8 +179,8 @@ func (a access) Checkpoint(context.Context) (string, error) {
 // decisions about those rested on, into a file that xqverify checks without this node. The
 // export is recorded.
 func (a access) Evidence(ctx context.Context, who string, indices []uint64) ([]byte, error) {
-	if !a.n.current.Load() {
-		return nil, notCurrent("node.Evidence")
+	if !a.n.cluster.Current() {
+		return nil, cluster.NotCurrent("node.Evidence")
 	}
 	sel := verify.Selection{Exporter: a.n.host.Config.Department, Created: a.n.host.Clock(), Bodies: map[uint64][]byte{}}
 	for _, at := range indices {

@@ -143,7 +143,7 @@ func digestsOf(f *ledger.Fact) (list [][]byte) {
 
 // RuleStanding returns what the department's rules go by, and which of them hold.
 func (n *Node) RuleStanding(ctx context.Context) (governance.Standing, error) {
-	s, err := n.Standing(ctx)
+	s, err := n.cluster.Standing(ctx)
 	if err != nil {
 		return s, err
 	}

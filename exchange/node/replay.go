@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/cluster"
 )
 
 // replayPage is how many entries one page looks at; an exchange waits for none of it.
@@ -17,8 +18,8 @@ const replayPage = 200
 // those on its people's requests by the draft's restrictions. A draft that does not read,
 // or about which the judges disagree, is an error.
 func (n *Node) Replay(ctx context.Context, req admin.ReplayRequest) (page admin.Replayed, err error) {
-	if !n.current.Load() {
-		return page, notCurrent("node.Replay")
+	if !n.cluster.Current() {
+		return page, cluster.NotCurrent("node.Replay")
 	}
 	if err := n.awaitWhole(ctx, "node.Replay"); err != nil {
 		return page, err

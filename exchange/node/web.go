@@ -220,7 +220,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 		case with.Get("rules") == "true":
 			administered(w, r, n.RuleStanding)
 		default:
-			administered(w, r, n.Standing)
+			administered(w, r, n.cluster.Standing)
 		}
 	})
 	mux.HandleFunc("POST /orders", func(w http.ResponseWriter, r *http.Request) {
@@ -229,7 +229,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 			http.Error(w, "the order is longer than a frame may be, or was cut short", http.StatusRequestEntityTooLarge)
 			return
 		}
-		administered(w, r, func(ctx context.Context) ([]admin.Ordered, error) { return n.Submit(ctx, order) })
+		administered(w, r, func(ctx context.Context) ([]admin.Ordered, error) { return n.cluster.Submit(ctx, order) })
 	})
 	mux.HandleFunc("POST /shares", acted("this is no step of a share request", n.Share))
 	mux.HandleFunc("POST /emergencies", acted("this is no review of an emergency", n.Review))

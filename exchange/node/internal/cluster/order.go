@@ -1,4 +1,4 @@
-package node
+package cluster
 
 import (
 	"context"
@@ -16,14 +16,14 @@ import (
 )
 
 // Standing returns the ledger's standing as this node has verified it.
-func (n *Node) Standing(ctx context.Context) (governance.Standing, error) {
-	s := governance.Standing{Format: governance.StandingFormat, Origin: n.host.Ledger.Origin()}
-	peers := n.replica.Peers()
+func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
+	s := governance.Standing{Format: governance.StandingFormat, Origin: c.host.Ledger.Origin()}
+	peers := c.Replica.Peers()
 	var err error
-	if s.Node, err = n.standingNode(); err != nil {
+	if s.Node, err = c.standingNode(); err != nil {
 		return s, err
 	}
-	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = c.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		s.Baseline = v.Fact(ledger.FactBaseline, string(exchange.Authority)).Ref().Version
 		seq, last := v.Chain(exchange.Authority)
 		cert := v.SignCert(exchange.Authority)
@@ -37,8 +37,8 @@ func (n *Node) Standing(ctx context.Context) (governance.Standing, error) {
 			if m.Member, err = ledger.DecodeMember(f.Content); err != nil {
 				return err
 			}
-			if c := v.Fact(ledger.FactCert, f.Key); c != nil {
-				m.CertVersion, m.CertActive = c.Version, c.Active
+			if certs := v.Fact(ledger.FactCert, f.Key); certs != nil {
+				m.CertVersion, m.CertActive = certs.Version, certs.Active
 			}
 			m.Vote = voteOf(peers, m)
 			s.Members = append(s.Members, m)
@@ -46,30 +46,8 @@ func (n *Node) Standing(ctx context.Context) (governance.Standing, error) {
 		return nil
 	})
 	if err == nil {
-		s.Signed, err = n.host.SignedMembers(ctx)
+		s.Signed, err = c.host.SignedMembers(ctx)
 	}
-	return s, err
-}
-
-// wholeStanding is Standing with what grows: share requests, emergencies, corrections and what
-// people have said about consents.
-func (n *Node) wholeStanding(ctx context.Context) (governance.Standing, error) {
-	s, err := n.Standing(ctx)
-	if err != nil {
-		return s, err
-	}
-	shares, err := n.readShares(ctx)
-	if err != nil {
-		return s, err
-	}
-	s.Shares = &shares
-	if s.Emergencies, err = n.broker.Emergencies(ctx); err != nil {
-		return s, err
-	}
-	if s.Answers, err = n.consentAnswers(ctx); err != nil {
-		return s, err
-	}
-	s.Corrections, err = n.ledgerCorrections(ctx)
 	return s, err
 }
 
@@ -92,17 +70,17 @@ func voteOf(peers []replica.Peer, m governance.StandingMember) governance.Vote {
 
 // Submit carries an order of the authority to the leader and returns what became
 // of its entries on this node. An order that was committed before is found again.
-func (n *Node) Submit(ctx context.Context, order []byte) ([]admin.Ordered, error) {
+func (c *Cluster) Submit(ctx context.Context, order []byte) ([]admin.Ordered, error) {
 	ids, err := governance.OrderEntryIDs(order)
 	if err != nil {
 		return nil, err
 	}
-	if err := n.proposeOrder(ctx, order, ids[0]); err != nil {
+	if err := c.proposeOrder(ctx, order, ids[0]); err != nil {
 		return nil, fmt.Errorf("the leader does not take the order: if it was signed on an older standing, sign it again on a new one: %w", err)
 	}
 	var list []admin.Ordered
 	for _, id := range ids {
-		index, leaf, _, err := n.host.Ledger.Await(ctx, exchange.Authority, id)
+		index, leaf, _, err := c.host.Ledger.Await(ctx, exchange.Authority, id)
 		if err != nil {
 			return nil, fmt.Errorf("the order was committed and did not take effect here: another frame of the authority came first, or this node is behind: %w", err)
 		}
@@ -112,18 +90,18 @@ func (n *Node) Submit(ctx context.Context, order []byte) ([]admin.Ordered, error
 		}
 		list = append(list, done)
 	}
-	n.host.Log.Info("order of the authority submitted", "entries", len(list))
+	c.host.Log.Info("order of the authority submitted", "entries", len(list))
 	return list, nil
 }
 
 // proposeOrder hands an order on until a leader has taken it or has refused it for
 // what it is: an election passes.
-func (n *Node) proposeOrder(ctx context.Context, order []byte, first ledger.ID) error {
+func (c *Cluster) proposeOrder(ctx context.Context, order []byte, first ledger.ID) error {
 	for {
-		if _, known, err := n.host.Ledger.Lookup(exchange.Authority, first); known || err != nil {
+		if _, known, err := c.host.Ledger.Lookup(exchange.Authority, first); known || err != nil {
 			return err
 		}
-		err := n.replica.Propose(ctx, order)
+		err := c.Replica.Propose(ctx, order)
 		switch exchange.KindOf(err) {
 		case exchange.Invalid, exchange.Forged, exchange.Conflict:
 			return err
@@ -139,21 +117,21 @@ func (n *Node) proposeOrder(ctx context.Context, order []byte, first ledger.ID) 
 const orderRetry = 200 * time.Millisecond
 
 // standingNode describes this node.
-func (n *Node) standingNode() (governance.StandingNode, error) {
-	s := governance.StandingNode{Department: n.host.Config.Department, Leader: n.replica.Leader(), Size: n.host.Ledger.Stats().Verified}
-	root, err := n.host.Ledger.Root(s.Size)
+func (c *Cluster) standingNode() (governance.StandingNode, error) {
+	s := governance.StandingNode{Department: c.host.Config.Department, Leader: c.Replica.Leader(), Size: c.host.Ledger.Stats().Verified}
+	root, err := c.host.Ledger.Root(s.Size)
 	if err != nil {
 		return s, err
 	}
 	s.Root = hex.EncodeToString(root[:])
-	s.Term, s.Index, err = n.replica.End()
+	s.Term, s.Index, err = c.Replica.End()
 	return s, err
 }
 
 // recovered reports whether the order of a recovery has taken effect on this node's
 // ledger. Its own log has been applied by then, so the ledger must be the one that
 // the recovery names.
-func (n *Node) recovered(order []byte) (bool, error) {
+func (c *Cluster) recovered(order []byte) (bool, error) {
 	ids, err := governance.OrderEntryIDs(order)
 	if err != nil {
 		return false, err
@@ -170,9 +148,9 @@ func (n *Node) recovered(order []byte) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if err := n.host.CheckRecoveryHead(rec, false); err != nil {
+	if err := c.host.CheckRecoveryHead(rec, false); err != nil {
 		return false, err
 	}
-	_, known, err := n.host.Ledger.Lookup(exchange.Authority, ids[0])
+	_, known, err := c.host.Ledger.Lookup(exchange.Authority, ids[0])
 	return known, err
 }

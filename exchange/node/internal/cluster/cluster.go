@@ -1,0 +1,159 @@
+// Package cluster connects a running node to the other members: it runs Raft, cosigns checkpoints, submits the sharing
+// authority's orders and knows whether the node has caught up.
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"xinqiao/crypto/channel"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/peer"
+	"xinqiao/ledger"
+	"xinqiao/ledger/replica"
+)
+
+// Cluster is one node's part in replication.
+type Cluster struct {
+	Replica *replica.Replica // set by Open
+
+	host    *host.Host
+	recheck chan struct{} // signals that a peer's admission may have changed
+	current atomic.Bool   // see AwaitCurrent
+	lacking atomic.Uint64 // the ledger size that this node cannot reach without an archive
+}
+
+// New returns the cluster of a host whose ledger is open.
+func New(h *host.Host) *Cluster { return &Cluster{host: h, recheck: make(chan struct{}, 1)} }
+
+// Open connects to the peers and starts Raft. Closing the host stops Raft and the ledger.
+func (c *Cluster) Open(ctx context.Context) error {
+	if err := c.host.OpenPeers(); err != nil {
+		return err
+	}
+	raftListener, err := c.host.Endpoint.Listen(c.host.Config.Listen.Raft)
+	if err != nil {
+		return fmt.Errorf("listen.raft: %w", err)
+	}
+	c.host.OnClose("raft listener", func(context.Context) error { return ignoreClosed(raftListener.Close()) })
+	cfg := c.replicaConfig()
+	if cfg.Forgotten, err = c.host.Recall(ctx); err != nil {
+		return err
+	}
+	if c.Replica, err = replica.Open(cfg, c.host.Ledger, c.host.Peers, raftListener, c.host.Dial); err != nil {
+		return forgottenError(err)
+	}
+	c.host.OnClose("replica", c.Replica.Shutdown)
+	if err := os.Remove(host.ForgottenMarker(c.host.Config)); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err // a replica goes on; the mark in its raft directory says until when without a vote
+	}
+	c.host.OnClose("ledger", func(context.Context) error { return c.host.Ledger.Close() })
+	return nil
+}
+
+// PeerConfig returns the peer server's configuration, without the handlers for exchanges.
+func (c *Cluster) PeerConfig() peer.ServerConfig {
+	h := c.host
+	return peer.ServerConfig{Appender: c.Replica, Witness: witness{c}, Archive: h.Ledger, Notes: h.Ledger.Notes,
+		Status: c.status, Members: h.SignedMembers, PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
+}
+
+// Run publishes and compares checkpoints and follows the membership, until ctx ends.
+func (c *Cluster) Run(ctx context.Context) {
+	h := c.host
+	mayPublish := func() bool { return c.Replica.IsLeader() && c.signedVoters() == nil }
+	var wg sync.WaitGroup
+	wg.Go(func() { h.Ledger.PublishLoop(ctx, h.Peers, mayPublish) })
+	wg.Go(func() { h.Ledger.CompareLoop(ctx, h.Peers) })
+	wg.Go(func() { c.recheckLoop(ctx) })
+	wg.Go(func() { jobs.Every(ctx, h.Log, meetEvery, "failed to discover members", c.discover) })
+	wg.Wait()
+}
+
+// NeedsArchive reports whether this node lacks entries that only an unreadable archive holds.
+func (c *Cluster) NeedsArchive() bool { return c.host.Ledger.Size() < c.lacking.Load() }
+
+// peerOf returns whose connection the channel has authenticated.
+func peerOf(c net.Conn) (exchange.Dept, bool) {
+	conn, ok := c.(*channel.Conn)
+	if !ok {
+		return "", false
+	}
+	return exchange.Dept(conn.Peer().Dept), true
+}
+
+func ignoreClosed(err error) error {
+	if errors.Is(err, net.ErrClosed) {
+		return nil
+	}
+	return err
+}
+
+func (c *Cluster) replicaConfig() replica.Config {
+	cfg := replica.Config{Self: c.host.Config.Department, Dir: host.RaftDir(c.host.Config), Addr: c.host.Config.Listen.Raft,
+		Members: c.raftMembers, Met: c.host.DiscoveredVoters, Recovered: c.recovered, CaughtUp: c.host.Ledger.CaughtUp, CatchUp: c.catchUp, Genesis: c.host.ID.Anchors.Frames, Check: c.host.Ledger.CheckFrame, PeerOf: peerOf, Clock: c.host.Clock, Log: c.host.Log, KeepLog: c.host.KeepLog}
+	for dept, m := range c.host.ID.Anchors.Members {
+		if m.Voter {
+			cfg.Voters = append(cfg.Voters, replica.Peer{Dept: dept, Addr: m.Raft, Voter: true})
+		}
+	}
+	sortPeers(cfg.Voters)
+	return cfg
+}
+
+// catchUp fetches the ledger up to a snapshot: from the leader, or from whichever
+// other member has it.
+func (c *Cluster) catchUp(ctx context.Context, leader exchange.Dept, manifest []byte) error {
+	others := slices.Sorted(maps.Keys(c.host.Members()))
+	others = slices.DeleteFunc(others, func(d exchange.Dept) bool { return d == leader || d == c.host.Config.Department })
+	err := c.host.Ledger.CatchUp(ctx, manifest, c.host, append([]exchange.Dept{leader}, others...)...)
+	if m, wrong := ledger.DecodeManifest(manifest); errors.Is(err, ledger.ErrArchived) && wrong == nil {
+		c.lacking.Store(m.Leaves)
+	}
+	return err
+}
+
+func (c *Cluster) raftMembers() []replica.Peer {
+	var list []replica.Peer
+	for dept, m := range c.host.Ledger.AppliedMembers() {
+		list = append(list, replica.Peer{Dept: dept, Addr: m.Raft, Voter: m.Voter})
+	}
+	sortPeers(list)
+	return list
+}
+
+func sortPeers(list []replica.Peer) {
+	slices.SortFunc(list, func(a, b replica.Peer) int { return strings.Compare(string(a.Dept), string(b.Dept)) })
+}
+
+// forgottenError says who may go on and how.
+func forgottenError(err error) error {
+	if !errors.Is(err, replica.ErrForgotten) && !errors.Is(err, replica.ErrLogBehind) && !errors.Is(err, replica.ErrVotes) {
+		return err
+	}
+	return &exchange.Error{Kind: exchange.Integrity, Code: exchange.CodeLedgerBroken, Op: "node.Start", Err: err,
+		Msg:  "this node may have promised what it does not remember, so it does not vote",
+		Hint: "find out who put the directory back or emptied it; then xinqiao rejoin --config FILE and start it: it is given what it lacks and votes again after that"}
+}
+
+// status is what this node tells another about itself.
+func (c *Cluster) status() peer.Status {
+	// Elected, it may still lack what the leader before has acknowledged; others take a leader's size for all there is.
+	leader := c.Replica.Leader()
+	if leader == c.host.Config.Department && !c.Replica.IsLeader() {
+		leader = ""
+	}
+	s := c.host.Ledger.Stats()
+	return peer.Status{Dept: c.host.Config.Department, Origin: c.host.ID.Anchors.Origin, Size: s.Size, Verified: s.Verified, Cosigned: s.CosignedSize,
+		Leader: leader, Time: c.host.Clock().UnixMilli(), Halted: s.Halted}
+}

@@ -1,0 +1,99 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/host"
+)
+
+// Current reports whether AwaitCurrent has succeeded since the node started.
+func (c *Cluster) Current() bool { return c.current.Load() }
+
+// AwaitCurrent returns once this node has verified what the newest checkpoint of the
+// leader covers, or ctx ends. Its disk may be an older copy, with details that were
+// erased since: until then no detail is shown, and no earlier answer handed out.
+func (c *Cluster) AwaitCurrent(ctx context.Context) {
+	for ctx.Err() == nil {
+		err := c.hearLeader(ctx)
+		if err == nil {
+			c.current.Store(true)
+			return
+		}
+		c.host.Log.Debug("this node does not know yet what it has missed", "err", err)
+		host.Sleep(ctx, 200*time.Millisecond)
+	}
+}
+
+func (c *Cluster) hearLeader(ctx context.Context) error {
+	if c.Replica.IsLeader() { // it leads only with all that was committed before
+		return c.host.Ledger.AwaitVerified(ctx, c.host.Ledger.Size())
+	}
+	leader, err := c.otherLeader()
+	if err != nil {
+		return err
+	}
+	asking, cancel := context.WithTimeout(ctx, host.PeerTimeout)
+	defer cancel()
+	notes, err := c.host.Peers.Notes(asking, leader)
+	for _, note := range notes { // none where too few members run to have ever cosigned one
+		err = errors.Join(err, witness{c}.Accept(ctx, note))
+	}
+	return err
+}
+
+// levelWithin is how long a caller waits for SyncWithLeader: longer than an election takes.
+const levelWithin = 8 * time.Second
+
+// SyncWithLeader returns once this node has verified what the leader has applied by now. A leader that
+// is cut off takes itself for one until its lease is over, half a second.
+func (c *Cluster) SyncWithLeader(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, levelWithin)
+	defer cancel()
+	for {
+		size, err := c.leadersSize(ctx)
+		if err == nil {
+			err = c.host.Ledger.AwaitVerified(ctx, size)
+		}
+		if err == nil {
+			return nil
+		}
+		if host.Sleep(ctx, 100*time.Millisecond); ctx.Err() != nil {
+			return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.CatchUp", Err: err,
+				Msg: "this node is cut off or behind, and does not know what was withdrawn meanwhile", Hint: "try again in a moment; it needs to reach the other departments' nodes"}
+		}
+	}
+}
+
+func (c *Cluster) leadersSize(ctx context.Context) (uint64, error) {
+	if c.Replica.IsLeader() {
+		return c.host.Ledger.Size(), nil
+	}
+	leader, err := c.otherLeader()
+	if err != nil {
+		return 0, err
+	}
+	s, err := c.host.Peers.Status(ctx, leader)
+	if err == nil && (s.Leader != leader || s.Halted) {
+		err = fmt.Errorf("%s leads no longer", leader)
+	}
+	return s.Size, err
+}
+
+// otherLeader returns who leads, to a node that does not.
+func (c *Cluster) otherLeader() (exchange.Dept, error) {
+	leader := c.Replica.Leader()
+	if leader == "" || leader == c.host.Config.Department {
+		return "", errors.New("nobody leads")
+	}
+	return leader, nil
+}
+
+// NotCurrent is what a caller gets who asks for a detail too early.
+func NotCurrent(op string) error {
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
+		Msg: "this node has started and does not know yet which details were erased meanwhile", Hint: "try again in a moment; it needs to reach the other departments' nodes"}
+}

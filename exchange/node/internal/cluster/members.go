@@ -1,0 +1,51 @@
+package cluster
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/ledger"
+)
+
+// meetEvery is the pause between two attempts of a node that knows no leader to hear
+// from the others who may lead.
+const meetEvery = 2 * time.Second
+
+// discover asks the peers for the membership while no leader is known, and forgets it once the ledger names the leader.
+func (c *Cluster) discover(ctx context.Context) error {
+	if leader := c.Replica.Leader(); leader == "" {
+		c.host.DiscoverMembers(ctx)
+	} else if c.host.Ledger.AppliedMembers()[leader].Voter {
+		c.host.ForgetDiscovered()
+	}
+	return nil
+}
+
+// RecheckPeers is a ledger subscriber. It has open channels admitted anew when a membership or certificate changes.
+func (c *Cluster) RecheckPeers(t ledger.Told) {
+	if f := t.Entry.Fact; f != nil && (f.Type == ledger.FactMember || f.Type == ledger.FactCert) {
+		select {
+		case c.recheck <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// recheckEvery is how long a channel may outlive what admitted it where no entry of
+// the ledger says so: a certificate that ends, a revocation list that comes.
+const recheckEvery = time.Minute
+
+// recheckLoop cuts the channels of peers that are not admitted any more.
+func (c *Cluster) recheckLoop(ctx context.Context) {
+	tick := time.NewTicker(recheckEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-c.recheck:
+		case <-tick.C:
+		}
+		c.host.Endpoint.Recheck()
+	}
+}
