@@ -22,19 +22,19 @@ import (
 func newAdminCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "admin",
-		Short: "Who signs for a department: a person's key, a change of administrators",
-		Long: `Who signs for a department. Its administrators are an owner (业务负责人), who decides
-about its data, a security administrator (安全管理员), who signs that as the second, and
-where it has them a system administrator (系统管理员) and an audit administrator
-(审计管理员). Each has a key of their own, on a machine of their own, and one role.
+		Short: "Manage a department's administrators and their keys",
+		Long: `Manage the administrators who sign for a department. The owner (业务负责人) decides how its data is
+shared, and the security administrator (安全管理员) countersigns. A system administrator (系统管理员) and an
+audit administrator (审计管理员) are optional. Each has one role and a personal key on their own
+machine.
 
-The authority signs the first list when it admits the department. Later the owner or the
-security administrator signs what changes, with one in another role, and the authority
-takes it over:
+The sharing authority signs the first list when it admits the department. A later change needs the
+signature of the owner or security administrator, a second signature from another role, and the
+authority's approval:
 
-  1. one of them      xinqiao admin apply --standing standing.json --add new.yaml --leave owner-1 --keyring mine.xq --out change.xq
-  2. another          xinqiao admin apply change.xq --keyring mine.xq
-  3. the authority    xinqiao member set renshe --administrators change.xq …`,
+  1. xinqiao admin apply --dept renshe --standing standing.json --add new.yaml --keyring mine.xq --out change.xq
+  2. xinqiao admin apply change.xq --keyring theirs.xq
+  3. xinqiao member set renshe --administrators change.xq …`,
 	}
 	cmd.AddCommand(newAdminKey(), newAdminApply())
 	return cmd
@@ -45,10 +45,10 @@ func newAdminKey() *cobra.Command {
 	var id, role string
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "key --keyring FILE --role ROLE",
-		Short: "Make an administrator's own key, and the line by which the authority admits it",
-		Long: `Make an administrator's own key, unless the keyring is there, and print the line by
-which the authority admits it. The id names the place, not the person: everybody reads
-it. Make the key on the machine on which it will sign, which is not the node's.`,
+		Short: "Create an administrator's key and print its enrolment line",
+		Long: `Create an administrator's keyring if it does not exist, and print the line that the sharing
+authority needs to enrol the key. The ID is public, so name the position rather than the person.
+Run this on the administrator's own machine, not on the node.`,
 		Example: "  xinqiao admin key --keyring owner.xq --role owner >> administrators.yaml",
 	}, &f)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -66,12 +66,12 @@ it. Make the key on the machine on which it will sign, which is not the node's.`
 		if list, err := node.ReadAdministrators([]byte(line)); err != nil || list[0].Check() != nil {
 			return usageError(cmd, errors.Join(err, list[0].Check()))
 		}
-		fmt.Fprintf(cmd.ErrOrStderr(), "Say this fingerprint to the authority by telephone: %s\n", cert.KeyFingerprint(keys.SignPublic()))
+		fmt.Fprintf(cmd.ErrOrStderr(), "Confirm this fingerprint with the sharing authority by telephone: %s\n", cert.KeyFingerprint(keys.SignPublic()))
 		_, err = fmt.Fprint(cmd.OutOrStdout(), line)
 		return err
 	}
-	cmd.Flags().StringVar(&id, "id", "", "names the place in the department (default: the role with -1)")
-	cmd.Flags().StringVar(&role, "role", "", "owner, security, system or audit")
+	cmd.Flags().StringVar(&id, "id", "", "ID of the position (default: ROLE-1)")
+	cmd.Flags().StringVar(&role, "role", "", "role: owner, security, system or audit")
 	mustRequire(cmd, "role")
 	return cmd
 }
@@ -87,14 +87,13 @@ func newAdminApply() *cobra.Command {
 	f := &applyFlags{}
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "apply [APPLICATION] --keyring FILE",
-		Short: "Sign a change of a department's administrators, as the first or the second",
-		Long: `Sign a change of a department's administrators. The first says what changes, on the
-standing of now (xinqiao member list -o json); the second, in another role, signs the
-file that comes of it. The authority takes it over within 90 days, unless anything else
-about the membership changes before.
+		Short: "Sign or countersign a change of administrators",
+		Long: `Sign an application to change a department's administrators. The first signer describes the change
+against a current snapshot (xinqiao member list -o json). A second signer, in another role, signs
+the resulting file. The application expires after 90 days, or when the membership changes.
 
-Who leaves stays in the list, so that what they signed holds. With --since a time that
-is over nothing holds that was published after it, as when a key was stolen.`,
+Departing administrators stay listed so that their earlier signatures remain valid. If a key was
+stolen, set --since to a past time to invalidate everything published with it after that time.`,
 		Example: `  xinqiao admin apply --dept renshe --standing standing.json --add new.yaml --leave owner-1 --keyring mine.xq --out change.xq
   xinqiao admin apply change.xq --keyring mine.xq`,
 	}, &f.keyringFlags)
@@ -102,18 +101,18 @@ is over nothing holds that was published after it, as when a key was stolen.`,
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return f.run(cmd, first(args)) }
 	flags := cmd.Flags()
 	offerOutput(cmd)
-	flags.StringVar(&f.dept, "dept", "", "the department")
-	flags.StringVar(&f.standing, "standing", "", "how the ledger stands (xinqiao member list -o json)")
-	flags.StringVar(&f.add, "add", "", "file with the lines of who comes (xinqiao admin key)")
-	flags.StringArrayVar(&f.leave, "leave", nil, "id of who leaves; may be repeated")
-	flags.StringVar(&f.since, "since", "", "since when (RFC 3339), if not now")
-	flags.StringVar(&f.out, "out", "", "the application is written here")
+	flags.StringVar(&f.dept, "dept", "", "department ID")
+	flags.StringVar(&f.standing, "standing", "", "governance snapshot file (xinqiao member list -o json)")
+	flags.StringVar(&f.add, "add", "", "file with the enrolment lines of new administrators (xinqiao admin key)")
+	flags.StringArrayVar(&f.leave, "leave", nil, "ID of a departing administrator; repeatable")
+	flags.StringVar(&f.since, "since", "", "effective time, RFC 3339 (default: now)")
+	flags.StringVar(&f.out, "out", "", "output file for the application")
 	return cmd
 }
 
 func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	if (path == "") == (f.standing == "" || f.dept == "" || f.out == "") {
-		return usageError(cmd, errors.New("the first signs with --dept, --standing and --out, the second names the application alone"))
+		return usageError(cmd, errors.New("the first signer must set --dept, --standing and --out; the second passes only the application file"))
 	}
 	engine := gm.Emmansun()
 	a, err := f.application(engine, path)
@@ -126,7 +125,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	}
 	defer keys.Close()
 	if a.SignedBy(rule.AdminKey(keys.SignPublic())) {
-		return &hintError{node.ErrSignedAlready, "hand the file to an administrator in another role"}
+		return &hintError{node.ErrSignedAlready, "ask an administrator in another role to sign the file"}
 	}
 	if err := a.Sign(keys); err != nil {
 		return err
@@ -139,7 +138,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 		path = f.out
 	}
 	to := cmd.ErrOrStderr()
-	fmt.Fprintf(to, "Signed: the administrators of %s are to be\n", a.Department)
+	fmt.Fprintf(to, "Signed. Proposed administrators of %s:\n", a.Department)
 	if err := printAdministrators(to, a.List); err != nil {
 		return err
 	}
@@ -196,7 +195,7 @@ func printAdministrators(to io.Writer, list []exchange.Administrator) error {
 		}
 		until := ""
 		if a.Until != 0 {
-			until = "signs nothing since " + localTime(time.Unix(a.Until, 0))
+			until = "inactive since " + localTime(time.Unix(a.Until, 0))
 		}
 		fmt.Fprintf(w, "  %s\t%s\t%s\t%s\n", a.ID, a.Role, cert.KeyFingerprint(key), until)
 	}

@@ -58,9 +58,9 @@ func loadNode(path string) (node.Config, error) {
 	cfg, err := node.Load(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		err = &hintError{err, "--config names node.yaml of this department's node, which xinqiao init makes"}
+		err = &hintError{err, "set --config to the node.yaml created by xinqiao init"}
 	case err != nil && !errors.Is(err, fs.ErrPermission):
-		err = &hintError{err, "deploy/config/node.yaml explains each member"}
+		err = &hintError{err, "deploy/config/node.yaml documents every field"}
 	}
 	return cfg, err
 }
@@ -74,7 +74,7 @@ func (n *ownNode) add(cmd *cobra.Command) {
 }
 
 func (n *ownNode) flags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&n.config, "config", "", "the configuration of this department's running node")
+	cmd.Flags().StringVar(&n.config, "config", "", "configuration file of the running node")
 	offerOutput(cmd)
 }
 
@@ -106,7 +106,7 @@ func paged[T any](cmd *cobra.Command, path string, table func(w io.Writer, page 
 		return err
 	}
 	own.add(cmd)
-	cmd.Flags().StringVar(&cursor, "cursor", "", "where the last page ended")
+	cmd.Flags().StringVar(&cursor, "cursor", "", "cursor from the previous page")
 	return cmd
 }
 

@@ -37,21 +37,19 @@ func newAskCommand() *cobra.Command {
 	var atOnce int
 	cmd := &cobra.Command{
 		Use:   "ask FILE",
-		Short: "Ask other departments, one question or a whole file of them",
-		Long: `Ask other departments through this department's node. FILE, - for standard input, has one
-question after the other, each in JSON as the API takes it (GET /api/v1/openapi.yaml). Each
-answer is a line, in the order of the questions, with its receipt or its reasons.
+		Short: "Request data from other departments",
+		Long: `Send requests to other departments through this department's node. FILE (- for standard input)
+contains a sequence of JSON requests in the API's format (GET /api/v1/openapi.yaml). The output
+has one line per response, in request order, with a receipt or the reasons for denial.
 
-With --table FILE has one question, which is asked about each row of a table: {name} in it
-stands for the cell in the column of that name, and an empty cell for nothing. With --duty each
-question rests on a statutory duty that is registered for it: --duty names a file with the
-statutes and notAfter, as POST /api/v1/duties takes them.
+With --table, FILE is a single request template that is sent once per row: {name} is replaced by
+the cell in that column, and an empty cell gives no value. With --duty, a statutory duty is
+registered for each request; that file contains statutes and notAfter, as for POST /api/v1/duties.
 
-Temporary errors are retried for two minutes; final errors are not. After an interruption or a
-temporary error, run it again with the same --key and the same file: stored responses are
-returned, and nothing is asked twice. A question that has changed is a new one.
+Temporary errors are retried for two minutes. After an interruption, rerun with the same --key and
+file: stored responses are returned and no request is repeated. An edited request counts as new.
 
-Exit code 4 means that some were denied, 1 that some failed.`,
+The exit code is 4 if some requests were denied, and 1 if some failed.`,
 		Example: `  xinqiao ask question.json
   xinqiao ask --key housing-2026-12 applicants.ndjson > answers.ndjson
   xinqiao ask --key housing-2026-12 question.json --table applicants.csv --duty duty.json > answers.ndjson`,
@@ -80,16 +78,16 @@ Exit code 4 means that some were denied, 1 that some failed.`,
 			}
 			if key == "" {
 				key = client.NewKey()
-				fmt.Fprintf(cmd.ErrOrStderr(), "to go on after an interruption: --key %s\n", key)
+				fmt.Fprintf(cmd.ErrOrStderr(), "to resume after an interruption: --key %s\n", key)
 			}
 			return askAll(cmd, c, key, questions, atOnce)
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&key, "key", "", "names this file of questions; the same when trying again")
-	cmd.Flags().StringVar(&table, "table", "", "a CSV or .xlsx file: ask about each of its rows")
-	cmd.Flags().StringVar(&duty, "duty", "", "a file with the statutory duty to register for each question")
-	cmd.Flags().IntVar(&atOnce, "at-once", 4, "questions under way at a time")
+	cmd.Flags().StringVar(&key, "key", "", "idempotency key of the batch; reuse it to resume")
+	cmd.Flags().StringVar(&table, "table", "", "CSV or .xlsx file with one row per request")
+	cmd.Flags().StringVar(&duty, "duty", "", "file with the statutory duty to register for each request")
+	cmd.Flags().IntVar(&atOnce, "at-once", 4, "number of concurrent requests")
 	return cmd
 }
 
@@ -103,12 +101,12 @@ func readQuestions(cmd *cobra.Command, name string) (list []json.RawMessage, err
 		if err := d.Decode(&q); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
-			return nil, &hintError{fmt.Errorf("question %d is not JSON: %w", len(list)+1, err), "correct " + name + "; nothing was asked"}
+			return nil, &hintError{fmt.Errorf("decode request %d: invalid JSON: %w", len(list)+1, err), "correct " + name + "; no request was sent"}
 		}
 		list = append(list, q)
 	}
 	if len(list) == 0 {
-		return nil, errors.New("there is no question in it")
+		return nil, errors.New("the file contains no request")
 	}
 	return list, nil
 }
@@ -156,15 +154,15 @@ func askAll(cmd *cobra.Command, c *client.Client, key string, questions []questi
 	}
 	switch {
 	case failed > 0:
-		return &hintError{fmt.Errorf("%d of %d questions failed", failed, len(questions)), failureHint(failed, temporary)}
+		return &hintError{fmt.Errorf("%d of %d requests failed", failed, len(questions)), failureHint(failed, temporary)}
 	case denied > 0:
-		return exitError{exitDenied, fmt.Errorf("%d of %d questions were denied", denied, len(questions))}
+		return exitError{exitDenied, fmt.Errorf("%d of %d requests were denied", denied, len(questions))}
 	}
 	return nil
 }
 
 func failureHint(failed, temporary int) string {
-	const retry = "run it again with the same --key: nothing is asked twice"
+	const retry = "rerun with the same --key; no request is repeated"
 	const final = `retrying does not help: "error" in the output gives the cause and the fix`
 	switch temporary {
 	case failed:
@@ -234,7 +232,7 @@ func receipts(name string) (indices []uint64, err error) {
 		}
 	}
 	if len(indices) == 0 {
-		return nil, fmt.Errorf("%s has no answer with a receipt", name)
+		return nil, fmt.Errorf("%s contains no response with a receipt", name)
 	}
 	return indices, nil
 }

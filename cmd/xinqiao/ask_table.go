@@ -26,7 +26,7 @@ var placeholder = regexp.MustCompile(`\{[^{}]+\}`)
 // cell in the column of that name.
 func eachRow(templates []json.RawMessage, data []byte, notes io.Writer) (list []json.RawMessage, err error) {
 	if len(templates) != 1 {
-		return nil, fmt.Errorf("there are %d questions, and a table is asked about with one", len(templates))
+		return nil, fmt.Errorf("found %d requests, but --table needs exactly one as the template", len(templates))
 	}
 	var template any
 	if err := json.Unmarshal(templates[0], &template); err != nil {
@@ -60,7 +60,7 @@ func eachRow(templates []json.RawMessage, data []byte, notes io.Writer) (list []
 		return errors.Join(row.Err, err)
 	})
 	if err == nil && len(list) == 0 {
-		err = errors.New("the table has no row below the names of its columns")
+		err = errors.New("the table has no data rows")
 	}
 	return list, err
 }
@@ -106,12 +106,12 @@ func withDuties(bodies []json.RawMessage, file string) (list []question, err err
 		err = json.Unmarshal(text, &said)
 	}
 	if err != nil {
-		return nil, &hintError{fmt.Errorf("the duty: %w", err), `write {"statutes": [{"act": "…", "article": "…", "duty": "…"}], "notAfter": "…"}`}
+		return nil, &hintError{fmt.Errorf("read the --duty file: %w", err), `write {"statutes": [{"act": "…", "article": "…", "duty": "…"}], "notAfter": "…"}`}
 	}
 	for i, body := range bodies {
 		duty, err := dutyOf(body, said)
 		if err != nil {
-			return nil, fmt.Errorf("question %d: %w", i+1, err)
+			return nil, fmt.Errorf("request %d: %w", i+1, err)
 		}
 		list = append(list, question{body, duty})
 	}

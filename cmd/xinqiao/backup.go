@@ -20,35 +20,31 @@ func newBackupCommand() *cobra.Command {
 	var to []string
 	cmd := &cobra.Command{
 		Use:   "backup --config FILE --out FILE",
-		Short: "Back a node up, while it runs or stopped, into one encrypted file",
-		Long: `Write one encrypted file from which xinqiao restore makes this node again. The node may
-run, under load too; a stopped one is read from its directory. The file appears when it
-is whole. If a file that the configuration names is missing or unreadable, the backup fails.
+		Short: "Back up a node to an encrypted file",
+		Long: `Write an encrypted backup for xinqiao restore. The node may be running or stopped. The output file
+appears only when complete. The backup fails if a configured file is missing or unreadable.
 
-In it are the ledger, sealed details, answers under way and evidence, as of one moment; and
-what the configuration names: the configuration itself, genesis, certificates and
-the HTTPS key, revocation lists, the keyring file (encrypted as it is), rules, catalogue, the records of the built-in
-source, the URL of the department's database, its texts for consents, and the public keys of systems and operators.
+The backup contains a consistent snapshot of the ledger, encrypted access details, pending
+responses and evidence. It also contains the configuration and the files it names: genesis,
+certificates, HTTPS key, CRLs, encrypted keyring, rules, catalogue, built-in source records,
+database URL, consent notices, and the public keys of systems and operators.
 
-Whoever opens it reads the sealed details and the records of the built-in source, and has the key of the
-HTTPS certificate and the database's password: change those two when a backup has leaked.
+Anyone who can decrypt it can read the access details, built-in source records, HTTPS key and
+database password. Replace the last two if a backup leaks.
 
-Not in it are
-  the keyring's passphrase, so that whoever opens a backup does not have the department's SM2 keys;
-  the keys themselves when an agent holds them (keyring: unix:…): back up the agent's file;
-  raft's log and votes: a node that voted by an old copy could lose entries for all;
-  the data of the department's own sources, including the exports in tables.dir;
-  officers' sessions, and logs.
+It excludes the keyring passphrase, which keeps the SM2 keys protected, and the Raft log and
+votes, because voting from an old copy could lose entries. It also excludes source data (including
+tables.dir), sessions and logs. If an agent holds the keys (keyring: unix:…), back up its keyring
+separately.
 
-It is encrypted to the department's own encryption key, and opens with the keyring. A keyring
-that is only in the backup cannot open it: keep a copy of the keyring elsewhere, or name
-another key with --to, such as one that is kept offline. Then only --to's keys open it.`,
+By default the backup is encrypted to the department's encryption key, so keep a copy of the
+keyring outside the backup. With --to, only the given keys can decrypt it.`,
 		Example: `  xinqiao backup --config /etc/xinqiao/node.yaml --out /backup/minzheng-$(date +%F).xqb
   xinqiao backup --config node.yaml --to offline.pem --out - | ssh vault 'cat > minzheng.xqb'`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if out == "-" && forScript(cmd) {
-				return usageError(cmd, errors.New("standard output has the backup: -o json goes with --out FILE"))
+				return usageError(cmd, errors.New("-o json requires --out FILE, because the backup would also go to standard output"))
 			}
 			cfg, err := loadNode(path)
 			if err != nil {
@@ -73,7 +69,7 @@ another key with --to, such as one that is kept offline. Then only --to's keys o
 			if err != nil {
 				return withHint(err, []hinted{
 					{node.ErrRuns, exitFailed, "the node is starting or stopping: try again in a minute"},
-					{node.ErrNoLedger, exitFailed, "start the node; it has something to back up once it is ready"},
+					{node.ErrNoLedger, exitFailed, "start the node and wait until it is ready"},
 				})
 			}
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s backed up: %d entries until %s, %d of them under a cosigned head\n", saved.Department, saved.Entries,
@@ -81,9 +77,9 @@ another key with --to, such as one that is kept offline. Then only --to's keys o
 			return done(cmd, saved)
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
-	cmd.Flags().StringVar(&out, "out", "", "write the backup here, - for standard output")
-	cmd.Flags().StringArrayVar(&to, "to", nil, "certificate or public key (PEM) that may open it, instead of the department's own; may be repeated")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
+	cmd.Flags().StringVar(&out, "out", "", "output file, or - for standard output")
+	cmd.Flags().StringArrayVar(&to, "to", nil, "recipient certificate or public key (PEM), instead of the department's key; repeatable")
 	offerOutput(cmd)
 	mustRequire(cmd, "config", "out")
 	return cmd
@@ -110,10 +106,10 @@ func whole[T any](ctx context.Context, cfg node.Config, path string, body []byte
 	}
 	defer resp.Body.Close()
 	if _, err := io.Copy(w, resp.Body); err != nil {
-		return about, &hintError{fmt.Errorf("the file broke off: %w", err), "the node's log says why; nothing was kept"}
+		return about, &hintError{fmt.Errorf("download interrupted: %w", err), "check the node's log; the partial file was discarded"}
 	}
 	if err := json.Unmarshal([]byte(resp.Trailer.Get(node.WholeTrailer)), &about); err != nil {
-		return about, fmt.Errorf("the file ends without its summary: %w", err)
+		return about, fmt.Errorf("download incomplete: missing summary: %w", err)
 	}
 	return about, nil
 }

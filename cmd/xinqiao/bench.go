@@ -18,7 +18,7 @@ import (
 func newBenchCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench",
-		Short: "Measure this machine against what bounds it",
+		Short: "Run performance benchmarks",
 	}
 	cmd.AddCommand(newBenchLedger(), newBenchExchange(), newBenchEvidence(), newBenchSearch(), newBenchNode())
 	return cmd
@@ -35,30 +35,28 @@ func newBenchLedger() *cobra.Command {
 	f := &benchFlags{}
 	cmd := &cobra.Command{
 		Use:   "ledger",
-		Short: "Three replicating ledgers against bare raft and the bare cost of their cryptography",
-		Long: `Run three replicating ledgers in this process: real keys, frames, raft on
-loopback, fsync, verification on every node, cosigned checkpoints. Beside them
-bare hashicorp/raft with raft-wal and a state machine that does nothing, and the
-SM2 and SM3 that the entries need, measured alone. They take turns, so that other
-work on the machine meets all of them.
+		Short: "Measure ledger throughput and latency",
+		Long: `Run three ledger replicas in this process with real keys, Raft over loopback, fsync, verification
+on every node and cosigned checkpoints. Two baselines are measured too: hashicorp/raft with
+raft-wal and an empty state machine, and the SM2 and SM3 operations alone. Runs are interleaved so
+that background load affects them equally.
 
-limit_ratio is entries/s over the lower of the two limits, latency_ratio the
-median of one appender, from entry to receipt, over that of bare raft;
-paced_latency_ratio the same when it rests for 5 ms behind each entry.
+limit_ratio is throughput divided by the lower baseline. latency_ratio is one writer's median time
+to a receipt divided by that of plain Raft. paced_latency_ratio is the same with a 5 ms pause
+after each entry.
 
-With --entries, instead, fill one node's ledger with so many and measure what it costs
-to keep, to open again and to prove.`,
+With --entries, fill one ledger instead and measure its storage, restart and proof costs.`,
 		Example: "  xinqiao bench ledger -o json --dir /var/lib/xinqiao",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return benchLedger(cmd, f) },
 	}
 	flags := cmd.Flags()
 	offerOutput(cmd)
-	flags.StringVar(&f.dir, "dir", "", "where to write, on the disk that is meant (default: the system's temporary directory)")
-	flags.IntVar(&f.seconds, "seconds", 30, "of measuring, at least 1")
-	flags.IntVar(&f.appenders, "appenders", 64, "that append at once, 1 to 4096")
-	flags.IntVar(&f.entries, "entries", 0, "measure the size of a ledger of so many entries instead, 1 to 10000000")
-	flags.BoolVar(&f.full, "full", false, "take the leader away as well: crashes and planned restarts, half a minute more")
+	flags.StringVar(&f.dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
+	flags.IntVar(&f.seconds, "seconds", 30, "duration in seconds, at least 1")
+	flags.IntVar(&f.appenders, "appenders", 64, "number of concurrent writers, 1 to 4096")
+	flags.IntVar(&f.entries, "entries", 0, "measure a ledger with this many entries instead, 1 to 10000000")
+	flags.BoolVar(&f.full, "full", false, "also measure leader crashes and planned restarts (adds 30 seconds)")
 	return cmd
 }
 
@@ -73,7 +71,7 @@ func benchLedger(cmd *cobra.Command, f *benchFlags) error {
 	}
 	dir, err := os.MkdirTemp(f.dir, "xinqiao-bench-")
 	if err != nil {
-		return fmt.Errorf("make a directory to measure in: %w", err)
+		return fmt.Errorf("create the benchmark directory: %w", err)
 	}
 	progress := func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }
 	if f.entries > 0 {

@@ -19,10 +19,10 @@ func newBenchEvidence() *cobra.Command {
 	var entries int
 	cmd := &cobra.Command{
 		Use:   "evidence --entries N --out DIR",
-		Short: "Write a ledger of a size as evidence and as an archive, to measure the programs that check it",
-		Long: `Fill a ledger with generated accesses, 20 in a frame, signed by three departments and the
-tree head cosigned by them. Into DIR, which must not be there yet, come evidence.zip with every
-entry, an archive with the entries that were sealed (none below 1048576), and trust.json.`,
+		Short: "Generate evidence and an archive for verifier benchmarks",
+		Long: `Generate a ledger of accesses, 20 per frame, signed and cosigned by three departments. DIR must
+not exist. It receives evidence.zip with every entry, an archive of the sealed entries (none below
+1048576), and trust.json.`,
 		Example: `  xinqiao bench evidence --entries 1000000 --out many
   xqverify many/evidence.zip --trust many/trust.json`,
 		Args: usageArgs(cobra.NoArgs),
@@ -42,8 +42,8 @@ entry, an archive with the entries that were sealed (none below 1048576), and tr
 			return errors.Join(err, os.RemoveAll(in))
 		},
 	}
-	cmd.Flags().StringVar(&dir, "out", "", "the directory to write")
-	cmd.Flags().IntVar(&entries, "entries", 0, "how many entries, 1 to 10000000")
+	cmd.Flags().StringVar(&dir, "out", "", "output directory")
+	cmd.Flags().IntVar(&entries, "entries", 0, "number of entries, 1 to 10000000")
 	mustRequire(cmd, "out", "entries")
 	return cmd
 }

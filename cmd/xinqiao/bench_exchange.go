@@ -20,16 +20,14 @@ func newBenchExchange() *cobra.Command {
 	var seconds, clients, file int
 	cmd := &cobra.Command{
 		Use:   "exchange",
-		Short: "Whole exchanges between six nodes' processes against the bare cost of their cryptography",
-		Long: `Run the demo's six departments as six processes and have one ask another for two
-fields of a marriage record, under a new consent for each ten questions: decided,
-signed, sealed, recorded on every node, opened. Then measure what the signatures,
-hashes, seals and channels that this took cost by themselves on this machine. With
---profile they ask for longer texts, with --file one more fetches a file, and the
-memory of the two nodes that carry it is watched.
+		Short: "Measure end-to-end exchanges between six nodes",
+		Long: `Run the six demo departments as separate processes. One requests two fields of a marriage record
+from another, with a new consent for every ten requests. The cryptographic operations involved are
+then measured alone. --profile selects larger responses; --file adds a file transfer and reports
+both nodes' memory use.
 
-cpu_over_crypto_ratio is the CPU time of all six nodes over the price of their
-cryptography: 1 would be nodes that do nothing else.`,
+cpu_over_crypto_ratio is the CPU time of all nodes divided by that of their cryptography; 1 means
+no overhead.`,
 		Example: "  xinqiao bench exchange -o json",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -51,7 +49,7 @@ cryptography: 1 would be nodes that do nothing else.`,
 			}
 			dir, err := os.MkdirTemp(dir, "xinqiao-bench-")
 			if err != nil {
-				return fmt.Errorf("make a directory to measure in: %w", err)
+				return fmt.Errorf("create the benchmark directory: %w", err)
 			}
 			r, err := bench.Run(cmd.Context(), bench.Options{Dir: dir, Exe: exe, For: time.Duration(seconds) * time.Second, Clients: clients, Mix: mix, FileMiB: file, Profiles: profiles,
 				Progress: func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }})
@@ -60,12 +58,12 @@ cryptography: 1 would be nodes that do nothing else.`,
 	}
 	flags := cmd.Flags()
 	offerOutput(cmd)
-	flags.StringVar(&dir, "dir", "", "where the nodes write, on the disk that is meant (default: the system's temporary directory)")
-	flags.StringVar(&profile, "profile", "fields", "what is asked for: fields (two short ones), 10kb, or xroad (2 KB to 10 MB; with --clients 64 --seconds 90)")
-	flags.StringVar(&profiles, "pprof", "", "a directory for CPU and allocation profiles of each node while all clients ask; read them with go tool pprof")
-	flags.IntVar(&seconds, "seconds", 20, "of asking, at least 1")
-	flags.IntVar(&clients, "clients", 16, "that ask at once, 1 to 1024")
-	flags.IntVar(&file, "file", 0, "MiB of a file to carry as well")
+	flags.StringVar(&dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
+	flags.StringVar(&profile, "profile", "fields", "workload: fields (two short ones), 10kb, or xroad (2 KB to 10 MB; use --clients 64 --seconds 90)")
+	flags.StringVar(&profiles, "pprof", "", "directory for each node's CPU and allocation profiles (go tool pprof)")
+	flags.IntVar(&seconds, "seconds", 20, "duration in seconds, at least 1")
+	flags.IntVar(&clients, "clients", 16, "number of concurrent clients, 1 to 1024")
+	flags.IntVar(&file, "file", 0, "also transfer a file of this size, in MiB")
 	return cmd
 }
 

@@ -21,7 +21,7 @@ func newBenchNode() *cobra.Command {
 	var config, dir string
 	cmd := &cobra.Command{
 		Use:    bench.NodeVerb,
-		Short:  "Run a node of a benchmark that is profiled",
+		Short:  "Run a benchmark node with profiling",
 		Hidden: true,
 		Args:   usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -35,8 +35,8 @@ func newBenchNode() *cobra.Command {
 			return errors.Join(err, <-written)
 		},
 	}
-	cmd.Flags().StringVar(&config, "config", "", "the node's configuration")
-	cmd.Flags().StringVar(&dir, "pprof", "", "where the profiles go")
+	cmd.Flags().StringVar(&config, "config", "", "node configuration file")
+	cmd.Flags().StringVar(&dir, "pprof", "", "directory for the profiles")
 	return cmd
 }
 

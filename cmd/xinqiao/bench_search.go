@@ -16,11 +16,11 @@ func newBenchSearch() *cobra.Command {
 	f := &benchFlags{}
 	cmd := &cobra.Command{
 		Use:   "search",
-		Short: "How long officers wait for a search of a ledger of a size",
-		Long: `Fill one node's ledger with generated accesses and search it: by person, operator and consent,
-for an hour of one department, and how all entries fall among departments, outcomes, kinds and
-purposes. A search for a person also waits, once in a quarter of an hour, until it is recorded
-(` + "`xinqiao bench ledger`" + ` measures that).`,
+		Short: "Measure ledger search latency",
+		Long: `Fill a ledger with generated accesses. Measure searches by person, operator, consent and
+department-hour, and counts by department, outcome, kind and purpose. In production, a search for
+a person also waits for its audit entry once every 15 minutes; xinqiao bench ledger measures that
+delay.`,
 		Example: "  xinqiao bench search --entries 1000000 -o json",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -29,7 +29,7 @@ purposes. A search for a person also waits, once in a quarter of an hour, until 
 			}
 			dir, err := os.MkdirTemp(f.dir, "xinqiao-bench-")
 			if err != nil {
-				return fmt.Errorf("make a directory to measure in: %w", err)
+				return fmt.Errorf("create the benchmark directory: %w", err)
 			}
 			progress := func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }
 			r, err := bench.Search(cmd.Context(), bench.SizeOptions{Dir: dir, Entries: f.entries, Progress: progress})
@@ -37,8 +37,8 @@ purposes. A search for a person also waits, once in a quarter of an hour, until 
 		},
 	}
 	offerOutput(cmd)
-	cmd.Flags().StringVar(&f.dir, "dir", "", "where to write, on the disk that is meant (default: the system's temporary directory)")
-	cmd.Flags().IntVar(&f.entries, "entries", 100_000, "in the ledger, 1000 to 10000000")
+	cmd.Flags().StringVar(&f.dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
+	cmd.Flags().IntVar(&f.entries, "entries", 100_000, "number of entries, 1000 to 10000000")
 	return cmd
 }
 

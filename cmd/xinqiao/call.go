@@ -29,12 +29,12 @@ func newCallCommand() *cobra.Command {
 	var later bool
 	cmd := &cobra.Command{
 		Use:   "call METHOD PATH",
-		Short: "Call the exchange API, with its JSON as it is",
-		Long: `Call the exchange API of this department's node and print what it answers: everything that a
-department's system can do, from a shell. GET /api/v1/openapi.yaml describes it.
+		Short: "Send a raw JSON request to the node's API",
+		Long: `Call the API of this department's node and print the response. GET /api/v1/openapi.yaml describes
+the API.
 
-The command signs in, tries again for as long as that can help, and gives a new idempotency
-key to what needs one. Exit code 4 says that the exchange was denied.`,
+The command authenticates, retries temporary errors and generates an idempotency key where needed.
+The exit code is 4 if the exchange is denied.`,
 		Example: `  xinqiao call GET /api/v1/catalogue
   xinqiao call POST /api/v1/authorities --in consent.json --get id
   xinqiao call POST /api/v1/authorities/0123456789abcdef0123456789abcdef/withdrawal --in - <<< '{"reason": "subject-request"}'`,
@@ -42,7 +42,7 @@ key to what needs one. Exit code 4 says that the exchange was denied.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			method, path := strings.ToUpper(args[0]), args[1]
 			if !slices.Contains([]string{http.MethodGet, http.MethodPost, http.MethodDelete}, method) || !strings.HasPrefix(path, "/api/") {
-				return usageError(cmd, fmt.Errorf("%s %s: want GET, POST or DELETE, and an address that begins with /api/", method, path))
+				return usageError(cmd, fmt.Errorf("%s %s: want GET, POST or DELETE, and a path that starts with /api/", method, path))
 			}
 			c, err := f.client(cmd)
 			if err != nil {
@@ -63,7 +63,7 @@ key to what needs one. Exit code 4 says that the exchange was denied.`,
 			}
 			answer, denied, err := f.send(cmd, c, method, path, key, body)
 			if body == nil && err != nil && exchange.AsError(err).Code == exchange.CodeContentType {
-				return usageError(cmd, fmt.Errorf("%s %s needs a body: --in names the file with its JSON", method, path))
+				return usageError(cmd, fmt.Errorf("%s %s needs a body: pass a JSON file with --in", method, path))
 			}
 			if err != nil {
 				return err
@@ -85,10 +85,10 @@ key to what needs one. Exit code 4 says that the exchange was denied.`,
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&in, "in", "", "file with the request's JSON, - for standard input")
-	cmd.Flags().BoolVar(&later, "later", false, "do not wait for what cannot be answered yet: the node goes on asking")
-	cmd.Flags().StringVar(&key, "key", "", "idempotency key; the same when trying again (default: a new one)")
-	cmd.Flags().StringVar(&get, "get", "", "print this member of the answer alone, a text without its quotes")
+	cmd.Flags().StringVar(&in, "in", "", "JSON request body file, or - for standard input")
+	cmd.Flags().BoolVar(&later, "later", false, "do not wait for a delayed response; the node retries in the background")
+	cmd.Flags().StringVar(&key, "key", "", "idempotency key; reuse it when retrying (default: generated)")
+	cmd.Flags().StringVar(&get, "get", "", "print only this field of the response; strings are unquoted")
 	return cmd
 }
 
@@ -109,7 +109,7 @@ func member(answer []byte, name string) ([]byte, error) {
 	}
 	value, ok := all[name]
 	if !ok { // the answer itself may name people, and errors end up in logs
-		return nil, fmt.Errorf("the answer has no %q; it has %s", name, strings.Join(slices.Sorted(maps.Keys(all)), ", "))
+		return nil, fmt.Errorf("the response has no field %q; available fields: %s", name, strings.Join(slices.Sorted(maps.Keys(all)), ", "))
 	}
 	var text string
 	if json.Unmarshal(value, &text) == nil {

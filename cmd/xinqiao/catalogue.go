@@ -20,11 +20,10 @@ import (
 func newCatalogueCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "catalogue",
-		Short: "Check and publish this department's catalogue, read everybody's, review one",
-		Long: `The catalogue of government data (政务数据目录, State Council Decree 809 Arts. 12 to 19). A
-department's node publishes what stands in its catalogue file. The sharing authority
-looks at it within two working days, and what it objects to is out of force on every node
-until a higher version comes.`,
+		Short: "Browse, publish and review data catalogues",
+		Long: `Manage the government data catalogue (政务数据目录, State Council Decree 809 Arts. 12 to 19). Each node
+publishes its department's catalogue file. The sharing authority reviews it within two working
+days. An item it objects to is disabled on every node until a higher version is published.`,
 	}
 	cmd.AddCommand(newCatalogueCheck(), newCataloguePublish(), newCatalogueList(), newCatalogueShow(), newCatalogueSchema(), newCatalogueStanding(), newCatalogueReview())
 	return cmd
@@ -34,13 +33,11 @@ func newCatalogueCheck() *cobra.Command {
 	var config string
 	cmd := &cobra.Command{
 		Use:   "check FILE [--config FILE]",
-		Short: "Say, line by line, what keeps items of a catalogue file from being published",
-		Long: `Read a catalogue file as the node will. Each line of the answer names the
-file's line, the item, the member and what to do. A draft may lack anything but its name
-and holder.
+		Short: "Validate a catalogue file",
+		Long: `Validate a catalogue file as the node would. Each finding gives the line, item, field and fix. A
+draft needs only a name and a holder.
 
-With the configuration of the running node, also say which items have changed since they
-were published and have no higher version.`,
+With --config, also report published items that have changed without a version increase.`,
 		Example: "  xinqiao catalogue check catalogue.json --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -56,7 +53,7 @@ were published and have no higher version.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&config, "config", "", "the configuration of the department's running node")
+	cmd.Flags().StringVar(&config, "config", "", "configuration file of the running node")
 	offerOutput(cmd)
 	return cmd
 }
@@ -86,7 +83,7 @@ func withCatalogue(s node.Standing, err error) (node.Standing, error) {
 	switch {
 	case err != nil:
 	case s.Catalogue == nil:
-		err = &hintError{errors.New("this standing says nothing of catalogues"), "take it with xinqiao catalogue standing --config node.yaml"}
+		err = &hintError{errors.New("the snapshot contains no catalogue"), "create it with xinqiao catalogue standing --config node.yaml"}
 	default:
 		s.Catalogue.FindRivals()
 	}
@@ -98,7 +95,7 @@ func newCatalogueList() *cobra.Command {
 	var late, disputed bool
 	cmd := &cobra.Command{
 		Use:   "list [DEPARTMENT] --config FILE",
-		Short: "List what departments hold, and what of it is in force",
+		Short: "List catalogue items and their status",
 		Example: `  xinqiao catalogue list --config node.yaml
   xinqiao catalogue list minzheng --standing standing.json --late`,
 		Args: usageArgs(cobra.MaximumNArgs(1)),
@@ -122,8 +119,8 @@ func newCatalogueList() *cobra.Command {
 		},
 	}
 	from.add(cmd)
-	cmd.Flags().BoolVar(&late, "late", false, "only what the sharing authority should have looked at by now")
-	cmd.Flags().BoolVar(&disputed, "disputed", false, "only data of which several departments are said to be the source")
+	cmd.Flags().BoolVar(&late, "late", false, "list only items whose review is overdue")
+	cmd.Flags().BoolVar(&disputed, "disputed", false, "list only data with conflicting source departments")
 	return cmd
 }
 
@@ -170,7 +167,7 @@ func newCatalogueShow() *cobra.Command {
 	var from standingReading
 	cmd := &cobra.Command{
 		Use:     "show ITEM --config FILE",
-		Short:   "Show an item as each department that holds it has published it",
+		Short:   "Show an item as published by each holder",
 		Example: "  xinqiao catalogue show civil/marriage-record --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -203,9 +200,9 @@ func newCatalogueSchema() *cobra.Command {
 	var holder string
 	cmd := &cobra.Command{
 		Use:   "schema ITEM --config FILE",
-		Short: "Print the JSON Schema that records of an item conform to",
-		Long: `Print the JSON Schema (2020-12) of an item's records, as the catalogue on the ledger has it.
-The holder's node holds to it what the department issues and what its own systems answer.`,
+		Short: "Print the JSON Schema of an item's records",
+		Long: `Print the JSON Schema (2020-12) of an item in the published catalogue. The holder's node validates
+issued records and source responses against it.`,
 		Example: "  xinqiao catalogue schema civil/marriage-record --config node.yaml > marriage-record.schema.json",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -225,11 +222,11 @@ The holder's node holds to it what the department issues and what its own system
 			case 1:
 				return printJSON(cmd.OutOrStdout(), found[0].Schema())
 			}
-			return usageError(cmd, fmt.Errorf("%d departments list %s: say whose with --holder", len(found), args[0]))
+			return usageError(cmd, fmt.Errorf("%d departments list %s: choose one with --holder", len(found), args[0]))
 		},
 	}
 	from.add(cmd)
-	cmd.Flags().StringVar(&holder, "holder", "", "the department, where several have the item")
+	cmd.Flags().StringVar(&holder, "holder", "", "holder department, if several list the item")
 	return cmd
 }
 
@@ -288,7 +285,7 @@ func cited(b exchange.LegalBasis) string {
 }
 
 func newCatalogueStanding() *cobra.Command {
-	return newStanding("Print what the authority needs to read catalogues and to sign its review of one", "catalogue", cataloguePath)
+	return newStanding("Export a snapshot for offline catalogue review", "catalogue", cataloguePath)
 }
 
 func newCatalogueReview() *cobra.Command {
@@ -297,13 +294,13 @@ func newCatalogueReview() *cobra.Command {
 	var said catalogue.Objection
 	cmd := &cobra.Command{
 		Use:   "review DEPARTMENT --standing FILE --keyring FILE --out FILE",
-		Short: "Sign that the sharing authority has looked at a department's catalogue, and what it objects to",
-		Long: `Sign, as the sharing authority, that a department's catalogue was looked at as it stands
-in the standing. Take the standing from another department's node than the one reviewed.
+		Short: "Sign a catalogue review as the sharing authority",
+		Long: `Sign a review of a department's catalogue as it appears in the snapshot. Take the snapshot from
+another department's node.
 
---object takes one item out of force on every node, in this version and those before; the
-department publishes a higher one. Objections stay until they are lifted. Everybody can
-read the reason.`,
+--object disables the current and earlier versions of an item on every node; the department must
+publish a higher version. An objection remains until it is lifted. Its reason is visible to all
+members.`,
 		Example: `  xinqiao catalogue review minzheng --standing standing.json --keyring authority/keys.xq --out order.xq
   xinqiao catalogue review minzheng --object civil/marriage-record --text "the law cited is about something else" --article "809-14" \
     --standing standing.json --keyring authority/keys.xq --out order.xq`,
@@ -332,10 +329,10 @@ read the reason.`,
 	}
 	order.add(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&object, "object", "", "the item that the authority objects to")
+	flags.StringVar(&object, "object", "", "item to object to")
 	flags.StringVar(&said.Reason, "text", "", "why")
-	flags.StringVar(&said.Article, "article", "", "the article of the law that the objection rests on")
-	flags.StringVar(&lift, "lift", "", "an item whose objection is taken back")
+	flags.StringVar(&said.Article, "article", "", "legal article that supports the objection")
+	flags.StringVar(&lift, "lift", "", "item whose objection to lift")
 	cmd.MarkFlagsRequiredTogether("object", "text", "article")
 	return cmd
 }

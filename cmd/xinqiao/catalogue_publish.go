@@ -12,12 +12,10 @@ func newCataloguePublish() *cobra.Command {
 	var config string
 	cmd := &cobra.Command{
 		Use:   "publish --config FILE",
-		Short: "Put this department's catalogue file in force, through the running node",
-		Long: `Put the department's catalogue in force as its file is now. The node need not be started
-again, no exchange is dropped, and what has not changed is there all the time. A file of
-which one item is wrong changes nothing.
-
-The sources are held to it as at a start: an item that one names has to be in it.`,
+		Short: "Publish this department's catalogue",
+		Long: `Publish the current catalogue file through the running node, without a restart or interrupted
+exchanges. Nothing changes if any item is invalid. The catalogue must include every item that a
+source refers to.`,
 		Example: "  xinqiao catalogue publish --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -27,16 +25,16 @@ The sources are held to it as at a start: an item that one names has to be in it
 			}
 			// Here a wrong line has its place in the file.
 			if _, _, err := node.ReadCatalogue(cfg.Catalogue, cfg.Department); err != nil {
-				return &hintError{err, "nothing has changed; xinqiao catalogue check says the same"}
+				return &hintError{err, "nothing has changed; validate the file with xinqiao catalogue check"}
 			}
 			c, err := answered[node.CatalogueChange](cmd.Context(), cfg, "/catalogue", nil)
 			if err != nil {
-				return &hintError{err, "mend what is named and publish again"}
+				return &hintError{err, "fix the reported problems and publish again"}
 			}
 			return show(cmd, c, func(w io.Writer) { printReread(w, c.Added, c.Changed, c.Removed) })
 		},
 	}
-	cmd.Flags().StringVar(&config, "config", "", "the node's configuration")
+	cmd.Flags().StringVar(&config, "config", "", "node configuration file")
 	offerOutput(cmd)
 	mustRequire(cmd, "config")
 	return cmd

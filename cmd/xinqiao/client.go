@@ -34,13 +34,13 @@ type setting struct {
 
 func (f *nodeFlags) settings() []setting {
 	return []setting{
-		{"node", "the node's address, https://host:port", &f.url},
-		{"ca", "the web CA's certificate, PEM", &f.ca},
+		{"node", "node URL, https://host:port", &f.url},
+		{"ca", "web CA certificate, PEM", &f.ca},
 		{"token-file", "file with the calling system's token", &f.token},
-		{"system", "name of a calling system that signs its requests", &f.system},
-		{"system-key", "its SM2 private key, PEM", &f.systemKey},
-		{"client-cert", "the calling system's TLS certificate, PEM", &f.clientCert},
-		{"client-key", "that certificate's private key, PEM", &f.clientKey},
+		{"system", "name of the calling system, for signed requests", &f.system},
+		{"system-key", "SM2 private key of the calling system, PEM", &f.systemKey},
+		{"client-cert", "TLS client certificate, PEM", &f.clientCert},
+		{"client-key", "TLS client private key, PEM", &f.clientKey},
 	}
 }
 
@@ -58,11 +58,11 @@ func (f *nodeFlags) add(cmd *cobra.Command) {
 func (f *nodeFlags) check() error {
 	switch {
 	case (f.system == "") != (f.systemKey == ""):
-		return errors.New("--system and --system-key go together")
+		return errors.New("--system and --system-key must be used together")
 	case (f.clientCert == "") != (f.clientKey == ""):
-		return errors.New("--client-cert and --client-key go together")
+		return errors.New("--client-cert and --client-key must be used together")
 	case f.token != "" && f.system != "":
-		return errors.New("a system shows its token or signs: leave out --token-file (and unset XINQIAO_TOKEN_FILE), or --system")
+		return errors.New("--token-file (or XINQIAO_TOKEN_FILE) and --system are mutually exclusive")
 	}
 	var missing []string
 	for _, v := range [][2]string{{f.url, "--node (or XINQIAO_NODE)"}, {f.ca, "--ca (or XINQIAO_CA)"},
@@ -72,7 +72,7 @@ func (f *nodeFlags) check() error {
 		}
 	}
 	if missing != nil {
-		return fmt.Errorf("which node, and as which system? Missing: %s", strings.Join(missing, ", "))
+		return fmt.Errorf("missing connection settings: %s", strings.Join(missing, ", "))
 	}
 	return nil
 }
@@ -139,8 +139,8 @@ func readPool(path string) (*x509.CertPool, error) {
 	}
 	pool := x509.NewCertPool()
 	if ca, err = cert.ToPEM(ca); err != nil || !pool.AppendCertsFromPEM(ca) {
-		return nil, &hintError{fmt.Errorf("%s holds no certificate for TLS: %w", path, cmp.Or(err, cert.ErrFile)),
-			"the certificate of the web CA is web-ca.pem in the CA's directory"}
+		return nil, &hintError{fmt.Errorf("%s contains no TLS certificate: %w", path, cmp.Or(err, cert.ErrFile)),
+			"use web-ca.pem from the CA directory"}
 	}
 	return pool, nil
 }

@@ -26,18 +26,17 @@ func newConsentCommand() *cobra.Command {
 	f := &ownPen{}
 	cmd := &cobra.Command{
 		Use:   "consent",
-		Short: "At a window, tell people, register, find and withdraw their consents; or give one with a key of one's own",
-		Long: `At a window, print what a person is told before they give a consent (同意), register it, and find
-those that they have given: notice, register, list. Then narrow or withdraw one.
+		Short: "Register, find and withdraw consents",
+		Long: `Manage consents (同意). At a service counter, use notice to inform the person and register to record
+their consent. Use list, narrow and withdraw to manage it later.
 
-An organisation or a person whose SM2 key is in a file gives and withdraws a consent by
-themselves: give, withdraw --key. Keys on a token or a mobile shield never leave it: for those,
-deploy/OWN-KEY.md has the same in steps, with the signature made there.`,
+A person or organisation with an SM2 key file can use give and withdraw --key directly. For keys
+on a hardware token or mobile shield, see deploy/OWN-KEY.md.`,
 	}
 	cmd.AddCommand(consentErrands()...)
 	f.add(cmd)
 	cmd.PersistentFlags().StringVar(&f.key, "key", "", "the subject's SM2 private key, PEM")
-	cmd.PersistentFlags().StringVar(&f.certificate, "certificate", "", "their certificate and those of its CAs, the root's last, PEM")
+	cmd.PersistentFlags().StringVar(&f.certificate, "certificate", "", "the subject's certificate chain, root last, PEM")
 	cmd.AddCommand(newConsentList(&f.nodeFlags), newConsentGive(f), newConsentWithdraw(f))
 	return cmd
 }
@@ -57,7 +56,7 @@ type ownSignature struct {
 
 func (f *ownPen) sign(cmd *cobra.Command, nonce string, statement []byte) (ownSignature, error) {
 	if f.key == "" || f.certificate == "" {
-		return ownSignature{}, usageError(cmd, errors.New("--key and --certificate are needed"))
+		return ownSignature{}, usageError(cmd, errors.New("--key and --certificate are required"))
 	}
 	key, err := readPrivateKey(cmd, f.key)
 	if err != nil {
@@ -95,11 +94,10 @@ func (f *ownPen) post(cmd *cobra.Command, path string, body, answer any) (raw []
 func newConsentGive(f *ownPen) *cobra.Command {
 	return &cobra.Command{
 		Use:   "give FILE",
-		Short: "Sign a consent and register it",
-		Long: `Sign the consent in FILE (- for standard input) and register it at the node of the department that
-asks. FILE is the body of POST /api/v1/authorities with the channel "subject_key"; read it
-before: what it says is what is signed. Printed are the consent's state and, as nonce, what
-withdrawing takes.`,
+		Short: "Sign and register a consent with the subject's key",
+		Long: `Sign the consent in FILE (- for standard input) and register it at the requester's node. FILE is
+the body of POST /api/v1/authorities with the channel "subject_key"; review it before signing. The
+output includes the consent's status and the nonce needed to withdraw it.`,
 		Example: "  xinqiao consent give consent.json --key company.key --certificate company.pem",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -144,7 +142,7 @@ func saysTheSame(form map[string]any, statement []byte, now time.Time) (requeste
 	body, is := bytes.CutPrefix(statement, gm.Preimage(exchange.DomainConsent, nil))
 	said := map[string]any{}
 	if !is || json.Unmarshal(body, &said) != nil {
-		return "", errors.New("the node gave something to sign that is no consent: nothing was signed")
+		return "", errors.New("the node returned a document that is not a consent; nothing was signed")
 	}
 	until := func(m map[string]any) int64 {
 		text, _ := m["notAfter"].(string)
@@ -153,15 +151,15 @@ func saysTheSame(form map[string]any, statement []byte, now time.Time) (requeste
 	}
 	for _, part := range []string{"provider", "subject", "matter", "case", "purposes", "views", "maxReads", "notice"} {
 		if !reflect.DeepEqual(form[part], said[part]) {
-			return "", fmt.Errorf("the node gave another consent to sign, with other %s: nothing was signed", part)
+			return "", fmt.Errorf("the node returned a consent with different %s; nothing was signed", part)
 		}
 	}
 	begins, _ := said["notBefore"].(string)
 	if at, err := time.Parse(time.RFC3339, begins); err != nil || at.After(now.Add(exchange.SignedAhead)) {
-		return "", errors.New("the node gave a consent to sign that begins later, and could be kept until then: nothing was signed")
+		return "", errors.New("the node returned a postdated consent; nothing was signed")
 	}
 	if until(form) != until(said) {
-		return "", errors.New("the node gave another consent to sign, with another end: nothing was signed")
+		return "", errors.New("the node returned a consent with a different expiry; nothing was signed")
 	}
 	return fmt.Sprint(said["requester"], " on the ledger ", said["ledger"]), nil
 }
@@ -170,13 +168,12 @@ func newConsentWithdraw(f *ownPen) *cobra.Command {
 	var nonce, ledger, officer, reason string
 	cmd := &cobra.Command{
 		Use:   "withdraw ID",
-		Short: "Withdraw a consent, at a window or with the key that signed it",
-		Long: `Withdraw a consent. Once this returns, nobody is given anything on it.
+		Short: "Withdraw a consent",
+		Long: `Withdraw a consent. After the command returns, no more data is released under it.
 
-Without --key the department that has registered it does so for whoever has come: --officer has
-heard it from them, and stands on record. xinqiao consent list has the ID. With the key that has
-signed the consent it works at the department that asks and at the one that has the data, and
-takes --ledger and --nonce; the certificate may have ended since.`,
+At a service counter of the department that registered it, find the ID with xinqiao consent list
+and name the witness with --officer, who is recorded. With --key, --ledger and --nonce, the signer
+can withdraw it at the requester's or the holder's node, even if their certificate has expired.`,
 		Example: `  xinqiao consent withdraw 0123456789abcdef0123456789abcdef --officer op-0417
   xinqiao consent withdraw 0123456789abcdef0123456789abcdef --ledger example.gov.cn/ledger --nonce 89abcdef0123456789abcdef01234567 --key company.key --certificate company.pem`,
 		Args: usageArgs(cobra.ExactArgs(1)),
@@ -187,7 +184,7 @@ takes --ledger and --nonce; the certificate may have ended since.`,
 			}
 			if f.key+f.certificate+nonce+ledger != "" {
 				if nonce == "" || ledger == "" {
-					return usageError(cmd, errors.New("--ledger and --nonce are needed: both came with the consent"))
+					return usageError(cmd, errors.New("--ledger and --nonce are required; xinqiao consent give printed both"))
 				}
 				signature, err := f.sign(cmd, nonce, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(ledger, nonce)))
 				if err != nil {
@@ -202,9 +199,9 @@ takes --ledger and --nonce; the certificate may have ended since.`,
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&officer, "officer", "", "who has heard it from the person at the window, on the roster")
-	cmd.Flags().StringVar(&reason, "reason", "subject-request", "why, as a code; it stays with this department")
-	cmd.Flags().StringVar(&nonce, "nonce", "", "that was printed when the consent was given")
-	cmd.Flags().StringVar(&ledger, "ledger", "", "the exchange's ledger: receipt.origin of the consent")
+	cmd.Flags().StringVar(&officer, "officer", "", "roster ID of the officer who witnessed the withdrawal")
+	cmd.Flags().StringVar(&reason, "reason", "subject-request", "reason code, kept within this department")
+	cmd.Flags().StringVar(&nonce, "nonce", "", "nonce printed when the consent was given")
+	cmd.Flags().StringVar(&ledger, "ledger", "", "ledger name: receipt.origin of the consent")
 	return cmd
 }

@@ -16,16 +16,15 @@ func newConsentList(f *nodeFlags) *cobra.Command {
 	var organisation bool
 	cmd := &cobra.Command{
 		Use:   "list --officer ID --subject-file FILE",
-		Short: "Find the consents of somebody who has come to a window",
-		Long: `List the consents of a person or an organisation that this department has registered and that can
-still be withdrawn, the newest first. The identifier is read from a file, so that it stands in no
-command line or shell history. Who has looked, and for whom, is recorded: xinqiao ledger search
---kind view.`,
+		Short: "List the consents of a person or organisation",
+		Long: `List a subject's consents that this department registered and that can still be withdrawn, newest
+first. The identifier is read from a file to keep it out of process lists and shell history. The
+lookup is audited: see xinqiao ledger search --kind view.`,
 		Example: "  xinqiao consent list --officer op-0417 --subject-file -",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if officer == "" || file == "" {
-				return usageError(cmd, errors.New("--officer and --subject-file are needed: who looks, and for whom"))
+				return usageError(cmd, errors.New("--officer and --subject-file are required"))
 			}
 			c, err := f.client(cmd)
 			if err != nil {
@@ -56,8 +55,8 @@ command line or shell history. Who has looked, and for whom, is recorded: xinqia
 			})
 		},
 	}
-	cmd.Flags().StringVar(&officer, "officer", "", "who looks, on the roster of this department")
-	cmd.Flags().StringVar(&file, "subject-file", "", "file with the person's identity number, - for standard input")
-	cmd.Flags().BoolVar(&organisation, "organisation", false, "the subject is an organisation, with its unified social credit code")
+	cmd.Flags().StringVar(&officer, "officer", "", "roster ID of the officer doing the lookup")
+	cmd.Flags().StringVar(&file, "subject-file", "", "file with the subject's identifier, or - for standard input")
+	cmd.Flags().BoolVar(&organisation, "organisation", false, "the subject is an organisation, identified by its unified social credit code")
 	return cmd
 }

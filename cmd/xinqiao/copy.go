@@ -22,9 +22,10 @@ import (
 func newCopyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "copy",
-		Short: "Fetch the file that an answer names, and check what a copy was made for",
-		Long: `An answer can name a file, a scan or an OFD document. What leaves its holder is an annotated
-copy (加注件): a ZIP archive of the file and a signed note for whom it was made and what for.`,
+		Short: "Download and verify annotated copies of attachments",
+		Long: `A response can refer to an attachment, such as a scan or an OFD document. The holder releases it
+as an annotated copy (加注件): a ZIP archive with the file and a signed note of its recipient and
+purpose.`,
 	}
 	cmd.AddCommand(newCopyFetch(), newCopyCheck())
 	return cmd
@@ -35,10 +36,10 @@ func newCopyFetch() *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:   "fetch EXCHANGE FIELD --out FILE",
-		Short: "Fetch the annotated copy of a file, or the rest of it",
-		Long: `Fetch the annotated copy of the file that FIELD of an answer names. EXCHANGE is the id of that
-answer. When FILE is there, the command goes on where it ends. A file can be fetched for an
-hour after the answer; then ask again.`,
+		Short: "Download an annotated copy",
+		Long: `Download the attachment in FIELD of the response with ID EXCHANGE. If FILE exists, the download
+resumes. Attachments are available for one hour after the response; after that, send a new
+request.`,
 		Example: "  xinqiao copy fetch 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 scan --out scan.zip",
 		Args:    usageArgs(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -58,7 +59,7 @@ hour after the answer; then ask again.`,
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&out, "out", "", "file to write")
+	cmd.Flags().StringVar(&out, "out", "", "output file")
 	mustRequire(cmd, "out")
 	return cmd
 }
@@ -68,18 +69,17 @@ func newCopyCheck() *cobra.Command {
 	var purpose, matter, root string
 	cmd := &cobra.Command{
 		Use:   "check FILE --config FILE",
-		Short: "Check that a copy is genuine, and was made for what it is used for",
-		Long: `Check an annotated copy that somebody hands in: that its holder has signed the note about this
-very file, and that it was made for this department, the purpose and the matter, and is not
-over. Exit code 3 says that it was not.
+		Short: "Verify an annotated copy's signature and permitted use",
+		Long: `Verify that the holder signed the note for this file, that the copy was made for this department,
+purpose and matter, and that it has not expired. The exit code is 3 if verification fails.
 
-With --root, the exchange's root certificate, anybody checks it without a node, whomever it was
-made for. Whether the holder's certificate was withdrawn by then only a node knows.`,
+With --root, anyone can verify a copy offline, whatever its recipient. Only a node can check
+whether the holder's certificate had been withdrawn.`,
 		Example: "  xinqiao copy check scan.zip --purpose housing-eligibility --matter 000725001000 --config node.yaml\n  xinqiao copy check scan.zip --root root.pem",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if (n.config == "") == (root == "") {
-				return usageError(cmd, errors.New("name either --config or --root"))
+				return usageError(cmd, errors.New("set either --config or --root"))
 			}
 			act, holder, err := readCopy(args[0])
 			if err != nil {
@@ -101,11 +101,11 @@ made for. Whether the holder's certificate was withdrawn by then only a node kno
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&n.config, "config", "", "the configuration of this department's running node")
+	cmd.Flags().StringVar(&n.config, "config", "", "configuration file of the running node")
 	offerOutput(cmd)
-	cmd.Flags().StringVar(&root, "root", "", "instead, the exchange's root certificate")
-	cmd.Flags().StringVar(&purpose, "purpose", "", "what it is used for now")
-	cmd.Flags().StringVar(&matter, "matter", "", "the matter in which it is used")
+	cmd.Flags().StringVar(&root, "root", "", "verify offline with this root certificate")
+	cmd.Flags().StringVar(&purpose, "purpose", "", "purpose for which the copy is being used")
+	cmd.Flags().StringVar(&matter, "matter", "", "service matter in which the copy is being used")
 	return cmd
 }
 
@@ -113,7 +113,7 @@ made for. Whether the holder's certificate was withdrawn by then only a node kno
 // matter.
 func misused(made, use exchange.Annotation, now time.Time) (err error) {
 	for what, wrong := range map[string]bool{"another department": use.Recipient != "" && made.Recipient != use.Recipient, "another purpose": use.Purpose != "" && made.Purpose != use.Purpose,
-		"another matter": use.Matter != "" && made.Matter != use.Matter, "a time that is over": now.After(made.Until)} {
+		"another matter": use.Matter != "" && made.Matter != use.Matter, "a period that has expired": now.After(made.Until)} {
 		if wrong {
 			err = errors.Join(err, fmt.Errorf("the copy was made for %s", what))
 		}
@@ -151,7 +151,7 @@ const maxNote = 64 << 10
 // the holder has signed.
 func readCopy(name string) (act node.CopyAct, holder []byte, err error) {
 	bad := func(why string) (node.CopyAct, []byte, error) {
-		return act, nil, fmt.Errorf("%s is no annotated copy: %s", name, why)
+		return act, nil, fmt.Errorf("%s is not a valid annotated copy: %s", name, why)
 	}
 	file, err := os.Open(name)
 	if err != nil {
@@ -168,7 +168,7 @@ func readCopy(name string) (act node.CopyAct, holder []byte, err error) {
 	}
 	const second, last = 1, 5
 	if len(z.File) != last+1 {
-		return bad("it has other files than one")
+		return bad("it contains unexpected files")
 	}
 	if act.Signed, err = readEntry(z.File[second], maxNote); err != nil {
 		return bad(err.Error())
@@ -180,12 +180,12 @@ func readCopy(name string) (act node.CopyAct, holder []byte, err error) {
 	names := []string{}
 	for i, note := range notes {
 		if have, err := readEntry(z.File[i], maxNote); err != nil || !bytes.Equal(have, note.Content) {
-			return bad(note.Name + " is not what was signed")
+			return bad(note.Name + " does not match the signed content")
 		}
 		names = append(names, note.Name)
 	}
 	if !onlyCopied(file, z.File, append(names, node.AnnotationHolder), info.Size()) {
-		return bad("it has other files than one")
+		return bad("it contains unexpected files")
 	}
 	if holder, err = readEntry(z.File[last-1], maxNote); err != nil {
 		return bad(err.Error())
@@ -197,7 +197,7 @@ func readCopy(name string) (act node.CopyAct, holder []byte, err error) {
 	defer r.Close()
 	h := gm.Emmansun().NewHash()
 	if n, err := io.Copy(h, io.LimitReader(r, exchange.MaxPart+1)); err != nil || n > exchange.MaxPart {
-		return bad("the file in it does not read, or is too long")
+		return bad("the enclosed file is unreadable or too large")
 	}
 	act.File = fmt.Sprintf("%x", h.Sum(nil))
 	return act, holder, nil

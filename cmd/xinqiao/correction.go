@@ -18,11 +18,11 @@ import (
 func newCorrectionCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "correction",
-		Short: "Have a value corrected that another department gave, and see which cases rest on it",
-		Long: `Correction (校核纠错, State Council Decree 809 Art. 26): a department that finds a value of
-another one wrong asks it to verify and correct it, and has an answer within ten working
-days. Everybody sees who waits for whom; what it is about stays between the two. When a
-value was corrected, every department whose answers rested on it is told.`,
+		Short: "Request and track data corrections",
+		Long: `Manage data corrections (校核纠错, State Council Decree 809 Art. 26). A requester that finds a wrong
+value asks the holder to verify it, and the holder responds within ten working days. All members
+see the status; only the two parties see the content. After a correction, every department that
+received the value is notified.`,
 	}
 	cmd.AddCommand(newCorrectionFile(), newCorrectionList(), newCorrectionShow(), newCorrectionAnswer())
 	return cmd
@@ -33,10 +33,10 @@ func newCorrectionList() *cobra.Command {
 	var late bool
 	cmd := &cobra.Command{
 		Use:   "list --config FILE",
-		Short: "List corrections: who waits for whose answer by when, and which cases rest on a wrong value",
-		Long: `List the corrections of all departments, with case, item and field where this one is a
-party. A corrected one names a case of the requester that rests on a wrong value: ask the
-holder again. Whom it is about and the value stay out of it (xinqiao correction show).`,
+		Short: "List correction requests, deadlines and affected cases",
+		Long: `List all departments' correction requests, with case, item and field where this department is a
+party. If the state is corrected, the case used a wrong value: request the data again. Use xinqiao
+correction show for the subject and value.`,
 		Example: "  xinqiao correction list --config node.yaml\n  xinqiao correction list --standing standing.json --late",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -54,7 +54,7 @@ holder again. Whom it is about and the value stay out of it (xinqiao correction 
 		},
 	}
 	from.add(cmd)
-	cmd.Flags().BoolVar(&late, "late", false, "only those whose answer is late")
+	cmd.Flags().BoolVar(&late, "late", false, "list only overdue requests")
 	return cmd
 }
 
@@ -93,10 +93,10 @@ func newCorrectionFile() *cobra.Command {
 	var evidence []string
 	cmd := &cobra.Command{
 		Use:   "file EXCHANGE FIELD --evidence FILE --wish TEXT --config FILE",
-		Short: "Ask a holder to correct a value that this department got",
-		Long: `Ask the holder to correct one field of an answer that this department got. EXCHANGE is the
-id of that answer. The documents stay here: the holder gets their hashes (SM3), and asks to
-see what it needs. It can be done once for each field of an answer.`,
+		Short: "Ask a holder to correct a value",
+		Long: `Ask the holder to correct FIELD in the response with ID EXCHANGE. Only the SM3 hashes of the
+evidence files are sent; the holder asks for the documents if needed. Each field of a response can
+be disputed once.`,
 		Example: "  xinqiao correction file 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 marital_status --value-file value.txt --evidence scan.pdf --wish 更正为离异 --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -123,9 +123,9 @@ see what it needs. It can be done once for each field of an answer.`,
 		},
 	}
 	n.add(cmd)
-	cmd.Flags().StringVar(&value, "value-file", "", "file with what the value should be; none: there should be no value")
-	cmd.Flags().StringArrayVar(&evidence, "evidence", nil, "file that shows it; may be repeated")
-	cmd.Flags().StringVar(&form.Wish, "wish", "", "what the person wants, in their own words")
+	cmd.Flags().StringVar(&value, "value-file", "", "file with the correct value; omit it if the field should be empty")
+	cmd.Flags().StringArrayVar(&evidence, "evidence", nil, "supporting document; repeatable")
+	cmd.Flags().StringVar(&form.Wish, "wish", "", "the person's request, in their own words")
 	mustRequire(cmd, "evidence", "wish")
 	return cmd
 }
@@ -134,9 +134,9 @@ func newCorrectionShow() *cobra.Command {
 	var n ownNode
 	cmd := &cobra.Command{
 		Use:   "show CORRECTION --config FILE",
-		Short: "Show whom a correction is about, and what the value should be",
-		Long: `Show a correction to which this department is a party, whole: whom it is about, what the
-value should be and why. That somebody has looked is put on the ledger first.`,
+		Short: "Show a correction request in full",
+		Long: `Show the subject, proposed value and reason of a correction to which this department is a party.
+The read is recorded in the ledger first.`,
 		Example: "  xinqiao correction show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -169,11 +169,11 @@ func newCorrectionAnswer() *cobra.Command {
 	var ruling exchange.CorrectionRuling
 	cmd := &cobra.Command{
 		Use:   "answer CORRECTION corrected|kept|void --config FILE",
-		Short: "Say what this department has done about a value of its own",
-		Long: `Say that this department has corrected its record (corrected), that the value is right
-(kept, with --reason), or that nothing here says what is wrong (void). Correct the record
-first: the node then tells every department whose answers rested on the value, and they ask
-again. The reason goes to the requester alone; it repeats no value that it did not get.`,
+		Short: "Respond to a correction request",
+		Long: `Report that the record was fixed (corrected), that the value is right (kept, with --reason), or
+that the request does not identify an error (void). Fix the record first, because the node then
+notifies every affected department to request it again. Only the requester sees the reason; do not
+quote values that it has not received.`,
 		Example: "  xinqiao correction answer 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 corrected --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -189,6 +189,6 @@ again. The reason goes to the requester alone; it repeats no value that it did n
 		},
 	}
 	n.add(cmd)
-	cmd.Flags().StringVar(&ruling.Reason, "reason", "", "why the value is kept")
+	cmd.Flags().StringVar(&ruling.Reason, "reason", "", "reason for keeping the value")
 	return cmd
 }

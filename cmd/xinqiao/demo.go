@@ -16,19 +16,18 @@ func newDemoCommand() *cobra.Command {
 	o := demo.Options{}
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Run six departments here and play one story through them",
-		Long: `Run six departments' nodes on this machine, on loopback, and play one story
-through them: a couple applies for housing support, and housing asks civil
-affairs for two fields of their marriage record.
+		Short: "Run a local demo with six departments",
+		Long: `Run six nodes on loopback and demonstrate an exchange: a couple applies for housing support, and
+the housing department requests two fields of their marriage record from civil affairs.
 
-The nodes stay up until Ctrl-C. With --once they stop after the story, and the
-exit code says whether everything was as promised.`,
+The nodes run until Ctrl-C. With --once they stop after the demo, and the exit code reports
+whether it succeeded.`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error { return runDemo(cmd, o, demo.Run) },
 	}
-	cmd.Flags().BoolVar(&o.Once, "once", false, "stop after the story; exit 0 if all of it held, 1 if not")
-	cmd.Flags().BoolVar(&o.Tour, "tour", false, "show more scenes: a statutory duty, a child's record, a share request, rules that are refused, changed and tried on the past")
-	cmd.Flags().StringVar(&o.Engine, "engine", "auto", `crypto engine: "auto" or "tjfoc"`)
+	cmd.Flags().BoolVar(&o.Once, "once", false, "stop after the demo; exit 0 on success and 1 on failure")
+	cmd.Flags().BoolVar(&o.Tour, "tour", false, "also show a statutory duty, a child's record, a share request and rule changes")
+	cmd.Flags().StringVar(&o.Engine, "engine", "auto", "crypto engine: auto or tjfoc")
 	demoFlags(cmd, &o)
 	return cmd
 }

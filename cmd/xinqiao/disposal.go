@@ -16,11 +16,10 @@ import (
 func newDisposalCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "disposal",
-		Short: "See which data may not be kept any longer, and certify that it was disposed of",
-		Long: `Disposal (妥善处置, State Council Decree 809 Art. 27): each answer says how long its
-requester may keep it. When that time is over or the purpose is achieved, the requester
-disposes of the data in its own systems and certifies it on the ledger, for the holder to
-see.`,
+		Short: "Track retention deadlines and certify data disposal",
+		Long: `Manage data disposal (妥善处置, State Council Decree 809 Art. 27). Each response has a retention
+period. When it expires or the purpose is fulfilled, the requester disposes of the data in its own
+systems and certifies this in the ledger for the holder.`,
 	}
 	cmd.AddCommand(newDisposalList(), newDisposalCertify())
 	return cmd
@@ -29,10 +28,9 @@ see.`,
 func newDisposalList() *cobra.Command {
 	return paged(&cobra.Command{
 		Use:   "list --config FILE",
-		Short: "List answers whose time is over, here and at other departments that got them from this one",
-		Long: `List the answers whose time is over and that nobody has certified to be disposed of: what
-this department still has of others, and what others still have of it. ENTRY is the access on
-the ledger; whom it was about stays out of it.`,
+		Short: "List responses that are overdue for disposal",
+		Long: `List responses, received or provided by this department, whose retention period has expired
+without a disposal certificate. ENTRY is the ledger index of the access. Subjects are not shown.`,
 		Example: "  xinqiao disposal list --config node.yaml",
 	}, "/disposals", func(w io.Writer, page node.OverduePage) string {
 		fmt.Fprintln(w, "ENTRY\tKEPT BY\tHOLDER\tUNTIL\tITEM\tCASE")
@@ -48,15 +46,13 @@ func newDisposalCertify() *cobra.Command {
 	var how string
 	cmd := &cobra.Command{
 		Use:   "certify ENTRY... --how destroyed|anonymised|archived --config FILE",
-		Short: "Certify on the ledger that this department has disposed of what it got",
-		Long: `Certify, in this department's name, that it has disposed of what it got in the accesses at
-these indices of the ledger. Do that first, in the department's own systems: this node deletes
-its own copy of the answers alone. archived means that a law demands that the data is kept,
-and that nothing else is done with it.
+		Short: "Certify that received data has been disposed of",
+		Long: `Certify that this department has disposed of the data from the accesses at these ledger indices.
+Dispose of it in your own systems first: the node deletes only its own copy. Use archived when the
+law requires retention and the data is no longer used.
 
-Each access has a certificate of its own, at some time within a day: the ledger is not to tell
-which accesses belong to one case. xinqiao ledger show ENTRY names it then, and xinqiao
-ledger export makes a file of it that anybody can verify.`,
+Certificates are recorded separately over the next day, so that timing does not link the accesses
+of one case. View them with xinqiao ledger show, or export evidence with xinqiao ledger export.`,
 		Example: "  xinqiao disposal certify 42 57 --how destroyed --config node.yaml",
 		Args:    usageArgs(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -64,7 +60,7 @@ ledger export makes a file of it that anybody can verify.`,
 			for _, arg := range args {
 				at, err := strconv.ParseUint(arg, 10, 64)
 				if err != nil {
-					return usageError(cmd, fmt.Errorf("%q is no index of an entry", arg))
+					return usageError(cmd, fmt.Errorf("%q is not a ledger index", arg))
 				}
 				form.Accesses = append(form.Accesses, at)
 			}
@@ -76,12 +72,12 @@ ledger export makes a file of it that anybody can verify.`,
 				return err
 			}
 			return show(cmd, certified, func(w io.Writer) {
-				fmt.Fprintf(w, "The ledger has the certificates by %s.\n", certified.By.Local().Format(time.RFC3339))
+				fmt.Fprintf(w, "The certificates will be recorded by %s.\n", certified.By.Local().Format(time.RFC3339))
 			})
 		},
 	}
 	n.add(cmd)
-	cmd.Flags().StringVar(&how, "how", "", "destroyed, anonymised or archived")
+	cmd.Flags().StringVar(&how, "how", "", "disposal method: destroyed, anonymised or archived")
 	mustRequire(cmd, "how")
 	return cmd
 }

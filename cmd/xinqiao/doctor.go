@@ -20,16 +20,13 @@ func newDoctorCommand() *cobra.Command {
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "doctor --config FILE",
-		Short: "Look at everything a node needs, and say what is wrong and what to do",
-		Long: `Look at everything that a node needs, before its first start and whenever something is
-wrong: configuration, keyring, certificates, data directory and disk, ports, the other
-members' nodes, this machine's clock against theirs, the ledger, and the department's own
-systems that have its records. The node may run.
-Nothing is changed, and nothing is sent but what the node itself would ask.
+		Short: "Diagnose a node and suggest fixes",
+		Long: `Check the configuration, keyring, certificates, data directory, disk, ports, peers, clock, ledger
+and data sources. Run it before the first start and when troubleshooting. The node may be running.
+Nothing is changed, and only requests that the node itself would make are sent.
 
-Each line says ok, warn or fail. What to do stands on standard error. The exit code is 0
-when nothing fails, and 1 otherwise. With --wait, for a node that has just been started, it
-waits until the node is up and nothing fails.`,
+Each check reports ok, warn or fail; fixes go to standard error. The exit code is 1 if any check
+fails. Use --wait after starting a node to wait until it is healthy.`,
 		Example: `  xinqiao doctor --config /etc/xinqiao/node.yaml
   xinqiao doctor --config /etc/xinqiao/node.yaml -o json | jq '.[] | select(.state != "ok")'`,
 		Args: usageArgs(cobra.NoArgs),
@@ -59,10 +56,10 @@ waits until the node is up and nothing fails.`,
 			return errors.New(fmt.Sprint(len(found), " 项检查中有 ", failed, " 项未通过"))
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
 	offerOutput(cmd)
 	cmd.Flags().StringVar(&lang, "lang", "zh", "zh or en")
-	cmd.Flags().DurationVar(&wait, "wait", 0, "how long to wait for the node to be up and well, such as 1m")
+	cmd.Flags().DurationVar(&wait, "wait", 0, "time to wait for the node to become healthy, such as 1m")
 	mustRequire(cmd, "config")
 	return cmd
 }

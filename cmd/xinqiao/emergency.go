@@ -18,12 +18,13 @@ import (
 func newEmergencyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "emergency",
-		Short: "Declare an emergency, see who has used one to read without consent, and review it",
-		Long: `Emergency access (应急访问, PIPL Art. 13(1)(4)): a department's system declares it, and it
-opens one person's records for at most four hours. Within three working days another
-department reviews it. When none does, or two departments or the sharing authority find it
-unjustified, the department may use no other emergency until somebody has reviewed it, or
-until the authority lifts that.`,
+		Short: "Declare and review emergency access",
+		Long: `Manage emergency access (应急访问, PIPL Art. 13(1)(4)). A declaration opens one person's records for
+at most four hours, and another department reviews it within three working days.
+
+An overdue review blocks the department's further emergency access until it is reviewed. If two
+departments or the sharing authority find the access unjustified, the block lasts until the
+authority lifts it.`,
 	}
 	cmd.AddCommand(newEmergencyDeclare(), newEmergencyList(), newEmergencyReview())
 	return cmd
@@ -33,7 +34,7 @@ func newEmergencyList() *cobra.Command {
 	var from standingReading
 	cmd := &cobra.Command{
 		Use:     "list --config FILE",
-		Short:   "List emergencies: whose, at whose data, whether somebody has reviewed them",
+		Short:   "List emergency accesses and their review status",
 		Example: "  xinqiao emergency list --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -64,14 +65,13 @@ func newEmergencyReview() *cobra.Command {
 	var act node.ReviewAct
 	cmd := &cobra.Command{
 		Use:   "review EMERGENCY justified|unjustified|lifted",
-		Short: "Say whether another department's emergency was one",
-		Long: `Say, for this department, whether another one's emergency was justified. Look at that
-department's file of the incident first, and at what it has read. Everybody can read the
-reason: write no names. It is not taken back.
+		Short: "Review another department's emergency access",
+		Long: `Record whether another department's emergency access was justified. Examine its incident file and
+accesses first. A review is final and visible to all members, so include no personal names.
 
-The sharing authority, which runs no node, signs its word as an order (--standing,
---keyring, --out) that any node submits. It may decide otherwise than a department did,
-and it alone lifts the suspension that follows from an unjustified emergency.`,
+The sharing authority signs its review offline (--standing, --keyring, --out) for any node to
+submit. It can overrule a department, and only it can lift the suspension after an unjustified
+access.`,
 		Example: `  xinqiao emergency review 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 justified --text "file 120-1 seen, two fields read" --config node.yaml
   xinqiao emergency review 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 lifted --text "staff trained, No. 12" --standing standing.json --keyring authority/keys.xq --out order.xq`,
 		Args: usageArgs(cobra.ExactArgs(2)),
@@ -85,8 +85,8 @@ and it alone lifts the suspension that follows from an unjustified emergency.`,
 	}
 	order.offer(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&act.Text, "text", "", "why; without names")
-	flags.StringVar(&config, "config", "", "the configuration of this department's running node")
+	flags.StringVar(&act.Text, "text", "", "reason, without personal names")
+	flags.StringVar(&config, "config", "", "configuration file of the running node")
 	mustRequire(cmd, "text")
 	cmd.MarkFlagsOneRequired("config", "standing")
 	cmd.MarkFlagsMutuallyExclusive("config", "standing")
@@ -115,7 +115,7 @@ func (f *orderFlags) review(cmd *cobra.Command, act node.ReviewAct) error {
 	}
 	change, err := s.Review(act, exchange.Authority, time.Now())
 	if err != nil {
-		return errors.Join(err, errors.New("see how it stands: xinqiao emergency list"))
+		return errors.Join(err, errors.New("check its status with xinqiao emergency list"))
 	}
 	return f.sign(cmd, s, change)
 }

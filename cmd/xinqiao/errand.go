@@ -90,18 +90,18 @@ func (e errand) command() *cobra.Command {
 		return show(cmd, json.RawMessage(answer), func(w io.Writer) { printAnswer(w, "", answer) })
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&get, "get", "", "print this `member` of the answer alone, such as id")
+	cmd.Flags().StringVar(&get, "get", "", "print only this `field` of the response, such as id")
 	for i, m := range e.form {
 		cmd.Flags().StringArrayVar(&given[i], m.flag, nil, m.about)
 		if m.otherwise != "" {
 			cmd.Flag(m.flag).DefValue = m.otherwise
 		}
 		if m.flag == subjectFlag {
-			cmd.Flags().Bool(organisationFlag, false, "the subject is an organisation, with its unified social credit code")
+			cmd.Flags().Bool(organisationFlag, false, "the subject is an organisation, identified by its unified social credit code")
 		}
 	}
 	if e.method != http.MethodGet && len(e.form) > 0 {
-		cmd.Flags().StringVar(&file, "form", "", "`file` with members of the request that no flag has, in JSON (GET /api/v1/openapi.yaml)")
+		cmd.Flags().StringVar(&file, "form", "", "JSON `file` with additional request fields (GET /api/v1/openapi.yaml)")
 	}
 	return cmd
 }
@@ -151,7 +151,7 @@ func (e errand) explain(err error) error {
 	refused := exchange.AsError(err)
 	for _, m := range e.form {
 		if at := "/" + strings.ReplaceAll(m.name, ".", "/"); refused.Pointer != "" && strings.HasPrefix(refused.Pointer+"/", at+"/") {
-			return &hintError{err, "it comes from --" + m.flag}
+			return &hintError{err, "check the value of --" + m.flag}
 		}
 	}
 	return err

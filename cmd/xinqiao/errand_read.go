@@ -21,7 +21,7 @@ type reading func(cmd *cobra.Command, said []string) (any, error)
 func once(read func(cmd *cobra.Command, text string) (any, error)) reading {
 	return func(cmd *cobra.Command, said []string) (any, error) {
 		if len(said) > 1 {
-			return nil, errors.New("say it once")
+			return nil, errors.New("the flag may be given only once")
 		}
 		return read(cmd, said[0])
 	}
@@ -39,7 +39,7 @@ func aNumber() reading {
 	return once(func(_ *cobra.Command, text string) (any, error) {
 		n, err := strconv.ParseUint(text, 10, 32)
 		if err != nil {
-			err = fmt.Errorf("%q is no number", text)
+			err = fmt.Errorf("%q is not a number", text)
 		}
 		return n, err
 	})
@@ -65,7 +65,7 @@ func aTime() reading {
 		}
 		long, err := time.ParseDuration(text)
 		if err != nil {
-			return nil, fmt.Errorf("%q is neither a time, as 2027-01-31T18:00:00+08:00, nor how long from now, as 2h or 30d", text)
+			return nil, fmt.Errorf("%q is neither a time (2027-01-31T18:00:00+08:00) nor a duration (2h, 30d)", text)
 		}
 		return time.Now().Add(long).UTC().Truncate(time.Second), nil
 	})
@@ -114,7 +114,7 @@ func hashes() reading {
 		for _, path := range said {
 			hash, err := hashFile(cmd, path)
 			if err == nil && hash == nothing {
-				err = fmt.Errorf("%s is empty, and proves nothing", path)
+				err = fmt.Errorf("evidence file %s is empty", path)
 			}
 			if err != nil {
 				return nil, err

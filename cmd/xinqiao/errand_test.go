@@ -71,7 +71,7 @@ func runsErrands(t *testing.T, c *demo.Cluster, told exchange.Answer) {
 	if a, said := run("consent", "narrow", id, "--reads", "2"); a != nil || !strings.Contains(said, "more than before") {
 		t.Errorf("what was narrowed covers more again: %s", said)
 	}
-	if a, said := run("consent", "narrow", id, "--view", "civil/marriage-record:marital_status:loudly"); a != nil || !strings.Contains(said, "comes from --view") {
+	if a, said := run("consent", "narrow", id, "--view", "civil/marriage-record:marital_status:loudly"); a != nil || !strings.Contains(said, "value of --view") {
 		t.Errorf("a mode that there is not: %s", said)
 	}
 	if a, said := run("consent", "show", id); a["maxReads"] != 1.0 {
@@ -104,7 +104,7 @@ func runsErrands(t *testing.T, c *demo.Cluster, told exchange.Answer) {
 	died := append([]string{"consent", "deceased", "--view", "civil/marriage-record:marital_status", "--relative-file", relative, "--kinship-evidence", form,
 		"--interest", "inheritance", "--evidence", form, "--officer", "op-0417", "--officer", "op-0502"}, extent...)
 	died[slices.Index(died, who)] = elder
-	if a, said := run(append(died, "--kinship", "neighbour")...); a != nil || !strings.Contains(said, "comes from --kinship") || strings.Contains(said, demo.Elder().ID) {
+	if a, said := run(append(died, "--kinship", "neighbour")...); a != nil || !strings.Contains(said, "value of --kinship") || strings.Contains(said, demo.Elder().ID) {
 		t.Errorf("a neighbour asks about somebody who has died: %s", said)
 	}
 	if a, said := run(append(died, "--kinship", "grandchild")...); a["basis"] != "deceased" || a["state"] != "pending_confirmation" {
@@ -120,7 +120,7 @@ func runsErrands(t *testing.T, c *demo.Cluster, told exchange.Answer) {
 		t.Errorf("who is to be told: %s", said)
 	}
 	later := []string{"notice", "defer", told.ID, "--reason", "obstructs_duty", "--until", "90d", "--supervisor"}
-	if a, said := run(append(later, "op-0417")...); a != nil || !strings.Contains(said, "comes from --supervisor") {
+	if a, said := run(append(later, "op-0417")...); a != nil || !strings.Contains(said, "value of --supervisor") {
 		t.Errorf("a notice is withheld without a supervisor: %s", said)
 	}
 	if a, said := run(append(later, "op-0601")...); a["state"] != "deferred" {
@@ -153,10 +153,10 @@ func asksWhetherTheirs(t *testing.T, c *demo.Cluster, who, form string) {
 	if a, said := holds("notice", "inquiries"); a == nil || !strings.Contains(said, id) {
 		t.Errorf("who is to be asked: %s", said)
 	}
-	if a, said := holds("notice", "answer", id, "--channel", "window"); a != nil || !strings.Contains(said, "comes from --given") {
+	if a, said := holds("notice", "answer", id, "--channel", "window"); a != nil || !strings.Contains(said, "value of --given") {
 		t.Errorf("nothing is taken for an answer: %s", said)
 	}
-	if a, said := holds("notice", "answer", id, "--channel", "window", "--given", "no"); a != nil || !strings.Contains(said, "comes from --officer") {
+	if a, said := holds("notice", "answer", id, "--channel", "window", "--given", "no"); a != nil || !strings.Contains(said, "value of --officer") {
 		t.Errorf("nobody has heard it: %s", said)
 	}
 	if a, said := holds("notice", "answer", id, "--channel", "window", "--given", "no", "--officer", "op-0417"); a["state"] != "invalid" || a["confirmation"] != exchange.Disowned {

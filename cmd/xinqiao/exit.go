@@ -24,18 +24,16 @@ const (
 
 // newExitCodes returns the page `xinqiao help exit-codes`.
 func newExitCodes() *cobra.Command {
-	return &cobra.Command{Use: "exit-codes", Short: "What a script learns from an exit code", Long: `Exit codes, of every command:
+	return &cobra.Command{Use: "exit-codes", Short: "Exit codes and output streams", Long: `All commands use these exit codes:
 
-  0  done
-  1  failed: standard error says why and what to do. What was begun is gone on with by running the
-     same again, unless it says otherwise.
-  2  wrong usage, or something is not set. Nothing was done.
-  3  what was to be verified does not hold: evidence, a backup, a copy, a certificate, what the
-     authority is said to have signed. Do not use it.
-  4  denied: by a rule, by the law or by a department. To ask again brings the same answer.
+  0  Success.
+  1  Failure. Standard error gives the cause and the fix. Unless it says otherwise, rerun the
+     command to resume.
+  2  Invalid usage or a missing setting. Nothing was done.
+  3  Verification failed. Do not use the evidence, backup, copy, certificate or signed document.
+  4  Denied by a rule, the law or a department. Retrying gives the same result.
 
-With -o json, standard output has what a command has found or done and nothing else. Hints and
-progress go to standard error.`}
+With -o json, standard output contains only the result. Hints and progress go to standard error.`}
 }
 
 // exitError carries the exit code of a failed command.
@@ -78,7 +76,7 @@ func usageFlags(cmd *cobra.Command, _ []string) error {
 		return nil
 	}
 	if m := oneOf.FindStringSubmatch(err.Error()); m != nil {
-		err = fmt.Errorf("--%s is needed", strings.ReplaceAll(m[1], " ", " or --"))
+		err = fmt.Errorf("--%s is required", strings.ReplaceAll(m[1], " ", " or --"))
 	}
 	return usageError(cmd, err)
 }
@@ -113,11 +111,11 @@ func hintOf(err error) string {
 		is   error
 		hint string
 	}{
-		{keyring.ErrPassphrase, "each keyring has a passphrase of its own: name the file with this one's, or set XINQIAO_PASSPHRASE"},
-		{keyring.ErrPermissions, "a keyring belongs to the service's user alone: chown and chmod 600, and run this as that user"},
-		{keyring.ErrUnavailable, "is `xinqiao keyring serve` running, as this user?"},
-		{fs.ErrPermission, "what belongs to a node is for the user of its service alone: run this as that user"},
-		{fs.ErrNotExist, "look for a slip in the path; it begins where you are, unless it begins with /"},
+		{keyring.ErrPassphrase, "each keyring has its own passphrase; check the passphrase file or XINQIAO_PASSPHRASE"},
+		{keyring.ErrPermissions, "chown the keyring to the service user, chmod 600 it, and run this command as that user"},
+		{keyring.ErrUnavailable, "check that xinqiao keyring serve is running as this user"},
+		{fs.ErrPermission, "run this command as the node's service user"},
+		{fs.ErrNotExist, "check the path; relative paths start at the current directory"},
 	} {
 		if errors.Is(err, k.is) {
 			return k.hint

@@ -21,12 +21,11 @@ func newGenesisCommand() *cobra.Command {
 	var charter, keys, passphrase, out string
 	cmd := &cobra.Command{
 		Use:   "genesis --charter FILE --keyring FILE --out DIR",
-		Short: "Found a ledger, as the sharing authority: sign who its first members are",
-		Long: `Found a ledger, as the sharing authority: sign who its first members are, the
-baseline rules and the first share grants.
+		Short: "Bootstrap a ledger by signing its genesis file",
+		Long: `Sign the initial members, baseline rules and share grants as the sharing authority.
 
-It writes genesis.json, which every member's node is given before its first
-start, and trust.json, with which anyone checks evidence (xqverify --trust).`,
+The command writes genesis.json, which every node needs before its first start, and trust.json,
+which is used to verify evidence (xqverify --trust).`,
 		Example: "  xinqiao genesis --charter charter.yaml --keyring authority/keys.xq --passphrase-file pass --out .",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -49,7 +48,7 @@ start, and trust.json, with which anyone checks evidence (xqverify --trust).`,
 			}
 			path := filepath.Join(out, "genesis.json")
 			if _, err := os.Stat(path); err == nil {
-				return &hintError{fmt.Errorf("%s is there already", path), "a ledger is founded once: choose another directory for another, or remove the file if no node has ever been started with it"}
+				return &hintError{fmt.Errorf("%s already exists", path), "choose another directory, or remove the file if no node has ever started with it"}
 			}
 			if err := genesis.Write(path); err != nil {
 				return err
@@ -66,7 +65,7 @@ start, and trust.json, with which anyone checks evidence (xqverify --trust).`,
 				}
 				fmt.Fprintf(w, "  %s\t%s\t%s\t%s\t%s\n", m.Dept, oneLine(m.Member.Name), m.Member.Raft, m.Member.Peer, votes)
 			}
-			fmt.Fprintf(w, "Give %s to each of them, and compare its SM3 by telephone (xinqiao sm hash); there: xinqiao join --config node.yaml --from DIRECTORY\n", path)
+			fmt.Fprintf(w, "Send %s to each member and confirm its SM3 hash by telephone (xinqiao sm hash).\nEach member then runs: xinqiao join --config node.yaml --from DIRECTORY\n", path)
 			if err := w.Flush(); err != nil || !forScript(cmd) {
 				return err
 			}
@@ -82,9 +81,9 @@ start, and trust.json, with which anyone checks evidence (xqverify --trust).`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&charter, "charter", "", "what the authority decides, YAML (see deploy/config/charter.yaml)")
-	flags.StringVar(&keys, "keyring", "", "the authority's keyring")
-	flags.StringVar(&passphrase, "passphrase-file", "", "opens the keyring (or XINQIAO_PASSPHRASE)")
+	flags.StringVar(&charter, "charter", "", "charter file, YAML (see deploy/config/charter.yaml)")
+	flags.StringVar(&keys, "keyring", "", "the sharing authority's keyring")
+	flags.StringVar(&passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 	flags.StringVar(&out, "out", ".", "directory for genesis.json and trust.json")
 	offerOutput(cmd)
 	mustRequire(cmd, "charter", "keyring")

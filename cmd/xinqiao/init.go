@@ -28,21 +28,19 @@ func newInitCommand() *cobra.Command {
 	var f nodeInit
 	cmd := &cobra.Command{
 		Use:   "init --dept D --name N --name-en N --uscc CODE --host HOST [--dir DIR]",
-		Short: "Set up a department's node: keys, requests for certificates, a configuration",
-		Long: `Set up a department's node in a directory that only its service's user reads: the
-keys, the two requests for certificates, what the authority has to know to admit the
-department (admission.yaml), a commented configuration (node.yaml), and the places
-for its rules, its catalogue and its data. It ends with whom to send what.
+		Short: "Create a node's keys, certificate requests and configuration",
+		Long: `Set up a node in a directory private to the service user. This creates the keys, two certificate
+signing requests, an admission request (admission.yaml), a commented node.yaml, and locations for
+rules, catalogue and data. It then prints the next steps.
 
-It can be run again: with --dir alone it says what is there and what is missing, and
-makes what is missing. It never replaces a key, nor a file that somebody may have
-written in; when flags and node.yaml say different things it stops.
+Rerun with only --dir to list the files and create missing ones. Keys and editable files are never
+overwritten. The command fails if the flags conflict with node.yaml.
 
-The passphrase of the keyring comes from --passphrase-file, which node.yaml then names,
-or from XINQIAO_PASSPHRASE, which the service then has to have as well.
+The keyring passphrase comes from --passphrase-file, whose path is saved in node.yaml, or from
+XINQIAO_PASSPHRASE, which the service then needs too.
 
-With --synthetic the node is for a trial: it knows nobody real, and has two operators and
-a system that may ask, whose token is in trial.token.`,
+--synthetic creates a trial node that accepts no real identities. It has two operators and one
+client system, whose token is in trial.token.`,
 		Example: `  xinqiao init --dir /etc/xinqiao --dept renshe --name 人社局 --name-en "Human Resources" --uscc 11330100MB1234567X \
     --host 10.1.0.7 --data /var/lib/xinqiao --passphrase-file /etc/xinqiao/passphrase
   xinqiao init --dir /etc/xinqiao`,
@@ -50,18 +48,18 @@ a system that may ask, whose token is in trial.token.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd)) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.dir, "dir", "", "the directory, made if missing (default: the name of the department)")
-	flags.StringVar(&f.dept, "dept", "", "the department's name in the exchange, as the authority will admit it")
-	flags.StringVar(&f.name, "name", "", "the department's name")
-	flags.StringVar(&f.nameEN, "name-en", "", "the same in English")
+	flags.StringVar(&f.dir, "dir", "", "node directory, created if missing (default: the department ID)")
+	flags.StringVar(&f.dept, "dept", "", "department ID, as agreed with the sharing authority")
+	flags.StringVar(&f.name, "name", "", "department name")
+	flags.StringVar(&f.nameEN, "name-en", "", "department name in English")
 	flags.StringVar(&f.uscc, "uscc", "", "unified social credit code")
-	flags.StringVar(&f.raft, "raft", "", "host:port where the other members reach its Raft; it listens there (default: port 7443 of the first --host)")
-	flags.StringVar(&f.peer, "peer", "", "host:port where the other members reach its node; it listens there (default: port 7444)")
-	flags.StringVar(&f.web, "web", "", "host:port for the department's own systems, officers and Prometheus (default: port 8443)")
-	flags.StringArrayVar(&f.hosts, "host", nil, "host or IP address under which the node is reached; further ones only go into the certificates")
-	flags.StringVar(&f.data, "data", "", "directory of ledger and vault, if not DIR/data")
-	flags.BoolVar(&f.synthetic, "synthetic", false, "a trial: only identity numbers that cannot be anybody's, and a system that may ask")
-	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the keyring, made by you before")
+	flags.StringVar(&f.raft, "raft", "", "host:port to listen on and advertise for Raft (default: port 7443 of the first --host)")
+	flags.StringVar(&f.peer, "peer", "", "host:port to listen on and advertise for peer requests (default: port 7444)")
+	flags.StringVar(&f.web, "web", "", "host:port for the API, console and metrics (default: port 8443)")
+	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; additional ones are only added to the certificates")
+	flags.StringVar(&f.data, "data", "", "directory for the ledger and vault (default: DIR/data)")
+	flags.BoolVar(&f.synthetic, "synthetic", false, "create a trial node with synthetic identities and a client system")
+	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "existing file with the keyring's passphrase")
 	offerOutput(cmd)
 	cmd.MarkFlagsOneRequired("dir", "dept")
 	return cmd
@@ -143,7 +141,7 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 		}
 		return f.check(cmd)
 	case err != nil:
-		return &hintError{err, "mend it, or put it aside and run this again with all flags"}
+		return &hintError{err, "fix the file, or move it away and rerun with all flags"}
 	}
 	for _, c := range []struct {
 		flag string
@@ -151,8 +149,8 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 		have string
 	}{{"dept", &f.dept, string(cfg.Department)}, {"raft", &f.raft, cfg.Listen.Raft}, {"peer", &f.peer, cfg.Listen.Peer}, {"web", &f.web, cfg.Listen.Web}} {
 		if *c.said != "" && *c.said != c.have {
-			return usageError(cmd, &hintError{fmt.Errorf("--%s says %s, and %s says %s", c.flag, *c.said, path, c.have),
-				"another department's node gets another directory; what is changed in this one is changed in " + nodeConfig})
+			return usageError(cmd, &hintError{fmt.Errorf("--%s is %s, but %s has %s", c.flag, *c.said, path, c.have),
+				"use another directory for another department; to change this node, edit " + nodeConfig})
 		}
 		*c.said = c.have
 	}
@@ -161,7 +159,7 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 	}
 	f.data = filepath.Dir(cfg.Data)
 	if cfg.Keyring != filepath.Join(f.dir, pkiKeyring) {
-		return &hintError{fmt.Errorf("%s keeps its keys in %s", path, cfg.Keyring), "make requests for these keys with: xinqiao pki csr"}
+		return &hintError{fmt.Errorf("%s keeps its keys in %s", path, cfg.Keyring), "create certificate requests for these keys with xinqiao pki csr"}
 	}
 	if _, err := os.Stat(filepath.Join(f.dir, nodeAdmission)); err == nil {
 		return nil
@@ -172,7 +170,7 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 // check refuses flags from which no node that starts can be made.
 func (f *nodeInit) check(cmd *cobra.Command) error {
 	if d := exchange.Dept(f.dept); !d.Valid() || d == exchange.Authority {
-		return usageError(cmd, fmt.Errorf("--dept %q is not the name of a department: want 2 to 32 of a-z, 0-9 and -, a letter first, as the authority will admit it", f.dept))
+		return usageError(cmd, fmt.Errorf("--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter", f.dept))
 	}
 	seen := map[string]string{}
 	for _, c := range [][2]string{{"raft", f.raft}, {"peer", f.peer}, {"web", f.web}} {
@@ -180,15 +178,15 @@ func (f *nodeInit) check(cmd *cobra.Command) error {
 		host, port, err := net.SplitHostPort(addr)
 		n, bad := strconv.Atoi(port)
 		if err != nil || host == "" || bad != nil || n < 1 || n > 65535 {
-			return usageError(cmd, fmt.Errorf("--%s %q is not host:port with a port from 1 to 65535: say where the node is reached with --host, or with --raft, --peer and --web", flag, addr))
+			return usageError(cmd, fmt.Errorf("--%s %q is not host:port with a port from 1 to 65535: set --host, or --raft, --peer and --web", flag, addr))
 		}
 		// Its Raft address names the node to the others: one that stands for all
 		// interfaces names nobody.
 		if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
-			return usageError(cmd, fmt.Errorf("--%s %s stands for any address: give the one under which it is reached", flag, addr))
+			return usageError(cmd, fmt.Errorf("--%s %s is a wildcard address: use the address that others connect to", flag, addr))
 		}
 		if other := seen[addr]; other != "" {
-			return usageError(cmd, fmt.Errorf("--%s and --%s are both %s: each needs a port of its own", flag, other, addr))
+			return usageError(cmd, fmt.Errorf("--%s and --%s are both %s: use different ports", flag, other, addr))
 		}
 		seen[addr] = flag
 	}
@@ -199,7 +197,7 @@ func (f *nodeInit) check(cmd *cobra.Command) error {
 func (f *nodeInit) checkNames(cmd *cobra.Command) error {
 	for _, c := range [][2]string{{"name", f.name}, {"name-en", f.nameEN}, {"uscc", f.uscc}} {
 		if strings.TrimSpace(c[1]) == "" || strings.ContainsFunc(c[1], unicode.IsControl) {
-			return usageError(cmd, fmt.Errorf("--%s is missing or holds control characters: the authority admits the department under it", c[0]))
+			return usageError(cmd, fmt.Errorf("--%s is missing or contains control characters", c[0]))
 		}
 	}
 	return nil
@@ -216,7 +214,7 @@ func (f *nodeInit) directories() error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			if err := os.MkdirAll(dir, 0o700); err != nil {
-				return &hintError{err, "run this as the user of the node's service, or make the directory for that user first"}
+				return &hintError{err, "run this command as the service user, or create the directory for that user first"}
 			}
 			f.add(dir, "made", "")
 			continue
@@ -225,7 +223,7 @@ func (f *nodeInit) directories() error {
 		case !info.IsDir():
 			return fmt.Errorf("%s is not a directory", dir)
 		case info.Mode().Perm()&0o077 != 0:
-			return &hintError{fmt.Errorf("others than its owner may open %s", dir), "chmod 700 " + dir + ", as the user of the node's service, and run this again"}
+			return &hintError{fmt.Errorf("%s is accessible to other users", dir), "chmod 700 " + dir + " as the service user, then rerun this command"}
 		}
 		f.add(dir, "kept", "")
 	}
@@ -245,7 +243,7 @@ func (f *nodeInit) keyring(cmd *cobra.Command) (*keyring.Keyring, error) {
 		state = "made"
 		if f.passphraseFile != "" {
 			if info, err := os.Stat(f.passphraseFile); err == nil && info.Mode().Perm()&0o077 != 0 {
-				return nil, &hintError{fmt.Errorf("others than its owner may read %s", f.passphraseFile), "chmod 600 " + f.passphraseFile + ", with a new passphrase in it"}
+				return nil, &hintError{fmt.Errorf("%s is readable by other users", f.passphraseFile), "chmod 600 " + f.passphraseFile + ", and put a new passphrase in it"}
 			}
 		}
 	}
@@ -350,21 +348,21 @@ func (f *nodeInit) next(cmd *cobra.Command, sign *keyring.SignKey, enc *keyring.
 		return
 	}
 	names := "--host " + strings.Join(f.names(), " --host ")
-	fmt.Fprintf(to, `next
-1. Who decides about the department's data, and its security administrator, each make a key on
-   a machine of their own and send their line for %s:
+	fmt.Fprintf(to, `Next steps:
+1. The owner and the security administrator each create a key on their own machine and send
+   you the enrolment line for %s:
      xinqiao admin key --keyring owner.xq --role owner
      xinqiao admin key --keyring security.xq --role security
-2. Send %s, %s, %s and %s from %s to the authority: nothing else, and never %s.
-   Read it these fingerprints of the keys by telephone, and let the two read theirs:
+2. Send only %s, %s, %s and %s from %s to the sharing authority, and never %s.
+   Confirm these fingerprints by telephone; both administrators confirm theirs too:
      signing    %s
      encryption %s
-3. There, and at the CA:
+3. The CA issues the certificates:
      xinqiao pki issue --ca issuing --dept %s --csr DIRECTORY %s --web --out DIRECTORY
-   Before a ledger is founded, its charter names %s (xinqiao genesis); later the authority
-   admits the department by xinqiao member set %s.
-4. Write rules, catalogue, operators and systems (%s says where), back up %s.
-5. When %s, %s, %s, %s and %s have come:
+   For a new ledger, the authority lists %s in the charter (xinqiao genesis).
+   For an existing ledger, it runs xinqiao member set %s.
+4. Configure rules, catalogue, operators and systems (see %s), and back up %s.
+5. When you have received %s, %s, %s, %s and %s, run:
      xinqiao join --config %s --from THEIR-DIRECTORY
 `, nodeAdmins, pkiSignCSR, pkiEncCSR, nodeAdmission, nodeAdmins, f.dir, pkiKeyring, cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()),
 		f.dept, names, nodeAdmission, f.dept, nodeConfig, pkiKeyring,

@@ -51,7 +51,7 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
-	flags.StringVar(&r.ConfigPath, "config", "", "the node's configuration `file`")
+	flags.StringVar(&r.ConfigPath, "config", "", "node configuration `file`")
 	flags.StringVar(&r.File, "file", "", "the CSV or .xlsx `file`; it is copied to the exports directory")
 	flags.StringVar(&r.Sheet, "sheet", "", "the `name` of the sheet, if several contain data")
 	flags.StringVar(&r.Encoding, "encoding", "", "utf-8, utf-16 or gb18030 (default: detected)")
@@ -78,7 +78,7 @@ func addItem(cmd *cobra.Command, r itemdraft.Request) error {
 		return &hintError{err, "fix the existing catalogue and rules first"}
 	}
 	if r.Provider = standing.Member(cfg.Department).USCC; r.Provider == "" {
-		return &hintError{fmt.Errorf("no membership of %s is known here", cfg.Department), "start the node first"}
+		return &hintError{fmt.Errorf("no membership record found for %s", cfg.Department), "start the node first"}
 	}
 	r.Config, r.Now, r.Prompt, r.Progress = cfg, time.Now(), terminalPrompt(cmd), cmd.ErrOrStderr()
 	result, err := itemdraft.Add(cmd.Context(), r)
@@ -120,7 +120,7 @@ func newItemPublish() *cobra.Command {
 	var own ownNode
 	cmd := &cobra.Command{
 		Use:   "publish --config FILE",
-		Short: "Publish the sources, catalogue and signed rules through the running node",
+		Short: "Publish the sources, catalogue and signed rules",
 		Long: `Reload the sources, then publish the catalogue and the signed rules, without a restart.
 All changes in those files are published. Nothing is published while a changed rule lacks a
 signature. The command can safely be repeated.`,

@@ -23,20 +23,17 @@ func newJoinCommand() *cobra.Command {
 	var f nodeJoin
 	cmd := &cobra.Command{
 		Use:   "join --config FILE [--from DIR] [--genesis-sm3 HEX]",
-		Short: "Check what the authority and the CA have sent, and put it in place",
-		Long: `Check what the authority and the CA have sent to a department that was set up by
-xinqiao init, and put it where its configuration says: sign.pem, enc.pem, web.pem,
-web.key and genesis.json, and if they are there trust.json, crl.pem and order.xq, the
-order by which the authority admits the department (xinqiao member set).
+		Short: "Verify and install a node's certificates and genesis file",
+		Long: `After xinqiao init, verify the files from the sharing authority and the CA, and install them at
+the configured paths. Required: sign.pem, enc.pem, web.pem, web.key and genesis.json. Optional:
+trust.json, crl.pem and order.xq, the signed admission from xinqiao member set.
 
-Nothing is put anywhere unless all of it holds: the certificates are this
-department's, for the keys in its keyring, under the root of the genesis; a genesis
-that is here already is the same; what the authority has signed names the addresses
-that the node listens on; they can be listened on, and members answer. The files may
-have passed through many hands: have the authority say the SM3 of its genesis by
-telephone and give it with --genesis-sm3.
+Nothing is installed unless all checks pass. The certificates must match the department, its keys
+and the genesis root. An existing genesis file must be identical. The signed addresses must match
+the configuration and be free, and members must be reachable. To detect tampering in transit, get
+the genesis hash from the authority by telephone and pass it with --genesis-sm3.
 
-Without --from, what is in its place already is checked again.`,
+Without --from, the installed files are checked again.`,
 		Example: `  xinqiao join --config /etc/xinqiao/node.yaml --from /media/usb --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
   xinqiao join --config /etc/xinqiao/node.yaml`,
 		Args: usageArgs(cobra.NoArgs),
@@ -45,10 +42,10 @@ Without --from, what is in its place already is checked again.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.config, "config", "", "the node's configuration")
-	flags.StringVar(&f.from, "from", "", "directory with what was sent")
-	flags.StringVar(&f.digest, "genesis-sm3", "", "SM3 of genesis.json as the authority says it (xinqiao sm hash)")
-	flags.BoolVar(&f.offline, "offline", false, "do not try to reach members, nor to listen")
+	flags.StringVar(&f.config, "config", "", "node configuration file")
+	flags.StringVar(&f.from, "from", "", "directory with the received files")
+	flags.StringVar(&f.digest, "genesis-sm3", "", "SM3 hash of genesis.json, confirmed by the sharing authority (xinqiao sm hash)")
+	flags.BoolVar(&f.offline, "offline", false, "skip the port and connectivity checks")
 	offerOutput(cmd)
 	mustRequire(cmd, "config")
 	return cmd
@@ -92,8 +89,8 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 		}
 	}
 	if len(missing) > 0 {
-		return &hintError{fmt.Errorf("not here: %s", strings.Join(missing, ", ")),
-			"certificates come from the CA (xinqiao pki issue), genesis.json from the authority; xinqiao init --dir " + base + " says what to send them"}
+		return &hintError{fmt.Errorf("missing files: %s", strings.Join(missing, ", ")),
+			"certificates come from the CA (xinqiao pki issue), genesis.json from the authority; xinqiao init --dir " + base + " lists the files to send them"}
 	}
 	j, err := node.CheckInvitation(cfg, in, strings.ToLower(f.digest), now)
 	if err != nil {
@@ -139,35 +136,35 @@ func (f *nodeJoin) read(s *sent) (err error) {
 func (f *nodeJoin) next(cmd *cobra.Command, j node.Joining) {
 	to := cmd.ErrOrStderr()
 	if f.digest == "" {
-		fmt.Fprintf(to, "Nobody has said by another way that this is the authority's genesis: compare its SM3 by telephone.\n")
+		fmt.Fprintf(to, "The genesis file has not been independently confirmed: compare its SM3 by telephone.\n")
 	}
 	sign := "xinqiao policy sign --config " + f.config + " --keyring "
-	fmt.Fprintf(to, "The department's rules hold once its owner and its security administrator have signed them: %sowner.xq, then %ssecurity.xq\n"+
-		"Nobody of it may ask until both have signed who: xinqiao roster sign, likewise\n", sign, sign)
+	fmt.Fprintf(to, "The rules take effect once the owner and the security administrator sign them: %sowner.xq, then %ssecurity.xq\n"+
+		"Operators cannot send requests until both have also run xinqiao roster sign\n", sign, sign)
 	serve := "xinqiao serve --config " + f.config
 	switch {
 	case j.Founding:
-		fmt.Fprintf(to, "The genesis admits %s. Next, at every founding member: %s\n", j.Department, serve)
+		fmt.Fprintf(to, "The genesis admits %s. Next, at every initial member: %s\n", j.Department, serve)
 	case j.Ordered:
-		fmt.Fprintf(to, "The authority's order admits %s. Next, unless somebody has: xinqiao member submit --config node.yaml %s, at a member's node;\nthen here: %s\n"+
-			"It is given the ledger, verifies all of it, and is ready when /readyz on listen.web answers 200.\n", j.Department, nodeOrder, serve)
+		fmt.Fprintf(to, "The signed change admits %s. If not yet submitted, run at a member's node: xinqiao member submit --config node.yaml %s\nThen run here: %s\n"+
+			"The node downloads and verifies the ledger. It is ready when /readyz on listen.web returns 200.\n", j.Department, nodeOrder, serve)
 	default:
-		fmt.Fprintf(to, "Nothing here shows that the authority admits %s: xinqiao member list at a member's node does. Until then a node that is started waits: %s\n", j.Department, serve)
+		fmt.Fprintf(to, "These files do not show that %s is admitted; check with xinqiao member list at a member's node.\nThe node waits for admission once started: %s\n", j.Department, serve)
 	}
 }
 
 // joinError says what to do about what was sent.
 func joinError(err error) error {
 	return pkiError(withHint(err, []hinted{
-		{node.ErrGenesisDigest, exitUnverified, "do not use it: have the authority send it again, and find out who carried this one"},
-		{node.ErrOtherGenesis, exitUnverified, "a node belongs to one ledger for good: set up another directory for another (xinqiao init)"},
-		{node.ErrNotOurs, exitUnverified, "xinqiao pki show FILE says what a certificate is; ask the CA for this department's, for the requests that xinqiao init wrote"},
-		{node.ErrAddress, exitUnverified, "mend listen in the configuration, or have the authority sign the right address (xinqiao member set)"},
-		{node.ErrGenesis, exitUnverified, "do not use it: ask the authority for its genesis"},
-		{node.ErrOrder, exitUnverified, "order.xq is what xinqiao member set wrote at the authority; it may be left out"},
-		{node.ErrNotAdmitted, exitUnverified, "ask the authority; put nothing of this in place by hand"},
-		{cert.ErrForeign, exitUnverified, "the certificate is another exchange's, or the genesis is: ask the authority which"},
-		{node.ErrUnreached, exitFailed, "is the network open between this machine and the members' (listen.raft, listen.peer)? --offline leaves that out"},
-		{os.ErrNotExist, exitFailed, "xinqiao init makes what a node needs"},
+		{node.ErrGenesisDigest, exitUnverified, "do not use the file; ask the sharing authority to resend it, and investigate how it was delivered"},
+		{node.ErrOtherGenesis, exitUnverified, "a node cannot change ledgers; run xinqiao init in a new directory"},
+		{node.ErrNotOurs, exitUnverified, "inspect it with xinqiao pki show FILE, and ask the CA to certify the requests from xinqiao init"},
+		{node.ErrAddress, exitUnverified, "fix listen in node.yaml, or ask the sharing authority to sign the right address (xinqiao member set)"},
+		{node.ErrGenesis, exitUnverified, "do not use the file; get genesis.json from the sharing authority"},
+		{node.ErrOrder, exitUnverified, "order.xq must be the output of xinqiao member set; the file is optional"},
+		{node.ErrNotAdmitted, exitUnverified, "contact the sharing authority; do not install these files manually"},
+		{cert.ErrForeign, exitUnverified, "the certificate and the genesis file belong to different exchanges; contact the sharing authority"},
+		{node.ErrUnreached, exitFailed, "check connectivity to the members (listen.raft, listen.peer), or skip this check with --offline"},
+		{os.ErrNotExist, exitFailed, "run xinqiao init to create the missing files"},
 	}))
 }

@@ -23,13 +23,11 @@ import (
 func newKeyringCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "keyring",
-		Short: "Show, rotate, retire, import and serve a department's keys",
-		Long: `Show, rotate, retire, import and serve a department's keys.
-
-A keyring file holds signing keys, encryption keys and masters, encrypted under a
-passphrase that is read from --passphrase-file or XINQIAO_PASSPHRASE. No verb shows
-or exports a private key. A change replaces the file in one step, so a node or an
-agent that has it open goes on; back the file up after each change.`,
+		Short: "Manage a department's private keys",
+		Long: `A keyring file stores signing, encryption and master keys, encrypted with the passphrase from
+--passphrase-file or XINQIAO_PASSPHRASE. No command prints or exports a private key. Changes
+replace the file atomically and do not interrupt a running node or agent. Back up the file after
+each change.`,
 	}
 	cmd.AddCommand(newKeyringShow(), newKeyringRotate(), newKeyringRetire(), newKeyringPassphrase(), newKeyringImport(), newKeyringServe())
 	return cmd
@@ -47,7 +45,7 @@ func keyringVerb(cmd *cobra.Command, f *keyringFlags) *cobra.Command {
 }
 
 func (f *keyringFlags) flags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.keyring, "keyring", "", "the keyring file")
+	cmd.Flags().StringVar(&f.keyring, "keyring", "", "keyring file")
 	cmd.Flags().StringVar(&f.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 }
 
@@ -73,9 +71,9 @@ func keyringError(err error) error {
 		is   error
 		hint string
 	}{
-		{fs.ErrNotExist, "`xinqiao pki` makes a department's keyring, `xinqiao keyring import` one from keys that exist"},
-		{fs.ErrExist, "a keyring is never overwritten: name a new file"},
-		{keyring.ErrLast, "make the next key first: xinqiao keyring rotate"},
+		{fs.ErrNotExist, "create a keyring with `xinqiao pki csr`, or from existing keys with `xinqiao keyring import`"},
+		{fs.ErrExist, "a keyring is never overwritten; choose a new file name"},
+		{keyring.ErrLast, "create the replacement key first: xinqiao keyring rotate"},
 	} {
 		if errors.Is(err, known.is) {
 			return &hintError{err, known.hint}
@@ -90,9 +88,9 @@ func newKeyringShow() *cobra.Command {
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "show --keyring FILE",
 		Short: "List a keyring's keys",
-		Long: `List a keyring's keys, the oldest first. A key is active if it is used without
-naming it: the signing and encryption key of the certificates given with --cert, or
-the oldest; the tag master of the present epoch; the newest local master.`,
+		Long: `List keys, oldest first. Active keys are those used by default: the signing and encryption keys of
+the --cert certificates (or else the oldest), the tag master key of the current epoch, and the
+newest local master key.`,
 		Example: `  xinqiao keyring show --keyring minzheng/keys.xq --cert minzheng/sign.pem --cert minzheng/enc.pem
   xinqiao keyring show --keyring unix:/run/xinqiao/keyring/agent.sock -o json`,
 	}, &f)
@@ -108,7 +106,7 @@ the oldest; the tag master of the present epoch; the newest local master.`,
 		return showKeys(cmd, k, time.Now())
 	}
 	offerOutput(cmd)
-	cmd.Flags().StringArrayVar(&certs, "cert", nil, "a certificate of the department in force, PEM; may be repeated")
+	cmd.Flags().StringArrayVar(&certs, "cert", nil, "current department certificate, PEM; repeatable")
 	return cmd
 }
 
@@ -149,7 +147,7 @@ func useCertificates(k *keyring.Keyring, paths []string) error {
 		}
 	}
 	if err := k.Use(sign, enc); err != nil {
-		return &hintError{fmt.Errorf("a certificate names a key that is not in this keyring: %w", err), "list the keys without --cert"}
+		return &hintError{fmt.Errorf("the certificate's key is not in this keyring: %w", err), "list the keys without --cert"}
 	}
 	return nil
 }
@@ -219,7 +217,7 @@ func readSecretFile(path string) ([]byte, error) {
 		return nil, err
 	}
 	if !info.Mode().IsRegular() || info.Size() > limit {
-		return nil, fmt.Errorf("%s is no file of at most %d bytes", path, limit)
+		return nil, fmt.Errorf("%s must be a regular file of at most %d bytes", path, limit)
 	}
 	return os.ReadFile(path)
 }

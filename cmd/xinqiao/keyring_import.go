@@ -21,13 +21,14 @@ func newKeyringImport() *cobra.Command {
 	var f importFlags
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "import --keyring FILE (--sign-key PEM (--enc-key PEM | --enveloped FILE) | --enveloped FILE)",
-		Short: "Take over keys that exist, from a licensed CA or its key centre",
-		Long: `Take over keys that exist, for a department that holds certificates of a licensed
-CA. With --sign-key a new keyring is made from a signing key (plain PKCS #8) and an
-encryption key: plain PKCS #8, or enveloped under the signing key as key centres
-deliver it (GM/T 0009, GB/T 35276, or an SKF blob; binary, base64, hex or PEM).
-With --enveloped alone the encryption
-key is added to an existing keyring, so that the signing key never leaves it.`,
+		Short: "Import keys from a licensed CA or key management centre",
+		Long: `Import the keys of certificates issued by a licensed CA. --sign-key creates a keyring from an
+unencrypted PKCS #8 signing key and an encryption key. The encryption key is either unencrypted
+PKCS #8 or enveloped under the signing key (GM/T 0009, GB/T 35276 or an SKF blob; binary, base64,
+hex or PEM).
+
+--enveloped alone adds the encryption key to an existing keyring, so the signing key never leaves
+it.`,
 		Example: `  xinqiao keyring import --keyring minzheng/keys.xq --sign-key sign.key --enveloped enc.p7
   xinqiao keyring import --keyring minzheng/keys.xq --enveloped renewed.der`,
 	}, &f.keyringFlags)
@@ -69,8 +70,8 @@ func (f *importFlags) run(cmd *cobra.Command, now time.Time) error {
 		return keyringError(err)
 	}
 	defer k.Close()
-	fmt.Fprintf(cmd.ErrOrStderr(), "made %s: back it up, and destroy the files that the keys came from\n"+
-		"next: name it in the node's configuration with the certificates of these keys\n", f.keyring)
+	fmt.Fprintf(cmd.ErrOrStderr(), "created %s: back it up, and destroy the original key files\n"+
+		"next: set the keyring and its certificates in the node's configuration\n", f.keyring)
 	return showKeys(cmd, k, now)
 }
 

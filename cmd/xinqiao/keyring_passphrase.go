@@ -15,9 +15,8 @@ func newKeyringPassphrase() *cobra.Command {
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "passphrase --keyring FILE --new-passphrase-file FILE",
 		Short: "Change a keyring's passphrase",
-		Long: `Change a keyring's passphrase. The new one is read from --new-passphrase-file or
-XINQIAO_NEW_PASSPHRASE. Backups still open with the old one: whoever had it and a
-backup has the keys, so after a leak rotate and retire them.`,
+		Long: `Change the passphrase to the one in --new-passphrase-file or XINQIAO_NEW_PASSPHRASE. Existing
+backups still open with the old passphrase, so rotate and retire the keys if it has leaked.`,
 		Example: "  xinqiao keyring passphrase --keyring minzheng/keys.xq --passphrase-file old --new-passphrase-file new",
 	}, &f)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -35,7 +34,7 @@ backup has the keys, so after a leak rotate and retire them.`,
 			return keyringError(err)
 		}
 		fmt.Fprintln(cmd.ErrOrStderr(), "the passphrase is changed\n"+
-			"next: change passphrase_file of the node or agent; one that runs goes on and needs the new passphrase at its next start")
+			"next: update passphrase_file of the node or agent before its next start")
 		return nil
 	}
 	cmd.Flags().StringVar(&newFile, "new-passphrase-file", "", "file with the new passphrase (or XINQIAO_NEW_PASSPHRASE)")

@@ -15,9 +15,8 @@ func newKeyringRetire() *cobra.Command {
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "retire --keyring FILE --key KEY",
 		Short: "Destroy a private key that is no longer needed",
-		Long: `Destroy the private part of a signing or encryption key. It cannot be undone:
-nothing signs with it and nothing sealed to it opens again. The key is named in
-full, as ` + "`xinqiao keyring show`" + ` prints it. Older backups of the file still hold it.`,
+		Long: `Permanently destroy a private signing or encryption key. Data encrypted to it can no longer be
+decrypted. Give the full key ID from xinqiao keyring show. Existing backups still contain the key.`,
 		Example: "  xinqiao keyring retire --keyring minzheng/keys.xq --key 0123456789abcdef0123456789abcdef",
 	}, &f)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -34,11 +33,11 @@ full, as ` + "`xinqiao keyring show`" + ` prints it. Older backups of the file s
 			return keyringError(err)
 		}
 		fmt.Fprintf(cmd.ErrOrStderr(), "retired the %s key %s\n"+
-			"next: destroy backups that still hold it; a running node or agent lets go of it with `xinqiao renew` or when it restarts\n", key.Kind, key.ID)
+			"next: destroy backups that contain it; run `xinqiao renew` or restart to unload it from a node or agent\n", key.Kind, key.ID)
 		return done(cmd, map[string]string{"retired": key.ID.String(), "kind": key.Kind.String()})
 	}
 	offerOutput(cmd)
-	cmd.Flags().StringVar(&name, "key", "", "the key, all 32 digits")
+	cmd.Flags().StringVar(&name, "key", "", "key ID, all 32 digits")
 	mustRequire(cmd, "key")
 	return cmd
 }
@@ -50,7 +49,7 @@ func named(k *keyring.Keyring, name string) (keyring.Key, error) {
 			continue
 		}
 		if key.Public.IsZero() {
-			return key, fmt.Errorf("%s is a master of kind %q: what it tagged and sealed would be lost", name, key.Kind)
+			return key, fmt.Errorf("cannot retire %s: it is a master key of kind %q, and stored data depends on it", name, key.Kind)
 		}
 		return key, nil
 	}

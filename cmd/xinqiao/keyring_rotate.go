@@ -24,28 +24,27 @@ func newKeyringRotate() *cobra.Command {
 	var f rotateFlags
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "rotate --keyring FILE (--sign | --enc | --tag | --local)",
-		Short: "Add a new key beside the old ones",
-		Long: `Add a new key beside the old ones. Nothing changes hands by it: a signing or
-encryption key is used once a certificate in the ledger names it, a tag master from
-its first epoch on, a local master for what is stored from now on. Old keys stay
-for what is old, until they are retired.`,
+		Short: "Generate a new key and keep the old ones",
+		Long: `Add a key to the keyring. A signing or encryption key is used once its certificate is in the
+ledger, a tag master key from its first epoch, and a local master key for newly stored data. Old
+keys remain available for existing data until retired.`,
 		Example: `  xinqiao keyring rotate --keyring minzheng/keys.xq --sign --enc
   xinqiao keyring rotate --keyring minzheng/keys.xq --tag --from-epoch 2027-01`,
 	}, &f.keyringFlags)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.run(cmd, time.Now()) }
 	offerOutput(cmd)
 	flags := cmd.Flags()
-	flags.BoolVar(&f.sign, "sign", false, "a signing key")
-	flags.BoolVar(&f.enc, "enc", false, "an encryption key")
-	flags.BoolVar(&f.tag, "tag", false, "a master of subject tags")
-	flags.BoolVar(&f.local, "local", false, "a master of what this node stores")
-	flags.StringVar(&f.from, "from-epoch", "", "the first epoch of the tag master, YYYY-MM: the next month unless given")
+	flags.BoolVar(&f.sign, "sign", false, "rotate the signing key")
+	flags.BoolVar(&f.enc, "enc", false, "rotate the encryption key")
+	flags.BoolVar(&f.tag, "tag", false, "rotate the master key for subject tags")
+	flags.BoolVar(&f.local, "local", false, "rotate the master key for local storage")
+	flags.StringVar(&f.from, "from-epoch", "", "first epoch of the tag master key, YYYY-MM (default: next month)")
 	return cmd
 }
 
 func (f *rotateFlags) run(cmd *cobra.Command, now time.Time) error {
 	if !f.sign && !f.enc && !f.tag && !f.local {
-		return usageError(cmd, errors.New("say what to rotate: --sign, --enc, --tag or --local"))
+		return usageError(cmd, errors.New("choose a key to rotate: --sign, --enc, --tag or --local"))
 	}
 	if err := f.firstEpoch(now); err != nil {
 		return usageError(cmd, err)
@@ -76,9 +75,9 @@ func (f *rotateFlags) add(cmd *cobra.Command, k *keyring.Keyring, now time.Time)
 		{f.sign, "signing key", func() (gm.PublicKey, error) { return k.AddSign(now) }, certifyNext},
 		{f.enc, "encryption key", func() (gm.PublicKey, error) { return k.AddEnc(now) }, certifyNext},
 		{f.tag, "tag master", func() (gm.PublicKey, error) { return gm.PublicKey{}, k.AddTag(f.from, now) },
-			"it serves the epochs from " + f.from + " on; the running node takes it up with `xinqiao renew`"},
+			"it applies from epoch " + f.from + "; run `xinqiao renew` to load it into the running node"},
 		{f.local, "local master", func() (gm.PublicKey, error) { return gm.PublicKey{}, k.AddLocal(now) },
-			"the running node takes it up with `xinqiao renew`"},
+			"run `xinqiao renew` to load it into the running node"},
 	} {
 		if !step.wanted {
 			continue
@@ -86,22 +85,22 @@ func (f *rotateFlags) add(cmd *cobra.Command, k *keyring.Keyring, now time.Time)
 		if _, err := step.add(); err != nil {
 			return keyringError(err)
 		}
-		fmt.Fprintf(cmd.ErrOrStderr(), "made: %s; %s\n", step.what, step.next)
+		fmt.Fprintf(cmd.ErrOrStderr(), "created: %s; %s\n", step.what, step.next)
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "back up %s now: the last backup lacks what was made\n", f.keyring)
+	fmt.Fprintf(cmd.ErrOrStderr(), "back up %s now: existing backups lack the new keys\n", f.keyring)
 	return nil
 }
 
-const certifyNext = "nothing uses it before a certificate names it\n" +
-	"next: `xinqiao pki csr` and have the certificate issued, or `xinqiao pki renew`; then `xinqiao renew` for the running node.\n" +
-	"Retire the old key when no certificate in force names it and nothing more is sealed to it: xinqiao keyring retire"
+const certifyNext = "it is not used until it has a certificate\n" +
+	"next: get a certificate with `xinqiao pki csr` or `xinqiao pki renew`, then run `xinqiao renew`.\n" +
+	"When no valid certificate or encrypted data needs the old key, run xinqiao keyring retire"
 
 // firstEpoch fills in the tag master's first epoch and refuses one that has
 // begun: what was tagged in it would not be found again.
 func (f *rotateFlags) firstEpoch(now time.Time) error {
 	if !f.tag {
 		if f.from != "" {
-			return errors.New("--from-epoch goes with --tag")
+			return errors.New("--from-epoch requires --tag")
 		}
 		return nil
 	}
@@ -115,7 +114,7 @@ func (f *rotateFlags) firstEpoch(now time.Time) error {
 		return fmt.Errorf("--from-epoch %s: want YYYY-MM", f.from)
 	}
 	if ledger.Epoch(at) <= ledger.Epoch(now) {
-		return fmt.Errorf("--from-epoch %s has begun: %w", f.from, keyring.ErrEpoch)
+		return fmt.Errorf("--from-epoch %s has already started: %w", f.from, keyring.ErrEpoch)
 	}
 	return nil
 }

@@ -22,19 +22,17 @@ func newKeyringServe() *cobra.Command {
 	var socket, engine string
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "serve --keyring FILE --socket PATH",
-		Short: "Hold a keyring's keys for a node in another process",
-		Long: `Hold a keyring's keys in this process, and use them for processes of the same user
-that connect to a socket: a node with "keyring: unix:PATH" in its configuration never
-has the keys in its memory. It signs, decrypts and computes tags; no request returns
-or changes a key. It reads the file again when a node does, and ends with SIGTERM.
+		Short: "Run a key agent that keeps private keys out of the node",
+		Long: `Sign, decrypt and compute tags for processes of the same user over a Unix socket. A node
+configured with "keyring: unix:PATH" never has the keys in memory, and no request can export or
+change a key. The agent reloads the file when the node does, and stops on SIGTERM.
 
-The passphrase is read once, at the start. Keep its file where the node's process
-cannot read it.`,
+The passphrase is read once at startup. Store it where the node process cannot read it.`,
 		Example: "  xinqiao keyring serve --keyring /etc/xinqiao/keys.xq --socket /run/xinqiao-keyring/agent.sock --passphrase-file pass",
 	}, &f)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.serve(cmd.Context(), socket, engine) }
-	cmd.Flags().StringVar(&socket, "socket", "", "the socket, in a directory of its own with mode 0700, made if missing")
-	cmd.Flags().StringVar(&engine, "engine", "auto", "auto or tjfoc, as in the node's configuration")
+	cmd.Flags().StringVar(&socket, "socket", "", "socket path, in a dedicated directory with mode 0700 (created if missing)")
+	cmd.Flags().StringVar(&engine, "engine", "auto", "crypto engine, matching the node's: auto or tjfoc")
 	mustRequire(cmd, "socket")
 	return cmd
 }

@@ -29,7 +29,7 @@ func newLedgerCommand() *cobra.Command {
 	f := &nodeFlags{}
 	cmd := &cobra.Command{
 		Use:   "ledger",
-		Short: "Search the access ledger, look at an entry, export evidence",
+		Short: "Search, export, verify and maintain the ledger",
 	}
 	f.add(cmd)
 	cmd.AddCommand(newLedgerSearch(f), newLedgerTail(f), newLedgerShow(f), newLedgerExport(f), newLedgerErase(), newLedgerDisclose(), newLedgerAudit(f), newLedgerScrub(), newLedgerRepair(), newLedgerArchive(), newLedgerPrune(), newLedgerProve(), newLedgerRead())
@@ -46,15 +46,16 @@ func newLedgerSearch(f *nodeFlags) *cobra.Command {
 	s := &searchFlags{}
 	cmd := &cobra.Command{
 		Use:   "search",
-		Short: "List entries, newest first",
-		Long: `List entries, newest first. Item, purpose, case, operator, unit, authority, reason and
-subject match only entries whose detail this node may open. A subject's identifier is read
-from a file, so that it stands in no command line or shell history. A search for a person, a
-case, an operator or an authority record is recorded: --kind view shows this department's
-people who has looked at what, and for whom or for which case, with --subject-file or --case.
---operator finds what somebody has asked for, approved and looked at: under the name by which an
-officer is on the roster, an administrator logs in, a system is called, or the machine knows them.
-Departments can use the same names: add --department to search for one department's operator.`,
+		Short: "Search ledger entries, newest first",
+		Long: `Search ledger entries, newest first. The item, purpose, case, operator, unit, authority, reason
+and subject filters match only entries whose details this node can decrypt. The subject's
+identifier is read from a file to keep it out of process lists and shell history.
+
+Searches by person, case, operator or legal basis are audited. List this department's audited
+reads with --kind view, optionally with --subject-file or --case.
+
+--operator matches requests, approvals and reads by roster ID, administrator login, system name or
+operating system user. Names are not unique across departments; add --department to select one.`,
 		Example: "  xinqiao ledger search --outcome denied --from 2026-11-23T00:00:00+08:00\n  xinqiao ledger search --operator op-0417",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -92,26 +93,26 @@ Departments can use the same names: add --department to search for one departmen
 		},
 	}
 	s.add(cmd.Flags())
-	cmd.Flags().StringVar(&s.cursor, "cursor", "", "where the last page ended")
-	cmd.Flags().IntVar(&s.limit, "limit", 50, "entries, at most 200")
+	cmd.Flags().StringVar(&s.cursor, "cursor", "", "cursor from the previous page")
+	cmd.Flags().IntVar(&s.limit, "limit", 50, "maximum number of entries, up to 200")
 	return cmd
 }
 
 // add offers the conditions.
 func (s *searchFlags) add(flags *pflag.FlagSet) {
-	flags.StringVar(&s.dept, "department", "", "as author, holder or requester; with --operator, the operator's")
-	flags.StringVar(&s.outcome, "outcome", "", "allowed, no_record or denied")
-	flags.StringVar(&s.kind, "kind", "", "access, ack, view, authority, authority-withdrawn, …")
-	flags.StringVar(&s.from, "from", "", "not before this time, RFC 3339")
-	flags.StringVar(&s.to, "to", "", "before this time, RFC 3339")
+	flags.StringVar(&s.dept, "department", "", "filter by author, holder or requester; with --operator, the operator's department")
+	flags.StringVar(&s.outcome, "outcome", "", "filter by outcome: allowed, no_record or denied")
+	flags.StringVar(&s.kind, "kind", "", "filter by kind: access, ack, view, authority, authority-withdrawn, …")
+	flags.StringVar(&s.from, "from", "", "start time (inclusive), RFC 3339")
+	flags.StringVar(&s.to, "to", "", "end time (exclusive), RFC 3339")
 	flags.StringVar(&s.item, "item", "", "class/name")
-	flags.StringVar(&s.purpose, "purpose", "", "what it was asked for")
-	flags.StringVar(&s.authority, "authority", "", "id of the consent, duty or emergency that it rested on")
-	flags.StringVar(&s.number, "case", "", "the case number of the department that asked")
-	flags.StringVar(&s.reason, "reason", "", "code of denial, XQ-DENY-…")
-	flags.StringVar(&s.operator, "operator", "", "who handled the case, approved the access, or looked")
-	flags.StringVar(&s.unit, "unit", "", "the township or counter that asked, by its name (单位)")
-	flags.StringVar(&s.subjectFile, "subject-file", "", "file with the subject's identifier, - for standard input")
+	flags.StringVar(&s.purpose, "purpose", "", "filter by purpose")
+	flags.StringVar(&s.authority, "authority", "", "filter by consent, duty or emergency ID")
+	flags.StringVar(&s.number, "case", "", "filter by the requester's case number")
+	flags.StringVar(&s.reason, "reason", "", "filter by denial code, XQ-DENY-…")
+	flags.StringVar(&s.operator, "operator", "", "filter by the operator who requested, approved or viewed")
+	flags.StringVar(&s.unit, "unit", "", "filter by requesting unit (单位), such as a township or counter")
+	flags.StringVar(&s.subjectFile, "subject-file", "", "file with the subject's identifier, or - for standard input")
 }
 
 func (s *searchFlags) query(cmd *cobra.Command) (exchange.LedgerQuery, error) {
@@ -128,7 +129,7 @@ func (s *searchFlags) query(cmd *cobra.Command) (exchange.LedgerQuery, error) {
 			continue
 		}
 		if *at, err = time.Parse(time.RFC3339, text); err != nil {
-			return q, fmt.Errorf("%q is no time: write it as 2026-11-23T00:00:00+08:00", text)
+			return q, fmt.Errorf("invalid time %q: use the format 2026-11-23T00:00:00+08:00", text)
 		}
 	}
 	if s.subjectFile != "" {
@@ -190,14 +191,14 @@ func newLedgerShow(f *nodeFlags) *cobra.Command {
 	var lang string
 	cmd := &cobra.Command{
 		Use:   "show INDEX",
-		Short: "Show one entry, why it was decided so, and what proves it",
+		Short: "Show an entry with its decision and proof",
 		Example: `  xinqiao ledger show 42
   xinqiao ledger show 42 --lang en`,
 		Args: usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			at, err := strconv.ParseUint(args[0], 10, 64)
 			if err != nil {
-				return usageError(cmd, fmt.Errorf("INDEX %q is not a position in the ledger", args[0]))
+				return usageError(cmd, fmt.Errorf("INDEX %q is not a ledger index", args[0]))
 			}
 			if lang != "zh" && lang != "en" {
 				return usageError(cmd, fmt.Errorf("--lang %q: want zh or en", lang))
@@ -284,7 +285,7 @@ func printEntry(w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof, lang 
 	} else if x := r.Erasure; x != nil {
 		line("erasure", fmt.Sprintf("entry %d erased the detail of entry %d on %s, by %s, reason: %s", x.Entry, x.Access, x.Time.Local().Format(time.RFC3339), x.By, x.Reason))
 	} else if r.Kind == "access" {
-		line("detail", "this node is no party and cannot open it, or has just started")
+		line("detail", "unavailable: this node is not a party, or has just started")
 	}
 	if d := r.Disposed; d != nil {
 		line("disposed", fmt.Sprintf("%s, certified by entry %d on %s", d.How, d.Entry, d.Time.Local().Format(time.RFC3339)))

@@ -26,14 +26,13 @@ func newLedgerArchive() *cobra.Command {
 	var path, out, check, trust string
 	cmd := &cobra.Command{
 		Use:   "archive (--config FILE --out DIR | --verify DIR --trust TRUST)",
-		Short: "Write a running node's older entries into an archive, or check one without any node",
-		Long: `With --out, bring an archive up to date: the entries that a running node has sealed, 2^20 to a
-file, each with an evidence file; the hashes of the whole ledger; the tree head that a quorum
-has cosigned; and the certificates and revocation lists. No detail of an access is in it. What is
-there already is not written again, so run it every night. deploy/ARCHIVE.md says more.
+		Short: "Update or verify a ledger archive",
+		Long: `With --out, update an archive from a running node. It contains sealed entries (2^20 per file, each
+with an evidence file), all ledger hashes, the cosigned checkpoint, certificates and CRLs, but no
+access details. Updates are incremental and suit a nightly job. See deploy/ARCHIVE.md.
 
-With --verify, read a whole archive and believe only the trust file. It needs no node and no
-network. Exit code 3 says what does not hold.`,
+With --verify, verify a whole archive offline against the trust file. The exit code is 3 if
+verification fails.`,
 		Example: `  xinqiao ledger archive --config /etc/xinqiao/node.yaml --out /srv/archive
   xinqiao ledger archive --verify /srv/archive --trust trust.json`,
 		Args: usageArgs(cobra.NoArgs),
@@ -57,10 +56,10 @@ network. Exit code 3 says what does not hold.`,
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
-	cmd.Flags().StringVar(&out, "out", "", "the archive's directory")
-	cmd.Flags().StringVar(&check, "verify", "", "check the archive in this directory")
-	cmd.Flags().StringVar(&trust, "trust", "", "the trust file")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
+	cmd.Flags().StringVar(&out, "out", "", "archive directory")
+	cmd.Flags().StringVar(&check, "verify", "", "verify the archive in this directory")
+	cmd.Flags().StringVar(&trust, "trust", "", "trust file from the sharing authority")
 	cmd.MarkFlagsRequiredTogether("config", "out")
 	cmd.MarkFlagsRequiredTogether("verify", "trust")
 	cmd.MarkFlagsOneRequired("out", "verify")
@@ -75,7 +74,7 @@ func verifyArchive(cmd *cobra.Command, dir, trustFile string) error {
 	}
 	r, err := archive.Verify(cmd.Context(), dir, trust, verify.ProgressTo(cmd.ErrOrStderr(), "", time.Now))
 	if err != nil {
-		return withHint(err, []hinted{{archive.ErrDamaged, exitUnverified, "keep the directory, and have another copy or another department's archive checked"}})
+		return withHint(err, []hinted{{archive.ErrDamaged, exitUnverified, "preserve the directory, and verify another copy or another department's archive"}})
 	}
 	w := cmd.OutOrStdout()
 	if forScript(cmd) {
@@ -138,14 +137,13 @@ func newLedgerPrune() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:   "prune --config FILE",
-		Short: "Have a running node leave to its archive what it need not keep any more",
-		Long: `Have a running node let go of entries whose time of retention is over, and which an archive
-has that the configuration names under archives. The node reads the archive's copy first and holds
-it to what it has sealed itself; without one it lets go of nothing.
+		Short: "Remove archived entries past their retention period from a node",
+		Long: `Remove entries past their retention period from a running node. Entries are removed only after the
+node has verified a copy in an archive listed under archives in its configuration.
 
-It keeps every hash, so that it goes on to prove, cosign and help others as before, every fact and
-certificate, and each access whose detail is here. The rest it reads from the archive while that is
-mounted.`,
+The node keeps all hashes, governance records and certificates, and every access whose details it
+stores, so proofs, cosigning and replication continue. It reads pruned entries from the archive
+while that is mounted.`,
 		Example: "  xinqiao ledger prune --config /etc/xinqiao/node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -166,7 +164,7 @@ mounted.`,
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
 	mustRequire(cmd, "config")
 	return cmd
 }
@@ -178,18 +176,18 @@ func newLedgerProve() *cobra.Command {
 	var index uint64
 	cmd := &cobra.Command{
 		Use:   "prove ARCHIVE --trust TRUST (--entry INDEX --leaf SM3 | --since CHECKPOINT)",
-		Short: "Prove an entry, or that nothing was rewritten, from an archive's plain files",
-		Long: `Check against an archive, a directory or the address at which a web server hands it out,
-  --entry, --leaf  that the ledger has an entry, by its hash (xinqiao ledger show says it);
-  --since          that the ledger still holds all that a tree head covers which you have kept.
-Nothing that the server says is believed: exit code 3 means that it is not proven.`,
+		Short: "Verify an inclusion or consistency proof from an archive",
+		Long: `Verify a proof from an archive directory or URL. --entry and --leaf prove that the ledger includes
+an entry with the hash from xinqiao ledger show. --since proves that the ledger extends a
+checkpoint that you saved earlier. The server is not trusted. The exit code is 3 if the proof
+fails.`,
 		Example: `  xinqiao ledger prove https://archive.example/ --trust trust.json --entry 42 --leaf 4d3c…
   xinqiao ledger prove /srv/archive --trust trust.json --since checkpoint-2026`,
 		Args: usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			hash, err := hex.DecodeString(leaf)
 			if leaf != "" && (err != nil || len(hash) != gm.HashSize) {
-				return usageError(cmd, errors.New("--leaf: want the 64 hexadecimal digits that xinqiao ledger show says"))
+				return usageError(cmd, errors.New("--leaf: want the 64 hexadecimal digits printed by xinqiao ledger show"))
 			}
 			t, err := readTrust(trust)
 			if err != nil {
@@ -209,9 +207,9 @@ Nothing that the server says is believed: exit code 3 means that it is not prove
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&trust, "trust", "", "the trust file")
-	flags.Uint64Var(&index, "entry", 0, "the entry's index")
-	flags.StringVar(&leaf, "leaf", "", "its hash, 64 hexadecimal digits")
+	flags.StringVar(&trust, "trust", "", "trust file from the sharing authority")
+	flags.Uint64Var(&index, "entry", 0, "entry index")
+	flags.StringVar(&leaf, "leaf", "", "leaf hash of the entry, 64 hexadecimal digits")
 	flags.StringVar(&since, "since", "", "file with an earlier checkpoint")
 	mustRequire(cmd, "trust")
 	cmd.MarkFlagsRequiredTogether("entry", "leaf")

@@ -26,12 +26,10 @@ func newLedgerDisclose() *cobra.Command {
 	var path, since, out string
 	cmd := &cobra.Command{
 		Use:   "disclose --config FILE --since TIME --out FILE",
-		Short: "Give the sharing authority the details of a department's accesses, sealed",
-		Long: `Write a file for the sharing authority: the ledger since a time, up to the newest cosigned
-tree head, with the detail of every access to which this department is a party. Only the
-authority can open the details. That it was done is recorded.
-
-The file shows whether anything was left out of it.`,
+		Short: "Export encrypted access details for the sharing authority",
+		Long: `Export the ledger from --since to the latest cosigned checkpoint, with the details of every access
+to which this department is a party. Only the sharing authority can decrypt the details, and it
+can detect omissions. The export is recorded.`,
 		Example: "  xinqiao ledger disclose --config node.yaml --since 2026-11-01T00:00:00+08:00 --out minzheng.disclosure",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -54,9 +52,9 @@ The file shows whether anything was left out of it.`,
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
-	cmd.Flags().StringVar(&since, "since", "", "from entries of this time on, RFC 3339")
-	cmd.Flags().StringVar(&out, "out", "", "write the file here, - for standard output")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
+	cmd.Flags().StringVar(&since, "since", "", "start time (inclusive), RFC 3339")
+	cmd.Flags().StringVar(&out, "out", "", "output file, or - for standard output")
 	mustRequire(cmd, "config", "since", "out")
 	return cmd
 }
@@ -68,15 +66,14 @@ func newLedgerAudit(out *nodeFlags) *cobra.Command {
 	f, s := &auditFlags{}, &searchFlags{}
 	cmd := &cobra.Command{
 		Use:   "audit --trust FILE --keyring FILE --enc-cert FILE --from TIME --to TIME DISCLOSURE…",
-		Short: "As the authority, search the accesses that departments have disclosed, and find who left something out",
-		Long: `Open, as the sharing authority, what departments have disclosed (xinqiao ledger disclose),
-and list the accesses that match, wherever they were: all that were about one person, for
-example. It needs no node and no network.
+		Short: "Search disclosed accesses and detect omissions",
+		Long: `As the sharing authority, decrypt the files from xinqiao ledger disclose and search their accesses
+offline, for example for one person.
 
-The ledger says which accesses there were between --from and --to. Every file has to show all of
-that time: have it made after --to, with --since as early as --from. Exit code 3 means that the
-list may leave something out, or that somebody has lied. Each department and entry is named, and
-so is each access whose detail was erased: nobody can say any more whom it was about.`,
+Each file must cover the whole period: create it after --to, with --since no later than --from.
+The exit code is 3 if the result may be incomplete or a disclosure contradicts the ledger. The
+report names the departments and entries concerned, and lists erased accesses, whose subjects
+cannot be determined.`,
 		Example: "  xinqiao ledger audit --trust trust.json --keyring authority/keys.xq --enc-cert authority/enc.pem --subject-file who --from 2026-11-01T00:00:00+08:00 --to 2026-12-01T00:00:00+08:00 *.disclosure",
 		Args:    usageArgs(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, files []string) error {
@@ -87,7 +84,7 @@ so is each access whose detail was erased: nobody can say any more whom it was a
 			if q.Subject != "" { // no node checks this search, and a mistyped identifier would find nothing
 				q.Subject = normalize.SearchID(q.Subject, exchange.Real)
 				if !exchange.Real.Has(q.Subject) && !exchange.Synthetic.Has(q.Subject) {
-					return usageError(cmd, fmt.Errorf("%s holds no citizen number or credit code", s.subjectFile))
+					return usageError(cmd, fmt.Errorf("%s contains no citizen number or credit code", s.subjectFile))
 				}
 			}
 			a, err := f.begin()
@@ -111,16 +108,16 @@ so is each access whose detail was erased: nobody can say any more whom it was a
 				printAudit(cmd.ErrOrStderr(), r)
 			}
 			if err == nil && !r.Complete() {
-				err = exitError{exitUnverified, fmt.Errorf("something may be missing from this list")}
+				err = exitError{exitUnverified, fmt.Errorf("the result may be incomplete")}
 			}
 			return err
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.trust, "trust", "", "the trust file")
-	flags.StringVar(&f.keys, "keyring", "", "the authority's keyring")
-	flags.StringVar(&f.passphrase, "passphrase-file", "", "opens the keyring (or XINQIAO_PASSPHRASE)")
-	flags.StringVar(&f.encCert, "enc-cert", "", "the authority's encryption certificate, PEM")
+	flags.StringVar(&f.trust, "trust", "", "trust file from the sharing authority")
+	flags.StringVar(&f.keys, "keyring", "", "the sharing authority's keyring")
+	flags.StringVar(&f.passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	flags.StringVar(&f.encCert, "enc-cert", "", "the sharing authority's encryption certificate, PEM")
 	s.add(flags)
 	mustRequire(cmd, "trust", "keyring", "enc-cert", "from", "to")
 	return cmd
@@ -177,7 +174,7 @@ func printAudit(w io.Writer, r audit.Report) {
 		fmt.Fprintf(w, "%s has disclosed nothing and holds details of these entries\n", dept)
 	}
 	for _, dept := range r.Short {
-		fmt.Fprintf(w, "%s has not disclosed all of this time: it has to disclose now, with --since %s\n", dept, at(r.Period.From))
+		fmt.Fprintf(w, "the disclosure of %s does not cover the period: request a new one with --since %s\n", dept, at(r.Period.From))
 	}
 	for _, x := range r.Erased {
 		fmt.Fprintf(w, "entry %d, %s at %s, may be about anybody: %s had its detail erased on %s, reason: %s (entry %d)\n",
@@ -194,20 +191,20 @@ func findingText(x audit.Finding) string {
 	case audit.Withheld:
 		return fmt.Sprintf("%s has withheld the detail of entry %d", x.Dept, x.Entry)
 	case audit.False:
-		return fmt.Sprintf("%s has disclosed another detail than entry %d commits to", x.Dept, x.Entry)
+		return fmt.Sprintf("%s disclosed details that do not match the commitment in entry %d", x.Dept, x.Entry)
 	case audit.Tag:
-		return fmt.Sprintf("%s has tagged entry %d as another person's than entry %d shows", x.Dept, x.Entry, x.Other)
+		return fmt.Sprintf("%s gave entry %d a subject tag that conflicts with entry %d", x.Dept, x.Entry, x.Other)
 	case audit.Forged:
 		if x.Other != 0 {
-			return fmt.Sprintf("%s has recorded the request of entry %d once more, in entry %d: it was asked once", x.Dept, x.Other, x.Entry)
+			return fmt.Sprintf("%s recorded the request of entry %d again in entry %d, although it was sent once", x.Dept, x.Other, x.Entry)
 		}
-		return fmt.Sprintf("%s has recorded in entry %d what nobody has asked; it is not listed", x.Dept, x.Entry)
+		return fmt.Sprintf("%s recorded entry %d without a valid request; it is not listed", x.Dept, x.Entry)
 	case audit.Closed:
-		return fmt.Sprintf("the detail of entry %d from %s does not open with this keyring and certificate: have it disclosed anew", x.Entry, x.Dept)
+		return fmt.Sprintf("cannot decrypt entry %d from %s with this keyring and certificate: request a new disclosure", x.Entry, x.Dept)
 	case audit.Later:
-		return fmt.Sprintf("%s says that entry %d has erased the detail of entry %d: a newer file of any department shows whether that is so", x.Dept, x.Other, x.Entry)
+		return fmt.Sprintf("%s claims that entry %d erased the details of entry %d: confirm with a newer disclosure from any department", x.Dept, x.Other, x.Entry)
 	case audit.Unproven:
-		return fmt.Sprintf("only %s says who has asked in entry %d, so it is not listed: the trust file or the files lack the requester's certificate of then", x.Dept, x.Entry)
+		return fmt.Sprintf("only %s attests the requester of entry %d, so it is not listed: the requester's certificate is missing", x.Dept, x.Entry)
 	}
 	return fmt.Sprintf("%s: %s, entry %d", x.Dept, x.Kind, x.Entry)
 }

@@ -17,17 +17,17 @@ func newLedgerErase() *cobra.Command {
 	var path, reason string
 	cmd := &cobra.Command{
 		Use:   "erase ENTRY --config FILE --reason REASON",
-		Short: "Erase the detail of an access at both parties; the entry and its proof stay",
-		Long: `Erase, through a running node of one of its parties, the detail of an access: whom
-it was about, item, fields, purpose, case, operator, reasons, and the answer where it is
-still kept. ENTRY is the access's index in the ledger or its id. An entry of its own
-says that it was erased, when, by whom and why; every node that holds the detail deletes
-it when it has verified that entry, this one before the command returns.
+		Short: "Erase an access's details at both parties",
+		Long: `Erase an access's subject, item, fields, purpose, case, operator, reasons and stored response,
+through the running node of either party. ENTRY is the ledger index or access ID. The entry and
+its proof remain. A new entry records who erased the details, when and why. This node deletes them
+before the command returns, and other nodes when they verify that entry.
 
-Nothing brings a detail back. What has to be kept by law for longer must not be erased
-yet, whoever asks (deploy/ERASURE.md).
+Erasure is permanent. Do not erase data within its legal retention period, even on request
+(deploy/ERASURE.md).
 
 Reasons:
+
 ` + reasons(),
 		Example: "  xinqiao ledger erase 42 --config /etc/xinqiao/node.yaml --reason request",
 		Args:    usageArgs(cobra.ExactArgs(1)),
@@ -55,16 +55,16 @@ Reasons:
 			return sayErased(cmd, list, !forScript(cmd))
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
-	cmd.Flags().StringVar(&reason, "reason", "", "why: retention, request, court or error")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason: retention, request, court or error")
 	offerOutput(cmd)
 	mustRequire(cmd, "config", "reason")
 	return cmd
 }
 
 func reasons() string {
-	says := map[ledger.EraseReason]string{ledger.EraseRetention: "the time for which it had to be kept is over", ledger.EraseRequest: "the person has asked for it",
-		ledger.EraseCourt: "a court has ordered it", ledger.EraseError: "it was recorded by mistake, or is about somebody else"}
+	says := map[ledger.EraseReason]string{ledger.EraseRetention: "the retention period has expired", ledger.EraseRequest: "the person requested it",
+		ledger.EraseCourt: "a court ordered it", ledger.EraseError: "it was recorded by mistake or concerns another person"}
 	var b strings.Builder
 	for _, r := range ledger.EraseReasons() {
 		fmt.Fprintf(&b, "  %-10s %s (%s)\n", r, says[r], r.Basis())
@@ -77,8 +77,8 @@ func sayErased(cmd *cobra.Command, list []node.Ordered, text bool) error {
 	for _, o := range list {
 		switch {
 		case o.Result == ledger.Rejected.String():
-			return exitError{exitDenied, &hintError{fmt.Errorf("the ledger refuses the erasure, as entry %d: %s", o.Index, o.Slot),
-				"only a party of the access or the sharing authority may have its detail erased"}}
+			return exitError{exitDenied, &hintError{fmt.Errorf("the ledger rejected the erasure in entry %d: %s", o.Index, o.Slot),
+				"only a party to the access or the sharing authority can erase its details"}}
 		case text && o.Result == ledger.Committed.String():
 			fmt.Fprintf(cmd.OutOrStdout(), "erased here; entry %d tells the other party\n", o.Index)
 		case text:

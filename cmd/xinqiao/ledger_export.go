@@ -23,17 +23,16 @@ func newLedgerExport(f *nodeFlags) *cobra.Command {
 	var whole rangeExport
 	cmd := &cobra.Command{
 		Use:   "export (--entry INDEX… | --of ANSWERS | --subject-file FILE | --config FILE [--first INDEX] [--last INDEX]) --out FILE",
-		Short: "Write an evidence file that xqverify checks anywhere; the export is recorded",
-		Long: `Write an evidence file, of chosen entries or of all from one position to another.
+		Short: "Export an evidence file for xqverify",
+		Long: `Export selected entries or a range as an evidence file. The export is recorded.
 
-With --subject-file, all accesses about a person are in it that this node finds, and those that
-others had at the same department in the same month, without their details. xqverify then says whether
-one before the last was left out. A file has at most 100 entries: where there are more, narrow it with
---from and --to.
+--subject-file selects all accesses to a person that this node can find. Other departments'
+accesses at the same holder in the same month are included without details, so xqverify can detect
+an omission before the last one. The limit is 100 entries; narrow the selection with --from and
+--to.
 
-A range can have millions of entries: it is made and checked piece by piece. It comes from the node
-on this machine, whose configuration --config names. What was asked for in an access is in it only
-with --details, where this department was a party.`,
+A range is streamed from the local node (--config) and can contain millions of entries. --details
+adds the details of accesses to which this department is a party.`,
 		Example: `  xinqiao ledger export --entry 42 --entry 43 --out evidence.zip
   xinqiao ledger export --of answers.ndjson --out evidence.zip
   xinqiao ledger export --subject-file who --out accesses.zip
@@ -51,12 +50,12 @@ with --details, where this department was a party.`,
 			return nil
 		},
 	}
-	cmd.Flags().UintSliceVar(&x.entries, "entry", nil, "position of an entry; may be given several times")
-	cmd.Flags().StringVar(&x.answers, "of", "", "instead, the file of answers that xinqiao ask wrote: the entries of their receipts")
-	cmd.Flags().StringVar(&x.about.subjectFile, "subject-file", "", "instead, all accesses about a person: file with their identifier, - for standard input")
-	cmd.Flags().StringVar(&x.about.from, "from", "", "with --subject-file: not before the month of this time, RFC 3339")
-	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: before this time")
-	cmd.Flags().StringVar(&out, "out", "", "the file to write")
+	cmd.Flags().UintSliceVar(&x.entries, "entry", nil, "index of an entry to export; repeatable")
+	cmd.Flags().StringVar(&x.answers, "of", "", "export the entries of the responses in this xinqiao ask output file")
+	cmd.Flags().StringVar(&x.about.subjectFile, "subject-file", "", "export all accesses to the person identified in this file (- for standard input)")
+	cmd.Flags().StringVar(&x.about.from, "from", "", "with --subject-file: start at the month of this time, RFC 3339")
+	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: end time (exclusive)")
+	cmd.Flags().StringVar(&out, "out", "", "output file")
 	whole.add(cmd)
 	mustRequire(cmd, "out")
 	cmd.MarkFlagsOneRequired("entry", "of", "subject-file", "config")
@@ -129,7 +128,7 @@ func accessesAbout(ctx context.Context, cmd *cobra.Command, c *client.Client, s 
 		}
 	}
 	if len(list) == 0 {
-		return nil, errors.New("this node finds no access about this person")
+		return nil, errors.New("this node found no access to this person's records")
 	}
 	return list, nil
 }
@@ -142,18 +141,18 @@ type rangeExport struct {
 }
 
 func (x *rangeExport) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&x.config, "config", "", "instead, all entries of a range, from the running node with this configuration")
-	cmd.Flags().Uint64Var(&x.first, "first", 0, "position of the range's first entry")
-	cmd.Flags().Uint64Var(&x.last, "last", math.MaxUint64, "position of its last entry (default: the newest)")
+	cmd.Flags().StringVar(&x.config, "config", "", "export a range from the running node with this configuration file")
+	cmd.Flags().Uint64Var(&x.first, "first", 0, "first index of the range")
+	cmd.Flags().Uint64Var(&x.last, "last", math.MaxUint64, "last index of the range (default: the latest entry)")
 	cmd.Flags().Lookup("last").DefValue = ""
-	cmd.Flags().BoolVar(&x.details, "details", false, "with what the accesses of this department were about")
+	cmd.Flags().BoolVar(&x.details, "details", false, "include the details of this department's accesses")
 }
 
 func (x *rangeExport) write(cmd *cobra.Command, out string) error {
 	if x.config == "" {
 		for _, name := range []string{"first", "last", "details"} {
 			if cmd.Flags().Changed(name) {
-				return usageError(cmd, fmt.Errorf("--%s goes with --config", name))
+				return usageError(cmd, fmt.Errorf("--%s requires --config", name))
 			}
 		}
 		return nil

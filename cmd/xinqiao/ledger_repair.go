@@ -20,18 +20,15 @@ func newLedgerRepair() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:   "repair --config FILE",
-		Short: "Find what is damaged in a stopped node's ledger, and mend it from the others",
-		Long: `Read all that a stopped node has stored, say what is damaged, and mend it.
+		Short: "Repair a stopped node's ledger from its peers",
+		Long: `Scan a stopped node's storage, and report and repair damage. Damaged entries in sealed files (2^20
+entries each) are fetched from other members and verified against the root recorded by this node.
 
-Of older entries, which lie in files of 2^20 each, the damaged ones are fetched from other
-members and believed when they lead to the root that this node had recorded.
+A damaged database is moved aside. Local-only records are copied to a new one, and unreadable ones
+are listed. At its next start the node downloads the ledger and does not vote until it has caught
+up. Do not repair more voters at once than the cluster can tolerate losing.
 
-A damaged database is put aside, beside the new one. What only this node had is carried
-over, and what could not be read is listed; the ledger comes from the others when the node
-is started next. Until it has everything it takes no part in elections, as after xinqiao
-rejoin: do not do this to more voters at a time than may be down.
-
-In the end everything is judged again, as xinqiao ledger scrub does, and takes as long.`,
+The repair ends with a full verification, which takes as long as xinqiao ledger scrub.`,
 		Example: "  systemctl stop xinqiao && xinqiao ledger repair --config /etc/xinqiao/node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -43,43 +40,43 @@ In the end everything is judged again, as xinqiao ledger scrub does, and takes a
 			printRepaired(cmd.OutOrStdout(), done)
 			if err != nil {
 				return withHint(err, []hinted{
-					{node.ErrRuns, exitFailed, "stop it first"},
+					{node.ErrRuns, exitFailed, "stop the node first"},
 					{os.ErrNotExist, exitFailed, "there is no ledger to repair: see xinqiao rejoin --help"},
-					{node.ErrDamaged, exitUnverified, "try again when more members can be reached"},
+					{node.ErrDamaged, exitUnverified, "retry when more members are reachable"},
 				})
 			}
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
 	mustRequire(cmd, "config")
 	return cmd
 }
 
 func printRepaired(w io.Writer, r node.Repaired) {
 	for _, s := range r.Shards {
-		fmt.Fprintf(w, "mended: entries %d to %d: %v; fetched %d entries and the records of %d frames\n", s.First, s.Next-1, s.Err, s.Leaves, s.Frames)
+		fmt.Fprintf(w, "repaired: entries %d to %d: %v; fetched %d entries and the records of %d frames\n", s.First, s.Next-1, s.Err, s.Leaves, s.Frames)
 		for _, err := range s.Wrong {
-			fmt.Fprintf(w, "not used: %v; copy this file from an archive that holds (xinqiao ledger archive --verify)\n", err)
+			fmt.Fprintf(w, "not used: %v; copy this file from a verified archive (xinqiao ledger archive --verify)\n", err)
 		}
 	}
 	switch {
 	case r.Database == nil && r.Entries > 0:
-		fmt.Fprintf(w, "%d entries hold, with their signatures, the tree and the state\n", r.Entries)
+		fmt.Fprintf(w, "%d entries verified, with their signatures, the tree and the state\n", r.Entries)
 	case r.Database != nil && r.Saved.Aside != "":
 		fmt.Fprintf(w, "the database was damaged: %v\nit is kept in %s; remove it when the node is ready\n", r.Database, r.Saved.Aside)
 		fmt.Fprintf(w, "carried over: %d records that only this node had\n", r.Saved.Records)
 		for _, l := range r.Saved.Lost {
 			switch {
 			case l.Kind == "mark" && !r.Saved.Cosigned:
-				fmt.Fprintln(w, "LOST: what this node has cosigned. It asks the others for it when it starts: have them run")
+				fmt.Fprintln(w, "LOST: this node's cosigning state. Keep the other nodes running so that it can recover the state at startup")
 			case l.Unknown:
 				fmt.Fprintf(w, "LOST: records of kind %s, how many is not known\n", l.Kind)
 			default:
 				fmt.Fprintf(w, "LOST: %d records of kind %s\n", l.Records, l.Kind)
 			}
 		}
-		fmt.Fprintln(w, "next: start the node; it fetches the ledger, and its log says when it takes part in elections again")
+		fmt.Fprintln(w, "next: start the node; it downloads the ledger and logs when it resumes voting")
 	}
 }
 
@@ -89,16 +86,16 @@ func newLedgerRead() *cobra.Command {
 	var back bool
 	cmd := &cobra.Command{
 		Use:    "read FILE",
-		Short:  "Read a doubtful database; repair and scrub start this as a process of its own",
+		Short:  "Read a possibly damaged database in a subprocess of repair or scrub",
 		Hidden: true,
 		Args:   usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := node.ReadStored(args[0], bucket, back, cmd.OutOrStdout())
-			return withHint(err, []hinted{{node.ErrRuns, exitDenied, "stop it first"}, {node.ErrDamaged, exitUnverified, "see xinqiao ledger repair --help"}})
+			return withHint(err, []hinted{{node.ErrRuns, exitDenied, "stop the node first"}, {node.ErrDamaged, exitUnverified, "see xinqiao ledger repair --help"}})
 		},
 	}
-	cmd.Flags().StringVar(&bucket, "bucket", "", "write the records of one")
-	cmd.Flags().BoolVar(&back, "back", false, "from the last to the first")
+	cmd.Flags().StringVar(&bucket, "bucket", "", "dump the records of this bucket")
+	cmd.Flags().BoolVar(&back, "back", false, "read in reverse order")
 	return cmd
 }
 
@@ -123,7 +120,7 @@ func readElsewhere(ctx context.Context, path, bucket string, back bool, w io.Wri
 	case exitDenied:
 		return node.ErrRuns
 	}
-	return fmt.Errorf("read %s in a process of its own: %w: %s", path, err, first)
+	return fmt.Errorf("read %s in a subprocess: %w: %s", path, err, first)
 }
 
 // goCrashed is how Go ends a process after a fault or a panic that nobody recovers.

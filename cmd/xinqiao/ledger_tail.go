@@ -15,13 +15,13 @@ func newLedgerTail(f *nodeFlags) *cobra.Command {
 	var once bool
 	cmd := &cobra.Command{
 		Use:   "tail [--after INDEX]",
-		Short: "Follow the ledger, for a log platform: each entry once, oldest first",
-		Long: `Follow the ledger: each entry once, oldest first, as soon as a cosigned checkpoint covers
-it. With -o json a line is one entry. Whoever is interrupted goes on with --after and the
-index of the last entry that it has kept: nothing is left out and nothing comes twice. A
-node that is away is waited for. Where the next entries lie in an archive that the node
-cannot read, the command ends and says so: mount the archive and restart the node, or go
-on behind them with the --after that it names.`,
+		Short: "Stream ledger entries, oldest first",
+		Long: `Print each entry once, in order, as soon as a cosigned checkpoint covers it. -o json prints one
+entry per line for log platforms. To resume without gaps or duplicates, set --after to the last
+index you stored.
+
+The command waits while the node is unavailable. It fails if the next entries are in an unreadable
+archive: mount the archive and restart the node, or skip them with the suggested --after.`,
 		Example: "  xinqiao ledger tail -o json --after 41 >> ledger.ndjson",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -59,7 +59,7 @@ on behind them with the --after that it names.`,
 			}
 		},
 	}
-	cmd.Flags().Int64Var(&after, "after", -1, "index of the last entry that you have; -1 begins with the first")
-	cmd.Flags().BoolVar(&once, "once", false, "end when there is nothing new")
+	cmd.Flags().Int64Var(&after, "after", -1, "start after this index; -1 starts at the first entry")
+	cmd.Flags().BoolVar(&once, "once", false, "exit when there are no more entries")
 	return cmd
 }

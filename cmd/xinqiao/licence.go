@@ -18,15 +18,14 @@ import (
 func newLicenceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "licence",
-		Short: "Issue electronic licences, and suspend, resume or revoke them",
-		Long: `Electronic licences (电子证照): the department that issues them says how they stand, for
-every department to see. An item is issued as licences when its catalogue entry has the field
-ecert_id.`,
+		Short: "Issue and manage electronic licences",
+		Long: `Manage electronic licences (电子证照). The issuing department maintains their status for all
+departments. An item is issued as a licence if its catalogue entry has the field ecert_id.`,
 	}
 	cmd.AddCommand(newLicenceIssue(), newLicenceImport(), newLicenceShow(), newLicenceLapsing(),
-		newLicenceChange("suspend", exchange.LicenceSuspended, "Suspend a licence until it is resumed"),
-		newLicenceChange("resume", exchange.LicenceValid, "Make a suspended licence valid again"),
-		newLicenceChange("revoke", exchange.LicenceRevoked, "Revoke a licence for good"))
+		newLicenceChange("suspend", exchange.LicenceSuspended, "Suspend a licence"),
+		newLicenceChange("resume", exchange.LicenceValid, "Reinstate a suspended licence"),
+		newLicenceChange("revoke", exchange.LicenceRevoked, "Revoke a licence permanently"))
 	return cmd
 }
 
@@ -36,10 +35,10 @@ func newLicenceIssue() *cobra.Command {
 	var attached []string
 	cmd := &cobra.Command{
 		Use:   "issue FORM --config FILE",
-		Short: "Issue a licence, or with --replaces its next version",
-		Long: `Issue a licence. FORM is a file, or - for standing input, with the body of POST
-/api/v1/licences in JSON: item, subject, type, serial, fields, and validFrom and validTo where
-it has a beginning or an end. The node makes the identifier and signs.`,
+		Short: "Issue a licence or a new version of one",
+		Long: `Issue a licence. FORM (- for standard input) is the JSON body of POST /api/v1/licences: item,
+subject, type, serial, fields, and optionally validFrom and validTo. The node assigns the
+identifier and signs the licence.`,
 		Example: "  xinqiao licence issue certificate.json --config node.yaml\n  xinqiao licence issue certificate.json --replaces 1.2.156.3005.2.11100000000013338W011.11110000000021135M.20230329701.003.Y --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -51,10 +50,10 @@ it has a beginning or an end. The node makes the identifier and signs.`,
 			dec := json.NewDecoder(bytes.NewReader(text))
 			dec.DisallowUnknownFields()
 			if err := dec.Decode(&form); err != nil {
-				return &hintError{fmt.Errorf("%s: %w", args[0], err), "deploy/LICENCES.md shows a form"}
+				return &hintError{fmt.Errorf("%s: %w", args[0], err), "see the example in deploy/LICENCES.md"}
 			}
 			if _, err := dec.Token(); !errors.Is(err, io.EOF) {
-				return fmt.Errorf("%s: something follows the form", args[0])
+				return fmt.Errorf("decode %s: unexpected data after the JSON object", args[0])
 			}
 			if replaces != "" {
 				form.Replaces = replaces
@@ -74,8 +73,8 @@ it has a beginning or an end. The node makes the identifier and signs.`,
 		},
 	}
 	n.add(cmd)
-	cmd.Flags().StringArrayVar(&attached, "file", nil, "FIELD=PATH: the PDF, OFD, PNG or JPEG file of a field; may be repeated")
-	cmd.Flags().StringVar(&replaces, "replaces", "", "identifier of the version in force that this one follows")
+	cmd.Flags().StringArrayVar(&attached, "file", nil, "PDF, OFD, PNG or JPEG attachment, as FIELD=PATH; repeatable")
+	cmd.Flags().StringVar(&replaces, "replaces", "", "identifier of the current version to replace")
 	return cmd
 }
 
@@ -83,9 +82,9 @@ func newLicenceShow() *cobra.Command {
 	var n ownNode
 	cmd := &cobra.Command{
 		Use:   "show IDENTIFIER --config FILE",
-		Short: "Show how a licence of this department stands",
-		Long: `Show the version in force of a licence that this department has issued; IDENTIFIER may be
-that of an earlier one. That somebody has looked is put on the ledger first.`,
+		Short: "Show the status of a licence issued by this department",
+		Long: `Show the current version of a licence. IDENTIFIER may refer to an earlier version. The read is
+recorded in the ledger first.`,
 		Example: "  xinqiao licence show 1.2.156.3005.2.11100000000013338W011.11110000000021135M.20230329701.003.Y --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -103,9 +102,9 @@ func newLicenceLapsing() *cobra.Command {
 	var n ownNode
 	cmd := &cobra.Command{
 		Use:   "lapsing --config FILE",
-		Short: "List the licences that departments ask for and that end within a week, or have ended",
-		Long: `List the licences of this department that somebody has asked for in the last seven days,
-and that end in the next seven or have ended. That somebody has looked is put on the ledger first.`,
+		Short: "List recently requested licences that are expiring or expired",
+		Long: `List this department's licences that were requested in the last seven days and have expired or
+will expire in the next seven. The read is recorded in the ledger first.`,
 		Example: "  xinqiao licence lapsing --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -114,7 +113,7 @@ and that end in the next seven or have ended. That somebody has looked is put on
 				return err
 			}
 			if list.More {
-				fmt.Fprintln(cmd.ErrOrStderr(), "There are more: these end first.")
+				fmt.Fprintln(cmd.ErrOrStderr(), "The list is truncated; these licences expire first.")
 			}
 			return show(cmd, list, func(w io.Writer) {
 				fmt.Fprintln(w, "LICENCE\tITEM\tHOLDER\tEND\tASKED FOR")
@@ -134,9 +133,10 @@ func newLicenceChange(verb string, to exchange.LicenceState, short string) *cobr
 	cmd := &cobra.Command{
 		Use:   verb + " IDENTIFIER --reason CODE --config FILE",
 		Short: short,
-		Long: short + `. When the command returns, no node gives out an answer any more that
-says otherwise, and every department that was shown the licence can see what became of it. The
-reason is a code of this department's own list and stays here.`,
+		Long: short + `.
+
+After the command returns, no node serves the previous status, and every department that received
+the licence can see the change. The reason code is defined by this department and is not shared.`,
 		Example: "  xinqiao licence " + verb + " 1.2.156.3005.2.11100000000013338W011.11110000000021135M.20230329701.003.Y --reason court-order --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -148,7 +148,7 @@ reason is a code of this department's own list and stays here.`,
 		},
 	}
 	n.add(cmd)
-	cmd.Flags().StringVar(&reason, "reason", "", "a code of this department's own list")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason code, kept within this department")
 	mustRequire(cmd, "reason")
 	return cmd
 }

@@ -26,25 +26,23 @@ func newLicenceImport() *cobra.Command {
 	f := &licenceImport{}
 	cmd := &cobra.Command{
 		Use:   "import TABLE --item ITEM --type TYPE --config FILE",
-		Short: "Issue the licences of a table, and say of each row what became of it",
-		Long: `Issue many licences. TABLE is a CSV or .xlsx file, or - for standard input. Its header
-names the columns: subject, serial, and where there are any validFrom, validTo and replaces;
-every other column is a field of the catalogue's entry, by its name or its Chinese title. An
-empty cell is no value. Of a date in validTo the licence is valid until the end of that day;
-长期 or 永久 means that it does not expire.
+		Short: "Issue licences in bulk from a table",
+		Long: `Issue licences from a CSV or .xlsx file (- for standard input). The columns are subject, serial,
+and optionally validFrom, validTo and replaces. Other columns are catalogue fields, by name or
+Chinese title. Empty cells have no value. A date in validTo includes that whole day; 长期 or 永久
+means no expiry.
 
-Rows that conform are issued. Of every other the answer has the line, the field, what was
-expected and what to do: mend those and import the same table again. What was issued stays as
-it is.`,
+Valid rows are issued. Each rejected row is reported with its line, field, cause and fix. Correct
+those rows and import the table again; licences already issued are unaffected.`,
 		Example: `  xinqiao licence import certificates.csv --item civil/assistance-certificate --type 11990100MB1A000221001 --check --config node.yaml
   xinqiao licence import certificates.csv --item civil/assistance-certificate --type 11990100MB1A000221001 --config node.yaml`,
 		Args: usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&f.item, "item", "", "the catalogue's item")
-	cmd.Flags().StringVar(&f.kind, "type", "", "证照类型代码: an organisation's code and three digits")
-	cmd.Flags().BoolVar(&f.check, "check", false, "report the rows that the import would refuse, and issue nothing")
+	cmd.Flags().StringVar(&f.item, "item", "", "catalogue item")
+	cmd.Flags().StringVar(&f.kind, "type", "", "licence type code (证照类型代码): an organisation code and three digits")
+	cmd.Flags().BoolVar(&f.check, "check", false, "validate the rows without issuing licences")
 	mustRequire(cmd, "item")
 	mustRequire(cmd, "type")
 	return cmd
@@ -75,7 +73,7 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	if err := importRows(rows, time.Now(), func(batch []importedRow) error { return f.issue(cmd, batch) }); err != nil {
-		return &hintError{err, "import the same table again: what was issued stays as it is"}
+		return &hintError{err, "import the same table again; licences already issued are unaffected"}
 	}
 	refused := 0
 	for _, row := range rows {
@@ -87,7 +85,7 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	if refused > 0 {
-		return &hintError{fmt.Errorf("%d of %d rows are refused", refused, len(rows)), "mend them, then import the same table again"}
+		return &hintError{fmt.Errorf("%d of %d rows are refused", refused, len(rows)), "fix those rows, then import the same table again"}
 	}
 	return nil
 }
@@ -107,7 +105,7 @@ func importRows(rows []importedRow, now time.Time, send func([]importedRow) erro
 			}
 		}
 		if err := send(rows[:n]); err != nil {
-			return fmt.Errorf("line %d and what follows: %w", rows[0].Line, err)
+			return fmt.Errorf("import from line %d: %w", rows[0].Line, err)
 		}
 		for i := range n {
 			if row := &rows[i]; row.Refused == nil {
@@ -157,7 +155,7 @@ func (f *licenceImport) issue(cmd *cobra.Command, rows []importedRow) error {
 		return err
 	}
 	if len(done) != len(in.Forms) {
-		return errors.New("the node does not say of each row what became of it")
+		return errors.New("the node did not return a result for every row")
 	}
 	for i := range rows {
 		if rows[i].Refused == nil {

@@ -22,14 +22,14 @@ type fromAfar struct {
 }
 
 func (f *fromAfar) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.node, "node", os.Getenv("XINQIAO_NODE"), "address of the node's HTTPS listener (or XINQIAO_NODE)")
-	cmd.Flags().StringVar(&f.ca, "ca", os.Getenv("XINQIAO_CA"), "the web CA's certificate, PEM (or XINQIAO_CA)")
+	cmd.Flags().StringVar(&f.node, "node", os.Getenv("XINQIAO_NODE"), "node URL, https://host:port (or XINQIAO_NODE)")
+	cmd.Flags().StringVar(&f.ca, "ca", os.Getenv("XINQIAO_CA"), "web CA certificate, PEM (or XINQIAO_CA)")
 }
 
 // say has do say something to the node, with the key of the keyring.
 func (f *fromAfar) say(cmd *cobra.Command, do func(*http.Client, *keyring.Keyring) error) error {
 	if f.node == "" || f.ca == "" {
-		return usageError(cmd, errors.New("--node and --ca say which node, and by whom its address is certified"))
+		return usageError(cmd, errors.New("--node and --ca are required"))
 	}
 	pool, err := readPool(f.ca)
 	if err != nil {
@@ -51,17 +51,17 @@ func newLoginCommand() *cobra.Command {
 	var f fromAfar
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "login --node URL --ca FILE --keyring FILE",
-		Short: "Print a one-time link to a node's ledger pages, for an audit administrator",
-		Long: `Print a one-time link to the ledger pages of your department's node. You prove who you
-are by your own key, which the authority has admitted as an audit administrator's
-(xinqiao admin). Who runs the node cannot let anybody in.`,
+		Short: "Print a one-time login link for the audit console",
+		Long: `Print a one-time link to your department's audit console. You authenticate with a personal key
+that the sharing authority has enrolled for an audit administrator (xinqiao admin). The node's
+operator cannot grant access.`,
 		Example: "  xinqiao login --node https://10.1.0.5:8443 --ca web-ca.pem --keyring audit.xq",
 	}, &f.keyringFlags)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return f.say(cmd, func(c *http.Client, keys *keyring.Keyring) error {
 			link, err := node.LogIn(cmd.Context(), c, f.node, keys)
 			if err != nil {
-				return &hintError{err, "the key has to be an audit administrator's of this department: xinqiao member list -o json"}
+				return &hintError{err, "use the key of this department's audit administrator; see xinqiao member list -o json"}
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), link)
 			fmt.Fprintln(cmd.ErrOrStderr(), "The link works once, within 10 minutes. Your earlier links stop working.")

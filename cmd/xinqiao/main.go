@@ -45,12 +45,12 @@ func quiet(r rune) rune {
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "xinqiao",
-		Short: "Xinqiao (信桥): exchange certified materials between departments, every access on record",
-		Long: `Xinqiao (信桥) lets government departments share certified materials under
-national cryptography (SM2, SM3, SM4), under consent and law, and records every
-access in a ledger that every department replicates.
+		Short: "Audited data exchange between government departments",
+		Long: `Xinqiao (信桥) exchanges certified data between government departments using SM2, SM3 and SM4. Every
+access needs consent or another legal basis, and is recorded in a ledger that all departments
+replicate.
 
-Exit codes: 0 done, 1 failed, 2 usage, 3 verification failed, 4 denied (xinqiao help exit-codes).`,
+To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`,
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		PersistentPreRunE: usageFlags,
@@ -73,7 +73,7 @@ func helpful(cmd *cobra.Command) {
 		if len(args) == 0 {
 			return cmd.Help()
 		}
-		err := fmt.Errorf("there is no command %s %s", cmd.CommandPath(), args[0])
+		err := fmt.Errorf(`unknown command "%s %s"`, cmd.CommandPath(), args[0])
 		if near := cmd.SuggestionsFor(args[0]); len(near) > 0 {
 			err = fmt.Errorf("%w; did you mean %s?", err, strings.Join(near, " or "))
 		}

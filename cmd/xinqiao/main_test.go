@@ -94,7 +94,7 @@ func TestAdvice(t *testing.T) {
 		code        int
 	}{
 		{"serve --config none.yaml", "xinqiao init", exitFailed}, {"ask none.json --node https://h --ca " + ca + "/web-ca.pem --token-file " + ca + ".pass", "the path", exitFailed},
-		{"keyring show --keyring " + ca + "/keys.xq --passphrase-file " + ca + ".other", "of its own", exitFailed}, {"consent registr", "did you mean register?", exitUsage}, {"share list", "--config or --standing", exitUsage},
+		{"keyring show --keyring " + ca + "/keys.xq --passphrase-file " + ca + ".other", "its own passphrase", exitFailed}, {"consent registr", "did you mean register?", exitUsage}, {"share list", "--config or --standing", exitUsage},
 		{"emergency list", "--help", exitUsage}, {"duty --view marriage", "ITEM:FIELD", exitUsage}, {"pki list --ca x -o xml", "table or json", exitUsage},
 	} {
 		_, _, err := runHere(t, "", strings.Fields(c.typed)...)

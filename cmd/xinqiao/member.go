@@ -18,16 +18,16 @@ import (
 func newMemberCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "member",
-		Short: "Who belongs to the ledger and who votes: list, sign a change, submit it",
-		Long: `Who belongs to the ledger and who votes in it. Only the sharing authority changes
-that, by an entry that it signs where its keys are, without a node:
+		Short: "Manage ledger members and voters",
+		Long: `Manage ledger members and voters. Only the sharing authority can change them. Export a governance
+snapshot at any node, sign the change offline at the authority, then submit it at any node:
 
-  1. at any node    xinqiao member list --config node.yaml -o json > standing.json
-  2. the authority  xinqiao member set renshe --standing standing.json … --out order.xq
-  3. at any node    xinqiao member submit --config node.yaml order.xq
+  1. xinqiao member list --config node.yaml -o json > standing.json
+  2. xinqiao member set renshe --standing standing.json … --out order.xq
+  3. xinqiao member submit --config node.yaml order.xq
 
-An order holds for the standing that it was signed on: when another frame of the
-authority comes first, nothing of it takes effect.`,
+A signed change is bound to its snapshot. It has no effect if another change by the authority is
+recorded first.`,
 	}
 	cmd.AddCommand(newMemberList(), newMemberSet(), newMemberWithdraw(), newMemberRecover(), newMemberSubmit())
 	return cmd
@@ -37,7 +37,7 @@ func newMemberList() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:     "list --config FILE",
-		Short:   "List the members as a running node has verified them",
+		Short:   "List the members verified by a running node",
 		Example: "  xinqiao member list --config node.yaml -o json > standing.json",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -60,7 +60,7 @@ func newMemberList() *cobra.Command {
 			return printMembers(cmd, s)
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
 	offerOutput(cmd)
 	mustRequire(cmd, "config")
 	return cmd
@@ -80,7 +80,7 @@ func newMemberSubmit() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:     "submit --config FILE ORDER",
-		Short:   "Put an order of the authority on the ledger, through a running node",
+		Short:   "Submit a change signed by the sharing authority",
 		Example: "  xinqiao member submit --config node.yaml order.xq",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -102,7 +102,7 @@ func newMemberSubmit() *cobra.Command {
 			return submitted(cmd, b, !forScript(cmd), err)
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
 	offerOutput(cmd)
 	mustRequire(cmd, "config")
 	return cmd
@@ -119,7 +119,7 @@ func submitted(cmd *cobra.Command, b []byte, table bool, err error) error {
 			fmt.Fprintf(cmd.OutOrStdout(), "entry %s at %d: %s %s\n", o.Entry, o.Index, o.Result, o.Slot)
 		}
 		if o.Result != ledger.Committed.String() && err == nil {
-			err = &hintError{fmt.Errorf("entry %s is %s: %s", o.Entry, o.Result, o.Slot), "the ledger had moved on: sign the order again on a new standing (xinqiao member list)"}
+			err = &hintError{fmt.Errorf("entry %s is %s: %s", o.Entry, o.Result, o.Slot), "the snapshot is out of date; take a new one (xinqiao member list) and sign the change again"}
 		}
 	}
 	return err

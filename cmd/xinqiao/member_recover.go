@@ -21,19 +21,17 @@ func newMemberRecover() *cobra.Command {
 	f := &orderFlags{}
 	cmd := &cobra.Command{
 		Use:   "recover --lost D… --standing FILE… --reason TEXT --keyring FILE --out FILE",
-		Short: "Sign that the ledger goes on without voters that are gone for good",
-		Long: `Sign, as the sharing authority, that a ledger whose majority of voters is gone for
-good goes on from what one of the others holds. What the lost voters alone had
-acknowledged is lost: this is the last resort, and it stands on the ledger for all to
-see, with its reason.
+		Short: "Authorise recovery after permanent loss of quorum",
+		Long: `As the sharing authority, authorise a surviving node to continue the ledger after most voters are
+permanently lost. This is a last resort: entries stored only by the lost voters are lost. The
+recovery and its reason are recorded in the ledger.
 
-Every voter has to be named: as lost, or by the standing that its node gives
-(xinqiao member list -o json works without a leader). The one with the most recent log
-goes on; the lost ones' votes are taken, and with --withdraw their memberships too, so
-that no cosignature of theirs is waited for.
+Account for every voter with --lost or --standing; xinqiao member list -o json works without a
+leader. The survivor with the latest log continues. Lost voters lose their votes. --withdraw also
+ends their membership, so their cosignatures are no longer awaited.
 
-The order holds for nine minutes, on that one node, once. Sign it when the people there
-are ready.`,
+The authorisation is valid once, on that node, for nine minutes. Sign it when the node's operator
+is ready.`,
 		Example: `  xinqiao member recover --lost zhujian --lost gongan --standing minzheng.json --reason '12 月 3 日机房失火' --keyring authority/keys.xq --out recovery.xq`,
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -60,13 +58,13 @@ are ready.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringArrayVar(&standings, "standing", nil, "how the ledger stands at a voter that is left (xinqiao member list -o json); of each of them")
-	flags.StringArrayVar(&lost, "lost", nil, "a voter whose node is gone for good; may be repeated")
-	flags.BoolVar(&decided.Withdraw, "withdraw", false, "the lost ones are no members either, until they are admitted again")
-	flags.StringVar(&decided.Reason, "reason", "", "why, one line; it stands on the ledger")
-	flags.StringVar(&f.keys, "keyring", "", "the authority's keyring")
-	flags.StringVar(&f.passphrase, "passphrase-file", "", "opens the keyring (or XINQIAO_PASSPHRASE)")
-	flags.StringVar(&f.out, "out", "", "the order is written here")
+	flags.StringArrayVar(&standings, "standing", nil, "snapshot from a surviving voter (xinqiao member list -o json); repeat for each")
+	flags.StringArrayVar(&lost, "lost", nil, "permanently lost voter; repeatable")
+	flags.BoolVar(&decided.Withdraw, "withdraw", false, "also withdraw the lost voters' membership")
+	flags.StringVar(&decided.Reason, "reason", "", "one-line reason, recorded in the ledger")
+	flags.StringVar(&f.keys, "keyring", "", "the sharing authority's keyring")
+	flags.StringVar(&f.passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	flags.StringVar(&f.out, "out", "", "output file for the signed change")
 	offerOutput(cmd)
 	mustRequire(cmd, "standing", "lost", "reason", "keyring", "out")
 	return cmd
@@ -92,10 +90,10 @@ func (f *orderFlags) signRecovery(cmd *cobra.Command, s node.Standing, changes [
 // recoverError says what to do about a recovery that is refused.
 func recoverError(err error) error {
 	return withHint(err, []hinted{
-		{node.ErrNotLost, exitDenied, "recovering a ledger that could go on makes two of it: start what is there, or have the authority decide on what is so"},
-		{node.ErrRecoveryOld, exitUnverified, "sign another on the standings of now (xinqiao member recover)"},
-		{node.ErrLedgerShort, exitUnverified, "another node that is left has more: take its standing as well; this one rejoins later (xinqiao rejoin)"},
-		{node.ErrRecovery, exitUnverified, "ask the authority; nothing was changed here"},
-		{node.ErrRuns, exitFailed, "stop it first"},
+		{node.ErrNotLost, exitDenied, "recovery would fork a working ledger; start the remaining nodes, or ask the sharing authority to reassess"},
+		{node.ErrRecoveryOld, exitUnverified, "sign a new authorisation from current snapshots (xinqiao member recover)"},
+		{node.ErrLedgerShort, exitUnverified, "another survivor has a newer log; include its snapshot, and run xinqiao rejoin on this node later"},
+		{node.ErrRecovery, exitUnverified, "contact the sharing authority; nothing was changed"},
+		{node.ErrRuns, exitFailed, "stop the node first"},
 	})
 }

@@ -30,10 +30,10 @@ func (f *orderFlags) add(cmd *cobra.Command) {
 // offer adds the flags where there is another way than an order.
 func (f *orderFlags) offer(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.standing, "standing", "", "how the ledger stands (xinqiao member list -o json)")
-	flags.StringVar(&f.keys, "keyring", "", "the authority's keyring")
-	flags.StringVar(&f.passphrase, "passphrase-file", "", "opens the keyring (or XINQIAO_PASSPHRASE)")
-	flags.StringVar(&f.out, "out", "", "the order is written here")
+	flags.StringVar(&f.standing, "standing", "", "governance snapshot file (xinqiao member list -o json)")
+	flags.StringVar(&f.keys, "keyring", "", "the sharing authority's keyring")
+	flags.StringVar(&f.passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	flags.StringVar(&f.out, "out", "", "output file for the signed change")
 	offerOutput(cmd)
 }
 
@@ -53,7 +53,7 @@ func (f *orderFlags) department(name string) (node.Standing, node.StandingMember
 	s, err := f.read()
 	dept := exchange.Dept(name)
 	if err == nil && (!dept.Valid() || dept == exchange.Authority) {
-		err = fmt.Errorf("%q is not the name of a department", name)
+		err = fmt.Errorf("%q is not a department ID", name)
 	}
 	return s, s.Member(dept), err
 }
@@ -93,7 +93,7 @@ func (f *orderFlags) signed(s node.Standing, changes ...ledger.FactChange) error
 		return fmt.Errorf("open the authority's keyring: %w", err)
 	}
 	if err := s.Proven(engine, authority.SignKeys(), changes); err != nil {
-		return &hintError{err, "take the standing again, from the node of another department; the keyring has to be the authority's"}
+		return &hintError{err, "take a new snapshot from another department's node, and check that the keyring is the sharing authority's"}
 	}
 	order, err := s.Order(engine, authority, time.Now(), changes...)
 	if err != nil {
@@ -114,19 +114,17 @@ func newMemberSet() *cobra.Command {
 	f := &memberFlags{}
 	cmd := &cobra.Command{
 		Use:   "set DEPARTMENT --standing FILE --keyring FILE --out FILE",
-		Short: "Sign a department's membership: admit it, move it, give or take its vote",
-		Long: `Sign, as the sharing authority, a department's membership: admit it, follow it to
-other addresses, give it a vote or take it, put new certificates in the place of its
-old ones, or take over who signs for it. What is not said stays as it is in the
-standing; all of it is shown, and signed.
+		Short: "Sign a department's admission or membership change",
+		Long: `As the sharing authority, admit a department or change its addresses, vote, certificates or
+administrators. Unspecified settings come from the snapshot. The complete membership is displayed
+and signed.
 
-A member that is given a vote votes once its node has cosigned the newest checkpoint.
-To replace a voter, give the new one its vote first, wait until member list says
-that it votes, then take the old one's.
+A new voter starts voting once it has cosigned the latest checkpoint. To replace a voter, add the
+new vote, wait until xinqiao member list shows it, then remove the old vote.
 
-A department whose membership the authority has withdrawn is admitted anew with
---readmit: all of it is said again. Look into your own records first. The node that gives
-the standing can call any department withdrawn, to have other administrators signed.`,
+To admit a withdrawn department again, use --readmit and give every setting. Check your own
+records first: a dishonest node could report a department as withdrawn to get different
+administrators approved.`,
 		Example: `  xinqiao member set renshe --vote --standing standing.json --keyring authority/keys.xq --out order.xq
   xinqiao member set renshe --name 人社局 --name-en "Human Resources" --uscc 11330100MB1234567X --raft 10.1.0.7:17403 --peer 10.1.0.7:17404 \
     --administrators renshe/administrators.yaml --sign-cert renshe/sign.pem --enc-cert renshe/enc.pem --standing standing.json --keyring authority/keys.xq --out order.xq`,
@@ -135,16 +133,16 @@ the standing can call any department withdrawn, to have other administrators sig
 	}
 	f.add(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.Name, "name", "", "the department's name")
-	flags.StringVar(&f.NameEN, "name-en", "", "the same in English")
+	flags.StringVar(&f.Name, "name", "", "department name")
+	flags.StringVar(&f.NameEN, "name-en", "", "department name in English")
 	flags.StringVar(&f.USCC, "uscc", "", "unified social credit code")
-	flags.StringVar(&f.Raft, "raft", "", "host:port where the others reach its Raft")
-	flags.StringVar(&f.Peer, "peer", "", "host:port where the others reach its node")
-	flags.BoolVar(&f.Voter, "vote", false, "its node votes; --vote=false takes the vote")
-	flags.StringVar(&f.administrators, "administrators", "", "who signs for it: a list at its admission (xinqiao admin key), an application later (xinqiao admin apply)")
-	flags.BoolVar(&f.readmit, "readmit", false, "the authority has withdrawn its membership, by the authority's own records, and admits it anew")
-	flags.StringVar(&f.signCert, "sign-cert", "", "its signing certificate, PEM; with --enc-cert, in place of those on the ledger")
-	flags.StringVar(&f.encCert, "enc-cert", "", "its encryption certificate, PEM")
+	flags.StringVar(&f.Raft, "raft", "", "advertised Raft address, host:port")
+	flags.StringVar(&f.Peer, "peer", "", "advertised peer address, host:port")
+	flags.BoolVar(&f.Voter, "vote", false, "make the node a voter; --vote=false removes its vote")
+	flags.StringVar(&f.administrators, "administrators", "", "administrator list at admission (xinqiao admin key), or a later application (xinqiao admin apply)")
+	flags.BoolVar(&f.readmit, "readmit", false, "admit a department that your own records show as withdrawn")
+	flags.StringVar(&f.signCert, "sign-cert", "", "signing certificate, PEM; with --enc-cert, replaces the recorded pair")
+	flags.StringVar(&f.encCert, "enc-cert", "", "encryption certificate, PEM")
 	return cmd
 }
 
@@ -155,13 +153,13 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	}
 	if f.readmit {
 		if err := s.Readmit(was.Department); err != nil {
-			return &hintError{err, "leave --readmit out: it is for a department whose membership you have withdrawn"}
+			return &hintError{err, "omit --readmit; it applies only to a withdrawn department"}
 		}
 		was = s.Member(was.Department)
-		fmt.Fprintf(cmd.ErrOrStderr(), "WARNING: that the authority has withdrawn %s is your word: if your records do not say so, the node lies; do not submit this order.\n", name)
+		fmt.Fprintf(cmd.ErrOrStderr(), "WARNING: the withdrawal of %s is not proven. Submit this change only if your own records confirm it.\n", name)
 	} else if !was.Active && was.Version > 0 {
-		return &hintError{fmt.Errorf("%w: the node says that %s is withdrawn, and cannot prove it", node.ErrUnproven, name),
-			"if your own records say that you have withdrawn it, say --readmit and all of its membership; otherwise the node lies"}
+		return &hintError{fmt.Errorf("%w: the node reports %s as withdrawn, without proof", node.ErrUnproven, name),
+			"if your records confirm the withdrawal, use --readmit with every setting; otherwise distrust the node"}
 	}
 	next := was.Member
 	changed := cmd.Flags().Changed
@@ -189,11 +187,11 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	}
 	switch {
 	case next.Name == "" || next.NameEN == "" || next.USCC == "" || next.Raft == "" || next.Peer == "":
-		return usageError(cmd, fmt.Errorf("%s is no member yet: say its --name, --name-en, --uscc, --raft and --peer", name))
+		return usageError(cmd, fmt.Errorf("%s is not a member yet: set --name, --name-en, --uscc, --raft and --peer", name))
 	case !was.CertActive && certs == nil:
-		return usageError(cmd, fmt.Errorf("the ledger has no certificates of %s in force: say its --sign-cert and --enc-cert", name))
+		return usageError(cmd, fmt.Errorf("the ledger has no valid certificates for %s: set --sign-cert and --enc-cert", name))
 	case len(changes) == 0:
-		return &hintError{fmt.Errorf("that is how %s stands already", name), "see xinqiao member list"}
+		return &hintError{fmt.Errorf("nothing to change for %s", name), "see xinqiao member list"}
 	}
 	if err := votersAfter(cmd, s, was.Department, next.Voter); err != nil {
 		return err
@@ -209,7 +207,7 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 func (f *memberFlags) appoint(cmd *cobra.Command, s node.Standing, was node.StandingMember, next *ledger.Member) error {
 	if f.administrators == "" {
 		if !was.Active {
-			return usageError(cmd, fmt.Errorf("%s is to be admitted: say its --administrators", was.Department))
+			return usageError(cmd, fmt.Errorf("admitting %s requires --administrators", was.Department))
 		}
 		return nil
 	}
@@ -219,7 +217,7 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s node.Standing, was node.Stan
 	}
 	next.Administrators, err = was.Appoint(gm.Emmansun(), s.Origin, text, time.Now())
 	if err != nil {
-		return &hintError{fmt.Errorf("%s: %w", f.administrators, err), "who is there already is changed by an application that two of them sign: xinqiao admin apply"}
+		return &hintError{fmt.Errorf("%s: %w", f.administrators, err), "to change existing administrators, two of them must sign an application: xinqiao admin apply"}
 	}
 	return nil
 }
@@ -231,7 +229,7 @@ func (f *memberFlags) certificates(cmd *cobra.Command, was node.StandingMember) 
 		return nil, nil
 	}
 	if f.signCert == "" || f.encCert == "" {
-		return nil, usageError(cmd, errors.New("--sign-cert and --enc-cert go together"))
+		return nil, usageError(cmd, errors.New("--sign-cert and --enc-cert must be used together"))
 	}
 	sign, err := readCertificate(f.signCert)
 	if err != nil {
@@ -248,7 +246,7 @@ func (f *memberFlags) certificates(cmd *cobra.Command, was node.StandingMember) 
 		}
 		if id.Dept != string(was.Department) || id.Usage != usage || time.Now().After(id.NotAfter) {
 			return nil, &hintError{fmt.Errorf("the %s certificate is %s's %s certificate until %s", usage, id.Dept, id.Usage, localTime(id.NotAfter)),
-				"name a valid pair of this department"}
+				"use a valid certificate pair of this department"}
 		}
 	}
 	change := was.Certify(ledger.Certs{Sign: sign, Enc: enc})
@@ -275,9 +273,9 @@ func votersAfter(cmd *cobra.Command, s node.Standing, dept exchange.Dept, votes 
 		fmt.Fprintf(cmd.ErrOrStderr(), "%d members will vote, after a recovery: all of them are needed until there are 3.\n", n)
 	case n < 3 && n == now && votes: // it moves, or is certified anew
 	case n < 3 || n > 7:
-		return &hintError{fmt.Errorf("%d members would vote: want 3, 5 or 7", n), "to replace a voter, give the new one its vote first"}
+		return &hintError{fmt.Errorf("%d members would vote: want 3, 5 or 7", n), "to replace a voter, add the new vote first"}
 	case n%2 == 0:
-		fmt.Fprintf(cmd.ErrOrStderr(), "%d members will vote: no more of them may fail than of %d. That is right on the way to another number, not for long.\n", n, n-1)
+		fmt.Fprintf(cmd.ErrOrStderr(), "%d members will vote, which tolerates no more failures than %d. Use an even number only temporarily.\n", n, n-1)
 	}
 	return nil
 }
@@ -287,12 +285,12 @@ func newMemberWithdraw() *cobra.Command {
 	var certs bool
 	cmd := &cobra.Command{
 		Use:   "withdraw DEPARTMENT --standing FILE --keyring FILE --out FILE",
-		Short: "Sign that a department is no member any more, or that its certificates are withdrawn",
-		Long: `Sign, as the sharing authority, that a department is no member any more: no node
-answers it, no access that rests on it is recorded, and its node is taken out of Raft.
-With --certificates its membership stays and its certificates are withdrawn, as when
-its key was stolen: it can neither ask nor answer until the authority sets others
-(xinqiao member set --sign-cert … --enc-cert …).`,
+		Short: "Sign the withdrawal of a membership or its certificates",
+		Long: `As the sharing authority, withdraw a department's membership. Nodes stop responding to it,
+accesses that depend on it are no longer recorded, and it is removed from Raft.
+
+--certificates withdraws only its certificates, for example after key theft. It cannot exchange
+data until the authority sets new ones with xinqiao member set.`,
 		Example: "  xinqiao member withdraw renshe --certificates --standing standing.json --keyring authority/keys.xq --out order.xq",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -313,6 +311,6 @@ its key was stolen: it can neither ask nor answer until the authority sets other
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().BoolVar(&certs, "certificates", false, "withdraw its certificates, not its membership")
+	cmd.Flags().BoolVar(&certs, "certificates", false, "withdraw only the certificates")
 	return cmd
 }

@@ -14,7 +14,7 @@ import (
 func newNoticeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "notice",
-		Short: "See whom this department has yet to tell or to ask, and which consents were denied",
+		Short: "Track notices to citizens and consent confirmations",
 	}
 	cmd.AddCommand(newNoticeList(), newNoticeUnasked(), newNoticeDenied())
 	cmd.AddCommand(noticeErrands()...)
@@ -24,11 +24,10 @@ func newNoticeCommand() *cobra.Command {
 func newNoticeList() *cobra.Command {
 	return paged(&cobra.Command{
 		Use:   "list --config FILE",
-		Short: "List the notices that nobody was given yet, the oldest first, and why",
-		Long: `List the notices (告知) that this department owes people about answers that it got
-(PIPL Arts. 17, 18, 23 and 35) and that its systems have not delivered: those that are
-due, and those that somebody has deferred, with the reason. Whom they are about stays
-out of it; the ledger has the access by its index.`,
+		Short: "List undelivered notices, oldest first",
+		Long: `List the due and deferred notices (告知) that this department owes for data it received (PIPL Arts.
+17, 18, 23 and 35). Each row gives the ledger index of the access and any reason for deferral.
+Subjects are not shown.`,
 		Example: "  xinqiao notice list --config /etc/xinqiao/node.yaml",
 	}, "/notices", func(w io.Writer, page node.NoticePage) string {
 		fmt.Fprintln(w, "INDEX\tHOLDER\tSTATE\tDUE\tREASON\tSUPERVISOR\tDEFERRED\tUNIT\tEXCHANGE")

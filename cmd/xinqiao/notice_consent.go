@@ -15,11 +15,10 @@ func newNoticeDenied() *cobra.Command {
 	var from standingReading
 	cmd := &cobra.Command{
 		Use:   "denied --config FILE",
-		Short: "List the consents that people have denied, with whose they are",
-		Long: `List the consents of which the person has said that they never gave them: somebody at the
-department that registered one has forged it, or asked the wrong person. OF ALL says how many
-people were asked about that department's consents at all. For the sharing authority, which
-runs no node, with --standing (xinqiao share standing).`,
+		Short: "List consents that their subjects deny giving",
+		Long: `List consents that their subjects deny giving, which indicates forgery or mistaken identity at the
+registering department. OF ALL compares the denials with all confirmations requested for that
+department. The sharing authority can run this offline with --standing (xinqiao share standing).`,
 		Example: "  xinqiao notice denied --standing standing.json",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -49,9 +48,9 @@ runs no node, with --standing (xinqiao share standing).`,
 func newNoticeUnasked() *cobra.Command {
 	return paged(&cobra.Command{
 		Use:   "unasked --config FILE",
-		Short: "List the consents about which this department has to ask people, and by when",
-		Long: `List the consents about which this department's system has to ask people. Whom they are about
-stays out of it. DATA GIVEN says whether something was given on the consent already.`,
+		Short: "List pending consent confirmations and their deadlines",
+		Long: `List consents that this department must confirm with their subjects. DATA GIVEN shows whether data
+has already been released. Subjects are not shown.`,
 		Example: "  xinqiao notice unasked --config /etc/xinqiao/node.yaml",
 	}, "/inquiries", func(w io.Writer, page node.InquiryPage) string {
 		fmt.Fprintln(w, "REGISTERED BY\tASSURANCE\tDATA GIVEN\tASK BY\tLATE\tCONSENT")

@@ -31,7 +31,7 @@ func (o *output) Set(form string) error {
 // offer adds the flag -o.
 func (o *output) offer(flags *pflag.FlagSet) {
 	*o = "table"
-	flags.VarP(o, "output", "o", "how to print what comes of it")
+	flags.VarP(o, "output", "o", "output format: table or json")
 }
 
 // offerOutput is offer for a command that prints by show or done.

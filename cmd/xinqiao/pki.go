@@ -47,13 +47,12 @@ const (
 func newPKICommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pki",
-		Short: "Make, issue, renew, revoke and show certificates",
-		Long: `Make, issue, renew, revoke and show certificates: the exchange's SM2 root and the
-issuing CA below it, the signing and encryption certificates of departments, and
-P-256 certificates for the browsers, scripts and monitoring of one department.
+		Short: "Manage certificate authorities and certificates",
+		Long: `Manage the exchange's SM2 root and issuing CAs, departments' signing and encryption certificates,
+and P-256 certificates for HTTPS.
 
-A keyring's passphrase is read from --passphrase-file or XINQIAO_PASSPHRASE, the
-CA's from --ca-passphrase-file or XINQIAO_CA_PASSPHRASE where it is another.`,
+Keyring passphrases come from --passphrase-file or XINQIAO_PASSPHRASE. If the CA's differs, use
+--ca-passphrase-file or XINQIAO_CA_PASSPHRASE.`,
 	}
 	cmd.AddCommand(newPKIInit(), newPKICSR(), newPKIIssue(), newPKIRenew(), newPKIRevoke(), newPKIList(), newPKIShow())
 	return cmd
@@ -109,7 +108,7 @@ func readPassphrase(file string, variables ...string) ([]byte, error) {
 			return []byte(v), nil
 		}
 	}
-	return nil, exitError{exitUsage, fmt.Errorf("no passphrase: give --passphrase-file or set %s", strings.Join(variables, " or "))}
+	return nil, exitError{exitUsage, fmt.Errorf("no passphrase: use --passphrase-file or set %s", strings.Join(variables, " or "))}
 }
 
 type file struct {

@@ -30,7 +30,7 @@ func openOffice(dir string, passphrase []byte, tell io.Writer, now time.Time) (*
 	}
 	keys, err := keyring.Open(filepath.Join(dir, pkiKeyring), passphrase, gm.Emmansun())
 	if err != nil {
-		return nil, fmt.Errorf("the CA's keyring: %w", err)
+		return nil, fmt.Errorf("open the CA keyring: %w", err)
 	}
 	o := &office{dir: dir}
 	switch issuing, err := readCertificate(filepath.Join(dir, pkiIssuing)); {
@@ -59,25 +59,25 @@ type grant struct {
 
 // Why a key is not certified.
 var (
-	errKeyTaken       = errors.New("the key is certified already")
-	errKeyCompromised = errors.New("a certificate for this key was revoked because others may have it")
+	errKeyTaken       = errors.New("the key is already certified")
+	errKeyCompromised = errors.New("the key was revoked as compromised")
 )
 
 // issue issues both certificates and has them on record before it returns them.
 func (o *office) issue(g grant, now time.Time) (chains map[cert.Usage][]byte, err error) {
 	if g.sign.Key == g.enc.Key {
-		return nil, fmt.Errorf("%w: one key for signing and for encryption", cert.ErrRequest)
+		return nil, fmt.Errorf("%w: the signing and encryption keys must differ", cert.ErrRequest)
 	}
 	chains = map[cert.Usage][]byte{}
 	var records []cert.Record
 	for _, r := range []cert.Request{g.sign, g.enc} {
 		if e, ok := o.register.Holder(r.Key); ok && (e.Name != r.Dept || e.Usage != r.Usage.String()) {
-			return nil, exitError{exitDenied, fmt.Errorf("%w: the %s key for %s is the %s key of %s (certificate %s); it needs a key of its own",
+			return nil, exitError{exitDenied, fmt.Errorf("%w: the %s key for %s is the %s key of %s (certificate %s); use a separate key",
 				errKeyTaken, r.Usage, r.Dept, dash(e.Usage), e.Name, e.Serial)}
 		}
 		if o.register.Compromised(r.Key) {
 			return nil, exitError{exitDenied, &hintError{fmt.Errorf("%w: the %s key of %s", errKeyCompromised, r.Usage, r.Dept),
-				"the department makes a new key, and requests for that one"}}
+				"ask the department to generate a new key and new requests"}}
 		}
 		chain, err := o.Issue(r, now)
 		if err != nil {
@@ -100,7 +100,7 @@ func (o *office) deliver(out string, chains map[cert.Usage][]byte) error {
 		{pkiRoot, 0o644, cert.EncodePEM(o.Root().DER())},
 	})
 	if err != nil {
-		return fmt.Errorf("the certificates are on the CA's register and could not be written to %s: issue again when they can: %w", out, err)
+		return fmt.Errorf("write the registered certificates to %s: %w; fix this and issue them again", out, err)
 	}
 	return nil
 }
@@ -116,7 +116,7 @@ func (o *office) revoke(serials []string, reason cert.Reason, now, next time.Tim
 		case !ok:
 			return nil, &hintError{fmt.Errorf("this CA has issued no certificate %s", serial), "see xinqiao pki list --ca " + o.dir}
 		case e.Revoked != nil || slices.Contains(serials[:i], serial):
-			return nil, &hintError{fmt.Errorf("certificate %s is revoked already", serial), "xinqiao pki revoke --refresh makes a new list"}
+			return nil, &hintError{fmt.Errorf("certificate %s is revoked already", serial), "to write a new CRL, run xinqiao pki revoke --refresh"}
 		}
 		records = append(records, cert.Record{Event: cert.Revoke, At: at, Serial: serial, Reason: reason})
 	}
@@ -131,7 +131,7 @@ func (o *office) revoke(serials []string, reason cert.Reason, now, next time.Tim
 		return nil, err
 	}
 	if err := writeFiles(o.dir, []file{{pkiCRL, 0o644, cert.EncodeRevocations(der)}}); err != nil {
-		return nil, &hintError{err, "the revocations are on record: xinqiao pki revoke --refresh makes the list"}
+		return nil, &hintError{err, "the revocations are recorded; write the CRL with xinqiao pki revoke --refresh"}
 	}
 	return cert.InspectRevocations(der)
 }

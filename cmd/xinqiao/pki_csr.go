@@ -23,24 +23,22 @@ func newPKICSR() *cobra.Command {
 	var f csrFlags
 	cmd := &cobra.Command{
 		Use:   "csr --dept D --keyring FILE --out DIR [--host H]",
-		Short: "Ask a CA for a department's two certificates; the keys stay here",
-		Long: `Write sign.csr and enc.csr (PKCS #10) for the keys of the department's keyring,
-which is made if it is missing. Send both files to the CA, by any way on which
-nobody can exchange them; the private keys stay in the keyring.
+		Short: "Create a department's certificate signing requests",
+		Long: `Write sign.csr and enc.csr (PKCS #10) for the department's keys, creating the keyring if needed.
+Send both files to the CA over a tamper-proof channel. The private keys stay in the keyring.
 
-A department that holds certificates of a licensed CA keeps its keys: it imports
-them into the keyring and names the certificates here, and copies go with the
-requests.`,
+To reuse keys certified by a licensed CA, import them into the keyring and pass their certificates
+here. Copies are written beside the requests.`,
 		Example: "  xinqiao pki csr --dept minzheng --keyring minzheng/keys.xq --host 10.1.0.5 --out minzheng",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd)) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.dept, "dept", "", "the department's name in the exchange")
-	flags.StringVar(&f.keyring, "keyring", "", "the department's keyring, made if missing, or unix:PATH for the agent that holds it")
-	flags.StringVar(&f.out, "out", "", "directory for the requests, made if missing; older ones are replaced")
-	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; may be repeated")
-	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the keyring")
+	flags.StringVar(&f.dept, "dept", "", "department ID")
+	flags.StringVar(&f.keyring, "keyring", "", "department keyring (created if missing), or unix:PATH for a key agent")
+	flags.StringVar(&f.out, "out", "", "output directory, created if missing; existing files are replaced")
+	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; repeatable")
+	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase")
 	f.licensed.define(cmd, false)
 	offerOutput(cmd)
 	mustRequire(cmd, "dept", "keyring", "out")
@@ -84,7 +82,7 @@ func (f *csrFlags) run(cmd *cobra.Command) error {
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "wrote %s and %s in %s\nnext, at the CA: xinqiao pki issue --ca DIR --dept %s --csr %s --csr %s%s --out DIR\n",
 		pkiSignCSR, pkiEncCSR, f.out, f.dept, pkiSignCSR, pkiEncCSR, more)
-	fmt.Fprintf(cmd.ErrOrStderr(), "read the CA the keys' fingerprints, to be sure that nobody exchanged the files:\n  signing    %s\n  encryption %s\n",
+	fmt.Fprintf(cmd.ErrOrStderr(), "confirm these fingerprints with the CA to detect tampering:\n  signing    %s\n  encryption %s\n",
 		cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()))
 	return wrote(cmd, filepath.Join(f.out, pkiSignCSR), filepath.Join(f.out, pkiEncCSR))
 }

@@ -204,7 +204,7 @@ func TestPKIDenies(t *testing.T) {
 		"revoked on a whim":         {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1", "--reason", "certificateHold"}, exitUsage, nil},
 		"refreshed and revoked":     {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1", "--refresh"}, exitUsage, nil},
 		"an unknown serial":         {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1", "--reason", "superseded", "--passphrase-file", o.path("issuing.pass")}, exitFailed, nil},
-		"no CA's directory":         {[]string{"list", "--ca", o.path("m/nowhere")}, exitFailed, os.ErrNotExist},
+		"not a CA directory":        {[]string{"list", "--ca", o.path("m/nowhere")}, exitFailed, os.ErrNotExist},
 		"list as XML":               {[]string{"list", "--ca", o.path("issuing"), "-o", "xml"}, exitUsage, nil},
 		"a CA below an issuing CA":  {[]string{"init", "--under", o.path("issuing"), "--dir", o.path("third"), "--name", "third", "--passphrase-file", o.path("issuing.pass")}, exitUsage, cert.ErrRequest},
 	} {
@@ -242,7 +242,7 @@ func TestPKIRevokeAndRenew(t *testing.T) {
 	}
 	// The names come from the register: the requests' names need no --host again.
 	_, hints = mustPKI(t, o.args("renew", "minzheng", "m", "--early")...)
-	if strings.Count(hints, "holds until") != 2 || !strings.Contains(hints, "xinqiao renew") {
+	if strings.Count(hints, "is valid until") != 2 || !strings.Contains(hints, "xinqiao renew") {
 		t.Errorf("renew tells: %s", hints)
 	}
 	renewed := o.chain(t, "m/sign.pem")

@@ -29,22 +29,21 @@ func newPKIInit() *cobra.Command {
 	var f initFlags
 	cmd := &cobra.Command{
 		Use:   "init --dir DIR --name NAME [--under ROOT]",
-		Short: "Make the exchange's root, or an issuing CA under it, in a new directory",
-		Long: `Make the exchange's root certificate and its keyring in a new directory; or, with
---under, an issuing CA with a keyring of its own, which the root in that other
-directory certifies. Then the root's directory goes offline: it is needed again
-for the next issuing CA, or to revoke one. Either directory has a web CA too.`,
+		Short: "Create a root CA or an issuing CA",
+		Long: `Create a root certificate and keyring in a new directory. With --under, create an issuing CA
+certified by that root instead. Then take the root offline; it is needed only to create or revoke
+issuing CAs. Each directory also gets a web CA.`,
 		Example: `  xinqiao pki init --dir root --name '信桥根 2026' --passphrase-file root.pass
   xinqiao pki init --under root --dir issuing --name '信桥签发 2026' --passphrase-file issuing.pass --ca-passphrase-file root.pass`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, time.Now())) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.dir, "dir", "", "the new CA's directory, made if missing")
-	flags.StringVar(&f.name, "name", "", "the name in the new CA's certificate")
-	flags.StringVar(&f.under, "under", "", "make an issuing CA under the root in this directory")
+	flags.StringVar(&f.dir, "dir", "", "directory of the new CA, created if missing")
+	flags.StringVar(&f.name, "name", "", "subject name of the new CA")
+	flags.StringVar(&f.under, "under", "", "create an issuing CA under the root in this directory")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the new CA's keyring")
-	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "", "with --under: file with the passphrase of the root's keyring, if it is another")
+	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "", "with --under: file with the root keyring's passphrase, if different")
 	offerOutput(cmd)
 	mustRequire(cmd, "dir", "name")
 	return cmd
@@ -55,7 +54,7 @@ func (f *initFlags) run(cmd *cobra.Command, now time.Time) error {
 		return f.initIssuing(cmd, now)
 	}
 	if f.caPassphraseFile != "" {
-		return usageError(cmd, fmt.Errorf("--ca-passphrase-file goes with --under"))
+		return usageError(cmd, fmt.Errorf("--ca-passphrase-file requires --under"))
 	}
 	passphrase, err := readPassphrase(f.passphraseFile, envCAPassphrase, envPassphrase)
 	if err != nil {
@@ -64,7 +63,7 @@ func (f *initFlags) run(cmd *cobra.Command, now time.Time) error {
 	if err := f.initRoot(passphrase, now); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "made %s: give %s to every department and keep the rest to yourself\n"+
+	fmt.Fprintf(cmd.ErrOrStderr(), "created %s: give %s to every department and keep the other files private\n"+
 		"next: xinqiao pki init --under %s --dir DIR --name NAME, and take %s offline;\n"+
 		"or, in a small exchange, issue with the root: xinqiao pki issue --ca %s --dept NAME --keyring FILE --out DIR\n",
 		f.dir, pkiRoot, f.dir, f.dir, f.dir)
@@ -112,7 +111,7 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	}
 	defer root.close()
 	if root.Issuing() != nil {
-		return fmt.Errorf("%w: %s is an issuing CA, and only the root makes one", cert.ErrRequest, f.under)
+		return fmt.Errorf("%w: %s is an issuing CA; --under requires the root", cert.ErrRequest, f.under)
 	}
 	keys, files, err := f.create(passphrase, now)
 	if err != nil {
@@ -138,7 +137,7 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	if err := writeFiles(f.dir, files); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "made %s until %s: back up %s, then take it offline\n"+
+	fmt.Fprintf(cmd.ErrOrStderr(), "created %s, valid until %s: back up %s, then take it offline\n"+
 		"next: xinqiao pki issue --ca %s --dept NAME --csr SIGN.csr --csr ENC.csr --out DIR\n",
 		f.dir, localTime(record.Until), f.under, f.dir)
 	return wrote(cmd, filepath.Join(f.dir, pkiIssuing), filepath.Join(f.dir, pkiWebCA))

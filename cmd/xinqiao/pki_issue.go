@@ -31,13 +31,13 @@ func newPKIIssue() *cobra.Command {
 	var f issueFlags
 	cmd := &cobra.Command{
 		Use:   "issue --ca DIR --out DIR [--dept D (--csr FILE --csr FILE | --csr DIR | --keyring FILE)] [--web --host H]",
-		Short: "Issue a department's two certificates, or a web certificate",
-		Long: `Issue a department's signing and encryption certificates for the keys of its two
-signing requests (see pki csr), whose names must all be accepted with --host; with
---licensed-ca, only if a licensed CA has certified the same keys for it before; in
-a small exchange, where the CA has the department's keyring at hand, for its keys,
-and the keyring is made if it is missing. With --web, issue a P-256 certificate and
-key as well, or alone, for the addresses at which a department's own systems reach its node.`,
+		Short: "Issue department certificates or an HTTPS certificate",
+		Long: `Issue signing and encryption certificates for the two requests from xinqiao pki csr. Approve every
+requested host name with --host. With --licensed-ca, the keys must already be certified for the
+department by that CA. In a small deployment, --keyring can replace the requests; the keyring is
+created if needed.
+
+--web issues a P-256 certificate and key for the node's HTTPS addresses, alone or in addition.`,
 		Example: `  xinqiao pki issue --ca issuing --dept minzheng --csr from-minzheng --host 10.1.0.5 --web --out minzheng
   xinqiao pki issue --ca issuing --dept minzheng --csr sign.csr --csr enc.csr --host 10.1.0.5 --out minzheng
   xinqiao pki issue --ca ca --dept minzheng --keyring minzheng/keys.xq --out minzheng --host 10.1.0.5
@@ -46,30 +46,30 @@ key as well, or alone, for the addresses at which a department's own systems rea
 		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, time.Now())) },
 	}
 	f.define(cmd)
-	cmd.Flags().BoolVar(&f.web, "web", false, "issue a P-256 web certificate too, or alone")
+	cmd.Flags().BoolVar(&f.web, "web", false, "issue a P-256 HTTPS certificate, alone or in addition")
 	return cmd
 }
 
 // define declares the flags that issuing and renewing have in common.
 func (f *issueFlags) define(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.ca, "ca", "", "the CA's directory")
-	flags.StringVar(&f.out, "out", "", "directory for the certificates, made if missing; older ones are replaced")
-	flags.StringVar(&f.dept, "dept", "", "the department's name in the exchange")
-	flags.StringArrayVar(&f.csr, "csr", nil, "signing request, twice, the signing key's first; or the directory in which both are")
+	flags.StringVar(&f.ca, "ca", "", "CA directory")
+	flags.StringVar(&f.out, "out", "", "output directory, created if missing; existing files are replaced")
+	flags.StringVar(&f.dept, "dept", "", "department ID")
+	flags.StringArrayVar(&f.csr, "csr", nil, "directory with both requests, or each request file in turn (signing first)")
 	flags.StringVar(&f.keyring, "keyring", "", "the department's keyring, instead of requests")
-	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; may be repeated")
+	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; repeatable")
 	f.licensed.define(cmd, true)
 	flags.IntVar(&f.days, "days", pkiDays, "days until the certificates expire")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the department's keyring")
-	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "", "file with the passphrase of the CA's keyring, if it is another")
+	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "", "file with the CA keyring's passphrase, if different")
 	offerOutput(cmd)
 	mustRequire(cmd, "ca", "out")
 }
 
 func (f *issueFlags) run(cmd *cobra.Command, now time.Time) error {
 	if f.web && len(f.hosts) == 0 {
-		return usageError(cmd, errors.New("--web goes with at least one --host"))
+		return usageError(cmd, errors.New("--web requires at least one --host"))
 	}
 	if f.web && f.dept == "" && f.keyring == "" && len(f.csr) == 0 {
 		if err := f.checkDays(cmd); err != nil {
@@ -128,12 +128,12 @@ func (f *issueFlags) check(cmd *cobra.Command) error {
 	}
 	switch {
 	case f.dept == "" || (f.keyring == "") == (len(f.csr) == 0):
-		return usageError(cmd, errors.New("--dept, and either --csr or --keyring, are needed"))
+		return usageError(cmd, errors.New("--dept and either --csr or --keyring are required"))
 	case len(f.csr) != 0 && len(f.csr) != 2:
-		return usageError(cmd, errors.New("--csr names the directory of the two requests, or is given twice: for the signing key, and for the encryption key"))
+		return usageError(cmd, errors.New("give --csr once for a directory, or twice for the signing and encryption requests"))
 	}
 	if !exchange.Dept(f.dept).Valid() {
-		return usageError(cmd, fmt.Errorf("--dept %q is not the name of a department: want 2 to 32 of a-z, 0-9 and -, a letter first", f.dept))
+		return usageError(cmd, fmt.Errorf("--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter", f.dept))
 	}
 	if err := f.licensed.check(cmd, true); err != nil {
 		return err
@@ -157,7 +157,7 @@ func (f *issueFlags) issueWeb(cmd *cobra.Command, now time.Time) error {
 	if err := writeFiles(f.out, []file{{pkiWebKey, 0o600, webKey}, {pkiWeb, 0o644, webCert}}); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "issued %s; callers trust it by %s\n", filepath.Join(f.out, pkiWeb), filepath.Join(f.ca, pkiWebCA))
+	fmt.Fprintf(cmd.ErrOrStderr(), "issued %s; clients must trust %s\n", filepath.Join(f.out, pkiWeb), filepath.Join(f.ca, pkiWebCA))
 	return nil
 }
 
@@ -225,11 +225,11 @@ func (f *issueFlags) requests(cmd *cobra.Command, keys *keyring.Keyring) (grant,
 func (f *issueFlags) accept(cmd *cobra.Command, usage cert.Usage, csr cert.CSR) error {
 	fmt.Fprintln(cmd.ErrOrStderr(), shownCSR(usage, csr))
 	if csr.Dept != f.dept {
-		return fmt.Errorf("the %s request is %s's, not %s's", usage, csr.Dept, f.dept)
+		return fmt.Errorf("the %s request is for %s, not %s", usage, csr.Dept, f.dept)
 	}
 	if refused := refusedHosts(csr, f.hosts); len(refused) > 0 {
-		return &hintError{fmt.Errorf("the %s request asks for names that are not accepted: %s", usage, strings.Join(refused, ", ")),
-			"if the department's node is reached by them, accept them: --host " + strings.Join(refused, " --host ")}
+		return &hintError{fmt.Errorf("the %s request contains unapproved host names: %s", usage, strings.Join(refused, ", ")),
+			"if these names belong to the department's node, approve them: --host " + strings.Join(refused, " --host ")}
 	}
 	return nil
 }
@@ -246,6 +246,6 @@ func openKeyring(cmd *cobra.Command, path string, passphrase []byte) (*keyring.K
 	if keys, err = keyring.CreateFrom(path, passphrase, gm.Emmansun(), keyring.First{At: time.Now()}); err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "made %s: back it up, nothing can replace it\n", path)
+	fmt.Fprintf(cmd.ErrOrStderr(), "created %s: back it up, because the keys cannot be recovered\n", path)
 	return keys, nil
 }

@@ -27,24 +27,24 @@ type licensedFlags struct {
 
 func (l *licensedFlags) define(cmd *cobra.Command, withRoot bool) {
 	flags := cmd.Flags()
-	flags.StringVar(&l.sign, "licensed-sign", "", "the department's signing certificate of a licensed CA")
-	flags.StringVar(&l.enc, "licensed-enc", "", "its encryption certificate of the licensed CA")
-	flags.StringVar(&l.chain, "licensed-chain", "", "the CAs between them and the licensed CA's root")
+	flags.StringVar(&l.sign, "licensed-sign", "", "signing certificate issued by a licensed CA")
+	flags.StringVar(&l.enc, "licensed-enc", "", "encryption certificate issued by a licensed CA")
+	flags.StringVar(&l.chain, "licensed-chain", "", "intermediate certificates of the licensed CA")
 	if withRoot {
-		flags.StringVar(&l.root, "licensed-ca", "", "the licensed CA's root certificate, from the CA itself")
+		flags.StringVar(&l.root, "licensed-ca", "", "root certificate, obtained directly from the licensed CA")
 	}
 }
 
 func (l *licensedFlags) check(cmd *cobra.Command, withRoot bool) error {
 	given := l.sign != "" || l.enc != "" || l.chain != "" || l.root != ""
 	if given && (l.sign == "" || l.enc == "" || withRoot && l.root == "") {
-		return usageError(cmd, errors.New("licensed certificates come together: --licensed-sign and --licensed-enc, at the CA with --licensed-ca"))
+		return usageError(cmd, errors.New("--licensed-sign and --licensed-enc must be used together, and with --licensed-ca when issuing"))
 	}
 	return nil
 }
 
 // errLicensedKey reports a licensed certificate of another key than was asked for.
-var errLicensedKey = errors.New("the licensed certificate is not that of the key")
+var errLicensedKey = errors.New("the licensed certificate does not match the key")
 
 // copies returns the licensed certificates to send with the requests, if there
 // are any: they must be those of the keyring's keys.
@@ -68,8 +68,8 @@ func (l *licensedFlags) copies(sign, enc gm.PublicKey) ([]file, error) {
 			return nil, fmt.Errorf("%s: %w", one.path, err)
 		}
 		if key != one.key {
-			return nil, &hintError{fmt.Errorf("%s: %w: the keyring's %s key is another", one.path, errLicensedKey, one.usage),
-				"xinqiao keyring import brings a licensed CA's keys into the keyring"}
+			return nil, &hintError{fmt.Errorf("%s: %w: the keyring has a different %s key", one.path, errLicensedKey, one.usage),
+				"import the certified keys with xinqiao keyring import"}
 		}
 		content := cert.EncodePEM(der)
 		if len(between) > 0 && l.chain == "" {
@@ -143,7 +143,7 @@ func (l *licensedFlags) verify(cmd *cobra.Command, g grant, now time.Time) (map[
 			return nil, fmt.Errorf("%s: %w", one.path, err)
 		}
 		if key != one.Key {
-			return nil, fmt.Errorf("%s: %w: the request's %s key is another", one.path, errLicensedKey, one.Usage)
+			return nil, fmt.Errorf("%s: %w: the request has a different %s key", one.path, errLicensedKey, one.Usage)
 		}
 		found[one.Usage] = &licensed
 		fmt.Fprintf(cmd.ErrOrStderr(), "licensed %s certificate %s: %s\n", one.Usage, licensed.Serial, licensed.Subject)

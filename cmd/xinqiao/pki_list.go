@@ -20,14 +20,14 @@ func newPKIList() *cobra.Command {
 	var ca string
 	cmd := &cobra.Command{
 		Use:     "list --ca DIR",
-		Short:   "List what a CA has issued, how it stands and what to do",
+		Short:   "List a CA's certificates and their status",
 		Example: "  xinqiao pki list --ca issuing\n  xinqiao pki list --ca issuing -o json",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return listRegister(cmd, ca, time.Now())
 		},
 	}
-	cmd.Flags().StringVar(&ca, "ca", "", "the CA's directory")
+	cmd.Flags().StringVar(&ca, "ca", "", "CA directory")
 	offerOutput(cmd)
 	mustRequire(cmd, "ca")
 	return cmd
@@ -96,7 +96,7 @@ func listHints(w io.Writer, dir string, reg *cert.Register, rows []listed, now t
 		case len(current) == 0:
 			fmt.Fprintf(w, "%s has no valid certificate: xinqiao pki issue --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n", r.Name, dir, r.Name)
 		case current[0].Until.Sub(now) < pkiNearEnd:
-			fmt.Fprintf(w, "the certificates of %s end on %s: xinqiao pki renew --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n",
+			fmt.Fprintf(w, "the certificates of %s expire on %s: xinqiao pki renew --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n",
 				r.Name, localTime(current[0].Until), dir, r.Name)
 		default:
 			continue

@@ -15,7 +15,7 @@ import (
 )
 
 // errRegisterBusy reports a register that another process is writing to.
-var errRegisterBusy = errors.New("another command is at work on this CA's register: wait for it, and try again")
+var errRegisterBusy = errors.New("the CA registry is locked by another command; retry when it finishes")
 
 // registerFile is a CA's register, held by this process alone. A certificate
 // leaves the CA only after its line is on disk; so whatever is out is in the
@@ -81,8 +81,8 @@ func (r *registerFile) mend(dir string, torn []byte, whole int64, tell io.Writer
 	if err := errors.Join(r.file.Truncate(whole), r.file.Sync()); err != nil {
 		return err
 	}
-	fmt.Fprintf(tell, "the register's last line was cut short, by a crash most likely: no certificate of it was given out.\n"+
-		"It is kept as %s; every whole line stands.\n", aside)
+	fmt.Fprintf(tell, "the registry's last line was cut short, probably by a crash; its certificate was never released.\n"+
+		"The line was moved to %s; all complete lines are intact.\n", aside)
 	return nil
 }
 
@@ -104,7 +104,7 @@ func (r *registerFile) add(records ...cert.Record) error {
 
 func (r *registerFile) write(b []byte) error {
 	if _, err := r.file.Write(b); err != nil {
-		return fmt.Errorf("write the register: %w", err)
+		return fmt.Errorf("write the CA registry: %w", err)
 	}
 	return r.file.Sync()
 }
@@ -118,7 +118,7 @@ func readRegister(dir string, tell io.Writer) (*cert.Register, error) {
 	content, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if _, err := os.Stat(filepath.Join(dir, pkiRoot)); err != nil {
-			return nil, fmt.Errorf("%s is no CA's directory: %w", dir, err)
+			return nil, fmt.Errorf("%s is not a CA directory: %w", dir, err)
 		}
 	} else if err != nil {
 		return nil, err
@@ -128,7 +128,7 @@ func readRegister(dir string, tell io.Writer) (*cert.Register, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if len(torn) > 0 {
-		fmt.Fprintln(tell, "the register's last line is cut short, or is being written; the next pki issue or revoke puts it aside")
+		fmt.Fprintln(tell, "the registry's last line is cut short or still being written; the next pki issue or revoke repairs it")
 	}
 	return reg, nil
 }

@@ -15,16 +15,16 @@ func newPKIRenew() *cobra.Command {
 	var early bool
 	cmd := &cobra.Command{
 		Use:   "renew --ca DIR --dept D (--csr FILE --csr FILE | --keyring FILE) --out DIR",
-		Short: "Renew a department's certificates while the old ones still hold",
-		Long: `Issue new certificates, for the same keys or for new ones, that begin now. The old
-ones stay valid until their own end, so there is time to change over. The names are the old certificates' unless --host gives others.
-More than half a life before the end a renewal is refused, unless --early.`,
+		Short: "Renew a department's certificates",
+		Long: `Issue certificates that are valid from now, for the same or new keys. The old certificates remain
+valid until they expire. Host names are kept unless --host is given. Renewal in the first half of
+the validity period requires --early.`,
 		Example: "  xinqiao pki renew --ca issuing --dept minzheng --csr sign.csr --csr enc.csr --out minzheng",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.renew(cmd, early, time.Now())) },
 	}
 	f.define(cmd)
-	cmd.Flags().BoolVar(&early, "early", false, "renew certificates that have more than half their life left")
+	cmd.Flags().BoolVar(&early, "early", false, "allow renewal in the first half of the validity period")
 	return cmd
 }
 
@@ -39,11 +39,11 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 	defer o.close()
 	current := o.register.Current(f.dept, now)
 	if len(current) == 0 {
-		return &hintError{fmt.Errorf("this CA has no valid certificates of %s to renew", f.dept), "xinqiao pki issue makes new ones"}
+		return &hintError{fmt.Errorf("this CA has no valid certificates of %s to renew", f.dept), "issue new ones with xinqiao pki issue"}
 	}
 	if last := current[0]; !early && last.Until.Sub(now) > last.Until.Sub(last.From)/2 {
-		return exitError{exitDenied, &hintError{fmt.Errorf("certificate %s of %s lasts until %s, more than half its life", last.Serial, f.dept, localTime(last.Until)),
-			"if it must be, say --early"}}
+		return exitError{exitDenied, &hintError{fmt.Errorf("certificate %s of %s is valid until %s: more than half of its validity remains", last.Serial, f.dept, localTime(last.Until)),
+			"use --early to renew anyway"}}
 	}
 	if len(f.hosts) == 0 {
 		f.hosts = current[0].Hosts
@@ -72,11 +72,11 @@ func (f *issueFlags) tellOverlap(cmd *cobra.Command, old []cert.Entry) {
 		if e.Until.Before(end) {
 			end = e.Until
 		}
-		fmt.Fprintf(w, "old %s certificate %s holds until %s\n", e.Usage, e.Serial, localTime(e.Until))
+		fmt.Fprintf(w, "old %s certificate %s is valid until %s\n", e.Usage, e.Serial, localTime(e.Until))
 	}
 	fmt.Fprintf(w, "before %s:\n"+
-		"  1. %s puts the files in the place of the old ones and runs `xinqiao renew --config FILE`: its node goes on meanwhile\n"+
-		"  2. the authority gives out the trust file with the new one: xinqiao trust add --trust trust.json %s\n"+
-		"  3. the old ones end by themselves; a key that was lost or exchanged is revoked: xinqiao pki revoke --ca %s --serial S --reason superseded\n",
+		"  1. %s replaces the old files and runs `xinqiao renew --config FILE`; no restart is needed\n"+
+		"  2. the sharing authority updates and distributes the trust file: xinqiao trust add --trust trust.json %s\n"+
+		"  3. if a key was lost or replaced, revoke it: xinqiao pki revoke --ca %s --serial S --reason superseded\n",
 		localTime(end), f.dept, pkiSign, f.ca)
 }

@@ -27,12 +27,11 @@ func newPKIRevoke() *cobra.Command {
 	var f revokeFlags
 	cmd := &cobra.Command{
 		Use:   "revoke --ca DIR (--serial S --reason R | --refresh)",
-		Short: "Revoke certificates, and write the CA's revocation list",
-		Long: `Put a revocation on the CA's register and write crl.pem, the signed list of all that
-this CA has revoked. A list is current for a while only: --refresh writes the next
-one though nothing was revoked. What ends a certificate in the exchange is the
-ledger's entry; the list keeps a node that reads it from admitting the holder
-even before, and where the ledger cannot be reached.
+		Short: "Revoke certificates and write the revocation list",
+		Long: `Record a revocation and write crl.pem, the CA's certificate revocation list (CRL). CRLs expire;
+--refresh writes a new one without revoking anything. The ledger decides which certificates are
+valid in the exchange. The CRL lets nodes reject a certificate before its withdrawal is recorded,
+or while the ledger is unavailable.
 
 Reasons: ` + reasonWords() + `.`,
 		Example: "  xinqiao pki revoke --ca issuing --serial 5f3a… --reason keyCompromise",
@@ -40,11 +39,11 @@ Reasons: ` + reasonWords() + `.`,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, time.Now())) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.ca, "ca", "", "the CA's directory")
-	flags.StringArrayVar(&f.serials, "serial", nil, "serial number of a certificate, from pki list; may be repeated")
+	flags.StringVar(&f.ca, "ca", "", "CA directory")
+	flags.StringArrayVar(&f.serials, "serial", nil, "certificate serial number, from pki list; repeatable")
 	flags.StringVar(&f.reason, "reason", "", "why")
-	flags.BoolVar(&f.refresh, "refresh", false, "write the next list without revoking anything")
-	flags.IntVar(&f.days, "days", pkiListDays, "days until the next list is due")
+	flags.BoolVar(&f.refresh, "refresh", false, "write a new CRL without revoking anything")
+	flags.IntVar(&f.days, "days", pkiListDays, "days until the next CRL is due")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the CA's keyring")
 	offerOutput(cmd)
 	mustRequire(cmd, "ca")
@@ -62,7 +61,7 @@ func reasonWords() string {
 func (f *revokeFlags) run(cmd *cobra.Command, now time.Time) error {
 	switch {
 	case f.refresh == (len(f.serials) > 0) || f.refresh && f.reason != "":
-		return usageError(cmd, errors.New("either --serial and --reason, or --refresh, are needed"))
+		return usageError(cmd, errors.New("set either --serial and --reason, or --refresh"))
 	case !f.refresh && !validReason(f.reason):
 		return usageError(cmd, fmt.Errorf("--reason must be one of %s", reasonWords()))
 	case f.days < 1 || f.days > 366:
@@ -117,6 +116,6 @@ func (f *revokeFlags) tellNext(cmd *cobra.Command, o *office, list *cert.Revocat
 			}
 		}
 	}
-	fmt.Fprintf(w, "  - give %s to every node (crl in node.yaml); running nodes read it again by themselves\n"+
+	fmt.Fprintf(w, "  - give %s to every node (crl in node.yaml); running nodes reload it automatically\n"+
 		"  - before %s: xinqiao pki revoke --ca %s --refresh\n", pkiCRL, localTime(list.NextUpdate), f.ca)
 }

@@ -25,7 +25,7 @@ const maxShownFile = 64 << 20
 func newPKIShow() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "show FILE…",
-		Short:   "Show what certificates, requests and revocation lists say and how long they last",
+		Short:   "Inspect certificates, signing requests and revocation lists",
 		Example: "  xinqiao pki show minzheng/*.pem minzheng/*.csr issuing/crl.pem",
 		Args:    usageArgs(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -174,10 +174,10 @@ func nextStep(r shown) string {
 	case cert.KindWeb:
 		return "xinqiao pki issue --web --ca DIR --out DIR --host " + strings.Join(r.Hosts, " --host ")
 	case cert.KindIssuingCA:
-		return "make a new one with xinqiao pki init --under ROOT, and renew with it what the old one issued"
+		return "create a new CA with xinqiao pki init --under ROOT, and use it to renew the old CA's certificates"
 	case kindRevocations:
 		return "xinqiao pki revoke --ca DIR --refresh, and give the list to every node; " +
 			"for a licensed CA, download its current list"
 	}
-	return "make a new one with xinqiao pki init, and issue anew what the old one issued"
+	return "create a new CA with xinqiao pki init, and reissue the old CA's certificates"
 }

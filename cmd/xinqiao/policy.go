@@ -30,18 +30,17 @@ func newPolicyCommand() *cobra.Command {
 	f := &policyFlags{}
 	cmd := &cobra.Command{
 		Use:   "policy",
-		Short: "What a department's rules permit, and signing them: check, explain, compare, replay, sign, publish",
-		Long: `What a department's rules permit, and how they come into force: an owner and a security
-administrator of the department sign them, each with a key of their own.
+		Short: "Check, sign and publish access rules",
+		Long: `Manage a department's access rules. The owner and the security administrator each sign them with a
+personal key, then the node's operator publishes them:
 
-  1. the owner                       xinqiao policy sign --config node.yaml --keyring owner.xq
-  2. the security administrator      xinqiao policy sign --config node.yaml --keyring security.xq
-  3. who runs the node               xinqiao policy publish --config node.yaml
+  1. xinqiao policy sign --config node.yaml --keyring owner.xq
+  2. xinqiao policy sign --config node.yaml --keyring security.xq
+  3. xinqiao policy publish --config node.yaml
 
-The commands read rules from the directory that the configuration names, or from
-another one, by its catalogue and by the members and the baseline of the running node,
-of the file --standing, or of the genesis. No node need run, but for publish, standing
-and replay.`,
+Rules are read from the configured directory or DIR and checked against the catalogue. Members and
+baseline come from --standing, the running node or the genesis file. Only publish, standing and
+replay need a running node.`,
 	}
 	f.add(cmd)
 	cmd.AddCommand(newPolicyCheck(f), newPolicyExplain(f), newPolicyWho(f), newPolicyDiff(f), newPolicyReplay(f), newPolicySign(f), newPolicyPublish(f), newPolicyStanding(f), newPolicyBaseline(), newPolicyProfile(f))
@@ -49,8 +48,8 @@ and replay.`,
 }
 
 func (f *policyFlags) add(cmd *cobra.Command) {
-	cmd.PersistentFlags().StringVar(&f.config, "config", "", "the node's configuration")
-	cmd.PersistentFlags().StringVar(&f.standing, "standing", "", "what rules go by, where no node runs (xinqiao policy standing)")
+	cmd.PersistentFlags().StringVar(&f.config, "config", "", "node configuration file")
+	cmd.PersistentFlags().StringVar(&f.standing, "standing", "", "governance snapshot for offline use (xinqiao policy standing)")
 	f.output.offer(cmd.PersistentFlags())
 	cmd.PersistentFlags().StringVar(&f.lang, "lang", "zh", "zh or en")
 }
@@ -59,7 +58,7 @@ func (f *policyFlags) add(cmd *cobra.Command) {
 func (f *policyFlags) check(cmd *cobra.Command) error {
 	switch {
 	case f.config == "":
-		return usageError(cmd, fmt.Errorf("--config is missing: the node's configuration, which names the rules"))
+		return usageError(cmd, fmt.Errorf("--config is required"))
 	case f.lang != "zh" && f.lang != "en":
 		return usageError(cmd, fmt.Errorf("--lang %s: want zh or en", f.lang))
 	}
@@ -107,7 +106,7 @@ func (f *policyFlags) ledger(cmd *cobra.Command) (cfg node.Config, s node.Standi
 	if err == nil {
 		err = s.Vouched(cfg.Genesis, cfg.Department, time.Now())
 	}
-	return cfg, s, withHint(err, []hinted{{node.ErrUnproven, exitUnverified, "the node lies about who signs for its department, or genesis.json is another ledger's"}})
+	return cfg, s, withHint(err, []hinted{{node.ErrUnproven, exitUnverified, "the node reports unproven administrators, or genesis.json belongs to another ledger"}})
 }
 
 func (f *policyFlags) language() string {
@@ -123,11 +122,10 @@ func first(args []string) string { return strings.Join(args[:min(1, len(args))],
 func newPolicyCheck(f *policyFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check --config FILE [DIR]",
-		Short: "Read the rules, decide their examples, and ask both judges about everything they permit",
-		Long: `Read the rules of a department as the exchange will: unknown keys and words are errors
-with file and line, each example in a rule must be decided as it says, and the two judges
-(this program's and Cedar) must agree about every access that the rules permit today.
-Exit code 1 says what does not hold.`,
+		Short: "Validate rules and run their examples",
+		Long: `Validate a department's rules. Unknown keys and terms are reported with file and line. Every
+example must give its expected decision, and the built-in and Cedar evaluators must agree on every
+access permitted today. The exit code is 1 if a check fails.`,
 		Example: "  xinqiao policy check --config node.yaml drafts/",
 		Args:    usageArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -140,7 +138,7 @@ Exit code 1 says what does not hold.`,
 				ids = append(ids, r.ID)
 			}
 			return show(cmd, map[string]any{"rules": ids, "restrictions": book.Restrictions.ID, "accesses": len(can)}, func(w io.Writer) {
-				fmt.Fprintf(w, "ok: %d rules (%s) and the restrictions %s; both judges permit the same %d accesses\n",
+				fmt.Fprintf(w, "ok: %d rules (%s) and the restrictions %s; both evaluators permit the same %d accesses\n",
 					len(ids), strings.Join(ids, ", "), book.Restrictions.ID, len(can))
 			})
 		},
@@ -150,7 +148,7 @@ Exit code 1 says what does not hold.`,
 func newPolicyExplain(f *policyFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain --config FILE [RULE | CODE]",
-		Short: "Say in plain words what a rule permits, or what a code of denial means",
+		Short: "Explain a rule or a denial code in plain language",
 		Example: `  xinqiao policy explain --config node.yaml --lang en
   xinqiao policy explain --config node.yaml XQ-DENY-NO-RULE`,
 		Args: usageArgs(cobra.MaximumNArgs(1)),
@@ -175,7 +173,7 @@ func newPolicyExplain(f *policyFlags) *cobra.Command {
 				}
 			}
 			if len(said) == 0 && what != "" {
-				return &hintError{fmt.Errorf("%q is neither a rule of this department nor a code of denial", what), "xinqiao policy check names the rules"}
+				return &hintError{fmt.Errorf("%q is neither a rule of this department nor a denial code", what), "list the rules with xinqiao policy check"}
 			}
 			return show(cmd, said, func(w io.Writer) {
 				for _, r := range book.Rules {
@@ -237,7 +235,7 @@ func accessLines(list []rule.Access) (lines []string) {
 func newPolicyDiff(f *policyFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "diff --config FILE OLD NEW",
-		Short: "List the accesses and settings that differ between two versions of the rules",
+		Short: "Compare two versions of the rules",
 		Long: `List the accesses that one version of a department's rules permits and the other does
 not, and every changed setting of the rules and restrictions, such as limits, retention and
 validity. Comments, examples and the order of lists are ignored.`,

@@ -10,11 +10,10 @@ func newPolicyBaseline() *cobra.Command {
 	f := &orderFlags{}
 	cmd := &cobra.Command{
 		Use:   "baseline FILE --standing FILE --keyring FILE --out FILE",
-		Short: "Sign, as the authority, a new version of the baseline rules",
-		Long: `Sign, as the sharing authority, a new version of its baseline: the code lists, the
-prohibitions that no department can relax, and the working days of a new year. The file
-is read and its examples are decided before anything is signed; the rules of departments
-that use a word which it drops permit nothing until they are mended.`,
+		Short: "Sign new baseline rules as the sharing authority",
+		Long: `Sign a new version of the baseline: code lists, mandatory prohibitions and the working-day
+calendar. The file and its examples are validated first. Department rules that use a removed term
+permit nothing until they are fixed.`,
 		Example: "  xinqiao policy baseline baseline.yaml --standing standing.json --keyring authority/keys.xq --out order.xq",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

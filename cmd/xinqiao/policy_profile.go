@@ -12,17 +12,18 @@ import (
 func newPolicyProfile(f *policyFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "profile [NAME]",
-		Short: "Show what the law sets: ages, deadlines, bases and retention, with their articles",
-		Long: `Show what the law of a jurisdiction sets, and so what no rule relaxes: ages, deadlines,
-how long consents last and records are kept, what an access may rest on. Each has the
-article that it comes from. This program has: ` + strings.Join(law.Names(), ", ") + `.
+		Short: "Show a jurisdiction's legal limits and their sources",
+		Long: `Show the legal limits that no rule can relax, each with its article: ages, deadlines, consent
+validity, retention periods and legal bases.
 
-The line that a baseline names the profile by goes to stderr.`,
+Available profiles: ` + strings.Join(law.Names(), ", ") + `.
+
+The line that references the profile in a baseline is printed to standard error.`,
 		Example: "  xinqiao policy profile cn",
 		Args:    usageArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if f.output != "table" {
-				return usageError(cmd, fmt.Errorf("-o %s: a profile is shown as it was written, in YAML", f.output))
+				return usageError(cmd, fmt.Errorf("-o %s is not supported: profiles are printed as YAML", f.output))
 			}
 			name := "cn"
 			if len(args) > 0 {
@@ -30,7 +31,7 @@ The line that a baseline names the profile by goes to stderr.`,
 			}
 			text, err := law.Text(name)
 			if err != nil {
-				return usageError(cmd, fmt.Errorf("there is no profile %q: want one of %s", name, strings.Join(law.Names(), ", ")))
+				return usageError(cmd, fmt.Errorf("unknown profile %q: want one of %s", name, strings.Join(law.Names(), ", ")))
 			}
 			p, err := law.Parse(text)
 			if err != nil {

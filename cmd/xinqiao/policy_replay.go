@@ -22,12 +22,11 @@ func newPolicyReplay(f *policyFlags) *cobra.Command {
 	var days int
 	cmd := &cobra.Command{
 		Use:   "replay --config FILE [--days N] DIR",
-		Short: "List the past decisions that would come out otherwise under the rules in DIR",
-		Long: `Judge the decisions of the last days again under the rules in DIR, through the running
-node, and list those that would come out otherwise: what whoever approves new rules has to
-see. Requests to this department are judged by its rules, requests of its own people to
-others by its restrictions; everything else is as it was then. Rules that begin later count
-as begun. A decision that cannot be judged again is counted, with the reason.`,
+		Short: "List past decisions that draft rules would change",
+		Long: `Re-evaluate recent decisions on the running node under the rules in DIR, and list those that
+change. Incoming requests are evaluated against the rules, and outgoing requests against the
+restrictions. Other inputs keep their original values. Future rules are treated as effective.
+Decisions that cannot be re-evaluated are counted by reason.`,
 		Example: "  xinqiao policy replay --config node.yaml --days 30 drafts/",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -56,7 +55,7 @@ as begun. A decision that cannot be judged again is counted, with the reason.`,
 			return printReplayed(cmd.OutOrStdout(), all)
 		},
 	}
-	cmd.Flags().IntVar(&days, "days", 30, "how far back")
+	cmd.Flags().IntVar(&days, "days", 30, "number of past days to replay")
 	return cmd
 }
 
@@ -85,9 +84,9 @@ func printReplayed(out io.Writer, r node.Replayed) error {
 			return err
 		}
 	}
-	fmt.Fprintf(out, "%d decisions judged again, %d would come out otherwise\n", r.Decisions, len(r.Flips))
+	fmt.Fprintf(out, "%d decisions re-evaluated, %d would change\n", r.Decisions, len(r.Flips))
 	for _, gap := range slices.Sorted(maps.Keys(r.Unjudged)) {
-		fmt.Fprintf(out, "%d cannot be judged: %s\n", r.Unjudged[gap], gap.Says())
+		fmt.Fprintf(out, "%d cannot be re-evaluated: %s\n", r.Unjudged[gap], gap.Says())
 	}
 	return nil
 }

@@ -20,7 +20,7 @@ const ruleStanding = "/standing?rules=true"
 func newPolicyStanding(f *policyFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "standing --config FILE",
-		Short:   "Print what rules go by, for people who sign on another machine",
+		Short:   "Export a snapshot for signing rules offline",
 		Example: "  xinqiao policy standing --config node.yaml > standing.json",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -40,10 +40,9 @@ func newPolicyStanding(f *policyFlags) *cobra.Command {
 func newPolicyPublish(f *policyFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish --config FILE",
-		Short: "Put rules that two administrators have signed in force, through the running node",
-		Long: `Put the rules in force that an owner and a security administrator have signed
-(xinqiao policy sign), as they lie in the node's rules directory. The node need not be
-started again, and no exchange is dropped. What is refused changes nothing.`,
+		Short: "Publish rules signed by two administrators",
+		Long: `Publish the signed rules (xinqiao policy sign) from the running node's rules directory, without a
+restart or interrupted exchanges. Rejected rules change nothing.`,
 		Example: "  xinqiao policy publish --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return f.publish(cmd, "policy", "/rules") },
@@ -59,9 +58,9 @@ func (f *policyFlags) publish(cmd *cobra.Command, what, path string) error {
 	list, err := answered[[]node.Published](cmd.Context(), cfg, path, nil)
 	switch {
 	case err != nil:
-		return &hintError{err, "what is in force stays; sign again: xinqiao " + what + " sign"}
+		return &hintError{err, "the published version is unchanged; sign again: xinqiao " + what + " sign"}
 	case len(list) == 0:
-		return &hintError{errors.New("there is nothing that two administrators have signed"), "xinqiao " + what + " sign, once by each of the two"}
+		return &hintError{errors.New("nothing to publish: no version has two administrators' signatures"), "xinqiao " + what + " sign must be run by both administrators"}
 	case f.output == "json":
 		return printJSON(cmd.OutOrStdout(), list)
 	}
@@ -83,20 +82,19 @@ func newPolicySign(f *policyFlags) *cobra.Command {
 	var w signingFlags
 	cmd := &cobra.Command{
 		Use:   "sign --config FILE [--keyring FILE] [DIR]",
-		Short: "Show what the rules permit and what changes, and sign that as one of two administrators",
-		Long: `Show in plain words what the rules permit and what changes against those in force, and
-sign that: once by an owner and once by a security administrator of the department,
-each with a key of their own (xinqiao admin key). Without --keyring nothing is signed.
+		Short: "Review and sign rule changes",
+		Long: `Explain the rules and their changes from the published version, then sign them. The owner and the
+security administrator each sign with a personal key (xinqiao admin key). Without --keyring, this
+is only a preview.
 
-The first signature begins a version, in DIR/*.half; the second ends it, in
-DIR/*.signed, which the node takes (xinqiao policy publish). Best sign on a machine of
-your own, with a copy of the rules, the catalogue and the node's configuration, and with
---standing: who runs the node could show you other texts than you sign.`,
+The first signature writes DIR/*.half. The second writes DIR/*.signed for xinqiao policy publish.
+Sign on your own machine, with --standing and copies of the rules, catalogue and configuration: on
+the node, its operator could show you a different text from the one you sign.`,
 		Example: "  xinqiao policy sign --config node.yaml --keyring owner.xq --lang en",
 		Args:    usageArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if f.output == "json" {
-				return usageError(cmd, errors.New("-o json: what is signed is for a person to read; policy diff has it for machines"))
+				return usageError(cmd, errors.New("-o json is not supported when signing; use xinqiao policy diff -o json"))
 			}
 			end, err := w.end(cmd)
 			if err != nil {
@@ -116,9 +114,9 @@ type signingFlags struct {
 }
 
 func (w *signingFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&w.keys.keyring, "keyring", "", "your own keyring; without it nothing is signed")
-	cmd.Flags().StringVar(&w.keys.passphraseFile, "passphrase-file", "", "file with its passphrase (or XINQIAO_PASSPHRASE)")
-	cmd.Flags().StringVar(&w.until, "until", "", "the day on which it ends, if not in a year; the first signs it")
+	cmd.Flags().StringVar(&w.keys.keyring, "keyring", "", "your personal keyring; omit it to preview without signing")
+	cmd.Flags().StringVar(&w.keys.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	cmd.Flags().StringVar(&w.until, "until", "", "expiry date, set by the first signer (default: in one year)")
 }
 
 func (w *signingFlags) end(cmd *cobra.Command) (time.Time, error) {
@@ -127,7 +125,7 @@ func (w *signingFlags) end(cmd *cobra.Command) (time.Time, error) {
 	}
 	end, err := time.ParseInLocation(time.DateOnly, w.until, time.Local)
 	if err != nil || !end.After(time.Now()) {
-		return end, usageError(cmd, fmt.Errorf("--until %s: want a day to come, as 2027-12-31", w.until))
+		return end, usageError(cmd, fmt.Errorf("--until %s: want a future date, such as 2027-12-31", w.until))
 	}
 	return end, nil
 }
@@ -141,7 +139,7 @@ type signing struct {
 // sign signs what was shown, if there is a keyring; xinqiao WHAT publish is what comes after the second.
 func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) error {
 	if w.keys.keyring == "" {
-		fmt.Fprintln(cmd.ErrOrStderr(), "Nothing was signed: say --keyring.")
+		fmt.Fprintln(cmd.ErrOrStderr(), "Nothing was signed: add --keyring to sign.")
 		return nil
 	}
 	keys, err := w.keys.open(gm.Emmansun())
@@ -155,8 +153,8 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 			continue
 		} else if err != nil {
 			return withHint(err, []hinted{
-				{node.ErrNotSigner, exitDenied, "xinqiao member list -o json says who they are; where the ledger has gone on since the genesis, name a newer --standing"},
-				{rule.ErrSigners, exitUnverified, "an owner and a security administrator sign; if the first signature is at fault, remove that file and begin again"},
+				{node.ErrNotSigner, exitDenied, "list the administrators with xinqiao member list -o json; if they have changed, use a newer --standing"},
+				{rule.ErrSigners, exitUnverified, "an owner and a security administrator must sign; if the first signature is wrong, remove its file and restart"},
 			})
 		}
 		done++
@@ -170,7 +168,7 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 		fmt.Fprintf(cmd.ErrOrStderr(), "Signed %s version %d; %s\n", s.Kind, s.Manifest.Version, next)
 	}
 	if done == 0 {
-		return &hintError{node.ErrSignedAlready, "hand it to the owner, or to the security administrator"}
+		return &hintError{node.ErrSignedAlready, "ask the owner or the security administrator to sign it"}
 	}
 	return nil
 }
@@ -189,10 +187,10 @@ func (f *policyFlags) sign(cmd *cobra.Command, dir string, w signingFlags, until
 	}
 	list, err := node.Signings(gm.Emmansun(), cfg.Department, dir, s, time.Now(), until)
 	if err != nil {
-		return withHint(err, []hinted{{rule.ErrBundle, exitFailed, "remove that file from the rules directory and begin again"}})
+		return withHint(err, []hinted{{rule.ErrBundle, exitFailed, "remove that file from the rules directory and sign again"}})
 	}
 	if len(list) == 0 {
-		fmt.Fprintln(cmd.ErrOrStderr(), "Nothing waits for a signature: the rules are those that were signed.")
+		fmt.Fprintln(cmd.ErrOrStderr(), "Nothing to sign: the rules match the signed version.")
 		return nil
 	}
 	waiting := make([]signing, len(list))
@@ -210,8 +208,8 @@ func showVersion(to io.Writer, next node.Signing) {
 	m := next.Manifest
 	fmt.Fprintf(to, "== %s of %s, version %d, from %s to %s\n", m.Kind, m.Publisher, m.Version, localTime(time.Unix(m.NotBefore, 0)), localTime(time.Unix(m.NotAfter, 0)))
 	if m.Version != next.Before+1 {
-		fmt.Fprintf(to, "!! WARNING: the last version that two administrators have signed is %d, as far as this machine can prove; this would be %d.\n"+
-			"!! Whoever runs the node may want a number in hand that is beyond all later ones. Sign only if you know why it is so.\n", next.Before, m.Version)
+		fmt.Fprintf(to, "!! WARNING: the last provable version signed by two administrators is %d, but this would be %d.\n"+
+			"!! The node's operator could use a high number to override later versions. Sign only if you know the reason.\n", next.Before, m.Version)
 	}
 }
 
@@ -225,7 +223,7 @@ func (f *policyFlags) show(to io.Writer, next node.Signing, book node.RuleBook) 
 	}
 	before, err := book.Instead(next.Last)
 	if err != nil { // as when the baseline has dropped a word: they permit nothing any more
-		fmt.Fprintf(to, "the version before does not read now, and permits nothing: %v\n", err)
+		fmt.Fprintf(to, "the previous version is no longer valid and permits nothing: %v\n", err)
 		next.Last = nil
 	}
 	if next.Kind == rule.KindRestrictions {

@@ -152,7 +152,7 @@ func replaysThePast(t *testing.T, c *demo.Cluster) {
 	}
 	config := c.Site(demo.Shuiwu).Config
 	rules, draft := filepath.Join(filepath.Dir(config), "rules"), t.TempDir()
-	if out, code := runPolicy(t, "replay", "--config", config, rules); code != 0 || !strings.Contains(out, " 0 would come out otherwise") {
+	if out, code := runPolicy(t, "replay", "--config", config, rules); code != 0 || !strings.Contains(out, " 0 would change") {
 		t.Errorf("the present rules: exit %d: %s", code, out)
 	}
 	if err := os.CopyFS(draft, os.DirFS(rules)); err != nil {

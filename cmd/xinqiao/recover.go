@@ -15,15 +15,13 @@ func newRecoverCommand() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:   "recover --config FILE ORDER",
-		Short: "Let a stopped node go on without the majority, by the authority's order",
-		Long: `Let this stopped node go on as the only voter, by an order that the authority has
-signed with xinqiao member recover when the majority of the voters was gone for good.
+		Short: "Recover a stopped node after permanent loss of quorum",
+		Long: `Make this stopped node the only voter, using an authorisation from xinqiao member recover.
 
-The node's whole ledger is verified first. The order has to be the authority's next one
-on it, for this node, signed no more than nine minutes ago; the ledger has to be the one
-that it names; and nothing may listen at the addresses of those whom it calls lost. When
-the node is started then, the order is the first thing that it records. The other nodes
-follow it; votes come back as the authority gives them (xinqiao member set --vote).`,
+The whole ledger is verified first. The authorisation must be the sharing authority's next change,
+match this node and ledger, and be at most nine minutes old. Nothing may be listening at the lost
+voters' addresses. At its next start the node records the authorisation first, and the other nodes
+follow it. Restore votes with xinqiao member set --vote.`,
 		Example: "  xinqiao recover --config /etc/xinqiao/node.yaml recovery.xq && systemctl start xinqiao",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -45,7 +43,7 @@ follow it; votes come back as the authority gives them (xinqiao member set --vot
 			})
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
 	offerOutput(cmd)
 	mustRequire(cmd, "config")
 	return cmd

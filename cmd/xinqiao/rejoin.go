@@ -15,19 +15,16 @@ func newRejoinCommand() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:   "rejoin --config FILE",
-		Short: "Let a node come back whose disk was lost or put back to an older copy",
-		Long: `Let a stopped node come back whose disk was lost, or put back to an older copy. A
-voter does not start by itself then: it has forgotten for whom it voted and which
-entries it acknowledged, and together with another that never had them it would lose
-them for all.
+		Short: "Rejoin the cluster after a disk loss or rollback",
+		Long: `Prepare a stopped node to rejoin after its disk was lost or rolled back. Such a voter refuses to
+start, because voting without its earlier votes and acknowledged entries could lose committed
+data.
 
-The raft log and votes are put aside, beside the data directory's raft; ledger, outbox
-and keys stay. When the node is started next the leader gives it the log again. Until
-it has everything that was committed it takes no part in elections, so that it counts
-as one that is down: do not do this to more voters at a time than may be down.
+The Raft log and votes are moved aside; the ledger, outbox and keys remain. At its next start the
+node gets the log from the leader and does not vote until it has caught up. Do not rejoin more
+voters at once than the cluster can tolerate losing.
 
-Find out first how the directory became older than it was, and that no other copy of
-this node runs.`,
+First find the cause of the rollback, and make sure that no other copy of this node is running.`,
 		Example: "  xinqiao rejoin --config /etc/xinqiao/node.yaml && systemctl start xinqiao",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -37,7 +34,7 @@ this node runs.`,
 			}
 			aside, err := node.Rejoin(cfg)
 			if errors.Is(err, node.ErrRuns) {
-				return &hintError{err, "stop it first; a node that runs has forgotten nothing that it could not mend"}
+				return &hintError{err, "stop the node first; a running node normally catches up without rejoining"}
 			}
 			if err != nil {
 				return err
@@ -45,11 +42,11 @@ this node runs.`,
 			if aside != "" {
 				fmt.Fprintf(cmd.ErrOrStderr(), "put aside: %s; remove it when the node is ready\n", aside)
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "next: start the node (xinqiao serve --config %s); its log says when it takes part in elections again\n", path)
+			fmt.Fprintf(cmd.ErrOrStderr(), "next: start the node (xinqiao serve --config %s); it logs when it resumes voting\n", path)
 			return done(cmd, map[string]string{"aside": aside})
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
 	offerOutput(cmd)
 	mustRequire(cmd, "config")
 	return cmd

@@ -15,15 +15,13 @@ func newRenewCommand() *cobra.Command {
 	var forget bool
 	cmd := &cobra.Command{
 		Use:   "renew --config FILE",
-		Short: "Have a running node take its new certificates and keys",
-		Long: `Have a running node read its keyring and its certificates again, that of HTTPS
-among them, and put the department's on the ledger. Exchanges go on meanwhile. What
-was signed, sealed or issued under the earlier ones stays good: the new entry lists
-them.
+		Short: "Load new certificates and keys into a running node",
+		Long: `Reload the keyring and certificates, including the HTTPS certificate, and record the department's
+certificates in the ledger. Exchanges continue. The new entry lists the previous certificates, so
+data signed, encrypted or issued under them stays valid.
 
-When a key was lost, --forget lists none of them. Then nothing that was signed with
-the lost key counts any more: answers are not handed out again, and materials have
-to be issued anew.`,
+After losing a key, use --forget to omit the previous certificates. Their signatures become
+invalid: stored responses are no longer served, and materials must be reissued.`,
 		Example: `  xinqiao keyring rotate --keyring keys.xq --sign --enc
   xinqiao pki csr --keyring keys.xq --dept minzheng --out .   (and the CA: xinqiao pki renew)
   xinqiao renew --config node.yaml`,
@@ -52,8 +50,8 @@ to be issued anew.`,
 			return sayRenewed(cmd, r)
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the node's configuration")
-	cmd.Flags().BoolVar(&forget, "forget", false, "a key was lost: leave the earlier certificates out")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
+	cmd.Flags().BoolVar(&forget, "forget", false, "invalidate the previous certificates after a key loss")
 	offerOutput(cmd)
 	mustRequire(cmd, "config")
 	return cmd
@@ -69,6 +67,6 @@ func sayRenewed(cmd *cobra.Command, r node.Renewed) error {
 		r.Serial, r.Until.Local().Format(local), r.Web.Local().Format(local)); err != nil || !r.Changed {
 		return err
 	}
-	fmt.Fprintln(cmd.ErrOrStderr(), "next: the authority adds it to the trust file (xinqiao trust add); keep the old keys until nothing that was sealed to them is needed")
+	fmt.Fprintln(cmd.ErrOrStderr(), "next: the sharing authority runs xinqiao trust add; keep the old keys while data encrypted to them is needed")
 	return nil
 }

@@ -23,27 +23,21 @@ func newRestoreCommand() *cobra.Command {
 	var try bool
 	cmd := &cobra.Command{
 		Use:   "restore --config FILE --in FILE",
-		Short: "Make a node again from its backup, in an empty data directory",
-		Long: `Make the data directory of a node again from a backup, and put back what is missing of the
-files that the configuration names, the configuration among them. Files that are there stay
-as they are. Run it as the user who runs the node.
+		Short: "Restore a node from a backup",
+		Long: `Restore a backup into an empty data directory. The configuration and the files it names are
+restored if missing, and never overwritten. Run this as the service user.
 
-The backup has to be whole and signed by the department. Where genesis.json is lost as well, name
-its SM3 as the authority or another department says it (xinqiao sm hash genesis.json).
+The backup must be complete and signed by the department. If genesis.json is lost too, get its
+hash from the sharing authority or another member and pass --genesis-sm3. Every entry is
+re-evaluated and checked against the cosigned checkpoint. --verify also checks every signature and
+reads back the written data.
 
-Every entry is judged again, and the ledger has to be the one that a quorum has cosigned.
-With --verify every signature is checked again as well, and all that was written is read back.
+The restored node does not vote until it has caught up, or cosign until a peer has returned its
+last cosignature. Restore one voter at a time. If no other node survives, see deploy/RECOVERY.md.
+After an interruption, the node cannot start until you rerun the restore.
 
-The node has forgotten what it promised after the backup. So it comes up as one that rejoins:
-the others give it what it lacks, and until then it does not vote, and cosigns nothing before
-one of them has told it what it had cosigned. Restore one
-voter at a time. Where no other node is left, see deploy/RECOVERY.md.
-
-Interrupted, it leaves a directory in which no node starts; run it again.
-
-With --try nothing of the node is touched, and it may run: the backup is restored beside its
-data directory, checked whole and removed again, and you are told how long that took and what
-the node has that the backup does not.`,
+--try tests the backup beside the data directory without affecting the node, which may be running.
+It reports the time taken and the data missing from the backup, then removes the copy.`,
 		Example: `  xinqiao restore --config /etc/xinqiao/node.yaml --in minzheng.xqb --verify && systemctl start xinqiao
   xinqiao restore --config /etc/xinqiao/node.yaml --in minzheng.xqb --key offline.key \
     --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
@@ -77,14 +71,14 @@ the node has that the backup does not.`,
 			return sayRestored(cmd, req.Config, done)
 		},
 	}
-	cmd.Flags().StringVar(&req.Config, "config", "", "the node's configuration; written from the backup when it is missing")
-	cmd.Flags().StringVar(&in, "in", "", "the backup")
-	cmd.Flags().StringVar(&req.GenesisSM3, "genesis-sm3", "", "SM3 of genesis.json as the authority says it; needed where that file is lost")
-	cmd.Flags().StringVar(&key, "key", "", "private key (PEM) that opens the backup, instead of the configuration's keyring")
-	cmd.Flags().StringVar(&ring.keyring, "keyring", "", "keyring file that opens the backup, instead of the configuration's")
-	cmd.Flags().StringVar(&ring.passphraseFile, "passphrase-file", "", "file with the passphrase of --keyring (or XINQIAO_PASSPHRASE)")
-	cmd.Flags().BoolVar(&req.Verify, "verify", false, "check every signature again, and what was written")
-	cmd.Flags().BoolVar(&try, "try", false, "restore beside the data directory, say what came of it, and remove it again")
+	cmd.Flags().StringVar(&req.Config, "config", "", "node configuration file; restored from the backup if missing")
+	cmd.Flags().StringVar(&in, "in", "", "backup file")
+	cmd.Flags().StringVar(&req.GenesisSM3, "genesis-sm3", "", "confirmed SM3 hash of genesis.json; required if that file is lost")
+	cmd.Flags().StringVar(&key, "key", "", "decrypt with this private key (PEM) instead of the configured keyring")
+	cmd.Flags().StringVar(&ring.keyring, "keyring", "", "decrypt with this keyring instead of the configured one")
+	cmd.Flags().StringVar(&ring.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	cmd.Flags().BoolVar(&req.Verify, "verify", false, "verify every signature and read back the written data")
+	cmd.Flags().BoolVar(&try, "try", false, "test the restore without changing the node")
 	offerOutput(cmd)
 	cmd.MarkFlagsMutuallyExclusive("key", "keyring")
 	mustRequire(cmd, "config", "in")
@@ -110,7 +104,7 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 	tried := triedBackup{Restored: done, Seconds: time.Since(began).Seconds()}
 	now, err := answered[node.Standing](cmd.Context(), cfg, "/standing", nil)
 	if err != nil {
-		fmt.Fprintln(cmd.ErrOrStderr(), "the node does not run, so nothing tells what is newer than the backup")
+		fmt.Fprintln(cmd.ErrOrStderr(), "the node is not running, so the backup cannot be compared with its current state")
 	} else {
 		newer := now.Node.Size - min(now.Node.Size, done.Entries)
 		tried.Newer = &newer
@@ -154,17 +148,17 @@ func backupKeys(cmd *cobra.Command, key string, ring *keyringFlags) (keys []node
 }
 
 func restoreError(err error) error {
-	const again = "take another backup, or copy this one again; the directory is as it was, or half restored and replaced by the next restore"
+	const again = "use another backup, or copy this one again; the next restore replaces any partial data"
 	return withHint(err, []hinted{
-		{node.ErrHolds, exitFailed, "stop the node, move the directory's content away (do not delete it yet), and run this again"},
-		{node.ErrRestoring, exitFailed, "wait for it, or end it"},
-		{node.ErrBackupKey, exitFailed, "name the key with --key, or the keyring with --keyring; the department's keyring at the time of the backup opens it, or what --to named then"},
-		{node.ErrBackupForeign, exitDenied, "take this node's own backup; nothing was written"},
-		{node.ErrBackupGenesis, exitDenied, "ask the authority, or another department, for the SM3 of genesis.json and name it with --genesis-sm3; nothing was written"},
+		{node.ErrHolds, exitFailed, "stop the node, move the directory's contents away without deleting them, and retry"},
+		{node.ErrRestoring, exitFailed, "wait for the other process, or stop it"},
+		{node.ErrBackupKey, exitFailed, "set --key or --keyring to the department's key at backup time, or to a key given with backup --to"},
+		{node.ErrBackupForeign, exitDenied, "use this node's own backup; nothing was written"},
+		{node.ErrBackupGenesis, exitDenied, "get the hash of genesis.json from the sharing authority or a member and pass --genesis-sm3; nothing was written"},
 		{node.ErrBackup, exitUnverified, again},
 		{node.ErrDamaged, exitUnverified, again},
 		{ledger.ErrNotCosigned, exitUnverified, again},
-		{os.ErrNotExist, exitFailed, "the passphrase is never in a backup: put it where the configuration says, and run this again"},
+		{os.ErrNotExist, exitFailed, "backups never contain the passphrase; put it at the configured location and retry"},
 	})
 }
 
@@ -186,11 +180,11 @@ func sayRestored(cmd *cobra.Command, config string, r node.Restored) error {
 	})
 	to := cmd.ErrOrStderr()
 	if !r.Proven {
-		fmt.Fprintln(to, "no head in it is cosigned by a quorum (the node had just been founded, or was killed before the backup): the other nodes will tell")
+		fmt.Fprintln(to, "the backup has no cosigned checkpoint (the node was new or had crashed); it will be checked against peers")
 	}
-	fmt.Fprintf(to, "next: xinqiao serve --config %s; its log says when it takes part in elections again\n", config)
+	fmt.Fprintf(to, "next: xinqiao serve --config %s; the node logs when it resumes voting\n", config)
 	if !r.Alone {
-		fmt.Fprintln(to, "it needs the others for that: this backup does not say where its ledger stands in the replicated log")
+		fmt.Fprintln(to, "the other nodes must be running: this backup does not record its position in the Raft log")
 	}
 	return err
 }

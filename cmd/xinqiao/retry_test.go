@@ -46,7 +46,7 @@ func TestAskRetriesOnlyTemporaryErrors(t *testing.T) {
 			t.Fatalf("%s: %v: %s", kind, err, &stdout)
 		}
 		temporary := kind == "unavailable"
-		if (attempts.Load() > 1) != temporary || strings.Contains(err.Error(), "run it again") != temporary ||
+		if (attempts.Load() > 1) != temporary || strings.Contains(err.Error(), "rerun") != temporary ||
 			strings.Contains(stderr.String(), "the holder's source") != temporary {
 			t.Errorf("%s: %d attempts, %v, %s", kind, attempts.Load(), err, &stderr)
 		}

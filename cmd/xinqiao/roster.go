@@ -23,15 +23,15 @@ func newRosterCommand() *cobra.Command {
 	f := &policyFlags{}
 	cmd := &cobra.Command{
 		Use:   "roster",
-		Short: "Who of this department may ask and approve: sign, publish, suspend",
-		Long: `Who of this department may ask and approve. Operators in the node's configuration is a
-draft; an owner and a security administrator sign it, each with a key of their own.
+		Short: "Manage the operators who may request and approve access",
+		Long: `Manage the roster of operators who may request and approve access. The operators list in node.yaml
+is a draft until the owner and the security administrator sign it and it is published:
 
-  1. the owner                       xinqiao roster sign --config node.yaml --keyring owner.xq
-  2. the security administrator      xinqiao roster sign --config node.yaml --keyring security.xq
-  3. who runs the node               xinqiao roster publish --config node.yaml
+  1. xinqiao roster sign --config node.yaml --keyring owner.xq
+  2. xinqiao roster sign --config node.yaml --keyring security.xq
+  3. xinqiao roster publish --config node.yaml
 
-Taking somebody off needs nobody's signature: xinqiao roster suspend.`,
+xinqiao roster suspend removes access immediately and needs no signed roster.`,
 	}
 	f.add(cmd)
 	cmd.AddCommand(newRosterSign(f), newRosterPublish(f), newRosterSuspend())
@@ -41,10 +41,9 @@ Taking somebody off needs nobody's signature: xinqiao roster suspend.`,
 func newRosterPublish(f *policyFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish --config FILE",
-		Short: "Put the roster that two administrators have signed in force, through the running node",
-		Long: `Put the roster in force that an owner and a security administrator have signed (xinqiao
-roster sign). Once this returns, every node denies the questions of those who were taken
-out, and takes no signature by a key that was replaced. Questions of the others go on.`,
+		Short: "Publish the roster signed by two administrators",
+		Long: `Publish the signed roster (xinqiao roster sign) through the running node. After the command
+returns, every node rejects removed operators and replaced keys. Other operators are unaffected.`,
 		Example: "  xinqiao roster publish --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return f.publish(cmd, "roster", "/roster") },
@@ -55,14 +54,13 @@ func newRosterSign(f *policyFlags) *cobra.Command {
 	var w signingFlags
 	cmd := &cobra.Command{
 		Use:   "sign --config FILE [--keyring FILE]",
-		Short: "Show who comes and who goes, and sign that as one of two administrators",
-		Long: `Show who comes and who goes, whose role and whose key changes, and sign the roster: once as
-an owner and once as a security administrator of the department, each with a key of their
-own (xinqiao admin key). Without --keyring nothing is signed.
+		Short: "Review and sign roster changes",
+		Long: `Show added and removed operators and changed roles and keys, then sign the roster. The owner and
+the security administrator each sign with a personal key (xinqiao admin key). Without --keyring,
+this is only a preview.
 
-Of a key you see the fingerprint: have its owner read it to you. Files of the roster lie
-in the rules directory; roster.tickets has the names, and goes along to the second
-administrator and to the node.`,
+Confirm each key's fingerprint with its owner. Roster files are in the rules directory. Pass
+roster.tickets, which contains the names, to the second signer and the node too.`,
 		Example: "  xinqiao roster sign --config node.yaml --keyring owner.xq",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -76,10 +74,10 @@ administrator and to the node.`,
 			}
 			next, err := node.NextRoster(gm.Emmansun(), cfg, s, time.Now(), end)
 			if err != nil {
-				return withHint(err, []hinted{{authority.ErrRoster, exitFailed, "correct operators in the node's configuration"}})
+				return withHint(err, []hinted{{authority.ErrRoster, exitFailed, "fix the operators list in the node's configuration"}})
 			}
 			if next == nil {
-				fmt.Fprintln(cmd.ErrOrStderr(), "Nothing waits for a signature: the operators are those that were signed.")
+				fmt.Fprintln(cmd.ErrOrStderr(), "Nothing to sign: the operators match the signed roster.")
 				return nil
 			}
 			showVersion(cmd.OutOrStdout(), next.Signing)
@@ -110,7 +108,7 @@ func sayRoster(w io.Writer, c node.RosterChange) {
 	}
 	fmt.Fprintf(w, "%d come, %d go, %d change, %d stay as they are\n", len(c.Added), len(c.Removed), len(c.Changed), c.Stay)
 	if c.Unnamed > 0 {
-		fmt.Fprintf(w, "!! WARNING: of the roster in force %d have no name here. Take roster.tickets from the node's rules directory, or they go.\n", c.Unnamed)
+		fmt.Fprintf(w, "!! WARNING: %d published operators have no name here and will be removed. Copy roster.tickets from the node.\n", c.Unnamed)
 	}
 }
 
@@ -142,12 +140,11 @@ func newRosterSuspend() *cobra.Command {
 	var f suspending
 	cmd := &cobra.Command{
 		Use:   "suspend {--config FILE | --node URL --ca FILE --keyring FILE} [--key FILE] [--unit NAME] [OPERATOR …]",
-		Short: "Take people off the roster at once, a whole unit, or whoever signs with a key",
-		Long: `Take people off the roster at once, by name, all of a unit (单位), or whoever signs with a
-key that was lost or stolen. It takes one person: whoever runs the node, or any administrator of the department
-with their own key (xinqiao admin), from wherever they reach the node. Once this returns,
-no node answers a question of theirs. They come back by a roster that two administrators
-sign afterwards (xinqiao roster sign).`,
+		Short: "Suspend operators by name, unit or key",
+		Long: `Suspend operators by name, unit (单位) or compromised key. One person can do this: the node's
+operator locally, or any department administrator remotely with a personal key (xinqiao admin).
+After the command returns, every node denies their requests. To reinstate them, sign a new roster
+(xinqiao roster sign).`,
 		Example: `  xinqiao roster suspend --node https://10.1.0.5:8443 --ca web-ca.pem --keyring audit.xq op-0417
   xinqiao roster suspend --config node.yaml --key op-0417.pub
   xinqiao roster suspend --config node.yaml --unit 城关镇便民服务中心`,
@@ -157,7 +154,7 @@ sign afterwards (xinqiao roster sign).`,
 				return err
 			}
 			if len(args) == 0 && f.key == "" && f.unit == "" {
-				return usageError(cmd, errors.New("name somebody, a unit or a key"))
+				return usageError(cmd, errors.New("specify an operator, --unit or --key"))
 			}
 			gone, err := f.suspend(cmd, who)
 			if err != nil {
@@ -173,8 +170,8 @@ sign afterwards (xinqiao roster sign).`,
 	f.own.flags(cmd)
 	f.afar.add(cmd)
 	f.afar.keyringFlags.flags(cmd)
-	cmd.Flags().StringVar(&f.key, "key", "", "a public key, PEM: whoever signs with it")
-	cmd.Flags().StringVar(&f.unit, "unit", "", "a unit, by its name under operators: everybody of it")
+	cmd.Flags().StringVar(&f.key, "key", "", "suspend every operator with this public key, PEM")
+	cmd.Flags().StringVar(&f.unit, "unit", "", "suspend every operator in this unit")
 	return cmd
 }
 
@@ -199,10 +196,10 @@ func (f *suspending) whom(names []string) (who node.Suspension, err error) {
 }
 
 func (f *suspending) suspend(cmd *cobra.Command, who node.Suspension) (gone []exchange.Operator, err error) {
-	const names = "names are those under operators in node.yaml; xinqiao roster sign shows who is on the roster"
+	const names = "use the names under operators in node.yaml; xinqiao roster sign shows the roster"
 	switch {
 	case (f.own.config == "") == (f.afar.keyring == ""):
-		return nil, usageError(cmd, errors.New("say --config at the node, or --keyring with your own key elsewhere"))
+		return nil, usageError(cmd, errors.New("use --config on the node, or --keyring with your personal key remotely"))
 	case f.own.config != "":
 		if gone, err = askOwn[[]exchange.Operator](cmd, f.own, "/suspensions", who); err != nil {
 			err = &hintError{err, names}
@@ -211,7 +208,7 @@ func (f *suspending) suspend(cmd *cobra.Command, who node.Suspension) (gone []ex
 	}
 	return gone, f.afar.say(cmd, func(c *http.Client, keys *keyring.Keyring) (err error) {
 		if gone, err = node.SuspendBy(cmd.Context(), c, f.afar.node, keys, who); err != nil {
-			err = &hintError{err, "the key has to be an administrator's of this department (xinqiao member list -o json); " + names}
+			err = &hintError{err, "use the key of one of this department's administrators (xinqiao member list -o json); " + names}
 		}
 		return err
 	})

@@ -22,18 +22,17 @@ import (
 func newShareCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "share",
-		Short: "Ask another department to share its data, answer such requests, see which are late",
-		Long: `Share requests between departments (共享申请, State Council Decree 809 Arts. 20 to 28). A
-grant that comes of one opens items, fields and purposes to the department that asked;
-the provider's own rules decide about each access all the same.
+		Short: "Manage share requests and grants between departments",
+		Long: `Manage share requests (共享申请, State Council Decree 809 Arts. 20 to 28). A grant opens items, fields
+and purposes to the requester. The provider's rules still decide each access.
 
   requester   request · complete · end · dispute
   provider    missing · ask-delay · agree · refuse · provide · suspend · resume · end · dispute
   authority   delay · suspend · resume · end · settle
 
-Each step stands on the ledger with its time, and whoever has to act next has so many
-working days. The authority, which runs no node, signs its steps as an order
-(--standing, --keyring, --out) that any node submits (xinqiao member submit).`,
+Each step is recorded in the ledger and sets the next deadline in working days. The sharing
+authority signs its steps offline (--standing, --keyring, --out) for submission with xinqiao
+member submit.`,
 	}
 	cmd.AddCommand(newShareList(), newShareShow(), newShareStanding())
 	for _, s := range shareSteps() {
@@ -46,8 +45,8 @@ working days. The authority, which runs no node, signs its steps as an order
 type standingReading struct{ config, standing string }
 
 func (r *standingReading) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&r.config, "config", "", "the configuration of a running node")
-	cmd.Flags().StringVar(&r.standing, "standing", "", "instead, how the ledger stood (xinqiao share standing)")
+	cmd.Flags().StringVar(&r.config, "config", "", "configuration file of the running node")
+	cmd.Flags().StringVar(&r.standing, "standing", "", "read this snapshot instead of a node (xinqiao share standing)")
 	offerOutput(cmd)
 	cmd.MarkFlagsOneRequired("config", "standing")
 	cmd.MarkFlagsMutuallyExclusive("config", "standing")
@@ -89,13 +88,13 @@ const sharesPath = "/standing?shares=true"
 
 func withShares(s node.Standing, err error) (node.Standing, error) {
 	if err == nil && s.Shares == nil {
-		err = &hintError{errors.New("this standing says nothing of share requests"), "take it with xinqiao share standing --config node.yaml"}
+		err = &hintError{errors.New("the snapshot contains no share requests"), "create it with xinqiao share standing --config node.yaml"}
 	}
 	return s, err
 }
 
 func newShareStanding() *cobra.Command {
-	return newStanding("Print what the authority needs to look through share requests and to sign a step", "share", sharesPath)
+	return newStanding("Export a snapshot for handling share requests offline", "share", sharesPath)
 }
 
 // newStanding returns the command, under another, that prints a part of the standing.
@@ -119,7 +118,7 @@ func newStanding(short, under, part string) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "the configuration of a running node")
+	cmd.Flags().StringVar(&path, "config", "", "configuration file of the running node")
 	mustRequire(cmd, "config")
 	return cmd
 }
@@ -129,7 +128,7 @@ func newShareList() *cobra.Command {
 	var late bool
 	cmd := &cobra.Command{
 		Use:   "list --config FILE",
-		Short: "List share requests and grants: how they stand, whose turn it is, by when",
+		Short: "List share requests and grants with their deadlines",
 		Example: `  xinqiao share list --config node.yaml
   xinqiao share list --standing standing.json --late`,
 		Args: usageArgs(cobra.NoArgs),
@@ -153,7 +152,7 @@ func newShareList() *cobra.Command {
 		},
 	}
 	from.add(cmd)
-	cmd.Flags().BoolVar(&late, "late", false, "only what somebody should have answered by now")
+	cmd.Flags().BoolVar(&late, "late", false, "list only overdue requests")
 	return cmd
 }
 
@@ -212,7 +211,7 @@ func newShareShow() *cobra.Command {
 	var from standingReading
 	cmd := &cobra.Command{
 		Use:     "show REQUEST --config FILE",
-		Short:   "Show one share request with all its steps",
+		Short:   "Show a share request and its history",
 		Example: "  xinqiao share show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -225,7 +224,7 @@ func newShareShow() *cobra.Command {
 					return printShare(cmd, s)
 				}
 			}
-			return &hintError{fmt.Errorf("there is no share request %q", args[0]), "see xinqiao share list"}
+			return &hintError{fmt.Errorf("share request %q not found", args[0]), "see xinqiao share list"}
 		},
 	}
 	from.add(cmd)
@@ -272,18 +271,18 @@ type shareStep struct {
 
 func shareSteps() []shareStep {
 	return []shareStep{
-		{kind: "request", short: "Ask another department for data", needs: "wanted document"},
-		{kind: "missing", short: "Tell a requester, once, everything that its request lacks", needs: "text"},
-		{kind: "complete", short: "State a request again, with what was missing", needs: "wanted document"},
-		{kind: "ask-delay", short: "Ask the authority for more time to answer", needs: "text"},
-		{kind: "delay", short: "Give a provider up to ten working days more", needs: "text days", signs: true, alone: true},
-		{kind: "agree", short: "Agree to a request as it was stated last", needs: "document"},
-		{kind: "refuse", short: "Refuse a request, with reason and article", needs: "text article"},
-		{kind: "provide", short: "Put the grant in force that was agreed to"},
-		{kind: "suspend", short: "Take a grant out of force until it is resumed", needs: "text article", signs: true},
-		{kind: "resume", short: "Have a suspended grant provided again", needs: "text", signs: true},
-		{kind: "end", short: "End a request or its grant for good", needs: "text document", signs: true},
-		{kind: "dispute", short: "Have the authority decide what the two cannot settle", needs: "text"},
+		{kind: "request", short: "Submit a share request", needs: "wanted document"},
+		{kind: "missing", short: "Notify the requester of all missing information", needs: "text"},
+		{kind: "complete", short: "Resubmit a request with the missing information", needs: "wanted document"},
+		{kind: "ask-delay", short: "Ask the sharing authority to extend the deadline", needs: "text"},
+		{kind: "delay", short: "Extend a provider's deadline by up to ten working days", needs: "text days", signs: true, alone: true},
+		{kind: "agree", short: "Approve the latest version of a request", needs: "document"},
+		{kind: "refuse", short: "Refuse a request, citing a reason and legal article", needs: "text article"},
+		{kind: "provide", short: "Activate an approved grant"},
+		{kind: "suspend", short: "Suspend a grant", needs: "text article", signs: true},
+		{kind: "resume", short: "Resume a suspended grant", needs: "text", signs: true},
+		{kind: "end", short: "Terminate a request or grant permanently", needs: "text document", signs: true},
+		{kind: "dispute", short: "Refer a dispute to the sharing authority", needs: "text"},
 		{kind: "settle", short: "Decide a dispute", needs: "text article", signs: true, alone: true},
 	}
 }
@@ -324,19 +323,19 @@ func newShareStep(s shareStep) *cobra.Command {
 	for _, f := range []struct {
 		name, about string
 		to          *string
-	}{{"text", "what is missing, or why", &act.Text}, {"article", "the article of the law that it rests on", &act.Article},
-		{"document", "number of the document by which the head of the sharing office agreed, or of the filing", &act.Document}} {
+	}{{"text", "reason, or the missing information", &act.Text}, {"article", "supporting legal article", &act.Article},
+		{"document", "reference number of the sharing office head's approval, or of the filing", &act.Document}} {
 		if strings.Contains(s.needs, f.name) {
 			flags.StringVar(f.to, f.name, "", f.about)
 			mustRequire(cmd, f.name)
 		}
 	}
 	if s.kind == "delay" {
-		flags.Uint8Var(&act.Days, "days", 0, "working days more, 1 to 10")
+		flags.Uint8Var(&act.Days, "days", 0, "extension in working days, 1 to 10")
 		mustRequire(cmd, "days")
 	}
 	if s.kind == "settle" {
-		flags.BoolVar(&act.Reopens, "reopen", false, "the provider has to answer again")
+		flags.BoolVar(&act.Reopens, "reopen", false, "require the provider to respond again")
 	}
 	if s.signs {
 		order.offer(cmd)
@@ -344,7 +343,7 @@ func newShareStep(s shareStep) *cobra.Command {
 		offerOutput(cmd)
 	}
 	if !s.alone {
-		flags.StringVar(&config, "config", "", "the configuration of this department's running node")
+		flags.StringVar(&config, "config", "", "configuration file of the running node")
 	}
 	switch {
 	case s.alone:
@@ -381,7 +380,7 @@ func (f *orderFlags) share(cmd *cobra.Command, act node.ShareAct) error {
 	}
 	_, changes, err := s.Shares.Act(act, exchange.Authority, time.Now())
 	if err != nil {
-		return errors.Join(err, errors.New("see how it stands: xinqiao share show "+act.Request))
+		return errors.Join(err, errors.New("check its status with xinqiao share show "+act.Request))
 	}
 	for _, c := range changes {
 		if c.Action == ledger.Withdraw {

@@ -27,12 +27,12 @@ const (
 func newSMCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sm",
-		Short: "Hash, sign, verify, seal and open files with SM2, SM3 and SM4",
-		Long: `Hash, sign, verify, seal and open files with SM2, SM3 and SM4.
+		Short: "Hash, sign and encrypt files with SM2, SM3 and SM4",
+		Long: `Hash, sign, verify, encrypt and decrypt files with SM2, SM3 and SM4.
 
-Keys are written as PEM (PKCS #8, SubjectPublicKeyInfo) and signatures as DER, as in
-openssl 3. DER, base64 and hex keys, compressed points and raw signatures (r and s) are
-also read. The signer id is 1234567812345678. A file named - is standard input or output.`,
+Keys are written as PEM (PKCS #8, SubjectPublicKeyInfo) and signatures as DER, as in OpenSSL 3.
+DER, base64 and hex keys, compressed points and raw signatures (r and s) are also accepted. The
+signer ID is 1234567812345678. Use - for standard input or output.`,
 	}
 	cmd.AddCommand(newSMHash(), newSMKeygen(), newSMSign(), newSMVerify(), newSMSeal(), newSMOpen())
 	return cmd
@@ -87,9 +87,10 @@ func hashFile(cmd *cobra.Command, path string) (string, error) {
 func newSMKeygen() *cobra.Command {
 	var out, pub string
 	cmd := &cobra.Command{
-		Use:     "keygen --out KEY --pub PUB",
-		Short:   "Make an SM2 key pair in two PEM files",
-		Long:    "Make an SM2 key pair in two PEM files. The private key is not encrypted and its\nfile readable by its owner only; files are never replaced.",
+		Use:   "keygen --out KEY --pub PUB",
+		Short: "Generate an SM2 key pair",
+		Long: `Generate an SM2 key pair as two PEM files. The private key is unencrypted and readable only by its
+owner. Existing files are never overwritten.`,
 		Example: "  xinqiao sm keygen --out key.pem --pub pub.pem",
 		RunE: func(*cobra.Command, []string) error {
 			key, err := gm.GenerateKey(rand.Reader)
@@ -139,7 +140,7 @@ func newSMVerify() *cobra.Command {
 	var keyPath, in, sigPath string
 	cmd := &cobra.Command{
 		Use:     "verify --key PUB --in FILE --sig SIG",
-		Short:   "Verify an SM2 signature of a file with both engines (exit 3: not valid)",
+		Short:   "Verify an SM2 signature with both engines (exit 3 if invalid)",
 		Example: "  xinqiao sm verify --key pub.pem --in report.pdf --sig report.sig",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			key, err := readPublicKey(cmd, keyPath)
@@ -165,7 +166,7 @@ func newSMVerify() *cobra.Command {
 			case gm.Split:
 				return exitError{exitUnverified, errors.New("signature not valid: the two engines disagree about it, so it may have been crafted; keep the file and report it")}
 			}
-			return exitError{exitUnverified, errors.New("signature not valid: the file, the key or the signer id (1234567812345678) is not what was signed with")}
+			return exitError{exitUnverified, errors.New("signature not valid: the file, key or signer ID (1234567812345678) does not match")}
 		},
 	}
 	cmd.Flags().StringVar(&keyPath, "key", "", "public key (PEM, DER, base64 or hex)")
@@ -212,10 +213,10 @@ func newSMSeal() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringArrayVar(&to, "to", nil, "public key (PEM, DER, base64 or hex) of a recipient; repeat for more")
+	cmd.Flags().StringArrayVar(&to, "to", nil, "recipient's public key (PEM, DER, base64 or hex); repeatable")
 	cmd.Flags().StringVar(&in, "in", "", "file to encrypt")
-	cmd.Flags().StringVar(&out, "out", "", "write the sealed file here")
-	cmd.Flags().StringVar(&context, "context", "", "words that opening must repeat, such as a case number")
+	cmd.Flags().StringVar(&out, "out", "", "output file")
+	cmd.Flags().StringVar(&context, "context", "", "associated data required for decryption, such as a case number")
 	return smVerb(cmd, "to", "in", "out")
 }
 
@@ -244,10 +245,10 @@ func newSMOpen() *cobra.Command {
 	var keyPath, in, out, context string
 	cmd := &cobra.Command{
 		Use:   "open --key KEY --in SEALED --out FILE",
-		Short: "Decrypt a sealed file (exit 3: changed, or sealed with other words)",
-		Long: `Decrypt a sealed file. The output file appears once all of it has been found
-authentic. To standard output (--out -) goes what is authentic so far: only exit code
-0 says that it is the whole document.`,
+		Short: "Decrypt a file (exit 3 if authentication fails)",
+		Long: `Decrypt a file from xinqiao sm seal. The output file appears only after all of it is
+authenticated. With --out -, authenticated chunks are streamed, and only exit code 0 means that
+the output is complete.`,
 		Example: "  xinqiao sm open --key key.pem --in report.sealed --out report.pdf",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			key, err := readPrivateKey(cmd, keyPath)
@@ -261,7 +262,7 @@ authentic. To standard output (--out -) goes what is authentic so far: only exit
 			defer from.Close()
 			err = produce(cmd, out, 0o600, func(to io.Writer) error { return unseal(to, from, key, []byte(context)) })
 			if errors.Is(err, envelope.ErrOpen) {
-				return exitError{exitUnverified, fmt.Errorf("open %s: %w: it was changed, or sealed with another --context", in, err)}
+				return exitError{exitUnverified, fmt.Errorf("decrypt %s: %w: the file was modified, or --context is wrong", in, err)}
 			}
 			if err != nil {
 				return fmt.Errorf("open %s: %w", in, err)
@@ -270,9 +271,9 @@ authentic. To standard output (--out -) goes what is authentic so far: only exit
 		},
 	}
 	cmd.Flags().StringVar(&keyPath, "key", "", "private key (PEM, DER, base64 or hex)")
-	cmd.Flags().StringVar(&in, "in", "", "sealed file")
-	cmd.Flags().StringVar(&out, "out", "", "write the content here, readable by its owner only")
-	cmd.Flags().StringVar(&context, "context", "", "the words given when it was sealed")
+	cmd.Flags().StringVar(&in, "in", "", "encrypted file")
+	cmd.Flags().StringVar(&out, "out", "", "output file, readable only by its owner")
+	cmd.Flags().StringVar(&context, "context", "", "associated data given at encryption")
 	return smVerb(cmd, "key", "in", "out")
 }
 

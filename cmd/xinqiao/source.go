@@ -25,7 +25,7 @@ func newSourceCheck() *cobra.Command {
 	var config string
 	cmd := &cobra.Command{
 		Use:   "check --config FILE",
-		Short: "Read every source as the node would, and report irregular rows",
+		Short: "Check every source and report irregular rows",
 		Long: `Read every source as the node would. Report repaired, quarantined, unidentified and duplicate
 identifiers and bad cells, each with its line and remedy. No identifier or value is printed.
 
@@ -66,7 +66,7 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
+	cmd.Flags().StringVar(&config, "config", "", "node configuration file")
 	mustRequire(cmd, "config")
 	offerOutput(cmd)
 	return cmd
@@ -76,9 +76,9 @@ func newSourceReload() *cobra.Command {
 	var own ownNode
 	cmd := &cobra.Command{
 		Use:   "reload --config FILE",
-		Short: "Make the running node read its sources' configuration and data again",
-		Long: `Make the running node read sources in its configuration again, with their credentials, exports and
-scan queries. Requests continue meanwhile. Nothing changes if an item that works would stop working.
+		Short: "Reload a running node's sources",
+		Long: `Reload the configured sources with their credentials, exports and scan queries. Requests continue
+meanwhile. Nothing changes if a working item would break.
 
 A new export needs no reload: the node loads it when its .sm3 file is written.`,
 		Example: "  xinqiao source reload --config node.yaml",

@@ -15,7 +15,7 @@ import (
 func newSystemCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "system",
-		Short: "Which of this department's systems may call its node: list, reload",
+		Short: "Manage the client systems that may call the node",
 	}
 	cmd.AddCommand(newSystemList(), newSystemReload())
 	return cmd
@@ -25,7 +25,7 @@ func newSystemList() *cobra.Command {
 	var own ownNode
 	cmd := &cobra.Command{
 		Use:     "list --config FILE",
-		Short:   "List the systems that the running node lets in, and until when",
+		Short:   "List authorised client systems and their expiry",
 		Example: "  xinqiao system list --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -69,20 +69,20 @@ func newSystemReload() *cobra.Command {
 	var own ownNode
 	cmd := &cobra.Command{
 		Use:   "reload --config FILE",
-		Short: "Have the running node take the systems as its configuration has them now",
-		Long: `Have the running node read systems in its configuration again, with their keys and certificates.
-Once this returns, no request begins with a token, key or certificate that was taken out. The other
-systems notice nothing, and no other node is needed. A file with a mistake in it changes nothing.`,
+		Short: "Reload client systems from the configuration",
+		Long: `Reload the configured systems with their keys and certificates. After the command returns, new
+requests with a removed token, key or certificate are rejected. Other systems are unaffected, and
+no other node is needed. An invalid configuration changes nothing.`,
 		Example: "  xinqiao system reload --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := askOwn[node.SystemsChange](cmd, own, "/systems/reload", nil)
 			if err != nil {
-				return fmt.Errorf("the systems were not read again, so whoever could call still can: %w", err)
+				return fmt.Errorf("reload systems (the previous credentials still work): %w", err)
 			}
 			fmt.Fprintf(cmd.ErrOrStderr(), "the node has read %s\n", c.File)
 			for _, name := range c.Looser {
-				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s needed two credentials, and now the one that is left lets it in; to shut it out, take the whole system out\n", name)
+				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s needed two credentials and now needs only one; to block it, remove the whole system\n", name)
 			}
 			return show(cmd, c, func(w io.Writer) { printReread(w, c.Added, c.Changed, c.Removed) })
 		},

@@ -16,7 +16,7 @@ import (
 func newTrustCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trust",
-		Short: "Keep the file with which anyone checks evidence",
+		Short: "Maintain the trust file used to verify evidence",
 	}
 	cmd.AddCommand(newTrustAdd())
 	return cmd
@@ -26,10 +26,10 @@ func newTrustAdd() *cobra.Command {
 	var trust string
 	cmd := &cobra.Command{
 		Use:   "add --trust TRUST CERT…",
-		Short: "Add the signing certificates of members that have renewed theirs",
-		Long: `Add signing certificates of members to a trust file, when they have renewed them.
-What was signed under the earlier ones stays proven. Each certificate must be a
-member's, issued by the root of the trust file and valid now.`,
+		Short: "Add members' renewed signing certificates",
+		Long: `Add renewed signing certificates to a trust file. Evidence signed under earlier certificates
+remains verifiable. Each certificate must belong to a member, chain to the trust file's root and
+be valid now.`,
 		Example: "  xinqiao trust add --trust trust.json minzheng/sign.pem",
 		Args:    usageArgs(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -48,7 +48,7 @@ member's, issued by the root of the trust file and valid now.`,
 				}
 				next, dept, err := t.Renewed(der, time.Now())
 				if err != nil {
-					return &hintError{fmt.Errorf("%s: %w", path, err), "xinqiao pki show " + path + " says what the file holds"}
+					return &hintError{fmt.Errorf("%s: %w", path, err), "xinqiao pki show " + path + " shows the file's contents"}
 				}
 				t = next
 				fmt.Fprintf(cmd.ErrOrStderr(), "%s is trusted as a certificate of %s\n", path, dept)
@@ -63,7 +63,7 @@ member's, issued by the root of the trust file and valid now.`,
 			return wrote(cmd, args...)
 		},
 	}
-	cmd.Flags().StringVar(&trust, "trust", "", "the trust file, which is rewritten")
+	cmd.Flags().StringVar(&trust, "trust", "", "trust file to update")
 	offerOutput(cmd)
 	mustRequire(cmd, "trust")
 	return cmd

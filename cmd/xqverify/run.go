@@ -51,7 +51,7 @@ func run(name string, args []string, stdout, stderr io.Writer) int {
 	defer file.Close()
 	trustFile, err := os.ReadFile(c.trust)
 	if err != nil {
-		fmt.Fprintf(stderr, "%s: the trust file: %v\n", name, err)
+		fmt.Fprintf(stderr, "%s: read the trust file: %v\n", name, err)
 		return exitUsage
 	}
 	report, err := check(file, trustFile, verify.ProgressTo(stderr, name+": ", time.Now))
@@ -79,8 +79,8 @@ func parse(name string, args []string, stderr io.Writer) (call, error) {
 		f.PrintDefaults()
 	}
 	f.StringVar(&c.trust, "trust", "", "trust file, obtained from the sharing authority")
-	f.StringVar(&c.output, "o", "text", "output: text or json")
-	f.StringVar(&c.lang, "lang", "zh", "language of the text: zh or en")
+	f.StringVar(&c.output, "o", "text", "output format: text or json")
+	f.StringVar(&c.lang, "lang", "zh", "report language: zh or en")
 	var files []string
 	for rest := args; ; {
 		if err := f.Parse(rest); err != nil {
@@ -95,11 +95,11 @@ func parse(name string, args []string, stderr io.Writer) (call, error) {
 	case len(files) != 1:
 		return c, fmt.Errorf("want one evidence file, got %d", len(files))
 	case c.trust == "":
-		return c, errors.New("--trust is missing")
+		return c, errors.New("--trust is required")
 	case c.output != "text" && c.output != "json":
-		return c, fmt.Errorf("unknown output %q", c.output)
+		return c, fmt.Errorf("-o %q: want text or json", c.output)
 	case c.lang != "zh" && c.lang != "en":
-		return c, fmt.Errorf("unknown language %q", c.lang)
+		return c, fmt.Errorf("--lang %q: want zh or en", c.lang)
 	}
 	c.file = files[0]
 	return c, nil
@@ -130,7 +130,7 @@ func open(path string) (input, error) {
 	}
 	b, err := io.ReadAll(io.LimitReader(f, maxPiped+1))
 	if err == nil && len(b) > maxPiped {
-		err = fmt.Errorf("%s is no file, and more than 256 MiB come from it: save them as a file and name that", path)
+		err = fmt.Errorf("read %s: piped input exceeds 256 MiB; save it to a file first", path)
 	}
 	if err != nil {
 		return input{}, errors.Join(err, f.Close())
