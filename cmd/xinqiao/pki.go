@@ -13,16 +13,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/crypto/cert"
 )
 
 // Files of a CA's directory and of a department's.
 const (
-	pkiKeyring  = "keys.xq"
-	pkiRoot     = "root.pem"
-	pkiIssuing  = "issuing.pem"
-	pkiRegister = "issued"
-	pkiCRL      = "crl.pem"
+	pkiKeyring  = ca.KeyringFile
+	pkiRoot     = ca.RootFile
+	pkiIssuing  = ca.IssuingFile
+	pkiCRL      = ca.CRLFile
 	pkiWebCA    = "web-ca.pem"
 	pkiWebCAKey = "web-ca.key"
 	pkiSign     = "sign.pem"
@@ -155,7 +155,7 @@ func pkiError(err error) error {
 			return exitError{exitUnverified, err}
 		}
 	}
-	return err
+	return caError(err)
 }
 
 // mustRequire marks flags, which the caller has defined, as required.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -105,11 +106,11 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	if err != nil {
 		return err
 	}
-	root, err := openOffice(f.under, above, cmd.ErrOrStderr(), now)
+	root, err := ca.Open(f.under, above, cmd.ErrOrStderr(), now)
 	if err != nil {
 		return err
 	}
-	defer root.close()
+	defer root.Close()
 	if root.Issuing() != nil {
 		return fmt.Errorf("%w: %s is an issuing CA; --under requires the root", cert.ErrRequest, f.under)
 	}
@@ -130,7 +131,7 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := root.register.add(record); err != nil {
+	if err := root.Registry.Append(record); err != nil {
 		return err
 	}
 	files = append(files, file{pkiIssuing, 0o644, cert.EncodePEM(der)}, file{pkiRoot, 0o644, cert.EncodePEM(root.Root().DER())})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -87,16 +88,16 @@ func (f *issueFlags) run(cmd *cobra.Command, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	defer o.close()
+	defer o.Close()
 	g, err := f.grant(cmd, keys, now)
 	if err != nil {
 		return err
 	}
-	chains, err := o.issue(g, now)
+	chains, err := o.IssuePair(g, now)
 	if err != nil {
 		return err
 	}
-	if err := o.deliver(f.out, chains); err != nil {
+	if err := writeCertificates(o, f.out, chains); err != nil {
 		return err
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "issued %s and %s in %s for %s; older certificates stay valid until the ledger withdraws them\n",
@@ -163,13 +164,13 @@ func (f *issueFlags) issueWeb(cmd *cobra.Command, now time.Time) error {
 
 // open opens the CA, and then the department's keyring if it is at hand: a CA that
 // does not open leaves no new keyring behind. The caller closes the CA.
-func (f *issueFlags) open(cmd *cobra.Command, now time.Time) (*office, *keyring.Keyring, error) {
+func (f *issueFlags) open(cmd *cobra.Command, now time.Time) (*ca.Store, *keyring.Keyring, error) {
 	if f.keyring == "" {
 		passphrase, err := readPassphrase(f.caPassphraseFile, envCAPassphrase, envPassphrase)
 		if err != nil {
 			return nil, nil, err
 		}
-		o, err := openOffice(f.ca, passphrase, cmd.ErrOrStderr(), now)
+		o, err := ca.Open(f.ca, passphrase, cmd.ErrOrStderr(), now)
 		return o, nil, err
 	}
 	passphrase, err := readPassphrase(f.passphraseFile, envPassphrase)
@@ -180,45 +181,45 @@ func (f *issueFlags) open(cmd *cobra.Command, now time.Time) (*office, *keyring.
 	if err != nil {
 		return nil, nil, err
 	}
-	o, err := openOffice(f.ca, above, cmd.ErrOrStderr(), now)
+	o, err := ca.Open(f.ca, above, cmd.ErrOrStderr(), now)
 	if err != nil {
 		return nil, nil, err
 	}
 	keys, err := openKeyring(cmd, f.keyring, passphrase)
 	if err != nil {
-		o.close()
+		o.Close()
 		return nil, nil, err
 	}
 	return o, keys, nil
 }
 
 // grant reads what is asked for, and on whose word.
-func (f *issueFlags) grant(cmd *cobra.Command, keys *keyring.Keyring, now time.Time) (g grant, err error) {
+func (f *issueFlags) grant(cmd *cobra.Command, keys *keyring.Keyring, now time.Time) (g ca.PairRequest, err error) {
 	if g, err = f.requests(cmd, keys); err == nil {
-		g.licensed, err = f.licensed.verify(cmd, g, now)
+		g.Licensed, err = f.licensed.verify(cmd, g, now)
 	}
 	return g, err
 }
 
-func (f *issueFlags) requests(cmd *cobra.Command, keys *keyring.Keyring) (grant, error) {
+func (f *issueFlags) requests(cmd *cobra.Command, keys *keyring.Keyring) (ca.PairRequest, error) {
 	request := func(usage cert.Usage, key gm.PublicKey) cert.Request {
 		return cert.Request{Dept: f.dept, Usage: usage, Key: key, Hosts: f.hosts, Lifetime: days(f.days)}
 	}
 	if keys != nil {
 		sign, enc, err := newestKeys(keys)
 		if err != nil {
-			return grant{}, err
+			return ca.PairRequest{}, err
 		}
-		return grant{sign: request(cert.Signing, sign.Public()), enc: request(cert.Encryption, enc.Public())}, nil
+		return ca.PairRequest{Sign: request(cert.Signing, sign.Public()), Enc: request(cert.Encryption, enc.Public())}, nil
 	}
 	sign, enc, err := pairCSR(f.csr)
 	if err != nil {
-		return grant{}, err
+		return ca.PairRequest{}, err
 	}
 	if err := errors.Join(f.accept(cmd, cert.Signing, sign), f.accept(cmd, cert.Encryption, enc)); err != nil {
-		return grant{}, exitError{exitDenied, err}
+		return ca.PairRequest{}, exitError{exitDenied, err}
 	}
-	return grant{sign: request(cert.Signing, sign.Key), enc: request(cert.Encryption, enc.Key)}, nil
+	return ca.PairRequest{Sign: request(cert.Signing, sign.Key), Enc: request(cert.Encryption, enc.Key)}, nil
 }
 
 // accept shows a request to the CA's operator and holds it to what he asked for.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 )
@@ -115,7 +116,7 @@ func readBundle(path string) (cert.Bundle, error) {
 
 // verify holds the licensed certificates to the licensed CA's root and to the keys
 // that are to be certified, and shows whose they are.
-func (l *licensedFlags) verify(cmd *cobra.Command, g grant, now time.Time) (map[cert.Usage]*cert.Licensed, error) {
+func (l *licensedFlags) verify(cmd *cobra.Command, g ca.PairRequest, now time.Time) (map[cert.Usage]*cert.Licensed, error) {
 	if l.sign == "" {
 		return nil, nil
 	}
@@ -130,7 +131,7 @@ func (l *licensedFlags) verify(cmd *cobra.Command, g grant, now time.Time) (map[
 	for _, one := range []struct {
 		path string
 		cert.Request
-	}{{l.sign, g.sign}, {l.enc, g.enc}} {
+	}{{l.sign, g.Sign}, {l.enc, g.Enc}} {
 		leaf, between, err := l.read(one.path, one.Key)
 		if err != nil {
 			return nil, err

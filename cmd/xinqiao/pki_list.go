@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/crypto/cert"
 )
 
@@ -43,7 +44,7 @@ type listed struct {
 }
 
 func listRegister(cmd *cobra.Command, dir string, now time.Time) error {
-	reg, err := readRegister(dir, cmd.ErrOrStderr())
+	reg, err := ca.ReadRegistry(dir, cmd.ErrOrStderr())
 	if err != nil {
 		return err
 	}

@@ -36,8 +36,8 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 	if err != nil {
 		return err
 	}
-	defer o.close()
-	current := o.register.Current(f.dept, now)
+	defer o.Close()
+	current := o.Registry.Current(f.dept, now)
 	if len(current) == 0 {
 		return &hintError{fmt.Errorf("this CA has no valid certificates of %s to renew", f.dept), "issue new ones with xinqiao pki issue"}
 	}
@@ -52,11 +52,11 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 	if err != nil {
 		return err
 	}
-	chains, err := o.issue(g, now)
+	chains, err := o.IssuePair(g, now)
 	if err != nil {
 		return err
 	}
-	if err := o.deliver(f.out, chains); err != nil {
+	if err := writeCertificates(o, f.out, chains); err != nil {
 		return err
 	}
 	f.tellOverlap(cmd, current)

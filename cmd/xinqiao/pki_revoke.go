@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/crypto/cert"
 )
 
@@ -71,15 +72,15 @@ func (f *revokeFlags) run(cmd *cobra.Command, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	o, err := openOffice(f.ca, passphrase, cmd.ErrOrStderr(), now)
+	o, err := ca.Open(f.ca, passphrase, cmd.ErrOrStderr(), now)
 	if err != nil {
 		return err
 	}
-	defer o.close()
+	defer o.Close()
 	for i, s := range f.serials {
 		f.serials[i] = strings.ToLower(s)
 	}
-	list, err := o.revoke(f.serials, cert.Reason(f.reason), now, now.Add(days(f.days)))
+	list, err := o.Revoke(f.serials, cert.Reason(f.reason), now, now.Add(days(f.days)))
 	if err != nil {
 		return err
 	}
@@ -97,19 +98,19 @@ func validReason(word string) bool {
 }
 
 // tellNext says what a revocation does not do by itself.
-func (f *revokeFlags) tellNext(cmd *cobra.Command, o *office, list *cert.Revocations) {
+func (f *revokeFlags) tellNext(cmd *cobra.Command, o *ca.Store, list *cert.Revocations) {
 	w := cmd.ErrOrStderr()
 	fmt.Fprintf(w, "wrote %s: list %d, %d revoked, the next is due by %s\n",
 		filepath.Join(f.ca, pkiCRL), list.Number, len(list.List), localTime(list.NextUpdate))
 	fmt.Fprintln(w, "next:")
 	for _, serial := range f.serials {
-		switch e, _ := o.register.Find(serial); e.Kind {
+		switch e, _ := o.Registry.Find(serial); e.Kind {
 		case cert.KindIssuingCA:
 			fmt.Fprintf(w, "  - the authority withdraws, in the ledger, the certificates that %s has issued\n", e.Name)
 		default:
 			fmt.Fprintf(w, "  - the authority withdraws the certificates of %s in the ledger: from then on no node accepts them\n"+
 				"    (%s certificate, fingerprint %s)\n", e.Name, e.Usage, e.Fingerprint)
-			for _, other := range o.register.SameKey(e.Key) {
+			for _, other := range o.Registry.SameKey(e.Key) {
 				if other.Revoked == nil {
 					fmt.Fprintf(w, "  - certificate %s is for the same key and not revoked: if the key is lost, revoke it too\n", other.Serial)
 				}

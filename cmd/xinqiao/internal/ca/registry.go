@@ -1,4 +1,4 @@
-package main
+package ca
 
 import (
 	"bytes"
@@ -12,23 +12,24 @@ import (
 	"time"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/ledger/durable"
 )
 
-// errRegisterBusy reports a register that another process is writing to.
-var errRegisterBusy = errors.New("the CA registry is locked by another command; retry when it finishes")
+// ErrLocked reports a register that another process is writing to.
+var ErrLocked = errors.New("the CA registry is locked by another command; retry when it finishes")
 
-// registerFile is a CA's register, held by this process alone. A certificate
+// Registry is a CA's register, held by this process alone. A certificate
 // leaves the CA only after its line is on disk; so whatever is out is in the
 // register, and a line that a crash cut short names nothing that is out.
-type registerFile struct {
+type Registry struct {
 	file *os.File
 	*cert.Register
 }
 
-// openRegister opens the register of a CA's directory for writing, made if it is
+// OpenRegistry opens the register of a CA's directory for writing, made if it is
 // missing. What a crash has cut short is moved into a file beside it, and told.
-func openRegister(dir string, tell io.Writer, now time.Time) (_ *registerFile, err error) {
-	path := filepath.Join(dir, pkiRegister)
+func OpenRegistry(dir string, tell io.Writer, now time.Time) (_ *Registry, err error) {
+	path := filepath.Join(dir, registryFile)
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
@@ -40,7 +41,7 @@ func openRegister(dir string, tell io.Writer, now time.Time) (_ *registerFile, e
 	}()
 	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		if errors.Is(err, syscall.EWOULDBLOCK) {
-			err = errRegisterBusy
+			err = ErrLocked
 		}
 		return nil, err
 	}
@@ -50,14 +51,14 @@ func openRegister(dir string, tell io.Writer, now time.Time) (_ *registerFile, e
 	}
 	reg, torn, err := cert.ReadRegister(content)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w\nrestore it from a backup; do not edit it, and issue nothing until then", path, err)
+		return nil, fmt.Errorf("%s: %w\nrestore it from a backup before issuing certificates; do not edit it", path, err)
 	}
-	r := &registerFile{f, reg}
+	r := &Registry{f, reg}
 	switch {
 	case len(torn) > 0:
 		err = r.mend(dir, torn, int64(len(content)-len(torn)), tell, now)
 	case len(content) == 0:
-		err = syncDir(dir)
+		err = durable.SyncDir(dir)
 	case !bytes.HasSuffix(content, []byte("\n")): // only the line's end is missing
 		err = r.write([]byte("\n"))
 	}
@@ -68,14 +69,14 @@ func openRegister(dir string, tell io.Writer, now time.Time) (_ *registerFile, e
 }
 
 // mend puts a torn line aside before it cuts the register at its last whole line.
-func (r *registerFile) mend(dir string, torn []byte, whole int64, tell io.Writer, now time.Time) error {
-	aside := filepath.Join(dir, fmt.Sprintf("%s.torn-%d", pkiRegister, now.UnixNano()))
+func (r *Registry) mend(dir string, torn []byte, whole int64, tell io.Writer, now time.Time) error {
+	aside := filepath.Join(dir, fmt.Sprintf("%s.torn-%d", registryFile, now.UnixNano()))
 	f, err := os.OpenFile(aside, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
 	_, err = f.Write(torn)
-	if err := errors.Join(err, f.Sync(), f.Close(), syncDir(dir)); err != nil {
+	if err := errors.Join(err, f.Sync(), f.Close(), durable.SyncDir(dir)); err != nil {
 		return err
 	}
 	if err := errors.Join(r.file.Truncate(whole), r.file.Sync()); err != nil {
@@ -86,8 +87,8 @@ func (r *registerFile) mend(dir string, torn []byte, whole int64, tell io.Writer
 	return nil
 }
 
-// add records what the CA is about to give out.
-func (r *registerFile) add(records ...cert.Record) error {
+// Append records what the CA is about to give out.
+func (r *Registry) Append(records ...cert.Record) error {
 	var lines []byte
 	for _, record := range records {
 		line, err := record.Encode()
@@ -102,22 +103,22 @@ func (r *registerFile) add(records ...cert.Record) error {
 	return r.write(lines)
 }
 
-func (r *registerFile) write(b []byte) error {
+func (r *Registry) write(b []byte) error {
 	if _, err := r.file.Write(b); err != nil {
 		return fmt.Errorf("write the CA registry: %w", err)
 	}
 	return r.file.Sync()
 }
 
-// close lets others at the register.
-func (r *registerFile) close() error { return r.file.Close() }
+// Close releases the lock.
+func (r *Registry) Close() error { return r.file.Close() }
 
-// readRegister reads a register for display. A CA that has issued nothing has none.
-func readRegister(dir string, tell io.Writer) (*cert.Register, error) {
-	path := filepath.Join(dir, pkiRegister)
+// ReadRegistry reads a register for display. A CA that has issued nothing has none.
+func ReadRegistry(dir string, tell io.Writer) (*cert.Register, error) {
+	path := filepath.Join(dir, registryFile)
 	content, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		if _, err := os.Stat(filepath.Join(dir, pkiRoot)); err != nil {
+		if _, err := os.Stat(filepath.Join(dir, RootFile)); err != nil {
 			return nil, fmt.Errorf("%s is not a CA directory: %w", dir, err)
 		}
 	} else if err != nil {
@@ -131,12 +132,4 @@ func readRegister(dir string, tell io.Writer) (*cert.Register, error) {
 		fmt.Fprintln(tell, "the registry's last line is cut short or still being written; the next pki issue or revoke repairs it")
 	}
 	return reg, nil
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }
