@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -66,7 +65,9 @@ Run this on the administrator's own machine, not on the node.`,
 		if list, err := node.ReadAdministrators([]byte(line)); err != nil || list[0].Check() != nil {
 			return usageError(cmd, errors.Join(err, list[0].Check()))
 		}
-		fmt.Fprintf(cmd.ErrOrStderr(), "Confirm this fingerprint with the sharing authority by telephone: %s\n", cert.KeyFingerprint(keys.SignPublic()))
+		fmt.Fprintf(cmd.ErrOrStderr(),
+			localeOf(cmd).text("Confirm this fingerprint with the sharing authority by telephone: %s\n"),
+			cert.KeyFingerprint(keys.SignPublic()))
 		_, err = fmt.Fprint(cmd.OutOrStdout(), line)
 		return err
 	}
@@ -112,7 +113,8 @@ stolen, set --since to a past time to invalidate everything published with it af
 
 func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	if (path == "") == (f.standing == "" || f.dept == "" || f.out == "") {
-		return usageError(cmd, errors.New("the first signer must set --dept, --standing and --out; the second passes only the application file"))
+		return usageError(cmd,
+			errors.New("the first signer must set --dept, --standing and --out; the second passes only the application file"))
 	}
 	engine := gm.Emmansun()
 	a, err := f.application(engine, path)
@@ -187,7 +189,7 @@ func (f *applyFlags) application(engine gm.Engine, path string) (a node.Applicat
 }
 
 func printAdministrators(to io.Writer, list []exchange.Administrator) error {
-	w := tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
+	w := newColumnWriter(to)
 	for _, a := range list {
 		key, err := rule.ReadAdminKey(a.Key)
 		if err != nil {

@@ -89,7 +89,8 @@ func askOwn[T any](cmd *cobra.Command, n ownNode, path string, in any) (out T, e
 
 // paged has a command list what the department's running node answers at path, a page at a time. table
 // prints a page and returns where the next one begins.
-func paged[T any](cmd *cobra.Command, path string, table func(w io.Writer, page T) (next string)) *cobra.Command {
+func paged[T any](cmd *cobra.Command, path string,
+	table func(cmd *cobra.Command, w io.Writer, page T) (next string)) *cobra.Command {
 	var own ownNode
 	var cursor string
 	cmd.Args = usageArgs(cobra.NoArgs)
@@ -99,9 +100,9 @@ func paged[T any](cmd *cobra.Command, path string, table func(w io.Writer, page 
 			return err
 		}
 		next := ""
-		err = show(cmd, page, func(w io.Writer) { next = table(w, page) })
+		err = show(cmd, page, func(w io.Writer) { next = table(cmd, w, page) })
 		if next != "" {
-			fmt.Fprintf(cmd.ErrOrStderr(), "More: add --cursor %s\n", next)
+			fmt.Fprintf(cmd.ErrOrStderr(), localeOf(cmd).text("More: add --cursor %s\n"), next)
 		}
 		return err
 	}

@@ -78,7 +78,7 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 			}
 			if key == "" {
 				key = client.NewKey()
-				fmt.Fprintf(cmd.ErrOrStderr(), "to resume after an interruption: --key %s\n", key)
+				fmt.Fprintf(cmd.ErrOrStderr(), localeOf(cmd).text("to resume after an interruption: --key %s\n"), key)
 			}
 			return askAll(cmd, c, key, questions, atOnce)
 		},
@@ -101,7 +101,8 @@ func readQuestions(cmd *cobra.Command, name string) (list []json.RawMessage, err
 		if err := d.Decode(&q); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
-			return nil, &hintError{fmt.Errorf("decode request %d: invalid JSON: %w", len(list)+1, err), "correct " + name + "; no request was sent"}
+			return nil, &hintError{fmt.Errorf("decode request %d: invalid JSON: %w", len(list)+1, err),
+				"correct " + name + "; no request was sent"}
 		}
 		list = append(list, q)
 	}
@@ -154,7 +155,8 @@ func askAll(cmd *cobra.Command, c *client.Client, key string, questions []questi
 	}
 	switch {
 	case failed > 0:
-		return &hintError{fmt.Errorf("%d of %d requests failed", failed, len(questions)), failureHint(failed, temporary)}
+		return &hintError{fmt.Errorf("%d of %d requests failed", failed, len(questions)),
+			failureHint(failed, temporary)}
 	case denied > 0:
 		return exitError{exitDenied, fmt.Errorf("%d of %d requests were denied", denied, len(questions))}
 	}

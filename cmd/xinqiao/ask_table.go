@@ -106,7 +106,8 @@ func withDuties(bodies []json.RawMessage, file string) (list []question, err err
 		err = json.Unmarshal(text, &said)
 	}
 	if err != nil {
-		return nil, &hintError{fmt.Errorf("read the --duty file: %w", err), `write {"statutes": [{"act": "…", "article": "…", "duty": "…"}], "notAfter": "…"}`}
+		return nil, &hintError{fmt.Errorf("read the --duty file: %w", err),
+			`write {"statutes": [{"act": "…", "article": "…", "duty": "…"}], "notAfter": "…"}`}
 	}
 	for i, body := range bodies {
 		duty, err := dutyOf(body, said)

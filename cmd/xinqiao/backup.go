@@ -44,7 +44,8 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if out == "-" && forScript(cmd) {
-				return usageError(cmd, errors.New("-o json requires --out FILE, because the backup would also go to standard output"))
+				return usageError(cmd,
+					errors.New("-o json requires --out FILE, because the backup would also go to standard output"))
 			}
 			cfg, err := loadNode(path)
 			if err != nil {
@@ -73,13 +74,14 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 				})
 			}
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s backed up: %d entries until %s, %d of them under a cosigned head\n", saved.Department, saved.Entries,
-				saved.Until.Local().Format("2006-01-02 15:04:05 MST"), saved.Cosigned)
+				localTimestamp(saved.Until), saved.Cosigned)
 			return done(cmd, saved)
 		},
 	}
 	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
 	cmd.Flags().StringVar(&out, "out", "", "output file, or - for standard output")
-	cmd.Flags().StringArrayVar(&to, "to", nil, "recipient certificate or public key (PEM), instead of the department's key; repeatable")
+	cmd.Flags().StringArrayVar(&to, "to", nil,
+		"recipient certificate or public key (PEM), instead of the department's key; repeatable")
 	offerOutput(cmd)
 	mustRequire(cmd, "config", "out")
 	return cmd
@@ -106,7 +108,8 @@ func whole[T any](ctx context.Context, cfg node.Config, path string, body []byte
 	}
 	defer resp.Body.Close()
 	if _, err := io.Copy(w, resp.Body); err != nil {
-		return about, &hintError{fmt.Errorf("download interrupted: %w", err), "check the node's log; the partial file was discarded"}
+		return about, &hintError{fmt.Errorf("download interrupted: %w", err),
+			"check the node's log; the partial file was discarded"}
 	}
 	if err := json.Unmarshal([]byte(resp.Trailer.Get(node.WholeTrailer)), &about); err != nil {
 		return about, fmt.Errorf("download incomplete: missing summary: %w", err)

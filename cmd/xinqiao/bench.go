@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -91,7 +90,7 @@ func reportBench[R any](cmd *cobra.Command, dir string, r R, err error, table fu
 }
 
 func printSizeBench(w io.Writer, r bench.SizeReport) {
-	t := tabwriter.NewWriter(w, 2, 4, 2, ' ', 0)
+	t := newColumnWriter(w)
 	line := func(name, form string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(form, args...)) }
 	line("entries", "%d of %d bytes, %.0f on disk each", r.Entries, r.EntryBytes, r.DiskPerEntry)
 	line("applied", "%.0f/s, verified and on disk", r.ApplyPerSecond)
@@ -103,7 +102,7 @@ func printSizeBench(w io.Writer, r bench.SizeReport) {
 }
 
 func printLedgerBench(w io.Writer, r bench.Report) {
-	t := tabwriter.NewWriter(w, 2, 4, 2, ' ', 0)
+	t := newColumnWriter(w)
 	line := func(name, form string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(form, args...)) }
 	line("limit ratio", "%.2f of the lower limit, which is %s", r.LimitRatio, r.Limit)
 	line("latency ratio", "%.1f times bare raft, with one appender", r.LatencyRatio)

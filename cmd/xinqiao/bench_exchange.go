@@ -6,7 +6,6 @@ import (
 	"maps"
 	"os"
 	"slices"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -59,7 +58,8 @@ no overhead.`,
 	flags := cmd.Flags()
 	offerOutput(cmd)
 	flags.StringVar(&dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
-	flags.StringVar(&profile, "profile", "fields", "workload: fields (two short ones), 10kb, or xroad (2 KB to 10 MB; use --clients 64 --seconds 90)")
+	flags.StringVar(&profile, "profile", "fields",
+		"workload: fields (two short ones), 10kb, or xroad (2 KB to 10 MB; use --clients 64 --seconds 90)")
 	flags.StringVar(&profiles, "pprof", "", "directory for each node's CPU and allocation profiles (go tool pprof)")
 	flags.IntVar(&seconds, "seconds", 20, "duration in seconds, at least 1")
 	flags.IntVar(&clients, "clients", 16, "number of concurrent clients, 1 to 1024")
@@ -68,7 +68,7 @@ no overhead.`,
 }
 
 func printExchangeBench(w io.Writer, r bench.Report) {
-	t := tabwriter.NewWriter(w, 2, 4, 2, ' ', 0)
+	t := newColumnWriter(w)
 	line := func(name, form string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(form, args...)) }
 	line("exchanges", "%.0f/s from %d clients on %d cores, and a consent for ten of them", r.ExchangesPerSecond, r.Clients, r.Cores)
 	line("question to material", "%.1f ms median, %.1f ms at 99 %%", r.P50, r.P99)

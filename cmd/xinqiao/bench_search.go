@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -37,13 +36,14 @@ delay.`,
 		},
 	}
 	offerOutput(cmd)
-	cmd.Flags().StringVar(&f.dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
+	cmd.Flags().StringVar(&f.dir, "dir", "",
+		"working directory on the disk to measure (default: the temporary directory)")
 	cmd.Flags().IntVar(&f.entries, "entries", 100_000, "number of entries, 1000 to 10000000")
 	return cmd
 }
 
 func printSearchBench(w io.Writer, r bench.SearchReport) {
-	t := tabwriter.NewWriter(w, 2, 4, 2, ' ', 0)
+	t := newColumnWriter(w)
 	fmt.Fprintf(t, "%d entries\tmedian\tat 99 %%\tprocessor time\n", r.Entries)
 	for _, l := range []struct {
 		name string

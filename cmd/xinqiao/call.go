@@ -42,7 +42,8 @@ The exit code is 4 if the exchange is denied.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			method, path := strings.ToUpper(args[0]), args[1]
 			if !slices.Contains([]string{http.MethodGet, http.MethodPost, http.MethodDelete}, method) || !strings.HasPrefix(path, "/api/") {
-				return usageError(cmd, fmt.Errorf("%s %s: want GET, POST or DELETE, and a path that starts with /api/", method, path))
+				return usageError(cmd,
+					fmt.Errorf("%s %s: want GET, POST or DELETE, and a path that starts with /api/", method, path))
 			}
 			c, err := f.client(cmd)
 			if err != nil {
@@ -86,7 +87,8 @@ The exit code is 4 if the exchange is denied.`,
 	}
 	f.add(cmd)
 	cmd.Flags().StringVar(&in, "in", "", "JSON request body file, or - for standard input")
-	cmd.Flags().BoolVar(&later, "later", false, "do not wait for a delayed response; the node retries in the background")
+	cmd.Flags().BoolVar(&later, "later", false,
+		"do not wait for a delayed response; the node retries in the background")
 	cmd.Flags().StringVar(&key, "key", "", "idempotency key; reuse it when retrying (default: generated)")
 	cmd.Flags().StringVar(&get, "get", "", "print only this field of the response; strings are unquoted")
 	return cmd
@@ -109,7 +111,8 @@ func member(answer []byte, name string) ([]byte, error) {
 	}
 	value, ok := all[name]
 	if !ok { // the answer itself may name people, and errors end up in logs
-		return nil, fmt.Errorf("the response has no field %q; available fields: %s", name, strings.Join(slices.Sorted(maps.Keys(all)), ", "))
+		return nil, fmt.Errorf("the response has no field %q; available fields: %s", name,
+			strings.Join(slices.Sorted(maps.Keys(all)), ", "))
 	}
 	var text string
 	if json.Unmarshal(value, &text) == nil {

@@ -83,7 +83,8 @@ func withCatalogue(s node.Standing, err error) (node.Standing, error) {
 	switch {
 	case err != nil:
 	case s.Catalogue == nil:
-		err = &hintError{errors.New("the snapshot contains no catalogue"), "create it with xinqiao catalogue standing --config node.yaml"}
+		err = &hintError{errors.New("the snapshot contains no catalogue"),
+			"create it with xinqiao catalogue standing --config node.yaml"}
 	default:
 		s.Catalogue.FindRivals()
 	}
@@ -111,7 +112,7 @@ func newCatalogueList() *cobra.Command {
 				}
 			}
 			return show(cmd, list, func(w io.Writer) {
-				fmt.Fprintln(w, "HOLDER\tITEM\tVERSION\tSHARING\tGRADE\tSOURCE\tSTATE\tREVIEW BY")
+				printHeader(cmd, w, "HOLDER\tITEM\tVERSION\tSHARING\tGRADE\tSOURCE\tSTATE\tREVIEW BY")
 				for _, e := range list {
 					fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\n", e.Holder, visible(string(e.Item)), e.Version, visible(string(e.Sharing)), visible(e.Grade), sourceOf(e), e.State, reviewOf(e))
 				}
@@ -330,7 +331,7 @@ members.`,
 	order.add(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&object, "object", "", "item to object to")
-	flags.StringVar(&said.Reason, "text", "", "why")
+	flags.StringVar(&said.Reason, "text", "", "reason for the objection")
 	flags.StringVar(&said.Article, "article", "", "legal article that supports the objection")
 	flags.StringVar(&lift, "lift", "", "item whose objection to lift")
 	cmd.MarkFlagsRequiredTogether("object", "text", "article")

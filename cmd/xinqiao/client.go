@@ -19,7 +19,7 @@ import (
 
 // nodeFlags say which node to ask, and as which system.
 type nodeFlags struct {
-	url, ca, lang         string
+	url, ca               string
 	token                 string
 	system, systemKey     string
 	clientCert, clientKey string
@@ -49,9 +49,9 @@ func (f *nodeFlags) add(cmd *cobra.Command) {
 	for _, s := range f.settings() {
 		env := "XINQIAO_" + strings.ToUpper(strings.ReplaceAll(s.name, "-", "_"))
 		flags.StringVar(s.value, s.name, os.Getenv(env), s.help+" (or "+env+")")
+		flags.Lookup(s.name).DefValue = "" // help does not depend on the environment
 	}
 	f.output.offer(flags)
-	flags.StringVar(&f.lang, "lang", "zh", "zh or en, of what the node says")
 }
 
 // check refuses flags that name no node, or not exactly one system.
@@ -81,10 +81,7 @@ func (f *nodeFlags) client(cmd *cobra.Command) (*client.Client, error) {
 	if err := f.check(); err != nil {
 		return nil, usageError(cmd, err)
 	}
-	lang, known := map[string]string{"zh": "zh-CN", "en": "en"}[f.lang]
-	if !known {
-		return nil, usageError(cmd, fmt.Errorf("--lang %q: want zh or en", f.lang))
-	}
+	language := string(localeOf(cmd).content())
 	pool, err := readPool(f.ca)
 	if err != nil {
 		return nil, err
@@ -113,12 +110,12 @@ func (f *nodeFlags) client(cmd *cobra.Command) (*client.Client, error) {
 		}
 		c = client.NewSigned(f.url, pool, f.system, httpsig.NewKey(gm.Emmansun(), key))
 	default:
-		return client.NewMutual(f.url, pool, cert).In(lang), nil
+		return client.NewMutual(f.url, pool, cert).In(language), nil
 	}
 	if f.clientCert != "" {
 		c = c.WithCertificate(cert)
 	}
-	return c.In(lang), nil
+	return c.In(language), nil
 }
 
 // readWebKeyPair reads a TLS certificate and its private key.

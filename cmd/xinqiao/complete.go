@@ -130,7 +130,7 @@ func catalogued(cmd *cobra.Command) (list []exchange.CatalogueItem) {
 		}
 		return ""
 	}
-	f := nodeFlags{lang: "zh"}
+	var f nodeFlags
 	for _, s := range f.settings() {
 		*s.value = flag(s.name)
 	}

@@ -36,7 +36,8 @@ on a hardware token or mobile shield, see deploy/OWN-KEY.md.`,
 	cmd.AddCommand(consentErrands()...)
 	f.add(cmd)
 	cmd.PersistentFlags().StringVar(&f.key, "key", "", "the subject's SM2 private key, PEM")
-	cmd.PersistentFlags().StringVar(&f.certificate, "certificate", "", "the subject's certificate chain, root last, PEM")
+	cmd.PersistentFlags().StringVar(&f.certificate, "certificate", "",
+		"the subject's certificate chain, root last, PEM")
 	cmd.AddCommand(newConsentList(&f.nodeFlags), newConsentGive(f), newConsentWithdraw(f))
 	return cmd
 }
@@ -184,7 +185,8 @@ can withdraw it at the requester's or the holder's node, even if their certifica
 			}
 			if f.key+f.certificate+nonce+ledger != "" {
 				if nonce == "" || ledger == "" {
-					return usageError(cmd, errors.New("--ledger and --nonce are required; xinqiao consent give printed both"))
+					return usageError(cmd,
+						errors.New("--ledger and --nonce are required; xinqiao consent give printed both"))
 				}
 				signature, err := f.sign(cmd, nonce, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(ledger, nonce)))
 				if err != nil {

@@ -44,7 +44,7 @@ lookup is audited: see xinqiao ledger search --kind view.`,
 				return err
 			}
 			return show(cmd, list, func(w io.Writer) {
-				fmt.Fprintln(w, "CONSENT\tDATA OF\tITEM\tCASE\tSTATE\tUNTIL")
+				printHeader(cmd, w, "CONSENT\tDATA OF\tITEM\tCASE\tSTATE\tUNTIL")
 				for _, g := range list {
 					for i, v := range g.Views {
 						if i == 0 || v.Item != g.Views[i-1].Item {
@@ -57,6 +57,7 @@ lookup is audited: see xinqiao ledger search --kind view.`,
 	}
 	cmd.Flags().StringVar(&officer, "officer", "", "roster ID of the officer doing the lookup")
 	cmd.Flags().StringVar(&file, "subject-file", "", "file with the subject's identifier, or - for standard input")
-	cmd.Flags().BoolVar(&organisation, "organisation", false, "the subject is an organisation, identified by its unified social credit code")
+	cmd.Flags().BoolVar(&organisation, "organisation", false,
+		"the subject is an organisation, identified by its unified social credit code")
 	return cmd
 }

@@ -113,7 +113,8 @@ whether the holder's certificate had been withdrawn.`,
 // matter.
 func misused(made, use exchange.Annotation, now time.Time) (err error) {
 	for what, wrong := range map[string]bool{"another department": use.Recipient != "" && made.Recipient != use.Recipient, "another purpose": use.Purpose != "" && made.Purpose != use.Purpose,
-		"another matter": use.Matter != "" && made.Matter != use.Matter, "a period that has expired": now.After(made.Until)} {
+		"another matter":            use.Matter != "" && made.Matter != use.Matter,
+		"a period that has expired": now.After(made.Until)} {
 		if wrong {
 			err = errors.Join(err, fmt.Errorf("the copy was made for %s", what))
 		}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -71,7 +70,7 @@ func (r *standingReading) corrections(cmd *cobra.Command) ([]exchange.Correction
 // printCorrections prints v in JSON, or list as a table.
 func printCorrections(cmd *cobra.Command, v any, list ...exchange.Correction) error {
 	return show(cmd, v, func(w io.Writer) {
-		fmt.Fprintln(w, "CORRECTION\tREQUESTER\tHOLDER\tSTATE\tANSWER BY\tCASE\tITEM\tFIELD\tENTRY\tUNTOLD")
+		printHeader(cmd, w, "CORRECTION\tREQUESTER\tHOLDER\tSTATE\tANSWER BY\tCASE\tITEM\tFIELD\tENTRY\tUNTOLD")
 		for _, c := range list {
 			due, entry := "-", "-"
 			if !c.Due.IsZero() {
@@ -147,7 +146,7 @@ The read is recorded in the ledger first.`,
 			if err := printCorrections(cmd, c, c); err != nil || forScript(cmd) {
 				return err
 			}
-			w := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
+			w := newColumnWriter(cmd.OutOrStdout())
 			if c.Subject == nil {
 				fmt.Fprintln(w, "\nThe detail has not arrived, or was erased.")
 				return w.Flush()

@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -26,7 +26,8 @@ whether it succeeded.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runDemo(cmd, o, demo.Run) },
 	}
 	cmd.Flags().BoolVar(&o.Once, "once", false, "stop after the demo; exit 0 on success and 1 on failure")
-	cmd.Flags().BoolVar(&o.Tour, "tour", false, "also show a statutory duty, a child's record, a share request and rule changes")
+	cmd.Flags().BoolVar(&o.Tour, "tour", false,
+		"also show a statutory duty, a child's record, a share request and rule changes")
 	cmd.Flags().StringVar(&o.Engine, "engine", "auto", "crypto engine: auto or tjfoc")
 	demoFlags(cmd, &o)
 	return cmd
@@ -34,13 +35,10 @@ whether it succeeded.`,
 
 func demoFlags(cmd *cobra.Command, o *demo.Options) {
 	cmd.Flags().StringVar(&o.Dir, "dir", "", "keep everything in this new directory (default: a temporary one)")
-	cmd.Flags().StringVar(&o.Lang, "lang", "zh", "zh or en")
 }
 
 func runDemo(cmd *cobra.Command, o demo.Options, run func(context.Context, demo.Options) error) (err error) {
-	if o.Lang != "zh" && o.Lang != "en" {
-		return usageError(cmd, fmt.Errorf("--lang %q: want zh or en", o.Lang))
-	}
+	o.Lang = cmp.Or(localeOf(cmd).code, "zh")
 	if o.Exe, err = os.Executable(); err != nil {
 		return err
 	}

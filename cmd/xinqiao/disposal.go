@@ -32,8 +32,8 @@ func newDisposalList() *cobra.Command {
 		Long: `List responses, received or provided by this department, whose retention period has expired
 without a disposal certificate. ENTRY is the ledger index of the access. Subjects are not shown.`,
 		Example: "  xinqiao disposal list --config node.yaml",
-	}, "/disposals", func(w io.Writer, page node.OverduePage) string {
-		fmt.Fprintln(w, "ENTRY\tKEPT BY\tHOLDER\tUNTIL\tITEM\tCASE")
+	}, "/disposals", func(cmd *cobra.Command, w io.Writer, page node.OverduePage) string {
+		printHeader(cmd, w, "ENTRY\tKEPT BY\tHOLDER\tUNTIL\tITEM\tCASE")
 		for _, o := range page.Overdue {
 			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n", o.Access, o.Requester, o.Holder, localTime(o.Until), dash(string(o.Item)), dash(string(o.Case)))
 		}

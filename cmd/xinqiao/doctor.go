@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -11,12 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node"
 )
 
 // newDoctorCommand returns `xinqiao doctor`: what an operator runs first.
 func newDoctorCommand() *cobra.Command {
-	var path, lang string
+	var path string
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "doctor --config FILE",
@@ -31,9 +31,6 @@ fails. Use --wait after starting a node to wait until it is healthy.`,
   xinqiao doctor --config /etc/xinqiao/node.yaml -o json | jq '.[] | select(.state != "ok")'`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if lang != "zh" && lang != "en" {
-				return usageError(cmd, fmt.Errorf("--lang %q: want zh or en", lang))
-			}
 			end := time.Now().Add(wait)
 			up := wait == 0 || starts(cmd.Context(), path, end)
 			found, failed := look(cmd.Context(), path)
@@ -44,21 +41,18 @@ fails. Use --wait after starting a node to wait until it is healthy.`,
 			if !up {
 				found, failed = append(found, node.Finding{Check: "node", State: node.FindingFail, Reason: node.ReasonNotRunning, Value: path}), failed+1
 			}
-			if err := sayFindings(cmd, found, forScript(cmd), lang == "en"); err != nil {
+			if err := sayFindings(cmd, found); err != nil {
 				return err
 			}
-			switch {
-			case failed == 0:
+			if failed == 0 {
 				return nil
-			case lang == "en":
-				return fmt.Errorf("%d of %d checks fail", failed, len(found))
 			}
-			return errors.New(fmt.Sprint(len(found), " 项检查中有 ", failed, " 项未通过"))
+			summary := lang.Text{ZH: "%[2]d 项检查中有 %[1]d 项未通过", EN: "%d of %d checks failed"}
+			return fmt.Errorf(summary.In(localeOf(cmd).content()), failed, len(found))
 		},
 	}
 	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
 	offerOutput(cmd)
-	cmd.Flags().StringVar(&lang, "lang", "zh", "zh or en")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "time to wait for the node to become healthy, such as 1m")
 	mustRequire(cmd, "config")
 	return cmd
@@ -109,18 +103,19 @@ func oneLine(s string) string {
 	}, s)
 }
 
-func sayFindings(cmd *cobra.Command, found []node.Finding, asJSON, english bool) error {
-	states := map[string]string{node.FindingOK: "正常", node.FindingWarn: "注意", node.FindingFail: "故障"}
-	if english {
-		states = map[string]string{node.FindingOK: "ok  ", node.FindingWarn: "warn", node.FindingFail: "FAIL"}
+func sayFindings(cmd *cobra.Command, found []node.Finding) error {
+	language, asJSON := localeOf(cmd).content(), forScript(cmd)
+	states := map[string]lang.Text{
+		node.FindingOK:   {ZH: "正常", EN: "ok  "},
+		node.FindingWarn: {ZH: "注意", EN: "warn"},
+		node.FindingFail: {ZH: "故障", EN: "FAIL"},
 	}
 	rows := make([]explained, 0, len(found))
 	for _, f := range found {
 		row := explained{Finding: f}
 		if a, ok := doctorAdvice(f.Reason); ok {
-			if row.Why, row.Do = a.why, a.do; english {
-				row.Why, row.Do = a.whyEN, a.doEN
-			}
+			row.Why = lang.Text{ZH: a.why, EN: a.whyEN}.In(language)
+			row.Do = lang.Text{ZH: a.do, EN: a.doEN}.In(language)
 		}
 		rows = append(rows, row)
 		if asJSON {
@@ -130,7 +125,8 @@ func sayFindings(cmd *cobra.Command, found []node.Finding, asJSON, english bool)
 		if row.Why != "" {
 			value = row.Why + " (" + f.Value + ")"
 		}
-		if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s  %-14s %s\n", states[f.State], f.Check, oneLine(value)); err != nil {
+		state := states[f.State].In(language)
+		if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s  %-14s %s\n", state, f.Check, oneLine(value)); err != nil {
 			return err
 		}
 		if row.Do != "" {

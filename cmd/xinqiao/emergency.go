@@ -52,7 +52,7 @@ func newEmergencyList() *cobra.Command {
 // printEmergencies prints v in JSON, or list as a table.
 func printEmergencies(cmd *cobra.Command, v any, list ...authority.Emergency) error {
 	return show(cmd, v, func(w io.Writer) {
-		fmt.Fprintln(w, "EMERGENCY\tUSED BY\tPROVIDER\tDECLARED\tREADS\tSTATE\tREVIEW BY\tREVIEWED BY")
+		printHeader(cmd, w, "EMERGENCY\tUSED BY\tPROVIDER\tDECLARED\tREADS\tSTATE\tREVIEW BY\tREVIEWED BY")
 		for _, e := range list {
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s\t%s\n", e.ID, e.Grantee, e.Provider, localTime(e.At), e.Reads, e.State(time.Now()), lastDay(e.Due), e.By)
 		}

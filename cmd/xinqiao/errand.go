@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -97,11 +98,13 @@ func (e errand) command() *cobra.Command {
 			cmd.Flag(m.flag).DefValue = m.otherwise
 		}
 		if m.flag == subjectFlag {
-			cmd.Flags().Bool(organisationFlag, false, "the subject is an organisation, identified by its unified social credit code")
+			cmd.Flags().Bool(organisationFlag, false,
+				"the subject is an organisation, identified by its unified social credit code")
 		}
 	}
 	if e.method != http.MethodGet && len(e.form) > 0 {
-		cmd.Flags().StringVar(&file, "form", "", "JSON `file` with additional request fields (GET /api/v1/openapi.yaml)")
+		cmd.Flags().StringVar(&file, "form", "",
+			"JSON `file` with additional request fields (GET /api/v1/openapi.yaml)")
 	}
 	return cmd
 }
@@ -183,7 +186,11 @@ func printAnswer(w io.Writer, name string, value json.RawMessage) {
 		return // it was valid before
 	}
 	if _, list := first.(json.Delim); !list {
-		fmt.Fprintf(w, "%s\t%s\n", visible(name), strings.Join(lines(fmt.Sprint(first)), "\n\t"))
+		text := fmt.Sprint(first)
+		if t, err := time.Parse(time.RFC3339, text); err == nil {
+			text = t.Local().Format(time.RFC3339Nano)
+		}
+		fmt.Fprintf(w, "%s\t%s\n", visible(name), strings.Join(lines(text), "\n\t"))
 		return
 	}
 	for d.More() {

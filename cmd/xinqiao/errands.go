@@ -64,7 +64,8 @@ the authority field of requests.` + sealedSubject,
     --view civil/marriage-record:marital_status --statute 公共租赁住房管理办法:第七条:审核申请人的婚姻状况`,
 		method: http.MethodPost, path: "/api/v1/duties",
 		form: append(coveredForm("30d", "1"),
-			blank{"statute", "legal provision, as `ACT:ARTICLE:DUTY`; repeatable", "statutes", parts(3, "act", "article", "duty"), ""}),
+			blank{"statute", "legal provision, as `ACT:ARTICLE:DUTY`; repeatable", "statutes",
+				parts(3, "act", "article", "duty"), ""}),
 	}.command()
 }
 
@@ -100,9 +101,11 @@ func nameNotice(ctx context.Context, c *client.Client, form map[string]any) erro
 
 // consentErrands are what an officer does about consents at a window.
 func consentErrands() []*cobra.Command {
-	officers := blank{"officer", "roster ID of a witnessing `operator`; two are required at a service counter", "officers", texts(), ""}
+	officers := blank{"officer", "roster ID of a witnessing `operator`; two are required at a service counter",
+		"officers", texts(), ""}
 	officer := blank{"officer", "roster ID of the witnessing `operator`", "officer", aText(), ""}
-	evidence := blank{"evidence", "evidence `file`, such as the signed form; only its SM3 hash is sent; repeatable", "evidence", hashes(), ""}
+	evidence := blank{"evidence", "evidence `file`, such as the signed form; only its SM3 hash is sent; repeatable",
+		"evidence", hashes(), ""}
 	asked := []blank{
 		{"provider", "`department` that holds the records", "provider", aText(), ""},
 		{subjectFlag, "`file` with the subject's identifier, or - for standard input", "subject", whomItIsAbout(), ""},
@@ -133,10 +136,14 @@ authority field of requests.` + sealedSubject,
 			method: http.MethodPost, path: "/api/v1/authorities",
 			form: append(coveredForm("30d", "1"), officers, evidence,
 				template,
-				blank{"channel", "consent `channel`: window (service counter) or authenticated (self-service login)", "channel", aText(), "window"},
-				blank{"guardian-file", "`file` with the identity number of the consenting guardian", "guardian.subject", aSubject(), ""},
-				blank{"guardian-evidence", "`file` that proves guardianship; repeatable", "guardian.evidence", hashes(), ""},
-				blank{"minors-view", "`view` of a child aged 8 or over: agrees, objects or unable", "guardian.minorsView", aText(), ""}),
+				blank{"channel", "consent `channel`: window (service counter) or authenticated (self-service login)",
+					"channel", aText(), "window"},
+				blank{"guardian-file", "`file` with the identity number of the consenting guardian",
+					"guardian.subject", aSubject(), ""},
+				blank{"guardian-evidence", "`file` that proves guardianship; repeatable", "guardian.evidence",
+					hashes(), ""},
+				blank{"minors-view", "`view` of a child aged 8 or over: agrees, objects or unable",
+					"guardian.minorsView", aText(), ""}),
 			finish: nameNotice},
 		{use: "deceased", short: "Register a close relative's request for a deceased person's records",
 			long: `Register a close relative's application for a deceased person's records, made in their own lawful
@@ -149,7 +156,8 @@ authority field of requests; the holder must confirm it first.` + sealedSubject,
 				blank{"relative-file", "`file` with the relative's identity number", "relative.subject", aSubject(), ""},
 				blank{"kinship-evidence", "`file` that proves kinship; repeatable", "relative.evidence", hashes(), ""},
 				blank{"kinship", "`relation` to the deceased: spouse, parent, child, …", "kinship", aText(), ""},
-				blank{"interest", "`code` of the lawful interest, defined by this department", "interest", aText(), ""})},
+				blank{"interest", "`code` of the lawful interest, defined by this department", "interest", aText(),
+					""})},
 		{use: "narrow ID", short: "Reduce the scope of a consent",
 			long: `Reduce a consent's purposes, fields, disclosure modes, read limit or validity. Its ID and
 unspecified settings stay the same. The reduced scope applies as soon as the command returns. The
@@ -182,14 +190,16 @@ within the 30 days. The witness given by --officer is recorded.` + sealedSubject
 
 // noticeErrands are what a system that tells people does, by hand.
 func noticeErrands() []*cobra.Command {
-	page := []blank{{"cursor", "`cursor` from the previous page", "cursor", aText(), ""}, {"limit", "`number` of rows, at most 200", "limit", aNumber(), ""}}
+	page := []blank{{"cursor", "`cursor` from the previous page", "cursor", aText(), ""},
+		{"limit", "`number` of rows, at most 200", "limit", aNumber(), ""}}
 	channel := blank{"channel", "channel `code` defined by this department, such as sms", "channel", aText(), ""}
 	var list []*cobra.Command
 	for _, e := range []errand{
 		{use: "due", short: "List due notices with their recipients and text",
 			example: "  xinqiao notice due", method: http.MethodGet, path: "/api/v1/notices", form: page},
-		{use: "deliver EXCHANGE", short: "Record that a notice was delivered", example: "  xinqiao notice deliver 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --channel window",
-			method: http.MethodPost, path: "/api/v1/notices/{id}/delivery",
+		{use: "deliver EXCHANGE", short: "Record that a notice was delivered",
+			example: "  xinqiao notice deliver 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --channel window",
+			method:  http.MethodPost, path: "/api/v1/notices/{id}/delivery",
 			form: []blank{channel, {"at", "`time` of delivery", "at", aTime(), "0s"}}},
 		{use: "defer EXCHANGE", short: "Defer a notice on legal grounds",
 			example: "  xinqiao notice defer 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --reason obstructs_duty --until 90d --supervisor op-2",
@@ -203,8 +213,10 @@ func noticeErrands() []*cobra.Command {
 			long:    `Record whether a person confirms that they gave a consent. A denial ends the consent permanently.`,
 			example: "  xinqiao notice answer 0123456789abcdef0123456789abcdef --given yes --channel sms",
 			method:  http.MethodPost, path: "/api/v1/confirmations/{id}",
-			form: []blank{channel, {"given", "whether the person confirms the consent: `yes` or no", "given", yesOrNo(), ""},
-				{"officer", "roster ID of the `operator` who took the reply at a service counter", "officer", aText(), ""}}},
+			form: []blank{channel,
+				{"given", "whether the person confirms the consent: `yes` or no", "given", yesOrNo(), ""},
+				{"officer", "roster ID of the `operator` who took the reply at a service counter", "officer", aText(),
+					""}}},
 	} {
 		list = append(list, e.command())
 	}

@@ -112,7 +112,8 @@ func hintOf(err error) string {
 		hint string
 	}{
 		{keyring.ErrPassphrase, "each keyring has its own passphrase; check the passphrase file or XINQIAO_PASSPHRASE"},
-		{keyring.ErrPermissions, "chown the keyring to the service user, chmod 600 it, and run this command as that user"},
+		{keyring.ErrPermissions,
+			"chown the keyring to the service user, chmod 600 it, and run this command as that user"},
 		{keyring.ErrUnavailable, "check that xinqiao keyring serve is running as this user"},
 		{fs.ErrPermission, "run this command as the node's service user"},
 		{fs.ErrNotExist, "check the path; relative paths start at the current directory"},

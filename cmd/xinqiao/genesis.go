@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -48,7 +47,8 @@ which is used to verify evidence (xqverify --trust).`,
 			}
 			path := filepath.Join(out, "genesis.json")
 			if _, err := os.Stat(path); err == nil {
-				return &hintError{fmt.Errorf("%s already exists", path), "choose another directory, or remove the file if no node has ever started with it"}
+				return &hintError{fmt.Errorf("%s already exists", path),
+					"choose another directory, or remove the file if no node has ever started with it"}
 			}
 			if err := genesis.Write(path); err != nil {
 				return err
@@ -56,7 +56,7 @@ which is used to verify evidence (xqverify --trust).`,
 			if err := founding.WriteTrust(filepath.Join(out, "trust.json")); err != nil {
 				return err
 			}
-			w := tabwriter.NewWriter(cmd.ErrOrStderr(), 0, 0, 2, ' ', 0)
+			w := newColumnWriter(cmd.ErrOrStderr())
 			fmt.Fprintf(w, "Signed: these are the members of %s\n", founding.Origin)
 			for _, m := range founding.Members {
 				votes := ""
@@ -65,7 +65,8 @@ which is used to verify evidence (xqverify --trust).`,
 				}
 				fmt.Fprintf(w, "  %s\t%s\t%s\t%s\t%s\n", m.Dept, oneLine(m.Member.Name), m.Member.Raft, m.Member.Peer, votes)
 			}
-			fmt.Fprintf(w, "Send %s to each member and confirm its SM3 hash by telephone (xinqiao sm hash).\nEach member then runs: xinqiao join --config node.yaml --from DIRECTORY\n", path)
+			fmt.Fprintf(w,
+				"Send %s to each member and confirm its SM3 hash by telephone (xinqiao sm hash).\nEach member then runs: xinqiao join --config node.yaml --from DIRECTORY\n", path)
 			if err := w.Flush(); err != nil || !forScript(cmd) {
 				return err
 			}

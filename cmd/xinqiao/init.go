@@ -53,10 +53,12 @@ client system, whose token is in trial.token.`,
 	flags.StringVar(&f.name, "name", "", "department name")
 	flags.StringVar(&f.nameEN, "name-en", "", "department name in English")
 	flags.StringVar(&f.uscc, "uscc", "", "unified social credit code")
-	flags.StringVar(&f.raft, "raft", "", "host:port to listen on and advertise for Raft (default: port 7443 of the first --host)")
+	flags.StringVar(&f.raft, "raft", "",
+		"host:port to listen on and advertise for Raft (default: port 7443 of the first --host)")
 	flags.StringVar(&f.peer, "peer", "", "host:port to listen on and advertise for peer requests (default: port 7444)")
 	flags.StringVar(&f.web, "web", "", "host:port for the API, console and metrics (default: port 8443)")
-	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; additional ones are only added to the certificates")
+	flags.StringArrayVar(&f.hosts, "host", nil,
+		"host name or IP address of the node; additional ones are only added to the certificates")
 	flags.StringVar(&f.data, "data", "", "directory for the ledger and vault (default: DIR/data)")
 	flags.BoolVar(&f.synthetic, "synthetic", false, "create a trial node with synthetic identities and a client system")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "existing file with the keyring's passphrase")
@@ -121,7 +123,9 @@ func (f *nodeInit) run(cmd *cobra.Command) error {
 		return err
 	}
 	waiting := f.awaited()
-	err = show(cmd, map[string]any{"files": f.done, "signingKey": cert.KeyFingerprint(sign.Public()), "encryptionKey": cert.KeyFingerprint(enc.Public())}, f.table)
+	err = show(cmd, map[string]any{"files": f.done, "signingKey": cert.KeyFingerprint(sign.Public()),
+		"encryptionKey": cert.KeyFingerprint(enc.Public())},
+		func(w io.Writer) { f.table(cmd, w) })
 	if err == nil {
 		f.next(cmd, sign, enc, waiting)
 	}
@@ -159,7 +163,8 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 	}
 	f.data = filepath.Dir(cfg.Data)
 	if cfg.Keyring != filepath.Join(f.dir, pkiKeyring) {
-		return &hintError{fmt.Errorf("%s keeps its keys in %s", path, cfg.Keyring), "create certificate requests for these keys with xinqiao pki csr"}
+		return &hintError{fmt.Errorf("%s keeps its keys in %s", path, cfg.Keyring),
+			"create certificate requests for these keys with xinqiao pki csr"}
 	}
 	if _, err := os.Stat(filepath.Join(f.dir, nodeAdmission)); err == nil {
 		return nil
@@ -170,7 +175,9 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 // check refuses flags from which no node that starts can be made.
 func (f *nodeInit) check(cmd *cobra.Command) error {
 	if d := exchange.Dept(f.dept); !d.Valid() || d == exchange.Authority {
-		return usageError(cmd, fmt.Errorf("--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter", f.dept))
+		return usageError(cmd,
+			fmt.Errorf("--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter",
+				f.dept))
 	}
 	seen := map[string]string{}
 	for _, c := range [][2]string{{"raft", f.raft}, {"peer", f.peer}, {"web", f.web}} {
@@ -178,12 +185,14 @@ func (f *nodeInit) check(cmd *cobra.Command) error {
 		host, port, err := net.SplitHostPort(addr)
 		n, bad := strconv.Atoi(port)
 		if err != nil || host == "" || bad != nil || n < 1 || n > 65535 {
-			return usageError(cmd, fmt.Errorf("--%s %q is not host:port with a port from 1 to 65535: set --host, or --raft, --peer and --web", flag, addr))
+			return usageError(cmd,
+				fmt.Errorf("--%s %q is not host:port with a port from 1 to 65535: set --host, or --raft, --peer and --web", flag, addr))
 		}
 		// Its Raft address names the node to the others: one that stands for all
 		// interfaces names nobody.
 		if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
-			return usageError(cmd, fmt.Errorf("--%s %s is a wildcard address: use the address that others connect to", flag, addr))
+			return usageError(cmd,
+				fmt.Errorf("--%s %s is a wildcard address: use the address that others connect to", flag, addr))
 		}
 		if other := seen[addr]; other != "" {
 			return usageError(cmd, fmt.Errorf("--%s and --%s are both %s: use different ports", flag, other, addr))
@@ -214,7 +223,8 @@ func (f *nodeInit) directories() error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			if err := os.MkdirAll(dir, 0o700); err != nil {
-				return &hintError{err, "run this command as the service user, or create the directory for that user first"}
+				return &hintError{err,
+					"run this command as the service user, or create the directory for that user first"}
 			}
 			f.add(dir, "made", "")
 			continue
@@ -223,7 +233,8 @@ func (f *nodeInit) directories() error {
 		case !info.IsDir():
 			return fmt.Errorf("%s is not a directory", dir)
 		case info.Mode().Perm()&0o077 != 0:
-			return &hintError{fmt.Errorf("%s is accessible to other users", dir), "chmod 700 " + dir + " as the service user, then rerun this command"}
+			return &hintError{fmt.Errorf("%s is accessible to other users", dir),
+				"chmod 700 " + dir + " as the service user, then rerun this command"}
 		}
 		f.add(dir, "kept", "")
 	}
@@ -243,7 +254,8 @@ func (f *nodeInit) keyring(cmd *cobra.Command) (*keyring.Keyring, error) {
 		state = "made"
 		if f.passphraseFile != "" {
 			if info, err := os.Stat(f.passphraseFile); err == nil && info.Mode().Perm()&0o077 != 0 {
-				return nil, &hintError{fmt.Errorf("%s is readable by other users", f.passphraseFile), "chmod 600 " + f.passphraseFile + ", and put a new passphrase in it"}
+				return nil, &hintError{fmt.Errorf("%s is readable by other users", f.passphraseFile),
+					"chmod 600 " + f.passphraseFile + ", and put a new passphrase in it"}
 			}
 		}
 	}
@@ -332,8 +344,8 @@ func (f *nodeInit) awaited() (missing bool) {
 	return missing
 }
 
-func (f *nodeInit) table(w io.Writer) {
-	fmt.Fprintln(w, "FILE\tSTATE\tCOMES FROM")
+func (f *nodeInit) table(cmd *cobra.Command, w io.Writer) {
+	printHeader(cmd, w, "FILE\tSTATE\tCOMES FROM")
 	for _, d := range f.done {
 		fmt.Fprintf(w, "%s\t%s\t%s\n", d.File, d.State, dash(d.From))
 	}
@@ -344,11 +356,11 @@ func (f *nodeInit) next(cmd *cobra.Command, sign *keyring.SignKey, enc *keyring.
 	to := cmd.ErrOrStderr()
 	config := filepath.Join(f.dir, nodeConfig)
 	if !waiting {
-		fmt.Fprintf(to, "next: xinqiao join --config %s\n", config)
+		fmt.Fprintf(to, localeOf(cmd).text("next: xinqiao join --config %s\n"), config)
 		return
 	}
 	names := "--host " + strings.Join(f.names(), " --host ")
-	fmt.Fprintf(to, `Next steps:
+	fmt.Fprintf(to, localeOf(cmd).text(`Next steps:
 1. The owner and the security administrator each create a key on their own machine and send
    you the enrolment line for %s:
      xinqiao admin key --keyring owner.xq --role owner
@@ -364,7 +376,7 @@ func (f *nodeInit) next(cmd *cobra.Command, sign *keyring.SignKey, enc *keyring.
 4. Configure rules, catalogue, operators and systems (see %s), and back up %s.
 5. When you have received %s, %s, %s, %s and %s, run:
      xinqiao join --config %s --from THEIR-DIRECTORY
-`, nodeAdmins, pkiSignCSR, pkiEncCSR, nodeAdmission, nodeAdmins, f.dir, pkiKeyring, cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()),
+`), nodeAdmins, pkiSignCSR, pkiEncCSR, nodeAdmission, nodeAdmins, f.dir, pkiKeyring, cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()),
 		f.dept, names, nodeAdmission, f.dept, nodeConfig, pkiKeyring,
 		pkiSign, pkiEnc, pkiWeb, pkiWebKey, nodeGenesis, config)
 }

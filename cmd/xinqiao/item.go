@@ -70,7 +70,7 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 }
 
 func addItem(cmd *cobra.Command, r itemdraft.Request) error {
-	cfg, standing, err := (&policyFlags{config: r.ConfigPath, lang: "en"}).ledger(cmd)
+	cfg, standing, err := (&policyFlags{config: r.ConfigPath}).ledger(cmd)
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func addItem(cmd *cobra.Command, r itemdraft.Request) error {
 	} else if err != nil {
 		return withHint(err, []hinted{{table.ErrSheets, exitUsage, "name the sheet with --sheet"}})
 	}
-	err = show(cmd, result, func(w io.Writer) { printDraftedItem(w, result) })
+	err = show(cmd, result, func(w io.Writer) { printDraftedItem(cmd, w, result) })
 	fmt.Fprintf(cmd.ErrOrStderr(), `
 Review the files. Defaults: %[2]s is the source department; sharing is conditional on the rule's
 purposes; the rule is valid for one year, with 10 reads per case and 30 days' retention. Then:
@@ -99,8 +99,9 @@ Each requester also needs a share grant for the item (xinqiao share request).
 	return err
 }
 
-func printDraftedItem(w io.Writer, r itemdraft.Result) {
-	fmt.Fprintf(w, "subject: %s, in column %s\nFIELD\tTYPE\tCOLUMN\n", r.Entry.About[0], visible(r.Subject))
+func printDraftedItem(cmd *cobra.Command, w io.Writer, r itemdraft.Result) {
+	fmt.Fprintf(w, "subject: %s, in column %s\n", r.Entry.About[0], visible(r.Subject))
+	printHeader(cmd, w, "FIELD\tTYPE\tCOLUMN")
 	for _, f := range r.Entry.Fields {
 		note := ""
 		if f.Name == r.Entry.NameField {
@@ -110,7 +111,7 @@ func printDraftedItem(w io.Writer, r itemdraft.Result) {
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\n", f.Name, f.Type, visible(f.Title+note))
 	}
-	printSourceReport(w, r.Report)
+	printSourceReport(localeOf(cmd), w, r.Report)
 	for _, path := range r.Files {
 		fmt.Fprintln(w, "wrote", visible(path))
 	}
@@ -133,7 +134,7 @@ signature. The command can safely be repeated.`,
 }
 
 func publishItems(cmd *cobra.Command, config string) error {
-	cfg, standing, err := (&policyFlags{config: config, lang: "en"}).ledger(cmd)
+	cfg, standing, err := (&policyFlags{config: config}).ledger(cmd)
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,8 @@ Without --from, the installed files are checked again.`,
 	flags := cmd.Flags()
 	flags.StringVar(&f.config, "config", "", "node configuration file")
 	flags.StringVar(&f.from, "from", "", "directory with the received files")
-	flags.StringVar(&f.digest, "genesis-sm3", "", "SM3 hash of genesis.json, confirmed by the sharing authority (xinqiao sm hash)")
+	flags.StringVar(&f.digest, "genesis-sm3", "",
+		"SM3 hash of genesis.json, confirmed by the sharing authority (xinqiao sm hash)")
 	flags.BoolVar(&f.offline, "offline", false, "skip the port and connectivity checks")
 	offerOutput(cmd)
 	mustRequire(cmd, "config")
@@ -147,7 +148,8 @@ func (f *nodeJoin) next(cmd *cobra.Command, j node.Joining) {
 		fmt.Fprintf(to, "The genesis admits %s. Next, at every initial member: %s\n", j.Department, serve)
 	case j.Ordered:
 		fmt.Fprintf(to, "The signed change admits %s. If not yet submitted, run at a member's node: xinqiao member submit --config node.yaml %s\nThen run here: %s\n"+
-			"The node downloads and verifies the ledger. It is ready when /readyz on listen.web returns 200.\n", j.Department, nodeOrder, serve)
+			"The node downloads and verifies the ledger. It is ready when /readyz on listen.web returns 200.\n",
+			j.Department, nodeOrder, serve)
 	default:
 		fmt.Fprintf(to, "These files do not show that %s is admitted; check with xinqiao member list at a member's node.\nThe node waits for admission once started: %s\n", j.Department, serve)
 	}
@@ -156,15 +158,20 @@ func (f *nodeJoin) next(cmd *cobra.Command, j node.Joining) {
 // joinError says what to do about what was sent.
 func joinError(err error) error {
 	return pkiError(withHint(err, []hinted{
-		{node.ErrGenesisDigest, exitUnverified, "do not use the file; ask the sharing authority to resend it, and investigate how it was delivered"},
+		{node.ErrGenesisDigest, exitUnverified,
+			"do not use the file; ask the sharing authority to resend it, and investigate how it was delivered"},
 		{node.ErrOtherGenesis, exitUnverified, "a node cannot change ledgers; run xinqiao init in a new directory"},
-		{node.ErrNotOurs, exitUnverified, "inspect it with xinqiao pki show FILE, and ask the CA to certify the requests from xinqiao init"},
-		{node.ErrAddress, exitUnverified, "fix listen in node.yaml, or ask the sharing authority to sign the right address (xinqiao member set)"},
+		{node.ErrNotOurs, exitUnverified,
+			"inspect it with xinqiao pki show FILE, and ask the CA to certify the requests from xinqiao init"},
+		{node.ErrAddress, exitUnverified,
+			"fix listen in node.yaml, or ask the sharing authority to sign the right address (xinqiao member set)"},
 		{node.ErrGenesis, exitUnverified, "do not use the file; get genesis.json from the sharing authority"},
 		{node.ErrOrder, exitUnverified, "order.xq must be the output of xinqiao member set; the file is optional"},
 		{node.ErrNotAdmitted, exitUnverified, "contact the sharing authority; do not install these files manually"},
-		{cert.ErrForeign, exitUnverified, "the certificate and the genesis file belong to different exchanges; contact the sharing authority"},
-		{node.ErrUnreached, exitFailed, "check connectivity to the members (listen.raft, listen.peer), or skip this check with --offline"},
+		{cert.ErrForeign, exitUnverified,
+			"the certificate and the genesis file belong to different exchanges; contact the sharing authority"},
+		{node.ErrUnreached, exitFailed,
+			"check connectivity to the members (listen.raft, listen.peer), or skip this check with --offline"},
 		{os.ErrNotExist, exitFailed, "run xinqiao init to create the missing files"},
 	}))
 }

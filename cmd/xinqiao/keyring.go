@@ -71,7 +71,8 @@ func keyringError(err error) error {
 		is   error
 		hint string
 	}{
-		{fs.ErrNotExist, "create a keyring with `xinqiao pki csr`, or from existing keys with `xinqiao keyring import`"},
+		{fs.ErrNotExist,
+			"create a keyring with `xinqiao pki csr`, or from existing keys with `xinqiao keyring import`"},
 		{fs.ErrExist, "a keyring is never overwritten; choose a new file name"},
 		{keyring.ErrLast, "create the replacement key first: xinqiao keyring rotate"},
 	} {
@@ -147,7 +148,8 @@ func useCertificates(k *keyring.Keyring, paths []string) error {
 		}
 	}
 	if err := k.Use(sign, enc); err != nil {
-		return &hintError{fmt.Errorf("the certificate's key is not in this keyring: %w", err), "list the keys without --cert"}
+		return &hintError{fmt.Errorf("the certificate's key is not in this keyring: %w", err),
+			"list the keys without --cert"}
 	}
 	return nil
 }
@@ -195,11 +197,11 @@ func shownKeys(k *keyring.Keyring, epoch string) []shownKey {
 func showKeys(cmd *cobra.Command, k *keyring.Keyring, now time.Time) error {
 	rows := shownKeys(k, ledger.Epoch(now))
 	return show(cmd, rows, func(w io.Writer) {
-		fmt.Fprintln(w, "KEY\tKIND\tMADE\tFROM EPOCH\tSTATE")
+		printHeader(cmd, w, "KEY\tKIND\tMADE\tFROM EPOCH\tSTATE")
 		for _, r := range rows {
 			made, state := "", "held"
 			if r.Made != nil {
-				made = r.Made.Local().Format("2006-01-02 15:04 MST")
+				made = localTime(*r.Made)
 			}
 			if r.Active {
 				state = "active"

@@ -49,7 +49,8 @@ func named(k *keyring.Keyring, name string) (keyring.Key, error) {
 			continue
 		}
 		if key.Public.IsZero() {
-			return key, fmt.Errorf("cannot retire %s: it is a master key of kind %q, and stored data depends on it", name, key.Kind)
+			return key, fmt.Errorf("cannot retire %s: it is a master key of kind %q, and stored data depends on it",
+				name, key.Kind)
 		}
 		return key, nil
 	}

@@ -31,7 +31,8 @@ The passphrase is read once at startup. Store it where the node process cannot r
 		Example: "  xinqiao keyring serve --keyring /etc/xinqiao/keys.xq --socket /run/xinqiao-keyring/agent.sock --passphrase-file pass",
 	}, &f)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.serve(cmd.Context(), socket, engine) }
-	cmd.Flags().StringVar(&socket, "socket", "", "socket path, in a dedicated directory with mode 0700 (created if missing)")
+	cmd.Flags().StringVar(&socket, "socket", "",
+		"socket path, in a dedicated directory with mode 0700 (created if missing)")
 	cmd.Flags().StringVar(&engine, "engine", "auto", "crypto engine, matching the node's: auto or tjfoc")
 	mustRequire(cmd, "socket")
 	return cmd

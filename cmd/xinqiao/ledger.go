@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/normalize"
 	"xinqiao/policy"
 	law "xinqiao/policy/profile"
@@ -81,13 +81,13 @@ operating system user. Names are not unique across departments; add --department
 				}
 				return printJSON(cmd.OutOrStdout(), all)
 			}
-			printRows(cmd.OutOrStdout(), found.Rows)
+			printLedgerTable(cmd, found.Rows)
 			if u.Entries > 0 {
 				fmt.Fprintf(cmd.ErrOrStderr(), "NOT SEARCHED: %d entries from before %s, in an archive that the node could not read when it started (deploy/ARCHIVE.md)\n",
 					u.Entries, u.Before.Local().Format(time.RFC3339))
 			}
 			if found.Next != "" {
-				fmt.Fprintf(cmd.ErrOrStderr(), "More: add --cursor %s\n", found.Next)
+				fmt.Fprintf(cmd.ErrOrStderr(), localeOf(cmd).text("More: add --cursor %s\n"), found.Next)
 			}
 			return nil
 		},
@@ -100,12 +100,13 @@ operating system user. Names are not unique across departments; add --department
 
 // add offers the conditions.
 func (s *searchFlags) add(flags *pflag.FlagSet) {
-	flags.StringVar(&s.dept, "department", "", "filter by author, holder or requester; with --operator, the operator's department")
+	flags.StringVar(&s.dept, "department", "",
+		"filter by author, holder or requester; with --operator, the operator's department")
 	flags.StringVar(&s.outcome, "outcome", "", "filter by outcome: allowed, no_record or denied")
 	flags.StringVar(&s.kind, "kind", "", "filter by kind: access, ack, view, authority, authority-withdrawn, …")
 	flags.StringVar(&s.from, "from", "", "start time (inclusive), RFC 3339")
 	flags.StringVar(&s.to, "to", "", "end time (exclusive), RFC 3339")
-	flags.StringVar(&s.item, "item", "", "class/name")
+	flags.StringVar(&s.item, "item", "", "filter by item, CLASS/NAME")
 	flags.StringVar(&s.purpose, "purpose", "", "filter by purpose")
 	flags.StringVar(&s.authority, "authority", "", "filter by consent, duty or emergency ID")
 	flags.StringVar(&s.number, "case", "", "filter by the requester's case number")
@@ -152,9 +153,14 @@ func readSubject(cmd *cobra.Command, file string) (string, error) {
 	return strings.TrimSpace(string(b)), err
 }
 
-func printRows(w io.Writer, rows []exchange.LedgerRow) {
-	t := tabwriter.NewWriter(w, 2, 4, 2, ' ', 0)
-	fmt.Fprintln(t, "INDEX\tTIME\tKIND\tRESULT\tBY\tHOLDER\tREQUESTER\tCLASS/ITEM\tOUTCOME\tOPERATOR\tSUPERVISOR\tCOSIGNED")
+func printLedgerTable(cmd *cobra.Command, rows []exchange.LedgerRow) {
+	t := newColumnWriter(cmd.OutOrStdout())
+	printHeader(cmd, t, "INDEX\tTIME\tKIND\tRESULT\tBY\tHOLDER\tREQUESTER\tCLASS/ITEM\tOUTCOME\tOPERATOR\tSUPERVISOR\tCOSIGNED")
+	printRows(t, rows)
+	t.Flush()
+}
+
+func printRows(t io.Writer, rows []exchange.LedgerRow) {
 	for _, r := range rows {
 		what, outcome, who := r.Class, "", string(r.Operator)
 		if v := r.Viewing; v != nil {
@@ -166,10 +172,10 @@ func printRows(w io.Writer, rows []exchange.LedgerRow) {
 		if r.Outcome != exchange.Undecided {
 			outcome = r.Outcome.String()
 		}
-		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%v\n", r.Index, r.Time.Local().Format("2006-01-02 15:04:05 -0700"), r.Kind, r.Result, r.Author,
+		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%v\n", r.Index, localTimestamp(r.Time), r.Kind,
+			r.Result, r.Author,
 			dash(string(r.Holder)), dash(visible(strings.TrimSpace(string(r.Requester)+" "+string(r.Unit)))), dash(what), dash(outcome), dash(visible(who)), dash(visible(string(r.Supervisor))), r.Cosigned)
 	}
-	_ = t.Flush() // to a buffer or a terminal; a broken pipe ends the process by itself
 }
 
 // lookedFor lists what somebody has looked for or at, where this node knows.
@@ -188,7 +194,6 @@ func dash(s string) string {
 }
 
 func newLedgerShow(f *nodeFlags) *cobra.Command {
-	var lang string
 	cmd := &cobra.Command{
 		Use:   "show INDEX",
 		Short: "Show an entry with its decision and proof",
@@ -200,14 +205,10 @@ func newLedgerShow(f *nodeFlags) *cobra.Command {
 			if err != nil {
 				return usageError(cmd, fmt.Errorf("INDEX %q is not a ledger index", args[0]))
 			}
-			if lang != "zh" && lang != "en" {
-				return usageError(cmd, fmt.Errorf("--lang %q: want zh or en", lang))
-			}
 			c, err := f.client(cmd)
 			if err != nil {
 				return err
 			}
-			c = c.In(map[string]string{"zh": policy.LangZH, "en": policy.LangEN}[lang])
 			ctx, cancel := context.WithTimeout(cmd.Context(), answerWithin)
 			defer cancel()
 			row, err := c.Row(ctx, at)
@@ -221,16 +222,15 @@ func newLedgerShow(f *nodeFlags) *cobra.Command {
 			if f.output == "json" {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"entry": row, "proof": proof})
 			}
-			printEntry(cmd.OutOrStdout(), row, proof, lang)
+			printEntry(cmd.OutOrStdout(), row, proof, localeOf(cmd).content())
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&lang, "lang", "zh", "language of the reasons: zh or en")
 	return cmd
 }
 
-func printEntry(w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof, lang string) {
-	t := tabwriter.NewWriter(w, 2, 4, 2, ' ', 0)
+func printEntry(w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof, language lang.Language) {
+	t := newColumnWriter(w)
 	line := func(name string, value any) { fmt.Fprintf(t, "%s\t%s\n", name, visible(fmt.Sprint(value))) }
 	line("index", r.Index)
 	line("entry", r.Entry)
@@ -280,7 +280,7 @@ func printEntry(w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof, lang 
 			line("rule", r.Rule)
 		}
 		for _, reason := range r.Reasons {
-			printReason(line, reason, lang)
+			printReason(line, reason, language)
 		}
 	} else if x := r.Erasure; x != nil {
 		line("erasure", fmt.Sprintf("entry %d erased the detail of entry %d on %s, by %s, reason: %s", x.Entry, x.Access, x.Time.Local().Format(time.RFC3339), x.By, x.Reason))
@@ -296,8 +296,8 @@ func printEntry(w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof, lang 
 }
 
 // printReason says what a reason of denial means, what it rests on and what to do about it.
-func printReason(line func(name string, value any), r exchange.Reason, lang string) {
-	text, article, remedy := policy.Explain(law.CN(), r.Code, lang)
+func printReason(line func(name string, value any), r exchange.Reason, language lang.Language) {
+	text, article, remedy := policy.Explain(law.CN(), r.Code, string(language))
 	if r.Article != "" { // of the law in force, which the node knows
 		article = r.Article
 	}

@@ -74,7 +74,8 @@ func verifyArchive(cmd *cobra.Command, dir, trustFile string) error {
 	}
 	r, err := archive.Verify(cmd.Context(), dir, trust, verify.ProgressTo(cmd.ErrOrStderr(), "", time.Now))
 	if err != nil {
-		return withHint(err, []hinted{{archive.ErrDamaged, exitUnverified, "preserve the directory, and verify another copy or another department's archive"}})
+		return withHint(err, []hinted{{archive.ErrDamaged, exitUnverified,
+			"preserve the directory, and verify another copy or another department's archive"}})
 	}
 	w := cmd.OutOrStdout()
 	if forScript(cmd) {
@@ -187,7 +188,8 @@ fails.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			hash, err := hex.DecodeString(leaf)
 			if leaf != "" && (err != nil || len(hash) != gm.HashSize) {
-				return usageError(cmd, errors.New("--leaf: want the 64 hexadecimal digits printed by xinqiao ledger show"))
+				return usageError(cmd,
+					errors.New("--leaf: want the 64 hexadecimal digits printed by xinqiao ledger show"))
 			}
 			t, err := readTrust(trust)
 			if err != nil {

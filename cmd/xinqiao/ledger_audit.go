@@ -104,7 +104,7 @@ cannot be determined.`,
 			if out.output == "json" {
 				err = printJSON(cmd.OutOrStdout(), map[string]any{"entries": append([]exchange.LedgerRow{}, rows...), "report": r})
 			} else {
-				printRows(cmd.OutOrStdout(), rows)
+				printLedgerTable(cmd, rows)
 				printAudit(cmd.ErrOrStderr(), r)
 			}
 			if err == nil && !r.Complete() {
@@ -174,7 +174,8 @@ func printAudit(w io.Writer, r audit.Report) {
 		fmt.Fprintf(w, "%s has disclosed nothing and holds details of these entries\n", dept)
 	}
 	for _, dept := range r.Short {
-		fmt.Fprintf(w, "the disclosure of %s does not cover the period: request a new one with --since %s\n", dept, at(r.Period.From))
+		fmt.Fprintf(w, "the disclosure of %s does not cover the period: request a new one with --since %s\n", dept,
+			at(r.Period.From))
 	}
 	for _, x := range r.Erased {
 		fmt.Fprintf(w, "entry %d, %s at %s, may be about anybody: %s had its detail erased on %s, reason: %s (entry %d)\n",
@@ -196,7 +197,8 @@ func findingText(x audit.Finding) string {
 		return fmt.Sprintf("%s gave entry %d a subject tag that conflicts with entry %d", x.Dept, x.Entry, x.Other)
 	case audit.Forged:
 		if x.Other != 0 {
-			return fmt.Sprintf("%s recorded the request of entry %d again in entry %d, although it was sent once", x.Dept, x.Other, x.Entry)
+			return fmt.Sprintf("%s recorded the request of entry %d again in entry %d, although it was sent once",
+				x.Dept, x.Other, x.Entry)
 		}
 		return fmt.Sprintf("%s recorded entry %d without a valid request; it is not listed", x.Dept, x.Entry)
 	case audit.Closed:

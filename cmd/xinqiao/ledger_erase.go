@@ -63,8 +63,10 @@ Reasons:
 }
 
 func reasons() string {
-	says := map[ledger.EraseReason]string{ledger.EraseRetention: "the retention period has expired", ledger.EraseRequest: "the person requested it",
-		ledger.EraseCourt: "a court ordered it", ledger.EraseError: "it was recorded by mistake or concerns another person"}
+	says := map[ledger.EraseReason]string{ledger.EraseRetention: "the retention period has expired",
+		ledger.EraseRequest: "the person requested it",
+		ledger.EraseCourt:   "a court ordered it",
+		ledger.EraseError:   "it was recorded by mistake or concerns another person"}
 	var b strings.Builder
 	for _, r := range ledger.EraseReasons() {
 		fmt.Fprintf(&b, "  %-10s %s (%s)\n", r, says[r], r.Basis())
@@ -77,8 +79,9 @@ func sayErased(cmd *cobra.Command, list []node.Ordered, text bool) error {
 	for _, o := range list {
 		switch {
 		case o.Result == ledger.Rejected.String():
-			return exitError{exitDenied, &hintError{fmt.Errorf("the ledger rejected the erasure in entry %d: %s", o.Index, o.Slot),
-				"only a party to the access or the sharing authority can erase its details"}}
+			return exitError{exitDenied,
+				&hintError{fmt.Errorf("the ledger rejected the erasure in entry %d: %s", o.Index, o.Slot),
+					"only a party to the access or the sharing authority can erase its details"}}
 		case text && o.Result == ledger.Committed.String():
 			fmt.Fprintf(cmd.OutOrStdout(), "erased here; entry %d tells the other party\n", o.Index)
 		case text:

@@ -46,13 +46,15 @@ adds the details of accesses to which this department is a party.`,
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "Wrote %s. Check it: xqverify %s --trust TRUST\n", out, out)
+			fmt.Fprintf(cmd.ErrOrStderr(), localeOf(cmd).text("Wrote %s. Check it: xqverify %s --trust TRUST\n"), out,
+				out)
 			return nil
 		},
 	}
 	cmd.Flags().UintSliceVar(&x.entries, "entry", nil, "index of an entry to export; repeatable")
 	cmd.Flags().StringVar(&x.answers, "of", "", "export the entries of the responses in this xinqiao ask output file")
-	cmd.Flags().StringVar(&x.about.subjectFile, "subject-file", "", "export all accesses to the person identified in this file (- for standard input)")
+	cmd.Flags().StringVar(&x.about.subjectFile, "subject-file", "",
+		"export all accesses to the person identified in this file (- for standard input)")
 	cmd.Flags().StringVar(&x.about.from, "from", "", "with --subject-file: start at the month of this time, RFC 3339")
 	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: end time (exclusive)")
 	cmd.Flags().StringVar(&out, "out", "", "output file")
@@ -144,7 +146,7 @@ func (x *rangeExport) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&x.config, "config", "", "export a range from the running node with this configuration file")
 	cmd.Flags().Uint64Var(&x.first, "first", 0, "first index of the range")
 	cmd.Flags().Uint64Var(&x.last, "last", math.MaxUint64, "last index of the range (default: the latest entry)")
-	cmd.Flags().Lookup("last").DefValue = ""
+	cmd.Flags().Lookup("last").DefValue = "0" // hides the sentinel default from the help
 	cmd.Flags().BoolVar(&x.details, "details", false, "include the details of this department's accesses")
 }
 

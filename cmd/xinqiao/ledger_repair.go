@@ -55,9 +55,11 @@ The repair ends with a full verification, which takes as long as xinqiao ledger 
 
 func printRepaired(w io.Writer, r node.Repaired) {
 	for _, s := range r.Shards {
-		fmt.Fprintf(w, "repaired: entries %d to %d: %v; fetched %d entries and the records of %d frames\n", s.First, s.Next-1, s.Err, s.Leaves, s.Frames)
+		fmt.Fprintf(w, "repaired: entries %d to %d: %v; fetched %d entries and the records of %d frames\n", s.First,
+			s.Next-1, s.Err, s.Leaves, s.Frames)
 		for _, err := range s.Wrong {
-			fmt.Fprintf(w, "not used: %v; copy this file from a verified archive (xinqiao ledger archive --verify)\n", err)
+			fmt.Fprintf(w, "not used: %v; copy this file from a verified archive (xinqiao ledger archive --verify)\n",
+				err)
 		}
 	}
 	switch {
@@ -69,7 +71,8 @@ func printRepaired(w io.Writer, r node.Repaired) {
 		for _, l := range r.Saved.Lost {
 			switch {
 			case l.Kind == "mark" && !r.Saved.Cosigned:
-				fmt.Fprintln(w, "LOST: this node's cosigning state. Keep the other nodes running so that it can recover the state at startup")
+				fmt.Fprintln(w,
+					"LOST: this node's cosigning state. Keep the other nodes running so that it can recover the state at startup")
 			case l.Unknown:
 				fmt.Fprintf(w, "LOST: records of kind %s, how many is not known\n", l.Kind)
 			default:
@@ -91,7 +94,8 @@ func newLedgerRead() *cobra.Command {
 		Args:   usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := node.ReadStored(args[0], bucket, back, cmd.OutOrStdout())
-			return withHint(err, []hinted{{node.ErrRuns, exitDenied, "stop the node first"}, {node.ErrDamaged, exitUnverified, "see xinqiao ledger repair --help"}})
+			return withHint(err, []hinted{{node.ErrRuns, exitDenied, "stop the node first"},
+				{node.ErrDamaged, exitUnverified, "see xinqiao ledger repair --help"}})
 		},
 	}
 	cmd.Flags().StringVar(&bucket, "bucket", "", "dump the records of this bucket")

@@ -31,11 +31,14 @@ each. Smaller frames take longer. The exit code is 3 if verification fails.`,
 			entries, err := node.Scrub(cmd.Context(), cfg, stoppedNode(), readElsewhere)
 			if err != nil {
 				return withHint(err, []hinted{
-					{node.ErrDamaged, exitUnverified, fmt.Sprintf("%d entries verified before the failure; next: xinqiao ledger repair --config %s", entries, path)},
+					{node.ErrDamaged, exitUnverified,
+						fmt.Sprintf("%d entries verified before the failure; next: xinqiao ledger repair --config %s",
+							entries, path)},
 					{node.ErrRuns, exitFailed, "stop the node first"},
 				})
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "%d entries verified, with their signatures, the tree and the state\n", entries)
+			fmt.Fprintf(cmd.OutOrStdout(), "%d entries verified, with their signatures, the tree and the state\n",
+				entries)
 			return nil
 		},
 	}

@@ -46,7 +46,7 @@ archive: mount the archive and restart the node, or skip them with the suggested
 					continue
 				}
 				if f.output == "table" {
-					printRows(cmd.OutOrStdout(), rows)
+					printLedgerTable(cmd, rows)
 				}
 				for _, r := range rows {
 					if f.output == "json" {

@@ -116,7 +116,7 @@ will expire in the next seven. The read is recorded in the ledger first.`,
 				fmt.Fprintln(cmd.ErrOrStderr(), "The list is truncated; these licences expire first.")
 			}
 			return show(cmd, list, func(w io.Writer) {
-				fmt.Fprintln(w, "LICENCE\tITEM\tHOLDER\tEND\tASKED FOR")
+				printHeader(cmd, w, "LICENCE\tITEM\tSUBJECT\tEND\tASKED FOR")
 				for _, l := range list.Licences {
 					fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", l.ID, l.Item, l.Subject.ID, localTime(l.ValidTo), localTime(l.Asked))
 				}

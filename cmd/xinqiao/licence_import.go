@@ -85,7 +85,8 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	if refused > 0 {
-		return &hintError{fmt.Errorf("%d of %d rows are refused", refused, len(rows)), "fix those rows, then import the same table again"}
+		return &hintError{fmt.Errorf("%d of %d rows are refused", refused, len(rows)),
+			"fix those rows, then import the same table again"}
 	}
 	return nil
 }
@@ -182,7 +183,7 @@ func (f *licenceImport) entry(cmd *cobra.Command, cfg node.Config) (exchange.Cat
 
 func (f *licenceImport) print(cmd *cobra.Command, rows []importedRow) error {
 	return show(cmd, rows, func(w io.Writer) {
-		fmt.Fprintln(w, "LINE\tOUTCOME\t")
+		printHeader(cmd, w, "LINE\tOUTCOME\t")
 		for _, r := range rows {
 			switch {
 			case r.Refused != nil:

@@ -61,10 +61,12 @@ operator cannot grant access.`,
 		return f.say(cmd, func(c *http.Client, keys *keyring.Keyring) error {
 			link, err := node.LogIn(cmd.Context(), c, f.node, keys)
 			if err != nil {
-				return &hintError{err, "use the key of this department's audit administrator; see xinqiao member list -o json"}
+				return &hintError{err,
+					"use the key of this department's audit administrator; see xinqiao member list -o json"}
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), link)
-			fmt.Fprintln(cmd.ErrOrStderr(), "The link works once, within 10 minutes. Your earlier links stop working.")
+			fmt.Fprintln(cmd.ErrOrStderr(),
+				localeOf(cmd).text("The link works once, within 10 minutes. Your earlier links stop working."))
 			return nil
 		})
 	}

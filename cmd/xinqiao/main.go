@@ -25,12 +25,18 @@ func run(ctx context.Context, args []string) int {
 	root.SetArgs(args)
 	err := root.ExecuteContext(ctx)
 	if err != nil {
-		fmt.Fprintf(root.ErrOrStderr(), "xinqiao: %s\n", strings.Map(quiet, err.Error()))
-		if hint := hintOf(err); hint != "" {
-			fmt.Fprintln(root.ErrOrStderr(), strings.Map(quiet, hint))
-		}
+		fmt.Fprintf(root.ErrOrStderr(), "xinqiao: %s\n", errorText(localeOf(root), err))
 	}
 	return exitCode(err)
+}
+
+// errorText returns an error and its hint, translated line by line and safe to print on a terminal.
+func errorText(l *locale, err error) string {
+	text := err.Error()
+	if hint := hintOf(err); hint != "" {
+		text += "\n" + hint
+	}
+	return strings.Map(quiet, mapParts(text, "\n", l.message))
 }
 
 // quiet replaces what speaks to a terminal: an error can quote an archive or a copy that somebody has
@@ -56,11 +62,41 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 		PersistentPreRunE: usageFlags,
 	}
 	root.SetFlagErrorFunc(usageError)
-	root.AddCommand(newExitCodes(), newAdminCommand(), newAskCommand(), newBackupCommand(), newBenchCommand(), newCallCommand(), newCatalogueCommand(), newConsentCommand(), newCopyCommand(), newCorrectionCommand(), newDemoCommand(), newSandboxCommand(), newDisposalCommand(), newDoctorCommand(), newDutyCommand(), newEmergencyCommand(), newGenesisCommand(), newInitCommand(), newItemCommand(), newJoinCommand(), newKeyringCommand(), newServeCommand(), newShareCommand(), newLedgerCommand(), newLicenceCommand(), newLoginCommand(), newMemberCommand(), newNoticeCommand(), newPolicyCommand(), newRosterCommand(),
-		newPKICommand(), newRecoverCommand(), newRejoinCommand(), newRenewCommand(), newRestoreCommand(), newSMCommand(), newSourceCommand(), newSystemCommand(), newTrustCommand())
+	root.SetHelpFunc(printHelp)
+	addLanguageFlag(root)
+	addGroup(root, "start", "Getting started:",
+		newDemoCommand(), newSandboxCommand(), newInitCommand(), newJoinCommand())
+	addGroup(root, "request", "Requesting data (integrators):",
+		newAskCommand(), newCallCommand(), newCopyCommand(), newDutyCommand())
+	addGroup(root, "citizen", "Serving citizens (case officers):",
+		newConsentCommand(), newNoticeCommand(), newEmergencyCommand(), newCorrectionCommand(),
+		newDisposalCommand(), newLicenceCommand())
+	addGroup(root, "provide", "Sharing data (department administrators):",
+		newItemCommand(), newSourceCommand(), newCatalogueCommand(), newPolicyCommand(), newShareCommand(),
+		newRosterCommand(), newAdminCommand())
+	addGroup(root, "operate", "Running a node (system administrators):",
+		newServeCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(), newRenewCommand(),
+		newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
+	addGroup(root, "govern", "Governing the exchange (sharing authority):",
+		newGenesisCommand(), newMemberCommand(), newPKICommand(), newTrustCommand())
+	addGroup(root, "audit", "Auditing (auditors):",
+		newLedgerCommand(), newLoginCommand())
+	addGroup(root, "tools", "Tools and help:",
+		newSMCommand(), newBenchCommand(), newExitCodes())
+	root.SetHelpCommandGroupID("tools")
+	root.SetCompletionCommandGroupID("tools")
 	helpful(root)
 	completable(root)
 	return root
+}
+
+// addGroup adds commands under one heading of the root's help.
+func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: id, Title: title})
+	for _, cmd := range commands {
+		cmd.GroupID = id
+		root.AddCommand(cmd)
+	}
 }
 
 // helpful has each command that only has others under it print its help, or say which of them somebody

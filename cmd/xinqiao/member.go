@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -67,8 +66,8 @@ func newMemberList() *cobra.Command {
 }
 
 func printMembers(cmd *cobra.Command, s node.Standing) error {
-	w := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "DEPARTMENT\tMEMBER\tCERTIFICATES\tVOTE\tRAFT\tPEER\tVERSION\tNAME")
+	w := newColumnWriter(cmd.OutOrStdout())
+	printHeader(cmd, w, "DEPARTMENT\tMEMBER\tCERTIFICATES\tVOTE\tRAFT\tPEER\tVERSION\tNAME")
 	state := map[bool]string{true: "in force", false: "withdrawn"}
 	for _, m := range s.Members {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n", m.Department, state[m.Active], state[m.CertActive], m.Vote, m.Raft, m.Peer, m.Version, m.Name)
@@ -119,7 +118,8 @@ func submitted(cmd *cobra.Command, b []byte, table bool, err error) error {
 			fmt.Fprintf(cmd.OutOrStdout(), "entry %s at %d: %s %s\n", o.Entry, o.Index, o.Result, o.Slot)
 		}
 		if o.Result != ledger.Committed.String() && err == nil {
-			err = &hintError{fmt.Errorf("entry %s is %s: %s", o.Entry, o.Result, o.Slot), "the snapshot is out of date; take a new one (xinqiao member list) and sign the change again"}
+			err = &hintError{fmt.Errorf("entry %s is %s: %s", o.Entry, o.Result, o.Slot),
+				"the snapshot is out of date; take a new one (xinqiao member list) and sign the change again"}
 		}
 	}
 	return err

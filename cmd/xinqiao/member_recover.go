@@ -58,7 +58,8 @@ is ready.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringArrayVar(&standings, "standing", nil, "snapshot from a surviving voter (xinqiao member list -o json); repeat for each")
+	flags.StringArrayVar(&standings, "standing", nil,
+		"snapshot from a surviving voter (xinqiao member list -o json); repeat for each")
 	flags.StringArrayVar(&lost, "lost", nil, "permanently lost voter; repeatable")
 	flags.BoolVar(&decided.Withdraw, "withdraw", false, "also withdraw the lost voters' membership")
 	flags.StringVar(&decided.Reason, "reason", "", "one-line reason, recorded in the ledger")
@@ -90,9 +91,12 @@ func (f *orderFlags) signRecovery(cmd *cobra.Command, s node.Standing, changes [
 // recoverError says what to do about a recovery that is refused.
 func recoverError(err error) error {
 	return withHint(err, []hinted{
-		{node.ErrNotLost, exitDenied, "recovery would fork a working ledger; start the remaining nodes, or ask the sharing authority to reassess"},
-		{node.ErrRecoveryOld, exitUnverified, "sign a new authorisation from current snapshots (xinqiao member recover)"},
-		{node.ErrLedgerShort, exitUnverified, "another survivor has a newer log; include its snapshot, and run xinqiao rejoin on this node later"},
+		{node.ErrNotLost, exitDenied,
+			"recovery would fork a working ledger; start the remaining nodes, or ask the sharing authority to reassess"},
+		{node.ErrRecoveryOld, exitUnverified,
+			"sign a new authorisation from current snapshots (xinqiao member recover)"},
+		{node.ErrLedgerShort, exitUnverified,
+			"another survivor has a newer log; include its snapshot, and run xinqiao rejoin on this node later"},
 		{node.ErrRecovery, exitUnverified, "contact the sharing authority; nothing was changed"},
 		{node.ErrRuns, exitFailed, "stop the node first"},
 	})

@@ -63,7 +63,8 @@ func (f *orderFlags) sign(cmd *cobra.Command, s node.Standing, changes ...ledger
 	if err := f.signed(s, changes...); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "Wrote %s. Next, at any node, before the authority signs anything else: xinqiao member submit --config node.yaml %s\n", f.out, f.out)
+	fmt.Fprintf(cmd.ErrOrStderr(),
+		localeOf(cmd).text("Wrote %s. Next, at any node, before the authority signs anything else: xinqiao member submit --config node.yaml %s\n"), f.out, f.out)
 	return f.done(cmd, changes)
 }
 
@@ -93,7 +94,8 @@ func (f *orderFlags) signed(s node.Standing, changes ...ledger.FactChange) error
 		return fmt.Errorf("open the authority's keyring: %w", err)
 	}
 	if err := s.Proven(engine, authority.SignKeys(), changes); err != nil {
-		return &hintError{err, "take a new snapshot from another department's node, and check that the keyring is the sharing authority's"}
+		return &hintError{err,
+			"take a new snapshot from another department's node, and check that the keyring is the sharing authority's"}
 	}
 	order, err := s.Order(engine, authority, time.Now(), changes...)
 	if err != nil {
@@ -139,9 +141,11 @@ administrators approved.`,
 	flags.StringVar(&f.Raft, "raft", "", "advertised Raft address, host:port")
 	flags.StringVar(&f.Peer, "peer", "", "advertised peer address, host:port")
 	flags.BoolVar(&f.Voter, "vote", false, "make the node a voter; --vote=false removes its vote")
-	flags.StringVar(&f.administrators, "administrators", "", "administrator list at admission (xinqiao admin key), or a later application (xinqiao admin apply)")
+	flags.StringVar(&f.administrators, "administrators", "",
+		"administrator list at admission (xinqiao admin key), or a later application (xinqiao admin apply)")
 	flags.BoolVar(&f.readmit, "readmit", false, "admit a department that your own records show as withdrawn")
-	flags.StringVar(&f.signCert, "sign-cert", "", "signing certificate, PEM; with --enc-cert, replaces the recorded pair")
+	flags.StringVar(&f.signCert, "sign-cert", "",
+		"signing certificate, PEM; with --enc-cert, replaces the recorded pair")
 	flags.StringVar(&f.encCert, "enc-cert", "", "encryption certificate, PEM")
 	return cmd
 }
@@ -156,7 +160,9 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 			return &hintError{err, "omit --readmit; it applies only to a withdrawn department"}
 		}
 		was = s.Member(was.Department)
-		fmt.Fprintf(cmd.ErrOrStderr(), "WARNING: the withdrawal of %s is not proven. Submit this change only if your own records confirm it.\n", name)
+		fmt.Fprintf(cmd.ErrOrStderr(),
+			"WARNING: the withdrawal of %s is not proven. Submit this change only if your own records confirm it.\n",
+			name)
 	} else if !was.Active && was.Version > 0 {
 		return &hintError{fmt.Errorf("%w: the node reports %s as withdrawn, without proof", node.ErrUnproven, name),
 			"if your records confirm the withdrawal, use --readmit with every setting; otherwise distrust the node"}
@@ -187,9 +193,11 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	}
 	switch {
 	case next.Name == "" || next.NameEN == "" || next.USCC == "" || next.Raft == "" || next.Peer == "":
-		return usageError(cmd, fmt.Errorf("%s is not a member yet: set --name, --name-en, --uscc, --raft and --peer", name))
+		return usageError(cmd,
+			fmt.Errorf("%s is not a member yet: set --name, --name-en, --uscc, --raft and --peer", name))
 	case !was.CertActive && certs == nil:
-		return usageError(cmd, fmt.Errorf("the ledger has no valid certificates for %s: set --sign-cert and --enc-cert", name))
+		return usageError(cmd,
+			fmt.Errorf("the ledger has no valid certificates for %s: set --sign-cert and --enc-cert", name))
 	case len(changes) == 0:
 		return &hintError{fmt.Errorf("nothing to change for %s", name), "see xinqiao member list"}
 	}
@@ -217,7 +225,8 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s node.Standing, was node.Stan
 	}
 	next.Administrators, err = was.Appoint(gm.Emmansun(), s.Origin, text, time.Now())
 	if err != nil {
-		return &hintError{fmt.Errorf("%s: %w", f.administrators, err), "to change existing administrators, two of them must sign an application: xinqiao admin apply"}
+		return &hintError{fmt.Errorf("%s: %w", f.administrators, err),
+			"to change existing administrators, two of them must sign an application: xinqiao admin apply"}
 	}
 	return nil
 }
@@ -273,9 +282,12 @@ func votersAfter(cmd *cobra.Command, s node.Standing, dept exchange.Dept, votes 
 		fmt.Fprintf(cmd.ErrOrStderr(), "%d members will vote, after a recovery: all of them are needed until there are 3.\n", n)
 	case n < 3 && n == now && votes: // it moves, or is certified anew
 	case n < 3 || n > 7:
-		return &hintError{fmt.Errorf("%d members would vote: want 3, 5 or 7", n), "to replace a voter, add the new vote first"}
+		return &hintError{fmt.Errorf("%d members would vote: want 3, 5 or 7", n),
+			"to replace a voter, add the new vote first"}
 	case n%2 == 0:
-		fmt.Fprintf(cmd.ErrOrStderr(), "%d members will vote, which tolerates no more failures than %d. Use an even number only temporarily.\n", n, n-1)
+		fmt.Fprintf(cmd.ErrOrStderr(),
+			"%d members will vote, which tolerates no more failures than %d. Use an even number only temporarily.\n",
+			n, n-1)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -29,10 +28,11 @@ func newNoticeList() *cobra.Command {
 17, 18, 23 and 35). Each row gives the ledger index of the access and any reason for deferral.
 Subjects are not shown.`,
 		Example: "  xinqiao notice list --config /etc/xinqiao/node.yaml",
-	}, "/notices", func(w io.Writer, page node.NoticePage) string {
-		fmt.Fprintln(w, "INDEX\tHOLDER\tSTATE\tDUE\tREASON\tSUPERVISOR\tDEFERRED\tUNIT\tEXCHANGE")
+	}, "/notices", func(cmd *cobra.Command, w io.Writer, page node.NoticePage) string {
+		printHeader(cmd, w, "INDEX\tHOLDER\tSTATE\tDUE\tREASON\tSUPERVISOR\tDEFERRED\tUNIT\tEXCHANGE")
 		for _, n := range page.Notices {
-			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%d\t%s\t%s\n", n.Index, n.Holder, n.State, n.Due.Local().Format(time.RFC3339), dash(string(n.Reason)),
+			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%d\t%s\t%s\n", n.Index, n.Holder, n.State, localTime(n.Due),
+				dash(string(n.Reason)),
 				dash(string(n.Supervisor)), n.Deferred, dash(string(n.Unit)), n.Exchange)
 		}
 		return page.Next

@@ -33,7 +33,7 @@ department. The sharing authority can run this offline with --standing (xinqiao 
 				}
 			}
 			return show(cmd, denied, func(w io.Writer) {
-				fmt.Fprintln(w, "REGISTERED BY\tDATA OF\tDENIED\tREADS\tOF ALL\tINDEX\tCONSENT")
+				printHeader(cmd, w, "REGISTERED BY\tDATA OF\tDENIED\tREADS\tOF ALL\tINDEX\tCONSENT")
 				for _, a := range denied {
 					n, all := node.Forged(s.Answers, a.Grantee)
 					fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%d of %d\t%d\t%s\n", a.Grantee, a.Holder, localTime(a.At), a.Reads, n, all, a.Index, a.Consent)
@@ -52,8 +52,8 @@ func newNoticeUnasked() *cobra.Command {
 		Long: `List consents that this department must confirm with their subjects. DATA GIVEN shows whether data
 has already been released. Subjects are not shown.`,
 		Example: "  xinqiao notice unasked --config /etc/xinqiao/node.yaml",
-	}, "/inquiries", func(w io.Writer, page node.InquiryPage) string {
-		fmt.Fprintln(w, "REGISTERED BY\tASSURANCE\tDATA GIVEN\tASK BY\tLATE\tCONSENT")
+	}, "/inquiries", func(cmd *cobra.Command, w io.Writer, page node.InquiryPage) string {
+		printHeader(cmd, w, "REGISTERED BY\tASSURANCE\tDATA GIVEN\tASK BY\tLATE\tCONSENT")
 		for _, q := range page.Inquiries {
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", q.Requester, q.Assurance, yesNo(q.Given), localTime(q.AskBy), yesNo(q.Late), q.Consent)
 		}

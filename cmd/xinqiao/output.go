@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -49,7 +49,7 @@ func show(cmd *cobra.Command, v any, table func(w io.Writer)) error {
 	if forScript(cmd) {
 		return printJSON(cmd.OutOrStdout(), v)
 	}
-	w := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
+	w := newColumnWriter(cmd.OutOrStdout())
 	table(w)
 	return w.Flush()
 }
@@ -74,3 +74,15 @@ func printReread[T any](w io.Writer, added, changed, removed []T) {
 		}
 	}
 }
+
+// localTime formats t to the minute in the local zone. It prints the offset because abbreviations are
+// ambiguous: CST is used in both China and North America.
+func localTime(t time.Time) string {
+	if t.IsZero() {
+		return "-"
+	}
+	return t.Local().Format("2006-01-02 15:04 -07:00")
+}
+
+// localTimestamp formats t to the second in the local zone.
+func localTimestamp(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 -07:00") }

@@ -60,13 +60,6 @@ Keyring passphrases come from --passphrase-file or XINQIAO_PASSPHRASE. If the CA
 
 func days(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
 
-func localTime(t time.Time) string {
-	if t.IsZero() {
-		return "-"
-	}
-	return t.Local().Format("2006-01-02 15:04 MST")
-}
-
 // readSmall reads a file that somebody else may have made.
 func readSmall(path string) ([]byte, error) {
 	f, err := os.Open(path)
@@ -108,7 +101,8 @@ func readPassphrase(file string, variables ...string) ([]byte, error) {
 			return []byte(v), nil
 		}
 	}
-	return nil, exitError{exitUsage, fmt.Errorf("no passphrase: use --passphrase-file or set %s", strings.Join(variables, " or "))}
+	return nil, exitError{exitUsage,
+		fmt.Errorf("no passphrase: use --passphrase-file or set %s", strings.Join(variables, " or "))}
 }
 
 type file struct {

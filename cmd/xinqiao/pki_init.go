@@ -44,7 +44,8 @@ issuing CAs. Each directory also gets a web CA.`,
 	flags.StringVar(&f.name, "name", "", "subject name of the new CA")
 	flags.StringVar(&f.under, "under", "", "create an issuing CA under the root in this directory")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the new CA's keyring")
-	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "", "with --under: file with the root keyring's passphrase, if different")
+	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "",
+		"with --under: file with the root keyring's passphrase, if different")
 	offerOutput(cmd)
 	mustRequire(cmd, "dir", "name")
 	return cmd

@@ -57,13 +57,15 @@ func (f *issueFlags) define(cmd *cobra.Command) {
 	flags.StringVar(&f.ca, "ca", "", "CA directory")
 	flags.StringVar(&f.out, "out", "", "output directory, created if missing; existing files are replaced")
 	flags.StringVar(&f.dept, "dept", "", "department ID")
-	flags.StringArrayVar(&f.csr, "csr", nil, "directory with both requests, or each request file in turn (signing first)")
+	flags.StringArrayVar(&f.csr, "csr", nil,
+		"directory with both requests, or each request file in turn (signing first)")
 	flags.StringVar(&f.keyring, "keyring", "", "the department's keyring, instead of requests")
 	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; repeatable")
 	f.licensed.define(cmd, true)
 	flags.IntVar(&f.days, "days", pkiDays, "days until the certificates expire")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the department's keyring")
-	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "", "file with the CA keyring's passphrase, if different")
+	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "",
+		"file with the CA keyring's passphrase, if different")
 	offerOutput(cmd)
 	mustRequire(cmd, "ca", "out")
 }
@@ -131,10 +133,13 @@ func (f *issueFlags) check(cmd *cobra.Command) error {
 	case f.dept == "" || (f.keyring == "") == (len(f.csr) == 0):
 		return usageError(cmd, errors.New("--dept and either --csr or --keyring are required"))
 	case len(f.csr) != 0 && len(f.csr) != 2:
-		return usageError(cmd, errors.New("give --csr once for a directory, or twice for the signing and encryption requests"))
+		return usageError(cmd,
+			errors.New("give --csr once for a directory, or twice for the signing and encryption requests"))
 	}
 	if !exchange.Dept(f.dept).Valid() {
-		return usageError(cmd, fmt.Errorf("--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter", f.dept))
+		return usageError(cmd,
+			fmt.Errorf("--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter",
+				f.dept))
 	}
 	if err := f.licensed.check(cmd, true); err != nil {
 		return err
@@ -158,7 +163,8 @@ func (f *issueFlags) issueWeb(cmd *cobra.Command, now time.Time) error {
 	if err := writeFiles(f.out, []file{{pkiWebKey, 0o600, webKey}, {pkiWeb, 0o644, webCert}}); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "issued %s; clients must trust %s\n", filepath.Join(f.out, pkiWeb), filepath.Join(f.ca, pkiWebCA))
+	fmt.Fprintf(cmd.ErrOrStderr(), "issued %s; clients must trust %s\n", filepath.Join(f.out, pkiWeb),
+		filepath.Join(f.ca, pkiWebCA))
 	return nil
 }
 
@@ -210,7 +216,8 @@ func (f *issueFlags) requests(cmd *cobra.Command, keys *keyring.Keyring) (ca.Pai
 		if err != nil {
 			return ca.PairRequest{}, err
 		}
-		return ca.PairRequest{Sign: request(cert.Signing, sign.Public()), Enc: request(cert.Encryption, enc.Public())}, nil
+		return ca.PairRequest{Sign: request(cert.Signing, sign.Public()), Enc: request(cert.Encryption, enc.Public())},
+			nil
 	}
 	sign, enc, err := pairCSR(f.csr)
 	if err != nil {
@@ -229,7 +236,8 @@ func (f *issueFlags) accept(cmd *cobra.Command, usage cert.Usage, csr cert.CSR) 
 		return fmt.Errorf("the %s request is for %s, not %s", usage, csr.Dept, f.dept)
 	}
 	if refused := refusedHosts(csr, f.hosts); len(refused) > 0 {
-		return &hintError{fmt.Errorf("the %s request contains unapproved host names: %s", usage, strings.Join(refused, ", ")),
+		return &hintError{fmt.Errorf("the %s request contains unapproved host names: %s", usage,
+			strings.Join(refused, ", ")),
 			"if these names belong to the department's node, approve them: --host " + strings.Join(refused, " --host ")}
 	}
 	return nil

@@ -39,7 +39,8 @@ func (l *licensedFlags) define(cmd *cobra.Command, withRoot bool) {
 func (l *licensedFlags) check(cmd *cobra.Command, withRoot bool) error {
 	given := l.sign != "" || l.enc != "" || l.chain != "" || l.root != ""
 	if given && (l.sign == "" || l.enc == "" || withRoot && l.root == "") {
-		return usageError(cmd, errors.New("--licensed-sign and --licensed-enc must be used together, and with --licensed-ca when issuing"))
+		return usageError(cmd,
+			errors.New("--licensed-sign and --licensed-enc must be used together, and with --licensed-ca when issuing"))
 	}
 	return nil
 }
@@ -69,7 +70,8 @@ func (l *licensedFlags) copies(sign, enc gm.PublicKey) ([]file, error) {
 			return nil, fmt.Errorf("%s: %w", one.path, err)
 		}
 		if key != one.key {
-			return nil, &hintError{fmt.Errorf("%s: %w: the keyring has a different %s key", one.path, errLicensedKey, one.usage),
+			return nil, &hintError{fmt.Errorf("%s: %w: the keyring has a different %s key", one.path, errLicensedKey,
+				one.usage),
 				"import the certified keys with xinqiao keyring import"}
 		}
 		content := cert.EncodePEM(der)

@@ -18,17 +18,17 @@ import (
 const pkiListNearEnd = 7 * 24 * time.Hour
 
 func newPKIList() *cobra.Command {
-	var ca string
+	var dir string
 	cmd := &cobra.Command{
 		Use:     "list --ca DIR",
 		Short:   "List a CA's certificates and their status",
 		Example: "  xinqiao pki list --ca issuing\n  xinqiao pki list --ca issuing -o json",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return listRegister(cmd, ca, time.Now())
+			return listRegister(cmd, dir, time.Now())
 		},
 	}
-	cmd.Flags().StringVar(&ca, "ca", "", "CA directory")
+	cmd.Flags().StringVar(&dir, "ca", "", "CA directory")
 	offerOutput(cmd)
 	mustRequire(cmd, "ca")
 	return cmd
@@ -59,14 +59,14 @@ func listRegister(cmd *cobra.Command, dir string, now time.Time) error {
 		}
 		rows = append(rows, row)
 	}
-	if err := show(cmd, rows, func(w io.Writer) { listTable(w, rows) }); err != nil {
+	if err := show(cmd, rows, func(w io.Writer) { listTable(cmd, w, rows) }); err != nil {
 		return err
 	}
 	return listHints(cmd.ErrOrStderr(), dir, reg, rows, now)
 }
 
-func listTable(w io.Writer, rows []listed) {
-	fmt.Fprintln(w, "SERIAL\tDEPARTMENT\tUSAGE\tUNTIL\tSTATUS\tDAYS LEFT")
+func listTable(cmd *cobra.Command, w io.Writer, rows []listed) {
+	printHeader(cmd, w, "SERIAL\tDEPARTMENT\tUSAGE\tUNTIL\tSTATUS\tDAYS LEFT")
 	for _, r := range rows {
 		usage, left, status := r.Usage, "-", r.Status
 		if r.Kind == cert.KindIssuingCA {
@@ -97,7 +97,8 @@ func listHints(w io.Writer, dir string, reg *cert.Register, rows []listed, now t
 		case len(current) == 0:
 			fmt.Fprintf(w, "%s has no valid certificate: xinqiao pki issue --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n", r.Name, dir, r.Name)
 		case current[0].Until.Sub(now) < pkiNearEnd:
-			fmt.Fprintf(w, "the certificates of %s expire on %s: xinqiao pki renew --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n",
+			fmt.Fprintf(w,
+				"the certificates of %s expire on %s: xinqiao pki renew --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n",
 				r.Name, localTime(current[0].Until), dir, r.Name)
 		default:
 			continue

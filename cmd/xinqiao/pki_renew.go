@@ -39,11 +39,14 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 	defer o.Close()
 	current := o.Registry.Current(f.dept, now)
 	if len(current) == 0 {
-		return &hintError{fmt.Errorf("this CA has no valid certificates of %s to renew", f.dept), "issue new ones with xinqiao pki issue"}
+		return &hintError{fmt.Errorf("this CA has no valid certificates of %s to renew", f.dept),
+			"issue new ones with xinqiao pki issue"}
 	}
 	if last := current[0]; !early && last.Until.Sub(now) > last.Until.Sub(last.From)/2 {
-		return exitError{exitDenied, &hintError{fmt.Errorf("certificate %s of %s is valid until %s: more than half of its validity remains", last.Serial, f.dept, localTime(last.Until)),
-			"use --early to renew anyway"}}
+		return exitError{exitDenied,
+			&hintError{fmt.Errorf("certificate %s of %s is valid until %s: more than half of its validity remains",
+				last.Serial, f.dept, localTime(last.Until)),
+				"use --early to renew anyway"}}
 	}
 	if len(f.hosts) == 0 {
 		f.hosts = current[0].Hosts

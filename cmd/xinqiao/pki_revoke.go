@@ -42,7 +42,7 @@ Reasons: ` + reasonWords() + `.`,
 	flags := cmd.Flags()
 	flags.StringVar(&f.ca, "ca", "", "CA directory")
 	flags.StringArrayVar(&f.serials, "serial", nil, "certificate serial number, from pki list; repeatable")
-	flags.StringVar(&f.reason, "reason", "", "why")
+	flags.StringVar(&f.reason, "reason", "", "revocation reason")
 	flags.BoolVar(&f.refresh, "refresh", false, "write a new CRL without revoking anything")
 	flags.IntVar(&f.days, "days", pkiListDays, "days until the next CRL is due")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the CA's keyring")

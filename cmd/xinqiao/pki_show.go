@@ -60,7 +60,7 @@ func showFiles(cmd *cobra.Command, paths []string, now time.Time) error {
 		}
 		rows = append(rows, more...)
 	}
-	if err := show(cmd, rows, func(w io.Writer) { showTable(w, rows) }); err != nil || forScript(cmd) {
+	if err := show(cmd, rows, func(w io.Writer) { showTable(cmd, w, rows) }); err != nil || forScript(cmd) {
 		return err
 	}
 	for _, r := range rows {
@@ -142,8 +142,8 @@ func showList(der []byte, now time.Time) (shown, error) {
 			NotBefore: list.ThisUpdate, NotAfter: list.NextUpdate}}, nil
 }
 
-func showTable(w io.Writer, rows []shown) {
-	fmt.Fprintln(w, "FILE\tKIND\tNAME\tUSAGE\tHOSTS\tFROM\tUNTIL\tSTATUS\tSERIAL\tFINGERPRINT")
+func showTable(cmd *cobra.Command, w io.Writer, rows []shown) {
+	printHeader(cmd, w, "FILE\tKIND\tNAME\tUSAGE\tHOSTS\tFROM\tUNTIL\tSTATUS\tSERIAL\tFINGERPRINT")
 	for _, r := range rows {
 		usage, serial := r.Usage, r.Serial
 		if r.Kind == kindRevocations {

@@ -6,7 +6,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -20,8 +19,8 @@ import (
 
 // policyFlags are common to the commands about rules.
 type policyFlags struct {
-	config, standing, lang string
-	output                 output
+	config, standing string
+	output           output
 }
 
 // newPolicyCommand returns `xinqiao policy`: what a department's rules say, before
@@ -49,18 +48,15 @@ replay need a running node.`,
 
 func (f *policyFlags) add(cmd *cobra.Command) {
 	cmd.PersistentFlags().StringVar(&f.config, "config", "", "node configuration file")
-	cmd.PersistentFlags().StringVar(&f.standing, "standing", "", "governance snapshot for offline use (xinqiao policy standing)")
+	cmd.PersistentFlags().StringVar(&f.standing, "standing", "",
+		"governance snapshot for offline use (xinqiao policy standing)")
 	f.output.offer(cmd.PersistentFlags())
-	cmd.PersistentFlags().StringVar(&f.lang, "lang", "zh", "zh or en")
 }
 
 // check refuses flags that no command takes.
 func (f *policyFlags) check(cmd *cobra.Command) error {
-	switch {
-	case f.config == "":
+	if f.config == "" {
 		return usageError(cmd, fmt.Errorf("--config is required"))
-	case f.lang != "zh" && f.lang != "en":
-		return usageError(cmd, fmt.Errorf("--lang %s: want zh or en", f.lang))
 	}
 	return nil
 }
@@ -106,14 +102,8 @@ func (f *policyFlags) ledger(cmd *cobra.Command) (cfg node.Config, s node.Standi
 	if err == nil {
 		err = s.Vouched(cfg.Genesis, cfg.Department, time.Now())
 	}
-	return cfg, s, withHint(err, []hinted{{node.ErrUnproven, exitUnverified, "the node reports unproven administrators, or genesis.json belongs to another ledger"}})
-}
-
-func (f *policyFlags) language() string {
-	if f.lang == "en" {
-		return policy.LangEN
-	}
-	return policy.LangZH
+	return cfg, s, withHint(err, []hinted{{node.ErrUnproven, exitUnverified,
+		"the node reports unproven administrators, or genesis.json belongs to another ledger"}})
 }
 
 // first is the first argument, or "".
@@ -138,7 +128,8 @@ access permitted today. The exit code is 1 if a check fails.`,
 				ids = append(ids, r.ID)
 			}
 			return show(cmd, map[string]any{"rules": ids, "restrictions": book.Restrictions.ID, "accesses": len(can)}, func(w io.Writer) {
-				fmt.Fprintf(w, "ok: %d rules (%s) and the restrictions %s; both evaluators permit the same %d accesses\n",
+				fmt.Fprintf(w,
+					"ok: %d rules (%s) and the restrictions %s; both evaluators permit the same %d accesses\n",
 					len(ids), strings.Join(ids, ", "), book.Restrictions.ID, len(can))
 			})
 		},
@@ -157,7 +148,9 @@ func newPolicyExplain(f *policyFlags) *cobra.Command {
 				return err
 			}
 			what := first(args)
-			if text, article, remedy := policy.Explain(law.CN(), exchange.Code(strings.ToUpper(what)), f.language()); text != "" {
+			language := string(localeOf(cmd).content())
+			if text, article, remedy := policy.Explain(law.CN(), exchange.Code(strings.ToUpper(what)),
+				language); text != "" {
 				return show(cmd, map[string]string{"code": strings.ToUpper(what), "text": text, "article": article, "remedy": remedy}, func(w io.Writer) {
 					fmt.Fprintln(w, strings.Join(slices.DeleteFunc([]string{text, article, remedy}, func(s string) bool { return s == "" }), "\n"))
 				})
@@ -169,11 +162,12 @@ func newPolicyExplain(f *policyFlags) *cobra.Command {
 			said := map[string]string{}
 			for _, r := range book.Rules {
 				if what == "" || what == r.ID {
-					said[r.ID] = rule.Paraphrase(r, book.Words, f.language())
+					said[r.ID] = rule.Paraphrase(r, book.Words, language)
 				}
 			}
 			if len(said) == 0 && what != "" {
-				return &hintError{fmt.Errorf("%q is neither a rule of this department nor a denial code", what), "list the rules with xinqiao policy check"}
+				return &hintError{fmt.Errorf("%q is neither a rule of this department nor a denial code", what),
+					"list the rules with xinqiao policy check"}
 			}
 			return show(cmd, said, func(w io.Writer) {
 				for _, r := range book.Rules {
@@ -198,7 +192,7 @@ func newPolicyWho(f *policyFlags) *cobra.Command {
 				return err
 			}
 			return show(cmd, slices.Concat([]rule.Access{}, can), func(w io.Writer) {
-				fmt.Fprintln(w, accessHeader)
+				printHeader(cmd, w, accessHeader)
 				for _, line := range accessLines(can) {
 					fmt.Fprintln(w, line)
 				}
@@ -256,24 +250,24 @@ validity. Comments, examples and the order of lists are ignored.`,
 			if f.output == "json" {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"gained": gained, "lost": lost, "changed": changed})
 			}
-			return printChanges(cmd.OutOrStdout(), gained, lost, changed)
+			return printChanges(cmd, cmd.OutOrStdout(), gained, lost, changed)
 		},
 	}
 }
 
-func printChanges(to io.Writer, gained, lost []rule.Access, changed []rule.SettingChange) error {
+func printChanges(cmd *cobra.Command, to io.Writer, gained, lost []rule.Access, changed []rule.SettingChange) error {
 	if len(gained)+len(lost)+len(changed) == 0 {
 		_, err := fmt.Fprintln(to, "both permit the same")
 		return err
 	}
-	w := tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "SOURCE\tSETTING\tBEFORE\tAFTER")
+	w := newColumnWriter(to)
+	printHeader(cmd, w, "SOURCE\tSETTING\tBEFORE\tAFTER")
 	for _, c := range changed {
 		before, after := cmp.Or(visible(c.Before), "(not set)"), cmp.Or(visible(c.After), "(not set)")
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", c.Source, c.Setting, before, after)
 	}
 	if len(gained)+len(lost) > 0 {
-		fmt.Fprintln(w, "\n\t"+accessHeader)
+		printHeader(cmd, w, "\n\t"+accessHeader)
 	}
 	for _, part := range []struct {
 		sign string

@@ -31,7 +31,8 @@ The line that references the profile in a baseline is printed to standard error.
 			}
 			text, err := law.Text(name)
 			if err != nil {
-				return usageError(cmd, fmt.Errorf("unknown profile %q: want one of %s", name, strings.Join(law.Names(), ", ")))
+				return usageError(cmd,
+					fmt.Errorf("unknown profile %q: want one of %s", name, strings.Join(law.Names(), ", ")))
 			}
 			p, err := law.Parse(text)
 			if err != nil {

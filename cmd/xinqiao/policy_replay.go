@@ -3,11 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -52,7 +50,7 @@ Decisions that cannot be re-evaluated are counted by reason.`,
 			if f.output == "json" {
 				return printJSON(cmd.OutOrStdout(), all)
 			}
-			return printReplayed(cmd.OutOrStdout(), all)
+			return printReplayed(cmd, all)
 		},
 	}
 	cmd.Flags().IntVar(&days, "days", 30, "number of past days to replay")
@@ -73,12 +71,14 @@ func replay(ctx context.Context, cfg node.Config, req node.ReplayRequest) (all n
 	}
 }
 
-func printReplayed(out io.Writer, r node.Replayed) error {
+func printReplayed(cmd *cobra.Command, r node.Replayed) error {
+	out := cmd.OutOrStdout()
 	if len(r.Flips) > 0 {
-		w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(w, "ENTRY\tTIME\tHOLDER\tREQUESTER\tITEM\tWAS\tWOULD BE")
+		w := newColumnWriter(out)
+		printHeader(cmd, w, "ENTRY\tTIME\tHOLDER\tREQUESTER\tITEM\tWAS\tWOULD BE")
 		for _, f := range r.Flips {
-			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%s\n", f.Index, f.Time.Local().Format(time.DateTime), f.Holder, f.Requester, f.Item, outcome(f.Was), outcome(f.Now))
+			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%s\n", f.Index, localTimestamp(f.Time), f.Holder, f.Requester,
+				f.Item, outcome(f.Was), outcome(f.Now))
 		}
 		if err := w.Flush(); err != nil {
 			return err

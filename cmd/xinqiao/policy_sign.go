@@ -60,7 +60,8 @@ func (f *policyFlags) publish(cmd *cobra.Command, what, path string) error {
 	case err != nil:
 		return &hintError{err, "the published version is unchanged; sign again: xinqiao " + what + " sign"}
 	case len(list) == 0:
-		return &hintError{errors.New("nothing to publish: no version has two administrators' signatures"), "xinqiao " + what + " sign must be run by both administrators"}
+		return &hintError{errors.New("nothing to publish: no version has two administrators' signatures"),
+			"xinqiao " + what + " sign must be run by both administrators"}
 	case f.output == "json":
 		return printJSON(cmd.OutOrStdout(), list)
 	}
@@ -94,7 +95,8 @@ the node, its operator could show you a different text from the one you sign.`,
 		Args:    usageArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if f.output == "json" {
-				return usageError(cmd, errors.New("-o json is not supported when signing; use xinqiao policy diff -o json"))
+				return usageError(cmd,
+					errors.New("-o json is not supported when signing; use xinqiao policy diff -o json"))
 			}
 			end, err := w.end(cmd)
 			if err != nil {
@@ -115,7 +117,8 @@ type signingFlags struct {
 
 func (w *signingFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&w.keys.keyring, "keyring", "", "your personal keyring; omit it to preview without signing")
-	cmd.Flags().StringVar(&w.keys.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	cmd.Flags().StringVar(&w.keys.passphraseFile, "passphrase-file", "",
+		"file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 	cmd.Flags().StringVar(&w.until, "until", "", "expiry date, set by the first signer (default: in one year)")
 }
 
@@ -139,7 +142,7 @@ type signing struct {
 // sign signs what was shown, if there is a keyring; xinqiao WHAT publish is what comes after the second.
 func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) error {
 	if w.keys.keyring == "" {
-		fmt.Fprintln(cmd.ErrOrStderr(), "Nothing was signed: add --keyring to sign.")
+		fmt.Fprintln(cmd.ErrOrStderr(), localeOf(cmd).text("Nothing was signed: add --keyring to sign."))
 		return nil
 	}
 	keys, err := w.keys.open(gm.Emmansun())
@@ -153,8 +156,10 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 			continue
 		} else if err != nil {
 			return withHint(err, []hinted{
-				{node.ErrNotSigner, exitDenied, "list the administrators with xinqiao member list -o json; if they have changed, use a newer --standing"},
-				{rule.ErrSigners, exitUnverified, "an owner and a security administrator must sign; if the first signature is wrong, remove its file and restart"},
+				{node.ErrNotSigner, exitDenied,
+					"list the administrators with xinqiao member list -o json; if they have changed, use a newer --standing"},
+				{rule.ErrSigners, exitUnverified,
+					"an owner and a security administrator must sign; if the first signature is wrong, remove its file and restart"},
 			})
 		}
 		done++
@@ -187,7 +192,8 @@ func (f *policyFlags) sign(cmd *cobra.Command, dir string, w signingFlags, until
 	}
 	list, err := node.Signings(gm.Emmansun(), cfg.Department, dir, s, time.Now(), until)
 	if err != nil {
-		return withHint(err, []hinted{{rule.ErrBundle, exitFailed, "remove that file from the rules directory and sign again"}})
+		return withHint(err,
+			[]hinted{{rule.ErrBundle, exitFailed, "remove that file from the rules directory and sign again"}})
 	}
 	if len(list) == 0 {
 		fmt.Fprintln(cmd.ErrOrStderr(), "Nothing to sign: the rules match the signed version.")
@@ -195,7 +201,7 @@ func (f *policyFlags) sign(cmd *cobra.Command, dir string, w signingFlags, until
 	}
 	waiting := make([]signing, len(list))
 	for i := range list {
-		if err := f.show(cmd.OutOrStdout(), list[i], book); err != nil {
+		if err := showRules(cmd, cmd.OutOrStdout(), list[i], book); err != nil {
 			return err
 		}
 		waiting[i] = signing{&list[i], list[i].Sign}
@@ -215,7 +221,7 @@ func showVersion(to io.Writer, next node.Signing) {
 
 // show says in plain words what is signed, and what it changes. It reads the very bytes
 // that are signed: the directory may have changed since it was checked.
-func (f *policyFlags) show(to io.Writer, next node.Signing, book node.RuleBook) error {
+func showRules(cmd *cobra.Command, to io.Writer, next node.Signing, book node.RuleBook) error {
 	showVersion(to, next)
 	now, err := book.Instead(next.Files)
 	if err != nil {
@@ -230,7 +236,7 @@ func (f *policyFlags) show(to io.Writer, next node.Signing, book node.RuleBook) 
 		return showText(to, string(next.Last[rule.RestrictionsFile]), string(next.Files[rule.RestrictionsFile]))
 	}
 	for _, r := range now.Rules {
-		fmt.Fprintln(to, rule.Paraphrase(r, book.Words, f.language()))
+		fmt.Fprintln(to, rule.Paraphrase(r, book.Words, string(localeOf(cmd).content())))
 	}
 	fmt.Fprintln(to, "-- what changes")
 	can, err := rule.Accesses(now.Rules, book.Baseline, time.Now())
@@ -243,7 +249,7 @@ func (f *policyFlags) show(to io.Writer, next node.Signing, book node.RuleBook) 
 	}
 	gained, lost := rule.Changes(could, can)
 	changed := rule.SettingChanges(rule.Bundle{Rules: before.Rules}, rule.Bundle{Rules: now.Rules})
-	return printChanges(to, gained, lost, changed)
+	return printChanges(cmd, to, gained, lost, changed)
 }
 
 // showText prints a text whole, and then the lines from the first to the last in which it

@@ -42,7 +42,8 @@ First find the cause of the rollback, and make sure that no other copy of this n
 			if aside != "" {
 				fmt.Fprintf(cmd.ErrOrStderr(), "put aside: %s; remove it when the node is ready\n", aside)
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "next: start the node (xinqiao serve --config %s); it logs when it resumes voting\n", path)
+			fmt.Fprintf(cmd.ErrOrStderr(),
+				"next: start the node (xinqiao serve --config %s); it logs when it resumes voting\n", path)
 			return done(cmd, map[string]string{"aside": aside})
 		},
 	}

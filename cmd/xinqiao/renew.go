@@ -58,15 +58,15 @@ invalid: stored responses are no longer served, and materials must be reissued.`
 }
 
 func sayRenewed(cmd *cobra.Command, r node.Renewed) error {
-	const local = "2006-01-02 15:04 MST"
 	state := "in force"
 	if !r.Changed {
 		state = "the ledger holds the configured certificates already, or newer ones"
 	}
 	if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s: signing certificate %s, until %s\nHTTPS certificate read again: until %s\n", state,
-		r.Serial, r.Until.Local().Format(local), r.Web.Local().Format(local)); err != nil || !r.Changed {
+		r.Serial, localTimestamp(r.Until), localTimestamp(r.Web)); err != nil || !r.Changed {
 		return err
 	}
-	fmt.Fprintln(cmd.ErrOrStderr(), "next: the sharing authority runs xinqiao trust add; keep the old keys while data encrypted to them is needed")
+	fmt.Fprintln(cmd.ErrOrStderr(),
+		"next: the sharing authority runs xinqiao trust add; keep the old keys while data encrypted to them is needed")
 	return nil
 }

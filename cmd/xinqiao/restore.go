@@ -73,10 +73,12 @@ It reports the time taken and the data missing from the backup, then removes the
 	}
 	cmd.Flags().StringVar(&req.Config, "config", "", "node configuration file; restored from the backup if missing")
 	cmd.Flags().StringVar(&in, "in", "", "backup file")
-	cmd.Flags().StringVar(&req.GenesisSM3, "genesis-sm3", "", "confirmed SM3 hash of genesis.json; required if that file is lost")
+	cmd.Flags().StringVar(&req.GenesisSM3, "genesis-sm3", "",
+		"confirmed SM3 hash of genesis.json; required if that file is lost")
 	cmd.Flags().StringVar(&key, "key", "", "decrypt with this private key (PEM) instead of the configured keyring")
 	cmd.Flags().StringVar(&ring.keyring, "keyring", "", "decrypt with this keyring instead of the configured one")
-	cmd.Flags().StringVar(&ring.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	cmd.Flags().StringVar(&ring.passphraseFile, "passphrase-file", "",
+		"file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 	cmd.Flags().BoolVar(&req.Verify, "verify", false, "verify every signature and read back the written data")
 	cmd.Flags().BoolVar(&try, "try", false, "test the restore without changing the node")
 	offerOutput(cmd)
@@ -104,7 +106,8 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 	tried := triedBackup{Restored: done, Seconds: time.Since(began).Seconds()}
 	now, err := answered[node.Standing](cmd.Context(), cfg, "/standing", nil)
 	if err != nil {
-		fmt.Fprintln(cmd.ErrOrStderr(), "the node is not running, so the backup cannot be compared with its current state")
+		fmt.Fprintln(cmd.ErrOrStderr(),
+			"the node is not running, so the backup cannot be compared with its current state")
 	} else {
 		newer := now.Node.Size - min(now.Node.Size, done.Entries)
 		tried.Newer = &newer
@@ -120,11 +123,11 @@ type triedBackup struct {
 }
 
 func (t triedBackup) print(w io.Writer) {
-	const local = "2006-01-02 15:04:05 MST"
-	fmt.Fprintf(w, "%d entries until %s come back, each verified, in %.2f s\n", t.Entries, t.Until.Local().Format(local), t.Seconds)
+	fmt.Fprintf(w, "%d entries until %s come back, each verified, in %.2f s\n", t.Entries, localTimestamp(t.Until),
+		t.Seconds)
 	if t.Newer != nil {
 		fmt.Fprintf(w, "%d entries are newer: they come from the other nodes, and are lost if there is none\n", *t.Newer)
-		fmt.Fprintf(w, "what only this node had since %s is lost: sealed details, answers under way, records of the built-in source\n", t.At.Local().Format(local))
+		fmt.Fprintf(w, "what only this node had since %s is lost: sealed details, answers under way, records of the built-in source\n", localTimestamp(t.At))
 	}
 }
 
@@ -150,15 +153,19 @@ func backupKeys(cmd *cobra.Command, key string, ring *keyringFlags) (keys []node
 func restoreError(err error) error {
 	const again = "use another backup, or copy this one again; the next restore replaces any partial data"
 	return withHint(err, []hinted{
-		{node.ErrHolds, exitFailed, "stop the node, move the directory's contents away without deleting them, and retry"},
+		{node.ErrHolds, exitFailed,
+			"stop the node, move the directory's contents away without deleting them, and retry"},
 		{node.ErrRestoring, exitFailed, "wait for the other process, or stop it"},
-		{node.ErrBackupKey, exitFailed, "set --key or --keyring to the department's key at backup time, or to a key given with backup --to"},
+		{node.ErrBackupKey, exitFailed,
+			"set --key or --keyring to the department's key at backup time, or to a key given with backup --to"},
 		{node.ErrBackupForeign, exitDenied, "use this node's own backup; nothing was written"},
-		{node.ErrBackupGenesis, exitDenied, "get the hash of genesis.json from the sharing authority or a member and pass --genesis-sm3; nothing was written"},
+		{node.ErrBackupGenesis, exitDenied,
+			"get the hash of genesis.json from the sharing authority or a member and pass --genesis-sm3; nothing was written"},
 		{node.ErrBackup, exitUnverified, again},
 		{node.ErrDamaged, exitUnverified, again},
 		{ledger.ErrNotCosigned, exitUnverified, again},
-		{os.ErrNotExist, exitFailed, "backups never contain the passphrase; put it at the configured location and retry"},
+		{os.ErrNotExist, exitFailed,
+			"backups never contain the passphrase; put it at the configured location and retry"},
 	})
 }
 
@@ -174,13 +181,14 @@ func sayPlaced(cmd *cobra.Command, r node.Restored) {
 }
 
 func sayRestored(cmd *cobra.Command, config string, r node.Restored) error {
-	const local = "2006-01-02 15:04:05 MST"
 	err := show(cmd, r, func(w io.Writer) {
-		fmt.Fprintf(w, "%s restored as of %s: %d entries until %s\n", r.Department, r.At.Local().Format(local), r.Entries, r.Until.Local().Format(local))
+		fmt.Fprintf(w, "%s restored as of %s: %d entries until %s\n", r.Department, localTimestamp(r.At), r.Entries,
+			localTimestamp(r.Until))
 	})
 	to := cmd.ErrOrStderr()
 	if !r.Proven {
-		fmt.Fprintln(to, "the backup has no cosigned checkpoint (the node was new or had crashed); it will be checked against peers")
+		fmt.Fprintln(to,
+			"the backup has no cosigned checkpoint (the node was new or had crashed); it will be checked against peers")
 	}
 	fmt.Fprintf(to, "next: xinqiao serve --config %s; the node logs when it resumes voting\n", config)
 	if !r.Alone {

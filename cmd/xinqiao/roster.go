@@ -74,7 +74,8 @@ roster.tickets, which contains the names, to the second signer and the node too.
 			}
 			next, err := node.NextRoster(gm.Emmansun(), cfg, s, time.Now(), end)
 			if err != nil {
-				return withHint(err, []hinted{{authority.ErrRoster, exitFailed, "fix the operators list in the node's configuration"}})
+				return withHint(err,
+					[]hinted{{authority.ErrRoster, exitFailed, "fix the operators list in the node's configuration"}})
 			}
 			if next == nil {
 				fmt.Fprintln(cmd.ErrOrStderr(), "Nothing to sign: the operators match the signed roster.")
@@ -199,7 +200,8 @@ func (f *suspending) suspend(cmd *cobra.Command, who node.Suspension) (gone []ex
 	const names = "use the names under operators in node.yaml; xinqiao roster sign shows the roster"
 	switch {
 	case (f.own.config == "") == (f.afar.keyring == ""):
-		return nil, usageError(cmd, errors.New("use --config on the node, or --keyring with your personal key remotely"))
+		return nil, usageError(cmd,
+			errors.New("use --config on the node, or --keyring with your personal key remotely"))
 	case f.own.config != "":
 		if gone, err = askOwn[[]exchange.Operator](cmd, f.own, "/suspensions", who); err != nil {
 			err = &hintError{err, names}
@@ -208,7 +210,8 @@ func (f *suspending) suspend(cmd *cobra.Command, who node.Suspension) (gone []ex
 	}
 	return gone, f.afar.say(cmd, func(c *http.Client, keys *keyring.Keyring) (err error) {
 		if gone, err = node.SuspendBy(cmd.Context(), c, f.afar.node, keys, who); err != nil {
-			err = &hintError{err, "use the key of one of this department's administrators (xinqiao member list -o json); " + names}
+			err = &hintError{err,
+				"use the key of one of this department's administrators (xinqiao member list -o json); " + names}
 		}
 		return err
 	})

@@ -88,7 +88,8 @@ const sharesPath = "/standing?shares=true"
 
 func withShares(s node.Standing, err error) (node.Standing, error) {
 	if err == nil && s.Shares == nil {
-		err = &hintError{errors.New("the snapshot contains no share requests"), "create it with xinqiao share standing --config node.yaml"}
+		err = &hintError{errors.New("the snapshot contains no share requests"),
+			"create it with xinqiao share standing --config node.yaml"}
 	}
 	return s, err
 }
@@ -144,7 +145,7 @@ func newShareList() *cobra.Command {
 				}
 			}
 			return show(cmd, list, func(w io.Writer) {
-				fmt.Fprintln(w, "REQUEST\tREQUESTER\tPROVIDER\tITEMS\tSTATE\tTURN\tDUE")
+				printHeader(cmd, w, "REQUEST\tREQUESTER\tPROVIDER\tITEMS\tSTATE\tTURN\tDUE")
 				for _, s := range list {
 					fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", s.ID, s.Requester, s.Provider, itemNames(s.Items), stateOf(s), s.Turn, dueOf(s))
 				}
@@ -275,7 +276,8 @@ func shareSteps() []shareStep {
 		{kind: "missing", short: "Notify the requester of all missing information", needs: "text"},
 		{kind: "complete", short: "Resubmit a request with the missing information", needs: "wanted document"},
 		{kind: "ask-delay", short: "Ask the sharing authority to extend the deadline", needs: "text"},
-		{kind: "delay", short: "Extend a provider's deadline by up to ten working days", needs: "text days", signs: true, alone: true},
+		{kind: "delay", short: "Extend a provider's deadline by up to ten working days", needs: "text days",
+			signs: true, alone: true},
 		{kind: "agree", short: "Approve the latest version of a request", needs: "document"},
 		{kind: "refuse", short: "Refuse a request, citing a reason and legal article", needs: "text article"},
 		{kind: "provide", short: "Activate an approved grant"},

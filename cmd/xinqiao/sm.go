@@ -166,7 +166,8 @@ func newSMVerify() *cobra.Command {
 			case gm.Split:
 				return exitError{exitUnverified, errors.New("signature not valid: the two engines disagree about it, so it may have been crafted; keep the file and report it")}
 			}
-			return exitError{exitUnverified, errors.New("signature not valid: the file, key or signer ID (1234567812345678) does not match")}
+			return exitError{exitUnverified,
+				errors.New("signature not valid: the file, key or signer ID (1234567812345678) does not match")}
 		},
 	}
 	cmd.Flags().StringVar(&keyPath, "key", "", "public key (PEM, DER, base64 or hex)")
@@ -262,7 +263,8 @@ the output is complete.`,
 			defer from.Close()
 			err = produce(cmd, out, 0o600, func(to io.Writer) error { return unseal(to, from, key, []byte(context)) })
 			if errors.Is(err, envelope.ErrOpen) {
-				return exitError{exitUnverified, fmt.Errorf("decrypt %s: %w: the file was modified, or --context is wrong", in, err)}
+				return exitError{exitUnverified,
+					fmt.Errorf("decrypt %s: %w: the file was modified, or --context is wrong", in, err)}
 			}
 			if err != nil {
 				return fmt.Errorf("open %s: %w", in, err)

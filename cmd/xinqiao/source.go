@@ -40,12 +40,13 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "reading the sources of %s\n", cfg.Department)
+			l := localeOf(cmd)
+			fmt.Fprintf(cmd.ErrOrStderr(), l.text("reading the sources of %s\n"), cfg.Department)
 			var printing sync.Mutex
 			reports, err := node.CheckSources(cmd.Context(), cfg, func(item exchange.Item, rows int) {
 				printing.Lock()
 				defer printing.Unlock()
-				fmt.Fprintf(cmd.ErrOrStderr(), "%s: %d rows read\n", item, rows)
+				fmt.Fprintf(cmd.ErrOrStderr(), l.text("%s: %d rows read\n"), item, rows)
 			})
 			if err != nil {
 				return err
@@ -96,29 +97,36 @@ A new export needs no reload: the node loads it when its .sm3 file is written.`,
 }
 
 func showSourceReports(cmd *cobra.Command, reports []source.Report) error {
+	l := localeOf(cmd)
 	return show(cmd, map[string]any{"items": reports}, func(w io.Writer) {
 		if len(reports) == 0 {
-			fmt.Fprintln(w, "no sources are configured")
+			fmt.Fprintln(w, l.text("no sources are configured"))
 		}
 		for _, r := range reports {
-			printSourceReport(w, r)
+			printSourceReport(l, w, r)
 		}
 	})
 }
 
-func printSourceReport(w io.Writer, r source.Report) {
+func printSourceReport(l *locale, w io.Writer, r source.Report) {
+	summary := l.text("rows not read")
+	if r.Scanned {
+		summary = fmt.Sprintf(
+			l.text("rows %d, repaired %d, quarantined %d, unidentified %d, duplicates %d, bad cells %d, as of %s"),
+			r.Rows, r.Repaired, r.Quarantined, r.Unidentified, r.Duplicates, r.BadCells, localTime(r.AsOf))
+	}
 	state := "ok"
 	if !r.Reliable() {
 		state = "UNRELIABLE"
 	}
-	fmt.Fprintf(w, "%s (source %s): %s\n  %s\n", dash(string(r.Item)), r.Source, state, r.Summary())
+	fmt.Fprintf(w, l.text("%s (source %s): %s\n  %s\n"), dash(string(r.Item)), r.Source, l.text(state), summary)
 	if r.Skipped > 0 {
-		fmt.Fprintf(w, "  title, repeated header and total rows skipped: %d\n", r.Skipped)
+		fmt.Fprintf(w, l.text("  title, repeated header and total rows skipped: %d\n"), r.Skipped)
 	}
 	notes := [][2]string{{"error", r.Error}, {`"no record" is withheld`, r.Incomplete}, {"warning", r.Warning}}
 	for _, note := range notes {
 		if note[1] != "" {
-			fmt.Fprintf(w, "  %s: %s\n", note[0], visible(note[1]))
+			fmt.Fprintf(w, l.text("  %s: %s\n"), l.text(note[0]), l.message(visible(note[1])))
 		}
 	}
 	shown, omitted := map[source.FindingKind]int{}, false
@@ -127,9 +135,10 @@ func printSourceReport(w io.Writer, r source.Report) {
 			omitted = true
 			continue
 		}
-		fmt.Fprintf(w, "  line %d\t%s\t%s: %s; remedy: %s\n", f.Line, f.Kind, dash(visible(f.Column)), f.Cause, f.Remedy)
+		fmt.Fprintf(w, l.text("  line %d\t%s\t%s: %s; remedy: %s\n"),
+			f.Line, l.text(string(f.Kind)), dash(visible(f.Column)), l.message(f.Cause), l.message(f.Remedy))
 	}
 	if omitted {
-		fmt.Fprintf(w, "  only the first %d of each kind are listed; -o json has more\n", findingsShown)
+		fmt.Fprintf(w, l.text("  only the first %d of each kind are listed; -o json has more\n"), findingsShown)
 	}
 }

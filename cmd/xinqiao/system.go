@@ -34,9 +34,9 @@ func newSystemList() *cobra.Command {
 				return err
 			}
 			return show(cmd, list, func(w io.Writer) {
-				fmt.Fprintln(w, "SYSTEM\tKNOWN BY\tUNTIL\tSCOPES\tUNIT")
+				printHeader(cmd, w, "SYSTEM\tKNOWN BY\tUNTIL\tSCOPES\tUNIT")
 				for _, s := range list {
-					until := s.Ends.Local().Format("2006-01-02 15:04 MST")
+					until := localTime(s.Ends)
 					if s.Ends.Before(time.Now()) {
 						until += " (ended)"
 					}
@@ -82,7 +82,8 @@ no other node is needed. An invalid configuration changes nothing.`,
 			}
 			fmt.Fprintf(cmd.ErrOrStderr(), "the node has read %s\n", c.File)
 			for _, name := range c.Looser {
-				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s needed two credentials and now needs only one; to block it, remove the whole system\n", name)
+				fmt.Fprintf(cmd.ErrOrStderr(),
+					"warning: %s needed two credentials and now needs only one; to block it, remove the whole system\n", name)
 			}
 			return show(cmd, c, func(w io.Writer) { printReread(w, c.Added, c.Changed, c.Removed) })
 		},

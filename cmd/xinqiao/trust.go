@@ -48,7 +48,8 @@ be valid now.`,
 				}
 				next, dept, err := t.Renewed(der, time.Now())
 				if err != nil {
-					return &hintError{fmt.Errorf("%s: %w", path, err), "xinqiao pki show " + path + " shows the file's contents"}
+					return &hintError{fmt.Errorf("%s: %w", path, err),
+						"xinqiao pki show " + path + " shows the file's contents"}
 				}
 				t = next
 				fmt.Fprintf(cmd.ErrOrStderr(), "%s is trusted as a certificate of %s\n", path, dept)

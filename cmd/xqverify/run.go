@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy"
@@ -40,7 +41,7 @@ func run(name string, args []string, stdout, stderr io.Writer) int {
 		return exitUsage
 	}
 	if err != nil {
-		fmt.Fprintf(stderr, "%s: %v\nusage: %s FILE --trust TRUST [-o text|json] [--lang zh|en]\n", name, err, name)
+		fmt.Fprintf(stderr, "%s: %v\nusage: %s %s\n", name, err, name, synopsis)
 		return exitUsage
 	}
 	file, err := open(c.file)
@@ -73,17 +74,17 @@ func run(name string, args []string, stdout, stderr io.Writer) int {
 func parse(name string, args []string, stderr io.Writer) (call, error) {
 	var c call
 	f := flag.NewFlagSet(name, flag.ContinueOnError)
-	f.SetOutput(stderr)
-	f.Usage = func() {
-		fmt.Fprintf(stderr, "usage: %s FILE --trust TRUST [-o text|json] [--lang zh|en]\n", name)
-		f.PrintDefaults()
-	}
+	f.SetOutput(io.Discard) // run reports errors
 	f.StringVar(&c.trust, "trust", "", "trust file, obtained from the sharing authority")
 	f.StringVar(&c.output, "o", "text", "output format: text or json")
 	f.StringVar(&c.lang, "lang", "zh", "report language: zh or en")
+	helpRequested := false
 	var files []string
 	for rest := args; ; {
-		if err := f.Parse(rest); err != nil {
+		if err := f.Parse(rest); errors.Is(err, flag.ErrHelp) {
+			helpRequested, rest = true, f.Args() // --lang may follow
+			continue
+		} else if err != nil {
 			return c, err
 		}
 		if f.NArg() == 0 {
@@ -92,6 +93,9 @@ func parse(name string, args []string, stderr io.Writer) (call, error) {
 		files, rest = append(files, f.Arg(0)), f.Args()[1:]
 	}
 	switch {
+	case helpRequested:
+		printHelp(stderr, f)
+		return c, flag.ErrHelp
 	case len(files) != 1:
 		return c, fmt.Errorf("want one evidence file, got %d", len(files))
 	case c.trust == "":
@@ -164,7 +168,7 @@ func show(c call, r verify.Report, w io.Writer) error {
 
 // meanings says in words what the codes in the text mean for which something was denied. The words are
 // this program's and nothing that is proven.
-func meanings(r verify.Report, lang string) string {
+func meanings(r verify.Report, language string) string {
 	if !r.Proven {
 		return ""
 	}
@@ -175,19 +179,16 @@ func meanings(r verify.Report, lang string) string {
 			continue
 		}
 		for _, code := range f.Detail.Reasons {
-			if meaning, _, _ := policy.Explain(profile.Profile{}, code, lang); meaning != "" && !said[code] {
+			if meaning, _, _ := policy.Explain(profile.Profile{}, code, language); meaning != "" && !said[code] {
 				fmt.Fprintf(&text, "  %s: %s\n", code, meaning)
 			}
 			said[code] = true
 		}
 	}
-	switch {
-	case text.Len() == 0:
+	if text.Len() == 0 {
 		return ""
-	case lang == policy.LangEN:
-		return "\nWhat the reasons mean\n" + text.String()
 	}
-	return "\n理由的含义\n" + text.String()
+	return lang.Text{ZH: "\n理由的含义\n", EN: "\nWhat the reasons mean\n"}.In(lang.Of(language)) + text.String()
 }
 
 // escaped writes what is not seen in JSON, or speaks to a terminal, by its number: encoding/json does so

@@ -51,7 +51,8 @@ func OpenRegistry(dir string, tell io.Writer, now time.Time) (_ *Registry, err e
 	}
 	reg, torn, err := cert.ReadRegister(content)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w\nrestore it from a backup before issuing certificates; do not edit it", path, err)
+		return nil, fmt.Errorf("%s: %w\nrestore it from a backup before issuing certificates; do not edit it", path,
+			err)
 	}
 	r := &Registry{f, reg}
 	switch {
@@ -129,7 +130,8 @@ func ReadRegistry(dir string, tell io.Writer) (*cert.Register, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if len(torn) > 0 {
-		fmt.Fprintln(tell, "the registry's last line is cut short or still being written; the next pki issue or revoke repairs it")
+		fmt.Fprintln(tell,
+			"the registry's last line is cut short or still being written; the next pki issue or revoke repairs it")
 	}
 	return reg, nil
 }

@@ -1,0 +1,30 @@
+package main
+
+import (
+	"flag"
+	"fmt"
+	"io"
+
+	"xinqiao/exchange/lang"
+)
+
+const synopsis = "FILE --trust TRUST [-o text|json] [--lang zh|en]"
+
+// printHelp prints the help in English, unless --lang zh was given explicitly.
+func printHelp(w io.Writer, flags *flag.FlagSet) {
+	language := lang.EN
+	flags.Visit(func(f *flag.Flag) {
+		if f.Name == "lang" && f.Value.String() == "zh" {
+			language = lang.ZH
+		}
+	})
+	fmt.Fprintf(w, lang.Text{
+		ZH: "用法：%s %s\n\n离线验证证据文件。\n退出码：0 验证通过，2 用法错误或文件无法读取，3 验证未通过。\n\n",
+		EN: "usage: %s %s\n\nVerify an evidence file offline.\n" +
+			"Exit codes: 0 proven, 2 invalid usage or unreadable file, 3 not proven.\n\n",
+	}.In(language), flags.Name(), synopsis)
+	chinese := map[string]string{"trust": "主管部门提供的信任文件", "o": "输出格式：text 或 json", "lang": "报告语言：zh 或 en"}
+	flags.VisitAll(func(f *flag.Flag) { f.Usage = lang.Text{ZH: chinese[f.Name], EN: f.Usage}.In(language) })
+	flags.SetOutput(w)
+	flags.PrintDefaults()
+}
