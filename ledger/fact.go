@@ -3,6 +3,7 @@ package ledger
 import (
 	"bytes"
 	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -39,6 +40,7 @@ const (
 
 	FactCatalogueReview FactType = 17 // key department; set by the authority
 	FactEarlierStatus   FactType = 19 // key CatalogueKey; its department's own: what FactStatus has no room for any more
+	FactFeature         FactType = 20 // key a Feature; set once by the authority, never withdrawn
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -50,7 +52,7 @@ var factNames = map[FactType]string{
 	FactGrant: "grant", FactAuthority: "authority", FactCase: "case", FactRoster: "roster", FactStatus: "status",
 	FactCatalogue: "catalogue", FactRecovery: "recovery", FactStep: "share-step", FactEmergency: "emergency", FactReview: "emergency-review",
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
-	FactEarlierStatus: "earlier-status",
+	FactEarlierStatus: "earlier-status", FactFeature: "feature",
 }
 
 // String returns the type's name.
@@ -192,6 +194,8 @@ func (c *FactChange) check() error {
 		return bad("unknown action")
 	case !keyForm.MatchString(c.Key):
 		return bad("malformed key")
+	case c.Type == FactFeature && !reflect.DeepEqual(*c, Feature(c.Key).Enable()):
+		return bad("a feature is set, and has only a name")
 	case c.Type.pair() && !exchange.ValidID(c.Key):
 		return bad("the key of a pair fact is an id")
 	case !c.Type.pair() && !c.owner().Valid():
@@ -242,7 +246,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		return false
 	}
 	switch c.Type {
-	case FactBaseline, FactMember, FactRecovery, FactCatalogueReview:
+	case FactBaseline, FactMember, FactRecovery, FactCatalogueReview, FactFeature:
 		return author == exchange.Authority
 	case FactCert:
 		// A department renews under the certificate that it has: once withdrawn, only

@@ -55,6 +55,7 @@ type Config struct {
 type Ledger struct {
 	cfg     Config
 	idents  *Identities
+	gates   []gate
 	queue   chan *appending
 	clocks  chan *appending // a clock entry that goes in front of the queue
 	seconds chan *due       // frames in line for their second verdict
@@ -146,7 +147,7 @@ func Open(cfg Config) (*Ledger, error) {
 func newLedger(cfg Config) *Ledger {
 	l := &Ledger{cfg: cfg, queue: make(chan *appending, maxPending), busy: map[Pressure]uint64{}, clocks: make(chan *appending, 1), seconds: make(chan *due, maxDue), clockOld: -1, halt: make(chan struct{}), stop: make(chan struct{}),
 		disputed: map[gm.Digest]struct{}{}, expected: map[ID][]*appending{}, witnesses: map[exchange.Dept]witnessed{}, opened: cfg.Clock(), changed: make(chan struct{}),
-		idents: NewIdentities(cfg.Engine, cfg.Identify)}
+		idents: NewIdentities(cfg.Engine, cfg.Identify), gates: gates()}
 	if l.cfg.Crash == nil {
 		l.cfg.Crash = func(string) {}
 	}

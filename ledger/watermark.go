@@ -202,6 +202,9 @@ func (l *Ledger) CheckFrame(frame []byte) error {
 	if !first {
 		return forged
 	}
+	if err := l.checkGates(f.entries...); err != nil {
+		return err
+	}
 	if err := l.checkRenewals(f, now); err != nil {
 		return err
 	}

@@ -229,6 +229,23 @@ func (c *Client) Status(ctx context.Context, dept exchange.Dept) (Status, error)
 	return s, nil
 }
 
+// Features returns the ledger features that dept's node supports.
+func (c *Client) Features(ctx context.Context, dept exchange.Dept) ([]ledger.Feature, error) {
+	const op = "peer.Features"
+	b, err := c.call(ctx, op, dept, pathFeatures, nil)
+	if exchange.Is(err, exchange.NotFound) {
+		return nil, nil // version 0.1.0 has neither the route nor any feature
+	}
+	if err != nil {
+		return nil, err
+	}
+	var s supported
+	if err := canon.Unmarshal(b, &s); err != nil {
+		return nil, unreadable(op, err)
+	}
+	return s.Features, nil
+}
+
 // call sends one request. The error tells whether it may have arrived: it did not
 // as long as nothing of it went into a connection. A kept connection that turns
 // out to be dead before that is no reason to fail.

@@ -22,6 +22,7 @@ func TestFormat(t *testing.T) {
 	golden.Whole(t, "known", known{Notes: [][]byte{[]byte("one note"), []byte("another")}})
 	golden.Whole(t, "members", members{Entries: []ledger.Signed{{Record: []byte("a record"), Pos: 3, Entry: []byte("an entry")}}})
 	golden.Whole(t, "notes", notes{Notes: [][]byte{[]byte("a note"), []byte("another")}})
+	golden.Whole(t, "supported", supported{Features: []ledger.Feature{"data-time", "revalidation"}})
 	golden.Whole(t, "status", Status{Dept: "minzheng", Version: "1", Origin: "city.gov.example/ledger", Size: 3, Verified: 2, Cosigned: 1,
 		Leader: "gongan", Time: 1795426200123, Halted: true})
 }
@@ -31,8 +32,9 @@ func TestFormatRoutes(t *testing.T) {
 	t.Parallel()
 	want := map[string][3]int64{"/peer/v1/ask": {1048576, 4194304, 30}, "/peer/v1/frame": {524288, 4096, 5}, "/peer/v1/cosign": {4096, 4096, 3},
 		"/peer/v1/checkpoint": {262144, 4096, 5}, "/peer/v1/heads": {4096, 262144, 3}, "/peer/v1/members": {4096, 4194304, 5}, "/peer/v1/notes": {4096, 524288, 3},
-		"/peer/v1/status": {4096, 4096, 3}, "/peer/v1/leaves": {4096, 4194304, 30}, "/peer/v1/correction": {16384, 4096, 5}, "/peer/v1/piece": {4096, 1114112, 30}}
-	for _, path := range []string{pathAsk, pathFrame, pathCosign, pathCheckpoint, pathHeads, pathMembers, pathNotes, pathStatus, pathLeaves, pathCorrection, pathPiece} {
+		"/peer/v1/status": {4096, 4096, 3}, "/peer/v1/leaves": {4096, 4194304, 30}, "/peer/v1/correction": {16384, 4096, 5}, "/peer/v1/piece": {4096, 1114112, 30},
+		"/peer/v1/features": {4096, 4096, 3}}
+	for _, path := range []string{pathAsk, pathFrame, pathCosign, pathCheckpoint, pathHeads, pathMembers, pathNotes, pathStatus, pathLeaves, pathCorrection, pathPiece, pathFeatures} {
 		l, ok := limitsOf(path)
 		if got := [3]int64{l.in, l.out, int64(l.within.Seconds())}; !ok || got != want[path] {
 			t.Errorf("%s: %v, want %v", path, got, want[path])

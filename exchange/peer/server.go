@@ -265,6 +265,8 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 		return canon.Marshal(notes{Notes: s.cfg.Notes(from)})
 	case path == pathStatus && s.cfg.Status != nil:
 		return canon.Marshal(s.cfg.Status())
+	case path == pathFeatures:
+		return canon.Marshal(supported{Features: ledger.Features()})
 	case path == pathLeaves && s.cfg.Archive != nil:
 		return s.leaves(body)
 	}

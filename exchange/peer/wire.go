@@ -24,6 +24,7 @@ const (
 	pathLeaves     = "/peer/v1/leaves"
 	pathCorrection = "/peer/v1/correction"
 	pathPiece      = "/peer/v1/piece"
+	pathFeatures   = "/peer/v1/features"
 )
 
 const contentType = "application/cbor"
@@ -63,7 +64,7 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxSmall, maxReply, 5 * time.Second}, true
 	case pathNotes:
 		return limits{maxSmall, 2 * maxCheckpoint, 3 * time.Second}, true
-	case pathStatus:
+	case pathStatus, pathFeatures:
 		return limits{maxSmall, maxSmall, 3 * time.Second}, true
 	case pathCorrection:
 		return limits{maxWord, maxSmall, 5 * time.Second}, true
@@ -164,6 +165,11 @@ type notes struct {
 // members are entries by which the authority says who belongs to the ledger.
 type members struct {
 	Entries []ledger.Signed `cbor:"1,keyasint"`
+}
+
+// supported lists the ledger features that a node supports.
+type supported struct {
+	Features []ledger.Feature `cbor:"1,keyasint"`
 }
 
 // Status is what a node tells another about itself.

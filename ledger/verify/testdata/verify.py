@@ -332,7 +332,7 @@ NUMBER, COUNT, CODE = below(64), below(32), below(8)
 
 ACCESS = {1: DEPT, 2: DEPT, 3: matching("[a-z][a-z0-9_-]{0,63}"), 4: among(1, 2, 3), 5: many(slot, 13, 13), 6: HASH, 7: HASH,
           8: HASH, 9: ID, 10: ID, 11: CODE, 12: matching(r"\d{4}-(0[1-9]|1[0-2])"), 13: ID}
-FACT = {1: among(*range(1, 20)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
+FACT = {1: among(*range(1, 21)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
         8: Opt(COUNT), 9: Opt(blob), 10: HASH, 11: Opt(NUMBER), 12: Opt(NUMBER)}
 ENTRY = {1: among("SM-1"), 2: among(*range(1, 8)), 3: ID, 4: DEPT, 5: integer,
          6: Opt(ACCESS),
@@ -396,6 +396,7 @@ def check_fact(fact, _):
         key = key[:-5]
     conform(key, matching("[0-9a-f]{32}") if shared else DEPT)
     must(kind not in (1, 12) or key == "authority", "a baseline or recovery that is not the authority's")
+    must(kind != 20 or fact == {1: 20, 2: key, 3: 1, 10: ZERO}, "a feature that is withdrawn or has more than a name")
     must(kind not in (4, 17) or key != "authority", "the authority as a member")
     must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0}.get(kind, 98304), "content that is too large")
     must(0 <= fact.get(6, 0) and 0 <= fact.get(7, 0) < YEAR_10000, "a validity of no time")
@@ -1389,7 +1390,7 @@ def ticket_digest(p):
 
 # --- The report for people [8.1] ---------------------------------------------------------------------------------------
 
-FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status".split()
+FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature".split()
 FACTS = dict(enumerate(FACTS, 1))
 SLOTS = dict(enumerate("baseline holder_rules requester_rules holder_member requester_member holder_cert requester_cert grant "
                        "authority case roster status review".split(), 1))

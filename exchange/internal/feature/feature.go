@@ -1,0 +1,90 @@
+// Package feature checks that every member's node supports a ledger feature before it is enabled.
+package feature
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/peer"
+	"xinqiao/ledger"
+)
+
+// Version is the version that this node reports to its peers.
+const Version = "0.2.0-dev"
+
+// firstVersion is the only release that reports no version.
+const firstVersion = "0.1.0"
+
+// Peers queries other members' nodes. *peer.Client implements it.
+type Peers interface {
+	Status(context.Context, exchange.Dept) (peer.Status, error)
+	Features(context.Context, exchange.Dept) ([]ledger.Feature, error)
+}
+
+// Support is what one member's node reports.
+type Support struct {
+	Department exchange.Dept    `json:"department"`
+	Version    string           `json:"version,omitempty"`
+	Features   []ledger.Feature `json:"features,omitempty"`
+	Error      string           `json:"error,omitempty"` // why the node could not be queried
+}
+
+// Survey queries all members concurrently, and returns the results in the order of members.
+func Survey(ctx context.Context, peers Peers, self exchange.Dept, members []exchange.Dept) []Support {
+	results := make([]Support, len(members))
+	var wg sync.WaitGroup
+	for i, dept := range members {
+		if dept == self {
+			results[i] = Support{Department: self, Version: Version, Features: ledger.Features()}
+			continue
+		}
+		wg.Go(func() { results[i] = query(ctx, peers, dept) })
+	}
+	wg.Wait()
+	return results
+}
+
+func query(ctx context.Context, peers Peers, dept exchange.Dept) Support {
+	status, err := peers.Status(ctx, dept)
+	if err != nil {
+		return Support{Department: dept, Error: err.Error()}
+	}
+	features, err := peers.Features(ctx, dept)
+	if err != nil {
+		return Support{Department: dept, Error: err.Error()}
+	}
+	return Support{Department: dept, Version: cmp.Or(status.Version, firstVersion), Features: features}
+}
+
+// Check returns an error that names every member that lacks one of the features or could not be queried.
+// An unreachable node may be too old, and would halt when it returns.
+func Check(members []Support, features ...ledger.Feature) error {
+	var blockers []string
+	for _, m := range members {
+		var missing []string
+		for _, f := range features {
+			if !slices.Contains(m.Features, f) {
+				missing = append(missing, string(f))
+			}
+		}
+		switch {
+		case len(missing) == 0:
+		case m.Error != "":
+			blockers = append(blockers, fmt.Sprintf("%s is unreachable", m.Department))
+		default:
+			blockers = append(blockers,
+				fmt.Sprintf("%s runs version %s, which lacks %s", m.Department, m.Version, strings.Join(missing, ", ")))
+		}
+	}
+	if len(blockers) == 0 {
+		return nil
+	}
+	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: "feature.Check",
+		Msg:  "cannot enable features: " + strings.Join(blockers, "; "),
+		Hint: "upgrade and start these members' nodes, then submit the same file again"}
+}

@@ -1,0 +1,29 @@
+package feature
+
+import (
+	"testing"
+
+	"xinqiao/exchange"
+	"xinqiao/ledger"
+)
+
+func TestCheck(t *testing.T) {
+	members := []Support{
+		{Department: "minzheng", Version: "0.3.0", Features: []ledger.Feature{"first", "second"}},
+		{Department: "zhujian", Version: "0.2.0", Features: []ledger.Feature{"first"}},
+		{Department: "gongan", Version: "0.1.0"},
+		{Department: "renshe", Error: "connection refused"},
+	}
+	if err := Check(members[:2], "first"); err != nil {
+		t.Errorf("a feature that all support: %v", err)
+	}
+	if err := Check(members); err != nil {
+		t.Errorf("no feature: %v", err)
+	}
+	err := Check(members, "first", "second")
+	const want = "cannot enable features: zhujian runs version 0.2.0, which lacks second; " +
+		"gongan runs version 0.1.0, which lacks first, second; renshe is unreachable"
+	if !exchange.Is(err, exchange.Conflict) || exchange.AsError(err).Msg != want {
+		t.Errorf("got %v, want a conflict: %s", err, want)
+	}
+}

@@ -1,0 +1,76 @@
+package ledger
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// A Feature names entry kinds, fact types or message fields that older nodes cannot read. Nodes use them only after
+// the sharing authority has enabled the feature with a FactFeature. A feature is never disabled.
+type Feature string
+
+// The features. Their names are recorded on the ledger and never change.
+const (
+	// FeatureDataTime adds the time of the source's data to responses.
+	FeatureDataTime Feature = "data-time"
+	// FeatureRevalidation lets a holder release a response whose basis was replaced by facts that still permit it.
+	FeatureRevalidation Feature = "revalidation"
+)
+
+// ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
+var ErrFeatureDisabled = errors.New("feature is not enabled")
+
+// A gate lists the entry kinds and fact types that require a feature. Code that sends a new message field checks
+// Ledger.Enabled itself.
+type gate struct {
+	feature Feature
+	kinds   []Kind
+	facts   []FactType
+}
+
+// gates declares every feature of this version, oldest first.
+func gates() []gate {
+	return []gate{
+		{feature: FeatureDataTime},
+		{feature: FeatureRevalidation},
+	}
+}
+
+func (g gate) covers(e Entry) bool {
+	return slices.Contains(g.kinds, e.Kind) || e.Fact != nil && slices.Contains(g.facts, e.Fact.Type)
+}
+
+// Features returns the features that this version supports, oldest first.
+func Features() []Feature {
+	var features []Feature
+	for _, g := range gates() {
+		features = append(features, g.feature)
+	}
+	return features
+}
+
+// Enable returns the change by which the sharing authority enables f.
+func (f Feature) Enable() FactChange {
+	return FactChange{Type: FactFeature, Key: string(f), Action: Set}
+}
+
+// Enabled reports whether this node has verified the entry that enables f. Other nodes may verify it earlier, so
+// only senders check this: receivers accept everything that they support.
+func (l *Ledger) Enabled(f Feature) bool {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	fact := l.state.facts.get(FactFeature, string(f))
+	return fact != nil && fact.Version <= l.verified
+}
+
+// checkGates refuses entries that require a disabled feature. Both the author and the leader call it before an
+// entry is proposed: once it is in the log, an older node halts at it, whatever the state machine decides.
+func (l *Ledger) checkGates(entries ...Entry) error {
+	for _, g := range l.gates {
+		if slices.ContainsFunc(entries, g.covers) && !l.Enabled(g.feature) {
+			return fmt.Errorf("%w: %s", ErrFeatureDisabled, g.feature)
+		}
+	}
+	return nil
+}
