@@ -1,0 +1,143 @@
+//go:build compat
+
+package compat
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// A cluster runs node processes of either version, from directories that the release created.
+type cluster struct {
+	t         *testing.T
+	dir       string
+	caFile    string // relative to dir
+	tokenFile string // relative to a department's directory
+	env       []string
+	processes map[string]*exec.Cmd
+}
+
+func (c *cluster) shell(v tree) shell { return shell{t: c.t, version: v, dir: c.dir, env: c.env} }
+
+// system returns a shell whose commands call dept's API.
+func (c *cluster) system(v tree, dept string) shell {
+	sh := c.shell(v)
+	sh.env = append([]string{"XINQIAO_NODE=" + c.url(dept), "XINQIAO_CA=" + c.caFile,
+		"XINQIAO_TOKEN_FILE=" + filepath.Join(dept, c.tokenFile)}, c.env...)
+	return sh
+}
+
+func (c *cluster) url(dept string) string {
+	cfg, err := node.Load(filepath.Join(c.dir, dept, "node.yaml"))
+	check(c.t, err)
+	return "https://" + cfg.Listen.Web
+}
+
+// start runs the nodes with a version's program and waits until they are ready.
+func (c *cluster) start(v tree, depts ...string) {
+	c.t.Helper()
+	if c.processes == nil {
+		c.processes = map[string]*exec.Cmd{}
+	}
+	for _, dept := range depts {
+		var log strings.Builder
+		cmd := c.shell(v).command("xinqiao serve --config " + dept + "/node.yaml")
+		cmd.Stderr = &log
+		check(c.t, cmd.Start())
+		c.processes[dept] = cmd
+		c.t.Cleanup(func() {
+			_ = cmd.Wait() // already stopped, or killed with the test's context
+			if c.t.Failed() {
+				c.t.Logf("%s:\n%s", cmd, log.String()[max(0, log.Len()-2000):])
+			}
+		})
+	}
+	for _, dept := range depts {
+		wait.For(c.t, dept+" is ready", func() error { _, err := c.get(dept, "/readyz"); return err })
+	}
+}
+
+func (c *cluster) stop(dept string) {
+	c.t.Helper()
+	check(c.t, c.processes[dept].Process.Signal(syscall.SIGTERM))
+	check(c.t, c.processes[dept].Wait())
+}
+
+func (c *cluster) get(dept, path string) (string, error) {
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(readFile(c.t, filepath.Join(c.dir, c.caFile))))
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: roots}}}
+	resp, err := client.Get(c.url(dept) + path)
+	if err != nil {
+		return "", err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	if resp.StatusCode != http.StatusOK {
+		return "", fmt.Errorf("GET %s: %s: %s", path, resp.Status, body)
+	}
+	return string(body), err
+}
+
+var metricLabel = regexp.MustCompile(`[{,](\w+)="`)
+
+// metrics returns the names, types and label names that the nodes export. Some appear only on the leader.
+func (c *cluster) metrics() map[string]bool {
+	c.t.Helper()
+	names := map[string]bool{}
+	for dept := range c.processes {
+		text, err := c.get(dept, "/metrics")
+		check(c.t, err)
+		for line := range strings.SplitSeq(text, "\n") {
+			if strings.HasPrefix(line, "# TYPE xinqiao_") {
+				names[strings.TrimPrefix(line, "# TYPE ")] = true
+			} else if name, _, ok := strings.Cut(line, "{"); ok && strings.HasPrefix(name, "xinqiao_") {
+				for _, m := range metricLabel.FindAllStringSubmatch(line, -1) {
+					names[name+"{"+m[1]+"}"] = true
+				}
+			}
+		}
+	}
+	return names
+}
+
+// requireSocketRoutes probes dept's admin socket with GET, which runs nothing: a known route responds with 405.
+func (c *cluster) requireSocketRoutes(dept string) {
+	c.t.Helper()
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true,
+		DialContext: func(context.Context, string, string) (net.Conn, error) {
+			return net.Dial("unix", filepath.Join(c.dir, dept, "data", node.AdminSocket))
+		}}}
+	want := map[string]int{"/no-such-route": http.StatusNotFound}
+	for route := range strings.FieldsSeq(readFile(c.t, "testdata/socket-routes.txt")) {
+		want[route] = http.StatusMethodNotAllowed
+	}
+	for route, status := range want {
+		resp, err := client.Get("http://node" + route)
+		check(c.t, err)
+		check(c.t, resp.Body.Close())
+		if resp.StatusCode != status {
+			c.t.Errorf("admin socket: GET %s: got %s, want %d", route, resp.Status, status)
+		}
+	}
+}
+
+func (c *cluster) remove(name string) {
+	c.t.Helper()
+	check(c.t, os.RemoveAll(filepath.Join(c.dir, name)))
+}

@@ -1,0 +1,130 @@
+//go:build compat
+
+package compat
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestStructTags compares the CBOR keys and the JSON and YAML names of all named structs, exported or not.
+// apidiff ignores tags, and no scenario writes every kind of record.
+func TestStructTags(t *testing.T) {
+	release, current := trees(t)
+	released, structs := taggedStructs(t, release), taggedStructs(t, current)
+	for name, want := range released {
+		if got, ok := structs[name]; ok {
+			if lost := without(want, got); len(lost) > 0 {
+				t.Errorf("%s lost or changed %q", name, lost)
+			}
+			continue
+		}
+		moved := false
+		for candidate, got := range structs {
+			moved = moved || released[candidate] == nil && len(without(want, got)) == 0
+		}
+		if !moved {
+			t.Errorf("%s is gone, and no new struct has its fields %q", name, want)
+		}
+	}
+	t.Logf("%d structs compared", len(released))
+}
+
+// TestGoldenFiles keeps the format tests honest: a changed encoding cannot be hidden by rewriting its golden file.
+func TestGoldenFiles(t *testing.T) {
+	release, current := trees(t)
+	kept := map[string]bool{}
+	for _, name := range files(t, current, ".golden") {
+		kept[readFile(t, current.path(name))] = true
+	}
+	for _, name := range files(t, release, ".golden") {
+		if !kept[readFile(t, release.path(name))] {
+			t.Errorf("%s was removed or changed", name)
+		}
+	}
+}
+
+func without(list, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(others, s) })
+}
+
+// files returns the relative paths of a tree's files with an extension.
+func files(t *testing.T, v tree, ext string) (names []string) {
+	t.Helper()
+	for _, top := range []string{"cmd", "crypto", "exchange", "ledger", "policy"} {
+		check(t, fs.WalkDir(os.DirFS(string(v)), top, func(name string, _ fs.DirEntry, err error) error {
+			if path.Ext(name) == ext {
+				names = append(names, name)
+			}
+			return err
+		}))
+	}
+	if len(names) == 0 {
+		t.Fatalf("%s has no %s files", v, ext)
+	}
+	return names
+}
+
+// taggedStructs maps names such as "ledger.Entry" to their encoded fields.
+func taggedStructs(t *testing.T, v tree) map[string][]string {
+	t.Helper()
+	structs := map[string][]string{}
+	for _, name := range files(t, v, ".go") {
+		if strings.HasSuffix(name, "_test.go") || strings.Contains(name, "/testdata/") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), v.path(name), nil, parser.SkipObjectResolution)
+		check(t, err)
+		for n := range ast.Preorder(file) {
+			if spec, ok := n.(*ast.TypeSpec); ok {
+				if fields := encodedFields(spec.Type); len(fields) > 0 {
+					key := path.Dir(name) + "." + spec.Name.Name
+					structs[key] = append(structs[key], fields...)
+				}
+			}
+		}
+	}
+	return structs
+}
+
+// encodedFields describes the tagged fields of a type and its nested structs.
+func encodedFields(typ ast.Expr) (fields []string) {
+	for n := range ast.Preorder(typ) {
+		s, ok := n.(*ast.StructType)
+		if !ok {
+			continue
+		}
+		var order []*ast.Ident
+		positional := false
+		for _, field := range s.Fields.List {
+			order = append(order, field.Names...)
+			if field.Tag == nil {
+				continue
+			}
+			tag := reflect.StructTag(strings.Trim(field.Tag.Value, "`"))
+			// CBOR is signed and hashed, so its options count. The field's name reveals swapped keys.
+			if key := tag.Get("cbor"); key != "" && key != "-" {
+				fields = append(fields, fmt.Sprintf("cbor %v %s", field.Names, key))
+				positional = positional || strings.Contains(key, "toarray")
+			}
+			for _, format := range []string{"json", "yaml"} {
+				if name, _, _ := strings.Cut(tag.Get(format), ","); name != "" && name != "-" {
+					fields = append(fields, format+" "+name)
+				}
+			}
+		}
+		if positional {
+			fields = append(fields, fmt.Sprintf("cbor array %v", order))
+		}
+	}
+	return fields
+}

@@ -1,0 +1,79 @@
+//go:build compat
+
+package compat
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// TestStoredData opens what the release's demo tour leaves behind, the widest range of records that it can write.
+func TestStoredData(t *testing.T) {
+	release, current := trees(t)
+	c := &cluster{t: t, dir: filepath.Join(t.TempDir(), "demo"), caFile: "web-ca.pem", tokenFile: "token"}
+	shell{t: t, version: release}.run("xinqiao demo --tour --once --dir %s", c.dir)
+	depts := []string{"gongan", "minzheng", "zhujian", "renshe", "weijian", "shuiwu"}
+	before, after := c.shell(release), c.shell(current)
+
+	c.start(release, depts...)
+	released := map[string]string{}
+	for _, dept := range []string{"minzheng", "zhujian"} {
+		released[dept] = c.accesses(release, dept)
+	}
+	before.run("xinqiao ledger export --config minzheng/node.yaml --details --out range.zip")
+	before.run("xinqiao ledger archive --config minzheng/node.yaml --out archive")
+	before.run("xinqiao backup --config minzheng/node.yaml --out minzheng.xqb")
+	for _, dept := range depts {
+		c.stop(dept)
+	}
+
+	offline := []string{
+		"xqverify evidence.zip --trust trust.json",
+		"xqverify range.zip --trust trust.json",
+		"xinqiao ledger archive --verify archive --trust trust.json",
+	}
+	for _, dept := range depts {
+		offline = append(offline, "xinqiao ledger scrub --config "+dept+"/node.yaml")
+	}
+	for _, owner := range append(depts, "authority", "ca") {
+		offline = append(offline,
+			fmt.Sprintf("xinqiao keyring show --keyring %s/keys.xq --passphrase-file %[1]s/passphrase", owner))
+	}
+	for _, command := range offline {
+		requireSameJSON(t, command, before.run("%s -o json", command), after.run("%s -o json", command))
+	}
+
+	requireUsable := func() {
+		t.Helper()
+		for dept, want := range released {
+			requireSameJSON(t, "access at "+dept, want, c.accesses(current, dept))
+		}
+	}
+	c.start(current, depts...)
+	requireUsable()
+
+	c.stop("minzheng")
+	c.remove("minzheng/data")
+	c.remove("minzheng/vault")
+	after.run("xinqiao restore --config minzheng/node.yaml --in minzheng.xqb --verify")
+	c.start(current, "minzheng")
+	requireUsable()
+
+	// The demo leaves a request with an unused consent. Its answer comes from the restored vault.
+	if r := decode[response](t, c.system(current, "zhujian").run("xinqiao ask question.json")); len(r.Fields) == 0 {
+		t.Errorf("a request under the release's consent: got %+v, want fields", r)
+	}
+}
+
+// accesses returns dept's view of all accesses, with the details that it decrypts from its own records.
+func (c *cluster) accesses(v tree, dept string) (list string) {
+	c.t.Helper()
+	wait.For(c.t, dept+" has indexed its ledger", func() (err error) {
+		list, err = c.system(v, dept).try("xinqiao ledger search --kind access --limit 200 -o json")
+		return err
+	})
+	return list
+}
