@@ -89,7 +89,7 @@ func TestDeployRulesMutated(t *testing.T) {
 			continue
 		}
 		dir := t.TempDir()
-		for name, b := range map[string][]byte{"xinqiao.rules.yml": changed, "xinqiao.rules.test.yml": tests} {
+		for name, b := range map[string][]byte{"xinqiao.rules.yml": changed, "xinqiao.rules.test.yml": casesFor(t, rules, tests, c[0])} {
 			if err := os.WriteFile(filepath.Join(dir, name), b, 0o600); err != nil {
 				t.Fatal(err)
 			}
@@ -97,10 +97,20 @@ func TestDeployRulesMutated(t *testing.T) {
 		if out, code := output(t, dir, nil, "promtool", "check", "rules", "xinqiao.rules.yml"); code != 0 {
 			t.Errorf("%q for %q is no rule:\n%s", c[1], c[0], out)
 		}
-		if _, code := output(t, dir, nil, "promtool", "test", "rules", "xinqiao.rules.test.yml"); code == 0 {
-			t.Errorf("the tests pass with %q for %q", c[1], c[0])
+		if out, code := output(t, dir, nil, "promtool", "test", "rules", "xinqiao.rules.test.yml"); code == 0 || !strings.Contains(out, "got:") {
+			t.Errorf("no test notices %q for %q:\n%s", c[1], c[0], out)
 		}
 	}
+}
+
+// casesFor reduces a promtool test file to the cases of the alert in which text first appears.
+func casesFor(t *testing.T, rules, tests []byte, text string) []byte {
+	t.Helper()
+	alerts := regexp.MustCompile(`- alert: (\w+)`).FindAllSubmatch(rules[:bytes.Index(rules, []byte(text))+len(text)], -1)
+	alert, separator := alerts[len(alerts)-1][1], []byte("\n  - name:")
+	parts := bytes.Split(tests, separator)
+	cases := slices.DeleteFunc(parts[1:], func(c []byte) bool { return !bytes.Contains(c, alert) })
+	return bytes.Join(parts[:1+len(cases)], separator)
 }
 
 // TestDeployRunbooks holds that each alert has its page, each page its alert,

@@ -15,6 +15,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 )
 
 // questionJSON is a question as the API takes it.
@@ -42,7 +43,7 @@ func questionJSON(t *testing.T, q exchange.Question) string {
 
 // commandsOf returns how a system of the department runs xinqiao: with which exit code it ends, and
 // what it prints.
-func commandsOf(t *testing.T, c *demo.Cluster, dept exchange.Dept) func(want int, args ...string) string {
+func commandsOf(t *testing.T, c nodetest.Processes, dept exchange.Dept) func(want int, args ...string) string {
 	site := c.Site(dept)
 	return func(want int, args ...string) string {
 		t.Helper()
@@ -74,7 +75,7 @@ func outcomesOf(t *testing.T, said string) string {
 
 // asksATable does what deploy/examples/README.md shows: 住建 asks about each person of a table, on a
 // duty of its own that is registered for each. Asked again, nobody is asked about twice.
-func asksATable(t *testing.T, c *demo.Cluster) {
+func asksATable(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	page, err := os.ReadFile(filepath.Join("..", "..", "deploy", "examples", "README.md"))
 	if err != nil {
@@ -119,7 +120,7 @@ func TestEachRow(t *testing.T) {
 }
 
 // asksAFile has a file of questions answered, twice: each is one access.
-func asksAFile(t *testing.T, c *demo.Cluster) {
+func asksAFile(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	q := subsidy(t, c, 7)
 	denied := q

@@ -16,6 +16,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // lose takes a stopped node's data directory away.
@@ -30,16 +32,14 @@ func (p *people) lose(dept exchange.Dept) {
 func (p *people) votesAgain(ctx context.Context, dept exchange.Dept) {
 	p.t.Helper()
 	mark := filepath.Join(p.data(dept), "raft", "rejoining")
-	for _, err := os.Stat(mark); !errors.Is(err, fs.ErrNotExist); _, err = os.Stat(mark) {
-		if ctx.Err() != nil {
-			p.t.Fatalf("%s is not back in elections", dept)
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+	wait.Until(p.t, string(dept)+" takes part in elections", func() bool {
+		_, err := os.Stat(mark)
+		return errors.Is(err, fs.ErrNotExist)
+	})
 }
 
 // asks keeps questions coming until it is told to stop, and returns the last answer.
-func asks(ctx context.Context, t *testing.T, c *demo.Cluster, q exchange.Question) (stop func() exchange.Answer) {
+func asks(ctx context.Context, t *testing.T, c nodetest.Processes, q exchange.Question) (stop func() exchange.Answer) {
 	ctx, cancel := context.WithCancel(ctx)
 	last := make(chan exchange.Answer, 1)
 	go func() {
@@ -57,20 +57,21 @@ func asks(ctx context.Context, t *testing.T, c *demo.Cluster, q exchange.Questio
 // TestBackup backs a voter up while it answers, loses its directory, and has it again
 // from the backup, with what came after; and refuses whatever is not its backup.
 func TestBackup(t *testing.T) {
+	t.Parallel()
 	c := cluster(t)
 	p := &people{t, c, t.TempDir()}
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Second)
 	defer cancel()
 	config := p.config(demo.Gongan)
 	stopped := asks(ctx, t, c, subsidy(t, c, 1))
-	time.Sleep(time.Second)
+	wait.Until(t, "exchanges are running", func() bool { return len(access(t, c.Client(demo.Gongan), exchange.Allowed)) > 1 })
 	p.must("backup", "--config", config, "--out", "gongan.xqb", "-o", "json")
 	p.must("backup", "--config", p.config(demo.Minzheng), "--out", "minzheng.xqb")
 	after := stopped()
 	if after.Outcome != exchange.Allowed {
 		t.Fatal("nothing was answered meanwhile")
 	}
-	if _, err := eventually(ctx, c.Client(demo.Gongan), after.Receipt.Index); err != nil {
+	if _, err := rowAt(t, c, demo.Gongan, after.Receipt.Index); err != nil {
 		t.Fatal(err)
 	}
 	if _, code := p.run("restore", "--config", config, "--in", "gongan.xqb"); code != exitFailed {
@@ -109,8 +110,8 @@ func TestBackup(t *testing.T) {
 	if err := c.Start(demo.Gongan); err != nil {
 		t.Fatal(err)
 	}
-	ready(t, c)
-	if row, err := eventually(ctx, c.Client(demo.Gongan), after.Receipt.Index); err != nil || row.Entry != after.Receipt.Entry {
+	c.Ready(t)
+	if row, err := rowAt(t, c, demo.Gongan, after.Receipt.Index); err != nil || row.Entry != after.Receipt.Entry {
 		t.Errorf("what came after the backup is %+v, %v", row, err)
 	}
 	p.votesAgain(ctx, demo.Gongan)
@@ -166,12 +167,14 @@ func (p *people) refusedBackups(dept exchange.Dept) {
 func (p *people) headOver(ctx context.Context, index uint64) string {
 	t := p.t
 	t.Helper()
-	for row := (exchange.LedgerRow{}); !row.Cosigned; time.Sleep(20 * time.Millisecond) {
-		var err error
-		if row, err = p.c.Client(demo.Zhujian).Row(ctx, index); err != nil {
+	p.c.Sync(t, demo.Zhujian)
+	wait.Until(t, "the entry is cosigned", func() bool {
+		row, err := p.c.Client(demo.Zhujian).Row(ctx, index)
+		if err != nil {
 			t.Fatal(err)
 		}
-	}
+		return row.Cosigned
+	})
 	note, err := p.c.Client(demo.Zhujian).Checkpoint(ctx)
 	if err != nil {
 		t.Fatal(err)
@@ -185,6 +188,7 @@ func (p *people) headOver(ctx context.Context, index uint64) string {
 // from its own backup, by a key that was kept offline; the others come back empty. The tree of all continues the
 // one whose head somebody has kept from before.
 func TestRestoreLostExchange(t *testing.T) {
+	t.Parallel()
 	c := cluster(t)
 	p := &people{t, c, t.TempDir()}
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Second)
@@ -192,17 +196,18 @@ func TestRestoreLostExchange(t *testing.T) {
 	p.must("sm", "keygen", "--out", "offline.key", "--pub", "offline.pub")
 	before := askUntil(ctx, t, c, "question-before", subsidy(t, c, 1))
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
-		if _, err := eventually(ctx, c.Client(dept), before.Receipt.Index); err != nil {
+		if _, err := rowAt(t, c, dept, before.Receipt.Index); err != nil {
 			t.Fatal(err)
 		}
 	}
 	var acks []exchange.LedgerRow // the last entry to come: neither backup is to be newer than the other
-	for ; len(acks) == 0; time.Sleep(20 * time.Millisecond) {
+	wait.Until(t, "the response is acknowledged", func() bool {
 		var err error
 		if acks, _, err = c.Client(demo.Zhujian).Search(ctx, exchange.LedgerQuery{Kind: "ack"}); err != nil {
 			t.Fatal(err)
 		}
-	}
+		return len(acks) > 0
+	})
 	head := p.headOver(ctx, acks[0].Index)
 	p.must("backup", "--config", p.config(demo.Minzheng), "--out", "minzheng.xqb", "--to", "offline.pub")
 	p.must("backup", "--config", p.config(demo.Zhujian), "--out", "zhujian.xqb")
@@ -218,12 +223,10 @@ func TestRestoreLostExchange(t *testing.T) {
 		if err := c.Start(demo.Zhujian); err != nil {
 			t.Fatal(err)
 		}
-		for status := 0; status != http.StatusOK; status, _, _ = c.Get(ctx, demo.Zhujian, "/livez") {
-			if ctx.Err() != nil {
-				t.Fatal(ctx.Err())
-			}
-			time.Sleep(50 * time.Millisecond)
-		}
+		wait.Until(t, "the node listens", func() bool {
+			status, _, _ := c.Get(ctx, demo.Zhujian, "/livez")
+			return status == http.StatusOK
+		})
 	}
 	begin()
 	standing := p.standing(demo.Zhujian, true)
@@ -238,7 +241,7 @@ func TestRestoreLostExchange(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	ready(t, c)
+	c.Ready(t)
 
 	config = p.config(demo.Minzheng)
 	machine := filepath.Dir(config)
@@ -270,9 +273,9 @@ func TestRestoreLostExchange(t *testing.T) {
 	if err := c.Start(demo.Minzheng); err != nil {
 		t.Fatal(err)
 	}
-	ready(t, c)
+	c.Ready(t)
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Weijian} {
-		if row, err := eventually(ctx, c.Client(dept), before.Receipt.Index); err != nil || row.Entry != before.Receipt.Entry {
+		if row, err := rowAt(t, c, dept, before.Receipt.Index); err != nil || row.Entry != before.Receipt.Entry {
 			t.Errorf("%s: what was acknowledged before is %+v, %v", dept, row, err)
 		}
 		hashes := "hashes-" + string(dept)

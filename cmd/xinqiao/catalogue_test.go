@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestCatalogueByHand: a department checks its catalogue, everybody reads it, and the
@@ -24,7 +25,7 @@ func TestCatalogueByHand(t *testing.T) {
 	const item = "civil/marriage-record"
 	stands := func(state node.CatalogueState, reviewed bool) {
 		t.Helper()
-		h.until(fmt.Sprintf("%s, reviewed: %v", state, reviewed), func() error {
+		wait.For(h.t, fmt.Sprintf("%s, reviewed: %v", state, reviewed), func() error {
 			said, err := h.try("catalogue", "show", item, "--config", "zhujian/node.yaml", "-o", "json")
 			var list []node.CatalogueEntry
 			if err := errors.Join(err, json.Unmarshal([]byte(said), &list)); err != nil {

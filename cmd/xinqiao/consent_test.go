@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 )
 
 const ownConsentJSON = `{"provider": "minzheng", "subject": {"kind": "person", "id": "SUBJECT"}, "matter": "000725001000", "case": "ZJ-CLI-1",
@@ -25,7 +26,7 @@ func ownConsentForm() string {
 }
 
 // signsWithOwnKey gives a consent and takes it back, at the other department, as its subject.
-func signsWithOwnKey(t *testing.T, c *demo.Cluster) {
+func signsWithOwnKey(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	form := filepath.Join(t.TempDir(), "consent.json")
 	writeFile(t, form, ownConsentForm())
@@ -47,11 +48,7 @@ func signsWithOwnKey(t *testing.T, c *demo.Cluster) {
 	if given["state"] != "active" || nonce == "" {
 		t.Errorf("given: %v", given)
 	}
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		if _, err := c.Client(demo.Minzheng).Authority(t.Context(), id); err == nil {
-			break // it has reached the other node
-		}
-	}
+	c.Sync(t, demo.Minzheng)
 	if gone := run(demo.Minzheng, "withdraw", id, "--ledger", c.Origin, "--nonce", nonce); gone["state"] != "withdrawn" {
 		t.Errorf("taken back: %v", gone)
 	}
@@ -59,7 +56,7 @@ func signsWithOwnKey(t *testing.T, c *demo.Cluster) {
 }
 
 // atCounter runs `xinqiao consent` as a department's system, and returns what it prints.
-func atCounter(t *testing.T, c *demo.Cluster, at exchange.Dept, args ...string) string {
+func atCounter(t *testing.T, c nodetest.Processes, at exchange.Dept, args ...string) string {
 	t.Helper()
 	site := c.Site(at)
 	cmd := exec.CommandContext(t.Context(), bin(t, "xinqiao"), append([]string{"consent"}, args...)...)
@@ -74,7 +71,7 @@ func atCounter(t *testing.T, c *demo.Cluster, at exchange.Dept, args ...string) 
 }
 
 // withdrawsAtWindow: who has lost the receipt of a consent withdraws it with their identity card alone.
-func withdrawsAtWindow(t *testing.T, c *demo.Cluster, consent string) {
+func withdrawsAtWindow(t *testing.T, c nodetest.Processes, consent string) {
 	t.Helper()
 	who := filepath.Join(t.TempDir(), "who")
 	writeFile(t, who, demo.Wife().ID+"\n")
@@ -88,11 +85,10 @@ func withdrawsAtWindow(t *testing.T, c *demo.Cluster, consent string) {
 	if found := list(); strings.Contains(found, consent) {
 		t.Errorf("still found:\n%s", found)
 	}
-	run, looked := commandsOf(t, c, demo.Zhujian), ""
-	for end := time.Now().Add(time.Minute); !strings.Contains(looked, "consents=window officer=op-0417 person=") || !strings.Contains(looked, "authority="+consent+" done=withdrawn officer=op-0417"); time.Sleep(50 * time.Millisecond) {
-		if looked = run(0, "ledger", "search", "--operator", "op-0417"); time.Now().After(end) {
-			t.Fatalf("nobody finds who has looked:\n%s", looked)
-		}
+	c.Sync(t, demo.Zhujian)
+	looked := commandsOf(t, c, demo.Zhujian)(0, "ledger", "search", "--operator", "op-0417")
+	if !strings.Contains(looked, "consents=window officer=op-0417 person=") || !strings.Contains(looked, "authority="+consent+" done=withdrawn officer=op-0417") {
+		t.Fatalf("nobody finds who has looked:\n%s", looked)
 	}
 }
 

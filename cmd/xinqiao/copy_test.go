@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 )
 
 // scanOf writes a PDF file: a short one, or as many MiB as XINQIAO_FILE_MIB says.
@@ -33,7 +34,7 @@ func scanOf(t *testing.T) string {
 
 // copiesByHand: 住建 is shown a licence with a file, fetches the copy in two parts, and finds out
 // when somebody hands it in for something else, or altered.
-func copiesByHand(t *testing.T, c *demo.Cluster) {
+func copiesByHand(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	people, err := demo.People()
 	if err != nil {

@@ -6,15 +6,16 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // correctsByHand: a value that 人社 got of 税务 is corrected by the commands alone, and the
 // sharing authority sees that it was.
-func correctsByHand(t *testing.T, c *demo.Cluster, answer exchange.Answer, q exchange.Question) {
+func correctsByHand(t *testing.T, c nodetest.Processes, answer exchange.Answer, q exchange.Question) {
 	t.Helper()
 	dir := t.TempDir()
 	value, scan := filepath.Join(dir, "value"), filepath.Join(dir, "scan")
@@ -43,11 +44,12 @@ func correctsByHand(t *testing.T, c *demo.Cluster, answer exchange.Answer, q exc
 		t.Errorf("filed: %+v", filed)
 	}
 	var detail exchange.Correction
-	for deadline := time.Now().Add(time.Minute); detail.Value == "" && time.Now().Before(deadline); time.Sleep(200 * time.Millisecond) {
+	wait.Until(t, "the holder has the details", func() bool {
 		if code, out := exits(t, "xinqiao", "correction", "show", filed.ID, "--config", c.Site(demo.Shuiwu).Config, "-o", "json"); code == 0 {
 			detail = read(out)
 		}
-	}
+		return detail.Value != ""
+	})
 	if detail.Value != "58000.00" || detail.Subject == nil || detail.Subject.ID != q.Subject.ID || len(detail.Evidence) != 1 {
 		t.Fatalf("the holder is shown %+v", detail)
 	}

@@ -8,10 +8,11 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 )
 
 // certifiesDisposal: who got data certifies that it is gone.
-func certifiesDisposal(t *testing.T, c *demo.Cluster, answer exchange.Answer) {
+func certifiesDisposal(t *testing.T, c nodetest.Processes, answer exchange.Answer) {
 	t.Helper()
 	at := fmt.Sprint(answer.Receipt.Index)
 	as := func(dept exchange.Dept, want int, args ...string) string {

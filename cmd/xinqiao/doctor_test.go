@@ -3,13 +3,12 @@ package main
 import (
 	"encoding/json"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 )
 
 // TestDoctorWords: there are words for every reason, in both languages, and a reason is
@@ -29,10 +28,7 @@ func TestDoctorWords(t *testing.T) {
 // TestDoctorCommand: a network that was never started, to a person and to a program.
 func TestDoctorCommand(t *testing.T) {
 	t.Parallel()
-	n, err := demo.Setup(filepath.Join(t.TempDir(), "net"), "auto", time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := nodetest.Bootstrap(t)
 	config := n.Site(demo.Gongan).Config
 	cmd := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "doctor", "--config", config, "-o", "json", "--lang", "en")
 	out, err := cmd.Output()

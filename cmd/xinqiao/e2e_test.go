@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 )
 
 // binaries builds both commands once for all end-to-end tests. They are not
@@ -76,6 +77,7 @@ func exits(t *testing.T, name string, args ...string) (int, string) {
 
 // TestSandbox: each question that it offers to integrators brings about what it says.
 func TestSandbox(t *testing.T) {
+	t.Parallel()
 	if code, out := exits(t, "xinqiao", "sandbox", "--once", "--dir", filepath.Join(t.TempDir(), "s")); code != 0 {
 		t.Errorf("it exits with %d\n%s", code, out)
 	}
@@ -83,6 +85,7 @@ func TestSandbox(t *testing.T) {
 
 // TestDemoOnce is the promise of the README's first command, on both engines.
 func TestDemoOnce(t *testing.T) {
+	t.Parallel()
 	for _, engine := range []string{"auto", "tjfoc"} {
 		t.Run(engine, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "d")
@@ -118,6 +121,7 @@ func TestDemoOnce(t *testing.T) {
 
 // TestDemoTour: the further scenes end as they say, too.
 func TestDemoTour(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "d")
 	if out, err := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "demo", "--tour", "--once", "--dir", dir).CombinedOutput(); err != nil {
 		t.Fatalf("demo --tour: %v\n%s", err, out)
@@ -125,50 +129,13 @@ func TestDemoTour(t *testing.T) {
 }
 
 // cluster is a running network of six processes for one test.
-func cluster(t *testing.T) *demo.Cluster {
+func cluster(t *testing.T) nodetest.Processes {
 	t.Helper()
-	n, err := demo.Setup(filepath.Join(t.TempDir(), "net"), "auto", time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = n.Close() }) // after its nodes have ended
-	return clusterOf(t, n)
-}
-
-// clusterOf runs a network's nodes until the test ends.
-func clusterOf(t *testing.T, n *demo.Network) *demo.Cluster {
-	t.Helper()
-	c, err := demo.NewCluster(n, bin(t, "xinqiao"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Stop)
-	for _, s := range n.Sites {
-		if err := c.Start(s.Dept); err != nil {
-			t.Fatal(err)
-		}
-	}
-	ready(t, c)
-	return c
-}
-
-func ready(t *testing.T, c *demo.Cluster) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 90*time.Second)
-	defer cancel()
-	var running []exchange.Dept
-	for _, s := range c.Sites {
-		if c.Running(s.Dept) {
-			running = append(running, s.Dept)
-		}
-	}
-	if err := c.WaitReady(ctx, running...); err != nil {
-		t.Fatal(err)
-	}
+	return nodetest.StartProcesses(t, nodetest.Bootstrap(t), bin(t, "xinqiao"))
 }
 
 // subsidy is a question that renshe may ask shuiwu; neither of them votes.
-func subsidy(t *testing.T, c *demo.Cluster, i int) exchange.Question {
+func subsidy(t *testing.T, c nodetest.Processes, i int) exchange.Question {
 	t.Helper()
 	people, err := demo.People()
 	if err != nil {
@@ -179,6 +146,7 @@ func subsidy(t *testing.T, c *demo.Cluster, i int) exchange.Question {
 	if err != nil {
 		t.Fatal(err)
 	}
+	c.Sync(t, form.Provider)
 	q.Authority = info.ID
 	return q
 }
@@ -206,6 +174,7 @@ func access(t *testing.T, c *client.Client, outcome exchange.Outcome) []exchange
 // exchange. The caller's retry with the same key ends well, what was answered
 // has its entry, and a question has one committed access that lets an answer out.
 func TestCrashAtEveryPoint(t *testing.T) {
+	t.Parallel()
 	c := cluster(t)
 	holder := []string{"holder-after-fetch", "holder-before-outbox", "holder-after-outbox", "append-before-propose",
 		"holder-after-append", "holder-before-reply", "ledger-before-flush", "ledger-after-flush",
@@ -235,9 +204,9 @@ func TestCrashAtEveryPoint(t *testing.T) {
 			if a.Outcome != exchange.Allowed || len(a.Fields) != 1 {
 				t.Fatalf("after the crash: outcome %s with %d fields, want allowed with 1", a.Outcome, len(a.Fields))
 			}
-			ready(t, c)
+			c.Ready(t)
 			for _, s := range c.Sites {
-				row, err := eventually(ctx, c.Client(s.Dept), a.Receipt.Index)
+				row, err := rowAt(t, c, s.Dept, a.Receipt.Index)
 				if err != nil || row.Entry != a.Receipt.Entry || row.Outcome != exchange.Allowed {
 					t.Errorf("%s: entry #%d is %+v, %v; want the receipt's", s.Dept, a.Receipt.Index, row, err)
 				}
@@ -255,19 +224,14 @@ func TestCrashAtEveryPoint(t *testing.T) {
 	}
 }
 
-// eventually reads a row that a node which has just restarted may still have to
-// take from the others.
-func eventually(ctx context.Context, c *client.Client, index uint64) (row exchange.LedgerRow, err error) {
-	for ctx.Err() == nil {
-		if row, err = c.Row(ctx, index); !exchange.Is(err, exchange.NotFound) {
-			return row, err
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	return row, err
+// rowAt reads an entry at a node once that node has caught up.
+func rowAt(t *testing.T, c nodetest.Processes, dept exchange.Dept, index uint64) (exchange.LedgerRow, error) {
+	t.Helper()
+	c.Sync(t, dept)
+	return c.Client(dept).Row(t.Context(), index)
 }
 
-func stop(t *testing.T, c *demo.Cluster, dept exchange.Dept) {
+func stop(t *testing.T, c nodetest.Processes, dept exchange.Dept) {
 	t.Helper()
 	if err := c.Signal(dept, syscall.SIGTERM); err != nil {
 		t.Fatal(err)
@@ -281,7 +245,7 @@ func stop(t *testing.T, c *demo.Cluster, dept exchange.Dept) {
 
 // askUntil asks with the same key until there is an answer, through restarts of
 // its own node.
-func askUntil(ctx context.Context, t *testing.T, c *demo.Cluster, key string, q exchange.Question) exchange.Answer {
+func askUntil(ctx context.Context, t *testing.T, c nodetest.Processes, key string, q exchange.Question) exchange.Answer {
 	for ctx.Err() == nil {
 		try, cancel := context.WithTimeout(ctx, 15*time.Second)
 		a, err := c.Client(demo.Renshe).Ask(try, key, q)
@@ -301,17 +265,11 @@ func askUntil(ctx context.Context, t *testing.T, c *demo.Cluster, key string, q 
 // TestNoQuorumReleasesNothing kills two of three voters: questions are refused
 // with a code, and after the voters are back the same key is answered.
 func TestNoQuorumReleasesNothing(t *testing.T) {
+	t.Parallel()
 	c := cluster(t)
 	q := subsidy(t, c, 1)
 	ctx, cancel := context.WithTimeout(t.Context(), 120*time.Second)
 	defer cancel()
-	// A holder that has not heard of the consent when the quorum goes would deny.
-	for _, err := c.Client(demo.Shuiwu).Authority(ctx, q.Authority); err != nil; _, err = c.Client(demo.Shuiwu).Authority(ctx, q.Authority) {
-		if ctx.Err() != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
 	gone := []exchange.Dept{demo.Gongan, demo.Minzheng}
 	for _, dept := range gone {
 		if err := c.Kill(ctx, dept); err != nil {

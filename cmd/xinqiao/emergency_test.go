@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/policy/authority"
 )
 
@@ -156,7 +157,7 @@ func TestEmergencyByHand(t *testing.T) {
 	}
 	id, at := use()
 	h.refused(exitFailed, "emergency", "review", id, "justified", "--text", "too early", "--config", "gongan/node.yaml")
-	h.until("a third department sees it", func() error {
+	wait.For(h.t, "a third department sees it", func() error {
 		if list := h.emergencies(demo.Gongan); len(list) != 1 || list[0].ID != id || list[0].Grantee != demo.Zhujian || list[0].Reads != 1 {
 			return fmt.Errorf("%+v", list)
 		}
@@ -171,7 +172,7 @@ func TestEmergencyByHand(t *testing.T) {
 	}
 	reviewed := func(dept exchange.Dept, want authority.Verdict) {
 		t.Helper()
-		h.until("the review reaches "+string(dept), func() error {
+		wait.For(h.t, "the review reaches "+string(dept), func() error {
 			if list := h.emergencies(dept); list[0].Verdict != want {
 				return fmt.Errorf("%+v", list)
 			}

@@ -15,10 +15,11 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 )
 
 // errandsAt runs commands as a system of a department. One that fails returns "".
-func errandsAt(t *testing.T, c *demo.Cluster, at exchange.Dept) func(args ...string) (answer map[string]any, said string) {
+func errandsAt(t *testing.T, c nodetest.Processes, at exchange.Dept) func(args ...string) (answer map[string]any, said string) {
 	site := c.Site(at)
 	return func(args ...string) (answer map[string]any, said string) {
 		t.Helper()
@@ -42,7 +43,7 @@ func errandsAt(t *testing.T, c *demo.Cluster, at exchange.Dept) func(args ...str
 
 // runsErrands: an officer does without JSON what a day at a counter brings, and tells somebody about the
 // answer that another department was given.
-func runsErrands(t *testing.T, c *demo.Cluster, told exchange.Answer) {
+func runsErrands(t *testing.T, c nodetest.Processes, told exchange.Answer) {
 	t.Helper()
 	dir := t.TempDir()
 	who, elder, form := filepath.Join(dir, "who"), filepath.Join(dir, "elder"), filepath.Join(dir, "signed form")
@@ -136,7 +137,7 @@ func runsErrands(t *testing.T, c *demo.Cluster, told exchange.Answer) {
 }
 
 // asksWhetherTheirs: 民政 says that somebody has agreed, and 住建, which has the data, asks them.
-func asksWhetherTheirs(t *testing.T, c *demo.Cluster, who, form string) {
+func asksWhetherTheirs(t *testing.T, c nodetest.Processes, who, form string) {
 	t.Helper()
 	asks, holds := errandsAt(t, c, demo.Minzheng), errandsAt(t, c, demo.Zhujian)
 	given, said := asks("consent", "register", "--provider", "zhujian", "--subject-file", who, "--matter", "000714003000", "--case", "MZ-CLI-1", "--purpose", "social-subsidy",

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
@@ -19,10 +18,13 @@ import (
 	"time"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // handmade is a ledger of three departments that was founded with nothing but the
@@ -64,6 +66,23 @@ func (h *handmade) run(args ...string) string {
 	return out
 }
 
+// fastKeyring creates or re-encrypts a keyring with the lowest passphrase cost. At the default cost, opening
+// keyrings takes most of a test's time.
+func (h *handmade) fastKeyring(name string) {
+	h.t.Helper()
+	path, passphrase := filepath.Join(h.dir, name), []byte("a passphrase for this test")
+	cost := keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}
+	keys, err := keyring.Open(path, passphrase, gm.Emmansun())
+	if err == nil {
+		err = keys.Rekey(passphrase, cost)
+	} else if err = os.MkdirAll(filepath.Dir(path), 0o700); err == nil {
+		_, err = keyring.CreateFrom(path, passphrase, gm.Emmansun(), keyring.First{At: time.Now(), Cost: cost})
+	}
+	if err != nil {
+		h.t.Fatal(err)
+	}
+}
+
 // initialise sets a department's node up by xinqiao init and has the CA issue its
 // certificates into the directory post/DEPARTMENT, as if they were sent.
 func (h *handmade) initialise(dept exchange.Dept) (raft, peer string) {
@@ -73,6 +92,7 @@ func (h *handmade) initialise(dept exchange.Dept) (raft, peer string) {
 	raft, peer = free(h.t), free(h.t)
 	h.run("init", "--dir", name, "--dept", name, "--name", "部门", "--name-en", "Department", "--uscc", "11330100MB1234567X", "--synthetic",
 		"--raft", raft, "--peer", peer, "--web", web)
+	h.fastKeyring(name + "/keys.xq")
 	h.run("pki", "issue", "--ca", "issuing", "--dept", name, "--csr", name, "--out", post, "--host", "127.0.0.1", "-o", "json")
 	h.run("pki", "issue", "--web", "--ca", "ca", "--host", "127.0.0.1", "--out", post, "-o", "json")
 	writeFile(h.t, filepath.Join(h.dir, name, "web.addr"), web)
@@ -85,6 +105,7 @@ func (h *handmade) appoint(dept exchange.Dept) {
 	h.t.Helper()
 	lines := ""
 	for _, role := range []string{"owner", "security"} {
+		h.fastKeyring(string(dept) + "-" + role + ".xq")
 		lines += h.run("admin", "key", "--keyring", string(dept)+"-"+role+".xq", "--id", role+"-1", "--role", role)
 	}
 	writeFile(h.t, filepath.Join(h.dir, string(dept), nodeAdmins), lines)
@@ -117,6 +138,7 @@ func (h *handmade) post(dept exchange.Dept, names ...string) {
 func (h *handmade) certify(dept exchange.Dept) (raft, peer string) {
 	h.t.Helper()
 	name := string(dept)
+	h.fastKeyring(name + "/keys.xq")
 	if dept == demo.Minzheng {
 		h.run("pki", "csr", "--dept", name, "--keyring", name+"/keys.xq", "--out", name, "--host", "127.0.0.1", "-o", "json")
 		h.run("pki", "issue", "--ca", "issuing", "--dept", name, "--csr", name+"/sign.csr", "--csr", name+"/enc.csr", "--out", name, "--host", "127.0.0.1")
@@ -156,7 +178,10 @@ func foundByHand(t *testing.T) *handmade {
 	h := &handmade{t: t, dir: t.TempDir(), processes: map[exchange.Dept]*exec.Cmd{}}
 	depts := []exchange.Dept{demo.Minzheng, demo.Zhujian, demo.Gongan}
 	h.run("pki", "init", "--dir", "ca", "--name", "Test root")
+	h.fastKeyring("ca/keys.xq")
 	h.run("pki", "init", "--under", "ca", "--dir", "issuing", "--name", "Test issuing CA")
+	h.fastKeyring("issuing/keys.xq")
+	h.fastKeyring("authority/keys.xq")
 	h.run("pki", "revoke", "--ca", "issuing", "--refresh")
 	h.run("pki", "issue", "--ca", "ca", "--dept", "authority", "--keyring", "authority/keys.xq", "--out", "authority")
 	charter, err := os.ReadFile("../../deploy/config/charter.yaml")
@@ -209,6 +234,7 @@ func foundByHand(t *testing.T) *handmade {
 // TestFoundByHand has a department rotate its keys while its node runs, and another
 // revoked and not let in again.
 func TestFoundByHand(t *testing.T) {
+	t.Parallel()
 	h := foundByHand(t)
 	h.run("keyring", "rotate", "--keyring", "zhujian/keys.xq", "--sign", "--enc", "--tag", "-o", "json")
 	h.run("pki", "csr", "--dept", "zhujian", "--keyring", "zhujian/keys.xq", "--out", "zhujian", "--host", "127.0.0.1")
@@ -241,18 +267,13 @@ func TestFoundByHand(t *testing.T) {
 
 func untilLogged(t *testing.T, log, text string) {
 	t.Helper()
-	for deadline := time.Now().Add(60 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+	wait.For(t, "the log has "+text, func() error {
 		b, err := os.ReadFile(log)
-		if err != nil {
-			t.Fatal(err)
+		if err == nil && !strings.Contains(string(b), text) {
+			err = fmt.Errorf("the log is:\n%s", b)
 		}
-		if strings.Contains(string(b), text) {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%q is not logged:\n%s", text, b)
-		}
-	}
+		return err
+	})
 }
 
 func writeFile(t *testing.T, path, content string) {
@@ -333,21 +354,16 @@ func serveProcess(t *testing.T, dir string) *exec.Cmd {
 
 func untilReady(t *testing.T, c *http.Client, url, log string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
-	defer cancel()
-	for {
+	wait.For(t, url+" succeeds", func() error {
 		resp, err := c.Get(url)
 		if err == nil {
 			resp.Body.Close()
 			if resp.StatusCode == http.StatusOK {
-				return
+				return nil
 			}
+			err = errors.New(resp.Status)
 		}
-		select {
-		case <-ctx.Done():
-			b, _ := os.ReadFile(log)
-			t.Fatalf("%s: %v\n%s", url, err, b)
-		case <-time.After(50 * time.Millisecond):
-		}
-	}
+		b, _ := os.ReadFile(log)
+		return fmt.Errorf("%w\n%s", err, b)
+	})
 }

@@ -34,6 +34,7 @@ func (h *handmade) refused(code int, args ...string) string {
 // with every line that the commands themselves say is next; and on the way tries
 // what whoever carries the files could do to them.
 func TestInitAndJoin(t *testing.T) {
+	t.Parallel()
 	h := foundByHand(t)
 	raft, peer := h.initialise(demo.Renshe)
 	config := "renshe/node.yaml"
@@ -287,6 +288,7 @@ func (h *handmade) leads(dept exchange.Dept) {
 // TestJoinUnderALeaderOfAnotherGeneration: the genesis does not name the node that
 // leads now, and a department that joins hears it all the same.
 func TestJoinUnderALeaderOfAnotherGeneration(t *testing.T) {
+	t.Parallel()
 	h := foundByHand(t)
 	admit := func(dept exchange.Dept) {
 		t.Helper()

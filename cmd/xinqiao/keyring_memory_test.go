@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -23,6 +24,8 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // secretsOf reads the scalars and masters of a department's keyring file out of
@@ -166,19 +169,15 @@ func startAgent(t *testing.T, dir, socket string) *exec.Cmd {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
-	for range 3000 {
+	wait.For(t, "the agent accepts connections", func() error {
 		d, err := keyring.Dial(socket)
-		if err == nil {
-			if err := d.(interface{ Close() error }).Close(); err != nil {
-				t.Fatal(err)
-			}
-			return cmd
+		if err != nil {
+			text, _ := os.ReadFile(log.Name())
+			return fmt.Errorf("%w\n%s", err, text)
 		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	text, _ := os.ReadFile(log.Name())
-	t.Fatalf("the agent does not answer: %s", text)
-	return nil
+		return d.(io.Closer).Close()
+	})
+	return cmd
 }
 
 // TestNodeMemoryNeverHoldsTheKeys runs a network in which the holder's keys live
@@ -187,11 +186,8 @@ func startAgent(t *testing.T, dir, socket string) *exec.Cmd {
 // is away the holder releases nothing and says why; when it is back the same
 // question is answered.
 func TestNodeMemoryNeverHoldsTheKeys(t *testing.T) {
-	n, err := demo.Setup(filepath.Join(t.TempDir(), "net"), "auto", time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = n.Close() }) // after its nodes have ended
+	t.Parallel()
+	n := nodetest.Bootstrap(t)
 	run, err := os.MkdirTemp("", "xq-agent-")
 	if err != nil {
 		t.Fatal(err)
@@ -211,7 +207,7 @@ func TestNodeMemoryNeverHoldsTheKeys(t *testing.T) {
 	hers, theirs := secretsOf(t, dir), secretsOf(t, filepath.Dir(requester.Config))
 
 	agent := startAgent(t, dir, socket)
-	c := clusterOf(t, n)
+	c := nodetest.StartProcesses(t, n, bin(t, "xinqiao"))
 	first := subsidy(t, c, 1)
 	ctx, cancel := context.WithTimeout(t.Context(), 180*time.Second)
 	defer cancel()
@@ -259,7 +255,7 @@ func TestNodeMemoryNeverHoldsTheKeys(t *testing.T) {
 
 // strangerRemembersNothing: a core dump of a node that is no party of an exchange says nothing about it,
 // and neither does what the node writes when it is aborted.
-func strangerRemembersNothing(t *testing.T, c *demo.Cluster, q exchange.Question) {
+func strangerRemembersNothing(t *testing.T, c nodetest.Processes, q exchange.Question) {
 	t.Helper()
 	canaries := map[string][]byte{"subject": []byte(q.Subject.ID), "case": []byte(q.Case)}
 	show := func(b []byte) [][]byte {

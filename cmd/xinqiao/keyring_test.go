@@ -19,6 +19,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // runKeyring runs `xinqiao keyring …` in this process.
@@ -256,6 +257,7 @@ func certify(t *testing.T, path func(string) string, signHex, encHex string) {
 // TestKeyringSurvivesKill kills `keyring rotate` at moments of its change, by
 // chance: the file always opens, and no rotation is half there.
 func TestKeyringSurvivesKill(t *testing.T) {
+	t.Parallel()
 	path := keyringDir(t)
 	at := []string{"--keyring", path("keys.xq"), "--passphrase-file", path("pass")}
 	keys := len(listedKeys(t, at...))
@@ -283,6 +285,7 @@ func TestKeyringSurvivesKill(t *testing.T) {
 // TestKeyringServe runs the agent's verb in this process and shows its keys
 // through the socket.
 func TestKeyringServe(t *testing.T) {
+	t.Parallel()
 	path := keyringDir(t)
 	run, err := os.MkdirTemp("", "xq-")
 	if err != nil {
@@ -300,15 +303,10 @@ func TestKeyringServe(t *testing.T) {
 	defer func() { _ = agent.Process.Kill() }()
 	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
 	defer cancel()
-	for {
-		if _, _, err = runKeyring(t, "show", "--keyring", "unix:"+socket); err == nil || ctx.Err() != nil {
-			break
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	wait.For(t, "the agent accepts connections", func() error {
+		_, _, err := runKeyring(t, "show", "--keyring", "unix:"+socket)
+		return err
+	})
 	if got := states(listedKeys(t, "--keyring", "unix:"+socket)); got != "sign* enc* tag* local* name*" {
 		t.Errorf("through the agent: %s", got)
 	}

@@ -13,6 +13,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/audit"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy"
@@ -22,6 +24,7 @@ import (
 // TestLedgerCommands searches, shows and exports as an officer does, on a node
 // that is a party and on one that is not, and has past decisions judged again.
 func TestLedgerCommands(t *testing.T) {
+	t.Parallel()
 	c, started := cluster(t), time.Now().Add(-time.Minute)
 	q := subsidy(t, c, 1)
 	allowed, err := c.Client(demo.Renshe).Ask(t.Context(), "ledger-commands-1", q)
@@ -34,7 +37,7 @@ func TestLedgerCommands(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := eventually(t.Context(), c.Client(demo.Gongan), denied.Receipt.Index); err != nil {
+	if _, err := rowAt(t, c, demo.Gongan, denied.Receipt.Index); err != nil {
 		t.Fatal(err)
 	}
 	subject := filepath.Join(t.TempDir(), "subject")
@@ -115,7 +118,7 @@ func TestLedgerCommands(t *testing.T) {
 }
 
 // erases has both parties erase the detail of an access, and nobody else.
-func erases(t *testing.T, c *demo.Cluster, as func(exchange.Dept, ...string) (string, error), allowed exchange.Answer) {
+func erases(t *testing.T, c nodetest.Processes, as func(exchange.Dept, ...string) (string, error), allowed exchange.Answer) {
 	t.Helper()
 	erase := func(dept exchange.Dept, args ...string) (int, string) {
 		out, err := as(dept, append([]string{"erase", "--config", c.Site(dept).Config}, args...)...)
@@ -153,7 +156,7 @@ func erases(t *testing.T, c *demo.Cluster, as func(exchange.Dept, ...string) (st
 }
 
 // exported has both parties export the two accesses about a person, named or searched for: none is left out.
-func exported(t *testing.T, c *demo.Cluster, as func(exchange.Dept, ...string) (string, error), what ...string) {
+func exported(t *testing.T, c nodetest.Processes, as func(exchange.Dept, ...string) (string, error), what ...string) {
 	t.Helper()
 	for _, dept := range []exchange.Dept{demo.Shuiwu, demo.Renshe} {
 		file := filepath.Join(t.TempDir(), "evidence.zip")
@@ -186,7 +189,7 @@ func showsWhoLooked(t *testing.T, as func(exchange.Dept, ...string) (string, err
 	t.Helper()
 	for dept, want := range map[exchange.Dept]bool{demo.Renshe: true, demo.Gongan: false} {
 		var found []exchange.LedgerRow
-		for deadline := time.Now().Add(time.Minute); len(found) == 0 && time.Now().Before(deadline); time.Sleep(50 * time.Millisecond) {
+		wait.Until(t, "the audited read is listed", func() bool {
 			out, err := as(dept, "search", "--kind", "view", "--department", string(demo.Renshe), "-o", "json")
 			var page struct{ Entries []exchange.LedgerRow }
 			if err != nil || json.Unmarshal([]byte(out), &page) != nil {
@@ -197,7 +200,8 @@ func showsWhoLooked(t *testing.T, as func(exchange.Dept, ...string) (string, err
 					found = append(found, r)
 				}
 			}
-		}
+			return len(found) > 0
+		})
 		if len(found) != 1 || (found[0].Viewing.By != "") != want || (found[0].Viewing.For["entry"] == fmt.Sprint(opened)) != want {
 			t.Errorf("%s sees %+v", dept, found)
 			continue
@@ -242,7 +246,7 @@ func follows(t *testing.T, run func(...string) (string, error), asked exchange.A
 }
 
 // byHand does with the commands alone what departments do beside asking.
-func byHand(t *testing.T, c *demo.Cluster, answer exchange.Answer, q exchange.Question) {
+func byHand(t *testing.T, c nodetest.Processes, answer exchange.Answer, q exchange.Question) {
 	t.Helper()
 	signsWithOwnKey(t, c)
 	runsErrands(t, c, answer)
@@ -270,7 +274,7 @@ func TestRowsHoldNoCommands(t *testing.T) {
 
 // audited has the sharing authority find a person's accesses in what departments disclose:
 // the holder's file tells all, and the requester's alone shows who is missing.
-func audited(t *testing.T, c *demo.Cluster, subject string, asked ...exchange.Answer) {
+func audited(t *testing.T, c nodetest.Processes, subject string, asked ...exchange.Answer) {
 	t.Helper()
 	dir := t.TempDir()
 	files, until := map[exchange.Dept]string{}, time.Now().Format(time.RFC3339Nano)

@@ -11,11 +11,12 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 )
 
 // licensesByHand issues what deploy/LICENCES.md shows and takes it through its states, with the
 // commands alone.
-func licensesByHand(t *testing.T, c *demo.Cluster) {
+func licensesByHand(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	page, err := os.ReadFile(filepath.Join("..", "..", "deploy", "LICENCES.md"))
 	if err != nil {
@@ -64,7 +65,7 @@ func licensesByHand(t *testing.T, c *demo.Cluster) {
 
 // importsLicences issues a table as a spreadsheet saves it. Its bad rows are told one by one, and
 // mended in the table.
-func importsLicences(t *testing.T, c *demo.Cluster) {
+func importsLicences(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "certificates.csv")
 	good := "\ufeffsubject,serial,validTo,户主姓名,household_size,monthly_amount\r\n" + demo.Widow().ID + ",W1,2027-12-31,\"某,某\",1,1450\r\n"

@@ -2,14 +2,15 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // standing takes the ledger's standing from a node into the file that the
@@ -46,13 +47,12 @@ func (h *handmade) order(verb string, dept exchange.Dept, args ...string) {
 
 func (h *handmade) untilVote(dept exchange.Dept, want node.Vote) {
 	h.t.Helper()
-	var got node.Vote
-	for deadline := time.Now().Add(90 * time.Second); time.Now().Before(deadline); time.Sleep(200 * time.Millisecond) {
-		if got = h.standing().Member(dept).Vote; got == want {
-			return
+	wait.For(h.t, fmt.Sprint(dept, " ", want), func() error {
+		if got := h.standing().Member(dept).Vote; got != want {
+			return fmt.Errorf("its vote is %q", got)
 		}
-	}
-	h.t.Fatalf("%s %s, want %s", dept, got, want)
+		return nil
+	})
 }
 
 // TestMembersByHand has a fourth department join a running ledger, gives it a vote,

@@ -8,10 +8,11 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 )
 
 // listsNotices: whoever runs the node sees that a person was not told yet, and not who.
-func listsNotices(t *testing.T, c *demo.Cluster, answer exchange.Answer, q exchange.Question) {
+func listsNotices(t *testing.T, c nodetest.Processes, answer exchange.Answer, q exchange.Question) {
 	t.Helper()
 	listsConsents(t, c)
 	config := c.Site(demo.Renshe).Config
@@ -33,7 +34,7 @@ func listsNotices(t *testing.T, c *demo.Cluster, answer exchange.Answer, q excha
 
 // listsConsents: whoever runs the node, and the authority by its standing, see which consents
 // people have denied and about which they were not asked yet.
-func listsConsents(t *testing.T, c *demo.Cluster) {
+func listsConsents(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	config := c.Site(demo.Renshe).Config
 	for verb, column := range map[string]string{"denied": "OF ALL", "unasked": "ASK BY"} {

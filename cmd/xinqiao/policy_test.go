@@ -7,11 +7,11 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/policy/rule"
 )
 
@@ -28,11 +28,7 @@ func runPolicy(t *testing.T, args ...string) (string, int) {
 // whose examples do not hold, and one that does, compared with what is published.
 func TestPolicyCommands(t *testing.T) {
 	t.Parallel()
-	n, err := demo.Setup(filepath.Join(t.TempDir(), "net"), "auto", time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = n.Close() })
+	n := nodetest.Bootstrap(t)
 	config := n.Site(demo.Minzheng).Config
 	policy := func(args ...string) (string, int) { return runPolicy(t, args...) }
 	rules := filepath.Join(filepath.Dir(config), "rules")
@@ -139,7 +135,7 @@ func TestPolicyCommands(t *testing.T) {
 
 // replaysThePast: an owner holds a draft that gives an item to other officers against
 // what its running node has decided.
-func replaysThePast(t *testing.T, c *demo.Cluster) {
+func replaysThePast(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	q := subsidy(t, c, 7)
 	var asked [2]exchange.Answer

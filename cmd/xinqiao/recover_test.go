@@ -19,13 +19,15 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
 
 // people are those who run the demo's nodes and its authority, at their commands.
 type people struct {
 	t *testing.T
-	c *demo.Cluster
+	c nodetest.Processes
 	d string // where they keep their papers
 }
 
@@ -77,7 +79,7 @@ func (p *people) sign(args ...string) (string, int) {
 func (p *people) standing(dept exchange.Dept, leaderless bool) string {
 	p.t.Helper()
 	path := filepath.Join(p.d, string(dept)+".json")
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(200 * time.Millisecond) {
+	wait.For(p.t, string(dept)+" has no leader", func() error {
 		out := p.must("member", "list", "--config", p.config(dept), "-o", "json")
 		s, err := node.ReadStanding([]byte(out))
 		if err != nil {
@@ -85,12 +87,11 @@ func (p *people) standing(dept exchange.Dept, leaderless bool) string {
 		}
 		if !leaderless || s.Node.Leader == "" {
 			writeFile(p.t, path, out)
-			return path
+			return nil
 		}
-		if time.Now().After(deadline) {
-			p.t.Fatalf("%s still knows a leader: %+v", dept, s.Node)
-		}
-	}
+		return fmt.Errorf("%+v", s.Node)
+	})
+	return path
 }
 
 // forge signs changes on a standing with any key, as of any time.
@@ -151,6 +152,7 @@ func (p *people) authorityKeys() *keyring.Keyring {
 // proven, nothing that the third had is lost; and then the others come back, on new
 // disks, and vote.
 func TestRecoverLostMajority(t *testing.T) {
+	t.Parallel()
 	c := cluster(t)
 	p := &people{t, c, t.TempDir()}
 	ctx, cancel := context.WithTimeout(t.Context(), 240*time.Second)
@@ -166,7 +168,7 @@ func TestRecoverLostMajority(t *testing.T) {
 		t.Error("a ledger with a leader is recovered")
 	}
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Gongan} {
-		if _, err := eventually(ctx, c.Client(dept), before.Receipt.Index); err != nil {
+		if _, err := rowAt(t, c, dept, before.Receipt.Index); err != nil {
 			t.Fatal(err)
 		}
 		if err := c.Kill(ctx, dept); err != nil {
@@ -200,11 +202,11 @@ func TestRecoverLostMajority(t *testing.T) {
 	if err := c.Start(demo.Zhujian); err != nil {
 		t.Fatal(err)
 	}
-	ready(t, c)
+	c.Ready(t)
 
 	after := askUntil(ctx, t, c, "question-after", subsidy(t, c, 2))
 	p.proven(before.Receipt.Index, after.Receipt.Index)
-	if row, err := eventually(ctx, c.Client(demo.Weijian), before.Receipt.Index); err != nil || row.Entry != before.Receipt.Entry {
+	if row, err := rowAt(t, c, demo.Weijian, before.Receipt.Index); err != nil || row.Entry != before.Receipt.Entry {
 		t.Errorf("what was acknowledged before is %+v, %v", row, err)
 	}
 	rows, _, err := c.Client(demo.Weijian).Search(ctx, exchange.LedgerQuery{Kind: "recovery", Page: exchange.Page{Limit: 10}})
@@ -304,21 +306,17 @@ func (p *people) returns(ctx context.Context, dept exchange.Dept) {
 	if err := p.c.Start(dept); err != nil {
 		t.Fatal(err)
 	}
-	ready(t, p.c)
+	p.c.Ready(t)
 	standing := p.standing(demo.Zhujian, false)
 	if _, code := p.sign("member", "set", string(dept), "--vote", "--standing", standing, "--out", "order.xq"); code != 0 {
 		t.Fatalf("member set exits with %d", code)
 	}
 	p.must("member", "submit", "--config", p.config(demo.Zhujian), "order.xq")
-	for ctx.Err() == nil {
+	wait.Until(t, string(dept)+" votes", func() bool {
 		var s node.Standing
 		if err := json.Unmarshal([]byte(p.must("member", "list", "--config", p.config(demo.Zhujian), "-o", "json")), &s); err != nil {
 			t.Fatal(err)
 		}
-		if s.Member(dept).Vote == node.Votes {
-			return
-		}
-		time.Sleep(200 * time.Millisecond)
-	}
-	t.Fatalf("%s does not vote", dept)
+		return s.Member(dept).Vote == node.Votes
+	})
 }

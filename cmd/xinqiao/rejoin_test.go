@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // backup copies the data directory of a stopped node; put puts the copy back in its
@@ -83,11 +84,7 @@ func (h *handmade) votesAgain(dept exchange.Dept) {
 	h.t.Helper()
 	h.serve(dept)
 	h.ready(dept)
-	for deadline := time.Now().Add(60 * time.Second); !h.gone(string(dept), "data", "raft", "rejoining"); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			h.t.Fatalf("%s is not back in elections", dept)
-		}
-	}
+	wait.Until(h.t, string(dept)+" takes part in elections", func() bool { return h.gone(string(dept), "data", "raft", "rejoining") })
 }
 
 // TestOldDisk puts a voter back to an older copy of its disk, and then empties it.

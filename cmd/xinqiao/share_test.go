@@ -7,30 +7,18 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
-
-// until waits for what one node has done to reach another, which takes a moment.
-func (h *handmade) until(what string, there func() error) {
-	h.t.Helper()
-	var err error
-	for deadline := time.Now().Add(60 * time.Second); time.Now().Before(deadline); time.Sleep(200 * time.Millisecond) {
-		if err = there(); err == nil {
-			return
-		}
-	}
-	h.t.Fatalf("%s: %v", what, err)
-}
 
 // share takes a step through a department's node, once that knows of the one before, and
 // returns how the request stands.
 func (h *handmade) share(dept exchange.Dept, args ...string) (s node.ShareInfo) {
 	h.t.Helper()
-	h.until("share "+args[0], func() error {
+	wait.For(h.t, "share "+args[0], func() error {
 		said, err := h.try(append([]string{"share", "--config", string(dept) + "/node.yaml", "-o", "json"}, args...)...)
 		if err != nil {
 			return err
@@ -82,7 +70,7 @@ func TestShareByHand(t *testing.T) {
 	if s := h.share(demo.Minzheng, "provide", id); s.State != "provided" || len(s.Items[0].Views) != 2 {
 		t.Fatalf("provided: %+v", s)
 	}
-	h.until("another department sees it", func() error {
+	wait.For(h.t, "another department sees it", func() error {
 		if list := h.run("share", "list", "--config", "gongan/node.yaml"); !strings.Contains(list, id) {
 			return errors.New(list)
 		}

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/source"
 )
 
@@ -33,7 +34,7 @@ sources:
 `
 
 // askStatus registers a consent for one read and requests a marital status.
-func askStatus(t *testing.T, c *demo.Cluster, id, name string) exchange.Answer {
+func askStatus(t *testing.T, c nodetest.Processes, id, name string) exchange.Answer {
 	t.Helper()
 	housing, view := c.Client(demo.Zhujian), exchange.View{Field: "marital_status", Mode: exchange.Value}
 	q := exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord, Views: []exchange.View{view},
@@ -59,6 +60,7 @@ func askStatus(t *testing.T, c *demo.Cluster, id, name string) exchange.Answer {
 // TestUntidyRegister attaches an export to a running node and follows it through check, reload, requests, doctor and
 // the metrics.
 func TestUntidyRegister(t *testing.T) {
+	t.Parallel()
 	c := cluster(t)
 	config := c.Site(demo.Minzheng).Config
 	original, err := os.ReadFile(config)

@@ -10,8 +10,9 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 	"unicode"
+
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestStart does what deploy/START.md says, and before its end what UNITS.md and SYSTEMS.md do in the
@@ -63,13 +64,10 @@ func TestStart(t *testing.T) {
 	}
 	err = cmd.Wait()
 	// The text ends its nodes itself; after a failure they are still there.
-	for end := time.Now().Add(20 * time.Second); err == nil && syscall.Kill(-cmd.Process.Pid, 0) == nil; time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Error("the last command leaves nodes running")
-			break
-		}
+	defer func() { _ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }()
+	if err == nil {
+		wait.Until(t, "the last command has stopped the nodes", func() bool { return syscall.Kill(-cmd.Process.Pid, 0) != nil })
 	}
-	_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 	log, _ := os.ReadFile(said.Name())
 	if err != nil {
 		t.Fatalf("%v:\n%s", err, log)

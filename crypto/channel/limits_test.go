@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/channel"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestSlowPeersMakeRoom fills every place with peers that say a little now and
@@ -105,13 +106,13 @@ func TestManyChannelsOfOnePeer(t *testing.T) {
 		if _, err := greedy.Dial(t.Context(), l.Addr().String(), "minzheng"); !errors.Is(err, channel.ErrRefused) {
 			t.Errorf("one too many: %v", err)
 		}
-		eventually(t, "the server counts it", func() bool { return server.Stats().TooMany == 1 })
+		wait.Until(t, "the server counts it", func() bool { return server.Stats().TooMany == 1 })
 		if s := server.Stats(); s.Open != 3 {
 			t.Errorf("%+v", s)
 		}
 		ping(t, newEndpoint(t, in(mode, x.config(x.party(t, "gongan")))), l.Addr().String(), "minzheng")
 		open[0].Close()
-		eventually(t, "the server forgets the closed ones", func() bool { return server.Stats().Open == 2 })
+		wait.Until(t, "the server forgets the closed ones", func() bool { return server.Stats().Open == 2 })
 		ping(t, greedy, l.Addr().String(), "minzheng")
 	})
 }

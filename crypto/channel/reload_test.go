@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestReloadUnderLoad renews the certificates and keys of both ends again and
@@ -139,7 +140,7 @@ func TestWithdrawnDuringAHandshake(t *testing.T) {
 			}
 			c.Close()
 		}
-		eventually(t, "the server counts it", func() bool { return server.Stats().NotAdmitted == 1 })
+		wait.Until(t, "the server counts it", func() bool { return server.Stats().NotAdmitted == 1 })
 		if s := server.Stats(); s.OK != 0 || s.Open != 0 {
 			t.Errorf("the server: %+v", s)
 		}
@@ -193,6 +194,6 @@ func TestRecheck(t *testing.T) {
 		if cut := server.Recheck(); cut < 1 {
 			t.Error("a channel outlives its certificate")
 		}
-		eventually(t, "no channel is kept", func() bool { return server.Stats().Open == 0 })
+		wait.Until(t, "no channel is kept", func() bool { return server.Stats().Open == 0 })
 	})
 }

@@ -23,6 +23,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // The binding's messages, as an attacker who reads DESIGN.md writes them.
@@ -217,7 +218,7 @@ func TestNoApplicationProtocol(t *testing.T) {
 	if answer, err := b.receive(); err == nil {
 		t.Errorf("answered with %d bytes", len(answer))
 	}
-	eventually(t, "the server counts it", func() bool { return e.Stats().Protocol == 1 })
+	wait.Until(t, "the server counts it", func() bool { return e.Stats().Protocol == 1 })
 	if s := e.Stats(); s.OK != 0 {
 		t.Errorf("%+v", s)
 	}
@@ -364,7 +365,7 @@ func TestTLS13TurnsAway(t *testing.T) {
 			raw.SetDeadline(time.Now().Add(20 * time.Second))
 			before := tc.count(server.Stats())
 			tc.attack(raw)
-			eventually(t, "the server counts it", func() bool { return tc.count(server.Stats()) == before+1 })
+			wait.Until(t, "the server counts it", func() bool { return tc.count(server.Stats()) == before+1 })
 		})
 	}
 	// More silent peers than there are places do not keep a good one out.
@@ -379,18 +380,8 @@ func TestTLS13TurnsAway(t *testing.T) {
 	patient.HandshakeTimeout = 20 * time.Second
 	ping(t, newEndpoint(t, patient), l.Addr().String(), "minzheng")
 	l.Close()
-	eventually(t, "no goroutine is left", func() bool { return runtime.NumGoroutine() <= before })
-	eventually(t, "no channel is left", func() bool { return server.Stats().Open == 0 })
-}
-
-// eventually waits for what another goroutine is about to do.
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); !ok(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("in vain: %s", what)
-		}
-	}
+	wait.Until(t, "no goroutine is left", func() bool { return runtime.NumGoroutine() <= before })
+	wait.Until(t, "no channel is left", func() bool { return server.Stats().Open == 0 })
 }
 
 // drip sends a handshake a byte at a time until it is cut off.
@@ -440,6 +431,6 @@ func TestModesDoNotMix(t *testing.T) {
 		if _, err := client.Dial(ctx, l.Addr().String(), "minzheng"); !errors.Is(err, channel.ErrProtocol) {
 			t.Errorf("mode %d to mode %d: %v", 1-mode, mode, err)
 		}
-		eventually(t, "the server counts it", func() bool { return server.Stats().Protocol == 1 })
+		wait.Until(t, "the server counts it", func() bool { return server.Stats().Protocol == 1 })
 	}
 }

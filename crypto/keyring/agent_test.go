@@ -20,6 +20,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestAgentRestart: while the agent is away every use fails with ErrUnavailable,
@@ -276,13 +277,7 @@ func TestAgentConnectionsAreBounded(t *testing.T) {
 	for _, c := range held {
 		_ = c.Close()
 	}
-	for range 1000 {
-		if _, err = Dial(path); err == nil {
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	t.Errorf("no connection after others have gone: %v", err)
+	wait.For(t, "the agent accepts a connection", func() error { _, err := Dial(path); return err })
 }
 
 // TestAgentServesItsOwnUserOnly moves the agent's idea of its user, because a

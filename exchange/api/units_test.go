@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestUnitsAreConfined: a unit's system is let in only with what confines it, and for nothing
@@ -85,11 +86,7 @@ func TestUnitLeavesPlaces(t *testing.T) {
 			}
 		})
 	}
-	for deadline := time.Now().Add(30 * time.Second); refused.Load() < 4; time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%d of the unit's are refused", refused.Load())
-		}
-	}
+	wait.Until(t, "four requests are refused", func() bool { return refused.Load() >= 4 })
 	if w := r.call(t, "GET", "/api/v1/catalogue", ""); w.Code != http.StatusOK {
 		t.Errorf("the department's own system gets %d", w.Code)
 	}

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/exchange/nodetest/wait"
+
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/network"
@@ -196,15 +198,9 @@ func TestTheBrowserTestSees(t *testing.T) {
 	if _, err := chromedp.Run(ctx, chromedp.Evaluate[bool](`(() => { const s = document.createElement("img"); s.src = "https://evil.invalid/x.png"; document.body.append(s); return true })()`)); err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	wait.Until(t, "the foreign image is reported", func() bool {
 		w.mu.Lock()
-		seen := len(w.complaints) > 0
-		w.mu.Unlock()
-		if seen {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("an image from elsewhere went unnoticed")
-		}
-	}
+		defer w.mu.Unlock()
+		return len(w.complaints) > 0
+	})
 }

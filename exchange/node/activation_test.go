@@ -20,7 +20,7 @@ import (
 // activations changes what a department offers and its rules while others ask for it without
 // a pause: every question is answered, and what is wrong changes nothing.
 func activations(t *testing.T, n *network) {
-	here, cfg := n.nodes[demo.Minzheng], n.config(t, demo.Minzheng)
+	here, cfg := n.Nodes[demo.Minzheng], n.Config(t, demo.Minzheng)
 	items := slices.Clone(demo.Catalogue(demo.Minzheng))
 	publish := func() (node.CatalogueChange, error) {
 		t.Helper()
@@ -39,7 +39,7 @@ func activations(t *testing.T, n *network) {
 		t.Helper()
 		q := question(demo.Wife(), "ZJ-ITEM-1", n.consent(t, form(demo.Wife(), "ZJ-ITEM-1", 3)).ID)
 		q.Item = extra.Item
-		if _, err := n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), q); exchange.Is(err, exchange.NotFound) == want {
+		if _, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), q); exchange.Is(err, exchange.NotFound) == want {
 			t.Errorf("offered is wanted to be %t: %v", want, err)
 		}
 	}

@@ -15,13 +15,14 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // hold serves a department's keyring from an agent until stop, and has its node
 // use it.
 func (n *network) hold(t *testing.T, dept exchange.Dept) (stop func()) {
 	t.Helper()
-	in := func(name string) string { return filepath.Join(n.dir(dept), name) }
+	in := func(name string) string { return filepath.Join(n.NodeDir(dept), name) }
 	l, err := keyring.Listen(in("agent/s"))
 	if err != nil {
 		t.Fatal(err)
@@ -36,7 +37,7 @@ func (n *network) hold(t *testing.T, dept exchange.Dept) (stop func()) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
-	agent := keyring.NewAgent(openRing(t, n.dir(dept)), slog.New(slog.DiscardHandler))
+	agent := keyring.NewAgent(openRing(t, n.NodeDir(dept)), slog.New(slog.DiscardHandler))
 	go func() { done <- agent.Serve(ctx, l) }()
 	stop = sync.OnceFunc(func() {
 		cancel()
@@ -51,7 +52,7 @@ func (n *network) hold(t *testing.T, dept exchange.Dept) (stop func()) {
 // addKeys adds keys to a department's file that no certificate names.
 func (n *network) addKeys(t *testing.T, dept exchange.Dept) {
 	t.Helper()
-	k := openRing(t, n.dir(dept))
+	k := openRing(t, n.NodeDir(dept))
 	_, errSign := k.AddSign(time.Now())
 	_, errEnc := k.AddEnc(time.Now())
 	if err := errors.Join(errSign, errEnc, k.AddLocal(time.Now()), k.AddTag("2999-01", time.Now())); err != nil {
@@ -63,14 +64,15 @@ func (n *network) addKeys(t *testing.T, dept exchange.Dept) {
 // keys than the certificates name. While either agent is away its node says so and
 // nothing is released; when it is back the same key is answered, with one entry.
 func TestKeysInAnAgent(t *testing.T) {
+	t.Parallel()
 	n := found(t)
 	stops := map[exchange.Dept]func(){}
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
 		n.addKeys(t, dept)
 		stops[dept] = n.hold(t, dept)
 	}
-	n.start(t, n.all()...)
-	n.ready(t)
+	n.Start(t, n.All()...)
+	n.Ready(t)
 	c := n.consent(t, form(demo.Wife(), "ZJ-AGENT", 9))
 	q := question(demo.Wife(), "ZJ-AGENT", c.ID)
 	if a := n.ask(t, demo.Zhujian, q); a.Outcome != exchange.Allowed {
@@ -80,7 +82,7 @@ func TestKeysInAnAgent(t *testing.T) {
 		before := len(n.accesses(t, demo.Minzheng, "ZJ-AGENT"))
 		stops[away]()
 		key := client.NewKey()
-		_, err := n.sdk[demo.Zhujian].Once().Ask(soon(t), key, q)
+		_, err := n.Clients[demo.Zhujian].Once().Ask(soon(t), key, q)
 		if e := exchange.AsError(err); err == nil || e.Kind != exchange.Unavailable || e.Code != exchange.CodeKeys {
 			t.Errorf("%s without its agent: %v, want %s", away, err, exchange.CodeKeys)
 		}
@@ -89,8 +91,8 @@ func TestKeysInAnAgent(t *testing.T) {
 		}
 		stops[away] = n.hold(t, away)
 		var a exchange.Answer
-		eventually(t, "an answer with the agent back", func() bool {
-			a, err = n.sdk[demo.Zhujian].Ask(soon(t), key, q)
+		wait.Until(t, "an answer with the agent back", func() bool {
+			a, err = n.Clients[demo.Zhujian].Ask(soon(t), key, q)
 			return err == nil
 		})
 		if a.Outcome != exchange.Allowed {
@@ -107,8 +109,8 @@ func TestKeysInAnAgent(t *testing.T) {
 			t.Errorf("%s does not take its new keys from its agent: %+v", dept, got)
 		}
 	}
-	eventually(t, "an answer under the new keys", func() bool {
-		a, err := n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), q)
+	wait.Until(t, "an answer under the new keys", func() bool {
+		a, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), q)
 		return err == nil && a.Outcome == exchange.Allowed
 	})
 }

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
 )
@@ -27,7 +28,7 @@ import (
 // seal records consents and exchanges until a node has a shard of them.
 func (n *network) seal(t *testing.T, dept exchange.Dept) {
 	t.Helper()
-	shard := filepath.Join(n.config(t, dept).Data, "ledger.db.00000.shard")
+	shard := filepath.Join(n.Config(t, dept).Data, "ledger.db.00000.shard")
 	for round := 0; ; round++ {
 		if _, err := os.Stat(shard); err == nil {
 			return
@@ -39,7 +40,7 @@ func (n *network) seal(t *testing.T, dept exchange.Dept) {
 		for i := range 16 {
 			wg.Go(func() {
 				f := form(demo.Wife(), exchange.Case(fmt.Sprintf("seal-%d-%d", round, i)), 1)
-				if _, err := n.sdk[demo.Zhujian].Register(soon(t), client.NewKey(), f); err != nil {
+				if _, err := n.Clients[demo.Zhujian].Register(soon(t), client.NewKey(), f); err != nil {
 					t.Error(err)
 				}
 			})
@@ -52,34 +53,35 @@ func (n *network) seal(t *testing.T, dept exchange.Dept) {
 // does with such nodes what has to go on: search, prove, erase, come back from a backup and from a
 // damaged disk, with the archive and without.
 func TestArchive(t *testing.T) {
+	t.Parallel()
 	n := found(t)
-	n.shard, n.keepLog = 256, 32
+	n.ShardLeaves, n.KeepLog = 256, 32
 	dir := filepath.Join(n.Dir, "archive")
-	n.change = func(c *node.Config) { c.Archives = []string{dir} }
-	n.start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe) // the others join when these have pruned
-	n.ready(t)
+	n.Configure = func(c *node.Config) { c.Archives = []string{dir} }
+	n.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe) // the others join when these have pruned
+	n.Ready(t)
 	consent := n.consent(t, form(demo.Wife(), "ZJ-ARCHIVE", 3))
 	old := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-ARCHIVE", consent.ID))
 	other := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-ARCHIVE", consent.ID))
-	system := n.config(t, demo.Gongan).Systems[0].Name
-	if _, _, err := n.sdk[demo.Gongan].Search(soon(t), exchange.LedgerQuery{Case: "ZJ-ARCHIVE"}); err != nil {
+	system := n.Config(t, demo.Gongan).Systems[0].Name
+	if _, _, err := n.Clients[demo.Gongan].Search(soon(t), exchange.LedgerQuery{Case: "ZJ-ARCHIVE"}); err != nil {
 		t.Fatal(err)
 	}
 	earlier, sizes := n.recorded(t)
-	for _, dept := range n.running() {
+	for _, dept := range n.Running() {
 		n.seal(t, dept)
 	}
 	later := time.Now().AddDate(4, 0, 0)
-	if done, err := n.nodes[demo.Gongan].Prune(t.Context(), later); !errors.Is(err, ledger.ErrArchived) || len(done) > 0 {
+	if done, err := n.Nodes[demo.Gongan].Prune(t.Context(), later); !errors.Is(err, ledger.ErrArchived) || len(done) > 0 {
 		t.Fatalf("pruned without an archive: %v, %v", done, err)
 	}
 	n.brokenOff(t, dir)
 	n.killed(t, earlier, sizes[0])
-	w, err := archive.Write(t.Context(), dir, n.nodes[demo.Minzheng].Archived())
+	w, err := archive.Write(t.Context(), dir, n.Nodes[demo.Minzheng].Archived())
 	if err != nil || w.Size < 256 {
 		t.Fatalf("%+v, %v", w, err)
 	}
-	if again, err := archive.Write(t.Context(), dir, n.nodes[demo.Gongan].Archived()); err != nil || len(again.Shards) > 0 && again.Shards[0].Number == 0 {
+	if again, err := archive.Write(t.Context(), dir, n.Nodes[demo.Gongan].Archived()); err != nil || len(again.Shards) > 0 && again.Shards[0].Number == 0 {
 		t.Fatalf("by another node: %+v, %v", again, err)
 	}
 	r, err := archive.Verify(t.Context(), dir, n.trusts(t), nil)
@@ -89,64 +91,64 @@ func TestArchive(t *testing.T) {
 	n.sameShard(t, dir)
 	n.nothingArchived(t, dir)
 	n.damagedArchive(t, dir)
-	if done, err := n.nodes[demo.Gongan].Prune(t.Context(), time.Now()); err != nil || len(done) > 0 {
+	if done, err := n.Nodes[demo.Gongan].Prune(t.Context(), time.Now()); err != nil || len(done) > 0 {
 		t.Fatalf("what has to be kept is let go: %+v, %v", done, err)
 	}
 	all := len(n.rows(t, demo.Gongan, func(r exchange.LedgerRow) bool { return r.Index < 256 }))
-	for _, dept := range n.running() {
-		done, err := n.nodes[dept].Prune(t.Context(), later)
+	for _, dept := range n.Running() {
+		done, err := n.Nodes[dept].Prune(t.Context(), later)
 		if err != nil || len(done) == 0 || done[0].Kept >= 256 {
 			t.Fatalf("%s: %+v, %v", dept, done, err)
 		}
 	}
 
 	t.Run("erase", func(t *testing.T) { // an access that others do not keep is judged alike by all
-		done, err := n.nodes[demo.Minzheng].Erase(soon(t), fmt.Sprint(other.Receipt.Index), ledger.EraseRequest)
+		done, err := n.Nodes[demo.Minzheng].Erase(soon(t), fmt.Sprint(other.Receipt.Index), ledger.EraseRequest)
 		if err != nil || done[0].Result != "committed" {
 			t.Fatalf("%+v, %v", done, err)
 		}
-		eventually(t, "a quorum cosigns the erasure", func() bool {
-			row, err := n.sdk[demo.Gongan].Row(soon(t), done[0].Index)
+		wait.Until(t, "a quorum cosigns the erasure", func() bool {
+			row, err := n.Clients[demo.Gongan].Row(soon(t), done[0].Index)
 			return err == nil && row.Cosigned
 		})
 	})
 	t.Run("join late", func(t *testing.T) { n.joinLate(t, later, all) })
-	n.stop(t, demo.Gongan)
+	n.Stop(t, demo.Gongan)
 	t.Run("with the archive", func(t *testing.T) {
-		if sound, err := node.Scrub(t.Context(), n.config(t, demo.Gongan), n.options(demo.Gongan), readHere); err != nil || sound < 256 {
+		if sound, err := node.Scrub(t.Context(), n.Config(t, demo.Gongan), n.Options(demo.Gongan), readHere); err != nil || sound < 256 {
 			t.Fatalf("%d entries hold: %v", sound, err)
 		}
-		n.start(t, demo.Gongan)
-		n.ready(t)
-		eventually(t, "the index has the archive's entries", func() bool {
+		n.Start(t, demo.Gongan)
+		n.Ready(t)
+		wait.Until(t, "the index has the archive's entries", func() bool {
 			return len(n.rows(t, demo.Gongan, func(r exchange.LedgerRow) bool { return r.Index < 256 })) == all
 		})
 		if found := n.lookedBy(t, demo.Gongan, demo.Gongan, system); len(found) == 0 || slices.Min(found) >= 256 {
 			t.Errorf("a viewing in the archive is not found by who has looked: %v", found)
 		}
-		found, err := n.sdk[demo.Gongan].Find(soon(t), exchange.LedgerQuery{})
+		found, err := n.Clients[demo.Gongan].Find(soon(t), exchange.LedgerQuery{})
 		if err != nil || found.Unsearched.Entries != 0 {
 			t.Errorf("%+v, %v", found.Unsearched, err)
 		}
-		if _, err := n.sdk[demo.Gongan].Proof(soon(t), old.Receipt.Index); err != nil {
+		if _, err := n.Clients[demo.Gongan].Proof(soon(t), old.Receipt.Index); err != nil {
 			t.Errorf("proof of an archived entry: %v", err)
 		}
-		eventually(t, "the feed leaves nothing out", func() bool { end, err := n.tail(t, demo.Gongan, -1); return err == nil && end >= 256 })
-		n.stop(t, demo.Gongan)
+		wait.Until(t, "the feed leaves nothing out", func() bool { end, err := n.tail(t, demo.Gongan, -1); return err == nil && end >= 256 })
+		n.Stop(t, demo.Gongan)
 	})
 	t.Run("without the archive", func(t *testing.T) { n.withoutArchive(t, dir, old.Receipt.Index) })
 	t.Run("repair", func(t *testing.T) {
-		n.stop(t, demo.Gongan)
-		shard := filepath.Join(n.config(t, demo.Gongan).Data, "ledger.db.00000.shard")
+		n.Stop(t, demo.Gongan)
+		shard := filepath.Join(n.Config(t, demo.Gongan).Data, "ledger.db.00000.shard")
 		if err := os.WriteFile(shard, nil, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		done, err := node.Repair(t.Context(), n.config(t, demo.Gongan), n.options(demo.Gongan), readHere)
+		done, err := node.Repair(t.Context(), n.Config(t, demo.Gongan), n.Options(demo.Gongan), readHere)
 		if err != nil || len(done.Shards) != 1 || done.Database != nil || done.Entries < 256 {
 			t.Fatalf("%+v, %v", done, err)
 		}
-		n.start(t, demo.Gongan)
-		n.ready(t)
+		n.Start(t, demo.Gongan)
+		n.Ready(t)
 	})
 }
 
@@ -155,42 +157,42 @@ func TestArchive(t *testing.T) {
 func (n *network) joinLate(t *testing.T, later time.Time, all int) {
 	t.Helper()
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} { // parties of the access that was erased
-		eventually(t, string(dept)+" lets go of it", func() bool {
-			done, err := n.nodes[dept].Prune(t.Context(), later)
+		wait.Until(t, string(dept)+" lets go of it", func() bool {
+			done, err := n.Nodes[dept].Prune(t.Context(), later)
 			return err == nil && slices.ContainsFunc(done, func(p node.Pruned) bool { return p.Number == 0 })
 		})
 	}
-	first := n.running()
+	first := n.Running()
 	for _, dept := range first { // from then on the leader sends no log from the beginning
-		eventually(t, string(dept)+" has a snapshot", func() bool {
-			found, err := filepath.Glob(filepath.Join(n.config(t, dept).Data, "raft", "snapshots", "*", "meta.json"))
+		wait.Until(t, string(dept)+" has a snapshot", func() bool {
+			found, err := filepath.Glob(filepath.Join(n.Config(t, dept).Data, "raft", "snapshots", "*", "meta.json"))
 			return err == nil && len(found) > 0
 		})
 	}
 	whole := func(dept exchange.Dept) {
 		t.Helper()
-		eventually(t, string(dept)+" has all entries", func() bool {
+		wait.Until(t, string(dept)+" has all entries", func() bool {
 			return len(n.rows(t, dept, func(r exchange.LedgerRow) bool { return r.Index < 256 })) == all
 		})
 	}
-	mounted := n.change
-	n.change = nil
-	n.start(t, demo.Shuiwu)
-	n.ready(t)
+	mounted := n.Configure
+	n.Configure = nil
+	n.Start(t, demo.Shuiwu)
+	n.Ready(t)
 	whole(demo.Shuiwu)
-	n.stop(t, n.running()...)
-	n.start(t, first...)
-	n.ready(t)
-	n.start(t, demo.Weijian)
-	eventually(t, "the node says that it needs an archive", func() bool {
-		_, body := n.call(t, demo.Weijian, "GET", "/readyz", "", nil)
+	n.Stop(t, n.Running()...)
+	n.Start(t, first...)
+	n.Ready(t)
+	n.Start(t, demo.Weijian)
+	wait.Until(t, "the node says that it needs an archive", func() bool {
+		_, body := n.Call(t, demo.Weijian, "GET", "/readyz", "", nil)
 		var conditions []condition
 		return json.Unmarshal(body, &conditions) == nil && slices.ContainsFunc(conditions, func(c condition) bool { return c.Name == "archive" && !c.OK })
 	})
-	n.stop(t, demo.Weijian)
-	n.change = mounted
-	n.start(t, demo.Weijian, demo.Shuiwu)
-	n.ready(t)
+	n.Stop(t, demo.Weijian)
+	n.Configure = mounted
+	n.Start(t, demo.Weijian, demo.Shuiwu)
+	n.Ready(t)
 	whole(demo.Weijian)
 }
 
@@ -198,7 +200,7 @@ func (n *network) joinLate(t *testing.T, later time.Time, all int) {
 func (n *network) tail(t *testing.T, dept exchange.Dept, after int64) (last int64, err error) {
 	t.Helper()
 	for {
-		rows, err := n.sdk[dept].Feed(soon(t), after)
+		rows, err := n.Clients[dept].Feed(soon(t), after)
 		if err != nil || len(rows) == 0 {
 			return after, err
 		}
@@ -215,7 +217,7 @@ func (n *network) tailStops(t *testing.T, dir string) {
 	t.Helper()
 	var last int64
 	var err error
-	eventually(t, "the feed stops", func() bool { last, err = n.tail(t, demo.Gongan, -1); return err != nil })
+	wait.Until(t, "the feed stops", func() bool { last, err = n.tail(t, demo.Gongan, -1); return err != nil })
 	e := exchange.AsError(err)
 	if e.Code != exchange.CodeArchived || !strings.Contains(e.Msg, dir) {
 		t.Fatalf("after %d: %v", last, err)
@@ -236,27 +238,27 @@ func (n *network) withoutArchive(t *testing.T, dir string, pruned uint64) {
 	if err := os.Rename(dir, dir+".away"); err != nil {
 		t.Fatal(err)
 	}
-	cfg := n.config(t, demo.Gongan)
-	if _, err := node.Scrub(t.Context(), cfg, n.options(demo.Gongan), readHere); !errors.Is(err, ledger.ErrArchived) || errors.Is(err, node.ErrDamaged) {
+	cfg := n.Config(t, demo.Gongan)
+	if _, err := node.Scrub(t.Context(), cfg, n.Options(demo.Gongan), readHere); !errors.Is(err, ledger.ErrArchived) || errors.Is(err, node.ErrDamaged) {
 		t.Errorf("scrub: %v", err)
 	}
-	n.start(t, demo.Gongan)
-	n.ready(t)
-	eventually(t, "the node says what it does not search", func() bool {
-		found, err := n.sdk[demo.Gongan].Find(soon(t), exchange.LedgerQuery{})
+	n.Start(t, demo.Gongan)
+	n.Ready(t)
+	wait.Until(t, "the node says what it does not search", func() bool {
+		found, err := n.Clients[demo.Gongan].Find(soon(t), exchange.LedgerQuery{})
 		return err == nil && found.Unsearched.Entries > 0
 	})
 	n.tailStops(t, dir)
-	if _, err := n.sdk[demo.Gongan].Row(soon(t), pruned); exchange.KindOf(err) != exchange.NotFound {
+	if _, err := n.Clients[demo.Gongan].Row(soon(t), pruned); exchange.KindOf(err) != exchange.NotFound {
 		t.Errorf("an entry out of reach: %v", err)
 	}
 	late := n.consent(t, form(demo.Wife(), "ZJ-LATER", 1))
 	answer := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-LATER", late.ID))
-	eventually(t, "a quorum cosigns what came since", func() bool {
-		row, err := n.sdk[demo.Gongan].Row(soon(t), answer.Receipt.Index)
+	wait.Until(t, "a quorum cosigns what came since", func() bool {
+		row, err := n.Clients[demo.Gongan].Row(soon(t), answer.Receipt.Index)
 		return err == nil && row.Cosigned
 	})
-	if _, err := n.sdk[demo.Gongan].Proof(soon(t), answer.Receipt.Index); err != nil {
+	if _, err := n.Clients[demo.Gongan].Proof(soon(t), answer.Receipt.Index); err != nil {
 		t.Errorf("proof: %v", err)
 	}
 	// Who asks it for those entries learns that they lie in an archive, and how far.
@@ -269,7 +271,7 @@ func (n *network) withoutArchive(t *testing.T, dir string, pruned uint64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	saved, err := n.nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{Config: config}, &file)
+	saved, err := n.Nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{Config: config}, &file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -279,7 +281,7 @@ func (n *network) withoutArchive(t *testing.T, dir string, pruned uint64) {
 		if err := os.WriteFile(path, config, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return node.Restore(t.Context(), node.RestoreRequest{Config: path, From: bytes.NewReader(file.Bytes()), Data: t.TempDir() + "/data"}, n.options(demo.Gongan))
+		return node.Restore(t.Context(), node.RestoreRequest{Config: path, From: bytes.NewReader(file.Bytes()), Data: t.TempDir() + "/data"}, n.Options(demo.Gongan))
 	}
 	if _, err := restore(dir); !errors.Is(err, node.ErrBackupArchive) {
 		t.Errorf("restored without the archive: %v", err)
@@ -332,7 +334,7 @@ func (n *network) brokenOff(t *testing.T, dir string) {
 	t.Helper()
 	for limit, ended := 1000, true; ended; limit *= 3 {
 		left := limit
-		_, err := archive.Write(t.Context(), dir, ending{n.nodes[demo.Minzheng].Archived(), &left, func() error { return errEnded }})
+		_, err := archive.Write(t.Context(), dir, ending{n.Nodes[demo.Minzheng].Archived(), &left, func() error { return errEnded }})
 		if ended = err != nil; ended && !errors.Is(err, errEnded) {
 			t.Fatalf("ended after %d bytes: %v", limit, err)
 		}
@@ -359,9 +361,9 @@ func (n *network) sameShard(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, dept := range n.running() {
+	for _, dept := range n.Running() {
 		var got bytes.Buffer
-		if err := n.nodes[dept].Archived().Shard(t.Context(), 0, &got); err != nil || !bytes.Equal(got.Bytes(), want) {
+		if err := n.Nodes[dept].Archived().Shard(t.Context(), 0, &got); err != nil || !bytes.Equal(got.Bytes(), want) {
 			t.Errorf("%s has another shard: %v", dept, err)
 		}
 	}
@@ -393,7 +395,7 @@ func (n *network) damagedArchive(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := archive.Write(t.Context(), dir, n.nodes[demo.Gongan].Archived()); err != nil {
+	if _, err := archive.Write(t.Context(), dir, n.Nodes[demo.Gongan].Archived()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := archive.Verify(t.Context(), dir, n.trusts(t), nil); err != nil {

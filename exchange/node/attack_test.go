@@ -38,7 +38,7 @@ type operation struct {
 // answer is one that the contract describes and never a failure of the node, and none tells the
 // township what the department has asked. `go test -run TestNetwork ./exchange/node -rapid.checks=20000` goes on for longer.
 func everyOperationAttacked(t *testing.T, n *network) {
-	_, spec := n.call(t, demo.Zhujian, "GET", "/api/v1/openapi.yaml", "", nil)
+	_, spec := n.Call(t, demo.Zhujian, "GET", "/api/v1/openapi.yaml", "", nil)
 	doc, err := openapi3.NewLoader().LoadFromData(spec)
 	if err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func everyOperationAttacked(t *testing.T, n *network) {
 				token = tokenOf(town)
 			}
 			req.Header.Set("Authorization", "Bearer "+token)
-			resp, err := n.http.Do(req)
+			resp, err := n.HTTP.Do(req)
 			if err != nil {
 				rt.Fatalf("%s %s: %v", op.method, req.URL.EscapedPath(), err)
 			}
@@ -244,7 +244,7 @@ func smuggledRequests(t *testing.T, n *network) {
 
 func (n *network) smuggle(t *testing.T, name, url, raw string) {
 	t.Helper()
-	c, err := tls.Dial("tcp", strings.TrimPrefix(url, "https://"), n.http.Transport.(*http.Transport).TLSClientConfig.Clone())
+	c, err := tls.Dial("tcp", strings.TrimPrefix(url, "https://"), n.HTTP.Transport.(*http.Transport).TLSClientConfig.Clone())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
 
@@ -54,8 +55,8 @@ func (a authority) frame(seq uint64, prev gm.Digest, entries [][]byte) ([]byte, 
 func (n *network) carry(t *testing.T, frame []byte) {
 	t.Helper()
 	carrier := n.turn(t, demo.Shuiwu)
-	eventually(t, "the leader takes the authority's frame", func() bool {
-		for _, d := range n.running() {
+	wait.Until(t, "the leader takes the authority's frame", func() bool {
+		for _, d := range n.Running() {
 			if carrier.client.Forward(t.Context(), d, frame) == nil {
 				return true
 			}

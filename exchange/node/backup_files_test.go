@@ -16,15 +16,15 @@ func TestBackupWithMissingFile(t *testing.T) {
 	t.Parallel()
 	n := found(t)
 	giveKeys(t, n)
-	n.start(t, n.all()...)
-	n.ready(t)
-	if err := os.Remove(filepath.Join(n.dir(demo.Zhujian), "archive.pem")); err != nil {
+	n.Start(t, n.All()...)
+	n.Ready(t)
+	if err := os.Remove(filepath.Join(n.NodeDir(demo.Zhujian), "archive.pem")); err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	_, running := n.nodes[demo.Zhujian].Backup(t.Context(), node.BackupRequest{}, &out)
-	n.stop(t, demo.Zhujian)
-	_, stopped := node.Backup(t.Context(), n.config(t, demo.Zhujian), node.BackupRequest{}, &out, n.options(demo.Zhujian))
+	_, running := n.Nodes[demo.Zhujian].Backup(t.Context(), node.BackupRequest{}, &out)
+	n.Stop(t, demo.Zhujian)
+	_, stopped := node.Backup(t.Context(), n.Config(t, demo.Zhujian), node.BackupRequest{}, &out, n.Options(demo.Zhujian))
 	for state, err := range map[string]error{"running": running, "stopped": stopped} {
 		if err == nil || !strings.Contains(err.Error(), "systems.archive") || out.Len() > 0 {
 			t.Errorf("%s: %d bytes written, %v", state, out.Len(), err)

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -26,25 +27,25 @@ func TestRestoredCosigns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "a checkpoint covers all that this node has cosigned", func() bool {
-		_, page := n.call(t, demo.Gongan, "GET", "/metrics", "", nil)
+	wait.Until(t, "a checkpoint covers all that this node has cosigned", func() bool {
+		_, page := n.Call(t, demo.Gongan, "GET", "/metrics", "", nil)
 		return bytes.Contains(page, []byte("\nxinqiao_ledger_cosigned_lag_entries 0\n"))
 	})
 	var file bytes.Buffer
-	saved, err := n.nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{Config: config}, &file)
+	saved, err := n.Nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{Config: config}, &file)
 	if err != nil || saved.Entries == 0 || saved.Cosigned == 0 {
 		t.Fatal(saved, err)
 	}
-	n.stop(t, n.all()...)
-	cfg := n.config(t, demo.Gongan)
+	n.Stop(t, n.All()...)
+	cfg := n.Config(t, demo.Gongan)
 	if err := os.RemoveAll(cfg.Data); err != nil {
 		t.Fatal(err)
 	}
-	done, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Gongan).Config, From: bytes.NewReader(file.Bytes())}, n.options(demo.Gongan))
+	done, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Gongan).Config, From: bytes.NewReader(file.Bytes())}, n.Options(demo.Gongan))
 	if err != nil || !done.Proven || !done.Alone || done.Entries != saved.Entries || !done.Until.Equal(saved.Until) || len(done.Placed)+len(done.Differs) > 0 {
 		t.Fatalf("%+v, %v; saved %+v", done, err, saved)
 	}
-	n.start(t, demo.Gongan)
+	n.Start(t, demo.Gongan)
 	other := n.turn(t, demo.Renshe)
 	notes, err := other.client.Notes(t.Context(), demo.Gongan)
 	if err != nil || len(notes) == 0 {
@@ -72,43 +73,43 @@ func TestErasedStaysErased(t *testing.T) {
 	n := grow(t)
 	consent := n.consent(t, form(demo.Wife(), "ZJ-ERASED", 1))
 	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-ERASED", consent.ID))
-	requester := n.config(t, demo.Zhujian)
+	requester := n.Config(t, demo.Zhujian)
 	open := func() bool {
-		row, err := n.sdk[demo.Zhujian].Row(soon(t), a.Receipt.Index)
+		row, err := n.Clients[demo.Zhujian].Row(soon(t), a.Receipt.Index)
 		return err == nil && row.Open
 	}
-	eventually(t, "the requester reads the detail", open)
+	wait.Until(t, "the requester reads the detail", open)
 	var file bytes.Buffer
-	if _, err := n.nodes[demo.Zhujian].Backup(t.Context(), node.BackupRequest{}, &file); err != nil {
+	if _, err := n.Nodes[demo.Zhujian].Backup(t.Context(), node.BackupRequest{}, &file); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.nodes[demo.Minzheng].Erase(t.Context(), a.Receipt.Entry, ledger.EraseRequest); err != nil {
+	if _, err := n.Nodes[demo.Minzheng].Erase(t.Context(), a.Receipt.Entry, ledger.EraseRequest); err != nil {
 		t.Fatal(err)
 	}
-	n.stop(t, demo.Zhujian)
+	n.Stop(t, demo.Zhujian)
 	if err := os.RemoveAll(requester.Data); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Zhujian).Config, From: bytes.NewReader(file.Bytes())}, n.options(demo.Zhujian)); err != nil {
+	if _, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Zhujian).Config, From: bytes.NewReader(file.Bytes())}, n.Options(demo.Zhujian)); err != nil {
 		t.Fatal(err)
 	}
 	if !n.keepsDetail(t, demo.Zhujian, a) {
 		t.Error("the backup had no detail to erase")
 	}
-	n.start(t, demo.Zhujian)
-	eventually(t, "the restored node says that the detail was erased", func() bool {
+	n.Start(t, demo.Zhujian)
+	wait.Until(t, "the restored node says that the detail was erased", func() bool {
 		if open() {
 			t.Fatal("the restored node shows the erased detail")
 		}
-		row, err := n.sdk[demo.Zhujian].Row(soon(t), a.Receipt.Index)
+		row, err := n.Clients[demo.Zhujian].Row(soon(t), a.Receipt.Index)
 		return err == nil && row.Erasure != nil
 	})
 	n.readyFromBehind(t, demo.Zhujian)
 	// To order it again is no error, and returns when nothing is left.
-	if _, err := n.nodes[demo.Zhujian].Erase(t.Context(), a.Receipt.Entry, ledger.EraseRequest); err != nil {
+	if _, err := n.Nodes[demo.Zhujian].Erase(t.Context(), a.Receipt.Entry, ledger.EraseRequest); err != nil {
 		t.Error(err)
 	}
-	n.stop(t, demo.Zhujian)
+	n.Stop(t, demo.Zhujian)
 	if n.keepsDetail(t, demo.Zhujian, a) {
 		t.Error("the restored node keeps the erased detail")
 	}
@@ -118,12 +119,12 @@ func TestErasedStaysErased(t *testing.T) {
 func TestBackupEnds(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	if _, err := node.Backup(t.Context(), n.config(t, demo.Gongan), node.BackupRequest{}, &bytes.Buffer{}, n.options(demo.Gongan)); !errors.Is(err, node.ErrNoLedger) {
+	if _, err := node.Backup(t.Context(), n.Config(t, demo.Gongan), node.BackupRequest{}, &bytes.Buffer{}, n.Options(demo.Gongan)); !errors.Is(err, node.ErrNoLedger) {
 		t.Errorf("before the first start: %v", err)
 	}
-	n.start(t, n.all()...)
-	n.ready(t)
-	cfg := n.config(t, demo.Gongan)
+	n.Start(t, n.All()...)
+	n.Ready(t)
+	cfg := n.Config(t, demo.Gongan)
 	if err := os.WriteFile(filepath.Join(cfg.Vault, "large.rec"), make([]byte, 16<<20), 0o600); err != nil { // more than a socket holds
 		t.Fatal(err)
 	}
@@ -139,7 +140,7 @@ func TestBackupEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	begun := time.Now()
-	n.stop(t, demo.Gongan)
+	n.Stop(t, demo.Gongan)
 	if took := time.Since(begun); took > 10*time.Second {
 		t.Errorf("it stops after %v", took)
 	}
@@ -151,12 +152,12 @@ func TestRestoreVerifies(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
 	var file bytes.Buffer
-	if _, err := n.nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{}, &file); err != nil {
+	if _, err := n.Nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{}, &file); err != nil {
 		t.Fatal(err)
 	}
-	n.stop(t, n.all()...)
-	cfg := n.config(t, demo.Gongan)
-	o := n.options(demo.Gongan)
+	n.Stop(t, n.All()...)
+	cfg := n.Config(t, demo.Gongan)
+	o := n.Options(demo.Gongan)
 	o.Crash = func(point string) {
 		if point != "restore-written" {
 			return

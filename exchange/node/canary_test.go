@@ -139,20 +139,20 @@ func (c *canaries) notUnder(t *testing.T, roots ...string) (files, size int) {
 func (n *network) nothingInTheClear(t *testing.T) {
 	t.Helper()
 	look := planted(t)
-	for _, dept := range n.all() {
-		_, page := n.call(t, dept, "GET", "/metrics", "", nil)
+	for _, dept := range n.All() {
+		_, page := n.Call(t, dept, "GET", "/metrics", "", nil)
 		look.notIn(t, "a page of metrics", page)
 	}
 	var backup bytes.Buffer
-	if saved, err := n.nodes[demo.Weijian].Backup(t.Context(), node.BackupRequest{Config: []byte("none")}, &backup); err != nil || saved.Entries == 0 {
+	if saved, err := n.Nodes[demo.Weijian].Backup(t.Context(), node.BackupRequest{Config: []byte("none")}, &backup); err != nil || saved.Entries == 0 {
 		t.Fatal(saved, err)
 	}
 	look.notIn(t, "a backup", backup.Bytes())
-	n.stop(t, n.all()...)
-	look.notIn(t, "the log", n.logs.bytes())
+	n.Stop(t, n.All()...)
+	look.notIn(t, "the log", n.Log.Bytes())
 	var roots []string
-	for _, dept := range n.all() {
-		roots = append(roots, filepath.Join(n.dir(dept), "data"), filepath.Join(n.dir(dept), "vault"))
+	for _, dept := range n.All() {
+		roots = append(roots, filepath.Join(n.NodeDir(dept), "data"), filepath.Join(n.NodeDir(dept), "vault"))
 	}
 	if files, size := look.notUnder(t, roots...); files < 6*4 || size < 6<<15 {
 		t.Errorf("only %d files with %d bytes were looked at", files, size)
@@ -172,8 +172,8 @@ func (n *network) nothingInTheClear(t *testing.T) {
 func (n *network) nothingArchived(t *testing.T, dir string) {
 	t.Helper()
 	roots := []string{dir}
-	for _, dept := range n.running() {
-		roots = append(roots, filepath.Join(n.config(t, dept).Data, "ledger.db.00000.shard"))
+	for _, dept := range n.Running() {
+		roots = append(roots, filepath.Join(n.Config(t, dept).Data, "ledger.db.00000.shard"))
 	}
 	planted(t).notUnder(t, roots...)
 }

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
 	"xinqiao/policy/rule"
@@ -167,6 +168,7 @@ func second(_ ledger.FactChange, err error) error { return err }
 // TestLargeCatalogue: a department publishes more items than one fact holds; with fewer
 // the facts that are left over go, and a draft is nowhere.
 func TestLargeCatalogue(t *testing.T) {
+	t.Parallel()
 	n := found(t)
 	write := func(count int) {
 		t.Helper()
@@ -180,24 +182,24 @@ func TestLargeCatalogue(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(n.config(t, demo.Gongan).Catalogue, b, 0o600); err != nil {
+		if err := os.WriteFile(n.Config(t, demo.Gongan).Catalogue, b, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	elsewhere := func(item exchange.Item, status int) {
 		t.Helper()
-		eventually(t, fmt.Sprintf("%s is %d", item, status), func() bool {
-			got, _ := n.call(t, demo.Minzheng, http.MethodGet, "/api/v1/catalogue/"+string(item), "", nil)
+		wait.Until(t, fmt.Sprintf("%s is %d", item, status), func() bool {
+			got, _ := n.Call(t, demo.Minzheng, http.MethodGet, "/api/v1/catalogue/"+string(item), "", nil)
 			return got == status
 		})
 	}
 	write(600)
-	n.start(t, n.all()...)
-	n.ready(t)
+	n.Start(t, n.All()...)
+	n.Ready(t)
 	elsewhere("many/record-599", http.StatusOK)
-	n.stop(t, demo.Gongan)
+	n.Stop(t, demo.Gongan)
 	write(3)
-	n.start(t, demo.Gongan)
+	n.Start(t, demo.Gongan)
 	elsewhere("many/record-599", http.StatusNotFound)
 	elsewhere("many/record-2", http.StatusOK)
 	elsewhere(demo.HouseholdRecord, http.StatusOK)

@@ -10,16 +10,18 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
 
 // TestTLS13Network runs a whole network over TLS 1.3: one exchange, proofs, new
 // keys for a department, and the end of another's channels.
 func TestTLS13Network(t *testing.T) {
+	t.Parallel()
 	n := found(t)
-	n.change = func(c *node.Config) { c.Channel = "tls13" }
-	n.start(t, n.all()...)
-	n.ready(t)
+	n.Configure = func(c *node.Config) { c.Channel = "tls13" }
+	n.Start(t, n.All()...)
+	n.Ready(t)
 	c := n.consent(t, form(demo.Wife(), "ZJ-TLS-1", 5))
 	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-TLS-1", c.ID))
 	if a.Outcome != exchange.Allowed {
@@ -32,10 +34,10 @@ func TestTLS13Network(t *testing.T) {
 		t.Errorf("after the renewal: %s for %v", a.Outcome, a.Reasons)
 	}
 	n.banish(t, demo.Weijian)
-	eventually(t, "the others cut the channels of a department whose certificate was withdrawn", func() bool {
-		return bytes.Contains(n.logs.bytes(), []byte("channel cut"))
+	wait.Until(t, "the others cut the channels of a department whose certificate was withdrawn", func() bool {
+		return bytes.Contains(n.Log.Bytes(), []byte("channel cut"))
 	})
-	n.logs.forget(func(line []byte) bool { return bytes.Contains(line, []byte(`"department":"weijian"`)) }) // it is alone now
+	n.Log.Discard(func(line []byte) bool { return bytes.Contains(line, []byte(`"department":"weijian"`)) }) // it is alone now
 }
 
 // banish has the sharing authority, which runs no node, withdraw a department's
@@ -63,16 +65,17 @@ func (n *network) banish(t *testing.T, dept exchange.Dept) {
 // TestMixedChannels: a node set to another protocol than the rest takes part in
 // nothing, its log and theirs say why, and the others go on.
 func TestMixedChannels(t *testing.T) {
+	t.Parallel()
 	n := found(t)
-	n.change = func(c *node.Config) {
+	n.Configure = func(c *node.Config) {
 		if c.Department == demo.Weijian {
 			c.Channel = "tls13"
 		}
 	}
-	n.start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Weijian)
+	n.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Weijian)
 	says := func(odd bool, what string) func() bool {
 		return func() bool {
-			for line := range bytes.Lines(n.logs.bytes()) {
+			for line := range bytes.Lines(n.Log.Bytes()) {
 				if bytes.Contains(line, []byte(`"department":"weijian"`)) == odd && bytes.Contains(line, []byte(what)) {
 					return true
 				}
@@ -84,13 +87,13 @@ func TestMixedChannels(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), readyWithin)
 	defer cancel()
 	for _, dept := range []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian} {
-		if err := n.nodes[dept].WaitReady(ctx); err != nil {
+		if err := n.Nodes[dept].WaitReady(ctx); err != nil {
 			t.Fatalf("%s does not become ready: %v", dept, err)
 		}
 	}
-	eventually(t, "the odd node's log says why", says(true, its))
-	eventually(t, "the others' logs say why", says(false, theirs))
-	if n.nodes[demo.Weijian].Ready() {
+	wait.Until(t, "the odd node's log says why", says(true, its))
+	wait.Until(t, "the others' logs say why", says(false, theirs))
+	if n.Nodes[demo.Weijian].Ready() {
 		t.Error("a node without a channel is ready")
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-MIXED-1", 5))

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -9,13 +10,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger/store"
 )
@@ -156,7 +157,7 @@ func TestStrictConfig(t *testing.T) {
 // running, no port taken and its ledger as it was.
 func TestStartRefuses(t *testing.T) {
 	n, other := found(t), found(t)
-	in := func(dept exchange.Dept, name string) string { return filepath.Join(n.dir(dept), name) }
+	in := func(dept exchange.Dept, name string) string { return filepath.Join(n.NodeDir(dept), name) }
 	wrong := filepath.Join(t.TempDir(), "passphrase")
 	if err := os.WriteFile(wrong, []byte("correct horse"), 0o600); err != nil {
 		t.Fatal(err)
@@ -206,10 +207,10 @@ func TestStartRefuses(t *testing.T) {
 		{"data under a file", func(c *node.Config) { c.Data = filepath.Join(wrong, "data") }, "store", syscall.ENOTDIR},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			cfg := n.config(t, demo.Gongan)
+			cfg := n.Config(t, demo.Gongan)
 			c.change(&cfg)
 			before := runtime.NumGoroutine()
-			running, err := node.Start(t.Context(), cfg, n.options(demo.Gongan))
+			running, err := node.Start(t.Context(), cfg, n.Options(demo.Gongan))
 			if err == nil {
 				t.Fatalf("it starts; stop: %v", running.Stop(t.Context()))
 			}
@@ -220,28 +221,28 @@ func TestStartRefuses(t *testing.T) {
 			n.free(t, demo.Gongan)
 		})
 	}
-	n.start(t, n.all()...) // set up rightly it starts, after all that
-	n.ready(t)
+	n.Start(t, n.All()...) // set up rightly it starts, after all that
+	n.Ready(t)
 	t.Run("twice", func(t *testing.T) {
-		cfg := n.config(t, demo.Gongan)
+		cfg := n.Config(t, demo.Gongan)
 		cfg.Listen = node.Listen{Raft: "127.0.0.1:0", Peer: "127.0.0.1:0", Web: "127.0.0.1:0"}
-		if _, err := node.Start(t.Context(), cfg, n.options(demo.Gongan)); !errors.Is(err, store.ErrLocked) {
+		if _, err := node.Start(t.Context(), cfg, n.Options(demo.Gongan)); !errors.Is(err, store.ErrLocked) {
 			t.Errorf("a second process on one data directory: %v", err)
 		}
-		if !n.nodes[demo.Gongan].Ready() {
+		if !n.Nodes[demo.Gongan].Ready() {
 			t.Error("the first one has suffered")
 		}
 	})
-	n.stop(t, n.all()...)
+	n.Stop(t, n.All()...)
 	for name, change := range map[string]func(*node.Config){
-		"another founding's data":    func(c *node.Config) { c.Data = n.config(t, demo.Gongan).Data },
-		"refounded by the authority": func(c *node.Config) { *c = n.config(t, demo.Gongan); c.Genesis = n.refound(t) },
+		"another founding's data":    func(c *node.Config) { c.Data = n.Config(t, demo.Gongan).Data },
+		"refounded by the authority": func(c *node.Config) { *c = n.Config(t, demo.Gongan); c.Genesis = n.refound(t) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := other.config(t, demo.Gongan)
 			change(&cfg)
 			before := runtime.NumGoroutine()
-			running, err := node.Start(t.Context(), cfg, n.options(demo.Gongan))
+			running, err := node.Start(t.Context(), cfg, n.Options(demo.Gongan))
 			if err == nil {
 				t.Fatalf("it starts on another ledger's data; stop: %v", running.Stop(t.Context()))
 			}
@@ -267,12 +268,13 @@ func listenOn(t *testing.T) string {
 // gone waits until no more goroutines run than before.
 func (n *network) gone(t *testing.T, before int) {
 	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); runtime.NumGoroutine() > before; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
+	wait.For(t, "no goroutine is left", func() error {
+		if extra := runtime.NumGoroutine() - before; extra > 0 {
 			stacks := make([]byte, 1<<16)
-			t.Fatalf("%d goroutines more than before:\n%s", runtime.NumGoroutine()-before, stacks[:runtime.Stack(stacks, true)])
+			return fmt.Errorf("%d goroutines more than before:\n%s", extra, stacks[:runtime.Stack(stacks, true)])
 		}
-	}
+		return nil
+	})
 }
 
 // refound signs a second genesis as the same authority: the same name, the same

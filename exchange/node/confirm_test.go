@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // confirmedByThePerson: a rule of the housing department wants people's own word. Its system
@@ -18,7 +19,7 @@ func confirmedByThePerson(t *testing.T, n *network) {
 		t.Helper()
 		f := form(demo.Wife(), number, 5)
 		f.Provider, f.Matter, f.Purposes, f.Views = demo.Zhujian, "000714003000", []exchange.Purpose{"social-subsidy"}, []exchange.ItemView{{Item: demo.PropertyRecord, View: value("status")}}
-		info, err := n.sdk[demo.Minzheng].Register(soon(t), client.NewKey(), f)
+		info, err := n.Clients[demo.Minzheng].Register(soon(t), client.NewKey(), f)
 		if err != nil || info.State != "pending_confirmation" {
 			t.Fatalf("%s, %v", info.State, err)
 		}
@@ -32,7 +33,7 @@ func confirmedByThePerson(t *testing.T, n *network) {
 	}
 	yes, askYes := asked("MZ-YES")
 	no, askNo := asked("MZ-NO")
-	list, _, err := n.sdk[demo.Zhujian].Inquiries(soon(t), exchange.Page{Limit: 200})
+	list, _, err := n.Clients[demo.Zhujian].Inquiries(soon(t), exchange.Page{Limit: 200})
 	for _, info := range []exchange.AuthorityInfo{yes, no} {
 		i := slices.IndexFunc(list, func(q exchange.Inquiry) bool { return q.ID == info.ID })
 		if err != nil || i < 0 || list[i].Subject != demo.Wife() || list[i].Requester != demo.Minzheng || !strings.Contains(list[i].Text, "房屋产权") {
@@ -40,11 +41,11 @@ func confirmedByThePerson(t *testing.T, n *network) {
 		}
 	}
 	n.listed(t, demo.Zhujian, "inquiries")
-	if _, err := n.sdk[demo.Minzheng].Confirm(soon(t), yes.ID, exchange.Reply{Given: true, Channel: "sms"}); !exchange.Is(err, exchange.NotFound) {
+	if _, err := n.Clients[demo.Minzheng].Confirm(soon(t), yes.ID, exchange.Reply{Given: true, Channel: "sms"}); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("the requester confirms for itself: %v", err)
 	}
 	for id, given := range map[string]bool{yes.ID: true, no.ID: false} {
-		if _, err := n.sdk[demo.Zhujian].Confirm(soon(t), id, exchange.Reply{Given: given, Channel: "sms"}); err != nil {
+		if _, err := n.Clients[demo.Zhujian].Confirm(soon(t), id, exchange.Reply{Given: given, Channel: "sms"}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -54,12 +55,12 @@ func confirmedByThePerson(t *testing.T, n *network) {
 	if a := askNo(); a.Outcome != exchange.Refused {
 		t.Errorf("denied by the person: %s", a.Outcome)
 	}
-	eventually(t, "the requester sees what the person said, and so do its officers", func() bool {
-		info, err := n.sdk[demo.Minzheng].Authority(soon(t), no.ID)
-		rows, _, rowsErr := n.sdk[demo.Minzheng].Search(soon(t), exchange.LedgerQuery{Kind: "confirmation-denied"})
+	wait.Until(t, "the requester sees what the person said, and so do its officers", func() bool {
+		info, err := n.Clients[demo.Minzheng].Authority(soon(t), no.ID)
+		rows, _, rowsErr := n.Clients[demo.Minzheng].Search(soon(t), exchange.LedgerQuery{Kind: "confirmation-denied"})
 		return err == nil && rowsErr == nil && info.State == "invalid" && info.Confirmation == exchange.Disowned && len(rows) == 1 && rows[0].Holder == demo.Zhujian
 	})
-	eventually(t, "it reaches a department without a part in it", func() bool {
+	wait.Until(t, "it reaches a department without a part in it", func() bool {
 		denied, all := node.Forged(n.standingWith(t, demo.Gongan, "shares").Answers, demo.Minzheng)
 		return denied > 0 && all > 1
 	})
@@ -71,7 +72,7 @@ func confirmedByThePerson(t *testing.T, n *network) {
 	if denied, all := node.Forged(standing.Answers, demo.Minzheng); denied != 1 || all < 2 {
 		t.Errorf("the authority counts %d of %d", denied, all)
 	}
-	text, err := n.sdk[demo.Minzheng].PrintedReceipt(soon(t), no.ID)
+	text, err := n.Clients[demo.Minzheng].PrintedReceipt(soon(t), no.ID)
 	if err != nil || !strings.Contains(text, "当事人否认") || !strings.Contains(text, no.ID) {
 		t.Errorf("the receipt, %v:\n%s", err, text)
 	}

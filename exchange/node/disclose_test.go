@@ -34,32 +34,32 @@ func disclosesWhatItCan(t *testing.T, n *network) {
 	}
 	began := time.Now()
 	form, q := people.Subsidy(2)
-	consent, err := n.sdk[demo.Renshe].Register(soon(t), client.NewKey(), form)
+	consent, err := n.Clients[demo.Renshe].Register(soon(t), client.NewKey(), form)
 	if err != nil {
 		t.Fatal(err)
 	}
 	q.Authority = consent.ID
 	kept, erased := n.ask(t, demo.Renshe, q), n.ask(t, demo.Renshe, q)
-	n.stop(t, demo.Renshe)
+	n.Stop(t, demo.Renshe)
 	n.sealToItselfOnly(t, demo.Renshe, kept)
-	n.start(t, demo.Renshe)
-	n.ready(t)
+	n.Start(t, demo.Renshe)
+	n.Ready(t)
 
 	period := audit.Period{From: began, To: time.Now()}
 	var first, second bytes.Buffer
 	erase := sync.OnceFunc(func() {
-		if _, err := n.nodes[demo.Shuiwu].Erase(t.Context(), erased.Receipt.Entry, ledger.EraseCourt); err != nil {
+		if _, err := n.Nodes[demo.Shuiwu].Erase(t.Context(), erased.Receipt.Entry, ledger.EraseCourt); err != nil {
 			t.Error(err)
 		}
 	})
-	if _, err := n.nodes[demo.Renshe].Disclose(soon(t), began, &first); err != nil {
+	if _, err := n.Nodes[demo.Renshe].Disclose(soon(t), began, &first); err != nil {
 		t.Fatal(err)
 	}
 	var during bytes.Buffer
-	if _, err := n.nodes[demo.Shuiwu].Disclose(soon(t), began, writer(func(b []byte) (int, error) { erase(); return during.Write(b) })); err != nil {
+	if _, err := n.Nodes[demo.Shuiwu].Disclose(soon(t), began, writer(func(b []byte) (int, error) { erase(); return during.Write(b) })); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.nodes[demo.Gongan].Disclose(soon(t), began, &second); err != nil {
+	if _, err := n.Nodes[demo.Gongan].Disclose(soon(t), began, &second); err != nil {
 		t.Fatal(err)
 	}
 	judged := func(files ...[]byte) (audit.Report, []uint64) {
@@ -126,7 +126,7 @@ func inspected(t *testing.T, file string) cert.Identity {
 // authority out: the requester can open it and notices nothing.
 func (n *network) sealToItselfOnly(t *testing.T, dept exchange.Dept, a exchange.Answer) {
 	t.Helper()
-	cfg := n.config(t, dept)
+	cfg := n.Config(t, dept)
 	secret, err := cfg.Passphrase()
 	if err != nil {
 		t.Fatal(err)

@@ -6,22 +6,23 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // disposes: 住建 certifies that it needs an answer no more, and a day later the holder sees that.
 func (n *network) disposes(t *testing.T, a exchange.Answer) {
 	t.Helper()
 	form := exchange.DisposalForm{Accesses: []uint64{a.Receipt.Index}, How: exchange.Destroyed}
-	if _, err := n.sdk[demo.Renshe].Dispose(soon(t), form); !exchange.Is(err, exchange.NotFound) {
+	if _, err := n.Clients[demo.Renshe].Dispose(soon(t), form); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("人社 certifies what it never got: %v", err)
 	}
-	certified, err := n.sdk[demo.Zhujian].Dispose(soon(t), form)
+	certified, err := n.Clients[demo.Zhujian].Dispose(soon(t), form)
 	if err != nil || certified.By.IsZero() {
 		t.Fatalf("%+v %v", certified, err)
 	}
-	n.skew.Add(int64(25 * time.Hour))
+	n.Skew.Add(int64(25 * time.Hour))
 	var at uint64
-	eventually(t, "the holder has the certificate", func() bool {
+	wait.Until(t, "the holder has the certificate", func() bool {
 		rows := n.rows(t, demo.Minzheng, func(r exchange.LedgerRow) bool { return r.Kind == "disposal" })
 		if len(rows) == 1 && rows[0].Holder == demo.Minzheng && rows[0].Requester == demo.Zhujian {
 			at = rows[0].Index
@@ -29,12 +30,12 @@ func (n *network) disposes(t *testing.T, a exchange.Answer) {
 		return at != 0
 	})
 	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
-		eventually(t, string(dept)+" reads what became of the data, beside what it was used for", func() bool {
-			row, err := n.sdk[dept].Row(soon(t), a.Receipt.Index)
+		wait.Until(t, string(dept)+" reads what became of the data, beside what it was used for", func() bool {
+			row, err := n.Clients[dept].Row(soon(t), a.Receipt.Index)
 			return err == nil && row.Disposed != nil && row.Disposed.How == exchange.Destroyed && row.Disposed.Entry == at && row.Purpose != "" && row.Case != ""
 		})
 	}
-	if _, err := n.sdk[demo.Zhujian].Answer(soon(t), a.ID); !exchange.Is(err, exchange.NotFound) {
+	if _, err := n.Clients[demo.Zhujian].Answer(soon(t), a.ID); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("the node gives the answer again: %v", err)
 	}
 }

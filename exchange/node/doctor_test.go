@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/store"
 )
 
@@ -80,8 +81,8 @@ func (p patient) finds(what string, found []node.Finding, check, state string, w
 func TestDoctorBeforeStart(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	p := patient{t, n, n.dir(demo.Gongan)}
-	other := n.dir(demo.Minzheng)
+	p := patient{t, n, n.NodeDir(demo.Gongan)}
+	other := n.NodeDir(demo.Minzheng)
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -156,10 +157,10 @@ func TestDoctorBeforeStart(t *testing.T) {
 func TestDoctor(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
-	p := patient{t, n, n.dir(demo.Gongan)}
+	p := patient{t, n, n.NodeDir(demo.Gongan)}
 	for _, dept := range []exchange.Dept{demo.Gongan, demo.Renshe} {
-		eventually(t, "all is well at "+string(dept), func() bool { // a node is ready before its first checkpoint
-			for _, f := range (patient{t, n, n.dir(dept)}).look(0, nil) {
+		wait.Until(t, "all is well at "+string(dept), func() bool { // a node is ready before its first checkpoint
+			for _, f := range (patient{t, n, n.NodeDir(dept)}).look(0, nil) {
 				if f.State != node.FindingOK && f.Reason != node.ReasonSlowDisk && f.Reason != node.ReasonSpace {
 					t.Logf("at %s %+v", dept, f)
 					return false
@@ -172,12 +173,12 @@ func TestDoctor(t *testing.T) {
 	p.finds("a clock ahead", p.look(3*time.Second, nil), "clock", node.FindingWarn, node.ReasonClock)
 	p.finds("another protocol", p.look(0, map[string]string{"channel": "tls13"}), "peer minzheng", node.FindingFail, node.ReasonPeerRefuses)
 	p.finds("another port", p.look(0, map[string]string{"raft": "127.0.0.1:1"}), "listen.raft", node.FindingFail, node.ReasonPortSilent)
-	n.stop(t, n.all()...)
-	n.start(t, demo.Gongan)
+	n.Stop(t, n.All()...)
+	n.Start(t, demo.Gongan)
 	p.finds("alone", p.look(0, nil), "node leader", node.FindingFail, node.ReasonNotReady)
-	n.stop(t, demo.Gongan)
+	n.Stop(t, demo.Gongan)
 
-	path := filepath.Join(n.config(t, demo.Gongan).Data, "ledger.db")
+	path := filepath.Join(n.Config(t, demo.Gongan).Data, "ledger.db")
 	s, err := store.Open(path, store.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
@@ -29,7 +30,7 @@ func erasedForGood(t *testing.T, n *network) {
 		t.Fatal(err)
 	}
 	form, q := people.Subsidy(0)
-	consent, err := n.sdk[demo.Renshe].Register(soon(t), client.NewKey(), form)
+	consent, err := n.Clients[demo.Renshe].Register(soon(t), client.NewKey(), form)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,8 +38,8 @@ func erasedForGood(t *testing.T, n *network) {
 	answer := n.ask(t, demo.Renshe, q)
 	at, parties := answer.Receipt.Index, []exchange.Dept{demo.Shuiwu, demo.Renshe}
 	tells := func(dept exchange.Dept) bool {
-		row, err := n.sdk[dept].Row(soon(t), at)
-		found, _, errSearch := n.sdk[dept].Search(soon(t), exchange.LedgerQuery{Subject: q.Subject.ID})
+		row, err := n.Clients[dept].Row(soon(t), at)
+		found, _, errSearch := n.Clients[dept].Search(soon(t), exchange.LedgerQuery{Subject: q.Subject.ID})
 		if err != nil || errSearch != nil || row.Open != (len(found) > 0) {
 			t.Fatalf("%s: open=%t, %d found by the subject: %v %v", dept, row.Open, len(found), err, errSearch)
 		}
@@ -46,11 +47,11 @@ func erasedForGood(t *testing.T, n *network) {
 	}
 
 	n.reaches(t, demo.Gongan, at)
-	refused, err := n.nodes[demo.Gongan].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseCourt)
+	refused, err := n.Nodes[demo.Gongan].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseCourt)
 	if err != nil || len(refused) != 1 || refused[0].Result != "refused" || refused[0].Slot != "rights" {
 		t.Errorf("a third party's erasure: %+v, %v", refused, err)
 	}
-	if _, err := n.nodes[demo.Shuiwu].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRetention); err == nil {
+	if _, err := n.Nodes[demo.Shuiwu].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRetention); err == nil {
 		t.Error("a detail of today is past its time of retention")
 	}
 	for _, dept := range parties {
@@ -58,9 +59,9 @@ func erasedForGood(t *testing.T, n *network) {
 			t.Errorf("%s has lost the detail", dept)
 		}
 	}
-	data := n.config(t, demo.Renshe).Data
+	data := n.Config(t, demo.Renshe).Data
 	older := filepath.Join(data, "ledger.db")
-	n.stop(t, demo.Renshe)
+	n.Stop(t, demo.Renshe)
 	copied, err := os.ReadFile(older)
 	if err != nil {
 		t.Fatal(err)
@@ -68,16 +69,16 @@ func erasedForGood(t *testing.T, n *network) {
 	if !n.keepsDetail(t, demo.Renshe, answer) {
 		t.Error("the requester's store has no detail to erase")
 	}
-	n.start(t, demo.Renshe)
-	n.ready(t)
+	n.Start(t, demo.Renshe)
+	n.Ready(t)
 
-	done, err := n.nodes[demo.Shuiwu].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRequest)
+	done, err := n.Nodes[demo.Shuiwu].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRequest)
 	if err != nil || len(done) != 1 || done[0].Result != "committed" {
 		t.Fatalf("%+v, %v", done, err)
 	}
 	erased := exchange.Erasure{Access: at, Entry: done[0].Index, By: demo.Shuiwu, Reason: "request"}
 	says := func(dept exchange.Dept, index uint64) bool {
-		row, err := n.sdk[dept].Row(soon(t), index)
+		row, err := n.Clients[dept].Row(soon(t), index)
 		if err != nil || row.Erasure == nil {
 			return false
 		}
@@ -85,59 +86,59 @@ func erasedForGood(t *testing.T, n *network) {
 		got.Time = erased.Time
 		return got == erased && !row.Open
 	}
-	for _, dept := range n.all() {
-		eventually(t, string(dept)+" says that the detail was erased", func() bool { return says(dept, at) && says(dept, erased.Entry) })
+	for _, dept := range n.All() {
+		wait.Until(t, string(dept)+" says that the detail was erased", func() bool { return says(dept, at) && says(dept, erased.Entry) })
 	}
 	for _, dept := range parties {
 		if tells(dept) {
 			t.Errorf("%s still tells", dept)
 		}
 	}
-	if a, err := n.sdk[demo.Renshe].Answer(soon(t), answer.ID); !exchange.Is(err, exchange.NotFound) {
+	if a, err := n.Clients[demo.Renshe].Answer(soon(t), answer.ID); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("the answer comes again with %d fields: %v", len(a.Fields), err)
 	}
 	n.provesWithoutDetail(t, answer)
 	n.erasesStaleDecisions(t, q)
 
-	n.stop(t, demo.Renshe)
+	n.Stop(t, demo.Renshe)
 	if err := os.WriteFile(older, copied, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	n.start(t, demo.Renshe)
-	for !n.nodes[demo.Renshe].Ready() {
+	n.Start(t, demo.Renshe)
+	for !n.Nodes[demo.Renshe].Ready() {
 		select {
-		case err := <-n.nodes[demo.Renshe].Fatal():
+		case err := <-n.Nodes[demo.Renshe].Fatal():
 			// It has found out late that its disk is an older copy, and ends to be started again.
 			if !errors.Is(err, replica.ErrForgotten) {
 				t.Fatal(err)
 			}
-			n.stop(t, demo.Renshe)
-			n.start(t, demo.Renshe)
+			n.Stop(t, demo.Renshe)
+			n.Start(t, demo.Renshe)
 		default:
 		}
-		if row, err := n.sdk[demo.Renshe].Row(soon(t), at); err == nil && row.Open {
+		if row, err := n.Clients[demo.Renshe].Row(soon(t), at); err == nil && row.Open {
 			t.Fatal("the older copy's detail is shown")
 		}
-		if a, err := n.sdk[demo.Renshe].Answer(soon(t), answer.ID); err == nil {
+		if a, err := n.Clients[demo.Renshe].Answer(soon(t), answer.ID); err == nil {
 			t.Fatalf("the older copy's answer is handed out with %d fields", len(a.Fields))
 		}
 	}
 	n.readyFromBehind(t, demo.Renshe)
-	eventually(t, "the detail is erased again", func() bool { return says(demo.Renshe, at) && !tells(demo.Renshe) })
-	again, err := n.nodes[demo.Renshe].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRequest)
+	wait.Until(t, "the detail is erased again", func() bool { return says(demo.Renshe, at) && !tells(demo.Renshe) })
+	again, err := n.Nodes[demo.Renshe].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRequest)
 	if err != nil || len(again) != 1 || again[0].Result != "stale" {
 		t.Errorf("erased twice: %+v, %v", again, err)
 	}
-	n.stop(t, demo.Renshe)
+	n.Stop(t, demo.Renshe)
 	if n.keepsDetail(t, demo.Renshe, answer) {
 		t.Error("the requester's store holds the detail again")
 	}
-	if _, err := node.Scrub(t.Context(), n.config(t, demo.Renshe), n.options(demo.Renshe), readHere); err != nil {
+	if _, err := node.Scrub(t.Context(), n.Config(t, demo.Renshe), n.Options(demo.Renshe), readHere); err != nil {
 		t.Error(err)
 	}
-	n.start(t, demo.Renshe)
-	n.ready(t)
-	n.logs.forget(func(line []byte) bool { return bytes.Contains(line, []byte("its data directory is an older copy")) })
+	n.Start(t, demo.Renshe)
+	n.Ready(t)
+	n.Log.Discard(func(line []byte) bool { return bytes.Contains(line, []byte("its data directory is an older copy")) })
 }
 
 // erasesStaleDecisions: a consent that is withdrawn while an answer is recorded makes the
@@ -148,32 +149,32 @@ func (n *network) erasesStaleDecisions(t *testing.T, q exchange.Question) {
 	withdraw := func(dept exchange.Dept, point string) {
 		if dept == demo.Shuiwu && point == "holder-after-outbox" {
 			once.Do(func() {
-				if _, err := n.sdk[demo.Renshe].Withdraw(soon(t), q.Authority, handler, "withdrawn-by-subject"); err != nil {
+				if _, err := n.Clients[demo.Renshe].Withdraw(soon(t), q.Authority, handler, "withdrawn-by-subject"); err != nil {
 					t.Error(err)
 				}
 			})
 		}
 	}
-	n.point.Store(&withdraw)
+	n.OnCrashPoint.Store(&withdraw)
 	denied := n.ask(t, demo.Renshe, q)
-	n.point.Store(nil)
+	n.OnCrashPoint.Store(nil)
 	open := func() []exchange.LedgerRow {
 		return n.rows(t, demo.Shuiwu, func(r exchange.LedgerRow) bool { return r.Open && r.Case == q.Case })
 	}
 	if rows := open(); denied.Outcome != exchange.Refused || len(rows) != 2 || rows[1].Result != "stale" {
 		t.Errorf("%s, with details of %+v", denied.Outcome, rows)
 	}
-	done, err := n.nodes[demo.Renshe].Erase(t.Context(), fmt.Sprint(denied.Receipt.Index), ledger.EraseError)
+	done, err := n.Nodes[demo.Renshe].Erase(t.Context(), fmt.Sprint(denied.Receipt.Index), ledger.EraseError)
 	if err != nil || len(done) != 2 || done[0].Result != "committed" || done[1].Result != "committed" {
 		t.Errorf("%+v, %v", done, err)
 	}
-	eventually(t, "the holder tells of neither decision", func() bool { return len(open()) == 0 })
+	wait.Until(t, "the holder tells of neither decision", func() bool { return len(open()) == 0 })
 }
 
 // keepsDetail looks into the store of a stopped party.
 func (n *network) keepsDetail(t *testing.T, dept exchange.Dept, a exchange.Answer) (kept bool) {
 	t.Helper()
-	s, err := store.Open(filepath.Join(n.config(t, dept).Data, "ledger.db"), store.Options{})
+	s, err := store.Open(filepath.Join(n.Config(t, dept).Data, "ledger.db"), store.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -203,7 +204,7 @@ func (n *network) provesWithoutDetail(t *testing.T, answer exchange.Answer) {
 	t.Helper()
 	trust := n.trusts(t)
 	for _, dept := range []exchange.Dept{demo.Renshe, demo.Shuiwu, demo.Weijian} {
-		file, err := n.sdk[dept].Evidence(soon(t), answer.Receipt.Index)
+		file, err := n.Clients[dept].Evidence(soon(t), answer.Receipt.Index)
 		if err != nil {
 			t.Fatalf("evidence from %s: %v", dept, err)
 		}

@@ -19,7 +19,7 @@ func exportsRanges(t *testing.T, n *network) {
 	export := func(dept exchange.Dept, r verify.Range, details bool) *verify.Stretch {
 		t.Helper()
 		var b bytes.Buffer
-		x, err := n.nodes[dept].Export(soon(t), r, details, &b)
+		x, err := n.Nodes[dept].Export(soon(t), r, details, &b)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -44,7 +44,7 @@ func exportsRanges(t *testing.T, n *network) {
 	if s := export(demo.Minzheng, verify.Range{First: at}, false); s.Details != 0 {
 		t.Errorf("without details: %+v", s)
 	}
-	if _, err := n.nodes[demo.Minzheng].Export(t.Context(), verify.Range{First: 1 << 40}, false, &bytes.Buffer{}); !exchange.Is(err, exchange.NotFound) {
+	if _, err := n.Nodes[demo.Minzheng].Export(t.Context(), verify.Range{First: 1 << 40}, false, &bytes.Buffer{}); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("entries that are not there: %v", err)
 	}
 }

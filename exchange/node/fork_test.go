@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/verify"
 )
@@ -24,8 +25,8 @@ func TestByzantineFork(t *testing.T) {
 	n := grow(t)
 	bad := n.turn(t, demo.Weijian)
 	var note checkpoint.Note
-	eventually(t, "the department's signature is under a checkpoint", func() bool {
-		text, err := n.sdk[demo.Minzheng].Checkpoint(soon(t))
+	wait.Until(t, "the department's signature is under a checkpoint", func() bool {
+		text, err := n.Clients[demo.Minzheng].Checkpoint(soon(t))
 		if err == nil {
 			note, err = checkpoint.Parse([]byte(text))
 		}
@@ -54,9 +55,9 @@ func TestByzantineFork(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, dept := range n.all() {
-		eventually(t, "evidence at "+string(dept), func() bool {
-			files, err := filepath.Glob(filepath.Join(n.config(t, dept).Data, "forks", "*.json"))
+	for _, dept := range n.All() {
+		wait.Until(t, "evidence at "+string(dept), func() bool {
+			files, err := filepath.Glob(filepath.Join(n.Config(t, dept).Data, "forks", "*.json"))
 			if err != nil || len(files) != 1 {
 				return false
 			}
@@ -67,8 +68,8 @@ func TestByzantineFork(t *testing.T) {
 			r, err := verify.Run(b, trust, nil)
 			return err == nil && slices.Equal(r.Fork.Convicted, []exchange.Dept{bad.dept})
 		})
-		eventually(t, "the figures of "+string(dept), func() bool {
-			_, page := n.call(t, dept, "GET", "/metrics", "", nil)
+		wait.Until(t, "the figures of "+string(dept), func() bool {
+			_, page := n.Call(t, dept, "GET", "/metrics", "", nil)
 			says := func(line string) bool { return bytes.Contains(page, []byte("\n"+line+"\n")) }
 			halted := "xinqiao_ledger_halted 0"
 			if dept == bad.dept {
@@ -81,7 +82,7 @@ func TestByzantineFork(t *testing.T) {
 	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-FORK", consent.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("the exchange does not go on: %s for %v", a.Outcome, a.Reasons)
 	}
-	n.logs.forget(func(line []byte) bool {
+	n.Log.Discard(func(line []byte) bool {
 		return bytes.Contains(line, []byte("two signed heads contradict each other")) ||
 			bytes.Contains(line, []byte("ledger halted")) && bytes.Contains(line, []byte(`"department":"`+string(bad.dept)+`"`)) ||
 			bytes.Contains(line, []byte(`"department":"`+string(bad.dept)+`"`)) && bytes.Contains(line, []byte("replica stopped"))

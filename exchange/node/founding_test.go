@@ -15,6 +15,7 @@ import (
 // TestAdmissionDecidesNothing: a department that writes its own admission gives itself no
 // vote, no other department's name and no file of the authority's.
 func TestAdmissionDecidesNothing(t *testing.T) {
+	t.Parallel()
 	const (
 		charter = "origin: a.example/ledger\nroot: none.pem\nmembers: [{department: zhujian, admission: zhujian/admission.yaml, voter: true}]\n"
 		own     = "department: zhujian\nname: n\nsign_cert: sign.pem\nenc_cert: enc.pem\nadministrators: administrators.yaml\n"

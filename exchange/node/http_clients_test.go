@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/loopback"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // postHTTP1 posts JSON over HTTP/1.1 as Zhujian's system, with its signature or its token.
@@ -32,7 +33,7 @@ func (n *network) postHTTP1(t *testing.T, url string, body []byte, signed, chunk
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Idempotency-Key", client.NewKey())
 	if signed {
-		key, err := gm.ParsePrivatePEM(mustRead(t, filepath.Join(n.dir(demo.Zhujian), "counter.key")))
+		key, err := gm.ParsePrivatePEM(mustRead(t, filepath.Join(n.NodeDir(demo.Zhujian), "counter.key")))
 		if err == nil {
 			p := httpsig.Params{KeyID: "counter", Created: time.Now(), Expires: time.Now().Add(time.Minute),
 				Nonce: client.NewKey()}
@@ -47,7 +48,7 @@ func (n *network) postHTTP1(t *testing.T, url string, body []byte, signed, chunk
 	if chunked {
 		req.ContentLength, req.TransferEncoding = -1, []string{"chunked"}
 	}
-	roots := n.http.Transport.(*http.Transport).TLSClientConfig.RootCAs
+	roots := n.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs
 	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}
 	defer transport.CloseIdleConnections()
 	resp, err := transport.RoundTrip(req)
@@ -105,7 +106,7 @@ func behindNginx(t *testing.T, n *network) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = ports.Close() })
-	dir, cfg, example := t.TempDir(), n.config(t, demo.Zhujian), string(mustRead(t, "../../deploy/nginx/xinqiao.conf"))
+	dir, cfg, example := t.TempDir(), n.Config(t, demo.Zhujian), string(mustRead(t, "../../deploy/nginx/xinqiao.conf"))
 	for placeholder, value := range map[string]string{
 		"10.1.0.5:8443": cfg.Listen.Web, "listen 443": "listen " + ports.Addrs[0],
 		"xinqiao.zhujian.example": "localhost", "/etc/nginx/xinqiao/web-ca.pem": filepath.Join(dir, "ca.pem"),
@@ -131,7 +132,7 @@ func behindNginx(t *testing.T, n *network) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cmd.Wait() }) // killed when the test's context ends
-	eventually(t, "nginx listens", func() bool {
+	wait.Until(t, "nginx listens", func() bool {
 		conn, err := net.Dial("tcp", ports.Addrs[0])
 		return err == nil && conn.Close() == nil
 	})

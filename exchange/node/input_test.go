@@ -74,7 +74,7 @@ func badInput(t *testing.T, n *network) {
 		{"unknown kind of subject", with(`"person"`, `"animal"`), 400, exchange.CodeSubject, nil},
 	} {
 		key, header := client.NewKey(), c.header
-		status, body := n.call(t, demo.Zhujian, "POST", "/api/v1/exchanges", key, []byte(c.body), header...)
+		status, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", key, []byte(c.body), header...)
 		var p api.Problem
 		if err := json.Unmarshal(body, &p); err != nil || status != c.status || p.Status != status || p.TraceID == "" || p.Retryable {
 			t.Errorf("%s: status %d, want %d: %s", c.name, status, c.status, body)
@@ -119,7 +119,7 @@ func (n *network) badConsents(t *testing.T) {
 	} {
 		f := form(demo.Wife(), "ZJ-BAD-FORM", 1)
 		change(&f)
-		info, err := n.sdk[demo.Zhujian].Register(soon(t), client.NewKey(), f)
+		info, err := n.Clients[demo.Zhujian].Register(soon(t), client.NewKey(), f)
 		if e := exchange.AsError(err); err == nil || e.Kind != exchange.Invalid || !strings.HasPrefix(string(e.Code), "XQ-REQ-") {
 			t.Errorf("a consent with %s: %q, %v", name, info.State, err)
 		}
@@ -134,7 +134,7 @@ func (n *network) badAddresses(t *testing.T) {
 		"/api/v1/ledger/entries/4000000000/proof", "/api/v1/ledger/evidence?entry=4000000000", "/api/v1/ledger/evidence", "/api/v1/nothing",
 		"/api/v1/catalogue/../../etc/passwd", "/api/v1/catalogue?limit=100000", "/api/v1/ledger/entries?cursor=%00"} {
 		for _, method := range []string{"GET", "POST", "DELETE", "BREW"} {
-			status, body := n.call(t, demo.Zhujian, method, path, "", nil)
+			status, body := n.Call(t, demo.Zhujian, method, path, "", nil)
 			if status < 400 || status >= 500 || status == http.StatusRequestTimeout {
 				t.Errorf("%s", fmt.Sprintf("%s %s: status %d %s", method, path, status, body))
 			}

@@ -59,7 +59,7 @@ func register(t *testing.T, n *network, token string) string {
 	if err := os.WriteFile(file, all, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	dir := n.dir(demo.Shuiwu)
+	dir := n.NodeDir(demo.Shuiwu)
 	cmd := java(t, "Register.java", "0", filepath.Join(dir, "web.pem"), filepath.Join(dir, "web.key"), token, file)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -86,6 +86,7 @@ func register(t *testing.T, n *network, token string) string {
 // TestJavaOnBothSides: a system in Java asks, and checks the ledger for itself; a register in
 // Java has the record.
 func TestJavaOnBothSides(t *testing.T) {
+	t.Parallel()
 	n := found(t)
 	giveKeys(t, n)
 	token, ca := filepath.Join(t.TempDir(), "token"), filepath.Join(t.TempDir(), "ca.pem")
@@ -99,13 +100,13 @@ func TestJavaOnBothSides(t *testing.T) {
 	service := &source.Service{URL: register(t, n, token), CA: ca, TokenFile: token, None: map[string]string{"/code": "NO_RECORD"}, Found: map[string]string{"/code": "OK"},
 		Items: map[exchange.Item]source.Question{demo.IncomeCertificate: {About: exchange.Person, Path: "/search", Body: `{"id": "{subject}"}`,
 			Record: "/record", Subject: "/id_no", Fields: fields}}}
-	n.change = func(c *node.Config) {
+	n.Configure = func(c *node.Config) {
 		if c.Department == demo.Shuiwu {
 			c.Sources = map[string]source.Config{"income": {Service: service}}
 		}
 	}
-	n.start(t, n.all()...)
-	n.ready(t)
+	n.Start(t, n.All()...)
+	n.Ready(t)
 	members, _ := memberFiles(t, n)
 	f := form(demo.Wife(), "ZJ-JAVA", 5)
 	f.Provider, f.Views = demo.Shuiwu, []exchange.ItemView{{Item: demo.IncomeCertificate, View: value("year")}}
@@ -127,7 +128,7 @@ func TestJavaOnBothSides(t *testing.T) {
 		if err := os.WriteFile(file, inJSON(t, c.question), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		ask := java(t, "Ask.java", "--node", n.Site(demo.Zhujian).URL, "--system", "counter", "--key", filepath.Join(n.dir(demo.Zhujian), "counter.key"),
+		ask := java(t, "Ask.java", "--node", n.Site(demo.Zhujian).URL, "--system", "counter", "--key", filepath.Join(n.NodeDir(demo.Zhujian), "counter.key"),
 			"--ca", ca, "--members", c.members, file)
 		var errs bytes.Buffer
 		ask.Stderr = &errs

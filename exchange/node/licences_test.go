@@ -17,7 +17,7 @@ import (
 // What the issuer says of it counts at every node within five seconds, and 住建 learns it of
 // what it was shown before.
 func licences(t *testing.T, n *network) {
-	issuer, asking := n.sdk[demo.Minzheng], n.sdk[demo.Zhujian]
+	issuer, asking := n.Clients[demo.Minzheng], n.Clients[demo.Zhujian]
 	var provider string
 	for _, d := range demo.Departments() {
 		if d.Dept == demo.Minzheng {
@@ -67,16 +67,11 @@ func licences(t *testing.T, n *network) {
 	if _, err := issuer.ChangeLicence(soon(t), exchange.LicenceChange{ID: first.ID, State: exchange.LicenceRevoked, Reason: "court-order"}); err != nil {
 		t.Fatal(err)
 	}
-	for _, dept := range n.all() {
-		for {
-			rows, _, err := n.sdk[dept].Search(soon(t), exchange.LedgerQuery{Kind: "status", Dept: demo.Minzheng})
-			if err == nil && len(rows) > 0 && rows[0].Index > given.Receipt.Index {
-				break
-			}
-			if time.Since(said) > 5*time.Second {
-				t.Fatalf("%s has not seen that the licence was revoked: %v", dept, err)
-			}
-			time.Sleep(10 * time.Millisecond)
+	for _, dept := range n.All() {
+		n.Sync(t, dept)
+		rows, _, err := n.Clients[dept].Search(soon(t), exchange.LedgerQuery{Kind: "status", Dept: demo.Minzheng})
+		if err != nil || len(rows) == 0 || rows[0].Index <= given.Receipt.Index {
+			t.Fatalf("%s has not seen that the licence was revoked: %v", dept, err)
 		}
 	}
 	t.Logf("revoked at every node after %v", time.Since(said))

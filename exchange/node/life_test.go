@@ -16,19 +16,21 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/verify"
 )
 
 // TestLife takes one network through what changes it as a whole: its first
 // start, time, a stop of everything, and new rules.
 func TestLife(t *testing.T) {
+	t.Parallel()
 	n := found(t)
-	n.start(t, demo.Gongan)
+	n.Start(t, demo.Gongan)
 	n.healthAlone(t)
-	n.start(t, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu, demo.Weijian)
-	n.ready(t)
-	for _, dept := range n.all() {
-		if status, body := n.call(t, dept, "GET", "/readyz", "", nil); status != http.StatusOK || bytes.Contains(body, []byte(`"ok":false`)) {
+	n.Start(t, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu, demo.Weijian)
+	n.Ready(t)
+	for _, dept := range n.All() {
+		if status, body := n.Call(t, dept, "GET", "/readyz", "", nil); status != http.StatusOK || bytes.Contains(body, []byte(`"ok":false`)) {
 			t.Errorf("%s: status %d %s", dept, status, body)
 		}
 	}
@@ -50,10 +52,10 @@ type condition struct {
 // healthAlone: one of three voters lives and is not ready, and says why.
 func (n *network) healthAlone(t *testing.T) {
 	t.Helper()
-	if status, body := n.call(t, demo.Gongan, "GET", "/livez", "", nil); status != http.StatusOK {
+	if status, body := n.Call(t, demo.Gongan, "GET", "/livez", "", nil); status != http.StatusOK {
 		t.Errorf("livez: %d %s", status, body)
 	}
-	status, body := n.call(t, demo.Gongan, "GET", "/readyz", "", nil)
+	status, body := n.Call(t, demo.Gongan, "GET", "/readyz", "", nil)
 	var conditions []condition
 	if err := json.Unmarshal(body, &conditions); err != nil {
 		t.Fatal(err)
@@ -70,7 +72,7 @@ func (n *network) healthAlone(t *testing.T) {
 	if status != http.StatusServiceUnavailable || !missing["leader"] || !missing["facts"] || missing["store"] {
 		t.Errorf("readyz: %d %s", status, body)
 	}
-	if status, _ := n.call(t, demo.Gongan, "GET", "/api/v1/ledger/checkpoint", "", nil); status != http.StatusNotFound {
+	if status, _ := n.Call(t, demo.Gongan, "GET", "/api/v1/ledger/checkpoint", "", nil); status != http.StatusNotFound {
 		t.Errorf("a checkpoint of nothing: %d", status)
 	}
 }
@@ -90,11 +92,11 @@ func (n *network) exchangeAll(t *testing.T) exchange.Answer {
 	if answer.Outcome != exchange.Allowed {
 		t.Fatalf("outcome %s for %v", answer.Outcome, answer.Reasons)
 	}
-	rows, _, err := n.sdk[demo.Minzheng].Search(soon(t), exchange.LedgerQuery{Subject: demo.Wife().ID})
+	rows, _, err := n.Clients[demo.Minzheng].Search(soon(t), exchange.LedgerQuery{Subject: demo.Wife().ID})
 	if err != nil || len(rows) == 0 {
 		t.Errorf("search by subject: %d rows, %v", len(rows), err)
 	}
-	eventually(t, "others can see that 民政 has looked for a person", func() bool {
+	wait.Until(t, "others can see that 民政 has looked for a person", func() bool {
 		return len(n.rows(t, demo.Gongan, func(r exchange.LedgerRow) bool { return r.Kind == "view" && r.Author == demo.Minzheng })) > 0
 	})
 	return answer
@@ -112,19 +114,19 @@ func (n *network) timePasses(t *testing.T) {
 	}
 	// A holder stops releasing when a release waits long for its checkpoint, and by
 	// its clock this one is about to.
-	eventually(t, "the answer's entry is cosigned", func() bool {
-		row, err := n.sdk[demo.Minzheng].Row(soon(t), before.Receipt.Index)
+	wait.Until(t, "the answer's entry is cosigned", func() bool {
+		row, err := n.Clients[demo.Minzheng].Row(soon(t), before.Receipt.Index)
 		return err == nil && row.Cosigned
 	})
-	n.skew.Add(int64(5 * time.Minute))
+	n.Skew.Add(int64(5 * time.Minute))
 	after := n.ask(t, demo.Zhujian, question(demo.Elder(), "ZJ-CANARY-4", c.ID))
 	if after.Outcome != exchange.Refused || !has(after.Reasons, exchange.DenyAuthExpired) {
 		t.Errorf("after its end: %s for %v", after.Outcome, after.Reasons)
 	}
-	if a, err := n.sdk[demo.Zhujian].Answer(soon(t), before.ID); !exchange.Is(err, exchange.Denied) || len(a.Fields) > 0 {
+	if a, err := n.Clients[demo.Zhujian].Answer(soon(t), before.ID); !exchange.Is(err, exchange.Denied) || len(a.Fields) > 0 {
 		t.Errorf("the earlier answer, after its end: %s, %v", a.Outcome, err)
 	}
-	if info, err := n.sdk[demo.Minzheng].Authority(soon(t), c.ID); err != nil || info.State != "expired" {
+	if info, err := n.Clients[demo.Minzheng].Authority(soon(t), c.ID); err != nil || info.State != "expired" {
 		t.Errorf("the consent is %s, %v", info.State, err)
 	}
 }
@@ -133,12 +135,12 @@ func (n *network) timePasses(t *testing.T) {
 // nodes', and the first question finds a quorum that brings it forward.
 func (n *network) aWeekendPasses(t *testing.T) {
 	t.Helper()
-	n.skew.Add(int64(60 * time.Hour))
+	n.Skew.Add(int64(60 * time.Hour))
 	if after := n.ask(t, demo.Zhujian, question(demo.Elder(), "ZJ-CANARY-5", "")); after.Outcome != exchange.Refused {
 		t.Errorf("after the weekend: %s", after.Outcome)
 	}
-	for _, dept := range n.all() {
-		eventually(t, "a quorum's word about the time is on every replica", func() bool {
+	for _, dept := range n.All() {
+		wait.Until(t, "a quorum's word about the time is on every replica", func() bool {
 			return len(n.rows(t, dept, func(r exchange.LedgerRow) bool {
 				return r.Kind == "clock" && r.Result == "committed" && time.Until(r.Time) > 59*time.Hour
 			})) > 0
@@ -150,18 +152,18 @@ func (n *network) aWeekendPasses(t *testing.T) {
 // nothing twice.
 func (n *network) restart(t *testing.T, answer exchange.Answer) {
 	t.Helper()
-	for _, dept := range n.all() {
+	for _, dept := range n.All() {
 		n.free(t, dept)
 	}
-	n.start(t, demo.Minzheng)
+	n.Start(t, demo.Minzheng)
 	n.tellsNothingAlone(t, answer)
 	goOn := n.holdIndex(demo.Zhujian)
-	n.start(t, demo.Gongan, demo.Zhujian, demo.Renshe, demo.Shuiwu, demo.Weijian)
-	n.ready(t)
+	n.Start(t, demo.Gongan, demo.Zhujian, demo.Renshe, demo.Shuiwu, demo.Weijian)
+	n.Ready(t)
 	n.searchesWait(t, demo.Zhujian, answer.Receipt.Index)
 	goOn()
-	for _, dept := range n.all() {
-		row, err := n.sdk[dept].Row(soon(t), answer.Receipt.Index)
+	for _, dept := range n.All() {
+		row, err := n.Clients[dept].Row(soon(t), answer.Receipt.Index)
 		if err != nil || row.Leaf != answer.Receipt.LeafHash {
 			t.Errorf("%s has another entry %d after the restart: %v", dept, answer.Receipt.Index, err)
 		}
@@ -171,12 +173,12 @@ func (n *network) restart(t *testing.T, answer exchange.Answer) {
 			t.Errorf("%s has published (-want +got):\n%s", dept, diff)
 		}
 	}
-	again, err := n.sdk[demo.Zhujian].Answer(soon(t), answer.ID)
+	again, err := n.Clients[demo.Zhujian].Answer(soon(t), answer.ID)
 	if err != nil || cmp.Diff(answer, again) != "" {
 		t.Errorf("the answer after the restart: %v %s", err, cmp.Diff(answer, again))
 	}
 	n.proves(t, answer)
-	if row, err := n.sdk[demo.Minzheng].Row(soon(t), answer.Receipt.Index); err != nil || !row.Open || row.Case != "ZJ-CANARY-1" {
+	if row, err := n.Clients[demo.Minzheng].Row(soon(t), answer.Receipt.Index); err != nil || !row.Open || row.Case != "ZJ-CANARY-1" {
 		t.Errorf("after the restart a party cannot read its own entry: open=%t, %v", row.Open, err)
 	}
 }
@@ -196,8 +198,8 @@ func (n *network) holdIndex(dept exchange.Dept) (goOn func()) {
 			<-held
 		}
 	}
-	n.point.Store(&fn)
-	return func() { n.point.Store(nil); close(held) }
+	n.OnCrashPoint.Store(&fn)
+	return func() { n.OnCrashPoint.Store(nil); close(held) }
 }
 
 // searchesWait: while entries are missing from the index a search says so, in place of leaving
@@ -205,7 +207,7 @@ func (n *network) holdIndex(dept exchange.Dept) (goOn func()) {
 func (n *network) searchesWait(t *testing.T, dept exchange.Dept, late uint64) {
 	t.Helper()
 	for _, path := range []string{"/api/v1/ledger/entries?limit=1", "/api/v1/ledger/entries?case=ZJ-CANARY-1", "/api/v1/ledger/feed", fmt.Sprint("/api/v1/ledger/entries/", late)} {
-		status, b := n.call(t, dept, "GET", path, "", nil)
+		status, b := n.Call(t, dept, "GET", path, "", nil)
 		var p struct {
 			Code, Detail string
 			Retryable    bool
@@ -215,7 +217,7 @@ func (n *network) searchesWait(t *testing.T, dept exchange.Dept, late uint64) {
 			t.Errorf("%s with half an index: %d %s", path, status, b)
 		}
 	}
-	if _, page := n.call(t, dept, "GET", "/metrics", "", nil); !regexp.MustCompile(`(?m)^xinqiao_ledger_index_lag_entries [1-9]`).Match(page) {
+	if _, page := n.Call(t, dept, "GET", "/metrics", "", nil); !regexp.MustCompile(`(?m)^xinqiao_ledger_index_lag_entries [1-9]`).Match(page) {
 		t.Error("the metric does not show that the index lags")
 	}
 }
@@ -225,19 +227,19 @@ func (n *network) searchesWait(t *testing.T, dept exchange.Dept, late uint64) {
 func (n *network) tellsNothingAlone(t *testing.T, answer exchange.Answer) {
 	t.Helper()
 	at := answer.Receipt.Index
-	eventually(t, "the index has the entry, its detail, and what came behind", func() bool {
-		_, err := n.sdk[demo.Minzheng].Row(soon(t), at+1)
+	wait.Until(t, "the index has the entry, its detail, and what came behind", func() bool {
+		_, err := n.Clients[demo.Minzheng].Row(soon(t), at+1)
 		return err == nil
 	})
-	if row, err := n.sdk[demo.Minzheng].Row(soon(t), at); err != nil || row.Open || row.Case != "" || row.Leaf != answer.Receipt.LeafHash {
+	if row, err := n.Clients[demo.Minzheng].Row(soon(t), at); err != nil || row.Open || row.Case != "" || row.Leaf != answer.Receipt.LeafHash {
 		t.Errorf("alone: open=%t, %v", row.Open, err)
 	}
 	for _, query := range []string{`{"subject":"` + demo.Wife().ID + `"}`, `{"operator":"` + string(handler) + `"}`} {
-		if status, b := n.call(t, demo.Minzheng, "POST", "/api/v1/ledger/entries/search", "", []byte(query)); status != http.StatusServiceUnavailable {
+		if status, b := n.Call(t, demo.Minzheng, "POST", "/api/v1/ledger/entries/search", "", []byte(query)); status != http.StatusServiceUnavailable {
 			t.Errorf("alone, a search by detail: %d %s", status, b)
 		}
 	}
-	if status, b := n.call(t, demo.Minzheng, "GET", "/api/v1/exchanges/"+answer.ID, "", nil); status != http.StatusServiceUnavailable {
+	if status, b := n.Call(t, demo.Minzheng, "GET", "/api/v1/exchanges/"+answer.ID, "", nil); status != http.StatusServiceUnavailable {
 		t.Errorf("alone, an earlier answer: %d %s", status, b)
 	}
 }
@@ -248,7 +250,7 @@ func (n *network) proves(t *testing.T, answer exchange.Answer) {
 	trust := n.trusts(t)
 	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Weijian} { // a party, and one that reads no body
 		n.reaches(t, dept, answer.Receipt.Index)
-		file, err := n.sdk[dept].Evidence(soon(t), answer.Receipt.Index)
+		file, err := n.Clients[dept].Evidence(soon(t), answer.Receipt.Index)
 		if err != nil {
 			t.Fatalf("evidence from %s: %v", dept, err)
 		}
@@ -274,7 +276,7 @@ func (n *network) ownFacts(t *testing.T, dept exchange.Dept) map[string]int {
 // free checks that nothing listens where the department's node did.
 func (n *network) free(t *testing.T, dept exchange.Dept) {
 	t.Helper()
-	cfg := n.config(t, dept)
+	cfg := n.Config(t, dept)
 	for _, addr := range []string{cfg.Listen.Raft, cfg.Listen.Peer, cfg.Listen.Web} {
 		l, err := net.Listen("tcp", addr)
 		if err != nil {

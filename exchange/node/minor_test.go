@@ -26,10 +26,10 @@ func minors(t *testing.T, n *network) {
 	if a.Outcome != exchange.NoRecord {
 		t.Fatalf("%s for %v", a.Outcome, a.Reasons)
 	}
-	if row, err := n.sdk[demo.Minzheng].Row(soon(t), a.Receipt.Index); err != nil || row.Operator != handler || row.Supervisor != boss {
+	if row, err := n.Clients[demo.Minzheng].Row(soon(t), a.Receipt.Index); err != nil || row.Operator != handler || row.Supervisor != boss {
 		t.Errorf("the holder reads that %q asked and %q approved, %v", row.Operator, row.Supervisor, err)
 	}
-	if rows, _, err := n.sdk[demo.Zhujian].Search(soon(t), exchange.LedgerQuery{Operator: boss}); err != nil || len(rows) != 1 || rows[0].Index != a.Receipt.Index {
+	if rows, _, err := n.Clients[demo.Zhujian].Search(soon(t), exchange.LedgerQuery{Operator: boss}); err != nil || len(rows) != 1 || rows[0].Index != a.Receipt.Index {
 		t.Errorf("what the supervisor approved: %d rows, %v", len(rows), err)
 	}
 	own := consent("ZJ-CHILD-ALONE", nil)
@@ -41,7 +41,7 @@ func minors(t *testing.T, n *network) {
 		}
 	}
 	q.Supervisor = q.Operator
-	if _, err := n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), q); !exchange.Is(err, exchange.Invalid) || exchange.AsError(err).Pointer != "/supervisor" {
+	if _, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), q); !exchange.Is(err, exchange.Invalid) || exchange.AsError(err).Pointer != "/supervisor" {
 		t.Errorf("approved by whoever asks: %v", err)
 	}
 }

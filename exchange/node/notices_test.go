@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // notices follows two answers until the people whom they were about were told, one of
@@ -24,7 +25,7 @@ func notices(t *testing.T, n *network) {
 	ours := func() (due []exchange.OwedNotice) { // others ask meanwhile
 		t.Helper()
 		for cursor, first := "", true; first || cursor != ""; first = false {
-			list, next, err := n.sdk[demo.Zhujian].DueNotices(soon(t), exchange.Page{Cursor: cursor, Limit: 200})
+			list, next, err := n.Clients[demo.Zhujian].DueNotices(soon(t), exchange.Page{Cursor: cursor, Limit: 200})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -49,20 +50,20 @@ func notices(t *testing.T, n *network) {
 	}
 	n.listed(t, demo.Zhujian, "due")
 	told, later := due[0], due[1]
-	if o, err := n.sdk[demo.Zhujian].DeliverNotice(soon(t), told.ID, exchange.Delivery{Channel: "sms", At: time.Now()}); err != nil || o.State != exchange.NoticeDelivered {
+	if o, err := n.Clients[demo.Zhujian].DeliverNotice(soon(t), told.ID, exchange.Delivery{Channel: "sms", At: time.Now()}); err != nil || o.State != exchange.NoticeDelivered {
 		t.Errorf("%s: %v", o.State, err)
 	}
 	until := time.Now().Add(3 * time.Second)
-	if o, err := n.sdk[demo.Zhujian].DeferNotice(soon(t), later.ID, exchange.Deferral{Reason: exchange.ObstructsDuty, Until: until, Supervisor: boss}); err != nil || o.Deferred != 1 {
+	if o, err := n.Clients[demo.Zhujian].DeferNotice(soon(t), later.ID, exchange.Deferral{Reason: exchange.ObstructsDuty, Until: until, Supervisor: boss}); err != nil || o.Deferred != 1 {
 		t.Errorf("%s: %v", o.State, err)
 	}
-	eventually(t, "the deferred notice is due again, and it alone", func() bool {
+	wait.Until(t, "the deferred notice is due again, and it alone", func() bool {
 		due = ours()
 		return len(due) == 1 && due[0].ID == later.ID && !time.Now().Before(until)
 	})
 	var all []byte
 	for cursor, first := "", true; first || cursor != ""; first = false {
-		page, err := n.nodes[demo.Zhujian].Notices(soon(t), cursor)
+		page, err := n.Nodes[demo.Zhujian].Notices(soon(t), cursor)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -76,11 +77,11 @@ func notices(t *testing.T, n *network) {
 		t.Errorf("the administrator reads: %s", all)
 	}
 	count := regexp.MustCompile(`(?m)^xinqiao_notices_undelivered\{state="due"\} [1-9]`)
-	eventually(t, "the metrics count what is due", func() bool {
-		_, served := n.call(t, demo.Zhujian, "GET", "/metrics", "", nil)
+	wait.Until(t, "the metrics count what is due", func() bool {
+		_, served := n.Call(t, demo.Zhujian, "GET", "/metrics", "", nil)
 		return count.Match(served)
 	})
-	if _, err := n.sdk[demo.Minzheng].DeliverNotice(soon(t), later.ID, exchange.Delivery{Channel: "sms", At: time.Now()}); !exchange.Is(err, exchange.NotFound) {
+	if _, err := n.Clients[demo.Minzheng].DeliverNotice(soon(t), later.ID, exchange.Delivery{Channel: "sms", At: time.Now()}); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("the holder tells in the requester's place: %v", err)
 	}
 }

@@ -14,13 +14,14 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // twoFieldsAndNoMore looks at the raw body: what was asked for is in it, and of
 // the record's other values nothing is, wherever a mistake could have put it.
 func twoFieldsAndNoMore(t *testing.T, n *network) {
 	c := n.consent(t, form(demo.Wife(), "ZJ-TWO", 5))
-	status, body := n.call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, question(demo.Wife(), "ZJ-TWO", c.ID)))
+	status, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, question(demo.Wife(), "ZJ-TWO", c.ID)))
 	if status != 200 {
 		t.Fatalf("status %d: %s", status, body)
 	}
@@ -51,11 +52,11 @@ func twoFieldsAndNoMore(t *testing.T, n *network) {
 	if others < 8 {
 		t.Errorf("only %d other values were looked for: the record has changed", others)
 	}
-	for _, dept := range n.all() {
+	for _, dept := range n.All() {
 		var row exchange.LedgerRow
-		eventually(t, "the entry reaches "+string(dept), func() bool {
+		wait.Until(t, "the entry reaches "+string(dept), func() bool {
 			var err error
-			row, err = n.sdk[dept].Row(soon(t), got.Receipt.Index)
+			row, err = n.Clients[dept].Row(soon(t), got.Receipt.Index)
 			return err == nil
 		})
 		party := dept == demo.Minzheng || dept == demo.Zhujian
@@ -96,10 +97,10 @@ func comparedAndNotShown(t *testing.T, n *network) {
 	}
 	q := question(demo.Wife(), "ZJ-COMPARE", c.ID)
 	q.Views = []exchange.View{compare}
-	if _, err := n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), q); !exchange.Is(err, exchange.Invalid) || exchange.AsError(err).Pointer != "/fields/0/expect" {
+	if _, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), q); !exchange.Is(err, exchange.Invalid) || exchange.AsError(err).Pointer != "/fields/0/expect" {
 		t.Errorf("a comparison with nothing: %v", err)
 	}
-	if info, err := n.sdk[demo.Zhujian].Authority(soon(t), c.ID); err != nil || info.Reads != 2 {
+	if info, err := n.Clients[demo.Zhujian].Authority(soon(t), c.ID); err != nil || info.Reads != 2 {
 		t.Errorf("%d reads are counted for two guesses, %v", info.Reads, err)
 	}
 }
@@ -148,7 +149,7 @@ func denials(t *testing.T, n *network) {
 			if a.Outcome != exchange.Refused || !has(a.Reasons, d.code) || len(a.Fields) != 0 {
 				t.Fatalf("outcome %s with %d fields for %v, want denied for %s", a.Outcome, len(a.Fields), a.Reasons, d.code)
 			}
-			row, err := n.sdk[q.Holder].Row(soon(t), a.Receipt.Index)
+			row, err := n.Clients[q.Holder].Row(soon(t), a.Receipt.Index)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -168,14 +169,14 @@ func withdrawnAtEitherSide(t *testing.T, n *network) {
 			number := exchange.Case("ZJ-GONE-" + string(at))
 			c := n.consent(t, form(demo.Wife(), number, 5))
 			key, q := client.NewKey(), question(demo.Wife(), number, c.ID)
-			a, err := n.sdk[demo.Zhujian].Ask(soon(t), key, q)
+			a, err := n.Clients[demo.Zhujian].Ask(soon(t), key, q)
 			if err != nil || a.Outcome != exchange.Allowed {
 				t.Fatalf("before: %s, %v", a.Outcome, err)
 			}
-			if again, err := n.sdk[demo.Zhujian].Answer(soon(t), a.ID); err != nil || cmp.Diff(a, again) != "" {
+			if again, err := n.Clients[demo.Zhujian].Answer(soon(t), a.ID); err != nil || cmp.Diff(a, again) != "" {
 				t.Fatalf("read again: %v %s", err, cmp.Diff(a, again))
 			}
-			gone, err := n.sdk[at].Withdraw(soon(t), c.ID, handler, "withdrawn_by_subject")
+			gone, err := n.Clients[at].Withdraw(soon(t), c.ID, handler, "withdrawn_by_subject")
 			if err != nil || gone.State != "withdrawn" {
 				t.Fatalf("withdraw: %s, %v", gone.State, err)
 			}
@@ -188,14 +189,14 @@ func withdrawnAtEitherSide(t *testing.T, n *network) {
 					t.Errorf("%s after the withdrawal: %d fields, %v", how, len(got.Fields), err)
 				}
 			}
-			got, err := n.sdk[demo.Zhujian].Answer(soon(t), a.ID)
+			got, err := n.Clients[demo.Zhujian].Answer(soon(t), a.ID)
 			refused("reading the answer", got, err)
-			got, err = n.sdk[demo.Zhujian].Ask(soon(t), key, q)
+			got, err = n.Clients[demo.Zhujian].Ask(soon(t), key, q)
 			refused("the same key", got, err)
-			if twice, err := n.sdk[at].Withdraw(soon(t), c.ID, handler, "withdrawn_by_subject"); err != nil || twice.Receipt != gone.Receipt {
+			if twice, err := n.Clients[at].Withdraw(soon(t), c.ID, handler, "withdrawn_by_subject"); err != nil || twice.Receipt != gone.Receipt {
 				t.Errorf("withdrawn again: %v", err)
 			}
-			if _, err := n.sdk[demo.Weijian].Withdraw(soon(t), c.ID, handler, "withdrawn_by_subject"); !exchange.Is(err, exchange.NotFound) {
+			if _, err := n.Clients[demo.Weijian].Withdraw(soon(t), c.ID, handler, "withdrawn_by_subject"); !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("a department that is no party: %v", err)
 			}
 		})
@@ -207,7 +208,7 @@ func readsAreExact(t *testing.T, n *network) {
 	const reads, asks = 3, 20
 	c := n.consent(t, form(demo.Wife(), "ZJ-READS", reads))
 	answers := together(asks, func(int) (exchange.Answer, error) {
-		return n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Wife(), "ZJ-READS", c.ID))
+		return n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Wife(), "ZJ-READS", c.ID))
 	})
 	allowed := 0
 	for _, a := range answers {
@@ -226,7 +227,7 @@ func readsAreExact(t *testing.T, n *network) {
 			committed++
 		}
 	}
-	info, err := n.sdk[demo.Minzheng].Authority(soon(t), c.ID)
+	info, err := n.Clients[demo.Minzheng].Authority(soon(t), c.ID)
 	if allowed != reads || committed != reads || err != nil || info.Reads != reads || info.State != "exhausted" {
 		t.Errorf("%d answers and %d entries for %d reads; the record counts %d and is %s, %v", allowed, committed, reads, info.Reads, info.State, err)
 	}
@@ -242,7 +243,7 @@ func readsOfACaseAreExact(t *testing.T, n *network) {
 	f, q := people.Subsidy(11)
 	var consents [2]string
 	for i := range consents {
-		c, err := n.sdk[demo.Renshe].Register(soon(t), client.NewKey(), f)
+		c, err := n.Clients[demo.Renshe].Register(soon(t), client.NewKey(), f)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -252,7 +253,7 @@ func readsOfACaseAreExact(t *testing.T, n *network) {
 	for _, a := range together(20, func(i int) (exchange.Answer, error) {
 		mine := q
 		mine.Authority = consents[i%len(consents)]
-		return n.sdk[demo.Renshe].Ask(soon(t), client.NewKey(), mine)
+		return n.Clients[demo.Renshe].Ask(soon(t), client.NewKey(), mine)
 	}) {
 		switch {
 		case a.err != nil:
@@ -273,7 +274,7 @@ func readsOfACaseAreExact(t *testing.T, n *network) {
 func oneKeyOneEntry(t *testing.T, n *network) {
 	c := n.consent(t, form(demo.Wife(), "ZJ-KEY", 9))
 	key, q := client.NewKey(), question(demo.Wife(), "ZJ-KEY", c.ID)
-	answers := together(12, func(int) (exchange.Answer, error) { return n.sdk[demo.Zhujian].Ask(soon(t), key, q) })
+	answers := together(12, func(int) (exchange.Answer, error) { return n.Clients[demo.Zhujian].Ask(soon(t), key, q) })
 	for i, a := range answers {
 		if a.err != nil || a.Outcome != exchange.Allowed || cmp.Diff(answers[0].Answer, a.Answer) != "" {
 			t.Errorf("answer %d: %v\n%s", i, a.err, cmp.Diff(answers[0].Answer, a.Answer))
@@ -282,7 +283,7 @@ func oneKeyOneEntry(t *testing.T, n *network) {
 	if rows := n.accesses(t, demo.Minzheng, "ZJ-KEY"); len(rows) != 1 {
 		t.Errorf("the ledger has %d accesses of one question", len(rows))
 	}
-	if info, err := n.sdk[demo.Zhujian].Authority(soon(t), c.ID); err != nil || info.Reads != 1 {
+	if info, err := n.Clients[demo.Zhujian].Authority(soon(t), c.ID); err != nil || info.Reads != 1 {
 		t.Errorf("%d reads counted, %v", info.Reads, err)
 	}
 	for name, change := range map[string]func(*exchange.Question){
@@ -293,13 +294,13 @@ func oneKeyOneEntry(t *testing.T, n *network) {
 		other := q
 		other.Views = slices.Clone(q.Views)
 		change(&other)
-		if _, err := n.sdk[demo.Zhujian].Ask(soon(t), key, other); exchange.AsError(err).Code != exchange.CodeConflict {
+		if _, err := n.Clients[demo.Zhujian].Ask(soon(t), key, other); exchange.AsError(err).Code != exchange.CodeConflict {
 			t.Errorf("the key with another %s: %v", name, err)
 		}
 	}
 	same := form(demo.Wife(), "ZJ-KEY-FORM", 1)
 	forms := together(6, func(int) (exchange.Answer, error) {
-		info, err := n.sdk[demo.Zhujian].Register(soon(t), "form-"+key, same)
+		info, err := n.Clients[demo.Zhujian].Register(soon(t), "form-"+key, same)
 		return exchange.Answer{ID: info.ID}, err
 	})
 	for _, f := range forms {
@@ -308,7 +309,7 @@ func oneKeyOneEntry(t *testing.T, n *network) {
 		}
 	}
 	same.MaxReads = 2
-	if _, err := n.sdk[demo.Zhujian].Register(soon(t), "form-"+key, same); exchange.AsError(err).Code != exchange.CodeConflict {
+	if _, err := n.Clients[demo.Zhujian].Register(soon(t), "form-"+key, same); exchange.AsError(err).Code != exchange.CodeConflict {
 		t.Errorf("the key with another form: %v", err)
 	}
 }
@@ -324,10 +325,10 @@ func withdrawalRacesWithReads(t *testing.T, n *network) {
 		answers := together(9, func(i int) (exchange.Answer, error) {
 			if i == 4 {
 				var err error
-				gone, err = n.sdk[at].Withdraw(soon(t), c.ID, handler, "withdrawn_by_subject")
+				gone, err = n.Clients[at].Withdraw(soon(t), c.ID, handler, "withdrawn_by_subject")
 				return exchange.Answer{Outcome: exchange.Refused}, err
 			}
-			return n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Wife(), number, c.ID))
+			return n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Wife(), number, c.ID))
 		})
 		given := map[string]bool{}
 		for _, a := range answers {

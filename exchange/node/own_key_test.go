@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // listsOf is where a department's node keeps the lists that it fetches.
@@ -46,10 +47,10 @@ func fetchedLists(t *testing.T, n *network, change func(*node.Config)) func(*nod
 // finds out for itself that it is their word, and the same key takes it back at the holder.
 func signedByThePerson(t *testing.T, n *network) {
 	const number exchange.Case = "ZJ-OWN"
-	eventually(t, "the holder has the CA's revocation list", func() bool { _, err := os.Stat(n.listsOf(demo.Minzheng)); return err == nil })
+	wait.Until(t, "the holder has the CA's revocation list", func() bool { _, err := os.Stat(n.listsOf(demo.Minzheng)); return err == nil })
 	f := form(demo.Wife(), number, 5)
 	f.Channel, f.Evidence, f.Officers = "subject_key", nil, nil
-	at := n.sdk[demo.Zhujian]
+	at := n.Clients[demo.Zhujian]
 	sign, err := at.ToSign(soon(t), f)
 	if err != nil {
 		t.Fatal(err)
@@ -91,10 +92,10 @@ func signedByThePerson(t *testing.T, n *network) {
 	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), number, info.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("signed: %v", a.Reasons)
 	}
-	if _, err := n.sdk[demo.Minzheng].TakeBack(soon(t), info.ID, signature); !exchange.Is(err, exchange.Invalid) {
+	if _, err := n.Clients[demo.Minzheng].TakeBack(soon(t), info.ID, signature); !exchange.Is(err, exchange.Invalid) {
 		t.Errorf("the consent for its own withdrawal: %v", err)
 	}
-	gone, err := n.sdk[demo.Minzheng].TakeBack(soon(t), info.ID, byHand(sign.Withdrawal))
+	gone, err := n.Clients[demo.Minzheng].TakeBack(soon(t), info.ID, byHand(sign.Withdrawal))
 	if err != nil || gone.State != "withdrawn" || gone.Receipt.Time.After(time.Now().Add(time.Minute)) {
 		t.Errorf("taken back at the holder: %+v, %v", gone, err)
 	}

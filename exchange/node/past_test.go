@@ -26,7 +26,7 @@ func pastDecisions(t *testing.T, n *network) {
 			t.Fatal(err)
 		}
 		for first := true; first || req.Cursor != ""; first = false {
-			page, err := n.nodes[dept].Replay(soon(t), req)
+			page, err := n.Nodes[dept].Replay(soon(t), req)
 			if err != nil {
 				t.Fatalf("%s: %v", dept, err)
 			}
@@ -42,8 +42,8 @@ func pastDecisions(t *testing.T, n *network) {
 	denied := n.ask(t, demo.Zhujian, q)
 
 	erased := uint64(0)
-	for _, dept := range n.all() {
-		r := replay(dept, n.config(t, dept).Rules)
+	for _, dept := range n.All() {
+		r := replay(dept, n.Config(t, dept).Rules)
 		if len(r.Flips) > 0 || r.Unjudged[broker.GapFacts]+r.Unjudged[broker.GapAltered] > 0 {
 			t.Errorf("%s under its present rules: %+v", dept, r)
 		}
@@ -56,7 +56,7 @@ func pastDecisions(t *testing.T, n *network) {
 	}
 
 	draft := t.TempDir()
-	if err := os.CopyFS(draft, os.DirFS(n.config(t, demo.Minzheng).Rules)); err != nil {
+	if err := os.CopyFS(draft, os.DirFS(n.Config(t, demo.Minzheng).Rules)); err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Join(draft, "civil-marriage-record.yaml")
@@ -86,11 +86,11 @@ func pastDecisions(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.nodes[demo.Zhujian].Replay(soon(t), req); err == nil {
+	if _, err := n.Nodes[demo.Zhujian].Replay(soon(t), req); err == nil {
 		t.Error("a department replays another's rules")
 	}
 	req.From = time.Now().Add(time.Hour)
-	if r, err := n.nodes[demo.Minzheng].Replay(soon(t), req); err != nil || r.Decisions > 0 {
+	if r, err := n.Nodes[demo.Minzheng].Replay(soon(t), req); err != nil || r.Decisions > 0 {
 		t.Errorf("the future: %+v, %v", r, err)
 	}
 }

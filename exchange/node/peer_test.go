@@ -22,6 +22,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -52,7 +53,7 @@ func readPEM(t *testing.T, path string) []byte {
 
 func (n *network) turn(t *testing.T, dept exchange.Dept) member {
 	t.Helper()
-	dir := n.dir(dept)
+	dir := n.NodeDir(dept)
 	passphrase, err := os.ReadFile(filepath.Join(dir, "passphrase"))
 	if err != nil {
 		t.Fatal(err)
@@ -63,7 +64,7 @@ func (n *network) turn(t *testing.T, dept exchange.Dept) member {
 	}
 	sign := readPEM(t, filepath.Join(dir, "sign.pem"))
 	m.cert = gm.Emmansun().Sum(sign)
-	mode, err := channel.ParseMode(n.config(t, dept).Channel)
+	mode, err := channel.ParseMode(n.Config(t, dept).Channel)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,8 +75,8 @@ func (n *network) turn(t *testing.T, dept exchange.Dept) member {
 		t.Fatal(err)
 	}
 	addresses := map[exchange.Dept]string{}
-	for _, d := range n.all() {
-		addresses[d] = n.config(t, d).Listen.Peer
+	for _, d := range n.All() {
+		addresses[d] = n.Config(t, d).Listen.Peer
 	}
 	m.dial = func(ctx context.Context, to exchange.Dept) (net.Conn, error) {
 		return end.Dial(ctx, addresses[to], string(to))
@@ -180,7 +181,7 @@ func (n *network) message(t *testing.T, m member) askMessage {
 	t.Helper()
 	now := time.Now()
 	return askMessage{Suite: gm.Suite, Origin: n.Origin, ID: newID(t), Nonce: gm.Digest{1, 2, 3}, Requester: m.dept, Holder: demo.Minzheng,
-		RequesterCert: m.cert, HolderCert: gm.Emmansun().Sum(readPEM(t, filepath.Join(n.dir(demo.Minzheng), "sign.pem"))),
+		RequesterCert: m.cert, HolderCert: gm.Emmansun().Sum(readPEM(t, filepath.Join(n.NodeDir(demo.Minzheng), "sign.pem"))),
 		Item: demo.MarriageRecord, Subject: demo.Wife(), Views: []exchange.View{value("marital_status")}, Purpose: demo.StoryPurpose,
 		Matter: demo.StoryMatter, Case: caseMessage{Case: "ZJ-PEER"}, Operator: operatorMessage{Operator: handler},
 		Tag: ledger.Tag{1}, Epoch: ledger.Epoch(now), Issued: now.UnixMilli(), Expires: now.Add(time.Minute).UnixMilli()}
@@ -232,7 +233,7 @@ func (n *network) denied(t *testing.T, m member, msg []byte) []exchange.Reason {
 	if d.Outcome != exchange.Refused || d.Requester != m.dept || d.Entry != r.Entry {
 		t.Errorf("the denial says %s to %s", d.Outcome, d.Requester)
 	}
-	rows, _, err := n.sdk[demo.Minzheng].Search(soon(t), exchange.LedgerQuery{Kind: "access", Dept: m.dept, Page: exchange.Page{Limit: 200}})
+	rows, _, err := n.Clients[demo.Minzheng].Search(soon(t), exchange.LedgerQuery{Kind: "access", Dept: m.dept, Page: exchange.Page{Limit: 200}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -373,7 +374,7 @@ func forgedFrames(t *testing.T, n *network) {
 		}
 		return b
 	}
-	minzhengs := e.Sum(readPEM(t, filepath.Join(n.dir(demo.Minzheng), "sign.pem")))
+	minzhengs := e.Sum(readPEM(t, filepath.Join(n.NodeDir(demo.Minzheng), "sign.pem")))
 	own := frame(n.Origin, bad.dept, bad.cert, 1<<40, encode(entry(bad.dept)))
 	var forged []string // ids that must not appear
 	for name, f := range map[string]func() []byte{
@@ -442,7 +443,7 @@ func (n *network) overreach(t *testing.T, bad member, expel ledger.Entry) {
 	placed := func() []exchange.LedgerRow {
 		return n.rows(t, demo.Weijian, func(r exchange.LedgerRow) bool { return wanted[r.Entry] })
 	}
-	eventually(t, "the frame is committed", func() bool {
+	wait.Until(t, "the frame is committed", func() bool {
 		body, hash := n.lastFrame(t, bad.dept)
 		msg, err := ledger.NewFrame(e, bad.keys, n.Origin, bad.dept, bad.cert, body.Seq+1, hash, entries)
 		if err != nil {
@@ -455,7 +456,7 @@ func (n *network) overreach(t *testing.T, bad member, expel ledger.Entry) {
 		}
 		return len(placed()) > 0
 	})
-	eventually(t, "the frame is applied", func() bool { return len(placed()) == len(wanted) })
+	wait.Until(t, "the frame is applied", func() bool { return len(placed()) == len(wanted) })
 	for _, r := range placed() {
 		if r.Result != ledger.Rejected.String() {
 			t.Errorf("%s by %s is %s", r.Kind, r.Author, r.Result)
@@ -470,7 +471,7 @@ func (n *network) lastFrame(t *testing.T, dept exchange.Dept) (ledger.FrameBody,
 	if len(rows) == 0 {
 		t.Fatalf("%s has no entry", dept)
 	}
-	p, err := n.sdk[dept].Proof(soon(t), rows[0].Index)
+	p, err := n.Clients[dept].Proof(soon(t), rows[0].Index)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -487,13 +488,11 @@ func (n *network) lastFrame(t *testing.T, dept exchange.Dept) (ledger.FrameBody,
 func forgedHeads(t *testing.T, n *network) {
 	bad := n.turn(t, demo.Weijian)
 	e := gm.Emmansun()
-	text, err := n.sdk[demo.Minzheng].Checkpoint(soon(t))
-	for deadline := time.Now().Add(60 * time.Second); err != nil && time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
-		text, err = n.sdk[demo.Minzheng].Checkpoint(soon(t))
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	var text string
+	wait.For(t, "there is a checkpoint", func() (err error) {
+		text, err = n.Clients[demo.Minzheng].Checkpoint(soon(t))
+		return err
+	})
 	note, err := checkpoint.Parse([]byte(text))
 	if err != nil {
 		t.Fatal(err)
@@ -538,14 +537,14 @@ func forgedHeads(t *testing.T, n *network) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	now, err := n.sdk[demo.Minzheng].Checkpoint(soon(t))
+	now, err := n.Clients[demo.Minzheng].Checkpoint(soon(t))
 	if err != nil || strings.Contains(now, hex.EncodeToString(fake.Root[:])) {
 		t.Errorf("the newest checkpoint: %v", err)
 	}
 	if held, err := checkpoint.Parse([]byte(now)); err != nil || held.Size >= fake.Size {
 		t.Errorf("the node holds a head of size %d, %v", held.Size, err)
 	}
-	if status, body := n.call(t, demo.Minzheng, "GET", "/readyz", "", nil); status != http.StatusOK {
+	if status, body := n.Call(t, demo.Minzheng, "GET", "/readyz", "", nil); status != http.StatusOK {
 		t.Errorf("after forged heads the node is not ready: %s", body)
 	}
 }

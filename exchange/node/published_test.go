@@ -13,13 +13,14 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // publishedAndRead: an item that 人社 publishes is found at every node within ten seconds. 住建 reads a
 // field of one person once it has asked for a share of it and got one, and is denied before.
 func publishedAndRead(t *testing.T, n *network) {
 	const name exchange.Item = "social/subsidy-certificate"
-	here, cfg := n.nodes[demo.Renshe], n.config(t, demo.Renshe)
+	here, cfg := n.Nodes[demo.Renshe], n.Config(t, demo.Renshe)
 	at := slices.IndexFunc(demo.Catalogue(demo.Minzheng), func(c exchange.CatalogueItem) bool { return c.Item == demo.AssistanceCertificate })
 	fresh := demo.Catalogue(demo.Minzheng)[at]
 	fresh.Item, fresh.Holder, fresh.Provider = name, demo.Renshe, demo.Catalogue(demo.Renshe)[0].Provider
@@ -38,15 +39,10 @@ func publishedAndRead(t *testing.T, n *network) {
 	if _, err := here.PublishCatalogue(soon(t)); err != nil {
 		t.Fatal(err)
 	}
-	for _, dept := range n.all() {
-		for {
-			if status, _ := n.call(t, dept, http.MethodGet, "/api/v1/catalogue/"+string(name), "", nil); status == http.StatusOK {
-				break
-			}
-			if time.Since(began) > 10*time.Second {
-				t.Fatalf("%s does not find the item", dept)
-			}
-			time.Sleep(10 * time.Millisecond)
+	for _, dept := range n.All() {
+		n.Sync(t, dept)
+		if status, _ := n.Call(t, dept, http.MethodGet, "/api/v1/catalogue/"+string(name), "", nil); status != http.StatusOK {
+			t.Fatalf("%s does not find the item", dept)
 		}
 	}
 	t.Logf("found at every node after %v", time.Since(began))
@@ -60,7 +56,7 @@ func publishedAndRead(t *testing.T, n *network) {
 	if _, err := here.Publish(soon(t)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.sdk[demo.Renshe].IssueLicence(soon(t), exchange.LicenceForm{Item: name, Subject: demo.Elder(), Type: fresh.Provider + "001", Serial: "2026000001", Fields: []exchange.LicenceField{
+	if _, err := n.Clients[demo.Renshe].IssueLicence(soon(t), exchange.LicenceForm{Item: name, Subject: demo.Elder(), Type: fresh.Provider + "001", Serial: "2026000001", Fields: []exchange.LicenceField{
 		{Field: "name", Value: demo.ElderName}, {Field: "household_size", Value: "2"}, {Field: "monthly_amount", Value: "1450"}}}); err != nil {
 		t.Fatal(err)
 	}
@@ -87,13 +83,13 @@ func (n *network) share(t *testing.T, q exchange.Question) {
 	for _, v := range q.Views {
 		wanted.Views = append(wanted.Views, string(v.Field)+":"+v.Mode.String())
 	}
-	asked, err := n.nodes[demo.Zhujian].Share(soon(t), node.ShareAct{Kind: "request", Wanted: wanted, Document: "住建函〔2026〕12号"})
+	asked, err := n.Nodes[demo.Zhujian].Share(soon(t), node.ShareAct{Kind: "request", Wanted: wanted, Document: "住建函〔2026〕12号"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, step := range []node.ShareAct{{Kind: "agree", Request: asked.ID, Document: "函〔2026〕7号"}, {Kind: "provide", Request: asked.ID}} {
-		eventually(t, "the holder's node knows of the step before", func() bool {
-			_, err = n.nodes[q.Holder].Share(soon(t), step)
+		wait.Until(t, "the holder's node knows of the step before", func() bool {
+			_, err = n.Nodes[q.Holder].Share(soon(t), step)
 			return err == nil
 		})
 	}

@@ -21,6 +21,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/verify"
 )
 
@@ -43,7 +44,7 @@ func openRing(t *testing.T, dir string) *keyring.Keyring {
 // for them, in the place of its old ones. It returns the new signing certificate.
 func (n *network) rotate(t *testing.T, dept exchange.Dept) []byte {
 	t.Helper()
-	keys := openRing(t, n.dir(dept))
+	keys := openRing(t, n.NodeDir(dept))
 	sign, err := keys.AddSign(time.Now())
 	if err != nil {
 		t.Fatal(err)
@@ -66,7 +67,7 @@ func (n *network) rotate(t *testing.T, dept exchange.Dept) []byte {
 		if r.Usage == cert.Signing {
 			made = der
 		}
-		if err := os.WriteFile(filepath.Join(n.dir(dept), name), cert.EncodePEM(der), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(n.NodeDir(dept), name), cert.EncodePEM(der), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -76,7 +77,7 @@ func (n *network) rotate(t *testing.T, dept exchange.Dept) []byte {
 // renew has the running node take what rotate made.
 func (n *network) renew(t *testing.T, dept exchange.Dept, forget bool) node.Renewed {
 	t.Helper()
-	got, err := n.nodes[dept].Renew(t.Context(), forget)
+	got, err := n.Nodes[dept].Renew(t.Context(), forget)
 	if err != nil {
 		t.Fatalf("%s: %v", dept, err)
 	}
@@ -94,13 +95,13 @@ func (n *network) load(t *testing.T, stop *atomic.Bool) (wait func() []exchange.
 		wg.Go(func() {
 			for i := 0; !stop.Load(); i++ {
 				number := exchange.Case(fmt.Sprintf("ZJ-LOAD-%d-%d", worker, i))
-				info, err := n.sdk[demo.Zhujian].Register(soon(t), client.NewKey(), form(demo.Wife(), number, 5))
+				info, err := n.Clients[demo.Zhujian].Register(soon(t), client.NewKey(), form(demo.Wife(), number, 5))
 				if err != nil {
 					t.Errorf("register: %v", err)
 					return
 				}
 				for range 3 {
-					a, err := n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Wife(), number, info.ID))
+					a, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Wife(), number, info.ID))
 					if err != nil || a.Outcome != exchange.Allowed || len(a.Fields) != 2 {
 						t.Errorf("ask: %s for %v, %v", a.Outcome, a.Reasons, err)
 						return
@@ -139,6 +140,7 @@ func (n *network) trusts(t *testing.T, renewed ...[]byte) verify.Trust {
 // what was recorded before, between and after is proven; and everything comes up
 // again from disk.
 func TestRotationUnderLoad(t *testing.T) {
+	t.Parallel()
 	n := grow(t)
 	var stop atomic.Bool
 	wait := n.load(t, &stop)
@@ -160,7 +162,7 @@ func TestRotationUnderLoad(t *testing.T) {
 	trust := n.trusts(t, renewed...)
 	for _, a := range []exchange.Answer{answers[0], answers[len(answers)/2], answers[len(answers)-1]} {
 		for _, dept := range []exchange.Dept{demo.Minzheng, demo.Weijian} {
-			file, err := n.sdk[dept].Evidence(soon(t), a.Receipt.Index)
+			file, err := n.Clients[dept].Evidence(soon(t), a.Receipt.Index)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -168,15 +170,15 @@ func TestRotationUnderLoad(t *testing.T) {
 				t.Errorf("evidence from %s: %v", dept, err)
 			}
 		}
-		if again, err := n.sdk[demo.Zhujian].Answer(soon(t), a.ID); err != nil || len(again.Fields) != 2 {
+		if again, err := n.Clients[demo.Zhujian].Answer(soon(t), a.ID); err != nil || len(again.Fields) != 2 {
 			t.Errorf("an answer from before, again: %v", err)
 		}
 	}
-	n.stop(t, n.all()...)
-	n.start(t, n.all()...)
-	n.ready(t)
+	n.Stop(t, n.All()...)
+	n.Start(t, n.All()...)
+	n.Ready(t)
 	for _, a := range []exchange.Answer{answers[0], answers[len(answers)-1]} {
-		if row, err := n.sdk[demo.Minzheng].Row(soon(t), a.Receipt.Index); err != nil || !row.Open || row.Case == "" {
+		if row, err := n.Clients[demo.Minzheng].Row(soon(t), a.Receipt.Index); err != nil || !row.Open || row.Case == "" {
 			t.Errorf("a party cannot read its entry after the restart: %v", err)
 		}
 	}
@@ -189,6 +191,7 @@ func TestRotationUnderLoad(t *testing.T) {
 // TestRotationOfALostKey: a department whose key was lost drops it. What rested
 // on it is not handed out again, and its materials have to be issued anew.
 func TestRotationOfALostKey(t *testing.T) {
+	t.Parallel()
 	n := grow(t)
 	c := n.consent(t, form(demo.Wife(), "ZJ-LOST-1", 5))
 	before := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-LOST-1", c.ID))
@@ -198,8 +201,8 @@ func TestRotationOfALostKey(t *testing.T) {
 	made := n.rotate(t, demo.Minzheng)
 	n.renew(t, demo.Minzheng, true)
 	n.reaches(t, demo.Weijian, before.Receipt.Index)
-	eventually(t, "evidence of what was signed before says that the key was forgotten since", func() bool {
-		file, err := n.sdk[demo.Weijian].Evidence(soon(t), before.Receipt.Index)
+	wait.Until(t, "evidence of what was signed before says that the key was forgotten since", func() bool {
+		file, err := n.Clients[demo.Weijian].Evidence(soon(t), before.Receipt.Index)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -209,8 +212,8 @@ func TestRotationOfALostKey(t *testing.T) {
 		}
 		return len(r.Entries) == 3 && r.Entries[2].Fact == "set cert minzheng" && r.Entries[2].Index > before.Receipt.Index
 	})
-	eventually(t, "the requester's node does not hand the answer out again", func() bool {
-		_, err := n.sdk[demo.Zhujian].Answer(soon(t), before.ID)
+	wait.Until(t, "the requester's node does not hand the answer out again", func() bool {
+		_, err := n.Clients[demo.Zhujian].Answer(soon(t), before.ID)
 		return exchange.Is(err, exchange.Denied)
 	})
 	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-LOST-1", c.ID))
@@ -218,7 +221,7 @@ func TestRotationOfALostKey(t *testing.T) {
 		t.Errorf("material under the lost key: %s for %v", a.Outcome, a.Reasons)
 	}
 	said := false
-	n.logs.forget(func(line []byte) bool {
+	n.Log.Discard(func(line []byte) bool {
 		said = said || bytes.Contains(line, []byte("issue it again"))
 		return bytes.Contains(line, []byte("issue it again"))
 	})
@@ -229,8 +232,9 @@ func TestRotationOfALostKey(t *testing.T) {
 
 // TestRenewRefuses: what a node does not take. It goes on with what it has.
 func TestRenewRefuses(t *testing.T) {
+	t.Parallel()
 	n := grow(t)
-	dir := n.dir(demo.Minzheng)
+	dir := n.NodeDir(demo.Minzheng)
 	in := func(name string) []byte {
 		b, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
@@ -243,7 +247,7 @@ func TestRenewRefuses(t *testing.T) {
 		"damaged":                  {"sign.pem": []byte("x")},
 		"missing":                  {"sign.pem": nil},
 		"the wrong way round":      {"sign.pem": good["enc.pem"], "enc.pem": good["sign.pem"]},
-		"another department's":     {"sign.pem": mustRead(t, filepath.Join(n.dir(demo.Zhujian), "sign.pem"))},
+		"another department's":     {"sign.pem": mustRead(t, filepath.Join(n.NodeDir(demo.Zhujian), "sign.pem"))},
 		"of a key not in the ring": {"enc.pem": n.strayCertificate(t)},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -257,7 +261,7 @@ func TestRenewRefuses(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if got, err := n.nodes[demo.Minzheng].Renew(t.Context(), false); err == nil {
+			if got, err := n.Nodes[demo.Minzheng].Renew(t.Context(), false); err == nil {
 				t.Errorf("taken: %+v", got)
 			}
 			for file, content := range good {
@@ -315,11 +319,12 @@ func (n *network) strayCertificate(t *testing.T) []byte {
 // TestRenewedWebCertificate replaces the certificate of HTTPS under a client that
 // goes on asking: no request fails, and a new connection meets the new one.
 func TestRenewedWebCertificate(t *testing.T) {
+	t.Parallel()
 	n := found(t)
-	n.start(t, demo.Gongan)
-	dir := n.dir(demo.Gongan)
+	n.Start(t, demo.Gongan)
+	dir := n.NodeDir(demo.Gongan)
 	serial := func() string {
-		c, err := tls.Dial("tcp", n.config(t, demo.Gongan).Listen.Web, &tls.Config{RootCAs: n.http.Transport.(*http.Transport).TLSClientConfig.RootCAs})
+		c, err := tls.Dial("tcp", n.Config(t, demo.Gongan).Listen.Web, &tls.Config{RootCAs: n.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -331,8 +336,8 @@ func TestRenewedWebCertificate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := n.config(t, demo.Gongan)
-	n.skew.Store(int64(2 * time.Hour)) // by the node's clock; the client's is right
+	cfg := n.Config(t, demo.Gongan)
+	n.Skew.Store(int64(2 * time.Hour)) // by the node's clock; the client's is right
 	ended, endedKey, err := cert.IssueWeb(n.WebCA, mustRead(t, filepath.Join(n.Dir, "ca", "web-ca.key")), []string{"127.0.0.1"}, time.Now(), time.Hour)
 	if err != nil {
 		t.Fatal(err)
@@ -341,7 +346,7 @@ func TestRenewedWebCertificate(t *testing.T) {
 		if err := errors.Join(os.WriteFile(cfg.Web.Cert, bad[0], 0o644), os.WriteFile(cfg.Web.Key, bad[1], 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := n.nodes[demo.Gongan].Renew(t.Context(), false); err == nil || errors.Is(err, node.ErrNotInForce) || serial() != before {
+		if _, err := n.Nodes[demo.Gongan].Renew(t.Context(), false); err == nil || errors.Is(err, node.ErrNotInForce) || serial() != before {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -352,7 +357,7 @@ func TestRenewedWebCertificate(t *testing.T) {
 	var load sync.WaitGroup
 	load.Go(func() {
 		for !stop.Load() {
-			if status, _ := n.call(t, demo.Gongan, "GET", "/livez", "", nil); status != http.StatusOK {
+			if status, _ := n.Call(t, demo.Gongan, "GET", "/livez", "", nil); status != http.StatusOK {
 				t.Errorf("livez: %d", status)
 			}
 		}
@@ -361,7 +366,7 @@ func TestRenewedWebCertificate(t *testing.T) {
 	// all the same.
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
-	if _, err := n.nodes[demo.Gongan].Renew(ctx, false); !errors.Is(err, node.ErrNotInForce) {
+	if _, err := n.Nodes[demo.Gongan].Renew(ctx, false); !errors.Is(err, node.ErrNotInForce) {
 		t.Errorf("without a ledger: %v", err)
 	}
 	after := serial()

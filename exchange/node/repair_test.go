@@ -15,13 +15,14 @@ import (
 // TestRepair damages the sealed entries of a stopped node in a network that goes on,
 // and has them come back from the others.
 func TestRepair(t *testing.T) {
+	t.Parallel()
 	n := found(t)
-	n.shard = 256
-	n.start(t, n.all()...)
-	n.ready(t)
-	shard := filepath.Join(n.config(t, demo.Gongan).Data, "ledger.db.00000.shard")
+	n.ShardLeaves = 256
+	n.Start(t, n.All()...)
+	n.Ready(t)
+	shard := filepath.Join(n.Config(t, demo.Gongan).Data, "ledger.db.00000.shard")
 	n.seal(t, demo.Gongan)
-	n.stop(t, demo.Gongan)
+	n.Stop(t, demo.Gongan)
 	whole, err := os.ReadFile(shard)
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +39,7 @@ func TestRepair(t *testing.T) {
 		if err := os.WriteFile(shard, harm(bytes.Clone(whole)), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		done, err := node.Repair(t.Context(), n.config(t, demo.Gongan), n.options(demo.Gongan), readHere)
+		done, err := node.Repair(t.Context(), n.Config(t, demo.Gongan), n.Options(demo.Gongan), readHere)
 		if err != nil || len(done.Shards) != 1 || done.Shards[0].Leaves == 0 || done.Database != nil || done.Entries < 256 {
 			t.Fatalf("%s: %+v, %v", name, done, err)
 		}
@@ -46,8 +47,8 @@ func TestRepair(t *testing.T) {
 			t.Errorf("%s: the file is not what it was: %v", name, err)
 		}
 	}
-	n.start(t, demo.Gongan)
-	n.ready(t)
+	n.Start(t, demo.Gongan)
+	n.Ready(t)
 }
 
 // readHere reads a database that is sound, which may be done in this process.

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
 )
@@ -20,19 +21,19 @@ import (
 // the others were slow, ends to be started again, as its service would.
 func (n *network) readyFromBehind(t *testing.T, dept exchange.Dept) {
 	t.Helper()
-	n.ready(t)
-	fatal := n.nodes[dept].Fatal()
+	n.Ready(t)
+	fatal := n.Nodes[dept].Fatal()
 	if len(fatal) > 0 {
 		for len(fatal) > 0 {
 			if err := <-fatal; !errors.Is(err, replica.ErrForgotten) {
 				t.Fatal(err)
 			}
 		}
-		n.stop(t, dept)
-		n.start(t, dept)
-		n.ready(t)
+		n.Stop(t, dept)
+		n.Start(t, dept)
+		n.Ready(t)
 	}
-	n.logs.forget(func(line []byte) bool { return bytes.Contains(line, []byte("its data directory is an older copy")) })
+	n.Log.Discard(func(line []byte) bool { return bytes.Contains(line, []byte("its data directory is an older copy")) })
 }
 
 // slowFile has something happen while a backup is being written.
@@ -52,32 +53,32 @@ func (f *slowFile) Write(p []byte) (int, error) {
 func TestRestoredFromBehind(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
-	cfg := n.config(t, demo.Gongan)
+	cfg := n.Config(t, demo.Gongan)
 	file := &slowFile{meanwhile: sync.OnceFunc(func() {
-		n.stop(t, demo.Weijian, demo.Shuiwu) // no checkpoint comes about without this node now
+		n.Stop(t, demo.Weijian, demo.Shuiwu) // no checkpoint comes about without this node now
 		n.reaches(t, demo.Gongan, n.consent(t, form(demo.Wife(), "ZJ-MEANWHILE", 1)).Receipt.Index)
 	})}
-	saved, err := n.nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{}, file)
+	saved, err := n.Nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{}, file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	offered := func() bool {
-		status, _ := n.call(t, demo.Gongan, "GET", "/api/v1/catalogue/"+string(demo.HouseholdRecord), "", nil)
+		status, _ := n.Call(t, demo.Gongan, "GET", "/api/v1/catalogue/"+string(demo.HouseholdRecord), "", nil)
 		return status == http.StatusOK
 	}
 	if err := os.WriteFile(cfg.Catalogue, []byte("[]"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || offered() {
+	if _, err := n.Nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || offered() {
 		t.Fatalf("the item is not taken out: %v", err)
 	}
-	n.stop(t, demo.Gongan)
+	n.Stop(t, demo.Gongan)
 	for _, lost := range []string{cfg.Data, cfg.Catalogue} {
 		if err := os.RemoveAll(lost); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Gongan).Config, From: bytes.NewReader(file.Bytes())}, n.options(demo.Gongan)); err != nil {
+	if _, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Gongan).Config, From: bytes.NewReader(file.Bytes())}, n.Options(demo.Gongan)); err != nil {
 		t.Fatal(err)
 	}
 	st, err := store.Open(filepath.Join(cfg.Data, "ledger.db"), store.Options{Origin: n.Origin})
@@ -90,12 +91,12 @@ func TestRestoredFromBehind(t *testing.T) {
 	if err := st.Close(); err != nil {
 		t.Fatal(err)
 	}
-	n.start(t, demo.Gongan)
+	n.Start(t, demo.Gongan)
 	n.readyFromBehind(t, demo.Gongan)
 	if offered() {
 		t.Error("the restored node offers the item again")
 	}
-	if _, err := n.nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || !offered() {
+	if _, err := n.Nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || !offered() {
 		t.Errorf("not even when it is told to: %v", err)
 	}
 	cutOff(t, n)
@@ -104,12 +105,12 @@ func TestRestoredFromBehind(t *testing.T) {
 // cutOff: a node that reaches nobody cannot know what was withdrawn, and gives no answer again.
 func cutOff(t *testing.T, n *network) {
 	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-CUT-OFF", n.consent(t, form(demo.Wife(), "ZJ-CUT-OFF", 5)).ID))
-	if again, err := n.sdk[demo.Zhujian].Answer(soon(t), a.ID); err != nil || len(again.Fields) == 0 {
+	if again, err := n.Clients[demo.Zhujian].Answer(soon(t), a.ID); err != nil || len(again.Fields) == 0 {
 		t.Fatalf("%s, %v", again.Outcome, err)
 	}
-	n.stop(t, demo.Gongan, demo.Minzheng, demo.Renshe)
-	eventually(t, "it is refused, by a leader once its lease is over", func() bool {
-		again, err := n.sdk[demo.Zhujian].Once().Answer(soon(t), a.ID)
+	n.Stop(t, demo.Gongan, demo.Minzheng, demo.Renshe)
+	wait.Until(t, "it is refused, by a leader once its lease is over", func() bool {
+		again, err := n.Clients[demo.Zhujian].Once().Answer(soon(t), a.ID)
 		return exchange.Is(err, exchange.Unavailable) && len(again.Fields) == 0
 	})
 }

@@ -22,8 +22,8 @@ import (
 // taken out or suspended is denied at once, and nobody else notices.
 func rosters(t *testing.T, n *network) {
 	const gone, came, promoted exchange.Operator = "op-0900", "op-0901", "op-0902"
-	here := n.nodes[demo.Zhujian]
-	was := n.config(t, demo.Zhujian).Operators
+	here := n.Nodes[demo.Zhujian]
+	was := n.Config(t, demo.Zhujian).Operators
 	sign := func(now []node.Operator, at time.Time) {
 		t.Helper()
 		s, err := here.RuleStanding(soon(t))
@@ -148,14 +148,14 @@ func suspendedFromAfar(t *testing.T, n *network, who node.Suspension, want excha
 	t.Helper()
 	site, other := n.Site(demo.Zhujian), n.Site(demo.Minzheng)
 	other.URL = site.URL
-	if gone, err := other.Suspend(soon(t), n.http, exchange.SecurityAdmin, who); err == nil {
+	if gone, err := other.Suspend(soon(t), n.HTTP, exchange.SecurityAdmin, who); err == nil {
 		t.Errorf("another department's administrator suspends %v", gone)
 	}
-	changed := &http.Client{Transport: otherwise{n.http.Transport, `{"operators":["op-0417"]}`}}
+	changed := &http.Client{Transport: otherwise{n.HTTP.Transport, `{"operators":["op-0417"]}`}}
 	if gone, err := site.Suspend(soon(t), changed, exchange.AuditAdmin, who); err == nil {
 		t.Errorf("%v are suspended, whom nobody has named", gone)
 	}
-	if gone, err := site.Suspend(soon(t), n.http, exchange.AuditAdmin, who); err != nil || !slices.Equal(gone, []exchange.Operator{want}) {
+	if gone, err := site.Suspend(soon(t), n.HTTP, exchange.AuditAdmin, who); err != nil || !slices.Equal(gone, []exchange.Operator{want}) {
 		t.Errorf("suspended are %v: %v", gone, err)
 	}
 }

@@ -19,8 +19,8 @@ import (
 func memberFiles(t *testing.T, n *network) (dir string, keys map[exchange.Dept]gm.PublicKey) {
 	t.Helper()
 	dir, keys = t.TempDir(), map[exchange.Dept]gm.PublicKey{}
-	for _, dept := range n.all() {
-		file := mustRead(t, filepath.Join(n.dir(dept), "sign.pem"))
+	for _, dept := range n.All() {
+		file := mustRead(t, filepath.Join(n.NodeDir(dept), "sign.pem"))
 		der, err := cert.DecodePEM(file)
 		if err != nil {
 			t.Fatal(err)
@@ -69,7 +69,7 @@ func ownModule(t *testing.T, n *network) {
 		"nobody is trusted": {c.ID, t.TempDir(), "no certificates"},
 	} {
 		ask := exec.CommandContext(t.Context(), filepath.Join(dir, "ask", "ask"), "--node", n.Site(demo.Zhujian).URL, "--ca", ca, "--system", "counter",
-			"--key", filepath.Join(n.dir(demo.Zhujian), "counter.key"), "--members", c.members, "--case", "ZJ-MODULE", "--subject", demo.Wife().ID, "--authority", c.consent)
+			"--key", filepath.Join(n.NodeDir(demo.Zhujian), "counter.key"), "--members", c.members, "--case", "ZJ-MODULE", "--subject", demo.Wife().ID, "--authority", c.consent)
 		out, err := ask.CombinedOutput()
 		if (err == nil) != (name == "answered") || !strings.Contains(string(out), c.says) {
 			t.Errorf("%s: %v\n%s", name, err, out)
@@ -80,7 +80,7 @@ func ownModule(t *testing.T, n *network) {
 // provenReceipts: what a node says about a receipt does not count, only what the departments have signed.
 func provenReceipts(t *testing.T, n *network) {
 	_, members := memberFiles(t, n)
-	sdk := n.sdk[demo.Zhujian]
+	sdk := n.Clients[demo.Zhujian]
 	c := n.consent(t, form(demo.Wife(), "ZJ-PROVEN", 5))
 	first := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-PROVEN", c.ID)).Receipt
 	second := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-PROVEN", c.ID)).Receipt
@@ -100,7 +100,7 @@ func provenReceipts(t *testing.T, n *network) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	for _, dept := range n.all()[:4] { // two of six have signed
+	for _, dept := range n.All()[:4] { // two of six have signed
 		key, err := gm.GenerateKey(rand.Reader)
 		if err != nil {
 			t.Fatal(err)

@@ -25,7 +25,7 @@ import (
 // giveKeys lets the demo's system at Zhujian sign, and adds one that must.
 func giveKeys(t *testing.T, n *network) {
 	t.Helper()
-	dir := n.dir(demo.Zhujian)
+	dir := n.NodeDir(demo.Zhujian)
 	for _, name := range []string{"counter", "archive", string(handler)} {
 		key, err := gm.GenerateKey(rand.Reader)
 		if err != nil {
@@ -42,7 +42,7 @@ func giveKeys(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := n.config(t, demo.Zhujian)
+	cfg := n.Config(t, demo.Zhujian)
 	more := "systems:\n- name: archive\n  key: archive.pem\n  signed: true\n  scopes: [exchange]\n  expires: " + cfg.Systems[0].Expires + "\n"
 	changed := strings.Replace(string(text), "systems:\n", more, 1)
 	changed = strings.Replace(changed, "name: counter\n", "name: counter\n  key: counter.pem\n", 1)
@@ -50,7 +50,7 @@ func giveKeys(t *testing.T, n *network) {
 	if err := os.WriteFile(path, []byte(changed), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if cfg = n.config(t, demo.Zhujian); len(cfg.Systems) != 2 || cfg.Systems[1].Key != filepath.Join(dir, "counter.pem") || !cfg.Systems[0].Signed {
+	if cfg = n.Config(t, demo.Zhujian); len(cfg.Systems) != 2 || cfg.Systems[1].Key != filepath.Join(dir, "counter.pem") || !cfg.Systems[0].Signed {
 		t.Fatalf("the systems read as %+v\n%s", cfg.Systems, changed)
 	}
 	standing, err := node.FoundingStanding(cfg.Genesis)
@@ -65,7 +65,7 @@ func giveKeys(t *testing.T, n *network) {
 // signedQuestions has an operator sign, with the Go client and with openssl, and finds it on
 // record at the holder.
 func signedQuestions(t *testing.T, n *network) {
-	file, err := os.ReadFile(filepath.Join(n.dir(demo.Zhujian), string(handler)+".key"))
+	file, err := os.ReadFile(filepath.Join(n.NodeDir(demo.Zhujian), string(handler)+".key"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,10 +84,10 @@ func signedQuestions(t *testing.T, n *network) {
 		t.Fatal(err)
 	}
 	signed.Signatures[0].Value = raw[:] // r and s; the script below sends DER
-	if a, err := n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), signed); err != nil || a.Outcome != exchange.Allowed {
+	if a, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), signed); err != nil || a.Outcome != exchange.Allowed {
 		t.Fatal(a.Outcome, a.Reasons, err)
 	}
-	if a, err := n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), signed); err != nil || !has(a.Reasons, exchange.DenyUnsigned) {
+	if a, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), signed); err != nil || !has(a.Reasons, exchange.DenyUnsigned) {
 		t.Errorf("a signature is good for a second answer: %s %v %v", a.Outcome, a.Reasons, err)
 	}
 	want := 2
@@ -95,14 +95,14 @@ func signedQuestions(t *testing.T, n *network) {
 		t.Log("python3 is not installed: deploy/examples/sign.sh is not run")
 	} else {
 		sign := exec.CommandContext(t.Context(), "bash", filepath.Join("..", "..", "deploy", "examples", "sign.sh"), "--ledger", n.Origin, "--department", string(demo.Zhujian),
-			"--by", string(handler), "--key", filepath.Join(n.dir(demo.Zhujian), string(handler)+".key"), "-")
+			"--by", string(handler), "--key", filepath.Join(n.NodeDir(demo.Zhujian), string(handler)+".key"), "-")
 		q.Views = q.Views[:1] // another question, should the second be the same
 		sign.Stdin, sign.Stderr = bytes.NewReader(inJSON(t, q)), os.Stderr
 		body, err := sign.Output()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if status, answer := n.call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), body); status != 200 {
+		if status, answer := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), body); status != 200 {
 			t.Errorf("signed with openssl: %d %s", status, answer)
 		}
 		want++
@@ -121,7 +121,7 @@ func signedQuestions(t *testing.T, n *network) {
 // signedRequests asks with the Go client, which signs: the same system, key and
 // question give the same answer, whether signed or with the token.
 func signedRequests(t *testing.T, n *network) {
-	file, err := os.ReadFile(filepath.Join(n.dir(demo.Zhujian), "counter.key"))
+	file, err := os.ReadFile(filepath.Join(n.NodeDir(demo.Zhujian), "counter.key"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +146,7 @@ func signedRequests(t *testing.T, n *network) {
 	if err != nil || again.ID != first.ID || again.Receipt != first.Receipt {
 		t.Errorf("asked again: %v, %v; the first is %v", again, err, first)
 	}
-	if status, body := n.call(t, demo.Zhujian, "POST", "/api/v1/exchanges", idempotency, inJSON(t, q)); status != 200 || !bytes.Contains(body, []byte(first.ID)) {
+	if status, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", idempotency, inJSON(t, q)); status != 200 || !bytes.Contains(body, []byte(first.ID)) {
 		t.Errorf("asked again with the token: %d %s", status, body)
 	}
 	if got := n.accesses(t, demo.Minzheng, "ZJ-SIGNED"); len(got) != 1 {
@@ -178,7 +178,7 @@ func curlAndOpenSSL(t *testing.T, n *network) {
 	if err := os.WriteFile(ca, n.WebCA, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	in := func(name string) string { return filepath.Join(n.dir(demo.Zhujian), name) }
+	in := func(name string) string { return filepath.Join(n.NodeDir(demo.Zhujian), name) }
 	run := func(body []byte, args ...string) (answer []byte, says string, exit int) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "bash", append([]string{script}, args...)...)

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/policy/rule"
 )
 
@@ -21,9 +22,9 @@ import (
 // without a start, for new questions and for answers that were given before.
 func (n *network) newRules(t *testing.T, answer exchange.Answer) {
 	t.Helper()
-	n.stop(t, demo.Minzheng)
+	n.Stop(t, demo.Minzheng)
 	n.free(t, demo.Minzheng)
-	path := filepath.Join(n.dir(demo.Minzheng), "rules")
+	path := filepath.Join(n.NodeDir(demo.Minzheng), "rules")
 	first, err := os.ReadFile(filepath.Join(path, "rules.signed"))
 	if err != nil {
 		t.Fatal(err)
@@ -51,9 +52,9 @@ func (n *network) newRules(t *testing.T, answer exchange.Answer) {
 	if changed != 1 {
 		t.Fatalf("%d rules changed: the demo's rule has another text", changed)
 	}
-	n.start(t, demo.Minzheng)
-	n.ready(t)
-	if list, err := n.nodes[demo.Minzheng].Publish(soon(t)); err != nil || len(list) != 2 || list[0].Changed || list[1].Changed {
+	n.Start(t, demo.Minzheng)
+	n.Ready(t)
+	if list, err := n.Nodes[demo.Minzheng].Publish(soon(t)); err != nil || len(list) != 2 || list[0].Changed || list[1].Changed {
 		t.Errorf("what nobody has signed is published: %+v, %v", list, err)
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-CANARY-5", 4))
@@ -64,8 +65,8 @@ func (n *network) newRules(t *testing.T, answer exchange.Answer) {
 	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-CANARY-5", c.ID)); a.Outcome != exchange.Refused || !has(a.Reasons, exchange.DenyField) {
 		t.Errorf("under the new rule: %s for %v", a.Outcome, a.Reasons)
 	}
-	eventually(t, "the requester's node has the new rules", func() bool {
-		a, err := n.sdk[demo.Zhujian].Answer(soon(t), answer.ID)
+	wait.Until(t, "the requester's node has the new rules", func() bool {
+		a, err := n.Clients[demo.Zhujian].Answer(soon(t), answer.ID)
 		return exchange.Is(err, exchange.Denied) && len(a.Fields) == 0
 	})
 	n.oldRules(t, path, first)
@@ -75,14 +76,14 @@ func (n *network) newRules(t *testing.T, answer exchange.Answer) {
 // signRules has a department's two administrators sign its rules, and its node publish them.
 func (n *network) signRules(t *testing.T, dept exchange.Dept, version uint64) {
 	t.Helper()
-	standing, err := node.FoundingStanding(n.config(t, dept).Genesis)
+	standing, err := node.FoundingStanding(n.Config(t, dept).Genesis)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := n.Site(dept).SignRules(standing, time.Now()); err != nil {
 		t.Fatal(err)
 	}
-	list, err := n.nodes[dept].Publish(soon(t))
+	list, err := n.Nodes[dept].Publish(soon(t))
 	if err != nil || list[0] != (node.Published{Kind: rule.KindRules, Version: version, Changed: true}) || list[1].Changed {
 		t.Fatalf("%+v, %v", list, err)
 	}
@@ -99,7 +100,7 @@ func (n *network) oldRules(t *testing.T, dir string, first []byte) {
 	if err := os.WriteFile(now, first, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.nodes[demo.Minzheng].Publish(soon(t)); !errors.Is(err, node.ErrOlder) {
+	if _, err := n.Nodes[demo.Minzheng].Publish(soon(t)); !errors.Is(err, node.ErrOlder) {
 		t.Errorf("the first version again: %v", err)
 	}
 	if err := os.WriteFile(now, newest, 0o644); err != nil {

@@ -11,13 +11,14 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/source"
 )
 
@@ -100,21 +101,28 @@ func databaseOutOfReach(t *testing.T, n *network) {
 	c := n.consent(t, f)
 	q := question(demo.Wife(), "ZJ-DATABASE", c.ID)
 	q.Holder, q.Item, q.Views = demo.Gongan, demo.HouseholdRecord, []exchange.View{value("name")}
-	if status, body := n.call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q)); status != 503 || !bytes.Contains(body, []byte(exchange.CodeSource)) {
+	if status, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q)); status != 503 || !bytes.Contains(body, []byte(exchange.CodeSource)) {
 		t.Errorf("status %d: %s", status, body)
 	}
 	for dept, want := range map[exchange.Dept]string{demo.Gongan: "\nxinqiao_source_silent 1\n", demo.Shuiwu: "\nxinqiao_source_silent 0\n"} {
-		eventually(t, "the metrics of "+string(dept)+" have"+want, func() bool { // on a busy machine one probe can come late, or fail
-			_, page := n.call(t, dept, "GET", "/metrics", "", nil)
+		wait.Until(t, "the metrics of "+string(dept)+" have"+want, func() bool { // on a busy machine one probe can come late, or fail
+			_, page := n.Call(t, dept, "GET", "/metrics", "", nil)
 			return strings.Contains(string(page), want)
 		})
 	}
-	asking := n.sdk[demo.Zhujian]
+	asking := n.Clients[demo.Zhujian]
 	open, err := asking.Later().Ask(soon(t), client.NewKey(), q)
 	if err != nil || open.Outcome != exchange.Undecided {
 		t.Fatalf("left to the node: %+v, %v", open, err)
 	}
-	time.Sleep(3 * time.Second) // in which the node asks again
+	var retries atomic.Int32
+	count := func(_ exchange.Dept, point string) {
+		if point == "requester-before-send" {
+			retries.Add(1)
+		}
+	}
+	n.OnCrashPoint.Store(&count)
+	wait.Until(t, "the node retries", func() bool { return retries.Load() > 0 })
 	if a, err := asking.Later().Answer(soon(t), open.ID); err != nil || a.Outcome != exchange.Undecided {
 		t.Errorf("while the database is away: %+v, %v", a, err)
 	}
@@ -124,7 +132,7 @@ func databaseOutOfReach(t *testing.T, n *network) {
 	if _, err := asking.Later().Answer(soon(t), open.ID); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("taken back: %v", err)
 	}
-	if info, err := n.sdk[demo.Gongan].Authority(soon(t), c.ID); err != nil || info.Reads != 0 {
+	if info, err := n.Clients[demo.Gongan].Authority(soon(t), c.ID); err != nil || info.Reads != 0 {
 		t.Errorf("%d reads, %v", info.Reads, err)
 	}
 	if rows := n.accesses(t, demo.Gongan, q.Case); len(rows) != 0 {
@@ -141,7 +149,7 @@ func serviceOfTheDepartment(t *testing.T, n *network) {
 	c := n.consent(t, f)
 	q := question(demo.Wife(), "ZJ-SERVICE", c.ID)
 	q.Holder, q.Item, q.Views = demo.Shuiwu, demo.IncomeCertificate, views
-	status, body := n.call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q))
+	status, body := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), inJSON(t, q))
 	if status != 200 || !strings.Contains(string(body), `"`+serviceYear+`"`) {
 		t.Errorf("status %d: %s", status, body)
 	}

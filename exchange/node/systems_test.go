@@ -49,12 +49,12 @@ func clientCertificate(t *testing.T, path string, end time.Time) tls.Certificate
 func TestSystemsComeAndGo(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	n.start(t, demo.Zhujian)
-	site, running := n.Site(demo.Zhujian), n.nodes[demo.Zhujian]
+	n.Start(t, demo.Zhujian)
+	site, running := n.Site(demo.Zhujian), n.Nodes[demo.Zhujian]
 	end := time.Now().Add(24 * time.Hour).Truncate(time.Second)
-	first := clientCertificate(t, filepath.Join(n.dir(demo.Zhujian), "first.pem"), end.Add(-time.Hour))
-	second := clientCertificate(t, filepath.Join(n.dir(demo.Zhujian), "second.pem"), end)
-	roots := n.http.Transport.(*http.Transport).TLSClientConfig.RootCAs
+	first := clientCertificate(t, filepath.Join(n.NodeDir(demo.Zhujian), "first.pem"), end.Add(-time.Hour))
+	second := clientCertificate(t, filepath.Join(n.NodeDir(demo.Zhujian), "second.pem"), end)
+	roots := n.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs
 	caller := func(cert tls.Certificate, h2 bool) (status func() int) {
 		tr := &http.Transport{ForceAttemptHTTP2: h2, TLSClientConfig: &tls.Config{RootCAs: roots,
 			Certificates: []tls.Certificate{cert}, ClientSessionCache: tls.NewLRUClientSessionCache(1)}}
@@ -108,7 +108,7 @@ func TestSystemsComeAndGo(t *testing.T) {
 	if list, err := running.Systems(t.Context()); err != nil || len(list) != 2 || !list[0].Ends.Equal(end) || list[0].Token || !list[1].Token {
 		t.Errorf("listed: %+v, %v", list, err)
 	}
-	_, page := n.call(t, demo.Zhujian, "GET", "/metrics", "", nil)
+	_, page := n.Call(t, demo.Zhujian, "GET", "/metrics", "", nil)
 	for what, end := range map[string]time.Time{"systems": end, "calendar": calendar.Shipped().KnownUntil(time.Now())} {
 		if want := fmt.Sprintf("\nxinqiao_%s_not_after_timestamp_seconds %g\n", what, float64(end.Unix())); !strings.Contains(string(page), want) {
 			t.Errorf("the metrics have no%s", want)

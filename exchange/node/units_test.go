@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // Two townships of 住建, each with an operator and a system.
@@ -36,7 +37,7 @@ func tokenOf(u exchange.Unit) string { return fmt.Sprintf("%x", string(u)) }
 // giveUnits adds them to the configuration and has the roster signed.
 func giveUnits(t *testing.T, n *network) {
 	t.Helper()
-	path, cfg := n.Site(demo.Zhujian).Config, n.config(t, demo.Zhujian)
+	path, cfg := n.Site(demo.Zhujian).Config, n.Config(t, demo.Zhujian)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -99,8 +100,8 @@ func units(t *testing.T, n *network) {
 		t.Fatalf("%v, %v: %v", answer.Outcome, answer.Reasons, err)
 	}
 	at := answer.Receipt.Index
-	for name, c := range map[string]*client.Client{"the town": ours, "the bureau": n.sdk[demo.Zhujian], "the holder": n.sdk[demo.Minzheng]} {
-		eventually(t, name+" finds it by the unit", func() bool {
+	for name, c := range map[string]*client.Client{"the town": ours, "the bureau": n.Clients[demo.Zhujian], "the holder": n.Clients[demo.Minzheng]} {
+		wait.Until(t, name+" finds it by the unit", func() bool {
 			rows, _, err := c.Search(soon(t), exchange.LedgerQuery{Unit: town, Case: "CG-1"})
 			return err == nil && len(rows) == 1 && rows[0].Index == at && rows[0].Unit == town
 		})
@@ -203,7 +204,7 @@ func units(t *testing.T, n *network) {
 
 // unitGone suspends a whole unit, and no other.
 func unitGone(t *testing.T, n *network, q exchange.Question, ours, theirs *client.Client) {
-	gone, err := n.nodes[demo.Zhujian].Suspend(soon(t), node.Suspension{Unit: town})
+	gone, err := n.Nodes[demo.Zhujian].Suspend(soon(t), node.Suspension{Unit: town})
 	if err != nil || !slices.Equal(gone, []exchange.Operator{townsman, "cg-02"}) {
 		t.Errorf("suspended are %v, %v", gone, err)
 	}

@@ -15,12 +15,13 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // administer reaches a node as its administrator does, on the same machine.
 func (n *network) administer(t *testing.T, dept exchange.Dept, path string) []byte {
 	t.Helper()
-	socket := filepath.Join(n.config(t, dept).Data, node.AdminSocket)
+	socket := filepath.Join(n.Config(t, dept).Data, node.AdminSocket)
 	admin := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", socket)
 	}}}
@@ -45,7 +46,7 @@ func (n *network) views(t *testing.T, seenAt, at exchange.Dept, keep func(exchan
 // lookedBy lists the viewings at a department, of one system or person, that a search finds by name.
 func (n *network) lookedBy(t *testing.T, seenAt, at exchange.Dept, who string) (found []uint64) {
 	t.Helper()
-	rows, _, err := n.sdk[seenAt].Search(soon(t), exchange.LedgerQuery{Operator: exchange.Operator(who), Kind: "view", Dept: at, Page: exchange.Page{Limit: 200}})
+	rows, _, err := n.Clients[seenAt].Search(soon(t), exchange.LedgerQuery{Operator: exchange.Operator(who), Kind: "view", Dept: at, Page: exchange.Page{Limit: 200}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +62,7 @@ func (n *network) lookedBy(t *testing.T, seenAt, at exchange.Dept, who string) (
 // listed waits until it is on record that a department's system was given a list of people.
 func (n *network) listed(t *testing.T, dept exchange.Dept, which string) {
 	t.Helper()
-	eventually(t, which+" is on record as read", func() bool {
+	wait.Until(t, which+" is on record as read", func() bool {
 		return len(n.views(t, dept, dept, func(v exchange.Viewing) bool {
 			return v.For["notices"] == which && v.By != "" && v.Entries > 0
 		})) > 0
@@ -77,9 +78,9 @@ func whoLooked(t *testing.T, n *network) {
 			t.Fatalf("outcome %s", a.Outcome)
 		}
 	}
-	sdk := n.sdk[demo.Minzheng]
+	sdk := n.Clients[demo.Minzheng]
 	var found []exchange.LedgerRow
-	eventually(t, "the case is found, page by page", func() bool {
+	wait.Until(t, "the case is found, page by page", func() bool {
 		found = nil
 		for q := (exchange.LedgerQuery{Case: looked, Page: exchange.Page{Limit: 1}}); ; {
 			rows, next, err := sdk.Search(soon(t), q)
@@ -107,7 +108,7 @@ func whoLooked(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	system := n.config(t, demo.Minzheng).Systems[0].Name
+	system := n.Config(t, demo.Minzheng).Systems[0].Name
 	for name, want := range map[string]struct {
 		by   string
 		mine func(exchange.Viewing) bool
@@ -124,7 +125,7 @@ func whoLooked(t *testing.T, n *network) {
 		}},
 	} {
 		var own []exchange.LedgerRow
-		eventually(t, name+" is on record", func() bool { own = n.views(t, demo.Minzheng, demo.Minzheng, want.mine); return len(own) > 0 })
+		wait.Until(t, name+" is on record", func() bool { own = n.views(t, demo.Minzheng, demo.Minzheng, want.mine); return len(own) > 0 })
 		if len(own) != 1 || !strings.Contains(own[0].Viewing.By, want.by) {
 			t.Errorf("%s has %d entries, by %q, want one by %s", name, len(own), own[0].Viewing.By, want.by)
 		}
@@ -135,7 +136,7 @@ func whoLooked(t *testing.T, n *network) {
 			t.Errorf("another department finds who has looked: %v", found)
 		}
 		var row exchange.LedgerRow
-		eventually(t, name+" is seen elsewhere", func() bool { row, err = n.sdk[demo.Gongan].Row(soon(t), own[0].Index); return err == nil })
+		wait.Until(t, name+" is seen elsewhere", func() bool { row, err = n.Clients[demo.Gongan].Row(soon(t), own[0].Index); return err == nil })
 		if v := row.Viewing; v == nil || v.Action != own[0].Viewing.Action || v.By != "" || v.Sight != "" || len(v.For) > 0 {
 			t.Errorf("another department sees %s as %+v", name, v)
 		}

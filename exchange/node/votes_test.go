@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
 
@@ -61,11 +62,11 @@ func TestVoteMoves(t *testing.T) {
 	}
 	n.carry(t, frame)
 	says := func(dept exchange.Dept, line string) bool {
-		_, page := n.call(t, dept, "GET", "/metrics", "", nil)
+		_, page := n.Call(t, dept, "GET", "/metrics", "", nil)
 		return bytes.Contains(page, []byte("\n"+line+"\n"))
 	}
-	for _, dept := range n.all() {
-		eventually(t, "the votes are as signed for "+string(dept), func() bool {
+	for _, dept := range n.All() {
+		wait.Until(t, "the votes are as signed for "+string(dept), func() bool {
 			applied := n.rows(t, dept, func(r exchange.LedgerRow) bool {
 				return r.Author == exchange.Authority && r.Index >= uint64(len(a.first.Entries))
 			})
@@ -73,11 +74,11 @@ func TestVoteMoves(t *testing.T) {
 				says(dept, "xinqiao_raft_unsigned_voters 0") && says(dept, "xinqiao_raft_unpromoted_voters 0")
 		})
 	}
-	n.stop(t, demo.Gongan)
-	n.ready(t)
+	n.Stop(t, demo.Gongan)
+	n.Ready(t)
 	c := n.consent(t, form(demo.Wife(), "ZJ-VOTES-1", 5))
 	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-VOTES-1", c.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("%s for %v", a.Outcome, a.Reasons)
 	}
-	eventually(t, "a checkpoint over it", func() bool { return says(demo.Minzheng, "xinqiao_ledger_cosigned_lag_entries 0") })
+	wait.Until(t, "a checkpoint over it", func() bool { return says(demo.Minzheng, "xinqiao_ledger_cosigned_lag_entries 0") })
 }

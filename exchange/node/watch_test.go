@@ -23,6 +23,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/loopback"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 var (
@@ -46,7 +47,7 @@ func metricsAsDocumented(t *testing.T, n *network) {
 		return found
 	}
 	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
-		_, page := n.call(t, dept, "GET", "/metrics", "", nil)
+		_, page := n.Call(t, dept, "GET", "/metrics", "", nil)
 		if diff := cmp.Diff(table(documented, doc), table(served, page)); diff != "" {
 			t.Errorf("deploy/METRICS.md and %s (-documented +served):\n%s", dept, diff)
 		}
@@ -62,7 +63,7 @@ func metricsAsDocumented(t *testing.T, n *network) {
 	if err != nil {
 		t.Skip("promtool is not installed")
 	}
-	_, page := n.call(t, demo.Minzheng, "GET", "/metrics", "", nil)
+	_, page := n.Call(t, demo.Minzheng, "GET", "/metrics", "", nil)
 	cmd := exec.CommandContext(t.Context(), promtool, "check", "metrics")
 	cmd.Stdin = bytes.NewReader(page)
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -123,7 +124,7 @@ func scrapedByPrometheus(t *testing.T, n *network) {
 	var up struct {
 		Data struct{ Result []struct{ Value [2]any } }
 	}
-	eventually(t, fmt.Sprintf("Prometheus sees six nodes up: %s", log.bytes()), func() bool {
+	wait.Until(t, fmt.Sprintf("Prometheus sees six nodes up: %s", log.bytes()), func() bool {
 		return ask("/api/v1/query?query="+url.QueryEscape("up == 1"), &up) && len(up.Data.Result) == len(n.Sites)
 	})
 	var groups struct {
@@ -133,7 +134,7 @@ func scrapedByPrometheus(t *testing.T, n *network) {
 			}
 		}
 	}
-	eventually(t, "the alert rules are evaluated", func() bool {
+	wait.Until(t, "the alert rules are evaluated", func() bool {
 		names := map[string]bool{}
 		if !ask("/api/v1/rules", &groups) {
 			return false
@@ -165,21 +166,21 @@ func (n *network) loginCode(t *testing.T) string {
 	t.Helper()
 	site, other := n.Site(demo.Minzheng), n.Site(demo.Zhujian)
 	host := strings.TrimPrefix(site.URL, "https://")
-	if link, err := site.LogIn(soon(t), n.http, exchange.SecurityAdmin); err == nil {
+	if link, err := site.LogIn(soon(t), n.HTTP, exchange.SecurityAdmin); err == nil {
 		t.Errorf("the security administrator reads the ledger: %s", link)
 	}
 	other.URL = site.URL
-	if link, err := other.LogIn(soon(t), n.http, exchange.AuditAdmin); err == nil {
+	if link, err := other.LogIn(soon(t), n.HTTP, exchange.AuditAdmin); err == nil {
 		t.Errorf("another department's audit administrator reads the ledger: %s", link)
 	}
 	for _, as := range []string{host, "evil.example"} {
 		lured := site
 		lured.URL = "https://evil.example"
-		if link, err := lured.LogIn(soon(t), &http.Client{Transport: forwarder{n.http.Transport, host, as}}, exchange.AuditAdmin); err == nil {
+		if link, err := lured.LogIn(soon(t), &http.Client{Transport: forwarder{n.HTTP.Transport, host, as}}, exchange.AuditAdmin); err == nil {
 			t.Errorf("a signature for another address, handed on as %s, is taken: %s", as, link)
 		}
 	}
-	link, err := site.LogIn(soon(t), n.http, exchange.AuditAdmin)
+	link, err := site.LogIn(soon(t), n.HTTP, exchange.AuditAdmin)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -199,7 +200,7 @@ func ledgerPages(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	officer := &http.Client{Jar: jar, Transport: n.http.Transport}
+	officer := &http.Client{Jar: jar, Transport: n.HTTP.Transport}
 	pageOf := func(index uint64) string {
 		return fmt.Sprintf("%s/console/entries/%d", n.Site(demo.Minzheng).URL, index)
 	}
@@ -241,7 +242,7 @@ func ledgerPages(t *testing.T, n *network) {
 		t.Error("the page shows an identity number, or runs a script")
 	}
 	var opened []exchange.LedgerRow
-	eventually(t, "the officer is on record", func() bool {
+	wait.Until(t, "the officer is on record", func() bool {
 		opened = n.views(t, demo.Minzheng, demo.Minzheng, func(v exchange.Viewing) bool {
 			return v.Sight == exchange.ByOfficer && v.By == string(exchange.AuditAdmin) && v.For["entry"] == fmt.Sprint(denied.Receipt.Index)
 		})
@@ -251,13 +252,13 @@ func ledgerPages(t *testing.T, n *network) {
 	if _, body := open(officer); !strings.Contains(body, "<dd>"+string(exchange.AuditAdmin)+" <small>") {
 		t.Error("the officer's colleagues cannot see who has opened the entry")
 	}
-	if status := login(&http.Client{Transport: n.http.Transport}); status != http.StatusForbidden {
+	if status := login(&http.Client{Transport: n.HTTP.Transport}); status != http.StatusForbidden {
 		t.Errorf("the code a second time: %d", status)
 	}
-	if slices.ContainsFunc(strings.Split(string(n.logs.bytes()), "\n"), func(line string) bool { return strings.Contains(line, once) }) {
+	if slices.ContainsFunc(strings.Split(string(n.Log.Bytes()), "\n"), func(line string) bool { return strings.Contains(line, once) }) {
 		t.Error("the log holds the login code")
 	}
-	if _, err := n.sdk[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Husband(), "ZJ-PAGES", "")); err != nil {
+	if _, err := n.Clients[demo.Zhujian].Ask(soon(t), client.NewKey(), question(demo.Husband(), "ZJ-PAGES", "")); err != nil {
 		t.Error(err)
 	}
 }

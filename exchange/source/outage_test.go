@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/source"
 )
 
@@ -77,11 +78,8 @@ func (r *register) underLoad(d *source.Department) {
 			if c.always {
 				heard = &c.heard[0]
 			}
-			for before, end := heard.Load(), time.Now().Add(2*time.Minute); heard.Load() == before; time.Sleep(time.Millisecond) {
-				if time.Now().After(end) {
-					r.t.Fatalf("%s: neither answered nor refused", c.item)
-				}
-			}
+			before := heard.Load()
+			wait.Until(r.t, string(c.item)+" is answered or refused", func() bool { return heard.Load() != before })
 		}
 	}
 	for _, how := range []syscall.Signal{r.close, r.fail} {

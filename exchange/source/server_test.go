@@ -12,9 +12,9 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
-	"time"
 
 	"xinqiao/exchange/loopback"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // product is a database server as Debian packages it.
@@ -166,12 +166,13 @@ func (s *server) start() *sql.DB {
 		s.t.Fatal(err)
 	}
 	s.t.Cleanup(func() { _ = db.Close() })
-	for end := time.Now().Add(time.Minute); db.PingContext(s.t.Context()) != nil; time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
+	wait.For(s.t, "the database has started", func() error {
+		if err := db.PingContext(s.t.Context()); err != nil {
 			text, _ := os.ReadFile(s.file("log"))
-			s.t.Fatalf("the database does not start:\n%s", text)
+			return fmt.Errorf("%w\n%s", err, text)
 		}
-	}
+		return nil
+	})
 	return db
 }
 

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/exchange/nodetest/wait"
+
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 )
@@ -71,7 +73,7 @@ func TestShutdownEndsBesideABalkingFollower(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "leadership", func() bool { return r.State() == raft.Leader })
+	wait.Until(t, "leadership", func() bool { return r.State() == raft.Leader })
 	for end := time.Now().Add(2 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		data := []byte("own command")
 		r.ApplyLog(raft.Log{Data: data, Extensions: mark("aa", data)}, time.Second)

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // The attacks of a member on Raft itself. It has its own certificate, so it is heard,
@@ -182,9 +183,9 @@ func TestByzantineShillVoter(t *testing.T) {
 	lies.Store(leader)
 	for _, d := range []exchange.Dept{"aa", "bb", "cc"} {
 		if d != leader {
-			eventually(t, string(d)+" sees the vote", func() bool { return slices.Equal(c.node(d).Stats().Unsigned, []exchange.Dept{"ee"}) })
+			wait.Until(t, string(d)+" sees the vote", func() bool { return slices.Equal(c.node(d).Stats().Unsigned, []exchange.Dept{"ee"}) })
 		}
 	}
 	lies.Store(exchange.Dept(""))
-	eventually(t, "the vote is taken back by an honest leader", func() bool { return len(c.node(leader).Stats().Unsigned) == 0 && c.node(leader).Stats().Voters == 3 })
+	wait.Until(t, "the vote is taken back by an honest leader", func() bool { return len(c.node(leader).Stats().Unsigned) == 0 && c.node(leader).Stats().Voters == 3 })
 }

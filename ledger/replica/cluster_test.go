@@ -18,6 +18,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/loopback"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
 
@@ -269,7 +270,7 @@ func (c *cluster) kill(d exchange.Dept) {
 func (c *cluster) leader() exchange.Dept {
 	c.t.Helper()
 	var leader exchange.Dept
-	eventually(c.t, "a leader", func() bool {
+	wait.Until(c.t, "a leader", func() bool {
 		for _, d := range []exchange.Dept{"aa", "bb", "cc"} {
 			if n := c.node(d); n.Replica != nil && n.IsLeader() {
 				leader = d
@@ -281,22 +282,11 @@ func (c *cluster) leader() exchange.Dept {
 	return leader
 }
 
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(40 * time.Second)
-	for !ok() {
-		if time.Now().After(deadline) {
-			t.Fatalf("no %s in time", what)
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-}
-
 // propose tries as the ledger does, until the frame is committed. A frame with
 // an open outcome may be committed twice; the ledger tells by its number.
 func (c *cluster) propose(from exchange.Dept, frame string) {
 	c.t.Helper()
-	eventually(c.t, "commit of "+frame, func() bool {
+	wait.Until(c.t, "commit of "+frame, func() bool {
 		ctx, cancel := context.WithTimeout(c.t.Context(), 3*time.Second)
 		defer cancel()
 		return c.node(from).Propose(ctx, []byte(frame)) == nil
@@ -306,7 +296,7 @@ func (c *cluster) propose(from exchange.Dept, frame string) {
 func (c *cluster) wantSame(acked []string, depts ...exchange.Dept) {
 	c.t.Helper()
 	for _, d := range depts {
-		eventually(c.t, "every acknowledged frame on "+string(d), func() bool {
+		wait.Until(c.t, "every acknowledged frame on "+string(d), func() bool {
 			have := c.nodes[d].applier.all()
 			for _, f := range acked {
 				if !slices.Contains(have, f) {
@@ -316,7 +306,7 @@ func (c *cluster) wantSame(acked []string, depts ...exchange.Dept) {
 			return true
 		})
 	}
-	eventually(c.t, "equal sequences", func() bool {
+	wait.Until(c.t, "equal sequences", func() bool {
 		for _, d := range depts[1:] {
 			if !slices.Equal(c.nodes[d].applier.all(), c.nodes[depts[0]].applier.all()) {
 				return false
@@ -347,7 +337,7 @@ func TestClusterKeepsWhatItAcknowledged(t *testing.T) {
 		}
 	}
 	// The replica without a vote is added because its member entry is signed.
-	eventually(t, "the replica's leader", func() bool { return c.nodes["dd"].Leader() != "" })
+	wait.Until(t, "the replica's leader", func() bool { return c.nodes["dd"].Leader() != "" })
 	c.propose("dd", "from-the-replica")
 	acked = append(acked, "from-the-replica")
 	c.wantSame(acked, "aa", "bb", "cc", "dd")
@@ -456,7 +446,7 @@ func TestWithoutQuorumNothingIsCommitted(t *testing.T) {
 	if !errors.Is(err, ledger.ErrUndetermined) || errors.Is(err, ledger.ErrNotProposed) {
 		t.Errorf("no quorum: %v", err)
 	}
-	eventually(t, "leader to step down", func() bool { return !c.nodes[leader].IsLeader() })
+	wait.Until(t, "leader to step down", func() bool { return !c.nodes[leader].IsLeader() })
 	if err := c.nodes[leader].Propose(t.Context(), []byte("x")); !errors.Is(err, ledger.ErrNotProposed) {
 		t.Errorf("after stepping down: %v", err)
 	}
@@ -513,7 +503,7 @@ func TestCommandThatDoesNotApplyStopsTheNode(t *testing.T) {
 	case <-time.After(10 * time.Second):
 		t.Fatal("no fatal error")
 	}
-	eventually(t, "raft to stop", func() bool { return c.nodes[leader].raft.State() == raft.Shutdown })
+	wait.Until(t, "raft to stop", func() bool { return c.nodes[leader].raft.State() == raft.Shutdown })
 	others := slices.DeleteFunc([]exchange.Dept{"aa", "bb", "cc"}, func(d exchange.Dept) bool { return d == leader })
 	c.kill(leader)
 	c.propose(others[0], "z")

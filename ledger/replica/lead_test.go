@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
 
@@ -140,7 +141,7 @@ func TestVotesMove(t *testing.T) {
 	c.sign(append(alive, "dd")...)
 	votes := func(want int, leaders ...exchange.Dept) {
 		t.Helper()
-		eventually(t, fmt.Sprintf("%d voters, all of them signed", want), func() bool {
+		wait.Until(t, fmt.Sprintf("%d voters, all of them signed", want), func() bool {
 			for _, d := range leaders {
 				if n := c.node(d); n.Replica != nil && n.IsLeader() {
 					s := n.Stats()

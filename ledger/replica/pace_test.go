@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestSlowLeaderYields makes the leader's disk slow by 50 ms a write. It hands
@@ -31,7 +32,7 @@ func TestSlowLeaderYields(t *testing.T) {
 		n++
 		c.propose(was, fmt.Sprint("frame-", n))
 	}
-	eventually(t, "another leader", func() bool {
+	wait.Until(t, "another leader", func() bool {
 		write()
 		return c.leader() != was
 	})

@@ -13,6 +13,7 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // end returns term and position of the last entry in a stopped node's log.
@@ -105,7 +106,7 @@ func TestRecover(t *testing.T) {
 		t.Error("the order is still to be recorded")
 	}
 	c.setBehind("dd", false)
-	eventually(t, "dd's vote", func() bool {
+	wait.Until(t, "dd's vote", func() bool {
 		s := c.node("cc").Stats()
 		return s.Voters == 2 && len(s.Unsigned) == 0
 	})

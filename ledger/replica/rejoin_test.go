@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 func (a *recorder) copy() *recorder {
@@ -125,7 +126,7 @@ func TestForgottenVoterDoesNotVote(t *testing.T) {
 	c.start("aa")
 	c.propose("bb", "four")
 	c.wantSame([]string{"genesis", "one", "two", "four"}, "aa", "bb", "cc")
-	eventually(t, "cc in elections again", func() bool { return !c.node("cc").mute.muted() })
+	wait.Until(t, "cc in elections again", func() bool { return !c.node("cc").mute.muted() })
 	c.kill("aa")
 	c.propose("bb", "five") // with cc's vote
 	if _, err := os.Stat(filepath.Join(dir, rejoinFile)); !errors.Is(err, os.ErrNotExist) {
@@ -153,7 +154,7 @@ func TestForgottenReplicaGoesOn(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.wantSame([]string{"genesis", "one", "two"}, "aa", "bb", "cc", "dd")
-	eventually(t, "dd unmuted", func() bool { return !c.node("dd").mute.muted() })
+	wait.Until(t, "dd unmuted", func() bool { return !c.node("dd").mute.muted() })
 
 	c.kill("cc")
 	n := c.nodes["cc"]

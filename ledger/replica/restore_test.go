@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // savedNode is what a backup of cc has, taken while it ran.
@@ -72,7 +73,7 @@ func TestRestore(t *testing.T) {
 	c.start("aa")
 	c.propose("bb", "three")
 	c.wantSame([]string{"genesis", "one", "two", "three"}, "aa", "bb", "cc")
-	eventually(t, "cc in elections again", func() bool { return !c.node("cc").Rejoins() })
+	wait.Until(t, "cc in elections again", func() bool { return !c.node("cc").Rejoins() })
 	c.kill("aa")
 	c.propose("bb", "four") // with cc's vote
 }

@@ -17,6 +17,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // proposeMany has frames committed and returns them.
@@ -33,7 +34,7 @@ func (c *cluster) proposeMany(name string, n int) (acked []string) {
 // shorten has d's node give up the front of its raft log.
 func (c *cluster) shorten(d exchange.Dept) {
 	c.t.Helper()
-	eventually(c.t, "a shorter log on "+string(d), func() bool {
+	wait.Until(c.t, "a shorter log on "+string(d), func() bool {
 		n := c.node(d)
 		if err := n.raft.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 			c.t.Fatalf("%s: snapshot: %v", d, err)
@@ -260,7 +261,7 @@ func TestSnapshotsArrive(t *testing.T) {
 		other = "cc"
 	}
 	v := c.node(victim)
-	eventually(t, "the leader's name", func() bool { return v.Leader() == leader })
+	wait.Until(t, "the leader's name", func() bool { return v.Leader() == leader })
 	manifest := mustEncode(t, recorded{Applied: 1 << 40, Frames: 1 << 20})
 	for name, tc := range map[string]struct {
 		from exchange.Dept
@@ -277,7 +278,7 @@ func TestSnapshotsArrive(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	eventually(t, "one attempt to fetch", func() bool { c.mu.Lock(); defer c.mu.Unlock(); return c.fetched[victim] == 1 })
+	wait.Until(t, "one attempt to fetch", func() bool { c.mu.Lock(); defer c.mu.Unlock(); return c.fetched[victim] == 1 })
 	have, err := v.applier.Manifest()
 	if err != nil {
 		t.Fatal(err)
@@ -400,7 +401,7 @@ func TestRejoinBehindSnapshot(t *testing.T) {
 	if err := c.open("cc"); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "cc in elections again", func() bool { return !c.node("cc").mute.muted() })
+	wait.Until(t, "cc in elections again", func() bool { return !c.node("cc").mute.muted() })
 	if s := c.node("cc").Stats(); s.Snapshots == 0 {
 		t.Errorf("it was given the log: %+v", s)
 	}

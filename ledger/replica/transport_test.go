@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 func testTime() time.Time { return time.UnixMilli(1_800_000_000_000) }
@@ -87,7 +88,7 @@ func staleWrite(t *testing.T, victim raft.Transport, logs raft.LogStore, votes r
 		t.Fatal(err)
 	}
 	defer func() { r.Shutdown().Error() }()
-	eventually(t, "leadership", func() bool { return r.State() == raft.Leader && answer(r.Barrier(time.Second)) == nil })
+	wait.Until(t, "leadership", func() bool { return r.State() == raft.Leader && answer(r.Barrier(time.Second)) == nil })
 	next := r.CurrentTerm() + 1
 	var resp raft.AppendEntriesResponse
 	if err := one.AppendEntries("aa", victim.LocalAddr(), heartbeat(one, "bb", next), &resp); err != nil {

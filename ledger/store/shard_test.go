@@ -14,12 +14,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"go.etcd.io/bbolt"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/merkle"
 )
@@ -216,14 +216,13 @@ func TestSealsByItself(t *testing.T) {
 	if err := s.PutCheckpoint(3*small+9, nil); err != nil {
 		t.Error(err)
 	}
-	for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
-		if first, _, err := s.firstLeaf(); first == 3*small || err != nil || time.Now().After(end) {
-			if s.Stats().Sealed != 3*small || err != nil {
-				t.Errorf("%+v, %v", s.Stats(), err)
-			}
-			break
+	wait.Until(t, "three shards are sealed", func() bool {
+		first, _, err := s.firstLeaf()
+		if err != nil {
+			t.Error(err)
 		}
-	}
+		return err != nil || first == 3*small && s.Stats().Sealed == 3*small
+	})
 	close(done)
 	readers.Wait()
 }
@@ -312,8 +311,7 @@ func TestSealFails(t *testing.T) {
 	if err := s.Seal(t.Context()); !errors.Is(err, fs.ErrClosed) {
 		t.Errorf("a shard in a closed file: %v", err)
 	}
-	for end := time.Now().Add(time.Minute); s.Stats().SealErr == nil && time.Now().Before(end); time.Sleep(time.Millisecond) {
-	}
+	wait.Until(t, "sealing fails", func() bool { return s.Stats().SealErr != nil })
 	if err := s.Stats().SealErr; !errors.Is(err, fs.ErrClosed) {
 		t.Errorf("in the background: %v", err)
 	}

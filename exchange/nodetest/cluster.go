@@ -1,0 +1,235 @@
+// Package nodetest gives a test its own cluster of the demo's six departments.
+//
+// The nodes are real: they use Raft, bbolt and GM TLS over loopback. A Cluster runs them in the test's process, with
+// a clock that the test can move. StartProcesses runs them as processes that the test can kill.
+package nodetest
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"io"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// Bootstrap writes the keys, genesis and configuration of a new network, and removes them when the test ends.
+func Bootstrap(t *testing.T) *demo.Network {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "xq") // t.TempDir can be too long for the path of the admin socket
+	check(t, err)
+	t.Cleanup(func() { check(t, os.RemoveAll(dir)) })
+	n, err := demo.Setup(dir, "auto", time.Now())
+	check(t, err)
+	t.Cleanup(func() { check(t, n.Close()) })
+	return n
+}
+
+// A Cluster runs nodes in the test's process. Only the test's own goroutine may start and stop them.
+type Cluster struct {
+	*demo.Network
+	Nodes   map[exchange.Dept]*node.Node     // the running nodes
+	Clients map[exchange.Dept]*client.Client // each department's system
+	HTTP    *http.Client                     // trusts the nodes and follows no redirects
+	Log     Log
+
+	// Skew is added to every node's clock, in nanoseconds.
+	Skew atomic.Int64
+	// OnCrashPoint is called when a node passes a named crash point.
+	OnCrashPoint atomic.Pointer[func(dept exchange.Dept, point string)]
+
+	// Configure, ShardLeaves and KeepLog apply to the nodes that start afterwards. See node.Options.
+	Configure            func(*node.Config)
+	ShardLeaves, KeepLog uint64
+}
+
+// New bootstraps a cluster and starts no node. The test fails if a node logs an error or asks to be stopped.
+func New(t *testing.T) *Cluster {
+	t.Helper()
+	c := &Cluster{
+		Network: Bootstrap(t),
+		Nodes:   map[exchange.Dept]*node.Node{},
+		Clients: map[exchange.Dept]*client.Client{},
+	}
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(c.WebCA) {
+		t.Fatal("cannot parse the web CA")
+	}
+	c.HTTP = &http.Client{
+		Timeout:       40 * time.Second,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		Transport:     &http.Transport{TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: roots}},
+	}
+	for _, s := range c.Sites {
+		c.Clients[s.Dept] = client.New(s.URL, roots, s.Token)
+	}
+	t.Cleanup(func() {
+		c.HTTP.CloseIdleConnections()
+		c.Stop(t, c.Running()...)
+		c.Log.report(t)
+	})
+	return c
+}
+
+// All returns every department.
+func (c *Cluster) All() []exchange.Dept { return departments(c.Network) }
+
+// Running returns the departments whose nodes run.
+func (c *Cluster) Running() []exchange.Dept {
+	return slices.DeleteFunc(c.All(), func(d exchange.Dept) bool { return c.Nodes[d] == nil })
+}
+
+// NodeDir returns the directory of dept's configuration.
+func (c *Cluster) NodeDir(dept exchange.Dept) string { return filepath.Dir(c.Site(dept).Config) }
+
+// Config returns the configuration with which Start runs dept's node.
+func (c *Cluster) Config(t *testing.T, dept exchange.Dept) node.Config {
+	t.Helper()
+	cfg, err := node.Load(c.Site(dept).Config)
+	check(t, err)
+	if c.Configure != nil {
+		c.Configure(&cfg)
+	}
+	return cfg
+}
+
+// Options returns the options with which Start runs dept's node.
+func (c *Cluster) Options(dept exchange.Dept) node.Options {
+	log := slog.New(slog.NewJSONHandler(&c.Log, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	return node.Options{
+		Log:         log.With("department", string(dept)),
+		Clock:       func() time.Time { return time.Now().Add(time.Duration(c.Skew.Load())) },
+		ShardLeaves: c.ShardLeaves,
+		KeepLog:     c.KeepLog,
+		Crash: func(point string) {
+			if fn := c.OnCrashPoint.Load(); fn != nil {
+				(*fn)(dept, point)
+			}
+		},
+	}
+}
+
+// Start starts nodes and does not wait until they are ready.
+func (c *Cluster) Start(t *testing.T, depts ...exchange.Dept) {
+	t.Helper()
+	for _, dept := range depts {
+		n, err := node.Start(t.Context(), c.Config(t, dept), c.Options(dept))
+		if err != nil {
+			t.Fatalf("start %s: %v", dept, err)
+		}
+		c.Nodes[dept] = n
+	}
+}
+
+// Stop stops nodes, and fails the test unless they stop cleanly.
+func (c *Cluster) Stop(t *testing.T, depts ...exchange.Dept) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second) // t's context has ended in a cleanup
+	defer cancel()
+	var wg sync.WaitGroup
+	for _, dept := range depts {
+		n := c.Nodes[dept]
+		delete(c.Nodes, dept)
+		wg.Go(func() {
+			if err := n.Stop(ctx); err != nil {
+				t.Errorf("stop %s: %v", dept, err)
+			}
+			select {
+			case err := <-n.Fatal():
+				t.Errorf("%s failed: %v", dept, err)
+			default:
+			}
+		})
+	}
+	wg.Wait()
+}
+
+// Ready waits until every running node is ready and has the rules and catalogues that the others published.
+func (c *Cluster) Ready(t *testing.T) {
+	t.Helper()
+	for dept, n := range c.Nodes {
+		wait.For(t, string(dept)+" is ready", func() error {
+			if len(n.Fatal()) > 0 {
+				t.Fatalf("%s failed: %v", dept, <-n.Fatal())
+			}
+			_, err := getter(c.get).page(t.Context(), dept, "/readyz")
+			return err
+		})
+	}
+	c.Sync(t, c.Running()...)
+}
+
+// Sync waits until depts have verified and indexed every entry that any running node has applied. Call it between
+// a write at one node and a read at another.
+func (c *Cluster) Sync(t *testing.T, depts ...exchange.Dept) {
+	t.Helper()
+	awaitEntries(t, c.get, c.Running(), depts)
+}
+
+func (c *Cluster) get(ctx context.Context, dept exchange.Dept, path string) (int, string, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.Site(dept).URL+path, nil)
+	if err != nil {
+		return 0, "", err
+	}
+	status, body, err := c.send(req)
+	return status, string(body), err
+}
+
+// Call sends a request as dept's system, and returns the status and body. key is the idempotency key, if any.
+// header alternates names and values.
+func (c *Cluster) Call(
+	t *testing.T, dept exchange.Dept, method, path, key string, body []byte, header ...string,
+) (int, []byte) {
+	t.Helper()
+	req, err := http.NewRequestWithContext(t.Context(), method, c.Site(dept).URL+path, bytes.NewReader(body))
+	check(t, err)
+	req.Header.Set("Authorization", "Bearer "+c.Site(dept).Token)
+	req.Header.Set("Content-Type", "application/json")
+	if key != "" {
+		req.Header.Set("Idempotency-Key", key)
+	}
+	for pair := range slices.Chunk(header, 2) {
+		req.Header.Set(pair[0], pair[1])
+	}
+	status, body, err := c.send(req)
+	check(t, err)
+	return status, body
+}
+
+func (c *Cluster) send(req *http.Request) (int, []byte, error) {
+	resp, err := c.HTTP.Do(req)
+	if err != nil {
+		return 0, nil, err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	return resp.StatusCode, body, err
+}
+
+func departments(n *demo.Network) (depts []exchange.Dept) {
+	for _, s := range n.Sites {
+		depts = append(depts, s.Dept)
+	}
+	return depts
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

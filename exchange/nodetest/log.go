@@ -1,0 +1,59 @@
+package nodetest
+
+import (
+	"bytes"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+)
+
+// A Log collects the JSON log lines of all nodes, at every level.
+type Log struct {
+	mu    sync.Mutex
+	lines [][]byte
+}
+
+// Write appends one line.
+func (l *Log) Write(line []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lines = append(l.lines, bytes.Clone(line))
+	return len(line), nil
+}
+
+// Bytes returns everything logged so far.
+func (l *Log) Bytes() []byte {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return bytes.Join(l.lines, nil)
+}
+
+// Discard removes the lines that a test has provoked, so that they do not fail it.
+func (l *Log) Discard(expected func(line []byte) bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lines = slices.DeleteFunc(l.lines, expected)
+}
+
+// report fails the test for logged errors. After any failure it prints the last lines, and writes the whole log to
+// the file that XINQIAO_TEST_LOG names.
+func (l *Log) report(t *testing.T) {
+	t.Helper()
+	var shown [][]byte
+	for line := range bytes.Lines(l.Bytes()) {
+		if bytes.Contains(line, []byte(`"level":"ERROR"`)) || bytes.Contains(line, []byte("panic")) {
+			t.Errorf("a node logged %s", line)
+		}
+		if !bytes.Contains(line, []byte(`"level":"DEBUG"`)) {
+			shown = append(shown, line)
+		}
+	}
+	if !t.Failed() {
+		return
+	}
+	t.Logf("the end of the nodes' log:\n%s", bytes.Join(shown[max(0, len(shown)-60):], nil))
+	if path := os.Getenv("XINQIAO_TEST_LOG"); path != "" {
+		check(t, os.WriteFile(path, l.Bytes(), 0o600))
+	}
+}
