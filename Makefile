@@ -3,6 +3,8 @@
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 OASDIFF     = github.com/oasdiff/oasdiff@v1.39.0
+# The commit of the last release, 0.1.0.
+RELEASE     = 27e8898
 TIMEOUT     = 30m
 SECONDS     = 120
 FLIPS       = 200
@@ -11,15 +13,18 @@ MUTATED     = 2000
 REQUESTS    = 200000
 SEED        = $(shell date +%s)
 # The race detector makes the second engine's arithmetic, most of what tests compute, ten times
-# slower. That its functions share nothing is one test's matter, which `test` runs with all watched.
+# slower. That its functions share nothing is one test's matter, which `race` runs with all watched.
 RACE        = -race -gcflags='github.com/tjfoc/gmsm/sm...=-race=false'
 
-.PHONY: help build demo demo-tour test chaos byzantine bitflip evidence-vectors privacy drill decisions fmt check clean
+.PHONY: help build demo demo-tour test test-all race compat vet check fmt clean
+.PHONY: chaos byzantine bitflip evidence-vectors privacy drill decisions
 
 help:
 	@echo 'make demo       six departments, one exchange, on this computer; Ctrl-C ends it'
 	@echo 'make demo-tour  the same with more scenes'
-	@echo 'make test       everything that has to hold'
+	@echo 'make test       gofmt, go vet and the tests (TESTFLAGS=-count=1 bypasses the test cache)'
+	@echo 'make test-all   linters, vulnerability scan, long trials, and the tests under the race detector'
+	@echo 'make compat     tests this tree against the last release'
 	@echo 'make chaos      breaks a cluster of real processes (SECONDS=120 SEED=...)'
 	@echo 'make byzantine  lets one department lie, and checks what the others do'
 	@echo 'make bitflip    flips bits in a stored ledger (FLIPS=200 SEED=...): each must be found'
@@ -44,28 +49,37 @@ demo-tour: build
 fmt:
 	@gofmt -w cmd crypto exchange ledger policy .ci
 
-# What the compiler does not check.
-check:
-	@echo 'gofmt'
+vet:
 	@unformatted=$$(gofmt -l cmd crypto exchange ledger policy .ci); \
 	if [ -n "$$unformatted" ]; then echo "not formatted, run make fmt: $$unformatted" >&2; exit 1; fi
+	@go vet -tags compat ./... && go vet .ci/testsum.go
+
+# The last line counts. In CI a skipped test is a failure.
+test: vet
+	@go run .ci/testsum.go go test -json -vet=off -timeout $(TIMEOUT) $(TESTFLAGS) ./...
+
+# The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
+test-all: check
+	@$(MAKE) --no-print-directory chaos bitflip decisions SECONDS=60 FLIPS=150 SEED=20261217
+	@$(MAKE) --no-print-directory race
+
+race:
+	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
+	@go run .ci/testsum.go go test -json -vet=off $(RACE) -timeout $(TIMEOUT) $(TESTFLAGS) ./...
+
+# Checks that download tools or depend on a vulnerability database.
+check: vet
 	@echo 'go mod verify'
 	@go mod verify
-	@echo 'go vet'
-	@go vet ./... && go vet .ci/testsum.go
 	@echo 'staticcheck'
-	@go run $(STATICCHECK) ./...
-	@echo 'oasdiff: what the API promised'
-	@go run $(OASDIFF) breaking exchange/api/testdata/promised.yaml exchange/api/openapi.yaml --fail-on ERR
+	@go run $(STATICCHECK) -tags compat ./...
 	@echo 'oapi-codegen: what integrators make of the contract'
 	@.ci/generate
 	@echo 'govulncheck'
 	@.ci/vulncheck
 
-# The last line counts. In CI a skipped test is a failure.
-test: check
-	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
-	@go run .ci/testsum.go go test -json $(RACE) -timeout $(TIMEOUT) ./...
+compat: build
+	@OASDIFF=$(OASDIFF) .ci/compat $(RELEASE) $(TESTFLAGS)
 
 # First the deliberate mistakes, which must be found, then the run itself, which tells
 # what it found. A failure names the seed and the directory that was kept.

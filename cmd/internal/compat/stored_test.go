@@ -5,6 +5,7 @@ package compat
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	"xinqiao/exchange/nodetest/wait"
@@ -36,7 +37,11 @@ func TestStoredData(t *testing.T) {
 		"xinqiao ledger archive --verify archive --trust trust.json",
 	}
 	for _, dept := range depts {
-		offline = append(offline, "xinqiao ledger scrub --config "+dept+"/node.yaml")
+		const scrub = "xinqiao ledger scrub --config %s/node.yaml"
+		count := regexp.MustCompile(`\d+`).FindString
+		if got, want := after.run(scrub, dept), before.run(scrub, dept); count(got) != count(want) {
+			t.Errorf("scrub of %s: got %q, want the count in %q", dept, got, want)
+		}
 	}
 	for _, owner := range append(depts, "authority", "ca") {
 		offline = append(offline,
