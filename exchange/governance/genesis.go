@@ -165,6 +165,9 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 		}
 		changes = append(changes, change)
 	}
+	for _, feature := range ledger.Features() {
+		changes = append(changes, feature.Enable())
+	}
 	entries := make([][]byte, 0, len(changes))
 	for i := range changes {
 		id, err := ledger.NewID()

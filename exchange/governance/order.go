@@ -46,6 +46,8 @@ type Standing struct {
 	// Catalogue is there only for whoever reads or reviews catalogues.
 	Catalogue *CatalogueStanding `json:"catalogue,omitempty"`
 	Node      StandingNode       `json:"node"` // that gives it
+	// Features are the enabled ledger features.
+	Features []ledger.Feature `json:"features,omitempty"`
 }
 
 // StandingMember is one department as the ledger has it.
@@ -214,23 +216,23 @@ func digest(text string) (gm.Digest, error) {
 // ErrOrder: this is not an order of the authority.
 var ErrOrder = errors.New("not an order of the authority")
 
-// OrderEntryIDs returns the ids of an order's entries, or ErrOrder. It does not verify the signature.
-func OrderEntryIDs(order []byte) ([]ledger.ID, error) {
+// OrderEntries returns an order's entries, or ErrOrder. It does not verify the signature.
+func OrderEntries(order []byte) ([]ledger.Entry, error) {
 	var f ledger.Frame
 	var body ledger.FrameBody
 	if err := errors.Join(canon.Unmarshal(order, &f), canon.Unmarshal(f.Body, &body)); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrOrder, err)
 	}
-	var ids []ledger.ID
+	var entries []ledger.Entry
 	for _, raw := range f.Entries {
 		e, err := ledger.DecodeEntry(raw)
 		if err != nil || e.Author != exchange.Authority {
 			return nil, fmt.Errorf("%w: an entry is malformed or another's", ErrOrder)
 		}
-		ids = append(ids, e.ID)
+		entries = append(entries, e)
 	}
-	if body.Dept != exchange.Authority || len(ids) == 0 {
+	if body.Dept != exchange.Authority || len(entries) == 0 {
 		return nil, fmt.Errorf("%w: it is signed by another department, or empty", ErrOrder)
 	}
-	return ids, nil
+	return entries, nil
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
@@ -30,6 +29,10 @@ func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 		s.Seq, s.Last, s.Cert, s.Members = seq, hex.EncodeToString(last[:]), hex.EncodeToString(cert[:]), nil
 		if f := v.Fact(ledger.FactRecovery, string(exchange.Authority)); f != nil {
 			s.Recovery = f.Version
+		}
+		s.Features = nil
+		for _, f := range v.All(ledger.FactFeature) {
+			s.Features = append(s.Features, ledger.Feature(f.Key))
 		}
 		for _, f := range v.All(ledger.FactMember) {
 			m := governance.StandingMember{Department: exchange.Dept(f.Key), Active: f.Active, Version: f.Version, Serial: f.Serial}
@@ -71,20 +74,23 @@ func voteOf(peers []replica.Peer, m governance.StandingMember) governance.Vote {
 // Submit carries an order of the authority to the leader and returns what became
 // of its entries on this node. An order that was committed before is found again.
 func (c *Cluster) Submit(ctx context.Context, order []byte) ([]admin.Ordered, error) {
-	ids, err := governance.OrderEntryIDs(order)
+	entries, err := governance.OrderEntries(order)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.proposeOrder(ctx, order, ids[0]); err != nil {
+	if err := c.checkFeatures(ctx, entries); err != nil {
+		return nil, err
+	}
+	if err := c.proposeOrder(ctx, order, entries[0].ID); err != nil {
 		return nil, fmt.Errorf("the leader does not take the order: if it was signed on an older standing, sign it again on a new one: %w", err)
 	}
 	var list []admin.Ordered
-	for _, id := range ids {
-		index, leaf, _, err := c.host.Ledger.Await(ctx, exchange.Authority, id)
+	for _, e := range entries {
+		index, leaf, _, err := c.host.Ledger.Await(ctx, exchange.Authority, e.ID)
 		if err != nil {
 			return nil, fmt.Errorf("the order was committed and did not take effect here: another frame of the authority came first, or this node is behind: %w", err)
 		}
-		done := admin.Ordered{Entry: id.String(), Index: index, Result: leaf.Result.String()}
+		done := admin.Ordered{Entry: e.ID.String(), Index: index, Result: leaf.Result.String()}
 		if leaf.Result != ledger.Committed {
 			done.Slot = leaf.Slot.String()
 		}
@@ -132,17 +138,13 @@ func (c *Cluster) standingNode() (governance.StandingNode, error) {
 // ledger. Its own log has been applied by then, so the ledger must be the one that
 // the recovery names.
 func (c *Cluster) recovered(order []byte) (bool, error) {
-	ids, err := governance.OrderEntryIDs(order)
+	entries, err := governance.OrderEntries(order)
 	if err != nil {
 		return false, err
 	}
-	var f ledger.Frame
-	if err := canon.Unmarshal(order, &f); err != nil {
-		return false, err
-	}
-	first, err := ledger.DecodeEntry(f.Entries[0])
-	if err != nil || first.Fact == nil || first.Fact.Type != ledger.FactRecovery {
-		return false, fmt.Errorf("%w: it is another order: %w", governance.ErrRecovery, err)
+	first := entries[0]
+	if first.Fact == nil || first.Fact.Type != ledger.FactRecovery {
+		return false, fmt.Errorf("%w: it is another order", governance.ErrRecovery)
 	}
 	rec, err := ledger.DecodeRecovery(first.Fact.Content)
 	if err != nil {
@@ -151,6 +153,6 @@ func (c *Cluster) recovered(order []byte) (bool, error) {
 	if err := c.host.CheckRecoveryHead(rec, false); err != nil {
 		return false, err
 	}
-	_, known, err := c.host.Ledger.Lookup(exchange.Authority, ids[0])
+	_, known, err := c.host.Ledger.Lookup(exchange.Authority, entries[0].ID)
 	return known, err
 }

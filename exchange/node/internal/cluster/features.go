@@ -1,0 +1,32 @@
+package cluster
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"xinqiao/exchange/internal/feature"
+	"xinqiao/ledger"
+)
+
+func (c *Cluster) survey(ctx context.Context) []feature.Support {
+	return feature.Survey(ctx, c.host.Peers, c.host.Config.Department, slices.Sorted(maps.Keys(c.host.Members())))
+}
+
+// checkFeatures refuses an order that enables a feature which some member does not support. No order can avoid this
+// check: a node that is too old to make it cannot decode the order either.
+func (c *Cluster) checkFeatures(ctx context.Context, order []ledger.Entry) error {
+	var enabling []ledger.Feature
+	for _, e := range order {
+		if f := e.Fact; f != nil && f.Type == ledger.FactFeature && !c.host.Ledger.Enabled(ledger.Feature(f.Key)) {
+			enabling = append(enabling, ledger.Feature(f.Key))
+		}
+	}
+	if len(enabling) == 0 {
+		return nil
+	}
+	if err := c.SyncWithLeader(ctx); err != nil { // a node that is behind may not know all members
+		return err
+	}
+	return feature.Check(c.survey(ctx), enabling...)
+}
