@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -165,12 +166,31 @@ func (h *handmade) kill(dept exchange.Dept) {
 
 func (h *handmade) ready(dept exchange.Dept) {
 	h.t.Helper()
-	dir := filepath.Join(h.dir, string(dept))
-	web, err := os.ReadFile(filepath.Join(dir, "web.addr"))
+	wait.For(h.t, string(dept)+" is ready", func() error {
+		if _, err := h.get(dept, "/readyz"); err != nil {
+			log, _ := os.ReadFile(filepath.Join(h.dir, string(dept), "node.log"))
+			return fmt.Errorf("%w\n%s", err, log)
+		}
+		return nil
+	})
+}
+
+// get fetches a page from a node's web listener.
+func (h *handmade) get(dept exchange.Dept, path string) (string, error) {
+	web, err := os.ReadFile(filepath.Join(h.dir, string(dept), "web.addr"))
 	if err != nil {
-		h.t.Fatal(err)
+		return "", err
 	}
-	untilReady(h.t, h.client, "https://"+string(web)+"/readyz", filepath.Join(dir, "node.log"))
+	resp, err := h.client.Get("https://" + string(web) + path)
+	if err != nil {
+		return "", err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	if resp.StatusCode != http.StatusOK {
+		return "", fmt.Errorf("%s: %s", resp.Status, body)
+	}
+	return string(body), err
 }
 
 func foundByHand(t *testing.T) *handmade {
@@ -350,20 +370,4 @@ func serveProcess(t *testing.T, dir string) *exec.Cmd {
 		_ = log.Close()
 	})
 	return cmd
-}
-
-func untilReady(t *testing.T, c *http.Client, url, log string) {
-	t.Helper()
-	wait.For(t, url+" succeeds", func() error {
-		resp, err := c.Get(url)
-		if err == nil {
-			resp.Body.Close()
-			if resp.StatusCode == http.StatusOK {
-				return nil
-			}
-			err = errors.New(resp.Status)
-		}
-		b, _ := os.ReadFile(log)
-		return fmt.Errorf("%w\n%s", err, b)
-	})
 }

@@ -10,12 +10,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // refused runs a command that must exit with code, and returns what it says.
@@ -265,24 +265,18 @@ func contents(t *testing.T, dir string) map[string]content {
 	return found
 }
 
-// leads restarts whoever leads until dept does.
-func (h *handmade) leads(dept exchange.Dept) {
+// leads makes dept the leader of three voters. It lets one voter fall behind and stops the other, so that dept alone
+// has a log that can win the election.
+func (h *handmade) leads(dept, second, third exchange.Dept) {
 	h.t.Helper()
-	for deadline := time.Now().Add(120 * time.Second); time.Now().Before(deadline); time.Sleep(300 * time.Millisecond) {
-		switch leader := h.standing().Node.Leader; leader {
-		case dept:
-			return
-		case "":
-		default:
-			h.kill(leader)
-			for time.Now().Before(deadline) && h.standing().Node.Leader == leader {
-				time.Sleep(200 * time.Millisecond)
-			}
-			h.serve(leader)
-			h.ready(leader)
-		}
-	}
-	h.t.Fatalf("%s never leads", dept)
+	h.kill(second)
+	h.order("set", dept, "--name-en", "Next leader")
+	h.kill(third)
+	h.serve(second)
+	wait.Until(h.t, string(dept)+" leads", func() bool { return h.standing().Node.Leader == dept })
+	h.serve(third)
+	h.ready(second)
+	h.ready(third)
 }
 
 // TestJoinUnderALeaderOfAnotherGeneration: the genesis does not name the node that
@@ -305,7 +299,7 @@ func TestJoinUnderALeaderOfAnotherGeneration(t *testing.T) {
 	h.untilVote(demo.Renshe, node.Votes)
 	h.order("set", demo.Minzheng, "--vote=false")
 	h.untilVote(demo.Minzheng, node.Replicates)
-	h.leads(demo.Renshe)
+	h.leads(demo.Renshe, demo.Gongan, demo.Zhujian)
 	admit(demo.Weijian)
 	if leader := h.standing().Node.Leader; leader != demo.Renshe {
 		t.Logf("%s has taken over meanwhile: this run shows less", leader)

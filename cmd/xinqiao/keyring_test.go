@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
@@ -301,8 +300,6 @@ func TestKeyringServe(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = agent.Process.Kill() }()
-	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
-	defer cancel()
 	wait.For(t, "the agent accepts connections", func() error {
 		_, _, err := runKeyring(t, "show", "--keyring", "unix:"+socket)
 		return err

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -58,13 +59,25 @@ func (h *handmade) refuses(dept exchange.Dept) {
 	}
 }
 
-// busy has something happen on the ledger, that all nodes that run cosign.
+// busy has something happen on the ledger.
 func (h *handmade) busy() {
 	h.t.Helper()
 	for _, name := range []string{"One", "Two", "Three"} {
 		h.order("set", demo.Minzheng, "--name-en", name)
-		time.Sleep(300 * time.Millisecond)
 	}
+}
+
+// gonganCosigns has gongan cosign new entries. With zhujian stopped, no checkpoint forms without it.
+func (h *handmade) gonganCosigns() {
+	h.t.Helper()
+	h.kill(demo.Zhujian)
+	h.busy()
+	wait.Until(h.t, "the entries are cosigned", func() bool {
+		page, _ := h.get(demo.Minzheng, "/metrics")
+		return strings.Contains(page, "\nxinqiao_ledger_cosigned_lag_entries 0\n")
+	})
+	h.serve(demo.Zhujian)
+	h.ready(demo.Zhujian)
 }
 
 func (h *handmade) gone(path ...string) bool {
@@ -101,7 +114,7 @@ func TestOldDisk(t *testing.T) {
 	h.kill(demo.Gongan)
 	h.serve(demo.Gongan) // stopped for a while, and back: nothing is wrong with that
 	h.ready(demo.Gongan)
-	h.busy()
+	h.gonganCosigns()
 	h.kill(demo.Gongan)
 
 	put()
@@ -114,7 +127,7 @@ func TestOldDisk(t *testing.T) {
 	h.serve(demo.Minzheng)
 	h.ready(demo.Minzheng)
 	h.rejoins(demo.Gongan)
-	h.busy()
+	h.gonganCosigns()
 
 	h.kill(demo.Gongan)
 	h.empty(demo.Gongan)

@@ -104,7 +104,7 @@ func TestErasedStaysErased(t *testing.T) {
 		row, err := n.Clients[demo.Zhujian].Row(soon(t), a.Receipt.Index)
 		return err == nil && row.Erasure != nil
 	})
-	n.readyFromBehind(t, demo.Zhujian)
+	n.readyFromBehind(t)
 	// To order it again is no error, and returns when nothing is left.
 	if _, err := n.Nodes[demo.Zhujian].Erase(t.Context(), a.Receipt.Entry, ledger.EraseRequest); err != nil {
 		t.Error(err)

@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"bytes"
-	"context"
 	"testing"
 	"time"
 
@@ -84,10 +83,8 @@ func TestMixedChannels(t *testing.T) {
 		}
 	}
 	const theirs, its = "the peer speaks TLS and this node GM TLS", "the peer speaks GM TLS and this node TLS 1.3"
-	ctx, cancel := context.WithTimeout(t.Context(), readyWithin)
-	defer cancel()
 	for _, dept := range []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian} {
-		if err := n.Nodes[dept].WaitReady(ctx); err != nil {
+		if err := n.Nodes[dept].WaitReady(soon(t)); err != nil {
 			t.Fatalf("%s does not become ready: %v", dept, err)
 		}
 	}

@@ -239,7 +239,7 @@ func TestStartRefuses(t *testing.T) {
 		"refounded by the authority": func(c *node.Config) { *c = n.Config(t, demo.Gongan); c.Genesis = n.refound(t) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg := other.config(t, demo.Gongan)
+			cfg := other.Config(t, demo.Gongan)
 			change(&cfg)
 			before := runtime.NumGoroutine()
 			running, err := node.Start(t.Context(), cfg, n.Options(demo.Gongan))

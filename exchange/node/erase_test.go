@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,7 +14,6 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
-	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
 	"xinqiao/ledger/verify"
 )
@@ -105,25 +103,16 @@ func erasedForGood(t *testing.T, n *network) {
 		t.Fatal(err)
 	}
 	n.Start(t, demo.Renshe)
-	for !n.Nodes[demo.Renshe].Ready() {
-		select {
-		case err := <-n.Nodes[demo.Renshe].Fatal():
-			// It has found out late that its disk is an older copy, and ends to be started again.
-			if !errors.Is(err, replica.ErrForgotten) {
-				t.Fatal(err)
-			}
-			n.Stop(t, demo.Renshe)
-			n.Start(t, demo.Renshe)
-		default:
-		}
+	wait.Until(t, "the node is ready", func() bool {
 		if row, err := n.Clients[demo.Renshe].Row(soon(t), at); err == nil && row.Open {
 			t.Fatal("the older copy's detail is shown")
 		}
 		if a, err := n.Clients[demo.Renshe].Answer(soon(t), answer.ID); err == nil {
 			t.Fatalf("the older copy's answer is handed out with %d fields", len(a.Fields))
 		}
-	}
-	n.readyFromBehind(t, demo.Renshe)
+		return n.Nodes[demo.Renshe].Ready()
+	})
+	n.readyFromBehind(t)
 	wait.Until(t, "the detail is erased again", func() bool { return says(demo.Renshe, at) && !tells(demo.Renshe) })
 	again, err := n.Nodes[demo.Renshe].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRequest)
 	if err != nil || len(again) != 1 || again[0].Result != "stale" {

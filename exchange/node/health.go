@@ -28,6 +28,7 @@ func (n *Node) readiness() []check {
 		{Name: "watermark", OK: stats.Size-stats.Verified < 1000, Why: "this node is behind in verifying entries"},
 		{Name: "facts", OK: n.published.Load(), Why: "this department's rules and catalogue are not on the ledger yet"},
 		{Name: "store", OK: n.host.Store.Err() == nil, Why: "the store has failed"},
+		{Name: "checkpoint", OK: n.cluster.Current(), Why: "this node has not verified the leader's latest checkpoint"},
 	}
 	for i := range checks {
 		if checks[i].OK {

@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"bytes"
-	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -13,26 +12,13 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
-	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
 )
 
-// readyFromBehind is ready for a node on an older copy. One that finds that out after its start, since
-// the others were slow, ends to be started again, as its service would.
-func (n *network) readyFromBehind(t *testing.T, dept exchange.Dept) {
+// readyFromBehind is Ready for a cluster with a node on an older copy, which logs that as an error.
+func (n *network) readyFromBehind(t *testing.T) {
 	t.Helper()
 	n.Ready(t)
-	fatal := n.Nodes[dept].Fatal()
-	if len(fatal) > 0 {
-		for len(fatal) > 0 {
-			if err := <-fatal; !errors.Is(err, replica.ErrForgotten) {
-				t.Fatal(err)
-			}
-		}
-		n.Stop(t, dept)
-		n.Start(t, dept)
-		n.Ready(t)
-	}
 	n.Log.Discard(func(line []byte) bool { return bytes.Contains(line, []byte("its data directory is an older copy")) })
 }
 
@@ -91,8 +77,12 @@ func TestRestoredFromBehind(t *testing.T) {
 	if err := st.Close(); err != nil {
 		t.Fatal(err)
 	}
+	// With no peer to query at startup, it learns only later that it has cosigned more than the backup holds.
+	others := n.Running()
+	n.Stop(t, others...)
 	n.Start(t, demo.Gongan)
-	n.readyFromBehind(t, demo.Gongan)
+	n.Start(t, others...)
+	n.readyFromBehind(t)
 	if offered() {
 		t.Error("the restored node offers the item again")
 	}

@@ -23,6 +23,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/loopback"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -104,7 +105,7 @@ func scrapedByPrometheus(t *testing.T, n *network) {
 	}
 	defer ports.Close()
 	addr := ports.Addrs[0]
-	var log record
+	var log nodetest.Log
 	cmd := exec.CommandContext(t.Context(), prometheus, "--config.file="+file, "--storage.tsdb.path="+filepath.Join(dir, "tsdb"),
 		"--web.listen-address="+addr)
 	cmd.Stdout, cmd.Stderr = &log, &log
@@ -124,7 +125,7 @@ func scrapedByPrometheus(t *testing.T, n *network) {
 	var up struct {
 		Data struct{ Result []struct{ Value [2]any } }
 	}
-	wait.Until(t, fmt.Sprintf("Prometheus sees six nodes up: %s", log.bytes()), func() bool {
+	wait.Until(t, fmt.Sprintf("Prometheus sees six nodes up: %s", log.Bytes()), func() bool {
 		return ask("/api/v1/query?query="+url.QueryEscape("up == 1"), &up) && len(up.Data.Result) == len(n.Sites)
 	})
 	var groups struct {

@@ -82,6 +82,7 @@ func markRejoin(dir string) error {
 type mute struct {
 	path string
 	on   atomic.Bool
+	used atomic.Bool // on has been set since Open
 
 	term, commit atomic.Uint64 // as the leader said last
 }
@@ -135,21 +136,42 @@ func (r *Replica) forgot(st stores, first bool) error {
 	if voter {
 		return ErrForgotten
 	}
+	return r.beginRejoin()
+}
+
+func (r *Replica) beginRejoin() error {
 	if err := markRejoin(r.cfg.Dir); err != nil {
 		return err
 	}
 	r.mute.on.Store(true)
+	r.mute.used.Store(true)
 	return nil
+}
+
+// ReportForgotten is Config.Forgotten for proof that arrives after Open. A node that has been rejoining since Open
+// continues, and a non-voter starts to rejoin. A voter gets ErrForgotten and must stop.
+func (r *Replica) ReportForgotten() error {
+	if r.mute.used.Load() {
+		return nil
+	}
+	if !slices.ContainsFunc(r.Peers(), func(p Peer) bool { return p.Dept == r.cfg.Self && !p.Voter }) {
+		return ErrForgotten
+	}
+	return r.beginRejoin()
 }
 
 // rejoinLoop ends the muting once the node has caught up.
 func (r *Replica) rejoinLoop() {
-	if !r.mute.muted() {
-		return
-	}
-	r.cfg.Log.Warn("this node rejoins: it takes no part in elections before it has caught up")
 	tick := time.NewTicker(rejoinEvery)
 	defer tick.Stop()
+	for !r.mute.muted() {
+		select {
+		case <-r.done:
+			return
+		case <-tick.C:
+		}
+	}
+	r.cfg.Log.Warn("this node rejoins: it takes no part in elections before it has caught up")
 	for rounds := 0; rounds < rejoinRounds; {
 		select {
 		case <-r.done:

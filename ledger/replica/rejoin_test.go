@@ -183,3 +183,24 @@ func TestRejoinInUse(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 }
+
+func TestReportForgotten(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t)
+	for d := range c.nodes {
+		c.start(d)
+	}
+	c.propose("dd", "one")
+	c.wantSame([]string{"genesis", "one"}, "aa", "bb", "cc", "dd")
+	if err := c.node("cc").ReportForgotten(); !errors.Is(err, ErrForgotten) {
+		t.Errorf("a voter: got %v, want ErrForgotten", err)
+	}
+	r := c.node("dd")
+	if err := r.ReportForgotten(); err != nil || !r.Rejoins() || !exists(r.mute.path) {
+		t.Fatalf("a non-voter does not rejoin: %v", err)
+	}
+	wait.Until(t, "the non-voter has caught up", func() bool { return !r.Rejoins() })
+	if err := r.ReportForgotten(); err != nil || r.Rejoins() {
+		t.Errorf("after it has rejoined: %v, rejoins again: %t", err, r.Rejoins())
+	}
+}

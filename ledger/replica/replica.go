@@ -285,6 +285,7 @@ func (r *Replica) openStores(logger hclog.Logger) (s stores, err error) {
 	}
 	r.mute.path = filepath.Join(r.cfg.Dir, rejoinFile)
 	r.mute.on.Store(exists(r.mute.path))
+	r.mute.used.Store(r.mute.muted())
 	if s.votes, err = openStable(filepath.Join(r.cfg.Dir, "votes"), r.fault, r.cfg.Crash); err != nil {
 		return s, err
 	}

@@ -16,6 +16,7 @@ import (
 
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/feature"
 	"xinqiao/exchange/internal/jobs"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/peer"
@@ -31,6 +32,9 @@ type Cluster struct {
 	recheck chan struct{} // signals that a peer's admission may have changed
 	current atomic.Bool   // see AwaitCurrent
 	lacking atomic.Uint64 // the ledger size that this node cannot reach without an archive
+
+	rollbackMu sync.Mutex  // serializes checkRollback
+	rolledBack atomic.Bool // this node must stop; see checkRollback
 }
 
 // New returns the cluster of a host whose ledger is open.
@@ -154,6 +158,7 @@ func (c *Cluster) status() peer.Status {
 		leader = ""
 	}
 	s := c.host.Ledger.Stats()
-	return peer.Status{Dept: c.host.Config.Department, Origin: c.host.ID.Anchors.Origin, Size: s.Size, Verified: s.Verified, Cosigned: s.CosignedSize,
+	return peer.Status{Dept: c.host.Config.Department, Version: feature.Version, Origin: c.host.ID.Anchors.Origin,
+		Size: s.Size, Verified: s.Verified, Cosigned: s.CosignedSize,
 		Leader: leader, Time: c.host.Clock().UnixMilli(), Halted: s.Halted}
 }

@@ -4,14 +4,39 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger/replica"
 )
 
-// Current reports whether AwaitCurrent has succeeded since the node started.
-func (c *Cluster) Current() bool { return c.current.Load() }
+// Current reports whether AwaitCurrent has succeeded since the node started, and no rollback has stopped it.
+func (c *Cluster) Current() bool { return c.current.Load() && !c.rolledBack.Load() }
+
+// checkRollback looks in a checkpoint for proof that this node's disk is an older copy. The proof arrives here if no
+// peer responded during startup. A restored node or a non-voter continues. Any other node fails and stays failed,
+// although the same checkpoint proves nothing once it has been recorded.
+func (c *Cluster) checkRollback(note []byte) error {
+	c.rollbackMu.Lock()
+	defer c.rollbackMu.Unlock()
+	if c.rolledBack.Load() {
+		return replica.ErrForgotten
+	}
+	forgotten, err := c.host.Remember(note)
+	if !forgotten {
+		return nil // the ledger reports a malformed checkpoint
+	}
+	if err = errors.Join(err, c.Replica.ReportForgotten()); err == nil {
+		err = os.Remove(host.ForgottenMarker(c.host.Config))
+	}
+	if err != nil {
+		c.rolledBack.Store(true)
+		c.host.Fail(err)
+	}
+	return err
+}
 
 // AwaitCurrent returns once this node has verified what the newest checkpoint of the
 // leader covers, or ctx ends. Its disk may be an older copy, with details that were

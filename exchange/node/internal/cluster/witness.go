@@ -11,7 +11,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
-	"xinqiao/ledger/replica"
 )
 
 // voteGrace is how long a department may go on voting whose membership the
@@ -53,8 +52,7 @@ func (w witness) Cosign(ctx context.Context, size uint64, root gm.Digest) (check
 }
 
 func (w witness) Accept(ctx context.Context, note []byte) error {
-	if forgotten, err := w.cluster.host.Remember(note); forgotten {
-		w.cluster.host.Fail(errors.Join(replica.ErrForgotten, err)) // the next start decides what it may still do
+	if err := w.cluster.checkRollback(note); err != nil {
 		return headError("node.Accept", ledger.ErrClosed)
 	}
 	if err := w.cluster.host.Ledger.Accept(ctx, note); err != nil {
