@@ -1,4 +1,6 @@
-// Package admin defines the operations of a node's admin socket.
+// Package admin declares the operations of a node's admin socket, and provides their server and client. Each operation
+// is declared once, in operations.go, with its path, input, output and permitted callers. The node binds it with
+// Handle, and a client runs it with Call.
 package admin
 
 import "time"
@@ -15,3 +17,44 @@ const Timeout = 30 * time.Second
 
 // WholeTrailer is the HTTP trailer that ends a file which came whole: what is in it, as JSON.
 const WholeTrailer = "Xinqiao-Whole"
+
+// Access is a set of ways in which a caller can be authenticated. The zero value permits nothing.
+type Access uint8
+
+// The ways.
+const (
+	SocketUser    Access = 1 << iota // an operating system user who can open the socket
+	Administrator                    // a department administrator who has signed the request
+)
+
+// Principal is the authenticated caller of an operation.
+type Principal struct {
+	Via  Access
+	Name string // recorded with audited reads; empty if the operating system does not report it
+}
+
+// Operation is a POST request with input In and the JSON response Out.
+type Operation[In, Out any] struct {
+	path    string
+	allow   Access
+	input   codec[In]
+	untimed bool
+}
+
+// Download is an operation that responds with a file of any length, followed by the summary Out.
+type Download[In, Out any] Operation[In, Out]
+
+// None is the input or output of an operation that has none.
+type None struct{}
+
+func declare[Out, In any](path string, allow Access, input codec[In]) Operation[In, Out] {
+	return Operation[In, Out]{path: path, allow: allow, input: input}
+}
+
+// withoutTimeout lifts Timeout: the operation runs for as long as the client waits.
+func (op Operation[In, Out]) withoutTimeout() Operation[In, Out] {
+	op.untimed = true
+	return op
+}
+
+func (op Operation[In, Out]) download() Download[In, Out] { return Download[In, Out](op) }

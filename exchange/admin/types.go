@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"io"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy/rule"
@@ -238,4 +240,40 @@ type Refused struct {
 type LapsingList struct {
 	Licences []exchange.Lapsing `json:"licences"`
 	More     bool               `json:"more,omitempty"`
+}
+
+// StandingQuery selects an optional part of a snapshot. Only the first field that is set takes effect.
+type StandingQuery struct{ Shares, Catalogue, Rules bool }
+
+func (q *StandingQuery) params() params {
+	return params{"shares": &q.Shares, "catalogue": &q.Catalogue, "rules": &q.Rules}
+}
+
+// EraseRequest names an access, by index or id, whose detail is to be erased.
+type EraseRequest struct {
+	Entry  string
+	Reason ledger.EraseReason
+}
+
+func (r *EraseRequest) params() params { return params{"entry": &r.Entry, "reason": &r.Reason} }
+
+// ExportRequest selects the entries of an evidence file.
+type ExportRequest struct {
+	verify.Range
+	Details bool // include the details that this department can open
+}
+
+func (r *ExportRequest) params() params {
+	return params{"first": &r.First, "next": &r.Next, "details": &r.Details}
+}
+
+// Span is a half-open range.
+type Span struct{ From, To uint64 }
+
+func (s *Span) params() params { return params{"from": &s.From, "to": &s.To} }
+
+// Attachment is a file for a licence.
+type Attachment struct {
+	Form    exchange.PartForm
+	Content io.Reader
 }

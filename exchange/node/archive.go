@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -194,34 +192,6 @@ func (a archived) Hashes(ctx context.Context, from, to uint64, w io.Writer) erro
 		return errors.Join(err, ctx.Err())
 	})
 	return errors.Join(err, out.Flush())
-}
-
-// serveFiles offers the administrator backups, what archived has, Export and Prune.
-func (n *Node) serveFiles(mux *http.ServeMux) {
-	mux.HandleFunc("POST /export", n.serveExport)
-	mux.HandleFunc("POST /backup", n.serveBackup)
-	mux.HandleFunc("POST /archive", func(w http.ResponseWriter, r *http.Request) { administered(w, r, archived{n}.Standing) })
-	mux.HandleFunc("POST /prune", func(w http.ResponseWriter, r *http.Request) {
-		n.stream(w, r, func(ctx context.Context, _ io.Writer) (any, error) { return n.Prune(ctx, n.host.Clock()) })
-	})
-	part := func(path string, write func(ctx context.Context, a, b uint64, to io.Writer) error) {
-		mux.HandleFunc("POST /archive/"+path, func(w http.ResponseWriter, r *http.Request) {
-			a, err := strconv.ParseUint(r.URL.Query().Get("from"), 10, 64)
-			b, errB := strconv.ParseUint(r.URL.Query().Get("to"), 10, 64)
-			if err != nil || errB != nil {
-				http.Error(w, "from and to are numbers", http.StatusBadRequest)
-				return
-			}
-			n.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) { return struct{}{}, write(ctx, a, b, to) })
-		})
-	}
-	part("shard", func(ctx context.Context, number, _ uint64, to io.Writer) error {
-		return archived{n}.Shard(ctx, number, to)
-	})
-	part("evidence", func(ctx context.Context, number, _ uint64, to io.Writer) error {
-		return archived{n}.Evidence(ctx, number, to)
-	})
-	part("hashes", archived{n}.Hashes)
 }
 
 // noArchive tells a caller that an entry is out of reach.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
@@ -139,4 +140,17 @@ func (n *Node) wholeStanding(ctx context.Context) (governance.Standing, error) {
 	}
 	s.Corrections, err = n.ledgerCorrections(ctx)
 	return s, err
+}
+
+// Snapshot returns the governance snapshot with the part that q selects.
+func (n *Node) Snapshot(ctx context.Context, q admin.StandingQuery) (governance.Standing, error) {
+	switch {
+	case q.Shares:
+		return n.wholeStanding(ctx)
+	case q.Catalogue:
+		return n.catalogueStanding(ctx)
+	case q.Rules:
+		return n.RuleStanding(ctx)
+	}
+	return n.cluster.Standing(ctx)
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"io"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -10,6 +11,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
+	"xinqiao/ledger/verify"
 )
 
 // BackupRequest is [admin.BackupRequest].
@@ -320,6 +322,31 @@ func ReadShareRequest(path string, asking exchange.Dept) (*CharterGrant, error) 
 // Signings calls [governance.Signings].
 func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, until time.Time) (list []Signing, err error) {
 	return governance.Signings(e, dept, dir, s, now, until)
+}
+
+// Correct calls [node.Node.CorrectAs].
+func (n *Node) Correct(ctx context.Context, a CorrectionAct) (c exchange.Correction, err error) {
+	return n.CorrectAs(ctx, admin.Principal{}, a)
+}
+
+// Disclose calls [node.Node.DiscloseAs].
+func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d Disclosed, err error) {
+	return n.DiscloseAs(ctx, admin.Principal{}, since, w)
+}
+
+// Export calls [node.Node.ExportAs].
+func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Writer) (x Exported, err error) {
+	return n.ExportAs(ctx, admin.Principal{}, r, details, w)
+}
+
+// License calls [node.Node.LicenseAs].
+func (n *Node) License(ctx context.Context, a LicenceAct) (l exchange.Licence, err error) {
+	return n.LicenseAs(ctx, admin.Principal{}, a)
+}
+
+// Lapsing calls [node.Node.LapsingAs].
+func (n *Node) Lapsing(ctx context.Context) (LapsingList, error) {
+	return n.LapsingAs(ctx, admin.Principal{})
 }
 
 // Standing calls [cluster.Cluster.Standing].

@@ -124,9 +124,9 @@ func (n *Node) ledgerCorrections(ctx context.Context) ([]exchange.Correction, er
 // byHand stands in the log where a system would.
 const byHand = "administrator"
 
-// Correct does what a person wants done about a correction, and returns how it stands then.
+// CorrectAs does what a person wants done about a correction, and returns how it stands then.
 // Who looks at one is recorded, since it tells whom it is about.
-func (n *Node) Correct(ctx context.Context, a admin.CorrectionAct) (c exchange.Correction, err error) {
+func (n *Node) CorrectAs(ctx context.Context, by admin.Principal, a admin.CorrectionAct) (c exchange.Correction, err error) {
 	switch {
 	case a.File != nil:
 		c, err = corrections{n}.FileCorrection(ctx, byHand, *a.File)
@@ -134,7 +134,7 @@ func (n *Node) Correct(ctx context.Context, a admin.CorrectionAct) (c exchange.C
 		c, err = corrections{n}.AnswerCorrection(ctx, byHand, a.ID, *a.Answer)
 	default:
 		if c, err = (corrections{n}).Correction(ctx, a.ID); err == nil {
-			err = n.view(ctx, "show", 1, map[string]string{"correction": a.ID})
+			err = n.view(ctx, by, "show", 1, map[string]string{"correction": a.ID})
 		}
 		return c, err
 	}

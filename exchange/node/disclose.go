@@ -19,11 +19,11 @@ import (
 	"xinqiao/ledger/verify"
 )
 
-// Disclose writes the ledger since a time, up to the newest cosigned tree head, with the
+// DiscloseAs writes the ledger since a time, up to the newest cosigned tree head, with the
 // details that this department holds, sealed to the authority. That it was done is recorded
 // first, where everybody sees it. The entry before the time and that record are in it: they
 // show that nothing between them is missing.
-func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d admin.Disclosed, err error) {
+func (n *Node) DiscloseAs(ctx context.Context, by admin.Principal, since time.Time, w io.Writer) (d admin.Disclosed, err error) {
 	if !n.cluster.Current() {
 		return d, cluster.NotCurrent("node.Disclose")
 	}
@@ -42,7 +42,7 @@ func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d ad
 	if err := n.eachDetail(ctx, &d, nil, func(audit.Disclosed) error { return nil }); err != nil {
 		return d, err
 	}
-	if err := n.view(ctx, "export", d.Details, map[string]string{"disclosed": since.UTC().Format(time.RFC3339)}); err != nil {
+	if err := n.view(ctx, by, "export", d.Details, map[string]string{"disclosed": since.UTC().Format(time.RFC3339)}); err != nil {
 		return d, err
 	}
 	var h audit.Head

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"strconv"
 	"time"
 
 	"xinqiao/crypto/cert"
@@ -17,9 +15,9 @@ import (
 	"xinqiao/ledger/verify"
 )
 
-// Export writes an evidence file of all entries of a range, up to the newest there is where its end is 0. With details, those that this department can open are in it. The
+// ExportAs writes an evidence file of all entries of a range, up to the newest there is where its end is 0. With details, those that this department can open are in it. The
 // export is recorded first.
-func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Writer) (x admin.Exported, err error) {
+func (n *Node) ExportAs(ctx context.Context, by admin.Principal, r verify.Range, details bool, w io.Writer) (x admin.Exported, err error) {
 	if !n.cluster.Current() {
 		return x, cluster.NotCurrent("node.Export")
 	}
@@ -56,7 +54,7 @@ func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Wr
 	if r.Entries() > 1 {
 		entries += fmt.Sprintf(" – %d", r.Next-1)
 	}
-	if err := n.view(ctx, "export", int(r.Entries()), map[string]string{"entry": entries}); err != nil {
+	if err := n.view(ctx, by, "export", int(r.Entries()), map[string]string{"entry": entries}); err != nil {
 		return x, err
 	}
 	detail := func(e ledger.Entry) ([]byte, error) {
@@ -73,18 +71,4 @@ func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Wr
 		err = noArchive(err)
 	}
 	return x, err
-}
-
-// serveExport gives the administrator what Export writes.
-func (n *Node) serveExport(w http.ResponseWriter, r *http.Request) {
-	with := r.URL.Query()
-	first, err := strconv.ParseUint(with.Get("first"), 10, 64)
-	next, errNext := strconv.ParseUint(with.Get("next"), 10, 64)
-	if err != nil || errNext != nil {
-		http.Error(w, "first and next are numbers", http.StatusBadRequest)
-		return
-	}
-	n.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) {
-		return n.Export(ctx, verify.Range{First: first, Next: next}, with.Get("details") == "true", to)
-	})
 }

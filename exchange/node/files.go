@@ -2,12 +2,9 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"time"
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
@@ -73,23 +70,9 @@ func (a lateAsked) Piece(ctx context.Context, from exchange.Dept, asked []byte) 
 	return a.n.broker.Piece(ctx, from, asked)
 }
 
-// servePart takes a file for a licence: an exchange.PartForm in JSON, and behind it the file.
-func (n *Node) servePart(w http.ResponseWriter, r *http.Request) {
-	control := http.NewResponseController(w)
-	_ = control.SetReadDeadline(time.Time{}) // the administrator's own disk and patience bound it
-	_ = control.SetWriteDeadline(time.Time{})
-	body := http.MaxBytesReader(w, r.Body, exchange.MaxPart+maxAct)
-	in := json.NewDecoder(body)
-	var f exchange.PartForm
-	if err := in.Decode(&f); err != nil {
-		http.Error(w, "this is no file for a licence", http.StatusBadRequest)
-		return
-	}
-	if err := n.broker.PlacePart(f, io.MultiReader(in.Buffered(), body)); err != nil {
-		http.Error(w, refusal(err), http.StatusConflict)
-		return
-	}
-	_, _ = io.WriteString(w, "{}") // the client is gone if it fails
+// Attach stores a file for a licence.
+func (n *Node) Attach(_ context.Context, a admin.Attachment) (admin.None, error) {
+	return admin.None{}, n.broker.PlacePart(a.Form, a.Content)
 }
 
 // DescribePart reads a file once and says what it is.

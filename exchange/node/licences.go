@@ -37,9 +37,9 @@ func (l licences) Lapsed(ctx context.Context, system string, p exchange.Page) ([
 	return l.n.broker.Lapsed(ctx, system, p)
 }
 
-// License does what a person wants done about a licence, and returns how it stands then. Who
+// LicenseAs does what a person wants done about a licence, and returns how it stands then. Who
 // looks at one is recorded, since it tells whose it is.
-func (n *Node) License(ctx context.Context, a admin.LicenceAct) (l exchange.Licence, err error) {
+func (n *Node) LicenseAs(ctx context.Context, by admin.Principal, a admin.LicenceAct) (l exchange.Licence, err error) {
 	switch {
 	case a.Issue != nil:
 		return n.broker.IssueLicence(ctx, byHand, *a.Issue)
@@ -47,7 +47,7 @@ func (n *Node) License(ctx context.Context, a admin.LicenceAct) (l exchange.Lice
 		return n.broker.ChangeLicence(ctx, byHand, *a.Change)
 	}
 	if l, err = n.broker.Licence(ctx, a.ID); err == nil {
-		err = n.view(ctx, "show", 1, map[string]string{"licence": a.ID})
+		err = n.view(ctx, by, "show", 1, map[string]string{"licence": a.ID})
 	}
 	return l, err
 }
@@ -95,11 +95,11 @@ func (n *Node) licenseRow(ctx context.Context, f exchange.LicenceForm, check boo
 // lapses counts the licences that somebody asks for and that end soon, or have ended.
 type lapses struct{ soon, ended atomic.Int64 }
 
-// Lapsing lists them. Who looks is recorded, since it tells whose they are.
-func (n *Node) Lapsing(ctx context.Context) (admin.LapsingList, error) {
+// LapsingAs lists them. Who looks is recorded, since it tells whose they are.
+func (n *Node) LapsingAs(ctx context.Context, by admin.Principal) (admin.LapsingList, error) {
 	list, more, err := n.broker.Lapsing()
 	if err == nil && len(list) > 0 {
-		err = n.view(ctx, "show", len(list), map[string]string{"licence": "ending"})
+		err = n.view(ctx, by, "show", len(list), map[string]string{"licence": "ending"})
 	}
 	if err != nil {
 		return admin.LapsingList{}, err

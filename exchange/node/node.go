@@ -34,6 +34,7 @@ type Node struct {
 	indexed   atomic.Uint64 // how far the ledger is in it, details included
 	broker    *broker.Broker
 	api       *api.Handler
+	admin     *admin.Server
 	metrics   *metrics
 	codes     *console.Codes
 	words     words
@@ -226,7 +227,7 @@ func (n *Node) run(ctx context.Context) error {
 	n.wg.Go(func() { n.watch(ctx) })
 	n.wg.Go(func() { n.logIndexing(ctx) })
 	n.wg.Go(func() { n.watchDeadlines(ctx) })
-	n.wg.Go(func() { n.watchSources(ctx) })
+	n.wg.Go(func() { n.Watch(ctx) })
 	n.wg.Go(func() { n.countNotices(ctx) })
 	n.wg.Go(func() { n.host.FetchPersonLists(ctx) })
 	return nil

@@ -2,13 +2,9 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"net"
-	"net/http"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -97,24 +93,8 @@ func judgeSource(r source.Report) (state string, why Reason, value string) {
 }
 
 // loadedSources asks the running node over its admin socket.
-func loadedSources(ctx context.Context, c host.Config) (reports []source.Report, err error) {
-	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(c.Data, admin.SocketName))
-	}
-	client := http.Client{Timeout: admin.Timeout,
-		Transport: &http.Transport{DisableKeepAlives: true, DialContext: dial}}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://node"+sourcesPath, nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := client.Do(req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return nil, errors.New(resp.Status)
-	}
-	err = json.NewDecoder(resp.Body).Decode(&reports)
-	return reports, err
+func loadedSources(ctx context.Context, c Config) ([]source.Report, error) {
+	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
+	defer cancel()
+	return admin.ProbeSources().Call(ctx, admin.NewClient(c.Data), admin.None{})
 }

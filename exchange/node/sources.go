@@ -10,8 +10,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/exchange/material"
-	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 	"xinqiao/policy"
 )
@@ -48,16 +48,6 @@ func (n *Node) openSources(ctx context.Context, items []exchange.CatalogueItem) 
 	}
 	n.noteSilence(err)
 	return all, nil
-}
-
-// watchSources asks the department's own systems again and again for a record of nobody: that
-// one is away is known before somebody's case depends on it.
-func (n *Node) watchSources(ctx context.Context) {
-	for host.Sleep(ctx, countEvery); ctx.Err() == nil; host.Sleep(ctx, countEvery) {
-		if probeSources(ctx, n) != nil {
-			return // the node stops
-		}
-	}
 }
 
 // noteSilence takes what became of asking all systems, and logs when that has changed.
@@ -200,4 +190,12 @@ func (n *Node) issuer() (cert gm.Digest, key source.Signer, err error) {
 	}
 	return cert, nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: "node.issuer",
 		Msg: "this node has no key for the certificate that the ledger holds for its department"}
+}
+
+// Watch probes the sources every minute until ctx ends, so that an outage is known before a request depends on it.
+func (n *Node) Watch(ctx context.Context) {
+	jobs.Every(ctx, n.host.Log, time.Minute, "failed to probe the sources", func(ctx context.Context) error {
+		_, err := n.Probe(ctx)
+		return err
+	})
 }

@@ -1,9 +1,11 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 	"slices"
 
@@ -37,13 +39,10 @@ func (n *Node) serveSuspension(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	var who admin.Suspension
-	if err := json.Unmarshal(about, &who); err != nil {
-		http.Error(w, "this names nobody to suspend", http.StatusBadRequest)
-		return
-	}
 	n.host.Log.Warn("an administrator suspends people", "administrator", by)
-	administered(w, r, func(ctx context.Context) ([]exchange.Operator, error) { return n.Suspend(ctx, who) })
+	r = r.WithContext(admin.WithPrincipal(r.Context(), admin.Principal{Via: admin.Administrator, Name: by}))
+	r.Body = io.NopCloser(bytes.NewReader(about))
+	n.admin.ServeHTTP(w, r)
 }
 
 // ErrNobody: a suspension concerns nobody.

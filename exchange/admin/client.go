@@ -1,0 +1,102 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"path/filepath"
+)
+
+// maxResponse limits a JSON response, in bytes.
+const maxResponse = 64 << 20
+
+// Transport errors. A failure that the node reports is an *Error.
+var (
+	ErrUnreachable = errors.New("reach the node")
+	ErrInterrupted = errors.New("the download was interrupted")
+)
+
+// Client calls a running node over its admin socket. It keeps no connection open.
+type Client struct{ http http.Client }
+
+// NewClient returns a client for the node with this data directory.
+func NewClient(dataDir string) *Client {
+	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(dataDir, SocketName))
+	}
+	return &Client{http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: dial}}}
+}
+
+// Call runs the operation on the node.
+func (op Operation[In, Out]) Call(ctx context.Context, c *Client, in In) (out Out, err error) {
+	resp, err := op.post(ctx, c, in)
+	if err != nil {
+		return out, err
+	}
+	body, err := readBody(resp)
+	if err != nil {
+		return out, err
+	}
+	if err := json.Unmarshal(body, &out); err != nil {
+		return out, fmt.Errorf("decode the node's response: %w", err)
+	}
+	return out, nil
+}
+
+// Raw returns the operation with its response left undecoded, which keeps fields that this version does not know.
+func (op Operation[In, Out]) Raw() Operation[In, json.RawMessage] {
+	return Operation[In, json.RawMessage](op)
+}
+
+// Call copies the file to w and returns its summary. After an error, discard what was written.
+func (d Download[In, Out]) Call(ctx context.Context, c *Client, in In, w io.Writer) (summary Out, err error) {
+	resp, err := Operation[In, Out](d).post(ctx, c, in)
+	if err != nil {
+		return summary, err
+	}
+	defer resp.Body.Close()
+	if _, err := io.Copy(w, resp.Body); err != nil {
+		return summary, fmt.Errorf("%w: %w", ErrInterrupted, err)
+	}
+	if err := json.Unmarshal([]byte(resp.Trailer.Get(WholeTrailer)), &summary); err != nil {
+		return summary, fmt.Errorf("the file ends without its summary: %w", err)
+	}
+	return summary, nil
+}
+
+// post returns a successful response, whose body the caller closes.
+func (op Operation[In, Out]) post(ctx context.Context, c *Client, in In) (*http.Response, error) {
+	q := url.Values{}
+	body, err := op.input.encode(in, q)
+	if err != nil {
+		return nil, err
+	}
+	target := url.URL{Scheme: "http", Host: "node", Path: op.path, RawQuery: q.Encode()}
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, target.String(), body)
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Accept", jsonType)
+	resp, err := c.http.Do(req)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
+	}
+	if resp.StatusCode != http.StatusOK {
+		return nil, readError(resp)
+	}
+	return resp, nil
+}
+
+func readBody(resp *http.Response) ([]byte, error) {
+	defer resp.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponse+1))
+	if err == nil && len(body) > maxResponse {
+		err = fmt.Errorf("the node's response is longer than %d MiB", maxResponse>>20)
+	}
+	return body, err
+}

@@ -1,0 +1,63 @@
+package admin
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strings"
+
+	"xinqiao/exchange"
+)
+
+const jsonType = "application/json"
+
+// Error is a failure that the node has reported. It wraps an *exchange.Error, whose kind is exchange.Internal if the
+// failure has no kind or the node responds in plain text.
+type Error struct {
+	Kind    string        `json:"kind"`
+	Code    exchange.Code `json:"code,omitempty"`
+	Message string        `json:"message"` // with its causes: unlike API clients, administrators may see them
+	Hint    string        `json:"hint,omitempty"`
+}
+
+// Error returns the message.
+func (e *Error) Error() string { return e.Message }
+
+// Unwrap returns the failure as an *exchange.Error.
+func (e *Error) Unwrap() error {
+	out := &exchange.Error{Code: e.Code, Msg: e.Message, Hint: e.Hint}
+	for kind := exchange.Internal; kind <= exchange.Integrity; kind++ {
+		if kind.String() == e.Kind {
+			out.Kind = kind
+		}
+	}
+	return out
+}
+
+// writeError responds with JSON if the client asks for it, and otherwise with a line each for message and hint.
+func writeError(w http.ResponseWriter, r *http.Request, status int, err error) {
+	out := Error{Kind: exchange.KindOf(err).String(), Message: err.Error()}
+	if e, ok := errors.AsType[*exchange.Error](err); ok {
+		out.Code, out.Hint = e.Code, e.Hint
+	}
+	if !strings.Contains(r.Header.Get("Accept"), jsonType) {
+		http.Error(w, strings.TrimSuffix(out.Message+"\n"+out.Hint, "\n"), status)
+		return
+	}
+	w.Header().Set("Content-Type", jsonType)
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(out) // fails only if the client has gone
+}
+
+func readError(resp *http.Response) error {
+	body, err := readBody(resp)
+	if err != nil {
+		return err
+	}
+	var e Error
+	if resp.Header.Get("Content-Type") != jsonType || json.Unmarshal(body, &e) != nil || e.Message == "" {
+		return &Error{Message: cmp.Or(strings.TrimSpace(string(body)), resp.Status)}
+	}
+	return &e
+}

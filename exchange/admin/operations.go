@@ -1,0 +1,183 @@
+package admin
+
+import (
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/source"
+	"xinqiao/ledger"
+	"xinqiao/ledger/archive"
+	"xinqiao/policy/authority"
+	"xinqiao/policy/rule"
+)
+
+// Standing returns a governance snapshot of the ledger.
+func Standing() Operation[StandingQuery, governance.Standing] {
+	return declare[governance.Standing]("/standing", SocketUser, query((*StandingQuery).params))
+}
+
+// SubmitOrder submits an order that the sharing authority has signed.
+func SubmitOrder() Operation[[]byte, []Ordered] {
+	return declare[[]Ordered]("/orders", SocketUser, rawBody(ledger.MaxFrame))
+}
+
+// Renew reloads the keyring and certificates. With true, earlier certificates are no longer trusted.
+func Renew() Operation[bool, Renewed] {
+	return declare[Renewed]("/certificates", SocketUser, param[bool]("forget"))
+}
+
+// ListSystems lists the systems that may call the API.
+func ListSystems() Operation[None, []Caller] {
+	return declare[[]Caller]("/systems", SocketUser, noInput())
+}
+
+// ReloadSystems reads the systems from the configuration file again.
+func ReloadSystems() Operation[None, SystemsChange] {
+	return declare[SystemsChange]("/systems/reload", SocketUser, noInput())
+}
+
+// ProbeSources checks the sources and reports what they have loaded.
+func ProbeSources() Operation[None, []source.Report] {
+	return declare[[]source.Report]("/sources", SocketUser, noInput()).withoutTimeout()
+}
+
+// ReloadSources opens the sources as the configuration file has them now.
+func ReloadSources() Operation[None, []source.Report] {
+	return declare[[]source.Report]("/sources/reload", SocketUser, noInput()).withoutTimeout()
+}
+
+// PublishCatalogue publishes the catalogue file.
+func PublishCatalogue() Operation[None, CatalogueChange] {
+	return declare[CatalogueChange]("/catalogue", SocketUser, noInput()).withoutTimeout()
+}
+
+// PublishRules publishes the signed rules and restrictions.
+func PublishRules() Operation[None, []Published] {
+	return declare[[]Published]("/rules", SocketUser, noInput())
+}
+
+// PublishRoster publishes the signed roster.
+func PublishRoster() Operation[None, []Published] {
+	return declare[[]Published]("/roster", SocketUser, noInput())
+}
+
+// Suspend takes operators off the roster.
+func Suspend() Operation[Suspension, []exchange.Operator] {
+	return declare[[]exchange.Operator]("/suspensions", SocketUser|Administrator, jsonBody[Suspension](maxBody))
+}
+
+// Share takes a step of a share request.
+func Share() Operation[governance.ShareAct, governance.ShareInfo] {
+	return declare[governance.ShareInfo]("/shares", SocketUser, jsonBody[governance.ShareAct](maxBody))
+}
+
+// ReviewEmergency reviews another department's emergency.
+func ReviewEmergency() Operation[governance.ReviewAct, authority.Emergency] {
+	return declare[authority.Emergency]("/emergencies", SocketUser, jsonBody[governance.ReviewAct](maxBody))
+}
+
+// Replay evaluates a page of past decisions under draft rules.
+func Replay() Operation[ReplayRequest, Replayed] {
+	return declare[Replayed]("/replays", SocketUser, jsonBody[ReplayRequest](4*rule.MaxBundle))
+}
+
+// ListCorrections lists correction requests.
+func ListCorrections() Operation[None, []exchange.Correction] {
+	return declare[[]exchange.Correction]("/corrections", SocketUser, noInput())
+}
+
+// Correct files, answers or shows a correction request.
+func Correct() Operation[CorrectionAct, exchange.Correction] {
+	return declare[exchange.Correction]("/correction", SocketUser, jsonBody[CorrectionAct](maxBody))
+}
+
+// License issues, changes or shows a licence.
+func License() Operation[LicenceAct, exchange.Licence] {
+	return declare[exchange.Licence]("/licence", SocketUser, jsonBody[LicenceAct](maxBody))
+}
+
+// ImportLicences issues or checks a list of licences.
+func ImportLicences() Operation[LicenceRows, []LicenceRow] {
+	return declare[[]LicenceRow]("/licences", SocketUser, jsonBody[LicenceRows](maxBody))
+}
+
+// ListExpiring lists licences in use that expire soon or have expired.
+func ListExpiring() Operation[None, LapsingList] {
+	return declare[LapsingList]("/lapsing", SocketUser, noInput())
+}
+
+// Attach stores a file for a licence.
+func Attach() Operation[Attachment, None] {
+	return declare[None]("/part", SocketUser, attachmentBody()).withoutTimeout()
+}
+
+// CheckCopy verifies an annotated copy.
+func CheckCopy() Operation[CopyAct, exchange.Annotation] {
+	return declare[exchange.Annotation]("/copy", SocketUser, jsonBody[CopyAct](maxBody))
+}
+
+// ListOverdue returns the page of overdue disposals at a cursor.
+func ListOverdue() Operation[string, OverduePage] {
+	return declare[OverduePage]("/disposals", SocketUser, param[string]("cursor"))
+}
+
+// Dispose certifies a disposal.
+func Dispose() Operation[exchange.DisposalForm, exchange.Certified] {
+	return declare[exchange.Certified]("/disposal", SocketUser, jsonBody[exchange.DisposalForm](maxBody))
+}
+
+// ListNotices returns the page of undelivered notices at a cursor.
+func ListNotices() Operation[string, NoticePage] {
+	return declare[NoticePage]("/notices", SocketUser, param[string]("cursor"))
+}
+
+// ListInquiries returns the page of pending consent confirmations at a cursor.
+func ListInquiries() Operation[string, InquiryPage] {
+	return declare[InquiryPage]("/inquiries", SocketUser, param[string]("cursor"))
+}
+
+// Erase erases the detail of an access at both parties.
+func Erase() Operation[EraseRequest, []Ordered] {
+	return declare[[]Ordered]("/erasures", SocketUser, query((*EraseRequest).params))
+}
+
+// Backup writes an encrypted backup.
+func Backup() Download[BackupRequest, Saved] {
+	return declare[Saved]("/backup", SocketUser, jsonBody[BackupRequest](maxBody)).download()
+}
+
+// Export writes an evidence file for a range of entries.
+func Export() Download[ExportRequest, Exported] {
+	return declare[Exported]("/export", SocketUser, query((*ExportRequest).params)).download()
+}
+
+// Disclose writes the ledger since a time, with details sealed to the sharing authority.
+func Disclose() Download[time.Time, Disclosed] {
+	return declare[Disclosed]("/disclosures", SocketUser, param[time.Time]("since")).download()
+}
+
+// Prune drops archived entries whose retention is over. Its file is empty.
+func Prune() Download[None, []Pruned] {
+	return declare[[]Pruned]("/prune", SocketUser, noInput()).download()
+}
+
+// ArchiveStatus lists the sealed shards, with the certificates and checkpoint that prove them.
+func ArchiveStatus() Operation[None, archive.Standing] {
+	return declare[archive.Standing]("/archive", SocketUser, noInput())
+}
+
+// ArchiveShard writes the shard numbered From.
+func ArchiveShard() Download[Span, None] {
+	return declare[None]("/archive/shard", SocketUser, query((*Span).params)).download()
+}
+
+// ArchiveEvidence writes the evidence file of the shard numbered From.
+func ArchiveEvidence() Download[Span, None] {
+	return declare[None]("/archive/evidence", SocketUser, query((*Span).params)).download()
+}
+
+// ArchiveHashes writes the leaf hashes of a range of entries.
+func ArchiveHashes() Download[Span, None] {
+	return declare[None]("/archive/hashes", SocketUser, query((*Span).params)).download()
+}

@@ -1,0 +1,133 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// Server is an http.Handler for the operations bound to it. It denies requests whose context has no principal.
+type Server struct {
+	mux http.ServeMux
+	log *slog.Logger
+}
+
+// NewServer returns a server without operations.
+func NewServer(log *slog.Logger) *Server { return &Server{log: log} }
+
+// ServeHTTP runs the requested operation.
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.mux.ServeHTTP(w, r) }
+
+type principalKey struct{}
+
+// WithPrincipal returns the context for requests of a caller whom a listener has authenticated.
+func WithPrincipal(ctx context.Context, p Principal) context.Context {
+	return context.WithValue(ctx, principalKey{}, p)
+}
+
+// Handle binds the operation to run. An error from run has status 409, whatever its kind.
+func (op Operation[In, Out]) Handle(s *Server, run func(context.Context, Principal, In) (Out, error)) {
+	op.route(s, func(w http.ResponseWriter, r *http.Request, by Principal, in In) {
+		ctx := r.Context()
+		if op.untimed {
+			control := http.NewResponseController(w)
+			_ = control.SetReadDeadline(time.Time{}) // these fail only if the client has gone
+			_ = control.SetWriteDeadline(time.Time{})
+		} else {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, Timeout)
+			defer cancel()
+		}
+		out, err := run(ctx, by, in)
+		if err != nil {
+			writeError(w, r, http.StatusConflict, err)
+			return
+		}
+		body, err := json.Marshal(out)
+		if err != nil {
+			writeError(w, r, http.StatusInternalServerError, err)
+			return
+		}
+		w.Header().Set("Content-Type", jsonType)
+		_, _ = w.Write(body) // fails only if the client has gone
+	})
+}
+
+// Handle binds the download to write. An error after the first byte aborts the connection.
+func (d Download[In, Out]) Handle(s *Server, write func(context.Context, Principal, In, io.Writer) (Out, error)) {
+	Operation[In, Out](d).route(s, func(w http.ResponseWriter, r *http.Request, by Principal, in In) {
+		s.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) { return write(ctx, by, in, to) })
+	})
+}
+
+// route registers serve behind the access check and the decoding of the input.
+func (op Operation[In, Out]) route(s *Server, serve func(http.ResponseWriter, *http.Request, Principal, In)) {
+	s.mux.HandleFunc("POST "+op.path, func(w http.ResponseWriter, r *http.Request) {
+		by, _ := r.Context().Value(principalKey{}).(Principal)
+		if by.Via&op.allow == 0 {
+			writeError(w, r, http.StatusForbidden,
+				&exchange.Error{Kind: exchange.Denied, Msg: "this caller may not use " + op.path})
+			return
+		}
+		var in In
+		if err := op.input.decode(&in, r.URL.Query(), http.MaxBytesReader(w, r.Body, op.input.limit)); err != nil {
+			status, kind := http.StatusBadRequest, exchange.Invalid
+			if errors.Is(err, errTooLarge) {
+				status, kind = http.StatusRequestEntityTooLarge, exchange.TooLarge
+			}
+			writeError(w, r, status, &exchange.Error{Kind: kind, Msg: "decode " + op.path + " request", Err: err})
+			return
+		}
+		serve(w, r, by, in)
+	})
+}
+
+// stream answers the administrator with a file of any length.
+func (s *Server) stream(w http.ResponseWriter, r *http.Request, write func(context.Context, io.Writer) (about any, err error)) {
+	w.Header().Set("Trailer", WholeTrailer)
+	to := &patient{ResponseWriter: w, ctx: r.Context(), control: http.NewResponseController(w)}
+	_ = to.control.SetWriteDeadline(time.Time{}) // before it begins there may be much to do
+	defer context.AfterFunc(r.Context(), func() { _ = to.control.SetWriteDeadline(time.Now()) })()
+	about, err := write(r.Context(), to)
+	switch {
+	case err != nil && !to.begun:
+		w.Header().Del("Trailer")
+		writeError(w, r, http.StatusConflict, err)
+	case err != nil:
+		s.log.Warn("a file for the administrator was broken off", "path", r.URL.Path, "err", err)
+		panic(http.ErrAbortHandler) // the reader must not take it for whole
+	default:
+		b, err := json.Marshal(about)
+		if err != nil {
+			panic(http.ErrAbortHandler)
+		}
+		s.log.Info("a file for the administrator was written", "path", r.URL.Path)
+		w.Header().Set(WholeTrailer, string(b))
+	}
+}
+
+// stalledAfter ends a file that nobody takes: a backup would keep the store from using its
+// pages again.
+const stalledAfter = time.Minute
+
+// patient gives each write its own time instead of all of them one.
+type patient struct {
+	http.ResponseWriter
+	ctx     context.Context
+	control *http.ResponseController
+	begun   bool
+}
+
+func (p *patient) Write(b []byte) (int, error) {
+	p.begun = true
+	if err := errors.Join(p.ctx.Err(), p.control.SetWriteDeadline(time.Now().Add(stalledAfter))); err != nil {
+		return 0, err
+	}
+	return p.ResponseWriter.Write(b)
+}

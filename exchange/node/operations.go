@@ -1,0 +1,87 @@
+package node
+
+import (
+	"context"
+	"io"
+
+	"xinqiao/exchange/admin"
+)
+
+// adminServer binds each admin operation to its implementation.
+func (n *Node) adminServer() *admin.Server {
+	s := admin.NewServer(n.host.Log)
+	admin.Standing().Handle(s, anyCaller(n.Snapshot))
+	admin.SubmitOrder().Handle(s, anyCaller(n.cluster.Submit))
+	admin.Renew().Handle(s, anyCaller(n.host.Renew))
+	admin.ListSystems().Handle(s, noInput(n.Systems))
+	admin.ReloadSystems().Handle(s, noInput(n.ReloadSystems))
+	admin.ProbeSources().Handle(s, noInput(n.Probe))
+	admin.ReloadSources().Handle(s, noInput(n.ReloadSources))
+	admin.PublishCatalogue().Handle(s, noInput(n.PublishCatalogue))
+	admin.PublishRules().Handle(s, noInput(n.Publish))
+	admin.PublishRoster().Handle(s, noInput(n.PublishRoster))
+	admin.Suspend().Handle(s, anyCaller(n.Suspend))
+	admin.Share().Handle(s, anyCaller(n.Share))
+	admin.ReviewEmergency().Handle(s, anyCaller(n.Review))
+	admin.Replay().Handle(s, anyCaller(n.Replay))
+	admin.ListCorrections().Handle(s, noInput(n.Corrections))
+	admin.Correct().Handle(s, n.CorrectAs)
+	admin.License().Handle(s, n.LicenseAs)
+	admin.ImportLicences().Handle(s, anyCaller(n.LicenseAll))
+	admin.ListExpiring().Handle(s,
+		func(ctx context.Context, by admin.Principal, _ admin.None) (admin.LapsingList, error) {
+			return n.LapsingAs(ctx, by)
+		})
+	admin.Attach().Handle(s, anyCaller(n.Attach))
+	admin.CheckCopy().Handle(s, anyCaller(n.CheckCopy))
+	admin.ListOverdue().Handle(s, anyCaller(n.Overdue))
+	admin.Dispose().Handle(s, anyCaller(n.Dispose))
+	admin.ListNotices().Handle(s, anyCaller(n.Notices))
+	admin.ListInquiries().Handle(s, anyCaller(n.Inquiries))
+	admin.Erase().Handle(s,
+		func(ctx context.Context, _ admin.Principal, r admin.EraseRequest) ([]admin.Ordered, error) {
+			return n.Erase(ctx, r.Entry, r.Reason)
+		})
+	admin.Backup().Handle(s,
+		func(ctx context.Context, _ admin.Principal, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
+			return n.Backup(ctx, r, w)
+		})
+	admin.Export().Handle(s,
+		func(ctx context.Context, by admin.Principal, r admin.ExportRequest, w io.Writer) (admin.Exported, error) {
+			return n.ExportAs(ctx, by, r.Range, r.Details, w)
+		})
+	admin.Disclose().Handle(s, n.DiscloseAs)
+	admin.Prune().Handle(s,
+		func(ctx context.Context, _ admin.Principal, _ admin.None, _ io.Writer) ([]admin.Pruned, error) {
+			return n.Prune(ctx, n.host.Clock())
+		})
+	admin.ArchiveStatus().Handle(s, noInput(n.Archived().Standing))
+	admin.ArchiveShard().Handle(s, perShard(n.Archived().Shard))
+	admin.ArchiveEvidence().Handle(s, perShard(n.Archived().Evidence))
+	admin.ArchiveHashes().Handle(s,
+		func(ctx context.Context, _ admin.Principal, r admin.Span, w io.Writer) (admin.None, error) {
+			return admin.None{}, n.Archived().Hashes(ctx, r.From, r.To, w)
+		})
+	return s
+}
+
+type handler[In, Out any] = func(context.Context, admin.Principal, In) (Out, error)
+
+// anyCaller adapts a function that does the same for every permitted caller.
+func anyCaller[In, Out any](run func(context.Context, In) (Out, error)) handler[In, Out] {
+	return func(ctx context.Context, _ admin.Principal, in In) (Out, error) { return run(ctx, in) }
+}
+
+// noInput is anyCaller for a function without input.
+func noInput[Out any](run func(context.Context) (Out, error)) handler[admin.None, Out] {
+	return func(ctx context.Context, _ admin.Principal, _ admin.None) (Out, error) { return run(ctx) }
+}
+
+// perShard adapts a function that writes a file for one shard.
+func perShard(
+	write func(context.Context, uint64, io.Writer) error,
+) func(context.Context, admin.Principal, admin.Span, io.Writer) (admin.None, error) {
+	return func(ctx context.Context, _ admin.Principal, r admin.Span, w io.Writer) (admin.None, error) {
+		return admin.None{}, write(ctx, r.From, w)
+	}
+}

@@ -1,0 +1,71 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/user"
+	"path/filepath"
+	"strconv"
+
+	"xinqiao/exchange/admin"
+)
+
+// openAdmin opens the local socket. It takes new certificates and signed rules, carries between the ledger and the authority, and gives out backups.
+func (n *Node) openAdmin(ctx context.Context) error {
+	path := filepath.Join(n.host.Config.Data, admin.SocketName)
+	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	if len(path) > admin.MaxSocketPath {
+		return fmt.Errorf("admin socket: the path of the data directory is too long by %d bytes: choose a shorter one", len(path)-admin.MaxSocketPath)
+	}
+	l, err := net.Listen("unix", path)
+	if err != nil {
+		return fmt.Errorf("admin socket: %w", err)
+	}
+	if err := os.Chmod(path, 0o600); err != nil {
+		return errors.Join(err, l.Close())
+	}
+	server := n.serve("admin", n.admin)
+	server.BaseContext = func(net.Listener) context.Context { return ctx } // nobody's backup keeps the node from stopping
+	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
+		return admin.WithPrincipal(ctx, admin.Principal{Via: admin.SocketUser, Name: userOf(c)})
+	}
+	n.host.OnClose("admin", server.Shutdown)
+	n.wg.Go(func() { n.served("admin", server.Serve(l)) })
+	return nil
+}
+
+// userOf names who has connected to the administrator's socket, as far as the operating system
+// knows: who has logged in to the machine, and as whom they act now.
+func userOf(c net.Conn) string {
+	uid, login, ok := callerOf(c)
+	if !ok {
+		return ""
+	}
+	name := userName(uid)
+	if login != "" && login != uid {
+		name = userName(login) + " (" + name + ")"
+	}
+	return name
+}
+
+func userName(uid string) string {
+	if u, err := user.LookupId(uid); err == nil {
+		return u.Username
+	}
+	return "uid-" + uid
+}
+
+// noLogin is the login of processes that no log-in has started, proc_pid_loginuid(5).
+const noLogin = 1<<32 - 1
+
+func loginID(text string) string {
+	if id, err := strconv.ParseUint(text, 10, 32); err != nil || id == noLogin {
+		return ""
+	}
+	return text
+}
