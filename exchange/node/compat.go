@@ -6,10 +6,13 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -212,19 +215,94 @@ type System = host.System
 // Web is [host.Web].
 type Web = host.Web
 
+// BackupKey is [maintain.BackupKey].
+type BackupKey = maintain.BackupKey
+
+// Elsewhere is [maintain.Elsewhere].
+type Elsewhere = maintain.Elsewhere
+
+// Finding is [maintain.Finding].
+type Finding = maintain.Finding
+
+// Invitation is [maintain.Invitation].
+type Invitation = maintain.Invitation
+
+// Joining is [maintain.Joining].
+type Joining = maintain.Joining
+
+// Reason is [maintain.Reason].
+type Reason = maintain.Reason
+
+// Repaired is [maintain.Repaired].
+type Repaired = maintain.Repaired
+
+// RepairedShard is [maintain.RepairedShard].
+type RepairedShard = maintain.RepairedShard
+
+// RestoreRequest is [maintain.RestoreRequest].
+type RestoreRequest = maintain.RestoreRequest
+
+// Restored is [maintain.Restored].
+type Restored = maintain.Restored
+
 // Constants that other packages define and document.
 const (
-	AdminSocket    = admin.SocketName
-	WholeTrailer   = admin.WholeTrailer
-	Absent         = governance.Absent
-	ItemInForce    = governance.ItemInForce
-	ItemIncomplete = governance.ItemIncomplete
-	ItemObjected   = governance.ItemObjected
-	Promised       = governance.Promised
-	Replicates     = governance.Replicates
-	Unsigned       = governance.Unsigned
-	Votes          = governance.Votes
-	DefaultRate    = host.DefaultRate
+	AdminSocket           = admin.SocketName
+	WholeTrailer          = admin.WholeTrailer
+	Absent                = governance.Absent
+	ItemInForce           = governance.ItemInForce
+	ItemIncomplete        = governance.ItemIncomplete
+	ItemObjected          = governance.ItemObjected
+	Promised              = governance.Promised
+	Replicates            = governance.Replicates
+	Unsigned              = governance.Unsigned
+	Votes                 = governance.Votes
+	DefaultRate           = host.DefaultRate
+	FindingFail           = maintain.FindingFail
+	FindingOK             = maintain.FindingOK
+	FindingWarn           = maintain.FindingWarn
+	ReasonAgent           = maintain.ReasonAgent
+	ReasonCRL             = maintain.ReasonCRL
+	ReasonCert            = maintain.ReasonCert
+	ReasonCertEnded       = maintain.ReasonCertEnded
+	ReasonCertEnds        = maintain.ReasonCertEnds
+	ReasonCertForeign     = maintain.ReasonCertForeign
+	ReasonCertKey         = maintain.ReasonCertKey
+	ReasonCheckpoint      = maintain.ReasonCheckpoint
+	ReasonClock           = maintain.ReasonClock
+	ReasonClockUnknown    = maintain.ReasonClockUnknown
+	ReasonConfig          = maintain.ReasonConfig
+	ReasonDataWrite       = maintain.ReasonDataWrite
+	ReasonFileSystem      = maintain.ReasonFileSystem
+	ReasonForgotten       = maintain.ReasonForgotten
+	ReasonGenesis         = maintain.ReasonGenesis
+	ReasonHalfRestored    = maintain.ReasonHalfRestored
+	ReasonIndexing        = maintain.ReasonIndexing
+	ReasonKeyring         = maintain.ReasonKeyring
+	ReasonKeyringMode     = maintain.ReasonKeyringMode
+	ReasonLedger          = maintain.ReasonLedger
+	ReasonLocked          = maintain.ReasonLocked
+	ReasonNoMajority      = maintain.ReasonNoMajority
+	ReasonNotReady        = maintain.ReasonNotReady
+	ReasonNotRunning      = maintain.ReasonNotRunning
+	ReasonOwnFiles        = maintain.ReasonOwnFiles
+	ReasonPassphrase      = maintain.ReasonPassphrase
+	ReasonPeerForeign     = maintain.ReasonPeerForeign
+	ReasonPeerRefuses     = maintain.ReasonPeerRefuses
+	ReasonPeerSilent      = maintain.ReasonPeerSilent
+	ReasonPort            = maintain.ReasonPort
+	ReasonPortSilent      = maintain.ReasonPortSilent
+	ReasonPortTaken       = maintain.ReasonPortTaken
+	ReasonRulesEnd        = maintain.ReasonRulesEnd
+	ReasonSecretOpen      = maintain.ReasonSecretOpen
+	ReasonSlowDisk        = maintain.ReasonSlowDisk
+	ReasonSource          = maintain.ReasonSource
+	ReasonSourceData      = maintain.ReasonSourceData
+	ReasonSourceSilent    = maintain.ReasonSourceSilent
+	ReasonSourceStale     = maintain.ReasonSourceStale
+	ReasonSourceUnscanned = maintain.ReasonSourceUnscanned
+	ReasonSpace           = maintain.ReasonSpace
+	ReasonUnsigned        = maintain.ReasonUnsigned
 )
 
 // Errors that other packages define and document.
@@ -242,6 +320,23 @@ var (
 	ErrHalfRestored  = host.ErrHalfRestored
 	ErrNotInForce    = host.ErrNotInForce
 	ErrRevoked       = host.ErrRevoked
+	ErrAddress       = maintain.ErrAddress
+	ErrBackup        = maintain.ErrBackup
+	ErrBackupArchive = maintain.ErrBackupArchive
+	ErrBackupForeign = maintain.ErrBackupForeign
+	ErrBackupGenesis = maintain.ErrBackupGenesis
+	ErrBackupKey     = maintain.ErrBackupKey
+	ErrDamaged       = maintain.ErrDamaged
+	ErrGenesis       = maintain.ErrGenesis
+	ErrGenesisDigest = maintain.ErrGenesisDigest
+	ErrHolds         = maintain.ErrHolds
+	ErrNoLedger      = maintain.ErrNoLedger
+	ErrNotAdmitted   = maintain.ErrNotAdmitted
+	ErrNotOurs       = maintain.ErrNotOurs
+	ErrOtherGenesis  = maintain.ErrOtherGenesis
+	ErrRestoring     = maintain.ErrRestoring
+	ErrRuns          = maintain.ErrRuns
+	ErrUnreached     = maintain.ErrUnreached
 )
 
 // ReadAdministrators calls [governance.ReadAdministrators].
@@ -252,6 +347,11 @@ func ReadAdministrators(text []byte) (list []exchange.Administrator, err error) 
 // ReadApplication calls [governance.ReadApplication].
 func ReadApplication(e gm.Engine, content []byte) (a Application, err error) {
 	return governance.ReadApplication(e, content)
+}
+
+// Backup calls [maintain.Backup].
+func Backup(ctx context.Context, c Config, r BackupRequest, w io.Writer, o Options) (s Saved, err error) {
+	return maintain.Backup(ctx, c, r, w, o)
 }
 
 // ReadCatalogue calls [governance.ReadCatalogue].
@@ -269,6 +369,16 @@ func Forged(list []ConsentAnswer, dept exchange.Dept) (denied, all int) {
 	return governance.Forged(list, dept)
 }
 
+// Reasons calls [maintain.Reasons].
+func Reasons() []Reason {
+	return maintain.Reasons()
+}
+
+// Doctor calls [maintain.Doctor].
+func Doctor(ctx context.Context, path string, o Options) []Finding {
+	return maintain.Doctor(ctx, path, o)
+}
+
 // ReadCharter calls [governance.ReadCharter].
 func ReadCharter(path string, now time.Time) (Founding, error) {
 	return governance.ReadCharter(path, now)
@@ -284,9 +394,19 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 	return governance.Found(e, s, f)
 }
 
+// CheckInvitation calls [maintain.CheckInvitation].
+func CheckInvitation(c Config, in Invitation, digest string, now time.Time) (Joining, error) {
+	return maintain.CheckInvitation(c, in, digest, now)
+}
+
 // ReadStanding calls [governance.ReadStanding].
 func ReadStanding(b []byte) (s Standing, err error) {
 	return governance.ReadStanding(b)
+}
+
+// Rejoin calls [maintain.Rejoin].
+func Rejoin(c Config) (aside string, err error) {
+	return maintain.Rejoin(c)
 }
 
 // RecoveryOf calls [governance.RecoveryOf].
@@ -294,9 +414,29 @@ func RecoveryOf(standings []Standing, lost Lost) (Standing, []ledger.FactChange,
 	return governance.RecoveryOf(standings, lost)
 }
 
+// Recover calls [maintain.Recover].
+func Recover(ctx context.Context, c Config, order []byte, o Options) (ledger.Recovery, error) {
+	return maintain.Recover(ctx, c, order, o)
+}
+
+// Repair calls [maintain.Repair].
+func Repair(ctx context.Context, c Config, o Options, read Elsewhere) (r Repaired, err error) {
+	return maintain.Repair(ctx, c, o, read)
+}
+
 // ReadDraft calls [admin.ReadDraft].
 func ReadDraft(dir string) (r ReplayRequest, err error) {
 	return admin.ReadDraft(dir)
+}
+
+// Restore calls [maintain.Restore].
+func Restore(ctx context.Context, r RestoreRequest, o Options) (done Restored, err error) {
+	return maintain.Restore(ctx, r, o)
+}
+
+// BackupKeys calls [maintain.BackupKeys].
+func BackupKeys(k *keyring.Keyring) (keys []BackupKey) {
+	return maintain.BackupKeys(k)
 }
 
 // NextRoster calls [host.NextRoster].
@@ -314,6 +454,16 @@ func FoundingStanding(path string) (Standing, error) {
 	return governance.FoundingStanding(path)
 }
 
+// Scrub calls [maintain.Scrub].
+func Scrub(ctx context.Context, c Config, o Options, read Elsewhere) (entries uint64, err error) {
+	return maintain.Scrub(ctx, c, o, read)
+}
+
+// ReadStored calls [maintain.ReadStored].
+func ReadStored(path, bucket string, back bool, w io.Writer) error {
+	return maintain.ReadStored(path, bucket, back, w)
+}
+
 // ReadShareRequest calls [governance.ReadShareRequest].
 func ReadShareRequest(path string, asking exchange.Dept) (*CharterGrant, error) {
 	return governance.ReadShareRequest(path, asking)
@@ -322,6 +472,11 @@ func ReadShareRequest(path string, asking exchange.Dept) (*CharterGrant, error) 
 // Signings calls [governance.Signings].
 func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, until time.Time) (list []Signing, err error) {
 	return governance.Signings(e, dept, dir, s, now, until)
+}
+
+// CheckSources calls [maintain.CheckSources].
+func CheckSources(ctx context.Context, c Config, progress func(exchange.Item, int)) ([]source.Report, error) {
+	return maintain.CheckSources(ctx, c, progress)
 }
 
 // Correct calls [node.Node.CorrectAs].

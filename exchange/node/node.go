@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
@@ -62,7 +63,7 @@ type Node struct {
 // Start opens everything in its order and returns once the node listens; it
 // becomes ready when it has found a leader and its facts are on the ledger. A
 // failure on the way takes apart what was opened.
-func Start(ctx context.Context, cfg host.Config, o host.Options) (*Node, error) {
+func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{host: host.New(cfg, o), cancel: cancel, declared: map[string][2]exchange.Dept{}}
 	n.codes = console.NewCodes(n.host.Clock)
@@ -290,5 +291,5 @@ func starting(op string) error {
 
 // Backup writes a backup of the running node to w. Half a backup, after an error, does not open.
 func (n *Node) Backup(ctx context.Context, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
-	return WriteBackup(ctx, n.host, r, w, n.cluster.Replica.Place)
+	return maintain.WriteBackup(ctx, n.host, r, w, n.cluster.Replica.Place)
 }

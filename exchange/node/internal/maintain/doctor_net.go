@@ -1,4 +1,4 @@
-package node
+package maintain
 
 import (
 	"bufio"
@@ -246,7 +246,10 @@ func (d *doctor) running(ctx context.Context, id *host.Identity) {
 		defer resp.Body.Close()
 		return io.ReadAll(io.LimitReader(resp.Body, 4<<20))
 	}
-	var checks []check
+	var checks []struct {
+		Name, Why string
+		OK        bool
+	}
 	b, err := get("/readyz")
 	if err == nil {
 		err = json.Unmarshal(b, &checks)

@@ -1,4 +1,6 @@
-package node
+// Package maintain backs up, restores, repairs, recovers and diagnoses a node, and checks the files with which a new
+// one joins. Only backup and diagnosis work while the node runs.
+package maintain
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package node
+package maintain
 
 import (
 	"bytes"
@@ -87,7 +87,7 @@ func TestBackupHasOperatorsKeys(t *testing.T) {
 // one that was entered while the node ran. Without one of them a node does not start.
 func TestBackupHasWhatIsNamed(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../deploy/config/node.yaml")
+	text, err := os.ReadFile("../../../../deploy/config/node.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

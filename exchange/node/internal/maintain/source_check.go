@@ -1,4 +1,4 @@
-package node
+package maintain
 
 import (
 	"context"
@@ -93,7 +93,7 @@ func judgeSource(r source.Report) (state string, why Reason, value string) {
 }
 
 // loadedSources asks the running node over its admin socket.
-func loadedSources(ctx context.Context, c Config) ([]source.Report, error) {
+func loadedSources(ctx context.Context, c host.Config) ([]source.Report, error) {
 	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
 	defer cancel()
 	return admin.ProbeSources().Call(ctx, admin.NewClient(c.Data), admin.None{})
