@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
@@ -26,13 +27,13 @@ func (n *Node) openBroker(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.sources.configs, n.sources.inForce = sourceConfigs(n.host.Config), items
-	opened, err := n.openSources(ctx, slices.Concat(items, drafts))
+	n.sources, n.inForce = sources.New(n.host), items
+	opened, err := n.sources.Open(ctx, slices.Concat(items, drafts))
 	if err != nil {
 		return err
 	}
-	n.sources.use(opened)
-	n.host.OnClose("sources", func(context.Context) error { return n.sources.use(nil) })
+	n.sources.Use(opened)
+	n.host.OnClose("sources", func(context.Context) error { return n.sources.Use(nil) })
 	key, id, err := n.host.ID.AuthorityKey(n.host.Clock())
 	if err != nil {
 		return err
@@ -55,7 +56,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	n.broker = broker.New(broker.Config{Self: n.host.Config.Department, Population: n.host.Config.Population, Engine: n.host.ID.Engine, Ledger: n.host.Ledger,
 		Keys: n.host.ID.Keys, Signers: n.host.ID.Own.Signer, Openers: n.host.ID.Own.Openers,
 		Authority: envelope.Recipient{ID: id, Key: key}, SigningCert: n.host.ID.SigningKey, SealingCert: n.host.ID.SealingKey, PersonRevoked: n.people.Check,
-		Source: &n.sources, Vault: &n.sources, Stage: stage, Peer: n.host.Peers, Store: records{n.host.Store}, Roster: n.tickets, Contact: n.host.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(n.host.Config), Clock: n.host.Clock, Log: n.host.Log,
+		Source: n.sources, Vault: n.sources, Stage: stage, Peer: n.host.Peers, Store: records{n.host.Store}, Roster: n.tickets, Contact: n.host.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(n.host.Config), Clock: n.host.Clock, Log: n.host.Log,
 		Observe: n.metrics.observeExchange, Crash: n.host.Crash,
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
 			n.index.Open(author, entry.String(), index.Detail{Subject: d.Subject.ID, Item: d.Item, Views: d.Views, Purpose: d.Purpose,

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 )
 
@@ -42,14 +43,14 @@ func (n *Node) PublishCatalogue(ctx context.Context) (admin.CatalogueChange, err
 		return admin.CatalogueChange{}, err
 	}
 	// Before the ledger: an item that can be asked for has a source.
-	opened, err := n.openSources(ctx, slices.Concat(items, drafts))
+	opened, err := n.sources.Open(ctx, slices.Concat(items, drafts))
 	if err != nil {
 		return admin.CatalogueChange{}, err
 	}
-	if err := n.sources.use(opened); err != nil {
+	if err := n.sources.Use(opened); err != nil {
 		n.host.Log.Warn("a source did not close", "err", err)
 	}
-	n.sources.inForce = items
+	n.inForce = items
 	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
 	defer cancel()
 	if err := n.publishItems(ctx, items); err != nil {
@@ -228,4 +229,41 @@ func catalogueFacts(dept exchange.Dept, parts [][]exchange.CatalogueItem, items 
 		}
 	}
 	return first, then, nil
+}
+
+// ReloadSources opens the sources as the configuration file has them now. It changes nothing if that would break an
+// item that works.
+func (n *Node) ReloadSources(ctx context.Context) ([]source.Report, error) {
+	n.catalogues.Lock()
+	defer n.catalogues.Unlock()
+	written, err := host.ReadAllItems(n.host.Config)
+	if err != nil {
+		return nil, err
+	}
+	// Items in force keep their published form. The others may have a source before they are published.
+	items := slices.Clone(n.inForce)
+	for _, item := range written {
+		if !slices.ContainsFunc(items, func(c exchange.CatalogueItem) bool { return c.Item == item.Item }) {
+			items = append(items, item)
+		}
+	}
+	next, err := n.sources.Open(ctx, items)
+	if err != nil {
+		return nil, err
+	}
+	before := n.sources.Reports()
+	for _, r := range next.Reports() {
+		worked := func(old source.Report) bool { return old.Item == r.Item && old.Error == "" }
+		if r.Error != "" && slices.ContainsFunc(before, worked) {
+			err := fmt.Errorf("source %s: %s: %s", r.Source, r.Item, r.Error)
+			err = errors.Join(err, next.Close())
+			_, probeErr := n.sources.Probe(ctx) // restores the metrics
+			return nil, errors.Join(err, probeErr)
+		}
+	}
+	if err := n.sources.Use(next); err != nil {
+		n.host.Log.Warn("failed to close the previous sources", "err", err)
+	}
+	n.host.Log.Info("sources reloaded")
+	return n.sources.Reports(), nil
 }

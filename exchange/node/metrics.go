@@ -131,8 +131,8 @@ func (n *Node) readFigures() reading {
 		free = 0 // a disk that does not say is as good as a full one
 	}
 	return reading{ledger: n.host.Ledger.Stats(), indexLag: lag, replica: n.cluster.Replica.Stats(), store: n.host.Store.Stats(), channel: n.host.Endpoint.Stats(), denials: n.broker.Denials(), id: n.host.ID, late: &n.late, unmended: &n.unmended, overdue: &n.overdue, unseen: &n.unseen, lapsing: &n.lapsing, urgent: &n.urgent,
-		sources: n.sources.reports(),
-		silent:  n.sources.silent.Load(), free: free, owed: *n.owed.Load(), rules: n.rulesEnd(), systems: n.systemsEnd(), calendar: n.calendarEnds(), people: n.people.Latest(), now: n.host.Clock()}
+		sources: n.sources.Reports(),
+		silent:  n.sources.Silent(), free: free, owed: *n.owed.Load(), rules: n.rulesEnd(), systems: n.systemsEnd(), calendar: n.calendarEnds(), people: n.people.Latest(), now: n.host.Clock()}
 }
 
 func newSampler(n *Node) *sampler {

@@ -21,6 +21,7 @@ import (
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
@@ -34,6 +35,8 @@ type Node struct {
 	index     *index.Index
 	indexed   atomic.Uint64 // how far the ledger is in it, details included
 	broker    *broker.Broker
+	sources   *sources.Set
+	inForce   []exchange.CatalogueItem
 	api       *api.Handler
 	admin     *admin.Server
 	metrics   *metrics
@@ -41,7 +44,6 @@ type Node struct {
 	words     words
 	people    *host.PersonLists
 	staff     atomic.Pointer[[]authority.Ticket] // of the people who may be named in a question
-	sources   sources
 	published atomic.Bool
 	late      lateSteps // of share requests
 	unmended  lateSteps // answers to corrections
@@ -57,7 +59,6 @@ type Node struct {
 	sharing    sync.Mutex // held while share requests are read and acted upon
 	catalogues sync.Mutex // held while the catalogue changes
 	reloading  sync.Mutex // held while the systems change
-
 }
 
 // Start opens everything in its order and returns once the node listens; it
@@ -228,7 +229,7 @@ func (n *Node) run(ctx context.Context) error {
 	n.wg.Go(func() { n.watch(ctx) })
 	n.wg.Go(func() { n.logIndexing(ctx) })
 	n.wg.Go(func() { n.watchDeadlines(ctx) })
-	n.wg.Go(func() { n.Watch(ctx) })
+	n.wg.Go(func() { n.sources.Watch(ctx) })
 	n.wg.Go(func() { n.countNotices(ctx) })
 	n.wg.Go(func() { n.host.FetchPersonLists(ctx) })
 	return nil

@@ -15,7 +15,7 @@ func (n *Node) adminServer() *admin.Server {
 	admin.Renew().Handle(s, anyCaller(n.host.Renew))
 	admin.ListSystems().Handle(s, noInput(n.Systems))
 	admin.ReloadSystems().Handle(s, noInput(n.ReloadSystems))
-	admin.ProbeSources().Handle(s, noInput(n.Probe))
+	admin.ProbeSources().Handle(s, noInput(n.sources.Probe))
 	admin.ReloadSources().Handle(s, noInput(n.ReloadSources))
 	admin.PublishCatalogue().Handle(s, noInput(n.PublishCatalogue))
 	admin.PublishRules().Handle(s, noInput(n.Publish))

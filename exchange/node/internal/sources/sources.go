@@ -1,0 +1,235 @@
+// Package sources holds a running node's open data sources, and replaces them without interrupting requests.
+package sources
+
+import (
+	"context"
+	"errors"
+	"io"
+	"reflect"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/material"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/source"
+	"xinqiao/policy"
+)
+
+// Set is the sources in use. When they are replaced, requests in progress finish on the old ones.
+type Set struct {
+	mu     sync.Mutex // protects now, and its count against one that goes up while it is waited for
+	now    *asked
+	silent atomic.Bool // one of them did not answer when it was asked last, or not as described
+
+	configs func() (map[string]source.Config, error)
+	host    *host.Host
+}
+
+// New returns a set without sources. Pass the result of Open to Use.
+func New(h *host.Host) *Set { return &Set{host: h, configs: sourceConfigs(h.Config)} }
+
+// Silent reports whether a source failed the last probe.
+func (s *Set) Silent() bool { return s.silent.Load() }
+
+// Open opens the vault and the department's own systems. A description that does
+// not give what the catalogue lists keeps the node from starting; a system that cannot be
+// reached does not, since it may come later.
+func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *source.Department, err error) {
+	configs, err := s.configs()
+	if err != nil {
+		return nil, err
+	}
+	vault, err := source.OpenVault(s.host.Config.Vault, s.host.ID.Keys, s.host.ID.Engine)
+	if err != nil {
+		return nil, err
+	}
+	all := &source.Department{Vault: vault}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, all.Close())
+		}
+	}()
+	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock, Population: s.host.Config.Population}
+	for name, own := range configs {
+		if err := all.Attach(name, own, office); err != nil {
+			return nil, err
+		}
+	}
+	if left, err := all.Unattached(items); err != nil || len(left) > 0 {
+		s.host.Log.Warn("the catalogue has items that no source has: no question about them is answered", "items", left, "err", err)
+	}
+	if err = all.Probe(ctx); errors.Is(err, source.ErrMapping) {
+		return nil, err
+	}
+	s.noteSilence(err)
+	return all, nil
+}
+
+// noteSilence takes what became of asking all systems, and logs when that has changed.
+func (s *Set) noteSilence(err error) {
+	switch was := s.silent.Swap(err != nil); {
+	case err != nil && !was:
+		s.host.Log.Warn("items of the catalogue are not attached now: questions about them will fail", "err", err)
+	case err == nil && was:
+		s.host.Log.Info("all items of the department's own systems are attached again")
+	}
+}
+
+type asked struct {
+	*source.Department
+	questions sync.WaitGroup
+}
+
+// take returns them for one question, and what to call when it is answered.
+func (s *Set) take() (*source.Department, func(), error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.now == nil { // the node stops
+		return nil, nil, source.ErrResting
+	}
+	s.now.questions.Add(1)
+	return s.now.Department, s.now.questions.Done, nil
+}
+
+// Fetch implements broker.Source.
+func (s *Set) Fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (material.Material, error) {
+	now, done, err := s.take()
+	if err != nil {
+		return material.Material{}, err
+	}
+	defer done()
+	return now.Fetch(ctx, permit, subject)
+}
+
+// FetchDated is Fetch with the time of the data.
+func (s *Set) FetchDated(
+	ctx context.Context, permit policy.Permit, subject exchange.Subject,
+) (material.Material, time.Time, error) {
+	now, done, err := s.take()
+	if err != nil {
+		return material.Material{}, time.Time{}, err
+	}
+	defer done()
+	return now.FetchDated(ctx, permit, subject)
+}
+
+// Reports returns the counts of what is loaded, without the single findings.
+func (s *Set) Reports() []source.Report {
+	now, done, err := s.take()
+	if err != nil {
+		return nil
+	}
+	defer done()
+	reports := now.Reports()
+	for i := range reports {
+		reports[i].Findings = nil
+	}
+	return reports
+}
+
+// Place implements broker.Vault.
+func (s *Set) Place(subject exchange.Subject, m material.Material) error {
+	now, done, err := s.take()
+	if err != nil {
+		return err
+	}
+	defer done()
+	return now.Place(subject, m)
+}
+
+// PlacePart implements broker.Vault.
+func (s *Set) PlacePart(subject exchange.Subject, item exchange.Item, p exchange.Part, content io.Reader) error {
+	now, done, err := s.take()
+	if err != nil {
+		return err
+	}
+	defer done()
+	return now.PlacePart(subject, item, p, content)
+}
+
+// Piece implements broker.Vault.
+func (s *Set) Piece(subject exchange.Subject, item exchange.Item, p exchange.Part, n int) ([]byte, error) {
+	now, done, err := s.take()
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	return now.Piece(subject, item, p, n)
+}
+
+// DropPart implements broker.Vault.
+func (s *Set) DropPart(subject exchange.Subject, item exchange.Item, p exchange.Part) error {
+	now, done, err := s.take()
+	if err != nil {
+		return err
+	}
+	defer done()
+	return now.DropPart(subject, item, p)
+}
+
+// Use puts others in their place, or none, and closes those once nobody waits for them.
+func (s *Set) Use(next *source.Department) error {
+	s.mu.Lock()
+	before := s.now
+	if s.now = nil; next != nil {
+		s.now = &asked{Department: next}
+	}
+	s.mu.Unlock()
+	if before == nil {
+		return nil
+	}
+	before.questions.Wait()
+	return before.Close()
+}
+
+// issuer returns what this department issues materials with: the certificate in force
+// here and its key.
+func (s *Set) issuer() (cert gm.Digest, key source.Signer, err error) {
+	certs, ok := s.host.Ledger.AppliedCerts(s.host.Config.Department)
+	if ok {
+		cert = s.host.ID.Engine.Sum(certs.Sign)
+		if signer, ok := s.host.ID.Own.Signer(cert); ok {
+			return cert, signer.Signer, nil
+		}
+	}
+	return cert, nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: "node.issuer",
+		Msg: "this node has no key for the certificate that the ledger holds for its department"}
+}
+
+// Watch probes the sources every minute until ctx ends, so that an outage is known before a request depends on it.
+func (s *Set) Watch(ctx context.Context) {
+	jobs.Every(ctx, s.host.Log, time.Minute, "failed to probe the sources", func(ctx context.Context) error {
+		_, err := s.Probe(ctx)
+		return err
+	})
+}
+
+// Probe loads new exports and checks that each source responds. It fails only if the node is stopping.
+func (s *Set) Probe(ctx context.Context) ([]source.Report, error) {
+	current, done, err := s.take()
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	if err := current.Probe(ctx); ctx.Err() == nil {
+		s.noteSilence(err)
+	}
+	return s.Reports(), nil
+}
+
+// sourceConfigs returns a function that reads the sources from c's file again. Sources that a program has set itself
+// stay as they are.
+func sourceConfigs(c host.Config) func() (map[string]source.Config, error) {
+	read := func() (map[string]source.Config, error) {
+		now, err := host.Load(host.ConfigFile(c))
+		return now.Sources, err
+	}
+	if onFile, err := read(); err == nil && reflect.DeepEqual(onFile, c.Sources) {
+		return read
+	}
+	return func() (map[string]source.Config, error) { return c.Sources, nil }
+}
