@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
 )
@@ -33,7 +34,7 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 	} else if gone {
 		return exchange.Answer{}, missing
 	}
-	receipt, entry, err := b.receipt(ctx, a.Author, a.Entry)
+	receipt, entry, err := b.party.Receipt(ctx, a.Author, a.Entry)
 	if err != nil {
 		return exchange.Answer{}, err
 	}
@@ -54,7 +55,7 @@ func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answ
 	if err != nil {
 		return err
 	}
-	q, _ := readUnverified(sent.Request) // of one that was erased a moment ago, nothing is offered
+	q, _ := party.ReadUnverified(sent.Request) // of one that was erased a moment ago, nothing is offered
 	a := stored.Answer
 	slot, ok, err := b.revalidator.current(ctx, *entry.Access, q, responseTerms{Retain: a.Retain})
 	if err != nil {
@@ -64,7 +65,7 @@ func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answ
 	if slot == ledger.SlotStatus || ok && a.Licence != nil {
 		state, at, err := b.licenceNow(ctx, a.Holder, a.Licence)
 		if err != nil {
-			return appendError(op, err)
+			return party.LedgerError(op, err)
 		}
 		if ok = state == exchange.LicenceValid; ok && a.Licence != nil {
 			out.Licence.Position = at
@@ -76,7 +77,7 @@ func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answ
 	if !ok {
 		return groundGone(code, detail)
 	}
-	if !b.cfg.Clock().Before(later(millis(entry.Origin), a.Retain)) {
+	if !b.cfg.Clock().Before(party.AddPeriod(party.FromMillis(entry.Origin), a.Retain)) {
 		return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: op,
 			Msg: "the retention period of the response has ended", Hint: "send a new request with a new key"}
 	}
@@ -87,11 +88,11 @@ func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answ
 func (b *Broker) stillOffered(ctx context.Context, q request) error {
 	offered := false
 	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		item, known := b.reader.Holdings(v, q.Holder).Item(q.Item)
+		item, known := b.party.Reader.Holdings(v, q.Holder).Item(q.Item)
 		offered = known && catalogue.Offers(item, q.Subject.Kind, q.Purpose, q.Views)
 		return nil
 	}); err != nil {
-		return appendError("broker.Answered", err)
+		return party.LedgerError("broker.Answered", err)
 	}
 	if !offered {
 		return groundGone(exchange.DenyUnknownItem, "catalogue")

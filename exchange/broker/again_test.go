@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger/store"
 )
 
@@ -60,6 +61,6 @@ func TestNoPieceAfterNarrowing(t *testing.T) {
 
 // writeWithoutHolder downloads from a holder that no longer knows the file, so a denial can only be the requester's.
 func writeWithoutHolder(w *world, file *Copy) error {
-	w.ok(w.sites[holder].store.Delete(store.KindNamed, bodyKey(holder, file.answer.Entry)))
+	w.ok(w.sites[holder].store.Delete(store.KindNamed, party.BodyKey(holder, file.answer.Entry)))
 	return file.WriteFrom(w.t.Context(), io.Discard, 0)
 }

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/capability"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -51,7 +52,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]
 	defer cancel()
 	digest := grounds.Digest(b.cfg.Engine, msg)
 	// Before anything is believed: who asks and with which certificates may be news.
-	if q, err := readUnverified(msg); err == nil {
+	if q, err := party.ReadUnverified(msg); err == nil {
 		b.catchUp(ctx, q.Seen)
 	}
 	q, refusal := b.authenticate(ctx, from, msg)
@@ -122,7 +123,7 @@ func (b *Broker) authenticate(ctx context.Context, from exchange.Dept, msg []byt
 		return &exchange.Reason{Code: exchange.DenyBadMessage, Detail: string(code)}
 	}
 	var q request
-	var who, self party
+	var who, self grounds.Party
 	err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		if who, err = grounds.ReadParty(v, from); err == nil {
 			self, err = grounds.ReadParty(v, b.cfg.Self)
@@ -133,9 +134,9 @@ func (b *Broker) authenticate(ctx context.Context, from exchange.Dept, msg []byt
 	if err != nil || !who.Active(now) {
 		return q, &exchange.Reason{Code: exchange.DenyMember}
 	}
-	cert, err := b.openWord(who, from, grounds.DomainRequest, msg, &q, now)
+	cert, err := b.party.VerifyMessage(who, from, grounds.DomainRequest, msg, &q, now)
 	switch {
-	case errors.Is(err, errCertificate):
+	case errors.Is(err, party.ErrCertificate):
 		return request{}, &exchange.Reason{Code: exchange.DenyMember}
 	case err != nil:
 		return request{}, refuse(exchange.CodeSignature)
@@ -145,9 +146,9 @@ func (b *Broker) authenticate(ctx context.Context, from exchange.Dept, msg []byt
 		return q, refuse(exchange.CodeSuite)
 	case q.Requester != from || q.RequesterCert != cert:
 		return q, refuse(exchange.CodeSignature)
-	case q.Holder != b.cfg.Self || !b.spoke(self, q.HolderCert, now) || q.Origin != b.cfg.Ledger.Origin():
+	case q.Holder != b.cfg.Self || !b.party.AcceptsCert(self, q.HolderCert, now) || q.Origin != b.cfg.Ledger.Origin():
 		return q, refuse(exchange.CodeAudience)
-	case q.ID.IsZero() || q.Tag == (ledger.Tag{}) || q.Epoch != ledger.Epoch(millis(q.Issued)):
+	case q.ID.IsZero() || q.Tag == (ledger.Tag{}) || q.Epoch != ledger.Epoch(party.FromMillis(q.Issued)):
 		return q, refuse(exchange.CodeField)
 	case !timely(q, now):
 		return q, refuse(exchange.CodeExpired)
@@ -157,8 +158,6 @@ func (b *Broker) authenticate(ctx context.Context, from exchange.Dept, msg []byt
 	}
 	return q, nil
 }
-
-const requestLife = 5 * time.Minute
 
 // outboxKey names a request in the outbox. One that did not authenticate is
 // named by its digest, since its id is anybody's.
@@ -180,7 +179,7 @@ func (b *Broker) outbox(key []byte) (p prepared, ok bool, err error) {
 	if p.entry, err = ledger.DecodeEntry(p.Entry); err != nil {
 		return p, true, err
 	}
-	p.body, _, err = b.tables.bodies.Get(bodyKey(p.entry.Author, p.entry.ID))
+	p.body, _, err = b.party.Bodies.Get(party.BodyKey(p.entry.Author, p.entry.ID))
 	return p, true, err
 }
 
@@ -202,7 +201,7 @@ func (b *Broker) keep(key []byte, p prepared, d draft) error {
 		return err
 	}
 	changes := append(append(used, called...), b.tables.outbox.Set(key, canon.MustMarshal(p)),
-		b.tables.bodies.Set(bodyKey(p.entry.Author, p.entry.ID), p.body))
+		b.party.Bodies.Set(party.BodyKey(p.entry.Author, p.entry.ID), p.body))
 	if d.outcome == exchange.Allowed {
 		files, err := b.letOut(d, p)
 		if err != nil {
@@ -225,7 +224,7 @@ func (b *Broker) decide(ctx context.Context, from exchange.Dept, q request, msg 
 	if refusal != nil {
 		// The request may not even decode: what is read by it would mean nothing.
 		d.reasons = []exchange.Reason{*refusal}
-		if who, partyErr := b.party(ctx, from); partyErr == nil {
+		if who, partyErr := b.party.Member(ctx, from); partyErr == nil {
 			d.encCert = who.Certs.Enc
 		}
 		p, err = b.prepare(d)
@@ -310,7 +309,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 		return nil
 	}
 	var err error
-	if d.to, err = b.recipient(d.from, d.encCert); err != nil {
+	if d.to, err = b.party.Recipient(d.from, d.encCert); err != nil {
 		return deny(exchange.DenyMember, "nothing can be sealed to the requester", err)
 	}
 	m, err := d.fetchFrom(ctx, b.cfg.Source, permit)
@@ -346,7 +345,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	}
 	// The requester would find out, but only once it holds another's record, or
 	// for one that nobody can verify.
-	if !b.listed(head.Cert) {
+	if !b.party.HasCert(head.Cert) {
 		return deny(exchange.DenyMaterial, "the material was issued under a certificate that is not this department's any more: issue it again", nil)
 	}
 	if head.Item != permit.Item() || head.Issuer != b.cfg.Self || !m.About(b.cfg.Engine, d.q.Subject) {
@@ -375,7 +374,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 		return deny(exchange.DenyMaterial, "the material cannot be presented", err)
 	}
 	if d.files, err = b.filesIn(ctx, permit.Item(), &shown); err != nil {
-		return appendError("broker.Answer", err)
+		return party.LedgerError("broker.Answer", err)
 	}
 	d.shown, d.material, d.outcome = &shown, head.ID, exchange.Allowed
 	b.cfg.Crash("holder-after-fetch")
@@ -412,7 +411,7 @@ func (b *Broker) prepare(d draft) (prepared, error) {
 		return prepared{}, err
 	}
 	p := prepared{Request: d.digest}
-	_, key, err := b.signer("broker.Answer")
+	_, key, err := b.party.Signer("broker.Answer")
 	if err != nil {
 		return prepared{}, err
 	}
@@ -420,7 +419,7 @@ func (b *Broker) prepare(d draft) (prepared, error) {
 	if err != nil {
 		return p, err
 	}
-	answer, err := sign(key, domainResponse, response{Suite: gm.Suite, Request: d.digest, Entry: id, Holder: b.cfg.Self,
+	answer, err := party.Sign(key, domainResponse, response{Suite: gm.Suite, Request: d.digest, Entry: id, Holder: b.cfg.Self,
 		Requester: d.from, Outcome: d.outcome, AsOf: d.asOf.UnixMilli(), Presentation: d.shown, Reasons: d.reasons, Retain: d.retain, Annotations: notes,
 		DataTime: d.dataTime})
 	if err != nil {
@@ -431,12 +430,12 @@ func (b *Broker) prepare(d draft) (prepared, error) {
 	var detail ledger.Body
 	if d.authentic {
 		access.Class, access.RequesterTag, access.Epoch = d.q.Item.Class(), d.q.Tag, d.q.Epoch
-		if access.HolderTag, err = b.cfg.Keys.Tag(tagEpoch(access.Epoch, d.outcome), subjectKey(d.q.Subject)); err != nil {
+		if access.HolderTag, err = b.cfg.Keys.Tag(tagEpoch(access.Epoch, d.outcome), party.SubjectKey(d.q.Subject)); err != nil {
 			return p, err
 		}
 		detail = d.q.Detail()
 	}
-	detail.Salt, detail.Rule, detail.Reasons, detail.Request = nonce(), d.rule, d.reasons, d.msg
+	detail.Salt, detail.Rule, detail.Reasons, detail.Request = party.Nonce(), d.rule, d.reasons, d.msg
 	detail.Beside, detail.Emergencies = d.beside, d.urgent
 	if d.outcome == exchange.Refused {
 		p.Denial = answer
@@ -452,7 +451,7 @@ func (b *Broker) prepare(d draft) (prepared, error) {
 		return p, err
 	}
 	access.Body = commitment
-	if p.body, err = b.sealBody(d.from, d.encCert, access.Epoch, id, raw); err != nil {
+	if p.body, err = b.party.SealBody(d.from, d.encCert, access.Epoch, id, raw); err != nil {
 		return p, err
 	}
 	p.entry = ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: b.cfg.Self, Origin: d.asOf.UnixMilli(), Access: &access}
@@ -464,27 +463,16 @@ func (b *Broker) seal(d draft, id ledger.ID, answer []byte) ([]byte, error) {
 	return envelope.Seal(b.cfg.Engine, rand.Reader, sealContext(d.digest, id), answer, d.to)
 }
 
-func (b *Broker) recipient(dept exchange.Dept, der []byte) (envelope.Recipient, error) {
-	owner, key, err := b.cfg.SealingCert(der, b.cfg.Clock())
-	if err == nil && owner != string(dept) {
-		err = fmt.Errorf("it names %s", owner)
-	}
-	if err != nil {
-		return envelope.Recipient{}, fmt.Errorf("encryption certificate of %s: %w", dept, err)
-	}
-	return envelope.Recipient{ID: b.cfg.Engine.Sum(der), Key: key}, nil
-}
-
 // record appends the prepared entry and, once this node has verified it, lets
 // the answer out. A non-zero stale names an entry that no answer may rest on.
 func (b *Broker) record(ctx context.Context, q request, p prepared) (out []byte, stale ledger.ID, err error) {
 	entry := p.entry
 	placed, err := b.cfg.Ledger.Append(ctx, entry)
 	if err != nil {
-		return nil, stale, appendError("broker.Answer", err)
+		return nil, stale, party.LedgerError("broker.Answer", err)
 	}
 	b.cfg.Crash("holder-after-append")
-	if err := b.refuseErased("broker.Answer", b.cfg.Self, entry.ID); err != nil {
+	if err := b.party.RefuseErased("broker.Answer", b.cfg.Self, entry.ID); err != nil {
 		return nil, stale, err
 	}
 	if placed.Result != ledger.Committed {
@@ -494,7 +482,7 @@ func (b *Broker) record(ctx context.Context, q request, p prepared) (out []byte,
 	if p.Denial == nil {
 		receipt, err := b.cfg.Ledger.Receipt(ctx, entry.ID)
 		if err != nil {
-			return nil, stale, appendError("broker.Answer", err)
+			return nil, stale, party.LedgerError("broker.Answer", err)
 		}
 		if p.Gate == ledger.Cosigned {
 			if err := b.cfg.Ledger.AwaitCosigned(ctx, receipt); err != nil {
@@ -510,7 +498,7 @@ func (b *Broker) record(ctx context.Context, q request, p prepared) (out []byte,
 			return nil, stale, err
 		}
 	} else if _, _, _, err := b.cfg.Ledger.Await(ctx, b.cfg.Self, entry.ID); err != nil {
-		return nil, stale, appendError("broker.Answer", err)
+		return nil, stale, party.LedgerError("broker.Answer", err)
 	}
 	b.cfg.Crash("holder-before-reply")
 	out, err = canon.Marshal(r)

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
@@ -75,7 +76,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 		return exchange.Answer{}, err
 	}
 	if known && len(a.Request) == 0 {
-		return exchange.Answer{}, erasedError(op)
+		return exchange.Answer{}, party.ErasedError(op)
 	}
 	if known && a.Question != question {
 		return exchange.Answer{}, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: op,
@@ -87,7 +88,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 		}
 	}
 	// One that would expire on its way would be refused, and that recorded.
-	if !known || b.cfg.Clock().Add(grounds.ClockSkew).After(millis(a.Expires)) {
+	if !known || b.cfg.Clock().Add(grounds.ClockSkew).After(party.FromMillis(a.Expires)) {
 		if a, err = b.newRequest(ctx, q, question); err != nil {
 			return exchange.Answer{}, err
 		}
@@ -132,24 +133,24 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, question g
 	if err != nil {
 		return asked{}, err
 	}
-	cert, key, err := b.signer("broker.Ask")
+	cert, key, err := b.party.Signer("broker.Ask")
 	if err != nil {
 		return asked{}, err
 	}
 	now := b.cfg.Clock()
-	r := request{Suite: gm.Suite, Origin: b.cfg.Ledger.Origin(), ID: id, Nonce: nonce(), Requester: b.cfg.Self, Holder: q.Holder,
+	r := request{Suite: gm.Suite, Origin: b.cfg.Ledger.Origin(), ID: id, Nonce: party.Nonce(), Requester: b.cfg.Self, Holder: q.Holder,
 		RequesterCert: cert, HolderCert: b.cfg.Engine.Sum(holder.Certs.Sign), Item: q.Item, Subject: q.Subject, SubjectName: q.SubjectName, Views: q.Views, Expect: q.Expect,
-		Purpose: q.Purpose, Matter: q.Matter, Case: caseProof{Case: q.Case}, Operator: b.vouch(q.Operator, false),
-		Epoch: ledger.Epoch(now), Issued: now.UnixMilli(), Expires: now.Add(requestLife).UnixMilli(), Seen: b.cfg.Ledger.Size()}
+		Purpose: q.Purpose, Matter: q.Matter, Case: caseProof{Case: q.Case}, Operator: b.party.OperatorProof(q.Operator, false),
+		Epoch: ledger.Epoch(now), Issued: now.UnixMilli(), Expires: now.Add(party.RequestLife).UnixMilli(), Seen: b.cfg.Ledger.Size()}
 	// A tag for each holder: everybody sees it, and could otherwise tell what was asked of several about one person.
-	if r.Tag, err = b.cfg.Keys.Tag(r.Epoch, string(q.Holder)+"\x00"+subjectKey(q.Subject)); err != nil {
+	if r.Tag, err = b.cfg.Keys.Tag(r.Epoch, string(q.Holder)+"\x00"+party.SubjectKey(q.Subject)); err != nil {
 		return asked{}, err
 	}
 	if q.Unit != "" && r.Operator.Unit != q.Unit {
 		r.Operator = operatorProof{Operator: q.Operator, Unit: q.Unit} // not theirs to name: the holder denies, and that is recorded
 	}
 	if q.Supervisor != "" {
-		approved := b.vouch(q.Supervisor, true)
+		approved := b.party.OperatorProof(q.Supervisor, true)
 		r.Supervisor = &approved
 	}
 	if err := b.attachCase(&r); err != nil {
@@ -161,32 +162,32 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, question g
 	if err := b.attachSignatures(&r, q.Signatures); err != nil {
 		return asked{}, err
 	}
-	msg, err := sign(key, grounds.DomainRequest, r)
+	msg, err := party.Sign(key, grounds.DomainRequest, r)
 	return asked{Question: question, ID: id, Request: msg, Expires: r.Expires}, err
 }
 
 // findHolder makes sure that the question can reach anyone.
-func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (party, error) {
+func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.Party, error) {
 	if q.Holder == b.cfg.Self {
-		return party{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/holder", Op: "broker.Ask",
+		return grounds.Party{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/holder", Op: "broker.Ask",
 			Msg: "the holder is this department itself", Hint: "read your own records from your own systems"}
 	}
-	var holder party
+	var holder grounds.Party
 	var item exchange.CatalogueItem
 	itemKnown := false
 	err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
-		if err := b.founded("broker.Ask", v); err != nil {
+		if err := b.party.RequireBootstrapped("broker.Ask", v); err != nil {
 			return err
 		}
 		if holder, err = grounds.ReadParty(v, q.Holder); err != nil || holder.Member == nil {
 			return err
 		}
-		item, itemKnown = b.reader.Holdings(v, q.Holder).Item(q.Item)
+		item, itemKnown = b.party.Reader.Holdings(v, q.Holder).Item(q.Item)
 		return nil
 	})
 	switch {
 	case err != nil:
-		return holder, appendError("broker.Ask", err)
+		return holder, party.LedgerError("broker.Ask", err)
 	case holder.Member == nil || len(holder.Certs.Sign) == 0:
 		return holder, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownDept, Pointer: "/holder", Op: "broker.Ask",
 			Msg: "no such department is a member of this exchange", Hint: "see GET /api/v1/catalogue for departments and what they hold"}
@@ -235,7 +236,7 @@ func (b *Broker) receive(ctx context.Context, to caller, q exchange.Question, a 
 	if err := canon.Unmarshal(out, &r); err != nil {
 		return exchange.Answer{}, untrue(exchange.CodeEnvelope, "the holder's reply is malformed", err)
 	}
-	req, err := readUnverified(a.Request)
+	req, err := party.ReadUnverified(a.Request)
 	if err != nil {
 		return exchange.Answer{}, fmt.Errorf("the request that was sent: %w", err)
 	}
@@ -248,7 +249,7 @@ func (b *Broker) receive(ctx context.Context, to caller, q exchange.Question, a 
 			Msg: "the holder has answered, and this node's ledger does not hold the entry yet; the answer was not opened", Hint: "ask again with the same key", Err: err}
 	}
 	if err != nil {
-		return exchange.Answer{}, appendError("broker.Ask", err)
+		return exchange.Answer{}, party.LedgerError("broker.Ask", err)
 	}
 	if err := b.matches(entry, leaf, req, digest, r); err != nil {
 		return exchange.Answer{}, err
@@ -256,14 +257,14 @@ func (b *Broker) receive(ctx context.Context, to caller, q exchange.Question, a 
 	if err := b.inForce(ctx, entry.Access, req); err != nil {
 		return exchange.Answer{}, err
 	}
-	if err := b.refuseErased("broker.Ask", entry.Author, entry.ID); err != nil {
+	if err := b.party.RefuseErased("broker.Ask", entry.Author, entry.ID); err != nil {
 		return exchange.Answer{}, err
 	}
 	detail, err := b.takeBody(entry, r.Body, req, a.Request)
 	if err != nil {
 		return exchange.Answer{}, err
 	}
-	body := b.tables.bodies.Set(bodyKey(entry.Author, entry.ID), r.Body)
+	body := b.party.Bodies.Set(party.BodyKey(entry.Author, entry.ID), r.Body)
 	answer, err := b.open(ctx, req, digest, entry, r)
 	if err == nil && (!slices.Equal(answer.Reasons, detail.Reasons) || (len(detail.Reasons) > 0) != (answer.Outcome == exchange.Refused)) {
 		err = untrue(exchange.CodeBinding, "the holder gives other reasons than it has recorded", nil)
@@ -334,16 +335,16 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 	msg := r.Denial
 	if r.Sealed != nil {
 		var err error
-		if msg, err = b.unseal(sealContext(digest, entry.ID), r.Sealed); err != nil {
+		if msg, err = b.party.Unseal(sealContext(digest, entry.ID), r.Sealed); err != nil {
 			return none, untrue(exchange.CodeEnvelope, "the sealed response does not open", err)
 		}
 	}
-	holder, err := b.party(ctx, q.Holder)
+	holder, err := b.party.Member(ctx, q.Holder)
 	if err != nil {
-		return none, appendError("broker.Ask", err)
+		return none, party.LedgerError("broker.Ask", err)
 	}
 	var resp response
-	if _, err := b.openWord(holder, q.Holder, domainResponse, msg, &resp, b.cfg.Clock()); err != nil {
+	if _, err := b.party.VerifyMessage(holder, q.Holder, domainResponse, msg, &resp, b.cfg.Clock()); err != nil {
 		return none, untrue(exchange.CodeSignature, "the holder's signature does not hold", err)
 	}
 	if resp.Suite != gm.Suite || resp.Request != digest || resp.Entry != entry.ID || resp.Holder != q.Holder ||
@@ -351,8 +352,8 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 		return none, untrue(exchange.CodeBinding, "the signed response is of another exchange", nil)
 	}
 	// An allowed answer is of now, by the clock that the holder let the request in with.
-	asOf := millis(resp.AsOf)
-	if resp.Outcome != exchange.Refused && (asOf.Before(millis(q.Issued).Add(-grounds.ClockSkew)) || asOf.After(millis(q.Expires).Add(grounds.ClockSkew))) {
+	asOf := party.FromMillis(resp.AsOf)
+	if resp.Outcome != exchange.Refused && (asOf.Before(party.FromMillis(q.Issued).Add(-grounds.ClockSkew)) || asOf.After(party.FromMillis(q.Expires).Add(grounds.ClockSkew))) {
 		return none, untrue(exchange.CodeBinding, "the signed response is of another time", nil)
 	}
 	if resp.DataTime < 0 || resp.DataTime > resp.AsOf {
@@ -371,9 +372,9 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 	}
 	answer.Fields, answer.IssuedAt, answer.Annotations = shown.Fields, shown.IssuedAt.UnixMilli(), resp.Annotations
 	if shown.Licence {
-		answer.Licence = &licenceShown{Material: shown.MaterialID, ValidFrom: seconds(shown.ValidFrom), ValidTo: seconds(shown.ValidTo)}
+		answer.Licence = &licenceShown{Material: shown.MaterialID, ValidFrom: party.ToSeconds(shown.ValidFrom), ValidTo: party.ToSeconds(shown.ValidTo)}
 		if state, _, err := b.licenceNow(ctx, q.Holder, answer.Licence); err != nil {
-			return none, appendError("broker.Ask", err)
+			return none, party.LedgerError("broker.Ask", err)
 		} else if state != exchange.LicenceValid {
 			return none, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Ask",
 				Msg: "by the ledger, the licence in the answer is not valid; the answer was thrown away", Hint: "ask again with the same key; the decision is made anew"}
@@ -385,7 +386,7 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 // verifyMaterial holds a presentation to its issuer's certificate: the one in
 // force, or one that the issuer still lists and that is valid or was when the
 // material was issued. A material outlives the certificate that it was issued under.
-func (b *Broker) verifyMaterial(issuer party, p *material.Presentation, w material.Want) (material.Verified, error) {
+func (b *Broker) verifyMaterial(issuer grounds.Party, p *material.Presentation, w material.Want) (material.Verified, error) {
 	head, err := p.Head()
 	if err != nil {
 		return material.Verified{}, err
@@ -399,11 +400,11 @@ func (b *Broker) verifyMaterial(issuer party, p *material.Presentation, w materi
 			dept, key, err = b.cfg.SigningCert(pair.Sign, head.IssuedAt)
 		}
 		if err != nil || dept != string(w.Issuer) {
-			return material.Verified{}, errors.Join(errCertificate, err)
+			return material.Verified{}, errors.Join(party.ErrCertificate, err)
 		}
 		return p.Verify(b.cfg.Engine, key, w)
 	}
-	return material.Verified{}, fmt.Errorf("%w: it is none of the issuer's", errCertificate)
+	return material.Verified{}, fmt.Errorf("%w: it is none of the issuer's", party.ErrCertificate)
 }
 
 func untrue(code exchange.Code, msg string, err error) error {
@@ -427,30 +428,20 @@ func (b *Broker) keepAnswer(ctx context.Context, to caller, q request, entry led
 		if l := answer.Licence; l != nil {
 			changes = append(changes, b.tables.held.Set(l.heldKey(q.ID), canon.MustMarshal(l.held(answer.Holder))))
 		}
-		changes = append(append(changes, owed...), b.queues.acks.Enqueue(bodyKey(entry.Author, entry.ID), entry.Author))
+		changes = append(append(changes, owed...), b.queues.acks.Enqueue(party.BodyKey(entry.Author, entry.ID), entry.Author))
 	}
 	kept := answered{System: to.system, Author: entry.Author, Entry: entry.ID, Answer: answer, Key: to.key}
 	return b.tables.answers.Put(q.ID[:], kept, changes...)
 }
 
-// receipt names an entry that this node has verified, or is about to.
-func (b *Broker) receipt(ctx context.Context, author exchange.Dept, id ledger.ID) (exchange.Receipt, ledger.Entry, error) {
-	index, leaf, entry, err := b.cfg.Ledger.Await(ctx, author, id)
-	if err != nil {
-		return exchange.Receipt{}, entry, appendError("broker.receipt", err)
-	}
-	hash, err := b.cfg.Ledger.LeafHash(index)
-	return ledger.PublicReceipt(b.cfg.Ledger.Origin(), author, id, index, hash, leaf.At()), entry, err
-}
-
 func (a answerRecord) public(id ledger.ID, r exchange.Receipt) exchange.Answer {
-	out := exchange.Answer{ID: id.String(), Outcome: a.Outcome, Holder: a.Holder, Item: a.Item, AsOf: millis(a.AsOf),
+	out := exchange.Answer{ID: id.String(), Outcome: a.Outcome, Holder: a.Holder, Item: a.Item, AsOf: party.FromMillis(a.AsOf),
 		Fields: a.Fields, Reasons: a.Reasons, Retain: a.Retain, Receipt: r}
 	if a.IssuedAt != 0 {
 		out.IssuedAt = time.UnixMilli(a.IssuedAt).UTC()
 	}
 	if l := a.Licence; l != nil {
-		out.Licence = &exchange.LicenceStanding{State: exchange.LicenceValid, Position: r.Index, ValidFrom: instant(l.ValidFrom), ValidTo: instant(l.ValidTo)}
+		out.Licence = &exchange.LicenceStanding{State: exchange.LicenceValid, Position: r.Index, ValidFrom: party.FromSeconds(l.ValidFrom), ValidTo: party.FromSeconds(l.ValidTo)}
 	}
 	return out
 }

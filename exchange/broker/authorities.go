@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -119,7 +120,7 @@ func (b *Broker) register(ctx context.Context, op, key string, form any, c excha
 		if err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
-		if err := b.append(ctx, op, entry); err != nil {
+		if err := b.party.Append(ctx, op, entry); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
 	}
@@ -134,7 +135,7 @@ const recordReserve = 1000
 func (b *Broker) mayRecord(ctx context.Context, op string) error {
 	left := 0
 	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error { left = v.RecordsLeft(b.cfg.Self); return nil }); err != nil {
-		return appendError(op, err)
+		return party.LedgerError(op, err)
 	}
 	return roomFor(op, left)
 }
@@ -154,10 +155,10 @@ func (b *Broker) knowsProvider(ctx context.Context, dept exchange.Dept) error {
 	known := false
 	err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
 		known = v.Fact(ledger.FactMember, string(dept)).In(v.Now())
-		return b.founded("broker.Register", v)
+		return b.party.RequireBootstrapped("broker.Register", v)
 	})
 	if err != nil {
-		return appendError("broker.Register", err)
+		return party.LedgerError("broker.Register", err)
 	}
 	if !known {
 		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownDept, Pointer: "/provider", Op: "broker.Register",
@@ -173,7 +174,7 @@ func (b *Broker) RegisterDuty(ctx context.Context, system, key string, f exchang
 }
 
 func (b *Broker) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm) (registered, error) {
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err != nil {
 		return registered{}, err
 	}
@@ -198,7 +199,7 @@ func (b *Broker) newConsent(ctx context.Context, system string, id ledger.ID, f 
 	if err := b.mayAsk(ctx, system, f.Covered); err != nil {
 		return registered{}, err
 	}
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err != nil {
 		return registered{}, err
 	}
@@ -239,7 +240,7 @@ func (b *Broker) keepRecord(id ledger.ID, record authority.Record) (registered, 
 	if err != nil {
 		return registered{}, err
 	}
-	rec := authorityRecord{Opening: authority.Opening{Record: raw, Salt: nonce()}}
+	rec := authorityRecord{Opening: authority.Opening{Record: raw, Salt: party.Nonce()}}
 	if record.Collection.Own != nil {
 		if rec.Salt, err = b.ownSalt(id, raw); err != nil {
 			return registered{}, err
@@ -257,31 +258,13 @@ func (b *Broker) keepRecord(id ledger.ID, record authority.Record) (registered, 
 			return registered{}, err
 		}
 	}
-	entry, err := b.factEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set, Provider: record.Provider,
+	entry, err := b.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set, Provider: record.Provider,
 		Grantee: b.cfg.Self, NotBefore: record.NotBefore, NotAfter: record.NotAfter, MaxReads: record.Use.MaxReads, Commitment: commitment})
 	if err != nil {
 		return registered{}, err
 	}
 	encoded, err := entry.Encode()
 	return registered{Key: id.String(), Entry: encoded}, err
-}
-
-func (b *Broker) factEntry(c ledger.FactChange) (ledger.Entry, error) {
-	id, err := ledger.NewID()
-	return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: b.cfg.Self, Origin: b.cfg.Clock().UnixMilli(), Fact: &c}, err
-}
-
-// append has the entry committed, and says why when the ledger refuses it.
-func (b *Broker) append(ctx context.Context, op string, e ledger.Entry) error {
-	placed, err := b.cfg.Ledger.Append(ctx, e)
-	if err != nil {
-		return appendError(op, err)
-	}
-	if placed.Result != ledger.Committed {
-		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
-			Msg: "the ledger refused the change: " + placed.Slot.String(), Hint: "read the present state and try again"}
-	}
-	return nil
 }
 
 func caseName(keys Keys, c exchange.Case, holder exchange.Dept) ([]byte, error) {
@@ -308,8 +291,8 @@ func (b *Broker) openCase(ctx context.Context, c exchange.Case, holder exchange.
 		if err != nil {
 			return err
 		}
-		rec = caseRecord{Key: id.String(), Salt: nonce()}
-		entry, err := b.factEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key, Action: ledger.Set, Provider: holder,
+		rec = caseRecord{Key: id.String(), Salt: party.Nonce()}
+		entry, err := b.party.FactEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key, Action: ledger.Set, Provider: holder,
 			Grantee: b.cfg.Self, Commitment: grounds.CaseCommitment(b.cfg.Engine, rec.Salt, c, holder)})
 		if err != nil {
 			return err
@@ -332,7 +315,7 @@ func (b *Broker) openCase(ctx context.Context, c exchange.Case, holder exchange.
 	if err != nil {
 		return err
 	}
-	return b.append(ctx, "broker.openCase", entry)
+	return b.party.Append(ctx, "broker.openCase", entry)
 }
 
 func (b *Broker) attachCase(r *request) error {
@@ -382,12 +365,12 @@ func (b *Broker) Authority(ctx context.Context, id string) (exchange.AuthorityIn
 			state = policy.StatePending
 		}
 		info.State, info.Provider, info.Grantee = string(state), f.Provider, f.Grantee
-		info.NotBefore, info.NotAfter = millis(f.NotBefore*1000), millis(f.NotAfter*1000)
+		info.NotBefore, info.NotAfter = party.FromMillis(f.NotBefore*1000), party.FromMillis(f.NotAfter*1000)
 		info.MaxReads, info.Reads = f.MaxReads, f.Reads
 		return nil
 	})
 	if err != nil {
-		return exchange.AuthorityInfo{}, appendError("broker.Authority", err)
+		return exchange.AuthorityInfo{}, party.LedgerError("broker.Authority", err)
 	}
 	if f == nil || f.Provider != b.cfg.Self && f.Grantee != b.cfg.Self {
 		return exchange.AuthorityInfo{}, missing
@@ -428,7 +411,7 @@ func (b *Broker) end(ctx context.Context, system, id, reason string, first func(
 	if err := first(info); err != nil {
 		return info, err
 	}
-	entry, err := b.factEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id, Action: ledger.Withdraw,
+	entry, err := b.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id, Action: ledger.Withdraw,
 		Provider: info.Provider, Grantee: info.Grantee})
 	if err != nil {
 		return info, err
@@ -438,7 +421,7 @@ func (b *Broker) end(ctx context.Context, system, id, reason string, first func(
 	}
 	placed, err := b.cfg.Ledger.Append(ctx, entry)
 	if err != nil {
-		return info, appendError("broker.Withdraw", err)
+		return info, party.LedgerError("broker.Withdraw", err)
 	}
 	b.cfg.Log.Info("authority withdrawn", "system", system, "authority", id, "index", placed.Index, "result", placed.Result.String())
 	// An entry that came second is refused too, and then the state says so.

@@ -3,53 +3,21 @@ package broker
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"time"
 
-	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
-
-// sealBody seals the detail of an entry to holder, requester and authority. One
-// wrapped key serves all bodies of a pair and epoch.
-func (b *Broker) sealBody(requester exchange.Dept, encCert []byte, epoch string, entry ledger.ID, raw []byte) ([]byte, error) {
-	own, err := b.ownRecipient()
-	if err != nil {
-		return nil, err
-	}
-	name := string(requester) + "\x00" + epoch + "\x00" + string(own.ID[:]) + string(encCert)
-	b.mu.Lock()
-	sealer := b.sealers[name]
-	b.mu.Unlock()
-	if sealer == nil {
-		to := []envelope.Recipient{own, b.cfg.Authority}
-		// A requester without a certificate in force was refused; the others can read why.
-		if len(encCert) > 0 {
-			if r, err := b.recipient(requester, encCert); err == nil {
-				to = append(to, r)
-			} else {
-				b.cfg.Log.Warn("a requester cannot be given the detail of its entry", "requester", string(requester), "err", err)
-			}
-		}
-		if sealer, err = envelope.NewSealer(b.cfg.Engine, rand.Reader, to...); err != nil {
-			return nil, err
-		}
-		b.mu.Lock()
-		b.sealers[name] = sealer
-		b.mu.Unlock()
-	}
-	return sealer.Seal(ledger.BodyContext(entry), raw)
-}
 
 // takeBody checks the body that came with an answer against the entry's
 // commitment and against what was asked. A holder that sends none,
 // another, or one that tells officers and the authority something else than what
 // happened, is found out here, and its answer is not opened.
 func (b *Broker) takeBody(entry ledger.Entry, sealed []byte, q request, msg []byte) (ledger.Body, error) {
-	d, raw, commitment, err := b.unsealBody(entry.ID, sealed)
+	d, raw, commitment, err := b.party.UnsealBody(entry.ID, sealed)
 	if err != nil {
 		return d, untrue(exchange.CodeEnvelope, "the detail of the entry does not open", err)
 	}
@@ -59,40 +27,13 @@ func (b *Broker) takeBody(entry ledger.Entry, sealed []byte, q request, msg []by
 	return d, nil
 }
 
-// SealedBody returns a sealed body that this node holds and may give out: one that was
-// erased may be here for a moment more.
-func (b *Broker) SealedBody(author exchange.Dept, entry ledger.ID) (sealed []byte, ok bool, err error) {
-	sealed, _, err = b.tables.bodies.Get(bodyKey(author, entry))
-	if err != nil || len(sealed) == 0 {
-		return nil, false, err
-	}
-	_, gone, err := b.cfg.Ledger.Erased(author, entry)
-	return sealed, err == nil && !gone, err
-}
-
 // Holds reports whether this node may still have something of what an access was about: its leaf
 // is needed for as long, also to erase that. A requester that never got the answer has no detail,
 // and has its own signed request all the same.
 func (b *Broker) Holds(access ledger.Entry) (bool, error) {
-	sealed, known, err := b.tables.bodies.Get(bodyKey(access.Author, access.ID))
-	party := access.Author == b.cfg.Self || access.Access.Requester == b.cfg.Self
-	return len(sealed) > 0 || party && !known, err
-}
-
-// bodyKey names a body: ids are unique to their author only.
-func bodyKey(author exchange.Dept, entry ledger.ID) []byte { return append(entry[:], author...) }
-
-func (b *Broker) unsealBody(entry ledger.ID, sealed []byte) (ledger.Body, []byte, gm.Digest, error) {
-	raw, err := b.rawBody(entry, sealed)
-	if err != nil {
-		return ledger.Body{}, nil, gm.Digest{}, err
-	}
-	d, commitment, err := ledger.DecodeBody(b.cfg.Engine, raw)
-	return d, raw, commitment, err
-}
-
-func (b *Broker) rawBody(entry ledger.ID, sealed []byte) ([]byte, error) {
-	return b.unsealWith(func(o Opener) envelope.Unwrapper { return remembered{o, &b.bodyKeys} }, ledger.BodyContext(entry), sealed)
+	sealed, known, err := b.party.Bodies.Get(party.BodyKey(access.Author, access.ID))
+	involved := access.Author == b.cfg.Self || access.Access.Requester == b.cfg.Self
+	return len(sealed) > 0 || involved && !known, err
 }
 
 // Reopen hands the body of a verified entry to the search index, where this node holds
@@ -100,12 +41,12 @@ func (b *Broker) rawBody(entry ledger.ID, sealed []byte) ([]byte, error) {
 // is read from its beginning. One that does not open is left out: the ledger row stays,
 // without its detail.
 func (b *Broker) Reopen(author exchange.Dept, entry ledger.ID) {
-	sealed, ok, err := b.SealedBody(author, entry)
+	sealed, ok, err := b.party.SealedBody(author, entry)
 	if err != nil || !ok {
 		return
 	}
 	var d ledger.Body
-	raw, err := b.rawBody(entry, sealed)
+	raw, err := b.party.RawBody(entry, sealed)
 	if err == nil {
 		d, err = ledger.ReadBody(raw)
 	}
@@ -122,17 +63,6 @@ func (b *Broker) opened(author exchange.Dept, entry ledger.ID, d ledger.Body) {
 	}
 	b.cfg.BodyOpened(author, entry, Detail{Item: d.Item, Views: d.Views, Purpose: d.Purpose, Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,
 		Signed: d.Signed, Subject: d.Subject, Rule: d.Rule, Reasons: d.Reasons})
-}
-
-// Body returns the exact bytes of an entry's body for evidence: they open the
-// entry's commitment. Only a party holds them.
-func (b *Broker) Body(author exchange.Dept, entry ledger.ID) ([]byte, bool, error) {
-	sealed, ok, err := b.SealedBody(author, entry)
-	if err != nil || !ok {
-		return nil, false, err
-	}
-	_, raw, _, err := b.unsealBody(entry, sealed)
-	return raw, err == nil, err
 }
 
 // ackEvery bounds how long an opened answer waits for its acknowledgement.
@@ -162,7 +92,7 @@ func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at ti
 		return err
 	}
 	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.cfg.Self, Origin: at.UnixMilli(), Ack: &ack}
-	if err := b.append(ctx, op, e); err != nil {
+	if err := b.party.Append(ctx, op, e); err != nil {
 		return err
 	}
 	return b.db.Commit(done...)

@@ -7,13 +7,14 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
 
 // detail returns an access of the holder's and what a party has of it.
 func (w *world) detail(at exchange.Dept, id ledger.ID) (*ledger.Access, ledger.Body) {
 	w.t.Helper()
-	_, e, err := w.sites[at].broker.access(holder, id)
+	_, e, err := w.sites[at].broker.party.Access(holder, id)
 	w.ok(err)
 	raw, ok, err := w.sites[at].broker.Body(holder, id)
 	if err != nil || !ok {
@@ -28,7 +29,7 @@ func (w *world) detail(at exchange.Dept, id ledger.ID) (*ledger.Access, ledger.B
 func (w *world) signedBy(dept exchange.Dept) func(gm.Digest, string, []byte, gm.Signature) error {
 	return func(cert gm.Digest, domain string, body []byte, sig gm.Signature) error {
 		if m := w.members[dept]; cert != w.engine.Sum(m.sign) || !w.engine.Verify(m.keys.SignPublic(), gm.Preimage(domain, body), sig) {
-			return errSignature
+			return party.ErrSignature
 		}
 		return nil
 	}
@@ -46,7 +47,7 @@ func TestAsked(t *testing.T) {
 			if err := grounds.Asked(w.engine, origin, a, d, w.signedBy(asker)); err != nil {
 				t.Errorf("%v: %v", a.Outcome, err)
 			}
-			sent := must[request](t)(readUnverified(d.Request))
+			sent := must[request](t)(party.ReadUnverified(d.Request))
 			resent := func(by exchange.Dept, change func(*request)) func(*ledger.Access, *ledger.Body) {
 				return func(a *ledger.Access, d *ledger.Body) {
 					r := sent

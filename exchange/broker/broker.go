@@ -2,8 +2,6 @@ package broker
 
 import (
 	"context"
-	"crypto/rand"
-	"errors"
 	"log/slog"
 	"sync"
 	"time"
@@ -11,7 +9,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
@@ -37,10 +35,6 @@ type Peer interface {
 	// Piece asks a holder's node for a piece of a file, sealed.
 	Piece(ctx context.Context, holder exchange.Dept, asked []byte) ([]byte, error)
 }
-
-// Identify returns whose certificate der is and its key, or an error when it
-// does not chain to the exchange's root or is not valid at the time.
-type Identify func(der []byte, at time.Time) (dept string, key gm.PublicKey, err error)
 
 // Config is what a Broker needs. Every field is required unless it says otherwise.
 type Config struct {
@@ -107,25 +101,22 @@ type Detail struct {
 // Broker conducts exchanges for one department, as requester and as holder. It
 // is safe for concurrent use.
 type Broker struct {
-	cfg      Config
-	reader   *grounds.Reader
-	db       *records.DB
-	tables   tables
-	queues   queues
-	texts    map[string]texts // by the name of the law's profile
-	bodyKeys bodyKeys
+	cfg    Config
+	party  *party.Party
+	db     *records.DB
+	tables tables
+	queues queues
+	texts  map[string]texts // by the name of the law's profile
 
 	revalidator  revalidator
 	earlierReads *earlierReads
 
 	mu sync.Mutex
 	// mu protects the caches and figures.
-	listing  listing
-	sealers  map[string]*envelope.Sealer // of bodies, by requester, its certificate and epoch
 	denials  DenialStats
 	erasures []erasure               // to be carried out
-	units    today[exchange.Unit]    // records that they have registered
-	looks    today[string]           // acts of looking, by who has looked
+	units    party.DailyQuota        // records that they have registered
+	looks    party.DailyQuota        // acts of looking, by who has looked
 	acts     map[gm.Digest]time.Time // of looking at the ledger, when they began
 
 }
@@ -139,48 +130,18 @@ func New(cfg Config) *Broker {
 		cfg.AnswerWithin = 10 * time.Second
 	}
 	db := records.NewDB(cfg.Store, cfg.Keys)
-	b := &Broker{cfg: cfg, reader: grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log), db: db, tables: newTables(db),
-		texts: shippedTexts(cfg.Engine, cfg.Notices), sealers: map[string]*envelope.Sealer{}, acts: map[gm.Digest]time.Time{}}
+	p := party.New(party.Config{
+		Self: cfg.Self, Population: cfg.Population, Engine: cfg.Engine, Ledger: cfg.Ledger, DB: db, Keys: cfg.Keys,
+		Signers: cfg.Signers, Openers: cfg.Openers, Authority: cfg.Authority, SigningCert: cfg.SigningCert,
+		SealingCert: cfg.SealingCert, Roster: cfg.Roster, CatchUp: cfg.CatchUp, Clock: cfg.Clock, Log: cfg.Log,
+		Crash: cfg.Crash,
+	})
+	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db)}
+	b.texts = shippedTexts(cfg.Engine, cfg.Notices)
+	b.acts, b.looks.Limit = map[gm.Digest]time.Time{}, maxLooks
+	b.units.Limit = maxUnitDay
 	b.queues = newQueues(db, b.tables, cfg.Clock)
-	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.reader, engine: cfg.Engine}
-	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.bodyOf}
+	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.party.Reader, engine: cfg.Engine}
+	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.party.BodyOf}
 	return b
-}
-
-func nonce() gm.Digest {
-	var d gm.Digest
-	// crypto/rand.Read does not fail (Go 1.24 and later).
-	_, _ = rand.Read(d[:])
-	return d
-}
-
-// founded refuses to say anything of a ledger that this node has not been given yet, as in the
-// first seconds after its start: it would say that there are no departments.
-func (b *Broker) founded(op string, v *ledger.View) error {
-	if v.Fact(ledger.FactMember, string(b.cfg.Self)) != nil {
-		return nil
-	}
-	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
-		Msg: "this node has not been given the ledger yet", Hint: "try again with the same key; xinqiao doctor says what it waits for"}
-}
-
-var errSignature = errors.New("the signature does not hold")
-
-// appendError says what an append's failure means to a caller.
-func appendError(op string, err error) error {
-	switch {
-	case errors.Is(err, ledger.ErrHalted):
-		return &exchange.Error{Kind: exchange.Integrity, Code: exchange.CodeLedgerBroken, Op: op,
-			Msg: "this node's ledger does not verify, so it releases nothing", Hint: "tell the node's operator", Err: err}
-	case errors.Is(err, ledger.ErrBusy):
-		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: op,
-			Msg: "too many exchanges wait to be recorded", Hint: "try again in a moment with the same key", Err: err}
-	case errors.Is(err, ledger.ErrNotProposed):
-		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
-			Msg: "the ledger has no quorum, so nothing can be recorded and nothing was released", Hint: "try again with the same key when the other departments' nodes can be reached", Err: err}
-	case errors.Is(err, ledger.ErrUndetermined), errors.Is(err, ledger.ErrClosed), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Op: op,
-			Msg: "it is not known yet whether the exchange was recorded; nothing was released", Hint: "ask again with the same key", Err: err}
-	}
-	return err
 }

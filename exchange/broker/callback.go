@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -73,7 +74,7 @@ func (b *Broker) loadInquiry(id ledger.ID) (asks inquiry, known bool, err error)
 		return asks, known, err
 	}
 	for _, answer := range asks.Answers {
-		_, stands, err := b.stands(answer)
+		_, stands, err := b.party.EntryStatus(answer)
 		if err != nil && !errors.Is(err, ledger.ErrArchived) {
 			return asks, true, err
 		}
@@ -92,7 +93,7 @@ func (b *Broker) about(asks inquiry) (r authority.Record, ok bool, err error) {
 	if asks.Denial.IsZero() {
 		return r, false, nil
 	}
-	raw, ok, err := b.Body(b.cfg.Self, asks.Denial)
+	raw, ok, err := b.party.Body(b.cfg.Self, asks.Denial)
 	if err != nil || !ok {
 		return r, false, err
 	}
@@ -100,7 +101,7 @@ func (b *Broker) about(asks inquiry) (r authority.Record, ok bool, err error) {
 	if err != nil {
 		return r, false, err
 	}
-	q, err := readUnverified(body.Request)
+	q, err := party.ReadUnverified(body.Request)
 	if err != nil || q.Authority == nil {
 		return r, false, err
 	}

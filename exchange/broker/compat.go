@@ -1,9 +1,78 @@
 package broker
 
-import "xinqiao/exchange/internal/records"
+import (
+	"context"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+	"xinqiao/policy/profile"
+	"xinqiao/policy/rule"
+)
 
 // Store keeps records by kind and key.
 type Store = records.Store
 
 // Change is one key's new value, or its deletion.
 type Change = records.Change
+
+// Keys uses this department's local secrets.
+type Keys = party.Keys
+
+// Identify returns the owner and key of a valid certificate.
+type Identify = party.Identify
+
+// Opener is one of this department's encryption keys.
+type Opener = party.Opener
+
+// Gap says why a past decision cannot be re-evaluated.
+type Gap = party.Gap
+
+// The gaps.
+const (
+	GapUnread   = party.GapUnread
+	GapErased   = party.GapErased
+	GapAbsent   = party.GapAbsent
+	GapAltered  = party.GapAltered
+	GapWithheld = party.GapWithheld
+	GapFacts    = party.GapFacts
+	GapCounted  = party.GapCounted
+)
+
+// SealedBody calls [party.Party.SealedBody].
+func (b *Broker) SealedBody(author exchange.Dept, entry ledger.ID) (sealed []byte, ok bool, err error) {
+	return b.party.SealedBody(author, entry)
+}
+
+// Body calls [party.Party.Body].
+func (b *Broker) Body(author exchange.Dept, entry ledger.ID) ([]byte, bool, error) {
+	return b.party.Body(author, entry)
+}
+
+// Catalogue calls [party.Party.Catalogue].
+func (b *Broker) Catalogue(ctx context.Context) ([]exchange.CatalogueItem, error) {
+	return b.party.Catalogue(ctx)
+}
+
+// Listed calls [party.Party.Listed].
+func (b *Broker) Listed(ctx context.Context) (all []grounds.Listed, err error) {
+	return b.party.Listed(ctx)
+}
+
+// Words calls [party.Party.Words].
+func (b *Broker) Words(ctx context.Context) (words rule.Vocabulary, err error) {
+	return b.party.Words(ctx)
+}
+
+// Baseline calls [party.Party.Baseline].
+func (b *Broker) Baseline(ctx context.Context) (base *policy.Baseline, err error) {
+	return b.party.Baseline(ctx)
+}
+
+// Law calls [party.Party.Law].
+func (b *Broker) Law(ctx context.Context) (profile.Profile, error) {
+	return b.party.Law(ctx)
+}

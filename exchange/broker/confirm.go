@@ -8,6 +8,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -87,7 +89,7 @@ func (b *Broker) countUnheard(ctx context.Context) (n Unheard, err error) {
 	if err := b.eachInquiry(func(id ledger.ID, asks inquiry) error { all[id] = asks; return nil }); err != nil || len(all) == 0 {
 		return n, err
 	}
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err != nil {
 		return n, err
 	}
@@ -106,7 +108,7 @@ func (b *Broker) countUnheard(ctx context.Context) (n Unheard, err error) {
 // Inquiries returns a page of the consents about which people have to be asked, in the order
 // of their ids, and the cursor of the next, empty at the end.
 func (b *Broker) Inquiries(ctx context.Context, p exchange.Page) (list []exchange.Inquiry, next string, err error) {
-	ids, next, err := pageOf(p, func(take func(ledger.ID) error) error {
+	ids, next, err := records.PageIDs(p, func(take func(ledger.ID) error) error {
 		return b.eachInquiry(func(id ledger.ID, _ inquiry) error { return take(id) })
 	})
 	if err != nil {
@@ -135,7 +137,7 @@ func (b *Broker) unheard(ctx context.Context, id ledger.ID) (r authority.Record,
 	if err != nil || !known {
 		return r, asks, false, err
 	}
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err != nil {
 		return r, asks, false, err
 	}
@@ -146,7 +148,7 @@ func (b *Broker) unheard(ctx context.Context, id ledger.ID) (r authority.Record,
 	})
 	switch {
 	case err != nil:
-		return r, asks, false, appendError("broker.Inquiries", err)
+		return r, asks, false, party.LedgerError("broker.Inquiries", err)
 	case over:
 		return r, asks, false, b.tables.inquiries.Delete(id[:])
 	case !open:
@@ -157,8 +159,8 @@ func (b *Broker) unheard(ctx context.Context, id ledger.ID) (r authority.Record,
 }
 
 func (b *Broker) inquiry(r authority.Record, asks inquiry, s names) exchange.Inquiry {
-	q := exchange.Inquiry{ID: ledger.ID(r.ID).String(), AskBy: millis(asks.AskBy), Given: asks.given, Requester: r.Grantee, Assurance: string(r.Collection.Assurance), Covered: exchange.Covered{
-		Provider: r.Provider, Subject: r.Subject, Matter: r.Matter, Case: r.Case, Purposes: r.Purposes, Views: r.Views, NotAfter: millis(r.NotAfter * 1000), MaxReads: r.Use.MaxReads}}
+	q := exchange.Inquiry{ID: ledger.ID(r.ID).String(), AskBy: party.FromMillis(asks.AskBy), Given: asks.given, Requester: r.Grantee, Assurance: string(r.Collection.Assurance), Covered: exchange.Covered{
+		Provider: r.Provider, Subject: r.Subject, Matter: r.Matter, Case: r.Case, Purposes: r.Purposes, Views: r.Views, NotAfter: party.FromMillis(r.NotAfter * 1000), MaxReads: r.Use.MaxReads}}
 	if d := r.Collection.Deputy; d != nil {
 		q.Deputy = &d.Subject
 	}
@@ -224,7 +226,7 @@ func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Repl
 			return info, err
 		}
 	}
-	entry, err := b.factEntry(ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: info.Provider, Grantee: info.Grantee, Content: content})
+	entry, err := b.party.FactEntry(ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: info.Provider, Grantee: info.Grantee, Content: content})
 	if err != nil {
 		return info, err
 	}
@@ -233,7 +235,7 @@ func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Repl
 	}
 	placed, err := b.cfg.Ledger.Append(ctx, entry)
 	if err != nil {
-		return info, appendError("broker.Confirm", err)
+		return info, party.LedgerError("broker.Confirm", err)
 	}
 	b.cfg.Log.Info("a person was asked about a consent", "system", system, "authority", id, "said", said, "index", placed.Index, "result", placed.Result.String())
 	// An entry that came second is refused, and then the state says so.
@@ -254,7 +256,7 @@ func (b *Broker) awaits(v *ledger.View, r authority.Record) bool {
 	if r.Basis == policy.Deceased {
 		return true
 	}
-	words, err := b.reader.Words(v)
+	words, err := b.party.Reader.Words(v)
 	if err != nil || r.Basis != policy.Consent || r.Collection.Own != nil { // that is their word
 		return false
 	}
@@ -263,7 +265,7 @@ func (b *Broker) awaits(v *ledger.View, r authority.Record) bool {
 
 // rulesUnder returns the provider's rules that open something of the record to its grantee.
 func (b *Broker) rulesUnder(v *ledger.View, words grounds.Words, r authority.Record) (rules []policy.Rule) {
-	held, err := b.reader.Bundle(v, v.Fact(ledger.FactRules, string(r.Provider)), words)
+	held, err := b.party.Reader.Bundle(v, v.Fact(ledger.FactRules, string(r.Provider)), words)
 	if err != nil {
 		return nil
 	}

@@ -138,7 +138,7 @@ func (b *Broker) Notice(ctx context.Context, system string, c exchange.Covered, 
 // and a consent to it opens nothing.
 func (b *Broker) catalogued(ctx context.Context, r authority.Record) error {
 	return b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		held := b.reader.Holdings(v, r.Provider)
+		held := b.party.Reader.Holdings(v, r.Provider)
 		for i, view := range r.Views {
 			item, known := held.Item(view.Item)
 			if !known || !slices.ContainsFunc(item.Fields, func(f exchange.CatalogueField) bool { return f.Name == view.View.Field }) {
@@ -154,7 +154,7 @@ func (b *Broker) catalogued(ctx context.Context, r authority.Record) error {
 // question on their consent would be denied, and they would have to come again.
 func (b *Broker) notTooMany(ctx context.Context, r authority.Record, reads uint32) error {
 	return b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := b.reader.Words(v)
+		words, err := b.party.Reader.Words(v)
 		if err != nil {
 			return nil // nothing is known of any rule, and the provider decides
 		}

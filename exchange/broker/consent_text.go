@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -108,14 +109,14 @@ func (b *Broker) PrintedReceipt(ctx context.Context, id string) (string, error) 
 // gets under the record, as an ISO 8601 duration; "" where no rule opens anything.
 func (b *Broker) keptFor(ctx context.Context, r authority.Record) (retain string, err error) {
 	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := b.reader.Words(v)
+		words, err := b.party.Reader.Words(v)
 		if err != nil {
 			return nil // a person gets a receipt all the same
 		}
 		now := b.cfg.Clock()
 		for _, rule := range b.rulesUnder(v, words, r) {
 			if slices.ContainsFunc(rule.Purposes, func(p exchange.Purpose) bool { return slices.Contains(r.Purposes, p) }) &&
-				later(now, rule.Retain).After(later(now, retain)) {
+				party.AddPeriod(now, rule.Retain).After(party.AddPeriod(now, retain)) {
 				retain = rule.Retain
 			}
 		}

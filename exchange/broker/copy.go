@@ -16,6 +16,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
 
@@ -55,7 +56,7 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 	if c.file.Hash == "" || signed == nil {
 		return nil, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Copy", Msg: "the answer names no file in this field", Hint: "ask for the field in mode value"}
 	}
-	if _, c.entry, err = b.access(c.answer.Author, c.answer.Entry); err != nil {
+	if _, c.entry, err = b.party.Access(c.answer.Author, c.answer.Entry); err != nil {
 		return nil, err
 	}
 	notes, err := c.seal(ctx, signed, text)
@@ -120,13 +121,13 @@ func (c *Copy) sealer(ctx context.Context, signed []byte, text string) (file []b
 	if err := json.Unmarshal([]byte(text), &a); err != nil {
 		return nil, err
 	}
-	holder, err := c.b.party(ctx, c.answer.Author)
+	holder, err := c.b.party.Member(ctx, c.answer.Author)
 	if err != nil {
-		return nil, appendError("broker.Copy", err)
+		return nil, party.LedgerError("broker.Copy", err)
 	}
 	for _, pair := range slices.Backward(holder.Certs.Pairs()) {
 		dept, key, err := c.b.cfg.SigningCert(pair.Sign, a.Made)
-		if err != nil || dept != string(a.Holder) || openSigned(c.b.cfg.Engine, key, domainAnnotation, signed, &text) != nil {
+		if err != nil || dept != string(a.Holder) || party.OpenSigned(c.b.cfg.Engine, key, domainAnnotation, signed, &text) != nil {
 			continue
 		}
 		for rest := pair.Sign; len(rest) > 0; { // the leaf, and who has issued it
@@ -144,7 +145,7 @@ func (c *Copy) sealer(ctx context.Context, signed []byte, text string) (file []b
 // OpenAnnotation returns what a holder has signed about a copy, if the key has.
 func OpenAnnotation(e gm.Engine, key gm.PublicKey, signed []byte) (a exchange.Annotation, err error) {
 	var text string
-	if err = openSigned(e, key, domainAnnotation, signed, &text); err == nil {
+	if err = party.OpenSigned(e, key, domainAnnotation, signed, &text); err == nil {
 		err = json.Unmarshal([]byte(text), &a)
 	}
 	return a, err
@@ -188,7 +189,7 @@ func equalSum(sum gm.Digest, want []byte) bool { return bytes.Equal(sum[:], want
 // piece asks the holder for one, while the answer is not erased and what it rested on holds here
 // as well: the holder's node may be behind.
 func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
-	if err := c.b.refuseErased("broker.Copy", c.answer.Author, c.answer.Entry); err != nil {
+	if err := c.b.party.RefuseErased("broker.Copy", c.answer.Author, c.answer.Entry); err != nil {
 		return nil, err
 	}
 	var still exchange.Answer
@@ -204,7 +205,7 @@ func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	piece, err := c.b.unseal(pieceContext(asked), sealed)
+	piece, err := c.b.party.Unseal(pieceContext(asked), sealed)
 	if err != nil {
 		return nil, untrue(exchange.CodeEnvelope, "a piece of the file does not open", err)
 	}

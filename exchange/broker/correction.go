@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -95,7 +96,7 @@ func (c *correction) settled(self exchange.Dept) bool {
 // and it tells others nothing, because the tag is keyed. Whoever reads a name on its way to
 // the ledger can take it there first: then it has another.
 func (b *Broker) correctionID(ctx context.Context, holder exchange.Dept, entry ledger.ID, field exchange.Field) (id ledger.ID, err error) {
-	about := append(append(bodyKey(holder, entry), 0), field...)
+	about := append(append(party.BodyKey(holder, entry), 0), field...)
 	for n := range 256 {
 		tag, err := b.cfg.Keys.LocalTag("correction", append(about, 0, byte(n)))
 		if err != nil {
@@ -109,7 +110,7 @@ func (b *Broker) correctionID(ctx context.Context, holder exchange.Dept, entry l
 			return nil
 		})
 		if err != nil || free {
-			return id, appendError("broker.Correct", err)
+			return id, party.LedgerError("broker.Correct", err)
 		}
 	}
 	return id, corrected("others have taken all its names on the ledger", "tell the sharing authority: the ledger shows who")
@@ -130,7 +131,7 @@ func (b *Broker) changeCorrection(id ledger.ID, change func(c *correction) error
 	}
 	// Asked under the lock that an erasure takes as well: what is kept after it is gone by it.
 	if entry, _ := c.about(); !entry.IsZero() {
-		if err := b.refuseErased("broker.Correct", c.Holder, entry); err != nil {
+		if err := b.party.RefuseErased("broker.Correct", c.Holder, entry); err != nil {
 			return err
 		}
 	}
@@ -152,7 +153,7 @@ func (b *Broker) FileCorrection(ctx context.Context, system string, f exchange.C
 	if err != nil {
 		return none, err
 	}
-	said := word{Suite: gm.Suite, Salt: nonce(), ID: id, Entry: a.Entry, Field: f.Field, State: exchange.CorrectionAsked,
+	said := word{Suite: gm.Suite, Salt: party.Nonce(), ID: id, Entry: a.Entry, Field: f.Field, State: exchange.CorrectionAsked,
 		At: b.cfg.Clock().UnixMilli(), Value: f.Value, Evidence: f.Evidence, Wish: f.Wish}
 	err = b.changeCorrection(id, func(c *correction) error {
 		if w := c.Filed; w != nil {
@@ -223,7 +224,7 @@ func (b *Broker) AnswerCorrection(ctx context.Context, system, name string, r ex
 				Msg: "void is the answer to a correction whose detail is not here, and to no other", Hint: "see GET /api/v1/corrections for what has arrived"}
 		}
 		c.Holder, c.Requester = stands.Holder, stands.Requester
-		c.Ruled = &word{Suite: gm.Suite, Salt: nonce(), ID: id, State: r.State, At: b.cfg.Clock().UnixMilli(), Reason: r.Reason}
+		c.Ruled = &word{Suite: gm.Suite, Salt: party.Nonce(), ID: id, State: r.State, At: b.cfg.Clock().UnixMilli(), Reason: r.Reason}
 		c.Ruled.Entry, c.Ruled.Field = c.about()
 		key, err := ledger.NewID()
 		if err != nil {
@@ -252,7 +253,7 @@ func (b *Broker) putOn(c *correction, key string, w word, content []byte) error 
 	if err != nil {
 		return err
 	}
-	entry, err := b.factEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set, Provider: c.Holder, Grantee: c.Requester,
+	entry, err := b.party.FactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set, Provider: c.Holder, Grantee: c.Requester,
 		Content: content, Commitment: commitment})
 	if err != nil {
 		return err
@@ -281,7 +282,7 @@ func (b *Broker) enter(ctx context.Context, id ledger.ID) error {
 	if err != nil || there {
 		return err
 	}
-	err = b.append(ctx, "broker.Correct", entry)
+	err = b.party.Append(ctx, "broker.Correct", entry)
 	if exchange.Is(err, exchange.Conflict) {
 		return errors.Join(err, b.unsay(id, c.Fact))
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -40,11 +41,11 @@ func (b *Broker) followCorrections(ctx context.Context, which func(*ledger.View)
 	now := b.cfg.Clock()
 	err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		facts, now = which(v), v.Now()
-		_, base, err = b.words(v)
+		_, base, err = b.party.Vocabulary(v)
 		return err
 	})
 	if err != nil {
-		return nil, appendError("broker.Corrections", err)
+		return nil, party.LedgerError("broker.Corrections", err)
 	}
 	if base == nil {
 		base = &policy.Baseline{}
@@ -152,11 +153,11 @@ func (b *Broker) publicCorrection(ctx context.Context, id ledger.ID, stands auth
 	if w := c.Filed; w != nil {
 		out.Value, out.Evidence, out.Wish = w.Value, w.Evidence, w.Wish
 		if out.State == "" { // on its way to the ledger
-			out.State, out.Filed = w.State, millis(w.At)
+			out.State, out.Filed = w.State, party.FromMillis(w.At)
 		}
 	}
 	if w := c.Told; w != nil && c.Filed == nil { // to what was asked the ledger has the answer
-		out.State, out.Answered = w.State, millis(w.At)
+		out.State, out.Answered = w.State, party.FromMillis(w.At)
 	}
 	if w := c.Ruled; w != nil {
 		out.Reason = w.Reason
@@ -170,11 +171,11 @@ func (b *Broker) publicCorrection(ctx context.Context, id ledger.ID, stands auth
 	if access.IsZero() {
 		return out, nil
 	}
-	receipt, entry, err := b.receipt(ctx, c.Holder, access)
+	receipt, entry, err := b.party.Receipt(ctx, c.Holder, access)
 	if err != nil {
 		return out, err
 	}
-	body, gap, err := b.bodyOf(entry)
+	body, gap, err := b.party.BodyOf(entry)
 	if err != nil {
 		return out, err
 	}
@@ -182,7 +183,7 @@ func (b *Broker) publicCorrection(ctx context.Context, id ledger.ID, stands auth
 		return out.Bare(), nil
 	}
 	out.Access, out.Item, out.Field, out.Subject, out.Case = receipt.Index, body.Item, field, &body.Subject, body.Case
-	q, err := readUnverified(body.Request)
+	q, err := party.ReadUnverified(body.Request)
 	out.Exchange = q.ID.String()
 	return out, err
 }

@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
 
@@ -73,11 +74,6 @@ func (b *Broker) sayAll(ctx context.Context) error {
 	})
 }
 
-// passes reports whether an error is one that goes away by itself.
-func passes(err error) bool {
-	return exchange.Is(err, exchange.Unavailable) || exchange.Is(err, exchange.Undetermined)
-}
-
 // say does what is left to do about one correction. Who asked for it and who else has the
 // value are told each for itself: none can keep the others from hearing.
 func (b *Broker) say(ctx context.Context, id ledger.ID, away map[exchange.Dept]bool) error {
@@ -135,7 +131,7 @@ func (b *Broker) tell(ctx context.Context, to exchange.Dept, w word, away map[ex
 		heard = err == nil || exchange.Is(err, exchange.Invalid) || exchange.Is(err, exchange.Expired)
 	}
 	away[to] = !heard
-	if err != nil && !passes(err) {
+	if err != nil && !party.IsTransient(err) {
 		b.cfg.Log.Warn("a department does not take a word about a correction", "to", string(to), "again", !heard, "err", err)
 	}
 	return heard
@@ -143,22 +139,22 @@ func (b *Broker) tell(ctx context.Context, to exchange.Dept, w word, away map[ex
 
 // sealWord signs w and seals it to another department.
 func (b *Broker) sealWord(ctx context.Context, to exchange.Dept, w word) ([]byte, error) {
-	p, err := b.party(ctx, to)
+	p, err := b.party.Member(ctx, to)
 	if err != nil {
-		return nil, appendError("broker.Correct", err)
+		return nil, party.LedgerError("broker.Correct", err)
 	}
 	if !p.Active(b.cfg.Clock()) {
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "broker.Correct", Msg: string(to) + " is no member at present"}
 	}
-	r, err := b.recipient(to, p.Certs.Enc)
+	r, err := b.party.Recipient(to, p.Certs.Enc)
 	if err != nil {
 		return nil, err
 	}
-	_, key, err := b.signer("broker.Correct")
+	_, key, err := b.party.Signer("broker.Correct")
 	if err != nil {
 		return nil, err
 	}
-	msg, err := sign(key, domainCorrection, w)
+	msg, err := party.Sign(key, domainCorrection, w)
 	if err != nil {
 		return nil, err
 	}
@@ -181,7 +177,7 @@ func (b *Broker) tellOthers(ctx context.Context, id ledger.ID, c correction, awa
 	}
 	for _, i := range jobs.RandomOrder(len(c.Others)) {
 		o := c.Others[i]
-		if o.Heard || !b.tell(ctx, o.Requester, word{Suite: gm.Suite, Salt: nonce(), Entry: o.Entry, Field: c.Ruled.Field, State: exchange.CorrectionDone,
+		if o.Heard || !b.tell(ctx, o.Requester, word{Suite: gm.Suite, Salt: party.Nonce(), Entry: o.Entry, Field: c.Ruled.Field, State: exchange.CorrectionDone,
 			At: c.Ruled.At}, away) {
 			continue
 		}
@@ -200,11 +196,11 @@ func (b *Broker) restedOn(c correction) ([]rested, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, entry, err := b.access(c.Holder, c.Filed.Entry)
+	_, entry, err := b.party.Access(c.Holder, c.Filed.Entry)
 	if err != nil {
 		return nil, err
 	}
-	body, gap, err := b.bodyOf(entry)
+	body, gap, err := b.party.BodyOf(entry)
 	if err != nil || gap != "" {
 		return nil, err
 	}
@@ -231,11 +227,11 @@ func (b *Broker) restedOn(c correction) ([]rested, error) {
 // gave returns to whom this department has answered about the field, and when it opened its
 // source; nobody when it did not.
 func (b *Broker) gave(id ledger.ID, field exchange.Field) (to exchange.Dept, at int64, err error) {
-	leaf, e, err := b.access(b.cfg.Self, id)
+	leaf, e, err := b.party.Access(b.cfg.Self, id)
 	if err != nil || leaf.Result != ledger.Committed || e.Access.Outcome != exchange.Allowed {
 		return "", 0, err
 	}
-	body, gap, err := b.bodyOf(e)
+	body, gap, err := b.party.BodyOf(e)
 	if err != nil || gap != "" || !slices.ContainsFunc(body.Views, func(v exchange.View) bool { return v.Field == field }) {
 		return "", 0, err
 	}
@@ -258,16 +254,16 @@ func (b *Broker) Hear(ctx context.Context, from exchange.Dept, sealed []byte) er
 	refuse := func(msg string, err error) error {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeBinding, Op: "broker.Hear", Msg: msg, Err: err}
 	}
-	msg, err := b.unseal(wordContext(from, b.cfg.Self), sealed)
+	msg, err := b.party.Unseal(wordContext(from, b.cfg.Self), sealed)
 	if err != nil {
 		return refuse("the word does not open", err)
 	}
-	who, err := b.party(ctx, from)
+	who, err := b.party.Member(ctx, from)
 	if err != nil {
-		return appendError("broker.Hear", err)
+		return party.LedgerError("broker.Hear", err)
 	}
 	var w word
-	if _, err := b.openWord(who, from, domainCorrection, msg, &w, b.cfg.Clock()); err != nil {
+	if _, err := b.party.VerifyMessage(who, from, domainCorrection, msg, &w, b.cfg.Clock()); err != nil {
 		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature, Op: "broker.Hear", Msg: "the signature does not hold", Err: err}
 	}
 	c := correction{Holder: from, Requester: b.cfg.Self}
@@ -277,14 +273,14 @@ func (b *Broker) Hear(ctx context.Context, from exchange.Dept, sealed []byte) er
 	if !w.formed() {
 		return refuse("the word is malformed", nil)
 	}
-	if err := b.refuseErased("broker.Hear", c.Holder, w.Entry); err != nil {
+	if err := b.party.RefuseErased("broker.Hear", c.Holder, w.Entry); err != nil {
 		return err
 	}
-	_, e, err := b.access(c.Holder, w.Entry)
+	_, e, err := b.party.Access(c.Holder, w.Entry)
 	if err != nil || e.Access.Requester != c.Requester {
 		return refuse("there is no such exchange between the two departments", err)
 	}
-	body, gap, err := b.bodyOf(e)
+	body, gap, err := b.party.BodyOf(e)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
@@ -138,7 +139,7 @@ func TestCorrectionPastTheDeaf(t *testing.T) {
 					w.spoken()
 					w.advance(time.Minute)
 					must[exchange.Correction](t)(w.sites[holder].broker.AnswerCorrection(t.Context(), "register", filed.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}))
-					carry, identify, cfg := w.tell, w.identify(cert.Encryption), &w.sites[holder].broker.cfg
+					carry, identify, cfg := w.tell, w.identify(cert.Encryption), w.sites[holder].broker.party
 					w.tell = func(ctx context.Context, from, to exchange.Dept, word []byte) error {
 						if to == deaf {
 							return &exchange.Error{Kind: kind}
@@ -247,7 +248,7 @@ func TestCorrectionByStrangers(t *testing.T) {
 			}
 		}
 		id, entry := must[ledger.ID](t)(ledger.ParseID(c.ID)), must[ledger.ID](t)(ledger.ParseID(a.Receipt.Entry))
-		good := word{Suite: gm.Suite, Salt: nonce(), ID: id, Entry: entry, Field: "marital_status", State: exchange.CorrectionAsked, Value: "widowed"}
+		good := word{Suite: gm.Suite, Salt: party.Nonce(), ID: id, Entry: entry, Field: "marital_status", State: exchange.CorrectionAsked, Value: "widowed"}
 		arrived := false
 		carry := w.tell
 		w.tell = func(ctx context.Context, from, to exchange.Dept, word []byte) error {
@@ -289,7 +290,7 @@ func TestCorrectionAfterAWord(t *testing.T) {
 		a := w.asks(asker, "ZJ-1")
 		unasked := func() {
 			t.Helper()
-			told := word{Suite: gm.Suite, Salt: nonce(), Entry: entryOf(t, a), Field: "marital_status", State: exchange.CorrectionDone, At: w.now().UnixMilli()}
+			told := word{Suite: gm.Suite, Salt: party.Nonce(), Entry: entryOf(t, a), Field: "marital_status", State: exchange.CorrectionDone, At: w.now().UnixMilli()}
 			if !w.sites[holder].broker.tell(t.Context(), asker, told, map[exchange.Dept]bool{}) {
 				t.Fatal("not heard")
 			}
@@ -325,8 +326,8 @@ func TestCorrectionUnderATakenKey(t *testing.T) {
 					fact := s.storedField(store.KindCorrection, id, entry).([]byte)
 					key := must[ledger.Entry](t)(ledger.DecodeEntry(fact)).Fact.Key
 					b := w.sites[other].broker
-					return b.append(t.Context(), "test", must[ledger.Entry](t)(b.factEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set,
-						Provider: holder, Grantee: other, Commitment: nonce()})))
+					return b.party.Append(t.Context(), "test", must[ledger.Entry](t)(b.party.FactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set,
+						Provider: holder, Grantee: other, Commitment: party.Nonce()})))
 				}))
 			})
 		}
@@ -457,7 +458,7 @@ func TestErasedCorrection(t *testing.T) {
 		w.spoken()
 		entry := must[ledger.ID](t)(ledger.ParseID(a.Receipt.Entry))
 		b := w.sites[asker].broker
-		w.ok(b.append(t.Context(), "test", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: must[ledger.ID](t)(ledger.NewID()), Author: asker, Origin: w.now().UnixMilli(),
+		w.ok(b.party.Append(t.Context(), "test", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: must[ledger.ID](t)(ledger.NewID()), Author: asker, Origin: w.now().UnixMilli(),
 			Erase: &ledger.Erase{Holder: holder, Entry: entry, Reason: ledger.EraseRequest}}))
 		w.delivered()
 		check := func(when string) {

@@ -24,7 +24,7 @@ func (b *Broker) RegisterDeceased(ctx context.Context, system, key string, f exc
 		if err := b.witnessed(ctx, op, f.Officers); err != nil {
 			return registered{}, err
 		}
-		law, err := b.Law(ctx)
+		law, err := b.party.Law(ctx)
 		if err != nil {
 			return registered{}, err
 		}

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
 
@@ -56,7 +57,7 @@ func windowOf(t time.Time) int64 { return t.UnixMilli() / denialWindow.Milliseco
 
 func windowEnd(job jobs.Job[[]byte]) time.Time {
 	_, window, _ := readTallyKey(job.Key)
-	return millis((window + 1) * denialWindow.Milliseconds())
+	return party.FromMillis((window + 1) * denialWindow.Milliseconds())
 }
 
 // tallyLock guards the windows of a requester. No department's name begins with
@@ -138,7 +139,7 @@ func (b *Broker) sumUp(ctx context.Context, requester exchange.Dept, window int6
 		// Whatever the ledger made of it, it is a leaf; with other content, from a tally
 		// that an older copy of the disk does not have as it was, it stands as well.
 		if _, err := b.cfg.Ledger.Append(ctx, e); err != nil && !errors.Is(err, ledger.ErrConflict) {
-			return appendError("broker.summarise", err)
+			return party.LedgerError("broker.summarise", err)
 		}
 		b.countDenials(0, t.Counted)
 		b.cfg.Crash("holder-after-summary")

@@ -5,11 +5,11 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"strconv"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 )
@@ -18,33 +18,12 @@ import (
 // clear, so that to find what is due costs no key. A holder that does not say how long gives
 // no time at all.
 func (b *Broker) retainedUntil(e ledger.Entry, retain string) Change {
-	return b.tables.retained.Set(bodyKey(e.Author, e.ID), later(millis(e.Origin), retain))
+	return b.tables.retained.Set(party.BodyKey(e.Author, e.ID), party.AddPeriod(party.FromMillis(e.Origin), retain))
 }
 
 // ofBody returns the author and the entry that bodyKey was made of.
 func ofBody(key []byte) (author exchange.Dept, entry ledger.ID) {
 	return exchange.Dept(key[len(entry):]), ledger.ID(key[:len(entry)])
-}
-
-// later adds an ISO 8601 duration of whole days, weeks, months and years.
-func later(t time.Time, span string) time.Time {
-	if !spanForm.MatchString(span) {
-		return t
-	}
-	for _, m := range spanPart.FindAllStringSubmatch(span, -1) {
-		n, _ := strconv.Atoi(m[1]) // at most four digits
-		switch m[2] {
-		case "Y":
-			t = t.AddDate(n, 0, 0)
-		case "M":
-			t = t.AddDate(0, n, 0)
-		case "W":
-			t = t.AddDate(0, 0, 7*n)
-		case "D":
-			t = t.AddDate(0, 0, n)
-		}
-	}
-	return t
 }
 
 // overdue goes through the answers whose time was over by then, of others' data here and of
@@ -58,7 +37,7 @@ func (b *Broker) overdue(then time.Time, fn func(key []byte, until time.Time) er
 			return nil
 		}
 		// A holder notes it with the answer that it prepares, which may never have left.
-		if leaf, _, err := b.access(ofBody(key)); errors.Is(err, ledger.ErrNotFound) || err == nil && leaf.Result != ledger.Committed {
+		if leaf, _, err := b.party.Access(ofBody(key)); errors.Is(err, ledger.ErrNotFound) || err == nil && leaf.Result != ledger.Committed {
 			return nil
 		} else if err != nil {
 			return err
@@ -129,16 +108,16 @@ func (b *Broker) Overdue(ctx context.Context, p exchange.Page) (list []exchange.
 
 // describe tells what an answer was about, as far as this department still knows.
 func (b *Broker) describe(ctx context.Context, holder exchange.Dept, id ledger.ID) (o exchange.Overdue, err error) {
-	receipt, entry, err := b.receipt(ctx, holder, id)
+	receipt, entry, err := b.party.Receipt(ctx, holder, id)
 	if err != nil {
 		return o, err
 	}
 	o = exchange.Overdue{Access: receipt.Index, Holder: holder, Requester: entry.Access.Requester}
-	body, gap, err := b.bodyOf(entry)
+	body, gap, err := b.party.BodyOf(entry)
 	if err != nil || gap != "" {
 		return o, err
 	}
-	q, err := readUnverified(body.Request)
+	q, err := party.ReadUnverified(body.Request)
 	o.Exchange, o.Item, o.Case = q.ID.String(), body.Item, body.Case
 	return o, err
 }
@@ -160,7 +139,7 @@ func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalFo
 			return c, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Pointer: fmt.Sprintf("/accesses/%d", i), Op: "broker.Dispose",
 				Msg: "this department got nothing in such an access", Hint: "see GET /api/v1/disposals for what is due", Err: err}
 		}
-		keys = append(keys, bodyKey(holder, id))
+		keys = append(keys, party.BodyKey(holder, id))
 	}
 	now := b.cfg.Clock()
 	var changes []Change
@@ -213,11 +192,11 @@ func (b *Broker) got(at uint64) (holder exchange.Dept, id ledger.ID, err error) 
 // discard deletes this node's copy of an answer, and what was said about its values. That
 // the person has to be told stays.
 func (b *Broker) discard(holder exchange.Dept, id ledger.ID) error {
-	_, e, err := b.access(holder, id)
+	_, e, err := b.party.Access(holder, id)
 	if err != nil {
 		return err
 	}
-	body, _, err := b.bodyOf(e)
+	body, _, err := b.party.BodyOf(e)
 	if err != nil {
 		return err
 	}
@@ -231,7 +210,7 @@ func (b *Broker) discard(holder exchange.Dept, id ledger.ID) error {
 // its author got, and for nothing else.
 func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 	for _, id := range entries {
-		key := bodyKey(b.cfg.Self, id)
+		key := party.BodyKey(b.cfg.Self, id)
 		_, kept, err := b.tables.retained.Get(key)
 		if err != nil {
 			return err
@@ -239,7 +218,7 @@ func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 		if !kept { // each start tells of all certificates again
 			continue
 		}
-		_, e, err := b.access(b.cfg.Self, id)
+		_, e, err := b.party.Access(b.cfg.Self, id)
 		if err == nil && e.Access.Requester == by {
 			err = b.tables.retained.Delete(key)
 		}

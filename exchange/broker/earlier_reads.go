@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
 
@@ -91,7 +92,7 @@ func (e *earlierReads) record(entry ledger.Entry) error {
 	if err != nil || gap != "" {
 		return err
 	}
-	q, err := readUnverified(body.Request)
+	q, err := party.ReadUnverified(body.Request)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
@@ -22,19 +23,19 @@ func (b *Broker) Declare(ctx context.Context, system, key string, f exchange.Eme
 
 func (b *Broker) newEmergency(ctx context.Context, id ledger.ID, f exchange.EmergencyForm) (registered, error) {
 	const op = "broker.Declare"
-	officer, err := b.serving(ctx, op, "/officer", f.Officer, false)
+	officer, err := b.party.ActiveTicket(ctx, op, "/officer", f.Officer, false)
 	if err != nil {
 		return registered{}, err
 	}
-	second, err := b.serving(ctx, op, "/second", f.Second, true)
+	second, err := b.party.ActiveTicket(ctx, op, "/second", f.Second, true)
 	if err != nil {
 		return registered{}, err
 	}
-	salt, err := b.cfg.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+subjectKey(f.Subject)))
+	salt, err := b.cfg.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+party.SubjectKey(f.Subject)))
 	if err != nil {
 		return registered{}, err
 	}
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err != nil {
 		return registered{}, err
 	}
@@ -51,7 +52,7 @@ func (b *Broker) newEmergency(ctx context.Context, id ledger.ID, f exchange.Emer
 	if err != nil {
 		return r, err
 	}
-	entry, err := b.factEntry(ledger.FactChange{Type: ledger.FactEmergency, Key: r.Key, Action: ledger.Set, Provider: f.Provider, Grantee: b.cfg.Self,
+	entry, err := b.party.FactEntry(ledger.FactChange{Type: ledger.FactEmergency, Key: r.Key, Action: ledger.Set, Provider: f.Provider, Grantee: b.cfg.Self,
 		NotBefore: record.NotBefore, NotAfter: record.NotAfter, Commitment: tag})
 	if err != nil {
 		return r, err
@@ -87,7 +88,7 @@ func (b *Broker) mayDeclare(ctx context.Context, f exchange.EmergencyForm, tag g
 // Emergencies lists the emergencies on the ledger, oldest first, with what came of them.
 func (b *Broker) Emergencies(ctx context.Context) (list []authority.Emergency, err error) {
 	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		_, base, err := b.words(v)
+		_, base, err := b.party.Vocabulary(v)
 		if err != nil {
 			return err
 		}
@@ -95,7 +96,7 @@ func (b *Broker) Emergencies(ctx context.Context) (list []authority.Emergency, e
 		return err
 	})
 	if err != nil {
-		return nil, appendError("broker.Emergencies", err)
+		return nil, party.LedgerError("broker.Emergencies", err)
 	}
 	return list, nil
 }

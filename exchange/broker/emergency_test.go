@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -56,7 +57,7 @@ func verdict(t *testing.T, id string, v authority.Verdict) ledger.FactChange {
 func (w *world) review(t *testing.T, by exchange.Dept, c ledger.FactChange) ledger.Result {
 	t.Helper()
 	b := w.sites[by].broker
-	placed := must[ledger.Placed](t)(b.cfg.Ledger.Append(t.Context(), must[ledger.Entry](t)(b.factEntry(c))))
+	placed := must[ledger.Placed](t)(b.cfg.Ledger.Append(t.Context(), must[ledger.Entry](t)(b.party.FactEntry(c))))
 	w.delivered()
 	return placed.Result
 }
@@ -235,8 +236,8 @@ func (w *world) forge(f exchange.EmergencyForm, change func(*authority.Record, *
 	w.t.Helper()
 	b := w.sites[asker].broker
 	id := must[ledger.ID](w.t)(ledger.NewID())
-	salt := must[gm.Digest](w.t)(b.cfg.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+subjectKey(f.Subject))))
-	officer, second := b.vouch(f.Officer, false), b.vouch(f.Second, true)
+	salt := must[gm.Digest](w.t)(b.cfg.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+party.SubjectKey(f.Subject))))
+	officer, second := b.party.OperatorProof(f.Officer, false), b.party.OperatorProof(f.Second, true)
 	record := must[authority.Record](w.t)(authority.FromEmergency(id, asker, f, officer.Ticket(), second.Ticket(), salt, profile.CN(), w.now()))
 	shown := ledger.FactChange{Type: ledger.FactEmergency, Key: id.String(), Action: ledger.Set, Provider: holder, Grantee: asker,
 		NotBefore: record.NotBefore, NotAfter: record.NotAfter, Commitment: record.Tag(w.engine)}
@@ -247,7 +248,7 @@ func (w *world) forge(f exchange.EmergencyForm, change func(*authority.Record, *
 		w.publish(asker, shown)
 	}
 	r := must[registered](w.t)(b.keepRecord(id, record))
-	w.ok(b.append(w.t.Context(), "test", must[ledger.Entry](w.t)(ledger.DecodeEntry(r.Entry))))
+	w.ok(b.party.Append(w.t.Context(), "test", must[ledger.Entry](w.t)(ledger.DecodeEntry(r.Entry))))
 	w.ok(b.openCase(w.t.Context(), f.Case, f.Provider))
 	return r.Key
 }

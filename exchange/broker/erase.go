@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
 
@@ -66,7 +67,7 @@ func (b *Broker) erasePending(ctx context.Context) error {
 // in the place of the erased one. It lies in the same file, so an older copy of that
 // file brings back neither without the other.
 func (b *Broker) isForgotten(holder exchange.Dept, entry ledger.ID) (bool, error) {
-	sealed, ok, err := b.tables.bodies.Get(bodyKey(holder, entry))
+	sealed, ok, err := b.party.Bodies.Get(party.BodyKey(holder, entry))
 	return ok && len(sealed) == 0, err
 }
 
@@ -79,18 +80,18 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 	if done, err := b.isForgotten(holder, id); done || err != nil {
 		return err
 	}
-	leaf, entry, err := b.access(holder, id)
+	leaf, entry, err := b.party.Access(holder, id)
 	if err != nil {
 		return err
 	}
 	a := entry.Access
-	sealed, kept, err := b.tables.bodies.Get(bodyKey(holder, id))
+	sealed, kept, err := b.party.Bodies.Get(party.BodyKey(holder, id))
 	if err != nil {
 		return err
 	}
 	var msg []byte // the request; without it what belongs to it is searched for
 	if kept {
-		if d, _, _, err := b.unsealBody(id, sealed); err == nil {
+		if d, _, _, err := b.party.UnsealBody(id, sealed); err == nil {
 			msg = d.Request
 		}
 	}
@@ -107,8 +108,8 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 	}
 	b.cfg.Crash("erase-before-body")
 	// The body goes last: until it has, all of this is done again.
-	if err := b.db.Commit(b.tables.bodies.Set(bodyKey(holder, id), nil), b.tables.retained.Unset(bodyKey(holder, id)),
-		b.tables.named.Unset(bodyKey(holder, id))); err != nil {
+	if err := b.db.Commit(b.party.Bodies.Set(party.BodyKey(holder, id), nil), b.tables.retained.Unset(party.BodyKey(holder, id)),
+		b.tables.named.Unset(party.BodyKey(holder, id))); err != nil {
 		return err
 	}
 	if b.cfg.BodyErased != nil {
@@ -117,31 +118,11 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 	return nil
 }
 
-// access returns an access as the ledger has it.
-func (b *Broker) access(holder exchange.Dept, id ledger.ID) (leaf ledger.Leaf, entry ledger.Entry, err error) {
-	index, ok, err := b.cfg.Ledger.Lookup(holder, id)
-	if err == nil && !ok {
-		err = ledger.ErrNotFound
-	}
-	if err != nil {
-		return leaf, entry, err
-	}
-	raw, err := b.cfg.Ledger.Leaf(index)
-	if err != nil {
-		return leaf, entry, err
-	}
-	leaf, entry, err = ledger.DecodeLeaf(raw)
-	if err == nil && entry.Access == nil {
-		err = ledger.ErrNotFound
-	}
-	return leaf, entry, err
-}
-
 // forgetPrepared empties the outbox record of a holder's access. What is left refuses
 // the same request when it comes again; without it, it would be decided anew.
 func (b *Broker) forgetPrepared(id ledger.ID, a *ledger.Access, msg []byte) error {
 	keys := [][]byte{outboxKey(a.Requester, ledger.ID{}, a.Request, true)}
-	if q, err := readUnverified(msg); err == nil {
+	if q, err := party.ReadUnverified(msg); err == nil {
 		keys = append(keys, outboxKey(a.Requester, q.ID, a.Request, false))
 	} else if err := b.tables.outbox.Each(func(key, raw []byte) error {
 		var p prepared
@@ -214,7 +195,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 // answer does not tell is searched for among all of them.
 func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte, request ledger.ID, err error) {
 	var was answered
-	if q, err := readUnverified(msg); err == nil {
+	if q, err := party.ReadUnverified(msg); err == nil {
 		request = q.ID
 		if was, _, err = b.tables.answers.Get(request[:]); err != nil {
 			return nil, request, err
@@ -232,25 +213,11 @@ func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte
 	}
 	// Anybody can copy the digest of a request into an entry of its own and erase that.
 	key, q, err := b.tables.requests.Find(func(v *asked) bool {
-		q, err := readUnverified(v.Request)
+		q, err := party.ReadUnverified(v.Request)
 		return err == nil && q.Holder == a.Holder && grounds.Digest(b.cfg.Engine, v.Request) == a.Request
 	})
 	if key != nil {
 		request = q.ID
 	}
 	return key, request, err
-}
-
-// refuseErased refuses to go on with an exchange whose detail was erased.
-func (b *Broker) refuseErased(op string, holder exchange.Dept, entry ledger.ID) error {
-	_, gone, err := b.cfg.Ledger.Erased(holder, entry)
-	if err != nil || !gone {
-		return err
-	}
-	return erasedError(op)
-}
-
-func erasedError(op string) error {
-	return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeErased, Op: op,
-		Msg: "the detail of this exchange was erased, and its answer with it", Hint: "ask again with a new key; the decision is made anew"}
 }

@@ -20,7 +20,7 @@ import (
 // erase puts the erasure of a holder's access on the ledger, by a department.
 func (w *world) erase(by exchange.Dept, id ledger.ID) {
 	w.t.Helper()
-	w.ok(w.sites[by].broker.append(w.t.Context(), "test", w.erasure(by, id)))
+	w.ok(w.sites[by].broker.party.Append(w.t.Context(), "test", w.erasure(by, id)))
 	w.delivered()
 }
 
@@ -50,7 +50,7 @@ func (s *site) detailed() []string {
 			plain, err := s.keys.OpenLocal(kind, key, raw)
 			found[kind] = found[kind] || tells(raw) || err == nil && tells(plain)
 			if kind == store.KindBody && len(raw) > 0 {
-				_, body, _, err := s.broker.unsealBody(ledger.ID(key[:16]), raw)
+				_, body, _, err := s.broker.party.UnsealBody(ledger.ID(key[:16]), raw)
 				found[kind] = found[kind] || err == nil && tells(body)
 			}
 			var p prepared
@@ -152,7 +152,7 @@ func TestHoldsUntilErased(t *testing.T) {
 		}
 		w.delivered()
 		id := w.accesses(holder)[0].id
-		_, access, err := w.sites[asker].broker.access(holder, id)
+		_, access, err := w.sites[asker].broker.party.Access(holder, id)
 		w.ok(err)
 		w.wantDetail(asker, store.KindIdempotency)
 		want := map[exchange.Dept]bool{asker: true, holder: true, other: false}
@@ -272,7 +272,7 @@ func TestErasedWithoutItsKey(t *testing.T) {
 		w.erase(asker, entry)
 		for _, dept := range []exchange.Dept{holder, asker} {
 			s := w.sites[dept]
-			s.broker.cfg.Openers = func() []Opener { return nil }
+			s.broker.party.Openers = func() []Opener { return nil }
 			w.ok(s.broker.Forget(holder, entry))
 			s.restart()
 			w.wantDetail(dept)
@@ -314,8 +314,8 @@ func TestErasedByACopyist(t *testing.T) {
 		access.Holder, access.Outcome, access.Response, access.Size = other, exchange.Refused, gm.Digest{}, 0
 		id := must[ledger.ID](t)(ledger.NewID())
 		b := w.sites[other].broker
-		w.ok(b.append(t.Context(), "copy", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: other, Origin: w.now().UnixMilli(), Access: &access}))
-		w.ok(b.append(t.Context(), "erase", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: must[ledger.ID](t)(ledger.NewID()), Author: other,
+		w.ok(b.party.Append(t.Context(), "copy", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: other, Origin: w.now().UnixMilli(), Access: &access}))
+		w.ok(b.party.Append(t.Context(), "erase", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: must[ledger.ID](t)(ledger.NewID()), Author: other,
 			Origin: w.now().UnixMilli(), Erase: &ledger.Erase{Holder: other, Entry: id, Reason: ledger.EraseRequest}}))
 		w.delivered()
 		w.ok(w.sites[asker].broker.Forget(other, id))

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -24,9 +25,9 @@ import (
 // invents has the holder's node answer another request than the one that came, which it made up.
 func (w *world) invents(change func(q *request) (by *keyring.Keyring)) {
 	w.ask = func(ctx context.Context, _, _ exchange.Dept, msg []byte) ([]byte, error) {
-		q := must[request](w.t)(readUnverified(msg))
+		q := must[request](w.t)(party.ReadUnverified(msg))
 		by := change(&q)
-		return lie{}.answer(ctx, w, must[[]byte](w.t)(sign(by, grounds.DomainRequest, q)))
+		return lie{}.answer(ctx, w, must[[]byte](w.t)(party.Sign(by, grounds.DomainRequest, q)))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 )
 
@@ -23,7 +24,7 @@ const unusedFor = 24 * time.Hour
 
 // goes notes when a file of a subject's licence goes; the zero time: it stays.
 func (b *Broker) goes(s exchange.Subject, item exchange.Item, file string, at time.Time) (Change, error) {
-	key, err := b.cfg.Keys.LocalTag("file", []byte(string(item)+"\x00"+subjectKey(s)+"\x00"+file))
+	key, err := b.cfg.Keys.LocalTag("file", []byte(string(item)+"\x00"+party.SubjectKey(s)+"\x00"+file))
 	if err != nil || at.IsZero() {
 		return b.tables.files.Unset(key[:]), err
 	}

@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -134,10 +135,10 @@ func TestFormatSignatures(t *testing.T) {
 		open := func(e gm.Engine, msg []byte) error {
 			if name == "request-signed" {
 				var q request
-				return openSigned(e, key.Public(), grounds.DomainRequest, msg, &q)
+				return party.OpenSigned(e, key.Public(), grounds.DomainRequest, msg, &q)
 			}
 			var r response
-			return openSigned(e, key.Public(), domainResponse, msg, &r)
+			return party.OpenSigned(e, key.Public(), domainResponse, msg, &r)
 		}
 		for _, e := range []gm.Engine{gm.Emmansun(), gm.Tjfoc()} {
 			if err := open(e, msg); err != nil {
@@ -184,7 +185,7 @@ func TestFormatCommitments(t *testing.T) {
 	if got, want := ledger.BodyContext(entry), append([]byte("SM-1\x00xinqiao/body/v1\x00"), entry[:]...); !bytes.Equal(got, want) {
 		t.Errorf("context of a body: %x, want %x", got, want)
 	}
-	if got := subjectKey(fixedRequest().Subject); got != "person\x00990102199403120029" {
+	if got := party.SubjectKey(fixedRequest().Subject); got != "person\x00990102199403120029" {
 		t.Errorf("what a tag is made of: %q", got)
 	}
 }

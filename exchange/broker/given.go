@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -19,7 +20,7 @@ type given struct {
 }
 
 func (b *Broker) givenKey(s exchange.Subject) ([]byte, error) {
-	d, err := b.cfg.Keys.LocalTag("given", []byte(subjectKey(s)))
+	d, err := b.cfg.Keys.LocalTag("given", []byte(party.SubjectKey(s)))
 	return d[:], err
 }
 
@@ -89,7 +90,7 @@ func (b *Broker) seeker(ctx context.Context, q exchange.GivenSearch) (map[string
 	}
 	switch q.Channel {
 	case "window":
-		return map[string]string{"consents": q.Channel, exchange.LookedBy: string(q.Officer)}, b.onRoster(ctx, "broker.Given", q.Officer)
+		return map[string]string{"consents": q.Channel, exchange.LookedBy: string(q.Officer)}, b.party.RequireOfficer(ctx, "broker.Given", q.Officer)
 	case "authenticated":
 		if len(q.Evidence) == 0 {
 			return nil, bad("/evidence", "nothing shows that the person has logged in", "send the SM3 of what the log-in gave, and keep that; at a window, name the officer")

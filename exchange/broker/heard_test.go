@@ -37,8 +37,7 @@ func TestWhoHasHeard(t *testing.T) {
 				t.Errorf("%s without a record: %v", done, err)
 			}
 			w.setFate(nil)
-			for b.mayLook("counter") == nil { // as many as a day has room for
-			}
+			w.sites[asker].exhaustViews("counter")
 			w.ok(do(atWindow, id))
 			w.ok(do(atWindow, id)) // to say it again is no error, and no other act
 			list := w.viewings(asker)
@@ -55,7 +54,7 @@ func TestWhoHasHeard(t *testing.T) {
 				t.Errorf("%s by the person themselves: %d viewings, %d before", done, n, before+1)
 			}
 		}
-		id, another, tickets := w.consent(5), w.consent(5), b.cfg.Roster
+		id, another, tickets := w.consent(5), w.consent(5), b.party.Roster
 		none := func() []authority.Ticket { return nil }
 		wantYes := func(when string, counts bool) {
 			t.Helper()
@@ -63,12 +62,12 @@ func TestWhoHasHeard(t *testing.T) {
 				t.Errorf("a yes %s: %v", when, err)
 			}
 		}
-		b.cfg.Roster = none
+		b.party.Roster = none
 		wantYes("while the roster's names are lost", false)
 		w.ok(withdraw(exchange.Heard{By: "op-none"}, id))
 		w.publish(asker, ledger.FactChange{Type: ledger.FactRoster, Key: string(asker), Action: ledger.Withdraw})
 		wantYes("at a department that asks nobody anything", true)
-		b.cfg.Roster = tickets
+		b.party.Roster = tickets
 		wantYes("once the roster has ended", false)
 		w.ok(withdraw(exchange.Heard{By: "op-none"}, another))
 	})

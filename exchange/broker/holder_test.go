@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -36,13 +37,13 @@ type lie struct {
 // answer is the lying holder's node: it appends an entry that the ledger takes,
 // and answers.
 func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
-	b, q := w.sites[holder].broker, must[request](w.t)(readUnverified(msg))
+	b, q := w.sites[holder].broker, must[request](w.t)(party.ReadUnverified(msg))
 	r := must[reading](w.t)(b.read(ctx, q))
 	id := must[ledger.ID](w.t)(ledger.NewID())
 	digest := grounds.Digest(w.engine, msg)
 	resp := response{Suite: gm.Suite, Request: digest, Entry: id, Holder: holder, Requester: asker, Outcome: exchange.Allowed, AsOf: w.now().UnixMilli()}
 	body := q.Detail()
-	body.Salt, body.Request, body.Beside, body.Emergencies, body.Rule = nonce(), msg, r.Beside, r.Emergencies, policy.Decide(r.Facts).Rule
+	body.Salt, body.Request, body.Beside, body.Emergencies, body.Rule = party.Nonce(), msg, r.Beside, r.Emergencies, policy.Decide(r.Facts).Rule
 	if l.refuse {
 		resp.Outcome, resp.Reasons = exchange.Refused, []exchange.Reason{{Code: exchange.DenyCase}}
 		body.Reasons = resp.Reasons
@@ -67,7 +68,7 @@ func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	if l.sealTo != "" {
 		to = w.members[l.sealTo]
 	}
-	answer := must[[]byte](w.t)(sign(signer.keys, domainResponse, resp))
+	answer := must[[]byte](w.t)(party.Sign(signer.keys, domainResponse, resp))
 	if l.context == nil {
 		l.context = sealContext
 	}
@@ -90,8 +91,8 @@ func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 		l.access(w, &a)
 	}
 	entry := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: holder, Origin: w.now().UnixMilli(), Access: &a}
-	w.ok(b.append(ctx, "lie", entry))
-	out := reply{Entry: id, Body: must[[]byte](w.t)(b.sealBody(asker, w.members[asker].enc, q.Epoch, id, raw))}
+	w.ok(b.party.Append(ctx, "lie", entry))
+	out := reply{Entry: id, Body: must[[]byte](w.t)(b.party.SealBody(asker, w.members[asker].enc, q.Epoch, id, raw))}
 	if resp.Outcome == exchange.Refused {
 		out.Denial = answer
 	} else {
@@ -160,7 +161,7 @@ func TestDishonestHolder(t *testing.T) {
 		{"an entry with another tag", lie{access: func(_ *world, a *ledger.Access) { a.RequesterTag[0] ^= 1 }}, exchange.CodeBinding},
 		{"an entry in an epoch of the past", lie{access: func(w *world, a *ledger.Access) {
 			a.Epoch = "2026-01"
-			a.RequesterTag = must[[16]byte](w.t)(w.members[asker].keys.Tag(a.Epoch, subjectKey(wife())))
+			a.RequesterTag = must[[16]byte](w.t)(w.members[asker].keys.Tag(a.Epoch, party.SubjectKey(wife())))
 		}}, exchange.CodeBinding},
 		{"an entry with the tag in another epoch", lie{access: func(_ *world, a *ledger.Access) { a.Epoch = "2026-01" }}, exchange.CodeBinding},
 		{"an entry of another class", lie{access: func(_ *world, a *ledger.Access) { a.Class = "tax" }}, exchange.CodeBinding},
@@ -321,7 +322,7 @@ func TestStaleEntry(t *testing.T) {
 // although the ledger refuses its entry.
 func answerStale(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	b, m := w.sites[holder].broker, w.members[asker]
-	q := must[request](w.t)(readUnverified(msg))
+	q := must[request](w.t)(party.ReadUnverified(msg))
 	r := must[reading](w.t)(b.read(ctx, q))
 	shown := must[material.Presentation](w.t)(w.record.Present(q.Views, nil, w.now()))
 	p := must[prepared](w.t)(b.prepare(draft{from: asker, q: q, authentic: true, msg: msg, digest: grounds.Digest(w.engine, msg), basis: r.Basis,

@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/schema"
 	"xinqiao/ledger"
@@ -64,7 +65,7 @@ func final(s exchange.LicenceState) bool {
 func (b *Broker) reconcile(ctx context.Context, l *licence) (agreed bool, err error) {
 	said, _, err := b.licenceNow(ctx, b.cfg.Self, &licenceShown{Material: l.Material})
 	if err != nil {
-		return false, appendError("broker.Licence", err)
+		return false, party.LedgerError("broker.Licence", err)
 	}
 	if said == "" || said == l.State || len(l.Unsaid) > 0 && !final(said) {
 		return true, nil
@@ -75,30 +76,16 @@ func (b *Broker) reconcile(ctx context.Context, l *licence) (agreed bool, err er
 
 func (l *licence) stateAt(now time.Time) (exchange.LicenceState, time.Time) {
 	if l.ValidTo != 0 && now.Unix() >= l.ValidTo && !final(l.State) {
-		return exchange.LicenceExpired, millis(l.ValidTo * 1000)
+		return exchange.LicenceExpired, party.FromMillis(l.ValidTo * 1000)
 	}
-	return l.State, millis(l.Since)
+	return l.State, party.FromMillis(l.Since)
 }
 
 func (l *licence) public(issuer exchange.Dept, now time.Time) exchange.Licence {
-	out := exchange.Licence{ID: l.ID, Item: l.Item, Issuer: issuer, Subject: l.Subject, IssuedAt: instant(l.IssuedAt), ValidFrom: instant(l.ValidFrom),
-		ValidTo: instant(l.ValidTo), Reason: l.Reason, Material: ledger.ID(l.Material).String()}
+	out := exchange.Licence{ID: l.ID, Item: l.Item, Issuer: issuer, Subject: l.Subject, IssuedAt: party.FromSeconds(l.IssuedAt), ValidFrom: party.FromSeconds(l.ValidFrom),
+		ValidTo: party.FromSeconds(l.ValidTo), Reason: l.Reason, Material: ledger.ID(l.Material).String()}
 	out.State, out.Since = l.stateAt(now)
 	return out
-}
-
-func instant(seconds int64) time.Time {
-	if seconds == 0 {
-		return time.Time{}
-	}
-	return time.Unix(seconds, 0).UTC()
-}
-
-func seconds(t time.Time) int64 {
-	if t.IsZero() {
-		return 0
-	}
-	return t.Unix()
 }
 
 func licenceError(pointer, msg, hint string) error {
@@ -107,7 +94,7 @@ func licenceError(pointer, msg, hint string) error {
 
 // licenceKey names the register's line about a subject's licence of an item.
 func (b *Broker) licenceKey(item exchange.Item, s exchange.Subject) ([]byte, error) {
-	tag, err := b.cfg.Keys.LocalTag("licence", []byte(string(item)+"\x00"+subjectKey(s)))
+	tag, err := b.cfg.Keys.LocalTag("licence", []byte(string(item)+"\x00"+party.SubjectKey(s)))
 	return tag[:], err
 }
 
@@ -192,12 +179,12 @@ func (b *Broker) CheckLicence(ctx context.Context, f exchange.LicenceForm) error
 func (b *Broker) licensed(ctx context.Context, f exchange.LicenceForm) (item exchange.CatalogueItem, err error) {
 	known := false
 	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		item, known = b.reader.Holdings(v, b.cfg.Self).Item(f.Item)
-		return b.founded("broker.IssueLicence", v)
+		item, known = b.party.Reader.Holdings(v, b.cfg.Self).Item(f.Item)
+		return b.party.RequireBootstrapped("broker.IssueLicence", v)
 	})
 	switch {
 	case err != nil:
-		return item, appendError("broker.IssueLicence", err)
+		return item, party.LedgerError("broker.IssueLicence", err)
 	case !known || !slices.ContainsFunc(item.Fields, func(c exchange.CatalogueField) bool { return c.Name == exchange.ECertField }):
 		return item, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Pointer: "/item", Op: "broker.IssueLicence",
 			Msg: "this department's catalogue has no such licence", Hint: "a licence is an item in force with the field " + string(exchange.ECertField)}
@@ -245,7 +232,7 @@ func (b *Broker) newLicence(before licence, known bool, f exchange.LicenceForm, 
 	now := b.cfg.Clock()
 	id := exchange.ECertID{Type: f.Type, Issuer: item.Provider, Serial: f.Serial, Version: 1}
 	l = licence{Item: f.Item, Subject: f.Subject, State: exchange.LicenceValid, Since: now.UnixMilli(), IssuedAt: now.Unix(),
-		ValidFrom: seconds(f.ValidFrom), ValidTo: seconds(f.ValidTo), Unsaid: before.Unsaid}
+		ValidFrom: party.ToSeconds(f.ValidFrom), ValidTo: party.ToSeconds(f.ValidTo), Unsaid: before.Unsaid}
 	switch state, _ := before.stateAt(now); {
 	case f.Replaces != "" && (!known || before.ID != f.Replaces || final(state)):
 		return l, licenceError("/replaces", "this is not the version in force of a licence that the subject has, or it was revoked", "xinqiao licence show says which is")
@@ -267,7 +254,7 @@ func (b *Broker) newLicence(before licence, known bool, f exchange.LicenceForm, 
 		return l, err
 	}
 	l.ID = id.String()
-	cert, key, err := b.signer("broker.IssueLicence")
+	cert, key, err := b.party.Signer("broker.IssueLicence")
 	if err != nil {
 		return l, err
 	}

@@ -297,7 +297,7 @@ func TestStandingsHaveRoom(t *testing.T) {
 		say(100, 300, 1)
 		w.delivered()
 		w.ok(w.sites[asker].ledger.Read(context.Background(), func(v *ledger.View) error {
-			said, err := w.sites[asker].broker.reader.Standings(v, holder)
+			said, err := w.sites[asker].broker.party.Reader.Standings(v, holder)
 			if err != nil || len(said) != 3 {
 				return fmt.Errorf("%d parts: %v", len(said), err)
 			}

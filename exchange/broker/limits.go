@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -43,7 +44,7 @@ type use struct {
 
 // entryWithin is how long after a request was issued its answer may still be recorded and
 // released: while it lives, and while Answer is at it.
-const entryWithin = requestLife + grounds.ClockSkew
+const entryWithin = party.RequestLife + grounds.ClockSkew
 
 // accounts are those that a request draws on. None of them has anything to do with
 // whether there is a record.
@@ -88,7 +89,7 @@ func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
 		return slices.ContainsFunc(f.Rules, func(r policy.Rule) bool { return r.Item == f.Item && by(r.Limits) > 0 })
 	}
 	if limited(func(l policy.Limits) uint32 { return l.PerCase }) {
-		if a.inCase, err = b.account(caseCounts(f), this, "case", string(q.Requester), string(q.Case.Case), subjectKey(q.Subject), string(q.Item)); err != nil {
+		if a.inCase, err = b.account(caseCounts(f), this, "case", string(q.Requester), string(q.Case.Case), party.SubjectKey(q.Subject), string(q.Item)); err != nil {
 			return a, err
 		}
 	}
@@ -105,7 +106,7 @@ func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
 		}
 	}
 	if draws := b.guesses(q, ends); (len(draws) > 0 || f.Named) && f.Baseline != nil {
-		a.probes, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), draws, "probes", string(q.Requester), subjectKey(q.Subject), string(q.Item))
+		a.probes, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), draws, "probes", string(q.Requester), party.SubjectKey(q.Subject), string(q.Item))
 		if f.Named {
 			a.probes.tries = this // a right one is free, however often it is stated
 		}
@@ -129,7 +130,7 @@ func (b *Broker) incident(q request, until time.Time) (*account, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.account(until, []gm.Digest{record.Tag(b.cfg.Engine)}, "incident", string(q.Requester), string(record.Incident.Number), subjectKey(q.Subject))
+	return b.account(until, []gm.Digest{record.Tag(b.cfg.Engine)}, "incident", string(q.Requester), string(record.Incident.Number), party.SubjectKey(q.Subject))
 }
 
 // dayEnds returns when the day of Beijing time (UTC+8) ends that a time lies in.
@@ -226,7 +227,7 @@ func (b *Broker) readUses(a *account) error {
 			continue
 		}
 		if u.Open != 0 {
-			placed, stands, err := b.stands(u.Entry)
+			placed, stands, err := b.party.EntryStatus(u.Entry)
 			if err != nil {
 				return err
 			}
@@ -240,21 +241,6 @@ func (b *Broker) readUses(a *account) error {
 		a.uses = append(a.uses, u)
 	}
 	return nil
-}
-
-// stands reports whether this department's entry is on the ledger, and whether it was
-// committed there: one that had become stale let nothing out.
-func (b *Broker) stands(id ledger.ID) (placed, committed bool, err error) {
-	index, placed, err := b.cfg.Ledger.Lookup(b.cfg.Self, id)
-	if err != nil || !placed {
-		return false, false, err
-	}
-	raw, err := b.cfg.Ledger.Leaf(index)
-	if err != nil {
-		return true, false, err
-	}
-	leaf, _, err := ledger.DecodeLeaf(raw)
-	return true, leaf.Result == ledger.Committed, err
 }
 
 // errSpent means that another request has used up what a decision had counted on.
@@ -283,7 +269,7 @@ func (b *Broker) charge(d draft, answer ledger.ID) (changes []Change, done func(
 	if again := policy.Decide(d.facts); !again.Allow || again.Rule != d.rule {
 		return nil, done, errSpent
 	}
-	open := millis(d.q.Issued).Add(entryWithin).UnixMilli()
+	open := party.FromMillis(d.q.Issued).Add(entryWithin).UnixMilli()
 	for _, a := range list {
 		for _, what := range a.draws {
 			if !slices.ContainsFunc(a.uses, func(u use) bool { return u.What == what && u.Open == 0 }) {
@@ -294,7 +280,7 @@ func (b *Broker) charge(d draft, answer ledger.ID) (changes []Change, done func(
 			continue // the name was right, and nothing else was guessed
 		}
 		last := slices.MaxFunc(a.uses, func(x, y use) int { return int(x.Until - y.Until) })
-		c, err := b.tables.uses.Set(a.key[:], millis(last.Until), a.uses)
+		c, err := b.tables.uses.Set(a.key[:], party.FromMillis(last.Until), a.uses)
 		if err != nil {
 			return nil, done, err
 		}

@@ -13,7 +13,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 	"xinqiao/policy"
-	"xinqiao/policy/authority"
 )
 
 // born returns somebody with that birthday. The cast's time is 3 November 2026, 17:00
@@ -120,7 +119,7 @@ func TestSupervisorOnRecord(t *testing.T) {
 			if err != nil || !ok {
 				t.Fatal(ok, err)
 			}
-			d, _, _, err := w.sites[dept].broker.unsealBody(w.accesses(dept)[0].id, sealed)
+			d, _, _, err := w.sites[dept].broker.party.UnsealBody(w.accesses(dept)[0].id, sealed)
 			if err != nil || d.Operator != handler || d.Supervisor != boss {
 				t.Errorf("%s has on record that %q asked and %q approved, %v", dept, d.Operator, d.Supervisor, err)
 			}
@@ -168,19 +167,6 @@ func TestForgedSupervisors(t *testing.T) {
 				}
 			})
 		})
-	}
-}
-
-// TestTwoRoles: who may ask and approve does each with the ticket for it, in whatever
-// order the roster has them.
-func TestTwoRoles(t *testing.T) {
-	t.Parallel()
-	asks, approves := authority.Ticket{Operator: "a", Role: "case_handler", Salt: [32]byte{1}}, authority.Ticket{Operator: "a", Role: policy.Supervisor, Salt: [32]byte{2}}
-	for _, roster := range [][]authority.Ticket{{asks, approves}, {approves, asks}} {
-		b := &Broker{cfg: Config{Roster: func() []authority.Ticket { return roster }}}
-		if one, two, none := b.vouch("a", false), b.vouch("a", true), b.vouch("b", true); one.Ticket() != asks || two.Ticket() != approves || none != (operatorProof{Operator: "b"}) {
-			t.Errorf("%v, %v, %v", one, two, none)
-		}
 	}
 }
 

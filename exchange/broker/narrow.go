@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -32,7 +33,7 @@ func (b *Broker) standsAs(ctx context.Context, id string) ([]authority.Opening, 
 		}
 		return nil
 	}); err != nil {
-		return nil, appendError("broker.Authority", err)
+		return nil, party.LedgerError("broker.Authority", err)
 	}
 	var list []authority.Opening
 	for _, c := range commitments {
@@ -75,7 +76,7 @@ func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.He
 		return info, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
 			Msg: "the consent was taken back", Hint: "nothing rests on it any more; another access needs another consent"}
 	}
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err != nil {
 		return info, err
 	}
@@ -96,12 +97,12 @@ func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.He
 		return info, err
 	}
 	change.NotAfter, change.MaxReads = next.NotAfter, next.Use.MaxReads
-	entry, err := b.factEntry(change)
+	entry, err := b.party.FactEntry(change)
 	if err != nil {
 		return info, err
 	}
 	b.cfg.Crash("narrow-before-append")
-	if err := b.append(ctx, op, entry); err != nil {
+	if err := b.party.Append(ctx, op, entry); err != nil {
 		return info, err
 	}
 	b.cfg.Log.Info("consent narrowed", "system", system, "authority", id)
@@ -122,7 +123,7 @@ func (b *Broker) supersede(ctx context.Context, id string, record []byte, first 
 		present = v.Fact(ledger.FactAuthority, id)
 		return nil
 	}); err != nil {
-		return c, appendError("broker.Narrow", err)
+		return c, party.LedgerError("broker.Narrow", err)
 	}
 	if len(present.Wider()) >= ledger.MaxNarrowings || len(own.Narrower) >= 4*ledger.MaxNarrowings {
 		return c, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Narrow",
@@ -134,7 +135,7 @@ func (b *Broker) supersede(ctx context.Context, id string, record []byte, first 
 	at := slices.IndexFunc(own.Narrower, func(o authority.Opening) bool { return bytes.Equal(o.Record, record) })
 	if at < 0 {
 		at = len(own.Narrower)
-		own.Narrower = append(own.Narrower, authority.Opening{Record: record, Salt: nonce()})
+		own.Narrower = append(own.Narrower, authority.Opening{Record: record, Salt: party.Nonce()})
 		if err := b.tables.authorities.Put([]byte(id), own); err != nil {
 			return c, err
 		}

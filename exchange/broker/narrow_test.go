@@ -208,7 +208,7 @@ func TestCalledNarrower(t *testing.T) {
 				now.Views = append([]exchange.ItemView{more}, was.Views...)
 				change := must[ledger.FactChange](t)(b.supersede(t.Context(), id, must[[]byte](t)(now.Encode()), func() error { return nil }))
 				change.NotAfter, change.MaxReads = now.NotAfter, now.Use.MaxReads
-				w.ok(b.append(t.Context(), "test", must[ledger.Entry](t)(b.factEntry(change))))
+				w.ok(b.party.Append(t.Context(), "test", must[ledger.Entry](t)(b.party.FactEntry(change))))
 				for _, views := range [][]exchange.View{{more.View}, {value("marital_status")}} {
 					q := question(id)
 					q.Views = views

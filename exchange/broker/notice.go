@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"time"
@@ -9,6 +8,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -50,9 +50,9 @@ type notice struct {
 // from returns since when the notice is due, or from when on it is.
 func (n notice) from() time.Time {
 	if n.Deferral != nil {
-		return millis(n.Deferral.Until)
+		return party.FromMillis(n.Deferral.Until)
 	}
-	return millis(max(n.At, n.Over))
+	return party.FromMillis(max(n.At, n.Over))
 }
 
 type deferral struct {
@@ -79,7 +79,7 @@ func (b *Broker) owe(ctx context.Context, q request, entry ledger.Entry, a answe
 		return nil, err
 	}
 	var words grounds.Words
-	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) { words, err = b.reader.Words(v); return err }); err != nil {
+	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) { words, err = b.party.Reader.Words(v); return err }); err != nil {
 		b.cfg.Log.Debug("a notice goes by no law's texts", "err", err)
 	}
 	told, now := b.textsUnder(words.Baseline), b.cfg.Clock()
@@ -152,7 +152,7 @@ func (b *Broker) UndeliveredNotices(ctx context.Context, p exchange.Page) ([]exc
 }
 
 func (b *Broker) noticePage(ctx context.Context, p exchange.Page, wanted func(due time.Time) bool) (list []exchange.OwedNotice, next string, err error) {
-	ids, next, err := pageOf(p, func(take func(ledger.ID) error) error {
+	ids, next, err := records.PageIDs(p, func(take func(ledger.ID) error) error {
 		return b.undelivered(func(id ledger.ID, due time.Time) error {
 			if !wanted(due) {
 				return nil
@@ -180,43 +180,16 @@ func (b *Broker) noticePage(ctx context.Context, p exchange.Page, wanted func(du
 	return list, next, err
 }
 
-// pageOf returns a page of the ids that each goes through in order, and the cursor of the
-// next, empty at the end.
-func pageOf(p exchange.Page, each func(take func(ledger.ID) error) error) (ids []ledger.ID, next string, err error) {
-	var after ledger.ID
-	if p.Cursor != "" {
-		if after, err = ledger.ParseID(p.Cursor); err != nil {
-			return nil, "", &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/cursor", Op: "broker.pageOf",
-				Msg: "the cursor is not one that this node gave", Hint: "begin without a cursor"}
-		}
-	}
-	if p.Limit == 0 {
-		p.Limit = 50
-	}
-	err = each(func(id ledger.ID) error {
-		if bytes.Compare(id[:], after[:]) <= 0 {
-			return nil
-		}
-		if len(ids) == p.Limit {
-			next = ids[len(ids)-1].String()
-			return records.ErrStop
-		}
-		ids = append(ids, id)
-		return nil
-	})
-	return ids, next, err
-}
-
 func (b *Broker) names(ctx context.Context) (s names, err error) {
 	s.self, s.contact = b.cfg.Self, b.cfg.Contact
 	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		var base *policy.Baseline
-		s.words, base, err = b.words(v)
+		s.words, base, err = b.party.Vocabulary(v)
 		s.texts = b.textsUnder(base)
 		return err
 	})
 	if err == nil {
-		s.items, err = b.Catalogue(ctx)
+		s.items, err = b.party.Catalogue(ctx)
 	}
 	return s, err
 }
@@ -257,23 +230,23 @@ func (b *Broker) publicNotice(ctx context.Context, id ledger.ID, n notice, s nam
 	if t == nil {
 		return exchange.OwedNotice{}, fmt.Errorf("this build does not have the template %x of the notice: it is older than the one that made it", n.Template)
 	}
-	receipt, _, err := b.receipt(ctx, n.Author, n.Entry)
+	receipt, _, err := b.party.Receipt(ctx, n.Author, n.Entry)
 	if err != nil {
 		return exchange.OwedNotice{}, err
 	}
 	out := exchange.OwedNotice{ID: id.String(), State: exchange.NoticeDue, Due: n.from(), Subject: n.Subject, Guardian: n.Guardian, Agent: n.Agent, Relative: n.Relative, Holder: n.Author,
 		Requester: b.cfg.Self, Unit: n.Unit, Item: n.Item, Views: n.Views, Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case, Basis: string(n.Basis),
-		At: millis(n.At), Retain: n.Retain, Receipt: receipt, Template: exchange.Template{Name: t.Name, Version: t.Version, Hash: fmt.Sprintf("%x", t.hash)},
+		At: party.FromMillis(n.At), Retain: n.Retain, Receipt: receipt, Template: exchange.Template{Name: t.Name, Version: t.Version, Hash: fmt.Sprintf("%x", t.hash)},
 		Deferred: n.Deferred}
 	out.Text, out.TextEN = t.texts(n, s)
 	if out.Due.After(b.cfg.Clock()) {
 		out.State = exchange.NoticeDeferred
 	}
 	if d := n.Deferral; d != nil {
-		out.Deferral = &exchange.Deferral{Reason: d.Reason, Until: millis(d.Until), Supervisor: d.Supervisor}
+		out.Deferral = &exchange.Deferral{Reason: d.Reason, Until: party.FromMillis(d.Until), Supervisor: d.Supervisor}
 	}
 	if d := n.Delivery; d != nil {
-		out.State, out.Delivery = exchange.NoticeDelivered, &exchange.Delivery{Channel: d.Channel, At: millis(d.At)}
+		out.State, out.Delivery = exchange.NoticeDelivered, &exchange.Delivery{Channel: d.Channel, At: party.FromMillis(d.At)}
 	}
 	return out, nil
 }
@@ -351,7 +324,7 @@ func (b *Broker) DeliverNotice(ctx context.Context, system, id string, d exchang
 func (b *Broker) DeferNotice(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
 	said := deferral{Reason: d.Reason, Until: d.Until.UnixMilli(), Supervisor: d.Supervisor, System: system}
 	now := b.cfg.Clock()
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err != nil {
 		return exchange.OwedNotice{}, err
 	}
@@ -366,7 +339,7 @@ func (b *Broker) DeferNotice(ctx context.Context, system, id string, d exchange.
 		case !d.Until.After(now) || d.Until.After(law.NoticeDeferred.From(now)):
 			return false, noticeField("/until", "the date is over, or more than "+law.NoticeDeferred.String()+" ahead", "name the date on which the reason is looked at again")
 		}
-		approver, err := b.serving(ctx, "broker.Notices", "/supervisor", d.Supervisor, true)
+		approver, err := b.party.ActiveTicket(ctx, "broker.Notices", "/supervisor", d.Supervisor, true)
 		if err != nil {
 			return false, err
 		}

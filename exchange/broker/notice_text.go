@@ -1,17 +1,20 @@
 package broker
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
@@ -215,7 +218,7 @@ func (s speaker) notice(n notice) string {
 	}
 	holder := s.term(s.words.Depts, string(n.Author))
 	title, fields := s.shown(n.Author, n.Item, n.Views)
-	return fill(s.Text, "requester", s.asking(n.Unit), "holder", holder, "time", s.clock(millis(n.At)), "item", title,
+	return fill(s.Text, "requester", s.asking(n.Unit), "holder", holder, "time", s.clock(party.FromMillis(n.At)), "item", title,
 		"outcome", fill(s.Outcomes[n.Outcome], "holder", holder, "fields", fields),
 		"purpose", s.term(s.words.Purposes, string(n.Purpose)), "matter", s.term(s.words.Matters, string(n.Matter)), "case", string(n.Case),
 		"basis", fill(s.Bases[n.Basis], "statutes", strings.Join(statutes, s.Comma)), "minor", s.minor(n.MinorsView), "retain", s.span(n.Retain), "entry", n.Entry.String(), "contact", s.reach())
@@ -231,24 +234,16 @@ func fill(form string, values ...string) string {
 	return strings.NewReplacer(pairs...).Replace(form)
 }
 
-var (
-	spanForm = regexp.MustCompile(`^P([1-9][0-9]{0,3}[YMWD]){1,4}$`)
-	spanPart = regexp.MustCompile(`([0-9]+)([YMWD])`)
-)
-
 // span says an ISO 8601 duration in words. It comes from the holder, who could write
 // anything there.
 func (w *wording) span(duration string) string {
-	if !spanForm.MatchString(duration) {
-		return w.Unstated
-	}
 	var parts []string
-	for _, m := range spanPart.FindAllStringSubmatch(duration, -1) {
-		form := w.Units[m[2]][1]
-		if m[1] == "1" {
-			form = w.Units[m[2]][0]
+	for n, unit := range party.PeriodParts(duration) {
+		form := w.Units[unit][1]
+		if n == 1 {
+			form = w.Units[unit][0]
 		}
-		parts = append(parts, fill(form, "n", m[1]))
+		parts = append(parts, fill(form, "n", strconv.Itoa(n)))
 	}
-	return strings.Join(parts, w.Comma)
+	return cmp.Or(strings.Join(parts, w.Comma), w.Unstated)
 }

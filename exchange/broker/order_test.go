@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -118,7 +119,7 @@ func TestOutboxFirst(t *testing.T) {
 				if err != nil {
 					return err
 				}
-				body, _, err := s.store.Get(store.KindBody, bodyKey(e.Author, e.ID))
+				body, _, err := s.store.Get(store.KindBody, party.BodyKey(e.Author, e.ID))
 				if err == nil && e.Access.Response == w.engine.Sum(p.Sealed) && len(body) > 0 {
 					seen++
 				}

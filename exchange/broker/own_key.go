@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
@@ -35,7 +36,7 @@ func (b *Broker) ToSign(ctx context.Context, system string, f exchange.ConsentFo
 	if err := b.mayAsk(ctx, system, f.Covered); err != nil {
 		return exchange.ToSign{}, err
 	}
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err == nil {
 		_, err = b.wasTold(law, f.Notice)
 	}
@@ -45,7 +46,7 @@ func (b *Broker) ToSign(ctx context.Context, system string, f exchange.ConsentFo
 	if f.NotBefore.IsZero() {
 		f.NotBefore = b.cfg.Clock()
 	}
-	drawn := nonce()
+	drawn := party.Nonce()
 	s := exchange.ToSign{Nonce: hex.EncodeToString(drawn[:16]), NotBefore: f.NotBefore.UTC().Truncate(time.Second)}
 	s.Consent = gm.Preimage(exchange.DomainConsent, f.Statement(b.cfg.Ledger.Origin(), b.cfg.Self, s.Nonce))
 	s.Withdrawal = gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(b.cfg.Ledger.Origin(), s.Nonce))
@@ -54,7 +55,7 @@ func (b *Broker) ToSign(ctx context.Context, system string, f exchange.ConsentFo
 
 // ownID returns the id of the consent that a subject gives or takes back with a signature.
 func (b *Broker) ownID(s exchange.OwnSignature) (ledger.ID, gm.PublicKey, error) {
-	id, key, err := b.reader.OwnID(s)
+	id, key, err := b.party.Reader.OwnID(s)
 	if err != nil {
 		return id, key, badSignature("broker.ownID", "the signature's nonce or certificate cannot be read: "+err.Error(), err)
 	}
@@ -68,11 +69,11 @@ func badSignature(op, msg string, err error) error {
 
 // checkOwn refuses a signed consent that the holder would deny.
 func (b *Broker) checkOwn(ctx context.Context, r authority.Record) error {
-	base, err := b.Baseline(ctx)
+	base, err := b.party.Baseline(ctx)
 	if err != nil {
 		return err
 	}
-	if err := b.reader.OwnSigned(base, r, b.cfg.Clock()); err != nil {
+	if err := b.party.Reader.OwnSigned(base, r, b.cfg.Clock()); err != nil {
 		return badSignature("broker.Register", "the subject's signature does not hold: "+err.Error(), err)
 	}
 	return nil
@@ -156,7 +157,7 @@ func (b *Broker) ownSalt(id ledger.ID, record []byte) (gm.Digest, error) {
 	before, known, err := b.tables.authorities.Get([]byte(id.String()))
 	switch {
 	case err != nil || !known:
-		return nonce(), err
+		return party.Nonce(), err
 	case !bytes.Equal(before.Record, record):
 		return gm.Digest{}, badSignature("broker.Register", "this nonce was used for another consent", nil)
 	}

@@ -213,7 +213,7 @@ func (w *world) lie(form exchange.ConsentForm, change func(r *authority.Record))
 	change(&r)
 	kept := must[registered](w.t)(b.keepRecord(r.ID, r))
 	w.ok(b.openCase(w.t.Context(), r.Case, holder))
-	w.ok(b.append(w.t.Context(), "test", must[ledger.Entry](w.t)(ledger.DecodeEntry(kept.Entry))))
+	w.ok(b.party.Append(w.t.Context(), "test", must[ledger.Entry](w.t)(ledger.DecodeEntry(kept.Entry))))
 	return kept.Key
 }
 
@@ -264,7 +264,7 @@ func TestOwnKeyForged(t *testing.T) {
 		r := must[authority.Record](t)(authority.FromConsent(must[ledger.ID](t)(firstOf(b.ownID(*elsewhere.Signature))), other, elsewhere, profile.CN(), w.now()))
 		kept := must[registered](t)(b.keepRecord(r.ID, r))
 		w.ok(b.openCase(t.Context(), r.Case, holder))
-		w.ok(b.append(t.Context(), "test", must[ledger.Entry](t)(ledger.DecodeEntry(kept.Entry))))
+		w.ok(b.party.Append(t.Context(), "test", must[ledger.Entry](t)(ledger.DecodeEntry(kept.Entry))))
 		w.wantCodes(codesIn(must[exchange.Answer](t)(b.Ask(t.Context(), "counter", "elsewhere", question(kept.Key))).Reasons), exchange.DenySubjectKey)
 
 		old, short := signed(her), signed(ca.certify(wife(), time.Hour))
@@ -318,7 +318,7 @@ func TestOwnKeyNarrowed(t *testing.T) {
 		r.Use.MaxReads = 4
 		change := must[ledger.FactChange](t)(b.supersede(t.Context(), id, must[[]byte](t)(r.Encode()), func() error { return nil }))
 		change.NotAfter, change.MaxReads = r.NotAfter, r.Use.MaxReads
-		w.ok(b.append(t.Context(), "test", must[ledger.Entry](t)(b.factEntry(change))))
+		w.ok(b.party.Append(t.Context(), "test", must[ledger.Entry](t)(b.party.FactEntry(change))))
 		signed := w.request(question(id))
 		signed.Authority = wide
 		w.denial(must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], signed))))

@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )
@@ -56,7 +57,7 @@ func (b *Broker) filesIn(ctx context.Context, item exchange.Item, shown *materia
 	}
 	var listed exchange.CatalogueItem
 	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		listed, _ = b.reader.Holdings(v, b.cfg.Self).Item(item)
+		listed, _ = b.party.Reader.Holdings(v, b.cfg.Self).Item(item)
 		return nil
 	})
 	for name := range files {
@@ -71,11 +72,11 @@ func (b *Broker) filesIn(ctx context.Context, item exchange.Item, shown *materia
 func (b *Broker) annotate(d draft, entry ledger.ID, key ledger.Signer) (list [][]byte, err error) {
 	for field, p := range d.files {
 		text, err := json.Marshal(exchange.Annotation{Origin: b.cfg.Ledger.Origin(), Entry: entry.String(), Holder: b.cfg.Self, Recipient: d.from, Item: d.q.Item, Field: field,
-			File: p.Hash, Purpose: d.q.Purpose, Matter: d.q.Matter, Made: d.asOf.UTC(), Until: later(d.asOf, d.retain).UTC()})
+			File: p.Hash, Purpose: d.q.Purpose, Matter: d.q.Matter, Made: d.asOf.UTC(), Until: party.AddPeriod(d.asOf, d.retain).UTC()})
 		if err != nil {
 			return nil, err
 		}
-		signed, err := sign(key, domainAnnotation, string(text))
+		signed, err := party.Sign(key, domainAnnotation, string(text))
 		if err != nil {
 			return nil, err
 		}
@@ -95,7 +96,7 @@ func (b *Broker) letOut(d draft, p prepared) ([]Change, error) {
 		n.Files = append(n.Files, file.String())
 	}
 	slices.Sort(n.Files)
-	kept, err := b.tables.named.Set(bodyKey(p.entry.Author, p.entry.ID), n)
+	kept, err := b.tables.named.Set(party.BodyKey(p.entry.Author, p.entry.ID), n)
 	return []Change{kept}, err
 }
 
@@ -108,7 +109,7 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if err := canon.Unmarshal(msg, &q); err != nil {
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Piece", Msg: "this asks for no piece of a file", Err: err}
 	}
-	n, known, err := b.tables.named.Get(bodyKey(b.cfg.Self, q.Entry))
+	n, known, err := b.tables.named.Get(party.BodyKey(b.cfg.Self, q.Entry))
 	if err != nil {
 		return nil, err
 	} else if !known || n.Requester != from {
@@ -125,18 +126,18 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	}
 	receipt, err := b.cfg.Ledger.Receipt(ctx, q.Entry)
 	if err != nil {
-		return nil, appendError("broker.Piece", err)
+		return nil, party.LedgerError("broker.Piece", err)
 	}
 	piece, err := b.cfg.Vault.Piece(n.Subject, n.Item, file, int(q.Number))
 	if err != nil {
 		b.cfg.Log.Warn("a file that an answer names cannot be read", "item", string(n.Item), "err", err)
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Piece", Msg: "the holder's vault could not give the file", Hint: "try again later", Err: err}
 	}
-	who, err := b.party(ctx, from)
+	who, err := b.party.Member(ctx, from)
 	if err != nil {
-		return nil, appendError("broker.Piece", err)
+		return nil, party.LedgerError("broker.Piece", err)
 	}
-	to, err := b.recipient(from, who.Certs.Enc)
+	to, err := b.party.Recipient(from, who.Certs.Enc)
 	if err != nil {
 		return nil, err
 	}
@@ -161,20 +162,20 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 // servedRequest returns the request that this holder served with an entry, and the terms of its response.
 // The terms are nil if the outbox no longer has that response.
 func servedRequest(b *Broker, id ledger.ID) (q request, terms *responseTerms, err error) {
-	_, entry, err := b.access(b.cfg.Self, id)
+	_, entry, err := b.party.Access(b.cfg.Self, id)
 	if err != nil {
 		return q, nil, err
 	}
-	body, gap, err := b.bodyOf(entry)
+	body, gap, err := b.party.BodyOf(entry)
 	switch {
 	case err != nil:
 		return q, nil, err
 	case gap == GapErased:
-		return q, nil, erasedError("broker.Piece")
+		return q, nil, party.ErasedError("broker.Piece")
 	case gap != "":
 		return q, nil, fmt.Errorf("read the request of entry %s: %s", id, gap)
 	}
-	if q, err = readUnverified(body.Request); err != nil {
+	if q, err = party.ReadUnverified(body.Request); err != nil {
 		return q, nil, err
 	}
 	p, _, err := b.outbox(outboxKey(q.Requester, q.ID, entry.Access.Request, false))
@@ -204,9 +205,9 @@ func (b *Broker) ReadAnnotation(ctx context.Context, signed []byte, file string)
 	if _, err := grounds.ReadSigned(signed, &text); err != nil || json.Unmarshal([]byte(text), &a) != nil || !a.Holder.Valid() {
 		return a, forged("the copy has no annotation that reads", err)
 	}
-	holder, err := b.party(ctx, a.Holder)
+	holder, err := b.party.Member(ctx, a.Holder)
 	if err != nil {
-		return a, appendError("broker.ReadAnnotation", err)
+		return a, party.LedgerError("broker.ReadAnnotation", err)
 	}
 	if err := b.saidOnce(holder, a, signed); err != nil {
 		return a, forged("the annotation is not signed by "+string(a.Holder), err)
@@ -219,8 +220,8 @@ func (b *Broker) ReadAnnotation(ctx context.Context, signed []byte, file string)
 
 // saidOnce holds an annotation to the certificates that its holder lists. A copy outlives the one
 // that it was made under, as a material does: see verifyMaterial.
-func (b *Broker) saidOnce(holder party, a exchange.Annotation, signed []byte) error {
-	failed := errCertificate
+func (b *Broker) saidOnce(holder grounds.Party, a exchange.Annotation, signed []byte) error {
+	failed := party.ErrCertificate
 	for i, pair := range holder.Certs.Pairs() {
 		dept, key, err := b.cfg.SigningCert(pair.Sign, b.cfg.Clock())
 		if err != nil && i > 0 { // renewed, and over since
@@ -230,7 +231,7 @@ func (b *Broker) saidOnce(holder party, a exchange.Annotation, signed []byte) er
 			continue
 		}
 		var text string
-		if failed = openSigned(b.cfg.Engine, key, domainAnnotation, signed, &text); failed == nil {
+		if failed = party.OpenSigned(b.cfg.Engine, key, domainAnnotation, signed, &text); failed == nil {
 			return nil
 		}
 	}
@@ -239,18 +240,18 @@ func (b *Broker) saidOnce(holder party, a exchange.Annotation, signed []byte) er
 
 // annotated holds what a holder says of the files in its answer to what was asked, and to what
 // the material shows.
-func (b *Broker) annotated(holder party, q request, r response, shown []exchange.Disclosed) error {
+func (b *Broker) annotated(holder grounds.Party, q request, r response, shown []exchange.Disclosed) error {
 	for _, signed := range r.Annotations {
 		var text string
 		var a exchange.Annotation
-		if _, err := b.openWord(holder, q.Holder, domainAnnotation, signed, &text, b.cfg.Clock()); err != nil {
+		if _, err := b.party.VerifyMessage(holder, q.Holder, domainAnnotation, signed, &text, b.cfg.Clock()); err != nil {
 			return err
 		}
 		if err := json.Unmarshal([]byte(text), &a); err != nil {
 			return err
 		}
 		if a.Entry != r.Entry.String() || a.Holder != q.Holder || a.Recipient != q.Requester || a.Item != q.Item || a.Purpose != q.Purpose || a.Matter != q.Matter {
-			return errSignature
+			return party.ErrSignature
 		}
 		if !slices.ContainsFunc(shown, func(f exchange.Disclosed) bool {
 			file, ok := exchange.ParsePart(f.Value)

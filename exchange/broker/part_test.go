@@ -15,6 +15,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -116,11 +118,11 @@ func TestCopy(t *testing.T) {
 			}
 		}
 		w.renew(holder, true)
-		w.advance(renewalGrace + time.Second)
+		w.advance(party.RenewalGrace + time.Second)
 		if later, err := w.sites[other].broker.ReadAnnotation(t.Context(), got[AnnotationSigned], file.Hash); err != nil || later != note {
 			t.Errorf("after its holder has renewed its certificate: %+v, %v", later, err)
 		}
-		disowned := must[party](t)(b.party(t.Context(), holder))
+		disowned := must[grounds.Party](t)(b.party.Member(t.Context(), holder))
 		disowned.Certs.Earlier = nil
 		if err := b.saidOnce(disowned, note, got[AnnotationSigned]); err == nil {
 			t.Error("it counts under a certificate that its holder does not list any more")
@@ -192,7 +194,7 @@ func TestCopyErased(t *testing.T) {
 		copied := must[*Copy](t)(w.sites[asker].broker.Copy(t.Context(), "counter", a.ID, scanned))
 		to := &cutter{left: exchange.PieceSize, then: func() {
 			w.hold(holder, true)
-			w.ok(w.sites[asker].broker.append(t.Context(), "test", w.erasure(asker, entryOf(t, a))))
+			w.ok(w.sites[asker].broker.party.Append(t.Context(), "test", w.erasure(asker, entryOf(t, a))))
 		}}
 		if err := copied.WriteFrom(t.Context(), to, 0); err == nil || exchange.AsError(err).Code != exchange.CodeErased || to.left < -exchange.PieceSize {
 			t.Errorf("%d bytes more, %v", -to.left, err)
@@ -260,9 +262,9 @@ func TestCopyOfAnother(t *testing.T) {
 					return must[material.Material](t)(material.Issue(w.engine, m.keys, rand.Reader, material.Draft{Item: marriage, Schema: 1, Subject: wife(), Issuer: holder, Cert: w.engine.Sum(m.sign),
 						IssuedAt: w.now(), Fields: []material.FieldValue{{Field: "marital_status", Value: file.String()}, {Field: "spouse_name", Value: "y"}}}))
 				}, response: func(w *world, r *response) {
-					q := must[request](t)(readUnverified(msg))
+					q := must[request](t)(party.ReadUnverified(msg))
 					note := must[[]byte](t)(json.Marshal(exchange.Annotation{Entry: r.Entry.String(), Holder: holder, Recipient: asker, Item: q.Item, Field: "marital_status", File: hash, Purpose: q.Purpose, Matter: q.Matter}))
-					r.Annotations = [][]byte{must[[]byte](t)(sign(w.members[holder].keys, domainAnnotation, string(note)))}
+					r.Annotations = [][]byte{must[[]byte](t)(party.Sign(w.members[holder].keys, domainAnnotation, string(note)))}
 				}}.answer(ctx, w, msg)
 			}
 			if _, err := w.askWith(hash, question(id)); err != nil != (want != "") || err != nil && exchange.AsError(err).Code != want {

@@ -5,6 +5,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 )
@@ -57,8 +58,8 @@ func newQueues(db *records.DB, t tables, clock func() time.Time) queues {
 			Workers:  askAtOnce,
 			Quiet:    func(error) bool { return true }, // askDue logs each failure
 		}),
-		unsent:    jobs.NewQueue(unsent, clock, jobs.Options[struct{}]{Shuffle: true, Quiet: passes}),
-		unsettled: jobs.NewQueue(unsettled, clock, jobs.Options[struct{}]{Quiet: passes}),
+		unsent:    jobs.NewQueue(unsent, clock, jobs.Options[struct{}]{Shuffle: true, Quiet: party.IsTransient}),
+		unsettled: jobs.NewQueue(unsettled, clock, jobs.Options[struct{}]{Quiet: party.IsTransient}),
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 )
 
 // refusal is a person's no to a department, for one purpose and holder. It lies under a tag
@@ -18,7 +19,7 @@ type refusal struct {
 // each purpose.
 func (b *Broker) refusalKeys(by exchange.Dept, of exchange.Refusal) (keys [][]byte, err error) {
 	for _, p := range of.Purposes {
-		d, err := b.cfg.Keys.LocalTag("refusal", []byte(string(by)+"\x00"+string(of.Provider)+"\x00"+string(p)+"\x00"+subjectKey(of.Subject)))
+		d, err := b.cfg.Keys.LocalTag("refusal", []byte(string(by)+"\x00"+string(of.Provider)+"\x00"+string(p)+"\x00"+party.SubjectKey(of.Subject)))
 		if err != nil {
 			return nil, err
 		}
@@ -41,7 +42,7 @@ func (b *Broker) Refuse(ctx context.Context, system string, f exchange.Refusal) 
 }
 
 func (b *Broker) keepRefusal(ctx context.Context, keys [][]byte, system string) (time.Time, error) {
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -83,7 +84,7 @@ func (b *Broker) silenced(ctx context.Context, system string, f exchange.Refusal
 // that they agree after all. Nobody is asked for that: who has said no is left in peace, and whoever
 // claims this stands on record.
 func (b *Broker) Reconsider(ctx context.Context, system string, officer exchange.Operator, f exchange.Refusal) error {
-	if err := b.onRoster(ctx, "broker.Reconsider", officer); err != nil {
+	if err := b.party.RequireOfficer(ctx, "broker.Reconsider", officer); err != nil {
 		return err
 	}
 	keys, err := b.refusalKeys(b.cfg.Self, f)
@@ -107,7 +108,7 @@ func (b *Broker) refusedUnder(keys [][]byte) (until time.Time, err error) {
 		if err != nil {
 			return time.Time{}, err
 		}
-		if at := millis(r.Until); at.After(b.cfg.Clock()) && at.After(until) {
+		if at := party.FromMillis(r.Until); at.After(b.cfg.Clock()) && at.After(until) {
 			until = at
 		}
 	}

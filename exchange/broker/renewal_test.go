@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
 
@@ -102,10 +103,10 @@ func TestOldCertificateEnds(t *testing.T) {
 		code exchange.Code // why the old request is denied; empty if it is not
 	}{
 		{"requester renewed", asker, true, 0, ""},
-		{"requester renewed long ago", asker, true, renewalGrace + time.Second, exchange.CodeSignature},
+		{"requester renewed long ago", asker, true, party.RenewalGrace + time.Second, exchange.CodeSignature},
 		{"requester replaced a lost key", asker, false, 0, exchange.CodeSignature},
 		{"holder renewed", holder, true, 0, ""},
-		{"holder renewed long ago", holder, true, renewalGrace + time.Second, exchange.CodeAudience},
+		{"holder renewed long ago", holder, true, party.RenewalGrace + time.Second, exchange.CodeAudience},
 		{"holder replaced a lost key", holder, false, 0, exchange.CodeAudience},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -117,7 +118,7 @@ func TestOldCertificateEnds(t *testing.T) {
 				if tc.wait > 0 { // the authority's word carries the ledger's clock over
 					w.decree(ledger.FactChange{Type: ledger.FactMember, Key: "elsewhere", Action: ledger.Set})
 				}
-				q.Issued, q.Expires = w.now().UnixMilli(), w.now().Add(requestLife).UnixMilli()
+				q.Issued, q.Expires = w.now().UnixMilli(), w.now().Add(party.RequestLife).UnixMilli()
 				out := must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], q)))
 				if tc.code == "" {
 					if w.released(holder) != 1 {

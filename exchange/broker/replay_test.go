@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy"
@@ -41,7 +42,7 @@ func (w *world) rejudged(d *Draft) (list []string) {
 		return strings.ToLower(strings.ReplaceAll(strings.Trim(fmt.Sprint(codes), "[]"), "XQ-DENY-", ""))
 	}
 	w.delivered()
-	for index := range d.past.cfg.Ledger.Size() {
+	for index := range d.past.Ledger.Size() {
 		r := must[Rejudged](w.t)(d.Rejudge(index))
 		switch {
 		case r.Decisions == 0:
@@ -136,7 +137,7 @@ func TestNotRejudged(t *testing.T) {
 				for _, d := range drafts {
 					w.wantRejudged(d, "allowed")
 				}
-				do(w, string(bodyKey(holder, entry)))
+				do(w, string(party.BodyKey(holder, entry)))
 				for _, d := range drafts {
 					w.wantRejudged(d, string(want))
 				}
@@ -171,13 +172,13 @@ func TestNotRejudged(t *testing.T) {
 			one := entryOf(t, must[exchange.Answer](t)(w.askWith("one", question(id))))
 			two := entryOf(t, must[exchange.Answer](t)(w.askWith("two", question(id))))
 			rows := w.sites[holder].store.rows[store.KindBody]
-			rows[string(bodyKey(holder, one))] = bytes.Clone(rows[string(bodyKey(holder, two))])
+			rows[string(party.BodyKey(holder, one))] = bytes.Clone(rows[string(party.BodyKey(holder, two))])
 			w.wantRejudged(w.draft(holder), "altered", "allowed")
 
 			// One that was sealed for the entry, by whoever has the public keys.
 			b, body := w.sites[holder].broker, ledger.Body{Item: marriage, Request: []byte("?")}
 			raw := must[[]byte](t)(func() ([]byte, error) { raw, _, err := body.Encode(w.engine); return raw, err }())
-			rows[string(bodyKey(holder, one))] = must[[]byte](t)(b.sealBody(asker, w.members[asker].enc, "", one, raw))
+			rows[string(party.BodyKey(holder, one))] = must[[]byte](t)(b.party.SealBody(asker, w.members[asker].enc, "", one, raw))
 			w.wantRejudged(w.draft(holder), "altered", "allowed")
 		})
 	})

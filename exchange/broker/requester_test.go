@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -20,12 +21,12 @@ import (
 func (w *world) request(q exchange.Question) request {
 	w.t.Helper()
 	a := must[asked](w.t)(w.sites[asker].broker.newRequest(w.t.Context(), q, gm.Digest{}))
-	return must[request](w.t)(readUnverified(a.Request))
+	return must[request](w.t)(party.ReadUnverified(a.Request))
 }
 
 func (w *world) signed(m *member, r request) []byte {
 	w.t.Helper()
-	return must[[]byte](w.t)(sign(m.keys, grounds.DomainRequest, r))
+	return must[[]byte](w.t)(party.Sign(m.keys, grounds.DomainRequest, r))
 }
 
 // denial reads what the holder answered; it fails unless that is a denial which
@@ -40,7 +41,7 @@ func (w *world) denial(out []byte) response {
 		w.t.Fatal("the reply is not a denial")
 	}
 	var resp response
-	if err := openSigned(w.engine, w.sites[holder].generations()[0].keys.SignPublic(), domainResponse, r.Denial, &resp); err != nil {
+	if err := party.OpenSigned(w.engine, w.sites[holder].generations()[0].keys.SignPublic(), domainResponse, r.Denial, &resp); err != nil {
 		w.t.Fatal(err)
 	}
 	if resp.Outcome != exchange.Refused || resp.Presentation != nil || len(resp.Reasons) == 0 {
@@ -97,12 +98,12 @@ func TestDishonestRequester(t *testing.T) {
 		}, "", "", exchange.CodeExpired},
 		{"from another month", func(_ *world, r *request) {
 			r.Issued -= 60 * 24 * time.Hour.Milliseconds()
-			r.Expires, r.Epoch = r.Issued+60_000, ledger.Epoch(millis(r.Issued))
+			r.Expires, r.Epoch = r.Issued+60_000, ledger.Epoch(party.FromMillis(r.Issued))
 		}, "", "", exchange.CodeExpired},
 		{"valid for a day", func(_ *world, r *request) { r.Expires += 24 * time.Hour.Milliseconds() }, "", "", exchange.CodeExpired},
 		{"valid for ever by overflow", func(_ *world, r *request) {
 			r.Issued = -1 << 63
-			r.Expires, r.Epoch = 1<<62, ledger.Epoch(millis(r.Issued))
+			r.Expires, r.Epoch = 1<<62, ledger.Epoch(party.FromMillis(r.Issued))
 		}, "", "", exchange.CodeExpired},
 		{"expires before it was issued", func(_ *world, r *request) { r.Expires = r.Issued - 1 }, "", "", exchange.CodeExpired},
 		{"no tag", func(_ *world, r *request) { r.Tag = ledger.Tag{} }, "", "", exchange.CodeField},
@@ -194,7 +195,7 @@ func TestTagOracle(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		r := w.request(question(""))
 		r.Issued -= 60 * 24 * time.Hour.Milliseconds()
-		r.Expires, r.Epoch = r.Issued+60_000, ledger.Epoch(millis(r.Issued))
+		r.Expires, r.Epoch = r.Issued+60_000, ledger.Epoch(party.FromMillis(r.Issued))
 		must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], r)))
 		got := w.accesses(holder)[0]
 		if got.HolderTag != (ledger.Tag{}) || got.Epoch != ledger.Epoch(w.now()) {
@@ -293,10 +294,10 @@ func TestRecordUnderTwoKeys(t *testing.T) {
 		r := w.request(question(w.consent(1)))
 		rec := must[authority.Record](t)(authority.Decode(r.Authority.Record))
 		r.Authority.Key = must[ledger.ID](t)(ledger.NewID()).String()
-		entry := must[ledger.Entry](t)(b.factEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority.Key, Action: ledger.Set,
+		entry := must[ledger.Entry](t)(b.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority.Key, Action: ledger.Set,
 			Provider: holder, Grantee: asker, NotBefore: rec.NotBefore, NotAfter: rec.NotAfter, MaxReads: rec.Use.MaxReads,
 			Commitment: must[gm.Digest](t)(rec.Commitment(w.engine, r.Authority.Salt[:]))}))
-		if err := b.append(t.Context(), "test", entry); err != nil {
+		if err := b.party.Append(t.Context(), "test", entry); err != nil {
 			t.Fatal(err)
 		}
 		resp := w.denial(must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], r))))

@@ -6,6 +6,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -70,7 +71,7 @@ func (r revalidator) revalidate(ctx context.Context, q request, terms responseTe
 			now, unreadable = r.reader.Read(v, q)
 			return nil
 		}); err != nil {
-			return appendError(op, err)
+			return party.LedgerError(op, err)
 		}
 		now.Facts.Signing = signing
 		if unreadable != nil || now.Basis == rejected || !terms.permittedBy(now) || accept(now.Basis) {
@@ -78,7 +79,7 @@ func (r revalidator) revalidate(ctx context.Context, q request, terms responseTe
 		}
 		rejected = now.Basis
 	}
-	return appendError(op, ctx.Err())
+	return party.LedgerError(op, ctx.Err())
 }
 
 // permittedBy evaluates the policy without its counters, because the access has been counted already.
@@ -87,6 +88,6 @@ func (t responseTerms) permittedBy(r grounds.Reading) bool {
 	f.Authority.ReadsLeft = 1
 	f.OfficerReads, f.CaseReads, f.UnitReads, f.Probes = unused, unused, unused, unused
 	d := policy.Decide(f)
-	return d.Allow && !later(f.At, d.Obligations.Retain).Before(later(f.At, t.Retain)) &&
+	return d.Allow && !party.AddPeriod(f.At, d.Obligations.Retain).Before(party.AddPeriod(f.At, t.Retain)) &&
 		r.Licences.Of(t.Material) == exchange.LicenceValid
 }

@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )
@@ -35,9 +36,9 @@ func (b *Broker) sayStandings(ctx context.Context, list []unsaid) error {
 		}
 		stale := false
 		for _, c := range changes {
-			entry, err := b.factEntry(c)
+			entry, err := b.party.FactEntry(c)
 			if err == nil {
-				err = b.append(ctx, "broker.Licence", entry)
+				err = b.party.Append(ctx, "broker.Licence", entry)
 			}
 			if stale = exchange.Is(err, exchange.Conflict); stale {
 				break // somebody else has written for this department: read again
@@ -62,7 +63,7 @@ func (b *Broker) standingChanges(ctx context.Context, list []unsaid) (changes []
 	var said grounds.Standings
 	parts := 0
 	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
-		if said, err = b.reader.Standings(v, b.cfg.Self); err != nil {
+		if said, err = b.party.Reader.Standings(v, b.cfg.Self); err != nil {
 			return err
 		}
 		recent, earlier, last = said[0], material.Standings{}, nil
@@ -77,7 +78,7 @@ func (b *Broker) standingChanges(ctx context.Context, list []unsaid) (changes []
 			Msg: "this department's list of licences is not on the ledger yet", Hint: "try again in a moment"}
 	}
 	if err != nil {
-		return nil, appendError("broker.Licence", err)
+		return nil, party.LedgerError("broker.Licence", err)
 	}
 	list = slices.DeleteFunc(slices.Clone(list), func(u unsaid) bool { return final(said.Of(u.Material)) })
 	next := recent
@@ -150,7 +151,7 @@ func (l *licenceShown) heldKey(request ledger.ID) []byte {
 func (b *Broker) licenceNow(ctx context.Context, issuer exchange.Dept, l *licenceShown) (state exchange.LicenceState, at uint64, err error) {
 	at = max(b.cfg.Ledger.Size(), 1) - 1
 	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		said, err := b.reader.Standings(v, issuer)
+		said, err := b.party.Reader.Standings(v, issuer)
 		if state = ""; errors.Is(err, grounds.ErrStandings) {
 			return nil
 		}
@@ -174,13 +175,13 @@ func (b *Broker) Lapsed(ctx context.Context, system string, p exchange.Page) (li
 		now = v.Now()
 		for _, f := range v.All(ledger.FactStatus) {
 			// Of a department that does not say, nothing is known to have lapsed.
-			if said, err := b.reader.Standings(v, exchange.Dept(f.Key)); err == nil {
+			if said, err := b.party.Reader.Standings(v, exchange.Dept(f.Key)); err == nil {
 				issuers[exchange.Dept(f.Key)] = said
 			}
 		}
 		return nil
 	}); err != nil {
-		return nil, "", appendError("broker.Lapsed", err)
+		return nil, "", party.LedgerError("broker.Lapsed", err)
 	}
 	type found struct {
 		key   []byte
@@ -213,7 +214,7 @@ func (b *Broker) Lapsed(ctx context.Context, system string, p exchange.Page) (li
 		if err != nil {
 			return nil, "", err
 		}
-		r, _ := readUnverified(q.Request)
+		r, _ := party.ReadUnverified(q.Request)
 		list = append(list, exchange.Lapsed{Exchange: id.String(), Holder: a.Answer.Holder, Item: a.Answer.Item, Case: r.Case.Case, State: f.state})
 	}
 	return list, "", err

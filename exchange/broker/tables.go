@@ -18,7 +18,6 @@ type tables struct {
 	uses          records.Timed[[]use]      // usage of limits, by account
 	tallies       records.Table[tally]      // denial counts, by requester and time window
 	tasks         records.Table[task]       // asynchronous requests, by system and idempotency key
-	bodies        records.Plain[[]byte]     // sealed bodies, by BodyKey
 	corrections   records.Table[correction] // by correction ID
 	viewings      records.Timed[looked]     // by ledger entry
 	licences      records.Table[licence]    // by item and subject
@@ -52,7 +51,6 @@ func newTables(db *records.DB) tables {
 		uses:          records.NewTimed[[]use](db, "use", records.UntilExpired, records.Kept),
 		tallies:       records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),
 		tasks:         records.NewTable[task](db, "task", records.Indefinite, records.Emptied),
-		bodies:        records.NewPlain(db, "body", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
 		corrections:   records.NewTable[correction](db, "correction", records.UntilDisposed, records.Deleted),
 		viewings:      records.NewTimed[looked](db, "viewing", records.UntilExpired, records.Kept),
 		licences:      records.NewTable[licence](db, "licence", records.Indefinite, records.Kept),

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -105,7 +106,7 @@ func (b *Broker) AskLater(ctx context.Context, system, key string, q exchange.Qu
 	}
 	t.System, t.Key = system, key
 	a, err := b.Ask(ctx, system, t.key(), q)
-	if t.Waits = awaitsWord(a, err); !t.Waits && !passes(err) || !b.queues.tasks.Admit(system, maxTasks) {
+	if t.Waits = awaitsWord(a, err); !t.Waits && !party.IsTransient(err) || !b.queues.tasks.Admit(system, maxTasks) {
 		return a, err // a system at its limit gets the result of this attempt, as from Ask
 	}
 	if err := t.deniedIn(a); err != nil {
@@ -282,9 +283,9 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 		return err
 	}
 	switch {
-	case b.cfg.Clock().UnixMilli() >= t.Until && (t.Waits || passes(err)):
+	case b.cfg.Clock().UnixMilli() >= t.Until && (t.Waits || party.IsTransient(err)):
 		t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeExpired, "there was no answer within seven days"}
-	case t.Waits || passes(err):
+	case t.Waits || party.IsTransient(err):
 		t.Pause = jobs.Backoff(time.Duration(t.Pause)*time.Millisecond, firstPause, longPause).Milliseconds()
 	case err != nil:
 		e := exchange.AsError(err)

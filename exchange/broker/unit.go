@@ -59,9 +59,7 @@ func (b *Broker) unitMay(op string, u exchange.Unit) error {
 	if u == "" {
 		return nil
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if !b.units.takes(u, maxUnitDay, b.cfg.Clock()) {
+	if !b.units.Take(string(u), b.cfg.Clock()) {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRecords, Op: op,
 			Msg:  fmt.Sprintf("this unit has registered %d consents today, as many as leave room for the others", maxUnitDay),
 			Hint: "find out which system registers so many; from midnight UTC on, 08:00 in Beijing, the same key is good"}

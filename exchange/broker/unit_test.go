@@ -47,7 +47,7 @@ func (w *world) body(dept exchange.Dept) ledger.Body {
 	if err != nil || !ok {
 		w.t.Fatal(ok, err)
 	}
-	d, _, _, err := w.sites[dept].broker.unsealBody(id, sealed)
+	d, _, _, err := w.sites[dept].broker.party.UnsealBody(id, sealed)
 	w.ok(err)
 	return d
 }
@@ -141,13 +141,13 @@ func TestForgedUnits(t *testing.T) {
 			"moved to another unit":        {func(r *request) { r.Operator.Unit = village }, exchange.DenyOperator},
 			"taken out of all units":       {func(r *request) { r.Operator.Unit = "" }, exchange.DenyOperator},
 			"a name that is none":          {func(r *request) { r.Operator.Unit = "a\nb" }, exchange.CodeField},
-			"approved in another unit":     {func(r *request) { p := b.vouch(farBoss, true); r.Supervisor = &p }, exchange.DenySupervisor},
-			"approved by who was moved":    {func(r *request) { p := b.vouch(farBoss, true); p.Unit = town; r.Supervisor = &p }, exchange.DenySupervisor},
-			"approved in the unit":         {func(r *request) { p := b.vouch(townBoss, true); r.Supervisor = &p }, ""},
-			"approved in the bureau above": {func(r *request) { p := b.vouch(boss, true); r.Supervisor = &p }, ""},
+			"approved in another unit":     {func(r *request) { p := b.party.OperatorProof(farBoss, true); r.Supervisor = &p }, exchange.DenySupervisor},
+			"approved by who was moved":    {func(r *request) { p := b.party.OperatorProof(farBoss, true); p.Unit = town; r.Supervisor = &p }, exchange.DenySupervisor},
+			"approved in the unit":         {func(r *request) { p := b.party.OperatorProof(townBoss, true); r.Supervisor = &p }, ""},
+			"approved in the bureau above": {func(r *request) { p := b.party.OperatorProof(boss, true); r.Supervisor = &p }, ""},
 		} {
 			r := w.request(question(w.consent(5)))
-			r.Operator = b.vouch(townsman, false)
+			r.Operator = b.party.OperatorProof(townsman, false)
 			test.change(&r)
 			out := must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], r)))
 			if test.code == "" {
@@ -226,7 +226,9 @@ func TestUnitsLeaveRoom(t *testing.T) {
 		w.withUnits()
 		b := w.sites[asker].broker
 		w.consentFor(town, 1)
-		b.units.count[town] = maxUnitDay - 1
+		for range b.units.Limit - 2 { // leaves room for one
+			b.units.Take(string(town), w.now())
+		}
 		w.consentFor(town, 1)
 		f := w.form(1)
 		f.Unit = town

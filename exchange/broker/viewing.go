@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 )
@@ -106,9 +107,7 @@ func (b *Broker) goesOn(act gm.Digest) bool {
 
 // mayLook counts another act of somebody's, or refuses it.
 func (b *Broker) mayLook(who string) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.looks.takes(who, maxLooks, b.cfg.Clock()) {
+	if b.looks.Take(who, b.cfg.Clock()) {
 		return nil
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeViews, Op: "broker.View",
@@ -122,7 +121,7 @@ func (b *Broker) recordView(ctx context.Context, v exchange.Viewing, l looked) e
 	if err != nil {
 		return err
 	}
-	l.Salt = nonce()
+	l.Salt = party.Nonce()
 	now := b.cfg.Clock()
 	c, err := b.tables.viewings.Set(id[:], now, l)
 	if err != nil {
@@ -153,7 +152,7 @@ func (b *Broker) Viewed(entry ledger.ID, v exchange.Viewing) (exchange.Viewing, 
 
 // dropViewings forgets who has looked when logs need not be kept any longer.
 func (b *Broker) dropViewings(ctx context.Context) error {
-	law, err := b.Law(ctx)
+	law, err := b.party.Law(ctx)
 	if err != nil {
 		return err
 	}

@@ -86,7 +86,7 @@ func TestWhoLooked(t *testing.T) {
 			t.Errorf("%d acts are remembered", n)
 		}
 
-		s.broker.looks.count["li"] = maxLooks
+		s.exhaustViews("li")
 		if err := look("search", "li", "", map[string]string{"case": "too many"}); exchange.AsError(err).Code != exchange.CodeViews {
 			t.Errorf("more in a day than there is room for: %v", err)
 		}
@@ -120,8 +120,7 @@ func TestListsOfPeople(t *testing.T) {
 			t.Errorf("people are listed without a record: %v", err)
 		}
 		w.setFate(nil)
-		for b.mayLook("sms") == nil {
-		}
+		w.sites[asker].exhaustViews("sms")
 		for i := range 30 {
 			w.ok(b.Lists(t.Context(), "sms", "due", i+1))
 			w.pass(time.Minute)
@@ -191,4 +190,10 @@ func TestLookedForPerson(t *testing.T) {
 			t.Errorf("after its time: %q, %d records, %d no longer searched by", left, len(s.store.rows[store.KindViewing]), len(closed))
 		}
 	})
+}
+
+// exhaustViews uses up a viewer's daily quota.
+func (s *site) exhaustViews(viewer string) {
+	for s.broker.looks.Take(viewer, s.w.now()) {
+	}
 }

@@ -1,13 +1,12 @@
 package broker
 
 import (
-	"fmt"
 	"time"
 
-	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )
@@ -27,7 +26,6 @@ type (
 	operatorProof  = grounds.OperatorProof
 	authorityProof = grounds.AuthorityProof
 	signed         = grounds.Signed
-	party          = grounds.Party
 )
 
 // timely reports whether the request is of now. It compares before it
@@ -35,7 +33,7 @@ type (
 func timely(q request, now time.Time) bool {
 	at, skew := now.UnixMilli(), grounds.ClockSkew.Milliseconds()
 	return q.Issued <= at+skew && q.Issued > 0 && q.Expires > q.Issued && at <= q.Expires &&
-		q.Expires-q.Issued <= requestLife.Milliseconds()
+		q.Expires-q.Issued <= party.RequestLife.Milliseconds()
 }
 
 // restsOn reports whether an access names the authority and the case that the
@@ -73,52 +71,7 @@ type reply struct {
 	Body   []byte    `cbor:"4,keyasint,omitempty"`
 }
 
-// Keys uses this department's secrets that nobody else has a counterpart of;
-// crypto/keyring is one.
-type Keys interface {
-	Tag(epoch, data string) ([16]byte, error)
-	SealLocal(purpose string, aad, plaintext []byte) ([]byte, error)
-	OpenLocal(purpose string, aad, sealed []byte) ([]byte, error)
-	LocalTag(purpose string, data []byte) (gm.Digest, error)
-}
-
-func sign(k ledger.Signer, domain string, v any) ([]byte, error) {
-	b, err := canon.Marshal(v)
-	if err != nil {
-		return nil, err
-	}
-	sig, err := k.Sign(domain, b)
-	if err != nil {
-		return nil, fmt.Errorf("sign: %w", err)
-	}
-	return canon.Marshal(signed{Body: b, Sig: sig})
-}
-
-// openSigned checks key's signature over msg and decodes its body into v.
-func openSigned(e gm.Engine, key gm.PublicKey, domain string, msg []byte, v any) error {
-	var s signed
-	if err := canon.Unmarshal(msg, &s); err != nil {
-		return err
-	}
-	if !e.Verify(key, gm.Preimage(domain, s.Body), s.Sig) {
-		return errSignature
-	}
-	return canon.Unmarshal(s.Body, v)
-}
-
-// readUnverified decodes a request: one that this node signed itself, or another's
-// of which nothing is believed.
-func readUnverified(msg []byte) (q request, err error) {
-	_, err = grounds.ReadSigned(msg, &q)
-	return q, err
-}
-
-// subjectKey is the text under which a department tags a subject.
-func subjectKey(s exchange.Subject) string { return string(s.Kind) + "\x00" + s.ID }
-
 // sealContext binds a sealed response to its request and entry.
 func sealContext(request gm.Digest, entry ledger.ID) []byte {
 	return gm.Preimage(domainResponse, append(request[:], entry[:]...))
 }
-
-func millis(ms int64) time.Time { return time.UnixMilli(ms).UTC() }

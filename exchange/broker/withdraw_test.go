@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy"
@@ -370,12 +371,12 @@ func TestExpiredKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.ask = func(ctx context.Context, from, to exchange.Dept, msg []byte) ([]byte, error) {
-			if r := must[request](t)(readUnverified(msg)); w.now().Add(grounds.ClockSkew).After(millis(r.Expires)) {
+			if r := must[request](t)(party.ReadUnverified(msg)); w.now().Add(grounds.ClockSkew).After(party.FromMillis(r.Expires)) {
 				t.Error("a request is sent that would expire on its way")
 			}
 			return honest(ctx, from, to, msg)
 		}
-		w.advance(requestLife - grounds.ClockSkew/2)
+		w.advance(party.RequestLife - grounds.ClockSkew/2)
 		w.settled(id, "k")
 		w.advance(time.Hour)
 		w.settled(id, "k")
@@ -391,7 +392,7 @@ func TestAcknowledged(t *testing.T) {
 		must[exchange.Answer](t)(w.askWith("k1", question(id)))
 		must[exchange.Answer](t)(w.askWith("k2", question(id)))
 		b := w.sites[asker].broker
-		w.ok(b.cfg.Store.Put(store.KindAck, bodyKey(other, w.accesses(asker)[0].id), []byte(other)))
+		w.ok(b.cfg.Store.Put(store.KindAck, party.BodyKey(other, w.accesses(asker)[0].id), []byte(other)))
 		w.setFate(func(exchange.Dept) fate { return refuse })
 		if err := b.acknowledge(t.Context()); !exchange.Is(err, exchange.Unavailable) {
 			t.Errorf("without a quorum: %v", err)

@@ -504,11 +504,11 @@ func (c carrier) Piece(ctx context.Context, to exchange.Dept, asked []byte) ([]b
 // answersAbout is the search that a node has an index for.
 func (s *site) answersAbout(about exchange.Subject, item exchange.Item, _ ledger.ID) (ids []ledger.ID, err error) {
 	for _, a := range s.w.accesses(s.dept) {
-		_, e, err := s.broker.access(a.Holder, a.id)
+		_, e, err := s.broker.party.Access(a.Holder, a.id)
 		if err != nil || a.Holder != s.dept {
 			continue
 		}
-		if body, gap, err := s.broker.bodyOf(e); err == nil && gap == "" && body.Subject == about && body.Item == item {
+		if body, gap, err := s.broker.party.BodyOf(e); err == nil && gap == "" && body.Subject == about && body.Item == item {
 			ids = append(ids, a.id)
 		}
 	}
@@ -640,7 +640,7 @@ func (w *world) publish(dept exchange.Dept, change ledger.FactChange) {
 	if change.Action != ledger.Withdraw {
 		change.Replaces = w.factRef(change.Type, change.Key).Version
 	}
-	w.ok(b.append(w.t.Context(), "test", must[ledger.Entry](w.t)(b.factEntry(change))))
+	w.ok(b.party.Append(w.t.Context(), "test", must[ledger.Entry](w.t)(b.party.FactEntry(change))))
 }
 
 // access is one access entry as the ledger has it.

@@ -1,0 +1,169 @@
+package party
+
+import (
+	"bytes"
+	"crypto/rand"
+	"sync"
+
+	"xinqiao/crypto/envelope"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/ledger"
+)
+
+// BodyKey names a body: ids are unique to their author only.
+func BodyKey(author exchange.Dept, entry ledger.ID) []byte { return append(entry[:], author...) }
+
+// SealBody seals the detail of an entry to holder, requester and authority. One
+// wrapped key serves all bodies of a pair and epoch.
+func (p *Party) SealBody(requester exchange.Dept, encCert []byte, epoch string, entry ledger.ID, raw []byte) ([]byte, error) {
+	own, err := p.ownRecipient()
+	if err != nil {
+		return nil, err
+	}
+	name := string(requester) + "\x00" + epoch + "\x00" + string(own.ID[:]) + string(encCert)
+	p.mu.Lock()
+	sealer := p.sealers[name]
+	p.mu.Unlock()
+	if sealer == nil {
+		to := []envelope.Recipient{own, p.Authority}
+		// A requester without a certificate in force was refused; the others can read why.
+		if len(encCert) > 0 {
+			if r, err := p.Recipient(requester, encCert); err == nil {
+				to = append(to, r)
+			} else {
+				p.Log.Warn("a requester cannot be given the detail of its entry", "requester", string(requester), "err", err)
+			}
+		}
+		if sealer, err = envelope.NewSealer(p.Engine, rand.Reader, to...); err != nil {
+			return nil, err
+		}
+		p.mu.Lock()
+		p.sealers[name] = sealer
+		p.mu.Unlock()
+	}
+	return sealer.Seal(ledger.BodyContext(entry), raw)
+}
+
+// SealedBody returns a sealed body that this node holds and may give out: one that was
+// erased may be here for a moment more.
+func (p *Party) SealedBody(author exchange.Dept, entry ledger.ID) (sealed []byte, ok bool, err error) {
+	sealed, _, err = p.Bodies.Get(BodyKey(author, entry))
+	if err != nil || len(sealed) == 0 {
+		return nil, false, err
+	}
+	_, gone, err := p.Ledger.Erased(author, entry)
+	return sealed, err == nil && !gone, err
+}
+
+// UnsealBody decrypts and decodes a body. It also returns the plaintext and its commitment.
+func (p *Party) UnsealBody(entry ledger.ID, sealed []byte) (ledger.Body, []byte, gm.Digest, error) {
+	raw, err := p.RawBody(entry, sealed)
+	if err != nil {
+		return ledger.Body{}, nil, gm.Digest{}, err
+	}
+	d, commitment, err := ledger.DecodeBody(p.Engine, raw)
+	return d, raw, commitment, err
+}
+
+// RawBody decrypts a body.
+func (p *Party) RawBody(entry ledger.ID, sealed []byte) ([]byte, error) {
+	return p.unsealWith(func(o Opener) envelope.Unwrapper { return remembered{o, &p.bodyKeys} }, ledger.BodyContext(entry), sealed)
+}
+
+// Body returns the exact bytes of an entry's body for evidence: they open the
+// entry's commitment. Only a party holds them.
+func (p *Party) Body(author exchange.Dept, entry ledger.ID) ([]byte, bool, error) {
+	sealed, ok, err := p.SealedBody(author, entry)
+	if err != nil || !ok {
+		return nil, false, err
+	}
+	_, raw, _, err := p.UnsealBody(entry, sealed)
+	return raw, err == nil, err
+}
+
+// Gap says why a past decision cannot be judged again. The zero Gap is none.
+type Gap string
+
+// The gaps.
+const (
+	GapUnread   Gap = "unread"
+	GapErased   Gap = "erased"
+	GapAbsent   Gap = "absent"
+	GapAltered  Gap = "altered"
+	GapWithheld Gap = "withheld"
+	GapFacts    Gap = "facts"
+	GapCounted  Gap = "counted"
+)
+
+// Says tells a person about decisions with the gap.
+func (g Gap) Says() string {
+	return map[Gap]string{
+		GapUnread:   "refused before any rule was asked",
+		GapErased:   "the detail was erased",
+		GapAbsent:   "this node has no detail",
+		GapAltered:  "the detail here does not open, or is not the one that the ledger commits to",
+		GapWithheld: "permitted by the rules and denied by the holder, which had nothing that it could show",
+		GapFacts:    "what is still known of then does not give the decision that was made",
+		GapCounted:  "denied beyond a quota and only counted",
+	}[g]
+}
+
+// BodyOf returns the detail of an access, held against the entry.
+func (p *Party) BodyOf(e ledger.Entry) (body ledger.Body, gap Gap, err error) {
+	sealed, ok, err := p.SealedBody(e.Author, e.ID)
+	if err != nil {
+		return body, gap, err
+	}
+	if !ok {
+		if _, gone, err := p.Ledger.Erased(e.Author, e.ID); gone || err != nil {
+			return body, GapErased, err
+		}
+		return body, GapAbsent, nil
+	}
+	body, _, commitment, err := p.UnsealBody(e.ID, sealed)
+	if exchange.Is(err, exchange.Unavailable) {
+		return body, gap, err // the keys are away
+	}
+	if err != nil || commitment != e.Access.Body {
+		return body, GapAltered, nil
+	}
+	return body, "", nil
+}
+
+// bodyKeys remembers content keys by their wrapped form: one serves all bodies of a pair and
+// epoch, so that to unwrap it for each would cost more than the rest of reading a body. Who seals
+// them has such a key in memory as well. It is safe for concurrent use.
+type bodyKeys struct {
+	mu  sync.Mutex
+	all map[string][]byte
+}
+
+// maxBodyKeys bounds the memory; then they are unwrapped again.
+const maxBodyKeys = 1024
+
+type remembered struct {
+	envelope.Unwrapper
+	keys *bodyKeys
+}
+
+// Unwrap implements envelope.Unwrapper. The caller owns, and clears, what it gets.
+func (r remembered) Unwrap(ciphertext []byte) ([]byte, error) {
+	r.keys.mu.Lock()
+	key := bytes.Clone(r.keys.all[string(ciphertext)])
+	r.keys.mu.Unlock()
+	if key != nil {
+		return key, nil
+	}
+	key, err := r.Unwrapper.Unwrap(ciphertext)
+	if err != nil {
+		return nil, err
+	}
+	r.keys.mu.Lock()
+	defer r.keys.mu.Unlock()
+	if r.keys.all == nil || len(r.keys.all) >= maxBodyKeys {
+		r.keys.all = map[string][]byte{}
+	}
+	r.keys.all[string(ciphertext)] = bytes.Clone(key)
+	return key, nil
+}

@@ -1,0 +1,183 @@
+package party
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/envelope"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/ledger"
+)
+
+// An Opener is one of this department's encryption keys, with the fingerprint of
+// the certificate under which others seal to it.
+type Opener struct {
+	ID gm.Digest
+	envelope.Unwrapper
+}
+
+// errNoKey means that nothing can be signed, and so nothing is said, not even a
+// denial.
+func errNoKey(op string) error {
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: op,
+		Msg:  "this node has no key for the certificate that the ledger holds for its department, so it can sign nothing",
+		Hint: "tell the node's operator: certificates and keyring do not match the ledger"}
+}
+
+// Signer returns the key of this department's certificate in force, and the
+// certificate's fingerprint.
+func (p *Party) Signer(op string) (cert gm.Digest, key ledger.SigningKey, err error) {
+	certs, ok := p.Ledger.AppliedCerts(p.Self)
+	if ok {
+		cert = p.Engine.Sum(certs.Sign)
+		key, ok = p.Signers(cert)
+	}
+	if !ok {
+		return cert, key, errNoKey(op)
+	}
+	return cert, key, nil
+}
+
+// ownRecipient is this department as the recipient of what it seals itself.
+func (p *Party) ownRecipient() (envelope.Recipient, error) {
+	certs, ok := p.Ledger.AppliedCerts(p.Self)
+	if !ok {
+		return envelope.Recipient{}, errNoKey("broker.seal")
+	}
+	return p.Recipient(p.Self, certs.Enc)
+}
+
+// HasCert reports whether materials that were issued under the certificate still
+// count: it is this department's in force, or one that was renewed.
+func (p *Party) HasCert(cert gm.Digest) bool {
+	certs, ok := p.Ledger.AppliedCerts(p.Self)
+	return ok && slices.ContainsFunc(certs.Pairs(), func(c ledger.CertPair) bool { return p.Engine.Sum(c.Sign) == cert })
+}
+
+// Unseal opens an envelope with the one of this department's encryption keys that
+// it is addressed to, be that of a certificate long replaced.
+func (p *Party) Unseal(context, sealed []byte) ([]byte, error) {
+	return p.unsealWith(func(o Opener) envelope.Unwrapper { return o }, context, sealed)
+}
+
+func (p *Party) unsealWith(key func(Opener) envelope.Unwrapper, context, sealed []byte) ([]byte, error) {
+	for _, o := range p.Openers() {
+		raw, err := envelope.Open(p.Engine, o.ID, key(o), context, sealed)
+		if !errors.Is(err, envelope.ErrNotRecipient) {
+			return raw, err
+		}
+	}
+	return nil, envelope.ErrNotRecipient
+}
+
+// RenewalGrace is how long after a renewal the certificates before it still
+// speak: longer than any request and any release lives, so that a renewal drops
+// none that is on its way.
+const RenewalGrace = 2 * RequestLife
+
+// speaks lists the signing certificates under which the department's word of
+// now counts: the one in force, and for a while after a renewal those before it.
+func speaks(member grounds.Party, now time.Time) [][]byte {
+	if len(member.Certs.Sign) == 0 {
+		return nil
+	}
+	list := [][]byte{member.Certs.Sign}
+	if member.Cert.Time.Add(RenewalGrace).After(now) {
+		for _, pair := range member.Certs.Earlier {
+			list = append(list, pair.Sign)
+		}
+	}
+	return list
+}
+
+// AcceptsCert reports whether the fingerprint is of a certificate under which the
+// department speaks now.
+func (p *Party) AcceptsCert(member grounds.Party, cert gm.Digest, now time.Time) bool {
+	return slices.ContainsFunc(speaks(member, now), func(der []byte) bool { return p.Engine.Sum(der) == cert })
+}
+
+// VerifyMessage checks that msg is the word of the department member, opens it into v and
+// returns the fingerprint of the certificate that it was signed with.
+func (p *Party) VerifyMessage(member grounds.Party, dept exchange.Dept, domain string, msg []byte, v any, now time.Time) (gm.Digest, error) {
+	err := ErrCertificate
+	for _, der := range speaks(member, now) {
+		who, key, certErr := p.SigningCert(der, now)
+		if certErr != nil || who != string(dept) {
+			continue
+		}
+		if err = OpenSigned(p.Engine, key, domain, msg, v); err == nil {
+			return p.Engine.Sum(der), nil
+		}
+		if !errors.Is(err, ErrSignature) {
+			break // it is not encoded as it should be, whoever signed it
+		}
+	}
+	return gm.Digest{}, err
+}
+
+// ErrCertificate means that the sender has no valid signing certificate.
+var ErrCertificate = errors.New("the certificate does not hold")
+
+// ErrSignature means that a signature is invalid.
+var ErrSignature = errors.New("the signature does not hold")
+
+// Nonce returns random bytes.
+func Nonce() gm.Digest {
+	var d gm.Digest
+	// crypto/rand.Read does not fail (Go 1.24 and later).
+	_, _ = rand.Read(d[:])
+	return d
+}
+
+// Sign encodes v and signs it in a domain.
+func Sign(k ledger.Signer, domain string, v any) ([]byte, error) {
+	b, err := canon.Marshal(v)
+	if err != nil {
+		return nil, err
+	}
+	sig, err := k.Sign(domain, b)
+	if err != nil {
+		return nil, fmt.Errorf("sign: %w", err)
+	}
+	return canon.Marshal(grounds.Signed{Body: b, Sig: sig})
+}
+
+// OpenSigned checks key's signature over msg and decodes its body into v.
+func OpenSigned(e gm.Engine, key gm.PublicKey, domain string, msg []byte, v any) error {
+	var s grounds.Signed
+	if err := canon.Unmarshal(msg, &s); err != nil {
+		return err
+	}
+	if !e.Verify(key, gm.Preimage(domain, s.Body), s.Sig) {
+		return ErrSignature
+	}
+	return canon.Unmarshal(s.Body, v)
+}
+
+// ReadUnverified decodes a request: one that this node signed itself, or another's
+// of which nothing is believed.
+func ReadUnverified(msg []byte) (q grounds.Request, err error) {
+	_, err = grounds.ReadSigned(msg, &q)
+	return q, err
+}
+
+// SubjectKey is the text under which a department tags a subject.
+func SubjectKey(s exchange.Subject) string { return string(s.Kind) + "\x00" + s.ID }
+
+// Recipient verifies a department's encryption certificate and returns its key.
+func (p *Party) Recipient(dept exchange.Dept, der []byte) (envelope.Recipient, error) {
+	owner, key, err := p.SealingCert(der, p.Clock())
+	if err == nil && owner != string(dept) {
+		err = fmt.Errorf("it names %s", owner)
+	}
+	if err != nil {
+		return envelope.Recipient{}, fmt.Errorf("encryption certificate of %s: %w", dept, err)
+	}
+	return envelope.Recipient{ID: p.Engine.Sum(der), Key: key}, nil
+}

@@ -1,0 +1,133 @@
+package party
+
+import (
+	"context"
+	"errors"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/ledger"
+)
+
+// FactEntry returns a new entry by which this department changes a fact.
+func (p *Party) FactEntry(c ledger.FactChange) (ledger.Entry, error) {
+	id, err := ledger.NewID()
+	return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: p.Self, Origin: p.Clock().UnixMilli(), Fact: &c}, err
+}
+
+// Append has the entry committed, and says why when the ledger refuses it.
+func (p *Party) Append(ctx context.Context, op string, e ledger.Entry) error {
+	placed, err := p.Ledger.Append(ctx, e)
+	if err != nil {
+		return LedgerError(op, err)
+	}
+	if placed.Result != ledger.Committed {
+		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
+			Msg: "the ledger refused the change: " + placed.Slot.String(), Hint: "read the present state and try again"}
+	}
+	return nil
+}
+
+// LedgerError says what an append's failure means to a caller.
+func LedgerError(op string, err error) error {
+	switch {
+	case errors.Is(err, ledger.ErrHalted):
+		return &exchange.Error{Kind: exchange.Integrity, Code: exchange.CodeLedgerBroken, Op: op,
+			Msg: "this node's ledger does not verify, so it releases nothing", Hint: "tell the node's operator", Err: err}
+	case errors.Is(err, ledger.ErrBusy):
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: op,
+			Msg: "too many exchanges wait to be recorded", Hint: "try again in a moment with the same key", Err: err}
+	case errors.Is(err, ledger.ErrNotProposed):
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
+			Msg: "the ledger has no quorum, so nothing can be recorded and nothing was released", Hint: "try again with the same key when the other departments' nodes can be reached", Err: err}
+	case errors.Is(err, ledger.ErrUndetermined), errors.Is(err, ledger.ErrClosed), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+		return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Op: op,
+			Msg: "it is not known yet whether the exchange was recorded; nothing was released", Hint: "ask again with the same key", Err: err}
+	}
+	return err
+}
+
+// RequireBootstrapped refuses to say anything of a ledger that this node has not been given yet, as in the
+// first seconds after its start: it would say that there are no departments.
+func (p *Party) RequireBootstrapped(op string, v *ledger.View) error {
+	if v.Fact(ledger.FactMember, string(p.Self)) != nil {
+		return nil
+	}
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
+		Msg: "this node has not been given the ledger yet", Hint: "try again with the same key; xinqiao doctor says what it waits for"}
+}
+
+// IsTransient reports whether an error is one that goes away by itself.
+func IsTransient(err error) bool {
+	return exchange.Is(err, exchange.Unavailable) || exchange.Is(err, exchange.Undetermined)
+}
+
+// Member reads what the ledger says of a department now.
+func (p *Party) Member(ctx context.Context, dept exchange.Dept) (member grounds.Party, err error) {
+	err = p.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		member, err = grounds.ReadParty(v, dept)
+		return err
+	})
+	return member, err
+}
+
+// Access returns an access as the ledger has it.
+func (p *Party) Access(holder exchange.Dept, id ledger.ID) (leaf ledger.Leaf, entry ledger.Entry, err error) {
+	index, ok, err := p.Ledger.Lookup(holder, id)
+	if err == nil && !ok {
+		err = ledger.ErrNotFound
+	}
+	if err != nil {
+		return leaf, entry, err
+	}
+	raw, err := p.Ledger.Leaf(index)
+	if err != nil {
+		return leaf, entry, err
+	}
+	leaf, entry, err = ledger.DecodeLeaf(raw)
+	if err == nil && entry.Access == nil {
+		err = ledger.ErrNotFound
+	}
+	return leaf, entry, err
+}
+
+// RefuseErased refuses to go on with an exchange whose detail was erased.
+func (p *Party) RefuseErased(op string, holder exchange.Dept, entry ledger.ID) error {
+	_, gone, err := p.Ledger.Erased(holder, entry)
+	if err != nil || !gone {
+		return err
+	}
+	return ErasedError(op)
+}
+
+// ErasedError returns the error for an exchange whose detail was erased.
+func ErasedError(op string) error {
+	return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeErased, Op: op,
+		Msg: "the detail of this exchange was erased, and its answer with it", Hint: "ask again with a new key; the decision is made anew"}
+}
+
+// EntryStatus reports whether this department's entry is on the ledger, and whether it was
+// committed there: one that had become stale let nothing out.
+func (p *Party) EntryStatus(id ledger.ID) (placed, committed bool, err error) {
+	index, placed, err := p.Ledger.Lookup(p.Self, id)
+	if err != nil || !placed {
+		return false, false, err
+	}
+	raw, err := p.Ledger.Leaf(index)
+	if err != nil {
+		return true, false, err
+	}
+	leaf, _, err := ledger.DecodeLeaf(raw)
+	return true, leaf.Result == ledger.Committed, err
+}
+
+// Receipt names an entry that this node has verified, or is about to.
+func (p *Party) Receipt(ctx context.Context, author exchange.Dept, id ledger.ID) (exchange.Receipt, ledger.Entry, error) {
+	index, leaf, entry, err := p.Ledger.Await(ctx, author, id)
+	if err != nil {
+		return exchange.Receipt{}, entry, LedgerError("broker.receipt", err)
+	}
+	hash, err := p.Ledger.LeafHash(index)
+	return ledger.PublicReceipt(p.Ledger.Origin(), author, id, index, hash, leaf.At()), entry, err
+}

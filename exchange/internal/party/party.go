@@ -1,0 +1,74 @@
+// Package party acts as this department on the ledger: it signs, seals, appends, and reads facts and past accesses.
+// The broker and its feature packages share one Party.
+package party
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/envelope"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger"
+	"xinqiao/policy/authority"
+)
+
+// Keys uses this department's secrets that nobody else has a counterpart of;
+// crypto/keyring is one.
+type Keys interface {
+	Tag(epoch, data string) ([16]byte, error)
+	SealLocal(purpose string, aad, plaintext []byte) ([]byte, error)
+	OpenLocal(purpose string, aad, sealed []byte) ([]byte, error)
+	LocalTag(purpose string, data []byte) (gm.Digest, error)
+}
+
+// Identify returns whose certificate der is and its key, or an error when it
+// does not chain to the exchange's root or is not valid at the time.
+type Identify func(der []byte, at time.Time) (dept string, key gm.PublicKey, err error)
+
+// Config identifies the department and gives access to its node. Every field is required.
+type Config struct {
+	Self        exchange.Dept
+	Population  exchange.Population
+	Engine      gm.Engine
+	Ledger      *ledger.Ledger
+	DB          *records.DB
+	Keys        Keys
+	Signers     func(cert gm.Digest) (ledger.SigningKey, bool) // by certificate fingerprint
+	Openers     func() []Opener                                // newest first
+	Authority   envelope.Recipient                             // the sharing authority, which can open every body
+	SigningCert Identify
+	SealingCert Identify
+	Roster      func() []authority.Ticket
+	CatchUp     func(context.Context) error // waits until the replica has caught up with the leader
+	Clock       func() time.Time
+	Log         *slog.Logger
+	Crash       func(point string) // fault injection
+}
+
+// A Party is safe for concurrent use. Its exported fields are read-only.
+type Party struct {
+	Config
+	Reader *grounds.Reader
+	Bodies records.Plain[[]byte] // sealed bodies, by BodyKey
+
+	bodyKeys bodyKeys
+
+	mu      sync.Mutex // protects the caches below
+	listing listing
+	sealers map[string]*envelope.Sealer // of bodies, by requester, its certificate and epoch
+}
+
+// New returns a Party and declares its table.
+func New(cfg Config) *Party {
+	return &Party{
+		Config:  cfg,
+		Reader:  grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log),
+		Bodies:  records.NewPlain(cfg.DB, "body", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
+		sealers: map[string]*envelope.Sealer{},
+	}
+}

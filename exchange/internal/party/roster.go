@@ -1,0 +1,63 @@
+package party
+
+import (
+	"context"
+	"errors"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+	"xinqiao/policy/authority"
+)
+
+// OperatorProof takes the ticket of somebody on the roster who asks or, supervising, approves.
+// Who may do both asks in the other role. Somebody without a ticket is named all the
+// same: the holder denies, and that is recorded.
+func (p *Party) OperatorProof(o exchange.Operator, supervising bool) grounds.OperatorProof {
+	proof := grounds.OperatorProof{Operator: o}
+	for _, t := range p.Roster() {
+		if t.Operator == o && (proof.Role == "" || (t.Role == policy.Supervisor) == supervising) {
+			proof.Role, proof.Salt, proof.Key, proof.Unit = t.Role, t.Salt, t.Key, t.Unit
+		}
+	}
+	return proof
+}
+
+// Why nobody at all is serving.
+var (
+	ErrNoRoster  = errors.New("no roster of this department is in force")
+	ErrNoTickets = errors.New("this node cannot read the names on its roster")
+)
+
+// ActiveTicket is OperatorProof for an act that no holder judges. It refuses, at pointer, whom a holder would: it
+// goes by the ledger, since the node's own files know of no suspension and may be older.
+func (p *Party) ActiveTicket(ctx context.Context, op, pointer string, o exchange.Operator, supervising bool) (authority.Ticket, error) {
+	proof := p.OperatorProof(o, supervising)
+	t := proof.Ticket()
+	var serves, rostered bool
+	if err := p.Ledger.Read(ctx, func(v *ledger.View) error {
+		serves, rostered = p.Reader.Serves(v, p.Self, t)
+		return p.RequireBootstrapped(op, v)
+	}); err != nil {
+		return t, LedgerError(op, err)
+	}
+	if serves {
+		return t, nil
+	}
+	e := &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: pointer,
+		Msg: "not on this department's roster in force, or suspended", Hint: "name who does this as the signed roster has them, or have a colleague do it"}
+	switch {
+	case !rostered:
+		e.Err, e.Hint = ErrNoRoster, "two administrators have to sign a roster: xinqiao roster sign"
+	case len(p.Roster()) == 0:
+		e.Err, e.Hint = ErrNoTickets, "tell the node's operator: xinqiao doctor says what is missing"
+	}
+	return t, e
+}
+
+// RequireOfficer refuses the officer of a request who is not serving.
+func (p *Party) RequireOfficer(ctx context.Context, op string, officer exchange.Operator) error {
+	_, err := p.ActiveTicket(ctx, op, "/officer", officer, false)
+	return err
+}

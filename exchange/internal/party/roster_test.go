@@ -1,0 +1,22 @@
+package party
+
+import (
+	"testing"
+
+	"xinqiao/exchange/grounds"
+	"xinqiao/policy"
+	"xinqiao/policy/authority"
+)
+
+// TestTwoRoles: who may ask and approve does each with the ticket for it, in whatever
+// order the roster has them.
+func TestTwoRoles(t *testing.T) {
+	t.Parallel()
+	asks, approves := authority.Ticket{Operator: "a", Role: "case_handler", Salt: [32]byte{1}}, authority.Ticket{Operator: "a", Role: policy.Supervisor, Salt: [32]byte{2}}
+	for _, roster := range [][]authority.Ticket{{asks, approves}, {approves, asks}} {
+		p := &Party{Config: Config{Roster: func() []authority.Ticket { return roster }}}
+		if one, two, none := p.OperatorProof("a", false), p.OperatorProof("a", true), p.OperatorProof("b", true); one.Ticket() != asks || two.Ticket() != approves || none != (grounds.OperatorProof{Operator: "b"}) {
+			t.Errorf("%v, %v, %v", one, two, none)
+		}
+	}
+}
