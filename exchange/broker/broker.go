@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/correction"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
@@ -101,12 +102,13 @@ type Detail struct {
 // Broker conducts exchanges for one department, as requester and as holder. It
 // is safe for concurrent use.
 type Broker struct {
-	cfg    Config
-	party  *party.Party
-	db     *records.DB
-	tables tables
-	queues queues
-	texts  map[string]texts // by the name of the law's profile
+	cfg         Config
+	party       *party.Party
+	db          *records.DB
+	tables      tables
+	queues      queues
+	texts       map[string]texts // by the name of the law's profile
+	corrections *correction.Service
 
 	revalidator  revalidator
 	earlierReads *earlierReads
@@ -141,6 +143,7 @@ func New(cfg Config) *Broker {
 	b.acts, b.looks.Limit = map[gm.Digest]time.Time{}, maxLooks
 	b.units.Limit = maxUnitDay
 	b.queues = newQueues(db, b.tables, cfg.Clock)
+	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.party.Reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.party.BodyOf}
 	return b

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
+	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
 )
@@ -75,4 +76,41 @@ func (b *Broker) Baseline(ctx context.Context) (base *policy.Baseline, err error
 // Law calls [party.Party.Law].
 func (b *Broker) Law(ctx context.Context) (profile.Profile, error) {
 	return b.party.Law(ctx)
+}
+
+// AnswerCorrection calls [correction.Service.Rule].
+func (b *Broker) AnswerCorrection(ctx context.Context, system, name string,
+	r exchange.CorrectionRuling) (exchange.Correction, error) {
+	return b.corrections.Rule(ctx, system, name, r)
+}
+
+// CorrectLoop calls [correction.Service.DeliverLoop].
+func (b *Broker) CorrectLoop(ctx context.Context) {
+	b.corrections.DeliverLoop(ctx)
+}
+
+// VoidLoop calls [correction.Service.VoidLoop].
+func (b *Broker) VoidLoop(ctx context.Context) {
+	b.corrections.VoidLoop(ctx)
+}
+
+// Hear calls [correction.Service.Receive].
+func (b *Broker) Hear(ctx context.Context, from exchange.Dept, sealed []byte) error {
+	return b.corrections.Receive(ctx, from, sealed)
+}
+
+// LedgerCorrections calls [correction.Service.OnLedger].
+func (b *Broker) LedgerCorrections(ctx context.Context) ([]authority.Correction, error) {
+	return b.corrections.OnLedger(ctx)
+}
+
+// Correction calls [correction.Service.Get].
+func (b *Broker) Correction(ctx context.Context, name string) (exchange.Correction, error) {
+	return b.corrections.Get(ctx, name)
+}
+
+// Corrections calls [correction.Service.List].
+func (b *Broker) Corrections(ctx context.Context,
+	p exchange.Page) (list []exchange.Correction, next string, err error) {
+	return b.corrections.List(ctx, p)
 }

@@ -1,142 +1,12 @@
 package broker
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"slices"
 
-	"xinqiao/crypto/canon"
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
-	"xinqiao/policy/authority"
 )
-
-// word is what one department says to the other about a value that one gave the other. It
-// travels sealed; the ledger commits to it where it asks or answers.
-type word struct {
-	Suite    string                   `cbor:"1,keyasint"`
-	Salt     gm.Digest                `cbor:"2,keyasint"`
-	ID       ledger.ID                `cbor:"3,keyasint"` // key of the fact that asks; zero when the holder speaks unasked
-	Entry    ledger.ID                `cbor:"4,keyasint"` // of the access, whose author is the holder
-	Field    exchange.Field           `cbor:"5,keyasint"`
-	State    exchange.CorrectionState `cbor:"6,keyasint"` // asked is the requester's word, all others are the holder's
-	At       int64                    `cbor:"7,keyasint"` // Unix ms, by the clock of who speaks
-	Value    string                   `cbor:"8,keyasint,omitempty"`
-	Evidence []string                 `cbor:"9,keyasint,omitempty"`
-	Wish     string                   `cbor:"10,keyasint,omitempty"`
-	Reason   string                   `cbor:"11,keyasint,omitempty"`
-}
-
-func (b *Broker) commitWord(w word) (gm.Digest, error) {
-	raw, err := canon.Marshal(w)
-	return gm.Commit(b.cfg.Engine, domainCorrection, w.Salt[:], raw), err
-}
-
-// correction is what this department keeps of one value, as its holder or as who got it.
-type correction struct {
-	Holder    exchange.Dept `cbor:"1,keyasint"`
-	Requester exchange.Dept `cbor:"2,keyasint"`
-	Filed     *word         `cbor:"3,keyasint,omitempty"`
-	Ruled     *word         `cbor:"4,keyasint,omitempty"` // the answer to it
-	Told      *word         `cbor:"5,keyasint,omitempty"` // by the holder, for another's correction
-	// Fact is the entry by which this department asks or answers. Heard says that the
-	// other one has the word with it.
-	Fact  []byte `cbor:"6,keyasint,omitempty"`
-	Heard bool   `cbor:"7,keyasint,omitempty"`
-	// Others are the holder's other answers that rested on the value, as of Searched.
-	Others   []rested `cbor:"8,keyasint,omitempty"`
-	Searched int64    `cbor:"9,keyasint,omitempty"` // Unix ms
-}
-
-type rested struct {
-	Entry     ledger.ID     `cbor:"1,keyasint"`
-	Requester exchange.Dept `cbor:"2,keyasint"`
-	Heard     bool          `cbor:"3,keyasint,omitempty"`
-}
-
-// about returns the access and field that the correction is about, or none: of one whose
-// detail never came, the holder has its own answer alone.
-func (c *correction) about() (entry ledger.ID, field exchange.Field) {
-	for _, w := range []*word{c.Filed, c.Told} {
-		if w != nil {
-			return w.Entry, w.Field
-		}
-	}
-	return entry, field
-}
-
-// unheard returns what this department still has to say to the other, and to whom.
-func (c *correction) unheard(self exchange.Dept) (to exchange.Dept, w *word) {
-	if to, w = c.Holder, c.Filed; c.Holder == self {
-		to, w = c.Requester, c.Ruled
-	}
-	if c.Heard || w == nil || w.Entry.IsZero() {
-		return "", nil
-	}
-	return to, w
-}
-
-// spreads reports whether others may have to hear that this department has corrected a value.
-func (c *correction) spreads(self exchange.Dept) bool {
-	return c.Holder == self && c.Ruled != nil && c.Ruled.State == exchange.CorrectionDone
-}
-
-// settled reports whether nothing is left to be said.
-func (c *correction) settled(self exchange.Dept) bool {
-	_, w := c.unheard(self)
-	return w == nil && (!c.spreads(self) || c.Searched >= c.Ruled.At+inFlight.Milliseconds() &&
-		!slices.ContainsFunc(c.Others, func(o rested) bool { return !o.Heard }))
-}
-
-// correctionID names the correction of one field of one answer that this department got.
-// There is one and no more, so nobody can burden a holder with more than it has given out;
-// and it tells others nothing, because the tag is keyed. Whoever reads a name on its way to
-// the ledger can take it there first: then it has another.
-func (b *Broker) correctionID(ctx context.Context, holder exchange.Dept, entry ledger.ID, field exchange.Field) (id ledger.ID, err error) {
-	about := append(append(party.BodyKey(holder, entry), 0), field...)
-	for n := range 256 {
-		tag, err := b.cfg.Keys.LocalTag("correction", append(about, 0, byte(n)))
-		if err != nil {
-			return id, err
-		}
-		id = ledger.ID(tag[:len(ledger.ID{})])
-		free := false
-		err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-			f := v.Fact(ledger.FactCorrection, id.String())
-			free = f == nil || f.Author == b.cfg.Self
-			return nil
-		})
-		if err != nil || free {
-			return id, party.LedgerError("broker.Correct", err)
-		}
-	}
-	return id, corrected("others have taken all its names on the ledger", "tell the sharing authority: the ledger shows who")
-}
-
-// correctionLock guards a correction against two systems, and against its erasure.
-func correctionLock(id ledger.ID) string { return "correction\x00" + string(id[:]) }
-
-// changeCorrection has change change what is kept, and marks it as something to be said.
-func (b *Broker) changeCorrection(id ledger.ID, change func(c *correction) error) error {
-	defer b.db.Lock(correctionLock(id))()
-	c, _, err := b.tables.corrections.Get(id[:])
-	if err != nil {
-		return err
-	}
-	if err := change(&c); err != nil {
-		return err
-	}
-	// Asked under the lock that an erasure takes as well: what is kept after it is gone by it.
-	if entry, _ := c.about(); !entry.IsZero() {
-		if err := b.party.RefuseErased("broker.Correct", c.Holder, entry); err != nil {
-			return err
-		}
-	}
-	return b.tables.corrections.Put(id[:], c, b.queues.unsent.Enqueue(id[:], struct{}{}))
-}
 
 // FileCorrection asks the holder of a value that this department got to correct it. To
 // file the same again changes nothing.
@@ -145,174 +15,21 @@ func (b *Broker) FileCorrection(ctx context.Context, system string, f exchange.C
 	if err := f.Check(); err != nil {
 		return none, err
 	}
-	a, err := b.given(f)
-	if err != nil {
-		return none, err
-	}
-	id, err := b.correctionID(ctx, a.Author, a.Entry, f.Field)
-	if err != nil {
-		return none, err
-	}
-	said := word{Suite: gm.Suite, Salt: party.Nonce(), ID: id, Entry: a.Entry, Field: f.Field, State: exchange.CorrectionAsked,
-		At: b.cfg.Clock().UnixMilli(), Value: f.Value, Evidence: f.Evidence, Wish: f.Wish}
-	err = b.changeCorrection(id, func(c *correction) error {
-		if w := c.Filed; w != nil {
-			if w.Value != f.Value || !slices.Equal(w.Evidence, f.Evidence) || w.Wish != f.Wish {
-				return corrected("it was filed already, and said otherwise", "what is left to say, say to the holder, or have the sharing authority decide")
-			}
-			return nil
-		}
-		c.Holder, c.Requester, c.Filed = a.Author, b.cfg.Self, &said
-		return b.putOn(c, id.String(), said, nil)
-	})
-	if err != nil {
-		return none, err
-	}
-	b.cfg.Crash("correction-before-append")
-	if err := b.enter(ctx, id); err != nil {
-		return none, err
-	}
-	b.cfg.Log.Info("correction filed", "system", system, "correction", id.String(), "holder", string(a.Author))
-	return b.Correction(ctx, id.String())
-}
-
-// given returns the answer that holds the field.
-func (b *Broker) given(f exchange.CorrectionForm) (a answered, err error) {
 	id, err := ledger.ParseID(f.Exchange)
 	if err != nil {
-		return a, err
+		return none, err
 	}
 	a, known, err := b.tables.answers.Get(id[:])
 	if err != nil {
-		return a, err
+		return none, err
 	}
 	if !known {
-		return a, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Pointer: "/exchange", Op: "broker.FileCorrection",
+		return none, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Pointer: "/exchange", Op: "broker.FileCorrection",
 			Msg: "this department has got no answer in such an exchange, or it was erased", Hint: "name the exchange by the id of its answer"}
 	}
 	if !slices.ContainsFunc(a.Answer.Fields, func(d exchange.Disclosed) bool { return d.View.Field == f.Field }) {
-		return a, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/field", Op: "broker.FileCorrection",
+		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/field", Op: "broker.FileCorrection",
 			Msg: "the answer has no such field", Hint: "only what the holder has answered can be corrected"}
 	}
-	return a, nil
-}
-
-// AnswerCorrection says what this department has done about a value of its own: corrected
-// its record, kept it for a reason, or found nothing that says what is wrong. To say the
-// same again changes nothing.
-func (b *Broker) AnswerCorrection(ctx context.Context, system, name string, r exchange.CorrectionRuling) (exchange.Correction, error) {
-	var none exchange.Correction
-	if err := r.Check(); err != nil {
-		return none, err
-	}
-	id, stands, err := b.ownCorrection(ctx, name)
-	if err != nil {
-		return none, err
-	}
-	if stands.Holder != b.cfg.Self {
-		return none, noCorrection()
-	}
-	err = b.changeCorrection(id, func(c *correction) error {
-		if w := c.Ruled; w != nil {
-			if w.State != r.State || w.Reason != r.Reason {
-				return corrected("it was answered already, and otherwise", "the first answer counts")
-			}
-			return nil
-		}
-		if (c.Filed == nil) != (r.State == exchange.CorrectionVoid) {
-			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/state", Op: "broker.AnswerCorrection",
-				Msg: "void is the answer to a correction whose detail is not here, and to no other", Hint: "see GET /api/v1/corrections for what has arrived"}
-		}
-		c.Holder, c.Requester = stands.Holder, stands.Requester
-		c.Ruled = &word{Suite: gm.Suite, Salt: party.Nonce(), ID: id, State: r.State, At: b.cfg.Clock().UnixMilli(), Reason: r.Reason}
-		c.Ruled.Entry, c.Ruled.Field = c.about()
-		key, err := ledger.NewID()
-		if err != nil {
-			return err
-		}
-		content, err := authority.Ruling{Suite: gm.Suite, Correction: id.String(), State: r.State}.Encode()
-		if err != nil {
-			return err
-		}
-		return b.putOn(c, key.String(), *c.Ruled, content)
-	})
-	if err != nil {
-		return none, err
-	}
-	b.cfg.Crash("ruling-before-append")
-	if err := b.enter(ctx, id); err != nil {
-		return none, err
-	}
-	b.cfg.Log.Info("correction answered", "system", system, "correction", name, "state", string(r.State))
-	return b.Correction(ctx, name)
-}
-
-// putOn prepares the entry by which this department says w on the ledger.
-func (b *Broker) putOn(c *correction, key string, w word, content []byte) error {
-	commitment, err := b.commitWord(w)
-	if err != nil {
-		return err
-	}
-	entry, err := b.party.FactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set, Provider: c.Holder, Grantee: c.Requester,
-		Content: content, Commitment: commitment})
-	if err != nil {
-		return err
-	}
-	c.Fact, err = entry.Encode()
-	return err
-}
-
-// enter has the ledger hold what this department says of a correction. What the ledger
-// refuses was never said.
-func (b *Broker) enter(ctx context.Context, id ledger.ID) error {
-	c, known, err := b.tables.corrections.Get(id[:])
-	if err != nil || !known || len(c.Fact) == 0 {
-		return err
-	}
-	entry, err := ledger.DecodeEntry(c.Fact)
-	if err != nil {
-		return err
-	}
-	there := false
-	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		f := v.Fact(ledger.FactCorrection, entry.Fact.Key)
-		there = f != nil && f.Author == entry.Author && f.Entry == entry.ID // another's may have the same key
-		return nil
-	})
-	if err != nil || there {
-		return err
-	}
-	err = b.party.Append(ctx, "broker.Correct", entry)
-	if exchange.Is(err, exchange.Conflict) {
-		return errors.Join(err, b.unsay(id, c.Fact))
-	}
-	return err
-}
-
-// unsay takes back what this department was about to say with the fact, so that it can be
-// said again.
-func (b *Broker) unsay(id ledger.ID, fact []byte) error {
-	defer b.db.Lock(correctionLock(id))()
-	c, known, err := b.tables.corrections.Get(id[:])
-	if err != nil || !known || !bytes.Equal(c.Fact, fact) {
-		return err
-	}
-	if c.Fact = nil; c.Holder == b.cfg.Self {
-		c.Ruled = nil
-	} else {
-		c.Filed = nil
-	}
-	if c.Filed == nil && c.Told == nil {
-		return b.dropCorrection(id)
-	}
-	return b.tables.corrections.Put(id[:], c)
-}
-
-func corrected(msg, hint string) error {
-	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeCorrection, Op: "broker.Correct", Msg: msg, Hint: hint}
-}
-
-func noCorrection() error {
-	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Correction",
-		Msg: "this department is no party to such a correction", Hint: "see GET /api/v1/corrections"}
+	return b.corrections.File(ctx, system, a.Author, a.Entry, f)
 }

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/correction"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -41,7 +42,7 @@ func (w *world) spoken() {
 	for range 3 {
 		w.delivered()
 		for _, dept := range w.order {
-			w.ok(w.sites[dept].broker.sayAll(w.t.Context()))
+			w.ok(w.sites[dept].broker.corrections.DeliverPending(w.t.Context()))
 		}
 	}
 }
@@ -113,7 +114,7 @@ func TestCorrection(t *testing.T) {
 		if told := w.corrections(other)[0]; told.Value != "" || told.Wish != "" || told.Evidence != nil || !told.Filed.IsZero() || told.ID == c.ID {
 			t.Errorf("a third department learns who asked, or the value: %+v", told)
 		}
-		w.advance(inFlight)
+		w.advance(15 * time.Minute) // until no earlier response can be in flight
 		w.spoken()
 		for _, dept := range w.order {
 			w.ok(w.sites[dept].store.Each(store.KindUnsaid, func([]byte, []byte) error { return errors.New("something is left to be said") }))
@@ -248,7 +249,7 @@ func TestCorrectionByStrangers(t *testing.T) {
 			}
 		}
 		id, entry := must[ledger.ID](t)(ledger.ParseID(c.ID)), must[ledger.ID](t)(ledger.ParseID(a.Receipt.Entry))
-		good := word{Suite: gm.Suite, Salt: party.Nonce(), ID: id, Entry: entry, Field: "marital_status", State: exchange.CorrectionAsked, Value: "widowed"}
+		good := correction.Message{Suite: gm.Suite, Salt: party.Nonce(), ID: id, Entry: entry, Field: "marital_status", State: exchange.CorrectionAsked, Value: "widowed"}
 		arrived := false
 		carry := w.tell
 		w.tell = func(ctx context.Context, from, to exchange.Dept, word []byte) error {
@@ -257,19 +258,19 @@ func TestCorrectionByStrangers(t *testing.T) {
 		}
 		for name, say := range map[string]struct {
 			from, to exchange.Dept
-			w        func(*word)
+			w        func(*correction.Message)
 		}{
-			"another value than the ledger commits to":  {asker, holder, func(*word) {}},
-			"a third department's, about the exchange":  {other, holder, func(*word) {}},
-			"a correction that the holder did not make": {other, asker, func(w *word) { w.ID, w.State = ledger.ID{}, exchange.CorrectionDone }},
-			"unasked, and not corrected":                {holder, asker, func(w *word) { w.ID, w.State = ledger.ID{}, exchange.CorrectionKept }},
-			"a field that was not answered":             {holder, asker, func(w *word) { w.ID, w.State, w.Field = ledger.ID{}, exchange.CorrectionDone, "photo" }},
-			"an answer that is not on the ledger":       {holder, asker, func(w *word) { w.State = exchange.CorrectionDone }},
+			"another value than the ledger commits to":  {asker, holder, func(*correction.Message) {}},
+			"a third department's, about the exchange":  {other, holder, func(*correction.Message) {}},
+			"a correction that the holder did not make": {other, asker, func(w *correction.Message) { w.ID, w.State = ledger.ID{}, exchange.CorrectionDone }},
+			"unasked, and not corrected":                {holder, asker, func(w *correction.Message) { w.ID, w.State = ledger.ID{}, exchange.CorrectionKept }},
+			"a field that was not answered":             {holder, asker, func(w *correction.Message) { w.ID, w.State, w.Field = ledger.ID{}, exchange.CorrectionDone, "photo" }},
+			"an answer that is not on the ledger":       {holder, asker, func(w *correction.Message) { w.State = exchange.CorrectionDone }},
 		} {
 			said := good
 			say.w(&said)
 			arrived = false
-			if w.sites[say.from].broker.tell(t.Context(), say.to, said, map[exchange.Dept]bool{}); !arrived {
+			if _ = w.sendCorrection(say.from, say.to, said); !arrived {
 				t.Errorf("%s: not even said", name)
 			}
 		}
@@ -290,10 +291,8 @@ func TestCorrectionAfterAWord(t *testing.T) {
 		a := w.asks(asker, "ZJ-1")
 		unasked := func() {
 			t.Helper()
-			told := word{Suite: gm.Suite, Salt: party.Nonce(), Entry: entryOf(t, a), Field: "marital_status", State: exchange.CorrectionDone, At: w.now().UnixMilli()}
-			if !w.sites[holder].broker.tell(t.Context(), asker, told, map[exchange.Dept]bool{}) {
-				t.Fatal("not heard")
-			}
+			told := correction.Message{Suite: gm.Suite, Salt: party.Nonce(), Entry: entryOf(t, a), Field: "marital_status", State: exchange.CorrectionDone, At: w.now().UnixMilli()}
+			w.ok(w.sendCorrection(holder, asker, told))
 		}
 		unasked()
 		if got := w.corrections(asker); len(got) != 1 || got[0].State != exchange.CorrectionDone {
@@ -402,8 +401,8 @@ func TestCorrectionVoidedInTime(t *testing.T) {
 		unheard := w.file(w.asks(asker, "ZJ-2"))
 		states := func(of, without exchange.CorrectionState) {
 			t.Helper()
-			w.ok(w.sites[holder].broker.voidAll(t.Context()))
-			w.ok(w.sites[asker].broker.voidAll(t.Context())) // it is not for who has asked
+			w.ok(w.sites[holder].broker.corrections.VoidIncomplete(t.Context()))
+			w.ok(w.sites[asker].broker.corrections.VoidIncomplete(t.Context())) // it is not for who has asked
 			for _, c := range w.corrections(asker) {
 				if want := map[string]exchange.CorrectionState{heard.ID: of, unheard.ID: without}[c.ID]; c.State != want || c.Late > 0 {
 					t.Errorf("%s late by %d, want %s", c.State, c.Late, want)
@@ -479,4 +478,11 @@ func TestErasedCorrection(t *testing.T) {
 			t.Errorf("filed about what was erased: %v", err)
 		}
 	})
+}
+
+// sendCorrection delivers an arbitrary message and returns the receiver's verdict.
+func (w *world) sendCorrection(from, to exchange.Dept, m correction.Message) error {
+	w.t.Helper()
+	sealed := must[[]byte](w.t)(w.sites[from].broker.corrections.Seal(w.t.Context(), to, m))
+	return w.tell(w.t.Context(), from, to, sealed)
 }

@@ -203,7 +203,7 @@ func (b *Broker) discard(holder exchange.Dept, id ledger.ID) error {
 	if err := b.forgetAnswer(id, e.Access, body.Request, false); err != nil {
 		return err
 	}
-	return b.forgetCorrections(holder, id)
+	return b.corrections.Erase(holder, id)
 }
 
 // Disposed tells of a verified certificate about this department's data. It counts for what

@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/correction"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
@@ -77,7 +78,7 @@ func TestFormat(t *testing.T) {
 		Conditions: &exchange.Conditions{Scope: []string{"住房保障"}, Purposes: []exchange.Purpose{"housing-eligibility"}, Terms: []exchange.Term{{Text: "保密", Basis: basis}}},
 		Denial:     &exchange.Denial{Reason: "法律规定不得提供", Basis: []exchange.LegalBasis{basis}},
 		Privacy:    &exchange.Assessment{Number: "PIA-1", Hash: strings.Repeat("ab", 32)}, Risk: &exchange.Assessment{Number: "RA-1", Hash: strings.Repeat("cd", 32)}}})
-	golden.Whole(t, "word", word{Suite: gm.Suite, Salt: run(0x20), ID: ledger.ID{1, 15: 4}, Entry: ledger.ID{1, 15: 3}, Field: "marital_status", State: exchange.CorrectionKept, At: 1795426200123,
+	golden.Whole(t, "word", correction.Message{Suite: gm.Suite, Salt: run(0x20), ID: ledger.ID{1, 15: 4}, Entry: ledger.ID{1, 15: 3}, Field: "marital_status", State: exchange.CorrectionKept, At: 1795426200123,
 		Value: "离异", Evidence: []string{strings.Repeat("a5", 32)}, Wish: "更正", Reason: "已核实"})
 	golden.Whole(t, "status", material.Standings{Suspended: bytes.Repeat([]byte{7}, 16), Revoked: bytes.Repeat([]byte{8}, 32), Replaced: bytes.Repeat([]byte{9}, 16),
 		Resumed: bytes.Repeat([]byte{10}, 16)})

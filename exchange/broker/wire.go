@@ -14,7 +14,6 @@ import (
 // Domains of what the parties sign to each other.
 const (
 	domainResponse   = "xinqiao/answer/v1"
-	domainCorrection = "xinqiao/correction/v1"
 	domainAnnotation = "xinqiao/annotation/v1"
 	domainPiece      = "xinqiao/piece/v1"
 )

@@ -1,4 +1,4 @@
-package broker
+package correction
 
 import (
 	"context"
@@ -33,124 +33,125 @@ func wordContext(from, to exchange.Dept) []byte {
 	return gm.Preimage(domainCorrection, []byte(string(from)+"\x00"+string(to)))
 }
 
-// CorrectLoop says to other departments what this one has to say about values, until ctx
+// DeliverLoop says to other departments what this one has to say about values, until ctx
 // ends. What is not heard is said again.
-func (b *Broker) CorrectLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, sayEvery, "corrections wait to be told", b.sayAll)
+func (s *Service) DeliverLoop(ctx context.Context) {
+	jobs.Every(ctx, s.party.Log, sayEvery, "corrections wait to be told", s.DeliverPending)
 }
 
 // VoidLoop answers corrections whose detail never comes, until ctx ends: nobody can look into
 // them, and a department that only asks on the ledger would make this one late.
-func (b *Broker) VoidLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, voidEvery, "corrections without a detail are not answered", b.voidAll)
+func (s *Service) VoidLoop(ctx context.Context) {
+	jobs.Every(ctx, s.party.Log, voidEvery, "corrections without a detail are not answered", s.VoidIncomplete)
 }
 
-func (b *Broker) voidAll(ctx context.Context) error {
-	list, err := b.LedgerCorrections(ctx)
+// VoidIncomplete voids the requests that are nearly overdue and whose detail has not arrived.
+func (s *Service) VoidIncomplete(ctx context.Context) error {
+	list, err := s.OnLedger(ctx)
 	errs := []error{err}
 	for _, stands := range list {
-		if stands.Holder != b.cfg.Self || stands.State != exchange.CorrectionAsked || b.cfg.Clock().Add(voidBefore).Before(stands.Due) {
+		if stands.Holder != s.party.Self || stands.State != exchange.CorrectionAsked || s.party.Clock().Add(voidBefore).Before(stands.Due) {
 			continue
 		}
 		id, err := ledger.ParseID(stands.ID)
 		var c correction
 		if err == nil {
-			c, _, err = b.tables.corrections.Get(id[:])
+			c, _, err = s.corrections.Get(id[:])
 		}
 		if err == nil && c.Filed == nil {
-			_, err = b.AnswerCorrection(ctx, "node", stands.ID, exchange.CorrectionRuling{State: exchange.CorrectionVoid})
+			_, err = s.Rule(ctx, "node", stands.ID, exchange.CorrectionRuling{State: exchange.CorrectionVoid})
 		}
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
 
-// sayAll goes through the corrections in another order each time: with whatever one
+// DeliverPending goes through the corrections in another order each time: with whatever one
 // department fails at, the others behind it get their turn.
-func (b *Broker) sayAll(ctx context.Context) error {
+func (s *Service) DeliverPending(ctx context.Context) error {
 	away := map[exchange.Dept]bool{}
-	return b.queues.unsent.RunOnce(ctx, func(ctx context.Context, job jobs.Job[struct{}]) error {
-		return b.say(ctx, ledger.ID(job.Key), away)
+	return s.unsent.RunOnce(ctx, func(ctx context.Context, job jobs.Job[struct{}]) error {
+		return s.say(ctx, ledger.ID(job.Key), away)
 	})
 }
 
 // say does what is left to do about one correction. Who asked for it and who else has the
 // value are told each for itself: none can keep the others from hearing.
-func (b *Broker) say(ctx context.Context, id ledger.ID, away map[exchange.Dept]bool) error {
-	if err := b.enter(ctx, id); err != nil { // the node may have stopped in between
+func (s *Service) say(ctx context.Context, id ledger.ID, away map[exchange.Dept]bool) error {
+	if err := s.enter(ctx, id); err != nil { // the node may have stopped in between
 		return err
 	}
-	c, _, err := b.tables.corrections.Get(id[:])
+	c, _, err := s.corrections.Get(id[:])
 	if err != nil {
 		return err
 	}
-	if to, w := c.unheard(b.cfg.Self); w != nil && b.tell(ctx, to, *w, away) {
-		if err := b.note(id, func(c *correction) { c.Heard = true }); err != nil {
+	if to, w := c.unheard(s.party.Self); w != nil && s.tell(ctx, to, *w, away) {
+		if err := s.note(id, func(c *correction) { c.Heard = true }); err != nil {
 			return err
 		}
 	}
-	if c.spreads(b.cfg.Self) {
-		if err := b.tellOthers(ctx, id, c, away); err != nil {
+	if c.spreads(s.party.Self) {
+		if err := s.tellOthers(ctx, id, c, away); err != nil {
 			return err
 		}
 	}
-	return b.rest(id)
+	return s.rest(id)
 }
 
 // note notes what was heard, unless the correction was erased meanwhile.
-func (b *Broker) note(id ledger.ID, heard func(c *correction)) error {
-	defer b.db.Lock(correctionLock(id))()
-	c, known, err := b.tables.corrections.Get(id[:])
+func (s *Service) note(id ledger.ID, heard func(c *correction)) error {
+	defer s.party.DB.Lock(correctionLock(id))()
+	c, known, err := s.corrections.Get(id[:])
 	if err != nil || !known {
 		return err
 	}
 	heard(&c)
-	return b.tables.corrections.Put(id[:], c)
+	return s.corrections.Put(id[:], c)
 }
 
 // rest looks no more at a correction about which nothing is left to be said.
-func (b *Broker) rest(id ledger.ID) error {
-	defer b.db.Lock(correctionLock(id))()
-	c, known, err := b.tables.corrections.Get(id[:])
-	if err != nil || known && !c.settled(b.cfg.Self) {
+func (s *Service) rest(id ledger.ID) error {
+	defer s.party.DB.Lock(correctionLock(id))()
+	c, known, err := s.corrections.Get(id[:])
+	if err != nil || known && !c.settled(s.party.Self) {
 		return err
 	}
-	return b.db.Commit(b.queues.unsent.Done(id[:]))
+	return s.party.DB.Commit(s.unsent.Done(id[:]))
 }
 
 // tell says w to another department and reports whether it need not be said again: it was
 // heard, or refused for good. Whatever else goes wrong is that department's matter alone: it
 // is put into away, and has its next turn when the others have had theirs.
-func (b *Broker) tell(ctx context.Context, to exchange.Dept, w word, away map[exchange.Dept]bool) (heard bool) {
+func (s *Service) tell(ctx context.Context, to exchange.Dept, w Message, away map[exchange.Dept]bool) (heard bool) {
 	if away[to] {
 		return false
 	}
-	sealed, err := b.sealWord(ctx, to, w)
+	sealed, err := s.Seal(ctx, to, w)
 	if err == nil {
-		err = b.cfg.Peer.Tell(ctx, to, sealed)
+		err = s.peer.Tell(ctx, to, sealed)
 		heard = err == nil || exchange.Is(err, exchange.Invalid) || exchange.Is(err, exchange.Expired)
 	}
 	away[to] = !heard
 	if err != nil && !party.IsTransient(err) {
-		b.cfg.Log.Warn("a department does not take a word about a correction", "to", string(to), "again", !heard, "err", err)
+		s.party.Log.Warn("a department does not take a word about a correction", "to", string(to), "again", !heard, "err", err)
 	}
 	return heard
 }
 
-// sealWord signs w and seals it to another department.
-func (b *Broker) sealWord(ctx context.Context, to exchange.Dept, w word) ([]byte, error) {
-	p, err := b.party.Member(ctx, to)
+// Seal signs w and seals it to another department.
+func (s *Service) Seal(ctx context.Context, to exchange.Dept, w Message) ([]byte, error) {
+	p, err := s.party.Member(ctx, to)
 	if err != nil {
 		return nil, party.LedgerError("broker.Correct", err)
 	}
-	if !p.Active(b.cfg.Clock()) {
+	if !p.Active(s.party.Clock()) {
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "broker.Correct", Msg: string(to) + " is no member at present"}
 	}
-	r, err := b.party.Recipient(to, p.Certs.Enc)
+	r, err := s.party.Recipient(to, p.Certs.Enc)
 	if err != nil {
 		return nil, err
 	}
-	_, key, err := b.party.Signer("broker.Correct")
+	_, key, err := s.party.Signer("broker.Correct")
 	if err != nil {
 		return nil, err
 	}
@@ -158,30 +159,30 @@ func (b *Broker) sealWord(ctx context.Context, to exchange.Dept, w word) ([]byte
 	if err != nil {
 		return nil, err
 	}
-	return envelope.Seal(b.cfg.Engine, rand.Reader, wordContext(b.cfg.Self, to), msg, r)
+	return envelope.Seal(s.party.Engine, rand.Reader, wordContext(s.party.Self, to), msg, r)
 }
 
 // tellOthers tells every department whose answers rested on a value that was corrected
 // since, of its own answer alone. None learns of another, nor what the value is now.
-func (b *Broker) tellOthers(ctx context.Context, id ledger.ID, c correction, away map[exchange.Dept]bool) error {
-	now, last := b.cfg.Clock().UnixMilli(), c.Ruled.At+inFlight.Milliseconds()
+func (s *Service) tellOthers(ctx context.Context, id ledger.ID, c correction, away map[exchange.Dept]bool) error {
+	now, last := s.party.Clock().UnixMilli(), c.Ruled.At+inFlight.Milliseconds()
 	if c.Searched == 0 || c.Searched < last && now >= last {
-		list, err := b.restedOn(c)
+		list, err := s.restedOn(c)
 		if err != nil {
 			return err
 		}
-		if err := b.note(id, func(c *correction) { c.Searched, c.Others = now, list }); err != nil {
+		if err := s.note(id, func(c *correction) { c.Searched, c.Others = now, list }); err != nil {
 			return err
 		}
 		c.Others = list
 	}
 	for _, i := range jobs.RandomOrder(len(c.Others)) {
 		o := c.Others[i]
-		if o.Heard || !b.tell(ctx, o.Requester, word{Suite: gm.Suite, Salt: party.Nonce(), Entry: o.Entry, Field: c.Ruled.Field, State: exchange.CorrectionDone,
+		if o.Heard || !s.tell(ctx, o.Requester, Message{Suite: gm.Suite, Salt: party.Nonce(), Entry: o.Entry, Field: c.Ruled.Field, State: exchange.CorrectionDone,
 			At: c.Ruled.At}, away) {
 			continue
 		}
-		if err := b.note(id, func(c *correction) { c.Others[i].Heard = true }); err != nil {
+		if err := s.note(id, func(c *correction) { c.Others[i].Heard = true }); err != nil {
 			return err
 		}
 	}
@@ -191,20 +192,20 @@ func (b *Broker) tellOthers(ctx context.Context, id ledger.ID, c correction, awa
 // restedOn lists the answers that this department gave about the same subject and field
 // before it corrected the value, but for the one in which it was found wrong: those that are
 // known already, and others behind them.
-func (b *Broker) restedOn(c correction) ([]rested, error) {
+func (s *Service) restedOn(c correction) ([]rested, error) {
 	fact, err := ledger.DecodeEntry(c.Fact)
 	if err != nil {
 		return nil, err
 	}
-	_, entry, err := b.party.Access(c.Holder, c.Filed.Entry)
+	_, entry, err := s.party.Access(c.Holder, c.Filed.Entry)
 	if err != nil {
 		return nil, err
 	}
-	body, gap, err := b.party.BodyOf(entry)
+	body, gap, err := s.party.BodyOf(entry)
 	if err != nil || gap != "" {
 		return nil, err
 	}
-	answers, err := b.cfg.Answers(body.Subject, body.Item, fact.ID)
+	answers, err := s.answers(body.Subject, body.Item, fact.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -213,7 +214,7 @@ func (b *Broker) restedOn(c correction) ([]rested, error) {
 		if id == c.Filed.Entry || slices.ContainsFunc(list, func(o rested) bool { return o.Entry == id }) {
 			continue
 		}
-		to, at, err := b.gave(id, c.Filed.Field)
+		to, at, err := s.gave(id, c.Filed.Field)
 		if err != nil {
 			return nil, err
 		}
@@ -226,12 +227,12 @@ func (b *Broker) restedOn(c correction) ([]rested, error) {
 
 // gave returns to whom this department has answered about the field, and when it opened its
 // source; nobody when it did not.
-func (b *Broker) gave(id ledger.ID, field exchange.Field) (to exchange.Dept, at int64, err error) {
-	leaf, e, err := b.party.Access(b.cfg.Self, id)
+func (s *Service) gave(id ledger.ID, field exchange.Field) (to exchange.Dept, at int64, err error) {
+	leaf, e, err := s.party.Access(s.party.Self, id)
 	if err != nil || leaf.Result != ledger.Committed || e.Access.Outcome != exchange.Allowed {
 		return "", 0, err
 	}
-	body, gap, err := b.party.BodyOf(e)
+	body, gap, err := s.party.BodyOf(e)
 	if err != nil || gap != "" || !slices.ContainsFunc(body.Views, func(v exchange.View) bool { return v.Field == field }) {
 		return "", 0, err
 	}
@@ -239,7 +240,7 @@ func (b *Broker) gave(id ledger.ID, field exchange.Field) (to exchange.Dept, at 
 }
 
 // formed reports whether the word says what its speaker may say, and no more.
-func (w *word) formed() bool {
+func (w *Message) formed() bool {
 	if w.State == exchange.CorrectionAsked {
 		f := exchange.CorrectionForm{Exchange: w.ID.String(), Field: w.Field, Value: w.Value, Evidence: w.Evidence, Wish: w.Wish}
 		return w.Suite == gm.Suite && f.Check() == nil && w.Reason == ""
@@ -248,39 +249,39 @@ func (w *word) formed() bool {
 	return w.Suite == gm.Suite && r.Check() == nil && w.Value == "" && w.Evidence == nil && w.Wish == ""
 }
 
-// Hear takes another department's word about a value that one of the two gave the other.
+// Receive takes another department's word about a value that one of the two gave the other.
 // An error of kind Invalid or Expired means that it need not be said again.
-func (b *Broker) Hear(ctx context.Context, from exchange.Dept, sealed []byte) error {
+func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte) error {
 	refuse := func(msg string, err error) error {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeBinding, Op: "broker.Hear", Msg: msg, Err: err}
 	}
-	msg, err := b.party.Unseal(wordContext(from, b.cfg.Self), sealed)
+	msg, err := s.party.Unseal(wordContext(from, s.party.Self), sealed)
 	if err != nil {
 		return refuse("the word does not open", err)
 	}
-	who, err := b.party.Member(ctx, from)
+	who, err := s.party.Member(ctx, from)
 	if err != nil {
 		return party.LedgerError("broker.Hear", err)
 	}
-	var w word
-	if _, err := b.party.VerifyMessage(who, from, domainCorrection, msg, &w, b.cfg.Clock()); err != nil {
+	var w Message
+	if _, err := s.party.VerifyMessage(who, from, domainCorrection, msg, &w, s.party.Clock()); err != nil {
 		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature, Op: "broker.Hear", Msg: "the signature does not hold", Err: err}
 	}
-	c := correction{Holder: from, Requester: b.cfg.Self}
+	c := correction{Holder: from, Requester: s.party.Self}
 	if w.State == exchange.CorrectionAsked {
-		c = correction{Holder: b.cfg.Self, Requester: from}
+		c = correction{Holder: s.party.Self, Requester: from}
 	}
 	if !w.formed() {
 		return refuse("the word is malformed", nil)
 	}
-	if err := b.party.RefuseErased("broker.Hear", c.Holder, w.Entry); err != nil {
+	if err := s.party.RefuseErased("broker.Hear", c.Holder, w.Entry); err != nil {
 		return err
 	}
-	_, e, err := b.party.Access(c.Holder, w.Entry)
+	_, e, err := s.party.Access(c.Holder, w.Entry)
 	if err != nil || e.Access.Requester != c.Requester {
 		return refuse("there is no such exchange between the two departments", err)
 	}
-	body, gap, err := b.party.BodyOf(e)
+	body, gap, err := s.party.BodyOf(e)
 	if err != nil {
 		return err
 	}
@@ -288,27 +289,27 @@ func (b *Broker) Hear(ctx context.Context, from exchange.Dept, sealed []byte) er
 		return refuse("the answer has no such field", nil)
 	}
 	if w.ID.IsZero() && w.State == exchange.CorrectionDone {
-		return b.takeTold(ctx, c, w)
+		return s.takeTold(ctx, c, w)
 	}
-	return b.takeWord(ctx, c, w)
+	return s.takeWord(ctx, c, w)
 }
 
 // takeTold keeps that the holder has corrected a value that this department got. However
 // often it says so, there is one record.
-func (b *Broker) takeTold(ctx context.Context, between correction, w word) error {
-	id, err := b.correctionID(ctx, between.Holder, w.Entry, w.Field)
+func (s *Service) takeTold(ctx context.Context, between correction, w Message) error {
+	id, err := s.correctionID(ctx, between.Holder, w.Entry, w.Field)
 	if err != nil {
 		return err
 	}
-	return b.changeCorrection(id, func(c *correction) error {
+	return s.changeCorrection(id, func(c *correction) error {
 		c.Holder, c.Requester, c.Told = between.Holder, between.Requester, &w
 		return nil
 	})
 }
 
 // takeWord keeps a request or an answer to which the ledger commits.
-func (b *Broker) takeWord(ctx context.Context, between correction, w word) error {
-	stands, err := b.correctionBetween(ctx, w.ID.String())
+func (s *Service) takeWord(ctx context.Context, between correction, w Message) error {
+	stands, err := s.correctionBetween(ctx, w.ID.String())
 	if err != nil {
 		return err
 	}
@@ -316,7 +317,7 @@ func (b *Broker) takeWord(ctx context.Context, between correction, w word) error
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNotRecorded, Op: "broker.Hear",
 			Msg: "this node's ledger does not have it yet", Hint: "say it again in a moment"}
 	}
-	commitment, err := b.commitWord(w)
+	commitment, err := s.commitWord(w)
 	if err != nil {
 		return err
 	}
@@ -327,7 +328,7 @@ func (b *Broker) takeWord(ctx context.Context, between correction, w word) error
 	if commitment != want {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeBinding, Op: "broker.Hear", Msg: "the ledger commits to another word"}
 	}
-	return b.changeCorrection(w.ID, func(c *correction) error {
+	return s.changeCorrection(w.ID, func(c *correction) error {
 		c.Holder, c.Requester = between.Holder, between.Requester
 		if w.State.Rules() {
 			c.Ruled = &w

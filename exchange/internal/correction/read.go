@@ -1,4 +1,4 @@
-package broker
+package correction
 
 import (
 	"context"
@@ -13,16 +13,16 @@ import (
 	"xinqiao/policy/authority"
 )
 
-// LedgerCorrections lists all corrections that departments have asked each other for,
+// OnLedger lists all corrections that departments have asked each other for,
 // oldest first.
-func (b *Broker) LedgerCorrections(ctx context.Context) ([]authority.Correction, error) {
-	return b.followCorrections(ctx, func(v *ledger.View) []*ledger.Fact { return v.All(ledger.FactCorrection) })
+func (s *Service) OnLedger(ctx context.Context) ([]authority.Correction, error) {
+	return s.followCorrections(ctx, func(v *ledger.View) []*ledger.Fact { return v.All(ledger.FactCorrection) })
 }
 
 // correctionBetween returns one correction as the ledger has it, with neither state nor
 // parties when it has none. What others have between them costs nothing here.
-func (b *Broker) correctionBetween(ctx context.Context, name string) (stands authority.Correction, err error) {
-	list, err := b.followCorrections(ctx, func(v *ledger.View) []*ledger.Fact {
+func (s *Service) correctionBetween(ctx context.Context, name string) (stands authority.Correction, err error) {
+	list, err := s.followCorrections(ctx, func(v *ledger.View) []*ledger.Fact {
 		if f := v.Fact(ledger.FactCorrection, name); f != nil {
 			return v.Pair(ledger.FactCorrection, f.Provider, f.Grantee)
 		}
@@ -35,13 +35,13 @@ func (b *Broker) correctionBetween(ctx context.Context, name string) (stands aut
 }
 
 // followCorrections tells what came of the corrections among some facts.
-func (b *Broker) followCorrections(ctx context.Context, which func(*ledger.View) []*ledger.Fact) ([]authority.Correction, error) {
+func (s *Service) followCorrections(ctx context.Context, which func(*ledger.View) []*ledger.Fact) ([]authority.Correction, error) {
 	var facts []*ledger.Fact
 	var base *policy.Baseline
-	now := b.cfg.Clock()
-	err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	now := s.party.Clock()
+	err := s.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		facts, now = which(v), v.Now()
-		_, base, err = b.party.Vocabulary(v)
+		_, base, err = s.party.Vocabulary(v)
 		return err
 	})
 	if err != nil {
@@ -65,44 +65,44 @@ func (b *Broker) followCorrections(ctx context.Context, which func(*ledger.View)
 
 // ownCorrection returns a correction that the ledger has between this department and
 // another.
-func (b *Broker) ownCorrection(ctx context.Context, name string) (id ledger.ID, stands authority.Correction, err error) {
+func (s *Service) ownCorrection(ctx context.Context, name string) (id ledger.ID, stands authority.Correction, err error) {
 	if id, err = ledger.ParseID(name); err != nil {
 		return id, stands, noCorrection()
 	}
-	stands, err = b.correctionBetween(ctx, name)
-	if err == nil && stands.Holder != b.cfg.Self && stands.Requester != b.cfg.Self {
+	stands, err = s.correctionBetween(ctx, name)
+	if err == nil && stands.Holder != s.party.Self && stands.Requester != s.party.Self {
 		return id, authority.Correction{}, noCorrection()
 	}
 	return id, stands, err
 }
 
-// Correction returns one correction to which this department is a party.
-func (b *Broker) Correction(ctx context.Context, name string) (exchange.Correction, error) {
-	id, stands, err := b.ownCorrection(ctx, name)
+// Get returns one correction to which this department is a party.
+func (s *Service) Get(ctx context.Context, name string) (exchange.Correction, error) {
+	id, stands, err := s.ownCorrection(ctx, name)
 	if err != nil && !exchange.Is(err, exchange.NotFound) {
 		return exchange.Correction{}, err
 	}
-	if _, known, loadErr := b.tables.corrections.Get(id[:]); loadErr != nil || !known && err != nil {
+	if _, known, loadErr := s.corrections.Get(id[:]); loadErr != nil || !known && err != nil {
 		return exchange.Correction{}, errors.Join(loadErr, err)
 	}
-	return b.publicCorrection(ctx, id, stands)
+	return s.publicCorrection(ctx, id, stands)
 }
 
-// Corrections returns a page of the corrections to which this department is a party, in
+// List returns a page of the corrections to which this department is a party, in
 // order of their ids, and the cursor of the next, empty at the end. Those that it was told
 // of are among them.
-func (b *Broker) Corrections(ctx context.Context, p exchange.Page) (list []exchange.Correction, next string, err error) {
-	all, err := b.LedgerCorrections(ctx)
+func (s *Service) List(ctx context.Context, p exchange.Page) (list []exchange.Correction, next string, err error) {
+	all, err := s.OnLedger(ctx)
 	if err != nil {
 		return nil, "", err
 	}
 	stand := map[string]authority.Correction{}
 	for _, c := range all {
-		if c.Holder == b.cfg.Self || c.Requester == b.cfg.Self {
+		if c.Holder == s.party.Self || c.Requester == s.party.Self {
 			stand[c.ID] = c
 		}
 	}
-	err = b.tables.corrections.Raw().Each(func(key, _ []byte) error {
+	err = s.corrections.Raw().Each(func(key, _ []byte) error {
 		name := ledger.ID(key).String()
 		if _, known := stand[name]; !known {
 			stand[name] = authority.Correction{}
@@ -132,7 +132,7 @@ func (b *Broker) Corrections(ctx context.Context, p exchange.Page) (list []excha
 		if err != nil {
 			return nil, "", err
 		}
-		c, err := b.publicCorrection(ctx, id, stand[name])
+		c, err := s.publicCorrection(ctx, id, stand[name])
 		if err != nil {
 			return nil, "", err
 		}
@@ -143,9 +143,9 @@ func (b *Broker) Corrections(ctx context.Context, p exchange.Page) (list []excha
 
 // publicCorrection puts together what the ledger has of a correction and what the two
 // departments have said to each other.
-func (b *Broker) publicCorrection(ctx context.Context, id ledger.ID, stands authority.Correction) (exchange.Correction, error) {
+func (s *Service) publicCorrection(ctx context.Context, id ledger.ID, stands authority.Correction) (exchange.Correction, error) {
 	out := stands.Correction
-	c, known, err := b.tables.corrections.Get(id[:])
+	c, known, err := s.corrections.Get(id[:])
 	if err != nil || !known {
 		return out, err
 	}
@@ -171,11 +171,11 @@ func (b *Broker) publicCorrection(ctx context.Context, id ledger.ID, stands auth
 	if access.IsZero() {
 		return out, nil
 	}
-	receipt, entry, err := b.party.Receipt(ctx, c.Holder, access)
+	receipt, entry, err := s.party.Receipt(ctx, c.Holder, access)
 	if err != nil {
 		return out, err
 	}
-	body, gap, err := b.party.BodyOf(entry)
+	body, gap, err := s.party.BodyOf(entry)
 	if err != nil {
 		return out, err
 	}
@@ -189,30 +189,30 @@ func (b *Broker) publicCorrection(ctx context.Context, id ledger.ID, stands auth
 }
 
 // dropCorrection forgets a correction.
-func (b *Broker) dropCorrection(id ledger.ID) error {
-	return b.db.Commit(b.tables.corrections.Unset(id[:]), b.queues.unsent.Done(id[:]))
+func (s *Service) dropCorrection(id ledger.ID) error {
+	return s.party.DB.Commit(s.corrections.Unset(id[:]), s.unsent.Done(id[:]))
 }
 
-// forgetCorrections deletes what was said about the values of an access whose detail was
+// Erase deletes what was said about the values of an access whose detail was
 // erased, or whose answer was disposed of.
-func (b *Broker) forgetCorrections(holder exchange.Dept, access ledger.ID) error {
-	keys, err := b.tables.corrections.Keys()
+func (s *Service) Erase(holder exchange.Dept, access ledger.ID) error {
+	keys, err := s.corrections.Keys()
 	if err != nil {
 		return err
 	}
 	for _, key := range keys {
-		if err := b.forgetCorrection(ledger.ID(key), holder, access); err != nil {
+		if err := s.forgetCorrection(ledger.ID(key), holder, access); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (b *Broker) forgetCorrection(id ledger.ID, holder exchange.Dept, access ledger.ID) error {
-	defer b.db.Lock(correctionLock(id))()
-	c, known, err := b.tables.corrections.Get(id[:])
+func (s *Service) forgetCorrection(id ledger.ID, holder exchange.Dept, access ledger.ID) error {
+	defer s.party.DB.Lock(correctionLock(id))()
+	c, known, err := s.corrections.Get(id[:])
 	if entry, _ := c.about(); err != nil || !known || c.Holder != holder || entry != access {
 		return err
 	}
-	return b.dropCorrection(id)
+	return s.dropCorrection(id)
 }

@@ -1,0 +1,328 @@
+// Package correction handles requests to correct shared data: filing them, ruling on them, and notifying every
+// department that received the incorrect value.
+package correction
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger"
+	"xinqiao/policy/authority"
+)
+
+const domainCorrection = "xinqiao/correction/v1"
+
+// A Peer delivers a sealed Message to another department.
+type Peer interface {
+	Tell(ctx context.Context, to exchange.Dept, sealed []byte) error
+}
+
+// An AnswerSearch lists the entries in which this department served a subject's item. It fails until the index has
+// reached the department's own entry upTo.
+type AnswerSearch func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error)
+
+// A Service handles one department's corrections, as holder and as requester. It is safe for concurrent use.
+type Service struct {
+	party       *party.Party
+	peer        Peer
+	answers     AnswerSearch
+	corrections records.Table[correction] // by correction ID
+	unsent      *jobs.Queue[struct{}]     // corrections with messages to deliver
+}
+
+// New returns a Service and declares its tables.
+func New(p *party.Party, peer Peer, answers AnswerSearch) *Service {
+	unsent := records.NewPlain(p.DB, "unsaid", records.Empty(), records.UntilDone, records.Deleted)
+	return &Service{
+		party: p, peer: peer, answers: answers,
+		corrections: records.NewTable[correction](p.DB, "correction", records.UntilDisposed, records.Deleted),
+		unsent:      jobs.NewQueue(unsent, p.Clock, jobs.Options[struct{}]{Shuffle: true, Quiet: party.IsTransient}),
+	}
+}
+
+// QueueStats describes the queue of undelivered messages.
+func (s *Service) QueueStats() jobs.Stats { return s.unsent.Stats() }
+
+// Message is what one department says to the other about a value that one gave the other. It
+// travels sealed; the ledger commits to it where it asks or answers.
+type Message struct {
+	Suite    string                   `cbor:"1,keyasint"`
+	Salt     gm.Digest                `cbor:"2,keyasint"`
+	ID       ledger.ID                `cbor:"3,keyasint"` // key of the fact that asks; zero when the holder speaks unasked
+	Entry    ledger.ID                `cbor:"4,keyasint"` // of the access, whose author is the holder
+	Field    exchange.Field           `cbor:"5,keyasint"`
+	State    exchange.CorrectionState `cbor:"6,keyasint"` // asked is the requester's word, all others are the holder's
+	At       int64                    `cbor:"7,keyasint"` // Unix ms, by the clock of who speaks
+	Value    string                   `cbor:"8,keyasint,omitempty"`
+	Evidence []string                 `cbor:"9,keyasint,omitempty"`
+	Wish     string                   `cbor:"10,keyasint,omitempty"`
+	Reason   string                   `cbor:"11,keyasint,omitempty"`
+}
+
+func (s *Service) commitWord(w Message) (gm.Digest, error) {
+	raw, err := canon.Marshal(w)
+	return gm.Commit(s.party.Engine, domainCorrection, w.Salt[:], raw), err
+}
+
+// correction is what this department keeps of one value, as its holder or as who got it.
+type correction struct {
+	Holder    exchange.Dept `cbor:"1,keyasint"`
+	Requester exchange.Dept `cbor:"2,keyasint"`
+	Filed     *Message      `cbor:"3,keyasint,omitempty"`
+	Ruled     *Message      `cbor:"4,keyasint,omitempty"` // the answer to it
+	Told      *Message      `cbor:"5,keyasint,omitempty"` // by the holder, for another's correction
+	// Fact is the entry by which this department asks or answers. Heard says that the
+	// other one has the word with it.
+	Fact  []byte `cbor:"6,keyasint,omitempty"`
+	Heard bool   `cbor:"7,keyasint,omitempty"`
+	// Others are the holder's other answers that rested on the value, as of Searched.
+	Others   []rested `cbor:"8,keyasint,omitempty"`
+	Searched int64    `cbor:"9,keyasint,omitempty"` // Unix ms
+}
+
+type rested struct {
+	Entry     ledger.ID     `cbor:"1,keyasint"`
+	Requester exchange.Dept `cbor:"2,keyasint"`
+	Heard     bool          `cbor:"3,keyasint,omitempty"`
+}
+
+// about returns the access and field that the correction is about, or none: of one whose
+// detail never came, the holder has its own answer alone.
+func (c *correction) about() (entry ledger.ID, field exchange.Field) {
+	for _, w := range []*Message{c.Filed, c.Told} {
+		if w != nil {
+			return w.Entry, w.Field
+		}
+	}
+	return entry, field
+}
+
+// unheard returns what this department still has to say to the other, and to whom.
+func (c *correction) unheard(self exchange.Dept) (to exchange.Dept, w *Message) {
+	if to, w = c.Holder, c.Filed; c.Holder == self {
+		to, w = c.Requester, c.Ruled
+	}
+	if c.Heard || w == nil || w.Entry.IsZero() {
+		return "", nil
+	}
+	return to, w
+}
+
+// spreads reports whether others may have to hear that this department has corrected a value.
+func (c *correction) spreads(self exchange.Dept) bool {
+	return c.Holder == self && c.Ruled != nil && c.Ruled.State == exchange.CorrectionDone
+}
+
+// settled reports whether nothing is left to be said.
+func (c *correction) settled(self exchange.Dept) bool {
+	_, w := c.unheard(self)
+	return w == nil && (!c.spreads(self) || c.Searched >= c.Ruled.At+inFlight.Milliseconds() &&
+		!slices.ContainsFunc(c.Others, func(o rested) bool { return !o.Heard }))
+}
+
+// correctionID names the correction of one field of one answer that this department got.
+// There is one and no more, so nobody can burden a holder with more than it has given out;
+// and it tells others nothing, because the tag is keyed. Whoever reads a name on its way to
+// the ledger can take it there first: then it has another.
+func (s *Service) correctionID(ctx context.Context, holder exchange.Dept, entry ledger.ID, field exchange.Field) (id ledger.ID, err error) {
+	about := append(append(party.BodyKey(holder, entry), 0), field...)
+	for n := range 256 {
+		tag, err := s.party.Keys.LocalTag("correction", append(about, 0, byte(n)))
+		if err != nil {
+			return id, err
+		}
+		id = ledger.ID(tag[:len(ledger.ID{})])
+		free := false
+		err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+			f := v.Fact(ledger.FactCorrection, id.String())
+			free = f == nil || f.Author == s.party.Self
+			return nil
+		})
+		if err != nil || free {
+			return id, party.LedgerError("broker.Correct", err)
+		}
+	}
+	return id, corrected("others have taken all its names on the ledger", "tell the sharing authority: the ledger shows who")
+}
+
+// correctionLock guards a correction against two systems, and against its erasure.
+func correctionLock(id ledger.ID) string { return "correction\x00" + string(id[:]) }
+
+// changeCorrection has change change what is kept, and marks it as something to be said.
+func (s *Service) changeCorrection(id ledger.ID, change func(c *correction) error) error {
+	defer s.party.DB.Lock(correctionLock(id))()
+	c, _, err := s.corrections.Get(id[:])
+	if err != nil {
+		return err
+	}
+	if err := change(&c); err != nil {
+		return err
+	}
+	// Asked under the lock that an erasure takes as well: what is kept after it is gone by it.
+	if entry, _ := c.about(); !entry.IsZero() {
+		if err := s.party.RefuseErased("broker.Correct", c.Holder, entry); err != nil {
+			return err
+		}
+	}
+	return s.corrections.Put(id[:], c, s.unsent.Enqueue(id[:], struct{}{}))
+}
+
+// File asks a holder to correct a field that it served in an entry. The caller has validated the form against the
+// stored response. File is idempotent.
+func (s *Service) File(ctx context.Context, system string, holder exchange.Dept, entry ledger.ID,
+	f exchange.CorrectionForm) (exchange.Correction, error) {
+	var none exchange.Correction
+	id, err := s.correctionID(ctx, holder, entry, f.Field)
+	if err != nil {
+		return none, err
+	}
+	said := Message{Suite: gm.Suite, Salt: party.Nonce(), ID: id, Entry: entry, Field: f.Field, State: exchange.CorrectionAsked,
+		At: s.party.Clock().UnixMilli(), Value: f.Value, Evidence: f.Evidence, Wish: f.Wish}
+	err = s.changeCorrection(id, func(c *correction) error {
+		if w := c.Filed; w != nil {
+			if w.Value != f.Value || !slices.Equal(w.Evidence, f.Evidence) || w.Wish != f.Wish {
+				return corrected("it was filed already, and said otherwise", "what is left to say, say to the holder, or have the sharing authority decide")
+			}
+			return nil
+		}
+		c.Holder, c.Requester, c.Filed = holder, s.party.Self, &said
+		return s.putOn(c, id.String(), said, nil)
+	})
+	if err != nil {
+		return none, err
+	}
+	s.party.Crash("correction-before-append")
+	if err := s.enter(ctx, id); err != nil {
+		return none, err
+	}
+	s.party.Log.Info("correction filed", "system", system, "correction", id.String(), "holder", string(holder))
+	return s.Get(ctx, id.String())
+}
+
+// Rule says what this department has done about a value of its own: corrected
+// its record, kept it for a reason, or found nothing that says what is wrong. To say the
+// same again changes nothing.
+func (s *Service) Rule(ctx context.Context, system, name string, r exchange.CorrectionRuling) (exchange.Correction, error) {
+	var none exchange.Correction
+	if err := r.Check(); err != nil {
+		return none, err
+	}
+	id, stands, err := s.ownCorrection(ctx, name)
+	if err != nil {
+		return none, err
+	}
+	if stands.Holder != s.party.Self {
+		return none, noCorrection()
+	}
+	err = s.changeCorrection(id, func(c *correction) error {
+		if w := c.Ruled; w != nil {
+			if w.State != r.State || w.Reason != r.Reason {
+				return corrected("it was answered already, and otherwise", "the first answer counts")
+			}
+			return nil
+		}
+		if (c.Filed == nil) != (r.State == exchange.CorrectionVoid) {
+			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/state", Op: "broker.AnswerCorrection",
+				Msg: "void is the answer to a correction whose detail is not here, and to no other", Hint: "see GET /api/v1/corrections for what has arrived"}
+		}
+		c.Holder, c.Requester = stands.Holder, stands.Requester
+		c.Ruled = &Message{Suite: gm.Suite, Salt: party.Nonce(), ID: id, State: r.State, At: s.party.Clock().UnixMilli(), Reason: r.Reason}
+		c.Ruled.Entry, c.Ruled.Field = c.about()
+		key, err := ledger.NewID()
+		if err != nil {
+			return err
+		}
+		content, err := authority.Ruling{Suite: gm.Suite, Correction: id.String(), State: r.State}.Encode()
+		if err != nil {
+			return err
+		}
+		return s.putOn(c, key.String(), *c.Ruled, content)
+	})
+	if err != nil {
+		return none, err
+	}
+	s.party.Crash("ruling-before-append")
+	if err := s.enter(ctx, id); err != nil {
+		return none, err
+	}
+	s.party.Log.Info("correction answered", "system", system, "correction", name, "state", string(r.State))
+	return s.Get(ctx, name)
+}
+
+// putOn prepares the entry by which this department says w on the ledger.
+func (s *Service) putOn(c *correction, key string, w Message, content []byte) error {
+	commitment, err := s.commitWord(w)
+	if err != nil {
+		return err
+	}
+	entry, err := s.party.FactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set, Provider: c.Holder, Grantee: c.Requester,
+		Content: content, Commitment: commitment})
+	if err != nil {
+		return err
+	}
+	c.Fact, err = entry.Encode()
+	return err
+}
+
+// enter has the ledger hold what this department says of a correction. What the ledger
+// refuses was never said.
+func (s *Service) enter(ctx context.Context, id ledger.ID) error {
+	c, known, err := s.corrections.Get(id[:])
+	if err != nil || !known || len(c.Fact) == 0 {
+		return err
+	}
+	entry, err := ledger.DecodeEntry(c.Fact)
+	if err != nil {
+		return err
+	}
+	there := false
+	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+		f := v.Fact(ledger.FactCorrection, entry.Fact.Key)
+		there = f != nil && f.Author == entry.Author && f.Entry == entry.ID // another's may have the same key
+		return nil
+	})
+	if err != nil || there {
+		return err
+	}
+	err = s.party.Append(ctx, "broker.Correct", entry)
+	if exchange.Is(err, exchange.Conflict) {
+		return errors.Join(err, s.unsay(id, c.Fact))
+	}
+	return err
+}
+
+// unsay takes back what this department was about to say with the fact, so that it can be
+// said again.
+func (s *Service) unsay(id ledger.ID, fact []byte) error {
+	defer s.party.DB.Lock(correctionLock(id))()
+	c, known, err := s.corrections.Get(id[:])
+	if err != nil || !known || !bytes.Equal(c.Fact, fact) {
+		return err
+	}
+	if c.Fact = nil; c.Holder == s.party.Self {
+		c.Ruled = nil
+	} else {
+		c.Filed = nil
+	}
+	if c.Filed == nil && c.Told == nil {
+		return s.dropCorrection(id)
+	}
+	return s.corrections.Put(id[:], c)
+}
+
+func corrected(msg, hint string) error {
+	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeCorrection, Op: "broker.Correct", Msg: msg, Hint: hint}
+}
+
+func noCorrection() error {
+	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Correction",
+		Msg: "this department is no party to such a correction", Hint: "see GET /api/v1/corrections"}
+}
