@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
@@ -397,7 +398,7 @@ type withdrawal struct {
 // again is no error. The reason stays with this department, sealed.
 func (b *Broker) Withdraw(ctx context.Context, system, id string, from exchange.Heard, reason string) (exchange.AuthorityInfo, error) {
 	return b.end(ctx, system, id, reason, func(info exchange.AuthorityInfo) error {
-		return b.heard(ctx, system, from, "withdrawn", info)
+		return b.views.RecordStatement(ctx, system, from, "withdrawn", info)
 	})
 }
 
@@ -430,4 +431,23 @@ func (b *Broker) end(ctx context.Context, system, id, reason string, first func(
 			Msg: "the ledger refused the withdrawal: " + placed.Slot.String(), Hint: "tell the node's operator: the authority is still in force"}
 	}
 	return info, err
+}
+
+// witnessed refuses officers who are not two people who are serving. The holder takes this department's
+// word for them, so an officer who invents a colleague would forge a consent alone.
+func (b *Broker) witnessed(ctx context.Context, op string, officers []exchange.Operator) error {
+	var seen []authority.Ticket
+	for i, o := range officers {
+		pointer := fmt.Sprintf("/officers/%d", i)
+		t, err := b.party.ActiveTicket(ctx, op, pointer, o, false)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(seen, t.SamePerson) {
+			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: pointer,
+				Msg: "the same person as another officer", Hint: "name the two who were there"}
+		}
+		seen = append(seen, t)
+	}
+	return nil
 }

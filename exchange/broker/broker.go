@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/internal/correction"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/viewlog"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -109,6 +110,7 @@ type Broker struct {
 	queues      queues
 	texts       map[string]texts // by the name of the law's profile
 	corrections *correction.Service
+	views       *viewlog.Recorder
 
 	revalidator  revalidator
 	earlierReads *earlierReads
@@ -116,10 +118,8 @@ type Broker struct {
 	mu sync.Mutex
 	// mu protects the caches and figures.
 	denials  DenialStats
-	erasures []erasure               // to be carried out
-	units    party.DailyQuota        // records that they have registered
-	looks    party.DailyQuota        // acts of looking, by who has looked
-	acts     map[gm.Digest]time.Time // of looking at the ledger, when they began
+	erasures []erasure        // to be carried out
+	units    party.DailyQuota // records that they have registered
 
 }
 
@@ -140,10 +140,10 @@ func New(cfg Config) *Broker {
 	})
 	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db)}
 	b.texts = shippedTexts(cfg.Engine, cfg.Notices)
-	b.acts, b.looks.Limit = map[gm.Digest]time.Time{}, maxLooks
 	b.units.Limit = maxUnitDay
 	b.queues = newQueues(db, b.tables, cfg.Clock)
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
+	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.party.Reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.party.BodyOf}
 	return b

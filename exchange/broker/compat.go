@@ -114,3 +114,23 @@ func (b *Broker) Corrections(ctx context.Context,
 	p exchange.Page) (list []exchange.Correction, next string, err error) {
 	return b.corrections.List(ctx, p)
 }
+
+// View calls [viewlog.Recorder.Record].
+func (b *Broker) View(ctx context.Context, v exchange.Viewing, subject string) error {
+	return b.views.Record(ctx, v, subject)
+}
+
+// Lists calls [viewlog.Recorder.RecordList].
+func (b *Broker) Lists(ctx context.Context, system, which string, people int) error {
+	return b.views.RecordList(ctx, system, which, people)
+}
+
+// Mark calls [viewlog.Recorder.Pseudonym].
+func (b *Broker) Mark(subject string) (string, error) {
+	return b.views.Pseudonym(subject)
+}
+
+// Viewed calls [viewlog.Recorder.Describe].
+func (b *Broker) Viewed(entry ledger.ID, v exchange.Viewing) (exchange.Viewing, error) {
+	return b.views.Describe(entry, v)
+}

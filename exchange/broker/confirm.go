@@ -214,7 +214,7 @@ func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Repl
 		return info, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Confirm",
 			Msg: "this department has nobody to ask about such a consent", Hint: "see GET /api/v1/confirmations for what people have to be asked"}
 	}
-	if err := b.heard(ctx, system, exchange.Heard{By: r.Officer, LoggedIn: r.Channel != "window"}, said, info); err != nil {
+	if err := b.views.RecordStatement(ctx, system, exchange.Heard{By: r.Officer, LoggedIn: r.Channel != "window"}, said, info); err != nil {
 		return info, err
 	}
 	if !r.Given {

@@ -76,7 +76,7 @@ func (b *Broker) Given(ctx context.Context, system string, q exchange.GivenSearc
 			list = append(list, one)
 		}
 	}
-	if err := b.View(ctx, exchange.Viewing{Action: "search", Entries: len(list), Sight: exchange.BySystem, By: system, For: by}, q.Subject.ID); err != nil {
+	if err := b.views.Record(ctx, exchange.Viewing{Action: "search", Entries: len(list), Sight: exchange.BySystem, By: system, For: by}, q.Subject.ID); err != nil {
 		return nil, err
 	}
 	return list, nil

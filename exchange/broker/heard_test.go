@@ -58,7 +58,7 @@ func TestWhoHasHeard(t *testing.T) {
 		none := func() []authority.Ticket { return nil }
 		wantYes := func(when string, counts bool) {
 			t.Helper()
-			if err := b.heard(t.Context(), "counter", atWindow, exchange.Confirmed, exchange.AuthorityInfo{ID: id}); (err == nil) != counts {
+			if err := b.views.RecordStatement(t.Context(), "counter", atWindow, exchange.Confirmed, exchange.AuthorityInfo{ID: id}); (err == nil) != counts {
 				t.Errorf("a yes %s: %v", when, err)
 			}
 		}

@@ -92,7 +92,7 @@ func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.He
 	if before, err := record.Encode(); err != nil || bytes.Equal(raw, before) {
 		return info, err
 	}
-	change, err := b.supersede(ctx, id, raw, func() error { return b.heard(ctx, system, from, "narrowed", info) })
+	change, err := b.supersede(ctx, id, raw, func() error { return b.views.RecordStatement(ctx, system, from, "narrowed", info) })
 	if err != nil {
 		return info, err
 	}

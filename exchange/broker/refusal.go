@@ -77,7 +77,7 @@ func (b *Broker) Refused(ctx context.Context, system string, f exchange.Refusal)
 // silenced records that a system says or learns of somebody that they have refused, before it does:
 // a no in another's name keeps them from what they need for a month.
 func (b *Broker) silenced(ctx context.Context, system string, f exchange.Refusal) error {
-	return b.View(ctx, exchange.Viewing{Action: "search", Entries: 1, Sight: exchange.BySystem, By: system, For: map[string]string{"refusals": string(f.Provider)}}, f.Subject.ID)
+	return b.views.Record(ctx, exchange.Viewing{Action: "search", Entries: 1, Sight: exchange.BySystem, By: system, For: map[string]string{"refusals": string(f.Provider)}}, f.Subject.ID)
 }
 
 // Reconsider ends a refusal, because the person has come to an officer of this department and said
@@ -92,7 +92,7 @@ func (b *Broker) Reconsider(ctx context.Context, system string, officer exchange
 		return err
 	}
 	said := map[string]string{"agrees": string(f.Provider), exchange.LookedBy: string(officer)}
-	if err := b.View(ctx, exchange.Viewing{Action: "search", Entries: 1, Sight: exchange.BySystem, By: system, For: said}, f.Subject.ID); err != nil {
+	if err := b.views.Record(ctx, exchange.Viewing{Action: "search", Entries: 1, Sight: exchange.BySystem, By: system, For: said}, f.Subject.ID); err != nil {
 		return err
 	}
 	var gone []Change

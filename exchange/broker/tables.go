@@ -18,7 +18,6 @@ type tables struct {
 	uses          records.Timed[[]use]      // usage of limits, by account
 	tallies       records.Table[tally]      // denial counts, by requester and time window
 	tasks         records.Table[task]       // asynchronous requests, by system and idempotency key
-	viewings      records.Timed[looked]     // by ledger entry
 	licences      records.Table[licence]    // by item and subject
 	serials       records.Plain[[]byte]     // key in licences, by serial number
 	expiries      records.Plain[time.Time]  // when a licence expires
@@ -50,7 +49,6 @@ func newTables(db *records.DB) tables {
 		uses:          records.NewTimed[[]use](db, "use", records.UntilExpired, records.Kept),
 		tallies:       records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),
 		tasks:         records.NewTable[task](db, "task", records.Indefinite, records.Emptied),
-		viewings:      records.NewTimed[looked](db, "viewing", records.UntilExpired, records.Kept),
 		licences:      records.NewTable[licence](db, "licence", records.Indefinite, records.Kept),
 		serials:       records.NewPlain(db, "licencename", records.Bytes[[]byte](), records.Indefinite, records.Kept),
 		expiries:      records.NewPlain(db, "end", records.Times(), records.Indefinite, records.Kept),

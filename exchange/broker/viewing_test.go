@@ -72,19 +72,13 @@ func TestWhoLooked(t *testing.T) {
 		w.ok(look("export", "li", "", inCase))
 		w.ok(look("export", "li", "", inCase))
 		want("each file that leaves", 5)
-		w.pass(oneAct)
+		w.pass(15 * time.Minute)
 		w.ok(look("search", "li", "", inCase))
 		want("later", 6)
 
-		for i := range maxActs {
-			s.broker.acts[gm.Digest{0, byte(i), byte(i >> 8)}] = w.now()
-		}
 		w.ok(look("search", "li", "", map[string]string{"case": "one more"}))
 		w.ok(look("search", "li", "", map[string]string{"case": "one more"}))
-		want("beside a thousand others", 7)
-		if n := len(s.broker.acts); n > maxActs {
-			t.Errorf("%d acts are remembered", n)
-		}
+		want("a repeated search", 7)
 
 		s.exhaustViews("li")
 		if err := look("search", "li", "", map[string]string{"case": "too many"}); exchange.AsError(err).Code != exchange.CodeViews {
@@ -178,14 +172,16 @@ func TestLookedForPerson(t *testing.T) {
 			}
 		}
 		var closed []ledger.ID
-		s.broker.cfg.BodyErased = func(_ exchange.Dept, entry ledger.ID) { closed = append(closed, entry) }
+		s.reconfigure(func(c *Config) {
+			c.BodyErased = func(_ exchange.Dept, entry ledger.ID) { closed = append(closed, entry) }
+		})
 		w.clock.Add((180*24*time.Hour - time.Second).Milliseconds())
-		w.ok(s.broker.dropViewings(t.Context()))
+		w.ok(s.broker.views.Sweep(t.Context()))
 		if !slices.Equal(marks(), m) {
 			t.Error("forgotten before its time")
 		}
 		w.clock.Add(time.Second.Milliseconds())
-		w.ok(s.broker.dropViewings(t.Context()))
+		w.ok(s.broker.views.Sweep(t.Context()))
 		if left := marks(); !slices.Equal(left, make([]string, 3)) || len(s.store.rows[store.KindViewing]) > 0 || len(closed) != 3 {
 			t.Errorf("after its time: %q, %d records, %d no longer searched by", left, len(s.store.rows[store.KindViewing]), len(closed))
 		}
@@ -194,6 +190,6 @@ func TestLookedForPerson(t *testing.T) {
 
 // exhaustViews uses up a viewer's daily quota.
 func (s *site) exhaustViews(viewer string) {
-	for s.broker.looks.Take(viewer, s.w.now()) {
+	for s.broker.views.Quota.Take(viewer, s.w.now()) {
 	}
 }

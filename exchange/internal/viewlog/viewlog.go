@@ -1,0 +1,233 @@
+// Package viewlog audits who viewed what. The ledger holds a commitment to each viewing; the viewer and the search
+// terms stay on this node until their retention period ends.
+package viewlog
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+	"xinqiao/policy/profile"
+)
+
+// A Recorder keeps one department's viewing log. It is safe for concurrent use.
+type Recorder struct {
+	Quota party.DailyQuota // viewings, by viewer
+
+	party     *party.Party
+	keptUntil func(profile.Profile, time.Time) time.Time
+	deleted   func(exchange.Dept, ledger.ID)
+	viewings  records.Timed[looked] // by ledger entry
+	recent    recentViews
+}
+
+// New returns a Recorder and declares its table. keptUntil returns when a viewing of a given time expires. deleted,
+// if not nil, is called for each viewing that Sweep deletes.
+func New(p *party.Party, keptUntil func(profile.Profile, time.Time) time.Time,
+	deleted func(exchange.Dept, ledger.ID)) *Recorder {
+	return &Recorder{
+		Quota: party.DailyQuota{Limit: maxLooks}, party: p, keptUntil: keptUntil, deleted: deleted,
+		viewings: records.NewTimed[looked](p.DB, "viewing", records.UntilExpired, records.Kept),
+	}
+}
+
+// looked is the part of a viewing that stays here: the entry commits to its bytes.
+type looked struct {
+	Salt  gm.Digest         `cbor:"1,keyasint"`
+	Sight exchange.Sight    `cbor:"2,keyasint"`
+	By    string            `cbor:"3,keyasint"`
+	For   map[string]string `cbor:"4,keyasint"`
+}
+
+const (
+	// oneAct is how long somebody who goes on looking at the same does one thing: turns pages,
+	// goes back, loads a page again.
+	oneAct = 15 * time.Minute
+	// maxActs is how many acts are remembered that may go on. All are gone through under a lock that
+	// other viewings need, so a system that looks for thousands of people would hold these up.
+	maxActs = 1000
+	// maxLooks is how many acts of one system or person a day has room for. Every department keeps each,
+	// and has it in memory for searches: a single stolen token could otherwise end all nodes.
+	maxLooks = 1 << 16
+	// appendView bounds how long somebody waits for the ledger before they see anything.
+	appendView = 5 * time.Second
+)
+
+// Record records that somebody looks at the ledger, before they see anything; an error means that
+// they must not. subject is the identifier of the person they look for, if any. To go on with the
+// same is no new act; each export is one.
+func (r *Recorder) Record(ctx context.Context, v exchange.Viewing, subject string) error {
+	return r.view(ctx, v, subject, r.mayLook)
+}
+
+// RecordList records that a system is given a list of people to tell or to ask, however often it comes for it.
+// Nobody has to be told later because it has looked at too much else.
+func (r *Recorder) RecordList(ctx context.Context, system, which string, people int) error {
+	if people == 0 {
+		return nil
+	}
+	return r.view(ctx, exchange.Viewing{Action: "search", Entries: people, Sight: exchange.BySystem, By: system, For: map[string]string{"notices": which}}, "", always)
+}
+
+// always lets somebody look whose acts are bounded otherwise.
+func always(string) error { return nil }
+
+// view is Record, for whoever may look.
+func (r *Recorder) view(ctx context.Context, v exchange.Viewing, subject string, may func(who string) error) error {
+	l := looked{Sight: v.Sight, By: v.By, For: maps.Clone(v.For)}
+	if l.For == nil {
+		l.For = map[string]string{}
+	}
+	if subject != "" {
+		mark, err := r.Pseudonym(subject)
+		if err != nil {
+			return err
+		}
+		l.For[exchange.LookedFor] = mark
+	}
+	act := r.party.Engine.Sum(append([]byte(v.Action), canon.MustMarshal(l)...))
+	defer r.party.DB.Lock("viewing" + string(act[:]))()
+	if v.Action != "export" && r.recent.contains(act, r.party.Clock()) {
+		return nil
+	}
+	if err := may(v.By); err != nil {
+		return err
+	}
+	if err := r.recordView(ctx, v, l); err != nil {
+		return err
+	}
+	r.recent.add(act, r.party.Clock())
+	return nil
+}
+
+// Pseudonym returns what stands for a person in this department's viewings.
+func (r *Recorder) Pseudonym(subject string) (string, error) {
+	mark, err := r.party.Keys.LocalTag("viewing", []byte(subject))
+	return hex.EncodeToString(mark[:8]), err
+}
+
+// mayLook counts another act of somebody's, or refuses it.
+func (r *Recorder) mayLook(who string) error {
+	if r.Quota.Take(who, r.party.Clock()) {
+		return nil
+	}
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeViews, Op: "broker.View",
+		Msg: fmt.Sprintf("this system or person has looked at %d things today, as many as the ledger has room for", maxLooks), Hint: "find out who looks up so much, and whether their token was stolen; it goes on at midnight UTC, 08:00 in Beijing"}
+}
+
+// recordView keeps who and what before it appends the entry that commits to it, so that there is
+// no entry of which nobody can say whose it is.
+func (r *Recorder) recordView(ctx context.Context, v exchange.Viewing, l looked) error {
+	id, err := ledger.NewID()
+	if err != nil {
+		return err
+	}
+	l.Salt = party.Nonce()
+	now := r.party.Clock()
+	c, err := r.viewings.Set(id[:], now, l)
+	if err != nil {
+		return err
+	}
+	if err := r.party.DB.Commit(c); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, appendView)
+	defer cancel()
+	if _, err = r.party.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindView, ID: id, Author: r.party.Self, Origin: now.UnixMilli(),
+		View: &ledger.Viewing{Action: v.Action, Rows: uint32(v.Entries), Body: gm.Commit(r.party.Engine, ledger.DomainView, l.Salt[:], canon.MustMarshal(l))}}); err != nil {
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "broker.View",
+			Msg: "the viewing cannot be recorded, so nothing is shown", Hint: "try again when the ledger has a quorum", Err: err}
+	}
+	return nil
+}
+
+// Describe adds to a viewing of this department who looked at what, while that is known.
+func (r *Recorder) Describe(entry ledger.ID, v exchange.Viewing) (exchange.Viewing, error) {
+	l, ok, err := r.viewings.Get(entry[:])
+	if err != nil || !ok {
+		return v, err
+	}
+	v.Sight, v.By, v.For = l.Sight, l.By, l.For
+	return v, nil
+}
+
+// Sweep forgets who has looked when logs need not be kept any longer.
+func (r *Recorder) Sweep(ctx context.Context) error {
+	law, err := r.party.Law(ctx)
+	if err != nil {
+		return err
+	}
+	return r.viewings.Each(func(key []byte, at time.Time) error {
+		if r.party.Clock().Before(r.keptUntil(law, at)) {
+			return records.ErrStop // ids of one author sort by time: those behind it are younger
+		}
+		id := ledger.ID(key)
+		if err := r.viewings.Delete(id[:]); err != nil {
+			return err
+		}
+		if r.deleted != nil {
+			r.deleted(r.party.Self, id)
+		}
+		return ctx.Err()
+	})
+}
+
+// RecordStatement records who has taken a person's word about what they gave this department or let another
+// have, before that word counts. Nothing here may keep a person from withdrawing: no day has too many, and
+// a department that nobody's roster names takes the officer's name as its system says it.
+func (r *Recorder) RecordStatement(ctx context.Context, system string, from exchange.Heard, done string, info exchange.AuthorityInfo) error {
+	const op = "broker.heard"
+	theirs := info.Basis != string(policy.StatutoryDuty) && info.Basis != string(policy.LegalClaim) && info.Basis != string(policy.Emergency)
+	if from.By == "" {
+		if from.LoggedIn || !theirs {
+			return nil
+		}
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: "/officer",
+			Msg:  "officer is missing: say who at the window has heard this from the person",
+			Hint: "an identifier from this department's roster; a system in which people log in themselves needs none, and the scope portal"}
+	}
+	yes := done == exchange.Confirmed // opens data, and can wait until a roster that has ended is signed again
+	switch err := r.party.RequireOfficer(ctx, op, from.By); {
+	case errors.Is(err, party.ErrNoRoster) && (!yes || len(r.party.Roster()) == 0):
+	case errors.Is(err, party.ErrNoTickets) && !yes:
+	case err != nil:
+		return err
+	}
+	// Without the person's mark: beside the consent, it would say whom an access was about after its erasure.
+	return r.view(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: exchange.BySystem, By: system,
+		For: map[string]string{"authority": info.ID, "done": done, exchange.LookedBy: string(from.By)}}, "", always)
+}
+
+// recentViews remembers recorded viewings, so that repeating one adds no ledger entry.
+type recentViews struct {
+	mu    sync.Mutex
+	began map[gm.Digest]time.Time
+}
+
+func (v *recentViews) contains(act gm.Digest, now time.Time) bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	maps.DeleteFunc(v.began, func(_ gm.Digest, began time.Time) bool { return now.Sub(began) >= oneAct })
+	_, known := v.began[act]
+	return known
+}
+
+func (v *recentViews) add(act gm.Digest, now time.Time) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.began == nil || len(v.began) >= maxActs {
+		v.began = map[gm.Digest]time.Time{} // a viewing that continues is recorded once more
+	}
+	v.began[act] = now
+}
