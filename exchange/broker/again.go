@@ -63,7 +63,7 @@ func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answ
 	}
 	code, detail := exchange.DenyWithdrawn, slot.String()
 	if slot == ledger.SlotStatus || ok && a.Licence != nil {
-		state, at, err := b.licenceNow(ctx, a.Holder, a.Licence)
+		state, at, err := b.licences.Status(ctx, a.Holder, a.Licence)
 		if err != nil {
 			return party.LedgerError(op, err)
 		}

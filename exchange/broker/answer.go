@@ -360,7 +360,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 		return nil
 	}
 	if head.Licence {
-		b.askedFor(permit.Item(), d.q.Subject)
+		b.licences.NoteRequest(permit.Item(), d.q.Subject)
 	}
 	shown, err := m.Present(permit.Views(), expect, d.asOf)
 	if errors.Is(err, material.ErrValidity) {

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
@@ -45,7 +46,7 @@ type answerRecord struct {
 	Fields   []exchange.Disclosed `cbor:"6,keyasint,omitempty"`
 	Reasons  []exchange.Reason    `cbor:"7,keyasint,omitempty"`
 	Retain   string               `cbor:"8,keyasint,omitempty"`
-	Licence  *licenceShown        `cbor:"9,keyasint,omitempty"`
+	Licence  *licence.Ref         `cbor:"9,keyasint,omitempty"`
 	// Annotations are what the holder has signed about the files that Fields name.
 	Annotations [][]byte `cbor:"10,keyasint,omitempty"`
 }
@@ -372,8 +373,8 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 	}
 	answer.Fields, answer.IssuedAt, answer.Annotations = shown.Fields, shown.IssuedAt.UnixMilli(), resp.Annotations
 	if shown.Licence {
-		answer.Licence = &licenceShown{Material: shown.MaterialID, ValidFrom: party.ToSeconds(shown.ValidFrom), ValidTo: party.ToSeconds(shown.ValidTo)}
-		if state, _, err := b.licenceNow(ctx, q.Holder, answer.Licence); err != nil {
+		answer.Licence = &licence.Ref{Material: shown.MaterialID, ValidFrom: party.ToSeconds(shown.ValidFrom), ValidTo: party.ToSeconds(shown.ValidTo)}
+		if state, _, err := b.licences.Status(ctx, q.Holder, answer.Licence); err != nil {
 			return none, party.LedgerError("broker.Ask", err)
 		} else if state != exchange.LicenceValid {
 			return none, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Ask",
@@ -426,7 +427,7 @@ func (b *Broker) keepAnswer(ctx context.Context, to caller, q request, entry led
 			changes = append(changes, b.retainedUntil(entry, answer.Retain))
 		}
 		if l := answer.Licence; l != nil {
-			changes = append(changes, b.tables.held.Set(l.heldKey(q.ID), canon.MustMarshal(l.held(answer.Holder))))
+			changes = append(changes, b.tables.held.Set(heldKey(l, q.ID), canon.MustMarshal(held{answer.Holder, l.ValidTo})))
 		}
 		changes = append(append(changes, owed...), b.queues.acks.Enqueue(party.BodyKey(entry.Author, entry.ID), entry.Author))
 	}

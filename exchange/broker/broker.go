@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/correction"
+	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/internal/viewlog"
@@ -111,6 +112,7 @@ type Broker struct {
 	texts       map[string]texts // by the name of the law's profile
 	corrections *correction.Service
 	views       *viewlog.Recorder
+	licences    *licence.Registry
 
 	revalidator  revalidator
 	earlierReads *earlierReads
@@ -144,6 +146,7 @@ func New(cfg Config) *Broker {
 	b.queues = newQueues(db, b.tables, cfg.Clock)
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
 	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
+	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles)
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.party.Reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.party.BodyOf}
 	return b

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/licence"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
 )
@@ -77,7 +78,7 @@ func TestCatalogueBounds(t *testing.T) {
 				if got := codesIn(resp.Reasons); !slices.Equal(got, []exchange.Code{exchange.DenyUnknownItem}) {
 					t.Errorf("denied because of %v", got)
 				}
-				w.ok(w.sites[holder].broker.sayStandings(t.Context(), []unsaid{{State: exchange.LicenceRevoked, Material: [16]byte{1}}})) // which hides nothing
+				w.ok(w.sites[holder].broker.licences.PublishStatus(t.Context(), []licence.StatusChange{{State: exchange.LicenceRevoked, Material: [16]byte{1}}})) // which hides nothing
 				w.delivered()
 				if _, err := w.askWith("before", question(id)); !exchange.Is(err, exchange.Denied) {
 					t.Errorf("the answer from before is given again: %v", err)

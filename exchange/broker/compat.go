@@ -2,9 +2,11 @@ package broker
 
 import (
 	"context"
+	"io"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
@@ -134,3 +136,62 @@ func (b *Broker) Mark(subject string) (string, error) {
 func (b *Broker) Viewed(entry ledger.ID, v exchange.Viewing) (exchange.Viewing, error) {
 	return b.views.Describe(entry, v)
 }
+
+// Vault keeps the materials that this department issues.
+type Vault = licence.Vault
+
+// Stage keeps the chunks of an upload until it is complete.
+type Stage = licence.Stage
+
+// LapseStats calls [licence.Registry.ExpiryStats].
+func (b *Broker) LapseStats() (soon, ended int64, err error) {
+	return b.licences.ExpiryStats()
+}
+
+// Lapsing calls [licence.Registry.Expiring].
+func (b *Broker) Lapsing() (out []exchange.Lapsing, more bool, err error) {
+	return b.licences.Expiring()
+}
+
+// PlacePart calls [licence.Registry.StoreFile].
+func (b *Broker) PlacePart(f exchange.PartForm, content io.Reader) error {
+	return b.licences.StoreFile(f, content)
+}
+
+// IssueLicence calls [licence.Registry.Issue].
+func (b *Broker) IssueLicence(ctx context.Context, system string, f exchange.LicenceForm) (exchange.Licence, error) {
+	return b.licences.Issue(ctx, system, f)
+}
+
+// CheckLicence calls [licence.Registry.Check].
+func (b *Broker) CheckLicence(ctx context.Context, f exchange.LicenceForm) error {
+	return b.licences.Check(ctx, f)
+}
+
+// LicenceLoop calls [licence.Registry.CommitLoop].
+func (b *Broker) LicenceLoop(ctx context.Context) {
+	b.licences.CommitLoop(ctx)
+}
+
+// ChangeLicence calls [licence.Registry.Change].
+func (b *Broker) ChangeLicence(ctx context.Context, system string, c exchange.LicenceChange) (exchange.Licence, error) {
+	return b.licences.Change(ctx, system, c)
+}
+
+// Licence calls [licence.Registry.Get].
+func (b *Broker) Licence(ctx context.Context, id string) (exchange.Licence, error) {
+	return b.licences.Get(ctx, id)
+}
+
+// Upload calls [licence.Registry.Upload].
+func (b *Broker) Upload(ctx context.Context, system string, f exchange.FileForm) (exchange.Upload, error) {
+	return b.licences.Upload(ctx, system, f)
+}
+
+// Receive calls [licence.Registry.Receive].
+func (b *Broker) Receive(ctx context.Context, system, id string, n int, piece []byte) (exchange.Upload, error) {
+	return b.licences.Receive(ctx, system, id, n, piece)
+}
+
+// NoStandings calls [licence.EmptyStatusList].
+func NoStandings() ([]byte, error) { return licence.EmptyStatusList() }

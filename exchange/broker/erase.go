@@ -182,7 +182,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 		return err
 	}
 	if l := was.Answer.Licence; l != nil {
-		gone = append(gone, b.tables.held.Unset(l.heldKey(request)))
+		gone = append(gone, b.tables.held.Unset(heldKey(l, request)))
 	}
 	if withNotice {
 		gone = append(gone, b.tables.notices.Unset(request[:]), b.tables.due.Unset(request[:]))

@@ -30,7 +30,7 @@ func TestFilesGo(t *testing.T) {
 		}
 		want := func(when string, first, second bool) {
 			t.Helper()
-			w.ok(b.dropFiles(t.Context()))
+			w.ok(b.licences.Sweep(t.Context()))
 			for p, there := range map[exchange.Part]bool{file: first, next: second} {
 				if _, err := w.sites[holder].source.Piece(wife(), marriage, p, 0); (err == nil) != there {
 					t.Errorf("%s: %v, want it there: %t", when, err, there)

@@ -11,6 +11,7 @@ import (
 // TestLapsing: the issuer learns of licences that end while they are asked for, and of no other.
 func TestLapsing(t *testing.T) {
 	t.Parallel()
+	const lapsesSoon = 7 * 24 * time.Hour
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		w.licences()
 		b := w.sites[holder].broker

@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -236,7 +237,7 @@ func TestLicenceSurvivesStops(t *testing.T) {
 					_, _ = s.broker.IssueLicence(t.Context(), "register", next) // it does not return
 				}()
 				s.restart()
-				w.ok(s.broker.settleAll(t.Context()))
+				w.ok(s.broker.licences.CommitPending(t.Context()))
 				if a := must[exchange.Answer](t)(w.askWith("after", q)); a.Outcome != exchange.Allowed || a.Fields[0].Value != "divorced" {
 					t.Errorf("%+v", a)
 				}
@@ -282,14 +283,14 @@ func TestStandingsHaveRoom(t *testing.T) {
 		want := map[[16]byte]exchange.LicenceState{}
 		states := []exchange.LicenceState{exchange.LicenceSuspended, exchange.LicenceRevoked, exchange.LicenceReplaced, exchange.LicenceValid}
 		say := func(from, to, shift int) {
-			var list []unsaid
+			var list []licence.StatusChange
 			for i := from; i < to; i++ {
-				list = append(list, unsaid{id(i), states[(i+shift)%len(states)]})
+				list = append(list, licence.StatusChange{Material: id(i), State: states[(i+shift)%len(states)]})
 				if was := want[id(i)]; was != exchange.LicenceRevoked && was != exchange.LicenceReplaced {
 					want[id(i)] = states[(i+shift)%len(states)]
 				}
 			}
-			w.ok(b.sayStandings(t.Context(), list))
+			w.ok(b.licences.PublishStatus(t.Context(), list))
 		}
 		for i := range 40 {
 			say(200*i, 200*(i+1), 0)
@@ -330,7 +331,7 @@ func TestLicenceAfterARestore(t *testing.T) {
 			if l := must[exchange.Licence](t)(s.broker.Licence(t.Context(), first.ID)); l.State != since {
 				t.Errorf("%s, and shown as %s", since, l.State)
 			}
-			shown := &licenceShown{Material: must[ledger.ID](t)(ledger.ParseID(first.Material))}
+			shown := &licence.Ref{Material: must[ledger.ID](t)(ledger.ParseID(first.Material))}
 			want := since
 			if since == exchange.LicenceValid {
 				want = w.changeLicence(first.ID, exchange.LicenceSuspended).State
@@ -340,10 +341,10 @@ func TestLicenceAfterARestore(t *testing.T) {
 				if !exchange.Is(resumed, exchange.Conflict) || !exchange.Is(followed, exchange.Conflict) {
 					t.Fatalf("%s, and resumed: %v, followed: %v", since, resumed, followed)
 				}
-				w.ok(s.broker.sayStandings(t.Context(), []unsaid{{shown.Material, exchange.LicenceValid}})) // as a node that was still behind has noted it
+				w.ok(s.broker.licences.PublishStatus(t.Context(), []licence.StatusChange{{Material: shown.Material, State: exchange.LicenceValid}})) // as a node that was still behind has noted it
 				w.issueLicence(licenceForm("A2", "married"))
 			}
-			if state, _, err := s.broker.licenceNow(t.Context(), holder, shown); err != nil || state != want {
+			if state, _, err := s.broker.licences.Status(t.Context(), holder, shown); err != nil || state != want {
 				t.Errorf("%s, and in the end %s on the ledger: %v", since, state, err)
 			}
 		})
@@ -358,7 +359,7 @@ func TestLicenceWhileCutOff(t *testing.T) {
 		w.licences()
 		b, l := w.sites[holder].broker, w.issueLicence(licenceForm("A1", "married"))
 		w.changeLicence(l.ID, exchange.LicenceSuspended)
-		b.cfg.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
+		b.party.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
 		if _, err := b.ChangeLicence(t.Context(), "register", exchange.LicenceChange{ID: l.ID, State: exchange.LicenceSuspended, Reason: "court-order"}); !exchange.Is(err, exchange.Unavailable) {
 			t.Error(err)
 		}

@@ -296,7 +296,7 @@ const forgetEvery = 10 * time.Minute
 // ends.
 func (b *Broker) ForgetLoop(ctx context.Context) {
 	jobs.Every(ctx, b.cfg.Log, forgetEvery, "what is not needed any more is still kept", func(ctx context.Context) error {
-		return errors.Join(b.forget(ctx), b.dropFiles(ctx), b.dropUploads(ctx), b.views.Sweep(ctx))
+		return errors.Join(b.forget(ctx), b.licences.Sweep(ctx), b.views.Sweep(ctx))
 	})
 }
 

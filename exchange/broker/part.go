@@ -185,16 +185,6 @@ func servedRequest(b *Broker, id ledger.ID) (q request, terms *responseTerms, er
 	return q, p.Terms, err
 }
 
-// placed reports whether a value names a file that the subject's record has, or none.
-func (b *Broker) placed(f exchange.LicenceForm, value string) bool {
-	p, ok := exchange.ParsePart(value)
-	if !ok {
-		return value == ""
-	}
-	_, err := b.cfg.Vault.Piece(f.Subject, f.Item, p, p.Count())
-	return err == nil
-}
-
 // ReadAnnotation returns what an annotated copy says of itself, if its holder has signed that
 // about this very file.
 func (b *Broker) ReadAnnotation(ctx context.Context, signed []byte, file string) (a exchange.Annotation, err error) {

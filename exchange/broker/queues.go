@@ -5,7 +5,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/jobs"
-	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 )
@@ -16,7 +15,6 @@ type queues struct {
 	summaries *jobs.Queue[[]byte]        // the tallies, each due at the end of its window
 	disposals *jobs.Queue[records.Stamp] // when to certify a disposal, and its method, by entry
 	tasks     *jobs.Queue[records.Stamp] // next attempt and system of an open task
-	unsettled *jobs.Queue[struct{}]      // licences with changes to commit to the vault or the ledger
 }
 
 type (
@@ -29,7 +27,6 @@ func newQueues(db *records.DB, t tables, clock func() time.Time) queues {
 	acks := records.NewPlain(db, "ack", records.Bytes[exchange.Dept](), records.UntilDone, records.Kept)
 	disposals := records.NewPlain(db, "disposed", records.Stamps(), records.UntilDone, records.Kept)
 	tasks := records.NewPlain(db, "taskdue", records.Stamps(), records.UntilDone, records.Deleted)
-	unsettled := records.NewPlain(db, "unsettled", records.Empty(), records.UntilDone, records.Kept)
 	return queues{
 		acks: jobs.NewQueue(acks, clock, jobs.Options[exchange.Dept]{
 			Valid:    func(j ackJob) bool { return len(j.Key) > idSize },
@@ -56,7 +53,6 @@ func newQueues(db *records.DB, t tables, clock func() time.Time) queues {
 			Workers:  askAtOnce,
 			Quiet:    func(error) bool { return true }, // askDue logs each failure
 		}),
-		unsettled: jobs.NewQueue(unsettled, clock, jobs.Options[struct{}]{Quiet: party.IsTransient}),
 	}
 }
 
@@ -67,5 +63,5 @@ type QueueStats = jobs.Stats
 func (b *Broker) QueueStats() []QueueStats {
 	q := b.queues
 	return []QueueStats{q.acks.Stats(), q.summaries.Stats(), q.disposals.Stats(), q.tasks.Stats(),
-		b.corrections.QueueStats(), q.unsettled.Stats()}
+		b.corrections.QueueStats(), b.licences.QueueStats()}
 }

@@ -8,6 +8,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/capability"
+	"xinqiao/exchange/internal/licence"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy"
@@ -17,8 +18,8 @@ import (
 
 func (w *world) revokeOtherLicence() {
 	w.t.Helper()
-	other := unsaid{Material: must[ledger.ID](w.t)(ledger.NewID()), State: exchange.LicenceRevoked}
-	w.ok(w.sites[holder].broker.sayStandings(w.t.Context(), []unsaid{other}))
+	other := licence.StatusChange{Material: must[ledger.ID](w.t)(ledger.NewID()), State: exchange.LicenceRevoked}
+	w.ok(w.sites[holder].broker.licences.PublishStatus(w.t.Context(), []licence.StatusChange{other}))
 }
 
 // reissue has the sharing authority set a fact to a new version with the same content.

@@ -18,13 +18,6 @@ type tables struct {
 	uses          records.Timed[[]use]      // usage of limits, by account
 	tallies       records.Table[tally]      // denial counts, by requester and time window
 	tasks         records.Table[task]       // asynchronous requests, by system and idempotency key
-	licences      records.Table[licence]    // by item and subject
-	serials       records.Plain[[]byte]     // key in licences, by serial number
-	expiries      records.Plain[time.Time]  // when a licence expires
-	lastAsked     records.Plain[time.Time]  // when an expiring licence was last requested
-	files         records.Timed[placed]     // when to delete a file from the vault
-	uploading     records.Timed[upload]     // uploads in progress
-	uploaded      records.Timed[upload]     // completed uploads
 	notices       records.Table[notice]     // by request
 	due           records.Plain[time.Time]  // when an undelivered notice is due, by request
 	registrations records.Table[registered] // by system and idempotency key
@@ -49,13 +42,6 @@ func newTables(db *records.DB) tables {
 		uses:          records.NewTimed[[]use](db, "use", records.UntilExpired, records.Kept),
 		tallies:       records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),
 		tasks:         records.NewTable[task](db, "task", records.Indefinite, records.Emptied),
-		licences:      records.NewTable[licence](db, "licence", records.Indefinite, records.Kept),
-		serials:       records.NewPlain(db, "licencename", records.Bytes[[]byte](), records.Indefinite, records.Kept),
-		expiries:      records.NewPlain(db, "end", records.Times(), records.Indefinite, records.Kept),
-		lastAsked:     records.NewPlain(db, "askedfor", records.Times(), records.Indefinite, records.Kept),
-		files:         records.NewTimed[placed](db, "file", records.UntilExpired, records.Kept),
-		uploading:     records.NewTimed[upload](db, "upload", records.UntilExpired, records.Kept),
-		uploaded:      records.NewTimed[upload](db, "uploaded", records.UntilExpired, records.Kept),
 		notices:       records.NewTable[notice](db, "notice", records.Indefinite, records.Deleted),
 		due:           records.NewPlain(db, "due", records.Times(), records.UntilDone, records.Deleted),
 		registrations: records.NewTable[registered](db, "idempotency", records.Indefinite, records.Kept),

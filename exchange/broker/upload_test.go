@@ -4,9 +4,17 @@ import (
 	"bytes"
 	"encoding/binary"
 	"testing"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/ledger/store"
+)
+
+// The limits that package licence sets on uploads.
+const (
+	maxUploads = 64
+	stalledFor = time.Hour
+	unusedFor  = 24 * time.Hour
 )
 
 // TestUpload: a file comes in pieces, over a restart, and only from the system that has begun it.
@@ -91,7 +99,7 @@ func TestUploadRefused(t *testing.T) {
 		w.advance(stalledFor)
 		must[exchange.Upload](t)(s.broker.Upload(t.Context(), "register", f)) // in the place of those that stalled
 		w.advance(unusedFor)
-		w.ok(s.broker.dropUploads(t.Context()))
+		w.ok(s.broker.licences.Sweep(t.Context()))
 		if _, err := s.broker.Receive(t.Context(), "register", u.ID, 0, nil); !exchange.Is(err, exchange.NotFound) {
 			t.Errorf("after a day: %v", err)
 		}
@@ -116,7 +124,7 @@ func TestResumedUploadStays(t *testing.T) {
 			}
 			return false, true
 		})
-		w.ok(s.broker.dropUploads(t.Context()))
+		w.ok(s.broker.licences.Sweep(t.Context()))
 		if n := len(s.store.rows[store.KindUpload]); n != 2 {
 			t.Errorf("%d of 3 are left, after one was thrown away", n)
 		}

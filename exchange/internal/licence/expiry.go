@@ -1,4 +1,4 @@
-package broker
+package licence
 
 import (
 	"bytes"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/records"
 )
 
 const (
@@ -19,35 +20,35 @@ const (
 
 // endOf notes in the clear when a licence ends by its date, so that to find those which lapse costs
 // no key. One that was revoked is nobody's oversight.
-func (b *Broker) endOf(key []byte, l licence) Change {
+func (r *Registry) endOf(key []byte, l licence) records.Change {
 	if l.ValidTo == 0 || l.State == exchange.LicenceRevoked {
-		return b.tables.expiries.Unset(key)
+		return r.expiries.Unset(key)
 	}
-	return b.tables.expiries.Set(key, time.Unix(l.ValidTo, 0))
+	return r.expiries.Set(key, time.Unix(l.ValidTo, 0))
 }
 
-// askedFor notes that somebody has asked for a licence of this department which ends soon, or has
+// NoteRequest notes that somebody has asked for a licence of this department which ends soon, or has
 // ended.
-func (b *Broker) askedFor(item exchange.Item, s exchange.Subject) {
-	now := b.cfg.Clock()
-	key, err := b.licenceKey(item, s)
+func (r *Registry) NoteRequest(item exchange.Item, s exchange.Subject) {
+	now := r.party.Clock()
+	key, err := r.licenceKey(item, s)
 	if err == nil {
 		var end, last time.Time
 		var ends bool
-		end, ends, err = b.tables.expiries.Get(key)
+		end, ends, err = r.expiries.Get(key)
 		if err == nil && (!ends || end.After(now.Add(lapsesSoon))) {
 			return
 		}
 		if err == nil {
-			last, _, err = b.tables.lastAsked.Get(key)
+			last, _, err = r.lastAsked.Get(key)
 		}
 		// The first question after the end counts, however close it follows the one before.
 		if err == nil && (now.Sub(last) >= notedEvery || last.Before(end) && !end.After(now)) {
-			err = b.db.Commit(b.tables.lastAsked.Set(key, now))
+			err = r.party.DB.Commit(r.lastAsked.Set(key, now))
 		}
 	}
 	if err != nil { // the answer does not wait for it
-		b.cfg.Log.Warn("it is not noted that a licence was asked for which lapses", "err", err)
+		r.party.Log.Warn("it is not noted that a licence was asked for which lapses", "err", err)
 	}
 }
 
@@ -57,14 +58,14 @@ type lapsing struct {
 	end, asked time.Time
 }
 
-func (b *Broker) lapsing() (list []lapsing, err error) {
-	now := b.cfg.Clock()
-	err = b.tables.lastAsked.Each(func(key []byte, asked time.Time) error {
+func (r *Registry) lapsing() (list []lapsing, err error) {
+	now := r.party.Clock()
+	err = r.lastAsked.Each(func(key []byte, asked time.Time) error {
 		l := lapsing{asked: asked}
 		if now.Sub(l.asked) > askedLately {
 			return nil
 		}
-		end, ends, err := b.tables.expiries.Get(key)
+		end, ends, err := r.expiries.Get(key)
 		l.end = end
 		if err != nil || !ends || l.end.After(now.Add(lapsesSoon)) || !l.end.After(now) && l.asked.Before(l.end) {
 			return err
@@ -76,12 +77,12 @@ func (b *Broker) lapsing() (list []lapsing, err error) {
 	return list, err
 }
 
-// LapseStats counts the licences of this department that somebody asks for and that end soon, or
+// ExpiryStats counts the licences of this department that somebody asks for and that end soon, or
 // have ended.
-func (b *Broker) LapseStats() (soon, ended int64, err error) {
-	list, err := b.lapsing()
+func (r *Registry) ExpiryStats() (soon, ended int64, err error) {
+	list, err := r.lapsing()
 	for _, l := range list {
-		if l.end.After(b.cfg.Clock()) {
+		if l.end.After(r.party.Clock()) {
 			soon++
 		} else {
 			ended++
@@ -93,9 +94,9 @@ func (b *Broker) LapseStats() (soon, ended int64, err error) {
 // maxLapsing bounds one list.
 const maxLapsing = 1000
 
-// Lapsing returns them in the order of their ends, and whether there are more.
-func (b *Broker) Lapsing() (out []exchange.Lapsing, more bool, err error) {
-	list, err := b.lapsing()
+// Expiring returns them in the order of their ends, and whether there are more.
+func (r *Registry) Expiring() (out []exchange.Lapsing, more bool, err error) {
+	list, err := r.lapsing()
 	if err != nil {
 		return nil, false, err
 	}
@@ -104,11 +105,11 @@ func (b *Broker) Lapsing() (out []exchange.Lapsing, more bool, err error) {
 		list = list[:maxLapsing]
 	}
 	for _, found := range list {
-		l, known, err := b.tables.licences.Get(found.key)
+		l, known, err := r.licences.Get(found.key)
 		if err != nil {
 			return nil, false, err
 		} else if known {
-			out = append(out, exchange.Lapsing{Licence: l.public(b.cfg.Self, b.cfg.Clock()), Asked: found.asked})
+			out = append(out, exchange.Lapsing{Licence: l.public(r.party.Self, r.party.Clock()), Asked: found.asked})
 		}
 	}
 	return out, more, nil

@@ -1,11 +1,10 @@
-package broker
+package licence
 
 import (
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -18,17 +17,6 @@ import (
 	"xinqiao/exchange/schema"
 	"xinqiao/ledger"
 )
-
-// Vault keeps the materials that this department issues; package source has it.
-type Vault interface {
-	// Place stores m as the subject's record of its item, in place of an earlier one.
-	Place(subject exchange.Subject, m material.Material) error
-	// PlacePart stores a file of the record, which has to be what p says. Piece returns a part
-	// of it, and behind the last the list of the others' hashes. DropPart deletes it, if it is there.
-	PlacePart(s exchange.Subject, item exchange.Item, p exchange.Part, content io.Reader) error
-	Piece(s exchange.Subject, item exchange.Item, p exchange.Part, n int) ([]byte, error)
-	DropPart(s exchange.Subject, item exchange.Item, p exchange.Part) error
-}
 
 // licence is the register's line about what one subject has of one item.
 type licence struct {
@@ -45,12 +33,13 @@ type licence struct {
 	Form      gm.Digest             `cbor:"11,keyasint"` // keyed digest of what it was issued by
 	// Unplaced is the material until the vault has it, and Unsaid what the ledger does not
 	// say yet. Both are kept first, so that a stop in between loses neither.
-	Unplaced []byte   `cbor:"12,keyasint,omitempty"`
-	Unsaid   []unsaid `cbor:"13,keyasint,omitempty"`
-	Files    []string `cbor:"14,keyasint,omitempty"` // exchange.Part
+	Unplaced []byte         `cbor:"12,keyasint,omitempty"`
+	Unsaid   []StatusChange `cbor:"13,keyasint,omitempty"`
+	Files    []string       `cbor:"14,keyasint,omitempty"` // exchange.Part
 }
 
-type unsaid struct {
+// A StatusChange is a new status of one version of a licence.
+type StatusChange struct {
 	Material [16]byte              `cbor:"1,keyasint"`
 	State    exchange.LicenceState `cbor:"2,keyasint"`
 }
@@ -62,8 +51,8 @@ func final(s exchange.LicenceState) bool {
 
 // reconcile has a line of the register say what the ledger does, and reports whether it did before. They
 // differ after a restore, and answers go by the ledger; what waits to be said counts unless it comes too late.
-func (b *Broker) reconcile(ctx context.Context, l *licence) (agreed bool, err error) {
-	said, _, err := b.licenceNow(ctx, b.cfg.Self, &licenceShown{Material: l.Material})
+func (r *Registry) reconcile(ctx context.Context, l *licence) (agreed bool, err error) {
+	said, _, err := r.Status(ctx, r.party.Self, &Ref{Material: l.Material})
 	if err != nil {
 		return false, party.LedgerError("broker.Licence", err)
 	}
@@ -93,94 +82,94 @@ func licenceError(pointer, msg, hint string) error {
 }
 
 // licenceKey names the register's line about a subject's licence of an item.
-func (b *Broker) licenceKey(item exchange.Item, s exchange.Subject) ([]byte, error) {
-	tag, err := b.cfg.Keys.LocalTag("licence", []byte(string(item)+"\x00"+party.SubjectKey(s)))
+func (r *Registry) licenceKey(item exchange.Item, s exchange.Subject) ([]byte, error) {
+	tag, err := r.party.Keys.LocalTag("licence", []byte(string(item)+"\x00"+party.SubjectKey(s)))
 	return tag[:], err
 }
 
 // licenceName leads from an identifier, whatever its version, to that line.
-func (b *Broker) licenceName(id exchange.ECertID) ([]byte, error) {
-	tag, err := b.cfg.Keys.LocalTag("licencename", []byte(id.Type+"\x00"+id.Issuer+"\x00"+id.Serial))
+func (r *Registry) licenceName(id exchange.ECertID) ([]byte, error) {
+	tag, err := r.party.Keys.LocalTag("licencename", []byte(id.Type+"\x00"+id.Issuer+"\x00"+id.Serial))
 	return tag[:], err
 }
 
-// IssueLicence issues an electronic licence of this department, or the next version of one.
+// Issue issues an electronic licence of this department, or the next version of one.
 // To issue the same again gives the same licence.
-func (b *Broker) IssueLicence(ctx context.Context, system string, f exchange.LicenceForm) (exchange.Licence, error) {
-	return issueLicence(ctx, b, system, f, false)
+func (r *Registry) Issue(ctx context.Context, system string, f exchange.LicenceForm) (exchange.Licence, error) {
+	return r.issue(ctx, system, f, false)
 }
 
-// issueLicence serves IssueLicence and CheckLicence, so that both refuse the same forms. A dry run returns before
+// issue serves Issue and Check, so that both refuse the same forms. A dry run returns before
 // the first write.
-func issueLicence(ctx context.Context, b *Broker, system string, f exchange.LicenceForm, dryRun bool) (
+func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceForm, dryRun bool) (
 	exchange.Licence, error) {
 	var none exchange.Licence
-	if err := f.Check(b.cfg.Population); err != nil {
+	if err := f.Check(r.party.Population); err != nil {
 		return none, err
 	}
-	key, err := b.licenceKey(f.Item, f.Subject)
+	key, err := r.licenceKey(f.Item, f.Subject)
 	if err != nil {
 		return none, err
 	}
-	defer b.db.Lock(string(key))()
-	item, err := b.licensed(ctx, f) // under the lock, so that no file goes that it names
+	defer r.party.DB.Lock(string(key))()
+	item, err := r.licensed(ctx, f) // under the lock, so that no file goes that it names
 	if err != nil {
 		return none, err
 	}
-	form, err := b.cfg.Keys.LocalTag("form", canon.MustMarshal(f))
+	form, err := r.party.Keys.LocalTag("form", canon.MustMarshal(f))
 	if err != nil {
 		return none, err
 	}
-	name, err := b.licenceName(exchange.ECertID{Type: f.Type, Issuer: item.Provider, Serial: f.Serial})
+	name, err := r.licenceName(exchange.ECertID{Type: f.Type, Issuer: item.Provider, Serial: f.Serial})
 	if err != nil {
 		return none, err
 	}
-	defer b.db.Lock("licencename\x00" + string(name))() // no two subjects get one serial number
-	l, known, err := b.tables.licences.Get(key)
+	defer r.party.DB.Lock("licencename\x00" + string(name))() // no two subjects get one serial number
+	l, known, err := r.licences.Get(key)
 	if err != nil {
 		return none, err
 	}
 	if !known || l.Form != form {
 		if known { // it may have been revoked, and the register be from before
-			if err := b.cfg.CatchUp(ctx); err != nil {
+			if err := r.party.CatchUp(ctx); err != nil {
 				return none, err
 			}
-			if _, err := b.reconcile(ctx, &l); err != nil {
+			if _, err := r.reconcile(ctx, &l); err != nil {
 				return none, err
 			}
 		}
 		before := l.Files
-		if l, err = b.newLicence(l, known, f, item); err != nil || dryRun {
+		if l, err = r.newLicence(l, known, f, item); err != nil || dryRun {
 			return none, err
 		}
 		l.Form = form
-		if err := b.keepLicence(key, l, before); err != nil {
+		if err := r.keepLicence(key, l, before); err != nil {
 			return none, err
 		}
-		b.cfg.Crash("licence-before-vault")
+		r.party.Crash("licence-before-vault")
 	}
 	if dryRun {
 		return none, nil
 	}
-	if l, err = b.settle(ctx, key); err != nil {
+	if l, err = r.settle(ctx, key); err != nil {
 		return none, err
 	}
-	b.cfg.Log.Info("licence issued", "system", system, "item", string(f.Item), "material", ledger.ID(l.Material).String())
-	return b.shownLicence(ctx, l)
+	r.party.Log.Info("licence issued", "system", system, "item", string(f.Item), "material", ledger.ID(l.Material).String())
+	return r.shownLicence(ctx, l)
 }
 
-// CheckLicence returns the error with which IssueLicence would refuse the form now. It changes nothing.
-func (b *Broker) CheckLicence(ctx context.Context, f exchange.LicenceForm) error {
-	_, err := issueLicence(ctx, b, "", f, true)
+// Check returns the error with which Issue would refuse the form now. It changes nothing.
+func (r *Registry) Check(ctx context.Context, f exchange.LicenceForm) error {
+	_, err := r.issue(ctx, "", f, true)
 	return err
 }
 
 // licensed returns the catalogue's entry of what is to be issued.
-func (b *Broker) licensed(ctx context.Context, f exchange.LicenceForm) (item exchange.CatalogueItem, err error) {
+func (r *Registry) licensed(ctx context.Context, f exchange.LicenceForm) (item exchange.CatalogueItem, err error) {
 	known := false
-	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		item, known = b.party.Reader.Holdings(v, b.cfg.Self).Item(f.Item)
-		return b.party.RequireBootstrapped("broker.IssueLicence", v)
+	err = r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+		item, known = r.party.Reader.Holdings(v, r.party.Self).Item(f.Item)
+		return r.party.RequireBootstrapped("broker.IssueLicence", v)
 	})
 	switch {
 	case err != nil:
@@ -189,12 +178,12 @@ func (b *Broker) licensed(ctx context.Context, f exchange.LicenceForm) (item exc
 		return item, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Pointer: "/item", Op: "broker.IssueLicence",
 			Msg: "this department's catalogue has no such licence", Hint: "a licence is an item in force with the field " + string(exchange.ECertField)}
 	}
-	return item, b.conforms(f, item)
+	return item, r.conforms(f, item)
 }
 
 // conforms holds what is to be issued to the item's schema, and the files that it names to what
 // this node was given for the subject.
-func (b *Broker) conforms(f exchange.LicenceForm, item exchange.CatalogueItem) error {
+func (r *Registry) conforms(f exchange.LicenceForm, item exchange.CatalogueItem) error {
 	itemSchema, err := schema.Of(item)
 	if err != nil {
 		return err
@@ -220,7 +209,7 @@ func (b *Broker) conforms(f exchange.LicenceForm, item exchange.CatalogueItem) e
 		return bad(flaws[0].Field, flaws.Error())
 	}
 	for _, c := range item.Fields {
-		if c.Type == exchange.PartType && !b.placed(f, values[c.Name]) {
+		if c.Type == exchange.PartType && !r.placed(f, values[c.Name]) {
 			return bad(c.Name, "field "+string(c.Name)+" names no file that this node was given for the subject: give it the file first")
 		}
 	}
@@ -228,8 +217,8 @@ func (b *Broker) conforms(f exchange.LicenceForm, item exchange.CatalogueItem) e
 }
 
 // newLicence certifies what f says, as what follows the line before where there is one.
-func (b *Broker) newLicence(before licence, known bool, f exchange.LicenceForm, item exchange.CatalogueItem) (l licence, err error) {
-	now := b.cfg.Clock()
+func (r *Registry) newLicence(before licence, known bool, f exchange.LicenceForm, item exchange.CatalogueItem) (l licence, err error) {
+	now := r.party.Clock()
 	id := exchange.ECertID{Type: f.Type, Issuer: item.Provider, Serial: f.Serial, Version: 1}
 	l = licence{Item: f.Item, Subject: f.Subject, State: exchange.LicenceValid, Since: now.UnixMilli(), IssuedAt: now.Unix(),
 		ValidFrom: party.ToSeconds(f.ValidFrom), ValidTo: party.ToSeconds(f.ValidTo), Unsaid: before.Unsaid}
@@ -242,19 +231,19 @@ func (b *Broker) newLicence(before licence, known bool, f exchange.LicenceForm, 
 			return l, err
 		}
 		id.Version = last.Version + 1
-		l.Unsaid = append(l.Unsaid, unsaid{before.Material, exchange.LicenceReplaced})
+		l.Unsaid = append(l.Unsaid, StatusChange{before.Material, exchange.LicenceReplaced})
 	case known && !final(state) && state != exchange.LicenceExpired:
 		return l, licenceError("/subject", "the subject has such a licence already", "name it in replaces to issue its next version, or revoke it")
 	default:
-		if err := b.unused(id); err != nil {
+		if err := r.unused(id); err != nil {
 			return l, err
 		}
 	}
-	if err := id.Check(b.cfg.Population); err != nil {
+	if err := id.Check(r.party.Population); err != nil {
 		return l, err
 	}
 	l.ID = id.String()
-	cert, key, err := b.party.Signer("broker.IssueLicence")
+	cert, key, err := r.party.Signer("broker.IssueLicence")
 	if err != nil {
 		return l, err
 	}
@@ -268,7 +257,7 @@ func (b *Broker) newLicence(before licence, known bool, f exchange.LicenceForm, 
 		}
 	}
 	l.Files = filesOf(item, fields)
-	m, err := material.Issue(b.cfg.Engine, key, rand.Reader, material.Draft{Item: f.Item, Schema: item.Version, Subject: f.Subject, Issuer: b.cfg.Self,
+	m, err := material.Issue(r.party.Engine, key, rand.Reader, material.Draft{Item: f.Item, Schema: item.Version, Subject: f.Subject, Issuer: r.party.Self,
 		Cert: cert, IssuedAt: now, ValidFrom: f.ValidFrom, ValidTo: f.ValidTo, Licence: true, Fields: fields})
 	if errors.Is(err, material.ErrDraft) {
 		return l, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.IssueLicence", Msg: err.Error(), Hint: "see the API description for what a licence must say", Err: err}
@@ -284,12 +273,12 @@ func (b *Broker) newLicence(before licence, known bool, f exchange.LicenceForm, 
 }
 
 // unused refuses a serial number that another licence has, or had.
-func (b *Broker) unused(id exchange.ECertID) error {
-	name, err := b.licenceName(id)
+func (r *Registry) unused(id exchange.ECertID) error {
+	name, err := r.licenceName(id)
 	if err != nil {
 		return err
 	}
-	_, taken, err := b.tables.serials.Get(name)
+	_, taken, err := r.serials.Get(name)
 	if err == nil && taken {
 		return licenceError("/serial", "another licence has this serial number, or had it", "choose a new one: a licence that was revoked does not come back")
 	}
@@ -298,26 +287,26 @@ func (b *Broker) unused(id exchange.ECertID) error {
 
 // keepLicence keeps a line of the register, and marks it as something to be settled. before are
 // the files that the line named.
-func (b *Broker) keepLicence(key []byte, l licence, before []string) error {
+func (r *Registry) keepLicence(key []byte, l licence, before []string) error {
 	id, bad := exchange.ParseECertID(l.ID)
 	if bad != nil {
 		return bad
 	}
-	name, err := b.licenceName(id)
+	name, err := r.licenceName(id)
 	if err != nil {
 		return err
 	}
-	changes, err := b.filesGo(l, before)
+	changes, err := r.filesGo(l, before)
 	if err != nil {
 		return err
 	}
-	changes = append(changes, b.endOf(key, l), b.tables.serials.Set(name, key), b.queues.unsettled.Enqueue(key, struct{}{}))
-	return b.tables.licences.Put(key, l, changes...)
+	changes = append(changes, r.endOf(key, l), r.serials.Set(name, key), r.unsettled.Enqueue(key, struct{}{}))
+	return r.licences.Put(key, l, changes...)
 }
 
 // settle has the vault and the ledger hold what the register's line says.
-func (b *Broker) settle(ctx context.Context, key []byte) (l licence, err error) {
-	l, known, err := b.tables.licences.Get(key)
+func (r *Registry) settle(ctx context.Context, key []byte) (l licence, err error) {
+	l, known, err := r.licences.Get(key)
 	if err != nil || !known {
 		return l, err
 	}
@@ -329,62 +318,63 @@ func (b *Broker) settle(ctx context.Context, key []byte) (l licence, err error) 
 		if err != nil {
 			return l, err
 		}
-		if err := b.cfg.Vault.Place(l.Subject, m); err != nil {
+		if err := r.vault.Place(l.Subject, m); err != nil {
 			return l, err
 		}
 	}
-	b.cfg.Crash("licence-before-ledger")
+	r.party.Crash("licence-before-ledger")
 	if len(l.Unsaid) > 0 {
-		if err := b.sayStandings(ctx, l.Unsaid); err != nil {
+		if err := r.PublishStatus(ctx, l.Unsaid); err != nil {
 			return l, err
 		}
 	}
 	l.Unplaced, l.Unsaid = nil, nil
-	return l, b.tables.licences.Put(key, l, b.queues.unsettled.Done(key))
+	return l, r.licences.Put(key, l, r.unsettled.Done(key))
 }
 
 // settleEvery bounds how long the ledger waits for what a stop has left unsaid.
 const settleEvery = time.Second
 
-// LicenceLoop finishes what a stop or a ledger without a quorum has held up, until ctx ends.
-func (b *Broker) LicenceLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, settleEvery, "changes of licences wait to be recorded", b.settleAll)
+// CommitLoop finishes what a stop or a ledger without a quorum has held up, until ctx ends.
+func (r *Registry) CommitLoop(ctx context.Context) {
+	jobs.Every(ctx, r.party.Log, settleEvery, "changes of licences wait to be recorded", r.CommitPending)
 }
 
-func (b *Broker) settleAll(ctx context.Context) error {
-	return b.queues.unsettled.RunOnce(ctx, func(ctx context.Context, job jobs.Job[struct{}]) error {
-		defer b.db.Lock(string(job.Key))()
-		_, err := b.settle(ctx, job.Key)
+// CommitPending makes one attempt to commit each queued change.
+func (r *Registry) CommitPending(ctx context.Context) error {
+	return r.unsettled.RunOnce(ctx, func(ctx context.Context, job jobs.Job[struct{}]) error {
+		defer r.party.DB.Lock(string(job.Key))()
+		_, err := r.settle(ctx, job.Key)
 		return err
 	})
 }
 
-// ChangeLicence suspends, resumes or revokes a licence of this department. Once it returns,
+// Change suspends, resumes or revokes a licence of this department. Once it returns,
 // no node releases another answer that shows the licence as valid. To say the same again
 // changes nothing.
-func (b *Broker) ChangeLicence(ctx context.Context, system string, c exchange.LicenceChange) (exchange.Licence, error) {
+func (r *Registry) Change(ctx context.Context, system string, c exchange.LicenceChange) (exchange.Licence, error) {
 	var none exchange.Licence
 	if err := c.Check(); err != nil {
 		return none, err
 	}
-	key, l, err := b.findLicence(c.ID)
+	key, l, err := r.findLicence(c.ID)
 	if err != nil {
 		return none, err
 	}
-	defer b.db.Lock(string(key))()
-	if l, _, err = b.tables.licences.Get(key); err != nil {
+	defer r.party.DB.Lock(string(key))()
+	if l, _, err = r.licences.Get(key); err != nil {
 		return none, err
 	}
 	if l.State == c.State && len(l.Unsaid) == 0 { // nothing would be appended, which would show that this node is behind
-		if err := b.cfg.CatchUp(ctx); err != nil {
+		if err := r.party.CatchUp(ctx); err != nil {
 			return none, err
 		}
 	}
-	agreed, err := b.reconcile(ctx, &l)
+	agreed, err := r.reconcile(ctx, &l)
 	if err != nil {
 		return none, err
 	}
-	switch state, _ := l.stateAt(b.cfg.Clock()); {
+	switch state, _ := l.stateAt(r.party.Clock()); {
 	case l.ID != c.ID:
 		return none, licenceError("/id", "another version of the licence is in force, or another licence", "xinqiao licence show says which is")
 	case l.State == c.State && agreed: // again, after a failure perhaps
@@ -393,49 +383,49 @@ func (b *Broker) ChangeLicence(ctx context.Context, system string, c exchange.Li
 	case state == exchange.LicenceExpired && c.State == exchange.LicenceValid:
 		return none, licenceError("/state", "the licence has expired", "issue its next version with a later end")
 	default:
-		l.State, l.Since, l.Reason = c.State, b.cfg.Clock().UnixMilli(), c.Reason
-		l.Unsaid = append(l.Unsaid, unsaid{l.Material, c.State})
-		if err := b.keepLicence(key, l, l.Files); err != nil {
+		l.State, l.Since, l.Reason = c.State, r.party.Clock().UnixMilli(), c.Reason
+		l.Unsaid = append(l.Unsaid, StatusChange{l.Material, c.State})
+		if err := r.keepLicence(key, l, l.Files); err != nil {
 			return none, err
 		}
 	}
-	if l, err = b.settle(ctx, key); err != nil {
+	if l, err = r.settle(ctx, key); err != nil {
 		return none, err
 	}
-	b.cfg.Log.Info("licence changed", "system", system, "state", string(c.State), "reason", c.Reason, "material", ledger.ID(l.Material).String())
-	return b.shownLicence(ctx, l)
+	r.party.Log.Info("licence changed", "system", system, "state", string(c.State), "reason", c.Reason, "material", ledger.ID(l.Material).String())
+	return r.shownLicence(ctx, l)
 }
 
-// Licence returns a licence of this department by its identifier.
-func (b *Broker) Licence(ctx context.Context, id string) (exchange.Licence, error) {
-	_, l, err := b.findLicence(id)
+// Get returns a licence of this department by its identifier.
+func (r *Registry) Get(ctx context.Context, id string) (exchange.Licence, error) {
+	_, l, err := r.findLicence(id)
 	if err != nil {
 		return exchange.Licence{}, err
 	}
-	return b.shownLicence(ctx, l)
+	return r.shownLicence(ctx, l)
 }
 
-func (b *Broker) shownLicence(ctx context.Context, l licence) (exchange.Licence, error) {
-	if _, err := b.reconcile(ctx, &l); err != nil {
+func (r *Registry) shownLicence(ctx context.Context, l licence) (exchange.Licence, error) {
+	if _, err := r.reconcile(ctx, &l); err != nil {
 		return exchange.Licence{}, err
 	}
-	return l.public(b.cfg.Self, b.cfg.Clock()), nil
+	return l.public(r.party.Self, r.party.Clock()), nil
 }
 
 // findLicence returns the register's line about a licence, in whatever version it is.
-func (b *Broker) findLicence(id string) (key []byte, l licence, err error) {
+func (r *Registry) findLicence(id string) (key []byte, l licence, err error) {
 	parsed, bad := exchange.ParseECertID(id)
 	if bad != nil {
 		bad.Pointer = "/id"
 		return nil, l, bad
 	}
-	name, err := b.licenceName(parsed)
+	name, err := r.licenceName(parsed)
 	if err != nil {
 		return nil, l, err
 	}
-	key, known, err := b.tables.serials.Get(name)
+	key, known, err := r.serials.Get(name)
 	if err == nil && known {
-		l, known, err = b.tables.licences.Get(key)
+		l, known, err = r.licences.Get(key)
 	}
 	if err == nil && !known {
 		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Pointer: "/id", Op: "broker.Licence",

@@ -1,4 +1,4 @@
-package broker
+package licence
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
 )
 
@@ -23,30 +24,30 @@ type placed struct {
 const unusedFor = 24 * time.Hour
 
 // goes notes when a file of a subject's licence goes; the zero time: it stays.
-func (b *Broker) goes(s exchange.Subject, item exchange.Item, file string, at time.Time) (Change, error) {
-	key, err := b.cfg.Keys.LocalTag("file", []byte(string(item)+"\x00"+party.SubjectKey(s)+"\x00"+file))
+func (r *Registry) goes(s exchange.Subject, item exchange.Item, file string, at time.Time) (records.Change, error) {
+	key, err := r.party.Keys.LocalTag("file", []byte(string(item)+"\x00"+party.SubjectKey(s)+"\x00"+file))
 	if err != nil || at.IsZero() {
-		return b.tables.files.Unset(key[:]), err
+		return r.files.Unset(key[:]), err
 	}
-	return b.tables.files.Set(key[:], at, placed{s, item, file})
+	return r.files.Set(key[:], at, placed{s, item, file})
 }
 
 // filesGo notes when the files of a licence go, and now those that the version before had and it
 // has not: some time after nobody can be given them any more.
-func (b *Broker) filesGo(l licence, before []string) (changes []Change, err error) {
+func (r *Registry) filesGo(l licence, before []string) (changes []records.Change, err error) {
 	var end time.Time
 	if l.ValidTo != 0 {
 		end = time.Unix(l.ValidTo, 0)
 	}
-	now := b.cfg.Clock()
+	now := r.party.Clock()
 	if l.State == exchange.LicenceRevoked {
 		end = now
 	}
 	add := func(file string, end time.Time) {
 		if !end.IsZero() {
-			end = end.Add(b.cfg.KeepFiles)
+			end = end.Add(r.keepFiles)
 		}
-		c, failed := b.goes(l.Subject, l.Item, file, end)
+		c, failed := r.goes(l.Subject, l.Item, file, end)
 		if failed != nil {
 			err = failed
 		}
@@ -73,52 +74,62 @@ func filesOf(item exchange.CatalogueItem, fields []material.FieldValue) (files [
 	return files
 }
 
-// PlacePart takes a file that belongs to a licence which this department is about to issue.
-func (b *Broker) PlacePart(f exchange.PartForm, content io.Reader) error {
-	if err := f.Subject.Check(b.cfg.Population); err != nil {
+// StoreFile takes a file that belongs to a licence which this department is about to issue.
+func (r *Registry) StoreFile(f exchange.PartForm, content io.Reader) error {
+	if err := f.Subject.Check(r.party.Population); err != nil {
 		return err
 	}
-	if err := b.awaitLicence(f); err != nil {
+	if err := r.awaitLicence(f); err != nil {
 		return err
 	}
-	return b.cfg.Vault.PlacePart(f.Subject, f.Item, f.Part, content)
+	return r.vault.PlacePart(f.Subject, f.Item, f.Part, content)
 }
 
 // awaitLicence has the file go again if no licence names it. It comes first, so that a stop leaves
 // no file of which nobody knows.
-func (b *Broker) awaitLicence(f exchange.PartForm) error {
-	key, err := b.licenceKey(f.Item, f.Subject)
+func (r *Registry) awaitLicence(f exchange.PartForm) error {
+	key, err := r.licenceKey(f.Item, f.Subject)
 	if err != nil {
 		return err
 	}
-	defer b.db.Lock(string(key))()
-	l, _, err := b.tables.licences.Get(key)
+	defer r.party.DB.Lock(string(key))()
+	l, _, err := r.licences.Get(key)
 	if err != nil || slices.Contains(l.Files, f.Part.String()) {
 		return err
 	}
-	c, err := b.goes(f.Subject, f.Item, f.Part.String(), b.cfg.Clock().Add(unusedFor))
+	c, err := r.goes(f.Subject, f.Item, f.Part.String(), r.party.Clock().Add(unusedFor))
 	if err != nil {
 		return err
 	}
-	return b.db.Commit(c)
+	return r.party.DB.Commit(c)
 }
 
 // dropFiles deletes the files whose time has come.
-func (b *Broker) dropFiles(ctx context.Context) error {
+func (r *Registry) dropFiles(ctx context.Context) error {
 	var f placed
 	licenceLock := func(key []byte) (name string, err error) { // nobody issues a licence with the file meanwhile
-		if f, _, err = b.tables.files.Get(key); err != nil {
+		if f, _, err = r.files.Get(key); err != nil {
 			return "", err
 		}
-		of, err := b.licenceKey(f.Item, f.Subject)
+		of, err := r.licenceKey(f.Item, f.Subject)
 		return string(of), err
 	}
-	return b.tables.files.Sweep(ctx, b.cfg.Clock(), licenceLock, func(key []byte) error {
+	return r.files.Sweep(ctx, r.party.Clock(), licenceLock, func(key []byte) error {
 		if p, ok := exchange.ParsePart(f.File); ok {
-			if err := b.cfg.Vault.DropPart(f.Subject, f.Item, p); err != nil {
+			if err := r.vault.DropPart(f.Subject, f.Item, p); err != nil {
 				return err
 			}
 		}
-		return b.tables.files.Delete(key)
+		return r.files.Delete(key)
 	})
+}
+
+// placed reports whether a value names a file that the subject's record has, or none.
+func (r *Registry) placed(f exchange.LicenceForm, value string) bool {
+	p, ok := exchange.ParsePart(value)
+	if !ok {
+		return value == ""
+	}
+	_, err := r.vault.Piece(f.Subject, f.Item, p, p.Count())
+	return err == nil
 }

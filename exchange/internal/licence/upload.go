@@ -1,8 +1,7 @@
-package broker
+package licence
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -48,24 +47,24 @@ func uploadLock(key []byte) string { return "upload\x00" + string(key) }
 
 // Upload begins to take a file for a licence, or says how far it has come. The same system and
 // form are the same file, for a day after its last piece.
-func (b *Broker) Upload(ctx context.Context, system string, f exchange.FileForm) (exchange.Upload, error) {
-	if err := f.Check(b.cfg.Population); err != nil {
+func (r *Registry) Upload(ctx context.Context, system string, f exchange.FileForm) (exchange.Upload, error) {
+	if err := f.Check(r.party.Population); err != nil {
 		return exchange.Upload{}, err
 	}
-	tag, err := b.cfg.Keys.LocalTag("upload", append([]byte(system+"\x00"), canon.MustMarshal(f)...))
+	tag, err := r.party.Keys.LocalTag("upload", append([]byte(system+"\x00"), canon.MustMarshal(f)...))
 	if err != nil {
 		return exchange.Upload{}, err
 	}
 	id := ledger.ID(tag[:len(ledger.ID{})])
-	defer b.db.Lock(uploadLock(id[:]))()
-	u, known, err := b.upload(id)
+	defer r.party.DB.Lock(uploadLock(id[:]))()
+	u, known, err := r.upload(id)
 	if known || err != nil {
 		return u.public(id), err
 	}
-	open, err := b.tables.uploading.Keys()
+	open, err := r.uploading.Keys()
 	if err == nil && len(open) >= maxUploads {
-		if err = b.dropIdle(ctx, b.tables.uploading, stalledFor); err == nil {
-			open, err = b.tables.uploading.Keys()
+		if err = r.dropIdle(ctx, r.uploading, stalledFor); err == nil {
+			open, err = r.uploading.Keys()
 		}
 	}
 	if err != nil {
@@ -75,40 +74,40 @@ func (b *Broker) Upload(ctx context.Context, system string, f exchange.FileForm)
 		return exchange.Upload{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "broker.Upload", Msg: "too many files are on their way", Hint: "finish those that were begun, or try again in an hour"}
 	}
 	u = upload{System: system, Form: f}
-	return u.public(id), b.keepUpload(id, u)
+	return u.public(id), r.keepUpload(id, u)
 }
 
 // upload finds one by its id, be it on its way or whole.
-func (b *Broker) upload(id ledger.ID) (u upload, known bool, err error) {
-	if u, known, err = b.tables.uploading.Get(id[:]); known || err != nil {
+func (r *Registry) upload(id ledger.ID) (u upload, known bool, err error) {
+	if u, known, err = r.uploading.Get(id[:]); known || err != nil {
 		return u, known, err
 	}
-	return b.tables.uploaded.Get(id[:])
+	return r.uploaded.Get(id[:])
 }
 
 // keepUpload keeps it for another day.
-func (b *Broker) keepUpload(id ledger.ID, u upload) error {
-	table, changes := b.tables.uploading, []Change(nil)
+func (r *Registry) keepUpload(id ledger.ID, u upload) error {
+	table, changes := r.uploading, []records.Change(nil)
 	if u.Value != "" {
-		table, changes = b.tables.uploaded, []Change{b.tables.uploading.Unset(id[:])}
+		table, changes = r.uploaded, []records.Change{r.uploading.Unset(id[:])}
 	}
-	c, err := table.Set(id[:], b.cfg.Clock().Add(unusedFor), u)
+	c, err := table.Set(id[:], r.party.Clock().Add(unusedFor), u)
 	if err != nil {
 		return err
 	}
-	return b.db.Commit(append(changes, c)...)
+	return r.party.DB.Commit(append(changes, c)...)
 }
 
 // Receive takes a piece of a file, the next one. A piece that is there already changes nothing.
 // With the last the file is held to its form and stored; then the Upload has its value.
-func (b *Broker) Receive(_ context.Context, system, id string, n int, piece []byte) (exchange.Upload, error) {
+func (r *Registry) Receive(_ context.Context, system, id string, n int, piece []byte) (exchange.Upload, error) {
 	var none exchange.Upload
 	eid, err := ledger.ParseID(id)
 	if err != nil {
 		return none, noUpload()
 	}
-	defer b.db.Lock(uploadLock(eid[:]))()
-	u, known, err := b.upload(eid)
+	defer r.party.DB.Lock(uploadLock(eid[:]))()
+	u, known, err := r.upload(eid)
 	switch {
 	case err != nil:
 		return none, err
@@ -121,25 +120,25 @@ func (b *Broker) Receive(_ context.Context, system, id string, n int, piece []by
 			Hint: fmt.Sprintf("cut the file into pieces of %d bytes, but for the last", exchange.PieceSize)}
 	}
 	if n == u.Received {
-		if err := b.cfg.Stage.Stage(eid, n, piece); err != nil {
+		if err := r.stage.Stage(eid, n, piece); err != nil {
 			return none, err
 		}
 		u.Received++
-		if err := b.keepUpload(eid, u); err != nil {
+		if err := r.keepUpload(eid, u); err != nil {
 			return none, err
 		}
 	}
 	if u.Received == u.Form.Pieces() && u.Value == "" {
-		if u.Value, err = b.assemble(eid, u.Form); err != nil {
+		if u.Value, err = r.assemble(eid, u.Form); err != nil {
 			return none, err
 		}
-		if err := b.keepUpload(eid, u); err != nil {
+		if err := r.keepUpload(eid, u); err != nil {
 			return none, err
 		}
-		if err := b.cfg.Stage.Unstage(eid, u.Form.Pieces()); err != nil {
+		if err := r.stage.Unstage(eid, u.Form.Pieces()); err != nil {
 			return none, err
 		}
-		b.cfg.Log.Info("a file for a licence was taken", "system", system, "item", string(u.Form.Item), "bytes", u.Form.Size)
+		r.party.Log.Info("a file for a licence was taken", "system", system, "item", string(u.Form.Item), "bytes", u.Form.Size)
 	}
 	return u.public(eid), nil
 }
@@ -150,42 +149,37 @@ func noUpload() error {
 
 // assemble stores a file that has come whole, and returns its value. One that is not what was
 // announced, or could harm whoever opens it, is thrown away.
-func (b *Broker) assemble(id ledger.ID, f exchange.FileForm) (string, error) {
-	p, err := b.cfg.Stage.Describe(b.cfg.Stage.Staged(id, f.Pieces()))
+func (r *Registry) assemble(id ledger.ID, f exchange.FileForm) (string, error) {
+	p, err := r.stage.Describe(r.stage.Staged(id, f.Pieces()))
 	if err == nil && p.Hash != f.Hash {
 		err = &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/sm3", Op: "broker.Receive", Msg: "the file has another hash than was announced", Hint: "compare the hash, and send the file again"}
 	}
 	if err == nil {
-		err = b.PlacePart(exchange.PartForm{Subject: f.Subject, Item: f.Item, Part: p}, b.cfg.Stage.Staged(id, f.Pieces()))
+		err = r.StoreFile(exchange.PartForm{Subject: f.Subject, Item: f.Item, Part: p}, r.stage.Staged(id, f.Pieces()))
 	}
 	if exchange.Is(err, exchange.Invalid) {
-		if failed := b.dropUpload(id, f.Pieces()); failed != nil {
+		if failed := r.dropUpload(id, f.Pieces()); failed != nil {
 			return "", failed
 		}
 	}
 	return p.String(), err
 }
 
-func (b *Broker) dropUpload(id ledger.ID, pieces int) error {
-	if err := b.cfg.Stage.Unstage(id, pieces); err != nil {
+func (r *Registry) dropUpload(id ledger.ID, pieces int) error {
+	if err := r.stage.Unstage(id, pieces); err != nil {
 		return err
 	}
-	return b.db.Commit(b.tables.uploading.Unset(id[:]), b.tables.uploaded.Unset(id[:]))
-}
-
-// dropUploads throws away what nobody has gone on with for a day.
-func (b *Broker) dropUploads(ctx context.Context) error {
-	return errors.Join(b.dropIdle(ctx, b.tables.uploading, unusedFor), b.dropIdle(ctx, b.tables.uploaded, unusedFor))
+	return r.party.DB.Commit(r.uploading.Unset(id[:]), r.uploaded.Unset(id[:]))
 }
 
 // dropIdle throws away those of a kind that nobody has gone on with for so long.
-func (b *Broker) dropIdle(ctx context.Context, table records.Timed[upload], idle time.Duration) error {
+func (r *Registry) dropIdle(ctx context.Context, table records.Timed[upload], idle time.Duration) error {
 	lock := func(key []byte) (string, error) { return uploadLock(key), nil }
-	return table.Sweep(ctx, b.cfg.Clock().Add(unusedFor-idle), lock, func(key []byte) error {
+	return table.Sweep(ctx, r.party.Clock().Add(unusedFor-idle), lock, func(key []byte) error {
 		u, _, err := table.Get(key)
 		if err != nil {
 			return err
 		}
-		return b.dropUpload(ledger.ID(key), u.Form.Pieces())
+		return r.dropUpload(ledger.ID(key), u.Form.Pieces())
 	})
 }

@@ -1,0 +1,67 @@
+// Package licence keeps the electronic licences that this department issues, with their status and attachments.
+package licence
+
+import (
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/material"
+)
+
+// Vault keeps the materials that this department issues; package source has it.
+type Vault interface {
+	// Place stores m as the subject's record of its item, in place of an earlier one.
+	Place(subject exchange.Subject, m material.Material) error
+	// StoreFile stores a file of the record, which has to be what p says. Piece returns a part
+	// of it, and behind the last the list of the others' hashes. DropPart deletes it, if it is there.
+	PlacePart(s exchange.Subject, item exchange.Item, p exchange.Part, content io.Reader) error
+	Piece(s exchange.Subject, item exchange.Item, p exchange.Part, n int) ([]byte, error)
+	DropPart(s exchange.Subject, item exchange.Item, p exchange.Part) error
+}
+
+// A Registry issues and tracks one department's licences. It is safe for concurrent use.
+type Registry struct {
+	party     *party.Party
+	vault     Vault
+	stage     Stage
+	keepFiles time.Duration
+
+	licences  records.Table[licence]   // by item and subject
+	serials   records.Plain[[]byte]    // key in licences, by serial number
+	expiries  records.Plain[time.Time] // when a licence expires
+	lastAsked records.Plain[time.Time] // when an expiring licence was last requested
+	files     records.Timed[placed]    // when to delete a file from the vault
+	uploading records.Timed[upload]    // uploads in progress
+	uploaded  records.Timed[upload]    // completed uploads
+	unsettled *jobs.Queue[struct{}]    // licences with changes to commit to the vault or the ledger
+}
+
+// New returns a Registry and declares its tables. Attachments outlive their licence by keepFiles.
+func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration) *Registry {
+	unsettled := records.NewPlain(p.DB, "unsettled", records.Empty(), records.UntilDone, records.Kept)
+	return &Registry{
+		party: p, vault: vault, stage: stage, keepFiles: keepFiles,
+		licences:  records.NewTable[licence](p.DB, "licence", records.Indefinite, records.Kept),
+		serials:   records.NewPlain(p.DB, "licencename", records.Bytes[[]byte](), records.Indefinite, records.Kept),
+		expiries:  records.NewPlain(p.DB, "end", records.Times(), records.Indefinite, records.Kept),
+		lastAsked: records.NewPlain(p.DB, "askedfor", records.Times(), records.Indefinite, records.Kept),
+		files:     records.NewTimed[placed](p.DB, "file", records.UntilExpired, records.Kept),
+		uploading: records.NewTimed[upload](p.DB, "upload", records.UntilExpired, records.Kept),
+		uploaded:  records.NewTimed[upload](p.DB, "uploaded", records.UntilExpired, records.Kept),
+		unsettled: jobs.NewQueue(unsettled, p.Clock, jobs.Options[struct{}]{Quiet: party.IsTransient}),
+	}
+}
+
+// QueueStats describes the queue of uncommitted changes.
+func (r *Registry) QueueStats() jobs.Stats { return r.unsettled.Stats() }
+
+// Sweep deletes expired attachments, and uploads that have been idle for a day.
+func (r *Registry) Sweep(ctx context.Context) error {
+	return errors.Join(r.dropFiles(ctx), r.dropIdle(ctx, r.uploading, unusedFor), r.dropIdle(ctx, r.uploaded, unusedFor))
+}

@@ -1,0 +1,150 @@
+package licence
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/material"
+	"xinqiao/ledger"
+)
+
+// EmptyStatusList is what a department says that has issued no licence yet.
+func EmptyStatusList() ([]byte, error) { return material.Standings{}.Encode() }
+
+// maxRecent is of how many licences the newest part says something. It is written anew with
+// each change; what it has no room for goes into earlier ones.
+const maxRecent = 256
+
+// publishAttempts bounds the retries after a concurrent change of the status list.
+const publishAttempts = 4
+
+// PublishStatus has the ledger say how licences of this department stand.
+func (r *Registry) PublishStatus(ctx context.Context, list []StatusChange) error {
+	if err := r.party.CatchUp(ctx); err != nil { // a replica that is behind may seem to say so already
+		return err
+	}
+	defer r.party.DB.Lock("standings")()
+	for range publishAttempts {
+		changes, err := r.standingChanges(ctx, list)
+		if err != nil {
+			return err
+		}
+		stale := false
+		for _, c := range changes {
+			entry, err := r.party.FactEntry(c)
+			if err == nil {
+				err = r.party.Append(ctx, "broker.Licence", entry)
+			}
+			if stale = exchange.Is(err, exchange.Conflict); stale {
+				break // somebody else has written for this department: read again
+			}
+			if err != nil {
+				return err
+			}
+		}
+		if !stale {
+			return nil
+		}
+	}
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Licence", Msg: "what this department says of its licences kept changing",
+		Hint: "try again in a moment"}
+}
+
+// standingChanges returns what has to be written, in this order. Where two are written, the
+// first repeats what the second has no room for, so that nothing is unsaid in between.
+func (r *Registry) standingChanges(ctx context.Context, list []StatusChange) (changes []ledger.FactChange, err error) {
+	var head, last *ledger.Fact
+	var recent, earlier material.Standings
+	var said grounds.Standings
+	parts := 0
+	err = r.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		if said, err = r.party.Reader.Standings(v, r.party.Self); err != nil {
+			return err
+		}
+		recent, earlier, last = said[0], material.Standings{}, nil
+		head, parts = v.Fact(ledger.FactStatus, string(r.party.Self)), len(said)-1
+		if parts > 0 {
+			earlier, last = said[1], v.Fact(ledger.FactEarlierStatus, ledger.CatalogueKey(r.party.Self, parts-1))
+		}
+		return nil
+	})
+	if errors.Is(err, grounds.ErrStandings) {
+		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "broker.Licence", Err: err,
+			Msg: "this department's list of licences is not on the ledger yet", Hint: "try again in a moment"}
+	}
+	if err != nil {
+		return nil, party.LedgerError("broker.Licence", err)
+	}
+	list = slices.DeleteFunc(slices.Clone(list), func(u StatusChange) bool { return final(said.Of(u.Material)) })
+	next := recent
+	for _, u := range list {
+		next = next.Say(u.Material, u.State)
+	}
+	if next.Len() > maxRecent {
+		spilt := earlier.Add(recent)
+		if last == nil || spilt.Len() > material.MaxStandings {
+			spilt, last = recent, nil
+			parts++
+		}
+		if parts > ledger.MaxCatalogueParts {
+			return nil, licenceError("", "the ledger has no room for more changes of this department's licences", "tell the node's operator")
+		}
+		if changes, err = say(changes, ledger.FactEarlierStatus, ledger.CatalogueKey(r.party.Self, parts-1), spilt, last); err != nil {
+			return nil, err
+		}
+		next = material.Standings{}
+		for _, u := range list {
+			next = next.Say(u.Material, u.State)
+		}
+	}
+	return say(changes, ledger.FactStatus, string(r.party.Self), next, head)
+}
+
+// say adds what has old say s, unless it does.
+func say(changes []ledger.FactChange, t ledger.FactType, key string, s material.Standings, old *ledger.Fact) ([]ledger.FactChange, error) {
+	content, err := s.Encode()
+	if err != nil || old != nil && bytes.Equal(content, old.Content) {
+		return changes, err
+	}
+	return append(changes, ledger.FactChange{Type: t, Key: key, Action: ledger.Set, Content: content, Replaces: old.Ref().Version}), nil
+}
+
+// Ref is what this department keeps of a licence that an answer showed.
+type Ref struct {
+	Material  [16]byte `cbor:"1,keyasint"`
+	ValidFrom int64    `cbor:"2,keyasint,omitempty"` // Unix seconds, 0 unbounded
+	ValidTo   int64    `cbor:"3,keyasint,omitempty"`
+}
+
+// State returns the status of the licence according to its issuer's status list.
+func (l *Ref) State(list grounds.Standings, now time.Time) exchange.LicenceState {
+	state := list.Of(l.Material)
+	if state == exchange.LicenceValid && l.ValidTo != 0 && now.Unix() >= l.ValidTo {
+		return exchange.LicenceExpired
+	}
+	return state
+}
+
+// Status returns how what an answer has shown stands by this node's own ledger, and the
+// index of the entry up to which that is known. What is no licence is valid; the state is
+// empty while the issuer says nothing at all.
+func (r *Registry) Status(ctx context.Context, issuer exchange.Dept, l *Ref) (state exchange.LicenceState, at uint64, err error) {
+	at = max(r.party.Ledger.Size(), 1) - 1
+	err = r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+		said, err := r.party.Reader.Standings(v, issuer)
+		if state = ""; errors.Is(err, grounds.ErrStandings) {
+			return nil
+		}
+		if state = exchange.LicenceValid; l != nil && err == nil {
+			state = l.State(said, v.Now())
+		}
+		return err
+	})
+	return state, at, err
+}
