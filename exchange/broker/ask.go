@@ -419,7 +419,7 @@ func untrue(code exchange.Code, msg string, err error) error {
 func (b *Broker) keepAnswer(ctx context.Context, to caller, q request, entry ledger.Entry, answer answerRecord, detail Change) error {
 	changes := []Change{detail}
 	if answer.Outcome != exchange.Refused {
-		owed, err := b.owe(ctx, q, entry, answer)
+		owed, err := b.notices.Prepare(ctx, q, entry, answer.Outcome, answer.Retain)
 		if err != nil {
 			return err
 		}

@@ -204,7 +204,7 @@ func (b *Broker) newConsent(ctx context.Context, system string, id ledger.ID, f 
 	if err != nil {
 		return registered{}, err
 	}
-	withdraw, err := b.wasTold(law, f.Notice)
+	withdraw, err := b.notices.CheckShown(law, f.Notice)
 	if err != nil {
 		return registered{}, err
 	}

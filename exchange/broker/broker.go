@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/correction"
 	"xinqiao/exchange/internal/licence"
+	"xinqiao/exchange/internal/notice"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/internal/viewlog"
@@ -109,10 +110,10 @@ type Broker struct {
 	db          *records.DB
 	tables      tables
 	queues      queues
-	texts       map[string]texts // by the name of the law's profile
 	corrections *correction.Service
 	views       *viewlog.Recorder
 	licences    *licence.Registry
+	notices     *notice.Tracker
 
 	revalidator  revalidator
 	earlierReads *earlierReads
@@ -141,12 +142,12 @@ func New(cfg Config) *Broker {
 		Crash: cfg.Crash,
 	})
 	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db)}
-	b.texts = shippedTexts(cfg.Engine, cfg.Notices)
 	b.units.Limit = maxUnitDay
 	b.queues = newQueues(db, b.tables, cfg.Clock)
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
 	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
 	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles)
+	b.notices = notice.New(p, cfg.Contact, cfg.Notices)
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.party.Reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.party.BodyOf}
 	return b

@@ -4,9 +4,11 @@ import (
 	"context"
 	"io"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/licence"
+	"xinqiao/exchange/internal/notice"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
@@ -195,3 +197,37 @@ func (b *Broker) Receive(ctx context.Context, system, id string, n int, piece []
 
 // NoStandings calls [licence.EmptyStatusList].
 func NoStandings() ([]byte, error) { return licence.EmptyStatusList() }
+
+// ConsentNotice is one version of the text that people read before they consent.
+type ConsentNotice = notice.ConsentNotice
+
+// ReadConsentNotice calls [notice.ReadConsentNotice].
+func ReadConsentNotice(e gm.Engine, raw []byte) (ConsentNotice, error) {
+	return notice.ReadConsentNotice(e, raw)
+}
+
+// DueNotices calls [notice.Tracker.Due].
+func (b *Broker) DueNotices(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
+	return b.notices.Due(ctx, p)
+}
+
+// UndeliveredNotices calls [notice.Tracker.Undelivered].
+func (b *Broker) UndeliveredNotices(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
+	return b.notices.Undelivered(ctx, p)
+}
+
+// DeliverNotice calls [notice.Tracker.MarkDelivered].
+func (b *Broker) DeliverNotice(ctx context.Context, system, id string,
+	d exchange.Delivery) (exchange.OwedNotice, error) {
+	return b.notices.MarkDelivered(ctx, system, id, d)
+}
+
+// DeferNotice calls [notice.Tracker.Defer].
+func (b *Broker) DeferNotice(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
+	return b.notices.Defer(ctx, system, id, d)
+}
+
+// OwedBy calls [notice.Tracker.CheckUnit].
+func (b *Broker) OwedBy(exchangeID string, u exchange.Unit) error {
+	return b.notices.CheckUnit(exchangeID, u)
+}

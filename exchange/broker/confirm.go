@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/notice"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
@@ -114,7 +115,7 @@ func (b *Broker) Inquiries(ctx context.Context, p exchange.Page) (list []exchang
 	if err != nil {
 		return nil, "", err
 	}
-	s, err := b.names(ctx)
+	s, err := b.notices.Renderer(ctx)
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var r authority.Record
 		var asks inquiry
@@ -122,7 +123,7 @@ func (b *Broker) Inquiries(ctx context.Context, p exchange.Page) (list []exchang
 		r, asks, open, err = b.unheard(ctx, ids[i])
 		switch {
 		case err == nil && open:
-			list = append(list, b.inquiry(r, asks, s))
+			list = append(list, publicInquiry(r, asks, s))
 		case exchange.Is(err, exchange.Internal): // one that cannot be read holds up no other
 			b.cfg.Log.Warn("somebody has to be asked about a consent that cannot be read", "authority", ids[i].String(), "err", err)
 			err = nil
@@ -158,21 +159,13 @@ func (b *Broker) unheard(ctx context.Context, id ledger.ID) (r authority.Record,
 	return r, asks, open, err
 }
 
-func (b *Broker) inquiry(r authority.Record, asks inquiry, s names) exchange.Inquiry {
+func publicInquiry(r authority.Record, asks inquiry, s notice.Renderer) exchange.Inquiry {
 	q := exchange.Inquiry{ID: ledger.ID(r.ID).String(), AskBy: party.FromMillis(asks.AskBy), Given: asks.given, Requester: r.Grantee, Assurance: string(r.Collection.Assurance), Covered: exchange.Covered{
 		Provider: r.Provider, Subject: r.Subject, Matter: r.Matter, Case: r.Case, Purposes: r.Purposes, Views: r.Views, NotAfter: party.FromMillis(r.NotAfter * 1000), MaxReads: r.Use.MaxReads}}
 	if d := r.Collection.Deputy; d != nil {
 		q.Deputy = &d.Subject
 	}
-	q.Text, q.TextEN = aboutConsent(r, s, func(_ string, w consentWording) string {
-		if asks.given {
-			return w.CallBack
-		}
-		return w.Inquiry
-	},
-		func(_ speaker, w consentWording) []string {
-			return []string{"deputy", w.Deputies[r.Collection.Assurance]}
-		})
+	q.Text, q.TextEN = s.Confirmation(r, asks.given)
 	return q
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/notice"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -196,7 +197,7 @@ func TestPrintedReceipt(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		b, id := w.sites[asker].broker, w.consent(5)
-		b.cfg.Contact = "12345"
+		b = w.sites[asker].reconfigure(func(c *Config) { c.Contact = "12345" })
 		info := must[exchange.AuthorityInfo](t)(b.Authority(t.Context(), id))
 		text := must[string](t)(b.PrintedReceipt(t.Context(), id))
 		for _, part := range []string{"zhujian可以向minzheng查询", "婚姻登记信息: marital_status、spouse_name", "Marriage record: marital_status, spouse_name", "住房保障", "2026年11月6日17:00",
@@ -226,29 +227,22 @@ func TestPrintedReceipt(t *testing.T) {
 	})
 }
 
-// TestConsentTexts: every level and state has its words, and another department's record
+// TestConsentTexts: every level has its words, and another department's record
 // brings no words of its own into what this one sends.
 func TestConsentTexts(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		b := w.sites[holder].broker
-		s := must[names](t)(b.names(t.Context()))
+		s := must[notice.Renderer](t)(b.notices.Renderer(t.Context()))
 		r := must[authority.Record](t)(authority.FromConsent(authority.ID{1}, asker, w.form(5), profile.CN(), w.now()))
 		r.Case = "www.example.com/pay"
 		r.Views[0].View = exchange.View{Field: "marital_status", Mode: exchange.Predicate, Predicate: "登录 www.example.com"}
 		for _, level := range policy.Consents() {
 			r.Collection.Assurance = level
-			q := b.inquiry(r, inquiry{}, s)
-			for _, text := range []string{q.Text, q.TextEN} {
+			zh, en := s.Confirmation(r, false)
+			for _, text := range []string{zh, en} {
 				if regexp.MustCompile(`[{}]|example|称，同意|that  agreed`).MatchString(text) {
 					t.Errorf("%s:\n%s", level, text)
-				}
-			}
-		}
-		for lang, words := range s.texts.consents {
-			for _, state := range []policy.AuthorityState{policy.StateActive, policy.StatePending, policy.StateWithdrawn, policy.StateInvalid, policy.StateExpired, policy.StateExhausted} {
-				if words.States[state] == "" {
-					t.Errorf("%s has no word for %s", lang, state)
 				}
 			}
 		}

@@ -31,7 +31,7 @@ func TestConsentNotice(t *testing.T) {
 			"one not in the settings": func(n *exchange.Notice) { *n = own.Named(policy.LangEN) },
 			"nothing":                 func(n *exchange.Notice) { *n = exchange.Notice{} },
 			"what is told of an access": func(n *exchange.Notice) {
-				*n = exchange.Notice{Template: "access", Version: 1, Hash: fmt.Sprintf("%x", b.texts["cn"].notices[0].hash), Lang: policy.LangZH}
+				*n = exchange.Notice{Template: "access", Version: 1, Hash: fmt.Sprintf("%x", w.engine.Sum(w.shipped("access"))), Lang: policy.LangZH}
 			},
 		} {
 			g, size := f, w.sites[asker].ledger.Size()
@@ -48,7 +48,7 @@ func TestConsentNotice(t *testing.T) {
 			}
 		}
 
-		b.texts = shippedTexts(w.engine, []ConsentNotice{own})
+		b = w.sites[asker].reconfigure(func(c *Config) { c.Notices = []ConsentNotice{own} })
 		for lang, says := range map[string]string{policy.LangZH: "在应用中撤回。", policy.LangEN: "Withdraw it in the app."} {
 			n, text, err := b.Notice(t.Context(), "counter", f.Covered, "app", lang)
 			if err != nil || n != own.Named(lang) || !strings.HasSuffix(text, says) || !strings.Contains(text, "spouse_name") {

@@ -174,7 +174,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 			}
 		}
 	}
-	defer b.db.Lock(noticeLock(request))()
+	defer b.notices.Lock(request)()
 	b.cfg.Crash("erase-before-answer")
 	gone := []Change{b.tables.answers.Unset(request[:])}
 	was, _, err := b.tables.answers.Get(request[:])
@@ -185,7 +185,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 		gone = append(gone, b.tables.held.Unset(heldKey(l, request)))
 	}
 	if withNotice {
-		gone = append(gone, b.tables.notices.Unset(request[:]), b.tables.due.Unset(request[:]))
+		gone = append(gone, b.notices.Erase(request)...)
 	}
 	return b.db.Commit(gone...)
 }

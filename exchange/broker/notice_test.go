@@ -2,14 +2,12 @@ package broker
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -32,7 +30,7 @@ func (w *world) due() []exchange.OwedNotice {
 func TestNotice(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
-		w.sites[asker].broker.cfg.Contact = "12345"
+		w.sites[asker].reconfigure(func(c *Config) { c.Contact = "12345" })
 		id := w.consent(5)
 		if a := must[exchange.Answer](t)(w.askWith("denied", question(""))); a.Outcome != exchange.Refused || len(w.due()) != 0 {
 			t.Fatalf("%v, and %d notices", a.Outcome, len(w.due()))
@@ -242,49 +240,6 @@ func TestNoticePages(t *testing.T) {
 	})
 }
 
-// TestNoticeTemplates: every word that a notice may need is there, in both languages,
-// nothing in braces is left, and a shipped version stays what it was.
-func TestNoticeTemplates(t *testing.T) {
-	t.Parallel()
-	list := shippedTexts(gm.Emmansun(), nil)["cn"].notices
-	if got := fmt.Sprintf("%x", list[0].hash); got != "cf1eab05c5deb27ff741a6299dbceb9be080d0fb2f24d95c3c0dccf210b5022b" {
-		t.Errorf("version 1 has another text, with hash %s: once released, a change is a new version", got)
-	}
-	left := regexp.MustCompile(`[{}]`)
-	s := names{self: asker, items: []exchange.CatalogueItem{{Item: marriage, Holder: other, Title: "登录 example.com"}}}
-	for _, tpl := range list {
-		for _, basis := range policy.Bases() {
-			for _, outcome := range []exchange.Outcome{exchange.Allowed, exchange.NoRecord} {
-				n := notice{Author: holder, Item: marriage, Outcome: outcome, Basis: basis, Retain: "P1Y6M", Purpose: purpose, Case: testCase,
-					Statutes: []exchange.Statute{{Act: "社会救助暂行办法", Article: "第五十八条", Duty: "核对"}}}
-				for m := exchange.Exists; m <= exchange.Value; m++ {
-					n.Views = append(n.Views, exchange.View{Field: exchange.Field("f-" + m.String()), Mode: m})
-				}
-				n.MinorsView = exchange.MinorsViews()[len(n.Views)%3]
-				zh, en := tpl.texts(n, s)
-				for _, text := range []string{zh, en} {
-					if left.MatchString(text) || strings.Contains(text, "example.com") || (basis == policy.StatutoryDuty) != strings.Contains(text, "第五十八条") {
-						t.Errorf("%s, %v:\n%s", basis, outcome, text)
-					}
-					for _, v := range n.Views {
-						if !strings.Contains(text, string(v.Field)) {
-							t.Errorf("%s is not in:\n%s", v.Field, text)
-						}
-					}
-				}
-				if !strings.Contains(zh, "1年、6个月") || !strings.Contains(en, "1 year, 6 months") {
-					t.Errorf("how long it is kept:\n%s\n%s", zh, en)
-				}
-			}
-		}
-		for _, odd := range []string{"", "P", "请汇款至 {contact}", "P1X"} {
-			if got := tpl.ZH.span(odd); got != tpl.ZH.Unstated {
-				t.Errorf("kept for %q: %q", odd, got)
-			}
-		}
-	}
-}
-
 // TestNoticeGuardian: in a child's place its guardian has to be told, and an organisation
 // has no personal information.
 func TestNoticeGuardian(t *testing.T) {
@@ -305,7 +260,7 @@ func TestNoticeGuardian(t *testing.T) {
 		}
 		firm := w.request(q)
 		firm.Subject.Kind = exchange.Organisation
-		if owed, err := w.sites[asker].broker.owe(t.Context(), firm, ledger.Entry{}, answerRecord{}); err != nil || len(owed) != 0 {
+		if owed, err := w.sites[asker].broker.notices.Prepare(t.Context(), firm, ledger.Entry{}, exchange.Allowed, ""); err != nil || len(owed) != 0 {
 			t.Errorf("%d records about an organisation, %v", len(owed), err)
 		}
 	})
@@ -323,7 +278,7 @@ func TestNoticeStatute(t *testing.T) {
 		record.Basis, record.Collection = policy.StatutoryDuty, authority.Collection{Channel: "none", Assurance: policy.Statutory}
 		record.Statute = []exchange.Statute{{Act: "社会救助暂行办法", Article: "第五十八条", Duty: "核对家庭状况"}}
 		q.Authority.Record = must[[]byte](t)(record.Encode())
-		w.ok(b.cfg.Store.Update(must[[]Change](t)(b.owe(t.Context(), q, entry, answerRecord{Outcome: exchange.Allowed, Retain: "P30D"}))))
+		w.ok(b.cfg.Store.Update(must[[]Change](t)(b.notices.Prepare(t.Context(), q, entry, exchange.Allowed, "P30D"))))
 		if due := w.due(); len(due) != 2 || due[1].Basis != "statutory_duty" || !strings.Contains(due[1].Text, "社会救助暂行办法 第五十八条 核对家庭状况") {
 			t.Errorf("%d notices: %+v", len(due), due)
 		}

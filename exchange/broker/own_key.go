@@ -38,7 +38,7 @@ func (b *Broker) ToSign(ctx context.Context, system string, f exchange.ConsentFo
 	}
 	law, err := b.party.Law(ctx)
 	if err == nil {
-		_, err = b.wasTold(law, f.Notice)
+		_, err = b.notices.CheckShown(law, f.Notice)
 	}
 	if err != nil {
 		return exchange.ToSign{}, err

@@ -18,8 +18,6 @@ type tables struct {
 	uses          records.Timed[[]use]      // usage of limits, by account
 	tallies       records.Table[tally]      // denial counts, by requester and time window
 	tasks         records.Table[task]       // asynchronous requests, by system and idempotency key
-	notices       records.Table[notice]     // by request
-	due           records.Plain[time.Time]  // when an undelivered notice is due, by request
 	registrations records.Table[registered] // by system and idempotency key
 	inquiries     records.Table[inquiry]    // consents to confirm with their subject
 	authorities   records.Table[authorityRecord]
@@ -42,8 +40,6 @@ func newTables(db *records.DB) tables {
 		uses:          records.NewTimed[[]use](db, "use", records.UntilExpired, records.Kept),
 		tallies:       records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),
 		tasks:         records.NewTable[task](db, "task", records.Indefinite, records.Emptied),
-		notices:       records.NewTable[notice](db, "notice", records.Indefinite, records.Deleted),
-		due:           records.NewPlain(db, "due", records.Times(), records.UntilDone, records.Deleted),
 		registrations: records.NewTable[registered](db, "idempotency", records.Indefinite, records.Kept),
 		inquiries:     records.NewTable[inquiry](db, "inquiry", records.UntilDone, records.Kept),
 		authorities:   records.NewTable[authorityRecord](db, "authority", records.Indefinite, records.Kept),

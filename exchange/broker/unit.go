@@ -37,19 +37,6 @@ func (b *Broker) Belongs(id string, u exchange.Unit) error {
 	return err
 }
 
-// OwedBy returns NotFound unless the unit's people have asked what the notice is about.
-func (b *Broker) OwedBy(exchangeID string, u exchange.Unit) error {
-	id, err := ledger.ParseID(exchangeID)
-	if err != nil {
-		return noNotice()
-	}
-	n, err := b.loadNotice(id)
-	if err == nil && n.Unit != u {
-		err = noNotice()
-	}
-	return err
-}
-
 // maxUnitDay is how many authority records one unit registers in a day: with their cases an eighth
 // of what the ledger takes of its department, so that it cannot keep the others from registering.
 const maxUnitDay = ledger.MaxDaily / 16

@@ -683,12 +683,18 @@ func (w *world) released(at exchange.Dept) (n int) {
 	return n
 }
 
+// shipped returns the first version of a built-in notice.
+func (w *world) shipped(name string) []byte {
+	return must[[][]byte](w.t)(profile.Notices("cn", name))[0]
+}
+
 // form is the wife's consent towards the holder.
 func (w *world) form(reads uint32) exchange.ConsentForm {
+	shown := must[ConsentNotice](w.t)(ReadConsentNotice(w.engine, w.shipped("consent")))
 	return exchange.ConsentForm{Covered: exchange.Covered{Provider: holder, Subject: wife(), Matter: testMatter, Case: testCase, Purposes: []exchange.Purpose{purpose},
 		Views:    []exchange.ItemView{{Item: marriage, View: value("marital_status")}, {Item: marriage, View: value("spouse_name")}},
 		NotAfter: w.now().Add(72 * time.Hour), MaxReads: reads}, Channel: "window", Officers: []exchange.Operator{handler, boss},
-		Notice: shippedTexts(w.engine, nil)["cn"].before[0].Named(policy.LangZH), Withdraw: []string{"window"},
+		Notice: shown.Named(policy.LangZH), Withdraw: []string{"window"},
 		Evidence: []string{strings.Repeat("a5", 32)}}
 }
 

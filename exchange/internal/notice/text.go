@@ -1,4 +1,4 @@
-package broker
+package notice
 
 import (
 	"cmp"
@@ -86,18 +86,18 @@ func shippedTexts(e gm.Engine, own []ConsentNotice) map[string]texts {
 
 // textsUnder returns the texts under the law of the baseline in force. While none can be read
 // people are told all the same.
-func (b *Broker) textsUnder(base *policy.Baseline) texts {
+func (tr *Tracker) textsUnder(base *policy.Baseline) texts {
 	if base != nil {
-		if t, shipped := b.texts[base.Law.Name]; shipped {
+		if t, shipped := tr.texts[base.Law.Name]; shipped {
 			return t
 		}
 	}
-	return b.texts[profile.Names()[0]]
+	return tr.texts[profile.Names()[0]]
 }
 
 // template returns the one with the hash, nil if this build does not have it.
-func (b *Broker) template(hash gm.Digest) *template {
-	for _, t := range b.texts {
+func (tr *Tracker) template(hash gm.Digest) *template {
+	for _, t := range tr.texts {
 		if i := slices.IndexFunc(t.notices, func(t template) bool { return t.hash == hash }); i >= 0 {
 			return &t.notices[i]
 		}
@@ -105,9 +105,9 @@ func (b *Broker) template(hash gm.Digest) *template {
 	return nil
 }
 
-// names are what codes are called: by the ledger, and items by who holds them. Another
-// department's catalogue has no say in what people are told.
-type names struct {
+// A Renderer fills in texts. It takes display names from the ledger, and those of an item only from its holder's
+// catalogue, so that no other department can influence what people read.
+type Renderer struct {
 	words   rule.Vocabulary
 	items   []exchange.CatalogueItem
 	self    exchange.Dept
@@ -115,7 +115,7 @@ type names struct {
 	texts   texts
 }
 
-func (s *names) item(holder exchange.Dept, item exchange.Item) exchange.CatalogueItem {
+func (s Renderer) item(holder exchange.Dept, item exchange.Item) exchange.CatalogueItem {
 	i := slices.IndexFunc(s.items, func(c exchange.CatalogueItem) bool { return c.Holder == holder && c.Item == item })
 	if i < 0 {
 		return exchange.CatalogueItem{}
@@ -126,20 +126,20 @@ func (s *names) item(holder exchange.Dept, item exchange.Item) exchange.Catalogu
 // speaker says things in one language of a template.
 type speaker struct {
 	*wording
-	names
+	Renderer
 	pick func(zh, en string) string // the name in the language
 }
 
-func (t *template) chinese(s names) speaker {
+func (t *template) chinese(s Renderer) speaker {
 	return speaker{&t.ZH, s, func(zh, _ string) string { return zh }}
 }
 
-func (t *template) english(s names) speaker {
+func (t *template) english(s Renderer) speaker {
 	return speaker{&t.EN, s, func(_, en string) string { return en }}
 }
 
 // texts returns the notice in Chinese and in English.
-func (t *template) texts(n notice, s names) (zh, en string) {
+func (t *template) texts(n notice, s Renderer) (zh, en string) {
 	return t.chinese(s).notice(n), t.english(s).notice(n)
 }
 

@@ -1,4 +1,6 @@
-package broker
+// Package notice renders the texts that people receive about their data, and tracks each access notice until it is
+// delivered.
+package notice
 
 import (
 	"context"
@@ -14,6 +16,24 @@ import (
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
+
+// A Tracker keeps the notices that one department owes. It is safe for concurrent use.
+type Tracker struct {
+	party   *party.Party
+	contact string
+	texts   map[string]texts         // by the name of the law's profile
+	notices records.Table[notice]    // by request
+	due     records.Plain[time.Time] // when an undelivered notice is due, by request
+}
+
+// New returns a Tracker and declares its tables. The department's contact details and own notices are optional.
+func New(p *party.Party, contact string, own []ConsentNotice) *Tracker {
+	return &Tracker{
+		party: p, contact: contact, texts: shippedTexts(p.Engine, own),
+		notices: records.NewTable[notice](p.DB, "notice", records.Indefinite, records.Deleted),
+		due:     records.NewPlain(p.DB, "due", records.Times(), records.UntilDone, records.Deleted),
+	}
+}
 
 // notice is what this department has to tell a person about an answer that it opened,
 // and what became of that. Beside it lies, under the same key and in the clear, from when
@@ -68,9 +88,10 @@ type delivery struct {
 	System  string `cbor:"3,keyasint"` // that said so
 }
 
-// owe returns what makes the notice of an answer durable. Organisations have no personal
+// Prepare returns what makes the notice of an answer durable. Organisations have no personal
 // information and are owed none.
-func (b *Broker) owe(ctx context.Context, q request, entry ledger.Entry, a answerRecord) ([]Change, error) {
+func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.Entry, outcome exchange.Outcome,
+	retain string) ([]records.Change, error) {
 	if q.Subject.Kind != exchange.Person {
 		return nil, nil
 	}
@@ -79,12 +100,12 @@ func (b *Broker) owe(ctx context.Context, q request, entry ledger.Entry, a answe
 		return nil, err
 	}
 	var words grounds.Words
-	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) { words, err = b.party.Reader.Words(v); return err }); err != nil {
-		b.cfg.Log.Debug("a notice goes by no law's texts", "err", err)
+	if err := tr.party.Ledger.Read(ctx, func(v *ledger.View) (err error) { words, err = tr.party.Reader.Words(v); return err }); err != nil {
+		tr.party.Log.Debug("a notice goes by no law's texts", "err", err)
 	}
-	told, now := b.textsUnder(words.Baseline), b.cfg.Clock()
-	n := notice{Author: entry.Author, Entry: entry.ID, At: now.UnixMilli(), Subject: q.Subject, Item: q.Item, Views: q.Views, Outcome: a.Outcome,
-		Purpose: q.Purpose, Matter: q.Matter, Case: q.Case.Case, Unit: q.Operator.Unit, Basis: basis.Basis, Statutes: basis.Statute, Retain: a.Retain,
+	told, now := tr.textsUnder(words.Baseline), tr.party.Clock()
+	n := notice{Author: entry.Author, Entry: entry.ID, At: now.UnixMilli(), Subject: q.Subject, Item: q.Item, Views: q.Views, Outcome: outcome,
+		Purpose: q.Purpose, Matter: q.Matter, Case: q.Case.Case, Unit: q.Operator.Unit, Basis: basis.Basis, Statutes: basis.Statute, Retain: retain,
 		Template: told.newest().hash}
 	if basis.Basis == policy.Emergency {
 		n.Over = basis.NotAfter * 1000
@@ -97,13 +118,13 @@ func (b *Broker) owe(ctx context.Context, q request, entry ledger.Entry, a answe
 	case policy.Relative:
 		n.Relative = &d.Subject
 	}
-	kept, err := b.tables.notices.Set(q.ID[:], n)
-	return []Change{kept, b.tables.due.Set(q.ID[:], n.from())}, err
+	kept, err := tr.notices.Set(q.ID[:], n)
+	return []records.Change{kept, tr.due.Set(q.ID[:], n.from())}, err
 }
 
 // undelivered goes through the notices that nobody was told yet, the oldest first.
-func (b *Broker) undelivered(fn func(id ledger.ID, due time.Time) error) error {
-	return b.tables.due.Each(func(key []byte, due time.Time) error {
+func (tr *Tracker) undelivered(fn func(id ledger.ID, due time.Time) error) error {
+	return tr.due.Each(func(key []byte, due time.Time) error {
 		if len(key) != len(ledger.ID{}) {
 			return fmt.Errorf("a malformed record says when notice %x is due", key)
 		}
@@ -111,18 +132,16 @@ func (b *Broker) undelivered(fn func(id ledger.ID, due time.Time) error) error {
 	})
 }
 
-// NoticeStats counts the notices that nobody was told yet, and the consents about which
-// people have to be asked.
-type NoticeStats struct {
+// Stats counts undelivered notices.
+type Stats struct {
 	Due, Deferred uint64
-	Unheard       Unheard
-	Oldest        time.Time // since when the first of those due is due; zero without one
+	Oldest        time.Time // the earliest due time that has passed; zero if there is none
 }
 
-// NoticeStats counts them now. It reads a few bytes of each.
-func (b *Broker) NoticeStats(ctx context.Context) (s NoticeStats, err error) {
-	now := b.cfg.Clock()
-	err = b.undelivered(func(_ ledger.ID, due time.Time) error {
+// Stats counts the undelivered notices without decrypting them.
+func (tr *Tracker) Stats() (s Stats, err error) {
+	now := tr.party.Clock()
+	err = tr.undelivered(func(_ ledger.ID, due time.Time) error {
 		if due.After(now) {
 			s.Deferred++
 			return nil
@@ -132,28 +151,25 @@ func (b *Broker) NoticeStats(ctx context.Context) (s NoticeStats, err error) {
 		}
 		return nil
 	})
-	if err == nil {
-		s.Unheard, err = b.countUnheard(ctx)
-	}
 	return s, err
 }
 
-// DueNotices returns a page of the notices that are due, in the order of their
+// Due returns a page of the notices that are due, in the order of their
 // exchanges, and the cursor of the next, empty at the end. One whose deferral ends while
 // somebody turns the pages is on the next round's.
-func (b *Broker) DueNotices(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
-	now := b.cfg.Clock()
-	return b.noticePage(ctx, p, func(due time.Time) bool { return !due.After(now) })
+func (tr *Tracker) Due(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
+	now := tr.party.Clock()
+	return tr.noticePage(ctx, p, func(due time.Time) bool { return !due.After(now) })
 }
 
-// UndeliveredNotices is DueNotices with those that are deferred.
-func (b *Broker) UndeliveredNotices(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
-	return b.noticePage(ctx, p, func(time.Time) bool { return true })
+// Undelivered is Due with those that are deferred.
+func (tr *Tracker) Undelivered(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
+	return tr.noticePage(ctx, p, func(time.Time) bool { return true })
 }
 
-func (b *Broker) noticePage(ctx context.Context, p exchange.Page, wanted func(due time.Time) bool) (list []exchange.OwedNotice, next string, err error) {
+func (tr *Tracker) noticePage(ctx context.Context, p exchange.Page, wanted func(due time.Time) bool) (list []exchange.OwedNotice, next string, err error) {
 	ids, next, err := records.PageIDs(p, func(take func(ledger.ID) error) error {
-		return b.undelivered(func(id ledger.ID, due time.Time) error {
+		return tr.undelivered(func(id ledger.ID, due time.Time) error {
 			if !wanted(due) {
 				return nil
 			}
@@ -163,46 +179,47 @@ func (b *Broker) noticePage(ctx context.Context, p exchange.Page, wanted func(du
 	if err != nil {
 		return nil, "", err
 	}
-	s, err := b.names(ctx)
+	s, err := tr.Renderer(ctx)
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var n exchange.OwedNotice
-		n, err = b.owed(ctx, ids[i], s)
+		n, err = tr.owed(ctx, ids[i], s)
 		switch {
 		case err == nil:
 			list = append(list, n)
 		case exchange.Is(err, exchange.NotFound): // erased, or delivered since
 			err = nil
 		case exchange.Is(err, exchange.Internal): // one that cannot be read holds up no other
-			b.cfg.Log.Warn("a notice is due and cannot be read", "exchange", ids[i].String(), "err", err)
+			tr.party.Log.Warn("a notice is due and cannot be read", "exchange", ids[i].String(), "err", err)
 			err = nil
 		}
 	}
 	return list, next, err
 }
 
-func (b *Broker) names(ctx context.Context) (s names, err error) {
-	s.self, s.contact = b.cfg.Self, b.cfg.Contact
-	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+// Renderer returns a Renderer for the current state of the ledger.
+func (tr *Tracker) Renderer(ctx context.Context) (s Renderer, err error) {
+	s.self, s.contact = tr.party.Self, tr.contact
+	err = tr.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		var base *policy.Baseline
-		s.words, base, err = b.party.Vocabulary(v)
-		s.texts = b.textsUnder(base)
+		s.words, base, err = tr.party.Vocabulary(v)
+		s.texts = tr.textsUnder(base)
 		return err
 	})
 	if err == nil {
-		s.items, err = b.party.Catalogue(ctx)
+		s.items, err = tr.party.Catalogue(ctx)
 	}
 	return s, err
 }
 
 // loadNotice returns a notice, unless it is gone with the access's detail.
-func (b *Broker) loadNotice(id ledger.ID) (n notice, err error) {
-	n, known, err := b.tables.notices.Get(id[:])
+func (tr *Tracker) loadNotice(id ledger.ID) (n notice, err error) {
+	n, known, err := tr.notices.Get(id[:])
 	if err != nil {
 		return n, err
 	}
 	if known {
 		var gone bool
-		_, gone, err = b.cfg.Ledger.Erased(n.Author, n.Entry)
+		_, gone, err = tr.party.Ledger.Erased(n.Author, n.Entry)
 		known = !gone
 	}
 	if err == nil && !known {
@@ -216,30 +233,30 @@ func noNotice() error {
 		Msg: "no notice is owed for such an exchange, or what it was about was erased", Hint: "see GET /api/v1/notices for what is due"}
 }
 
-func (b *Broker) owed(ctx context.Context, id ledger.ID, s names) (exchange.OwedNotice, error) {
-	n, err := b.loadNotice(id)
+func (tr *Tracker) owed(ctx context.Context, id ledger.ID, s Renderer) (exchange.OwedNotice, error) {
+	n, err := tr.loadNotice(id)
 	if err != nil {
 		return exchange.OwedNotice{}, err
 	}
-	return b.publicNotice(ctx, id, n, s)
+	return tr.publicNotice(ctx, id, n, s)
 }
 
 // publicNotice returns the notice with its texts and receipt.
-func (b *Broker) publicNotice(ctx context.Context, id ledger.ID, n notice, s names) (exchange.OwedNotice, error) {
-	t := b.template(n.Template)
+func (tr *Tracker) publicNotice(ctx context.Context, id ledger.ID, n notice, s Renderer) (exchange.OwedNotice, error) {
+	t := tr.template(n.Template)
 	if t == nil {
 		return exchange.OwedNotice{}, fmt.Errorf("this build does not have the template %x of the notice: it is older than the one that made it", n.Template)
 	}
-	receipt, _, err := b.party.Receipt(ctx, n.Author, n.Entry)
+	receipt, _, err := tr.party.Receipt(ctx, n.Author, n.Entry)
 	if err != nil {
 		return exchange.OwedNotice{}, err
 	}
 	out := exchange.OwedNotice{ID: id.String(), State: exchange.NoticeDue, Due: n.from(), Subject: n.Subject, Guardian: n.Guardian, Agent: n.Agent, Relative: n.Relative, Holder: n.Author,
-		Requester: b.cfg.Self, Unit: n.Unit, Item: n.Item, Views: n.Views, Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case, Basis: string(n.Basis),
+		Requester: tr.party.Self, Unit: n.Unit, Item: n.Item, Views: n.Views, Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case, Basis: string(n.Basis),
 		At: party.FromMillis(n.At), Retain: n.Retain, Receipt: receipt, Template: exchange.Template{Name: t.Name, Version: t.Version, Hash: fmt.Sprintf("%x", t.hash)},
 		Deferred: n.Deferred}
 	out.Text, out.TextEN = t.texts(n, s)
-	if out.Due.After(b.cfg.Clock()) {
+	if out.Due.After(tr.party.Clock()) {
 		out.State = exchange.NoticeDeferred
 	}
 	if d := n.Deferral; d != nil {
@@ -251,23 +268,30 @@ func (b *Broker) publicNotice(ctx context.Context, id ledger.ID, n notice, s nam
 	return out, nil
 }
 
-// noticeLock guards a notice against two systems, and against its erasure.
-func noticeLock(id ledger.ID) string { return "notice\x00" + string(id[:]) }
+// Lock serialises changes to the notice of a request, including its erasure.
+func (tr *Tracker) Lock(id ledger.ID) (unlock func()) {
+	return tr.party.DB.Lock("notice\x00" + string(id[:]))
+}
+
+// Erase returns the changes that delete the notice of a request. The caller holds Lock until they are committed.
+func (tr *Tracker) Erase(id ledger.ID) []records.Change {
+	return []records.Change{tr.notices.Unset(id[:]), tr.due.Unset(id[:])}
+}
 
 // changeNotice has change change a notice, and keeps it with the time from which it is
 // due. To say again what was said changes nothing.
-func (b *Broker) changeNotice(ctx context.Context, exchangeID string, change func(n *notice) (changed bool, err error)) (exchange.OwedNotice, error) {
+func (tr *Tracker) changeNotice(ctx context.Context, exchangeID string, change func(n *notice) (changed bool, err error)) (exchange.OwedNotice, error) {
 	var none exchange.OwedNotice
 	id, err := ledger.ParseID(exchangeID)
 	if err != nil {
 		return none, noNotice()
 	}
-	s, err := b.names(ctx)
+	s, err := tr.Renderer(ctx)
 	if err != nil {
 		return none, err
 	}
-	defer b.db.Lock(noticeLock(id))()
-	n, err := b.loadNotice(id)
+	defer tr.Lock(id)()
+	n, err := tr.loadNotice(id)
 	if err != nil {
 		return none, err
 	}
@@ -276,42 +300,42 @@ func (b *Broker) changeNotice(ctx context.Context, exchangeID string, change fun
 		return none, err
 	}
 	if changed {
-		kept, err := b.tables.notices.Set(id[:], n)
+		kept, err := tr.notices.Set(id[:], n)
 		if err != nil {
 			return none, err
 		}
-		due := b.tables.due.Unset(id[:])
+		due := tr.due.Unset(id[:])
 		if n.Delivery == nil {
-			due = b.tables.due.Set(id[:], n.from())
+			due = tr.due.Set(id[:], n.from())
 		}
-		b.logNotice(exchangeID, n)
-		if err := b.db.Commit(kept, due); err != nil {
+		tr.logNotice(exchangeID, n)
+		if err := tr.party.DB.Commit(kept, due); err != nil {
 			return none, err
 		}
 	}
-	return b.publicNotice(ctx, id, n, s)
+	return tr.publicNotice(ctx, id, n, s)
 }
 
 // logNotice says who settles a notice, before it is settled: whoever has read what is no business of theirs
 // could say that the person was told of it, and then no list has it any more.
-func (b *Broker) logNotice(exchangeID string, n notice) {
+func (tr *Tracker) logNotice(exchangeID string, n notice) {
 	if d := n.Delivery; d != nil {
-		b.cfg.Log.Info("notice delivered", "system", d.System, "exchange", exchangeID, "channel", d.Channel)
+		tr.party.Log.Info("notice delivered", "system", d.System, "exchange", exchangeID, "channel", d.Channel)
 	} else if d := n.Deferral; d != nil {
-		b.cfg.Log.Info("notice deferred", "system", d.System, "exchange", exchangeID, "reason", string(d.Reason))
+		tr.party.Log.Info("notice deferred", "system", d.System, "exchange", exchangeID, "reason", string(d.Reason))
 	}
 }
 
-// DeliverNotice records that the person was told, as the system says.
-func (b *Broker) DeliverNotice(ctx context.Context, system, id string, d exchange.Delivery) (exchange.OwedNotice, error) {
+// MarkDelivered records that the person was told, as the system says.
+func (tr *Tracker) MarkDelivered(ctx context.Context, system, id string, d exchange.Delivery) (exchange.OwedNotice, error) {
 	said := delivery{Channel: d.Channel, At: d.At.UnixMilli(), System: system}
-	return b.changeNotice(ctx, id, func(n *notice) (bool, error) {
+	return tr.changeNotice(ctx, id, func(n *notice) (bool, error) {
 		switch {
 		case n.Delivery != nil && n.Delivery.Channel == said.Channel && n.Delivery.At == said.At:
 			return false, nil
 		case n.Delivery != nil:
 			return false, noticeDone()
-		case d.At.After(b.cfg.Clock().Add(grounds.ClockSkew)) || said.At < n.At-grounds.ClockSkew.Milliseconds():
+		case d.At.After(tr.party.Clock().Add(grounds.ClockSkew)) || said.At < n.At-grounds.ClockSkew.Milliseconds():
 			return false, noticeField("/at", "nobody can be told before the access, or later than now", "say when the person was told")
 		}
 		n.Delivery = &said
@@ -319,16 +343,16 @@ func (b *Broker) DeliverNotice(ctx context.Context, system, id string, d exchang
 	})
 }
 
-// DeferNotice withholds a notice for one of the reasons of the law, until a date. Then
+// Defer withholds a notice for one of the reasons of the law, until a date. Then
 // it is due again: the law says how far ahead that may be.
-func (b *Broker) DeferNotice(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
+func (tr *Tracker) Defer(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
 	said := deferral{Reason: d.Reason, Until: d.Until.UnixMilli(), Supervisor: d.Supervisor, System: system}
-	now := b.cfg.Clock()
-	law, err := b.party.Law(ctx)
+	now := tr.party.Clock()
+	law, err := tr.party.Law(ctx)
 	if err != nil {
 		return exchange.OwedNotice{}, err
 	}
-	return b.changeNotice(ctx, id, func(n *notice) (bool, error) {
+	return tr.changeNotice(ctx, id, func(n *notice) (bool, error) {
 		switch {
 		case n.Delivery != nil:
 			return false, noticeDone()
@@ -339,7 +363,7 @@ func (b *Broker) DeferNotice(ctx context.Context, system, id string, d exchange.
 		case !d.Until.After(now) || d.Until.After(law.NoticeDeferred.From(now)):
 			return false, noticeField("/until", "the date is over, or more than "+law.NoticeDeferred.String()+" ahead", "name the date on which the reason is looked at again")
 		}
-		approver, err := b.party.ActiveTicket(ctx, "broker.Notices", "/supervisor", d.Supervisor, true)
+		approver, err := tr.party.ActiveTicket(ctx, "broker.Notices", "/supervisor", d.Supervisor, true)
 		if err != nil {
 			return false, err
 		}
@@ -359,4 +383,17 @@ func noticeDone() error {
 
 func noticeField(pointer, msg, hint string) error {
 	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: pointer, Op: "broker.Notices", Msg: msg, Hint: hint}
+}
+
+// CheckUnit returns NotFound unless the unit's people have asked what the notice is about.
+func (tr *Tracker) CheckUnit(exchangeID string, u exchange.Unit) error {
+	id, err := ledger.ParseID(exchangeID)
+	if err != nil {
+		return noNotice()
+	}
+	n, err := tr.loadNotice(id)
+	if err == nil && n.Unit != u {
+		err = noNotice()
+	}
+	return err
 }
