@@ -190,17 +190,20 @@ func (b *Broker) outbox(key []byte) (p prepared, ok bool, err error) {
 // had counted on.
 func (b *Broker) keep(key []byte, p prepared, d draft) error {
 	b.cfg.Crash("holder-before-outbox")
-	used, done, err := b.charge(d, p.entry.ID)
+	changes, done, err := b.charge(d, p.entry.ID)
 	defer done()
 	if err != nil {
 		return err
 	}
-	called, release, err := b.callBack(d, p.entry.ID)
-	defer release()
-	if err != nil {
-		return err
+	if d.outcome != exchange.Refused || d.told {
+		followUp, release, err := b.consents.PrepareFollowUp(d.q, &d.facts, p.entry.ID)
+		defer release()
+		if err != nil {
+			return err
+		}
+		changes = append(changes, followUp...)
 	}
-	changes := append(append(used, called...), b.tables.outbox.Set(key, canon.MustMarshal(p)),
+	changes = append(changes, b.tables.outbox.Set(key, canon.MustMarshal(p)),
 		b.party.Bodies.Set(party.BodyKey(p.entry.Author, p.entry.ID), p.body))
 	if d.outcome == exchange.Allowed {
 		files, err := b.letOut(d, p)
@@ -252,7 +255,7 @@ func (b *Broker) decide(ctx context.Context, from exchange.Dept, q request, msg 
 	}
 	p, err = b.prepare(d)
 	if err == nil && slices.Equal(policy.Codes(d.reasons), []exchange.Code{exchange.DenyUnconfirmed}) {
-		err = b.inquire(q, p)
+		err = b.consents.RequestConfirmation(q, p.entry.ID)
 	}
 	return p, d, err
 }

@@ -154,10 +154,10 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, question g
 		approved := b.party.OperatorProof(q.Supervisor, true)
 		r.Supervisor = &approved
 	}
-	if err := b.attachCase(&r); err != nil {
+	if err := b.consents.AttachCase(&r); err != nil {
 		return asked{}, err
 	}
-	if err := b.attachAuthority(ctx, &r, q); err != nil {
+	if err := b.consents.AttachAuthority(ctx, &r, q); err != nil {
 		return asked{}, err
 	}
 	if err := b.attachSignatures(&r, q.Signatures); err != nil {
@@ -203,31 +203,6 @@ func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.P
 			Msg: "the item has no field with the subject's name, so that the holder cannot compare it", Hint: "leave subjectName out; items with a nameField in GET /api/v1/catalogue take one"}
 	}
 	return holder, nil
-}
-
-// attachAuthority opens the authority record to the holder. One that this node
-// does not hold, or holds for another unit than the one that asks, is named all the same: the
-// holder denies, and that is recorded.
-func (b *Broker) attachAuthority(ctx context.Context, r *request, q exchange.Question) error {
-	if q.Authority == "" {
-		return nil
-	}
-	r.Authority = &authorityProof{Key: q.Authority}
-	if q.Unit != "" {
-		if err := b.Belongs(q.Authority, q.Unit); exchange.Is(err, exchange.NotFound) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-	}
-	own, err := b.standsAs(ctx, q.Authority)
-	if err != nil {
-		return err
-	}
-	if len(own) > 0 {
-		r.Authority.Record, r.Authority.Salt, r.Authority.Wider = own[0].Record, own[0].Salt, own[1:]
-	}
-	return nil
 }
 
 // receive is the requester's half of the promise: nothing is opened before this

@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/correction"
 	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/notice"
@@ -114,15 +115,14 @@ type Broker struct {
 	views       *viewlog.Recorder
 	licences    *licence.Registry
 	notices     *notice.Tracker
+	consents    *consent.Manager
 
 	revalidator  revalidator
 	earlierReads *earlierReads
 
-	mu sync.Mutex
-	// mu protects the caches and figures.
+	mu       sync.Mutex // protects the fields below
 	denials  DenialStats
-	erasures []erasure        // to be carried out
-	units    party.DailyQuota // records that they have registered
+	erasures []erasure // to be carried out
 
 }
 
@@ -142,12 +142,14 @@ func New(cfg Config) *Broker {
 		Crash: cfg.Crash,
 	})
 	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db)}
-	b.units.Limit = maxUnitDay
 	b.queues = newQueues(db, b.tables, cfg.Clock)
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
 	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
 	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles)
 	b.notices = notice.New(p, cfg.Contact, cfg.Notices)
+	b.consents = consent.New(p, consent.Config{
+		Notices: b.notices, Views: b.views, FollowUpPercent: cfg.CallBacks, PersonRevoked: cfg.PersonRevoked,
+	})
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.party.Reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.party.BodyOf}
 	return b

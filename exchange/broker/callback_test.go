@@ -1,19 +1,22 @@
 package broker
 
 import (
-	"crypto/rand"
 	"strings"
 	"testing"
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy"
 )
 
+// askWithin is the deadline for a follow-up check.
+const askWithin = 7 * 24 * time.Hour
+
 // callBacks has the holder ask about so many in a hundred.
-func (w *world) callBacks(percent uint8) { w.sites[holder].broker.cfg.CallBacks = percent }
+func (w *world) callBacks(percent uint8) {
+	w.sites[holder].reconfigure(func(c *Config) { c.CallBacks = percent })
+}
 
 // TestCalledBack: after something was given on a consent, its person is asked about it, and
 // nothing that the requester does spares them the question.
@@ -94,38 +97,6 @@ func TestCallBackOnceGiven(t *testing.T) {
 			if got := w.refused(id); got != nil || len(w.inquiries(holder)) != 0 {
 				t.Errorf("%v, and %d people are asked", got, len(w.inquiries(holder)))
 			}
-		}
-	})
-}
-
-// TestLots: a consent has one lot, about as many in a hundred are drawn as was said, and nobody
-// else's keys give the same.
-func TestLots(t *testing.T) {
-	t.Parallel()
-	newCast(t).play(t, func(t *testing.T, w *world) {
-		w.callBacks(10)
-		const n = 4000
-		drawn, same := 0, 0
-		w.sites[asker].broker.cfg.CallBacks = 10
-		for range n {
-			id := rand.Text()
-			lot := must[bool](t)(w.sites[holder].broker.drawn(id))
-			if lot != must[bool](t)(w.sites[holder].broker.drawn(id)) {
-				t.Fatal("a consent has two lots")
-			}
-			if lot {
-				drawn++
-				if must[bool](t)(w.sites[asker].broker.drawn(id)) {
-					same++
-				}
-			}
-		}
-		if drawn < n/10-150 || drawn > n/10+150 || same > drawn/3 { // eight times the deviation
-			t.Errorf("%d of %d are drawn, and the requester could tell %d", drawn, n, same)
-		}
-		w.callBacks(0)
-		if must[bool](t)(w.sites[holder].broker.drawn(ledger.ID{1}.String())) {
-			t.Error("somebody is asked where nobody is to be")
 		}
 	})
 }

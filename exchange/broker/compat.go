@@ -3,10 +3,12 @@ package broker
 import (
 	"context"
 	"io"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/notice"
 	"xinqiao/exchange/internal/party"
@@ -230,4 +232,110 @@ func (b *Broker) DeferNotice(ctx context.Context, system, id string, d exchange.
 // OwedBy calls [notice.Tracker.CheckUnit].
 func (b *Broker) OwedBy(exchangeID string, u exchange.Unit) error {
 	return b.notices.CheckUnit(exchangeID, u)
+}
+
+// Unheard counts the consents that await confirmation by their subject.
+type Unheard = consent.Unheard
+
+// Register calls [consent.Manager.Register].
+func (b *Broker) Register(ctx context.Context, system, key string,
+	f exchange.ConsentForm) (exchange.AuthorityInfo, error) {
+	return b.consents.Register(ctx, system, key, f)
+}
+
+// RegisterDuty calls [consent.Manager.RegisterDuty].
+func (b *Broker) RegisterDuty(ctx context.Context, system, key string,
+	f exchange.DutyForm) (exchange.AuthorityInfo, error) {
+	return b.consents.RegisterDuty(ctx, system, key, f)
+}
+
+// RegisterDeceased calls [consent.Manager.RegisterDeceased].
+func (b *Broker) RegisterDeceased(ctx context.Context, system, key string,
+	f exchange.DeceasedForm) (exchange.AuthorityInfo, error) {
+	return b.consents.RegisterDeceased(ctx, system, key, f)
+}
+
+// Authority calls [consent.Manager.Status].
+func (b *Broker) Authority(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
+	return b.consents.Status(ctx, id)
+}
+
+// Withdraw calls [consent.Manager.Withdraw].
+func (b *Broker) Withdraw(ctx context.Context, system, id string, from exchange.Heard,
+	reason string) (exchange.AuthorityInfo, error) {
+	return b.consents.Withdraw(ctx, system, id, from, reason)
+}
+
+// Inquiries calls [consent.Manager.Unconfirmed].
+func (b *Broker) Inquiries(ctx context.Context, p exchange.Page) (list []exchange.Inquiry, next string, err error) {
+	return b.consents.Unconfirmed(ctx, p)
+}
+
+// Confirm calls [consent.Manager.Confirm].
+func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Reply) (exchange.AuthorityInfo, error) {
+	return b.consents.Confirm(ctx, system, id, r)
+}
+
+// Declare calls [consent.Manager.DeclareEmergency].
+func (b *Broker) Declare(ctx context.Context, system, key string,
+	f exchange.EmergencyForm) (exchange.AuthorityInfo, error) {
+	return b.consents.DeclareEmergency(ctx, system, key, f)
+}
+
+// Emergencies calls [consent.Manager.Emergencies].
+func (b *Broker) Emergencies(ctx context.Context) (list []authority.Emergency, err error) {
+	return b.consents.Emergencies(ctx)
+}
+
+// Narrow calls [consent.Manager.Narrow].
+func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.Heard,
+	to exchange.Narrowing) (exchange.AuthorityInfo, error) {
+	return b.consents.Narrow(ctx, system, id, from, to)
+}
+
+// ToSign calls [consent.Manager.ToSign].
+func (b *Broker) ToSign(ctx context.Context, system string, f exchange.ConsentForm) (exchange.ToSign, error) {
+	return b.consents.ToSign(ctx, system, f)
+}
+
+// TakeBack calls [consent.Manager.WithdrawSigned].
+func (b *Broker) TakeBack(ctx context.Context, system, id string,
+	s exchange.OwnSignature) (exchange.AuthorityInfo, error) {
+	return b.consents.WithdrawSigned(ctx, system, id, s)
+}
+
+// Refuse calls [consent.Manager.Refuse].
+func (b *Broker) Refuse(ctx context.Context, system string, f exchange.Refusal) (time.Time, error) {
+	return b.consents.Refuse(ctx, system, f)
+}
+
+// Refused calls [consent.Manager.Refused].
+func (b *Broker) Refused(ctx context.Context, system string, f exchange.Refusal) (until time.Time, err error) {
+	return b.consents.Refused(ctx, system, f)
+}
+
+// Reconsider calls [consent.Manager.Reconsider].
+func (b *Broker) Reconsider(ctx context.Context, system string, officer exchange.Operator, f exchange.Refusal) error {
+	return b.consents.Reconsider(ctx, system, officer, f)
+}
+
+// Given calls [consent.Manager.Search].
+func (b *Broker) Given(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
+	return b.consents.Search(ctx, system, q)
+}
+
+// Notice calls [consent.Manager.Notice].
+func (b *Broker) Notice(ctx context.Context, system string, c exchange.Covered, name,
+	lang string) (n exchange.Notice, text string, err error) {
+	return b.consents.Notice(ctx, system, c, name, lang)
+}
+
+// PrintedReceipt calls [consent.Manager.PrintedReceipt].
+func (b *Broker) PrintedReceipt(ctx context.Context, id string) (string, error) {
+	return b.consents.PrintedReceipt(ctx, id)
+}
+
+// Belongs calls [consent.Manager.CheckUnit].
+func (b *Broker) Belongs(id string, u exchange.Unit) error {
+	return b.consents.CheckUnit(id, u)
 }

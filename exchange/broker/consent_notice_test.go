@@ -56,7 +56,7 @@ func TestConsentNotice(t *testing.T) {
 			}
 			f.Notice = n
 			id := must[exchange.AuthorityInfo](t)(b.Register(t.Context(), "counter", lang, f)).ID
-			if r, _, err := b.ownRecord(t.Context(), id); err != nil || len(r.Withdraw) != 1 || r.Withdraw[0] != says {
+			if r, _, err := b.consents.Record(t.Context(), id); err != nil || len(r.Withdraw) != 1 || r.Withdraw[0] != says {
 				t.Errorf("the record says %q, %v", r.Withdraw, err)
 			}
 			if receipt := must[string](t)(b.PrintedReceipt(t.Context(), id)); !strings.Contains(receipt, "在应用中撤回。") || !strings.Contains(receipt, "Withdraw it in the app.") {

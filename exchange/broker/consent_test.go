@@ -325,12 +325,6 @@ func TestNoPersonalData(t *testing.T) {
 // refuses anything, and the same key is good the next day.
 func TestTooManyRecords(t *testing.T) {
 	t.Parallel()
-	if err := roomFor("test", recordReserve+1); err != nil {
-		t.Errorf("with room left: %v", err)
-	}
-	if err := exchange.AsError(roomFor("test", recordReserve)); err.Code != exchange.CodeRecords || err.Kind != exchange.Unavailable || err.Hint == "" {
-		t.Errorf("without: %+v", err)
-	}
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		w.consent(1)
 		w.ok(w.sites[asker].ledger.Read(t.Context(), func(v *ledger.View) error {

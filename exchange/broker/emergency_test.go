@@ -247,10 +247,7 @@ func (w *world) forge(f exchange.EmergencyForm, change func(*authority.Record, *
 	if shown.Type != 0 {
 		w.publish(asker, shown)
 	}
-	r := must[registered](w.t)(b.keepRecord(id, record))
-	w.ok(b.party.Append(w.t.Context(), "test", must[ledger.Entry](w.t)(ledger.DecodeEntry(r.Entry))))
-	w.ok(b.openCase(w.t.Context(), f.Case, f.Provider))
-	return r.Key
+	return w.sites[asker].forgeBasis(record)
 }
 
 // TestForgedEmergencies: what the holder makes of a requester whose node does not mind.

@@ -202,13 +202,11 @@ func TestCalledNarrower(t *testing.T) {
 				id, b := w.consent(5), w.sites[asker].broker
 				w.refused(id)
 				must[exchange.AuthorityInfo](t)(w.sites[holder].broker.Confirm(t.Context(), "counter", id, exchange.Reply{Given: true, Channel: "sms"}))
-				was, _, err := b.ownRecord(t.Context(), id)
+				was, _, err := b.consents.Record(t.Context(), id)
 				w.ok(err)
 				now := was
 				now.Views = append([]exchange.ItemView{more}, was.Views...)
-				change := must[ledger.FactChange](t)(b.supersede(t.Context(), id, must[[]byte](t)(now.Encode()), func() error { return nil }))
-				change.NotAfter, change.MaxReads = now.NotAfter, now.Use.MaxReads
-				w.ok(b.party.Append(t.Context(), "test", must[ledger.Entry](t)(b.party.FactEntry(change))))
+				w.sites[asker].forgeNarrowing(id, now)
 				for _, views := range [][]exchange.View{{more.View}, {value("marital_status")}} {
 					q := question(id)
 					q.Views = views

@@ -18,7 +18,7 @@ func (b *Broker) NoticeStats(ctx context.Context) (NoticeStats, error) {
 	n, err := b.notices.Stats()
 	s := NoticeStats{Due: n.Due, Deferred: n.Deferred, Oldest: n.Oldest}
 	if err == nil {
-		s.Unheard, err = b.countUnheard(ctx)
+		s.Unheard, err = b.consents.CountUnconfirmed(ctx)
 	}
 	return s, err
 }

@@ -207,14 +207,11 @@ func TestOwnKeyRefused(t *testing.T) {
 func (w *world) lie(form exchange.ConsentForm, change func(r *authority.Record)) string {
 	w.t.Helper()
 	b := w.sites[asker].broker
-	own, _, err := b.ownID(*form.Signature)
+	own, _, err := b.party.Reader.OwnID(*form.Signature)
 	w.ok(err)
 	r := must[authority.Record](w.t)(authority.FromConsent(own, asker, form, profile.CN(), w.now()))
 	change(&r)
-	kept := must[registered](w.t)(b.keepRecord(r.ID, r))
-	w.ok(b.openCase(w.t.Context(), r.Case, holder))
-	w.ok(b.party.Append(w.t.Context(), "test", must[ledger.Entry](w.t)(ledger.DecodeEntry(kept.Entry))))
-	return kept.Key
+	return w.sites[asker].forgeBasis(r)
 }
 
 // TestOwnKeyForged: a requester that lies gets nothing on what nobody has signed, nor on what was
@@ -230,7 +227,7 @@ func TestOwnKeyForged(t *testing.T) {
 			t.Helper()
 			id := w.lie(form, change)
 			q := question(id)
-			if r, _, err := w.sites[asker].broker.ownRecord(t.Context(), id); err == nil {
+			if r, _, err := w.sites[asker].broker.consents.Record(t.Context(), id); err == nil {
 				q.Case = r.Case
 			}
 			return codesIn(must[exchange.Answer](t)(w.askWith(rand.Text(), q)).Reasons)
@@ -261,11 +258,9 @@ func TestOwnKeyForged(t *testing.T) {
 		// Another department asks on what was signed for this one.
 		elsewhere := signed(her)
 		b := w.sites[other].broker
-		r := must[authority.Record](t)(authority.FromConsent(must[ledger.ID](t)(firstOf(b.ownID(*elsewhere.Signature))), other, elsewhere, profile.CN(), w.now()))
-		kept := must[registered](t)(b.keepRecord(r.ID, r))
-		w.ok(b.openCase(t.Context(), r.Case, holder))
-		w.ok(b.party.Append(t.Context(), "test", must[ledger.Entry](t)(ledger.DecodeEntry(kept.Entry))))
-		w.wantCodes(codesIn(must[exchange.Answer](t)(b.Ask(t.Context(), "counter", "elsewhere", question(kept.Key))).Reasons), exchange.DenySubjectKey)
+		r := must[authority.Record](t)(authority.FromConsent(must[ledger.ID](t)(firstOf(b.party.Reader.OwnID(*elsewhere.Signature))), other, elsewhere, profile.CN(), w.now()))
+		forged := w.sites[other].forgeBasis(r)
+		w.wantCodes(codesIn(must[exchange.Answer](t)(b.Ask(t.Context(), "counter", "elsewhere", question(forged))).Reasons), exchange.DenySubjectKey)
 
 		old, short := signed(her), signed(ca.certify(wife(), time.Hour))
 		w.pass(exchange.SignedWithin + time.Minute)
@@ -312,13 +307,11 @@ func TestOwnKeyNarrowed(t *testing.T) {
 		ca.trust()
 		ca.revoke()
 		form, _ := ca.certify(wife(), time.Hour).consent(w.ownForm(5))
-		id, b := must[exchange.AuthorityInfo](t)(w.register("own", form)).ID, w.sites[asker].broker
+		id := must[exchange.AuthorityInfo](t)(w.register("own", form)).ID
 		wide := w.request(question(id)).Authority
 		r := must[authority.Record](t)(authority.Decode(wide.Record))
 		r.Use.MaxReads = 4
-		change := must[ledger.FactChange](t)(b.supersede(t.Context(), id, must[[]byte](t)(r.Encode()), func() error { return nil }))
-		change.NotAfter, change.MaxReads = r.NotAfter, r.Use.MaxReads
-		w.ok(b.party.Append(t.Context(), "test", must[ledger.Entry](t)(b.party.FactEntry(change))))
+		w.sites[asker].forgeNarrowing(id, r)
 		signed := w.request(question(id))
 		signed.Authority = wide
 		w.denial(must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], signed))))
@@ -337,7 +330,7 @@ func TestOwnKeyTakenBackBefore(t *testing.T) {
 		her := ca.certify(wife(), 24*time.Hour)
 		for _, at := range []exchange.Dept{asker, holder} {
 			form, back := her.consent(w.ownForm(5))
-			own, _, err := w.sites[at].broker.ownID(*form.Signature)
+			own, _, err := w.sites[at].broker.party.Reader.OwnID(*form.Signature)
 			w.ok(err)
 			if _, err := w.sites[at].broker.TakeBack(t.Context(), "app", own.String(), back); !exchange.Is(err, exchange.NotFound) {
 				t.Errorf("taken back at %s before there is one: %v", at, err)

@@ -25,7 +25,7 @@ func (b *Broker) read(ctx context.Context, q request) (r reading, err error) {
 	if err != nil {
 		return r, err
 	}
-	b.checkRevoked(q, &r)
+	b.consents.CheckRevoked(q, &r.Reading)
 	r.Facts.Signing = q.Signing(b.cfg.Engine)
 	if r.accounts, err = b.accountsOf(q, r.Facts); err != nil {
 		return r, err

@@ -3,51 +3,32 @@ package broker
 import (
 	"time"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/internal/records"
 )
 
 // tables are the broker's local records, apart from its queues.
 type tables struct {
-	outbox        records.Plain[[]byte]     // prepared responses, by requester and request
-	requests      records.Table[asked]      // sent requests, by system and idempotency key
-	answers       records.Table[answered]   // opened responses, by request
-	held          records.Plain[[]byte]     // licences in those responses, by material and request
-	retained      records.Plain[time.Time]  // when a response must be disposed of, by entry
-	named         records.Table[named]      // attachments of a served response, by entry
-	uses          records.Timed[[]use]      // usage of limits, by account
-	tallies       records.Table[tally]      // denial counts, by requester and time window
-	tasks         records.Table[task]       // asynchronous requests, by system and idempotency key
-	registrations records.Table[registered] // by system and idempotency key
-	inquiries     records.Table[inquiry]    // consents to confirm with their subject
-	authorities   records.Table[authorityRecord]
-	cases         records.Table[caseRecord]
-	withdrawals   records.Table[withdrawal]
-	confirmations records.Table[confirmation]
-	refusals      records.Table[refusal]
-	bySubject     records.Table[[]given]
-	owners        records.Table[exchange.Unit] // the unit that registered a legal basis
+	outbox   records.Plain[[]byte]    // prepared responses, by requester and request
+	requests records.Table[asked]     // sent requests, by system and idempotency key
+	answers  records.Table[answered]  // opened responses, by request
+	held     records.Plain[[]byte]    // licences in those responses, by material and request
+	retained records.Plain[time.Time] // when a response must be disposed of, by entry
+	named    records.Table[named]     // attachments of a served response, by entry
+	uses     records.Timed[[]use]     // usage of limits, by account
+	tallies  records.Table[tally]     // denial counts, by requester and time window
+	tasks    records.Table[task]      // asynchronous requests, by system and idempotency key
 }
 
 func newTables(db *records.DB) tables {
 	return tables{
-		outbox:        records.NewPlain(db, "outbox", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
-		requests:      records.NewTable[asked](db, "idempotency", records.Indefinite, records.Emptied),
-		answers:       records.NewTable[answered](db, "answer", records.UntilDisposed, records.Deleted),
-		held:          records.NewPlain(db, "held", records.Bytes[[]byte](), records.UntilDisposed, records.Deleted),
-		retained:      records.NewPlain(db, "retained", records.Times(), records.UntilDisposed, records.Deleted),
-		named:         records.NewTable[named](db, "named", records.Indefinite, records.Deleted),
-		uses:          records.NewTimed[[]use](db, "use", records.UntilExpired, records.Kept),
-		tallies:       records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),
-		tasks:         records.NewTable[task](db, "task", records.Indefinite, records.Emptied),
-		registrations: records.NewTable[registered](db, "idempotency", records.Indefinite, records.Kept),
-		inquiries:     records.NewTable[inquiry](db, "inquiry", records.UntilDone, records.Kept),
-		authorities:   records.NewTable[authorityRecord](db, "authority", records.Indefinite, records.Kept),
-		cases:         records.NewTable[caseRecord](db, "authority", records.Indefinite, records.Kept),
-		withdrawals:   records.NewTable[withdrawal](db, "authority", records.Indefinite, records.Kept),
-		confirmations: records.NewTable[confirmation](db, "authority", records.Indefinite, records.Kept),
-		refusals:      records.NewTable[refusal](db, "authority", records.Indefinite, records.Kept),
-		bySubject:     records.NewTable[[]given](db, "authority", records.Indefinite, records.Kept),
-		owners:        records.NewTable[exchange.Unit](db, "authority", records.Indefinite, records.Kept),
+		outbox:   records.NewPlain(db, "outbox", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
+		requests: records.NewTable[asked](db, "idempotency", records.Indefinite, records.Emptied),
+		answers:  records.NewTable[answered](db, "answer", records.UntilDisposed, records.Deleted),
+		held:     records.NewPlain(db, "held", records.Bytes[[]byte](), records.UntilDisposed, records.Deleted),
+		retained: records.NewPlain(db, "retained", records.Times(), records.UntilDisposed, records.Deleted),
+		named:    records.NewTable[named](db, "named", records.Indefinite, records.Deleted),
+		uses:     records.NewTimed[[]use](db, "use", records.UntilExpired, records.Kept),
+		tallies:  records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),
+		tasks:    records.NewTable[task](db, "task", records.Indefinite, records.Emptied),
 	}
 }

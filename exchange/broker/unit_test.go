@@ -226,8 +226,8 @@ func TestUnitsLeaveRoom(t *testing.T) {
 		w.withUnits()
 		b := w.sites[asker].broker
 		w.consentFor(town, 1)
-		for range b.units.Limit - 2 { // leaves room for one
-			b.units.Take(string(town), w.now())
+		for range b.consents.UnitQuota.Limit - 2 { // leaves room for one
+			b.consents.UnitQuota.Take(string(town), w.now())
 		}
 		w.consentFor(town, 1)
 		f := w.form(1)

@@ -148,7 +148,7 @@ func TestBasisChanges(t *testing.T) {
 	c := newCast(t)
 	caseKey := func(w *world) string {
 		r := request{Holder: holder, Case: caseProof{Case: testCase}}
-		if err := w.sites[asker].broker.attachCase(&r); err != nil || r.Case.Key == "" {
+		if err := w.sites[asker].broker.consents.AttachCase(&r); err != nil || r.Case.Key == "" {
 			w.t.Fatal("no case", err)
 		}
 		return r.Case.Key

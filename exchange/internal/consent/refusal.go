@@ -1,4 +1,4 @@
-package broker
+package consent
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
 )
 
 // refusal is a person's no to a department, for one purpose and holder. It lies under a tag
@@ -17,9 +18,9 @@ type refusal struct {
 
 // refusalKeys returns the names under which a person's no to a department is kept, one for
 // each purpose.
-func (b *Broker) refusalKeys(by exchange.Dept, of exchange.Refusal) (keys [][]byte, err error) {
+func (m *Manager) refusalKeys(by exchange.Dept, of exchange.Refusal) (keys [][]byte, err error) {
 	for _, p := range of.Purposes {
-		d, err := b.cfg.Keys.LocalTag("refusal", []byte(string(by)+"\x00"+string(of.Provider)+"\x00"+string(p)+"\x00"+party.SubjectKey(of.Subject)))
+		d, err := m.party.Keys.LocalTag("refusal", []byte(string(by)+"\x00"+string(of.Provider)+"\x00"+string(p)+"\x00"+party.SubjectKey(of.Subject)))
 		if err != nil {
 			return nil, err
 		}
@@ -30,43 +31,43 @@ func (b *Broker) refusalKeys(by exchange.Dept, of exchange.Refusal) (keys [][]by
 
 // Refuse records that a person has refused this department a consent, and returns until when
 // it may not ask them again for any of these purposes.
-func (b *Broker) Refuse(ctx context.Context, system string, f exchange.Refusal) (time.Time, error) {
-	keys, err := b.refusalKeys(b.cfg.Self, f)
+func (m *Manager) Refuse(ctx context.Context, system string, f exchange.Refusal) (time.Time, error) {
+	keys, err := m.refusalKeys(m.party.Self, f)
 	if err == nil {
-		err = b.silenced(ctx, system, f)
+		err = m.silenced(ctx, system, f)
 	}
 	if err != nil {
 		return time.Time{}, err
 	}
-	return b.keepRefusal(ctx, keys, system)
+	return m.keepRefusal(ctx, keys, system)
 }
 
-func (b *Broker) keepRefusal(ctx context.Context, keys [][]byte, system string) (time.Time, error) {
-	law, err := b.party.Law(ctx)
+func (m *Manager) keepRefusal(ctx context.Context, keys [][]byte, system string) (time.Time, error) {
+	law, err := m.party.Law(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
-	until := law.RefusalRests.From(b.cfg.Clock())
-	var kept []Change
+	until := law.RefusalRests.From(m.party.Clock())
+	var kept []records.Change
 	for _, key := range keys {
-		c, err := b.tables.refusals.Set(key, refusal{Until: until.UnixMilli(), System: system})
+		c, err := m.refusals.Set(key, refusal{Until: until.UnixMilli(), System: system})
 		if err != nil {
 			return time.Time{}, err
 		}
 		kept = append(kept, c)
 	}
-	return until, b.db.Commit(kept...)
+	return until, m.party.DB.Commit(kept...)
 }
 
 // Refused returns until when this department may not ask the person for one of the purposes;
 // the zero time when it may.
-func (b *Broker) Refused(ctx context.Context, system string, f exchange.Refusal) (until time.Time, err error) {
-	keys, err := b.refusalKeys(b.cfg.Self, f)
+func (m *Manager) Refused(ctx context.Context, system string, f exchange.Refusal) (until time.Time, err error) {
+	keys, err := m.refusalKeys(m.party.Self, f)
 	if err == nil {
-		until, err = b.refusedUnder(keys)
+		until, err = m.refusedUnder(keys)
 	}
 	if err == nil && !until.IsZero() {
-		err = b.silenced(ctx, system, f)
+		err = m.silenced(ctx, system, f)
 	}
 	if err != nil {
 		return time.Time{}, err
@@ -76,39 +77,39 @@ func (b *Broker) Refused(ctx context.Context, system string, f exchange.Refusal)
 
 // silenced records that a system says or learns of somebody that they have refused, before it does:
 // a no in another's name keeps them from what they need for a month.
-func (b *Broker) silenced(ctx context.Context, system string, f exchange.Refusal) error {
-	return b.views.Record(ctx, exchange.Viewing{Action: "search", Entries: 1, Sight: exchange.BySystem, By: system, For: map[string]string{"refusals": string(f.Provider)}}, f.Subject.ID)
+func (m *Manager) silenced(ctx context.Context, system string, f exchange.Refusal) error {
+	return m.cfg.Views.Record(ctx, exchange.Viewing{Action: "search", Entries: 1, Sight: exchange.BySystem, By: system, For: map[string]string{"refusals": string(f.Provider)}}, f.Subject.ID)
 }
 
 // Reconsider ends a refusal, because the person has come to an officer of this department and said
 // that they agree after all. Nobody is asked for that: who has said no is left in peace, and whoever
 // claims this stands on record.
-func (b *Broker) Reconsider(ctx context.Context, system string, officer exchange.Operator, f exchange.Refusal) error {
-	if err := b.party.RequireOfficer(ctx, "broker.Reconsider", officer); err != nil {
+func (m *Manager) Reconsider(ctx context.Context, system string, officer exchange.Operator, f exchange.Refusal) error {
+	if err := m.party.RequireOfficer(ctx, "broker.Reconsider", officer); err != nil {
 		return err
 	}
-	keys, err := b.refusalKeys(b.cfg.Self, f)
+	keys, err := m.refusalKeys(m.party.Self, f)
 	if err != nil {
 		return err
 	}
 	said := map[string]string{"agrees": string(f.Provider), exchange.LookedBy: string(officer)}
-	if err := b.views.Record(ctx, exchange.Viewing{Action: "search", Entries: 1, Sight: exchange.BySystem, By: system, For: said}, f.Subject.ID); err != nil {
+	if err := m.cfg.Views.Record(ctx, exchange.Viewing{Action: "search", Entries: 1, Sight: exchange.BySystem, By: system, For: said}, f.Subject.ID); err != nil {
 		return err
 	}
-	var gone []Change
+	var gone []records.Change
 	for _, key := range keys {
-		gone = append(gone, b.tables.refusals.Unset(key))
+		gone = append(gone, m.refusals.Unset(key))
 	}
-	return b.db.Commit(gone...)
+	return m.party.DB.Commit(gone...)
 }
 
-func (b *Broker) refusedUnder(keys [][]byte) (until time.Time, err error) {
+func (m *Manager) refusedUnder(keys [][]byte) (until time.Time, err error) {
 	for _, key := range keys {
-		r, _, err := b.tables.refusals.Get(key)
+		r, _, err := m.refusals.Get(key)
 		if err != nil {
 			return time.Time{}, err
 		}
-		if at := party.FromMillis(r.Until); at.After(b.cfg.Clock()) && at.After(until) {
+		if at := party.FromMillis(r.Until); at.After(m.party.Clock()) && at.After(until) {
 			until = at
 		}
 	}
@@ -116,8 +117,8 @@ func (b *Broker) refusedUnder(keys [][]byte) (until time.Time, err error) {
 }
 
 // mayAsk refuses a consent that the person was asked for although they had said no.
-func (b *Broker) mayAsk(ctx context.Context, system string, c exchange.Covered) error {
-	until, err := b.Refused(ctx, system, exchange.Refusal{Provider: c.Provider, Subject: c.Subject, Purposes: c.Purposes})
+func (m *Manager) mayAsk(ctx context.Context, system string, c exchange.Covered) error {
+	until, err := m.Refused(ctx, system, exchange.Refusal{Provider: c.Provider, Subject: c.Subject, Purposes: c.Purposes})
 	if err != nil || until.IsZero() {
 		return err
 	}

@@ -1,4 +1,4 @@
-package broker
+package consent
 
 import (
 	"context"
@@ -13,46 +13,46 @@ import (
 	"xinqiao/policy/profile"
 )
 
-// Declare puts an emergency on the ledger, and the authority record that accesses may
+// DeclareEmergency puts an emergency on the ledger, and the authority record that accesses may
 // rest on. The emergency comes first: nobody reads on a record that others do not see as
 // one.
-func (b *Broker) Declare(ctx context.Context, system, key string, f exchange.EmergencyForm) (exchange.AuthorityInfo, error) {
-	return b.register(ctx, "broker.Declare", "declare\x00"+system+"\x00"+key, f, f.Covered,
-		func(id ledger.ID) (registered, error) { return b.newEmergency(ctx, id, f) })
+func (m *Manager) DeclareEmergency(ctx context.Context, system, key string, f exchange.EmergencyForm) (exchange.AuthorityInfo, error) {
+	return m.register(ctx, "broker.Declare", "declare\x00"+system+"\x00"+key, f, f.Covered,
+		func(id ledger.ID) (registered, error) { return m.newEmergency(ctx, id, f) })
 }
 
-func (b *Broker) newEmergency(ctx context.Context, id ledger.ID, f exchange.EmergencyForm) (registered, error) {
+func (m *Manager) newEmergency(ctx context.Context, id ledger.ID, f exchange.EmergencyForm) (registered, error) {
 	const op = "broker.Declare"
-	officer, err := b.party.ActiveTicket(ctx, op, "/officer", f.Officer, false)
+	officer, err := m.party.ActiveTicket(ctx, op, "/officer", f.Officer, false)
 	if err != nil {
 		return registered{}, err
 	}
-	second, err := b.party.ActiveTicket(ctx, op, "/second", f.Second, true)
+	second, err := m.party.ActiveTicket(ctx, op, "/second", f.Second, true)
 	if err != nil {
 		return registered{}, err
 	}
-	salt, err := b.cfg.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+party.SubjectKey(f.Subject)))
+	salt, err := m.party.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+party.SubjectKey(f.Subject)))
 	if err != nil {
 		return registered{}, err
 	}
-	law, err := b.party.Law(ctx)
+	law, err := m.party.Law(ctx)
 	if err != nil {
 		return registered{}, err
 	}
-	record, err := authority.FromEmergency(id, b.cfg.Self, f, officer, second, salt, law, b.cfg.Clock())
+	record, err := authority.FromEmergency(id, m.party.Self, f, officer, second, salt, law, m.party.Clock())
 	if err != nil {
 		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
 			Hint: "see the API description for what an emergency must say", Err: err}
 	}
-	tag := record.Tag(b.cfg.Engine)
-	if err := b.mayDeclare(ctx, f, tag, law); err != nil {
+	tag := record.Tag(m.party.Engine)
+	if err := m.mayDeclare(ctx, f, tag, law); err != nil {
 		return registered{}, err
 	}
-	r, err := b.keepRecord(id, record)
+	r, err := m.keepRecord(id, record)
 	if err != nil {
 		return r, err
 	}
-	entry, err := b.party.FactEntry(ledger.FactChange{Type: ledger.FactEmergency, Key: r.Key, Action: ledger.Set, Provider: f.Provider, Grantee: b.cfg.Self,
+	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactEmergency, Key: r.Key, Action: ledger.Set, Provider: f.Provider, Grantee: m.party.Self,
 		NotBefore: record.NotBefore, NotAfter: record.NotAfter, Commitment: tag})
 	if err != nil {
 		return r, err
@@ -63,20 +63,20 @@ func (b *Broker) newEmergency(ctx context.Context, id ledger.ID, f exchange.Emer
 
 // mayDeclare refuses what the holder would deny, before it stands on the ledger and wants
 // a review.
-func (b *Broker) mayDeclare(ctx context.Context, f exchange.EmergencyForm, tag gm.Digest, law profile.Profile) error {
-	list, err := b.Emergencies(ctx)
+func (m *Manager) mayDeclare(ctx context.Context, f exchange.EmergencyForm, tag gm.Digest, law profile.Profile) error {
+	list, err := m.Emergencies(ctx)
 	if err != nil {
 		return err
 	}
-	now := b.cfg.Clock()
-	if len(authority.Suspended(list, b.cfg.Self, now)) > 0 {
+	now := m.party.Clock()
+	if len(authority.Suspended(list, m.party.Self, now)) > 0 {
 		return &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyEmergency, Op: "broker.Declare",
 			Msg:     "this department's right to emergency access is suspended",
 			Hint:    "have another department review what is open: xinqiao emergency list",
 			Reasons: []exchange.Reason{{Code: exchange.DenyEmergency, Article: law.Denials[string(exchange.DenyEmergency)].ZH}}}
 	}
 	for _, e := range list {
-		if over := law.EmergencyLasts.From(e.At); e.Provider == f.Provider && e.Grantee == b.cfg.Self && e.Tag == tag && f.NotAfter.After(over) {
+		if over := law.EmergencyLasts.From(e.At); e.Provider == f.Provider && e.Grantee == m.party.Self && e.Tag == tag && f.NotAfter.After(over) {
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Declare", Pointer: "/notAfter",
 				Msg:  "this incident opens the person's records until " + over.UTC().Format(time.RFC3339) + " and no longer",
 				Hint: "use another basis afterwards, such as consent or a statutory duty"}
@@ -86,9 +86,9 @@ func (b *Broker) mayDeclare(ctx context.Context, f exchange.EmergencyForm, tag g
 }
 
 // Emergencies lists the emergencies on the ledger, oldest first, with what came of them.
-func (b *Broker) Emergencies(ctx context.Context) (list []authority.Emergency, err error) {
-	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
-		_, base, err := b.party.Vocabulary(v)
+func (m *Manager) Emergencies(ctx context.Context) (list []authority.Emergency, err error) {
+	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
+		_, base, err := m.party.Vocabulary(v)
 		if err != nil {
 			return err
 		}

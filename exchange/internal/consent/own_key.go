@@ -1,4 +1,4 @@
-package broker
+package consent
 
 import (
 	"bytes"
@@ -8,54 +8,55 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
 )
 
-// checkRevoked takes back what a revocation list contradicts, or what none confirms, and what the
+// CheckRevoked takes back what a revocation list contradicts, or what none confirms, and what the
 // subject has taken back here before it was registered.
-func (b *Broker) checkRevoked(q request, r *reading) {
+func (m *Manager) CheckRevoked(q grounds.Request, r *grounds.Reading) {
 	if !r.Facts.Authority.OwnKey {
 		return
 	}
-	err := b.notTakenBack(q.Authority.Key)
+	err := m.notTakenBack(q.Authority.Key)
 	if err == nil {
-		err = b.cfg.PersonRevoked(r.Own.Chain, r.Own.Registered)
+		err = m.cfg.PersonRevoked(r.Own.Chain, r.Own.Registered)
 	}
 	if err != nil {
-		b.cfg.Log.Warn("a consent that its subject has signed does not count", "requester", string(r.Facts.Requester), "err", err)
+		m.party.Log.Warn("a consent that its subject has signed does not count", "requester", string(r.Facts.Requester), "err", err)
 		r.Facts.Authority.OwnKey = false
 	}
 }
 
 // ToSign returns what a subject signs to give the consent with a key of their own, and to take
 // it back. Who may not be asked is not.
-func (b *Broker) ToSign(ctx context.Context, system string, f exchange.ConsentForm) (exchange.ToSign, error) {
-	if err := b.mayAsk(ctx, system, f.Covered); err != nil {
+func (m *Manager) ToSign(ctx context.Context, system string, f exchange.ConsentForm) (exchange.ToSign, error) {
+	if err := m.mayAsk(ctx, system, f.Covered); err != nil {
 		return exchange.ToSign{}, err
 	}
-	law, err := b.party.Law(ctx)
+	law, err := m.party.Law(ctx)
 	if err == nil {
-		_, err = b.notices.CheckShown(law, f.Notice)
+		_, err = m.cfg.Notices.CheckShown(law, f.Notice)
 	}
 	if err != nil {
 		return exchange.ToSign{}, err
 	}
 	if f.NotBefore.IsZero() {
-		f.NotBefore = b.cfg.Clock()
+		f.NotBefore = m.party.Clock()
 	}
 	drawn := party.Nonce()
 	s := exchange.ToSign{Nonce: hex.EncodeToString(drawn[:16]), NotBefore: f.NotBefore.UTC().Truncate(time.Second)}
-	s.Consent = gm.Preimage(exchange.DomainConsent, f.Statement(b.cfg.Ledger.Origin(), b.cfg.Self, s.Nonce))
-	s.Withdrawal = gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(b.cfg.Ledger.Origin(), s.Nonce))
+	s.Consent = gm.Preimage(exchange.DomainConsent, f.Statement(m.party.Ledger.Origin(), m.party.Self, s.Nonce))
+	s.Withdrawal = gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(m.party.Ledger.Origin(), s.Nonce))
 	return s, nil
 }
 
 // ownID returns the id of the consent that a subject gives or takes back with a signature.
-func (b *Broker) ownID(s exchange.OwnSignature) (ledger.ID, gm.PublicKey, error) {
-	id, key, err := b.party.Reader.OwnID(s)
+func (m *Manager) ownID(s exchange.OwnSignature) (ledger.ID, gm.PublicKey, error) {
+	id, key, err := m.party.Reader.OwnID(s)
 	if err != nil {
 		return id, key, badSignature("broker.ownID", "the signature's nonce or certificate cannot be read: "+err.Error(), err)
 	}
@@ -68,21 +69,21 @@ func badSignature(op, msg string, err error) error {
 }
 
 // checkOwn refuses a signed consent that the holder would deny.
-func (b *Broker) checkOwn(ctx context.Context, r authority.Record) error {
-	base, err := b.party.Baseline(ctx)
+func (m *Manager) checkOwn(ctx context.Context, r authority.Record) error {
+	base, err := m.party.Baseline(ctx)
 	if err != nil {
 		return err
 	}
-	if err := b.party.Reader.OwnSigned(base, r, b.cfg.Clock()); err != nil {
+	if err := m.party.Reader.OwnSigned(base, r, m.party.Clock()); err != nil {
 		return badSignature("broker.Register", "the subject's signature does not hold: "+err.Error(), err)
 	}
 	return nil
 }
 
-// TakeBack is Withdraw on the word of the subject alone, signed with the key that gave the
+// WithdrawSigned is Withdraw on the word of the subject alone, signed with the key that gave the
 // consent. Both parties can tell that it is that key, also one that has no record of the consent.
-func (b *Broker) TakeBack(ctx context.Context, system, id string, s exchange.OwnSignature) (exchange.AuthorityInfo, error) {
-	own, key, err := b.ownID(s)
+func (m *Manager) WithdrawSigned(ctx context.Context, system, id string, s exchange.OwnSignature) (exchange.AuthorityInfo, error) {
+	own, key, err := m.ownID(s)
 	if err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
@@ -90,15 +91,15 @@ func (b *Broker) TakeBack(ctx context.Context, system, id string, s exchange.Own
 		return exchange.AuthorityInfo{}, badSignature("broker.TakeBack", "another key has given this consent, or this key with another nonce", nil)
 	}
 	sig, err := gm.ParseSignature(s.Value)
-	if err != nil || !b.cfg.Engine.Verify(key, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(b.cfg.Ledger.Origin(), s.Nonce)), sig) {
+	if err != nil || !m.party.Engine.Verify(key, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(m.party.Ledger.Origin(), s.Nonce)), sig) {
 		return exchange.AuthorityInfo{}, badSignature("broker.TakeBack", "the signature is not of this withdrawal", err)
 	}
-	defer b.db.Lock(ownLock(s.Nonce))()
-	info, err := b.end(ctx, system, id, signedReason, byTheirOwnWord)
+	defer m.party.DB.Lock(ownLock(s.Nonce))()
+	info, err := m.end(ctx, system, id, signedReason, byTheirOwnWord)
 	if !exchange.Is(err, exchange.NotFound) {
 		return info, err
 	}
-	if err := b.tables.withdrawals.Put(takenBackKey(id), withdrawal{System: system, Reason: signedReason}); err != nil {
+	if err := m.withdrawals.Put(takenBackKey(id), withdrawal{System: system, Reason: signedReason}); err != nil {
 		return info, err
 	}
 	return info, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.TakeBack",
@@ -115,8 +116,8 @@ func ownLock(nonce string) string { return "own\x00" + nonce }
 // ledger cannot withdraw what it does not have, so this department remembers it.
 func takenBackKey(id string) []byte { return []byte("taken back " + id) }
 
-func (b *Broker) notTakenBack(id string) error {
-	_, known, err := b.tables.withdrawals.Get(takenBackKey(id))
+func (m *Manager) notTakenBack(id string) error {
+	_, known, err := m.withdrawals.Get(takenBackKey(id))
 	if err == nil && known {
 		err = &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Register",
 			Msg: "who has signed this consent has taken it back", Hint: "ask them again, and have them sign another"}
@@ -128,8 +129,8 @@ func (b *Broker) notTakenBack(id string) error {
 const signedReason = "subject-key"
 
 // onLedger reports whether an authority record has come onto the ledger.
-func (b *Broker) onLedger(ctx context.Context, id ledger.ID) (known bool, err error) {
-	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+func (m *Manager) onLedger(ctx context.Context, id ledger.ID) (known bool, err error) {
+	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		known = v.Fact(ledger.FactAuthority, id.String()) != nil
 		return nil
 	})
@@ -138,8 +139,8 @@ func (b *Broker) onLedger(ctx context.Context, id ledger.ID) (known bool, err er
 
 // sameOwn refuses a form that comes with the signature of another consent, which is registered: the
 // answer would be how that one stands.
-func (b *Broker) sameOwn(id ledger.ID, f exchange.ConsentForm, law profile.Profile) error {
-	record, err := authority.FromConsent(id, b.cfg.Self, f, law, f.NotBefore) // it may have ended since
+func (m *Manager) sameOwn(id ledger.ID, f exchange.ConsentForm, law profile.Profile) error {
+	record, err := authority.FromConsent(id, m.party.Self, f, law, f.NotBefore) // it may have ended since
 	if err != nil {
 		return badSignature("broker.Register", err.Error(), err)
 	}
@@ -147,14 +148,14 @@ func (b *Broker) sameOwn(id ledger.ID, f exchange.ConsentForm, law profile.Profi
 	if err != nil {
 		return err
 	}
-	_, err = b.ownSalt(id, raw)
+	_, err = m.ownSalt(id, raw)
 	return err
 }
 
 // ownSalt returns the salt for a consent that its subject has signed: that of the first time,
 // since what was appended then may still come.
-func (b *Broker) ownSalt(id ledger.ID, record []byte) (gm.Digest, error) {
-	before, known, err := b.tables.authorities.Get([]byte(id.String()))
+func (m *Manager) ownSalt(id ledger.ID, record []byte) (gm.Digest, error) {
+	before, known, err := m.authorities.Get([]byte(id.String()))
 	switch {
 	case err != nil || !known:
 		return party.Nonce(), err

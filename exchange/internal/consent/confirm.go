@@ -1,4 +1,4 @@
-package broker
+package consent
 
 import (
 	"context"
@@ -28,41 +28,41 @@ type inquiry struct {
 	// erasure does before the person answers.
 	No    [][]byte `cbor:"2,keyasint"`
 	AskBy int64    `cbor:"3,keyasint"` // Unix ms
-	// Record and Answers are there when data may have been given on the consent: see callBack.
+	// Record and Answers are there when data may have been given on the consent: see PrepareFollowUp.
 	Record  []byte      `cbor:"4,keyasint,omitempty"`
 	Answers []ledger.ID `cbor:"5,keyasint,omitempty"` // entries; it was if one of them stands
 
 	given bool // one does
 }
 
-// inquire notes that a denial waits for the person's word. Who has just said no to the same
+// RequestConfirmation notes that a denial waits for the person's word. Who has just said no to the same
 // is left in peace (eachInquiry), but can give it: it may have been somebody else's forgery that
 // they said no to.
-func (b *Broker) inquire(q request, denial prepared) error {
-	defer b.db.Lock("inquiry\x00" + q.Authority.Key)()
-	id, asks, err := b.inquiryOf(q)
+func (m *Manager) RequestConfirmation(q grounds.Request, denial ledger.ID) error {
+	defer m.party.DB.Lock("inquiry\x00" + q.Authority.Key)()
+	id, asks, err := m.inquiryOf(q)
 	if err != nil {
 		return err
 	}
-	if until, err := b.refusedUnder(asks.No); err != nil {
+	if until, err := m.refusedUnder(asks.No); err != nil {
 		return err
 	} else if !until.IsZero() {
 		asks.AskBy = until.Add(askWithin).UnixMilli()
 	}
-	asks.Denial = denial.entry.ID
-	return b.tables.inquiries.Put(id[:], asks)
+	asks.Denial = denial
+	return m.inquiries.Put(id[:], asks)
 }
 
 // eachInquiry goes through the consents about which somebody had to be asked, in order, but
 // for those who have since said no to the same and about whom nothing was given.
-func (b *Broker) eachInquiry(fn func(authority ledger.ID, asks inquiry) error) error {
-	return b.tables.inquiries.Raw().Each(func(key, _ []byte) error {
+func (m *Manager) eachInquiry(fn func(authority ledger.ID, asks inquiry) error) error {
+	return m.inquiries.Raw().Each(func(key, _ []byte) error {
 		if len(key) != len(ledger.ID{}) {
 			return fmt.Errorf("a malformed record says that somebody has to be asked about %x", key)
 		}
-		asks, _, err := b.loadInquiry(ledger.ID(key))
+		asks, _, err := m.loadInquiry(ledger.ID(key))
 		if err == nil && !asks.given { // fn finds out about any other
-			if until, err := b.refusedUnder(asks.No); err != nil || !until.IsZero() {
+			if until, err := m.refusedUnder(asks.No); err != nil || !until.IsZero() {
 				return err
 			}
 		}
@@ -85,20 +85,21 @@ func waits(v *ledger.View, law profile.Profile, id ledger.ID, given bool) (open,
 	return f.In(v.Now()) || given, !v.Now().Before(law.RefusalRests.From(ended))
 }
 
-func (b *Broker) countUnheard(ctx context.Context) (n Unheard, err error) {
+// CountUnconfirmed counts the consents that await confirmation by their subject.
+func (m *Manager) CountUnconfirmed(ctx context.Context) (n Unheard, err error) {
 	all := map[ledger.ID]inquiry{}
-	if err := b.eachInquiry(func(id ledger.ID, asks inquiry) error { all[id] = asks; return nil }); err != nil || len(all) == 0 {
+	if err := m.eachInquiry(func(id ledger.ID, asks inquiry) error { all[id] = asks; return nil }); err != nil || len(all) == 0 {
 		return n, err
 	}
-	law, err := b.party.Law(ctx)
+	law, err := m.party.Law(ctx)
 	if err != nil {
 		return n, err
 	}
-	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		n = Unheard{}
 		for id, asks := range all {
 			if open, _ := waits(v, law, id, asks.given); open {
-				n.add(asks, b.cfg.Clock())
+				n.add(asks, m.party.Clock())
 			}
 		}
 		return nil
@@ -106,26 +107,26 @@ func (b *Broker) countUnheard(ctx context.Context) (n Unheard, err error) {
 	return n, err
 }
 
-// Inquiries returns a page of the consents about which people have to be asked, in the order
+// Unconfirmed returns a page of the consents about which people have to be asked, in the order
 // of their ids, and the cursor of the next, empty at the end.
-func (b *Broker) Inquiries(ctx context.Context, p exchange.Page) (list []exchange.Inquiry, next string, err error) {
+func (m *Manager) Unconfirmed(ctx context.Context, p exchange.Page) (list []exchange.Inquiry, next string, err error) {
 	ids, next, err := records.PageIDs(p, func(take func(ledger.ID) error) error {
-		return b.eachInquiry(func(id ledger.ID, _ inquiry) error { return take(id) })
+		return m.eachInquiry(func(id ledger.ID, _ inquiry) error { return take(id) })
 	})
 	if err != nil {
 		return nil, "", err
 	}
-	s, err := b.notices.Renderer(ctx)
+	s, err := m.cfg.Notices.Renderer(ctx)
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var r authority.Record
 		var asks inquiry
 		var open bool
-		r, asks, open, err = b.unheard(ctx, ids[i])
+		r, asks, open, err = m.unheard(ctx, ids[i])
 		switch {
 		case err == nil && open:
 			list = append(list, publicInquiry(r, asks, s))
 		case exchange.Is(err, exchange.Internal): // one that cannot be read holds up no other
-			b.cfg.Log.Warn("somebody has to be asked about a consent that cannot be read", "authority", ids[i].String(), "err", err)
+			m.party.Log.Warn("somebody has to be asked about a consent that cannot be read", "authority", ids[i].String(), "err", err)
 			err = nil
 		}
 	}
@@ -133,17 +134,17 @@ func (b *Broker) Inquiries(ctx context.Context, p exchange.Page) (list []exchang
 }
 
 // unheard returns the record about which a person has to be asked, unless that is over.
-func (b *Broker) unheard(ctx context.Context, id ledger.ID) (r authority.Record, asks inquiry, open bool, err error) {
-	asks, known, err := b.loadInquiry(id)
+func (m *Manager) unheard(ctx context.Context, id ledger.ID) (r authority.Record, asks inquiry, open bool, err error) {
+	asks, known, err := m.loadInquiry(id)
 	if err != nil || !known {
 		return r, asks, false, err
 	}
-	law, err := b.party.Law(ctx)
+	law, err := m.party.Law(ctx)
 	if err != nil {
 		return r, asks, false, err
 	}
 	over := false
-	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		open, over = waits(v, law, id, asks.given)
 		return nil
 	})
@@ -151,11 +152,11 @@ func (b *Broker) unheard(ctx context.Context, id ledger.ID) (r authority.Record,
 	case err != nil:
 		return r, asks, false, party.LedgerError("broker.Inquiries", err)
 	case over:
-		return r, asks, false, b.tables.inquiries.Delete(id[:])
+		return r, asks, false, m.inquiries.Delete(id[:])
 	case !open:
 		return r, asks, false, nil
 	}
-	r, open, err = b.about(asks)
+	r, open, err = m.about(asks)
 	return r, asks, open, err
 }
 
@@ -180,9 +181,9 @@ type confirmation struct {
 // Confirm records what a person has said about a consent of theirs. A no ends it for good:
 // once it returns, nothing is released on it any more. To say the same again is no error.
 // Only the department that had to ask can say anything.
-func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Reply) (exchange.AuthorityInfo, error) {
-	defer b.db.Lock("confirm\x00" + id)()
-	info, err := b.Authority(ctx, id)
+func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Reply) (exchange.AuthorityInfo, error) {
+	defer m.party.DB.Lock("confirm\x00" + id)()
+	info, err := m.Status(ctx, id)
 	if err != nil {
 		return info, err
 	}
@@ -190,7 +191,7 @@ func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Repl
 	if err != nil {
 		return info, err
 	}
-	asks, asked, err := b.tables.inquiries.Get(key[:])
+	asks, asked, err := m.inquiries.Get(key[:])
 	if err != nil {
 		return info, err
 	}
@@ -207,32 +208,32 @@ func (b *Broker) Confirm(ctx context.Context, system, id string, r exchange.Repl
 		return info, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Confirm",
 			Msg: "this department has nobody to ask about such a consent", Hint: "see GET /api/v1/confirmations for what people have to be asked"}
 	}
-	if err := b.views.RecordStatement(ctx, system, exchange.Heard{By: r.Officer, LoggedIn: r.Channel != "window"}, said, info); err != nil {
+	if err := m.cfg.Views.RecordStatement(ctx, system, exchange.Heard{By: r.Officer, LoggedIn: r.Channel != "window"}, said, info); err != nil {
 		return info, err
 	}
 	if !r.Given {
-		if _, err := b.keepRefusal(ctx, asks.No, system); err != nil {
+		if _, err := m.keepRefusal(ctx, asks.No, system); err != nil {
 			return info, err
 		}
 		// Before the answer itself: the ledger orders a withdrawal against accesses.
-		if info, err = b.end(ctx, system, id, "denied", byTheirOwnWord); err != nil {
+		if info, err = m.end(ctx, system, id, "denied", byTheirOwnWord); err != nil {
 			return info, err
 		}
 	}
-	entry, err := b.party.FactEntry(ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: info.Provider, Grantee: info.Grantee, Content: content})
+	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: info.Provider, Grantee: info.Grantee, Content: content})
 	if err != nil {
 		return info, err
 	}
-	if err := b.tables.confirmations.Put([]byte("confirmation "+id), confirmation{System: system, Channel: r.Channel, Given: r.Given, Entry: entry.ID}); err != nil {
+	if err := m.confirmations.Put([]byte("confirmation "+id), confirmation{System: system, Channel: r.Channel, Given: r.Given, Entry: entry.ID}); err != nil {
 		return info, err
 	}
-	placed, err := b.cfg.Ledger.Append(ctx, entry)
+	placed, err := m.party.Ledger.Append(ctx, entry)
 	if err != nil {
 		return info, party.LedgerError("broker.Confirm", err)
 	}
-	b.cfg.Log.Info("a person was asked about a consent", "system", system, "authority", id, "said", said, "index", placed.Index, "result", placed.Result.String())
+	m.party.Log.Info("a person was asked about a consent", "system", system, "authority", id, "said", said, "index", placed.Index, "result", placed.Result.String())
 	// An entry that came second is refused, and then the state says so.
-	if info, err = b.Authority(ctx, id); err == nil && info.Confirmation != said {
+	if info, err = m.Status(ctx, id); err == nil && info.Confirmation != said {
 		return info, saidOtherwise()
 	}
 	return info, err
@@ -245,20 +246,20 @@ func saidOtherwise() error {
 
 // awaits reports whether a rule under which the record is to be used wants the person's word
 // first. It is for people to read, and decides nothing.
-func (b *Broker) awaits(v *ledger.View, r authority.Record) bool {
+func (m *Manager) awaits(v *ledger.View, r authority.Record) bool {
 	if r.Basis == policy.Deceased {
 		return true
 	}
-	words, err := b.party.Reader.Words(v)
+	words, err := m.party.Reader.Words(v)
 	if err != nil || r.Basis != policy.Consent || r.Collection.Own != nil { // that is their word
 		return false
 	}
-	return slices.ContainsFunc(b.rulesUnder(v, words, r), func(rule policy.Rule) bool { return rule.Confirm })
+	return slices.ContainsFunc(m.rulesUnder(v, words, r), func(rule policy.Rule) bool { return rule.Confirm })
 }
 
 // rulesUnder returns the provider's rules that open something of the record to its grantee.
-func (b *Broker) rulesUnder(v *ledger.View, words grounds.Words, r authority.Record) (rules []policy.Rule) {
-	held, err := b.party.Reader.Bundle(v, v.Fact(ledger.FactRules, string(r.Provider)), words)
+func (m *Manager) rulesUnder(v *ledger.View, words grounds.Words, r authority.Record) (rules []policy.Rule) {
+	held, err := m.party.Reader.Bundle(v, v.Fact(ledger.FactRules, string(r.Provider)), words)
 	if err != nil {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package broker
+package consent
 
 import (
 	"fmt"
@@ -14,22 +14,22 @@ import (
 func unitKey(authority string) []byte { return []byte("unit " + authority) }
 
 // assign notes that an authority record is a unit's.
-func (b *Broker) assign(id string, u exchange.Unit) error {
+func (m *Manager) assign(id string, u exchange.Unit) error {
 	if u == "" {
 		return nil
 	}
-	return b.tables.owners.Put(unitKey(id), u)
+	return m.owners.Put(unitKey(id), u)
 }
 
 // unitOf returns for which unit an authority record was registered, "" for the department itself.
-func (b *Broker) unitOf(id string) (u exchange.Unit, err error) {
-	u, _, err = b.tables.owners.Get(unitKey(id))
+func (m *Manager) unitOf(id string) (u exchange.Unit, err error) {
+	u, _, err = m.owners.Get(unitKey(id))
 	return u, err
 }
 
-// Belongs returns NotFound unless the authority record was registered for the unit.
-func (b *Broker) Belongs(id string, u exchange.Unit) error {
-	of, err := b.unitOf(id)
+// CheckUnit returns NotFound unless the authority record was registered for the unit.
+func (m *Manager) CheckUnit(id string, u exchange.Unit) error {
+	of, err := m.unitOf(id)
 	if err == nil && (of == "" || of != u) {
 		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Belongs",
 			Msg: "this unit has registered no such authority record", Hint: "check the id"}
@@ -42,11 +42,11 @@ func (b *Broker) Belongs(id string, u exchange.Unit) error {
 const maxUnitDay = ledger.MaxDaily / 16
 
 // unitMay counts another record of a unit's, or refuses it.
-func (b *Broker) unitMay(op string, u exchange.Unit) error {
+func (m *Manager) unitMay(op string, u exchange.Unit) error {
 	if u == "" {
 		return nil
 	}
-	if !b.units.Take(string(u), b.cfg.Clock()) {
+	if !m.UnitQuota.Take(string(u), m.party.Clock()) {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRecords, Op: op,
 			Msg:  fmt.Sprintf("this unit has registered %d consents today, as many as leave room for the others", maxUnitDay),
 			Hint: "find out which system registers so many; from midnight UTC on, 08:00 in Beijing, the same key is good"}

@@ -1,4 +1,4 @@
-package broker
+package consent
 
 import (
 	"bytes"
@@ -18,8 +18,8 @@ import (
 
 // standsAs returns what opens an authority record of this department as the ledger has it, and
 // after that what it has superseded, newest first. There is nothing for one of another.
-func (b *Broker) standsAs(ctx context.Context, id string) ([]authority.Opening, error) {
-	own, known, err := b.tables.authorities.Get([]byte(id))
+func (m *Manager) standsAs(ctx context.Context, id string) ([]authority.Opening, error) {
+	own, known, err := m.authorities.Get([]byte(id))
 	if err != nil || !known {
 		return nil, err
 	}
@@ -27,7 +27,7 @@ func (b *Broker) standsAs(ctx context.Context, id string) ([]authority.Opening, 
 		return []authority.Opening{own.Opening}, nil
 	}
 	var commitments []gm.Digest
-	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+	if err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		if f := v.Fact(ledger.FactAuthority, id); f != nil {
 			commitments = append([]gm.Digest{f.Commitment}, f.Wider()...)
 		}
@@ -37,7 +37,7 @@ func (b *Broker) standsAs(ctx context.Context, id string) ([]authority.Opening, 
 	}
 	var list []authority.Opening
 	for _, c := range commitments {
-		if i := own.find(b.cfg.Engine, c); i >= 0 {
+		if i := own.find(m.party.Engine, c); i >= 0 {
 			list = append(list, own.all()[i])
 		}
 	}
@@ -55,14 +55,14 @@ func (r authorityRecord) find(e gm.Engine, commitment gm.Digest) int {
 
 // Narrow has a consent cover less from now on. Once it returns, no node commits or releases
 // another access that rests on what it covered before. To say the same again is no error.
-func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.Heard, to exchange.Narrowing) (exchange.AuthorityInfo, error) {
+func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.Heard, to exchange.Narrowing) (exchange.AuthorityInfo, error) {
 	const op = "broker.Narrow"
-	defer b.db.Lock("withdraw\x00" + id)()
-	info, err := b.Authority(ctx, id)
+	defer m.party.DB.Lock("withdraw\x00" + id)()
+	info, err := m.Status(ctx, id)
 	if err != nil {
 		return info, err
 	}
-	record, known, err := b.ownRecord(ctx, id)
+	record, known, err := m.Record(ctx, id)
 	switch {
 	case err != nil:
 		return info, err
@@ -76,11 +76,11 @@ func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.He
 		return info, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
 			Msg: "the consent was taken back", Hint: "nothing rests on it any more; another access needs another consent"}
 	}
-	law, err := b.party.Law(ctx)
+	law, err := m.party.Law(ctx)
 	if err != nil {
 		return info, err
 	}
-	next, err := record.Narrow(to, law, b.cfg.Clock())
+	next, err := record.Narrow(to, law, m.party.Clock())
 	if err != nil {
 		return info, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
 			Hint: "a consent is only narrowed: for more, ask the person and register another", Err: err}
@@ -92,34 +92,34 @@ func (b *Broker) Narrow(ctx context.Context, system, id string, from exchange.He
 	if before, err := record.Encode(); err != nil || bytes.Equal(raw, before) {
 		return info, err
 	}
-	change, err := b.supersede(ctx, id, raw, func() error { return b.views.RecordStatement(ctx, system, from, "narrowed", info) })
+	change, err := m.supersede(ctx, id, raw, func() error { return m.cfg.Views.RecordStatement(ctx, system, from, "narrowed", info) })
 	if err != nil {
 		return info, err
 	}
 	change.NotAfter, change.MaxReads = next.NotAfter, next.Use.MaxReads
-	entry, err := b.party.FactEntry(change)
+	entry, err := m.party.FactEntry(change)
 	if err != nil {
 		return info, err
 	}
-	b.cfg.Crash("narrow-before-append")
-	if err := b.party.Append(ctx, op, entry); err != nil {
+	m.party.Crash("narrow-before-append")
+	if err := m.party.Append(ctx, op, entry); err != nil {
 		return info, err
 	}
-	b.cfg.Log.Info("consent narrowed", "system", system, "authority", id)
-	return b.Authority(ctx, id)
+	m.party.Log.Info("consent narrowed", "system", system, "authority", id)
+	return m.Status(ctx, id)
 }
 
 // supersede keeps the record that is to take the place of the present one, and returns the
 // change that says so. It is kept before, and for good: an entry that was given up may still
 // come, and without the record nobody could use the consent. first is called once there is room
 // for another, and before any is taken.
-func (b *Broker) supersede(ctx context.Context, id string, record []byte, first func() error) (c ledger.FactChange, err error) {
-	own, _, err := b.tables.authorities.Get([]byte(id))
+func (m *Manager) supersede(ctx context.Context, id string, record []byte, first func() error) (c ledger.FactChange, err error) {
+	own, _, err := m.authorities.Get([]byte(id))
 	if err != nil {
 		return c, err
 	}
 	var present *ledger.Fact
-	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+	if err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		present = v.Fact(ledger.FactAuthority, id)
 		return nil
 	}); err != nil {
@@ -136,9 +136,9 @@ func (b *Broker) supersede(ctx context.Context, id string, record []byte, first 
 	if at < 0 {
 		at = len(own.Narrower)
 		own.Narrower = append(own.Narrower, authority.Opening{Record: record, Salt: party.Nonce()})
-		if err := b.tables.authorities.Put([]byte(id), own); err != nil {
+		if err := m.authorities.Put([]byte(id), own); err != nil {
 			return c, err
 		}
 	}
-	return present.Narrowing(own.Narrower[at].Commitment(b.cfg.Engine)), nil
+	return present.Narrowing(own.Narrower[at].Commitment(m.party.Engine)), nil
 }

@@ -1,4 +1,4 @@
-package broker
+package consent
 
 import (
 	"encoding/binary"
@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -19,42 +21,43 @@ import (
 // askWithin is how long this department has to ask a person about a consent.
 const askWithin = 7 * 24 * time.Hour
 
-// callBack returns the change that notes whom to call back about an answer, to be written
+// PrepareFollowUp returns the change that notes whom to call back about an answer, to be written
 // together with it, and holds the inquiry until done is called. It has the record itself: to
 // take the consent back or to erase the access spares nobody the question.
-func (b *Broker) callBack(d draft, answer ledger.ID) (changes []Change, done func(), err error) {
+func (m *Manager) PrepareFollowUp(q grounds.Request, facts *policy.Facts, answer ledger.ID) (
+	changes []records.Change, done func(), err error) {
 	done = func() {}
-	if a := d.facts.Authority; d.outcome == exchange.Refused && !d.told || a.Basis != policy.Consent || a.Confirmed || a.OwnKey { // the latter two are their own word
+	if a := facts.Authority; a.Basis != policy.Consent || a.Confirmed || a.OwnKey { // the latter two are their own word
 		return nil, done, nil
 	}
-	if drawn, err := b.drawn(d.q.Authority.Key); err != nil || !drawn {
+	if drawn, err := m.drawn(q.Authority.Key); err != nil || !drawn {
 		return nil, done, err
 	}
-	done = b.db.Lock("inquiry\x00" + d.q.Authority.Key)
-	id, asks, err := b.inquiryOf(d.q)
+	done = m.party.DB.Lock("inquiry\x00" + q.Authority.Key)
+	id, asks, err := m.inquiryOf(q)
 	if err != nil || asks.given {
 		return nil, done, err
 	}
-	asks.Record, asks.Answers = d.q.Authority.Record, append(asks.Answers, answer)
-	c, err := b.tables.inquiries.Set(id[:], asks)
-	return []Change{c}, done, err
+	asks.Record, asks.Answers = q.Authority.Record, append(asks.Answers, answer)
+	c, err := m.inquiries.Set(id[:], asks)
+	return []records.Change{c}, done, err
 }
 
 // drawn reports whether a consent is among those about which people are asked. It depends on
 // the consent alone, so who asks often, or tries again, has no other lot; and on a key of this
 // department, so nobody else can tell the lot or choose an id by it.
-func (b *Broker) drawn(id string) (bool, error) {
-	lot, err := b.cfg.Keys.LocalTag("call-back", []byte(id))
-	return binary.BigEndian.Uint64(lot[:8])%100 < uint64(b.cfg.CallBacks), err
+func (m *Manager) drawn(id string) (bool, error) {
+	lot, err := m.party.Keys.LocalTag("call-back", []byte(id))
+	return binary.BigEndian.Uint64(lot[:8])%100 < uint64(m.cfg.FollowUpPercent), err
 }
 
 // inquiryOf returns what is kept of the inquiry about a request's consent, or a new one. The
 // caller holds its lock.
-func (b *Broker) inquiryOf(q request) (id ledger.ID, asks inquiry, err error) {
+func (m *Manager) inquiryOf(q grounds.Request) (id ledger.ID, asks inquiry, err error) {
 	if id, err = ledger.ParseID(q.Authority.Key); err != nil {
 		return id, asks, err
 	}
-	asks, known, err := b.loadInquiry(id)
+	asks, known, err := m.loadInquiry(id)
 	if err != nil || known {
 		return id, asks, err
 	}
@@ -62,19 +65,19 @@ func (b *Broker) inquiryOf(q request) (id ledger.ID, asks inquiry, err error) {
 	if err != nil {
 		return id, asks, err
 	}
-	asks.AskBy = b.cfg.Clock().Add(askWithin).UnixMilli()
+	asks.AskBy = m.party.Clock().Add(askWithin).UnixMilli()
 	if r.Basis != policy.Deceased { // there a no says that somebody lives, who has refused nothing
-		asks.No, err = b.refusalKeys(q.Requester, exchange.Refusal{Provider: r.Provider, Subject: r.Subject, Purposes: r.Purposes})
+		asks.No, err = m.refusalKeys(q.Requester, exchange.Refusal{Provider: r.Provider, Subject: r.Subject, Purposes: r.Purposes})
 	}
 	return id, asks, err
 }
 
-func (b *Broker) loadInquiry(id ledger.ID) (asks inquiry, known bool, err error) {
-	if asks, known, err = b.tables.inquiries.Get(id[:]); err != nil || !known {
+func (m *Manager) loadInquiry(id ledger.ID) (asks inquiry, known bool, err error) {
+	if asks, known, err = m.inquiries.Get(id[:]); err != nil || !known {
 		return asks, known, err
 	}
 	for _, answer := range asks.Answers {
-		_, stands, err := b.party.EntryStatus(answer)
+		_, stands, err := m.party.EntryStatus(answer)
 		if err != nil && !errors.Is(err, ledger.ErrArchived) {
 			return asks, true, err
 		}
@@ -85,7 +88,7 @@ func (b *Broker) loadInquiry(id ledger.ID) (asks inquiry, known bool, err error)
 
 // about returns the record that a person is asked about; ok is false when it was erased or is
 // not on the ledger yet.
-func (b *Broker) about(asks inquiry) (r authority.Record, ok bool, err error) {
+func (m *Manager) about(asks inquiry) (r authority.Record, ok bool, err error) {
 	if asks.given {
 		r, err = authority.Decode(asks.Record)
 		return r, err == nil, err
@@ -93,11 +96,11 @@ func (b *Broker) about(asks inquiry) (r authority.Record, ok bool, err error) {
 	if asks.Denial.IsZero() {
 		return r, false, nil
 	}
-	raw, ok, err := b.party.Body(b.cfg.Self, asks.Denial)
+	raw, ok, err := m.party.Body(m.party.Self, asks.Denial)
 	if err != nil || !ok {
 		return r, false, err
 	}
-	body, _, err := ledger.DecodeBody(b.cfg.Engine, raw)
+	body, _, err := ledger.DecodeBody(m.party.Engine, raw)
 	if err != nil {
 		return r, false, err
 	}

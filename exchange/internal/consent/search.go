@@ -1,4 +1,4 @@
-package broker
+package consent
 
 import (
 	"context"
@@ -19,8 +19,8 @@ type given struct {
 	NotAfter int64     `cbor:"2,keyasint"` // Unix seconds
 }
 
-func (b *Broker) givenKey(s exchange.Subject) ([]byte, error) {
-	d, err := b.cfg.Keys.LocalTag("given", []byte(party.SubjectKey(s)))
+func (m *Manager) givenKey(s exchange.Subject) ([]byte, error) {
+	d, err := m.party.Keys.LocalTag("given", []byte(party.SubjectKey(s)))
 	return d[:], err
 }
 
@@ -28,47 +28,47 @@ func (b *Broker) givenKey(s exchange.Subject) ([]byte, error) {
 const maxGiven = 1000
 
 // keepGiven makes a consent findable by its subject. Those that have ended make room.
-func (b *Broker) keepGiven(id ledger.ID, r authority.Record) error {
-	key, err := b.givenKey(r.Subject)
+func (m *Manager) keepGiven(id ledger.ID, r authority.Record) error {
+	key, err := m.givenKey(r.Subject)
 	if err != nil {
 		return err
 	}
-	defer b.db.Lock(string(key))()
-	list, _, err := b.tables.bySubject.Get(key)
+	defer m.party.DB.Lock(string(key))()
+	list, _, err := m.bySubject.Get(key)
 	if err != nil {
 		return err
 	}
-	list = slices.DeleteFunc(list, func(g given) bool { return g.ID == id || g.NotAfter <= b.cfg.Clock().Unix() })
+	list = slices.DeleteFunc(list, func(g given) bool { return g.ID == id || g.NotAfter <= m.party.Clock().Unix() })
 	list = append(list, given{ID: id, NotAfter: r.NotAfter})
-	return b.tables.bySubject.Put(key, list[max(0, len(list)-maxGiven):])
+	return m.bySubject.Put(key, list[max(0, len(list)-maxGiven):])
 }
 
-// Given lists the consents of a person that this department has registered and that can still be
+// Search lists the consents of a person that this department has registered and that can still be
 // withdrawn, the newest first. That somebody has looked for them is recorded before anything is
 // shown.
-func (b *Broker) Given(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
-	by, err := b.seeker(ctx, q)
+func (m *Manager) Search(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Given, error) {
+	by, err := m.seeker(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	key, err := b.givenKey(q.Subject)
+	key, err := m.givenKey(q.Subject)
 	if err != nil {
 		return nil, err
 	}
-	known, _, err := b.tables.bySubject.Get(key)
+	known, _, err := m.bySubject.Get(key)
 	if err != nil {
 		return nil, err
 	}
 	list := []exchange.Given{}
 	for _, g := range slices.Backward(known) {
-		of, err := b.unitOf(g.ID.String())
+		of, err := m.unitOf(g.ID.String())
 		if err != nil {
 			return nil, err
 		}
 		if q.Unit != "" && q.Unit != of {
 			continue
 		}
-		one, standing, err := b.givenNow(ctx, g.ID.String())
+		one, standing, err := m.givenNow(ctx, g.ID.String())
 		if err != nil {
 			return nil, err
 		}
@@ -76,7 +76,7 @@ func (b *Broker) Given(ctx context.Context, system string, q exchange.GivenSearc
 			list = append(list, one)
 		}
 	}
-	if err := b.views.Record(ctx, exchange.Viewing{Action: "search", Entries: len(list), Sight: exchange.BySystem, By: system, For: by}, q.Subject.ID); err != nil {
+	if err := m.cfg.Views.Record(ctx, exchange.Viewing{Action: "search", Entries: len(list), Sight: exchange.BySystem, By: system, For: by}, q.Subject.ID); err != nil {
 		return nil, err
 	}
 	return list, nil
@@ -84,13 +84,13 @@ func (b *Broker) Given(ctx context.Context, system string, q exchange.GivenSearc
 
 // seeker returns what a viewing keeps of who looks for a person's consents. A system alone has no
 // reason to: it says which officer has, or what shows that the person does so themselves.
-func (b *Broker) seeker(ctx context.Context, q exchange.GivenSearch) (map[string]string, error) {
+func (m *Manager) seeker(ctx context.Context, q exchange.GivenSearch) (map[string]string, error) {
 	bad := func(pointer, msg, hint string) error {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Given", Pointer: pointer, Msg: msg, Hint: hint}
 	}
 	switch q.Channel {
 	case "window":
-		return map[string]string{"consents": q.Channel, exchange.LookedBy: string(q.Officer)}, b.party.RequireOfficer(ctx, "broker.Given", q.Officer)
+		return map[string]string{"consents": q.Channel, exchange.LookedBy: string(q.Officer)}, m.party.RequireOfficer(ctx, "broker.Given", q.Officer)
 	case "authenticated":
 		if len(q.Evidence) == 0 {
 			return nil, bad("/evidence", "nothing shows that the person has logged in", "send the SM3 of what the log-in gave, and keep that; at a window, name the officer")
@@ -101,14 +101,14 @@ func (b *Broker) seeker(ctx context.Context, q exchange.GivenSearch) (map[string
 }
 
 // givenNow returns a consent as it stands, and whether there is anything left to withdraw.
-func (b *Broker) givenNow(ctx context.Context, id string) (g exchange.Given, standing bool, err error) {
-	info, err := b.Authority(ctx, id)
+func (m *Manager) givenNow(ctx context.Context, id string) (g exchange.Given, standing bool, err error) {
+	info, err := m.Status(ctx, id)
 	if exchange.Is(err, exchange.NotFound) { // its registration did not come to an end
 		return g, false, nil
 	}
 	if err != nil || ended(info) || info.State == string(policy.StateExpired) {
 		return g, false, err
 	}
-	r, known, err := b.ownRecord(ctx, id)
+	r, known, err := m.Record(ctx, id)
 	return exchange.Given{AuthorityInfo: info, Matter: r.Matter, Case: r.Case, Purposes: r.Purposes, Views: r.Views}, known, err
 }

@@ -1,0 +1,57 @@
+// Package consent manages consents and the other legal bases for an access: registration, confirmation by the
+// subject, narrowing, withdrawal and refusal.
+package consent
+
+import (
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/viewlog"
+)
+
+// Config is what a Manager needs besides its Party.
+type Config struct {
+	Notices *notice.Tracker
+	Views   *viewlog.Recorder
+	// FollowUpPercent is the share of the consents relied on whose subjects get a follow-up check.
+	FollowUpPercent uint8
+	// PersonRevoked fails unless a subject's certificate chain is known not to have been revoked at a time.
+	PersonRevoked func(chain []byte, relied time.Time) error
+}
+
+// A Manager keeps one department's legal bases, as requester and as holder. It is safe for concurrent use.
+type Manager struct {
+	UnitQuota party.DailyQuota // registrations, by unit
+
+	party *party.Party
+	cfg   Config
+
+	registrations records.Table[registered] // by system and idempotency key
+	inquiries     records.Table[inquiry]    // consents to confirm with their subject
+	authorities   records.Table[authorityRecord]
+	cases         records.Table[caseRecord]
+	withdrawals   records.Table[withdrawal]
+	confirmations records.Table[confirmation]
+	refusals      records.Table[refusal]
+	bySubject     records.Table[[]given]
+	owners        records.Table[exchange.Unit] // the unit that registered a legal basis
+}
+
+// New returns a Manager and declares its tables.
+func New(p *party.Party, cfg Config) *Manager {
+	return &Manager{
+		UnitQuota: party.DailyQuota{Limit: maxUnitDay}, party: p, cfg: cfg,
+		registrations: records.NewTable[registered](p.DB, "idempotency", records.Indefinite, records.Kept),
+		inquiries:     records.NewTable[inquiry](p.DB, "inquiry", records.UntilDone, records.Kept),
+		authorities:   records.NewTable[authorityRecord](p.DB, "authority", records.Indefinite, records.Kept),
+		cases:         records.NewTable[caseRecord](p.DB, "authority", records.Indefinite, records.Kept),
+		withdrawals:   records.NewTable[withdrawal](p.DB, "authority", records.Indefinite, records.Kept),
+		confirmations: records.NewTable[confirmation](p.DB, "authority", records.Indefinite, records.Kept),
+		refusals:      records.NewTable[refusal](p.DB, "authority", records.Indefinite, records.Kept),
+		bySubject:     records.NewTable[[]given](p.DB, "authority", records.Indefinite, records.Kept),
+		owners:        records.NewTable[exchange.Unit](p.DB, "authority", records.Indefinite, records.Kept),
+	}
+}

@@ -1,0 +1,61 @@
+package consent
+
+import (
+	"strconv"
+	"testing"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
+)
+
+func TestRegistrationStopsShortOfTheLedgerLimit(t *testing.T) {
+	t.Parallel()
+	if err := roomFor("test", recordReserve+1); err != nil {
+		t.Errorf("with room left: %v", err)
+	}
+	if err := exchange.AsError(roomFor("test", recordReserve)); err.Code != exchange.CodeRecords || err.Kind != exchange.Unavailable || err.Hint == "" {
+		t.Errorf("without: %+v", err)
+	}
+}
+
+func TestFollowUpSampleIsStableAndSecret(t *testing.T) {
+	t.Parallel()
+	sampler := func(percent uint8) func(id string) bool {
+		keys, err := keyring.Generate(gm.Emmansun())
+		if err != nil {
+			t.Fatal(err)
+		}
+		m := &Manager{party: &party.Party{Config: party.Config{Keys: keys}}, cfg: Config{FollowUpPercent: percent}}
+		return func(id string) bool {
+			drawn, err := m.drawn(id)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return drawn
+		}
+	}
+	holder, requester, disabled := sampler(10), sampler(10), sampler(0)
+	const n = 4000
+	drawn, predicted := 0, 0
+	for i := range n {
+		id := strconv.Itoa(i)
+		first := holder(id)
+		if first != holder(id) {
+			t.Fatal("two draws for one consent differ")
+		}
+		if disabled(id) {
+			t.Fatal("a consent is drawn at 0 percent")
+		}
+		if first {
+			drawn++
+			if requester(id) {
+				predicted++
+			}
+		}
+	}
+	if drawn < n/10-150 || drawn > n/10+150 || predicted > drawn/3 { // eight standard deviations
+		t.Errorf("%d of %d are drawn, and the requester could predict %d", drawn, n, predicted)
+	}
+}
