@@ -106,11 +106,12 @@ type Detail struct {
 // Broker conducts exchanges for one department, as requester and as holder. It
 // is safe for concurrent use.
 type Broker struct {
-	cfg         Config
-	party       *party.Party
-	db          *records.DB
-	tables      tables
-	queues      queues
+	cfg    Config
+	party  *party.Party
+	db     *records.DB
+	tables tables
+	queues queues
+
 	corrections *correction.Service
 	views       *viewlog.Recorder
 	licences    *licence.Registry
@@ -123,7 +124,6 @@ type Broker struct {
 	mu       sync.Mutex // protects the fields below
 	denials  DenialStats
 	erasures []erasure // to be carried out
-
 }
 
 // New returns a broker.

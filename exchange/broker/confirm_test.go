@@ -196,8 +196,8 @@ func TestWhoIsAsked(t *testing.T) {
 func TestPrintedReceipt(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
-		b, id := w.sites[asker].broker, w.consent(5)
-		b = w.sites[asker].reconfigure(func(c *Config) { c.Contact = "12345" })
+		id := w.consent(5)
+		b := w.sites[asker].reconfigure(func(c *Config) { c.Contact = "12345" })
 		info := must[exchange.AuthorityInfo](t)(b.Authority(t.Context(), id))
 		text := must[string](t)(b.PrintedReceipt(t.Context(), id))
 		for _, part := range []string{"zhujian可以向minzheng查询", "婚姻登记信息: marital_status、spouse_name", "Marriage record: marital_status, spouse_name", "住房保障", "2026年11月6日17:00",

@@ -55,3 +55,16 @@ func TestErasureFollowsTheDeclaredRules(t *testing.T) {
 		}
 	})
 }
+
+// tableAt opens a kind in a node's store, bypassing the package that owns it.
+func tableAt[T any](s *site, kind string) records.Table[T] {
+	return records.NewTable[T](records.NewDB(s.store, s.keys), kind, records.Indefinite, records.Kept)
+}
+
+// storedField returns a field of an encrypted record by its CBOR key, or nil if it is absent.
+func (s *site) storedField(kind string, key []byte, field uint64) any {
+	s.w.t.Helper()
+	fields, _, err := tableAt[map[uint64]any](s, kind).Get(key)
+	s.w.ok(err)
+	return fields[field]
+}

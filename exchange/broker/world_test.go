@@ -21,7 +21,6 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/capability"
-	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -434,19 +433,6 @@ func (s *site) reconfigure(change func(*Config)) *Broker {
 	change(&cfg)
 	s.broker = New(cfg)
 	return s.broker
-}
-
-// tableAt opens a kind in a node's store, bypassing the package that owns it.
-func tableAt[T any](s *site, kind string) records.Table[T] {
-	return records.NewTable[T](records.NewDB(s.store, s.keys), kind, records.Indefinite, records.Kept)
-}
-
-// storedField returns a field of an encrypted record by its CBOR key, or nil if it is absent.
-func (s *site) storedField(kind string, key []byte, field uint64) any {
-	s.w.t.Helper()
-	fields, _, err := tableAt[map[uint64]any](s, kind).Get(key)
-	s.w.ok(err)
-	return fields[field]
 }
 
 // signers and openers have the keys of the first certificates and of the later.
