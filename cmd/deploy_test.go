@@ -114,14 +114,14 @@ func casesFor(t *testing.T, rules, tests []byte, text string) []byte {
 }
 
 // TestDeployRunbooks holds that each alert has its page, each page its alert,
-// and that rules and pages speak of metrics that METRICS.md has.
+// and that rules and pages speak of metrics that deploy/docs/reference/metrics.md has.
 func TestDeployRunbooks(t *testing.T) {
 	t.Parallel()
 	files := repository(t)
 	const rulesFile = "deploy/prometheus/xinqiao.rules.yml"
-	metrics := metricNames(string(files["deploy/METRICS.md"]))
+	metrics := metricNames(string(files["deploy/docs/reference/metrics.md"]))
 	if len(metrics) < 20 {
-		t.Fatalf("METRICS.md has %d metrics", len(metrics))
+		t.Fatalf("deploy/docs/reference/metrics.md has %d metrics", len(metrics))
 	}
 	var alerts []string
 	for _, m := range regexp.MustCompile(`(?m)^      - alert: (\w+)$`).FindAllStringSubmatch(string(files[rulesFile]), -1) {
@@ -141,12 +141,12 @@ func TestDeployRunbooks(t *testing.T) {
 		if page && !slices.Contains(alerts, strings.Replace(name, ofChinese, ".md", 1)) {
 			t.Errorf("%s belongs to no alert", name)
 		}
-		if !page && name != rulesFile && name != "deploy/BENCHMARKS.md" {
+		if !page && name != rulesFile && name != "deploy/docs/reference/benchmarks.md" {
 			continue
 		}
 		for _, metric := range regexp.MustCompile(`xinqiao_[a-z_]+`).FindAllString(string(b), -1) {
 			if !slices.Contains(metrics, metric) {
-				t.Errorf("%s speaks of %s, which METRICS.md does not have", name, metric)
+				t.Errorf("%s speaks of %s, which deploy/docs/reference/metrics.md does not have", name, metric)
 			}
 		}
 	}

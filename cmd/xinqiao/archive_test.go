@@ -14,14 +14,14 @@ import (
 	"xinqiao/ledger/verify"
 )
 
-// TestArchiveDocument runs the commands of deploy/ARCHIVE.md, in their order, against a ledger that
+// TestArchiveDocument runs the commands of deploy/docs/operate/archive.md, in their order, against a ledger that
 // was founded by hand. The archive is handed out by a web server that knows nothing of it.
 func TestArchiveDocument(t *testing.T) {
 	t.Parallel()
 	h := foundByHand(t)
 	server := httptest.NewServer(http.FileServer(http.Dir(filepath.Join(h.dir, "archive"))))
 	t.Cleanup(server.Close)
-	page, err := os.ReadFile("../../deploy/ARCHIVE.md")
+	page, err := os.ReadFile("../../deploy/docs/operate/archive.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -180,14 +180,14 @@ func repacked(t *testing.T, copied string) map[string]string {
 	return all
 }
 
-// sealedForOpenSSL checks the copy's seal with openssl alone, as deploy/LICENCES.md shows.
+// sealedForOpenSSL checks the copy's seal with openssl alone, as deploy/docs/integrate/licences.md shows.
 func sealedForOpenSSL(t *testing.T, copied string) {
 	t.Helper()
 	if _, err := exec.LookPath("openssl"); err != nil {
 		t.Log("openssl is not installed")
 		return
 	}
-	page, err := os.ReadFile(filepath.Join("..", "..", "deploy", "LICENCES.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "deploy", "docs", "integrate", "licences.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,14 +8,14 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// TestKeysDocument reads every command of deploy/KEYS.md, RECOVERY.md and BACKUP.md as the
+// TestKeysDocument reads every command of deploy/docs/operate/keys.md, deploy/docs/operate/recovery.md and deploy/docs/operate/backup.md as the
 // program would: each verb exists, each flag is known, and none that is required is
 // missing. What the commands do together is TestFoundByHand's, and
 // TestRecoverLostMajority's and TestBackup's.
 func TestKeysDocument(t *testing.T) {
 	t.Parallel()
 	var text []byte
-	for _, name := range []string{"KEYS.md", "RECOVERY.md", "BACKUP.md"} {
+	for _, name := range []string{"docs/operate/keys.md", "docs/operate/recovery.md", "docs/operate/backup.md"} {
 		b, err := os.ReadFile("../../deploy/" + name)
 		if err != nil {
 			t.Fatal(err)

@@ -14,11 +14,11 @@ import (
 	"xinqiao/exchange/nodetest"
 )
 
-// licensesByHand issues what deploy/LICENCES.md shows and takes it through its states, with the
+// licensesByHand issues what deploy/docs/integrate/licences.md shows and takes it through its states, with the
 // commands alone.
 func licensesByHand(t *testing.T, c nodetest.Processes) {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join("..", "..", "deploy", "LICENCES.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "deploy", "docs", "integrate", "licences.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/nodetest/wait"
 )
 
-// TestStart does what deploy/START.md says, and before its end what UNITS.md and SYSTEMS.md do in the
+// TestStart does what deploy/docs/start.md says, and before its end what deploy/docs/integrate/units.md and deploy/docs/integrate/systems.md do in the
 // same trial, with every command and every file as they stand there. It holds that the newcomer
 // gets what the texts promise. Only the three addresses are others, so that several runs can go
 // on at once.
@@ -28,11 +28,11 @@ func TestStart(t *testing.T) {
 		}
 		return string(text)
 	}
-	steps, end, found := strings.Cut(page("START.md"), "\n## 9. ")
+	steps, end, found := strings.Cut(page("docs/start.md"), "\n## 9. ")
 	if !found {
 		t.Fatal("the text has no step 9")
 	}
-	script := "set -e -o pipefail\n" + shellBlocks(steps+page("UNITS.md")+page("SYSTEMS.md")+end)
+	script := "set -e -o pipefail\n" + shellBlocks(steps+page("docs/integrate/units.md")+page("docs/integrate/systems.md")+end)
 	script = strings.ReplaceAll(script, "127.0.0.", fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256)))
 	// With one signature, publishing must fail and leave the catalogue to the tutorial's own publish command.
 	const secondSignature = "xinqiao policy sign --config minzheng/node.yaml --keyring people/minzheng-security.xq"

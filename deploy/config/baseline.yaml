@@ -32,7 +32,7 @@ forbid:
     article: 个人信息保护法 第六条
 
 # The CAs (电子认证服务机构) whose certificates say which key is whose, where people and organisations
-# sign consents themselves. root is the SM3 hash of the CA's root certificate (OWN-KEY.md):
+# sign consents themselves. root is the SM3 hash of the CA's root certificate (deploy/docs/privacy/citizen-keys.md):
 # certifiers:
 #   - {code: provincial-ca, zh: 省数字证书认证中心, en: Provincial CA, root: 64 hexadecimal digits}
 

@@ -32,7 +32,7 @@ enc_cert: enc.pem
 # crl: crl.pem
 
 # The revocation lists of the CAs that certify people's and organisations' own keys, in one
-# file (OWN-KEY.md). Left out: nothing is given on a consent that somebody has signed with one.
+# file (deploy/docs/privacy/citizen-keys.md). Left out: nothing is given on a consent that somebody has signed with one.
 # person_crl: person-crl.pem
 # Named with where they are published, the node fetches them itself, every hour; ca is the
 # certificate of who signs the list.
@@ -56,20 +56,20 @@ web:
 # and restrictions.yaml, which binds its own staff when they ask others.
 rules: rules
 
-# What this department holds, as the others read it in the catalogue: see CATALOGUE.md.
+# What this department holds, as the others read it in the catalogue: see deploy/docs/govern/catalogue.md.
 catalogue: catalogue.json
 
 # The built-in source of certified materials.
 vault: /var/lib/xinqiao/vault
 
 # Directories that `xinqiao ledger archive` has written, mounted for reading: what is older than the
-# time of retention can be left to them, with `xinqiao ledger prune` (ARCHIVE.md). The first two
+# time of retention can be left to them, with `xinqiao ledger prune` (deploy/docs/operate/archive.md). The first two
 # numbers are the least that the law allows; the files are those of licences that have ended.
 # archives: [/srv/archive]
 # retention: {records_years: 3, logs_months: 6, files_days: 30}
 
 # This department's own systems, each under a name for logs: they have the items that they
-# name, and the vault has the others. SOURCES.md shows PostgreSQL, MariaDB and an HTTPS
+# name, and the vault has the others. deploy/docs/integrate/sources.md shows PostgreSQL, MariaDB and an HTTPS
 # service. What does not fit the catalogue keeps the node from starting, and says why.
 #
 # sources:
@@ -89,7 +89,7 @@ vault: /var/lib/xinqiao/vault
 # With a key, the file of an SM2 public key, somebody can sign questions themselves; rules can
 # demand that. Without one the calling system says who asks. deploy/examples/sign.sh signs.
 # Somebody of a township or a counter without a node of its own has unit: and its name, as
-# people read it (UNITS.md).
+# people read it (deploy/docs/integrate/units.md).
 operators:
   - {id: op-0417, role: case_handler}
   - {id: op-0502, role: reviewer}
@@ -103,7 +103,7 @@ operators:
 # With signed: true its token, if there is one, is not accepted. Then nothing that a
 # node or a log holds can be used to ask. deploy/examples/ask.sh is such a system.
 # With certificates it has to show one of them when it connects (mutual TLS).
-# `xinqiao system reload` puts changes here in force (SYSTEMS.md).
+# `xinqiao system reload` puts changes here in force (deploy/docs/integrate/systems.md).
 systems:
   - name: marriage-counter
     token_sm3: "0000000000000000000000000000000000000000000000000000000000000000"
@@ -122,17 +122,17 @@ systems:
   # system at a counter.
 
   # With the scope notice a system gets what people have to be told about what any system
-  # of the department has asked, and which consents to ask them about (NOTICES.md). Nothing
+  # of the department has asked, and which consents to ask them about (deploy/docs/privacy/notices.md). Nothing
   # else needs it.
 
 # Where people reach this department about their data; it stands in those notices.
 # contact: 12345
 
-# Texts of this department's own that people are shown before they consent (NOTICES.md).
+# Texts of this department's own that people are shown before they consent (deploy/docs/privacy/notices.md).
 # notices: [consent-app-1.json]
 
 # About how many in a hundred of the consents on which this department has given something it asks
-# the people themselves afterwards, by the system with the scope notice (NOTICES.md). 10 when missing.
+# the people themselves afterwards, by the system with the scope notice (deploy/docs/privacy/notices.md). 10 when missing.
 # call_backs: 10
 
 # The protocol between nodes: gmtls (TLCP), or tls13 with the identities proven by

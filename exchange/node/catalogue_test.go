@@ -29,10 +29,10 @@ func writeCatalogue(t *testing.T, text string) string {
 	return path
 }
 
-// shippedCatalogue is the example of CATALOGUE.md.
+// shippedCatalogue is the example of deploy/docs/govern/catalogue.md.
 func shippedCatalogue(t *testing.T) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "deploy", "CATALOGUE.md"))
+	text, err := os.ReadFile(filepath.Join("..", "..", "deploy", "docs", "govern", "catalogue.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

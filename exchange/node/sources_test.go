@@ -158,10 +158,10 @@ func serviceOfTheDepartment(t *testing.T, n *network) {
 	}
 }
 
-// TestShippedSources: every example of SOURCES.md is one that the node takes.
+// TestShippedSources: every example of deploy/docs/integrate/sources.md is one that the node takes.
 func TestShippedSources(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile(filepath.Join("..", "..", "deploy", "SOURCES.md"))
+	text, err := os.ReadFile(filepath.Join("..", "..", "deploy", "docs", "integrate", "sources.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,11 +32,11 @@ var (
 	served     = regexp.MustCompile(`(?m)^# TYPE (xinqiao_[a-z_]+) ([a-z]+)$`)
 )
 
-// metricsAsDocumented compares what a node serves with deploy/METRICS.md, both
+// metricsAsDocumented compares what a node serves with deploy/docs/reference/metrics.md, both
 // ways, and has promtool check its form.
 func metricsAsDocumented(t *testing.T, n *network) {
 	n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-METRICS", "")) // so that every route has been used
-	doc, err := os.ReadFile(filepath.Join("..", "..", "deploy", "METRICS.md"))
+	doc, err := os.ReadFile(filepath.Join("..", "..", "deploy", "docs", "reference", "metrics.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func metricsAsDocumented(t *testing.T, n *network) {
 	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
 		_, page := n.Call(t, dept, "GET", "/metrics", "", nil)
 		if diff := cmp.Diff(table(documented, doc), table(served, page)); diff != "" {
-			t.Errorf("deploy/METRICS.md and %s (-documented +served):\n%s", dept, diff)
+			t.Errorf("deploy/docs/reference/metrics.md and %s (-documented +served):\n%s", dept, diff)
 		}
 		for line := range strings.Lines(string(page)) {
 			for _, secret := range []string{demo.Wife().ID, "ZJ-", string(handler), "counter"} { // "counter" is the system's name
