@@ -3,8 +3,10 @@ package node
 import (
 	"context"
 	"crypto/rand"
+	"encoding/hex"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -90,4 +92,83 @@ func newIndex(engine gm.Engine) *index.Index {
 		d := gm.HMAC(engine, key, []byte(subject))
 		return index.Tag(d[:16])
 	})
+}
+
+// IndexRow is a ledger subscriber that adds the public part of an entry to the index.
+func (n *Node) IndexRow(t ledger.Told) {
+	leaf, e := t.Leaf, t.Entry
+	row := exchange.LedgerRow{Index: t.Index, Entry: e.ID.String(), Kind: host.KindName(e), Result: leaf.Result.String(), Time: leaf.At(),
+		Author: e.Author, Leaf: hex.EncodeToString(t.Hash[:]), Viewing: viewing(e)}
+	if a := e.Access; a != nil {
+		row.Holder, row.Requester, row.Class, row.Outcome = a.Holder, a.Requester, a.Class, a.Outcome
+		if key := a.Basis.At(ledger.SlotAuthority).Key; n.declared[key] == [2]exchange.Dept{a.Holder, a.Requester} {
+			row.Emergency = key
+		}
+	}
+	if a := e.Ack; a != nil && a.Disposed != "" {
+		row.Holder, row.Requester = a.Holder, e.Author
+	}
+	if s := e.Denied; s != nil {
+		row.Holder, row.Requester, row.Outcome = e.Author, s.Requester, exchange.Refused
+	}
+	if f := e.Fact; f != nil {
+		row.Holder, row.Requester = f.Provider, f.Grantee
+		if f.Type == ledger.FactEmergency && leaf.Result == ledger.Committed {
+			row.Emergency, n.declared[f.Key] = f.Key, [2]exchange.Dept{f.Provider, f.Grantee}
+		}
+	}
+	if x := e.Erase; x != nil {
+		of, _ := n.index.Lookup(x.Holder, x.Entry.String())
+		row.Holder, row.Requester, row.Class = x.Holder, of.Requester, of.Class
+	}
+	n.index.Add(row)
+}
+
+// ApplyErasure is a ledger subscriber that deletes this department's copy of an erased detail.
+func (n *Node) ApplyErasure(t ledger.Told) {
+	if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
+		if erased, _ := n.index.Lookup(x.Holder, x.Entry.String()); n.isParty(x.Holder, erased.Requester) {
+			n.broker.Erase(x.Holder, x.Entry)
+		}
+	}
+}
+
+// ApplyDisposal is a ledger subscriber that records a certificate of disposal: in the index at both parties, and in
+// the broker at the holder.
+func (n *Node) ApplyDisposal(t ledger.Told) {
+	e, ack := t.Entry, t.Entry.Ack
+	if ack == nil || ack.Disposed == "" || t.Leaf.Result != ledger.Committed || !n.isParty(ack.Holder, e.Author) {
+		return
+	}
+	disposed := exchange.Disposed{How: ack.Disposed, Entry: t.Index, Time: t.Leaf.At()}
+	for _, id := range ack.Entries {
+		n.index.Dispose(e.Author, ack.Holder, id.String(), disposed)
+	}
+	if ack.Holder == n.host.Config.Department {
+		if err := n.broker.Disposed(e.Author, ack.Entries); err != nil {
+			n.host.Log.Warn("a certificate of disposal is not noted; the next start notes it",
+				"entry", e.ID.String(), "err", err)
+		}
+	}
+}
+
+// IndexDetails is a ledger subscriber that indexes the details of this department's accesses and audited reads, and
+// then marks the batch as searchable.
+func (n *Node) IndexDetails(batch []ledger.Told) {
+	var own []ledger.Entry
+	for _, t := range batch {
+		e := t.Entry
+		if e.View != nil && n.isParty(e.Author) || e.Access != nil && n.isParty(e.Access.Holder, e.Access.Requester) {
+			own = append(own, e)
+		}
+	}
+	if len(batch) > 1 {
+		n.host.Crash("rows-alone")
+	}
+	n.reopen(own)
+	n.indexed.Store(batch[len(batch)-1].Index + 1)
+}
+
+func (n *Node) isParty(parties ...exchange.Dept) bool {
+	return slices.Contains(parties, n.host.Config.Department)
 }

@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -11,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
@@ -23,7 +21,6 @@ import (
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/peer"
-	"xinqiao/ledger"
 	"xinqiao/ledger/index"
 	"xinqiao/policy/authority"
 )
@@ -104,78 +101,6 @@ func (n *Node) Stop(ctx context.Context) error {
 	return n.host.Close(ctx)
 }
 
-// verified feeds the search index; the ledger tells it of every leaf in order. Rows and all that
-// depends on their order come first, then the details, each of which is by itself.
-func (n *Node) verified(leaves []ledger.Told) {
-	var own []ledger.Entry
-	for _, l := range leaves {
-		if n.take(l.Index, l.Leaf, l.Entry, l.Hash) {
-			own = append(own, l.Entry)
-		}
-	}
-	if len(leaves) > 1 {
-		n.host.Crash("rows-alone")
-	}
-	n.reopen(own)
-	n.indexed.Store(leaves[len(leaves)-1].Index + 1)
-}
-
-// take adds a row, and reports whether it is of an access to which this department is a party, or of
-// a viewing there.
-func (n *Node) take(at uint64, leaf ledger.Leaf, e ledger.Entry, hash gm.Digest) (own bool) {
-	row := exchange.LedgerRow{Index: at, Entry: e.ID.String(), Kind: host.KindName(e), Result: leaf.Result.String(), Time: leaf.At(),
-		Author: e.Author, Leaf: hex.EncodeToString(hash[:]), Viewing: viewing(e)}
-	if a := e.Access; a != nil {
-		row.Holder, row.Requester, row.Class, row.Outcome = a.Holder, a.Requester, a.Class, a.Outcome
-		if key := a.Basis.At(ledger.SlotAuthority).Key; n.declared[key] == [2]exchange.Dept{a.Holder, a.Requester} {
-			row.Emergency = key
-		}
-	}
-	if a := e.Ack; a != nil && a.Disposed != "" {
-		row.Holder, row.Requester = a.Holder, e.Author
-	}
-	if s := e.Denied; s != nil {
-		row.Holder, row.Requester, row.Outcome = e.Author, s.Requester, exchange.Refused
-	}
-	if f := e.Fact; f != nil {
-		row.Holder, row.Requester = f.Provider, f.Grantee
-		if f.Type == ledger.FactEmergency && leaf.Result == ledger.Committed {
-			row.Emergency, n.declared[f.Key] = f.Key, [2]exchange.Dept{f.Provider, f.Grantee}
-		}
-	}
-	if x := e.Erase; x != nil {
-		of, _ := n.index.Lookup(x.Holder, x.Entry.String())
-		row.Holder, row.Requester, row.Class = x.Holder, of.Requester, of.Class
-	}
-	n.index.Add(row)
-	if e.View != nil {
-		return e.Author == n.host.Config.Department
-	}
-	if row.Holder != n.host.Config.Department && row.Requester != n.host.Config.Department {
-		return false
-	}
-	if x := e.Erase; x != nil && leaf.Result == ledger.Committed {
-		n.broker.Erase(x.Holder, x.Entry)
-	}
-	if e.Ack != nil && e.Ack.Disposed != "" && leaf.Result == ledger.Committed {
-		n.noteDisposal(at, leaf, e)
-	}
-	return e.Access != nil
-}
-
-// noteDisposal tells the search index of a certificate to which this department is a party and,
-// where the data was its own, the broker.
-func (n *Node) noteDisposal(at uint64, leaf ledger.Leaf, e ledger.Entry) {
-	for _, id := range e.Ack.Entries {
-		n.index.Dispose(e.Author, e.Ack.Holder, id.String(), exchange.Disposed{How: e.Ack.Disposed, Entry: at, Time: leaf.At()})
-	}
-	if a := e.Ack; a.Holder == n.host.Config.Department {
-		if err := n.broker.Disposed(e.Author, a.Entries); err != nil {
-			n.host.Log.Warn("a certificate of disposal is not noted; the next start notes it", "entry", e.ID.String(), "err", err)
-		}
-	}
-}
-
 // openChannels opens the two GM TLS listeners and what runs over them.
 func (n *Node) openChannels(ctx context.Context) error {
 	n.cluster = cluster.New(n.host)
@@ -200,6 +125,17 @@ func (n *Node) openChannels(ctx context.Context) error {
 	return nil
 }
 
+// subscribers lists the consumers of verified ledger entries, in the order in which they see each entry.
+func (n *Node) subscribers() []host.Subscriber {
+	return []host.Subscriber{
+		{Entry: n.IndexRow}, // first: others look up rows
+		{Entry: n.cluster.RecheckPeers},
+		{Entry: n.ApplyErasure},
+		{Entry: n.ApplyDisposal},
+		{Batch: n.IndexDetails},
+	}
+}
+
 // run starts what goes on in the background.
 func (n *Node) run(ctx context.Context) error {
 	own, err := n.readOwnFacts()
@@ -210,7 +146,7 @@ func (n *Node) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.host.Subscribe(host.Subscriber{Entry: n.cluster.RecheckPeers}, host.Subscriber{Batch: n.verified})
+	n.host.Subscribe(n.subscribers()...)
 	n.host.Ledger.Start(n.cluster.Replica)
 	n.wg.Go(func() { n.publishLoop(ctx, own, items) })
 	n.wg.Go(func() { n.broker.AcknowledgeLoop(ctx) })
