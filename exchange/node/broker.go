@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
@@ -22,7 +23,7 @@ import (
 
 // openBroker opens what the broker works with, and then the broker.
 func (n *Node) openBroker(ctx context.Context) error {
-	n.metrics, n.index = newMetrics(n), newIndex(n.host.ID.Engine)
+	n.metrics, n.index = newMetrics(n), query.NewIndex(n.host.ID.Engine)
 	items, drafts, err := governance.ReadCatalogue(n.host.Config.Catalogue, n.host.Config.Department)
 	if err != nil {
 		return err
@@ -62,8 +63,12 @@ func (n *Node) openBroker(ctx context.Context) error {
 			n.index.Open(author, entry.String(), index.Detail{Subject: d.Subject.ID, Item: d.Item, Views: d.Views, Purpose: d.Purpose,
 				Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons})
 		},
-		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.index.Forget(author, entry.String()) }, Answers: n.answersAbout,
+		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.index.Forget(author, entry.String()) },
+		Answers: func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error) {
+			return n.query.AnswersAbout(s, item, upTo)
+		},
 		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: n.host.Config.Retention.FilesKept(), LogsKept: n.host.Config.Retention.LogsUntil})
+	n.query = query.New(n.host, n.cluster, n.broker, n.index)
 	return nil
 }
 

@@ -12,8 +12,11 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
+	"xinqiao/ledger/archive"
+	"xinqiao/ledger/audit"
 	"xinqiao/ledger/verify"
 )
 
@@ -369,6 +372,11 @@ func Forged(list []ConsentAnswer, dept exchange.Dept) (denied, all int) {
 	return governance.Forged(list, dept)
 }
 
+// NewAudit calls [query.NewAudit].
+func NewAudit(t verify.Trust, e gm.Engine, open audit.Opener) *audit.Audit {
+	return query.NewAudit(t, e, open)
+}
+
 // Reasons calls [maintain.Reasons].
 func Reasons() []Reason {
 	return maintain.Reasons()
@@ -479,19 +487,34 @@ func CheckSources(ctx context.Context, c Config, progress func(exchange.Item, in
 	return maintain.CheckSources(ctx, c, progress)
 }
 
+// Prune calls [query.Ledger.Prune].
+func (n *Node) Prune(ctx context.Context, now time.Time) (done []Pruned, err error) {
+	return n.query.Prune(ctx, now)
+}
+
+// Archived calls [query.Ledger.Archived].
+func (n *Node) Archived() archive.Source {
+	return n.query.Archived()
+}
+
 // Correct calls [node.Node.CorrectAs].
 func (n *Node) Correct(ctx context.Context, a CorrectionAct) (c exchange.Correction, err error) {
 	return n.CorrectAs(ctx, admin.Principal{}, a)
 }
 
-// Disclose calls [node.Node.DiscloseAs].
+// Disclose calls [query.Ledger.Disclose].
 func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d Disclosed, err error) {
-	return n.DiscloseAs(ctx, admin.Principal{}, since, w)
+	return n.query.Disclose(ctx, admin.Principal{}, since, w)
 }
 
-// Export calls [node.Node.ExportAs].
+// Erase calls [query.Ledger.Erase].
+func (n *Node) Erase(ctx context.Context, access string, reason ledger.EraseReason) ([]Ordered, error) {
+	return n.query.Erase(ctx, access, reason)
+}
+
+// Export calls [query.Ledger.Export].
 func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Writer) (x Exported, err error) {
-	return n.ExportAs(ctx, admin.Principal{}, r, details, w)
+	return n.query.Export(ctx, admin.Principal{}, r, details, w)
 }
 
 // License calls [node.Node.LicenseAs].
@@ -517,4 +540,9 @@ func (n *Node) Submit(ctx context.Context, order []byte) ([]Ordered, error) {
 // Renew calls [host.Host.Renew].
 func (n *Node) Renew(ctx context.Context, forget bool) (Renewed, error) {
 	return n.host.Renew(ctx, forget)
+}
+
+// Replay calls [query.Ledger.Replay].
+func (n *Node) Replay(ctx context.Context, req ReplayRequest) (page Replayed, err error) {
+	return n.query.Replay(ctx, req)
 }

@@ -7,7 +7,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/cluster"
-	"xinqiao/ledger"
 )
 
 // corrections is the broker towards the systems and people that deal with wrong values.
@@ -44,33 +43,6 @@ func (c corrections) Correction(ctx context.Context, id string) (exchange.Correc
 		return exchange.Correction{}, cluster.NotCurrent("node.Correction")
 	}
 	return c.n.broker.Correction(ctx, id)
-}
-
-// answersAbout lists the entries by which this department has answered about a subject's
-// item. The search index knows them once it has read as far as upTo.
-func (n *Node) answersAbout(s exchange.Subject, item exchange.Item, upTo ledger.ID) (ids []ledger.ID, err error) {
-	if row, ok := n.index.Lookup(n.host.Config.Department, upTo.String()); !ok || row.Index >= n.indexed.Load() || !n.cluster.Current() {
-		return nil, cluster.NotCurrent("node.answersAbout")
-	}
-	q := exchange.LedgerQuery{Subject: s.ID, Item: item, Kind: ledger.KindAccess.String(), Outcome: exchange.Allowed}
-	for first := true; first || q.Page.Cursor != ""; first = false {
-		rows, next, err := n.index.Search(q)
-		if err != nil {
-			return nil, err
-		}
-		for _, row := range rows {
-			if row.Author != n.host.Config.Department {
-				continue // it asked, and another department holds its own
-			}
-			id, err := ledger.ParseID(row.Entry)
-			if err != nil {
-				return nil, err
-			}
-			ids = append(ids, id)
-		}
-		q.Page.Cursor = next
-	}
-	return ids, nil
 }
 
 func (n *Node) countCorrections(ctx context.Context) error {
@@ -134,7 +106,7 @@ func (n *Node) CorrectAs(ctx context.Context, by admin.Principal, a admin.Correc
 		c, err = corrections{n}.AnswerCorrection(ctx, byHand, a.ID, *a.Answer)
 	default:
 		if c, err = (corrections{n}).Correction(ctx, a.ID); err == nil {
-			err = n.view(ctx, by, "show", 1, map[string]string{"correction": a.ID})
+			err = n.query.RecordView(ctx, by, "show", 1, map[string]string{"correction": a.ID})
 		}
 		return c, err
 	}

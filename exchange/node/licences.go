@@ -47,7 +47,7 @@ func (n *Node) LicenseAs(ctx context.Context, by admin.Principal, a admin.Licenc
 		return n.broker.ChangeLicence(ctx, byHand, *a.Change)
 	}
 	if l, err = n.broker.Licence(ctx, a.ID); err == nil {
-		err = n.view(ctx, by, "show", 1, map[string]string{"licence": a.ID})
+		err = n.query.RecordView(ctx, by, "show", 1, map[string]string{"licence": a.ID})
 	}
 	return l, err
 }
@@ -99,7 +99,7 @@ type lapses struct{ soon, ended atomic.Int64 }
 func (n *Node) LapsingAs(ctx context.Context, by admin.Principal) (admin.LapsingList, error) {
 	list, more, err := n.broker.Lapsing()
 	if err == nil && len(list) > 0 {
-		err = n.view(ctx, by, "show", len(list), map[string]string{"licence": "ending"})
+		err = n.query.RecordView(ctx, by, "show", len(list), map[string]string{"licence": "ending"})
 	}
 	if err != nil {
 		return admin.LapsingList{}, err

@@ -125,7 +125,7 @@ type reading struct {
 }
 
 func (n *Node) readFigures() reading {
-	lag, _ := n.indexLag()
+	lag, _ := n.query.IndexLag()
 	free, err := host.FreeSpace(n.host.Config)
 	if err != nil {
 		free = 0 // a disk that does not say is as good as a full one

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger/index"
@@ -30,10 +31,10 @@ type Node struct {
 	host      *host.Host
 	cluster   *cluster.Cluster
 	index     *index.Index
-	indexed   atomic.Uint64 // how far the ledger is in it, details included
 	broker    *broker.Broker
 	sources   *sources.Set
 	inForce   []exchange.CatalogueItem
+	query     *query.Ledger
 	api       *api.Handler
 	admin     *admin.Server
 	metrics   *metrics
@@ -48,7 +49,6 @@ type Node struct {
 	lapsing   lapses
 	unseen    lateSteps // reviews of catalogues, by whose catalogue it is
 	urgent    openEmergencies
-	declared  map[string][2]exchange.Dept // emergencies on the ledger so far; only verified, which is called in order, has it
 	owed      atomic.Pointer[broker.NoticeStats]
 	cancel    context.CancelFunc
 	wg        sync.WaitGroup
@@ -63,7 +63,7 @@ type Node struct {
 // failure on the way takes apart what was opened.
 func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	n := &Node{host: host.New(cfg, o), cancel: cancel, declared: map[string][2]exchange.Dept{}}
+	n := &Node{host: host.New(cfg, o), cancel: cancel}
 	n.codes = console.NewCodes(n.host.Clock)
 	n.owed.Store(&broker.NoticeStats{})
 	n.words.key = []byte(rand.Text())
@@ -128,11 +128,11 @@ func (n *Node) openChannels(ctx context.Context) error {
 // subscribers lists the consumers of verified ledger entries, in the order in which they see each entry.
 func (n *Node) subscribers() []host.Subscriber {
 	return []host.Subscriber{
-		{Entry: n.IndexRow}, // first: others look up rows
+		{Entry: n.query.IndexRow}, // first: others look up rows
 		{Entry: n.cluster.RecheckPeers},
-		{Entry: n.ApplyErasure},
-		{Entry: n.ApplyDisposal},
-		{Batch: n.IndexDetails},
+		{Entry: n.query.ApplyErasure},
+		{Entry: n.query.ApplyDisposal},
+		{Batch: n.query.IndexDetails},
 	}
 }
 
@@ -163,7 +163,7 @@ func (n *Node) run(ctx context.Context) error {
 	})
 	n.wg.Go(func() { n.cluster.Run(ctx) })
 	n.wg.Go(func() { n.watch(ctx) })
-	n.wg.Go(func() { n.logIndexing(ctx) })
+	n.wg.Go(func() { n.query.LogProgress(ctx) })
 	n.wg.Go(func() { n.watchDeadlines(ctx) })
 	n.wg.Go(func() { n.sources.Watch(ctx) })
 	n.wg.Go(func() { n.countNotices(ctx) })

@@ -23,7 +23,7 @@ func (n *Node) adminServer() *admin.Server {
 	admin.Suspend().Handle(s, anyCaller(n.Suspend))
 	admin.Share().Handle(s, anyCaller(n.Share))
 	admin.ReviewEmergency().Handle(s, anyCaller(n.Review))
-	admin.Replay().Handle(s, anyCaller(n.Replay))
+	admin.Replay().Handle(s, anyCaller(n.query.Replay))
 	admin.ListCorrections().Handle(s, noInput(n.Corrections))
 	admin.Correct().Handle(s, n.CorrectAs)
 	admin.License().Handle(s, n.LicenseAs)
@@ -40,7 +40,7 @@ func (n *Node) adminServer() *admin.Server {
 	admin.ListInquiries().Handle(s, anyCaller(n.Inquiries))
 	admin.Erase().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.EraseRequest) ([]admin.Ordered, error) {
-			return n.Erase(ctx, r.Entry, r.Reason)
+			return n.query.Erase(ctx, r.Entry, r.Reason)
 		})
 	admin.Backup().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
@@ -48,19 +48,19 @@ func (n *Node) adminServer() *admin.Server {
 		})
 	admin.Export().Handle(s,
 		func(ctx context.Context, by admin.Principal, r admin.ExportRequest, w io.Writer) (admin.Exported, error) {
-			return n.ExportAs(ctx, by, r.Range, r.Details, w)
+			return n.query.Export(ctx, by, r.Range, r.Details, w)
 		})
-	admin.Disclose().Handle(s, n.DiscloseAs)
+	admin.Disclose().Handle(s, n.query.Disclose)
 	admin.Prune().Handle(s,
 		func(ctx context.Context, _ admin.Principal, _ admin.None, _ io.Writer) ([]admin.Pruned, error) {
-			return n.Prune(ctx, n.host.Clock())
+			return n.query.Prune(ctx, n.host.Clock())
 		})
-	admin.ArchiveStatus().Handle(s, noInput(n.Archived().Standing))
-	admin.ArchiveShard().Handle(s, perShard(n.Archived().Shard))
-	admin.ArchiveEvidence().Handle(s, perShard(n.Archived().Evidence))
+	admin.ArchiveStatus().Handle(s, noInput(n.query.Archived().Standing))
+	admin.ArchiveShard().Handle(s, perShard(n.query.Archived().Shard))
+	admin.ArchiveEvidence().Handle(s, perShard(n.query.Archived().Evidence))
 	admin.ArchiveHashes().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.Span, w io.Writer) (admin.None, error) {
-			return admin.None{}, n.Archived().Hashes(ctx, r.From, r.To, w)
+			return admin.None{}, n.query.Archived().Hashes(ctx, r.From, r.To, w)
 		})
 	return s
 }

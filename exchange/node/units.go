@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/query"
 	"xinqiao/policy/authority"
 )
 
@@ -204,13 +205,13 @@ func (w within) Feed(context.Context, int64, int) ([]exchange.LedgerRow, error) 
 }
 
 // ledger is the department's, which notes that a system reads it.
-func (w within) ledger() access { return access{w.n, exchange.BySystem} }
+func (w within) ledger() query.Reader { return w.n.query.Reader(exchange.BySystem) }
 
 // has refuses entries that are not the unit's own.
 func (w within) has(at uint64) error {
-	row, err := w.ledger().row(at)
+	row, err := w.ledger().Peek(at)
 	if err == nil && !w.asked(row) {
-		err = noEntry(nil)
+		err = query.NoEntry(nil)
 	}
 	return err
 }

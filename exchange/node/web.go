@@ -33,13 +33,13 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.api, err = api.New(api.Config{Exchanges: answers{n}, Authorities: n.broker, Catalogue: n.broker, Ledger: access{n, exchange.BySystem}, Notices: notices{n}, Corrections: corrections{n}, Disposals: disposals{n}, Licences: licences{n}, Files: files{n},
+	n.api, err = api.New(api.Config{Exchanges: answers{n}, Authorities: n.broker, Catalogue: n.broker, Ledger: n.query.Reader(exchange.BySystem), Notices: notices{n}, Corrections: corrections{n}, Disposals: disposals{n}, Licences: licences{n}, Files: files{n},
 		Systems: systems, Unit: func(u exchange.Unit) api.Unit { return within{n, u} }, Host: n.reachedAs, Population: n.host.Config.Population, Explain: n.explain, Engine: n.host.ID.Engine, Clock: n.host.Clock, Log: n.host.Log,
 		CursorKey: cursorKey, Observe: n.metrics.observeRequest})
 	if err != nil {
 		return err
 	}
-	pages, err := console.New(console.Config{Self: n.host.Config.Department, Population: n.host.Config.Population, Ledger: access{n, exchange.ByOfficer}, Login: n.codes, Admits: n.admits,
+	pages, err := console.New(console.Config{Self: n.host.Config.Department, Population: n.host.Config.Population, Ledger: n.query.Reader(exchange.ByOfficer), Login: n.codes, Admits: n.admits,
 		Engines: []gm.Engine{n.host.ID.Engine, n.host.ID.Second}, Members: n.memberKeys, Explain: n.explain, Name: n.departmentName, Purpose: n.purposeName,
 		Catalogue: n.broker, Clock: n.host.Clock, Log: n.host.Log, Observe: n.metrics.observeRequest})
 	if err != nil {

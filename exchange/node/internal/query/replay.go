@@ -1,4 +1,4 @@
-package node
+package query
 
 import (
 	"context"
@@ -17,22 +17,22 @@ const replayPage = 200
 // Replay judges a page of past decisions again: the department's own by the draft's rules,
 // those on its people's requests by the draft's restrictions. A draft that does not read,
 // or about which the judges disagree, is an error.
-func (n *Node) Replay(ctx context.Context, req admin.ReplayRequest) (page admin.Replayed, err error) {
-	if !n.cluster.Current() {
+func (l *Ledger) Replay(ctx context.Context, req admin.ReplayRequest) (page admin.Replayed, err error) {
+	if !l.cluster.Current() {
 		return page, cluster.NotCurrent("node.Replay")
 	}
-	if err := n.awaitWhole(ctx, "node.Replay"); err != nil {
+	if err := l.awaitWhole(ctx, "node.Replay"); err != nil {
 		return page, err
 	}
 	var book governance.RuleBook
-	if book.Words, err = n.broker.Words(ctx); err != nil {
+	if book.Words, err = l.broker.Words(ctx); err != nil {
 		return page, err
 	}
-	if err := book.Parse(n.host.Config.Department, req.Rules, req.Restrictions); err != nil {
+	if err := book.Parse(l.host.Config.Department, req.Rules, req.Restrictions); err != nil {
 		return page, err
 	}
-	draft := n.broker.Draft(book.Rules, book.Restrictions)
-	rows, next, err := n.index.Search(exchange.LedgerQuery{Dept: n.host.Config.Department, From: req.From, Page: exchange.Page{Cursor: req.Cursor, Limit: replayPage}})
+	draft := l.broker.Draft(book.Rules, book.Restrictions)
+	rows, next, err := l.index.Search(exchange.LedgerQuery{Dept: l.host.Config.Department, From: req.From, Page: exchange.Page{Cursor: req.Cursor, Limit: replayPage}})
 	page = admin.Replayed{Flips: []admin.Flip{}, Unjudged: map[broker.Gap]uint64{}, Next: next}
 	for _, row := range rows {
 		if err := ctx.Err(); err != nil {

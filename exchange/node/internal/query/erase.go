@@ -1,4 +1,4 @@
-package node
+package query
 
 import (
 	"context"
@@ -17,14 +17,14 @@ import (
 // the entries that say so, once this node itself has deleted what it holds. access is
 // the index of the access or its id. What was decided on the same request before, and
 // was stale, says the same and is erased with it. To repeat it is no error.
-func (n *Node) Erase(ctx context.Context, access string, reason ledger.EraseReason) ([]admin.Ordered, error) {
-	index, err := n.find(ctx, access)
+func (l *Ledger) Erase(ctx context.Context, access string, reason ledger.EraseReason) ([]admin.Ordered, error) {
+	index, err := l.find(ctx, access)
 	if err != nil {
 		return nil, err
 	}
 	var list []admin.Ordered
 	for {
-		leaf, e, err := n.leaf(index)
+		leaf, e, err := l.leaf(index)
 		if err != nil {
 			return list, err
 		}
@@ -32,11 +32,11 @@ func (n *Node) Erase(ctx context.Context, access string, reason ledger.EraseReas
 			return list, fmt.Errorf("entry %d is no access but of kind %s: it has no detail", index, e.Kind)
 		}
 		if reason == ledger.EraseRetention {
-			if err := n.retained(ctx, index, leaf); err != nil {
+			if err := l.retained(ctx, index, leaf); err != nil {
 				return list, err
 			}
 		}
-		done, err := n.eraseOne(ctx, e, reason)
+		done, err := l.eraseOne(ctx, e, reason)
 		if err != nil {
 			return list, err
 		}
@@ -44,7 +44,7 @@ func (n *Node) Erase(ctx context.Context, access string, reason ledger.EraseReas
 		if e.Access.Corrects.IsZero() || done.Result == ledger.Rejected.String() {
 			return list, nil
 		}
-		before, ok, err := n.host.Ledger.Lookup(e.Author, e.Access.Corrects)
+		before, ok, err := l.host.Ledger.Lookup(e.Author, e.Access.Corrects)
 		if err != nil || !ok || before >= index {
 			return list, err
 		}
@@ -53,23 +53,23 @@ func (n *Node) Erase(ctx context.Context, access string, reason ledger.EraseReas
 }
 
 // retained refuses while a department has to be able to say how it used what it was given.
-func (n *Node) retained(ctx context.Context, index uint64, leaf ledger.Leaf) error {
-	law, err := n.broker.Law(ctx)
+func (l *Ledger) retained(ctx context.Context, index uint64, leaf ledger.Leaf) error {
+	law, err := l.broker.Law(ctx)
 	if err != nil {
 		return err
 	}
-	if until := n.host.Config.Retention.RecordsUntil(law, leaf.At()); n.host.Clock().Before(until) {
+	if until := l.host.Config.Retention.RecordsUntil(law, leaf.At()); l.host.Clock().Before(until) {
 		return fmt.Errorf("the detail of entry %d has to be kept until %s: its time of retention is not over", index, until.Format(time.DateOnly))
 	}
 	return nil
 }
 
-func (n *Node) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.EraseReason) (admin.Ordered, error) {
+func (l *Ledger) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.EraseReason) (admin.Ordered, error) {
 	id, err := ledger.NewID()
 	if err != nil {
 		return admin.Ordered{}, err
 	}
-	placed, err := n.host.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: id, Author: n.host.Config.Department, Origin: n.host.Clock().UnixMilli(),
+	placed, err := l.host.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: id, Author: l.host.Config.Department, Origin: l.host.Clock().UnixMilli(),
 		Erase: &ledger.Erase{Holder: access.Author, Entry: access.ID, Reason: reason}})
 	if err != nil {
 		return admin.Ordered{}, fmt.Errorf("the erasure is not recorded, so nothing was erased: %w", err)
@@ -81,12 +81,12 @@ func (n *Node) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.
 	if placed.Result == ledger.Rejected {
 		return done, nil
 	}
-	n.host.Log.Info("detail erased", "access", access.ID.String(), "reason", reason.String(), "result", done.Result)
-	return done, n.broker.Forget(access.Author, access.ID)
+	l.host.Log.Info("detail erased", "access", access.ID.String(), "reason", reason.String(), "result", done.Result)
+	return done, l.broker.Forget(access.Author, access.ID)
 }
 
 // find returns the index of the entry that a person has named by index or by id.
-func (n *Node) find(ctx context.Context, name string) (uint64, error) {
+func (l *Ledger) find(ctx context.Context, name string) (uint64, error) {
 	if index, err := strconv.ParseUint(name, 10, 64); err == nil {
 		return index, nil
 	}
@@ -95,14 +95,14 @@ func (n *Node) find(ctx context.Context, name string) (uint64, error) {
 		return 0, fmt.Errorf("%q is neither the index of an entry nor an id", name)
 	}
 	var members []*ledger.Fact // former ones too
-	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error { members = v.All(ledger.FactMember); return nil })
+	err = l.host.Ledger.Read(ctx, func(v *ledger.View) error { members = v.All(ledger.FactMember); return nil })
 	if err != nil {
 		return 0, err
 	}
 	// Ids are unique to their author; that two authors have drawn the same is no accident.
 	var found []uint64
 	for _, f := range members {
-		index, ok, err := n.host.Ledger.Lookup(exchange.Dept(f.Key), id)
+		index, ok, err := l.host.Ledger.Lookup(exchange.Dept(f.Key), id)
 		if err != nil {
 			return 0, err
 		}
@@ -117,10 +117,10 @@ func (n *Node) find(ctx context.Context, name string) (uint64, error) {
 }
 
 // leaf returns an entry as the ledger has it here.
-func (n *Node) leaf(index uint64) (leaf ledger.Leaf, e ledger.Entry, err error) {
-	raw, err := n.host.Ledger.Leaf(index)
+func (l *Ledger) leaf(index uint64) (leaf ledger.Leaf, e ledger.Entry, err error) {
+	raw, err := l.host.Ledger.Leaf(index)
 	if errors.Is(err, ledger.ErrNotFound) {
-		return leaf, e, noEntry(err)
+		return leaf, e, NoEntry(err)
 	}
 	if errors.Is(err, ledger.ErrArchived) {
 		return leaf, e, noArchive(err)
@@ -132,26 +132,26 @@ func (n *Node) leaf(index uint64) (leaf ledger.Leaf, e ledger.Entry, err error) 
 }
 
 // erasure says what an entry of kind erase has done.
-func (n *Node) erasure(at uint64) (*exchange.Erasure, error) {
-	leaf, e, err := n.leaf(at)
+func (l *Ledger) erasure(at uint64) (*exchange.Erasure, error) {
+	leaf, e, err := l.leaf(at)
 	if err != nil || e.Erase == nil {
 		return nil, err
 	}
-	of, _, err := n.host.Ledger.Lookup(e.Erase.Holder, e.Erase.Entry)
+	of, _, err := l.host.Ledger.Lookup(e.Erase.Holder, e.Erase.Entry)
 	return &exchange.Erasure{Access: of, Entry: at, By: e.Author, Reason: e.Erase.Reason.String(), Time: leaf.At()}, err
 }
 
 // shown makes rows what a person may see now: without the detail while this node may not know
 // yet that it was erased, and once it was.
-func (n *Node) shown(rows []exchange.LedgerRow) error {
-	erased, err := n.host.Ledger.Erasures(rows)
+func (l *Ledger) shown(rows []exchange.LedgerRow) error {
+	erased, err := l.host.Ledger.Erasures(rows)
 	if err != nil {
 		return err
 	}
 	for i := range rows {
 		row := &rows[i]
-		if row.Viewing != nil && row.Author == n.host.Config.Department {
-			if *row, err = n.viewed(*row); err != nil {
+		if row.Viewing != nil && row.Author == l.host.Config.Department {
+			if *row, err = l.viewed(*row); err != nil {
 				return err
 			}
 			continue
@@ -160,11 +160,11 @@ func (n *Node) shown(rows []exchange.LedgerRow) error {
 		if row.Kind == ledger.KindErase.String() && row.Result == ledger.Committed.String() {
 			at, gone = row.Index, true
 		}
-		if gone || !n.cluster.Current() {
+		if gone || !l.cluster.Current() {
 			row.Open, row.Item, row.Views, row.Purpose, row.Case, row.Operator, row.Unit, row.Supervisor, row.Authority, row.Signed, row.Rule, row.Reasons = false, "", nil, "", "", "", "", "", "", nil, "", nil
 		}
 		if gone {
-			if row.Erasure, err = n.erasure(at); err != nil {
+			if row.Erasure, err = l.erasure(at); err != nil {
 				return err
 			}
 		}

@@ -1,4 +1,4 @@
-package node
+package query
 
 import (
 	"context"
@@ -8,9 +8,9 @@ import (
 	"xinqiao/ledger"
 )
 
-// view records that the node's administrator looks at what tells of people.
-func (n *Node) view(ctx context.Context, by admin.Principal, action string, entries int, at map[string]string) error {
-	return n.broker.View(ctx, exchange.Viewing{Action: action, Entries: entries, Sight: exchange.ByUser, By: by.Name, For: at}, "")
+// RecordView records that the node's administrator looks at what tells of people.
+func (l *Ledger) RecordView(ctx context.Context, by admin.Principal, action string, entries int, at map[string]string) error {
+	return l.broker.View(ctx, exchange.Viewing{Action: action, Entries: entries, Sight: exchange.ByUser, By: by.Name, For: at}, "")
 }
 
 // viewing is what everybody sees of an entry that somebody has looked, nil for others.
@@ -22,25 +22,25 @@ func viewing(e ledger.Entry) *exchange.Viewing {
 }
 
 // reopenViewing has an entry of this department's found by who has looked and for what.
-func (n *Node) reopenViewing(e ledger.Entry) {
-	v, err := n.broker.Viewed(e.ID, exchange.Viewing{})
+func (l *Ledger) reopenViewing(e ledger.Entry) {
+	v, err := l.broker.Viewed(e.ID, exchange.Viewing{})
 	if err != nil {
-		n.host.Log.Warn("who has looked cannot be read", "entry", e.ID.String(), "err", err)
+		l.host.Log.Warn("who has looked cannot be read", "entry", e.ID.String(), "err", err)
 		return
 	}
-	n.index.Look(e.Author, e.ID.String(), v)
+	l.index.Look(e.Author, e.ID.String(), v)
 }
 
 // known reports whether this node can tell what an entry is about, or who has looked.
 func known(r exchange.LedgerRow) bool { return r.Open || r.Viewing != nil && r.Viewing.Sight != "" }
 
 // viewed is the row of a viewing at this node, with who has looked at what.
-func (n *Node) viewed(row exchange.LedgerRow) (exchange.LedgerRow, error) {
+func (l *Ledger) viewed(row exchange.LedgerRow) (exchange.LedgerRow, error) {
 	id, err := ledger.ParseID(row.Entry)
 	if err != nil {
 		return row, err
 	}
-	v, err := n.broker.Viewed(id, *row.Viewing)
+	v, err := l.broker.Viewed(id, *row.Viewing)
 	row.Viewing = &v
 	return row, err
 }

@@ -1,4 +1,4 @@
-package node
+package query
 
 import (
 	"context"
@@ -19,17 +19,17 @@ import (
 	"xinqiao/ledger/verify"
 )
 
-// DiscloseAs writes the ledger since a time, up to the newest cosigned tree head, with the
+// Disclose writes the ledger since a time, up to the newest cosigned tree head, with the
 // details that this department holds, sealed to the authority. That it was done is recorded
 // first, where everybody sees it. The entry before the time and that record are in it: they
 // show that nothing between them is missing.
-func (n *Node) DiscloseAs(ctx context.Context, by admin.Principal, since time.Time, w io.Writer) (d admin.Disclosed, err error) {
-	if !n.cluster.Current() {
+func (l *Ledger) Disclose(ctx context.Context, by admin.Principal, since time.Time, w io.Writer) (d admin.Disclosed, err error) {
+	if !l.cluster.Current() {
 		return d, cluster.NotCurrent("node.Disclose")
 	}
-	d = admin.Disclosed{Department: n.host.Config.Department, Next: n.host.Ledger.Size()}
+	d = admin.Disclosed{Department: l.host.Config.Department, Next: l.host.Ledger.Size()}
 	d.First = uint64(sort.Search(int(d.Next), func(i int) bool {
-		leaf, _, readErr := n.leaf(uint64(i))
+		leaf, _, readErr := l.leaf(uint64(i))
 		if readErr != nil {
 			err = readErr
 		}
@@ -39,36 +39,36 @@ func (n *Node) DiscloseAs(ctx context.Context, by admin.Principal, since time.Ti
 		return d, err
 	}
 	d.First -= min(d.First, 1)
-	if err := n.eachDetail(ctx, &d, nil, func(audit.Disclosed) error { return nil }); err != nil {
+	if err := l.eachDetail(ctx, &d, nil, func(audit.Disclosed) error { return nil }); err != nil {
 		return d, err
 	}
-	if err := n.view(ctx, by, "export", d.Details, map[string]string{"disclosed": since.UTC().Format(time.RFC3339)}); err != nil {
+	if err := l.RecordView(ctx, by, "export", d.Details, map[string]string{"disclosed": since.UTC().Format(time.RFC3339)}); err != nil {
 		return d, err
 	}
 	var h audit.Head
-	if d.Next, h, err = n.disclosureHead(ctx, d.First); err != nil {
+	if d.Next, h, err = l.disclosureHead(ctx, d.First); err != nil {
 		return d, err
 	}
 	var sel verify.Selection
-	key, err := access{n: n}.certificates(ctx, &sel)
+	key, err := Reader{query: l}.certificates(ctx, &sel)
 	if err != nil {
 		return d, err
 	}
-	h.Signer = n.host.ID.Engine.Sum(sel.Certificates[0].DER)
+	h.Signer = l.host.ID.Engine.Sum(sel.Certificates[0].DER)
 	for _, c := range sel.Certificates {
 		h.Certificates = append(h.Certificates, c.DER)
 	}
-	to, id, err := n.host.ID.AuthorityKey(n.host.Clock())
+	to, id, err := l.host.ID.AuthorityKey(l.host.Clock())
 	if err != nil {
 		return d, err
 	}
-	sealer, err := envelope.NewSealer(n.host.ID.Engine, rand.Reader, envelope.Recipient{ID: id, Key: to})
+	sealer, err := envelope.NewSealer(l.host.ID.Engine, rand.Reader, envelope.Recipient{ID: id, Key: to})
 	if err != nil {
 		return d, err
 	}
-	out, err := audit.NewWriter(n.host.ID.Engine, w, h)
+	out, err := audit.NewWriter(l.host.ID.Engine, w, h)
 	if err == nil {
-		err = n.eachDetail(ctx, &d, sealer, out.Put)
+		err = l.eachDetail(ctx, &d, sealer, out.Put)
 	}
 	if err == nil {
 		err = out.Sign(key)
@@ -77,28 +77,28 @@ func (n *Node) DiscloseAs(ctx context.Context, by admin.Principal, since time.Ti
 }
 
 // disclosureHead returns a cosigned tree head that has all that is recorded by now.
-func (n *Node) disclosureHead(ctx context.Context, first uint64) (size uint64, h audit.Head, err error) {
+func (l *Ledger) disclosureHead(ctx context.Context, first uint64) (size uint64, h audit.Head, err error) {
 	wait, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	if err := n.host.Ledger.AwaitCheckpoint(wait, n.host.Ledger.Size()); err != nil {
+	if err := l.host.Ledger.AwaitCheckpoint(wait, l.host.Ledger.Size()); err != nil {
 		return 0, h, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Disclose", Err: err,
 			Msg: "no quorum of departments has cosigned the ledger of now, so nothing was disclosed", Hint: "try again when the other departments' nodes can be reached"}
 	}
-	h = audit.Head{Dept: n.host.Config.Department, First: first, Created: n.host.Clock().Unix()}
-	if size, h.Note, err = n.host.Ledger.Checkpoint(); err != nil {
+	h = audit.Head{Dept: l.host.Config.Department, First: first, Created: l.host.Clock().Unix()}
+	if size, h.Note, err = l.host.Ledger.Checkpoint(); err != nil {
 		return 0, h, err
 	}
-	h.Edge, err = n.host.Ledger.Edge(first)
+	h.Edge, err = l.host.Ledger.Edge(first)
 	return size, h, err
 }
 
 // eachDetail goes through the entries that are disclosed, and counts the details. With a
 // sealer they are sealed by it: the authority's key may be another than when they were made,
 // and the one who made them may have sealed them to nobody.
-func (n *Node) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelope.Sealer, do func(audit.Disclosed) error) error {
+func (l *Ledger) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelope.Sealer, do func(audit.Disclosed) error) error {
 	d.Details = 0
 	for at := d.First; at < d.Next; at++ {
-		raw, err := n.host.Ledger.Leaf(at)
+		raw, err := l.host.Ledger.Leaf(at)
 		if err != nil {
 			return err
 		}
@@ -108,10 +108,10 @@ func (n *Node) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelope.
 		}
 		x := audit.Disclosed{Leaf: raw}
 		if e.Access != nil {
-			if x.Detail, err = n.detail(e, to); err != nil {
+			if x.Detail, err = l.detail(e, to); err != nil {
 				return err
 			}
-			by, _, err := n.host.Ledger.Erased(e.Author, e.ID)
+			by, _, err := l.host.Ledger.Erased(e.Author, e.ID)
 			if err != nil {
 				return err
 			}
@@ -130,20 +130,20 @@ func (n *Node) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelope.
 }
 
 // detail returns the sealed detail of an access, nil when it is not here or was erased.
-func (n *Node) detail(e ledger.Entry, to *envelope.Sealer) ([]byte, error) {
-	sealed, ok, err := n.broker.SealedBody(e.Author, e.ID)
+func (l *Ledger) detail(e ledger.Entry, to *envelope.Sealer) ([]byte, error) {
+	sealed, ok, err := l.broker.SealedBody(e.Author, e.ID)
 	if err != nil || !ok {
 		return nil, err
 	}
 	if to == nil {
 		return sealed, nil
 	}
-	raw, ok, err := n.broker.Body(e.Author, e.ID)
+	raw, ok, err := l.broker.Body(e.Author, e.ID)
 	switch {
 	case exchange.Is(err, exchange.Unavailable): // the keys are away
 		return nil, err
 	case err != nil:
-		n.host.Log.Warn("a detail does not open here: it is disclosed as it is", "entry", e.ID.String(), "err", err)
+		l.host.Log.Warn("a detail does not open here: it is disclosed as it is", "entry", e.ID.String(), "err", err)
 		return sealed, nil
 	case !ok: // erased a moment ago
 		return nil, nil

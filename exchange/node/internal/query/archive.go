@@ -1,4 +1,4 @@
-package node
+package query
 
 import (
 	"bufio"
@@ -22,7 +22,7 @@ import (
 )
 
 // keeps reports whether this node goes on keeping a leaf at a time.
-func (n *Node) keeps(law profile.Profile, now time.Time, raw []byte) (bool, error) {
+func (l *Ledger) keeps(law profile.Profile, now time.Time, raw []byte) (bool, error) {
 	leaf, e, err := ledger.DecodeLeaf(raw)
 	if err != nil {
 		return false, err
@@ -31,26 +31,26 @@ func (n *Node) keeps(law profile.Profile, now time.Time, raw []byte) (bool, erro
 	case ledger.KindFact, ledger.KindErase: // decisions rest on them, and what people are shown
 		return true, nil
 	case ledger.KindView, ledger.KindClock:
-		return now.Before(n.host.Config.Retention.LogsUntil(law, leaf.At())), nil
+		return now.Before(l.host.Config.Retention.LogsUntil(law, leaf.At())), nil
 	case ledger.KindAccess:
-		if !now.Before(n.host.Config.Retention.RecordsUntil(law, leaf.At())) {
-			return n.broker.Holds(e)
+		if !now.Before(l.host.Config.Retention.RecordsUntil(law, leaf.At())) {
+			return l.broker.Holds(e)
 		}
 	}
-	return now.Before(n.host.Config.Retention.RecordsUntil(law, leaf.At())), nil
+	return now.Before(l.host.Config.Retention.RecordsUntil(law, leaf.At())), nil
 }
 
 // Prune lets go of entries whose time of retention is over now, where an archive has them: it is
 // read and held to what this node has sealed first. It returns the shards that got smaller, also
 // with an error.
-func (n *Node) Prune(ctx context.Context, now time.Time) (done []admin.Pruned, err error) {
+func (l *Ledger) Prune(ctx context.Context, now time.Time) (done []admin.Pruned, err error) {
 	done = []admin.Pruned{}
-	law, err := n.broker.Law(ctx)
+	law, err := l.broker.Law(ctx)
 	if err != nil {
 		return done, err
 	}
-	for _, sh := range n.host.Store.Shards() {
-		kept, err := n.host.Store.Prune(ctx, sh.Number, func(_ uint64, leaf []byte) (bool, error) { return n.keeps(law, now, leaf) })
+	for _, sh := range l.host.Store.Shards() {
+		kept, err := l.host.Store.Prune(ctx, sh.Number, func(_ uint64, leaf []byte) (bool, error) { return l.keeps(law, now, leaf) })
 		if err != nil {
 			return done, fmt.Errorf("entries %d to %d stay: %w", sh.First, sh.Next-1, err)
 		}
@@ -58,16 +58,16 @@ func (n *Node) Prune(ctx context.Context, now time.Time) (done []admin.Pruned, e
 			p := admin.Pruned{Sealed: sh, Before: sh.Kept}
 			p.Kept = kept
 			done = append(done, p)
-			n.host.Log.Info("entries are left to the archive", "first", sh.First, "next", sh.Next, "kept", kept)
+			l.host.Log.Info("entries are left to the archive", "first", sh.First, "next", sh.Next, "kept", kept)
 		}
 	}
 	return done, nil
 }
 
 // Archived is the running node's ledger towards whoever archives it.
-func (n *Node) Archived() archive.Source { return archived{n} }
+func (l *Ledger) Archived() archive.Source { return archived{l} }
 
-type archived struct{ n *Node }
+type archived struct{ query *Ledger }
 
 var _ archive.Source = archived{}
 
@@ -77,8 +77,8 @@ func (a archived) Standing(ctx context.Context) (st archive.Standing, err error)
 	if err != nil {
 		return st, err
 	}
-	st.Sealed, st.Certificates = a.n.host.Store.Shards(), archive.EncodeCertificates(certs)
-	if path := a.n.host.Config.CRL; path != "" {
+	st.Sealed, st.Certificates = a.query.host.Store.Shards(), archive.EncodeCertificates(certs)
+	if path := a.query.host.Config.CRL; path != "" {
 		if st.Revoked, err = os.ReadFile(path); err == nil {
 			st.Revoked, err = cert.ToPEM(st.Revoked)
 		}
@@ -86,27 +86,27 @@ func (a archived) Standing(ctx context.Context) (st archive.Standing, err error)
 			return st, err
 		}
 	}
-	_, st.Note, err = a.n.host.Ledger.Checkpoint()
+	_, st.Note, err = a.query.host.Ledger.Checkpoint()
 	return st, err
 }
 
 // certificates returns every signing certificate that the ledger has ever had, and the entries
 // about certificates, withdrawals too.
 func (a archived) certificates(ctx context.Context) (certs [][]byte, entries []uint64, err error) {
-	if err := a.n.awaitWhole(ctx, "node.Archived"); err != nil {
+	if err := a.query.awaitWhole(ctx, "node.Archived"); err != nil {
 		return nil, nil, err
 	}
-	certs = [][]byte{a.n.host.ID.Anchors.AuthoritySignDER}
+	certs = [][]byte{a.query.host.ID.Anchors.AuthoritySignDER}
 	for _, kind := range []string{ledger.FactCert.String(), ledger.FactCert.String() + "-withdrawn"} {
 		q := exchange.LedgerQuery{Kind: kind}
 		for more := true; more; more = q.Page.Cursor != "" {
 			var rows []exchange.LedgerRow
-			if rows, q.Page.Cursor, err = a.n.index.Search(q); err != nil {
+			if rows, q.Page.Cursor, err = a.query.index.Search(q); err != nil {
 				return nil, nil, err
 			}
 			for _, row := range rows {
 				entries = append(entries, row.Index)
-				_, e, err := a.n.leaf(row.Index)
+				_, e, err := a.query.leaf(row.Index)
 				if err != nil {
 					return nil, nil, err
 				}
@@ -139,12 +139,12 @@ func distinct(certs [][]byte) (out [][]byte) {
 
 // Shard implements archive.Source.
 func (a archived) Shard(ctx context.Context, number uint64, w io.Writer) error {
-	return a.n.host.Store.CopyShard(ctx, number, w)
+	return a.query.host.Store.CopyShard(ctx, number, w)
 }
 
 // Evidence implements archive.Source. No detail is in it.
 func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) error {
-	all := a.n.host.Store.Shards()
+	all := a.query.host.Store.Shards()
 	if number >= uint64(len(all)) {
 		return fmt.Errorf("there is no shard %d", number)
 	}
@@ -156,7 +156,7 @@ func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) erro
 	entries = slices.DeleteFunc(entries, func(i uint64) bool { return i >= sh.Next })
 	entries = append(entries, sh.Next-1)
 	at, signed := sh.First, map[gm.Digest]bool{}
-	err = ledger.EachFrame(a.n.host.Store, sh.First, sh.Next, func(f ledger.Carried) error {
+	err = ledger.EachFrame(a.query.host.Store, sh.First, sh.Next, func(f ledger.Carried) error {
 		_, body, err := ledger.DecodeFrameRecord(f.Record)
 		if err == nil && !signed[body.Cert] {
 			signed[body.Cert] = true
@@ -169,15 +169,15 @@ func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) erro
 		return err
 	}
 	slices.Sort(entries)
-	sel := verify.Selection{Exporter: a.n.host.Config.Department, Created: a.n.host.Clock()}
+	sel := verify.Selection{Exporter: a.query.host.Config.Department, Created: a.query.host.Clock()}
 	for _, at := range slices.Compact(entries) {
-		p, err := access{n: a.n}.Proof(ctx, at)
+		p, err := Reader{query: a.query}.Proof(ctx, at)
 		if err != nil {
 			return err
 		}
 		sel.Proofs = append(sel.Proofs, p)
 	}
-	file, err := access{n: a.n}.pack(ctx, sel, certs)
+	file, err := Reader{query: a.query}.pack(ctx, sel, certs)
 	if err == nil {
 		_, err = w.Write(file)
 	}
@@ -187,7 +187,7 @@ func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) erro
 // Hashes implements archive.Source.
 func (a archived) Hashes(ctx context.Context, from, to uint64, w io.Writer) error {
 	out := bufio.NewWriterSize(w, 1<<16)
-	err := a.n.host.Ledger.LeafHashes(from, to, func(h gm.Digest) error {
+	err := a.query.host.Ledger.LeafHashes(from, to, func(h gm.Digest) error {
 		_, err := out.Write(h[:])
 		return errors.Join(err, ctx.Err())
 	})
@@ -201,10 +201,10 @@ func noArchive(err error) error {
 }
 
 // gapAfter tells a log platform what it would miss, and how to go on without it.
-func (n *Node) gapAfter(index int64) error {
-	away := n.index.Missing()
+func (l *Ledger) gapAfter(index int64) error {
+	away := l.index.Missing()
 	where := "in an archive, and the node's configuration names none"
-	if dirs := n.host.Config.Archives; len(dirs) > 0 {
+	if dirs := l.host.Config.Archives; len(dirs) > 0 {
 		where = "in the archive " + strings.Join(dirs, " or ") + ", which this node could not read when it started"
 	}
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeArchived, Op: "node.Feed",

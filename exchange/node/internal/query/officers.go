@@ -1,4 +1,4 @@
-package node
+package query
 
 import (
 	"cmp"
@@ -17,30 +17,30 @@ import (
 	"xinqiao/ledger/verify"
 )
 
-// access is the node's ledger as people and systems read it. What is read is
+// Reader is the node's ledger as people and systems read it. What is read is
 // itself recorded: officers are seen as well.
-type access struct {
-	n     *Node
+type Reader struct {
+	query *Ledger
 	sight exchange.Sight // how it is known who reads
 }
 
 // Search returns a page of rows, newest first, and the next page's cursor. One that leads to a
 // person is recorded.
-func (a access) Search(ctx context.Context, who string, q exchange.LedgerQuery) ([]exchange.LedgerRow, string, error) {
+func (a Reader) Search(ctx context.Context, who string, q exchange.LedgerQuery) ([]exchange.LedgerRow, string, error) {
 	byDetail := q.ByDetail()
-	if err := a.n.whole("node.Search"); err != nil {
+	if err := a.query.whole("node.Search"); err != nil {
 		return nil, "", err
 	}
-	if byDetail && !a.n.cluster.Current() {
+	if byDetail && !a.query.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.Search")
 	}
 	q, err := a.marked(q)
 	if err != nil {
 		return nil, "", err
 	}
-	rows, next, err := a.n.index.Search(q)
+	rows, next, err := a.query.index.Search(q)
 	if err == nil {
-		err = a.n.shown(rows)
+		err = a.query.shown(rows)
 	}
 	if err != nil {
 		return nil, "", err
@@ -49,7 +49,7 @@ func (a access) Search(ctx context.Context, who string, q exchange.LedgerQuery) 
 		rows = slices.DeleteFunc(rows, func(r exchange.LedgerRow) bool { return !known(r) })
 	}
 	if q.OfPerson() {
-		err = a.n.broker.View(ctx, exchange.Viewing{Action: "search", Entries: len(rows), Sight: a.sight, By: who, For: q.Looked()}, q.Subject)
+		err = a.query.broker.View(ctx, exchange.Viewing{Action: "search", Entries: len(rows), Sight: a.sight, By: who, For: q.Looked()}, q.Subject)
 	}
 	if err != nil {
 		return nil, "", err
@@ -58,32 +58,32 @@ func (a access) Search(ctx context.Context, who string, q exchange.LedgerQuery) 
 }
 
 // marked adds to a query for a person how this department's viewings name them.
-func (a access) marked(q exchange.LedgerQuery) (exchange.LedgerQuery, error) {
+func (a Reader) marked(q exchange.LedgerQuery) (exchange.LedgerQuery, error) {
 	if q.Subject == "" {
 		return q, nil
 	}
 	var err error
-	q.Mark, err = a.n.broker.Mark(q.Subject)
+	q.Mark, err = a.query.broker.Mark(q.Subject)
 	return q, err
 }
 
 // Unsearched says what no search finds here.
-func (a access) Unsearched() exchange.Unsearched { return a.n.index.Missing() }
+func (a Reader) Unsearched() exchange.Unsearched { return a.query.index.Missing() }
 
 // Count says how many rows match.
-func (a access) Count(_ context.Context, q exchange.LedgerQuery) (exchange.LedgerCounts, error) {
-	if err := a.n.whole("node.Count"); err != nil {
+func (a Reader) Count(_ context.Context, q exchange.LedgerQuery) (exchange.LedgerCounts, error) {
+	if err := a.query.whole("node.Count"); err != nil {
 		return exchange.LedgerCounts{}, err
 	}
-	if q.ByDetail() && !a.n.cluster.Current() {
+	if q.ByDetail() && !a.query.cluster.Current() {
 		return exchange.LedgerCounts{}, cluster.NotCurrent("node.Count")
 	}
 	q, err := a.marked(q)
 	if err != nil {
 		return exchange.LedgerCounts{}, err
 	}
-	counts := a.n.index.Count(q)
-	if !a.n.cluster.Current() {
+	counts := a.query.index.Count(q)
+	if !a.query.cluster.Current() {
 		counts.Purposes = nil // of details that may have been erased meanwhile
 	}
 	return counts, nil
@@ -95,23 +95,23 @@ const detailWithin = time.Minute
 
 // Feed returns cosigned rows after a ledger index, oldest first. It leaves none out: where entries
 // come next that this node cannot read, it fails.
-func (a access) Feed(_ context.Context, after int64, limit int) ([]exchange.LedgerRow, error) {
-	if err := a.n.whole("node.Feed"); err != nil {
+func (a Reader) Feed(_ context.Context, after int64, limit int) ([]exchange.LedgerRow, error) {
+	if err := a.query.whole("node.Feed"); err != nil {
 		return nil, err
 	}
-	if !a.n.cluster.Current() {
+	if !a.query.cluster.Current() {
 		return nil, cluster.NotCurrent("node.Feed")
 	}
-	rows, gap := a.n.index.After(after, limit)
+	rows, gap := a.query.index.After(after, limit)
 	if gap {
-		return nil, a.n.gapAfter(after)
+		return nil, a.query.gapAfter(after)
 	}
-	if err := a.n.shown(rows); err != nil {
+	if err := a.query.shown(rows); err != nil {
 		return nil, err
 	}
 	for i, row := range rows {
-		own := row.Holder == a.n.host.Config.Department || row.Requester == a.n.host.Config.Department
-		if own && row.Kind == ledger.KindAccess.String() && !row.Open && row.Erasure == nil && a.n.host.Clock().Sub(row.Time) < detailWithin {
+		own := row.Holder == a.query.host.Config.Department || row.Requester == a.query.host.Config.Department
+		if own && row.Kind == ledger.KindAccess.String() && !row.Open && row.Erasure == nil && a.query.host.Clock().Sub(row.Time) < detailWithin {
 			return rows[:i], nil
 		}
 	}
@@ -119,10 +119,10 @@ func (a access) Feed(_ context.Context, after int64, limit int) ([]exchange.Ledg
 }
 
 // Row returns one entry. That somebody opens its detail is recorded.
-func (a access) Row(ctx context.Context, who string, at uint64) (exchange.LedgerRow, error) {
-	row, err := a.row(at)
+func (a Reader) Row(ctx context.Context, who string, at uint64) (exchange.LedgerRow, error) {
+	row, err := a.Peek(at)
 	if err == nil && row.Open {
-		err = a.n.broker.View(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: a.sight, By: who, For: map[string]string{"entry": fmt.Sprint(at)}}, "")
+		err = a.query.broker.View(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: a.sight, By: who, For: map[string]string{"entry": fmt.Sprint(at)}}, "")
 	}
 	if err != nil {
 		return exchange.LedgerRow{}, err
@@ -130,32 +130,34 @@ func (a access) Row(ctx context.Context, who string, at uint64) (exchange.Ledger
 	return row, nil
 }
 
-func (a access) row(at uint64) (exchange.LedgerRow, error) {
-	if at >= a.n.indexed.Load() { // its row may be there, without the detail
-		return exchange.LedgerRow{}, cmp.Or(a.n.whole("node.ledger"), noEntry(nil))
+// Peek is Row without the audit record. Use it for access checks only, and never show its result.
+func (a Reader) Peek(at uint64) (exchange.LedgerRow, error) {
+	if at >= a.query.indexed.Load() { // its row may be there, without the detail
+		return exchange.LedgerRow{}, cmp.Or(a.query.whole("node.ledger"), NoEntry(nil))
 	}
-	row, ok := a.n.index.Row(at)
+	row, ok := a.query.index.Row(at)
 	if !ok {
 		return row, noArchive(nil)
 	}
 	one := []exchange.LedgerRow{row}
-	err := a.n.shown(one)
+	err := a.query.shown(one)
 	return one[0], err
 }
 
-func noEntry(err error) error {
+// NoEntry returns the error for an entry that does not exist or that the caller may not see.
+func NoEntry(err error) error {
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "node.ledger",
 		Msg: "the ledger has no such entry", Hint: "search the ledger for the entry's index", Err: err}
 }
 
 // Proof returns what proves an entry to an outsider.
-func (a access) Proof(ctx context.Context, at uint64) (exchange.LedgerProof, error) {
+func (a Reader) Proof(ctx context.Context, at uint64) (exchange.LedgerProof, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	p, err := a.n.host.Ledger.Proof(ctx, at)
+	p, err := a.query.host.Ledger.Proof(ctx, at)
 	switch {
 	case errors.Is(err, ledger.ErrNotFound):
-		return p, noEntry(err)
+		return p, NoEntry(err)
 	case errors.Is(err, ledger.ErrArchived):
 		return p, noArchive(err)
 	case errors.Is(err, context.DeadlineExceeded):
@@ -166,8 +168,8 @@ func (a access) Proof(ctx context.Context, at uint64) (exchange.LedgerProof, err
 }
 
 // Checkpoint returns the newest cosigned checkpoint.
-func (a access) Checkpoint(context.Context) (string, error) {
-	_, note, err := a.n.host.Ledger.Checkpoint()
+func (a Reader) Checkpoint(context.Context) (string, error) {
+	_, note, err := a.query.host.Ledger.Checkpoint()
 	if errors.Is(err, ledger.ErrNotFound) {
 		return "", &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "node.Checkpoint",
 			Msg: "there is no cosigned checkpoint yet", Hint: "try again in a moment"}
@@ -178,11 +180,11 @@ func (a access) Checkpoint(context.Context) (string, error) {
 // Evidence packs the entries, with the bodies that this department holds and what the
 // decisions about those rested on, into a file that xqverify checks without this node. The
 // export is recorded.
-func (a access) Evidence(ctx context.Context, who string, indices []uint64) ([]byte, error) {
-	if !a.n.cluster.Current() {
+func (a Reader) Evidence(ctx context.Context, who string, indices []uint64) ([]byte, error) {
+	if !a.query.cluster.Current() {
 		return nil, cluster.NotCurrent("node.Evidence")
 	}
-	sel := verify.Selection{Exporter: a.n.host.Config.Department, Created: a.n.host.Clock(), Bodies: map[uint64][]byte{}}
+	sel := verify.Selection{Exporter: a.query.host.Config.Department, Created: a.query.host.Clock(), Bodies: map[uint64][]byte{}}
 	for _, at := range indices {
 		p, err := a.Proof(ctx, at)
 		if err != nil {
@@ -193,7 +195,7 @@ func (a access) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 		if err != nil {
 			return nil, err
 		}
-		raw, ok, err := a.n.broker.Body(e.Author, e.ID)
+		raw, ok, err := a.query.broker.Body(e.Author, e.ID)
 		if err != nil {
 			return nil, err
 		}
@@ -204,7 +206,7 @@ func (a access) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 	if err := a.facts(ctx, &sel); err != nil {
 		return nil, err
 	}
-	former, about, err := archived{a.n}.certificates(ctx)
+	former, about, err := archived{a.query}.certificates(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -216,7 +218,7 @@ func (a access) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 		return nil, err
 	}
 	entries := strings.Join(strings.Fields(strings.Trim(fmt.Sprint(indices), "[]")), ", ")
-	err = a.n.broker.View(ctx, exchange.Viewing{Action: "export", Entries: len(indices), Sight: a.sight, By: who, For: map[string]string{"entry": entries}}, "")
+	err = a.query.broker.View(ctx, exchange.Viewing{Action: "export", Entries: len(indices), Sight: a.sight, By: who, For: map[string]string{"entry": entries}}, "")
 	if err != nil {
 		return nil, err
 	}
@@ -225,8 +227,8 @@ func (a access) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 
 // pack makes an evidence file. Signing certificates that are in force no more, and were not
 // renewed, are the caller's to give.
-func (a access) pack(ctx context.Context, sel verify.Selection, former [][]byte) ([]byte, error) {
-	if err := sel.SameHead(a.n.host.Ledger.Under); err != nil {
+func (a Reader) pack(ctx context.Context, sel verify.Selection, former [][]byte) ([]byte, error) {
+	if err := sel.SameHead(a.query.host.Ledger.Under); err != nil {
 		return nil, err
 	}
 	key, err := a.certificates(ctx, &sel)
@@ -238,11 +240,11 @@ func (a access) pack(ctx context.Context, sel verify.Selection, former [][]byte)
 			sel.Certificates = append(sel.Certificates, verify.Certificate{Dept: exchange.Dept(who.Dept), DER: der, Key: who.Key})
 		}
 	}
-	return verify.Export(a.n.host.ID.Engine, key, sel)
+	return verify.Export(a.query.host.ID.Engine, key, sel)
 }
 
 // facts adds the leaves that show what the disclosed decisions rested on.
-func (a access) facts(ctx context.Context, sel *verify.Selection) error {
+func (a Reader) facts(ctx context.Context, sel *verify.Selection) error {
 	wanted := map[uint64]bool{}
 	for _, p := range sel.Proofs {
 		raw, disclosed := sel.Bodies[p.Index]
@@ -253,13 +255,13 @@ func (a access) facts(ctx context.Context, sel *verify.Selection) error {
 		if err != nil {
 			return err
 		}
-		body, _, err := ledger.DecodeBody(a.n.host.ID.Engine, raw)
+		body, _, err := ledger.DecodeBody(a.query.host.ID.Engine, raw)
 		if err != nil {
 			return err
 		}
-		proving, err := a.n.host.Ledger.Proving(e.Access, body)
+		proving, err := a.query.host.Ledger.Proving(e.Access, body)
 		if err != nil {
-			a.n.host.Log.Warn("the evidence cannot show what a decision rested on", "entry", e.ID.String(), "err", err)
+			a.query.host.Log.Warn("the evidence cannot show what a decision rested on", "entry", e.ID.String(), "err", err)
 		}
 		for _, at := range proving {
 			wanted[at] = true
@@ -268,7 +270,7 @@ func (a access) facts(ctx context.Context, sel *verify.Selection) error {
 	for _, at := range slices.Sorted(maps.Keys(wanted)) {
 		p, err := a.Proof(ctx, at)
 		if errors.Is(err, ledger.ErrArchived) {
-			a.n.host.Log.Warn("the evidence cannot show what a decision rested on", "index", at, "err", err)
+			a.query.host.Log.Warn("the evidence cannot show what a decision rested on", "index", at, "err", err)
 			continue
 		}
 		if err != nil {
@@ -281,16 +283,16 @@ func (a access) facts(ctx context.Context, sel *verify.Selection) error {
 
 // endings adds the entries by which certificates were withdrawn or forgotten under which something here
 // was signed, and those that had set them, again too: whoever reads the file then learns it. About are all entries about certificates.
-func (a access) endings(ctx context.Context, sel *verify.Selection, about []uint64) error {
+func (a Reader) endings(ctx context.Context, sel *verify.Selection, about []uint64) error {
 	var said []ledger.Recorded
 	for _, at := range about {
-		leaf, e, err := a.n.leaf(at)
+		leaf, e, err := a.query.leaf(at)
 		if err != nil {
 			return err
 		}
 		said = append(said, ledger.Recorded{Index: at, Leaf: leaf, Entry: e})
 	}
-	all, size := verify.EndingsOf(a.n.host.ID.Engine, said), sel.Proofs[0].Size
+	all, size := verify.EndingsOf(a.query.host.ID.Engine, said), sel.Proofs[0].Size
 	there := map[uint64]bool{}
 	for _, p := range sel.Proofs {
 		there[p.Index] = true
@@ -323,7 +325,7 @@ func (a access) endings(ctx context.Context, sel *verify.Selection, about []uint
 // certificates gathers everyone's, those that were renewed too: an entry is
 // proven under the certificate that it was signed with. It returns the key of this
 // department's in force, which comes first.
-func (a access) certificates(ctx context.Context, sel *verify.Selection) (ledger.SigningKey, error) {
+func (a Reader) certificates(ctx context.Context, sel *verify.Selection) (ledger.SigningKey, error) {
 	add := func(dept exchange.Dept, certs ledger.Certs) {
 		for _, pair := range certs.Pairs() {
 			if who, err := cert.Inspect(pair.Sign); err == nil {
@@ -332,9 +334,9 @@ func (a access) certificates(ctx context.Context, sel *verify.Selection) (ledger
 		}
 	}
 	var own ledger.Certs
-	err := a.n.host.Ledger.Read(ctx, func(v *ledger.View) error {
+	err := a.query.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		sel.Certificates = nil
-		self := v.Fact(ledger.FactCert, string(a.n.host.Config.Department))
+		self := v.Fact(ledger.FactCert, string(a.query.host.Config.Department))
 		if self == nil {
 			return nil
 		}
@@ -342,14 +344,14 @@ func (a access) certificates(ctx context.Context, sel *verify.Selection) (ledger
 		if own, err = ledger.DecodeCerts(self.Content); err != nil {
 			return err
 		}
-		add(a.n.host.Config.Department, own)
-		add(exchange.Authority, ledger.Certs{Sign: a.n.host.ID.Anchors.AuthoritySignDER})
+		add(a.query.host.Config.Department, own)
+		add(exchange.Authority, ledger.Certs{Sign: a.query.host.ID.Anchors.AuthoritySignDER})
 		for _, f := range v.All(ledger.FactCert) {
 			certs, err := ledger.DecodeCerts(f.Content)
 			if err != nil {
 				return err
 			}
-			if f.Key != string(a.n.host.Config.Department) {
+			if f.Key != string(a.query.host.Config.Department) {
 				add(exchange.Dept(f.Key), certs)
 			}
 		}
@@ -358,7 +360,7 @@ func (a access) certificates(ctx context.Context, sel *verify.Selection) (ledger
 	if err != nil {
 		return ledger.SigningKey{}, err
 	}
-	key, ok := a.n.host.ID.Own.Signer(a.n.host.ID.Engine.Sum(own.Sign))
+	key, ok := a.query.host.ID.Own.Signer(a.query.host.ID.Engine.Sum(own.Sign))
 	if !ok {
 		return key, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: "node.Evidence",
 			Msg:  "this node has no key for the certificate that the ledger holds for its department, so it can sign no evidence",

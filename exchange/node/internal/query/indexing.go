@@ -1,0 +1,223 @@
+// Package query indexes, searches, exports and archives the ledger of a running node, and erases details.
+package query
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"fmt"
+	"runtime"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/broker"
+	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger"
+	"xinqiao/ledger/index"
+)
+
+// Ledger is the ledger with its search index and the details that this department can open.
+type Ledger struct {
+	host     *host.Host
+	cluster  *cluster.Cluster
+	broker   *broker.Broker
+	index    *index.Index
+	indexed  atomic.Uint64               // the number of entries in the index, details included
+	declared map[string][2]exchange.Dept // provider and grantee by emergency; used only by IndexRow
+}
+
+// New returns a Ledger over an empty index, which its ledger subscribers fill.
+func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, x *index.Index) *Ledger {
+	return &Ledger{host: h, cluster: c, broker: b, index: x, declared: map[string][2]exchange.Dept{}}
+}
+
+// Reader returns the ledger for callers who are identified as sight says.
+func (l *Ledger) Reader(sight exchange.Sight) Reader { return Reader{l, sight} }
+
+// IndexLag returns how many entries the search index has yet to take of those that it should
+// have. It is more than none only after a start, until the stored ones are read again.
+func (l *Ledger) IndexLag() (lag, of uint64) {
+	of = l.host.Ledger.Verified() // first: the index is told of an entry before this counts it
+	return of - min(of, l.indexed.Load()), of
+}
+
+// reopen hands the details of accesses and viewings to the search index, on all cores: after a start there
+// are many, and to unseal one takes longer than all else that the index needs of it.
+func (l *Ledger) reopen(own []ledger.Entry) {
+	var others sync.WaitGroup
+	cores := min(runtime.GOMAXPROCS(0), len(own))
+	part := func(core int) {
+		for i := core; i < len(own); i += cores {
+			if own[i].View != nil {
+				l.reopenViewing(own[i])
+				continue
+			}
+			l.broker.Reopen(own[i].Author, own[i].ID)
+		}
+	}
+	for core := 1; core < cores; core++ {
+		others.Go(func() { part(core) })
+	}
+	part(0) // by itself when there is one, as usual
+	others.Wait()
+}
+
+// whole refuses a search while the index lacks entries: nobody could see that they are left out.
+func (l *Ledger) whole(op string) error {
+	lag, of := l.IndexLag()
+	if lag == 0 {
+		return nil
+	}
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: op,
+		Msg: fmt.Sprintf("%d of %d entries are indexed since this node started", of-lag, of), Hint: "try again in a moment"}
+}
+
+// awaitWhole waits until the index has all entries.
+func (l *Ledger) awaitWhole(ctx context.Context, op string) error {
+	for {
+		err := l.whole(op)
+		if err == nil || ctx.Err() != nil {
+			return err
+		}
+		host.Sleep(ctx, 20*time.Millisecond)
+	}
+}
+
+// LogProgress says now and then how far the index is, until it has all entries.
+func (l *Ledger) LogProgress(ctx context.Context) {
+	began, told := time.Now(), false
+	for next := began.Add(5 * time.Second); ctx.Err() == nil; host.Sleep(ctx, 100*time.Millisecond) {
+		lag, of := l.IndexLag()
+		switch {
+		case lag == 0 && told:
+			l.host.Log.Info("the search index has all entries", "entries", of, "seconds", int(time.Since(began).Seconds()))
+			return
+		case lag == 0:
+			return
+		case time.Now().After(next):
+			next, told = time.Now().Add(5*time.Second), true
+			l.host.Log.Info("the search index is read from the ledger; searches wait for it", "indexed", of-lag, "entries", of)
+		}
+	}
+}
+
+// NewIndex returns an empty search index. It lives in this process only, and so does the key of its subject tags.
+func NewIndex(engine gm.Engine) *index.Index {
+	key := make([]byte, gm.HashSize)
+	_, _ = rand.Read(key) // never fails
+	return index.New(func(subject string) index.Tag {
+		d := gm.HMAC(engine, key, []byte(subject))
+		return index.Tag(d[:16])
+	})
+}
+
+// IndexRow is a ledger subscriber that adds the public part of an entry to the index.
+func (l *Ledger) IndexRow(t ledger.Told) {
+	leaf, e := t.Leaf, t.Entry
+	row := exchange.LedgerRow{Index: t.Index, Entry: e.ID.String(), Kind: host.KindName(e), Result: leaf.Result.String(), Time: leaf.At(),
+		Author: e.Author, Leaf: hex.EncodeToString(t.Hash[:]), Viewing: viewing(e)}
+	if a := e.Access; a != nil {
+		row.Holder, row.Requester, row.Class, row.Outcome = a.Holder, a.Requester, a.Class, a.Outcome
+		if key := a.Basis.At(ledger.SlotAuthority).Key; l.declared[key] == [2]exchange.Dept{a.Holder, a.Requester} {
+			row.Emergency = key
+		}
+	}
+	if a := e.Ack; a != nil && a.Disposed != "" {
+		row.Holder, row.Requester = a.Holder, e.Author
+	}
+	if s := e.Denied; s != nil {
+		row.Holder, row.Requester, row.Outcome = e.Author, s.Requester, exchange.Refused
+	}
+	if f := e.Fact; f != nil {
+		row.Holder, row.Requester = f.Provider, f.Grantee
+		if f.Type == ledger.FactEmergency && leaf.Result == ledger.Committed {
+			row.Emergency, l.declared[f.Key] = f.Key, [2]exchange.Dept{f.Provider, f.Grantee}
+		}
+	}
+	if x := e.Erase; x != nil {
+		of, _ := l.index.Lookup(x.Holder, x.Entry.String())
+		row.Holder, row.Requester, row.Class = x.Holder, of.Requester, of.Class
+	}
+	l.index.Add(row)
+}
+
+// ApplyErasure is a ledger subscriber that deletes this department's copy of an erased detail.
+func (l *Ledger) ApplyErasure(t ledger.Told) {
+	if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
+		if erased, _ := l.index.Lookup(x.Holder, x.Entry.String()); l.isParty(x.Holder, erased.Requester) {
+			l.broker.Erase(x.Holder, x.Entry)
+		}
+	}
+}
+
+// ApplyDisposal is a ledger subscriber that records a certificate of disposal: in the index at both parties, and in
+// the broker at the holder.
+func (l *Ledger) ApplyDisposal(t ledger.Told) {
+	e, ack := t.Entry, t.Entry.Ack
+	if ack == nil || ack.Disposed == "" || t.Leaf.Result != ledger.Committed || !l.isParty(ack.Holder, e.Author) {
+		return
+	}
+	disposed := exchange.Disposed{How: ack.Disposed, Entry: t.Index, Time: t.Leaf.At()}
+	for _, id := range ack.Entries {
+		l.index.Dispose(e.Author, ack.Holder, id.String(), disposed)
+	}
+	if ack.Holder == l.host.Config.Department {
+		if err := l.broker.Disposed(e.Author, ack.Entries); err != nil {
+			l.host.Log.Warn("a certificate of disposal is not noted; the next start notes it",
+				"entry", e.ID.String(), "err", err)
+		}
+	}
+}
+
+// IndexDetails is a ledger subscriber that indexes the details of this department's accesses and audited reads, and
+// then marks the batch as searchable.
+func (l *Ledger) IndexDetails(batch []ledger.Told) {
+	var own []ledger.Entry
+	for _, t := range batch {
+		e := t.Entry
+		if e.View != nil && l.isParty(e.Author) || e.Access != nil && l.isParty(e.Access.Holder, e.Access.Requester) {
+			own = append(own, e)
+		}
+	}
+	if len(batch) > 1 {
+		l.host.Crash("rows-alone")
+	}
+	l.reopen(own)
+	l.indexed.Store(batch[len(batch)-1].Index + 1)
+}
+
+func (l *Ledger) isParty(parties ...exchange.Dept) bool {
+	return slices.Contains(parties, l.host.Config.Department)
+}
+
+// AnswersAbout lists the entries by which this department has answered about a subject's
+// item. The search index knows them once it has read as far as upTo.
+func (l *Ledger) AnswersAbout(s exchange.Subject, item exchange.Item, upTo ledger.ID) (ids []ledger.ID, err error) {
+	if row, ok := l.index.Lookup(l.host.Config.Department, upTo.String()); !ok || row.Index >= l.indexed.Load() || !l.cluster.Current() {
+		return nil, cluster.NotCurrent("node.answersAbout")
+	}
+	q := exchange.LedgerQuery{Subject: s.ID, Item: item, Kind: ledger.KindAccess.String(), Outcome: exchange.Allowed}
+	for first := true; first || q.Page.Cursor != ""; first = false {
+		rows, next, err := l.index.Search(q)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			if row.Author != l.host.Config.Department {
+				continue // it asked, and another department holds its own
+			}
+			id, err := ledger.ParseID(row.Entry)
+			if err != nil {
+				return nil, err
+			}
+			ids = append(ids, id)
+		}
+		q.Page.Cursor = next
+	}
+	return ids, nil
+}
