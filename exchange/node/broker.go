@@ -14,11 +14,13 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
+	"xinqiao/policy/authority"
 )
 
 // openBroker opens what the broker works with, and then the broker.
@@ -28,7 +30,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.sources, n.inForce = sources.New(n.host), items
+	n.sources = sources.New(n.host)
 	opened, err := n.sources.Open(ctx, slices.Concat(items, drafts))
 	if err != nil {
 		return err
@@ -38,9 +40,6 @@ func (n *Node) openBroker(ctx context.Context) error {
 	key, id, err := n.host.ID.AuthorityKey(n.host.Clock())
 	if err != nil {
 		return err
-	}
-	if err := n.openRoster(); err != nil {
-		n.host.Log.Warn("nobody can ask", "err", err)
 	}
 	stage, err := source.OpenVault(n.host.Config.Vault, n.host.ID.Keys, n.host.ID.Engine)
 	if err != nil {
@@ -57,7 +56,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	n.broker = broker.New(broker.Config{Self: n.host.Config.Department, Population: n.host.Config.Population, Engine: n.host.ID.Engine, Ledger: n.host.Ledger,
 		Keys: n.host.ID.Keys, Signers: n.host.ID.Own.Signer, Openers: n.host.ID.Own.Openers,
 		Authority: envelope.Recipient{ID: id, Key: key}, SigningCert: n.host.ID.SigningKey, SealingCert: n.host.ID.SealingKey, PersonRevoked: n.people.Check,
-		Source: n.sources, Vault: n.sources, Stage: stage, Peer: n.host.Peers, Store: records{n.host.Store}, Roster: n.tickets, Contact: n.host.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(n.host.Config), Clock: n.host.Clock, Log: n.host.Log,
+		Source: n.sources, Vault: n.sources, Stage: stage, Peer: n.host.Peers, Store: records{n.host.Store}, Roster: func() []authority.Ticket { return n.publisher.Tickets() }, Contact: n.host.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(n.host.Config), Clock: n.host.Clock, Log: n.host.Log,
 		Observe: n.metrics.observeExchange, Crash: n.host.Crash,
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
 			n.index.Open(author, entry.String(), index.Detail{Subject: d.Subject.ID, Item: d.Item, Views: d.Views, Purpose: d.Purpose,
@@ -69,6 +68,8 @@ func (n *Node) openBroker(ctx context.Context) error {
 		},
 		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: n.host.Config.Retention.FilesKept(), LogsKept: n.host.Config.Retention.LogsUntil})
 	n.query = query.New(n.host, n.cluster, n.broker, n.index)
+	n.publisher = publish.New(n.host, n.cluster, n.broker, n.sources, items)
+	n.backlog = newBacklog(n.host, n.broker, n.publisher)
 	return nil
 }
 

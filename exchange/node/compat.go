@@ -12,12 +12,14 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
 	"xinqiao/ledger/audit"
 	"xinqiao/ledger/verify"
+	"xinqiao/policy/authority"
 )
 
 // BackupRequest is [admin.BackupRequest].
@@ -340,6 +342,9 @@ var (
 	ErrRestoring     = maintain.ErrRestoring
 	ErrRuns          = maintain.ErrRuns
 	ErrUnreached     = maintain.ErrUnreached
+	ErrNobody        = publish.ErrNobody
+	ErrNotRaised     = publish.ErrNotRaised
+	ErrOlder         = publish.ErrOlder
 )
 
 // ReadAdministrators calls [governance.ReadAdministrators].
@@ -360,6 +365,11 @@ func Backup(ctx context.Context, c Config, r BackupRequest, w io.Writer, o Optio
 // ReadCatalogue calls [governance.ReadCatalogue].
 func ReadCatalogue(path string, dept exchange.Dept) (published, drafts []exchange.CatalogueItem, err error) {
 	return governance.ReadCatalogue(path, dept)
+}
+
+// CompareCatalogues calls [publish.CompareCatalogues].
+func CompareCatalogues(was, now []exchange.CatalogueItem) (c CatalogueChange, err error) {
+	return publish.CompareCatalogues(was, now)
 }
 
 // Load calls [host.Load].
@@ -497,6 +507,11 @@ func (n *Node) Archived() archive.Source {
 	return n.query.Archived()
 }
 
+// PublishCatalogue calls [publish.Publisher.PublishCatalogue].
+func (n *Node) PublishCatalogue(ctx context.Context) (CatalogueChange, error) {
+	return n.publisher.PublishCatalogue(ctx)
+}
+
 // Correct calls [node.Node.CorrectAs].
 func (n *Node) Correct(ctx context.Context, a CorrectionAct) (c exchange.Correction, err error) {
 	return n.CorrectAs(ctx, admin.Principal{}, a)
@@ -505,6 +520,11 @@ func (n *Node) Correct(ctx context.Context, a CorrectionAct) (c exchange.Correct
 // Disclose calls [query.Ledger.Disclose].
 func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d Disclosed, err error) {
 	return n.query.Disclose(ctx, admin.Principal{}, since, w)
+}
+
+// Review calls [publish.Publisher.Review].
+func (n *Node) Review(ctx context.Context, a ReviewAct) (authority.Emergency, error) {
+	return n.publisher.Review(ctx, a)
 }
 
 // Erase calls [query.Ledger.Erase].
@@ -537,6 +557,16 @@ func (n *Node) Submit(ctx context.Context, order []byte) ([]Ordered, error) {
 	return n.cluster.Submit(ctx, order)
 }
 
+// Publish calls [publish.Publisher.Publish].
+func (n *Node) Publish(ctx context.Context) ([]Published, error) {
+	return n.publisher.Publish(ctx)
+}
+
+// RuleStanding calls [publish.Publisher.RuleStanding].
+func (n *Node) RuleStanding(ctx context.Context) (Standing, error) {
+	return n.publisher.RuleStanding(ctx)
+}
+
 // Renew calls [host.Host.Renew].
 func (n *Node) Renew(ctx context.Context, forget bool) (Renewed, error) {
 	return n.host.Renew(ctx, forget)
@@ -545,4 +575,19 @@ func (n *Node) Renew(ctx context.Context, forget bool) (Renewed, error) {
 // Replay calls [query.Ledger.Replay].
 func (n *Node) Replay(ctx context.Context, req ReplayRequest) (page Replayed, err error) {
 	return n.query.Replay(ctx, req)
+}
+
+// PublishRoster calls [publish.Publisher.PublishRoster].
+func (n *Node) PublishRoster(ctx context.Context) ([]Published, error) {
+	return n.publisher.PublishRoster(ctx)
+}
+
+// Share calls [publish.Publisher.Share].
+func (n *Node) Share(ctx context.Context, a ShareAct) (ShareInfo, error) {
+	return n.publisher.Share(ctx, a)
+}
+
+// Suspend calls [publish.Publisher.Suspend].
+func (n *Node) Suspend(ctx context.Context, who Suspension) ([]exchange.Operator, error) {
+	return n.publisher.Suspend(ctx, who)
 }

@@ -45,25 +45,10 @@ func (c corrections) Correction(ctx context.Context, id string) (exchange.Correc
 	return c.n.broker.Correction(ctx, id)
 }
 
-func (n *Node) countCorrections(ctx context.Context) error {
-	list, err := n.ledgerCorrections(ctx)
-	if err != nil {
-		return err
-	}
-	var late []exchange.Dept
-	for _, c := range list {
-		if c.State == exchange.CorrectionAsked && c.Late > 0 {
-			late = append(late, c.Holder)
-		}
-	}
-	n.unmended.count(n.host.Config.Department, late)
-	return nil
-}
-
 // Corrections lists all corrections on the ledger and those that this department was told
 // of. Nothing in it tells whom they are about, or a value.
 func (n *Node) Corrections(ctx context.Context) ([]exchange.Correction, error) {
-	all, err := n.ledgerCorrections(ctx)
+	all, err := n.publisher.LedgerCorrections(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -81,16 +66,6 @@ func (n *Node) Corrections(ctx context.Context) ([]exchange.Correction, error) {
 		}
 	}
 	return all, nil
-}
-
-// ledgerCorrections lists what everybody sees.
-func (n *Node) ledgerCorrections(ctx context.Context) ([]exchange.Correction, error) {
-	list, err := n.broker.LedgerCorrections(ctx)
-	all := make([]exchange.Correction, len(list))
-	for i, c := range list {
-		all[i] = c.Correction
-	}
-	return all, err
 }
 
 // byHand stands in the log where a system would.

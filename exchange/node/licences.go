@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
@@ -91,9 +90,6 @@ func (n *Node) licenseRow(ctx context.Context, f exchange.LicenceForm, check boo
 	}
 	return admin.LicenceRow{Licence: &l}
 }
-
-// lapses counts the licences that somebody asks for and that end soon, or have ended.
-type lapses struct{ soon, ended atomic.Int64 }
 
 // LapsingAs lists them. Who looks is recorded, since it tells whose they are.
 func (n *Node) LapsingAs(ctx context.Context, by admin.Principal) (admin.LapsingList, error) {

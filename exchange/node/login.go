@@ -1,11 +1,15 @@
 package node
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/policy/rule"
 )
 
@@ -46,4 +50,31 @@ func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
 func (n *Node) admits(ctx context.Context, officer string) bool {
 	id, err := n.administrator(ctx, []exchange.AdminRole{exchange.AuditAdmin}, func(a exchange.Administrator) bool { return a.ID == officer })
 	return err == nil && id != ""
+}
+
+// DomainSuspension separates signatures of suspensions from all others.
+const DomainSuspension = "xinqiao/suspension/v1"
+
+const suspendPath = "/suspensions"
+
+// SuspendBy is Suspend at a running node by one of its department's administrators, in whatever role,
+// from wherever they reach its HTTPS listener, https://host:port.
+func SuspendBy(ctx context.Context, c *http.Client, node string, by rule.Signer, who admin.Suspension) (gone []exchange.Operator, err error) {
+	about, err := json.Marshal(who)
+	if err != nil {
+		return nil, err
+	}
+	_, err = say(ctx, c, node, suspendPath, DomainSuspension, about, by, &gone)
+	return gone, err
+}
+
+func (n *Node) serveSuspension(w http.ResponseWriter, r *http.Request) {
+	by, about, ok := n.heard(w, r, DomainSuspension)
+	if !ok {
+		return
+	}
+	n.host.Log.Warn("an administrator suspends people", "administrator", by)
+	r = r.WithContext(admin.WithPrincipal(r.Context(), admin.Principal{Via: admin.Administrator, Name: by}))
+	r.Body = io.NopCloser(bytes.NewReader(about))
+	n.admin.ServeHTTP(w, r)
 }

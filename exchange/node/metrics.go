@@ -107,12 +107,7 @@ type reading struct {
 	channel  channel.Stats
 	denials  broker.DenialStats
 	id       *host.Identity
-	late     *lateSteps
-	unmended *lateSteps
-	urgent   *openEmergencies
-	overdue  *lateSteps
-	unseen   *lateSteps
-	lapsing  *lapses
+	backlog  *backlog
 	sources  []source.Report
 	silent   bool   // a source of the department
 	free     uint64 // bytes on the disk
@@ -130,9 +125,9 @@ func (n *Node) readFigures() reading {
 	if err != nil {
 		free = 0 // a disk that does not say is as good as a full one
 	}
-	return reading{ledger: n.host.Ledger.Stats(), indexLag: lag, replica: n.cluster.Replica.Stats(), store: n.host.Store.Stats(), channel: n.host.Endpoint.Stats(), denials: n.broker.Denials(), id: n.host.ID, late: &n.late, unmended: &n.unmended, overdue: &n.overdue, unseen: &n.unseen, lapsing: &n.lapsing, urgent: &n.urgent,
+	return reading{ledger: n.host.Ledger.Stats(), indexLag: lag, replica: n.cluster.Replica.Stats(), store: n.host.Store.Stats(), channel: n.host.Endpoint.Stats(), denials: n.broker.Denials(), id: n.host.ID, backlog: n.backlog,
 		sources: n.sources.Reports(),
-		silent:  n.sources.Silent(), free: free, owed: *n.owed.Load(), rules: n.rulesEnd(), systems: n.systemsEnd(), calendar: n.calendarEnds(), people: n.people.Latest(), now: n.host.Clock()}
+		silent:  n.sources.Silent(), free: free, owed: *n.backlog.notices.Load(), rules: n.publisher.RulesEnd(), systems: n.systemsEnd(), calendar: n.publisher.CalendarEnd(), people: n.people.Latest(), now: n.host.Clock()}
 }
 
 func newSampler(n *Node) *sampler {
@@ -155,23 +150,23 @@ func newSampler(n *Node) *sampler {
 	sourceFigures(gauge)
 	counter("exchange_denials_counted_total", "Denials beyond a requester's quota, counted instead of recorded one by one.", func(r reading) float64 { return float64(r.denials.Counted) })
 	counter("exchange_denials_summarised_total", "Denials whose summary this node has put on the ledger.", func(r reading) float64 { return float64(r.denials.Summarised) })
-	gauge("share_requests_late", "Share requests whose next step is late, by whose step it is.", func(r reading) float64 { return float64(r.late.own.Load()) }, "turn", "own")
-	gauge("share_requests_late", "Share requests whose next step is late, by whose step it is.", func(r reading) float64 { return float64(r.late.others.Load()) }, "turn", "others")
+	gauge("share_requests_late", "Share requests whose next step is late, by whose step it is.", func(r reading) float64 { return float64(r.backlog.shares.own.Load()) }, "turn", "own")
+	gauge("share_requests_late", "Share requests whose next step is late, by whose step it is.", func(r reading) float64 { return float64(r.backlog.shares.others.Load()) }, "turn", "others")
 	const unmended = "Corrections whose answer is late, by whose answer it is."
-	gauge("corrections_late", unmended, func(r reading) float64 { return float64(r.unmended.own.Load()) }, "turn", "own")
-	gauge("corrections_late", unmended, func(r reading) float64 { return float64(r.unmended.others.Load()) }, "turn", "others")
+	gauge("corrections_late", unmended, func(r reading) float64 { return float64(r.backlog.corrections.own.Load()) }, "turn", "own")
+	gauge("corrections_late", unmended, func(r reading) float64 { return float64(r.backlog.corrections.others.Load()) }, "turn", "others")
 	const overdue = "Answers whose time has been over for a day and that nobody has certified to be disposed of, by whose disposal it is."
-	gauge("disposals_overdue", overdue, func(r reading) float64 { return float64(r.overdue.own.Load()) }, "turn", "own")
-	gauge("disposals_overdue", overdue, func(r reading) float64 { return float64(r.overdue.others.Load()) }, "turn", "others")
+	gauge("disposals_overdue", overdue, func(r reading) float64 { return float64(r.backlog.disposals.own.Load()) }, "turn", "own")
+	gauge("disposals_overdue", overdue, func(r reading) float64 { return float64(r.backlog.disposals.others.Load()) }, "turn", "others")
 	const unseen = "Departments whose catalogue the sharing authority should have looked at by now."
-	gauge("catalogue_reviews_late", unseen, func(r reading) float64 { return float64(r.unseen.own.Load()) }, "whose", "own")
-	gauge("catalogue_reviews_late", unseen, func(r reading) float64 { return float64(r.unseen.others.Load()) }, "whose", "others")
+	gauge("catalogue_reviews_late", unseen, func(r reading) float64 { return float64(r.backlog.reviews.own.Load()) }, "whose", "own")
+	gauge("catalogue_reviews_late", unseen, func(r reading) float64 { return float64(r.backlog.reviews.others.Load()) }, "whose", "others")
 	const unreviewed = "Emergencies that no other department has reviewed yet, by this one's part in them."
-	gauge("emergencies_unreviewed", unreviewed, func(r reading) float64 { return float64(r.urgent.requester.Load()) }, "side", "requester")
-	gauge("emergencies_unreviewed", unreviewed, func(r reading) float64 { return float64(r.urgent.holder.Load()) }, "side", "holder")
-	gauge("emergencies_unreviewed", unreviewed, func(r reading) float64 { return float64(r.urgent.others.Load()) }, "side", "others")
-	gauge("emergencies_doubted", "Emergencies of this department, or at its data, that one other department alone finds unjustified.", func(r reading) float64 { return float64(r.urgent.doubted.Load()) })
-	gauge("emergency_right_suspended", "1 while this department may not use emergencies.", func(r reading) float64 { return flag(r.urgent.suspended.Load()) })
+	gauge("emergencies_unreviewed", unreviewed, func(r reading) float64 { return float64(r.backlog.emergencies.requester.Load()) }, "side", "requester")
+	gauge("emergencies_unreviewed", unreviewed, func(r reading) float64 { return float64(r.backlog.emergencies.holder.Load()) }, "side", "holder")
+	gauge("emergencies_unreviewed", unreviewed, func(r reading) float64 { return float64(r.backlog.emergencies.others.Load()) }, "side", "others")
+	gauge("emergencies_doubted", "Emergencies of this department, or at its data, that one other department alone finds unjustified.", func(r reading) float64 { return float64(r.backlog.emergencies.doubted.Load()) })
+	gauge("emergency_right_suspended", "1 while this department may not use emergencies.", func(r reading) float64 { return flag(r.backlog.emergencies.suspended.Load()) })
 	gauge("notices_undelivered", "Notices that people are owed and were not given yet.", func(r reading) float64 { return float64(r.owed.Due) }, "state", "due")
 	gauge("notices_undelivered", "Notices that people are owed and were not given yet.", func(r reading) float64 { return float64(r.owed.Deferred) }, "state", "deferred")
 	gauge("notices_oldest_due_seconds", "How long the oldest notice that is due has been; 0 when none is.", func(r reading) float64 {
@@ -183,8 +178,8 @@ func newSampler(n *Node) *sampler {
 	gauge("consents_unconfirmed", "Consents about which this department has to ask people.", func(r reading) float64 { return float64(r.owed.Unheard.All) })
 	gauge("consents_unconfirmed_late", "Those of them about which people should have been asked by now.", func(r reading) float64 { return float64(r.owed.Unheard.Late) })
 	const lapsing = "Licences of this department that were asked for in the last seven days, and end in the next or have ended."
-	gauge("licences_lapsing", lapsing, func(r reading) float64 { return float64(r.lapsing.soon.Load()) }, "state", "soon")
-	gauge("licences_lapsing", lapsing, func(r reading) float64 { return float64(r.lapsing.ended.Load()) }, "state", "ended")
+	gauge("licences_lapsing", lapsing, func(r reading) float64 { return float64(r.backlog.licences.soon.Load()) }, "state", "soon")
+	gauge("licences_lapsing", lapsing, func(r reading) float64 { return float64(r.backlog.licences.ended.Load()) }, "state", "ended")
 	gauge("source_silent", "1 while one of the department's own systems does not answer, or not as described.", func(r reading) float64 { return flag(r.silent) })
 	gauge("disk_free_bytes", "Room left where this node writes, in bytes.", func(r reading) float64 { return float64(r.free) })
 	gauge("ledger_bytes", "Length of the store's files in bytes.", func(r reading) float64 { return float64(r.store.Bytes) })

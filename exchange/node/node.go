@@ -15,15 +15,14 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
-	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger/index"
-	"xinqiao/policy/authority"
 )
 
 // Node is one department's running node.
@@ -33,29 +32,20 @@ type Node struct {
 	index     *index.Index
 	broker    *broker.Broker
 	sources   *sources.Set
-	inForce   []exchange.CatalogueItem
 	query     *query.Ledger
+	publisher *publish.Publisher
+	backlog   *backlog
 	api       *api.Handler
 	admin     *admin.Server
 	metrics   *metrics
 	codes     *console.Codes
 	words     words
 	people    *host.PersonLists
-	staff     atomic.Pointer[[]authority.Ticket] // of the people who may be named in a question
 	published atomic.Bool
-	late      lateSteps // of share requests
-	unmended  lateSteps // answers to corrections
-	overdue   lateSteps // disposals
-	lapsing   lapses
-	unseen    lateSteps // reviews of catalogues, by whose catalogue it is
-	urgent    openEmergencies
-	owed      atomic.Pointer[broker.NoticeStats]
 	cancel    context.CancelFunc
 	wg        sync.WaitGroup
 
-	sharing    sync.Mutex // held while share requests are read and acted upon
-	catalogues sync.Mutex // held while the catalogue changes
-	reloading  sync.Mutex // held while the systems change
+	reloading sync.Mutex // held while the systems change
 }
 
 // Start opens everything in its order and returns once the node listens; it
@@ -65,7 +55,6 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{host: host.New(cfg, o), cancel: cancel}
 	n.codes = console.NewCodes(n.host.Clock)
-	n.owed.Store(&broker.NoticeStats{})
 	n.words.key = []byte(rand.Text())
 	for _, step := range []struct {
 		name string
@@ -138,17 +127,13 @@ func (n *Node) subscribers() []host.Subscriber {
 
 // run starts what goes on in the background.
 func (n *Node) run(ctx context.Context) error {
-	own, err := n.readOwnFacts()
-	if err != nil {
-		return err
-	}
-	items, _, err := governance.ReadCatalogue(n.host.Config.Catalogue, n.host.Config.Department)
+	initial, err := publish.ReadInitial(n.host.Config)
 	if err != nil {
 		return err
 	}
 	n.host.Subscribe(n.subscribers()...)
 	n.host.Ledger.Start(n.cluster.Replica)
-	n.wg.Go(func() { n.publishLoop(ctx, own, items) })
+	n.wg.Go(func() { n.published.Store(n.publisher.PublishInitial(ctx, initial)) })
 	n.wg.Go(func() { n.broker.AcknowledgeLoop(ctx) })
 	n.wg.Go(func() { n.broker.SummariseLoop(ctx) })
 	n.wg.Go(func() { n.broker.EraseLoop(ctx) })
@@ -164,9 +149,9 @@ func (n *Node) run(ctx context.Context) error {
 	n.wg.Go(func() { n.cluster.Run(ctx) })
 	n.wg.Go(func() { n.watch(ctx) })
 	n.wg.Go(func() { n.query.LogProgress(ctx) })
-	n.wg.Go(func() { n.watchDeadlines(ctx) })
+	n.wg.Go(func() { n.backlog.watchDeadlines(ctx) })
 	n.wg.Go(func() { n.sources.Watch(ctx) })
-	n.wg.Go(func() { n.countNotices(ctx) })
+	n.wg.Go(func() { n.backlog.countNotices(ctx) })
 	n.wg.Go(func() { n.host.FetchPersonLists(ctx) })
 	return nil
 }

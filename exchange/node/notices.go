@@ -2,15 +2,12 @@ package node
 
 import (
 	"context"
-	"errors"
 	"slices"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/node/internal/cluster"
-	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/store"
 )
 
@@ -108,25 +105,4 @@ func (n *Node) Notices(ctx context.Context, cursor string) (page admin.NoticePag
 	}
 	page.Next = next
 	return page, err
-}
-
-// countNotices keeps the counts of notices, overdue disposals and licences that lapse for the metrics. With many it takes a while, and
-// is then done less often: it has a hundredth of the time.
-func (n *Node) countNotices(ctx context.Context) {
-	for ctx.Err() == nil {
-		begun := time.Now() // a duration is measured, not a time told
-		stats, err := n.broker.NoticeStats(ctx)
-		own, others, errOverdue := n.broker.OverdueStats()
-		soon, ended, errLapsing := n.broker.LapseStats()
-		if err = errors.Join(err, errOverdue, errLapsing); err == nil {
-			n.lapsing.soon.Store(soon)
-			n.lapsing.ended.Store(ended)
-			n.owed.Store(&stats)
-			n.overdue.own.Store(own)
-			n.overdue.others.Store(others)
-		} else if ctx.Err() == nil {
-			n.host.Log.Debug("notices, disposals and licences are not counted", "err", err)
-		}
-		host.Sleep(ctx, max(time.Second, 100*time.Since(begun)))
-	}
 }

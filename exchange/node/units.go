@@ -55,7 +55,7 @@ func (w within) registered(a exchange.AuthorityInfo, err error) (exchange.Author
 // ours refuses what another unit's people are said to have witnessed or approved.
 func (w within) ours(pointer string, people []exchange.Operator, also exchange.Unit) error {
 	for _, o := range people {
-		if !slices.ContainsFunc(w.n.tickets(), func(t authority.Ticket) bool { return t.Operator == o && (t.Unit == w.unit || t.Unit == also) }) {
+		if !slices.ContainsFunc(w.n.publisher.Tickets(), func(t authority.Ticket) bool { return t.Operator == o && (t.Unit == w.unit || t.Unit == also) }) {
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "node.within", Pointer: pointer,
 				Msg: "somebody named is not on the roster as one of this unit's people", Hint: "name those of the unit; the department's administrators sign who they are (xinqiao roster sign)"}
 		}

@@ -1,4 +1,4 @@
-package node
+package publish
 
 import (
 	"bytes"
@@ -25,23 +25,23 @@ var ErrOlder = errors.New("the ledger has gone on since this version: it has to 
 // in the rules directory now. Exchanges go on meanwhile: a decision that rested on the
 // version before is made again. A bundle that everybody would refuse is refused here,
 // with an error of package rule, and the one in force stays.
-func (n *Node) Publish(ctx context.Context) ([]admin.Published, error) {
-	return n.publishBundles(ctx, governance.RuleKinds()...)
+func (p *Publisher) Publish(ctx context.Context) ([]admin.Published, error) {
+	return p.publishBundles(ctx, governance.RuleKinds()...)
 }
 
-func (n *Node) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]admin.Published, error) {
+func (p *Publisher) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]admin.Published, error) {
 	var list []admin.Published
 	for _, kind := range kinds {
-		change, version, err := n.signedChange(ctx, kind)
+		change, version, err := p.signedChange(ctx, kind)
 		if err == nil && change != nil {
-			err = n.host.AppendFact(ctx, change)
+			err = p.host.AppendFact(ctx, change)
 		}
 		if err != nil {
 			return list, fmt.Errorf("%s: %w", kind, err)
 		}
 		if version > 0 {
 			list = append(list, admin.Published{Kind: kind, Version: version, Changed: change != nil})
-			n.host.Log.Info("signed bundle in force", "kind", string(kind), "version", version, "changed", change != nil)
+			p.host.Log.Info("signed bundle in force", "kind", string(kind), "version", version, "changed", change != nil)
 		}
 	}
 	return list, nil
@@ -49,8 +49,8 @@ func (n *Node) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]admin.
 
 // signedChange returns the change that puts a signed bundle in force, nil when it is, and
 // its version, 0 when there is none.
-func (n *Node) signedChange(ctx context.Context, kind rule.Kind) (change *ledger.FactChange, version uint64, err error) {
-	signed, m, err := governance.ReadSigned(n.host.Config.Rules, kind)
+func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (change *ledger.FactChange, version uint64, err error) {
+	signed, m, err := governance.ReadSigned(p.host.Config.Rules, kind)
 	if err != nil || m.Version == 0 {
 		return nil, 0, err
 	}
@@ -58,13 +58,13 @@ func (n *Node) signedChange(ctx context.Context, kind rule.Kind) (change *ledger
 	if err != nil {
 		return nil, 0, err
 	}
-	words, err := n.broker.Words(ctx)
+	words, err := p.broker.Words(ctx)
 	if err != nil {
 		return nil, 0, err
 	}
 	words.Published = true // another's catalogue may not be there yet
-	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
-		c := &ledger.FactChange{Type: factOf(kind), Key: string(n.host.Config.Department), Action: ledger.Set, Serial: m.Version,
+	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		c := &ledger.FactChange{Type: factOf(kind), Key: string(p.host.Config.Department), Action: ledger.Set, Serial: m.Version,
 			NotBefore: m.NotBefore, NotAfter: m.NotAfter, Content: content}
 		old := v.Fact(c.Type, c.Key)
 		switch {
@@ -75,17 +75,17 @@ func (n *Node) signedChange(ctx context.Context, kind rule.Kind) (change *ledger
 		}
 		c.Replaces = old.Ref().Version
 		now := v.Now()
-		terms, err := grounds.BundleTerms(n.host.Ledger.Origin(), &ledger.Fact{Type: c.Type, Key: c.Key, Serial: c.Serial, NotBefore: c.NotBefore,
+		terms, err := grounds.BundleTerms(p.host.Ledger.Origin(), &ledger.Fact{Type: c.Type, Key: c.Key, Serial: c.Serial, NotBefore: c.NotBefore,
 			NotAfter: c.NotAfter, Time: now}, v.Fact(ledger.FactMember, c.Key), now)
 		if err != nil {
 			return err
 		}
 		change = c
 		if kind != rule.KindRoster {
-			_, err = rule.Open(n.host.ID.Engine, content, terms, words)
+			_, err = rule.Open(p.host.ID.Engine, content, terms, words)
 			return err
 		}
-		files, err := rule.OpenFiles(n.host.ID.Engine, content, terms)
+		files, err := rule.OpenFiles(p.host.ID.Engine, content, terms)
 		if err == nil {
 			_, err = authority.DecodeRoster(files[rule.RosterFile])
 		}
@@ -100,31 +100,31 @@ func factOf(k rule.Kind) ledger.FactType {
 
 // publishSigned is Publish at a start. What is refused is said and keeps nobody from
 // starting: the ledger goes on with what it has, or denies.
-func (n *Node) publishSigned(ctx context.Context) error {
-	for _, publish := range []func(context.Context) ([]admin.Published, error){n.Publish, n.PublishRoster} {
+func (p *Publisher) publishSigned(ctx context.Context) error {
+	for _, publish := range []func(context.Context) ([]admin.Published, error){p.Publish, p.PublishRoster} {
 		if _, err := publish(ctx); errors.Is(err, rule.ErrBundle) || errors.Is(err, ErrOlder) || errors.Is(err, governance.ErrTickets) || errors.Is(err, authority.ErrRoster) {
-			n.host.Log.Warn("what was signed is not published", "err", err)
+			p.host.Log.Warn("what was signed is not published", "err", err)
 		} else if errors.Is(err, profile.ErrUnknown) {
-			n.host.Log.Error("this node denies everything, and votes and replicates for others", "err", err)
+			p.host.Log.Error("this node denies everything, and votes and replicates for others", "err", err)
 		} else if err != nil {
 			return err
 		}
 	}
-	if different := host.UnsignedKinds(n.host.ID.Engine, n.host.Config); len(different) > 0 {
-		n.host.Log.Warn("rules or operators are not those that two administrators have signed: nobody goes by them", "kinds", fmt.Sprint(different))
+	if different := host.UnsignedKinds(p.host.ID.Engine, p.host.Config); len(different) > 0 {
+		p.host.Log.Warn("rules or operators are not those that two administrators have signed: nobody goes by them", "kinds", fmt.Sprint(different))
 	}
 	return nil
 }
 
-// rulesEnd returns when the bundles in force end, Unix seconds; nothing of those that are not.
-func (n *Node) rulesEnd() map[rule.Kind]int64 {
+// RulesEnd returns when the bundles in force end, Unix seconds; nothing of those that are not.
+func (p *Publisher) RulesEnd() map[rule.Kind]int64 {
 	ends := map[rule.Kind]int64{}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second) // no scrape waits for a ledger that is behind
 	defer cancel()
 	// A ledger that cannot be read has figures of its own.
-	_ = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
+	_ = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		for _, kind := range governance.BundleKinds() {
-			if f := v.Fact(factOf(kind), string(n.host.Config.Department)); f.In(v.Now()) {
+			if f := v.Fact(factOf(kind), string(p.host.Config.Department)); f.In(v.Now()) {
 				ends[kind] = f.NotAfter
 			}
 		}
@@ -142,28 +142,28 @@ func digestsOf(f *ledger.Fact) (list [][]byte) {
 }
 
 // RuleStanding returns what the department's rules go by, and which of them hold.
-func (n *Node) RuleStanding(ctx context.Context) (governance.Standing, error) {
-	s, err := n.cluster.Standing(ctx)
+func (p *Publisher) RuleStanding(ctx context.Context) (governance.Standing, error) {
+	s, err := p.cluster.Standing(ctx)
 	if err != nil {
 		return s, err
 	}
-	return s, n.host.Ledger.Read(ctx, func(v *ledger.View) error {
+	return s, p.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		s.Rules = &governance.RuleStanding{Bundles: map[rule.Kind]governance.HeldBundle{}}
 		if f := v.Fact(ledger.FactBaseline, string(exchange.Authority)); f != nil {
 			s.Rules.Baseline = f.Content
 		}
-		member := v.Fact(ledger.FactMember, string(n.host.Config.Department))
+		member := v.Fact(ledger.FactMember, string(p.host.Config.Department))
 		for _, kind := range governance.BundleKinds() {
-			f := v.Fact(factOf(kind), string(n.host.Config.Department))
+			f := v.Fact(factOf(kind), string(p.host.Config.Department))
 			if f == nil {
 				continue
 			}
 			held := governance.HeldBundle{Serial: f.Serial, Struck: digestsOf(f)}
-			terms, err := grounds.BundleTerms(n.host.Ledger.Origin(), f, member, v.Now())
+			terms, err := grounds.BundleTerms(p.host.Ledger.Origin(), f, member, v.Now())
 			if err != nil {
 				return err
 			}
-			if signed, _, err := rule.DecodeSigned(f.Content); f.In(v.Now()) && err == nil && signed.Check(n.host.ID.Engine, terms) == nil {
+			if signed, _, err := rule.DecodeSigned(f.Content); f.In(v.Now()) && err == nil && signed.Check(p.host.ID.Engine, terms) == nil {
 				held.Content = f.Content
 			}
 			s.Rules.Bundles[kind] = held

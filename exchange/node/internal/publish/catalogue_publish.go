@@ -1,4 +1,4 @@
-package node
+package publish
 
 import (
 	"cmp"
@@ -22,19 +22,19 @@ var ErrNotRaised = errors.New("a changed item has a higher version")
 
 // PublishCatalogue puts the catalogue's file in force while exchanges go on: what stays as it
 // was is there all the time. A file of which one item is wrong changes nothing. It also reloads the sources.
-func (n *Node) PublishCatalogue(ctx context.Context) (admin.CatalogueChange, error) {
-	n.catalogues.Lock()
-	defer n.catalogues.Unlock()
-	if !n.published.Load() {
+func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange, error) {
+	p.catalogues.Lock()
+	defer p.catalogues.Unlock()
+	if !p.published.Load() {
 		return admin.CatalogueChange{}, errors.New("the node is still putting on the ledger what it started with; try again in a moment")
 	}
-	items, drafts, err := governance.ReadCatalogue(n.host.Config.Catalogue, n.host.Config.Department)
+	items, drafts, err := governance.ReadCatalogue(p.host.Config.Catalogue, p.host.Config.Department)
 	if err != nil {
 		return admin.CatalogueChange{}, err
 	}
 	reading, stop := context.WithTimeout(ctx, admin.Timeout)
 	defer stop()
-	parts, err := n.catalogueParts(reading)
+	parts, err := p.catalogueParts(reading)
 	if err != nil {
 		return admin.CatalogueChange{}, err
 	}
@@ -43,41 +43,41 @@ func (n *Node) PublishCatalogue(ctx context.Context) (admin.CatalogueChange, err
 		return admin.CatalogueChange{}, err
 	}
 	// Before the ledger: an item that can be asked for has a source.
-	opened, err := n.sources.Open(ctx, slices.Concat(items, drafts))
+	opened, err := p.sources.Open(ctx, slices.Concat(items, drafts))
 	if err != nil {
 		return admin.CatalogueChange{}, err
 	}
-	if err := n.sources.Use(opened); err != nil {
-		n.host.Log.Warn("a source did not close", "err", err)
+	if err := p.sources.Use(opened); err != nil {
+		p.host.Log.Warn("a source did not close", "err", err)
 	}
-	n.inForce = items
+	p.inForce = items
 	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
 	defer cancel()
-	if err := n.publishItems(ctx, items); err != nil {
+	if err := p.publishItems(ctx, items); err != nil {
 		return admin.CatalogueChange{}, fmt.Errorf("the ledger does not have all of it yet, publish it again: %w", err)
 	}
-	n.host.Log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
-	return change, os.RemoveAll(host.RestoredCatalogueMarker(n.host.Config))
+	p.host.Log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
+	return change, os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config))
 }
 
 // publishAtStart is publishItems, unless the file may be from a backup: it would offer again what was
 // taken out or narrowed since.
-func (n *Node) publishAtStart(ctx context.Context, items []exchange.CatalogueItem) error {
-	if _, err := os.Stat(host.RestoredCatalogueMarker(n.host.Config)); errors.Is(err, os.ErrNotExist) {
-		return n.publishItems(ctx, items)
+func (p *Publisher) publishAtStart(ctx context.Context, items []exchange.CatalogueItem) error {
+	if _, err := os.Stat(host.RestoredCatalogueMarker(p.host.Config)); errors.Is(err, os.ErrNotExist) {
+		return p.publishItems(ctx, items)
 	}
-	if err := n.cluster.SyncWithLeader(ctx); err != nil {
+	if err := p.cluster.SyncWithLeader(ctx); err != nil {
 		return err
 	}
-	parts, err := n.catalogueParts(ctx)
+	parts, err := p.catalogueParts(ctx)
 	if err != nil {
 		return err
 	}
 	if c, err := CompareCatalogues(slices.Concat(parts...), items); err != nil || len(c.Added)+len(c.Changed)+len(c.Removed) > 0 {
-		n.host.Log.Warn("the catalogue on the ledger stays in force, and the file of this restored node differs: bring it up to date, then xinqiao catalogue publish")
+		p.host.Log.Warn("the catalogue on the ledger stays in force, and the file of this restored node differs: bring it up to date, then xinqiao catalogue publish")
 		return nil
 	}
-	return os.Remove(host.RestoredCatalogueMarker(n.host.Config))
+	return os.Remove(host.RestoredCatalogueMarker(p.host.Config))
 }
 
 // CompareCatalogues tells what is new, and refuses another content under an old version:
@@ -116,12 +116,12 @@ func sameItem(a, b exchange.CatalogueItem) bool {
 }
 
 // catalogueParts returns this department's items as they stand on the ledger, part by part.
-func (n *Node) catalogueParts(ctx context.Context) ([][]exchange.CatalogueItem, error) {
+func (p *Publisher) catalogueParts(ctx context.Context) ([][]exchange.CatalogueItem, error) {
 	var contents [][]byte
-	err := n.host.Ledger.Read(ctx, func(v *ledger.View) error {
+	err := p.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		contents = nil
 		for i := range ledger.MaxCatalogueParts {
-			f := v.Fact(ledger.FactCatalogue, ledger.CatalogueKey(n.host.Config.Department, i))
+			f := v.Fact(ledger.FactCatalogue, ledger.CatalogueKey(p.host.Config.Department, i))
 			if f == nil {
 				break
 			}
@@ -148,19 +148,19 @@ func (n *Node) catalogueParts(ctx context.Context) ([][]exchange.CatalogueItem, 
 
 // publishItems has the ledger hold these items. One that moves from a part of the catalogue to
 // another stands in both for a moment, and never in none.
-func (n *Node) publishItems(ctx context.Context, items []exchange.CatalogueItem) error {
-	parts, err := n.catalogueParts(ctx)
+func (p *Publisher) publishItems(ctx context.Context, items []exchange.CatalogueItem) error {
+	parts, err := p.catalogueParts(ctx)
 	if err != nil {
 		return err
 	}
-	first, then, err := catalogueFacts(n.host.Config.Department, parts, items)
+	first, then, err := catalogueFacts(p.host.Config.Department, parts, items)
 	if err != nil {
 		return err
 	}
-	if err := n.publish(ctx, first); err != nil {
+	if err := p.publish(ctx, first); err != nil {
 		return err
 	}
-	return n.publish(ctx, then)
+	return p.publish(ctx, then)
 }
 
 // maxCataloguePart is how much of a catalogue one fact holds, in bytes. It must fit in an entry.
@@ -233,37 +233,37 @@ func catalogueFacts(dept exchange.Dept, parts [][]exchange.CatalogueItem, items 
 
 // ReloadSources opens the sources as the configuration file has them now. It changes nothing if that would break an
 // item that works.
-func (n *Node) ReloadSources(ctx context.Context) ([]source.Report, error) {
-	n.catalogues.Lock()
-	defer n.catalogues.Unlock()
-	written, err := host.ReadAllItems(n.host.Config)
+func (p *Publisher) ReloadSources(ctx context.Context) ([]source.Report, error) {
+	p.catalogues.Lock()
+	defer p.catalogues.Unlock()
+	written, err := host.ReadAllItems(p.host.Config)
 	if err != nil {
 		return nil, err
 	}
 	// Items in force keep their published form. The others may have a source before they are published.
-	items := slices.Clone(n.inForce)
+	items := slices.Clone(p.inForce)
 	for _, item := range written {
 		if !slices.ContainsFunc(items, func(c exchange.CatalogueItem) bool { return c.Item == item.Item }) {
 			items = append(items, item)
 		}
 	}
-	next, err := n.sources.Open(ctx, items)
+	next, err := p.sources.Open(ctx, items)
 	if err != nil {
 		return nil, err
 	}
-	before := n.sources.Reports()
+	before := p.sources.Reports()
 	for _, r := range next.Reports() {
 		worked := func(old source.Report) bool { return old.Item == r.Item && old.Error == "" }
 		if r.Error != "" && slices.ContainsFunc(before, worked) {
 			err := fmt.Errorf("source %s: %s: %s", r.Source, r.Item, r.Error)
 			err = errors.Join(err, next.Close())
-			_, probeErr := n.sources.Probe(ctx) // restores the metrics
+			_, probeErr := p.sources.Probe(ctx) // restores the metrics
 			return nil, errors.Join(err, probeErr)
 		}
 	}
-	if err := n.sources.Use(next); err != nil {
-		n.host.Log.Warn("failed to close the previous sources", "err", err)
+	if err := p.sources.Use(next); err != nil {
+		p.host.Log.Warn("failed to close the previous sources", "err", err)
 	}
-	n.host.Log.Info("sources reloaded")
-	return n.sources.Reports(), nil
+	p.host.Log.Info("sources reloaded")
+	return p.sources.Reports(), nil
 }

@@ -1,32 +1,29 @@
-package node
+package publish
 
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
 
-// readShares returns the standing of share requests as this node has verified it. What
+// Shares returns the standing of share requests as this node has verified it. What
 // the facts hold is taken apart outside the view, which others wait for.
-func (n *Node) readShares(ctx context.Context) (s governance.ShareStanding, err error) {
-	items, err := n.broker.Catalogue(ctx)
+func (p *Publisher) Shares(ctx context.Context) (s governance.ShareStanding, err error) {
+	items, err := p.broker.Catalogue(ctx)
 	if err != nil {
 		return s, err
 	}
-	base, err := n.broker.Baseline(ctx)
+	base, err := p.broker.Baseline(ctx)
 	if err != nil {
 		return s, err
 	}
@@ -34,12 +31,12 @@ func (n *Node) readShares(ctx context.Context) (s governance.ShareStanding, err 
 		s.Profile, s.Calendar = base.Law.Ref, base.Calendar
 	}
 	s.Codes = map[exchange.Dept]string{}
-	for dept, m := range n.host.Members() {
+	for dept, m := range p.host.Members() {
 		s.Codes[dept] = m.USCC
 	}
 	var grants, steps []*ledger.Fact
 	var now time.Time
-	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		grants, steps, now = v.All(ledger.FactGrant), v.All(ledger.FactStep), v.Now()
 		return nil
 	})
@@ -63,65 +60,28 @@ func (n *Node) readShares(ctx context.Context) (s governance.ShareStanding, err 
 	return s, nil
 }
 
-// lateSteps counts what is late: this department's, and the others'.
-type lateSteps struct{ own, others atomic.Int64 }
-
-// count takes whose steps are late, one for each.
-func (l *lateSteps) count(self exchange.Dept, whose []exchange.Dept) {
-	others := slices.DeleteFunc(slices.Clone(whose), func(d exchange.Dept) bool { return d == self })
-	l.own.Store(int64(len(whose) - len(others)))
-	l.others.Store(int64(len(others)))
-}
-
-// countEvery is how old the counts of what is late, and of emergencies, may be.
-const countEvery = time.Minute
-
-// watchDeadlines keeps those counts, and withdraws grants whose request is over.
-func (n *Node) watchDeadlines(ctx context.Context) {
-	for ctx.Err() == nil {
-		if err := errors.Join(n.lookAfterShares(ctx), n.countEmergencies(ctx), n.countCorrections(ctx), n.countReviews(ctx)); err != nil && ctx.Err() == nil {
-			n.host.Log.Debug("share requests, emergencies, corrections and catalogues are not looked after", "err", err)
-		}
-		host.Sleep(ctx, countEvery)
-	}
-}
-
-func (n *Node) lookAfterShares(ctx context.Context) error {
+// WithdrawEndedGrants withdraws this department's grants whose share request is suspended or has ended.
+func (p *Publisher) WithdrawEndedGrants(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, admin.Timeout) // so that nobody waits for longer who takes a step
 	defer cancel()
-	n.sharing.Lock()
-	defer n.sharing.Unlock()
-	s, err := n.readShares(ctx)
+	p.sharing.Lock()
+	defer p.sharing.Unlock()
+	s, err := p.Shares(ctx)
 	if err != nil {
 		return err
 	}
-	return errors.Join(n.countLate(s), n.tidy(ctx, s))
-}
-
-func (n *Node) countLate(s governance.ShareStanding) error {
-	list, err := s.Shares(n.host.Clock())
-	if err != nil {
-		return err
-	}
-	var late []exchange.Dept
-	for _, share := range list {
-		if share.Late > 0 {
-			late = append(late, share.Turn)
-		}
-	}
-	n.late.count(n.host.Config.Department, late)
-	return nil
+	return p.tidy(ctx, s)
 }
 
 // tidy withdraws the grants of this department whose request has been suspended or ended.
 // The step that said so may have come while the grant was being made.
-func (n *Node) tidy(ctx context.Context, s governance.ShareStanding) error {
-	changes, err := s.DueWithdrawals(n.host.Config.Department)
+func (p *Publisher) tidy(ctx context.Context, s governance.ShareStanding) error {
+	changes, err := s.DueWithdrawals(p.host.Config.Department)
 	for _, c := range changes {
-		if err := n.host.AppendFact(ctx, &c); err != nil {
+		if err := p.host.AppendFact(ctx, &c); err != nil {
 			return err
 		}
-		n.host.Log.Info("share grant withdrawn: its request is over", "grant", c.Key, "requester", c.Grantee)
+		p.host.Log.Info("share grant withdrawn: its request is over", "grant", c.Key, "requester", c.Grantee)
 	}
 	return err
 }
@@ -136,41 +96,57 @@ func unconditional(g authority.Grant, items []exchange.CatalogueItem) bool {
 
 // Share takes a step of a share request in this department's name and returns how the
 // request stands then.
-func (n *Node) Share(ctx context.Context, a governance.ShareAct) (governance.ShareInfo, error) {
-	n.sharing.Lock()
-	defer n.sharing.Unlock()
-	s, err := n.readShares(ctx)
+func (p *Publisher) Share(ctx context.Context, a governance.ShareAct) (governance.ShareInfo, error) {
+	p.sharing.Lock()
+	defer p.sharing.Unlock()
+	s, err := p.Shares(ctx)
 	if err != nil {
 		return governance.ShareInfo{}, err
 	}
-	if err := n.listed(ctx, a.Wanted); err != nil {
+	if err := p.listed(ctx, a.Wanted); err != nil {
 		return governance.ShareInfo{}, err
 	}
-	id, changes, err := s.Act(a, n.host.Config.Department, n.host.Clock())
+	id, changes, err := s.Act(a, p.host.Config.Department, p.host.Clock())
 	if err != nil {
 		return governance.ShareInfo{}, err
 	}
 	for i := range changes {
-		if err := n.host.AppendFact(ctx, &changes[i]); err != nil {
+		if err := p.host.AppendFact(ctx, &changes[i]); err != nil {
 			return governance.ShareInfo{}, err
 		}
 	}
-	if s, err = n.readShares(ctx); err != nil {
+	if s, err = p.Shares(ctx); err != nil {
 		return governance.ShareInfo{}, err
 	}
-	if err := n.tidy(ctx, s); err != nil {
+	if err := p.tidy(ctx, s); err != nil {
 		return governance.ShareInfo{}, err
 	}
-	list, err := s.Shares(n.host.Clock())
+	list, err := s.Shares(p.host.Clock())
 	if err != nil {
 		return governance.ShareInfo{}, err
 	}
 	i := slices.IndexFunc(list, func(have governance.ShareInfo) bool { return have.ID == id })
 	if i < 0 || !slices.ContainsFunc(list[i].Steps, func(t governance.ShareStepInfo) bool {
-		return string(t.Kind) == a.Kind && t.By == n.host.Config.Department
+		return string(t.Kind) == a.Kind && t.By == p.host.Config.Department
 	}) {
 		return governance.ShareInfo{}, fmt.Errorf("%w: somebody else's step came first: see how the request stands now", authority.ErrStep)
 	}
-	n.host.Log.Info("share request", "step", a.Kind, "request", id)
+	p.host.Log.Info("share request", "step", a.Kind, "request", id)
 	return list[i], nil
+}
+
+// listed refuses to ask for what the provider's catalogue does not have in force. An item
+// that it denies can be asked for: that is how a denial comes before the authority.
+func (p *Publisher) listed(ctx context.Context, wanted *governance.CharterGrant) error {
+	if wanted == nil {
+		return nil
+	}
+	items, err := p.broker.Catalogue(ctx)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(items, func(c exchange.CatalogueItem) bool { return c.Holder == wanted.Provider && c.Item == wanted.Item }) {
+		return fmt.Errorf("%w: the catalogue of %s has no item %s in force: see xinqiao catalogue list", authority.ErrStep, wanted.Provider, wanted.Item)
+	}
+	return nil
 }

@@ -1,0 +1,37 @@
+package publish
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"xinqiao/exchange/governance"
+	"xinqiao/policy/authority"
+)
+
+// Review reviews another department's emergency in this one's name and returns how it
+// stands then.
+func (p *Publisher) Review(ctx context.Context, a governance.ReviewAct) (authority.Emergency, error) {
+	s, err := p.wholeStanding(ctx)
+	if err != nil {
+		return authority.Emergency{}, err
+	}
+	change, err := s.Review(a, p.host.Config.Department, p.host.Clock())
+	if err != nil {
+		return authority.Emergency{}, err
+	}
+	if err := p.host.AppendFact(ctx, &change); err != nil {
+		return authority.Emergency{}, err
+	}
+	list, err := p.broker.Emergencies(ctx)
+	if err != nil {
+		return authority.Emergency{}, err
+	}
+	for _, e := range list {
+		if e.ID == a.Emergency && e.By == p.host.Config.Department && (e.Verdict == a.Verdict || slices.Contains(e.Doubts, e.By)) {
+			p.host.Log.Info("emergency reviewed", "emergency", e.ID, "verdict", string(a.Verdict))
+			return e, nil
+		}
+	}
+	return authority.Emergency{}, fmt.Errorf("%w: somebody else's came first, or the ledger's time is before its end: see how it stands now", authority.ErrReview)
+}

@@ -1,0 +1,154 @@
+package publish
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/ledger"
+	"xinqiao/policy/authority"
+	"xinqiao/policy/rule"
+)
+
+// openRoster makes those the department's staff who are on its signed roster.
+func (p *Publisher) openRoster() error {
+	tickets, err := governance.SignedTickets(p.host.ID.Engine, p.host.Config.Rules)
+	if err == nil {
+		p.staff.Store(&tickets)
+	}
+	return err
+}
+
+// Tickets are of the people who may be named in a question.
+func (p *Publisher) Tickets() []authority.Ticket {
+	if t := p.staff.Load(); t != nil {
+		return *t
+	}
+	return nil
+}
+
+// PublishRoster puts the roster in force that two administrators have signed, while
+// exchanges go on. Once it returns, no node answers a question of anybody who is off it, nor
+// takes a signature by a key that was replaced; those who stay are not disturbed.
+func (p *Publisher) PublishRoster(ctx context.Context) ([]admin.Published, error) {
+	if _, err := governance.SignedTickets(p.host.ID.Engine, p.host.Config.Rules); err != nil {
+		return nil, err
+	}
+	if err := p.suspendAgain(ctx); err != nil {
+		return nil, err
+	}
+	list, err := p.publishBundles(ctx, rule.KindRoster)
+	if err != nil {
+		return nil, err
+	}
+	return list, p.openRoster()
+}
+
+// ErrNobody: a suspension concerns nobody.
+var ErrNobody = errors.New("nobody on the roster is meant, or they are suspended already")
+
+// Suspend takes people off the roster. It needs no signature, since it only narrows, and
+// once it returns no node answers a question of theirs. They come back by a roster that two
+// administrators sign after it; one that was signed before does not bring them back.
+func (p *Publisher) Suspend(ctx context.Context, who admin.Suspension) ([]exchange.Operator, error) {
+	return p.strike(ctx, func(t authority.Ticket) bool {
+		return slices.Contains(who.Operators, t.Operator) || len(who.Key) > 0 && slices.Equal(who.Key, t.Key[:]) || who.Unit != "" && who.Unit == t.Unit
+	})
+}
+
+// suspendAgain sees to it that a roster which waits for its publication brings nobody back who was
+// suspended since it was signed: with another role or key they stand there under another digest.
+func (p *Publisher) suspendAgain(ctx context.Context) error {
+	if change, _, err := p.signedChange(ctx, rule.KindRoster); change == nil || err != nil {
+		return err
+	}
+	_, m, err := governance.ReadSigned(p.host.Config.Rules, rule.KindRoster)
+	if err != nil {
+		return err
+	}
+	all, err := governance.ReadTickets(p.host.Config.Rules)
+	if err != nil {
+		return err
+	}
+	struck := map[gm.Digest]uint64{}
+	if err := p.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		if f := v.Fact(ledger.FactRoster, string(p.host.Config.Department)); f != nil {
+			for _, s := range f.Struck {
+				struck[s.Digest] = s.Version
+			}
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	var since []authority.Ticket
+	for _, t := range all {
+		version := struck[t.Digest(p.host.ID.Engine)]
+		if version == 0 {
+			continue
+		}
+		raw, err := p.host.Ledger.Leaf(version - 1)
+		if errors.Is(err, ledger.ErrArchived) {
+			continue // longer ago than anything signed can wait
+		}
+		if err != nil {
+			return err
+		}
+		leaf, _, err := ledger.DecodeLeaf(raw)
+		if err != nil {
+			return err
+		}
+		if leaf.At().Add(-governance.ClockSkewAllowance).Unix() > m.NotBefore {
+			since = append(since, t)
+		}
+	}
+	_, err = p.strike(ctx, func(t authority.Ticket) bool { return slices.ContainsFunc(since, t.SamePerson) })
+	if errors.Is(err, ErrNobody) {
+		return nil
+	}
+	return err
+}
+
+// strike takes the digests of whoever is meant off the roster, and returns who that was.
+func (p *Publisher) strike(ctx context.Context, meant func(authority.Ticket) bool) ([]exchange.Operator, error) {
+	all, err := governance.ReadTickets(p.host.Config.Rules)
+	if err != nil {
+		return nil, err
+	}
+	all = append(all, p.Tickets()...) // the file loses those in force when a roster is signed twice before its publication
+	var ids []exchange.Operator
+	c := &ledger.FactChange{Type: ledger.FactRoster, Key: string(p.host.Config.Department), Action: ledger.Strike}
+	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		ids, c.Content = nil, nil
+		f := v.Fact(c.Type, c.Key)
+		c.Replaces = f.Ref().Version
+		if f == nil {
+			return nil
+		}
+		struck := governance.HeldBundle{Struck: digestsOf(f)}.Suspended()
+		for _, t := range all { // of what waits for its publication as well
+			if digest := t.Digest(p.host.ID.Engine); meant(t) && !struck[digest] {
+				struck[digest] = true
+				ids, c.Content = append(ids, t.Operator), append(c.Content, digest[:]...)
+			}
+		}
+		return nil
+	})
+	if err == nil && len(ids) == 0 {
+		err = ErrNobody
+	}
+	if err == nil {
+		err = p.host.AppendFact(ctx, c)
+	}
+	if err != nil {
+		return nil, err
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	p.host.Log.Warn("suspended", "operators", len(ids))
+	return ids, nil
+}

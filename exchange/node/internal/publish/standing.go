@@ -1,0 +1,190 @@
+package publish
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/grounds"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+	"xinqiao/policy/calendar"
+	"xinqiao/policy/catalogue"
+)
+
+// wholeStanding is Standing with what grows: share requests, emergencies, corrections and what
+// people have said about consents.
+func (p *Publisher) wholeStanding(ctx context.Context) (governance.Standing, error) {
+	s, err := p.cluster.Standing(ctx)
+	if err != nil {
+		return s, err
+	}
+	shares, err := p.Shares(ctx)
+	if err != nil {
+		return s, err
+	}
+	s.Shares = &shares
+	if s.Emergencies, err = p.broker.Emergencies(ctx); err != nil {
+		return s, err
+	}
+	if s.Answers, err = p.consentAnswers(ctx); err != nil {
+		return s, err
+	}
+	s.Corrections, err = p.LedgerCorrections(ctx)
+	return s, err
+}
+
+// Snapshot returns the governance snapshot with the part that q selects.
+func (p *Publisher) Snapshot(ctx context.Context, q admin.StandingQuery) (governance.Standing, error) {
+	switch {
+	case q.Shares:
+		return p.wholeStanding(ctx)
+	case q.Catalogue:
+		return p.catalogueStanding(ctx)
+	case q.Rules:
+		return p.RuleStanding(ctx)
+	}
+	return p.cluster.Standing(ctx)
+}
+
+// consentAnswers lists them, oldest first.
+func (p *Publisher) consentAnswers(ctx context.Context) (list []governance.ConsentAnswer, err error) {
+	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		list = nil
+		for _, f := range v.All(ledger.FactConfirmation) {
+			a := governance.ConsentAnswer{Consent: f.Key, Grantee: f.Grantee, Holder: f.Provider, Said: grounds.Heard(v, f.Key), At: f.Time, Index: f.Version - 1}
+			if of := v.Fact(ledger.FactAuthority, f.Key); of != nil {
+				a.Reads = of.Reads
+			}
+			list = append(list, a)
+		}
+		return nil
+	})
+	slices.SortFunc(list, func(a, b governance.ConsentAnswer) int { return cmp.Compare(a.Index, b.Index) })
+	return list, err
+}
+
+// LedgerCorrections lists what everybody sees.
+func (p *Publisher) LedgerCorrections(ctx context.Context) ([]exchange.Correction, error) {
+	list, err := p.broker.LedgerCorrections(ctx)
+	all := make([]exchange.Correction, len(list))
+	for i, c := range list {
+		all[i] = c.Correction
+	}
+	return all, err
+}
+
+// catalogueStanding is Standing with the catalogues.
+func (p *Publisher) catalogueStanding(ctx context.Context) (governance.Standing, error) {
+	s, err := p.cluster.Standing(ctx)
+	if err != nil {
+		return s, err
+	}
+	list, due, err := p.catalogueReviews(ctx)
+	if err != nil {
+		return s, err
+	}
+	s.Catalogue = &governance.CatalogueStanding{Items: make([]governance.CatalogueEntry, 0, len(list))}
+	for _, l := range list {
+		e := governance.CatalogueEntry{CatalogueItem: *l.CatalogueItem, State: governance.ItemInForce, Part: l.Part, Published: l.At, Objection: l.Objection}
+		if !l.Reviewed {
+			by, late := due(l)
+			e.Review, e.Late = &by, late
+		}
+		switch {
+		case !l.Complete:
+			e.State = governance.ItemIncomplete // catalogue.Check says why
+		case l.Objection != nil:
+			e.State = governance.ItemObjected
+		}
+		s.Catalogue.Items = append(s.Catalogue.Items, e)
+	}
+	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		s.Catalogue.Reviews = nil
+		for _, m := range s.Members {
+			r := governance.StandingReviews{Department: m.Department}
+			if f := v.Fact(ledger.FactCatalogueReview, string(m.Department)); f != nil {
+				said, _ := catalogue.DecodeReview(f.Content) // one that does not read is replaced
+				r.Version, r.Objections = f.Version, said.Objections
+			}
+			s.Catalogue.Reviews = append(s.Catalogue.Reviews, r)
+		}
+		return nil
+	})
+	return s, err
+}
+
+// catalogueReviews returns what the members' catalogues list, and what says by when the authority
+// has to have looked at something in it, and how many working days late it is.
+func (p *Publisher) catalogueReviews(ctx context.Context) (list []grounds.Listed, due func(grounds.Listed) (by calendar.Deadline, late int), err error) {
+	base, days, err := p.workingDays(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	list, err = p.broker.Listed(ctx)
+	return list, func(l grounds.Listed) (calendar.Deadline, int) {
+		by := catalogue.Due(l.At, base.Law, days)
+		return by, days.Late(by, p.host.Clock())
+	}, err
+}
+
+// LateReviews lists the departments whose catalogue the authority should have looked at.
+func (p *Publisher) LateReviews(ctx context.Context) ([]exchange.Dept, error) {
+	list, due, err := p.catalogueReviews(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return unreviewed(list, func(l grounds.Listed) bool {
+		_, late := due(l)
+		return late > 0
+	}), nil
+}
+
+// unreviewed returns the departments with anything in the list that waits for its review and is
+// late. It asks once for what was published together, which is most of a catalogue.
+func unreviewed(list []grounds.Listed, late func(grounds.Listed) bool) (depts []exchange.Dept) {
+	type part struct {
+		holder exchange.Dept
+		at     time.Time
+	}
+	asked := map[part]bool{}
+	for _, l := range list {
+		p := part{l.Holder, l.At}
+		if l.Reviewed || asked[p] {
+			continue
+		}
+		asked[p] = true
+		if late(l) && !slices.Contains(depts, l.Holder) {
+			depts = append(depts, l.Holder)
+		}
+	}
+	return depts
+}
+
+// workingDays returns the baseline in force, an empty one while there is none, and the calendar with its years.
+func (p *Publisher) workingDays(ctx context.Context) (*policy.Baseline, calendar.Calendar, error) {
+	base, err := p.broker.Baseline(ctx)
+	if err != nil {
+		return nil, calendar.Calendar{}, err
+	}
+	if base == nil {
+		base = &policy.Baseline{}
+	}
+	days, err := calendar.Shipped().With(base.Calendar...)
+	return base, days, err
+}
+
+// CalendarEnd returns from when on this node knows no holidays.
+func (p *Publisher) CalendarEnd() time.Time {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	_, days, err := p.workingDays(ctx)
+	if err != nil {
+		days = calendar.Shipped() // that the ledger cannot be read, other metrics say
+	}
+	return days.KnownUntil(p.host.Clock())
+}
