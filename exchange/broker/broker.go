@@ -150,7 +150,7 @@ func New(cfg Config) *Broker {
 	b.consents = consent.New(p, consent.Config{
 		Notices: b.notices, Views: b.views, FollowUpPercent: cfg.CallBacks, PersonRevoked: cfg.PersonRevoked,
 	})
-	b.revalidator = revalidator{ledger: cfg.Ledger, reader: b.party.Reader, engine: cfg.Engine}
-	b.earlierReads = &earlierReads{ledger: cfg.Ledger, engine: cfg.Engine, holder: cfg.Self, openBody: b.party.BodyOf}
+	b.revalidator = revalidator{ledger: cfg.Ledger, reader: p.Reader, engine: cfg.Engine}
+	b.earlierReads = &earlierReads{party: p}
 	return b
 }

@@ -178,11 +178,7 @@ var errNothingGot = errors.New("the entry is no answer to this department")
 
 // got returns the access at an index of the ledger, if this department was answered in it.
 func (b *Broker) got(at uint64) (holder exchange.Dept, id ledger.ID, err error) {
-	raw, err := b.cfg.Ledger.Leaf(at)
-	if err != nil {
-		return "", id, err
-	}
-	leaf, e, err := ledger.DecodeLeaf(raw)
+	leaf, e, err := b.party.EntryAt(at)
 	if err == nil && (e.Access == nil || leaf.Result != ledger.Committed || e.Access.Requester != b.cfg.Self || e.Access.Outcome != exchange.Allowed) {
 		err = errNothingGot
 	}

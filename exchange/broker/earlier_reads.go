@@ -18,10 +18,7 @@ import (
 // The ledger commits an access only under the current rules and restrictions, so every read after their publication
 // is in an account, and every other read precedes them on the ledger.
 type earlierReads struct {
-	ledger   *ledger.Ledger
-	engine   gm.Engine
-	holder   exchange.Dept
-	openBody func(ledger.Entry) (ledger.Body, Gap, error)
+	party *party.Party
 
 	mu       sync.Mutex // protects the fields below
 	dayStart time.Time
@@ -61,21 +58,17 @@ func (e *earlierReads) addTo(a *account, counter dailyCounter, bundle *ledger.Fa
 // scan reads the day's unscanned leaves below end, newest first. The caller holds mu.
 func (e *earlierReads) scan(end uint64) error {
 	for i := end; i > e.scanned; i-- {
-		raw, err := e.ledger.Leaf(i - 1)
+		leaf, entry, err := e.party.EntryAt(i - 1)
 		if errors.Is(err, ledger.ErrArchived) {
 			break
 		} else if err != nil {
-			return err
-		}
-		leaf, entry, err := ledger.DecodeLeaf(raw)
-		if err != nil {
 			return err
 		}
 		if leaf.At().Before(e.dayStart) {
 			break
 		}
 		a := entry.Access
-		if a == nil || a.Holder != e.holder || a.Outcome == exchange.Refused || leaf.Result != ledger.Committed {
+		if a == nil || a.Holder != e.party.Self || a.Outcome == exchange.Refused || leaf.Result != ledger.Committed {
 			continue
 		}
 		if err := e.record(entry); err != nil {
@@ -88,7 +81,7 @@ func (e *earlierReads) scan(end uint64) error {
 
 // record files an access under its operator and its unit. Without its body, as after an erasure, both are unknown.
 func (e *earlierReads) record(entry ledger.Entry) error {
-	body, gap, err := e.openBody(entry)
+	body, gap, err := e.party.BodyOf(entry)
 	if err != nil || gap != "" {
 		return err
 	}
@@ -97,7 +90,7 @@ func (e *earlierReads) record(entry ledger.Entry) error {
 		return err
 	}
 	for _, counter := range []dailyCounter{operatorCounter(q), unitCounter(q)} {
-		e.reads[counter] = append(e.reads[counter], e.engine.Sum(q.ID[:]))
+		e.reads[counter] = append(e.reads[counter], e.party.Engine.Sum(q.ID[:]))
 	}
 	return nil
 }

@@ -58,11 +58,7 @@ func (r Rejudged) Flips() bool { return (len(r.Was) == 0) != (len(r.Now) == 0) }
 // it asked. The facts come from the detail and from the versions that the entry names. They
 // are believed only when they give, under the rules of then, what was decided.
 func (d *Draft) Rejudge(index uint64) (r Rejudged, err error) {
-	raw, err := d.past.Ledger.Leaf(index)
-	if err != nil {
-		return r, err
-	}
-	leaf, e, err := ledger.DecodeLeaf(raw)
+	leaf, e, err := d.past.EntryAt(index)
 	switch {
 	case err != nil || leaf.Result != ledger.Committed: // any other was decided anew
 		return r, err

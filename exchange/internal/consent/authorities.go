@@ -234,7 +234,7 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 		if id, _, err = m.ownID(*f.Signature); err != nil {
 			return registered{}, err
 		}
-		if known, err := m.onLedger(ctx, id); known || err != nil {
+		if fact, err := m.party.Fact(ctx, ledger.FactAuthority, id.String()); fact != nil || err != nil {
 			return registered{Key: id.String()}, errors.Join(err, m.sameOwn(id, f, law))
 		}
 	}
@@ -280,13 +280,9 @@ func (m *Manager) keepRecord(id ledger.ID, record authority.Record) (registered,
 			return registered{}, err
 		}
 	}
-	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set, Provider: record.Provider,
+	entry, err := m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set, Provider: record.Provider,
 		Grantee: m.party.Self, NotBefore: record.NotBefore, NotAfter: record.NotAfter, MaxReads: record.Use.MaxReads, Commitment: commitment})
-	if err != nil {
-		return registered{}, err
-	}
-	encoded, err := entry.Encode()
-	return registered{Key: id.String(), Entry: encoded}, err
+	return registered{Key: id.String(), Entry: entry}, err
 }
 
 // AttachAuthority opens the authority record to the holder. One that this node

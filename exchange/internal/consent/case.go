@@ -43,23 +43,16 @@ func (m *Manager) OpenCase(ctx context.Context, c exchange.Case, holder exchange
 			return err
 		}
 		rec = caseRecord{Key: id.String(), Salt: party.Nonce()}
-		entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key, Action: ledger.Set, Provider: holder,
+		rec.Entry, err = m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key, Action: ledger.Set, Provider: holder,
 			Grantee: m.party.Self, Commitment: grounds.CaseCommitment(m.party.Engine, rec.Salt, c, holder)})
 		if err != nil {
-			return err
-		}
-		if rec.Entry, err = entry.Encode(); err != nil {
 			return err
 		}
 		if err := m.cases.Put(name, rec); err != nil {
 			return err
 		}
 	}
-	opened := false
-	if err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		opened = v.Fact(ledger.FactCase, rec.Key) != nil
-		return nil
-	}); err != nil || opened {
+	if f, err := m.party.Fact(ctx, ledger.FactCase, rec.Key); err != nil || f != nil {
 		return err
 	}
 	entry, err := ledger.DecodeEntry(rec.Entry)

@@ -52,12 +52,8 @@ func (m *Manager) newEmergency(ctx context.Context, id ledger.ID, f exchange.Eme
 	if err != nil {
 		return r, err
 	}
-	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactEmergency, Key: r.Key, Action: ledger.Set, Provider: f.Provider, Grantee: m.party.Self,
+	r.First, err = m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactEmergency, Key: r.Key, Action: ledger.Set, Provider: f.Provider, Grantee: m.party.Self,
 		NotBefore: record.NotBefore, NotAfter: record.NotAfter, Commitment: tag})
-	if err != nil {
-		return r, err
-	}
-	r.First, err = entry.Encode()
 	return r, err
 }
 

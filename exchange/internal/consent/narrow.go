@@ -26,17 +26,12 @@ func (m *Manager) standsAs(ctx context.Context, id string) ([]authority.Opening,
 	if len(own.Narrower) == 0 {
 		return []authority.Opening{own.Opening}, nil
 	}
-	var commitments []gm.Digest
-	if err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		if f := v.Fact(ledger.FactAuthority, id); f != nil {
-			commitments = append([]gm.Digest{f.Commitment}, f.Wider()...)
-		}
-		return nil
-	}); err != nil {
+	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	if err != nil || f == nil {
 		return nil, party.LedgerError("broker.Authority", err)
 	}
 	var list []authority.Opening
-	for _, c := range commitments {
+	for _, c := range append([]gm.Digest{f.Commitment}, f.Wider()...) {
 		if i := own.find(m.party.Engine, c); i >= 0 {
 			list = append(list, own.all()[i])
 		}
@@ -118,11 +113,8 @@ func (m *Manager) supersede(ctx context.Context, id string, record []byte, first
 	if err != nil {
 		return c, err
 	}
-	var present *ledger.Fact
-	if err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		present = v.Fact(ledger.FactAuthority, id)
-		return nil
-	}); err != nil {
+	present, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	if err != nil {
 		return c, party.LedgerError("broker.Narrow", err)
 	}
 	if len(present.Wider()) >= ledger.MaxNarrowings || len(own.Narrower) >= 4*ledger.MaxNarrowings {

@@ -128,15 +128,6 @@ func (m *Manager) notTakenBack(id string) error {
 // signedReason is kept of a withdrawal that the subject has signed.
 const signedReason = "subject-key"
 
-// onLedger reports whether an authority record has come onto the ledger.
-func (m *Manager) onLedger(ctx context.Context, id ledger.ID) (known bool, err error) {
-	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		known = v.Fact(ledger.FactAuthority, id.String()) != nil
-		return nil
-	})
-	return known, err
-}
-
 // sameOwn refuses a form that comes with the signature of another consent, which is registered: the
 // answer would be how that one stands.
 func (m *Manager) sameOwn(id ledger.ID, f exchange.ConsentForm, law profile.Profile) error {

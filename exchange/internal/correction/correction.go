@@ -140,13 +140,8 @@ func (s *Service) correctionID(ctx context.Context, holder exchange.Dept, entry 
 			return id, err
 		}
 		id = ledger.ID(tag[:len(ledger.ID{})])
-		free := false
-		err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-			f := v.Fact(ledger.FactCorrection, id.String())
-			free = f == nil || f.Author == s.party.Self
-			return nil
-		})
-		if err != nil || free {
+		f, err := s.party.Fact(ctx, ledger.FactCorrection, id.String())
+		if err != nil || f == nil || f.Author == s.party.Self {
 			return id, party.LedgerError("broker.Correct", err)
 		}
 	}
@@ -263,12 +258,8 @@ func (s *Service) putOn(c *correction, key string, w Message, content []byte) er
 	if err != nil {
 		return err
 	}
-	entry, err := s.party.FactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set, Provider: c.Holder, Grantee: c.Requester,
+	c.Fact, err = s.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set, Provider: c.Holder, Grantee: c.Requester,
 		Content: content, Commitment: commitment})
-	if err != nil {
-		return err
-	}
-	c.Fact, err = entry.Encode()
 	return err
 }
 
@@ -283,13 +274,8 @@ func (s *Service) enter(ctx context.Context, id ledger.ID) error {
 	if err != nil {
 		return err
 	}
-	there := false
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		f := v.Fact(ledger.FactCorrection, entry.Fact.Key)
-		there = f != nil && f.Author == entry.Author && f.Entry == entry.ID // another's may have the same key
-		return nil
-	})
-	if err != nil || there {
+	f, err := s.party.Fact(ctx, ledger.FactCorrection, entry.Fact.Key)
+	if err != nil || f != nil && f.Author == entry.Author && f.Entry == entry.ID { // another's may have the same key
 		return err
 	}
 	err = s.party.Append(ctx, "broker.Correct", entry)

@@ -112,14 +112,7 @@ func (s *Service) List(ctx context.Context, p exchange.Page) (list []exchange.Co
 	if err != nil {
 		return nil, "", err
 	}
-	names := slices.Sorted(maps.Keys(stand))
-	first, _ := slices.BinarySearchFunc(names, p.Cursor, func(name, cursor string) int {
-		if name <= cursor {
-			return -1
-		}
-		return 1
-	})
-	names = names[first:]
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(stand)), func(name string) bool { return name <= p.Cursor })
 	if p.Limit == 0 {
 		p.Limit = 50
 	}

@@ -102,7 +102,7 @@ func (p *Party) AcceptsCert(member grounds.Party, cert gm.Digest, now time.Time)
 	return slices.ContainsFunc(speaks(member, now), func(der []byte) bool { return p.Engine.Sum(der) == cert })
 }
 
-// VerifyMessage checks that msg is the word of the department member, opens it into v and
+// VerifyMessage checks that msg is signed by the member, opens it into v and
 // returns the fingerprint of the certificate that it was signed with.
 func (p *Party) VerifyMessage(member grounds.Party, dept exchange.Dept, domain string, msg []byte, v any, now time.Time) (gm.Digest, error) {
 	err := ErrCertificate

@@ -16,6 +16,15 @@ func (p *Party) FactEntry(c ledger.FactChange) (ledger.Entry, error) {
 	return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: p.Self, Origin: p.Clock().UnixMilli(), Fact: &c}, err
 }
 
+// EncodedFactEntry is FactEntry for a caller that stores the entry first, so that a retry appends the same one.
+func (p *Party) EncodedFactEntry(c ledger.FactChange) ([]byte, error) {
+	entry, err := p.FactEntry(c)
+	if err != nil {
+		return nil, err
+	}
+	return entry.Encode()
+}
+
 // Append has the entry committed, and says why when the ledger refuses it.
 func (p *Party) Append(ctx context.Context, op string, e ledger.Entry) error {
 	placed, err := p.Ledger.Append(ctx, e)
@@ -72,6 +81,21 @@ func (p *Party) Member(ctx context.Context, dept exchange.Dept) (member grounds.
 	return member, err
 }
 
+// Fact returns the current version of a fact, or nil.
+func (p *Party) Fact(ctx context.Context, t ledger.FactType, key string) (f *ledger.Fact, err error) {
+	err = p.Ledger.Read(ctx, func(v *ledger.View) error { f = v.Fact(t, key); return nil })
+	return f, err
+}
+
+// EntryAt returns the entry at a ledger index, with its leaf.
+func (p *Party) EntryAt(index uint64) (ledger.Leaf, ledger.Entry, error) {
+	raw, err := p.Ledger.Leaf(index)
+	if err != nil {
+		return ledger.Leaf{}, ledger.Entry{}, err
+	}
+	return ledger.DecodeLeaf(raw)
+}
+
 // Access returns an access as the ledger has it.
 func (p *Party) Access(holder exchange.Dept, id ledger.ID) (leaf ledger.Leaf, entry ledger.Entry, err error) {
 	index, ok, err := p.Ledger.Lookup(holder, id)
@@ -81,11 +105,7 @@ func (p *Party) Access(holder exchange.Dept, id ledger.ID) (leaf ledger.Leaf, en
 	if err != nil {
 		return leaf, entry, err
 	}
-	raw, err := p.Ledger.Leaf(index)
-	if err != nil {
-		return leaf, entry, err
-	}
-	leaf, entry, err = ledger.DecodeLeaf(raw)
+	leaf, entry, err = p.EntryAt(index)
 	if err == nil && entry.Access == nil {
 		err = ledger.ErrNotFound
 	}
@@ -114,12 +134,8 @@ func (p *Party) EntryStatus(id ledger.ID) (placed, committed bool, err error) {
 	if err != nil || !placed {
 		return false, false, err
 	}
-	raw, err := p.Ledger.Leaf(index)
-	if err != nil {
-		return true, false, err
-	}
-	leaf, _, err := ledger.DecodeLeaf(raw)
-	return true, leaf.Result == ledger.Committed, err
+	leaf, _, err := p.EntryAt(index)
+	return true, err == nil && leaf.Result == ledger.Committed, err
 }
 
 // Receipt names an entry that this node has verified, or is about to.
