@@ -16,10 +16,12 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
+	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
+	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
 )
 
@@ -69,6 +71,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: n.host.Config.Retention.FilesKept(), LogsKept: n.host.Config.Retention.LogsUntil})
 	n.query = query.New(n.host, n.cluster, n.broker, n.index)
 	n.publisher = publish.New(n.host, n.cluster, n.broker, n.sources, items)
+	n.service = service.New(n.host, n.cluster, n.broker, n.query, n.publisher)
 	n.backlog = newBacklog(n.host, n.broker, n.publisher)
 	return nil
 }
@@ -90,4 +93,16 @@ func readNotices(e gm.Engine, files []string) (list []broker.ConsentNotice, err 
 		list = append(list, n)
 	}
 	return list, nil
+}
+
+// records is the store as the broker writes to it.
+type records struct{ *store.Store }
+
+// Update makes several changes in one durable transaction.
+func (r records) Update(changes []broker.Change) error {
+	list := make([]store.Record, len(changes))
+	for i, c := range changes {
+		list[i] = store.Record(c)
+	}
+	return r.Store.Update(list)
 }

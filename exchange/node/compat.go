@@ -512,14 +512,34 @@ func (n *Node) PublishCatalogue(ctx context.Context) (CatalogueChange, error) {
 	return n.publisher.PublishCatalogue(ctx)
 }
 
-// Correct calls [node.Node.CorrectAs].
+// Inquiries calls [service.Service.Inquiries].
+func (n *Node) Inquiries(ctx context.Context, cursor string) (page InquiryPage, err error) {
+	return n.service.Inquiries(ctx, cursor)
+}
+
+// Corrections calls [service.Service.Corrections].
+func (n *Node) Corrections(ctx context.Context) ([]exchange.Correction, error) {
+	return n.service.Corrections(ctx)
+}
+
+// Correct calls [service.Service.Correct].
 func (n *Node) Correct(ctx context.Context, a CorrectionAct) (c exchange.Correction, err error) {
-	return n.CorrectAs(ctx, admin.Principal{}, a)
+	return n.service.Correct(ctx, admin.Principal{}, a)
 }
 
 // Disclose calls [query.Ledger.Disclose].
 func (n *Node) Disclose(ctx context.Context, since time.Time, w io.Writer) (d Disclosed, err error) {
 	return n.query.Disclose(ctx, admin.Principal{}, since, w)
+}
+
+// Overdue calls [service.Service.Overdue].
+func (n *Node) Overdue(ctx context.Context, cursor string) (page OverduePage, err error) {
+	return n.service.Overdue(ctx, cursor)
+}
+
+// Dispose calls [service.Service.Dispose].
+func (n *Node) Dispose(ctx context.Context, f exchange.DisposalForm) (exchange.Certified, error) {
+	return n.service.Dispose(ctx, f)
 }
 
 // Review calls [publish.Publisher.Review].
@@ -537,14 +557,29 @@ func (n *Node) Export(ctx context.Context, r verify.Range, details bool, w io.Wr
 	return n.query.Export(ctx, admin.Principal{}, r, details, w)
 }
 
-// License calls [node.Node.LicenseAs].
-func (n *Node) License(ctx context.Context, a LicenceAct) (l exchange.Licence, err error) {
-	return n.LicenseAs(ctx, admin.Principal{}, a)
+// CheckCopy calls [service.Service.CheckCopy].
+func (n *Node) CheckCopy(ctx context.Context, a CopyAct) (exchange.Annotation, error) {
+	return n.service.CheckCopy(ctx, a)
 }
 
-// Lapsing calls [node.Node.LapsingAs].
+// License calls [service.Service.License].
+func (n *Node) License(ctx context.Context, a LicenceAct) (l exchange.Licence, err error) {
+	return n.service.License(ctx, admin.Principal{}, a)
+}
+
+// LicenseAll calls [service.Service.LicenseAll].
+func (n *Node) LicenseAll(ctx context.Context, in LicenceRows) ([]LicenceRow, error) {
+	return n.service.LicenseAll(ctx, in)
+}
+
+// Lapsing calls [service.Service.Lapsing].
 func (n *Node) Lapsing(ctx context.Context) (LapsingList, error) {
-	return n.LapsingAs(ctx, admin.Principal{})
+	return n.service.Lapsing(ctx, admin.Principal{})
+}
+
+// Notices calls [service.Service.Notices].
+func (n *Node) Notices(ctx context.Context, cursor string) (page NoticePage, err error) {
+	return n.service.Notices(ctx, cursor)
 }
 
 // Standing calls [cluster.Cluster.Standing].

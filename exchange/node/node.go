@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
@@ -20,8 +19,8 @@ import (
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
+	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/node/internal/sources"
-	"xinqiao/exchange/peer"
 	"xinqiao/ledger/index"
 )
 
@@ -35,6 +34,7 @@ type Node struct {
 	query     *query.Ledger
 	publisher *publish.Publisher
 	backlog   *backlog
+	service   *service.Service
 	api       *api.Handler
 	admin     *admin.Server
 	metrics   *metrics
@@ -88,30 +88,6 @@ func (n *Node) Fatal() <-chan error { return n.host.Fatal() }
 func (n *Node) Stop(ctx context.Context) error {
 	n.cancel()
 	return n.host.Close(ctx)
-}
-
-// openChannels opens the two GM TLS listeners and what runs over them.
-func (n *Node) openChannels(ctx context.Context) error {
-	n.cluster = cluster.New(n.host)
-	if err := n.cluster.Open(ctx); err != nil {
-		return err
-	}
-	// Everything that goes on in the background starts below here, and ends before what it uses.
-	n.host.OnClose("background work", func(context.Context) error { n.wg.Wait(); return nil })
-	peerListener, err := n.host.Endpoint.Listen(n.host.Config.Listen.Peer)
-	if err != nil {
-		return fmt.Errorf("listen.peer: %w", err)
-	}
-	config := n.cluster.PeerConfig()
-	config.Asked, config.Corrector, config.Files = lateAsked{n}, lateAsked{n}, lateAsked{n}
-	server := peer.NewServer(config)
-	n.host.OnClose("peer server", server.Shutdown)
-	n.wg.Go(func() {
-		if err := server.Serve(peerListener); err != nil {
-			n.host.Fail(fmt.Errorf("peer server: %w", err))
-		}
-	})
-	return nil
 }
 
 // subscribers lists the consumers of verified ledger entries, in the order in which they see each entry.
@@ -187,28 +163,6 @@ func (n *Node) watch(ctx context.Context) {
 			}
 		}
 	}
-}
-
-// lateAsked passes requests from peers to the broker once the node has published its facts.
-type lateAsked struct{ n *Node }
-
-func (a lateAsked) Answer(ctx context.Context, from exchange.Dept, request []byte) ([]byte, error) {
-	if !a.n.published.Load() {
-		return nil, starting("node.Answer")
-	}
-	return a.n.broker.Answer(ctx, from, request)
-}
-
-func (a lateAsked) Hear(ctx context.Context, from exchange.Dept, word []byte) error {
-	if !a.n.published.Load() {
-		return starting("node.Hear")
-	}
-	return a.n.broker.Hear(ctx, from, word)
-}
-
-func starting(op string) error {
-	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
-		Msg: "the node is starting", Hint: "try again in a moment with the same key"}
 }
 
 // Backup writes a backup of the running node to w. Half a backup, after an error, does not open.

@@ -33,9 +33,9 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.api, err = api.New(api.Config{Exchanges: answers{n}, Authorities: n.broker, Catalogue: n.broker, Ledger: n.query.Reader(exchange.BySystem), Notices: notices{n}, Corrections: corrections{n}, Disposals: disposals{n}, Licences: licences{n}, Files: files{n},
-		Systems: systems, Unit: func(u exchange.Unit) api.Unit { return within{n, u} }, Host: n.reachedAs, Population: n.host.Config.Population, Explain: n.explain, Engine: n.host.ID.Engine, Clock: n.host.Clock, Log: n.host.Log,
-		CursorKey: cursorKey, Observe: n.metrics.observeRequest})
+	n.api, err = api.New(n.service.WithBackends(api.Config{Systems: systems, Host: n.reachedAs, Explain: n.explain,
+		Population: n.host.Config.Population, Engine: n.host.ID.Engine, Clock: n.host.Clock, Log: n.host.Log,
+		CursorKey: cursorKey, Observe: n.metrics.observeRequest}))
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package node
+package service
 
 import (
 	"context"
@@ -14,37 +14,37 @@ import (
 // that unit's people, and find what these have asked and what the unit has registered. What is
 // not theirs is not there: nobody learns from an answer that another unit has it.
 type within struct {
-	n    *Node
-	unit exchange.Unit
+	service *Service
+	unit    exchange.Unit
 }
 
 // Ask conducts one exchange. Whom the question names has to be of the unit, or is denied.
 func (w within) Ask(ctx context.Context, system, key string, q exchange.Question) (exchange.Answer, error) {
 	q.Unit = w.unit
-	return answers{w.n}.Ask(ctx, system, key, q)
+	return answers{w.service}.Ask(ctx, system, key, q)
 }
 
 // AskLater is Ask for a system that does not wait.
 func (w within) AskLater(ctx context.Context, system, key string, q exchange.Question) (exchange.Answer, error) {
 	q.Unit = w.unit
-	return answers{w.n}.AskLater(ctx, system, key, q)
+	return answers{w.service}.AskLater(ctx, system, key, q)
 }
 
 // Answered returns an earlier answer, to the system that asked.
 func (w within) Answered(ctx context.Context, system, id string) (exchange.Answer, error) {
-	return answers{w.n}.Answered(ctx, system, id)
+	return answers{w.service}.Answered(ctx, system, id)
 }
 
 // Cancel takes back a question of the system's that is still open.
 func (w within) Cancel(ctx context.Context, system, id string) error {
-	return answers{w.n}.Cancel(ctx, system, id)
+	return answers{w.service}.Cancel(ctx, system, id)
 }
 
 // registered returns what was registered for the unit: a consent that a person has signed
 // themselves may have come from another part of the department before.
 func (w within) registered(a exchange.AuthorityInfo, err error) (exchange.AuthorityInfo, error) {
 	if err == nil {
-		err = w.n.broker.Belongs(a.ID, w.unit)
+		err = w.service.broker.Belongs(a.ID, w.unit)
 	}
 	if err != nil {
 		return exchange.AuthorityInfo{}, err
@@ -55,7 +55,7 @@ func (w within) registered(a exchange.AuthorityInfo, err error) (exchange.Author
 // ours refuses what another unit's people are said to have witnessed or approved.
 func (w within) ours(pointer string, people []exchange.Operator, also exchange.Unit) error {
 	for _, o := range people {
-		if !slices.ContainsFunc(w.n.publisher.Tickets(), func(t authority.Ticket) bool { return t.Operator == o && (t.Unit == w.unit || t.Unit == also) }) {
+		if !slices.ContainsFunc(w.service.publisher.Tickets(), func(t authority.Ticket) bool { return t.Operator == o && (t.Unit == w.unit || t.Unit == also) }) {
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "node.within", Pointer: pointer,
 				Msg: "somebody named is not on the roster as one of this unit's people", Hint: "name those of the unit; the department's administrators sign who they are (xinqiao roster sign)"}
 		}
@@ -69,13 +69,13 @@ func (w within) Register(ctx context.Context, system, key string, f exchange.Con
 	if err := w.ours("/officers", f.Officers, w.unit); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	return w.registered(w.n.broker.Register(ctx, system, key, f))
+	return w.registered(w.service.broker.Register(ctx, system, key, f))
 }
 
 // RegisterDuty is Register for a statutory duty.
 func (w within) RegisterDuty(ctx context.Context, system, key string, f exchange.DutyForm) (exchange.AuthorityInfo, error) {
 	f.Unit = w.unit
-	return w.registered(w.n.broker.RegisterDuty(ctx, system, key, f))
+	return w.registered(w.service.broker.RegisterDuty(ctx, system, key, f))
 }
 
 // RegisterDeceased is Register for a near relative's request.
@@ -84,7 +84,7 @@ func (w within) RegisterDeceased(ctx context.Context, system, key string, f exch
 	if err := w.ours("/officers", f.Officers, w.unit); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	return w.registered(w.n.broker.RegisterDeceased(ctx, system, key, f))
+	return w.registered(w.service.broker.RegisterDeceased(ctx, system, key, f))
 }
 
 // departmental refuses what only the whole department does.
@@ -101,22 +101,22 @@ func (w within) Declare(context.Context, string, string, exchange.EmergencyForm)
 // Notice returns what to show a person before they consent: it names the unit.
 func (w within) Notice(ctx context.Context, system string, c exchange.Covered, template, lang string) (exchange.Notice, string, error) {
 	c.Unit = w.unit
-	return w.n.broker.Notice(ctx, system, c, template, lang)
+	return w.service.broker.Notice(ctx, system, c, template, lang)
 }
 
 // ToSign returns what a subject signs to give a consent.
 func (w within) ToSign(ctx context.Context, system string, f exchange.ConsentForm) (exchange.ToSign, error) {
-	return w.n.broker.ToSign(ctx, system, f)
+	return w.service.broker.ToSign(ctx, system, f)
 }
 
 // Refuse records a person's no, which binds the whole department.
 func (w within) Refuse(ctx context.Context, system string, f exchange.Refusal) (time.Time, error) {
-	return w.n.broker.Refuse(ctx, system, f)
+	return w.service.broker.Refuse(ctx, system, f)
 }
 
 // Refused returns until when a person may not be asked again, by whatever part of the department.
 func (w within) Refused(ctx context.Context, system string, f exchange.Refusal) (time.Time, error) {
-	return w.n.broker.Refused(ctx, system, f)
+	return w.service.broker.Refused(ctx, system, f)
 }
 
 // Reconsider ends a refusal for the whole department, on the word of an officer of the unit.
@@ -124,12 +124,12 @@ func (w within) Reconsider(ctx context.Context, system string, officer exchange.
 	if err := w.ours("/officer", []exchange.Operator{officer}, w.unit); err != nil {
 		return err
 	}
-	return w.n.broker.Reconsider(ctx, system, officer, f)
+	return w.service.broker.Reconsider(ctx, system, officer, f)
 }
 
 // Authority returns the state of a record of the unit's.
 func (w within) Authority(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
-	return w.registered(w.n.broker.Authority(ctx, id))
+	return w.registered(w.service.broker.Authority(ctx, id))
 }
 
 // Given lists a person's consents that were registered for the unit.
@@ -140,15 +140,15 @@ func (w within) Given(ctx context.Context, system string, q exchange.GivenSearch
 			return nil, err
 		}
 	}
-	return w.n.broker.Given(ctx, system, q)
+	return w.service.broker.Given(ctx, system, q)
 }
 
 // PrintedReceipt returns what a person takes home.
 func (w within) PrintedReceipt(ctx context.Context, id string) (string, error) {
-	if err := w.n.broker.Belongs(id, w.unit); err != nil {
+	if err := w.service.broker.Belongs(id, w.unit); err != nil {
 		return "", err
 	}
-	return w.n.broker.PrintedReceipt(ctx, id)
+	return w.service.broker.PrintedReceipt(ctx, id)
 }
 
 // Narrow has a consent of the unit's cover less.
@@ -156,12 +156,12 @@ func (w within) Narrow(ctx context.Context, system, id string, from exchange.Hea
 	if err := w.heard(id, from); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	return w.n.broker.Narrow(ctx, system, id, from, to)
+	return w.service.broker.Narrow(ctx, system, id, from, to)
 }
 
 // heard refuses another's record, and another unit's people as those who have heard the person.
 func (w within) heard(id string, from exchange.Heard) error {
-	err := w.n.broker.Belongs(id, w.unit)
+	err := w.service.broker.Belongs(id, w.unit)
 	if err == nil && from.By != "" {
 		err = w.ours("/officer", []exchange.Operator{from.By}, w.unit)
 	}
@@ -173,17 +173,17 @@ func (w within) Withdraw(ctx context.Context, system, id string, from exchange.H
 	if err := w.heard(id, from); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	return w.n.broker.Withdraw(ctx, system, id, from, reason)
+	return w.service.broker.Withdraw(ctx, system, id, from, reason)
 }
 
 // TakeBack is Withdraw with the subject's signature, who may hand it in anywhere.
 func (w within) TakeBack(ctx context.Context, system, id string, s exchange.OwnSignature) (exchange.AuthorityInfo, error) {
-	return w.n.broker.TakeBack(ctx, system, id, s)
+	return w.service.broker.TakeBack(ctx, system, id, s)
 }
 
 // asked reports whether a row is of an access for which the unit's people have asked.
 func (w within) asked(r exchange.LedgerRow) bool {
-	return r.Open && r.Requester == w.n.host.Config.Department && r.Unit == w.unit
+	return r.Open && r.Requester == w.service.host.Config.Department && r.Unit == w.unit
 }
 
 // Search returns a page of the unit's own rows. It may be short while there is a next one.
@@ -205,7 +205,7 @@ func (w within) Feed(context.Context, int64, int) ([]exchange.LedgerRow, error) 
 }
 
 // ledger is the department's, which notes that a system reads it.
-func (w within) ledger() query.Reader { return w.n.query.Reader(exchange.BySystem) }
+func (w within) ledger() query.Reader { return w.service.query.Reader(exchange.BySystem) }
 
 // has refuses entries that are not the unit's own.
 func (w within) has(at uint64) error {
@@ -248,28 +248,28 @@ func (w within) Evidence(ctx context.Context, system string, indices []uint64) (
 // DueNotices returns a page of what the unit has to tell people, for what its own have asked.
 // It may be short while there is a next one.
 func (w within) DueNotices(ctx context.Context, system string, p exchange.Page) ([]exchange.OwedNotice, string, error) {
-	return notices{w.n}.due(ctx, system, p, func(n exchange.OwedNotice) bool { return n.Unit != w.unit })
+	return notices{w.service}.due(ctx, system, p, func(n exchange.OwedNotice) bool { return n.Unit != w.unit })
 }
 
 // DeliverNotice records that the person was told.
 func (w within) DeliverNotice(ctx context.Context, system, id string, d exchange.Delivery) (exchange.OwedNotice, error) {
-	if err := w.n.broker.OwedBy(id, w.unit); err != nil {
+	if err := w.service.broker.OwedBy(id, w.unit); err != nil {
 		return exchange.OwedNotice{}, err
 	}
-	return notices{w.n}.DeliverNotice(ctx, system, id, d)
+	return notices{w.service}.DeliverNotice(ctx, system, id, d)
 }
 
 // DeferNotice withholds a notice until a date, with the word of a supervisor of the unit or of
 // the department.
 func (w within) DeferNotice(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
-	err := w.n.broker.OwedBy(id, w.unit)
+	err := w.service.broker.OwedBy(id, w.unit)
 	if err == nil {
 		err = w.ours("/supervisor", []exchange.Operator{d.Supervisor}, "")
 	}
 	if err != nil {
 		return exchange.OwedNotice{}, err
 	}
-	return notices{w.n}.DeferNotice(ctx, system, id, d)
+	return notices{w.service}.DeferNotice(ctx, system, id, d)
 }
 
 // Inquiries has nothing for a unit: the department asks people about the consents on which it

@@ -1,4 +1,4 @@
-package node
+package service
 
 import (
 	"context"
@@ -6,26 +6,12 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/broker"
 	"xinqiao/exchange/node/internal/cluster"
-	"xinqiao/ledger/store"
 )
-
-// records is the store as the broker writes to it.
-type records struct{ *store.Store }
-
-// Update makes several changes in one durable transaction.
-func (r records) Update(changes []broker.Change) error {
-	list := make([]store.Record, len(changes))
-	for i, c := range changes {
-		list[i] = store.Record(c)
-	}
-	return r.Store.Update(list)
-}
 
 // notices is the broker towards the systems that tell people and ask them. Like an answer, a notice
 // may have been erased while this node was away.
-type notices struct{ n *Node }
+type notices struct{ service *Service }
 
 // DueNotices returns a page of what is due. That the system is told of whom is recorded.
 func (s notices) DueNotices(ctx context.Context, system string, p exchange.Page) ([]exchange.OwedNotice, string, error) {
@@ -34,15 +20,15 @@ func (s notices) DueNotices(ctx context.Context, system string, p exchange.Page)
 
 // due is DueNotices without some that are not the system's.
 func (s notices) due(ctx context.Context, system string, p exchange.Page, foreign func(exchange.OwedNotice) bool) ([]exchange.OwedNotice, string, error) {
-	if !s.n.cluster.Current() {
+	if !s.service.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.DueNotices")
 	}
-	list, next, err := s.n.broker.DueNotices(ctx, p)
+	list, next, err := s.service.broker.DueNotices(ctx, p)
 	if err != nil {
 		return nil, "", err
 	}
 	list = slices.DeleteFunc(list, foreign)
-	if err := s.n.broker.Lists(ctx, system, "due", len(list)); err != nil {
+	if err := s.service.broker.Lists(ctx, system, "due", len(list)); err != nil {
 		return nil, "", err
 	}
 	return list, next, nil
@@ -50,26 +36,26 @@ func (s notices) due(ctx context.Context, system string, p exchange.Page, foreig
 
 // DeliverNotice records that the person was told.
 func (s notices) DeliverNotice(ctx context.Context, system, id string, d exchange.Delivery) (exchange.OwedNotice, error) {
-	if !s.n.cluster.Current() {
+	if !s.service.cluster.Current() {
 		return exchange.OwedNotice{}, cluster.NotCurrent("node.DeliverNotice")
 	}
-	return s.n.broker.DeliverNotice(ctx, system, id, d)
+	return s.service.broker.DeliverNotice(ctx, system, id, d)
 }
 
 // DeferNotice withholds a notice until a date.
 func (s notices) DeferNotice(ctx context.Context, system, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
-	if !s.n.cluster.Current() {
+	if !s.service.cluster.Current() {
 		return exchange.OwedNotice{}, cluster.NotCurrent("node.DeferNotice")
 	}
-	return s.n.broker.DeferNotice(ctx, system, id, d)
+	return s.service.broker.DeferNotice(ctx, system, id, d)
 }
 
 // Inquiries returns a page of the consents about which people have to be asked. That the system is
 // told of whom is recorded.
 func (s notices) Inquiries(ctx context.Context, system string, p exchange.Page) ([]exchange.Inquiry, string, error) {
-	list, next, err := s.n.inquiries(ctx, p)
+	list, next, err := s.service.inquiries(ctx, p)
 	if err == nil {
-		err = s.n.broker.Lists(ctx, system, "inquiries", len(list))
+		err = s.service.broker.Lists(ctx, system, "inquiries", len(list))
 	}
 	if err != nil {
 		return nil, "", err
@@ -77,31 +63,43 @@ func (s notices) Inquiries(ctx context.Context, system string, p exchange.Page) 
 	return list, next, nil
 }
 
-func (n *Node) inquiries(ctx context.Context, p exchange.Page) ([]exchange.Inquiry, string, error) {
-	if !n.cluster.Current() {
+func (s *Service) inquiries(ctx context.Context, p exchange.Page) ([]exchange.Inquiry, string, error) {
+	if !s.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.Inquiries")
 	}
-	return n.broker.Inquiries(ctx, p)
+	return s.broker.Inquiries(ctx, p)
 }
 
 // Confirm records what a person has said about a consent.
 func (s notices) Confirm(ctx context.Context, system, id string, r exchange.Reply) (exchange.AuthorityInfo, error) {
-	return s.n.broker.Confirm(ctx, system, id, r)
+	return s.service.broker.Confirm(ctx, system, id, r)
 }
 
 // Notices returns a page of what people were not told yet, deferred or due.
-func (n *Node) Notices(ctx context.Context, cursor string) (page admin.NoticePage, err error) {
+func (s *Service) Notices(ctx context.Context, cursor string) (page admin.NoticePage, err error) {
 	page.Notices = []admin.NoticeInfo{}
-	if !n.cluster.Current() {
+	if !s.cluster.Current() {
 		return page, cluster.NotCurrent("node.Notices")
 	}
-	list, next, err := n.broker.UndeliveredNotices(ctx, exchange.Page{Cursor: cursor})
+	list, next, err := s.broker.UndeliveredNotices(ctx, exchange.Page{Cursor: cursor})
 	for _, o := range list {
 		info := admin.NoticeInfo{Exchange: o.ID, Index: o.Receipt.Index, Holder: o.Holder, Unit: o.Unit, State: o.State, Due: o.Due, Deferred: o.Deferred}
 		if o.Deferral != nil {
 			info.Reason, info.Supervisor = o.Deferral.Reason, o.Deferral.Supervisor
 		}
 		page.Notices = append(page.Notices, info)
+	}
+	page.Next = next
+	return page, err
+}
+
+// Inquiries returns a page of them.
+func (s *Service) Inquiries(ctx context.Context, cursor string) (page admin.InquiryPage, err error) {
+	page.Inquiries = []admin.InquiryInfo{}
+	list, next, err := s.inquiries(ctx, exchange.Page{Cursor: cursor})
+	for _, q := range list {
+		page.Inquiries = append(page.Inquiries, admin.InquiryInfo{Consent: q.ID, Requester: q.Requester, Assurance: q.Assurance, Given: q.Given, AskBy: q.AskBy,
+			Late: !s.host.Clock().Before(q.AskBy)})
 	}
 	page.Next = next
 	return page, err

@@ -1,4 +1,4 @@
-package node
+package service
 
 import (
 	"context"
@@ -11,42 +11,42 @@ import (
 
 // licences is the broker towards those who issue licences, or were shown some. What a system
 // was shown may have been erased while this node was away.
-type licences struct{ n *Node }
+type licences struct{ service *Service }
 
 // IssueLicence issues a licence, or its next version.
 func (l licences) IssueLicence(ctx context.Context, system string, f exchange.LicenceForm) (exchange.Licence, error) {
-	return l.n.broker.IssueLicence(ctx, system, f)
+	return l.service.broker.IssueLicence(ctx, system, f)
 }
 
 // ChangeLicence suspends, resumes or revokes one.
 func (l licences) ChangeLicence(ctx context.Context, system string, c exchange.LicenceChange) (exchange.Licence, error) {
-	return l.n.broker.ChangeLicence(ctx, system, c)
+	return l.service.broker.ChangeLicence(ctx, system, c)
 }
 
 // Licence returns one of this department's.
 func (l licences) Licence(ctx context.Context, id string) (exchange.Licence, error) {
-	return l.n.broker.Licence(ctx, id)
+	return l.service.broker.Licence(ctx, id)
 }
 
 // Lapsed returns a page of a system's answers about licences that are not valid any more.
 func (l licences) Lapsed(ctx context.Context, system string, p exchange.Page) ([]exchange.Lapsed, string, error) {
-	if !l.n.cluster.Current() {
+	if !l.service.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.Lapsed")
 	}
-	return l.n.broker.Lapsed(ctx, system, p)
+	return l.service.broker.Lapsed(ctx, system, p)
 }
 
-// LicenseAs does what a person wants done about a licence, and returns how it stands then. Who
+// License does what a person wants done about a licence, and returns how it stands then. Who
 // looks at one is recorded, since it tells whose it is.
-func (n *Node) LicenseAs(ctx context.Context, by admin.Principal, a admin.LicenceAct) (l exchange.Licence, err error) {
+func (s *Service) License(ctx context.Context, by admin.Principal, a admin.LicenceAct) (l exchange.Licence, err error) {
 	switch {
 	case a.Issue != nil:
-		return n.broker.IssueLicence(ctx, byHand, *a.Issue)
+		return s.broker.IssueLicence(ctx, byHand, *a.Issue)
 	case a.Change != nil:
-		return n.broker.ChangeLicence(ctx, byHand, *a.Change)
+		return s.broker.ChangeLicence(ctx, byHand, *a.Change)
 	}
-	if l, err = n.broker.Licence(ctx, a.ID); err == nil {
-		err = n.query.RecordView(ctx, by, "show", 1, map[string]string{"licence": a.ID})
+	if l, err = s.broker.Licence(ctx, a.ID); err == nil {
+		err = s.query.RecordView(ctx, by, "show", 1, map[string]string{"licence": a.ID})
 	}
 	return l, err
 }
@@ -55,7 +55,7 @@ func (n *Node) LicenseAs(ctx context.Context, by admin.Principal, a admin.Licenc
 const issueAtOnce = 8
 
 // LicenseAll issues each of the licences that can be, and says of each what became of it.
-func (n *Node) LicenseAll(ctx context.Context, in admin.LicenceRows) ([]admin.LicenceRow, error) {
+func (s *Service) LicenseAll(ctx context.Context, in admin.LicenceRows) ([]admin.LicenceRow, error) {
 	rows := make([]admin.LicenceRow, len(in.Forms))
 	free := make(chan struct{}, issueAtOnce)
 	var all sync.WaitGroup
@@ -63,26 +63,26 @@ func (n *Node) LicenseAll(ctx context.Context, in admin.LicenceRows) ([]admin.Li
 		free <- struct{}{}
 		all.Go(func() {
 			defer func() { <-free }()
-			rows[i] = n.licenseRow(ctx, f, in.Check)
+			rows[i] = s.licenseRow(ctx, f, in.Check)
 		})
 	}
 	all.Wait()
 	return rows, ctx.Err()
 }
 
-func (n *Node) licenseRow(ctx context.Context, f exchange.LicenceForm, check bool) admin.LicenceRow {
+func (s *Service) licenseRow(ctx context.Context, f exchange.LicenceForm, check bool) admin.LicenceRow {
 	var l exchange.Licence
 	var err error
 	if check {
-		err = n.broker.CheckLicence(ctx, f)
+		err = s.broker.CheckLicence(ctx, f)
 	} else {
-		l, err = n.broker.IssueLicence(ctx, byHand, f)
+		l, err = s.broker.IssueLicence(ctx, byHand, f)
 	}
 	switch {
 	case err != nil:
 		e := exchange.AsError(err)
 		if e.Kind == exchange.Internal {
-			n.host.Log.Warn("a licence of a list is not issued", "err", err)
+			s.host.Log.Warn("a licence of a list is not issued", "err", err)
 		}
 		return admin.LicenceRow{Refused: &admin.Refused{Code: e.Code, Pointer: e.Pointer, Msg: e.Msg, Hint: e.Hint}}
 	case check:
@@ -91,11 +91,11 @@ func (n *Node) licenseRow(ctx context.Context, f exchange.LicenceForm, check boo
 	return admin.LicenceRow{Licence: &l}
 }
 
-// LapsingAs lists them. Who looks is recorded, since it tells whose they are.
-func (n *Node) LapsingAs(ctx context.Context, by admin.Principal) (admin.LapsingList, error) {
-	list, more, err := n.broker.Lapsing()
+// Lapsing lists them. Who looks is recorded, since it tells whose they are.
+func (s *Service) Lapsing(ctx context.Context, by admin.Principal) (admin.LapsingList, error) {
+	list, more, err := s.broker.Lapsing()
 	if err == nil && len(list) > 0 {
-		err = n.query.RecordView(ctx, by, "show", len(list), map[string]string{"licence": "ending"})
+		err = s.query.RecordView(ctx, by, "show", len(list), map[string]string{"licence": "ending"})
 	}
 	if err != nil {
 		return admin.LapsingList{}, err

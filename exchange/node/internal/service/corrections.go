@@ -1,4 +1,4 @@
-package node
+package service
 
 import (
 	"context"
@@ -11,50 +11,50 @@ import (
 
 // corrections is the broker towards the systems and people that deal with wrong values.
 // Like an answer, what they are about may have been erased while this node was away.
-type corrections struct{ n *Node }
+type corrections struct{ service *Service }
 
 // Corrections returns a page of the corrections to which this department is a party.
 func (c corrections) Corrections(ctx context.Context, p exchange.Page) ([]exchange.Correction, string, error) {
-	if !c.n.cluster.Current() {
+	if !c.service.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.Corrections")
 	}
-	return c.n.broker.Corrections(ctx, p)
+	return c.service.broker.Corrections(ctx, p)
 }
 
 // FileCorrection asks a holder to correct a value.
 func (c corrections) FileCorrection(ctx context.Context, system string, f exchange.CorrectionForm) (exchange.Correction, error) {
-	if !c.n.cluster.Current() {
+	if !c.service.cluster.Current() {
 		return exchange.Correction{}, cluster.NotCurrent("node.FileCorrection")
 	}
-	return c.n.broker.FileCorrection(ctx, system, f)
+	return c.service.broker.FileCorrection(ctx, system, f)
 }
 
 // AnswerCorrection says what this department has done about a value of its own.
 func (c corrections) AnswerCorrection(ctx context.Context, system, id string, r exchange.CorrectionRuling) (exchange.Correction, error) {
-	if !c.n.cluster.Current() {
+	if !c.service.cluster.Current() {
 		return exchange.Correction{}, cluster.NotCurrent("node.AnswerCorrection")
 	}
-	return c.n.broker.AnswerCorrection(ctx, system, id, r)
+	return c.service.broker.AnswerCorrection(ctx, system, id, r)
 }
 
 // Correction returns one of them.
 func (c corrections) Correction(ctx context.Context, id string) (exchange.Correction, error) {
-	if !c.n.cluster.Current() {
+	if !c.service.cluster.Current() {
 		return exchange.Correction{}, cluster.NotCurrent("node.Correction")
 	}
-	return c.n.broker.Correction(ctx, id)
+	return c.service.broker.Correction(ctx, id)
 }
 
 // Corrections lists all corrections on the ledger and those that this department was told
 // of. Nothing in it tells whom they are about, or a value.
-func (n *Node) Corrections(ctx context.Context) ([]exchange.Correction, error) {
-	all, err := n.publisher.LedgerCorrections(ctx)
+func (s *Service) Corrections(ctx context.Context) ([]exchange.Correction, error) {
+	all, err := s.publisher.LedgerCorrections(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for p, first := (exchange.Page{Limit: 200}), true; first || p.Cursor != ""; first = false {
 		var own []exchange.Correction
-		if own, p.Cursor, err = (corrections{n}).Corrections(ctx, p); err != nil {
+		if own, p.Cursor, err = (corrections{s}).Corrections(ctx, p); err != nil {
 			return nil, err
 		}
 		for _, c := range own {
@@ -71,17 +71,17 @@ func (n *Node) Corrections(ctx context.Context) ([]exchange.Correction, error) {
 // byHand stands in the log where a system would.
 const byHand = "administrator"
 
-// CorrectAs does what a person wants done about a correction, and returns how it stands then.
+// Correct does what a person wants done about a correction, and returns how it stands then.
 // Who looks at one is recorded, since it tells whom it is about.
-func (n *Node) CorrectAs(ctx context.Context, by admin.Principal, a admin.CorrectionAct) (c exchange.Correction, err error) {
+func (s *Service) Correct(ctx context.Context, by admin.Principal, a admin.CorrectionAct) (c exchange.Correction, err error) {
 	switch {
 	case a.File != nil:
-		c, err = corrections{n}.FileCorrection(ctx, byHand, *a.File)
+		c, err = corrections{s}.FileCorrection(ctx, byHand, *a.File)
 	case a.Answer != nil:
-		c, err = corrections{n}.AnswerCorrection(ctx, byHand, a.ID, *a.Answer)
+		c, err = corrections{s}.AnswerCorrection(ctx, byHand, a.ID, *a.Answer)
 	default:
-		if c, err = (corrections{n}).Correction(ctx, a.ID); err == nil {
-			err = n.query.RecordView(ctx, by, "show", 1, map[string]string{"correction": a.ID})
+		if c, err = (corrections{s}).Correction(ctx, a.ID); err == nil {
+			err = s.query.RecordView(ctx, by, "show", 1, map[string]string{"correction": a.ID})
 		}
 		return c, err
 	}

@@ -1,0 +1,52 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"xinqiao/crypto/cert"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/broker"
+	"xinqiao/exchange/source"
+)
+
+// DescribePart reads a file once and says what it is.
+func DescribePart(r io.Reader) (exchange.Part, error) { return source.DescribePart(gm.Emmansun(), r) }
+
+// AnnotationHolder is the name of the holder's certificate in an annotated copy.
+const AnnotationHolder = broker.AnnotationHolder
+
+// NotesOf returns the files that an annotated copy has in front of it, by what its holder has signed.
+func NotesOf(signed []byte) ([]broker.Note, error) { return broker.NotesOf(signed) }
+
+// CheckCopyAlone is CheckCopy without a node: root is the exchange's root certificate, and holder
+// the one in the copy, both in PEM. That the holder's was not withdrawn only a node knows.
+func CheckCopyAlone(root, holder []byte, c admin.CopyAct) (a exchange.Annotation, err error) {
+	trusted, err := cert.DecodeChain(root)
+	if err != nil {
+		return a, err
+	}
+	chain, err := cert.DecodePEM(holder)
+	if err != nil {
+		return a, err
+	}
+	id, err := cert.Inspect(chain)
+	if err != nil {
+		return a, err
+	}
+	for _, e := range []gm.Engine{gm.Emmansun(), gm.Tjfoc()} {
+		if a, err = broker.OpenAnnotation(e, id.Key, c.Signed); err != nil {
+			return a, fmt.Errorf("the note is not signed with the key in %s: %w", AnnotationHolder, err)
+		}
+	}
+	if id, err = cert.Verify(trusted, chain, a.Made); err != nil {
+		return a, fmt.Errorf("%s is no certificate of this exchange: %w", AnnotationHolder, err)
+	}
+	if id.Usage != cert.Signing || id.Dept != string(a.Holder) || a.File != c.File {
+		return a, errors.New("the note is of another file, or of another department than has signed it")
+	}
+	return a, nil
+}

@@ -1,0 +1,66 @@
+package service
+
+import (
+	"context"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
+	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/exchange/node/internal/host"
+)
+
+// files is the broker towards systems that fetch files which their answers name, or send those of
+// licences.
+type files struct{ service *Service }
+
+// Copy returns the annotated copy of one.
+func (f files) Copy(ctx context.Context, system, id string, field exchange.Field) (api.Copy, error) {
+	if !f.service.cluster.Current() {
+		return nil, cluster.NotCurrent("node.Copy")
+	}
+	c, err := f.service.broker.Copy(ctx, system, id, field)
+	if err != nil {
+		return nil, err // and no Copy that is nil inside
+	}
+	return c, nil
+}
+
+// roomFor refuses files for which there is not enough room on the disk: a node that cannot write its
+// ledger stops, and with it everything that its department gives and asks.
+func (f files) roomFor(size int64) error {
+	switch left, err := host.FreeSpace(f.service.host.Config); {
+	case err != nil:
+		return err
+	case left < host.MinFreeSpace+uint64(size):
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "node.Upload", Msg: "the node's disk has no room for the file",
+			Hint: "tell whoever runs the node (xinqiao doctor), and go on with the same file afterwards"}
+	}
+	return nil
+}
+
+// Upload begins to take a file.
+func (f files) Upload(ctx context.Context, system string, form exchange.FileForm) (exchange.Upload, error) {
+	if err := f.roomFor(2 * form.Size); err != nil { // in pieces, and then whole
+		return exchange.Upload{}, err
+	}
+	return f.service.broker.Upload(ctx, system, form)
+}
+
+// Receive takes a piece of it.
+func (f files) Receive(ctx context.Context, system, id string, n int, piece []byte) (exchange.Upload, error) {
+	if err := f.roomFor(exchange.MaxPart); err != nil { // others send theirs meanwhile
+		return exchange.Upload{}, err
+	}
+	return f.service.broker.Receive(ctx, system, id, n, piece)
+}
+
+// Attach stores a file for a licence.
+func (s *Service) Attach(_ context.Context, a admin.Attachment) (admin.None, error) {
+	return admin.None{}, s.broker.PlacePart(a.Form, a.Content)
+}
+
+// CheckCopy returns that, if the holder has signed it about this very file.
+func (s *Service) CheckCopy(ctx context.Context, a admin.CopyAct) (exchange.Annotation, error) {
+	return s.broker.ReadAnnotation(ctx, a.Signed, a.File)
+}
