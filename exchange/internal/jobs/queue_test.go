@@ -90,7 +90,8 @@ func TestJobsWaitUntilDue(t *testing.T) {
 	t.Parallel()
 	f := newFixture(Options[records.Stamp]{Due: func(j testJob) time.Time { return j.Value.At }}, "a")
 	f.now = f.now.Add(-time.Millisecond)
-	if got, err := f.run(t.Context(), ""); got != "" || err != nil || f.queue.Stats() != (Stats{Name: "test", Depth: 1}) {
+	waiting := Stats{Name: "test", Depth: 1}
+	if got, err := f.run(t.Context(), ""); got != "" || err != nil || f.queue.Stats() != waiting {
 		t.Errorf("early run handled %q, %v; stats %+v", got, err, f.queue.Stats())
 	}
 	f.now = f.now.Add(time.Millisecond)

@@ -63,5 +63,6 @@ func (r *Registry) QueueStats() jobs.Stats { return r.unsettled.Stats() }
 
 // Sweep deletes expired attachments, and uploads that have been idle for a day.
 func (r *Registry) Sweep(ctx context.Context) error {
-	return errors.Join(r.dropFiles(ctx), r.dropIdle(ctx, r.uploading, unusedFor), r.dropIdle(ctx, r.uploaded, unusedFor))
+	return errors.Join(r.dropFiles(ctx),
+		r.dropIdle(ctx, r.uploading, unusedFor), r.dropIdle(ctx, r.uploaded, unusedFor))
 }
