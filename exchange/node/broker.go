@@ -25,54 +25,59 @@ import (
 	"xinqiao/policy/authority"
 )
 
-// openBroker opens what the broker works with, and then the broker.
+// openBroker opens what the broker works with, the broker, and the components that use it.
 func (n *Node) openBroker(ctx context.Context) error {
-	n.metrics, n.index = newMetrics(n), query.NewIndex(n.host.ID.Engine)
-	items, drafts, err := governance.ReadCatalogue(n.host.Config.Catalogue, n.host.Config.Department)
+	h := n.host
+	n.metrics, n.index = newMetrics(n), query.NewIndex(h.ID.Engine)
+	items, drafts, err := governance.ReadCatalogue(h.Config.Catalogue, h.Config.Department)
 	if err != nil {
 		return err
 	}
-	n.sources = sources.New(n.host)
+	n.sources = sources.New(h)
 	opened, err := n.sources.Open(ctx, slices.Concat(items, drafts))
 	if err != nil {
 		return err
 	}
 	n.sources.Use(opened)
-	n.host.OnClose("sources", func(context.Context) error { return n.sources.Use(nil) })
-	key, id, err := n.host.ID.AuthorityKey(n.host.Clock())
+	h.OnClose("sources", func(context.Context) error { return n.sources.Use(nil) })
+	key, id, err := h.ID.AuthorityKey(h.Clock())
 	if err != nil {
 		return err
 	}
-	stage, err := source.OpenVault(n.host.Config.Vault, n.host.ID.Keys, n.host.ID.Engine)
+	stage, err := source.OpenVault(h.Config.Vault, h.ID.Keys, h.ID.Engine)
 	if err != nil {
 		return err
 	}
-	n.people, err = host.OpenPersonLists(n.host.Config.PersonCRL, n.host.Log, n.host.Clock)
-	if err != nil && (len(n.host.Config.PersonCRLFrom) == 0 || !errors.Is(err, os.ErrNotExist)) {
+	n.people, err = host.OpenPersonLists(h.Config.PersonCRL, h.Log, h.Clock)
+	if err != nil && (len(h.Config.PersonCRLFrom) == 0 || !errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("person_crl: %w", err)
 	}
-	told, err := readNotices(n.host.ID.Engine, n.host.Config.Notices)
+	told, err := readNotices(h.ID.Engine, h.Config.Notices)
 	if err != nil {
 		return err
 	}
-	n.broker = broker.New(broker.Config{Self: n.host.Config.Department, Population: n.host.Config.Population, Engine: n.host.ID.Engine, Ledger: n.host.Ledger,
-		Keys: n.host.ID.Keys, Signers: n.host.ID.Own.Signer, Openers: n.host.ID.Own.Openers,
-		Authority: envelope.Recipient{ID: id, Key: key}, SigningCert: n.host.ID.SigningKey, SealingCert: n.host.ID.SealingKey, PersonRevoked: n.people.Check,
-		Source: n.sources, Vault: n.sources, Stage: stage, Peer: n.host.Peers, Store: records{n.host.Store}, Roster: func() []authority.Ticket { return n.publisher.Tickets() }, Contact: n.host.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(n.host.Config), Clock: n.host.Clock, Log: n.host.Log,
-		Observe: n.metrics.observeExchange, Crash: n.host.Crash,
+	n.broker = broker.New(broker.Config{Self: h.Config.Department, Population: h.Config.Population,
+		Engine: h.ID.Engine, Ledger: h.Ledger, Keys: h.ID.Keys, Signers: h.ID.Own.Signer, Openers: h.ID.Own.Openers,
+		Authority: envelope.Recipient{ID: id, Key: key}, SigningCert: h.ID.SigningKey, SealingCert: h.ID.SealingKey,
+		PersonRevoked: n.people.Check, Source: n.sources, Vault: n.sources, Stage: stage, Peer: h.Peers,
+		Store: records{h.Store}, Contact: h.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(h.Config),
+		Clock: h.Clock, Log: h.Log, Observe: n.metrics.observeExchange, Crash: h.Crash,
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
 			n.index.Open(author, entry.String(), index.Detail{Subject: d.Subject.ID, Item: d.Item, Views: d.Views, Purpose: d.Purpose,
 				Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons})
 		},
 		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.index.Forget(author, entry.String()) },
+		// The publisher and the query need the broker, so these two look them up when called.
+		Roster: func() []authority.Ticket { return n.publisher.Tickets() },
 		Answers: func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error) {
 			return n.query.AnswersAbout(s, item, upTo)
 		},
-		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: n.host.Config.Retention.FilesKept(), LogsKept: n.host.Config.Retention.LogsUntil})
-	n.query = query.New(n.host, n.cluster, n.broker, n.index)
-	n.publisher = publish.New(n.host, n.cluster, n.broker, n.sources, items)
-	n.service = service.New(n.host, n.cluster, n.broker, n.query, n.publisher)
-	n.backlog = newBacklog(n.host, n.broker, n.publisher)
+		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: h.Config.Retention.FilesKept(),
+		LogsKept: h.Config.Retention.LogsUntil})
+	n.query = query.New(h, n.cluster, n.broker, n.index)
+	n.publisher = publish.New(h, n.cluster, n.broker, n.sources, items)
+	n.service = service.New(h, n.cluster, n.broker, n.query, n.publisher)
+	n.backlog = newBacklog(h, n.broker, n.publisher)
 	return nil
 }
 

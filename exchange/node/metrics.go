@@ -125,9 +125,11 @@ func (n *Node) readFigures() reading {
 	if err != nil {
 		free = 0 // a disk that does not say is as good as a full one
 	}
-	return reading{ledger: n.host.Ledger.Stats(), indexLag: lag, replica: n.cluster.Replica.Stats(), store: n.host.Store.Stats(), channel: n.host.Endpoint.Stats(), denials: n.broker.Denials(), id: n.host.ID, backlog: n.backlog,
-		sources: n.sources.Reports(),
-		silent:  n.sources.Silent(), free: free, owed: *n.backlog.notices.Load(), rules: n.publisher.RulesEnd(), systems: n.systemsEnd(), calendar: n.publisher.CalendarEnd(), people: n.people.Latest(), now: n.host.Clock()}
+	return reading{ledger: n.host.Ledger.Stats(), indexLag: lag, replica: n.cluster.Replica.Stats(),
+		store: n.host.Store.Stats(), channel: n.host.Endpoint.Stats(), denials: n.broker.Denials(), id: n.host.ID,
+		backlog: n.backlog, sources: n.sources.Reports(), silent: n.sources.Silent(), free: free,
+		owed: *n.backlog.notices.Load(), rules: n.publisher.RulesEnd(), systems: n.systemsEnd(),
+		calendar: n.publisher.CalendarEnd(), people: n.people.Latest(), now: n.host.Clock()}
 }
 
 func newSampler(n *Node) *sampler {

@@ -41,7 +41,7 @@ type Node struct {
 	codes     *console.Codes
 	words     words
 	people    *host.PersonLists
-	published atomic.Bool
+	published atomic.Bool // all components exist, and the initial facts are on the ledger
 	cancel    context.CancelFunc
 	wg        sync.WaitGroup
 

@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/console"
+	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -25,23 +25,26 @@ import (
 // openWeb opens the HTTPS listener for department systems, officers and
 // Prometheus, and the local socket for this node's administrator.
 func (n *Node) openWeb(ctx context.Context) error {
-	systems, err := readSystems(n.host.Config)
+	h := n.host
+	systems, err := readSystems(h.Config)
 	if err != nil {
 		return err
 	}
-	cursorKey, err := n.host.ID.Keys.LocalTag("cursor", nil) // the same after a restart
+	cursorKey, err := h.ID.Keys.LocalTag("cursor", nil) // the same after a restart
 	if err != nil {
 		return err
 	}
 	n.api, err = api.New(n.service.WithBackends(api.Config{Systems: systems, Host: n.reachedAs, Explain: n.explain,
-		Population: n.host.Config.Population, Engine: n.host.ID.Engine, Clock: n.host.Clock, Log: n.host.Log,
+		Population: h.Config.Population, Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log,
 		CursorKey: cursorKey, Observe: n.metrics.observeRequest}))
 	if err != nil {
 		return err
 	}
-	pages, err := console.New(console.Config{Self: n.host.Config.Department, Population: n.host.Config.Population, Ledger: n.query.Reader(exchange.ByOfficer), Login: n.codes, Admits: n.admits,
-		Engines: []gm.Engine{n.host.ID.Engine, n.host.ID.Second}, Members: n.memberKeys, Explain: n.explain, Name: n.departmentName, Purpose: n.purposeName,
-		Catalogue: n.broker, Clock: n.host.Clock, Log: n.host.Log, Observe: n.metrics.observeRequest})
+	pages, err := console.New(console.Config{Self: h.Config.Department, Population: h.Config.Population,
+		Ledger: n.query.Reader(exchange.ByOfficer), Login: n.codes, Admits: n.admits,
+		Engines: []gm.Engine{h.ID.Engine, h.ID.Second}, Members: n.memberKeys, Explain: n.explain,
+		Name: n.departmentName, Purpose: n.purposeName, Catalogue: n.broker, Clock: h.Clock, Log: h.Log,
+		Observe: n.metrics.observeRequest})
 	if err != nil {
 		return err
 	}
@@ -51,17 +54,17 @@ func (n *Node) openWeb(ctx context.Context) error {
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusSeeOther))
 	mux.Handle("GET /docs", docs)
 	mux.Handle("GET /docs.css", docs)
-	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{ErrorLog: slog.NewLogLogger(n.host.Log.Handler(), slog.LevelWarn)}))
+	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{ErrorLog: slog.NewLogLogger(h.Log.Handler(), slog.LevelWarn)}))
 	mux.HandleFunc("POST "+loginPath, n.serveLogin)
 	mux.HandleFunc("POST "+suspendPath, n.serveSuspension)
 	n.health(mux)
-	l, err := net.Listen("tcp", n.host.Config.Listen.Web)
+	l, err := net.Listen("tcp", h.Config.Listen.Web)
 	if err != nil {
 		return fmt.Errorf("listen.web: %w", err)
 	}
 	server := n.serve("web", faces(n.api, pages, mux))
 	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: n.webTLS}
-	n.host.OnClose("web", server.Shutdown)
+	h.OnClose("web", server.Shutdown)
 	n.wg.Go(func() { n.served("web", server.ServeTLS(l, "", "")) })
 	return n.openAdmin(ctx)
 }
@@ -97,14 +100,14 @@ func faces(api, pages, rest http.Handler) http.Handler {
 }
 
 // explain is policy.Explain by the law in force; while none can be read it names no article.
-func (n *Node) explain(code exchange.Code, lang string) (text, article, remedy string) {
+func (n *Node) explain(code exchange.Code, tag string) (text, article, remedy string) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	law, err := n.broker.Law(ctx)
 	if err != nil {
 		n.host.Log.Debug("a denial is explained without its article", "err", err)
 	}
-	return policy.Explain(law, code, lang)
+	return policy.Explain(law, code, tag)
 }
 
 // memberKeys returns the signing keys with which members cosign.
@@ -129,37 +132,30 @@ func (n *Node) memberKeys(ctx context.Context) (map[string]gm.PublicKey, error) 
 }
 
 // departmentName is what people call a department, as the authority admitted it.
-func (n *Node) departmentName(dept exchange.Dept, lang string) string {
-	m, ok := n.host.Members()[dept]
-	switch {
-	case dept == exchange.Authority && lang == policy.LangEN:
-		return "Sharing authority"
-	case dept == exchange.Authority:
-		return "政务数据共享主管部门"
-	case !ok:
-		return string(dept)
-	case lang == policy.LangEN:
-		return m.NameEN
+func (n *Node) departmentName(dept exchange.Dept, tag string) string {
+	if dept == exchange.Authority {
+		return lang.Text{ZH: "政务数据共享主管部门", EN: "Sharing authority"}.In(lang.Of(tag))
 	}
-	return m.Name
+	if m, ok := n.host.Members()[dept]; ok {
+		return lang.Text{ZH: m.Name, EN: m.NameEN}.In(lang.Of(tag))
+	}
+	return string(dept)
 }
 
 // purposeName is what people call a purpose, as the authority's baseline has it.
-func (n *Node) purposeName(p exchange.Purpose, lang string) string {
+func (n *Node) purposeName(p exchange.Purpose, tag string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	base, err := n.broker.Baseline(ctx)
 	if err != nil || base == nil {
 		return string(p) // its code says it as well
 	}
-	i := slices.IndexFunc(base.Purposes, func(t policy.Term) bool { return t.Code == string(p) })
-	switch {
-	case i < 0: // dropped since
-		return string(p)
-	case lang == policy.LangEN:
-		return base.Purposes[i].EN
+	for _, t := range base.Purposes {
+		if t.Code == string(p) {
+			return lang.Text{ZH: t.ZH, EN: t.EN}.In(lang.Of(tag))
+		}
 	}
-	return base.Purposes[i].ZH
+	return string(p) // dropped since
 }
 
 func (n *Node) serve(name string, h http.Handler) *http.Server {

@@ -36,7 +36,9 @@ type Publisher struct {
 }
 
 // New returns a publisher for the catalogue items that s was opened with, and loads the signed roster.
-func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, s *sources.Set, items []exchange.CatalogueItem) *Publisher {
+func New(
+	h *host.Host, c *cluster.Cluster, b *broker.Broker, s *sources.Set, items []exchange.CatalogueItem,
+) *Publisher {
 	p := &Publisher{host: h, cluster: c, broker: b, sources: s, inForce: items}
 	if err := p.openRoster(); err != nil {
 		h.Log.Warn("nobody can ask", "err", err)

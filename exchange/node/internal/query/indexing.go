@@ -119,8 +119,9 @@ func NewIndex(engine gm.Engine) *index.Index {
 // IndexRow is a ledger subscriber that adds the public part of an entry to the index.
 func (l *Ledger) IndexRow(t ledger.Told) {
 	leaf, e := t.Leaf, t.Entry
-	row := exchange.LedgerRow{Index: t.Index, Entry: e.ID.String(), Kind: host.KindName(e), Result: leaf.Result.String(), Time: leaf.At(),
-		Author: e.Author, Leaf: hex.EncodeToString(t.Hash[:]), Viewing: viewing(e)}
+	row := exchange.LedgerRow{Index: t.Index, Entry: e.ID.String(), Kind: host.KindName(e),
+		Result: leaf.Result.String(), Time: leaf.At(), Author: e.Author, Leaf: hex.EncodeToString(t.Hash[:]),
+		Viewing: viewing(e)}
 	if a := e.Access; a != nil {
 		row.Holder, row.Requester, row.Class, row.Outcome = a.Holder, a.Requester, a.Class, a.Outcome
 		if key := a.Basis.At(ledger.SlotAuthority).Key; l.declared[key] == [2]exchange.Dept{a.Holder, a.Requester} {
