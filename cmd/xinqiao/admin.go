@@ -13,7 +13,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/governance"
 	"xinqiao/policy/rule"
 )
 
@@ -62,7 +62,7 @@ Run this on the administrator's own machine, not on the node.`,
 		}
 		defer keys.Close()
 		line := fmt.Sprintf("- {id: %s, role: %s, key: %q}\n", cmp.Or(id, role+"-1"), role, rule.AdminKey(keys.SignPublic()))
-		if list, err := node.ReadAdministrators([]byte(line)); err != nil || list[0].Check() != nil {
+		if list, err := governance.ReadAdministrators([]byte(line)); err != nil || list[0].Check() != nil {
 			return usageError(cmd, errors.Join(err, list[0].Check()))
 		}
 		fmt.Fprintf(cmd.ErrOrStderr(),
@@ -127,7 +127,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	}
 	defer keys.Close()
 	if a.SignedBy(rule.AdminKey(keys.SignPublic())) {
-		return &hintError{node.ErrSignedAlready, "ask an administrator in another role to sign the file"}
+		return &hintError{governance.ErrSignedAlready, "ask an administrator in another role to sign the file"}
 	}
 	if err := a.Sign(keys); err != nil {
 		return err
@@ -156,13 +156,13 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 }
 
 // application is what is to be signed: what the first signs is made, the second's read.
-func (f *applyFlags) application(engine gm.Engine, path string) (a node.Application, err error) {
+func (f *applyFlags) application(engine gm.Engine, path string) (a governance.Application, err error) {
 	if path != "" {
 		b, err := os.ReadFile(path)
 		if err != nil {
 			return a, err
 		}
-		return node.ReadApplication(engine, b)
+		return governance.ReadApplication(engine, b)
 	}
 	s, was, err := (&orderFlags{standing: f.standing}).department(f.dept)
 	if err != nil {
@@ -181,7 +181,7 @@ func (f *applyFlags) application(engine gm.Engine, path string) (a node.Applicat
 		if err != nil {
 			return a, err
 		}
-		if add, err = node.ReadAdministrators(text); err != nil {
+		if add, err = governance.ReadAdministrators(text); err != nil {
 			return a, fmt.Errorf("%s: %w", f.add, err)
 		}
 	}

@@ -1,56 +1,57 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"net"
-	"net/http"
-	"net/url"
-	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 )
 
-// maxAdministered bounds what a node answers its administrator.
-const maxAdministered = 64 << 20
-
-// administer sends a command to the running node, over its administrator's socket,
-// and returns what it answers.
-func administer(ctx context.Context, cfg node.Config, path string, body []byte) ([]byte, error) {
-	resp, err := askNode(ctx, cfg, path, body)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAdministered+1))
-	if err == nil && len(b) > maxAdministered {
-		err = fmt.Errorf("the node's answer is longer than %d MiB", maxAdministered>>20)
-	}
-	return b, err
+// callNode runs an admin operation on the running node.
+func callNode[In, Out any](ctx context.Context, cfg node.Config, op admin.Operation[In, Out], in In) (Out, error) {
+	out, err := op.Call(ctx, admin.NewClient(cfg.Data), in)
+	return out, nodeError(err)
 }
 
-// answered is administer for what is asked and answered in JSON.
-func answered[T any](ctx context.Context, cfg node.Config, path string, in any) (out T, err error) {
-	body, err := json.Marshal(in)
-	if err != nil {
-		return out, err
+// downloadFromNode is callNode for an operation that writes a file to w.
+func downloadFromNode[In, Out any](
+	ctx context.Context, cfg node.Config, op admin.Download[In, Out], in In, w io.Writer,
+) (Out, error) {
+	out, err := op.Call(ctx, admin.NewClient(cfg.Data), in, w)
+	return out, nodeError(err)
+}
+
+// nodeError gives an error of the admin client its exit code and hint.
+func nodeError(err error) error {
+	reported, ok := errors.AsType[*admin.Error](err)
+	if !ok {
+		return withHint(err, []hinted{
+			{admin.ErrUnreachable, exitFailed,
+				"check that the node is running (xinqiao doctor), and run this command as its service user"},
+			{admin.ErrInterrupted, exitFailed, "check the node's log; the partial file was discarded"},
+		})
 	}
-	b, err := administer(ctx, cfg, path, body)
-	if err != nil {
-		return out, err
+	err = fmt.Errorf("the node refused the request: %w", err)
+	switch exchange.KindOf(err) {
+	case exchange.Invalid, exchange.TooLarge, exchange.Unsupported:
+		return exitError{exitUsage, err}
+	case exchange.Forged, exchange.Integrity:
+		return exitError{exitUnverified, err}
+	case exchange.Denied, exchange.Unauthenticated:
+		return exitError{exitDenied, err}
+	case exchange.Unavailable:
+		if reported.Hint == "" {
+			return &hintError{err, "try again; if the error persists, run xinqiao doctor"}
+		}
 	}
-	if err := json.Unmarshal(b, &out); err != nil {
-		return out, fmt.Errorf("what the node answers: %w", err)
-	}
-	return out, nil
+	return err
 }
 
 // loadNode reads a node's configuration.
@@ -78,24 +79,24 @@ func (n *ownNode) flags(cmd *cobra.Command) {
 	offerOutput(cmd)
 }
 
-// askOwn is answered for a command with those flags.
-func askOwn[T any](cmd *cobra.Command, n ownNode, path string, in any) (out T, err error) {
+// askOwn is callNode for a command with those flags.
+func askOwn[In, Out any](cmd *cobra.Command, n ownNode, op admin.Operation[In, Out], in In) (out Out, err error) {
 	cfg, err := loadNode(n.config)
 	if err != nil {
 		return out, err
 	}
-	return answered[T](cmd.Context(), cfg, path, in)
+	return callNode(cmd.Context(), cfg, op, in)
 }
 
-// paged has a command list what the department's running node answers at path, a page at a time. table
+// paged has a command list what the department's running node returns for op, a page at a time. table
 // prints a page and returns where the next one begins.
-func paged[T any](cmd *cobra.Command, path string,
+func paged[T any](cmd *cobra.Command, op admin.Operation[string, T],
 	table func(cmd *cobra.Command, w io.Writer, page T) (next string)) *cobra.Command {
 	var own ownNode
 	var cursor string
 	cmd.Args = usageArgs(cobra.NoArgs)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		page, err := askOwn[T](cmd, own, path+"?"+url.Values{"cursor": {cursor}}.Encode(), nil)
+		page, err := askOwn(cmd, own, op, cursor)
 		if err != nil {
 			return err
 		}
@@ -111,33 +112,7 @@ func paged[T any](cmd *cobra.Command, path string,
 	return cmd
 }
 
-// askNode is administer for an answer of any length, which the caller reads and closes.
-func askNode(ctx context.Context, cfg node.Config, path string, body []byte) (*http.Response, error) {
-	return sendNode(ctx, cfg, path, bytes.NewReader(body))
-}
-
-// sendNode is askNode for a question of any length.
-func sendNode(ctx context.Context, cfg node.Config, path string, body io.Reader) (*http.Response, error) {
-	socket := filepath.Join(cfg.Data, node.AdminSocket)
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		var d net.Dialer
-		return d.DialContext(ctx, "unix", socket)
-	}}}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://node"+path, body)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := client.Do(req)
-	if err != nil {
-		return nil, &hintError{fmt.Errorf("reach the node: %w", err), "is the node running (xinqiao doctor), and may you open its data directory? Only the user of its service may"}
-	}
-	if resp.StatusCode == http.StatusOK {
-		return resp, nil
-	}
-	defer resp.Body.Close()
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAdministered))
-	if err != nil {
-		return nil, err
-	}
-	return nil, fmt.Errorf("the node refuses: %s", strings.TrimSpace(string(b)))
+// fetchStanding returns the node's governance snapshot as the node encoded it.
+func fetchStanding(ctx context.Context, cfg node.Config, part admin.StandingQuery) ([]byte, error) {
+	return callNode(ctx, cfg, admin.Standing().Raw(), part)
 }

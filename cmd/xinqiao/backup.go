@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 )
 
@@ -51,7 +51,7 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 			if err != nil {
 				return err
 			}
-			var req node.BackupRequest
+			var req admin.BackupRequest
 			if req.Config, err = readSmall(path); err != nil {
 				return err
 			}
@@ -62,7 +62,7 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 				}
 				req.To = append(req.To, key)
 			}
-			var saved node.Saved
+			var saved admin.Saved
 			err = produce(cmd, out, 0o600, func(w io.Writer) error {
 				saved, err = backUp(cmd.Context(), cfg, req, w)
 				return err
@@ -88,31 +88,10 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 }
 
 // backUp asks the running node, or reads the directory of a stopped one.
-func backUp(ctx context.Context, cfg node.Config, req node.BackupRequest, w io.Writer) (saved node.Saved, err error) {
-	body, err := json.Marshal(req)
-	if err != nil {
-		return saved, err
-	}
-	saved, err = whole[node.Saved](ctx, cfg, "/backup", body, w)
+func backUp(ctx context.Context, cfg node.Config, req admin.BackupRequest, w io.Writer) (saved admin.Saved, err error) {
+	saved, err = downloadFromNode(ctx, cfg, admin.Backup(), req, w)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED) {
 		return node.Backup(ctx, cfg, req, w, stoppedNode())
 	}
 	return saved, err
-}
-
-// whole has the running node write a file, and returns what the node says is in it.
-func whole[T any](ctx context.Context, cfg node.Config, path string, body []byte, w io.Writer) (about T, err error) {
-	resp, err := askNode(ctx, cfg, path, body)
-	if err != nil {
-		return about, err
-	}
-	defer resp.Body.Close()
-	if _, err := io.Copy(w, resp.Body); err != nil {
-		return about, &hintError{fmt.Errorf("download interrupted: %w", err),
-			"check the node's log; the partial file was discarded"}
-	}
-	if err := json.Unmarshal([]byte(resp.Trailer.Get(node.WholeTrailer)), &about); err != nil {
-		return about, fmt.Errorf("download incomplete: missing summary: %w", err)
-	}
-	return about, nil
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/catalogue"
@@ -41,7 +43,7 @@ With --config, also report published items that have changed without a version i
 		Example: "  xinqiao catalogue check catalogue.json --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			published, drafts, err := node.ReadCatalogue(args[0], "")
+			published, drafts, err := governance.ReadCatalogue(args[0], "")
 			if err == nil && config != "" {
 				err = raised(cmd, config, published)
 			}
@@ -62,7 +64,7 @@ With --config, also report published items that have changed without a version i
 // older one.
 func raised(cmd *cobra.Command, config string, items []exchange.CatalogueItem) error {
 	from := standingReading{config: config}
-	s, err := withCatalogue(from.readFrom(cmd, cataloguePath))
+	s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
 	if err != nil {
 		return err
 	}
@@ -76,10 +78,8 @@ func raised(cmd *cobra.Command, config string, items []exchange.CatalogueItem) e
 	return err
 }
 
-const cataloguePath = "/standing?catalogue=true"
-
 // withCatalogue refuses a standing that was taken for something else.
-func withCatalogue(s node.Standing, err error) (node.Standing, error) {
+func withCatalogue(s governance.Standing, err error) (governance.Standing, error) {
 	switch {
 	case err != nil:
 	case s.Catalogue == nil:
@@ -101,11 +101,11 @@ func newCatalogueList() *cobra.Command {
   xinqiao catalogue list minzheng --standing standing.json --late`,
 		Args: usageArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s, err := withCatalogue(from.readFrom(cmd, cataloguePath))
+			s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
 			if err != nil {
 				return err
 			}
-			list := []node.CatalogueEntry{}
+			list := []governance.CatalogueEntry{}
 			for _, e := range s.Catalogue.Items {
 				if (len(args) == 0 || string(e.Holder) == args[0]) && (!late || e.Late > 0) && (!disputed || len(e.Rivals) > 0) {
 					list = append(list, e)
@@ -126,7 +126,7 @@ func newCatalogueList() *cobra.Command {
 }
 
 // reviewOf names the last day on which the authority's look at the item is in time.
-func reviewOf(e node.CatalogueEntry) string {
+func reviewOf(e governance.CatalogueEntry) string {
 	if e.Review == nil {
 		return "reviewed"
 	}
@@ -134,7 +134,7 @@ func reviewOf(e node.CatalogueEntry) string {
 }
 
 // sourceOf names where the data arises, and where else others say that it does.
-func sourceOf(e node.CatalogueEntry) string {
+func sourceOf(e governance.CatalogueEntry) string {
 	text := visible(string(e.Source))
 	for _, r := range e.Rivals {
 		text += ", or " + visible(string(r.Source)) + "?"
@@ -143,7 +143,7 @@ func sourceOf(e node.CatalogueEntry) string {
 }
 
 // rivalsOf says who names another source for an item.
-func rivalsOf(e node.CatalogueEntry) (lines []string) {
+func rivalsOf(e governance.CatalogueEntry) (lines []string) {
 	for _, r := range e.Rivals {
 		lines = append(lines, fmt.Sprintf("%s says in %s that it arises at %s", r.By, visible(string(r.Item)), visible(string(r.Source))))
 	}
@@ -152,7 +152,7 @@ func rivalsOf(e node.CatalogueEntry) (lines []string) {
 
 // tellRivals tells whoever reviews a department's catalogue which of its items, but for the one
 // objected to, is about data of which somebody else is said to be the source.
-func tellRivals(cmd *cobra.Command, items []node.CatalogueEntry, dept exchange.Dept, objected exchange.Item) {
+func tellRivals(cmd *cobra.Command, items []governance.CatalogueEntry, dept exchange.Dept, objected exchange.Item) {
 	for _, e := range items {
 		if e.Holder != dept || e.Item == objected {
 			continue
@@ -172,11 +172,11 @@ func newCatalogueShow() *cobra.Command {
 		Example: "  xinqiao catalogue show civil/marriage-record --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s, err := withCatalogue(from.readFrom(cmd, cataloguePath))
+			s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
 			if err != nil {
 				return err
 			}
-			var list []node.CatalogueEntry
+			var list []governance.CatalogueEntry
 			for _, e := range s.Catalogue.Items {
 				if string(e.Item) == args[0] {
 					list = append(list, e)
@@ -207,11 +207,11 @@ issued records and source responses against it.`,
 		Example: "  xinqiao catalogue schema civil/marriage-record --config node.yaml > marriage-record.schema.json",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s, err := withCatalogue(from.readFrom(cmd, cataloguePath))
+			s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
 			if err != nil {
 				return err
 			}
-			var found []node.CatalogueEntry
+			var found []governance.CatalogueEntry
 			for _, e := range s.Catalogue.Items {
 				if string(e.Item) == args[0] && (holder == "" || string(e.Holder) == holder) {
 					found = append(found, e)
@@ -239,7 +239,7 @@ func visible(text string) string {
 	return text
 }
 
-func printCatalogueEntry(w io.Writer, e node.CatalogueEntry) {
+func printCatalogueEntry(w io.Writer, e governance.CatalogueEntry) {
 	line := func(name, text string) { fmt.Fprintf(w, "%s\t%s\n", visible(name), visible(text)) }
 	line("item", fmt.Sprintf("%s, version %d", e.Item, e.Version))
 	line("title", e.Title+" / "+e.TitleEN)
@@ -286,7 +286,8 @@ func cited(b exchange.LegalBasis) string {
 }
 
 func newCatalogueStanding() *cobra.Command {
-	return newStanding("Export a snapshot for offline catalogue review", "catalogue", cataloguePath)
+	return newStanding("Export a snapshot for offline catalogue review", "catalogue",
+		admin.StandingQuery{Catalogue: true})
 }
 
 func newCatalogueReview() *cobra.Command {

@@ -5,7 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 )
 
 func newCataloguePublish() *cobra.Command {
@@ -24,10 +25,10 @@ source refers to.`,
 				return err
 			}
 			// Here a wrong line has its place in the file.
-			if _, _, err := node.ReadCatalogue(cfg.Catalogue, cfg.Department); err != nil {
+			if _, _, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department); err != nil {
 				return &hintError{err, "nothing has changed; validate the file with xinqiao catalogue check"}
 			}
-			c, err := answered[node.CatalogueChange](cmd.Context(), cfg, "/catalogue", nil)
+			c, err := callNode(cmd.Context(), cfg, admin.PublishCatalogue(), admin.None{})
 			if err != nil {
 				return &hintError{err, "fix the reported problems and publish again"}
 			}

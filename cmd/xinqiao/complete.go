@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 )
 
@@ -141,7 +142,7 @@ func catalogued(cmd *cobra.Command) (list []exchange.CatalogueItem) {
 		return list
 	}
 	cmd.SetContext(ctx)
-	s, err := (&standingReading{config: flag("config"), standing: flag("standing")}).readFrom(cmd, cataloguePath)
+	s, err := (&standingReading{config: flag("config"), standing: flag("standing")}).readFrom(cmd, admin.StandingQuery{Catalogue: true})
 	if err != nil || s.Catalogue == nil {
 		return nil
 	}

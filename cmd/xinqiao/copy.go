@@ -3,7 +3,6 @@ package main
 import (
 	"archive/zip"
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +14,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 )
 
@@ -124,7 +124,7 @@ func misused(made, use exchange.Annotation, now time.Time) (err error) {
 
 // checkCopy returns what a copy says of itself, if that is true, and this department where there is
 // one.
-func (n *ownNode) checkCopy(cmd *cobra.Command, act node.CopyAct, holder []byte, root string) (a exchange.Annotation, here exchange.Dept, err error) {
+func (n *ownNode) checkCopy(cmd *cobra.Command, act admin.CopyAct, holder []byte, root string) (a exchange.Annotation, here exchange.Dept, err error) {
 	if root != "" {
 		file, err := os.ReadFile(root)
 		if err != nil {
@@ -139,10 +139,11 @@ func (n *ownNode) checkCopy(cmd *cobra.Command, act node.CopyAct, holder []byte,
 	if err != nil {
 		return a, "", err
 	}
-	if a, err = askOwn[exchange.Annotation](cmd, *n, "/copy", act); err != nil {
+	a, err = askOwn(cmd, *n, admin.CheckCopy(), act)
+	if err != nil && !exchange.Is(err, exchange.Unavailable) { // older nodes report a forgery without a kind
 		return a, "", exitError{exitUnverified, err}
 	}
-	return a, cfg.Department, nil
+	return a, cfg.Department, err
 }
 
 const maxNote = 64 << 10
@@ -150,8 +151,8 @@ const maxNote = 64 << 10
 // readCopy takes an annotated copy apart. It may be anybody's work: nothing of it is unpacked
 // onto a disk, and no more is read than a copy has. Whatever a person could open in it has to be what
 // the holder has signed.
-func readCopy(name string) (act node.CopyAct, holder []byte, err error) {
-	bad := func(why string) (node.CopyAct, []byte, error) {
+func readCopy(name string) (act admin.CopyAct, holder []byte, err error) {
+	bad := func(why string) (admin.CopyAct, []byte, error) {
 		return act, nil, fmt.Errorf("%s is not a valid annotated copy: %s", name, why)
 	}
 	file, err := os.Open(name)
@@ -264,13 +265,6 @@ func placeFile(cmd *cobra.Command, config, name string, f exchange.PartForm) (st
 	if err != nil {
 		return "", err
 	}
-	head, err := json.Marshal(f)
-	if err != nil {
-		return "", err
-	}
-	resp, err := sendNode(cmd.Context(), cfg, "/part", io.MultiReader(bytes.NewReader(head), in))
-	if err != nil {
-		return "", err
-	}
-	return f.Part.String(), resp.Body.Close()
+	_, err = callNode(cmd.Context(), cfg, admin.Attach(), admin.Attachment{Form: f, Content: in})
+	return f.Part.String(), err
 }

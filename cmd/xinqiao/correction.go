@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
 )
 
 // newCorrectionCommand returns `xinqiao correction`: values that turned out wrong.
@@ -64,7 +64,7 @@ func (r *standingReading) corrections(cmd *cobra.Command) ([]exchange.Correction
 		s, err := r.read(cmd)
 		return s.Corrections, err
 	}
-	return askOwn[[]exchange.Correction](cmd, ownNode{config: r.config}, "/corrections", nil)
+	return askOwn(cmd, ownNode{config: r.config}, admin.ListCorrections(), admin.None{})
 }
 
 // printCorrections prints v in JSON, or list as a table.
@@ -114,7 +114,7 @@ be disputed once.`,
 				}
 				form.Evidence = append(form.Evidence, hash)
 			}
-			c, err := askOwn[exchange.Correction](cmd, n, "/correction", node.CorrectionAct{File: &form})
+			c, err := askOwn(cmd, n, admin.Correct(), admin.CorrectionAct{File: &form})
 			if err != nil {
 				return err
 			}
@@ -139,7 +139,7 @@ The read is recorded in the ledger first.`,
 		Example: "  xinqiao correction show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := askOwn[exchange.Correction](cmd, n, "/correction", node.CorrectionAct{ID: args[0]})
+			c, err := askOwn(cmd, n, admin.Correct(), admin.CorrectionAct{ID: args[0]})
 			if err != nil {
 				return err
 			}
@@ -180,7 +180,7 @@ quote values that it has not received.`,
 			if err := ruling.Check(); err != nil {
 				return usageError(cmd, &hintError{errors.New(err.Msg), err.Hint})
 			}
-			c, err := askOwn[exchange.Correction](cmd, n, "/correction", node.CorrectionAct{ID: args[0], Answer: &ruling})
+			c, err := askOwn(cmd, n, admin.Correct(), admin.CorrectionAct{ID: args[0], Answer: &ruling})
 			if err != nil {
 				return err
 			}

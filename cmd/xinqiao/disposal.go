@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
 )
 
 // newDisposalCommand returns `xinqiao disposal`: data that may not be kept any longer.
@@ -32,7 +32,7 @@ func newDisposalList() *cobra.Command {
 		Long: `List responses, received or provided by this department, whose retention period has expired
 without a disposal certificate. ENTRY is the ledger index of the access. Subjects are not shown.`,
 		Example: "  xinqiao disposal list --config node.yaml",
-	}, "/disposals", func(cmd *cobra.Command, w io.Writer, page node.OverduePage) string {
+	}, admin.ListOverdue(), func(cmd *cobra.Command, w io.Writer, page admin.OverduePage) string {
 		printHeader(cmd, w, "ENTRY\tKEPT BY\tHOLDER\tUNTIL\tITEM\tCASE")
 		for _, o := range page.Overdue {
 			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n", o.Access, o.Requester, o.Holder, localTime(o.Until), dash(string(o.Item)), dash(string(o.Case)))
@@ -67,7 +67,7 @@ of one case. View them with xinqiao ledger show, or export evidence with xinqiao
 			if err := form.Check(); err != nil {
 				return usageError(cmd, &hintError{fmt.Errorf("%s", err.Msg), err.Hint})
 			}
-			certified, err := askOwn[exchange.Certified](cmd, n, "/disposal", form)
+			certified, err := askOwn(cmd, n, admin.Dispose(), form)
 			if err != nil {
 				return err
 			}

@@ -9,7 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/policy/authority"
 )
 
@@ -62,7 +63,7 @@ func printEmergencies(cmd *cobra.Command, v any, list ...authority.Emergency) er
 func newEmergencyReview() *cobra.Command {
 	var config string
 	var order orderFlags
-	var act node.ReviewAct
+	var act governance.ReviewAct
 	cmd := &cobra.Command{
 		Use:   "review EMERGENCY justified|unjustified|lifted",
 		Short: "Review another department's emergency access",
@@ -95,12 +96,12 @@ access.`,
 }
 
 // reviewEmergency has the department's node say it.
-func reviewEmergency(cmd *cobra.Command, config string, act node.ReviewAct) error {
+func reviewEmergency(cmd *cobra.Command, config string, act governance.ReviewAct) error {
 	cfg, err := loadNode(config)
 	if err != nil {
 		return err
 	}
-	e, err := answered[authority.Emergency](cmd.Context(), cfg, "/emergencies", act)
+	e, err := callNode(cmd.Context(), cfg, admin.ReviewEmergency(), act)
 	if err != nil {
 		return err
 	}
@@ -108,7 +109,7 @@ func reviewEmergency(cmd *cobra.Command, config string, act node.ReviewAct) erro
 }
 
 // review signs the authority's word on an emergency.
-func (f *orderFlags) review(cmd *cobra.Command, act node.ReviewAct) error {
+func (f *orderFlags) review(cmd *cobra.Command, act governance.ReviewAct) error {
 	s, err := f.readWhole()
 	if err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 )
 
@@ -37,11 +38,11 @@ which is used to verify evidence (xqverify --trust).`,
 			if err != nil {
 				return fmt.Errorf("open the authority's keyring: %w", err)
 			}
-			founding, err := node.ReadCharter(charter, time.Now())
+			founding, err := governance.ReadCharter(charter, time.Now())
 			if err != nil {
 				return err
 			}
-			genesis, err := node.Found(engine, authority, founding)
+			genesis, err := governance.Found(engine, authority, founding)
 			if err != nil {
 				return err
 			}

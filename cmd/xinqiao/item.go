@@ -14,6 +14,8 @@ import (
 	"xinqiao/cmd/xinqiao/internal/itemdraft"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/table"
 	"xinqiao/policy/rule"
@@ -142,7 +144,7 @@ func publishItems(cmd *cobra.Command, config string) error {
 		return err
 	}
 	now := time.Now()
-	pending, err := node.Signings(gm.Emmansun(), cfg.Department, cfg.Rules, standing, now, now.AddDate(1, 0, 0))
+	pending, err := governance.Signings(gm.Emmansun(), cfg.Department, cfg.Rules, standing, now, now.AddDate(1, 0, 0))
 	if err != nil {
 		return err
 	}
@@ -152,11 +154,11 @@ func publishItems(cmd *cobra.Command, config string) error {
 				"the owner and the security administrator each run xinqiao policy sign"}
 		}
 	}
-	change, err := answered[node.CatalogueChange](cmd.Context(), cfg, "/catalogue", nil)
+	change, err := callNode(cmd.Context(), cfg, admin.PublishCatalogue(), admin.None{})
 	if err != nil {
 		return fmt.Errorf("publish the catalogue: %w", err)
 	}
-	rules, err := answered[[]node.Published](cmd.Context(), cfg, "/rules", nil)
+	rules, err := callNode(cmd.Context(), cfg, admin.PublishRules(), admin.None{})
 	if err != nil {
 		return &hintError{fmt.Errorf("publish the rules: %w", err), "the catalogue is published; fix this and repeat"}
 	}

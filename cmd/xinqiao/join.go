@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 )
 
@@ -166,7 +167,7 @@ func joinError(err error) error {
 		{node.ErrAddress, exitUnverified,
 			"fix listen in node.yaml, or ask the sharing authority to sign the right address (xinqiao member set)"},
 		{node.ErrGenesis, exitUnverified, "do not use the file; get genesis.json from the sharing authority"},
-		{node.ErrOrder, exitUnverified, "order.xq must be the output of xinqiao member set; the file is optional"},
+		{governance.ErrOrder, exitUnverified, "order.xq must be the output of xinqiao member set; the file is optional"},
 		{node.ErrNotAdmitted, exitUnverified, "contact the sharing authority; do not install these files manually"},
 		{cert.ErrForeign, exitUnverified,
 			"the certificate and the genesis file belong to different exchanges; contact the sharing authority"},

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 	"xinqiao/ledger/archive"
 	"xinqiao/ledger/checkpoint"
@@ -108,29 +108,23 @@ type archivedNode struct{ cfg node.Config }
 
 var _ archive.Source = archivedNode{}
 
-func (a archivedNode) Standing(ctx context.Context) (st archive.Standing, err error) {
-	b, err := administer(ctx, a.cfg, "/archive", nil)
-	if err == nil {
-		err = json.Unmarshal(b, &st)
-	}
-	return st, err
-}
-
-func (a archivedNode) part(ctx context.Context, part string, from, to uint64, w io.Writer) error {
-	_, err := whole[struct{}](ctx, a.cfg, fmt.Sprintf("/archive/%s?from=%d&to=%d", part, from, to), nil, w)
-	return err
+func (a archivedNode) Standing(ctx context.Context) (archive.Standing, error) {
+	return callNode(ctx, a.cfg, admin.ArchiveStatus(), admin.None{})
 }
 
 func (a archivedNode) Shard(ctx context.Context, number uint64, w io.Writer) error {
-	return a.part(ctx, "shard", number, 0, w)
+	_, err := downloadFromNode(ctx, a.cfg, admin.ArchiveShard(), admin.Span{From: number}, w)
+	return err
 }
 
 func (a archivedNode) Evidence(ctx context.Context, number uint64, w io.Writer) error {
-	return a.part(ctx, "evidence", number, 0, w)
+	_, err := downloadFromNode(ctx, a.cfg, admin.ArchiveEvidence(), admin.Span{From: number}, w)
+	return err
 }
 
 func (a archivedNode) Hashes(ctx context.Context, from, to uint64, w io.Writer) error {
-	return a.part(ctx, "hashes", from, to, w)
+	_, err := downloadFromNode(ctx, a.cfg, admin.ArchiveHashes(), admin.Span{From: from, To: to}, w)
+	return err
 }
 
 // newLedgerPrune returns `xinqiao ledger prune`: room on a node's disk.
@@ -152,7 +146,7 @@ while that is mounted.`,
 			if err != nil {
 				return err
 			}
-			done, err := whole[[]node.Pruned](cmd.Context(), cfg, "/prune", nil, io.Discard)
+			done, err := downloadFromNode(cmd.Context(), cfg, admin.Prune(), admin.None{}, io.Discard)
 			if err != nil {
 				return err
 			}

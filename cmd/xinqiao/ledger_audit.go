@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"net/url"
 	"os"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
@@ -41,9 +41,9 @@ can detect omissions. The export is recorded.`,
 			if err != nil {
 				return err
 			}
-			var d node.Disclosed
+			var d admin.Disclosed
 			if err := produce(cmd, out, 0o600, func(w io.Writer) (err error) {
-				d, err = whole[node.Disclosed](cmd.Context(), cfg, "/disclosures?since="+url.QueryEscape(from.Format(time.RFC3339)), nil, w)
+				d, err = downloadFromNode(cmd.Context(), cfg, admin.Disclose(), from, w)
 				return err
 			}); err != nil {
 				return err

@@ -3,12 +3,11 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"net/url"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 )
 
@@ -32,18 +31,20 @@ Reasons:
 		Example: "  xinqiao ledger erase 42 --config /etc/xinqiao/node.yaml --reason request",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if _, err := ledger.ParseEraseReason(reason); err != nil {
+			why, err := ledger.ParseEraseReason(reason)
+			if err != nil {
 				return usageError(cmd, err)
 			}
 			cfg, err := loadNode(path)
 			if err != nil {
 				return err
 			}
-			b, err := administer(cmd.Context(), cfg, "/erasures?"+url.Values{"entry": {args[0]}, "reason": {reason}}.Encode(), nil)
+			req := admin.EraseRequest{Entry: args[0], Reason: why}
+			b, err := callNode(cmd.Context(), cfg, admin.Erase().Raw(), req)
 			if err != nil {
 				return err
 			}
-			var list []node.Ordered
+			var list []admin.Ordered
 			if err := json.Unmarshal(b, &list); err != nil {
 				return fmt.Errorf("what the node answers: %w", err)
 			}
@@ -75,7 +76,7 @@ func reasons() string {
 }
 
 // sayErased says what became of each entry, and fails when the ledger has refused one.
-func sayErased(cmd *cobra.Command, list []node.Ordered, text bool) error {
+func sayErased(cmd *cobra.Command, list []admin.Ordered, text bool) error {
 	for _, o := range list {
 		switch {
 		case o.Result == ledger.Rejected.String():

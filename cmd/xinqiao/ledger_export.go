@@ -12,9 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/node"
 	"xinqiao/ledger"
+	"xinqiao/ledger/verify"
 )
 
 func newLedgerExport(f *nodeFlags) *cobra.Command {
@@ -166,9 +167,10 @@ func (x *rangeExport) write(cmd *cobra.Command, out string) error {
 	if err != nil {
 		return err
 	}
-	var done node.Exported
+	var done admin.Exported
 	err = produce(cmd, out, 0o600, func(w io.Writer) (err error) {
-		done, err = whole[node.Exported](cmd.Context(), cfg, fmt.Sprintf("/export?first=%d&next=%d&details=%t", x.first, x.last+1, x.details), nil, w)
+		req := admin.ExportRequest{Range: verify.Range{First: x.first, Next: x.last + 1}, Details: x.details}
+		done, err = downloadFromNode(cmd.Context(), cfg, admin.Export(), req, w)
 		return err
 	})
 	if err == nil {

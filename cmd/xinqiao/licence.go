@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
 )
 
 // newLicenceCommand returns `xinqiao licence`: the electronic licences that a department issues.
@@ -69,7 +69,7 @@ identifier and signs the licence.`,
 				}
 				form.Fields = append(form.Fields, exchange.LicenceField{Field: exchange.Field(field), Value: value})
 			}
-			return actOnLicence(cmd, n, node.LicenceAct{Issue: &form})
+			return actOnLicence(cmd, n, admin.LicenceAct{Issue: &form})
 		},
 	}
 	n.add(cmd)
@@ -91,7 +91,7 @@ recorded in the ledger first.`,
 			if err := checkLicence(cmd, args[0]); err != nil {
 				return err
 			}
-			return actOnLicence(cmd, n, node.LicenceAct{ID: args[0]})
+			return actOnLicence(cmd, n, admin.LicenceAct{ID: args[0]})
 		},
 	}
 	n.add(cmd)
@@ -108,7 +108,7 @@ will expire in the next seven. The read is recorded in the ledger first.`,
 		Example: "  xinqiao licence lapsing --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			list, err := askOwn[node.LapsingList](cmd, n, "/lapsing", nil)
+			list, err := askOwn(cmd, n, admin.ListExpiring(), admin.None{})
 			if err != nil {
 				return err
 			}
@@ -144,7 +144,7 @@ the licence can see the change. The reason code is defined by this department an
 			if err := change.Check(); err != nil {
 				return usageError(cmd, &hintError{errors.New(err.Msg), err.Hint})
 			}
-			return actOnLicence(cmd, n, node.LicenceAct{Change: &change})
+			return actOnLicence(cmd, n, admin.LicenceAct{Change: &change})
 		},
 	}
 	n.add(cmd)
@@ -161,8 +161,8 @@ func checkLicence(cmd *cobra.Command, id string) error {
 }
 
 // actOnLicence has the node do it, and prints how the licence stands then.
-func actOnLicence(cmd *cobra.Command, n ownNode, act node.LicenceAct) error {
-	l, err := askOwn[exchange.Licence](cmd, n, "/licence", act)
+func actOnLicence(cmd *cobra.Command, n ownNode, act admin.LicenceAct) error {
+	l, err := askOwn(cmd, n, admin.License(), act)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 )
 
@@ -51,7 +52,7 @@ those rows and import the table again; licences already issued are unaffected.`,
 // importedRow is a row of the table, and what became of it.
 type importedRow struct {
 	Line int `json:"line"`
-	node.LicenceRow
+	admin.LicenceRow
 	form exchange.LicenceForm
 }
 
@@ -123,7 +124,7 @@ func (r *importedRow) overlaps(above importedRow) bool {
 }
 
 // licenceConflict compares a form with the last accepted rows that have its subject and its serial number, if any.
-func licenceConflict(form exchange.LicenceForm, sameSubject, sameSerial *importedRow, now time.Time) *node.Refused {
+func licenceConflict(form exchange.LicenceForm, sameSubject, sameSerial *importedRow, now time.Time) *admin.Refused {
 	if sameSubject != nil {
 		above := sameSubject.form
 		expired := !above.ValidTo.IsZero() && !now.Before(above.ValidTo)
@@ -132,12 +133,12 @@ func licenceConflict(form exchange.LicenceForm, sameSubject, sameSerial *importe
 		case nextVersion || reflect.DeepEqual(form, above):
 			return nil
 		case !expired || form.Replaces != "":
-			return &node.Refused{Code: exchange.CodeLicence, Pointer: "/subject",
+			return &admin.Refused{Code: exchange.CodeLicence, Pointer: "/subject",
 				Msg: fmt.Sprintf("line %d has the same subject", sameSubject.Line), Hint: "keep one row per subject"}
 		}
 	}
 	if sameSerial != nil {
-		return &node.Refused{Code: exchange.CodeLicence, Pointer: "/serial",
+		return &admin.Refused{Code: exchange.CodeLicence, Pointer: "/serial",
 			Msg: fmt.Sprintf("line %d has the same serial number", sameSerial.Line), Hint: "choose an unused one"}
 	}
 	return nil
@@ -145,13 +146,13 @@ func licenceConflict(form exchange.LicenceForm, sameSubject, sameSerial *importe
 
 // issue has the node issue the rows that read.
 func (f *licenceImport) issue(cmd *cobra.Command, rows []importedRow) error {
-	in := node.LicenceRows{Check: f.check}
+	in := admin.LicenceRows{Check: f.check}
 	for _, row := range rows {
 		if row.Refused == nil {
 			in.Forms = append(in.Forms, row.form)
 		}
 	}
-	done, err := askOwn[[]node.LicenceRow](cmd, f.ownNode, "/licences", in)
+	done, err := askOwn(cmd, f.ownNode, admin.ImportLicences(), in)
 	if err != nil {
 		return err
 	}
@@ -169,7 +170,7 @@ func (f *licenceImport) issue(cmd *cobra.Command, rows []importedRow) error {
 // entry returns this department's entry of the item.
 func (f *licenceImport) entry(cmd *cobra.Command, cfg node.Config) (exchange.CatalogueItem, error) {
 	from := standingReading{config: f.config}
-	s, err := withCatalogue(from.readFrom(cmd, cataloguePath))
+	s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
 	if err != nil {
 		return exchange.CatalogueItem{}, err
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/table"
 )
@@ -77,10 +77,10 @@ func (t licenceTable) columns(r *table.Reader) (map[int]exchange.CatalogueField,
 }
 
 func (t licenceTable) form(columns map[int]exchange.CatalogueField, row table.Row) (
-	exchange.LicenceForm, *node.Refused) {
+	exchange.LicenceForm, *admin.Refused) {
 	form := exchange.LicenceForm{Item: t.item.Item, Type: t.kind}
 	if row.Err != nil {
-		return form, &node.Refused{Code: exchange.CodeField, Msg: row.Err.Error(), Hint: "correct the row"}
+		return form, &admin.Refused{Code: exchange.CodeField, Msg: row.Err.Error(), Hint: "correct the row"}
 	}
 	var pointers, causes, remedies []string
 	for i, cell := range row.Cells {
@@ -100,7 +100,7 @@ func (t licenceTable) form(columns map[int]exchange.CatalogueField, row table.Ro
 	if causes == nil {
 		return form, nil
 	}
-	return form, &node.Refused{Code: exchange.CodeField, Pointer: pointers[0], Msg: strings.Join(causes, "; "),
+	return form, &admin.Refused{Code: exchange.CodeField, Pointer: pointers[0], Msg: strings.Join(causes, "; "),
 		Hint: strings.Join(slices.Compact(remedies), "; ")}
 }
 

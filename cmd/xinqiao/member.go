@@ -7,7 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 )
 
@@ -44,7 +45,7 @@ func newMemberList() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			b, err := administer(cmd.Context(), cfg, "/standing", nil)
+			b, err := fetchStanding(cmd.Context(), cfg, admin.StandingQuery{})
 			if err != nil {
 				return err
 			}
@@ -52,7 +53,7 @@ func newMemberList() *cobra.Command {
 				_, err := cmd.OutOrStdout().Write(b)
 				return err
 			}
-			s, err := node.ReadStanding(b)
+			s, err := governance.ReadStanding(b)
 			if err != nil {
 				return err
 			}
@@ -65,7 +66,7 @@ func newMemberList() *cobra.Command {
 	return cmd
 }
 
-func printMembers(cmd *cobra.Command, s node.Standing) error {
+func printMembers(cmd *cobra.Command, s governance.Standing) error {
 	w := newColumnWriter(cmd.OutOrStdout())
 	printHeader(cmd, w, "DEPARTMENT\tMEMBER\tCERTIFICATES\tVOTE\tRAFT\tPEER\tVERSION\tNAME")
 	state := map[bool]string{true: "in force", false: "withdrawn"}
@@ -91,7 +92,7 @@ func newMemberSubmit() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			b, err := administer(cmd.Context(), cfg, "/orders", order)
+			b, err := callNode(cmd.Context(), cfg, admin.SubmitOrder().Raw(), order)
 			if err != nil {
 				return err
 			}
@@ -109,7 +110,7 @@ func newMemberSubmit() *cobra.Command {
 
 // submitted says what became of an order, and fails when not all of it took effect.
 func submitted(cmd *cobra.Command, b []byte, table bool, err error) error {
-	var list []node.Ordered
+	var list []admin.Ordered
 	if err == nil {
 		err = json.Unmarshal(b, &list)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/ledger"
 )
@@ -17,7 +18,7 @@ import (
 // majority of the voters is gone for good.
 func newMemberRecover() *cobra.Command {
 	var standings, lost []string
-	var decided node.Lost
+	var decided governance.Lost
 	f := &orderFlags{}
 	cmd := &cobra.Command{
 		Use:   "recover --lost D… --standing FILE… --reason TEXT --keyring FILE --out FILE",
@@ -35,13 +36,13 @@ is ready.`,
 		Example: `  xinqiao member recover --lost zhujian --lost gongan --standing minzheng.json --reason '12 月 3 日机房失火' --keyring authority/keys.xq --out recovery.xq`,
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var all []node.Standing
+			var all []governance.Standing
 			for _, path := range standings {
 				b, err := os.ReadFile(path)
 				if err != nil {
 					return err
 				}
-				s, err := node.ReadStanding(b)
+				s, err := governance.ReadStanding(b)
 				if err != nil {
 					return fmt.Errorf("%s: %w", path, err)
 				}
@@ -50,7 +51,7 @@ is ready.`,
 			for _, d := range lost {
 				decided.Voters = append(decided.Voters, exchange.Dept(d))
 			}
-			s, changes, err := node.RecoveryOf(all, decided)
+			s, changes, err := governance.RecoveryOf(all, decided)
 			if err != nil {
 				return recoverError(err)
 			}
@@ -72,7 +73,7 @@ is ready.`,
 }
 
 // signRecovery shows what is signed, and signs it.
-func (f *orderFlags) signRecovery(cmd *cobra.Command, s node.Standing, changes []ledger.FactChange) error {
+func (f *orderFlags) signRecovery(cmd *cobra.Command, s governance.Standing, changes []ledger.FactChange) error {
 	to := cmd.ErrOrStderr()
 	fmt.Fprintf(to, "Signing for the ledger %s: %s goes on alone, from entry %d of its replicated log in term %d\n", s.Origin, s.Node.Department, s.Node.Index, s.Node.Term)
 	var taken []string
@@ -91,13 +92,13 @@ func (f *orderFlags) signRecovery(cmd *cobra.Command, s node.Standing, changes [
 // recoverError says what to do about a recovery that is refused.
 func recoverError(err error) error {
 	return withHint(err, []hinted{
-		{node.ErrNotLost, exitDenied,
+		{governance.ErrNotLost, exitDenied,
 			"recovery would fork a working ledger; start the remaining nodes, or ask the sharing authority to reassess"},
-		{node.ErrRecoveryOld, exitUnverified,
+		{governance.ErrRecoveryOld, exitUnverified,
 			"sign a new authorisation from current snapshots (xinqiao member recover)"},
-		{node.ErrLedgerShort, exitUnverified,
+		{governance.ErrLedgerShort, exitUnverified,
 			"another survivor has a newer log; include its snapshot, and run xinqiao rejoin on this node later"},
-		{node.ErrRecovery, exitUnverified, "contact the sharing authority; nothing was changed"},
+		{governance.ErrRecovery, exitUnverified, "contact the sharing authority; nothing was changed"},
 		{node.ErrRuns, exitFailed, "stop the node first"},
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/ledger"
 )
@@ -37,19 +38,19 @@ func (f *orderFlags) offer(cmd *cobra.Command) {
 	offerOutput(cmd)
 }
 
-func (f *orderFlags) read() (node.Standing, error) {
+func (f *orderFlags) read() (governance.Standing, error) {
 	b, err := os.ReadFile(f.standing)
 	if err == nil {
 		b, err = decodeText(f.standing, b)
 	}
 	if err != nil {
-		return node.Standing{}, err
+		return governance.Standing{}, err
 	}
-	return node.ReadStanding(b)
+	return governance.ReadStanding(b)
 }
 
 // department returns the standing and one department's part of it.
-func (f *orderFlags) department(name string) (node.Standing, node.StandingMember, error) {
+func (f *orderFlags) department(name string) (governance.Standing, governance.StandingMember, error) {
 	s, err := f.read()
 	dept := exchange.Dept(name)
 	if err == nil && (!dept.Valid() || dept == exchange.Authority) {
@@ -59,7 +60,7 @@ func (f *orderFlags) department(name string) (node.Standing, node.StandingMember
 }
 
 // sign writes the order and says what is next.
-func (f *orderFlags) sign(cmd *cobra.Command, s node.Standing, changes ...ledger.FactChange) error {
+func (f *orderFlags) sign(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) error {
 	if err := f.signed(s, changes...); err != nil {
 		return err
 	}
@@ -83,7 +84,7 @@ func (f *orderFlags) done(cmd *cobra.Command, changes []ledger.FactChange) error
 }
 
 // signed writes the order.
-func (f *orderFlags) signed(s node.Standing, changes ...ledger.FactChange) error {
+func (f *orderFlags) signed(s governance.Standing, changes ...ledger.FactChange) error {
 	secret, err := (node.Config{PassphraseFile: f.passphrase}).Passphrase()
 	if err != nil {
 		return err
@@ -164,7 +165,7 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 			"WARNING: the withdrawal of %s is not proven. Submit this change only if your own records confirm it.\n",
 			name)
 	} else if !was.Active && was.Version > 0 {
-		return &hintError{fmt.Errorf("%w: the node reports %s as withdrawn, without proof", node.ErrUnproven, name),
+		return &hintError{fmt.Errorf("%w: the node reports %s as withdrawn, without proof", governance.ErrUnproven, name),
 			"if your records confirm the withdrawal, use --readmit with every setting; otherwise distrust the node"}
 	}
 	next := was.Member
@@ -212,7 +213,7 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 }
 
 // appoint takes over the administrators that were named, once they may be.
-func (f *memberFlags) appoint(cmd *cobra.Command, s node.Standing, was node.StandingMember, next *ledger.Member) error {
+func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Standing, was governance.StandingMember, next *ledger.Member) error {
 	if f.administrators == "" {
 		if !was.Active {
 			return usageError(cmd, fmt.Errorf("admitting %s requires --administrators", was.Department))
@@ -233,7 +234,7 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s node.Standing, was node.Stan
 
 // certificates returns the change that sets the certificates that were named. It
 // leaves the earlier ones out: a department renews its own by xinqiao renew.
-func (f *memberFlags) certificates(cmd *cobra.Command, was node.StandingMember) (*ledger.FactChange, error) {
+func (f *memberFlags) certificates(cmd *cobra.Command, was governance.StandingMember) (*ledger.FactChange, error) {
 	if f.signCert == "" && f.encCert == "" {
 		return nil, nil
 	}
@@ -264,7 +265,7 @@ func (f *memberFlags) certificates(cmd *cobra.Command, was node.StandingMember) 
 
 // votersAfter refuses a change that leaves too few or too many voters, and warns
 // of a number that gains nothing.
-func votersAfter(cmd *cobra.Command, s node.Standing, dept exchange.Dept, votes bool) error {
+func votersAfter(cmd *cobra.Command, s governance.Standing, dept exchange.Dept, votes bool) error {
 	n, now := 0, 0
 	for _, m := range s.Members {
 		if m.Active && m.Voter {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
 )
 
 // newNoticeCommand returns `xinqiao notice`: what people have to be told.
@@ -28,7 +28,7 @@ func newNoticeList() *cobra.Command {
 17, 18, 23 and 35). Each row gives the ledger index of the access and any reason for deferral.
 Subjects are not shown.`,
 		Example: "  xinqiao notice list --config /etc/xinqiao/node.yaml",
-	}, "/notices", func(cmd *cobra.Command, w io.Writer, page node.NoticePage) string {
+	}, admin.ListNotices(), func(cmd *cobra.Command, w io.Writer, page admin.NoticePage) string {
 		printHeader(cmd, w, "INDEX\tHOLDER\tSTATE\tDUE\tREASON\tSUPERVISOR\tDEFERRED\tUNIT\tEXCHANGE")
 		for _, n := range page.Notices {
 			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%d\t%s\t%s\n", n.Index, n.Holder, n.State, localTime(n.Due),

@@ -7,7 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 )
 
 // newNoticeDenied returns `xinqiao notice denied`: what people have said about consents.
@@ -26,7 +27,7 @@ department. The sharing authority can run this offline with --standing (xinqiao 
 			if err != nil {
 				return err
 			}
-			denied := []node.ConsentAnswer{}
+			denied := []governance.ConsentAnswer{}
 			for _, a := range s.Answers {
 				if a.Said == exchange.Disowned {
 					denied = append(denied, a)
@@ -35,7 +36,7 @@ department. The sharing authority can run this offline with --standing (xinqiao 
 			return show(cmd, denied, func(w io.Writer) {
 				printHeader(cmd, w, "REGISTERED BY\tDATA OF\tDENIED\tREADS\tOF ALL\tINDEX\tCONSENT")
 				for _, a := range denied {
-					n, all := node.Forged(s.Answers, a.Grantee)
+					n, all := governance.Forged(s.Answers, a.Grantee)
 					fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%d of %d\t%d\t%s\n", a.Grantee, a.Holder, localTime(a.At), a.Reads, n, all, a.Index, a.Consent)
 				}
 			})
@@ -52,7 +53,7 @@ func newNoticeUnasked() *cobra.Command {
 		Long: `List consents that this department must confirm with their subjects. DATA GIVEN shows whether data
 has already been released. Subjects are not shown.`,
 		Example: "  xinqiao notice unasked --config /etc/xinqiao/node.yaml",
-	}, "/inquiries", func(cmd *cobra.Command, w io.Writer, page node.InquiryPage) string {
+	}, admin.ListInquiries(), func(cmd *cobra.Command, w io.Writer, page admin.InquiryPage) string {
 		printHeader(cmd, w, "REGISTERED BY\tASSURANCE\tDATA GIVEN\tASK BY\tLATE\tCONSENT")
 		for _, q := range page.Inquiries {
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", q.Requester, q.Assurance, yesNo(q.Given), localTime(q.AskBy), yesNo(q.Late), q.Consent)

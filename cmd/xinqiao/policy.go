@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/policy"
 	law "xinqiao/policy/profile"
@@ -71,7 +73,7 @@ func (f *policyFlags) load(cmd *cobra.Command) (node.Config, error) {
 
 // read reads the rules of a directory, or the configuration's own if it is empty,
 // and what they permit today.
-func (f *policyFlags) read(cmd *cobra.Command, dir string) (book node.RuleBook, can []rule.Access, err error) {
+func (f *policyFlags) read(cmd *cobra.Command, dir string) (book governance.RuleBook, can []rule.Access, err error) {
 	cfg, s, err := f.ledger(cmd)
 	if err != nil {
 		return book, nil, err
@@ -79,7 +81,7 @@ func (f *policyFlags) read(cmd *cobra.Command, dir string) (book node.RuleBook, 
 	return permits(cfg, dir, s)
 }
 
-func permits(cfg node.Config, dir string, s node.Standing) (book node.RuleBook, can []rule.Access, err error) {
+func permits(cfg node.Config, dir string, s governance.Standing) (book governance.RuleBook, can []rule.Access, err error) {
 	if book, err = node.ReadRuleBook(cfg, dir, s); err != nil {
 		return book, nil, err
 	}
@@ -88,21 +90,21 @@ func permits(cfg node.Config, dir string, s node.Standing) (book node.RuleBook, 
 }
 
 // ledger returns the configuration and the newest that is known here of the ledger.
-func (f *policyFlags) ledger(cmd *cobra.Command) (cfg node.Config, s node.Standing, err error) {
+func (f *policyFlags) ledger(cmd *cobra.Command) (cfg node.Config, s governance.Standing, err error) {
 	if cfg, err = f.load(cmd); err != nil {
 		return cfg, s, err
 	}
 	if f.standing != "" {
 		s, err = (&orderFlags{standing: f.standing}).read()
-	} else if b, asked := administer(cmd.Context(), cfg, ruleStanding, nil); asked == nil {
-		s, err = node.ReadStanding(b)
+	} else if b, asked := fetchStanding(cmd.Context(), cfg, admin.StandingQuery{Rules: true}); asked == nil {
+		s, err = governance.ReadStanding(b)
 	} else {
-		s, err = node.FoundingStanding(cfg.Genesis)
+		s, err = governance.FoundingStanding(cfg.Genesis)
 	}
 	if err == nil {
 		err = s.Vouched(cfg.Genesis, cfg.Department, time.Now())
 	}
-	return cfg, s, withHint(err, []hinted{{node.ErrUnproven, exitUnverified,
+	return cfg, s, withHint(err, []hinted{{governance.ErrUnproven, exitUnverified,
 		"the node reports unproven administrators, or genesis.json belongs to another ledger"}})
 }
 

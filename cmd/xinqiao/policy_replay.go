@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 )
 
@@ -38,7 +39,7 @@ Decisions that cannot be re-evaluated are counted by reason.`,
 			if err != nil {
 				return err
 			}
-			req, err := node.ReadDraft(args[0])
+			req, err := admin.ReadDraft(args[0])
 			if err != nil {
 				return err
 			}
@@ -58,9 +59,9 @@ Decisions that cannot be re-evaluated are counted by reason.`,
 }
 
 // replay asks the node page by page, so that none holds it up.
-func replay(ctx context.Context, cfg node.Config, req node.ReplayRequest) (all node.Replayed, err error) {
+func replay(ctx context.Context, cfg node.Config, req admin.ReplayRequest) (all admin.Replayed, err error) {
 	for {
-		page, err := answered[node.Replayed](ctx, cfg, "/replays", req)
+		page, err := callNode(ctx, cfg, admin.Replay(), req)
 		if err != nil {
 			return all, err
 		}
@@ -71,7 +72,7 @@ func replay(ctx context.Context, cfg node.Config, req node.ReplayRequest) (all n
 	}
 }
 
-func printReplayed(cmd *cobra.Command, r node.Replayed) error {
+func printReplayed(cmd *cobra.Command, r admin.Replayed) error {
 	out := cmd.OutOrStdout()
 	if len(r.Flips) > 0 {
 		w := newColumnWriter(out)

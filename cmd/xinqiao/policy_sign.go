@@ -10,12 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/policy/rule"
 )
-
-// ruleStanding is where a node tells what its department's rules go by.
-const ruleStanding = "/standing?rules=true"
 
 func newPolicyStanding(f *policyFlags) *cobra.Command {
 	return &cobra.Command{
@@ -28,7 +26,7 @@ func newPolicyStanding(f *policyFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			b, err := administer(cmd.Context(), cfg, ruleStanding, nil)
+			b, err := fetchStanding(cmd.Context(), cfg, admin.StandingQuery{Rules: true})
 			if err == nil {
 				_, err = cmd.OutOrStdout().Write(b)
 			}
@@ -45,17 +43,17 @@ func newPolicyPublish(f *policyFlags) *cobra.Command {
 restart or interrupted exchanges. Rejected rules change nothing.`,
 		Example: "  xinqiao policy publish --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return f.publish(cmd, "policy", "/rules") },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return f.publish(cmd, "policy", admin.PublishRules()) },
 	}
 }
 
 // publish has the node put in force what was signed by xinqiao WHAT sign.
-func (f *policyFlags) publish(cmd *cobra.Command, what, path string) error {
+func (f *policyFlags) publish(cmd *cobra.Command, what string, op admin.Operation[admin.None, []admin.Published]) error {
 	cfg, err := f.load(cmd)
 	if err != nil {
 		return err
 	}
-	list, err := answered[[]node.Published](cmd.Context(), cfg, path, nil)
+	list, err := callNode(cmd.Context(), cfg, op, admin.None{})
 	switch {
 	case err != nil:
 		return &hintError{err, "the published version is unchanged; sign again: xinqiao " + what + " sign"}
@@ -69,7 +67,7 @@ func (f *policyFlags) publish(cmd *cobra.Command, what, path string) error {
 	return nil
 }
 
-func printPublished(w io.Writer, list []node.Published) {
+func printPublished(w io.Writer, list []admin.Published) {
 	for _, p := range list {
 		state := "in force already"
 		if p.Changed {
@@ -135,7 +133,7 @@ func (w *signingFlags) end(cmd *cobra.Command) (time.Time, error) {
 
 // signing is what an administrator is about to sign, and how.
 type signing struct {
-	*node.Signing
+	*governance.Signing
 	by func(rule.Signer) error
 }
 
@@ -152,11 +150,11 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 	defer keys.Close()
 	done := 0
 	for _, s := range list {
-		if err := s.by(keys); errors.Is(err, node.ErrSignedAlready) {
+		if err := s.by(keys); errors.Is(err, governance.ErrSignedAlready) {
 			continue
 		} else if err != nil {
 			return withHint(err, []hinted{
-				{node.ErrNotSigner, exitDenied,
+				{governance.ErrNotSigner, exitDenied,
 					"list the administrators with xinqiao member list -o json; if they have changed, use a newer --standing"},
 				{rule.ErrSigners, exitUnverified,
 					"an owner and a security administrator must sign; if the first signature is wrong, remove its file and restart"},
@@ -173,7 +171,7 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 		fmt.Fprintf(cmd.ErrOrStderr(), "Signed %s version %d; %s\n", s.Kind, s.Manifest.Version, next)
 	}
 	if done == 0 {
-		return &hintError{node.ErrSignedAlready, "ask the owner or the security administrator to sign it"}
+		return &hintError{governance.ErrSignedAlready, "ask the owner or the security administrator to sign it"}
 	}
 	return nil
 }
@@ -190,7 +188,7 @@ func (f *policyFlags) sign(cmd *cobra.Command, dir string, w signingFlags, until
 	if err != nil {
 		return err
 	}
-	list, err := node.Signings(gm.Emmansun(), cfg.Department, dir, s, time.Now(), until)
+	list, err := governance.Signings(gm.Emmansun(), cfg.Department, dir, s, time.Now(), until)
 	if err != nil {
 		return withHint(err,
 			[]hinted{{rule.ErrBundle, exitFailed, "remove that file from the rules directory and sign again"}})
@@ -210,7 +208,7 @@ func (f *policyFlags) sign(cmd *cobra.Command, dir string, w signingFlags, until
 }
 
 // showVersion says which version of what is to be signed, and warns of one that leaves others out.
-func showVersion(to io.Writer, next node.Signing) {
+func showVersion(to io.Writer, next governance.Signing) {
 	m := next.Manifest
 	fmt.Fprintf(to, "== %s of %s, version %d, from %s to %s\n", m.Kind, m.Publisher, m.Version, localTime(time.Unix(m.NotBefore, 0)), localTime(time.Unix(m.NotAfter, 0)))
 	if m.Version != next.Before+1 {
@@ -221,7 +219,7 @@ func showVersion(to io.Writer, next node.Signing) {
 
 // show says in plain words what is signed, and what it changes. It reads the very bytes
 // that are signed: the directory may have changed since it was checked.
-func showRules(cmd *cobra.Command, to io.Writer, next node.Signing, book node.RuleBook) error {
+func showRules(cmd *cobra.Command, to io.Writer, next governance.Signing, book governance.RuleBook) error {
 	showVersion(to, next)
 	now, err := book.Instead(next.Files)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
 )
 
 // newRenewCommand returns `xinqiao renew`: the last step of a rotation.
@@ -31,11 +31,7 @@ invalid: stored responses are no longer served, and materials must be reissued.`
 			if err != nil {
 				return err
 			}
-			command := "/certificates"
-			if forget {
-				command += "?forget=true"
-			}
-			b, err := administer(cmd.Context(), cfg, command, nil)
+			b, err := callNode(cmd.Context(), cfg, admin.Renew().Raw(), forget)
 			if err != nil {
 				return err
 			}
@@ -43,7 +39,7 @@ invalid: stored responses are no longer served, and materials must be reissued.`
 				_, err := cmd.OutOrStdout().Write(b)
 				return err
 			}
-			var r node.Renewed
+			var r admin.Renewed
 			if err := json.Unmarshal(b, &r); err != nil {
 				return fmt.Errorf("what the node answers: %w", err)
 			}
@@ -57,7 +53,7 @@ invalid: stored responses are no longer served, and materials must be reissued.`
 	return cmd
 }
 
-func sayRenewed(cmd *cobra.Command, r node.Renewed) error {
+func sayRenewed(cmd *cobra.Command, r admin.Renewed) error {
 	state := "in force"
 	if !r.Changed {
 		state = "the ledger holds the configured certificates already, or newer ones"

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 	"xinqiao/ledger"
 )
@@ -104,7 +105,7 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 		return restoreError(err)
 	}
 	tried := triedBackup{Restored: done, Seconds: time.Since(began).Seconds()}
-	now, err := answered[node.Standing](cmd.Context(), cfg, "/standing", nil)
+	now, err := callNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{})
 	if err != nil {
 		fmt.Fprintln(cmd.ErrOrStderr(),
 			"the node is not running, so the backup cannot be compared with its current state")

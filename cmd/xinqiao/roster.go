@@ -14,6 +14,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/policy/authority"
 )
@@ -46,7 +48,7 @@ func newRosterPublish(f *policyFlags) *cobra.Command {
 returns, every node rejects removed operators and replaced keys. Other operators are unaffected.`,
 		Example: "  xinqiao roster publish --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return f.publish(cmd, "roster", "/roster") },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return f.publish(cmd, "roster", admin.PublishRoster()) },
 	}
 }
 
@@ -90,8 +92,8 @@ roster.tickets, which contains the names, to the second signer and the node too.
 	return cmd
 }
 
-func sayRoster(w io.Writer, c node.RosterChange) {
-	say := func(sign string, p node.Listed, note string) {
+func sayRoster(w io.Writer, c governance.RosterChange) {
+	say := func(sign string, p governance.Listed, note string) {
 		fmt.Fprintf(w, "%s %s: %s%s\n", sign, p.ID, duties(p), note)
 	}
 	for _, p := range c.Removed {
@@ -114,7 +116,7 @@ func sayRoster(w io.Writer, c node.RosterChange) {
 }
 
 // duties says in which roles somebody is on a roster, for which unit, and with which key.
-func duties(p node.Listed) string {
+func duties(p governance.Listed) string {
 	roles := make([]string, len(p.Roles))
 	for i, r := range p.Roles {
 		roles[i] = string(r)
@@ -176,7 +178,7 @@ After the command returns, every node denies their requests. To reinstate them, 
 	return cmd
 }
 
-func (f *suspending) whom(names []string) (who node.Suspension, err error) {
+func (f *suspending) whom(names []string) (who admin.Suspension, err error) {
 	who.Unit = exchange.Unit(f.unit)
 	for _, o := range names {
 		who.Operators = append(who.Operators, exchange.Operator(o))
@@ -196,14 +198,14 @@ func (f *suspending) whom(names []string) (who node.Suspension, err error) {
 	return who, nil
 }
 
-func (f *suspending) suspend(cmd *cobra.Command, who node.Suspension) (gone []exchange.Operator, err error) {
+func (f *suspending) suspend(cmd *cobra.Command, who admin.Suspension) (gone []exchange.Operator, err error) {
 	const names = "use the names under operators in node.yaml; xinqiao roster sign shows the roster"
 	switch {
 	case (f.own.config == "") == (f.afar.keyring == ""):
 		return nil, usageError(cmd,
 			errors.New("use --config on the node, or --keyring with your personal key remotely"))
 	case f.own.config != "":
-		if gone, err = askOwn[[]exchange.Operator](cmd, f.own, "/suspensions", who); err != nil {
+		if gone, err = askOwn(cmd, f.own, admin.Suspend(), who); err != nil {
 			err = &hintError{err, names}
 		}
 		return gone, err

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -52,13 +54,13 @@ func (r *standingReading) add(cmd *cobra.Command) {
 	cmd.MarkFlagsMutuallyExclusive("config", "standing")
 }
 
-func (r *standingReading) read(cmd *cobra.Command) (node.Standing, error) {
-	s, err := r.readFrom(cmd, sharesPath)
+func (r *standingReading) read(cmd *cobra.Command) (governance.Standing, error) {
+	s, err := r.readFrom(cmd, admin.StandingQuery{Shares: true})
 	return withShares(s, err)
 }
 
 // readFrom reads the file or asks the node for that part of its standing.
-func (r *standingReading) readFrom(cmd *cobra.Command, path string) (node.Standing, error) {
+func (r *standingReading) readFrom(cmd *cobra.Command, part admin.StandingQuery) (governance.Standing, error) {
 	b, err := os.ReadFile(r.standing)
 	if err == nil {
 		b, err = decodeText(r.standing, b)
@@ -66,17 +68,17 @@ func (r *standingReading) readFrom(cmd *cobra.Command, path string) (node.Standi
 	if r.standing == "" {
 		var cfg node.Config
 		if cfg, err = loadNode(r.config); err == nil {
-			b, err = administer(cmd.Context(), cfg, path, nil)
+			b, err = fetchStanding(cmd.Context(), cfg, part)
 		}
 	}
 	if err != nil {
-		return node.Standing{}, err
+		return governance.Standing{}, err
 	}
-	return node.ReadStanding(b)
+	return governance.ReadStanding(b)
 }
 
 // shares lists the share requests.
-func (r *standingReading) shares(cmd *cobra.Command) ([]node.ShareInfo, error) {
+func (r *standingReading) shares(cmd *cobra.Command) ([]governance.ShareInfo, error) {
 	s, err := r.read(cmd)
 	if err != nil {
 		return nil, err
@@ -84,9 +86,7 @@ func (r *standingReading) shares(cmd *cobra.Command) ([]node.ShareInfo, error) {
 	return s.Shares.Shares(time.Now())
 }
 
-const sharesPath = "/standing?shares=true"
-
-func withShares(s node.Standing, err error) (node.Standing, error) {
+func withShares(s governance.Standing, err error) (governance.Standing, error) {
 	if err == nil && s.Shares == nil {
 		err = &hintError{errors.New("the snapshot contains no share requests"),
 			"create it with xinqiao share standing --config node.yaml"}
@@ -95,11 +95,12 @@ func withShares(s node.Standing, err error) (node.Standing, error) {
 }
 
 func newShareStanding() *cobra.Command {
-	return newStanding("Export a snapshot for handling share requests offline", "share", sharesPath)
+	return newStanding("Export a snapshot for handling share requests offline", "share",
+		admin.StandingQuery{Shares: true})
 }
 
 // newStanding returns the command, under another, that prints a part of the standing.
-func newStanding(short, under, part string) *cobra.Command {
+func newStanding(short, under string, part admin.StandingQuery) *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:     "standing --config FILE",
@@ -111,7 +112,7 @@ func newStanding(short, under, part string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			b, err := administer(cmd.Context(), cfg, part, nil)
+			b, err := fetchStanding(cmd.Context(), cfg, part)
 			if err != nil {
 				return err
 			}
@@ -138,7 +139,7 @@ func newShareList() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			list := []node.ShareInfo{}
+			list := []governance.ShareInfo{}
 			for _, s := range all {
 				if !late || s.Late > 0 {
 					list = append(list, s)
@@ -165,7 +166,7 @@ func itemNames(items []policy.GrantItem) string {
 	return strings.Join(names, ", ")
 }
 
-func stateOf(s node.ShareInfo) string {
+func stateOf(s governance.ShareInfo) string {
 	state := string(s.State)
 	if s.Disputed {
 		state += ", disputed"
@@ -189,7 +190,7 @@ func lastDay(d calendar.Deadline) string {
 }
 
 // dueOf names the last day on which it is in time.
-func dueOf(s node.ShareInfo) string {
+func dueOf(s governance.ShareInfo) string {
 	if s.Due == nil {
 		return ""
 	}
@@ -232,7 +233,7 @@ func newShareShow() *cobra.Command {
 	return cmd
 }
 
-func printShare(cmd *cobra.Command, s node.ShareInfo) error {
+func printShare(cmd *cobra.Command, s governance.ShareInfo) error {
 	return show(cmd, s, func(w io.Writer) {
 		fmt.Fprintf(w, "request\t%s\nof\t%s to %s\nstate\t%s\n", s.ID, s.Requester, s.Provider, stateOf(s))
 		if s.Turn != "" {
@@ -292,7 +293,7 @@ func shareSteps() []shareStep {
 func newShareStep(s shareStep) *cobra.Command {
 	var config string
 	var order orderFlags
-	act := node.ShareAct{Kind: s.kind}
+	act := governance.ShareAct{Kind: s.kind}
 	file := strings.Contains(s.needs, "wanted")
 	use, args := s.kind+" REQUEST", 1
 	if file && s.kind != "request" {
@@ -314,7 +315,7 @@ func newShareStep(s shareStep) *cobra.Command {
 				return err
 			}
 			if file {
-				if act.Wanted, err = node.ReadShareRequest(args[len(args)-1], cfg.Department); err != nil {
+				if act.Wanted, err = governance.ReadShareRequest(args[len(args)-1], cfg.Department); err != nil {
 					return err
 				}
 			}
@@ -361,8 +362,8 @@ func newShareStep(s shareStep) *cobra.Command {
 }
 
 // takeShareStep has the department's node take the step.
-func takeShareStep(cmd *cobra.Command, cfg node.Config, act node.ShareAct) error {
-	info, err := answered[node.ShareInfo](cmd.Context(), cfg, "/shares", act)
+func takeShareStep(cmd *cobra.Command, cfg node.Config, act governance.ShareAct) error {
+	info, err := callNode(cmd.Context(), cfg, admin.Share(), act)
 	if err != nil {
 		return err
 	}
@@ -370,12 +371,12 @@ func takeShareStep(cmd *cobra.Command, cfg node.Config, act node.ShareAct) error
 }
 
 // readWhole is read for what a plain standing leaves out.
-func (f *orderFlags) readWhole() (node.Standing, error) {
+func (f *orderFlags) readWhole() (governance.Standing, error) {
 	return withShares(f.read())
 }
 
 // share signs a step of the authority.
-func (f *orderFlags) share(cmd *cobra.Command, act node.ShareAct) error {
+func (f *orderFlags) share(cmd *cobra.Command, act governance.ShareAct) error {
 	s, err := f.readWhole()
 	if err != nil {
 		return err

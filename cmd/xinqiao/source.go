@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/source"
 )
@@ -85,7 +86,7 @@ A new export needs no reload: the node loads it when its .sm3 file is written.`,
 		Example: "  xinqiao source reload --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			reports, err := askOwn[[]source.Report](cmd, own, "/sources/reload", nil)
+			reports, err := askOwn(cmd, own, admin.ReloadSources(), admin.None{})
 			if err != nil {
 				return fmt.Errorf("the sources were not reloaded: %w", err)
 			}

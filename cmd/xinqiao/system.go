@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/admin"
 )
 
 // newSystemCommand returns `xinqiao system`: which of the department's systems may call its node.
@@ -29,7 +29,7 @@ func newSystemList() *cobra.Command {
 		Example: "  xinqiao system list --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			list, err := askOwn[[]node.Caller](cmd, own, "/systems", nil)
+			list, err := askOwn(cmd, own, admin.ListSystems(), admin.None{})
 			if err != nil {
 				return err
 			}
@@ -49,7 +49,7 @@ func newSystemList() *cobra.Command {
 	return cmd
 }
 
-func knownBy(s node.Caller) string {
+func knownBy(s admin.Caller) string {
 	var all []string
 	if s.Certificates > 0 {
 		all = append(all, "certificate")
@@ -76,7 +76,7 @@ no other node is needed. An invalid configuration changes nothing.`,
 		Example: "  xinqiao system reload --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := askOwn[node.SystemsChange](cmd, own, "/systems/reload", nil)
+			c, err := askOwn(cmd, own, admin.ReloadSystems(), admin.None{})
 			if err != nil {
 				return fmt.Errorf("reload systems (the previous credentials still work): %w", err)
 			}

@@ -18,7 +18,7 @@ const maxResponse = 64 << 20
 // Transport errors. A failure that the node reports is an *Error.
 var (
 	ErrUnreachable = errors.New("reach the node")
-	ErrInterrupted = errors.New("the download was interrupted")
+	ErrInterrupted = errors.New("download interrupted")
 )
 
 // Client calls a running node over its admin socket. It keeps no connection open.
@@ -64,7 +64,7 @@ func (d Download[In, Out]) Call(ctx context.Context, c *Client, in In, w io.Writ
 		return summary, fmt.Errorf("%w: %w", ErrInterrupted, err)
 	}
 	if err := json.Unmarshal([]byte(resp.Trailer.Get(WholeTrailer)), &summary); err != nil {
-		return summary, fmt.Errorf("the file ends without its summary: %w", err)
+		return summary, fmt.Errorf("download incomplete: missing summary: %w", err)
 	}
 	return summary, nil
 }
