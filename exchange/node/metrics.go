@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
@@ -55,6 +56,7 @@ func newMetrics(n *Node) *metrics {
 		ConstLabels: prometheus.Labels{"go": runtime.Version(), "engine": n.host.ID.Engine.Name()}})
 	info.Set(1)
 	m.registry.MustRegister(m.exchanges, m.decide, m.record, m.requests, m.seconds, info, newSampler(n),
+		newQueueCollector(func() []jobs.Stats { return n.broker.QueueStats() }),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
