@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -188,9 +189,9 @@ func TestPKIDenies(t *testing.T) {
 		exit int
 		kind error
 	}{
-		"another department's keys": {o.args("issue", "gongan", "g"), exitDenied, errKeyTaken},
+		"another department's keys": {o.args("issue", "gongan", "g"), exitDenied, ca.ErrKeyTaken},
 		"another's request":         {o.args("issue", "gongan", "m"), exitDenied, nil},
-		"a signing key to encrypt":  {o.args("issue", "minzheng", "x"), exitDenied, errKeyTaken},
+		"a signing key to encrypt":  {o.args("issue", "minzheng", "x"), exitDenied, ca.ErrKeyTaken},
 		"one key for both":          {o.args("issue", "minzheng", "one"), exitUsage, cert.ErrRequest},
 		"not a request":             {o.args("issue", "minzheng", "bad"), exitUnverified, cert.ErrCSR},
 		"a certificate":             {o.args("issue", "minzheng", "cert"), exitFailed, cert.ErrFile},
@@ -272,7 +273,7 @@ func TestPKIRevokeAndRenew(t *testing.T) {
 	if err != nil || inspectErr != nil || !strings.Contains(hints, "ledger") || !strings.Contains(hints, "--refresh") || !strings.Contains(hints, renewedID.Serial) {
 		t.Errorf("revoke tells %q, %v", hints, err)
 	}
-	if _, _, err := runPKI(t, o.args("issue", "minzheng", "m", "--host", "10.1.0.5")...); exitCode(err) != exitDenied || !errors.Is(err, errKeyCompromised) {
+	if _, _, err := runPKI(t, o.args("issue", "minzheng", "m", "--host", "10.1.0.5")...); exitCode(err) != exitDenied || !errors.Is(err, ca.ErrKeyCompromised) {
 		t.Errorf("a key that others may have is certified again: exit %d, %v", exitCode(err), err)
 	}
 	list := func() *cert.Revocations {
@@ -382,14 +383,14 @@ func TestPKIRegisterAfterACrash(t *testing.T) {
 		t.Errorf("a damaged register was changed: %v", err)
 	}
 	write(whole)
-	r, err := openRegister(o.path("issuing"), os.Stderr, time.Now())
+	r, err := ca.OpenRegistry(o.path("issuing"), os.Stderr, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := runPKI(t, o.args("issue", "minzheng", "m")...); !errors.Is(err, errRegisterBusy) {
+	if _, _, err := runPKI(t, o.args("issue", "minzheng", "m")...); !errors.Is(err, ca.ErrLocked) {
 		t.Errorf("two at one register: %v", err)
 	}
-	if err := r.close(); err != nil {
+	if err := r.Close(); err != nil {
 		t.Error(err)
 	}
 }
