@@ -14,7 +14,6 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/capability"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
@@ -315,7 +314,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	if d.to, err = b.party.Recipient(d.from, d.encCert); err != nil {
 		return deny(exchange.DenyMember, "nothing can be sealed to the requester", err)
 	}
-	m, err := d.fetchFrom(ctx, b.cfg.Source, permit)
+	m, err := d.fetchFrom(ctx, b.cfg.Source, permit, b.cfg.Ledger.Enabled(ledger.FeatureDataTime))
 	if why, ok := dataFault(err); ok {
 		b.cfg.Log.Warn("request denied because of the source's data; run xinqiao source check",
 			"item", string(permit.Item()), "err", err)
@@ -513,8 +512,8 @@ func (b *Broker) release(ctx context.Context, r ledger.Receipt, q request, p pre
 	if len(p.Sealed) == 0 {
 		return nil, errors.New("no response to release")
 	}
-	if !capability.Has(ctx, capability.Revalidation) {
-		p.Terms = nil // the requester would reject a revalidated response on every retry
+	if !b.cfg.Ledger.Enabled(ledger.FeatureRevalidation) {
+		p.Terms = nil // an older requester would reject a revalidated response on every retry
 	}
 	if err := b.revalidator.release(ctx, r, p.Gate, b.cfg.Engine.Sum(p.Sealed), q, p.Terms); err != nil {
 		return nil, err

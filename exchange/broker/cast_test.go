@@ -93,7 +93,7 @@ func generateCast(t testing.TB) *cast {
 		}
 	}
 	c.signers = signers{must[*keyring.Keyring](t)(keyring.Generate(c.engine)), must[*keyring.Keyring](t)(keyring.Generate(c.engine))}
-	c.found(t)
+	c.found(t, ledger.Features())
 	c.record = c.issue(t, wife(), marriage)
 	return c
 }
@@ -124,8 +124,17 @@ func (c *cast) issueBy(t testing.TB, dept exchange.Dept, subject exchange.Subjec
 			{Field: "registered_on", Value: "2019-05-20"}, {Field: "remarks", Value: "none"}, {Field: "holder_name", Value: holderName}}}))
 }
 
+// upgradedCast is a cast whose ledger was created by version 0.1.0, so that no feature is enabled.
+func upgradedCast(t testing.TB) *cast {
+	t.Helper()
+	c := generateCast(t)
+	c.frames = nil
+	c.found(t, nil)
+	return c
+}
+
 // found makes the first frame of each author.
-func (c *cast) found(t testing.TB) {
+func (c *cast) found(t testing.TB, features []ledger.Feature) {
 	t.Helper()
 	baseline := must[[]byte](t)(rule.EncodeBundle(map[string][]byte{rule.BaselineFile: []byte(baselineText)}))
 	certs := func(m *member) []byte { return canon.MustMarshal(ledger.Certs{Sign: m.sign, Enc: m.enc}) }
@@ -139,6 +148,9 @@ func (c *cast) found(t testing.TB) {
 	}
 	for _, to := range []exchange.Dept{asker, other} {
 		changes = append(changes, c.granted(t, holder, to))
+	}
+	for _, f := range features {
+		changes = append(changes, f.Enable())
 	}
 	c.frames = append(c.frames, c.frame(t, c.authority, changes))
 	for _, dept := range []exchange.Dept{holder, asker, other} {

@@ -64,7 +64,7 @@ func TestFormat(t *testing.T) {
 			Disclosed: []material.Disclosure{{Salt: run(6), Field: "marital_status", Value: "已婚"}},
 			Findings:  []material.Finding{{Field: "birth_date", Predicate: "age>=18", Holds: true, Mode: exchange.Mask, Part: "1994******"}}},
 		Reasons: []exchange.Reason{{Code: exchange.DenyPurpose, Article: "809-21", Detail: "housing"}}}
-	golden.Value(t, "response", resp) // as sent to a node without capability.DataTime
+	golden.Value(t, "response", resp) // as sent without ledger.FeatureDataTime
 	resp.DataTime = 1795339801000
 	golden.Whole(t, "response-dated", resp)
 	golden.Whole(t, "piece", pieceAsked{Entry: ledger.ID{1, 15: 3}, Hash: strings.Repeat("ab", 32), Number: 2})

@@ -7,7 +7,6 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/capability"
 	"xinqiao/exchange/internal/licence"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -116,11 +115,11 @@ func TestResendAfterChange(t *testing.T) {
 				w.licences()
 				licence := w.issueLicence(licenceForm("A1", "married"))
 				msg := w.signed(w.members[asker], w.request(question(w.consent(1))))
-				first := w.replyTo(capability.Revalidation, msg)
+				first := w.replyTo(msg)
 				w.revokeOtherLicence()
 				test.change(w, licence.ID)
 				w.sites[holder].restart()
-				again := w.replyTo(capability.Revalidation, msg)
+				again := w.replyTo(msg)
 				if (again.Entry == first.Entry) != test.resent || (again.Sealed != nil) != test.resent {
 					t.Errorf("entry %s after %s, %d sealed bytes", again.Entry, first.Entry, len(again.Sealed))
 				}
@@ -129,24 +128,25 @@ func TestResendAfterChange(t *testing.T) {
 	}
 }
 
-// An older requester, and an outbox record written by an older version, get a new decision after any change.
+// Before the feature is enabled, and for an outbox record of an older version, any change brings a new decision.
 func TestOlderVersionsGetNewDecision(t *testing.T) {
 	t.Parallel()
-	newCast(t).play(t, func(t *testing.T, w *world) {
+	upgradedCast(t).play(t, func(t *testing.T, w *world) {
 		q := w.request(question(w.consent(3)))
 		msg := w.signed(w.members[asker], q)
-		w.replyTo(capability.Revalidation, msg)
+		w.replyTo(msg)
 		w.revokeOtherLicence()
-		if r := w.replyTo("", msg); r.Sealed == nil || w.released(holder) != 2 {
-			t.Errorf("older requester: %d sealed bytes, %d accesses", len(r.Sealed), w.released(holder))
+		if r := w.replyTo(msg); r.Sealed == nil || w.released(holder) != 2 {
+			t.Errorf("feature disabled: %d sealed bytes, %d accesses", len(r.Sealed), w.released(holder))
 		}
+		w.decree(ledger.FeatureRevalidation.Enable())
 		key := outboxKey(asker, q.ID, gm.Digest{}, false)
 		p, _, err := w.sites[holder].broker.outbox(key)
 		w.ok(err)
 		p.Terms = nil
 		w.ok(w.sites[holder].store.Put(store.KindOutbox, key, canon.MustMarshal(p)))
 		w.revokeOtherLicence()
-		if r := w.replyTo(capability.Revalidation, msg); r.Sealed == nil || w.released(holder) != 3 {
+		if r := w.replyTo(msg); r.Sealed == nil || w.released(holder) != 3 {
 			t.Errorf("older record: %d sealed bytes, %d accesses", len(r.Sealed), w.released(holder))
 		}
 	})
@@ -156,7 +156,7 @@ func TestChangesDuringRevalidation(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		s, q := w.sites[holder], w.request(question(w.consent(1)))
-		sent := w.replyTo(capability.Revalidation, w.signed(w.members[asker], q))
+		sent := w.replyTo(w.signed(w.members[asker], q))
 		receipt := must[ledger.Receipt](t)(s.ledger.Receipt(t.Context(), sent.Entry))
 		attempts := 0
 		var verdict error
@@ -173,9 +173,8 @@ func TestChangesDuringRevalidation(t *testing.T) {
 	})
 }
 
-func (w *world) replyTo(capabilities string, msg []byte) (r reply) {
+func (w *world) replyTo(msg []byte) (r reply) {
 	w.t.Helper()
-	ctx := capability.NewContext(w.t.Context(), capabilities)
-	w.ok(canon.Unmarshal(must[[]byte](w.t)(w.sites[holder].broker.Answer(ctx, asker, msg)), &r))
+	w.ok(canon.Unmarshal(must[[]byte](w.t)(w.sites[holder].broker.Answer(w.t.Context(), asker, msg)), &r))
 	return r
 }

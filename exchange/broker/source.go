@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/capability"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )
@@ -16,10 +15,12 @@ type datedSource interface {
 	FetchDated(context.Context, policy.Permit, exchange.Subject) (material.Material, time.Time, error)
 }
 
-// fetchFrom fetches the subject's material, and notes the time of the data if the requester can decode it.
-func (d *draft) fetchFrom(ctx context.Context, s Source, permit policy.Permit) (material.Material, error) {
+// fetchFrom fetches the subject's material, and notes the time of the data if withTime is set.
+func (d *draft) fetchFrom(
+	ctx context.Context, s Source, permit policy.Permit, withTime bool,
+) (material.Material, error) {
 	dated, ok := s.(datedSource)
-	if !ok || !capability.Has(ctx, capability.DataTime) {
+	if !ok || !withTime {
 		return s.Fetch(ctx, permit, d.q.Subject)
 	}
 	m, at, err := dated.FetchDated(ctx, permit, d.q.Subject)

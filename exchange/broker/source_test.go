@@ -4,11 +4,12 @@ import (
 	"context"
 	"crypto/rand"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/capability"
 	"xinqiao/exchange/material"
+	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy"
 )
@@ -74,19 +75,20 @@ func (e exported) FetchDated(
 	return m, e.at, err
 }
 
-// A node that does not announce the capability would refuse a response with the time of the data.
-func TestDataTimeNeedsTheCapability(t *testing.T) {
+// An older node would refuse a response with the time of the data.
+func TestDataTimeNeedsItsFeature(t *testing.T) {
 	t.Parallel()
-	newCast(t).play(t, func(t *testing.T, w *world) {
+	upgradedCast(t).play(t, func(t *testing.T, w *world) {
 		id, at, b := w.consent(5), w.now().Add(-72*time.Hour), w.sites[holder].broker
 		b.cfg.Source = exported{b.cfg.Source, at}
-		for header, dated := range map[string]bool{"": false, "other " + capability.DataTime: true} {
-			w.ask = func(ctx context.Context, from, _ exchange.Dept, msg []byte) ([]byte, error) {
-				return b.Answer(capability.NewContext(ctx, header), from, msg)
+		for _, dated := range []bool{false, true} {
+			if dated {
+				w.decree(ledger.FeatureDataTime.Enable())
+				synctest.Wait()
 			}
 			got := must[exchange.Answer](t)(w.askWith(rand.Text(), question(id)))
 			if got.Outcome != exchange.Allowed || got.AsOf.Equal(at) != dated {
-				t.Errorf("header %q: %v as of %v", header, got.Outcome, got.AsOf)
+				t.Errorf("enabled %t: %v as of %v", dated, got.Outcome, got.AsOf)
 			}
 		}
 	})

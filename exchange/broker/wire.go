@@ -56,8 +56,8 @@ type response struct {
 	Reasons      []exchange.Reason      `cbor:"9,keyasint,omitempty"`
 	Retain       string                 `cbor:"10,keyasint,omitempty"`
 	Annotations  [][]byte               `cbor:"11,keyasint,omitempty"` // of the files that it names, each signed
-	// DataTime is when the source's data was exported, in Unix ms, if that was before AsOf. It is sent only to a
-	// requester with capability.DataTime.
+	// DataTime is when the source's data was exported, in Unix ms, if that was before AsOf. It is sent only
+	// once ledger.FeatureDataTime is enabled.
 	DataTime int64 `cbor:"12,keyasint,omitempty"`
 }
 

@@ -16,7 +16,6 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/capability"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/policy"
@@ -199,7 +198,7 @@ func (c *cast) newWorld(t testing.TB) *world {
 	w.clock.Store(c.base.UnixMilli())
 	w.people.clock = w.now
 	w.ask = func(ctx context.Context, from, to exchange.Dept, msg []byte) ([]byte, error) {
-		return w.sites[to].broker.Answer(capability.NewContext(ctx, capability.Revalidation), from, msg)
+		return w.sites[to].broker.Answer(ctx, from, msg)
 	}
 	w.tell = func(ctx context.Context, from, to exchange.Dept, word []byte) error {
 		return w.sites[to].broker.Hear(ctx, from, word)

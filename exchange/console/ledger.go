@@ -77,7 +77,8 @@ func kinds() []string {
 	return []string{"access", "denials", "emergency", "emergency-review", "authority", "authority-withdrawn", "confirmation", "confirmation-denied",
 		"case", "case-withdrawn", "ack", "disposal", "correction", "erase", "view", "rules", "rules-withdrawn", "restrictions", "restrictions-withdrawn",
 		"roster", "roster-withdrawn", "status", "earlier-status", "catalogue", "catalogue-withdrawn", "catalogue-review", "share-step",
-		"grant", "grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline", "clock", "recovery"}
+		"grant", "grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline", "clock", "recovery",
+		"feature"}
 }
 
 func (c *console) ledger(w http.ResponseWriter, r *http.Request) error {

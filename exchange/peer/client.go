@@ -14,7 +14,6 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/capability"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -285,7 +284,6 @@ func (c *Client) send(ctx context.Context, url string, body []byte) (resp *http.
 		return nil, false, false, err
 	}
 	req.Header.Set("Content-Type", contentType)
-	req.Header.Set(capability.Header, capability.DataTime+" "+capability.Revalidation)
 	req.Header.Set("User-Agent", "") // tells the other node nothing that it needs
 	// Not through http.Client: nodes do not redirect each other.
 	if resp, err = c.transport.RoundTrip(req); err == nil {

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,7 +20,6 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/capability"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -143,13 +143,11 @@ func TestLeaves(t *testing.T) {
 	}
 }
 
-func TestClientAnnouncesRevalidation(t *testing.T) {
+func TestFeatures(t *testing.T) {
 	t.Parallel()
-	h := serve(t, &backend{answer: func(ctx context.Context, _ exchange.Dept, _ []byte) ([]byte, error) {
-		return fmt.Append(nil, capability.Has(ctx, capability.Revalidation)), nil
-	}}, nil)
-	if got, err := h.client.Ask(t.Context(), "minzheng", []byte("request")); err != nil || string(got) != "true" {
-		t.Errorf("announced: %s, %v", got, err)
+	h := serve(t, &backend{}, nil)
+	if got, err := h.client.Features(t.Context(), "minzheng"); err != nil || !slices.Equal(got, ledger.Features()) {
+		t.Errorf("got %v, %v; want %v", got, err, ledger.Features())
 	}
 }
 

@@ -15,7 +15,6 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/capability"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -186,7 +185,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		}
 		defer done() // once the piece is with its reader
 	}
-	answer, err := s.answer(capability.NewContext(ctx, r.Header.Get(capability.Header)), from, r.URL.Path, body)
+	answer, err := s.answer(ctx, from, r.URL.Path, body)
 	if err != nil {
 		s.refuse(w, r, from, err)
 		return
