@@ -1,15 +1,13 @@
-# The sharing authority's baseline: the code lists that every rule and request uses, and
-# what no department can relax. The charter names this file. Later versions are signed
-# with `xinqiao policy baseline` and submitted at any node. Unknown keys are errors.
+# Example baseline: the sharing authority's code lists, and prohibitions that no department can relax.
+# The charter names the first version. Sign later versions with `xinqiao policy baseline` and submit them at any node.
+# Unknown keys are errors.
 baseline: authority-baseline-01
 
-# What the law sets: ages, deadlines, how long consents last and records are kept. `xinqiao
-# policy profile` shows it with its articles. Every node refuses a baseline whose profile it
-# does not have to the letter.
+# The legal profile: ages, deadlines, consent durations and retention periods (see `xinqiao policy profile`). A node
+# refuses the baseline unless it has a profile with exactly this hash.
 profile: {name: cn, sm3: c81ea369bca99e082b00a86e8e3ff0c5452aec2c2fb22eb5f0a22062ad8b2361}
 
-# What data may be used for, the matters (事项) that need it, who may ask, and which
-# legal bases count at all.
+# Permitted purposes, matters (事项), roles and legal bases.
 purposes:
   - {code: housing-eligibility, zh: 住房保障资格核定, en: Housing support eligibility}
 matters:
@@ -20,7 +18,7 @@ roles:
   - {code: supervisor, zh: 负责人, en: supervisor} # approves access to minors' information
 bases: [consent, statutory_duty]
 
-# Above is the most that stays permitted: never, exists, compare, predicate or mask.
+# "above" is the most revealing mode that remains permitted: never, exists, compare, predicate or mask.
 forbid:
   - id: no-photo
     fields: [photo]
@@ -31,20 +29,20 @@ forbid:
     above: compare
     article: 个人信息保护法 第六条
 
-# The CAs (电子认证服务机构) whose certificates say which key is whose, where people and organisations
-# sign consents themselves. root is the SM3 hash of the CA's root certificate (deploy/docs/privacy/citizen-keys.md):
+# CAs (电子认证服务机构) trusted to certify the keys with which citizens and organisations sign consents. root is the
+# SM3 hash of the CA's root certificate (deploy/docs/privacy/citizen-keys.md).
 # certifiers:
 #   - {code: provincial-ca, zh: 省数字证书认证中心, en: Provincial CA, root: 64 hexadecimal digits}
 
-# Working days are those of the State Council's notices for 2025 to 2027. Add each new
-# year when its notice comes (in November), weekends within a holiday included:
+# The State Council's holiday schedules for 2025 to 2027 are built in. Add each later year when it is announced in
+# November, including the weekends within a holiday.
 # calendar:
 #   - year: 2028
 #     notice: the notice's document number
 #     off: [2028-01-01..2028-01-03, 2028-01-25..2028-02-01]
 #     work: [2028-01-23]
 
-# Decided each time the file is read, so that a change cannot say what nobody meant.
+# Test cases, evaluated whenever this file is loaded, to catch unintended changes.
 examples:
   - allow: {dept: zhujian, item: civil/marriage-record, views: {marital_status: value}}
   - deny: {dept: zhujian, item: civil/marriage-record, views: {photo: exists}}

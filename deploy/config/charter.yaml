@@ -1,13 +1,11 @@
-# What the sharing authority (政务数据共享主管部门) decides before a ledger's first
-# start. `xinqiao genesis --charter FILE --keyring FILE` signs it and writes
-# genesis.json for the members' nodes and trust.json for verifiers. Unknown keys
-# are errors. Paths are relative to this file.
+# Example charter: the initial state of a ledger, set by the sharing authority (政务数据共享主管部门).
+# `xinqiao genesis --charter FILE --keyring FILE` signs it, and writes genesis.json for nodes and trust.json for
+# verifiers. Unknown keys are errors. Paths are relative to this file.
 
-# Names the ledger in every signature and checkpoint. Never used for another.
+# The ledger's name in signatures and checkpoints. Never reuse it for another ledger.
 origin: city.gov.example/ledger
 
-# `xinqiao pki init` made the root; `xinqiao pki issue --dept authority` the
-# authority's own certificates.
+# The root from `xinqiao pki init`, and the authority's certificates from `xinqiao pki issue --dept authority`.
 root: ca/root.pem
 sign_cert: authority/sign.pem
 enc_cert: authority/enc.pem
@@ -15,11 +13,9 @@ enc_cert: authority/enc.pem
 # Code lists and prohibitions that no department can relax.
 baseline: baseline.yaml
 
-# 3, 5 or 7 members vote; the others replicate the whole ledger. The addresses are
-# those at which the other members reach the node. administrators are the people whose
-# signatures count for the department, one line each from `xinqiao admin key`: compare
-# their keys by telephone. Where a department has sent the directory that `xinqiao init` made,
-# this is enough, and its admission.yaml says the rest:
+# 3, 5 or 7 members vote; the others only replicate the ledger. raft and peer are the addresses that other nodes dial.
+# The administrators file has one line from `xinqiao admin key` per person. Confirm their keys by telephone.
+# If a department has sent the admission files from `xinqiao init`, this short form is enough:
 #   - {department: minzheng, voter: true, admission: minzheng/admission.yaml}
 members:
   - department: minzheng
@@ -53,8 +49,8 @@ members:
     enc_cert: gongan/enc.pem
     administrators: gongan/administrators.yaml
 
-# The first share grants (共享授权), each the result of the statutory workflow. A
-# view is written field:mode, or field:predicate:age>=18.
+# Initial share grants (共享授权), already approved through the statutory procedure.
+# A view is written field:mode, or field:predicate:age>=18.
 grants:
   - provider: minzheng
     requester: zhujian

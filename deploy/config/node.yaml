@@ -1,76 +1,70 @@
-# One department's node: /etc/xinqiao/node.yaml. `xinqiao serve --config FILE`
-# reads it. An unknown or duplicate key is an error, so a misspelt limit never
-# silently means "none". Paths are relative to this file.
+# Example node configuration, read by `xinqiao serve --config /etc/xinqiao/node.yaml`.
+# Unknown and duplicate keys are errors. Paths are relative to this file.
+# deploy/docs/reference/configuration.md lists every key.
 
-# As the sharing authority (政务数据共享主管部门) admitted this department.
+# Department id, as admitted by the sharing authority (政务数据共享主管部门).
 department: minzheng
 
-# real: identity numbers with a right check character. synthetic: only numbers
-# that cannot be anybody's; for trials and training.
+# real: accept identity numbers with a valid check character.
+# synthetic: accept only numbers that cannot belong to anyone, for trials and training.
 population: real
 
-# From the authority: the ledger's origin, the SM2 root, the first members.
+# From the sharing authority: the ledger's name, SM2 root certificate and first members.
 genesis: genesis.json
 
-# Ledger, replicated log and outbox. Fast, local, and never shared or copied
-# between nodes; everything that is acknowledged was fsynced here first.
+# Ledger, Raft log and local records. Writes are fsynced before they are acknowledged, so use a fast local disk. Never
+# share or copy this directory between nodes.
 data: /var/lib/xinqiao/data
 
-# Private keys, encrypted at rest. `xinqiao pki csr` makes the file and asks the CA
-# for the two certificates. The passphrase comes from a file that only the service
-# reads, or from XINQIAO_PASSPHRASE when passphrase_file is left out. With
-# keyring: unix:/run/xinqiao-keyring/agent.sock the keys are in the process of
-# `xinqiao keyring serve`, never in this one, and no passphrase is needed here.
+# Private keys, encrypted at rest. `xinqiao pki csr` creates the file and the two certificate requests.
+# Only the service should be able to read passphrase_file. If it is omitted, XINQIAO_PASSPHRASE is used.
+# To keep the keys out of the node's process, run `xinqiao keyring serve` and set keyring to
+# unix:/run/xinqiao-keyring/agent.sock. The node then needs no passphrase.
 keyring: keys.xq
 passphrase_file: passphrase
 sign_cert: sign.pem
 enc_cert: enc.pem
 
-# The CAs' revocation lists, one after another in one file (`xinqiao pki revoke`
-# writes a CA's). Whom they name is not admitted, even while the ledger cannot be
-# asked. Read again when it changes. Left out: the ledger alone decides.
+# The CAs' revocation lists (from `xinqiao pki revoke`), concatenated and reloaded on change. Revoked nodes cannot
+# connect, even while the ledger is unavailable. Without this file, only revocations in the ledger apply.
 # crl: crl.pem
 
-# The revocation lists of the CAs that certify people's and organisations' own keys, in one
-# file (deploy/docs/privacy/citizen-keys.md). Left out: nothing is given on a consent that somebody has signed with one.
+# Revocation lists for the keys of citizens and organisations (deploy/docs/privacy/citizen-keys.md). Without this
+# file, requests under a consent signed with such a key are denied.
 # person_crl: person-crl.pem
-# Named with where they are published, the node fetches them itself, every hour; ca is the
-# certificate of who signs the list.
+# The node can download these lists hourly. ca is the certificate of the list's signer.
 # person_crl_from:
 #   - {url: "http://ca.example/1.crl", ca: provincial-ca.pem}
 
 listen:
-  # Between departments, GM TLS; the addresses with which the authority admitted
-  # this node. Let only the members' nodes reach them.
+  # Node-to-node addresses, as admitted by the sharing authority. Allow only the members' nodes to reach them.
   raft: 10.1.0.5:7443
   peer: 10.1.0.5:7444
-  # This department's own systems, officers and Prometheus, HTTPS.
+  # HTTPS for the department's systems, officers and Prometheus.
   web: 10.1.0.5:8443
 
-# For HTTPS, an ordinary P-256 certificate: `xinqiao pki issue --web`.
+# P-256 certificate for HTTPS, from `xinqiao pki issue --web`.
 web:
   cert: web.pem
   key: web.key
 
-# What this department gives, to whom and for what: one YAML file for an item,
-# and restrictions.yaml, which binds its own staff when they ask others.
+# Directory with one YAML file per access rule, and restrictions.yaml, which limits the department's own requests.
 rules: rules
 
-# What this department holds, as the others read it in the catalogue: see deploy/docs/govern/catalogue.md.
+# The items that this department publishes (deploy/docs/govern/catalogue.md).
 catalogue: catalogue.json
 
-# The built-in source of certified materials.
+# Directory of the built-in source.
 vault: /var/lib/xinqiao/vault
 
-# Directories that `xinqiao ledger archive` has written, mounted for reading: what is older than the
-# time of retention can be left to them, with `xinqiao ledger prune` (deploy/docs/operate/archive.md). The first two
-# numbers are the least that the law allows; the files are those of licences that have ended.
+# Mounted output of `xinqiao ledger archive`. After the retention period, `xinqiao ledger prune` removes archived
+# entries from the node (deploy/docs/operate/archive.md). The first two periods below are the legal minimums.
+# files_days applies to the attachments of replaced, revoked and expired licences.
 # archives: [/srv/archive]
 # retention: {records_years: 3, logs_months: 6, files_days: 30}
 
-# This department's own systems, each under a name for logs: they have the items that they
-# name, and the vault has the others. deploy/docs/integrate/sources.md shows PostgreSQL, MariaDB and an HTTPS
-# service. What does not fit the catalogue keeps the node from starting, and says why.
+# Data sources, by name (deploy/docs/integrate/sources.md). The vault serves items that have no source. The node does
+# not start if a source does not match the catalogue.
 #
 # sources:
 #   register:
@@ -83,33 +77,28 @@ vault: /var/lib/xinqiao/vault
 #             SELECT holder_id AS subject_id, status AS marital_status, spouse AS spouse_name
 #             FROM marriage_register WHERE holder_id = $1
 
-# Who may be named as handling a case (经办人) or, in the role of supervisor, as having
-# approved access to a minor's information (负责人). The ledger gets salted digests.
-# Nobody may ask until two administrators have signed the list: xinqiao roster sign.
-# With a key, the file of an SM2 public key, somebody can sign questions themselves; rules can
-# demand that. Without one the calling system says who asks. deploy/examples/sign.sh signs.
-# Somebody of a township or a counter without a node of its own has unit: and its name, as
-# people read it (deploy/docs/integrate/units.md).
+# Case handlers (经办人), and supervisors (负责人) who approve access to minors' data. The list takes effect once two
+# administrators have signed it with `xinqiao roster sign`. The ledger stores only salted digests.
+# Set key to an SM2 public key file to let an officer sign requests (deploy/examples/sign.sh); rules can require this.
+# Otherwise the calling system vouches for the officer.
+# Set unit for the staff of a township or counter that has no node (deploy/docs/integrate/units.md).
 operators:
   - {id: op-0417, role: case_handler}
   - {id: op-0502, role: reviewer}
   - {id: op-0601, role: supervisor}
 
-# The department's systems. token_sm3 is what `printf %s TOKEN | openssl dgst -sm3`
-# prints for a random token of 32 characters or more; the token itself is only in
-# the system that uses it. Nobody knows a token for this one: replace it.
-# A system can sign its requests with SM2 (RFC 9421) instead: key is its public key,
-# as `openssl pkey -in KEY -pubout` writes it; KEY itself never leaves the system.
-# With signed: true its token, if there is one, is not accepted. Then nothing that a
-# node or a log holds can be used to ask. deploy/examples/ask.sh is such a system.
-# With certificates it has to show one of them when it connects (mutual TLS).
-# `xinqiao system reload` puts changes here in force (deploy/docs/integrate/systems.md).
+# Systems that may call the API (deploy/docs/integrate/systems.md). Apply changes with `xinqiao system reload`.
+# token_sm3 is the output of `printf %s TOKEN | openssl dgst -sm3` for a random token of at least 32 characters. The
+# hash below is a placeholder: replace it.
+# A system can instead sign requests with SM2 (RFC 9421), as deploy/examples/ask.sh does. Set key to the output of
+# `openssl pkey -in KEY -pubout`. With signed: true, the token is refused, so a leaked token is useless.
+# With certificates, the system must present one of them (mutual TLS).
 systems:
   - name: marriage-counter
     token_sm3: "0000000000000000000000000000000000000000000000000000000000000000"
     scopes: [exchange, consent, catalogue]
     expires: "2027-06-30T00:00:00+08:00"
-    rate: 500   # requests a second, as if left out
+    rate: 500   # requests per second (the default)
   # - name: marriage-archive
   #   key: systems/marriage-archive.pem
   #   signed: true
@@ -117,29 +106,25 @@ systems:
   #   scopes: [exchange]
   #   expires: "2027-06-30T00:00:00+08:00"
 
-  # With the scope portal, beside consent, a system may say that a person has logged in to it
-  # themselves, and so consents or looks at their consents without any officer. Give it to no
-  # system at a counter.
+  # The portal scope, together with consent, lets a system act for a logged-in citizen without an officer. Never give it
+  # to a system at a service counter.
 
-  # With the scope notice a system gets what people have to be told about what any system
-  # of the department has asked, and which consents to ask them about (deploy/docs/privacy/notices.md). Nothing
-  # else needs it.
+  # The notice scope lists the notices and consent confirmations of the whole department. Give it only to the system
+  # that contacts citizens (deploy/docs/privacy/notices.md).
 
-# Where people reach this department about their data; it stands in those notices.
+# Telephone number or address printed in notices to citizens.
 # contact: 12345
 
-# Texts of this department's own that people are shown before they consent (deploy/docs/privacy/notices.md).
+# The department's own consent texts (deploy/docs/privacy/notices.md).
 # notices: [consent-app-1.json]
 
-# About how many in a hundred of the consents on which this department has given something it asks
-# the people themselves afterwards, by the system with the scope notice (deploy/docs/privacy/notices.md). 10 when missing.
+# Percentage of used consents that are sampled for a follow-up check with the citizen. The default is 10.
 # call_backs: 10
 
-# The protocol between nodes: gmtls (TLCP), or tls13 with the identities proven by
-# SM2 inside it. All nodes of an exchange need the same.
+# Protocol between nodes: gmtls (TLCP), or tls13 with SM2 authentication. All nodes must use the same.
 channel: gmtls
 
-# auto: both SM2 libraries, each for what it is better at. tjfoc: that one only.
+# Crypto engine. auto uses both SM2 libraries; tjfoc is slower and not constant-time.
 engine: auto
 
 # debug, info, warn or error. Logs go to stderr and hold no personal data.

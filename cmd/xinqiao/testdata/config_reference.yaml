@@ -1,0 +1,414 @@
+# Text of deploy/docs/reference/configuration*.md. Keys and types are checked against node.Config; defaults are not.
+# After a change, run: go test ./cmd/xinqiao -run TestConfigReference -update
+intro:
+  en: |
+    # Configuration reference
+
+    [中文](configuration.zh-CN.md)
+
+    `xinqiao serve --config FILE` reads one YAML file. `xinqiao init` creates it, `xinqiao doctor` checks it, and
+    [node.yaml](../../config/node.yaml) is a commented example.
+
+    Unknown and duplicate keys are errors. Paths are relative to the file. In the tables, `[]` stands for a list
+    element and `*` for a map key. A nested key is required only if its parent is present.
+  zh: |
+    # 配置参考
+
+    [English](configuration.md)
+
+    `xinqiao serve --config FILE` 读取一个 YAML 文件。该文件可用 `xinqiao init` 生成，用 `xinqiao doctor` 检查；
+    带注释的示例见 [node.yaml](../../config/node.yaml)。
+
+    未知或重复的配置项会报错。相对路径以配置文件所在目录为起点。表中 `[]` 表示列表元素，`*` 表示映射的键。
+    下级配置项仅在上级存在时才是必填项。
+sections:
+  - title: {en: Identity and keys, zh: 身份与密钥}
+    keys:
+      - key: department
+        default: &required {en: required, zh: 必填}
+        en: Department id, as admitted by the sharing authority.
+        zh: 部门标识，须与主管部门批准的一致。
+      - key: population
+        default: *required
+        en: Either `real` or `synthetic`. A synthetic node refuses every identity number that could be a real person's.
+        zh: 取 `real` 或 `synthetic`。后者拒绝一切可能属于真实人员的身份号码。
+      - key: genesis
+        default: *required
+        en: "Genesis file from the sharing authority: the ledger's name, root certificate and first members."
+        zh: 主管部门下发的创世文件，包含台账名称、根证书和首批成员。
+      - key: keyring
+        default: *required
+        en: Encrypted keyring file, or `unix:PATH` for the socket of `xinqiao keyring serve`.
+        zh: 加密的密钥库文件；也可用 `unix:PATH` 指定 `xinqiao keyring serve` 的套接字。
+      - key: passphrase_file
+        default: &none {en: none, zh: 无}
+        en: "File with the keyring's passphrase. If omitted, `XINQIAO_PASSPHRASE` is used. A node that uses the \
+          keyring agent needs neither."
+        zh: 密钥库口令文件，省略时读取 `XINQIAO_PASSPHRASE`。使用密钥代理的节点无需口令。
+      - key: sign_cert
+        default: *required
+        en: SM2 signing certificate, PEM.
+        zh: SM2 签名证书，PEM 格式。
+      - key: enc_cert
+        default: *required
+        en: SM2 encryption certificate, PEM.
+        zh: SM2 加密证书，PEM 格式。
+      - key: crl
+        default: *none
+        en: File with the CAs' revocation lists, PEM. Revoked nodes cannot connect. Reloaded when it changes.
+        zh: 各 CA 的吊销列表文件，PEM 格式。证书被吊销的节点无法连接。文件变化后自动重新加载。
+      - key: engine
+        default: {en: "`auto`", zh: "`auto`"}
+        en: "Crypto engine: `auto` uses both SM2 libraries. `tjfoc` is slower and not constant-time."
+        zh: 密码引擎：`auto` 同时使用两个 SM2 库；`tjfoc` 较慢，且不是常数时间实现。
+
+  - title: {en: Network and logging, zh: 网络与日志}
+    keys:
+      - key: listen
+        default: *required
+        en: Listen addresses, each as `host:port`.
+        zh: 监听地址，格式均为 `host:port`。
+      - key: listen.raft
+        default: *required
+        en: Ledger replication. Use the address that the sharing authority admitted.
+        zh: 用于台账复制，须与主管部门批准的地址一致。
+      - key: listen.peer
+        default: *required
+        en: Requests between nodes. Use the address that the sharing authority admitted.
+        zh: 用于节点间请求，须与主管部门批准的地址一致。
+      - key: listen.web
+        default: *required
+        en: HTTPS for the API, console, metrics and health checks.
+        zh: 以 HTTPS 提供接口、控制台、指标和健康检查。
+      - key: web
+        default: *required
+        en: Credentials of the HTTPS listener.
+        zh: HTTPS 服务的证书和私钥。
+      - key: web.cert
+        default: *required
+        en: P-256 certificate, PEM, from `xinqiao pki issue --web`.
+        zh: P-256 证书，PEM 格式，可用 `xinqiao pki issue --web` 签发。
+      - key: web.key
+        default: *required
+        en: Private key of that certificate, PEM.
+        zh: 该证书的私钥，PEM 格式。
+      - key: channel
+        default: {en: "`gmtls`", zh: "`gmtls`"}
+        en: "Protocol between nodes: `gmtls` (TLCP) or `tls13` (with SM2 authentication). All nodes must agree."
+        zh: 节点间协议：`gmtls`（TLCP）或 `tls13`（以 SM2 认证身份）。所有节点须一致。
+      - key: log_level
+        default: {en: "`info`", zh: "`info`"}
+        en: One of `debug`, `info`, `warn` and `error`. Logs go to standard error.
+        zh: 取 `debug`、`info`、`warn` 或 `error`。日志写入标准错误。
+
+  - title: {en: Storage, zh: 存储}
+    keys:
+      - key: data
+        default: *required
+        en: Directory of the ledger, Raft log and local records. Use a fast local disk; never copy it between nodes.
+        zh: 台账、Raft 日志和本地记录的目录。应位于高速本地磁盘，不得在节点间复制。
+      - key: vault
+        default: *required
+        en: Directory of the built-in source, which serves every item that has no other source.
+        zh: 内置数据源的目录。未配置其他数据源的目录项均由它提供。
+      - key: archives
+        default: *none
+        en: "Mounted [archives](../operate/archive.md), from which pruned entries are read. They may be absent at \
+          startup."
+        zh: 已挂载的[归档](../operate/archive.zh-CN.md)目录，用于读取已清理的条目。启动时可以不存在。
+      - key: retention
+        default: *none
+        en: Local retention periods. The legal minimum applies if it is longer.
+        zh: 本地保存期限。短于法定下限时，以法定下限为准。
+      - key: retention.records_years
+        default: {en: "`3`", zh: "`3`"}
+        en: Years before records of data use may be pruned.
+        zh: 数据使用记录保存多少年后方可清理。
+      - key: retention.logs_months
+        default: {en: "`6`", zh: "`6`"}
+        en: Months before audited reads and clock entries may be pruned.
+        zh: 查看记录和时钟条目保存多少个月后方可清理。
+      - key: retention.files_days
+        default: {en: "`30`", zh: "`30`"}
+        en: Days to keep the attachments of a replaced, revoked or expired licence.
+        zh: 证照被替换、吊销或到期后，附件继续保存的天数。
+
+  - title: {en: Rules and staff, zh: 规则与人员}
+    keys:
+      - key: rules
+        default: *required
+        en: Directory of the department's [rules](../govern/rules.md) and `restrictions.yaml`.
+        zh: 本部门[规则](../govern/rules.zh-CN.md)和 `restrictions.yaml` 所在的目录。
+      - key: catalogue
+        default: *required
+        en: JSON file with the department's [catalogue](../govern/catalogue.md).
+        zh: 本部门[数据目录](../govern/catalogue.zh-CN.md)的 JSON 文件。
+      - key: operators
+        default: *none
+        en: Officers who may be named in requests, once two administrators have signed the roster.
+        zh: 可在请求中署名的人员。名册经两名管理员签署后生效。
+      - key: operators[].id
+        default: *required
+        en: Officer's id, such as `op-0417`.
+        zh: 人员编号，如 `op-0417`。
+      - key: operators[].role
+        default: *required
+        en: Role from the baseline. A `supervisor` approves access to minors' data.
+        zh: 基线中定义的角色。`supervisor` 负责批准查询未成年人信息。
+      - key: operators[].key
+        default: *none
+        en: File with the SM2 public key, PEM, that verifies the officer's signature on requests.
+        zh: SM2 公钥文件，PEM 格式，用于验证本人对请求的签名。
+      - key: operators[].unit
+        default: *none
+        en: The officer's [unit](../integrate/units.md), 2 to 40 characters.
+        zh: 所属[单位](../integrate/units.zh-CN.md)，2 至 40 个字符。
+
+  - title: {en: Citizens, zh: 当事人}
+    keys:
+      - key: contact
+        default: {en: the counter, zh: 办理窗口}
+        en: Telephone number or address printed in [notices](../privacy/notices.md).
+        zh: "[告知](../privacy/notices.zh-CN.md)中载明的联系电话或地址。"
+      - key: notices
+        default: *none
+        en: Files with the department's own consent texts, in the format of `policy/profile/cn/consent-1.json`.
+        zh: 本部门自定的同意告知书文件，格式同 `policy/profile/cn/consent-1.json`。
+      - key: call_backs
+        default: {en: "`10`", zh: "`10`"}
+        en: Percentage of used consents that are sampled for a follow-up check, 0 to 100.
+        zh: 对已使用的同意抽样回访的百分比，0 至 100。
+      - key: person_crl
+        default: *none
+        en: "File with the revocation lists for [citizen keys](../privacy/citizen-keys.md), PEM. A consent signed \
+          with such a key is accepted only while its CA's list is current."
+        zh: "[当事人密钥](../privacy/citizen-keys.zh-CN.md)的吊销列表文件，PEM 格式。相应 CA 的列表有效时，才接受以此\
+          类密钥签署的同意。"
+      - key: person_crl_from
+        default: *none
+        en: Lists that the node downloads hourly into `person_crl`, which must be set.
+        zh: 节点每小时下载的吊销列表，保存到 `person_crl`（须同时配置）。
+      - key: person_crl_from[].url
+        default: *required
+        en: HTTP or HTTPS address of the list.
+        zh: 列表的 HTTP 或 HTTPS 地址。
+      - key: person_crl_from[].ca
+        default: *required
+        en: Certificate of the list's signer, PEM.
+        zh: 列表签发者的证书，PEM 格式。
+
+  - title: {en: Calling systems, zh: 业务系统}
+    keys:
+      - key: systems
+        default: *none
+        en: "The [systems](../integrate/systems.md) that may call the API. Each needs a token, a key or a \
+          certificate. Apply changes with `xinqiao system reload`."
+        zh: "可调用接口的[业务系统](../integrate/systems.zh-CN.md)，令牌、公钥、证书至少配置一项。修改后运行 \
+          `xinqiao system reload`。"
+      - key: systems[].name
+        default: *required
+        en: Unique name of 2 to 32 lower-case letters, digits and hyphens.
+        zh: 系统名称，由 2 至 32 个小写字母、数字或连字符组成，不得重复。
+      - key: systems[].token_sm3
+        default: *none
+        en: SM3 hash, in hexadecimal, of a random bearer token of at least 32 characters.
+        zh: 令牌的 SM3 杂凑值（十六进制）。令牌应随机生成，至少 32 个字符。
+      - key: systems[].key
+        default: *none
+        en: File with the SM2 public key, PEM, for signed requests (RFC 9421).
+        zh: SM2 公钥文件，PEM 格式，用于验证请求签名（RFC 9421）。
+      - key: systems[].signed
+        default: {en: "`false`", zh: "`false`"}
+        en: Require signatures and refuse the token. Needs `key`.
+        zh: 强制签名，不再接受令牌。须配置 `key`。
+      - key: systems[].certificates
+        default: *none
+        en: TLS client certificate files, PEM. If set, the system must present one. List two during rotation.
+        zh: TLS 客户端证书文件，PEM 格式。配置后连接时必须出示其一；轮换期间可列出两份。
+      - key: systems[].scopes
+        default: *none
+        en: "Any of `exchange`, `consent`, `portal`, `duty`, `emergency`, `catalogue`, `ledger`, `notice`, \
+          `disposal`, `licence`, `correction`. A unit cannot have `emergency`, `disposal`, `licence` or \
+          `correction`."
+        zh: "权限范围，可选 `exchange`、`consent`、`portal`、`duty`、`emergency`、`catalogue`、`ledger`、`notice`、\
+          `disposal`、`licence`、`correction`。下属单位不得使用 `emergency`、`disposal`、`licence` 和 \
+          `correction`。"
+      - key: systems[].expires
+        default: *required
+        en: Expiry of the system's access, RFC 3339.
+        zh: 访问权限的到期时间，RFC 3339 格式。
+      - key: systems[].rate
+        default: {en: "`500`", zh: "`500`"}
+        en: Rate limit, in requests per second.
+        zh: 每秒请求数上限。
+      - key: systems[].unit
+        default: *none
+        en: Restricts the system to one unit's officers and records. The unit must appear under `operators`.
+        zh: 只允许使用该单位的人员和记录。该单位须出现在 `operators` 中。
+
+  - title: {en: Sources, zh: 数据源}
+    keys:
+      - key: sources
+        default: *none
+        en: "The department's [data sources](../integrate/sources.md), by name. Each has exactly one of `database`, \
+          `service` and `tables`. Apply changes with `xinqiao source reload`."
+        zh: "本部门的[数据源](../integrate/sources.zh-CN.md)，以名称为键。`database`、`service`、`tables` 三选一。修\
+          改后运行 `xinqiao source reload`。"
+      - key: sources.*.within
+        default: {en: "`5s`", zh: "`5s`"}
+        en: Timeout of a lookup, including queueing. At most `10s`.
+        zh: 单次查询的超时时间，含排队时间，最长 `10s`。
+      - key: sources.*.database
+        default: *none
+        en: A PostgreSQL or MariaDB database.
+        zh: PostgreSQL 或 MariaDB 数据库。
+      - key: sources.*.service
+        default: *none
+        en: An HTTPS service that returns JSON.
+        zh: 返回 JSON 的 HTTPS 服务。
+      - key: sources.*.tables
+        default: *none
+        en: A directory of exported CSV files or workbooks.
+        zh: 存放导出的 CSV 文件或工作簿的目录。
+
+  - title: {en: Database sources, zh: 数据库数据源}
+    prefixes: ["sources.*.database"]
+    keys:
+      - key: url_file
+        default: *required
+        en: File with the URL `postgres://ROLE:PASSWORD@HOST/NAME`, or the same with `mariadb://` or `mysql://`.
+        zh: 连接 URL 所在的文件，形如 `postgres://ROLE:PASSWORD@HOST/NAME`，也可用 `mariadb://` 或 `mysql://`。
+      - key: queries
+        default: *required
+        en: Queries, by catalogue item.
+        zh: 各目录项的查询。
+      - key: queries.*.sql
+        default: *required
+        en: "SELECT that returns `subject_id` and all fields of one subject. The identifier is `$1` in PostgreSQL and \
+          `?` in MariaDB."
+        zh: "返回一名当事人的 `subject_id` 和全部字段的 SELECT 语句。身份号码参数在 PostgreSQL 中为 `$1`，在 MariaDB \
+          中为 `?`。"
+      - key: queries.*.scan
+        default: *none
+        en: SELECT of the same columns for all rows, run hourly. Without it, irregular identifiers give "no record".
+        zh: 返回全部行相同列的 SELECT 语句，每小时执行。不配置时，身份号码不规范的行会被当作“无记录”。
+
+  - title: {en: Service sources, zh: 服务数据源}
+    prefixes: ["sources.*.service"]
+    keys:
+      - key: url
+        default: *required
+        en: HTTPS base URL.
+        zh: HTTPS 基础地址。
+      - key: ca
+        default: *required
+        en: CA certificate that verifies the service, PEM.
+        zh: 用于验证该服务的 CA 证书，PEM 格式。
+      - key: token_file
+        default: *none
+        en: File with a bearer token for the service.
+        zh: 访问该服务的令牌文件。
+      - key: cert
+        default: *none
+        en: TLS client certificate, PEM.
+        zh: TLS 客户端证书，PEM 格式。
+      - key: key
+        default: *none
+        en: Private key of that certificate, PEM.
+        zh: 该证书的私钥，PEM 格式。
+      - key: none
+        default: *required
+        en: JSON pointers and values that identify a "no record" response (status 200 or 404). No error may match.
+        zh: 用于识别“无记录”响应（状态码 200 或 404）的 JSON 指针及取值，不得与错误响应匹配。
+      - key: found
+        default: *none
+        en: JSON pointers and values that every response with a record must have.
+        zh: 有记录的响应必须具备的 JSON 指针及取值。
+      - key: items
+        default: *required
+        en: Requests, by catalogue item.
+        zh: 各目录项的请求。
+      - key: items.*.path
+        default: *required
+        en: Path below the base URL. `{subject}` is replaced by the identifier.
+        zh: 基础地址之后的路径，其中 `{subject}` 替换为身份号码。
+      - key: items.*.body
+        default: *none
+        en: JSON to POST. Put `{subject}` here to keep it out of access logs.
+        zh: 以 POST 发送的 JSON。将 `{subject}` 放在此处，可避免号码进入访问日志。
+      - key: items.*.record
+        default: {en: whole response, zh: 整个响应}
+        en: JSON pointer to the record, or to a list of one record.
+        zh: 指向记录（或仅含一条记录的数组）的 JSON 指针。
+      - key: items.*.subject
+        default: *required
+        en: JSON pointer to the identifier, within the record.
+        zh: 身份号码在记录中的 JSON 指针。
+      - key: items.*.fields
+        default: *required
+        en: JSON pointer to each field of the item, within the record.
+        zh: 目录项各字段在记录中的 JSON 指针。
+      - key: items.*.ignore
+        default: *none
+        en: JSON pointers to ignore. Any other unmapped field is an error.
+        zh: 要忽略的字段的 JSON 指针。出现其他未映射的字段即报错。
+
+  - title: {en: File sources, zh: 文件数据源}
+    prefixes: ["sources.*.tables"]
+    keys:
+      - key: dir
+        default: *required
+        en: Directory of the exports. Each file needs its SM3 hash in `FILE.sm3`, written last.
+        zh: 导出目录。每个文件写完后，须将其 SM3 杂凑值写入 `FILE.sm3`。
+      - key: items
+        default: *required
+        en: Files, by catalogue item.
+        zh: 各目录项的文件。
+      - key: items.*.file
+        default: *required
+        en: CSV or `.xlsx` file in that directory.
+        zh: 该目录中的 CSV 或 `.xlsx` 文件。
+      - key: items.*.encoding
+        default: {en: detected, zh: 自动识别}
+        en: "Text encoding: `utf-8`, `utf-16` or `gb18030`, which includes GBK."
+        zh: 文本编码：`utf-8`、`utf-16` 或 `gb18030`（兼容 GBK）。
+      - key: items.*.sheet
+        default: {en: the only one with data, zh: 唯一有数据的工作表}
+        en: Worksheet to read.
+        zh: 要读取的工作表。
+      - key: items.*.subject
+        default: *required
+        en: Column of the identifier.
+        zh: 身份号码所在的列。
+      - key: items.*.fields
+        default: *required
+        en: Column of each field of the item. Other columns are ignored.
+        zh: 目录项各字段所在的列，其余列忽略。
+
+  - title: {en: Item options for all sources, zh: 各类数据源通用的目录项选项}
+    prefixes: ["sources.*.database.queries.*", "sources.*.service.items.*", "sources.*.tables.items.*"]
+    keys:
+      - key: about
+        default: *required
+        en: "Kind of subject: `person` or `organisation`."
+        zh: 当事人类型：`person` 或 `organisation`。
+      - key: codes
+        default: *none
+        en: Maps stored values to shared values, by field. See [data quality](../integrate/data-quality.md).
+        zh: 按字段将存储值映射为共享值，见[数据质量](../integrate/data-quality.zh-CN.md)。
+      - key: date_order
+        default: *none
+        en: Either `dmy` or `mdy`. Without it, an ambiguous date such as 03/04/2017 is a bad cell.
+        zh: 取 `dmy` 或 `mdy`。不配置时，03/04/2017 等有歧义的日期视为异常单元格。
+      - key: zone
+        default: {en: "`Asia/Shanghai`", zh: "`Asia/Shanghai`"}
+        en: Time zone of the source, as a name or an offset such as `+08:00`.
+        zh: 数据源的时区，可写名称或 `+08:00` 形式的偏移量。
+      - key: allow_empty
+        default: {en: "`false`", zh: "`false`"}
+        en: Let a source without rows return "no record".
+        zh: 允许没有任何数据行的数据源返回“无记录”。
+      - key: max_unidentified_percent
+        default: {en: "`1`", zh: "`1`"}
+        en: Percentage of rows without a usable identifier above which a denial replaces "no record".
+        zh: 缺少可用身份号码的行超过此百分比时，不再返回“无记录”，改为拒绝。
