@@ -78,7 +78,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 		newServeCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(), newRenewCommand(),
 		newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
 	addGroup(root, "govern", "Governing the exchange (sharing authority):",
-		newGenesisCommand(), newMemberCommand(), newPKICommand(), newTrustCommand())
+		newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(), newTrustCommand())
 	addGroup(root, "audit", "Auditing (auditors):",
 		newLedgerCommand(), newLoginCommand())
 	addGroup(root, "tools", "Tools and help:",

@@ -22,6 +22,11 @@ func SubmitOrder() Operation[[]byte, []Ordered] {
 	return declare[[]Ordered]("/orders", SocketUser, rawBody(ledger.MaxFrame))
 }
 
+// ListFeatures lists the enabled ledger features, and queries every member for its version.
+func ListFeatures() Operation[None, FeatureReport] {
+	return declare[FeatureReport]("/features", SocketUser, noInput())
+}
+
 // Renew reloads the keyring and certificates. With true, earlier certificates are no longer trusted.
 func Renew() Operation[bool, Renewed] {
 	return declare[Renewed]("/certificates", SocketUser, param[bool]("forget"))

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/feature"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/ledger/verify"
@@ -276,4 +277,10 @@ func (s *Span) params() params { return params{"from": &s.From, "to": &s.To} }
 type Attachment struct {
 	Form    exchange.PartForm
 	Content io.Reader
+}
+
+// FeatureReport lists the enabled ledger features and what each member's node supports.
+type FeatureReport struct {
+	Enabled []ledger.Feature  `json:"enabled"`
+	Members []feature.Support `json:"members"`
 }

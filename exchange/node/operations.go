@@ -12,6 +12,7 @@ func (n *Node) adminServer() *admin.Server {
 	s := admin.NewServer(n.host.Log)
 	admin.Standing().Handle(s, anyCaller(n.publisher.Snapshot))
 	admin.SubmitOrder().Handle(s, anyCaller(n.cluster.Submit))
+	admin.ListFeatures().Handle(s, noInput(n.cluster.Features))
 	admin.Renew().Handle(s, anyCaller(n.host.Renew))
 	admin.ListSystems().Handle(s, noInput(n.Systems))
 	admin.ReloadSystems().Handle(s, noInput(n.ReloadSystems))

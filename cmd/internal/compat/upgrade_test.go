@@ -38,6 +38,7 @@ func TestRollingUpgrade(t *testing.T) {
 			c.start(current, dept)
 		})
 		if outdated := depts[i+1:]; len(outdated) > 0 {
+			t.Log(c.shell(current).run("xinqiao feature list --config minzheng/node.yaml"))
 			err := enableFeatures(c.shell(current))
 			for _, name := range outdated {
 				if want := name + " runs version 0.1.0"; err == nil || !strings.Contains(err.Error(), want) {
@@ -118,7 +119,9 @@ type flow struct {
 	responses         []string
 }
 
-func (f *flow) last() response { return decode[response](f.requester.t, f.responses[len(f.responses)-1]) }
+func (f *flow) last() response {
+	return decode[response](f.requester.t, f.responses[len(f.responses)-1])
+}
 
 // underLoad runs action while every flow sends requests, the last of them after action has returned.
 // Every request must succeed. The client retries with the same idempotency key while a node restarts.

@@ -5,9 +5,16 @@ import (
 	"maps"
 	"slices"
 
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/feature"
 	"xinqiao/ledger"
 )
+
+// Features lists the enabled features and queries every member for its version.
+func (c *Cluster) Features(ctx context.Context) (admin.FeatureReport, error) {
+	enabled := slices.DeleteFunc(ledger.Features(), func(f ledger.Feature) bool { return !c.host.Ledger.Enabled(f) })
+	return admin.FeatureReport{Enabled: enabled, Members: c.survey(ctx)}, nil
+}
 
 func (c *Cluster) survey(ctx context.Context) []feature.Support {
 	return feature.Survey(ctx, c.host.Peers, c.host.Config.Department, slices.Sorted(maps.Keys(c.host.Members())))

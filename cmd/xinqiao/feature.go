@@ -1,0 +1,94 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/ledger"
+)
+
+func newFeatureCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "feature",
+		Short: "List and enable ledger features after an upgrade",
+	}
+	cmd.AddCommand(newFeatureList(), newFeatureEnable())
+	return cmd
+}
+
+func newFeatureList() *cobra.Command {
+	var own ownNode
+	cmd := &cobra.Command{
+		Use:     "list --config FILE",
+		Short:   "List ledger features and the version of every member",
+		Example: "  xinqiao feature list --config node.yaml",
+		Args:    usageArgs(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			report, err := askOwn(cmd, own, admin.ListFeatures(), admin.None{})
+			if err != nil {
+				return err
+			}
+			return show(cmd, report, func(w io.Writer) { printFeatures(cmd, w, report) })
+		},
+	}
+	own.add(cmd)
+	return cmd
+}
+
+func printFeatures(cmd *cobra.Command, w io.Writer, report admin.FeatureReport) {
+	printHeader(cmd, w, "FEATURE\tSTATE\tWAITING FOR")
+	for _, f := range ledger.Features() {
+		if slices.Contains(report.Enabled, f) {
+			fmt.Fprintf(w, "%s\tenabled\t-\n", f)
+			continue
+		}
+		var waiting []string
+		for _, m := range report.Members {
+			if !slices.Contains(m.Features, f) {
+				waiting = append(waiting, string(m.Department))
+			}
+		}
+		fmt.Fprintf(w, "%s\tdisabled\t%s\n", f, cmp.Or(strings.Join(waiting, ", "), "-"))
+	}
+	fmt.Fprintln(w)
+	printHeader(cmd, w, "DEPARTMENT\tVERSION")
+	for _, m := range report.Members {
+		fmt.Fprintf(w, "%s\t%s\n", m.Department, cmp.Or(strings.Map(quiet, m.Version), "unreachable"))
+	}
+}
+
+func newFeatureEnable() *cobra.Command {
+	f := &orderFlags{}
+	cmd := &cobra.Command{
+		Use:   "enable [FEATURE…] --standing FILE --keyring FILE --out FILE",
+		Short: "Sign a change that enables features, as the sharing authority",
+		Long: `Sign a change that enables the named features, or all of them. Submitting it is refused while any
+member is too old or unreachable. A feature cannot be disabled again.`,
+		Example: `  xinqiao member list --config node.yaml -o json > standing.json
+  xinqiao feature enable --standing standing.json --keyring authority/keys.xq --out order.xq
+  xinqiao member submit --config node.yaml order.xq`,
+		RunE: func(cmd *cobra.Command, names []string) error {
+			s, err := f.read()
+			if err != nil {
+				return err
+			}
+			changes, err := s.EnableFeatures(names...)
+			if err != nil {
+				return usageError(cmd, err)
+			}
+			if len(changes) == 0 {
+				return errors.New("nothing to sign: the features are already enabled")
+			}
+			return f.sign(cmd, s, changes...)
+		},
+	}
+	f.add(cmd)
+	return cmd
+}

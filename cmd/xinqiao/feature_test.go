@@ -1,0 +1,31 @@
+package main
+
+import (
+	"regexp"
+	"testing"
+
+	"xinqiao/exchange/demo"
+	"xinqiao/ledger"
+)
+
+// Enabling features on a ledger of the last release is tested in cmd/internal/compat.
+func TestFeaturesOfNewLedger(t *testing.T) {
+	t.Parallel()
+	h := foundByHand(t)
+	h.standing()
+	enable := []string{"feature", "enable", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "o"}
+	h.refused(exitFailed, enable...)
+	h.refused(exitUsage, append(enable, "no-such-feature")...)
+
+	h.kill(demo.Gongan)
+	out := h.run("feature", "list", "--config", "minzheng/node.yaml")
+	rows := []string{`minzheng +\d+\.\d+\.\d+`, `gongan +unreachable`}
+	for _, f := range ledger.Features() {
+		rows = append(rows, string(f)+" +enabled")
+	}
+	for _, row := range rows {
+		if !regexp.MustCompile("(?m)^" + row).MatchString(out) {
+			t.Errorf("no row matches %q:\n%s", row, out)
+		}
+	}
+}
