@@ -16,6 +16,18 @@ SEED        = $(shell date +%s)
 # slower. That its functions share nothing is one test's matter, which `race` runs with all watched.
 RACE        = -race -gcflags='github.com/tjfoc/gmsm/sm...=-race=false'
 
+# Long trials: benchmarks, fault injection, disaster drills and comparisons with other implementations.
+# `test` leaves them to `test-all`. Each word is a test's name without "Test".
+LONG = BenchExchange BenchLedger BenchSearch Faults \
+	Chaos Salvage SlowEverywhere CrashAtEveryPoint NoQuorumReleasesNothing NodeMemoryNeverHoldsTheKeys \
+	Backup RestoreLostExchange RecoverLostMajority JoinUnderALeaderOfAnotherGeneration EmergencyByHand DemoTour \
+	Archive RotationUnderLoad LargeCatalogue StateAgainstModel DeployRulesMutated \
+	AnotherVerifierAgrees AnotherVerifierKnowsWhoSigned JavaOnBothSides WebCertificateWithJava
+
+# The slowest packages start first. Cluster tests often wait for elections, so one more package than cores runs.
+GOTEST   = go run .ci/testsum.go go test -json -vet=off -timeout $(TIMEOUT) -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
+PACKAGES = ./exchange/node ./cmd/xinqiao ./ledger ./ledger/replica ./...
+
 .PHONY: help build demo demo-tour test test-all race compat vet check fmt clean
 .PHONY: chaos byzantine bitflip evidence-vectors privacy drill decisions
 
@@ -56,7 +68,7 @@ vet:
 
 # The last line counts. In CI a skipped test is a failure.
 test: vet
-	@go run .ci/testsum.go go test -json -vet=off -timeout $(TIMEOUT) $(TESTFLAGS) ./...
+	@$(GOTEST) -skip "^Test($$(echo $(LONG) | tr ' ' '|'))$$" $(TESTFLAGS) $(PACKAGES)
 
 # The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
 test-all: check
@@ -65,7 +77,7 @@ test-all: check
 
 race:
 	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
-	@go run .ci/testsum.go go test -json -vet=off $(RACE) -timeout $(TIMEOUT) $(TESTFLAGS) ./...
+	@$(GOTEST) $(RACE) $(TESTFLAGS) $(PACKAGES)
 
 # Checks that download tools or depend on a vulnerability database.
 check: vet
@@ -93,7 +105,7 @@ chaos:
 # what stands between ledger and answer, which are tests of the packages concerned.
 byzantine:
 	@go test $(RACE) -count=1 ./ledger/byzantine
-	@go test $(RACE) -count=1 -run '^Test(Byzantine|OpenRefuses(TamperedDisk|Rollback)|CommittedEntriesAreNotDeleted|SlowLeaderYields|DishonestHolder|AnswerBeforeEntry)' \
+	@go test $(RACE) -count=1 -run '^Test(Byzantine|ScrubFindsTamperedDisk|OpenRefusesRollback|CommittedEntriesAreNotDeleted|SlowLeaderYields|DishonestHolder|AnswerBeforeEntry)' \
 		./ledger ./ledger/replica ./exchange/node ./exchange/broker
 
 bitflip:

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -158,10 +159,12 @@ func (n *network) restart(t *testing.T, answer exchange.Answer) {
 	n.Start(t, demo.Minzheng)
 	n.tellsNothingAlone(t, answer)
 	goOn := n.holdIndex(demo.Zhujian)
+	defer goOn() // a node does not stop while its index is held
 	n.Start(t, demo.Gongan, demo.Zhujian, demo.Renshe, demo.Shuiwu, demo.Weijian)
-	n.Ready(t)
+	wait.Until(t, "the node is ready with half an index", n.Nodes[demo.Zhujian].Ready)
 	n.searchesWait(t, demo.Zhujian, answer.Receipt.Index)
 	goOn()
+	n.Ready(t)
 	for _, dept := range n.All() {
 		row, err := n.Clients[dept].Row(soon(t), answer.Receipt.Index)
 		if err != nil || row.Leaf != answer.Receipt.LeafHash {
@@ -199,7 +202,7 @@ func (n *network) holdIndex(dept exchange.Dept) (goOn func()) {
 		}
 	}
 	n.OnCrashPoint.Store(&fn)
-	return func() { n.OnCrashPoint.Store(nil); close(held) }
+	return sync.OnceFunc(func() { n.OnCrashPoint.Store(nil); close(held) })
 }
 
 // searchesWait: while entries are missing from the index a search says so, in place of leaving

@@ -13,10 +13,11 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/ledger"
 )
 
-// pastDecisions holds drafts of rules against everything that the tests before it have had
-// decided. The present rules change none of it; a draft that is narrower here and wider
+// pastDecisions holds drafts of rules against a varied history of
+// decisions. The present rules change none of it; a draft that is narrower here and wider
 // there changes exactly that.
 func pastDecisions(t *testing.T, n *network) {
 	replay := func(dept exchange.Dept, dir string) (all node.Replayed) {
@@ -35,12 +36,23 @@ func pastDecisions(t *testing.T, n *network) {
 		}
 		return all
 	}
+	for _, history := range []func(*testing.T, *network){
+		twoFieldsAndNoMore, noRecordIsAnAnswer, comparedAndNotShown, minors, withdrawnAtEitherSide, readsAreExact,
+		readsOfACaseAreExact, signedQuestions, rosters,
+	} {
+		history(t, n)
+	}
+	gone := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-GONE", n.consent(t, form(demo.Wife(), "ZJ-GONE", 1)).ID))
+	if _, err := n.Nodes[demo.Minzheng].Erase(soon(t), gone.Receipt.Entry, ledger.EraseRequest); err != nil {
+		t.Fatal(err)
+	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-PAST", 5))
 	q := question(demo.Wife(), "ZJ-PAST", c.ID)
 	allowed := n.ask(t, demo.Zhujian, q)
 	q.Operator, q.Views = reviewer, q.Views[:1]
 	denied := n.ask(t, demo.Zhujian, q)
 
+	n.Sync(t, n.All()...)
 	erased := uint64(0)
 	for _, dept := range n.All() {
 		r := replay(dept, n.Config(t, dept).Rules)

@@ -36,6 +36,7 @@ var (
 // ways, and has promtool check its form.
 func metricsAsDocumented(t *testing.T, n *network) {
 	n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-METRICS", "")) // so that every route has been used
+	n.Call(t, demo.Minzheng, "GET", "/api/v1/catalogue", "", nil)
 	doc, err := os.ReadFile(filepath.Join("..", "..", "deploy", "docs", "reference", "metrics.md"))
 	if err != nil {
 		t.Fatal(err)
