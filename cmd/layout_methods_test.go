@@ -1,0 +1,26 @@
+package cmd
+
+import (
+	"path"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// A new feature gets a package, not more methods on Broker or Node. Forwarders in compat.go do not count.
+func TestLayoutMethodLimits(t *testing.T) {
+	t.Parallel()
+	files := repository(t)
+	for typ, limit := range map[string]int{"Broker": 100, "Node": 40} {
+		method, count := regexp.MustCompile(`(?m)^func \(\w+ \*?`+typ+`\)`), 0
+		for name, text := range files {
+			dir, file := path.Split(name)
+			if dir == "exchange/"+strings.ToLower(typ)+"/" && file != "compat.go" && !strings.HasSuffix(file, "_test.go") {
+				count += len(method.FindAll(text, -1))
+			}
+		}
+		if count == 0 || count > limit {
+			t.Errorf("%s has %d methods, want 1 to %d", typ, count, limit)
+		}
+	}
+}
