@@ -18,6 +18,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/ledger/durable"
 )
 
 // ErrPart reports a file that is not what it is said to be, or could harm whoever opens it.
@@ -121,7 +122,7 @@ func (v *Vault) PlacePart(s exchange.Subject, item exchange.Item, p exchange.Par
 	if err := os.Rename(f.Name(), name); err != nil {
 		return fmt.Errorf("place a file: %w", err)
 	}
-	return v.syncDir()
+	return durable.SyncDir(v.dir)
 }
 
 // magic is how the files of a type begin.

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
+	"xinqiao/ledger/durable"
 	"xinqiao/policy"
 )
 
@@ -87,7 +88,7 @@ func (v *Vault) Put(subject exchange.Subject, m material.Material) error {
 	if err := v.write(subject, m); err != nil {
 		return err
 	}
-	return v.syncDir()
+	return durable.SyncDir(v.dir)
 }
 
 // Fetch returns the subject's record of the permit's item, whole; the caller

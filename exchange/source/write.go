@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
+	"xinqiao/ledger/durable"
 )
 
 // Record is a material with the subject it is put under.
@@ -47,11 +48,11 @@ func (v *Vault) PutAll(records []Record, workers int) error {
 	if errs != nil {
 		return errs
 	}
-	return v.syncDir()
+	return durable.SyncDir(v.dir)
 }
 
 // write puts a record's file in place. The content is on disk before the name
-// is; the name is there for good after syncDir.
+// is; the name is there for good after durable.SyncDir.
 func (v *Vault) write(subject exchange.Subject, m material.Material) (err error) {
 	head, err := m.Head()
 	if err != nil {
@@ -97,17 +98,6 @@ func replace(dir, name string, content []byte) error {
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
-	}
-	return nil
-}
-
-func (v *Vault) syncDir() error {
-	d, err := os.Open(v.dir)
-	if err != nil {
-		return fmt.Errorf("put record: %w", err)
-	}
-	if err := errors.Join(d.Sync(), d.Close()); err != nil {
-		return fmt.Errorf("put record: %w", err)
 	}
 	return nil
 }
