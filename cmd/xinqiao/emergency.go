@@ -68,7 +68,7 @@ func newEmergencyReview() *cobra.Command {
 		Use:   "review EMERGENCY justified|unjustified|lifted",
 		Short: "Review another department's emergency access",
 		Long: `Record whether another department's emergency access was justified. Examine its incident file and
-accesses first. A review is final and visible to all members, so include no personal names.
+accesses first. A review is visible to all members, so include no personal names.
 
 The sharing authority signs its review offline (--standing, --keyring, --out) for any node to
 submit. It can overrule a department, and only it can lift the suspension after an unjustified

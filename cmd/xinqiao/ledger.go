@@ -83,7 +83,7 @@ operating system user. Names are not unique across departments; add --department
 			}
 			printLedgerTable(cmd, found.Rows)
 			if u.Entries > 0 {
-				fmt.Fprintf(cmd.ErrOrStderr(), "NOT SEARCHED: %d entries from before %s, in an archive that the node could not read when it started (deploy/ARCHIVE.md)\n",
+				fmt.Fprintf(cmd.ErrOrStderr(), "NOT SEARCHED: %d entries from before %s, in an archive that the node could not read when it started (deploy/docs/operate/archive.md)\n",
 					u.Entries, u.Before.Local().Format(time.RFC3339))
 			}
 			if found.Next != "" {

@@ -25,7 +25,7 @@ import (
 
 // metrics are one node's figures, in a registry of its own so that several
 // nodes live in one process. Nothing in a label names a person, an operator or
-// a case. deploy/METRICS.md lists them; the names are a public interface.
+// a case. deploy/docs/reference/metrics.md lists them; the names are a public interface.
 type metrics struct {
 	registry  *prometheus.Registry
 	exchanges *prometheus.CounterVec

@@ -107,7 +107,7 @@ func headOf(t *testing.T, l *ledger.Ledger) checkpoint.Checkpoint {
 }
 
 // TestAlteredStore: the liar takes an entry out of its own copy and stands by it. Its
-// software, were it honest, would not open such a store (TestOpenRefusesTamperedDisk in
+// software, were it honest, would not open such a store (TestScrubFindsTamperedDisk in
 // ledger); asked for the new head, every other node refuses, and the liar's own
 // signatures, the one from before and the new one, convict it.
 func TestAlteredStore(t *testing.T) {

@@ -64,7 +64,7 @@ func (h *Host) Remember(note []byte) (forgotten bool, err error) {
 		return false, err
 	}
 	h.Log.Error("this node has cosigned more than its disk remembers: its data directory is an older copy, or was emptied", "cosigned", head.Size)
-	text := fmt.Sprintf("This node has cosigned a checkpoint of %d entries and does not remember it.\nSee deploy/MEMBERS.md, \"A node's disk was lost or put back\".\n", head.Size)
+	text := fmt.Sprintf("This node has cosigned a checkpoint of %d entries and does not remember it.\nSee deploy/docs/operate/members.md, \"Rejoin after disk loss or rollback\".\n", head.Size)
 	if err := durable.WriteFile(ForgottenMarker(h.Config), []byte(text)); err != nil {
 		return true, err
 	}
