@@ -40,8 +40,6 @@ func nodeError(err error) error {
 	}
 	err = fmt.Errorf("the node refused the request: %w", err)
 	switch exchange.KindOf(err) {
-	case exchange.Invalid, exchange.TooLarge, exchange.Unsupported:
-		return exitError{exitUsage, err}
 	case exchange.Forged, exchange.Integrity:
 		return exitError{exitUnverified, err}
 	case exchange.Denied, exchange.Unauthenticated:

@@ -61,8 +61,7 @@ func TestNodeErrorExitCodes(t *testing.T) {
 	}
 	for code, kinds := range map[int][]exchange.Kind{
 		exitFailed: {exchange.Internal, exchange.NotFound, exchange.Conflict, exchange.Expired, exchange.Unavailable,
-			exchange.Undetermined},
-		exitUsage:      {exchange.Invalid, exchange.TooLarge, exchange.Unsupported},
+			exchange.Undetermined, exchange.Invalid, exchange.TooLarge, exchange.Unsupported},
 		exitUnverified: {exchange.Forged, exchange.Integrity},
 		exitDenied:     {exchange.Denied, exchange.Unauthenticated},
 	} {
