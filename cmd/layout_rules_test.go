@@ -1,5 +1,7 @@
 package cmd
 
+import "maps"
+
 // houseRules is what the tree is held to. The tables are the house's plan: a
 // change here is a change of the design, not of a test.
 type houseRules struct {
@@ -94,6 +96,13 @@ func house() houseRules {
 
 // allowedImports lists, for each package, the packages of this module that it may import.
 func allowedImports() map[string][]string {
+	all := coreImports()
+	maps.Copy(all, nodeImports())
+	return all
+}
+
+// coreImports covers the broker and everything below it.
+func coreImports() map[string][]string {
 	return map[string][]string{
 		// The primitives know nothing of exchanges.
 		"crypto/canon": {}, "crypto/canon/golden": {"crypto/canon"}, // the second for tests
@@ -168,7 +177,12 @@ func allowedImports() map[string][]string {
 		"exchange/internal/consent": {"crypto/canon", "crypto/gm", "exchange", "exchange/grounds",
 			"exchange/internal/notice", "exchange/internal/party", "exchange/internal/records",
 			"exchange/internal/viewlog", "ledger", "policy", "policy/authority", "policy/profile"},
+	}
+}
 
+// nodeImports covers the node, its front ends and the commands.
+func nodeImports() map[string][]string {
+	return map[string][]string{
 		// Shared by the node and the commands.
 		"exchange/lang":                {},
 		"exchange/internal/strictyaml": {"exchange"},

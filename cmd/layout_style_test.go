@@ -3,6 +3,7 @@ package cmd
 import (
 	"go/ast"
 	"go/token"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -202,6 +203,7 @@ func (i *inspector) variable(s source, g *ast.GenDecl, v *ast.ValueSpec, written
 			i.report("variable", s.name, s.line(name.Pos()), "%s is a package variable that is written to: make it a field", name.Name)
 		case s.test && value != nil && !name.IsExported():
 		case fixed(value, name):
+		case path.Base(s.name) == "compat.go" && strings.HasPrefix(name.Name, "Err"): // an error that has moved
 		default:
 			i.report("variable", s.name, s.line(name.Pos()), "%s is a package variable: make it a constant, a function or a field", name.Name)
 		}

@@ -16,15 +16,16 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write the table of packages in README.md")
+var update = flag.Bool("update", false, "write the table of packages in the developer guide")
 
 const (
 	english   = "README.md"
+	devGuide  = "deploy/docs/develop.md"
 	ofChinese = ".zh-CN.md" // how the names of Chinese pages end
 )
 
 // row is one line of a table of packages.
-var row = regexp.MustCompile("(?m)^\\| \\[`([a-z/]+)`\\]\\(([a-z/]+)\\) \\| (.+) \\|$\n")
+var row = regexp.MustCompile("(?m)^\\| \\[`([a-z/]+)`\\]\\(([a-z./]+)\\) \\| (.+) \\|$\n")
 
 // sentences returns what each package's comment says first, without "Package x".
 func sentences(t *testing.T, files tree) map[string]string {
@@ -70,23 +71,23 @@ func TestReadmePackages(t *testing.T) {
 	said := sentences(t, files)
 	var want strings.Builder
 	for _, pkg := range inOrder(said) {
-		fmt.Fprintf(&want, "| [`%s`](%s) | %s |\n", pkg, pkg, strings.ReplaceAll(said[pkg], "|", "\\|"))
+		fmt.Fprintf(&want, "| [`%s`](../../%s) | %s |\n", pkg, pkg, strings.ReplaceAll(said[pkg], "|", "\\|"))
 	}
-	text := string(files[english])
+	text := string(files[devGuide])
 	const head, foot = "| package | what it does |\n| --- | --- |\n", "<!-- written by: go test ./cmd -run Readme -update -->\n"
 	before, rest, ok := strings.Cut(text, head)
 	table, after, ok2 := strings.Cut(rest, foot)
 	if !ok || !ok2 {
-		t.Fatalf("%s has no table of packages between %q and %q", english, head, foot)
+		t.Fatalf("%s has no table of packages between %q and %q", devGuide, head, foot)
 	}
 	if *update {
-		if err := os.WriteFile("../"+english, []byte(before+head+want.String()+foot+after), 0o644); err != nil {
+		if err := os.WriteFile("../"+devGuide, []byte(before+head+want.String()+foot+after), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return
 	}
 	if table != want.String() {
-		t.Errorf("the table in %s is not what the package comments say; go test ./cmd -run Readme -update writes it.\n got:\n%s\nwant:\n%s", english, table, want.String())
+		t.Errorf("the table in %s is not what the package comments say; go test ./cmd -run Readme -update writes it.\n got:\n%s\nwant:\n%s", devGuide, table, want.String())
 	}
 }
 
