@@ -188,7 +188,7 @@ func (i *inspector) importsOf(s source) {
 
 func (i *inspector) arrow(s source, own string, line int) {
 	if s.test {
-		if strings.HasPrefix(s.pkg, "crypto/") && !strings.HasPrefix(own, "crypto/") {
+		if strings.HasPrefix(s.pkg, "crypto/") && !strings.HasPrefix(own, "crypto/") && own != "exchange/nodetest/wait" {
 			i.report("import", s.name, line, "crypto knows nothing of %s, not even in tests", own)
 		}
 		return

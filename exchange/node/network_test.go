@@ -59,7 +59,7 @@ func TestNetwork(t *testing.T) {
 		{"published and read", publishedAndRead, all},
 		{"licences", licences, all},
 		{"exported as a range", exportsRanges, quorum},
-		{"past decisions", pastDecisions, quorum},
+		{"past decisions", pastDecisions, all},
 		{"every operation attacked", everyOperationAttacked, quorum},
 	} {
 		t.Run(scenario.name, func(t *testing.T) {
