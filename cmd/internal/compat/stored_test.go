@@ -3,9 +3,11 @@
 package compat
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"xinqiao/exchange/nodetest/wait"
@@ -20,6 +22,14 @@ func TestStoredData(t *testing.T) {
 	before, after := c.shell(release), c.shell(current)
 
 	c.start(release, depts...)
+	before.write("subject.txt", "990102199208250017")
+	consent := c.system(release, "zhujian").run(`xinqiao consent register --provider minzheng --case STORED-1
+		--view civil/marriage-record:marital_status --subject-file subject.txt --matter 000725001000
+		--purpose housing-eligibility --officer op-0417 --officer op-0502 --evidence subject.txt --get id`)
+	before.write("request.json", fmt.Sprintf(`{"holder": "minzheng", "item": "civil/marriage-record",
+		"subject": {"kind": "person", "id": "990102199208250017"}, "case": "STORED-1", "authority": %q,
+		"fields": [{"field": "marital_status", "mode": "value"}],
+		"purpose": "housing-eligibility", "matter": "000725001000", "operator": "op-0417"}`, consent))
 	released := map[string]string{}
 	for _, dept := range []string{"minzheng", "zhujian"} {
 		released[dept] = c.accesses(release, dept)
@@ -67,10 +77,8 @@ func TestStoredData(t *testing.T) {
 	c.start(current, "minzheng")
 	requireUsable()
 
-	// The demo leaves a request with an unused consent. Its answer comes from the restored vault.
-	if r := decode[response](t, c.system(current, "zhujian").run("xinqiao ask question.json")); len(r.Fields) == 0 {
-		t.Errorf("a request under the release's consent: got %+v, want fields", r)
-	}
+	// The release registered the consent, and the value comes from the restored vault.
+	parseAsk(t, c.system(current, "zhujian").run("xinqiao ask request.json")).requireValue(t, "已婚")
 }
 
 // accesses returns dept's view of all accesses, with the details that it decrypts from its own records.
@@ -78,6 +86,9 @@ func (c *cluster) accesses(v tree, dept string) (list string) {
 	c.t.Helper()
 	wait.For(c.t, dept+" has indexed its ledger", func() (err error) {
 		list, err = c.system(v, dept).try("xinqiao ledger search --kind access --limit 200 -o json")
+		if strings.Contains(list, `"cosigned": false`) {
+			return errors.New("the index does not have the latest checkpoint")
+		}
 		return err
 	})
 	return list

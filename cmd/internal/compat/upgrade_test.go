@@ -65,8 +65,8 @@ func TestRollingUpgrade(t *testing.T) {
 			t.Errorf("%s sent no data time after the feature was enabled", f.holderName)
 		}
 		first := f.responses[0]
-		stored := f.requester.run("xinqiao call GET /api/v1/exchanges/%s", decode[response](t, first).ID)
-		requireValue(t, stored, f.holderName)
+		stored := f.requester.run("xinqiao call GET /api/v1/exchanges/%s", parseAsk(t, first).ID)
+		decode[response](t, stored).requireValue(t, f.holderName)
 		t.Logf("%s served %d exchanges", f.holderName, len(f.responses))
 	}
 }
@@ -104,12 +104,17 @@ type response struct {
 // hasDataTime reports whether the response is dated by the export, which bootstrap.sh backdates by an hour.
 func (r response) hasDataTime() bool { return time.Since(r.AsOf) > time.Hour }
 
-// requireValue checks a response against the export, in which each holder stores its own name.
-func requireValue(t *testing.T, text, holder string) {
+func (r response) requireValue(t *testing.T, want string) {
 	t.Helper()
-	if r := decode[response](t, text); r.Outcome != "allowed" || len(r.Fields) != 1 || r.Fields[0].Value != holder {
-		t.Fatalf("want the value %q, got %s", holder, text)
+	if r.Outcome != "allowed" || len(r.Fields) != 1 || r.Fields[0].Value != want {
+		t.Fatalf("got %+v, want the value %q", r, want)
 	}
+}
+
+// parseAsk returns the response in the output of xinqiao ask.
+func parseAsk(t *testing.T, output string) response {
+	t.Helper()
+	return decode[struct{ Answer response }](t, output).Answer
 }
 
 // A flow is the exchanges in one direction.
@@ -120,7 +125,7 @@ type flow struct {
 }
 
 func (f *flow) last() response {
-	return decode[response](f.requester.t, f.responses[len(f.responses)-1])
+	return parseAsk(f.requester.t, f.responses[len(f.responses)-1])
 }
 
 // underLoad runs action while every flow sends requests, the last of them after action has returned.
@@ -172,7 +177,7 @@ func (f *flow) openCase() {
 func (f *flow) requireEvidence(verifier shell) {
 	verifier.t.Helper()
 	for _, text := range f.responses {
-		requireValue(verifier.t, text, f.holderName)
+		parseAsk(verifier.t, text).requireValue(verifier.t, f.holderName) // each export holds its holder's name
 	}
 	file := fmt.Sprintf("%s-%d.zip", f.holderName, len(f.responses))
 	f.requester.write("responses.json", strings.Join(f.responses, "\n"))
