@@ -16,6 +16,9 @@ SEED        = $(shell date +%s)
 # slower. That its functions share nothing is one test's matter, which `race` runs with all watched.
 RACE        = -race -gcflags='github.com/tjfoc/gmsm/sm...=-race=false'
 
+# Programs and tests are compiled alike, so that they share the build cache.
+export GOFLAGS += -trimpath
+
 # Long trials: benchmarks, fault injection, disaster drills and comparisons with other implementations.
 # `test` leaves them to `test-all`. Each word is a test's name without "Test".
 LONG = BenchExchange BenchLedger BenchSearch Faults \
