@@ -15,7 +15,8 @@ func TestLayoutMethodLimits(t *testing.T) {
 		method, count := regexp.MustCompile(`(?m)^func \(\w+ \*?`+typ+`\)`), 0
 		for name, text := range files {
 			dir, file := path.Split(name)
-			if dir == "exchange/"+strings.ToLower(typ)+"/" && file != "compat.go" && !strings.HasSuffix(file, "_test.go") {
+			counts := file != "compat.go" && !strings.HasSuffix(file, "_test.go")
+			if counts && dir == "exchange/"+strings.ToLower(typ)+"/" {
 				count += len(method.FindAll(text, -1))
 			}
 		}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"xinqiao/exchange/demo"
@@ -13,7 +14,7 @@ func TestFeaturesOfNewLedger(t *testing.T) {
 	t.Parallel()
 	h := foundByHand(t)
 	h.standing()
-	enable := []string{"feature", "enable", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "o"}
+	enable := strings.Fields("feature enable --standing standing.json --keyring authority/keys.xq --out order.xq")
 	h.refused(exitFailed, enable...)
 	h.refused(exitUsage, append(enable, "no-such-feature")...)
 

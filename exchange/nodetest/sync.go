@@ -34,7 +34,8 @@ func awaitEntries(t *testing.T, get getter, writers, readers []exchange.Dept) {
 	for _, dept := range readers {
 		wait.For(t, string(dept)+" has caught up", func() error {
 			m := scrape(t, get, dept)
-			if indexed := m["xinqiao_ledger_verified_entries"] - m["xinqiao_ledger_index_lag_entries"]; indexed < target {
+			indexed := m["xinqiao_ledger_verified_entries"] - m["xinqiao_ledger_index_lag_entries"]
+			if indexed < target {
 				return fmt.Errorf("%v of %v entries are indexed", indexed, target)
 			}
 			return nil

@@ -81,7 +81,8 @@ func (c *cluster) stop(dept string) {
 func (c *cluster) get(dept, path string) (string, error) {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(readFile(c.t, filepath.Join(c.dir, c.caFile))))
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: roots}}}
+	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: roots}}
+	client := http.Client{Transport: transport}
 	resp, err := client.Get(c.url(dept) + path)
 	if err != nil {
 		return "", err

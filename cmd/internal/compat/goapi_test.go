@@ -29,7 +29,7 @@ func TestGoAPI(t *testing.T) {
 // an alias as incompatible, and would not compare its fields and methods.
 func flatten(t *testing.T, v tree) *types.Package {
 	t.Helper()
-	cfg := &packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: string(v), BuildFlags: []string{"-trimpath"}}
+	cfg := &packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: string(v)}
 	loaded, err := packages.Load(cfg, "./...")
 	check(t, err)
 	if len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {
