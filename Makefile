@@ -19,12 +19,14 @@ RACE        = -race -gcflags='github.com/tjfoc/gmsm/sm...=-race=false'
 # Programs and tests are compiled alike, so that they share the build cache.
 export GOFLAGS += -trimpath
 
-# Long trials: benchmarks, fault injection, disaster drills and comparisons with other implementations.
+# Long trials: benchmarks, fault injection, mutation, disaster drills and comparisons with other implementations.
 # `test` leaves them to `test-all`. Each word is a test's name without "Test".
 LONG = BenchExchange BenchLedger BenchSearch Faults \
 	Chaos Salvage SlowEverywhere CrashAtEveryPoint NoQuorumReleasesNothing NodeMemoryNeverHoldsTheKeys \
 	Backup RestoreLostExchange RecoverLostMajority JoinUnderALeaderOfAnotherGeneration EmergencyByHand DemoTour \
 	Archive RotationUnderLoad LargeCatalogue StateAgainstModel DeployRulesMutated \
+	OldDisk LedgerRepair RotationOfALostKey LargeShards Bitflip EveryGuardCounts TenThousandChanges \
+	EveryFlippedByteOfAFileInsideIsNotProven EveryFlippedByteOfAForkIsNotProven \
 	AnotherVerifierAgrees AnotherVerifierKnowsWhoSigned JavaOnBothSides WebCertificateWithJava
 
 # The slowest packages start first. Cluster tests often wait for elections, so one more package than cores runs.
