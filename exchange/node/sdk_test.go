@@ -53,7 +53,8 @@ func ownModule(t *testing.T, n *network) {
 	commands, _, _ := strings.Cut(text, "\n\n")
 	dir := t.TempDir()
 	build := exec.CommandContext(t.Context(), "bash", "-ec", commands)
-	build.Dir, build.Env = dir, append(os.Environ(), "XINQIAO="+root, "GOPROXY=off", "GOSUMDB=off", "GOFLAGS=") // this module's own are here already
+	// The proxy stays on: go mod tidy reads go.mod files that building this repository does not download.
+	build.Dir, build.Env = dir, append(os.Environ(), "XINQIAO="+root, "GOFLAGS=-trimpath")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s\n%s", err, commands, out)
 	}
