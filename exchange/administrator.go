@@ -67,7 +67,7 @@ func CheckAdministrators(list []Administrator, t time.Time) error {
 			return err
 		}
 		if seen[a.ID] || seen[a.Key] {
-			return fmt.Errorf("%w: %s, or the key, stands twice", ErrAdministrators, a.ID)
+			return fmt.Errorf("%w: %s or its key appears twice", ErrAdministrators, a.ID)
 		}
 		seen[a.ID], seen[a.Key] = true, true
 		present[a.Role] = present[a.Role] || a.SignsAt(t)
@@ -89,10 +89,12 @@ func KeepAdministrators(before, next []Administrator) error {
 	for _, a := range before {
 		b := have[a.ID]
 		if b.Key != a.Key || b.Role != a.Role {
-			return fmt.Errorf("%w: %s has to stay with role and key; say until: for who leaves", ErrAdministrators, a.ID)
+			return fmt.Errorf("%w: %s must stay listed with the same role and key; set until when someone leaves",
+				ErrAdministrators, a.ID)
 		}
 		if a.Until != 0 && (b.Until == 0 || b.Until > a.Until) {
-			return fmt.Errorf("%w: the key of %s has ended, and cannot end later: who comes back makes another, under another id", ErrAdministrators, a.ID)
+			return fmt.Errorf("%w: the key of %s has expired and cannot be extended: use a new key and ID",
+				ErrAdministrators, a.ID)
 		}
 	}
 	return nil

@@ -25,7 +25,8 @@ const (
 // Check reports the first thing wrong with the form, or nil.
 func (f CorrectionForm) Check() *Error {
 	bad := func(pointer, what string) *Error {
-		return &Error{Kind: Invalid, Code: CodeField, Msg: what, Pointer: pointer, Hint: "see the API description for what a correction must say"}
+		return &Error{Kind: Invalid, Code: CodeField, Msg: what, Pointer: pointer,
+			Hint: "see the API description for the fields of a correction"}
 	}
 	switch {
 	case !ValidID(f.Exchange):
@@ -35,7 +36,7 @@ func (f CorrectionForm) Check() *Error {
 	case len(f.Value) > MaxCorrected:
 		return bad("/value", "the value is too long")
 	case len(f.Evidence) == 0 || len(f.Evidence) > MaxEvidence:
-		return bad("/evidence", "a correction rests on 1 to 16 documents")
+		return bad("/evidence", "a correction needs 1 to 16 evidence documents")
 	case f.Wish == "" || len(f.Wish) > MaxWish:
 		return bad("/wish", "the wish is missing or too long")
 	}
@@ -71,9 +72,10 @@ func (r CorrectionRuling) Check() *Error {
 	}
 	switch {
 	case !r.State.Rules():
-		return bad("/state", "this is no answer to a correction", "say corrected, kept or void")
+		return bad("/state", "unknown ruling", "use corrected, kept or void")
 	case (r.State == CorrectionKept) != (r.Reason != ""):
-		return bad("/reason", "a value is kept for a reason, and no other answer has one", "say why the value is right")
+		return bad("/reason", "the ruling kept needs a reason, and the others take none",
+			"explain why the value is correct")
 	case len(r.Reason) > MaxWish:
 		return bad("/reason", "the reason is too long", "use at most 1000 bytes")
 	}

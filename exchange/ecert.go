@@ -43,18 +43,19 @@ func (id ECertID) checked() string {
 // issuer's code is one, Check says.
 func ParseECertID(s string) (ECertID, *Error) {
 	bad := func(msg string) (ECertID, *Error) {
-		return ECertID{}, &Error{Kind: Invalid, Code: CodeLicence, Msg: msg, Hint: "send the identifier as it stands on the licence: " +
-			ecertRoot + ", type, issuer, serial number, version in three digits and check character, with points between them"}
+		return ECertID{}, &Error{Kind: Invalid, Code: CodeLicence, Msg: msg,
+			Hint: "send the identifier as printed on the licence: " +
+				ecertRoot + ", type, issuer, serial number, three-digit version and check character, separated by dots"}
 	}
 	rest, ok := strings.CutPrefix(s, ecertRoot+".")
 	parts := strings.Split(rest, ".")
 	if !ok || len(parts) != 5 || len(parts[3]) != 3 || len(parts[4]) != 1 {
-		return bad("this is no identifier of an electronic licence")
+		return bad("not an electronic licence identifier")
 	}
 	version, err := strconv.ParseUint(parts[3], 10, 16)
 	id := ECertID{Type: parts[0], Issuer: parts[1], Serial: parts[2], Version: int(version)}
 	if err != nil || !id.formed() {
-		return bad("this is no identifier of an electronic licence")
+		return bad("not an electronic licence identifier")
 	}
 	if id.String() != s {
 		return bad("the identifier has a wrong check character")
@@ -134,7 +135,8 @@ type LicenceField struct {
 // Check reports the first thing wrong with the form, or nil.
 func (f LicenceForm) Check(p Population) *Error {
 	bad := func(pointer, msg string) *Error {
-		return &Error{Kind: Invalid, Code: CodeField, Pointer: pointer, Msg: msg, Hint: "see the API description for what a licence must say"}
+		return &Error{Kind: Invalid, Code: CodeField, Pointer: pointer, Msg: msg,
+			Hint: "see the API description for the fields of a licence"}
 	}
 	if !f.Item.Valid() {
 		return bad("/item", `item does not have the form "class/name"`)
@@ -149,7 +151,7 @@ func (f LicenceForm) Check(p Population) *Error {
 	case !ecertSerial.MatchString(f.Serial):
 		return bad("/serial", "serial does not have 1 to 32 digits and capital letters")
 	case !f.ValidTo.IsZero() && !f.ValidTo.After(f.ValidFrom):
-		return bad("/validTo", "the licence ends before it begins")
+		return bad("/validTo", "the licence expires before it starts")
 	case len(f.Fields) == 0 || len(f.Fields) >= MaxViews:
 		return bad("/fields", fmt.Sprintf("a licence has 1 to %d fields", MaxViews-1))
 	}

@@ -46,7 +46,7 @@ const (
 func (q Question) Check(p Population) *Error {
 	bad := func(pointer, what string) *Error {
 		return &Error{Kind: Invalid, Code: CodeField, Msg: what, Pointer: pointer,
-			Hint: "see the API description (openapi.yaml) for the form of each member"}
+			Hint: "see the API description (openapi.yaml) for the format of each field"}
 	}
 	switch {
 	case !q.Holder.Valid():
@@ -69,12 +69,12 @@ func (q Question) Check(p Population) *Error {
 		return &Error{Kind: Invalid, Code: CodeField, Pointer: "/supervisor", Msg: "the operator cannot approve their own access",
 			Hint: "have another person on the roster approve it, in the role of supervisor"}
 	case q.Authority != "" && !ValidID(q.Authority):
-		return bad("/authority", "authority is not the id of an authority record")
+		return bad("/authority", "authority is not the id of a legal basis")
 	case len(q.Views) == 0:
-		return &Error{Kind: Invalid, Code: CodeNoViews, Msg: "no fields are asked for", Pointer: "/fields",
+		return &Error{Kind: Invalid, Code: CodeNoViews, Msg: "no fields are requested", Pointer: "/fields",
 			Hint: "name each field you need and its mode; asking for none would only reveal whether a record exists"}
 	case len(q.Views) > MaxViews:
-		return bad("/fields", fmt.Sprintf("more than %d fields are asked for", MaxViews))
+		return bad("/fields", fmt.Sprintf("more than %d fields are requested", MaxViews))
 	}
 	seen, compared := map[View]bool{}, 0
 	for i, v := range q.Views {

@@ -71,8 +71,8 @@ func (q Question) checkSignatures() *Error {
 	for i, s := range q.Signatures {
 		if s.By == "" || seen[s.By] || s.By != q.Operator && s.By != q.Supervisor || s.At.Unix() <= 0 || len(s.Value) == 0 {
 			return &Error{Kind: Invalid, Code: CodeField, Pointer: fmt.Sprintf("/signatures/%d", i),
-				Msg:  "the signature is incomplete, or is neither the operator's nor the supervisor's, or is the second of one person",
-				Hint: "each person whom the question names signs it once; deploy/examples shows how"}
+				Msg:  "the signature is incomplete, duplicated, or not from the operator or supervisor",
+				Hint: "each person named in the request signs it once; see deploy/examples"}
 		}
 		seen[s.By] = true
 	}

@@ -44,7 +44,7 @@ func (busyError) Unwrap() error { return ErrBusy }
 // of kind Unavailable with code CodeBusy that is ErrBusy. Nothing has happened.
 func Busy(op string, p Pressure) error {
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: op,
-		Msg: "more is being recorded than the ledger can take now", Hint: "try again in a moment", Err: busyError{p}}
+		Msg: "more is being recorded than the ledger can take now", Hint: "retry shortly", Err: busyError{p}}
 }
 
 // pressed returns what keeps e out now, or "". While releases stay uncosigned no

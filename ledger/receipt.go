@@ -128,16 +128,20 @@ func (l *Ledger) Release(r Receipt, g Gate, response gm.Digest) error {
 		return refuse(exchange.CodeReleaseLate, exchange.Expired, "the answer was not fetched in time", "ask again with a new key; the record of the first stays")
 	}
 	if by, err := l.state.erasedBy(authorID{l.cfg.Self, r.entry}); err != nil || by != 0 {
-		return refuse(exchange.CodeErased, exchange.Expired, "the detail of this exchange was erased, and its answer with it", "ask again with a new key; the decision is made anew")
+		return refuse(exchange.CodeErased, exchange.Expired, "this exchange's detail and response were erased",
+			"send a new request with a new idempotency key")
 	}
 	if slot := l.state.stillHolds(&r.access, now); slot != SlotNone {
-		return refuse(slotDenial(slot), exchange.Denied, "what the answer rested on was withdrawn or changed: "+slot.String(), "ask again; the decision is made anew")
+		return refuse(slotDenial(slot), exchange.Denied,
+			"a basis of the decision was withdrawn or changed: "+slot.String(), "ask again; the decision is made anew")
 	}
 	if g != OwnNode && (g != Cosigned || l.cosigned.size <= r.index) {
-		return refuse(exchange.CodeNoQuorum, exchange.Unavailable, "no quorum of departments has cosigned the record of this answer yet", "ask again with the same key in a moment")
+		return refuse(exchange.CodeNoQuorum, exchange.Unavailable,
+			"the response's entry is not cosigned by a quorum yet", "retry shortly with the same idempotency key")
 	}
 	if !l.cosigned.mayRelease(r.index, now) {
-		return refuse(exchange.CodeNoQuorum, exchange.Unavailable, "earlier releases are not cosigned by a quorum of departments", "try again when the other departments' nodes can be reached")
+		return refuse(exchange.CodeNoQuorum, exchange.Unavailable,
+			"earlier releases are not cosigned by a quorum of departments", "retry when the other nodes are reachable")
 	}
 	return nil
 }

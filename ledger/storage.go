@@ -9,7 +9,7 @@ import (
 
 // ErrArchived: the leaf, or the frame that brought it, was left to an archive, and none that
 // this node can read has it. What the tree and the state know of it is here all the same.
-var ErrArchived = errors.New("the entry lies in an archive that this node cannot read")
+var ErrArchived = errors.New("the entry is in an archive that this node cannot read")
 
 // Storage keeps what was committed and verified here, and the state that it adds
 // up to; ledger/store is one. Calls come from one Ledger; Flush is never called

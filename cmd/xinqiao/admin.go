@@ -65,8 +65,8 @@ Run this on the administrator's own machine, not on the node.`,
 		if list, err := governance.ReadAdministrators([]byte(line)); err != nil || list[0].Check() != nil {
 			return usageError(cmd, errors.Join(err, list[0].Check()))
 		}
-		fmt.Fprintf(cmd.ErrOrStderr(),
-			localeOf(cmd).text("Confirm this fingerprint with the sharing authority by telephone: %s\n"),
+		notef(cmd,
+			"Confirm this fingerprint with the sharing authority by telephone: %s\n",
 			cert.KeyFingerprint(keys.SignPublic()))
 		_, err = fmt.Fprint(cmd.OutOrStdout(), line)
 		return err
@@ -140,14 +140,15 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 		path = f.out
 	}
 	to := cmd.ErrOrStderr()
-	fmt.Fprintf(to, "Signed. Proposed administrators of %s:\n", a.Department)
+	printf(cmd, to, "Signed. Proposed administrators of %s:\n", a.Department)
 	if err := printAdministrators(to, a.List); err != nil {
 		return err
 	}
 	if next := "xinqiao admin apply " + path + " --keyring THEIRS, by another administrator in another role"; len(a.Signatures) < 2 {
-		fmt.Fprintf(to, "Next: %s\n", next)
+		printf(cmd, to, "Next: %s\n", next)
 	} else {
-		fmt.Fprintf(to, "Next: send %s to the authority, for xinqiao member set %s --administrators\n", path, a.Department)
+		printf(cmd, to, "Next: send %s to the authority, for xinqiao member set %s --administrators\n",
+			path, a.Department)
 	}
 	if err := os.WriteFile(path, b, 0o644); err != nil {
 		return err

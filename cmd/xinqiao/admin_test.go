@@ -130,7 +130,7 @@ func (h *handmade) operators(t *testing.T) {
 	h.refused(exitFailed, verb("suspend", "op-2")...)
 	h.refused(exitUsage, verb("suspend")...)
 	writeFile(t, file, strings.Replace(string(text), "op-1", "op-2", 1))
-	if out := signed(); !strings.Contains(out, "- op-3: reviewer") || !strings.Contains(out, "+ op-2: case_handler, signs nothing; COMES BACK") {
+	if out := signed(); !strings.Contains(out, "- op-3: reviewer") || !strings.Contains(out, "+ op-2: case_handler, signs nothing; REINSTATED") {
 		t.Errorf("who comes back is not said:\n%s", out)
 	}
 	h.run(verb("publish")...)

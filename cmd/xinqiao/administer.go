@@ -101,7 +101,7 @@ func paged[T any](cmd *cobra.Command, op admin.Operation[string, T],
 		next := ""
 		err = show(cmd, page, func(w io.Writer) { next = table(cmd, w, page) })
 		if next != "" {
-			fmt.Fprintf(cmd.ErrOrStderr(), localeOf(cmd).text("More: add --cursor %s\n"), next)
+			notef(cmd, "More: add --cursor %s\n", next)
 		}
 		return err
 	}

@@ -66,7 +66,7 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 			if err == nil && table != "" {
 				var rows []byte
 				if rows, err = readTable(cmd, table); err == nil {
-					bodies, err = eachRow(bodies, rows, cmd.ErrOrStderr())
+					bodies, err = eachRow(cmd, bodies, rows)
 				}
 			}
 			if err != nil {
@@ -78,7 +78,7 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 			}
 			if key == "" {
 				key = client.NewKey()
-				fmt.Fprintf(cmd.ErrOrStderr(), localeOf(cmd).text("to resume after an interruption: --key %s\n"), key)
+				notef(cmd, "to resume after an interruption: --key %s\n", key)
 			}
 			return askAll(cmd, c, key, questions, atOnce)
 		},
@@ -114,7 +114,7 @@ func readQuestions(cmd *cobra.Command, name string) (list []json.RawMessage, err
 
 // askAll asks several questions at a time and writes the answers in order.
 func askAll(cmd *cobra.Command, c *client.Client, key string, questions []question, atOnce int) error {
-	progress := newRetryProgress(cmd.ErrOrStderr())
+	progress := newRetryProgress(cmd)
 	defer progress.stop()
 	answers, free := make([]chan asked, len(questions)), make(chan struct{}, atOnce)
 	var all sync.WaitGroup
@@ -150,7 +150,7 @@ func askAll(cmd *cobra.Command, c *client.Client, key string, questions []questi
 			return err
 		}
 		if n := i + 1; len(questions) > 1 && (n%100 == 0 || n == len(questions)) {
-			progress.print(fmt.Sprintf("%d of %d, %d denied, %d failed", n, len(questions), denied, failed))
+			progress.print(sprintf(cmd, "%d of %d, %d denied, %d failed", n, len(questions), denied, failed))
 		}
 	}
 	switch {

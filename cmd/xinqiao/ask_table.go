@@ -4,11 +4,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"regexp"
 	"slices"
+
+	"github.com/spf13/cobra"
 
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/table"
@@ -24,7 +25,7 @@ var placeholder = regexp.MustCompile(`\{[^{}]+\}`)
 
 // eachRow returns the question of a file for each row of a table: {name} in one of its texts is the
 // cell in the column of that name.
-func eachRow(templates []json.RawMessage, data []byte, notes io.Writer) (list []json.RawMessage, err error) {
+func eachRow(cmd *cobra.Command, templates []json.RawMessage, data []byte) (list []json.RawMessage, err error) {
 	if len(templates) != 1 {
 		return nil, fmt.Errorf("found %d requests, but --table needs exactly one as the template", len(templates))
 	}
@@ -53,7 +54,7 @@ func eachRow(templates []json.RawMessage, data []byte, notes io.Writer) (list []
 			}
 		}
 	}
-	err = forEachRow(r, notes, func(row table.Row) error {
+	err = forEachRow(cmd, r, func(row table.Row) error {
 		cell := func(name string) string { return normalize.Text(row.Cells[columns[name]]) }
 		body, err := json.Marshal(fillTemplate(template, cell))
 		list = append(list, body)

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"syscall"
@@ -73,7 +72,9 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 					{node.ErrNoLedger, exitFailed, "start the node and wait until it is ready"},
 				})
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "%s backed up: %d entries until %s, %d of them under a cosigned head\n", saved.Department, saved.Entries,
+			notef(cmd,
+				"%s backed up: %d entries until %s, %d of them under a cosigned checkpoint\n",
+				saved.Department, saved.Entries,
 				localTimestamp(saved.Until), saved.Cosigned)
 			return done(cmd, saved)
 		},

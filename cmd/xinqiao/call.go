@@ -98,7 +98,7 @@ The exit code is 4 if the exchange is denied.`,
 func (f *nodeFlags) send(cmd *cobra.Command, c *client.Client, method, path, key string, body []byte) (answer []byte, denied bool, err error) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), askWithin)
 	defer cancel()
-	progress := newRetryProgress(cmd.ErrOrStderr())
+	progress := newRetryProgress(cmd)
 	defer progress.stop()
 	return progress.send(ctx, c, method, path, key, body)
 }

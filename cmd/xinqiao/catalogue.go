@@ -51,7 +51,7 @@ With --config, also report published items that have changed without a version i
 				return err
 			}
 			return show(cmd, map[string]int{"published": len(published), "drafts": len(drafts)}, func(w io.Writer) {
-				fmt.Fprintf(w, "ok: %d items can be published, %d are drafts\n", len(published), len(drafts))
+				printf(cmd, w, "ok: %d items can be published, %d are drafts\n", len(published), len(drafts))
 			})
 		},
 	}
@@ -143,9 +143,10 @@ func sourceOf(e governance.CatalogueEntry) string {
 }
 
 // rivalsOf says who names another source for an item.
-func rivalsOf(e governance.CatalogueEntry) (lines []string) {
+func rivalsOf(cmd *cobra.Command, e governance.CatalogueEntry) (lines []string) {
 	for _, r := range e.Rivals {
-		lines = append(lines, fmt.Sprintf("%s says in %s that it arises at %s", r.By, visible(string(r.Item)), visible(string(r.Source))))
+		lines = append(lines, sprintf(cmd, "%s lists %s with the source %s",
+			r.By, visible(string(r.Item)), visible(string(r.Source))))
 	}
 	return lines
 }
@@ -157,8 +158,9 @@ func tellRivals(cmd *cobra.Command, items []governance.CatalogueEntry, dept exch
 		if e.Holder != dept || e.Item == objected {
 			continue
 		}
-		for _, text := range rivalsOf(e) {
-			fmt.Fprintf(cmd.ErrOrStderr(), "%s arises at %s, and %s. There is one source (Art. 19): object to the item that is wrong.\n",
+		for _, text := range rivalsOf(cmd, e) {
+			notef(cmd,
+				"%s has the source %s, but %s. Art. 19 allows one source: object to the wrong item.\n",
 				visible(string(e.Item)), visible(string(e.Source)), text)
 		}
 	}
@@ -187,7 +189,7 @@ func newCatalogueShow() *cobra.Command {
 			}
 			return show(cmd, list, func(w io.Writer) {
 				for _, e := range list {
-					printCatalogueEntry(w, e)
+					printCatalogueEntry(cmd, w, e)
 				}
 			})
 		},
@@ -239,40 +241,41 @@ func visible(text string) string {
 	return text
 }
 
-func printCatalogueEntry(w io.Writer, e governance.CatalogueEntry) {
-	line := func(name, text string) { fmt.Fprintf(w, "%s\t%s\n", visible(name), visible(text)) }
-	line("item", fmt.Sprintf("%s, version %d", e.Item, e.Version))
+func printCatalogueEntry(cmd *cobra.Command, w io.Writer, e governance.CatalogueEntry) {
+	line := func(name, text string) { fmt.Fprintf(w, "%s\t%s\n", visible(localeOf(cmd).text(name)), visible(text)) }
+	line("item", sprintf(cmd, "%s, version %d", e.Item, e.Version))
 	line("title", e.Title+" / "+e.TitleEN)
-	line("held by", fmt.Sprintf("%s (%s); it arises at %s", e.Holder, e.Provider, e.Source))
-	line("about", fmt.Sprint(e.About))
-	line("kept as", fmt.Sprintf("%s, updated %s, given by %s", e.Format, e.Updated, strings.Join(e.Methods, ", ")))
+	line("holder", sprintf(cmd, "%s (%s); source: %s", e.Holder, e.Provider, e.Source))
+	line("subjects", fmt.Sprint(e.About))
+	line("format", sprintf(cmd, "%s, updated %s, provided by %s", e.Format, e.Updated, strings.Join(e.Methods, ", ")))
 	line("class", fmt.Sprintf("%s, %s", e.Class, e.Grade))
 	line("sharing", string(e.Sharing))
 	if c := e.Conditions; c != nil {
-		line("for", fmt.Sprintf("%s; purposes %v", strings.Join(c.Scope, "; "), c.Purposes))
+		line("scope", sprintf(cmd, "%s; purposes %v", strings.Join(c.Scope, "; "), c.Purposes))
 		for _, t := range c.Terms {
-			line("on condition", t.Text+" ("+cited(t.Basis)+")")
+			line("condition", t.Text+" ("+cited(t.Basis)+")")
 		}
 	}
 	if e.Denial != nil {
-		line("because", e.Denial.Reason)
+		line("reason", e.Denial.Reason)
 		for _, b := range e.Denial.Basis {
-			line("by", cited(b))
+			line("legal basis", cited(b))
 		}
 	}
-	line("agreed by", e.Approval)
+	line("approval", e.Approval)
 	for _, f := range e.Fields {
 		note := fmt.Sprintf("%s, %v", f.Title, f.Modes)
 		if f.Sensitive {
-			note += ", sensitive"
+			note += sprintf(cmd, ", sensitive")
 		}
 		line("  "+string(f.Name), strings.TrimSpace(note+" "+strings.Join(f.Predicates, " ")))
 	}
-	fmt.Fprintf(w, "state\t%s\nreview by\t%s\n", e.State, reviewOf(e))
+	printf(cmd, w, "state\t%s\nreview by\t%s\n", e.State, reviewOf(e))
 	if e.Objection != nil {
-		fmt.Fprintf(w, "objection\tto version %d: %s (%s)\n", e.Objection.Version, e.Objection.Reason, e.Objection.Article)
+		printf(cmd, w, "objection\tto version %d: %s (%s)\n",
+			e.Objection.Version, e.Objection.Reason, e.Objection.Article)
 	}
-	for _, text := range rivalsOf(e) {
+	for _, text := range rivalsOf(cmd, e) {
 		line("disputed", text)
 	}
 	for _, flaw := range catalogue.Check(e.CatalogueItem) {

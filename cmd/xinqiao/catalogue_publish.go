@@ -32,7 +32,7 @@ source refers to.`,
 			if err != nil {
 				return &hintError{err, "fix the reported problems and publish again"}
 			}
-			return show(cmd, c, func(w io.Writer) { printReread(w, c.Added, c.Changed, c.Removed) })
+			return show(cmd, c, func(w io.Writer) { printReread(cmd, w, c.Added, c.Changed, c.Removed) })
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "node configuration file")

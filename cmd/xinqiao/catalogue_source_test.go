@@ -33,7 +33,7 @@ func TestTwoSources(t *testing.T) {
 	if code != 0 || !strings.Contains(text, "minzheng, or gongan?") || !strings.Contains(text, "gongan, or minzheng?") || strings.Contains(text, "divorce") || strings.Contains(text, "renshe") {
 		t.Errorf("exit code %d:\n%s", code, text)
 	}
-	if code, text = exits(t, "xinqiao", "catalogue", "show", "civil/marriage-record", "--standing", file); code != 0 || !strings.Contains(text, "gongan says in people/marriage that it arises at gongan") {
+	if code, text = exits(t, "xinqiao", "catalogue", "show", "civil/marriage-record", "--standing", file); code != 0 || !strings.Contains(text, "gongan lists people/marriage with the source gongan") {
 		t.Errorf("exit code %d:\n%s", code, text)
 	}
 }

@@ -121,7 +121,7 @@ output includes the consent's status and the nonce needed to withdraw it.`,
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "signed for %s\n", requester)
+			notef(cmd, "signed for %s\n", requester)
 			signature, err := f.sign(cmd, sign.Nonce, sign.Consent)
 			if err != nil {
 				return err

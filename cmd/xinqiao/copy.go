@@ -90,7 +90,9 @@ whether the holder's certificate had been withdrawn.`,
 				return err
 			}
 			err = show(cmd, a, func(w io.Writer) {
-				fmt.Fprintf(w, "holder\t%s\nmade for\t%s\npurpose\t%s\nmatter\t%s\nitem\t%s %s\nuntil\t%s\nledger entry\t%s\n", a.Holder, a.Recipient, a.Purpose, a.Matter, a.Item, a.Field, localTime(a.Until), a.Entry)
+				printf(cmd, w,
+					"holder\t%s\nmade for\t%s\npurpose\t%s\nmatter\t%s\nitem\t%s %s\nuntil\t%s\nledger entry\t%s\n",
+					a.Holder, a.Recipient, a.Purpose, a.Matter, a.Item, a.Field, localTime(a.Until), a.Entry)
 			})
 			if err != nil {
 				return err

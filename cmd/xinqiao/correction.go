@@ -79,7 +79,8 @@ func printCorrections(cmd *cobra.Command, v any, list ...exchange.Correction) er
 			if c.Access > 0 {
 				entry = fmt.Sprint(c.Access)
 			}
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d of %d\n", c.ID, c.Requester, c.Holder, c.State, withLate(due, c.Late), dash(string(c.Case)), dash(string(c.Item)),
+			printf(cmd, w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d of %d\n",
+				c.ID, c.Requester, c.Holder, c.State, withLate(due, c.Late), dash(string(c.Case)), dash(string(c.Item)),
 				dash(string(c.Field)), entry, c.Untold, c.Others)
 		}
 	})
@@ -148,14 +149,15 @@ The read is recorded in the ledger first.`,
 			}
 			w := newColumnWriter(cmd.OutOrStdout())
 			if c.Subject == nil {
-				fmt.Fprintln(w, "\nThe detail has not arrived, or was erased.")
+				printf(cmd, w, "\nThe detail has not arrived, or was erased.\n")
 				return w.Flush()
 			}
-			fmt.Fprintf(w, "\nabout\t%s\nshould be\t%s\nwish\t%s\n", c.Subject.ID, dash(visible(c.Value)), dash(visible(c.Wish)))
+			printf(cmd, w, "\nabout\t%s\nshould be\t%s\nwish\t%s\n",
+				c.Subject.ID, dash(visible(c.Value)), dash(visible(c.Wish)))
 			for _, hash := range c.Evidence {
-				fmt.Fprintf(w, "evidence\tSM3 %s\n", hash)
+				printf(cmd, w, "evidence\tSM3 %s\n", hash)
 			}
-			fmt.Fprintf(w, "reason\t%s\n", dash(visible(c.Reason)))
+			printf(cmd, w, "reason\t%s\n", dash(visible(c.Reason)))
 			return w.Flush()
 		},
 	}

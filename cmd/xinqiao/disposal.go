@@ -72,7 +72,7 @@ of one case. View them with xinqiao ledger show, or export evidence with xinqiao
 				return err
 			}
 			return show(cmd, certified, func(w io.Writer) {
-				fmt.Fprintf(w, "The certificates will be recorded by %s.\n", certified.By.Local().Format(time.RFC3339))
+				printf(cmd, w, "The certificates will be recorded by %s.\n", certified.By.Local().Format(time.RFC3339))
 			})
 		},
 	}

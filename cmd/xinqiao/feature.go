@@ -46,7 +46,7 @@ func printFeatures(cmd *cobra.Command, w io.Writer, report admin.FeatureReport) 
 	printHeader(cmd, w, "FEATURE\tSTATE\tWAITING FOR")
 	for _, f := range ledger.Features() {
 		if slices.Contains(report.Enabled, f) {
-			fmt.Fprintf(w, "%s\tenabled\t-\n", f)
+			printf(cmd, w, "%s\tenabled\t-\n", f)
 			continue
 		}
 		var waiting []string
@@ -55,7 +55,7 @@ func printFeatures(cmd *cobra.Command, w io.Writer, report admin.FeatureReport) 
 				waiting = append(waiting, string(m.Department))
 			}
 		}
-		fmt.Fprintf(w, "%s\tdisabled\t%s\n", f, cmp.Or(strings.Join(waiting, ", "), "-"))
+		printf(cmd, w, "%s\tdisabled\t%s\n", f, cmp.Or(strings.Join(waiting, ", "), "-"))
 	}
 	fmt.Fprintln(w)
 	printHeader(cmd, w, "DEPARTMENT\tVERSION")

@@ -58,7 +58,7 @@ which is used to verify evidence (xqverify --trust).`,
 				return err
 			}
 			w := newColumnWriter(cmd.ErrOrStderr())
-			fmt.Fprintf(w, "Signed: these are the members of %s\n", founding.Origin)
+			printf(cmd, w, "Signed: these are the members of %s\n", founding.Origin)
 			for _, m := range founding.Members {
 				votes := ""
 				if m.Member.Voter {
@@ -66,7 +66,7 @@ which is used to verify evidence (xqverify --trust).`,
 				}
 				fmt.Fprintf(w, "  %s\t%s\t%s\t%s\t%s\n", m.Dept, oneLine(m.Member.Name), m.Member.Raft, m.Member.Peer, votes)
 			}
-			fmt.Fprintf(w,
+			printf(cmd, w,
 				"Send %s to each member and confirm its SM3 hash by telephone (xinqiao sm hash).\nEach member then runs: xinqiao join --config node.yaml --from DIRECTORY\n", path)
 			if err := w.Flush(); err != nil || !forScript(cmd) {
 				return err

@@ -356,11 +356,11 @@ func (f *nodeInit) next(cmd *cobra.Command, sign *keyring.SignKey, enc *keyring.
 	to := cmd.ErrOrStderr()
 	config := filepath.Join(f.dir, nodeConfig)
 	if !waiting {
-		fmt.Fprintf(to, localeOf(cmd).text("next: xinqiao join --config %s\n"), config)
+		printf(cmd, to, "next: xinqiao join --config %s\n", config)
 		return
 	}
 	names := "--host " + strings.Join(f.names(), " --host ")
-	fmt.Fprintf(to, localeOf(cmd).text(`Next steps:
+	printf(cmd, to, `Next steps:
 1. The owner and the security administrator each create a key on their own machine and send
    you the enrolment line for %s:
      xinqiao admin key --keyring owner.xq --role owner
@@ -376,7 +376,7 @@ func (f *nodeInit) next(cmd *cobra.Command, sign *keyring.SignKey, enc *keyring.
 4. Configure rules, catalogue, operators and systems (see %s), and back up %s.
 5. When you have received %s, %s, %s, %s and %s, run:
      xinqiao join --config %s --from THEIR-DIRECTORY
-`), nodeAdmins, pkiSignCSR, pkiEncCSR, nodeAdmission, nodeAdmins, f.dir, pkiKeyring, cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()),
+`, nodeAdmins, pkiSignCSR, pkiEncCSR, nodeAdmission, nodeAdmins, f.dir, pkiKeyring, cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()),
 		f.dept, names, nodeAdmission, f.dept, nodeConfig, pkiKeyring,
 		pkiSign, pkiEnc, pkiWeb, pkiWebKey, nodeGenesis, config)
 }

@@ -90,7 +90,7 @@ func addItem(cmd *cobra.Command, r itemdraft.Request) error {
 		return withHint(err, []hinted{{table.ErrSheets, exitUsage, "name the sheet with --sheet"}})
 	}
 	err = show(cmd, result, func(w io.Writer) { printDraftedItem(cmd, w, result) })
-	fmt.Fprintf(cmd.ErrOrStderr(), `
+	notef(cmd, `
 Review the files. Defaults: %[2]s is the source department; sharing is conditional on the rule's
 purposes; the rule is valid for one year, with 10 reads per case and 30 days' retention. Then:
   xinqiao policy sign --config %[1]s --keyring OWNER.xq
@@ -102,12 +102,12 @@ Each requester also needs a share grant for the item (xinqiao share request).
 }
 
 func printDraftedItem(cmd *cobra.Command, w io.Writer, r itemdraft.Result) {
-	fmt.Fprintf(w, "subject: %s, in column %s\n", r.Entry.About[0], visible(r.Subject))
+	printf(cmd, w, "subject: %s, in column %s\n", r.Entry.About[0], visible(r.Subject))
 	printHeader(cmd, w, "FIELD\tTYPE\tCOLUMN")
 	for _, f := range r.Entry.Fields {
 		note := ""
 		if f.Name == r.Entry.NameField {
-			note = " (nameField: requesters can check a subjectName against it)"
+			note = sprintf(cmd, " (nameField: requesters can check a subjectName against it)")
 		} else if f.Values != nil {
 			note = " (" + strings.Join(f.Values, ", ") + ")"
 		}
@@ -115,7 +115,7 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r itemdraft.Result) {
 	}
 	printSourceReport(localeOf(cmd), w, r.Report)
 	for _, path := range r.Files {
-		fmt.Fprintln(w, "wrote", visible(path))
+		printf(cmd, w, "wrote %s\n", visible(path))
 	}
 }
 
@@ -163,8 +163,8 @@ func publishItems(cmd *cobra.Command, config string) error {
 		return &hintError{fmt.Errorf("publish the rules: %w", err), "the catalogue is published; fix this and repeat"}
 	}
 	return show(cmd, map[string]any{"catalogue": change, "rules": rules}, func(w io.Writer) {
-		fmt.Fprint(w, "catalogue: ")
-		printReread(w, change.Added, change.Changed, change.Removed)
-		printPublished(w, rules)
+		printf(cmd, w, "catalogue: ")
+		printReread(cmd, w, change.Added, change.Changed, change.Removed)
+		printPublished(cmd, w, rules)
 	})
 }

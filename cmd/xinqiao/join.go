@@ -112,7 +112,9 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 		}
 	}
 	err = show(cmd, j, func(w io.Writer) {
-		fmt.Fprintf(w, "ledger       %s\ngenesis      %s (SM3)\nauthority    %s\ndepartment   %s, until %s\nreached      %s\nnot reached  %s\n",
+		printf(cmd, w,
+			"ledger       %s\ngenesis      %s (SM3)\nauthority    %s\ndepartment   %s, "+
+				"until %s\nreached      %s\nnot reached  %s\n",
 			j.Origin, j.Genesis, j.Authority, j.Department, localTime(j.Until), dash(strings.Join(j.Reached, ", ")), dash(strings.Join(j.Unreachable, ", ")))
 	})
 	if err == nil {
@@ -138,21 +140,27 @@ func (f *nodeJoin) read(s *sent) (err error) {
 func (f *nodeJoin) next(cmd *cobra.Command, j node.Joining) {
 	to := cmd.ErrOrStderr()
 	if f.digest == "" {
-		fmt.Fprintf(to, "The genesis file has not been independently confirmed: compare its SM3 by telephone.\n")
+		printf(cmd, to, "The genesis file has not been independently confirmed: compare its SM3 by telephone.\n")
 	}
 	sign := "xinqiao policy sign --config " + f.config + " --keyring "
-	fmt.Fprintf(to, "The rules take effect once the owner and the security administrator sign them: %sowner.xq, then %ssecurity.xq\n"+
-		"Operators cannot send requests until both have also run xinqiao roster sign\n", sign, sign)
+	printf(cmd, to,
+		"The rules take effect once the owner and the security administrator sign them: %sowner.xq, "+
+			"then %ssecurity.xq\n"+
+			"Operators cannot send requests until both have also run xinqiao roster sign\n", sign, sign)
 	serve := "xinqiao serve --config " + f.config
 	switch {
 	case j.Founding:
-		fmt.Fprintf(to, "The genesis admits %s. Next, at every initial member: %s\n", j.Department, serve)
+		printf(cmd, to, "The genesis admits %s. Next, at every initial member: %s\n", j.Department, serve)
 	case j.Ordered:
-		fmt.Fprintf(to, "The signed change admits %s. If not yet submitted, run at a member's node: xinqiao member submit --config node.yaml %s\nThen run here: %s\n"+
-			"The node downloads and verifies the ledger. It is ready when /readyz on listen.web returns 200.\n",
+		printf(cmd, to,
+			"The signed change admits %s. If not yet submitted, run at a member's node: "+
+				"xinqiao member submit --config node.yaml %s\nThen run here: %s\n"+
+				"The node downloads and verifies the ledger. It is ready when /readyz on listen.web returns 200.\n",
 			j.Department, nodeOrder, serve)
 	default:
-		fmt.Fprintf(to, "These files do not show that %s is admitted; check with xinqiao member list at a member's node.\nThe node waits for admission once started: %s\n", j.Department, serve)
+		printf(cmd, to,
+			"These files do not show that %s is admitted; check with xinqiao member list at a member's node.\nThe "+
+				"node waits for admission once started: %s\n", j.Department, serve)
 	}
 }
 

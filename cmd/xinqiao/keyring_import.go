@@ -70,7 +70,7 @@ func (f *importFlags) run(cmd *cobra.Command, now time.Time) error {
 		return keyringError(err)
 	}
 	defer k.Close()
-	fmt.Fprintf(cmd.ErrOrStderr(), "created %s: back it up, and destroy the original key files\n"+
+	notef(cmd, "created %s: back it up, and destroy the original key files\n"+
 		"next: set the keyring and its certificates in the node's configuration\n", f.keyring)
 	return showKeys(cmd, k, now)
 }
@@ -93,7 +93,7 @@ func (f *importFlags) add(cmd *cobra.Command, now time.Time) error {
 	if _, err := k.AddEnveloped(der, now); err != nil {
 		return keyringError(fmt.Errorf("%s: %w", f.enveloped, err))
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "added the encryption key; %s\n", certifyNext)
+	notef(cmd, "added the encryption key; %s\n", certifyNext(cmd))
 	return showKeys(cmd, k, now)
 }
 

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/gm"
@@ -33,8 +31,8 @@ backups still open with the old passphrase, so rotate and retire the keys if it 
 		if err := k.Rekey(next, keyring.DefaultCost()); err != nil {
 			return keyringError(err)
 		}
-		fmt.Fprintln(cmd.ErrOrStderr(), "the passphrase is changed\n"+
-			"next: update passphrase_file of the node or agent before its next start")
+		notef(cmd, "the passphrase is changed\n"+
+			"next: update passphrase_file of the node or agent before its next start\n")
 		return nil
 	}
 	cmd.Flags().StringVar(&newFile, "new-passphrase-file", "", "file with the new passphrase (or XINQIAO_NEW_PASSPHRASE)")

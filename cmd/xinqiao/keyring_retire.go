@@ -32,7 +32,7 @@ decrypted. Give the full key ID from xinqiao keyring show. Existing backups stil
 		if err := k.Retire(key.Public); err != nil {
 			return keyringError(err)
 		}
-		fmt.Fprintf(cmd.ErrOrStderr(), "retired the %s key %s\n"+
+		notef(cmd, "retired the %s key %s\n"+
 			"next: destroy backups that contain it; run `xinqiao renew` or restart to unload it from a node or agent\n", key.Kind, key.ID)
 		return done(cmd, map[string]string{"retired": key.ID.String(), "kind": key.Kind.String()})
 	}

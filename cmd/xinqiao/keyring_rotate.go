@@ -72,12 +72,14 @@ func (f *rotateFlags) add(cmd *cobra.Command, k *keyring.Keyring, now time.Time)
 		add    func() (gm.PublicKey, error)
 		next   string
 	}{
-		{f.sign, "signing key", func() (gm.PublicKey, error) { return k.AddSign(now) }, certifyNext},
-		{f.enc, "encryption key", func() (gm.PublicKey, error) { return k.AddEnc(now) }, certifyNext},
-		{f.tag, "tag master", func() (gm.PublicKey, error) { return gm.PublicKey{}, k.AddTag(f.from, now) },
-			"it applies from epoch " + f.from + "; run `xinqiao renew` to load it into the running node"},
-		{f.local, "local master", func() (gm.PublicKey, error) { return gm.PublicKey{}, k.AddLocal(now) },
-			"run `xinqiao renew` to load it into the running node"},
+		{f.sign, sprintf(cmd, "signing key"), func() (gm.PublicKey, error) { return k.AddSign(now) }, certifyNext(cmd)},
+		{f.enc, sprintf(cmd,
+			"encryption key"), func() (gm.PublicKey, error) { return k.AddEnc(now) }, certifyNext(cmd)},
+		{f.tag, sprintf(cmd,
+			"tag master"), func() (gm.PublicKey, error) { return gm.PublicKey{}, k.AddTag(f.from, now) },
+			sprintf(cmd, "it applies from epoch %s; run `xinqiao renew` to load it into the running node", f.from)},
+		{f.local, sprintf(cmd, "local master"), func() (gm.PublicKey, error) { return gm.PublicKey{}, k.AddLocal(now) },
+			sprintf(cmd, "run `xinqiao renew` to load it into the running node")},
 	} {
 		if !step.wanted {
 			continue
@@ -85,15 +87,17 @@ func (f *rotateFlags) add(cmd *cobra.Command, k *keyring.Keyring, now time.Time)
 		if _, err := step.add(); err != nil {
 			return keyringError(err)
 		}
-		fmt.Fprintf(cmd.ErrOrStderr(), "created: %s; %s\n", step.what, step.next)
+		notef(cmd, "created: %s; %s\n", step.what, step.next)
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "back up %s now: existing backups lack the new keys\n", f.keyring)
+	notef(cmd, "back up %s now: existing backups lack the new keys\n", f.keyring)
 	return nil
 }
 
-const certifyNext = "it is not used until it has a certificate\n" +
-	"next: get a certificate with `xinqiao pki csr` or `xinqiao pki renew`, then run `xinqiao renew`.\n" +
-	"When no valid certificate or encrypted data needs the old key, run xinqiao keyring retire"
+func certifyNext(cmd *cobra.Command) string {
+	return sprintf(cmd, "it is not used until it has a certificate\n"+
+		"next: get a certificate with `xinqiao pki csr` or `xinqiao pki renew`, then run `xinqiao renew`.\n"+
+		"When no valid certificate or encrypted data needs the old key, run xinqiao keyring retire")
+}
 
 // firstEpoch fills in the tag master's first epoch and refuses one that has
 // begun: what was tagged in it would not be found again.

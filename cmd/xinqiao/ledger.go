@@ -83,11 +83,13 @@ operating system user. Names are not unique across departments; add --department
 			}
 			printLedgerTable(cmd, found.Rows)
 			if u.Entries > 0 {
-				fmt.Fprintf(cmd.ErrOrStderr(), "NOT SEARCHED: %d entries from before %s, in an archive that the node could not read when it started (deploy/docs/operate/archive.md)\n",
+				notef(cmd,
+					"NOT SEARCHED: %d entries from before %s, "+
+						"in an archive that the node could not read when it started (deploy/docs/operate/archive.md)\n",
 					u.Entries, u.Before.Local().Format(time.RFC3339))
 			}
 			if found.Next != "" {
-				fmt.Fprintf(cmd.ErrOrStderr(), localeOf(cmd).text("More: add --cursor %s\n"), found.Next)
+				notef(cmd, "More: add --cursor %s\n", found.Next)
 			}
 			return nil
 		},
@@ -222,16 +224,18 @@ func newLedgerShow(f *nodeFlags) *cobra.Command {
 			if f.output == "json" {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"entry": row, "proof": proof})
 			}
-			printEntry(cmd.OutOrStdout(), row, proof, localeOf(cmd).content())
+			printEntry(cmd, cmd.OutOrStdout(), row, proof)
 			return nil
 		},
 	}
 	return cmd
 }
 
-func printEntry(w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof, language lang.Language) {
+func printEntry(cmd *cobra.Command, w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof) {
 	t := newColumnWriter(w)
-	line := func(name string, value any) { fmt.Fprintf(t, "%s\t%s\n", name, visible(fmt.Sprint(value))) }
+	line := func(name string, value any) {
+		fmt.Fprintf(t, "%s\t%s\n", localeOf(cmd).text(name), visible(fmt.Sprint(value)))
+	}
 	line("index", r.Index)
 	line("entry", r.Entry)
 	line("time", r.Time.Local().Format(time.RFC3339))
@@ -248,7 +252,7 @@ func printEntry(w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof, langu
 		line("emergency", r.Emergency)
 	}
 	if v := r.Viewing; v != nil {
-		line("action", fmt.Sprintf("%s, %d shown", v.Action, v.Entries))
+		line("action", sprintf(cmd, "%s, %d shown", v.Action, v.Entries))
 		if v.Sight != "" {
 			line("who", fmt.Sprintf("%s (%s)", dash(v.By), v.Sight))
 		}
@@ -280,18 +284,20 @@ func printEntry(w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof, langu
 			line("rule", r.Rule)
 		}
 		for _, reason := range r.Reasons {
-			printReason(line, reason, language)
+			printReason(line, reason, localeOf(cmd).content())
 		}
 	} else if x := r.Erasure; x != nil {
-		line("erasure", fmt.Sprintf("entry %d erased the detail of entry %d on %s, by %s, reason: %s", x.Entry, x.Access, x.Time.Local().Format(time.RFC3339), x.By, x.Reason))
+		line("erasure", sprintf(cmd, "entry %d erased the detail of entry %d on %s, by %s, reason: %s",
+			x.Entry, x.Access, x.Time.Local().Format(time.RFC3339), x.By, x.Reason))
 	} else if r.Kind == "access" {
-		line("detail", "unavailable: this node is not a party, or has just started")
+		line("detail", sprintf(cmd, "unavailable: this node is not a party, or has just started"))
 	}
 	if d := r.Disposed; d != nil {
-		line("disposed", fmt.Sprintf("%s, certified by entry %d on %s", d.How, d.Entry, d.Time.Local().Format(time.RFC3339)))
+		line("disposed", sprintf(cmd, "%s, certified by entry %d on %s",
+			d.How, d.Entry, d.Time.Local().Format(time.RFC3339)))
 	}
 	line("leaf", r.Leaf)
-	line("proof", fmt.Sprintf("%d hashes to the cosigned tree head of size %d", len(p.Path), p.Size))
+	line("proof", sprintf(cmd, "%d hashes to the cosigned tree head of size %d", len(p.Path), p.Size))
 	_ = t.Flush()
 }
 

@@ -46,13 +46,13 @@ verification fails.`,
 			}
 			done, err := archive.Write(cmd.Context(), out, archivedNode{cfg})
 			for _, sh := range done.Shards {
-				fmt.Fprintf(cmd.OutOrStdout(), "archived: entries %d to %d\n", sh.First, sh.Next-1)
+				printf(cmd, cmd.OutOrStdout(), "archived: entries %d to %d\n", sh.First, sh.Next-1)
 			}
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "%d entries are under the archive's tree head\n", done.Size)
-			fmt.Fprintf(cmd.ErrOrStderr(), "Check it: xinqiao ledger archive --verify %s --trust TRUST\n", out)
+			printf(cmd, cmd.OutOrStdout(), "%d entries are under the archive's tree head\n", done.Size)
+			notef(cmd, "Check it: xinqiao ledger archive --verify %s --trust TRUST\n", out)
 			return nil
 		},
 	}
@@ -81,12 +81,14 @@ func verifyArchive(cmd *cobra.Command, dir, trustFile string) error {
 	if forScript(cmd) {
 		return printJSON(w, r)
 	}
-	fmt.Fprintf(w, "proven: the hashes of %d entries of %s, under a head that a quorum has cosigned\n", r.Size, r.Origin)
+	printf(cmd, w, "proven: the hashes of %d entries of %s, under a head that a quorum has cosigned\n",
+		r.Size, r.Origin)
 	if len(r.Shards) > 0 {
-		fmt.Fprintf(w, "proven: %d entries in %d files, from %s to %s\n", r.Entries, len(r.Shards), r.From.Local().Format(time.RFC3339), r.To.Local().Format(time.RFC3339))
+		printf(cmd, w, "proven: %d entries in %d files, from %s to %s\n",
+			r.Entries, len(r.Shards), r.From.Local().Format(time.RFC3339), r.To.Local().Format(time.RFC3339))
 	}
 	for _, number := range r.Missing {
-		fmt.Fprintf(w, "NOT HERE: file %05d.shard\n", number)
+		printf(cmd, w, "NOT HERE: file %05d.shard\n", number)
 	}
 	return nil
 }
@@ -151,10 +153,11 @@ while that is mounted.`,
 				return err
 			}
 			for _, p := range done {
-				fmt.Fprintf(cmd.OutOrStdout(), "entries %d to %d: %d are left to the archive, %d stay\n", p.First, p.Next-1, p.Before-p.Kept, p.Kept)
+				printf(cmd, cmd.OutOrStdout(), "entries %d to %d: %d pruned, %d kept\n",
+					p.First, p.Next-1, p.Before-p.Kept, p.Kept)
 			}
 			if len(done) == 0 {
-				fmt.Fprintln(cmd.OutOrStdout(), "nothing is old enough")
+				printf(cmd, cmd.OutOrStdout(), "nothing is old enough\n")
 			}
 			return nil
 		},
@@ -198,7 +201,7 @@ fails.`,
 			if err != nil {
 				return exitError{exitUnverified, fmt.Errorf("not proven: %w", err)}
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "proven under the head of %d entries of %s\n", tree.Size, tree.Origin)
+			printf(cmd, cmd.OutOrStdout(), "proven under the head of %d entries of %s\n", tree.Size, tree.Origin)
 			return nil
 		},
 	}
@@ -251,7 +254,7 @@ func archiveAt(ctx context.Context, place string) archive.Get {
 		}
 		b, err := io.ReadAll(io.LimitReader(resp.Body, maxArchived+1))
 		if len(b) > maxArchived {
-			err = errors.Join(err, fmt.Errorf("%s is too long", path))
+			err = errors.Join(err, fmt.Errorf("%s exceeds the size limit", path))
 		}
 		return b, err
 	}

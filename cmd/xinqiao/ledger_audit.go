@@ -48,7 +48,7 @@ can detect omissions. The export is recorded.`,
 			}); err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "%s disclosed: %d details in the entries %d to %d\n", d.Department, d.Details, d.First, d.Next-1)
+			notef(cmd, "%s disclosed: %d details in the entries %d to %d\n", d.Department, d.Details, d.First, d.Next-1)
 			return nil
 		},
 	}
@@ -105,7 +105,7 @@ cannot be determined.`,
 				err = printJSON(cmd.OutOrStdout(), map[string]any{"entries": append([]exchange.LedgerRow{}, rows...), "report": r})
 			} else {
 				printLedgerTable(cmd, rows)
-				printAudit(cmd.ErrOrStderr(), r)
+				printAudit(cmd, cmd.ErrOrStderr(), r)
 			}
 			if err == nil && !r.Complete() {
 				err = exitError{exitUnverified, fmt.Errorf("the result may be incomplete")}
@@ -163,50 +163,58 @@ func addDisclosure(a *audit.Audit, name string) error {
 	return a.Add(file)
 }
 
-func printAudit(w io.Writer, r audit.Report) {
+func printAudit(cmd *cobra.Command, w io.Writer, r audit.Report) {
 	names := make([]string, len(r.From))
 	for i, dept := range r.From {
 		names[i] = string(dept)
 	}
 	at := func(t time.Time) string { return t.Local().Format(time.RFC3339) }
-	fmt.Fprintf(w, "%s to %s, disclosed by %s: %d accesses, %d opened, %d erased\n", at(r.Period.From), at(r.Period.To), strings.Join(names, ", "), r.Accesses, r.Opened, len(r.Erased))
+	printf(cmd, w, "%s to %s, disclosed by %s: %d accesses, %d opened, %d erased\n",
+		at(r.Period.From), at(r.Period.To), strings.Join(names, ", "), r.Accesses, r.Opened, len(r.Erased))
 	for _, dept := range r.Silent {
-		fmt.Fprintf(w, "%s has disclosed nothing and holds details of these entries\n", dept)
+		printf(cmd, w, "%s has disclosed nothing and holds details of these entries\n", dept)
 	}
 	for _, dept := range r.Short {
-		fmt.Fprintf(w, "the disclosure of %s does not cover the period: request a new one with --since %s\n", dept,
+		printf(cmd, w, "the disclosure of %s does not cover the period: request a new one with --since %s\n", dept,
 			at(r.Period.From))
 	}
 	for _, x := range r.Erased {
-		fmt.Fprintf(w, "entry %d, %s at %s, may be about anybody: %s had its detail erased on %s, reason: %s (entry %d)\n",
+		printf(cmd, w,
+			"entry %d, %s at %s, has an unknown subject: %s erased its detail on %s, reason: %s (entry %d)\n",
 			x.Access, x.Requester, x.Holder, x.By, at(x.Time), x.Reason, x.Order)
 	}
 	for _, x := range r.Findings {
-		fmt.Fprintln(w, findingText(x))
+		fmt.Fprintln(w, findingText(cmd, x))
 	}
 }
 
 // findingText tells a clerk what is wrong, and what to do where nobody need be guilty.
-func findingText(x audit.Finding) string {
+func findingText(cmd *cobra.Command, x audit.Finding) string {
 	switch x.Kind {
 	case audit.Withheld:
-		return fmt.Sprintf("%s has withheld the detail of entry %d", x.Dept, x.Entry)
+		return sprintf(cmd, "%s has withheld the detail of entry %d", x.Dept, x.Entry)
 	case audit.False:
-		return fmt.Sprintf("%s disclosed details that do not match the commitment in entry %d", x.Dept, x.Entry)
+		return sprintf(cmd, "%s disclosed details that do not match the commitment in entry %d", x.Dept, x.Entry)
 	case audit.Tag:
-		return fmt.Sprintf("%s gave entry %d a subject tag that conflicts with entry %d", x.Dept, x.Entry, x.Other)
+		return sprintf(cmd, "%s gave entry %d a subject tag that conflicts with entry %d", x.Dept, x.Entry, x.Other)
 	case audit.Forged:
 		if x.Other != 0 {
-			return fmt.Sprintf("%s recorded the request of entry %d again in entry %d, although it was sent once",
+			return sprintf(cmd, "%s recorded the request of entry %d again in entry %d, although it was sent once",
 				x.Dept, x.Other, x.Entry)
 		}
-		return fmt.Sprintf("%s recorded entry %d without a valid request; it is not listed", x.Dept, x.Entry)
+		return sprintf(cmd, "%s recorded entry %d without a valid request; it is not listed", x.Dept, x.Entry)
 	case audit.Closed:
-		return fmt.Sprintf("cannot decrypt entry %d from %s with this keyring and certificate: request a new disclosure", x.Entry, x.Dept)
+		return sprintf(cmd,
+			"cannot decrypt entry %d from %s with this keyring and certificate: request a new disclosure",
+			x.Entry, x.Dept)
 	case audit.Later:
-		return fmt.Sprintf("%s claims that entry %d erased the details of entry %d: confirm with a newer disclosure from any department", x.Dept, x.Other, x.Entry)
+		return sprintf(cmd,
+			"%s claims that entry %d erased the details of entry %d: "+
+				"confirm with a newer disclosure from any department", x.Dept, x.Other, x.Entry)
 	case audit.Unproven:
-		return fmt.Sprintf("only %s attests the requester of entry %d, so it is not listed: the requester's certificate is missing", x.Dept, x.Entry)
+		return sprintf(cmd,
+			"only %s attests the requester of entry %d, so it is not listed: the requester's certificate is missing",
+			x.Dept, x.Entry)
 	}
-	return fmt.Sprintf("%s: %s, entry %d", x.Dept, x.Kind, x.Entry)
+	return sprintf(cmd, "%s: %s, entry %d", x.Dept, x.Kind, x.Entry)
 }

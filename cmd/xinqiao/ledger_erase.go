@@ -46,7 +46,7 @@ Reasons:
 			}
 			var list []admin.Ordered
 			if err := json.Unmarshal(b, &list); err != nil {
-				return fmt.Errorf("what the node answers: %w", err)
+				return fmt.Errorf("decode the node's response: %w", err)
 			}
 			if forScript(cmd) {
 				if _, err := cmd.OutOrStdout().Write(b); err != nil {
@@ -84,9 +84,9 @@ func sayErased(cmd *cobra.Command, list []admin.Ordered, text bool) error {
 				&hintError{fmt.Errorf("the ledger rejected the erasure in entry %d: %s", o.Index, o.Slot),
 					"only a party to the access or the sharing authority can erase its details"}}
 		case text && o.Result == ledger.Committed.String():
-			fmt.Fprintf(cmd.OutOrStdout(), "erased here; entry %d tells the other party\n", o.Index)
+			printf(cmd, cmd.OutOrStdout(), "erased here; entry %d notifies the other party\n", o.Index)
 		case text:
-			fmt.Fprintln(cmd.OutOrStdout(), "erased before; nothing of it is left here")
+			printf(cmd, cmd.OutOrStdout(), "already erased; no copy remains on this node\n")
 		}
 	}
 	return nil

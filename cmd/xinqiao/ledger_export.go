@@ -47,7 +47,7 @@ adds the details of accesses to which this department is a party.`,
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), localeOf(cmd).text("Wrote %s. Check it: xqverify %s --trust TRUST\n"), out,
+			notef(cmd, "Wrote %s. Check it: xqverify %s --trust TRUST\n", out,
 				out)
 			return nil
 		},
@@ -174,7 +174,8 @@ func (x *rangeExport) write(cmd *cobra.Command, out string) error {
 		return err
 	})
 	if err == nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "%d entries, %d to %d, with the details of %d\n", done.Entries(), done.First, done.Next-1, done.Details)
+		notef(cmd, "%d entries, %d to %d, with the details of %d\n",
+			done.Entries(), done.First, done.Next-1, done.Details)
 	}
 	return err
 }

@@ -37,7 +37,7 @@ The repair ends with a full verification, which takes as long as xinqiao ledger 
 				return err
 			}
 			done, err := node.Repair(cmd.Context(), cfg, stoppedNode(), readElsewhere)
-			printRepaired(cmd.OutOrStdout(), done)
+			printRepaired(cmd, cmd.OutOrStdout(), done)
 			if err != nil {
 				return withHint(err, []hinted{
 					{node.ErrRuns, exitFailed, "stop the node first"},
@@ -53,33 +53,35 @@ The repair ends with a full verification, which takes as long as xinqiao ledger 
 	return cmd
 }
 
-func printRepaired(w io.Writer, r node.Repaired) {
+func printRepaired(cmd *cobra.Command, w io.Writer, r node.Repaired) {
 	for _, s := range r.Shards {
-		fmt.Fprintf(w, "repaired: entries %d to %d: %v; fetched %d entries and the records of %d frames\n", s.First,
+		printf(cmd, w, "repaired: entries %d to %d: %v; fetched %d entries and the records of %d frames\n", s.First,
 			s.Next-1, s.Err, s.Leaves, s.Frames)
 		for _, err := range s.Wrong {
-			fmt.Fprintf(w, "not used: %v; copy this file from a verified archive (xinqiao ledger archive --verify)\n",
+			printf(cmd, w, "not used: %v; copy this file from a verified archive (xinqiao ledger archive --verify)\n",
 				err)
 		}
 	}
 	switch {
 	case r.Database == nil && r.Entries > 0:
-		fmt.Fprintf(w, "%d entries verified, with their signatures, the tree and the state\n", r.Entries)
+		printf(cmd, w, "%d entries verified, with their signatures, the tree and the state\n", r.Entries)
 	case r.Database != nil && r.Saved.Aside != "":
-		fmt.Fprintf(w, "the database was damaged: %v\nit is kept in %s; remove it when the node is ready\n", r.Database, r.Saved.Aside)
-		fmt.Fprintf(w, "carried over: %d records that only this node had\n", r.Saved.Records)
+		printf(cmd, w, "the database was damaged: %v\nit is kept in %s; remove it when the node is ready\n",
+			r.Database, r.Saved.Aside)
+		printf(cmd, w, "carried over: %d records that only this node had\n", r.Saved.Records)
 		for _, l := range r.Saved.Lost {
 			switch {
 			case l.Kind == "mark" && !r.Saved.Cosigned:
-				fmt.Fprintln(w,
-					"LOST: this node's cosigning state. Keep the other nodes running so that it can recover the state at startup")
+				printf(cmd, w,
+					"LOST: this node's cosigning state. Keep the other nodes running so that it can recover the "+
+						"state at startup\n")
 			case l.Unknown:
-				fmt.Fprintf(w, "LOST: records of kind %s, how many is not known\n", l.Kind)
+				printf(cmd, w, "LOST: records of kind %s, how many is not known\n", l.Kind)
 			default:
-				fmt.Fprintf(w, "LOST: %d records of kind %s\n", l.Records, l.Kind)
+				printf(cmd, w, "LOST: %d records of kind %s\n", l.Records, l.Kind)
 			}
 		}
-		fmt.Fprintln(w, "next: start the node; it downloads the ledger and logs when it resumes voting")
+		printf(cmd, w, "next: start the node; it downloads the ledger and logs when it resumes voting\n")
 	}
 }
 

@@ -37,7 +37,7 @@ each. Smaller frames take longer. The exit code is 3 if verification fails.`,
 					{node.ErrRuns, exitFailed, "stop the node first"},
 				})
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "%d entries verified, with their signatures, the tree and the state\n",
+			printf(cmd, cmd.OutOrStdout(), "%d entries verified, with their signatures, the tree and the state\n",
 				entries)
 			return nil
 		},

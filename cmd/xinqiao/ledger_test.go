@@ -264,7 +264,7 @@ func TestRowsHoldNoCommands(t *testing.T) {
 		Views: []exchange.View{{Field: bad, Predicate: bad}}, Signed: []exchange.Operator{bad}, Rule: bad, Reasons: []exchange.Reason{{Code: bad, Article: bad, Detail: bad}}}
 	var rows, entry strings.Builder
 	printRows(&rows, []exchange.LedgerRow{r})
-	printEntry(&entry, r, exchange.LedgerProof{}, "zh")
+	printEntry(newRoot(), &entry, r, exchange.LedgerProof{})
 	for name, text := range map[string]string{"search": rows.String(), "show": entry.String()} {
 		if strings.ContainsAny(text, "\x1b\u202e") || strings.Contains(text, "\nfake") {
 			t.Errorf("%s: %q", name, text)

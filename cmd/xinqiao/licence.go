@@ -113,7 +113,7 @@ will expire in the next seven. The read is recorded in the ledger first.`,
 				return err
 			}
 			if list.More {
-				fmt.Fprintln(cmd.ErrOrStderr(), "The list is truncated; these licences expire first.")
+				notef(cmd, "The list is truncated; these licences expire first.\n")
 			}
 			return show(cmd, list, func(w io.Writer) {
 				printHeader(cmd, w, "LICENCE\tITEM\tSUBJECT\tEND\tASKED FOR")
@@ -171,7 +171,9 @@ func actOnLicence(cmd *cobra.Command, n ownNode, act admin.LicenceAct) error {
 		if !l.ValidTo.IsZero() {
 			until = localTime(l.ValidTo)
 		}
-		fmt.Fprintf(w, "licence\t%s\nitem\t%s\nholder\t%s\nstate\t%s since %s\nreason\t%s\nissued\t%s\nvalid until\t%s\nmaterial\t%s\n", l.ID, l.Item, l.Subject.ID, l.State,
+		printf(cmd, w,
+			"licence\t%s\nitem\t%s\nholder\t%s\nstate\t%s since %s\nreason\t%s\nissued\t%s\nvalid "+
+				"until\t%s\nmaterial\t%s\n", l.ID, l.Item, l.Subject.ID, l.State,
 			localTime(l.Since), dash(l.Reason), localTime(l.IssuedAt), until, l.Material)
 	})
 }

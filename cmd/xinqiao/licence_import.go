@@ -69,7 +69,7 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return err
 	}
-	rows, err := licenceTable{item, f.kind, cfg.Population}.read(raw, cmd.ErrOrStderr())
+	rows, err := licenceTable{item, f.kind, cfg.Population}.read(cmd, raw)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
@@ -188,11 +188,11 @@ func (f *licenceImport) print(cmd *cobra.Command, rows []importedRow) error {
 		for _, r := range rows {
 			switch {
 			case r.Refused != nil:
-				fmt.Fprintf(w, "%d\trefused\t%s. %s\n", r.Line, strings.Map(quiet, r.Refused.Msg), r.Refused.Hint)
+				printf(cmd, w, "%d\trefused\t%s. %s\n", r.Line, strings.Map(quiet, r.Refused.Msg), r.Refused.Hint)
 			case r.Licence != nil:
-				fmt.Fprintf(w, "%d\tissued\t%s\n", r.Line, r.Licence.ID)
+				printf(cmd, w, "%d\tissued\t%s\n", r.Line, r.Licence.ID)
 			default:
-				fmt.Fprintf(w, "%d\tconforms\t\n", r.Line)
+				printf(cmd, w, "%d\tconforms\t\n", r.Line)
 			}
 		}
 	})

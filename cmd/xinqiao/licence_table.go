@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
@@ -24,7 +25,7 @@ type licenceTable struct {
 }
 
 // read returns every data row. A row that cannot be converted is marked as refused.
-func (t licenceTable) read(data []byte, notes io.Writer) (rows []importedRow, err error) {
+func (t licenceTable) read(cmd *cobra.Command, data []byte) (rows []importedRow, err error) {
 	r, err := openTable(data, []string{"subject", "serial"})
 	if err != nil {
 		return nil, err
@@ -34,7 +35,7 @@ func (t licenceTable) read(data []byte, notes io.Writer) (rows []importedRow, er
 	if err != nil {
 		return nil, err
 	}
-	err = forEachRow(r, notes, func(in table.Row) error {
+	err = forEachRow(cmd, r, func(in table.Row) error {
 		row := importedRow{Line: in.Line}
 		row.form, row.Refused = t.form(columns, in)
 		rows = append(rows, row)

@@ -5,6 +5,7 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"io"
 	"regexp"
 	"strings"
 
@@ -60,6 +61,24 @@ func (l *locale) content() lang.Language { return lang.Of(l.code) }
 
 // text translates a fixed text or a format string. Without a translation it stays in English.
 func (l *locale) text(english string) string { return cmp.Or(l.messages[english].ZH, english) }
+
+// printf is fmt.Fprintf with the format translated into the command's language.
+func printf(cmd *cobra.Command, w io.Writer, format string, args ...any) (int, error) {
+	return io.WriteString(w, sprintf(cmd, format, args...))
+}
+
+// notef is printf to standard error, for hints and progress.
+func notef(cmd *cobra.Command, format string, args ...any) {
+	printf(cmd, cmd.ErrOrStderr(), format, args...)
+}
+
+// sprintf is fmt.Sprintf with the format translated into the command's language.
+func sprintf(cmd *cobra.Command, format string, args ...any) string {
+	if t, ok := localeOf(cmd).messages[format]; ok {
+		return fmt.Sprintf(t.ZH, args...)
+	}
+	return fmt.Sprintf(format, args...) // passing format unchanged makes go vet check the callers
+}
 
 var formatVerb = regexp.MustCompile(`%[dgqs]`)
 

@@ -65,8 +65,7 @@ operator cannot grant access.`,
 					"use the key of this department's audit administrator; see xinqiao member list -o json"}
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), link)
-			fmt.Fprintln(cmd.ErrOrStderr(),
-				localeOf(cmd).text("The link works once, within 10 minutes. Your earlier links stop working."))
+			notef(cmd, "The link works once, within 10 minutes. Your earlier links stop working.\n")
 			return nil
 		})
 	}

@@ -116,7 +116,7 @@ func submitted(cmd *cobra.Command, b []byte, table bool, err error) error {
 	}
 	for _, o := range list {
 		if table {
-			fmt.Fprintf(cmd.OutOrStdout(), "entry %s at %d: %s %s\n", o.Entry, o.Index, o.Result, o.Slot)
+			printf(cmd, cmd.OutOrStdout(), "entry %s at %d: %s %s\n", o.Entry, o.Index, o.Result, o.Slot)
 		}
 		if o.Result != ledger.Committed.String() && err == nil {
 			err = &hintError{fmt.Errorf("entry %s is %s: %s", o.Entry, o.Result, o.Slot),

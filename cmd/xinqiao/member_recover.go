@@ -75,17 +75,20 @@ is ready.`,
 // signRecovery shows what is signed, and signs it.
 func (f *orderFlags) signRecovery(cmd *cobra.Command, s governance.Standing, changes []ledger.FactChange) error {
 	to := cmd.ErrOrStderr()
-	fmt.Fprintf(to, "Signing for the ledger %s: %s goes on alone, from entry %d of its replicated log in term %d\n", s.Origin, s.Node.Department, s.Node.Index, s.Node.Term)
+	printf(cmd, to, "Signing for the ledger %s: %s continues as the only voter, from Raft log index %d in term %d\n",
+		s.Origin, s.Node.Department, s.Node.Index, s.Node.Term)
 	var taken []string
 	for _, c := range changes[1:] {
 		taken = append(taken, c.Key)
 	}
 	slices.Sort(taken)
-	fmt.Fprintf(to, "Votes or memberships taken: %s\n", dash(strings.Join(taken, ", ")))
+	printf(cmd, to, "Votes or memberships removed: %s\n", dash(strings.Join(taken, ", ")))
 	if err := f.signed(s, changes...); err != nil {
 		return err
 	}
-	fmt.Fprintf(to, "Wrote %s. Within nine minutes, with the node of %s stopped: xinqiao recover --config node.yaml %s, then start it\n", f.out, s.Node.Department, f.out)
+	printf(cmd, to,
+		"Wrote %s. Within nine minutes, with the node of %s stopped: xinqiao recover --config node.yaml %s, "+
+			"then start it\n", f.out, s.Node.Department, f.out)
 	return f.done(cmd, changes)
 }
 

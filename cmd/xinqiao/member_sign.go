@@ -64,8 +64,9 @@ func (f *orderFlags) sign(cmd *cobra.Command, s governance.Standing, changes ...
 	if err := f.signed(s, changes...); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(),
-		localeOf(cmd).text("Wrote %s. Next, at any node, before the authority signs anything else: xinqiao member submit --config node.yaml %s\n"), f.out, f.out)
+	notef(cmd,
+		"Wrote %s. Next, at any node, before the authority signs anything else: "+
+			"xinqiao member submit --config node.yaml %s\n", f.out, f.out)
 	return f.done(cmd, changes)
 }
 
@@ -161,7 +162,7 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 			return &hintError{err, "omit --readmit; it applies only to a withdrawn department"}
 		}
 		was = s.Member(was.Department)
-		fmt.Fprintf(cmd.ErrOrStderr(),
+		notef(cmd,
 			"WARNING: the withdrawal of %s is not proven. Submit this change only if your own records confirm it.\n",
 			name)
 	} else if !was.Active && was.Version > 0 {
@@ -205,7 +206,8 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	if err := votersAfter(cmd, s, was.Department, next.Voter); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "Signing for %s: %s (%s), %s, raft %s, peer %s, vote %v\n", name, next.Name, next.NameEN, next.USCC, next.Raft, next.Peer, next.Voter)
+	notef(cmd, "Signing for %s: %s (%s), %s, raft %s, peer %s, vote %v\n",
+		name, next.Name, next.NameEN, next.USCC, next.Raft, next.Peer, next.Voter)
 	if err := printAdministrators(cmd.ErrOrStderr(), next.Administrators); err != nil {
 		return err
 	}
@@ -280,13 +282,13 @@ func votersAfter(cmd *cobra.Command, s governance.Standing, dept exchange.Dept, 
 	}
 	switch {
 	case n < 3 && n > now:
-		fmt.Fprintf(cmd.ErrOrStderr(), "%d members will vote, after a recovery: all of them are needed until there are 3.\n", n)
+		notef(cmd, "%d members will vote, after a recovery: all of them are needed until there are 3.\n", n)
 	case n < 3 && n == now && votes: // it moves, or is certified anew
 	case n < 3 || n > 7:
 		return &hintError{fmt.Errorf("%d members would vote: want 3, 5 or 7", n),
 			"to replace a voter, add the new vote first"}
 	case n%2 == 0:
-		fmt.Fprintf(cmd.ErrOrStderr(),
+		notef(cmd,
 			"%d members will vote, which tolerates no more failures than %d. Use an even number only temporarily.\n",
 			n, n-1)
 	}

@@ -37,7 +37,8 @@ department. The sharing authority can run this offline with --standing (xinqiao 
 				printHeader(cmd, w, "REGISTERED BY\tDATA OF\tDENIED\tREADS\tOF ALL\tINDEX\tCONSENT")
 				for _, a := range denied {
 					n, all := governance.Forged(s.Answers, a.Grantee)
-					fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%d of %d\t%d\t%s\n", a.Grantee, a.Holder, localTime(a.At), a.Reads, n, all, a.Index, a.Consent)
+					printf(cmd, w, "%s\t%s\t%s\t%d\t%d of %d\t%d\t%s\n",
+						a.Grantee, a.Holder, localTime(a.At), a.Reads, n, all, a.Index, a.Consent)
 				}
 			})
 		},

@@ -64,13 +64,14 @@ func printJSON(w io.Writer, v any) error {
 }
 
 // printReread says what a running node has made of a file that it has read again.
-func printReread[T any](w io.Writer, added, changed, removed []T) {
+func printReread[T any](cmd *cobra.Command, w io.Writer, added, changed, removed []T) {
 	if len(added)+len(changed)+len(removed) == 0 {
-		fmt.Fprintln(w, "in force already")
+		printf(cmd, w, "no changes\n")
 	}
+	labels := []string{sprintf(cmd, "added"), sprintf(cmd, "changed"), sprintf(cmd, "removed")}
 	for i, list := range [][]T{added, changed, removed} {
 		if len(list) > 0 {
-			fmt.Fprintf(w, "%s: %v\n", []string{"new", "changed", "out of force"}[i], list)
+			fmt.Fprintf(w, "%s: %v\n", labels[i], list)
 		}
 	}
 }

@@ -80,9 +80,10 @@ func (f *csrFlags) run(cmd *cobra.Command) error {
 	if len(copies) > 2 {
 		more += " --licensed-chain " + pkiLicensedChain
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "wrote %s and %s in %s\nnext, at the CA: xinqiao pki issue --ca DIR --dept %s --csr %s --csr %s%s --out DIR\n",
+	notef(cmd,
+		"wrote %s and %s in %s\nnext, at the CA: xinqiao pki issue --ca DIR --dept %s --csr %s --csr %s%s --out DIR\n",
 		pkiSignCSR, pkiEncCSR, f.out, f.dept, pkiSignCSR, pkiEncCSR, more)
-	fmt.Fprintf(cmd.ErrOrStderr(),
+	notef(cmd,
 		"confirm these fingerprints with the CA to detect tampering:\n  signing    %s\n  encryption %s\n",
 		cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()))
 	return wrote(cmd, filepath.Join(f.out, pkiSignCSR), filepath.Join(f.out, pkiEncCSR))

@@ -65,7 +65,7 @@ func (f *initFlags) run(cmd *cobra.Command, now time.Time) error {
 	if err := f.initRoot(passphrase, now); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "created %s: give %s to every department and keep the other files private\n"+
+	notef(cmd, "created %s: give %s to every department and keep the other files private\n"+
 		"next: xinqiao pki init --under %s --dir DIR --name NAME, and take %s offline;\n"+
 		"or, in a small exchange, issue with the root: xinqiao pki issue --ca %s --dept NAME --keyring FILE --out DIR\n",
 		f.dir, pkiRoot, f.dir, f.dir, f.dir)
@@ -139,7 +139,7 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	if err := writeFiles(f.dir, files); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "created %s, valid until %s: back up %s, then take it offline\n"+
+	notef(cmd, "created %s, valid until %s: back up %s, then take it offline\n"+
 		"next: xinqiao pki issue --ca %s --dept NAME --csr SIGN.csr --csr ENC.csr --out DIR\n",
 		f.dir, localTime(record.Until), f.under, f.dir)
 	return wrote(cmd, filepath.Join(f.dir, pkiIssuing), filepath.Join(f.dir, pkiWebCA))

@@ -102,7 +102,7 @@ func (f *issueFlags) run(cmd *cobra.Command, now time.Time) error {
 	if err := writeCertificates(o, f.out, chains); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "issued %s and %s in %s for %s; older certificates stay valid until the ledger withdraws them\n",
+	notef(cmd, "issued %s and %s in %s for %s; older certificates stay valid until the ledger withdraws them\n",
 		pkiSign, pkiEnc, f.out, f.dept)
 	files := []string{filepath.Join(f.out, pkiSign), filepath.Join(f.out, pkiEnc)}
 	if f.web {
@@ -163,7 +163,7 @@ func (f *issueFlags) issueWeb(cmd *cobra.Command, now time.Time) error {
 	if err := writeFiles(f.out, []file{{pkiWebKey, 0o600, webKey}, {pkiWeb, 0o644, webCert}}); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "issued %s; clients must trust %s\n", filepath.Join(f.out, pkiWeb),
+	notef(cmd, "issued %s; clients must trust %s\n", filepath.Join(f.out, pkiWeb),
 		filepath.Join(f.ca, pkiWebCA))
 	return nil
 }
@@ -255,6 +255,6 @@ func openKeyring(cmd *cobra.Command, path string, passphrase []byte) (*keyring.K
 	if keys, err = keyring.CreateFrom(path, passphrase, gm.Emmansun(), keyring.First{At: time.Now()}); err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "created %s: back it up, because the keys cannot be recovered\n", path)
+	notef(cmd, "created %s: back it up, because the keys cannot be recovered\n", path)
 	return keys, nil
 }

@@ -149,7 +149,7 @@ func (l *licensedFlags) verify(cmd *cobra.Command, g ca.PairRequest, now time.Ti
 			return nil, fmt.Errorf("%s: %w: the request has a different %s key", one.path, errLicensedKey, one.Usage)
 		}
 		found[one.Usage] = &licensed
-		fmt.Fprintf(cmd.ErrOrStderr(), "licensed %s certificate %s: %s\n", one.Usage, licensed.Serial, licensed.Subject)
+		notef(cmd, "licensed %s certificate %s: %s\n", one.Usage, licensed.Serial, licensed.Subject)
 	}
 	return found, nil
 }

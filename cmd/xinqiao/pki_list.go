@@ -62,7 +62,7 @@ func listRegister(cmd *cobra.Command, dir string, now time.Time) error {
 	if err := show(cmd, rows, func(w io.Writer) { listTable(cmd, w, rows) }); err != nil {
 		return err
 	}
-	return listHints(cmd.ErrOrStderr(), dir, reg, rows, now)
+	return listHints(cmd, cmd.ErrOrStderr(), dir, reg, rows, now)
 }
 
 func listTable(cmd *cobra.Command, w io.Writer, rows []listed) {
@@ -84,9 +84,10 @@ func listTable(cmd *cobra.Command, w io.Writer, rows []listed) {
 
 // listHints says what to do next, once for each department: about what nothing
 // newer stands for.
-func listHints(w io.Writer, dir string, reg *cert.Register, rows []listed, now time.Time) error {
+func listHints(cmd *cobra.Command, w io.Writer, dir string, reg *cert.Register, rows []listed, now time.Time) error {
 	if len(rows) == 0 {
-		fmt.Fprintf(w, "nothing issued yet: xinqiao pki issue --ca %s --dept NAME --csr SIGN.csr --csr ENC.csr --out DIR\n", dir)
+		printf(cmd, w,
+			"nothing issued yet: xinqiao pki issue --ca %s --dept NAME --csr SIGN.csr --csr ENC.csr --out DIR\n", dir)
 	}
 	told := map[string]bool{}
 	for _, r := range rows {
@@ -95,9 +96,11 @@ func listHints(w io.Writer, dir string, reg *cert.Register, rows []listed, now t
 		}
 		switch current := reg.Current(r.Name, now); {
 		case len(current) == 0:
-			fmt.Fprintf(w, "%s has no valid certificate: xinqiao pki issue --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n", r.Name, dir, r.Name)
+			printf(cmd, w,
+				"%s has no valid certificate: "+
+					"xinqiao pki issue --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n", r.Name, dir, r.Name)
 		case current[0].Until.Sub(now) < pkiNearEnd:
-			fmt.Fprintf(w,
+			printf(cmd, w,
 				"the certificates of %s expire on %s: xinqiao pki renew --ca %s --dept %s --csr SIGN.csr --csr ENC.csr --out DIR\n",
 				r.Name, localTime(current[0].Until), dir, r.Name)
 		default:
@@ -119,7 +122,8 @@ func listHints(w io.Writer, dir string, reg *cert.Register, rows []listed, now t
 			return fmt.Errorf("%s: %w", pkiCRL, err)
 		}
 		if list.NextUpdate.Sub(now) < pkiListNearEnd {
-			fmt.Fprintf(w, "the revocation list is due for renewal on %s: xinqiao pki revoke --ca %s --refresh\n", localTime(list.NextUpdate), dir)
+			printf(cmd, w, "the revocation list is due for renewal on %s: xinqiao pki revoke --ca %s --refresh\n",
+				localTime(list.NextUpdate), dir)
 		}
 	}
 	return err

@@ -69,15 +69,15 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 // tellOverlap says how long the old certificates hold and what has to happen by then.
 func (f *issueFlags) tellOverlap(cmd *cobra.Command, old []cert.Entry) {
 	w := cmd.ErrOrStderr()
-	fmt.Fprintf(w, "renewed: %s and %s in %s are valid from now\n", pkiSign, pkiEnc, f.out)
+	printf(cmd, w, "renewed: %s and %s in %s are valid from now\n", pkiSign, pkiEnc, f.out)
 	end := old[0].Until
 	for _, e := range old {
 		if e.Until.Before(end) {
 			end = e.Until
 		}
-		fmt.Fprintf(w, "old %s certificate %s is valid until %s\n", e.Usage, e.Serial, localTime(e.Until))
+		printf(cmd, w, "old %s certificate %s is valid until %s\n", e.Usage, e.Serial, localTime(e.Until))
 	}
-	fmt.Fprintf(w, "before %s:\n"+
+	printf(cmd, w, "before %s:\n"+
 		"  1. %s replaces the old files and runs `xinqiao renew --config FILE`; no restart is needed\n"+
 		"  2. the sharing authority updates and distributes the trust file: xinqiao trust add --trust trust.json %s\n"+
 		"  3. if a key was lost or replaced, revoke it: xinqiao pki revoke --ca %s --serial S --reason superseded\n",

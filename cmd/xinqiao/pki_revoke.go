@@ -100,23 +100,26 @@ func validReason(word string) bool {
 // tellNext says what a revocation does not do by itself.
 func (f *revokeFlags) tellNext(cmd *cobra.Command, o *ca.Store, list *cert.Revocations) {
 	w := cmd.ErrOrStderr()
-	fmt.Fprintf(w, "wrote %s: list %d, %d revoked, the next is due by %s\n",
+	printf(cmd, w, "wrote %s: list %d, %d revoked, the next is due by %s\n",
 		filepath.Join(f.ca, pkiCRL), list.Number, len(list.List), localTime(list.NextUpdate))
-	fmt.Fprintln(w, "next:")
+	printf(cmd, w, "next:\n")
 	for _, serial := range f.serials {
 		switch e, _ := o.Registry.Find(serial); e.Kind {
 		case cert.KindIssuingCA:
-			fmt.Fprintf(w, "  - the authority withdraws, in the ledger, the certificates that %s has issued\n", e.Name)
+			printf(cmd, w, "  - the authority withdraws, in the ledger, the certificates that %s has issued\n", e.Name)
 		default:
-			fmt.Fprintf(w, "  - the authority withdraws the certificates of %s in the ledger: from then on no node accepts them\n"+
-				"    (%s certificate, fingerprint %s)\n", e.Name, e.Usage, e.Fingerprint)
+			printf(cmd, w,
+				"  - the authority withdraws the certificates of %s in the ledger: from then on no node accepts them\n"+
+					"    (%s certificate, fingerprint %s)\n", e.Name, e.Usage, e.Fingerprint)
 			for _, other := range o.Registry.SameKey(e.Key) {
 				if other.Revoked == nil {
-					fmt.Fprintf(w, "  - certificate %s is for the same key and not revoked: if the key is lost, revoke it too\n", other.Serial)
+					printf(cmd, w,
+						"  - certificate %s is for the same key and not revoked: if the key is lost, revoke it too\n",
+						other.Serial)
 				}
 			}
 		}
 	}
-	fmt.Fprintf(w, "  - give %s to every node (crl in node.yaml); running nodes reload it automatically\n"+
+	printf(cmd, w, "  - give %s to every node (crl in node.yaml); running nodes reload it automatically\n"+
 		"  - before %s: xinqiao pki revoke --ca %s --refresh\n", pkiCRL, localTime(list.NextUpdate), f.ca)
 }

@@ -64,8 +64,8 @@ func showFiles(cmd *cobra.Command, paths []string, now time.Time) error {
 		return err
 	}
 	for _, r := range rows {
-		if next := nextStep(r); next != "" {
-			fmt.Fprintf(cmd.ErrOrStderr(), "%s is %s: %s\n", r.File, strings.ReplaceAll(r.Status, "_", " "), next)
+		if next := nextStep(cmd, r); next != "" {
+			notef(cmd, "%s is %s: %s\n", r.File, strings.ReplaceAll(r.Status, "_", " "), next)
 		}
 	}
 	return nil
@@ -154,30 +154,37 @@ func showTable(cmd *cobra.Command, w io.Writer, rows []shown) {
 	}
 }
 
-func nextStep(r shown) string {
+func nextStep(cmd *cobra.Command, r shown) string {
 	switch {
 	case r.Kind == kindCSR:
-		return fmt.Sprintf("by its own key; at the CA: xinqiao pki issue --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR", r.Name)
+		return sprintf(cmd,
+			"by its own key; at the CA: xinqiao pki issue --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR",
+			r.Name)
 	case r.Status == "valid":
 		return ""
 	case r.Status == "not_yet_valid":
-		return "compare this machine's clock with the CA's"
+		return sprintf(cmd, "compare this machine's clock with the CA's")
 	case r.external:
-		return "get a current one from its issuer, " + r.Issuer
+		return sprintf(cmd, "get a current one from its issuer, %s", r.Issuer)
 	}
 	switch r.Kind {
 	case cert.KindDepartment:
 		if r.Status == "expiring" {
-			return fmt.Sprintf("xinqiao pki renew --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR, then xinqiao renew --config FILE on the node", r.Name)
+			return sprintf(cmd,
+				"xinqiao pki renew --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR, "+
+					"then xinqiao renew --config FILE on the node", r.Name)
 		}
-		return fmt.Sprintf("xinqiao pki issue --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR, then xinqiao renew --config FILE on the node", r.Name)
+		return sprintf(cmd,
+			"xinqiao pki issue --ca DIR --dept %s --csr SIGN.csr --csr ENC.csr --out DIR, "+
+				"then xinqiao renew --config FILE on the node", r.Name)
 	case cert.KindWeb:
 		return "xinqiao pki issue --web --ca DIR --out DIR --host " + strings.Join(r.Hosts, " --host ")
 	case cert.KindIssuingCA:
-		return "create a new CA with xinqiao pki init --under ROOT, and use it to renew the old CA's certificates"
+		return sprintf(cmd,
+			"create a new CA with xinqiao pki init --under ROOT, and use it to renew the old CA's certificates")
 	case kindRevocations:
-		return "xinqiao pki revoke --ca DIR --refresh, and give the list to every node; " +
-			"for a licensed CA, download its current list"
+		return sprintf(cmd, "xinqiao pki revoke --ca DIR --refresh, and give the list to every node; "+
+			"for a licensed CA, download its current list")
 	}
-	return "create a new CA with xinqiao pki init, and reissue the old CA's certificates"
+	return sprintf(cmd, "create a new CA with xinqiao pki init, and reissue the old CA's certificates")
 }

@@ -130,7 +130,7 @@ access permitted today. The exit code is 1 if a check fails.`,
 				ids = append(ids, r.ID)
 			}
 			return show(cmd, map[string]any{"rules": ids, "restrictions": book.Restrictions.ID, "accesses": len(can)}, func(w io.Writer) {
-				fmt.Fprintf(w,
+				printf(cmd, w,
 					"ok: %d rules (%s) and the restrictions %s; both evaluators permit the same %d accesses\n",
 					len(ids), strings.Join(ids, ", "), book.Restrictions.ID, len(can))
 			})
@@ -259,7 +259,7 @@ validity. Comments, examples and the order of lists are ignored.`,
 
 func printChanges(cmd *cobra.Command, to io.Writer, gained, lost []rule.Access, changed []rule.SettingChange) error {
 	if len(gained)+len(lost)+len(changed) == 0 {
-		_, err := fmt.Fprintln(to, "both permit the same")
+		_, err := printf(cmd, to, "both permit the same\n")
 		return err
 	}
 	w := newColumnWriter(to)

@@ -38,7 +38,7 @@ The line that references the profile in a baseline is printed to standard error.
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "profile: {name: %s, sm3: %s}\n", p.Name, p.SM3)
+			notef(cmd, "profile: {name: %s, sm3: %s}\n", p.Name, p.SM3)
 			_, err = cmd.OutOrStdout().Write(text)
 			return err
 		},

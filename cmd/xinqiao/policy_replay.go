@@ -85,9 +85,9 @@ func printReplayed(cmd *cobra.Command, r admin.Replayed) error {
 			return err
 		}
 	}
-	fmt.Fprintf(out, "%d decisions re-evaluated, %d would change\n", r.Decisions, len(r.Flips))
+	printf(cmd, out, "%d decisions re-evaluated, %d would change\n", r.Decisions, len(r.Flips))
 	for _, gap := range slices.Sorted(maps.Keys(r.Unjudged)) {
-		fmt.Fprintf(out, "%d cannot be re-evaluated: %s\n", r.Unjudged[gap], gap.Says())
+		printf(cmd, out, "%d cannot be re-evaluated: %s\n", r.Unjudged[gap], gap.Says())
 	}
 	return nil
 }

@@ -63,17 +63,17 @@ func (f *policyFlags) publish(cmd *cobra.Command, what string, op admin.Operatio
 	case f.output == "json":
 		return printJSON(cmd.OutOrStdout(), list)
 	}
-	printPublished(cmd.OutOrStdout(), list)
+	printPublished(cmd, cmd.OutOrStdout(), list)
 	return nil
 }
 
-func printPublished(w io.Writer, list []admin.Published) {
+func printPublished(cmd *cobra.Command, w io.Writer, list []admin.Published) {
 	for _, p := range list {
-		state := "in force already"
+		state := sprintf(cmd, "in force already")
 		if p.Changed {
-			state = "in force now, on every node"
+			state = sprintf(cmd, "in force now, on every node")
 		}
-		fmt.Fprintf(w, "%s version %d: %s\n", p.Kind, p.Version, state)
+		printf(cmd, w, "%s version %d: %s\n", p.Kind, p.Version, state)
 	}
 }
 
@@ -140,7 +140,7 @@ type signing struct {
 // sign signs what was shown, if there is a keyring; xinqiao WHAT publish is what comes after the second.
 func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) error {
 	if w.keys.keyring == "" {
-		fmt.Fprintln(cmd.ErrOrStderr(), localeOf(cmd).text("Nothing was signed: add --keyring to sign."))
+		notef(cmd, "Nothing was signed: add --keyring to sign.\n")
 		return nil
 	}
 	keys, err := w.keys.open(gm.Emmansun())
@@ -161,14 +161,14 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 			})
 		}
 		done++
-		next := "now the other administrator signs: xinqiao " + what + " sign"
+		next := sprintf(cmd, "now the other administrator signs: xinqiao %s sign", what)
 		if s.Second {
-			next = "signed by two: xinqiao " + what + " publish"
+			next = sprintf(cmd, "signed by two: xinqiao %s publish", what)
 			if s.Kind == rule.KindRules {
-				next += ", or for a new item: xinqiao item publish"
+				next += sprintf(cmd, ", or for a new item: xinqiao item publish")
 			}
 		}
-		fmt.Fprintf(cmd.ErrOrStderr(), "Signed %s version %d; %s\n", s.Kind, s.Manifest.Version, next)
+		notef(cmd, "Signed %s version %d; %s\n", s.Kind, s.Manifest.Version, next)
 	}
 	if done == 0 {
 		return &hintError{governance.ErrSignedAlready, "ask the owner or the security administrator to sign it"}
@@ -194,7 +194,7 @@ func (f *policyFlags) sign(cmd *cobra.Command, dir string, w signingFlags, until
 			[]hinted{{rule.ErrBundle, exitFailed, "remove that file from the rules directory and sign again"}})
 	}
 	if len(list) == 0 {
-		fmt.Fprintln(cmd.ErrOrStderr(), "Nothing to sign: the rules match the signed version.")
+		notef(cmd, "Nothing to sign: the rules match the signed version.\n")
 		return nil
 	}
 	waiting := make([]signing, len(list))
@@ -208,35 +208,37 @@ func (f *policyFlags) sign(cmd *cobra.Command, dir string, w signingFlags, until
 }
 
 // showVersion says which version of what is to be signed, and warns of one that leaves others out.
-func showVersion(to io.Writer, next governance.Signing) {
+func showVersion(cmd *cobra.Command, to io.Writer, next governance.Signing) {
 	m := next.Manifest
-	fmt.Fprintf(to, "== %s of %s, version %d, from %s to %s\n", m.Kind, m.Publisher, m.Version, localTime(time.Unix(m.NotBefore, 0)), localTime(time.Unix(m.NotAfter, 0)))
+	printf(cmd, to, "== %s of %s, version %d, from %s to %s\n",
+		m.Kind, m.Publisher, m.Version, localTime(time.Unix(m.NotBefore, 0)), localTime(time.Unix(m.NotAfter, 0)))
 	if m.Version != next.Before+1 {
-		fmt.Fprintf(to, "!! WARNING: the last provable version signed by two administrators is %d, but this would be %d.\n"+
-			"!! The node's operator could use a high number to override later versions. Sign only if you know the reason.\n", next.Before, m.Version)
+		printf(cmd, to,
+			"!! WARNING: the last provable version signed by two administrators is %d, but this would be %d.\n"+
+				"!! The node's operator could use a high number to override later versions. Sign only if you know the reason.\n", next.Before, m.Version)
 	}
 }
 
 // show says in plain words what is signed, and what it changes. It reads the very bytes
 // that are signed: the directory may have changed since it was checked.
 func showRules(cmd *cobra.Command, to io.Writer, next governance.Signing, book governance.RuleBook) error {
-	showVersion(to, next)
+	showVersion(cmd, to, next)
 	now, err := book.Instead(next.Files)
 	if err != nil {
 		return err
 	}
 	before, err := book.Instead(next.Last)
 	if err != nil { // as when the baseline has dropped a word: they permit nothing any more
-		fmt.Fprintf(to, "the previous version is no longer valid and permits nothing: %v\n", err)
+		printf(cmd, to, "the previous version is no longer valid and permits nothing: %v\n", err)
 		next.Last = nil
 	}
 	if next.Kind == rule.KindRestrictions {
-		return showText(to, string(next.Last[rule.RestrictionsFile]), string(next.Files[rule.RestrictionsFile]))
+		return showText(cmd, to, string(next.Last[rule.RestrictionsFile]), string(next.Files[rule.RestrictionsFile]))
 	}
 	for _, r := range now.Rules {
 		fmt.Fprintln(to, rule.Paraphrase(r, book.Words, string(localeOf(cmd).content())))
 	}
-	fmt.Fprintln(to, "-- what changes")
+	printf(cmd, to, "-- what changes\n")
 	can, err := rule.Accesses(now.Rules, book.Baseline, time.Now())
 	if err != nil {
 		return err
@@ -253,15 +255,15 @@ func showRules(cmd *cobra.Command, to io.Writer, next governance.Signing, book g
 // showText prints a text whole, and then the lines from the first to the last in which it
 // differs from the one before. Order and indentation have a meaning in YAML: a line that
 // has only moved is a change.
-func showText(to io.Writer, before, now string) error {
+func showText(cmd *cobra.Command, to io.Writer, before, now string) error {
 	was, is := strings.SplitAfter(before, "\n"), strings.SplitAfter(now, "\n")
-	fmt.Fprintf(to, "%s\n-- what changes\n", now)
+	printf(cmd, to, "%s\n-- what changes\n", now)
 	switch before {
 	case now:
-		_, err := fmt.Fprintln(to, "nothing")
+		_, err := printf(cmd, to, "nothing\n")
 		return err
 	case "":
-		_, err := fmt.Fprintln(to, "all of it is new")
+		_, err := printf(cmd, to, "all of it is new\n")
 		return err
 	}
 	for len(was) > 0 && len(is) > 0 && was[0] == is[0] {

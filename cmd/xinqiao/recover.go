@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -37,9 +36,11 @@ follow it. Restore votes with xinqiao member set --vote.`,
 			if err != nil {
 				return recoverError(err)
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "next, at once: xinqiao serve --config %s; leave the other nodes running, they follow it\n", path)
+			notef(cmd,
+				"next, immediately: xinqiao serve --config %s; leave the other nodes running\n", path)
 			return show(cmd, map[string]any{"node": rec.Node, "lost": rec.Lost, "entries": rec.Size, "reason": rec.Reason}, func(w io.Writer) {
-				fmt.Fprintf(w, "%s goes on without %v from %d entries: %s\n", rec.Node, rec.Lost, rec.Size, rec.Reason)
+				printf(cmd, w, "%s continues without %v from %d entries: %s\n",
+					rec.Node, rec.Lost, rec.Size, rec.Reason)
 			})
 		},
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -40,9 +39,9 @@ First find the cause of the rollback, and make sure that no other copy of this n
 				return err
 			}
 			if aside != "" {
-				fmt.Fprintf(cmd.ErrOrStderr(), "put aside: %s; remove it when the node is ready\n", aside)
+				notef(cmd, "put aside: %s; remove it when the node is ready\n", aside)
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(),
+			notef(cmd,
 				"next: start the node (xinqiao serve --config %s); it logs when it resumes voting\n", path)
 			return done(cmd, map[string]string{"aside": aside})
 		},

@@ -41,7 +41,7 @@ invalid: stored responses are no longer served, and materials must be reissued.`
 			}
 			var r admin.Renewed
 			if err := json.Unmarshal(b, &r); err != nil {
-				return fmt.Errorf("what the node answers: %w", err)
+				return fmt.Errorf("decode the node's response: %w", err)
 			}
 			return sayRenewed(cmd, r)
 		},
@@ -54,15 +54,17 @@ invalid: stored responses are no longer served, and materials must be reissued.`
 }
 
 func sayRenewed(cmd *cobra.Command, r admin.Renewed) error {
-	state := "in force"
+	state := sprintf(cmd, "in force")
 	if !r.Changed {
-		state = "the ledger holds the configured certificates already, or newer ones"
+		state = sprintf(cmd, "the ledger holds the configured certificates already, or newer ones")
 	}
-	if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s: signing certificate %s, until %s\nHTTPS certificate read again: until %s\n", state,
+	if _, err := printf(cmd, cmd.OutOrStdout(),
+		"%s: signing certificate %s, until %s\nHTTPS certificate read again: until %s\n", state,
 		r.Serial, localTimestamp(r.Until), localTimestamp(r.Web)); err != nil || !r.Changed {
 		return err
 	}
-	fmt.Fprintln(cmd.ErrOrStderr(),
-		"next: the sharing authority runs xinqiao trust add; keep the old keys while data encrypted to them is needed")
+	notef(cmd,
+		"next: the sharing authority runs xinqiao trust add; "+
+			"keep the old keys while data encrypted to them is needed\n")
 	return nil
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -107,13 +106,13 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 	tried := triedBackup{Restored: done, Seconds: time.Since(began).Seconds()}
 	now, err := callNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{})
 	if err != nil {
-		fmt.Fprintln(cmd.ErrOrStderr(),
-			"the node is not running, so the backup cannot be compared with its current state")
+		notef(cmd,
+			"the node is not running, so the backup cannot be compared with its current state\n")
 	} else {
 		newer := now.Node.Size - min(now.Node.Size, done.Entries)
 		tried.Newer = &newer
 	}
-	return show(cmd, tried, tried.print)
+	return show(cmd, tried, func(w io.Writer) { tried.print(cmd, w) })
 }
 
 // triedBackup is what a drill has shown.
@@ -123,12 +122,15 @@ type triedBackup struct {
 	Newer   *uint64 `json:"newer,omitempty"` // entries that the running node has besides
 }
 
-func (t triedBackup) print(w io.Writer) {
-	fmt.Fprintf(w, "%d entries until %s come back, each verified, in %.2f s\n", t.Entries, localTimestamp(t.Until),
+func (t triedBackup) print(cmd *cobra.Command, w io.Writer) {
+	printf(cmd, w, "%d entries until %s can be restored; all verified in %.2f s\n", t.Entries, localTimestamp(t.Until),
 		t.Seconds)
 	if t.Newer != nil {
-		fmt.Fprintf(w, "%d entries are newer: they come from the other nodes, and are lost if there is none\n", *t.Newer)
-		fmt.Fprintf(w, "what only this node had since %s is lost: sealed details, answers under way, records of the built-in source\n", localTimestamp(t.At))
+		printf(cmd, w,
+			"%d entries are newer than the backup: they are fetched from other nodes, or lost if none remains\n",
+			*t.Newer)
+		printf(cmd, w, "this node's local data since %s is lost: access details, pending responses and vault records\n",
+			localTimestamp(t.At))
 	}
 }
 
@@ -174,26 +176,27 @@ func restoreError(err error) error {
 func sayPlaced(cmd *cobra.Command, r node.Restored) {
 	to := cmd.ErrOrStderr()
 	if len(r.Placed) > 0 {
-		fmt.Fprintf(to, "put back, because they were missing: %s\n", strings.Join(r.Placed, ", "))
+		printf(cmd, to, "restored missing files: %s\n", strings.Join(r.Placed, ", "))
 	}
 	if len(r.Differs) > 0 {
-		fmt.Fprintf(to, "left as they are, other than in the backup: %s\n", strings.Join(r.Differs, ", "))
+		printf(cmd, to, "kept existing files that differ from the backup: %s\n", strings.Join(r.Differs, ", "))
 	}
 }
 
 func sayRestored(cmd *cobra.Command, config string, r node.Restored) error {
 	err := show(cmd, r, func(w io.Writer) {
-		fmt.Fprintf(w, "%s restored as of %s: %d entries until %s\n", r.Department, localTimestamp(r.At), r.Entries,
+		printf(cmd, w, "%s restored as of %s: %d entries until %s\n", r.Department, localTimestamp(r.At), r.Entries,
 			localTimestamp(r.Until))
 	})
 	to := cmd.ErrOrStderr()
 	if !r.Proven {
-		fmt.Fprintln(to,
-			"the backup has no cosigned checkpoint (the node was new or had crashed); it will be checked against peers")
+		printf(cmd, to,
+			"the backup has no cosigned checkpoint (the node was new or had crashed); "+
+				"it will be checked against peers\n")
 	}
-	fmt.Fprintf(to, "next: xinqiao serve --config %s; the node logs when it resumes voting\n", config)
+	printf(cmd, to, "next: xinqiao serve --config %s; the node logs when it resumes voting\n", config)
 	if !r.Alone {
-		fmt.Fprintln(to, "the other nodes must be running: this backup does not record its position in the Raft log")
+		printf(cmd, to, "the other nodes must be running: this backup does not record its position in the Raft log\n")
 	}
 	return err
 }

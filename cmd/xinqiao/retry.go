@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
@@ -15,16 +16,16 @@ import (
 
 // retryProgress tells the user why a command is waiting, once for each cause. It is safe for concurrent use.
 type retryProgress struct {
+	cmd   *cobra.Command
 	timer *time.Timer
 
 	mu       sync.Mutex
-	out      io.Writer
 	reported map[string]bool
 }
 
-func newRetryProgress(out io.Writer) *retryProgress {
-	p := &retryProgress{out: out, reported: map[string]bool{}}
-	p.timer = time.AfterFunc(5*time.Second, func() { p.waiting("no result yet") })
+func newRetryProgress(cmd *cobra.Command) *retryProgress {
+	p := &retryProgress{cmd: cmd, reported: map[string]bool{}}
+	p.timer = time.AfterFunc(5*time.Second, func() { p.waiting(sprintf(cmd, "no result yet")) })
 	return p
 }
 
@@ -32,7 +33,7 @@ func newRetryProgress(out io.Writer) *retryProgress {
 func (p *retryProgress) stop() { p.timer.Stop() }
 
 func (p *retryProgress) waiting(cause string) {
-	p.print(fmt.Sprintf("%s; trying for up to %s (Ctrl-C stops)", cause, askWithin))
+	p.print(sprintf(p.cmd, "%s; trying for up to %s (Ctrl-C stops)", cause, askWithin))
 }
 
 func (p *retryProgress) print(line string) {
@@ -40,7 +41,7 @@ func (p *retryProgress) print(line string) {
 	defer p.mu.Unlock()
 	if !p.reported[line] {
 		p.reported[line] = true
-		fmt.Fprintln(p.out, strings.Map(quiet, line))
+		fmt.Fprintln(p.cmd.ErrOrStderr(), strings.Map(quiet, line))
 	}
 }
 

@@ -80,11 +80,11 @@ roster.tickets, which contains the names, to the second signer and the node too.
 					[]hinted{{authority.ErrRoster, exitFailed, "fix the operators list in the node's configuration"}})
 			}
 			if next == nil {
-				fmt.Fprintln(cmd.ErrOrStderr(), "Nothing to sign: the operators match the signed roster.")
+				notef(cmd, "Nothing to sign: the operators match the signed roster.\n")
 				return nil
 			}
-			showVersion(cmd.OutOrStdout(), next.Signing)
-			sayRoster(cmd.OutOrStdout(), next.Change)
+			showVersion(cmd, cmd.OutOrStdout(), next.Signing)
+			sayRoster(cmd, cmd.OutOrStdout(), next.Change)
 			return w.sign(cmd, "roster", []signing{{&next.Signing, next.Sign}})
 		},
 	}
@@ -92,7 +92,7 @@ roster.tickets, which contains the names, to the second signer and the node too.
 	return cmd
 }
 
-func sayRoster(w io.Writer, c governance.RosterChange) {
+func sayRoster(cmd *cobra.Command, w io.Writer, c governance.RosterChange) {
 	say := func(sign string, p governance.Listed, note string) {
 		fmt.Fprintf(w, "%s %s: %s%s\n", sign, p.ID, duties(p), note)
 	}
@@ -102,16 +102,19 @@ func sayRoster(w io.Writer, c governance.RosterChange) {
 	for _, p := range c.Added {
 		note := ""
 		if p.Suspended {
-			note = "; COMES BACK after a suspension"
+			note = sprintf(cmd, "; REINSTATED after a suspension")
 		}
 		say("+", p, note)
 	}
 	for _, p := range c.Changed {
 		say("~", p[0], "  ->  "+duties(p[1]))
 	}
-	fmt.Fprintf(w, "%d come, %d go, %d change, %d stay as they are\n", len(c.Added), len(c.Removed), len(c.Changed), c.Stay)
+	printf(cmd, w, "%d added, %d removed, %d changed, %d unchanged\n",
+		len(c.Added), len(c.Removed), len(c.Changed), c.Stay)
 	if c.Unnamed > 0 {
-		fmt.Fprintf(w, "!! WARNING: %d published operators have no name here and will be removed. Copy roster.tickets from the node.\n", c.Unnamed)
+		printf(cmd, w,
+			"!! WARNING: %d published operators have no name here and will be removed. Copy roster.tickets from "+
+				"the node.\n", c.Unnamed)
 	}
 }
 
@@ -165,7 +168,7 @@ After the command returns, every node denies their requests. To reinstate them, 
 			}
 			return show(cmd, gone, func(w io.Writer) {
 				for _, o := range gone {
-					fmt.Fprintf(w, "%s: suspended, on every node\n", o)
+					printf(cmd, w, "%s: suspended, on every node\n", o)
 				}
 			})
 		},

@@ -175,7 +175,7 @@ func stateOf(s governance.ShareInfo) string {
 		state += ", nobody asked"
 	}
 	if s.Outlived {
-		state += ", its grant still in force"
+		state += ", its grant is still active"
 	}
 	return state
 }
@@ -184,7 +184,7 @@ func stateOf(s governance.ShareInfo) string {
 func lastDay(d calendar.Deadline) string {
 	day := d.End.Add(-time.Second).Format(time.DateOnly)
 	if d.Provisional {
-		day += " (until that year's holidays are known)"
+		day += " (provisional until that year's holidays are announced)"
 	}
 	return day
 }
@@ -235,23 +235,24 @@ func newShareShow() *cobra.Command {
 
 func printShare(cmd *cobra.Command, s governance.ShareInfo) error {
 	return show(cmd, s, func(w io.Writer) {
-		fmt.Fprintf(w, "request\t%s\nof\t%s to %s\nstate\t%s\n", s.ID, s.Requester, s.Provider, stateOf(s))
+		printf(cmd, w, "request\t%s\nof\t%s to %s\nstate\t%s\n", s.ID, s.Requester, s.Provider, stateOf(s))
 		if s.Turn != "" {
-			fmt.Fprintf(w, "next\t%s\t%s\n", s.Turn, dueOf(s))
+			printf(cmd, w, "next\t%s\t%s\n", s.Turn, dueOf(s))
 		}
 		if s.Forum != "" {
-			fmt.Fprintf(w, "forum\tthe sharing authority of %s (GB/T 2260)\n", s.Forum)
+			printf(cmd, w, "forum\tthe sharing authority of %s (GB/T 2260)\n", s.Forum)
 		}
 		if s.Missing != "" {
-			fmt.Fprintf(w, "missing\t%s\n", s.Missing)
+			printf(cmd, w, "missing\t%s\n", s.Missing)
 		}
-		fmt.Fprintf(w, "basis\t%s\nscenario\t%s\nvalid\t%s to %s\n", s.Basis, s.Scenario, localTime(s.NotBefore), localTime(s.NotAfter))
+		printf(cmd, w, "basis\t%s\nscenario\t%s\nvalid\t%s to %s\n",
+			s.Basis, s.Scenario, localTime(s.NotBefore), localTime(s.NotAfter))
 		for _, i := range s.Items {
 			var views []string
 			for _, v := range i.Views {
 				views = append(views, strings.TrimSuffix(fmt.Sprintf("%s:%s:%s", v.Field, v.Mode, v.Predicate), ":"))
 			}
-			fmt.Fprintf(w, "item\t%s for %v: %s\n", i.Item, i.Purposes, strings.Join(views, ", "))
+			printf(cmd, w, "item\t%s for %v: %s\n", i.Item, i.Purposes, strings.Join(views, ", "))
 		}
 		for _, t := range s.Steps {
 			said := strings.Join([]string{t.Text, t.Article, t.Document}, " ")
@@ -387,7 +388,7 @@ func (f *orderFlags) share(cmd *cobra.Command, act governance.ShareAct) error {
 	}
 	for _, c := range changes {
 		if c.Action == ledger.Withdraw {
-			fmt.Fprintf(cmd.ErrOrStderr(), "Signing: the %s %s of %s to %s is withdrawn\n", c.Type, c.Key, c.Provider, c.Grantee)
+			notef(cmd, "Signing: the %s %s of %s to %s is withdrawn\n", c.Type, c.Key, c.Provider, c.Grantee)
 		}
 	}
 	return f.sign(cmd, s, changes...)

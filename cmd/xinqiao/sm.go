@@ -161,7 +161,7 @@ func newSMVerify() *cobra.Command {
 			}
 			switch gm.VerifyBoth(gm.Emmansun(), gm.Tjfoc(), key, msg, sig) {
 			case gm.AgreeValid:
-				_, err := fmt.Fprintln(cmd.OutOrStdout(), "valid")
+				_, err := printf(cmd, cmd.OutOrStdout(), "valid\n")
 				return err
 			case gm.Split:
 				return exitError{exitUnverified, errors.New("signature not valid: the two engines disagree about it, so it may have been crafted; keep the file and report it")}

@@ -80,12 +80,12 @@ no other node is needed. An invalid configuration changes nothing.`,
 			if err != nil {
 				return fmt.Errorf("reload systems (the previous credentials still work): %w", err)
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "the node has read %s\n", c.File)
+			notef(cmd, "the node has read %s\n", c.File)
 			for _, name := range c.Looser {
-				fmt.Fprintf(cmd.ErrOrStderr(),
+				notef(cmd,
 					"warning: %s needed two credentials and now needs only one; to block it, remove the whole system\n", name)
 			}
-			return show(cmd, c, func(w io.Writer) { printReread(w, c.Added, c.Changed, c.Removed) })
+			return show(cmd, c, func(w io.Writer) { printReread(cmd, w, c.Added, c.Changed, c.Removed) })
 		},
 	}
 	own.add(cmd)

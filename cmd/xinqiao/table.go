@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -29,8 +28,8 @@ func openTable(data []byte, columns []string) (*table.Reader, error) {
 	return r, err
 }
 
-// forEachRow calls fn with each data row, then reports skipped rows to notes.
-func forEachRow(r *table.Reader, notes io.Writer, fn func(table.Row) error) error {
+// forEachRow calls fn with each data row, then reports skipped rows on standard error.
+func forEachRow(cmd *cobra.Command, r *table.Reader, fn func(table.Row) error) error {
 	for {
 		row, err := r.Next()
 		if errors.Is(err, io.EOF) {
@@ -44,7 +43,7 @@ func forEachRow(r *table.Reader, notes io.Writer, fn func(table.Row) error) erro
 		}
 	}
 	if n := r.Skipped(); n > 0 {
-		fmt.Fprintf(notes, "title, repeated header and totals rows skipped: %d\n", n)
+		notef(cmd, "title, repeated header and totals rows skipped: %d\n", n)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
@@ -32,19 +33,26 @@ func tableFormats(t *testing.T, text string) map[string][]byte {
 	return map[string][]byte{"UTF-8": []byte(text), "GBK": gbk, "xlsx": workbook.Bytes()}
 }
 
+// stderrTo returns a command whose standard error is w.
+func stderrTo(w io.Writer) *cobra.Command {
+	cmd := new(cobra.Command)
+	cmd.SetErr(w)
+	return cmd
+}
+
 func TestAskTable(t *testing.T) {
 	t.Parallel()
 	template := []json.RawMessage{json.RawMessage(`{"id": "{身份证号}", "name": "{姓名}"}`)}
 	for format, data := range tableFormats(t, "名单\n身份证号,姓名,备注,备注\n'990102198808080037 ,NULL,,\n共1条") {
 		var notes strings.Builder
-		got, err := eachRow(template, data, &notes)
+		got, err := eachRow(stderrTo(&notes), template, data)
 		if err != nil || fmt.Sprintf("%s", got) != `[{"id":"990102198808080037"}]` ||
 			!strings.Contains(notes.String(), "skipped: 2") {
 			t.Errorf("%s: %s, %v, %s", format, got, err, &notes)
 		}
 	}
 	for _, header := range []string{"身份证号,姓名,身份证号", "身份证号 ,姓名,身份证号"} {
-		_, err := eachRow(template, []byte(header+"\n990102198808080037,测二,99010219900101001X"), io.Discard)
+		_, err := eachRow(stderrTo(io.Discard), template, []byte(header+"\n990102198808080037,测二,99010219900101001X"))
 		if err == nil || !strings.Contains(err.Error(), `"身份证号" appears twice`) {
 			t.Errorf("%s: %v", header, err)
 		}
@@ -54,7 +62,7 @@ func TestAskTable(t *testing.T) {
 func readLicences(data []byte) ([]importedRow, error) {
 	item := exchange.CatalogueItem{About: []exchange.SubjectKind{exchange.Organisation, exchange.Person},
 		Fields: []exchange.CatalogueField{{Name: "amount", Title: "金额", Type: "number"}}}
-	return licenceTable{item: item, population: exchange.Synthetic}.read(data, io.Discard)
+	return licenceTable{item: item, population: exchange.Synthetic}.read(stderrTo(io.Discard), data)
 }
 
 // refusals lists the refused rows by line and pointer.

@@ -52,7 +52,7 @@ be valid now.`,
 						"xinqiao pki show " + path + " shows the file's contents"}
 				}
 				t = next
-				fmt.Fprintf(cmd.ErrOrStderr(), "%s is trusted as a certificate of %s\n", path, dept)
+				notef(cmd, "%s is trusted as a certificate of %s\n", path, dept)
 			}
 			b, err := t.Encode()
 			if err != nil {

@@ -220,7 +220,7 @@ func ParseRevocations(root *Root, list []byte, at time.Time) (*Revocations, erro
 	case !bytes.Equal(r.issuer, ca.RawSubject) || !bytes.Equal(r.key, ca.SubjectKeyId):
 		return nil, fmt.Errorf("revocation list: %w: it is by %q", ErrForeign, r.Issuer)
 	case !bothAccept(key, signed, signature):
-		return nil, fmt.Errorf("revocation list: %w: the signature does not hold", ErrForeign)
+		return nil, fmt.Errorf("revocation list: %w: the signature is invalid", ErrForeign)
 	case r.ThisUpdate.Before(ca.NotBefore) || r.NextUpdate.After(ca.NotAfter):
 		return nil, fmt.Errorf("%w: its CA was not valid", ErrList)
 	case at.Before(r.ThisUpdate) || at.After(r.NextUpdate):

@@ -25,7 +25,7 @@ const (
 
 // ErrCSR reports bytes that are no certificate signing request, one that asks for
 // more than names, or one that is not signed by its own key.
-var ErrCSR = errors.New("not a certificate signing request that can be granted")
+var ErrCSR = errors.New("invalid certificate signing request")
 
 // A CSR is a certificate signing request (PKCS #10, RFC 2986) of a department. It
 // proves that whoever made it holds the key, and nothing else: not when it was

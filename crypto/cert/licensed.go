@@ -79,15 +79,15 @@ func verifyLicensed(root, leaf, between []byte, usage Usage, at time.Time) error
 		}
 		switch self := bytes.Equal(ca.RawSubject, ca.RawIssuer); {
 		case self != (i == len(above)):
-			return fmt.Errorf("%w: a root stands where none belongs, or none where one does", ErrLicensed)
+			return fmt.Errorf("%w: the root is missing or in the wrong position", ErrLicensed)
 		case !mayCertify(ca, i):
 			return fmt.Errorf("%w: %q may not certify this", ErrLicensed, printable(ca.Subject.CommonName))
 		case slices.Contains(keys, key):
-			return fmt.Errorf("%w: one key stands in it twice", ErrLicensed)
+			return fmt.Errorf("%w: a key appears twice in the chain", ErrLicensed)
 		case !bytes.Equal(child.RawIssuer, ca.RawSubject) || len(child.AuthorityKeyId) > 0 && !bytes.Equal(child.AuthorityKeyId, ca.SubjectKeyId):
 			return fmt.Errorf("%w: %q did not issue %q", ErrLicensed, printable(ca.Subject.CommonName), printable(child.Subject.CommonName))
 		case !bothAccept(key, child.RawTBSCertificate, child.Signature):
-			return fmt.Errorf("%w: the signature of %q does not hold", ErrLicensed, printable(child.Subject.CommonName))
+			return fmt.Errorf("%w: the signature of %q is invalid", ErrLicensed, printable(child.Subject.CommonName))
 		case self && !bothAccept(key, ca.RawTBSCertificate, ca.Signature):
 			return fmt.Errorf("%w: the root is not signed by its own key", ErrLicensed)
 		}

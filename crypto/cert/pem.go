@@ -67,7 +67,7 @@ func decodeBlocks(file []byte, most int, types ...string) ([]*pem.Block, error) 
 			if len(blocks) == 0 {
 				return nil, fmt.Errorf("%w: it holds no PEM block", ErrFile)
 			}
-			return nil, fmt.Errorf("%w: something follows the last block", ErrFile)
+			return nil, fmt.Errorf("%w: unexpected data after the last block", ErrFile)
 		}
 		in, one := cryptobyte.String(block.Bytes), cryptobyte.String(nil)
 		switch {

@@ -97,7 +97,8 @@ func VerifyPerson(chain []byte, at time.Time) (Person, error) {
 		}
 	}
 	if p.ID == "" {
-		return Person{}, fmt.Errorf("%w: it does not say whose it is: extension %v of a person, %v of an organisation", ErrLicensed, extCitizen, extOrganisation)
+		return Person{}, fmt.Errorf("%w: it names no holder: want extension %v for a person or %v for an organisation",
+			ErrLicensed, extCitizen, extOrganisation)
 	}
 	return p, nil
 }

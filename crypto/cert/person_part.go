@@ -24,7 +24,7 @@ type listPart struct {
 // one must not take the list for a whole one.
 var extDistribution = asn1.ObjectIdentifier{2, 5, 29, 28}
 
-var errPartial = errors.New("it is a part of a list, such as what has changed since another: fetch the whole one")
+var errPartial = errors.New("it is a delta or partial CRL: fetch the complete one")
 
 func partOf(r *x509.RevocationList) (p listPart, err error) {
 	for _, e := range r.Extensions {

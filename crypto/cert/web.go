@@ -52,7 +52,8 @@ func IssueWeb(caCertPEM, caKeyPEM []byte, hosts []string, now time.Time, life ti
 	}
 	ca := pair.Leaf
 	if !ca.IsCA || now.Before(ca.NotBefore) || now.After(ca.NotAfter) {
-		return nil, nil, fmt.Errorf("issue web certificate: %w: the web CA is no CA, or is out of its time", ErrRequest)
+		return nil, nil, fmt.Errorf("issue web certificate: %w: "+
+			"the web CA's certificate is not a CA certificate or is not valid now", ErrRequest)
 	}
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

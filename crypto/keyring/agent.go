@@ -100,7 +100,7 @@ func removeStale(path string) error {
 		return err
 	}
 	if info.Mode()&fs.ModeSocket == 0 {
-		return fmt.Errorf("%w: something else is in the socket's place", ErrNotFile)
+		return fmt.Errorf("%w: the path exists and is not a socket", ErrNotFile)
 	}
 	if c, err := net.Dial("unix", path); err == nil {
 		return errors.Join(ErrServed, c.Close())

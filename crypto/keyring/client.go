@@ -109,7 +109,7 @@ func (c *client) call(q request) (response, error) {
 	case c.slots <- struct{}{}:
 		defer func() { <-c.slots }()
 	case <-patience.C:
-		return response{}, unavailable(errors.New("too many operations wait"))
+		return response{}, unavailable(errors.New("too many pending operations"))
 	}
 	if conn := c.take(); conn != nil {
 		if r, err := c.talk(conn, q); err == nil {

@@ -20,10 +20,10 @@ var (
 	ErrNoKey = errors.New("the keyring does not hold this key")
 	// ErrRefused reports a use that the key is not for: an object without a domain,
 	// an object in a handshake, a master over free input.
-	ErrRefused = errors.New("the keyring does not do this with this key")
+	ErrRefused = errors.New("the key does not permit this operation")
 	// ErrUnavailable reports that whatever holds the keys does not answer. Nothing
 	// was signed or opened as far as the caller may act on it; trying again is safe.
-	ErrUnavailable = errors.New("the holder of the keys does not answer")
+	ErrUnavailable = errors.New("the key agent or device is not responding")
 )
 
 // MaxMessage bounds what is signed, decrypted or authenticated in one use, in

@@ -19,7 +19,7 @@ import (
 var (
 	ErrPassphrase  = errors.New("the passphrase does not open this keyring")
 	ErrDamaged     = errors.New("the keyring file is damaged: restore it from a backup")
-	ErrPermissions = errors.New("the keyring file is open to other users, or not its reader's own")
+	ErrPermissions = errors.New("the keyring file is accessible to other users, or belongs to another user")
 	ErrVersion     = errors.New("the keyring file has a format that this version does not know")
 	ErrNotFile     = errors.New("the keyring is not a regular file: name the file itself, no link, directory or pipe")
 )

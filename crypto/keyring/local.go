@@ -15,7 +15,7 @@ const TagSize = 16
 
 // ErrSealed reports local data that does not open: changed, moved to another
 // purpose or additional data, or sealed by another keyring.
-var ErrSealed = errors.New("sealed data does not open with this keyring")
+var ErrSealed = errors.New("cannot decrypt local data with this keyring")
 
 // macInput is what a master authenticates: its kind's domain and the parts, each
 // behind its length, so that no two lists of parts are one input.

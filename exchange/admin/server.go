@@ -100,14 +100,14 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request, write func(conte
 		w.Header().Del("Trailer")
 		writeError(w, r, http.StatusConflict, err)
 	case err != nil:
-		s.log.Warn("a file for the administrator was broken off", "path", r.URL.Path, "err", err)
+		s.log.Warn("admin download aborted", "path", r.URL.Path, "err", err)
 		panic(http.ErrAbortHandler) // the reader must not take it for whole
 	default:
 		b, err := json.Marshal(about)
 		if err != nil {
 			panic(http.ErrAbortHandler)
 		}
-		s.log.Info("a file for the administrator was written", "path", r.URL.Path)
+		s.log.Info("admin download completed", "path", r.URL.Path)
 		w.Header().Set(WholeTrailer, string(b))
 	}
 }

@@ -18,9 +18,10 @@ import (
 // once: 218 a second when each is good for the longest time.
 const maxNonces = 1 << 16
 
-const howToAuthenticate = "sign the request (RFC 9421 with SM2), send the system's token as Authorization: Bearer, or connect with its client certificate; the node's operator enters each"
+const howToAuthenticate = "sign the request (RFC 9421 with SM2), send the system's token as Authorization: Bearer, " +
+	"or connect with its client certificate; the node's operator configures these"
 
-const notItsConnection = "the connection has not shown this system's certificate"
+const notItsConnection = "the connection did not present this system's certificate"
 
 func stranger(msg string) *exchange.Error {
 	return &exchange.Error{Kind: exchange.Unauthenticated, Code: exchange.CodeCredentials, Msg: msg, Hint: howToAuthenticate}
@@ -42,11 +43,12 @@ func (s *server) authenticate(w http.ResponseWriter, r *http.Request, known *cal
 	case bearer:
 		sys, refused = s.byToken(r, known)
 	case connected.Name == "":
-		refused = reconnect(w, stranger("the request carries no signature and no Authorization header, and its connection no system's certificate"))
+		refused = reconnect(w,
+			stranger("the request has no signature, Authorization header or known client certificate"))
 	case !connected.byCertificateAlone():
-		refused = stranger("the system has to send its token or sign, beside showing its certificate")
+		refused = stranger("the system must send its token or a signature in addition to its certificate")
 	case r.Header.Get("Sec-Fetch-Site") != "":
-		refused = stranger("a browser shows a certificate for whichever page asks, so that alone is not accepted from one")
+		refused = stranger("a client certificate alone is not accepted from a browser, which presents it for any page")
 	}
 	switch {
 	case refused != nil:
@@ -79,7 +81,7 @@ func (s *server) byCertificate(r *http.Request, known *callers) (System, *exchan
 		return System{}, nil
 	}
 	if now := s.cfg.Clock(); now.Before(shown.NotBefore) || now.After(shown.NotAfter) {
-		return System{}, stranger("the system's certificate has ended, or has not begun")
+		return System{}, stranger("the system's certificate has expired or is not valid yet")
 	}
 	return known.systems[i], nil
 }
@@ -157,7 +159,8 @@ func (sys System) admits(channel string) error {
 	if channel != "authenticated" || sys.permits(ScopePortal) {
 		return nil
 	}
-	return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Pointer: "/channel", Msg: "nobody logs in to this system themselves: it does not have the scope " + string(ScopePortal)}
+	return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Pointer: "/channel",
+		Msg: "self-service requests need the scope " + string(ScopePortal)}
 }
 
 // permits reports whether the system has the scope.

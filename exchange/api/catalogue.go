@@ -22,17 +22,18 @@ const (
 func query(r *http.Request, repeatable string, allowed ...string) (url.Values, error) {
 	q, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return nil, invalid(exchange.CodeField, "", "the query in the address is malformed")
+		return nil, invalid(exchange.CodeField, "", "the query string is malformed")
 	}
 	for name, values := range q {
 		switch {
 		case name == "subject":
-			return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "an identifier must not stand in an address",
+			return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField,
+				Msg:  "identifiers must not appear in a URL",
 				Hint: "POST the search to /api/v1/ledger/entries/search"}
 		case name != repeatable && !slices.Contains(allowed, name):
 			return nil, invalid(exchange.CodeField, "", "the query has an unknown parameter")
 		case name != repeatable && len(values) > 1:
-			return nil, invalid(exchange.CodeField, "", "the query parameter %s stands twice", name)
+			return nil, invalid(exchange.CodeField, "", "the query parameter %s appears twice", name)
 		}
 	}
 	return q, nil

@@ -38,7 +38,8 @@ func (l listing) place(cursor string) (string, error) {
 	text, _, _ := strings.Cut(cursor, ".")
 	place, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil || subtle.ConstantTimeCompare([]byte(cursor), []byte(l.cursor(string(place)))) != 1 {
-		return "", invalid(exchange.CodeField, "/cursor", "the cursor is not one that this node gave this system for this list and these conditions; begin again without it")
+		return "", invalid(exchange.CodeField, "/cursor",
+			"the cursor was not issued for this system, list and filter; start again without it")
 	}
 	return string(place), nil
 }

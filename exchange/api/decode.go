@@ -35,7 +35,7 @@ func (s *server) body(w http.ResponseWriter, r *http.Request, v any) error {
 	if err != nil || media != "application/json" || (charset != "" && !strings.EqualFold(charset, "utf-8")) ||
 		r.Header.Get("Content-Encoding") != "" {
 		return &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType,
-			Msg: "the body is not declared as plain application/json in UTF-8"}
+			Msg: "Content-Type must be application/json in UTF-8, without a content encoding"}
 	}
 	raw, err := read(w, r)
 	if err != nil {
@@ -87,10 +87,10 @@ func Decode(raw []byte, v any) error {
 		return invalid(exchange.CodeJSON, "", "the body is not well-formed JSON, in line %d or after it", line)
 	}
 	if _, err := dec.Token(); !errors.Is(err, io.EOF) {
-		return invalid(exchange.CodeJSON, "", "something follows the JSON value")
+		return invalid(exchange.CodeJSON, "", "unexpected data after the JSON value")
 	}
 	if err := json.Unmarshal(raw, v); err != nil {
-		return invalid(exchange.CodeField, "", "a member has the wrong type or form")
+		return invalid(exchange.CodeField, "", "a field has the wrong type or format")
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 	}
 	switch token := token.(type) {
 	case nil:
-		return invalid(exchange.CodeField, pointer, "null is not accepted: leave the member out")
+		return invalid(exchange.CodeField, pointer, "null is not accepted: omit the field")
 	case json.Delim:
 		if token == '{' {
 			return walkObject(dec, t, pointer, depth)
@@ -125,7 +125,7 @@ func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 		err = json.Unmarshal(raw, reflect.New(t).Interface())
 	}
 	if err != nil {
-		return invalid(exchange.CodeField, pointer, "the member has the wrong type or form")
+		return invalid(exchange.CodeField, pointer, "the field has the wrong type or format")
 	}
 	return nil
 }
@@ -133,7 +133,7 @@ func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 func walkObject(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 	members := membersOf(t)
 	if members == nil {
-		return invalid(exchange.CodeField, pointer, "an object stands where none is expected")
+		return invalid(exchange.CodeField, pointer, "unexpected object")
 	}
 	seen := map[string]bool{}
 	for dec.More() {
@@ -143,14 +143,15 @@ func walkObject(dec *json.Decoder, t reflect.Type, pointer string, depth int) er
 		}
 		name, ok := token.(string)
 		if !ok {
-			return errors.New("member name is not a string")
+			return errors.New("field name is not a string")
 		}
 		member, known := members[name]
 		if !known {
-			return invalid(exchange.CodeJSON, pointer, "a member is unknown; here stand: %s", strings.Join(slices.Sorted(maps.Keys(members)), ", "))
+			return invalid(exchange.CodeJSON, pointer, "unknown field; valid fields: %s",
+				strings.Join(slices.Sorted(maps.Keys(members)), ", "))
 		}
 		if seen[name] {
-			return invalid(exchange.CodeJSON, pointer+"/"+name, "a member stands twice")
+			return invalid(exchange.CodeJSON, pointer+"/"+name, "duplicate field")
 		}
 		seen[name] = true
 		if err := walk(dec, member, pointer+"/"+name, depth+1); err != nil {
@@ -163,7 +164,7 @@ func walkObject(dec *json.Decoder, t reflect.Type, pointer string, depth int) er
 
 func walkArray(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 	if t.Kind() != reflect.Slice {
-		return invalid(exchange.CodeField, pointer, "an array stands where none is expected")
+		return invalid(exchange.CodeField, pointer, "unexpected array")
 	}
 	for i := 0; dec.More(); i++ {
 		if err := walk(dec, t.Elem(), fmt.Sprintf("%s/%d", pointer, i), depth+1); err != nil {

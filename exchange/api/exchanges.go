@@ -40,7 +40,7 @@ func only(s, extra string) bool {
 func pathID(r *http.Request) (string, error) {
 	id := r.PathValue("id")
 	if !exchange.ValidID(id) {
-		return "", invalid(exchange.CodeField, "", "the id in the address does not have 32 hexadecimal digits in lower case")
+		return "", invalid(exchange.CodeField, "", "the id in the URL is not 32 lower-case hexadecimal digits")
 	}
 	return id, nil
 }
@@ -115,10 +115,11 @@ func (s *server) ended(w http.ResponseWriter, r *http.Request, a exchange.Answer
 		s.denial(w, r, a)
 		return nil
 	case a.Outcome != exchange.Allowed && a.Outcome != exchange.NoRecord:
-		return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Msg: "how the exchange ended is not known yet"}
+		return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult,
+			Msg: "the outcome of the exchange is not known yet"}
 	case a.Receipt.Entry == "": // no release without a record: whatever gave us this is broken
 		return &exchange.Error{Kind: exchange.Internal, Code: exchange.CodeInternal, Op: "api.ended",
-			Msg: "the node could not complete the request", Err: errors.New("an answer came without a receipt")}
+			Msg: "the node could not complete the request", Err: errors.New("the response has no receipt")}
 	}
 	return reply(w, http.StatusOK, toAnswer(a))
 }

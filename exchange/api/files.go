@@ -18,7 +18,7 @@ func (s *server) file(w http.ResponseWriter, r *http.Request, sys System) error 
 	}
 	field := exchange.Field(r.PathValue("field"))
 	if !field.Valid() {
-		return invalid(exchange.CodeField, "", "the field in the address is not the name of one")
+		return invalid(exchange.CodeField, "", "the field name in the URL is malformed")
 	}
 	done, err := s.atFiles()
 	if err != nil {
@@ -67,7 +67,8 @@ func (s *server) atFiles() (done func(), err error) {
 		case room <- struct{}{}:
 		default:
 			leave(s.files[:i])
-			return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "too many files are being fetched or sent"}
+			return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy,
+				Msg: "too many concurrent file transfers"}
 		}
 	}
 	return func() { leave(s.files) }, nil
@@ -98,7 +99,7 @@ func (s *server) piece(w http.ResponseWriter, r *http.Request, sys System) error
 	}
 	n, err := strconv.Atoi(r.PathValue("number"))
 	if err != nil || n < 0 {
-		return invalid(exchange.CodeField, "", "the piece in the address is no number from 0")
+		return invalid(exchange.CodeField, "", "the chunk number in the URL is not a non-negative integer")
 	}
 	if r.Header.Get("Content-Type") != "application/octet-stream" || r.Header.Get("Content-Encoding") != "" {
 		return &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType, Msg: "the body is not declared as plain application/octet-stream"}
@@ -125,7 +126,8 @@ func begins(r *http.Request, size int64) (int64, error) {
 		return 0, nil
 	}
 	if from >= size {
-		return 0, invalid(exchange.CodeField, "", "the range begins behind the end of the file, which has %d bytes", size)
+		return 0, invalid(exchange.CodeField, "", "the range starts after the end of the file, which has %d bytes",
+			size)
 	}
 	return from, nil
 }

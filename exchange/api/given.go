@@ -38,13 +38,15 @@ func (s *server) given(w http.ResponseWriter, r *http.Request, sys System) error
 	case in.Channel != "window" && in.Channel != "authenticated":
 		return bad("/channel", `channel is neither "window" nor "authenticated"`)
 	case in.Channel == "window" && !in.Officer.Valid():
-		return bad("/officer", "at a window, officer is who looks: an operator's identifier")
+		return bad("/officer", "at a service counter, officer must be an operator's identifier")
 	case in.Channel != "window" && in.Officer != "":
-		return bad("/officer", "where the person has logged in themselves, no officer looks")
+		return bad("/officer", "omit officer if the person has logged in themselves")
 	case in.Channel == "window" && len(in.Evidence) > 0:
-		return bad("/evidence", "evidence is of a log-in, and at a window an officer looks")
+		return bad("/evidence", "omit evidence at a service counter")
 	case in.Channel != "window" && (len(in.Evidence) == 0 || len(in.Evidence) > maxEvidence || slices.ContainsFunc(in.Evidence, unhashed)):
-		return bad("/evidence", "where the person has logged in themselves, evidence has 1 to %d hashes of what shows it, 64 hexadecimal digits in lower case", maxEvidence)
+		return bad("/evidence",
+			"a self-service request needs evidence of the login: 1 to %d hashes of 64 lower-case hexadecimal digits",
+			maxEvidence)
 	}
 	if err := sys.admits(in.Channel); err != nil {
 		return err

@@ -44,7 +44,7 @@ func (s *server) narrow(w http.ResponseWriter, r *http.Request, sys System) erro
 
 func (n *Narrowing) check() error {
 	if n.Purposes == nil && n.Views == nil && n.NotAfter.IsZero() && n.MaxReads == 0 {
-		return bad("", "it does not say what the consent is to cover")
+		return bad("", "the request does not specify the consent's new scope")
 	}
 	if n.Purposes != nil {
 		if err := purposes(n.Purposes); err != nil {

@@ -133,7 +133,8 @@ func New(cfg Config) (*Handler, error) {
 		h.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { s.dispatch(w, r, h.callers.Load(), pattern, methods) })
 	}
 	h.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		s.problem(w, r, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "there is no such address"})
+		s.problem(w, r, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
+			Msg: "there is no such route"})
 	})
 	return h, nil
 }
@@ -216,7 +217,8 @@ func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request
 		return
 	}
 	if r.URL.Path != path.Clean(r.URL.Path) { // the mux would answer with a redirect, in HTML
-		s.problem(w, r, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "there is no such address"})
+		s.problem(w, r, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
+			Msg: "there is no such route"})
 		return
 	}
 	mux.ServeHTTP(w, r)
@@ -271,7 +273,8 @@ func (s *server) dispatch(w http.ResponseWriter, r *http.Request, known *callers
 		}
 		slices.Sort(allow)
 		w.Header().Set("Allow", strings.Join(allow, ", "))
-		s.problem(w, r, &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeMethod, Msg: "the address does not take this method"})
+		s.problem(w, r, &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeMethod,
+			Msg: "the route does not accept this method"})
 		return
 	}
 	if pattern == pieces { // before its body is read, which a signature asks for
@@ -291,7 +294,8 @@ func (s *server) dispatch(w http.ResponseWriter, r *http.Request, known *callers
 		}
 		in.system = sys.Name
 		if !s.pace.takes(sys, s.cfg.Clock()) {
-			s.problem(w, r, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate, Msg: "the system sends more requests in a second than it may"})
+			s.problem(w, r, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate,
+				Msg: "the system has exceeded its rate limit"})
 			return
 		}
 		if !sys.permits(rt.scope) {

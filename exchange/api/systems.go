@@ -78,14 +78,15 @@ func (c Config) checkSystem(sys System) error {
 	case sys.Expires.IsZero():
 		return errors.New("it has no expiry")
 	case sys.Unit != "" && c.Unit == nil:
-		return errors.New("it is a unit's, and Unit is missing")
+		return errors.New("it belongs to a unit, but Unit is missing")
 	}
 	for _, scope := range sys.Scopes {
 		switch scope {
 		case ScopeExchange, ScopeConsent, ScopePortal, ScopeDuty, ScopeCatalogue, ScopeLedger, ScopeNotice:
 		case ScopeEmergency, ScopeCorrection, ScopeDisposal, ScopeLicence:
 			if sys.Unit != "" {
-				return fmt.Errorf("the scope %q is the department's, and the system is a unit's: leave out scope or unit", scope)
+				return fmt.Errorf("the scope %q is not available to a unit's system: remove the scope or the unit",
+					scope)
 			}
 		default:
 			return fmt.Errorf("unknown scope %q", scope)

@@ -13,7 +13,8 @@ import (
 // must still hold: an answer after a withdrawal is refused like a new request.
 func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answer, error) {
 	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Answered",
-		Msg: "this system has no such exchange, or it has no answer yet", Hint: "ask again with the key of the question"}
+		Msg:  "this system has no such exchange, or it has no response yet",
+		Hint: "resend the request with its idempotency key"}
 	eid, err := ledger.ParseID(id)
 	if err != nil {
 		return exchange.Answer{}, missing
@@ -102,6 +103,7 @@ func (b *Broker) stillOffered(ctx context.Context, q request) error {
 
 func groundGone(code exchange.Code, detail string) error {
 	return &exchange.Error{Kind: exchange.Denied, Code: code, Op: "broker.Answered",
-		Msg: "what the answer rested on was withdrawn or changed: " + detail, Hint: "ask again with a new key; the decision is made anew",
+		Msg:     "a basis of the decision was withdrawn or changed: " + detail,
+		Hint:    "send a new request with a new idempotency key",
 		Reasons: []exchange.Reason{{Code: code, Detail: detail}}}
 }

@@ -95,7 +95,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]
 		corrects = stale
 	}
 	return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Answer",
-		Msg: "what the decision rests on kept changing", Hint: "try again with the same key"}
+		Msg: "the decision's inputs kept changing", Hint: "retry with the same idempotency key"}
 }
 
 // catchUpWithin bounds how long a holder waits for what a requester has seen.
@@ -110,7 +110,7 @@ func (b *Broker) catchUp(ctx context.Context, seen uint64) {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWithin)
 	defer cancel()
 	if err := b.cfg.Ledger.AwaitVerified(ctx, seen); err != nil {
-		b.cfg.Log.Debug("a requester has seen more of the ledger than this node", "err", err)
+		b.cfg.Log.Debug("this node's ledger is behind the requester's", "err", err)
 	}
 }
 
@@ -212,7 +212,7 @@ func (b *Broker) keep(key []byte, p prepared, d draft) error {
 		changes = append(append(changes, b.retainedUntil(p.entry, d.retain)), files...)
 	}
 	if err := b.db.Commit(changes...); err != nil {
-		return fmt.Errorf("keep the prepared answer: %w", err)
+		return fmt.Errorf("store the prepared response: %w", err)
 	}
 	b.cfg.Crash("holder-after-outbox")
 	return nil
@@ -237,7 +237,7 @@ func (b *Broker) decide(ctx context.Context, from exchange.Dept, q request, msg 
 		return p, d, err // to be asked again: a denial would stay
 	}
 	if err != nil {
-		b.cfg.Log.Error("facts of a request cannot be read: denied", "err", err)
+		b.cfg.Log.Error("request denied: failed to read its decision inputs", "err", err)
 		d.encCert, d.reasons = r.EncCert, []exchange.Reason{{Code: exchange.DenyUndetermined}}
 		p, err = b.prepare(d)
 		return p, d, err
@@ -312,7 +312,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	}
 	var err error
 	if d.to, err = b.party.Recipient(d.from, d.encCert); err != nil {
-		return deny(exchange.DenyMember, "nothing can be sealed to the requester", err)
+		return deny(exchange.DenyMember, "cannot encrypt for the requester", err)
 	}
 	m, err := d.fetchFrom(ctx, b.cfg.Source, permit, b.cfg.Ledger.Enabled(ledger.FeatureDataTime))
 	if why, ok := dataFault(err); ok {
@@ -337,21 +337,24 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 		if exchange.Is(err, exchange.Unavailable) {
 			level = slog.LevelDebug // nothing has, or whoever found out has said so
 		}
-		b.cfg.Log.Log(ctx, level, "a permitted exchange fails: the source gives no answer", "item", string(permit.Item()), "err", err)
+		b.cfg.Log.Log(ctx, level, "a permitted exchange failed: the source did not respond",
+			"item", string(permit.Item()), "err", err)
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Answer",
-			Msg: "the holder's source could not be read; nothing was released", Hint: "try again later with the same key", Err: err}
+			Msg:  "the holder's source could not be read; nothing was released",
+			Hint: "retry later with the same idempotency key", Err: err}
 	}
 	head, err := m.Head()
 	if err != nil {
-		return deny(exchange.DenyMaterial, "the source gave no material", err)
+		return deny(exchange.DenyMaterial, "the source returned no material", err)
 	}
 	// The requester would find out, but only once it holds another's record, or
 	// for one that nobody can verify.
 	if !b.party.HasCert(head.Cert) {
-		return deny(exchange.DenyMaterial, "the material was issued under a certificate that is not this department's any more: issue it again", nil)
+		return deny(exchange.DenyMaterial,
+			"the material was signed with a certificate that is no longer valid: issue it again", nil)
 	}
 	if head.Item != permit.Item() || head.Issuer != b.cfg.Self || !m.About(b.cfg.Engine, d.q.Subject) {
-		return deny(exchange.DenyMaterial, "the source gave a record of another subject or item", nil)
+		return deny(exchange.DenyMaterial, "the source returned a record of another subject or item", nil)
 	}
 	expect, ok := d.compare(m, r)
 	if !ok {
@@ -489,7 +492,8 @@ func (b *Broker) record(ctx context.Context, q request, p prepared) (out []byte,
 		if p.Gate == ledger.Cosigned {
 			if err := b.cfg.Ledger.AwaitCosigned(ctx, receipt); err != nil {
 				return nil, stale, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "broker.Answer", Err: err,
-					Msg: "no quorum of departments has cosigned the record of this answer yet", Hint: "ask again with the same key in a moment"}
+					Msg:  "the response's entry is not cosigned by a quorum yet",
+					Hint: "retry shortly with the same idempotency key"}
 			}
 		}
 		r.Sealed, err = b.release(ctx, receipt, q, p)

@@ -81,7 +81,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	}
 	if known && a.Question != question {
 		return exchange.Answer{}, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: op,
-			Msg: "the idempotency key was used for another question", Hint: "use a new key for each question"}
+			Msg: "the idempotency key was used for another request", Hint: "use a new key for each request"}
 	}
 	if known {
 		if answer, err := b.Answered(ctx, system, a.ID.String()); !exchange.Is(err, exchange.NotFound) {
@@ -194,10 +194,13 @@ func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.P
 			Msg: "no such department is a member of this exchange", Hint: "see GET /api/v1/catalogue for departments and what they hold"}
 	case !itemKnown:
 		return holder, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Pointer: "/item", Op: "broker.Ask",
-			Msg: "the department's catalogue has no such item in force", Hint: "see GET /api/v1/catalogue for what it holds"}
+			Msg:  "the department's catalogue has no such active item",
+			Hint: "see GET /api/v1/catalogue for what it holds"}
 	case !catalogue.Open(item):
 		return holder, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Pointer: "/item", Op: "broker.Ask",
-			Msg: "the department does not share this item through the exchange", Hint: "see its entry in GET /api/v1/catalogue for the reason; a share request has the sharing authority look at it"}
+			Msg: "the department does not share this item through the exchange",
+			Hint: "see its entry in GET /api/v1/catalogue for the reason; " +
+				"a share request asks the sharing authority to review it"}
 	case q.SubjectName != "" && item.NameField == "":
 		return holder, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/subjectName", Op: "broker.Ask",
 			Msg: "the item has no field with the subject's name, so that the holder cannot compare it", Hint: "leave subjectName out; items with a nameField in GET /api/v1/catalogue take one"}
@@ -222,7 +225,8 @@ func (b *Broker) receive(ctx context.Context, to caller, q exchange.Question, a 
 	index, leaf, entry, err := b.cfg.Ledger.Await(within, q.Holder, r.Entry)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return exchange.Answer{}, &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeNotRecorded, Op: "broker.Ask",
-			Msg: "the holder has answered, and this node's ledger does not hold the entry yet; the answer was not opened", Hint: "ask again with the same key", Err: err}
+			Msg:  "the holder responded, but this node's ledger lacks the entry so far; the response was not decrypted",
+			Hint: "retry with the same idempotency key", Err: err}
 	}
 	if err != nil {
 		return exchange.Answer{}, party.LedgerError("broker.Ask", err)
@@ -275,8 +279,9 @@ func (b *Broker) inForce(ctx context.Context, a *ledger.Access, q request) error
 	}
 	if !ok {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Ask",
-			Msg:  "what the answer rests on was withdrawn or changed while it was on its way: " + slot.String() + "; it was not opened",
-			Hint: "ask again with the same key; the decision is made anew"}
+			Msg: "a basis of the decision was withdrawn or changed during delivery: " + slot.String() +
+				"; the response was not decrypted",
+			Hint: "retry with the same idempotency key for a new decision"}
 	}
 	return nil
 }
@@ -287,15 +292,15 @@ func (b *Broker) matches(entry ledger.Entry, leaf ledger.Leaf, q request, reques
 	a := entry.Access
 	switch {
 	case entry.Kind != ledger.KindAccess || leaf.Result != ledger.Committed:
-		return untrue(exchange.CodeBinding, "the entry that the holder names is not a committed access", nil)
+		return untrue(exchange.CodeBinding, "the holder's entry is not a committed access", nil)
 	case a.Requester != b.cfg.Self || a.Request != request:
-		return untrue(exchange.CodeBinding, "the entry that the holder names is of another request", nil)
+		return untrue(exchange.CodeBinding, "the holder's entry belongs to another request", nil)
 	case !q.NamedIn(a):
-		return untrue(exchange.CodeBinding, "the entry that the holder names is about another subject, class or epoch", nil)
+		return untrue(exchange.CodeBinding, "the holder's entry has a different subject, class or epoch", nil)
 	case a.Outcome != exchange.Refused && !restsOn(q, a):
-		return untrue(exchange.CodeBinding, "the entry that the holder names rests on another authority or case", nil)
+		return untrue(exchange.CodeBinding, "the holder's entry has a different legal basis or case", nil)
 	case a.Size != ledger.SizeBucket(len(r.Sealed)):
-		return untrue(exchange.CodeBinding, "the entry that the holder names gives another size", nil)
+		return untrue(exchange.CodeBinding, "the holder's entry has a different response size", nil)
 	case (a.Outcome == exchange.Refused) != (r.Denial != nil) || (r.Denial == nil) == (r.Sealed == nil):
 		return untrue(exchange.CodeBinding, "the reply's kind is not the outcome on the ledger", nil)
 	case r.Sealed != nil && b.cfg.Engine.Sum(r.Sealed) != a.Response:
@@ -312,7 +317,7 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 	if r.Sealed != nil {
 		var err error
 		if msg, err = b.party.Unseal(sealContext(digest, entry.ID), r.Sealed); err != nil {
-			return none, untrue(exchange.CodeEnvelope, "the sealed response does not open", err)
+			return none, untrue(exchange.CodeEnvelope, "cannot decrypt the response", err)
 		}
 	}
 	holder, err := b.party.Member(ctx, q.Holder)
@@ -321,16 +326,16 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 	}
 	var resp response
 	if _, err := b.party.VerifyMessage(holder, q.Holder, domainResponse, msg, &resp, b.cfg.Clock()); err != nil {
-		return none, untrue(exchange.CodeSignature, "the holder's signature does not hold", err)
+		return none, untrue(exchange.CodeSignature, "the holder's signature is invalid", err)
 	}
 	if resp.Suite != gm.Suite || resp.Request != digest || resp.Entry != entry.ID || resp.Holder != q.Holder ||
 		resp.Requester != b.cfg.Self || resp.Outcome != entry.Access.Outcome || (resp.Presentation != nil) != (resp.Outcome == exchange.Allowed) {
-		return none, untrue(exchange.CodeBinding, "the signed response is of another exchange", nil)
+		return none, untrue(exchange.CodeBinding, "the signed response belongs to another exchange", nil)
 	}
 	// An allowed answer is of now, by the clock that the holder let the request in with.
 	asOf := party.FromMillis(resp.AsOf)
 	if resp.Outcome != exchange.Refused && (asOf.Before(party.FromMillis(q.Issued).Add(-grounds.ClockSkew)) || asOf.After(party.FromMillis(q.Expires).Add(grounds.ClockSkew))) {
-		return none, untrue(exchange.CodeBinding, "the signed response is of another time", nil)
+		return none, untrue(exchange.CodeBinding, "the signed response has the wrong time", nil)
 	}
 	if resp.DataTime < 0 || resp.DataTime > resp.AsOf {
 		return none, untrue(exchange.CodeBinding, "the signed response has an impossible data time", nil)
@@ -344,7 +349,7 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 		return none, untrue(exchange.CodeMaterial, "the material does not verify", err)
 	}
 	if err := b.annotated(holder, q, resp, shown.Fields); err != nil {
-		return none, untrue(exchange.CodeMaterial, "what is said about a file in the answer does not hold", err)
+		return none, untrue(exchange.CodeMaterial, "the description of an attachment in the response is invalid", err)
 	}
 	answer.Fields, answer.IssuedAt, answer.Annotations = shown.Fields, shown.IssuedAt.UnixMilli(), resp.Annotations
 	if shown.Licence {
@@ -353,7 +358,8 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 			return none, party.LedgerError("broker.Ask", err)
 		} else if state != exchange.LicenceValid {
 			return none, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Ask",
-				Msg: "by the ledger, the licence in the answer is not valid; the answer was thrown away", Hint: "ask again with the same key; the decision is made anew"}
+				Msg:  "the ledger shows that the licence in the response is not valid; the response was discarded",
+				Hint: "retry with the same idempotency key for a new decision"}
 		}
 	}
 	return answer, nil
@@ -380,12 +386,12 @@ func (b *Broker) verifyMaterial(issuer grounds.Party, p *material.Presentation, 
 		}
 		return p.Verify(b.cfg.Engine, key, w)
 	}
-	return material.Verified{}, fmt.Errorf("%w: it is none of the issuer's", party.ErrCertificate)
+	return material.Verified{}, fmt.Errorf("%w: it does not belong to the issuer", party.ErrCertificate)
 }
 
 func untrue(code exchange.Code, msg string, err error) error {
 	return &exchange.Error{Kind: exchange.Forged, Code: code, Op: "broker.Ask", Msg: msg,
-		Hint: "the answer was thrown away; tell this node's operator, and the holder's", Err: err}
+		Hint: "the response was discarded; notify the operators of this node and the holder's", Err: err}
 }
 
 // keepAnswer makes the answer durable, sealed under this node's own key, and with it

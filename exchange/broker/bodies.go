@@ -19,7 +19,7 @@ import (
 func (b *Broker) takeBody(entry ledger.Entry, sealed []byte, q request, msg []byte) (ledger.Body, error) {
 	d, raw, commitment, err := b.party.UnsealBody(entry.ID, sealed)
 	if err != nil {
-		return d, untrue(exchange.CodeEnvelope, "the detail of the entry does not open", err)
+		return d, untrue(exchange.CodeEnvelope, "cannot decrypt the entry's detail", err)
 	}
 	if commitment != entry.Access.Body || !bytes.Equal(q.Body(entry.Access, d, msg), raw) {
 		return d, untrue(exchange.CodeBinding, "the detail is not the one that the entry commits to, or not of this request", nil)
@@ -51,7 +51,7 @@ func (b *Broker) Reopen(author exchange.Dept, entry ledger.ID) {
 		d, err = ledger.ReadBody(raw)
 	}
 	if err != nil {
-		b.cfg.Log.Warn("a stored body does not open", "entry", entry.String(), "err", err)
+		b.cfg.Log.Warn("failed to decrypt a stored detail", "entry", entry.String(), "err", err)
 		return
 	}
 	b.opened(author, entry, d)

@@ -54,7 +54,8 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 	}
 	signed, text := c.annotation(field)
 	if c.file.Hash == "" || signed == nil {
-		return nil, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Copy", Msg: "the answer names no file in this field", Hint: "ask for the field in mode value"}
+		return nil, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Copy",
+			Msg: "this field of the response has no attachment", Hint: "request the field in mode value"}
 	}
 	if _, c.entry, err = b.party.Access(c.answer.Author, c.answer.Entry); err != nil {
 		return nil, err
@@ -70,7 +71,8 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 		return nil, err
 	}
 	if !b.hashed(c.file.Pieces, c.hashes) || len(c.hashes) != c.file.Count()*gm.HashSize {
-		return nil, untrue(exchange.CodeMaterial, "the list of the file's pieces is not the one that the issuer signed", nil)
+		return nil, untrue(exchange.CodeMaterial,
+			"the attachment's chunk list differs from the one that the issuer signed", nil)
 	}
 	return c, nil
 }
@@ -139,7 +141,8 @@ func (c *Copy) sealer(ctx context.Context, signed []byte, text string) (file []b
 		}
 		return file, nil
 	}
-	return nil, untrue(exchange.CodeSignature, "the holder does not list the certificate any more under which it has signed the note", nil)
+	return nil, untrue(exchange.CodeSignature,
+		"the certificate that signed the annotation is no longer listed for the holder", nil)
 }
 
 // OpenAnnotation returns what a holder has signed about a copy, if the key has.
@@ -173,7 +176,7 @@ func (c *Copy) WriteFrom(ctx context.Context, w io.Writer, from int64) error {
 			return err
 		}
 		if want := c.hashes[n*gm.HashSize : (n+1)*gm.HashSize]; len(piece) != c.file.Length(n) || !equalSum(c.b.cfg.Engine.Sum(piece), want) {
-			return untrue(exchange.CodeMaterial, "a piece of the file is not what the issuer signed", nil)
+			return untrue(exchange.CodeMaterial, "a chunk of the attachment differs from what the issuer signed", nil)
 		}
 		if _, err := w.Write(piece[at%exchange.PieceSize:]); err != nil {
 			return err
@@ -207,7 +210,7 @@ func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
 	}
 	piece, err := c.b.party.Unseal(pieceContext(asked), sealed)
 	if err != nil {
-		return nil, untrue(exchange.CodeEnvelope, "a piece of the file does not open", err)
+		return nil, untrue(exchange.CodeEnvelope, "cannot decrypt a chunk of the attachment", err)
 	}
 	return piece, nil
 }

@@ -25,11 +25,12 @@ func (b *Broker) FileCorrection(ctx context.Context, system string, f exchange.C
 	}
 	if !known {
 		return none, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Pointer: "/exchange", Op: "broker.FileCorrection",
-			Msg: "this department has got no answer in such an exchange, or it was erased", Hint: "name the exchange by the id of its answer"}
+			Msg:  "this department received no response in this exchange, or it was erased",
+			Hint: "use the id of the response"}
 	}
 	if !slices.ContainsFunc(a.Answer.Fields, func(d exchange.Disclosed) bool { return d.View.Field == f.Field }) {
 		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/field", Op: "broker.FileCorrection",
-			Msg: "the answer has no such field", Hint: "only what the holder has answered can be corrected"}
+			Msg: "the response has no such field", Hint: "only fields that the holder disclosed can be corrected"}
 	}
 	return b.corrections.File(ctx, system, a.Author, a.Entry, f)
 }

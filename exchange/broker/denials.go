@@ -101,13 +101,14 @@ func (b *Broker) spend(requester exchange.Dept, request gm.Digest) error {
 	b.countDenials(1, 0)
 	b.cfg.Crash("holder-after-count")
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeQuota, Op: "broker.Answer",
-		Msg:  fmt.Sprintf("more than %d requests of this department were denied within %v; this one is counted on the ledger, as number %d", denialQuota, denialWindow, t.Counted),
-		Hint: "find out why the earlier ones were denied; the same request gets an answer of its own once the time is over"}
+		Msg: fmt.Sprintf("more than %d requests of this department were denied within %v; this one is counted on the ledger, as number %d", denialQuota, denialWindow, t.Counted),
+		Hint: "find out why the earlier requests were denied; " +
+			"denials are reported individually again after that period"}
 }
 
 // SummariseLoop puts on the ledger what was counted, until ctx ends.
 func (b *Broker) SummariseLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, summariseEvery, "summaries of denials wait", b.summarise)
+	jobs.Every(ctx, b.cfg.Log, summariseEvery, "failed to record denial summaries", b.summarise)
 }
 
 // summarise appends the summaries of the windows that have ended. One that fails

@@ -31,7 +31,7 @@ func ofBody(key []byte) (author exchange.Dept, entry ledger.ID) {
 func (b *Broker) overdue(then time.Time, fn func(key []byte, until time.Time) error) error {
 	return b.tables.retained.Each(func(key []byte, until time.Time) error {
 		if len(key) <= len(ledger.ID{}) {
-			return fmt.Errorf("a malformed record says how long answer %x is kept", key)
+			return fmt.Errorf("malformed retention record for response %x", key)
 		}
 		if until.After(then) {
 			return nil
@@ -137,7 +137,8 @@ func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalFo
 		holder, id, err := b.got(at)
 		if err != nil {
 			return c, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Pointer: fmt.Sprintf("/accesses/%d", i), Op: "broker.Dispose",
-				Msg: "this department got nothing in such an access", Hint: "see GET /api/v1/disposals for what is due", Err: err}
+				Msg:  "this department received no data in this access",
+				Hint: "see GET /api/v1/disposals for what is due", Err: err}
 		}
 		keys = append(keys, party.BodyKey(holder, id))
 	}
@@ -161,7 +162,7 @@ func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalFo
 
 // CertifyLoop appends the certificates of disposals when their time has come, until ctx ends.
 func (b *Broker) CertifyLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, certifyEvery, "certificates of disposal wait", b.certify)
+	jobs.Every(ctx, b.cfg.Log, certifyEvery, "failed to record disposal certificates", b.certify)
 }
 
 // certify appends what is due in any order: after a stop that can be much at once.
@@ -174,7 +175,7 @@ func (b *Broker) certify(ctx context.Context) error {
 	})
 }
 
-var errNothingGot = errors.New("the entry is no answer to this department")
+var errNothingGot = errors.New("the entry is not a response to this department")
 
 // got returns the access at an index of the ledger, if this department was answered in it.
 func (b *Broker) got(at uint64) (holder exchange.Dept, id ledger.ID, err error) {

@@ -222,7 +222,7 @@ func TestSecondTag(t *testing.T) {
 		if denied := w.urgently(disguised("120-1"), wife()); !slices.Equal(denied, []exchange.Code{exchange.DenyAuthExpired}) {
 			t.Errorf("the same incident under another tag: %v", denied)
 		}
-		if !strings.Contains(w.logs.String(), "second tag") {
+		if !strings.Contains(w.logs.String(), "second subject tag") {
 			t.Error("the holder's people are not told")
 		}
 		if denied := w.urgently(disguised("120-2"), wife()); denied != nil {

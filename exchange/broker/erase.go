@@ -38,7 +38,7 @@ func (b *Broker) Erase(holder exchange.Dept, entry ledger.ID) {
 // EraseLoop deletes what was erased, until ctx ends. What fails is tried again, and
 // after a restart as well; it does not hold up the others.
 func (b *Broker) EraseLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, eraseEvery, "erased details wait to be deleted", b.erasePending)
+	jobs.Every(ctx, b.cfg.Log, eraseEvery, "failed to delete erased details", b.erasePending)
 }
 
 func (b *Broker) erasePending(ctx context.Context) error {

@@ -174,7 +174,7 @@ func (b *Broker) guesses(q request, day time.Time) (list []gm.Digest) {
 func (b *Broker) count(a accounts, f *policy.Facts) error {
 	for _, one := range a.all() {
 		if err := b.readUses(one); err != nil {
-			return fmt.Errorf("what limits a request: %w", err)
+			return fmt.Errorf("read the request's quota counters: %w", err)
 		}
 	}
 	if a.reads != nil {
@@ -190,7 +190,8 @@ func (b *Broker) count(a accounts, f *policy.Facts) error {
 		f.Probes = policy.Count{Known: true, N: a.probes.withDraws()}
 	}
 	if a.incident != nil && a.incident.withDraws() > 1 {
-		b.cfg.Log.Warn("an emergency comes under a second tag: the requester's node hides that its time is over", "requester", f.Requester)
+		b.cfg.Log.Warn("an emergency has a second subject tag: the requester may be concealing its expiry",
+			"requester", f.Requester)
 		f.Authority.NotAfter = time.Time{}
 	}
 	for _, one := range a.signatures {
@@ -244,7 +245,7 @@ func (b *Broker) readUses(a *account) error {
 }
 
 // errSpent means that another request has used up what a decision had counted on.
-var errSpent = errors.New("a limit was reached while the answer was prepared")
+var errSpent = errors.New("a limit was reached while the response was prepared")
 
 // charge returns the changes that book the answer of an entry on its accounts, to be written together
 // with it, and holds the accounts until done is called. The decision is made once more by
@@ -295,7 +296,7 @@ const forgetEvery = 10 * time.Minute
 // ForgetLoop throws away what no limit counts any more, and files whose time is over, until ctx
 // ends.
 func (b *Broker) ForgetLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, forgetEvery, "what is not needed any more is still kept", func(ctx context.Context) error {
+	jobs.Every(ctx, b.cfg.Log, forgetEvery, "failed to delete expired records", func(ctx context.Context) error {
 		return errors.Join(b.forget(ctx), b.licences.Sweep(ctx), b.views.Sweep(ctx))
 	})
 }

@@ -104,10 +104,12 @@ func (b *Broker) letOut(d draft, p prepared) ([]Change, error) {
 // gate by itself, with the receipt of that very answer: when what the answer rested on is
 // withdrawn while a file is on its way, the rest stays here.
 func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]byte, error) {
-	none := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Piece", Msg: "no answer to this department names such a file"}
+	none := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Piece",
+		Msg: "no response to this department contains this attachment"}
 	var q pieceAsked
 	if err := canon.Unmarshal(msg, &q); err != nil {
-		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Piece", Msg: "this asks for no piece of a file", Err: err}
+		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Piece",
+			Msg: "the chunk request is malformed", Err: err}
 	}
 	n, known, err := b.tables.named.Get(party.BodyKey(b.cfg.Self, q.Entry))
 	if err != nil {
@@ -130,8 +132,9 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	}
 	piece, err := b.cfg.Vault.Piece(n.Subject, n.Item, file, int(q.Number))
 	if err != nil {
-		b.cfg.Log.Warn("a file that an answer names cannot be read", "item", string(n.Item), "err", err)
-		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Piece", Msg: "the holder's vault could not give the file", Hint: "try again later", Err: err}
+		b.cfg.Log.Warn("failed to read an attachment", "item", string(n.Item), "err", err)
+		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Piece",
+			Msg: "the holder could not read the attachment from its vault", Hint: "try again later", Err: err}
 	}
 	who, err := b.party.Member(ctx, from)
 	if err != nil {
@@ -189,11 +192,12 @@ func servedRequest(b *Broker, id ledger.ID) (q request, terms *responseTerms, er
 // about this very file.
 func (b *Broker) ReadAnnotation(ctx context.Context, signed []byte, file string) (a exchange.Annotation, err error) {
 	forged := func(msg string, err error) error {
-		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature, Op: "broker.ReadAnnotation", Msg: msg, Hint: "do not use the copy; ask its holder yourself", Err: err}
+		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature, Op: "broker.ReadAnnotation",
+			Msg: msg, Hint: "do not use the copy; request the data from its holder", Err: err}
 	}
 	var text string
 	if _, err := grounds.ReadSigned(signed, &text); err != nil || json.Unmarshal([]byte(text), &a) != nil || !a.Holder.Valid() {
-		return a, forged("the copy has no annotation that reads", err)
+		return a, forged("the copy has no readable annotation", err)
 	}
 	holder, err := b.party.Member(ctx, a.Holder)
 	if err != nil {
@@ -203,7 +207,7 @@ func (b *Broker) ReadAnnotation(ctx context.Context, signed []byte, file string)
 		return a, forged("the annotation is not signed by "+string(a.Holder), err)
 	}
 	if a.File != file || a.Origin != b.cfg.Ledger.Origin() {
-		return a, forged("the annotation is of another file", nil)
+		return a, forged("the annotation belongs to another file", nil)
 	}
 	return a, nil
 }
@@ -247,7 +251,7 @@ func (b *Broker) annotated(holder grounds.Party, q request, r response, shown []
 			file, ok := exchange.ParsePart(f.Value)
 			return ok && f.View.Field == a.Field && file.Hash == a.File
 		}) {
-			return errors.New("the note is of another file than the answer shows")
+			return errors.New("the annotation does not match the attachment in the response")
 		}
 	}
 	return nil

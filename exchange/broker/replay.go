@@ -75,7 +75,7 @@ func (d *Draft) Rejudge(index uint64) (r Rejudged, err error) {
 	}
 	then, err := d.factsOf(leaf, e, body)
 	if err != nil {
-		d.past.Log.Warn("the facts of a decision cannot be put together again", "entry", e.ID.String(), "err", err)
+		d.past.Log.Warn("failed to reconstruct a decision's inputs", "entry", e.ID.String(), "err", err)
 		return Rejudged{Decisions: 1, Gap: GapFacts}, nil
 	}
 	was, denied := policy.Decide(then), e.Access.Outcome == exchange.Refused

@@ -20,8 +20,9 @@ func (b *Broker) attachSignatures(r *request, list []exchange.Signature) error {
 			p.SignedAt, p.Signature = s.At.Unix(), sig
 			if why := r.Misigned(b.cfg.Engine, p); why != "" || err != nil {
 				return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Ask", Pointer: fmt.Sprintf("/signatures/%d", i), Err: err,
-					Msg:  "the signature does not hold: " + why,
-					Hint: "sign this very question anew, with the key in operators of the node's configuration; deploy/examples shows how"}
+					Msg: "the signature is invalid: " + why,
+					Hint: "sign this exact request with the key listed under operators in the node's " +
+						"configuration; see deploy/examples"}
 			}
 		}
 	}

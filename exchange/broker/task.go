@@ -97,7 +97,8 @@ func (b *Broker) AskLater(ctx context.Context, system, key string, q exchange.Qu
 		open.Signatures = nil
 		if was, err := json.Marshal(open); err != nil || string(was) != string(asked) {
 			return exchange.Answer{}, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: "broker.AskLater",
-				Msg: "the idempotency key was used for another question", Hint: "use a new key for each question", Err: err}
+				Msg:  "the idempotency key was used for another request",
+				Hint: "use a new key for each request", Err: err}
 		}
 		return exchange.Answer{ID: id.String(), Holder: q.Holder, Item: q.Item}, nil
 	}
@@ -117,7 +118,8 @@ func (b *Broker) AskLater(ctx context.Context, system, key string, q exchange.Qu
 	if t.Question, err = json.Marshal(q); err != nil {
 		return exchange.Answer{}, err
 	}
-	b.cfg.Log.Info("a question is answered later", "system", system, "exchange", id.String(), "holder", string(q.Holder))
+	b.cfg.Log.Info("request queued for asynchronous processing", "system", system, "exchange", id.String(),
+		"holder", string(q.Holder))
 	return exchange.Answer{ID: id.String(), Holder: q.Holder, Item: q.Item}, b.keepTask(id, t)
 }
 
@@ -155,12 +157,14 @@ func (b *Broker) forgetTask(id, entry ledger.ID) error {
 }
 
 func (t task) erased() task {
-	t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeErased, "the detail of this exchange was erased, and the question with it"}
+	t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeErased,
+		"this exchange's detail and request were erased"}
 	return t
 }
 
 func (f *failed) err() error {
-	return &exchange.Error{Kind: f.Kind, Code: f.Code, Op: "broker.AskLater", Msg: f.Msg, Hint: "ask again with a new key"}
+	return &exchange.Error{Kind: f.Kind, Code: f.Code, Op: "broker.AskLater", Msg: f.Msg,
+		Hint: "send a new request with a new idempotency key"}
 }
 
 // keepTask keeps a task, and beside it in the clear when its next attempt is due, while it is open.
@@ -202,7 +206,8 @@ func (b *Broker) taskOf(system, id string) (eid ledger.ID, t task, err error) {
 	}
 	if err == nil && (!known || t.System != system) {
 		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Outcome",
-			Msg: "this system has no such exchange, or it has no answer yet", Hint: "ask again with the key of the question"}
+			Msg:  "this system has no such exchange, or it has no response yet",
+			Hint: "resend the request with its idempotency key"}
 	}
 	return eid, t, err
 }
@@ -219,14 +224,14 @@ func (b *Broker) Cancel(ctx context.Context, system, id string) error {
 	if err != nil || t.Question == nil {
 		return err
 	}
-	t.Question, t.Failed = nil, &failed{exchange.NotFound, exchange.CodeNotFound, "the question was taken back"}
-	b.cfg.Log.Info("a question was taken back", "system", system, "exchange", id)
+	t.Question, t.Failed = nil, &failed{exchange.NotFound, exchange.CodeNotFound, "the request was cancelled"}
+	b.cfg.Log.Info("request cancelled", "system", system, "exchange", id)
 	return b.keepTask(eid, t)
 }
 
 // TaskLoop asks what systems have left to this node, until ctx ends.
 func (b *Broker) TaskLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, askEvery, "questions wait to be asked again", b.askDue)
+	jobs.Every(ctx, b.cfg.Log, askEvery, "failed to retry asynchronous requests", b.askDue)
 }
 
 func (b *Broker) askDue(ctx context.Context) error {
@@ -234,7 +239,7 @@ func (b *Broker) askDue(ctx context.Context) error {
 		id := ledger.ID(job.Key)
 		err := b.askAgain(ctx, id)
 		if err != nil && ctx.Err() == nil {
-			b.cfg.Log.Warn("a question that was left to this node is not asked", "exchange", id.String(), "err", err)
+			b.cfg.Log.Warn("failed to send an asynchronous request", "exchange", id.String(), "err", err)
 		}
 		return err
 	})
@@ -259,7 +264,8 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 		}
 	}
 	if !b.cfg.MayAsk(t.System) {
-		t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeExpired, "the system's access ended before there was an answer"}
+		t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeExpired,
+			"the system's access expired before a response arrived"}
 		return b.keepTask(id, t)
 	}
 	if t.Waits {
@@ -284,7 +290,8 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 	}
 	switch {
 	case b.cfg.Clock().UnixMilli() >= t.Until && (t.Waits || party.IsTransient(err)):
-		t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeExpired, "there was no answer within seven days"}
+		t.Question, t.Failed = nil, &failed{exchange.Expired, exchange.CodeExpired,
+			"no response arrived within seven days"}
 	case t.Waits || party.IsTransient(err):
 		t.Pause = jobs.Backoff(time.Duration(t.Pause)*time.Millisecond, firstPause, longPause).Milliseconds()
 	case err != nil:

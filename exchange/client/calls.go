@@ -41,7 +41,7 @@ func (c *Client) Send(ctx context.Context, method, path, key string, body []byte
 
 func undetermined(ctx context.Context) *exchange.Error {
 	return &exchange.Error{Kind: exchange.Undetermined, Op: "client", Code: exchange.CodeUnknownResult,
-		Msg: "how the exchange ended is not known yet", Hint: askAgain, Err: ctx.Err()}
+		Msg: "the outcome of the exchange is not known yet", Hint: askAgain, Err: ctx.Err()}
 }
 
 // Answer returns how the exchange ended, as Ask does.
@@ -204,7 +204,7 @@ func (c *Client) Catalogue(ctx context.Context, query string) ([]exchange.Catalo
 		}
 		q.Set("cursor", page.Next)
 	}
-	return nil, unreadable(errors.New("the listing does not end"))
+	return nil, unreadable(errors.New("the listing has too many pages"))
 }
 
 // Search returns a page of ledger rows, newest first, and the cursor of the
@@ -269,7 +269,7 @@ func (c *Client) Row(ctx context.Context, index uint64) (exchange.LedgerRow, err
 		return exchange.LedgerRow{}, err
 	}
 	if r.Index != index {
-		return exchange.LedgerRow{}, unreadable(errors.New("it is about another entry"))
+		return exchange.LedgerRow{}, unreadable(errors.New("the node returned a different entry"))
 	}
 	return toRow(r)
 }
@@ -282,7 +282,7 @@ func (c *Client) Proof(ctx context.Context, index uint64) (exchange.LedgerProof,
 		return exchange.LedgerProof{}, err
 	}
 	if p.Index != index {
-		return exchange.LedgerProof{}, unreadable(errors.New("it is about another entry"))
+		return exchange.LedgerProof{}, unreadable(errors.New("the node returned a different entry"))
 	}
 	return exchange.LedgerProof(p), nil
 }

@@ -48,7 +48,7 @@ func (c *Client) Inquiries(ctx context.Context, p exchange.Page) ([]exchange.Inq
 	var list []exchange.Inquiry
 	for _, q := range page.Inquiries {
 		if !exchange.ValidID(q.ID) || q.Subject.ID == "" || q.Text == "" {
-			return nil, "", unreadable(errors.New("the inquiry has no id, subject or text"))
+			return nil, "", unreadable(errors.New("the confirmation request has no id, subject or text"))
 		}
 		list = append(list, exchange.Inquiry{ID: q.ID, Covered: q.Noun(), Requester: q.Requester, Assurance: q.Assurance, Deputy: (*exchange.Subject)(q.Deputy),
 			AskBy: q.AskBy, Given: q.Given, Text: q.Text, TextEN: q.TextEN})

@@ -53,9 +53,9 @@ func toAnswer(a api.Answer) (exchange.Answer, error) {
 	case err != nil:
 		return exchange.Answer{}, unreadable(err)
 	case outcome == exchange.Refused:
-		return exchange.Answer{}, unreadable(errors.New("a denial came as a success"))
+		return exchange.Answer{}, unreadable(errors.New("the node returned a denial with a success status"))
 	case !exchange.ValidID(a.ID) || a.Receipt == nil:
-		return exchange.Answer{}, unreadable(errors.New("the answer has no id or no receipt"))
+		return exchange.Answer{}, unreadable(errors.New("the response has no id or no receipt"))
 	case (outcome == exchange.Allowed) != (len(a.Fields) > 0):
 		return exchange.Answer{}, unreadable(errors.New("fields and outcome do not agree"))
 	}

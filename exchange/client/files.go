@@ -41,7 +41,8 @@ func (c *Client) File(ctx context.Context, id string, field exchange.Field, from
 func (c *Client) rest(ctx context.Context, in call, from int64, w io.Writer) (n int64, a attempt) {
 	req, err := http.NewRequestWithContext(ctx, in.method, c.base+in.path, nil)
 	if err != nil {
-		return 0, attempt{err: &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "client", Msg: "the request cannot be made", Err: err}}
+		return 0, attempt{err: &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "client",
+			Msg: "cannot build the request", Err: err}}
 	}
 	req.Header.Set("Accept-Language", c.lang)
 	if from > 0 {
@@ -66,13 +67,14 @@ func (c *Client) rest(ctx context.Context, in call, from int64, w io.Writer) (n 
 		return 0, a
 	}
 	if media != "application/zip" || from > 0 && res.Header.Get("Content-Range") != fmt.Sprintf("bytes %d-%d/%d", from, from+res.ContentLength-1, from+res.ContentLength) {
-		a.err = unreadable(errors.New("this is not the rest of the file"))
+		a.err = unreadable(errors.New("the node returned the wrong range of the file"))
 		return 0, a
 	}
 	to := &noting{w: w}
 	n, err = io.Copy(to, res.Body)
 	if to.err != nil {
-		a.err = &exchange.Error{Kind: exchange.Internal, Code: exchange.CodeInternal, Op: "client", Msg: "the file cannot be written", Hint: "go on from where it stopped", Err: to.err}
+		a.err = &exchange.Error{Kind: exchange.Internal, Code: exchange.CodeInternal, Op: "client",
+			Msg: "the file cannot be written", Hint: "resume the download", Err: to.err}
 		return n, a
 	}
 	if err != nil {
@@ -118,7 +120,7 @@ func (c *Client) SendFile(ctx context.Context, s exchange.Subject, item exchange
 			return "", err
 		}
 		if u.Value == "" && u.Received <= before {
-			return "", unreadable(errors.New("the file does not come any further"))
+			return "", unreadable(errors.New("the upload makes no progress"))
 		}
 	}
 	return u.Value, nil

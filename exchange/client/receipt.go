@@ -24,7 +24,7 @@ func (c *Client) Verify(ctx context.Context, r exchange.Receipt, members map[exc
 	}
 	if err := proven(gm.Emmansun(), r, p, members); err != nil {
 		return &exchange.Error{Kind: exchange.Integrity, Code: exchange.CodeBinding, Op: "client.Verify", Msg: "the ledger does not prove the receipt",
-			Hint: "keep answer and receipt, and show them to the sharing authority", Err: err}
+			Hint: "keep the response and receipt, and report them to the sharing authority", Err: err}
 	}
 	return nil
 }
@@ -36,7 +36,7 @@ func proven(e gm.Engine, r exchange.Receipt, p exchange.LedgerProof, members map
 	}
 	hash := merkle.LeafHash(e, p.Leaf)
 	if hex.EncodeToString(hash[:]) != r.LeafHash || entry.ID.String() != r.Entry || entry.Author != r.Author || !leaf.At().Equal(r.Time) || leaf.Result != ledger.Committed {
-		return errors.New("the entry is another than the receipt's")
+		return errors.New("the entry does not match the receipt")
 	}
 	note, err := checkpoint.Parse([]byte(p.Checkpoint))
 	if err != nil {

@@ -110,7 +110,8 @@ func (a attempt) failure(ended error) error {
 func (c *Client) send(ctx context.Context, in call, raw []byte) attempt {
 	req, err := http.NewRequestWithContext(ctx, in.method, c.base+in.path, bytes.NewReader(raw))
 	if err != nil {
-		return attempt{err: &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "client", Msg: "the request cannot be made", Err: err}}
+		return attempt{err: &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "client",
+			Msg: "cannot build the request", Err: err}}
 	}
 	req.Header.Set("Accept-Language", c.lang)
 	if in.body != nil {
@@ -149,7 +150,7 @@ func (c *Client) send(ctx context.Context, in call, raw []byte) attempt {
 	}
 	if int64(len(body)) > limit {
 		return attempt{err: &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge, Op: "client",
-			Msg: "the node's response is larger than this client reads", Hint: "ask for less at once"}}
+			Msg: "the node's response exceeds this client's size limit", Hint: "request fewer results at once"}}
 	}
 	got, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
 	a := attempt{response: response{status: res.StatusCode, body: body}, after: retryAfter(res)}
@@ -175,7 +176,7 @@ func retryAfter(res *http.Response) time.Duration {
 	return time.Duration(min(seconds, int(maxWait/time.Second))) * time.Second
 }
 
-const askAgain = "ask again with the same idempotency key"
+const askAgain = "retry with the same idempotency key"
 
 // unreached says what a broken connection means. What never left has not
 // happened; a write that broke off may have. A node that cannot prove who it is

@@ -28,7 +28,7 @@ func NewSigned(baseURL string, ca *x509.CertPool, system string, key httpsig.Key
 	c := dial(baseURL, ca)
 	c.sign = &signing{engine: gm.Emmansun(), system: system, key: key, now: time.Now}
 	if c.err == nil && (!exchange.Dept(system).Valid() || key == nil) {
-		c.err = unusable("there is no key to sign with, or the system's name is not as in a node's configuration")
+		c.err = unusable("the signing key is missing or the system's name is malformed")
 	}
 	return c
 }
@@ -43,7 +43,7 @@ func SignQuestion(q exchange.Question, ledger string, requester exchange.Dept, b
 	value, err := key.Sign(gm.Preimage(exchange.DomainStatement, q.Statement(ledger, requester, by, at)))
 	if err != nil {
 		return q, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: "client", Msg: "the key of " + string(by) + " did not sign",
-			Hint: "check whatever holds the key; nothing was sent", Err: err}
+			Hint: "check the signer; nothing was sent", Err: err}
 	}
 	q.Signatures = append(slices.Clip(q.Signatures), exchange.Signature{By: by, At: at, Value: value})
 	return q, nil
@@ -71,7 +71,7 @@ func (c *Client) credentials(req *http.Request, body []byte) *exchange.Error {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "client", Msg: "the request cannot be signed", Err: err}
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: "client", Msg: "the key of this system did not sign",
-		Hint: "check whatever holds the key; nothing was sent", Err: err}
+		Hint: "check the signer; nothing was sent", Err: err}
 }
 
 // resent reads a refusal as a replay. A nonce is used once, so net/http sent the

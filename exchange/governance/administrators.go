@@ -40,7 +40,7 @@ func (m StandingMember) Apply(e gm.Engine, origin string, add []exchange.Adminis
 	for _, id := range leave {
 		at := slices.IndexFunc(a.List, func(have exchange.Administrator) bool { return have.ID == id })
 		if at < 0 {
-			return a, fmt.Errorf("%w: nobody is called %s", exchange.ErrAdministrators, id)
+			return a, fmt.Errorf("%w: no administrator has the ID %s", exchange.ErrAdministrators, id)
 		}
 		a.List[at].Until = since.Unix()
 	}
@@ -64,7 +64,7 @@ func ReadApplication(e gm.Engine, content []byte) (a Application, err error) {
 		return a, err
 	}
 	if same, err := rule.NewSigned(e, m, a.Files); err != nil || m.Kind != rule.KindAdministrators || !bytes.Equal(same.Manifest, a.Manifest) {
-		return a, fmt.Errorf("%w: %w: this is no application", rule.ErrBundle, rule.ErrFiles)
+		return a, fmt.Errorf("%w: %w: the file is not an administrator application", rule.ErrBundle, rule.ErrFiles)
 	}
 	a.Department = m.Publisher
 	a.List, err = ReadAdministrators(a.Files[rule.AdministratorsFile])

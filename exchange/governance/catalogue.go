@@ -52,7 +52,8 @@ func ReadCatalogue(path string, dept exchange.Dept) (published, drafts []exchang
 			dept = item.Holder
 		}
 		if item.Holder != dept {
-			f.fail(at+"/holder", fmt.Sprintf("%s: the holder is %q, this is the catalogue of %q", item.Item, item.Holder, dept))
+			f.fail(at+"/holder", fmt.Sprintf("%s: holder is %q, but the catalogue belongs to %q",
+				item.Item, item.Holder, dept))
 		}
 		if seen[item.Item] {
 			f.fail(at+"/item", fmt.Sprintf("%s stands twice", item.Item))

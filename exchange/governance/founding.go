@@ -95,7 +95,7 @@ func (m *CharterMember) admit(base string) error {
 		return nil
 	}
 	if *m != (CharterMember{Admission: m.Admission, Department: m.Department, Voter: m.Voter}) {
-		return errors.New("beside admission stand department and voter alone: the file says the rest")
+		return errors.New("with admission, set only department and voter: the admission file contains the rest")
 	}
 	text, err := os.ReadFile(filepath.Join(base, m.Admission))
 	if err != nil {
@@ -106,11 +106,12 @@ func (m *CharterMember) admit(base string) error {
 		return fmt.Errorf("%s: %w", m.Admission, err)
 	}
 	if own.Department != m.Department || own.Voter || own.Admission != "" {
-		return fmt.Errorf("%s is of %q, or says who votes: that is the charter's to say", m.Admission, own.Department)
+		return fmt.Errorf("%s belongs to %q or sets voter: check the department, and set voter in the charter only",
+			m.Admission, own.Department)
 	}
 	for _, name := range []string{own.SignCert, own.EncCert, own.Administrators} {
 		if name == "" || filepath.Base(name) != name {
-			return fmt.Errorf("%s names the file %q, which is not beside it", m.Admission, name)
+			return fmt.Errorf("%s refers to %q, which must be a file in the same directory", m.Admission, name)
 		}
 	}
 	own.Admission, own.Voter = m.Admission, m.Voter
@@ -161,7 +162,8 @@ func (c Charter) founding(base string, now time.Time) (Founding, error) {
 		}
 		for _, der := range [][]byte{a.Certs.Sign, a.Certs.Enc} {
 			if who, err := cert.Verify(f.Root, der, now); err != nil || who.Dept != string(m.Department) {
-				return f, fmt.Errorf("member %s: its certificate is not the department's: %w", m.Department, err)
+				return f, fmt.Errorf("member %s: the certificate is invalid or belongs to another department: %w",
+					m.Department, err)
 			}
 		}
 		f.Members = append(f.Members, a)

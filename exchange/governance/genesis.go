@@ -103,7 +103,7 @@ func (a *Anchors) readMembers() error {
 			return fmt.Errorf("genesis: %w", err)
 		}
 		if body.Origin != a.Origin || body.Dept != exchange.Authority {
-			return errors.New("genesis: a frame is of another ledger, or not the authority's")
+			return errors.New("genesis: a frame belongs to another ledger or is not signed by the authority")
 		}
 		for _, e := range entries {
 			if e.Fact == nil {

@@ -80,7 +80,7 @@ const (
 const StandingFormat = "xinqiao-standing/1"
 
 // ErrUnproven: the standing tells of a member what the authority has not signed.
-var ErrUnproven = errors.New("the standing tells of a member what the authority has not signed")
+var ErrUnproven = errors.New("the snapshot contains member data that the authority has not signed")
 
 // Proven refuses changes of memberships that build on what the authority, whose keys these
 // are, never signed: a node that lies could have its own administrators appointed, or
@@ -123,7 +123,7 @@ func (m StandingMember) admits() bool {
 func (s *Standing) Readmit(dept exchange.Dept) error {
 	at := slices.IndexFunc(s.Members, func(m StandingMember) bool { return m.Department == dept })
 	if at < 0 || s.Members[at].Active || s.Members[at].Version == 0 {
-		return fmt.Errorf("%w: %s is not told to be withdrawn", ErrUnproven, dept)
+		return fmt.Errorf("%w: the snapshot does not list %s as withdrawn", ErrUnproven, dept)
 	}
 	s.Members = slices.Clone(s.Members)
 	s.Members[at].Member, s.Members[at].withdrawn = ledger.Member{}, true
@@ -214,7 +214,7 @@ func digest(text string) (gm.Digest, error) {
 }
 
 // ErrOrder: this is not an order of the authority.
-var ErrOrder = errors.New("not an order of the authority")
+var ErrOrder = errors.New("not a change signed by the sharing authority")
 
 // OrderEntries returns an order's entries, or ErrOrder. It does not verify the signature.
 func OrderEntries(order []byte) ([]ledger.Entry, error) {
@@ -227,7 +227,7 @@ func OrderEntries(order []byte) ([]ledger.Entry, error) {
 	for _, raw := range f.Entries {
 		e, err := ledger.DecodeEntry(raw)
 		if err != nil || e.Author != exchange.Authority {
-			return nil, fmt.Errorf("%w: an entry is malformed or another's", ErrOrder)
+			return nil, fmt.Errorf("%w: an entry is malformed or has another author", ErrOrder)
 		}
 		entries = append(entries, e)
 	}

@@ -12,13 +12,13 @@ import (
 // Errors of recovering a ledger that has lost the majority of its voters.
 var (
 	// ErrRecovery: this is not a recovery that the authority has signed for this node.
-	ErrRecovery = errors.New("not the authority's recovery of this node")
+	ErrRecovery = errors.New("not a recovery that the authority signed for this node")
 	// ErrRecoveryOld: the ledger has moved on since it was signed, or too much time
 	// has passed.
-	ErrRecoveryOld = errors.New("the recovery is too old")
+	ErrRecoveryOld = errors.New("the recovery file is out of date")
 	// ErrLedgerShort: this node lacks what the recovery goes on from, or holds another
 	// ledger.
-	ErrLedgerShort = errors.New("this node does not hold the ledger that the recovery goes on from")
+	ErrLedgerShort = errors.New("this node lacks the ledger entries that the recovery starts from")
 	// ErrNotLost: there is no need, somebody who is called lost answers or the voters
 	// that are left are a majority.
 	ErrNotLost = errors.New("the majority is not lost")
@@ -49,7 +49,7 @@ type Lost struct {
 func RecoveryOf(standings []Standing, lost Lost) (Standing, []ledger.FactChange, error) {
 	var none Standing
 	if len(standings) == 0 {
-		return none, nil, errors.New("no standing: at least one voter has to be left")
+		return none, nil, errors.New("no snapshot was given: at least one voter must survive")
 	}
 	slices.Sort(lost.Voters)
 	lost.Voters = slices.Compact(lost.Voters)
@@ -58,13 +58,16 @@ func RecoveryOf(standings []Standing, lost Lost) (Standing, []ledger.FactChange,
 	for _, s := range standings {
 		switch n := s.Node; {
 		case s.Origin != best.Origin:
-			return none, nil, fmt.Errorf("%w: the standings are of two ledgers, %s and %s", ErrRecovery, best.Origin, s.Origin)
+			return none, nil, fmt.Errorf("%w: the snapshots are from different ledgers, %s and %s",
+				ErrRecovery, best.Origin, s.Origin)
 		case n.Department == "" || n.Size == 0 || n.Index == 0:
-			return none, nil, errors.New("a standing does not say which node it is of and what that has: take it from a node of this version")
+			return none, nil, errors.New(
+				"a snapshot lacks its node's name or log position: export it from an upgraded node")
 		case n.Leader != "":
-			return none, nil, fmt.Errorf("%w: %s knows a leader, %s", ErrNotLost, n.Department, n.Leader)
+			return none, nil, fmt.Errorf("%w: %s still has a leader, %s", ErrNotLost, n.Department, n.Leader)
 		case left[n.Department] || slices.Contains(lost.Voters, n.Department):
-			return none, nil, fmt.Errorf("%w: %s has given a standing, and again or as one that is lost", ErrNotLost, n.Department)
+			return none, nil, fmt.Errorf("%w: %s has two snapshots, or has one and is listed in --lost",
+				ErrNotLost, n.Department)
 		}
 		left[s.Node.Department] = true
 		if n := s.Node; n.Term > best.Node.Term || n.Term == best.Node.Term && n.Index > best.Node.Index {
@@ -81,7 +84,8 @@ func RecoveryOf(standings []Standing, lost Lost) (Standing, []ledger.FactChange,
 		return none, nil, err
 	}
 	if m := best.Member(best.Node.Department); !m.Active || !m.Voter {
-		return none, nil, fmt.Errorf("%s has the most recent log and is no voter by the ledger: sign nothing before somebody has looked", best.Node.Department)
+		return none, nil, fmt.Errorf(
+			"%s has the latest log but is not a voter in the ledger: investigate before signing", best.Node.Department)
 	}
 	root, err := digest(head.Root)
 	if err != nil {
@@ -114,7 +118,7 @@ func majorityLost(best Standing, left map[exchange.Dept]bool, lost []exchange.De
 	for _, m := range best.Members {
 		if m.Vote != Votes && m.Vote != Unsigned {
 			if slices.Contains(lost, m.Department) {
-				return fmt.Errorf("%w: %s has no vote that could be lost", ErrNotLost, m.Department)
+				return fmt.Errorf("%w: %s is not a voter", ErrNotLost, m.Department)
 			}
 			continue
 		}
@@ -123,14 +127,16 @@ func majorityLost(best Standing, left map[exchange.Dept]bool, lost []exchange.De
 		case slices.Contains(lost, m.Department):
 			gone++
 		case !left[m.Department]:
-			return fmt.Errorf("%w: %s votes: give its standing, or say that it is lost", ErrNotLost, m.Department)
+			return fmt.Errorf("%w: %s is a voter: pass its snapshot with --standing, or list it in --lost",
+				ErrNotLost, m.Department)
 		}
 	}
 	switch {
 	case gone < len(lost):
 		return fmt.Errorf("%w: not all of %v are members", ErrNotLost, lost)
 	case voters-gone > voters/2:
-		return fmt.Errorf("%w: of %d voters %d are left: start them, they go on by themselves", ErrNotLost, voters, voters-gone)
+		return fmt.Errorf("%w: of %d voters, %d remain: start them and they will elect a leader",
+			ErrNotLost, voters, voters-gone)
 	}
 	return nil
 }

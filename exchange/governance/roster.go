@@ -37,7 +37,7 @@ func ReadTickets(dir string) (list []authority.Ticket, err error) {
 }
 
 // ErrTickets: without them nobody can show that they are on the roster.
-var ErrTickets = errors.New("roster.tickets does not have the people who are on the signed roster")
+var ErrTickets = errors.New("roster.tickets does not match the signed roster")
 
 // SignedTickets returns the tickets of those who are on the roster that lies signed in dir,
 // none when there is no such roster.

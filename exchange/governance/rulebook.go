@@ -38,7 +38,7 @@ func (b RuleBook) Instead(rules map[string][]byte) (RuleBook, error) {
 	return b, err
 }
 
-var errNoRules = errors.New("the standing says nothing of rules: make it with xinqiao policy standing")
+var errNoRules = errors.New("the snapshot contains no rules: export it with xinqiao policy standing")
 
 // Parse reads a department's rules, if it has any, and its restrictions by the book's words.
 func (b *RuleBook) Parse(dept exchange.Dept, rules, restrictions map[string][]byte) error {
@@ -46,7 +46,7 @@ func (b *RuleBook) Parse(dept exchange.Dept, rules, restrictions map[string][]by
 	parse := func(files map[string][]byte, words rule.Vocabulary) rule.Bundle {
 		parsed, err := rule.ParseBundle(files, words)
 		if err == nil && parsed.Owner() != dept {
-			err = fmt.Errorf("%w: these are rules of %s, this is %s", rule.ErrBundle, parsed.Owner(), dept)
+			err = fmt.Errorf("%w: the rules belong to %s, not %s", rule.ErrBundle, parsed.Owner(), dept)
 		}
 		problems = append(problems, err)
 		return parsed
@@ -193,7 +193,8 @@ func ReadRules(dir string) (rules, restrictions map[string][]byte, err error) {
 		}
 	}
 	if len(restrictions) == 0 {
-		return nil, nil, fmt.Errorf("the rules directory %s needs %s, which binds this department's own people", dir, rule.RestrictionsFile)
+		return nil, nil, fmt.Errorf("the rules directory %s lacks %s, the restrictions on this department's own staff",
+			dir, rule.RestrictionsFile)
 	}
 	return rules, restrictions, nil
 }

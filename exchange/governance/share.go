@@ -137,7 +137,7 @@ func (s ShareStanding) Act(a ShareAct, by exchange.Dept, now time.Time) (id stri
 	var share authority.Share
 	if step.Kind == authority.StepRequest {
 		if step.Wanted == nil {
-			return "", nil, fmt.Errorf("%w: a request says what is wanted", authority.ErrStep)
+			return "", nil, fmt.Errorf("%w: a share request must list the items that it needs", authority.ErrStep)
 		}
 		step.Request = step.Wanted.ID
 		if share, err = authority.OpenShare(authority.Taken{Step: step, By: by, At: now}, false, terms.law, terms.days); err != nil {

@@ -49,7 +49,7 @@ const RenewalWindow = 30 * 24 * time.Hour
 // Errors of Signing.Sign.
 var (
 	// ErrSignedAlready: the second signature has to be another administrator's.
-	ErrSignedAlready = errors.New("this key has signed it already: the other administrator has to")
+	ErrSignedAlready = errors.New("this key has already signed: the other administrator must sign")
 	// ErrNotSigner: the authority has not admitted the key for this.
 	ErrNotSigner = errors.New("this is not the key of an owner or a security administrator of the department")
 )

@@ -223,7 +223,7 @@ func (n *network) tailStops(t *testing.T, dir string) {
 		t.Fatalf("after %d: %v", last, err)
 	}
 	var on int64
-	if _, err := fmt.Sscanf(e.Msg[strings.LastIndex(e.Msg, "begin after"):], "begin after %d", &on); err != nil || on <= last || on >= 256 {
+	if _, err := fmt.Sscanf(e.Msg[strings.LastIndex(e.Msg, "start after"):], "start after %d", &on); err != nil || on <= last || on >= 256 {
 		t.Errorf("%q: %v", e.Msg, err)
 	}
 	if end, err := n.tail(t, demo.Gongan, on); err != nil || end < 256 {

@@ -144,7 +144,7 @@ func (b *backlog) countNotices(ctx context.Context) {
 			b.disposals.own.Store(own)
 			b.disposals.others.Store(others)
 		} else if ctx.Err() == nil {
-			b.host.Log.Debug("notices, disposals and licences are not counted", "err", err)
+			b.host.Log.Debug("failed to count notices, disposals and licences", "err", err)
 		}
 		host.Sleep(ctx, max(time.Second, 100*time.Since(begun)))
 	}

@@ -21,8 +21,9 @@ func (n *Node) readiness() []check {
 	stats, raft := n.host.Ledger.Stats(), n.cluster.Replica.Stats()
 	checks := []check{
 		{Name: "leader", OK: raft.Leader != "", Why: "no leader is known: the voters have no quorum or cannot be reached"},
-		{Name: "archive", OK: !n.cluster.NeedsArchive(), Why: "the others have left entries that this node lacks to an archive, and it can read none that has them: " +
-			"name the directory of one under archives in its configuration and restart it (deploy/docs/operate/archive.md)"},
+		{Name: "archive", OK: !n.cluster.NeedsArchive(),
+			Why: "the other nodes have pruned entries that this node lacks, and no readable archive has them: " +
+				"add an archive under archives in the configuration and restart (deploy/docs/operate/archive.md)"},
 		{Name: "replica", OK: raft.CommitIndex-min(raft.CommitIndex, stats.Applied) < 100, Why: "this node is behind in applying entries"},
 		{Name: "ledger", OK: !stats.Halted, Why: "the ledger has halted: it does not verify, or a write failed"},
 		{Name: "watermark", OK: stats.Size-stats.Verified < 1000, Why: "this node is behind in verifying entries"},

@@ -216,7 +216,7 @@ func (n *network) searchesWait(t *testing.T, dept exchange.Dept, late uint64) {
 			Retryable    bool
 		}
 		if err := json.Unmarshal(b, &p); err != nil || status != http.StatusServiceUnavailable || p.Code != string(exchange.CodeIndexing) || !p.Retryable ||
-			!regexp.MustCompile(`^[1-9]\d* of [1-9]\d* entries are indexed`).MatchString(p.Detail) {
+			!regexp.MustCompile(`: [1-9]\d* of [1-9]\d* entries are indexed`).MatchString(p.Detail) {
 			t.Errorf("%s with half an index: %d %s", path, status, b)
 		}
 	}

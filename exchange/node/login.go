@@ -39,7 +39,7 @@ func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
 	}
 	code, ok := n.codes.Issue(who)
 	if !ok {
-		http.Error(w, "too many codes wait to be used", http.StatusServiceUnavailable)
+		http.Error(w, "too many unused login codes", http.StatusServiceUnavailable)
 		return
 	}
 	n.host.Log.Info("login code issued", "officer", who)
@@ -73,7 +73,7 @@ func (n *Node) serveSuspension(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	n.host.Log.Warn("an administrator suspends people", "administrator", by)
+	n.host.Log.Warn("an administrator requested a suspension", "administrator", by)
 	r = r.WithContext(admin.WithPrincipal(r.Context(), admin.Principal{Via: admin.Administrator, Name: by}))
 	r.Body = io.NopCloser(bytes.NewReader(about))
 	n.admin.ServeHTTP(w, r)

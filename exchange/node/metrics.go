@@ -41,18 +41,20 @@ func newMetrics(n *Node) *metrics {
 		exchanges: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "xinqiao_exchanges_total",
 			Help: "Exchanges that this node decided as holder, by outcome."}, []string{"outcome"}),
 		decide: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "xinqiao_exchange_decision_seconds",
-			Help: "Time to decide an exchange and prepare its answer.", Buckets: buckets}),
+			Help: "Time to decide an exchange and prepare its response.", Buckets: buckets}),
 		record: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "xinqiao_ledger_append_seconds",
-			Help: "Time from the prepared answer to its entry committed, applied and verified on this node.", Buckets: buckets}),
+			Help: "Time from the prepared response until its entry is committed, " +
+				"applied and verified on this node.", Buckets: buckets}),
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "xinqiao_api_requests_total",
 			Help: "Requests to the exchange API, by route pattern and status."}, []string{"route", "status"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "xinqiao_api_request_seconds",
-			Help: "Time to answer requests to the exchange API.", Buckets: buckets}, []string{"route"}),
+			Help: "Time to serve requests to the exchange API.", Buckets: buckets}, []string{"route"}),
 	}
 	for _, o := range []exchange.Outcome{exchange.Allowed, exchange.NoRecord, exchange.Refused} {
 		m.exchanges.WithLabelValues(o.String())
 	}
-	info := prometheus.NewGauge(prometheus.GaugeOpts{Name: "xinqiao_build_info", Help: "Always 1; what runs here.",
+	info := prometheus.NewGauge(prometheus.GaugeOpts{Name: "xinqiao_build_info",
+		Help:        "Always 1; the labels describe this build.",
 		ConstLabels: prometheus.Labels{"go": runtime.Version(), "engine": n.host.ID.Engine.Name()}})
 	info.Set(1)
 	m.registry.MustRegister(m.exchanges, m.decide, m.record, m.requests, m.seconds, info, newSampler(n),
@@ -153,41 +155,51 @@ func newSampler(n *Node) *sampler {
 	raftFigures(gauge, counter)
 	sourceFigures(gauge)
 	counter("exchange_denials_counted_total", "Denials beyond a requester's quota, counted instead of recorded one by one.", func(r reading) float64 { return float64(r.denials.Counted) })
-	counter("exchange_denials_summarised_total", "Denials whose summary this node has put on the ledger.", func(r reading) float64 { return float64(r.denials.Summarised) })
-	gauge("share_requests_late", "Share requests whose next step is late, by whose step it is.", func(r reading) float64 { return float64(r.backlog.shares.own.Load()) }, "turn", "own")
-	gauge("share_requests_late", "Share requests whose next step is late, by whose step it is.", func(r reading) float64 { return float64(r.backlog.shares.others.Load()) }, "turn", "others")
-	const unmended = "Corrections whose answer is late, by whose answer it is."
+	counter("exchange_denials_summarised_total", "Denials that this node has recorded in a summary entry.",
+		func(r reading) float64 { return float64(r.denials.Summarised) })
+	gauge("share_requests_late", "Share requests whose next step is overdue, by the responsible party.",
+		func(r reading) float64 { return float64(r.backlog.shares.own.Load()) }, "turn", "own")
+	gauge("share_requests_late", "Share requests whose next step is overdue, by the responsible party.",
+		func(r reading) float64 { return float64(r.backlog.shares.others.Load()) }, "turn", "others")
+	const unmended = "Corrections whose reply is overdue, by the responsible party."
 	gauge("corrections_late", unmended, func(r reading) float64 { return float64(r.backlog.corrections.own.Load()) }, "turn", "own")
 	gauge("corrections_late", unmended, func(r reading) float64 { return float64(r.backlog.corrections.others.Load()) }, "turn", "others")
-	const overdue = "Answers whose time has been over for a day and that nobody has certified to be disposed of, by whose disposal it is."
+	const overdue = "Responses a day past their retention period without a disposal certificate, " +
+		"by the responsible party."
 	gauge("disposals_overdue", overdue, func(r reading) float64 { return float64(r.backlog.disposals.own.Load()) }, "turn", "own")
 	gauge("disposals_overdue", overdue, func(r reading) float64 { return float64(r.backlog.disposals.others.Load()) }, "turn", "others")
-	const unseen = "Departments whose catalogue the sharing authority should have looked at by now."
+	const unseen = "Departments whose catalogue review by the sharing authority is overdue."
 	gauge("catalogue_reviews_late", unseen, func(r reading) float64 { return float64(r.backlog.reviews.own.Load()) }, "whose", "own")
 	gauge("catalogue_reviews_late", unseen, func(r reading) float64 { return float64(r.backlog.reviews.others.Load()) }, "whose", "others")
-	const unreviewed = "Emergencies that no other department has reviewed yet, by this one's part in them."
+	const unreviewed = "Emergencies that no other department has reviewed yet, by this department's role."
 	gauge("emergencies_unreviewed", unreviewed, func(r reading) float64 { return float64(r.backlog.emergencies.requester.Load()) }, "side", "requester")
 	gauge("emergencies_unreviewed", unreviewed, func(r reading) float64 { return float64(r.backlog.emergencies.holder.Load()) }, "side", "holder")
 	gauge("emergencies_unreviewed", unreviewed, func(r reading) float64 { return float64(r.backlog.emergencies.others.Load()) }, "side", "others")
 	gauge("emergencies_doubted", "Emergencies of this department, or at its data, that one other department alone finds unjustified.", func(r reading) float64 { return float64(r.backlog.emergencies.doubted.Load()) })
 	gauge("emergency_right_suspended", "1 while this department may not use emergencies.", func(r reading) float64 { return flag(r.backlog.emergencies.suspended.Load()) })
-	gauge("notices_undelivered", "Notices that people are owed and were not given yet.", func(r reading) float64 { return float64(r.owed.Due) }, "state", "due")
-	gauge("notices_undelivered", "Notices that people are owed and were not given yet.", func(r reading) float64 { return float64(r.owed.Deferred) }, "state", "deferred")
-	gauge("notices_oldest_due_seconds", "How long the oldest notice that is due has been; 0 when none is.", func(r reading) float64 {
+	gauge("notices_undelivered", "Notices that have not been delivered yet.",
+		func(r reading) float64 { return float64(r.owed.Due) }, "state", "due")
+	gauge("notices_undelivered", "Notices that have not been delivered yet.",
+		func(r reading) float64 { return float64(r.owed.Deferred) }, "state", "deferred")
+	gauge("notices_oldest_due_seconds", "Age of the oldest due notice; 0 if none is due.", func(r reading) float64 {
 		if r.owed.Oldest.IsZero() {
 			return 0
 		}
 		return max(0, r.now.Sub(r.owed.Oldest).Seconds())
 	})
-	gauge("consents_unconfirmed", "Consents about which this department has to ask people.", func(r reading) float64 { return float64(r.owed.Unheard.All) })
-	gauge("consents_unconfirmed_late", "Those of them about which people should have been asked by now.", func(r reading) float64 { return float64(r.owed.Unheard.Late) })
-	const lapsing = "Licences of this department that were asked for in the last seven days, and end in the next or have ended."
+	gauge("consents_unconfirmed", "Consents that this department must confirm with their subjects.",
+		func(r reading) float64 { return float64(r.owed.Unheard.All) })
+	gauge("consents_unconfirmed_late",
+		"Consents whose confirmation is overdue.", func(r reading) float64 { return float64(r.owed.Unheard.Late) })
+	const lapsing = "Licences requested in the last seven days that have expired or expire within seven days."
 	gauge("licences_lapsing", lapsing, func(r reading) float64 { return float64(r.backlog.licences.soon.Load()) }, "state", "soon")
 	gauge("licences_lapsing", lapsing, func(r reading) float64 { return float64(r.backlog.licences.ended.Load()) }, "state", "ended")
-	gauge("source_silent", "1 while one of the department's own systems does not answer, or not as described.", func(r reading) float64 { return flag(r.silent) })
-	gauge("disk_free_bytes", "Room left where this node writes, in bytes.", func(r reading) float64 { return float64(r.free) })
+	gauge("source_silent",
+		"1 while a data source is not responding correctly.", func(r reading) float64 { return flag(r.silent) })
+	gauge("disk_free_bytes", "Free disk space, in bytes.", func(r reading) float64 { return float64(r.free) })
 	gauge("ledger_bytes", "Length of the store's files in bytes.", func(r reading) float64 { return float64(r.store.Bytes) })
-	gauge("ledger_sealed_entries", "Leaves in files that never change.", func(r reading) float64 { return float64(r.store.Sealed) })
+	gauge("ledger_sealed_entries",
+		"Entries in immutable shards.", func(r reading) float64 { return float64(r.store.Sealed) })
 	gauge("bbolt_free_pages", "Pages of the store's file that can be used again.", func(r reading) float64 { return float64(r.store.FreePages) })
 	gauge("bbolt_open_readers", "Read transactions open on the store.", func(r reading) float64 { return float64(r.store.Readers) })
 	counter("bbolt_commits_total", "Transactions committed to the store, each one fsynced.", func(r reading) float64 { return float64(r.store.Commits) })
@@ -202,23 +214,27 @@ func newSampler(n *Node) *sampler {
 			func(r reading) float64 { return float64(read(r.channel)) }, "outcome", outcome)
 	}
 	cryptoFigures(add)
-	gauge("channel_connections", "Open connections with other nodes.", func(r reading) float64 { return float64(r.channel.Open) })
+	gauge("channel_connections",
+		"Open connections to other nodes.", func(r reading) float64 { return float64(r.channel.Open) })
 	for _, kind := range governance.BundleKinds() {
-		gauge("rules_not_after_timestamp_seconds", "When this department's signed rules end, Unix time; 0 when none are in force.",
+		gauge("rules_not_after_timestamp_seconds",
+			"Expiry of this department's signed rules, Unix time; 0 if none are in effect.",
 			func(r reading) float64 { return float64(r.rules[kind]) }, "kind", string(kind))
 	}
-	gauge("systems_not_after_timestamp_seconds", "When the first of the department's systems cannot call any more, Unix time; 0 without any.",
+	gauge("systems_not_after_timestamp_seconds",
+		"Earliest expiry of a calling system's access, Unix time; 0 without systems.",
 		func(r reading) float64 { return unix(r.systems) })
-	gauge("calendar_not_after_timestamp_seconds", "When the first year begins whose holidays this node does not know, Unix time.",
+	gauge("calendar_not_after_timestamp_seconds", "Start of the first year without a holiday calendar, Unix time.",
 		func(r reading) float64 { return unix(r.calendar) })
-	gauge("person_crl_not_after_timestamp_seconds", "When the first revocation list of the CAs of people's own keys ends, Unix time; 0 without any.",
+	gauge("person_crl_not_after_timestamp_seconds",
+		"Earliest expiry of a CRL for personal certificates, Unix time; 0 without CRLs.",
 		func(r reading) float64 { return unix(r.people.Ends()) })
 	for name, end := range map[string]func(*host.Identity) time.Time{
 		"sign": func(id *host.Identity) time.Time { return id.Credentials.Load().Sign.NotAfter },
 		"enc":  func(id *host.Identity) time.Time { return id.Credentials.Load().Enc.NotAfter },
 		"web":  func(id *host.Identity) time.Time { return id.Web.Load().Leaf.NotAfter },
 	} {
-		gauge("certificate_not_after_timestamp_seconds", "When this node's certificate ends, Unix time.",
+		gauge("certificate_not_after_timestamp_seconds", "Expiry of this node's certificate, Unix time.",
 			func(r reading) float64 { return float64(end(r.id).Unix()) }, "cert", name)
 	}
 	return s
@@ -230,34 +246,44 @@ type (
 )
 
 func ledgerFigures(gauge addGauge, counter addCounter) {
-	gauge("ledger_records_left", "Authority records and cases that this department may still put on the ledger today.", func(r reading) float64 { return float64(r.ledger.RecordsLeft) })
+	gauge("ledger_records_left", "Legal bases and cases that this department may still register today.",
+		func(r reading) float64 { return float64(r.ledger.RecordsLeft) })
 	gauge("ledger_entries", "Leaves applied on this node.", func(r reading) float64 { return float64(r.ledger.Size) })
 	gauge("ledger_applied_index", "Position in the replicated log applied on this node.", func(r reading) float64 { return float64(r.ledger.Applied) })
 	gauge("ledger_verified_entries", "Leaves whose author this node has itself verified.", func(r reading) float64 { return float64(r.ledger.Verified) })
 	gauge("ledger_verified_lag_entries", "Leaves applied and not yet verified.", func(r reading) float64 { return float64(r.ledger.Size - r.ledger.Verified) })
-	gauge("ledger_index_lag_entries", "Verified leaves that the search index has yet to take after a start; searches wait for them.", func(r reading) float64 { return float64(r.indexLag) })
+	gauge("ledger_index_lag_entries",
+		"Verified entries that the search index lacks after a start; searches fail until this is 0.",
+		func(r reading) float64 { return float64(r.indexLag) })
 	gauge("ledger_cosigned_entries", "Leaves covered by a checkpoint with a quorum of cosignatures.", func(r reading) float64 { return float64(r.ledger.CosignedSize) })
 	gauge("ledger_cosigned_lag_entries", "Leaves applied and not yet covered by a cosigned checkpoint.", func(r reading) float64 {
 		return float64(r.ledger.Size - min(r.ledger.Size, r.ledger.CosignedSize))
 	})
 	gauge("ledger_checkpoint_timestamp_seconds", "When this node accepted the newest cosigned checkpoint, Unix time; 0 before the first.", func(r reading) float64 { return unix(r.ledger.CosignedTime) })
-	gauge("ledger_lagging_witnesses", "Members whose cosignature the checkpoints have gone without for over a minute.", func(r reading) float64 { return float64(len(r.ledger.Lagging)) })
+	gauge("ledger_lagging_witnesses", "Members that have not cosigned a checkpoint for over a minute.",
+		func(r reading) float64 { return float64(len(r.ledger.Lagging)) })
 	gauge("ledger_halted", "1 when this node's ledger has halted: it releases and cosigns nothing.", func(r reading) float64 { return flag(r.ledger.Halted) })
-	counter("ledger_verification_failures_total", "Frames whose signature or certificate did not hold.", func(r reading) float64 { return float64(r.ledger.VerifyFailures) })
+	counter("ledger_verification_failures_total", "Frames with an invalid signature or certificate.",
+		func(r reading) float64 { return float64(r.ledger.VerifyFailures) })
 	counter("ledger_split_views_total", "Tree heads with a quorum of cosignatures that contradict this node's own: a fork.", func(r reading) float64 { return float64(r.ledger.SplitViews) })
 	counter("ledger_refused_heads_total", "Tree heads that this node was asked to cosign and that contradict its own.", func(r reading) float64 { return float64(r.ledger.RefusedHeads) })
 	counter("ledger_contradictions_total", "Tree heads with a member's cosignature that contradict this node's own or another that it was shown.", func(r reading) float64 { return float64(r.ledger.Contradictions) })
 	gauge("ledger_fork_files", "Fork files kept: pairs of signed tree heads that contradict each other.", func(r reading) float64 { return float64(r.ledger.Forks) })
 	gauge("ledger_convicted_departments", "Departments whose signature is under both heads of a fork file.", func(r reading) float64 { return float64(r.ledger.Convicted) })
-	counter("ledger_set_backs_total", "Cosignatures of this node that came back from others and that it had forgotten.", func(r reading) float64 { return float64(r.ledger.SetBacks) })
+	counter("ledger_set_backs_total",
+		"Cosignatures of this node that peers have but its own disk lacks: a disk rollback.",
+		func(r reading) float64 { return float64(r.ledger.SetBacks) })
 	counter("ledger_backdated_entries_total", "Entries that ledger time dates more than five seconds before their author wrote them.", func(r reading) float64 { return float64(r.ledger.Backdated) })
 	counter("ledger_given_up_entries_total", "Entries of this department that could not be recorded within eight seconds.", func(r reading) float64 { return float64(r.ledger.GivenUp) })
 	counter("ledger_conflicts_total", "Entry ids used again for other content.", func(r reading) float64 { return float64(r.ledger.Conflicts) })
 	for _, p := range ledger.Pressures() {
-		counter("ledger_busy_total", "Entries and frames refused because something was full, by what.", func(r reading) float64 { return float64(r.ledger.Busy[p]) },
+		counter("ledger_busy_total", "Entries and frames refused because of back pressure, by cause.",
+			func(r reading) float64 { return float64(r.ledger.Busy[p]) },
 			"pressure", string(p))
 	}
-	counter("ledger_late_frames_total", "Frames committed and left out, because nobody had witnessed the leader's time.", func(r reading) float64 { return float64(r.ledger.LateFrames) })
+	counter("ledger_late_frames_total",
+		"Frames committed but not applied, because the leader's time was not witnessed.",
+		func(r reading) float64 { return float64(r.ledger.LateFrames) })
 	gauge("ledger_witnessed_timestamp_seconds", "Newest time that a quorum or the authority has witnessed, Unix time; 0 before the first leaf.", func(r reading) float64 { return unix(r.ledger.Witnessed) })
 	counter("crypto_engine_mismatch_total", "Signatures on which the two engines disagreed.", func(r reading) float64 { return float64(r.ledger.EngineMismatches) })
 }
@@ -271,21 +297,26 @@ func raftFigures(gauge addGauge, counter addCounter) {
 	gauge("raft_term", "Raft term.", func(r reading) float64 { return float64(r.replica.Term) })
 	gauge("raft_commit_index", "Last committed position known here.", func(r reading) float64 { return float64(r.replica.CommitIndex) })
 	gauge("raft_applied_index", "Last position handed to the ledger.", func(r reading) float64 { return float64(r.replica.Applied) })
-	gauge("raft_last_contact_seconds", "Since the leader was last heard; 0 on the leader.", func(r reading) float64 { return r.replica.LastContact.Seconds() })
+	gauge("raft_last_contact_seconds", "Time since the last contact with the leader; 0 on the leader.",
+		func(r reading) float64 { return r.replica.LastContact.Seconds() })
 	gauge("raft_peers", "Servers in the Raft configuration.", func(r reading) float64 { return float64(r.replica.Voters) }, "suffrage", "voter")
 	gauge("raft_peers", "Servers in the Raft configuration.", func(r reading) float64 { return float64(r.replica.Replicas) }, "suffrage", "nonvoter")
 	gauge("raft_unsigned_voters", "Voters that no signed member entry names.", func(r reading) float64 { return float64(len(r.replica.Unsigned)) })
 	gauge("raft_unpromoted_voters", "Members signed as voters that have no vote yet.", func(r reading) float64 { return float64(len(r.replica.Unpromoted)) })
 	gauge("raft_log_write_seconds", "Mean time of the latest writes to the Raft log, each one fsynced.", func(r reading) float64 { return r.replica.LogWrite.Seconds() })
-	gauge("raft_log_entries", "Entries of the Raft log that are kept; a snapshot stands for those in front.", func(r reading) float64 { return float64(r.replica.LogEntries) })
-	counter("raft_snapshots_total", "Raft snapshots taken here, or taken up from the leader.", func(r reading) float64 { return float64(r.replica.Snapshots) })
+	gauge("raft_log_entries", "Entries kept in the Raft log; a snapshot replaces earlier ones.",
+		func(r reading) float64 { return float64(r.replica.LogEntries) })
+	counter("raft_snapshots_total", "Raft snapshots created here or installed from the leader.",
+		func(r reading) float64 { return float64(r.replica.Snapshots) })
 	counter("raft_fetches_total", "Times that this node fetched the ledger from others up to a snapshot.", func(r reading) float64 { return float64(r.replica.Fetched) })
 	counter("raft_yielded_total", "Times that this node handed leadership over because its disk was slow.", func(r reading) float64 { return float64(r.replica.Yielded) })
 	counter("raft_batches_total", "Commands committed here as leader.", func(r reading) float64 { return float64(r.replica.Batches) })
 	counter("raft_busy_total", "Frames refused because the leader's queue was full.", func(r reading) float64 { return float64(r.replica.Busy) })
 	counter("raft_refused_frames_total", "Frames refused before they were proposed.", func(r reading) float64 { return float64(r.replica.RefusedFrames) })
 	counter("raft_refused_peers_total", "Raft connections refused.", func(r reading) float64 { return float64(r.replica.RefusedPeers) })
-	counter("raft_refused_messages_total", "Raft messages refused: in another's name, snapshots, malformed entries.", func(r reading) float64 { return float64(r.replica.RefusedRPCs) })
+	counter("raft_refused_messages_total",
+		"Raft messages refused: wrong sender, invalid snapshot or malformed entries.",
+		func(r reading) float64 { return float64(r.replica.RefusedRPCs) })
 }
 
 // cryptoFigures tells what this node's answers cost: operations and, where their

@@ -158,7 +158,8 @@ func (n *Node) watch(ctx context.Context) {
 			}
 			if err := n.host.Store.Stats().SealErr; (err == nil) != sealing {
 				if sealing = err == nil; !sealing {
-					n.host.Log.Warn("older entries stay in the database, which grows: no file could be written for them", "err", err)
+					n.host.Log.Warn("failed to write a shard; older entries stay in the database, which keeps growing",
+						"err", err)
 				}
 			}
 		}

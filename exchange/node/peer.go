@@ -60,5 +60,5 @@ func (a lateAsked) Piece(ctx context.Context, from exchange.Dept, asked []byte) 
 
 func starting(op string) error {
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
-		Msg: "the node is starting", Hint: "try again in a moment with the same key"}
+		Msg: "the node is starting", Hint: "retry shortly with the same idempotency key"}
 }

@@ -77,7 +77,7 @@ func readClientCertificate(path string) (*x509.Certificate, error) {
 	}
 	block, _ := pem.Decode(file)
 	if block == nil || block.Type != "CERTIFICATE" {
-		return nil, fmt.Errorf("%s does not begin with a certificate in PEM form; the private key stays with the system", path)
+		return nil, fmt.Errorf("%s must start with a PEM certificate; do not include the private key", path)
 	}
 	c, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {

@@ -105,7 +105,7 @@ func (n *Node) explain(code exchange.Code, tag string) (text, article, remedy st
 	defer cancel()
 	law, err := n.broker.Law(ctx)
 	if err != nil {
-		n.host.Log.Debug("a denial is explained without its article", "err", err)
+		n.host.Log.Debug("failed to read the legal profile; the denial cites no article", "err", err)
 	}
 	return policy.Explain(law, code, tag)
 }

@@ -52,7 +52,7 @@ func (in *word) body(host string) []byte {
 	return b
 }
 
-var errWord = errors.New("the node refuses it")
+var errWord = errors.New("the node refused the command")
 
 // say has a node do what about says, as the administrator whose key signs, and reads its answer
 // into out. node is the address of its HTTPS listener, https://host:port; the host is returned.
@@ -109,7 +109,7 @@ func (n *Node) challenge(at time.Time) string {
 func (n *Node) heard(w http.ResponseWriter, r *http.Request, domain string, roles ...exchange.AdminRole) (who string, about []byte, ok bool) {
 	var in word
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxWord)).Decode(&in); err != nil {
-		http.Error(w, "this is nothing that an administrator has signed", http.StatusBadRequest)
+		http.Error(w, "the body is not a signed admin command", http.StatusBadRequest)
 		return "", nil, false
 	}
 	if in.Key == "" {
@@ -120,9 +120,10 @@ func (n *Node) heard(w http.ResponseWriter, r *http.Request, domain string, role
 	if err != nil {
 		// One line a second: whoever reaches the node can try.
 		if now := n.host.Clock().Unix(); n.words.refused.Swap(now) != now {
-			n.host.Log.Warn("an administrator's word is refused", "path", r.URL.Path, "remote", r.RemoteAddr, "err", err)
+			n.host.Log.Warn("refused a signed admin command", "path", r.URL.Path, "remote", r.RemoteAddr, "err", err)
 		}
-		http.Error(w, "no administrator of this department who may has signed this, for this address, within a minute", http.StatusForbidden)
+		http.Error(w, "the command must be signed within a minute, for this address, by an authorised administrator",
+			http.StatusForbidden)
 		return "", nil, false
 	}
 	return who, in.About, true
@@ -146,7 +147,7 @@ func (n *Node) whose(ctx context.Context, host, domain string, in word, roles []
 	case !n.reachedAs(name):
 		return "", errors.New("signed for another address")
 	case err != nil || !gm.Equal([]byte(n.challenge(at)), []byte(in.Challenge)) || now.Before(at) || now.Sub(at) > wordWithin:
-		return "", errors.New("not this node's challenge, or an old one")
+		return "", errors.New("the challenge has expired or is from another node")
 	case len(in.Signature) != gm.SignatureSize:
 		return "", errors.New("no signature")
 	}
@@ -155,7 +156,7 @@ func (n *Node) whose(ctx context.Context, host, domain string, in word, roles []
 	}
 	key, err := rule.ReadAdminKey(in.Key)
 	if err != nil || id == "" || !n.host.ID.Engine.Verify(key, gm.Preimage(domain, in.body(host)), gm.Signature(in.Signature)) {
-		return "", errors.New("not the signature of an administrator who may")
+		return "", errors.New("not signed by an authorised administrator")
 	}
 	return id, nil
 }
@@ -167,7 +168,7 @@ func (n *Node) administrator(ctx context.Context, roles []exchange.AdminRole, me
 		id = ""
 		f := v.Fact(ledger.FactMember, string(n.host.Config.Department))
 		if !f.In(v.Now()) {
-			return errors.New("the department is no member")
+			return errors.New("the department is not a member")
 		}
 		m, err := ledger.DecodeMember(f.Content)
 		if err != nil {

@@ -73,7 +73,7 @@ func (c *Client) dial(ctx context.Context, _, hostport string) (net.Conn, error)
 	dept := exchange.Dept(name)
 	addr, ok := c.cfg.Address(dept)
 	if !ok {
-		return nil, fmt.Errorf("no member entry names an address of %s", dept)
+		return nil, fmt.Errorf("the ledger has no address for %s", dept)
 	}
 	done, err := c.turns.take(callOf(ctx), dept)
 	if err != nil {
@@ -141,7 +141,7 @@ func (c *Client) Cosign(ctx context.Context, dept exchange.Dept, size uint64, ro
 		return none, unreadable(op, err)
 	}
 	if s.Name != string(dept) {
-		return none, unreadable(op, errors.New("cosignature in another name"))
+		return none, unreadable(op, errors.New("the cosignature is from another department"))
 	}
 	return checkpoint.Cosignature{Name: s.Name, Time: time.Unix(s.Time, 0).UTC(), Sig: s.Sig, KeyHash: s.KeyHash}, nil
 }
@@ -223,7 +223,7 @@ func (c *Client) Status(ctx context.Context, dept exchange.Dept) (Status, error)
 		return Status{}, unreadable(op, err)
 	}
 	if s.Dept != dept {
-		return Status{}, unreadable(op, errors.New("status of another node"))
+		return Status{}, unreadable(op, errors.New("the status is from another node"))
 	}
 	return s, nil
 }
@@ -251,7 +251,8 @@ func (c *Client) Features(ctx context.Context, dept exchange.Dept) ([]ledger.Fea
 func (c *Client) call(ctx context.Context, op string, dept exchange.Dept, path string, body []byte) ([]byte, error) {
 	limit, ok := limitsOf(path)
 	if !ok || !dept.Valid() || dept == exchange.Authority || dept == c.cfg.Self {
-		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeUnknownDept, Op: op, Msg: "no other node of that name"}
+		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeUnknownDept, Op: op,
+			Msg: "not the ID of another department"}
 	}
 	if int64(len(body)) > limit.in {
 		return nil, &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge, Op: op, Msg: fmt.Sprintf("the message is over the limit of %d bytes", limit.in)}
@@ -305,9 +306,9 @@ func receive(op string, resp *http.Response, limit int64) ([]byte, error) {
 	case err != nil:
 		return nil, unanswered(op, true, err)
 	case int64(len(b)) > limit:
-		return nil, unreadable(op, fmt.Errorf("answer over the limit of %d bytes", limit))
+		return nil, unreadable(op, fmt.Errorf("the response is over the limit of %d bytes", limit))
 	case resp.Header.Get("Content-Type") != contentType:
-		return nil, unreadable(op, errors.New("answer of another content type"))
+		return nil, unreadable(op, errors.New("the response has the wrong content type"))
 	case resp.StatusCode == http.StatusOK:
 		return b, nil
 	}
@@ -320,16 +321,20 @@ func receive(op string, resp *http.Response, limit int64) ([]byte, error) {
 
 func unanswered(op string, sent bool, err error) error {
 	if !sent {
-		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: op, Msg: "the other department's node cannot be reached; nothing was asked of it",
-			Hint: "try again later with the same key; if it persists, ask that department's operator", Err: err}
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: op,
+			Msg:  "the other department's node cannot be reached; no request was sent",
+			Hint: "retry later with the same idempotency key; if this persists, contact that department's operator",
+			Err:  err}
 	}
-	return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Op: op, Msg: "the other department's node did not answer; it may have done what it was asked",
-		Hint: "ask again with the same key", Err: err}
+	return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Op: op,
+		Msg:  "the other department's node did not respond; it may have processed the request",
+		Hint: "retry with the same idempotency key", Err: err}
 }
 
 // unreadable is for answers of what is no node of this exchange, or one of a
 // version that this node does not understand.
 func unreadable(op string, err error) error {
-	return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Op: op, Msg: "the other department's node gave an answer that this node cannot read",
+	return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Op: op,
+		Msg:  "cannot decode the response of the other department's node",
 		Hint: "compare the versions of the two nodes", Err: err}
 }

@@ -166,7 +166,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	release, ok := s.quota.enter(from, r.URL.Path)
 	if !ok {
 		s.refuse(w, r, from, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy,
-			Msg: "too many calls of this department at once", Hint: "try again in a moment"})
+			Msg: "too many concurrent calls from this department", Hint: "retry shortly"})
 		return
 	}
 	defer release()
@@ -180,7 +180,8 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == pathPiece {
 		done, err := s.pieces.take(ctx, from)
 		if err != nil {
-			s.refuse(w, r, from, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "too many files of this department at once", Hint: "try again in a moment", Err: err})
+			s.refuse(w, r, from, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy,
+				Msg: "too many concurrent downloads by this department", Hint: "retry shortly", Err: err})
 			return
 		}
 		defer done() // once the piece is with its reader
@@ -201,7 +202,7 @@ func door(r *http.Request, known, found bool) *exchange.Error {
 	case !found:
 		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "no such route", Hint: "the nodes' versions may differ"}
 	case r.Method != http.MethodPost:
-		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeMethod, Msg: "only POST is understood"}
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeMethod, Msg: "only POST is supported"}
 	case r.Header.Get("Content-Type") != contentType:
 		return &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType, Msg: "the content type is not " + contentType}
 	}
@@ -213,7 +214,7 @@ func door(r *http.Request, known, found bool) *exchange.Error {
 func (s *Server) read(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, error) {
 	c := http.NewResponseController(w)
 	if err := c.SetReadDeadline(time.Now().Add(s.cfg.ReadTimeout)); err != nil {
-		return nil, fmt.Errorf("bound the time for a body: %w", err)
+		return nil, fmt.Errorf("set the read deadline: %w", err)
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 	var tooLarge *http.MaxBytesError
@@ -221,7 +222,8 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, limit int64) ([]by
 	case errors.As(err, &tooLarge):
 		return nil, &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge, Msg: fmt.Sprintf("the message is over the limit of %d bytes", limit)}
 	case err != nil:
-		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "the message did not arrive whole and in time", Err: err}
+		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField,
+			Msg: "the message was truncated or timed out", Err: err}
 	}
 	return body, nil // net/http lifts the deadline at the body's end
 }
@@ -231,7 +233,8 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, limit int64) ([]by
 func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, body []byte) (b []byte, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			s.cfg.Log.Error("panic while answering a node", "path", path, "from", string(from), "stack", string(debug.Stack()))
+			s.cfg.Log.Error("panic while serving a peer", "path", path, "from", string(from),
+				"stack", string(debug.Stack()))
 			b, err = nil, exchange.AsError(fmt.Errorf("panic of type %T", p)) // its text may hold personal information
 		}
 	}()
@@ -277,7 +280,8 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 // signature says whose it is.
 func (s *Server) frame(ctx context.Context, from exchange.Dept, frame []byte) error {
 	if !s.quota.spend(from) {
-		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "too many frames of this department", Hint: "try again in a moment"}
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy,
+			Msg: "too many frames from this department", Hint: "retry shortly"}
 	}
 	err := s.cfg.Appender.ProposeLocal(ctx, frame)
 	switch {
@@ -286,7 +290,8 @@ func (s *Server) frame(ctx context.Context, from exchange.Dept, frame []byte) er
 	case errors.Is(err, ledger.ErrNotProposed):
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Msg: "the frame was not proposed", Hint: "try again", Err: err}
 	}
-	return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Msg: "whether the frame is committed is not known", Hint: "ask by entry id", Err: err}
+	return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult,
+		Msg: "whether the frame is committed is not known", Hint: "look it up by entry id", Err: err}
 }
 
 func (s *Server) cosign(ctx context.Context, body []byte) ([]byte, error) {
@@ -308,7 +313,8 @@ func (s *Server) leaves(body []byte) ([]byte, error) {
 	}
 	stretch, err := s.cfg.Archive.Stretch(w.From, w.Size, stretchBytes)
 	if errors.Is(err, ledger.ErrNotFound) {
-		return nil, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "this node does not have so much of the ledger", Hint: "ask another node", Err: err}
+		return nil, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
+			Msg: "this node does not have these entries", Hint: "ask another node", Err: err}
 	}
 	if err != nil {
 		return nil, err
@@ -317,7 +323,8 @@ func (s *Server) leaves(body []byte) ([]byte, error) {
 }
 
 func malformed(err error) error {
-	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "the body is not what the route takes", Err: err}
+	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField,
+		Msg: "the request body is invalid for this route", Err: err}
 }
 
 // refuse sends err and, this being the end of its way, logs it.
@@ -327,10 +334,11 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, from exchange.De
 	if e.Kind == exchange.Internal || e.Kind == exchange.Integrity {
 		level = slog.LevelWarn
 	}
-	s.cfg.Log.Log(r.Context(), level, "a node's call failed", "path", r.URL.Path, "from", string(from), "kind", e.Kind.String(), "err", err)
+	s.cfg.Log.Log(r.Context(), level, "a peer's call failed", "path", r.URL.Path, "from", string(from),
+		"kind", e.Kind.String(), "err", err)
 	body, encodeErr := canon.Marshal(failureOf(e))
 	if encodeErr != nil || len(body) > maxFailure {
-		body = canon.MustMarshal(failure{Kind: e.Kind, Code: e.Code, Msg: "the node's explanation is too long to send"})
+		body = canon.MustMarshal(failure{Kind: e.Kind, Code: e.Code, Msg: "the error message is too long to send"})
 	}
 	s.write(w, httpStatus(e.Kind), body)
 }
@@ -338,7 +346,7 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, from exchange.De
 func (s *Server) write(w http.ResponseWriter, status int, body []byte) {
 	c := http.NewResponseController(w)
 	if err := c.SetWriteDeadline(time.Now().Add(s.cfg.ReadTimeout)); err != nil {
-		s.cfg.Log.Debug("no deadline for an answer", "err", err)
+		s.cfg.Log.Debug("failed to set the write deadline", "err", err)
 	}
 	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(body))) // or a long one goes in chunks, whose end is a message of its own

@@ -93,7 +93,7 @@ func (r *Records) gather(e *jsonschema.ValidationError, to *Flaws) {
 		}
 	case *kind.AdditionalProperties:
 		for _, name := range k.Properties {
-			*to = append(*to, Flaw{exchange.Field(name), "is not in the catalogue's entry: leave it out"})
+			*to = append(*to, Flaw{exchange.Field(name), "is not in the catalogue item: remove it"})
 		}
 	default:
 		if len(e.InstanceLocation) == 1 && len(e.Causes) == 0 {

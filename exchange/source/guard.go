@@ -13,7 +13,8 @@ import (
 // ErrResting reports a source that was not asked: it has not answered for a while, or
 // too many questions wait for it already.
 var ErrResting error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
-	Msg: "the source does not keep up and is left alone for a moment", Hint: "try again later with the same key"}
+	Msg:  "the source does not keep up and is left alone for a moment",
+	Hint: "retry later with the same idempotency key"}
 
 // Each item of a source has its own bounds, so that one that is slow takes neither the
 // source's connections nor this node's time from the others.

@@ -24,7 +24,7 @@ const (
 type Get func(path string) ([]byte, error)
 
 // ErrTile: a tile is missing or not the one that the tree head calls for.
-var ErrTile = errors.New("the archive's tiles do not lead to its tree head")
+var ErrTile = errors.New("the archive's tiles do not match its tree head")
 
 // tilePath is where C2SP tlog-tiles has a tile: its number in groups of three digits, and its
 // width where it is not full.

@@ -35,7 +35,7 @@ type Report struct {
 }
 
 // ErrDamaged: a part of an archive is not what was written, or never held.
-var ErrDamaged = errors.New("the archive does not hold")
+var ErrDamaged = errors.New("the archive is invalid")
 
 // Verify reads a whole archive and believes nothing but the trust file: every hash leads to a
 // tree head that a quorum has cosigned, every entry has its hash there, every frame is signed

@@ -43,7 +43,7 @@ type Written struct {
 }
 
 // ErrBusy: another process writes into the same directory.
-var ErrBusy = errors.New("another archiving is at work in the directory")
+var ErrBusy = errors.New("another process is writing to this archive")
 
 // Write brings an archive up to date. What is there stays as it is, and a file appears when it
 // is whole, so a Write that was broken off is gone on with by the next. Verify proves the archive at
@@ -169,7 +169,8 @@ func goOn(dir string, now checkpoint.Checkpoint) (*builder, error) {
 	}
 	have, err := checkpoint.Parse(note)
 	if err != nil || have.Origin != now.Origin || have.Size > now.Size {
-		return nil, fmt.Errorf("%w: the directory has another ledger's, or a newer one than the node", errors.Join(ErrTile, err))
+		return nil, fmt.Errorf("%w: the directory holds another ledger's archive, or one that is ahead of this node",
+			errors.Join(ErrTile, err))
 	}
 	tree, err := openTree(Dir(dir), have.Checkpoint)
 	if err != nil {

@@ -128,7 +128,7 @@ func (d reader) next(v any) error {
 	}
 	n := binary.BigEndian.Uint32(length[:])
 	if n > canon.MaxSize {
-		return fmt.Errorf("%w: a part of %d bytes", ErrFormat, n)
+		return fmt.Errorf("%w: oversized section of %d bytes", ErrFormat, n)
 	}
 	b := make([]byte, n)
 	if err := d.read(b); err != nil {

@@ -18,7 +18,7 @@ import (
 // ErrForgotten: the node has known more than its directory holds. It was put back
 // to an older copy, or emptied. What it acknowledged and for whom it voted is
 // forgotten, so it does not come back as a voter by itself.
-var ErrForgotten = errors.New("this node's directory holds less than the node once knew")
+var ErrForgotten = errors.New("this node's data directory was rolled back or emptied")
 
 // rejoinFile marks a directory whose node has forgotten, until it has caught up.
 const rejoinFile = "rejoining"

@@ -19,7 +19,7 @@ type Kin struct {
 // FromDeceased makes the record on which a near relative's application is read, from now on.
 func FromDeceased(id ID, grantee exchange.Dept, f exchange.DeceasedForm, law profile.Profile, now time.Time) (Record, error) {
 	if len(f.Officers) != 2 {
-		return Record{}, fmt.Errorf("%w: two officers see the proof of death and of kinship", ErrRecord)
+		return Record{}, fmt.Errorf("%w: two officers must check the proof of death and kinship", ErrRecord)
 	}
 	r := covering(id, grantee, policy.Deceased, f.Covered, now)
 	r.Kin = &Kin{Kinship: f.Kinship, Interest: f.Interest}
@@ -42,7 +42,7 @@ func (r *Record) deceased() error {
 	c := &r.Collection
 	switch {
 	case c.Assurance != policy.Relative || c.Channel != "window":
-		return bad("a near relative applies at a window, with assurance D")
+		return bad("a near relative must apply at a service counter, with assurance D")
 	case !r.Kin.Kinship.Near():
 		return bad("near relatives are spouse, parents, children, siblings, grandparents and grandchildren (Civil Code Art. 1045)")
 	case !r.Kin.Interest.Valid():
@@ -52,7 +52,7 @@ func (r *Record) deceased() error {
 	case !proven(c.Evidence):
 		return bad("it has no proof of death")
 	case !c.Officer.Valid() || !c.Second.Valid() || c.Officer == c.Second:
-		return bad("two different officers see the proof of death and of kinship")
+		return bad("two different officers must check the proof of death and kinship")
 	case r.Use.Fetch != "once":
 		return bad("it is for one case")
 	}

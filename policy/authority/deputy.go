@@ -44,7 +44,7 @@ func (r *Record) deputised() error {
 	case deputy != (d != nil):
 		return bad("a guardian goes with level C4, an agent with C5, an organisation's representative with C6, a near relative with D, and each level with them")
 	case deputy && !proven(d.Evidence):
-		return bad("it has no evidence that somebody else may give it in the subject's place")
+		return bad("evidence of the right to consent for the subject is missing")
 	}
 	if deputy && d.MinorsView != "" && c.Assurance != policy.C4 {
 		return bad("a minor's view belongs to their guardian's consent")
@@ -96,7 +96,7 @@ func (r *Record) agent(law profile.Profile, d *Deputy, from time.Time) error {
 	bad := func(what string) error { return fmt.Errorf("%w: %s", ErrRecord, what) }
 	switch {
 	case r.Subject.Kind != exchange.Person || policy.AgeOf(law, r.Subject, from) != policy.Adult:
-		return bad("an agent is a grown-up person's: a minor has a guardian, an organisation a representative")
+		return bad("only an adult can have an agent: a minor has a guardian, an organisation a representative")
 	case !grownUp(law, d.Subject, from) || d.Subject == r.Subject:
 		return bad("the agent is not another person of full age")
 	case d.Mandate == nil:
@@ -137,7 +137,7 @@ func (r *Record) mandated(m *Mandate) error {
 	}
 	for _, v := range r.Views {
 		if !slices.Contains(m.Items, v.Item) {
-			return bad("the mandate does not reach " + string(v.Item))
+			return bad("the mandate does not cover " + string(v.Item))
 		}
 	}
 	return nil

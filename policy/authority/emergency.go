@@ -23,7 +23,7 @@ const (
 )
 
 // ErrReview reports a review that does not count, or is malformed.
-var ErrReview = errors.New("unacceptable review of an emergency")
+var ErrReview = errors.New("invalid review of an emergency")
 
 // Review is the word of another department on an emergency. It stands on the ledger as
 // its author signed it, and is never changed.
@@ -137,7 +137,7 @@ func (e Emergency) Take(r Reviewed, members []exchange.Dept) (Emergency, error) 
 	case r.Emergency != e.ID:
 		return refuse("it is of another emergency")
 	case r.By == e.Grantee:
-		return refuse("a department does not review its own emergency")
+		return refuse("a department cannot review its own emergency")
 	case r.By == e.Provider && others:
 		return refuse("the provider reviews it only when there is no third department")
 	case !ruling && r.Verdict == Lifted:
@@ -148,7 +148,7 @@ func (e Emergency) Take(r Reviewed, members []exchange.Dept) (Emergency, error) 
 		return refuse("nothing was found unjustified")
 	case r.Verdict != Unjustified && r.At.Before(e.Ends):
 		// What is read after the review would have had none.
-		return refuse("it lasts until " + e.Ends.UTC().Format(time.RFC3339) + ", and is reviewed as a whole")
+		return refuse("it lasts until " + e.Ends.UTC().Format(time.RFC3339) + ", and can be reviewed only afterwards")
 	}
 	e.By, e.Text = r.By, r.Text
 	if r.Verdict == Unjustified && !ruling {

@@ -53,7 +53,7 @@ func (g Grant) Check(at time.Time) error {
 		return err
 	}
 	if at.Unix() >= g.NotAfter {
-		return fmt.Errorf("%w: it has ended", ErrGrant)
+		return fmt.Errorf("%w: it has expired", ErrGrant)
 	}
 	return nil
 }
@@ -80,7 +80,7 @@ func (g *Grant) form() error {
 	case !Printable(g.Scenario) || !Printable(g.Basis):
 		return bad("scenario and basis are each one line of text")
 	case g.NotBefore <= 0 || g.NotAfter <= g.NotBefore || g.NotAfter > lastSecond:
-		return bad("it ends before it begins, or has no beginning")
+		return bad("it expires before it starts, or has no start time")
 	}
 	for _, item := range g.Items {
 		if !item.Item.Valid() || item.Item.Class() != g.Class {

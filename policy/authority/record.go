@@ -120,7 +120,7 @@ func (r Record) Check(law profile.Profile, at time.Time) error {
 		return err
 	}
 	if at.Unix() >= r.NotAfter {
-		return fmt.Errorf("%w: it has ended", ErrRecord)
+		return fmt.Errorf("%w: it has expired", ErrRecord)
 	}
 	return nil
 }
@@ -171,11 +171,11 @@ func (r *Record) form() error {
 	case r.Use.Onward != "deny":
 		return bad(`use.onward must be "deny"`)
 	case r.NotBefore <= 0 || r.NotAfter <= r.NotBefore:
-		return bad("it ends before it begins, or has no beginning")
+		return bad("it expires before it starts, or has no start time")
 	case (r.Incident != nil) != (r.Basis == policy.Emergency):
-		return bad("an emergency names its incident, and nothing else does")
+		return bad("incident is required for an emergency, and not allowed otherwise")
 	case (r.Kin != nil) != (r.Basis == policy.Deceased):
-		return bad("a near relative says how they are related to who has died, and nobody else does")
+		return bad("kinship is required for a near relative, and not allowed otherwise")
 	}
 	if err := r.scope(); err != nil {
 		return err
@@ -244,9 +244,9 @@ func (r *Record) assurance() error {
 	window := func() error {
 		switch {
 		case r.Use.Fetch != "once":
-			return bad("a consent at a window is for one case")
+			return bad("a consent at a service counter must be for one case")
 		case !c.Officer.Valid() || !c.Second.Valid() || c.Officer == c.Second:
-			return bad("a consent at a window has two different officers as witnesses")
+			return bad("a consent at a service counter needs two different officers as witnesses")
 		}
 		return nil
 	}
@@ -269,7 +269,7 @@ func (r *Record) assurance() error {
 	case (c.Assurance == policy.C3 || deputy) && c.Channel == "window":
 		return window()
 	}
-	return bad("level of assurance and channel do not fit")
+	return bad("the assurance level does not match the channel")
 }
 
 // proven reports whether the evidence is any.

@@ -30,7 +30,7 @@ const (
 )
 
 // ErrStep reports a step that cannot be taken, or is malformed.
-var ErrStep = errors.New("unacceptable step of a share request")
+var ErrStep = errors.New("invalid step of a share request")
 
 // Step is one act of a share request (共享申请) between two departments. It stands
 // on the ledger as its author signed it, names no person, and is never changed.
@@ -117,11 +117,11 @@ func (s *Step) form() error {
 	case s.Request == ID{}:
 		return bad("it names no request")
 	case (s.Wanted != nil) != f.wanted:
-		return bad("what is wanted is stated when it is asked for, and only then")
+		return bad("the requested items are required in a request, and not allowed otherwise")
 	case (s.Of != gm.Digest{}) != f.of:
-		return bad("an agreement says to what, and nothing else does")
+		return bad("the agreed content is required in an agreement, and not allowed otherwise")
 	case (s.Grant != ID{}) != f.grant:
-		return bad("a provision names the grant, and nothing else does")
+		return bad("the grant is required in a provision, and not allowed otherwise")
 	case (s.Text != "") != f.text:
 		return bad(want(f.text, "reason"))
 	case (s.Article != "") != f.article:
@@ -129,7 +129,7 @@ func (s *Step) form() error {
 	case (s.Document != "") != f.document:
 		return bad(want(f.document, "document that shows the agreement or the filing"))
 	case (s.Days > 0) != f.days:
-		return bad("a delay says of how many days, and nothing else does")
+		return bad("the number of days is required in a delay, and not allowed otherwise")
 	case s.Reopens && !f.reopens:
 		return bad("only a decision of the authority opens a request again")
 	case len(s.Text)+len(s.Article)+len(s.Document) > maxText:

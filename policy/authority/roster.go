@@ -48,7 +48,8 @@ func NewRoster(e gm.Engine, rand io.Reader, entries []Operator, before ...Ticket
 	for i, entry := range entries {
 		for _, other := range entries[:i] {
 			if other.ID == entry.ID && (other.Role == entry.Role || other.Key != entry.Key || other.Unit != entry.Unit) {
-				return r, nil, fmt.Errorf("%w: operator %s stands twice in one role, with two keys or in two units", ErrRoster, entry.ID)
+				return r, nil, fmt.Errorf("%w: operator %s appears twice in one role, with two keys or in two units",
+					ErrRoster, entry.ID)
 			}
 			if other.ID != entry.ID && !entry.Key.IsZero() && other.Key == entry.Key {
 				return r, nil, fmt.Errorf("%w: operators %s and %s have one key: each person has their own", ErrRoster, other.ID, entry.ID)

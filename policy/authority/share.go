@@ -131,7 +131,7 @@ func (s Share) Take(t Taken, c calendar.Calendar) (Share, error) {
 	case !known || t.Request != s.Wanted.ID:
 		return refuse("it belongs to no request that is open")
 	case s.party(t.By)&rule.by == 0:
-		return refuse(string(t.By) + " has no say in this")
+		return refuse(string(t.By) + " may not take this step")
 	case !slices.Contains(rule.from, s.State):
 		return refuse("the request is " + string(s.State))
 	}
@@ -152,7 +152,7 @@ func (s *Share) fits(t Taken) error {
 	switch t.Kind {
 	case StepMissing:
 		if s.taken(t.Kind) {
-			return errors.New("what is missing is told once, all of it")
+			return errors.New("missing information can be requested only once")
 		}
 	case StepComplete:
 		if s.Missing == "" {
@@ -169,25 +169,25 @@ func (s *Share) fits(t Taken) error {
 			return fmt.Errorf("a delay is of at most %s", s.law.ShareDelay)
 		}
 		if s.taken(t.Kind) {
-			return errors.New("the time is extended once")
+			return errors.New("the deadline can be extended only once")
 		}
 		if t.Kind == StepDelay && !s.taken(StepAskDelay) {
 			return errors.New("the provider has not asked for it")
 		}
 	case StepAgree:
 		if s.Missing != "" {
-			return errors.New("what is missing has not been told yet")
+			return errors.New("no missing information has been requested yet")
 		}
 		if hash, err := s.Wanted.Hash(gm.Emmansun()); err != nil || hash != t.Of {
-			return errors.New("it is to something else than what is wanted now")
+			return errors.New("the agreement does not match the current request")
 		}
 	case StepResume:
 		if s.suspender != t.By && t.By != exchange.Authority {
-			return errors.New("only who suspended it resumes it")
+			return errors.New("only the party that suspended it can resume it")
 		}
 	case StepEnd:
 		if s.State == ShareAsked && t.By != s.Wanted.Requester {
-			return errors.New("a request is answered, and only who asked takes it back")
+			return errors.New("only the requester can withdraw a request; the provider must respond")
 		}
 	case StepDispute, StepSettle:
 		if s.Disputed == (t.Kind == StepDispute) {

@@ -41,7 +41,7 @@ func (c *item) unless(ok bool, pointer, wrong, remedy string) {
 	case ok || n > maxFound:
 		return
 	case n == maxFound:
-		wrong, remedy = "this is wrong, too, and there may be more", "mend what is named before, then check again"
+		wrong, remedy = "also invalid; further errors are not shown", "fix the errors above, then check again"
 	}
 	c.found = append(c.found, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: pointer, Hint: remedy,
 		Msg: fmt.Sprintf("%s: %s: %s", c.Item, strings.TrimPrefix(pointer, "/"), wrong)})
@@ -57,7 +57,8 @@ func (c *item) text(pointer, text string) {
 
 // among wants one of a closed list.
 func (c *item) among(pointer, have string, known ...string) {
-	c.unless(slices.Contains(known, have), pointer, fmt.Sprintf("%.64q is none of its values", have), "use one of: "+strings.Join(known, ", "))
+	c.unless(slices.Contains(known, have), pointer, fmt.Sprintf("%.64q is not a valid value", have),
+		"use one of: "+strings.Join(known, ", "))
 }
 
 func (c *item) list(pointer string, n int) {
@@ -75,17 +76,20 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 	c := &item{CatalogueItem: of}
 	if !c.Item.Valid() { // every message would repeat it
 		c.Item = exchange.Item(fmt.Sprintf("%.64q", of.Item))
-		c.unless(false, "/item", "it does not have the form class/name", "use small letters, digits and hyphens, as in civil/marriage-record")
+		c.unless(false, "/item", "it does not have the form class/name",
+			"use lower-case letters, digits and hyphens, as in civil/marriage-record")
 		return c.found
 	}
-	c.unless(c.Holder.Valid(), "/holder", "it is no department's name", "use the name by which the department was admitted")
-	c.unless(c.Source.Valid(), "/sourceDepartment", "it is no department's name", "name the one department in which the data arises (Art. 19); often the holder")
+	c.unless(c.Holder.Valid(), "/holder", "not a department ID", "use the ID with which the department was admitted")
+	c.unless(c.Source.Valid(), "/sourceDepartment", "not a department ID",
+		"name the one department where the data originates (Art. 19), often the holder")
 	c.text("/title", c.Title)
 	c.text("/titleEn", c.TitleEN)
 	c.text("/class", c.Class)
 	c.text("/approval", c.Approval)
 	c.unless(c.Version > 0, "/version", "it is missing", "begin with 1, and raise it with each change")
-	c.unless(credit(c.Provider), "/provider", "it is no unified social credit code", "use the 18 characters of the unit that provides the data")
+	c.unless(credit(c.Provider), "/provider", "not a unified social credit code",
+		"use the 18 characters of the unit that provides the data")
 	c.among("/format", c.Format, "database", "document", "spreadsheet", "image", "media")
 	c.among("/updated", c.Updated, "realtime", "daily", "weekly", "monthly", "quarterly", "yearly", "irregular")
 	c.list("/methods", len(c.Methods))
@@ -99,7 +103,8 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 	c.fields()
 	c.unless(c.NameField == "" || slices.ContainsFunc(first(c.Fields), func(f exchange.CatalogueField) bool {
 		return f.Type == "text" && f.Permits(exchange.View{Field: c.NameField, Mode: exchange.Compare})
-	}), "/nameField", "it is no field of type text with the mode compare", "name the field with the subject's own name, or leave it out: questions cannot state a name then")
+	}), "/nameField", "not a field of type text with the mode compare", "name the field with the subject's name, "+
+		"or omit it if requests need not check names")
 	c.sharing()
 	c.safety()
 	return c.found
@@ -115,12 +120,14 @@ func (c *item) fields() {
 	seen := map[exchange.Field]bool{}
 	for i, f := range first(c.Fields) {
 		at := fmt.Sprintf("/fields/%d", i)
-		c.unless(f.Name.Valid() && !seen[f.Name], at+"/name", fmt.Sprintf("%.64q is malformed, or stands twice", f.Name), "use small letters, digits, underscores and hyphens, each name once")
+		c.unless(f.Name.Valid() && !seen[f.Name], at+"/name", fmt.Sprintf("%.64q is malformed or appears twice",
+			f.Name), "use lower-case letters, digits, underscores and hyphens, each name once")
 		seen[f.Name] = true
 		c.text(at+"/title", f.Title)
 		c.text(at+"/titleEn", f.TitleEN)
 		c.among(at+"/type", f.Type, "text", "date", "number", "code", "image", exchange.PartType)
-		c.unless(f.Category == "" || f.Sensitive && slices.Contains(exchange.Categories(), f.Category), at+"/category", "it is no kind of sensitive information, or the field is not sensitive",
+		c.unless(f.Category == "" || f.Sensitive && slices.Contains(exchange.Categories(), f.Category), at+"/category",
+			"not a category of sensitive information, or the field is not sensitive",
 			"use one of: "+strings.Join(exchange.Categories(), ", "))
 		c.values(at, f)
 		ordered := len(f.Modes) > 0 && f.Modes[0] > exchange.Never
@@ -132,7 +139,9 @@ func (c *item) fields() {
 		for j, p := range first(f.Predicates) {
 			c.text(fmt.Sprintf("%s/predicates/%d", at, j), p)
 		}
-		c.unless(!slices.Contains(f.Modes, exchange.Predicate) || len(f.Predicates) > 0, at+"/predicates", "the mode predicate is listed and no predicate is", "list the predicates, such as age>=18, or take the mode away")
+		c.unless(!slices.Contains(f.Modes, exchange.Predicate) || len(f.Predicates) > 0, at+"/predicates",
+			"the mode predicate is listed without predicates",
+			"list the predicates, such as age>=18, or remove the mode")
 	}
 }
 
@@ -148,7 +157,8 @@ func (c *item) values(at string, f exchange.CatalogueField) {
 	}
 	c.unless(free || f.Pattern == "", at+"/pattern", "only text and code have a pattern", "leave it out: the type says enough")
 	_, err := syntax.Parse(f.Pattern[:min(len(f.Pattern), maxText)], syntax.Perl)
-	c.unless(len(f.Pattern) <= maxText && err == nil, at+"/pattern", "it is no regular expression, or too long", fmt.Sprintf("write one of at most %d bytes, as in [0-9]{6}-[A-Z]", maxText))
+	c.unless(len(f.Pattern) <= maxText && err == nil, at+"/pattern", "not a regular expression, or too long",
+		fmt.Sprintf("write one of at most %d bytes, as in [0-9]{6}-[A-Z]", maxText))
 }
 
 // sharing holds an item to Arts. 14 and 15.
@@ -165,7 +175,8 @@ func (c *item) sharing() {
 		}
 		c.list("/conditions/purposes", len(c.Conditions.Purposes))
 		for i, p := range first(c.Conditions.Purposes) {
-			c.unless(p.Valid(), fmt.Sprintf("/conditions/purposes/%d", i), fmt.Sprintf("%.64q is no purpose code", p), "use the codes of the authority's baseline")
+			c.unless(p.Valid(), fmt.Sprintf("/conditions/purposes/%d", i), fmt.Sprintf("%.64q is not a purpose code",
+				p), "use the codes of the authority's baseline")
 		}
 		c.unless(len(c.Conditions.Terms) <= maxList, "/conditions/terms", "there are too many", fmt.Sprintf("list at most %d", maxList))
 		for i, t := range first(c.Conditions.Terms) {
@@ -187,7 +198,7 @@ func (c *item) basis(pointer string, b exchange.LegalBasis) {
 	c.text(pointer+"/title", b.Title)
 	c.text(pointer+"/article", b.Article)
 	number, known := promulgated[b.Kind]
-	c.unless(known, pointer+"/kind", fmt.Sprintf("%.64q is no basis for this", b.Kind),
+	c.unless(known, pointer+"/kind", fmt.Sprintf("%.64q is not a valid kind of legal provision", b.Kind),
 		"cite a law, an administrative-regulation or a state-council-decision; local rules and a department's own do not count (Art. 14)")
 	c.unless(!known || number.MatchString(b.Number), pointer+"/document", "it is not the number by which such a text was promulgated",
 		"copy it from the text: 中华人民共和国主席令第…号, 国务院令第…号 or 国发〔…〕…号")
@@ -212,7 +223,8 @@ func (c *item) assessed(pointer string, a *exchange.Assessment, needed bool, mis
 	c.unless(a != nil || !needed, pointer, missing, remedy)
 	if a != nil {
 		c.text(pointer+"/document", a.Number)
-		c.unless(hashForm.MatchString(a.Hash) && strings.Trim(a.Hash, "0") != "", pointer+"/sm3", "it is no SM3 hash", "copy the 64 digits that xinqiao sm hash prints for the report")
+		c.unless(hashForm.MatchString(a.Hash) && strings.Trim(a.Hash, "0") != "", pointer+"/sm3", "not an SM3 hash",
+			"copy the 64 digits that xinqiao sm hash prints for the report")
 	}
 }
 

@@ -266,7 +266,7 @@ func (p place) set(is string) error {
 		return err
 	}
 	if !slices.Contains(p.units, period.Unit) {
-		return fmt.Errorf("%q: nothing of this kind is counted so", is)
+		return fmt.Errorf("%q: this unit is not valid for this period", is)
 	}
 	*p.period = period
 	return nil

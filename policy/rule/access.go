@@ -14,7 +14,7 @@ import (
 )
 
 // ErrJudges reports an access about which the two judges differ. A node denies it.
-var ErrJudges = errors.New("the two judges disagree")
+var ErrJudges = errors.New("the two policy evaluators disagree")
 
 // Access is one thing that rules permit: who may see what of an item, in which role,
 // while handling what, for what, on what basis.

@@ -112,9 +112,9 @@ func (b Bundle) Of(item exchange.Item) []policy.Rule {
 func clash(a, b policy.Rule) error {
 	switch {
 	case a.ID == b.ID:
-		return fmt.Errorf("rule %s stands in two files", a.ID)
+		return fmt.Errorf("rule %s appears in two files", a.ID)
 	case a.Provider != b.Provider:
-		return fmt.Errorf("rules of %s and %s stand in one bundle", a.Provider, b.Provider)
+		return fmt.Errorf("the bundle mixes rules of %s and %s", a.Provider, b.Provider)
 	case a.Item != b.Item:
 		return nil
 	}

@@ -99,7 +99,7 @@ func CompileCedar(l Layers) (*Cedar, error) {
 		slices.SortFunc(rules, func(a, b compiled) int { return strings.Compare(a.id, b.id) })
 		for i := 1; i < len(rules); i++ {
 			if rules[i].id == rules[i-1].id {
-				return nil, fmt.Errorf("rule %s stands twice", rules[i].id)
+				return nil, fmt.Errorf("rule %s appears twice", rules[i].id)
 			}
 		}
 	}

@@ -193,7 +193,7 @@ func (d *doc) enough(n node, cases []example, allow, deny int) {
 		}
 	}
 	if len(d.problems) == 0 && (allow > 0 || deny > 0) {
-		n.fail("examples are too few: %d more that allow and %d more that deny are wanted", max(allow, 0), max(deny, 0))
+		n.fail("too few examples: add %d that allow and %d that deny", max(allow, 0), max(deny, 0))
 	}
 }
 

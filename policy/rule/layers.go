@@ -33,7 +33,7 @@ func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, erro
 	}
 	for _, basis := range b.Bases {
 		if b.Law.Name != "" && b.Law.Bases[string(basis)] == "" {
-			o["bases"].fail("by profile %s nothing rests on %s", b.Law.Name, basis)
+			o["bases"].fail("profile %s does not allow the basis %s", b.Law.Name, basis)
 		}
 	}
 	v = v.WithBaseline(b)
@@ -41,7 +41,7 @@ func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, erro
 		p := prohibition(e, v)
 		for _, other := range b.Forbid {
 			if other.ID == p.ID {
-				e.fail("id %q stands twice", p.ID)
+				e.fail("id %q appears twice", p.ID)
 			}
 		}
 		b.Forbid = append(b.Forbid, p)
@@ -114,7 +114,7 @@ func terms(n node, valid func(string) bool) []policy.Term {
 		}
 		for _, other := range out {
 			if other.Code == t.Code {
-				o["code"].fail("code %q stands twice", t.Code)
+				o["code"].fail("code %q appears twice", t.Code)
 			}
 		}
 		out = append(out, t)
@@ -183,7 +183,7 @@ func ParseRestrictions(name string, src []byte, v Vocabulary) (policy.Restrictio
 		l := restriction(e, v)
 		for _, other := range r.Limit {
 			if other.ID == l.ID {
-				e.fail("id %q stands twice", l.ID)
+				e.fail("id %q appears twice", l.ID)
 			}
 		}
 		r.Limit = append(r.Limit, l)

@@ -81,7 +81,7 @@ func ParseRule(name string, src []byte, v Vocabulary) (policy.Rule, error) {
 func (n node) id() string {
 	s := n.text()
 	if s != "" && !idForm.MatchString(s) {
-		n.fail("%q is not an identifier of small letters, digits and hyphens", s)
+		n.fail("%q is not an identifier of lower-case letters, digits and hyphens", s)
 	}
 	return s
 }
@@ -113,7 +113,7 @@ func recipients(n node, provider exchange.Dept, v Vocabulary) []policy.Recipient
 			Signed:  o["signed"].demanded(),
 		}
 		if slices.ContainsFunc(out, func(r policy.Recipient) bool { return r.Dept == to.Dept }) {
-			o["dept"].fail("department %q stands twice", to.Dept)
+			o["dept"].fail("department %q appears twice", to.Dept)
 		}
 		if to.Dept != "" && to.Dept == provider {
 			o["dept"].fail("a department does not share with itself")
@@ -180,7 +180,7 @@ func views(n node, cf exchange.CatalogueField) []exchange.View {
 		for _, e := range n.list() {
 			for _, v := range oneMode(e, cf) {
 				if slices.Contains(out, v) {
-					e.fail("mode %s stands twice", v.Mode)
+					e.fail("mode %s appears twice", v.Mode)
 					continue
 				}
 				out = append(out, v)
@@ -298,7 +298,7 @@ func (n node) period() (from, to time.Time) {
 	o := n.object("from!", "to!")
 	from, to = o["from"].date(), o["to"].date()
 	if !from.IsZero() && !to.IsZero() && !from.Before(to) {
-		n.fail("it ends before it begins")
+		n.fail("it expires before it starts")
 	}
 	return from, to
 }

@@ -30,7 +30,7 @@ const maxProblems = 20
 
 // unseen refuses what would have a person read another text than the program: whoever signs
 // a file reads it in a terminal.
-const unseen = "a character that cannot be seen, or that changes how the text is shown: take it out"
+const unseen = "invisible or formatting character: remove it"
 
 // Error is one thing that is wrong with a file, and where. Lines and columns
 // count from 1; they are 0 when the whole file is meant.
@@ -64,7 +64,7 @@ func (d *doc) failAt(tok *token.Token, format string, args ...any) {
 		return
 	}
 	if len(d.problems) == maxProblems {
-		d.problems = append(d.problems, &Error{File: d.file, Msg: "there is more; correct this first"})
+		d.problems = append(d.problems, &Error{File: d.file, Msg: "further errors are not shown; fix these first"})
 		return
 	}
 	e := &Error{File: d.file, Msg: fmt.Sprintf(format, args...)}
@@ -175,7 +175,7 @@ func (n node) pairs() []pair {
 			continue
 		}
 		if seen[key.Value] {
-			name.fail("key %q stands twice", key.Value)
+			name.fail("key %q appears twice", key.Value)
 			continue
 		}
 		seen[key.Value] = true

@@ -139,8 +139,8 @@ func roomFor(op string, left int) error {
 		return nil
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRecords, Op: op,
-		Msg:  fmt.Sprintf("this department has registered %d consents and cases today, as many as the ledger takes", ledger.MaxDaily-left),
-		Hint: "find out which system registers so many; from midnight UTC on, 08:00 in Beijing, the same key is good"}
+		Msg:  fmt.Sprintf("this department has reached today's limit of %d consents and cases", ledger.MaxDaily-left),
+		Hint: "find the system that causes this; retry with the same key after midnight UTC (08:00 in Beijing)"}
 }
 
 // knowsProvider keeps a consent towards nobody off the ledger.
@@ -174,7 +174,7 @@ func (m *Manager) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm
 	record, err := authority.FromDuty(id, m.party.Self, f, law, m.party.Clock())
 	if err != nil {
 		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.RegisterDuty", Msg: err.Error(),
-			Hint: "see the API description for what a statutory duty must say", Err: err}
+			Hint: "see the API description for the fields of a statutory duty", Err: err}
 	}
 	return m.keepRecord(id, record)
 }
@@ -202,7 +202,7 @@ func (m *Manager) RegisterDeceased(ctx context.Context, system, key string, f ex
 		record, err := authority.FromDeceased(id, m.party.Self, f, law, m.party.Clock())
 		if err != nil {
 			return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
-				Hint: "see the API description for what an application of a near relative must say", Err: err}
+				Hint: "see the API description for the fields of a near relative's request", Err: err}
 		}
 		return m.keepRecord(id, record)
 	})
@@ -246,7 +246,7 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 	record, err := authority.FromConsent(id, m.party.Self, f, law, m.party.Clock())
 	if err != nil {
 		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Register", Msg: err.Error(),
-			Hint: "see the API description for what a consent must say, by its channel", Err: err}
+			Hint: "see the API description for the fields of a consent on each channel", Err: err}
 	}
 	if f.Signature != nil {
 		if err := m.checkOwn(ctx, record); err != nil {
@@ -324,7 +324,7 @@ func (m *Manager) Record(ctx context.Context, id string) (r authority.Record, kn
 // party to.
 func (m *Manager) Status(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
 	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Authority",
-		Msg: "this department is no party to such an authority record", Hint: "check the id"}
+		Msg: "this department is not a party to such a legal basis", Hint: "check the id"}
 	var f *ledger.Fact
 	info := exchange.AuthorityInfo{ID: id}
 	own, known, err := m.Record(ctx, id)
@@ -407,7 +407,8 @@ func (m *Manager) end(ctx context.Context, system, id, reason string, first func
 	// An entry that came second is refused too, and then the state says so.
 	if info, err = m.Status(ctx, id); err == nil && !ended(info) {
 		return info, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Withdraw",
-			Msg: "the ledger refused the withdrawal: " + placed.Slot.String(), Hint: "tell the node's operator: the authority is still in force"}
+			Msg:  "the ledger refused the withdrawal: " + placed.Slot.String(),
+			Hint: "notify the node's operator: the legal basis is still active"}
 	}
 	return info, err
 }
@@ -424,7 +425,7 @@ func (m *Manager) witnessed(ctx context.Context, op string, officers []exchange.
 		}
 		if slices.ContainsFunc(seen, t.SamePerson) {
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: pointer,
-				Msg: "the same person as another officer", Hint: "name the two who were there"}
+				Msg: "the same person as another officer", Hint: "name the two officers who were present"}
 		}
 		seen = append(seen, t)
 	}

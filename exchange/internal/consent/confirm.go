@@ -58,7 +58,7 @@ func (m *Manager) RequestConfirmation(q grounds.Request, denial ledger.ID) error
 func (m *Manager) eachInquiry(fn func(authority ledger.ID, asks inquiry) error) error {
 	return m.inquiries.Raw().Each(func(key, _ []byte) error {
 		if len(key) != len(ledger.ID{}) {
-			return fmt.Errorf("a malformed record says that somebody has to be asked about %x", key)
+			return fmt.Errorf("malformed confirmation record for consent %x", key)
 		}
 		asks, _, err := m.loadInquiry(ledger.ID(key))
 		if err == nil && !asks.given { // fn finds out about any other
@@ -126,7 +126,8 @@ func (m *Manager) Unconfirmed(ctx context.Context, p exchange.Page) (list []exch
 		case err == nil && open:
 			list = append(list, publicInquiry(r, asks, s))
 		case exchange.Is(err, exchange.Internal): // one that cannot be read holds up no other
-			m.party.Log.Warn("somebody has to be asked about a consent that cannot be read", "authority", ids[i].String(), "err", err)
+			m.party.Log.Warn("failed to read a consent that needs confirmation", "authority", ids[i].String(),
+				"err", err)
 			err = nil
 		}
 	}
@@ -206,7 +207,8 @@ func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Rep
 		return info, saidOtherwise()
 	case !asked:
 		return info, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Confirm",
-			Msg: "this department has nobody to ask about such a consent", Hint: "see GET /api/v1/confirmations for what people have to be asked"}
+			Msg:  "this department has no pending confirmation for this consent",
+			Hint: "see GET /api/v1/confirmations for pending confirmations"}
 	}
 	if err := m.cfg.Views.RecordStatement(ctx, system, exchange.Heard{By: r.Officer, LoggedIn: r.Channel != "window"}, said, info); err != nil {
 		return info, err
@@ -231,7 +233,8 @@ func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Rep
 	if err != nil {
 		return info, party.LedgerError("broker.Confirm", err)
 	}
-	m.party.Log.Info("a person was asked about a consent", "system", system, "authority", id, "said", said, "index", placed.Index, "result", placed.Result.String())
+	m.party.Log.Info("recorded a consent confirmation", "system", system, "authority", id, "said", said,
+		"index", placed.Index, "result", placed.Result.String())
 	// An entry that came second is refused, and then the state says so.
 	if info, err = m.Status(ctx, id); err == nil && info.Confirmation != said {
 		return info, saidOtherwise()
@@ -241,7 +244,8 @@ func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Rep
 
 func saidOtherwise() error {
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeAnswered, Op: "broker.Confirm",
-		Msg: "the person has answered already, and this says otherwise", Hint: "the answer stays; if the person takes a consent back, withdraw it"}
+		Msg:  "a different reply from the person is already recorded",
+		Hint: "the first reply is final; if the person revokes the consent, withdraw it"}
 }
 
 // awaits reports whether a rule under which the record is to be used wants the person's word

@@ -42,7 +42,7 @@ func (m *Manager) newEmergency(ctx context.Context, id ledger.ID, f exchange.Eme
 	record, err := authority.FromEmergency(id, m.party.Self, f, officer, second, salt, law, m.party.Clock())
 	if err != nil {
 		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
-			Hint: "see the API description for what an emergency must say", Err: err}
+			Hint: "see the API description for the fields of an emergency", Err: err}
 	}
 	tag := record.Tag(m.party.Engine)
 	if err := m.mayDeclare(ctx, f, tag, law); err != nil {
@@ -68,13 +68,14 @@ func (m *Manager) mayDeclare(ctx context.Context, f exchange.EmergencyForm, tag 
 	if len(authority.Suspended(list, m.party.Self, now)) > 0 {
 		return &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyEmergency, Op: "broker.Declare",
 			Msg:     "this department's right to emergency access is suspended",
-			Hint:    "have another department review what is open: xinqiao emergency list",
+			Hint:    "have another department review the open emergencies: xinqiao emergency list",
 			Reasons: []exchange.Reason{{Code: exchange.DenyEmergency, Article: law.Denials[string(exchange.DenyEmergency)].ZH}}}
 	}
 	for _, e := range list {
 		if over := law.EmergencyLasts.From(e.At); e.Provider == f.Provider && e.Grantee == m.party.Self && e.Tag == tag && f.NotAfter.After(over) {
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Declare", Pointer: "/notAfter",
-				Msg:  "this incident opens the person's records until " + over.UTC().Format(time.RFC3339) + " and no longer",
+				Msg: "emergency access for this incident and person expires at " + over.UTC().Format(time.RFC3339) +
+					" and cannot be extended",
 				Hint: "use another basis afterwards, such as consent or a statutory duty"}
 		}
 	}

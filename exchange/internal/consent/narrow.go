@@ -63,13 +63,16 @@ func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.H
 		return info, err
 	case !known || record.Basis != policy.Consent:
 		return info, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: op,
-			Msg: "this department has registered no such consent", Hint: "the department that registered a consent narrows it; withdraw another authority, and register one that covers less"}
+			Msg: "this department has registered no such consent",
+			Hint: "only the registering department can narrow a consent; " +
+				"other legal bases must be withdrawn and registered again"}
 	case record.Collection.Own != nil:
 		return info, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
-			Msg: "the person has signed this very consent, and it stays as it is", Hint: "have them sign one that covers less, and withdraw this one"}
+			Msg:  "a consent that the person signed digitally cannot be narrowed",
+			Hint: "have them sign a narrower consent, and withdraw this one"}
 	case ended(info):
 		return info, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
-			Msg: "the consent was taken back", Hint: "nothing rests on it any more; another access needs another consent"}
+			Msg: "the consent was withdrawn", Hint: "further access needs a new consent"}
 	}
 	law, err := m.party.Law(ctx)
 	if err != nil {
@@ -78,7 +81,7 @@ func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.H
 	next, err := record.Narrow(to, law, m.party.Clock())
 	if err != nil {
 		return info, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
-			Hint: "a consent is only narrowed: for more, ask the person and register another", Err: err}
+			Hint: "a consent cannot be widened: ask the person and register a new one", Err: err}
 	}
 	raw, err := next.Encode()
 	if err != nil {

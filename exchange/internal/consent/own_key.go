@@ -26,7 +26,7 @@ func (m *Manager) CheckRevoked(q grounds.Request, r *grounds.Reading) {
 		err = m.cfg.PersonRevoked(r.Own.Chain, r.Own.Registered)
 	}
 	if err != nil {
-		m.party.Log.Warn("a consent that its subject has signed does not count", "requester", string(r.Facts.Requester), "err", err)
+		m.party.Log.Warn("rejected a digitally signed consent", "requester", string(r.Facts.Requester), "err", err)
 		r.Facts.Authority.OwnKey = false
 	}
 }
@@ -75,7 +75,7 @@ func (m *Manager) checkOwn(ctx context.Context, r authority.Record) error {
 		return err
 	}
 	if err := m.party.Reader.OwnSigned(base, r, m.party.Clock()); err != nil {
-		return badSignature("broker.Register", "the subject's signature does not hold: "+err.Error(), err)
+		return badSignature("broker.Register", "the subject's signature is invalid: "+err.Error(), err)
 	}
 	return nil
 }
@@ -88,11 +88,13 @@ func (m *Manager) WithdrawSigned(ctx context.Context, system, id string, s excha
 		return exchange.AuthorityInfo{}, err
 	}
 	if own.String() != id {
-		return exchange.AuthorityInfo{}, badSignature("broker.TakeBack", "another key has given this consent, or this key with another nonce", nil)
+		return exchange.AuthorityInfo{}, badSignature("broker.TakeBack",
+			"the consent was signed with another key or nonce", nil)
 	}
 	sig, err := gm.ParseSignature(s.Value)
 	if err != nil || !m.party.Engine.Verify(key, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(m.party.Ledger.Origin(), s.Nonce)), sig) {
-		return exchange.AuthorityInfo{}, badSignature("broker.TakeBack", "the signature is not of this withdrawal", err)
+		return exchange.AuthorityInfo{}, badSignature("broker.TakeBack",
+			"the signature does not match this withdrawal", err)
 	}
 	defer m.party.DB.Lock(ownLock(s.Nonce))()
 	info, err := m.end(ctx, system, id, signedReason, byTheirOwnWord)
@@ -103,7 +105,8 @@ func (m *Manager) WithdrawSigned(ctx context.Context, system, id string, s excha
 		return info, err
 	}
 	return info, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.TakeBack",
-		Msg: "no such consent is registered, and this department takes none from now on", Hint: "where the consent was signed less than a day ago, withdraw it at the other department as well"}
+		Msg:  "no such consent is registered; this department will refuse it from now on",
+		Hint: "if the consent was signed less than a day ago, withdraw it at the other department too"}
 }
 
 // byTheirOwnWord lets a withdrawal pass for which the person needs nobody's word.
@@ -120,7 +123,7 @@ func (m *Manager) notTakenBack(id string) error {
 	_, known, err := m.withdrawals.Get(takenBackKey(id))
 	if err == nil && known {
 		err = &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Register",
-			Msg: "who has signed this consent has taken it back", Hint: "ask them again, and have them sign another"}
+			Msg: "the signer has withdrawn this consent", Hint: "have them sign a new consent"}
 	}
 	return err
 }

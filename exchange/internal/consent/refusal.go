@@ -123,5 +123,7 @@ func (m *Manager) mayAsk(ctx context.Context, system string, c exchange.Covered)
 		return err
 	}
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeRefused, Op: "broker.Register",
-		Msg: "the person has refused this, and may be asked again from " + until.Format(time.RFC3339), Hint: "POST /api/v1/refusals/search says this before anybody asks them; where they come of their own accord and agree after all, POST /api/v1/refusals/end first"}
+		Msg: "the person has refused this, and may be asked again from " + until.Format(time.RFC3339),
+		Hint: "check POST /api/v1/refusals/search before asking; if the person agrees unprompted, " +
+			"call POST /api/v1/refusals/end first"}
 }

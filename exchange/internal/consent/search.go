@@ -93,11 +93,12 @@ func (m *Manager) seeker(ctx context.Context, q exchange.GivenSearch) (map[strin
 		return map[string]string{"consents": q.Channel, exchange.LookedBy: string(q.Officer)}, m.party.RequireOfficer(ctx, "broker.Given", q.Officer)
 	case "authenticated":
 		if len(q.Evidence) == 0 {
-			return nil, bad("/evidence", "nothing shows that the person has logged in", "send the SM3 of what the log-in gave, and keep that; at a window, name the officer")
+			return nil, bad("/evidence", "evidence of the person's login is missing",
+				"send the SM3 hash of the login evidence and keep the original; at a service counter, name the officer")
 		}
 		return map[string]string{"consents": q.Channel, "evidence": strings.Join(q.Evidence, " ")}, nil
 	}
-	return nil, bad("/channel", "neither window nor authenticated", "say how the person has come")
+	return nil, bad("/channel", "neither window nor authenticated", "set channel to window or authenticated")
 }
 
 // givenNow returns a consent as it stands, and whether there is anything left to withdraw.

@@ -28,7 +28,8 @@ func (m *Manager) Notice(ctx context.Context, system string, c exchange.Covered,
 	newest := s.Newest(name)
 	if newest == nil {
 		return n, "", &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Notice", Pointer: "/template",
-			Msg: "this node has no notice of that name", Hint: "leave the name out for the one that comes with the program, or see notices in node.yaml"}
+			Msg:  "this node has no notice template of that name",
+			Hint: "omit the name for the built-in template, or see notices in node.yaml"}
 	}
 	r := authority.Record{Provider: c.Provider, Grantee: m.party.Self, Matter: c.Matter, Purposes: c.Purposes, Views: c.Views,
 		NotBefore: m.party.Clock().Unix(), NotAfter: c.NotAfter.Unix()}
@@ -78,7 +79,8 @@ func (m *Manager) notTooMany(ctx context.Context, r authority.Record, reads uint
 		for item, allowed := range most {
 			if reads > allowed {
 				return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Notice", Pointer: "/maxReads",
-					Msg: fmt.Sprintf("%s allows %d reads of %s in a case, and a consent for more is of no use", r.Provider, allowed, item), Hint: "ask the person for no more than that"}
+					Msg:  fmt.Sprintf("%s allows only %d reads of %s per case", r.Provider, allowed, item),
+					Hint: "reduce the consent's number of reads"}
 			}
 		}
 		return nil
@@ -99,7 +101,8 @@ func (m *Manager) PrintedReceipt(ctx context.Context, id string) (string, error)
 	}
 	if !known || r.Basis != policy.Consent {
 		return "", &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.PrintedReceipt",
-			Msg: "this department has registered no such consent", Hint: "the department that registered a consent prints its receipt; other bases have none"}
+			Msg:  "this department has registered no such consent",
+			Hint: "only the registering department prints a receipt, and only for a consent"}
 	}
 	unit, err := m.unitOf(id)
 	if err != nil {

@@ -32,7 +32,7 @@ func (m *Manager) CheckUnit(id string, u exchange.Unit) error {
 	of, err := m.unitOf(id)
 	if err == nil && (of == "" || of != u) {
 		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Belongs",
-			Msg: "this unit has registered no such authority record", Hint: "check the id"}
+			Msg: "this unit has registered no such legal basis", Hint: "check the id"}
 	}
 	return err
 }
@@ -48,8 +48,8 @@ func (m *Manager) unitMay(op string, u exchange.Unit) error {
 	}
 	if !m.UnitQuota.Take(string(u), m.party.Clock()) {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRecords, Op: op,
-			Msg:  fmt.Sprintf("this unit has registered %d consents today, as many as leave room for the others", maxUnitDay),
-			Hint: "find out which system registers so many; from midnight UTC on, 08:00 in Beijing, the same key is good"}
+			Msg:  fmt.Sprintf("this unit has reached today's limit of %d consents", maxUnitDay),
+			Hint: "find the system that causes this; retry with the same key after midnight UTC (08:00 in Beijing)"}
 	}
 	return nil
 }

@@ -145,7 +145,8 @@ func (s *Service) correctionID(ctx context.Context, holder exchange.Dept, entry 
 			return id, party.LedgerError("broker.Correct", err)
 		}
 	}
-	return id, corrected("others have taken all its names on the ledger", "tell the sharing authority: the ledger shows who")
+	return id, corrected("other entries have taken all ledger keys of this correction",
+		"notify the sharing authority; the ledger shows their authors")
 }
 
 // correctionLock guards a correction against two systems, and against its erasure.
@@ -184,7 +185,8 @@ func (s *Service) File(ctx context.Context, system string, holder exchange.Dept,
 	err = s.changeCorrection(id, func(c *correction) error {
 		if w := c.Filed; w != nil {
 			if w.Value != f.Value || !slices.Equal(w.Evidence, f.Evidence) || w.Wish != f.Wish {
-				return corrected("it was filed already, and said otherwise", "what is left to say, say to the holder, or have the sharing authority decide")
+				return corrected("a different correction request was already filed for this field",
+					"contact the holder, or ask the sharing authority to decide")
 			}
 			return nil
 		}
@@ -220,13 +222,14 @@ func (s *Service) Rule(ctx context.Context, system, name string, r exchange.Corr
 	err = s.changeCorrection(id, func(c *correction) error {
 		if w := c.Ruled; w != nil {
 			if w.State != r.State || w.Reason != r.Reason {
-				return corrected("it was answered already, and otherwise", "the first answer counts")
+				return corrected("a different ruling is already recorded", "the first ruling is final")
 			}
 			return nil
 		}
 		if (c.Filed == nil) != (r.State == exchange.CorrectionVoid) {
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/state", Op: "broker.AnswerCorrection",
-				Msg: "void is the answer to a correction whose detail is not here, and to no other", Hint: "see GET /api/v1/corrections for what has arrived"}
+				Msg:  "void is the ruling for a correction without a detail, and only for that",
+				Hint: "see GET /api/v1/corrections for the corrections received"}
 		}
 		c.Holder, c.Requester = stands.Holder, stands.Requester
 		c.Ruled = &Message{Suite: gm.Suite, Salt: party.Nonce(), ID: id, State: r.State, At: s.party.Clock().UnixMilli(), Reason: r.Reason}
@@ -310,5 +313,5 @@ func corrected(msg, hint string) error {
 
 func noCorrection() error {
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Correction",
-		Msg: "this department is no party to such a correction", Hint: "see GET /api/v1/corrections"}
+		Msg: "this department is not a party to such a correction", Hint: "see GET /api/v1/corrections"}
 }

@@ -36,13 +36,13 @@ func wordContext(from, to exchange.Dept) []byte {
 // DeliverLoop says to other departments what this one has to say about values, until ctx
 // ends. What is not heard is said again.
 func (s *Service) DeliverLoop(ctx context.Context) {
-	jobs.Every(ctx, s.party.Log, sayEvery, "corrections wait to be told", s.DeliverPending)
+	jobs.Every(ctx, s.party.Log, sayEvery, "failed to deliver correction messages", s.DeliverPending)
 }
 
 // VoidLoop answers corrections whose detail never comes, until ctx ends: nobody can look into
 // them, and a department that only asks on the ledger would make this one late.
 func (s *Service) VoidLoop(ctx context.Context) {
-	jobs.Every(ctx, s.party.Log, voidEvery, "corrections without a detail are not answered", s.VoidIncomplete)
+	jobs.Every(ctx, s.party.Log, voidEvery, "failed to void corrections without a detail", s.VoidIncomplete)
 }
 
 // VoidIncomplete voids the requests that are nearly overdue and whose detail has not arrived.
@@ -133,7 +133,7 @@ func (s *Service) tell(ctx context.Context, to exchange.Dept, w Message, away ma
 	}
 	away[to] = !heard
 	if err != nil && !party.IsTransient(err) {
-		s.party.Log.Warn("a department does not take a word about a correction", "to", string(to), "again", !heard, "err", err)
+		s.party.Log.Warn("failed to deliver a correction message", "to", string(to), "again", !heard, "err", err)
 	}
 	return heard
 }
@@ -145,7 +145,8 @@ func (s *Service) Seal(ctx context.Context, to exchange.Dept, w Message) ([]byte
 		return nil, party.LedgerError("broker.Correct", err)
 	}
 	if !p.Active(s.party.Clock()) {
-		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "broker.Correct", Msg: string(to) + " is no member at present"}
+		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "broker.Correct",
+			Msg: string(to) + " is not an active member"}
 	}
 	r, err := s.party.Recipient(to, p.Certs.Enc)
 	if err != nil {
@@ -257,7 +258,7 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 	}
 	msg, err := s.party.Unseal(wordContext(from, s.party.Self), sealed)
 	if err != nil {
-		return refuse("the word does not open", err)
+		return refuse("cannot decrypt the correction message", err)
 	}
 	who, err := s.party.Member(ctx, from)
 	if err != nil {
@@ -265,14 +266,15 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 	}
 	var w Message
 	if _, err := s.party.VerifyMessage(who, from, domainCorrection, msg, &w, s.party.Clock()); err != nil {
-		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature, Op: "broker.Hear", Msg: "the signature does not hold", Err: err}
+		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature, Op: "broker.Hear",
+			Msg: "the signature is invalid", Err: err}
 	}
 	c := correction{Holder: from, Requester: s.party.Self}
 	if w.State == exchange.CorrectionAsked {
 		c = correction{Holder: s.party.Self, Requester: from}
 	}
 	if !w.formed() {
-		return refuse("the word is malformed", nil)
+		return refuse("the correction message is malformed", nil)
 	}
 	if err := s.party.RefuseErased("broker.Hear", c.Holder, w.Entry); err != nil {
 		return err
@@ -286,7 +288,7 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 		return err
 	}
 	if gap != "" || e.Access.Outcome != exchange.Allowed || !slices.ContainsFunc(body.Views, func(v exchange.View) bool { return v.Field == w.Field }) {
-		return refuse("the answer has no such field", nil)
+		return refuse("the response has no such field", nil)
 	}
 	if w.ID.IsZero() && w.State == exchange.CorrectionDone {
 		return s.takeTold(ctx, c, w)
@@ -315,7 +317,7 @@ func (s *Service) takeWord(ctx context.Context, between correction, w Message) e
 	}
 	if stands.Holder != between.Holder || stands.Requester != between.Requester || w.State.Rules() && !stands.State.Rules() {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNotRecorded, Op: "broker.Hear",
-			Msg: "this node's ledger does not have it yet", Hint: "say it again in a moment"}
+			Msg: "this node's ledger does not have the entry yet", Hint: "retry shortly"}
 	}
 	commitment, err := s.commitWord(w)
 	if err != nil {
@@ -326,7 +328,8 @@ func (s *Service) takeWord(ctx context.Context, between correction, w Message) e
 		want = stands.Ruling
 	}
 	if commitment != want {
-		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeBinding, Op: "broker.Hear", Msg: "the ledger commits to another word"}
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeBinding, Op: "broker.Hear",
+			Msg: "the correction message does not match its ledger entry"}
 	}
 	return s.changeCorrection(w.ID, func(c *correction) error {
 		c.Holder, c.Requester = between.Holder, between.Requester

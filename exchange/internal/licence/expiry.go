@@ -48,7 +48,7 @@ func (r *Registry) NoteRequest(item exchange.Item, s exchange.Subject) {
 		}
 	}
 	if err != nil { // the answer does not wait for it
-		r.party.Log.Warn("it is not noted that a licence was asked for which lapses", "err", err)
+		r.party.Log.Warn("failed to record a request for an expiring licence", "err", err)
 	}
 }
 

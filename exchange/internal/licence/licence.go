@@ -176,7 +176,8 @@ func (r *Registry) licensed(ctx context.Context, f exchange.LicenceForm) (item e
 		return item, party.LedgerError("broker.IssueLicence", err)
 	case !known || !slices.ContainsFunc(item.Fields, func(c exchange.CatalogueField) bool { return c.Name == exchange.ECertField }):
 		return item, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Pointer: "/item", Op: "broker.IssueLicence",
-			Msg: "this department's catalogue has no such licence", Hint: "a licence is an item in force with the field " + string(exchange.ECertField)}
+			Msg:  "this department's catalogue has no such licence",
+			Hint: "a licence is an active item with the field " + string(exchange.ECertField)}
 	}
 	return item, r.conforms(f, item)
 }
@@ -196,12 +197,13 @@ func (r *Registry) conforms(f exchange.LicenceForm, item exchange.CatalogueItem)
 			i = len(f.Fields)
 		}
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: fmt.Sprintf("/fields/%d", i), Op: "broker.IssueLicence", Msg: msg,
-			Hint: "xinqiao catalogue schema " + string(item.Item) + " shows what the record has to be"}
+			Hint: "xinqiao catalogue schema " + string(item.Item) + " shows the record's schema"}
 	}
 	for i, field := range f.Fields {
 		if _, twice := values[field.Field]; twice {
 			at[field.Field] = i
-			return bad(field.Field, "field "+string(field.Field)+" stands twice, or is the identifier, which this node makes: leave it out")
+			return bad(field.Field, "field "+string(field.Field)+
+				" appears twice, or is the identifier, which the node generates: remove it")
 		}
 		at[field.Field], values[field.Field] = i, field.Value
 	}
@@ -210,7 +212,8 @@ func (r *Registry) conforms(f exchange.LicenceForm, item exchange.CatalogueItem)
 	}
 	for _, c := range item.Fields {
 		if c.Type == exchange.PartType && !r.placed(f, values[c.Name]) {
-			return bad(c.Name, "field "+string(c.Name)+" names no file that this node was given for the subject: give it the file first")
+			return bad(c.Name,
+				"field "+string(c.Name)+" refers to no file uploaded for this subject: upload the file first")
 		}
 	}
 	return nil
@@ -224,7 +227,9 @@ func (r *Registry) newLicence(before licence, known bool, f exchange.LicenceForm
 		ValidFrom: party.ToSeconds(f.ValidFrom), ValidTo: party.ToSeconds(f.ValidTo), Unsaid: before.Unsaid}
 	switch state, _ := before.stateAt(now); {
 	case f.Replaces != "" && (!known || before.ID != f.Replaces || final(state)):
-		return l, licenceError("/replaces", "this is not the version in force of a licence that the subject has, or it was revoked", "xinqiao licence show says which is")
+		return l, licenceError("/replaces",
+			"this is not the current version of one of the subject's licences, or it was revoked",
+			"xinqiao licence show prints the current version")
 	case f.Replaces != "":
 		last, err := exchange.ParseECertID(before.ID)
 		if err != nil {
@@ -260,7 +265,8 @@ func (r *Registry) newLicence(before licence, known bool, f exchange.LicenceForm
 	m, err := material.Issue(r.party.Engine, key, rand.Reader, material.Draft{Item: f.Item, Schema: item.Version, Subject: f.Subject, Issuer: r.party.Self,
 		Cert: cert, IssuedAt: now, ValidFrom: f.ValidFrom, ValidTo: f.ValidTo, Licence: true, Fields: fields})
 	if errors.Is(err, material.ErrDraft) {
-		return l, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.IssueLicence", Msg: err.Error(), Hint: "see the API description for what a licence must say", Err: err}
+		return l, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.IssueLicence",
+			Msg: err.Error(), Hint: "see the API description for the fields of a licence", Err: err}
 	}
 	if err != nil {
 		return l, err
@@ -280,7 +286,8 @@ func (r *Registry) unused(id exchange.ECertID) error {
 	}
 	_, taken, err := r.serials.Get(name)
 	if err == nil && taken {
-		return licenceError("/serial", "another licence has this serial number, or had it", "choose a new one: a licence that was revoked does not come back")
+		return licenceError("/serial", "another licence has this serial number, or had it",
+			"choose a new one: serial numbers of revoked licences cannot be reused")
 	}
 	return err
 }
@@ -337,7 +344,7 @@ const settleEvery = time.Second
 
 // CommitLoop finishes what a stop or a ledger without a quorum has held up, until ctx ends.
 func (r *Registry) CommitLoop(ctx context.Context) {
-	jobs.Every(ctx, r.party.Log, settleEvery, "changes of licences wait to be recorded", r.CommitPending)
+	jobs.Every(ctx, r.party.Log, settleEvery, "failed to record licence status changes", r.CommitPending)
 }
 
 // CommitPending makes one attempt to commit each queued change.
@@ -376,12 +383,13 @@ func (r *Registry) Change(ctx context.Context, system string, c exchange.Licence
 	}
 	switch state, _ := l.stateAt(r.party.Clock()); {
 	case l.ID != c.ID:
-		return none, licenceError("/id", "another version of the licence is in force, or another licence", "xinqiao licence show says which is")
+		return none, licenceError("/id", "another version or another licence is current",
+			"xinqiao licence show prints the current version")
 	case l.State == c.State && agreed: // again, after a failure perhaps
 	case final(state) && state != c.State:
-		return none, licenceError("/state", "the licence was "+string(state)+", which is for good", "issue a new one")
+		return none, licenceError("/state", "the licence was "+string(state)+", which is final", "issue a new one")
 	case state == exchange.LicenceExpired && c.State == exchange.LicenceValid:
-		return none, licenceError("/state", "the licence has expired", "issue its next version with a later end")
+		return none, licenceError("/state", "the licence has expired", "issue its next version with a later expiry")
 	default:
 		l.State, l.Since, l.Reason = c.State, r.party.Clock().UnixMilli(), c.Reason
 		l.Unsaid = append(l.Unsaid, StatusChange{l.Material, c.State})
@@ -429,7 +437,8 @@ func (r *Registry) findLicence(id string) (key []byte, l licence, err error) {
 	}
 	if err == nil && !known {
 		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Pointer: "/id", Op: "broker.Licence",
-			Msg: "this department has issued no such licence", Hint: "ask its issuer, whose code the identifier has, about it"}
+			Msg:  "this department has issued no such licence",
+			Hint: "contact the issuer whose code is in the identifier"}
 	}
 	return key, l, err
 }

@@ -52,8 +52,9 @@ func (r *Registry) PublishStatus(ctx context.Context, list []StatusChange) error
 			return nil
 		}
 	}
-	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Licence", Msg: "what this department says of its licences kept changing",
-		Hint: "try again in a moment"}
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Licence",
+		Msg:  "this department's licence status list kept changing",
+		Hint: "retry shortly"}
 }
 
 // standingChanges returns what has to be written, in this order. Where two are written, the
@@ -76,7 +77,7 @@ func (r *Registry) standingChanges(ctx context.Context, list []StatusChange) (ch
 	})
 	if errors.Is(err, grounds.ErrStandings) {
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "broker.Licence", Err: err,
-			Msg: "this department's list of licences is not on the ledger yet", Hint: "try again in a moment"}
+			Msg: "this department's list of licences is not on the ledger yet", Hint: "retry shortly"}
 	}
 	if err != nil {
 		return nil, party.LedgerError("broker.Licence", err)
@@ -93,7 +94,8 @@ func (r *Registry) standingChanges(ctx context.Context, list []StatusChange) (ch
 			parts++
 		}
 		if parts > ledger.MaxCatalogueParts {
-			return nil, licenceError("", "the ledger has no room for more changes of this department's licences", "tell the node's operator")
+			return nil, licenceError("", "this department has reached the ledger's limit of licence status changes",
+				"tell the node's operator")
 		}
 		if changes, err = say(changes, ledger.FactEarlierStatus, ledger.CatalogueKey(r.party.Self, parts-1), spilt, last); err != nil {
 			return nil, err

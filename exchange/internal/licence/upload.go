@@ -71,7 +71,7 @@ func (r *Registry) Upload(ctx context.Context, system string, f exchange.FileFor
 		return exchange.Upload{}, err
 	}
 	if len(open) >= maxUploads {
-		return exchange.Upload{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "broker.Upload", Msg: "too many files are on their way", Hint: "finish those that were begun, or try again in an hour"}
+		return exchange.Upload{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "broker.Upload", Msg: "too many uploads are in progress", Hint: "finish the pending uploads, or retry in an hour"}
 	}
 	u = upload{System: system, Form: f}
 	return u.public(id), r.keepUpload(id, u)
@@ -114,10 +114,13 @@ func (r *Registry) Receive(_ context.Context, system, id string, n int, piece []
 	case !known || u.System != system || n < 0 || n >= u.Form.Pieces():
 		return none, noUpload()
 	case n > u.Received:
-		return none, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: "broker.Receive", Msg: fmt.Sprintf("the next piece is %d", u.Received), Hint: "send the pieces in their order"}
+		return none, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: "broker.Receive",
+			Msg: fmt.Sprintf("the next chunk is %d", u.Received), Hint: "send the chunks in order"}
 	case len(piece) != u.Form.Length(n):
-		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Receive", Msg: fmt.Sprintf("piece %d has %d bytes, and not %d", n, len(piece), u.Form.Length(n)),
-			Hint: fmt.Sprintf("cut the file into pieces of %d bytes, but for the last", exchange.PieceSize)}
+		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Receive",
+			Msg: fmt.Sprintf("chunk %d has %d bytes, want %d", n, len(piece), u.Form.Length(n)),
+			Hint: fmt.Sprintf("split the file into chunks of %d bytes; only the last may be shorter",
+				exchange.PieceSize)}
 	}
 	if n == u.Received {
 		if err := r.stage.Stage(eid, n, piece); err != nil {
@@ -138,13 +141,15 @@ func (r *Registry) Receive(_ context.Context, system, id string, n int, piece []
 		if err := r.stage.Unstage(eid, u.Form.Pieces()); err != nil {
 			return none, err
 		}
-		r.party.Log.Info("a file for a licence was taken", "system", system, "item", string(u.Form.Item), "bytes", u.Form.Size)
+		r.party.Log.Info("licence attachment uploaded", "system", system, "item", string(u.Form.Item),
+			"bytes", u.Form.Size)
 	}
 	return u.public(eid), nil
 }
 
 func noUpload() error {
-	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Receive", Msg: "this system has begun no such file, or it has no such piece", Hint: "begin with POST /api/v1/files"}
+	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Receive",
+		Msg: "this system has no such upload or chunk", Hint: "begin with POST /api/v1/files"}
 }
 
 // assemble stores a file that has come whole, and returns its value. One that is not what was
@@ -152,7 +157,8 @@ func noUpload() error {
 func (r *Registry) assemble(id ledger.ID, f exchange.FileForm) (string, error) {
 	p, err := r.stage.Describe(r.stage.Staged(id, f.Pieces()))
 	if err == nil && p.Hash != f.Hash {
-		err = &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/sm3", Op: "broker.Receive", Msg: "the file has another hash than was announced", Hint: "compare the hash, and send the file again"}
+		err = &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/sm3", Op: "broker.Receive",
+			Msg: "the file does not match the declared hash", Hint: "compare the hash, and send the file again"}
 	}
 	if err == nil {
 		err = r.StoreFile(exchange.PartForm{Subject: f.Subject, Item: f.Item, Part: p}, r.stage.Staged(id, f.Pieces()))

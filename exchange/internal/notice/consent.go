@@ -49,15 +49,15 @@ func ReadConsentNotice(e gm.Engine, raw []byte) (n ConsentNotice, err error) {
 		return n, err
 	}
 	if !exchange.ValidTemplate(n.Name) || n.Version == 0 {
-		return n, errors.New("it has no name of 1 to 64 letters, digits and ._-, or no version from 1 on")
+		return n, errors.New("want a name of 1 to 64 letters, digits and ._-, and a version of at least 1")
 	}
 	for lang, t := range map[string]consentTelling{policy.LangZH: n.ZH, policy.LangEN: n.EN} {
 		if t.Text == "" || t.Withdraw == "" {
-			return n, fmt.Errorf("%s: text or withdraw is missing: nobody can be told without them", lang)
+			return n, fmt.Errorf("%s: text and withdraw are required", lang)
 		}
 		for _, name := range regexp.MustCompile(`\{.*?\}`).FindAllString(t.Text+t.Withdraw, -1) {
 			if !slices.Contains([]string{"{requester}", "{holder}", "{matter}", "{case}", "{items}", "{purposes}", "{until}", "{reads}", "{retain}", "{contact}", "{withdraw}"}, name) {
-				return n, fmt.Errorf("%s: nothing fills in %s", lang, name)
+				return n, fmt.Errorf("%s: unknown placeholder %s", lang, name)
 			}
 		}
 	}
@@ -87,8 +87,9 @@ func (tr *Tracker) CheckShown(law profile.Profile, n exchange.Notice) (withdraw 
 	t, known := tr.texts[law.Name].told(n)
 	if !known {
 		return "", &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Register", Pointer: "/notice",
-			Msg:  fmt.Sprintf("this node has no notice %s, version %d, with this hash in %s", n.Template, n.Version, n.Lang),
-			Hint: "show the person what POST /api/v1/authorities/notice returns, and name the notice that comes with it; texts of the department's own stand in node.yaml under notices"}
+			Msg: fmt.Sprintf("this node has no notice %s, version %d, with this hash in %s", n.Template, n.Version, n.Lang),
+			Hint: "show the text from POST /api/v1/authorities/notice and send its notice field; " +
+				"custom texts go under notices in node.yaml"}
 	}
 	return t.in(n.Lang).Withdraw, nil
 }

@@ -101,7 +101,7 @@ func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.
 	}
 	var words grounds.Words
 	if err := tr.party.Ledger.Read(ctx, func(v *ledger.View) (err error) { words, err = tr.party.Reader.Words(v); return err }); err != nil {
-		tr.party.Log.Debug("a notice goes by no law's texts", "err", err)
+		tr.party.Log.Debug("failed to read the legal texts for a notice", "err", err)
 	}
 	told, now := tr.textsUnder(words.Baseline), tr.party.Clock()
 	n := notice{Author: entry.Author, Entry: entry.ID, At: now.UnixMilli(), Subject: q.Subject, Item: q.Item, Views: q.Views, Outcome: outcome,
@@ -126,7 +126,7 @@ func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.
 func (tr *Tracker) undelivered(fn func(id ledger.ID, due time.Time) error) error {
 	return tr.due.Each(func(key []byte, due time.Time) error {
 		if len(key) != len(ledger.ID{}) {
-			return fmt.Errorf("a malformed record says when notice %x is due", key)
+			return fmt.Errorf("malformed due-date record for notice %x", key)
 		}
 		return fn(ledger.ID(key), due)
 	})
@@ -189,7 +189,7 @@ func (tr *Tracker) noticePage(ctx context.Context, p exchange.Page, wanted func(
 		case exchange.Is(err, exchange.NotFound): // erased, or delivered since
 			err = nil
 		case exchange.Is(err, exchange.Internal): // one that cannot be read holds up no other
-			tr.party.Log.Warn("a notice is due and cannot be read", "exchange", ids[i].String(), "err", err)
+			tr.party.Log.Warn("failed to read a due notice", "exchange", ids[i].String(), "err", err)
 			err = nil
 		}
 	}
@@ -230,7 +230,7 @@ func (tr *Tracker) loadNotice(id ledger.ID) (n notice, err error) {
 
 func noNotice() error {
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Notices",
-		Msg: "no notice is owed for such an exchange, or what it was about was erased", Hint: "see GET /api/v1/notices for what is due"}
+		Msg: "this exchange needs no notice, or its detail was erased", Hint: "see GET /api/v1/notices for what is due"}
 }
 
 func (tr *Tracker) owed(ctx context.Context, id ledger.ID, s Renderer) (exchange.OwedNotice, error) {
@@ -245,7 +245,8 @@ func (tr *Tracker) owed(ctx context.Context, id ledger.ID, s Renderer) (exchange
 func (tr *Tracker) publicNotice(ctx context.Context, id ledger.ID, n notice, s Renderer) (exchange.OwedNotice, error) {
 	t := tr.template(n.Template)
 	if t == nil {
-		return exchange.OwedNotice{}, fmt.Errorf("this build does not have the template %x of the notice: it is older than the one that made it", n.Template)
+		return exchange.OwedNotice{}, fmt.Errorf("this build lacks the notice template %x: upgrade the node",
+			n.Template)
 	}
 	receipt, _, err := tr.party.Receipt(ctx, n.Author, n.Entry)
 	if err != nil {
@@ -336,7 +337,8 @@ func (tr *Tracker) MarkDelivered(ctx context.Context, system, id string, d excha
 		case n.Delivery != nil:
 			return false, noticeDone()
 		case d.At.After(tr.party.Clock().Add(grounds.ClockSkew)) || said.At < n.At-grounds.ClockSkew.Milliseconds():
-			return false, noticeField("/at", "nobody can be told before the access, or later than now", "say when the person was told")
+			return false, noticeField("/at", "the delivery time is before the access or in the future",
+				"give the time at which the person was notified")
 		}
 		n.Delivery = &said
 		return true, nil
@@ -359,16 +361,19 @@ func (tr *Tracker) Defer(ctx context.Context, system, id string, d exchange.Defe
 		case n.Deferral != nil && *n.Deferral == said:
 			return false, nil
 		case d.Reason != exchange.Confidentiality && d.Reason != exchange.ObstructsDuty:
-			return false, noticeField("/reason", "the law knows no such reason to withhold a notice", "confidentiality or obstructs_duty; otherwise tell the person")
+			return false, noticeField("/reason", "not a legal reason to defer a notice",
+				"use confidentiality or obstructs_duty, or notify the person")
 		case !d.Until.After(now) || d.Until.After(law.NoticeDeferred.From(now)):
-			return false, noticeField("/until", "the date is over, or more than "+law.NoticeDeferred.String()+" ahead", "name the date on which the reason is looked at again")
+			return false, noticeField("/until", "the date is in the past, or more than "+law.NoticeDeferred.String()+
+				" ahead", "give the date of the next review")
 		}
 		approver, err := tr.party.ActiveTicket(ctx, "broker.Notices", "/supervisor", d.Supervisor, true)
 		if err != nil {
 			return false, err
 		}
 		if approver.Role != policy.Supervisor {
-			return false, noticeField("/supervisor", "nobody of that name is on this department's roster as a supervisor", "have a supervisor approve it")
+			return false, noticeField("/supervisor", "this department's roster has no such supervisor",
+				"have a supervisor approve it")
 		}
 		n.Deferral = &said
 		n.Deferred++
@@ -378,7 +383,7 @@ func (tr *Tracker) Defer(ctx context.Context, system, id string, d exchange.Defe
 
 func noticeDone() error {
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeNoticeDone, Op: "broker.Notices",
-		Msg: "the person was told already, and this says otherwise", Hint: "nothing is left to do about this notice"}
+		Msg: "the person was already notified, with different details", Hint: "this notice needs no further action"}
 }
 
 func noticeField(pointer, msg, hint string) error {

@@ -32,7 +32,8 @@ func (p *Party) SealBody(requester exchange.Dept, encCert []byte, epoch string, 
 			if r, err := p.Recipient(requester, encCert); err == nil {
 				to = append(to, r)
 			} else {
-				p.Log.Warn("a requester cannot be given the detail of its entry", "requester", string(requester), "err", err)
+				p.Log.Warn("failed to encrypt an entry's detail for the requester", "requester", string(requester),
+					"err", err)
 			}
 		}
 		if sealer, err = envelope.NewSealer(p.Engine, rand.Reader, to...); err != nil {
@@ -99,12 +100,12 @@ const (
 // Says tells a person about decisions with the gap.
 func (g Gap) Says() string {
 	return map[Gap]string{
-		GapUnread:   "refused before any rule was asked",
+		GapUnread:   "refused before any rule was evaluated",
 		GapErased:   "the detail was erased",
 		GapAbsent:   "this node has no detail",
-		GapAltered:  "the detail here does not open, or is not the one that the ledger commits to",
-		GapWithheld: "permitted by the rules and denied by the holder, which had nothing that it could show",
-		GapFacts:    "what is still known of then does not give the decision that was made",
+		GapAltered:  "the detail cannot be decrypted or does not match the ledger's commitment",
+		GapWithheld: "permitted by the rules, but the holder had no data that it could disclose",
+		GapFacts:    "the remaining decision inputs do not reproduce the decision",
 		GapCounted:  "denied beyond a quota and only counted",
 	}[g]
 }

@@ -144,7 +144,8 @@ func (p *Party) Law(ctx context.Context) (profile.Profile, error) {
 	base, err := p.Baseline(ctx)
 	if err != nil || base == nil {
 		return profile.Profile{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.DenyUndetermined, Op: "broker.Law",
-			Msg: "the sharing authority's baseline cannot be read, and with it what the law sets", Hint: "xinqiao doctor on this node says why", Err: err}
+			Msg:  "cannot read the sharing authority's baseline and its legal profile",
+			Hint: "run xinqiao doctor on this node", Err: err}
 	}
 	return base.Law, nil
 }

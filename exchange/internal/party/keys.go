@@ -26,7 +26,7 @@ type Opener struct {
 // denial.
 func errNoKey(op string) error {
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: op,
-		Msg:  "this node has no key for the certificate that the ledger holds for its department, so it can sign nothing",
+		Msg:  "cannot sign: the keyring lacks the key of this department's certificate in the ledger",
 		Hint: "tell the node's operator: certificates and keyring do not match the ledger"}
 }
 
@@ -122,10 +122,10 @@ func (p *Party) VerifyMessage(member grounds.Party, dept exchange.Dept, domain s
 }
 
 // ErrCertificate means that the sender has no valid signing certificate.
-var ErrCertificate = errors.New("the certificate does not hold")
+var ErrCertificate = errors.New("the certificate is invalid")
 
 // ErrSignature means that a signature is invalid.
-var ErrSignature = errors.New("the signature does not hold")
+var ErrSignature = errors.New("the signature is invalid")
 
 // Nonce returns random bytes.
 func Nonce() gm.Digest {

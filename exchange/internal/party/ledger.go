@@ -33,7 +33,7 @@ func (p *Party) Append(ctx context.Context, op string, e ledger.Entry) error {
 	}
 	if placed.Result != ledger.Committed {
 		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
-			Msg: "the ledger refused the change: " + placed.Slot.String(), Hint: "read the present state and try again"}
+			Msg: "the ledger refused the change: " + placed.Slot.String(), Hint: "read the current state and retry"}
 	}
 	return nil
 }
@@ -46,13 +46,16 @@ func LedgerError(op string, err error) error {
 			Msg: "this node's ledger does not verify, so it releases nothing", Hint: "tell the node's operator", Err: err}
 	case errors.Is(err, ledger.ErrBusy):
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: op,
-			Msg: "too many exchanges wait to be recorded", Hint: "try again in a moment with the same key", Err: err}
+			Msg:  "too many exchanges are waiting to be recorded",
+			Hint: "retry shortly with the same idempotency key", Err: err}
 	case errors.Is(err, ledger.ErrNotProposed):
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
-			Msg: "the ledger has no quorum, so nothing can be recorded and nothing was released", Hint: "try again with the same key when the other departments' nodes can be reached", Err: err}
+			Msg:  "the ledger has no quorum, so nothing can be recorded and nothing was released",
+			Hint: "retry with the same idempotency key when the other nodes are reachable", Err: err}
 	case errors.Is(err, ledger.ErrUndetermined), errors.Is(err, ledger.ErrClosed), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Op: op,
-			Msg: "it is not known yet whether the exchange was recorded; nothing was released", Hint: "ask again with the same key", Err: err}
+			Msg:  "it is not known yet whether the exchange was recorded; nothing was released",
+			Hint: "retry with the same idempotency key", Err: err}
 	}
 	return err
 }
@@ -64,7 +67,8 @@ func (p *Party) RequireBootstrapped(op string, v *ledger.View) error {
 		return nil
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
-		Msg: "this node has not been given the ledger yet", Hint: "try again with the same key; xinqiao doctor says what it waits for"}
+		Msg:  "this node has not received the ledger yet",
+		Hint: "retry with the same idempotency key; xinqiao doctor shows what the node is waiting for"}
 }
 
 // IsTransient reports whether an error is one that goes away by itself.
@@ -124,7 +128,7 @@ func (p *Party) RefuseErased(op string, holder exchange.Dept, entry ledger.ID) e
 // ErasedError returns the error for an exchange whose detail was erased.
 func ErasedError(op string) error {
 	return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeErased, Op: op,
-		Msg: "the detail of this exchange was erased, and its answer with it", Hint: "ask again with a new key; the decision is made anew"}
+		Msg: "this exchange's detail and response were erased", Hint: "send a new request with a new idempotency key"}
 }
 
 // EntryStatus reports whether this department's entry is on the ledger, and whether it was

@@ -26,7 +26,7 @@ func (p *Party) OperatorProof(o exchange.Operator, supervising bool) grounds.Ope
 
 // Why nobody at all is serving.
 var (
-	ErrNoRoster  = errors.New("no roster of this department is in force")
+	ErrNoRoster  = errors.New("this department has no valid roster")
 	ErrNoTickets = errors.New("this node cannot read the names on its roster")
 )
 
@@ -46,12 +46,13 @@ func (p *Party) ActiveTicket(ctx context.Context, op, pointer string, o exchange
 		return t, nil
 	}
 	e := &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: pointer,
-		Msg: "not on this department's roster in force, or suspended", Hint: "name who does this as the signed roster has them, or have a colleague do it"}
+		Msg:  "not on this department's current roster, or suspended",
+		Hint: "use the operator's ID from the signed roster, or have a colleague do it"}
 	switch {
 	case !rostered:
 		e.Err, e.Hint = ErrNoRoster, "two administrators have to sign a roster: xinqiao roster sign"
 	case len(p.Roster()) == 0:
-		e.Err, e.Hint = ErrNoTickets, "tell the node's operator: xinqiao doctor says what is missing"
+		e.Err, e.Hint = ErrNoTickets, "ask the node's operator to run xinqiao doctor"
 	}
 	return t, e
 }

@@ -14,7 +14,7 @@ func PageIDs(p exchange.Page, each func(take func(ledger.ID) error) error) (ids 
 	if p.Cursor != "" {
 		if after, err = ledger.ParseID(p.Cursor); err != nil {
 			return nil, "", &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/cursor", Op: "broker.pageOf",
-				Msg: "the cursor is not one that this node gave", Hint: "begin without a cursor"}
+				Msg: "the cursor was not issued by this node", Hint: "start again without a cursor"}
 		}
 	}
 	if p.Limit == 0 {

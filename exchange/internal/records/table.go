@@ -60,7 +60,7 @@ func (b bucket) seal(key []byte, v any) (Change, error) {
 func open[T any](b bucket, key, sealed []byte) (v T, err error) {
 	raw, err := b.db.cipher.OpenLocal(b.kind, key, sealed)
 	if err != nil {
-		return v, fmt.Errorf("a stored %s record does not open: %w", b.kind, err)
+		return v, fmt.Errorf("decrypt a stored %s record: %w", b.kind, err)
 	}
 	err = canon.Unmarshal(raw, &v)
 	return v, err

@@ -123,7 +123,8 @@ func (r *Recorder) mayLook(who string) error {
 		return nil
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeViews, Op: "broker.View",
-		Msg: fmt.Sprintf("this system or person has looked at %d things today, as many as the ledger has room for", maxLooks), Hint: "find out who looks up so much, and whether their token was stolen; it goes on at midnight UTC, 08:00 in Beijing"}
+		Msg:  fmt.Sprintf("this system or person has reached today's limit of %d audited reads", maxLooks),
+		Hint: "find the cause, and check for a stolen token; the limit resets at midnight UTC (08:00 in Beijing)"}
 }
 
 // recordView keeps who and what before it appends the entry that commits to it, so that there is
@@ -147,7 +148,8 @@ func (r *Recorder) recordView(ctx context.Context, v exchange.Viewing, l looked)
 	if _, err = r.party.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindView, ID: id, Author: r.party.Self, Origin: now.UnixMilli(),
 		View: &ledger.Viewing{Action: v.Action, Rows: uint32(v.Entries), Body: gm.Commit(r.party.Engine, ledger.DomainView, l.Salt[:], canon.MustMarshal(l))}}); err != nil {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "broker.View",
-			Msg: "the viewing cannot be recorded, so nothing is shown", Hint: "try again when the ledger has a quorum", Err: err}
+			Msg:  "cannot record this read, so nothing is shown",
+			Hint: "try again when the ledger has a quorum", Err: err}
 	}
 	return nil
 }
@@ -194,8 +196,8 @@ func (r *Recorder) RecordStatement(ctx context.Context, system string, from exch
 			return nil
 		}
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Pointer: "/officer",
-			Msg:  "officer is missing: say who at the window has heard this from the person",
-			Hint: "an identifier from this department's roster; a system in which people log in themselves needs none, and the scope portal"}
+			Msg:  "officer is missing: name the officer who served the person at the counter",
+			Hint: "use an ID from this department's roster; a self-service system needs the scope portal instead"}
 	}
 	yes := done == exchange.Confirmed // opens data, and can wait until a roster that has ended is signed again
 	switch err := r.party.RequireOfficer(ctx, op, from.By); {

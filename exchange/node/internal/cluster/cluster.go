@@ -146,8 +146,8 @@ func forgottenError(err error) error {
 		return err
 	}
 	return &exchange.Error{Kind: exchange.Integrity, Code: exchange.CodeLedgerBroken, Op: "node.Start", Err: err,
-		Msg:  "this node may have promised what it does not remember, so it does not vote",
-		Hint: "find out who put the directory back or emptied it; then xinqiao rejoin --config FILE and start it: it is given what it lacks and votes again after that"}
+		Msg:  "this node's data directory was rolled back or emptied, so it must not vote",
+		Hint: "find the cause, run xinqiao rejoin --config FILE and start the node; it votes again after catching up"}
 }
 
 // status is what this node tells another about itself.

@@ -48,7 +48,7 @@ func (c *Cluster) AwaitCurrent(ctx context.Context) {
 			c.current.Store(true)
 			return
 		}
-		c.host.Log.Debug("this node does not know yet what it has missed", "err", err)
+		c.host.Log.Debug("this node has not caught up with the leader yet", "err", err)
 		host.Sleep(ctx, 200*time.Millisecond)
 	}
 }
@@ -88,7 +88,8 @@ func (c *Cluster) SyncWithLeader(ctx context.Context) error {
 		}
 		if host.Sleep(ctx, 100*time.Millisecond); ctx.Err() != nil {
 			return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.CatchUp", Err: err,
-				Msg: "this node is cut off or behind, and does not know what was withdrawn meanwhile", Hint: "try again in a moment; it needs to reach the other departments' nodes"}
+				Msg:  "this node is disconnected or behind, and may have missed withdrawals",
+				Hint: "retry shortly; the node must be able to reach the other nodes"}
 		}
 	}
 }
@@ -103,7 +104,7 @@ func (c *Cluster) leadersSize(ctx context.Context) (uint64, error) {
 	}
 	s, err := c.host.Peers.Status(ctx, leader)
 	if err == nil && (s.Leader != leader || s.Halted) {
-		err = fmt.Errorf("%s leads no longer", leader)
+		err = fmt.Errorf("%s is no longer the leader", leader)
 	}
 	return s.Size, err
 }
@@ -120,5 +121,6 @@ func (c *Cluster) otherLeader() (exchange.Dept, error) {
 // NotCurrent is what a caller gets who asks for a detail too early.
 func NotCurrent(op string) error {
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op,
-		Msg: "this node has started and does not know yet which details were erased meanwhile", Hint: "try again in a moment; it needs to reach the other departments' nodes"}
+		Msg:  "this node has just started and may have missed erasures",
+		Hint: "retry shortly; the node must be able to reach the other nodes"}
 }

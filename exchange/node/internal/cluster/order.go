@@ -82,13 +82,15 @@ func (c *Cluster) Submit(ctx context.Context, order []byte) ([]admin.Ordered, er
 		return nil, err
 	}
 	if err := c.proposeOrder(ctx, order, entries[0].ID); err != nil {
-		return nil, fmt.Errorf("the leader does not take the order: if it was signed on an older standing, sign it again on a new one: %w", err)
+		return nil, fmt.Errorf(
+			"the leader rejected the change; if the snapshot was out of date, sign again with a new one: %w", err)
 	}
 	var list []admin.Ordered
 	for _, e := range entries {
 		index, leaf, _, err := c.host.Ledger.Await(ctx, exchange.Authority, e.ID)
 		if err != nil {
-			return nil, fmt.Errorf("the order was committed and did not take effect here: another frame of the authority came first, or this node is behind: %w", err)
+			return nil, fmt.Errorf("the change was committed but not applied here: another change came first, "+
+				"or this node is behind: %w", err)
 		}
 		done := admin.Ordered{Entry: e.ID.String(), Index: index, Result: leaf.Result.String()}
 		if leaf.Result != ledger.Committed {
@@ -96,7 +98,7 @@ func (c *Cluster) Submit(ctx context.Context, order []byte) ([]admin.Ordered, er
 		}
 		list = append(list, done)
 	}
-	c.host.Log.Info("order of the authority submitted", "entries", len(list))
+	c.host.Log.Info("submitted a change signed by the authority", "entries", len(list))
 	return list, nil
 }
 
@@ -144,7 +146,7 @@ func (c *Cluster) recovered(order []byte) (bool, error) {
 	}
 	first := entries[0]
 	if first.Fact == nil || first.Fact.Type != ledger.FactRecovery {
-		return false, fmt.Errorf("%w: it is another order", governance.ErrRecovery)
+		return false, fmt.Errorf("%w: the file contains another kind of change", governance.ErrRecovery)
 	}
 	rec, err := ledger.DecodeRecovery(first.Fact.Content)
 	if err != nil {

@@ -76,7 +76,7 @@ func headError(op string, err error) error {
 			Msg: "too few of the members that this node knows have cosigned the checkpoint", Err: err}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled), errors.Is(err, ledger.ErrClosed):
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: op,
-			Msg: "this node has not verified so many entries yet", Hint: "ask again when it has", Err: err}
+			Msg: "this node has not verified these entries yet", Hint: "retry when it has caught up", Err: err}
 	}
 	return err
 }

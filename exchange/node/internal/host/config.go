@@ -159,7 +159,9 @@ func checkOperators(list []Operator) error {
 			errs = append(errs, fmt.Errorf("operator %q is malformed", o.ID))
 		}
 		if o.Unit != "" && !o.Unit.Valid() {
-			errs = append(errs, fmt.Errorf("operator %q: unit %q is not a name of 2 to 40 letters and digits, with single spaces, hyphens or points between them", o.ID, o.Unit))
+			errs = append(errs, fmt.Errorf(
+				"operator %q: unit %q: want 2 to 40 letters and digits, separated by single spaces, hyphens or dots",
+				o.ID, o.Unit))
 		}
 	}
 	return errors.Join(errs...)
@@ -236,10 +238,10 @@ func (c Config) check() error {
 		errs = append(errs, errors.New("department is missing or malformed"))
 	}
 	if CallBackPercent(c) > 100 {
-		errs = append(errs, errors.New("call_backs is over 100: it is a share in percent"))
+		errs = append(errs, errors.New("call_backs is a percentage: want at most 100"))
 	}
 	if len(c.PersonCRLFrom) > 0 {
-		missing("person_crl, where fetched lists are kept,", c.PersonCRL)
+		missing("person_crl, the directory for fetched CRLs,", c.PersonCRL)
 	}
 	for _, from := range c.PersonCRLFrom {
 		errs = append(errs, from.check())
@@ -264,22 +266,27 @@ func (c Config) check() error {
 			errs = append(errs, fmt.Errorf("sources.%s: %w", name, err))
 		}
 		if !exchange.Field(name).Valid() {
-			errs = append(errs, fmt.Errorf("sources.%s: the name is not of lower-case letters, digits and hyphens", name))
+			errs = append(errs,
+				fmt.Errorf("sources.%s: the name may contain only lower-case letters, digits and hyphens", name))
 		}
 	}
 	errs = append(errs, checkOperators(c.Operators), c.Retention.check())
 	for _, s := range c.Systems {
 		switch {
 		case s.Token == "" && s.Key == "" && len(s.Certificates) == 0:
-			errs = append(errs, fmt.Errorf("system %q has neither token_sm3 nor key nor certificates", s.Name))
+			errs = append(errs, fmt.Errorf("system %q needs token_sm3, key or certificates", s.Name))
 		case s.Certificates != nil && len(s.Certificates) == 0:
-			errs = append(errs, fmt.Errorf("system %q: certificates is empty: name another one, or take the system out; without the line it needs none", s.Name))
+			errs = append(errs, fmt.Errorf(
+				"system %q: certificates is empty: add one or remove the system; "+
+					"without this key no certificate is required", s.Name))
 		case s.Signed && s.Key == "":
-			errs = append(errs, fmt.Errorf("system %q is signed and has no key", s.Name))
+			errs = append(errs, fmt.Errorf("system %q sets signed but has no key", s.Name))
 		case s.Rate < 0:
-			errs = append(errs, fmt.Errorf("system %q: rate is below 0: want requests a second, or leave it out", s.Name))
+			errs = append(errs, fmt.Errorf("system %q: rate is negative: want requests per second, or omit it", s.Name))
 		case s.Unit != "" && !slices.ContainsFunc(c.Operators, func(o Operator) bool { return o.Unit == s.Unit }):
-			errs = append(errs, fmt.Errorf("system %q: no operator is of its unit %q: write the name as it stands under operators, or add the unit's people there", s.Name, s.Unit))
+			errs = append(errs, fmt.Errorf(
+				"system %q: no operator belongs to unit %q: check the spelling, or add its staff under operators",
+				s.Name, s.Unit))
 		}
 	}
 	return errors.Join(errs...)
@@ -318,7 +325,7 @@ type Retention struct {
 
 func (r Retention) check() error {
 	if r.Records < 0 || r.Logs < 0 || r.Files < 0 {
-		return errors.New("retention: a time cannot be negative")
+		return errors.New("retention: a period cannot be negative")
 	}
 	return nil
 }
@@ -354,7 +361,8 @@ type ListSource struct {
 
 func (s ListSource) check() error {
 	if at, err := url.Parse(s.URL); err != nil || at.Scheme != "http" && at.Scheme != "https" || at.Host == "" || s.CA == "" {
-		return fmt.Errorf("person_crl_from: %q: want url: http://…, and ca: the certificate of who signs the list", s.URL)
+		return fmt.Errorf("person_crl_from: %q: want an http(s) url, and the certificate of the CRL's issuer as ca",
+			s.URL)
 	}
 	return nil
 }

@@ -34,7 +34,8 @@ func (h *Host) FetchPersonLists(ctx context.Context) {
 		for _, from := range h.Config.PersonCRLFrom {
 			if err := fetchList(ctx, c, h.Config.PersonCRL, from, h.Clock()); err != nil && ctx.Err() == nil {
 				wait = listsAgain
-				h.Log.Warn("a revocation list of people's certificates cannot be renewed: the one before stays until it ends", "url", from.URL, "err", err)
+				h.Log.Warn("failed to refresh a CRL for personal certificates; "+
+					"the previous one applies until it expires", "url", from.URL, "err", err)
 			}
 		}
 		Sleep(ctx, wait)
@@ -60,7 +61,7 @@ func fetchList(ctx context.Context, c *http.Client, path string, from ListSource
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: want the list itself at url", resp.Status)
+		return fmt.Errorf("%s: url must point directly to the CRL", resp.Status)
 	}
 	list, err := io.ReadAll(io.LimitReader(resp.Body, maxList+1))
 	if err == nil && len(list) > maxList {

@@ -107,7 +107,7 @@ func (h *Host) Fail(err error) {
 func (h *Host) Fatal() <-chan error { return h.fatal }
 
 // ErrHalfRestored: a restore began in this data directory and did not end.
-var ErrHalfRestored = errors.New("the data directory is half restored: run xinqiao restore again, it begins anew")
+var ErrHalfRestored = errors.New("a restore of the data directory was interrupted: run xinqiao restore again")
 
 // OpenIdentity opens the keyring, certificates and genesis, and sets ID.
 func (h *Host) OpenIdentity() (err error) {
@@ -161,7 +161,8 @@ func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
 // ErrForeignData reports a data directory that holds the ledger of another
 // genesis. An origin alone does not tell two foundings apart, and a node that
 // began with the one and went on with the other would cosign a fork.
-var ErrForeignData = errors.New("the data directory holds the ledger of another genesis: name another directory, or restore this ledger's genesis")
+var ErrForeignData = errors.New(
+	"the data directory belongs to another genesis: use another directory, or restore the matching genesis file")
 
 // CheckGenesis compares the first leaf with the genesis's first frame.
 func (h *Host) CheckGenesis() error {

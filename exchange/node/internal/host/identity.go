@@ -75,7 +75,7 @@ func LoadIdentity(c Config, now time.Time, log *slog.Logger) (*Identity, error) 
 		return func(der []byte, at time.Time) (string, gm.PublicKey, error) {
 			who, err := root.Verify(der, at)
 			if err == nil && who.Usage != usage {
-				err = errors.New("the certificate is for another use")
+				err = errors.New("the certificate has the wrong key usage")
 			}
 			return who.Dept, who.Key, err
 		}
@@ -122,7 +122,8 @@ func (id *Identity) certificate(c Config, path string, usage cert.Usage, now tim
 	case err != nil:
 		return nil, who, fmt.Errorf("certificate: %w", err)
 	case who.Dept != string(c.Department) || who.Usage != usage:
-		return nil, who, fmt.Errorf("the certificate is %s's for another department or use, not this node's", who.Dept)
+		return nil, who, fmt.Errorf(
+			"the certificate, issued to %s, has the wrong department or key usage for this node", who.Dept)
 	}
 	return der, who, nil
 }
@@ -141,7 +142,7 @@ func (id *Identity) SealingKey(der []byte, at time.Time) (string, gm.PublicKey, 
 func (id *Identity) AuthorityKey(now time.Time) (gm.PublicKey, gm.Digest, error) {
 	dept, key, err := id.SealingKey(id.Anchors.AuthorityEncDER, now)
 	if err == nil && dept != string(exchange.Authority) {
-		err = errors.New("genesis: the authority's encryption certificate names another")
+		err = errors.New("genesis: the authority's encryption certificate belongs to another department")
 	}
 	return key, id.Engine.Sum(id.Anchors.AuthorityEncDER), err
 }

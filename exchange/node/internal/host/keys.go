@@ -60,7 +60,8 @@ func withoutKeys(err error) error {
 		return err
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: "node.keys",
-		Msg: "this node's keys are not available; nothing was released", Hint: "try again later with the same key", Err: err}
+		Msg:  "this node's keys are not available; nothing was released",
+		Hint: "retry later with the same idempotency key", Err: err}
 }
 
 func (d keyDevice) Keys() ([]keyring.Key, error) {

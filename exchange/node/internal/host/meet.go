@@ -73,7 +73,7 @@ func (h *Host) DiscoverMembers(ctx context.Context) {
 			if dept != h.Config.Department {
 				var err error
 				if list, err = h.Peers.Members(ctx, dept); err != nil {
-					h.Log.Debug("who belongs to the ledger is not told", "dept", string(dept), "err", err)
+					h.Log.Debug("failed to fetch the member list", "dept", string(dept), "err", err)
 				}
 			}
 			answers <- list

@@ -84,7 +84,7 @@ func (h *Host) admit(who cert.Identity) error {
 	if newest, err := cert.Inspect(held.Sign); err == nil && who.NotBefore.After(newest.NotBefore) {
 		return h.ID.Revocations.Check(who, h.Clock())
 	}
-	return fmt.Errorf("%s shows another certificate than the ledger holds", who.Dept)
+	return fmt.Errorf("%s presented a certificate that differs from the one in the ledger", who.Dept)
 }
 
 // issuers returns the issuing CAs in the certificates that the applied ledger, or
@@ -126,7 +126,8 @@ func (h *Host) Leaves(ctx context.Context, dept exchange.Dept, from, size uint64
 		return nil
 	})
 	if err != nil {
-		return s, fmt.Errorf("%s has left leaf %d to an archive; name one under archives in the configuration: %w", dept, from, err)
+		return s, fmt.Errorf("%s has pruned entry %d; add an archive under archives in the configuration: %w",
+			dept, from, err)
 	}
 	return s, nil
 }

@@ -60,7 +60,7 @@ func (p *PersonLists) Latest() *cert.PersonLists {
 	defer p.mu.Unlock()
 	if p.path != "" {
 		if err := p.read(); err != nil {
-			p.log.Warn("the revocation lists of people's certificates cannot be read: those before stay in force", "err", err)
+			p.log.Warn("failed to read the CRLs for personal certificates; the previous ones still apply", "err", err)
 		}
 	}
 	return p.lists

@@ -46,7 +46,7 @@ func (h *Host) Recall(ctx context.Context) (forgotten bool, err error) {
 	wg.Wait()
 	for _, note := range found {
 		if _, err := h.Remember(note); err != nil {
-			h.Log.Warn("a member tells of a checkpoint that does not hold", "err", err)
+			h.Log.Warn("a member sent an invalid checkpoint", "err", err)
 		}
 	}
 	_, err = os.Stat(ForgottenMarker(h.Config))
@@ -63,7 +63,8 @@ func (h *Host) Remember(note []byte) (forgotten bool, err error) {
 	if err != nil || !forgotten {
 		return false, err
 	}
-	h.Log.Error("this node has cosigned more than its disk remembers: its data directory is an older copy, or was emptied", "cosigned", head.Size)
+	h.Log.Error("this node has cosigned entries that its disk lacks: its data directory is an older copy, "+
+		"or was emptied", "cosigned", head.Size)
 	text := fmt.Sprintf("This node has cosigned a checkpoint of %d entries and does not remember it.\nSee deploy/docs/operate/members.md, \"Rejoin after disk loss or rollback\".\n", head.Size)
 	if err := durable.WriteFile(ForgottenMarker(h.Config), []byte(text)); err != nil {
 		return true, err
@@ -82,7 +83,7 @@ func (h *Host) CheckRecoveryHead(rec ledger.Recovery, before bool) error {
 		return fmt.Errorf("%w: it has %d entries, the recovery %d", governance.ErrLedgerShort, h.Ledger.Size(), rec.Size)
 	}
 	if root != rec.Root {
-		return fmt.Errorf("%w: another root at %d", governance.ErrLedgerShort, rec.Size)
+		return fmt.Errorf("%w: the root hash differs at size %d", governance.ErrLedgerShort, rec.Size)
 	}
 	return nil
 }
@@ -96,7 +97,7 @@ func (h *Host) tellRecovery(t ledger.Told) {
 	}
 	rec, err := ledger.DecodeRecovery(f.Content)
 	if err != nil {
-		h.Log.Error("a recovery on the ledger does not read", "err", err)
+		h.Log.Error("failed to decode a recovery entry", "err", err)
 		return
 	}
 	var lost []string

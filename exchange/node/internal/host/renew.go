@@ -56,7 +56,8 @@ func (c *Credentials) Channel() channel.Credentials {
 
 // ErrNotInForce reports that the ledger holds no certificates of this department
 // in force: they were withdrawn, and only the authority sets others.
-var ErrNotInForce = errors.New("the ledger holds no certificates of this department in force: ask the authority to set them")
+var ErrNotInForce = errors.New(
+	"the ledger has no valid certificates for this department: ask the authority to set them")
 
 // RenewalChange returns the change that puts the configured certificates in force, or
 // nil when they are, or are older than those that are. forget leaves out every
@@ -74,7 +75,8 @@ func (h *Host) RenewalChange(v *ledger.View, forget bool) (*ledger.FactChange, e
 	next := held
 	if !bytes.Equal(held.Sign, creds.Pair.Sign) || !bytes.Equal(held.Enc, creds.Pair.Enc) {
 		if was, err := older(creds, held); was || err != nil {
-			h.Log.Warn("the configured certificates are older than those in force: nothing is changed", "serial", creds.Sign.Serial)
+			h.Log.Warn("the configured certificates are older than those in the ledger: nothing was changed",
+				"serial", creds.Sign.Serial)
 			return nil, err
 		}
 		next = held.Renew(creds.Pair)
@@ -109,7 +111,7 @@ func older(c *Credentials, held ledger.Certs) (bool, error) {
 // change, it shows the new ones already, and Renew may be called again.
 func (h *Host) Renew(ctx context.Context, forget bool) (admin.Renewed, error) {
 	if err := h.ID.Keys.Reload(); err != nil {
-		return admin.Renewed{}, fmt.Errorf("read the keyring again: %w", err)
+		return admin.Renewed{}, fmt.Errorf("reload the keyring: %w", err)
 	}
 	creds, err := h.ID.readCredentials(h.Config, h.Clock())
 	if err != nil {
@@ -120,7 +122,8 @@ func (h *Host) Renew(ctx context.Context, forget bool) (admin.Renewed, error) {
 		return admin.Renewed{}, err
 	}
 	if now := h.Clock(); now.After(web.Leaf.NotAfter) {
-		return admin.Renewed{}, fmt.Errorf("web certificate: it has ended at %s", web.Leaf.NotAfter.UTC().Format(time.RFC3339))
+		return admin.Renewed{}, fmt.Errorf("web certificate: expired at %s",
+			web.Leaf.NotAfter.UTC().Format(time.RFC3339))
 	}
 	if err := h.Endpoint.Reload(creds.Channel()); err != nil {
 		return admin.Renewed{}, err

@@ -53,12 +53,13 @@ func (r *Revocations) Check(who cert.Identity, now time.Time) error {
 	defer r.mu.Unlock()
 	if info, err := os.Stat(r.path); err != nil || !sameFile(info, r.seen) {
 		if err := r.read(now); err != nil {
-			r.tell("the revocation list cannot be read: the one before it stays in force", err)
+			r.tell("failed to read the CRL; the previous one still applies", err)
 		}
 	}
 	for _, list := range r.lists {
 		if now.After(list.NextUpdate) {
-			r.tell("the revocation list has expired and stays in force: get the CA's next one", fmt.Errorf("list %d of %q", list.Number, list.Issuer))
+			r.tell("the CRL has expired but still applies: get the latest from the CA", fmt.Errorf("list %d of %q",
+				list.Number, list.Issuer))
 		}
 		if one, ok := list.Revoked([]byte(who.Chain)); ok {
 			return fmt.Errorf("%w since %s by %q: %s", ErrRevoked, one.At.Format(time.RFC3339), list.Issuer, one.Reason)
@@ -110,13 +111,13 @@ func (r *Revocations) read(now time.Time) error {
 			}
 		}
 		if lists[list.IssuerKey] != nil {
-			return fmt.Errorf("%w: two lists of %q", cert.ErrList, list.Issuer)
+			return fmt.Errorf("%w: two CRLs from %q", cert.ErrList, list.Issuer)
 		}
 		lists[list.IssuerKey] = list
 	}
 	for key, before := range r.lists {
 		if lists[key] == nil {
-			return fmt.Errorf("%w: the list of %q is gone", cert.ErrListOlder, before.Issuer)
+			return fmt.Errorf("%w: the CRL from %q is missing", cert.ErrListOlder, before.Issuer)
 		}
 	}
 	r.lists = lists

@@ -112,7 +112,7 @@ func recipient(file []byte) (gm.PublicKey, error) {
 	}
 	who, err := cert.Inspect(der)
 	if err == nil && who.Usage != cert.Encryption {
-		err = errors.New("the certificate is not one for encryption")
+		err = errors.New("the certificate is not an encryption certificate")
 	}
 	return who.Key, err
 }
@@ -300,7 +300,7 @@ func (w partWriter) put(p part, following []byte) error {
 		return err
 	}
 	if len(b) > maxPart || len(following) > maxFollowing {
-		return fmt.Errorf("back up %s%s: %d bytes are too many", p.File, p.Kind, len(b)+len(following))
+		return fmt.Errorf("back up %s%s: %d bytes is over the limit", p.File, p.Kind, len(b)+len(following))
 	}
 	if err := writeFramed(w.to, b); err != nil {
 		return err

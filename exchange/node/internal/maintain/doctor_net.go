@@ -230,7 +230,7 @@ func (d *doctor) running(ctx context.Context, id *host.Identity) {
 		InsecureSkipVerify: true, // it is this node's own certificate, or nothing
 		VerifyConnection: func(s tls.ConnectionState) error {
 			if !bytes.Equal(s.PeerCertificates[0].Raw, own) {
-				return errors.New("another certificate than web.cert: after a renewal, xinqiao renew")
+				return errors.New("the served certificate differs from web.cert: after a renewal, run xinqiao renew")
 			}
 			return nil
 		}}}}

@@ -48,20 +48,20 @@ type Joining struct {
 // Errors of CheckInvitation.
 var (
 	// ErrGenesis: the genesis is malformed, or not what its authority has signed.
-	ErrGenesis = errors.New("the genesis does not hold")
+	ErrGenesis = errors.New("the genesis file is invalid")
 	// ErrOtherGenesis: the configuration's genesis is there already and is another.
-	ErrOtherGenesis = errors.New("this node has another genesis")
+	ErrOtherGenesis = errors.New("this node already has a different genesis file")
 	// ErrGenesisDigest: the genesis is not the one that the authority has told.
-	ErrGenesisDigest = errors.New("this is not the genesis with that SM3")
+	ErrGenesisDigest = errors.New("the genesis file does not have the expected SM3 hash")
 	// ErrNotOurs: a certificate is another department's, for another key, or for
 	// another use.
 	ErrNotOurs = errors.New("a certificate is not for this node")
 	// ErrAddress: the authority signed another address than the node listens on.
-	ErrAddress = errors.New("the authority has signed another address")
+	ErrAddress = errors.New("the address differs from the one that the authority signed")
 	// ErrNotAdmitted: what should admit the department does not.
 	ErrNotAdmitted = errors.New("the department is not admitted")
 	// ErrUnreached: no member's node answers.
-	ErrUnreached = errors.New("no member's node is reached")
+	ErrUnreached = errors.New("cannot reach any member's node")
 )
 
 // CheckInvitation checks, before anything is put in its place, that a department's
@@ -73,7 +73,7 @@ func CheckInvitation(c host.Config, in Invitation, digest string, now time.Time)
 	sum := engine.Sum(in.Genesis)
 	j := Joining{Department: c.Department, Genesis: hex.EncodeToString(sum[:])}
 	if digest != "" && digest != j.Genesis {
-		return j, fmt.Errorf("%w: it has %s", ErrGenesisDigest, j.Genesis)
+		return j, fmt.Errorf("%w: its hash is %s", ErrGenesisDigest, j.Genesis)
 	}
 	if have, err := os.ReadFile(c.Genesis); err == nil && !bytes.Equal(have, in.Genesis) {
 		return j, ErrOtherGenesis
@@ -132,9 +132,10 @@ func checkOwn(c host.Config, in Invitation, a *governance.Anchors, now time.Time
 		who, err := cert.Verify(a.RootDER, der, now)
 		switch {
 		case err != nil:
-			return certs, fmt.Errorf("%s certificate, under the root of the genesis: %w", f.usage, err)
+			return certs, fmt.Errorf("verify the %s certificate against the genesis root: %w", f.usage, err)
 		case who.Dept != string(c.Department) || who.Usage != f.usage:
-			return certs, fmt.Errorf("%w: where %s's %s certificate should be is %s's %s certificate", ErrNotOurs, c.Department, f.usage, who.Dept, who.Usage)
+			return certs, fmt.Errorf("%w: want %s's %s certificate, got %s's %s certificate",
+				ErrNotOurs, c.Department, f.usage, who.Dept, who.Usage)
 		}
 		*f.der, keys[i] = der, who.Key
 	}
@@ -144,7 +145,7 @@ func checkOwn(c host.Config, in Invitation, a *governance.Anchors, now time.Time
 	}
 	defer ring.Close()
 	if err := ring.Use(keys[0], keys[1]); err != nil {
-		return certs, fmt.Errorf("%w: they are not for the keys in the keyring: %w", ErrNotOurs, err)
+		return certs, fmt.Errorf("%w: the certificates do not match the keys in the keyring: %w", ErrNotOurs, err)
 	}
 	return certs, nil
 }
@@ -167,7 +168,7 @@ func checkWeb(c host.Config, in Invitation, now time.Time) (time.Time, error) {
 		return time.Time{}, fmt.Errorf("%w: listen.web: %w", ErrNotOurs, err)
 	}
 	if now.After(leaf.NotAfter) {
-		return time.Time{}, fmt.Errorf("%w: the web certificate ended at %s", ErrNotOurs, leaf.NotAfter)
+		return time.Time{}, fmt.Errorf("%w: the web certificate expired at %s", ErrNotOurs, leaf.NotAfter)
 	}
 	return leaf.NotAfter, nil
 }
@@ -179,7 +180,8 @@ func sameTrust(a *governance.Anchors, b []byte, authority string) error {
 		return fmt.Errorf("trust file: %w", err)
 	}
 	if t.Origin != a.Origin || !bytes.Equal(t.Root, a.RootDER) || t.Authority != authority {
-		return fmt.Errorf("%w: the trust file is of another ledger or authority than the genesis", ErrNotAdmitted)
+		return fmt.Errorf("%w: the trust file and the genesis belong to different ledgers or authorities",
+			ErrNotAdmitted)
 	}
 	return nil
 }
@@ -203,11 +205,11 @@ func (j *Joining) admitted(c host.Config, in Invitation, a *governance.Anchors, 
 	j.Vote = member.Voter
 	// A department that has renewed since the founding has newer ones than the genesis.
 	if (j.Ordered || !hasLedger(c)) && (!bytes.Equal(signed.Sign, certs.Sign) || !bytes.Equal(signed.Enc, certs.Enc)) {
-		return fmt.Errorf("%w: the authority has signed other certificates for it than these", ErrNotAdmitted)
+		return fmt.Errorf("%w: the authority signed different certificates for it", ErrNotAdmitted)
 	}
 	for _, p := range []struct{ key, own, signed string }{{"listen.raft", c.Listen.Raft, member.Raft}, {"listen.peer", c.Listen.Peer, member.Peer}} {
 		if (j.Ordered || !hasLedger(c)) && p.own != p.signed {
-			return fmt.Errorf("%w: %s is %s, signed is %s", ErrAddress, p.key, p.own, p.signed)
+			return fmt.Errorf("%w: %s is %s, but the authority signed %s", ErrAddress, p.key, p.own, p.signed)
 		}
 	}
 	return nil
@@ -226,11 +228,12 @@ func readAdmission(a *governance.Anchors, raw []byte, dept exchange.Dept) (m led
 	body, entries, err := ledger.OpenFrame(engine, raw, a.Authority.Key)
 	switch {
 	case errors.Is(err, ledger.ErrSignature):
-		return m, certs, fmt.Errorf("%w: the order is not signed by the authority, or with another key than the genesis names: if it has renewed its own, leave the order out", ErrNotAdmitted)
+		return m, certs, fmt.Errorf("%w: the change is not signed with the authority's key in the genesis; "+
+			"if that key was renewed, omit the file", ErrNotAdmitted)
 	case err != nil:
 		return m, certs, fmt.Errorf("%w: %w", governance.ErrOrder, err)
 	case body.Origin != a.Origin || body.Dept != exchange.Authority:
-		return m, certs, fmt.Errorf("%w: the order is for the ledger %s", ErrNotAdmitted, body.Origin)
+		return m, certs, fmt.Errorf("%w: the change is for the ledger %s", ErrNotAdmitted, body.Origin)
 	}
 	for _, e := range entries {
 		if e.Fact == nil || e.Fact.Key != string(dept) || e.Fact.Action != ledger.Set {
@@ -247,7 +250,7 @@ func readAdmission(a *governance.Anchors, raw []byte, dept exchange.Dept) (m led
 		}
 	}
 	if m.Peer == "" || certs.Sign == nil {
-		return m, certs, fmt.Errorf("%w: the order does not admit %s with its certificates", ErrNotAdmitted, dept)
+		return m, certs, fmt.Errorf("%w: the change does not admit %s with these certificates", ErrNotAdmitted, dept)
 	}
 	return m, certs, nil
 }

@@ -54,7 +54,7 @@ func recoverLedger(ctx context.Context, h *host.Host, order []byte) (rec ledger.
 		return rec, err
 	}
 	if forgotten {
-		return rec, fmt.Errorf("%w: it has forgotten a part", governance.ErrLedgerShort)
+		return rec, fmt.Errorf("%w: its data directory was rolled back", governance.ErrLedgerShort)
 	}
 	if err := noneAnswers(ctx, h, rec.Lost); err != nil {
 		return rec, err
@@ -83,7 +83,7 @@ func checkRecovery(ctx context.Context, h *host.Host, order []byte) (ledger.Reco
 		return err
 	})
 	if h.Ledger.Size() == 0 {
-		return rec, fmt.Errorf("%w: it holds none", governance.ErrLedgerShort)
+		return rec, fmt.Errorf("%w: its ledger is empty", governance.ErrLedgerShort)
 	}
 	if err != nil {
 		return rec, err
@@ -98,9 +98,10 @@ func checkRecovery(ctx context.Context, h *host.Host, order []byte) (ledger.Reco
 	case err != nil:
 		return rec, fmt.Errorf("%w: %w", governance.ErrRecovery, err)
 	case body.Dept != exchange.Authority || body.Cert != cert || body.Origin != h.ID.Anchors.Origin:
-		return rec, fmt.Errorf("%w: it is for the ledger %s, or signed under another certificate than this ledger has", governance.ErrRecovery, body.Origin)
+		return rec, fmt.Errorf("%w: it is for the ledger %s, "+
+			"or signed with a certificate that this ledger does not have", governance.ErrRecovery, body.Origin)
 	case entries[0].Fact == nil || entries[0].Fact.Type != ledger.FactRecovery:
-		return rec, fmt.Errorf("%w: it is another order", governance.ErrRecovery)
+		return rec, fmt.Errorf("%w: the file contains another kind of change", governance.ErrRecovery)
 	}
 	if rec, err = ledger.DecodeRecovery(entries[0].Fact.Content); err != nil {
 		return rec, fmt.Errorf("%w: %w", governance.ErrRecovery, err)
@@ -108,11 +109,13 @@ func checkRecovery(ctx context.Context, h *host.Host, order []byte) (ledger.Reco
 	age := now.Sub(time.UnixMilli(entries[0].Origin))
 	switch {
 	case rec.Node != h.Config.Department:
-		return rec, fmt.Errorf("%w: %s is to go on", governance.ErrRecovery, rec.Node)
+		return rec, fmt.Errorf("%w: it is for the node of %s", governance.ErrRecovery, rec.Node)
 	case body.Seq != seq+1 || body.Prev != last:
-		return rec, fmt.Errorf("%w: it is the authority's order %d, and this ledger has %d", governance.ErrRecoveryOld, body.Seq, seq)
+		return rec, fmt.Errorf("%w: it is the authority's change %d, and this ledger is at %d",
+			governance.ErrRecoveryOld, body.Seq, seq)
 	case age > recoveryWithin || age < -time.Minute:
-		return rec, fmt.Errorf("%w: it was signed %v ago by this node's clock, and may be at most %v old", governance.ErrRecoveryOld, age.Round(time.Second), recoveryWithin)
+		return rec, fmt.Errorf("%w: it was signed %v ago by this node's clock, and expires after %v",
+			governance.ErrRecoveryOld, age.Round(time.Second), recoveryWithin)
 	}
 	return rec, h.CheckRecoveryHead(rec, true)
 }
@@ -126,7 +129,8 @@ func noneAnswers(ctx context.Context, h *host.Host, lost []exchange.Dept) error 
 		for _, addr := range []string{members[dept].Raft, members[dept].Peer} {
 			conn, err := d.DialContext(ctx, "tcp", addr)
 			if err == nil {
-				return errors.Join(fmt.Errorf("%w: %s listens at %s", governance.ErrNotLost, dept, addr), conn.Close())
+				return errors.Join(fmt.Errorf("%w: %s is still listening at %s",
+					governance.ErrNotLost, dept, addr), conn.Close())
 			}
 		}
 	}

@@ -98,7 +98,7 @@ func repairStore(ctx context.Context, h *host.Host, r *Repaired) error {
 	for _, d := range damaged {
 		m, err := mend(ctx, h, d.Shard)
 		if err != nil {
-			return fmt.Errorf("%w: %w; it is not mended: %w", ErrDamaged, d.Err, err)
+			return fmt.Errorf("%w: %w; repair failed: %w", ErrDamaged, d.Err, err)
 		}
 		r.Shards = append(r.Shards, RepairedShard{d, m})
 	}
@@ -135,7 +135,7 @@ func mend(ctx context.Context, h *host.Host, shard uint64) (m store.Mended, err 
 
 // leavesOf asks members in turn.
 func leavesOf(ctx context.Context, h *host.Host, depts []exchange.Dept, from, size uint64) (ledger.Stretch, error) {
-	err := fmt.Errorf("no member gives leaf %d", from)
+	err := fmt.Errorf("no member returned entry %d", from)
 	for _, dept := range depts {
 		s, e := h.Leaves(ctx, dept, from, size)
 		if e == nil {

@@ -25,20 +25,20 @@ import (
 // Errors of Restore.
 var (
 	// ErrBackup: this is no backup, or not the whole of one as it was written.
-	ErrBackup = errors.New("not a whole backup: it was cut short or changed, or is something else")
+	ErrBackup = errors.New("the file is truncated, modified or not a backup")
 	// ErrBackupKey: it is encrypted to other keys than those that are here.
 	ErrBackupKey = errors.New("the backup is encrypted to another key")
 	// ErrBackupForeign: it is another department's, or of another ledger.
-	ErrBackupForeign = errors.New("the backup is not this node's")
+	ErrBackupForeign = errors.New("the backup belongs to another node")
 	// ErrBackupGenesis: the genesis is not the one whose SM3 was named, or none was named
 	// and there is only the backup's.
-	ErrBackupGenesis = errors.New("nothing says that the backup's genesis.json is the authority's")
+	ErrBackupGenesis = errors.New("the backup's genesis.json has not been confirmed as the authority's")
 	// ErrBackupArchive: its ledger begins where an archive ends that cannot be read here.
-	ErrBackupArchive = errors.New("the node had left older entries to an archive, which is not here")
+	ErrBackupArchive = errors.New("the node had pruned older entries, and their archive is not available")
 	// ErrHolds: the data directory is not empty.
-	ErrHolds = errors.New("the data directory holds something")
+	ErrHolds = errors.New("the data directory is not empty")
 	// ErrRestoring: another process restores into the same directory.
-	ErrRestoring = errors.New("another restore is at work in the data directory")
+	ErrRestoring = errors.New("another restore is running in the data directory")
 )
 
 // RestoreRequest says what to restore and how to open it.
@@ -218,7 +218,7 @@ func (s *restoring) piece(p part, following []byte) (err error) {
 			return s.forks.Keep(name, following)
 		}
 		if p.Position == nil {
-			return fmt.Errorf("%w: it does not say where its ledger ends", ErrBackup)
+			return fmt.Errorf("%w: the ledger position is missing", ErrBackup)
 		}
 		s.at = *p.Position
 		s.rebuild, err = ledger.NewRebuild(s.host.LedgerConfig(nil), s.at.Checkpoint, s.at.Disputed)
@@ -240,7 +240,7 @@ func (s *restoring) piece(p part, following []byte) (err error) {
 		}
 		return s.records()
 	}
-	return fmt.Errorf("%w: a part out of its place", ErrBackup)
+	return fmt.Errorf("%w: a section is out of order", ErrBackup)
 }
 
 // records writes those that were gathered.
@@ -253,7 +253,7 @@ func (s *restoring) records() error {
 // finish completes the ledger and has the node remember what it has cosigned.
 func (s *restoring) finish(end backupEnd) (err error) {
 	if s.rebuild == nil {
-		return fmt.Errorf("%w: there is no ledger in it", ErrBackup)
+		return fmt.Errorf("%w: it contains no ledger", ErrBackup)
 	}
 	if err := s.records(); err != nil {
 		return err
@@ -342,7 +342,8 @@ func BackupKeys(k *keyring.Keyring) (keys []BackupKey) {
 // sameDept refuses a backup for another department's configuration.
 func sameDept(c host.Config, dept exchange.Dept) error {
 	if c.Department != dept {
-		return fmt.Errorf("%w: it is of %s, the configuration of %s", ErrBackupForeign, dept, c.Department)
+		return fmt.Errorf("%w: the backup is of %s, but the configuration is of %s",
+			ErrBackupForeign, dept, c.Department)
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func readFramed(from io.Reader, limit int) ([]byte, error) {
 	}
 	size := binary.BigEndian.Uint32(n[:])
 	if int64(size) > int64(limit) {
-		return nil, fmt.Errorf("%w: a part of %d bytes", ErrBackup, size)
+		return nil, fmt.Errorf("%w: oversized section of %d bytes", ErrBackup, size)
 	}
 	b := make([]byte, size)
 	_, err := io.ReadFull(from, b)
@@ -70,7 +70,7 @@ func (r *backupReader) next() (p part, following []byte, err error) {
 		return p, nil, damaged(err)
 	}
 	if p.Follows > maxFollowing {
-		return p, nil, fmt.Errorf("%w: %d bytes behind a part", ErrBackup, p.Follows)
+		return p, nil, fmt.Errorf("%w: oversized section body of %d bytes", ErrBackup, p.Follows)
 	}
 	following = make([]byte, p.Follows)
 	if _, err := io.ReadFull(r.from, following); err != nil {
@@ -90,10 +90,10 @@ func (r *backupReader) ended(by gm.PublicKey) error {
 		return err
 	}
 	if p.Sig == nil || !gm.Emmansun().Verify(by, gm.Preimage(partsDomain, sum), *p.Sig) {
-		return fmt.Errorf("%w: the department has not signed what is in it", ErrBackup)
+		return fmt.Errorf("%w: the department's signature does not match the content", ErrBackup)
 	}
 	if _, err := io.ReadFull(r.from, make([]byte, 1)); err != io.EOF {
-		return errors.Join(fmt.Errorf("%w: something follows its end", ErrBackup), err)
+		return errors.Join(fmt.Errorf("%w: unexpected data after the end", ErrBackup), err)
 	}
 	return nil
 }
@@ -122,7 +122,7 @@ func (s *restoring) open(r RestoreRequest, o host.Options) (host.Config, error) 
 	keys := r.Keys
 	if len(keys) == 0 {
 		if bare {
-			return cfg, fmt.Errorf("%w: there is no configuration that names a keyring", ErrBackupKey)
+			return cfg, fmt.Errorf("%w: no configuration specifies a keyring", ErrBackupKey)
 		}
 		ring, err := host.OpenKeyring(cfg, gm.Emmansun())
 		if err != nil {
@@ -172,7 +172,7 @@ func beginBackup(from io.Reader, keys []BackupKey) (in *backupReader, head backu
 	}
 	p, _, err := in.next()
 	if err == nil && p.Head == nil {
-		err = fmt.Errorf("%w: it has no head", ErrBackup)
+		err = fmt.Errorf("%w: the header is missing", ErrBackup)
 	}
 	if err != nil {
 		return nil, head, seal, err
@@ -183,7 +183,7 @@ func beginBackup(from io.Reader, keys []BackupKey) (in *backupReader, head backu
 func readSeal(from io.Reader) (seal backupSeal, err error) {
 	magic := make([]byte, len(backupMagic))
 	if _, err := io.ReadFull(from, magic); err != nil || string(magic) != backupMagic {
-		return seal, errors.Join(fmt.Errorf("%w: it does not begin as one", ErrBackup), err)
+		return seal, errors.Join(fmt.Errorf("%w: unknown file signature", ErrBackup), err)
 	}
 	b, err := readFramed(from, maxPart)
 	if err == nil {
@@ -252,7 +252,8 @@ func (s *restoring) whose(c host.Config, sm3 string, head backupHead, seal backu
 	}
 	theirs, err := governance.ParseGenesis(head.Genesis)
 	if err != nil || body.Origin != a.Origin || !slices.EqualFunc(theirs.Frames, a.Frames, bytes.Equal) {
-		return fmt.Errorf("%w: it is of the ledger %q with its own genesis, and genesis.json founds %q", ErrBackupForeign, body.Origin, a.Origin)
+		return fmt.Errorf("%w: it is of the ledger %q with a different genesis; genesis.json is of %q",
+			ErrBackupForeign, body.Origin, a.Origin)
 	}
 	who, err := cert.Verify(a.RootDER, body.Cert, time.UnixMilli(body.At))
 	if err != nil || who.Usage != cert.Signing || who.Dept != string(body.Dept) ||
@@ -321,7 +322,7 @@ func goOn(path string, at uint64, content []byte) error {
 		return err
 	}
 	if st, statErr := f.Stat(); statErr != nil || uint64(st.Size()) != at {
-		err = errors.Join(fmt.Errorf("%w: it goes on at byte %d", ErrBackup, at), statErr)
+		err = errors.Join(fmt.Errorf("%w: a file continues at the wrong offset %d", ErrBackup, at), statErr)
 	} else {
 		_, err = f.Write(content)
 	}

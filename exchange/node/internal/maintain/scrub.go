@@ -13,7 +13,7 @@ import (
 )
 
 // ErrDamaged: a part of the node's stored ledger is not what it was, or never held.
-var ErrDamaged = errors.New("the stored ledger does not hold")
+var ErrDamaged = errors.New("the stored ledger is damaged")
 
 // Scrub reads the whole ledger of the stopped node of a configuration and believes
 // nothing of it (ledger.Scrub). It returns how many entries hold; an error that is

@@ -18,7 +18,7 @@ import (
 )
 
 // ErrNotRaised reports items that are to replace another content under the same version.
-var ErrNotRaised = errors.New("a changed item has a higher version")
+var ErrNotRaised = errors.New("a changed item needs a higher version")
 
 // PublishCatalogue puts the catalogue's file in force while exchanges go on: what stays as it
 // was is there all the time. A file of which one item is wrong changes nothing. It also reloads the sources.
@@ -26,7 +26,7 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	p.catalogues.Lock()
 	defer p.catalogues.Unlock()
 	if !p.published.Load() {
-		return admin.CatalogueChange{}, errors.New("the node is still putting on the ledger what it started with; try again in a moment")
+		return admin.CatalogueChange{}, errors.New("the node is still publishing its initial facts; retry shortly")
 	}
 	items, drafts, err := governance.ReadCatalogue(p.host.Config.Catalogue, p.host.Config.Department)
 	if err != nil {
@@ -48,13 +48,13 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 		return admin.CatalogueChange{}, err
 	}
 	if err := p.sources.Use(opened); err != nil {
-		p.host.Log.Warn("a source did not close", "err", err)
+		p.host.Log.Warn("failed to close a source", "err", err)
 	}
 	p.inForce = items
 	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
 	defer cancel()
 	if err := p.publishItems(ctx, items); err != nil {
-		return admin.CatalogueChange{}, fmt.Errorf("the ledger does not have all of it yet, publish it again: %w", err)
+		return admin.CatalogueChange{}, fmt.Errorf("the catalogue is only partly published; publish it again: %w", err)
 	}
 	p.host.Log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
 	return change, os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config))
@@ -74,7 +74,8 @@ func (p *Publisher) publishAtStart(ctx context.Context, items []exchange.Catalog
 		return err
 	}
 	if c, err := CompareCatalogues(slices.Concat(parts...), items); err != nil || len(c.Added)+len(c.Changed)+len(c.Removed) > 0 {
-		p.host.Log.Warn("the catalogue on the ledger stays in force, and the file of this restored node differs: bring it up to date, then xinqiao catalogue publish")
+		p.host.Log.Warn("the restored catalogue file differs from the ledger's, which still applies: " +
+			"update it and run xinqiao catalogue publish")
 		return nil
 	}
 	return os.Remove(host.RestoredCatalogueMarker(p.host.Config))
@@ -210,7 +211,8 @@ func catalogueFacts(dept exchange.Dept, parts [][]exchange.CatalogueItem, items 
 		n := size(item)
 		i := slices.IndexFunc(packs, func(p packing) bool { return !p.left && p.size+n <= maxCataloguePart })
 		if i < 0 {
-			return nil, nil, fmt.Errorf("the catalogue is larger than %d bytes: leave out what nobody asks for", ledger.MaxCatalogueParts*maxCataloguePart)
+			return nil, nil, fmt.Errorf("the catalogue is larger than %d bytes: remove unused items",
+				ledger.MaxCatalogueParts*maxCataloguePart)
 		}
 		packs[i].items, packs[i].size = append(packs[i].items, item), packs[i].size+n
 	}

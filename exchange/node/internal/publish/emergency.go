@@ -33,5 +33,6 @@ func (p *Publisher) Review(ctx context.Context, a governance.ReviewAct) (authori
 			return e, nil
 		}
 	}
-	return authority.Emergency{}, fmt.Errorf("%w: somebody else's came first, or the ledger's time is before its end: see how it stands now", authority.ErrReview)
+	return authority.Emergency{}, fmt.Errorf(
+		"%w: another review came first, or the emergency has not expired by the ledger's clock", authority.ErrReview)
 }

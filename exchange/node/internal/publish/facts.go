@@ -90,7 +90,7 @@ func (p *Publisher) PublishInitial(ctx context.Context, in Initial) bool {
 			p.published.Store(true)
 			return true
 		}
-		p.host.Log.Debug("own facts are not on the ledger yet", "err", err)
+		p.host.Log.Debug("this department's facts are not published yet", "err", err)
 		host.Sleep(ctx, 200*time.Millisecond)
 	}
 	return false
@@ -101,7 +101,7 @@ func (p *Publisher) publish(ctx context.Context, own []ownFact) error {
 	err := p.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		changes = nil
 		if m := v.Fact(ledger.FactMember, string(p.host.Config.Department)); !m.In(v.Now()) {
-			return errors.New("the ledger does not hold this department's membership yet")
+			return errors.New("the ledger does not list this department as a member yet")
 		}
 		for _, f := range own {
 			c := ledger.FactChange{Type: f.typ, Key: cmp.Or(f.key, string(p.host.Config.Department)), Action: ledger.Set, Content: f.content}

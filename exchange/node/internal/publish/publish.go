@@ -19,7 +19,7 @@ import (
 )
 
 // ErrOlder: the ledger has had this version of the rules, or a newer one.
-var ErrOlder = errors.New("the ledger has gone on since this version: it has to be signed again")
+var ErrOlder = errors.New("the ledger already has this version or a later one: sign again")
 
 // Publish puts the department's signed rules and restrictions on the ledger, as they lie
 // in the rules directory now. Exchanges go on meanwhile: a decision that rested on the
@@ -71,7 +71,7 @@ func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (change *l
 		case old.In(v.Now()) && bytes.Equal(old.Content, content):
 			return nil
 		case old != nil && old.Serial >= m.Version:
-			return fmt.Errorf("%w: %d, and the ledger has had %d", ErrOlder, m.Version, old.Serial)
+			return fmt.Errorf("%w: version %d, and the ledger has %d", ErrOlder, m.Version, old.Serial)
 		}
 		c.Replaces = old.Ref().Version
 		now := v.Now()
@@ -103,15 +103,16 @@ func factOf(k rule.Kind) ledger.FactType {
 func (p *Publisher) publishSigned(ctx context.Context) error {
 	for _, publish := range []func(context.Context) ([]admin.Published, error){p.Publish, p.PublishRoster} {
 		if _, err := publish(ctx); errors.Is(err, rule.ErrBundle) || errors.Is(err, ErrOlder) || errors.Is(err, governance.ErrTickets) || errors.Is(err, authority.ErrRoster) {
-			p.host.Log.Warn("what was signed is not published", "err", err)
+			p.host.Log.Warn("failed to publish the signed rules or roster", "err", err)
 		} else if errors.Is(err, profile.ErrUnknown) {
-			p.host.Log.Error("this node denies everything, and votes and replicates for others", "err", err)
+			p.host.Log.Error("this node denies all requests, but still votes and replicates", "err", err)
 		} else if err != nil {
 			return err
 		}
 	}
 	if different := host.UnsignedKinds(p.host.ID.Engine, p.host.Config); len(different) > 0 {
-		p.host.Log.Warn("rules or operators are not those that two administrators have signed: nobody goes by them", "kinds", fmt.Sprint(different))
+		p.host.Log.Warn("the rules or operators differ from the signed version, which still applies",
+			"kinds", fmt.Sprint(different))
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func (p *Publisher) PublishRoster(ctx context.Context) ([]admin.Published, error
 }
 
 // ErrNobody: a suspension concerns nobody.
-var ErrNobody = errors.New("nobody on the roster is meant, or they are suspended already")
+var ErrNobody = errors.New("no operator on the roster matches, or all are already suspended")
 
 // Suspend takes people off the roster. It needs no signature, since it only narrows, and
 // once it returns no node answers a question of theirs. They come back by a roster that two

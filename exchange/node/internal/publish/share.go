@@ -81,7 +81,7 @@ func (p *Publisher) tidy(ctx context.Context, s governance.ShareStanding) error 
 		if err := p.host.AppendFact(ctx, &c); err != nil {
 			return err
 		}
-		p.host.Log.Info("share grant withdrawn: its request is over", "grant", c.Key, "requester", c.Grantee)
+		p.host.Log.Info("share grant withdrawn: its request has ended", "grant", c.Key, "requester", c.Grantee)
 	}
 	return err
 }
@@ -129,7 +129,7 @@ func (p *Publisher) Share(ctx context.Context, a governance.ShareAct) (governanc
 	if i < 0 || !slices.ContainsFunc(list[i].Steps, func(t governance.ShareStepInfo) bool {
 		return string(t.Kind) == a.Kind && t.By == p.host.Config.Department
 	}) {
-		return governance.ShareInfo{}, fmt.Errorf("%w: somebody else's step came first: see how the request stands now", authority.ErrStep)
+		return governance.ShareInfo{}, fmt.Errorf("%w: another step was recorded first", authority.ErrStep)
 	}
 	p.host.Log.Info("share request", "step", a.Kind, "request", id)
 	return list[i], nil
@@ -146,7 +146,8 @@ func (p *Publisher) listed(ctx context.Context, wanted *governance.CharterGrant)
 		return err
 	}
 	if !slices.ContainsFunc(items, func(c exchange.CatalogueItem) bool { return c.Holder == wanted.Provider && c.Item == wanted.Item }) {
-		return fmt.Errorf("%w: the catalogue of %s has no item %s in force: see xinqiao catalogue list", authority.ErrStep, wanted.Provider, wanted.Item)
+		return fmt.Errorf("%w: the catalogue of %s has no active item %s: see xinqiao catalogue list",
+			authority.ErrStep, wanted.Provider, wanted.Item)
 	}
 	return nil
 }

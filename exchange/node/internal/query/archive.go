@@ -52,13 +52,13 @@ func (l *Ledger) Prune(ctx context.Context, now time.Time) (done []admin.Pruned,
 	for _, sh := range l.host.Store.Shards() {
 		kept, err := l.host.Store.Prune(ctx, sh.Number, func(_ uint64, leaf []byte) (bool, error) { return l.keeps(law, now, leaf) })
 		if err != nil {
-			return done, fmt.Errorf("entries %d to %d stay: %w", sh.First, sh.Next-1, err)
+			return done, fmt.Errorf("prune entries %d to %d: %w", sh.First, sh.Next-1, err)
 		}
 		if kept < sh.Kept {
 			p := admin.Pruned{Sealed: sh, Before: sh.Kept}
 			p.Kept = kept
 			done = append(done, p)
-			l.host.Log.Info("entries are left to the archive", "first", sh.First, "next", sh.Next, "kept", kept)
+			l.host.Log.Info("pruned archived entries", "first", sh.First, "next", sh.Next, "kept", kept)
 		}
 	}
 	return done, nil
@@ -197,17 +197,19 @@ func (a archived) Hashes(ctx context.Context, from, to uint64, w io.Writer) erro
 // noArchive tells a caller that an entry is out of reach.
 func noArchive(err error) error {
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeArchived, Op: "node.ledger",
-		Msg: "the entry lies in an archive that this node cannot read", Hint: "have its administrator mount the archive that the configuration names, and restart the node", Err: err}
+		Msg:  "the entry is in an archive that this node cannot read",
+		Hint: "have the node's administrator mount the configured archive and restart the node", Err: err}
 }
 
 // gapAfter tells a log platform what it would miss, and how to go on without it.
 func (l *Ledger) gapAfter(index int64) error {
 	away := l.index.Missing()
-	where := "in an archive, and the node's configuration names none"
+	where := "in an archive, and none is configured"
 	if dirs := l.host.Config.Archives; len(dirs) > 0 {
 		where = "in the archive " + strings.Join(dirs, " or ") + ", which this node could not read when it started"
 	}
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeArchived, Op: "node.Feed",
-		Msg:  fmt.Sprintf("%d entries between %d and %d lie %s; to go on behind them, begin after %d", away.Entries, index+1, away.Last, where, away.Last),
-		Hint: "have its administrator mount the archive and restart the node: then nothing is left out"}
+		Msg: fmt.Sprintf("%d entries between %d and %d are %s; to skip them, start after %d",
+			away.Entries, index+1, away.Last, where, away.Last),
+		Hint: "have the node's administrator mount the archive and restart the node"}
 }

@@ -82,7 +82,8 @@ func (l *Ledger) disclosureHead(ctx context.Context, first uint64) (size uint64,
 	defer cancel()
 	if err := l.host.Ledger.AwaitCheckpoint(wait, l.host.Ledger.Size()); err != nil {
 		return 0, h, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Disclose", Err: err,
-			Msg: "no quorum of departments has cosigned the ledger of now, so nothing was disclosed", Hint: "try again when the other departments' nodes can be reached"}
+			Msg:  "the latest entries are not cosigned by a quorum yet; nothing was disclosed",
+			Hint: "retry when the other nodes are reachable"}
 	}
 	h = audit.Head{Dept: l.host.Config.Department, First: first, Created: l.host.Clock().Unix()}
 	if size, h.Note, err = l.host.Ledger.Checkpoint(); err != nil {
@@ -143,7 +144,7 @@ func (l *Ledger) detail(e ledger.Entry, to *envelope.Sealer) ([]byte, error) {
 	case exchange.Is(err, exchange.Unavailable): // the keys are away
 		return nil, err
 	case err != nil:
-		l.host.Log.Warn("a detail does not open here: it is disclosed as it is", "entry", e.ID.String(), "err", err)
+		l.host.Log.Warn("failed to decrypt a detail; it is disclosed unchecked", "entry", e.ID.String(), "err", err)
 		return sealed, nil
 	case !ok: // erased a moment ago
 		return nil, nil

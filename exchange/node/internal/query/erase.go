@@ -29,7 +29,7 @@ func (l *Ledger) Erase(ctx context.Context, access string, reason ledger.EraseRe
 			return list, err
 		}
 		if e.Access == nil {
-			return list, fmt.Errorf("entry %d is no access but of kind %s: it has no detail", index, e.Kind)
+			return list, fmt.Errorf("entry %d is of kind %s, not an access, so it has no detail", index, e.Kind)
 		}
 		if reason == ledger.EraseRetention {
 			if err := l.retained(ctx, index, leaf); err != nil {
@@ -59,7 +59,7 @@ func (l *Ledger) retained(ctx context.Context, index uint64, leaf ledger.Leaf) e
 		return err
 	}
 	if until := l.host.Config.Retention.RecordsUntil(law, leaf.At()); l.host.Clock().Before(until) {
-		return fmt.Errorf("the detail of entry %d has to be kept until %s: its time of retention is not over", index, until.Format(time.DateOnly))
+		return fmt.Errorf("the detail of entry %d must be retained until %s", index, until.Format(time.DateOnly))
 	}
 	return nil
 }
@@ -72,7 +72,7 @@ func (l *Ledger) eraseOne(ctx context.Context, access ledger.Entry, reason ledge
 	placed, err := l.host.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: id, Author: l.host.Config.Department, Origin: l.host.Clock().UnixMilli(),
 		Erase: &ledger.Erase{Holder: access.Author, Entry: access.ID, Reason: reason}})
 	if err != nil {
-		return admin.Ordered{}, fmt.Errorf("the erasure is not recorded, so nothing was erased: %w", err)
+		return admin.Ordered{}, fmt.Errorf("failed to record the erasure; nothing was erased: %w", err)
 	}
 	done := admin.Ordered{Entry: id.String(), Index: placed.Index, Result: placed.Result.String()}
 	if placed.Result != ledger.Committed {
@@ -92,7 +92,7 @@ func (l *Ledger) find(ctx context.Context, name string) (uint64, error) {
 	}
 	id, err := ledger.ParseID(name)
 	if err != nil {
-		return 0, fmt.Errorf("%q is neither the index of an entry nor an id", name)
+		return 0, fmt.Errorf("%q is neither an entry index nor an ID", name)
 	}
 	var members []*ledger.Fact // former ones too
 	err = l.host.Ledger.Read(ctx, func(v *ledger.View) error { members = v.All(ledger.FactMember); return nil })
@@ -111,7 +111,7 @@ func (l *Ledger) find(ctx context.Context, name string) (uint64, error) {
 		}
 	}
 	if len(found) != 1 {
-		return 0, fmt.Errorf("%d entries have the id %s: name one by its index", len(found), id)
+		return 0, fmt.Errorf("%d entries have the ID %s: use an index instead", len(found), id)
 	}
 	return found[0], nil
 }

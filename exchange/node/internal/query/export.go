@@ -32,7 +32,8 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 	whole, next, wholeErr := l.host.Ledger.Whole(wait, r.First, r.Next)
 	if err = errors.Join(err, wholeErr); err != nil {
 		return x, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Export", Err: err,
-			Msg: "no quorum of departments has cosigned a ledger with all of these entries", Hint: "try again when the other departments' nodes can be reached"}
+			Msg:  "not all of these entries are cosigned by a quorum yet",
+			Hint: "retry when the other nodes are reachable"}
 	}
 	r.Next = next
 	x.Range = r

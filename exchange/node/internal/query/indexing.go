@@ -74,7 +74,8 @@ func (l *Ledger) whole(op string) error {
 		return nil
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: op,
-		Msg: fmt.Sprintf("%d of %d entries are indexed since this node started", of-lag, of), Hint: "try again in a moment"}
+		Msg:  fmt.Sprintf("the search index is being built: %d of %d entries are indexed", of-lag, of),
+		Hint: "retry shortly"}
 }
 
 // awaitWhole waits until the index has all entries.
@@ -95,13 +96,14 @@ func (l *Ledger) LogProgress(ctx context.Context) {
 		lag, of := l.IndexLag()
 		switch {
 		case lag == 0 && told:
-			l.host.Log.Info("the search index has all entries", "entries", of, "seconds", int(time.Since(began).Seconds()))
+			l.host.Log.Info("the search index is complete", "entries", of, "seconds", int(time.Since(began).Seconds()))
 			return
 		case lag == 0:
 			return
 		case time.Now().After(next):
 			next, told = time.Now().Add(5*time.Second), true
-			l.host.Log.Info("the search index is read from the ledger; searches wait for it", "indexed", of-lag, "entries", of)
+			l.host.Log.Info("building the search index; searches are unavailable until it is complete",
+				"indexed", of-lag, "entries", of)
 		}
 	}
 }
@@ -169,7 +171,7 @@ func (l *Ledger) ApplyDisposal(t ledger.Told) {
 	}
 	if ack.Holder == l.host.Config.Department {
 		if err := l.broker.Disposed(e.Author, ack.Entries); err != nil {
-			l.host.Log.Warn("a certificate of disposal is not noted; the next start notes it",
+			l.host.Log.Warn("failed to note a disposal certificate; retrying at the next start",
 				"entry", e.ID.String(), "err", err)
 		}
 	}

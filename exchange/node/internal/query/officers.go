@@ -162,7 +162,8 @@ func (a Reader) Proof(ctx context.Context, at uint64) (exchange.LedgerProof, err
 		return p, noArchive(err)
 	case errors.Is(err, context.DeadlineExceeded):
 		return p, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Proof",
-			Msg: "no checkpoint with a quorum of cosignatures covers the entry yet", Hint: "try again when the other departments' nodes can be reached", Err: err}
+			Msg:  "no checkpoint with a quorum of cosignatures covers the entry yet",
+			Hint: "retry when the other nodes are reachable", Err: err}
 	}
 	return p, err
 }
@@ -172,7 +173,7 @@ func (a Reader) Checkpoint(context.Context) (string, error) {
 	_, note, err := a.query.host.Ledger.Checkpoint()
 	if errors.Is(err, ledger.ErrNotFound) {
 		return "", &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "node.Checkpoint",
-			Msg: "there is no cosigned checkpoint yet", Hint: "try again in a moment"}
+			Msg: "there is no cosigned checkpoint yet", Hint: "retry shortly"}
 	}
 	return string(note), err
 }
@@ -261,7 +262,8 @@ func (a Reader) facts(ctx context.Context, sel *verify.Selection) error {
 		}
 		proving, err := a.query.host.Ledger.Proving(e.Access, body)
 		if err != nil {
-			a.query.host.Log.Warn("the evidence cannot show what a decision rested on", "entry", e.ID.String(), "err", err)
+			a.query.host.Log.Warn("failed to add a decision's inputs to the evidence", "entry", e.ID.String(),
+				"err", err)
 		}
 		for _, at := range proving {
 			wanted[at] = true
@@ -270,7 +272,7 @@ func (a Reader) facts(ctx context.Context, sel *verify.Selection) error {
 	for _, at := range slices.Sorted(maps.Keys(wanted)) {
 		p, err := a.Proof(ctx, at)
 		if errors.Is(err, ledger.ErrArchived) {
-			a.query.host.Log.Warn("the evidence cannot show what a decision rested on", "index", at, "err", err)
+			a.query.host.Log.Warn("failed to add a decision's inputs to the evidence", "index", at, "err", err)
 			continue
 		}
 		if err != nil {
@@ -363,7 +365,7 @@ func (a Reader) certificates(ctx context.Context, sel *verify.Selection) (ledger
 	key, ok := a.query.host.ID.Own.Signer(a.query.host.ID.Engine.Sum(own.Sign))
 	if !ok {
 		return key, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: "node.Evidence",
-			Msg:  "this node has no key for the certificate that the ledger holds for its department, so it can sign no evidence",
+			Msg:  "cannot sign evidence: the keyring lacks the key of this department's certificate in the ledger",
 			Hint: "compare the node's certificates and keyring with the ledger's"}
 	}
 	return key, nil

@@ -25,7 +25,7 @@ func viewing(e ledger.Entry) *exchange.Viewing {
 func (l *Ledger) reopenViewing(e ledger.Entry) {
 	v, err := l.broker.Viewed(e.ID, exchange.Viewing{})
 	if err != nil {
-		l.host.Log.Warn("who has looked cannot be read", "entry", e.ID.String(), "err", err)
+		l.host.Log.Warn("failed to read the record of an audited read", "entry", e.ID.String(), "err", err)
 		return
 	}
 	l.index.Look(e.Author, e.ID.String(), v)

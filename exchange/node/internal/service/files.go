@@ -33,8 +33,9 @@ func (f files) roomFor(size int64) error {
 	case err != nil:
 		return err
 	case left < host.MinFreeSpace+uint64(size):
-		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "node.Upload", Msg: "the node's disk has no room for the file",
-			Hint: "tell whoever runs the node (xinqiao doctor), and go on with the same file afterwards"}
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "node.Upload",
+			Msg:  "the node's disk has no space for the file",
+			Hint: "ask the node's operator to run xinqiao doctor, then resume with the same file"}
 	}
 	return nil
 }

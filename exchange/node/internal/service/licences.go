@@ -82,7 +82,7 @@ func (s *Service) licenseRow(ctx context.Context, f exchange.LicenceForm, check 
 	case err != nil:
 		e := exchange.AsError(err)
 		if e.Kind == exchange.Internal {
-			s.host.Log.Warn("a licence of a list is not issued", "err", err)
+			s.host.Log.Warn("failed to issue a licence in a batch", "err", err)
 		}
 		return admin.LicenceRow{Refused: &admin.Refused{Code: e.Code, Pointer: e.Pointer, Msg: e.Msg, Hint: e.Hint}}
 	case check:

@@ -57,7 +57,9 @@ func (w within) ours(pointer string, people []exchange.Operator, also exchange.U
 	for _, o := range people {
 		if !slices.ContainsFunc(w.service.publisher.Tickets(), func(t authority.Ticket) bool { return t.Operator == o && (t.Unit == w.unit || t.Unit == also) }) {
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "node.within", Pointer: pointer,
-				Msg: "somebody named is not on the roster as one of this unit's people", Hint: "name those of the unit; the department's administrators sign who they are (xinqiao roster sign)"}
+				Msg: "an operator is not on the roster of this unit",
+				Hint: "name this unit's operators; " +
+					"the department's administrators add them with xinqiao roster sign"}
 		}
 	}
 	return nil
@@ -89,8 +91,9 @@ func (w within) RegisterDeceased(ctx context.Context, system, key string, f exch
 
 // departmental refuses what only the whole department does.
 func departmental(what string) error {
-	return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Op: "node.within", Msg: what + " is the department's, not a unit's",
-		Hint: "have a system of the department itself do it"}
+	return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Op: "node.within",
+		Msg:  what + " is not available to a unit's system",
+		Hint: "use one of the department's own systems"}
 }
 
 // Declare is not a unit's: an emergency suspends everybody's rights when it turns out unjustified.
@@ -201,7 +204,7 @@ func (w within) Unsearched() exchange.Unsearched { return w.ledger().Unsearched(
 
 // Feed is for the log platform of the department.
 func (w within) Feed(context.Context, int64, int) ([]exchange.LedgerRow, error) {
-	return nil, departmental("the feed of the ledger")
+	return nil, departmental("the ledger feed")
 }
 
 // ledger is the department's, which notes that a system reads it.
@@ -280,5 +283,5 @@ func (w within) Inquiries(context.Context, string, exchange.Page) ([]exchange.In
 
 // Confirm records what a person has said to the department.
 func (w within) Confirm(context.Context, string, string, exchange.Reply) (exchange.AuthorityInfo, error) {
-	return exchange.AuthorityInfo{}, departmental("to confirm a consent")
+	return exchange.AuthorityInfo{}, departmental("confirming a consent")
 }

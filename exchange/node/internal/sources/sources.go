@@ -60,7 +60,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 		}
 	}
 	if left, err := all.Unattached(items); err != nil || len(left) > 0 {
-		s.host.Log.Warn("the catalogue has items that no source has: no question about them is answered", "items", left, "err", err)
+		s.host.Log.Warn("some catalogue items have no source; requests for them will fail", "items", left, "err", err)
 	}
 	if err = all.Probe(ctx); errors.Is(err, source.ErrMapping) {
 		return nil, err
@@ -73,9 +73,9 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 func (s *Set) noteSilence(err error) {
 	switch was := s.silent.Swap(err != nil); {
 	case err != nil && !was:
-		s.host.Log.Warn("items of the catalogue are not attached now: questions about them will fail", "err", err)
+		s.host.Log.Warn("some catalogue items are not loaded; requests for them will fail", "err", err)
 	case err == nil && was:
-		s.host.Log.Info("all items of the department's own systems are attached again")
+		s.host.Log.Info("all catalogue items are loaded again")
 	}
 }
 
@@ -197,7 +197,7 @@ func (s *Set) issuer() (cert gm.Digest, key source.Signer, err error) {
 		}
 	}
 	return cert, nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeKeys, Op: "node.issuer",
-		Msg: "this node has no key for the certificate that the ledger holds for its department"}
+		Msg: "the keyring lacks the key of this department's certificate in the ledger"}
 }
 
 // Watch probes the sources every minute until ctx ends, so that an outage is known before a request depends on it.
