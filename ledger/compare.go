@@ -199,15 +199,16 @@ func (l *Ledger) recall(n checkpoint.Note) {
 	if !signedBy(n, string(l.cfg.Self)) {
 		return
 	}
-	l.cosigning.Lock()
-	defer l.cosigning.Unlock()
 	size, _, err := l.cfg.Storage.Cosigned()
 	if err == nil && size < n.Size {
 		l.cfg.Log.Error("this node has cosigned a head and had forgotten it: it was set back, or its key is used elsewhere", "size", n.Size, "remembered", size)
 		l.mu.Lock()
 		l.stats.SetBacks++
 		l.mu.Unlock()
-		err = l.cfg.Storage.PutCosigned(n.Size, n.Root)
+		if l.cfg.OnRollback != nil {
+			l.cfg.OnRollback(n.Encode())
+		}
+		err = l.Remember(n.Checkpoint)
 	}
 	if err != nil {
 		l.haltWith(err)

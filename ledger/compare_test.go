@@ -304,6 +304,38 @@ func TestSetBackIsRecalled(t *testing.T) {
 	})
 }
 
+// TestRollbackIsReportedWithItsProof: a comparison of heads must not use up the proof that stops a voter.
+func TestRollbackIsReportedWithItsProof(t *testing.T) {
+	t.Parallel()
+	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
+		n := w.nodes["gongan"]
+		early := n.storage.(*memStorage).clone()
+		w.cosignAll(t, n.Size())
+		size := n.Size()
+		n = w.restart("gongan", early)
+		if err := n.AwaitVerified(t.Context(), size); err != nil {
+			t.Fatal(err)
+		}
+		reports := 0
+		n.cfg.OnRollback = func(note []byte) {
+			reports++
+			head, forgotten, err := n.Forgotten(note, []gm.PublicKey{w.realm.parties["gongan"].key})
+			if err != nil || !forgotten || head.Size != size {
+				t.Errorf("the reported checkpoint of size %d proves a rollback: %t, %v", head.Size, forgotten, err)
+			}
+			if err := n.Remember(head); err != nil { // as a node does
+				t.Error(err)
+			}
+		}
+		for range 2 {
+			n.compare(t.Context(), &witnesses{world: w}, "zhujian")
+		}
+		if reports != 1 || n.Halted() != nil {
+			t.Errorf("got %d reports and %v, want one report and no halt", reports, n.Halted())
+		}
+	})
+}
+
 // TestNobodyShieldsAnother: lies beside the true heads of a department leave that
 // department's share alone, also where this node cannot tell yet which of them is true.
 func TestNobodyShieldsAnother(t *testing.T) {

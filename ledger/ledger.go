@@ -47,6 +47,9 @@ type Config struct {
 	Crash func(point string)
 	// Evidence keeps fork files. Without it they are kept in memory alone.
 	Evidence Evidence
+	// OnRollback receives a checkpoint with this node's own cosignature that its storage lacks. It is called before
+	// the cosignature is recorded, while Forgotten still accepts the checkpoint as proof. It may be nil.
+	OnRollback func(note []byte)
 }
 
 // A Ledger is one node's replica: the state, the tree, what waits to be

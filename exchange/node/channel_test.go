@@ -36,7 +36,7 @@ func TestTLS13Network(t *testing.T) {
 	wait.Until(t, "the others cut the channels of a department whose certificate was withdrawn", func() bool {
 		return bytes.Contains(n.Log.Bytes(), []byte("channel cut"))
 	})
-	n.Log.Discard(func(line []byte) bool { return bytes.Contains(line, []byte(`"department":"weijian"`)) }) // it is alone now
+	n.Log.Expect(`"department":"weijian"`) // it is alone now
 }
 
 // banish has the sharing authority, which runs no node, withdraw a department's

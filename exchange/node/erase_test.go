@@ -127,7 +127,6 @@ func erasedForGood(t *testing.T, n *network) {
 	}
 	n.Start(t, demo.Renshe)
 	n.Ready(t)
-	n.Log.Discard(func(line []byte) bool { return bytes.Contains(line, []byte("its data directory is an older copy")) })
 }
 
 // erasesStaleDecisions: a consent that is withdrawn while an answer is recorded makes the

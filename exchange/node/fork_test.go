@@ -82,9 +82,8 @@ func TestByzantineFork(t *testing.T) {
 	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-FORK", consent.ID)); a.Outcome != exchange.Allowed {
 		t.Errorf("the exchange does not go on: %s for %v", a.Outcome, a.Reasons)
 	}
-	n.Log.Discard(func(line []byte) bool {
-		return bytes.Contains(line, []byte("two signed heads contradict each other")) ||
-			bytes.Contains(line, []byte("ledger halted")) && bytes.Contains(line, []byte(`"department":"`+string(bad.dept)+`"`)) ||
-			bytes.Contains(line, []byte(`"department":"`+string(bad.dept)+`"`)) && bytes.Contains(line, []byte("replica stopped"))
-	})
+	atLiar := `","department":"` + string(bad.dept) + `"`
+	n.Log.Expect("two signed heads contradict each other",
+		"ledger halted: this node releases and cosigns nothing more"+atLiar,
+		"replica stopped: the node must be restarted"+atLiar)
 }

@@ -15,11 +15,12 @@ import (
 	"xinqiao/ledger/store"
 )
 
-// readyFromBehind is Ready for a cluster with a node on an older copy, which logs that as an error.
+// readyFromBehind is Ready for a cluster with a node on an older copy, which logs that as an error. It may learn
+// it from the leader's checkpoint or from any peer's tree heads, also after it is ready.
 func (n *network) readyFromBehind(t *testing.T) {
 	t.Helper()
 	n.Ready(t)
-	n.Log.Discard(func(line []byte) bool { return bytes.Contains(line, []byte("its data directory is an older copy")) })
+	n.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
 }
 
 // slowFile has something happen while a backup is being written.

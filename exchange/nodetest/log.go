@@ -10,8 +10,9 @@ import (
 
 // A Log collects the JSON log lines of all nodes, at every level.
 type Log struct {
-	mu    sync.Mutex
-	lines [][]byte
+	mu       sync.Mutex
+	lines    [][]byte
+	expected []string
 }
 
 // Write appends one line.
@@ -36,13 +37,28 @@ func (l *Log) Discard(expected func(line []byte) bool) {
 	l.lines = slices.DeleteFunc(l.lines, expected)
 }
 
+// Expect permits errors that contain one of the texts, whenever they are logged. Use it instead of Discard if the test
+// cannot wait for them.
+func (l *Log) Expect(texts ...string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.expected = append(l.expected, texts...)
+}
+
+func (l *Log) isExpected(line []byte) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.expected, func(text string) bool { return bytes.Contains(line, []byte(text)) })
+}
+
 // report fails the test for logged errors. After any failure it prints the last lines, and writes the whole log to
 // the file that XINQIAO_TEST_LOG names.
 func (l *Log) report(t *testing.T) {
 	t.Helper()
 	var shown [][]byte
 	for line := range bytes.Lines(l.Bytes()) {
-		if bytes.Contains(line, []byte(`"level":"ERROR"`)) || bytes.Contains(line, []byte("panic")) {
+		failure := bytes.Contains(line, []byte(`"level":"ERROR"`)) || bytes.Contains(line, []byte("panic"))
+		if failure && !l.isExpected(line) {
 			t.Errorf("a node logged %s", line)
 		}
 		if !bytes.Contains(line, []byte(`"level":"DEBUG"`)) {

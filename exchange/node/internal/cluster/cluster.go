@@ -38,7 +38,11 @@ type Cluster struct {
 }
 
 // New returns the cluster of a host whose ledger is open.
-func New(h *host.Host) *Cluster { return &Cluster{host: h, recheck: make(chan struct{}, 1)} }
+func New(h *host.Host) *Cluster {
+	c := &Cluster{host: h, recheck: make(chan struct{}, 1)}
+	h.OnRollback = func(note []byte) { _ = c.checkRollback(note) } // an error has already stopped the node
+	return c
+}
 
 // Open connects to the peers and starts Raft. Closing the host stops Raft and the ledger.
 func (c *Cluster) Open(ctx context.Context) error {

@@ -15,9 +15,9 @@ import (
 // Current reports whether AwaitCurrent has succeeded since the node started, and no rollback has stopped it.
 func (c *Cluster) Current() bool { return c.current.Load() && !c.rolledBack.Load() }
 
-// checkRollback looks in a checkpoint for proof that this node's disk is an older copy. The proof arrives here if no
-// peer responded during startup. A restored node or a non-voter continues. Any other node fails and stays failed,
-// although the same checkpoint proves nothing once it has been recorded.
+// checkRollback looks in a checkpoint for proof that this node's disk is an older copy. If no peer responded during
+// startup, the proof arrives from the leader or in a comparison of tree heads. A restored node or a non-voter
+// continues. Any other node fails and stays failed, although the checkpoint proves nothing once it has been recorded.
 func (c *Cluster) checkRollback(note []byte) error {
 	c.rollbackMu.Lock()
 	defer c.rollbackMu.Unlock()

@@ -48,6 +48,8 @@ type Host struct {
 
 	// Recalled is set once a peer has reported which tree heads this node may have cosigned.
 	Recalled atomic.Bool
+	// OnRollback is ledger.Config.OnRollback. Set it before the node talks to peers.
+	OnRollback func(note []byte)
 
 	met         atomic.Pointer[governance.Membership]
 	subscribers []Subscriber
@@ -70,7 +72,7 @@ func New(c Config, o Options) *Host {
 	if o.Crash == nil {
 		o.Crash = func(string) {}
 	}
-	return &Host{Options: o, Config: c, fatal: make(chan error, 4)}
+	return &Host{Options: o, Config: c, OnRollback: func([]byte) {}, fatal: make(chan error, 4)}
 }
 
 // Close releases everything that OnClose registered, last first.
@@ -155,7 +157,8 @@ func (h *Host) OpenLedger() (err error) {
 // LedgerConfig returns the ledger's configuration. Tools that record no fork evidence pass nil.
 func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
 	return ledger.Config{Origin: h.ID.Anchors.Origin, Self: h.Config.Department, AuthorityCert: h.ID.Anchors.AuthoritySignDER,
-		Engine: h.ID.Engine, Second: h.ID.Second, Signers: h.ID.Own.Signer, Storage: h.Store, Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Verified: h.deliver, Crash: h.Crash, Evidence: forks}
+		Engine: h.ID.Engine, Second: h.ID.Second, Signers: h.ID.Own.Signer, Storage: h.Store, Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Verified: h.deliver, Crash: h.Crash, Evidence: forks,
+		OnRollback: func(note []byte) { h.OnRollback(note) }}
 }
 
 // ErrForeignData reports a data directory that holds the ledger of another
