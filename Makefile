@@ -71,9 +71,9 @@ vet:
 	if [ -n "$$unformatted" ]; then echo "not formatted, run make fmt: $$unformatted" >&2; exit 1; fi
 	@go vet -tags compat ./... && go vet .ci/testsum.go
 
-# The last line counts. In CI a skipped test is a failure.
+# The last line counts. In CI a skipped test is a failure. GOGC trades memory for the time of many small heaps.
 test: vet
-	@$(GOTEST) -skip "^Test($$(echo $(LONG) | tr ' ' '|'))$$" $(TESTFLAGS) $(PACKAGES)
+	@GOGC=400 $(GOTEST) -skip "^Test($$(echo $(LONG) | tr ' ' '|'))$$" $(TESTFLAGS) $(PACKAGES)
 
 # The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
 test-all: check

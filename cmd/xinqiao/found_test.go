@@ -67,17 +67,18 @@ func (h *handmade) run(args ...string) string {
 	return out
 }
 
-// fastKeyring creates or re-encrypts a keyring with the lowest passphrase cost. At the default cost, opening
-// keyrings takes most of a test's time.
+// lowestCost is the passphrase cost of tests. At the default cost, opening keyrings takes most of a test's time.
+var lowestCost = keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}
+
+// fastKeyring creates or re-encrypts a keyring with lowestCost.
 func (h *handmade) fastKeyring(name string) {
 	h.t.Helper()
 	path, passphrase := filepath.Join(h.dir, name), []byte("a passphrase for this test")
-	cost := keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}
 	keys, err := keyring.Open(path, passphrase, gm.Emmansun())
 	if err == nil {
-		err = keys.Rekey(passphrase, cost)
+		err = keys.Rekey(passphrase, lowestCost)
 	} else if err = os.MkdirAll(filepath.Dir(path), 0o700); err == nil {
-		_, err = keyring.CreateFrom(path, passphrase, gm.Emmansun(), keyring.First{At: time.Now(), Cost: cost})
+		_, err = keyring.CreateFrom(path, passphrase, gm.Emmansun(), keyring.First{At: time.Now(), Cost: lowestCost})
 	}
 	if err != nil {
 		h.t.Fatal(err)

@@ -33,6 +33,17 @@ each change.`,
 	return cmd
 }
 
+// keyringCostKey is the context key by which tests lower keyringCost.
+type keyringCostKey struct{}
+
+// keyringCost returns the passphrase cost of the keyrings that a command creates.
+func keyringCost(cmd *cobra.Command) keyring.Cost {
+	if cost, ok := cmd.Context().Value(keyringCostKey{}).(keyring.Cost); ok {
+		return cost
+	}
+	return keyring.DefaultCost()
+}
+
 // keyringFlags are those of every keyring verb.
 type keyringFlags struct{ keyring, passphraseFile string }
 

@@ -53,7 +53,7 @@ func (f *importFlags) run(cmd *cobra.Command, now time.Time) error {
 		return err
 	}
 	defer clear(passphrase)
-	first := keyring.First{At: now}
+	first := keyring.First{At: now, Cost: keyringCost(cmd)}
 	if first.Sign, err = readKeyFile(f.sign); err != nil {
 		return err
 	}

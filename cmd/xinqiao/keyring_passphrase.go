@@ -4,7 +4,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/crypto/keyring"
 )
 
 func newKeyringPassphrase() *cobra.Command {
@@ -28,7 +27,7 @@ backups still open with the old passphrase, so rotate and retire the keys if it 
 			return err
 		}
 		defer k.Close()
-		if err := k.Rekey(next, keyring.DefaultCost()); err != nil {
+		if err := k.Rekey(next, keyringCost(cmd)); err != nil {
 			return keyringError(err)
 		}
 		notef(cmd, "the passphrase is changed\n"+

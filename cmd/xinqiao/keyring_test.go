@@ -47,7 +47,7 @@ func keyringDir(t *testing.T) (path func(string) string) {
 			t.Fatal(err)
 		}
 	}
-	first := keyring.First{At: time.Now(), Cost: keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}}
+	first := keyring.First{At: time.Now(), Cost: lowestCost}
 	if _, err := keyring.CreateFrom(path("keys.xq"), []byte("correct horse"), gm.Emmansun(), first); err != nil {
 		t.Fatal(err)
 	}
@@ -325,5 +325,14 @@ func TestKeyringServe(t *testing.T) {
 		if err := json.Unmarshal([]byte(line), &entry); err != nil || entry[slog.LevelKey] == nil || strings.Contains(line, "correct horse") {
 			t.Errorf("a line of the log: %s", line)
 		}
+	}
+}
+
+func TestKeyringCostIsTheDefault(t *testing.T) {
+	t.Parallel()
+	cmd := newRoot()
+	cmd.SetContext(t.Context())
+	if got := keyringCost(cmd); got != keyring.DefaultCost() {
+		t.Errorf("got %+v, want %+v", got, keyring.DefaultCost())
 	}
 }

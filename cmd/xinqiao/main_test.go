@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -18,7 +19,7 @@ func runHere(t *testing.T, stdin string, args ...string) (stdout, stderr string,
 	root.SetOut(&out)
 	root.SetErr(&told)
 	root.SetArgs(args)
-	err = root.ExecuteContext(t.Context())
+	err = root.ExecuteContext(context.WithValue(t.Context(), keyringCostKey{}, lowestCost))
 	return out.String(), told.String(), err
 }
 

@@ -24,6 +24,7 @@ const (
 type initFlags struct {
 	dir, name, under                 string
 	passphraseFile, caPassphraseFile string
+	cost                             keyring.Cost
 }
 
 func newPKIInit() *cobra.Command {
@@ -52,6 +53,7 @@ issuing CAs. Each directory also gets a web CA.`,
 }
 
 func (f *initFlags) run(cmd *cobra.Command, now time.Time) error {
+	f.cost = keyringCost(cmd)
 	if f.under != "" {
 		return f.initIssuing(cmd, now)
 	}
@@ -82,7 +84,8 @@ func (f *initFlags) create(passphrase []byte, now time.Time) (*keyring.Keyring, 
 	if err != nil {
 		return nil, nil, err
 	}
-	keys, err := keyring.CreateFrom(filepath.Join(f.dir, pkiKeyring), passphrase, gm.Emmansun(), keyring.First{At: now})
+	first := keyring.First{At: now, Cost: f.cost}
+	keys, err := keyring.CreateFrom(filepath.Join(f.dir, pkiKeyring), passphrase, gm.Emmansun(), first)
 	return keys, []file{{pkiWebCA, 0o644, webCert}, {pkiWebCAKey, 0o600, webKey}}, err
 }
 

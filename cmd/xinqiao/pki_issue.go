@@ -252,7 +252,8 @@ func openKeyring(cmd *cobra.Command, path string, passphrase []byte) (*keyring.K
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
-	if keys, err = keyring.CreateFrom(path, passphrase, gm.Emmansun(), keyring.First{At: time.Now()}); err != nil {
+	first := keyring.First{At: time.Now(), Cost: keyringCost(cmd)}
+	if keys, err = keyring.CreateFrom(path, passphrase, gm.Emmansun(), first); err != nil {
 		return nil, err
 	}
 	notef(cmd, "created %s: back it up, because the keys cannot be recovered\n", path)

@@ -104,6 +104,16 @@ func (p *Population) Subjects() []exchange.Subject { return slices.Clone(p.subje
 // Records returns what a department holds. The caller does not change it.
 func (p *Population) Records(dept exchange.Dept) []Record { return p.records[dept] }
 
+// Only returns the population with just these subjects. Their records keep their order.
+func (p *Population) Only(subjects ...exchange.Subject) *Population {
+	other := func(s exchange.Subject) bool { return !slices.Contains(subjects, s) }
+	only := &Population{subjects: slices.DeleteFunc(p.Subjects(), other), records: map[exchange.Dept][]Record{}}
+	for dept, records := range p.records {
+		only.records[dept] = slices.DeleteFunc(slices.Clone(records), func(r Record) bool { return other(r.Subject) })
+	}
+	return only
+}
+
 // row is a record by field name.
 type row struct {
 	subject exchange.Subject

@@ -128,7 +128,7 @@ func (f *founder) newKeys(dir string) (*keyring.Keyring, error) {
 		return nil, err
 	}
 	return keyring.CreateFrom(filepath.Join(dir, "keys.xq"), passphrase, f.engine,
-		keyring.First{At: f.now, Cost: keyring.Cost{Time: 1, MemoryKiB: 1 << 10, Threads: 1}})
+		keyring.First{At: f.now, Cost: keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}})
 }
 
 func (f *founder) makeCA() error {

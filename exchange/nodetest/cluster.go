@@ -27,13 +27,27 @@ import (
 	"xinqiao/exchange/nodetest/wait"
 )
 
+// Cases is the number of the demo's Subsidy cases whose subjects have records in a test's network.
+const Cases = 24
+
 // Bootstrap writes the keys, genesis and configuration of a new network, and removes them when the test ends.
+// The vaults hold the demo's six named people and the subjects of Cases: the whole town would take longer to write
+// than most tests take to run.
 func Bootstrap(t *testing.T) *demo.Network {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "xq") // t.TempDir can be too long for the path of the admin socket
 	check(t, err)
 	t.Cleanup(func() { check(t, os.RemoveAll(dir)) })
-	n, err := demo.Setup(dir, "auto", time.Now())
+	people, err := demo.People()
+	check(t, err)
+	subjects := []exchange.Subject{
+		demo.Wife(), demo.Husband(), demo.Child(), demo.Unmarried(), demo.Elder(), demo.Widow(),
+	}
+	for i := range Cases {
+		consent, _ := people.Subsidy(i)
+		subjects = append(subjects, consent.Subject)
+	}
+	n, err := demo.SetupFor(dir, "auto", time.Now(), people.Only(subjects...))
 	check(t, err)
 	t.Cleanup(func() { check(t, n.Close()) })
 	return n
