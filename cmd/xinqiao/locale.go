@@ -107,6 +107,13 @@ func matchFormat(format, line string) (args []any) {
 	}
 	pattern := strings.NewReplacer("%%", "%", "%d", `(\d+)`, "%g", `(\S+)`, "%q", `(".*")`, "%s", "(.+?)").
 		Replace(regexp.QuoteMeta(format))
+	// A short format must not take the wording of another package's error for its argument: "%s already exists"
+	// does not span a wrapped error, and "open %s: %s" does not match "open the keyring: ...".
+	if rest, ok := strings.CutPrefix(pattern, "(.+?)"); ok {
+		pattern = "([^:]+?)" + rest
+	} else if verb, rest, ok := strings.Cut(pattern, " (.+?): "); ok && !strings.Contains(verb, " ") {
+		pattern = verb + ` (\S+): ` + rest
+	}
 	if match := regexp.MustCompile("^" + pattern + "$").FindStringSubmatch(line); match != nil {
 		for _, arg := range match[1:] {
 			args = append(args, arg)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -146,6 +147,21 @@ func TestErrorsAreTranslated(t *testing.T) {
 	want := "缺少必填选项 \"config\"\n参见 xinqiao serve --help"
 	if got := errorText(newLocale(t, "zh"), err); got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestForeignErrorsAreNotHalfTranslated(t *testing.T) {
+	t.Parallel()
+	zh := newLocale(t, "zh")
+	for line, want := range map[string]string{
+		"my keys.xq already exists":                           "my keys.xq 已存在",
+		"read a.pem: EOF":                                     "读取 a.pem 失败：EOF",
+		"create keyring: create keys.xq: file already exists": "",
+		"read the raft log: EOF":                              "",
+	} {
+		if got, want := zh.message(line), cmp.Or(want, line); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 
