@@ -71,7 +71,8 @@ func (r *Registry) Upload(ctx context.Context, system string, f exchange.FileFor
 		return exchange.Upload{}, err
 	}
 	if len(open) >= maxUploads {
-		return exchange.Upload{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "broker.Upload", Msg: "too many uploads are in progress", Hint: "finish the pending uploads, or retry in an hour"}
+		return exchange.Upload{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "broker.Upload",
+			Msg: "too many uploads are in progress", Hint: "finish the pending uploads, or retry in an hour"}
 	}
 	u = upload{System: system, Form: f}
 	return u.public(id), r.keepUpload(id, u)

@@ -157,7 +157,8 @@ func (h *Host) OpenLedger() (err error) {
 // LedgerConfig returns the ledger's configuration. Tools that record no fork evidence pass nil.
 func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
 	return ledger.Config{Origin: h.ID.Anchors.Origin, Self: h.Config.Department, AuthorityCert: h.ID.Anchors.AuthoritySignDER,
-		Engine: h.ID.Engine, Second: h.ID.Second, Signers: h.ID.Own.Signer, Storage: h.Store, Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Verified: h.deliver, Crash: h.Crash, Evidence: forks,
+		Engine: h.ID.Engine, Second: h.ID.Second, Signers: h.ID.Own.Signer, Storage: h.Store,
+		Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Verified: h.deliver, Crash: h.Crash, Evidence: forks,
 		OnRollback: func(note []byte) { h.OnRollback(note) }}
 }
 
