@@ -18,6 +18,8 @@ RACE        = -race -gcflags='github.com/tjfoc/gmsm/sm...=-race=false'
 
 # Programs and tests are compiled alike, so that they share the build cache.
 export GOFLAGS += -trimpath
+# Property tests also assert how often their generators reach each case, so they get a fixed seed. 0 draws a new one.
+export RAPID_SEED ?= 20261217
 
 # Long trials: benchmarks, fault injection, mutation, disaster drills and comparisons with other implementations.
 # `test` leaves them to `test-all`. Each word is a test's name without "Test".

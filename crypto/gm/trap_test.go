@@ -453,17 +453,16 @@ func TestTLSSignerRefusesSignedObjects(t *testing.T) {
 // once in 256 times. First the library alone, then both engines.
 func TestTrap17ShortMessages(t *testing.T) {
 	t.Parallel()
-	key, lost := newKey(t), 0
-	for range 2000 {
+	key, lost := newKey(t), false
+	for i := 0; i < 30_000 && !lost; i++ { // the chance that none is lost is below 2^-128
 		sealed, err := esm2.EncryptASN1(rand.Reader, key.Public().emmansun(), []byte{7})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Emmansun().Decrypt(key, sealed); err != nil {
-			lost++
-		}
+		_, err = Emmansun().Decrypt(key, sealed)
+		lost = err != nil
 	}
-	if lost == 0 {
+	if !lost {
 		t.Error("the library does it right now: encrypt short messages with it again")
 	}
 	for e, times := range map[Engine]int{Emmansun(): 600, Tjfoc(): 300} {
