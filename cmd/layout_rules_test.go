@@ -186,14 +186,14 @@ func nodeImports() map[string][]string {
 		// Shared by the node and the commands.
 		"exchange/lang":                {},
 		"exchange/internal/strictyaml": {"exchange"},
-		"exchange/internal/feature":    {"exchange", "exchange/peer", "ledger"},
+		"exchange/internal/feature":    {"exchange", "exchange/peer", "ledger", "ledger/buildinfo"},
 		"exchange/governance": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange",
 			"exchange/internal/strictyaml", "ledger", "ledger/checkpoint", "ledger/verify", "policy",
 			"policy/authority", "policy/calendar", "policy/catalogue", "policy/profile", "policy/rule"},
 		"exchange/admin": {"exchange", "exchange/api", "exchange/broker", "exchange/governance",
 			"exchange/internal/feature", "exchange/source", "ledger", "ledger/archive", "ledger/store",
 			"ledger/verify", "policy/authority", "policy/rule"},
-		"ledger/durable": {},
+		"ledger/durable": {}, "ledger/buildinfo": {}, "deploy": {},
 
 		// The parts of a node. Each imports only those above it.
 		"exchange/node/internal/host": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope",
@@ -253,8 +253,8 @@ func nodeImports() map[string][]string {
 			"exchange/bench", "exchange/client", "exchange/demo", "exchange/governance", "exchange/lang",
 			"exchange/node", "exchange/normalize", "exchange/source", "exchange/table", "ledger", "ledger/archive",
 			"ledger/audit", "ledger/bench", "ledger/checkpoint", "ledger/verify", "policy", "policy/authority",
-			"policy/calendar", "policy/catalogue", "policy/profile", "policy/rule"},
-		"cmd/xqverify": {"exchange", "exchange/lang", "exchange/rejudge", "ledger/verify", "policy",
+			"policy/calendar", "policy/catalogue", "policy/profile", "policy/rule", "deploy", "ledger/buildinfo"},
+		"cmd/xqverify": {"exchange", "exchange/lang", "exchange/rejudge", "ledger/buildinfo", "ledger/verify", "policy",
 			"policy/profile"},
 		"cmd": {},
 

@@ -54,7 +54,7 @@ func sentences(t *testing.T, files tree) map[string]string {
 
 // inOrder sorts packages as the README shows them: from the exchange down.
 func inOrder(packages map[string]string) []string {
-	areas := []string{"exchange", "policy", "ledger", "crypto", "cmd"}
+	areas := []string{"exchange", "policy", "ledger", "crypto", "cmd", "deploy"}
 	return slices.SortedFunc(maps.Keys(packages), func(a, b string) int {
 		area := func(p string) int { top, _, _ := strings.Cut(p, "/"); return slices.Index(areas, top) }
 		if d := area(a) - area(b); d != 0 {

@@ -72,7 +72,7 @@ func (q Question) checkSignatures() *Error {
 		if s.By == "" || seen[s.By] || s.By != q.Operator && s.By != q.Supervisor || s.At.Unix() <= 0 || len(s.Value) == 0 {
 			return &Error{Kind: Invalid, Code: CodeField, Pointer: fmt.Sprintf("/signatures/%d", i),
 				Msg:  "the signature is incomplete, duplicated, or not from the operator or supervisor",
-				Hint: "each person named in the request signs it once; see deploy/examples"}
+				Hint: "each person named in the request signs it once; see xinqiao manual examples/README"}
 		}
 		seen[s.By] = true
 	}

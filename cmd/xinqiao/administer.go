@@ -59,7 +59,7 @@ func loadNode(path string) (node.Config, error) {
 	case errors.Is(err, fs.ErrNotExist):
 		err = &hintError{err, "set --config to the node.yaml created by xinqiao init"}
 	case err != nil && !errors.Is(err, fs.ErrPermission):
-		err = &hintError{err, "deploy/docs/reference/configuration.md documents every field"}
+		err = &hintError{err, "xinqiao manual reference/configuration documents every field"}
 	}
 	return cfg, err
 }

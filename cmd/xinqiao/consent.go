@@ -31,7 +31,7 @@ func newConsentCommand() *cobra.Command {
 their consent. Use list, narrow and withdraw to manage it later.
 
 A person or organisation with an SM2 key file can use give and withdraw --key directly. For keys
-on a hardware token or mobile shield, see deploy/docs/privacy/citizen-keys.md.`,
+on a hardware token or mobile shield, see xinqiao manual privacy/citizen-keys.`,
 	}
 	cmd.AddCommand(consentErrands()...)
 	f.add(cmd)

@@ -83,7 +83,7 @@ which is used to verify evidence (xqverify --trust).`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&charter, "charter", "", "charter file, YAML (see deploy/config/charter.yaml)")
+	flags.StringVar(&charter, "charter", "", "charter file, YAML (see xinqiao manual config/charter.yaml)")
 	flags.StringVar(&keys, "keyring", "", "the sharing authority's keyring")
 	flags.StringVar(&passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 	flags.StringVar(&out, "out", ".", "directory for genesis.json and trust.json")

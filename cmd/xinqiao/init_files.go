@@ -42,7 +42,7 @@ administrators: %s
 // by their roles.
 func (f *nodeInit) ownRule() (string, error) {
 	return fmt.Sprintf(`# What binds %s's own staff when they ask others. It can only narrow what the others
-# give. Beside it, one file for each item that %s gives, and to whom (deploy/docs/start.md).
+# give. Beside it, one file for each item that %s gives, and to whom (xinqiao manual start).
 restrictions: %s-own-01
 dept: %s
 # With a limit go examples that are checked against it, one that is denied among them:
@@ -145,7 +145,7 @@ population: {population}
 genesis: genesis.json
 
 # Ledger, replicated log and outbox: local, fast, never copied between nodes, never
-# restored over what is there (deploy/docs/operate/members.md).
+# restored over what is there (xinqiao manual operate/members).
 data: {data}
 
 # The private keys. With keyring: unix:PATH they are in the process of
@@ -186,7 +186,7 @@ vault: {vault}
 # - {id: op-0601, role: supervisor}
 
 # The department's systems; the two ways to prove themselves are in
-# deploy/config/node.yaml.
+# xinqiao manual config/node.yaml.
 {systems}# - name: counter
 #   key: systems/counter.pem
 #   signed: true
@@ -194,7 +194,7 @@ vault: {vault}
 #   expires: "2027-06-30T00:00:00+08:00"
 
 # Where people reach this department about their data: it stands in the notices that
-# they are owed (deploy/docs/privacy/notices.md).
+# they are owed (xinqiao manual privacy/notices).
 # contact: 12345
 
 channel: gmtls

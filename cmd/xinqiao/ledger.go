@@ -85,7 +85,7 @@ operating system user. Names are not unique across departments; add --department
 			if u.Entries > 0 {
 				notef(cmd,
 					"NOT SEARCHED: %d entries from before %s, "+
-						"in an archive that the node could not read when it started (deploy/docs/operate/archive.md)\n",
+						"in an archive that the node could not read when it started (xinqiao manual operate/archive)\n",
 					u.Entries, u.Before.Local().Format(time.RFC3339))
 			}
 			if found.Next != "" {

@@ -29,7 +29,7 @@ func newLedgerArchive() *cobra.Command {
 		Short: "Update or verify a ledger archive",
 		Long: `With --out, update an archive from a running node. It contains sealed entries (2^20 per file, each
 with an evidence file), all ledger hashes, the cosigned checkpoint, certificates and CRLs, but no
-access details. Updates are incremental and suit a nightly job. See deploy/docs/operate/archive.md.
+access details. Updates are incremental and suit a nightly job. See xinqiao manual operate/archive.
 
 With --verify, verify a whole archive offline against the trust file. The exit code is 3 if
 verification fails.`,

@@ -23,7 +23,7 @@ its proof remain. A new entry records who erased the details, when and why. This
 before the command returns, and other nodes when they verify that entry.
 
 Erasure is permanent. Do not erase data within its legal retention period, even on request
-(deploy/docs/privacy/erasure.md).
+(xinqiao manual privacy/erasure).
 
 Reasons:
 

@@ -50,7 +50,8 @@ identifier and signs the licence.`,
 			dec := json.NewDecoder(bytes.NewReader(text))
 			dec.DisallowUnknownFields()
 			if err := dec.Decode(&form); err != nil {
-				return &hintError{fmt.Errorf("%s: %w", args[0], err), "see the example in deploy/docs/integrate/licences.md"}
+				return &hintError{fmt.Errorf("%s: %w", args[0], err),
+					"see the example in xinqiao manual integrate/licences"}
 			}
 			if _, err := dec.Token(); !errors.Is(err, io.EOF) {
 				return fmt.Errorf("decode %s: unexpected data after the JSON object", args[0])

@@ -48,6 +48,7 @@ func TestOutput(t *testing.T) {
 		"keyring passphrase": "changes nothing that can be shown",
 		"keyring serve":      "runs until it is ended",
 		"login":              "prints a link",
+		"manual":             "prints a page",
 		"sandbox":            "runs until it is ended",
 		"serve":              "runs until it is ended",
 		"share standing":     "prints a file that other commands read, in JSON",

@@ -33,7 +33,7 @@ re-evaluated and checked against the cosigned checkpoint. --verify also checks e
 reads back the written data.
 
 The restored node does not vote until it has caught up, or cosign until a peer has returned its
-last cosignature. Restore one voter at a time. If no other node survives, see deploy/docs/operate/recovery.md.
+last cosignature. Restore one voter at a time. If no other node survives, see xinqiao manual operate/recovery.
 After an interruption, the node cannot start until you rerun the restore.
 
 --try tests the backup beside the data directory without affecting the node, which may be running.

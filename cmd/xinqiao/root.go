@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"xinqiao/ledger/buildinfo"
 )
 
 func newRoot() *cobra.Command {
@@ -16,10 +18,13 @@ access needs consent or another legal basis, and is recorded in a ledger that al
 replicate.
 
 To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`,
+		Version:           buildinfo.Read().String(),
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		PersistentPreRunE: usageFlags,
 	}
+	root.Flags().Bool("version", false, "print the version and commit")
+	root.SetVersionTemplate("xinqiao {{.Version}}\n")
 	root.SetFlagErrorFunc(usageError)
 	root.SetHelpFunc(printHelp)
 	addLanguageFlag(root)
@@ -41,7 +46,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 	addGroup(root, "audit", "Auditing (auditors):",
 		newLedgerCommand(), newLoginCommand())
 	addGroup(root, "tools", "Tools and help:",
-		newSMCommand(), newBenchCommand(), newExitCodes())
+		newManualCommand(), newVersionCommand(), newSMCommand(), newBenchCommand(), newExitCodes())
 	root.SetHelpCommandGroupID("tools")
 	root.SetCompletionCommandGroupID("tools")
 	helpful(root)

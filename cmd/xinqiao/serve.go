@@ -29,7 +29,7 @@ func newServeCommand() *cobra.Command {
 		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return serve(cmd.Context(), path) },
 	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file (see deploy/config/node.yaml)")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file (see xinqiao manual config/node.yaml)")
 	if err := cmd.MarkFlagRequired("config"); err != nil {
 		panic(err) // the flag is defined above
 	}

@@ -63,7 +63,7 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 			}
 			if unreliable > 0 {
 				return &hintError{fmt.Errorf("%d of %d items cannot be answered reliably", unreliable, len(reports)),
-					"apply the remedies and check again; see deploy/docs/integrate/sources.md"}
+					"apply the remedies and check again; see xinqiao manual integrate/sources"}
 			}
 			return nil
 		},

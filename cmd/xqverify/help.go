@@ -23,7 +23,8 @@ func printHelp(w io.Writer, flags *flag.FlagSet) {
 		EN: "usage: %s %s\n\nVerify an evidence file offline.\n" +
 			"Exit codes: 0 proven, 2 invalid usage or unreadable file, 3 not proven.\n\n",
 	}.In(language), flags.Name(), synopsis)
-	chinese := map[string]string{"trust": "主管部门提供的信任文件", "o": "输出格式：text 或 json", "lang": "报告语言：zh 或 en"}
+	chinese := map[string]string{"trust": "主管部门提供的信任文件", "o": "输出格式：text 或 json", "lang": "报告语言：zh 或 en",
+		"version": "显示版本和提交号"}
 	flags.VisitAll(func(f *flag.Flag) { f.Usage = lang.Text{ZH: chinese[f.Name], EN: f.Usage}.In(language) })
 	flags.SetOutput(w)
 	flags.PrintDefaults()

@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/rejudge"
+	"xinqiao/ledger/buildinfo"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy"
 	"xinqiao/policy/profile"
@@ -32,6 +33,7 @@ const (
 // call is what the command line asks for.
 type call struct {
 	file, trust, output, lang string
+	version                   bool
 }
 
 // run is the program; main only hands it the process's streams.
@@ -43,6 +45,10 @@ func run(name string, args []string, stdout, stderr io.Writer) int {
 	if err != nil {
 		fmt.Fprintf(stderr, "%s: %v\nusage: %s %s\n", name, err, name, synopsis)
 		return exitUsage
+	}
+	if c.version {
+		fmt.Fprintln(stdout, "xqverify", buildinfo.Read())
+		return 0
 	}
 	file, err := open(c.file)
 	if err != nil {
@@ -78,6 +84,7 @@ func parse(name string, args []string, stderr io.Writer) (call, error) {
 	f.StringVar(&c.trust, "trust", "", "trust file, obtained from the sharing authority")
 	f.StringVar(&c.output, "o", "text", "output format: text or json")
 	f.StringVar(&c.lang, "lang", "zh", "report language: zh or en")
+	f.BoolVar(&c.version, "version", false, "print the version and commit")
 	helpRequested := false
 	var files []string
 	for rest := args; ; {
@@ -96,6 +103,8 @@ func parse(name string, args []string, stderr io.Writer) (call, error) {
 	case helpRequested:
 		printHelp(stderr, f)
 		return c, flag.ErrHelp
+	case c.version:
+		return c, nil
 	case len(files) != 1:
 		return c, fmt.Errorf("want one evidence file, got %d", len(files))
 	case c.trust == "":

@@ -918,7 +918,7 @@ components:
       in: header
       name: Signature
       description: |
-        用业务系统的 SM2 密钥对每个请求签名（RFC 9421），代替令牌；两者同时出现的请求一律拒收。deploy/examples/ask.sh 是用 openssl 签名的示例。
+        用业务系统的 SM2 密钥对每个请求签名（RFC 9421），代替令牌；两者同时出现的请求一律拒收。`xinqiao manual examples/ask.sh` 是用 openssl 签名的示例。
 
         HTTP Message Signatures (RFC 9421) with the system's SM2 key, in place of the token; a request with both is refused.
         Exactly one signature. It covers "@method" "@authority" "@target-uri", and "content-digest" "content-type"
@@ -928,7 +928,7 @@ components:
         no alg. The signature is SM2 with SM3 over the signature base, id 1234567812345678,
         in DER or as r and s of 32 bytes each. Codes of refusal:
         XQ-MSG-SIGNATURE, XQ-MSG-EXPIRED, XQ-MSG-REPLAY, XQ-AUTH-CREDENTIALS; and XQ-NODE-BUSY (503) for a time before the
-        node started and for too many at once: sign again. deploy/examples/ask.sh does it with openssl.
+        node started and for too many at once: sign again. `xinqiao manual examples/ask.sh` does it with openssl.
     certificate:
       type: mutualTLS
       description: |
@@ -1147,7 +1147,7 @@ components:
       description: >-
         A person's SM2 signature of the question, with the key that the department's roster has for them. It is good for one answer within an hour. Signed are the
         bytes `SM-1`, 00, `xinqiao/question/v1`, 00 and the question as canonical JSON (RFC 8785): without `signatures`, with the members `ledger` (its origin, the first line of a checkpoint), `requester` (this department),
-        `signedBy` and `signedAt`, which are `by` and `at` here. `deploy/examples/sign.sh` does it with jq and openssl.
+        `signedBy` and `signedAt`, which are `by` and `at` here. `xinqiao manual examples/sign.sh` does it with jq and openssl.
       additionalProperties: false
       required: [by, at, value]
       properties:

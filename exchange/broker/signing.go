@@ -22,7 +22,7 @@ func (b *Broker) attachSignatures(r *request, list []exchange.Signature) error {
 				return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Ask", Pointer: fmt.Sprintf("/signatures/%d", i), Err: err,
 					Msg: "the signature is invalid: " + why,
 					Hint: "sign this exact request with the key listed under operators in the node's " +
-						"configuration; see deploy/examples"}
+						"configuration; see xinqiao manual examples/README"}
 			}
 		}
 	}

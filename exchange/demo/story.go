@@ -355,14 +355,14 @@ func (s *story) prove(ctx context.Context) error {
 	return nil
 }
 
-// goRun is how to run the verifier where it was not built.
-const goRun = "go run ./cmd/xqverify"
+// verifierName stands for the verifier where it is not installed beside this program.
+const verifierName = "xqverify"
 
 // verifier is what a reader types to verify: the program beside this one.
 func (s *story) verifier() string {
-	exe := filepath.Join(filepath.Dir(s.Exe), "xqverify")
+	exe := filepath.Join(filepath.Dir(s.Exe), verifierName)
 	if _, err := os.Stat(exe); err != nil {
-		return goRun
+		return verifierName
 	}
 	return exe
 }
@@ -371,7 +371,7 @@ func (s *story) verifier() string {
 // is none (go run builds one binary at a time) it checks in this process, with
 // the same code.
 func (s *story) xqverify(ctx context.Context, file, trust string) (text string, code int, err error) {
-	if exe := s.verifier(); exe != goRun {
+	if exe := s.verifier(); exe != verifierName {
 		out, err := exec.CommandContext(ctx, exe, file, "--trust", trust, "--lang", s.Lang).CombinedOutput()
 		exit := (*exec.ExitError)(nil)
 		if errors.As(err, &exit) {

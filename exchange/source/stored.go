@@ -14,7 +14,8 @@ import (
 // ErrUnattached reports an item of which the vault never had any record. That somebody has none
 // would be news about them, and nobody here knows it.
 var ErrUnattached error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
-	Msg: "nothing here has records of this item", Hint: "attach a source to it in node.yaml, or issue the first record (deploy/docs/integrate/sources.md)"}
+	Msg:  "nothing here has records of this item",
+	Hint: "attach a source to it in node.yaml, or issue the first record (xinqiao manual integrate/sources)"}
 
 // suffixItem ends the name of an empty file that stands for an item of which there was a record.
 const suffixItem = ".item"

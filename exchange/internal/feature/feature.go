@@ -12,10 +12,11 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
+	"xinqiao/ledger/buildinfo"
 )
 
 // Version is the version that this node reports to its peers.
-const Version = "0.2.0-dev"
+const Version = buildinfo.Version
 
 // firstVersion is the only release that reports no version.
 const firstVersion = "0.1.0"

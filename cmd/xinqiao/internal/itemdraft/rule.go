@@ -80,7 +80,7 @@ func (d *draft) ruleText(id string) []byte {
 		return d.Now.In(exchange.Zone()).AddDate(years, 0, days).Format(time.DateOnly)
 	}
 	t := d.terms
-	line("# Whatever this rule does not list is denied. Review it before signing; see deploy/docs/govern/rules.md.")
+	line("# Whatever this rule does not list is denied. Review it before signing; see xinqiao manual govern/rules.")
 	line("rule: %s\nitem: %s\nprovider: %s\nto:", id, d.Item, scalar(string(d.Config.Department)))
 	for _, dept := range t.departments {
 		line("  - {dept: %s, matters: %s, roles: %s}", scalar(dept), sequence(t.matters), sequence(t.roles))

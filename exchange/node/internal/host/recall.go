@@ -65,7 +65,8 @@ func (h *Host) Remember(note []byte) (forgotten bool, err error) {
 	}
 	h.Log.Error("this node has cosigned entries that its disk lacks: its data directory is an older copy, "+
 		"or was emptied", "cosigned", head.Size)
-	text := fmt.Sprintf("This node has cosigned a checkpoint of %d entries and does not remember it.\nSee deploy/docs/operate/members.md, \"Rejoin after disk loss or rollback\".\n", head.Size)
+	text := fmt.Sprintf("This node has cosigned a checkpoint of %d entries and does not remember it.\nSee xinqiao "+
+		"manual operate/members, \"Rejoin after disk loss or rollback\".\n", head.Size)
 	if err := durable.WriteFile(ForgottenMarker(h.Config), []byte(text)); err != nil {
 		return true, err
 	}
