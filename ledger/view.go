@@ -184,6 +184,21 @@ func (l *Ledger) AppliedMembers() map[exchange.Dept]Member {
 	return found
 }
 
+// AppliedMember returns a department's membership in the applied state, and the serial number that the authority gave
+// it. The membership is empty if it was withdrawn; the serial number is zero if there never was one.
+func (l *Ledger) AppliedMember(dept exchange.Dept) (m Member, serial uint64) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	fact := l.state.facts.get(FactMember, string(dept))
+	if fact == nil {
+		return Member{}, 0
+	}
+	if fact.Active {
+		m, _ = DecodeMember(fact.Content) // a malformed membership has no address
+	}
+	return m, fact.Serial
+}
+
 // MemberChanged reports whether dept's membership was changed or withdrawn within
 // the time, as the applied state has it.
 func (l *Ledger) MemberChanged(dept exchange.Dept, within time.Duration) bool {

@@ -71,6 +71,9 @@ func doctorAdvice(r node.Reason) (a advice, ok bool) {
 			"check its owner, mount and free space; run this as the service user"},
 		node.ReasonHalfRestored: {"上次恢复没有完成", "再次运行 xinqiao restore，它会从头开始",
 			"a restore was interrupted", "run xinqiao restore again"},
+		node.ReasonAddress: {"本节点的地址与主管部门签署的不一致", "修改 advertise，或请主管部门签署新地址（xinqiao member set）",
+			"this node's address differs from the one that the authority signed",
+			"fix advertise in node.yaml, or have the authority sign the new address (xinqiao member set)"},
 		node.ReasonForgotten: {"数据目录比节点曾经知道的要旧", "查明原因，然后 xinqiao rejoin：xinqiao manual operate/members",
 			"the data directory was rolled back", "find the cause, then run xinqiao rejoin; " +
 				"see xinqiao manual operate/members"},

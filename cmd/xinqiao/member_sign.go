@@ -203,6 +203,11 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	case len(changes) == 0:
 		return &hintError{fmt.Errorf("nothing to change for %s", name), "see xinqiao member list"}
 	}
+	if next.Raft != was.Raft || next.Peer != was.Peer || !was.Active {
+		if err := governance.CheckAddresses(was.Department, next, s.ActiveMembers()); err != nil {
+			return usageError(cmd, err)
+		}
+	}
 	if err := votersAfter(cmd, s, was.Department, next.Voter); err != nil {
 		return err
 	}

@@ -37,11 +37,18 @@ enc_cert: enc.pem
 #   - {url: "http://ca.example/1.crl", ca: provincial-ca.pem}
 
 listen:
-  # Node-to-node addresses, as admitted by the sharing authority. Allow only the members' nodes to reach them.
+  # Node-to-node addresses. Allow only the members' nodes to reach them.
   raft: 10.1.0.5:7443
   peer: 10.1.0.5:7444
   # HTTPS for the department's systems, officers and Prometheus.
   web: 10.1.0.5:8443
+
+# Behind NAT or a port forward: the addresses at which others reach the node. They default to those under listen. The
+# sharing authority signs raft and peer.
+# advertise:
+#   raft: minzheng.example:17443
+#   peer: minzheng.example:17444
+#   web: minzheng.example:8443
 
 # P-256 certificate for HTTPS, from `xinqiao pki issue --web`.
 web:

@@ -146,10 +146,15 @@ func (c Charter) founding(base string, now time.Time) (Founding, error) {
 	if f.Baseline, err = baselineBundle(baseline, depts); err != nil {
 		return f, err
 	}
+	admitted := map[exchange.Dept]ledger.Member{}
 	for _, m := range c.Members {
 		base := filepath.Join(base, filepath.Dir(m.Admission))
 		a := Admission{Dept: m.Department, Member: ledger.Member{Name: m.Name, NameEN: m.NameEN, USCC: m.USCC, Voter: m.Voter,
 			Raft: m.Raft, Peer: m.Peer}}
+		if err := CheckAddresses(a.Dept, a.Member, admitted); err != nil {
+			return f, fmt.Errorf("member %s: %w", m.Department, err)
+		}
+		admitted[a.Dept] = a.Member
 		who, err := os.ReadFile(filepath.Join(base, m.Administrators))
 		if err == nil {
 			a.Member.Administrators, err = (StandingMember{}).Appoint(gm.Emmansun(), c.Origin, who, now)

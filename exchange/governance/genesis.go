@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"time"
@@ -198,11 +199,30 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 type Membership struct {
 	Members map[exchange.Dept]ledger.Member
 	Certs   map[exchange.Dept]ledger.Certs
+	Serials map[exchange.Dept]uint64 // of Members; the higher one was signed later
+}
+
+// Merge adds the departments of other, unless m has a newer membership for them.
+func (m *Membership) Merge(other Membership) {
+	if m.Members == nil {
+		*m = newMembership()
+	}
+	for dept, member := range other.Members {
+		if other.Serials[dept] >= m.Serials[dept] {
+			m.Members[dept], m.Serials[dept] = member, other.Serials[dept]
+		}
+	}
+	maps.Copy(m.Certs, other.Certs)
+}
+
+func newMembership() Membership {
+	return Membership{Members: map[exchange.Dept]ledger.Member{}, Certs: map[exchange.Dept]ledger.Certs{},
+		Serials: map[exchange.Dept]uint64{}}
 }
 
 // VerifyMembers takes what the authority has signed out of what a node has told.
 func (a *Anchors) VerifyMembers(engine gm.Engine, list []ledger.Signed, now time.Time) Membership {
-	told := Membership{Members: map[exchange.Dept]ledger.Member{}, Certs: map[exchange.Dept]ledger.Certs{}}
+	told := newMembership()
 	keys := []gm.PublicKey{a.Authority.Key}
 	// The authority may have renewed its certificate since the genesis: the root says
 	// whether it is one.
@@ -228,7 +248,7 @@ func (a *Anchors) VerifyMembers(engine gm.Engine, list []ledger.Signed, now time
 			switch dept := exchange.Dept(e.Fact.Key); e.Fact.Type {
 			case ledger.FactMember:
 				if m, err := ledger.DecodeMember(e.Fact.Content); err == nil {
-					told.Members[dept] = m
+					told.Members[dept], told.Serials[dept] = m, e.Fact.Serial
 				}
 			case ledger.FactCert:
 				if c, err := ledger.DecodeCerts(e.Fact.Content); err == nil {

@@ -306,6 +306,7 @@ const (
 	ReasonSourceSilent    = maintain.ReasonSourceSilent
 	ReasonSourceStale     = maintain.ReasonSourceStale
 	ReasonSourceUnscanned = maintain.ReasonSourceUnscanned
+	ReasonAddress         = maintain.ReasonAddress
 	ReasonSpace           = maintain.ReasonSpace
 	ReasonUnsigned        = maintain.ReasonUnsigned
 )

@@ -128,7 +128,7 @@ func (c *cluster) start(d exchange.Dept, l net.Listener) error {
 		}
 		return list
 	}
-	n.replica, err = replica.Open(replica.Config{Self: d, Dir: c.path + string(d), Addr: c.addrs[d], Voters: voters,
+	n.replica, err = replica.Open(replica.Config{Self: d, Dir: c.path + string(d), Voters: voters,
 		Genesis: c.frames, Members: members, CaughtUp: n.ledger.CaughtUp, Check: n.ledger.CheckFrame,
 		CatchUp: func(ctx context.Context, leader exchange.Dept, manifest []byte) error {
 			return n.ledger.CatchUp(ctx, manifest, c, leader)

@@ -184,7 +184,7 @@ func (p *process) openLedger() (err error) {
 
 func (p *process) openReplica() error {
 	me := p.Places[p.Self]
-	cfg := replica.Config{Self: p.Self, Dir: filepath.Join(p.dir, "raft"), Addr: me.Raft, Genesis: p.Genesis, Members: p.members,
+	cfg := replica.Config{Self: p.Self, Dir: filepath.Join(p.dir, "raft"), Genesis: p.Genesis, Members: p.members,
 		CaughtUp: p.ledger.CaughtUp, Check: p.ledger.CheckFrame, PeerOf: peerOf, Clock: p.clock, Log: p.log, Crash: p.faults.at,
 		CatchUp: p.catchUp, KeepLog: 64} // so that whoever was down for long needs a snapshot
 	for _, d := range depts() {

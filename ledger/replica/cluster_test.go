@@ -231,7 +231,7 @@ func newCluster(t *testing.T) *cluster {
 }
 
 func (c *cluster) config(n *node) Config {
-	return Config{Self: n.dept, Dir: n.dir, Addr: n.addr, Voters: c.voters, Genesis: [][]byte{[]byte("genesis")}, Members: c.peers, CaughtUp: c.caughtUp, KeepLog: c.keepLog,
+	return Config{Self: n.dept, Dir: n.dir, Voters: c.voters, Genesis: [][]byte{[]byte("genesis")}, Members: c.peers, CaughtUp: c.caughtUp, KeepLog: c.keepLog,
 		CatchUp: func(_ context.Context, from exchange.Dept, manifest []byte) error {
 			return c.catchUp(n.dept, from, manifest)
 		}, Crash: func(point string) { c.crash(n.dept, point) },
@@ -522,8 +522,6 @@ func TestOpenRefuses(t *testing.T) {
 		"no members":           func(c *Config) { c.Members = nil },
 		"no clock":             func(c *Config) { c.Clock = nil },
 		"hasty heartbeat":      func(c *Config) { c.Heartbeat = 999 * time.Millisecond },
-		"no address":           func(c *Config) { c.Addr = "nowhere" },
-		"other address":        func(c *Config) { c.Addr = "127.0.0.1:1" },
 		"two of one name":      func(c *Config) { c.Voters = append(slices.Clone(c.Voters), c.Voters[0]) },
 		"voter without a name": func(c *Config) { c.Voters = []Peer{{Addr: "127.0.0.1:1"}} },
 	} {

@@ -122,7 +122,7 @@ func nextChange(conf []Peer, members []Peer, c circle) change {
 	if len(members) == 0 {
 		return change{} // the ledger is empty: nobody has signed anything yet
 	}
-	if next := admission(conf, members, c.self); next.what != "" {
+	if next := admission(conf, members); next.what != "" {
 		return next
 	}
 	for _, p := range conf {
@@ -134,7 +134,7 @@ func nextChange(conf []Peer, members []Peer, c circle) change {
 }
 
 // admission brings members in, as replicas, and follows them to a new address.
-func admission(conf, members []Peer, self exchange.Dept) change {
+func admission(conf, members []Peer) change {
 	for _, m := range members {
 		if m.Addr == "" {
 			continue
@@ -145,7 +145,7 @@ func admission(conf, members []Peer, self exchange.Dept) change {
 		case taken: // raft refuses two servers with one address
 		case at < 0:
 			return change{"add", Peer{Dept: m.Dept, Addr: m.Addr}}
-		case conf[at].Addr != m.Addr && m.Dept != self:
+		case conf[at].Addr != m.Addr:
 			return change{"move", Peer{Dept: m.Dept, Addr: m.Addr, Voter: conf[at].Voter}}
 		}
 	}
@@ -219,7 +219,7 @@ func (r *Replica) reconcile() bool {
 	switch {
 	case c.what == "":
 		return false
-	case c.peer.Dept == r.cfg.Self:
+	case c.peer.Dept == r.cfg.Self && c.what != "move":
 		f = r.raft.LeadershipTransfer() // the next leader makes the change
 	case c.what == "remove":
 		f = r.raft.RemoveServer(id, index, changeWithin)
@@ -235,6 +235,12 @@ func (r *Replica) reconcile() bool {
 		return false
 	}
 	r.cfg.Log.Info("raft configuration changed", "change", c.what, "dept", string(c.peer.Dept))
+	if c.what == "move" && c.peer.Dept == r.cfg.Self {
+		// The others now forward frames to an address at which this node may not listen until it restarts.
+		if err := r.await(r.raft.LeadershipTransfer()); err != nil {
+			r.cfg.Log.Warn("failed to transfer leadership after a change of address", "err", err)
+		}
+	}
 	return true
 }
 

@@ -29,6 +29,8 @@ func TestLeaderFollowsTheSignedMembers(t *testing.T) {
 	conf := []Peer{p("aa", true), p("bb", true), p("cc", true)}
 	moved := p("bb", true)
 	moved.Addr = "new:1"
+	movedSelf := p("aa", true)
+	movedSelf.Addr = "new:1"
 	squatter := p("dd", false)
 	squatter.Addr = "cc:1"
 	for name, c := range map[string]struct {
@@ -40,6 +42,7 @@ func TestLeaderFollowsTheSignedMembers(t *testing.T) {
 		"new member":                      {append(conf[:3:3], p("dd", false)), change{"add", p("dd", false)}},
 		"new voter begins without a vote": {append(conf[:3:3], p("dd", true)), change{"add", p("dd", false)}},
 		"moved":                           {[]Peer{p("aa", true), moved, p("cc", true)}, change{"move", moved}},
+		"the leader moved":                {[]Peer{movedSelf, p("bb", true), p("cc", true)}, change{"move", movedSelf}},
 		"address of another":              {append(conf[:3:3], squatter), change{}},
 		"gone":                            {[]Peer{p("aa", true), p("cc", true)}, change{"remove", p("bb", true)}},
 		"self goes last":                  {[]Peer{p("cc", true)}, change{"remove", p("bb", true)}},

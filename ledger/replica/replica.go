@@ -80,7 +80,10 @@ type Peer struct {
 type Config struct {
 	Self exchange.Dept
 	Dir  string // holds the raft log and this node's votes; never copied from another node
-	Addr string // this node's raft address as the others dial it, host:port
+	// Deprecated: Addr is ignored. Raft identifies a node by its department.
+	Addr string
+	// Locate returns the address at which to dial a department now. If it is nil, Members and Voters decide.
+	Locate func(exchange.Dept) (addr string, ok bool)
 
 	// Voters is the first configuration, from the genesis file: the same on every
 	// node. A node that is in it bootstraps when it has no log yet.
@@ -175,6 +178,9 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 	if cfg.Met == nil {
 		cfg.Met = func() []Peer { return nil }
 	}
+	if cfg.Locate == nil {
+		cfg.Locate = cfg.listedAddress
+	}
 	if cfg.Recovered == nil {
 		cfg.Recovered = func([]byte) (bool, error) { return false, nil }
 	}
@@ -191,7 +197,8 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 		r.closeStores()
 		return nil, err
 	}
-	r.net = newNetwork(netConfig{Addr: cfg.Addr, Listener: l, Dial: r.dialer(dial), PeerOf: cfg.PeerOf, Voter: r.isVoter, Arriving: r.arriving,
+	r.net = newNetwork(netConfig{Addr: string(cfg.Self), Resolver: byDepartment{},
+		Listener: l, Dial: r.dialer(dial), PeerOf: cfg.PeerOf, Voter: r.isVoter, Arriving: r.arriving,
 		Logger: logger, Log: cfg.Log, Count: &r.count, Stopping: r.done, Mute: &r.mute})
 	notify := make(chan bool, 16)
 	rc := raftConfig(cfg, logger, notify)
@@ -224,12 +231,9 @@ func (c Config) check() error {
 	need(c.Clock != nil, "Clock")
 	need(c.Log != nil, "Log")
 	need(c.Heartbeat >= time.Second, "Heartbeat of at least 1s")
-	_, _, err := net.SplitHostPort(c.Addr)
-	need(err == nil, "Addr as host:port")
 	seen := map[string]bool{}
 	for _, v := range c.Voters {
 		need(v.Dept.Valid() && v.Addr != "" && !seen[string(v.Dept)] && !seen[v.Addr], "Voters with distinct names and addresses")
-		need(v.Dept != c.Self || v.Addr == c.Addr, "the same Addr in Voters and for this node")
 		seen[string(v.Dept)], seen[v.Addr] = true, true
 	}
 	if len(missing) > 0 {
@@ -297,7 +301,7 @@ func (r *Replica) openStores(logger hclog.Logger) (s stores, err error) {
 		return s, fmt.Errorf("open the raft log: %w", err)
 	}
 	r.fsm = newFSM(r.applier, r.fault, r.done)
-	g := &guard{WAL: timed{r.log, &r.pace, r.cfg.Crash}, applied: &r.fsm.delivered, kept: kept, votes: s.votes, self: r.cfg.Self, addr: r.cfg.Addr, fault: r.fault, crash: r.cfg.Crash}
+	g := &guard{WAL: timed{r.log, &r.pace, r.cfg.Crash}, applied: &r.fsm.delivered, kept: kept, votes: s.votes, self: r.cfg.Self, addr: string(r.cfg.Self), fault: r.fault, crash: r.cfg.Crash}
 	s.logs, err = raft.NewLogCache(logCache, g)
 	return s, err
 }
@@ -384,17 +388,33 @@ func firstConfiguration(voters []Peer) raft.Configuration {
 	return c
 }
 
-// dialer maps an address of the raft configuration to the department that must
-// answer there. What raft would allow for it is less than a handshake may take on
-// a busy machine; one that was begun is finished, for the next message.
-func (r *Replica) dialer(dial Dial) func(addr string, timeout time.Duration) (net.Conn, error) {
-	return func(addr string, _ time.Duration) (net.Conn, error) {
-		for _, p := range slices.Concat(r.cfg.Members(), r.cfg.Voters) {
-			if p.Addr == addr {
-				return dial(context.Background(), addr, p.Dept)
-			}
+// byDepartment makes the transport address a server by its department, whatever the raft configuration says. The
+// dialer looks up the network address, so a node reaches a member that has moved before the configuration follows.
+type byDepartment struct{}
+
+// ServerAddr implements raft.ServerAddressProvider.
+func (byDepartment) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
+	return raft.ServerAddress(id), nil
+}
+
+func (c Config) listedAddress(dept exchange.Dept) (string, bool) {
+	for _, p := range slices.Concat(c.Members(), c.Voters) {
+		if p.Dept == dept {
+			return p.Addr, true
 		}
-		return nil, fmt.Errorf("no member has the raft address %s", addr)
+	}
+	return "", false
+}
+
+// dialer connects to a department at its current address. What raft would allow for it is less than a handshake may take on
+// a busy machine; one that was begun is finished, for the next message.
+func (r *Replica) dialer(dial Dial) func(dept string, timeout time.Duration) (net.Conn, error) {
+	return func(dept string, _ time.Duration) (net.Conn, error) {
+		addr, ok := r.cfg.Locate(exchange.Dept(dept))
+		if !ok {
+			return nil, fmt.Errorf("%s has no raft address", dept)
+		}
+		return dial(context.Background(), addr, exchange.Dept(dept))
 	}
 }
 

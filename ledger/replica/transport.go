@@ -25,7 +25,8 @@ const (
 )
 
 type netConfig struct {
-	Addr     string
+	Addr     string // identifies this node in votes, so no other member may have it
+	Resolver raft.ServerAddressProvider
 	Listener net.Listener
 	Dial     func(addr string, timeout time.Duration) (net.Conn, error)
 	PeerOf   func(net.Conn) (exchange.Dept, bool)
@@ -81,7 +82,7 @@ func newNetwork(cfg netConfig) *network {
 
 func (n *network) transport(s *stream) *raft.NetworkTransport {
 	return raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: s, MaxPool: outgoingPool,
-		Timeout: rpcTimeout, Logger: n.cfg.Logger.Named("net")})
+		ServerAddressProvider: n.cfg.Resolver, Timeout: rpcTimeout, Logger: n.cfg.Logger.Named("net")})
 }
 
 // SetHeartbeatHandler does nothing, on purpose.

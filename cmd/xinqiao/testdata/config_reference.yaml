@@ -66,20 +66,36 @@ sections:
     keys:
       - key: listen
         default: *required
-        en: Listen addresses, each as `host:port`.
-        zh: 监听地址，格式均为 `host:port`。
+        en: Listen addresses, each as `host:port`. The host `0.0.0.0` means all interfaces.
+        zh: 监听地址，格式均为 `host:port`。主机为 `0.0.0.0` 表示所有网络接口。
       - key: listen.raft
         default: *required
-        en: Ledger replication. Use the address that the sharing authority admitted.
-        zh: 用于台账复制，须与主管部门批准的地址一致。
+        en: Ledger replication.
+        zh: 用于台账复制。
       - key: listen.peer
         default: *required
-        en: Requests between nodes. Use the address that the sharing authority admitted.
-        zh: 用于节点间请求，须与主管部门批准的地址一致。
+        en: Requests between nodes.
+        zh: 用于节点间请求。
       - key: listen.web
         default: *required
         en: HTTPS for the API, console, metrics and health checks.
         zh: 以 HTTPS 提供接口、控制台、指标和健康检查。
+      - key: advertise
+        default: {en: "`listen`", zh: "`listen`"}
+        en: The addresses at which others reach the node, as behind NAT. Each is a host name or IP address, and a port.
+        zh: 其他方访问本节点所用的地址，适用于 NAT 等场景。每项为主机名或 IP 地址加端口。
+      - key: advertise.raft
+        default: {en: "`listen.raft`", zh: "`listen.raft`"}
+        en: Must match the address that the sharing authority signed. `join` and `doctor` compare them.
+        zh: 须与主管部门签署的地址一致，`join` 和 `doctor` 会核对。
+      - key: advertise.peer
+        default: {en: "`listen.peer`", zh: "`listen.peer`"}
+        en: Must match the signed address too.
+        zh: 同样须与签署的地址一致。
+      - key: advertise.web
+        default: {en: "`listen.web`", zh: "`listen.web`"}
+        en: The HTTPS certificate must name its host.
+        zh: HTTPS 证书须包含其主机名。
       - key: web
         default: *required
         en: Credentials of the HTTPS listener.

@@ -108,7 +108,7 @@ func ignoreClosed(err error) error {
 }
 
 func (c *Cluster) replicaConfig() replica.Config {
-	cfg := replica.Config{Self: c.host.Config.Department, Dir: host.RaftDir(c.host.Config), Addr: c.host.Config.Listen.Raft,
+	cfg := replica.Config{Self: c.host.Config.Department, Dir: host.RaftDir(c.host.Config), Locate: c.raftAddress,
 		Members: c.raftMembers, Met: c.host.DiscoveredVoters, Recovered: c.recovered, CaughtUp: c.host.Ledger.CaughtUp, CatchUp: c.catchUp, Genesis: c.host.ID.Anchors.Frames, Check: c.host.Ledger.CheckFrame, PeerOf: peerOf, Clock: c.host.Clock, Log: c.host.Log, KeepLog: c.host.KeepLog}
 	for dept, m := range c.host.ID.Anchors.Members {
 		if m.Voter {
@@ -122,6 +122,7 @@ func (c *Cluster) replicaConfig() replica.Config {
 // catchUp fetches the ledger up to a snapshot: from the leader, or from whichever
 // other member has it.
 func (c *Cluster) catchUp(ctx context.Context, leader exchange.Dept, manifest []byte) error {
+	c.host.DiscoverMembers(ctx) // members may have moved since this node's last entry
 	others := slices.Sorted(maps.Keys(c.host.Members()))
 	others = slices.DeleteFunc(others, func(d exchange.Dept) bool { return d == leader || d == c.host.Config.Department })
 	err := c.host.Ledger.CatchUp(ctx, manifest, c.host, append([]exchange.Dept{leader}, others...)...)
@@ -129,6 +130,11 @@ func (c *Cluster) catchUp(ctx context.Context, leader exchange.Dept, manifest []
 		c.lacking.Store(m.Leaves)
 	}
 	return err
+}
+
+func (c *Cluster) raftAddress(dept exchange.Dept) (string, bool) {
+	m, ok := c.host.Locate(dept)
+	return m.Raft, ok
 }
 
 func (c *Cluster) raftMembers() []replica.Peer {

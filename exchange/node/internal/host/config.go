@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/strictyaml"
 	"xinqiao/exchange/source"
 	"xinqiao/policy/profile"
@@ -56,6 +57,8 @@ type Config struct {
 	PersonCRLFrom []ListSource `yaml:"person_crl_from,omitempty"`
 	// Listen are the addresses of this node's three listeners, host:port.
 	Listen Listen `yaml:"listen"`
+	// Advertise are the addresses at which others reach the listeners, where these differ, as behind NAT.
+	Advertise Listen `yaml:"advertise,omitempty"`
 	// Web is the P-256 certificate with which browsers, department systems and
 	// Prometheus reach this node over HTTPS.
 	Web Web `yaml:"web"`
@@ -99,10 +102,10 @@ type Config struct {
 	file string // where Load has read it
 }
 
-// Listen are listening addresses.
+// Listen holds one address for each listener.
 type Listen struct {
-	Raft string `yaml:"raft"` // replication, GM TLS; as admitted by the authority
-	Peer string `yaml:"peer"` // node to node, GM TLS; as admitted by the authority
+	Raft string `yaml:"raft"` // replication, GM TLS
+	Peer string `yaml:"peer"` // node to node, GM TLS
 	Web  string `yaml:"web"`  // exchange API, ledger pages, metrics and health, HTTPS
 }
 
@@ -256,6 +259,11 @@ func (c Config) check() error {
 	for name, addr := range map[string]string{"listen.raft": c.Listen.Raft, "listen.peer": c.Listen.Peer, "listen.web": c.Listen.Web} {
 		if _, _, err := net.SplitHostPort(addr); err != nil {
 			errs = append(errs, fmt.Errorf("%s is not host:port", name))
+		}
+	}
+	for name, addr := range map[string]string{"raft": c.Advertise.Raft, "peer": c.Advertise.Peer, "web": c.Advertise.Web} {
+		if err := governance.CheckAddress(addr); addr != "" && err != nil {
+			errs = append(errs, fmt.Errorf("advertise.%s: %w", name, err))
 		}
 	}
 	if _, err := channel.ParseMode(c.Channel); err != nil {

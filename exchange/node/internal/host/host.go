@@ -52,6 +52,7 @@ type Host struct {
 	OnRollback func(note []byte)
 
 	met         atomic.Pointer[governance.Membership]
+	addresses   addressBook
 	subscribers []Subscriber
 	fatal       chan error
 

@@ -3,7 +3,6 @@ package host
 import (
 	"context"
 	"errors"
-	"maps"
 	"time"
 
 	"xinqiao/exchange"
@@ -61,7 +60,8 @@ func (h *Host) SignedMembers(ctx context.Context) (list []ledger.Signed, err err
 	return list, err
 }
 
-// DiscoverMembers asks all known members for the signed memberships, and admits those that the local ledger lacks.
+// DiscoverMembers asks all known members for the signed memberships, admits those that the local ledger lacks,
+// and learns the addresses of those that have moved.
 func (h *Host) DiscoverMembers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
@@ -79,12 +79,11 @@ func (h *Host) DiscoverMembers(ctx context.Context) {
 			answers <- list
 		}()
 	}
-	all := governance.Membership{Members: map[exchange.Dept]ledger.Member{}, Certs: map[exchange.Dept]ledger.Certs{}}
+	var all governance.Membership
 	for range known {
-		told := h.ID.Anchors.VerifyMembers(h.ID.Engine, <-answers, h.Clock())
-		maps.Copy(all.Members, told.Members)
-		maps.Copy(all.Certs, told.Certs)
+		all.Merge(h.ID.Anchors.VerifyMembers(h.ID.Engine, <-answers, h.Clock()))
 	}
+	h.addresses.learn(all)
 	// What this node's own ledger knows counts, unless a vote has come since.
 	for dept, m := range h.Ledger.AppliedMembers() {
 		if next, told := all.Members[dept]; !told || !next.Voter || m.Voter {

@@ -20,6 +20,11 @@ func (h *Host) OpenPeers() error {
 	if err != nil {
 		return err
 	}
+	listed, err := ReadMembersFile(h.Config, h.ID, h.Clock())
+	if err != nil {
+		return err
+	}
+	h.addresses.learn(listed)
 	h.Endpoint, err = channel.New(channel.Config{Root: h.ID.Anchors.RootDER, Credentials: h.ID.Credentials.Load().Channel(), Mode: mode,
 		Admit: h.admit, Issuers: h.issuers, Clock: h.Clock, Log: h.Log})
 	if err != nil {
@@ -47,10 +52,7 @@ func (h *Host) Members() map[exchange.Dept]ledger.Member {
 }
 
 func (h *Host) peerAddress(dept exchange.Dept) (string, bool) {
-	if m, ok := h.Members()[dept]; ok {
-		return m.Peer, true
-	}
-	m, _, ok := h.metMember(dept)
+	m, ok := h.Locate(dept)
 	return m.Peer, ok
 }
 

@@ -83,6 +83,7 @@ const (
 	ReasonSourceData      Reason = "source-data"
 	ReasonSourceStale     Reason = "source-stale"
 	ReasonSourceUnscanned Reason = "source-unscanned"
+	ReasonAddress         Reason = "address"
 )
 
 // Reasons lists them.
@@ -91,7 +92,8 @@ func Reasons() []Reason {
 		ReasonCertForeign, ReasonCertKey, ReasonCertEnded, ReasonCertEnds, ReasonCRL, ReasonOwnFiles, ReasonSource, ReasonSourceSilent, ReasonUnsigned, ReasonRulesEnd, ReasonDataWrite,
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
-		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned}
+		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
+		ReasonAddress}
 }
 
 // When a look is not well.
@@ -114,6 +116,8 @@ type doctor struct {
 
 	anchors *governance.Anchors // nil when the genesis does not hold
 	keys    *keyring.Keyring    // nil when it does not open
+
+	recorded governance.Membership // the members in a stopped node's ledger
 }
 
 // Doctor looks at everything that the node of a configuration file needs, whether it runs
@@ -153,8 +157,8 @@ func (d *doctor) others(ctx context.Context) {
 		return
 	}
 	defer id.Keys.Close()
+	d.ledger(ctx, id) // first: it has the members' addresses
 	d.peers(ctx, id)
-	d.ledger(ctx, id)
 }
 
 func (d *doctor) add(check, state string, why Reason, value string) {

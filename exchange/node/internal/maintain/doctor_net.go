@@ -21,6 +21,8 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
@@ -79,7 +81,7 @@ func (d *doctor) peers(ctx context.Context, id *host.Identity) {
 			},
 			Address: func(dept exchange.Dept) (string, bool) { m, ok := members[dept]; return m.Peer, ok }})
 	}
-	members := id.Anchors.Members
+	members := d.knownMembers(ctx, id)
 	first := reach(members)
 	defer first.Close()
 	for _, dept := range slices.Sorted(maps.Keys(members)) { // who belongs to the ledger now
@@ -91,11 +93,46 @@ func (d *doctor) peers(ctx context.Context, id *host.Identity) {
 			break
 		}
 	}
+	if own, ok := members[d.cfg.Department]; ok {
+		if err := host.CheckAdvertised(d.cfg, own); err != nil {
+			d.add("address", FindingWarn, ReasonAddress, err.Error())
+		}
+	}
 	client := reach(members)
 	defer client.Close()
 	answers := d.ask(ctx, client, members)
 	d.reached(members, answers, id.Anchors.Origin)
 	d.clocks(answers)
+}
+
+// knownMembers returns the members with the newest addresses that this node has.
+func (d *doctor) knownMembers(ctx context.Context, id *host.Identity) map[exchange.Dept]ledger.Member {
+	if d.runs {
+		ctx, cancel := context.WithTimeout(ctx, reachWithin)
+		defer cancel()
+		s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{})
+		if err == nil && len(s.Members) > 0 {
+			return s.ActiveMembers()
+		}
+	}
+	known := governance.Membership{}
+	known.Merge(governance.Membership{Members: id.Anchors.Members})
+	listed, err := host.ReadMembersFile(d.cfg, id, d.clock())
+	if err != nil {
+		d.add("config", FindingFail, ReasonConfig, err.Error())
+	}
+	known.Merge(listed)
+	known.Merge(d.recorded)
+	return known.Members
+}
+
+// recordedMembers returns the active members of a stopped node's ledger.
+func recordedMembers(l *ledger.Ledger) governance.Membership {
+	m := governance.Membership{Members: l.AppliedMembers(), Serials: map[exchange.Dept]uint64{}}
+	for dept := range m.Members {
+		_, m.Serials[dept] = l.AppliedMember(dept)
+	}
+	return m
 }
 
 func (d *doctor) ask(ctx context.Context, client *peer.Client, members map[exchange.Dept]ledger.Member) map[exchange.Dept]told {
@@ -217,6 +254,7 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 		why = ReasonLocked
 	}
 	if err == nil {
+		d.recorded = recordedMembers(h.Ledger)
 		s := h.Ledger.Stats()
 		value = fmt.Sprintf("%d, %d cosigned", s.Size, s.CosignedSize)
 	}

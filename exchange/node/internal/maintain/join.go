@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"slices"
@@ -22,13 +23,14 @@ import (
 )
 
 // Invitation is what a department was given so that its node can join: the files'
-// bytes. Trust and Order may be left out.
+// bytes. Trust, Order and Members may be left out.
 type Invitation struct {
 	Genesis         []byte
 	Sign, Enc       []byte // PEM
 	WebCert, WebKey []byte // PEM
 	Trust           []byte // what verifiers go by
 	Order           []byte // the authority's order that admits the department
+	Members         []byte // a governance snapshot, for the addresses of members that have moved since the genesis
 }
 
 // Joining is what an invitation amounts to, once all of it was checked.
@@ -43,6 +45,8 @@ type Joining struct {
 	Reached     []string      `json:"reached"`   // members whose node was reached
 	Unreachable []string      `json:"unreachable"`
 	Department  exchange.Dept `json:"department"`
+
+	moved map[exchange.Dept]ledger.Member // from Invitation.Members
 }
 
 // Errors of CheckInvitation.
@@ -56,7 +60,7 @@ var (
 	// ErrNotOurs: a certificate is another department's, for another key, or for
 	// another use.
 	ErrNotOurs = errors.New("a certificate is not for this node")
-	// ErrAddress: the authority signed another address than the node listens on.
+	// ErrAddress: the authority signed another address than the node advertises.
 	ErrAddress = errors.New("the address differs from the one that the authority signed")
 	// ErrNotAdmitted: what should admit the department does not.
 	ErrNotAdmitted = errors.New("the department is not admitted")
@@ -99,6 +103,13 @@ func CheckInvitation(c host.Config, in Invitation, digest string, now time.Time)
 		if err := sameTrust(a, in.Trust, j.Authority); err != nil {
 			return j, err
 		}
+	}
+	if len(in.Members) > 0 {
+		s, err := governance.ReadStanding(in.Members)
+		if err != nil {
+			return j, fmt.Errorf("members.json: %w", err)
+		}
+		j.moved = a.VerifyMembers(engine, s.Signed, now).Members
 	}
 	return j, j.admitted(c, in, a, certs)
 }
@@ -160,12 +171,10 @@ func checkWeb(c host.Config, in Invitation, now time.Time) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, fmt.Errorf("web certificate: %w", err)
 	}
-	host, _, err := net.SplitHostPort(c.Listen.Web)
-	if err == nil {
-		err = leaf.VerifyHostname(host)
-	}
-	if err != nil {
-		return time.Time{}, fmt.Errorf("%w: listen.web: %w", ErrNotOurs, err)
+	if name, _, err := net.SplitHostPort(host.Advertised(c).Web); err == nil {
+		if err := leaf.VerifyHostname(name); err != nil {
+			return time.Time{}, fmt.Errorf("%w: advertise.web or listen.web: %w", ErrNotOurs, err)
+		}
 	}
 	if now.After(leaf.NotAfter) {
 		return time.Time{}, fmt.Errorf("%w: the web certificate expired at %s", ErrNotOurs, leaf.NotAfter)
@@ -207,10 +216,8 @@ func (j *Joining) admitted(c host.Config, in Invitation, a *governance.Anchors, 
 	if (j.Ordered || !hasLedger(c)) && (!bytes.Equal(signed.Sign, certs.Sign) || !bytes.Equal(signed.Enc, certs.Enc)) {
 		return fmt.Errorf("%w: the authority signed different certificates for it", ErrNotAdmitted)
 	}
-	for _, p := range []struct{ key, own, signed string }{{"listen.raft", c.Listen.Raft, member.Raft}, {"listen.peer", c.Listen.Peer, member.Peer}} {
-		if (j.Ordered || !hasLedger(c)) && p.own != p.signed {
-			return fmt.Errorf("%w: %s is %s, but the authority signed %s", ErrAddress, p.key, p.own, p.signed)
-		}
+	if err := host.CheckAdvertised(c, member); err != nil && (j.Ordered || !hasLedger(c)) {
+		return fmt.Errorf("%w: %w", ErrAddress, err)
 	}
 	return nil
 }
@@ -276,6 +283,7 @@ func (j *Joining) Reach(ctx context.Context, c host.Config, genesis []byte, now 
 			return fmt.Errorf("%s: %w", p[0], err)
 		}
 	}
+	maps.Copy(a.Members, j.moved)
 	var d net.Dialer
 	for dept, m := range a.Members {
 		if dept == c.Department {
