@@ -61,7 +61,7 @@ Run this on the administrator's own machine, not on the node.`,
 			return keyringError(err)
 		}
 		defer keys.Close()
-		line := fmt.Sprintf("- {id: %s, role: %s, key: %q}\n", cmp.Or(id, role+"-1"), role, rule.AdminKey(keys.SignPublic()))
+		line := enrolmentLine(cmp.Or(id, role+"-1"), role, keys)
 		if list, err := governance.ReadAdministrators([]byte(line)); err != nil || list[0].Check() != nil {
 			return usageError(cmd, errors.Join(err, list[0].Check()))
 		}

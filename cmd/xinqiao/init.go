@@ -6,11 +6,8 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"net"
 	"os"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 
@@ -20,6 +17,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/node"
 )
 
 // newInitCommand returns `xinqiao init`: a department's node from nothing to what
@@ -29,9 +27,12 @@ func newInitCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init --dept D --name N --name-en N --uscc CODE --host HOST [--dir DIR]",
 		Short: "Create a node's keys, certificate requests and configuration",
-		Long: `Set up a node in a directory private to the service user. This creates the keys, two certificate
-signing requests, an admission request (admission.yaml), a commented node.yaml, and locations for
-rules, catalogue and data. It then prints the next steps.
+		Long: `Set up a node in a directory private to the service user. This creates the keys, a commented
+node.yaml, and locations for rules, catalogue and data. Once the administrators are enrolled, it
+also writes the join request for the sharing authority, DEPT.request.
+
+--admin-keys creates the administrators' keys here. To create them on their own machines instead,
+collect the output of xinqiao admin key in administrators.yaml and rerun this command.
 
 Rerun with only --dir to list the files and create missing ones. Keys and editable files are never
 overwritten. The command fails if the flags conflict with node.yaml.
@@ -42,7 +43,7 @@ XINQIAO_PASSPHRASE, which the service then needs too.
 --synthetic creates a trial node that accepts no real identities. It has two operators and one
 client system, whose token is in trial.token.`,
 		Example: `  xinqiao init --dir /etc/xinqiao --dept renshe --name 人社局 --name-en "Human Resources" --uscc 11330100MB1234567X \
-    --host 10.1.0.7 --data /var/lib/xinqiao --passphrase-file /etc/xinqiao/passphrase
+    --host 10.1.0.7 --data /var/lib/xinqiao --passphrase-file /etc/xinqiao/passphrase --admin-keys /media/usb/keys
   xinqiao init --dir /etc/xinqiao`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd)) },
@@ -53,15 +54,19 @@ client system, whose token is in trial.token.`,
 	flags.StringVar(&f.name, "name", "", "department name")
 	flags.StringVar(&f.nameEN, "name-en", "", "department name in English")
 	flags.StringVar(&f.uscc, "uscc", "", "unified social credit code")
-	flags.StringVar(&f.raft, "raft", "",
-		"host:port to listen on and advertise for Raft (default: port 7443 of the first --host)")
-	flags.StringVar(&f.peer, "peer", "", "host:port to listen on and advertise for peer requests (default: port 7444)")
+	flags.StringVar(&f.listen, "listen", "", "IP address to listen on, or 0.0.0.0 for all (default: the first --host)")
+	flags.StringVar(&f.raft, "raft", "", "host:port to listen on for Raft (default: port 7443)")
+	flags.StringVar(&f.peer, "peer", "", "host:port to listen on for peer requests (default: port 7444)")
+	flags.StringVar(&f.advertise.Raft, "advertise-raft", "", "host:port that others dial for Raft, if it is forwarded")
+	flags.StringVar(&f.advertise.Peer, "advertise-peer", "",
+		"host:port that others dial for peer requests, if it is forwarded")
+	flags.StringVar(&f.adminKeys, "admin-keys", "", "create the administrators' keyrings and passphrases in this `directory`")
 	flags.StringVar(&f.web, "web", "", "host:port for the API, console and metrics (default: port 8443)")
 	flags.StringArrayVar(&f.hosts, "host", nil,
 		"host name or IP address of the node; additional ones are only added to the certificates")
 	flags.StringVar(&f.data, "data", "", "directory for the ledger and vault (default: DIR/data)")
 	flags.BoolVar(&f.synthetic, "synthetic", false, "create a trial node with synthetic identities and a client system")
-	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "existing file with the keyring's passphrase")
+	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase; a random one is created if missing")
 	offerOutput(cmd)
 	cmd.MarkFlagsOneRequired("dir", "dept")
 	return cmd
@@ -78,6 +83,7 @@ const (
 	nodeGenesis   = "genesis.json"
 	nodeTrust     = "trust.json"
 	nodeOrder     = "order.xq"
+	nodeMembers   = "members.json"
 	nodeTrial     = "trial.token"
 )
 
@@ -85,6 +91,8 @@ const (
 type nodeInit struct {
 	dir, dept, name, nameEN, uscc string
 	raft, peer, web, data         string
+	listen, adminKeys             string
+	advertise                     node.Listen
 	hosts                         []string
 	synthetic                     bool
 	passphraseFile                string
@@ -122,11 +130,20 @@ func (f *nodeInit) run(cmd *cobra.Command) error {
 	if err := f.texts(); err != nil {
 		return err
 	}
+	if err := f.enrolAdministrators(cmd); err != nil {
+		return err
+	}
+	request, err := f.writeRequest()
+	if err != nil {
+		return err
+	}
 	waiting := f.awaited()
 	err = show(cmd, map[string]any{"files": f.done, "signingKey": cert.KeyFingerprint(sign.Public()),
-		"encryptionKey": cert.KeyFingerprint(enc.Public())},
+		"encryptionKey": cert.KeyFingerprint(enc.Public()), "request": request},
 		func(w io.Writer) { f.table(cmd, w) })
-	if err == nil {
+	if err == nil && request != nil {
+		f.printRequestSteps(cmd, request)
+	} else if err == nil {
 		f.next(cmd, sign, enc, waiting)
 	}
 	return err
@@ -138,11 +155,10 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 	cfg, err := loadNode(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		if len(f.hosts) > 0 {
-			f.raft = cmp.Or(f.raft, net.JoinHostPort(f.hosts[0], "7443"))
-			f.peer = cmp.Or(f.peer, net.JoinHostPort(f.hosts[0], "7444"))
-			f.web = cmp.Or(f.web, net.JoinHostPort(f.hosts[0], "8443"))
+		for i, host := range f.hosts {
+			f.hosts[i] = strings.ToLower(host)
 		}
+		f.defaultAddresses()
 		return f.check(cmd)
 	case err != nil:
 		return &hintError{err, "fix the file, or move it away and rerun with all flags"}
@@ -151,7 +167,8 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 		flag string
 		said *string
 		have string
-	}{{"dept", &f.dept, string(cfg.Department)}, {"raft", &f.raft, cfg.Listen.Raft}, {"peer", &f.peer, cfg.Listen.Peer}, {"web", &f.web, cfg.Listen.Web}} {
+	}{{"dept", &f.dept, string(cfg.Department)}, {"raft", &f.raft, cfg.Listen.Raft}, {"peer", &f.peer, cfg.Listen.Peer}, {"web", &f.web, cfg.Listen.Web},
+		{"advertise-raft", &f.advertise.Raft, cfg.Advertise.Raft}, {"advertise-peer", &f.advertise.Peer, cfg.Advertise.Peer}} {
 		if *c.said != "" && *c.said != c.have {
 			return usageError(cmd, &hintError{fmt.Errorf("--%s is %s, but %s has %s", c.flag, *c.said, path, c.have),
 				"use another directory for another department; to change this node, edit " + nodeConfig})
@@ -161,7 +178,7 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 	if f.passphraseFile == "" {
 		f.passphraseFile = cfg.PassphraseFile
 	}
-	f.data = filepath.Dir(cfg.Data)
+	f.data, f.advertise.Web = filepath.Dir(cfg.Data), cfg.Advertise.Web
 	if cfg.Keyring != filepath.Join(f.dir, pkiKeyring) {
 		return &hintError{fmt.Errorf("%s keeps its keys in %s", path, cfg.Keyring),
 			"create certificate requests for these keys with xinqiao pki csr"}
@@ -179,25 +196,8 @@ func (f *nodeInit) check(cmd *cobra.Command) error {
 			fmt.Errorf("--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter",
 				f.dept))
 	}
-	seen := map[string]string{}
-	for _, c := range [][2]string{{"raft", f.raft}, {"peer", f.peer}, {"web", f.web}} {
-		flag, addr := c[0], c[1]
-		host, port, err := net.SplitHostPort(addr)
-		n, bad := strconv.Atoi(port)
-		if err != nil || host == "" || bad != nil || n < 1 || n > 65535 {
-			return usageError(cmd,
-				fmt.Errorf("--%s %q is not host:port with a port from 1 to 65535: set --host, or --raft, --peer and --web", flag, addr))
-		}
-		// Its Raft address names the node to the others: one that stands for all
-		// interfaces names nobody.
-		if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
-			return usageError(cmd,
-				fmt.Errorf("--%s %s is a wildcard address: use the address that others connect to", flag, addr))
-		}
-		if other := seen[addr]; other != "" {
-			return usageError(cmd, fmt.Errorf("--%s and --%s are both %s: use different ports", flag, other, addr))
-		}
-		seen[addr] = flag
+	if err := f.checkAddresses(cmd); err != nil {
+		return err
 	}
 	return f.checkNames(cmd)
 }
@@ -253,6 +253,11 @@ func (f *nodeInit) keyring(cmd *cobra.Command) (*keyring.Keyring, error) {
 	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
 		state = "made"
 		if f.passphraseFile != "" {
+			if created, err := generatePassphrase(f.passphraseFile, path); err != nil {
+				return nil, err
+			} else if created {
+				f.add(f.passphraseFile, "made", "")
+			}
 			if info, err := os.Stat(f.passphraseFile); err == nil && info.Mode().Perm()&0o077 != 0 {
 				return nil, &hintError{fmt.Errorf("%s is readable by other users", f.passphraseFile),
 					"chmod 600 " + f.passphraseFile + ", and put a new passphrase in it"}
@@ -291,17 +296,6 @@ func (f *nodeInit) requests(sign *keyring.SignKey, enc *keyring.EncKey) error {
 		f.add(path, "made", "")
 	}
 	return nil
-}
-
-// names are the hosts in the certificates.
-func (f *nodeInit) names() []string {
-	hosts := slices.Clone(f.hosts)
-	for _, addr := range []string{f.raft, f.peer, f.web} {
-		if host, _, err := net.SplitHostPort(addr); err == nil && !slices.Contains(hosts, host) {
-			hosts = append(hosts, host)
-		}
-	}
-	return hosts
 }
 
 // texts writes what people will edit, where it is not there yet.
@@ -359,24 +353,16 @@ func (f *nodeInit) next(cmd *cobra.Command, sign *keyring.SignKey, enc *keyring.
 		printf(cmd, to, "next: xinqiao join --config %s\n", config)
 		return
 	}
-	names := "--host " + strings.Join(f.names(), " --host ")
 	printf(cmd, to, `Next steps:
 1. The owner and the security administrator each create a key on their own machine and send
    you the enrolment line for %s:
      xinqiao admin key --keyring owner.xq --role owner
      xinqiao admin key --keyring security.xq --role security
-2. Send only %s, %s, %s and %s from %s to the sharing authority, and never %s.
-   Confirm these fingerprints by telephone; both administrators confirm theirs too:
-     signing    %s
-     encryption %s
-3. The CA issues the certificates:
-     xinqiao pki issue --ca issuing --dept %s --csr DIRECTORY %s --web --out DIRECTORY
-   For a new ledger, the authority lists %s in the charter (xinqiao genesis).
-   For an existing ledger, it runs xinqiao member set %s.
-4. Configure rules, catalogue, operators and systems (see %s), and back up %s.
-5. When you have received %s, %s, %s, %s and %s, run:
-     xinqiao join --config %s --from THEIR-DIRECTORY
-`, nodeAdmins, pkiSignCSR, pkiEncCSR, nodeAdmission, nodeAdmins, f.dir, pkiKeyring, cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()),
-		f.dept, names, nodeAdmission, f.dept, nodeConfig, pkiKeyring,
-		pkiSign, pkiEnc, pkiWeb, pkiWebKey, nodeGenesis, config)
+2. Write the join request for the sharing authority:
+     xinqiao init --dir %s
+To create their keys here instead, add --admin-keys DIRECTORY to that command.
+If you send the certificate requests separately, confirm these fingerprints by telephone:
+  signing    %s
+  encryption %s
+`, filepath.Join(f.dir, nodeAdmins), f.dir, cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()))
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
@@ -35,7 +36,8 @@ peer: %s
 sign_cert: %s
 enc_cert: %s
 administrators: %s
-`, f.dept, f.dept, f.dept, quoted(f.name), quoted(f.nameEN), quoted(f.uscc), quoted(f.raft), quoted(f.peer), pkiSign, pkiEnc, nodeAdmins), nil
+`, f.dept, f.dept, f.dept, quoted(f.name), quoted(f.nameEN), quoted(f.uscc), quoted(cmp.Or(f.advertise.Raft, f.raft)),
+		quoted(cmp.Or(f.advertise.Peer, f.peer)), pkiSign, pkiEnc, nodeAdmins), nil
 }
 
 // ownRule is the least that binds a department's own people: those on its roster,
@@ -99,7 +101,7 @@ func (f *nodeInit) config() (string, error) {
 	}
 	return strings.NewReplacer("{dept}", f.dept, "{population}", population, "{data}", quoted(data), "{vault}", quoted(vault),
 		"{passphrase}", passphrase, "{raft}", quoted(f.raft), "{peer}", quoted(f.peer), "{web}", quoted(f.web),
-		"{people}", people, "{systems}", systems).Replace(configTemplate), nil
+		"{advertise}", f.advertiseSection(), "{people}", people, "{systems}", systems).Replace(configTemplate), nil
 }
 
 // trialToken makes the token of a trial's system, and returns its SM3.
@@ -159,13 +161,13 @@ enc_cert: enc.pem
 # crl: crl.pem
 
 listen:
-  # Between departments. The authority admits the node under these two: whoever
-  # changes them tells it first.
+  # Between departments. To change how others reach these two, see "Move a node" in
+  # xinqiao manual operate/members.
   raft: {raft}
   peer: {peer}
   # This department's systems, officers and Prometheus, HTTPS.
   web: {web}
-web:
+{advertise}web:
   cert: web.pem
   key: web.key
 

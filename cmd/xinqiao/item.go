@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/itemdraft"
+	"xinqiao/cmd/xinqiao/internal/trial"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
@@ -83,13 +85,29 @@ func addItem(cmd *cobra.Command, r itemdraft.Request) error {
 		return &hintError{fmt.Errorf("no membership record found for %s", cfg.Department), "start the node first"}
 	}
 	r.Config, r.Now, r.Prompt, r.Progress = cfg, time.Now(), terminalPrompt(cmd), cmd.ErrOrStderr()
+	t := &trial.Trial{Dir: filepath.Join(filepath.Dir(r.ConfigPath), "..")}
+	if cfg.Department == trial.Holder && t.Check() == nil {
+		r.Trial = &itemdraft.Trial{Requester: trial.Requester, Placeholder: t.Placeholder()}
+	}
 	result, err := itemdraft.Add(cmd.Context(), r)
+	if r.Trial != nil && errors.Is(err, itemdraft.ErrNoSubject) {
+		return &hintError{err, populationHint}
+	}
 	if _, input := errors.AsType[*itemdraft.InputError](err); input {
 		return usageError(cmd, err)
 	} else if err != nil {
 		return withHint(err, []hinted{{table.ErrSheets, exitUsage, "name the sheet with --sheet"}})
 	}
 	err = show(cmd, result, func(w io.Writer) { printDraftedItem(cmd, w, result) })
+	if r.Trial != nil {
+		if result.Report.Quarantined > 0 {
+			notef(cmd, "\nIf the quarantined identifiers are synthetic, run xinqiao trial start --synthetic%s\n",
+				dirFlag(t))
+		}
+		notef(cmd, "\nThis is a trial: decisions that you left out have placeholders. Next:\n"+
+			"  xinqiao trial share%s %s\n", dirFlag(t), r.Item)
+		return err
+	}
 	notef(cmd, `
 Review the files. Defaults: %[2]s is the source department; sharing is conditional on the rule's
 purposes; the rule is valid for one year, with 10 reads per case and 30 days' retention. Then:

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/joinfile"
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
@@ -23,11 +24,14 @@ import (
 func newJoinCommand() *cobra.Command {
 	var f nodeJoin
 	cmd := &cobra.Command{
-		Use:   "join --config FILE [--from DIR] [--genesis-sm3 HEX]",
+		Use:   "join --config FILE [--from REPLY] [--genesis-sm3 HEX]",
 		Short: "Verify and install a node's certificates and genesis file",
-		Long: `After xinqiao init, verify the files from the sharing authority and the CA, and install them at
-the configured paths. Required: sign.pem, enc.pem, web.pem, web.key and genesis.json. Optional:
-trust.json, crl.pem and order.xq, the signed admission from xinqiao member set.
+		Long: `After xinqiao init, verify the sharing authority's reply file, and install its contents at the
+configured paths. With --admin-keys, also sign the node's first rules and roster.
+
+--from can also be a directory. Required: sign.pem, enc.pem, web.pem, web.key and genesis.json.
+Optional: trust.json, crl.pem, web-ca.pem, members.json (xinqiao member list -o json) and order.xq,
+the signed admission from xinqiao member set.
 
 Nothing is installed unless all checks pass. The certificates must match the department, its keys
 and the genesis root. An existing genesis file must be identical. The signed addresses must match
@@ -35,7 +39,7 @@ the configuration and be free, and members must be reachable. To detect tamperin
 the genesis hash from the authority by telephone and pass it with --genesis-sm3.
 
 Without --from, the installed files are checked again.`,
-		Example: `  xinqiao join --config /etc/xinqiao/node.yaml --from /media/usb --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
+		Example: `  xinqiao join --config /etc/xinqiao/node.yaml --from renshe.reply --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
   xinqiao join --config /etc/xinqiao/node.yaml`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -44,7 +48,8 @@ Without --from, the installed files are checked again.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.config, "config", "", "node configuration file")
-	flags.StringVar(&f.from, "from", "", "directory with the received files")
+	flags.StringVar(&f.from, "from", "", "the reply file, or a directory with the received files")
+	flags.StringVar(&f.adminKeys, "admin-keys", "", "sign the rules and roster with the keys that init created in this `directory`")
 	flags.StringVar(&f.digest, "genesis-sm3", "",
 		"SM3 hash of genesis.json, confirmed by the sharing authority (xinqiao sm hash)")
 	flags.BoolVar(&f.offline, "offline", false, "skip the port and connectivity checks")
@@ -56,7 +61,9 @@ Without --from, the installed files are checked again.`,
 // nodeJoin are the flags of `join`.
 type nodeJoin struct {
 	config, from, digest string
+	adminKeys            string
 	offline              bool
+	reply                *joinfile.File // if from is a file
 }
 
 // sent is a file that was sent, and where its place is.
@@ -73,12 +80,21 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 		return err
 	}
 	var in node.Invitation
-	var crl []byte
+	var crl, webCA []byte
+	if info, err := os.Stat(f.from); f.from != "" && (err != nil || !info.IsDir()) {
+		reply, err := joinfile.Read(f.from, joinfile.Reply)
+		if err != nil {
+			return &hintError{err, "use the .reply file from the sharing authority"}
+		}
+		f.reply = &reply
+	}
 	base := filepath.Dir(f.config)
 	files := []sent{{pkiSign, cfg.SignCert, 0o644, true, &in.Sign}, {pkiEnc, cfg.EncCert, 0o644, true, &in.Enc},
 		{pkiWeb, cfg.Web.Cert, 0o644, true, &in.WebCert}, {pkiWebKey, cfg.Web.Key, 0o600, true, &in.WebKey},
 		{nodeGenesis, cfg.Genesis, 0o644, true, &in.Genesis}, {nodeTrust, filepath.Join(base, nodeTrust), 0o644, false, &in.Trust},
-		{nodeOrder, "", 0, false, &in.Order}, {pkiCRL, cmp.Or(cfg.CRL, filepath.Join(base, pkiCRL)), 0o644, cfg.CRL != "", &crl}}
+		{nodeOrder, "", 0, false, &in.Order}, {pkiCRL, cmp.Or(cfg.CRL, filepath.Join(base, pkiCRL)), 0o644, cfg.CRL != "", &crl},
+		{pkiWebCA, filepath.Join(base, pkiWebCA), 0o644, false, &webCA},
+		{nodeMembers, membersFile(cfg), 0o644, false, &in.Members}}
 	var missing []string
 	for i := range files {
 		if err := f.read(&files[i]); err != nil {
@@ -111,6 +127,11 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 			return err
 		}
 	}
+	if f.adminKeys != "" {
+		if err := adminKeys(f.adminKeys).signAll(cmd.Context(), f.config); err != nil {
+			return &hintError{err, "the reply is installed; fix this and repeat the command"}
+		}
+	}
 	err = show(cmd, j, func(w io.Writer) {
 		printf(cmd, w,
 			"ledger       %s\ngenesis      %s (SM3)\nauthority    %s\ndepartment   %s, "+
@@ -125,7 +146,12 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 
 // read takes what was sent, or what is in its place already.
 func (f *nodeJoin) read(s *sent) (err error) {
-	if f.from != "" {
+	if f.reply != nil {
+		if text, ok := f.reply.Documents[s.name]; ok {
+			*s.content = []byte(text)
+			return nil
+		}
+	} else if f.from != "" {
 		if *s.content, err = readSmall(filepath.Join(f.from, s.name)); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -137,16 +163,25 @@ func (f *nodeJoin) read(s *sent) (err error) {
 	return err
 }
 
+// membersFile returns where a node looks for a governance snapshot.
+func membersFile(cfg node.Config) string {
+	return filepath.Join(filepath.Dir(cfg.Genesis), nodeMembers)
+}
+
 func (f *nodeJoin) next(cmd *cobra.Command, j node.Joining) {
 	to := cmd.ErrOrStderr()
 	if f.digest == "" {
 		printf(cmd, to, "The genesis file has not been independently confirmed: compare its SM3 by telephone.\n")
 	}
-	sign := "xinqiao policy sign --config " + f.config + " --keyring "
-	printf(cmd, to,
-		"The rules take effect once the owner and the security administrator sign them: %sowner.xq, "+
-			"then %ssecurity.xq\n"+
-			"Operators cannot send requests until both have also run xinqiao roster sign\n", sign, sign)
+	if sign := "xinqiao policy sign --config " + f.config + " --keyring "; f.adminKeys == "" {
+		printf(cmd, to,
+			"The rules take effect once the owner and the security administrator sign them: %sowner.xq, "+
+				"then %ssecurity.xq\n"+
+				"Operators cannot send requests until both have also run xinqiao roster sign\n", sign, sign)
+	} else {
+		printf(cmd, to, "Signed the rules and the roster. Give each administrator their files from %s, "+
+			"then delete it.\nEach should set a new passphrase: xinqiao keyring passphrase\n", f.adminKeys)
+	}
 	serve := "xinqiao serve --config " + f.config
 	switch {
 	case j.Founding:
@@ -173,14 +208,14 @@ func joinError(err error) error {
 		{node.ErrNotOurs, exitUnverified,
 			"inspect it with xinqiao pki show FILE, and ask the CA to certify the requests from xinqiao init"},
 		{node.ErrAddress, exitUnverified,
-			"fix listen in node.yaml, or ask the sharing authority to sign the right address (xinqiao member set)"},
+			"fix listen or advertise in node.yaml, or ask the sharing authority to sign the right address (xinqiao member set)"},
 		{node.ErrGenesis, exitUnverified, "do not use the file; get genesis.json from the sharing authority"},
 		{governance.ErrOrder, exitUnverified, "order.xq must be the output of xinqiao member set; the file is optional"},
 		{node.ErrNotAdmitted, exitUnverified, "contact the sharing authority; do not install these files manually"},
 		{cert.ErrForeign, exitUnverified,
 			"the certificate and the genesis file belong to different exchanges; contact the sharing authority"},
 		{node.ErrUnreached, exitFailed,
-			"check connectivity to the members (listen.raft, listen.peer), or skip this check with --offline"},
+			"check connectivity to the members (their Raft and peer ports), or skip this check with --offline"},
 		{os.ErrNotExist, exitFailed, "run xinqiao init to create the missing files"},
 	}))
 }

@@ -84,17 +84,26 @@ func (f *orderFlags) done(cmd *cobra.Command, changes []ledger.FactChange) error
 	return done(cmd, map[string]any{"file": f.out, "changes": list})
 }
 
+// open returns the authority's keyring and its passphrase.
+func (f *orderFlags) open() (*keyring.Keyring, []byte, error) {
+	secret, err := (node.Config{PassphraseFile: f.passphrase}).Passphrase()
+	if err != nil {
+		return nil, nil, err
+	}
+	authority, err := keyring.Open(f.keys, secret, gm.Emmansun())
+	if err != nil {
+		return nil, nil, fmt.Errorf("open the authority's keyring: %w", err)
+	}
+	return authority, secret, nil
+}
+
 // signed writes the order.
 func (f *orderFlags) signed(s governance.Standing, changes ...ledger.FactChange) error {
-	secret, err := (node.Config{PassphraseFile: f.passphrase}).Passphrase()
+	authority, _, err := f.open()
 	if err != nil {
 		return err
 	}
 	engine := gm.Emmansun()
-	authority, err := keyring.Open(f.keys, secret, engine)
-	if err != nil {
-		return fmt.Errorf("open the authority's keyring: %w", err)
-	}
 	if err := s.Proven(engine, authority.SignKeys(), changes); err != nil {
 		return &hintError{err,
 			"take a new snapshot from another department's node, and check that the keyring is the sharing authority's"}

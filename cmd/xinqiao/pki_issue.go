@@ -236,11 +236,15 @@ func (f *issueFlags) accept(cmd *cobra.Command, usage cert.Usage, csr cert.CSR) 
 		return fmt.Errorf("the %s request is for %s, not %s", usage, csr.Dept, f.dept)
 	}
 	if refused := refusedHosts(csr, f.hosts); len(refused) > 0 {
-		return &hintError{fmt.Errorf("the %s request contains unapproved host names: %s", usage,
-			strings.Join(refused, ", ")),
-			"if these names belong to the department's node, approve them: --host " + strings.Join(refused, " --host ")}
+		return unapprovedHosts(usage, refused)
 	}
 	return nil
+}
+
+func unapprovedHosts(usage cert.Usage, refused []string) error {
+	return &hintError{fmt.Errorf("the %s request contains unapproved host names: %s", usage,
+		strings.Join(refused, ", ")),
+		"if these names belong to the department's node, approve them: --host " + strings.Join(refused, " --host ")}
 }
 
 // openKeyring opens a department's keyring, or makes it.

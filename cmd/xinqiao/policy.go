@@ -2,8 +2,10 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strings"
 	"time"
@@ -99,13 +101,28 @@ func (f *policyFlags) ledger(cmd *cobra.Command) (cfg node.Config, s governance.
 	} else if b, asked := fetchStanding(cmd.Context(), cfg, admin.StandingQuery{Rules: true}); asked == nil {
 		s, err = governance.ReadStanding(b)
 	} else {
-		s, err = governance.FoundingStanding(cfg.Genesis)
+		s, err = initialStanding(cfg)
 	}
 	if err == nil {
 		err = s.Vouched(cfg.Genesis, cfg.Department, time.Now())
 	}
 	return cfg, s, withHint(err, []hinted{{governance.ErrUnproven, exitUnverified,
 		"the node reports unproven administrators, or genesis.json belongs to another ledger"}})
+}
+
+// initialStanding returns what a stopped node knows without its ledger: the genesis file and, if it joined later, the
+// members in its reply.
+func initialStanding(cfg node.Config) (governance.Standing, error) {
+	s, err := governance.FoundingStanding(cfg.Genesis)
+	if err != nil || s.Member(cfg.Department).Active {
+		return s, err
+	}
+	later, err := (&orderFlags{standing: membersFile(cfg)}).read()
+	if errors.Is(err, fs.ErrNotExist) {
+		return s, nil
+	}
+	s.Members, s.Signed = later.Members, later.Signed
+	return s, err
 }
 
 // first is the first argument, or "".

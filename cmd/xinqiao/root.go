@@ -29,7 +29,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 	root.SetHelpFunc(printHelp)
 	addLanguageFlag(root)
 	addGroup(root, "start", "Getting started:",
-		newDemoCommand(), newSandboxCommand(), newInitCommand(), newJoinCommand())
+		newDemoCommand(), newTrialCommand(), newSandboxCommand(), newInitCommand(), newJoinCommand())
 	addGroup(root, "request", "Requesting data (integrators):",
 		newAskCommand(), newCallCommand(), newCopyCommand(), newDutyCommand())
 	addGroup(root, "citizen", "Serving citizens (case officers):",

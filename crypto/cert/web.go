@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"net"
 	"time"
@@ -43,29 +44,81 @@ func NewWebCA(name string, now time.Time, life time.Duration) (certPEM, keyPEM [
 // IssueWeb makes a P-256 key and a server certificate for hosts, which are host
 // names and IP addresses; at least one is needed.
 func IssueWeb(caCertPEM, caKeyPEM []byte, hosts []string, now time.Time, life time.Duration) (certPEM, keyPEM []byte, err error) {
+	if keyPEM, err = NewWebKey(); err != nil {
+		return nil, nil, err
+	}
+	public, err := WebPublicKey(keyPEM)
+	if err == nil {
+		certPEM, err = CertifyWebKey(caCertPEM, caKeyPEM, public, hosts, now, life)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return certPEM, keyPEM, nil
+}
+
+// NewWebKey returns a new P-256 private key as PKCS #8 PEM.
+func NewWebKey() ([]byte, error) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return nil, fmt.Errorf("generate web key: %w", err)
+	}
+	_, keyPEM, err := encodeWeb(nil, key)
+	return keyPEM, err
+}
+
+// WebPublicKey returns the public key of a private key from NewWebKey, as PEM.
+func WebPublicKey(keyPEM []byte) ([]byte, error) {
+	block, _ := pem.Decode(keyPEM)
+	if block == nil {
+		return nil, errors.New("the web key is not in PEM format")
+	}
+	key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
+	private, ok := key.(*ecdsa.PrivateKey)
+	if err != nil || !ok {
+		return nil, errors.New("the web key is not a P-256 key in PKCS #8 format")
+	}
+	der, err := x509.MarshalPKIXPublicKey(&private.PublicKey)
+	return pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der}), err
+}
+
+func parseWebPublicKey(publicPEM []byte) (*ecdsa.PublicKey, error) {
+	if block, _ := pem.Decode(publicPEM); block != nil {
+		key, _ := x509.ParsePKIXPublicKey(block.Bytes) // nil after an error
+		if public, ok := key.(*ecdsa.PublicKey); ok && public.Curve == elliptic.P256() {
+			return public, nil
+		}
+	}
+	return nil, fmt.Errorf("%w: want a P-256 public key in PEM format", ErrRequest)
+}
+
+// CertifyWebKey is IssueWeb for a public key from WebPublicKey, so that the private key stays on the node.
+func CertifyWebKey(
+	caCertPEM, caKeyPEM, publicPEM []byte, hosts []string, now time.Time, life time.Duration,
+) ([]byte, error) {
 	if len(hosts) == 0 || life <= 0 {
-		return nil, nil, fmt.Errorf("issue web certificate: %w: a host and a positive lifetime are needed", ErrRequest)
+		return nil, fmt.Errorf("issue web certificate: %w: a host and a positive lifetime are needed", ErrRequest)
 	}
 	pair, err := tls.X509KeyPair(caCertPEM, caKeyPEM)
 	if err != nil {
-		return nil, nil, fmt.Errorf("issue web certificate: read the web CA: %w", err)
+		return nil, fmt.Errorf("issue web certificate: read the web CA: %w", err)
 	}
 	ca := pair.Leaf
 	if !ca.IsCA || now.Before(ca.NotBefore) || now.After(ca.NotAfter) {
-		return nil, nil, fmt.Errorf("issue web certificate: %w: "+
+		return nil, fmt.Errorf("issue web certificate: %w: "+
 			"the web CA's certificate is not a CA certificate or is not valid now", ErrRequest)
 	}
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	key, err := parseWebPublicKey(publicPEM)
 	if err != nil {
-		return nil, nil, fmt.Errorf("issue web certificate: %w", err)
+		return nil, fmt.Errorf("issue web certificate: %w", err)
 	}
 	name := hosts[0] // for people only: clients look at the alternative names
 	if len(name) > 64 {
 		name = "xinqiao"
 	}
-	template, err := newWebTemplate(name, &key.PublicKey, now, life)
+	template, err := newWebTemplate(name, key, now, life)
 	if err != nil {
-		return nil, nil, fmt.Errorf("issue web certificate: %w", err)
+		return nil, fmt.Errorf("issue web certificate: %w", err)
 	}
 	template.NotAfter = earlier(template.NotAfter, ca.NotAfter)
 	template.KeyUsage = x509.KeyUsageDigitalSignature
@@ -76,14 +129,14 @@ func IssueWeb(caCertPEM, caKeyPEM []byte, hosts []string, now time.Time, life ti
 		} else if len(h) <= 253 && hostForm.MatchString(h) {
 			template.DNSNames = append(template.DNSNames, h)
 		} else {
-			return nil, nil, fmt.Errorf("issue web certificate: %w: %q is neither an IP address nor a host name in lower case", ErrRequest, h)
+			return nil, fmt.Errorf("issue web certificate: %w: %q is neither an IP address nor a host name in lower case", ErrRequest, h)
 		}
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, ca, &key.PublicKey, pair.PrivateKey)
+	der, err := x509.CreateCertificate(rand.Reader, template, ca, key, pair.PrivateKey)
 	if err != nil {
-		return nil, nil, fmt.Errorf("issue web certificate: %w", err)
+		return nil, fmt.Errorf("issue web certificate: %w", err)
 	}
-	return encodeWeb(der, key)
+	return EncodePEM(der), nil
 }
 
 func newWebTemplate(name string, key *ecdsa.PublicKey, now time.Time, life time.Duration) (*x509.Certificate, error) {

@@ -3,9 +3,9 @@
 # Unknown keys are errors.
 baseline: authority-baseline-01
 
-# The legal profile: ages, deadlines, consent durations and retention periods (see `xinqiao policy profile`). A node
-# refuses the baseline unless it has a profile with exactly this hash.
-profile: {name: cn, sm3: c81ea369bca99e082b00a86e8e3ff0c5452aec2c2fb22eb5f0a22062ad8b2361}
+# The legal profile: ages, deadlines, consent durations and retention periods (see `xinqiao policy profile`). The
+# signing command adds its hash, and a node refuses the baseline unless it has exactly that profile.
+profile: cn
 
 # Permitted purposes, matters (事项), roles and legal bases.
 purposes:
@@ -30,7 +30,7 @@ forbid:
     article: 个人信息保护法 第六条
 
 # CAs (电子认证服务机构) trusted to certify the keys with which citizens and organisations sign consents. root is the
-# SM3 hash of the CA's root certificate (deploy/docs/privacy/citizen-keys.md).
+# SM3 hash of the CA's root certificate (xinqiao manual privacy/citizen-keys).
 # certifiers:
 #   - {code: provincial-ca, zh: 省数字证书认证中心, en: Provincial CA, root: 64 hexadecimal digits}
 
@@ -44,8 +44,8 @@ forbid:
 
 # Test cases, evaluated whenever this file is loaded, to catch unintended changes.
 examples:
-  - allow: {dept: zhujian, item: civil/marriage-record, views: {marital_status: value}}
-  - deny: {dept: zhujian, item: civil/marriage-record, views: {photo: exists}}
+  - allow: {item: civil/marriage-record, views: {marital_status: value}}
+  - deny: {item: civil/marriage-record, views: {photo: exists}}
     because: baseline
-  - deny: {dept: zhujian, item: civil/marriage-record, basis: emergency, views: {marital_status: value}}
+  - deny: {item: civil/marriage-record, basis: emergency, views: {marital_status: value}}
     because: baseline

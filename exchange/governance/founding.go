@@ -186,6 +186,10 @@ func (c Charter) founding(base string, now time.Time) (Founding, error) {
 // baselineBundle returns a baseline as it stands on the ledger. It has to read there:
 // without one nothing is decided.
 func baselineBundle(text []byte, depts []policy.Term) ([]byte, error) {
+	text, err := pinProfile(text)
+	if err != nil {
+		return nil, fmt.Errorf("baseline: %w", err)
+	}
 	files := map[string][]byte{rule.BaselineFile: text}
 	if _, err := rule.ParseBundle(files, rule.Vocabulary{Published: true, Depts: depts}); err != nil {
 		return nil, err

@@ -26,6 +26,8 @@ type Request struct {
 
 	// Answers holds the values given for Questions, by flag.
 	Answers map[string][]string
+	// Trial is set if the node belongs to a trial.
+	Trial *Trial
 	// Prompt asks the user for a missing answer. If it is nil, missing answers are an *InputError.
 	Prompt func(question string) (string, error)
 	// Progress receives a line before each slow step.
@@ -75,7 +77,13 @@ func Add(ctx context.Context, r Request) (Result, error) {
 	if err := d.askSubject(); err != nil {
 		return Result{}, err
 	}
+	if d.Trial != nil {
+		d.assumeFields()
+	}
 	d.askFields()
+	if d.Trial != nil {
+		d.assumeDeclarations()
+	}
 	d.askRule()
 	d.askEntry()
 	if err := d.interview.err(); err != nil {

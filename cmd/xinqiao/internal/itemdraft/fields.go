@@ -28,13 +28,16 @@ var usualNames = map[string]string{
 	"登记机关": "registry_office", "法定代表人": "legal_representative", "状态": "status", "金额": "amount", "备注": "remarks",
 }
 
+// ErrNoSubject means that no column could identify whom the rows are about.
+var ErrNoSubject = errors.New("no column has valid citizen numbers or credit codes: " +
+	"the data needs at least one row, with its identifier exported as text")
+
 var otherParty = regexp.MustCompile(`(?i)配偶|监护|代理|代表|经办|联系人|父|母|子女|spouse|guardian|agent|parent`)
 
 func (d *draft) askSubject() error {
 	candidates := slices.DeleteFunc(slices.Clone(d.columns), func(c *column) bool { return !c.identifies() })
 	if len(candidates) == 0 {
-		return errors.New("no column has valid citizen numbers or credit codes: " +
-			"the data needs at least one row, with its identifier exported as text")
+		return ErrNoSubject
 	}
 	d.subject = candidates[0]
 	certain := len(candidates) == 1 && 2*(d.subject.persons+d.subject.orgCodes) >= d.subject.filled &&
@@ -121,6 +124,9 @@ func (d *draft) askFields() {
 	}
 	ambiguous := d.given("date-order")
 	for _, f := range d.fields {
+		if d.Trial != nil && f.column.coded() {
+			given[f] = cmp.Or(given[f], "keep")
+		}
 		if f.column.coded() || given[f] != "" {
 			help := "what the codes mean, as 1=男,2=女; or keep, to share them unchanged; or number, for a quantity"
 			if codes := f.unmapped(); codes != "" {
@@ -147,12 +153,11 @@ func (d *draft) setFields(answer string) error {
 		if err != nil {
 			return err
 		}
-		name = cmp.Or(strings.TrimSpace(name), usualNames[c.title()],
-			strings.ToLower(strings.ReplaceAll(c.title(), " ", "_")))
+		name = cmp.Or(strings.TrimSpace(name), string(defaultName(c)))
 		f := &field{column: c}
 		f.Name, f.Title, f.Type = exchange.Field(name), c.title(), c.fieldType()
 		switch {
-		case !f.Name.Valid() || f.Name == subjectAlias || f.Name == exchange.ECertField:
+		case !usableName(f.Name):
 			unnamed = append(unnamed, f.Title)
 			continue
 		case slices.ContainsFunc(fields, func(other *field) bool { return other.Name == f.Name }):
@@ -167,6 +172,14 @@ func (d *draft) setFields(answer string) error {
 	}
 	d.fields = fields
 	return nil
+}
+
+func defaultName(c *column) exchange.Field {
+	return exchange.Field(cmp.Or(usualNames[c.title()], strings.ToLower(strings.ReplaceAll(c.title(), " ", "_"))))
+}
+
+func usableName(name exchange.Field) bool {
+	return name.Valid() && name != subjectAlias && name != exchange.ECertField
 }
 
 func (f *field) setCodes(answer string) error {

@@ -46,7 +46,7 @@ type Joining struct {
 	Unreachable []string      `json:"unreachable"`
 	Department  exchange.Dept `json:"department"`
 
-	moved map[exchange.Dept]ledger.Member // from Invitation.Members
+	listed governance.Membership // from Invitation.Members
 }
 
 // Errors of CheckInvitation.
@@ -109,7 +109,7 @@ func CheckInvitation(c host.Config, in Invitation, digest string, now time.Time)
 		if err != nil {
 			return j, fmt.Errorf("members.json: %w", err)
 		}
-		j.moved = a.VerifyMembers(engine, s.Signed, now).Members
+		j.listed = a.VerifyMembers(engine, s.Signed, now)
 	}
 	return j, j.admitted(c, in, a, certs)
 }
@@ -207,6 +207,8 @@ func (j *Joining) admitted(c host.Config, in Invitation, a *governance.Anchors, 
 			return err
 		}
 		j.Ordered = true
+	} else if listed, ok := j.listed.Certs[c.Department]; ok && !founding && !hasLedger(c) {
+		member, signed, j.Ordered = j.listed.Members[c.Department], listed, true
 	}
 	if !j.Founding && !j.Ordered {
 		return nil
@@ -283,7 +285,7 @@ func (j *Joining) Reach(ctx context.Context, c host.Config, genesis []byte, now 
 			return fmt.Errorf("%s: %w", p[0], err)
 		}
 	}
-	maps.Copy(a.Members, j.moved)
+	maps.Copy(a.Members, j.listed.Members)
 	var d net.Dialer
 	for dept, m := range a.Members {
 		if dept == c.Department {

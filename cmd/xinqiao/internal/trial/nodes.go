@@ -1,0 +1,196 @@
+package trial
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node"
+)
+
+const (
+	pollEvery   = 100 * time.Millisecond
+	readyWithin = 2 * time.Minute
+	stopWithin  = time.Minute
+)
+
+// URL returns the address of a department's API.
+func (t Trial) URL(dept exchange.Dept) (string, error) {
+	cfg, err := node.Load(t.Config(dept))
+	return "https://" + cfg.Listen.Web, err
+}
+
+// Population returns whose identity numbers the trial accepts.
+func (t Trial) Population() (exchange.Population, error) {
+	cfg, err := node.Load(t.Config(Holder))
+	return cfg.Population, err
+}
+
+// SetPopulation stops the nodes and changes whose identity numbers they accept, unless they accept these already.
+func (t Trial) SetPopulation(ctx context.Context, p exchange.Population) error {
+	if now, err := t.Population(); err != nil || now == p {
+		return err
+	}
+	if err := t.Stop(ctx); err != nil {
+		return err
+	}
+	line := regexp.MustCompile(`(?m)^population:.*$`)
+	for _, dept := range []exchange.Dept{Witness, Requester, Holder} { // Population reads the last one
+		text, err := os.ReadFile(t.Config(dept))
+		if err == nil {
+			err = os.WriteFile(t.Config(dept), line.ReplaceAll(text, []byte("population: "+p)), 0o600)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Start starts the stopped nodes as background processes of the program exe, and waits until all are ready.
+func (t Trial) Start(ctx context.Context, exe string) error {
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	for _, dept := range Departments() {
+		cfg, err := node.Load(t.Config(dept))
+		if err == nil && !cfg.Runs() {
+			err = t.startNode(exe, dept, fail)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	ca, err := os.ReadFile(t.Path("ca", "web-ca.pem"))
+	if err != nil {
+		return err
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(ca)
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
+	defer client.CloseIdleConnections()
+	for _, dept := range Departments() {
+		url, err := t.URL(dept)
+		if err == nil {
+			err = poll(ctx, readyWithin, func(ctx context.Context) error { return ready(ctx, client, url) })
+		}
+		if err != nil {
+			return fmt.Errorf("wait for %s: %w", dept, err)
+		}
+	}
+	return nil
+}
+
+// startNode calls exited if the process ends while this one is running.
+func (t Trial) startNode(exe string, dept exchange.Dept, exited func(error)) error {
+	path := t.Path(string(dept), "node.log")
+	log, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	cmd := exec.Command(exe, "serve", "--config", t.Config(dept))
+	cmd.Stdout, cmd.Stderr = log, log
+	if err := startDetached(cmd); err != nil {
+		return err
+	}
+	go func() {
+		_ = cmd.Wait() // the log has the reason
+		text, _ := os.ReadFile(path)
+		if at := bytes.LastIndex(text, []byte("xinqiao: ")); at >= 0 {
+			exited(fmt.Errorf("the node of %s stopped: %s", dept, bytes.TrimSpace(text[at+len("xinqiao: "):])))
+		}
+		exited(fmt.Errorf("the node of %s stopped; see %s", dept, path))
+	}()
+	return nil
+}
+
+func ready(ctx context.Context, client *http.Client, url string) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/readyz", nil)
+	if err != nil {
+		return err
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	checks, err := io.ReadAll(resp.Body)
+	if err == nil && resp.StatusCode != http.StatusOK {
+		err = fmt.Errorf("not ready: %s", checks)
+	}
+	return err
+}
+
+// sync waits until the holder and the requester have each verified what the other has.
+func (t Trial) sync(ctx context.Context) error {
+	var target uint64
+	for _, dept := range []exchange.Dept{Holder, Requester, Holder} {
+		cfg, err := node.Load(t.Config(dept))
+		if err != nil {
+			return err
+		}
+		client := admin.NewClient(cfg.Data)
+		if !cfg.Runs() {
+			return fmt.Errorf("the node of %s is stopped; run xinqiao trial start", dept)
+		}
+		err = poll(ctx, readyWithin, func(ctx context.Context) error {
+			s, err := admin.Standing().Call(ctx, client, admin.StandingQuery{})
+			if err == nil && s.Node.Size < target {
+				err = fmt.Errorf("it has verified %d of %d entries", s.Node.Size, target)
+			}
+			target = max(target, s.Node.Size)
+			return err
+		})
+		if err != nil {
+			return fmt.Errorf("wait for %s: %w", dept, err)
+		}
+	}
+	return nil
+}
+
+// Stop stops the running nodes and waits until their processes have exited.
+func (t Trial) Stop(ctx context.Context) error {
+	var errs []error
+	for _, dept := range Departments() {
+		cfg, err := node.Load(t.Config(dept))
+		if err == nil && cfg.Runs() {
+			err = stopProcess(ctx, filepath.Join(cfg.Data, admin.SocketName))
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("stop %s: %w", dept, err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// poll calls check until it succeeds. After the timeout it returns the last error.
+func poll(ctx context.Context, timeout time.Duration, check func(context.Context) error) error {
+	limited, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for {
+		err := check(limited)
+		if err == nil {
+			return nil
+		}
+		select {
+		case <-time.After(pollEvery):
+		case <-limited.Done():
+			if ctx.Err() != nil {
+				return context.Cause(ctx)
+			}
+			return err
+		}
+	}
+}

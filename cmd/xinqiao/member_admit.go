@@ -1,0 +1,178 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
+)
+
+// admitFlags are the flags of `member admit`.
+type admitFlags struct {
+	issuer
+	order               orderFlags
+	config, dir, digest string
+	vote                bool
+}
+
+func newMemberAdmit() *cobra.Command {
+	f := &admitFlags{}
+	cmd := &cobra.Command{
+		Use:   "admit REQUEST --ca DIR --keyring FILE (--standing FILE | --config FILE)",
+		Short: "Admit a department by answering its join request",
+		Long: `As the sharing authority, admit the department that sent a join request (xinqiao init). The command
+issues its certificates, signs its membership and writes the reply file for xinqiao join.
+
+With --standing, it works offline and also writes the signed change for xinqiao member submit. With
+--config, it reads the snapshot from a running node on this machine and submits the change there.`,
+		Example: "  xinqiao member admit renshe.request --ca ca --keyring authority/keys.xq --standing standing.json",
+		Args:    usageArgs(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return pkiError(f.run(cmd, args[0], time.Now()))
+		},
+	}
+	f.issuer.add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.order.keys, "keyring", "", "the sharing authority's keyring")
+	flags.StringVar(&f.order.passphrase, "passphrase-file", "",
+		"file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	flags.StringVar(&f.order.standing, "standing", "", "governance snapshot file (xinqiao member list -o json)")
+	flags.StringVar(&f.config, "config", "", "configuration file of the running node")
+	flags.StringVar(&f.dir, "dir", ".", "directory with genesis.json and trust.json; the reply is written there")
+	flags.StringVar(&f.digest, "request-sm3", "", "hash of the request, confirmed by the department")
+	flags.BoolVar(&f.vote, "vote", false, "make the node a voter")
+	offerOutput(cmd)
+	mustRequire(cmd, "ca", "keyring")
+	cmd.MarkFlagsOneRequired("standing", "config")
+	cmd.MarkFlagsMutuallyExclusive("standing", "config")
+	return cmd
+}
+
+func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) error {
+	documents, err := ledgerDocuments(f.dir)
+	if err != nil {
+		return err
+	}
+	cfg, s, err := f.snapshot(cmd)
+	if err != nil {
+		return err
+	}
+	a, err := readApplicant(request, s.Origin, f.hosts, now)
+	if err != nil {
+		return err
+	}
+	a.Member.Voter = f.vote
+	if err := f.check(cmd, s, a); err != nil {
+		return err
+	}
+	if err := a.print(cmd); err != nil {
+		return err
+	}
+	order, err := f.sign(cmd, s, a, []byte(documents[nodeGenesis]), now)
+	if err != nil {
+		return err
+	}
+	next, err := s.WithAdmission(a.Admission, order)
+	if err != nil {
+		return err
+	}
+	members, err := json.Marshal(next)
+	if err != nil {
+		return err
+	}
+	documents[nodeMembers] = string(members)
+	reply, err := f.writeReply(f.dir, a, documents)
+	if err != nil {
+		return err
+	}
+	result := map[string]any{"department": a.Dept, "reply": reply, "submitted": f.config != ""}
+	if err := f.deliver(cmd, cfg, order); err != nil {
+		return err
+	}
+	digest, err := hashFile(cmd, filepath.Join(f.dir, nodeGenesis))
+	if err != nil {
+		return err
+	}
+	notef(cmd, "Send %s to the department, and confirm the genesis hash by telephone: %s\n", reply, digest)
+	return done(cmd, result)
+}
+
+func (f *admitFlags) snapshot(cmd *cobra.Command) (cfg node.Config, s governance.Standing, err error) {
+	if f.config == "" {
+		s, err = f.order.read()
+	} else if cfg, err = loadNode(f.config); err == nil {
+		s, err = callNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{})
+	}
+	return cfg, s, err
+}
+
+func (f *admitFlags) check(cmd *cobra.Command, s governance.Standing, a *applicant) error {
+	if f.digest != "" && !strings.EqualFold(f.digest, a.fingerprint) {
+		return exitError{exitUnverified, &hintError{fmt.Errorf("the request's hash is %s", a.fingerprint),
+			"do not use the file; ask the department to resend it, and investigate how it was delivered"}}
+	}
+	if was := s.Member(a.Dept); was.Active || was.Version > 0 {
+		return &hintError{fmt.Errorf("%s is or was a member already", a.Dept),
+			"change or readmit it with xinqiao member set"}
+	}
+	if err := governance.CheckAddresses(a.Dept, a.Member, s.ActiveMembers()); err != nil {
+		return err
+	}
+	if !a.Member.Voter {
+		return nil
+	}
+	return votersAfter(cmd, s, a.Dept, true)
+}
+
+// sign issues the applicant's certificates and returns the signed change that admits it.
+func (f *admitFlags) sign(
+	cmd *cobra.Command, s governance.Standing, a *applicant, genesis []byte, now time.Time,
+) ([]byte, error) {
+	keys, passphrase, err := f.order.open()
+	if err != nil {
+		return nil, err
+	}
+	defer keys.Close()
+	store, err := f.issuer.open(cmd, passphrase, now)
+	if err != nil {
+		return nil, err
+	}
+	defer store.Close()
+	g, err := governance.ParseGenesis(genesis)
+	if err != nil {
+		return nil, err
+	}
+	if g.Origin != s.Origin || g.Root != rootPEM(store) {
+		return nil, &hintError{errors.New("the CA, the snapshot and genesis.json do not belong to one ledger"),
+			"check --ca and --dir"}
+	}
+	if err := f.certify(store, a, now); err != nil {
+		return nil, err
+	}
+	was := s.Member(a.Dept)
+	return s.Order(gm.Emmansun(), keys, now, was.Become(a.Member), was.Certify(a.Certs))
+}
+
+// deliver submits the signed change, or writes it for a node to submit.
+func (f *admitFlags) deliver(cmd *cobra.Command, cfg node.Config, order []byte) error {
+	if f.config != "" {
+		b, err := callNode(cmd.Context(), cfg, admin.SubmitOrder().Raw(), order)
+		return submitted(cmd, b, !forScript(cmd), err)
+	}
+	if err := writeFiles(f.dir, []file{{nodeOrder, 0o600, order}}); err != nil {
+		return err
+	}
+	path := filepath.Join(f.dir, nodeOrder)
+	notef(cmd, "Wrote %s. Next, at any node, before the authority signs anything else: "+
+		"xinqiao member submit --config node.yaml %s\n", path, path)
+	return nil
+}
