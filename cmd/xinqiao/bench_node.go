@@ -7,7 +7,6 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime/pprof"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -26,7 +25,7 @@ func newBenchNode() *cobra.Command {
 		Args:   usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			begin := make(chan os.Signal, 1)
-			signal.Notify(begin, syscall.SIGUSR1)
+			signal.Notify(begin, bench.ProfileSignal)
 			ended, written := make(chan struct{}), make(chan error, 1)
 			name := filepath.Join(dir, filepath.Base(filepath.Dir(config)))
 			go func() { written <- profile(name, begin, ended) }()

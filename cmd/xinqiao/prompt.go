@@ -8,17 +8,14 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sys/unix"
+	"golang.org/x/term"
 )
 
 // terminalPrompt returns a function that asks for one line, or nil if standard input is not a terminal. The function
 // must not be called again after an error.
 func terminalPrompt(cmd *cobra.Command) func(question string) (string, error) {
 	in, ok := cmd.InOrStdin().(*os.File)
-	if !ok {
-		return nil
-	}
-	if _, err := unix.IoctlGetTermios(int(in.Fd()), unix.TCGETS); err != nil {
+	if !ok || !term.IsTerminal(int(in.Fd())) {
 		return nil
 	}
 	lines := bufio.NewScanner(in)

@@ -69,8 +69,7 @@ func listen(path string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	st, ok := info.Sys().(*syscall.Stat_t)
-	if !info.IsDir() || !ok || int(st.Uid) != os.Geteuid() || info.Mode().Perm()&0o077 != 0 {
+	if !info.IsDir() || checkPrivate(info) != nil {
 		return nil, fmt.Errorf("%w: the socket's directory must be this user's own, mode 0700", ErrPermissions)
 	}
 	release, err := lockFolder(dir) // against another agent that starts now

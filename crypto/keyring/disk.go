@@ -2,22 +2,17 @@ package keyring
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 )
 
 // readPrivate reads a small regular file that only its owner, who is the
 // process's user, can read. It follows no link and waits for no pipe.
 func readPrivate(path string) ([]byte, error) {
-	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
-	if errors.Is(err, syscall.ELOOP) || errors.Is(err, syscall.ENXIO) { // a link; a socket
-		return nil, ErrNotFile
-	}
+	f, err := openNoFollow(path)
 	if err != nil {
 		return nil, err
 	}
@@ -29,11 +24,8 @@ func readPrivate(path string) ([]byte, error) {
 	if !info.Mode().IsRegular() {
 		return nil, ErrNotFile
 	}
-	if info.Mode().Perm()&0o077 != 0 {
-		return nil, fmt.Errorf("%w: mode %04o: chmod 600", ErrPermissions, info.Mode().Perm())
-	}
-	if st, ok := info.Sys().(*syscall.Stat_t); !ok || int(st.Uid) != os.Geteuid() {
-		return nil, fmt.Errorf("%w: run as the user who owns it", ErrPermissions)
+	if err := checkPrivate(info); err != nil {
+		return nil, err
 	}
 	if info.Size() > maxFile {
 		return nil, ErrDamaged
@@ -90,7 +82,7 @@ func placeFile(path string, content []byte, place func(from, to string) error, s
 	}{
 		{"created", func() error { _, err := f.Write(content[:half]); return err }},
 		{"half written", func() error { _, err := f.Write(content[half:]); return err }},
-		{"written", f.Sync},
+		{"written", func() error { return errors.Join(f.Sync(), f.Close()) }}, // Windows cannot rename an open file
 		{"synced", func() error { return place(f.Name(), path) }},
 		{"placed", func() error { return syncFolder(dir) }},
 		{"done", func() error { return nil }},
@@ -99,10 +91,11 @@ func placeFile(path string, content []byte, place func(from, to string) error, s
 			err = do.do()
 		}
 		if err != nil {
-			return errors.Join(err, f.Close())
+			_ = f.Close() // it may be closed already
+			return err
 		}
 	}
-	return f.Close()
+	return nil
 }
 
 // unplaced begins the names of files that have not got their own yet.
@@ -124,32 +117,4 @@ func removeUnplaced(dir string) error {
 		}
 	}
 	return nil
-}
-
-func syncFolder(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	defer d.Close()
-	return d.Sync()
-}
-
-// lockFolder waits until no other process changes a keyring in the folder. The
-// lock ends with release or with the process.
-func lockFolder(dir string) (release func(), err error) {
-	d, err := os.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	for {
-		err = syscall.Flock(int(d.Fd()), syscall.LOCK_EX)
-		if !errors.Is(err, syscall.EINTR) {
-			break
-		}
-	}
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("lock %s: %w", filepath.Base(dir), err), d.Close())
-	}
-	return func() { _ = d.Close() }, nil // closing ends the lock
 }

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"syscall"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -263,32 +262,6 @@ func greet(c net.Conn) error {
 
 // ErrPeer reports the other end of a socket that runs as another user.
 var ErrPeer = errors.New("the other end of the socket is another user's process")
-
-// checkPeer asks the kernel who is at the other end: unix(7), SO_PEERCRED.
-func checkPeer(c net.Conn, uid int) error {
-	raw, ok := c.(syscall.Conn)
-	if !ok {
-		return ErrPeer
-	}
-	conn, err := raw.SyscallConn()
-	if err != nil {
-		return err
-	}
-	var cred *syscall.Ucred
-	var credErr error
-	if err := conn.Control(func(fd uintptr) {
-		cred, credErr = syscall.GetsockoptUcred(int(fd), syscall.SOL_SOCKET, syscall.SO_PEERCRED)
-	}); err != nil {
-		return err
-	}
-	if credErr != nil {
-		return credErr
-	}
-	if int(cred.Uid) != uid {
-		return fmt.Errorf("%w: uid %d", ErrPeer, cred.Uid)
-	}
-	return nil
-}
 
 func checkPath(path string) error {
 	if path == "" || len(path) > maxPath {

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"xinqiao/exchange"
@@ -110,7 +109,7 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 	o.Progress("%d clients", o.Clients)
 	if o.Profiles != "" {
 		for _, s := range cluster.Sites {
-			if err := cluster.Signal(s.Dept, syscall.SIGUSR1); err != nil {
+			if err := cluster.Signal(s.Dept, ProfileSignal); err != nil {
 				return r, err
 			}
 		}

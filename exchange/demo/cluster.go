@@ -68,9 +68,7 @@ func (c *Cluster) Start(dept exchange.Dept, env ...string) error {
 	cmd := exec.Command(c.exe, append(slices.Clone(c.Verb), "--config", site.Config)...)
 	cmd.Env = append(os.Environ(), env...)
 	cmd.Stdout, cmd.Stderr = log, log
-	// Children must not take the terminal's Ctrl-C: the demo stops them in order.
-	// And they must not outlive it.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	cmd.SysProcAttr = childAttributes()
 	if err := cmd.Start(); err != nil {
 		return errors.Join(fmt.Errorf("start the node of %s: %w", dept, err), log.Close())
 	}
@@ -169,7 +167,7 @@ func (c *Cluster) Stop() {
 			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 			defer cancel()
 			_ = c.Signal(s.Dept, syscall.SIGTERM)
-			_ = c.Signal(s.Dept, syscall.SIGCONT)
+			_ = c.Signal(s.Dept, continueSignal)
 			if c.Wait(ctx, s.Dept) != nil {
 				_ = c.Signal(s.Dept, syscall.SIGKILL)
 				_ = c.Wait(context.Background(), s.Dept)

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"go.etcd.io/bbolt"
-	"golang.org/x/sys/unix"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/ledger"
@@ -235,7 +234,7 @@ func (s *Store) writeShard(ctx context.Context, from shardSource, right func(sha
 	}
 	// What the kernel still has in memory would tell nothing about the disk; where it
 	// keeps that, the check is the weaker for it.
-	_ = unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED)
+	dropCache(f)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return nil, err
 	}
@@ -291,8 +290,8 @@ func (s *Store) inTree(head shardHead) error {
 
 // room refuses a shard that would leave the database without any.
 func (s *Store) room(next uint64) error {
-	var disk unix.Statfs_t
-	if err := unix.Statfs(filepath.Dir(s.path), &disk); err != nil {
+	disk, err := durable.StatDisk(filepath.Dir(s.path))
+	if err != nil {
 		return err
 	}
 	fi, err := os.Stat(s.path)
@@ -303,7 +302,7 @@ func (s *Store) room(next uint64) error {
 	inside := s.position.Leaves/s.width - next // shards' worth in the file, at least one
 	s.mu.Unlock()
 	used := uint64(fi.Size()) - uint64(s.db.Stats().FreePageN*s.pageSize)
-	if need := 2 * used / inside; disk.Bavail*uint64(disk.Bsize) < need {
+	if need := 2 * used / inside; disk.Free < need {
 		return fmt.Errorf("%w: %d MiB should be free", errNoRoom, need>>20)
 	}
 	return nil

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"xinqiao/crypto/cert"
@@ -39,8 +38,8 @@ func OpenRegistry(dir string, tell io.Writer, now time.Time) (_ *Registry, err e
 			f.Close()
 		}
 	}()
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		if errors.Is(err, syscall.EWOULDBLOCK) {
+	if err := durable.TryLock(f); err != nil {
+		if errors.Is(err, durable.ErrLocked) {
 			err = ErrLocked
 		}
 		return nil, err
@@ -80,7 +79,7 @@ func (r *Registry) mend(dir string, torn []byte, whole int64, tell io.Writer, no
 	if err := errors.Join(err, f.Sync(), f.Close(), durable.SyncDir(dir)); err != nil {
 		return err
 	}
-	if err := errors.Join(r.file.Truncate(whole), r.file.Sync()); err != nil {
+	if err := errors.Join(os.Truncate(r.file.Name(), whole), r.file.Sync()); err != nil {
 		return err
 	}
 	fmt.Fprintf(tell, "the registry's last line was cut short, probably by a crash; its certificate was never released.\n"+

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 )
 
@@ -88,15 +87,4 @@ func replaceFile(path string, content []byte, model string, mask fs.FileMode) er
 		return err
 	}
 	return os.Rename(tmp.Name(), path)
-}
-
-func copyOwner(path, model string) error {
-	var owner syscall.Stat_t
-	if err := syscall.Stat(model, &owner); err != nil {
-		return err
-	}
-	if err := os.Lchown(path, int(owner.Uid), int(owner.Gid)); err != nil && int(owner.Uid) != os.Geteuid() {
-		return fmt.Errorf("run this as the owner of %s: %w", model, err)
-	}
-	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"xinqiao/exchange/admin"
 	"xinqiao/ledger/durable"
@@ -48,12 +47,12 @@ func (c Config) Runs() bool {
 // FreeSpace returns the bytes left where the node writes: on the fuller disk, if data and vault lie on two.
 func FreeSpace(c Config) (least uint64, err error) {
 	for i, dir := range []string{c.Data, c.Vault} {
-		var disk syscall.Statfs_t
-		if err := syscall.Statfs(dir, &disk); err != nil {
+		disk, err := durable.StatDisk(dir)
+		if err != nil {
 			return 0, err
 		}
-		if left := disk.Bavail * uint64(disk.Bsize); i == 0 || left < least {
-			least = left
+		if i == 0 || disk.Free < least {
+			least = disk.Free
 		}
 	}
 	return least, nil
