@@ -41,7 +41,7 @@ fails. Use --wait after starting a node to wait until it is healthy.`,
 			if !up {
 				found, failed = append(found, node.Finding{Check: "node", State: node.FindingFail, Reason: node.ReasonNotRunning, Value: path}), failed+1
 			}
-			if err := sayFindings(cmd, found); err != nil {
+			if err := sayFindings(cmd, path, found); err != nil {
 				return err
 			}
 			if failed == 0 {
@@ -103,7 +103,7 @@ func oneLine(s string) string {
 	}, s)
 }
 
-func sayFindings(cmd *cobra.Command, found []node.Finding) error {
+func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error {
 	language, asJSON := localeOf(cmd).content(), forScript(cmd)
 	states := map[string]lang.Text{
 		node.FindingOK:   {ZH: "正常", EN: "ok  "},
@@ -116,6 +116,7 @@ func sayFindings(cmd *cobra.Command, found []node.Finding) error {
 		if a, ok := doctorAdvice(f.Reason); ok {
 			row.Why = lang.Text{ZH: a.why, EN: a.whyEN}.In(language)
 			row.Do = lang.Text{ZH: a.do, EN: a.doEN}.In(language)
+			row.Do = strings.ReplaceAll(row.Do, "--config FILE", "--config "+config)
 		}
 		rows = append(rows, row)
 		if asJSON {

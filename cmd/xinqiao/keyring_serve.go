@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sys/unix"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -25,11 +23,12 @@ func newKeyringServe() *cobra.Command {
 		Short: "Run a key agent that keeps private keys out of the node",
 		Long: `Sign, decrypt and compute tags for processes of the same user over a Unix socket. A node
 configured with "keyring: unix:PATH" never has the keys in memory, and no request can export or
-change a key. The agent reloads the file when the node does, and stops on SIGTERM.
+change a key. The agent reloads the file when the node does or on SIGHUP, and stops on SIGTERM.
 
 The passphrase is read once at startup. Store it where the node process cannot read it.`,
 		Example: "  xinqiao keyring serve --keyring /etc/xinqiao/keys.xq --socket /run/xinqiao-keyring/agent.sock --passphrase-file pass",
 	}, &f)
+	cmd.Annotations = map[string]string{serverAnnotation: ""}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.serve(cmd.Context(), socket, engine) }
 	cmd.Flags().StringVar(&socket, "socket", "",
 		"socket path, in a dedicated directory with mode 0700 (created if missing)")
@@ -60,6 +59,13 @@ func (f *keyringFlags) serve(ctx context.Context, socket, engine string) error {
 		return errors.Join(err, l.Close())
 	}
 	defer k.Close()
+	defer onHangup(ctx, func(context.Context) {
+		if err := k.Reload(); err != nil {
+			log.Error("failed to reload the keyring; the previous keys stay in use", "err", err)
+			return
+		}
+		log.Info("keyring reloaded", "keys", len(k.Keys()))
+	})()
 	agent := keyring.NewAgent(k, log)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -83,24 +89,4 @@ func (f *keyringFlags) serve(ctx context.Context, socket, engine string) error {
 	<-counted
 	agent.LogCounts()
 	return err
-}
-
-// hide keeps the keys out of core dumps, debuggers of the same user, and the swap
-// where the limits allow it. What is refused is said and does not stop the agent.
-func hide(log *slog.Logger) {
-	if err := unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0); err != nil {
-		log.Warn("this process can be dumped and traced", "err", err)
-	}
-	// With a limit, memory that is needed later could not be had and the process
-	// would die of it.
-	var limit unix.Rlimit
-	if err := unix.Getrlimit(unix.RLIMIT_MEMLOCK, &limit); err != nil || limit.Cur != unix.RLIM_INFINITY {
-		log.Warn("memory is not locked: run without swap, or with LimitMEMLOCK=infinity")
-		return
-	}
-	if err := unix.Mlockall(unix.MCL_CURRENT | unix.MCL_FUTURE); err != nil {
-		log.Warn("memory is not locked: run without swap", "err", err)
-		return
-	}
-	log.Info("memory is locked")
 }

@@ -2,28 +2,36 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"os/signal"
+	"runtime"
 	"strings"
 	"syscall"
 	"unicode"
+
+	"github.com/spf13/cobra"
 )
 
-func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
-	defer stop()
-	os.Exit(run(ctx, os.Args[1:]))
-}
+func main() { os.Exit(run(context.Background(), os.Args[1:])) }
 
-// run is main with its arguments, for tests.
+// run executes a command line and returns the exit code.
 func run(ctx context.Context, args []string) int {
+	hangups := make(chan os.Signal, 1)
+	signal.Notify(hangups, syscall.SIGHUP) // first, so that a server that is still starting survives it
 	root := newRoot()
 	root.SetArgs(args)
+	cmd, _, _ := root.Find(args) // ExecuteContext reports an unknown command
+	ctx, stop := signalContext(ctx, cmd, hangups)
+	defer stop()
+	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
+		return cmp.Or(checkPlatform(cmd, runtime.GOOS), usageFlags(cmd, args))
+	}
 	err := root.ExecuteContext(ctx)
 	if err != nil {
-		fmt.Fprintf(root.ErrOrStderr(), "xinqiao: %s\n", errorText(localeOf(root), err))
+		fmt.Fprintf(root.ErrOrStderr(), "xinqiao: %s\n", errorText(localeOf(root), withRepairHint(cmd, err)))
 	}
 	return exitCode(err)
 }

@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,13 +22,18 @@ import (
 func newServeCommand() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
-		Use:     "serve --config FILE",
-		Short:   "Run a department's node",
-		Example: "  xinqiao serve --config /etc/xinqiao/node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return serve(cmd.Context(), path) },
+		Use:   "serve --config FILE",
+		Short: "Run a department's node",
+		Long: `Run a node until SIGTERM or SIGINT. The log goes to standard error as JSON lines.
+
+SIGHUP reloads the calling systems, data sources, keyring and certificates. A part whose files are
+invalid keeps its previous state. The log lists the changed settings that need a restart.`,
+		Annotations: map[string]string{serverAnnotation: ""},
+		Example:     "  xinqiao serve --config /etc/xinqiao/node.yaml",
+		Args:        usageArgs(cobra.NoArgs),
+		RunE:        func(cmd *cobra.Command, _ []string) error { return serve(cmd.Context(), path) },
 	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file (see deploy/config/node.yaml)")
+	cmd.Flags().StringVar(&path, "config", "", "node configuration file (see xinqiao manual config/node.yaml)")
 	if err := cmd.MarkFlagRequired("config"); err != nil {
 		panic(err) // the flag is defined above
 	}
@@ -55,15 +59,17 @@ func serve(ctx context.Context, path string) error {
 	}
 	defer runtime.KeepAlive(make([]byte, heapRoom))
 	log.Info("node listens", "web", cfg.Listen.Web, "peer", cfg.Listen.Peer, "raft", cfg.Listen.Raft)
+	stopReloading := onHangup(ctx, n.Reload)
 	var fatal error
 	select {
 	case <-ctx.Done():
 	case fatal = <-n.Fatal():
 		log.Error("the node must stop", "err", fatal)
 	}
+	stopReloading()
 	stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Second)
 	defer cancel()
-	return errors.Join(fatal, n.Stop(stop))
+	return cmp.Or(fatal, n.Stop(stop)) // after a fatal error, stopping fails for the same reason
 }
 
 // heapRoom is memory that is never touched, so no page of it is ever taken. The garbage
@@ -110,7 +116,8 @@ func crashPoint(spec string) (func(string), error) {
 	var seen atomic.Int64
 	return func(point string) {
 		if point == name && seen.Add(1) == int64(at) {
-			_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
+			self, _ := os.FindProcess(os.Getpid()) // always succeeds
+			_ = self.Kill()
 			select {} // the signal is on its way
 		}
 	}, nil

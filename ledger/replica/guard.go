@@ -6,11 +6,11 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
-	"syscall"
 
 	"github.com/hashicorp/raft"
 
 	"xinqiao/exchange"
+	"xinqiao/ledger/durable"
 )
 
 // Errors of the guard in front of the raft log. Each stops the node.
@@ -35,6 +35,7 @@ type raftLog interface {
 // failed write there is no other.
 type guard struct {
 	WAL     raftLog
+	dir     string         // of the log, for errors
 	applied *atomic.Uint64 // highest position known to be committed
 	kept    *atomic.Uint64 // highest position of which a snapshot is durable
 	votes   *stable
@@ -61,8 +62,8 @@ func (g *guard) GetLog(index uint64, l *raft.Log) error {
 	case index < first:
 		return raft.ErrLogNotFound
 	}
-	if err = g.WAL.GetLog(index, l); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
-		return g.fault.set(fmt.Errorf("raft log at position %d: %w: %w", index, ErrDisk, err))
+	if err = getLog(g.WAL, index, l); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
+		return g.fault.set(fmt.Errorf("raft log at position %d: %w: %w", index, ErrDisk, logError(g.dir, err)))
 	}
 	return err
 }
@@ -84,7 +85,7 @@ func (g *guard) StoreLogs(logs []*raft.Log) error {
 		}
 	}
 	if err := g.WAL.StoreLogs(logs); err != nil {
-		return g.fault.set(fmt.Errorf("raft log: %w: %w", ErrDisk, err))
+		return g.fault.set(fmt.Errorf("raft log: %w: %w", ErrDisk, logError(g.dir, err)))
 	}
 	return nil
 }
@@ -100,7 +101,7 @@ func (g *guard) DeleteRange(low, high uint64) error {
 	}
 	g.crash("log-before-delete")
 	if err := g.WAL.DeleteRange(low, high); err != nil {
-		return g.fault.set(fmt.Errorf("raft log: %w: %w", ErrDisk, err))
+		return g.fault.set(fmt.Errorf("raft log: %w: %w", ErrDisk, logError(g.dir, err)))
 	}
 	g.crash("log-after-delete")
 	return nil
@@ -113,7 +114,7 @@ func lockDir(dir string) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("lock the replica's directory: %w", err)
 	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+	if err := durable.TryLock(f); err != nil {
 		return nil, errors.Join(fmt.Errorf("%w: %w", ErrLocked, err), f.Close())
 	}
 	return f, nil

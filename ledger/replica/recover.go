@@ -63,9 +63,9 @@ func Recover(dir string, rec Recovery) error {
 	if err := os.MkdirAll(filepath.Join(dir, "log"), 0o700); err != nil { // a restored node has none before its start
 		return err
 	}
-	log, err := wal.Open(filepath.Join(dir, "log"))
+	log, err := openLog(filepath.Join(dir, "log"), hclog.NewNullLogger(), f)
 	if err != nil {
-		return fmt.Errorf("open the raft log: %w", err)
+		return err
 	}
 	return errors.Join(rec.write(dir, log, snapshot, votes), log.Close())
 }

@@ -26,11 +26,18 @@ const rejoinFile = "rejoining"
 // Rejoin puts the raft log and the votes in dir aside and marks the directory: the
 // node that is started next is given the log again by the leader, and takes no part
 // in elections before it has all of it. It returns where the old directory is, "" if
-// there was none.
+// there was none. A directory that is already marked stays, unless it is damaged.
 func Rejoin(dir string) (aside string, err error) {
-	if _, err := os.Stat(filepath.Join(dir, rejoinFile)); err == nil {
-		return "", nil
+	if exists(filepath.Join(dir, rejoinFile)) {
+		if err := Check(dir, 0); !errors.Is(err, ErrLogDamaged) && !errors.Is(err, ErrVotes) {
+			return "", err
+		}
 	}
+	return Reset(dir)
+}
+
+// Reset is Rejoin for a node whose ledger is being replaced: it also moves a marked directory aside.
+func Reset(dir string) (aside string, err error) {
 	fresh := dir + ".new"
 	if err := errors.Join(os.RemoveAll(fresh), os.MkdirAll(fresh, 0o700)); err != nil {
 		return "", err

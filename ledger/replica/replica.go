@@ -293,11 +293,12 @@ func (r *Replica) openStores(logger hclog.Logger) (s stores, err error) {
 	if s.snapshots, s.newest, err = openSnapshots(r.cfg.Dir, logger.Named("snapshots"), kept, &r.count, r.fault, r.cfg.Crash); err != nil {
 		return s, err
 	}
-	if r.log, err = wal.Open(dir, wal.WithLogger(logger.Named("wal"))); err != nil {
-		return s, fmt.Errorf("open the raft log: %w", err)
+	if r.log, err = openLog(dir, logger.Named("wal"), r.fault); err != nil {
+		return s, err
 	}
 	r.fsm = newFSM(r.applier, r.fault, r.done)
 	g := &guard{WAL: timed{r.log, &r.pace, r.cfg.Crash}, applied: &r.fsm.delivered, kept: kept, votes: s.votes, self: r.cfg.Self, addr: r.cfg.Addr, fault: r.fault, crash: r.cfg.Crash}
+	g.dir = dir
 	s.logs, err = raft.NewLogCache(logCache, g)
 	return s, err
 }
@@ -323,7 +324,7 @@ func (r *Replica) start(rc *raft.Config, st stores) error {
 	// A replica that never voted may lose its log: it gets it all again. So does one
 	// that votes only when it has.
 	if last < applied && (last > 0 || !rejoins && (first || st.votes.voted())) {
-		return fmt.Errorf("%w: it ends at %d, the ledger has applied %d", ErrLogBehind, last, applied)
+		return logBehind(r.cfg.Dir, last, applied)
 	}
 	if first && last == 0 && !r.mute.muted() {
 		if err := st.votes.forgetBootstrap(); err != nil {
@@ -334,7 +335,7 @@ func (r *Replica) start(rc *raft.Config, st stores) error {
 			return fmt.Errorf("write the first raft configuration: %w", err)
 		}
 	}
-	r.raft, err = raft.NewRaft(rc, r.fsm, st.logs, st.votes, st.snapshots, r.net)
+	r.raft, err = r.newRaft(rc, st)
 	if err != nil {
 		return fmt.Errorf("start raft: %w", err)
 	}

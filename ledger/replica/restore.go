@@ -58,9 +58,9 @@ func PlaceOf(dir string, applied uint64) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	log, err := wal.Open(filepath.Join(dir, "log"))
+	log, err := openLog(filepath.Join(dir, "log"), hclog.NewNullLogger(), newFault())
 	if err != nil {
-		return Place{}, fmt.Errorf("open the raft log: %w", err)
+		return Place{}, err
 	}
 	last, err := lastKnown(log, snapshot)
 	if err != nil {

@@ -56,14 +56,14 @@ func openStable(path string, f *fault, crash func(point string)) (*stable, error
 	case err != nil:
 		return nil, fmt.Errorf("read this node's votes: %w", err)
 	case len(b) < 4:
-		return nil, ErrVotes
+		return nil, fmt.Errorf("%s: %w", path, ErrVotes)
 	}
 	body, sum := b[:len(b)-4], b[len(b)-4:]
 	if crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(sum) {
-		return nil, ErrVotes
+		return nil, fmt.Errorf("%s: %w", path, ErrVotes)
 	}
 	if err := canon.Unmarshal(body, &s.now); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrVotes, err)
+		return nil, fmt.Errorf("%s: %w: %w", path, ErrVotes, err)
 	}
 	return s, nil
 }
@@ -89,19 +89,28 @@ func (s *stable) SetUint64(key []byte, val uint64) error {
 	case keyTerm:
 		next := s.now
 		next.Term = val
-		// Raft is about to be stopped, and the library would end the process on the
-		// spot over a refusal: a ledger that has halted is to stay and be looked at. A
-		// term is safe in memory alone, because no vote is given in it.
-		if err := s.fault.get(); err != nil && !errors.Is(err, ErrDisk) {
-			s.now = next
-			return nil
-		}
 		return s.write(next)
 	case keyVoteTerm:
 		s.voteTerm = val
 		return nil
 	}
 	return fmt.Errorf("raft stores unknown key %q", key)
+}
+
+// raftVotes is the stable store of a running Raft, which panics if it cannot store a term. After a fault Raft is about
+// to be stopped, so the term is kept in memory. That is safe: no vote or log entry is written after a fault.
+type raftVotes struct{ *stable }
+
+// SetUint64 implements raft.StableStore.
+func (s raftVotes) SetUint64(key []byte, val uint64) error {
+	err := s.stable.SetUint64(key, val)
+	if err == nil || string(key) != keyTerm || s.fault.get() == nil {
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.now.Term = val
+	return nil
 }
 
 // Get implements raft.StableStore.

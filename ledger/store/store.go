@@ -39,6 +39,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"sync"
+	"syscall"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -91,18 +92,21 @@ type Options struct {
 	// Crash is called at named points and may end or delay the process there, in
 	// tests of faults; nil elsewhere.
 	Crash func(point string)
+	// OnFailure, if set, is called once with the error that poisons the store. It must not block or use the store.
+	OnFailure func(error)
 }
 
 // Store is a ledger.Storage and a durable key-value store. It is safe for
 // concurrent use.
 type Store struct {
-	path     string
-	db       *bbolt.DB
-	openFile func(name string, flag int, perm os.FileMode) (*os.File, error)
-	crash    func(point string)
-	width    uint64 // leaves of a shard
-	archive  *Archive
-	pageSize int // of db, which does not tell it any more once it is closed
+	path      string
+	db        *bbolt.DB
+	openFile  func(name string, flag int, perm os.FileMode) (*os.File, error)
+	crash     func(point string)
+	onFailure func(error)
+	width     uint64 // leaves of a shard
+	archive   *Archive
+	pageSize  int // of db, which does not tell it any more once it is closed
 
 	sealing sync.Mutex // one at a time moves leaves into shards; taken before turn
 	run     context.Context
@@ -149,13 +153,16 @@ func Open(path string, o Options) (*Store, error) {
 	if err := checkWidth(o.ShardLeaves); err != nil {
 		return nil, err
 	}
-	s := &Store{path: path, crash: o.Crash, openFile: o.OpenFile, width: o.ShardLeaves}
+	s := &Store{path: path, crash: o.Crash, onFailure: o.OnFailure, openFile: o.OpenFile, width: o.ShardLeaves}
 	s.run, s.stop = context.WithCancel(context.Background())
 	if s.crash == nil {
 		s.crash = func(string) {}
 	}
 	if s.openFile == nil {
 		s.openFile = os.OpenFile
+	}
+	if err := checkStructure(path, o.LockTimeout); err != nil {
+		return nil, fmt.Errorf("open store %s: %w", path, err)
 	}
 	var file *os.File
 	err := guard(func() (err error) {
@@ -178,11 +185,14 @@ func Open(path string, o Options) (*Store, error) {
 	if err != nil && file != nil {
 		_ = file.Close() // bbolt has done so, unless it panicked and would hold the lock for ever
 	}
+	if fresh && errors.Is(err, syscall.ENOSPC) {
+		_ = os.Remove(path) // the next start would take the partial file for a damaged one
+	}
 	if errors.Is(err, bolterrors.ErrTimeout) {
-		return nil, fmt.Errorf("open store %s: %w", filepath.Base(path), ErrLocked)
+		return nil, fmt.Errorf("open store %s: %w", path, ErrLocked)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open store %s: %w", filepath.Base(path), err)
+		return nil, fmt.Errorf("open store %s: %w", path, err)
 	}
 	s.pageSize = s.db.Info().PageSize
 	err = s.prepare(o.Origin, fresh)
@@ -191,7 +201,7 @@ func Open(path string, o Options) (*Store, error) {
 	}
 	s.archive = &Archive{dirs: o.Archives, width: s.width, root: s.rootOf, open: map[uint64]*shard{}}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("open store %s: %w", filepath.Base(path), err), s.Close())
+		return nil, errors.Join(fmt.Errorf("open store %s: %w", path, err), s.Close())
 	}
 	s.sealSoon(0) // goes on with what was begun; the next checkpoint begins more
 	return s, nil
@@ -201,7 +211,7 @@ func Open(path string, o Options) (*Store, error) {
 // and refuses files of another format or ledger.
 func (s *Store) prepare(origin string, fresh bool) error {
 	err := guard(func() error {
-		return s.db.Update(func(tx *bbolt.Tx) error {
+		return s.update(func(tx *bbolt.Tx) error {
 			meta, err := tx.CreateBucketIfNotExists([]byte(bucketMeta))
 			if err != nil {
 				return err
@@ -346,7 +356,7 @@ func (s *Store) commit(group []*write) error {
 	var after ledger.Position
 	s.crash("store-before-commit")
 	err := guard(func() error {
-		return s.db.Update(func(tx *bbolt.Tx) error {
+		return s.update(func(tx *bbolt.Tx) error {
 			for _, w := range group {
 				if w.check != nil {
 					w.err = w.check(tx)
@@ -379,6 +389,20 @@ func (s *Store) commit(group []*write) error {
 	return nil
 }
 
+// update is bbolt's Update, except after a panic: Update would then scan the damaged file in another goroutine, which
+// guard does not cover.
+func (s *Store) update(fn func(*bbolt.Tx) error) error {
+	tx, err := s.db.Begin(true)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = tx.Rollback() }() // fails after Commit
+	if err := fn(tx); err != nil {
+		return err
+	}
+	return tx.Commit()
+}
+
 // view runs fn in a read transaction. A damaged record poisons the store.
 func (s *Store) view(fn func(*bbolt.Tx) error) error {
 	if err := s.Err(); err != nil {
@@ -400,6 +424,9 @@ func (s *Store) poison(cause error) error {
 	defer s.mu.Unlock()
 	if s.failed == nil {
 		s.failed = fmt.Errorf("%w: %w", ErrPoisoned, cause)
+		if s.onFailure != nil {
+			s.onFailure(s.failed)
+		}
 	}
 	return s.failed
 }

@@ -128,6 +128,12 @@ func (h *Host) OpenStore() (err error) {
 	if err := os.MkdirAll(h.Config.Data, 0o700); err != nil {
 		return err
 	}
+	// The store would take an empty file for a new one. A node that has a Raft directory has had a ledger.
+	if info, err := os.Stat(LedgerFile(h.Config)); err == nil && info.Size() == 0 {
+		if _, err := os.Stat(RaftDir(h.Config)); err == nil {
+			return fmt.Errorf("open store %s: %w: the file is empty", LedgerFile(h.Config), store.ErrCorrupt)
+		}
+	}
 	if err := h.OpenStoreUnchecked(); err != nil {
 		return err
 	}
@@ -137,6 +143,7 @@ func (h *Host) OpenStore() (err error) {
 // OpenStoreUnchecked opens the store without the checks of OpenStore, so that a restore can fill it.
 func (h *Host) OpenStoreUnchecked() (err error) {
 	options := store.Options{Origin: h.ID.Anchors.Origin, ShardLeaves: h.ShardLeaves, Archives: h.Config.Archives}
+	options.OnFailure = func(err error) { h.Fail(fmt.Errorf("%s: %w", LedgerFile(h.Config), err)) }
 	if h.Store, err = store.Open(LedgerFile(h.Config), options); err == nil {
 		h.OnClose("store", func(context.Context) error { return h.Store.Close() })
 	}

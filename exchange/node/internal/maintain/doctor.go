@@ -1,6 +1,7 @@
 package maintain
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"xinqiao/crypto/cert"
@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger/durable"
 	"xinqiao/policy/rule"
 )
 
@@ -74,6 +75,7 @@ const (
 	ReasonClock        Reason = "clock"
 	ReasonClockUnknown Reason = "clock-unknown"
 	ReasonLedger       Reason = "ledger"
+	ReasonRaftLog      Reason = "raft-log"
 	ReasonLocked       Reason = "locked"
 	ReasonNotReady     Reason = "not-ready"
 	ReasonNotRunning   Reason = "not-running"
@@ -91,7 +93,8 @@ func Reasons() []Reason {
 		ReasonCertForeign, ReasonCertKey, ReasonCertEnded, ReasonCertEnds, ReasonCRL, ReasonOwnFiles, ReasonSource, ReasonSourceSilent, ReasonUnsigned, ReasonRulesEnd, ReasonDataWrite,
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
-		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned}
+		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
+		ReasonRaftLog}
 }
 
 // When a look is not well.
@@ -328,16 +331,16 @@ func (d *doctor) data() {
 	if err == nil && len(filepath.Join(c.Data, admin.SocketName)) > admin.MaxSocketPath {
 		err = errors.New("the path is too long for a socket")
 	}
-	if !d.judge("data", err, ReasonDataWrite, c.Data) {
+	if !d.judge("data", err, cmp.Or(StorageReason(err), ReasonDataWrite), c.Data) {
 		return
 	}
 	d.found = append(d.found, judgeSync(took))
-	var fs syscall.Statfs_t
-	if err := syscall.Statfs(dir, &fs); err != nil {
+	disk, err := durable.StatDisk(dir)
+	if err != nil {
 		d.add("disk", FindingWarn, ReasonFileSystem, err.Error())
 		return
 	}
-	d.found = append(d.found, judgeSpace(fs.Bavail*uint64(fs.Bsize)), judgeFileSystem(int64(fs.Type)))
+	d.found = append(d.found, judgeSpace(disk.Free), judgeFileSystem(disk.Type))
 }
 
 // syncTime is the median time of a small write with its fsync.

@@ -50,7 +50,7 @@ func Repair(ctx context.Context, c host.Config, o host.Options, read Elsewhere) 
 	}
 	// The mark first: whatever happens in between, the node does not vote with a
 	// ledger that it has lost.
-	if _, err = Rejoin(c); err == nil {
+	if _, err = rejoin(c, replica.Reset); err == nil {
 		r.Saved, err = store.Rebuild(ctx, host.LedgerFile(c), h.ID.Anchors.Origin, func(ctx context.Context, path, bucket string, back bool, w io.Writer) error {
 			err := read(ctx, path, bucket, back, w)
 			if errors.Is(err, ErrDamaged) {
@@ -154,11 +154,13 @@ var ErrRuns = errors.New("the node is running")
 // ledger again, and it takes no part in elections before it has all of it. What the
 // store holds stays, and what it has cosigned above all. It returns where the old raft
 // log is.
-func Rejoin(c host.Config) (aside string, err error) {
+func Rejoin(c host.Config) (aside string, err error) { return rejoin(c, replica.Rejoin) }
+
+func rejoin(c host.Config, moveAside func(dir string) (string, error)) (aside string, err error) {
 	if err := os.MkdirAll(c.Data, 0o700); err != nil {
 		return "", err
 	}
-	if aside, err = replica.Rejoin(host.RaftDir(c)); errors.Is(err, replica.ErrLocked) {
+	if aside, err = moveAside(host.RaftDir(c)); errors.Is(err, replica.ErrLocked) {
 		return "", fmt.Errorf("%w: %w", ErrRuns, err)
 	} else if err != nil {
 		return aside, err

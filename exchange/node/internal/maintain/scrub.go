@@ -66,7 +66,7 @@ func readApart(ctx context.Context, c host.Config, read Elsewhere) (damage, err 
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case errors.Is(err, ErrDamaged):
-		return err, nil
+		return fmt.Errorf("%s: %w", host.LedgerFile(c), err), nil
 	default:
 		return nil, err
 	}

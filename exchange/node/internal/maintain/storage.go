@@ -1,0 +1,45 @@
+package maintain
+
+import (
+	"errors"
+	"strings"
+	"syscall"
+
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger/replica"
+	"xinqiao/ledger/store"
+)
+
+// StorageReason returns ReasonSpace, ReasonLedger or ReasonRaftLog if err comes from a full disk or a damaged file, and
+// "" otherwise.
+func StorageReason(err error) Reason {
+	// bbolt and Raft keep only the text of some errors.
+	says := func(errno syscall.Errno) bool { return strings.Contains(err.Error(), errno.Error()) }
+	switch {
+	case err == nil:
+		return ""
+	case says(syscall.ENOSPC), says(syscall.EDQUOT):
+		return ReasonSpace
+	case errors.Is(err, store.ErrCorrupt):
+		return ReasonLedger
+	case errors.Is(err, replica.ErrLogDamaged), errors.Is(err, replica.ErrVotes):
+		return ReasonRaftLog
+	}
+	return ""
+}
+
+// raftLog checks the Raft directory of a stopped node whose ledger has applied the given index.
+func (d *doctor) raftLog(applied uint64) {
+	dir := host.RaftDir(d.cfg)
+	err := replica.Check(dir, applied)
+	why := StorageReason(err)
+	switch {
+	case errors.Is(err, replica.ErrLocked):
+		why = ReasonLocked
+	case errors.Is(err, replica.ErrLogBehind):
+		why = ReasonRaftLog
+	case why == "":
+		why = ReasonDataWrite
+	}
+	d.judge("raft log", err, why, dir)
+}
