@@ -3,6 +3,9 @@
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 OASDIFF     = github.com/oasdiff/oasdiff@v1.39.0
+NFPM        = github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
+PREFIX     ?= /usr/local
+PLATFORMS   = linux/amd64 linux/arm64 linux/loong64 windows/amd64 darwin/amd64 darwin/arm64
 # The commit of the last release, 0.1.0.
 RELEASE     = 27e8898
 TIMEOUT     = 30m
@@ -27,7 +30,7 @@ LONG = BenchExchange BenchLedger BenchSearch Faults \
 	Chaos Salvage SlowEverywhere CrashAtEveryPoint NoQuorumReleasesNothing NodeMemoryNeverHoldsTheKeys \
 	Backup RestoreLostExchange RecoverLostMajority JoinUnderALeaderOfAnotherGeneration EmergencyByHand DemoTour \
 	Archive RotationUnderLoad LargeCatalogue StateAgainstModel DeployRulesMutated \
-	OldDisk LedgerRepair RotationOfALostKey LargeShards Bitflip EveryGuardCounts TenThousandChanges \
+	OldDisk LedgerRepair DamagedFiles FullDisk RotationOfALostKey LargeShards Bitflip EveryGuardCounts TenThousandChanges \
 	EveryFlippedByteOfAFileInsideIsNotProven EveryFlippedByteOfAForkIsNotProven \
 	AnotherVerifierAgrees AnotherVerifierKnowsWhoSigned JavaOnBothSides WebCertificateWithJava
 
@@ -35,6 +38,7 @@ LONG = BenchExchange BenchLedger BenchSearch Faults \
 GOTEST   = go run .ci/testsum.go go test -json -vet=off -timeout $(TIMEOUT) -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
 PACKAGES = ./exchange/node ./cmd/xinqiao ./ledger ./ledger/replica ./...
 
+.PHONY: install dist test-install
 .PHONY: help build demo demo-tour test test-all race compat vet check fmt clean
 .PHONY: chaos byzantine bitflip evidence-vectors privacy drill decisions
 
@@ -52,12 +56,25 @@ help:
 	@echo 'make drill      loses a whole exchange with its disks, and brings it back from backups'
 	@echo 'make decisions  two judges on random requests, one verdict (REQUESTS=200000 SEED=...)'
 	@echo 'make build      bin/xinqiao and bin/xqverify'
+	@echo 'make install    installs under PREFIX (default /usr/local), below DESTDIR if set'
+	@echo 'make dist       archives, .deb and .rpm packages and checksums in dist/ (PLATFORMS=linux/amd64 ...)'
+	@echo 'make test-install  runs the demo from make install, the .deb and the container image'
 	@echo 'make fmt        formats the Go files'
 
 build:
 	@mkdir -p bin
 	@echo 'building bin/xinqiao and bin/xqverify (the first time this takes some minutes)' >&2
 	@go build -trimpath -o bin/ ./cmd/xinqiao ./cmd/xqverify
+
+install:
+	@deploy/packaging/install.sh '$(DESTDIR)' '$(PREFIX)'
+
+dist:
+	@deploy/packaging/dist.sh $(NFPM) $(PLATFORMS)
+
+test-install:
+	@go run .ci/crosscheck.go windows/amd64 darwin/arm64
+	@.ci/installed
 
 demo: build
 	@bin/xinqiao demo $(DEMOFLAGS)
@@ -66,12 +83,12 @@ demo-tour: build
 	@bin/xinqiao demo --tour $(DEMOFLAGS)
 
 fmt:
-	@gofmt -w cmd crypto exchange ledger policy .ci
+	@gofmt -w cmd crypto deploy exchange ledger policy .ci
 
 vet:
-	@unformatted=$$(gofmt -l cmd crypto exchange ledger policy .ci); \
+	@unformatted=$$(gofmt -l cmd crypto deploy exchange ledger policy .ci); \
 	if [ -n "$$unformatted" ]; then echo "not formatted, run make fmt: $$unformatted" >&2; exit 1; fi
-	@go vet -tags compat ./... && go vet .ci/testsum.go
+	@go vet -tags compat ./... && go vet .ci/testsum.go && go vet .ci/crosscheck.go
 
 # The last line counts. In CI a skipped test is a failure. GOGC trades memory for the time of many small heaps.
 test: vet
@@ -139,4 +156,4 @@ decisions:
 	@go test -count=1 -v -run '^TestJudgesAgree$$' -timeout 60m ./policy/rule -rapid.checks $$((($(REQUESTS)+199)/200)) -rapid.seed $(SEED)
 
 clean:
-	@rm -rf bin .demo
+	@rm -rf bin dist .demo
