@@ -7,7 +7,7 @@ destdir=$1 prefix=$2
 umask 022
 case $prefix in
 '') echo 'make install: PREFIX is empty; set it to a directory such as /usr/local' >&2 && exit 2 ;;
-'~' | '~/'*) prefix=$HOME${prefix#?} ;; # some shells do not expand PREFIX=~
+\~ | \~/*) prefix=$HOME${prefix#?} ;; # some shells do not expand PREFIX=~
 /*) ;;
 *) prefix=$PWD/$prefix ;;
 esac

@@ -356,7 +356,7 @@ func (r *Replica) checkStores(st stores) (last uint64, err error) {
 	}
 	manifest, err := st.snapshots.manifest(st.newest.ID)
 	if err != nil {
-		return 0, fmt.Errorf("read the newest raft snapshot: %w", err)
+		return 0, snapshotError(r.cfg.Dir, st.newest, err)
 	}
 	if err := r.applier.TakeUp(manifest); err != nil {
 		return 0, errors.Join(ErrLedgerBehind, err)

@@ -158,7 +158,7 @@ func Check(dir string, applied uint64) error {
 	if err != nil {
 		return err
 	}
-	_, snapshot, err := openSnapshots(dir, quiet, &atomic.Uint64{}, &counters{}, f, noCrash)
+	snapshots, snapshot, err := openSnapshots(dir, quiet, &atomic.Uint64{}, &counters{}, f, noCrash)
 	if err != nil {
 		return err
 	}
@@ -172,6 +172,9 @@ func Check(dir string, applied uint64) error {
 		return logError(logDir, err)
 	}
 	if snapshot != nil {
+		if _, err := snapshots.manifest(snapshot.ID); err != nil {
+			return snapshotError(dir, snapshot, err)
+		}
 		last = max(last, snapshot.Index)
 	}
 	if last < applied && (last > 0 || votes.voted() && !exists(filepath.Join(dir, rejoinFile))) {
@@ -200,6 +203,10 @@ func getLog(log raft.LogStore, index uint64, entry *raft.Log) (err error) {
 		}
 	}()
 	return log.GetLog(index, entry)
+}
+
+func snapshotError(dir string, snapshot *raft.SnapshotMeta, err error) error {
+	return fmt.Errorf("read the newest raft snapshot: %w", logError(filepath.Join(dir, "snapshots", snapshot.ID), err))
 }
 
 func logBehind(dir string, last, applied uint64) error {
