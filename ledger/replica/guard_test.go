@@ -158,7 +158,7 @@ func TestOwnCommandNeedsOwnElection(t *testing.T) {
 	if err := g.StoreLog(own(1, 3)); err != nil {
 		t.Fatalf("elected in term 3: %v", err)
 	}
-	if err := (raftVotes{g.votes}).SetUint64([]byte(keyTerm), 4); err != nil {
+	if err := g.votes.SetUint64([]byte(keyTerm), 4); err != nil {
 		t.Fatal(err)
 	}
 	if err := g.StoreLog(own(2, 3)); err != nil {
@@ -199,7 +199,7 @@ func TestHaltedNodeHearsOfATerm(t *testing.T) {
 		t.Fatal(err)
 	}
 	g.fault.set(ErrCommitted)
-	if err := g.votes.SetUint64([]byte(keyTerm), 4); err != nil {
+	if err := (raftVotes{g.votes}).SetUint64([]byte(keyTerm), 4); err != nil {
 		t.Errorf("the term: %v", err)
 	}
 	if term, err := g.votes.GetUint64([]byte(keyTerm)); err != nil || term != 4 {
