@@ -297,11 +297,12 @@ func (r *Replica) openStores(logger hclog.Logger) (s stores, err error) {
 	if s.snapshots, s.newest, err = openSnapshots(r.cfg.Dir, logger.Named("snapshots"), kept, &r.count, r.fault, r.cfg.Crash); err != nil {
 		return s, err
 	}
-	if r.log, err = wal.Open(dir, wal.WithLogger(logger.Named("wal"))); err != nil {
-		return s, fmt.Errorf("open the raft log: %w", err)
+	if r.log, err = openLog(dir, logger.Named("wal"), r.fault); err != nil {
+		return s, err
 	}
 	r.fsm = newFSM(r.applier, r.fault, r.done)
 	g := &guard{WAL: timed{r.log, &r.pace, r.cfg.Crash}, applied: &r.fsm.delivered, kept: kept, votes: s.votes, self: r.cfg.Self, addr: string(r.cfg.Self), fault: r.fault, crash: r.cfg.Crash}
+	g.dir = dir
 	s.logs, err = raft.NewLogCache(logCache, g)
 	return s, err
 }
@@ -327,7 +328,7 @@ func (r *Replica) start(rc *raft.Config, st stores) error {
 	// A replica that never voted may lose its log: it gets it all again. So does one
 	// that votes only when it has.
 	if last < applied && (last > 0 || !rejoins && (first || st.votes.voted())) {
-		return fmt.Errorf("%w: it ends at %d, the ledger has applied %d", ErrLogBehind, last, applied)
+		return logBehind(r.cfg.Dir, last, applied)
 	}
 	if first && last == 0 && !r.mute.muted() {
 		if err := st.votes.forgetBootstrap(); err != nil {
@@ -338,7 +339,7 @@ func (r *Replica) start(rc *raft.Config, st stores) error {
 			return fmt.Errorf("write the first raft configuration: %w", err)
 		}
 	}
-	r.raft, err = raft.NewRaft(rc, r.fsm, st.logs, st.votes, st.snapshots, r.net)
+	r.raft, err = r.newRaft(rc, st)
 	if err != nil {
 		return fmt.Errorf("start raft: %w", err)
 	}
@@ -359,7 +360,7 @@ func (r *Replica) checkStores(st stores) (last uint64, err error) {
 	}
 	manifest, err := st.snapshots.manifest(st.newest.ID)
 	if err != nil {
-		return 0, fmt.Errorf("read the newest raft snapshot: %w", err)
+		return 0, snapshotError(r.cfg.Dir, st.newest, err)
 	}
 	if err := r.applier.TakeUp(manifest); err != nil {
 		return 0, errors.Join(ErrLedgerBehind, err)
