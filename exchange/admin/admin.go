@@ -18,6 +18,12 @@ const Timeout = 30 * time.Second
 // WholeTrailer is the HTTP trailer that ends a file which came whole: what is in it, as JSON.
 const WholeTrailer = "Xinqiao-Whole"
 
+// errorTrailer is the HTTP trailer that ends a file which failed after its first byte: an Error, as JSON.
+const errorTrailer = "Xinqiao-Error"
+
+// maxTrailer limits the trailers that a client reads, in bytes.
+const maxTrailer = 64 << 10
+
 // Access is a set of ways in which a caller can be authenticated. The zero value permits nothing.
 type Access uint8
 

@@ -175,8 +175,52 @@ func TestDownload(t *testing.T) {
 	if _, n, err := download("", failure); !exchange.Is(err, exchange.Unavailable) || n != 0 {
 		t.Errorf("failure before the first byte: %d bytes, %v", n, err)
 	}
-	if _, _, err := download(content, failure); !errors.Is(err, ErrInterrupted) {
-		t.Errorf("failure after the first byte: %v", err)
+	for _, cause := range []string{"no keys", "规则\n\x7f", strings.Repeat("<", 2*maxTrailer)} {
+		failure.Msg = cause
+		for _, sent := range []string{"x", content} {
+			_, _, err := download(sent, failure)
+			if !exchange.Is(err, exchange.Unavailable) || !strings.Contains(err.Error(), fmt.Sprintf("%.99s", cause)) {
+				t.Errorf("failure after %d bytes: %.200v", len(sent), err)
+			}
+		}
+	}
+}
+
+func TestDownloadNeverEndsInBareEOF(t *testing.T) {
+	t.Parallel()
+	for _, sent := range []int{0, 1 << 20} {
+		s := newServer()
+		Backup().Handle(s, func(_ context.Context, _ Principal, _ BackupRequest, w io.Writer) (Saved, error) {
+			_, _ = w.Write(make([]byte, sent))
+			panic("damaged page")
+		})
+		stops := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = w.Write(make([]byte, sent))
+			panic(http.ErrAbortHandler)
+		})
+		for want, node := range map[string]http.Handler{"damaged page": s, "the node closed the connection": stops} {
+			_, err := Backup().Call(t.Context(), listen(t, node), BackupRequest{}, io.Discard)
+			if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "EOF") {
+				t.Errorf("after %d bytes: got %v, want %q", sent, err, want)
+			}
+		}
+	}
+}
+
+// A client that reads no trailers, such as curl, must not take half a file for the whole.
+func TestFailedDownloadIsAbortedForPlainClients(t *testing.T) {
+	t.Parallel()
+	s := newServer()
+	Backup().Handle(s, func(_ context.Context, _ Principal, _ BackupRequest, w io.Writer) (Saved, error) {
+		_, err := w.Write(make([]byte, 1<<20))
+		return Saved{}, errors.Join(err, errors.New("failure"))
+	})
+	resp, err := listen(t, s).http.Post("http://node/backup", jsonType, strings.NewReader("{}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := readBody(resp); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Errorf("got %v", err)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"syscall"
 )
 
 // maxResponse limits a JSON response, in bytes.
@@ -29,7 +30,9 @@ func NewClient(dataDir string) *Client {
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(dataDir, SocketName))
 	}
-	return &Client{http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: dial}}}
+	// Trailers must fit into the read buffer.
+	transport := &http.Transport{DisableKeepAlives: true, DialContext: dial, ReadBufferSize: maxTrailer}
+	return &Client{http.Client{Transport: transport}}
 }
 
 // Call runs the operation on the node.
@@ -60,13 +63,37 @@ func (d Download[In, Out]) Call(ctx context.Context, c *Client, in In, w io.Writ
 		return summary, err
 	}
 	defer resp.Body.Close()
-	if _, err := io.Copy(w, resp.Body); err != nil {
-		return summary, fmt.Errorf("%w: %w", ErrInterrupted, err)
+	if _, err := io.Copy(w, downloadBody{resp.Body}); err != nil {
+		return summary, err
+	}
+	if failure := new(Error); json.Unmarshal([]byte(resp.Trailer.Get(errorTrailer)), failure) == nil {
+		return summary, failure
 	}
 	if err := json.Unmarshal([]byte(resp.Trailer.Get(WholeTrailer)), &summary); err != nil {
 		return summary, fmt.Errorf("download incomplete: missing summary: %w", err)
 	}
 	return summary, nil
+}
+
+// downloadBody marks read errors with ErrInterrupted, which tells them from errors of the destination.
+type downloadBody struct{ body io.Reader }
+
+func (d downloadBody) Read(p []byte) (int, error) {
+	n, err := d.body.Read(p)
+	if err != nil && err != io.EOF {
+		err = fmt.Errorf("%w: %w", ErrInterrupted, explainClose(err))
+	}
+	return n, err
+}
+
+// explainClose replaces the errors by which a closed connection shows, such as a bare EOF.
+func explainClose(err error) error {
+	for _, closed := range []error{io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, syscall.EPIPE} {
+		if errors.Is(err, closed) {
+			return errors.New("the node closed the connection: it has stopped, or the output was blocked for a minute")
+		}
+	}
+	return err
 }
 
 // post returns a successful response, whose body the caller closes.
@@ -84,7 +111,7 @@ func (op Operation[In, Out]) post(ctx context.Context, c *Client, in In) (*http.
 	req.Header.Set("Accept", jsonType)
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
+		return nil, fmt.Errorf("%w: %w", ErrUnreachable, explainClose(err))
 	}
 	if resp.StatusCode != http.StatusOK {
 		return nil, readError(resp)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -35,13 +36,28 @@ func (e *Error) Unwrap() error {
 	return out
 }
 
-// writeError responds with JSON if the client asks for it, and otherwise with a line each for message and hint.
-func writeError(w http.ResponseWriter, r *http.Request, status int, err error) {
+func newError(err error) Error {
 	out := Error{Kind: exchange.KindOf(err).String(), Message: err.Error()}
 	if e, ok := errors.AsType[*exchange.Error](err); ok {
 		out.Code, out.Hint = e.Code, e.Hint
 	}
-	if !strings.Contains(r.Header.Get("Accept"), jsonType) {
+	return out
+}
+
+func acceptsJSON(r *http.Request) bool { return strings.Contains(r.Header.Get("Accept"), jsonType) }
+
+// trailerValue encodes err for errorTrailer.
+func trailerValue(err error) string {
+	e := newError(err)
+	e.Message = fmt.Sprintf("%.*s", maxTrailer/8, e.Message) // JSON takes up to six bytes for a character
+	b, _ := json.Marshal(e)                                  // strings always encode
+	return strings.ReplaceAll(string(b), "\x7f", `\u007f`)   // the one byte that JSON permits and HTTP does not
+}
+
+// writeError responds with JSON if the client asks for it, and otherwise with a line each for message and hint.
+func writeError(w http.ResponseWriter, r *http.Request, status int, err error) {
+	out := newError(err)
+	if !acceptsJSON(r) {
 		http.Error(w, strings.TrimSuffix(out.Message+"\n"+out.Hint, "\n"), status)
 		return
 	}

@@ -4,9 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
+	"runtime/debug"
 	"time"
 
 	"xinqiao/exchange"
@@ -59,7 +61,8 @@ func (op Operation[In, Out]) Handle(s *Server, run func(context.Context, Princip
 	})
 }
 
-// Handle binds the download to write. An error after the first byte aborts the connection.
+// Handle binds the download to write. An error after the first byte is sent in a trailer to a client that accepts
+// JSON. Other clients would take the file for complete, so their connection is aborted.
 func (d Download[In, Out]) Handle(s *Server, write func(context.Context, Principal, In, io.Writer) (Out, error)) {
 	Operation[In, Out](d).route(s, func(w http.ResponseWriter, r *http.Request, by Principal, in In) {
 		s.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) { return write(ctx, by, in, to) })
@@ -90,18 +93,30 @@ func (op Operation[In, Out]) route(s *Server, serve func(http.ResponseWriter, *h
 
 // stream answers the administrator with a file of any length.
 func (s *Server) stream(w http.ResponseWriter, r *http.Request, write func(context.Context, io.Writer) (about any, err error)) {
-	w.Header().Set("Trailer", WholeTrailer)
+	w.Header().Set("Trailer", WholeTrailer+", "+errorTrailer)
 	to := &patient{ResponseWriter: w, ctx: r.Context(), control: http.NewResponseController(w)}
 	_ = to.control.SetWriteDeadline(time.Time{}) // before it begins there may be much to do
 	defer context.AfterFunc(r.Context(), func() { _ = to.control.SetWriteDeadline(time.Now()) })()
-	about, err := write(r.Context(), to)
+	about, err := func() (about any, err error) {
+		defer func() {
+			if p := recover(); p != nil { // bbolt panics at a damaged page
+				s.log.Error("admin download panicked", "path", r.URL.Path, "panic", p, "stack", string(debug.Stack()))
+				err = fmt.Errorf("internal error: %v", p)
+			}
+		}()
+		return write(r.Context(), to)
+	}()
 	switch {
 	case err != nil && !to.begun:
 		w.Header().Del("Trailer")
 		writeError(w, r, http.StatusConflict, err)
 	case err != nil:
 		s.log.Warn("admin download aborted", "path", r.URL.Path, "err", err)
-		panic(http.ErrAbortHandler) // the reader must not take it for whole
+		if !acceptsJSON(r) || r.Context().Err() != nil {
+			panic(http.ErrAbortHandler)
+		}
+		_ = to.control.SetWriteDeadline(time.Now().Add(stalledAfter)) // fails only if the client has gone
+		w.Header().Set(errorTrailer, trailerValue(err))
 	default:
 		b, err := json.Marshal(about)
 		if err != nil {

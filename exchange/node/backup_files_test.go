@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange/node"
 )
 
-// TestBackupWithMissingFile: the failure precedes any output, so the admin socket can return its cause.
+// TestBackupWithMissingFile: the failure names the file and precedes any output.
 func TestBackupWithMissingFile(t *testing.T) {
 	t.Parallel()
 	n := found(t)

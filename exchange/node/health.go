@@ -23,7 +23,7 @@ func (n *Node) readiness() []check {
 		{Name: "leader", OK: raft.Leader != "", Why: "no leader is known: the voters have no quorum or cannot be reached"},
 		{Name: "archive", OK: !n.cluster.NeedsArchive(),
 			Why: "the other nodes have pruned entries that this node lacks, and no readable archive has them: " +
-				"add an archive under archives in the configuration and restart (deploy/docs/operate/archive.md)"},
+				"add an archive under archives in the configuration and restart (xinqiao manual operate/archive)"},
 		{Name: "replica", OK: raft.CommitIndex-min(raft.CommitIndex, stats.Applied) < 100, Why: "this node is behind in applying entries"},
 		{Name: "ledger", OK: !stats.Halted, Why: "the ledger has halted: it does not verify, or a write failed"},
 		{Name: "watermark", OK: stats.Size-stats.Verified < 1000, Why: "this node is behind in verifying entries"},

@@ -150,8 +150,7 @@ func WriteBackup(ctx context.Context, h *host.Host, r admin.BackupRequest, w io.
 	if err != nil {
 		return s, err
 	}
-	// Before the first byte is written: a running node cannot report the cause of a later failure to the client.
-	files, err := listBackupFiles(h.Config)
+	files, err := listBackupFiles(h.Config) // first, so that one error names every missing file
 	if err != nil {
 		return s, err
 	}

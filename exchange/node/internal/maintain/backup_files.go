@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"xinqiao/exchange/node/internal/host"
@@ -42,6 +43,26 @@ func listBackupFiles(c host.Config) (files []keptFile, err error) {
 			strings.Join(problems, "; "))
 	}
 	return files, nil
+}
+
+// missingExports returns the sorted paths of the configured exports and their hash files that do not exist. Backups
+// leave source data out, so after a restore the operator has to put these back.
+func missingExports(c host.Config) (paths []string) {
+	for _, s := range c.Sources {
+		if s.Tables == nil {
+			continue
+		}
+		for _, table := range s.Tables.Items {
+			export := filepath.Join(s.Tables.Dir, table.File)
+			for _, path := range []string{export, export + ".sm3"} {
+				if _, err := os.Stat(path); err != nil {
+					paths = append(paths, path)
+				}
+			}
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths) // items may share a workbook
 }
 
 // expand returns f, or the files directly in it if it is a directory. It follows symbolic links, as the node does.
