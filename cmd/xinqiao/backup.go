@@ -3,25 +3,45 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/backupdir"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 )
 
+// backupFlags are the flags of `xinqiao backup`.
+type backupFlags struct {
+	config, out, dir string
+	keep             int
+	to               []string
+}
+
+// backupResult is what `xinqiao backup` prints as JSON.
+type backupResult struct {
+	admin.Saved
+	File    string   `json:"file"`
+	Deleted []string `json:"deleted,omitempty"` // older backups, by --keep
+}
+
 // newBackupCommand returns `xinqiao backup`: one file from which a node comes back.
 func newBackupCommand() *cobra.Command {
-	var path, out string
-	var to []string
+	var f backupFlags
 	cmd := &cobra.Command{
-		Use:   "backup --config FILE --out FILE",
+		Use:   "backup --config FILE (--out FILE | --dir DIR [--keep N])",
 		Short: "Back up a node to an encrypted file",
 		Long: `Write an encrypted backup for xinqiao restore. The node may be running or stopped. The output file
 appears only when complete. The backup fails if a configured file is missing or unreadable.
+
+With --dir, the file is named DEPARTMENT-20060102T150405Z.xqb after the time in UTC. It is read back
+and, unless --to is set, decrypted and its signature checked. Only then does --keep delete the
+department's oldest files with such a name. xinqiao-backup.timer does this every night.
 
 The backup contains a consistent snapshot of the ledger, encrypted access details, pending
 responses and evidence. It also contains the configuration and the files it names: genesis,
@@ -38,61 +58,118 @@ separately.
 
 By default the backup is encrypted to the department's encryption key, so keep a copy of the
 keyring outside the backup. With --to, only the given keys can decrypt it.`,
-		Example: `  xinqiao backup --config /etc/xinqiao/node.yaml --out /backup/minzheng-$(date +%F).xqb
+		Example: `  xinqiao backup --config /etc/xinqiao/node.yaml --dir /backup --keep 14
+  xinqiao backup --config /etc/xinqiao/node.yaml --out /backup/minzheng.xqb
   xinqiao backup --config node.yaml --to offline.pem --out - | ssh vault 'cat > minzheng.xqb'`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if out == "-" && forScript(cmd) {
-				return usageError(cmd,
-					errors.New("-o json requires --out FILE, because the backup would also go to standard output"))
+			if err := f.check(cmd); err != nil {
+				return usageError(cmd, err)
 			}
-			cfg, err := loadNode(path)
-			if err != nil {
-				return err
-			}
-			var req admin.BackupRequest
-			if req.Config, err = readSmall(path); err != nil {
-				return err
-			}
-			for _, name := range to {
-				key, err := readSmall(name)
-				if err != nil {
-					return err
-				}
-				req.To = append(req.To, key)
-			}
-			var saved admin.Saved
-			err = produce(cmd, out, 0o600, func(w io.Writer) error {
-				saved, err = backUp(cmd.Context(), cfg, req, w)
-				return err
+			return withHint(f.run(cmd), []hinted{
+				{node.ErrRuns, exitFailed, "the node is starting or stopping: try again in a minute"},
+				{node.ErrNoLedger, exitFailed, "start the node and wait until it is ready"},
+				{syscall.ENOSPC, exitFailed, "free some space: older backups are deleted only after a successful one"},
 			})
-			if err != nil {
-				return withHint(err, []hinted{
-					{node.ErrRuns, exitFailed, "the node is starting or stopping: try again in a minute"},
-					{node.ErrNoLedger, exitFailed, "start the node and wait until it is ready"},
-				})
-			}
-			notef(cmd,
-				"%s backed up: %d entries until %s, %d of them under a cosigned checkpoint\n",
-				saved.Department, saved.Entries,
-				localTimestamp(saved.Until), saved.Cosigned)
-			return done(cmd, saved)
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	cmd.Flags().StringVar(&out, "out", "", "output file, or - for standard output")
-	cmd.Flags().StringArrayVar(&to, "to", nil,
+	cmd.Flags().StringVar(&f.config, "config", "", "node configuration file")
+	cmd.Flags().StringVar(&f.out, "out", "", "output file, or - for standard output")
+	cmd.Flags().StringVar(&f.dir, "dir", "", "directory for backups with dated names")
+	cmd.Flags().IntVar(&f.keep, "keep", 0, "number of backups to keep in --dir (default: all)")
+	cmd.Flags().StringArrayVar(&f.to, "to", nil,
 		"recipient certificate or public key (PEM), instead of the department's key; repeatable")
 	offerOutput(cmd)
-	mustRequire(cmd, "config", "out")
+	mustRequire(cmd, "config")
 	return cmd
 }
 
+func (f backupFlags) check(cmd *cobra.Command) error {
+	switch {
+	case (f.out == "") == (f.dir == ""):
+		return errors.New("set either --out or --dir")
+	case cmd.Flags().Changed("keep") && (f.dir == "" || f.keep < 1):
+		return errors.New("--keep requires --dir and a number of at least 1")
+	case f.out == "-" && forScript(cmd):
+		return errors.New("-o json requires --out FILE, because the backup would also go to standard output")
+	}
+	return nil
+}
+
+func (f backupFlags) run(cmd *cobra.Command) error {
+	cfg, err := loadNode(f.config)
+	if err != nil {
+		return err
+	}
+	req, err := f.request()
+	if err != nil {
+		return err
+	}
+	result, began := backupResult{File: f.out}, time.Now()
+	write := func(w io.Writer) (err error) {
+		result.Saved, err = backUp(cmd.Context(), cfg, req, w)
+		return err
+	}
+	dir := backupdir.Dir{Path: f.dir, Department: cfg.Department}
+	if f.dir == "" {
+		err = produce(cmd, f.out, 0o600, write)
+	} else {
+		result.File, err = dir.Add(began, write, func(backup io.Reader) error {
+			if len(req.To) > 0 {
+				return nil // no key on this machine decrypts it
+			}
+			return node.VerifyBackup(cfg, backup)
+		})
+	}
+	if err != nil {
+		return err
+	}
+	notef(cmd, "%s backed up: %d entries until %s, %d of them under a cosigned checkpoint\n",
+		result.Department, result.Entries, localTimestamp(result.Until), result.Cosigned)
+	if f.dir != "" {
+		notef(cmd, "wrote %s\n", result.File)
+	}
+	// A node with a full or read-only disk needs its backup most, so this is no failure.
+	if err := node.RecordBackup(cfg, began); err != nil {
+		notef(cmd, "warning: status and metrics will not show this backup: %v\n", err)
+	}
+	if f.keep > 0 {
+		result.Deleted, err = dir.Prune(result.File, f.keep)
+		for _, path := range result.Deleted {
+			notef(cmd, "deleted %s\n", path)
+		}
+		if err != nil {
+			return fmt.Errorf("delete older backups: %w", err)
+		}
+	}
+	return done(cmd, result)
+}
+
+func (f backupFlags) request() (req admin.BackupRequest, err error) {
+	if req.Config, err = readSmall(f.config); err != nil {
+		return req, err
+	}
+	for _, name := range f.to {
+		key, err := readSmall(name)
+		if err != nil {
+			return req, err
+		}
+		req.To = append(req.To, key)
+	}
+	return req, nil
+}
+
 // backUp asks the running node, or reads the directory of a stopped one.
-func backUp(ctx context.Context, cfg node.Config, req admin.BackupRequest, w io.Writer) (saved admin.Saved, err error) {
-	saved, err = downloadFromNode(ctx, cfg, admin.Backup(), req, w)
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED) {
+func backUp(ctx context.Context, cfg node.Config, req admin.BackupRequest, w io.Writer) (admin.Saved, error) {
+	saved, err := downloadFromNode(ctx, cfg, admin.Backup(), req, w)
+	if nodeIsStopped(err) {
 		return node.Backup(ctx, cfg, req, w, stoppedNode())
 	}
 	return saved, err
+}
+
+// nodeIsStopped reports whether an admin call failed because nothing listens on the node's socket.
+func nodeIsStopped(err error) bool {
+	return errors.Is(err, admin.ErrUnreachable) &&
+		(errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED))
 }

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,7 +15,6 @@ import (
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/service"
@@ -164,9 +162,4 @@ func (n *Node) watch(ctx context.Context) {
 			}
 		}
 	}
-}
-
-// Backup writes a backup of the running node to w. Half a backup, after an error, does not open.
-func (n *Node) Backup(ctx context.Context, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
-	return maintain.WriteBackup(ctx, n.host, r, w, n.cluster.Replica.Place)
 }

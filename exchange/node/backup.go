@@ -1,0 +1,24 @@
+package node
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/maintain"
+)
+
+// Backup writes a backup of the running node to w. Half a backup, after an error, does not open.
+func (n *Node) Backup(ctx context.Context, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
+	return maintain.WriteBackup(ctx, n.host, r, w, n.cluster.Replica.Place)
+}
+
+// VerifyBackup checks that the configured keyring decrypts a backup, and that it is complete and signed by this node.
+func VerifyBackup(c Config, backup io.Reader) error {
+	return maintain.VerifyBackup(c, backup, time.Now())
+}
+
+// RecordBackup notes that a backup begun at the given time is safely stored. The node, which need not be running,
+// reports that time in its status and metrics.
+func RecordBackup(c Config, at time.Time) error { return maintain.RecordBackup(c, at) }
