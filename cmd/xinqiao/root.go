@@ -39,8 +39,8 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 		newItemCommand(), newSourceCommand(), newCatalogueCommand(), newPolicyCommand(), newShareCommand(),
 		newRosterCommand(), newAdminCommand())
 	addGroup(root, "operate", "Running a node (system administrators):",
-		newServeCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(), newRenewCommand(),
-		newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
+		newServeCommand(), newStatusCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(),
+		newRenewCommand(), newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
 	addGroup(root, "govern", "Governing the exchange (sharing authority):",
 		newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(), newTrustCommand())
 	addGroup(root, "audit", "Auditing (auditors):",

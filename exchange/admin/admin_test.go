@@ -128,6 +128,13 @@ func TestStoppedNode(t *testing.T) {
 	}
 }
 
+func TestOperationOfNewerVersion(t *testing.T) {
+	t.Parallel()
+	if _, err := Status().Call(t.Context(), listen(t, newServer()), None{}); !errors.Is(err, ErrUnknownOperation) {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestAccessAndBadInput(t *testing.T) {
 	t.Parallel()
 	s := newServer()

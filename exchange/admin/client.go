@@ -22,6 +22,9 @@ var (
 	ErrInterrupted = errors.New("download interrupted")
 )
 
+// ErrUnknownOperation is wrapped in the error for an operation that the node's version lacks.
+var ErrUnknownOperation = errors.New("the running node's version lacks this operation")
+
 // Client calls a running node over its admin socket. It keeps no connection open.
 type Client struct{ http http.Client }
 
@@ -112,6 +115,9 @@ func (op Operation[In, Out]) post(ctx context.Context, c *Client, in In) (*http.
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, explainClose(err))
+	}
+	if resp.StatusCode == http.StatusNotFound {
+		return nil, fmt.Errorf("%w: %w", ErrUnknownOperation, readError(resp))
 	}
 	if resp.StatusCode != http.StatusOK {
 		return nil, readError(resp)

@@ -27,6 +27,11 @@ func ListFeatures() Operation[None, FeatureReport] {
 	return declare[FeatureReport]("/features", SocketUser, noInput())
 }
 
+// Status queries every member and reports the cluster as this node sees it. It needs no quorum.
+func Status() Operation[None, ClusterStatus] {
+	return declare[ClusterStatus]("/status", SocketUser, noInput())
+}
+
 // Renew reloads the keyring and certificates. With true, earlier certificates are no longer trusted.
 func Renew() Operation[bool, Renewed] {
 	return declare[Renewed]("/certificates", SocketUser, param[bool]("forget"))

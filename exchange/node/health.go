@@ -39,15 +39,18 @@ func (n *Node) readiness() []check {
 	return checks
 }
 
-// Ready reports whether the node can conduct exchanges.
-func (n *Node) Ready() bool {
+// problems returns the reasons of the readiness checks that fail.
+func (n *Node) problems() (reasons []string) {
 	for _, c := range n.readiness() {
 		if !c.OK {
-			return false
+			reasons = append(reasons, c.Why)
 		}
 	}
-	return true
+	return reasons
 }
+
+// Ready reports whether the node can conduct exchanges.
+func (n *Node) Ready() bool { return len(n.problems()) == 0 }
 
 // WaitReady blocks until the node is ready or ctx ends.
 func (n *Node) WaitReady(ctx context.Context) error {

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
+	"xinqiao/ledger/buildinfo"
 	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/rule"
@@ -54,8 +55,9 @@ func newMetrics(n *Node) *metrics {
 		m.exchanges.WithLabelValues(o.String())
 	}
 	info := prometheus.NewGauge(prometheus.GaugeOpts{Name: "xinqiao_build_info",
-		Help:        "Always 1; the labels describe this build.",
-		ConstLabels: prometheus.Labels{"go": runtime.Version(), "engine": n.host.ID.Engine.Name()}})
+		Help: "Always 1; the labels describe this build.",
+		ConstLabels: prometheus.Labels{"go": runtime.Version(), "engine": n.host.ID.Engine.Name(),
+			"version": buildinfo.Version, "commit": buildinfo.Commit()}})
 	info.Set(1)
 	m.registry.MustRegister(m.exchanges, m.decide, m.record, m.requests, m.seconds, info, newSampler(n),
 		newQueueCollector(func() []jobs.Stats { return n.broker.QueueStats() }),
@@ -197,6 +199,8 @@ func newSampler(n *Node) *sampler {
 	gauge("source_silent",
 		"1 while a data source is not responding correctly.", func(r reading) float64 { return flag(r.silent) })
 	gauge("disk_free_bytes", "Free disk space, in bytes.", func(r reading) float64 { return float64(r.free) })
+	gauge("backup_last_success_timestamp_seconds", "Start of the last successful backup, Unix time; 0 if none.",
+		func(reading) float64 { return unix(n.monitor.LastBackup()) })
 	gauge("ledger_bytes", "Length of the store's files in bytes.", func(r reading) float64 { return float64(r.store.Bytes) })
 	gauge("ledger_sealed_entries",
 		"Entries in immutable shards.", func(r reading) float64 { return float64(r.store.Sealed) })

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/node/internal/sources"
+	"xinqiao/exchange/node/internal/status"
 	"xinqiao/ledger/index"
 )
 
@@ -36,6 +37,7 @@ type Node struct {
 	api       *api.Handler
 	admin     *admin.Server
 	metrics   *metrics
+	monitor   *status.Monitor
 	codes     *console.Codes
 	words     words
 	people    *host.PersonLists
@@ -122,6 +124,7 @@ func (n *Node) run(ctx context.Context) error {
 	})
 	n.wg.Go(func() { n.cluster.Run(ctx) })
 	n.wg.Go(func() { n.watch(ctx) })
+	n.wg.Go(func() { n.monitor.Run(ctx) })
 	n.wg.Go(func() { n.query.LogProgress(ctx) })
 	n.wg.Go(func() { n.backlog.watchDeadlines(ctx) })
 	n.wg.Go(func() { n.sources.Watch(ctx) })

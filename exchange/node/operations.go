@@ -13,6 +13,7 @@ func (n *Node) adminServer() *admin.Server {
 	admin.Standing().Handle(s, anyCaller(n.publisher.Snapshot))
 	admin.SubmitOrder().Handle(s, anyCaller(n.cluster.Submit))
 	admin.ListFeatures().Handle(s, noInput(n.cluster.Features))
+	admin.Status().Handle(s, noInput(n.monitor.Report))
 	admin.Renew().Handle(s, anyCaller(n.host.Renew))
 	admin.ListSystems().Handle(s, noInput(n.Systems))
 	admin.ReloadSystems().Handle(s, noInput(n.ReloadSystems))

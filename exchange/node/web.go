@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/node/internal/status"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -48,6 +49,8 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	n.monitor = status.New(h, n.cluster.Replica, n.cluster.PeerConfig().Status, n.problems)
+	n.metrics.registry.MustRegister(newMemberCollector(h, n.monitor))
 	n.admin = n.adminServer()
 	docs := api.Docs()
 	mux := http.NewServeMux()

@@ -1,0 +1,124 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node"
+)
+
+// statusTimeout is how long status waits for its own node, which gives each peer two seconds.
+const statusTimeout = 10 * time.Second
+
+func newStatusCommand() *cobra.Command {
+	var own ownNode
+	cmd := &cobra.Command{
+		Use:   "status --config FILE",
+		Short: "Show the cluster as this node sees it",
+		Long: `Show this node's readiness and last backup, the leader, and each member's role, reachability, lag,
+version, certificate expiry and addresses. LAG is the number of entries that a member has not
+verified yet. The command needs no quorum, and gives each member two seconds to respond.
+
+The exit code is 0 whenever this node responds, even if the cluster is unhealthy.`,
+		Example: `  xinqiao status --config /etc/xinqiao/node.yaml
+  xinqiao status --config node.yaml -o json | jq -r '.members[] | select(.reachable | not).department'`,
+		Args: usageArgs(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			cfg, err := loadNode(own.config)
+			if err != nil {
+				return err
+			}
+			s, err := fetchStatus(cmd.Context(), cfg)
+			if err != nil {
+				return err
+			}
+			return show(cmd, s, func(w io.Writer) {
+				printNodeStatus(cmd, w, s)
+				printMemberStatus(cmd, w, s)
+			})
+		},
+	}
+	own.add(cmd)
+	return cmd
+}
+
+func fetchStatus(ctx context.Context, cfg node.Config) (admin.ClusterStatus, error) {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	s, err := callNode(ctx, cfg, admin.Status(), admin.None{})
+	switch {
+	case nodeIsStopped(err):
+		err = &hintError{fmt.Errorf("the node of %s is not running", cfg.Department),
+			"start it (systemctl start xinqiao, or xinqiao serve); if it does not start, run xinqiao doctor"}
+	case errors.Is(err, context.DeadlineExceeded):
+		err = &hintError{fmt.Errorf("the node of %s is running but does not respond", cfg.Department),
+			"check its log and the machine's load, then restart it"}
+	case errors.Is(err, admin.ErrUnknownOperation):
+		err = &hintError{fmt.Errorf("the node of %s runs an older version, which has no status", cfg.Department),
+			"restart it with this version, or run xinqiao doctor"}
+	}
+	return s, err
+}
+
+func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
+	if s.Ready {
+		printf(cmd, w, "Node\t%s, ready\n", s.Department)
+	} else {
+		printf(cmd, w, "Node\t%s, NOT READY\n", s.Department)
+	}
+	for _, problem := range s.Problems {
+		fmt.Fprintf(w, "\t%s\n", localeOf(cmd).text(problem))
+	}
+	if s.Leader == "" {
+		printf(cmd, w, "Leader\tnone\n")
+	} else {
+		printf(cmd, w, "Leader\t%s, term %d\n", s.Leader, s.Term)
+	}
+	printf(cmd, w, "Voters\t%d of %d reachable, %d needed\n", s.ReachableVoters, s.Voters, s.Quorum)
+	printf(cmd, w, "Ledger\t%s, %d entries, %d cosigned\n", s.Origin, s.Entries, s.Cosigned)
+	printf(cmd, w, "HTTPS certificate\tvalid until %s\n", localTime(s.WebCertificateExpires))
+	if s.LastBackup == nil {
+		printf(cmd, w, "Last backup\tnone recorded\n")
+	} else {
+		printf(cmd, w, "Last backup\t%s\n", localTime(*s.LastBackup))
+	}
+}
+
+func printMemberStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
+	fmt.Fprintln(w)
+	printHeader(cmd, w, "DEPARTMENT\tROLE\tSTATE\tLAG\tVERSION\tCERT EXPIRES\tRAFT\tPEER")
+	var causes []string
+	for _, m := range s.Members {
+		role, state, lag, expires := sprintf(cmd, "non-voter"), sprintf(cmd, "up"), "-", "-"
+		if m.Department == s.Leader {
+			role = sprintf(cmd, "leader")
+		} else if m.Voter {
+			role = sprintf(cmd, "voter")
+		}
+		if !m.Reachable {
+			state = sprintf(cmd, "UNREACHABLE")
+			causes = append(causes, fmt.Sprintf("%s: %s", m.Department, localeOf(cmd).message(m.Error)))
+		} else if m.Halted {
+			state = sprintf(cmd, "HALTED")
+		}
+		if m.Lag != nil {
+			lag = fmt.Sprint(*m.Lag)
+		}
+		if !m.CertificateExpires.IsZero() {
+			expires = m.CertificateExpires.Local().Format(time.DateOnly)
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
+			m.Department, role, state, lag, cmp.Or(m.Version, "-"), expires, m.Raft, m.Peer)
+	}
+	if len(causes) > 0 {
+		fmt.Fprintf(w, "\n%s\n", strings.Map(quiet, strings.Join(causes, "\n")))
+	}
+}

@@ -1,0 +1,45 @@
+package admin
+
+import (
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// ClusterStatus is the cluster as one node sees it.
+type ClusterStatus struct {
+	Department exchange.Dept `json:"department"`
+	Origin     string        `json:"origin"` // of the ledger
+	Ready      bool          `json:"ready"`
+	Problems   []string      `json:"problems,omitempty"` // why the node is not ready
+	Leader     exchange.Dept `json:"leader"`             // empty if the node knows none
+	Term       uint64        `json:"term"`
+	Entries    uint64        `json:"entries"`
+	Cosigned   uint64        `json:"cosigned"` // entries under the newest checkpoint
+
+	Voters          int `json:"voters"` // in the Raft configuration
+	ReachableVoters int `json:"reachableVoters"`
+	Quorum          int `json:"quorum"` // voters needed for a leader
+
+	WebCertificateExpires time.Time      `json:"webCertificateExpires"`
+	LastBackup            *time.Time     `json:"lastBackup"` // nil if none is recorded
+	Members               []MemberStatus `json:"members"`    // by department, this node included
+}
+
+// MemberStatus is what a node knows about one member.
+type MemberStatus struct {
+	Department exchange.Dept `json:"department"`
+	Voter      bool          `json:"voter"` // in the Raft configuration
+	Raft       string        `json:"raft"`  // the addresses at which other nodes reach it, as the ledger has them
+	Peer       string        `json:"peer"`
+	// CertificateExpires is the earlier expiry of its signing and encryption certificates; zero if they are withdrawn.
+	CertificateExpires time.Time `json:"certificateExpires,omitzero"`
+
+	Reachable bool   `json:"reachable"`
+	Error     string `json:"error,omitempty"` // why it is unreachable
+
+	// The rest is set only for a reachable member.
+	Version string  `json:"version,omitempty"`
+	Lag     *uint64 `json:"lag,omitempty"` // entries of the longest reachable ledger that it has not verified yet
+	Halted  bool    `json:"halted,omitempty"`
+}

@@ -1,0 +1,127 @@
+// Package status reports the cluster as this node sees it, for xinqiao status and the metrics. It reads local state
+// and asks each peer directly, so it needs no quorum.
+package status
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"xinqiao/crypto/cert"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/peer"
+	"xinqiao/ledger/replica"
+)
+
+// surveyEvery is the interval of the background survey. It adds to the time until an alert names a dead peer.
+const surveyEvery = 10 * time.Second
+
+// Monitor observes the cluster from a running node.
+type Monitor struct {
+	host     *host.Host
+	replica  *replica.Replica
+	self     func() peer.Status
+	problems func() []string
+	latest   atomic.Pointer[[]admin.MemberStatus]
+}
+
+// New returns a monitor. self returns what this node tells its peers, and problems why it is not ready.
+func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems func() []string) *Monitor {
+	m := &Monitor{host: h, replica: r, self: self, problems: problems}
+	members := m.members()
+	survey(context.Background(), members, func(_ context.Context, dept exchange.Dept) (peer.Status, error) {
+		if dept != h.Config.Department {
+			return peer.Status{}, errors.New("not surveyed yet")
+		}
+		return self(), nil
+	})
+	m.latest.Store(&members)
+	return m
+}
+
+// Report surveys the members now. It returns within surveyTimeout.
+func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
+	members := m.survey(ctx)
+	self, raft, problems := m.self(), m.replica.Stats(), m.problems()
+	s := admin.ClusterStatus{Department: self.Dept, Origin: self.Origin, Ready: len(problems) == 0, Problems: problems,
+		Leader: raft.Leader, Term: raft.Term, Entries: self.Size, Cosigned: self.Cosigned,
+		Voters: raft.Voters, Quorum: raft.Voters/2 + 1,
+		WebCertificateExpires: m.host.ID.Web.Load().Leaf.NotAfter, Members: members}
+	for _, member := range members {
+		if member.Voter && member.Reachable {
+			s.ReachableVoters++
+		}
+	}
+	if at := m.LastBackup(); !at.IsZero() {
+		s.LastBackup = &at
+	}
+	return s, nil
+}
+
+// LastBackup returns the time of the last successful backup, or the zero time.
+func (m *Monitor) LastBackup() time.Time {
+	at, err := maintain.LastBackup(m.host.Config)
+	if err != nil {
+		m.host.Log.Warn("failed to read the time of the last backup; the next backup replaces it", "err", err)
+	}
+	return at
+}
+
+// Run surveys the members periodically until ctx ends, so that a scrape neither waits for peers nor causes traffic.
+func (m *Monitor) Run(ctx context.Context) {
+	refresh := func(ctx context.Context) error {
+		m.latest.Store(new(m.survey(ctx)))
+		return nil
+	}
+	_ = refresh(ctx) // it never fails
+	jobs.Every(ctx, m.host.Log, surveyEvery, "failed to survey the members", refresh)
+}
+
+// Latest returns the result of Run's last survey. Before the first, only this node counts as reachable.
+func (m *Monitor) Latest() []admin.MemberStatus { return *m.latest.Load() }
+
+func (m *Monitor) survey(ctx context.Context) []admin.MemberStatus {
+	members := m.members()
+	survey(ctx, members, func(ctx context.Context, dept exchange.Dept) (peer.Status, error) {
+		if dept == m.host.Config.Department {
+			return m.self(), nil
+		}
+		return m.host.Peers.Status(ctx, dept)
+	})
+	return members
+}
+
+// members returns what the ledger and the Raft configuration say about each member.
+func (m *Monitor) members() []admin.MemberStatus {
+	votes := map[exchange.Dept]bool{}
+	for _, p := range m.replica.Peers() {
+		votes[p.Dept] = p.Voter
+	}
+	admitted := m.host.Members()
+	var list []admin.MemberStatus
+	for _, dept := range slices.Sorted(maps.Keys(admitted)) {
+		list = append(list, admin.MemberStatus{Department: dept, Voter: votes[dept],
+			Raft: admitted[dept].Raft, Peer: admitted[dept].Peer, CertificateExpires: m.certificateExpiry(dept)})
+	}
+	return list
+}
+
+func (m *Monitor) certificateExpiry(dept exchange.Dept) (first time.Time) {
+	certs, _ := m.host.Ledger.AppliedCerts(dept)
+	if m.host.Ledger.Size() == 0 {
+		certs = m.host.ID.Anchors.Certs[dept]
+	}
+	for _, der := range [][]byte{certs.Sign, certs.Enc} {
+		if id, err := cert.Inspect(der); err == nil && (first.IsZero() || id.NotAfter.Before(first)) {
+			first = id.NotAfter
+		}
+	}
+	return first
+}
