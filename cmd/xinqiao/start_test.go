@@ -39,16 +39,6 @@ func TestStart(t *testing.T) {
 	script = strings.Replace(script, secondSignature,
 		"! xinqiao item publish --config minzheng/node.yaml\n"+secondSignature, 1)
 	home := t.TempDir()
-	if err := os.Symlink(filepath.Dir(bin(t, "xinqiao")), filepath.Join(home, "bin")); err != nil { // as make demo leaves it
-		t.Fatal(err)
-	}
-	deploy, err := filepath.Abs("../../deploy")
-	if err == nil {
-		err = os.Symlink(deploy, filepath.Join(home, "deploy"))
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
 	said, err := os.Create(filepath.Join(home, "said"))
 	if err != nil {
 		t.Fatal(err)
@@ -56,7 +46,7 @@ func TestStart(t *testing.T) {
 	defer said.Close()
 	cmd := exec.CommandContext(t.Context(), "bash", "-c", script)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = home, said, said
-	cmd.Env = append(os.Environ(), "HOME="+home)
+	cmd.Env = append(os.Environ(), "HOME="+home, pathWithPrograms(t))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	if err := cmd.Start(); err != nil {
@@ -79,7 +69,7 @@ func TestStart(t *testing.T) {
 			t.Errorf("the output lacks %q:\n%s", want, log)
 		}
 	}
-	trial := filepath.Join(home, "xinqiao-trial")
+	trial := filepath.Join(home, "xinqiao-tutorial")
 	for name, want := range map[string]string{"answer.json": "allowed 已婚", "denied.json": "denied",
 		"second-answer.json": "allowed 2017-05-20", "town-answer.json": "allowed 已婚", "town-denied.json": "denied"} {
 		b, err := os.ReadFile(filepath.Join(trial, name))
