@@ -16,12 +16,14 @@ rm -rf dist
 mkdir dist
 dist=$PWD/dist
 
+reset_times() { find "$work" -exec touch -d "@$SOURCE_DATE_EPOCH" {} +; }
+
 for platform; do
 	os=${platform%/*} arch=${platform#*/}
 	name=xinqiao_${VERSION}_${os}_$arch
 	echo "building $name" >&2
 	deploy/packaging/stage.sh "$work/$name" /usr/local "$os" "$arch"
-	find "$work/$name" -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
+	reset_times
 	if [ "$os" = windows ]; then
 		(cd "$work" && find "$name" -type f | sort | zip -qX "$dist/$name.zip" -@)
 	else
@@ -32,6 +34,7 @@ for platform; do
 		sed -i 's|/usr/local/|/usr/|' "$work/$name"/lib/systemd/system/*
 		mv "$work/$name/share/zsh/site-functions/_xinqiao" "$work" # its place depends on the distribution
 		rm -r "$work/$name/share/zsh"
+		reset_times
 		for format in deb rpm; do
 			ARCH=$arch STAGE=$work/$name ZSH_COMPLETION=$work/_xinqiao go run "$nfpm" package \
 				--config deploy/packaging/nfpm.yaml --packager $format --target "$dist/$name.$format" >/dev/null
