@@ -29,7 +29,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 	root.SetHelpFunc(printHelp)
 	addLanguageFlag(root)
 	addGroup(root, "start", "Getting started:",
-		newDemoCommand(), newSandboxCommand(), newInitCommand(), newJoinCommand())
+		newDemoCommand(), newTrialCommand(), newSandboxCommand(), newInitCommand(), newJoinCommand())
 	addGroup(root, "request", "Requesting data (integrators):",
 		newAskCommand(), newCallCommand(), newCopyCommand(), newDutyCommand())
 	addGroup(root, "citizen", "Serving citizens (case officers):",
@@ -39,8 +39,8 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 		newItemCommand(), newSourceCommand(), newCatalogueCommand(), newPolicyCommand(), newShareCommand(),
 		newRosterCommand(), newAdminCommand())
 	addGroup(root, "operate", "Running a node (system administrators):",
-		newServeCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(), newRenewCommand(),
-		newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
+		newServeCommand(), newStatusCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(),
+		newRenewCommand(), newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
 	addGroup(root, "govern", "Governing the exchange (sharing authority):",
 		newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(), newTrustCommand())
 	addGroup(root, "audit", "Auditing (auditors):",
