@@ -3,6 +3,192 @@ rule_files: [xinqiao.rules.yml]
 evaluation_interval: 15s
 
 tests:
+  - name: a dead node is named once, and a restart or another job is no alert
+    interval: 15s
+    input_series:
+      - series: up{instance="gongan:8443", job="xinqiao", department="gongan"}
+        values: 1 0x20
+      - series: up{instance="minzheng:8443", job="xinqiao", department="minzheng"}
+        values: 1 1 0 0 1x17
+      - series: up{instance="other:9100", job="node"}
+        values: 0x21
+      - series: xinqiao_member_up{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan"}
+        values: 1 0x20
+    alert_rule_test:
+      - {eval_time: 30s, alertname: XinqiaoNodeDown}
+      - eval_time: 45s
+        alertname: XinqiaoNodeDown
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: "gongan:8443", job: xinqiao, department: gongan}
+            exp_annotations:
+              summary: "Node gongan:8443 is down, or Prometheus cannot reach it"
+              summary_zh: "节点 gongan:8443 已停机，或 Prometheus 无法连通"
+              runbook: deploy/runbooks/XinqiaoNodeDown.md
+      - {eval_time: 5m, alertname: XinqiaoMemberUnreachable}
+      - {eval_time: 5m, alertname: XinqiaoNotScraped}
+
+  - name: a Prometheus that scrapes only its own node names a dead peer
+    interval: 15s
+    input_series:
+      - series: up{instance="minzheng:8443", job="xinqiao", department="minzheng"}
+        values: 1x21
+      - series: xinqiao_member_up{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan"}
+        values: 1 0x20
+      - series: xinqiao_member_up{instance="minzheng:8443", job="xinqiao", department="minzheng", member="zhujian"}
+        values: 1x21
+    alert_rule_test:
+      - {eval_time: 30s, alertname: XinqiaoMemberUnreachable}
+      - eval_time: 45s
+        alertname: XinqiaoMemberUnreachable
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: gongan, job: xinqiao, member: gongan}
+            exp_annotations:
+              summary: "The node of gongan is down, or no monitored node can reach it"
+              summary_zh: "gongan 的节点已停机，或受监控的节点均无法连通"
+              runbook: deploy/runbooks/XinqiaoMemberUnreachable.md
+
+  - name: a node that is cut off is named, and the members that it cannot reach are not
+    interval: 15s
+    input_series:
+      - series: xinqiao_member_up{instance="gongan:8443", job="xinqiao", department="gongan", member="minzheng"}
+        values: 0x20
+      - series: xinqiao_member_up{instance="gongan:8443", job="xinqiao", department="gongan", member="zhujian"}
+        values: 0x20
+      - series: xinqiao_member_up{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan"}
+        values: 0x20
+      - series: xinqiao_member_up{instance="minzheng:8443", job="xinqiao", department="minzheng", member="zhujian"}
+        values: 1x20
+      - series: xinqiao_member_up{instance="zhujian:8443", job="xinqiao", department="zhujian", member="gongan"}
+        values: 0x20
+      - series: xinqiao_member_up{instance="zhujian:8443", job="xinqiao", department="zhujian", member="minzheng"}
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: XinqiaoMemberUnreachable
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: gongan, job: xinqiao, member: gongan}
+            exp_annotations:
+              summary: "The node of gongan is down, or no monitored node can reach it"
+              summary_zh: "gongan 的节点已停机，或受监控的节点均无法连通"
+              runbook: deploy/runbooks/XinqiaoMemberUnreachable.md
+
+  - name: no target is configured
+    interval: 15s
+    input_series:
+      - series: up{instance="other:9100", job="node"}
+        values: 0x20
+    alert_rule_test:
+      - {eval_time: 45s, alertname: XinqiaoNotScraped}
+      - eval_time: 75s
+        alertname: XinqiaoNotScraped
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: none}
+            exp_annotations:
+              summary: "Prometheus scrapes no Xinqiao node"
+              summary_zh: "Prometheus 没有采集任何信桥节点"
+              runbook: deploy/runbooks/XinqiaoNotScraped.md
+
+  - name: server errors count; client errors, a small share and a rare failure do not
+    interval: 1m
+    input_series:
+      - series: xinqiao_api_requests_total{instance="minzheng:8443", job="xinqiao", department="minzheng", route="/api/v1/exchanges", status="200"}
+        values: 0+90x20
+      - series: xinqiao_api_requests_total{instance="minzheng:8443", job="xinqiao", department="minzheng", route="/api/v1/exchanges", status="503"}
+        values: 0+10x20
+      - series: xinqiao_api_requests_total{instance="zhujian:8443", job="xinqiao", department="zhujian", route="/api/v1/exchanges", status="200"}
+        values: 0+50x20
+      - series: xinqiao_api_requests_total{instance="zhujian:8443", job="xinqiao", department="zhujian", route="/api/v1/exchanges", status="400"}
+        values: 0+49x20
+      - series: xinqiao_api_requests_total{instance="zhujian:8443", job="xinqiao", department="zhujian", route="/api/v1/exchanges", status="503"}
+        values: 0+1x20
+      - series: xinqiao_api_requests_total{instance="gongan:8443", job="xinqiao", department="gongan", route="/api/v1/exchanges", status="503"}
+        values: 0 0 1 1 1 1 2 2 2 2 3 3 3
+    alert_rule_test:
+      - {eval_time: 5m, alertname: XinqiaoAPIErrors}
+      - eval_time: 10m
+        alertname: XinqiaoAPIErrors
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, department: minzheng}
+            exp_annotations:
+              summary: "Node minzheng:8443: 10% of API requests fail"
+              summary_zh: "节点 minzheng:8443：10% 的接口请求失败"
+              runbook: deploy/runbooks/XinqiaoAPIErrors.md
+
+  - name: slow requests count; slow downloads do not
+    interval: 1m
+    input_series:
+      - series: xinqiao_api_request_seconds_bucket{instance="minzheng:8443", job="xinqiao", department="minzheng", route="/api/v1/exchanges", le="2.5"}
+        values: 0+90x20
+      - series: xinqiao_api_request_seconds_bucket{instance="minzheng:8443", job="xinqiao", department="minzheng", route="/api/v1/exchanges", le="5"}
+        values: 0+100x20
+      - series: xinqiao_api_request_seconds_bucket{instance="minzheng:8443", job="xinqiao", department="minzheng", route="/api/v1/exchanges", le="+Inf"}
+        values: 0+100x20
+      - series: xinqiao_api_request_seconds_bucket{instance="zhujian:8443", job="xinqiao", department="zhujian", route="/api/v1/exchanges", le="2.5"}
+        values: 0+99x20
+      - series: xinqiao_api_request_seconds_bucket{instance="zhujian:8443", job="xinqiao", department="zhujian", route="/api/v1/exchanges", le="5"}
+        values: 0+100x20
+      - series: xinqiao_api_request_seconds_bucket{instance="zhujian:8443", job="xinqiao", department="zhujian", route="/api/v1/exchanges", le="+Inf"}
+        values: 0+100x20
+      - series: xinqiao_api_request_seconds_bucket{instance="zhujian:8443", job="xinqiao", department="zhujian", route="/api/v1/exchanges/{id}/files/{field}", le="2.5"}
+        values: 0+0x20
+      - series: xinqiao_api_request_seconds_bucket{instance="zhujian:8443", job="xinqiao", department="zhujian", route="/api/v1/exchanges/{id}/files/{field}", le="5"}
+        values: 0+100x20
+      - series: xinqiao_api_request_seconds_bucket{instance="zhujian:8443", job="xinqiao", department="zhujian", route="/api/v1/exchanges/{id}/files/{field}", le="+Inf"}
+        values: 0+100x20
+    alert_rule_test:
+      - {eval_time: 10m, alertname: XinqiaoAPISlow}
+      - eval_time: 12m
+        alertname: XinqiaoAPISlow
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, department: minzheng}
+            exp_annotations:
+              summary: "Node minzheng:8443: 5% of API requests take over 3.75s"
+              summary_zh: "节点 minzheng:8443：5% 的接口请求耗时超过 3.75s"
+              runbook: deploy/runbooks/XinqiaoAPISlow.md
+
+  # The test starts at Unix time 0, so these backups were 26 and 24 hours old then.
+  - name: a nightly backup was missed
+    interval: 1m
+    input_series:
+      - series: xinqiao_backup_last_success_timestamp_seconds{instance="minzheng:8443", job="xinqiao", department="minzheng"}
+        values: -93600+0x70
+      - series: xinqiao_backup_last_success_timestamp_seconds{instance="zhujian:8443", job="xinqiao", department="zhujian"}
+        values: -86400+0x70
+    alert_rule_test:
+      - {eval_time: 59m, alertname: XinqiaoBackupOld}
+      - eval_time: 62m
+        alertname: XinqiaoBackupOld
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, department: minzheng}
+            exp_annotations:
+              summary: "Node minzheng:8443 has had no successful backup for over 26 hours"
+              summary_zh: "节点 minzheng:8443 已超过 26 小时没有成功备份"
+              runbook: deploy/runbooks/XinqiaoBackupOld.md
+
+  - name: one node shows that a member has another version
+    interval: 1m
+    input_series:
+      - series: xinqiao_member_version_info{instance="minzheng:8443", job="xinqiao", department="minzheng", member="minzheng", version="0.2.0"}
+        values: 1x70
+      - series: xinqiao_member_version_info{instance="minzheng:8443", job="xinqiao", department="minzheng", member="zhujian", version="0.2.0"}
+        values: 1x70
+      - series: xinqiao_member_version_info{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan", version="0.1.0"}
+        values: 1x70
+      - series: xinqiao_member_version_info{instance="zhujian:8443", job="xinqiao", department="zhujian", member="minzheng", version="0.2.0"}
+        values: 1x70
+      - series: xinqiao_member_version_info{instance="zhujian:8443", job="xinqiao", department="zhujian", member="zhujian", version="0.2.0"}
+        values: 1x70
+    alert_rule_test:
+      - {eval_time: 59m, alertname: XinqiaoVersionSkew}
+      - eval_time: 61m
+        alertname: XinqiaoVersionSkew
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, department: minzheng}
+            exp_annotations:
+              summary: "Node minzheng:8443 sees 2 different versions among the members"
+              summary_zh: "节点 minzheng:8443 发现各成员运行着 2 个不同的版本"
+              runbook: deploy/runbooks/XinqiaoVersionSkew.md
+
   - name: an election is no alert
     interval: 15s
     input_series:
@@ -28,21 +214,6 @@ tests:
             exp_annotations:
               summary: "Node minzheng:8443 knows no leader: nothing is released"
               summary_zh: "节点 minzheng:8443 不知道谁是主节点：不放行任何数据"
-              runbook: deploy/runbooks/XinqiaoNoLeader.md
-
-  - name: nothing is scraped at all
-    interval: 15s
-    input_series:
-      - series: up{instance="minzheng:8443", job="xinqiao"}
-        values: 0x20
-    alert_rule_test:
-      - eval_time: 75s
-        alertname: XinqiaoNoLeader
-        exp_alerts:
-          - exp_labels: {severity: critical}
-            exp_annotations:
-              summary: "No node is scraped: nothing is released"
-              summary_zh: "没有采集到任何节点的指标：不放行任何数据"
               runbook: deploy/runbooks/XinqiaoNoLeader.md
 
   - name: a quiet ledger has an old checkpoint and no alert
@@ -247,20 +418,61 @@ tests:
               runbook: deploy/runbooks/XinqiaoLeaderSuspect.md
       - {eval_time: 15m, alertname: XinqiaoLeaderSuspect}
 
-  - name: a witness that misses a few checkpoints is no alert, one that stays away is
+  - name: a witness that misses a few checkpoints is no alert, one that stays away is named
     interval: 15s
     input_series:
-      - series: xinqiao_ledger_lagging_witnesses{instance="minzheng:8443", job="xinqiao"}
+      - series: xinqiao_member_cosign_lagging{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan"}
         values: 0 1 1 0 0 1x30
+      - series: xinqiao_member_cosign_lagging{instance="minzheng:8443", job="xinqiao", department="minzheng", member="zhujian"}
+        values: 0x35
+      - series: xinqiao_member_up{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan"}
+        values: 1x35
+      - series: xinqiao_ledger_checkpoint_timestamp_seconds{instance="minzheng:8443", job="xinqiao", department="minzheng"}
+        values: 0+15x35
     alert_rule_test:
       - {eval_time: 5m, alertname: XinqiaoWitnessLagging}
       - eval_time: 6m30s
         alertname: XinqiaoWitnessLagging
         exp_alerts:
-          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+          - exp_labels: {severity: warning, instance: gongan, job: xinqiao, member: gongan}
             exp_annotations:
-              summary: "Node minzheng:8443: 1 departments have not cosigned for minutes"
-              summary_zh: "节点 minzheng:8443：1 个部门已有几分钟没有会签"
+              summary: "The node of gongan is running but has not cosigned for minutes"
+              summary_zh: "gongan 的节点正在运行，但已有几分钟没有会签"
+              runbook: deploy/runbooks/XinqiaoWitnessLagging.md
+
+  - name: a dead node is no lagging witness, nor is it after its return to an idle ledger
+    interval: 15s
+    input_series:
+      - series: xinqiao_member_cosign_lagging{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan"}
+        values: 1x80
+      - series: xinqiao_member_up{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan"}
+        values: 0x40 1x39
+      - series: xinqiao_ledger_checkpoint_timestamp_seconds{instance="minzheng:8443", job="xinqiao", department="minzheng"}
+        values: 0+15x40 600x39
+    alert_rule_test:
+      - {eval_time: 10m, alertname: XinqiaoWitnessLagging}
+      - {eval_time: 15m30s, alertname: XinqiaoWitnessLagging}
+      - {eval_time: 20m, alertname: XinqiaoWitnessLagging}
+
+  - name: the leader knows of a lagging witness on an idle ledger too
+    interval: 15s
+    input_series:
+      - series: xinqiao_member_cosign_lagging{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan"}
+        values: 1x40
+      - series: xinqiao_member_up{instance="minzheng:8443", job="xinqiao", department="minzheng", member="gongan"}
+        values: 1x40
+      - series: xinqiao_ledger_checkpoint_timestamp_seconds{instance="minzheng:8443", job="xinqiao", department="minzheng"}
+        values: 0x40
+      - series: xinqiao_raft_state{instance="minzheng:8443", job="xinqiao", department="minzheng", state="leader"}
+        values: 1x40
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: XinqiaoWitnessLagging
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: gongan, job: xinqiao, member: gongan}
+            exp_annotations:
+              summary: "The node of gongan is running but has not cosigned for minutes"
+              summary_zh: "gongan 的节点正在运行，但已有几分钟没有会签"
               runbook: deploy/runbooks/XinqiaoWitnessLagging.md
 
   - name: a change of votes under way is no alert, an unsigned voter that stays is

@@ -1,21 +1,106 @@
-# What wakes somebody up. A critical one means that this node, or every node,
-# gives nothing out any more, or soon will not: it fails closed, so an alert is an
-# outage of the exchange and not a leak. The tests beside this file are run by `make test`.
+# Alerts for Xinqiao nodes. A node fails closed, so a critical alert means an outage, not a leak.
+# The instance label names the node at fault: a scrape target, or the department ID of a member that other nodes
+# report on. To read an alert's runbook, pass the annotation to `xinqiao manual`.
 groups:
   - name: xinqiao
     rules:
-      # Without a leader nothing is appended, and without an entry nothing is
-      # released. An election takes seconds; a minute is no election. When no node
-      # is scraped at all, that is told here as well instead of in silence.
+      # A department is unavailable while its one node is down. A normal restart takes less than 30 seconds.
+      - alert: XinqiaoNodeDown
+        expr: up{job="xinqiao"} == 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "Node {{ $labels.instance }} is down, or Prometheus cannot reach it"
+          summary_zh: "节点 {{ $labels.instance }} 已停机，或 Prometheus 无法连通"
+          runbook: deploy/runbooks/XinqiaoNodeDown.md
+
+      # Names a dead member from the metrics of the others. It takes the best report, so a scraped node that is cut off
+      # blames nobody whom another one reaches. XinqiaoNodeDown covers the members that are scraped themselves.
+      - alert: XinqiaoMemberUnreachable
+        expr: >-
+          max by (job, member) (xinqiao_member_up) == 0
+          unless on (job, member) label_replace(up == 0, "member", "$1", "department", "(.+)")
+        for: 30s
+        labels:
+          severity: warning
+          instance: "{{ $labels.member }}"
+        annotations:
+          summary: "The node of {{ $labels.member }} is down, or no monitored node can reach it"
+          summary_zh: "{{ $labels.member }} 的节点已停机，或受监控的节点均无法连通"
+          runbook: deploy/runbooks/XinqiaoMemberUnreachable.md
+
+      # Without a target, every other alert would stay silent.
+      - alert: XinqiaoNotScraped
+        expr: absent(xinqiao_raft_leader) unless on () up{job="xinqiao"} == 0
+        for: 1m
+        labels:
+          severity: critical
+          instance: none
+        annotations:
+          summary: "Prometheus scrapes no Xinqiao node"
+          summary_zh: "Prometheus 没有采集任何信桥节点"
+          runbook: deploy/runbooks/XinqiaoNotScraped.md
+
+      # Without a leader nothing is appended, and without an entry nothing is released. An election takes seconds.
       - alert: XinqiaoNoLeader
-        expr: xinqiao_raft_leader == 0 or absent(xinqiao_raft_leader)
+        expr: xinqiao_raft_leader == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ if $labels.instance }}Node {{ $labels.instance }} knows no leader{{ else }}No node is scraped{{ end }}: nothing is released"
-          summary_zh: "{{ if $labels.instance }}节点 {{ $labels.instance }} 不知道谁是主节点{{ else }}没有采集到任何节点的指标{{ end }}：不放行任何数据"
+          summary: "Node {{ $labels.instance }} knows no leader: nothing is released"
+          summary_zh: "节点 {{ $labels.instance }} 不知道谁是主节点：不放行任何数据"
           runbook: deploy/runbooks/XinqiaoNoLeader.md
+
+      # Denials and bad requests are not errors. The minimum count keeps one failure on a quiet node from alerting.
+      - alert: XinqiaoAPIErrors
+        expr: >-
+          (sum without (route, status) (increase(xinqiao_api_requests_total{route=~"/api/.*", status=~"5.."}[5m])) >= 3)
+          / sum without (route, status) (increase(xinqiao_api_requests_total{route=~"/api/.*"}[5m])) > 0.05
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: {{ $value | humanizePercentage }} of API requests fail"
+          summary_zh: "节点 {{ $labels.instance }}：{{ $value | humanizePercentage }} 的接口请求失败"
+          runbook: deploy/runbooks/XinqiaoAPIErrors.md
+
+      # Files and evidence take as long as their size requires, so they do not count.
+      - alert: XinqiaoAPISlow
+        expr: >-
+          histogram_quantile(0.95, sum without (route) (
+            rate(xinqiao_api_request_seconds_bucket{route=~"/api/.*", route!~".*/(files|pieces)/.*|.*/evidence"}[5m])
+          )) > 2.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: 5% of API requests take over {{ $value | humanizeDuration }}"
+          summary_zh: "节点 {{ $labels.instance }}：5% 的接口请求耗时超过 {{ $value | humanizeDuration }}"
+          runbook: deploy/runbooks/XinqiaoAPISlow.md
+
+      # The timer runs nightly, so 26 hours mean a missed run. The metric is 0 if no backup is recorded.
+      - alert: XinqiaoBackupOld
+        expr: time() - xinqiao_backup_last_success_timestamp_seconds > 26 * 3600
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }} has had no successful backup for over 26 hours"
+          summary_zh: "节点 {{ $labels.instance }} 已超过 26 小时没有成功备份"
+          runbook: deploy/runbooks/XinqiaoBackupOld.md
+
+      # Each node reports the versions of all reachable members, its own included. The alert marks an unfinished upgrade.
+      - alert: XinqiaoVersionSkew
+        expr: count without (version) (count without (member) (xinqiao_member_version_info)) > 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }} sees {{ $value }} different versions among the members"
+          summary_zh: "节点 {{ $labels.instance }} 发现各成员运行着 {{ $value }} 个不同的版本"
+          runbook: deploy/runbooks/XinqiaoVersionSkew.md
 
       # Entries wait for a checkpoint that a quorum of departments cosigns. A
       # holder stops releasing when its last release is uncosigned for 10 seconds. A
@@ -78,16 +163,22 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：主节点工作不正常（{{ $labels.kind }}）"
           runbook: deploy/runbooks/XinqiaoLeaderSuspect.md
 
-      # Checkpoints get their quorum without some department. Nothing stops yet, but
-      # one more that fails may: of six members four must cosign.
+      # A running member does not cosign. Nothing stops yet, but the next failure may cost the quorum. On an idle ledger
+      # only the leader learns that a member has caught up, so other nodes count only after a recent checkpoint.
       - alert: XinqiaoWitnessLagging
-        expr: xinqiao_ledger_lagging_witnesses > 0
+        expr: >-
+          min by (job, member) (
+            xinqiao_member_cosign_lagging and on (job, instance)
+            (time() - xinqiao_ledger_checkpoint_timestamp_seconds < 240 or xinqiao_raft_state{state="leader"} == 1)
+          ) == 1
+          unless max by (job, member) (xinqiao_member_up) == 0
         for: 5m
         labels:
           severity: warning
+          instance: "{{ $labels.member }}"
         annotations:
-          summary: "Node {{ $labels.instance }}: {{ $value }} departments have not cosigned for minutes"
-          summary_zh: "节点 {{ $labels.instance }}：{{ $value }} 个部门已有几分钟没有会签"
+          summary: "The node of {{ $labels.member }} is running but has not cosigned for minutes"
+          summary_zh: "{{ $labels.member }} 的节点正在运行，但已有几分钟没有会签"
           runbook: deploy/runbooks/XinqiaoWitnessLagging.md
 
       # Somebody votes in Raft whom the authority has not signed as a voter. No node
