@@ -183,7 +183,7 @@ func (l *Ledger) checkClock(f *parsedFrame, now time.Time) error {
 			"wait a moment; if it stays so, compare the nodes' clocks", nil)
 	case first.Author == exchange.Authority && first.Origin-at > ClockBound.Milliseconds():
 		return refuse(exchange.Invalid, exchange.CodeField, "the authority's entry is from the future", "set the clock of the machine that signs for the authority", nil)
-	case result != Committed:
+	case result != Committed && !l.records(first):
 		return refuse(exchange.Conflict, exchange.CodeStale, "the clock entry advances nothing", "gather new cosignatures", nil)
 	case proof == nil:
 		return nil
@@ -214,6 +214,10 @@ func (l *Ledger) appendClock(ctx context.Context, note checkpoint.Note) error {
 	if err != nil {
 		return err
 	}
+	return l.appendClockEntry(ctx, e)
+}
+
+func (l *Ledger) appendClockEntry(ctx context.Context, e Entry) error {
 	a, err := l.newAppending(e)
 	if err != nil {
 		return err

@@ -68,7 +68,8 @@ type Ledger struct {
 	once    sync.Once
 	wg      sync.WaitGroup
 
-	vouched vouched // frames that this node has verified before they were proposed
+	vouched   vouched            // frames that this node has verified before they were proposed
+	recording atomic.Pointer[ID] // see RecordCheckpoint
 
 	keeping   sync.Mutex // one fork file at a time; taken before mu, never with cosigning
 	cosigning sync.Mutex // one cosignature at a time; taken before mu

@@ -371,5 +371,10 @@ func (l *Ledger) LeafHashes(from, to uint64, fn func(gm.Digest) error) error {
 // Edge returns the edge of the tree of the first size leaves.
 func (l *Ledger) Edge(size uint64) ([]gm.Digest, error) { return l.tree.Edge(size) }
 
+// Consistency proves that the tree of size leaves begins with the tree of old leaves.
+func (l *Ledger) Consistency(old, size uint64) ([]gm.Digest, error) {
+	return l.tree.Consistency(old, size)
+}
+
 // Root returns the root of the first size leaves.
 func (l *Ledger) Root(size uint64) (gm.Digest, error) { return l.tree.RootAt(size) }

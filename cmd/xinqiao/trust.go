@@ -26,10 +26,13 @@ func newTrustAdd() *cobra.Command {
 	var trust string
 	cmd := &cobra.Command{
 		Use:   "add --trust TRUST CERT…",
-		Short: "Add members' renewed signing certificates",
-		Long: `Add renewed signing certificates to a trust file. Evidence signed under earlier certificates
-remains verifiable. Each certificate must belong to a member, chain to the trust file's root and
-be valid now.`,
+		Short: "Add signing certificates to a trust file (rarely needed)",
+		Long: `Joins and renewals do not require this command: evidence files, archives and disclosures carry
+the membership changes, and the first trust file verifies them.
+
+Use it to verify a fork file, or a file that version 0.1.0 exported, if it is signed under a newer
+certificate. Each certificate must chain to the trust file's root and be valid now. A department
+that joined later does not count towards the trust file's quorum.`,
 		Example: "  xinqiao trust add --trust trust.json minzheng/sign.pem",
 		Args:    usageArgs(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -46,7 +49,7 @@ be valid now.`,
 				if err != nil {
 					return err
 				}
-				next, dept, err := t.Renewed(der, time.Now())
+				next, dept, err := t.Add(der, time.Now())
 				if err != nil {
 					return &hintError{fmt.Errorf("%s: %w", path, err),
 						"xinqiao pki show " + path + " shows the file's contents"}

@@ -6,6 +6,7 @@
 //	checkpoint          the newest cosigned tree head (ledger/FORMAT.md, section 6)
 //	tile/<L>/<N>[.p/<W>] the hashes of the tree, in the paths of C2SP tlog-tiles, with SM3
 //	certificates.pem    every signing certificate that the ledger has ever had in force
+//	membership/<size>   the membership history for the checkpoint of that size, if signers have changed
 //	revoked.pem         the revocation lists that the node had, if it had any
 //	00003.shard         entries, 2^20 in each file (ledger/store/SHARD.md)
 //	00003.zip           evidence (ledger/FORMAT.md, section 8) of the file's last entry, of the

@@ -17,7 +17,11 @@ const (
 	fileCheckpoint   = "checkpoint"
 	fileCertificates = "certificates.pem"
 	fileRevoked      = "revoked.pem"
+	dirMembership    = "membership"
 )
+
+// membershipPath names the membership history by the size of its checkpoint, so that it can be written first.
+func membershipPath(size uint64) string { return fmt.Sprintf("%s/%d", dirMembership, size) }
 
 // A Get returns a file of an archive by its path, from a directory or a web server. Nothing
 // that it returns is believed.
@@ -51,10 +55,11 @@ func widthAt(size uint64, level int, index uint64) int {
 // cosigned. Proofs that it gives are held to that head before they are returned.
 type Tree struct {
 	checkpoint.Checkpoint
-	at     time.Time // of the newest cosignature
-	engine gm.Engine
-	get    Get
-	tree   *merkle.Tree
+	at      time.Time // of the newest cosignature
+	signers verify.Signers
+	engine  gm.Engine
+	get     Get
+	tree    *merkle.Tree
 }
 
 // Open takes up the tree of an archive. What the trust file does not vouch for is a
@@ -68,7 +73,15 @@ func Open(get Get, trust verify.Trust) (*Tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	head, err := signers.Head(note)
+	var history []byte
+	signed, err := checkpoint.Parse(note)
+	if err == nil { // otherwise HeadAfter reports it
+		// A Get need not tell a missing file from a failure. If the head needs the history, HeadAfter fails.
+		if b, err := get(membershipPath(signed.Size)); err == nil {
+			history = b
+		}
+	}
+	head, err := signers.HeadAfter(history, note)
 	if err != nil {
 		return nil, err
 	}
@@ -76,13 +89,13 @@ func Open(get Get, trust verify.Trust) (*Tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	signed, err := checkpoint.Parse(note)
+	t.signers = signers
 	for _, c := range signed.Cosignatures {
 		if c.Time.After(t.at) {
 			t.at = c.Time
 		}
 	}
-	return t, err
+	return t, nil
 }
 
 func openTree(get Get, head checkpoint.Checkpoint) (*Tree, error) {

@@ -51,10 +51,6 @@ func Verify(ctx context.Context, dir string, trust verify.Trust, progress func(d
 	if err := tree.check(); err != nil {
 		return r, damaged(err)
 	}
-	signers, err := signersOf(get, trust)
-	if err != nil {
-		return r, damaged(err)
-	}
 	shards, numbers, err := store.OpenArchive(dir)
 	if err != nil {
 		return r, damaged(err)
@@ -64,7 +60,7 @@ func Verify(ctx context.Context, dir string, trust verify.Trust, progress func(d
 		for next := numbers[max(i, 1)-1] + 1; next < number; next++ {
 			r.Missing = append(r.Missing, next)
 		}
-		c := checker{tree: tree, shards: shards, signers: signers, used: map[gm.Digest]*used{}}
+		c := checker{tree: tree, shards: shards, signers: tree.signers, used: map[gm.Digest]*used{}}
 		if progress != nil {
 			c.progress = func(done, width uint64) { progress(uint64(i)*width+done, uint64(len(numbers))*width) }
 		}

@@ -34,6 +34,7 @@ type Standing struct {
 	Note         []byte         `json:"note"`         // the newest cosigned tree head
 	Certificates []byte         `json:"certificates"` // PEM
 	Revoked      []byte         `json:"revoked,omitempty"`
+	Membership   []byte         `json:"membership,omitempty"` // the history for Note
 }
 
 // Written is what Write has done.
@@ -153,7 +154,26 @@ func writeTree(ctx context.Context, dir string, from Source, st Standing) (size 
 			return 0, err
 		}
 	}
-	return note.Size, writeBytes(dir, fileCheckpoint, st.Note)
+	return note.Size, writeHead(dir, note.Size, st)
+}
+
+// writeHead writes the checkpoint after its membership history, and then removes the histories of earlier ones.
+func writeHead(dir string, size uint64, st Standing) error {
+	if len(st.Membership) > 0 {
+		if err := writeBytes(dir, membershipPath(size), st.Membership); err != nil {
+			return err
+		}
+	}
+	if err := writeBytes(dir, fileCheckpoint, st.Note); err != nil {
+		return err
+	}
+	histories, err := fs.Glob(os.DirFS(dir), dirMembership+"/*")
+	for _, name := range histories {
+		if name != membershipPath(size) {
+			err = errors.Join(err, os.Remove(filepath.Join(dir, name)))
+		}
+	}
+	return err
 }
 
 // goOn takes up the tiles that are there, if they lead to the tree head there and that is no

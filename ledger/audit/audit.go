@@ -96,7 +96,7 @@ func (a *Audit) Add(r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	head, err := signers.Head(h.Note)
+	head, err := signers.HeadAfter(h.Membership, h.Note)
 	if err != nil {
 		return err
 	}

@@ -32,6 +32,8 @@ type Head struct {
 	Certificates [][]byte  `cbor:"6,keyasint"`
 	Signer       gm.Digest `cbor:"7,keyasint"` // fingerprint of the one behind the signature at the end
 	Created      int64     `cbor:"8,keyasint"` // by the department's clock, Unix seconds
+	// Membership is the history for Note (verify.Membership), if there is one.
+	Membership []byte `cbor:"9,keyasint,omitempty"`
 }
 
 // Disclosed is one leaf, with the detail of its entry if the department has it, sealed to the

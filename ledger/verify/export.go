@@ -93,6 +93,8 @@ type Selection struct {
 	// Certificates of everyone who may have signed; those needed are taken. The
 	// exporter's own is the first of its department.
 	Certificates []Certificate
+	// Membership is the history for that tree head (Membership.History), if there is one.
+	Membership []byte
 }
 
 // SameHead has all proofs lead to the newest tree head among them: others came while they were gathered. Under proves
@@ -104,17 +106,21 @@ func (s *Selection) SameHead(under func(index, size uint64) (exchange.LedgerProo
 			newest = p
 		}
 	}
+	return s.ToHead(newest.Size, newest.Checkpoint, under)
+}
+
+// ToHead is like SameHead for a given checkpoint, which covers all entries.
+func (s *Selection) ToHead(size uint64, note string, under func(index, size uint64) (exchange.LedgerProof, error)) error {
 	for _, list := range [][]exchange.LedgerProof{s.Proofs, s.Facts} {
 		for i, p := range list {
-			if p.Size == newest.Size {
-				continue
+			if p.Size != size {
+				var err error
+				if p, err = under(p.Index, size); err != nil {
+					return err
+				}
 			}
-			again, err := under(p.Index, newest.Size)
-			if err != nil {
-				return err
-			}
-			again.Checkpoint = newest.Checkpoint
-			list[i] = again
+			p.Checkpoint = note
+			list[i] = p
 		}
 	}
 	return nil
@@ -204,6 +210,9 @@ func (x *export) addHead(note []byte, newest time.Time) error {
 		}
 	}
 	x.files[fileCheckpoint] = x.head.Encode()
+	if len(x.sel.Membership) > 0 {
+		x.files[fileMembership] = x.sel.Membership
+	}
 	return nil
 }
 

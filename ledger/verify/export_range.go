@@ -26,6 +26,8 @@ type RangeSelection struct {
 	Path     []gm.Digest // consistency proof from the tree that ends with the last leaf to that of the head
 	// Certificates of everyone who may have signed, as in Selection.
 	Certificates []Certificate
+	// Membership is the history for the tree head, as in Selection.
+	Membership []byte
 	// Parts gives every leaf, in order. It is called twice, and has to give the same.
 	Parts func(put func(Part) error) error
 	// Rests lists the leaves that show what a disclosed access rested on, and Fact proves one
@@ -41,7 +43,7 @@ var ErrChanged = errors.New("what was to be exported has changed meanwhile: try 
 // returns how many details are in it. It holds one frame's leaves at a time.
 func ExportRange(to io.Writer, e gm.Engine, s ledger.Signer, sel RangeSelection) (details uint64, err error) {
 	x := &export{engine: e, signers: map[gm.Digest]bool{}, files: map[string][]byte{}, certs: map[string]CertificateFile{},
-		sel: Selection{Exporter: sel.Exporter, Created: sel.Created, Certificates: sel.Certificates}}
+		sel: Selection{Exporter: sel.Exporter, Created: sel.Created, Certificates: sel.Certificates, Membership: sel.Membership}}
 	leaves := member{name: fileRange}
 	m := Manifest{Entries: []uint64{}, Range: &sel.Range, Files: map[string]string{}}
 	var stretch *Stretch

@@ -89,9 +89,9 @@ func (v *verifier) readFork(b []byte) (err error) {
 }
 
 // takeCertificates puts those that a file holds where key finds them.
-func (v *verifier) takeCertificates(file string, list [][]byte) (err error) {
-	if v.root, err = cert.ParseRoot(v.trust.Root); err != nil {
-		return fail(ReasonTrust, "", "root: %w", err)
+func (v *verifier) takeCertificates(file string, list [][]byte) error {
+	if err := v.parseRoot(); err != nil {
+		return err
 	}
 	v.files, v.certs = map[string][]byte{}, map[string]CertificateFile{}
 	for _, der := range list {

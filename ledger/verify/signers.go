@@ -24,6 +24,18 @@ func NewSigners(t Trust, certificates [][]byte) (Signers, error) {
 
 // Head returns the tree head of a signed note if a quorum has cosigned it.
 func (s Signers) Head(note []byte) (checkpoint.Checkpoint, error) {
+	return s.HeadAfter(nil, note)
+}
+
+// HeadAfter is Head with the membership history of that head, which may be empty. Afterwards the certificates in the
+// history are trusted too.
+func (s Signers) HeadAfter(history, note []byte) (checkpoint.Checkpoint, error) {
+	s.v.approved, s.v.learned = false, nil
+	if len(history) > 0 {
+		if err := s.v.followMembership(note, history); err != nil {
+			return checkpoint.Checkpoint{}, err
+		}
+	}
 	err := s.v.takeHead(note)
 	return s.v.head.Checkpoint, err
 }

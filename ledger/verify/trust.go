@@ -29,6 +29,8 @@ type Trust struct {
 	Authority string   `json:"authority"` // fingerprint (SM3, hexadecimal) of the authority's signing certificate
 	Members   []Member `json:"members"`
 	Quorum    int      `json:"quorum"` // departments that must have cosigned a tree head
+	// Joined are members that were admitted later. Their signatures are valid, but do not count towards Quorum.
+	Joined []Member `json:"joined,omitempty"`
 }
 
 // Member is one department that may sign.
@@ -77,7 +79,7 @@ func (t Trust) check() error {
 		return fmt.Errorf("a quorum of %d among %d members", t.Quorum, len(t.Members))
 	}
 	seen := map[exchange.Dept]bool{}
-	for _, m := range t.Members {
+	for _, m := range slices.Concat(t.Members, t.Joined) {
 		if !m.Dept.Valid() || m.Dept == exchange.Authority || seen[m.Dept] || len(m.Certificates) == 0 {
 			return fmt.Errorf("member %q is malformed or listed twice", m.Dept)
 		}
@@ -106,7 +108,7 @@ func (t Trust) Renewed(der []byte, at time.Time) (Trust, exchange.Dept, error) {
 	}
 	i := slices.IndexFunc(t.Members, func(m Member) bool { return m.Dept == dept })
 	if i < 0 {
-		return t, dept, fmt.Errorf("%s is not a member in the trust file", dept)
+		return t, dept, fmt.Errorf("%s is %w", dept, errNoMember)
 	}
 	print := hex.EncodeToString(id.Fingerprint[:])
 	if t.trusts(dept, print) {
@@ -117,17 +119,31 @@ func (t Trust) Renewed(der []byte, at time.Time) (Trust, exchange.Dept, error) {
 	return t, dept, nil
 }
 
+var errNoMember = errors.New("not a member in the trust file")
+
+// Add is like Renewed, but lists the certificate of any other department under Joined.
+func (t Trust) Add(der []byte, at time.Time) (Trust, exchange.Dept, error) {
+	next, dept, err := t.Renewed(der, at)
+	if !errors.Is(err, errNoMember) || dept == exchange.Authority {
+		return next, dept, err
+	}
+	joined := Trust{Root: t.Root, Members: t.Joined}
+	if !slices.ContainsFunc(t.Joined, func(m Member) bool { return m.Dept == dept }) {
+		joined.Members = append(slices.Clip(t.Joined), Member{Dept: dept, Name: string(dept)})
+	}
+	if joined, _, err = joined.Renewed(der, at); err == nil {
+		t.Joined = joined.Members
+	}
+	return t, dept, err
+}
+
 // trusts reports whether the certificate with this fingerprint is dept's.
 func (t Trust) trusts(dept exchange.Dept, fingerprint string) bool {
 	if dept == exchange.Authority {
 		return fingerprint == t.Authority
 	}
-	for _, m := range t.Members {
-		if m.Dept == dept {
-			return slices.Contains(m.Certificates, fingerprint)
-		}
-	}
-	return false
+	pins := func(m Member) bool { return m.Dept == dept && slices.Contains(m.Certificates, fingerprint) }
+	return slices.ContainsFunc(t.Members, pins) || slices.ContainsFunc(t.Joined, pins)
 }
 
 func validFingerprint(s string) bool {

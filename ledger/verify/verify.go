@@ -22,7 +22,7 @@ import (
 
 // Step is one thing that was checked.
 type Step struct {
-	Name   string `json:"name"` // trust | archive | manifest | exporter | tree-head | entries | facts | report | complete | decisions; of forks trust | fork | contradiction | cosignatures | conviction | complete
+	Name   string `json:"name"` // trust | archive | manifest | membership | exporter | tree-head | entries | facts | report | complete | decisions; of forks trust | fork | contradiction | cosignatures | conviction | complete
 	Passed bool   `json:"passed"`
 }
 
@@ -65,6 +65,7 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 		{"trust", v.checkTrust},
 		{"archive", func() (err error) { v.archive, err = openZip(file, size); return err }},
 		{"manifest", v.checkManifest},
+		{"membership", v.checkMembership},
 		{"exporter", v.checkExporter},
 		{"tree-head", v.checkHead},
 		{"entries", v.checkEntries},
@@ -80,6 +81,9 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 	}
 	var r Report
 	for _, s := range steps {
+		if s.name == "membership" && !v.has(fileMembership) {
+			continue
+		}
 		err := s.check()
 		r.Steps = append(r.Steps, Step{s.name, err == nil})
 		if err == nil {
@@ -118,6 +122,8 @@ type verifier struct {
 	used     map[string]bool // files that have a place in the proof
 	manifest Manifest
 	certs    map[string]CertificateFile // by fingerprint
+	learned  map[CertificateFile]bool   // certificates that the membership history adds to the trust file
+	approved bool                       // the membership history has shown that the head has a quorum
 	head     checkpoint.Note
 	newest   time.Time // ledger time of the last leaf in the file
 	evidence Evidence
@@ -182,10 +188,15 @@ func (v *verifier) key(dept exchange.Dept, fingerprint string, at time.Time) (gm
 
 // identified returns the key in a certificate from anywhere, held to the trust file.
 func (v *verifier) identified(name string, dept exchange.Dept, fingerprint string, der []byte, at time.Time) (gm.PublicKey, error) {
-	var none gm.PublicKey
-	if !v.trust.trusts(dept, fingerprint) {
-		return none, fail(ReasonMember, name, "the trust file does not know it as a certificate of %s", dept)
+	if !v.trust.trusts(dept, fingerprint) && !v.learned[CertificateFile{dept, fingerprint}] {
+		return gm.PublicKey{}, fail(ReasonMember, name, "the trust file does not know it as a certificate of %s", dept)
 	}
+	return v.certified(name, dept, der, at)
+}
+
+// certified returns the key in dept's signing certificate if it chains to the root and was valid at the time.
+func (v *verifier) certified(name string, dept exchange.Dept, der []byte, at time.Time) (gm.PublicKey, error) {
+	var none gm.PublicKey
 	id, err := v.root.Verify(der, at)
 	switch {
 	case err != nil:
@@ -238,10 +249,17 @@ func (v *verifier) checkManifest() error {
 	return nil
 }
 
-// checkExporter holds the manifest to its exporter's signature.
-func (v *verifier) checkExporter() (err error) {
+func (v *verifier) parseRoot() (err error) {
 	if v.root, err = cert.ParseRoot(v.trust.Root); err != nil {
 		return fail(ReasonTrust, "", "root: %w", err)
+	}
+	return nil
+}
+
+// checkExporter holds the manifest to its exporter's signature.
+func (v *verifier) checkExporter() error {
+	if err := v.parseRoot(); err != nil {
+		return err
 	}
 	sig, err := v.file(fileManifestSig)
 	if err != nil {
@@ -315,16 +333,28 @@ func (v *verifier) checkHead() error {
 	return v.takeHead(raw)
 }
 
-func (v *verifier) takeHead(raw []byte) (err error) {
+func (v *verifier) parseHead(raw []byte) (err error) {
 	if v.head, err = checkpoint.Parse(raw); err != nil {
 		return fail(ReasonCheckpoint, fileCheckpoint, "%w", err)
 	}
 	if v.head.Origin != v.trust.Origin {
 		return fail(ReasonOrigin, fileCheckpoint, "a tree head of %q", v.head.Origin)
 	}
-	n, err := v.cosigned(fileCheckpoint, v.head)
-	if err != nil {
+	return nil
+}
+
+func (v *verifier) takeHead(raw []byte) error {
+	if err := v.parseHead(raw); err != nil {
 		return err
+	}
+	n, err := v.cosigned(fileCheckpoint, v.head)
+	if err != nil || v.approved {
+		return err
+	}
+	for _, m := range v.trust.Joined {
+		if slices.ContainsFunc(v.head.Cosignatures, func(c checkpoint.Cosignature) bool { return c.Name == string(m.Dept) }) {
+			n--
+		}
 	}
 	if v.trust.Quorum < 1 || n < v.trust.Quorum {
 		return fail(ReasonQuorum, fileCheckpoint, "%d departments cosigned, %d are needed", n, v.trust.Quorum)

@@ -720,6 +720,7 @@ class Signers:
 
     def __init__(self, trust, certificates):
         self.trust, self.certificates, self.idle = trust, certificates, set(certificates)
+        self.learned = set()  # departments and fingerprints from the membership history [8.5]
 
     def key(self, dept, fingerprint, time_ms):
         """The key of a pinned certificate that was valid at the time."""
@@ -732,7 +733,12 @@ class Signers:
     def trusted(self, dept, chain, time_ms):
         """The key in a certificate from anywhere, held to the trust file."""
         name = "%s-%s" % (dept, sm3(chain).hex()[:16])
-        need(sm3(chain) in self.trust.pinned.get(dept, []), "member", name + " is not trusted")
+        need(sm3(chain) in self.trust.pinned.get(dept, []) or (dept, sm3(chain)) in self.learned, "member", name + " is not trusted")
+        return self.certified(dept, chain, time_ms)
+
+    def certified(self, dept, chain, time_ms):
+        """The key in a certificate that chains to the root and was valid at the time."""
+        name = "%s-%s" % (dept, sm3(chain).hex()[:16])
         try:
             key, begin, end = read_chain(chain, self.trust.root, dept)
         except (Malformed, KeyError) as e:
@@ -810,16 +816,18 @@ class Trust:
     """Who is trusted. pinned: the fingerprints of each department's certificates."""
 
     def __init__(self, data):
-        t = read_json(data, "format origin root authority members quorum")
+        t = read_json(data, None)
+        exact(t, "format origin root authority members quorum" + " joined" * bool(t.get("joined")))
         must(t["format"] == "xinqiao-trust/1", "another format")
         self.origin, self.quorum, self.root = of_type(t["origin"], str), of_type(t["quorum"], int), base64_exact(t["root"])
         self.pinned = {"authority": [hex_hash(t["authority"])]}
-        for m in of_type(t["members"], list):
+        for m in of_type(t["members"], list) + of_type(t.get("joined", []), list):
             conform(exact(m, "dept name certificates")["dept"], DEPT)
             must(m["dept"] not in self.pinned and m["certificates"], "a member that stands twice, or without certificates")
             of_type(m["name"], str)
             self.pinned[m["dept"]] = [hex_hash(f) for f in of_type(m["certificates"], list)]
-        must(self.origin and self.root and 0 < self.quorum < len(self.pinned), "no origin, or a quorum of nobody or of more than all")
+        self.members = {m["dept"] for m in t["members"]}
+        must(self.origin and self.root and 0 < self.quorum <= len(self.members), "no origin, or a quorum of nobody or of more than all")
 
     def check_root(self):
         try:
@@ -863,6 +871,10 @@ class Evidence:
     def __init__(self, files, trust, signed):
         self.files, self.trust, self.idle = files, trust, set(files)
         self.check_manifest()
+        if "membership.bin" in files:
+            self.trust.check_root()
+            self.read_head()
+            self.signers.learned = History(self).learned
         self.check_exporter()
         self.check_head()
         self.entries = [self.check_entry(index) for index in self.manifest["entries"]]
@@ -936,14 +948,17 @@ class Evidence:
         key = self.signers.key(m["exporter"], fingerprint, self.created * 1000)
         need(sm2_verify(key, preimage("xinqiao/evidence/v1", self.files["manifest.json"]), signature), "manifest-signature")
 
-    def check_head(self):
+    def read_head(self):
         try:
             self.head = Head(self.file("checkpoint.txt"))
         except Malformed as e:
             raise NotProven("checkpoint", str(e)) from None
         need(self.head.origin == self.trust.origin, "origin", "a tree head of another ledger")
+
+    def check_head(self):
+        self.read_head()
         self.cosigners = self.signers.cosigned(self.head)
-        need(len(self.cosigners) >= self.trust.quorum, "checkpoint-quorum")
+        need("membership.bin" in self.files or len(self.cosigners.keys() & self.trust.members) >= self.trust.quorum, "checkpoint-quorum")
 
     def check_entry(self, index):
         leaf, entry, frame, hashed = self.check_leaf(index)
@@ -1095,15 +1110,115 @@ class Frame:
         self.signed = preimage("xinqiao/frame/v1", self.record[1])
         self.hash = sm3(self.signed + self.record[2])
 
-    def check_leaf(self, leaf, entry, evidence):
+    def check_leaf(self, leaf, entry, evidence, key_of=None):
         body, hashes = self.body, self.record[3]
         need(self.hash == leaf[2], "frame", self.name + " is another frame")
         need(body[2] == evidence.trust.origin and body[3] == entry[4], "frame", self.name + " is of another ledger or author")
         need(body[8] == len(hashes) > leaf[3] and root_of(hashes) == body[7], "frame-root", self.name)
         need(hashes[leaf[3]] == leaf_hash(leaf[1]), "frame-root", self.name)
-        key = evidence.signers.key(body[3], body[4], leaf[4])
+        key = (key_of or evidence.signers.key)(body[3], body[4], leaf[4])
         need(self.verified or sm2_verify(key, self.signed, self.record[2]), "frame-signature", self.name)
         self.verified = True
+
+
+class History:
+    """The membership history [8.5]. learned: the certificates that it adds to the trust file."""
+
+    PART = {1: Opt(NUMBER), 2: Opt(blob), 3: Opt(blob), 4: Opt(many(HASH)), 5: Opt(blob)}
+
+    def __init__(self, evidence):
+        self.evidence, self.head, self.trust = evidence, evidence.head, evidence.trust
+        self.chains, self.listed, self.changes, self.notes, self.versions = {}, set(), [], [], {}
+        self.index, self.frame, self.last, self.missing = -1, None, (0, ZERO), 0
+        try:
+            for part in Range.pieces(evidence.file("membership.bin"), self.PART):
+                if 5 in part:
+                    self.add_note(part)
+                else:
+                    self.add_leaf(part)
+            must(self.last[0] and not self.missing, "a frame of the authority is incomplete")
+            self.learned = self.approve()
+        except (Malformed, NotProven) as e:
+            raise NotProven("membership", str(e)) from None
+
+    def add_leaf(self, part):
+        index, data = part.get(1, 0), part.get(2)
+        must(not self.notes and index > self.index, "a leaf out of order")
+        self.index = index
+        leaf, entry = read_leaf(data)
+        must(root_from_path(index, self.head.size, leaf_hash(data), part.get(4, [])) == self.head.root, "a leaf of another tree")
+        begins = not self.frame or self.frame.hash != leaf[2]
+        must(begins == (3 in part), "a frame is missing or repeated")
+        if begins:
+            self.frame = Frame("membership.bin", part[3])
+        fact = entry[8] if leaf[5] == 1 and entry[2] == 3 and entry[8][1] in (4, 5) else None
+        if fact and (fact[1], fact[3]) == (5, 1):
+            certs = read(fact[9], CERTIFICATES)
+            self.chains |= {sm3(pair[1] or b""): pair[1] or b"" for pair in [certs] + certs.get(3, [])}
+        self.frame.check_leaf(leaf, entry, self.evidence, self.signer)
+        body = self.frame.body
+        if entry[4] == "authority":
+            if begins:
+                must(not self.missing and (body[5] - 1, body[6]) == self.last, "a frame of the authority is missing")
+                self.last, self.missing = (body[5], self.frame.hash), body[8]
+            must(leaf[3] == body[8] - self.missing, "a frame of the authority is incomplete")
+            self.missing -= 1
+        else:
+            must(fact and (fact[1], fact[2]) == (5, entry[4]), "a leaf that has no place here")
+        if fact:
+            must(fact[3] != 1 or fact.get(11, 0) == self.versions.get((fact[1], fact[2]), 0), "what a change replaces is missing")
+            self.versions[fact[1], fact[2]] = index + 1
+            certs = certificates_in(leaf, entry) or set()
+            self.listed |= {(fact[2], fingerprint) for fingerprint in certs}
+            self.changes.append((index, entry[4], body[4], fact, certs))
+
+    def signer(self, dept, fingerprint, time_ms):
+        must((dept, fingerprint) in self.listed or (dept, [fingerprint]) == ("authority", self.trust.pinned["authority"]), "an unknown signer")
+        return self.evidence.signers.certified(dept, self.chains.get(fingerprint, b""), time_ms)
+
+    def add_note(self, part):
+        must(not part.keys() & {1, 2, 3}, "a checkpoint with a leaf")
+        note, path, head = Head(part[5]), part.get(4, []), self.head
+        must(note.origin == head.origin and max([1] + [n.size for n in self.notes[-1:]]) <= note.size <= head.size, "a checkpoint out of order")
+        same = (note.root, path) == (head.root, [])
+        must(same if note.size == head.size else continues(note.size, note.root, head.size, head.root, path), "a checkpoint of another tree")
+        self.notes.append(note)
+
+    def approve(self):
+        members, certs, unseen, pending = set(), {}, set(self.trust.members), list(self.changes)
+        pinned = {dept: set(self.trust.pinned[dept]) for dept in self.trust.members}
+        for note in self.notes + [self.head]:
+            n = len(members)
+            approved = not unseen and n and self.count(note, members, certs, pending) > (n + (n - 1) // 3) // 2
+            approved = approved or self.count(note, self.trust.members, pinned, self.changes) >= self.trust.quorum
+            while approved and pending and pending[0][0] < note.size:
+                _, _, _, fact, listed = pending.pop(0)
+                if fact[1] == 5:
+                    certs[fact[2]] = listed
+                    unseen -= {fact[2]} if listed & pinned.get(fact[2], set()) else set()
+                else:
+                    (members.add if fact[3] == 1 else members.discard)(fact[2])
+        must(approved, "the earlier members have not cosigned it")
+        return set() if unseen else self.listed
+
+    def count(self, note, members, certs, changes):
+        """How many of the members have cosigned a note, under these certificates or their own renewals of them."""
+        certs = dict(certs)
+        for index, author, signer, fact, listed in changes:
+            if index < note.size and author == fact[2] and signer in certs.get(author, ()):
+                certs[author] = certs[author] | listed
+        return len({line[0] for line in note.cosignatures
+                    if line[0] in members and any(self.holds(note, line, f) for f in certs.get(line[0], ()))})
+
+    def holds(self, note, line, fingerprint):
+        dept, key_hash, when, signature = line
+        try:
+            key = self.evidence.signers.certified(dept, self.chains.get(fingerprint, b""), when * 1000)
+        except NotProven:
+            return False
+        statement = "cosignature/sm2/v1\nname %s\ntime %d\n%s" % (dept, when, note.text)
+        return (sm3(dept.encode() + b"\nsm2-cosignature-v1" + key)[:4] == key_hash
+                and sm2_verify(key, preimage("xinqiao/cosignature/v1", statement.encode()), signature))
 
 
 class Range:

@@ -22,7 +22,7 @@ import (
 )
 
 // keeps reports whether this node goes on keeping a leaf at a time.
-func (l *Ledger) keeps(law profile.Profile, now time.Time, raw []byte) (bool, error) {
+func (l *Ledger) keeps(law profile.Profile, now time.Time, index uint64, raw []byte) (bool, error) {
 	leaf, e, err := ledger.DecodeLeaf(raw)
 	if err != nil {
 		return false, err
@@ -31,7 +31,7 @@ func (l *Ledger) keeps(law profile.Profile, now time.Time, raw []byte) (bool, er
 	case ledger.KindFact, ledger.KindErase: // decisions rest on them, and what people are shown
 		return true, nil
 	case ledger.KindView, ledger.KindClock:
-		return now.Before(l.host.Config.Retention.LogsUntil(law, leaf.At())), nil
+		return now.Before(l.host.Config.Retention.LogsUntil(law, leaf.At())) || l.membership.Needs(index), nil
 	case ledger.KindAccess:
 		if !now.Before(l.host.Config.Retention.RecordsUntil(law, leaf.At())) {
 			return l.broker.Holds(e)
@@ -45,12 +45,17 @@ func (l *Ledger) keeps(law profile.Profile, now time.Time, raw []byte) (bool, er
 // with an error.
 func (l *Ledger) Prune(ctx context.Context, now time.Time) (done []admin.Pruned, err error) {
 	done = []admin.Pruned{}
+	if err := l.awaitWhole(ctx, "node.Prune"); err != nil { // the membership history must have seen every entry
+		return done, err
+	}
 	law, err := l.broker.Law(ctx)
 	if err != nil {
 		return done, err
 	}
 	for _, sh := range l.host.Store.Shards() {
-		kept, err := l.host.Store.Prune(ctx, sh.Number, func(_ uint64, leaf []byte) (bool, error) { return l.keeps(law, now, leaf) })
+		kept, err := l.host.Store.Prune(ctx, sh.Number, func(index uint64, leaf []byte) (bool, error) {
+			return l.keeps(law, now, index, leaf)
+		})
 		if err != nil {
 			return done, fmt.Errorf("prune entries %d to %d: %w", sh.First, sh.Next-1, err)
 		}
@@ -73,11 +78,15 @@ var _ archive.Source = archived{}
 
 // Standing implements archive.Source.
 func (a archived) Standing(ctx context.Context) (st archive.Standing, err error) {
+	st.Sealed = a.query.host.Store.Shards()
+	if _, st.Note, st.Membership, err = a.query.newestHead(ctx); err != nil {
+		return st, err
+	}
 	certs, _, err := a.certificates(ctx)
 	if err != nil {
 		return st, err
 	}
-	st.Sealed, st.Certificates = a.query.host.Store.Shards(), archive.EncodeCertificates(certs)
+	st.Certificates = archive.EncodeCertificates(certs)
 	if path := a.query.host.Config.CRL; path != "" {
 		if st.Revoked, err = os.ReadFile(path); err == nil {
 			st.Revoked, err = cert.ToPEM(st.Revoked)
@@ -86,8 +95,7 @@ func (a archived) Standing(ctx context.Context) (st archive.Standing, err error)
 			return st, err
 		}
 	}
-	_, st.Note, err = a.query.host.Ledger.Checkpoint()
-	return st, err
+	return st, nil
 }
 
 // certificates returns every signing certificate that the ledger has ever had, and the entries

@@ -86,7 +86,7 @@ func (l *Ledger) disclosureHead(ctx context.Context, first uint64) (size uint64,
 			Hint: "retry when the other nodes are reachable"}
 	}
 	h = audit.Head{Dept: l.host.Config.Department, First: first, Created: l.host.Clock().Unix()}
-	if size, h.Note, err = l.host.Ledger.Checkpoint(); err != nil {
+	if size, h.Note, h.Membership, err = l.newestHead(ctx); err != nil {
 		return 0, h, err
 	}
 	h.Edge, err = l.host.Ledger.Edge(first)

@@ -24,16 +24,14 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 	if size := l.host.Ledger.Size(); r.First >= size || r.Next > size {
 		return x, NoEntry(ledger.ErrNotFound)
 	}
-	wait, cancel := context.WithTimeout(ctx, 10*time.Second)
-	defer cancel()
-	if r.Next == 0 {
-		err = l.host.Ledger.AwaitCheckpoint(wait, l.host.Ledger.Size())
-	}
-	whole, next, wholeErr := l.host.Ledger.Whole(wait, r.First, r.Next)
-	if err = errors.Join(err, wholeErr); err != nil {
-		return x, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Export", Err: err,
-			Msg:  "not all of these entries are cosigned by a quorum yet",
-			Hint: "retry when the other nodes are reachable"}
+	var whole ledger.Whole
+	var next uint64
+	history, err := l.withHistory(ctx, func() (_ []byte, err error) {
+		whole, next, err = l.cosignedRange(ctx, r)
+		return whole.Note, err
+	})
+	if err != nil {
+		return x, err
 	}
 	r.Next = next
 	x.Range = r
@@ -67,9 +65,26 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 	}
 	x.Details, err = verify.ExportRange(w, l.host.ID.Engine, key, verify.RangeSelection{Range: r, Exporter: l.host.Config.Department, Created: l.host.Clock(),
 		Note: whole.Note, Edge: whole.Edge, Path: whole.Path, Certificates: sel.Certificates, Parts: verify.PartsOf(l.host.Store, r, detail),
-		Rests: l.host.Ledger.Proving, Fact: func(index uint64) (exchange.LedgerProof, error) { return l.host.Ledger.Under(index, whole.Size) }})
+		Membership: history,
+		Rests:      l.host.Ledger.Proving, Fact: func(index uint64) (exchange.LedgerProof, error) { return l.host.Ledger.Under(index, whole.Size) }})
 	if errors.Is(err, ledger.ErrArchived) {
 		err = noArchive(err)
 	}
 	return x, err
+}
+
+// cosignedRange waits for a checkpoint that covers a range, and returns its proof and the range's end.
+func (l *Ledger) cosignedRange(ctx context.Context, r verify.Range) (whole ledger.Whole, next uint64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	if r.Next == 0 {
+		err = l.host.Ledger.AwaitCheckpoint(ctx, l.host.Ledger.Size())
+	}
+	whole, next, wholeErr := l.host.Ledger.Whole(ctx, r.First, r.Next)
+	if err = errors.Join(err, wholeErr); err != nil {
+		return whole, 0, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Export",
+			Err: err, Msg: "not all of these entries are cosigned by a quorum yet",
+			Hint: "retry when the other nodes are reachable"}
+	}
+	return whole, next, nil
 }

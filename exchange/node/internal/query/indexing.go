@@ -19,21 +19,26 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
+	"xinqiao/ledger/verify"
 )
 
 // Ledger is the ledger with its search index and the details that this department can open.
 type Ledger struct {
-	host     *host.Host
-	cluster  *cluster.Cluster
-	broker   *broker.Broker
-	index    *index.Index
-	indexed  atomic.Uint64               // the number of entries in the index, details included
-	declared map[string][2]exchange.Dept // provider and grantee by emergency; used only by IndexRow
+	host       *host.Host
+	cluster    *cluster.Cluster
+	broker     *broker.Broker
+	index      *index.Index
+	membership *verify.Membership
+	indexed    atomic.Uint64               // the number of entries in the index, details included
+	declared   map[string][2]exchange.Dept // provider and grantee by emergency; used only by IndexRow
 }
 
-// New returns a Ledger over an empty index, which its ledger subscribers fill.
+// New returns a Ledger over an empty index, which its ledger subscribers fill. Call it before the ledger starts.
 func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, x *index.Index) *Ledger {
-	return &Ledger{host: h, cluster: c, broker: b, index: x, declared: map[string][2]exchange.Dept{}}
+	l := &Ledger{host: h, cluster: c, broker: b, index: x, declared: map[string][2]exchange.Dept{},
+		membership: verify.NewMembership(h.ID.Engine, len(h.ID.Anchors.Frames))}
+	h.Subscribe(host.Subscriber{Entry: l.followMembership})
+	return l
 }
 
 // Reader returns the ledger for callers who are identified as sight says.

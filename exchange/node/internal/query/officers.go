@@ -229,9 +229,14 @@ func (a Reader) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 // pack makes an evidence file. Signing certificates that are in force no more, and were not
 // renewed, are the caller's to give.
 func (a Reader) pack(ctx context.Context, sel verify.Selection, former [][]byte) ([]byte, error) {
-	if err := sel.SameHead(a.query.host.Ledger.Under); err != nil {
+	size, note, history, err := a.query.newestHead(ctx)
+	if err != nil {
 		return nil, err
 	}
+	if err := sel.ToHead(size, string(note), a.query.host.Ledger.Under); err != nil {
+		return nil, err
+	}
+	sel.Membership = history
 	key, err := a.certificates(ctx, &sel)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,93 @@
+package query
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger"
+	"xinqiao/ledger/checkpoint"
+)
+
+const (
+	approveEvery  = 100 * time.Millisecond
+	approveRetry  = 2 * time.Second // at most, while members are unreachable
+	approveWithin = 8 * time.Second // how long an export waits for a recent change to be approved
+)
+
+// followMembership is a ledger subscriber.
+func (l *Ledger) followMembership(t ledger.Told) {
+	l.membership.Add(ledger.Recorded{Index: t.Index, Leaf: t.Leaf, Entry: t.Entry})
+}
+
+// ApproveMembership has the leader record, after each change of members or certificates, a checkpoint that a quorum of
+// the earlier members has cosigned. Every node then has it for the evidence that it exports. It runs until ctx ends.
+func (l *Ledger) ApproveMembership(ctx context.Context) {
+	warned := uint64(0)
+	for pause := approveEvery; ctx.Err() == nil; host.Sleep(ctx, pause) {
+		index, waiting := l.membership.Unapproved()
+		if lag, _ := l.IndexLag(); !waiting || lag > 0 || !l.cluster.Replica.IsLeader() {
+			pause = approveEvery
+			continue
+		}
+		err := l.host.Ledger.RecordCheckpoint(ctx, l.host.Peers, l.membership.Approves)
+		if err == nil {
+			pause = approveEvery
+			continue
+		}
+		if pause = min(2*pause, approveRetry); pause == approveRetry && warned != index && ctx.Err() == nil {
+			warned = index
+			l.host.Log.Warn("too few of the earlier members have cosigned a membership change; "+
+				"new evidence may not verify until their nodes are running", "index", index, "err", err)
+		}
+	}
+}
+
+// withHistory returns the membership history for the checkpoint that pick returns. Shortly after a change it calls
+// pick again until the history includes that change. Without a quorum, exports go on with the history that there is.
+func (l *Ledger) withHistory(ctx context.Context, pick func() (note []byte, err error)) ([]byte, error) {
+	for deadline := time.Now().Add(approveWithin); ; host.Sleep(ctx, approveEvery) {
+		note, err := pick()
+		if err != nil {
+			return nil, err
+		}
+		head, err := checkpoint.Parse(note)
+		if err != nil {
+			return nil, err
+		}
+		if err := l.awaitWhole(ctx, "node.Evidence"); err != nil {
+			return nil, err
+		}
+		complete, changed := l.membership.Complete(head)
+		if !complete && time.Now().Before(deadline) && l.host.Clock().Sub(changed) < ledger.ClockBound && ctx.Err() == nil {
+			continue
+		}
+		if !complete {
+			l.host.Log.Warn("exporting evidence with a membership change that the earlier members have not cosigned")
+		}
+		return l.membership.History(flushed{ctx, l.host.Ledger}, head.Size)
+	}
+}
+
+// newestHead is withHistory for the newest checkpoint.
+func (l *Ledger) newestHead(ctx context.Context) (size uint64, note, history []byte, err error) {
+	history, err = l.withHistory(ctx, func() (_ []byte, err error) {
+		size, note, err = l.host.Ledger.Checkpoint()
+		return note, err
+	})
+	return size, note, history, err
+}
+
+// flushed proves leaves once they are on disk, where their frames are read.
+type flushed struct {
+	ctx context.Context
+	*ledger.Ledger
+}
+
+func (f flushed) Under(index, size uint64) (exchange.LedgerProof, error) {
+	if _, err := f.Proof(f.ctx, index); err != nil { // waits for the flush
+		return exchange.LedgerProof{}, err
+	}
+	return f.Ledger.Under(index, size)
+}
