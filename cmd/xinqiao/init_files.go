@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
@@ -35,14 +36,15 @@ peer: %s
 sign_cert: %s
 enc_cert: %s
 administrators: %s
-`, f.dept, f.dept, f.dept, quoted(f.name), quoted(f.nameEN), quoted(f.uscc), quoted(f.raft), quoted(f.peer), pkiSign, pkiEnc, nodeAdmins), nil
+`, f.dept, f.dept, f.dept, quoted(f.name), quoted(f.nameEN), quoted(f.uscc), quoted(cmp.Or(f.advertise.Raft, f.raft)),
+		quoted(cmp.Or(f.advertise.Peer, f.peer)), pkiSign, pkiEnc, nodeAdmins), nil
 }
 
 // ownRule is the least that binds a department's own people: those on its roster,
 // by their roles.
 func (f *nodeInit) ownRule() (string, error) {
 	return fmt.Sprintf(`# What binds %s's own staff when they ask others. It can only narrow what the others
-# give. Beside it, one file for each item that %s gives, and to whom (deploy/docs/start.md).
+# give. Beside it, one file for each item that %s gives, and to whom (xinqiao manual start).
 restrictions: %s-own-01
 dept: %s
 # With a limit go examples that are checked against it, one that is denied among them:
@@ -99,7 +101,7 @@ func (f *nodeInit) config() (string, error) {
 	}
 	return strings.NewReplacer("{dept}", f.dept, "{population}", population, "{data}", quoted(data), "{vault}", quoted(vault),
 		"{passphrase}", passphrase, "{raft}", quoted(f.raft), "{peer}", quoted(f.peer), "{web}", quoted(f.web),
-		"{people}", people, "{systems}", systems).Replace(configTemplate), nil
+		"{advertise}", f.advertiseSection(), "{people}", people, "{systems}", systems).Replace(configTemplate), nil
 }
 
 // trialToken makes the token of a trial's system, and returns its SM3.
@@ -145,7 +147,7 @@ population: {population}
 genesis: genesis.json
 
 # Ledger, replicated log and outbox: local, fast, never copied between nodes, never
-# restored over what is there (deploy/docs/operate/members.md).
+# restored over what is there (xinqiao manual operate/members).
 data: {data}
 
 # The private keys. With keyring: unix:PATH they are in the process of
@@ -159,13 +161,13 @@ enc_cert: enc.pem
 # crl: crl.pem
 
 listen:
-  # Between departments. The authority admits the node under these two: whoever
-  # changes them tells it first.
+  # Between departments. To change how others reach these two, see "Move a node" in
+  # xinqiao manual operate/members.
   raft: {raft}
   peer: {peer}
   # This department's systems, officers and Prometheus, HTTPS.
   web: {web}
-web:
+{advertise}web:
   cert: web.pem
   key: web.key
 
@@ -186,7 +188,7 @@ vault: {vault}
 # - {id: op-0601, role: supervisor}
 
 # The department's systems; the two ways to prove themselves are in
-# deploy/config/node.yaml.
+# xinqiao manual config/node.yaml.
 {systems}# - name: counter
 #   key: systems/counter.pem
 #   signed: true
@@ -194,7 +196,7 @@ vault: {vault}
 #   expires: "2027-06-30T00:00:00+08:00"
 
 # Where people reach this department about their data: it stands in the notices that
-# they are owed (deploy/docs/privacy/notices.md).
+# they are owed (xinqiao manual privacy/notices).
 # contact: 12345
 
 channel: gmtls

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"xinqiao/ledger/buildinfo"
 )
 
 func newRoot() *cobra.Command {
@@ -16,15 +18,18 @@ access needs consent or another legal basis, and is recorded in a ledger that al
 replicate.
 
 To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`,
+		Version:           buildinfo.Read().String(),
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		PersistentPreRunE: usageFlags,
 	}
+	root.Flags().Bool("version", false, "print the version and commit")
+	root.SetVersionTemplate("xinqiao {{.Version}}\n")
 	root.SetFlagErrorFunc(usageError)
 	root.SetHelpFunc(printHelp)
 	addLanguageFlag(root)
 	addGroup(root, "start", "Getting started:",
-		newDemoCommand(), newSandboxCommand(), newInitCommand(), newJoinCommand())
+		newDemoCommand(), newTrialCommand(), newSandboxCommand(), newInitCommand(), newJoinCommand())
 	addGroup(root, "request", "Requesting data (integrators):",
 		newAskCommand(), newCallCommand(), newCopyCommand(), newDutyCommand())
 	addGroup(root, "citizen", "Serving citizens (case officers):",
@@ -34,14 +39,14 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 		newItemCommand(), newSourceCommand(), newCatalogueCommand(), newPolicyCommand(), newShareCommand(),
 		newRosterCommand(), newAdminCommand())
 	addGroup(root, "operate", "Running a node (system administrators):",
-		newServeCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(), newRenewCommand(),
-		newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
+		newServeCommand(), newStatusCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(),
+		newRenewCommand(), newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
 	addGroup(root, "govern", "Governing the exchange (sharing authority):",
 		newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(), newTrustCommand())
 	addGroup(root, "audit", "Auditing (auditors):",
 		newLedgerCommand(), newLoginCommand())
 	addGroup(root, "tools", "Tools and help:",
-		newSMCommand(), newBenchCommand(), newExitCodes())
+		newManualCommand(), newVersionCommand(), newSMCommand(), newBenchCommand(), newExitCodes())
 	root.SetHelpCommandGroupID("tools")
 	root.SetCompletionCommandGroupID("tools")
 	helpful(root)

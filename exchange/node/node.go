@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,11 +15,11 @@ import (
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/node/internal/sources"
+	"xinqiao/exchange/node/internal/status"
 	"xinqiao/ledger/index"
 )
 
@@ -38,6 +37,7 @@ type Node struct {
 	api       *api.Handler
 	admin     *admin.Server
 	metrics   *metrics
+	monitor   *status.Monitor
 	codes     *console.Codes
 	words     words
 	people    *host.PersonLists
@@ -124,6 +124,7 @@ func (n *Node) run(ctx context.Context) error {
 	})
 	n.wg.Go(func() { n.cluster.Run(ctx) })
 	n.wg.Go(func() { n.watch(ctx) })
+	n.wg.Go(func() { n.monitor.Run(ctx) })
 	n.wg.Go(func() { n.query.LogProgress(ctx) })
 	n.wg.Go(func() { n.backlog.watchDeadlines(ctx) })
 	n.wg.Go(func() { n.sources.Watch(ctx) })
@@ -164,9 +165,4 @@ func (n *Node) watch(ctx context.Context) {
 			}
 		}
 	}
-}
-
-// Backup writes a backup of the running node to w. Half a backup, after an error, does not open.
-func (n *Node) Backup(ctx context.Context, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
-	return maintain.WriteBackup(ctx, n.host, r, w, n.cluster.Replica.Place)
 }
