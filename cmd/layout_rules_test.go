@@ -28,7 +28,7 @@ func house() houseRules {
 		banned:  []string{"pkg", "util", "utils", "common", "helper", "helpers", "misc", "base", "lib"},
 		imports: allowedImports(),
 		doors: map[string][]string{
-			"go.etcd.io/bbolt":            {"ledger/store"},
+			"go.etcd.io/bbolt":            {"ledger/store", "ledger/internal/boltfile"}, // the second in tests only
 			"github.com/hashicorp":        {"ledger/replica"},
 			"github.com/emmansun/gmsm":    {"crypto/gm"},
 			"github.com/tjfoc/gmsm":       {"crypto/gm"},
@@ -44,7 +44,8 @@ func house() houseRules {
 			"github.com/prometheus":    {"exchange/node"},
 			"github.com/spf13/cobra":   {"cmd/xinqiao"},
 			"github.com/spf13/pflag":   {"cmd/xinqiao"},
-			"golang.org/x/sys":         {"ledger/store", "ledger/replica", "cmd/xinqiao"},
+			"golang.org/x/sys":         {"ledger/store", "ledger/durable", "crypto/keyring", "cmd/xinqiao"},
+			"golang.org/x/term":        {"cmd/xinqiao"},
 			"golang.org/x/text":        {"exchange", "exchange/console", "exchange/normalize", "exchange/source", "exchange/table", "cmd/xinqiao"},
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao"}, // the second in tests only
 			"net/http": {"crypto/httpsig", "exchange/api", "exchange/bench", "exchange/client", "exchange/console",
@@ -129,11 +130,13 @@ func coreImports() map[string][]string {
 		"exchange/table":     {},
 
 		// The ledger records judgements and never sees the judge.
+		"ledger/internal/boltfile": {},
+
 		"ledger/merkle":     {"crypto/gm"},
 		"ledger/checkpoint": {"crypto/canon", "crypto/gm"},
 		"ledger":            {"crypto/canon", "crypto/gm", "exchange", "ledger/checkpoint", "ledger/merkle"},
-		"ledger/store":      {"crypto/canon", "crypto/gm", "ledger", "ledger/durable", "ledger/merkle"},
-		"ledger/replica":    {"crypto/canon", "exchange", "ledger", "ledger/durable"},
+		"ledger/store":      {"crypto/canon", "crypto/gm", "ledger", "ledger/durable", "ledger/internal/boltfile", "ledger/merkle"},
+		"ledger/replica":    {"crypto/canon", "exchange", "ledger", "ledger/durable", "ledger/internal/boltfile"},
 		"ledger/chaos":      {}, "ledger/byzantine": {}, "ledger/bitflip": {}, // tests alone
 		"ledger/index":  {"crypto/gm", "exchange", "ledger"},
 		"ledger/verify": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle"},

@@ -115,7 +115,7 @@ func readElsewhere(ctx context.Context, path, bucket string, back bool, w io.Wri
 	var said strings.Builder
 	cmd.Stdout, cmd.Stderr = w, &said
 	err = cmd.Run()
-	first, _, _ := strings.Cut(said.String(), "\n")
+	first, _, _ := strings.Cut(strings.TrimPrefix(said.String(), "xinqiao: "), "\n")
 	var exit *exec.ExitError
 	if !errors.As(err, &exit) {
 		return err

@@ -126,6 +126,7 @@ func (n *Node) run(ctx context.Context) error {
 	n.wg.Go(func() { n.watch(ctx) })
 	n.wg.Go(func() { n.monitor.Run(ctx) })
 	n.wg.Go(func() { n.query.LogProgress(ctx) })
+	n.wg.Go(func() { n.query.ApproveMembership(ctx) })
 	n.wg.Go(func() { n.backlog.watchDeadlines(ctx) })
 	n.wg.Go(func() { n.sources.Watch(ctx) })
 	n.wg.Go(func() { n.backlog.countNotices(ctx) })

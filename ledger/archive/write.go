@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/ledger/checkpoint"
@@ -58,7 +57,7 @@ func Write(ctx context.Context, dir string, from Source) (w Written, err error) 
 		return w, err
 	}
 	defer lock.Close()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
+	if err := durable.TryLock(lock); errors.Is(err, durable.ErrLocked) {
 		return w, ErrBusy // other errors are of file systems that know no locks
 	}
 	st, err := from.Standing(ctx)

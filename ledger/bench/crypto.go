@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -91,15 +90,6 @@ func Price(cores int, d time.Duration, do func() error) (time.Duration, error) {
 	}
 	wg.Wait()
 	return (processCPU() - cpu) / time.Duration(max(calls.Load(), 1)), errors.Join(errs...)
-}
-
-// processCPU is what this process has used so far.
-func processCPU() time.Duration {
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		return 0
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // perEntry is the CPU that an entry needs on all nodes together.

@@ -7,10 +7,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 )
 
 // SyncDir flushes a directory, so that the names created, renamed or removed in it survive a crash.
 func SyncDir(path string) error {
+	if runtime.GOOS == "windows" {
+		return nil // Windows cannot flush a directory
+	}
 	dir, err := os.Open(path)
 	if err != nil {
 		return err

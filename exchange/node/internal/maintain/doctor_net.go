@@ -3,6 +3,7 @@ package maintain
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -249,7 +250,7 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	if err == nil {
 		err = h.OpenLedger()
 	}
-	why, value := ReasonLedger, ""
+	why, value, applied := cmp.Or(StorageReason(err), ReasonLedger), "", uint64(0)
 	if errors.Is(err, store.ErrLocked) {
 		why = ReasonLocked
 	}
@@ -257,8 +258,12 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 		d.recorded = recordedMembers(h.Ledger)
 		s := h.Ledger.Stats()
 		value = fmt.Sprintf("%d, %d cosigned", s.Size, s.CosignedSize)
+		applied = h.Ledger.AppliedIndex()
 	}
 	d.judge("ledger", errors.Join(err, h.Close(context.WithoutCancel(ctx))), why, value)
+	if why != ReasonLocked {
+		d.raftLog(applied)
+	}
 }
 
 // running reads what the node says of itself where Prometheus reads it.

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -145,7 +144,7 @@ func (s *restoring) begin() error {
 
 func (s *restoring) clear() error {
 	c := s.host.Config
-	if err := syscall.Flock(int(s.lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+	if err := durable.TryLock(s.lock); err != nil {
 		return ErrRestoring
 	}
 	held, err := s.lock.Stat()
