@@ -51,26 +51,37 @@ func (c *cluster) url(dept string) string {
 // start runs the nodes with a version's program and waits until they are ready.
 func (c *cluster) start(v tree, depts ...string) {
 	c.t.Helper()
-	if c.processes == nil {
-		c.processes = map[string]*exec.Cmd{}
-	}
 	for _, dept := range depts {
-		var log strings.Builder
-		cmd := c.shell(v).command("xinqiao serve --config " + dept + "/node.yaml")
-		cmd.Stderr = &log
-		check(c.t, cmd.Start())
-		c.processes[dept] = cmd
-		c.t.Cleanup(func() {
-			_ = cmd.Wait() // already stopped, or killed with the test's context
-			if c.t.Failed() {
-				c.t.Logf("%s:\n%s", cmd, log.String()[max(0, log.Len()-2000):])
-			}
-		})
+		c.launch(v, dept)
 	}
 	for _, dept := range depts {
 		wait.For(c.t, dept+" is ready", func() error { _, err := c.get(dept, "/readyz"); return err })
 	}
 }
+
+// launch starts a node with an empty log file.
+func (c *cluster) launch(v tree, dept string) {
+	c.t.Helper()
+	if c.processes == nil {
+		c.processes = map[string]*exec.Cmd{}
+	}
+	log, err := os.Create(c.logFile(dept))
+	check(c.t, err)
+	defer log.Close()
+	cmd := c.shell(v).command("xinqiao serve --config " + dept + "/node.yaml")
+	cmd.Stderr = log
+	check(c.t, cmd.Start())
+	c.processes[dept] = cmd
+	c.t.Cleanup(func() {
+		_ = cmd.Wait() // already stopped, or killed with the test's context
+		if c.t.Failed() && c.processes[dept] == cmd {
+			text := readFile(c.t, c.logFile(dept))
+			c.t.Logf("%s:\n%s", cmd, text[max(0, len(text)-2000):])
+		}
+	})
+}
+
+func (c *cluster) logFile(dept string) string { return filepath.Join(c.dir, dept+".log") }
 
 func (c *cluster) stop(dept string) {
 	c.t.Helper()

@@ -1,5 +1,6 @@
 #!/bin/bash
-# Bootstraps three voters with the xinqiao in PATH. minzheng and zhujian each share one item with the other.
+# Bootstraps three voters with the xinqiao in PATH. minzheng and zhujian each share a record with the other,
+# and minzheng also issues licences.
 # Usage: bootstrap.sh DIRECTORY, then a Raft, a peer and a web address for each department.
 set -euo pipefail
 cd "$1"
@@ -44,17 +45,14 @@ members:
 grants:
 EOF
 
-share() {
-	local holder=$1 requester=$2
+# export_records connects a holder's item "record" to a file.
+export_records() {
+	local holder=$1
 	local export=$holder/exports/records.csv
 	mkdir "$holder/exports"
 	printf 'id,origin\n%s,%s\n' $subject "$holder" >"$export"
 	xinqiao sm hash "$export" >"$export.sm3"
 	touch -d '1 hour ago' "$export" "$export.sm3"
-	cat >>charter.yaml <<EOF
-  - {provider: $holder, requester: $requester, item: $holder/record, views: ["origin:value"], purposes: [eligibility],
-     scenario: 资格核定, basis: 政务数据共享条例 第二十条, from: "2026-01-01T00:00:00Z", to: "2036-01-01T00:00:00Z"}
-EOF
 	cat >>"$holder/node.yaml" <<EOF
 sources:
   register:
@@ -63,22 +61,32 @@ sources:
       items:
         $holder/record: {about: person, file: records.csv, subject: id, fields: {origin: origin}}
 EOF
-	cat >"$holder/catalogue.json" <<EOF
-[{
-  "item": "$holder/record", "version": 1, "holder": "$holder", "title": "登记信息", "titleEn": "Record",
+}
+
+# share writes the grant and the rule of an item, and prints its catalogue entry with any further fields.
+share() {
+	local holder=$1 requester=$2 name=$3 fields=${4-}
+	cat >>charter.yaml <<EOF
+  - {provider: $holder, requester: $requester, item: $holder/$name, views: ["origin:value"], purposes: [eligibility],
+     scenario: 资格核定, basis: 政务数据共享条例 第二十条, from: "2026-01-01T00:00:00Z", to: "2036-01-01T00:00:00Z"}
+EOF
+	cat <<EOF
+{
+  "item": "$holder/$name", "version": 1, "holder": "$holder", "title": "登记信息", "titleEn": "Record",
   "provider": "${uscc[$holder]}", "sourceDepartment": "$holder", "about": ["person"],
   "fields": [
     {"name": "origin", "title": "来源", "titleEn": "Origin", "type": "text", "sensitive": false, "modes": ["value"]}
+    $fields
   ],
   "format": "spreadsheet", "updated": "monthly", "methods": ["interface"], "class": "登记", "grade": "general",
   "sharing": "conditional", "conditions": {"scope": ["资格核定"], "purposes": ["eligibility"]},
   "privacyAssessment": {"document": "PIA-1", "sm3": "$(xinqiao sm hash subject.txt | cut -c1-64)"},
   "noStateSecret": true, "noWorkSecret": true, "approval": "函〔2026〕1号"
-}]
+}
 EOF
-	cat >"$holder/rules/record.yaml" <<EOF
-rule: $holder-record-01
-item: $holder/record
+	cat >"$holder/rules/$name.yaml" <<EOF
+rule: $holder-$name-01
+item: $holder/$name
 provider: $holder
 to: [{dept: $requester, matters: [000725001000], roles: [case_handler]}]
 purposes: [eligibility]
@@ -96,8 +104,12 @@ examples:
   - {deny: {at: 2036-01-01, views: {origin: value}}, because: rule_expired}
 EOF
 }
-share minzheng zhujian
-share zhujian minzheng
+export_records minzheng
+export_records zhujian
+identifier=', {"name": "ecert_id", "title": "证照标识", "titleEn": "Identifier", "type": "code", "sensitive": false,
+  "modes": ["value"]}'
+echo "[$(share minzheng zhujian record), $(share minzheng zhujian licence "$identifier")]" >minzheng/catalogue.json
+echo "[$(share zhujian minzheng record)]" >zhujian/catalogue.json
 
 xinqiao genesis --charter charter.yaml --keyring authority/keys.xq
 for dept in "${depts[@]}"; do

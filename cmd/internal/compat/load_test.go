@@ -1,0 +1,315 @@
+//go:build compat
+
+package compat
+
+import (
+	"context"
+	"crypto/x509"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// outage is how long a client repeats a call that fails temporarily.
+const outage = 90 * time.Second
+
+// A load is the departments' work during TestNodeChaos. Each worker knows what every request must return.
+type load struct {
+	*cluster
+	sh      shell
+	workers []*worker
+	stopped atomic.Bool
+	wg      sync.WaitGroup
+}
+
+// A worker repeats one department's routine, and keeps every receipt.
+type worker struct {
+	*load
+	api               *client.Client
+	requester, holder string
+	item              exchange.Item
+	round             func()
+	rounds            atomic.Int64
+
+	open        []consent // oldest first
+	licence     string
+	receipts    []exchange.Receipt
+	accesses    map[uint64]exchange.Answer // by ledger index
+	withdrawals int
+}
+
+type consent struct {
+	id     string
+	number exchange.Case
+	last   uint64 // the ledger index of its last release
+}
+
+func subject() exchange.Subject {
+	return exchange.Subject{Kind: exchange.Person, ID: "990102198808080037"}
+}
+
+func startLoad(c *cluster, current tree) *load {
+	l := &load{cluster: c, sh: c.shell(current)}
+	for _, w := range []*worker{
+		{requester: "zhujian", holder: "minzheng", item: "minzheng/record"},
+		{requester: "minzheng", holder: "zhujian", item: "zhujian/record"},
+		{requester: "zhujian", holder: "minzheng", item: "minzheng/licence"},
+	} {
+		w.load, w.api, w.accesses, w.round = l, l.client(w.requester), map[uint64]exchange.Answer{}, w.rotateConsents
+		if w.item == "minzheng/licence" {
+			w.issueLicence()
+			w.round = w.toggleLicence
+		}
+		l.workers = append(l.workers, w)
+	}
+	for _, w := range l.workers {
+		l.wg.Go(func() {
+			for !l.stopped.Load() && !l.t.Failed() {
+				w.round()
+				w.rounds.Add(1)
+			}
+		})
+	}
+	c.t.Cleanup(l.stop)
+	return l
+}
+
+func (l *load) client(dept string) *client.Client {
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(readFile(l.t, filepath.Join(l.dir, l.caFile))))
+	token := strings.TrimSpace(readFile(l.t, filepath.Join(l.dir, dept, l.tokenFile)))
+	return client.New(l.url(dept), roots, token).Once().In("en")
+}
+
+func (l *load) stop() {
+	l.stopped.Store(true)
+	l.wg.Wait()
+	if l.t.Failed() {
+		l.t.FailNow()
+	}
+}
+
+// once runs one more round of a stopped load.
+func (l *load) once() {
+	for _, w := range l.workers {
+		w.round()
+	}
+}
+
+// awaitProgress waits until every worker has begun and finished a round.
+func (l *load) awaitProgress() {
+	l.t.Helper()
+	for _, w := range l.workers {
+		target := w.rounds.Load() + 2
+		wait.Until(l.t, string(w.item)+" is exchanged", func() bool { return w.rounds.Load() >= target || l.t.Failed() })
+	}
+	if l.t.Failed() {
+		l.t.FailNow()
+	}
+}
+
+// persist repeats a call while its error is temporary, as a client system does. Any other error fails the test.
+func persist[T any](w *worker, what string, call func(context.Context) (T, error)) (T, bool) {
+	ctx, cancel := context.WithTimeout(w.t.Context(), outage)
+	defer cancel()
+	for {
+		result, err := call(ctx)
+		if err == nil {
+			return result, true
+		}
+		kind := exchange.KindOf(err)
+		if ctx.Err() != nil || kind != exchange.Unavailable && kind != exchange.Undetermined {
+			w.t.Errorf("%s, %s: %s: %v", w.requester, w.item, what, err)
+			return result, false
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
+}
+
+func (w *worker) register() (consent, bool) {
+	key := client.NewKey()
+	c := consent{number: exchange.Case("CASE-" + key[:12])}
+	covered := exchange.Covered{Provider: exchange.Dept(w.holder), Subject: subject(), Matter: "000725001000",
+		Case: c.number, Purposes: []exchange.Purpose{"eligibility"}, NotAfter: time.Now().Add(time.Hour), MaxReads: 1000,
+		Views: []exchange.ItemView{{Item: w.item, View: exchange.View{Field: "origin", Mode: exchange.Value}}}}
+	info, ok := persist(w, "register", func(ctx context.Context) (exchange.AuthorityInfo, error) {
+		notice, _, err := w.api.Notice(ctx, covered, "")
+		if err != nil {
+			return exchange.AuthorityInfo{}, err
+		}
+		return w.api.Register(ctx, key, exchange.ConsentForm{Covered: covered, Notice: notice, Channel: "window",
+			Officers: []exchange.Operator{"op-1", "op-2"}, Evidence: []string{strings.Repeat("a5", 32)}})
+	})
+	c.id, w.receipts = info.ID, append(w.receipts, info.Receipt)
+	return c, ok
+}
+
+// ask requests the item under c. If denial is empty the request is valid; otherwise that must be the only reason.
+func (w *worker) ask(c *consent, denial exchange.Code) {
+	key := client.NewKey()
+	q := exchange.Question{Holder: exchange.Dept(w.holder), Item: w.item, Subject: subject(), Purpose: "eligibility",
+		Views: []exchange.View{{Field: "origin", Mode: exchange.Value}}, Matter: "000725001000", Case: c.number,
+		Operator: "op-1", Authority: c.id}
+	a, ok := persist(w, "ask", func(ctx context.Context) (exchange.Answer, error) { return w.api.Ask(ctx, key, q) })
+	if !ok {
+		return
+	}
+	w.receipts, w.accesses[a.Receipt.Index] = append(w.receipts, a.Receipt), a
+	switch {
+	case denial != "":
+		if a.Outcome != exchange.Refused || len(a.Fields) > 0 ||
+			!slices.ContainsFunc(a.Reasons, func(r exchange.Reason) bool { return r.Code == denial }) {
+			w.t.Errorf("%s under %s must be denied with %s: %+v", w.item, c.id, denial, a)
+		}
+	case a.Outcome != exchange.Allowed || len(a.Fields) != 1 || a.Fields[0].Value != w.holder:
+		w.t.Errorf("a valid request for %s under %s was not served: %+v", w.item, c.id, a)
+	default:
+		c.last = a.Receipt.Index
+	}
+}
+
+// rotateConsents registers a consent, uses all the open ones, and withdraws the oldest. A consent thus spans faults.
+func (w *worker) rotateConsents() {
+	fresh, ok := w.register()
+	if !ok {
+		return
+	}
+	w.open = append(w.open, fresh)
+	for i := range w.open {
+		w.ask(&w.open[i], "")
+	}
+	if len(w.open) < 3 {
+		return
+	}
+	oldest := w.open[0]
+	w.open = w.open[1:]
+	info, ok := persist(w, "withdraw", func(ctx context.Context) (exchange.AuthorityInfo, error) {
+		return w.api.Withdraw(ctx, oldest.id, "op-1", "subject-request")
+	})
+	if !ok {
+		return
+	}
+	w.receipts, w.withdrawals = append(w.receipts, info.Receipt), w.withdrawals+1
+	if info.Receipt.Index <= oldest.last {
+		w.t.Errorf("%s was released at %d, after its withdrawal at %d", oldest.id, oldest.last, info.Receipt.Index)
+	}
+	w.ask(&oldest, "XQ-DENY-WITHDRAWN")
+}
+
+func (w *worker) issueLicence() {
+	w.sh.write("licence.json", fmt.Sprintf(`{"item": %q, "subject": {"kind": "person", "id": %q},
+		"type": "11990100MB1A000221001", "serial": "1", "fields": [{"field": "origin", "value": %q}]}`,
+		w.item, subject().ID, w.holder))
+	issued := w.sh.run("xinqiao licence issue licence.json --config %s/node.yaml -o json", w.holder)
+	w.licence = decode[exchange.Licence](w.t, issued).ID
+}
+
+// toggleLicence suspends and resumes the licence, and requests it after each change.
+func (w *worker) toggleLicence() {
+	c, ok := w.register()
+	for _, step := range []struct {
+		verb   string
+		denial exchange.Code
+	}{{"suspend", "XQ-DENY-MATERIAL"}, {"resume", ""}} {
+		if !ok {
+			return
+		}
+		_, ok = persist(w, step.verb, func(context.Context) (string, error) {
+			out, err := w.sh.try("xinqiao licence %s %s --reason review --config %s/node.yaml", step.verb, w.licence, w.holder)
+			if err != nil { // the exit code does not say whether the error is temporary
+				err = &exchange.Error{Kind: exchange.Unavailable, Msg: err.Error()}
+			}
+			return out, err
+		})
+		if ok {
+			w.ask(&c, step.denial)
+		}
+	}
+}
+
+func (l *load) receipts() (all []exchange.Receipt) {
+	for _, w := range l.workers {
+		all = append(all, w.receipts...)
+	}
+	return all
+}
+
+// awaitCosigned waits until every node has a checkpoint that covers every receipt.
+func (l *load) awaitCosigned() {
+	var newest uint64
+	for _, r := range l.receipts() {
+		newest = max(newest, r.Index)
+	}
+	for dept := range l.processes {
+		api := l.client(dept)
+		wait.For(l.t, dept+" has the last checkpoint", func() error {
+			row, err := api.Row(l.t.Context(), newest)
+			if err == nil && !row.Cosigned {
+				err = fmt.Errorf("entry %d is not cosigned", newest)
+			}
+			return err
+		})
+	}
+}
+
+// audit checks that every node has the entry of every receipt, and exports evidence that the trust file proves.
+func (l *load) audit(trust string) {
+	l.awaitCosigned()
+	var accesses []uint64
+	withdrawals := 0
+	for _, w := range l.workers {
+		for index := range w.accesses {
+			accesses = append(accesses, index)
+		}
+		withdrawals += w.withdrawals
+	}
+	slices.Sort(accesses)
+	for dept := range l.processes {
+		l.requireEntries(l.t, dept)
+		l.sh.run("xinqiao ledger export --config %s/node.yaml --first 0 --out %[1]s-all.zip", dept)
+		l.sh.run("xqverify %s-all.zip --trust %s", dept, trust)
+	}
+	for i, batch := range slices.Collect(slices.Chunk(accesses, 100)) {
+		dept := []string{"minzheng", "zhujian"}[i%2]
+		evidence, err := l.client(dept).Evidence(l.t.Context(), batch...)
+		check(l.t, err)
+		l.sh.write("accesses.zip", string(evidence))
+		l.sh.run("xqverify accesses.zip --trust %s", trust)
+	}
+	l.t.Logf("%d receipts on %d nodes: %d accesses, %d withdrawals, %d licence changes",
+		len(l.receipts()), len(l.processes), len(accesses), withdrawals, 2*l.workers[2].rounds.Load())
+}
+
+func (l *load) requireEntries(t *testing.T, dept string) {
+	api, rows := l.client(dept), map[uint64]exchange.LedgerRow{}
+	for after := int64(-1); ; {
+		page, err := api.Feed(t.Context(), after)
+		check(t, err)
+		if len(page) == 0 {
+			break
+		}
+		for _, row := range page {
+			rows[row.Index], after = row, int64(row.Index)
+		}
+	}
+	for _, w := range l.workers {
+		for _, r := range w.receipts {
+			row := rows[r.Index]
+			if row.Entry != r.Entry || row.Leaf != r.LeafHash || row.Result != "committed" {
+				t.Errorf("%s lost the receipt %+v: it has %+v", dept, r, row)
+			}
+			if a, ok := w.accesses[r.Index]; ok && row.Outcome != a.Outcome {
+				t.Errorf("%s records entry %d as %s, but the response was %s", dept, r.Index, row.Outcome, a.Outcome)
+			}
+		}
+	}
+}
