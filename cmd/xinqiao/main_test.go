@@ -57,6 +57,7 @@ func TestOutput(t *testing.T) {
 		"sm open":            "writes what was sealed",
 		"sm seal":            "writes a file as openssl does",
 		"sm sign":            "writes a file as openssl does",
+		"trial stop":         "changes nothing that can be shown",
 		"sm verify":          "says it by its exit code",
 	}
 	for _, cmd := range commands(newRoot()) {

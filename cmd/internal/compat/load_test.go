@@ -5,6 +5,7 @@ package compat
 import (
 	"context"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -73,7 +74,8 @@ func startLoad(c *cluster, current tree) *load {
 	}
 	for _, w := range l.workers {
 		l.wg.Go(func() {
-			for !l.stopped.Load() && !l.t.Failed() {
+			pace := time.Tick(250 * time.Millisecond)
+			for ; !l.stopped.Load() && !l.t.Failed(); <-pace {
 				w.round()
 				w.rounds.Add(1)
 			}
@@ -93,9 +95,6 @@ func (l *load) client(dept string) *client.Client {
 func (l *load) stop() {
 	l.stopped.Store(true)
 	l.wg.Wait()
-	if l.t.Failed() {
-		l.t.FailNow()
-	}
 }
 
 // once runs one more round of a stopped load.
@@ -127,6 +126,9 @@ func persist[T any](w *worker, what string, call func(context.Context) (T, error
 			return result, true
 		}
 		kind := exchange.KindOf(err)
+		if w.t.Context().Err() != nil {
+			return result, false // the test has failed already
+		}
 		if ctx.Err() != nil || kind != exchange.Unavailable && kind != exchange.Undetermined {
 			w.t.Errorf("%s, %s: %s: %v", w.requester, w.item, what, err)
 			return result, false
@@ -153,14 +155,21 @@ func (w *worker) register() (consent, bool) {
 	return c, ok
 }
 
-// ask requests the item under c. If denial is empty the request is valid; otherwise that must be the only reason.
+// ask requests the item under c. If denial is empty the request is valid; otherwise it must be denied for that reason.
 func (w *worker) ask(c *consent, denial exchange.Code) {
 	key := client.NewKey()
 	q := exchange.Question{Holder: exchange.Dept(w.holder), Item: w.item, Subject: subject(), Purpose: "eligibility",
 		Views: []exchange.View{{Field: "origin", Mode: exchange.Value}}, Matter: "000725001000", Case: c.number,
 		Operator: "op-1", Authority: c.id}
-	a, ok := persist(w, "ask", func(ctx context.Context) (exchange.Answer, error) { return w.api.Ask(ctx, key, q) })
-	if !ok {
+	counted := false // beyond a department's quota, denials are only counted and have no receipt
+	a, ok := persist(w, "ask", func(ctx context.Context) (exchange.Answer, error) {
+		a, err := w.api.Ask(ctx, key, q)
+		if e, is := errors.AsType[*exchange.Error](err); is && e.Code == exchange.CodeQuota && denial != "" {
+			counted, err = true, nil
+		}
+		return a, err
+	})
+	if !ok || counted {
 		return
 	}
 	w.receipts, w.accesses[a.Receipt.Index] = append(w.receipts, a.Receipt), a
@@ -202,7 +211,7 @@ func (w *worker) rotateConsents() {
 	if info.Receipt.Index <= oldest.last {
 		w.t.Errorf("%s was released at %d, after its withdrawal at %d", oldest.id, oldest.last, info.Receipt.Index)
 	}
-	w.ask(&oldest, "XQ-DENY-WITHDRAWN")
+	w.ask(&oldest, exchange.DenyWithdrawn)
 }
 
 func (w *worker) issueLicence() {
@@ -219,7 +228,7 @@ func (w *worker) toggleLicence() {
 	for _, step := range []struct {
 		verb   string
 		denial exchange.Code
-	}{{"suspend", "XQ-DENY-MATERIAL"}, {"resume", ""}} {
+	}{{"suspend", exchange.DenyMaterial}, {"resume", ""}} {
 		if !ok {
 			return
 		}
