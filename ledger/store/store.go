@@ -188,6 +188,9 @@ func Open(path string, o Options) (*Store, error) {
 	if fresh && errors.Is(err, syscall.ENOSPC) {
 		_ = os.Remove(path) // the next start would take the partial file for a damaged one
 	}
+	if errors.Is(err, syscall.ENOMEM) {
+		err = fmt.Errorf("map 64 GiB of address space: %w; raise ulimit -v or LimitAS", err)
+	}
 	if errors.Is(err, bolterrors.ErrTimeout) {
 		return nil, fmt.Errorf("open store %s: %w", path, ErrLocked)
 	}
@@ -437,7 +440,11 @@ func guard(fn func() error) (err error) {
 	old := debug.SetPanicOnFault(true)
 	defer debug.SetPanicOnFault(old)
 	defer func() {
-		if p := recover(); p != nil {
+		p := recover()
+		if _, fault := p.(interface{ Addr() uintptr }); fault {
+			p = "a page is unreadable or lies past the end of the file"
+		}
+		if p != nil {
 			err = fmt.Errorf("%w: %v", ErrCorrupt, p)
 		}
 	}()
