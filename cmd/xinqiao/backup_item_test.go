@@ -105,7 +105,8 @@ func (h *handmade) askWorkbook(caseNumber string) {
 	}
 	asSystem := func(command string) (out string) {
 		h.t.Helper()
-		args := strings.Fields(command + " --ca ca/web-ca.pem --token-file gongan/trial.token --node https://" + string(web))
+		args := append(strings.Fields(command),
+			"--node", "https://"+string(web), "--ca", "ca/web-ca.pem", "--token-file", "gongan/trial.token")
 		wait.For(h.t, command, func() (err error) { // until this node has what the other has written
 			out, err = h.try(args...)
 			return err
@@ -117,7 +118,8 @@ func (h *handmade) askWorkbook(caseNumber string) {
 		--subject-file subject.txt --matter 000725001000 --purpose housing-eligibility --officer op-1 --officer op-2
 		--evidence subject.txt --case ` + caseNumber)
 	writeFile(h.t, filepath.Join(h.dir, "request.json"), fmt.Sprintf(`{"holder": "minzheng", "item": "civil/marriages",
-		"subject": {"kind": "person", "id": "990102198808080037"}, "fields": [{"field": "marital_status", "mode": "value"}],
+		"subject": {"kind": "person", "id": "990102198808080037"},
+		"fields": [{"field": "marital_status", "mode": "value"}],
 		"purpose": "housing-eligibility", "matter": "000725001000", "case": %q, "operator": "op-1", "authority": %q}`,
 		caseNumber, consent))
 	if out := asSystem("ask request.json"); !strings.Contains(out, "已婚") {

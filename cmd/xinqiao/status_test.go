@@ -60,7 +60,8 @@ func TestStatus(t *testing.T) {
 	var rows []string
 	for _, m := range s.Members {
 		cfg, err := loadNode(h.dir + "/" + string(m.Department) + "/node.yaml")
-		if err != nil || m.Raft != cfg.Listen.Raft || m.Peer != cfg.Listen.Peer || m.CertificateExpires.Before(time.Now()) {
+		if err != nil || m.Raft != cfg.Listen.Raft || m.Peer != cfg.Listen.Peer ||
+			m.CertificateExpires.Before(time.Now()) {
 			t.Errorf("%+v, %v", m, err)
 		}
 		rows = append(rows, fmt.Sprintf(`%s +(voter|leader) +up +0 +%s +[\d-]{10} +%s +%s$`,

@@ -91,7 +91,7 @@ groups:
           summary_zh: "节点 {{ $labels.instance }} 已超过 26 小时没有成功备份"
           runbook: deploy/runbooks/XinqiaoBackupOld.md
 
-      # Each node reports the versions of all reachable members, its own included. The alert marks an unfinished upgrade.
+      # Each node reports the versions of all reachable members, its own included.
       - alert: XinqiaoVersionSkew
         expr: count without (version) (count without (member) (xinqiao_member_version_info)) > 1
         for: 1h

@@ -26,7 +26,7 @@ func newMemberCollector(h *host.Host, m *status.Monitor) memberCollector {
 		up:      desc("xinqiao_member_up", "1 if another member's node responded to this node's latest survey."),
 		lag:     desc("xinqiao_member_lag_entries", "Entries that a reachable member has not verified yet."),
 		version: desc("xinqiao_member_version_info", "Always 1; the version of a reachable member.", "version"),
-		cosign:  desc("xinqiao_member_cosign_lagging", "1 if the member has not cosigned checkpoints for over a minute."),
+		cosign:  desc("xinqiao_member_cosign_lagging", "1 if the member has not cosigned for over a minute."),
 	}
 }
 

@@ -32,7 +32,8 @@ func TestRotation(t *testing.T) {
 	t.Parallel()
 	d := Dir{Path: t.TempDir(), Department: "tax"}
 	foreign := []string{"tax.xqb", "tax-2020-01-01.xqb", "tax-east-20200101T000000Z.xqb", "post-20200101T000000Z.xqb",
-		"tax-20200101T000000Z.xqb.partial", "tax-20200101T000000.5Z.xqb", "tax-20201301T000000Z.xqb", "-20200101T000000Z.xqb"}
+		"tax-20200101T000000Z.xqb.partial", "tax-20200101T000000.5Z.xqb", "tax-20201301T000000Z.xqb",
+		"-20200101T000000Z.xqb"}
 	for _, name := range foreign {
 		if err := os.WriteFile(filepath.Join(d.Path, name), nil, 0o600); err != nil {
 			t.Fatal(err)
@@ -40,7 +41,8 @@ func TestRotation(t *testing.T) {
 	}
 	const folder, link = "tax-20200102T000000Z.xqb", "tax-20200103T000000Z.xqb"
 	foreign = append(foreign, folder, link)
-	err := errors.Join(os.Mkdir(filepath.Join(d.Path, folder), 0o700), os.Symlink("tax.xqb", filepath.Join(d.Path, link)))
+	err := errors.Join(os.Mkdir(filepath.Join(d.Path, folder), 0o700),
+		os.Symlink("tax.xqb", filepath.Join(d.Path, link)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,8 @@ func TestMissingExports(t *testing.T) {
 			"a/sheet-1": {File: "lost.xlsx"}, "a/sheet-2": {File: "lost.xlsx"},
 		}}},
 	}})
-	if want := []string{dir + "/lost.xlsx", dir + "/lost.xlsx.sm3", dir + "/unhashed.csv.sm3"}; !slices.Equal(got, want) {
+	want := []string{dir + "/lost.xlsx", dir + "/lost.xlsx.sm3", dir + "/unhashed.csv.sm3"}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
