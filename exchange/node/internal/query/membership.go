@@ -14,6 +14,7 @@ const (
 	approveEvery  = 100 * time.Millisecond
 	approveRetry  = 2 * time.Second // at most, while members are unreachable
 	approveWithin = 8 * time.Second // how long an export waits for a recent change to be approved
+	recentChange  = time.Minute
 )
 
 // followMembership is a ledger subscriber.
@@ -60,7 +61,7 @@ func (l *Ledger) withHistory(ctx context.Context, pick func() (note []byte, err 
 			return nil, err
 		}
 		complete, changed := l.membership.Complete(head)
-		if !complete && time.Now().Before(deadline) && l.host.Clock().Sub(changed) < ledger.ClockBound && ctx.Err() == nil {
+		if !complete && time.Now().Before(deadline) && l.host.Clock().Sub(changed) < recentChange && ctx.Err() == nil {
 			continue
 		}
 		if !complete {
