@@ -32,6 +32,9 @@ hash from the sharing authority or another member and pass --genesis-sm3. Every 
 re-evaluated and checked against the cosigned checkpoint. --verify also checks every signature and
 reads back the written data.
 
+If another member's node is reachable, the command lists what is newer than the backup and lost.
+After it starts, the node recovers access details and used legal bases from the other parties.
+
 The restored node does not vote until it has caught up, or cosign until a peer has returned its
 last cosignature. Restore one voter at a time. If no other node survives, see xinqiao manual operate/recovery.
 After an interruption, the node cannot start until you rerun the restore.
@@ -129,9 +132,8 @@ func (t triedBackup) print(cmd *cobra.Command, w io.Writer) {
 		printf(cmd, w,
 			"%d entries are newer than the backup: they are fetched from other nodes, or lost if none remains\n",
 			*t.Newer)
-		printf(cmd, w, "this node's local data since %s is lost: access details, pending responses and vault records\n",
-			localTimestamp(t.At))
 	}
+	printLosses(cmd, w, t.Restored)
 }
 
 // backupKeys reads the keys that were named.
@@ -187,6 +189,7 @@ func sayRestored(cmd *cobra.Command, config string, r node.Restored) error {
 	err := show(cmd, r, func(w io.Writer) {
 		printf(cmd, w, "%s restored as of %s: %d entries until %s\n", r.Department, localTimestamp(r.At), r.Entries,
 			localTimestamp(r.Until))
+		printLosses(cmd, w, r)
 	})
 	to := cmd.ErrOrStderr()
 	if !r.Proven {

@@ -130,6 +130,9 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, question g
 	if err != nil {
 		return asked{}, err
 	}
+	if err := b.consents.RefuseLost(ctx, "broker.Ask", q.Authority); err != nil {
+		return asked{}, err
+	}
 	id, err := ledger.NewID()
 	if err != nil {
 		return asked{}, err

@@ -166,6 +166,11 @@ func (c *Client) Leaves(ctx context.Context, dept exchange.Dept, from, size uint
 	return s, nil
 }
 
+// Details asks dept's node for encrypted access details. Version 0.1.0 responds with NotFound.
+func (c *Client) Details(ctx context.Context, dept exchange.Dept, request []byte) ([]byte, error) {
+	return c.call(ctx, "peer.Details", dept, pathDetails, request)
+}
+
 // Heads asks dept's node for the tree heads that it knows to be signed, as notes. The
 // caller believes none of them.
 func (c *Client) Heads(ctx context.Context, dept exchange.Dept) ([][]byte, error) {

@@ -37,6 +37,11 @@ type Files interface {
 	Piece(ctx context.Context, from exchange.Dept, asked []byte) ([]byte, error)
 }
 
+// Details gives a restored node the details of its accesses with this department; exchange/broker does.
+type Details interface {
+	Details(ctx context.Context, from exchange.Dept, request []byte) ([]byte, error)
+}
+
 // Appender takes a frame that another node forwards; ledger/replica does.
 type Appender interface {
 	// ProposeLocal returns nil once the frame is committed, ledger.ErrNotProposed
@@ -63,6 +68,7 @@ type ServerConfig struct {
 	Asked     Asked
 	Corrector Corrector
 	Files     Files
+	Details   Details
 	Appender  Appender
 	Witness   Witness
 	Archive   Archive
@@ -245,6 +251,8 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 		return nil, s.cfg.Corrector.Hear(ctx, from, body)
 	case path == pathPiece && s.cfg.Files != nil:
 		return s.cfg.Files.Piece(ctx, from, body)
+	case path == pathDetails && s.cfg.Details != nil:
+		return s.cfg.Details.Details(ctx, from, body)
 	case path == pathFrame && s.cfg.Appender != nil:
 		return nil, s.frame(ctx, from, body)
 	case path == pathCosign && s.cfg.Witness != nil:

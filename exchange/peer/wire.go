@@ -25,6 +25,7 @@ const (
 	pathCorrection = "/peer/v1/correction"
 	pathPiece      = "/peer/v1/piece"
 	pathFeatures   = "/peer/v1/features"
+	pathDetails    = "/peer/v1/details"
 )
 
 const contentType = "application/cbor"
@@ -70,7 +71,7 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxWord, maxSmall, 5 * time.Second}, true
 	case pathPiece:
 		return limits{maxSmall, maxPiece, 30 * time.Second}, true
-	case pathLeaves:
+	case pathLeaves, pathDetails:
 		return limits{maxSmall, maxReply, 30 * time.Second}, true
 	}
 	return limits{}, false

@@ -320,9 +320,8 @@ func (m *Manager) Record(ctx context.Context, id string) (r authority.Record, kn
 	return r, true, err
 }
 
-// Status returns the state of an authority record that this department is a
-// party to.
-func (m *Manager) Status(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
+// ledgerStatus is Status without regard to whether this node can still open the record.
+func (m *Manager) ledgerStatus(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
 	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Authority",
 		Msg: "this department is not a party to such a legal basis", Hint: "check the id"}
 	var f *ledger.Fact
@@ -384,7 +383,7 @@ func (m *Manager) Withdraw(ctx context.Context, system, id string, from exchange
 // end is Withdraw, on whatever word first accepts.
 func (m *Manager) end(ctx context.Context, system, id, reason string, first func(exchange.AuthorityInfo) error) (exchange.AuthorityInfo, error) {
 	defer m.party.DB.Lock("withdraw\x00" + id)()
-	info, err := m.Status(ctx, id)
+	info, err := m.ledgerStatus(ctx, id)
 	if err != nil || ended(info) {
 		return info, err
 	}
@@ -405,7 +404,7 @@ func (m *Manager) end(ctx context.Context, system, id, reason string, first func
 	}
 	m.party.Log.Info("authority withdrawn", "system", system, "authority", id, "index", placed.Index, "result", placed.Result.String())
 	// An entry that came second is refused too, and then the state says so.
-	if info, err = m.Status(ctx, id); err == nil && !ended(info) {
+	if info, err = m.ledgerStatus(ctx, id); err == nil && !ended(info) {
 		return info, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Withdraw",
 			Msg:  "the ledger refused the withdrawal: " + placed.Slot.String(),
 			Hint: "notify the node's operator: the legal basis is still active"}

@@ -184,7 +184,7 @@ type confirmation struct {
 // Only the department that had to ask can say anything.
 func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Reply) (exchange.AuthorityInfo, error) {
 	defer m.party.DB.Lock("confirm\x00" + id)()
-	info, err := m.Status(ctx, id)
+	info, err := m.ledgerStatus(ctx, id)
 	if err != nil {
 		return info, err
 	}
@@ -236,7 +236,7 @@ func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Rep
 	m.party.Log.Info("recorded a consent confirmation", "system", system, "authority", id, "said", said,
 		"index", placed.Index, "result", placed.Result.String())
 	// An entry that came second is refused, and then the state says so.
-	if info, err = m.Status(ctx, id); err == nil && info.Confirmation != said {
+	if info, err = m.ledgerStatus(ctx, id); err == nil && info.Confirmation != said {
 		return info, saidOtherwise()
 	}
 	return info, err

@@ -3,6 +3,7 @@
 package consent
 
 import (
+	"context"
 	"time"
 
 	"xinqiao/exchange"
@@ -20,6 +21,8 @@ type Config struct {
 	FollowUpPercent uint8
 	// PersonRevoked fails unless a subject's certificate chain is known not to have been revoked at a time.
 	PersonRevoked func(chain []byte, relied time.Time) error
+	// AwaitRecovery fails while a restored node still expects legal bases from a provider, or from any if it is empty.
+	AwaitRecovery func(ctx context.Context, provider exchange.Dept) error
 }
 
 // A Manager keeps one department's legal bases, as requester and as holder. It is safe for concurrent use.
@@ -46,7 +49,7 @@ func New(p *party.Party, cfg Config) *Manager {
 		UnitQuota: party.DailyQuota{Limit: maxUnitDay}, party: p, cfg: cfg,
 		registrations: records.NewTable[registered](p.DB, "idempotency", records.Indefinite, records.Kept),
 		inquiries:     records.NewTable[inquiry](p.DB, "inquiry", records.UntilDone, records.Kept),
-		authorities:   records.NewTable[authorityRecord](p.DB, "authority", records.Indefinite, records.Kept),
+		authorities:   newAuthorities(p.DB),
 		cases:         records.NewTable[caseRecord](p.DB, "authority", records.Indefinite, records.Kept),
 		withdrawals:   records.NewTable[withdrawal](p.DB, "authority", records.Indefinite, records.Kept),
 		confirmations: records.NewTable[confirmation](p.DB, "authority", records.Indefinite, records.Kept),

@@ -52,8 +52,11 @@ func (r authorityRecord) find(e gm.Engine, commitment gm.Digest) int {
 // another access that rests on what it covered before. To say the same again is no error.
 func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.Heard, to exchange.Narrowing) (exchange.AuthorityInfo, error) {
 	const op = "broker.Narrow"
+	if err := m.RefuseLost(ctx, op, id); err != nil { // before the lock, which recovery takes
+		return exchange.AuthorityInfo{}, err
+	}
 	defer m.party.DB.Lock("withdraw\x00" + id)()
-	info, err := m.Status(ctx, id)
+	info, err := m.ledgerStatus(ctx, id)
 	if err != nil {
 		return info, err
 	}
@@ -104,7 +107,7 @@ func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.H
 		return info, err
 	}
 	m.party.Log.Info("consent narrowed", "system", system, "authority", id)
-	return m.Status(ctx, id)
+	return m.ledgerStatus(ctx, id)
 }
 
 // supersede keeps the record that is to take the place of the present one, and returns the

@@ -51,6 +51,9 @@ func (m *Manager) Search(ctx context.Context, system string, q exchange.GivenSea
 	if err != nil {
 		return nil, err
 	}
+	if err := m.cfg.AwaitRecovery(ctx, ""); err != nil {
+		return nil, err
+	}
 	key, err := m.givenKey(q.Subject)
 	if err != nil {
 		return nil, err
@@ -103,12 +106,15 @@ func (m *Manager) seeker(ctx context.Context, q exchange.GivenSearch) (map[strin
 
 // givenNow returns a consent as it stands, and whether there is anything left to withdraw.
 func (m *Manager) givenNow(ctx context.Context, id string) (g exchange.Given, standing bool, err error) {
-	info, err := m.Status(ctx, id)
+	info, err := m.ledgerStatus(ctx, id)
 	if exchange.Is(err, exchange.NotFound) { // its registration did not come to an end
 		return g, false, nil
 	}
 	if err != nil || ended(info) || info.State == string(policy.StateExpired) {
 		return g, false, err
+	}
+	if lost, _ := m.lost(ctx, id); lost { // it stays listed, so that the person can withdraw it
+		info.State = string(policy.StateInvalid)
 	}
 	r, known, err := m.Record(ctx, id)
 	return exchange.Given{AuthorityInfo: info, Matter: r.Matter, Case: r.Case, Purposes: r.Purposes, Views: r.Views}, known, err

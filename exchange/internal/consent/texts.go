@@ -91,7 +91,7 @@ func (m *Manager) notTooMany(ctx context.Context, r authority.Record, reads uint
 // window of this department, in Chinese and in English: who gets what, why and until when,
 // how to withdraw, and the ledger's receipt. It names nobody.
 func (m *Manager) PrintedReceipt(ctx context.Context, id string) (string, error) {
-	info, err := m.Status(ctx, id)
+	info, err := m.ledgerStatus(ctx, id)
 	if err != nil {
 		return "", err
 	}

@@ -47,7 +47,7 @@ func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration) *Reg
 	unsettled := records.NewPlain(p.DB, "unsettled", records.Empty(), records.UntilDone, records.Kept)
 	return &Registry{
 		party: p, vault: vault, stage: stage, keepFiles: keepFiles,
-		licences:  records.NewTable[licence](p.DB, "licence", records.Indefinite, records.Kept),
+		licences:  newLicences(p.DB),
 		serials:   records.NewPlain(p.DB, "licencename", records.Bytes[[]byte](), records.Indefinite, records.Kept),
 		expiries:  records.NewPlain(p.DB, "end", records.Times(), records.Indefinite, records.Kept),
 		lastAsked: records.NewPlain(p.DB, "askedfor", records.Times(), records.Indefinite, records.Kept),

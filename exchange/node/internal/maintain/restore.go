@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/recovery"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
@@ -65,6 +66,9 @@ type Restored struct {
 	Placed  []string  `json:"placed,omitempty"`  // files that were missing beside the data directory, as the configuration calls them
 	Differs []string  `json:"differs,omitempty"` // files that are there, are not those of the backup and were left alone
 	Alone   bool      `json:"alone"`             // could go on by `xinqiao recover` if all others were lost
+	// Losses is what the other members' ledger shows to be newer than the backup. If it is nil, LossesError says why.
+	Losses      *recovery.Losses `json:"losses,omitempty"`
+	LossesError string           `json:"lossesError,omitempty"`
 }
 
 // restoring is a restore on its way.
@@ -114,6 +118,12 @@ func Restore(ctx context.Context, r RestoreRequest, o host.Options) (done Restor
 		if _, err := scrub(ctx, s.host); err != nil {
 			return s.Restored, err
 		}
+	}
+	if err := recovery.Schedule(s.db(), s.Entries); err != nil {
+		return s.Restored, err
+	}
+	if s.Losses, err = s.findLosses(ctx); err != nil {
+		s.Losses, s.LossesError = nil, err.Error() // a restore must work when every other node is lost
 	}
 	return s.Restored, s.end()
 }

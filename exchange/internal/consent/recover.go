@@ -1,0 +1,160 @@
+package consent
+
+import (
+	"context"
+	"slices"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+	"xinqiao/policy/authority"
+)
+
+func newAuthorities(db *records.DB) records.Table[authorityRecord] {
+	return records.NewTable[authorityRecord](db, "authority", records.Indefinite, records.Kept)
+}
+
+// Holds returns a function that reports whether db can open a legal basis's commitment. It needs no running node.
+func Holds(db *records.DB, e gm.Engine) func(id string, commitment gm.Digest) (bool, error) {
+	authorities := newAuthorities(db)
+	return func(id string, commitment gm.Digest) (bool, error) { return holds(authorities, e, id, commitment) }
+}
+
+func holds(authorities records.Table[authorityRecord], e gm.Engine, id string, commitment gm.Digest) (bool, error) {
+	own, known, err := authorities.Get([]byte(id))
+	return known && own.find(e, commitment) >= 0, err
+}
+
+// lost reports whether the ledger has a legal basis of this department in force whose current version this node cannot
+// open. That happens after a restore. While the provider may still return it, the error is Unavailable.
+func (m *Manager) lost(ctx context.Context, id string) (bool, error) {
+	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	if err != nil || f == nil || f.Grantee != m.party.Self || !f.Active {
+		return false, party.LedgerError("broker.Authority", err)
+	}
+	held, err := holds(m.authorities, m.party.Engine, id, f.Commitment)
+	if err != nil || held {
+		return false, err
+	}
+	if err := m.cfg.AwaitRecovery(ctx, f.Provider); err != nil {
+		return false, err
+	}
+	held, err = holds(m.authorities, m.party.Engine, id, f.Commitment)
+	return !held && err == nil, err
+}
+
+// RefuseLost fails for a legal basis that was lost in a restore. Its holder would deny the request without the reason.
+func (m *Manager) RefuseLost(ctx context.Context, op, id string) error {
+	if id == "" {
+		return nil
+	}
+	if lost, err := m.lost(ctx, id); !lost {
+		return err
+	}
+	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op, Pointer: "/authority",
+		Msg:  "this legal basis was lost when the node was restored from an older backup",
+		Hint: "withdraw it and register it again with a new idempotency key"}
+}
+
+// Status returns the state of a legal basis that this department is a party to. One that was lost in a restore is
+// invalid here, although it can still be withdrawn.
+func (m *Manager) Status(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
+	lost, err := m.lost(ctx, id)
+	if err != nil {
+		return exchange.AuthorityInfo{}, err
+	}
+	info, err := m.ledgerStatus(ctx, id)
+	if lost && (info.State == string(policy.StateActive) || info.State == string(policy.StatePending)) {
+		info.State = string(policy.StateInvalid)
+	}
+	return info, err
+}
+
+// Adopt restores what the detail of an access shows of this department's records: as requester the legal basis and
+// the case, as holder a pending confirmation.
+func (m *Manager) Adopt(ctx context.Context, access ledger.Entry, body ledger.Body) error {
+	q, err := party.ReadUnverified(body.Request)
+	if err != nil || q.Authority == nil {
+		return nil // the holder recorded a malformed request, or one without a legal basis
+	}
+	if access.Author == m.party.Self {
+		if slices.Equal(policy.Codes(body.Reasons), []exchange.Code{exchange.DenyUnconfirmed}) {
+			return m.RequestConfirmation(q, access.ID)
+		}
+		return nil
+	}
+	// The holder wrote the detail, so only this department's own signature vouches for the unit in it.
+	key, ok := m.party.Signers(q.RequesterCert)
+	if !ok || party.OpenSigned(m.party.Engine, key.Public, grounds.DomainRequest, body.Request, &q) != nil {
+		q.Operator.Unit = ""
+	}
+	if err := m.adoptCase(ctx, q); err != nil {
+		return err
+	}
+	return m.adoptBasis(ctx, q)
+}
+
+func (m *Manager) adoptCase(ctx context.Context, q grounds.Request) error {
+	f, err := m.party.Fact(ctx, ledger.FactCase, q.Case.Key)
+	if err != nil || f == nil || f.Grantee != m.party.Self ||
+		f.Commitment != grounds.CaseCommitment(m.party.Engine, q.Case.Salt, q.Case.Case, q.Holder) {
+		return err
+	}
+	name, err := caseName(m.party.Keys, q.Case.Case, q.Holder)
+	if err != nil {
+		return err
+	}
+	defer m.party.DB.Lock(string(name))()
+	if _, known, err := m.cases.Get(name); known || err != nil {
+		return err
+	}
+	return m.cases.Put(name, caseRecord{Key: q.Case.Key, Salt: q.Case.Salt})
+}
+
+func (m *Manager) adoptBasis(ctx context.Context, q grounds.Request) error {
+	id := q.Authority.Key
+	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	if err != nil || f == nil || f.Grantee != m.party.Self {
+		return err
+	}
+	defer m.party.DB.Lock("withdraw\x00" + id)()
+	own, known, err := m.authorities.Get([]byte(id))
+	if err != nil {
+		return err
+	}
+	var missing []authority.Opening // oldest first
+	versions := append(f.Wider(), f.Commitment)
+	for _, o := range slices.Backward(append([]authority.Opening{{Record: q.Authority.Record, Salt: q.Authority.Salt}}, q.Authority.Wider...)) {
+		if c := o.Commitment(m.party.Engine); slices.Contains(versions, c) && (!known || own.find(m.party.Engine, c) < 0) {
+			missing = append(missing, o)
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	if !known {
+		own.Opening, missing = missing[0], missing[1:]
+		if err := m.index(id, own.Record, q.Operator.Unit); err != nil {
+			return err
+		}
+	}
+	own.Narrower = append(own.Narrower, missing...)
+	m.party.Log.Info("recovered a legal basis from its provider", "authority", id, "provider", string(f.Provider))
+	return m.authorities.Put([]byte(id), own)
+}
+
+// index makes a recovered legal basis findable by its subject, and assigns it to the unit that used it.
+func (m *Manager) index(id string, raw []byte, unit exchange.Unit) error {
+	record, err := authority.Decode(raw)
+	if err != nil {
+		return err
+	}
+	if err := m.assign(id, unit); err != nil || record.Basis != policy.Consent {
+		return err
+	}
+	return m.keepGiven(ledger.ID(record.ID), record)
+}

@@ -1,0 +1,132 @@
+package maintain
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/recovery"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger"
+	"xinqiao/ledger/store"
+)
+
+// flushWithin is how long a peer may take to write the entries that it has verified.
+const flushWithin = 3 * time.Second
+
+// recordStore adapts the store to the typed tables.
+type recordStore struct{ *store.Store }
+
+func (r recordStore) Update(changes []records.Change) error {
+	list := make([]store.Record, len(changes))
+	for i, c := range changes {
+		list[i] = store.Record(c)
+	}
+	return r.Store.Update(list)
+}
+
+func (s *restoring) db() *records.DB { return records.NewDB(recordStore{s.host.Store}, s.host.ID.Keys) }
+
+// findLosses compares the restored records with the longest ledger among the reachable members. It only reads, and
+// takes that member's word: the node verifies the entries when it catches up.
+func (s *restoring) findLosses(ctx context.Context) (*recovery.Losses, error) {
+	h := s.host
+	if err := h.OpenLedger(); err != nil {
+		return nil, err
+	}
+	if err := h.OpenPeers(); err != nil {
+		return nil, err
+	}
+	h.DiscoverMembers(ctx)
+	peer, size, err := longestLedger(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	survey := recovery.NewSurvey(h.Config.Department, h.ID.Engine, s.db(), h.Clock())
+	if err := eachEntry(ctx, h, peer, s.Entries, size, survey.Add); err != nil {
+		return nil, fmt.Errorf("fetch entries from %s: %w", peer, err)
+	}
+	var statuses []byte
+	err = h.Ledger.Read(ctx, func(v *ledger.View) error {
+		if f := v.Fact(ledger.FactStatus, string(h.Config.Department)); f != nil {
+			statuses = f.Content
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	losses, err := survey.Losses(statuses, s.fromBackup)
+	losses.Peer = peer
+	return &losses, err
+}
+
+// fromBackup reports whether the file behind a type of fact was missing, and so is the backup's.
+func (s *restoring) fromBackup(t ledger.FactType) bool {
+	name := "rules"
+	switch t {
+	case ledger.FactCatalogue:
+		name = "catalogue"
+	case ledger.FactCert:
+		name = "sign_cert"
+	}
+	return slices.ContainsFunc(s.Placed, func(placed string) bool { return strings.HasPrefix(placed, name) })
+}
+
+// longestLedger returns the other member that has verified the most entries.
+func longestLedger(ctx context.Context, h *host.Host) (peer exchange.Dept, size uint64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, host.PeerTimeout)
+	defer cancel()
+	others := slices.Sorted(maps.Keys(h.Members()))
+	others = slices.DeleteFunc(others, func(d exchange.Dept) bool { return d == h.Config.Department })
+	sizes := make([]uint64, len(others))
+	var asking sync.WaitGroup
+	for i, dept := range others {
+		asking.Go(func() {
+			if status, err := h.Peers.Status(ctx, dept); err == nil && !status.Halted {
+				sizes[i] = status.Verified
+			}
+		})
+	}
+	asking.Wait()
+	if size = slices.Max(append(sizes, 0)); size == 0 {
+		return "", 0, errors.New("no other member's node is reachable")
+	}
+	return others[slices.Index(sizes, size)], size, nil
+}
+
+// eachEntry calls fn for a peer's entries from first up to size.
+func eachEntry(ctx context.Context, h *host.Host, peer exchange.Dept, first, size uint64, fn func(ledger.Recorded)) error {
+	for index, deadline := first, time.Now().Add(flushWithin); index < size; {
+		stretch, err := h.Leaves(ctx, peer, index, size)
+		if exchange.Is(err, exchange.NotFound) && time.Now().Before(deadline) {
+			host.Sleep(ctx, 100*time.Millisecond)
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		before := index
+		for _, frame := range stretch.Frames {
+			for _, raw := range frame.Leaves {
+				leaf, entry, err := ledger.DecodeLeaf(raw)
+				if err != nil {
+					return err
+				}
+				fn(ledger.Recorded{Index: index, Leaf: leaf, Entry: entry})
+				index++
+			}
+		}
+		if index == before {
+			return ledger.ErrStretch
+		}
+	}
+	return nil
+}
