@@ -41,6 +41,7 @@ const (
 	FactCatalogueReview FactType = 17 // key department; set by the authority
 	FactEarlierStatus   FactType = 19 // key CatalogueKey; its department's own: what FactStatus has no room for any more
 	FactFeature         FactType = 20 // key a Feature; set once by the authority, never withdrawn
+	FactSystems         FactType = 21 // key department; its own, never withdrawn: the systems that may call its node
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -52,7 +53,7 @@ var factNames = map[FactType]string{
 	FactGrant: "grant", FactAuthority: "authority", FactCase: "case", FactRoster: "roster", FactStatus: "status",
 	FactCatalogue: "catalogue", FactRecovery: "recovery", FactStep: "share-step", FactEmergency: "emergency", FactReview: "emergency-review",
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
-	FactEarlierStatus: "earlier-status", FactFeature: "feature",
+	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems",
 }
 
 // String returns the type's name.
@@ -72,7 +73,8 @@ func (t FactType) pair() bool {
 
 // happened reports whether facts of the type say what has happened, which nobody takes back.
 func (t FactType) happened() bool {
-	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation || t == FactCorrection
+	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation || t == FactCorrection ||
+		t == FactSystems
 }
 
 // Action is what happens to a fact.
@@ -113,6 +115,9 @@ const (
 	maxAnswer  = 128 // to a correction: what is said beside it stays between the two
 	maxWider   = MaxNarrowings * gm.HashSize
 )
+
+// MaxContent is the most content that any fact may have, in bytes.
+const MaxContent = maxContent
 
 // MaxCatalogueParts bounds in how many facts a department's catalogue may stand, and its
 // earlier statuses.
@@ -252,7 +257,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		// A department renews under the certificate that it has: once withdrawn, only
 		// the authority sets another. The certificate itself is the authority's word.
 		return author == exchange.Authority || own && (withdraw || old != nil)
-	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus:
+	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus, FactSystems:
 		return own
 	case FactGrant:
 		return author == exchange.Authority || author == c.Provider || withdraw && author == c.Grantee

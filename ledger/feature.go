@@ -16,6 +16,8 @@ const (
 	FeatureDataTime Feature = "data-time"
 	// FeatureRevalidation lets a holder release a response whose basis was replaced by facts that still permit it.
 	FeatureRevalidation Feature = "revalidation"
+	// FeatureSystems lets departments record changes of their calling systems.
+	FeatureSystems Feature = "systems"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -34,6 +36,7 @@ func gates() []gate {
 	return []gate{
 		{feature: FeatureDataTime},
 		{feature: FeatureRevalidation},
+		{feature: FeatureSystems, facts: []FactType{FactSystems}},
 	}
 }
 

@@ -17,7 +17,7 @@ func newSystemCommand() *cobra.Command {
 		Use:   "system",
 		Short: "Manage the client systems that may call the node",
 	}
-	cmd.AddCommand(newSystemList(), newSystemReload())
+	cmd.AddCommand(newSystemList(), newSystemReload(), newSystemHistory())
 	return cmd
 }
 
@@ -41,6 +41,40 @@ func newSystemList() *cobra.Command {
 						until += " (ended)"
 					}
 					fmt.Fprintf(w, "%s\t%s\t%s\t%v\t%s\n", s.Name, knownBy(s), until, s.Scopes, s.Unit)
+				}
+			})
+		},
+	}
+	own.add(cmd)
+	return cmd
+}
+
+func newSystemHistory() *cobra.Command {
+	var own ownNode
+	cmd := &cobra.Command{
+		Use:     "history --config FILE",
+		Short:   "List the changes of client systems that the ledger records",
+		Example: "  xinqiao system history --config node.yaml",
+		Args:    usageArgs(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			h, err := askOwn(cmd, own, admin.SystemHistory(), admin.None{})
+			switch {
+			case err != nil:
+				return err
+			case !h.Enabled:
+				notef(cmd, "changes are recorded once the feature systems is enabled: see xinqiao manual operate/upgrade\n")
+			case h.Pending > 0:
+				notef(cmd, "%d reloads or starts are not recorded yet; recording needs a quorum\n", h.Pending)
+			}
+			return show(cmd, h, func(w io.Writer) {
+				printHeader(cmd, w, "ENTRY\tTIME\tSYSTEM\tCHANGE\tUNTIL\tSCOPES\tUNIT")
+				for _, c := range h.Changes {
+					change := c.Change
+					if len(c.Fields) > 0 {
+						change += ": " + strings.Join(c.Fields, ", ")
+					}
+					fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%v\t%s\n", c.Index, localTimestamp(c.Time), c.System, change,
+						localTime(c.Expires), c.Scopes, c.Unit)
 				}
 			})
 		},

@@ -1,0 +1,243 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// noErr returns a function that passes a value on and ends the test on an error.
+func noErr[T any](t *testing.T) func(T, error) T {
+	return func(v T, err error) T {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return v
+	}
+}
+
+// TestRestoreAndSystemChanges runs its scenarios on one cluster of processes.
+func TestRestoreAndSystemChanges(t *testing.T) {
+	t.Parallel()
+	c := cluster(t)
+	dir := t.TempDir()
+	t.Run("requester", func(t *testing.T) { restoreRequester(t, c, &people{t, c, dir}) })
+	t.Run("issuer", func(t *testing.T) { restoreIssuer(t, c, &people{t, c, dir}) })
+	t.Run("systems", func(t *testing.T) { changeSystems(t, c, &people{t, c, dir}) })
+}
+
+// restore replaces a node's data with its backup, and returns the result with the losses as "kind id".
+func (p *people) restore(dept exchange.Dept) (r node.Restored, lost []string) {
+	p.t.Helper()
+	p.c.Sync(p.t, demo.Gongan)
+	if err := p.c.Kill(p.t.Context(), dept); err != nil {
+		p.t.Fatal(err)
+	}
+	p.lose(dept)
+	out := p.must("restore", "--config", p.config(dept), "--in", string(dept)+".xqb", "-o", "json")
+	if err := json.Unmarshal([]byte(out), &r); err != nil || r.Losses == nil {
+		p.t.Fatalf("%v: %s", err, out)
+	}
+	for _, l := range r.Losses.Lost {
+		lost = append(lost, fmt.Sprint(l.Kind, " ", l.ID))
+	}
+	return r, lost
+}
+
+func (p *people) start(depts ...exchange.Dept) {
+	p.t.Helper()
+	for _, dept := range depts {
+		if err := p.c.Start(dept); err != nil {
+			p.t.Fatal(err)
+		}
+	}
+	p.c.Ready(p.t)
+}
+
+func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
+	ctx, renshe, info := t.Context(), c.Client(demo.Renshe), noErr[exchange.AuthorityInfo](t)
+	ask := func(q exchange.Question, want exchange.Outcome) exchange.Answer {
+		t.Helper()
+		a, err := renshe.Ask(ctx, client.NewKey(), q)
+		if err != nil || a.Outcome != want {
+			t.Fatalf("case %s: %s %v, %v; want %s", q.Case, a.Outcome, a.Reasons, err, want)
+		}
+		return a
+	}
+	narrow := func(q exchange.Question) {
+		info(renshe.Narrow(ctx, q.Authority, q.Operator, exchange.Narrowing{MaxReads: demo.ReadsPerConsent - 1}))
+	}
+	narrowedUnused := subsidy(t, c, 0)
+	p.must("backup", "--config", p.config(demo.Renshe), "--out", "renshe.xqb")
+	p.must("backup", "--config", p.config(demo.Shuiwu), "--out", "shuiwu.xqb")
+	used, narrowed, withdrawn, unused := subsidy(t, c, 1), subsidy(t, c, 2), subsidy(t, c, 3), subsidy(t, c, 4)
+	first := ask(used, exchange.Allowed)
+	narrow(narrowed)
+	ask(narrowed, exchange.Allowed)
+	ask(withdrawn, exchange.Allowed)
+	info(renshe.Withdraw(ctx, withdrawn.Authority, withdrawn.Operator, "changed-mind"))
+	narrow(narrowedUnused)
+
+	r, lost := p.restore(demo.Renshe)
+	want := []string{"legal-basis " + unused.Authority, "legal-basis " + narrowedUnused.Authority}
+	if l := r.Losses; !slices.Equal(lost, want) || l.RecoverableBases != 2 || l.RecoverableDetails != 3 || l.ResponsesReceived != 3 {
+		t.Errorf("lost %v, want %v; %+v", lost, want, l)
+	}
+	if table := p.must("restore", "--config", p.config(demo.Renshe), "--in", "renshe.xqb", "--try"); !strings.Contains(table, unused.Authority) {
+		t.Errorf("the table lacks the lost consent:\n%s", table)
+	} else {
+		t.Log(table)
+	}
+
+	// While the provider is down, a consent is neither denied nor called lost.
+	if err := c.Kill(ctx, demo.Shuiwu); err != nil {
+		t.Fatal(err)
+	}
+	p.start(demo.Renshe)
+	if _, err := renshe.Once().Authority(ctx, used.Authority); !exchange.Is(err, exchange.Unavailable) {
+		t.Errorf("before recovery: got %v, want Unavailable", err)
+	}
+	p.start(demo.Shuiwu)
+	wait.For(t, "the consent is recovered", func() error { _, err := renshe.Once().Authority(ctx, used.Authority); return err })
+
+	ask(used, exchange.Allowed)
+	ask(narrowed, exchange.Allowed)
+	if a := ask(withdrawn, exchange.Refused); a.Reasons[0].Code != exchange.DenyWithdrawn {
+		t.Errorf("the withdrawn consent is denied for %v", a.Reasons)
+	}
+	listed, err := renshe.Given(ctx, exchange.GivenSearch{Subject: used.Subject, Channel: "window", Officer: used.Operator})
+	if err != nil || len(listed) != 1 || listed[0].ID != used.Authority || listed[0].State != "active" {
+		t.Errorf("listed consents: %+v, %v", listed, err)
+	}
+	for _, q := range []exchange.Question{unused, narrowedUnused} {
+		if _, err := renshe.Ask(ctx, client.NewKey(), q); err == nil || !strings.Contains(err.Error(), "was lost") {
+			t.Errorf("a request on a lost consent: %v", err)
+		}
+		if got := info(renshe.Authority(ctx, q.Authority)).State; got != "invalid" {
+			t.Errorf("a lost consent is %s", got)
+		}
+		if got := info(renshe.Withdraw(ctx, q.Authority, q.Operator, "lost")).State; got != "withdrawn" {
+			t.Errorf("after its withdrawal it is %s", got)
+		}
+	}
+	ask(subsidy(t, c, 4), exchange.Allowed)
+
+	// The provider gets the details back that the requester has just recovered from it.
+	if r, lost = p.restore(demo.Shuiwu); len(lost) > 0 || r.Losses.ResponsesServed != 6 {
+		t.Errorf("the provider lost %v; %+v", lost, r.Losses)
+	}
+	p.start(demo.Shuiwu)
+	wait.For(t, "the provider has the detail", func() error {
+		row, err := c.Client(demo.Shuiwu).Row(ctx, first.Receipt.Index)
+		if err == nil && row.Case != used.Case {
+			err = fmt.Errorf("the row is %+v", row)
+		}
+		return err
+	})
+	ask(used, exchange.Allowed)
+	ask(withdrawn, exchange.Refused)
+}
+
+func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
+	ctx, issuer, licence := t.Context(), c.Client(demo.Minzheng), noErr[exchange.Licence](t)
+	departments := demo.Departments()
+	uscc := departments[slices.IndexFunc(departments, func(d demo.Department) bool { return d.Dept == demo.Minzheng })].USCC
+	issue := func(subject exchange.Subject, serial, replaces string) exchange.Licence {
+		return licence(issuer.IssueLicence(ctx, exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: subject,
+			Type: uscc + "001", Serial: serial, Replaces: replaces, Fields: []exchange.LicenceField{
+				{Field: "name", Value: demo.ElderName}, {Field: "household_size", Value: "2"}, {Field: "monthly_amount", Value: "1450"}}}))
+	}
+	revoke := func(l exchange.Licence) {
+		licence(issuer.ChangeLicence(ctx, exchange.LicenceChange{ID: l.ID, State: exchange.LicenceRevoked, Reason: "court-order"}))
+	}
+	revoked, replaced := issue(demo.Elder(), "2026000001", ""), issue(demo.Widow(), "2026000002", "")
+	revoke(issue(demo.Wife(), "2026000003", ""))
+	p.must("backup", "--config", p.config(demo.Minzheng), "--out", "minzheng.xqb")
+	revoke(revoked)
+	issue(demo.Widow(), "2026000002", replaced.ID)
+	newer := issue(demo.Husband(), "2026000004", "")
+	revoke(newer)
+
+	_, lost := p.restore(demo.Minzheng)
+	want := []string{"licence-reason " + revoked.ID, "licence-version " + replaced.ID, "licence " + newer.Material}
+	if diff := cmp.Diff(want, lost); diff != "" {
+		t.Errorf("losses (-want +got):\n%s", diff)
+	}
+	p.start(demo.Minzheng)
+	for id, want := range map[string]exchange.LicenceState{revoked.ID: exchange.LicenceRevoked, replaced.ID: exchange.LicenceReplaced} {
+		if got := licence(issuer.Licence(ctx, id)).State; got != want {
+			t.Errorf("licence %s is %s, want %s", id, got, want)
+		}
+	}
+}
+
+// changeSystems changes a node's systems while it has no quorum, by reloads and by a restart.
+func changeSystems(t *testing.T, c nodetest.Processes, p *people) {
+	config, token := p.config(demo.Renshe), strings.Repeat("a5", 32)
+	original := string(noErr[[]byte](t)(os.ReadFile(config)))
+	configure := func(name, token string) {
+		system := fmt.Sprintf("- {name: %s, scopes: [catalogue], expires: '2999-01-01T00:00:00Z', token_sm3: %s}\n", name, token)
+		writeFile(t, config, strings.Replace(original, "systems:\n", "systems:\n"+system, 1))
+	}
+	history := func() (h admin.SystemChanges) {
+		if err := json.Unmarshal([]byte(p.must("system", "history", "--config", config, "-o", "json")), &h); err != nil {
+			t.Fatal(err)
+		}
+		return h
+	}
+	recorded := len(history().Changes)
+	if recorded == 0 {
+		t.Error("the systems of the first start are not recorded")
+	}
+	voters := []exchange.Dept{demo.Gongan, demo.Minzheng}
+	for _, dept := range voters {
+		if err := c.Kill(t.Context(), dept); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, token := range []string{token, token, strings.Repeat("b6", 32)} {
+		configure("portal-2", token)
+		p.must("system", "reload", "--config", config)
+	}
+	if h := history(); h.Pending != 2 || len(h.Changes) != recorded {
+		t.Errorf("without a quorum: %+v", h)
+	}
+	if err := c.Kill(t.Context(), demo.Renshe); err != nil {
+		t.Fatal(err)
+	}
+	configure("portal-3", token)
+	p.start(append(voters, demo.Renshe)...)
+
+	var got []string
+	changes := history().Changes[recorded:]
+	for _, change := range changes {
+		got = append(got, fmt.Sprint(change.System, " ", change.Change, change.Fields))
+	}
+	want := []string{"portal-2 added[]", "portal-2 changed[credentials]", "portal-3 added[]", "portal-2 removed[]"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Fatalf("changes (-want +got):\n%s", diff)
+	}
+	t.Log(p.must("system", "history", "--config", config))
+	rows, _, err := c.Client(demo.Gongan).Search(t.Context(), exchange.LedgerQuery{Kind: "systems", Dept: demo.Renshe})
+	if err != nil || len(rows) != 4 {
+		t.Errorf("another member finds %d entries: %v", len(rows), err)
+	}
+	leaf := noErr[exchange.LedgerProof](t)(c.Client(demo.Gongan).Proof(t.Context(), changes[0].Index)).Leaf
+	if !strings.Contains(string(leaf), "portal-2") || strings.Contains(string(leaf), "\xa5\xa5\xa5\xa5") {
+		t.Errorf("the entry lacks the system's name, or has its token's hash: %q", leaf)
+	}
+}

@@ -1,0 +1,34 @@
+package admin
+
+import (
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/api"
+)
+
+// SystemHistory lists the recorded changes of this department's calling systems, oldest first.
+func SystemHistory() Operation[None, SystemChanges] {
+	return declare[SystemChanges]("/systems/history", SocketUser, noInput())
+}
+
+// SystemChanges is the result of SystemHistory.
+type SystemChanges struct {
+	Changes []SystemChange `json:"changes"`
+	Pending int            `json:"pending"` // configurations that wait to be recorded
+	Enabled bool           `json:"enabled"` // the ledger feature that records them
+}
+
+// A SystemChange is one system as it was added, as it is after a change, or as it was before its removal.
+type SystemChange struct {
+	Index       uint64        `json:"index"` // of the ledger entry
+	Time        time.Time     `json:"time"`  // when the change took effect, by the node's clock
+	System      string        `json:"system"`
+	Change      string        `json:"change"`           // added | changed | removed
+	Fields      []string      `json:"fields,omitempty"` // that changed: credentials, scopes, expires, rate, unit
+	Credentials []string      `json:"credentials"`      // the kinds that it has: token, key, certificate
+	Scopes      []api.Scope   `json:"scopes"`
+	Expires     time.Time     `json:"expires"`
+	Rate        int           `json:"rate"`
+	Unit        exchange.Unit `json:"unit,omitempty"`
+}

@@ -1,0 +1,202 @@
+// Package systemlog records on the ledger which systems may call a node.
+//
+// A change takes effect at once, with or without a quorum. Its snapshot waits in a file until the ledger takes it, so
+// that a system which came and went in the meantime is recorded too.
+package systemlog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger"
+	"xinqiao/ledger/durable"
+)
+
+const (
+	pendingFile = "systems-pending"
+	flushEvery  = 250 * time.Millisecond
+	retryAfter  = time.Minute // a change that the ledger refused
+)
+
+// A Log is one node's record of its calling systems. It is safe for concurrent use.
+type Log struct {
+	host *host.Host
+
+	mu      sync.Mutex
+	loaded  bool
+	pending []snapshot // oldest first
+}
+
+// New returns the log of a host. The host must be open by the first call of a method.
+func New(h *host.Host) *Log { return &Log{host: h} }
+
+func (l *Log) path() string { return filepath.Join(l.host.Config.Data, pendingFile) }
+
+// Note queues the systems that are in effect now. It logs a failure, which must not keep a stolen token in use.
+func (l *Log) Note(systems []api.System) {
+	if err := l.note(systems); err != nil {
+		l.host.Log.Warn("failed to queue a change of calling systems for the ledger", "err", err)
+	}
+}
+
+func (l *Log) note(systems []api.System) error {
+	snap, err := newSnapshot(systems, l.host.ID.Keys.LocalTag, l.host.Clock())
+	if err != nil {
+		return err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.loaded {
+		l.loaded, err = true, l.load()
+	}
+	if n := len(l.pending); n > 0 && len(snap.since(l.pending[n-1])) == 0 {
+		return err
+	}
+	l.pending = append(l.pending, snap)
+	return errors.Join(err, l.save())
+}
+
+func (l *Log) load() error {
+	raw, err := os.ReadFile(l.path())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	var pending []snapshot
+	if err == nil {
+		err = canon.Unmarshal(raw, &pending)
+	}
+	if err != nil {
+		return fmt.Errorf("read %s: %w", l.path(), err)
+	}
+	l.pending = pending
+	return nil
+}
+
+func (l *Log) save() error {
+	raw, err := canon.Marshal(l.pending)
+	if err != nil {
+		return err
+	}
+	return durable.Replace(l.path(), 0o600, durable.Bytes(raw), nil)
+}
+
+// Run records queued changes until ctx ends, and calls started after the first attempt. Call it once the node has
+// caught up with the leader.
+func (l *Log) Run(ctx context.Context, started func()) {
+	for started = sync.OnceFunc(started); ctx.Err() == nil; {
+		pause := flushEvery
+		if err := l.flush(ctx); ctx.Err() != nil {
+			return
+		} else if err != nil {
+			pause = retryAfter
+			l.host.Log.Warn("failed to record a change of calling systems", "err", err)
+		}
+		started()
+		host.Sleep(ctx, pause)
+	}
+}
+
+// flush records the queued snapshots in order. It blocks while there is no quorum.
+func (l *Log) flush(ctx context.Context) error {
+	for l.host.Ledger.Enabled(ledger.FeatureSystems) {
+		l.mu.Lock()
+		queued := l.pending
+		l.mu.Unlock()
+		if len(queued) == 0 {
+			break
+		}
+		if err := l.record(ctx, queued[0]); err != nil {
+			return err
+		}
+		l.mu.Lock()
+		l.pending = l.pending[1:]
+		err := l.save()
+		l.mu.Unlock()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// record appends a snapshot unless the ledger has the same systems. It compares with the ledger and not with local
+// state, so that a restored configuration counts as a change.
+func (l *Log) record(ctx context.Context, snap snapshot) error {
+	version, err := l.version(ctx)
+	if err != nil {
+		return err
+	}
+	recorded, _, err := l.read(version)
+	if err != nil || len(snap.since(recorded)) == 0 {
+		return err
+	}
+	content := canon.MustMarshal(snap)
+	if len(content) > ledger.MaxContent {
+		l.host.Log.Error("too many calling systems to record on the ledger", "systems", len(snap.Systems))
+		return nil // a retry cannot succeed, and would hold up later changes
+	}
+	return l.host.AppendFact(ctx, &ledger.FactChange{Type: ledger.FactSystems, Key: string(l.host.Config.Department),
+		Action: ledger.Set, Content: content, Replaces: version})
+}
+
+func (l *Log) version(ctx context.Context) (version uint64, err error) {
+	err = l.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		version = v.Fact(ledger.FactSystems, string(l.host.Config.Department)).Ref().Version
+		return nil
+	})
+	return version, err
+}
+
+// read returns a version of the department's snapshot and the version before it. Version 0 has no systems.
+func (l *Log) read(version uint64) (snap snapshot, previous uint64, err error) {
+	if version == 0 {
+		return snap, 0, nil
+	}
+	raw, err := l.host.Ledger.Leaf(version - 1)
+	if err != nil {
+		return snap, 0, err
+	}
+	_, entry, err := ledger.DecodeLeaf(raw)
+	if err == nil {
+		err = canon.Unmarshal(entry.Fact.Content, &snap)
+	}
+	if err != nil {
+		return snap, 0, fmt.Errorf("read the calling systems in entry %d: %w", version-1, err)
+	}
+	return snap, entry.Fact.Replaces, nil
+}
+
+// History returns the recorded changes, oldest first.
+func (l *Log) History(ctx context.Context) (admin.SystemChanges, error) {
+	l.mu.Lock()
+	h := admin.SystemChanges{Changes: []admin.SystemChange{}, Pending: len(l.pending)}
+	l.mu.Unlock()
+	h.Enabled = l.host.Ledger.Enabled(ledger.FeatureSystems)
+	version, err := l.version(ctx)
+	if err != nil {
+		return h, err
+	}
+	snap, previous, err := l.read(version)
+	for err == nil && version > 0 {
+		later, index := snap, version-1
+		version = previous
+		snap, previous, err = l.read(version)
+		for _, c := range slices.Backward(later.since(snap)) {
+			c.Index = index
+			h.Changes = append(h.Changes, c)
+		}
+	}
+	slices.Reverse(h.Changes)
+	return h, err
+}
