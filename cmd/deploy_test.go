@@ -63,9 +63,10 @@ func TestDeployRulesMutated(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range [][2]string{
-		{"raft_leader == 0 or", "raft_leader == 1 or"},
-		{" or absent(xinqiao_raft_leader)", ""},
-		{"        for: 1m\n        labels:\n          severity: critical\n        annotations:\n          summary: \"{{ if", "        labels:\n          severity: critical\n        annotations:\n          summary: \"{{ if"},
+		{`expr: up{job="xinqiao"} == 0`, "expr: up == 0"},
+		{"expr: >-\n          max by (job, member)", "expr: >-\n          min by (job, member)"},
+		{"raft_leader == 0", "raft_leader == 1"},
+		{"raft_leader == 0\n        for: 1m", "raft_leader == 0"},
 		{"xinqiao_ledger_cosigned_lag_entries > 0\n          and ", ""},
 		{"\n          and time() - xinqiao_ledger_checkpoint_timestamp_seconds > 60", ""},
 		{"verification_failures_total > 0", "verification_failures_total > 1"},
@@ -145,7 +146,7 @@ func TestDeployRunbooks(t *testing.T) {
 			continue
 		}
 		for _, metric := range regexp.MustCompile(`xinqiao_[a-z_]+`).FindAllString(string(b), -1) {
-			if !slices.Contains(metrics, metric) {
+			if !slices.Contains(metrics, strings.TrimSuffix(metric, "_bucket")) {
 				t.Errorf("%s speaks of %s, which deploy/docs/reference/metrics.md does not have", name, metric)
 			}
 		}

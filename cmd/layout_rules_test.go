@@ -62,7 +62,8 @@ func house() houseRules {
 				"ledger/archive", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify",
 				"cmd/xinqiao/internal/itemdraft", "cmd/xinqiao/internal/ca", "exchange/governance",
 				"exchange/node/internal/cluster", "exchange/node/internal/host", "exchange/node/internal/maintain",
-				"exchange/node/internal/publish", "exchange/node/internal/query", "exchange/nodetest", "ledger/durable"},
+				"exchange/node/internal/publish", "exchange/node/internal/query", "exchange/nodetest", "ledger/durable",
+				"cmd/xinqiao/internal/backupdir"},
 			"os/exec":                       {"exchange/demo", "cmd/xinqiao"},
 			"database/sql":                  {"exchange/source"},
 			"github.com/jackc/pgx":          {"exchange/source"},
@@ -223,6 +224,8 @@ func nodeImports() map[string][]string {
 		"exchange/node/internal/service": {"exchange", "exchange/admin", "exchange/api", "exchange/broker",
 			"exchange/node/internal/cluster", "exchange/node/internal/host", "exchange/node/internal/publish",
 			"exchange/node/internal/query", "policy/authority"},
+		"exchange/node/internal/status": {"crypto/cert", "exchange", "exchange/admin", "exchange/internal/jobs",
+			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/peer", "ledger/replica"},
 
 		// Test support.
 		"exchange/nodetest": {"exchange", "exchange/client", "exchange/demo", "exchange/node",
@@ -243,6 +246,7 @@ func nodeImports() map[string][]string {
 			"exchange/governance", "exchange/internal/jobs", "exchange/lang", "exchange/node/internal/cluster",
 			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/node/internal/publish",
 			"exchange/node/internal/query", "exchange/node/internal/service", "exchange/node/internal/sources",
+			"exchange/node/internal/status", "ledger/buildinfo",
 			"exchange/peer", "exchange/source", "ledger", "ledger/archive", "ledger/audit", "ledger/index",
 			"ledger/replica", "ledger/store", "ledger/verify", "policy", "policy/authority", "policy/rule"},
 		"exchange/demo": {"crypto/cert", "crypto/gm", "crypto/keyring", "exchange", "exchange/api",
@@ -251,7 +255,8 @@ func nodeImports() map[string][]string {
 			"policy", "policy/authority", "policy/profile", "policy/rule"},
 		// Measures whole exchanges, over the demo's processes.
 		"exchange/bench": {"crypto/cert", "crypto/channel", "crypto/gm", "exchange", "exchange/client", "exchange/demo", "ledger/bench"},
-		"cmd/xinqiao": {"cmd/xinqiao/internal/ca", "cmd/xinqiao/internal/itemdraft", "crypto/cert",
+		"cmd/xinqiao": {"cmd/xinqiao/internal/backupdir",
+			"cmd/xinqiao/internal/ca", "cmd/xinqiao/internal/itemdraft", "crypto/cert",
 			"crypto/envelope", "crypto/gm", "crypto/httpsig", "crypto/keyring", "exchange", "exchange/admin",
 			"exchange/bench", "exchange/client", "exchange/demo", "exchange/governance", "exchange/lang",
 			"exchange/node", "exchange/normalize", "exchange/source", "exchange/table", "ledger", "ledger/archive",
@@ -262,6 +267,8 @@ func nodeImports() map[string][]string {
 		"cmd": {},
 
 		// The logic of single commands.
+		"cmd/xinqiao/internal/backupdir": {"crypto/gm", "exchange", "ledger/durable"},
+
 		"cmd/xinqiao/internal/ca": {"crypto/cert", "crypto/gm", "crypto/keyring", "ledger/durable"},
 		"cmd/xinqiao/internal/itemdraft": {"crypto/gm", "exchange", "exchange/node", "exchange/normalize", "exchange/source",
 			"exchange/table", "policy", "policy/authority", "policy/rule"},

@@ -27,7 +27,7 @@ func (f *genesisFlags) fromRequests(cmd *cobra.Command, requests []string, now t
 		return usageError(cmd, errors.New("join requests need --origin, --baseline and --ca"))
 	}
 	if !checkpoint.ValidOrigin(f.origin) {
-		return usageError(cmd, fmt.Errorf("--origin %q: want a name without spaces, such as city.example/ledger", f.origin))
+		return usageError(cmd, fmt.Errorf("--origin %q: want one line of text, such as city.example/ledger", f.origin))
 	}
 	applicants, err := f.readApplicants(cmd, requests, now)
 	if err != nil {

@@ -90,7 +90,7 @@ func TestGenesisFromRequestsRefuses(t *testing.T) {
 		"holder.request witness.request":      "2 members would vote",
 		"*.request holder.request":            "two requests are from holder",
 		"*.request --voters holder,a,witness": "no request is from a",
-		"*.request --origin 'a b'":            "without spaces",
+		`*.request --origin $'a\nb'`:          "one line of text",
 		"*.request --baseline none.yaml":      "xinqiao manual config/baseline.yaml",
 		"*.request --out xinqiao-trial":       "already exists",
 	} {

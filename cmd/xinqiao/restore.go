@@ -96,7 +96,10 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 	if err != nil {
 		return err
 	}
-	if req.Data, err = os.MkdirTemp(filepath.Dir(cfg.Data), "tried-"); err != nil {
+	if req.Data, err = os.MkdirTemp(filepath.Dir(cfg.Data), "tried-"); os.IsPermission(err) {
+		req.Data, err = os.MkdirTemp(cfg.Data, "tried-") // the service user cannot write to /var/lib
+	}
+	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(req.Data) // what is left of it holds nothing that a backup does not
@@ -182,6 +185,10 @@ func sayPlaced(cmd *cobra.Command, r node.Restored) {
 	}
 	if len(r.Differs) > 0 {
 		printf(cmd, to, "kept existing files that differ from the backup: %s\n", strings.Join(r.Differs, ", "))
+	}
+	if len(r.MissingExports) > 0 {
+		printf(cmd, to, "backups contain no source data; put back or export again these files, each .sm3 file last:\n")
+		printf(cmd, to, "  %s\n", strings.Join(r.MissingExports, "\n  "))
 	}
 }
 

@@ -31,6 +31,11 @@ func TestRollingUpgrade(t *testing.T) {
 	metrics := c.metrics()
 	c.requireSocketRoutes("minzheng")
 	c.shell(current).run("xinqiao member list --config minzheng/node.yaml")
+	c.shell(current).run("xinqiao backup --config gongan/node.yaml --dir backups")
+	_, err := c.shell(current).try("xinqiao status --config minzheng/node.yaml")
+	if err == nil || !strings.Contains(err.Error(), "runs an older version") {
+		t.Errorf("status of the release's node: %v", err)
+	}
 
 	for i, dept := range depts {
 		underLoad(t, flows, func() {
@@ -39,6 +44,13 @@ func TestRollingUpgrade(t *testing.T) {
 		})
 		if outdated := depts[i+1:]; len(outdated) > 0 {
 			t.Log(c.shell(current).run("xinqiao feature list --config minzheng/node.yaml"))
+			wait.For(t, "status shows the peers of the release", func() error {
+				out := c.shell(current).run("xinqiao status --config minzheng/node.yaml")
+				if strings.Count(out, " 0.1.0 ") != len(outdated) {
+					return fmt.Errorf("status:\n%s", out)
+				}
+				return nil
+			})
 			err := enableFeatures(c.shell(current))
 			for _, name := range outdated {
 				if want := name + " runs version 0.1.0"; err == nil || !strings.Contains(err.Error(), want) {

@@ -60,6 +60,9 @@ type RestoreRequest struct {
 // Restored describes what Restore has done.
 type Restored struct {
 	admin.Saved
+	// MissingExports are the paths of source files, which no backup contains, that have to be put back.
+	MissingExports []string `json:"missingExports,omitempty"`
+
 	At      time.Time `json:"at"`                // the backup was made
 	Proven  bool      `json:"proven"`            // a quorum has cosigned a head of what was restored
 	Placed  []string  `json:"placed,omitempty"`  // files that were missing beside the data directory, as the configuration calls them
@@ -105,6 +108,7 @@ func Restore(ctx context.Context, r RestoreRequest, o host.Options) (done Restor
 	if err := s.files(); err != nil {
 		return s.Restored, err
 	}
+	s.MissingExports = missingExports(cfg)
 	if err := s.host.OpenIdentity(); err != nil {
 		return s.Restored, err
 	}
