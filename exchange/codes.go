@@ -18,6 +18,7 @@ const (
 	CodeNoticeDone    Code = "XQ-REQ-NOTICE-DONE"     // the notice was delivered already, in another way
 	CodeAnswered      Code = "XQ-REQ-ANSWERED"        // the person has answered already, and otherwise
 	CodeRefused       Code = "XQ-REQ-REFUSED"         // the person has said no a short while ago
+	CodeLost          Code = "XQ-REQ-LOST"            // the legal basis was lost in a restore
 	CodeRate          Code = "XQ-REQ-RATE"            // one system sends too fast
 	CodeCorrection    Code = "XQ-REQ-CORRECTION"      // the correction was filed or answered already, and otherwise
 	CodeLicence       Code = "XQ-REQ-LICENCE"         // an identifier that is none, or a step that the licence's state does not allow

@@ -79,7 +79,6 @@ func (f *issueFlags) tellOverlap(cmd *cobra.Command, old []cert.Entry) {
 	}
 	printf(cmd, w, "before %s:\n"+
 		"  1. %s replaces the old files and runs `xinqiao renew --config FILE`; no restart is needed\n"+
-		"  2. the sharing authority updates and distributes the trust file: xinqiao trust add --trust trust.json %s\n"+
-		"  3. if a key was lost or replaced, revoke it: xinqiao pki revoke --ca %s --serial S --reason superseded\n",
-		localTime(end), f.dept, pkiSign, f.ca)
+		"  2. if a key was lost or replaced, revoke it: xinqiao pki revoke --ca %s --serial S --reason superseded\n",
+		localTime(end), f.dept, f.ca)
 }

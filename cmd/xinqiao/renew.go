@@ -63,8 +63,6 @@ func sayRenewed(cmd *cobra.Command, r admin.Renewed) error {
 		r.Serial, localTimestamp(r.Until), localTimestamp(r.Web)); err != nil || !r.Changed {
 		return err
 	}
-	notef(cmd,
-		"next: the sharing authority runs xinqiao trust add; "+
-			"keep the old keys while data encrypted to them is needed\n")
+	notef(cmd, "the trust file stays valid; keep the old keys while data encrypted to them is needed\n")
 	return nil
 }

@@ -124,7 +124,7 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 		t.Errorf("listed consents: %+v, %v", listed, err)
 	}
 	for _, q := range []exchange.Question{unused, narrowedUnused} {
-		if _, err := renshe.Ask(ctx, client.NewKey(), q); err == nil || !strings.Contains(err.Error(), "was lost") {
+		if _, err := renshe.Ask(ctx, client.NewKey(), q); err == nil || exchange.AsError(err).Code != exchange.CodeLost {
 			t.Errorf("a request on a lost consent: %v", err)
 		}
 		if got := info(renshe.Authority(ctx, q.Authority)).State; got != "invalid" {

@@ -1494,7 +1494,7 @@ components:
           enum: [active, pending_confirmation, withdrawn, invalid, expired, exhausted]
           description: |
             pending_confirmation: a rule of the provider wants the person's own word; the provider asks them when a question lacks nothing else. invalid: the person
-            has denied it.
+            has denied it, or this node lost the record in a restore (`XQ-REQ-LOST`).
         basis: {type: string}
         provider: {$ref: '#/components/schemas/Dept'}
         grantee: {$ref: '#/components/schemas/Dept'}

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/node/internal/status"
+	"xinqiao/exchange/node/internal/systemlog"
 	"xinqiao/ledger/index"
 )
 
@@ -32,6 +33,7 @@ type Node struct {
 	sources   *sources.Set
 	query     *query.Ledger
 	publisher *publish.Publisher
+	systemLog *systemlog.Log
 	backlog   *backlog
 	service   *service.Service
 	api       *api.Handler
@@ -55,6 +57,7 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{host: host.New(cfg, o), cancel: cancel}
 	n.codes = console.NewCodes(n.host.Clock)
+	n.systemLog = systemlog.New(n.host)
 	n.words.key = []byte(rand.Text())
 	for _, step := range []struct {
 		name string
@@ -109,7 +112,12 @@ func (n *Node) run(ctx context.Context) error {
 	}
 	n.host.Subscribe(n.subscribers()...)
 	n.host.Ledger.Start(n.cluster.Replica)
-	n.wg.Go(func() { n.published.Store(n.publisher.PublishInitial(ctx, initial)) })
+	n.noteSystems()
+	n.wg.Go(func() {
+		if n.publisher.PublishInitial(ctx, initial) {
+			n.systemLog.Run(ctx, func() { n.published.Store(true) })
+		}
+	})
 	n.wg.Go(func() { n.broker.AcknowledgeLoop(ctx) })
 	n.wg.Go(func() { n.broker.SummariseLoop(ctx) })
 	n.wg.Go(func() { n.broker.EraseLoop(ctx) })
@@ -121,6 +129,10 @@ func (n *Node) run(ctx context.Context) error {
 	n.wg.Go(func() {
 		n.cluster.AwaitCurrent(ctx) // what a question rests on may have been erased while this node was away
 		n.broker.TaskLoop(ctx)
+	})
+	n.wg.Go(func() {
+		n.cluster.AwaitCurrent(ctx)
+		n.broker.Recovery().Run(ctx, n.host.Peers)
 	})
 	n.wg.Go(func() { n.cluster.Run(ctx) })
 	n.wg.Go(func() { n.watch(ctx) })

@@ -16,6 +16,7 @@ func (n *Node) adminServer() *admin.Server {
 	admin.Status().Handle(s, noInput(n.monitor.Report))
 	admin.Renew().Handle(s, anyCaller(n.host.Renew))
 	admin.ListSystems().Handle(s, noInput(n.Systems))
+	admin.SystemHistory().Handle(s, noInput(n.systemLog.History))
 	admin.ReloadSystems().Handle(s, noInput(n.ReloadSystems))
 	admin.ProbeSources().Handle(s, noInput(n.sources.Probe))
 	admin.ReloadSources().Handle(s, noInput(n.publisher.ReloadSources))

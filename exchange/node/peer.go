@@ -23,6 +23,7 @@ func (n *Node) openChannels(ctx context.Context) error {
 	}
 	config := n.cluster.PeerConfig()
 	config.Asked, config.Corrector, config.Files = lateAsked{n}, lateAsked{n}, lateAsked{n}
+	config.Details = lateAsked{n}
 	server := peer.NewServer(config)
 	n.host.OnClose("peer server", server.Shutdown)
 	n.wg.Go(func() {
@@ -56,6 +57,13 @@ func (a lateAsked) Piece(ctx context.Context, from exchange.Dept, asked []byte) 
 		return nil, starting("node.Piece")
 	}
 	return a.n.broker.Piece(ctx, from, asked)
+}
+
+func (a lateAsked) Details(ctx context.Context, from exchange.Dept, request []byte) ([]byte, error) {
+	if !a.n.published.Load() {
+		return nil, starting("node.Details")
+	}
+	return a.n.broker.Recovery().Details(ctx, from, request)
 }
 
 func starting(op string) error {

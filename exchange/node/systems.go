@@ -115,7 +115,8 @@ func (n *Node) systemsEnd() (first time.Time) {
 
 // ReloadSystems reads the file that the node was started with again, and takes its systems and
 // nothing else. It needs no quorum: a stolen token has to end while the other nodes are out of reach too.
-// When anything in the file is at fault, all systems stay as they were.
+// When anything in the file is at fault, all systems stay as they were. The change is recorded on the
+// ledger in the background.
 func (n *Node) ReloadSystems(context.Context) (admin.SystemsChange, error) {
 	n.reloading.Lock()
 	defer n.reloading.Unlock()
@@ -131,10 +132,18 @@ func (n *Node) ReloadSystems(context.Context) (admin.SystemsChange, error) {
 	if err := n.api.Admit(next); err != nil {
 		return admin.SystemsChange{}, err
 	}
+	n.systemLog.Note(next)
 	c := compareSystems(before, next)
 	c.File = host.ConfigFile(cfg)
 	n.host.Log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed, "looser", c.Looser)
 	return c, nil
+}
+
+// noteSystems queues the systems that the node has started with.
+func (n *Node) noteSystems() {
+	n.reloading.Lock()
+	defer n.reloading.Unlock()
+	n.systemLog.Note(n.api.Systems())
 }
 
 func compareSystems(before, next []api.System) (c admin.SystemsChange) {

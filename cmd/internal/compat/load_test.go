@@ -46,11 +46,13 @@ type worker struct {
 	receipts    []exchange.Receipt
 	accesses    map[uint64]exchange.Answer // by ledger index
 	withdrawals int
+	lost        int // consents that had to be registered again
 }
 
 type consent struct {
 	id     string
 	number exchange.Case
+	used   bool
 	last   uint64 // the ledger index of its last release
 }
 
@@ -161,18 +163,30 @@ func (w *worker) ask(c *consent, denial exchange.Code) {
 	q := exchange.Question{Holder: exchange.Dept(w.holder), Item: w.item, Subject: subject(), Purpose: "eligibility",
 		Views: []exchange.View{{Field: "origin", Mode: exchange.Value}}, Matter: "000725001000", Case: c.number,
 		Operator: "op-1", Authority: c.id}
-	counted := false // beyond a department's quota, denials are only counted and have no receipt
+	counted, lost := false, false
 	a, ok := persist(w, "ask", func(ctx context.Context) (exchange.Answer, error) {
 		a, err := w.api.Ask(ctx, key, q)
-		if e, is := errors.AsType[*exchange.Error](err); is && e.Code == exchange.CodeQuota && denial != "" {
-			counted, err = true, nil
+		if e, is := errors.AsType[*exchange.Error](err); is {
+			// Beyond a department's quota, denials are only counted and have no receipt.
+			counted = e.Code == exchange.CodeQuota && denial != ""
+			// A restore loses a consent that is newer than the backup only if the holder has never seen it.
+			if lost = e.Code == exchange.CodeLost && !c.used; counted || lost {
+				err = nil
+			}
 		}
 		return a, err
 	})
+	if lost {
+		w.lost++
+		if *c, ok = w.register(); ok {
+			w.ask(c, denial)
+		}
+		return
+	}
 	if !ok || counted {
 		return
 	}
-	w.receipts, w.accesses[a.Receipt.Index] = append(w.receipts, a.Receipt), a
+	w.receipts, w.accesses[a.Receipt.Index], c.used = append(w.receipts, a.Receipt), a, true
 	switch {
 	case denial != "":
 		if a.Outcome != exchange.Refused || len(a.Fields) > 0 ||
@@ -274,12 +288,12 @@ func (l *load) awaitCosigned() {
 func (l *load) audit(trust string) {
 	l.awaitCosigned()
 	var accesses []uint64
-	withdrawals := 0
+	withdrawals, lost := 0, 0
 	for _, w := range l.workers {
 		for index := range w.accesses {
 			accesses = append(accesses, index)
 		}
-		withdrawals += w.withdrawals
+		withdrawals, lost = withdrawals+w.withdrawals, lost+w.lost
 	}
 	slices.Sort(accesses)
 	for dept := range l.processes {
@@ -294,8 +308,8 @@ func (l *load) audit(trust string) {
 		l.sh.write("accesses.zip", string(evidence))
 		l.sh.run("xqverify accesses.zip --trust %s", trust)
 	}
-	l.t.Logf("%d receipts on %d nodes: %d accesses, %d withdrawals, %d licence changes",
-		len(l.receipts()), len(l.processes), len(accesses), withdrawals, 2*l.workers[2].rounds.Load())
+	l.t.Logf("%d receipts on %d nodes: %d accesses, %d withdrawals, %d licence changes, %d consents registered again",
+		len(l.receipts()), len(l.processes), len(accesses), withdrawals, 2*l.workers[2].rounds.Load(), lost)
 }
 
 func (l *load) requireEntries(t *testing.T, dept string) {

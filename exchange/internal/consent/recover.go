@@ -55,7 +55,7 @@ func (m *Manager) RefuseLost(ctx context.Context, op, id string) error {
 	if lost, err := m.lost(ctx, id); !lost {
 		return err
 	}
-	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op, Pointer: "/authority",
+	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeLost, Op: op, Pointer: "/authority",
 		Msg:  "this legal basis was lost when the node was restored from an older backup",
 		Hint: "withdraw it and register it again with a new idempotency key"}
 }
