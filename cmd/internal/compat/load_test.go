@@ -326,7 +326,12 @@ func (l *load) requireEntries(t *testing.T, dept string) {
 	}
 	for _, w := range l.workers {
 		for _, r := range w.receipts {
-			row := rows[r.Index]
+			row, ok := rows[r.Index]
+			if !ok { // the feed pauses at a recent access whose details have not arrived
+				var err error
+				row, err = api.Row(t.Context(), r.Index)
+				check(t, err)
+			}
 			if row.Entry != r.Entry || row.Leaf != r.LeafHash || row.Result != "committed" {
 				t.Errorf("%s lost the receipt %+v: it has %+v", dept, r, row)
 			}
