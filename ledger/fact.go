@@ -73,8 +73,8 @@ func (t FactType) pair() bool {
 
 // happened reports whether facts of the type say what has happened, which nobody takes back.
 func (t FactType) happened() bool {
-	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation || t == FactCorrection ||
-		t == FactSystems
+	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation ||
+		t == FactCorrection || t == FactSystems
 }
 
 // Action is what happens to a fact.

@@ -94,13 +94,13 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 
 	r, lost := p.restore(demo.Renshe)
 	want := []string{"legal-basis " + unused.Authority, "legal-basis " + narrowedUnused.Authority}
-	if l := r.Losses; !slices.Equal(lost, want) || l.RecoverableBases != 2 || l.RecoverableDetails != 3 || l.ResponsesReceived != 3 {
+	if l := r.Losses; !slices.Equal(lost, want) || l.RecoverableBases != 2 ||
+		l.RecoverableDetails != 3 || l.ResponsesReceived != 3 {
 		t.Errorf("lost %v, want %v; %+v", lost, want, l)
 	}
-	if table := p.must("restore", "--config", p.config(demo.Renshe), "--in", "renshe.xqb", "--try"); !strings.Contains(table, unused.Authority) {
+	table := p.must("restore", "--config", p.config(demo.Renshe), "--in", "renshe.xqb", "--try")
+	if !strings.Contains(table, unused.Authority) {
 		t.Errorf("the table lacks the lost consent:\n%s", table)
-	} else {
-		t.Log(table)
 	}
 
 	// While the provider is down, a consent is neither denied nor called lost.
@@ -112,14 +112,18 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 		t.Errorf("before recovery: got %v, want Unavailable", err)
 	}
 	p.start(demo.Shuiwu)
-	wait.For(t, "the consent is recovered", func() error { _, err := renshe.Once().Authority(ctx, used.Authority); return err })
+	wait.For(t, "the consent is recovered", func() error {
+		_, err := renshe.Once().Authority(ctx, used.Authority)
+		return err
+	})
 
 	ask(used, exchange.Allowed)
 	ask(narrowed, exchange.Allowed)
 	if a := ask(withdrawn, exchange.Refused); a.Reasons[0].Code != exchange.DenyWithdrawn {
 		t.Errorf("the withdrawn consent is denied for %v", a.Reasons)
 	}
-	listed, err := renshe.Given(ctx, exchange.GivenSearch{Subject: used.Subject, Channel: "window", Officer: used.Operator})
+	listed, err := renshe.Given(ctx,
+		exchange.GivenSearch{Subject: used.Subject, Channel: "window", Officer: used.Operator})
 	if err != nil || len(listed) != 1 || listed[0].ID != used.Authority || listed[0].State != "active" {
 		t.Errorf("listed consents: %+v, %v", listed, err)
 	}
@@ -155,14 +159,17 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
 	ctx, issuer, licence := t.Context(), c.Client(demo.Minzheng), noErr[exchange.Licence](t)
 	departments := demo.Departments()
-	uscc := departments[slices.IndexFunc(departments, func(d demo.Department) bool { return d.Dept == demo.Minzheng })].USCC
+	at := slices.IndexFunc(departments, func(d demo.Department) bool { return d.Dept == demo.Minzheng })
+	uscc := departments[at].USCC
 	issue := func(subject exchange.Subject, serial, replaces string) exchange.Licence {
 		return licence(issuer.IssueLicence(ctx, exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: subject,
 			Type: uscc + "001", Serial: serial, Replaces: replaces, Fields: []exchange.LicenceField{
-				{Field: "name", Value: demo.ElderName}, {Field: "household_size", Value: "2"}, {Field: "monthly_amount", Value: "1450"}}}))
+				{Field: "name", Value: demo.ElderName}, {Field: "household_size", Value: "2"},
+				{Field: "monthly_amount", Value: "1450"}}}))
 	}
 	revoke := func(l exchange.Licence) {
-		licence(issuer.ChangeLicence(ctx, exchange.LicenceChange{ID: l.ID, State: exchange.LicenceRevoked, Reason: "court-order"}))
+		licence(issuer.ChangeLicence(ctx,
+			exchange.LicenceChange{ID: l.ID, State: exchange.LicenceRevoked, Reason: "court-order"}))
 	}
 	revoked, replaced := issue(demo.Elder(), "2026000001", ""), issue(demo.Widow(), "2026000002", "")
 	revoke(issue(demo.Wife(), "2026000003", ""))
@@ -178,7 +185,8 @@ func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
 		t.Errorf("losses (-want +got):\n%s", diff)
 	}
 	p.start(demo.Minzheng)
-	for id, want := range map[string]exchange.LicenceState{revoked.ID: exchange.LicenceRevoked, replaced.ID: exchange.LicenceReplaced} {
+	for id, want := range map[string]exchange.LicenceState{revoked.ID: exchange.LicenceRevoked,
+		replaced.ID: exchange.LicenceReplaced} {
 		if got := licence(issuer.Licence(ctx, id)).State; got != want {
 			t.Errorf("licence %s is %s, want %s", id, got, want)
 		}
@@ -190,7 +198,8 @@ func changeSystems(t *testing.T, c nodetest.Processes, p *people) {
 	config, token := p.config(demo.Renshe), strings.Repeat("a5", 32)
 	original := string(noErr[[]byte](t)(os.ReadFile(config)))
 	configure := func(name, token string) {
-		system := fmt.Sprintf("- {name: %s, scopes: [catalogue], expires: '2999-01-01T00:00:00Z', token_sm3: %s}\n", name, token)
+		system := fmt.Sprintf("- {name: %s, scopes: [catalogue], expires: '2999-01-01T00:00:00Z', token_sm3: %s}\n",
+			name, token)
 		writeFile(t, config, strings.Replace(original, "systems:\n", "systems:\n"+system, 1))
 	}
 	history := func() (h admin.SystemChanges) {

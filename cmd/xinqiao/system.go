@@ -62,7 +62,8 @@ func newSystemHistory() *cobra.Command {
 			case err != nil:
 				return err
 			case !h.Enabled:
-				notef(cmd, "changes are recorded once the feature systems is enabled: see xinqiao manual operate/upgrade\n")
+				notef(cmd,
+					"changes are recorded once the feature systems is enabled: see xinqiao manual operate/upgrade\n")
 			case h.Pending > 0:
 				notef(cmd, "%d reloads or starts are not recorded yet; recording needs a quorum\n", h.Pending)
 			}

@@ -24,7 +24,8 @@ func TestFirstTrustFileLasts(t *testing.T) {
 		exports++
 		file := filepath.Join(h.dir, string(dept)+strings.Repeat("+", exports)+".zip")
 		h.run("ledger", "export", "--config", string(dept)+"/node.yaml", "--from", "3", "--out", file)
-		verifier := exec.CommandContext(t.Context(), bin(t, "xqverify"), file, "--trust", filepath.Join(h.dir, "trust.json"), "--lang", "en")
+		verifier := exec.CommandContext(t.Context(), bin(t, "xqverify"), file,
+			"--trust", filepath.Join(h.dir, "trust.json"), "--lang", "en")
 		if out, err := verifier.CombinedOutput(); err != nil {
 			t.Fatalf("export %d, by %s: %v\n%s", exports, dept, err, out)
 		}
@@ -35,7 +36,8 @@ func TestFirstTrustFileLasts(t *testing.T) {
 		name := string(dept)
 		h.run("keyring", "rotate", "--keyring", name+"/keys.xq", "--sign", "--enc")
 		h.run("pki", "csr", "--dept", name, "--keyring", name+"/keys.xq", "--out", name, "--host", "127.0.0.1")
-		h.run("pki", "renew", "--ca", "issuing", "--dept", name, "--csr", name+"/sign.csr", "--csr", name+"/enc.csr", "--out", name, "--early")
+		h.run("pki", "renew", "--ca", "issuing", "--dept", name, "--csr", name+"/sign.csr", "--csr", name+"/enc.csr",
+			"--out", name, "--early")
 		h.run("renew", "--config", name+"/node.yaml")
 	}
 	h.run("backup", "--config", "zhujian/node.yaml", "--out", "zhujian.xqb")
@@ -70,8 +72,10 @@ func TestFirstTrustFileLasts(t *testing.T) {
 	h.run("ledger", "archive", "--config", "renshe/node.yaml", "--out", "archive")
 	h.run("ledger", "archive", "--verify", "archive", "--trust", "trust.json")
 	disclosed := time.Now()
-	h.run("ledger", "disclose", "--config", "renshe/node.yaml", "--since", "2020-01-01T00:00:00Z", "--out", "renshe.disclosure")
-	h.run("ledger", "audit", "--trust", "trust.json", "--keyring", "authority/keys.xq", "--enc-cert", "authority/enc.pem",
+	h.run("ledger", "disclose", "--config", "renshe/node.yaml", "--since", "2020-01-01T00:00:00Z",
+		"--out", "renshe.disclosure")
+	h.run("ledger", "audit", "--trust", "trust.json", "--keyring", "authority/keys.xq",
+		"--enc-cert", "authority/enc.pem",
 		"--from", began.Format(time.RFC3339), "--to", disclosed.Format(time.RFC3339), "renshe.disclosure")
 
 	h.run("trust", "add", "--trust", "trust.json", "renshe/sign.pem", "zhujian/sign.pem")

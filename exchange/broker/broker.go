@@ -151,7 +151,9 @@ func New(cfg Config) *Broker {
 	b.notices = notice.New(p, cfg.Contact, cfg.Notices)
 	b.consents = consent.New(p, consent.Config{
 		Notices: b.notices, Views: b.views, FollowUpPercent: cfg.CallBacks, PersonRevoked: cfg.PersonRevoked,
-		AwaitRecovery: func(ctx context.Context, provider exchange.Dept) error { return b.recovery.Await(ctx, provider) },
+		AwaitRecovery: func(ctx context.Context, provider exchange.Dept) error {
+			return b.recovery.Await(ctx, provider)
+		},
 	})
 	b.recovery = recovery.New(p, recovery.Config{Adopt: b.consents.Adopt, Stored: b.detailRecovered})
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: p.Reader, engine: cfg.Engine}

@@ -171,7 +171,7 @@ func (n *network) restart(t *testing.T, answer exchange.Answer) {
 			t.Errorf("%s has another entry %d after the restart: %v", dept, answer.Receipt.Index, err)
 		}
 		facts := n.ownFacts(t, dept)
-		want := map[string]int{"rules": 1, "restrictions": 1, "catalogue": 1, "roster": 1, "status": 1}
+		want := map[string]int{"rules": 1, "restrictions": 1, "catalogue": 1, "roster": 1, "status": 1, "systems": 1}
 		if diff := cmp.Diff(want, facts); diff != "" {
 			t.Errorf("%s has published (-want +got):\n%s", dept, diff)
 		}

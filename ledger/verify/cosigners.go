@@ -92,7 +92,8 @@ func (s cosignerSet) approves(n checkpoint.Note, later []change, valid func(chec
 	cosigned := map[exchange.Dept]bool{}
 	for _, c := range n.Cosignatures {
 		dept := exchange.Dept(c.Name)
-		if s.members[dept] && !cosigned[dept] && slices.ContainsFunc(certs[dept], func(f string) bool { return valid(c, f) }) {
+		if s.members[dept] && !cosigned[dept] &&
+			slices.ContainsFunc(certs[dept], func(f string) bool { return valid(c, f) }) {
 			cosigned[dept] = true
 		}
 	}

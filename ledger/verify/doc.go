@@ -42,7 +42,7 @@ const (
 	ReasonManifestSig    Reason = "manifest-signature" // the exporter's signature does not hold
 	ReasonCertificate    Reason = "certificate"        // a certificate does not chain to the root or was not valid at the time
 	ReasonMember         Reason = "member"             // a signer is not the trusted department with its trusted certificate
-	ReasonMembership     Reason = "membership"         // the membership history is incomplete, or the earlier members did not cosign it
+	ReasonMembership     Reason = "membership"         // the membership history is incomplete or not approved
 	ReasonCheckpoint     Reason = "checkpoint"         // the tree head is malformed
 	ReasonCosignature    Reason = "cosignature"        // a cosignature does not hold
 	ReasonQuorum         Reason = "checkpoint-quorum"  // too few departments cosigned the tree head

@@ -110,7 +110,8 @@ func (s *Selection) SameHead(under func(index, size uint64) (exchange.LedgerProo
 }
 
 // ToHead is like SameHead for a given checkpoint, which covers all entries.
-func (s *Selection) ToHead(size uint64, note string, under func(index, size uint64) (exchange.LedgerProof, error)) error {
+func (s *Selection) ToHead(size uint64, note string,
+	under func(index, size uint64) (exchange.LedgerProof, error)) error {
 	for _, list := range [][]exchange.LedgerProof{s.Proofs, s.Facts} {
 		for i, p := range list {
 			if p.Size != size {

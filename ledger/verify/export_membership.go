@@ -52,7 +52,8 @@ type approval struct {
 
 // NewMembership returns a Membership for a ledger whose genesis has so many frames.
 func NewMembership(e gm.Engine, genesisFrames int) *Membership {
-	return &Membership{engine: e, founding: genesisFrames, needed: genesisFrames, pool: certPool{}, current: newCosignerSet()}
+	return &Membership{engine: e, founding: genesisFrames, needed: genesisFrames, pool: certPool{},
+		current: newCosignerSet()}
 }
 
 // Add takes the next verified leaf. It needs the authority's entries, facts about certificates, and clock entries.
@@ -221,7 +222,8 @@ func (m *Membership) upTo(size uint64) (leaves []uint64, notes []checkpoint.Note
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	frames := m.needed
-	if i := slices.IndexFunc(m.authority, func(a authorityLeaf) bool { return a.index >= size }); i >= 0 && m.authority[i].seq <= frames {
+	i := slices.IndexFunc(m.authority, func(a authorityLeaf) bool { return a.index >= size })
+	if i >= 0 && m.authority[i].seq <= frames {
 		frames = m.authority[i].seq - 1 // only whole frames
 	}
 	if frames <= m.founding && (len(m.own) == 0 || m.own[0] >= size) {

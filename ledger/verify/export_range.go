@@ -43,7 +43,8 @@ var ErrChanged = errors.New("what was to be exported has changed meanwhile: try 
 // returns how many details are in it. It holds one frame's leaves at a time.
 func ExportRange(to io.Writer, e gm.Engine, s ledger.Signer, sel RangeSelection) (details uint64, err error) {
 	x := &export{engine: e, signers: map[gm.Digest]bool{}, files: map[string][]byte{}, certs: map[string]CertificateFile{},
-		sel: Selection{Exporter: sel.Exporter, Created: sel.Created, Certificates: sel.Certificates, Membership: sel.Membership}}
+		sel: Selection{Exporter: sel.Exporter, Created: sel.Created, Certificates: sel.Certificates,
+			Membership: sel.Membership}}
 	leaves := member{name: fileRange}
 	m := Manifest{Entries: []uint64{}, Range: &sel.Range, Files: map[string]string{}}
 	var stretch *Stretch

@@ -67,7 +67,8 @@ func (v *verifier) followMembership(note, file []byte) error {
 	if err := v.parseHead(note); err != nil {
 		return err
 	}
-	h := history{v: v, head: v.head, pool: certPool{}, listed: map[CertificateFile]bool{}, versions: map[ledger.Named]uint64{}}
+	h := history{v: v, head: v.head, pool: certPool{}, listed: map[CertificateFile]bool{},
+		versions: map[ledger.Named]uint64{}}
 	if err := h.read(file); err != nil {
 		return err
 	}
@@ -114,7 +115,8 @@ func (h *history) addLeaf(p historyPart) error {
 	}
 	h.nextIndex = p.Index + 1
 	for _, e := range h.v.engines {
-		if err := merkle.VerifyInclusion(e, merkle.LeafHash(e, p.Leaf), p.Index, h.head.Size, p.Path, h.head.Root); err != nil {
+		err := merkle.VerifyInclusion(e, merkle.LeafHash(e, p.Leaf), p.Index, h.head.Size, p.Path, h.head.Root)
+		if err != nil {
 			return badHistory("entry %d: %w", p.Index, err)
 		}
 	}
@@ -185,7 +187,8 @@ func (h *history) signerKey(dept exchange.Dept, fingerprint string, at time.Time
 
 func (h *history) addNote(p historyPart) error {
 	n, err := checkpoint.Parse(p.Note)
-	if err != nil || n.Origin != h.head.Origin || n.Size == 0 || len(h.notes) > 0 && n.Size < h.notes[len(h.notes)-1].Size {
+	if err != nil || n.Origin != h.head.Origin || n.Size == 0 ||
+		len(h.notes) > 0 && n.Size < h.notes[len(h.notes)-1].Size {
 		return badHistory("checkpoint %d is malformed or out of order", len(h.notes)+1)
 	}
 	for _, e := range h.v.engines {
@@ -206,7 +209,8 @@ func (h *history) approve() (reached bool, err error) {
 	applied, approved := 0, false
 	for _, n := range append(h.notes, h.head) {
 		valid := func(c checkpoint.Cosignature, fingerprint string) bool { return h.cosigned(n, c, fingerprint) }
-		approved = len(unseen) == 0 && current.approves(n, h.changes[applied:], valid) || pinned.approves(n, h.changes, valid)
+		approved = len(unseen) == 0 && current.approves(n, h.changes[applied:], valid) ||
+			pinned.approves(n, h.changes, valid)
 		for ; approved && applied < len(h.changes) && h.changes[applied].index < n.Size; applied++ {
 			c := h.changes[applied]
 			current.apply(c)
@@ -220,7 +224,8 @@ func (h *history) approve() (reached bool, err error) {
 	}
 	if applied < len(h.changes) {
 		c := h.changes[applied]
-		return false, badHistory("entry %d (%s %s %s) is under no checkpoint that a quorum of the earlier members cosigned",
+		return false, badHistory(
+			"entry %d (%s %s %s) is under no checkpoint that a quorum of the earlier members cosigned",
 			c.index, c.fact.Action, c.fact.Type, c.dept())
 	}
 	return false, badHistory("no quorum of the members that it leads to has cosigned the tree head")

@@ -30,7 +30,8 @@ func founders() []exchange.Dept { return []exchange.Dept{"gongan", "minzheng", "
 
 func newGrowing(t testing.TB) *growing {
 	w := newWorld(t)
-	g := &growing{world: w, t: t, first: w.trust(), tracker: NewMembership(engine, 1), versions: map[ledger.Named]uint64{}}
+	g := &growing{world: w, t: t, first: w.trust(), tracker: NewMembership(engine, 1),
+		versions: map[ledger.Named]uint64{}}
 	genesis := []ledger.FactChange{g.certs(exchange.Authority)}
 	for _, d := range founders() {
 		genesis = append(genesis, membership(d, ledger.Set), g.certs(d))
@@ -107,7 +108,8 @@ func (g *growing) Consistency(old, size uint64) ([]gm.Digest, error) {
 // export returns evidence of a new entry by the first cosigner. edit may change the parts of its history.
 func (g *growing) export(edit func([]historyPart) []historyPart, cosigners ...exchange.Dept) []byte {
 	by := g.depts[cosigners[0]]
-	at := g.record(ledger.Entry{Kind: ledger.KindView, Author: by.Dept, View: &ledger.Viewing{Action: "search", Body: gm.Digest{4}}})
+	at := g.record(ledger.Entry{Kind: ledger.KindView, Author: by.Dept,
+		View: &ledger.Viewing{Action: "search", Body: gm.Digest{4}}})
 	history, err := g.tracker.History(g, g.tree.Size())
 	if err != nil {
 		g.t.Fatal(err)
@@ -146,7 +148,8 @@ func editHistory(t testing.TB, history []byte, edit func([]historyPart) []histor
 
 func withoutLeaves(indices ...uint64) func([]historyPart) []historyPart {
 	return func(parts []historyPart) []historyPart {
-		return slices.DeleteFunc(parts, func(p historyPart) bool { return p.Note == nil && slices.Contains(indices, p.Index) })
+		return slices.DeleteFunc(parts,
+			func(p historyPart) bool { return p.Note == nil && slices.Contains(indices, p.Index) })
 	}
 }
 

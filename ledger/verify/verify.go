@@ -352,7 +352,8 @@ func (v *verifier) takeHead(raw []byte) error {
 		return err
 	}
 	for _, m := range v.trust.Joined {
-		if slices.ContainsFunc(v.head.Cosignatures, func(c checkpoint.Cosignature) bool { return c.Name == string(m.Dept) }) {
+		if slices.ContainsFunc(v.head.Cosignatures,
+			func(c checkpoint.Cosignature) bool { return c.Name == string(m.Dept) }) {
 			n--
 		}
 	}

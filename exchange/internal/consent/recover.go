@@ -128,8 +128,10 @@ func (m *Manager) adoptBasis(ctx context.Context, q grounds.Request) error {
 	}
 	var missing []authority.Opening // oldest first
 	versions := append(f.Wider(), f.Commitment)
-	for _, o := range slices.Backward(append([]authority.Opening{{Record: q.Authority.Record, Salt: q.Authority.Salt}}, q.Authority.Wider...)) {
-		if c := o.Commitment(m.party.Engine); slices.Contains(versions, c) && (!known || own.find(m.party.Engine, c) < 0) {
+	opened := append([]authority.Opening{{Record: q.Authority.Record, Salt: q.Authority.Salt}}, q.Authority.Wider...)
+	for _, o := range slices.Backward(opened) {
+		c := o.Commitment(m.party.Engine)
+		if slices.Contains(versions, c) && (!known || own.find(m.party.Engine, c) < 0) {
 			missing = append(missing, o)
 		}
 	}

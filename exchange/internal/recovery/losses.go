@@ -106,7 +106,8 @@ func (s *Survey) addAccess(e ledger.Entry) {
 		return
 	}
 	s.losses.RecoverableDetails++
-	if b := s.bases[a.Basis.At(ledger.SlotAuthority).Key]; b != nil && a.Basis.At(ledger.SlotAuthority).Version == b.Index+1 {
+	ref := a.Basis.At(ledger.SlotAuthority)
+	if b := s.bases[ref.Key]; b != nil && ref.Version == b.Index+1 {
 		b.uses++
 		s.lastUse[e.ID] = b
 	}
@@ -178,7 +179,9 @@ func (s *Survey) Losses(before []byte, restored func(ledger.FactType) bool) (Los
 			out.Lost = append(out.Lost, l)
 		}
 	}
-	slices.SortFunc(out.Lost, func(a, b Loss) int { return cmp.Or(cmp.Compare(a.Index, b.Index), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(out.Lost, func(a, b Loss) int {
+		return cmp.Or(cmp.Compare(a.Index, b.Index), cmp.Compare(a.ID, b.ID))
+	})
 	return out, err
 }
 

@@ -48,6 +48,7 @@ type Service struct {
 	cfg       Config
 	marker    records.Table[uint64]
 	attempted chan struct{} // closed once every peer has been asked
+	once      sync.Once     // closes attempted
 
 	mu          sync.Mutex
 	unreachable map[exchange.Dept]bool
@@ -99,7 +100,7 @@ func (s *Service) Await(ctx context.Context, dept exchange.Dept) error {
 
 // Run recovers what Schedule has asked for. It returns when that is done or ctx ends.
 func (s *Service) Run(ctx context.Context, peers Peers) {
-	r := run{Service: s, peers: peers, firstAttempt: sync.OnceFunc(func() { close(s.attempted) })}
+	r := run{Service: s, peers: peers}
 	for warned := false; ; warned = true {
 		err := r.attempt(ctx)
 		if err == nil || ctx.Err() != nil {
@@ -119,9 +120,8 @@ func (s *Service) Run(ctx context.Context, peers Peers) {
 // run is the state of one call of Run.
 type run struct {
 	*Service
-	peers        Peers
-	firstAttempt func()
-	missing      map[exchange.Dept][]uint64 // accesses without a local detail, by other party; nil before the scan
+	peers   Peers
+	missing map[exchange.Dept][]uint64 // accesses without a local detail, by other party; nil before the scan
 
 	recovered, lost int // protected by mu
 }
@@ -154,7 +154,7 @@ func (r *run) attempt(ctx context.Context) error {
 	for i, dept := range depts {
 		r.missing[dept] = left[i]
 	}
-	r.firstAttempt()
+	r.once.Do(func() { close(r.attempted) })
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}

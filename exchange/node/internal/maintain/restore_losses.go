@@ -103,7 +103,8 @@ func longestLedger(ctx context.Context, h *host.Host) (peer exchange.Dept, size 
 }
 
 // eachEntry calls fn for a peer's entries from first up to size.
-func eachEntry(ctx context.Context, h *host.Host, peer exchange.Dept, first, size uint64, fn func(ledger.Recorded)) error {
+func eachEntry(ctx context.Context, h *host.Host, peer exchange.Dept, first, size uint64,
+	fn func(ledger.Recorded)) error {
 	for index, deadline := first, time.Now().Add(flushWithin); index < size; {
 		stretch, err := h.Leaves(ctx, peer, index, size)
 		if exchange.Is(err, exchange.NotFound) && time.Now().Before(deadline) {

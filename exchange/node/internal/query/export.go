@@ -65,8 +65,8 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 	}
 	x.Details, err = verify.ExportRange(w, l.host.ID.Engine, key, verify.RangeSelection{Range: r, Exporter: l.host.Config.Department, Created: l.host.Clock(),
 		Note: whole.Note, Edge: whole.Edge, Path: whole.Path, Certificates: sel.Certificates, Parts: verify.PartsOf(l.host.Store, r, detail),
-		Membership: history,
-		Rests:      l.host.Ledger.Proving, Fact: func(index uint64) (exchange.LedgerProof, error) { return l.host.Ledger.Under(index, whole.Size) }})
+		Membership: history, Rests: l.host.Ledger.Proving,
+		Fact: func(index uint64) (exchange.LedgerProof, error) { return l.host.Ledger.Under(index, whole.Size) }})
 	if errors.Is(err, ledger.ErrArchived) {
 		err = noArchive(err)
 	}

@@ -1,0 +1,12 @@
+package recovery
+
+import (
+	"testing"
+
+	"xinqiao/crypto/canon/golden"
+)
+
+func TestFormat(t *testing.T) {
+	golden.Whole(t, "request", detailsRequest{Indices: []uint64{7, 300}})
+	golden.Whole(t, "response", detailsResponse{Details: [][]byte{{1, 2}, {3}}})
+}
