@@ -31,6 +31,7 @@ LONG = BenchExchange BenchLedger BenchSearch Faults \
 	Backup RestoreLostExchange RecoverLostMajority JoinUnderALeaderOfAnotherGeneration EmergencyByHand DemoTour \
 	Archive RotationUnderLoad LargeCatalogue StateAgainstModel DeployRulesMutated \
 	OldDisk LedgerRepair DamagedFiles FullDisk RotationOfALostKey LargeShards Bitflip EveryGuardCounts TenThousandChanges \
+	RealHosts Admit Monitoring FirstTrustFileLasts RestoreAndSystemChanges \
 	EveryFlippedByteOfAFileInsideIsNotProven EveryFlippedByteOfAForkIsNotProven \
 	AnotherVerifierAgrees AnotherVerifierKnowsWhoSigned JavaOnBothSides WebCertificateWithJava
 

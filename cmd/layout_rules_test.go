@@ -94,7 +94,8 @@ func house() houseRules {
 			"exchange/internal/records", "exchange/internal/jobs", "exchange/internal/party",
 			"exchange/internal/viewlog", "exchange/internal/correction", "exchange/internal/licence",
 			"exchange/internal/notice", "exchange/internal/consent"},
-		skips: []string{"openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl", "java", "go", "make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat"},
+		skips: []string{"openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl", "java", "go",
+			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat"},
 	}
 }
 
@@ -138,9 +139,10 @@ func coreImports() map[string][]string {
 		"ledger/merkle":     {"crypto/gm"},
 		"ledger/checkpoint": {"crypto/canon", "crypto/gm"},
 		"ledger":            {"crypto/canon", "crypto/gm", "exchange", "ledger/checkpoint", "ledger/merkle"},
-		"ledger/store":      {"crypto/canon", "crypto/gm", "ledger", "ledger/durable", "ledger/internal/boltfile", "ledger/merkle"},
-		"ledger/replica":    {"crypto/canon", "exchange", "ledger", "ledger/durable", "ledger/internal/boltfile"},
-		"ledger/chaos":      {}, "ledger/byzantine": {}, "ledger/bitflip": {}, // tests alone
+		"ledger/store": {"crypto/canon", "crypto/gm", "ledger", "ledger/durable", "ledger/internal/boltfile",
+			"ledger/merkle"},
+		"ledger/replica": {"crypto/canon", "exchange", "ledger", "ledger/durable", "ledger/internal/boltfile"},
+		"ledger/chaos":   {}, "ledger/byzantine": {}, "ledger/bitflip": {}, // tests alone
 		"ledger/index":  {"crypto/gm", "exchange", "ledger"},
 		"ledger/verify": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle"},
 		"ledger/archive": {"crypto/cert", "crypto/gm", "exchange", "ledger", "ledger/checkpoint",

@@ -6,7 +6,8 @@ import (
 	"io/fs"
 )
 
-//go:embed CHANGELOG.md docs runbooks config examples grafana nginx prometheus/prometheus.yml prometheus/xinqiao.rules.yml systemd
+//go:embed CHANGELOG.md docs runbooks config examples grafana nginx
+//go:embed prometheus/prometheus.yml prometheus/xinqiao.rules.yml systemd
 var manual embed.FS
 
 // Manual returns the embedded files under their paths in this directory.

@@ -64,7 +64,9 @@ var adviceByReason = map[node.Reason]advice{
 		"在 sql 旁添加 scan 查询：xinqiao manual integrate/sources",
 		`the database is not scanned: a damaged or unusually spelled identifier gives "no record"`,
 		"add a scan query beside sql: xinqiao manual integrate/sources"},
-	node.ReasonUnsigned: {"规则文本或经办人名册与两名管理员签名的版本不一致，或尚未签名：不生效", "由业务负责人和安全管理员先后运行 xinqiao policy sign（名册为 xinqiao roster sign），再运行 xinqiao policy publish（xinqiao roster publish）",
+	node.ReasonUnsigned: {"规则文本或经办人名册与两名管理员签名的版本不一致，或尚未签名：不生效",
+		"由业务负责人和安全管理员先后运行 xinqiao policy sign（名册为 xinqiao roster sign），再运行 xinqiao policy publish（xinqiao " +
+			"roster publish）",
 		"the rules or roster are not in effect: they lack two administrators' signatures",
 		"both administrators run xinqiao policy sign, then run xinqiao policy publish (likewise xinqiao roster)"},
 	node.ReasonRulesEnd: {"已签名的规则或名册已到期或将在 30 天内到期；到期后一律拒绝", "重新签名并发布：xinqiao policy（名册为 xinqiao roster）sign、publish",

@@ -257,6 +257,10 @@ func foundByHand(t *testing.T) *handmade {
 func TestFoundByHand(t *testing.T) {
 	t.Parallel()
 	h := foundByHand(t)
+	// The members' certificates come from an issuing CA.
+	if out, _ := h.try("doctor", "--config", "gongan/node.yaml", "--lang", "en"); !strings.Contains(out, "3/3") {
+		t.Errorf("doctor does not reach every voter:\n%s", out)
+	}
 	h.run("keyring", "rotate", "--keyring", "zhujian/keys.xq", "--sign", "--enc", "--tag", "-o", "json")
 	h.run("pki", "csr", "--dept", "zhujian", "--keyring", "zhujian/keys.xq", "--out", "zhujian", "--host", "127.0.0.1")
 	h.run("pki", "renew", "--ca", "issuing", "--dept", "zhujian", "--csr", "zhujian/sign.csr", "--csr", "zhujian/enc.csr", "--out", "zhujian", "--early", "-o", "json")

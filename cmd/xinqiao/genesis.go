@@ -38,7 +38,8 @@ which is used to verify evidence (xqverify --trust).
 Given the departments' join requests (xinqiao init), it also issues their certificates and writes a
 reply file for each. The authority's keyring and certificates are created if missing. Use a charter
 instead to add share grants, or if the certificates are issued separately.`,
-		Example: `  xinqiao genesis *.request --origin city.example/ledger --baseline baseline.yaml --ca ca --keyring authority/keys.xq
+		Example: `  xinqiao genesis *.request --origin city.example/ledger --baseline baseline.yaml --ca ca \
+    --keyring authority/keys.xq
   xinqiao genesis --charter charter.yaml --keyring authority/keys.xq --passphrase-file pass --out .`,
 		RunE: func(cmd *cobra.Command, requests []string) error { return f.run(cmd, requests) },
 	}

@@ -36,7 +36,8 @@ ip -n ${N}gongan link set eth up
 ip -n ${N}gongan route add default via 192.168.7.1
 ip netns exec ${N}gateway sh -c 'echo 1 > /proc/sys/net/ipv4/ip_forward'
 for port in 7443 7444; do
-  ip netns exec ${N}gateway socat TCP4-LISTEN:1$port,fork,reuseaddr,nodelay TCP4:192.168.7.2:$port,nodelay &> /dev/null &
+  ip netns exec ${N}gateway socat TCP4-LISTEN:1$port,fork,reuseaddr,nodelay \
+    TCP4:192.168.7.2:$port,nodelay &> /dev/null &
 done
 printf '127.0.0.1 localhost\n10.1.0.6 zhujian.example\n' > hosts
 `
@@ -135,7 +136,8 @@ func TestRealHosts(t *testing.T) {
 	h := newHosts(t)
 	bootstrap, rest, _ := strings.Cut(manualPage(t, "operate/hosts"), "\n## Add a department")
 	admit, move, _ := strings.Cut(rest, "\n## Move a node")
-	peers := map[string]string{"minzheng": "10.1.0.5:7444", "zhujian": "zhujian.example:7444", "gongan": "10.1.0.7:17444"}
+	peers := map[string]string{"minzheng": "10.1.0.5:7444", "zhujian": "zhujian.example:7444",
+		"gongan": "10.1.0.7:17444"}
 	h.follow(bootstrap)
 	h.requireHealthy(peers)
 
@@ -149,7 +151,8 @@ func TestRealHosts(t *testing.T) {
 	// renshe misses the move. Afterwards, minzheng's old address is gone.
 	h.expect(h.script("renshe", "systemctl stop xinqiao"))
 	h.follow(strings.Replace(move, "systemctl start",
-		"ip addr flush dev eth; ip addr add 10.1.0.15/24 dev eth; ip route add 192.168.7.0/24 via 10.1.0.7\nsystemctl start", 1))
+		"ip addr flush dev eth; ip addr add 10.1.0.15/24 dev eth; "+
+			"ip route add 192.168.7.0/24 via 10.1.0.7\nsystemctl start", 1))
 	h.expect(h.script("renshe", "systemctl start xinqiao"))
 	peers["minzheng"] = "10.1.0.15:7444"
 	h.requireHealthy(peers)
@@ -158,7 +161,8 @@ func TestRealHosts(t *testing.T) {
 	h.expect(h.script("zhujian", "systemctl stop xinqiao"))
 	h.expect(h.script("renshe", "xinqiao member list --config /etc/xinqiao/node.yaml -o json > ../standing.json"))
 	h.expect(h.script("authority",
-		"xinqiao member set renshe --name 人力社保局 --standing ../standing.json --keyring authority/keys.xq --out ../order.xq"))
+		"xinqiao member set renshe --name 人力社保局 --standing ../standing.json --keyring authority/keys.xq --out "+
+			"../order.xq"))
 	h.expect(h.script("renshe", "xinqiao member submit --config /etc/xinqiao/node.yaml ../order.xq"), "committed")
 	var s governance.Standing
 	out := h.expect(h.script("renshe", "xinqiao member list --config /etc/xinqiao/node.yaml -o json"))

@@ -60,13 +60,15 @@ client system, whose token is in trial.token.`,
 	flags.StringVar(&f.advertise.Raft, "advertise-raft", "", "host:port that others dial for Raft, if it is forwarded")
 	flags.StringVar(&f.advertise.Peer, "advertise-peer", "",
 		"host:port that others dial for peer requests, if it is forwarded")
-	flags.StringVar(&f.adminKeys, "admin-keys", "", "create the administrators' keyrings and passphrases in this `directory`")
+	flags.StringVar(&f.adminKeys, "admin-keys", "",
+		"create the administrators' keyrings and passphrases in this `directory`")
 	flags.StringVar(&f.web, "web", "", "host:port for the API, console and metrics (default: port 8443)")
 	flags.StringArrayVar(&f.hosts, "host", nil,
 		"host name or IP address of the node; additional ones are only added to the certificates")
 	flags.StringVar(&f.data, "data", "", "directory for the ledger and vault (default: DIR/data)")
 	flags.BoolVar(&f.synthetic, "synthetic", false, "create a trial node with synthetic identities and a client system")
-	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase; a random one is created if missing")
+	flags.StringVar(&f.passphraseFile, "passphrase-file", "",
+		"file with the keyring's passphrase; a random one is created if missing")
 	offerOutput(cmd)
 	cmd.MarkFlagsOneRequired("dir", "dept")
 	return cmd
@@ -167,8 +169,10 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 		flag string
 		said *string
 		have string
-	}{{"dept", &f.dept, string(cfg.Department)}, {"raft", &f.raft, cfg.Listen.Raft}, {"peer", &f.peer, cfg.Listen.Peer}, {"web", &f.web, cfg.Listen.Web},
-		{"advertise-raft", &f.advertise.Raft, cfg.Advertise.Raft}, {"advertise-peer", &f.advertise.Peer, cfg.Advertise.Peer}} {
+	}{{"dept", &f.dept, string(cfg.Department)}, {"raft", &f.raft, cfg.Listen.Raft}, {"peer", &f.peer,
+		cfg.Listen.Peer}, {"web", &f.web, cfg.Listen.Web},
+		{"advertise-raft", &f.advertise.Raft, cfg.Advertise.Raft}, {"advertise-peer", &f.advertise.Peer,
+			cfg.Advertise.Peer}} {
 		if *c.said != "" && *c.said != c.have {
 			return usageError(cmd, &hintError{fmt.Errorf("--%s is %s, but %s has %s", c.flag, *c.said, path, c.have),
 				"use another directory for another department; to change this node, edit " + nodeConfig})

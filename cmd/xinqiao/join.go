@@ -39,7 +39,8 @@ the configuration and be free, and members must be reachable. To detect tamperin
 the genesis hash from the authority by telephone and pass it with --genesis-sm3.
 
 Without --from, the installed files are checked again.`,
-		Example: `  xinqiao join --config /etc/xinqiao/node.yaml --from renshe.reply --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
+		Example: `  xinqiao join --config /etc/xinqiao/node.yaml --from renshe.reply \
+    --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
   xinqiao join --config /etc/xinqiao/node.yaml`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -49,7 +50,8 @@ Without --from, the installed files are checked again.`,
 	flags := cmd.Flags()
 	flags.StringVar(&f.config, "config", "", "node configuration file")
 	flags.StringVar(&f.from, "from", "", "the reply file, or a directory with the received files")
-	flags.StringVar(&f.adminKeys, "admin-keys", "", "sign the rules and roster with the keys that init created in this `directory`")
+	flags.StringVar(&f.adminKeys, "admin-keys", "",
+		"sign the rules and roster with the keys that init created in this `directory`")
 	flags.StringVar(&f.digest, "genesis-sm3", "",
 		"SM3 hash of genesis.json, confirmed by the sharing authority (xinqiao sm hash)")
 	flags.BoolVar(&f.offline, "offline", false, "skip the port and connectivity checks")
@@ -92,7 +94,8 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 	files := []sent{{pkiSign, cfg.SignCert, 0o644, true, &in.Sign}, {pkiEnc, cfg.EncCert, 0o644, true, &in.Enc},
 		{pkiWeb, cfg.Web.Cert, 0o644, true, &in.WebCert}, {pkiWebKey, cfg.Web.Key, 0o600, true, &in.WebKey},
 		{nodeGenesis, cfg.Genesis, 0o644, true, &in.Genesis}, {nodeTrust, filepath.Join(base, nodeTrust), 0o644, false, &in.Trust},
-		{nodeOrder, "", 0, false, &in.Order}, {pkiCRL, cmp.Or(cfg.CRL, filepath.Join(base, pkiCRL)), 0o644, cfg.CRL != "", &crl},
+		{nodeOrder, "", 0, false, &in.Order}, {pkiCRL, cmp.Or(cfg.CRL, filepath.Join(base, pkiCRL)), 0o644,
+			cfg.CRL != "", &crl},
 		{pkiWebCA, filepath.Join(base, pkiWebCA), 0o644, false, &webCA},
 		{nodeMembers, membersFile(cfg), 0o644, false, &in.Members}}
 	var missing []string
@@ -208,7 +211,8 @@ func joinError(err error) error {
 		{node.ErrNotOurs, exitUnverified,
 			"inspect it with xinqiao pki show FILE, and ask the CA to certify the requests from xinqiao init"},
 		{node.ErrAddress, exitUnverified,
-			"fix listen or advertise in node.yaml, or ask the sharing authority to sign the right address (xinqiao member set)"},
+			"fix listen or advertise in node.yaml, " +
+				"or ask the sharing authority to sign the right address (xinqiao member set)"},
 		{node.ErrGenesis, exitUnverified, "do not use the file; get genesis.json from the sharing authority"},
 		{governance.ErrOrder, exitUnverified, "order.xq must be the output of xinqiao member set; the file is optional"},
 		{node.ErrNotAdmitted, exitUnverified, "contact the sharing authority; do not install these files manually"},

@@ -29,7 +29,7 @@ func TestKeysDocument(t *testing.T) {
 			inside = line == "```sh"
 			continue
 		}
-		if !inside {
+		if !inside || strings.HasPrefix(line, "systemctl ") {
 			continue
 		}
 		commands++

@@ -44,12 +44,13 @@ func newManualCommand() *cobra.Command {
 
 // manualPages returns the name of every page and example file. A translation has the name of its original.
 func manualPages() (names []string) {
-	_ = fs.WalkDir(deploy.Manual(), ".", func(file string, d fs.DirEntry, _ error) error { // embedded files are readable
-		if !d.IsDir() && !strings.HasSuffix(file, chineseSuffix) {
-			names = append(names, strings.TrimSuffix(strings.TrimPrefix(file, "docs/"), ".md"))
-		}
-		return nil
-	})
+	_ = fs.WalkDir(deploy.Manual(),
+		".", func(file string, d fs.DirEntry, _ error) error { // embedded files are readable
+			if !d.IsDir() && !strings.HasSuffix(file, chineseSuffix) {
+				names = append(names, strings.TrimSuffix(strings.TrimPrefix(file, "docs/"), ".md"))
+			}
+			return nil
+		})
 	return names
 }
 

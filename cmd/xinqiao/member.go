@@ -29,7 +29,8 @@ snapshot at any node, sign the change offline at the authority, then submit it a
 A signed change is bound to its snapshot. It has no effect if another change by the authority is
 recorded first.`,
 	}
-	cmd.AddCommand(newMemberList(), newMemberAdmit(), newMemberSet(), newMemberWithdraw(), newMemberRecover(), newMemberSubmit())
+	cmd.AddCommand(newMemberList(), newMemberAdmit(), newMemberSet(), newMemberWithdraw(), newMemberRecover(),
+		newMemberSubmit())
 	return cmd
 }
 

@@ -38,8 +38,8 @@ func TestAdmit(t *testing.T) {
 	}
 
 	sh.expect(fmt.Sprintf("xinqiao init --synthetic --dept late --name 后来 --name-en Late --uscc 11990100MB1A000440 "+
-		"--raft %s --peer %s --web %s --host extra.example --passphrase-file late/passphrase", free(t), free(t), free(t)),
-		"--admin-keys")
+		"--raft %s --peer %s --web %s --host extra.example --passphrase-file late/passphrase",
+		free(t), free(t), free(t)), "--admin-keys")
 	sh.expect("xinqiao init --dir late --admin-keys keys", "late/late.request")
 	request, err := os.ReadFile(filepath.Join(sh.dir, "late", "late.request"))
 	if err != nil || strings.Contains(string(request), "PRIVATE") {

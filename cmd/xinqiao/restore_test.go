@@ -128,7 +128,8 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 		t.Errorf("listed consents: %+v, %v", listed, err)
 	}
 	for _, q := range []exchange.Question{unused, narrowedUnused} {
-		if _, err := renshe.Ask(ctx, client.NewKey(), q); err == nil || exchange.AsError(err).Code != exchange.CodeLost {
+		if _, err := renshe.Ask(ctx, client.NewKey(),
+			q); err == nil || exchange.AsError(err).Code != exchange.CodeLost {
 			t.Errorf("a request on a lost consent: %v", err)
 		}
 		if got := info(renshe.Authority(ctx, q.Authority)).State; got != "invalid" {
@@ -203,7 +204,8 @@ func changeSystems(t *testing.T, c nodetest.Processes, p *people) {
 		writeFile(t, config, strings.Replace(original, "systems:\n", "systems:\n"+system, 1))
 	}
 	history := func() (h admin.SystemChanges) {
-		if err := json.Unmarshal([]byte(p.must("system", "history", "--config", config, "-o", "json")), &h); err != nil {
+		if err := json.Unmarshal([]byte(p.must("system", "history", "--config", config, "-o",
+			"json")), &h); err != nil {
 			t.Fatal(err)
 		}
 		return h

@@ -66,7 +66,8 @@ func TestHangupReloads(t *testing.T) {
 	writeFile(t, config, withSystem("first")+"log_level: debug\n")
 	h.run("keyring", "rotate", "--keyring", "zhujian/keys.xq", "--sign", "--enc")
 	h.run("pki", "csr", "--dept", "zhujian", "--keyring", "zhujian/keys.xq", "--out", dir, "--host", "127.0.0.1")
-	h.run("pki", "renew", "--ca", "issuing", "--dept", "zhujian", "--csr", "zhujian/sign.csr", "--csr", "zhujian/enc.csr",
+	h.run("pki", "renew", "--ca", "issuing", "--dept", "zhujian", "--csr", "zhujian/sign.csr", "--csr",
+		"zhujian/enc.csr",
 		"--out", dir, "--early")
 	hangUp()
 	untilLogged(t, log, `"reloaded":["systems","certificates","sources"],"failed":[]`)

@@ -138,7 +138,8 @@ func askTrial(cmd *cobra.Command, t *trial.Trial, name, id string) error {
 	if err := json.Unmarshal(line, &result); err != nil {
 		return err
 	}
-	if err := show(cmd, result.Answer, func(w io.Writer) { printTrialAnswer(cmd, w, item, result.Answer) }); err != nil {
+	if err := show(cmd, result.Answer,
+		func(w io.Writer) { printTrialAnswer(cmd, w, item, result.Answer) }); err != nil {
 		return err
 	}
 	evidence, err := t.Export(cmd.Context(), line)

@@ -58,7 +58,8 @@ func TestFirstTrustFileLasts(t *testing.T) {
 	proven(demo.Minzheng)
 	h.untilVote(demo.Gongan, node.Absent)
 
-	// The backup is older than every change. Afterwards only the ledger has the checkpoint that approved the withdrawal.
+	// The backup is older than every change. Afterwards only the ledger has the checkpoint that approved the
+	// withdrawal.
 	h.kill(demo.Zhujian)
 	if err := os.RemoveAll(filepath.Join(h.dir, "zhujian", "data")); err != nil {
 		t.Fatal(err)

@@ -129,7 +129,8 @@ func CertifyWebKey(
 		} else if len(h) <= 253 && hostForm.MatchString(h) {
 			template.DNSNames = append(template.DNSNames, h)
 		} else {
-			return nil, fmt.Errorf("issue web certificate: %w: %q is neither an IP address nor a host name in lower case", ErrRequest, h)
+			return nil, fmt.Errorf(
+				"issue web certificate: %w: %q is neither an IP address nor a host name in lower case", ErrRequest, h)
 		}
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, ca, key, pair.PrivateKey)

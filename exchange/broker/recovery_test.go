@@ -54,7 +54,8 @@ func TestRecovery(t *testing.T) {
 			if w.erase(asker, entryOf(t, a)); sent(asker) {
 				t.Error("an erased detail is sent")
 			}
-			if _, err := h.Recovery().Details(t.Context(), asker, []byte("no CBOR")); !exchange.Is(err, exchange.Invalid) {
+			if _, err := h.Recovery().Details(t.Context(), asker, []byte("no CBOR")); !exchange.Is(err,
+				exchange.Invalid) {
 				t.Errorf("a malformed request: %v", err)
 			}
 		},

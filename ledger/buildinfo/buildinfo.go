@@ -20,7 +20,8 @@ type Info struct {
 
 // Read returns the running program's build.
 func Read() Info {
-	return Info{Version: Version, Commit: Commit(), Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
+	return Info{Version: Version, Commit: Commit(), Go: runtime.Version(),
+		Platform: runtime.GOOS + "/" + runtime.GOARCH}
 }
 
 // String returns the build on one line, the version first.

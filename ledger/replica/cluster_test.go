@@ -231,7 +231,8 @@ func newCluster(t *testing.T) *cluster {
 }
 
 func (c *cluster) config(n *node) Config {
-	return Config{Self: n.dept, Dir: n.dir, Voters: c.voters, Genesis: [][]byte{[]byte("genesis")}, Members: c.peers, CaughtUp: c.caughtUp, KeepLog: c.keepLog,
+	return Config{Self: n.dept, Dir: n.dir, Voters: c.voters, Genesis: [][]byte{[]byte("genesis")}, Members: c.peers,
+		CaughtUp: c.caughtUp, KeepLog: c.keepLog,
 		CatchUp: func(_ context.Context, from exchange.Dept, manifest []byte) error {
 			return c.catchUp(n.dept, from, manifest)
 		}, Crash: func(point string) { c.crash(n.dept, point) },

@@ -301,7 +301,8 @@ func (r *Replica) openStores(logger hclog.Logger) (s stores, err error) {
 		return s, err
 	}
 	r.fsm = newFSM(r.applier, r.fault, r.done)
-	g := &guard{WAL: timed{r.log, &r.pace, r.cfg.Crash}, applied: &r.fsm.delivered, kept: kept, votes: s.votes, self: r.cfg.Self, addr: string(r.cfg.Self), fault: r.fault, crash: r.cfg.Crash}
+	g := &guard{WAL: timed{r.log, &r.pace, r.cfg.Crash}, applied: &r.fsm.delivered, kept: kept, votes: s.votes,
+		self: r.cfg.Self, addr: string(r.cfg.Self), fault: r.fault, crash: r.cfg.Crash}
 	g.dir = dir
 	s.logs, err = raft.NewLogCache(logCache, g)
 	return s, err
@@ -407,8 +408,8 @@ func (c Config) listedAddress(dept exchange.Dept) (string, bool) {
 	return "", false
 }
 
-// dialer connects to a department at its current address. What raft would allow for it is less than a handshake may take on
-// a busy machine; one that was begun is finished, for the next message.
+// dialer connects to a department at its current address. What raft would allow for it is less than a handshake may
+// take on a busy machine; one that was begun is finished, for the next message.
 func (r *Replica) dialer(dial Dial) func(dept string, timeout time.Duration) (net.Conn, error) {
 	return func(dept string, _ time.Duration) (net.Conn, error) {
 		addr, ok := r.cfg.Locate(exchange.Dept(dept))

@@ -3,12 +3,13 @@
 package compat
 
 import (
-	"flag"
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -17,14 +18,13 @@ import (
 	"xinqiao/exchange/nodetest/wait"
 )
 
-var chaosSeed = flag.Uint64("chaos.seed", 1, "seed of the order of faults in TestNodeChaos")
-
 // TestNodeChaos kills, upgrades, backs up, restores, moves and adds whole nodes with the operator's commands, while
 // departments register and withdraw consents, change a licence and exchange data through the API.
 func TestNodeChaos(t *testing.T) {
 	release, current := trees(t)
-	t.Log("seed", *chaosSeed)
-	c := &chaos{cluster: bootstrap(t, release), current: current, rand: rand.New(rand.NewPCG(*chaosSeed, 0)),
+	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("CHAOS_SEED"), "1"), 10, 64)
+	check(t, err)
+	c := &chaos{cluster: bootstrap(t, release), current: current, rand: rand.New(rand.NewPCG(seed, 0)),
 		versions: map[string]tree{"minzheng": release, "zhujian": release, "gongan": release}}
 	firstTrust := readFile(t, filepath.Join(c.dir, "trust.json"))
 	c.start(release, "minzheng", "zhujian", "gongan")
@@ -159,8 +159,8 @@ func (c *chaos) join(dept string) fault {
 	}}
 }
 
-// rollBack puts a voter on an older copy of its disk, and starts it before any peer can tell it so. It must stop once it
-// learns that it has cosigned more, and work again after xinqiao rejoin.
+// rollBack puts a voter on an older copy of its disk, and starts it before any peer can tell it so. It must stop once
+// it learns that it has cosigned more, and work again after xinqiao rejoin.
 func (c *chaos) rollBack(dept string) {
 	c.t.Log("roll back " + dept)
 	data := filepath.Join(c.dir, dept, "data")

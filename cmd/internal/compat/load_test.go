@@ -111,7 +111,8 @@ func (l *load) awaitProgress() {
 	l.t.Helper()
 	for _, w := range l.workers {
 		target := w.rounds.Load() + 2
-		wait.Until(l.t, string(w.item)+" is exchanged", func() bool { return w.rounds.Load() >= target || l.t.Failed() })
+		wait.Until(l.t, string(w.item)+" is exchanged",
+			func() bool { return w.rounds.Load() >= target || l.t.Failed() })
 	}
 	if l.t.Failed() {
 		l.t.FailNow()
@@ -143,8 +144,9 @@ func (w *worker) register() (consent, bool) {
 	key := client.NewKey()
 	c := consent{number: exchange.Case("CASE-" + key[:12])}
 	covered := exchange.Covered{Provider: exchange.Dept(w.holder), Subject: subject(), Matter: "000725001000",
-		Case: c.number, Purposes: []exchange.Purpose{"eligibility"}, NotAfter: time.Now().Add(time.Hour), MaxReads: 1000,
-		Views: []exchange.ItemView{{Item: w.item, View: exchange.View{Field: "origin", Mode: exchange.Value}}}}
+		Case: c.number, Purposes: []exchange.Purpose{"eligibility"}, NotAfter: time.Now().Add(time.Hour),
+		MaxReads: 1000,
+		Views:    []exchange.ItemView{{Item: w.item, View: exchange.View{Field: "origin", Mode: exchange.Value}}}}
 	info, ok := persist(w, "register", func(ctx context.Context) (exchange.AuthorityInfo, error) {
 		notice, _, err := w.api.Notice(ctx, covered, "")
 		if err != nil {
@@ -247,7 +249,8 @@ func (w *worker) toggleLicence() {
 			return
 		}
 		_, ok = persist(w, step.verb, func(context.Context) (string, error) {
-			out, err := w.sh.try("xinqiao licence %s %s --reason review --config %s/node.yaml", step.verb, w.licence, w.holder)
+			out, err := w.sh.try("xinqiao licence %s %s --reason review --config %s/node.yaml",
+				step.verb, w.licence, w.holder)
 			if err != nil { // the exit code does not say whether the error is temporary
 				err = &exchange.Error{Kind: exchange.Unavailable, Msg: err.Error()}
 			}

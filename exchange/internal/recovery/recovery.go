@@ -239,7 +239,8 @@ func (r *run) store(ctx context.Context, indices []uint64, details [][]byte) err
 		if err := r.cfg.Adopt(ctx, e, body); err != nil {
 			return err
 		}
-		entries, changes = append(entries, e), append(changes, r.party.Bodies.Set(party.BodyKey(e.Author, e.ID), sealed))
+		entries, changes = append(entries, e), append(changes,
+			r.party.Bodies.Set(party.BodyKey(e.Author, e.ID), sealed))
 	}
 	if len(changes) > 0 {
 		if err := r.party.DB.Commit(changes...); err != nil {

@@ -30,7 +30,8 @@ func stopProcess(ctx context.Context, socket string) error {
 	return poll(ctx, stopWithin, func(context.Context) error {
 		// In a container without an init process, an orphan remains a zombie.
 		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-		if err != nil || bytes.Contains(status, []byte("State:\tZ")) && bytes.Contains(status, []byte("Threads:\t1\n")) {
+		if err != nil || bytes.Contains(status, []byte("State:\tZ")) && bytes.Contains(status,
+			[]byte("Threads:\t1\n")) {
 			return nil
 		}
 		return fmt.Errorf("process %d is still running", pid)

@@ -261,7 +261,8 @@ func (c Config) check() error {
 			errs = append(errs, fmt.Errorf("%s is not host:port", name))
 		}
 	}
-	for name, addr := range map[string]string{"raft": c.Advertise.Raft, "peer": c.Advertise.Peer, "web": c.Advertise.Web} {
+	for name, addr := range map[string]string{"raft": c.Advertise.Raft, "peer": c.Advertise.Peer,
+		"web": c.Advertise.Web} {
 		if err := governance.CheckAddress(addr); addr != "" && err != nil {
 			errs = append(errs, fmt.Errorf("advertise.%s: %w", name, err))
 		}

@@ -94,18 +94,23 @@ func (h *Host) admit(who cert.Identity) error {
 // makes chains of them again. Naming a CA here trusts nothing: the channel holds
 // each to the root.
 func (h *Host) issuers() [][]byte {
-	var list [][]byte
-	add := func(chain []byte) {
-		ca := cert.Issuer(chain)
-		if ca != nil && !slices.ContainsFunc(list, func(have []byte) bool { return bytes.Equal(have, ca) }) {
-			list = append(list, ca)
-		}
-	}
+	var certs []ledger.Certs
 	for dept := range h.Members() {
 		applied, _ := h.Ledger.AppliedCerts(dept)
-		for _, pair := range append(applied.Pairs(), h.ID.Anchors.Certs[dept].Pairs()...) {
-			add(pair.Sign)
-			add(pair.Enc)
+		certs = append(certs, applied, h.ID.Anchors.Certs[dept])
+	}
+	return Issuers(certs)
+}
+
+// Issuers returns the distinct issuing CAs in members' certificate chains.
+func Issuers(certs []ledger.Certs) (list [][]byte) {
+	for _, c := range certs {
+		for _, pair := range c.Pairs() {
+			for _, ca := range [][]byte{cert.Issuer(pair.Sign), cert.Issuer(pair.Enc)} {
+				if ca != nil && !slices.ContainsFunc(list, func(have []byte) bool { return bytes.Equal(have, ca) }) {
+					list = append(list, ca)
+				}
+			}
 		}
 	}
 	return list

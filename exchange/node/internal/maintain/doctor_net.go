@@ -69,8 +69,16 @@ func (d *doctor) peers(ctx context.Context, id *host.Identity) {
 	if err != nil {
 		return // the configuration was checked
 	}
+	// Peers present their leaf certificates only, so the channel needs the issuing CAs.
+	known := d.knownMembers(ctx, id)
+	certs := slices.AppendSeq(slices.Collect(maps.Values(id.Anchors.Certs)), maps.Values(known.Certs))
+	issuers := host.Issuers(certs)
 	end, err := channel.New(channel.Config{Root: id.Anchors.RootDER, Credentials: id.Credentials.Load().Channel(), Mode: mode,
-		Admit: func(who cert.Identity) error { return id.Revocations.Check(who, d.clock()) }, Clock: d.clock, Log: d.log})
+		Issuers: func() [][]byte { return issuers },
+		Admit: func(who cert.Identity) error {
+			return id.Revocations.Check(who,
+				d.clock())
+		}, Clock: d.clock, Log: d.log})
 	if err != nil {
 		d.add("peers", FindingFail, ReasonPeerRefuses, err.Error())
 		return
@@ -82,7 +90,7 @@ func (d *doctor) peers(ctx context.Context, id *host.Identity) {
 			},
 			Address: func(dept exchange.Dept) (string, bool) { m, ok := members[dept]; return m.Peer, ok }})
 	}
-	members := d.knownMembers(ctx, id)
+	members := known.Members
 	first := reach(members)
 	defer first.Close()
 	for _, dept := range slices.Sorted(maps.Keys(members)) { // who belongs to the ledger now
@@ -107,13 +115,14 @@ func (d *doctor) peers(ctx context.Context, id *host.Identity) {
 }
 
 // knownMembers returns the members with the newest addresses that this node has.
-func (d *doctor) knownMembers(ctx context.Context, id *host.Identity) map[exchange.Dept]ledger.Member {
+func (d *doctor) knownMembers(ctx context.Context, id *host.Identity) governance.Membership {
 	if d.runs {
 		ctx, cancel := context.WithTimeout(ctx, reachWithin)
 		defer cancel()
 		s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{})
 		if err == nil && len(s.Members) > 0 {
-			return s.ActiveMembers()
+			return governance.Membership{Members: s.ActiveMembers(),
+				Certs: id.Anchors.VerifyMembers(id.Engine, s.Signed, d.clock()).Certs}
 		}
 	}
 	known := governance.Membership{}
@@ -124,14 +133,16 @@ func (d *doctor) knownMembers(ctx context.Context, id *host.Identity) map[exchan
 	}
 	known.Merge(listed)
 	known.Merge(d.recorded)
-	return known.Members
+	return known
 }
 
 // recordedMembers returns the active members of a stopped node's ledger.
 func recordedMembers(l *ledger.Ledger) governance.Membership {
-	m := governance.Membership{Members: l.AppliedMembers(), Serials: map[exchange.Dept]uint64{}}
+	m := governance.Membership{Members: l.AppliedMembers(), Serials: map[exchange.Dept]uint64{},
+		Certs: map[exchange.Dept]ledger.Certs{}}
 	for dept := range m.Members {
 		_, m.Serials[dept] = l.AppliedMember(dept)
+		m.Certs[dept], _ = l.AppliedCerts(dept)
 	}
 	return m
 }

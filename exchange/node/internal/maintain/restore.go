@@ -328,8 +328,8 @@ func (s *restoring) end() error {
 	if err := replica.Restore(host.RaftDir(c), s.at.Place, manifest); err != nil {
 		return err
 	}
-	if err := durable.WriteFile(host.RestoredCatalogueMarker(c), []byte(
-		"This node was restored. It publishes no catalogue by itself: see xinqiao manual operate/backup.\n")); err != nil {
+	const marker = "This node was restored. It publishes no catalogue by itself: see xinqiao manual operate/backup.\n"
+	if err := durable.WriteFile(host.RestoredCatalogueMarker(c), []byte(marker)); err != nil {
 		return err
 	}
 	s.Alone = s.at.Place.Term > 0
