@@ -106,6 +106,6 @@ func TestShareByHand(t *testing.T) {
 	if years := h.sharing().Shares.Calendar; len(years) != 1 || years[0].Year != 2027 {
 		t.Errorf("the calendar of the new baseline is %+v", years)
 	}
-	writeFile(t, filepath.Join(h.dir, "next.yaml"), strings.Replace(baseline, "dept: zhujian", "dept: nobody", 1))
+	writeFile(t, filepath.Join(h.dir, "next.yaml"), strings.Replace(baseline, "allow: {", "allow: {dept: nobody, ", 1))
 	h.refused(exitFailed, "policy", "baseline", "next.yaml", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
 }

@@ -1,6 +1,7 @@
 package itemdraft
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -18,6 +19,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/node"
 	"xinqiao/policy"
+	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
 )
 
@@ -62,6 +64,9 @@ func newRequest(t *testing.T, register string) Request {
 	tutorial, err := os.ReadFile("../../../../deploy/docs/start.md")
 	check(t, err)
 	text := regexp.MustCompile(`(?s)\n(baseline: trial.*?)EOF`).FindSubmatch(tutorial)[1]
+	law, err := profile.Text("cn")
+	check(t, err)
+	text = bytes.Replace(text, []byte("profile: cn"), []byte("profile: {name: cn, sm3: "+sm3(law)+"}"), 1)
 	r.Book.Baseline, err = rule.ParseBaseline(rule.BaselineFile, text, words)
 	check(t, err)
 	words.Published = false
