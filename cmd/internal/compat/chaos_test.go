@@ -5,10 +5,12 @@ package compat
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -35,7 +37,7 @@ func TestNodeChaos(t *testing.T) {
 	c.inRandomOrder(c.killOne(), c.killAll(), c.restore("minzheng"), c.restore("zhujian"),
 		c.move("minzheng"), c.move("gongan"), c.join("renshe"))
 	c.load.stop()
-	c.rollBack("gongan")
+	c.rollBack("gongan", "renshe")
 
 	c.shell(current).write("first-trust.json", firstTrust)
 	c.load.audit("first-trust.json")
@@ -161,31 +163,30 @@ func (c *chaos) join(dept string) fault {
 
 // rollBack puts a voter on an older copy of its disk, and starts it before any peer can tell it so. It must stop once
 // it learns that it has cosigned more, and work again after xinqiao rejoin.
-func (c *chaos) rollBack(dept string) {
+func (c *chaos) rollBack(dept, spare string) {
 	c.t.Log("roll back " + dept)
 	data := filepath.Join(c.dir, dept, "data")
+	c.stop(spare) // every checkpoint now needs dept's cosignature
+	delete(c.processes, spare)
 	c.stop(dept)
 	check(c.t, exec.Command("cp", "-a", "--sparse=always", data, data+".old").Run())
 	c.start(c.current, dept)
 	c.load.once()
 	c.load.awaitCosigned()
-	var peers []string
-	for name := range c.processes {
+	running := slices.Collect(maps.Keys(c.processes))
+	for _, name := range running {
 		c.stop(name)
-		if name != dept {
-			peers = append(peers, name)
-		}
 	}
 	c.remove(dept + "/data")
 	check(c.t, os.Rename(data+".old", data))
 	c.launch(c.current, dept)
 	wait.For(c.t, dept+" runs alone", func() error { _, err := c.get(dept, "/metrics"); return err })
-	c.start(c.current, peers...)
+	c.start(c.current, slices.DeleteFunc(running, func(name string) bool { return name == dept })...)
 	wait.For(c.t, dept+" notices the rollback", func() error { _, err := os.Stat(data + "/forgotten"); return err })
 	if err := c.processes[dept].Wait(); err == nil {
 		c.t.Fatalf("%s exited with code 0 after a rollback", dept)
 	}
 	c.shell(c.current).run("xinqiao rejoin --config %s/node.yaml", dept)
-	c.start(c.current, dept)
+	c.start(c.current, dept, spare)
 	c.awaitVote(dept)
 }

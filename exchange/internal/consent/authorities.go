@@ -324,8 +324,11 @@ func (m *Manager) Record(ctx context.Context, id string) (r authority.Record, kn
 func (m *Manager) ledgerStatus(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
 	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Authority",
 		Msg: "this department is not a party to such a legal basis", Hint: "check the id"}
-	var f *ledger.Fact
 	info := exchange.AuthorityInfo{ID: id}
+	f, err := m.fact(ctx, id)
+	if err != nil {
+		return info, err
+	}
 	own, known, err := m.Record(ctx, id)
 	if err != nil {
 		return info, err

@@ -29,12 +29,24 @@ func holds(authorities records.Table[authorityRecord], e gm.Engine, id string, c
 	return known && own.find(e, commitment) >= 0, err
 }
 
-// lost reports whether the ledger has a legal basis of this department in force whose current version this node cannot
-// open. That happens after a restore. While the provider may still return it, the error is Unavailable.
-func (m *Manager) lost(ctx context.Context, id string) (bool, error) {
+// fact returns the ledger's fact about a legal basis, or nil. A node that is behind, as after a restore, catches up
+// before it concludes that there is none.
+func (m *Manager) fact(ctx context.Context, id string) (*ledger.Fact, error) {
 	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
-	if err != nil || f == nil || f.Grantee != m.party.Self || !f.Active {
-		return false, party.LedgerError("broker.Authority", err)
+	if err == nil && f == nil && m.party.CatchUp != nil {
+		if err := m.party.CatchUp(ctx); err != nil {
+			return nil, err
+		}
+		f, err = m.party.Fact(ctx, ledger.FactAuthority, id)
+	}
+	return f, party.LedgerError("broker.Authority", err)
+}
+
+// lost reports whether f is a legal basis of this department whose current version this node cannot open. That happens
+// after a restore. While the provider may still return it, the error is Unavailable.
+func (m *Manager) lost(ctx context.Context, id string, f *ledger.Fact) (bool, error) {
+	if f == nil || f.Grantee != m.party.Self {
+		return false, nil
 	}
 	held, err := holds(m.authorities, m.party.Engine, id, f.Commitment)
 	if err != nil || held {
@@ -52,7 +64,18 @@ func (m *Manager) RefuseLost(ctx context.Context, op, id string) error {
 	if id == "" {
 		return nil
 	}
-	if lost, err := m.lost(ctx, id); !lost {
+	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	if err == nil && f == nil { // recovery first catches up
+		if err := m.cfg.AwaitRecovery(ctx, ""); err != nil {
+			return err
+		}
+		f, err = m.party.Fact(ctx, ledger.FactAuthority, id)
+	}
+	if err != nil {
+		return party.LedgerError(op, err)
+	}
+	// A withdrawn one is waited for too, so that the denial gives the right reason.
+	if lost, err := m.lost(ctx, id, f); !lost || !f.Active {
 		return err
 	}
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeLost, Op: op, Pointer: "/authority",
@@ -63,7 +86,11 @@ func (m *Manager) RefuseLost(ctx context.Context, op, id string) error {
 // Status returns the state of a legal basis that this department is a party to. One that was lost in a restore is
 // invalid here, although it can still be withdrawn.
 func (m *Manager) Status(ctx context.Context, id string) (exchange.AuthorityInfo, error) {
-	lost, err := m.lost(ctx, id)
+	f, err := m.fact(ctx, id)
+	lost := false
+	if err == nil && f != nil && f.Active {
+		lost, err = m.lost(ctx, id, f)
+	}
 	if err != nil {
 		return exchange.AuthorityInfo{}, err
 	}

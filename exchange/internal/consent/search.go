@@ -113,7 +113,11 @@ func (m *Manager) givenNow(ctx context.Context, id string) (g exchange.Given, st
 	if err != nil || ended(info) || info.State == string(policy.StateExpired) {
 		return g, false, err
 	}
-	if lost, _ := m.lost(ctx, id); lost { // it stays listed, so that the person can withdraw it
+	f, err := m.fact(ctx, id)
+	if err != nil {
+		return g, false, err
+	}
+	if lost, _ := m.lost(ctx, id, f); lost { // it stays listed, so that the person can withdraw it
 		info.State = string(policy.StateInvalid)
 	}
 	r, known, err := m.Record(ctx, id)

@@ -38,6 +38,29 @@ func (c *Cluster) checkRollback(note []byte) error {
 	return err
 }
 
+// recall reports whether this node knows what it has cosigned. If no peer responded during startup, it asks the leader
+// first: a new cosignature would destroy the proof of a rollback.
+func (c *Cluster) recall(ctx context.Context) bool {
+	if c.rolledBack.Load() {
+		return false
+	}
+	if c.host.Recalled.Load() {
+		return true
+	}
+	leader, err := c.otherLeader()
+	if err != nil {
+		return c.Replica.IsLeader() && !c.Replica.Rejoins()
+	}
+	notes, err := c.host.Peers.Notes(ctx, leader)
+	for _, note := range notes {
+		err = errors.Join(err, c.checkRollback(note))
+	}
+	if err == nil {
+		c.host.Recalled.Store(true)
+	}
+	return err == nil
+}
+
 // AwaitCurrent returns once this node has verified what the newest checkpoint of the
 // leader covers, or ctx ends. Its disk may be an older copy, with details that were
 // erased since: until then no detail is shown, and no earlier answer handed out.

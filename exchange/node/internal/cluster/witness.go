@@ -44,7 +44,7 @@ func (w witness) Cosign(ctx context.Context, size uint64, root gm.Digest) (check
 	if err := w.cluster.signedVoters(); err != nil {
 		return checkpoint.Cosignature{}, err
 	}
-	if w.cluster.Replica.Rejoins() && !w.cluster.host.Recalled.Load() { // it may have cosigned more than it remembers
+	if !w.cluster.recall(ctx) { // it may have cosigned more than it remembers
 		return checkpoint.Cosignature{}, headError("node.Cosign", ledger.ErrClosed)
 	}
 	c, err := w.cluster.host.Ledger.Cosign(ctx, size, root)

@@ -148,7 +148,7 @@ func (w within) Given(ctx context.Context, system string, q exchange.GivenSearch
 
 // PrintedReceipt returns what a person takes home.
 func (w within) PrintedReceipt(ctx context.Context, id string) (string, error) {
-	if err := w.service.broker.Belongs(id, w.unit); err != nil {
+	if err := w.owns(ctx, id); err != nil {
 		return "", err
 	}
 	return w.service.broker.PrintedReceipt(ctx, id)
@@ -156,15 +156,23 @@ func (w within) PrintedReceipt(ctx context.Context, id string) (string, error) {
 
 // Narrow has a consent of the unit's cover less.
 func (w within) Narrow(ctx context.Context, system, id string, from exchange.Heard, to exchange.Narrowing) (exchange.AuthorityInfo, error) {
-	if err := w.heard(id, from); err != nil {
+	if err := w.heard(ctx, id, from); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
 	return w.service.broker.Narrow(ctx, system, id, from, to)
 }
 
+// owns refuses a legal basis that is not the unit's. A restored node first recovers those that it lacks.
+func (w within) owns(ctx context.Context, id string) error {
+	if err := w.service.broker.Recovery().Await(ctx, ""); err != nil {
+		return err
+	}
+	return w.service.broker.Belongs(id, w.unit)
+}
+
 // heard refuses another's record, and another unit's people as those who have heard the person.
-func (w within) heard(id string, from exchange.Heard) error {
-	err := w.service.broker.Belongs(id, w.unit)
+func (w within) heard(ctx context.Context, id string, from exchange.Heard) error {
+	err := w.owns(ctx, id)
 	if err == nil && from.By != "" {
 		err = w.ours("/officer", []exchange.Operator{from.By}, w.unit)
 	}
@@ -173,7 +181,7 @@ func (w within) heard(id string, from exchange.Heard) error {
 
 // Withdraw takes back a record of the unit's.
 func (w within) Withdraw(ctx context.Context, system, id string, from exchange.Heard, reason string) (exchange.AuthorityInfo, error) {
-	if err := w.heard(id, from); err != nil {
+	if err := w.heard(ctx, id, from); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
 	return w.service.broker.Withdraw(ctx, system, id, from, reason)
