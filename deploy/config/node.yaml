@@ -1,6 +1,6 @@
 # Example node configuration, read by `xinqiao serve --config /etc/xinqiao/node.yaml`.
 # Unknown and duplicate keys are errors. Paths are relative to this file.
-# deploy/docs/reference/configuration.md lists every key.
+# `xinqiao manual reference/configuration` lists every key.
 
 # Department id, as admitted by the sharing authority (政务数据共享主管部门).
 department: minzheng
@@ -29,7 +29,7 @@ enc_cert: enc.pem
 # connect, even while the ledger is unavailable. Without this file, only revocations in the ledger apply.
 # crl: crl.pem
 
-# Revocation lists for the keys of citizens and organisations (deploy/docs/privacy/citizen-keys.md). Without this
+# Revocation lists for the keys of citizens and organisations (xinqiao manual privacy/citizen-keys). Without this
 # file, requests under a consent signed with such a key are denied.
 # person_crl: person-crl.pem
 # The node can download these lists hourly. ca is the certificate of the list's signer.
@@ -58,19 +58,19 @@ web:
 # Directory with one YAML file per access rule, and restrictions.yaml, which limits the department's own requests.
 rules: rules
 
-# The items that this department publishes (deploy/docs/govern/catalogue.md).
+# The items that this department publishes (xinqiao manual govern/catalogue).
 catalogue: catalogue.json
 
 # Directory of the built-in source.
 vault: /var/lib/xinqiao/vault
 
 # Mounted output of `xinqiao ledger archive`. After the retention period, `xinqiao ledger prune` removes archived
-# entries from the node (deploy/docs/operate/archive.md). The first two periods below are the legal minimums.
+# entries from the node (xinqiao manual operate/archive). The first two periods below are the legal minimums.
 # files_days applies to the attachments of replaced, revoked and expired licences.
 # archives: [/srv/archive]
 # retention: {records_years: 3, logs_months: 6, files_days: 30}
 
-# Data sources, by name (deploy/docs/integrate/sources.md). The vault serves items that have no source. The node does
+# Data sources, by name (xinqiao manual integrate/sources). The vault serves items that have no source. The node does
 # not start if a source does not match the catalogue.
 #
 # sources:
@@ -86,19 +86,21 @@ vault: /var/lib/xinqiao/vault
 
 # Case handlers (经办人), and supervisors (负责人) who approve access to minors' data. The list takes effect once two
 # administrators have signed it with `xinqiao roster sign`. The ledger stores only salted digests.
-# Set key to an SM2 public key file to let an officer sign requests (deploy/examples/sign.sh); rules can require this.
+# Set key to an SM2 public key file to let an officer sign requests; rules can require this.
+# For an example, run xinqiao manual examples/sign.sh.
 # Otherwise the calling system vouches for the officer.
-# Set unit for the staff of a township or counter that has no node (deploy/docs/integrate/units.md).
+# Set unit for the staff of a township or counter that has no node (xinqiao manual integrate/units).
 operators:
   - {id: op-0417, role: case_handler}
   - {id: op-0502, role: reviewer}
   - {id: op-0601, role: supervisor}
 
-# Systems that may call the API (deploy/docs/integrate/systems.md). Apply changes with `xinqiao system reload`.
+# Systems that may call the API (xinqiao manual integrate/systems). Apply changes with `xinqiao system reload`.
 # token_sm3 is the output of `printf %s TOKEN | openssl dgst -sm3` for a random token of at least 32 characters. The
 # hash below is a placeholder: replace it.
-# A system can instead sign requests with SM2 (RFC 9421), as deploy/examples/ask.sh does. Set key to the output of
-# `openssl pkey -in KEY -pubout`. With signed: true, the token is refused, so a leaked token is useless.
+# A system can instead sign requests with SM2 (RFC 9421); see xinqiao manual examples/ask.sh.
+# Set key to the output of `openssl pkey -in KEY -pubout`. With signed: true, the token is refused, so a leaked token is
+# useless.
 # With certificates, the system must present one of them (mutual TLS).
 systems:
   - name: marriage-counter
@@ -117,12 +119,12 @@ systems:
   # to a system at a service counter.
 
   # The notice scope lists the notices and consent confirmations of the whole department. Give it only to the system
-  # that contacts citizens (deploy/docs/privacy/notices.md).
+  # that contacts citizens (xinqiao manual privacy/notices).
 
 # Telephone number or address printed in notices to citizens.
 # contact: 12345
 
-# The department's own consent texts (deploy/docs/privacy/notices.md).
+# The department's own consent texts (xinqiao manual privacy/notices).
 # notices: [consent-app-1.json]
 
 # Percentage of used consents that are sampled for a follow-up check with the citizen. The default is 10.
