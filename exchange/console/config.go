@@ -25,6 +25,12 @@ type Ledger interface {
 	Evidence(ctx context.Context, officer string, indices []uint64) ([]byte, error)
 }
 
+// Audit reads more about accesses than their ledger rows.
+type Audit interface {
+	// Rows returns the entries at the indices, and records that the officer read them for the stated reason.
+	Rows(ctx context.Context, officer string, indices []uint64, about map[string]string) ([]exchange.LedgerRow, error)
+}
+
 // Catalogue names items and fields for people.
 type Catalogue interface {
 	Catalogue(ctx context.Context) ([]exchange.CatalogueItem, error)
@@ -45,6 +51,9 @@ type Config struct {
 	// Admits reports whether an officer may read now. It is asked with each request: a
 	// session lasts no longer than its officer's key.
 	Admits func(ctx context.Context, officer string) bool
+	// Role returns an officer's role, or "" if they may not log in. If it is nil, Admits decides and every officer is
+	// an audit administrator. If it is set, Admits is not used.
+	Role func(ctx context.Context, officer string) exchange.AdminRole
 	// Engines verify cosignatures; one counts when all of them accept it. The
 	// first also hashes.
 	Engines []gm.Engine
@@ -63,16 +72,32 @@ type Config struct {
 	Log       *slog.Logger
 	// Observe, when not nil, is called once per request with the route's pattern.
 	Observe func(route string, status int, seconds float64)
+
+	// The console leaves out the pages of those that are nil.
+	Audit       Audit
+	Flags       Flags
+	Reviews     Reviews
+	Emergencies Emergencies
+	Approvals   Approvals
+	Signatures  Signatures
 }
 
 func (c *Config) check() error {
 	switch {
-	case c.Ledger == nil || c.Login == nil || c.Admits == nil || c.Members == nil || c.Explain == nil:
+	case c.Ledger == nil || c.Login == nil || c.Admits == nil && c.Role == nil || c.Members == nil || c.Explain == nil:
 		return errors.New("console: Ledger, Login, Admits, Members and Explain are required")
 	case len(c.Engines) == 0 || c.Clock == nil || c.Log == nil:
 		return errors.New("console: Engines, Clock and Log are required")
 	case !c.Self.Valid():
 		return errors.New("console: Self is not the name of a department")
+	}
+	if admits := c.Admits; c.Role == nil {
+		c.Role = func(ctx context.Context, officer string) exchange.AdminRole {
+			if admits(ctx, officer) {
+				return exchange.AuditAdmin
+			}
+			return ""
+		}
 	}
 	if c.Name == nil {
 		c.Name = func(d exchange.Dept, _ string) string { return string(d) }

@@ -19,7 +19,7 @@ import (
 	"xinqiao/exchange/lang"
 )
 
-//go:embed templates/*.html static/* i18n/*.json
+//go:embed templates static i18n
 var files embed.FS
 
 type console struct {
@@ -31,6 +31,7 @@ type console struct {
 	icon     string
 	sessions *sessions
 	tries    limiter
+	areas    []area
 }
 
 // New returns the handler of everything under /console/. Sessions live in it,
@@ -41,7 +42,7 @@ func New(cfg Config) (http.Handler, error) {
 	}
 	c := &console{cfg: cfg, sessions: newSessions(cfg)}
 	var err error
-	if c.words, err = lang.Load(files, "i18n"); err != nil {
+	if c.words, err = readTexts(); err != nil {
 		return nil, err
 	}
 	if c.pages, err = readPages(); err != nil {
@@ -51,34 +52,27 @@ func New(cfg Config) (http.Handler, error) {
 		return nil, err
 	}
 	mux := http.NewServeMux()
-	for _, r := range routes() {
-		mux.HandleFunc(r.pattern, func(w http.ResponseWriter, q *http.Request) { c.dispatch(w, q, r) })
+	c.areas = c.allAreas()
+	for _, a := range c.areas {
+		for _, r := range a.routes {
+			mux.HandleFunc(r.pattern, func(w http.ResponseWriter, q *http.Request) { c.dispatch(w, q, r) })
+		}
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c.serve(http.NewCrossOriginProtection().Handler(mux), w, r)
 	}), nil
 }
 
-type route struct {
-	pattern string
-	open    bool // needs no session
-	handle  func(c *console, w http.ResponseWriter, r *http.Request) error
-}
-
-func routes() []route {
-	return []route{
-		{"GET /console/{$}", false, (*console).home},
-		{"GET /console/login", true, (*console).loginPage},
-		{"POST /console/login", true, (*console).login},
-		{"POST /console/logout", true, (*console).logout},
-		{"POST /console/language", true, (*console).language},
-		{"GET /console/static/{file}", true, (*console).static},
-		{"GET /console/ledger", false, (*console).ledger},
-		{"POST /console/ledger", false, (*console).about},
-		{"GET /console/entries/{index}", false, (*console).entry},
-		{"GET /console/entries/{index}/evidence", false, (*console).evidence},
-		{"/console/", false, (*console).nowhere},
-	}
+func (c *console) frameArea() area {
+	return area{routes: []route{
+		{"GET /console/{$}", anyAdministrator, c.home},
+		{"GET /console/login", everyone, c.loginPage},
+		{"POST /console/login", everyone, c.login},
+		{"POST /console/logout", everyone, c.logout},
+		{"POST /console/language", everyone, c.language},
+		{"GET /console/static/{file}", everyone, c.static},
+		{"/console/", anyAdministrator, c.nowhere},
+	}}
 }
 
 // visit is what is known about a request. Nothing in it comes from a query.
@@ -86,6 +80,7 @@ type visit struct {
 	trace   string
 	route   string
 	officer string
+	role    exchange.AdminRole
 	lang    lang.Language
 	status  int
 	err     error
@@ -174,11 +169,13 @@ func (c *console) dispatch(w http.ResponseWriter, r *http.Request, rt route) {
 		v.route = rt.pattern
 	}
 	if !strings.HasPrefix(v.route, "/console/static/") { // an asset is no activity
-		if officer, ok := c.sessions.officer(r); ok && c.cfg.Admits(r.Context(), officer) {
-			v.officer = officer
+		if officer, ok := c.sessions.officer(r); ok {
+			if role := c.cfg.Role(r.Context(), officer); role != "" {
+				v.officer, v.role = officer, role
+			}
 		}
 	}
-	if v.officer == "" && !rt.open {
+	if v.officer == "" && !rt.roles.has("") {
 		address := "/console/login"
 		if r.Method == http.MethodGet && rt.pattern != "/console/" {
 			address += "?next=" + template.URLQueryEscaper(r.URL.RequestURI())
@@ -186,9 +183,13 @@ func (c *console) dispatch(w http.ResponseWriter, r *http.Request, rt route) {
 		http.Redirect(w, r, address, http.StatusSeeOther)
 		return
 	}
-	if err := rt.handle(c, w, r); err != nil {
+	if !rt.roles.has(v.role) {
+		c.problem(w, r, &exchange.Error{Kind: exchange.Denied})
+		return
+	}
+	if err := rt.handle(w, r); err != nil {
 		e := exchange.AsError(err)
-		if !slices.Contains([]exchange.Kind{exchange.NotFound, exchange.Invalid, exchange.Denied}, e.Kind) {
+		if !slices.Contains([]exchange.Kind{exchange.NotFound, exchange.Invalid, exchange.Denied, exchange.Conflict}, e.Kind) {
 			v.err = err
 		}
 		c.problem(w, r, e)

@@ -30,7 +30,7 @@ func TestNothingWithoutASession(t *testing.T) {
 			t.Errorf("%s: %d %s", target, w.Code, w.Header().Get("Location"))
 		}
 	}
-	w := g.do(t, "GET", "/console/ledger", nil, "Cookie", "__Host-xinqiao-session=forged")
+	w := g.do(t, "GET", "/console/ledger", nil, "Cookie", "__Host-xinqiao-session-zhujian=forged")
 	if w.Code != http.StatusSeeOther {
 		t.Errorf("a forged session: %d", w.Code)
 	}
@@ -169,7 +169,7 @@ func TestNextStaysHere(t *testing.T) {
 		g := newRig(t, newReplica(t, 4))
 		code, _ := g.codes.Issue("auditor")
 		w := g.do(t, "POST", "/console/login", url.Values{"code": {code}, "next": {next}})
-		if got := w.Header().Get("Location"); got != "/console/ledger" {
+		if got := w.Header().Get("Location"); got != "/console/" {
 			t.Errorf("%q leads to %q", next, got)
 		}
 	}
@@ -422,13 +422,16 @@ func TestLanguages(t *testing.T) {
 
 func readWords(t *testing.T, lang string) map[string]string {
 	t.Helper()
-	raw, err := os.ReadFile(filepath.Join("i18n", lang+".json"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	names, _ := filepath.Glob(filepath.Join("i18n", "*", lang+".json"))
 	m := map[string]string{}
-	if err := json.Unmarshal(raw, &m); err != nil {
-		t.Fatal(err)
+	for _, name := range names {
+		raw, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := json.Unmarshal(raw, &m); err != nil {
+			t.Fatal(err)
+		}
 	}
 	return m
 }
@@ -436,11 +439,18 @@ func readWords(t *testing.T, lang string) map[string]string {
 func TestBothLanguagesSayEverything(t *testing.T) {
 	t.Parallel()
 	zh, en := readWords(t, "zh-CN"), readWords(t, "en")
-	verbs := regexp.MustCompile(`%[a-z]`)
+	verb := regexp.MustCompile(`%(\[\d+\])?([a-z])`)
+	verbs := func(text string) (list []string) { // a translation may reorder them by index
+		for _, m := range verb.FindAllStringSubmatch(text, -1) {
+			list = append(list, m[2])
+		}
+		slices.Sort(list)
+		return list
+	}
 	for key, text := range zh {
 		if other, ok := en[key]; !ok || other == "" || text == "" {
 			t.Errorf("%s is missing in one language", key)
-		} else if !slices.Equal(verbs.FindAllString(text, -1), verbs.FindAllString(other, -1)) {
+		} else if !slices.Equal(verbs(text), verbs(other)) {
 			t.Errorf("%s has other placeholders", key)
 		}
 	}
@@ -458,8 +468,10 @@ func TestTemplatesHoldNoWordsAndNoStrayKeys(t *testing.T) {
 	if err != nil || len(names) == 0 {
 		t.Fatal(err)
 	}
+	parts, _ := filepath.Glob("templates/parts/*.html")
+	names = append(names, parts...)
 	key := regexp.MustCompile(`\.T "([^"]+)"`)
-	family := regexp.MustCompile(`printf "([a-z]+)\.%s"`)
+	family := regexp.MustCompile(`printf "([a-z_.-]+)\.%s"`)
 	for _, name := range names {
 		raw, err := os.ReadFile(name)
 		if err != nil {

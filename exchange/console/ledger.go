@@ -1,7 +1,6 @@
 package console
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -11,7 +10,6 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/lang"
 	"xinqiao/exchange/normalize"
 )
 
@@ -42,7 +40,7 @@ type ledgerView struct {
 	All      int    // rows that match, on all pages
 	Away     uint64 // entries in archives that were not searched
 	Before   timeView
-	Rows     []rowView
+	Table    rowsView
 	Next     string // address of the next page
 	First    string // address of the first, on a later page
 	Person   person // whom all of it is about, if it is about one
@@ -56,18 +54,16 @@ type person struct {
 	At  string // cursor of the next page
 }
 
-type rowView struct {
-	exchange.LedgerRow
-	When    timeView
-	Title   string // of the item, or its class
-	Outcome string
-	Fields  []fieldView
-	Erased  timeView // when there is an Erasure
-	Other   uint64   // then the other of its two entries
-}
-
-type fieldView struct {
-	Name, Title, Mode, Predicate string
+func (c *console) ledgerArea() area {
+	return area{
+		menu: []menuItem{{"menu.ledger", "/console/ledger", roleAudit}},
+		routes: []route{
+			{"GET /console/ledger", roleAudit, c.ledger},
+			{"POST /console/ledger", roleAudit, c.about},
+			{"GET /console/entries/{index}", roleAudit, c.entry},
+			{"GET /console/entries/{index}/evidence", roleAudit, c.evidence},
+		},
+	}
 }
 
 func outcomes() []string { return []string{"allowed", "no_record", "denied"} }
@@ -140,14 +136,9 @@ func (c *console) find(r *http.Request, q exchange.LedgerQuery, view *ledgerView
 	}
 	view.All = counts.Rows
 	view.Away, view.Before = counts.Unsearched.Entries, when(counts.Unsearched.Before)
-	titles, err := c.titles(r.Context(), visitOf(r).lang)
-	if err != nil {
-		return "", counts, err
-	}
-	for _, row := range rows {
-		view.Rows = append(view.Rows, titles.row(row))
-	}
-	return next, counts, nil
+	view.Table = rowsView{Caption: c.text(r, "ledger.caption", len(rows), counts.Rows), Empty: c.text(r, "ledger.nomatch")}
+	view.Table.Rows, err = c.describe(r, rows)
+	return next, counts, err
 }
 
 // query returns what the form asks for and notes the first malformed member.
@@ -196,69 +187,6 @@ func (f filter) address(cursor string) string {
 		}
 	}
 	return (&url.URL{Path: "/console/ledger", RawQuery: v.Encode()}).String()
-}
-
-// titles are the catalogue's words in one language.
-type titles struct {
-	items  map[exchange.Item]string
-	fields map[exchange.Item]map[exchange.Field]string
-}
-
-func (c *console) titles(ctx context.Context, l lang.Language) (titles, error) {
-	t := titles{items: map[exchange.Item]string{}, fields: map[exchange.Item]map[exchange.Field]string{}}
-	if c.cfg.Catalogue == nil {
-		return t, nil
-	}
-	items, err := c.cfg.Catalogue.Catalogue(ctx)
-	if err != nil {
-		return t, fmt.Errorf("read the catalogue: %w", err)
-	}
-	pick := func(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(l) }
-	for _, i := range items {
-		t.items[i.Item] = pick(i.Title, i.TitleEN)
-		t.fields[i.Item] = map[exchange.Field]string{}
-		for _, f := range i.Fields {
-			t.fields[i.Item][f.Name] = pick(f.Title, f.TitleEN)
-		}
-	}
-	return t, nil
-}
-
-// Shown returns the key of the text that says what shows that somebody asked or approved.
-func (v rowView) Shown(who exchange.Operator) string {
-	if slices.Contains(v.Signed, who) {
-		return "entry.signed"
-	}
-	return "entry.asserted"
-}
-
-func (t titles) row(r exchange.LedgerRow) rowView {
-	v := rowView{LedgerRow: r, When: when(r.Time), Title: r.Class}
-	if r.Outcome != exchange.Undecided {
-		v.Outcome = r.Outcome.String()
-	}
-	if r.Erasure != nil {
-		v.Erased, v.Other = when(r.Erasure.Time), r.Erasure.Entry
-		if v.Other == r.Index {
-			v.Other = r.Erasure.Access
-		}
-	}
-	if !r.Open {
-		// Whatever the ledger filled in all the same does not reach the page.
-		v.Item, v.Views, v.Purpose, v.Case, v.Operator, v.Unit, v.Supervisor, v.Authority, v.Signed, v.Rule, v.Reasons = "", nil, "", "", "", "", "", "", nil, "", nil
-		return v
-	}
-	if v.Title = t.items[r.Item]; v.Title == "" {
-		v.Title = string(r.Item)
-	}
-	for _, view := range r.Views {
-		f := fieldView{Name: string(view.Field), Title: t.fields[r.Item][view.Field], Mode: view.Mode.String(), Predicate: view.Predicate}
-		if f.Title == "" {
-			f.Title = f.Name
-		}
-		v.Fields = append(v.Fields, f)
-	}
-	return v
 }
 
 type entryView struct {

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange/lang"
 )
 
-const maxForm = 8 << 10
+const maxForm = 64 << 10
 
 // loginView is the log-in page. Opening the one-time link shows a button and
 // uses nothing up, so that what fetches links ahead of people burns no code.
@@ -52,14 +52,14 @@ func (c *console) login(w http.ResponseWriter, r *http.Request) error {
 	log.InfoContext(r.Context(), "console log-in", "officer", officer)
 	visitOf(r).officer = officer
 	c.sessions.end(r)
-	http.SetCookie(w, cookie(sessionCookie, c.sessions.begin(officer)))
+	http.SetCookie(w, cookie(c.sessions.cookie, c.sessions.begin(officer)))
 	http.Redirect(w, r, next, http.StatusSeeOther)
 	return nil
 }
 
 func (c *console) logout(w http.ResponseWriter, r *http.Request) error {
 	c.sessions.end(r)
-	http.SetCookie(w, cookie(sessionCookie, ""))
+	http.SetCookie(w, cookie(c.sessions.cookie, ""))
 	http.Redirect(w, r, "/console/login", http.StatusSeeOther)
 	return nil
 }
@@ -93,7 +93,7 @@ func local(next string) string {
 	u, err := url.Parse(next)
 	if err != nil || u.IsAbs() || u.Host != "" || u.User != nil || strings.ContainsAny(next, "\\\r\n\t") ||
 		!strings.HasPrefix(u.Path, "/console/") || strings.Contains(u.Path, "..") || strings.Contains(u.Path, "//") {
-		return "/console/ledger"
+		return "/console/"
 	}
 	return (&url.URL{Path: u.Path, RawQuery: u.RawQuery}).String()
 }

@@ -9,7 +9,9 @@ import (
 	"mime"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
@@ -28,16 +30,43 @@ func languageOf(r *http.Request) lang.Language {
 	return lang.Negotiate(r.Header.Values("Accept-Language")...)
 }
 
+// readTexts merges the message catalogues of all areas.
+func readTexts() (lang.Catalogue, error) {
+	dirs, err := fs.Glob(files, "i18n/*")
+	if err != nil {
+		return nil, err
+	}
+	all := lang.Catalogue{}
+	for _, dir := range dirs {
+		texts, err := lang.Load(files, dir)
+		if err != nil {
+			return nil, err
+		}
+		for key, text := range texts {
+			if _, taken := all[key]; taken {
+				return nil, fmt.Errorf("load message catalogue %s: key %q is defined twice", dir, key)
+			}
+			all[key] = text
+		}
+	}
+	return all, nil
+}
+
+// readPages parses each page together with the layout and the other shared parts.
 func readPages() (map[string]*template.Template, error) {
-	layout, err := template.ParseFS(files, "templates/layout.html")
+	parts, err := template.ParseFS(files, "templates/parts/*.html")
 	if err != nil {
 		return nil, fmt.Errorf("read layout: %w", err)
 	}
+	names, err := fs.Glob(files, "templates/*.html")
+	if err != nil {
+		return nil, err
+	}
 	pages := map[string]*template.Template{}
-	for _, name := range []string{"login", "ledger", "entry", "problem"} {
-		clone, err := layout.Clone()
+	for _, name := range names {
+		clone, err := parts.Clone()
 		if err == nil {
-			pages[name], err = clone.ParseFS(files, "templates/"+name+".html")
+			pages[strings.TrimSuffix(path.Base(name), ".html")], err = clone.ParseFS(files, name)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("read page %s: %w", name, err)
@@ -52,6 +81,8 @@ type frame struct {
 	Lang    lang.Language
 	Other   lang.Language // the language to switch to
 	Officer string
+	Role    exchange.AdminRole
+	Menu    []menuLink
 	Self    string
 	CSS     string
 	Icon    string
@@ -76,6 +107,38 @@ func (f frame) T(key string, args ...any) string {
 	return text.In(f.Lang)
 }
 
+type menuLink struct {
+	menuItem
+	Current bool
+}
+
+// menu lists the pages that the request's officer may open.
+func (c *console) menu(r *http.Request) (links []menuLink) {
+	for _, a := range c.areas {
+		for _, item := range a.menu {
+			if item.roles.has(visitOf(r).role) {
+				below := item.Address != "/console/" && strings.HasPrefix(r.URL.Path, item.Address+"/")
+				links = append(links, menuLink{item, r.URL.Path == item.Address || below})
+			}
+		}
+	}
+	return links
+}
+
+// text is frame.T in the request's language.
+func (c *console) text(r *http.Request, key string, args ...any) string {
+	return frame{console: c, Lang: visitOf(r).lang}.T(key, args...)
+}
+
+// With returns the frame with another view, to pass to a shared template.
+func (f frame) With(view any) frame {
+	f.V = view
+	return f
+}
+
+// When prepares a time for the template "time".
+func (frame) When(t time.Time) timeView { return when(t) }
+
 // Name returns what people call a department.
 func (f frame) Name(d exchange.Dept) string {
 	if d == "" {
@@ -89,8 +152,8 @@ func (f frame) Purpose(p exchange.Purpose) string { return f.console.cfg.Purpose
 
 func (c *console) page(w http.ResponseWriter, r *http.Request, status int, name string, view any) error {
 	v := visitOf(r)
-	f := frame{console: c, Lang: v.lang, Other: lang.EN, Officer: v.officer, CSS: c.css, Icon: c.icon,
-		Here: local(r.URL.RequestURI()), Page: name, V: view}
+	f := frame{console: c, Lang: v.lang, Other: lang.EN, Officer: v.officer, Role: v.role, Menu: c.menu(r),
+		CSS: c.css, Icon: c.icon, Here: local(r.URL.RequestURI()), Page: name, V: view}
 	if v.lang == lang.EN {
 		f.Other = lang.ZH
 	}
@@ -120,6 +183,8 @@ func (c *console) problem(w http.ResponseWriter, r *http.Request, e *exchange.Er
 		status, key = http.StatusNotFound, "problem.not_found"
 	case exchange.Invalid:
 		status, key = http.StatusBadRequest, "problem.invalid"
+	case exchange.Conflict:
+		status, key = http.StatusConflict, "problem.conflict"
 	case exchange.Denied, exchange.Unauthenticated:
 		status, key = http.StatusForbidden, "problem.denied"
 	case exchange.Unavailable, exchange.Undetermined:
@@ -140,29 +205,36 @@ type asset struct {
 	media   string
 }
 
+// readAssets joins the style sheets, the common one first, and names each asset by its content.
 func (c *console) readAssets() error {
-	c.assets = map[string]asset{}
-	names, err := fs.Glob(files, "static/*")
+	sheets, err := fs.Glob(files, "static/*.css")
 	if err != nil {
 		return err
 	}
+	const common = "static/console.css"
+	sheets = slices.Insert(slices.DeleteFunc(sheets, func(name string) bool { return name == common }), 0, common)
+	c.assets = map[string]asset{}
+	if c.css, err = c.addAsset(sheets...); err != nil {
+		return err
+	}
+	c.icon, err = c.addAsset("static/icon.svg")
+	return err
+}
+
+func (c *console) addAsset(names ...string) (address string, err error) {
+	var content []byte
 	for _, name := range names {
 		raw, err := files.ReadFile(name)
 		if err != nil {
-			return err
+			return "", err
 		}
-		ext := path.Ext(name)
-		sum := c.cfg.Engines[0].Sum(raw)
-		file := strings.TrimSuffix(path.Base(name), ext) + "." + hex.EncodeToString(sum[:8]) + ext
-		c.assets[file] = asset{content: raw, media: mime.TypeByExtension(ext)}
-		switch ext {
-		case ".css":
-			c.css = "/console/static/" + file
-		case ".svg":
-			c.icon = "/console/static/" + file
-		}
+		content = append(content, raw...)
 	}
-	return nil
+	ext := path.Ext(names[0])
+	sum := c.cfg.Engines[0].Sum(content)
+	file := strings.TrimSuffix(path.Base(names[0]), ext) + "." + hex.EncodeToString(sum[:8]) + ext
+	c.assets[file] = asset{content: content, media: mime.TypeByExtension(ext)}
+	return "/console/static/" + file, nil
 }
 
 func (c *console) static(w http.ResponseWriter, r *http.Request) error {

@@ -19,6 +19,7 @@ const (
 // sessions are held in memory, by the hash of their token: a restart ends them
 // all, and a dump of memory holds no token.
 type sessions struct {
+	cookie string // its name; browsers share cookies between the ports of a host, as in the demo
 	engine gm.Engine
 	clock  func() time.Time
 
@@ -57,7 +58,7 @@ func (s *sessions) begin(officer string) string {
 // officer returns whose session the request carries and keeps it from idling
 // out.
 func (s *sessions) officer(r *http.Request) (string, bool) {
-	c, err := r.Cookie(sessionCookie)
+	c, err := r.Cookie(s.cookie)
 	if err != nil {
 		return "", false
 	}
@@ -78,7 +79,7 @@ func (s *sessions) officer(r *http.Request) (string, bool) {
 }
 
 func (s *sessions) end(r *http.Request) {
-	if c, err := r.Cookie(sessionCookie); err == nil {
+	if c, err := r.Cookie(s.cookie); err == nil {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		delete(s.open, s.engine.Sum([]byte(c.Value)))
@@ -96,5 +97,5 @@ func cookie(name, value string) *http.Cookie {
 }
 
 func newSessions(cfg Config) *sessions {
-	return &sessions{engine: cfg.Engines[0], clock: cfg.Clock, open: map[gm.Digest]*session{}}
+	return &sessions{cookie: sessionCookie + "-" + string(cfg.Self), engine: cfg.Engines[0], clock: cfg.Clock, open: map[gm.Digest]*session{}}
 }

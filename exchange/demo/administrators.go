@@ -19,7 +19,8 @@ import (
 // Site's people each have a keyring in a directory with the name of their role, which at a
 // real department lies on a machine of its own. The first two sign the rules, the third
 // reads the ledger.
-var administering = [...]exchange.AdminRole{exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.AuditAdmin}
+var administering = [...]exchange.AdminRole{exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.AuditAdmin,
+	exchange.SystemAdmin}
 
 // keysOf opens the keyring of one of them.
 func (s Site) keysOf(role exchange.AdminRole) (*keyring.Keyring, error) {
@@ -35,8 +36,7 @@ func (s Site) keysOf(role exchange.AdminRole) (*keyring.Keyring, error) {
 	return keys, nil
 }
 
-// LogIn returns a one-time link to the site's ledger pages, as xinqiao login does. The
-// role is exchange.AuditAdmin's, or the node refuses.
+// LogIn returns a one-time link to the site's console, as xinqiao login does.
 func (s Site) LogIn(ctx context.Context, c *http.Client, role exchange.AdminRole) (string, error) {
 	keys, err := s.keysOf(role)
 	if err != nil {

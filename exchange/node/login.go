@@ -31,9 +31,9 @@ func LogIn(ctx context.Context, c *http.Client, node string, by rule.Signer) (st
 	return fmt.Sprintf("https://%s/console/login?code=%s", host, got.Code), err
 }
 
-// serveLogin gives an audit administrator a code.
+// serveLogin gives an administrator in any role a code.
 func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
-	who, _, ok := n.heard(w, r, DomainLogin, exchange.AuditAdmin)
+	who, _, ok := n.heard(w, r, DomainLogin)
 	if !ok {
 		return
 	}
@@ -46,10 +46,16 @@ func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
 	answerWord(w, oneTime{code})
 }
 
-// admits reports whether an officer of the ledger pages is an audit administrator still.
-func (n *Node) admits(ctx context.Context, officer string) bool {
-	id, err := n.administrator(ctx, []exchange.AdminRole{exchange.AuditAdmin}, func(a exchange.Administrator) bool { return a.ID == officer })
-	return err == nil && id != ""
+// roleOf returns an administrator's role, or "" if their key has expired or the ledger cannot be read.
+func (n *Node) roleOf(ctx context.Context, officer string) (role exchange.AdminRole) {
+	id, err := n.administrator(ctx, nil, func(a exchange.Administrator) bool {
+		role = a.Role // the search ends at the match
+		return a.ID == officer
+	})
+	if err != nil || id == "" {
+		return ""
+	}
+	return role
 }
 
 // DomainSuspension separates signatures of suspensions from all others.

@@ -42,6 +42,7 @@ type Node struct {
 	monitor   *status.Monitor
 	codes     *console.Codes
 	words     words
+	oversight oversight
 	people    *host.PersonLists
 	published atomic.Bool // all components exist, and the initial facts are on the ledger
 	cancel    context.CancelFunc
@@ -68,6 +69,7 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 		{"ledger", n.host.OpenLedger},
 		{"channels", func() error { return n.openChannels(run) }},
 		{"exchange", func() error { return n.openBroker(run) }},
+		{"oversight", func() error { return n.oversight.open(n) }},
 		{"web", func() error { return n.openWeb(run) }},
 		{"run", func() error { return n.run(run) }},
 	} {
@@ -111,6 +113,9 @@ func (n *Node) run(ctx context.Context) error {
 		return err
 	}
 	n.host.Subscribe(n.subscribers()...)
+	for _, e := range n.oversight.extensions {
+		n.host.Subscribe(e.subscriber)
+	}
 	n.host.Ledger.Start(n.cluster.Replica)
 	n.noteSystems()
 	n.wg.Go(func() {
@@ -143,6 +148,11 @@ func (n *Node) run(ctx context.Context) error {
 	n.wg.Go(func() { n.sources.Watch(ctx) })
 	n.wg.Go(func() { n.backlog.countNotices(ctx) })
 	n.wg.Go(func() { n.host.FetchPersonLists(ctx) })
+	for _, e := range n.oversight.extensions {
+		if e.run != nil {
+			n.wg.Go(func() { e.run(ctx) })
+		}
+	}
 	return nil
 }
 

@@ -35,17 +35,18 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.api, err = api.New(n.service.WithBackends(api.Config{Systems: systems, Host: n.reachedAs, Explain: n.explain,
-		Population: h.Config.Population, Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log,
-		CursorKey: cursorKey, Observe: n.metrics.observeRequest}))
+	n.api, err = api.New(n.oversight.apiConfig(n.service.WithBackends(api.Config{Systems: systems, Host: n.reachedAs,
+		Explain: n.explain, Population: h.Config.Population, Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log,
+		CursorKey: cursorKey, Observe: n.metrics.observeRequest})))
 	if err != nil {
 		return err
 	}
-	pages, err := console.New(console.Config{Self: h.Config.Department, Population: h.Config.Population,
-		Ledger: n.query.Reader(exchange.ByOfficer), Login: n.codes, Admits: n.admits,
+	reader := n.query.Reader(exchange.ByOfficer)
+	pages, err := console.New(n.oversight.consoleConfig(console.Config{Self: h.Config.Department,
+		Population: h.Config.Population, Ledger: reader, Audit: reader, Login: n.codes, Role: n.roleOf,
 		Engines: []gm.Engine{h.ID.Engine, h.ID.Second}, Members: n.memberKeys, Explain: n.explain,
 		Name: n.departmentName, Purpose: n.purposeName, Catalogue: n.broker, Clock: h.Clock, Log: h.Log,
-		Observe: n.metrics.observeRequest})
+		Observe: n.metrics.observeRequest}))
 	if err != nil {
 		return err
 	}
@@ -61,6 +62,7 @@ func (n *Node) openWeb(ctx context.Context) error {
 	mux.HandleFunc("POST "+loginPath, n.serveLogin)
 	mux.HandleFunc("POST "+suspendPath, n.serveSuspension)
 	n.health(mux)
+	n.oversight.addRoutes(mux)
 	l, err := net.Listen("tcp", h.Config.Listen.Web)
 	if err != nil {
 		return fmt.Errorf("listen.web: %w", err)

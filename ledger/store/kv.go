@@ -44,13 +44,16 @@ const (
 	KindEnd         = "end"         // when licences end
 	KindAskedFor    = "askedfor"    // when one that lapses was last asked for
 	KindViewing     = "viewing"     // who has looked at the ledger, and at what
+	KindFlag        = "flag"        // misuse flags
+	KindReview      = "review"      // review cases
+	KindStatement   = "statement"   // statements that administrators have signed
 )
 
 // Kinds lists them.
 func Kinds() []string {
 	return []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthority, KindIdempotency, KindAck, KindSession,
 		KindDenials, KindNotice, KindDue, KindUse, KindInquiry, KindCorrection, KindUnsaid, KindRetained, KindDisposed, KindLicence, KindLicenceName, KindUnsettled, KindHeld, KindNamed, KindTask, KindTaskDue,
-		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing}
+		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing, KindFlag, KindReview, KindStatement}
 }
 
 // Limits of a record, in bytes.

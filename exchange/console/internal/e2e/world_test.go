@@ -1,0 +1,80 @@
+package e2e
+
+import (
+	"crypto/rand"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
+)
+
+// clerk is the case handler on every demo roster. The administrators' IDs are the names of their roles.
+const clerk exchange.Operator = "op-0417"
+
+// A world is a running cluster.
+type world struct {
+	*nodetest.Cluster
+	t *testing.T
+}
+
+// newWorld starts the four departments that a cosigned checkpoint needs, and any others.
+func newWorld(t *testing.T, others ...exchange.Dept) world {
+	t.Helper()
+	c := nodetest.New(t)
+	c.Start(t, append([]exchange.Dept{demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian}, others...)...)
+	c.Ready(t)
+	return world{c, t}
+}
+
+// login enters dept's console with a link from xinqiao login. It replaces the tab's session at that node.
+func (w world) login(b *tab, dept exchange.Dept, role exchange.AdminRole) *tab {
+	w.t.Helper()
+	link, err := w.Site(dept).LogIn(w.t.Context(), w.HTTP, role)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	b.base = w.Site(dept).URL
+	b.open(link)
+	b.click("#enter")
+	return b
+}
+
+// strangers returns people of the demo's town. Most have no record in a test's cluster.
+func strangers(t *testing.T, n int) []exchange.Subject {
+	t.Helper()
+	people, err := demo.People()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return people.Subjects()[100 : 100+n]
+}
+
+// lookUp has a housing operator register a statutory duty and read a marriage record under it.
+func (w world) lookUp(by exchange.Operator, subject exchange.Subject, number exchange.Case) exchange.Answer {
+	w.t.Helper()
+	view := exchange.View{Field: "marital_status", Mode: exchange.Value}
+	housing := w.Clients[demo.Zhujian]
+	duty, err := housing.RegisterDuty(w.t.Context(), rand.Text(), exchange.DutyForm{
+		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: subject, Matter: demo.StoryMatter, Case: number,
+			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
+			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
+		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return w.ask(by, subject, number, duty.ID)
+}
+
+// ask reads a marriage record under a legal basis. Without one, the request is denied.
+func (w world) ask(by exchange.Operator, subject exchange.Subject, number exchange.Case, basis string) exchange.Answer {
+	w.t.Helper()
+	answer, err := w.Clients[demo.Zhujian].Ask(w.t.Context(), rand.Text(), exchange.Question{Holder: demo.Minzheng,
+		Item: demo.MarriageRecord, Subject: subject, Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: number,
+		Operator: by, Authority: basis, Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return answer
+}

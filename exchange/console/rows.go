@@ -1,0 +1,135 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
+)
+
+// maxListed limits the rows that rowsAt shows.
+const maxListed = 200
+
+// rowsView is the input of the template "rows".
+type rowsView struct {
+	Caption string
+	Empty   string // shown if there are no rows
+	Rows    []rowView
+}
+
+type rowView struct {
+	exchange.LedgerRow
+	When           timeView
+	Title          string // of the item, or its class
+	Outcome        string
+	Subject        string // masked
+	Basis          string
+	EmergencyState string
+	Fields         []fieldView
+	Erased         timeView // when there is an Erasure
+	Other          uint64   // then the other of its two entries
+}
+
+type fieldView struct {
+	Name, Title, Mode, Predicate string
+}
+
+// rowsAt returns the entries at ascending indices, newest first, and records the read. The read is described by
+// about and id, such as "flag" and the flag's ID; the text "filter."+about must exist.
+func (c *console) rowsAt(r *http.Request, indices []uint64, about, id string) (rowsView, error) {
+	newest := slices.Clone(indices[max(0, len(indices)-maxListed):])
+	slices.Reverse(newest)
+	rows, err := c.cfg.Audit.Rows(r.Context(), visitOf(r).officer, newest, map[string]string{about: id})
+	if err != nil {
+		return rowsView{}, err
+	}
+	view := rowsView{Caption: c.text(r, "ledger.caption", len(rows), len(indices)), Empty: c.text(r, "rows.none")}
+	view.Rows, err = c.describe(r, rows)
+	return view, err
+}
+
+// describe prepares rows for a page.
+func (c *console) describe(r *http.Request, rows []exchange.LedgerRow) ([]rowView, error) {
+	titles, err := c.titles(r.Context(), visitOf(r).lang)
+	if err != nil {
+		return nil, err
+	}
+	var states map[string]string
+	if slices.ContainsFunc(rows, func(row exchange.LedgerRow) bool { return row.Emergency != "" }) {
+		if states, err = c.emergencyStates(r); err != nil {
+			return nil, err
+		}
+	}
+	views := make([]rowView, len(rows))
+	for i, row := range rows {
+		views[i] = titles.row(row)
+		views[i].EmergencyState = states[row.Emergency]
+	}
+	return views, nil
+}
+
+// titles are the catalogue's words in one language.
+type titles struct {
+	items  map[exchange.Item]string
+	fields map[exchange.Item]map[exchange.Field]string
+}
+
+func (c *console) titles(ctx context.Context, l lang.Language) (titles, error) {
+	t := titles{items: map[exchange.Item]string{}, fields: map[exchange.Item]map[exchange.Field]string{}}
+	if c.cfg.Catalogue == nil {
+		return t, nil
+	}
+	items, err := c.cfg.Catalogue.Catalogue(ctx)
+	if err != nil {
+		return t, fmt.Errorf("read the catalogue: %w", err)
+	}
+	pick := func(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(l) }
+	for _, i := range items {
+		t.items[i.Item] = pick(i.Title, i.TitleEN)
+		t.fields[i.Item] = map[exchange.Field]string{}
+		for _, f := range i.Fields {
+			t.fields[i.Item][f.Name] = pick(f.Title, f.TitleEN)
+		}
+	}
+	return t, nil
+}
+
+// Shown returns the key of the text that says what shows that somebody asked or approved.
+func (v rowView) Shown(who exchange.Operator) string {
+	if slices.Contains(v.Signed, who) {
+		return "entry.signed"
+	}
+	return "entry.asserted"
+}
+
+func (t titles) row(r exchange.LedgerRow) rowView {
+	v := rowView{LedgerRow: r, When: when(r.Time), Title: r.Class}
+	if r.Outcome != exchange.Undecided {
+		v.Outcome = r.Outcome.String()
+	}
+	if r.Erasure != nil {
+		v.Erased, v.Other = when(r.Erasure.Time), r.Erasure.Entry
+		if v.Other == r.Index {
+			v.Other = r.Erasure.Access
+		}
+	}
+	if !r.Open {
+		// Whatever the ledger filled in all the same does not reach the page.
+		v.Item, v.Views, v.Purpose, v.Case, v.Operator, v.Unit, v.Supervisor, v.Authority, v.Signed, v.Rule, v.Reasons = "", nil, "", "", "", "", "", "", nil, "", nil
+		return v
+	}
+	if v.Title = t.items[r.Item]; v.Title == "" {
+		v.Title = string(r.Item)
+	}
+	for _, view := range r.Views {
+		f := fieldView{Name: string(view.Field), Title: t.fields[r.Item][view.Field], Mode: view.Mode.String(), Predicate: view.Predicate}
+		if f.Title == "" {
+			f.Title = f.Name
+		}
+		v.Fields = append(v.Fields, f)
+	}
+	return v
+}
