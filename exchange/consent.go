@@ -125,15 +125,16 @@ type Unsearched struct {
 // match only rows whose body this node may open. Viewings are among them where Operator asks who
 // has looked, or Kind for viewings: whoever only asks about a person or a case gets accesses.
 type LedgerQuery struct {
-	Dept     Dept // as holder, requester or author; with Operator, the operator's department
-	Outcome  Outcome
-	Kind     string // entry kind's name
-	From, To time.Time
-	Item     Item
-	Purpose  Purpose
-	Case     Case
-	Operator Operator // who asked, approved or looked
-	Unit     Unit     // of the requester's department
+	Dept              Dept // as holder, requester or author; with Operator, the operator's department
+	Requester, Holder Dept
+	Outcome           Outcome
+	Kind              string // entry kind's name
+	From, To          time.Time
+	Item              Item
+	Purpose           Purpose
+	Case              Case
+	Operator          Operator // who asked, approved or looked
+	Unit              Unit     // of the requester's department
 	// Authority is the id of the record that an access rested on: a consent, a duty, an emergency.
 	Authority string
 	Reason    Code   // of a denial

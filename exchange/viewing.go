@@ -50,7 +50,8 @@ func (v Viewing) Names() (names []Operator) {
 // Looked returns what a search asks for, but for the person and the page.
 func (q LedgerQuery) Looked() map[string]string {
 	looked := map[string]string{"department": string(q.Dept), "kind": q.Kind, "item": string(q.Item), "purpose": string(q.Purpose), "case": string(q.Case),
-		"operator": string(q.Operator), "unit": string(q.Unit), "authority": q.Authority, "reason": string(q.Reason)}
+		"operator": string(q.Operator), "unit": string(q.Unit), "authority": q.Authority, "reason": string(q.Reason),
+		"requester": string(q.Requester), "holder": string(q.Holder)}
 	if q.Outcome != Undecided {
 		looked["outcome"] = q.Outcome.String()
 	}

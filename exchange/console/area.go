@@ -18,8 +18,8 @@ type area struct {
 }
 
 func (c *console) allAreas() []area {
-	return []area{c.frameArea(), c.flagsArea(), c.reviewsArea(), c.emergenciesArea(), c.approvalsArea(), c.ledgerArea(),
-		c.signaturesArea()}
+	return []area{c.frameArea(), c.todayArea(), c.flagsArea(), c.reviewsArea(), c.emergenciesArea(), c.approvalsArea(),
+		c.ledgerArea(), c.auditArea(), c.signaturesArea()}
 }
 
 type route struct {

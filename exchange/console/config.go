@@ -8,6 +8,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/lang"
 )
 
 // Ledger reads this node's replica of the access ledger.
@@ -25,10 +27,22 @@ type Ledger interface {
 	Evidence(ctx context.Context, officer string, indices []uint64) ([]byte, error)
 }
 
-// Audit reads more about accesses than their ledger rows.
+// Audit reads more about accesses than their ledger rows. Methods that take an officer record the read, as described
+// by about.
 type Audit interface {
-	// Rows returns the entries at the indices, and records that the officer read them for the stated reason.
+	Names(ctx context.Context) (audit.Names, error)
 	Rows(ctx context.Context, officer string, indices []uint64, about map[string]string) ([]exchange.LedgerRow, error)
+	Export(ctx context.Context, officer string, q exchange.LedgerQuery, limit int) ([]exchange.LedgerRow, error)
+
+	Summary(row exchange.LedgerRow) (audit.Summary, error)
+	Grounds(ctx context.Context, index uint64, l lang.Language) (audit.Grounds, error)
+	// Subject returns an identifier to search by. Only Reveal returns one to show.
+	Subject(index uint64) (string, error)
+	Reveal(ctx context.Context, officer string, index uint64, reason string) (string, error)
+
+	Span(q exchange.LedgerQuery) (first, last time.Time, err error)
+	Histogram(q exchange.LedgerQuery, p audit.Periods) ([]audit.Counts, error)
+	Usage(ctx context.Context, officer string, q exchange.LedgerQuery, about map[string]string) (audit.Usage, error)
 }
 
 // Catalogue names items and fields for people.
@@ -74,6 +88,7 @@ type Config struct {
 	Observe func(route string, status int, seconds float64)
 
 	// The console leaves out the pages of those that are nil.
+	State       func() audit.NodeState
 	Audit       Audit
 	Flags       Flags
 	Reviews     Reviews

@@ -65,7 +65,6 @@ func New(cfg Config) (http.Handler, error) {
 
 func (c *console) frameArea() area {
 	return area{routes: []route{
-		{"GET /console/{$}", anyAdministrator, c.home},
 		{"GET /console/login", everyone, c.loginPage},
 		{"POST /console/login", everyone, c.login},
 		{"POST /console/logout", everyone, c.logout},
@@ -81,6 +80,7 @@ type visit struct {
 	route   string
 	officer string
 	role    exchange.AdminRole
+	session *memory
 	lang    lang.Language
 	status  int
 	err     error
@@ -169,9 +169,9 @@ func (c *console) dispatch(w http.ResponseWriter, r *http.Request, rt route) {
 		v.route = rt.pattern
 	}
 	if !strings.HasPrefix(v.route, "/console/static/") { // an asset is no activity
-		if officer, ok := c.sessions.officer(r); ok {
+		if officer, memory, ok := c.sessions.officer(r); ok {
 			if role := c.cfg.Role(r.Context(), officer); role != "" {
-				v.officer, v.role = officer, role
+				v.officer, v.role, v.session = officer, role, memory
 			}
 		}
 	}
@@ -200,7 +200,6 @@ func (c *console) nowhere(http.ResponseWriter, *http.Request) error {
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "there is no such page"}
 }
 
-func (c *console) home(w http.ResponseWriter, r *http.Request) error {
-	http.Redirect(w, r, "/console/ledger", http.StatusSeeOther)
-	return nil
+func redirect(w http.ResponseWriter, r *http.Request, address string) {
+	http.Redirect(w, r, address, http.StatusSeeOther)
 }

@@ -224,7 +224,7 @@ func TestLedgerSearch(t *testing.T) {
 	}
 	g.away = exchange.Unsearched{}
 	for key := range readWords(t, "en") {
-		if kind, is := strings.CutPrefix(key, "kind."); is {
+		if kind, is := strings.CutPrefix(key, "kind."); is && kind != "all" {
 			if w := g.do(t, "GET", "/console/ledger?kind="+kind, nil); w.Code != 200 || g.query.Kind != kind {
 				t.Errorf("entries of the kind %s are shown and cannot be searched: %d", kind, w.Code)
 			}
@@ -269,7 +269,7 @@ func TestEntryShowsReasonsAndProof(t *testing.T) {
 	g := newRig(t, newReplica(t, 3))
 	g.enter(t)
 	body := g.do(t, "GET", "/console/entries/8", nil).Body.String()
-	for _, want := range []string{"授权已被撤回。", "个人信息保护法 第十五条", "住房保障资格核定 <small>housing-eligibility", "XQ-DENY-FIELD", "photo", "配偶姓名", "城关镇便民服务中心", "zj-0417 <small>附本人签名", "marriage-01", "批准人", "zj-0601 <small>由需求部门系统声明", g.rows[8].Leaf, "存证成立", "xinqiao.example/sm/2026", "minzheng"} {
+	for _, want := range []string{"授权已被撤回。", "个人信息保护法 第十五条", "住房保障资格核定", "XQ-DENY-FIELD", "photo", "配偶姓名", "城关镇便民服务中心", "附本人签名", "marriage-01", "批准人", "zj-0601 <small>由需求部门系统声明", g.rows[8].Leaf, "存证成立", "xinqiao.example/sm/2026", "minzheng"} {
 		if !strings.Contains(body, want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -390,7 +390,7 @@ func TestFailuresArePages(t *testing.T) {
 	if w := g.do(t, "GET", "/console/ledger", nil); w.Code != 503 {
 		t.Errorf("unavailable: %d", w.Code)
 	}
-	g.panic = true
+	g.panic, g.err = true, nil
 	if w := g.do(t, "GET", "/console/ledger", nil); w.Code != 500 || !strings.Contains(w.Body.String(), "</html>") {
 		t.Errorf("panic: %d", w.Code)
 	}
@@ -439,7 +439,7 @@ func readWords(t *testing.T, lang string) map[string]string {
 func TestBothLanguagesSayEverything(t *testing.T) {
 	t.Parallel()
 	zh, en := readWords(t, "zh-CN"), readWords(t, "en")
-	verb := regexp.MustCompile(`%(\[\d+\])?([a-z])`)
+	verb := regexp.MustCompile(`%(\[\d+\])?[\d.]*([a-z])`)
 	verbs := func(text string) (list []string) { // a translation may reorder them by index
 		for _, m := range verb.FindAllStringSubmatch(text, -1) {
 			list = append(list, m[2])
@@ -552,11 +552,15 @@ func TestSearchForAPerson(t *testing.T) {
 	}
 	g.enter(t)
 	r.next = "c2"
-	w := g.do(t, "POST", "/console/ledger", url.Values{"subject": {" 990102 19880808 028x "}, "cursor": {"c1"}})
-	if diff := cmp.Diff(exchange.LedgerQuery{Subject: id, Page: exchange.Page{Cursor: "c1", Limit: 50}}, r.query); diff != "" || r.officer != "auditor" {
+	w := g.do(t, "POST", "/console/ledger", url.Values{"subject": {" 990102 19880808 028x "}})
+	address := w.Header().Get("Location")
+	if w = g.do(t, "GET", address+"&cursor=c1", nil); strings.Contains(address+w.Body.String(), id) {
+		t.Errorf("the number is in the address %s or on its page", address)
+	}
+	if diff := cmp.Diff(exchange.LedgerQuery{Subject: id, Kind: "access", Page: exchange.Page{Cursor: "c1", Limit: 50}}, r.query); diff != "" || r.officer != "auditor" {
 		t.Errorf("%q searches: %s", r.officer, diff)
 	}
-	if body := w.Body.String(); w.Code != 200 || !strings.Contains(body, "婚姻登记信息") || !strings.Contains(body, `name="cursor" value="c2"`) {
+	if body := w.Body.String(); w.Code != 200 || !strings.Contains(body, "婚姻登记信息") || !strings.Contains(body, "cursor=c2") {
 		t.Errorf("%d %s", w.Code, body)
 	}
 	for _, m := range regexp.MustCompile(`(href|action|src)="[^"]*"`).FindAllString(w.Body.String(), -1) {
@@ -578,5 +582,9 @@ func TestSearchForAPerson(t *testing.T) {
 	}
 	if g.do(t, "GET", "/console/ledger?subject="+id, nil); r.query.Subject != "" {
 		t.Errorf("searched by a link: %+v", r.query)
+	}
+	g.enter(t)
+	if w := g.do(t, "GET", address, nil); w.Code != 400 || r.query.Subject != "" {
+		t.Errorf("the address works in another session: %d", w.Code)
 	}
 }

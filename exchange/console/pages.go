@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"mime"
 	"net/http"
+	"net/url"
 	"path"
 	"slices"
 	"strings"
@@ -75,6 +76,19 @@ func readPages() (map[string]*template.Template, error) {
 	return pages, nil
 }
 
+// timeView is a moment: Local for reading, UTC as its tooltip.
+type timeView struct{ Local, UTC string }
+
+func when(t time.Time) timeView {
+	return timeView{Local: t.In(exchange.Zone()).Format(time.DateTime), UTC: t.UTC().Format(time.RFC3339)}
+}
+
+// Date returns the day.
+func (t timeView) Date() string { return t.Local[:len(time.DateOnly)] }
+
+// Clock returns the time of day.
+func (t timeView) Clock() string { return t.Local[len(time.DateOnly)+1:] }
+
 // frame is what the layout shows around a page. The page's own view is V.
 type frame struct {
 	console *console
@@ -127,8 +141,25 @@ func (c *console) menu(r *http.Request) (links []menuLink) {
 
 // text is frame.T in the request's language.
 func (c *console) text(r *http.Request, key string, args ...any) string {
-	return frame{console: c, Lang: visitOf(r).lang}.T(key, args...)
+	return c.frame(r).T(key, args...)
 }
+
+// frame returns a frame that can translate and name things for the request.
+func (c *console) frame(r *http.Request) frame {
+	v := visitOf(r)
+	return frame{console: c, Lang: v.lang, Officer: v.officer, Role: v.role}
+}
+
+// Deadline formats the end of a period. One that ends at midnight is named by its last day.
+func (frame) Deadline(t time.Time) string {
+	if end := when(t); end.Clock() != "00:00:00" {
+		return end.Local[:len(inputTime)]
+	}
+	return when(t.Add(-time.Second)).Date()
+}
+
+// Auditor reports whether the officer may open ledger pages.
+func (f frame) Auditor() bool { return f.Role == exchange.AuditAdmin }
 
 // With returns the frame with another view, to pass to a shared template.
 func (f frame) With(view any) frame {
@@ -151,9 +182,14 @@ func (f frame) Name(d exchange.Dept) string {
 func (f frame) Purpose(p exchange.Purpose) string { return f.console.cfg.Purpose(p, string(f.Lang)) }
 
 func (c *console) page(w http.ResponseWriter, r *http.Request, status int, name string, view any) error {
-	v := visitOf(r)
-	f := frame{console: c, Lang: v.lang, Other: lang.EN, Officer: v.officer, Role: v.role, Menu: c.menu(r),
-		CSS: c.css, Icon: c.icon, Here: local(r.URL.RequestURI()), Page: name, V: view}
+	here := r.URL.RequestURI()
+	if r.Method != http.MethodGet { // a refused form: its own address may not be a page
+		if from, err := url.Parse(r.Referer()); err == nil {
+			here = from.RequestURI()
+		}
+	}
+	v, f := visitOf(r), c.frame(r)
+	f.Other, f.Menu, f.CSS, f.Icon, f.Here, f.Page, f.V = lang.EN, c.menu(r), c.css, c.icon, local(here), name, view
 	if v.lang == lang.EN {
 		f.Other = lang.ZH
 	}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -67,6 +68,13 @@ func (c *console) describe(r *http.Request, rows []exchange.LedgerRow) ([]rowVie
 	for i, row := range rows {
 		views[i] = titles.row(row)
 		views[i].EmergencyState = states[row.Emergency]
+		if row.Open && c.cfg.Audit != nil {
+			summary, err := c.cfg.Audit.Summary(row)
+			if err != nil {
+				return nil, err
+			}
+			views[i].Subject, views[i].Basis = summary.Subject, cmp.Or(string(summary.Basis), "none")
+		}
 	}
 	return views, nil
 }
@@ -97,6 +105,39 @@ func (c *console) titles(ctx context.Context, l lang.Language) (titles, error) {
 	return t, nil
 }
 
+func (t titles) item(i exchange.Item) string { return cmp.Or(t.items[i], string(i)) }
+
+// Missing names the text that says why an access has no detail: "erased", "closed" or none.
+func (v rowView) Missing() string {
+	switch {
+	case v.Open || v.Kind != "access":
+		return ""
+	case v.Erasure != nil:
+		return "erased"
+	}
+	return "closed"
+}
+
+// Tone returns the class of the outcome's badge. An access under an emergency looks settled only once it was found
+// justified.
+func (v rowView) Tone() string {
+	if v.Emergency == "" || v.Outcome == "denied" {
+		return v.Outcome
+	}
+	return v.EmergencyTone()
+}
+
+// EmergencyTone returns the class of the emergency's badge.
+func (v rowView) EmergencyTone() string {
+	switch v.EmergencyState {
+	case "justified":
+		return "allowed"
+	case "doubted", "unjustified", "lifted", "overdue":
+		return "result"
+	}
+	return "pending"
+}
+
 // Shown returns the key of the text that says what shows that somebody asked or approved.
 func (v rowView) Shown(who exchange.Operator) string {
 	if slices.Contains(v.Signed, who) {
@@ -121,9 +162,7 @@ func (t titles) row(r exchange.LedgerRow) rowView {
 		v.Item, v.Views, v.Purpose, v.Case, v.Operator, v.Unit, v.Supervisor, v.Authority, v.Signed, v.Rule, v.Reasons = "", nil, "", "", "", "", "", "", nil, "", nil
 		return v
 	}
-	if v.Title = t.items[r.Item]; v.Title == "" {
-		v.Title = string(r.Item)
-	}
+	v.Title = t.item(r.Item)
 	for _, view := range r.Views {
 		f := fieldView{Name: string(view.Field), Title: t.fields[r.Item][view.Field], Mode: view.Mode.String(), Predicate: view.Predicate}
 		if f.Title == "" {

@@ -32,6 +32,7 @@ type session struct {
 	officer  string
 	began    time.Time
 	lastSeen time.Time
+	memory   memory
 }
 
 func (s *sessions) live(v *session, now time.Time) bool {
@@ -55,12 +56,11 @@ func (s *sessions) begin(officer string) string {
 	return token
 }
 
-// officer returns whose session the request carries and keeps it from idling
-// out.
-func (s *sessions) officer(r *http.Request) (string, bool) {
+// officer returns whose session the request carries, with its memory, and keeps it from idling out.
+func (s *sessions) officer(r *http.Request) (string, *memory, bool) {
 	c, err := r.Cookie(s.cookie)
 	if err != nil {
-		return "", false
+		return "", nil, false
 	}
 	now := s.clock()
 	key := s.engine.Sum([]byte(c.Value))
@@ -68,14 +68,14 @@ func (s *sessions) officer(r *http.Request) (string, bool) {
 	defer s.mu.Unlock()
 	v := s.open[key]
 	if v == nil {
-		return "", false
+		return "", nil, false
 	}
 	if !s.live(v, now) {
 		delete(s.open, key)
-		return "", false
+		return "", nil, false
 	}
 	v.lastSeen = now
-	return v.officer, true
+	return v.officer, &v.memory, true
 }
 
 func (s *sessions) end(r *http.Request) {

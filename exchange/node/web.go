@@ -17,7 +17,10 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/console"
+	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/notice"
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/status"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -41,9 +44,18 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	reader := n.query.Reader(exchange.ByOfficer)
+	notices, err := readNotices(h.ID.Engine, h.Config.Notices)
+	if err != nil {
+		return err
+	}
+	auditor := query.NewAuditor(n.query, notice.NewLibrary(h.ID.Engine, h.Config.Department, h.Config.Contact, notices))
+	state := func() audit.NodeState {
+		cosigned, _, _ := h.Ledger.Checkpoint() // 0 before the first
+		return audit.NodeState{Problems: n.problems(), Entries: h.Ledger.Size(), Cosigned: cosigned}
+	}
 	pages, err := console.New(n.oversight.consoleConfig(console.Config{Self: h.Config.Department,
-		Population: h.Config.Population, Ledger: reader, Audit: reader, Login: n.codes, Role: n.roleOf,
+		Population: h.Config.Population, Ledger: n.query.Reader(exchange.ByOfficer), Audit: auditor, State: state,
+		Login: n.codes, Role: n.roleOf,
 		Engines: []gm.Engine{h.ID.Engine, h.ID.Second}, Members: n.memberKeys, Explain: n.explain,
 		Name: n.departmentName, Purpose: n.purposeName, Catalogue: n.broker, Clock: h.Clock, Log: h.Log,
 		Observe: n.metrics.observeRequest}))

@@ -26,6 +26,7 @@ func (m *matcher) matches(at int32) bool {
 	if m.known[i] == 0 {
 		m.known[i] = -1
 		if q, g := &m.q, &m.x.groups[i]; (q.Dept == "" || slices.Contains(m.departments(g), q.Dept)) &&
+			(q.Requester == "" || g.requester == q.Requester) && (q.Holder == "" || g.holder == q.Holder) &&
 			(q.Outcome == exchange.Undecided || g.outcome == q.Outcome) && (q.Kind == "" && m.looks(g) || g.kind == q.Kind) {
 			m.known[i] = 1
 		}
@@ -138,8 +139,10 @@ func (x *Index) candidates(q exchange.LedgerQuery, lists [][]int32, upTo uint64)
 			c.list, c.all = list, false
 		}
 	}
-	if q.Dept != "" {
-		take(x.byDept[q.Dept])
+	for _, dept := range []exchange.Dept{q.Dept, q.Requester, q.Holder} {
+		if dept != "" {
+			take(x.byDept[dept])
+		}
 	}
 	for _, list := range lists {
 		take(list)

@@ -1,7 +1,14 @@
-// Package audit declares what the console reads about accesses beyond ledger rows.
+// Package audit describes and counts accesses for the console: their subjects and grounds, and their distribution
+// over time, operators and items.
 package audit
 
-import "strings"
+import (
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/policy"
+)
 
 // Mask hides the birth date or registration number in a subject's identifier.
 func Mask(id string) string {
@@ -10,4 +17,56 @@ func Mask(id string) string {
 		return strings.Repeat("*", len(id))
 	}
 	return id[:shown] + strings.Repeat("*", len(id)-2*shown) + id[len(id)-shown:]
+}
+
+// Summary is what a list shows of an access beyond its ledger row. It is zero without the detail.
+type Summary struct {
+	Subject string           // masked
+	Basis   policy.BasisKind // empty if the request named none
+}
+
+// Names lists the terms that officers can search by.
+type Names struct {
+	Departments, Purposes []policy.Term
+}
+
+// Grounds is what the decision on an access was based on. Its texts are in one language.
+type Grounds struct {
+	Matter string
+	Role   string // the operator's; empty if they were not on the roster
+	Basis  *Basis // nil if the request named none
+	Rule   string // the holder's rule as it was then, in plain language; empty if there was none
+	Grant  *Grant // nil if there was none
+	// RuleEntry is the entry that published the rule.
+	RuleEntry uint64
+	// Incomplete is set if the rule and grant of that time cannot be read.
+	Incomplete bool
+}
+
+// Basis is a consent or another legal basis, without its subject.
+type Basis struct {
+	Kind        policy.BasisKind
+	Assurance   policy.Assurance
+	From, Until time.Time
+	MaxReads    uint32
+	Witnesses   []exchange.Operator // of a consent, or who declared an emergency and agreed to it
+	Statutes    []exchange.Statute
+	Notice      exchange.Notice // that the subject was shown
+	Wording     string          // of that notice; empty if this node lacks its template
+	Incident    exchange.Case
+	Reason      string // of an emergency
+	Entry       uint64 // that registered it; 0 if the ledger does not have it
+}
+
+// Grant is the share grant between the two departments.
+type Grant struct {
+	Scenario, Basis string
+	From, Until     time.Time
+	Entry           uint64
+}
+
+// NodeState is what every administrator sees of the node.
+type NodeState struct {
+	Problems          []string // why it is not ready
+	Entries, Cosigned uint64
 }

@@ -1,21 +1,360 @@
 package e2e
 
 import (
+	"encoding/csv"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/network"
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/rejudge"
+	"xinqiao/ledger/verify"
 )
+
+// traffic is the accesses that TestLedgerPages reads: 14 in all, of which 12 are about strangers and 1 is denied.
+type traffic struct {
+	world
+	consented, denied uint64
+}
+
+func newTraffic(w world) traffic {
+	w.t.Helper()
+	view := exchange.View{Field: "marital_status", Mode: exchange.Value}
+	consent, err := w.Clients[demo.Zhujian].Register(w.t.Context(), "consent", exchange.ConsentForm{
+		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: demo.Wife(), Matter: demo.StoryMatter, Case: "000417",
+			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
+			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
+		Channel: "window", Officers: []exchange.Operator{clerk, "op-0502"}, Notice: demo.Told(),
+		Evidence: []string{strings.Repeat("a5", 32)}})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	tr := traffic{world: w, consented: w.ask(clerk, demo.Wife(), "000417", consent.ID).Receipt.Index}
+	tr.denied = w.ask("op-0502", demo.Wife(), "ZJ-2", "").Receipt.Index
+	for _, s := range strangers(w.t, 12) {
+		w.lookUp(clerk, s, "ZJ-3")
+	}
+	w.Sync(w.t, w.Running()...)
+	return tr
+}
 
 func TestLedgerPages(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
 	w := newWorld(t)
-	for _, s := range strangers(t, 3) {
-		w.lookUp(clerk, s, "ZJ-1")
-	}
 	w.login(b, demo.Zhujian, exchange.AuditAdmin)
-	b.fill("#outcome", "no_record")
+	for address, empty := range map[string]string{"/console/ledger": "还没有任何访问记录", "/console/operators": "没有访问",
+		"/console/report": "没有访问", "/console/": "目前没有待您处理的事项"} {
+		b.open(address)
+		b.wants(empty)
+	}
+	tr := newTraffic(w)
+	for _, job := range []struct {
+		name string
+		run  func(*tab)
+	}{{"today", tr.today}, {"search", tr.search}, {"why", tr.why}, {"reveal", tr.reveal}, {"person", tr.person},
+		{"operator", tr.operator}, {"export", tr.export}, {"report", tr.report}, {"keyboard", tr.keyboard},
+		{"roles", tr.roles}} {
+		t.Run(job.name, func(sub *testing.T) {
+			b.t = sub
+			defer func() { b.t = t }()
+			job.run(b)
+		})
+	}
+}
+
+func (b *tab) rows() int { return eval[int](b, `document.querySelectorAll(".rows td.when").length`) }
+
+func (b *tab) wantsRows(n int) {
+	b.t.Helper()
+	if got := b.rows(); got != n {
+		b.t.Errorf("%s has %d rows, want %d:\n%s", eval[string](b, "location.href"), got, n, b.text())
+	}
+}
+
+// followCounts opens every link that matches, and compares the number that it shows with the rows behind it.
+func (b *tab) followCounts(selector string) (sum int) {
+	b.t.Helper()
+	links := eval[[]struct {
+		Address string
+		Count   int
+	}](b, `[...document.querySelectorAll(`+quote(selector)+`)].map(a => ({Address: a.getAttribute("href"),
+		Count: Number((a.closest("svg") ? a.ariaLabel.match(/：(\d+)/) : a.innerText.match(/(\d+)/))[1])}))`)
+	if len(links) == 0 {
+		b.t.Errorf("the page has no %s", selector)
+	}
+	here := eval[string](b, "location.href")
+	for _, link := range links {
+		b.open(link.Address)
+		b.wantsRows(link.Count)
+		sum += link.Count
+	}
+	b.open(here)
+	return sum
+}
+
+func (b *tab) searchFor(text string) {
+	b.t.Helper()
+	b.open("/console/ledger")
+	b.fill("#q", text)
 	b.click("#search")
+}
+
+func (tr traffic) today(b *tab) {
+	b.open("/console/")
+	b.wants("运行正常")
+	b.followCounts(".totals a")
+	if got := b.followCounts(".chart:last-child .plot a"); got != 14 {
+		b.t.Errorf("the chart of 30 days has %d accesses, want 14", got)
+	}
+	b.inspectBoth("today")
+}
+
+func (tr traffic) search(b *tab) {
+	b.open("/console/ledger")
+	b.wantsRows(14)
+	b.wants(audit.Mask(demo.Wife().ID), audit.Mask(strangers(b.t, 1)[0].ID), "法定职责", "本人同意", "未提供")
+	b.lacks(demo.Wife().ID)
+	for _, size := range [][2]int64{{375, 667}, {1280, 600}} {
+		b.do(chromedp.EmulateViewport(size[0], size[1]))
+		if !eval[bool](b, `document.querySelector(".rows td.when").getBoundingClientRect().bottom <= innerHeight`) {
+			b.t.Errorf("the first row is not on the first screen of %v", size)
+		}
+	}
 	b.inspectBoth("search")
+	if got := b.followCounts(".plot a"); got != 14 {
+		b.t.Errorf("the histogram has %d accesses, want 14", got)
+	}
+	b.followCounts(".counts a")
+	for text, rows := range map[string]int{"民政": 14, " 住建局 ": 14, "civil affairs": 14, "税务": 0, "婚姻": 14,
+		"op-0502": 1, "ＺＪ－３": 12, "000417": 1} {
+		b.searchFor(text)
+		b.wantsRows(rows)
+	}
+	b.open("/console/ledger?department=民政&outcome=denied")
+	b.wantsRows(1)
+	b.click(".chips li:nth-child(2) a")
+	b.wantsRows(14)
+	b.searchFor("<b>nobody</b>")
+	b.wants("没有名为“<b>nobody</b>”的")
+	b.searchFor(demo.Wife().ID[:17])
+	b.wants("这不是身份证号")
+	b.open("/console/ledger")
+	b.fill("#from", "2026-03-02")
+	b.fill("#to", "2026-03-01")
+	b.click("#apply")
+	if b.wants("起始时间晚于截止时间"); b.status() != http.StatusBadRequest || eval[string](b, "from.value") != "2026-03-02" {
+		b.t.Errorf("a reversed range has status %d, or the form lost it", b.status())
+	}
+	b.inspect("search-refused")
+}
+
+func (tr traffic) why(b *tab) {
+	b.await(fmt.Sprint("/console/entries/", tr.consented), "存证成立")
+	b.wants("查询获准：已取得当事人的同意", "在窗口书面作出", "op-0417、op-0502", "个人信息查询告知书", "办件编号：000417",
+		"可以看到", "minzheng-marriage-01", "使用场景", "住房保障资格核定")
+	b.lacks(demo.Wife().ID)
+	b.inspectBoth("entry-consent")
+	b.open(fmt.Sprint("/console/entries/", tr.denied))
+	b.wants("查询被拒绝", "请求中没有同意书", "如何处理")
+	b.inspectBoth("entry-denied")
+	b.open("/console/ledger?case=ZJ-3")
+	b.click(".rows .when a")
+	b.wants("履行法定职责", "由查询部门自行登记", "公共租赁住房管理办法 第七条", "审核申请人的婚姻状况")
+	b.inspect("entry-duty")
+
+	tr.login(b, demo.Minzheng, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
+	b.wants("个人信息查询告知书", "op-0417、op-0502", "minzheng-marriage-01")
+	tr.login(b, demo.Gongan, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
+	b.wants("本部门不是该条目的当事方")
+	b.lacks("op-0417", audit.Mask(demo.Wife().ID))
+	b.base = tr.Site(demo.Zhujian).URL
+}
+
+func (tr traffic) reveal(b *tab) {
+	b.open(fmt.Sprint("/console/entries/", tr.consented))
+	b.fill("#reason", " 查 ")
+	b.click("#reveal")
+	b.wants("请填写理由")
+	b.lacks(demo.Wife().ID)
+	b.inspect("reveal-refused")
+	b.fill("#reason", "核实投诉 <i>42</i>")
+	b.click("#reveal")
+	b.wants(demo.Wife().ID)
+	b.open(fmt.Sprint("/console/entries/", tr.denied))
+	b.lacks(demo.Wife().ID)
+	b.await("/console/ledger?kind=view&operator=audit", "核实投诉 <i>42</i>")
+	if n := strings.Count(b.text(), "显示完整号码"); n != 1 {
+		b.t.Errorf("%d reveals are recorded, want 1", n)
+	}
+	b.inspect("search-reads")
+}
+
+func (tr traffic) person(b *tab) {
+	id := demo.Wife().ID
+	b.searchFor(id[:6] + " " + strings.ToLower(id[6:]))
+	b.wants("访问共 2 条", "本页看不到什么", "其他部门之间的查询")
+	b.lacks(id)
+	if address := eval[string](b, "location.href"); strings.Contains(address, id) {
+		b.t.Errorf("the address %s has the identity number", address)
+	}
+	b.click(".timeline a")
+	eval[bool](b, "history.back(), true")
+	b.until(`location.pathname === "/console/person" && document.querySelector("#limits")`)
+	b.wants("访问共 2 条")
+	b.inspectBoth("person")
+	b.click("#table")
+	b.wantsRows(2)
+	b.open(fmt.Sprint("/console/entries/", tr.denied))
+	b.click("#timeline")
+	b.wants("访问共 2 条")
+	b.searchFor(demo.Elder().ID)
+	b.wants("这不表示其他部门也没有查询过")
+}
+
+func (tr traffic) operator(b *tab) {
+	b.open("/console/operators")
+	b.followCounts("td.num a")
+	b.inspectBoth("operators")
+	b.click("tbody a")
+	b.wants("经办人 op-0417", "同事中位数（1 人）")
+	if got := eval[string](b, "subjects_per_case.innerText"); !slices.Equal(strings.Fields(got)[1:], []string{"偏高", "6.5", "—", "1.0"}) {
+		b.t.Errorf("subjects per case: %q", got)
+	}
+	b.followCounts(".ranking a")
+	b.inspectBoth("operator")
+}
+
+// fetch requests an address with the tab's session.
+func (w world) fetch(b *tab, method, address string) (status int, body []byte) {
+	b.t.Helper()
+	cookies, err := chromedp.Call(b.ctx, network.GetCookies, network.GetCookiesParams{})
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	req, err := http.NewRequestWithContext(b.t.Context(), method, b.base+address, nil)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	for _, c := range cookies.Cookies {
+		req.AddCookie(&http.Cookie{Name: c.Name, Value: c.Value})
+	}
+	resp, err := w.HTTP.Do(req)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if body, err = io.ReadAll(resp.Body); err != nil {
+		b.t.Fatal(err)
+	}
+	return resp.StatusCode, body
+}
+
+func (tr traffic) export(b *tab) {
+	b.searchFor("op-0417")
+	_, file := tr.fetch(b, "GET", eval[string](b, `csv.getAttribute("href")`))
+	text, marked := strings.CutPrefix(string(file), "\uFEFF")
+	records, err := csv.NewReader(strings.NewReader(text)).ReadAll()
+	if err != nil || !marked || len(records) != 14 || !strings.Contains(text, "\r\n") || strings.Contains(text, demo.Wife().ID) {
+		b.t.Fatalf("%v:\n%s", err, file)
+	}
+	for column, want := range map[string]string{"办件号": "000417\t", "信息主体": audit.Mask(demo.Wife().ID) + "\t",
+		"合法性基础": "本人同意", "结果": "准予", "经办人": "op-0417"} {
+		if got := records[13][slices.Index(records[0], column)]; got != want {
+			b.t.Errorf("column %s is %q, want %q", column, got, want)
+		}
+	}
+	_, file = tr.fetch(b, "GET", eval[string](b, `evidence.getAttribute("href")`))
+	raw, err := os.ReadFile(filepath.Join(tr.Dir, "trust.json"))
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	trust, err := verify.ParseTrust(raw)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	if report, err := verify.Run(file, trust, rejudge.New()); err != nil || report.Entries != 13 {
+		b.t.Errorf("the evidence: %v\n%s", err, report.Text("en"))
+	}
+	b.await("/console/ledger?kind=view&operator=audit", "导出")
+}
+
+func (tr traffic) report(b *tab) {
+	b.open(fmt.Sprint("/console/entries/", tr.denied)) // its month, in case that has just ended
+	b.open("/console/report?month=" + eval[string](b, `document.querySelector("time").innerText.slice(0, 7)`))
+	b.wants("数据共享安全月报", "婚姻登记", "op-0417", "最常见的拒绝理由", "编制人")
+	b.followCounts(".totals a, .report .two:first-of-type .ranking a")
+	b.inspectBoth("report")
+	pdf, err := chromedp.Call(b.ctx, page.PrintToPDF, page.PrintToPDFParams{PreferCSSPageSize: new(true)})
+	if pages := strings.Count(string(pdf.Data), "/Type /Page\n"); err != nil || pages < 1 || pages > 2 {
+		b.t.Errorf("the printed report has %d pages: %v", pages, err)
+	}
+	if dir := os.Getenv("XINQIAO_SCREENSHOTS"); dir != "" {
+		_ = os.WriteFile(filepath.Join(dir, "report.pdf"), pdf.Data, 0o644)
+	}
+	for _, month := range []string{"2999-01", "december"} {
+		b.open("/console/report?month=" + month)
+		b.wants("请输入不晚于")
+	}
+}
+
+// keyboard searches and opens a row with Tab and Enter alone.
+func (tr traffic) keyboard(b *tab) {
+	tabTo := func(selector string) {
+		for presses := 0; !eval[bool](b, "document.activeElement.matches("+quote(selector)+")"); presses++ {
+			if presses > 60 {
+				b.t.Fatalf("Tab does not reach %s", selector)
+			}
+			b.do(chromedp.KeyEvent("\t"))
+		}
+	}
+	b.open("/console/ledger")
+	tabTo("#q")
+	b.navigate(func() { b.do(chromedp.KeyEvent("op-0502\r")) })
+	tabTo(".rows .when a")
+	b.navigate(func() { b.do(chromedp.KeyEvent("\r")) })
+	b.wants("查询被拒绝")
+}
+
+func (tr traffic) roles(b *tab) {
+	entry := fmt.Sprint("/console/entries/", tr.consented)
+	permitted := map[string]string{
+		"GET /console/": "audit security owner system",
+	}
+	for _, route := range []string{"GET /console/ledger", "POST /console/ledger", "GET /console/ledger/csv",
+		"GET /console/ledger/evidence", "GET /console/person", "GET /console/operators", "GET /console/report",
+		"GET " + entry, "GET " + entry + "/evidence", "POST " + entry + "/reveal", "POST " + entry + "/person"} {
+		permitted[route] = "audit"
+	}
+	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin, exchange.OwnerAdmin, exchange.SystemAdmin} {
+		tr.login(b, demo.Zhujian, role).inspect("today-" + string(role))
+		for _, address := range eval[[]string](b, `[...document.querySelectorAll(".menu a, main a")].map(a => a.getAttribute("href"))`) {
+			if status, _ := tr.fetch(b, "GET", address); status != http.StatusOK {
+				b.t.Errorf("%s is offered %s, which has status %d", role, address, status)
+			}
+		}
+		for route, roles := range permitted {
+			method, address, _ := strings.Cut(route, " ")
+			status, _ := tr.fetch(b, method, address)
+			if (status == http.StatusForbidden) == strings.Contains(roles, string(role)) || status >= 500 {
+				b.t.Errorf("%s: %s has status %d", role, route, status)
+			}
+		}
+	}
+	b.lacks("op-0417")
+	b.open("/console/ledger")
+	b.wants("您的角色无权")
+	b.inspectBoth("forbidden")
 }

@@ -1,0 +1,143 @@
+package console
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"strconv"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/audit"
+)
+
+// chartView is the input of the template "chart": stacked bars by outcome.
+type chartView struct {
+	Title  string
+	Scale  string   // says what the tallest bar stands for
+	Legend []string // the outcomes that occur
+	Bars   []bar
+	Ticks  []tick
+}
+
+type bar struct {
+	X, Width string
+	Text     string // the period and its counts
+	Address  string // of its rows; may be empty
+	Segments []segment
+}
+
+type segment struct {
+	Class     string
+	Y, Height string
+}
+
+type tick struct {
+	X, Anchor, Text string
+	Minor           bool // hidden on narrow screens
+}
+
+func percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 2, 64) + "%" }
+
+// chart draws counts. label names bar i briefly for the axis, and in full; address may return "".
+func (c *console) chart(r *http.Request, title string, counts []audit.Counts, label func(i int) (brief, full string),
+	address func(i int) string) *chartView {
+	view := &chartView{Title: title, Legend: legend(audit.Sum(counts))}
+	tallest := 0
+	for _, n := range counts {
+		tallest = max(tallest, n.Total())
+	}
+	view.Scale = c.text(r, "chart.scale", tallest)
+	if tallest == 0 {
+		view.Scale = c.text(r, "chart.empty")
+	}
+	const gap, ticks = 0.15, 6
+	slot, every := 1/float64(len(counts)), int(math.Ceil(float64(len(counts))/ticks))
+	for i, n := range counts {
+		brief, full := label(i)
+		if i%every == 0 {
+			t := tick{X: percent((float64(i) + 0.5) * slot), Anchor: "middle", Text: brief, Minor: i/every%2 == 1}
+			if i == 0 {
+				t.X, t.Anchor = "0", "start"
+			} else if i >= len(counts)*19/20 {
+				t.X, t.Anchor = "100%", "end"
+			}
+			view.Ticks = append(view.Ticks, t)
+		}
+		if n.Total() > 0 {
+			view.Bars = append(view.Bars, bar{X: percent((float64(i) + gap/2) * slot), Width: percent((1 - gap) * slot),
+				Text: c.text(r, "chart.bar", full, n.Total(), n.Denied), Address: address(i), Segments: stack(n, tallest)})
+		}
+	}
+	return view
+}
+
+type outcomeCount struct {
+	outcome string
+	count   int
+}
+
+// parts lists counts from the bottom of a bar to its top.
+func parts(n audit.Counts) []outcomeCount {
+	return []outcomeCount{{"allowed", n.Allowed}, {"no_record", n.NoRecord}, {"other", n.Other}, {"denied", n.Denied}}
+}
+
+func legend(sum audit.Counts) (outcomes []string) {
+	for _, p := range parts(sum) {
+		if p.count > 0 {
+			outcomes = append(outcomes, p.outcome)
+		}
+	}
+	return outcomes
+}
+
+// stack sizes a bar's segments. Each is tall enough to be seen, however small its count.
+func stack(n audit.Counts, tallest int) (segments []segment) {
+	const least = 0.02
+	top := 1.0
+	for _, p := range parts(n) {
+		if p.count > 0 {
+			height := max(least, (1-3*least)*float64(p.count)/float64(tallest))
+			top -= height
+			segments = append(segments, segment{p.outcome, percent(top), percent(height)})
+		}
+	}
+	return segments
+}
+
+// timeChart draws counts over time. Each bar leads to the search f, narrowed to its period.
+func (c *console) timeChart(r *http.Request, title string, f filter, p audit.Periods, counts []audit.Counts) *chartView {
+	label := func(i int) (brief, full string) {
+		from, to := p.At(i).In(exchange.Zone()), p.At(i+1).In(exchange.Zone())
+		day := from.Format(time.DateOnly)
+		switch {
+		case p.Length > audit.Day:
+			return day, day + " – " + to.Add(-audit.Day).Format(time.DateOnly)
+		case p.Length == audit.Day:
+			return from.Format("01-02"), day
+		}
+		return from.Format("01-02 15:04"), day + from.Format(" 15:04") + to.Format(" – 15:04")
+	}
+	return c.chart(r, title, counts, label, func(i int) string { return f.during(p.At(i), p.At(i+1)).address() })
+}
+
+// hourChart draws counts by the hour of the day.
+func (c *console) hourChart(r *http.Request, title string, counts [24]audit.Counts) *chartView {
+	label := func(hour int) (brief, full string) {
+		return fmt.Sprintf("%02d:00", hour), fmt.Sprintf("%02d:00 – %02d:00", hour, hour+1)
+	}
+	return c.chart(r, title, counts[:], label, func(int) string { return "" })
+}
+
+// chartOf charts the search f over fixed periods, and returns its counts too.
+func (c *console) chartOf(r *http.Request, title string, f filter, p audit.Periods) (*chartView, []audit.Counts, error) {
+	q, err := c.ownQuery(r, f)
+	if err != nil {
+		return nil, nil, err
+	}
+	counts, err := c.cfg.Audit.Histogram(q, p)
+	if err != nil {
+		return nil, nil, err
+	}
+	return c.timeChart(r, title, f, p, counts), counts, nil
+}

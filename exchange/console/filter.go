@@ -1,0 +1,154 @@
+package console
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/normalize"
+)
+
+const (
+	inputTime = "2006-01-02T15:04"
+	allKinds  = "all"
+)
+
+// A filter is a search as it appears in an address: parameters by name, none of them empty. The parameter "person"
+// is a session's token for a subject, never an identifier.
+type filter map[string]string
+
+func filterNames() []string {
+	return []string{"person", "department", "requester", "holder", "operator", "unit", "case", "item", "purpose",
+		"authority", "outcome", "reason", "kind", "from", "to"}
+}
+
+func outcomes() []string { return []string{"allowed", "no_record", "denied"} }
+
+// kinds are those of a ledger entry, as the filter offers them.
+func kinds() []string {
+	return []string{"access", "denials", "emergency", "emergency-review", "authority", "authority-withdrawn",
+		"confirmation", "confirmation-denied", "case", "case-withdrawn", "ack", "disposal", "correction", "erase", "view",
+		"rules", "rules-withdrawn", "restrictions", "restrictions-withdrawn", "roster", "roster-withdrawn", "status",
+		"earlier-status", "systems", "catalogue", "catalogue-withdrawn", "catalogue-review", "share-step", "grant",
+		"grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline", "clock", "recovery",
+		"feature"}
+}
+
+func readFilter(values url.Values) filter {
+	f := filter{}
+	for _, name := range filterNames() {
+		if value := strings.TrimSpace(values.Get(name)); value != "" {
+			f[name] = value
+		}
+	}
+	return f
+}
+
+// with returns a copy with parameters changed. Names and values alternate; an empty value removes the parameter.
+func (f filter) with(pairs ...string) filter {
+	changed := maps.Clone(f)
+	for pair := range slices.Chunk(pairs, 2) {
+		if changed[pair[0]] = pair[1]; pair[1] == "" {
+			delete(changed, pair[0])
+		}
+	}
+	return changed
+}
+
+// during returns a copy that is narrowed to the period [from, to).
+func (f filter) during(from, to time.Time) filter {
+	if start, _, ok := parseTime(f["from"]); ok && start.After(from) {
+		from = start
+	}
+	if _, end, ok := parseTime(f["to"]); ok && end.Before(to) {
+		to = end
+	}
+	from, to = from.In(exchange.Zone()), to.In(exchange.Zone())
+	if from.Equal(audit.Floor(from, audit.Day)) && to.Equal(audit.Floor(to, audit.Day)) {
+		return f.with("from", from.Format(time.DateOnly), "to", to.Add(-audit.Day).Format(time.DateOnly))
+	}
+	return f.with("from", from.Format(inputTime), "to", to.Format(inputTime))
+}
+
+// at returns the address of a page that takes the filter.
+func (f filter) at(path string) string {
+	values := url.Values{}
+	for name, value := range f {
+		values.Set(name, value)
+	}
+	return (&url.URL{Path: path, RawQuery: values.Encode()}).String()
+}
+
+func (f filter) address() string { return f.at("/console/ledger") }
+
+// parseTime reads a day or a moment in China. A day ends at the next midnight; a moment ends where it starts.
+func parseTime(text string) (start, end time.Time, ok bool) {
+	if t, err := time.ParseInLocation(time.DateOnly, text, exchange.Zone()); err == nil {
+		return t.UTC(), t.Add(audit.Day).UTC(), true
+	}
+	t, err := time.ParseInLocation(inputTime, text, exchange.Zone())
+	return t.UTC(), t.UTC(), err == nil
+}
+
+// A refusal tells an officer, in their language, what is wrong with their input.
+type refusal string
+
+// query translates a filter, and replaces the names in it with codes.
+func (c *console) query(r *http.Request, f filter, d directory) (q exchange.LedgerQuery, refused refusal) {
+	for _, name := range []string{"department", "requester", "holder", "item", "purpose"} {
+		if f[name] == "" {
+			continue
+		}
+		code, refused := c.resolve(r, name, f[name], d.of(name))
+		if refused != "" {
+			return q, refused
+		}
+		f[name] = code
+	}
+	q = exchange.LedgerQuery{Dept: exchange.Dept(f["department"]), Requester: exchange.Dept(f["requester"]),
+		Holder: exchange.Dept(f["holder"]), Item: exchange.Item(f["item"]), Purpose: exchange.Purpose(f["purpose"]),
+		Authority: f["authority"], Case: normalize.Case(exchange.Case(f["case"])), Reason: exchange.Code(f["reason"]),
+		Operator: exchange.Operator(f["operator"]), Unit: exchange.Unit(f["unit"]), Kind: cmp.Or(f["kind"], "access")}
+	valid := map[string]bool{"department": q.Dept.Valid(), "requester": q.Requester.Valid(), "holder": q.Holder.Valid(),
+		"item": q.Item.Valid(), "purpose": q.Purpose.Valid(), "authority": exchange.ValidID(q.Authority),
+		"case": q.Case.Valid(), "operator": q.Operator.Valid(), "unit": q.Unit.Valid(),
+		"reason": strings.HasPrefix(f["reason"], "XQ-DENY-"), "outcome": slices.Contains(outcomes(), f["outcome"]),
+		"kind": q.Kind == allKinds || slices.Contains(kinds(), q.Kind), "person": true}
+	if q.Kind == allKinds {
+		q.Kind = ""
+	}
+	if valid["outcome"] {
+		q.Outcome, _ = exchange.ParseOutcome(f["outcome"])
+	}
+	q.From, _, valid["from"] = parseTime(f["from"])
+	_, q.To, valid["to"] = parseTime(f["to"])
+	for _, name := range filterNames() {
+		if f[name] != "" && !valid[name] {
+			return q, refusal(c.text(r, "filter.bad", c.text(r, "filter."+name)))
+		}
+	}
+	if f["to"] != "" && !q.From.Before(q.To) {
+		return q, refusal(c.text(r, "filter.reversed"))
+	}
+	if f["person"] != "" {
+		if q.Subject = visitOf(r).session.subject(f["person"]); q.Subject == "" {
+			return q, refusal(c.text(r, "person.expired"))
+		}
+	}
+	return q, ""
+}
+
+// ownQuery translates a filter that the console has built from codes.
+func (c *console) ownQuery(r *http.Request, f filter) (exchange.LedgerQuery, error) {
+	q, why := c.query(r, f, directory{})
+	if why != "" {
+		return q, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: string(why)}
+	}
+	return q, nil
+}

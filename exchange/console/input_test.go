@@ -1,0 +1,80 @@
+package console
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/audit"
+	"xinqiao/policy"
+)
+
+func TestTextCell(t *testing.T) {
+	for text, want := range map[string]string{
+		"": "", "民政局": "民政局", "ZJ-2026-0417": "ZJ-2026-0417", "marriage-01": "marriage-01",
+		"=1+1": "'=1+1", "+86": "'+86", "-1": "'-1", "@SUM(A1)": "'@SUM(A1)", "＝1": "'＝1",
+		"\t=1": "'\t=1", " =1": "' =1", "\u200b=1": "'\u200b=1",
+		"000123": "000123\t", "202612260000123456": "202612260000123456\t", "2026-12": "2026-12\t", "1E5": "1E5\t",
+		"TRUE": "TRUE\t", "Mar-01": "Mar-01\t", "(1)": "(1)\t",
+	} {
+		if got := textCell(text); got != want {
+			t.Errorf("textCell(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestLookUp(t *testing.T) {
+	terms := []policy.Term{{Code: "minzheng", ZH: "民政局", EN: "Civil Affairs"},
+		{Code: "zhujian", ZH: "住房和城乡建设局", EN: "Housing"}, {Code: "gongan", ZH: "公安", EN: "Public Security"},
+		{Code: "renshe", ZH: "人力资源和社会保障局", EN: "Social Security"}}
+	for text, want := range map[string]string{
+		"minzheng": "minzheng", "民政": "minzheng", "民政局": "minzheng", "CIVIL": "minzheng", "ｈｏｕｓｉｎｇ": "zhujian",
+		"住建": "zhujian", "住建局": "zhujian", "人社局": "renshe", "公安局": "gongan", "security": "gongan renshe", "税务": "",
+	} {
+		found, _ := lookUp(terms, text)
+		var codes []string
+		for _, term := range found {
+			codes = append(codes, term.Code)
+		}
+		if got := strings.Join(codes, " "); got != want {
+			t.Errorf("lookUp(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestNarrowingKeepsTheOuterBounds(t *testing.T) {
+	day := time.Date(2026, 12, 1, 0, 0, 0, 0, exchange.Zone())
+	for _, c := range []struct {
+		outer    filter
+		length   time.Duration
+		from, to string
+	}{
+		{filter{}, audit.Day, "2026-12-01", "2026-12-01"},
+		{filter{}, time.Hour, "2026-12-01T00:00", "2026-12-01T01:00"},
+		{filter{"from": "2026-12-03", "to": "2026-12-04"}, 7 * audit.Day, "2026-12-03", "2026-12-04"},
+		{filter{"from": "2026-12-01T09:30"}, audit.Day, "2026-12-01T09:30", "2026-12-02T00:00"},
+	} {
+		if got := c.outer.during(day, day.Add(c.length)); got["from"] != c.from || got["to"] != c.to {
+			t.Errorf("%v during %v = %v, want %s to %s", c.outer, c.length, got, c.from, c.to)
+		}
+	}
+}
+
+func TestCompare(t *testing.T) {
+	activity := func(accesses, subjects, cases, days int) audit.Activity {
+		return audit.Activity{Counts: audit.Counts{Allowed: accesses}, Subjects: subjects, Cases: cases, Days: days}
+	}
+	colleagues := []audit.Activity{activity(50, 20, 20, 5), activity(70, 30, 20, 5), activity(900, 400, 400, 5)}
+	got := compare(activity(40, 40, 1, 1), activity(400, 200, 100, 40), colleagues)
+	want := []measure{{"per_day", "40.0", "10.0", "14.0", true}, {"subjects_per_day", "40.0", "5.0", "6.0", true},
+		{"subjects_per_case", "40.0", "2.0", "1.0", true}, {"no_record", "0%", "0%", "0%", false},
+		{"denied", "0%", "0%", "0%", false}}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if alone := compare(activity(40, 40, 1, 1), audit.Activity{}, nil)[0]; alone != (measure{Key: "per_day", Recent: "40.0"}) {
+		t.Errorf("without comparisons: %v", alone)
+	}
+}

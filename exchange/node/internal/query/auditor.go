@@ -1,0 +1,166 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"slices"
+	"strconv"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/ledger/index"
+	"xinqiao/policy"
+)
+
+// An Auditor reads accesses for the console. Methods that take an officer record the read first.
+type Auditor struct {
+	reader  Reader
+	notices notice.Library
+	past    *grounds.Reader // caches replaced facts apart from those that exchanges need
+}
+
+// NewAuditor returns an Auditor.
+func NewAuditor(l *Ledger, notices notice.Library) Auditor {
+	return Auditor{l.Reader(exchange.ByOfficer), notices,
+		grounds.NewReader(l.host.ID.Engine, l.host.Ledger.Origin(), l.host.Log)}
+}
+
+func (a Auditor) record(ctx context.Context, officer, action string, entries int, about map[string]string,
+	subject string) error {
+	read := exchange.Viewing{Action: action, Entries: entries, Sight: a.reader.sight, By: officer, For: about}
+	return a.reader.query.broker.View(ctx, read, subject)
+}
+
+// Names lists the departments and purposes.
+func (a Auditor) Names(ctx context.Context) (audit.Names, error) {
+	words, err := a.reader.query.broker.Words(ctx)
+	names := audit.Names{Purposes: words.Purposes}
+	for dept, m := range a.reader.query.host.Members() {
+		names.Departments = append(names.Departments, policy.Term{Code: string(dept), ZH: m.Name, EN: m.NameEN})
+	}
+	slices.SortFunc(names.Departments, func(a, b policy.Term) int { return cmp.Compare(a.Code, b.Code) })
+	return names, err
+}
+
+// Rows returns the entries at the indices, except those that the index lacks. about describes the read.
+func (a Auditor) Rows(ctx context.Context, officer string, indices []uint64,
+	about map[string]string) ([]exchange.LedgerRow, error) {
+	l := a.reader.query
+	if err := l.whole("node.Rows"); err != nil {
+		return nil, err
+	}
+	var rows []exchange.LedgerRow
+	for _, at := range indices {
+		if row, ok := l.index.Row(at); ok {
+			rows = append(rows, row)
+		}
+	}
+	if err := l.shown(rows); err != nil || len(rows) == 0 {
+		return nil, err
+	}
+	if err := a.record(ctx, officer, "search", len(rows), about, ""); err != nil {
+		return nil, err
+	}
+	return rows, nil
+}
+
+// Export returns the newest rows that match q, at most limit.
+func (a Auditor) Export(ctx context.Context, officer string, q exchange.LedgerQuery,
+	limit int) (rows []exchange.LedgerRow, err error) {
+	l := a.reader.query
+	if q, err = a.prepare(q, true); err != nil {
+		return nil, err
+	}
+	for q.Page = (exchange.Page{Limit: 200}); len(rows) < limit; {
+		page, next, err := l.index.Search(q)
+		if err = cmp.Or(err, l.shown(page), ctx.Err()); err != nil {
+			return nil, err
+		}
+		if q.ByDetail() {
+			page = slices.DeleteFunc(page, func(r exchange.LedgerRow) bool { return !known(r) })
+		}
+		if rows, q.Page.Cursor = append(rows, page...), next; next == "" {
+			break
+		}
+	}
+	rows = rows[:min(len(rows), limit)]
+	if err := a.record(ctx, officer, "export", len(rows), q.Looked(), q.Subject); err != nil {
+		return nil, err
+	}
+	return rows, nil
+}
+
+// prepare checks that the index can answer q in full. Details count only once erasures are known.
+func (a Auditor) prepare(q exchange.LedgerQuery, details bool) (exchange.LedgerQuery, error) {
+	if err := a.reader.query.whole("node.Audit"); err != nil {
+		return q, err
+	}
+	if (details || q.ByDetail()) && !a.reader.query.cluster.Current() {
+		return q, cluster.NotCurrent("node.Audit")
+	}
+	return a.reader.marked(q)
+}
+
+func (a Auditor) matches(q exchange.LedgerQuery, details bool) (iter.Seq[index.Match], error) {
+	q, err := a.prepare(q, details)
+	return a.reader.query.index.Matches(q), err
+}
+
+// Span returns the times of the first and last row that match q, or zero times.
+func (a Auditor) Span(q exchange.LedgerQuery) (first, last time.Time, err error) {
+	rows, err := a.matches(q, false)
+	if err == nil {
+		first, last = audit.Span(rows)
+	}
+	return first, last, err
+}
+
+// Histogram counts the rows that match q in each period.
+func (a Auditor) Histogram(q exchange.LedgerQuery, p audit.Periods) ([]audit.Counts, error) {
+	if q.From.Before(p.Start) {
+		q.From = p.Start
+	}
+	rows, err := a.matches(q, false)
+	if err != nil {
+		return nil, err
+	}
+	return audit.Histogram(rows, p), nil
+}
+
+// Usage counts the accesses that match q by party, item, reason and operator. about describes the read.
+func (a Auditor) Usage(ctx context.Context, officer string, q exchange.LedgerQuery,
+	about map[string]string) (audit.Usage, error) {
+	rows, err := a.matches(q, true)
+	if err == nil {
+		err = a.record(ctx, officer, "search", 0, about, "")
+	}
+	if err != nil {
+		return audit.Usage{}, err
+	}
+	return audit.Tally(rows), nil
+}
+
+// Subject returns the subject of an access, so that the console can search for them. It must not be shown.
+func (a Auditor) Subject(at uint64) (string, error) {
+	body, err := a.openBody(at)
+	return body.Subject.ID, err
+}
+
+// Reveal returns the subject of an access. The record names the entry and not the subject, so that it does not
+// outlast an erasure.
+func (a Auditor) Reveal(ctx context.Context, officer string, at uint64, reason string) (string, error) {
+	id, err := a.Subject(at)
+	if err == nil {
+		about := map[string]string{"entry": strconv.FormatUint(at, 10), "reveal": reason}
+		err = a.record(ctx, officer, "show", 1, about, "")
+	}
+	if err != nil {
+		return "", err
+	}
+	return id, nil
+}

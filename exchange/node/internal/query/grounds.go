@@ -1,0 +1,150 @@
+package query
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/lang"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+	"xinqiao/policy/authority"
+	"xinqiao/policy/rule"
+)
+
+// body returns the detail of an open row, unless it was erased meanwhile.
+func (a Auditor) body(row exchange.LedgerRow) (body ledger.Body, ok bool, err error) {
+	id, err := ledger.ParseID(row.Entry)
+	if err != nil || !row.Open {
+		return body, false, err
+	}
+	raw, ok, err := a.reader.query.broker.Body(row.Author, id)
+	if err != nil || !ok {
+		return body, false, err
+	}
+	body, err = ledger.ReadBody(raw)
+	return body, err == nil, err
+}
+
+func (a Auditor) openBody(at uint64) (ledger.Body, error) {
+	row, err := a.reader.Peek(at)
+	if err != nil {
+		return ledger.Body{}, err
+	}
+	body, ok, err := a.body(row)
+	if err == nil && !ok {
+		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "node.Audit",
+			Msg: "this node has no detail of the entry"}
+	}
+	return body, err
+}
+
+// requestOf returns the request in a detail and its legal basis. A denied request may have neither in a readable form.
+func requestOf(body ledger.Body) (q grounds.Request, basis *authority.Record) {
+	if _, err := grounds.ReadSigned(body.Request, &q); err != nil || q.Authority == nil {
+		return q, nil
+	}
+	record, err := authority.Decode(q.Authority.Record)
+	if err != nil {
+		return q, nil
+	}
+	return q, &record
+}
+
+// Summary returns the masked subject and the kind of legal basis of a row.
+func (a Auditor) Summary(row exchange.LedgerRow) (audit.Summary, error) {
+	body, ok, err := a.body(row)
+	if !ok {
+		return audit.Summary{}, err
+	}
+	s := audit.Summary{Subject: audit.Mask(body.Subject.ID)}
+	if _, basis := requestOf(body); basis != nil {
+		s.Basis = basis.Basis
+	}
+	return s, nil
+}
+
+// Grounds explains the decision on an access by the facts of its time. The caller has recorded the read.
+func (a Auditor) Grounds(ctx context.Context, at uint64, language lang.Language) (g audit.Grounds, err error) {
+	l := a.reader.query
+	body, err := a.openBody(at)
+	if err != nil {
+		return g, err
+	}
+	leaf, entry, err := l.leaf(at)
+	if err != nil {
+		return g, err
+	}
+	words, err := l.broker.Words(ctx)
+	if err != nil {
+		return g, err
+	}
+	q, record := requestOf(body)
+	var facts policy.Facts
+	if entry.Access.Basis != (ledger.Basis{}) { // a request that was refused unread has no grounds
+		facts, g.Grant, err = a.factsOf(leaf, entry, body, q)
+		if g.Incomplete = err != nil; g.Incomplete {
+			l.host.Log.Warn("failed to reconstruct a decision's inputs", "entry", entry.ID.String(), "err", err)
+		}
+	}
+	if facts.Baseline != nil {
+		words = words.WithBaseline(*facts.Baseline)
+	}
+	g.Matter = termName(words.Matters, string(body.Matter), language)
+	g.Role = termName(words.Roles, string(facts.Role), language)
+	var decided policy.Rule
+	if i := slices.IndexFunc(facts.Rules, func(r policy.Rule) bool { return r.ID == body.Rule }); i >= 0 {
+		decided = facts.Rules[i]
+		g.Rule = rule.Paraphrase(decided, words, string(language))
+		g.RuleEntry = entry.Access.Basis.At(ledger.SlotHolderRules).Version - 1
+	}
+	if record != nil {
+		g.Basis = basisOf(*record)
+		g.Basis.Entry = max(entry.Access.Basis.At(ledger.SlotAuthority).Version, 1) - 1
+		g.Basis.Wording = a.notices.Wording(*record, words, body.Unit, decided.Retain, string(language))
+	}
+	return g, nil
+}
+
+func (a Auditor) factsOf(leaf ledger.Leaf, e ledger.Entry, body ledger.Body,
+	q grounds.Request) (policy.Facts, *audit.Grant, error) {
+	then, err := a.reader.query.host.Ledger.Then(e.Access, body, time.UnixMilli(max(e.Origin, leaf.Time)))
+	if err != nil {
+		return policy.Facts{}, nil, err
+	}
+	reading, err := a.past.Read(then, q)
+	ref := e.Access.Basis.At(ledger.SlotGrant)
+	fact := then.Fact(ledger.FactGrant, ref.Key)
+	if fact == nil {
+		return reading.Facts, nil, err
+	}
+	grant, ok := grounds.GrantOf(fact)
+	if !ok {
+		return reading.Facts, nil, errors.Join(err, errors.New("the share grant is malformed"))
+	}
+	return reading.Facts, &audit.Grant{Scenario: grant.Scenario, Basis: grant.Basis, From: time.Unix(grant.NotBefore, 0),
+		Until: time.Unix(grant.NotAfter, 0), Entry: ref.Version - 1}, err
+}
+
+func basisOf(r authority.Record) *audit.Basis {
+	b := &audit.Basis{Kind: r.Basis, Assurance: r.Collection.Assurance, From: time.Unix(r.NotBefore, 0),
+		Until: time.Unix(r.NotAfter, 0), MaxReads: r.Use.MaxReads, Statutes: r.Statute, Notice: r.Notice,
+		Witnesses: []exchange.Operator{r.Collection.Officer, r.Collection.Second}}
+	if i := r.Incident; i != nil {
+		b.Incident, b.Reason = i.Number, string(i.Reason)
+		b.Witnesses = []exchange.Operator{i.Officer.Operator, i.Second.Operator}
+	}
+	b.Witnesses = slices.DeleteFunc(b.Witnesses, func(o exchange.Operator) bool { return o == "" })
+	return b
+}
+
+func termName(terms []policy.Term, code string, l lang.Language) string {
+	if i := slices.IndexFunc(terms, func(t policy.Term) bool { return t.Code == code }); i >= 0 {
+		return lang.Text{ZH: terms[i].ZH, EN: terms[i].EN}.In(l)
+	}
+	return code
+}
