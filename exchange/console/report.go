@@ -32,7 +32,7 @@ func (c *console) report(w http.ResponseWriter, r *http.Request) error {
 	view.Month = cmp.Or(strings.TrimSpace(r.URL.Query().Get("month")), view.Latest)
 	from, err := time.ParseInLocation("2006-1", view.Month, exchange.Zone())
 	if err != nil || from.After(now) {
-		view.Refused = refusal(c.text(r, "report.bad", view.Latest))
+		view.Month, view.Refused = view.Latest, refusal(c.text(r, "report.bad", view.Latest))
 		return c.page(w, r, http.StatusBadRequest, "report", view)
 	}
 	to := from.AddDate(0, 1, 0)

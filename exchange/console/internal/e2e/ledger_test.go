@@ -32,7 +32,7 @@ type traffic struct {
 func newTraffic(w world) traffic {
 	w.t.Helper()
 	view := exchange.View{Field: "marital_status", Mode: exchange.Value}
-	consent, err := w.Clients[demo.Zhujian].Register(w.t.Context(), "consent", exchange.ConsentForm{
+	consent, err := w.Clients[demo.Zhujian].Register(w.t.Context(), "first-consent", exchange.ConsentForm{
 		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: demo.Wife(), Matter: demo.StoryMatter, Case: "000417",
 			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
 			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
@@ -285,7 +285,7 @@ func (tr traffic) export(b *tab) {
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	if report, err := verify.Run(file, trust, rejudge.New()); err != nil || report.Entries != 13 {
+	if report, err := verify.Run(file, trust, rejudge.New()); err != nil || len(report.Entries) != 13 {
 		b.t.Errorf("the evidence: %v\n%s", err, report.Text("en"))
 	}
 	b.await("/console/ledger?kind=view&operator=audit", "导出")

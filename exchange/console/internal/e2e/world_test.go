@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"crypto/rand"
+	"slices"
 	"testing"
 	"time"
 
@@ -30,10 +31,10 @@ func newWorld(t *testing.T, others ...exchange.Dept) world {
 
 // login enters dept's console with a link from xinqiao login. It replaces the tab's session at that node.
 func (w world) login(b *tab, dept exchange.Dept, role exchange.AdminRole) *tab {
-	w.t.Helper()
-	link, err := w.Site(dept).LogIn(w.t.Context(), w.HTTP, role)
+	b.t.Helper()
+	link, err := w.Site(dept).LogIn(b.t.Context(), w.HTTP, role)
 	if err != nil {
-		w.t.Fatal(err)
+		b.t.Fatal(err)
 	}
 	b.base = w.Site(dept).URL
 	b.open(link)
@@ -41,14 +42,18 @@ func (w world) login(b *tab, dept exchange.Dept, role exchange.AdminRole) *tab {
 	return b
 }
 
-// strangers returns people of the demo's town. Most have no record in a test's cluster.
+// strangers returns adults of the demo's town. Most have no record in a test's cluster.
 func strangers(t *testing.T, n int) []exchange.Subject {
 	t.Helper()
 	people, err := demo.People()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return people.Subjects()[100 : 100+n]
+	adults := slices.DeleteFunc(slices.Clone(people.Subjects()[100:]), func(s exchange.Subject) bool {
+		born, ok := s.Born()
+		return !ok || born.Year() > 2000
+	})
+	return adults[:n]
 }
 
 // lookUp has a housing operator register a statutory duty and read a marriage record under it.
