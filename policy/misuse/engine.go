@@ -1,0 +1,170 @@
+package misuse
+
+import (
+	"hash/fnv"
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/policy/calendar"
+)
+
+// How many keys the engine remembers at least. It never holds more than twice as many.
+const (
+	maxActors = 10_000
+	maxTopics = 65_536 // for each of: cases, subjects, and all rarer topics together
+)
+
+const day = 24 * time.Hour
+
+// An Engine applies the rules to events in the order of their time. It is not safe for concurrent use.
+type Engine struct {
+	limits Thresholds
+	days   calendar.Calendar
+
+	actors   cache[Actor, profile]
+	actorIDs uint64
+	cases    cache[topic, window] // subjects by actor and case
+	subjects cache[topic, window] // cases by actor and subject
+	rare     cache[topic, window] // denials, emergencies, watched subjects and witness pairs
+	pairs    cache[[2]uint64, pairHistory]
+	items    cache[topic, answers] // by item, for one actor or for all
+	crews    cache[exchange.Dept, crew]
+}
+
+// A topic is something that one rule tracks for one actor.
+type topic struct {
+	actor, key uint64
+	rule       Rule
+}
+
+// A profile is the history and the recent activity of one actor.
+type profile struct {
+	id uint64
+
+	firstAccess, lastAccess int64 // Unix ms; zero before the first
+	longestGap              int64
+	peaks                   peaks
+	offHoursDays            []int64 // the latest days with off-hours work, oldest first
+	witnessed               witnessHistory
+
+	minute, tenMinutes, hour window
+	night, offHours          window
+	awake                    window // accesses since the end of a dormant period
+	wokeAt                   int64
+	sleptDays, sleepLimit    int
+	lookups                  []lookup
+}
+
+// New returns an engine without history. The thresholds must have passed Check.
+func New(t Thresholds, days calendar.Calendar) *Engine {
+	g := &Engine{limits: t.WithDefaults(), days: days}
+	g.actors.limit, g.crews.limit = maxActors, maxActors
+	g.cases.limit, g.subjects.limit, g.rare.limit = maxTopics, maxTopics, maxTopics
+	g.pairs.limit, g.items.limit = maxTopics, maxTopics
+	return g
+}
+
+// SetCalendar replaces the working calendar.
+func (g *Engine) SetCalendar(days calendar.Calendar) { g.days = days }
+
+// Observe applies the rules to an event and returns what they find.
+func (g *Engine) Observe(e Event) []Finding { return g.apply(e, true) }
+
+// Learn takes an event as history and reports nothing. A later finding may still cite the event.
+func (g *Engine) Learn(e Event) { g.apply(e, false) }
+
+// A step is the evaluation of one event.
+type step struct {
+	*Engine
+	Event
+	profile  *profile
+	now      int64 // Event.Time in Unix ms
+	report   bool
+	findings []Finding
+}
+
+func (g *Engine) apply(e Event, report bool) []Finding {
+	s := step{Engine: g, Event: e, profile: g.profileOf(e.Actor), now: e.Time.UnixMilli(), report: report}
+	if e.Actor.Officer {
+		s.bulkReveals()
+		return s.findings
+	}
+	s.watchListed()
+	s.emergency()
+	s.witnessPair()
+	s.dormant()
+	if !e.Approved {
+		s.bulkReads()
+		s.caseSubjects()
+		s.noRecord()
+		s.newBasis()
+		s.repeatSubject()
+		s.offHours()
+	}
+	return s.findings
+}
+
+func (g *Engine) profileOf(a Actor) *profile {
+	p := g.actors.use(a)
+	if p.id == 0 {
+		g.actorIDs++
+		p.id = g.actorIDs
+	}
+	return p
+}
+
+func (s *step) topic(r Rule, key uint64) topic { return topic{s.profile.id, key, r} }
+
+// count adds the event to a window under a key, and reports a finding if the distinct keys reach the threshold.
+func (s *step) count(w *window, key uint64, r Reason) {
+	if s.add(w, key, r.Window) && w.distinct >= r.Threshold {
+		r.Observed = w.distinct
+		s.found(w, r)
+	}
+}
+
+func (s *step) add(w *window, key uint64, span time.Duration) bool {
+	return !s.Reviewed && w.add(mark{Evidence{s.Row, s.now}, key}, span)
+}
+
+func (s *step) reports(r Rule) bool { return s.report && !slices.Contains(s.limits.Disabled, r) }
+
+func (s *step) found(w *window, r Reason) {
+	if s.reports(r.Rule) {
+		fresh, continues := w.report()
+		s.findings = append(s.findings, Finding{Reason: r, Actor: s.Actor, Evidence: fresh, Continues: continues})
+	}
+}
+
+// Forget stops the given rows from counting as evidence, because they were erased or reviewed. It visits all state,
+// so pass many rows at once.
+func (g *Engine) Forget(rows map[uint64]bool) {
+	for _, p := range g.actors.all() {
+		for _, w := range []*window{&p.minute, &p.tenMinutes, &p.hour, &p.night, &p.offHours, &p.awake} {
+			w.forget(rows)
+		}
+		p.lookups = slices.DeleteFunc(p.lookups, func(l lookup) bool { return rows[l.Row] })
+	}
+	for _, c := range []*cache[topic, window]{&g.cases, &g.subjects, &g.rare} {
+		for key, w := range c.all() {
+			if w.forget(rows); len(w.marks) == 0 {
+				c.remove(key)
+			}
+		}
+	}
+}
+
+func hash[T ~string](text T) uint64 {
+	h := fnv.New64a()
+	h.Write([]byte(text))
+	return h.Sum64()
+}
+
+// itemKey identifies the event's item at its holder.
+func (s *step) itemKey() uint64 { return hash(s.Holder)*31 + hash(s.Item) }
+
+// dayOf numbers the calendar day in China of a time in Unix ms.
+func dayOf(ms int64) int64 {
+	return (ms + (exchange.MinutesEast * time.Minute).Milliseconds()) / day.Milliseconds()
+}

@@ -1,0 +1,120 @@
+// Package misuse finds suspicious patterns in a stream of accesses, and groups them into incidents.
+//
+// The rules read no clock and do no I/O: the same events in the same order give the same findings. Memory is bounded,
+// and an event costs amortised constant time.
+package misuse
+
+import (
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// A Rule names a pattern. The names appear in the configuration, the API and metrics, and never change.
+type Rule string
+
+// The rules.
+const (
+	WatchListed   Rule = "watch-listed"
+	BulkReads     Rule = "bulk-reads"
+	CaseSubjects  Rule = "case-subjects"
+	NoRecord      Rule = "no-record"
+	NewBasis      Rule = "new-basis"
+	RepeatSubject Rule = "repeat-subject"
+	WitnessPair   Rule = "witness-pair"
+	BulkReveals   Rule = "bulk-reveals"
+	Emergency     Rule = "emergency"
+	Dormant       Rule = "dormant"
+	OffHours      Rule = "off-hours"
+)
+
+// Rules lists all rules. Of an incident's reasons, the one that comes first here leads.
+func Rules() []Rule {
+	return []Rule{WatchListed, BulkReads, CaseSubjects, NoRecord, NewBasis, RepeatSubject, WitnessPair, BulkReveals,
+		Emergency, Dormant, OffHours}
+}
+
+// An Actor is an operator or an officer. Names are unique only within a department.
+type Actor struct {
+	Dept    exchange.Dept `cbor:"1,keyasint"`
+	Name    string        `cbor:"2,keyasint"`
+	Officer bool          `cbor:"3,keyasint"`
+}
+
+// An Event is one committed access or, if its actor is an officer, one reveal of a subject.
+type Event struct {
+	Row   uint64 // ledger index
+	Time  time.Time
+	Actor Actor
+	// Reviewed marks an event that a review has taken up. It counts as history, but not as evidence.
+	Reviewed bool
+
+	// The remaining fields describe an access.
+
+	Subject      uint64 // keyed tag of the identifier
+	Organisation bool   // the subject is not a person
+	Watched      bool   // the subject was on the watch list at that time
+	Holder       exchange.Dept
+	Item         exchange.Item
+	Case         exchange.Case
+	Outcome      exchange.Outcome
+	Withdrawn    bool // denied because the legal basis was withdrawn
+	Approved     bool // names a supervisor whom the holder accepted
+	Basis        Basis
+}
+
+// Basis is the legal basis that an access cited.
+type Basis struct {
+	ID        string // "" if it cited none
+	Kind      BasisKind
+	Witnesses [2]string // of a CounterConsent: the officer at the counter, and the second witness
+}
+
+// BasisKind says who took part in creating a legal basis.
+type BasisKind uint8
+
+// The kinds of basis.
+const (
+	SelfRegistered    BasisKind = iota // the requester alone, as for a statutory duty
+	CounterConsent                     // the subject, before two witnesses
+	OnlineConsent                      // the subject, on the identity platform or with their own key
+	DeclaredEmergency                  // two officers
+)
+
+// A Variant tells which of a rule's thresholds applied, if it has several.
+type Variant string
+
+// The variants.
+const (
+	AboveUsual      Variant = "above-usual" // BulkReads: the threshold comes from the operator's history
+	AfterWithdrawal Variant = "withdrawal"  // NewBasis: the earlier basis was withdrawn
+	Night           Variant = "night"       // OffHours
+)
+
+// A Reason is one rule's measurement. Observed and Threshold count subjects, except: cases for RepeatSubject,
+// WitnessPair and OffHours; denials for NewBasis; days for Dormant; reveals for BulkReveals.
+type Reason struct {
+	Rule      Rule          `cbor:"1,keyasint"`
+	Variant   Variant       `cbor:"2,keyasint"`
+	Observed  int           `cbor:"3,keyasint"`
+	Threshold int           `cbor:"4,keyasint"`
+	Window    time.Duration `cbor:"5,keyasint"`
+	// Base is, for NoRecord, the number of subjects looked up; for AboveUsual, the operator's usual hourly peak.
+	Base int `cbor:"6,keyasint"`
+}
+
+// A Finding says that an event has reached a rule's threshold.
+type Finding struct {
+	Reason
+	Actor Actor
+	// Evidence lists the events that count towards the reason and that the rule has not reported before.
+	Evidence []Evidence
+	// Continues is the latest event that counts and was reported before, or nil.
+	Continues *Evidence
+}
+
+// Evidence identifies an event.
+type Evidence struct {
+	Row  uint64 `cbor:"1,keyasint"`
+	Time int64  `cbor:"2,keyasint"` // Unix ms
+}

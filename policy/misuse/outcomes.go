@@ -1,0 +1,125 @@
+package misuse
+
+import (
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+const (
+	lookupWindow = 4 * time.Hour
+	denialWindow = day
+
+	// An item's usual share of "no record" is known after this many responses to other operators or, where one
+	// operator alone uses the item, after soleAnswers.
+	peerAnswers = 10
+	soleAnswers = 200
+)
+
+// answers counts the responses for an item.
+type answers struct{ all, empty int }
+
+// A lookup is the first response about one subject, unless a later one found a record.
+type lookup struct {
+	mark
+	empty, reported bool
+}
+
+// noRecord measures the share of subjects without any record among the operator's latest subjects.
+func (s *step) noRecord() {
+	if s.Outcome == exchange.Refused {
+		return
+	}
+	empty := s.Outcome == exchange.NoRecord
+	if expected := s.tallyItem(empty); s.Reviewed || expected && empty {
+		return
+	}
+	p, t := s.profile, &s.limits
+	p.lookups = slices.DeleteFunc(p.lookups, func(l lookup) bool { return s.now-l.Time >= lookupWindow.Milliseconds() })
+	if i := slices.IndexFunc(p.lookups, func(l lookup) bool { return l.key == s.Subject }); i >= 0 {
+		p.lookups[i].empty = p.lookups[i].empty && empty
+		return
+	}
+	// The longest list in which the threshold number of subjects still has the threshold share.
+	if keep := min(t.NoRecordSubjects*100/t.NoRecordPercent, maxMarks); len(p.lookups) >= keep {
+		p.lookups = slices.Delete(p.lookups, 0, 1)
+	}
+	p.lookups = append(p.lookups, lookup{mark: mark{Evidence{s.Row, s.now}, s.Subject}, empty: empty})
+	missing := 0
+	for _, l := range p.lookups {
+		if l.empty {
+			missing++
+		}
+	}
+	if empty && missing >= t.NoRecordSubjects && s.reports(NoRecord) {
+		s.reportLookups(missing)
+	}
+}
+
+func (s *step) reportLookups(missing int) {
+	f := Finding{Actor: s.Actor, Reason: Reason{Rule: NoRecord, Observed: missing, Base: len(s.profile.lookups),
+		Threshold: s.limits.NoRecordSubjects, Window: lookupWindow}}
+	for i := range s.profile.lookups {
+		switch l := &s.profile.lookups[i]; {
+		case l.reported:
+			f.Continues = new(l.Evidence)
+		case l.empty:
+			l.reported, f.Evidence = true, append(f.Evidence, l.Evidence)
+		}
+	}
+	s.findings = append(s.findings, f)
+}
+
+// tallyItem counts the response, and reports whether "no record" is an ordinary response for its item, as it is for
+// a check that an applicant owns no property. The operator's own responses decide only if nobody else has enough.
+func (s *step) tallyItem(empty bool) (expected bool) {
+	total, own := s.items.use(topic{key: s.itemKey()}), s.items.use(topic{actor: s.profile.id, key: s.itemKey()})
+	usual := answers{total.all - own.all, total.empty - own.empty}
+	if usual.all < peerAnswers && own.all >= soleAnswers {
+		usual = *own
+	}
+	for _, a := range []*answers{total, own} {
+		if a.all++; empty {
+			a.empty++
+		}
+	}
+	return usual.all >= peerAnswers && usual.empty*200 >= usual.all*s.limits.NoRecordPercent
+}
+
+// newBasis reports a success under a basis that none of the preceding denials for that subject and item had cited.
+// Obtaining a consent is the proper answer to a denial, so it takes twice as many denials. Replacing a withdrawn
+// basis without the subject takes one.
+func (s *step) newBasis() {
+	key := s.Subject ^ s.itemKey()
+	denials, withdrawals := s.topic(NewBasis, key), s.topic(NewBasis, ^key)
+	if s.Outcome == exchange.Refused {
+		s.add(s.rare.use(denials), hash(s.Basis.ID), denialWindow)
+		if s.Withdrawn {
+			s.add(s.rare.use(withdrawals), hash(s.Basis.ID), denialWindow)
+		}
+		return
+	}
+	r := Reason{Rule: NewBasis, Threshold: s.limits.Denials, Window: denialWindow}
+	if s.Basis.Kind == CounterConsent || s.Basis.Kind == OnlineConsent {
+		r.Threshold *= 2
+		s.rare.remove(withdrawals)
+	}
+	s.afterDenials(denials, r)
+	r.Variant, r.Threshold = AfterWithdrawal, 1
+	s.afterDenials(withdrawals, r)
+}
+
+// afterDenials ends a series of denials with the event, which is a success.
+func (s *step) afterDenials(series topic, r Reason) {
+	w := s.rare.find(series)
+	if w == nil {
+		return
+	}
+	s.rare.remove(series)
+	w.expire(s.now, denialWindow)
+	r.Observed = len(w.marks)
+	if basis := hash(s.Basis.ID); r.Observed >= r.Threshold && !w.has(basis) && s.add(w, basis, denialWindow) {
+		s.found(w, r)
+	}
+}

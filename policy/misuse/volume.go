@@ -1,0 +1,87 @@
+package misuse
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	caseWindow    = 30 * day
+	subjectWindow = 14 * day
+
+	peakDays    = 20 // active days that make up an operator's history
+	minPeakDays = 5
+)
+
+// peaks holds an operator's busiest hour, in subjects, on each of their latest active days.
+type peaks struct {
+	day     int64
+	today   int
+	earlier []int
+	usual   int // the 80th percentile of earlier, so that a few bad days do not raise it; zero without history
+}
+
+func (p *peaks) note(day int64, subjects int) {
+	if day > p.day {
+		if p.today > 0 {
+			p.earlier = append(p.earlier[max(0, len(p.earlier)-peakDays+1):], p.today)
+		}
+		if n := len(p.earlier); n >= minPeakDays {
+			p.usual = slices.Sorted(slices.Values(p.earlier))[n*4/5-1]
+		}
+		p.day, p.today = day, 0
+	}
+	p.today = max(p.today, subjects)
+}
+
+// bulkReads counts distinct subjects, whatever the outcome, over three periods.
+func (s *step) bulkReads() {
+	p, t := s.profile, &s.limits
+	s.count(&p.minute, s.Subject, Reason{Rule: BulkReads, Threshold: t.SubjectsPerMinute, Window: time.Minute})
+	s.count(&p.tenMinutes, s.Subject,
+		Reason{Rule: BulkReads, Threshold: t.SubjectsPerTenMinutes, Window: 10 * time.Minute})
+
+	p.peaks.note(dayOf(s.now), 0)
+	hourly := Reason{Rule: BulkReads, Threshold: t.SubjectsPerHour, Window: time.Hour}
+	if usual := p.peaks.usual; usual > 0 {
+		hourly.Variant, hourly.Base = AboveUsual, usual
+		hourly.Threshold = max(t.UsualFactor*usual, t.SubjectsPerTenMinutes)
+	}
+	s.count(&p.hour, s.Subject, hourly)
+	if !s.Reviewed {
+		p.peaks.note(dayOf(s.now), p.hour.distinct)
+	}
+}
+
+func (s *step) caseSubjects() {
+	s.count(s.cases.use(s.topic(CaseSubjects, hash(s.Case))), s.Subject,
+		Reason{Rule: CaseSubjects, Threshold: s.limits.SubjectsPerCase, Window: caseWindow})
+}
+
+// repeatSubject leaves out organisations: an employer or a developer is party to many cases.
+func (s *step) repeatSubject() {
+	if !s.Organisation {
+		s.count(s.subjects.use(s.topic(RepeatSubject, s.Subject)), hash(s.Case),
+			Reason{Rule: RepeatSubject, Threshold: s.limits.CasesPerSubject, Window: subjectWindow})
+	}
+}
+
+func (s *step) bulkReveals() {
+	s.count(&s.profile.hour, s.Row, Reason{Rule: BulkReveals, Threshold: s.limits.RevealsPerHour, Window: time.Hour})
+}
+
+// watchListed reports every request about a watched subject. Requests about one subject continue one incident.
+func (s *step) watchListed() {
+	if s.Watched {
+		s.count(s.rare.use(s.topic(WatchListed, s.Subject)), s.Subject,
+			Reason{Rule: WatchListed, Threshold: 1, Window: subjectWindow})
+	}
+}
+
+// emergency reports every request under an emergency. Requests under one emergency continue one incident.
+func (s *step) emergency() {
+	if s.Basis.Kind == DeclaredEmergency {
+		s.count(s.rare.use(s.topic(Emergency, hash(s.Basis.ID))), s.Subject,
+			Reason{Rule: Emergency, Threshold: 1, Window: subjectWindow})
+	}
+}
