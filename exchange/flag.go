@@ -16,7 +16,7 @@ const (
 // A Flag (预警) is one incident that a misuse rule has found.
 type Flag struct {
 	ID    string    `json:"id"`
-	Rule  string    `json:"rule"`
+	Rule  string    `json:"rule"` // of the first reason
 	State FlagState `json:"state"`
 	// Department is where the operator or officer works. A flag names at most one of the two.
 	Department Dept      `json:"department"`
@@ -27,12 +27,42 @@ type Flag struct {
 	Raised     time.Time `json:"raised"`
 	Updated    time.Time `json:"updated"`
 	Review     string    `json:"review,omitempty"` // ID of its review case
+
+	Reasons []FlagReason `json:"reasons"` // one for each rule that fired
+	// First and Last are the times of the earliest and the latest entry. They are zero once all entries are erased.
+	First     time.Time  `json:"first,omitzero"`
+	Last      time.Time  `json:"last,omitzero"`
+	Truncated bool       `json:"truncated,omitempty"` // the incident has later entries than Entries has room for
+	Mutes     []FlagMute `json:"mutes,omitempty"`     // oldest first
+}
+
+// A FlagReason is the measurement by which a rule fired. The manual page govern/flags gives each rule's unit.
+type FlagReason struct {
+	Rule          string `json:"rule"`
+	Variant       string `json:"variant,omitempty"` // which of the rule's thresholds applied
+	Observed      int    `json:"observed"`
+	Threshold     int    `json:"threshold"`
+	WindowSeconds int    `json:"windowSeconds"`
+	Base          int    `json:"base,omitempty"` // what Observed is compared with, where a rule has such a number
+}
+
+// A FlagMute records that an officer muted a flag.
+type FlagMute struct {
+	By       string    `json:"by"`
+	At       time.Time `json:"at"`
+	Until    time.Time `json:"until"`
+	Reason   string    `json:"reason"`
+	LiftedBy string    `json:"liftedBy,omitempty"` // who ended the mute early, at Until
 }
 
 // FlagQuery selects flags. Zero fields select everything.
 type FlagQuery struct {
 	State FlagState
-	Rule  string
+	Rule  string    // of any reason
 	Since time.Time // updated at or after
 	Page  Page
+
+	Department Dept
+	Operator   Operator
+	From, To   time.Time // raised at or after From, and before To
 }

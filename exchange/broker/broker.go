@@ -102,6 +102,7 @@ type Detail struct {
 	Subject    exchange.Subject
 	Rule       string // of the holder
 	Reasons    []exchange.Reason
+	Request    []byte // the signed request
 }
 
 // Broker conducts exchanges for one department, as requester and as holder. It

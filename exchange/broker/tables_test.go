@@ -12,7 +12,8 @@ func TestEveryRecordKindHasRules(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		declared := map[string]bool{store.KindRequest: true, store.KindSession: true} // nothing writes these two
-		for _, kind := range []string{store.KindFlag, store.KindReview, store.KindStatement} {
+		for _, kind := range []string{store.KindFlag, store.KindFlagCursor, store.KindWatch,
+			store.KindReview, store.KindStatement} {
 			declared[kind] = true // by the node's oversight components, and tested there
 		}
 		for _, d := range w.sites[holder].broker.db.Declarations() {

@@ -65,6 +65,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
 			n.index.Open(author, entry.String(), index.Detail{Subject: d.Subject.ID, Item: d.Item, Views: d.Views, Purpose: d.Purpose,
 				Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons})
+			n.oversight.flags.opened(author, entry, d)
 		},
 		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.index.Forget(author, entry.String()) },
 		// The publisher and the query need the broker, so these two look them up when called.

@@ -1,6 +1,71 @@
 package node
 
-// flagging assembles misuse detection.
-type flagging struct{}
+import (
+	"context"
+	"fmt"
+	"time"
 
-func (*flagging) open(*Node) (extension, error) { return extension{}, nil }
+	"xinqiao/exchange"
+	"xinqiao/exchange/broker"
+	"xinqiao/exchange/console"
+	"xinqiao/exchange/internal/detect"
+	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger"
+	"xinqiao/policy/calendar"
+)
+
+// flagging assembles misuse detection.
+type flagging struct {
+	service *detect.Detector
+}
+
+func (f *flagging) open(n *Node) (extension, error) {
+	h := n.host
+	key, err := h.ID.Keys.LocalTag("flags", []byte("subject tags"))
+	if err != nil {
+		return extension{}, fmt.Errorf("derive the key of the watch list: %w", err)
+	}
+	f.service, err = detect.New(detect.Config{
+		Self: h.Config.Department, Population: h.Config.Population, Thresholds: h.Config.Flags,
+		Engine: h.ID.Engine, TagKey: key, DB: n.oversight.records, Index: n.index, Ledger: h.Ledger,
+		Viewed: n.broker.Viewed, CatchUp: n.cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
+		Calendar: func(ctx context.Context) (calendar.Calendar, error) {
+			base, err := n.broker.Baseline(ctx)
+			if err != nil || base == nil {
+				return calendar.Shipped(), err
+			}
+			return calendar.Shipped().With(base.Calendar...)
+		},
+		KeptUntil: func(ctx context.Context, changed time.Time) (time.Time, error) {
+			law, err := n.broker.Law(ctx)
+			return h.Config.Retention.LogsUntil(law, changed), err
+		},
+		Ready: func() error {
+			if lag, of := n.query.IndexLag(); lag > 0 {
+				return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: "node.Flags",
+					Msg:  fmt.Sprintf("the search index is being built: %d of %d entries are indexed", of-lag, of),
+					Hint: "retry shortly"}
+			}
+			if !n.cluster.Current() {
+				return cluster.NotCurrent("node.Flags")
+			}
+			return nil
+		},
+	})
+	if err != nil {
+		return extension{}, err
+	}
+	n.metrics.registry.MustRegister(newFlagCollector(f.service.Open))
+	return extension{
+		subscriber: host.Subscriber{Batch: f.service.Entries},
+		run:        f.service.Run,
+		console:    func(c *console.Config) { c.Flags = f.service },
+	}, nil
+}
+
+// opened passes the detail of an access from the broker to the detector.
+func (f *flagging) opened(author exchange.Dept, entry ledger.ID, d broker.Detail) {
+	f.service.Opened(author, entry, ledger.Body{Item: d.Item, Subject: d.Subject, Case: d.Case, Operator: d.Operator,
+		Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority, Reasons: d.Reasons, Request: d.Request})
+}

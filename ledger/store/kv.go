@@ -45,6 +45,8 @@ const (
 	KindAskedFor    = "askedfor"    // when one that lapses was last asked for
 	KindViewing     = "viewing"     // who has looked at the ledger, and at what
 	KindFlag        = "flag"        // misuse flags
+	KindFlagCursor  = "flagcursor"  // how much of the ledger was checked for them
+	KindWatch       = "watch"       // the watch list
 	KindReview      = "review"      // review cases
 	KindStatement   = "statement"   // statements that administrators have signed
 )
@@ -53,7 +55,8 @@ const (
 func Kinds() []string {
 	return []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthority, KindIdempotency, KindAck, KindSession,
 		KindDenials, KindNotice, KindDue, KindUse, KindInquiry, KindCorrection, KindUnsaid, KindRetained, KindDisposed, KindLicence, KindLicenceName, KindUnsettled, KindHeld, KindNamed, KindTask, KindTaskDue,
-		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing, KindFlag, KindReview, KindStatement}
+		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing,
+		KindFlag, KindFlagCursor, KindWatch, KindReview, KindStatement}
 }
 
 // Limits of a record, in bytes.

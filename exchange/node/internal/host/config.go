@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/strictyaml"
 	"xinqiao/exchange/source"
+	"xinqiao/policy/misuse"
 	"xinqiao/policy/profile"
 )
 
@@ -91,6 +92,8 @@ type Config struct {
 	// CallBacks is about how many in a hundred of the consents on which this node has given
 	// something people are asked afterwards: 10 when it is missing.
 	CallBacks *uint8 `yaml:"call_backs,omitempty"`
+	// Flags holds the thresholds of the misuse rules. What is left out takes its default.
+	Flags misuse.Thresholds `yaml:"flags,omitempty"`
 	// Channel is the protocol between nodes: "gmtls" (the default) or "tls13". All
 	// nodes of an exchange need the same; see package crypto/channel.
 	Channel string `yaml:"channel"`
@@ -279,7 +282,7 @@ func (c Config) check() error {
 				fmt.Errorf("sources.%s: the name may contain only lower-case letters, digits and hyphens", name))
 		}
 	}
-	errs = append(errs, checkOperators(c.Operators), c.Retention.check())
+	errs = append(errs, checkOperators(c.Operators), c.Retention.check(), c.Flags.Check())
 	for _, s := range c.Systems {
 		switch {
 		case s.Token == "" && s.Key == "" && len(s.Certificates) == 0:

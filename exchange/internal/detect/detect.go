@@ -1,0 +1,242 @@
+// Package detect applies the misuse rules to a node's accesses, and keeps the flags, the watch list and the daily
+// sample.
+//
+// The exchange and the ledger only put details into an inbox; Run evaluates them. The rules' state lives in memory and
+// is rebuilt when the ledger is replayed at start. A stored cursor says from which entry on that replay may raise
+// flags. The cursor lags, and the entries that are evaluated twice add nothing to the flags that already list them.
+package detect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger"
+	"xinqiao/ledger/index"
+	"xinqiao/policy/calendar"
+	"xinqiao/policy/misuse"
+)
+
+const (
+	evaluateEvery = 500 * time.Millisecond
+	cursorEvery   = time.Minute
+	sweepEvery    = time.Hour
+)
+
+// Config is what a Detector needs. Every field is required.
+type Config struct {
+	Self       exchange.Dept
+	Population exchange.Population
+	Thresholds misuse.Thresholds
+	Engine     gm.Engine
+	TagKey     gm.Digest // keys the tags of subjects; secret, and the same at every start
+	DB         *records.DB
+	Index      *index.Index
+	Ledger     Ledger
+	// Viewed returns who made one of this department's audited reads, and for what.
+	Viewed   func(entry ledger.ID, public exchange.Viewing) (exchange.Viewing, error)
+	Calendar func(context.Context) (calendar.Calendar, error)
+	// KeptUntil returns when a flag expires that last changed at a given time.
+	KeptUntil func(ctx context.Context, changed time.Time) (time.Time, error)
+	// Ready returns an error while the node may have missed entries or erasures.
+	Ready func() error
+	// CatchUp returns once the node has all entries that were committed before the call.
+	CatchUp func(context.Context) error
+	Clock   func() time.Time
+	Log     *slog.Logger
+}
+
+// Ledger is the part of ledger.Ledger that a Detector reads.
+type Ledger interface {
+	Size() uint64
+	Root(size uint64) (gm.Digest, error)
+}
+
+// A Detector is one node's misuse detection. It is safe for concurrent use.
+type Detector struct {
+	cfg    Config
+	tables tables
+	inbox  inbox
+	days   accessDays
+
+	mu      sync.Mutex // protects the fields below
+	engine  *misuse.Engine
+	seen    bitset  // entries that were evaluated or erased
+	flags   []*flag // ascending by ID
+	byActor map[misuse.Actor][]*flag
+	unsaved map[*flag]bool
+	watched map[subjectTag]watch
+	cursor  cursor
+}
+
+type tables struct {
+	flags   records.Table[flag]   // by ID
+	cursor  records.Table[uint64] // under cursorKey
+	watched records.Table[watch]  // by subject tag
+}
+
+const cursorKey = "next"
+
+// A cursor is a ledger index: the entries before it need not raise flags again.
+type cursor struct {
+	atStart uint64
+	stored  uint64
+	unsaved bool
+	// candidate becomes the stored value after cursorEvery, when the details before it have arrived.
+	candidate, evaluated uint64
+	movedAt              time.Time
+}
+
+// New declares the tables and loads them. Call it before the ledger starts. At the first start, the entries that the
+// ledger already has count as history and raise no flags.
+func New(cfg Config) (*Detector, error) {
+	d := &Detector{cfg: cfg, engine: misuse.New(cfg.Thresholds, calendar.Shipped()),
+		byActor: map[misuse.Actor][]*flag{}, unsaved: map[*flag]bool{}, watched: map[subjectTag]watch{},
+		tables: tables{
+			flags:   records.NewTable[flag](cfg.DB, "flag", records.UntilExpired, records.Emptied),
+			cursor:  records.NewTable[uint64](cfg.DB, "flagcursor", records.Indefinite, records.Kept),
+			watched: records.NewTable[watch](cfg.DB, "watch", records.UntilExpired, records.Kept),
+		}}
+	d.cursor = cursor{stored: cfg.Ledger.Size(), unsaved: true, movedAt: cfg.Clock()}
+	err := errors.Join(
+		load(cfg.Log, d.tables.cursor, func(_ []byte, next uint64) {
+			d.cursor.stored, d.cursor.unsaved = next, false
+		}),
+		load(cfg.Log, d.tables.flags, func(_ []byte, f flag) { d.insert(&f) }),
+		load(cfg.Log, d.tables.watched, func(key []byte, w watch) { d.watched[subjectTag(key)] = w }))
+	if err != nil {
+		return nil, fmt.Errorf("load the flags: %w", err)
+	}
+	d.cursor.atStart = d.cursor.stored
+	return d, nil
+}
+
+// load reads a table in key order. A damaged record is logged and skipped, so that it does not stop the exchange.
+func load[T any](log *slog.Logger, table records.Table[T], take func(key []byte, v T)) error {
+	keys, err := table.Keys()
+	if err != nil {
+		return err
+	}
+	for _, key := range keys {
+		switch v, _, err := table.Get(key); {
+		case exchange.Is(err, exchange.Unavailable):
+			return err
+		case err != nil:
+			log.Error("failed to read a stored record; skipping it", "kind", table.Kind(), "err", err)
+		default:
+			take(key, v)
+		}
+	}
+	return nil
+}
+
+// Run evaluates new accesses and deletes expired records until ctx ends.
+func (d *Detector) Run(ctx context.Context) {
+	var sweeper sync.WaitGroup
+	sweeper.Go(func() { jobs.Every(ctx, d.cfg.Log, sweepEvery, "failed to delete expired flags", d.Sweep) })
+	jobs.Every(ctx, d.cfg.Log, evaluateEvery, "failed to update the flags", d.Process)
+	sweeper.Wait()
+}
+
+// Process evaluates the inbox and stores what changed. After an error, the next call tries again.
+func (d *Detector) Process(ctx context.Context) error {
+	var days calendar.Calendar
+	busy := d.inbox.length() > 0
+	if busy {
+		var err error
+		if days, err = d.cfg.Calendar(ctx); err != nil {
+			return fmt.Errorf("read the working calendar: %w", err)
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.applyErasures()
+	var err error
+	if busy {
+		d.engine.SetCalendar(days)
+		err = d.evaluate()
+	}
+	return errors.Join(err, d.save())
+}
+
+// save stores the changed flags and the cursor in one transaction. The caller holds mu.
+func (d *Detector) save() error {
+	if c, now := &d.cursor, d.cfg.Clock(); now.Sub(c.movedAt) >= cursorEvery {
+		if c.candidate > c.stored {
+			c.stored, c.unsaved = c.candidate, true
+		}
+		c.candidate, c.movedAt = c.evaluated, now
+	}
+	if len(d.unsaved) == 0 && !d.cursor.unsaved {
+		return nil
+	}
+	var changes []records.Change
+	for f := range d.unsaved {
+		change, err := d.tables.flags.Set(f.ID[:], *f)
+		if err != nil {
+			return err
+		}
+		changes = append(changes, change)
+	}
+	if err := d.tables.cursor.Put([]byte(cursorKey), d.cursor.stored, changes...); err != nil {
+		return err
+	}
+	clear(d.unsaved)
+	d.cursor.unsaved = false
+	return nil
+}
+
+// Sweep deletes expired watch list entries, and the expired flags that are neither muted nor in review.
+func (d *Detector) Sweep(ctx context.Context) error {
+	now := d.cfg.Clock()
+	d.mu.Lock()
+	changed := map[*flag]time.Time{}
+	for _, f := range d.flags {
+		if state := f.state(now); state == exchange.FlagOpen || state == exchange.FlagClosed {
+			changed[f] = f.updated(now)
+		}
+	}
+	d.mu.Unlock()
+	for f, at := range changed { // without mu, because KeptUntil may wait for the ledger
+		until, err := d.cfg.KeptUntil(ctx, at)
+		if err != nil {
+			return err
+		}
+		if until.After(now) {
+			delete(changed, f)
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for f, at := range changed {
+		if !f.updated(now).Equal(at) {
+			continue
+		}
+		if err := d.tables.flags.Delete(f.ID[:]); err != nil {
+			return err
+		}
+		d.remove(f)
+	}
+	return d.sweepWatchList(now)
+}
+
+// A bitset is a set of ledger indices.
+type bitset []uint64
+
+// add inserts an index and reports whether it was new.
+func (s *bitset) add(i uint64) bool {
+	word, bit := int(i/64), uint64(1)<<(i%64)
+	if missing := word + 1 - len(*s); missing > 0 {
+		*s = append(*s, make([]uint64, missing)...)
+	}
+	fresh := (*s)[word]&bit == 0
+	(*s)[word] |= bit
+	return fresh
+}
