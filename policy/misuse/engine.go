@@ -27,9 +27,9 @@ type Engine struct {
 	cases    cache[topic, window] // subjects by actor and case
 	subjects cache[topic, window] // cases by actor and subject
 	rare     cache[topic, window] // denials, emergencies, watched subjects and witness pairs
-	pairs    cache[[2]uint64, pairHistory]
+	pairs    cache[uint64, pairHistory]
 	items    cache[topic, answers] // by item, for one actor or for all
-	crews    cache[exchange.Dept, crew]
+	offices  cache[exchange.Dept, office]
 }
 
 // A topic is something that one rule tracks for one actor.
@@ -45,10 +45,12 @@ type profile struct {
 	firstAccess, lastAccess int64 // Unix ms; zero before the first
 	longestGap              int64
 	peaks                   peaks
-	offHoursDays            []int64 // the latest days with off-hours work, oldest first
-	witnessed               witnessHistory
+	workedUntil             int64 // the latest access in working hours or in the overtime that followed them
+	usualPairDays           int   // of the most frequent pair
+	usualPairAt             int64 // the latest consent witnessed with a usual partner
 
 	minute, tenMinutes, hour window
+	quickCases               window
 	night, offHours          window
 	awake                    window // accesses since the end of a dormant period
 	wokeAt                   int64
@@ -59,7 +61,7 @@ type profile struct {
 // New returns an engine without history. The thresholds must have passed Check.
 func New(t Thresholds, days calendar.Calendar) *Engine {
 	g := &Engine{limits: t.WithDefaults(), days: days}
-	g.actors.limit, g.crews.limit = maxActors, maxActors
+	g.actors.limit, g.offices.limit = maxActors, maxActors
 	g.cases.limit, g.subjects.limit, g.rare.limit = maxTopics, maxTopics, maxTopics
 	g.pairs.limit, g.items.limit = maxTopics, maxTopics
 	return g
@@ -141,7 +143,8 @@ func (s *step) found(w *window, r Reason) {
 // so pass many rows at once.
 func (g *Engine) Forget(rows map[uint64]bool) {
 	for _, p := range g.actors.all() {
-		for _, w := range []*window{&p.minute, &p.tenMinutes, &p.hour, &p.night, &p.offHours, &p.awake} {
+		for _, w := range []*window{&p.minute, &p.tenMinutes, &p.hour, &p.quickCases, &p.night, &p.offHours,
+			&p.awake} {
 			w.forget(rows)
 		}
 		p.lookups = slices.DeleteFunc(p.lookups, func(l lookup) bool { return rows[l.Row] })

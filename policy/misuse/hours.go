@@ -11,49 +11,71 @@ const (
 	shiftWindow = 8 * time.Hour
 	awakeWindow = day
 
-	// Off-hours work is the operator's habit after habitDays such days within habitPeriod days.
+	// overtimeGap is the longest pause in overtime.
+	overtimeGap = 4 * time.Hour
+
+	// An hour of the week is an opening hour once the department has worked it on habitDays of habitPeriod days.
 	habitDays   = 3
-	habitPeriod = 60
+	habitPeriod = 42
 
 	// Off-hours work is organised if crewSize colleagues have worked within crewWindow.
 	crewSize   = 2
-	crewWindow = 2 * time.Hour
+	crewWindow = 4 * time.Hour
 )
 
-// A crew lists the operators of a department who worked off-hours most recently, as marks keyed by actor.
-type crew []mark
-
-// join adds an operator, and returns how many colleagues are at work.
-func (c *crew) join(actor uint64, now int64) int {
-	*c = slices.DeleteFunc(*c, func(m mark) bool { return m.key == actor || now-m.Time >= crewWindow.Milliseconds() })
-	colleagues := len(*c)
-	*c = append((*c)[max(0, colleagues-crewSize):], mark{Evidence{Time: now}, actor})
-	return colleagues
+// An office is what a department's operators did outside working hours.
+type office struct {
+	crew  []mark         // the latest operators, keyed by actor
+	hours [7][24][]int64 // by weekday and hour: the latest days with work, oldest first
 }
 
-// offHours counts cases at night and, unless habit or colleagues explain them, outside working hours. It leaves out
-// online consents and emergencies, whose time the operator does not choose.
+// organised notes an operator's work, and reports whether enough colleagues are at work too.
+func (o *office) organised(actor uint64, now int64) bool {
+	o.crew = slices.DeleteFunc(o.crew, func(m mark) bool {
+		return m.key == actor || now-m.Time >= crewWindow.Milliseconds()
+	})
+	colleagues := len(o.crew)
+	o.crew = append(o.crew[max(0, colleagues-crewSize):], mark{Evidence{Time: now}, actor})
+	return colleagues >= crewSize
+}
+
+// open notes work in an hour of a day, and reports whether the department regularly works that hour.
+func (o *office) open(today int64, hour int) bool {
+	days := &o.hours[today%7][hour]
+	if n := len(*days); n == 0 || (*days)[n-1] < today {
+		*days = append((*days)[max(0, n-habitDays):], today)
+	}
+	return len(*days) > habitDays && today-(*days)[0] <= habitPeriod
+}
+
+// offHours counts answered cases outside working hours and the overtime that follows them, until midnight. By day,
+// colleagues or regular opening hours excuse them. The operator does not choose the time of an online consent or an
+// emergency.
 func (s *step) offHours() {
-	if s.Basis.Kind == OnlineConsent || s.Basis.Kind == DeclaredEmergency {
+	if s.Basis.Kind == OnlineConsent || s.Basis.Kind == DeclaredEmergency || s.Outcome == exchange.Refused {
 		return
 	}
-	p, t, today := s.profile, &s.limits, dayOf(s.now)
+	p, t := s.profile, &s.limits
 	hour := s.Time.UTC().Add(exchange.MinutesEast * time.Minute).Hour()
+	overtime := s.now-p.workedUntil < overtimeGap.Milliseconds() && dayOf(s.now) == dayOf(p.workedUntil)
+	if overtime || hour >= t.WorkStarts && hour < t.WorkEnds && s.workday() {
+		p.workedUntil = max(p.workedUntil, s.now)
+		return
+	}
 	if hour >= t.NightStarts || hour < t.NightEnds {
 		s.count(&p.night, hash(s.Case),
 			Reason{Rule: OffHours, Variant: Night, Threshold: t.NightCases, Window: shiftWindow})
 		return
 	}
-	if workday, _ := s.days.Workday(s.Time); workday && hour >= t.WorkStarts && hour < t.WorkEnds {
-		return
-	}
-	if n := len(p.offHoursDays); n == 0 || p.offHoursDays[n-1] < today {
-		p.offHoursDays = append(p.offHoursDays[max(0, n-habitDays):], today)
-	}
-	habit := len(p.offHoursDays) > habitDays && today-p.offHoursDays[0] <= habitPeriod
-	if organised := s.crews.use(s.Actor.Dept).join(p.id, s.now) >= crewSize; !habit && !organised {
+	o := s.offices.use(s.Actor.Dept)
+	if organised, open := o.organised(p.id, s.now), o.open(dayOf(s.now), hour); !organised && !open {
 		s.count(&p.offHours, hash(s.Case), Reason{Rule: OffHours, Threshold: t.OffHoursCases, Window: shiftWindow})
 	}
+}
+
+func (s *step) workday() bool {
+	work, _ := s.days.Workday(s.Time)
+	return work
 }
 
 // dormant reports the first day of accesses after a long silence. A holder sees only some of an operator's work, so

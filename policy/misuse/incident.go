@@ -76,12 +76,21 @@ func (n *Incident) Add(f Finding) (changed bool) {
 	switch {
 	case !known:
 		n.Reasons = slices.Insert(n.Reasons, i, f.Reason)
-	case f.Observed*n.Reasons[i].Threshold > n.Reasons[i].Observed*f.Threshold:
+	case f.stronger(n.Reasons[i]):
 		n.Reasons[i] = f.Reason
 	default:
 		return changed
 	}
 	return true
+}
+
+// stronger reports whether r explains an incident better than another reason of its rule. A count of subjects says
+// more than a count of cases; otherwise the reason that exceeds its threshold further wins.
+func (r Reason) stronger(other Reason) bool {
+	if (r.Variant == ManyCases) != (other.Variant == ManyCases) {
+		return other.Variant == ManyCases
+	}
+	return r.Observed*other.Threshold > other.Observed*r.Threshold
 }
 
 // Remove takes erased rows out of the incident and reports whether it had any. With the last row the actor's name goes.

@@ -87,12 +87,13 @@ type Variant string
 // The variants.
 const (
 	AboveUsual      Variant = "above-usual" // BulkReads: the threshold comes from the operator's history
+	ManyCases       Variant = "cases"       // BulkReads: cases are counted
 	AfterWithdrawal Variant = "withdrawal"  // NewBasis: the earlier basis was withdrawn
 	Night           Variant = "night"       // OffHours
 )
 
 // A Reason is one rule's measurement. Observed and Threshold count subjects, except: cases for RepeatSubject,
-// WitnessPair and OffHours; denials for NewBasis; days for Dormant; reveals for BulkReveals.
+// WitnessPair, OffHours and ManyCases; denials for NewBasis; days for Dormant; reveals for BulkReveals.
 type Reason struct {
 	Rule      Rule          `cbor:"1,keyasint"`
 	Variant   Variant       `cbor:"2,keyasint"`

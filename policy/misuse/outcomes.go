@@ -10,6 +10,7 @@ import (
 const (
 	lookupWindow = 4 * time.Hour
 	denialWindow = day
+	retryPeriod  = time.Minute
 
 	// An item's usual share of "no record" is known after this many responses to other operators or, where one
 	// operator alone uses the item, after soleAnswers.
@@ -84,12 +85,10 @@ func (s *step) tallyItem(empty bool) (expected bool) {
 			a.empty++
 		}
 	}
-	return usual.all >= peerAnswers && usual.empty*200 >= usual.all*s.limits.NoRecordPercent
+	return usual.all >= peerAnswers && usual.empty*300 >= usual.all*s.limits.NoRecordPercent
 }
 
 // newBasis reports a success under a basis that none of the preceding denials for that subject and item had cited.
-// Obtaining a consent is the proper answer to a denial, so it takes twice as many denials. Replacing a withdrawn
-// basis without the subject takes one.
 func (s *step) newBasis() {
 	key := s.Subject ^ s.itemKey()
 	denials, withdrawals := s.topic(NewBasis, key), s.topic(NewBasis, ^key)
@@ -100,25 +99,38 @@ func (s *step) newBasis() {
 		}
 		return
 	}
-	r := Reason{Rule: NewBasis, Threshold: s.limits.Denials, Window: denialWindow}
-	if s.Basis.Kind == CounterConsent || s.Basis.Kind == OnlineConsent {
-		r.Threshold *= 2
-		s.rare.remove(withdrawals)
+	consent := s.Basis.Kind == CounterConsent || s.Basis.Kind == OnlineConsent
+	if w := s.endSeries(denials); w != nil {
+		r := Reason{Rule: NewBasis, Threshold: s.limits.Denials}
+		if w.marks[len(w.marks)-1].Time-w.marks[0].Time < retryPeriod.Milliseconds() {
+			r.Threshold++ // the first retry is a reflex
+		}
+		// Obtaining a consent is the proper answer to a denial, and a case in progress may have lacked one basis.
+		if inCase := s.cases.use(s.topic(CaseSubjects, hash(s.Case))); consent || len(inCase.marks) > len(w.marks)+1 {
+			r.Threshold *= 3
+		}
+		s.afterDenials(w, r)
 	}
-	s.afterDenials(denials, r)
-	r.Variant, r.Threshold = AfterWithdrawal, 1
-	s.afterDenials(withdrawals, r)
+	if w := s.endSeries(withdrawals); w != nil && !consent {
+		s.afterDenials(w, Reason{Rule: NewBasis, Variant: AfterWithdrawal, Threshold: 1})
+	}
 }
 
-// afterDenials ends a series of denials with the event, which is a success.
-func (s *step) afterDenials(series topic, r Reason) {
+// endSeries removes a series of denials and returns it, or nil if it has no recent one.
+func (s *step) endSeries(series topic) *window {
 	w := s.rare.find(series)
 	if w == nil {
-		return
+		return nil
 	}
 	s.rare.remove(series)
-	w.expire(s.now, denialWindow)
-	r.Observed = len(w.marks)
+	if w.expire(s.now, denialWindow); len(w.marks) == 0 {
+		return nil
+	}
+	return w
+}
+
+func (s *step) afterDenials(w *window, r Reason) {
+	r.Observed, r.Window = len(w.marks), denialWindow
 	if basis := hash(s.Basis.ID); r.Observed >= r.Threshold && !w.has(basis) && s.add(w, basis, denialWindow) {
 		s.found(w, r)
 	}

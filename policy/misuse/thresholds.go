@@ -13,8 +13,9 @@ type Thresholds struct {
 
 	SubjectsPerMinute     int `yaml:"subjects_per_minute,omitempty"`
 	SubjectsPerTenMinutes int `yaml:"subjects_per_ten_minutes,omitempty"`
+	CasesPerFiveMinutes   int `yaml:"cases_per_five_minutes,omitempty"`
 	// SubjectsPerHour applies to an operator without history. For the others the hourly threshold is UsualFactor
-	// times their usual peak, and at least SubjectsPerTenMinutes.
+	// times their usual peak, and at least half of SubjectsPerHour.
 	SubjectsPerHour int `yaml:"subjects_per_hour,omitempty"`
 	UsualFactor     int `yaml:"usual_factor,omitempty"`
 
@@ -46,9 +47,10 @@ func (t *Thresholds) settings() []setting {
 	return []setting{
 		{"subjects_per_minute", &t.SubjectsPerMinute, 12, 2, 1000},
 		{"subjects_per_ten_minutes", &t.SubjectsPerTenMinutes, 30, 2, 1000},
+		{"cases_per_five_minutes", &t.CasesPerFiveMinutes, 10, 2, 1000},
 		{"subjects_per_hour", &t.SubjectsPerHour, 120, 2, 1000},
-		{"usual_factor", &t.UsualFactor, 3, 2, 100},
-		{"subjects_per_case", &t.SubjectsPerCase, 10, 2, 1000},
+		{"usual_factor", &t.UsualFactor, 4, 2, 100},
+		{"subjects_per_case", &t.SubjectsPerCase, 9, 2, 1000},
 		{"no_record_subjects", &t.NoRecordSubjects, 6, 2, 100},
 		{"no_record_percent", &t.NoRecordPercent, 60, 1, 100},
 		{"denials", &t.Denials, 2, 1, 100},
@@ -59,9 +61,9 @@ func (t *Thresholds) settings() []setting {
 		{"night_ends", &t.NightEnds, 6, 1, 24},
 		{"work_starts", &t.WorkStarts, 7, 1, 24},
 		{"work_ends", &t.WorkEnds, 20, 1, 24},
-		{"night_starts", &t.NightStarts, 23, 1, 24},
+		{"night_starts", &t.NightStarts, 22, 1, 24},
 		{"night_cases", &t.NightCases, 1, 1, 1000},
-		{"off_hours_cases", &t.OffHoursCases, 3, 1, 1000},
+		{"off_hours_cases", &t.OffHoursCases, 2, 1, 1000},
 	}
 }
 

@@ -34,18 +34,23 @@ func (p *peaks) note(day int64, subjects int) {
 	p.today = max(p.today, subjects)
 }
 
-// bulkReads counts distinct subjects, whatever the outcome, over three periods.
+// bulkReads counts distinct subjects, whatever the outcome, over three periods, and cases that follow each
+// other faster than a person handles them.
 func (s *step) bulkReads() {
 	p, t := s.profile, &s.limits
 	s.count(&p.minute, s.Subject, Reason{Rule: BulkReads, Threshold: t.SubjectsPerMinute, Window: time.Minute})
 	s.count(&p.tenMinutes, s.Subject,
 		Reason{Rule: BulkReads, Threshold: t.SubjectsPerTenMinutes, Window: 10 * time.Minute})
+	if s.Basis.Kind != OnlineConsent { // people apply online in parallel
+		s.count(&p.quickCases, hash(s.Case),
+			Reason{Rule: BulkReads, Variant: ManyCases, Threshold: t.CasesPerFiveMinutes, Window: 5 * time.Minute})
+	}
 
 	p.peaks.note(dayOf(s.now), 0)
 	hourly := Reason{Rule: BulkReads, Threshold: t.SubjectsPerHour, Window: time.Hour}
 	if usual := p.peaks.usual; usual > 0 {
 		hourly.Variant, hourly.Base = AboveUsual, usual
-		hourly.Threshold = max(t.UsualFactor*usual, t.SubjectsPerTenMinutes)
+		hourly.Threshold = max(t.UsualFactor*usual, t.SubjectsPerHour/2)
 	}
 	s.count(&p.hour, s.Subject, hourly)
 	if !s.Reviewed {
