@@ -42,6 +42,7 @@ const (
 	FactEarlierStatus   FactType = 19 // key CatalogueKey; its department's own: what FactStatus has no room for any more
 	FactFeature         FactType = 20 // key a Feature; set once by the authority, never withdrawn
 	FactSystems         FactType = 21 // key department; its own, never withdrawn: the systems that may call its node
+	FactVerdict         FactType = 22 // key department; its own, never withdrawn: each version commits to one verdict
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -53,7 +54,7 @@ var factNames = map[FactType]string{
 	FactGrant: "grant", FactAuthority: "authority", FactCase: "case", FactRoster: "roster", FactStatus: "status",
 	FactCatalogue: "catalogue", FactRecovery: "recovery", FactStep: "share-step", FactEmergency: "emergency", FactReview: "emergency-review",
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
-	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems",
+	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
 }
 
 // String returns the type's name.
@@ -74,7 +75,7 @@ func (t FactType) pair() bool {
 // happened reports whether facts of the type say what has happened, which nobody takes back.
 func (t FactType) happened() bool {
 	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation ||
-		t == FactCorrection || t == FactSystems
+		t == FactCorrection || t == FactSystems || t == FactVerdict
 }
 
 // Action is what happens to a fact.
@@ -150,10 +151,10 @@ const maxSerialStep = 1 << 20
 const lastSecond = 253402300799
 
 // room returns how much content a fact of the type may have, in bytes. Of cases,
-// authority records and emergencies the ledger has commitments alone.
+// authority records, emergencies and verdicts the ledger has commitments alone.
 func (t FactType) room() int {
 	switch t {
-	case FactCase, FactEmergency:
+	case FactCase, FactEmergency, FactVerdict:
 		return 0
 	case FactAuthority:
 		return maxWider
@@ -201,6 +202,9 @@ func (c *FactChange) check() error {
 		return bad("malformed key")
 	case c.Type == FactFeature && !reflect.DeepEqual(*c, Feature(c.Key).Enable()):
 		return bad("a feature is set, and has only a name")
+	case c.Type == FactVerdict &&
+		(c.Commitment == gm.Digest{} || c.NotBefore != 0 || c.NotAfter != 0 || c.MaxReads != 0 || c.Serial != 0):
+		return bad("a verdict has a commitment and nothing else")
 	case c.Type.pair() && !exchange.ValidID(c.Key):
 		return bad("the key of a pair fact is an id")
 	case !c.Type.pair() && !c.owner().Valid():
@@ -257,7 +261,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		// A department renews under the certificate that it has: once withdrawn, only
 		// the authority sets another. The certificate itself is the authority's word.
 		return author == exchange.Authority || own && (withdraw || old != nil)
-	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus, FactSystems:
+	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus, FactSystems, FactVerdict:
 		return own
 	case FactGrant:
 		return author == exchange.Authority || author == c.Provider || withdraw && author == c.Grantee

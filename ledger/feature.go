@@ -18,6 +18,8 @@ const (
 	FeatureRevalidation Feature = "revalidation"
 	// FeatureSystems lets departments record changes of their calling systems.
 	FeatureSystems Feature = "systems"
+	// FeatureVerdicts lets departments commit to the verdicts of their reviews.
+	FeatureVerdicts Feature = "verdicts"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -37,6 +39,7 @@ func gates() []gate {
 		{feature: FeatureDataTime},
 		{feature: FeatureRevalidation},
 		{feature: FeatureSystems, facts: []FactType{FactSystems}},
+		{feature: FeatureVerdicts, facts: []FactType{FactVerdict}},
 	}
 }
 

@@ -16,6 +16,7 @@ const (
 	DomainRequest = "xinqiao/request/v1"
 	DomainBody    = "xinqiao/body/v1"
 	DomainView    = "xinqiao/view/v1"
+	DomainVerdict = "xinqiao/verdict/v1"
 )
 
 // Limits of a frame.

@@ -397,12 +397,13 @@ def check_fact(fact, _):
     conform(key, matching("[0-9a-f]{32}") if shared else DEPT)
     must(kind not in (1, 12) or key == "authority", "a baseline or recovery that is not the authority's")
     must(kind != 20 or fact == {1: 20, 2: key, 3: 1, 10: ZERO}, "a feature that is withdrawn or has more than a name")
+    must(kind != 22 or fact[10] != ZERO and not fact.keys() & {6, 7, 8, 12}, "a verdict that is not just a commitment")
     must(kind not in (4, 17) or key != "authority", "the authority as a member")
-    must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0}.get(kind, 98304), "content that is too large")
+    must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0, 22: 0}.get(kind, 98304), "content that is too large")
     must(0 <= fact.get(6, 0) and 0 <= fact.get(7, 0) < YEAR_10000, "a validity of no time")
     must(7 not in fact or fact[7] > fact.get(6, 0), "a validity that ends before it begins")
     if fact[3] == 2:
-        must(kind not in (12, 13, 14, 15, 16, 18, 21) and not fact.keys() & {6, 7, 8, 9, 11, 12}, "a withdrawal of what stays, or with more than the fact's name")
+        must(kind not in (12, 13, 14, 15, 16, 18, 21, 22) and not fact.keys() & {6, 7, 8, 9, 11, 12}, "a withdrawal of what stays, or with more than the fact's name")
     elif fact[3] == 3:
         struck = fact.get(9)
         must(kind == 9 and struck and len(struck) % 32 == 0 and not fact.keys() & {6, 7, 8, 12}, "a strike out of anything but a roster, or of no digests")
@@ -1505,7 +1506,7 @@ def ticket_digest(p):
 
 # --- The report for people [8.1] ---------------------------------------------------------------------------------------
 
-FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems".split()
+FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict".split()
 FACTS = dict(enumerate(FACTS, 1))
 SLOTS = dict(enumerate("baseline holder_rules requester_rules holder_member requester_member holder_cert requester_cert grant "
                        "authority case roster status review".split(), 1))
