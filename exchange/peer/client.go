@@ -171,6 +171,11 @@ func (c *Client) Details(ctx context.Context, dept exchange.Dept, request []byte
 	return c.call(ctx, "peer.Details", dept, pathDetails, request)
 }
 
+// Emergency asks a party to an emergency access for its summary. Version 0.1.0 lacks the route and answers NotFound.
+func (c *Client) Emergency(ctx context.Context, dept exchange.Dept, request []byte) ([]byte, error) {
+	return c.call(ctx, "peer.Emergency", dept, pathEmergency, request)
+}
+
 // Heads asks dept's node for the tree heads that it knows to be signed, as notes. The
 // caller believes none of them.
 func (c *Client) Heads(ctx context.Context, dept exchange.Dept) ([][]byte, error) {

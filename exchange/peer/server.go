@@ -42,6 +42,11 @@ type Details interface {
 	Details(ctx context.Context, from exchange.Dept, request []byte) ([]byte, error)
 }
 
+// Emergencies describes an emergency access of this department, without its subject, to a department that reviews it.
+type Emergencies interface {
+	Emergency(ctx context.Context, from exchange.Dept, request []byte) ([]byte, error)
+}
+
 // Appender takes a frame that another node forwards; ledger/replica does.
 type Appender interface {
 	// ProposeLocal returns nil once the frame is committed, ledger.ErrNotProposed
@@ -72,6 +77,8 @@ type ServerConfig struct {
 	Appender  Appender
 	Witness   Witness
 	Archive   Archive
+
+	Emergencies Emergencies
 	// Notes returns the checkpoints that dept should know of: the newest one, and the
 	// newest that dept itself has cosigned.
 	Notes func(dept exchange.Dept) [][]byte
@@ -253,6 +260,8 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 		return s.cfg.Files.Piece(ctx, from, body)
 	case path == pathDetails && s.cfg.Details != nil:
 		return s.cfg.Details.Details(ctx, from, body)
+	case path == pathEmergency && s.cfg.Emergencies != nil:
+		return s.cfg.Emergencies.Emergency(ctx, from, body)
 	case path == pathFrame && s.cfg.Appender != nil:
 		return nil, s.frame(ctx, from, body)
 	case path == pathCosign && s.cfg.Witness != nil:

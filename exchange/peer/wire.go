@@ -26,6 +26,7 @@ const (
 	pathPiece      = "/peer/v1/piece"
 	pathFeatures   = "/peer/v1/features"
 	pathDetails    = "/peer/v1/details"
+	pathEmergency  = "/peer/v1/emergency"
 )
 
 const contentType = "application/cbor"
@@ -71,6 +72,8 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxWord, maxSmall, 5 * time.Second}, true
 	case pathPiece:
 		return limits{maxSmall, maxPiece, 30 * time.Second}, true
+	case pathEmergency:
+		return limits{maxSmall, maxReply, 6 * time.Second}, true
 	case pathLeaves, pathDetails:
 		return limits{maxSmall, maxReply, 30 * time.Second}, true
 	}
