@@ -8,19 +8,14 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"time"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"xinqiao/exchange"
-	"xinqiao/exchange/lang"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/buildinfo"
 	"xinqiao/ledger/verify"
-	"xinqiao/policy"
-	"xinqiao/policy/profile"
 )
 
 // Exit codes.
@@ -61,7 +56,7 @@ func run(name string, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "%s: read the trust file: %v\n", name, err)
 		return exitUsage
 	}
-	report, err := check(file, trustFile, verify.ProgressTo(stderr, name+": ", time.Now))
+	report, err := rejudge.Check(file, file.size, trustFile, verify.ProgressTo(stderr, name+": ", time.Now))
 	if errors.Is(err, verify.ErrNotZip) {
 		fmt.Fprintf(stderr, "%s: %s: %v\n", name, c.file, err)
 		return exitUsage
@@ -151,21 +146,9 @@ func open(path string) (input, error) {
 	return input{bytes.NewReader(b), f, int64(len(b))}, nil
 }
 
-func check(file input, trustFile []byte, progress func(done, total uint64)) (verify.Report, error) {
-	trust, err := verify.ParseTrust(trustFile)
-	if err != nil {
-		var f *verify.Failure
-		if errors.As(err, &f) {
-			return verify.Report{Reason: f.Reason, Detail: f.Err.Error()}, err
-		}
-		return verify.Report{}, err
-	}
-	return verify.Check(file, file.size, trust, verify.Options{Judge: rejudge.New(), Progress: progress})
-}
-
 func show(c call, r verify.Report, w io.Writer) error {
 	if c.output != "json" {
-		_, err := io.WriteString(w, r.Text(c.lang)+meanings(r, c.lang))
+		_, err := io.WriteString(w, rejudge.Text(r, c.lang))
 		return err
 	}
 	b, err := json.MarshalIndent(r, "", "  ")
@@ -173,31 +156,6 @@ func show(c call, r verify.Report, w io.Writer) error {
 		_, err = w.Write(append(escaped(b), '\n'))
 	}
 	return err
-}
-
-// meanings says in words what the codes in the text mean for which something was denied. The words are
-// this program's and nothing that is proven.
-func meanings(r verify.Report, language string) string {
-	if !r.Proven {
-		return ""
-	}
-	said := map[exchange.Code]bool{}
-	var text strings.Builder
-	for _, f := range r.Entries {
-		if f.Detail == nil {
-			continue
-		}
-		for _, code := range f.Detail.Reasons {
-			if meaning, _, _ := policy.Explain(profile.Profile{}, code, language); meaning != "" && !said[code] {
-				fmt.Fprintf(&text, "  %s: %s\n", code, meaning)
-			}
-			said[code] = true
-		}
-	}
-	if text.Len() == 0 {
-		return ""
-	}
-	return lang.Text{ZH: "\n理由的含义\n", EN: "\nWhat the reasons mean\n"}.In(lang.Of(language)) + text.String()
 }
 
 // escaped writes what is not seen in JSON, or speaks to a terminal, by its number: encoding/json does so

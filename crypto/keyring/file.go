@@ -179,6 +179,23 @@ func Open(path string, passphrase []byte, engine gm.Engine) (*Keyring, error) {
 	return New(engine, s)
 }
 
+// ErrNotKeyring reports that Decode was given another kind of file.
+var ErrNotKeyring = errors.New("the file is not a keyring")
+
+// Decode is Open for the content of a keyring file. Changes to the keys stay in memory. It returns ErrNotKeyring,
+// ErrVersion, ErrDamaged or ErrPassphrase.
+func Decode(file, passphrase []byte, engine gm.Engine) (*Keyring, error) {
+	if len(file) > maxFile || !bytes.HasPrefix(file, []byte(magic)) {
+		return nil, ErrNotKeyring
+	}
+	s := &store{engine: engine}
+	err := s.decode(file, func(h header) (*lock, error) { return unlock(engine, passphrase, h.Cost, h.Salt) })
+	if err != nil {
+		return nil, err
+	}
+	return New(engine, s)
+}
+
 func openStore(path string, passphrase []byte, engine gm.Engine) (*store, error) {
 	file, err := readPrivate(path)
 	if err != nil {

@@ -1,0 +1,54 @@
+package rejudge
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
+	"xinqiao/ledger/verify"
+	"xinqiao/policy"
+	"xinqiao/policy/profile"
+)
+
+// Check is [verify.Check] with a trust file's content and with this package's judge. It is the whole check of xqverify
+// and of the offline verify page. progress may be nil.
+func Check(file io.ReaderAt, size int64, trustFile []byte, progress func(done, total uint64)) (verify.Report, error) {
+	trust, err := verify.ParseTrust(trustFile)
+	if err != nil {
+		var f *verify.Failure
+		if errors.As(err, &f) {
+			return verify.Report{Reason: f.Reason, Detail: f.Err.Error()}, err
+		}
+		return verify.Report{}, err
+	}
+	return verify.Check(file, size, trust, verify.Options{Judge: New(), Progress: progress})
+}
+
+// Text returns the report in Chinese ("zh") or English ("en"), followed by the meanings of its denial codes. The
+// meanings come from this program and are not proven.
+func Text(r verify.Report, language string) string {
+	if !r.Proven {
+		return r.Text(language)
+	}
+	explained := map[exchange.Code]bool{}
+	var meanings strings.Builder
+	for _, f := range r.Entries {
+		if f.Detail == nil {
+			continue
+		}
+		for _, code := range f.Detail.Reasons {
+			if meaning, _, _ := policy.Explain(profile.Profile{}, code, language); meaning != "" && !explained[code] {
+				fmt.Fprintf(&meanings, "  %s: %s\n", code, meaning)
+			}
+			explained[code] = true
+		}
+	}
+	if meanings.Len() == 0 {
+		return r.Text(language)
+	}
+	heading := lang.Text{ZH: "\n理由的含义\n", EN: "\nWhat the reasons mean\n"}
+	return r.Text(language) + heading.In(lang.Of(language)) + meanings.String()
+}
