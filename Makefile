@@ -56,7 +56,7 @@ help:
 	@echo 'make privacy    looks for what exchanges were about where nobody may read it'
 	@echo 'make drill      loses a whole exchange with its disks, and brings it back from backups'
 	@echo 'make decisions  two judges on random requests, one verdict (REQUESTS=200000 SEED=...)'
-	@echo 'make build      bin/xinqiao and bin/xqverify'
+	@echo 'make build      xinqiao, xqverify, the signer page and the verify page in bin/'
 	@echo 'make install    installs under PREFIX (default /usr/local), below DESTDIR if set'
 	@echo 'make dist       archives, .deb and .rpm packages and checksums in dist/ (PLATFORMS=linux/amd64 ...)'
 	@echo 'make test-install  runs the demo from make install, the .deb and the container image'
@@ -64,8 +64,9 @@ help:
 
 build:
 	@mkdir -p bin
-	@echo 'building bin/xinqiao and bin/xqverify (the first time this takes some minutes)' >&2
+	@echo 'building the programs and offline pages in bin/ (the first time this takes some minutes)' >&2
 	@go build -trimpath -o bin/ ./cmd/xinqiao ./cmd/xqverify
+	@go run ./exchange/internal/offline/build bin bin/.wasm
 
 install:
 	@deploy/packaging/install.sh '$(DESTDIR)' '$(PREFIX)'

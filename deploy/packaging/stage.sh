@@ -1,6 +1,6 @@
 #!/bin/sh
-# Builds both programs and writes everything that is installed into DIR. The systemd units expect DIR to end up at
-# PREFIX. Run it in the repository's root.
+# Builds the programs and offline pages, and writes everything that is installed into DIR. The systemd units expect DIR
+# to end up at PREFIX. Run it in the repository's root.
 #
 # usage: stage.sh DIR PREFIX OS ARCH
 set -eu
@@ -25,6 +25,7 @@ put() {
 
 mkdir -p "$dir/bin"
 GOOS=$os GOARCH=$arch go build -ldflags='-s -w' -o "$dir/bin/" ./cmd/xinqiao ./cmd/xqverify
+GOOS=$host_os GOARCH=$host_arch go run ./exchange/internal/offline/build "$dir/share/xinqiao" bin/.wasm
 
 put share/doc/xinqiao README.md README.zh-CN.md LICENSE deploy/CHANGELOG*.md
 {

@@ -1,6 +1,56 @@
 package node
 
-// approving assembles signing requests and approvals.
-type approving struct{}
+import (
+	"context"
+	"encoding/json"
+	"net/http"
 
-func (*approving) open(*Node) (extension, error) { return extension{}, nil }
+	"xinqiao/exchange/console"
+	"xinqiao/exchange/internal/signing"
+)
+
+// approving assembles signing requests and approvals.
+type approving struct {
+	node     *Node
+	requests *signing.Requests
+	stopping context.Context // done when the node stops
+}
+
+func (a *approving) open(n *Node) (extension, error) {
+	h := n.host
+	var stop context.CancelFunc
+	a.stopping, stop = context.WithCancel(context.Background())
+	a.node, a.requests = n, signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
+	return extension{
+		run:     func(ctx context.Context) { <-ctx.Done(); stop() },
+		console: func(c *console.Config) { c.Signatures = a.requests },
+		routes:  func(mux *http.ServeMux) { mux.HandleFunc("POST "+signing.CommandPath, a.serveCommand) },
+	}, nil
+}
+
+// serveCommand is the signer page's endpoint for fetching, signing and declining requests.
+func (a *approving) serveCommand(w http.ResponseWriter, r *http.Request) {
+	allowSignerPage(w)
+	by, about, ok := a.node.heard(w, r, signing.CommandDomain)
+	if !ok {
+		return
+	}
+	var command signing.Command
+	if err := json.Unmarshal(about, &command); err != nil {
+		http.Error(w, "decode signing command: "+err.Error(), http.StatusBadRequest)
+		return
+	}
+	// A page that waits for requests must not delay the node's shutdown.
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	defer context.AfterFunc(a.stopping, cancel)()
+	reply, err := a.requests.Handle(ctx, by, command)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	if receipt, ok := reply.(signing.Receipt); ok {
+		a.node.host.Log.Info("signing request answered", "officer", by.ID, "verb", command.Verb, "state", receipt.State)
+	}
+	answerWord(w, reply)
+}

@@ -10,20 +10,21 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/signing"
 	"xinqiao/policy/rule"
 )
 
 // DomainLogin separates signatures of log-ins from all others.
-const DomainLogin = "xinqiao/login/v1"
+const DomainLogin = signing.LoginDomain
 
 // oneTime is the answer to a log-in.
 type oneTime struct {
 	Code string `json:"code"`
 }
 
-const loginPath = "/login"
+const loginPath = signing.LoginPath
 
-// LogIn signs a node's challenge and returns a one-time link to its ledger pages. node is
+// LogIn signs a node's challenge and returns a one-time link to its console. node is
 // the address of its HTTPS listener, https://host:port.
 func LogIn(ctx context.Context, c *http.Client, node string, by rule.Signer) (string, error) {
 	var got oneTime
@@ -33,29 +34,27 @@ func LogIn(ctx context.Context, c *http.Client, node string, by rule.Signer) (st
 
 // serveLogin gives an administrator in any role a code.
 func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
+	allowSignerPage(w)
 	who, _, ok := n.heard(w, r, DomainLogin)
 	if !ok {
 		return
 	}
-	code, ok := n.codes.Issue(who)
+	code, ok := n.codes.Issue(who.ID)
 	if !ok {
 		http.Error(w, "too many unused login codes", http.StatusServiceUnavailable)
 		return
 	}
-	n.host.Log.Info("login code issued", "officer", who)
+	n.host.Log.Info("login code issued", "officer", who.ID)
 	answerWord(w, oneTime{code})
 }
 
 // roleOf returns an administrator's role, or "" if their key has expired or the ledger cannot be read.
-func (n *Node) roleOf(ctx context.Context, officer string) (role exchange.AdminRole) {
-	id, err := n.administrator(ctx, nil, func(a exchange.Administrator) bool {
-		role = a.Role // the search ends at the match
-		return a.ID == officer
-	})
-	if err != nil || id == "" {
+func (n *Node) roleOf(ctx context.Context, officer string) exchange.AdminRole {
+	a, err := n.administrator(ctx, func(a exchange.Administrator) bool { return a.ID == officer })
+	if err != nil {
 		return ""
 	}
-	return role
+	return a.Role
 }
 
 // DomainSuspension separates signatures of suspensions from all others.
@@ -79,8 +78,8 @@ func (n *Node) serveSuspension(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	n.host.Log.Warn("an administrator requested a suspension", "administrator", by)
-	r = r.WithContext(admin.WithPrincipal(r.Context(), admin.Principal{Via: admin.Administrator, Name: by}))
+	n.host.Log.Warn("an administrator requested a suspension", "administrator", by.ID)
+	r = r.WithContext(admin.WithPrincipal(r.Context(), admin.Principal{Via: admin.Administrator, Name: by.ID}))
 	r.Body = io.NopCloser(bytes.NewReader(about))
 	n.admin.ServeHTTP(w, r)
 }

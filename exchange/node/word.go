@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -18,18 +17,10 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/signing"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
-
-// A word is what a department's administrator says to its node from wherever they are: first the
-// node gives a challenge, then they sign it, and what they want done, with their own key.
-type word struct {
-	Challenge string `json:"challenge,omitempty"`
-	Key       string `json:"key,omitempty"` // as in exchange.Administrator
-	Signature []byte `json:"signature,omitempty"`
-	About     []byte `json:"about,omitempty"` // what is to be done
-}
 
 // words is what a node has to know of those that administrators sign.
 type words struct {
@@ -42,16 +33,6 @@ const (
 	maxWord    = 64 << 10
 )
 
-// body is what is signed. With the host in it nobody can hand on a signature that was made for
-// another address, and with About nobody can have something else done.
-func (in *word) body(host string) []byte {
-	b := []byte(host + "\n" + in.Challenge)
-	if len(in.About) > 0 {
-		b = append(append(b, '\n'), in.About...)
-	}
-	return b
-}
-
 var errWord = errors.New("the node refused the command")
 
 // say has a node do what about says, as the administrator whose key signs, and reads its answer
@@ -61,7 +42,7 @@ func say(ctx context.Context, c *http.Client, node, path, domain string, about [
 	if err != nil || base.Scheme != "https" || base.Host == "" {
 		return "", fmt.Errorf("%q is not the address of a node: want https://host:port", node)
 	}
-	post := func(in word, out any) error {
+	post := func(in signing.Envelope, out any) error {
 		b, err := json.Marshal(in)
 		if err != nil {
 			return err
@@ -84,12 +65,12 @@ func say(ctx context.Context, c *http.Client, node, path, domain string, about [
 		}
 		return json.Unmarshal(answer, out)
 	}
-	var asked word
-	if err := post(word{}, &asked); err != nil {
+	var asked signing.Envelope
+	if err := post(signing.Envelope{}, &asked); err != nil {
 		return "", err
 	}
-	in := word{Challenge: asked.Challenge, Key: rule.AdminKey(by.SignPublic()), About: about}
-	sig, err := by.Sign(domain, in.body(base.Host))
+	in := signing.Envelope{Challenge: asked.Challenge, Key: rule.AdminKey(by.SignPublic()), About: about}
+	sig, err := by.Sign(domain, in.Body(base.Host))
 	if err != nil {
 		return "", err
 	}
@@ -104,29 +85,38 @@ func (n *Node) challenge(at time.Time) string {
 	return text + " " + hex.EncodeToString(mark[:])
 }
 
-// heard gives out a challenge, or returns which administrator in one of the roles, any when there
-// are none, wants what done. Unless ok, it has answered.
-func (n *Node) heard(w http.ResponseWriter, r *http.Request, domain string, roles ...exchange.AdminRole) (who string, about []byte, ok bool) {
-	var in word
+// heard returns the administrator who signed the request's command, in any role. Unless ok, it has responded with a
+// challenge or a refusal.
+func (n *Node) heard(w http.ResponseWriter, r *http.Request, domain string) (
+	who exchange.Administrator, about []byte, ok bool) {
+	var in signing.Envelope
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxWord)).Decode(&in); err != nil {
 		http.Error(w, "the body is not a signed admin command", http.StatusBadRequest)
-		return "", nil, false
+		return who, nil, false
 	}
 	if in.Key == "" {
-		answerWord(w, word{Challenge: n.challenge(n.host.Clock())})
-		return "", nil, false
+		answerWord(w, signing.Envelope{Challenge: n.challenge(n.host.Clock())})
+		return who, nil, false
 	}
-	who, err := n.whose(r.Context(), r.Host, domain, in, roles)
+	who, refusal, err := n.whose(r.Context(), r.Host, domain, in)
 	if err != nil {
 		// One line a second: whoever reaches the node can try.
 		if now := n.host.Clock().Unix(); n.words.refused.Swap(now) != now {
 			n.host.Log.Warn("refused a signed admin command", "path", r.URL.Path, "remote", r.RemoteAddr, "err", err)
 		}
+		w.Header().Set(signing.RefusalHeader, string(refusal))
 		http.Error(w, "the command must be signed within a minute, for this address, by an authorised administrator",
 			http.StatusForbidden)
-		return "", nil, false
+		return who, nil, false
 	}
 	return who, in.About, true
+}
+
+// allowSignerPage lets a page that was opened from disk read the response. Browsers refuse this wildcard for requests
+// with cookies, and only a signature authenticates these endpoints.
+func allowSignerPage(w http.ResponseWriter) {
+	w.Header().Set("Access-Control-Allow-Origin", "*")
+	w.Header().Set("Access-Control-Expose-Headers", signing.RefusalHeader)
 }
 
 func answerWord(w http.ResponseWriter, out any) {
@@ -135,37 +125,35 @@ func answerWord(w http.ResponseWriter, out any) {
 	_ = json.NewEncoder(w).Encode(out) // the client is gone if it fails
 }
 
-// whose returns the id of the administrator who has signed a word.
-func (n *Node) whose(ctx context.Context, host, domain string, in word, roles []exchange.AdminRole) (id string, err error) {
-	name, _, err := net.SplitHostPort(host)
-	if err != nil {
-		name = host
-	}
+// whose returns the administrator who signed an envelope.
+func (n *Node) whose(ctx context.Context, host, domain string, in signing.Envelope) (
+	who exchange.Administrator, _ signing.Refusal, err error) {
 	text, _, _ := strings.Cut(in.Challenge, " ")
 	at, err := time.Parse(time.RFC3339, text)
 	switch now := n.host.Clock(); {
-	case !n.reachedAs(name):
-		return "", errors.New("signed for another address")
-	case err != nil || !gm.Equal([]byte(n.challenge(at)), []byte(in.Challenge)) || now.Before(at) || now.Sub(at) > wordWithin:
-		return "", errors.New("the challenge has expired or is from another node")
+	case !n.reachedAs((&url.URL{Host: host}).Hostname()):
+		return who, signing.RefusedAddress, errors.New("signed for another address")
+	case err != nil || !gm.Equal([]byte(n.challenge(at)), []byte(in.Challenge)) || now.Before(at) ||
+		now.Sub(at) > wordWithin:
+		return who, signing.RefusedChallenge, errors.New("the challenge has expired or is from another node")
 	case len(in.Signature) != gm.SignatureSize:
-		return "", errors.New("no signature")
+		return who, signing.RefusedKey, errors.New("no signature")
 	}
-	if id, err = n.administrator(ctx, roles, func(a exchange.Administrator) bool { return a.Key == in.Key }); err != nil {
-		return "", err
+	if who, err = n.administrator(ctx, func(a exchange.Administrator) bool { return a.Key == in.Key }); err != nil {
+		return who, signing.RefusedLedger, err
 	}
-	key, err := rule.ReadAdminKey(in.Key)
-	if err != nil || id == "" || !n.host.ID.Engine.Verify(key, gm.Preimage(domain, in.body(host)), gm.Signature(in.Signature)) {
-		return "", errors.New("not signed by an authorised administrator")
+	key, err := rule.ReadAdminKey(who.Key)
+	if err != nil || !n.host.ID.Engine.Verify(key, gm.Preimage(domain, in.Body(host)), gm.Signature(in.Signature)) {
+		return exchange.Administrator{}, signing.RefusedKey, errors.New("not signed by an authorised administrator")
 	}
-	return id, nil
+	return who, "", nil
 }
 
-// administrator returns the id of the department's administrator in one of the roles who is meant,
-// "" if that one's key has ended or there is none.
-func (n *Node) administrator(ctx context.Context, roles []exchange.AdminRole, meant func(exchange.Administrator) bool) (id string, err error) {
+// administrator returns the department's current administrator that matches, or the zero value.
+func (n *Node) administrator(ctx context.Context, match func(exchange.Administrator) bool) (
+	found exchange.Administrator, err error) {
 	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
-		id = ""
+		found = exchange.Administrator{}
 		f := v.Fact(ledger.FactMember, string(n.host.Config.Department))
 		if !f.In(v.Now()) {
 			return errors.New("the department is not a member")
@@ -175,11 +163,11 @@ func (n *Node) administrator(ctx context.Context, roles []exchange.AdminRole, me
 			return err
 		}
 		if i := slices.IndexFunc(m.Administrators, func(a exchange.Administrator) bool {
-			return meant(a) && (len(roles) == 0 || slices.Contains(roles, a.Role)) && a.SignsAt(v.Now())
+			return match(a) && a.SignsAt(v.Now())
 		}); i >= 0 {
-			id = m.Administrators[i].ID
+			found = m.Administrators[i]
 		}
 		return nil
 	})
-	return id, err
+	return found, err
 }

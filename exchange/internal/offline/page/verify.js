@@ -1,0 +1,115 @@
+// The verify page: passes an evidence file and a trust file to the Go program, and shows its verdict.
+/* global byId, element, message, setText, showProblem, Program, readFile, startPage */
+
+/** @typedef {{proven: boolean, fork: boolean, reason: string, cosigners: number, report: Bilingual}} Verdict */
+
+(async () => {
+  const maxEvidence = 256 << 20;
+  const maxTrust = 4 << 20;
+  const evidenceInput = /** @type {HTMLInputElement} */ (byId('evidence'));
+  const trustInput = /** @type {HTMLInputElement} */ (byId('trust'));
+
+  /** @type {Record<string, string>} The message for each reason that does not mean a changed or incomplete file. */
+  const explanations = {
+    'trust': 'failed.trust',
+    'origin': 'failed.other-ledger',
+    'certificate': 'failed.signer',
+    'member': 'failed.signer',
+    'membership': 'failed.signer',
+    'checkpoint-quorum': 'failed.quorum',
+    'format': 'failed.format',
+    'rules': 'failed.decision',
+    'decision': 'failed.decision',
+    'judge-split': 'failed.decision',
+    'fork': 'failed.fork',
+    'contradiction': 'failed.fork',
+    'nobody-convicted': 'failed.fork',
+  };
+
+  /** @type {Program | undefined} The check of the files that were chosen last. */
+  let running;
+
+  /**
+   * @param {string} style
+   * @param {Bilingual} heading
+   * @param {Bilingual} text
+   */
+  function showResult(style, heading, text) {
+    byId('result').replaceChildren(
+      element('section', `card verdict ${style}`, [element('h2', '', heading), element('p', '', text)]));
+  }
+
+  /**
+   * @param {Verdict} verdict
+   * @param {string} name The evidence file's name.
+   */
+  function showVerdict(verdict, name) {
+    if (!verdict.proven) {
+      showResult('bad', message('failed'), message(explanations[verdict.reason] ?? 'failed.changed', name));
+    } else if (verdict.fork) {
+      showResult('wait', message('fork'), message('fork.text', name));
+    } else {
+      showResult('ok', message('proven'), message('proven.text', name, String(verdict.cosigners)));
+    }
+    setText(byId('report'), verdict.report);
+    byId('details').hidden = false;
+  }
+
+  async function check() {
+    running?.stop();
+    running = undefined;
+    showProblem();
+    byId('details').hidden = true;
+    byId('result').replaceChildren();
+    const evidence = evidenceInput.files?.[0];
+    const trust = trustInput.files?.[0];
+    if (!evidence || !trust) {
+      byId('result').append(element('p', 'note', message(evidence ? 'need.trust' : 'need.evidence')));
+      return;
+    }
+    showResult('', message('checking'), message('checking.text', evidence.name));
+    const run = running = new Program();
+    try {
+      const verdict = await run.call('check',
+        await readFile(evidence, maxEvidence, 'too-large'), await readFile(trust, maxTrust, 'not-trust'));
+      if (run === running) {
+        showVerdict(verdict, evidence.name);
+      }
+    } catch (error) {
+      if (run === running) {
+        byId('result').replaceChildren();
+        showProblem(error);
+      }
+    }
+    run.stop();
+  }
+
+  /**
+   * Puts each dropped file into its field. A trust file is recognised by its content.
+   * @param {File[]} files
+   */
+  async function accept(files) {
+    const isTrust = await Promise.all(files.map(async (file) =>
+      /"format"\s*:\s*"xinqiao-trust\//.test(await file.slice(0, 4096).text().catch(() => ''))));
+    if (isTrust.filter(Boolean).length > 1 || isTrust.filter((trust) => !trust).length > 1) {
+      byId('details').hidden = true;
+      byId('result').replaceChildren(element('p', 'note', message('need.one')));
+      return;
+    }
+    files.forEach((file, i) => {
+      const transfer = new DataTransfer();
+      transfer.items.add(file);
+      (isTrust[i] ? trustInput : evidenceInput).files = transfer.files;
+    });
+    await check();
+  }
+
+  await startPage();
+  evidenceInput.addEventListener('change', check);
+  trustInput.addEventListener('change', check);
+  document.addEventListener('dragover', (event) => event.preventDefault());
+  document.addEventListener('drop', (event) => {
+    event.preventDefault();
+    void accept([...event.dataTransfer?.files ?? []]);
+  });
+})();

@@ -1,0 +1,39 @@
+//go:build js
+
+// Command verify is the program in the verify page. It runs the same check as xqverify.
+package main
+
+import (
+	"bytes"
+	"errors"
+	"syscall/js"
+
+	"xinqiao/exchange/internal/offline/wasm/bridge"
+	"xinqiao/exchange/lang"
+	"xinqiao/exchange/rejudge"
+	"xinqiao/ledger/verify"
+)
+
+// verdict is the result that the page displays.
+type verdict struct {
+	Proven    bool          `json:"proven"`
+	Fork      bool          `json:"fork"`
+	Reason    verify.Reason `json:"reason"`
+	Cosigners int           `json:"cosigners"`
+	Report    lang.Text     `json:"report"`
+}
+
+func main() {
+	bridge.Serve(map[string]bridge.Func{"check": check})
+}
+
+// check takes an evidence file and a trust file.
+func check(args []js.Value) (any, error) {
+	file := bridge.Bytes(args[0])
+	r, err := rejudge.Check(bytes.NewReader(file), int64(len(file)), bridge.Bytes(args[1]), nil)
+	if errors.Is(err, verify.ErrNotZip) {
+		return nil, errors.New("not-evidence")
+	}
+	return verdict{Proven: err == nil, Fork: r.Fork != nil, Reason: r.Reason, Cosigners: len(r.Cosigners),
+		Report: lang.Text{ZH: rejudge.Text(r, "zh"), EN: rejudge.Text(r, "en")}}, nil
+}

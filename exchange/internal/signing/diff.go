@@ -1,0 +1,62 @@
+package signing
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/rogpeppe/go-internal/diff"
+)
+
+// A FileView is one file of a bundle, compared with its previous version.
+type FileView struct {
+	Name    string `json:"name"`
+	Removed bool   `json:"removed"`
+	Diff    []Line `json:"diff"` // empty if the file is unchanged
+	Text    string `json:"text"` // the whole new file
+}
+
+// A Line is a line of a diff.
+type Line struct {
+	Op   Op     `json:"op"`
+	Text string `json:"text"`
+}
+
+// Op says what a diff does with a line.
+type Op string
+
+// The operations.
+const (
+	Added   Op = "added"
+	Removed Op = "removed"
+	Kept    Op = "kept"
+	Gap     Op = "gap" // stands for unchanged lines that are left out
+)
+
+// compare lists every file of either version by name.
+func compare(before, after map[string][]byte) (files []FileView) {
+	all := map[string][]byte{}
+	maps.Copy(all, before)
+	maps.Copy(all, after)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		text, kept := after[name]
+		files = append(files, FileView{Name: Visible(name), Removed: !kept, Text: Visible(string(text)),
+			Diff: diffLines(before[name], text)})
+	}
+	return files
+}
+
+// diffLines returns the changed lines, with three lines of context.
+func diffLines(before, after []byte) (lines []Line) {
+	const headerLines = 3
+	ops := map[byte]Op{'+': Added, '-': Removed, ' ': Kept}
+	unified := slices.Collect(strings.Lines(string(diff.Diff("old", before, "new", after))))
+	for _, line := range unified[min(headerLines, len(unified)):] {
+		if op, ok := ops[line[0]]; ok {
+			lines = append(lines, Line{op, strings.TrimSuffix(Visible(line[1:]), "\n")})
+		} else if line[0] == '@' && len(lines) > 0 {
+			lines = append(lines, Line{Op: Gap})
+		}
+	}
+	return lines
+}

@@ -1,0 +1,123 @@
+package signing
+
+import (
+	"embed"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange/lang"
+	"xinqiao/policy/rule"
+)
+
+//go:embed i18n
+var i18n embed.FS
+
+// Reasons for which a payload cannot be shown, and so must not be signed.
+var (
+	ErrDomain    = errors.New("the payload is neither a statement nor a rule bundle")
+	ErrMalformed = errors.New("the payload is malformed")
+	ErrMismatch  = errors.New("the attached files do not match the manifest")
+)
+
+// A View is a payload in a form for people.
+type View struct {
+	Title    lang.Text   `json:"title"`
+	Warnings []lang.Text `json:"warnings"`
+	Rows     []Row       `json:"rows"`
+	Files    []FileView  `json:"files"`
+}
+
+// A Row is a labelled value.
+type Row struct {
+	Label lang.Text `json:"label"`
+	Value lang.Text `json:"value"`
+}
+
+// A Viewer renders payloads.
+type Viewer struct {
+	engine gm.Engine
+	labels lang.Catalogue
+}
+
+// NewViewer returns a Viewer that hashes and verifies with e.
+func NewViewer(e gm.Engine) (*Viewer, error) {
+	labels, err := lang.Load(i18n, "i18n")
+	return &Viewer{engine: e, labels: labels}, err
+}
+
+// View renders a payload from the bytes that would be signed, and from attachments that match their hashes in those
+// bytes. key is the public key of an officer who does not trust the node: the view then warns of an earlier version
+// that they did not sign. It is empty in the console.
+func (v *Viewer) View(p Payload, key string) (View, error) {
+	switch p.Domain {
+	case Domain:
+		return v.statement(p.Body)
+	case rule.DomainBundle:
+		return v.bundle(p, key)
+	}
+	return View{}, ErrDomain
+}
+
+func (v *Viewer) statement(body []byte) (View, error) {
+	var s Statement
+	if err := canon.Unmarshal(body, &s); err != nil {
+		return View{}, fmt.Errorf("%w: %w", ErrMalformed, err)
+	}
+	view := View{Title: v.label("kind.", s.Kind)}
+	if _, known := v.labels["kind."+s.Kind]; !known {
+		view.Warnings = append(view.Warnings, v.labels["warning.kind"])
+	}
+	for _, f := range s.Fields {
+		value := literal(f.Value)
+		if meaning, known := v.labels["value."+f.Name+"="+f.Value]; known {
+			value = lang.Text{ZH: meaning.ZH + "（" + f.Value + "）", EN: meaning.EN + " (" + f.Value + ")"}
+		}
+		view.Rows = append(view.Rows, Row{v.label("field.", f.Name), value})
+	}
+	view.Rows = append(view.Rows, v.row("department", string(s.Department)), v.row("origin", s.Origin))
+	return view, nil
+}
+
+// label translates a name. An unknown name is quoted, so that it cannot pass for a translation.
+func (v *Viewer) label(prefix, name string) lang.Text {
+	if text, known := v.labels[prefix+name]; known {
+		return text
+	}
+	return literal(`"` + name + `"`)
+}
+
+func (v *Viewer) row(key, value string) Row { return Row{v.labels["row."+key], literal(value)} }
+
+func (v *Viewer) format(key string, args ...any) lang.Text {
+	text := v.labels[key]
+	return lang.Text{ZH: fmt.Sprintf(text.ZH, args...), EN: fmt.Sprintf(text.EN, args...)}
+}
+
+func literal(s string) lang.Text {
+	s = Visible(s)
+	return lang.Text{ZH: s, EN: s}
+}
+
+// Visible spells out the characters that a browser would hide or that would reorder the text around them.
+func Visible(s string) string {
+	var b strings.Builder
+	for s = strings.ReplaceAll(s, "\r\n", "\n"); s != ""; {
+		r, size := utf8.DecodeRuneInString(s)
+		switch {
+		case r == utf8.RuneError && size == 1:
+			fmt.Fprintf(&b, "<0x%02X>", s[0])
+		case r != '\n' && r != '\t' && unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp,
+			unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point):
+			fmt.Fprintf(&b, "<%U>", r)
+		default:
+			b.WriteRune(r)
+		}
+		s = s[size:]
+	}
+	return b.String()
+}
