@@ -185,6 +185,8 @@ type Config struct {
 	Licences    Licences
 	Files       Files
 	Systems     []System // until Handler.Admit names others
+	// Oversight is optional. Without it, the routes of flags and reviews answer 404.
+	Oversight Oversight
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a
 	// unit. Required when a system has one.
 	Unit func(exchange.Unit) Unit

@@ -35,6 +35,7 @@ tags:
   - {name: authorities, description: 授权记录 / authority records}
   - {name: catalogue, description: 目录 / what departments hold}
   - {name: ledger, description: 台账 / the access ledger}
+  - {name: oversight, description: 预警与核查 / misuse flags and review cases}
   - {name: notices, description: 告知 / what people have to be told}
   - {name: corrections, description: 校核纠错 / values that turned out wrong}
   - {name: disposals, description: 数据处置 / what may not be kept any longer}
@@ -592,6 +593,80 @@ paths:
             application/zip:
               schema: {type: string, format: binary}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/flags:
+    get:
+      tags: [oversight]
+      operationId: flags
+      summary: 预警列表 / Misuse flags
+      description: |
+        Scope `ledger`; not for a unit's systems. The read is audited.
+        To poll for changes, read all pages, then send the first page's `asOf` as `since`. An item can come twice.
+      parameters:
+        - {name: state, in: query, schema: {$ref: '#/components/schemas/FlagState'}}
+        - {name: rule, in: query, description: Of any of a flag's reasons., schema: {type: string}}
+        - $ref: '#/components/parameters/Since'
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of flags, newest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FlagPage'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/flags/{id}:
+    get:
+      tags: [oversight]
+      operationId: flag
+      summary: 一条预警 / One misuse flag
+      description: |
+        Scope `ledger`; not for a unit's systems. The read is audited.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The flag.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Flag'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/reviews:
+    get:
+      tags: [oversight]
+      operationId: reviews
+      summary: 核查列表 / Review cases
+      description: |
+        Scope `ledger`; not for a unit's systems. The read is audited.
+        To poll for changes, read all pages, then send the first page's `asOf` as `since`. An item can come twice.
+      parameters:
+        - {name: state, in: query, schema: {$ref: '#/components/schemas/ReviewState'}}
+        - $ref: '#/components/parameters/Since'
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of cases, newest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ReviewPage'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/reviews/{id}:
+    get:
+      tags: [oversight]
+      operationId: review
+      summary: 一项核查 / One review case
+      description: |
+        Scope `ledger`; not for a unit's systems. The read is audited.
+        The node checks the verdict against its ledger entry, and includes what is needed to repeat the check.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The case.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Review'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/notices:
     get:
       tags: [notices]
@@ -951,6 +1026,7 @@ components:
     PathID: {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/ID'}}
     Index: {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Count'}}
     Cursor: {name: cursor, in: query, description: 'The `next` of the page before. It holds for the same system, list and conditions.', schema: {type: string, maxLength: 256}}
+    Since: {name: since, in: query, description: Only what changed at or after this time., schema: {type: string, format: date-time}}
     IfNoneMatch: {name: If-None-Match, in: header, description: The `ETag` of what the system has kept., schema: {type: string}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
   responses:
@@ -2033,6 +2109,125 @@ components:
         by: {$ref: '#/components/schemas/Dept'}
         reason: {type: string, enum: [retention, request, court, error]}
         time: {type: string, format: date-time}
+    FlagPage:
+      type: object
+      additionalProperties: false
+      required: [flags, asOf]
+      properties:
+        flags: {type: array, items: {$ref: '#/components/schemas/Flag'}}
+        next: {type: string, description: The cursor of the next page; missing at the end.}
+        asOf: {type: string, format: date-time, description: The first page's is the next poll's `since`.}
+    FlagState: {type: string, enum: [open, muted, in_review, closed]}
+    Flag:
+      type: object
+      description: One incident that a misuse rule has found. It does not name the subjects.
+      additionalProperties: false
+      required: [id, rule, state, department, entries, raised, updated, reasons]
+      properties:
+        id: {$ref: '#/components/schemas/ID'}
+        rule: {type: string, description: Of the first reason., examples: [case-subjects]}
+        state: {$ref: '#/components/schemas/FlagState'}
+        department: {$ref: '#/components/schemas/Dept'}
+        operator: {type: string}
+        unit: {$ref: '#/components/schemas/Unit'}
+        officer: {type: string, description: An administrator's ID; instead of `operator`.}
+        entries: {type: array, description: Ledger indices., items: {$ref: '#/components/schemas/Count'}}
+        truncated: {type: boolean, description: The incident has more entries than are listed.}
+        raised: {type: string, format: date-time}
+        updated: {type: string, format: date-time}
+        first: {type: string, format: date-time, description: Of the earliest entry.}
+        last: {type: string, format: date-time, description: Of the latest entry.}
+        review: {$ref: '#/components/schemas/ID'}
+        reasons:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [rule, observed, threshold, windowSeconds]
+            properties:
+              rule: {type: string}
+              variant: {type: string, description: Which of the rule's thresholds applied.}
+              observed: {type: integer}
+              threshold: {type: integer}
+              windowSeconds: {type: integer}
+              base: {type: integer, description: What `observed` is compared with.}
+        mutes:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [by, at, until, reason]
+            properties:
+              by: {type: string}
+              at: {type: string, format: date-time}
+              until: {type: string, format: date-time}
+              reason: {type: string}
+              liftedBy: {type: string}
+    ReviewPage:
+      type: object
+      additionalProperties: false
+      required: [reviews, asOf]
+      properties:
+        reviews: {type: array, items: {$ref: '#/components/schemas/Review'}}
+        next: {type: string, description: The cursor of the next page; missing at the end.}
+        asOf: {type: string, format: date-time, description: The first page's is the next poll's `since`.}
+    ReviewState: {type: string, enum: [open, awaiting_justification, awaiting_signature, closed]}
+    Verdict: {type: string, enum: [justified, procedural_lapse, misuse, false_alarm]}
+    Review:
+      type: object
+      description: A review case. Its verdict is a proposal until the case is closed.
+      additionalProperties: false
+      required: [id, state, entries, opened, updated, steps]
+      properties:
+        id: {$ref: '#/components/schemas/ID'}
+        state: {$ref: '#/components/schemas/ReviewState'}
+        flag: {$ref: '#/components/schemas/ID'}
+        rule: {type: string, description: Of the flag.}
+        operators:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [department, operator]
+            properties:
+              department: {$ref: '#/components/schemas/Dept'}
+              operator: {type: string}
+        viewers: {type: array, description: Whose audited reads are reviewed., items: {type: string}}
+        entries: {type: array, description: Ledger indices., items: {$ref: '#/components/schemas/Count'}}
+        opened: {type: string, format: date-time}
+        updated: {type: string, format: date-time}
+        due: {type: string, format: date-time, description: Of the justification that is awaited.}
+        justification: {type: string}
+        verdict: {$ref: '#/components/schemas/Verdict'}
+        reason: {type: string}
+        commitment:
+          type: object
+          description: Lists and erased cases lack `salt` and `signed`, and are `pending` or `recorded`.
+          additionalProperties: false
+          required: [state, digest]
+          properties:
+            state: {type: string, enum: [pending, recorded, verified, mismatch]}
+            entry: {$ref: '#/components/schemas/Count'}
+            digest: {$ref: '#/components/schemas/Hash'}
+            salt: {type: string, contentEncoding: base64}
+            signed: {type: string, contentEncoding: base64, description: The signed statements as CBOR.}
+        steps:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [action, at]
+            properties:
+              action:
+                type: string
+                enum: [opened, justification_requested, justification_recorded, verdict_proposed, verdict_returned,
+                  verdict_confirmed, operator_suspended, erased]
+              by: {type: string, description: An administrator's ID.}
+              at: {type: string, format: date-time}
+              text: {type: string}
+              verdict: {$ref: '#/components/schemas/Verdict'}
+              due: {type: string, format: date-time}
+              operator: {type: string, description: Who was suspended.}
     Proof:
       type: object
       additionalProperties: false

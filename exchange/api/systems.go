@@ -22,7 +22,7 @@ const (
 	ScopeDuty       Scope = "duty"       // register statutory duties, for which nobody is asked
 	ScopeEmergency  Scope = "emergency"  // declare emergencies
 	ScopeCatalogue  Scope = "catalogue"  // read the catalogue
-	ScopeLedger     Scope = "ledger"     // search the ledger and take evidence
+	ScopeLedger     Scope = "ledger"     // search the ledger, take evidence, read flags and reviews
 	ScopeNotice     Scope = "notice"     // tell people what was asked about them, whichever system asked, and ask them about consents
 	ScopeDisposal   Scope = "disposal"   // see what may not be kept any longer, and certify that it was disposed of
 	ScopeLicence    Scope = "licence"    // issue electronic licences, and say how they stand

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 )
 
@@ -41,6 +42,18 @@ func (n *Node) adminServer() *admin.Server {
 	admin.Dispose().Handle(s, anyCaller(n.service.Dispose))
 	admin.ListNotices().Handle(s, anyCaller(n.service.Notices))
 	admin.ListInquiries().Handle(s, anyCaller(n.service.Inquiries))
+	admin.ListFlags().Handle(s,
+		func(ctx context.Context, by admin.Principal, q exchange.FlagQuery) (admin.FlagPage, error) {
+			list, next, err := n.oversight.reviews.audited.Flags(ctx, by.Name, q)
+			return admin.FlagPage{Flags: append([]exchange.Flag{}, list...), Next: next}, err
+		})
+	admin.ShowFlag().Handle(s, byName(n.oversight.reviews.audited.Flag))
+	admin.ListReviews().Handle(s,
+		func(ctx context.Context, by admin.Principal, q exchange.ReviewQuery) (admin.ReviewPage, error) {
+			list, next, err := n.oversight.reviews.audited.Reviews(ctx, by.Name, q)
+			return admin.ReviewPage{Reviews: append([]exchange.Review{}, list...), Next: next}, err
+		})
+	admin.ShowReview().Handle(s, byName(n.oversight.reviews.audited.Review))
 	admin.Erase().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.EraseRequest) ([]admin.Ordered, error) {
 			return n.query.Erase(ctx, r.Entry, r.Reason)
@@ -73,6 +86,11 @@ type handler[In, Out any] = func(context.Context, admin.Principal, In) (Out, err
 // anyCaller adapts a function that does the same for every permitted caller.
 func anyCaller[In, Out any](run func(context.Context, In) (Out, error)) handler[In, Out] {
 	return func(ctx context.Context, _ admin.Principal, in In) (Out, error) { return run(ctx, in) }
+}
+
+// byName adapts a function that needs only the caller's name.
+func byName[In, Out any](run func(context.Context, string, In) (Out, error)) handler[In, Out] {
+	return func(ctx context.Context, by admin.Principal, in In) (Out, error) { return run(ctx, by.Name, in) }
 }
 
 // noInput is anyCaller for a function without input.

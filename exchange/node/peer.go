@@ -23,7 +23,7 @@ func (n *Node) openChannels(ctx context.Context) error {
 	}
 	config := n.cluster.PeerConfig()
 	config.Asked, config.Corrector, config.Files = lateAsked{n}, lateAsked{n}, lateAsked{n}
-	config.Details = lateAsked{n}
+	config.Details, config.Emergencies = lateAsked{n}, lateAsked{n}
 	server := peer.NewServer(config)
 	n.host.OnClose("peer server", server.Shutdown)
 	n.wg.Go(func() {
@@ -64,6 +64,13 @@ func (a lateAsked) Details(ctx context.Context, from exchange.Dept, request []by
 		return nil, starting("node.Details")
 	}
 	return a.n.broker.Recovery().Details(ctx, from, request)
+}
+
+func (a lateAsked) Emergency(ctx context.Context, from exchange.Dept, request []byte) ([]byte, error) {
+	if !a.n.published.Load() {
+		return nil, starting("node.Emergency")
+	}
+	return a.n.oversight.reviews.emergencies.Serve(ctx, from, request)
 }
 
 func starting(op string) error {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
 	"xinqiao/policy/authority"
 )
@@ -12,6 +13,12 @@ import (
 // Review reviews another department's emergency in this one's name and returns how it
 // stands then.
 func (p *Publisher) Review(ctx context.Context, a governance.ReviewAct) (authority.Emergency, error) {
+	return p.ReviewSigned(ctx, a, gm.Digest{})
+}
+
+// ReviewSigned is Review with a commitment to the statement that an officer signed.
+func (p *Publisher) ReviewSigned(ctx context.Context, a governance.ReviewAct,
+	commitment gm.Digest) (authority.Emergency, error) {
 	s, err := p.wholeStanding(ctx)
 	if err != nil {
 		return authority.Emergency{}, err
@@ -20,6 +27,7 @@ func (p *Publisher) Review(ctx context.Context, a governance.ReviewAct) (authori
 	if err != nil {
 		return authority.Emergency{}, err
 	}
+	change.Commitment = commitment
 	if err := p.host.AppendFact(ctx, &change); err != nil {
 		return authority.Emergency{}, err
 	}

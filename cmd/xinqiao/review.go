@@ -1,0 +1,111 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+)
+
+func newReviewCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "review",
+		Short: "List and show review cases",
+		Long: `Read this department's review cases (核查). Each read is recorded in the ledger. Officers handle
+cases in the console; see xinqiao manual govern/reviews.`,
+	}
+	cmd.AddCommand(newReviewList(), newReviewShow())
+	return cmd
+}
+
+func newReviewList() *cobra.Command {
+	var filter changeFilter
+	var q exchange.ReviewQuery
+	cmd := &cobra.Command{
+		Use:     "list --config FILE",
+		Short:   "List review cases, newest first",
+		Example: "  xinqiao review list --state closed --since 2026-11-01 --config node.yaml",
+		Args:    usageArgs(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if q.Since, q.Page, err = filter.parse(cmd); err != nil {
+				return err
+			}
+			page, err := askOwn(cmd, filter.own, admin.ListReviews(), q)
+			if err != nil {
+				return err
+			}
+			defer noteCursor(cmd, page.Next)
+			return show(cmd, page, func(w io.Writer) { printReviews(cmd, w, page.Reviews...) })
+		},
+	}
+	filter.add(cmd)
+	cmd.Flags().StringVar((*string)(&q.State), "state", "",
+		"only this state: open, awaiting_justification, awaiting_signature or closed")
+	return cmd
+}
+
+func printReviews(cmd *cobra.Command, w io.Writer, reviews ...exchange.Review) {
+	printHeader(cmd, w, "ID\tSTATE\tPERSON\tVERDICT\tDUE\tOPENED")
+	for _, r := range reviews {
+		var people []string
+		for _, o := range r.Operators {
+			people = append(people, string(o.Department)+"/"+string(o.Operator))
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", r.ID, r.State, oneCell(strings.Join(append(people, r.Viewers...), ",")),
+			dash(string(r.Verdict)), localTime(r.Due), localTime(r.Opened))
+	}
+}
+
+func newReviewShow() *cobra.Command {
+	var own ownNode
+	cmd := &cobra.Command{
+		Use:   "show ID --config FILE",
+		Short: "Show a review case and check its verdict against the ledger",
+		Long: `Show a review case with its history. For a closed case, verify both signatures and compare the
+verdict with its commitment in the ledger. The command fails if they do not match.`,
+		Example: "  xinqiao review show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
+		Args:    usageArgs(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			r, err := askOwn(cmd, own, admin.ShowReview(), args[0])
+			if err != nil {
+				return err
+			}
+			err = show(cmd, r, func(w io.Writer) { printReview(cmd, w, r) })
+			if err == nil && r.Commitment != nil && r.Commitment.State == exchange.CommitmentMismatch {
+				return errors.New("the verdict does not match its ledger entry: tell the sharing authority")
+			}
+			return err
+		},
+	}
+	own.add(cmd)
+	return cmd
+}
+
+func printReview(cmd *cobra.Command, w io.Writer, r exchange.Review) {
+	printReviews(cmd, w, r)
+	fmt.Fprintln(w)
+	printHeader(cmd, w, "TIME\tBY\tSTEP\tTEXT")
+	for _, s := range r.Steps {
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", localTime(s.At), dash(s.By),
+			strings.TrimSpace(fmt.Sprintf("%s %s%s", s.Action, s.Verdict, s.Operator)), oneCell(s.Text))
+	}
+	fmt.Fprintln(w)
+	printEntryList(cmd, w, r.Entries)
+	if r.Flag != "" {
+		printf(cmd, w, "Flag: %s (%s)\n", r.Flag, r.Rule)
+	}
+	switch c := r.Commitment; {
+	case c == nil:
+	case c.State == exchange.CommitmentPending:
+		printf(cmd, w, "The commitment is pending. It needs a quorum and the feature verdicts.\n")
+	case c.State == exchange.CommitmentVerified:
+		printf(cmd, w, "Both signatures are valid, and the verdict matches ledger entry %d.\n", c.Entry)
+	case c.State == exchange.CommitmentRecorded:
+		printf(cmd, w, "Ledger entry %d cannot be checked: it is archived, or the signed text was erased.\n", c.Entry)
+	}
+}

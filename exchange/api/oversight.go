@@ -1,0 +1,136 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// Oversight reads the department's misuse flags and review cases, and audits each read under the system's name.
+// Lists are newest first, and come with the cursor of the next page.
+type Oversight interface {
+	Flags(ctx context.Context, system string, q exchange.FlagQuery) (list []exchange.Flag, next string, err error)
+	Flag(ctx context.Context, system, id string) (exchange.Flag, error)
+	Reviews(ctx context.Context, system string, q exchange.ReviewQuery) (list []exchange.Review, next string, err error)
+	Review(ctx context.Context, system, id string) (exchange.Review, error)
+}
+
+// FlagPage is a page of flags.
+type FlagPage struct {
+	Flags []exchange.Flag `json:"flags"`
+	Next  string          `json:"next,omitempty"`
+	// AsOf of the first page is the next poll's since.
+	AsOf time.Time `json:"asOf"`
+}
+
+// ReviewPage is a page of review cases.
+type ReviewPage struct {
+	Reviews []exchange.Review `json:"reviews"`
+	Next    string            `json:"next,omitempty"`
+	// AsOf of the first page is the next poll's since.
+	AsOf time.Time `json:"asOf"`
+}
+
+// pollOverlap sets AsOf back, to cover a change that has its time but is still being written.
+const pollOverlap = 5 * time.Second
+
+func (s *server) asOf() time.Time { return s.cfg.Clock().Add(-pollOverlap).Truncate(time.Second).UTC() }
+
+// mayOversee refuses a unit's system: flags and cases are about its people, and span units.
+func (s *server) mayOversee(sys System) error {
+	switch {
+	case s.cfg.Oversight == nil:
+		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
+			Msg: "this node keeps no flags or reviews"}
+	case sys.Unit != "":
+		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
+			Msg:  "flags and reviews are not available to a unit's system",
+			Hint: "use one of the department's own systems"}
+	}
+	return nil
+}
+
+// changes is the request for a list of flags or reviews.
+type changes struct {
+	values  url.Values
+	since   time.Time
+	page    exchange.Page
+	listing listing
+}
+
+func (s *server) changesOf(r *http.Request, sys System, filters ...string) (c changes, err error) {
+	if err := s.mayOversee(sys); err != nil {
+		return c, err
+	}
+	if c.values, err = query(r, "", append(filters, "since", "cursor", "limit")...); err != nil {
+		return c, err
+	}
+	if c.page.Limit, err = limitOf(c.values.Get("limit")); err != nil {
+		return c, err
+	}
+	if v := c.values.Get("since"); v != "" {
+		if c.since, err = time.Parse(time.RFC3339, v); err != nil {
+			return c, invalid(exchange.CodeField, "/since", "since is not a time in the form of RFC 3339")
+		}
+	}
+	c.listing = s.listing(sys, r.URL.Path, c.values.Get("state"), c.values.Get("rule"), c.since.UnixMilli())
+	c.page.Cursor, err = c.listing.place(c.values.Get("cursor"))
+	return c, err
+}
+
+func (s *server) flags(w http.ResponseWriter, r *http.Request, sys System) error {
+	c, err := s.changesOf(r, sys, "state", "rule")
+	if err != nil {
+		return err
+	}
+	q := exchange.FlagQuery{State: exchange.FlagState(c.values.Get("state")), Rule: c.values.Get("rule"),
+		Since: c.since, Page: c.page}
+	asOf := s.asOf()
+	list, next, err := s.cfg.Oversight.Flags(r.Context(), sys.Name, q)
+	if err != nil {
+		return err
+	}
+	return reply(w, http.StatusOK, FlagPage{append([]exchange.Flag{}, list...), c.listing.cursor(next), asOf})
+}
+
+func (s *server) reviews(w http.ResponseWriter, r *http.Request, sys System) error {
+	c, err := s.changesOf(r, sys, "state")
+	if err != nil {
+		return err
+	}
+	q := exchange.ReviewQuery{State: exchange.ReviewState(c.values.Get("state")), Since: c.since, Page: c.page}
+	asOf := s.asOf()
+	list, next, err := s.cfg.Oversight.Reviews(r.Context(), sys.Name, q)
+	if err != nil {
+		return err
+	}
+	return reply(w, http.StatusOK, ReviewPage{append([]exchange.Review{}, list...), c.listing.cursor(next), asOf})
+}
+
+func (s *server) flag(w http.ResponseWriter, r *http.Request, sys System) error {
+	return overseen(s, w, r, sys, Oversight.Flag)
+}
+
+func (s *server) review(w http.ResponseWriter, r *http.Request, sys System) error {
+	return overseen(s, w, r, sys, Oversight.Review)
+}
+
+// overseen answers with the flag or review that the path names.
+func overseen[T any](s *server, w http.ResponseWriter, r *http.Request, sys System,
+	get func(Oversight, context.Context, string, string) (T, error)) error {
+	if err := s.mayOversee(sys); err != nil {
+		return err
+	}
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	v, err := get(s.cfg.Oversight, r.Context(), sys.Name, id)
+	if err != nil {
+		return err
+	}
+	return reply(w, http.StatusOK, v)
+}

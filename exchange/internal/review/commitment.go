@@ -1,0 +1,106 @@
+package review
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/signing"
+	"xinqiao/ledger"
+)
+
+// An Opening is what a commitment on the ledger covers.
+type Opening struct {
+	Salt   gm.Digest        `cbor:"1,keyasint"`
+	Signed []signing.Signed `cbor:"2,keyasint"`
+}
+
+// Commitment returns the digest for the ledger.
+func (o Opening) Commitment(e gm.Engine) gm.Digest {
+	return gm.Commit(e, ledger.DomainVerdict, o.Salt[:], canon.MustMarshal(o.Signed))
+}
+
+// Proves reports whether the opening matches a commitment and has only valid signatures of the statement, made with
+// the keys that the ledger lists for this department's administrators.
+func (o Opening) Proves(ctx context.Context, p *party.Party, commitment gm.Digest, s signing.Statement) (bool, error) {
+	fact, err := p.Fact(ctx, ledger.FactMember, string(p.Self))
+	if err != nil || fact == nil {
+		return false, err
+	}
+	member, err := ledger.DecodeMember(fact.Content)
+	if err != nil {
+		return false, err
+	}
+	for _, signed := range o.Signed {
+		listed := slices.ContainsFunc(member.Administrators, func(a exchange.Administrator) bool {
+			return a.ID == signed.Signer && a.Key == signed.Key
+		})
+		if !listed || !bytes.Equal(signed.Statement, s.Encode()) || signed.Verify(p.Engine) != nil {
+			return false, nil
+		}
+	}
+	return len(o.Signed) > 0 && o.Commitment(p.Engine) == commitment, nil
+}
+
+// checked returns a case with the opening of its commitment, compared with the ledger entry if that is possible.
+func (c *Cases) checked(ctx context.Context, r *record) (exchange.Review, error) {
+	out := r.public()
+	opening, kept := r.opening()
+	if !kept {
+		return out, nil
+	}
+	out.Commitment.Salt, out.Commitment.Signed = opening.Salt[:], canon.MustMarshal(opening.Signed)
+	if r.Version == 0 {
+		return out, nil
+	}
+	leaf, entry, err := c.party.EntryAt(r.Version - 1)
+	if errors.Is(err, ledger.ErrArchived) {
+		return out, nil
+	} else if err != nil && !errors.Is(err, ledger.ErrNotFound) {
+		return out, err
+	}
+	out.Commitment.State = exchange.CommitmentMismatch
+	if f := entry.Fact; f == nil || f.Type != ledger.FactVerdict || entry.Author != c.party.Self ||
+		leaf.Result != ledger.Committed {
+		return out, nil
+	}
+	ok, err := opening.Proves(ctx, c.party, entry.Fact.Commitment, c.verdictStatement(r))
+	if ok {
+		out.Commitment.State = exchange.CommitmentVerified
+	}
+	return out, err
+}
+
+// commitVerdicts appends the pending commitments, once the ledger takes them.
+func (c *Cases) commitVerdicts(ctx context.Context) error {
+	if !c.party.Ledger.Enabled(ledger.FeatureVerdicts) || !c.committing.TryLock() {
+		return nil
+	}
+	defer c.committing.Unlock()
+	for {
+		pending, err := c.find((*record).awaitsCommit)
+		if err != nil || len(pending) == 0 {
+			return err
+		}
+		head, err := c.party.Fact(ctx, ledger.FactVerdict, string(c.party.Self))
+		if err != nil {
+			return err
+		}
+		// Recognising the newest commitment on the ledger also covers a crash just after its append.
+		i := slices.IndexFunc(pending, func(r *record) bool { return head != nil && r.Commitment == head.Commitment })
+		if i >= 0 {
+			err = c.update(pending[i].ID, func(r *record) { r.Version = head.Version })
+		} else {
+			err = c.cfg.Append(ctx, &ledger.FactChange{Type: ledger.FactVerdict, Key: string(c.party.Self),
+				Action: ledger.Set, Commitment: pending[len(pending)-1].Commitment, Replaces: head.Ref().Version})
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
