@@ -22,7 +22,7 @@ func writeCSV(w io.Writer, page frame, rows []rowView) error {
 	out.UseCRLF = true
 	var header []string
 	for _, key := range []string{"col.index", "csv.time", "col.kind", "csv.result", "entry.requester", "filter.unit",
-		"col.operator", "entry.supervisor", "entry.holder", "col.subject", "col.item", "entry.fields", "col.purpose",
+		"col.operator", "entry.supervisor", "entry.holder", "col.subject", "col.alias", "col.item", "entry.fields", "col.purpose",
 		"col.basis", "entry.case", "col.outcome", "filter.reason", "viewing.by", "csv.note", "entry.id"} {
 		header = append(header, page.T(key))
 	}
@@ -49,7 +49,7 @@ func writeCSV(w io.Writer, page frame, rows []rowView) error {
 		record := []string{strconv.FormatUint(row.Index, 10), row.When.Local}
 		for _, cell := range []string{word("kind", row.Kind), word("result", row.Result),
 			names(cmp.Or(row.Requester, row.Author)), string(row.Unit), string(row.Operator), string(row.Supervisor),
-			names(row.Holder), row.Subject, row.Title, strings.Join(fields, page.T("comma")), purposes(row.Purpose),
+			names(row.Holder), row.Subject, row.Alias, row.Title, strings.Join(fields, page.T("comma")), purposes(row.Purpose),
 			word("basis", row.Basis), string(row.Case), word("outcome", row.Outcome), strings.Join(reasons, " "), viewer,
 			word("row", row.Missing()), row.Entry} {
 			record = append(record, textCell(cell))

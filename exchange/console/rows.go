@@ -27,6 +27,7 @@ type rowView struct {
 	Title          string // of the item, or its class
 	Outcome        string
 	Subject        string // masked
+	Alias          string
 	Basis          string
 	EmergencyState string
 	Fields         []fieldView
@@ -73,7 +74,8 @@ func (c *console) describe(r *http.Request, rows []exchange.LedgerRow) ([]rowVie
 			if err != nil {
 				return nil, err
 			}
-			views[i].Subject, views[i].Basis = summary.Subject, cmp.Or(string(summary.Basis), "none")
+			views[i].Subject, views[i].Alias = summary.Subject, summary.Alias
+			views[i].Basis = cmp.Or(string(summary.Basis), "none")
 		}
 	}
 	return views, nil

@@ -48,7 +48,11 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	auditor := query.NewAuditor(n.query, notice.NewLibrary(h.ID.Engine, h.Config.Department, h.Config.Contact, notices))
+	library := notice.NewLibrary(h.ID.Engine, h.Config.Department, h.Config.Contact, notices)
+	auditor, err := query.NewAuditor(n.query, library)
+	if err != nil {
+		return err
+	}
 	state := func() audit.NodeState {
 		cosigned, _, _ := h.Ledger.Checkpoint() // 0 before the first
 		return audit.NodeState{Problems: n.problems(), Entries: h.Ledger.Size(), Cosigned: cosigned}

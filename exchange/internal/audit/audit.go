@@ -22,6 +22,7 @@ func Mask(id string) string {
 // Summary is what a list shows of an access beyond its ledger row. It is zero without the detail.
 type Summary struct {
 	Subject string           // masked
+	Alias   string           // a short code that tells subjects with the same mask apart
 	Basis   policy.BasisKind // empty if the request named none
 }
 

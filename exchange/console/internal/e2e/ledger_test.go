@@ -127,6 +127,10 @@ func (tr traffic) search(b *tab) {
 	b.wantsRows(14)
 	b.wants(audit.Mask(demo.Wife().ID), audit.Mask(strangers(b.t, 1)[0].ID), "法定职责", "本人同意", "未提供")
 	b.lacks(demo.Wife().ID)
+	if n := eval[int](b, `new Set([...document.querySelectorAll(".alias")].map(e => e.parentNode.firstChild.innerText +
+		e.innerText)).size`); n != 13 {
+		b.t.Errorf("the rows look like %d subjects, want 13", n)
+	}
 	for _, size := range [][2]int64{{375, 667}, {1280, 600}} {
 		b.do(chromedp.EmulateViewport(size[0], size[1]))
 		if !eval[bool](b, `document.querySelector(".rows td.when").getBoundingClientRect().bottom <= innerHeight`) {

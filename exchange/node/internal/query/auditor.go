@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/audit"
@@ -19,15 +20,17 @@ import (
 
 // An Auditor reads accesses for the console. Methods that take an officer record the read first.
 type Auditor struct {
-	reader  Reader
-	notices notice.Library
-	past    *grounds.Reader // caches replaced facts apart from those that exchanges need
+	reader   Reader
+	notices  notice.Library
+	past     *grounds.Reader // caches replaced facts apart from those that exchanges need
+	aliasKey gm.Digest
 }
 
 // NewAuditor returns an Auditor.
-func NewAuditor(l *Ledger, notices notice.Library) Auditor {
-	return Auditor{l.Reader(exchange.ByOfficer), notices,
-		grounds.NewReader(l.host.ID.Engine, l.host.Ledger.Origin(), l.host.Log)}
+func NewAuditor(l *Ledger, notices notice.Library) (Auditor, error) {
+	key, err := l.host.ID.Keys.LocalTag("alias", nil)
+	past := grounds.NewReader(l.host.ID.Engine, l.host.Ledger.Origin(), l.host.Log)
+	return Auditor{l.Reader(exchange.ByOfficer), notices, past, key}, err
 }
 
 func (a Auditor) record(ctx context.Context, officer, action string, entries int, about map[string]string,

@@ -2,10 +2,12 @@ package query
 
 import (
 	"context"
+	"encoding/base32"
 	"errors"
 	"slices"
 	"time"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/audit"
@@ -61,7 +63,8 @@ func (a Auditor) Summary(row exchange.LedgerRow) (audit.Summary, error) {
 	if !ok {
 		return audit.Summary{}, err
 	}
-	s := audit.Summary{Subject: audit.Mask(body.Subject.ID)}
+	tag := gm.HMAC(a.reader.query.host.ID.Engine, a.aliasKey[:], []byte(body.Subject.ID))
+	s := audit.Summary{Subject: audit.Mask(body.Subject.ID), Alias: base32.StdEncoding.EncodeToString(tag[:5])[:4]}
 	if _, basis := requestOf(body); basis != nil {
 		s.Basis = basis.Basis
 	}
