@@ -116,7 +116,11 @@ func (c *console) timeChart(r *http.Request, title string, f filter, p audit.Per
 		case p.Length == audit.Day:
 			return from.Format("01-02"), day
 		}
-		return from.Format("01-02 15:04"), day + from.Format(" 15:04") + to.Format(" – 15:04")
+		full = day + from.Format(" 15:04") + to.Format(" – 15:04")
+		if p.At(p.Count).Sub(p.Start) <= audit.Day {
+			return from.Format("15:04"), full
+		}
+		return from.Format("01-02 15:04"), full
 	}
 	return c.chart(r, title, counts, label, func(i int) string { return f.during(p.At(i), p.At(i+1)).address() })
 }

@@ -33,7 +33,7 @@ const Cases = 24
 // Bootstrap writes the keys, genesis and configuration of a new network, and removes them when the test ends.
 // The vaults hold the demo's six named people and the subjects of Cases: the whole town would take longer to write
 // than most tests take to run.
-func Bootstrap(t *testing.T) *demo.Network {
+func Bootstrap(t testing.TB) *demo.Network {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "xq") // t.TempDir can be too long for the path of the admin socket
 	check(t, err)
@@ -72,7 +72,7 @@ type Cluster struct {
 }
 
 // New bootstraps a cluster and starts no node. The test fails if a node logs an error or asks to be stopped.
-func New(t *testing.T) *Cluster {
+func New(t testing.TB) *Cluster {
 	t.Helper()
 	c := &Cluster{
 		Network: Bootstrap(t),
@@ -111,7 +111,7 @@ func (c *Cluster) Running() []exchange.Dept {
 func (c *Cluster) NodeDir(dept exchange.Dept) string { return filepath.Dir(c.Site(dept).Config) }
 
 // Config returns the configuration with which Start runs dept's node.
-func (c *Cluster) Config(t *testing.T, dept exchange.Dept) node.Config {
+func (c *Cluster) Config(t testing.TB, dept exchange.Dept) node.Config {
 	t.Helper()
 	cfg, err := node.Load(c.Site(dept).Config)
 	check(t, err)
@@ -138,7 +138,7 @@ func (c *Cluster) Options(dept exchange.Dept) node.Options {
 }
 
 // Start starts nodes and does not wait until they are ready.
-func (c *Cluster) Start(t *testing.T, depts ...exchange.Dept) {
+func (c *Cluster) Start(t testing.TB, depts ...exchange.Dept) {
 	t.Helper()
 	for _, dept := range depts {
 		n, err := node.Start(t.Context(), c.Config(t, dept), c.Options(dept))
@@ -150,7 +150,7 @@ func (c *Cluster) Start(t *testing.T, depts ...exchange.Dept) {
 }
 
 // Stop stops nodes, and fails the test unless they stop cleanly.
-func (c *Cluster) Stop(t *testing.T, depts ...exchange.Dept) {
+func (c *Cluster) Stop(t testing.TB, depts ...exchange.Dept) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second) // t's context has ended in a cleanup
 	defer cancel()
@@ -173,7 +173,7 @@ func (c *Cluster) Stop(t *testing.T, depts ...exchange.Dept) {
 }
 
 // Ready waits until every running node is ready and has the rules and catalogues that the others published.
-func (c *Cluster) Ready(t *testing.T) {
+func (c *Cluster) Ready(t testing.TB) {
 	t.Helper()
 	for dept, n := range c.Nodes {
 		wait.For(t, string(dept)+" is ready", func() error {
@@ -189,7 +189,7 @@ func (c *Cluster) Ready(t *testing.T) {
 
 // Sync waits until depts have verified and indexed every entry that any running node has applied. Call it between
 // a write at one node and a read at another.
-func (c *Cluster) Sync(t *testing.T, depts ...exchange.Dept) {
+func (c *Cluster) Sync(t testing.TB, depts ...exchange.Dept) {
 	t.Helper()
 	awaitEntries(t, c.get, c.Running(), depts)
 }
@@ -206,7 +206,7 @@ func (c *Cluster) get(ctx context.Context, dept exchange.Dept, path string) (int
 // Call sends a request as dept's system, and returns the status and body. key is the idempotency key, if any.
 // header alternates names and values.
 func (c *Cluster) Call(
-	t *testing.T, dept exchange.Dept, method, path, key string, body []byte, header ...string,
+	t testing.TB, dept exchange.Dept, method, path, key string, body []byte, header ...string,
 ) (int, []byte) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, c.Site(dept).URL+path, bytes.NewReader(body))
@@ -241,7 +241,7 @@ func departments(n *demo.Network) (depts []exchange.Dept) {
 	return depts
 }
 
-func check(t *testing.T, err error) {
+func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

@@ -53,7 +53,7 @@ func (l *Log) isExpected(line []byte) bool {
 
 // report fails the test for logged errors. After any failure it prints the last lines, and writes the whole log to
 // the file that XINQIAO_TEST_LOG names.
-func (l *Log) report(t *testing.T) {
+func (l *Log) report(t testing.TB) {
 	t.Helper()
 	var shown [][]byte
 	for line := range bytes.Lines(l.Bytes()) {

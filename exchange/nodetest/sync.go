@@ -25,7 +25,7 @@ func (get getter) page(ctx context.Context, dept exchange.Dept, path string) (st
 
 // awaitEntries waits until readers have indexed what writers have applied. It uses metrics, because reading an entry
 // through the API is audited and would append another.
-func awaitEntries(t *testing.T, get getter, writers, readers []exchange.Dept) {
+func awaitEntries(t testing.TB, get getter, writers, readers []exchange.Dept) {
 	t.Helper()
 	var target float64
 	for _, dept := range writers {
@@ -43,7 +43,7 @@ func awaitEntries(t *testing.T, get getter, writers, readers []exchange.Dept) {
 	}
 }
 
-func scrape(t *testing.T, get getter, dept exchange.Dept) map[string]float64 {
+func scrape(t testing.TB, get getter, dept exchange.Dept) map[string]float64 {
 	t.Helper()
 	page, err := get.page(t.Context(), dept, "/metrics")
 	check(t, err)

@@ -337,3 +337,20 @@ func TestMalformedPages(t *testing.T) {
 		}
 	}
 }
+
+func TestMatchesContinuesAcrossBatches(t *testing.T) {
+	x := New(tag)
+	const n = 2*matchBatch + 7
+	for i := range uint64(n) {
+		x.Add(row(i, "minzheng", "minzheng", "zhujian", exchange.Outcome(1+i%2)))
+	}
+	for q, want := range map[exchange.LedgerQuery]int{{}: n, {Dept: "zhujian", Outcome: exchange.Outcome(2)}: n / 2} {
+		got := 0
+		for range x.Matches(q) {
+			got++
+		}
+		if got != want {
+			t.Errorf("%+v: %d rows, want %d", q, got, want)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/ledger/index"
+	"xinqiao/policy"
 )
 
 // Usage is how accesses are distributed. Only Requesters and Holders include those without a detail.
@@ -27,67 +28,139 @@ type Activity struct {
 	Subjects, Cases int        // distinct
 	Days            int        // with at least one access
 	Hours           [24]Counts // by the hour in China
-
-	subjects, cases []int32
-	lastDay         int64
-}
-
-func (a *Activity) add(hour int64, o exchange.Outcome, k *index.Keys) {
-	a.Counts.add(o)
-	a.Hours[hour%24].add(o)
-	a.subjects, a.cases = append(a.subjects, k.Subject), append(a.cases, k.Case)
-	if day := hour / 24; day != a.lastDay {
-		a.Days, a.lastDay = a.Days+1, day
-	}
 }
 
 // Tally counts accesses.
 func Tally(rows iter.Seq[index.Match]) Usage {
-	type person struct {
-		department exchange.Dept
-		operator   exchange.Operator
+	t := tally{staff: map[exchange.Dept]staff{}, items: map[index.Key]*counter[exchange.Item]{},
+		denials: map[index.Key]*counter[[]exchange.Reason]{}}
+	_, t.offset = time.Time{}.In(exchange.Zone()).Zone()
+	for row := range rows {
+		t.add(row)
 	}
-	people := map[person]*Activity{}
-	activity := func(p person) *Activity {
-		a := people[p]
-		if a == nil {
-			a = &Activity{Department: p.department, Operator: p.operator}
-			people[p] = a
+	return t.usage()
+}
+
+// A tally counts by the index's keys, which is several times faster than by texts.
+type tally struct {
+	offset  int      // of China's time zone, in seconds
+	groups  []*group // by key
+	staff   map[exchange.Dept]staff
+	items   map[index.Key]*counter[exchange.Item]
+	denials map[index.Key]*counter[[]exchange.Reason]
+	largest index.Key // of subjects and cases
+}
+
+type counter[T any] struct {
+	value T
+	count int
+}
+
+type group struct {
+	requester, holder exchange.Dept
+	staff             staff // the requester's
+	count             int
+}
+
+type staff map[index.Key]*worker
+
+type worker struct {
+	Activity
+	subjects, cases []index.Key
+	lastDay         int64
+}
+
+func (t *tally) group(row index.Match, key index.Key) *group {
+	for int(key) >= len(t.groups) {
+		t.groups = append(t.groups, nil)
+	}
+	if t.groups[key] == nil {
+		requester, holder := row.Parties()
+		if t.staff[requester] == nil {
+			t.staff[requester] = staff{}
 		}
-		return a
+		t.groups[key] = &group{requester: requester, holder: holder, staff: t.staff[requester]}
 	}
+	return t.groups[key]
+}
+
+func (t *tally) add(row index.Match) {
+	k := row.Keys()
+	g := t.group(row, k.Group)
+	g.count++
+	if k.Item != 0 {
+		item := t.items[k.Item]
+		if item == nil {
+			item = &counter[exchange.Item]{value: exchange.Item(row.Text(k.Item))}
+			t.items[k.Item] = item
+		}
+		item.count++
+	}
+	if row.Outcome() == exchange.Refused && k.Decision != 0 {
+		if t.denials[k.Decision] == nil {
+			t.denials[k.Decision] = &counter[[]exchange.Reason]{value: row.Reasons()}
+		}
+		t.denials[k.Decision].count++
+	}
+	t.largest = max(t.largest, k.Subject, k.Case)
+	if k.Operator != 0 {
+		t.credit(row, g, k.Operator, &k).Unit = exchange.Unit(row.Text(k.Unit))
+	}
+	if k.Supervisor != 0 && k.Supervisor != k.Operator {
+		t.credit(row, g, k.Supervisor, &k)
+	}
+}
+
+// credit counts a row for one of the people whom it names.
+func (t *tally) credit(row index.Match, g *group, who index.Key, k *index.Keys) *worker {
+	w := g.staff[who]
+	if w == nil {
+		w = &worker{Activity: Activity{Department: g.requester, Operator: exchange.Operator(row.Text(who))}}
+		g.staff[who] = w
+	}
+	hour := (row.Time().Unix() + int64(t.offset)) / 3600
+	w.Counts.add(row.Outcome())
+	w.Hours[hour%24].add(row.Outcome())
+	w.subjects, w.cases = appendNew(w.subjects, k.Subject), appendNew(w.cases, k.Case)
+	if day := hour / 24; day != w.lastDay {
+		w.Days, w.lastDay = w.Days+1, day
+	}
+	return w
+}
+
+// appendNew appends a key unless it repeats the last, as the accesses of one application do.
+func appendNew(keys []index.Key, key index.Key) []index.Key {
+	if len(keys) > 0 && keys[len(keys)-1] == key {
+		return keys
+	}
+	return append(keys, key)
+}
+
+func (t *tally) usage() Usage {
 	u := Usage{Requesters: map[exchange.Dept]int{}, Holders: map[exchange.Dept]int{}, Items: map[exchange.Item]int{},
 		Reasons: map[exchange.Code]int{}}
-	_, offset := time.Time{}.In(exchange.Zone()).Zone()
-	reasons, largest := map[int32][]exchange.Reason{}, int32(0)
-	for row := range rows {
-		requester, holder := row.Parties()
-		u.Requesters[requester]++
-		u.Holders[holder]++
-		k, open := row.Keys()
-		if !open {
-			continue
-		}
-		u.Items[k.Item]++
-		outcome, hour := row.Outcome(), (row.Time().Unix()+int64(offset))/3600
-		if outcome == exchange.Refused {
-			countReasons(u.Reasons, row.Reasons(reasons))
-		}
-		largest = max(largest, k.Subject, k.Case)
-		if k.Operator != "" {
-			a := activity(person{requester, k.Operator})
-			a.Unit = k.Unit
-			a.add(hour, outcome, &k)
-		}
-		if k.Supervisor != "" && k.Supervisor != k.Operator {
-			activity(person{requester, k.Supervisor}).add(hour, outcome, &k)
+	for _, g := range t.groups {
+		if g != nil {
+			u.Requesters[g.requester] += g.count
+			u.Holders[g.holder] += g.count
 		}
 	}
-	seen := make([]bool, largest+1)
-	for _, a := range people {
-		a.Subjects, a.Cases = distinct(a.subjects, seen), distinct(a.cases, seen)
-		a.subjects, a.cases, a.lastDay = nil, nil, 0
-		u.Operators = append(u.Operators, *a)
+	for _, item := range t.items {
+		u.Items[item.value] += item.count
+	}
+	for _, denial := range t.denials {
+		codes := policy.Codes(denial.value)
+		slices.Sort(codes)
+		for _, code := range slices.Compact(codes) {
+			u.Reasons[code] += denial.count
+		}
+	}
+	seen := make([]bool, t.largest+1)
+	for _, staff := range t.staff {
+		for _, w := range staff {
+			w.Subjects, w.Cases = distinct(w.subjects, seen), distinct(w.cases, seen)
+			u.Operators = append(u.Operators, w.Activity)
+		}
 	}
 	slices.SortFunc(u.Operators, func(a, b Activity) int {
 		return cmp.Or(b.Total()-a.Total(), cmp.Compare(a.Department, b.Department), cmp.Compare(a.Operator, b.Operator))
@@ -95,24 +168,15 @@ func Tally(rows iter.Seq[index.Match]) Usage {
 	return u
 }
 
-// countReasons counts each code of one denial once.
-func countReasons(counts map[exchange.Code]int, reasons []exchange.Reason) {
-	for i, r := range reasons {
-		if !slices.ContainsFunc(reasons[:i], func(earlier exchange.Reason) bool { return earlier.Code == r.Code }) {
-			counts[r.Code]++
-		}
-	}
-}
-
-// distinct counts the different positive numbers. seen is scratch space, which is all false before and after.
-func distinct(numbers []int32, seen []bool) (count int) {
-	for _, n := range numbers {
+// distinct counts the different positive keys. seen is scratch space, which is all false before and after.
+func distinct(keys []index.Key, seen []bool) (count int) {
+	for _, n := range keys {
 		if n > 0 && !seen[n] {
 			seen[n] = true
 			count++
 		}
 	}
-	for _, n := range numbers {
+	for _, n := range keys {
 		seen[n] = false
 	}
 	return count
