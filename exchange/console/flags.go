@@ -1,6 +1,229 @@
 package console
 
-// Flags is the node's misuse detection.
-type Flags interface{}
+import (
+	"context"
+	"maps"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
 
-func (c *console) flagsArea() area { return area{} }
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/detect"
+	"xinqiao/policy/misuse"
+)
+
+// Flags is the node's misuse detection.
+type Flags interface {
+	Flags(ctx context.Context, q exchange.FlagQuery) (list []exchange.Flag, next string, err error)
+	Count(ctx context.Context, q exchange.FlagQuery) (detect.Counts, error)
+	Flag(ctx context.Context, id string) (exchange.Flag, error)
+	Mute(ctx context.Context, officer, id, reason string, until time.Time) error
+	Unmute(ctx context.Context, officer, id string) error
+
+	WatchList(ctx context.Context, officer string) ([]detect.Watched, error)
+	Watch(ctx context.Context, officer, subject, note string) error
+	Unwatch(ctx context.Context, officer, id string) error
+
+	Sample(ctx context.Context, day time.Time) (detect.Sample, error)
+}
+
+const (
+	flagRoles = roleAudit | roleSecurity
+	// maxFlagTasks is how many open flags the Today page names.
+	maxFlagTasks = 10
+	anyState     = "all"
+)
+
+func (c *console) flagsArea() area {
+	if c.cfg.Flags == nil || c.cfg.Audit == nil {
+		return area{}
+	}
+	return area{
+		menu: []menuItem{
+			{"menu.flags", "/console/flags", flagRoles},
+			{"menu.sample", "/console/sample", roleAudit},
+			{"menu.watchlist", "/console/watchlist", roleSecurity},
+		},
+		routes: []route{
+			{"GET /console/flags", flagRoles, c.flagList},
+			{"GET /console/flags/{id}", flagRoles, c.flagPage},
+			{"POST /console/flags/{id}/mute", flagRoles, c.muteFlag},
+			{"POST /console/flags/{id}/unmute", flagRoles, c.unmuteFlag},
+			{"GET /console/sample", roleAudit, c.samplePage},
+			{"GET /console/watchlist", roleSecurity, c.watchListPage},
+			{"POST /console/watchlist", roleSecurity, c.watchSubject},
+			{"POST /console/watchlist/{id}/remove", roleSecurity, c.unwatchSubject},
+		},
+		tasks:   c.flagTasks,
+		figures: c.flagFigures,
+	}
+}
+
+// A flagFilter holds the parameters of the list of flags. Its from and to are the first and the last day.
+type flagFilter map[string]string
+
+// address returns the list's address with one parameter replaced.
+func (f flagFilter) address(name, value string) string {
+	f = maps.Clone(f)
+	f[name] = value
+	query := url.Values{}
+	for name, value := range f {
+		if value != "" {
+			query.Set(name, value)
+		}
+	}
+	return strings.TrimSuffix("/console/flags?"+query.Encode(), "?")
+}
+
+// query converts the filter, but for its state. It returns the name of a malformed date.
+func (f flagFilter) query() (q exchange.FlagQuery, malformed string) {
+	q = exchange.FlagQuery{Rule: f["rule"], Department: exchange.Dept(f["department"]),
+		Operator: exchange.Operator(f["operator"])}
+	for name, to := range map[string]*time.Time{"from": &q.From, "to": &q.To} {
+		if f[name] == "" {
+			continue
+		}
+		var err error
+		if *to, err = time.ParseInLocation(time.DateOnly, f[name], exchange.Zone()); err != nil {
+			return q, name
+		}
+	}
+	if !q.To.IsZero() {
+		q.To = q.To.Add(audit.Day - time.Nanosecond)
+	}
+	return q, ""
+}
+
+type flagListView struct {
+	Filter      flagFilter
+	Rules       []misuse.Rule
+	Departments []exchange.Dept
+	Refused     string
+	Narrowed    bool
+	Tabs        []flagTab
+	Flags       []flagView
+	First, Next string
+}
+
+type flagTab struct {
+	State, Address string
+	Count          int
+	Current        bool
+}
+
+func (c *console) flagList(w http.ResponseWriter, r *http.Request) error {
+	view := flagListView{Filter: flagFilter{}, Rules: misuse.Rules()}
+	names, err := c.cfg.Audit.Names(r.Context())
+	if err != nil {
+		return err
+	}
+	for _, term := range names.Departments {
+		view.Departments = append(view.Departments, exchange.Dept(term.Code))
+	}
+	for _, name := range []string{"rule", "department", "operator", "from", "to"} {
+		view.Filter[name] = strings.TrimSpace(r.URL.Query().Get(name))
+		view.Narrowed = view.Narrowed || view.Filter[name] != ""
+	}
+	state := r.URL.Query().Get("state")
+	if state == "" { // a link from another page asks for all of somebody's flags
+		if state = string(exchange.FlagOpen); view.Narrowed {
+			state = anyState
+		}
+	}
+	view.Filter["state"] = state
+	q, malformed := view.Filter.query()
+	if malformed != "" {
+		view.Refused = c.text(r, "flags.bad_date", c.text(r, "flags.filter."+malformed))
+	} else if !q.To.IsZero() && q.To.Before(q.From) {
+		view.Refused = c.text(r, "flags.reversed")
+	}
+	if view.Refused != "" {
+		return c.page(w, r, http.StatusBadRequest, "flags", view)
+	}
+	counts, err := c.cfg.Flags.Count(r.Context(), q)
+	if err != nil {
+		return err
+	}
+	view.Tabs = flagTabs(view.Filter, counts)
+	if state != anyState {
+		q.State = exchange.FlagState(state)
+	}
+	q.Page.Cursor = r.URL.Query().Get("cursor")
+	list, next, err := c.cfg.Flags.Flags(r.Context(), q)
+	if err != nil {
+		return err
+	}
+	for _, f := range list {
+		view.Flags = append(view.Flags, explainFlag(c.frame(r), f))
+	}
+	if q.Page.Cursor != "" {
+		view.First = view.Filter.address("cursor", "")
+	}
+	if next != "" {
+		view.Next = view.Filter.address("cursor", next)
+	}
+	return c.page(w, r, http.StatusOK, "flags", view)
+}
+
+func flagTabs(f flagFilter, counts detect.Counts) (tabs []flagTab) {
+	add := func(state string, count int) {
+		tabs = append(tabs, flagTab{state, f.address("state", state), count, state == f["state"]})
+	}
+	all := 0
+	for _, state := range detect.States() {
+		add(string(state), counts.ByState[state])
+		all += counts.ByState[state]
+	}
+	add(anyState, all)
+	return tabs
+}
+
+func (c *console) flagTasks(r *http.Request) ([]task, error) {
+	if !flagRoles.has(visitOf(r).role) {
+		return nil, nil
+	}
+	page, open := c.frame(r), exchange.FlagQuery{State: exchange.FlagOpen, Page: exchange.Page{Limit: maxFlagTasks}}
+	list, next, err := c.cfg.Flags.Flags(r.Context(), open)
+	if err != nil {
+		return nil, err
+	}
+	var tasks []task
+	for _, f := range list {
+		view := explainFlag(page, f)
+		tasks = append(tasks, task{Kind: page.T("flag.kind"), Address: "/console/flags/" + f.ID, Since: f.Raised,
+			Title: page.T("flag.task", view.Who, view.Reasons[0].Text)})
+	}
+	if next != "" {
+		counts, err := c.cfg.Flags.Count(r.Context(), open)
+		if err != nil {
+			return tasks, err
+		}
+		tasks = append(tasks, task{Kind: page.T("flag.kind"), Address: "/console/flags",
+			Title: page.T("flag.task.more", counts.ByState[exchange.FlagOpen])})
+	}
+	sample, err := c.sampleTasks(r)
+	return append(tasks, sample...), err
+}
+
+func (c *console) flagFigures(r *http.Request, from, to time.Time) ([]figureGroup, error) {
+	counts, err := c.cfg.Flags.Count(r.Context(), exchange.FlagQuery{From: from, To: to})
+	if err != nil {
+		return nil, err
+	}
+	period := flagFilter{"from": when(from).Date(), "to": when(to.Add(-time.Second)).Date()}
+	byRule := figureGroup{Title: c.text(r, "flags.report.rules")}
+	for _, rule := range misuse.Rules() {
+		if n := counts.ByRule[string(rule)]; n > 0 {
+			byRule.Figures = append(byRule.Figures,
+				figure{c.text(r, "flag.rule."+string(rule)), n, period.address("rule", string(rule))})
+		}
+	}
+	byState := figureGroup{Title: c.text(r, "flags.report.states")}
+	for _, state := range detect.States() {
+		byState.Figures = append(byState.Figures, figure{c.text(r, "flag.state."+string(state)),
+			counts.ByState[state], period.address("state", string(state))})
+	}
+	return []figureGroup{byRule, byState}, nil
+}

@@ -30,6 +30,7 @@ func (f *flagging) open(n *Node) (extension, error) {
 		Self: h.Config.Department, Population: h.Config.Population, Thresholds: h.Config.Flags,
 		Engine: h.ID.Engine, TagKey: key, DB: n.oversight.records, Index: n.index, Ledger: h.Ledger,
 		Viewed: n.broker.Viewed, CatchUp: n.cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
+		Record: func(ctx context.Context, v exchange.Viewing) error { return n.broker.View(ctx, v, "") },
 		Calendar: func(ctx context.Context) (calendar.Calendar, error) {
 			base, err := n.broker.Baseline(ctx)
 			if err != nil || base == nil {

@@ -41,7 +41,9 @@ type Config struct {
 	Index      *index.Index
 	Ledger     Ledger
 	// Viewed returns who made one of this department's audited reads, and for what.
-	Viewed   func(entry ledger.ID, public exchange.Viewing) (exchange.Viewing, error)
+	Viewed func(entry ledger.ID, public exchange.Viewing) (exchange.Viewing, error)
+	// Record records an audited read on the ledger.
+	Record   func(context.Context, exchange.Viewing) error
 	Calendar func(context.Context) (calendar.Calendar, error)
 	// KeptUntil returns when a flag expires that last changed at a given time.
 	KeptUntil func(ctx context.Context, changed time.Time) (time.Time, error)

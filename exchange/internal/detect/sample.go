@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/audit"
 	"xinqiao/ledger"
 )
 
@@ -19,8 +20,6 @@ const (
 	SampleSize = 5
 	// SampleDays is for how many past days a sample can be drawn.
 	SampleDays = 31
-
-	dayLength = 24 * time.Hour
 )
 
 // A Sample is the accesses drawn from one day.
@@ -45,19 +44,14 @@ type accessDay struct {
 	accesses []uint64
 }
 
-// DayOf returns the start of the day in China that contains t.
-func DayOf(t time.Time) time.Time {
-	year, month, day := t.In(exchange.Zone()).Date()
-	return time.Date(year, month, day, 0, 0, 0, 0, exchange.Zone())
-}
-
 func (a *accessDays) note(self exchange.Dept, batch []ledger.Told) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for i := range batch {
 		t := &batch[i]
-		if n := len(a.list); n == 0 || t.Leaf.At().Sub(a.list[n-1].start) >= dayLength {
-			a.list = append(slices.Delete(a.list, 0, max(0, n-SampleDays)), accessDay{start: DayOf(t.Leaf.At())})
+		if n := len(a.list); n == 0 || t.Leaf.At().Sub(a.list[n-1].start) >= audit.Day {
+			a.list = slices.Delete(a.list, 0, max(0, n-SampleDays))
+			a.list = append(a.list, accessDay{start: audit.Floor(t.Leaf.At(), audit.Day)})
 		}
 		day, access := &a.list[len(a.list)-1], t.Entry.Access
 		day.treeSize = t.Index + 1
@@ -83,8 +77,8 @@ func (a *accessDays) get(start time.Time) (day accessDay, over bool) {
 // Sample draws from the accesses of the day that contains at. The draw depends only on the ledger's tree head at the
 // end of that day, so every call returns the same entries.
 func (d *Detector) Sample(ctx context.Context, at time.Time) (Sample, error) {
-	s, now := Sample{Day: DayOf(at)}, d.cfg.Clock()
-	if age := DayOf(now).Sub(s.Day); age < 0 || age > SampleDays*dayLength {
+	s, now := Sample{Day: audit.Floor(at, audit.Day)}, d.cfg.Clock()
+	if age := audit.Floor(now, audit.Day).Sub(s.Day); age < 0 || age > SampleDays*audit.Day {
 		return s, invalid("detect.Sample", "/day", fmt.Sprintf("the day is not one of the last %d", SampleDays),
 			"choose another day")
 	}
@@ -93,7 +87,7 @@ func (d *Detector) Sample(ctx context.Context, at time.Time) (Sample, error) {
 	}
 	day, over := d.days.get(s.Day)
 	if !over { // on an idle ledger only the clock can end a day
-		if s.Pending = now.Sub(s.Day) < dayLength+ledger.ClockBound; s.Pending {
+		if s.Pending = now.Sub(s.Day) < audit.Day+ledger.ClockBound; s.Pending {
 			return s, nil
 		}
 		if err := d.cfg.CatchUp(ctx); err != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/audit"
 	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
@@ -43,8 +44,8 @@ type Watched struct {
 }
 
 // Watch puts a subject on the watch list for a year. For a subject who is on it, Watch replaces the note and starts
-// the year again.
-func (d *Detector) Watch(_ context.Context, officer, subject, note string) error {
+// the year again. Like every use of the list, the attempt is recorded on the ledger first.
+func (d *Detector) Watch(ctx context.Context, officer, subject, note string) error {
 	const op = "detect.Watch"
 	subject = normalize.SearchID(subject, d.cfg.Population)
 	if !d.cfg.Population.Has(subject) {
@@ -59,14 +60,16 @@ func (d *Detector) Watch(_ context.Context, officer, subject, note string) error
 	if err != nil {
 		return err
 	}
-	mask := audit.Mask(subject)
+	if err := d.recordUse(ctx, officer, "watched", id.String(), 1); err != nil {
+		return err
+	}
+	mask, tag := audit.Mask(subject), d.tag(subject)
 	w := watch{ID: id, Mask: mask, Note: strings.ReplaceAll(note, subject, mask), By: officer,
 		Added: d.cfg.Clock().UnixMilli(), From: d.cfg.Ledger.Size()}
-	tag := d.tag(subject)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if earlier, listed := d.watched[tag]; listed {
-		w.ID, w.From = earlier.ID, earlier.From
+		w.From = earlier.From
 	} else if len(d.watched) >= MaxWatched {
 		return invalid(op, "/list", fmt.Sprintf("the watch list is full at %d subjects", MaxWatched),
 			"remove a subject first")
@@ -75,28 +78,46 @@ func (d *Detector) Watch(_ context.Context, officer, subject, note string) error
 		return fmt.Errorf("store the watch list: %w", err)
 	}
 	d.watched[tag] = w
-	d.cfg.Log.Info("watch list entry stored", "id", w.ID.String(), "officer", officer)
 	return nil
 }
 
-// Unwatch removes an entry from the watch list. Removing one that is gone is not an error.
-func (d *Detector) Unwatch(_ context.Context, officer, id string) error {
+// Unwatch removes an entry from the watch list, or returns an error of kind NotFound.
+func (d *Detector) Unwatch(ctx context.Context, officer, id string) error {
+	if !slices.ContainsFunc(d.watchList(), func(w Watched) bool { return w.ID == id }) {
+		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "detect.Unwatch",
+			Msg: "the watch list has no such entry", Hint: "read the list again"}
+	}
+	if err := d.recordUse(ctx, officer, "unwatched", id, 1); err != nil {
+		return err
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for tag, w := range d.watched {
-		if w.ID.String() != id {
-			continue
+		if w.ID.String() == id {
+			return d.deleteWatch(tag)
 		}
-		if err := d.deleteWatch(tag); err != nil {
-			return err
-		}
-		d.cfg.Log.Info("watch list entry removed", "id", id, "officer", officer)
 	}
 	return nil
 }
 
 // WatchList returns the watched subjects, newest first.
-func (d *Detector) WatchList() (list []Watched) {
+func (d *Detector) WatchList(ctx context.Context, officer string) ([]Watched, error) {
+	list := d.watchList()
+	if len(list) == 0 {
+		return nil, nil
+	}
+	if err := d.recordUse(ctx, officer, "watchlist", "", len(list)); err != nil {
+		return nil, err
+	}
+	return list, nil
+}
+
+func (d *Detector) recordUse(ctx context.Context, officer, use, id string, entries int) error {
+	return d.cfg.Record(ctx, exchange.Viewing{Action: "search", Entries: entries, Sight: exchange.ByOfficer,
+		By: officer, For: map[string]string{use: id}})
+}
+
+func (d *Detector) watchList() (list []Watched) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := d.cfg.Clock()
