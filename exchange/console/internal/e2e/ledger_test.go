@@ -32,7 +32,7 @@ type traffic struct {
 func newTraffic(w world) traffic {
 	w.t.Helper()
 	view := exchange.View{Field: "marital_status", Mode: exchange.Value}
-	consent, err := w.Clients[demo.Zhujian].Register(w.t.Context(), "consent", exchange.ConsentForm{
+	consent, err := w.Clients[demo.Zhujian].Register(w.t.Context(), "first-consent", exchange.ConsentForm{
 		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: demo.Wife(), Matter: demo.StoryMatter, Case: "000417",
 			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
 			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
@@ -127,6 +127,10 @@ func (tr traffic) search(b *tab) {
 	b.wantsRows(14)
 	b.wants(audit.Mask(demo.Wife().ID), audit.Mask(strangers(b.t, 1)[0].ID), "法定职责", "本人同意", "未提供")
 	b.lacks(demo.Wife().ID)
+	if n := eval[int](b, `new Set([...document.querySelectorAll(".alias")].map(e => e.parentNode.firstChild.innerText +
+		e.innerText)).size`); n != 13 {
+		b.t.Errorf("the rows look like %d subjects, want 13", n)
+	}
 	for _, size := range [][2]int64{{375, 667}, {1280, 600}} {
 		b.do(chromedp.EmulateViewport(size[0], size[1]))
 		if !eval[bool](b, `document.querySelector(".rows td.when").getBoundingClientRect().bottom <= innerHeight`) {
@@ -285,7 +289,7 @@ func (tr traffic) export(b *tab) {
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	if report, err := verify.Run(file, trust, rejudge.New()); err != nil || report.Entries != 13 {
+	if report, err := verify.Run(file, trust, rejudge.New()); err != nil || len(report.Entries) != 13 {
 		b.t.Errorf("the evidence: %v\n%s", err, report.Text("en"))
 	}
 	b.await("/console/ledger?kind=view&operator=audit", "导出")
