@@ -144,7 +144,7 @@ func (c *console) refusal(r *http.Request, err error) (status int, text string) 
 	case review.ErrStale, review.ErrState, review.ErrNotServing:
 		status = http.StatusConflict
 	}
-	return status, c.text(r, "review.refused."+string(refusal))
+	return status, c.text(r, refusal.Key())
 }
 
 // signedStep returns the action that takes a signed step and then continues at address.
@@ -152,7 +152,7 @@ func signedStep(address string, sign func(context.Context, signing.Signed) error
 	return func(ctx context.Context, s signing.Signed) (string, error) {
 		err := sign(ctx, s)
 		if refusal, ok := errors.AsType[review.Refusal](err); ok {
-			err = textError("review.refused." + refusal)
+			err = textError(refusal.Key())
 		}
 		return address, err
 	}

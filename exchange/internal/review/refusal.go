@@ -9,8 +9,7 @@ import (
 	"xinqiao/exchange/normalize"
 )
 
-// A Refusal is why an officer's step was not taken. It is a key for the console, which explains it in the officer's
-// language.
+// A Refusal is why an officer's step was not taken. The console explains it in the officer's language.
 type Refusal string
 
 // The refusals.
@@ -33,6 +32,9 @@ const (
 )
 
 func (r Refusal) Error() string { return "review step refused: " + string(r) }
+
+// Key names the console's text for the refusal.
+func (r Refusal) Key() string { return "review.refused." + string(r) }
 
 // MaxText limits a question, justification or reason, in characters.
 const MaxText = 2000
