@@ -284,7 +284,8 @@ func (f *founder) config(dept exchange.Dept, ports []string, token string) node.
 	return node.Config{Department: dept, Population: exchange.Synthetic, Genesis: "../genesis.json", Data: "data", Keyring: "keys.xq",
 		PassphraseFile: "passphrase", PersonCRL: "../" + citizens + "/crl.pem", SignCert: "sign.pem", EncCert: "enc.pem", Listen: node.Listen{Raft: ports[0], Peer: ports[1], Web: ports[2]},
 		Web: node.Web{Cert: "web.pem", Key: "web.key"}, Rules: "rules", Catalogue: "catalogue.json", Vault: "vault",
-		Operators: []node.Operator{{ID: operator, Role: "case_handler"}, {ID: "op-0502", Role: "reviewer"}, {ID: supervisor, Role: policy.Supervisor}},
+		Operators: []node.Operator{{ID: operator, Role: "case_handler"}, {ID: "op-0502", Role: "reviewer"}, {ID: supervisor, Role: policy.Supervisor},
+			{ID: snooper, Role: "case_handler"}},
 		Systems: []node.System{{Name: system, Token: fmt.Sprintf("%x", f.engine.Sum([]byte(token))), Expires: f.now.Add(year).Format(time.RFC3339),
 			Scopes: []api.Scope{api.ScopeExchange, api.ScopeConsent, api.ScopePortal, api.ScopeDuty, api.ScopeEmergency, api.ScopeCatalogue, api.ScopeLedger, api.ScopeNotice, api.ScopeCorrection, api.ScopeDisposal, api.ScopeLicence}}},
 		Engine: f.name, LogLevel: "info"}

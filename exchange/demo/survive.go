@@ -256,10 +256,6 @@ func (s *story) tryNext(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	link, err := site.LogIn(ctx, s.cluster.http, exchange.AuditAdmin)
-	if err != nil {
-		return err
-	}
 	question, err := s.writeQuestion(ctx)
 	if err != nil {
 		return err
@@ -276,9 +272,9 @@ func (s *story) tryNext(ctx context.Context) error {
 		curl+" -H 'Content-Type: application/json' -H 'Idempotency-Key: my-first-question' -d @"+question+" "+site.URL+"/api/v1/exchanges")
 	line("接口文档:", "The API, to read:", site.URL+"/docs")
 	line("检索台账:", "Search the ledger:", fmt.Sprintf("%s ledger search --outcome denied --node %s --ca %s --token-file %s", s.Exe, site.URL, ca, token))
-	line("被拒绝条目的台账页面(一次性登录, 10 分钟内有效; 浏览器会提示证书, 除非信任 web-ca.pem):",
-		"Ledger page of the denied entry (one-time login, within 10 minutes; the browser warns unless it trusts web-ca.pem):",
-		fmt.Sprintf("%s&next=%%2Fconsole%%2Fentries%%2F%d", link, s.denied.Receipt.Index))
+	if err := s.tryConsole(ctx, line); err != nil {
+		return err
+	}
 	line("指标(主节点被杀之前 → 之后):", "Metrics (before the leader was killed → after):",
 		fmt.Sprintf("curl -s --cacert %s %s/metrics | grep ^xinqiao_", ca, s.cluster.Site(Shuiwu).URL))
 	for _, name := range shownMetrics() {

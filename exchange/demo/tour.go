@@ -16,15 +16,14 @@ import (
 
 // tour are the scenes that `make demo-tour` adds to the story.
 func (s *story) tour() []func(context.Context) error {
-	return []func(context.Context) error{s.atWindow, s.byLaw, s.childsRecord, s.ownWord, s.ownKey, s.urgent, s.askToShare, s.dueSoon, s.tooBroad, s.draft}
+	return []func(context.Context) error{s.atWindow, s.byLaw, s.childsRecord, s.ownWord, s.ownKey, s.listEmergencies, s.askToShare, s.dueSoon, s.tooBroad, s.draft}
 }
 
 // byLaw: what the law gives a department to do needs no consent, but an article that the
 // holder's rule names.
 func (s *story) byLaw(ctx context.Context) error {
 	const number exchange.Case = "ZJ-2026-0419"
-	info, err := s.cluster.Client(Zhujian).RegisterDuty(ctx, "tour-duty", exchange.DutyForm{Covered: consentFor(Unmarried(), number, 5).Covered,
-		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}})
+	info, err := s.cluster.Client(Zhujian).RegisterDuty(ctx, "tour-duty", housingDuty(Unmarried(), number))
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func (s *story) urgent(ctx context.Context) error {
 		views = append(views, exchange.ItemView{Item: HouseholdRecord, View: v})
 	}
 	covered := exchange.Covered{Provider: Gongan, Subject: Husband(), Matter: "000723009000", Case: "JJ-2026-0120", Purposes: []exchange.Purpose{"emergency-care"},
-		Views: views, NotAfter: time.Now().Add(time.Hour), MaxReads: 2}
+		Views: views, NotAfter: time.Now().Add(time.Minute), MaxReads: 2} // it can be found justified only afterwards
 	health := s.cluster.Client(Weijian)
 	info, err := health.Declare(ctx, "tour-urgent", exchange.EmergencyForm{Covered: covered, Incident: "120-2026-0077", Reason: "unconscious",
 		Officer: operator, Second: supervisor})
@@ -64,6 +64,11 @@ func (s *story) urgent(ctx context.Context) error {
 	}
 	s.say("卫健 → 公安 急救, 患者昏迷, 没有同意书: 准予 %s, 台账 #%d; 须由第三方部门在三个工作日内复核", "health → public security, the patient is unconscious, no consent: ALLOW %s, ledger #%d; a third department has to review it within three working days",
 		a.Fields[0].Value, a.Receipt.Index)
-	_, err = s.command(ctx, false, "emergency", "list", "--config", s.relative(s.cluster.Site(Minzheng).Config))
+	return nil
+}
+
+// listEmergencies shows the story's emergency as a third department sees it.
+func (s *story) listEmergencies(ctx context.Context) error {
+	_, err := s.command(ctx, false, "emergency", "list", "--config", s.relative(s.cluster.Site(Minzheng).Config))
 	return err
 }
