@@ -55,12 +55,12 @@ func (s *story) snoop(ctx context.Context) error {
 // awaitFlag waits until housing's node has flagged the snooper.
 func (s *story) awaitFlag(ctx context.Context) (exchange.Flag, error) {
 	for {
-		flags, _, err := s.cluster.Client(Zhujian).Flags(ctx, exchange.FlagQuery{State: exchange.FlagOpen})
+		page, err := s.cluster.Client(Zhujian).Flags(ctx, exchange.FlagQuery{State: exchange.FlagOpen})
 		if err != nil {
 			return exchange.Flag{}, fmt.Errorf("wait for the snooper's flag: %w", err)
 		}
-		if i := slices.IndexFunc(flags, func(f exchange.Flag) bool { return f.Operator == snooper }); i >= 0 {
-			return flags[i], nil
+		if i := slices.IndexFunc(page.Flags, func(f exchange.Flag) bool { return f.Operator == snooper }); i >= 0 {
+			return page.Flags[i], nil
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
