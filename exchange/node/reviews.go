@@ -26,7 +26,7 @@ type reviewing struct {
 }
 
 func (r *reviewing) open(n *Node) (extension, error) {
-	r.cases, r.emergencies = newCases(n), newEmergencyDesk(n)
+	r.cases, r.emergencies = review.New(casesConfig(n)), emergency.New(emergencyConfig(n))
 	r.audited = n.service.Oversight(n.oversight.flags.service, r.cases)
 	return extension{
 		subscriber: host.Subscriber{Entry: func(t ledger.Told) {
@@ -42,8 +42,8 @@ func (r *reviewing) open(n *Node) (extension, error) {
 	}, nil
 }
 
-func newCases(n *Node) *review.Cases {
-	return review.New(review.Config{
+func casesConfig(n *Node) review.Config {
+	return review.Config{
 		Party: n.broker.Party(), DB: n.oversight.records, Flags: n.oversight.flags.service,
 		Ready: func() error { return n.service.Ready("node.Reviews") },
 		Row:   n.query.Reader(exchange.ByOfficer).Peek, Basis: n.broker.Consents().Record,
@@ -55,11 +55,11 @@ func newCases(n *Node) *review.Cases {
 			}
 			return err
 		},
-	})
+	}
 }
 
-func newEmergencyDesk(n *Node) *emergency.Desk {
-	return emergency.New(emergency.Config{
+func emergencyConfig(n *Node) emergency.Config {
+	return emergency.Config{
 		Party: n.broker.Party(), Consents: n.broker.Consents(), DB: n.oversight.records,
 		Row: n.query.Reader(exchange.ByOfficer).Peek, Ask: n.host.Peers.Emergency,
 		Search: func(ctx context.Context, sight exchange.Sight, by string,
@@ -71,5 +71,5 @@ func newEmergencyDesk(n *Node) *emergency.Desk {
 			_, err := n.publisher.ReviewSigned(ctx, governance.ReviewAct(a), commitment)
 			return err
 		},
-	})
+	}
 }

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fxamacker/cbor/v2"
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/crypto/canon"
@@ -20,11 +22,14 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/internal/review"
+	"xinqiao/exchange/internal/review/emergency"
 	"xinqiao/exchange/internal/signing"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
+	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
 )
 
@@ -88,6 +93,11 @@ func (w casework) sign(id string, a review.Act) signing.Signed {
 	w.t.Helper()
 	statement, err := w.cases().Statement(w.t.Context(), officer(id), a)
 	w.check(err)
+	return w.signStatement(id, statement)
+}
+
+func (w casework) signStatement(id string, statement signing.Statement) signing.Signed {
+	w.t.Helper()
 	signature, err := w.keys[id].Sign(signing.Domain, statement.Encode())
 	w.check(err)
 	return signing.Signed{Statement: statement.Encode(), Signer: id, Role: exchange.AdminRole(id),
@@ -139,6 +149,9 @@ func TestReviewCases(t *testing.T) {
 	w.commitsOnceEnabled(first, second)
 	w.servesLogPlatform(first, second)
 	w.restoresAndErases(first, second, secondAccess)
+	w.detectsChangedVerdict(first)
+	w.expires(first)
+	w.findsEmergencyJustified()
 }
 
 func (w casework) refusesWrongPeople(id string, access uint64) {
@@ -307,5 +320,80 @@ func (w casework) restoresAndErases(kept, erased string, access uint64) {
 	if len(r.Entries)+len(r.Operators)+len(r.Reason)+len(r.Commitment.Signed) > 0 ||
 		r.Verdict != exchange.VerdictJustified || r.Commitment.State != exchange.CommitmentRecorded {
 		w.t.Errorf("after the erasure: %+v", r)
+	}
+}
+
+// detectsChangedVerdict edits the stored case as the node's operator could.
+func (w casework) detectsChangedVerdict(id string) {
+	cfg, _ := node.ReviewConfigs(w.Nodes[demo.Zhujian])
+	table := records.NewTable[map[int]cbor.RawMessage](cfg.DB, "review", records.UntilExpired, records.Emptied)
+	stored, _, err := table.Get([]byte(id))
+	w.check(err)
+	const steps = 9
+	stored[steps] = bytes.ReplaceAll(stored[steps], append([]byte{5}, canon.MustMarshal("misuse")...),
+		append([]byte{5}, canon.MustMarshal("justified")...))
+	w.check(table.Put([]byte(id), stored))
+	r, err := review.New(cfg).Get(w.t.Context(), id)
+	if err != nil || r.Verdict != exchange.VerdictJustified || r.Commitment.State != exchange.CommitmentMismatch {
+		w.t.Errorf("a changed verdict: %s, %+v, %v", r.Verdict, r.Commitment, err)
+	}
+}
+
+func (w casework) expires(id string) {
+	cfg, _ := node.ReviewConfigs(w.Nodes[demo.Zhujian])
+	cfg.KeptUntil = func(_ profile.Profile, changed time.Time) time.Time { return changed }
+	ctx, stop := context.WithCancel(w.t.Context())
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer stop()
+	running.Go(func() { review.New(cfg).Run(ctx) })
+	wait.Until(w.t, "the case is deleted", func() bool {
+		_, err := review.New(cfg).Get(ctx, id)
+		return exchange.Is(err, exchange.NotFound)
+	})
+}
+
+// findsEmergencyJustified reviews an emergency without reads, of which only the requester knows the reason.
+func (w casework) findsEmergencyJustified() {
+	ctx := soon(w.t)
+	info, err := w.Clients[demo.Weijian].Declare(ctx, "urgent-0001", exchange.EmergencyForm{
+		Covered: exchange.Covered{Provider: demo.Gongan, Subject: demo.Husband(), Matter: "000723009000", Case: "JJ-1",
+			Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: time.Now().Add(10 * time.Minute), MaxReads: 1,
+			Views: []exchange.ItemView{{Item: demo.HouseholdRecord, View: value("name")}}},
+		Incident: "120-1", Reason: "unconscious", Officer: handler, Second: "op-0601"})
+	w.check(err)
+	w.Sync(w.t, demo.Zhujian, demo.Gongan)
+	_, cfg := node.ReviewConfigs(w.Nodes[demo.Zhujian])
+	desk := emergency.New(cfg)
+	v, err := desk.View(ctx, "audit", info.ID)
+	if err != nil || v.Source != demo.Weijian || v.Declared.Reason != "unconscious" || len(v.Gaps) > 0 {
+		w.t.Fatalf("got %+v, %v", v, err)
+	}
+	request := canon.MustMarshal(map[int]string{1: info.ID})
+	if raw, err := cfg.Ask(ctx, demo.Weijian, request); err != nil || bytes.Contains(raw, []byte(demo.Husband().ID)) {
+		w.t.Errorf("the summary names the subject: %v", err)
+	}
+	if _, err := cfg.Ask(ctx, demo.Renshe, request); !exchange.Is(err, exchange.Invalid) {
+		w.t.Errorf("asking a department that is no party: %v", err)
+	}
+	cfg.Ask = func(context.Context, exchange.Dept, []byte) ([]byte, error) { // as a node answers an unknown route
+		return nil, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound}
+	}
+	if v, err = emergency.New(cfg).View(ctx, "audit", info.ID); err != nil || len(v.Gaps) != 2 || !v.Gaps[0].Old {
+		w.t.Errorf("with older parties: %+v, %v", v.Gaps, err)
+	}
+
+	act := emergency.Act{Emergency: info.ID, Verdict: "justified", Text: "已核对急救档案"}
+	_, err = desk.Statement(ctx, act)
+	w.refused("while the emergency runs", err, emergency.ErrRunning)
+	w.Skew.Store(int64(11 * time.Minute))
+	statement, err := desk.Statement(ctx, act)
+	w.check(err)
+	signed := w.signStatement("audit", statement)
+	w.check(desk.Sign(ctx, act, signed))
+	w.refused("a repeated review", desk.Sign(ctx, act, signed), emergency.ErrReviewed)
+	if v, err = desk.View(ctx, "audit", info.ID); err != nil || v.Verdict != "justified" ||
+		len(v.Findings) != 1 || !v.Findings[0].Verified {
+		w.t.Errorf("after the review: %+v, %v", v, err)
 	}
 }

@@ -3,9 +3,9 @@
 package review
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -134,13 +134,14 @@ func (c *Cases) update(id string, change func(*record)) error {
 // find returns the cases that match, newest first.
 func (c *Cases) find(match func(*record) bool) (found []*record, err error) {
 	err = c.locked(func() error {
-		for _, id := range slices.Backward(slices.Sorted(maps.Keys(c.byID))) { // IDs begin with the time
-			if match(c.byID[id]) {
-				found = append(found, c.byID[id])
+		for _, r := range c.byID {
+			if match(r) {
+				found = append(found, r)
 			}
 		}
 		return nil
 	})
+	slices.SortFunc(found, func(a, b *record) int { return cmp.Compare(b.ID, a.ID) }) // IDs begin with the time
 	return found, err
 }
 

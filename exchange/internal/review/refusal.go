@@ -41,6 +41,14 @@ const MaxText = 2000
 
 var identityNumber = regexp.MustCompile(`(^|\D)[1-9]\d{5}(19|20)\d\d[01]\d[0-3]\d{4}[\dXx](\D|$)`)
 
+// narrow maps a full-width letter or digit to ASCII.
+func narrow(r rune) rune {
+	if r >= '！' && r <= '～' {
+		return r - '！' + '!'
+	}
+	return r
+}
+
 // CleanText returns an officer's text with Unix line ends and without surrounding space. It refuses a text that
 // would display misleadingly or that contains an identity number: texts reach log platforms and the ledger.
 func CleanText(text string, limit int) (string, error) {
@@ -53,7 +61,7 @@ func CleanText(text string, limit int) (string, error) {
 		return "", ErrLongText
 	case !utf8.ValidString(text) || strings.ContainsFunc(text, hidden):
 		return "", ErrCharacters
-	case identityNumber.MatchString(normalize.Text(text)):
+	case identityNumber.MatchString(strings.Map(narrow, text)):
 		return "", ErrIdentifier
 	}
 	return text, nil
