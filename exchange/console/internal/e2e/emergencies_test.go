@@ -107,7 +107,8 @@ func TestEmergencyReview(t *testing.T) {
 	w.Start(t, demo.Shuiwu) // for the checkpoints
 	w.Ready(t)
 	w.Stop(t, demo.Gongan)
-	w.Ready(t)
+	w.lookUp(clerk, demo.Wife(), "ZJ-1") // waits for a leader
+	w.Sync(t, w.Running()...)
 	w.login(b, demo.Zhujian, exchange.AuditAdmin).open(address)
 	b.wants(append(details, "的节点取得详情")...)
 }

@@ -148,7 +148,7 @@ func TestReviewCase(t *testing.T) {
 	w.login(b, demo.Minzheng, exchange.AuditAdmin)
 	b.open(fmt.Sprint("/console/entries/", last.Receipt.Index))
 	b.click(openCase)
-	b.wants("只能由其所在部门暂停", "撤销共享授权")
+	b.wants("只能由其所在部门暂停", "修改共享规则")
 	b.lacks(`id="suspend"`)
 	b.inspect("review-holder")
 
