@@ -52,7 +52,8 @@ func TestFlagsAndReviews(t *testing.T) {
 		t.Fatalf("got %+v, %v", page, err)
 	}
 	r.call(t, "GET", list+"&limit=3&cursor="+page.Next, "")
-	if want := (exchange.FlagQuery{State: exchange.FlagOpen, Rule: "bulk-reads", Page: exchange.Page{Cursor: someID, Limit: 3},
+	if want := (exchange.FlagQuery{State: exchange.FlagOpen, Rule: "bulk-reads",
+		Page:  exchange.Page{Cursor: someID, Limit: 3},
 		Since: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)}); backend.query != want {
 		t.Errorf("got the query %+v, want %+v", backend.query, want)
 	}

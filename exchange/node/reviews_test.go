@@ -185,7 +185,8 @@ func (w casework) decides(id string) {
 		})
 	}
 	racers.Wait()
-	if won := slices.DeleteFunc(errs, func(err error) bool { return err == review.ErrStale }); len(won) != 1 || won[0] != nil {
+	won := slices.DeleteFunc(errs, func(err error) bool { return err == review.ErrStale })
+	if len(won) != 1 || won[0] != nil {
 		w.t.Errorf("concurrent steps that were not stale: %v, want one success", won)
 	}
 	w.refused("a signature from before the justification", w.cases().Sign(ctx, propose, early), review.ErrStale)

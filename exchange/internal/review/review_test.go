@@ -76,18 +76,18 @@ func TestPermits(t *testing.T) {
 		action exchange.ReviewAction
 		want   error
 	}{
-		"an owner confirms":             {unchanged, owner, exchange.StepConfirmed, nil},
-		"a system administrator":        {unchanged, Officer{"sun", exchange.SystemAdmin}, exchange.StepConfirmed, ErrRole},
-		"the viewer confirms":           {unchanged, Officer{"li", exchange.AuditAdmin}, exchange.StepConfirmed, ErrOwnAct},
-		"the proposer sends back":       {unchanged, Officer{"audit", exchange.AuditAdmin}, exchange.StepReturned, ErrSamePerson},
-		"an owner suspends":             {unchanged, owner, exchange.StepSuspended, ErrRole},
-		"a second proposal":             {unchanged, security, exchange.StepProposed, ErrState},
-		"an owner proposes":             {open, owner, exchange.StepProposed, ErrRole},
-		"nothing to confirm":            {open, security, exchange.StepConfirmed, ErrState},
-		"an officer erases":             {open, security, exchange.StepErased, ErrState},
-		"suspension after misuse":       {closed(exchange.VerdictMisuse), security, exchange.StepSuspended, nil},
-		"suspension after an all-clear": {closed(exchange.VerdictFalseAlarm), security, exchange.StepSuspended, ErrState},
-		"a question after the close":    {closed(exchange.VerdictMisuse), security, exchange.StepAsked, ErrState},
+		"an owner confirms":      {unchanged, owner, exchange.StepConfirmed, nil},
+		"a system administrator": {unchanged, Officer{"sun", exchange.SystemAdmin}, exchange.StepConfirmed, ErrRole},
+		"the viewer confirms":    {unchanged, Officer{"li", exchange.AuditAdmin}, exchange.StepConfirmed, ErrOwnAct},
+		"the proposer returns":   {unchanged, Officer{"audit", exchange.AuditAdmin}, exchange.StepReturned, ErrSamePerson},
+		"an owner suspends":      {unchanged, owner, exchange.StepSuspended, ErrRole},
+		"a second proposal":      {unchanged, security, exchange.StepProposed, ErrState},
+		"an owner proposes":      {open, owner, exchange.StepProposed, ErrRole},
+		"nothing to confirm":     {open, security, exchange.StepConfirmed, ErrState},
+		"an officer erases":      {open, security, exchange.StepErased, ErrState},
+		"suspend after misuse":   {closed(exchange.VerdictMisuse), security, exchange.StepSuspended, nil},
+		"after a false alarm":    {closed(exchange.VerdictFalseAlarm), security, exchange.StepSuspended, ErrState},
+		"a late question":        {closed(exchange.VerdictMisuse), security, exchange.StepAsked, ErrState},
 	} {
 		r := proposed()
 		c.change(r)
