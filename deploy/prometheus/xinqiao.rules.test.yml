@@ -644,6 +644,25 @@ tests:
               runbook: deploy/runbooks/XinqiaoEmergencyAccess.md
       - {eval_time: 9m, alertname: XinqiaoEmergencyAccess}
 
+  - name: an open flag alerts at once under its rule, until it is handled
+    interval: 1m
+    input_series:
+      - series: xinqiao_review_flags_open{instance="zhujian:8443", job="xinqiao", rule="bulk-reads"}
+        values: 0 2x2 0x2
+      - series: xinqiao_review_flags_open{instance="zhujian:8443", job="xinqiao", rule="dormant"}
+        values: 0x6
+    alert_rule_test:
+      - {eval_time: 0m, alertname: XinqiaoFlagsOpen}
+      - eval_time: 1m
+        alertname: XinqiaoFlagsOpen
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao, rule: bulk-reads}
+            exp_annotations:
+              summary: "Node zhujian:8443: 2 open misuse flags (bulk-reads)"
+              summary_zh: "节点 zhujian:8443：2 条预警待处理（bulk-reads）"
+              runbook: deploy/runbooks/XinqiaoFlagsOpen.md
+      - {eval_time: 5m, alertname: XinqiaoFlagsOpen}
+
   - name: a notice that waits over a weekend is no alert, one that nobody delivers is
     interval: 1m
     input_series:

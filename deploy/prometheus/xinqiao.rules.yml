@@ -276,6 +276,16 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：应急访问（{{ $labels.kind }}）"
           runbook: deploy/runbooks/XinqiaoEmergencyAccess.md
 
+      # No `for`: the node has already weighed the evidence. Muting or reviewing a flag ends its alert.
+      - alert: XinqiaoFlagsOpen
+        expr: xinqiao_review_flags_open > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: {{ $value }} open misuse flags ({{ $labels.rule }})"
+          summary_zh: "节点 {{ $labels.instance }}：{{ $value }} 条预警待处理（{{ $labels.rule }}）"
+          runbook: deploy/runbooks/XinqiaoFlagsOpen.md
+
       # People have a right to be told what a department has got about them. Three days
       # are longer than a weekend: nobody fetches the notices, or nobody sends them.
       - alert: XinqiaoNoticeOverdue

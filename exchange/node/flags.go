@@ -21,12 +21,28 @@ type flagging struct {
 }
 
 func (f *flagging) open(n *Node) (extension, error) {
+	cfg, err := detectorConfig(n)
+	if err == nil {
+		f.service, err = detect.New(cfg)
+	}
+	if err != nil {
+		return extension{}, err
+	}
+	n.metrics.registry.MustRegister(newFlagCollector(f.service.Open))
+	return extension{
+		subscriber: host.Subscriber{Batch: f.service.Entries},
+		run:        f.service.Run,
+		console:    func(c *console.Config) { c.Flags = f.service },
+	}, nil
+}
+
+func detectorConfig(n *Node) (detect.Config, error) {
 	h := n.host
 	key, err := h.ID.Keys.LocalTag("flags", []byte("subject tags"))
 	if err != nil {
-		return extension{}, fmt.Errorf("derive the key of the watch list: %w", err)
+		return detect.Config{}, fmt.Errorf("derive the key of the watch list: %w", err)
 	}
-	f.service, err = detect.New(detect.Config{
+	return detect.Config{
 		Self: h.Config.Department, Population: h.Config.Population, Thresholds: h.Config.Flags,
 		Engine: h.ID.Engine, TagKey: key, DB: n.oversight.records, Index: n.index, Ledger: h.Ledger,
 		Viewed: n.broker.Viewed, CatchUp: n.cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
@@ -53,15 +69,6 @@ func (f *flagging) open(n *Node) (extension, error) {
 			}
 			return nil
 		},
-	})
-	if err != nil {
-		return extension{}, err
-	}
-	n.metrics.registry.MustRegister(newFlagCollector(f.service.Open))
-	return extension{
-		subscriber: host.Subscriber{Batch: f.service.Entries},
-		run:        f.service.Run,
-		console:    func(c *console.Config) { c.Flags = f.service },
 	}, nil
 }
 

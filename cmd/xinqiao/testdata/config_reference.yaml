@@ -117,6 +117,94 @@ sections:
         en: One of `debug`, `info`, `warn` and `error`. Logs go to standard error.
         zh: 取 `debug`、`info`、`warn` 或 `error`。日志写入标准错误。
 
+  - title: {en: Misuse flags, zh: 预警}
+    keys:
+      - key: flags
+        default: *none
+        en: Thresholds of the [misuse rules](../govern/flags.md). A rule fires when its count reaches the threshold.
+        zh: "[预警规则](../govern/flags.zh-CN.md)的阈值。计数达到阈值即触发。"
+      - key: flags.disabled
+        default: *none
+        en: Names of the rules to turn off.
+        zh: 要关闭的规则名称。
+      - key: flags.subjects_per_minute
+        default: {en: "`12`", zh: "`12`"}
+        en: "`bulk-reads`: different subjects in one minute."
+        zh: "`bulk-reads`：一分钟内的不同信息主体数。"
+      - key: flags.subjects_per_ten_minutes
+        default: {en: "`30`", zh: "`30`"}
+        en: "`bulk-reads`: different subjects in ten minutes."
+        zh: "`bulk-reads`：十分钟内的不同信息主体数。"
+      - key: flags.cases_per_five_minutes
+        default: {en: "`10`", zh: "`10`"}
+        en: "`bulk-reads`: different cases in five minutes, without those based on an online consent."
+        zh: "`bulk-reads`：五分钟内的不同办件数，不含以线上同意为依据的办件。"
+      - key: flags.subjects_per_hour
+        default: {en: "`120`", zh: "`120`"}
+        en: "`bulk-reads`: different subjects in one hour, for an operator with fewer than five earlier active days."
+        zh: "`bulk-reads`：一小时内的不同信息主体数，适用于此前有访问的天数不足五天的经办人。"
+      - key: flags.usual_factor
+        default: {en: "`4`", zh: "`4`"}
+        en: "`bulk-reads`: for other operators, multiple of their usual hourly peak; at least half of \
+          `subjects_per_hour`."
+        zh: "`bulk-reads`：其他经办人的阈值为其平时小时峰值的这一倍数，且不低于 `subjects_per_hour` 的一半。"
+      - key: flags.subjects_per_case
+        default: {en: "`9`", zh: "`9`"}
+        en: "`case-subjects`: different subjects in one case within 30 days."
+        zh: "`case-subjects`：30 天内一个办件中的不同信息主体数。"
+      - key: flags.no_record_subjects
+        default: {en: "`6`", zh: "`6`"}
+        en: "`no-record`: subjects without a record within four hours."
+        zh: "`no-record`：四小时内没有记录的信息主体数。"
+      - key: flags.no_record_percent
+        default: {en: "`60`", zh: "`60`"}
+        en: "`no-record`: their least share of the operator's latest subjects."
+        zh: "`no-record`：它们在该经办人最近查询的信息主体中至少所占的百分比。"
+      - key: flags.denials
+        default: {en: "`2`", zh: "`2`"}
+        en: "`new-basis`: denials for one subject and item within a day."
+        zh: "`new-basis`：一天内对同一信息主体和目录项的拒绝次数。"
+      - key: flags.cases_per_subject
+        default: {en: "`4`", zh: "`4`"}
+        en: "`repeat-subject`: cases about one person within 14 days."
+        zh: "`repeat-subject`：14 天内涉及同一人的办件数。"
+      - key: flags.new_pair_cases
+        default: {en: "`3`", zh: "`3`"}
+        en: "`witness-pair`: cases with an unusual second witness within seven days."
+        zh: "`witness-pair`：七天内第二见证人异常的办件数。"
+      - key: flags.dormant_days
+        default: {en: "`60`", zh: "`60`"}
+        en: "`dormant`: days without an access; at least 7."
+        zh: "`dormant`：没有访问的天数，至少为 7。"
+      - key: flags.reveals_per_hour
+        default: {en: "`10`", zh: "`10`"}
+        en: "`bulk-reveals`: one officer's reveals in one hour."
+        zh: "`bulk-reveals`：一名管理员一小时内查看完整号码的次数。"
+      - key: flags.night_ends
+        default: {en: "`6`", zh: "`6`"}
+        en: "`off-hours`: hour at which the night ends. The four hours are Beijing time, 1 to 24, in ascending order."
+        zh: "`off-hours`：夜间结束的整点。四个整点均为北京时间，取 1 至 24，须依次排列。"
+      - key: flags.work_starts
+        default: {en: "`7`", zh: "`7`"}
+        en: "`off-hours`: hour at which work starts on a workday."
+        zh: "`off-hours`：工作日上班的整点。"
+      - key: flags.work_ends
+        default: {en: "`20`", zh: "`20`"}
+        en: "`off-hours`: hour at which work ends."
+        zh: "`off-hours`：下班的整点。"
+      - key: flags.night_starts
+        default: {en: "`22`", zh: "`22`"}
+        en: "`off-hours`: hour at which the night starts."
+        zh: "`off-hours`：夜间开始的整点。"
+      - key: flags.night_cases
+        default: {en: "`1`", zh: "`1`"}
+        en: "`off-hours`: cases at night within eight hours."
+        zh: "`off-hours`：八小时内的夜间办件数。"
+      - key: flags.off_hours_cases
+        default: {en: "`2`", zh: "`2`"}
+        en: "`off-hours`: cases at other times outside working hours within eight hours."
+        zh: "`off-hours`：八小时内其他非工作时间的办件数。"
+
   - title: {en: Storage, zh: 存储}
     keys:
       - key: data
