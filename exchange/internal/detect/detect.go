@@ -150,21 +150,22 @@ func (d *Detector) Run(ctx context.Context) {
 // Process evaluates the inbox and stores what changed. After an error, the next call tries again.
 func (d *Detector) Process(ctx context.Context) error {
 	var days calendar.Calendar
+	var err error
 	busy := d.inbox.length() > 0
 	if busy {
-		var err error
-		if days, err = d.cfg.Calendar(ctx); err != nil {
-			return fmt.Errorf("read the working calendar: %w", err)
-		}
+		days, err = d.cfg.Calendar(ctx)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.applyErasures()
-	var err error
-	if busy {
+	if err != nil {
+		err = fmt.Errorf("read the working calendar; keeping the previous one: %w", err)
+	} else if busy {
 		d.engine.SetCalendar(days)
-		err = d.evaluate()
 	}
+	if busy {
+		err = errors.Join(err, d.evaluate())
+	}
+	d.applyErasures()
 	return errors.Join(err, d.save())
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/party"
@@ -21,6 +22,8 @@ const (
 	maxInbox = 8192
 	// maxEarly bounds the details that wait for their entry. The oldest are dropped; the entry brings them again.
 	maxEarly = 4096
+	// basisHistory is how far back a replay decodes legal bases, which is most of an event's cost.
+	basisHistory = 60 * 24 * time.Hour
 )
 
 // An arrival is the detail of an access or, if it has none, an audited read by this department.
@@ -159,7 +162,10 @@ func (d *Detector) accessEvent(row exchange.LedgerRow, detail *ledger.Body) misu
 		Actor:   misuse.Actor{Dept: row.Requester, Name: string(detail.Operator)},
 		Subject: binary.BigEndian.Uint64(tag[:]), Organisation: detail.Subject.Kind == exchange.Organisation,
 		Holder: row.Holder, Item: detail.Item, Case: detail.Case, Outcome: row.Outcome,
-		Approved: detail.Supervisor != "", Basis: basisOf(detail)}
+		Approved: detail.Supervisor != "", Basis: misuse.Basis{ID: detail.Authority}}
+	if row.Index >= d.cursor.atStart || d.cfg.Clock().Sub(row.Time) < basisHistory {
+		e.Basis = basisOf(detail)
+	}
 	if w, listed := d.watched[tag]; listed {
 		e.Watched = row.Index >= w.From && row.Time.Before(w.expires())
 	}
