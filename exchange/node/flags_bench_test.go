@@ -48,7 +48,8 @@ func BenchmarkFlags(b *testing.B) {
 		for range clients {
 			wg.Go(func() {
 				for q := range questions {
-					if a, err := housing.Ask(b.Context(), client.NewKey(), q); err != nil || a.Outcome != exchange.Allowed {
+					a, err := housing.Ask(b.Context(), client.NewKey(), q)
+					if err != nil || a.Outcome != exchange.Allowed {
 						b.Errorf("%s: %v", a.Outcome, err)
 					}
 				}

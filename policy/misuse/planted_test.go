@@ -9,7 +9,7 @@ import (
 
 const plantedPerKind = 8
 
-// Two further kinds of misuse look like ordinary work. They are planted and reported, but no rule is meant to find them.
+// Two further kinds of misuse look like ordinary work. They are planted and reported, but no rule aims at them.
 const (
 	singleLookup = "single look-up"
 	drip         = "one or two a day"

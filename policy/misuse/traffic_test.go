@@ -30,7 +30,8 @@ type item struct {
 
 func items() []item {
 	return []item{{"gongan", "identity/household", .9, .01}, {"minzheng", "civil/marriage", .5, .3},
-		{"ziran", "estate/property", .35, .85}, {"shuiwu", "tax/income", .25, .12}, {"canlian", "aid/disability", .02, .4}}
+		{"ziran", "estate/property", .35, .85}, {"shuiwu", "tax/income", .25, .12},
+		{"canlian", "aid/disability", .02, .4}}
 }
 
 type job int

@@ -160,7 +160,8 @@ func (s *site) read(n int, edits ...func(*ledger.Body)) {
 func (s *site) erase(first, last uint64) {
 	for _, told := range s.entries[first : last+1] {
 		delete(s.bodies, told.Index)
-		s.deliver(s.append(ledger.Entry{Erase: &ledger.Erase{Holder: "minzheng", Entry: told.Entry.ID}}, ledger.Committed))
+		erasure := ledger.Entry{Erase: &ledger.Erase{Holder: "minzheng", Entry: told.Entry.ID}}
+		s.deliver(s.append(erasure, ledger.Committed))
 	}
 }
 
@@ -299,7 +300,8 @@ func TestMute(t *testing.T) {
 	s.ok(s.Mute(ctx, "audit", id, "延期", until.Add(time.Hour)))
 	s.ok(s.Unmute(ctx, "security", id))
 	f := s.start().wants("open watch-listed 1", "open bulk-reads 25")[1]
-	if len(f.Mutes) != 2 || f.Mutes[0].Reason != "年度复核" || f.Mutes[1].By != "audit" || f.Mutes[1].LiftedBy != "security" {
+	if len(f.Mutes) != 2 || f.Mutes[0].Reason != "年度复核" || f.Mutes[1].By != "audit" ||
+		f.Mutes[1].LiftedBy != "security" {
 		t.Errorf("got %+v", f.Mutes)
 	}
 }
@@ -336,7 +338,8 @@ func TestErasureAndExpiry(t *testing.T) {
 	s.erase(12, 16)
 	s.ok(s.Process(ctx))
 	f := s.start().wants("closed case-subjects 0")[0]
-	if text := fmt.Sprintf("%+v %+v", f, *s.flags[0]); strings.Contains(strings.ToLower(text), "secret") || f.Unit != "" {
+	text := fmt.Sprintf("%+v %+v", f, *s.flags[0])
+	if strings.Contains(strings.ToLower(text), "secret") || f.Unit != "" {
 		t.Errorf("after the erasure: %s", text)
 	}
 
@@ -405,8 +408,9 @@ func TestQueries(t *testing.T) {
 	if got := fmt.Sprint(operators); got != "[op-4 op-3 op-2 op-1 op-0]" {
 		t.Errorf("pages: %s", got)
 	}
-	for q, want := range map[exchange.FlagQuery]int{{Rule: "bulk-reads"}: 2, {Department: "zhujian", Operator: "op-1"}: 1,
-		{Department: "minzheng"}: 0, {From: s.now}: 1, {To: s.now}: 4, {State: exchange.FlagMuted}: 0} {
+	for q, want := range map[exchange.FlagQuery]int{{Rule: "bulk-reads"}: 2,
+		{Department: "zhujian", Operator: "op-1"}: 1,
+		{Department: "minzheng"}:                  0, {From: s.now}: 1, {To: s.now}: 4, {State: exchange.FlagMuted}: 0} {
 		if n, err := s.Count(ctx, q); err != nil || n.ByState[exchange.FlagOpen] != want {
 			t.Errorf("%+v: %v, %v", q, n, err)
 		}
@@ -474,7 +478,8 @@ func TestWhatTheRulesAreTold(t *testing.T) {
 	}
 	for code, want := range map[exchange.Code][2]bool{exchange.DenyField: {true, false},
 		exchange.DenySupervisor: {false, false}, exchange.DenyWithdrawn: {true, true}} {
-		e := s.accessEvent(exchange.LedgerRow{}, &ledger.Body{Supervisor: "b", Reasons: []exchange.Reason{{Code: code}}})
+		e := s.accessEvent(exchange.LedgerRow{}, &ledger.Body{Supervisor: "b",
+			Reasons: []exchange.Reason{{Code: code}}})
 		if got := [2]bool{e.Approved, e.Withdrawn}; got != want {
 			t.Errorf("%s: approved and withdrawn are %v, want %v", code, got, want)
 		}

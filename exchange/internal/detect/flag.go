@@ -128,7 +128,9 @@ func (d *Detector) flagFor(finding misuse.Finding, now time.Time) *flag {
 
 // position returns where a flag is in d.flags, or would be.
 func (d *Detector) position(id ledger.ID) (int, bool) {
-	return slices.BinarySearchFunc(d.flags, id, func(f *flag, id ledger.ID) int { return bytes.Compare(f.ID[:], id[:]) })
+	return slices.BinarySearchFunc(d.flags, id, func(f *flag, id ledger.ID) int {
+		return bytes.Compare(f.ID[:], id[:])
+	})
 }
 
 func (d *Detector) insert(f *flag) {

@@ -16,5 +16,6 @@ func TestFormat(t *testing.T) {
 			Rows: []misuse.Evidence{{Row: 6, Time: 7}}, Unlisted: misuse.Evidence{Row: 8, Time: 9},
 			Reasons: []misuse.Reason{{Rule: misuse.BulkReads, Variant: misuse.AboveUsual, Observed: 70, Threshold: 60,
 				Window: time.Hour, Base: 10}}}})
-	golden.Whole(t, "watch", watch{ID: ledger.ID{1}, Mask: "1101**002X", Note: "note", By: "security", Added: 2, From: 3})
+	golden.Whole(t, "watch", watch{ID: ledger.ID{1}, Mask: "1101**002X", Note: "note", By: "security",
+		Added: 2, From: 3})
 }

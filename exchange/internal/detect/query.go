@@ -36,7 +36,8 @@ func (d *Detector) Flags(_ context.Context, q exchange.FlagQuery) (list []exchan
 	if q.Page.Cursor != "" {
 		id, err := ledger.ParseID(q.Page.Cursor)
 		if err != nil {
-			return nil, "", invalid(op, "/cursor", "the cursor was not issued by this node", "start again without a cursor")
+			return nil, "", invalid(op, "/cursor", "the cursor was not issued by this node",
+				"start again without a cursor")
 		}
 		end, _ = d.position(id)
 	}

@@ -51,6 +51,12 @@ func TestFlags(t *testing.T) {
 	muteAndUnmute(b)
 	watchList(w, b.newTab(), people[12])
 	revealInBulk(w, b)
+	b.open("/console/flags?rule=bulk-reads")
+	b.click("#flags a")
+	b.click("#open-review")
+	b.await("/console/flags?state=in_review", "核查中 1")
+	b.click("#flags a")
+	b.wants("该预警正在核查中")
 	dailySample(w, b, 13)
 }
 
@@ -149,4 +155,7 @@ func dailySample(w world, b *tab, accesses int) {
 	if len(want) > 0 {
 		w.t.Errorf("the sample lacks the entries %v:\n%s", want, b.text())
 	}
+	b.fill(`[name=entry]`, "")
+	b.click("#open-review")
+	b.until(`location.pathname.startsWith("/console/reviews/")`)
 }
