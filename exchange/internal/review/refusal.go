@@ -9,8 +9,7 @@ import (
 	"xinqiao/exchange/normalize"
 )
 
-// A Refusal is why an officer's step was not taken. It is a key for the console, which explains it in the officer's
-// language.
+// A Refusal is why an officer's step was not taken. The console explains it in the officer's language.
 type Refusal string
 
 // The refusals.
@@ -34,10 +33,21 @@ const (
 
 func (r Refusal) Error() string { return "review step refused: " + string(r) }
 
+// Key names the console's text for the refusal.
+func (r Refusal) Key() string { return "review.refused." + string(r) }
+
 // MaxText limits a question, justification or reason, in characters.
 const MaxText = 2000
 
 var identityNumber = regexp.MustCompile(`(^|\D)[1-9]\d{5}(19|20)\d\d[01]\d[0-3]\d{4}[\dXx](\D|$)`)
+
+// narrow maps a full-width letter or digit to ASCII.
+func narrow(r rune) rune {
+	if r >= '！' && r <= '～' {
+		return r - '！' + '!'
+	}
+	return r
+}
 
 // CleanText returns an officer's text with Unix line ends and without surrounding space. It refuses a text that
 // would display misleadingly or that contains an identity number: texts reach log platforms and the ledger.
@@ -51,7 +61,7 @@ func CleanText(text string, limit int) (string, error) {
 		return "", ErrLongText
 	case !utf8.ValidString(text) || strings.ContainsFunc(text, hidden):
 		return "", ErrCharacters
-	case identityNumber.MatchString(normalize.Text(text)):
+	case identityNumber.MatchString(strings.Map(narrow, text)):
 		return "", ErrIdentifier
 	}
 	return text, nil
