@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fxamacker/cbor/v2"
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/crypto/canon"
@@ -327,12 +326,11 @@ func (w casework) restoresAndErases(kept, erased string, access uint64) {
 // detectsChangedVerdict edits the stored case as the node's operator could.
 func (w casework) detectsChangedVerdict(id string) {
 	cfg, _ := node.ReviewConfigs(w.Nodes[demo.Zhujian])
-	table := records.NewTable[map[int]cbor.RawMessage](cfg.DB, "review", records.UntilExpired, records.Emptied)
+	table := records.NewTable[map[int]any](cfg.DB, "review", records.UntilExpired, records.Emptied)
 	stored, _, err := table.Get([]byte(id))
 	w.check(err)
-	const steps = 9
-	stored[steps] = bytes.ReplaceAll(stored[steps], append([]byte{5}, canon.MustMarshal("misuse")...),
-		append([]byte{5}, canon.MustMarshal("justified")...))
+	const stepsKey, proposal, verdictKey = 9, 2, uint64(5)
+	stored[stepsKey].([]any)[proposal].(map[any]any)[verdictKey] = "justified"
 	w.check(table.Put([]byte(id), stored))
 	r, err := review.New(cfg).Get(w.t.Context(), id)
 	if err != nil || r.Verdict != exchange.VerdictJustified || r.Commitment.State != exchange.CommitmentMismatch {

@@ -31,6 +31,7 @@ const (
 	ErrNotServing   Refusal = "not_serving"
 )
 
+// Error names the refusal for a log.
 func (r Refusal) Error() string { return "review step refused: " + string(r) }
 
 // Key names the console's text for the refusal.
