@@ -119,6 +119,9 @@ func NextRoster(
 	return r, nil
 }
 
+// Tickets returns the tickets of everybody on this roster or on the one that it replaces.
+func (r *RosterSigning) Tickets() []authority.Ticket { return r.tickets }
+
 // Sign is Signing.Sign, and keeps the names for the second administrator and for the node.
 func (r *RosterSigning) Sign(by rule.Signer) error {
 	if err := r.Signing.Sign(by); err != nil {

@@ -37,6 +37,7 @@ type Signing struct {
 	Second   bool              // another administrator has signed it already
 
 	next   rule.Signed
+	last   *rule.Signed // nil without Last
 	dir    string
 	engine gm.Engine
 	now    time.Time
@@ -130,6 +131,7 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 	next := &Signing{Kind: kind, Files: files, dir: d.dir, engine: d.engine, now: d.now, known: d.known}
 	if proven {
 		m.Previous, next.Last, next.Before = d.engine.Sum(last.Manifest), last.Files, was.Version
+		next.last = &last
 	}
 	next.Manifest = m
 	if next.next, err = rule.NewSigned(d.engine, m, files); err != nil {
@@ -152,6 +154,9 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 	}
 	return next, nil
 }
+
+// Bundle returns the bundle with its signatures so far, and the version that it replaces, or nil.
+func (s *Signing) Bundle() (next rule.Signed, previous *rule.Signed) { return s.next, s.last }
 
 // Sign adds a signature and writes the bundle where the second administrator finds it, or
 // where the node does.

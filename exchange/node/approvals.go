@@ -4,9 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"time"
 
 	"xinqiao/exchange/console"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/approval"
 	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/node/internal/host"
 )
 
 // approving assembles signing requests and approvals.
@@ -21,9 +25,11 @@ func (a *approving) open(n *Node) (extension, error) {
 	var stop context.CancelFunc
 	a.stopping, stop = context.WithCancel(context.Background())
 	a.node, a.requests = n, signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
+	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log,
+		Records: n.oversight.records, Publisher: n.publisher, RulesDir: h.Config.Rules, Drafts: drafts{h}})
 	return extension{
 		run:     func(ctx context.Context) { <-ctx.Done(); stop() },
-		console: func(c *console.Config) { c.Signatures = a.requests },
+		console: func(c *console.Config) { c.Signatures, c.Approvals = a.requests, approvals },
 		routes:  func(mux *http.ServeMux) { mux.HandleFunc("POST "+signing.CommandPath, a.serveCommand) },
 	}, nil
 }
@@ -53,4 +59,24 @@ func (a *approving) serveCommand(w http.ResponseWriter, r *http.Request) {
 		a.node.host.Log.Info("signing request answered", "officer", by.ID, "verb", command.Verb, "state", receipt.State)
 	}
 	answerWord(w, reply)
+}
+
+// drafts reads the department's unsigned rules and roster from the node's files.
+type drafts struct{ host *host.Host }
+
+func (d drafts) RuleBook(s governance.Standing) (governance.RuleBook, error) {
+	return host.ReadRuleBook(d.host.Config, "", s)
+}
+
+// Roster rereads the configuration file, because operators are edited without a restart.
+func (d drafts) Roster(s governance.Standing, now, until time.Time) (*governance.RosterSigning, error) {
+	cfg := d.host.Config
+	if file := host.ConfigFile(cfg); file != "" {
+		edited, err := host.Load(file)
+		if err != nil {
+			return nil, err
+		}
+		cfg.Operators = edited.Operators
+	}
+	return host.NextRoster(d.host.ID.Engine, cfg, s, now, until)
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
 	"xinqiao/exchange"
@@ -42,11 +44,11 @@ func writeTemp(t *testing.T, name string, content []byte) string {
 // openOffline opens an offline page from disk.
 func (b *tab) openOffline(p offline.Page) {
 	b.t.Helper()
-	page, err := builtPages[p]()
+	content, err := builtPages[p]()
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	b.open("file://" + writeTemp(b.t, p.FileName(), page))
+	b.open("file://" + writeTemp(b.t, p.FileName(), content))
 	b.untilShown("#page")
 }
 
@@ -72,6 +74,9 @@ func (b *tab) choose(selector, path string) {
 // inspectOffline inspects an offline page in Chinese and English.
 func (b *tab) inspectOffline(name string) {
 	b.t.Helper()
+	if _, err := chromedp.Call(b.ctx, page.BringToFront, cdp.Empty{}); err != nil { // a hidden tab paints nothing
+		b.t.Fatal(err)
+	}
 	for range 2 {
 		b.inspect(name)
 		b.press("#language")

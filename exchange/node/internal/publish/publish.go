@@ -29,6 +29,16 @@ func (p *Publisher) Publish(ctx context.Context) ([]admin.Published, error) {
 	return p.publishBundles(ctx, governance.RuleKinds()...)
 }
 
+// PublishKind publishes the signed bundle of one kind.
+func (p *Publisher) PublishKind(ctx context.Context, kind rule.Kind) (err error) {
+	if kind == rule.KindRoster {
+		_, err = p.PublishRoster(ctx)
+	} else {
+		_, err = p.publishBundles(ctx, kind)
+	}
+	return err
+}
+
 func (p *Publisher) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]admin.Published, error) {
 	var list []admin.Published
 	for _, kind := range kinds {

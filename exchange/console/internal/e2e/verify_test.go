@@ -1,0 +1,85 @@
+package e2e
+
+import (
+	"bytes"
+	"encoding/base64"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xinqiao/exchange/internal/offline"
+	"xinqiao/exchange/rejudge"
+)
+
+func TestVerifyPage(t *testing.T) {
+	t.Parallel()
+	b := newBrowser(t)
+	sample := func(name string) []byte {
+		content, err := os.ReadFile(filepath.Join("../../../../ledger/verify/testdata", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return content
+	}
+	good, trust := sample("decisions.zip"), sample("decisions-trust.json")
+	tampered := bytes.Clone(good)
+	tampered[len(tampered)/2] ^= 1
+	b.openOffline(offline.Verify)
+	b.inspect("verify-empty")
+
+	b.drop(map[string][]byte{"a.json": trust})
+	b.until(`document.body.innerText.includes("还需要证据文件")`)
+	for i, c := range []struct {
+		evidence, trust []byte
+		want            string
+	}{
+		{good, trust, "核验通过"},
+		{tampered, trust, "已损坏、不完整或被改动"},
+		{good, sample("trust.json"), "信任文件"},
+		{sample("fork.json"), sample("fork-trust.json"), "已证实台账分叉"},
+	} {
+		name := fmt.Sprintf("evidence-%d.zip", i)
+		b.drop(map[string][]byte{name: c.evidence, "a.json": c.trust})
+		b.until(`document.querySelector(".verdict:is(.ok, .bad, .wait)")?.innerText.includes(` + quote(name) + `)`)
+		if got := eval[string](b, `document.querySelector("#result").innerText`); !strings.Contains(got, c.want) {
+			t.Errorf("case %d: the page says %q, want %q", i, got, c.want)
+		}
+		report, _ := rejudge.Check(bytes.NewReader(c.evidence), int64(len(c.evidence)), c.trust, nil)
+		for _, language := range []string{"zh", "en"} {
+			got := eval[string](b, `document.querySelector("#report").textContent`)
+			if want := rejudge.Text(report, language); got != want {
+				t.Errorf("case %d: the page reports\n%s\nand xqverify\n%s", i, got, want)
+			}
+			if i < 2 {
+				b.inspect(fmt.Sprint("verify-", i))
+			}
+			b.press("#language")
+		}
+	}
+
+	b.choose("#evidence", writeTemp(t, "letter.txt", []byte("not evidence")))
+	b.untilShown("#problem")
+	b.wants("这不是证据文件")
+	b.lacks("已证实台账分叉</h2>")
+
+	if list := b.takeComplaints(); len(list) > 0 {
+		t.Errorf("the browser reports: %q", list)
+	}
+	eval[bool](b, `document.addEventListener("securitypolicyviolation", e => { window.blocked = e.violatedDirective });
+		fetch("data:,x").catch(() => {}), true`)
+	b.until(`window.blocked === "connect-src"`)
+	b.ignoreComplaints()
+}
+
+// drop drops files on the page.
+func (b *tab) drop(files map[string][]byte) {
+	b.t.Helper()
+	script := "{ const dataTransfer = new DataTransfer();"
+	for name, content := range files {
+		script += fmt.Sprintf("dataTransfer.items.add(new File([Uint8Array.from(atob(%q), c => c.charCodeAt(0))], %q));",
+			base64.StdEncoding.EncodeToString(content), name)
+	}
+	eval[bool](b, script+`document.body.dispatchEvent(new DragEvent("drop", {dataTransfer, bubbles: true})) }`)
+}

@@ -1,0 +1,74 @@
+// Package approval lists what waits for a department's owner and security administrator, and carries out their signed
+// decisions: answers to share requests, and new versions of the rules, the restrictions and the roster.
+package approval
+
+import (
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/signing"
+	"xinqiao/policy/rule"
+)
+
+// ErrChanged reports that something is no longer as the officer saw it.
+var ErrChanged = errors.New("it has changed since it was shown")
+
+// Publisher reads and writes the department's facts on the ledger.
+type Publisher interface {
+	Shares(ctx context.Context) (governance.ShareStanding, error)
+	Share(ctx context.Context, a governance.ShareAct) (governance.ShareInfo, error)
+	RuleStanding(ctx context.Context) (governance.Standing, error)
+	PublishKind(ctx context.Context, kind rule.Kind) error
+}
+
+// Drafts reads the texts that the node's administrator edits.
+type Drafts interface {
+	// RuleBook parses the rules and restrictions, and runs their examples.
+	RuleBook(s governance.Standing) (governance.RuleBook, error)
+	// Roster returns nil if the operators match the signed roster.
+	Roster(s governance.Standing, now, until time.Time) (*governance.RosterSigning, error)
+}
+
+// Config is what a Service needs. Every field is required.
+type Config struct {
+	Self      exchange.Dept
+	Engine    gm.Engine
+	Clock     func() time.Time
+	Log       *slog.Logger
+	Records   *records.DB
+	Publisher Publisher
+	Drafts    Drafts
+	RulesDir  string
+}
+
+// Service is safe for concurrent use.
+type Service struct {
+	cfg Config
+	// answers holds the signed answers to share requests. They are about departments, and name no subject.
+	answers records.Table[signing.Signed]
+
+	sharing sync.Mutex // held from checking a share request until it is answered
+	files   sync.Mutex // held while the rules directory is read or written
+}
+
+// New returns a Service, and declares its table.
+func New(cfg Config) *Service {
+	return &Service{cfg: cfg,
+		answers: records.NewTable[signing.Signed](cfg.Records, "statement", records.Indefinite, records.Kept)}
+}
+
+// revision returns a digest that changes with any of the values.
+func (s *Service) revision(values ...any) (string, error) {
+	encoded, err := json.Marshal(values)
+	sum := s.cfg.Engine.Sum(encoded)
+	return hex.EncodeToString(sum[:]), err
+}

@@ -1,0 +1,277 @@
+package approval
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"syscall"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/signing"
+	"xinqiao/policy"
+	"xinqiao/policy/rule"
+)
+
+// Errors of Service.Sign, besides ErrChanged.
+var (
+	ErrReadOnly    = errors.New("the node cannot write to its rules directory")
+	ErrUnpublished = errors.New("the bundle is signed but not published")
+)
+
+// Stage is what a change waits for.
+type Stage string
+
+// The stages.
+const (
+	Current     Stage = "current" // nothing: the texts match the version that was published last
+	Broken      Stage = "broken"  // a repair of the files
+	Unsigned    Stage = "unsigned"
+	HalfSigned  Stage = "half"
+	Unpublished Stage = "unpublished"
+)
+
+// A Change is the state of the rules, the restrictions or the roster.
+type Change struct {
+	Kind     rule.Kind
+	Stage    Stage
+	Version  uint64 // that waits, or the current one; 0 if there is none
+	Problem  error  // of Broken
+	Revision string // changes with the texts and with each signature
+	Renewal  bool   // the texts are unchanged, and their signatures expire soon
+	// Optional marks a roster that differs only because operators are suspended. Signing it would reinstate them.
+	Optional bool
+	Since    time.Time
+	Due      time.Time              // zero without a deadline
+	First    exchange.Administrator // who has signed, of HalfSigned
+
+	Payload signing.Payload         // what the signer page receives
+	Roster  governance.RosterChange // of a roster
+	Rules   []policy.Rule           // those in new or changed files
+	Words   rule.Vocabulary
+
+	sign func(rule.Signer) error
+}
+
+// WaitsFor reports whether an administrator in the role can take the next step.
+func (c Change) WaitsFor(role exchange.AdminRole) bool {
+	signs := role == exchange.OwnerAdmin || role == exchange.SecurityAdmin
+	return signs && (c.Stage == Unsigned || c.Stage == Unpublished || c.Stage == HalfSigned && c.First.Role != role)
+}
+
+// Changes returns the state of each kind of bundle.
+func (s *Service) Changes(ctx context.Context) ([]Change, error) {
+	s.files.Lock()
+	defer s.files.Unlock()
+	return s.changes(ctx, governance.BundleKinds()...)
+}
+
+// Change returns the state of one kind of bundle, or an error of kind NotFound.
+func (s *Service) Change(ctx context.Context, kind rule.Kind) (Change, error) {
+	if !slices.Contains(governance.BundleKinds(), kind) {
+		return Change{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "no such bundle"}
+	}
+	s.files.Lock()
+	defer s.files.Unlock()
+	list, err := s.changes(ctx, kind)
+	if err != nil {
+		return Change{}, err
+	}
+	return list[0], nil
+}
+
+func (s *Service) changes(ctx context.Context, kinds ...rule.Kind) (list []Change, err error) {
+	standing, err := s.cfg.Publisher.RuleStanding(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, kind := range kinds {
+		c := Change{Kind: kind}
+		if err := s.read(&c, standing); err != nil {
+			c = Change{Kind: kind, Stage: Broken, Problem: err}
+		}
+		list = append(list, c)
+	}
+	return list, nil
+}
+
+// read fills in a change of which only the kind is set.
+func (s *Service) read(c *Change, standing governance.Standing) error {
+	now := s.cfg.Clock()
+	until := now.AddDate(1, 0, 0) // as xinqiao policy sign
+	var next *governance.Signing
+	var attached signing.Change
+	if c.Kind == rule.KindRoster {
+		roster, err := s.cfg.Drafts.Roster(standing, now, until)
+		if err != nil {
+			return err
+		}
+		if roster != nil {
+			next, c.sign, c.Roster, attached.Tickets = &roster.Signing, roster.Sign, roster.Change, roster.Tickets()
+		}
+	} else {
+		list, err := governance.Signings(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, standing, now, until)
+		if err != nil {
+			return err
+		}
+		if i := slices.IndexFunc(list, func(g governance.Signing) bool { return g.Kind == c.Kind }); i >= 0 {
+			next, c.sign = &list[i], list[i].Sign
+		}
+	}
+	if next == nil {
+		return s.readSigned(c, standing)
+	}
+	if err := s.parse(c, next, standing); err != nil {
+		return err
+	}
+	return s.describe(c, next, attached, standing)
+}
+
+// readSigned fills in a change whose texts need no signature.
+func (s *Service) readSigned(c *Change, standing governance.Standing) error {
+	_, m, err := governance.ReadSigned(s.cfg.RulesDir, c.Kind)
+	c.Stage, c.Version = Current, standing.Rules.Bundles[c.Kind].Serial
+	if m.Version > c.Version {
+		c.Stage, c.Version = Unpublished, m.Version
+		c.Since, c.Due = signedAt(m)
+	}
+	return err
+}
+
+// signedAt returns when a manifest got its first signature, and the deadline for publishing it.
+func signedAt(m rule.Manifest) (at, due time.Time) {
+	start := time.Unix(m.NotBefore, 0)
+	return start.Add(governance.ClockSkewAllowance), start.Add(rule.PublishWithin)
+}
+
+// parse applies the checks of xinqiao policy sign, and finds the rules that have changed.
+func (s *Service) parse(c *Change, next *governance.Signing, standing governance.Standing) error {
+	var book governance.RuleBook
+	if c.Kind == rule.KindRoster {
+		err := book.LoadBaseline(s.cfg.Self, standing)
+		c.Words = book.Words
+		return err
+	}
+	book, err := s.cfg.Drafts.RuleBook(standing)
+	if err != nil {
+		return err
+	}
+	if _, err := rule.Accesses(book.Rules, book.Baseline, s.cfg.Clock()); err != nil || c.Kind != rule.KindRules {
+		return err
+	}
+	changed := map[string][]byte{}
+	for name, text := range next.Files {
+		if !bytes.Equal(text, next.Last[name]) {
+			changed[name] = text
+		}
+	}
+	book, err = book.Instead(changed)
+	c.Rules, c.Words = book.Rules, book.Words
+	return err
+}
+
+func (s *Service) describe(c *Change, next *governance.Signing, attached signing.Change,
+	standing governance.Standing) (err error) {
+	bundle, previous := next.Bundle()
+	attached.Files, attached.Previous = next.Files, previous
+	if c.Payload, err = signing.NewBundlePayload(bundle.Manifest, attached); err != nil {
+		return err
+	}
+	c.Stage, c.Version = Unsigned, next.Manifest.Version
+	c.Renewal = previous != nil && maps.EqualFunc(next.Files, next.Last, bytes.Equal)
+	if previous != nil {
+		var last rule.Manifest
+		if err := canon.Unmarshal(previous.Manifest, &last); err != nil {
+			return err
+		}
+		if end := time.Unix(last.NotAfter, 0); !s.cfg.Clock().Add(governance.RenewalWindow).Before(end) {
+			c.Due = end
+		}
+	}
+	c.Optional = !next.Second && c.Due.IsZero() && onlyReinstates(c.Roster)
+	// Until the first signature, each reading draws new dates, and new salts for those who join a roster.
+	var content any = next.Files
+	if c.Kind == rule.KindRoster {
+		content = c.Roster
+	}
+	if next.Second {
+		c.Stage, content = HalfSigned, bundle
+		at, due := signedAt(next.Manifest)
+		if c.Since = at; c.Due.IsZero() || due.Before(c.Due) {
+			c.Due = due
+		}
+		for _, a := range standing.Member(s.cfg.Self).Administrators {
+			if bundle.SignedBy(a.Key) {
+				c.First = a
+			}
+		}
+	}
+	c.Revision, err = s.revision(c.Kind, c.Version, next.Manifest.Previous, content)
+	return err
+}
+
+func onlyReinstates(r governance.RosterChange) bool {
+	return len(r.Added) > 0 && len(r.Removed)+len(r.Changed)+r.Unnamed == 0 &&
+		!slices.ContainsFunc(r.Added, func(p governance.Listed) bool { return !p.Suspended })
+}
+
+// Sign adds an administrator's signature of c.Payload to the bundle, and publishes it after the second. It writes the
+// same files as xinqiao policy sign. It returns ErrChanged if the files are no longer as c shows them.
+func (s *Service) Sign(ctx context.Context, c Change, by exchange.Administrator, sig gm.Signature) error {
+	key, err := rule.ReadAdminKey(by.Key)
+	if err != nil {
+		return err
+	}
+	s.files.Lock()
+	defer s.files.Unlock()
+	current, err := s.changes(ctx, c.Kind)
+	if err != nil {
+		return err
+	}
+	if c.sign == nil || current[0].Revision != c.Revision {
+		return ErrChanged
+	}
+	if err := c.sign(presigned{key, sig}); errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
+		s.cfg.Log.Warn("failed to store a signature; let the node write to its rules directory", "err", err)
+		return ErrReadOnly
+	} else if err != nil {
+		return fmt.Errorf("sign %s version %d: %w", c.Kind, c.Version, err)
+	}
+	s.cfg.Log.Info("bundle signed", "kind", c.Kind, "version", c.Version, "administrator", by.ID)
+	if c.Stage != HalfSigned {
+		return nil
+	}
+	return s.publish(ctx, c.Kind)
+}
+
+// Publish publishes a bundle that has both signatures. Its error is ErrUnpublished, with the cause.
+func (s *Service) Publish(ctx context.Context, kind rule.Kind) error {
+	s.files.Lock()
+	defer s.files.Unlock()
+	return s.publish(ctx, kind)
+}
+
+func (s *Service) publish(ctx context.Context, kind rule.Kind) error {
+	if err := s.cfg.Publisher.PublishKind(ctx, kind); err != nil {
+		s.cfg.Log.Warn("failed to publish a signed bundle", "kind", kind, "err", err)
+		return fmt.Errorf("%w: %w", ErrUnpublished, err)
+	}
+	return nil
+}
+
+// presigned is a rule.Signer for a signature that the signer page has made.
+type presigned struct {
+	key gm.PublicKey
+	sig gm.Signature
+}
+
+func (p presigned) Sign(string, []byte) (gm.Signature, error) { return p.sig, nil }
+
+func (p presigned) SignPublic() gm.PublicKey { return p.key }
