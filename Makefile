@@ -19,6 +19,10 @@ SEED        = $(shell date +%s)
 # slower. That its functions share nothing is one test's matter, which `race` runs with all watched.
 RACE        = -race -gcflags='github.com/tjfoc/gmsm/sm...=-race=false'
 
+# The offline pages' programs, which only build for the browser.
+WASM          = GOOS=js GOARCH=wasm
+WASM_PACKAGES = ./exchange/internal/offline/wasm/...
+
 # Programs and tests are compiled alike, so that they share the build cache.
 export GOFLAGS += -trimpath
 # Property tests also assert how often their generators reach each case, so they get a fixed seed. 0 draws a new one.
@@ -40,7 +44,7 @@ GOTEST   = go run .ci/testsum.go go test -json -vet=off -timeout $(TIMEOUT) -p $
 PACKAGES = ./exchange/node ./cmd/xinqiao ./ledger ./ledger/replica ./...
 
 .PHONY: install dist test-install
-.PHONY: help build demo demo-tour test test-all race compat vet check fmt clean
+.PHONY: help build demo demo-tour test test-all race compat vet check check-js fmt clean
 .PHONY: chaos byzantine bitflip evidence-vectors privacy drill decisions
 
 help:
@@ -85,12 +89,13 @@ demo-tour: build
 	@bin/xinqiao demo --tour $(DEMOFLAGS)
 
 fmt:
-	@gofmt -w cmd crypto deploy exchange ledger policy .ci
+	@gofmt -w cmd crypto deploy exchange ledger policy .ci/*.go
 
 vet:
-	@unformatted=$$(gofmt -l cmd crypto deploy exchange ledger policy .ci); \
+	@unformatted=$$(gofmt -l cmd crypto deploy exchange ledger policy .ci/*.go); \
 	if [ -n "$$unformatted" ]; then echo "not formatted, run make fmt: $$unformatted" >&2; exit 1; fi
 	@go vet -tags compat ./... && go vet .ci/testsum.go && go vet .ci/crosscheck.go
+	@$(WASM) go vet $(WASM_PACKAGES)
 
 # The last line counts. In CI a skipped test is a failure. GOGC trades memory for the time of many small heaps.
 test: vet
@@ -106,15 +111,24 @@ race:
 	@$(GOTEST) $(RACE) $(TESTFLAGS) $(PACKAGES)
 
 # Checks that download tools or depend on a vulnerability database.
-check: vet
+check: vet check-js
 	@echo 'go mod verify'
 	@go mod verify
 	@echo 'staticcheck'
 	@go run $(STATICCHECK) -tags compat ./...
+	@go run -exec 'env $(WASM)' $(STATICCHECK) -tests=false $(WASM_PACKAGES)
 	@echo 'oapi-codegen: what integrators make of the contract'
 	@.ci/generate
 	@echo 'govulncheck'
 	@.ci/vulncheck
+
+check-js: .ci/node_modules/.package-lock.json
+	@echo 'eslint, tsc'
+	@.ci/node_modules/.bin/eslint --config .ci/eslint.config.mjs --max-warnings 0 .
+	@.ci/node_modules/.bin/tsc --project .ci
+
+.ci/node_modules/.package-lock.json: .ci/package-lock.json
+	@cd .ci && npm ci
 
 compat: build
 	@OASDIFF=$(OASDIFF) .ci/compat $(RELEASE) $(TESTFLAGS)

@@ -45,16 +45,16 @@ func (f *fromAfar) say(cmd *cobra.Command, do func(*http.Client, *keyring.Keyrin
 	return do(c, keys)
 }
 
-// newLoginCommand returns `xinqiao login`: a one-time link to the ledger pages, for an
-// audit administrator.
+// newLoginCommand returns `xinqiao login`: a one-time link to the console, for any administrator.
 func newLoginCommand() *cobra.Command {
 	var f fromAfar
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "login --node URL --ca FILE --keyring FILE",
 		Short: "Print a one-time login link for the audit console",
 		Long: `Print a one-time link to your department's audit console. You authenticate with a personal key
-that the sharing authority has enrolled for an audit administrator (xinqiao admin). The node's
-operator cannot grant access.`,
+that the sharing authority has enrolled for an administrator (xinqiao admin); its role decides what
+you see. The node's operator cannot grant access. To log in without a terminal, and to sign
+decisions, use the signer page: xinqiao manual govern/signer.`,
 		Example: "  xinqiao login --node https://10.1.0.5:8443 --ca web-ca.pem --keyring audit.xq",
 	}, &f.keyringFlags)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -62,7 +62,7 @@ operator cannot grant access.`,
 			link, err := node.LogIn(cmd.Context(), c, f.node, keys)
 			if err != nil {
 				return &hintError{err,
-					"use the key of this department's audit administrator; see xinqiao member list -o json"}
+					"use the key of one of this department's administrators; see xinqiao member list -o json"}
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), link)
 			notef(cmd, "The link works once, within 10 minutes. Your earlier links stop working.\n")

@@ -23,6 +23,7 @@ for platform; do
 	name=xinqiao_${VERSION}_${os}_$arch
 	echo "building $name" >&2
 	deploy/packaging/stage.sh "$work/$name" /usr/local "$os" "$arch"
+	cp "$work/$name"/share/xinqiao/xinqiao-*.html "$dist" # the same on every platform; officers need nothing else
 	reset_times
 	if [ "$os" = windows ]; then
 		(cd "$work" && find "$name" -type f | sort | zip -qX "$dist/$name.zip" -@)
@@ -42,5 +43,5 @@ for platform; do
 	fi
 	rm -r "${work:?}/$name"
 done
-(cd dist && sha256sum xinqiao_* >SHA256SUMS)
+(cd dist && sha256sum xinqiao[_-]* >SHA256SUMS)
 ls dist

@@ -10,6 +10,8 @@ umask 022
 # The same commit and Go version give the same bytes, whatever the caller's Go settings.
 export CGO_ENABLED=0 GOFLAGS=-trimpath GOAMD64=v1 GOARM64=v8.0 GOEXPERIMENT='' LC_ALL=C
 host_os=$(go env GOHOSTOS) host_arch=$(go env GOHOSTARCH)
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
 
 # put DIRECTORY FILE... copies those of the files that exist.
 put() {
@@ -25,13 +27,16 @@ put() {
 
 mkdir -p "$dir/bin"
 GOOS=$os GOARCH=$arch go build -ldflags='-s -w' -o "$dir/bin/" ./cmd/xinqiao ./cmd/xqverify
-GOOS=$host_os GOARCH=$host_arch go run ./exchange/internal/offline/build "$dir/share/xinqiao" bin/.wasm
+GOOS=$host_os GOARCH=$host_arch go run ./exchange/internal/offline/build "$dir/share/xinqiao" "$scratch"
 
 put share/doc/xinqiao README.md README.zh-CN.md LICENSE deploy/CHANGELOG*.md
 {
 	echo "Go $(go env GOROOT)"
-	GOOS=$os GOARCH=$arch go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}}@{{.Version}} {{.Dir}}{{end}}{{end}}' \
-		./cmd/xinqiao ./cmd/xqverify | sort -u
+	format='{{with .Module}}{{if not .Main}}{{.Path}}@{{.Version}} {{.Dir}}{{end}}{{end}}'
+	{
+		GOOS=$os GOARCH=$arch go list -deps -f "$format" ./cmd/xinqiao ./cmd/xqverify
+		GOOS=js GOARCH=wasm go list -deps -f "$format" ./exchange/internal/offline/wasm/...
+	} | sort -u
 } | while read -r module source; do
 	for file in "$source"/LICEN[CS]E* "$source"/NOTICE* "$source"/COPYING*; do
 		if [ -f "$file" ]; then
@@ -48,8 +53,6 @@ completion() {
 }
 generator=$dir/bin/xinqiao
 if [ "$os/$arch" != "$host_os/$host_arch" ]; then
-	scratch=$(mktemp -d)
-	trap 'rm -rf "$scratch"' EXIT
 	generator=$scratch/xinqiao
 	GOOS=$host_os GOARCH=$host_arch go build -ldflags='-s -w' -o "$generator" ./cmd/xinqiao
 fi

@@ -32,7 +32,7 @@ func TestSignerLogin(t *testing.T) {
 	typed := strings.NewReplacer("https://", "", ".", "。", ":", "：").Replace(url)
 	s.do(chromedp.Focus(chromedp.CSS("#key")), chromedp.KeyEvent(kb.Tab+passphrase+kb.Tab+typed+kb.Enter))
 	s.until(`document.activeElement.id === "login"`)
-	s.wants(url, "审计管理员 audit")
+	s.wants(url, "审计管理员 · audit")
 	s.inspectOffline("signer-unlocked")
 	s.do(chromedp.KeyEvent(kb.Enter))
 	wait.Until(t, "the console opens in a new tab", func() bool {

@@ -1,5 +1,4 @@
 // The signer page: carries messages between the node and the Go program, which holds the key and decides what it signs.
-/* global byId, element, message, setText, showProblem, Problem, Program, readFile, recall, remember, startPage */
 
 /**
  * @typedef {{name: string, removed: boolean, text: string, diff: {op: string, text: string}[] | null}} FileView
@@ -16,6 +15,7 @@
   const requestTimeout = 60_000;
   const connectTimeout = 10_000;
   const retryDelay = 3_000;
+  const pollInterval = 250; // at least, even if the node does not wait
   const armDelay = 600; // a request that has just appeared must not receive a click meant for something else
   const maxKeyFile = 64 << 10;
 
@@ -84,7 +84,7 @@
       const answers = (/** @type {string} */ url) =>
         request(url, {mode: 'no-cors'}, connectTimeout / 2).then(() => true, () => false);
       const port = new URL(this.origin).port ? '' : ':443';
-      const [secure, plain] = await Promise.all([answers(`${this.origin}/healthz`), answers(`http://${this.host}${port}/`)]);
+      const [secure, plain] = await Promise.all([`${this.origin}/healthz`, `http://${this.host}${port}/`].map(answers));
       return new Problem(secure ? 'no-signing' : plain ? 'certificate' : 'unreachable', this.origin);
     }
 
@@ -110,6 +110,11 @@
     return fetch(url, {...options, credentials: 'omit', cache: 'no-store', signal: abort.signal});
   }
 
+  /** @param {number} milliseconds */
+  function sleep(milliseconds) {
+    return new Promise((resolve) => setTimeout(resolve, milliseconds));
+  }
+
   /** @param {SubmitEvent} event */
   async function unlock(event) {
     event.preventDefault();
@@ -118,7 +123,8 @@
     byId('unlocking').hidden = false;
     try {
       const file = await readFile(/** @type {FileList} */ (keyInput.files)[0], maxKeyFile, 'not-keyring');
-      const {host, fingerprint} = await session.program.call('unlock', file, passphraseInput.value, addressInput.value);
+      const {host, fingerprint} =
+        await session.program.call('unlock', file, passphraseInput.value, addressInput.value);
       session.host = host;
       const display = await session.poll(false);
       passphraseInput.value = '';
@@ -177,6 +183,7 @@
   async function watch(watched) {
     for (let failing = false; !watched.closed;) {
       try {
+        const earliest = sleep(pollInterval);
         const display = await watched.poll(!failing);
         if (watched.closed) {
           return;
@@ -186,12 +193,13 @@
         }
         failing = false;
         show(display);
+        await earliest;
       } catch (error) {
         if (!watched.closed && !failing) {
           showProblem(error);
         }
         failing = true;
-        await new Promise((resolve) => setTimeout(resolve, retryDelay));
+        await sleep(retryDelay);
       }
     }
   }
@@ -231,7 +239,8 @@
     if (serial) {
       const heading = element('h2', '', view ? view.title : message('refused'));
       const content = view ? viewElements(view) : [element('p', 'alert', message(refusal))];
-      byId('request').append(element('section', 'card request', [heading, ...content, buttons(serial, view !== null)]));
+      content.push(buttons(serial, view !== null));
+      byId('request').append(element('section', 'card request', [heading, ...content]));
       heading.tabIndex = -1;
       heading.focus();
     }
@@ -267,7 +276,8 @@
    */
   function buttons(serial, signable) {
     const list = (signable ? ['sign', 'decline'] : ['decline']).map((action) => {
-      const button = /** @type {HTMLButtonElement} */ (element('button', action === 'sign' ? 'primary' : '', message(action)));
+      const style = action === 'sign' ? 'primary' : '';
+      const button = /** @type {HTMLButtonElement} */ (element('button', style, message(action)));
       button.id = action;
       button.addEventListener('click', async () => {
         enable(false);
@@ -305,7 +315,8 @@
 
   /** @param {string} state One of Go's signing.State. */
   function showOutcome(state) {
-    const styles = new Map([['done', 'done'], ['running', 'done'], ['declined', 'note'], ['waiting', 'alert'], ['failed', 'alert']]);
+    const styles = new Map(
+      Object.entries({done: 'done', running: 'done', declined: 'note', waiting: 'alert', failed: 'alert'}));
     const box = byId('outcome');
     box.className = styles.get(state) ?? 'note';
     setText(box, message(`outcome.${styles.has(state) ? state : 'unknown'}`));

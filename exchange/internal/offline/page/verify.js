@@ -1,5 +1,4 @@
 // The verify page: passes an evidence file and a trust file to the Go program, and shows its verdict.
-/* global byId, element, message, setText, showProblem, Program, readFile, startPage */
 
 /** @typedef {{proven: boolean, fork: boolean, reason: string, cosigners: number, report: Bilingual}} Verdict */
 
