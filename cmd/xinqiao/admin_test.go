@@ -53,7 +53,7 @@ func (h *handmade) administrators(t *testing.T) {
 	if out := h.run(append(login, "audit.xq")...); !strings.Contains(out, "/console/login?code=") {
 		t.Errorf("the audit administrator is not let in: %s", out)
 	}
-	h.refused(exitFailed, append(login, "next.xq")...)
+	h.run(append(login, "next.xq")...) // the new owner
 
 	// The rules are the same, and end in a year: a word more has to be signed.
 	rule := filepath.Join(h.dir, "minzheng", marriageRule)

@@ -35,9 +35,9 @@ func kinds() []string {
 	return []string{"access", "denials", "emergency", "emergency-review", "authority", "authority-withdrawn",
 		"confirmation", "confirmation-denied", "case", "case-withdrawn", "ack", "disposal", "correction", "erase", "view",
 		"rules", "rules-withdrawn", "restrictions", "restrictions-withdrawn", "roster", "roster-withdrawn", "status",
-		"earlier-status", "systems", "catalogue", "catalogue-withdrawn", "catalogue-review", "share-step", "grant",
-		"grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline", "clock", "recovery",
-		"feature"}
+		"earlier-status", "systems", "verdict", "catalogue", "catalogue-withdrawn", "catalogue-review", "share-step",
+		"grant", "grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline", "clock",
+		"recovery", "feature"}
 }
 
 func readFilter(values url.Values) filter {

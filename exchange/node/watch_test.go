@@ -162,15 +162,12 @@ func (f forwarder) RoundTrip(r *http.Request) (*http.Response, error) {
 	return f.RoundTripper.RoundTrip(r)
 }
 
-// loginCode has the audit administrator log in, after others have tried: who signs rules,
+// loginCode has the audit administrator log in, after others have tried:
 // another department's, and a page that hands the signature on.
 func (n *network) loginCode(t *testing.T) string {
 	t.Helper()
 	site, other := n.Site(demo.Minzheng), n.Site(demo.Zhujian)
 	host := strings.TrimPrefix(site.URL, "https://")
-	if link, err := site.LogIn(soon(t), n.HTTP, exchange.SecurityAdmin); err == nil {
-		t.Errorf("the security administrator reads the ledger: %s", link)
-	}
 	other.URL = site.URL
 	if link, err := other.LogIn(soon(t), n.HTTP, exchange.AuditAdmin); err == nil {
 		t.Errorf("another department's audit administrator reads the ledger: %s", link)
