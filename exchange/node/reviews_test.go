@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -146,6 +147,7 @@ func TestReviewCases(t *testing.T) {
 		Text: "正常办件"})
 	w.take("security", review.Act{Case: second, Action: exchange.StepConfirmed, Seen: 2})
 	w.commitsOnceEnabled(first, second)
+	t.Run("second verifier", func(t *testing.T) { w.provesInPython(t, w.get(first).Commitment.Entry) })
 	w.servesLogPlatform(first, second)
 	w.restoresAndErases(first, second, secondAccess)
 	w.detectsChangedVerdict(first)
@@ -261,6 +263,23 @@ func (w casework) commitsOnceEnabled(ids ...string) {
 	}
 	if rows := w.rows(w.t, demo.Gongan, func(r exchange.LedgerRow) bool { return r.Kind == "verdict" }); len(rows) != 2 {
 		w.t.Errorf("%d verdict entries, want 2", len(rows))
+	}
+}
+
+func (w casework) provesInPython(t *testing.T, entry uint64) {
+	python, err := exec.LookPath("python3")
+	if err != nil {
+		t.Skip("python3 is not installed")
+	}
+	_, evidence := w.Call(t, demo.Gongan, "GET", fmt.Sprint("/api/v1/ledger/evidence?entry=", entry), "", nil)
+	file := filepath.Join(t.TempDir(), "evidence.zip")
+	if err := os.WriteFile(file, evidence, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	out, err := exec.Command(python, "-B", "../../ledger/verify/testdata/verify.py", file,
+		"--trust", filepath.Join(w.NodeDir(demo.Gongan), "../trust.json")).CombinedOutput()
+	if err != nil {
+		t.Errorf("verify.py: %v\n%s", err, out)
 	}
 }
 
