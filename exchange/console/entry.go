@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
-	"strings"
 	"unicode/utf8"
 
 	"xinqiao/exchange"
@@ -104,13 +103,13 @@ func (c *console) reveal(w http.ResponseWriter, r *http.Request) error {
 	if err = cmp.Or(err, form(w, r)); err != nil {
 		return err
 	}
-	reason := strings.Join(strings.Fields(r.PostForm.Get("reason")), " ")
-	if n := utf8.RuneCountInString(reason); n < minReason || n > maxReason || !utf8.ValidString(reason) {
+	reason, fault := audit.CleanText(r.PostForm.Get("reason"), maxReason)
+	if fault != "" || utf8.RuneCountInString(reason) < minReason {
 		view, err := c.readEntry(r)
 		if err != nil {
 			return err
 		}
-		view.Reason, view.Refused = reason, refusal(c.text(r, "reveal.bad", minReason, maxReason))
+		view.Reason, view.Refused = r.PostForm.Get("reason"), refusal(c.text(r, "reveal.bad", minReason, maxReason))
 		return c.page(w, r, http.StatusBadRequest, "entry", view)
 	}
 	if _, err := c.cfg.Audit.Reveal(r.Context(), visitOf(r).officer, index, reason); err != nil {

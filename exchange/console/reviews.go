@@ -190,11 +190,6 @@ type reviewView struct {
 	typed    url.Values // the refused form
 }
 
-// LastDay returns the last day before a deadline at midnight.
-func (frame) LastDay(end time.Time) string {
-	return end.Add(-time.Second).In(exchange.Zone()).Format(time.DateOnly)
-}
-
 // Typed returns what a refused form of an action had in a field.
 func (v reviewView) Typed(action exchange.ReviewAction, field string) string {
 	if v.typed.Get("action") != string(action) {

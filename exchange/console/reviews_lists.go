@@ -12,14 +12,12 @@ import (
 // A listPeriod narrows a list of cases or emergencies to [From, To). The zero value has every time.
 type listPeriod struct{ From, To time.Time }
 
-const listPeriodLayout = "2006-01-02T15:04"
-
 func listPeriodOf(q url.Values) (p listPeriod, err error) {
 	if !q.Has("from") && !q.Has("to") {
 		return p, nil
 	}
-	if p.From, err = time.ParseInLocation(listPeriodLayout, q.Get("from"), exchange.Zone()); err == nil {
-		p.To, err = time.ParseInLocation(listPeriodLayout, q.Get("to"), exchange.Zone())
+	if p.From, err = time.ParseInLocation(inputTime, q.Get("from"), exchange.Zone()); err == nil {
+		p.To, err = time.ParseInLocation(inputTime, q.Get("to"), exchange.Zone())
 	}
 	if err != nil || !p.From.Before(p.To) {
 		return p, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "malformed period", Err: err}
@@ -32,8 +30,8 @@ func (p listPeriod) has(t time.Time) bool {
 }
 
 func (p listPeriod) query() string {
-	return url.Values{"from": {p.From.In(exchange.Zone()).Format(listPeriodLayout)},
-		"to": {p.To.In(exchange.Zone()).Format(listPeriodLayout)}}.Encode()
+	return url.Values{"from": {p.From.In(exchange.Zone()).Format(inputTime)},
+		"to": {p.To.In(exchange.Zone()).Format(inputTime)}}.Encode()
 }
 
 // A listPager has the addresses of the neighbouring pages, or "" where there is none.

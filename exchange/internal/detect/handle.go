@@ -6,10 +6,9 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/audit"
 )
 
 const (
@@ -111,16 +110,10 @@ func conflict(op string, f *flag, now time.Time) error {
 		Msg: "the flag's state is " + string(f.state(now)), Hint: "read the flag again: somebody may have handled it"}
 }
 
-// cleanText trims an officer's text. It refuses one that is empty or too long, or has control characters other than
-// line breaks and tabs.
 func cleanText(op, pointer, text string) (string, error) {
-	text = strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n"))
-	hidden := func(r rune) bool {
-		return r != '\n' && r != '\t' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r))
-	}
-	if text == "" || !utf8.ValidString(text) || utf8.RuneCountInString(text) > MaxText ||
-		strings.ContainsFunc(text, hidden) {
-		return "", invalid(op, pointer, "the text is empty, too long or has control characters",
+	text, fault := audit.CleanText(text, MaxText)
+	if fault != "" {
+		return "", invalid(op, pointer, "the text is empty or too long, or has control characters or an identity number",
 			fmt.Sprintf("write 1 to %d characters of plain text", MaxText))
 	}
 	return text, nil

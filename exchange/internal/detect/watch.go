@@ -52,7 +52,8 @@ func (d *Detector) Watch(ctx context.Context, officer, subject, note string) err
 		return invalid(op, "/subject", "the identifier is not a valid citizen number or credit code",
 			"check it for a typo")
 	}
-	note, err := cleanText(op, "/note", note)
+	mask, tag := audit.Mask(subject), d.tag(subject)
+	note, err := cleanText(op, "/note", strings.ReplaceAll(note, subject, mask))
 	if err != nil {
 		return err
 	}
@@ -63,9 +64,7 @@ func (d *Detector) Watch(ctx context.Context, officer, subject, note string) err
 	if err := d.recordUse(ctx, officer, "watched", id.String(), 1); err != nil {
 		return err
 	}
-	mask, tag := audit.Mask(subject), d.tag(subject)
-	w := watch{ID: id, Mask: mask, Note: strings.ReplaceAll(note, subject, mask), By: officer,
-		Added: d.cfg.Clock().UnixMilli(), From: d.cfg.Ledger.Size()}
+	w := watch{ID: id, Mask: mask, Note: note, By: officer, Added: d.cfg.Clock().UnixMilli(), From: d.cfg.Ledger.Size()}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if earlier, listed := d.watched[tag]; listed {

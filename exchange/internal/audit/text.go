@@ -1,0 +1,50 @@
+package audit
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"xinqiao/exchange/normalize"
+)
+
+// A TextFault is why an officer's text is refused.
+type TextFault string
+
+// The faults.
+const (
+	NoText     TextFault = "no_text"
+	LongText   TextFault = "long_text"
+	Characters TextFault = "characters"
+	Identifier TextFault = "identifier"
+)
+
+var identityNumber = regexp.MustCompile(`(^|\D)[1-9]\d{5}(19|20)\d\d[01]\d[0-3]\d{4}[\dXx](\D|$)`)
+
+// narrow maps a full-width letter or digit to ASCII.
+func narrow(r rune) rune {
+	if r >= '！' && r <= '～' {
+		return r - '！' + '!'
+	}
+	return r
+}
+
+// CleanText returns an officer's text with Unix line ends and without surrounding space, or a fault. It refuses more
+// than limit characters, characters that would display misleadingly, and identity numbers: such texts reach log
+// platforms, and may outlast an erasure.
+func CleanText(text string, limit int) (string, TextFault) {
+	text = normalize.Trim(strings.ReplaceAll(text, "\r\n", "\n"))
+	hidden := func(r rune) bool { return r != '\n' && r != '\t' && unicode.In(r, unicode.Cc, unicode.Bidi_Control) }
+	switch {
+	case text == "":
+		return "", NoText
+	case utf8.RuneCountInString(text) > limit:
+		return "", LongText
+	case !utf8.ValidString(text) || strings.ContainsFunc(text, hidden):
+		return "", Characters
+	case identityNumber.MatchString(strings.Map(narrow, text)):
+		return "", Identifier
+	}
+	return text, ""
+}
