@@ -67,6 +67,8 @@ func (b *tab) pause() {
 
 func answerShares(w world, b *tab, s signerTab) {
 	approved, refused := w.requestShare(demo.Renshe), w.requestShare(demo.Gongan)
+	b.open("/console/")
+	b.require(`a[href="` + approved + `"]`)
 	b.open(approvalsPage)
 	b.wants("申请共享婚姻登记信息", "截止")
 	b.inspectBoth("approvals")
@@ -218,6 +220,8 @@ func signRoster(w world, b *tab, s signerTab) {
 	}
 	b.open(approvalsPage)
 	b.wants("有经办人被暂停")
+	b.open("/console/")
+	b.lacks(rosterPage) // nobody is urged to lift a suspension
 
 	w.edit("node.yaml", "op-0502", "op-0777")
 	b.open(rosterPage)
@@ -227,7 +231,7 @@ func signRoster(w world, b *tab, s signerTab) {
 	s.sign(b, "op-0777", "op-0502", "将恢复权限："+string(clerk))
 
 	w.switchUser(s, b, demo.Minzheng, exchange.SecurityAdmin)
-	b.open(rosterPage)
+	b.click(`a[href="` + rosterPage + `"]`)
 	b.click("#sign")
 	s.sign(b, "op-0777")
 	b.wants("第 2 版已发布")
