@@ -13,7 +13,8 @@ import (
 func TestDecode(t *testing.T) {
 	t.Parallel()
 	path, passphrase := filepath.Join(t.TempDir(), "keys.xq"), []byte("口令")
-	created, err := keyring.CreateWithCost(path, passphrase, gm.Emmansun(), keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1})
+	cheap := keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}
+	created, err := keyring.CreateWithCost(path, passphrase, gm.Emmansun(), cheap)
 	if err != nil {
 		t.Fatal(err)
 	}

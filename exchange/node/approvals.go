@@ -25,8 +25,8 @@ func (a *approving) open(n *Node) (extension, error) {
 	var stop context.CancelFunc
 	a.stopping, stop = context.WithCancel(context.Background())
 	a.node, a.requests = n, signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
-	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log,
-		Records: n.oversight.records, Publisher: n.publisher, RulesDir: h.Config.Rules, Drafts: drafts{h}})
+	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
+		Log: h.Log, Records: n.oversight.records, Publisher: n.publisher, RulesDir: h.Config.Rules, Drafts: drafts{h}})
 	return extension{
 		run:     func(ctx context.Context) { <-ctx.Done(); stop() },
 		console: func(c *console.Config) { c.Signatures, c.Approvals = a.requests, approvals },

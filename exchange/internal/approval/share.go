@@ -75,7 +75,7 @@ func (s *Service) Share(ctx context.Context, id string) (Share, error) {
 	}
 	i := slices.IndexFunc(list, func(info governance.ShareInfo) bool { return info.ID == id })
 	if i < 0 {
-		return Share{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "no such share request"}
+		return Share{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "no such request"}
 	}
 	share := Share{ShareInfo: list[i], Signers: make([]signing.Signed, len(list[i].Steps)), standing: standing}
 	for step := range share.Steps {

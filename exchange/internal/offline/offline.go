@@ -123,7 +123,7 @@ func assemble(p Page, program, runtime []byte) ([]byte, error) {
 
 // catalogue returns the messages of a page, with those that both pages use.
 func catalogue(p Page) (lang.Catalogue, error) {
-	messages, err := lang.Load(files, "page/i18n/common")
+	messages, err := lang.Load(files, "page/i18n/frame")
 	if err != nil {
 		return nil, err
 	}

@@ -29,7 +29,8 @@ func newSession(t testing.TB) *Session {
 
 func inbox(domain, verdict string) []byte {
 	body := signing.Statement{Kind: "verdict", Fields: []signing.Field{{Name: "verdict", Value: verdict}}}.Encode()
-	return must(json.Marshal(signing.Inbox{Officer: "audit", ID: "1", Payload: signing.Payload{Domain: domain, Body: body}}))
+	payload := signing.Payload{Domain: domain, Body: body}
+	return must(json.Marshal(signing.Inbox{Officer: "audit", ID: "1", Payload: payload}))
 }
 
 func TestSignsOnlyWhatItShowed(t *testing.T) {

@@ -117,7 +117,8 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 	// A suspension strikes a digest, so the same line under a new digest lifts it.
 	for _, digest := range next.Digests {
 		if _, same := slices.BinarySearch(oldLines, is[digest]); same && was[digest] == "" {
-			view.Warnings = append(view.Warnings, v.format("warning.reinstated", Visible(strings.TrimSpace(is[digest]))))
+			person := Visible(strings.TrimSpace(is[digest]))
+			view.Warnings = append(view.Warnings, v.format("warning.reinstated", person))
 		}
 	}
 	file := func(lines []string) map[string][]byte {

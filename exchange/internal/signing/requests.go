@@ -76,7 +76,8 @@ type Requests struct {
 
 // NewRequests returns an empty set of requests for a node of the ledger origin.
 func NewRequests(e gm.Engine, origin string, clock func() time.Time) *Requests {
-	return &Requests{engine: e, origin: origin, clock: clock, latest: map[string]*Status{}, changed: make(chan struct{})}
+	return &Requests{engine: e, origin: origin, clock: clock, latest: map[string]*Status{},
+		changed: make(chan struct{})}
 }
 
 // Origin returns the ledger's origin, for statements.

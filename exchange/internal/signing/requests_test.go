@@ -27,7 +27,8 @@ type officer struct {
 
 func newOfficer(id string) officer {
 	keys := must(keyring.Generate(gm.Emmansun()))
-	return officer{exchange.Administrator{ID: id, Role: exchange.OwnerAdmin, Key: rule.AdminKey(keys.SignPublic())}, keys}
+	key := rule.AdminKey(keys.SignPublic())
+	return officer{exchange.Administrator{ID: id, Role: exchange.OwnerAdmin, Key: key}, keys}
 }
 
 func TestRequestLife(t *testing.T) {
@@ -37,7 +38,7 @@ func TestRequestLife(t *testing.T) {
 		alice, bob := newOfficer("a"), newOfficer("b")
 		var result error
 		runs := 0
-		request := NewStatementRequest(Statement{Kind: "verdict"}, "/back", func(_ context.Context, s Signed) (string, error) {
+		request := NewStatementRequest(Statement{}, "/back", func(_ context.Context, s Signed) (string, error) {
 			if runs++; s.Signer != "a" || s.Verify(gm.Emmansun()) != nil {
 				t.Errorf("the action gets %+v", s)
 			}

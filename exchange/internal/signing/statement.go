@@ -46,7 +46,8 @@ func (s Signed) Verify(e gm.Engine) error {
 	if err != nil {
 		return err
 	}
-	if len(s.Signature) != gm.SignatureSize || !e.Verify(key, gm.Preimage(Domain, s.Statement), gm.Signature(s.Signature)) {
+	if len(s.Signature) != gm.SignatureSize ||
+		!e.Verify(key, gm.Preimage(Domain, s.Statement), gm.Signature(s.Signature)) {
 		return errors.New("the signature does not match the statement")
 	}
 	return nil

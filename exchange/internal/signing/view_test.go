@@ -81,7 +81,8 @@ func TestRuleChangeMatchesManifest(t *testing.T) {
 	next := map[string][]byte{"a.yaml": []byte("x: 9\r\n+y: 2\r\n")}
 	manifest, change := versions(rule.KindRules, last, next, me, 2)
 	honest := must(NewBundlePayload(manifest, change))
-	wantsView(t, honest, me.Key, "a.yaml removed x: 1\na.yaml added x: 9\na.yaml kept +y: 2\nb.yaml removed z: 3\n", "not !")
+	wantsView(t, honest, me.Key, "a.yaml removed x: 1\na.yaml added x: 9\na.yaml kept +y: 2\nb.yaml removed z: 3\n",
+		"not !")
 	wantsView(t, honest, newOfficer("b").Key, "! You did not sign", "a.yaml added +y: 2")
 	wantsView(t, must(NewBundlePayload(versions(rule.KindRules, last, next, me, 99))), me.Key, "this is version 99")
 

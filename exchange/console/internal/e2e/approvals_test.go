@@ -49,8 +49,9 @@ func (w world) requestShare(by exchange.Dept) string {
 	w.t.Helper()
 	info, err := w.Nodes[by].Share(w.t.Context(), governance.ShareAct{Kind: "request", Document: "函〔2026〕12号",
 		Wanted: &governance.CharterGrant{Provider: demo.Minzheng, Requester: by, Item: demo.MarriageRecord,
-			Views: []string{"marital_status:value", "spouse_id_no:compare"}, Purposes: []exchange.Purpose{demo.StoryPurpose},
-			Scenario: "<b>资格审核</b>", Basis: "社会救助暂行办法 第五十八条", From: time.Now(), To: time.Now().AddDate(1, 0, 0)}})
+			Views: []string{"marital_status:value", "spouse_id_no:compare"}, Scenario: "<b>资格审核</b>",
+			Purposes: []exchange.Purpose{demo.StoryPurpose}, Basis: "社会救助暂行办法 第五十八条",
+			From: time.Now(), To: time.Now().AddDate(1, 0, 0)}})
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -80,7 +81,8 @@ func answerShares(w world, b *tab, s signerTab) {
 	b.click("#approve")
 	s.untilShown("#sign")
 	s.inspectOffline("signer-statement")
-	s.answer(b, "#decline")
+	s.press("#decline")
+	b.untilShown("#back") // the waiting page reloads itself
 	b.wants("没有任何改动")
 	b.click("#back")
 	b.fill("#document", "民函〔2026〕7号")
@@ -187,7 +189,8 @@ func signRules(w world, b *tab, s signerTab) {
 	b.click("#sign")
 	s.untilShown("#sign")
 	s.inspectOffline("signer-rules")
-	changed := eval[[]string](s.tab, `[...document.querySelectorAll("del, ins")].map(e => e.tagName + " " + e.textContent)`)
+	changed := eval[[]string](s.tab,
+		`[...document.querySelectorAll("del, ins")].map(e => e.tagName + " " + e.textContent)`)
 	if !slices.Equal(changed, []string{"DEL retain: P30D", "INS retain: P22D"}) {
 		w.t.Errorf("the signer shows the changes %q", changed)
 	}

@@ -147,22 +147,19 @@ func (w world) switchUser(s signerTab, b *tab, dept exchange.Dept, role exchange
 // It returns when b has moved on to the result or shows a failure.
 func (s signerTab) sign(b *tab, texts ...string) {
 	s.t.Helper()
-	s.answer(b, "#sign", texts...)
-}
-
-// answer is sign with the selector of either button.
-func (s signerTab) answer(b *tab, button string, texts ...string) {
-	s.t.Helper()
 	b.until(`document.readyState === "complete"`)
 	address, err := chromedp.Run(b.ctx, chromedp.Evaluate[string]("location.href"))
 	if err == nil && !strings.Contains(address, "/console/signatures/") { // an error means that it is reloading
 		s.t.Fatalf("the console is not waiting for a signature:\n%s", b.text())
 	}
-	s.untilShown(button + ":enabled")
+	s.untilShown("#sign:enabled")
 	s.wants(texts...)
-	s.press(button)
+	s.press("#sign")
 	s.untilShown("#outcome")
 	s.untilShown("#empty")
+	// Saves the wait for the page's own reload. An error means that it is reloading already.
+	_, _ = chromedp.Run(b.ctx, chromedp.Evaluate[bool](
+		`document.querySelector("#signature[data-state=waiting]") && location.reload(), true`))
 	b.until(`document.readyState === "complete" && document.querySelector("main") &&
 		!document.querySelector("#signature[data-state=waiting], #signature[data-state=running]")`)
 }

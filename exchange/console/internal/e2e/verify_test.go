@@ -67,7 +67,7 @@ func TestVerifyPage(t *testing.T) {
 	if list := b.takeComplaints(); len(list) > 0 {
 		t.Errorf("the browser reports: %q", list)
 	}
-	eval[bool](b, `document.addEventListener("securitypolicyviolation", e => { window.blocked = e.violatedDirective });
+	eval[bool](b, `addEventListener("securitypolicyviolation", e => { window.blocked = e.violatedDirective });
 		fetch("data:,x").catch(() => {}), true`)
 	b.until(`window.blocked === "connect-src"`)
 	b.ignoreComplaints()
