@@ -65,8 +65,8 @@ func house() houseRules {
 				"cmd/xinqiao/internal/itemdraft", "cmd/xinqiao/internal/ca", "exchange/governance",
 				"exchange/node/internal/cluster", "exchange/node/internal/host", "exchange/node/internal/maintain",
 				"exchange/node/internal/publish", "exchange/node/internal/query", "exchange/nodetest", "ledger/durable",
-				"cmd/xinqiao/internal/backupdir"},
-			"os/exec":                       {"exchange/demo", "cmd/xinqiao", "cmd/xinqiao/internal/trial"},
+				"cmd/xinqiao/internal/backupdir", "exchange/internal/offline", "exchange/internal/offline/build"},
+			"os/exec":                       {"exchange/demo", "cmd/xinqiao", "cmd/xinqiao/internal/trial", "exchange/internal/offline"},
 			"database/sql":                  {"exchange/source"},
 			"github.com/jackc/pgx":          {"exchange/source"},
 			"github.com/go-sql-driver":      {"exchange/source"},
@@ -81,7 +81,8 @@ func house() houseRules {
 			"go.yaml.in/yaml/v4":            {},
 			"github.com/go-json-experiment": {},
 
-			"github.com/emmansun/gmsm/pkcs7": {"crypto/cert"},
+			"github.com/rogpeppe/go-internal/diff": {"exchange/internal/signing"},
+			"github.com/emmansun/gmsm/pkcs7":       {"crypto/cert"},
 		},
 		closed: map[string][]string{
 			"cmd/xqverify": {"exchange/node", "exchange/broker", "exchange/api", "exchange/peer", "ledger/store", "ledger/replica",
@@ -93,9 +94,10 @@ func house() houseRules {
 			"ledger/receipt.go", "ledger/cosign.go", "ledger/compare.go", "ledger/fork.go",
 			"exchange/internal/records", "exchange/internal/jobs", "exchange/internal/party",
 			"exchange/internal/viewlog", "exchange/internal/correction", "exchange/internal/licence",
-			"exchange/internal/notice", "exchange/internal/consent"},
+			"exchange/internal/notice", "exchange/internal/consent", "policy/misuse", "exchange/internal/audit",
+			"exchange/internal/detect", "exchange/internal/review", "exchange/internal/approval"},
 		skips: []string{"openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl", "java", "go",
-			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat"},
+			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe"},
 	}
 }
 
@@ -103,7 +105,38 @@ func house() houseRules {
 func allowedImports() map[string][]string {
 	all := coreImports()
 	maps.Copy(all, nodeImports())
+	maps.Copy(all, oversightImports())
 	return all
+}
+
+// oversightImports covers the security officers' work: flags, reviews, signatures and the offline pages.
+func oversightImports() map[string][]string {
+	return map[string][]string{
+		"exchange/console/internal/e2e": {},
+		"exchange/internal/approval": {"crypto/canon", "crypto/gm", "exchange", "exchange/governance",
+			"exchange/internal/records", "exchange/internal/signing", "policy", "policy/authority", "policy/rule"},
+		"exchange/internal/audit": {"exchange", "exchange/normalize", "ledger/index", "policy"},
+		"exchange/internal/detect": {"crypto/gm", "exchange", "exchange/internal/audit", "exchange/internal/jobs",
+			"exchange/internal/party", "exchange/internal/records", "exchange/normalize", "ledger", "ledger/index",
+			"policy", "policy/authority", "policy/calendar", "policy/misuse"},
+		"exchange/internal/offline":             {"exchange/lang", "ledger/buildinfo"},
+		"exchange/internal/offline/build":       {"exchange/internal/offline"},
+		"exchange/internal/offline/wasm/bridge": {},
+		"exchange/internal/offline/wasm/signer": {"exchange/internal/offline/wasm/bridge",
+			"exchange/internal/signer"},
+		"exchange/internal/offline/wasm/verify": {"exchange/internal/offline/wasm/bridge", "exchange/lang",
+			"exchange/rejudge", "ledger/verify"},
+		"exchange/internal/review": {"crypto/canon", "crypto/gm", "exchange", "exchange/internal/audit",
+			"exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records",
+			"exchange/internal/signing", "ledger", "policy/authority", "policy/calendar", "policy/profile"},
+		"exchange/internal/review/emergency": {"crypto/canon", "crypto/gm", "exchange",
+			"exchange/internal/consent", "exchange/internal/party", "exchange/internal/records",
+			"exchange/internal/review", "exchange/internal/signing", "ledger", "policy/authority"},
+		"exchange/internal/signer": {"crypto/gm", "crypto/keyring", "exchange/internal/signing", "policy/rule"},
+		"exchange/internal/signing": {"crypto/canon", "crypto/gm", "exchange", "exchange/lang",
+			"policy/authority", "policy/rule"},
+		"policy/misuse": {"exchange", "policy/calendar"},
+	}
 }
 
 // coreImports covers the broker and everything below it.
@@ -159,7 +192,8 @@ func coreImports() map[string][]string {
 		"exchange/source": {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/normalize",
 			"exchange/table", "ledger/durable", "policy"},
 		"exchange/grounds": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material", "exchange/normalize", "ledger", "policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
-		"exchange/rejudge": {"crypto/gm", "exchange", "exchange/grounds", "ledger", "ledger/verify", "policy", "policy/authority", "policy/rule"},
+		"exchange/rejudge": {"crypto/gm", "exchange", "exchange/grounds", "exchange/lang", "ledger",
+			"ledger/verify", "policy", "policy/authority", "policy/profile", "policy/rule"},
 		"exchange/broker": {"crypto/canon", "crypto/envelope", "crypto/gm", "exchange", "exchange/grounds",
 			"exchange/internal/consent", "exchange/internal/correction", "exchange/internal/jobs",
 			"exchange/internal/licence", "exchange/internal/notice", "exchange/internal/party",
@@ -211,7 +245,8 @@ func nodeImports() map[string][]string {
 		"exchange/node/internal/host": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope",
 			"crypto/gm", "crypto/keyring", "exchange", "exchange/admin", "exchange/api", "exchange/broker",
 			"exchange/governance", "exchange/internal/strictyaml", "exchange/peer", "exchange/source", "ledger",
-			"ledger/durable", "ledger/replica", "ledger/store", "policy/authority", "policy/profile", "policy/rule"},
+			"ledger/durable", "ledger/replica", "ledger/store", "policy/authority", "policy/misuse",
+			"policy/profile", "policy/rule"},
 		"exchange/node/internal/maintain": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope",
 			"crypto/gm", "crypto/keyring", "exchange", "exchange/admin", "exchange/governance",
 			"exchange/internal/records", "exchange/internal/recovery", "exchange/node/internal/host",
@@ -226,15 +261,16 @@ func nodeImports() map[string][]string {
 			"exchange/api", "exchange/node/internal/host", "ledger", "ledger/durable"},
 		"exchange/node/internal/query": {"crypto/cert", "crypto/envelope", "crypto/gm", "exchange",
 			"exchange/admin", "exchange/broker", "exchange/governance", "exchange/grounds",
-			"exchange/node/internal/cluster", "exchange/node/internal/host", "ledger", "ledger/archive",
-			"ledger/audit", "ledger/checkpoint", "ledger/index", "ledger/verify", "policy/profile"},
+			"exchange/internal/audit", "exchange/internal/notice", "exchange/lang", "exchange/node/internal/cluster",
+			"exchange/node/internal/host", "ledger", "ledger/archive", "ledger/audit", "ledger/checkpoint",
+			"ledger/index", "ledger/verify", "policy", "policy/authority", "policy/profile", "policy/rule"},
 		"exchange/node/internal/publish": {"crypto/canon", "crypto/gm", "exchange", "exchange/admin",
 			"exchange/broker", "exchange/governance", "exchange/grounds", "exchange/node/internal/cluster",
 			"exchange/node/internal/host", "exchange/node/internal/sources", "exchange/source", "ledger", "policy",
 			"policy/authority", "policy/calendar", "policy/catalogue", "policy/profile", "policy/rule"},
 		"exchange/node/internal/service": {"exchange", "exchange/admin", "exchange/api", "exchange/broker",
-			"exchange/node/internal/cluster", "exchange/node/internal/host", "exchange/node/internal/publish",
-			"exchange/node/internal/query", "policy/authority"},
+			"exchange/internal/review", "exchange/node/internal/cluster", "exchange/node/internal/host",
+			"exchange/node/internal/publish", "exchange/node/internal/query", "policy/authority"},
 		"exchange/node/internal/status": {"crypto/cert", "exchange", "exchange/admin", "exchange/internal/jobs",
 			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/peer", "ledger/replica"},
 
@@ -246,20 +282,26 @@ func nodeImports() map[string][]string {
 
 		// Faces of a node: they decode, call and encode.
 		"exchange/api": {"crypto/gm", "crypto/httpsig", "exchange", "exchange/lang", "exchange/normalize"},
-		"exchange/console": {"crypto/gm", "exchange", "exchange/lang", "exchange/normalize", "ledger/checkpoint",
-			"ledger/merkle"},
+		"exchange/console": {"crypto/gm", "exchange", "exchange/governance", "exchange/internal/approval",
+			"exchange/internal/audit", "exchange/internal/detect", "exchange/internal/review",
+			"exchange/internal/review/emergency", "exchange/internal/signing", "exchange/lang", "exchange/normalize",
+			"ledger/checkpoint", "ledger/merkle", "policy", "policy/authority", "policy/misuse", "policy/rule"},
 		"exchange/client": {"crypto/gm", "crypto/httpsig", "exchange", "exchange/api", "ledger", "ledger/checkpoint", "ledger/merkle"}, // the wire form is the api's
 		"exchange/peer":   {"crypto/canon", "crypto/gm", "exchange", "ledger", "ledger/checkpoint"},
 
 		// Assembly.
 		"exchange/node": {"crypto/cert", "crypto/channel", "crypto/envelope", "crypto/gm", "crypto/keyring",
 			"exchange", "exchange/admin", "exchange/api", "exchange/broker", "exchange/console",
-			"exchange/governance", "exchange/internal/jobs", "exchange/lang", "exchange/node/internal/cluster",
+			"exchange/governance", "exchange/internal/approval", "exchange/internal/audit",
+			"exchange/internal/detect", "exchange/internal/jobs", "exchange/internal/notice",
+			"exchange/internal/records", "exchange/internal/review", "exchange/internal/review/emergency",
+			"exchange/internal/signing", "exchange/lang", "exchange/node/internal/cluster",
 			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/node/internal/publish",
 			"exchange/node/internal/query", "exchange/node/internal/service", "exchange/node/internal/sources",
-			"exchange/node/internal/status", "exchange/node/internal/systemlog", "exchange/peer",
-			"exchange/source", "ledger", "ledger/archive", "ledger/audit", "ledger/buildinfo", "ledger/index",
-			"ledger/replica", "ledger/store", "ledger/verify", "policy", "policy/authority", "policy/rule"},
+			"exchange/node/internal/status", "exchange/node/internal/systemlog", "exchange/peer", "exchange/source",
+			"ledger", "ledger/archive", "ledger/audit", "ledger/buildinfo", "ledger/index", "ledger/replica",
+			"ledger/store", "ledger/verify", "policy", "policy/authority", "policy/calendar", "policy/misuse",
+			"policy/rule"},
 		"exchange/demo": {"crypto/cert", "crypto/gm", "crypto/keyring", "exchange", "exchange/api",
 			"exchange/client", "exchange/lang", "exchange/loopback", "exchange/material", "exchange/node",
 			"exchange/rejudge", "exchange/source", "ledger", "ledger/checkpoint", "ledger/merkle", "ledger/verify",
