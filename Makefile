@@ -38,20 +38,21 @@ LONG = BenchExchange BenchLedger BenchSearch Faults \
 	RealHosts Admit Monitoring FirstTrustFileLasts RestoreAndSystemChanges \
 	EveryFlippedByteOfAFileInsideIsNotProven EveryFlippedByteOfAForkIsNotProven \
 	AnotherVerifierAgrees AnotherVerifierKnowsWhoSigned JavaOnBothSides WebCertificateWithJava
+LONG_TESTS = "^Test($$(echo $(LONG) | tr ' ' '|'))$$"
 
 # The slowest packages start first. Cluster tests often wait for elections, so one more package than cores runs.
 GOTEST   = go run .ci/testsum.go go test -json -vet=off -timeout $(TIMEOUT) -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
-PACKAGES = ./exchange/node ./cmd/xinqiao ./ledger ./ledger/replica ./...
+PACKAGES = ./exchange/node ./cmd/xinqiao ./exchange/console/internal/e2e ./ledger ./ledger/replica ./...
 
 .PHONY: install dist test-install
-.PHONY: help build demo demo-tour test test-all race compat vet check check-js fmt clean
+.PHONY: help build demo demo-tour test test-all race long compat vet check check-js fmt clean
 .PHONY: chaos byzantine bitflip evidence-vectors privacy drill decisions
 
 help:
 	@echo 'make demo       six departments, one exchange, on this computer; Ctrl-C ends it'
 	@echo 'make demo-tour  the same with more scenes'
 	@echo 'make test       gofmt, go vet and the tests (TESTFLAGS=-count=1 bypasses the test cache)'
-	@echo 'make test-all   linters, vulnerability scan, long trials, and the tests under the race detector'
+	@echo 'make test-all   linters, vulnerability scan, long trials and the race detector'
 	@echo 'make compat     tests this tree against the last release'
 	@echo 'make chaos      breaks a cluster of real processes (SECONDS=120 SEED=...)'
 	@echo 'make byzantine  lets one department lie, and checks what the others do'
@@ -99,16 +100,22 @@ vet:
 
 # The last line counts. In CI a skipped test is a failure. GOGC trades memory for the time of many small heaps.
 test: vet
-	@GOGC=400 $(GOTEST) -skip "^Test($$(echo $(LONG) | tr ' ' '|'))$$" $(TESTFLAGS) $(PACKAGES)
+	@GOGC=400 $(GOTEST) -skip $(LONG_TESTS) $(TESTFLAGS) $(PACKAGES)
 
 # The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
 test-all: check
 	@$(MAKE) --no-print-directory chaos bitflip decisions SECONDS=60 FLIPS=150 SEED=20261217
-	@$(MAKE) --no-print-directory race
+	@$(MAKE) --no-print-directory -j2 race long
 
+# Left out: the commands, whose programs are built without the detector, the browser tests, and single-threaded rules.
 race:
 	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
-	@$(GOTEST) $(RACE) $(TESTFLAGS) $(PACKAGES)
+	@$(GOTEST) $(RACE) $(TESTFLAGS) ./exchange/node ./ledger ./ledger/replica \
+		$$(go list ./... | grep -Ev '^xinqiao/(cmd|exchange/console/internal/e2e|policy/misuse)')
+
+# The long trials of the commands. `race` runs those of the other packages.
+long:
+	@GOGC=400 $(GOTEST) -p 1 -run $(LONG_TESTS) $(TESTFLAGS) ./cmd/xinqiao ./cmd/...
 
 # Checks that download tools or depend on a vulnerability database.
 check: vet check-js

@@ -70,6 +70,9 @@ vault: /var/lib/xinqiao/vault
 # archives: [/srv/archive]
 # retention: {records_years: 3, logs_months: 6, files_days: 30}
 
+# Thresholds of the misuse rules (xinqiao manual govern/flags). All rules are on by default.
+# flags: {subjects_per_case: 15, disabled: [off-hours]}
+
 # Data sources, by name (xinqiao manual integrate/sources). The vault serves items that have no source. The node does
 # not start if a source does not match the catalogue.
 #

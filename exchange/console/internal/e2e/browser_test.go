@@ -17,6 +17,7 @@ import (
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/network"
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
@@ -233,6 +234,9 @@ func (b *tab) await(address, text string) {
 // that XINQIAO_SCREENSHOTS names.
 func (b *tab) inspect(name string) {
 	b.t.Helper()
+	if _, err := chromedp.Call(b.ctx, page.BringToFront, cdp.Empty{}); err != nil { // a hidden tab is not painted
+		b.t.Fatal(err)
+	}
 	name += "-" + eval[string](b, "document.documentElement.lang")
 	if found := b.violations(); len(found) > 0 {
 		b.t.Errorf("axe on %s:\n%s", name, strings.Join(found, "\n"))

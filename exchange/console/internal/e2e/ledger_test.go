@@ -3,7 +3,6 @@ package e2e
 import (
 	"encoding/csv"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -12,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
@@ -244,31 +242,6 @@ func (tr traffic) operator(b *tab) {
 	b.inspectBoth("operator")
 }
 
-// fetch requests an address with the tab's session.
-func (w world) fetch(b *tab, method, address string) (status int, body []byte) {
-	b.t.Helper()
-	cookies, err := chromedp.Call(b.ctx, network.GetCookies, network.GetCookiesParams{})
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	req, err := http.NewRequestWithContext(b.t.Context(), method, b.base+address, nil)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	for _, c := range cookies.Cookies {
-		req.AddCookie(&http.Cookie{Name: c.Name, Value: c.Value})
-	}
-	resp, err := w.HTTP.Do(req)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	if body, err = io.ReadAll(resp.Body); err != nil {
-		b.t.Fatal(err)
-	}
-	return resp.StatusCode, body
-}
-
 func (tr traffic) export(b *tab) {
 	b.searchFor("op-0417")
 	_, file := tr.fetch(b, "GET", eval[string](b, `csv.getAttribute("href")`))
@@ -333,35 +306,4 @@ func (tr traffic) keyboard(b *tab) {
 	tabTo(".rows .when a")
 	b.navigate(func() { b.do(chromedp.KeyEvent("\r")) })
 	b.wants("查询被拒绝")
-}
-
-func (tr traffic) roles(b *tab) {
-	entry := fmt.Sprint("/console/entries/", tr.consented)
-	permitted := map[string]string{
-		"GET /console/": "audit security owner system",
-	}
-	for _, route := range []string{"GET /console/ledger", "POST /console/ledger", "GET /console/ledger/csv",
-		"GET /console/ledger/evidence", "GET /console/person", "GET /console/operators", "GET /console/report",
-		"GET " + entry, "GET " + entry + "/evidence", "POST " + entry + "/reveal", "POST " + entry + "/person"} {
-		permitted[route] = "audit"
-	}
-	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin, exchange.OwnerAdmin, exchange.SystemAdmin} {
-		tr.login(b, demo.Zhujian, role).inspect("today-" + string(role))
-		for _, address := range eval[[]string](b, `[...document.querySelectorAll(".menu a, main a")].map(a => a.getAttribute("href"))`) {
-			if status, _ := tr.fetch(b, "GET", address); status != http.StatusOK {
-				b.t.Errorf("%s is offered %s, which has status %d", role, address, status)
-			}
-		}
-		for route, roles := range permitted {
-			method, address, _ := strings.Cut(route, " ")
-			status, _ := tr.fetch(b, method, address)
-			if (status == http.StatusForbidden) == strings.Contains(roles, string(role)) || status >= 500 {
-				b.t.Errorf("%s: %s has status %d", role, route, status)
-			}
-		}
-	}
-	b.lacks("op-0417")
-	b.open("/console/ledger")
-	b.wants("您的角色无权")
-	b.inspectBoth("forbidden")
 }

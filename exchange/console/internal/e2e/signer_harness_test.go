@@ -8,8 +8,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/chromedp/cdproto/cdp"
-	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
 	"xinqiao/exchange"
@@ -74,9 +72,6 @@ func (b *tab) choose(selector, path string) {
 // inspectOffline inspects an offline page in Chinese and English.
 func (b *tab) inspectOffline(name string) {
 	b.t.Helper()
-	if _, err := chromedp.Call(b.ctx, page.BringToFront, cdp.Empty{}); err != nil { // a hidden tab paints nothing
-		b.t.Fatal(err)
-	}
 	for range 2 {
 		b.inspect(name)
 		b.press("#language")

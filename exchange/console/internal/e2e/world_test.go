@@ -2,9 +2,14 @@ package e2e
 
 import (
 	"crypto/rand"
+	"io"
+	"net/http"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/chromedp/cdproto/network"
+	"github.com/chromedp/chromedp"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
@@ -82,4 +87,29 @@ func (w world) ask(by exchange.Operator, subject exchange.Subject, number exchan
 		w.t.Fatal(err)
 	}
 	return answer
+}
+
+// fetch requests an address with the tab's session.
+func (w world) fetch(b *tab, method, address string) (status int, body []byte) {
+	b.t.Helper()
+	cookies, err := chromedp.Call(b.ctx, network.GetCookies, network.GetCookiesParams{})
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	req, err := http.NewRequestWithContext(b.t.Context(), method, b.base+address, nil)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	for _, c := range cookies.Cookies {
+		req.AddCookie(&http.Cookie{Name: c.Name, Value: c.Value})
+	}
+	resp, err := w.HTTP.Do(req)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if body, err = io.ReadAll(resp.Body); err != nil {
+		b.t.Fatal(err)
+	}
+	return resp.StatusCode, body
 }

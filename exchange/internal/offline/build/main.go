@@ -1,6 +1,5 @@
-// Command build writes the signer page and the verify page into a directory. `make build` runs it.
-//
-//	go run ./exchange/internal/offline/build DIR CACHE_DIR
+// Command build writes the signer page and the verify page into the directory in its first argument. The second is
+// where it caches their compiled programs. `make build` runs it.
 package main
 
 import (

@@ -1,0 +1,53 @@
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+)
+
+// roleMatrix lists the routes by the roles that may use them. ID stands for something that does not exist.
+func roleMatrix(entry string) map[string][]string {
+	return map[string][]string{
+		"audit security owner system": {"GET /", "GET /signatures/ID", "POST /signatures/ID/cancel"},
+		"audit": {"GET /ledger", "POST /ledger", "GET /ledger/csv", "GET /ledger/evidence", "GET /person", "GET /operators",
+			"GET /report", "GET /sample", "GET " + entry, "GET " + entry + "/evidence", "POST " + entry + "/reveal",
+			"POST " + entry + "/person"},
+		"security": {"GET /watchlist", "POST /watchlist", "POST /watchlist/ID/remove"},
+		"audit security": {"GET /flags", "GET /flags/ID", "POST /flags/ID/mute", "POST /flags/ID/unmute", "POST /reviews",
+			"GET /emergencies", "GET /emergencies/ID", "POST /emergencies/ID"},
+		"audit security owner": {"GET /reviews", "GET /reviews/ID", "POST /reviews/ID"},
+		"security owner": {"GET /approvals", "GET /approvals/shares/ID", "POST /approvals/shares/ID",
+			"GET /approvals/changes/rules", "POST /approvals/changes/rules"},
+	}
+}
+
+// roles checks each route for each role, and that no role is offered a link that it cannot open.
+func (tr traffic) roles(b *tab) {
+	const links = `[...document.querySelectorAll(".menu a, main a")].map(a => a.getAttribute("href"))`
+	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin, exchange.OwnerAdmin,
+		exchange.SystemAdmin} {
+		tr.login(b, demo.Zhujian, role).inspect("today-" + string(role))
+		for _, address := range eval[[]string](b, links) {
+			if status, _ := tr.fetch(b, "GET", address); status != http.StatusOK {
+				b.t.Errorf("%s is offered %s, which has status %d", role, address, status)
+			}
+		}
+		for roles, routes := range roleMatrix(fmt.Sprint("/entries/", tr.consented)) {
+			for _, route := range routes {
+				method, address, _ := strings.Cut(route, " ")
+				status, _ := tr.fetch(b, method, "/console"+address)
+				if (status == http.StatusForbidden) == strings.Contains(roles, string(role)) || status >= 500 {
+					b.t.Errorf("%s: %s has status %d", role, route, status)
+				}
+			}
+		}
+	}
+	b.lacks("op-0417")
+	b.open("/console/ledger")
+	b.wants("您的角色无权")
+	b.inspectBoth("forbidden")
+}
