@@ -18,6 +18,7 @@ import (
 	"syscall"
 	"testing"
 
+	"xinqiao/exchange/client"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -89,12 +90,34 @@ func (c *cluster) stop(dept string) {
 	check(c.t, c.processes[dept].Wait())
 }
 
-func (c *cluster) get(dept, path string) (string, error) {
+// restoreBackup replaces a node's data with the backup DEPT.xqb.
+func (c *cluster) restoreBackup(v tree, dept string) {
+	c.t.Helper()
+	c.stop(dept)
+	c.remove(dept + "/data")
+	c.remove(dept + "/vault")
+	c.shell(v).run("xinqiao restore --config %s/node.yaml --in %[1]s.xqb --verify", dept)
+	c.start(v, dept)
+}
+
+func (c *cluster) roots() *x509.CertPool {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(readFile(c.t, filepath.Join(c.dir, c.caFile))))
-	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: roots}}
-	client := http.Client{Transport: transport}
-	resp, err := client.Get(c.url(dept) + path)
+	return roots
+}
+
+func (c *cluster) client(dept string) *client.Client {
+	token := strings.TrimSpace(readFile(c.t, filepath.Join(c.dir, dept, c.tokenFile)))
+	return client.New(c.url(dept), c.roots(), token).Once().In("en")
+}
+
+func (c *cluster) httpClient() *http.Client {
+	return &http.Client{
+		Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: c.roots()}}}
+}
+
+func (c *cluster) get(dept, path string) (string, error) {
+	resp, err := c.httpClient().Get(c.url(dept) + path)
 	if err != nil {
 		return "", err
 	}

@@ -4,10 +4,8 @@ package compat
 
 import (
 	"context"
-	"crypto/x509"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -85,13 +83,6 @@ func startLoad(c *cluster, current tree) *load {
 	}
 	c.t.Cleanup(l.stop)
 	return l
-}
-
-func (l *load) client(dept string) *client.Client {
-	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM([]byte(readFile(l.t, filepath.Join(l.dir, l.caFile))))
-	token := strings.TrimSpace(readFile(l.t, filepath.Join(l.dir, dept, l.tokenFile)))
-	return client.New(l.url(dept), roots, token).Once().In("en")
 }
 
 func (l *load) stop() {

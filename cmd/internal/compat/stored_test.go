@@ -7,13 +7,16 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestStoredData opens what the release's demo tour leaves behind, the widest range of records that it can write.
+// On the way, one upgraded department reviews a snooper and an emergency among nodes that run the release.
 func TestStoredData(t *testing.T) {
 	release, current := trees(t)
 	c := &cluster{t: t, dir: filepath.Join(t.TempDir(), "demo"), caFile: "web-ca.pem", tokenFile: "token"}
@@ -30,13 +33,14 @@ func TestStoredData(t *testing.T) {
 		"subject": {"kind": "person", "id": "990102199208250017"}, "case": "STORED-1", "authority": %q,
 		"fields": [{"field": "marital_status", "mode": "value"}],
 		"purpose": "housing-eligibility", "matter": "000725001000", "operator": "op-0417"}`, consent))
+	officers := snoopOnRelease(c, release, current)
+	until := time.Now()
 	released := map[string]string{}
 	for _, dept := range []string{"minzheng", "zhujian"} {
-		released[dept] = c.accesses(release, dept)
+		released[dept] = c.accesses(release, dept, until)
 	}
 	before.run("xinqiao ledger export --config minzheng/node.yaml --details --out range.zip")
 	before.run("xinqiao ledger archive --config minzheng/node.yaml --out archive")
-	before.run("xinqiao backup --config minzheng/node.yaml --out minzheng.xqb")
 	for _, dept := range depts {
 		c.stop(dept)
 	}
@@ -64,28 +68,36 @@ func TestStoredData(t *testing.T) {
 	requireUsable := func() {
 		t.Helper()
 		for dept, want := range released {
-			requireSameJSON(t, "access at "+dept, want, c.accesses(current, dept))
+			requireSameJSON(t, "access at "+dept, want, c.accesses(current, dept, until))
 		}
 	}
-	c.start(current, depts...)
+	others := slices.DeleteFunc(slices.Clone(depts), func(dept string) bool { return dept == "zhujian" })
+	c.start(release, others...)
+	c.start(current, "zhujian")
+	officers.inMixedCluster(others)
+	before.run("xinqiao backup --config minzheng/node.yaml --out minzheng.xqb")
+	for _, dept := range others {
+		c.stop(dept)
+	}
+	c.start(current, others...)
 	requireUsable()
+	officers.commitVerdict()
 
-	c.stop("minzheng")
-	c.remove("minzheng/data")
-	c.remove("minzheng/vault")
-	after.run("xinqiao restore --config minzheng/node.yaml --in minzheng.xqb --verify")
-	c.start(current, "minzheng")
+	c.restoreBackup(current, "minzheng")
 	requireUsable()
+	officers.requireFirstFlag("minzheng", c.officer("minzheng", "security"))
+	officers.requireRestored()
 
 	// The release registered the consent, and the value comes from the restored vault.
 	parseAsk(t, c.system(current, "zhujian").run("xinqiao ask request.json")).requireValue(t, "已婚")
 }
 
-// accesses returns dept's view of all accesses, with the details that it decrypts from its own records.
-func (c *cluster) accesses(v tree, dept string) (list string) {
+// accesses returns dept's view of the accesses before a time, with the details that it decrypts from its own records.
+func (c *cluster) accesses(v tree, dept string, until time.Time) (list string) {
 	c.t.Helper()
 	wait.For(c.t, dept+" has indexed its ledger", func() (err error) {
-		list, err = c.system(v, dept).try("xinqiao ledger search --kind access --limit 200 -o json")
+		list, err = c.system(v, dept).try("xinqiao ledger search --kind access --limit 200 --to %s -o json",
+			until.Format(time.RFC3339Nano))
 		if strings.Contains(list, `"cosigned": false`) {
 			return errors.New("the index does not have the latest checkpoint")
 		}

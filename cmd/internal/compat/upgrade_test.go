@@ -98,10 +98,11 @@ func bootstrap(t *testing.T, release tree) *cluster {
 	return c
 }
 
-func enableFeatures(sh shell) error {
+func enableFeatures(sh shell, flags ...string) error {
 	sh.t.Helper()
 	sh.write("standing.json", sh.run("xinqiao member list --config minzheng/node.yaml -o json"))
-	sh.run("xinqiao feature enable --standing standing.json --keyring authority/keys.xq --out order.xq")
+	sh.run("xinqiao feature enable --standing standing.json --keyring authority/keys.xq --out order.xq %s",
+		strings.Join(flags, " "))
 	_, err := sh.try("xinqiao member submit --config minzheng/node.yaml order.xq")
 	return err
 }
