@@ -116,7 +116,7 @@ func printFlag(cmd *cobra.Command, w io.Writer, f exchange.Flag) {
 	printHeader(cmd, w, "RULE\tOBSERVED\tTHRESHOLD\tWINDOW")
 	for _, r := range f.Reasons {
 		fmt.Fprintf(w, "%s\t%d\t%d\t%s\n", strings.TrimSpace(r.Rule+" "+r.Variant), r.Observed, r.Threshold,
-			time.Duration(r.WindowSeconds)*time.Second)
+			window(cmd, r.WindowSeconds))
 	}
 	fmt.Fprintln(w)
 	printEntryList(cmd, w, f.Entries)
@@ -126,6 +126,26 @@ func printFlag(cmd *cobra.Command, w io.Writer, f exchange.Flag) {
 	if f.Review != "" {
 		printf(cmd, w, "Review: %s\n", f.Review)
 	}
+}
+
+// window writes a rule's time window in the largest unit that divides it.
+func window(cmd *cobra.Command, seconds int) string {
+	const minute, hour, day = 60, 60 * 60, 24 * 60 * 60
+	switch {
+	case seconds == 0:
+		return dash("")
+	case seconds > day && seconds%day == 0:
+		return sprintf(cmd, "%d days", seconds/day)
+	case seconds == hour:
+		return sprintf(cmd, "1 hour")
+	case seconds%hour == 0:
+		return sprintf(cmd, "%d hours", seconds/hour)
+	case seconds == minute:
+		return sprintf(cmd, "1 minute")
+	case seconds%minute == 0:
+		return sprintf(cmd, "%d minutes", seconds/minute)
+	}
+	return sprintf(cmd, "%d seconds", seconds)
 }
 
 func printEntryList(cmd *cobra.Command, w io.Writer, entries []uint64) {

@@ -15,9 +15,9 @@ import (
 func newReviewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "review",
-		Short: "List and show review cases",
-		Long: `Read this department's review cases (核查). Each read is recorded in the ledger. Officers handle
-cases in the console; see xinqiao manual govern/reviews.`,
+		Short: "List and show reviews",
+		Long: `Read this department's reviews (核查). Each read is recorded in the ledger. Officers handle
+reviews in the console; see xinqiao manual govern/reviews.`,
 	}
 	cmd.AddCommand(newReviewList(), newReviewShow())
 	return cmd
@@ -28,7 +28,7 @@ func newReviewList() *cobra.Command {
 	var q exchange.ReviewQuery
 	cmd := &cobra.Command{
 		Use:     "list --config FILE",
-		Short:   "List review cases, newest first",
+		Short:   "List reviews, newest first",
 		Example: "  xinqiao review list --state closed --since 2026-11-01 --config node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
@@ -65,8 +65,8 @@ func newReviewShow() *cobra.Command {
 	var own ownNode
 	cmd := &cobra.Command{
 		Use:   "show ID --config FILE",
-		Short: "Show a review case and check its verdict against the ledger",
-		Long: `Show a review case with its history. For a closed case, verify both signatures and compare the
+		Short: "Show a review and check its verdict against the ledger",
+		Long: `Show a review with its history. For a closed review, verify both signatures and compare the
 verdict with its commitment in the ledger. The command fails if they do not match.`,
 		Example: "  xinqiao review show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
 		Args:    usageArgs(cobra.ExactArgs(1)),

@@ -93,10 +93,11 @@ func TestFlagAndReviewCommands(t *testing.T) {
 	prints("review list --state open", id, "weijian/op-0417")
 	prints("review show "+id, "病人 昏迷 已核实", "Flag: "+flag)
 	for command, want := range map[string]string{
-		"review show 7":             "no such review case",
+		"review show 7":             "read a review: XQ-",
 		"review list --state done":  "unknown state",
 		"review list --cursor x":    "cursor",
 		"flag list --since someday": "not a date",
+		"flag list --state bogus":   "list flags: ",
 		"flag list --rule nothing":  "rule",
 	} {
 		if _, err := run(command); err == nil || !strings.Contains(err.Error(), want) {

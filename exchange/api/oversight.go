@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange"
 )
 
-// Oversight reads the department's misuse flags and review cases, and audits each read under the system's name.
+// Oversight reads the department's misuse flags and reviews, and audits each read under the system's name.
 // Lists are newest first, and come with the cursor of the next page.
 type Oversight interface {
 	Flags(ctx context.Context, system string, q exchange.FlagQuery) (list []exchange.Flag, next string, err error)
@@ -26,7 +26,7 @@ type FlagPage struct {
 	AsOf time.Time `json:"asOf"`
 }
 
-// ReviewPage is a page of review cases.
+// ReviewPage is a page of reviews.
 type ReviewPage struct {
 	Reviews []exchange.Review `json:"reviews"`
 	Next    string            `json:"next,omitempty"`
@@ -39,7 +39,7 @@ const pollOverlap = 5 * time.Second
 
 func (s *server) asOf() time.Time { return s.cfg.Clock().Add(-pollOverlap).Truncate(time.Second).UTC() }
 
-// mayOversee refuses a unit's system: flags and cases are about its people, and span units.
+// mayOversee refuses a unit's system: flags and reviews are about its people, and span units.
 func (s *server) mayOversee(sys System) error {
 	switch {
 	case s.cfg.Oversight == nil:
@@ -72,8 +72,11 @@ func (s *server) changesOf(r *http.Request, sys System, filters ...string) (c ch
 		return c, err
 	}
 	if v := c.values.Get("since"); v != "" {
-		if c.since, err = time.Parse(time.RFC3339, v); err != nil {
-			return c, invalid(exchange.CodeField, "/since", "since is not a time in the form of RFC 3339")
+		if c.since, err = time.ParseInLocation(time.DateOnly, v, exchange.Zone()); err != nil {
+			c.since, err = time.Parse(time.RFC3339, v)
+		}
+		if err != nil {
+			return c, invalid(exchange.CodeField, "/since", "since is not a date or a time in the form of RFC 3339")
 		}
 	}
 	c.listing = s.listing(sys, r.URL.Path, c.values.Get("state"), c.values.Get("rule"), c.since.UnixMilli())

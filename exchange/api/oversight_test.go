@@ -57,6 +57,10 @@ func TestFlagsAndReviews(t *testing.T) {
 		Since: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)}); backend.query != want {
 		t.Errorf("got the query %+v, want %+v", backend.query, want)
 	}
+	r.call(t, "GET", "/api/v1/flags?since=2026-01-02", "")
+	if want := time.Date(2026, 1, 1, 16, 0, 0, 0, time.UTC); !backend.query.Since.Equal(want) {
+		t.Errorf("a date begins at %v, want %v", backend.query.Since, want)
+	}
 	for target, want := range map[string]int{
 		"/api/v1/flags/" + someID:           http.StatusOK,
 		"/api/v1/reviews":                   http.StatusOK,

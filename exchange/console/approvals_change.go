@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,7 +27,7 @@ type changeView struct {
 	Paraphrases []string
 	People      []rosterRow
 	Error       string // a text's key
-	Detail      string // of the error, in English
+	NewKey      bool   // somebody on the roster gets a key that they did not have
 }
 
 // A rosterRow is a person whose place on the roster changes.
@@ -46,9 +47,15 @@ func (c *console) readChange(r *http.Request) (v changeView, err error) {
 	for _, changed := range v.Rules {
 		v.Paraphrases = append(v.Paraphrases, rule.Paraphrase(changed, v.Words, string(visitOf(r).lang)))
 	}
-	v.People = c.rosterRows(r, v.Change)
+	v.People, v.NewKey = c.rosterRows(r, v.Change), hasNewKey(v.Change)
 	v.View, err = c.viewPayload(v.Payload)
 	return v, err
+}
+
+func hasNewKey(change approval.Change) bool {
+	added := func(p governance.Listed) bool { return p.Key != "" }
+	replaced := func(p [2]governance.Listed) bool { return p[1].Key != "" && p[1].Key != p[0].Key }
+	return slices.ContainsFunc(change.Roster.Added, added) || slices.ContainsFunc(change.Roster.Changed, replaced)
 }
 
 func (c *console) rosterRows(r *http.Request, change approval.Change) (rows []rosterRow) {
@@ -119,7 +126,7 @@ func (c *console) signChange(w http.ResponseWriter, r *http.Request) error {
 			http.Redirect(w, r, address, http.StatusSeeOther)
 			return nil
 		}
-		v.Error, v.Detail = "approvals.error.unpublished", err.Error()
+		v.Error, visitOf(r).err = "approvals.error.unpublished", err
 	}
 	return c.page(w, r, http.StatusConflict, "approvals_change", v)
 }

@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/approval"
+	"xinqiao/exchange/internal/audit"
 	"xinqiao/exchange/internal/signing"
 )
 
@@ -78,6 +79,7 @@ func (c *console) sharePage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	v.Form = c.typedForm(r, shareAddress(v.ID))
 	return c.page(w, r, http.StatusOK, "approvals_share", v)
 }
 
@@ -90,14 +92,16 @@ func (c *console) answerShare(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	v.Form = r.PostForm
-	answer, typed := readAnswer(v.Form)
+	answer, typed, fault := readAnswer(v.Form)
 	switch {
 	case v.Form.Get("revision") != v.Revision || !v.Can(answer.Kind):
 		v.Error = "approvals.error.changed"
 		return c.page(w, r, http.StatusConflict, "approvals_share", v)
-	case slices.ContainsFunc(typed, func(f signing.Field) bool { return f.Value == "" }):
+	case fault == audit.NoText:
 		v.Error = "approvals.error.empty"
-	case c.cfg.Approvals.CheckAnswer(v.Share, answer) != nil:
+	case fault == audit.Identifier:
+		v.Error = "approvals.error.identifier"
+	case fault != "" || c.cfg.Approvals.CheckAnswer(v.Share, answer) != nil:
 		v.Error = "approvals.error.text"
 	}
 	if v.Error != "" {
@@ -110,10 +114,15 @@ func (c *console) answerShare(w http.ResponseWriter, r *http.Request) error {
 		})
 }
 
-// readAnswer returns the answer in a form, and the texts that its kind requires. A step's text is a single line.
-func readAnswer(f url.Values) (a approval.Answer, typed []signing.Field) {
+// maxAnswerText limits each text of an answer, in characters.
+const maxAnswerText = 600
+
+// readAnswer returns the answer in a form, the texts that its kind requires, and the first fault in them. A step's
+// text is a single line.
+func readAnswer(f url.Values) (a approval.Answer, typed []signing.Field, fault audit.TextFault) {
 	read := func(name string) string {
-		text := strings.Join(strings.Fields(f.Get(name)), " ")
+		text, found := audit.CleanText(strings.Join(strings.Fields(f.Get(name)), " "), maxAnswerText)
+		fault = cmp.Or(fault, found)
 		typed = append(typed, signing.Field{Name: name, Value: text})
 		return text
 	}
@@ -125,7 +134,7 @@ func readAnswer(f url.Values) (a approval.Answer, typed []signing.Field) {
 	case approval.Refuse:
 		a.Text, a.Article = read("reason"), read("article")
 	}
-	return a, typed
+	return a, typed, fault
 }
 
 // answerStatement repeats the whole request, so that the officer signs what they answer.

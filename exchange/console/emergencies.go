@@ -135,7 +135,8 @@ func (c *console) showEmergency(w http.ResponseWriter, r *http.Request, status i
 	if err != nil {
 		return err
 	}
-	v := emergencyView{emergencyItem: c.emergencyItem(detail.Status), Detail: detail, Refused: refused, Typed: r.PostForm}
+	v := emergencyView{emergencyItem: c.emergencyItem(detail.Status), Detail: detail, Refused: refused,
+		Typed: c.typedForm(r, emergenciesAddress+"/"+detail.Status.ID)}
 	for _, a := range detail.Accesses {
 		v.Reads = append(v.Reads, titles.row(exchange.LedgerRow{Open: true, Index: a.Index, Time: a.Time,
 			Outcome: a.Outcome, Item: a.Item, Views: a.Views, Purpose: a.Purpose, Operator: a.Operator}))

@@ -180,6 +180,11 @@ func flagTabs(f flagFilter, counts detect.Counts) (tabs []flagTab) {
 	return tabs
 }
 
+// aboutOfficer reports whether a flag is about the request's officer, who then cannot handle it.
+func (c *console) aboutOfficer(r *http.Request, f exchange.Flag) bool {
+	return f.Department == c.cfg.Self && strings.EqualFold(f.Officer+string(f.Operator), visitOf(r).officer)
+}
+
 func (c *console) flagTasks(r *http.Request) ([]task, error) {
 	if !flagRoles.has(visitOf(r).role) {
 		return nil, nil
@@ -191,6 +196,9 @@ func (c *console) flagTasks(r *http.Request) ([]task, error) {
 	}
 	var tasks []task
 	for _, f := range list {
+		if c.aboutOfficer(r, f) {
+			continue
+		}
 		view := explainFlag(page, f)
 		tasks = append(tasks, task{Kind: page.T("flag.kind"), Address: "/console/flags/" + f.ID, Since: f.Raised,
 			Title: page.T("flag.task", view.Who, view.Reasons[0].Text)})

@@ -42,7 +42,7 @@ func (c *console) showFlag(w http.ResponseWriter, r *http.Request, status int, m
 	now := c.cfg.Clock()
 	mute.Earliest, mute.Latest = when(now).Date(), when(now.Add(detect.MaxMute-audit.Day)).Date()
 	view := flagPageView{flagView: explainFlag(c.frame(r), f), Reviews: c.cfg.Reviews != nil, MuteForm: mute,
-		Own: f.Department == c.cfg.Self && strings.EqualFold(f.Officer+string(f.Operator), visitOf(r).officer)}
+		Own: c.aboutOfficer(r, f)}
 	end := len(f.Entries)
 	if before, err := strconv.Atoi(r.URL.Query().Get("before")); err == nil && before > 0 && before < end {
 		end, view.Pager.First = before, "/console/flags/"+f.ID

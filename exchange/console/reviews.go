@@ -141,7 +141,7 @@ func (c *console) refusal(r *http.Request, err error) (status int, text string) 
 	switch status = http.StatusBadRequest; refusal {
 	case review.ErrOwnAct, review.ErrRole, review.ErrSamePerson:
 		status = http.StatusForbidden
-	case review.ErrStale, review.ErrState, review.ErrNotServing:
+	case review.ErrStale, review.ErrNotWaiting, review.ErrState, review.ErrNotServing:
 		status = http.StatusConflict
 	}
 	return status, c.text(r, refusal.Key())
@@ -187,10 +187,10 @@ type reviewView struct {
 	Verdicts []exchange.Verdict
 	Rows     rowsView
 	Refused  string
-	typed    url.Values // the refused form
+	typed    url.Values // the form that was refused, or not signed
 }
 
-// Typed returns what a refused form of an action had in a field.
+// Typed returns what a refused or unsigned form of an action had in a field.
 func (v reviewView) Typed(action exchange.ReviewAction, field string) string {
 	if v.typed.Get("action") != string(action) {
 		return ""
@@ -209,14 +209,28 @@ func (v reviewView) Orphaned() string {
 	return v.typed.Get("text")
 }
 
+// erasedSince reports whether an erasure has deleted the review's texts since a form was shown.
+func erasedSince(v exchange.Review, form url.Values) bool {
+	seen, _ := strconv.Atoi(form.Get("seen"))
+	return slices.ContainsFunc(v.Steps[min(max(seen, 0), len(v.Steps)):],
+		func(s exchange.ReviewStep) bool { return s.Action == exchange.StepErased })
+}
+
 func (c *console) reviewPage(w http.ResponseWriter, r *http.Request) error {
 	return c.showReview(w, r, http.StatusOK, "")
 }
 
 func (c *console) showReview(w http.ResponseWriter, r *http.Request, status int, refused string) (err error) {
-	v := reviewView{Verdicts: exchange.Verdicts(), Refused: refused, typed: r.PostForm}
-	if v.View, err = c.cfg.Reviews.View(r.Context(), reviewer(r), r.PathValue("id")); err != nil {
+	v := reviewView{Verdicts: exchange.Verdicts(), Refused: refused}
+	v.View, err = c.cfg.Reviews.View(r.Context(), reviewer(r), r.PathValue("id"))
+	if exchange.Is(err, exchange.NotFound) && visitOf(r).role == exchange.OwnerAdmin {
+		// An owner loses sight of a review when somebody else signs it or sends it back.
+		return c.showReviews(w, r, http.StatusNotFound, cmp.Or(refused, c.text(r, "review.gone")))
+	} else if err != nil {
 		return err
+	}
+	if typed := c.typedForm(r, reviewsAddress+"/"+v.ID); refused != "" || !erasedSince(v.Review, typed) {
+		v.typed = typed
 	}
 	v.Title, v.Overdue = c.caseTitle(r, v.Review), c.overdue(v.Review)
 	if v.Rows, err = c.rowsAt(r, v.Entries, "review", v.ID); err != nil {

@@ -3,6 +3,7 @@ package console
 import (
 	"errors"
 	"net/http"
+	"net/url"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/signing"
@@ -14,6 +15,7 @@ type Signatures interface {
 	Add(officer string, r signing.Request) (id string)
 	Status(officer, id string) signing.Status
 	Decline(officer, id string) signing.State
+	Unsent(officer, back string) map[string][]string
 }
 
 func (c *console) signaturesArea() area {
@@ -40,8 +42,18 @@ func (c *console) requestSignature(w http.ResponseWriter, r *http.Request, s sig
 }
 
 func (c *console) awaitSignature(w http.ResponseWriter, r *http.Request, request signing.Request) {
+	request.Form = r.PostForm
 	id := c.cfg.Signatures.Add(visitOf(r).officer, request)
 	http.Redirect(w, r, "/console/signatures/"+id, http.StatusSeeOther)
+}
+
+// typedForm returns what the page at address puts into its form: the fields of a refused POST, or else those that the
+// officer submitted there and did not sign.
+func (c *console) typedForm(r *http.Request, address string) url.Values {
+	if r.Method == http.MethodPost || c.cfg.Signatures == nil {
+		return r.PostForm
+	}
+	return c.cfg.Signatures.Unsent(visitOf(r).officer, address)
 }
 
 // A textError is the key of the text that explains a failure to the officer.
@@ -54,7 +66,6 @@ type signatureView struct {
 	View    signing.View
 	Paused  bool   // the page does not reload itself
 	Failure string // a text's key
-	Detail  string // of the failure, in English
 }
 
 // signaturePage waits for a signature. The console has no script, so the page reloads until the request has ended.
@@ -73,7 +84,7 @@ func (c *console) signaturePage(w http.ResponseWriter, r *http.Request) error {
 			w.Header().Set("Refresh", "2")
 		}
 	case signing.Failed:
-		v.Failure, v.Detail = signatureFailure(r, v.Err)
+		v.Failure = signatureFailure(r, v.Err)
 	}
 	var err error
 	if v.View, err = c.viewPayload(v.Payload); err != nil {
@@ -90,19 +101,19 @@ func (c *console) viewPayload(p signing.Payload) (signing.View, error) {
 	return viewer.View(p, "")
 }
 
-// signatureFailure explains the error of a signed action, and logs one that the officer cannot fix.
-func signatureFailure(r *http.Request, err error) (key, detail string) {
+// signatureFailure explains the error of a signed action, and logs one that has no text of its own.
+func signatureFailure(r *http.Request, err error) (key string) {
 	if text, ok := errors.AsType[textError](err); ok {
-		return string(text), ""
-	}
-	switch e := exchange.AsError(err); e.Kind {
-	case exchange.Conflict, exchange.NotFound:
-		return "signatures.failed.conflict", e.Msg
-	case exchange.Denied, exchange.Invalid:
-		return "signatures.failed.refused", e.Msg
+		return string(text)
 	}
 	visitOf(r).err = err
-	return "signatures.failed.internal", ""
+	switch exchange.AsError(err).Kind {
+	case exchange.Conflict, exchange.NotFound:
+		return "signatures.failed.conflict"
+	case exchange.Denied, exchange.Invalid:
+		return "signatures.failed.refused"
+	}
+	return "signatures.failed.internal"
 }
 
 func (c *console) cancelSignature(w http.ResponseWriter, r *http.Request) error {

@@ -200,7 +200,7 @@ func (w casework) decides(id string) {
 	w.refused("both signatures by one person", err, review.ErrSamePerson)
 	signed := w.sign("owner", confirm)
 	w.check(w.cases().Sign(ctx, confirm, signed))
-	w.refused("a repeated signature", w.cases().Sign(ctx, confirm, signed), review.ErrStale)
+	w.refused("a repeated signature", w.cases().Sign(ctx, confirm, signed), review.ErrNotWaiting)
 }
 
 func (w casework) suspendsAndLifts(id string) {

@@ -2,12 +2,15 @@ package verify
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
+	"unicode/utf16"
+	"unicode/utf8"
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
@@ -47,10 +50,14 @@ func Fingerprint(e gm.Engine, der []byte) string {
 	return hex.EncodeToString(d[:])
 }
 
-// ParseTrust reads a trust file. What is wrong with it is a *Failure with
-// ReasonTrust.
+// ParseTrust reads a trust file, also one that an editor has saved with a byte order mark or as UTF-16. What is wrong
+// with it is a *Failure with ReasonTrust.
 func ParseTrust(b []byte) (Trust, error) {
 	var t Trust
+	b = asUTF8(b)
+	if bad := exchange.CheckUTF8(b); bad != nil && (bad.UTF16 || !utf8.Valid(b)) {
+		return Trust{}, fail(ReasonTrust, "", "the trust file is damaged or %s", bad.Reason())
+	}
 	if err := strictJSON(b, &t); err != nil {
 		return Trust{}, fail(ReasonTrust, "", "this is not the trust file that the sharing authority gives out: %w", err)
 	}
@@ -58,6 +65,23 @@ func ParseTrust(b []byte) (Trust, error) {
 		return Trust{}, fail(ReasonTrust, "", "%w", err)
 	}
 	return t, nil
+}
+
+// asUTF8 removes a byte order mark, and converts well-formed UTF-16 that begins with one.
+func asUTF8(file []byte) []byte {
+	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
+		if len(file) < 2 || len(file)%2 != 0 || order.Uint16(file) != 0xfeff {
+			continue
+		}
+		units := make([]uint16, len(file)/2)
+		for i := range units {
+			units[i] = order.Uint16(file[2*i:])
+		}
+		if text := utf16.Decode(units); slices.Equal(utf16.Encode(text), units) { // no surrogate was replaced
+			return []byte(string(text[1:]))
+		}
+	}
+	return exchange.Typed(file)
 }
 
 // Encode returns the trust file.
@@ -169,10 +193,20 @@ func strictJSON(b []byte, v any) error {
 		return err
 	}
 	again, err := json.Marshal(v)
-	if err == nil && !bytes.Equal(again, dense.Bytes()) {
-		err = errors.New("a member is unknown, missing, out of order or there twice, or a value is not in its one form: use the file as it was given out")
+	switch {
+	case err != nil || bytes.Equal(again, dense.Bytes()):
+		return err
+	case countBytes(again) == countBytes(dense.Bytes()):
+		return errors.New("its keys are in another order, as after a JSON formatter has sorted them: use the original file")
 	}
-	return err
+	return errors.New("a member is unknown, missing, out of order or there twice, or a value is not in its one form: use the file as it was given out")
+}
+
+func countBytes(b []byte) (counts [256]int) {
+	for _, c := range b {
+		counts[c]++
+	}
+	return counts
 }
 
 func indentJSON(v any) ([]byte, error) {

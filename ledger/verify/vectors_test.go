@@ -52,6 +52,9 @@ func (m *maker) vectors(t *testing.T, good, mutated int) []vector {
 		from = append(from, g)
 		list = append(list, vector{fmt.Sprintf("good file %d", i), g.file, encodedTrust(t, g.trust)})
 	}
+	for name, c := range savedTrusts(t, from[0].trust) {
+		list = append(list, vector{"a trust file saved again: " + name, from[0].file, c.file})
+	}
 	forks := slices.DeleteFunc(slices.Clone(list), func(v vector) bool { return v.what != "fork" })
 	for range mutated {
 		if len(forks) > 0 && m.rand.IntN(20) == 0 {

@@ -23,7 +23,7 @@ const (
 // Mute silences an open flag until a time. Meanwhile the flag also takes its actor's further findings under the same
 // rules. Afterwards it is open again.
 func (d *Detector) Mute(_ context.Context, officer, id, reason string, until time.Time) error {
-	const op = "detect.Mute"
+	const op = "mute a flag"
 	return d.change(op, id, func(f *flag, now time.Time) error {
 		reason, err := cleanText(op, "/reason", reason)
 		switch {
@@ -45,7 +45,7 @@ func (d *Detector) Mute(_ context.Context, officer, id, reason string, until tim
 
 // Unmute ends a flag's mute now.
 func (d *Detector) Unmute(_ context.Context, officer, id string) error {
-	const op = "detect.Unmute"
+	const op = "unmute a flag"
 	return d.change(op, id, func(f *flag, now time.Time) error {
 		if f.state(now) != exchange.FlagMuted {
 			return conflict(op, f, now)
@@ -59,11 +59,11 @@ func (d *Detector) Unmute(_ context.Context, officer, id string) error {
 // SetReview marks a flag as in review by a case, or as closed by it. The flag stops growing, and its rows count
 // towards no further flag. Repeating a call changes nothing.
 func (d *Detector) SetReview(_ context.Context, id, reviewID string, closed bool) error {
-	const op = "detect.SetReview"
+	const op = "review a flag"
 	return d.change(op, id, func(f *flag, now time.Time) error {
 		switch {
 		case reviewID == "":
-			return invalid(op, "/review", "the review case is missing", "name the case")
+			return invalid(op, "/review", "the review is missing", "name the review")
 		case f.Review != "" && f.Review != reviewID:
 			return conflict(op, f, now)
 		}

@@ -24,7 +24,7 @@ func States() []exchange.FlagState {
 
 // Flags returns a page of the matching flags, newest first, and the cursor of the next page.
 func (d *Detector) Flags(_ context.Context, q exchange.FlagQuery) (list []exchange.Flag, next string, err error) {
-	const op = "detect.Flags"
+	const op = "list flags"
 	if err := checkQuery(op, q); err != nil {
 		return nil, "", err
 	}
@@ -61,7 +61,7 @@ type Counts struct {
 
 // Count counts the matching flags. It ignores the query's page.
 func (d *Detector) Count(_ context.Context, q exchange.FlagQuery) (Counts, error) {
-	if err := checkQuery("detect.Count", q); err != nil {
+	if err := checkQuery("count flags", q); err != nil {
 		return Counts{}, err
 	}
 	if err := d.lock(); err != nil {
@@ -100,7 +100,7 @@ func (d *Detector) Flag(_ context.Context, id string) (exchange.Flag, error) {
 		return exchange.Flag{}, err
 	}
 	defer d.mu.Unlock()
-	f, err := d.find("detect.Flag", id)
+	f, err := d.find("read a flag", id)
 	if err != nil {
 		return exchange.Flag{}, err
 	}

@@ -79,7 +79,7 @@ func (a *accessDays) get(start time.Time) (day accessDay, over bool) {
 func (d *Detector) Sample(ctx context.Context, at time.Time) (Sample, error) {
 	s, now := Sample{Day: audit.Floor(at, audit.Day)}, d.cfg.Clock()
 	if age := audit.Floor(now, audit.Day).Sub(s.Day); age < 0 || age > SampleDays*audit.Day {
-		return s, invalid("detect.Sample", "/day", fmt.Sprintf("the day is not one of the last %d", SampleDays),
+		return s, invalid("draw the sample", "/day", fmt.Sprintf("the day is not one of the last %d", SampleDays),
 			"choose another day")
 	}
 	if err := d.cfg.Ready(); err != nil {

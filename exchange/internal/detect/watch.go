@@ -46,7 +46,7 @@ type Watched struct {
 // Watch puts a subject on the watch list for a year. For a subject who is on it, Watch replaces the note and starts
 // the year again. Like every use of the list, the attempt is recorded on the ledger first.
 func (d *Detector) Watch(ctx context.Context, officer, subject, note string) error {
-	const op = "detect.Watch"
+	const op = "add to the watch list"
 	subject = normalize.SearchID(subject, d.cfg.Population)
 	if !d.cfg.Population.Has(subject) {
 		return invalid(op, "/subject", "the identifier is not a valid citizen number or credit code",
@@ -83,7 +83,7 @@ func (d *Detector) Watch(ctx context.Context, officer, subject, note string) err
 // Unwatch removes an entry from the watch list, or returns an error of kind NotFound.
 func (d *Detector) Unwatch(ctx context.Context, officer, id string) error {
 	if !slices.ContainsFunc(d.watchList(), func(w Watched) bool { return w.ID == id }) {
-		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "detect.Unwatch",
+		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "remove from the watch list",
 			Msg: "the watch list has no such entry", Hint: "read the list again"}
 	}
 	if err := d.recordUse(ctx, officer, "unwatched", id, 1); err != nil {

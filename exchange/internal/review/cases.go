@@ -146,12 +146,12 @@ func (c *Cases) find(match func(*record) bool) (found []*record, err error) {
 }
 
 func errNoCase() error {
-	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "review.Get",
-		Msg: "this node has no such review case", Hint: "take the ID from the list of cases; old cases expire"}
+	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "read a review",
+		Msg: "this node has no such review", Hint: "take the ID from the list of reviews; old reviews expire"}
 }
 
 func invalidQuery(pointer, msg, hint string) error {
-	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "review.List", Pointer: pointer,
+	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "list reviews", Pointer: pointer,
 		Msg: msg, Hint: hint}
 }
 

@@ -11,6 +11,7 @@ const (
 	ErrRole         Refusal = "role"
 	ErrSamePerson   Refusal = "same_person"
 	ErrStale        Refusal = "stale"
+	ErrNotWaiting   Refusal = "not_waiting"
 	ErrState        Refusal = "state"
 	ErrTooManySteps Refusal = "too_many_steps"
 	ErrNoDetail     Refusal = "no_detail"

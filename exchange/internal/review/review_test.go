@@ -97,6 +97,26 @@ func TestPermits(t *testing.T) {
 	}
 }
 
+func TestLateSecondSigner(t *testing.T) {
+	owner, security := Officer{"zhao", exchange.OwnerAdmin}, Officer{"wang", exchange.SecurityAdmin}
+	for first, state := range map[exchange.ReviewAction]exchange.ReviewState{
+		exchange.StepConfirmed: exchange.ReviewClosed, exchange.StepReturned: exchange.ReviewOpen} {
+		r := proposed()
+		r.State, r.Steps = state, append(r.Steps, step{Action: first, By: "sun"})
+		for _, late := range []exchange.ReviewAction{exchange.StepConfirmed, exchange.StepReturned} {
+			for _, o := range []Officer{owner, security} {
+				if _, err := new(Cases).plan(r, o, Act{Action: late, Seen: 1}); !errors.Is(err, ErrNotWaiting) {
+					t.Errorf("%s: %s after %s: %v", o.Role, late, first, err)
+				}
+			}
+		}
+		_, err := new(Cases).plan(r, owner, Act{Action: exchange.StepConfirmed})
+		if !exchange.Is(err, exchange.NotFound) {
+			t.Errorf("an owner who saw no verdict: %v", err)
+		}
+	}
+}
+
 func TestErase(t *testing.T) {
 	r := proposed()
 	r.erase(map[uint64]bool{7: true}, time.Now())

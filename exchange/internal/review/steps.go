@@ -70,9 +70,19 @@ func (r *record) permits(o Officer, action exchange.ReviewAction) error {
 	return nil
 }
 
+// overtaken reports whether an act answers a proposed verdict that the officer's page showed and that no longer waits.
+func (r *record) overtaken(o Officer, a Act) bool {
+	_, proposed := r.last(exchange.StepProposed)
+	return (a.Action == exchange.StepConfirmed || a.Action == exchange.StepReturned) &&
+		(o.investigates() || o.Role == exchange.OwnerAdmin) && r.State != exchange.ReviewAwaitingSignature &&
+		proposed > 0 && proposed <= a.Seen && a.Seen < len(r.Steps)
+}
+
 // plan checks an act against a case and returns its step.
 func (c *Cases) plan(r *record, o Officer, a Act) (s step, err error) {
 	switch {
+	case r.overtaken(o, a):
+		return s, ErrNotWaiting
 	case !r.visibleTo(o):
 		return s, errNoCase()
 	case a.Seen != len(r.Steps) && a.Action != exchange.StepSuspended: // stopping somebody does not wait for a reload
@@ -199,14 +209,14 @@ func (c *Cases) suspend(ctx context.Context, id string, s step) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), suspendWithin)
 	defer cancel()
 	if err := c.cfg.Suspend(ctx, s.Operator); err != nil {
-		return party.LedgerError("review.Suspend", err)
+		return party.LedgerError("suspend an operator", err)
 	}
 	return c.update(id, func(r *record) { r.Steps = append(r.Steps, s) })
 }
 
 // serving reports whether an operator is on this department's roster and not suspended.
 func (c *Cases) serving(ctx context.Context, operator exchange.Operator) (bool, error) {
-	_, err := c.party.ActiveTicket(ctx, "review.Serving", "", operator, false)
+	_, err := c.party.ActiveTicket(ctx, "read the roster", "", operator, false)
 	if exchange.Is(err, exchange.Invalid) {
 		return false, nil
 	}

@@ -48,7 +48,7 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 	view := View{Title: v.labels["bundle."+string(m.Kind)], Rows: []Row{
 		v.row("version", strconv.FormatUint(m.Version, 10)),
 		v.row("validity", date(m.NotBefore)+" – "+date(m.NotAfter)),
-		v.row("department", string(m.Publisher)), v.row("origin", m.Origin),
+		v.department(m.Publisher), v.row("origin", m.Origin),
 	}}
 	if m.Version != version+1 {
 		view.Warnings = append(view.Warnings, v.format("warning.version", version, m.Version))
@@ -63,8 +63,23 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		view.Warnings = append(view.Warnings, v.labels["warning.previous"])
 		before = nil
 	}
-	view.Files = compare(before, after)
+	if view.Files = compare(before, after); m.Kind == rule.KindRoster {
+		v.translateRoster(&view.Files[0])
+	}
 	return view, nil
+}
+
+// translateRoster translates the labels in the lines that people has written.
+func (v *Viewer) translateRoster(f *FileView) {
+	var pairs []string
+	for _, name := range []string{"role", "unit", "key"} {
+		pairs = append(pairs, "  "+name+": ", "  "+v.labels["person."+name].ZH+"：")
+	}
+	chinese := strings.NewReplacer(pairs...)
+	f.Roster, f.Text.ZH = true, chinese.Replace(f.Text.ZH)
+	for i, line := range f.Diff {
+		f.Diff[i].Text.ZH = chinese.Replace(line.Text.ZH)
+	}
 }
 
 // previous checks that last is the version that m names as its predecessor. Without one, it returns version 0.
@@ -117,8 +132,8 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 	// A suspension strikes a digest, so the same line under a new digest lifts it.
 	for _, digest := range next.Digests {
 		if _, same := slices.BinarySearch(oldLines, is[digest]); same && was[digest] == "" {
-			person := Visible(strings.TrimSpace(is[digest]))
-			view.Warnings = append(view.Warnings, v.format("warning.reinstated", person))
+			person, _, _ := strings.Cut(is[digest], "  role: ")
+			view.Warnings = append(view.Warnings, v.format("warning.reinstated", Visible(person)))
 		}
 	}
 	file := func(lines []string) map[string][]byte {

@@ -6,20 +6,23 @@ import (
 	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
+
+	"xinqiao/exchange/lang"
 )
 
 // A FileView is one file of a bundle, compared with its previous version.
 type FileView struct {
-	Name    string `json:"name"`
-	Removed bool   `json:"removed"`
-	Diff    []Line `json:"diff"` // empty if the file is unchanged
-	Text    string `json:"text"` // the whole new file
+	Name    string    `json:"name"`
+	Removed bool      `json:"removed"`
+	Diff    []Line    `json:"diff"`   // empty if the file is unchanged
+	Text    lang.Text `json:"text"`   // the whole new file
+	Roster  bool      `json:"roster"` // the lines are people
 }
 
 // A Line is a line of a diff.
 type Line struct {
-	Op   Op     `json:"op"`
-	Text string `json:"text"`
+	Op   Op        `json:"op"`
+	Text lang.Text `json:"text"`
 }
 
 // Op says what a diff does with a line.
@@ -40,7 +43,7 @@ func compare(before, after map[string][]byte) (files []FileView) {
 	maps.Copy(all, after)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		text, kept := after[name]
-		files = append(files, FileView{Name: Visible(name), Removed: !kept, Text: Visible(string(text)),
+		files = append(files, FileView{Name: Visible(name), Removed: !kept, Text: literal(string(text)),
 			Diff: diffLines(before[name], text)})
 	}
 	return files
@@ -53,7 +56,8 @@ func diffLines(before, after []byte) (lines []Line) {
 	unified := slices.Collect(strings.Lines(string(diff.Diff("old", before, "new", after))))
 	for _, line := range unified[min(headerLines, len(unified)):] {
 		if op, ok := ops[line[0]]; ok {
-			lines = append(lines, Line{op, strings.TrimSuffix(Visible(line[1:]), "\n")})
+			text := strings.TrimSuffix(Visible(line[1:]), "\n")
+			lines = append(lines, Line{op, lang.Text{ZH: text, EN: text}})
 		} else if line[0] == '@' && len(lines) > 0 {
 			lines = append(lines, Line{Op: Gap})
 		}

@@ -25,6 +25,8 @@ const (
 type Request struct {
 	Payload
 	Back string // the console address for an officer who does not sign
+	// Form is what the officer typed on the page at Back.
+	Form map[string][]string
 	// Run is called once the signature is verified, and returns the console address of the result. After an error of
 	// kind exchange.Unavailable the officer can sign again; otherwise Run is called at most once.
 	Run func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (next string, err error)
@@ -98,6 +100,16 @@ func (q *Requests) Status(officer, id string) Status {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return *q.find(officer, id)
+}
+
+// Unsent returns the form of the officer's latest request if it came from the page at back and has not taken effect.
+func (q *Requests) Unsent(officer, back string) map[string][]string {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if s := q.latest[officer]; s != nil && s.Back == back && s.State != Done {
+		return s.Form
+	}
+	return nil
 }
 
 // Decline ends a waiting request without a signature, and returns the request's state.

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy/rule"
 )
@@ -36,6 +37,8 @@ type View struct {
 type Row struct {
 	Label lang.Text `json:"label"`
 	Value lang.Text `json:"value"`
+	// Department is set if the value is a department's ID. The console knows its name; the signer page does not.
+	Department exchange.Dept `json:"-"`
 }
 
 // A Viewer renders payloads.
@@ -73,13 +76,16 @@ func (v *Viewer) statement(body []byte) (View, error) {
 		view.Warnings = append(view.Warnings, v.labels["warning.kind"])
 	}
 	for _, f := range s.Fields {
-		value := literal(f.Value)
-		if meaning, known := v.labels["value."+f.Name+"="+f.Value]; known {
-			value = lang.Text{ZH: meaning.ZH + "（" + f.Value + "）", EN: meaning.EN + " (" + f.Value + ")"}
+		row := Row{Label: v.label("field.", f.Name), Value: literal(f.Value)}
+		switch dept := exchange.Dept(f.Value); {
+		case f.Name == "verdict" || f.Name == "answer":
+			row.Value = v.label("value."+f.Name+"=", f.Value)
+		case (f.Name == "requester" || f.Name == "holder") && dept.Valid():
+			row.Department = dept
 		}
-		view.Rows = append(view.Rows, Row{v.label("field.", f.Name), value})
+		view.Rows = append(view.Rows, row)
 	}
-	view.Rows = append(view.Rows, v.row("department", string(s.Department)), v.row("origin", s.Origin))
+	view.Rows = append(view.Rows, v.department(s.Department), v.row("origin", s.Origin))
 	return view, nil
 }
 
@@ -91,7 +97,15 @@ func (v *Viewer) label(prefix, name string) lang.Text {
 	return literal(`"` + name + `"`)
 }
 
-func (v *Viewer) row(key, value string) Row { return Row{v.labels["row."+key], literal(value)} }
+func (v *Viewer) row(key, value string) Row {
+	return Row{Label: v.labels["row."+key], Value: literal(value)}
+}
+
+func (v *Viewer) department(d exchange.Dept) Row {
+	row := v.row("department", string(d))
+	row.Department = d
+	return row
+}
 
 func (v *Viewer) format(key string, args ...any) lang.Text {
 	text := v.labels[key]

@@ -25,7 +25,7 @@ func english(v View) string {
 	}
 	for _, f := range v.Files {
 		for _, l := range f.Diff {
-			lines = append(lines, fmt.Sprintf("%s %s %s", f.Name, l.Op, l.Text))
+			lines = append(lines, fmt.Sprintf("%s %s %s", f.Name, l.Op, l.Text.EN))
 		}
 	}
 	return strings.Join(lines, "\n") + "\n"
@@ -51,7 +51,7 @@ func TestStatementIsShownInFull(t *testing.T) {
 	body := Statement{Kind: "transfer", Origin: "o", Department: "minzheng", Fields: []Field{
 		{"verdict", "misuse"}, {"verdict", "other"}, {"Verdict", "a\u202eb\u200b\r"}}}.Encode()
 	wantsView(t, Payload{Domain: Domain, Body: body}, "", `"transfer"`, "! This page does not know",
-		"Verdict: Misuse (misuse)\nVerdict: other\n", `"Verdict": a<U+202E>b<U+200B><U+000D>`, "minzheng", "Ledger: o")
+		"Verdict: Misuse\nVerdict: \"other\"\n", `"Verdict": a<U+202E>b<U+200B><U+000D>`, "minzheng", "Ledger: o")
 
 	hiddenField := append(slices.Clone(body), 0x05, 0x01)
 	hiddenField[0]++
@@ -124,6 +124,12 @@ func TestRosterNamesEverybody(t *testing.T) {
 	wantsView(t, must(NewBundlePayload(manifest, change)), me.Key, "added joins", "removed leaves", "kept stays",
 		"reinstates them: suspended", "not reinstates them: stays")
 
+	shown := must(must(NewViewer(gm.Emmansun())).View(must(NewBundlePayload(manifest, change)), me.Key))
+	if f := shown.Files[0]; !f.Roster || !strings.HasPrefix(f.Text.ZH, "joins  角色代码：case_handler\n") ||
+		slices.ContainsFunc(f.Diff, func(l Line) bool { return strings.Contains(l.Text.ZH, "role") }) {
+		t.Errorf("the roster in Chinese: %+v", f)
+	}
+
 	change.Tickets = after
 	wantsView(t, must(NewBundlePayload(manifest, change)), me.Key, "! 2 entries of the previous roster")
 	change.Tickets = slices.Concat(before, after)
@@ -143,7 +149,7 @@ func FuzzDiff(f *testing.F) {
 		}
 		var shown []string
 		for _, l := range diffLines(nil, after) {
-			shown = append(shown, l.Text)
+			shown = append(shown, l.Text.EN)
 		}
 		if got, want := strings.Join(shown, "\n"), strings.TrimSuffix(Visible(string(after)), "\n"); got != want {
 			t.Fatalf("shown as %q, want %q", got, want)

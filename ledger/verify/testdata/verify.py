@@ -817,6 +817,10 @@ class Trust:
     """Who is trusted. pinned: the fingerprints of each department's certificates."""
 
     def __init__(self, data):
+        try:
+            data = data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig").encode()
+        except ValueError as e:
+            raise Malformed(str(e)) from None
         t = read_json(data, None)
         exact(t, "format origin root authority members quorum" + " joined" * bool(t.get("joined")))
         must(t["format"] == "xinqiao-trust/1", "another format")

@@ -49,13 +49,14 @@ func TestEmergencyReview(t *testing.T) {
 	w := newWorld(t, demo.Weijian)
 	id := w.declareAndRead()
 	address := "/console/emergencies/" + id
-	details := []string{"unconscious", "120-2026-0077", string(clerk), "op-0601", "姓名", "出生日期", "已提供", "复核期限"}
+	details := []string{"unconscious", "120-2026-0077", string(clerk), "op-0601", "姓名", "出生日期", "准予", "复核期限"}
 
 	signer := w.loginWithSigner(b, demo.Minzheng, exchange.SecurityAdmin)
 	b.open("/console/")
 	b.require(`a[href="` + address + `"]`)
 	b.open("/console/emergencies")
 	b.inspectBoth("emergencies")
+	b.wantsUnclipped()
 	b.click(`a[href="` + address + `"]`)
 	b.wants(details...)
 	b.wants("有效期结束后才能认定为正当")
@@ -82,6 +83,14 @@ func TestEmergencyReview(t *testing.T) {
 	b.fill("#text", "患者 "+demo.Husband().ID+" 清醒")
 	b.click("#review")
 	b.wants("文字中含有身份证号码")
+	b.fill("#text", "再想想")
+	b.click("#review")
+	b.pause()
+	b.lacks(">weijian<", ">gongan<", ">minzheng<")
+	signer.cancel(b)
+	b.wantsValue("#text", "再想想")
+	b.require("#unjustified:checked")
+	b.wantsUnclipped()
 	condemn("患者清醒，可以征得同意")
 	b.wants("一个部门认定不正当")
 

@@ -122,6 +122,10 @@ func revealInBulk(w world, b *tab) {
 	b.click("#flags a")
 	b.wants("该预警涉及您本人", "核对投诉")
 	b.lacks(`id="mute"`, `id="open-review"`)
+	own := eval[string](b, "location.pathname")
+	b.open("/console/")
+	b.require(`a[href^="/console/flags/"]`)
+	b.lacks(own)
 	if b.open("/console/watchlist"); b.status() != http.StatusForbidden {
 		w.t.Errorf("the audit administrator gets the watch list with status %d", b.status())
 	}

@@ -99,12 +99,16 @@ func TestReviewCase(t *testing.T) {
 	b.wants("的情况说明")
 	b.open("/console/reviews")
 	b.inspectBoth("reviews")
+	b.wantsUnclipped()
 	b.open(address)
 	b.fill("#record-text", "<b>帮朋友查的</b>")
 	b.click("#record")
 	b.wants("<b>帮朋友查的</b>")
 
 	b.fill("#suspend-text", "查询与工作无关的人")
+	b.click("#suspend")
+	signer.cancel(b)
+	b.wantsValue("#suspend-text", "查询与工作无关的人")
 	b.click("#suspend")
 	signer.sign(b, string(clerk), "查询与工作无关的人")
 	b.wants("op-0417 已无法查询", "此后签署的名册")
@@ -114,13 +118,24 @@ func TestReviewCase(t *testing.T) {
 		b.fill("#verdict-"+verdict, "")
 		b.fill("#propose-text", reason)
 		b.click("#propose")
+		signer.cancel(b)
+		b.wantsValue("details[open] #propose-text", reason)
+		b.require("#verdict-" + verdict + ":checked")
+		b.click("#propose")
 		signer.sign(b, reason, "<b>帮朋友查的</b>")
 		b.wants("等待第二人签署")
 		b.lacks(`id="confirm"`)
 	}
 	propose("procedural_lapse", "未登记事由")
 
-	w.switchUser(signer, b, demo.Zhujian, exchange.AuditAdmin)
+	// The owner is about to sign second when the auditor sends the verdict back.
+	w.switchUser(signer, b, demo.Zhujian, exchange.OwnerAdmin)
+	b.open(address)
+	b.click("#confirm")
+	b.pause()
+	waiting := eval[string](b, "location.pathname")
+
+	w.login(b, demo.Zhujian, exchange.AuditAdmin)
 	b.open(fmt.Sprint("/console/entries/", eval[string](overtaken,
 		`document.querySelector(".rows .when small").textContent.match(/\d+/)[0]`)))
 	b.click(openCase)
@@ -129,6 +144,15 @@ func TestReviewCase(t *testing.T) {
 	}
 	b.fill("#return-text", "不只是手续问题")
 	b.click("#return")
+
+	w.login(b, demo.Zhujian, exchange.OwnerAdmin).open(waiting)
+	signer.sign(b, "程序瑕疵")
+	b.wants("该结论已不再等待第二人签署")
+	b.click("#back")
+	b.wants("可能已由他人签署或退回")
+
+	w.switchUser(signer, b, demo.Zhujian, exchange.AuditAdmin)
+	b.open(address)
 	propose("misuse", "与任何办件都无关")
 
 	w.switchUser(signer, b, demo.Zhujian, exchange.OwnerAdmin)

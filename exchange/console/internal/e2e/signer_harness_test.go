@@ -138,6 +138,33 @@ func (w world) switchUser(s signerTab, b *tab, dept exchange.Dept, role exchange
 	b.click("#enter")
 }
 
+// cancel cancels the request for which the console tab b is waiting, once the signer page shows it.
+func (s signerTab) cancel(b *tab) {
+	s.t.Helper()
+	s.untilShown("#sign")
+	b.pause()
+	b.click("#cancel")
+	s.untilShown("#empty")
+}
+
+func (b *tab) wantsValue(selector, want string) {
+	b.t.Helper()
+	b.require(selector)
+	if got := eval[string](b, "document.querySelector("+quote(selector)+").value"); got != want {
+		b.t.Errorf("%s has %q, want %q", selector, got, want)
+	}
+}
+
+// wantsUnclipped fails if a table has to be scrolled sideways on a phone.
+func (b *tab) wantsUnclipped() {
+	b.t.Helper()
+	b.do(chromedp.EmulateViewport(375, 800))
+	if eval[bool](b, `[...document.querySelectorAll(".tablewrap")].some(e => e.scrollWidth > e.clientWidth)`) {
+		b.t.Errorf("a table is clipped at 375 pixels:\n%s", b.text())
+	}
+	b.do(chromedp.EmulateViewport(1280, 800))
+}
+
 // sign signs the request for which the console tab b is waiting, after checking that the signer page shows the texts.
 // It returns when b has moved on to the result or shows a failure.
 func (s signerTab) sign(b *tab, texts ...string) {

@@ -3,11 +3,13 @@ package e2e
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/binary"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"unicode/utf16"
 
 	"xinqiao/exchange/internal/offline"
 	"xinqiao/exchange/rejudge"
@@ -39,6 +41,8 @@ func TestVerifyPage(t *testing.T) {
 		{tampered, trust, "已损坏、不完整或被改动"},
 		{good, sample("trust.json"), "信任文件"},
 		{sample("fork.json"), sample("fork-trust.json"), "已证实台账分叉"},
+		{good, append([]byte("\ufeff"), trust...), "核验通过"},
+		{good, asNotepadUnicode(trust), "核验通过"},
 	} {
 		name := fmt.Sprintf("evidence-%d.zip", i)
 		b.drop(map[string][]byte{name: c.evidence, "a.json": c.trust})
@@ -46,7 +50,10 @@ func TestVerifyPage(t *testing.T) {
 		if got := eval[string](b, `document.querySelector("#result").innerText`); !strings.Contains(got, c.want) {
 			t.Errorf("case %d: the page says %q, want %q", i, got, c.want)
 		}
-		report, _ := rejudge.Check(bytes.NewReader(c.evidence), int64(len(c.evidence)), c.trust, nil)
+		report, err := rejudge.Check(bytes.NewReader(c.evidence), int64(len(c.evidence)), c.trust, nil)
+		if open := b.has("#details[open]"); open != (err == nil) {
+			t.Errorf("case %d: the report is open: %v; the check: %v", i, open, err)
+		}
 		for _, language := range []string{"zh", "en"} {
 			got := eval[string](b, `document.querySelector("#report").textContent`)
 			if want := rejudge.Text(report, language); got != want {
@@ -71,6 +78,13 @@ func TestVerifyPage(t *testing.T) {
 		fetch("data:,x").catch(() => {}), true`)
 	b.until(`window.blocked === "connect-src"`)
 	b.ignoreComplaints()
+}
+
+func asNotepadUnicode(text []byte) (file []byte) {
+	for _, unit := range utf16.Encode([]rune("\ufeff" + string(text))) {
+		file = binary.LittleEndian.AppendUint16(file, unit)
+	}
+	return file
 }
 
 // drop drops files on the page.

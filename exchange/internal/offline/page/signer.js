@@ -1,7 +1,8 @@
 // The signer page: carries messages between the node and the Go program, which holds the key and decides what it signs.
 
 /**
- * @typedef {{name: string, removed: boolean, text: string, diff: {op: string, text: string}[] | null}} FileView
+ * @typedef {{op: string, text: Bilingual}} Line
+ * @typedef {{name: string, removed: boolean, roster: boolean, text: Bilingual, diff: Line[] | null}} FileView
  * @typedef {object} View Go's signing.View.
  * @property {Bilingual} title
  * @property {Bilingual[] | null} warnings
@@ -258,14 +259,15 @@
   }
 
   /** @param {FileView} file */
-  function fileElement({name, removed, text, diff}) {
+  function fileElement({name, removed, roster, text, diff}) {
     const tags = /** @type {Record<string, string>} */ ({added: 'ins', removed: 'del'});
-    const parts = [element('h3', '', message(removed ? 'file.removed' : diff ? 'file.changed' : 'file.same', name))];
+    const state = removed ? 'removed' : diff ? 'changed' : 'same';
+    const parts = [element('h3', '', roster ? message(`roster.${state}`) : message(`file.${state}`, name))];
     if (diff) {
-      parts.push(element('div', 'diff', diff.map((line) => element(tags[line.op] ?? 'span', line.op, [line.text]))));
+      parts.push(element('div', 'diff', diff.map((line) => element(tags[line.op] ?? 'span', line.op, line.text))));
     }
     if (!removed) {
-      parts.push(element('details', '', [element('summary', '', message('file.all')), element('pre', '', [text])]));
+      parts.push(element('details', '', [element('summary', '', message('file.all')), element('pre', '', text)]));
     }
     return element('div', '', parts);
   }

@@ -51,6 +51,9 @@
       showResult('ok', message('proven'), message('proven.text', name, String(verdict.cosigners)));
     }
     setText(byId('report'), verdict.report);
+    // A failure's report is for technical staff: it has a code and English details.
+    setText(byId('report-title'), message(verdict.proven ? 'report' : 'report.failed'));
+    byId('details').toggleAttribute('open', verdict.proven);
     byId('details').hidden = false;
   }
 
@@ -88,8 +91,10 @@
    * @param {File[]} files
    */
   async function accept(files) {
-    const isTrust = await Promise.all(files.map(async (file) =>
-      /"format"\s*:\s*"xinqiao-trust\//.test(await file.slice(0, 4096).text().catch(() => ''))));
+    const isTrust = await Promise.all(files.map(async (file) => {
+      const start = await file.slice(0, 8192).text().catch(() => '');
+      return /"format"\s*:\s*"xinqiao-trust\//.test(start.replaceAll('\0', '')); // UTF-16 pads ASCII with zeros
+    }));
     if (isTrust.filter(Boolean).length > 1 || isTrust.filter((trust) => !trust).length > 1) {
       byId('details').hidden = true;
       byId('result').replaceChildren(element('p', 'note', message('need.one')));

@@ -131,7 +131,7 @@ func (d *Desk) status(ctx context.Context, id string) (Status, error) {
 	if i := slices.IndexFunc(list, func(s Status) bool { return s.ID == id }); i >= 0 {
 		return list[i], nil
 	}
-	return Status{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "emergency.Get",
+	return Status{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "read an emergency",
 		Msg: "the ledger has no such emergency", Hint: "take the ID from the list of emergencies"}
 }
 
@@ -204,5 +204,5 @@ func (d *Desk) Sign(ctx context.Context, a Act, signed signing.Signed) error {
 	if err = d.cfg.Publish(ctx, a, commitment); errors.Is(err, authority.ErrReview) {
 		return ErrReviewed
 	}
-	return party.LedgerError("emergency.Sign", err)
+	return party.LedgerError("review an emergency", err)
 }

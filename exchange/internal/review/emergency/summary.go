@@ -45,7 +45,7 @@ type Read struct {
 
 // Serve answers another member's request for a summary, and audits the read under that member's name.
 func (d *Desk) Serve(ctx context.Context, from exchange.Dept, raw []byte) ([]byte, error) {
-	const op = "emergency.Serve"
+	const op = "describe an emergency"
 	var q request
 	if err := canon.Unmarshal(raw, &q); err != nil {
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op,
