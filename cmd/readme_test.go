@@ -130,7 +130,7 @@ func TestReadmeLanguages(t *testing.T) {
 		}
 		for name, part := range parts {
 			english := part(string(files[page+".md"]))
-			zh := part(strings.ReplaceAll(string(text), ofChinese, ".md"))
+			zh := part(strings.NewReplacer(ofChinese, ".md", ".zh-CN.png", ".png").Replace(string(text)))
 			if name == "links" { // each names the other
 				other := func(l string) bool { return l == own || l == path.Base(chinese) }
 				english, zh = slices.DeleteFunc(english, other), slices.DeleteFunc(zh, other)

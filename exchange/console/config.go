@@ -39,6 +39,7 @@ type Audit interface {
 	// Subject returns an identifier to search by. Only Reveal returns one to show.
 	Subject(index uint64) (string, error)
 	Reveal(ctx context.Context, officer string, index uint64, reason string) (string, error)
+	RecordReveals(ctx context.Context, officer string, rows []exchange.LedgerRow, reason string) error
 
 	Span(q exchange.LedgerQuery) (first, last time.Time, err error)
 	Histogram(q exchange.LedgerQuery, p audit.Periods) ([]audit.Counts, error)

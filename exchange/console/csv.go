@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"encoding/csv"
 	"io"
+	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -23,7 +25,7 @@ func writeCSV(w io.Writer, page frame, rows []rowView) error {
 	var header []string
 	for _, key := range []string{"col.index", "csv.time", "col.kind", "csv.result", "entry.requester", "filter.unit",
 		"col.operator", "entry.supervisor", "entry.holder", "col.subject", "col.alias", "col.item", "entry.fields", "col.purpose",
-		"col.basis", "entry.case", "col.outcome", "filter.reason", "viewing.by", "csv.note", "entry.id"} {
+		"col.basis", "entry.case", "col.outcome", "filter.reason", "viewing.by", "viewing.action", "csv.note", "entry.id"} {
 		header = append(header, page.T(key))
 	}
 	_ = out.Write(header) // Error reports a failure
@@ -42,22 +44,30 @@ func writeCSV(w io.Writer, page frame, rows []rowView) error {
 		for _, reason := range row.Reasons {
 			reasons = append(reasons, string(reason.Code))
 		}
-		var viewer string
-		if row.Viewing != nil {
-			viewer = row.Viewing.By
+		viewer, action, note := "", "", word("row", row.Missing())
+		if v := row.Viewing; v != nil {
+			viewer, action, note = v.By, page.Action(v), describeRead(page, v)
 		}
 		record := []string{strconv.FormatUint(row.Index, 10), row.When.Local}
 		for _, cell := range []string{word("kind", row.Kind), word("result", row.Result),
 			names(cmp.Or(row.Requester, row.Author)), string(row.Unit), string(row.Operator), string(row.Supervisor),
 			names(row.Holder), row.Subject, row.Alias, row.Title, strings.Join(fields, page.T("comma")), purposes(row.Purpose),
 			word("basis", row.Basis), string(row.Case), word("outcome", row.Outcome), strings.Join(reasons, " "), viewer,
-			word("row", row.Missing()), row.Entry} {
+			action, note, row.Entry} {
 			record = append(record, textCell(cell))
 		}
 		_ = out.Write(record)
 	}
 	out.Flush()
 	return out.Error()
+}
+
+func describeRead(page frame, v *exchange.Viewing) string {
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(v.For)) {
+		parts = append(parts, page.T("filter."+name)+" "+page.Parameter(name, v.For[name]))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // convertible matches text that a spreadsheet would turn into a number, a date or a truth value.

@@ -69,7 +69,8 @@ func (c *console) readEntry(r *http.Request) (view entryView, err error) {
 		return view, err
 	}
 	view.Row = rows[0]
-	view.Reviewable = c.cfg.Reviews != nil && (row.Open || row.Viewing != nil && row.Viewing.Sight == exchange.ByOfficer)
+	view.Reviewable = c.cfg.Reviews != nil &&
+		(row.Open || row.Viewing != nil && row.Viewing.Sight == exchange.ByOfficer && row.Viewing.By != v.officer)
 	for _, reason := range view.Row.Reasons {
 		text, article, remedy := c.cfg.Explain(reason.Code, string(v.lang))
 		view.Reasons = append(view.Reasons, reasonView{reason.Code, text, cmp.Or(article, reason.Article), reason.Detail, remedy})
@@ -97,20 +98,34 @@ func (c *console) readEntry(r *http.Request) (view entryView, err error) {
 	return view, nil
 }
 
+// revealReason reads the reason in a parsed form.
+func (c *console) revealReason(r *http.Request) (string, refusal) {
+	reason, fault := audit.CleanText(r.PostForm.Get("reason"), maxReason)
+	if fault != "" || utf8.RuneCountInString(reason) < minReason {
+		return "", refusal(c.text(r, "reveal.bad", minReason, maxReason))
+	}
+	return reason, ""
+}
+
+// refuseReveal shows an entry again, with the reason as it was typed.
+func (c *console) refuseReveal(w http.ResponseWriter, r *http.Request, why refusal) error {
+	view, err := c.readEntry(r)
+	if err != nil {
+		return err
+	}
+	view.Reason, view.Refused = r.PostForm.Get("reason"), why
+	return c.page(w, r, http.StatusBadRequest, "entry", view)
+}
+
 // reveal records why an officer needs a subject's identifier. The entry's page then shows it for a few minutes.
 func (c *console) reveal(w http.ResponseWriter, r *http.Request) error {
 	index, err := indexOf(r)
 	if err = cmp.Or(err, form(w, r)); err != nil {
 		return err
 	}
-	reason, fault := audit.CleanText(r.PostForm.Get("reason"), maxReason)
-	if fault != "" || utf8.RuneCountInString(reason) < minReason {
-		view, err := c.readEntry(r)
-		if err != nil {
-			return err
-		}
-		view.Reason, view.Refused = r.PostForm.Get("reason"), refusal(c.text(r, "reveal.bad", minReason, maxReason))
-		return c.page(w, r, http.StatusBadRequest, "entry", view)
+	reason, why := c.revealReason(r)
+	if why != "" {
+		return c.refuseReveal(w, r, why)
 	}
 	if _, err := c.cfg.Audit.Reveal(r.Context(), visitOf(r).officer, index, reason); err != nil {
 		return err

@@ -2,6 +2,7 @@ package console
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -28,15 +29,41 @@ func (c *console) fileName(kind, extension string) string {
 	return fmt.Sprintf("%s-%s-%s.%s", kind, c.cfg.Self, c.cfg.Clock().In(exchange.Zone()).Format("20060102-150405"), extension)
 }
 
+// noReason is recorded for the evidence of a GET request, which released programs send without a reason.
+const noReason = "-"
+
 // evidence exports one entry.
 func (c *console) evidence(w http.ResponseWriter, r *http.Request) error {
 	index, err := indexOf(r)
+	if err = cmp.Or(err, form(w, r)); err != nil {
+		return err
+	}
+	reason, why := noReason, refusal("")
+	if r.Method == http.MethodPost {
+		if reason, why = c.revealReason(r); why != "" {
+			return c.refuseReveal(w, r, why)
+		}
+	}
+	row, err := c.cfg.Ledger.Row(r.Context(), visitOf(r).officer, index)
 	if err != nil {
 		return err
 	}
-	file, err := c.cfg.Ledger.Evidence(r.Context(), visitOf(r).officer, []uint64{index})
+	return c.sendEvidence(w, r, fmt.Sprintf("evidence-%d.zip", index), []exchange.LedgerRow{row}, reason)
+}
+
+// sendEvidence exports ascending rows. The file has their subjects in full, so it counts as revealing them.
+func (c *console) sendEvidence(w http.ResponseWriter, r *http.Request, name string, rows []exchange.LedgerRow,
+	reason string) error {
+	var indices []uint64
+	for _, row := range rows {
+		indices = append(indices, row.Index)
+	}
+	file, err := c.cfg.Ledger.Evidence(r.Context(), visitOf(r).officer, indices)
+	if err == nil && c.cfg.Audit != nil {
+		err = c.cfg.Audit.RecordReveals(r.Context(), visitOf(r).officer, rows, reason)
+	}
 	if err == nil {
-		download(w, fmt.Sprintf("evidence-%d.zip", index), "application/zip", file)
+		download(w, name, "application/zip", file)
 	}
 	return err
 }
@@ -44,7 +71,7 @@ func (c *console) evidence(w http.ResponseWriter, r *http.Request) error {
 // exported returns all rows of the request's search, or refuses if there are more than limit. If it returns neither
 // rows nor an error, it has responded.
 func (c *console) exported(w http.ResponseWriter, r *http.Request, limit int) ([]exchange.LedgerRow, error) {
-	f, q, d, ok, err := c.readSearch(w, r)
+	_, q, _, ok, err := c.readSearch(w, r)
 	if !ok {
 		return nil, err
 	}
@@ -53,29 +80,29 @@ func (c *console) exported(w http.ResponseWriter, r *http.Request, limit int) ([
 		return nil, err
 	}
 	if counts.Rows > limit {
-		return nil, c.refuseSearch(w, r, f, d, "", refusal(c.text(r, "export.large", counts.Rows, limit)))
+		return nil, c.showSearch(w, r, refusal(c.text(r, "export.large", counts.Rows, limit)))
 	}
 	rows, err := c.cfg.Audit.Export(r.Context(), visitOf(r).officer, q, limit)
 	if err == nil && len(rows) == 0 {
-		return nil, c.refuseSearch(w, r, f, d, "", refusal(c.text(r, "ledger.nomatch")))
+		return nil, c.showSearch(w, r, refusal(c.text(r, "ledger.nomatch")))
 	}
 	return rows, err
 }
 
 func (c *console) exportEvidence(w http.ResponseWriter, r *http.Request) error {
+	if err := form(w, r); err != nil {
+		return err
+	}
+	reason, why := c.revealReason(r)
+	if why != "" {
+		return c.showSearch(w, r, why)
+	}
 	rows, err := c.exported(w, r, maxEvidence)
 	if len(rows) == 0 {
 		return err
 	}
-	var indices []uint64
-	for _, row := range slices.Backward(rows) {
-		indices = append(indices, row.Index)
-	}
-	file, err := c.cfg.Ledger.Evidence(r.Context(), visitOf(r).officer, indices)
-	if err == nil {
-		download(w, c.fileName("evidence", "zip"), "application/zip", file)
-	}
-	return err
+	slices.Reverse(rows)
+	return c.sendEvidence(w, r, c.fileName("evidence", "zip"), rows, reason)
 }
 
 func (c *console) exportCSV(w http.ResponseWriter, r *http.Request) error {

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 
@@ -30,6 +31,7 @@ func (c *console) facets(r *http.Request, f filter, n exchange.LedgerCounts) (gr
 		}
 	}
 	add("outcome", ranking(f, "outcome", n.Outcomes, func(o exchange.Outcome) string { return page.T("outcome." + o.String()) }))
+	maps.DeleteFunc(n.Depts, func(d exchange.Dept, count int) bool { return d == c.cfg.Self && count == n.Rows })
 	add("department", ranking(f, "department", n.Depts, page.Name))
 	add("kind", ranking(f, "kind", n.Kinds, func(kind string) string { return page.T("kind." + kind) }))
 	add("purpose", ranking(f, "purpose", n.Purposes, page.Purpose))

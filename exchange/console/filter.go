@@ -17,6 +17,7 @@ import (
 const (
 	inputTime = "2006-01-02T15:04"
 	allKinds  = "all"
+	allScopes = "all" // includes the accesses between other departments
 )
 
 // A filter is a search as it appears in an address: parameters by name, none of them empty. The parameter "person"
@@ -25,7 +26,7 @@ type filter map[string]string
 
 func filterNames() []string {
 	return []string{"person", "department", "requester", "holder", "operator", "unit", "case", "item", "purpose",
-		"authority", "outcome", "reason", "kind", "from", "to"}
+		"authority", "outcome", "reason", "kind", "scope", "from", "to"}
 }
 
 func outcomes() []string { return []string{"allowed", "no_record", "denied"} }
@@ -119,7 +120,11 @@ func (c *console) query(r *http.Request, f filter, d directory) (q exchange.Ledg
 		"item": q.Item.Valid(), "purpose": q.Purpose.Valid(), "authority": exchange.ValidID(q.Authority),
 		"case": q.Case.Valid(), "operator": q.Operator.Valid(), "unit": q.Unit.Valid(),
 		"reason": strings.HasPrefix(f["reason"], "XQ-DENY-"), "outcome": slices.Contains(outcomes(), f["outcome"]),
-		"kind": q.Kind == allKinds || slices.Contains(kinds(), q.Kind), "person": true}
+		"kind": q.Kind == allKinds || slices.Contains(kinds(), q.Kind), "person": true,
+		"scope": f["scope"] == allScopes}
+	if q.Kind == "access" && f["scope"] == "" {
+		q.Party = c.cfg.Self
+	}
 	if q.Kind == allKinds {
 		q.Kind = ""
 	}
@@ -137,7 +142,7 @@ func (c *console) query(r *http.Request, f filter, d directory) (q exchange.Ledg
 		return q, refusal(c.text(r, "filter.reversed"))
 	}
 	if f["person"] != "" {
-		if q.Subject = visitOf(r).session.subject(f["person"]); q.Subject == "" {
+		if q.Subject = visitOf(r).session.recall(f["person"]); !c.cfg.Population.Has(q.Subject) {
 			return q, refusal(c.text(r, "person.expired"))
 		}
 	}

@@ -128,11 +128,15 @@ type menuLink struct {
 
 // menu lists the pages that the request's officer may open.
 func (c *console) menu(r *http.Request) (links []menuLink) {
+	path := r.URL.Path
+	if path == "/console/person" || strings.HasPrefix(path, "/console/entries/") {
+		path = "/console/ledger"
+	}
 	for _, a := range c.areas {
 		for _, item := range a.menu {
 			if item.roles.has(visitOf(r).role) {
-				below := item.Address != "/console/" && strings.HasPrefix(r.URL.Path, item.Address+"/")
-				links = append(links, menuLink{item, r.URL.Path == item.Address || below})
+				below := item.Address != "/console/" && strings.HasPrefix(path, item.Address+"/")
+				links = append(links, menuLink{item, path == item.Address || below})
 			}
 		}
 	}

@@ -109,6 +109,30 @@ func (c *console) titles(ctx context.Context, l lang.Language) (titles, error) {
 
 func (t titles) item(i exchange.Item) string { return cmp.Or(t.items[i], string(i)) }
 
+// Action names what an audited read did.
+func (f frame) Action(v *exchange.Viewing) string {
+	switch {
+	case v.For["reveal"] != "":
+		return f.T("viewing.reveal")
+	case v.For["watched"] != "" || v.For["unwatched"] != "":
+		return f.T("viewing.change")
+	}
+	return f.T("viewing." + v.Action)
+}
+
+// Parameter returns the name for the value of an audited read's parameter.
+func (f frame) Parameter(name, value string) string {
+	switch name {
+	case "kind", "outcome":
+		return f.T(name + "." + value)
+	case "department", "requester", "holder":
+		return f.Name(exchange.Dept(value))
+	case "purpose":
+		return f.Purpose(exchange.Purpose(value))
+	}
+	return value
+}
+
 // Missing names the text that says why an access has no detail: "erased", "closed" or none.
 func (v rowView) Missing() string {
 	switch {

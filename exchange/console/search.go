@@ -2,6 +2,7 @@ package console
 
 import (
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -37,7 +38,8 @@ func (c *console) auditArea() area {
 		menu: []menuItem{{"menu.operators", "/console/operators", roleAudit}, {"menu.report", "/console/report", roleAudit}},
 		routes: []route{
 			{"GET /console/ledger/csv", roleAudit, c.exportCSV},
-			{"GET /console/ledger/evidence", roleAudit, c.exportEvidence},
+			{"POST /console/ledger/evidence", roleAudit, c.exportEvidence},
+			{"POST /console/entries/{index}/evidence", roleAudit, c.evidence},
 			{"POST /console/entries/{index}/reveal", roleAudit, c.reveal},
 			{"POST /console/entries/{index}/person", roleAudit, c.personOfEntry},
 			{"GET /console/operators", roleAudit, c.operators},
@@ -53,14 +55,16 @@ type searchView struct {
 	Choices map[string][]choice // by parameter
 	Chips   []link              // each leads to the search without one parameter
 
-	Table      rowsView
-	Chart      *chartView
-	Facets     []figureGroup
-	Unsearched exchange.Unsearched
-	First      string // address of the first page, on a later page
-	Next       string
-	CSV        string
-	Evidence   string
+	Table         rowsView
+	Chart         *chartView
+	Facets        []figureGroup
+	Unsearched    exchange.Unsearched
+	First         string // address of the first page, on a later page
+	Next          string
+	CSV           string
+	Evidence      string
+	Reason        string // for an export, as it was typed
+	ExportRefused refusal
 }
 
 type link struct{ Text, Address string }
@@ -68,7 +72,9 @@ type link struct{ Text, Address string }
 type choice struct{ Code, Name string }
 
 // Lists, Fields and Hidden name the parameters that the form has as lists, as text fields, and without showing them.
-func (searchView) Lists() []string { return []string{"department", "outcome", "purpose", "kind"} }
+func (searchView) Lists() []string {
+	return []string{"department", "outcome", "purpose", "kind", "scope"}
+}
 func (searchView) Fields() []string {
 	return []string{"operator", "case", "unit", "authority", "reason"}
 }
@@ -97,12 +103,12 @@ func (c *console) newSearchView(r *http.Request, f filter, d directory) searchVi
 	for _, name := range filterNames() {
 		value := d.name(name, f[name], visitOf(r).lang)
 		switch name {
-		case "outcome", "kind":
+		case "outcome", "kind", "scope":
 			value = c.text(r, name+"."+value)
 		case "from", "to":
 			value = strings.Replace(value, "T", " ", 1)
 		case "person":
-			value = audit.Mask(visitOf(r).session.subject(value))
+			value = audit.Mask(visitOf(r).session.recall(value))
 		}
 		if f[name] != "" {
 			view.Chips = append(view.Chips, link{c.text(r, "filter.chip", c.label(r, name), value), f.with(name, "").address()})
@@ -115,7 +121,8 @@ func (c *console) newSearchView(r *http.Request, f filter, d directory) searchVi
 func (c *console) choices(r *http.Request, f filter, d directory) map[string][]choice {
 	anyValue := choice{"", c.text(r, "filter.any")}
 	all := map[string][]choice{"department": {anyValue}, "purpose": {anyValue}, "outcome": {anyValue},
-		"kind": {{"", c.text(r, "kind.access")}, {allKinds, c.text(r, "kind.all")}}}
+		"kind":  {{"", c.text(r, "kind.access")}, {allKinds, c.text(r, "kind.all")}},
+		"scope": {{"", c.text(r, "scope.own")}, {allScopes, c.text(r, "scope.all")}}}
 	for _, o := range outcomes() {
 		all["outcome"] = append(all["outcome"], choice{o, c.text(r, "outcome."+o)})
 	}
@@ -148,6 +155,15 @@ func (c *console) refuseSearch(w http.ResponseWriter, r *http.Request, f filter,
 }
 
 func (c *console) search(w http.ResponseWriter, r *http.Request) error {
+	if token := r.URL.Query().Get("typed"); token != "" {
+		typed, _ := url.ParseQuery(visitOf(r).session.recall(token)) // empty once it is forgotten
+		return c.followSearch(w, r, typed)
+	}
+	return c.showSearch(w, r, "")
+}
+
+// showSearch shows the result of the search in the request's address, and why its export was refused, if it was.
+func (c *console) showSearch(w http.ResponseWriter, r *http.Request, why refusal) error {
 	f, q, d, ok, err := c.readSearch(w, r)
 	if !ok {
 		return err
@@ -174,6 +190,10 @@ func (c *console) search(w http.ResponseWriter, r *http.Request) error {
 		if view.Chart, err = c.histogram(r, f, q); err != nil {
 			return err
 		}
+	}
+	if why != "" {
+		view.ExportRefused, view.Reason = why, r.PostForm.Get("reason")
+		return c.page(w, r, http.StatusBadRequest, "ledger", view)
 	}
 	return c.page(w, r, http.StatusOK, "ledger", view)
 }

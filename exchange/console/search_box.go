@@ -2,8 +2,12 @@ package console
 
 import (
 	"cmp"
+	"context"
+	"maps"
 	"net/http"
+	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/text/width"
@@ -13,66 +17,101 @@ import (
 	"xinqiao/policy"
 )
 
-// submitSearch turns the form into an address. The form is posted because its box takes identity numbers, which must
-// stay out of addresses, and the redirect lets the browser's Back button work.
+// submitSearch takes the search form. It is posted because its box takes identity numbers, which must stay out of
+// addresses. Every result is a redirect, so that the browser's Back button works.
 func (c *console) submitSearch(w http.ResponseWriter, r *http.Request) error {
 	if err := form(w, r); err != nil {
 		return err
 	}
+	return c.followSearch(w, r, r.PostForm)
+}
+
+// followSearch leads to the page that a search form asks for, or shows why there is none.
+func (c *console) followSearch(w http.ResponseWriter, r *http.Request, typed url.Values) error {
 	d, err := c.directory(r)
 	if err != nil {
 		return err
 	}
-	f := readFilter(r.PostForm)
-	subject, text := r.PostForm.Get("subject"), strings.TrimSpace(r.PostForm.Get("q"))
-	if id := normalize.SearchID(cmp.Or(subject, text), c.cfg.Population); c.cfg.Population.Has(id) {
-		redirect(w, r, filter{"person": visitOf(r).session.remember(id)}.at("/console/person"))
+	f, session := readFilter(typed), visitOf(r).session
+	text := normalize.Trim(cmp.Or(typed.Get("subject"), typed.Get("q")))
+	if id := normalize.SearchID(text, c.cfg.Population); c.cfg.Population.Has(id) {
+		redirect(w, r, filter{"person": session.remember(id)}.at("/console/person"))
 		return nil
 	}
-	var why refusal
-	if r.PostForm.Has("subject") {
-		text, why = subject, refusal(c.text(r, "person.bad"))
-	} else if text != "" {
-		if why, err = c.interpret(r, text, f, d); err != nil {
-			return err
-		}
+	if typed.Has("subject") { // the released form, which takes nothing else
+		return c.refuseSearch(w, r, f, d, text, refusal(c.text(r, "person.bad")))
+	}
+	if m := entryNumber.FindStringSubmatch(width.Fold.String(text)); m != nil {
+		redirect(w, r, "/console/entries/"+m[1])
+		return nil
+	}
+	found, why, err := c.interpretAll(r, text, f, d)
+	if err != nil {
+		return err
 	}
 	if why == "" {
-		_, why = c.query(r, f, d)
+		_, why = c.query(r, found, d)
 	}
-	if why != "" {
+	switch {
+	case why == "":
+		redirect(w, r, found.address())
+	case r.Method == http.MethodPost:
+		redirect(w, r, filter{"typed": session.remember(typed.Encode())}.address())
+	default:
 		return c.refuseSearch(w, r, f, d, text, why)
 	}
-	redirect(w, r, f.address())
 	return nil
 }
 
-var likeIdentifier = regexp.MustCompile(`^[0-9][0-9A-Z]{14,18}$`)
+var (
+	entryNumber    = regexp.MustCompile(`^#\s*0*(\d{1,15})$`)
+	likeIdentifier = regexp.MustCompile(`^[0-9][0-9A-Z]{14,18}$`)
+)
 
-// interpret adds the text of the search box to the filter, as the parameter that it names.
-func (c *console) interpret(r *http.Request, text string, f filter, d directory) (refusal, error) {
+// interpretAll returns f with the text of the search box, read as one name or else as several.
+func (c *console) interpretAll(r *http.Request, text string, f filter, d directory) (filter, refusal, error) {
+	const maxWords = 5
+	whole := f.with()
+	if text == "" {
+		return whole, "", nil
+	}
+	why, err := c.interpret(r, text, whole, d)
+	words := strings.Fields(text)
+	if why == "" || err != nil || len(words) < 2 || len(words) > maxWords {
+		return whole, why, err
+	}
+	named := filter{}
+	for i, word := range words {
+		if unknown, err := c.interpret(r, word, named, d); unknown != "" || err != nil || len(named) <= i {
+			return whole, why, err
+		}
+	}
+	maps.Copy(whole, named)
+	return whole, "", nil
+}
+
+// knownValue returns the parameter and value by which the ledger has rows for text, in any letter case.
+func (c *console) knownValue(ctx context.Context, text string) (name, value string, err error) {
 	narrow := width.Fold.String(text)
-	for _, known := range []struct {
-		name  string
-		query exchange.LedgerQuery
-	}{
-		{"operator", exchange.LedgerQuery{Operator: exchange.Operator(narrow)}},
-		{"case", exchange.LedgerQuery{Case: normalize.Case(exchange.Case(text))}},
-		{"unit", exchange.LedgerQuery{Unit: exchange.Unit(text)}},
-		{"authority", exchange.LedgerQuery{Authority: narrow}},
-	} {
-		value := known.query.Looked()[known.name]
-		if value == "" {
-			continue
+	for _, spelling := range slices.Compact([]string{narrow, strings.ToLower(narrow), strings.ToUpper(narrow)}) {
+		for _, q := range []exchange.LedgerQuery{{Operator: exchange.Operator(spelling)},
+			{Case: normalize.Case(exchange.Case(spelling))}, {Unit: exchange.Unit(text)}, {Authority: spelling}} {
+			counts, err := c.cfg.Ledger.Count(ctx, q)
+			for name, value := range q.Looked() { // its only parameter
+				if err != nil || counts.Rows > 0 {
+					return name, value, err
+				}
+			}
 		}
-		counts, err := c.cfg.Ledger.Count(r.Context(), known.query)
-		if err != nil {
-			return "", err
-		}
-		if counts.Rows > 0 {
-			f[known.name] = value
-			return "", nil
-		}
+	}
+	return "", "", nil
+}
+
+// interpret adds a name to the filter, as the parameter that it belongs to.
+func (c *console) interpret(r *http.Request, text string, f filter, d directory) (refusal, error) {
+	if name, value, err := c.knownValue(r.Context(), text); err != nil || name != "" {
+		f[name] = value
+		return "", err
 	}
 	var partial []policy.Term
 	var parameter string
@@ -92,7 +131,7 @@ func (c *console) interpret(r *http.Request, text string, f filter, d directory)
 		return "", nil
 	case len(partial) > 1:
 		return c.ambiguous(r, text, partial), nil
-	case likeIdentifier.MatchString(strings.ToUpper(strings.Join(strings.Fields(narrow), ""))):
+	case likeIdentifier.MatchString(strings.ToUpper(strings.Join(strings.Fields(width.Fold.String(text)), ""))):
 		return refusal(c.text(r, "person.bad")), nil
 	}
 	return refusal(c.text(r, "search.unknown", text)), nil

@@ -8,18 +8,18 @@ import (
 )
 
 const (
-	maxRemembered = 200 // subjects, and reveals
+	maxRemembered = 200 // texts, and reveals
 	revealLasts   = 5 * time.Minute
 )
 
 // memory keeps what must stay out of addresses, for as long as a session lasts. It is safe for concurrent use.
 type memory struct {
-	mu       sync.Mutex
-	subjects []rememberedSubject // oldest first
-	reveals  []rememberedReveal
+	mu      sync.Mutex
+	texts   []rememberedText // oldest first
+	reveals []rememberedReveal
 }
 
-type rememberedSubject struct{ token, id string }
+type rememberedText struct{ token, text string }
 
 type rememberedReveal struct {
 	index  uint64
@@ -31,21 +31,21 @@ func appendBounded[T any](list []T, v T) []T {
 	return append(list[max(0, len(list)+1-maxRemembered):], v)
 }
 
-// remember returns a random token that stands for a subject's identifier in this session's addresses.
-func (m *memory) remember(id string) (token string) {
+// remember returns a random token that stands for a text, such as a subject's identifier, in this session's addresses.
+func (m *memory) remember(text string) (token string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	token = rand.Text()
-	m.subjects = appendBounded(m.subjects, rememberedSubject{token, id})
+	m.texts = appendBounded(m.texts, rememberedText{token, text})
 	return token
 }
 
-// subject returns the identifier that a token stands for, or "".
-func (m *memory) subject(token string) string {
+// recall returns the text that a token stands for, or "".
+func (m *memory) recall(token string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if i := slices.IndexFunc(m.subjects, func(s rememberedSubject) bool { return s.token == token }); i >= 0 {
-		return m.subjects[i].id
+	if i := slices.IndexFunc(m.texts, func(s rememberedText) bool { return s.token == token }); i >= 0 {
+		return m.texts[i].text
 	}
 	return ""
 }

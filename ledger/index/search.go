@@ -27,6 +27,7 @@ func (m *matcher) matches(at int32) bool {
 		m.known[i] = -1
 		if q, g := &m.q, &m.x.groups[i]; (q.Dept == "" || slices.Contains(m.departments(g), q.Dept)) &&
 			(q.Requester == "" || g.requester == q.Requester) && (q.Holder == "" || g.holder == q.Holder) &&
+			(q.Party == "" || g.requester == q.Party || g.holder == q.Party) &&
 			(q.Outcome == exchange.Undecided || g.outcome == q.Outcome) && (q.Kind == "" && m.looks(g) || g.kind == q.Kind) {
 			m.known[i] = 1
 		}
@@ -139,7 +140,7 @@ func (x *Index) candidates(q exchange.LedgerQuery, lists [][]int32, upTo uint64)
 			c.list, c.all = list, false
 		}
 	}
-	for _, dept := range []exchange.Dept{q.Dept, q.Requester, q.Holder} {
+	for _, dept := range []exchange.Dept{q.Dept, q.Requester, q.Holder, q.Party} {
 		if dept != "" {
 			take(x.byDept[dept])
 		}

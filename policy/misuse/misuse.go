@@ -41,13 +41,14 @@ type Actor struct {
 	Officer bool          `cbor:"3,keyasint"`
 }
 
-// An Event is one committed access or, if its actor is an officer, one reveal of a subject.
+// An Event is one committed access or, if its actor is an officer, one reveal of subjects.
 type Event struct {
 	Row   uint64 // ledger index
 	Time  time.Time
 	Actor Actor
 	// Reviewed marks an event that a review has taken up. It counts as history, but not as evidence.
 	Reviewed bool
+	Revealed int // how many subjects an officer revealed at once; 0 counts as 1
 
 	// The remaining fields describe an access.
 

@@ -72,7 +72,10 @@ func (s *step) repeatSubject() {
 }
 
 func (s *step) bulkReveals() {
-	s.count(&s.profile.hour, s.Row, Reason{Rule: BulkReveals, Threshold: s.limits.RevealsPerHour, Window: time.Hour})
+	reason := Reason{Rule: BulkReveals, Threshold: s.limits.RevealsPerHour, Window: time.Hour}
+	for i := range min(max(s.Revealed, 1), maxMarks) {
+		s.count(&s.profile.hour, s.Row*maxMarks+uint64(i), reason)
+	}
 }
 
 // watchListed reports every request about a watched subject. Requests about one subject continue one incident.

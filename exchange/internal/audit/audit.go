@@ -40,6 +40,8 @@ type Grounds struct {
 	Grant  *Grant // nil if there was none
 	// RuleEntry is the entry that published the rule.
 	RuleEntry uint64
+	// Suspension is the entry that had suspended the operator or the supervisor; 0 if none had.
+	Suspension uint64
 	// Incomplete is set if the rule and grant of that time cannot be read.
 	Incomplete bool
 }

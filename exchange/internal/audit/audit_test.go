@@ -80,3 +80,16 @@ func TestCounting(t *testing.T) {
 		}
 	}
 }
+
+func TestCleanTextRefusesIdentityNumbers(t *testing.T) {
+	for text, want := range map[string]audit.TextFault{
+		"号990102199208250017": audit.Identifier, "990102 19920825 0017": audit.Identifier,
+		"990102-1992-08-25-001x。": audit.Identifier, "9901 0219 9208 2500 17": audit.Identifier,
+		"９９０１０２\u3000１９９２０８２５００１７": audit.Identifier, "990102\u200b199208250017": audit.Identifier,
+		"9901**********0017": "", "2026-12-26 2026-12-27 10": "", "办件 ZJ-2026-0417，电话 13800000000": "",
+	} {
+		if _, got := audit.CleanText(text, 100); got != want {
+			t.Errorf("CleanText(%q) has fault %q, want %q", text, got, want)
+		}
+	}
+}

@@ -20,7 +20,9 @@ const (
 	Identifier TextFault = "identifier"
 )
 
-var identityNumber = regexp.MustCompile(`(^|\D)[1-9]\d{5}(19|20)\d\d[01]\d[0-3]\d{4}[\dXx](\D|$)`)
+// identityNumber matches a citizen number, also with separators between its digits.
+var identityNumber = regexp.MustCompile(strings.ReplaceAll(
+	`(^|\D)[1-9]_(\d_){5}(1_9|2_0)_(\d_){2}[01]_\d_[0-3]_(\d_){4}[\dXx](\D|$)`, "_", `[\s\pZ\p{Pd}\p{Cf}]{0,2}`))
 
 // narrow maps a full-width letter or digit to ASCII.
 func narrow(r rune) rune {

@@ -277,7 +277,7 @@ func TestMute(t *testing.T) {
 	s.refuses(exchange.Denied, s.Mute(ctx, "op-secret", id, "it was me", until))
 	s.refuses(exchange.NotFound, s.Mute(ctx, "audit", "nothing", "known", until))
 	s.refuses(exchange.Conflict, s.Unmute(ctx, "audit", id))
-	for _, reason := range []string{" \n", "\x1b[2J", "\u202eabc", "\xff", strings.Repeat("长", MaxText+1)} {
+	for _, reason := range []string{" \n", "a\x1b[2J", "a\u202ebc", "990102 19920825 0017", "\xff", strings.Repeat("长", MaxText+1)} {
 		s.refuses(exchange.Invalid, s.Mute(ctx, "audit", id, reason, until))
 	}
 	for _, bad := range []time.Time{{}, s.now, s.now.Add(MaxMute + time.Second)} {

@@ -121,7 +121,7 @@ func (d *Detector) evaluate() error {
 				early = append(early, a)
 			} else if err == nil && v.Sight == exchange.ByOfficer && v.For["reveal"] != "" && d.seen.add(row.Index) {
 				events = append(events, pendingEvent{Event: misuse.Event{Row: row.Index, Time: row.Time,
-					Actor: misuse.Actor{Dept: d.cfg.Self, Name: v.By, Officer: true}}})
+					Actor: misuse.Actor{Dept: d.cfg.Self, Name: v.By, Officer: true}, Revealed: row.Viewing.Entries}})
 			}
 		case a.detail.Operator != "" && d.seen.add(row.Index): // a request that could not be read names nobody
 			events = append(events, pendingEvent{d.accessEvent(row, a.detail), a.detail.Unit})

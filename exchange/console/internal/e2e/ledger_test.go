@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/audit"
 	"xinqiao/exchange/rejudge"
@@ -64,7 +66,7 @@ func TestLedgerPages(t *testing.T) {
 		run  func(*tab)
 	}{{"today", tr.today}, {"search", tr.search}, {"why", tr.why}, {"reveal", tr.reveal}, {"person", tr.person},
 		{"operator", tr.operator}, {"export", tr.export}, {"report", tr.report}, {"keyboard", tr.keyboard},
-		{"roles", tr.roles}} {
+		{"roles", tr.roles}, {"suspended", tr.suspended}} {
 		t.Run(job.name, func(sub *testing.T) {
 			b.t = sub
 			defer func() { b.t = t }()
@@ -141,7 +143,7 @@ func (tr traffic) search(b *tab) {
 	}
 	b.followCounts(".counts a")
 	for text, rows := range map[string]int{"民政": 14, " 住建局 ": 14, "civil affairs": 14, "税务": 0, "婚姻": 14,
-		"op-0502": 1, "ＺＪ－３": 12, "000417": 1} {
+		"op-0502": 1, "ＺＪ－３": 12, "000417": 1, "OP-0502": 1, "zj-3": 12, "民政 婚姻 op-0502": 1} {
 		b.searchFor(text)
 		b.wantsRows(rows)
 	}
@@ -151,6 +153,11 @@ func (tr traffic) search(b *tab) {
 	b.wantsRows(14)
 	b.searchFor("<b>nobody</b>")
 	b.wants("没有名为“<b>nobody</b>”的")
+	b.fill("#q", fmt.Sprint("＃", tr.denied))
+	b.click("#search")
+	b.wants("查询被拒绝")
+	eval[bool](b, "history.back(), true")
+	b.until(`document.body.innerText.includes("没有名为")`)
 	b.searchFor(demo.Wife().ID[:17])
 	b.wants("这不是身份证号")
 	b.open("/console/ledger")
@@ -174,7 +181,7 @@ func (tr traffic) why(b *tab) {
 	b.inspectBoth("entry-denied")
 	b.open("/console/ledger?case=ZJ-3")
 	b.click(".rows .when a")
-	b.wants("履行法定职责", "由查询部门自行登记", "公共租赁住房管理办法 第七条", "审核申请人的婚姻状况")
+	b.wants("履行法定职责", "由需求部门自行登记", "公共租赁住房管理办法 第七条", "审核申请人的婚姻状况")
 	b.inspect("entry-duty")
 
 	tr.login(b, demo.Minzheng, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
@@ -182,6 +189,10 @@ func (tr traffic) why(b *tab) {
 	tr.login(b, demo.Gongan, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
 	b.wants("本部门不是该条目的当事方")
 	b.lacks("op-0417", audit.Mask(demo.Wife().ID))
+	for address, rows := range map[string]int{"/console/ledger": 0, "/console/ledger?scope=all": 14} {
+		b.open(address)
+		b.wantsRows(rows)
+	}
 	b.base = tr.Site(demo.Zhujian).URL
 }
 
@@ -244,7 +255,7 @@ func (tr traffic) operator(b *tab) {
 
 func (tr traffic) export(b *tab) {
 	b.searchFor("op-0417")
-	_, file := tr.fetch(b, "GET", eval[string](b, `csv.getAttribute("href")`))
+	_, file := tr.fetch(b, "GET", eval[string](b, `csv.getAttribute("href")`), nil)
 	text, marked := strings.CutPrefix(string(file), "\uFEFF")
 	records, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	if err != nil || !marked || len(records) != 14 || !strings.Contains(text, "\r\n") || strings.Contains(text, demo.Wife().ID) {
@@ -256,7 +267,11 @@ func (tr traffic) export(b *tab) {
 			b.t.Errorf("column %s is %q, want %q", column, got, want)
 		}
 	}
-	_, file = tr.fetch(b, "GET", eval[string](b, `evidence.getAttribute("href")`))
+	address := eval[string](b, `evidence.form.getAttribute("action")`)
+	if status, _ := tr.fetch(b, "POST", address, nil); status != http.StatusBadRequest {
+		b.t.Errorf("evidence without a reason has status %d", status)
+	}
+	_, file = tr.fetch(b, "POST", address, url.Values{"reason": {"=移送纪检"}})
 	raw, err := os.ReadFile(filepath.Join(tr.Dir, "trust.json"))
 	if err != nil {
 		b.t.Fatal(err)
@@ -268,7 +283,12 @@ func (tr traffic) export(b *tab) {
 	if report, err := verify.Run(file, trust, rejudge.New()); err != nil || len(report.Entries) != 13 {
 		b.t.Errorf("the evidence: %v\n%s", err, report.Text("en"))
 	}
-	b.await("/console/ledger?kind=view&operator=audit", "导出")
+	b.await("/console/flags?rule=bulk-reveals", "14 次查看") // 13 subjects in the file, and the earlier reveal
+	b.await("/console/ledger?kind=view&operator=audit", "=移送纪检")
+	if _, file = tr.fetch(b, "GET", eval[string](b, `csv.getAttribute("href")`), nil); !strings.Contains(string(file),
+		",audit,显示完整号码,所查条目 ") || !strings.Contains(string(file), "理由： =移送纪检") {
+		b.t.Errorf("the list of reads lacks the reveal:\n%s", file)
+	}
 }
 
 func (tr traffic) report(b *tab) {
@@ -288,6 +308,15 @@ func (tr traffic) report(b *tab) {
 		b.open("/console/report?month=" + month)
 		b.wants("请输入不晚于")
 	}
+}
+
+func (tr traffic) suspended(b *tab) {
+	who := admin.Suspension{Operators: []exchange.Operator{clerk}}
+	if _, err := tr.Site(demo.Zhujian).Suspend(b.t.Context(), tr.HTTP, exchange.SecurityAdmin, who); err != nil {
+		b.t.Fatal(err)
+	}
+	denied := tr.lookUp(clerk, demo.Wife(), "ZJ-4").Receipt.Index
+	tr.login(b, demo.Minzheng, exchange.AuditAdmin).await(fmt.Sprint("/console/entries/", denied), "当时已被暂停")
 }
 
 // keyboard searches and opens a row with Tab and Enter alone.

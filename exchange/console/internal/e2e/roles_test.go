@@ -13,9 +13,9 @@ import (
 func roleMatrix(entry string) map[string][]string {
 	return map[string][]string{
 		"audit security owner system": {"GET /", "GET /signatures/ID", "POST /signatures/ID/cancel"},
-		"audit": {"GET /ledger", "POST /ledger", "GET /ledger/csv", "GET /ledger/evidence", "GET /person", "GET /operators",
+		"audit": {"GET /ledger", "POST /ledger", "GET /ledger/csv", "POST /ledger/evidence", "GET /person", "GET /operators",
 			"GET /report", "GET /sample", "GET " + entry, "GET " + entry + "/evidence", "POST " + entry + "/reveal",
-			"POST " + entry + "/person"},
+			"POST " + entry + "/person", "POST " + entry + "/evidence"},
 		"security": {"GET /watchlist", "POST /watchlist", "POST /watchlist/ID/remove"},
 		"audit security": {"GET /flags", "GET /flags/ID", "POST /flags/ID/mute", "POST /flags/ID/unmute", "POST /reviews",
 			"GET /emergencies", "GET /emergencies/ID", "POST /emergencies/ID"},
@@ -32,14 +32,14 @@ func (tr traffic) roles(b *tab) {
 		exchange.SystemAdmin} {
 		tr.login(b, demo.Zhujian, role).inspect("today-" + string(role))
 		for _, address := range eval[[]string](b, links) {
-			if status, _ := tr.fetch(b, "GET", address); status != http.StatusOK {
+			if status, _ := tr.fetch(b, "GET", address, nil); status != http.StatusOK {
 				b.t.Errorf("%s is offered %s, which has status %d", role, address, status)
 			}
 		}
 		for roles, routes := range roleMatrix(fmt.Sprint("/entries/", tr.consented)) {
 			for _, route := range routes {
 				method, address, _ := strings.Cut(route, " ")
-				status, _ := tr.fetch(b, method, "/console"+address)
+				status, _ := tr.fetch(b, method, "/console"+address, nil)
 				if (status == http.StatusForbidden) == strings.Contains(roles, string(role)) || status >= 500 {
 					b.t.Errorf("%s: %s has status %d", role, route, status)
 				}

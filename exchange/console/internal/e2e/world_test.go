@@ -4,7 +4,9 @@ import (
 	"crypto/rand"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -90,16 +92,17 @@ func (w world) ask(by exchange.Operator, subject exchange.Subject, number exchan
 }
 
 // fetch requests an address with the tab's session.
-func (w world) fetch(b *tab, method, address string) (status int, body []byte) {
+func (w world) fetch(b *tab, method, address string, form url.Values) (status int, body []byte) {
 	b.t.Helper()
 	cookies, err := chromedp.Call(b.ctx, network.GetCookies, network.GetCookiesParams{})
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	req, err := http.NewRequestWithContext(b.t.Context(), method, b.base+address, nil)
+	req, err := http.NewRequestWithContext(b.t.Context(), method, b.base+address, strings.NewReader(form.Encode()))
 	if err != nil {
 		b.t.Fatal(err)
 	}
+	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	for _, c := range cookies.Cookies {
 		req.AddCookie(&http.Cookie{Name: c.Name, Value: c.Value})
 	}

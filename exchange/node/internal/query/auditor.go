@@ -154,6 +154,28 @@ func (a Auditor) Subject(at uint64) (string, error) {
 	return body.Subject.ID, err
 }
 
+// RecordReveals records that an officer is about to get the subjects of rows, as in an evidence file.
+func (a Auditor) RecordReveals(ctx context.Context, officer string, rows []exchange.LedgerRow, reason string) error {
+	subjects := map[string]bool{}
+	for _, row := range rows {
+		body, ok, err := a.body(row)
+		if err != nil {
+			return err
+		}
+		if ok {
+			subjects[body.Subject.ID] = true
+		}
+	}
+	if len(subjects) == 0 {
+		return nil
+	}
+	about := map[string]string{"reveal": reason, "entry": strconv.FormatUint(rows[0].Index, 10)}
+	if len(rows) > 1 {
+		about["entry"] += " … " + strconv.FormatUint(rows[len(rows)-1].Index, 10)
+	}
+	return a.record(ctx, officer, "show", len(subjects), about, "")
+}
+
 // Reveal returns the subject of an access. The record names the entry and not the subject, so that it does not
 // outlast an erasure.
 func (a Auditor) Reveal(ctx context.Context, officer string, at uint64, reason string) (string, error) {

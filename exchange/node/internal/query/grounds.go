@@ -99,6 +99,11 @@ func (a Auditor) Grounds(ctx context.Context, at uint64, language lang.Language)
 	}
 	g.Matter = termName(words.Matters, string(body.Matter), language)
 	g.Role = termName(words.Roles, string(facts.Role), language)
+	for _, strike := range body.Beside {
+		if strike.Type == ledger.FactRoster {
+			g.Suspension = strike.Version - 1
+		}
+	}
 	var decided policy.Rule
 	if i := slices.IndexFunc(facts.Rules, func(r policy.Rule) bool { return r.ID == body.Rule }); i >= 0 {
 		decided = facts.Rules[i]
