@@ -212,7 +212,7 @@ func (tr traffic) reveal(b *tab) {
 	b.open(fmt.Sprint("/console/entries/", tr.denied))
 	b.lacks(demo.Wife().ID)
 	b.await("/console/ledger?kind=view&operator=audit", "核实投诉 <i>42</i>")
-	if n := strings.Count(b.text(), "显示完整号码"); n != 1 {
+	if n := strings.Count(eval[string](b, `document.querySelector(".rows").innerText`), "显示完整号码"); n != 1 {
 		b.t.Errorf("%d reveals are recorded, want 1", n)
 	}
 	b.inspect("search-reads")
