@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/review/emergency"
 	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/lang"
 	"xinqiao/policy/authority"
 )
 
@@ -115,6 +116,7 @@ func (c *console) partyTo(s emergency.Status) bool {
 type emergencyView struct {
 	emergencyItem
 	Detail   emergency.View
+	Matter   string    // its name, or else its code
 	Declared []rowView // the declared fields, by item
 	Reads    []rowView
 	Answered uint32 // how many of Reads were not denied
@@ -145,6 +147,7 @@ func (c *console) showEmergency(w http.ResponseWriter, r *http.Request, status i
 		}
 	}
 	if d := detail.Declared; d != nil {
+		v.Matter = cmp.Or(lang.Text{ZH: detail.MatterZH, EN: detail.MatterEN}.In(visitOf(r).lang), string(d.Matter))
 		byItem := map[exchange.Item][]exchange.View{}
 		for _, declared := range d.Views {
 			byItem[declared.Item] = append(byItem[declared.Item], declared.View)

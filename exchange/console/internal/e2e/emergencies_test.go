@@ -49,7 +49,8 @@ func TestEmergencyReview(t *testing.T) {
 	w := newWorld(t, demo.Weijian)
 	id := w.declareAndRead()
 	address := "/console/emergencies/" + id
-	details := []string{"unconscious", "120-2026-0077", string(clerk), "op-0601", "姓名", "出生日期", "准予", "复核期限"}
+	details := []string{"unconscious", "120-2026-0077", string(clerk), "op-0601", "姓名", "出生日期", "准予", "复核期限",
+		"院前医疗急救"}
 
 	signer := w.loginWithSigner(b, demo.Minzheng, exchange.SecurityAdmin)
 	b.open("/console/")

@@ -183,6 +183,6 @@ func TestReviewCase(t *testing.T) {
 		t.Fatalf("the auditor's viewings: %v, %v", rows, err)
 	}
 	b.open(fmt.Sprint("/console/entries/", rows[0].Index))
-	b.click(openCase)
-	b.wants("涉及您本人的行为")
+	b.wants("查阅人")
+	b.lacks(`action="/console/reviews"`)
 }

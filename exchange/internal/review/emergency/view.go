@@ -21,6 +21,8 @@ type View struct {
 	Accesses []Access      // newest first
 	Gaps     []Gap
 	Findings []Finding
+
+	MatterZH, MatterEN string // the names of the declared matter, if the baseline has it
 }
 
 // An Access is a Read with what this node's ledger says about its entry.
@@ -80,10 +82,24 @@ func (d *Desk) View(ctx context.Context, officer, id string) (v View, err error)
 		}
 		if s.Declared != nil {
 			v.Declared, v.Source = s.Declared, dept
-			break
+			err = d.nameMatter(ctx, &v)
+			return v, err
 		}
 	}
 	return v, nil
+}
+
+func (d *Desk) nameMatter(ctx context.Context, v *View) error {
+	base, err := d.party.Baseline(ctx)
+	if err != nil || base == nil {
+		return err
+	}
+	for _, term := range base.Matters {
+		if term.Code == string(v.Declared.Matter) {
+			v.MatterZH, v.MatterEN = term.ZH, term.EN
+		}
+	}
+	return nil
 }
 
 func (d *Desk) fetch(ctx context.Context, dept exchange.Dept, id string) (s summary, err error) {
