@@ -197,9 +197,10 @@ func strictJSON(b []byte, v any) error {
 	case err != nil || bytes.Equal(again, dense.Bytes()):
 		return err
 	case countBytes(again) == countBytes(dense.Bytes()):
-		return errors.New("its keys are in another order, as after a JSON formatter has sorted them: use the original file")
+		return errors.New("its keys are in another order, as if a program had sorted them: use the original file")
 	}
-	return errors.New("a member is unknown, missing, out of order or there twice, or a value is not in its one form: use the file as it was given out")
+	return errors.New("a member is unknown, missing, out of order or there twice, " +
+		"or a value is not in its one form: use the file as it was given out")
 }
 
 func countBytes(b []byte) (counts [256]int) {

@@ -167,10 +167,14 @@ func TestReviewCase(t *testing.T) {
 		f.State != exchange.FlagClosed {
 		t.Errorf("the flag of the closed case is %q: %v", f.State, err)
 	}
+	reviewAtHolder(w, b, last.Receipt.Index)
+}
 
-	// The holder can review the same access, but cannot suspend.
+// reviewAtHolder checks that the holder can review the same access, but cannot suspend.
+func reviewAtHolder(w world, b *tab, entry uint64) {
+	t := w.t
 	w.login(b, demo.Minzheng, exchange.AuditAdmin)
-	b.open(fmt.Sprint("/console/entries/", last.Receipt.Index))
+	b.open(fmt.Sprint("/console/entries/", entry))
 	b.click(openCase)
 	b.wants("只能由其所在部门暂停", "修改共享规则")
 	b.lacks(`id="suspend"`)
