@@ -1026,7 +1026,7 @@ components:
     PathID: {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/ID'}}
     Index: {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Count'}}
     Cursor: {name: cursor, in: query, description: 'The `next` of the page before. It holds for the same system, list and conditions.', schema: {type: string, maxLength: 256}}
-    Since: {name: since, in: query, description: Only what changed at or after this time., schema: {type: string, format: date-time}}
+    Since: {name: since, in: query, description: 'Only what changed at or after this RFC 3339 time, or since this date began in Beijing time.', schema: {type: string}}
     IfNoneMatch: {name: If-None-Match, in: header, description: The `ETag` of what the system has kept., schema: {type: string}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
   responses:
