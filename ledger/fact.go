@@ -261,7 +261,8 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		// A department renews under the certificate that it has: once withdrawn, only
 		// the authority sets another. The certificate itself is the authority's word.
 		return author == exchange.Authority || own && (withdraw || old != nil)
-	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus, FactSystems, FactVerdict:
+	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus, FactSystems,
+		FactVerdict:
 		return own
 	case FactGrant:
 		return author == exchange.Authority || author == c.Provider || withdraw && author == c.Grantee

@@ -56,7 +56,8 @@ func printReviews(cmd *cobra.Command, w io.Writer, reviews ...exchange.Review) {
 		for _, o := range r.Operators {
 			people = append(people, string(o.Department)+"/"+string(o.Operator))
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", r.ID, r.State, oneCell(strings.Join(append(people, r.Viewers...), ",")),
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n",
+			r.ID, r.State, oneCell(strings.Join(append(people, r.Viewers...), ",")),
 			dash(string(r.Verdict)), localTime(r.Due), localTime(r.Opened))
 	}
 }

@@ -15,9 +15,11 @@ import (
 type everyField struct{ query exchange.FlagQuery }
 
 func (*everyField) Flag(context.Context, string, string) (exchange.Flag, error) {
-	return exchange.Flag{ID: someID, Rule: "bulk-reads", State: exchange.FlagMuted, Department: "zhujian", Operator: "zj-1",
-		Unit: "城关镇", Officer: "audit", Entries: []uint64{7}, Raised: noon, Updated: noon, Review: someID, First: noon,
-		Last: noon, Truncated: true,
+	return exchange.Flag{ID: someID, Rule: "bulk-reads", State: exchange.FlagMuted, Department: "zhujian",
+		Operator: "zj-1",
+		Unit:     "城关镇", Officer: "audit", Entries: []uint64{7}, Raised: noon, Updated: noon, Review: someID,
+		First: noon,
+		Last:  noon, Truncated: true,
 		Reasons: []exchange.FlagReason{{Rule: "bulk-reads", Variant: "hour", Observed: 2, Threshold: 1, Base: 1}},
 		Mutes:   []exchange.FlagMute{{By: "audit", At: noon, Until: noon, Reason: "a batch", LiftedBy: "audit"}}}, nil
 }
@@ -31,8 +33,9 @@ func (e *everyField) Flags(ctx context.Context, _ string, q exchange.FlagQuery) 
 func (*everyField) Review(context.Context, string, string) (exchange.Review, error) {
 	return exchange.Review{ID: someID, State: exchange.ReviewClosed, Flag: someID, Rule: "bulk-reads",
 		Operators: []exchange.ReviewedOperator{{Department: "zhujian", Operator: "zj-1"}}, Viewers: []string{"audit"},
-		Entries: []uint64{7}, Opened: noon, Updated: noon, Due: noon, Justification: "why", Verdict: exchange.VerdictMisuse,
-		Reason: "because", Commitment: &exchange.VerdictCommitment{State: exchange.CommitmentVerified, Entry: 9,
+		Entries: []uint64{7}, Opened: noon, Updated: noon, Due: noon, Justification: "why",
+		Verdict: exchange.VerdictMisuse,
+		Reason:  "because", Commitment: &exchange.VerdictCommitment{State: exchange.CommitmentVerified, Entry: 9,
 			Digest: leaf, Salt: []byte{1}, Signed: []byte{2}},
 		Steps: []exchange.ReviewStep{{Action: exchange.StepSuspended, By: "audit", At: noon, Text: "stop",
 			Verdict: exchange.VerdictMisuse, Due: noon, Operator: "zj-1"}}}, nil

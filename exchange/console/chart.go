@@ -66,7 +66,8 @@ func (c *console) chart(r *http.Request, title string, counts []audit.Counts, la
 		}
 		if n.Total() > 0 {
 			view.Bars = append(view.Bars, bar{X: percent((float64(i) + gap/2) * slot), Width: percent((1 - gap) * slot),
-				Text: c.text(r, "chart.bar", full, n.Total(), n.Denied), Address: address(i), Segments: stack(n, tallest)})
+				Text: c.text(r,
+					"chart.bar", full, n.Total(), n.Denied), Address: address(i), Segments: stack(n, tallest)})
 		}
 	}
 	return view
@@ -106,7 +107,8 @@ func stack(n audit.Counts, tallest int) (segments []segment) {
 }
 
 // timeChart draws counts over time. Each bar leads to the search f, narrowed to its period.
-func (c *console) timeChart(r *http.Request, title string, f filter, p audit.Periods, counts []audit.Counts) *chartView {
+func (c *console) timeChart(r *http.Request, title string, f filter, p audit.Periods,
+	counts []audit.Counts) *chartView {
 	label := func(i int) (brief, full string) {
 		from, to := p.At(i).In(exchange.Zone()), p.At(i+1).In(exchange.Zone())
 		day := from.Format(time.DateOnly)
@@ -134,7 +136,8 @@ func (c *console) hourChart(r *http.Request, title string, counts [24]audit.Coun
 }
 
 // chartOf charts the search f over fixed periods, and returns its counts too.
-func (c *console) chartOf(r *http.Request, title string, f filter, p audit.Periods) (*chartView, []audit.Counts, error) {
+func (c *console) chartOf(r *http.Request, title string, f filter, p audit.Periods) (*chartView, []audit.Counts,
+	error) {
 	q, err := c.ownQuery(r, f)
 	if err != nil {
 		return nil, nil, err

@@ -189,7 +189,8 @@ func (c *console) dispatch(w http.ResponseWriter, r *http.Request, rt route) {
 	}
 	if err := rt.handle(w, r); err != nil {
 		e := exchange.AsError(err)
-		if !slices.Contains([]exchange.Kind{exchange.NotFound, exchange.Invalid, exchange.Denied, exchange.Conflict}, e.Kind) {
+		if !slices.Contains([]exchange.Kind{exchange.NotFound, exchange.Invalid, exchange.Denied, exchange.Conflict},
+			e.Kind) {
 			v.err = err
 		}
 		c.problem(w, r, e)

@@ -207,8 +207,9 @@ func TestLedgerSearch(t *testing.T) {
 	g.enter(t)
 	g.next = "c2"
 	w := g.do(t, "GET", "/console/ledger?department=minzheng&outcome=denied&kind=access&from=2026-11-23T08:00&to=2026-11-24T08:00&item=civil/marriage-record&case=GJJ-1&operator=zj-0417&unit=%E5%9F%8E%E5%85%B3%E9%95%87&purpose=housing&authority=0193c0de000070008000000000000001&reason=XQ-DENY-PURPOSE&cursor=c1", nil)
-	want := exchange.LedgerQuery{Dept: "minzheng", Party: "zhujian", Outcome: exchange.Refused, Kind: "access", From: time.Date(2026, 11, 23, 0, 0, 0, 0, time.UTC),
-		To: time.Date(2026, 11, 24, 0, 0, 0, 0, time.UTC), Item: "civil/marriage-record", Case: "GJJ-1", Operator: "zj-0417", Unit: "城关镇", Reason: "XQ-DENY-PURPOSE",
+	want := exchange.LedgerQuery{Dept: "minzheng", Party: "zhujian", Outcome: exchange.Refused, Kind: "access",
+		From: time.Date(2026, 11, 23, 0, 0, 0, 0, time.UTC),
+		To:   time.Date(2026, 11, 24, 0, 0, 0, 0, time.UTC), Item: "civil/marriage-record", Case: "GJJ-1", Operator: "zj-0417", Unit: "城关镇", Reason: "XQ-DENY-PURPOSE",
 		Purpose: "housing", Authority: "0193c0de000070008000000000000001",
 		Page: exchange.Page{Cursor: "c1", Limit: 50}}
 	if diff := cmp.Diff(want, g.query); diff != "" {
@@ -269,7 +270,9 @@ func TestEntryShowsReasonsAndProof(t *testing.T) {
 	g := newRig(t, newReplica(t, 3))
 	g.enter(t)
 	body := g.do(t, "GET", "/console/entries/8", nil).Body.String()
-	for _, want := range []string{"授权已被撤回。", "个人信息保护法 第十五条", "住房保障资格核定", "XQ-DENY-FIELD", "photo", "配偶姓名", "城关镇便民服务中心", "附本人签名", "marriage-01", "批准人", "zj-0601 <small>由需求部门系统声明", g.rows[8].Leaf, "存证成立", "xinqiao.example/sm/2026", "minzheng"} {
+	for _, want := range []string{"授权已被撤回。", "个人信息保护法 第十五条", "住房保障资格核定", "XQ-DENY-FIELD", "photo", "配偶姓名", "城关镇便民服务中心",
+		"附本人签名", "marriage-01", "批准人", "zj-0601 <small>由需求部门系统声明", g.rows[8].Leaf, "存证成立", "xinqiao.example/sm/2026",
+		"minzheng"} {
 		if !strings.Contains(body, want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -557,10 +560,12 @@ func TestSearchForAPerson(t *testing.T) {
 	if w = g.do(t, "GET", address+"&cursor=c1", nil); strings.Contains(address+w.Body.String(), id) {
 		t.Errorf("the number is in the address %s or on its page", address)
 	}
-	if diff := cmp.Diff(exchange.LedgerQuery{Subject: id, Party: "zhujian", Kind: "access", Page: exchange.Page{Cursor: "c1", Limit: 50}}, r.query); diff != "" || r.officer != "auditor" {
+	if diff := cmp.Diff(exchange.LedgerQuery{Subject: id, Party: "zhujian", Kind: "access",
+		Page: exchange.Page{Cursor: "c1", Limit: 50}}, r.query); diff != "" || r.officer != "auditor" {
 		t.Errorf("%q searches: %s", r.officer, diff)
 	}
-	if body := w.Body.String(); w.Code != 200 || !strings.Contains(body, "婚姻登记信息") || !strings.Contains(body, "cursor=c2") {
+	if body := w.Body.String(); w.Code != 200 || !strings.Contains(body, "婚姻登记信息") || !strings.Contains(body,
+		"cursor=c2") {
 		t.Errorf("%d %s", w.Code, body)
 	}
 	for _, m := range regexp.MustCompile(`(href|action|src)="[^"]*"`).FindAllString(w.Body.String(), -1) {

@@ -23,9 +23,10 @@ func writeCSV(w io.Writer, page frame, rows []rowView) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
 	var header []string
-	for _, key := range []string{"col.index", "csv.time", "col.kind", "csv.result", "entry.requester", "filter.unit",
-		"col.operator", "entry.supervisor", "entry.holder", "col.subject", "col.alias", "col.item", "entry.fields", "col.purpose",
-		"col.basis", "entry.case", "col.outcome", "filter.reason", "viewing.by", "viewing.action", "csv.note", "entry.id"} {
+	for _, key := range []string{"col.index", "csv.time", "col.kind", "csv.result", "entry.requester",
+		"filter.unit", "col.operator", "entry.supervisor", "entry.holder", "col.subject", "col.alias", "col.item",
+		"entry.fields", "col.purpose", "col.basis", "entry.case", "col.outcome", "filter.reason", "viewing.by",
+		"viewing.action", "csv.note", "entry.id"} {
 		header = append(header, page.T(key))
 	}
 	_ = out.Write(header) // Error reports a failure
@@ -51,8 +52,10 @@ func writeCSV(w io.Writer, page frame, rows []rowView) error {
 		record := []string{strconv.FormatUint(row.Index, 10), row.When.Local}
 		for _, cell := range []string{word("kind", row.Kind), word("result", row.Result),
 			names(cmp.Or(row.Requester, row.Author)), string(row.Unit), string(row.Operator), string(row.Supervisor),
-			names(row.Holder), row.Subject, row.Alias, row.Title, strings.Join(fields, page.T("comma")), purposes(row.Purpose),
-			word("basis", row.Basis), string(row.Case), word("outcome", row.Outcome), strings.Join(reasons, " "), viewer,
+			names(row.Holder), row.Subject, row.Alias, row.Title, strings.Join(fields,
+				page.T("comma")), purposes(row.Purpose),
+			word("basis", row.Basis), string(row.Case), word("outcome", row.Outcome), strings.Join(reasons,
+				" "), viewer,
 			action, note, row.Entry} {
 			record = append(record, textCell(cell))
 		}

@@ -109,7 +109,8 @@ func abbreviates(short, name string) bool {
 // found by their codes.
 func (c *console) resolve(r *http.Request, parameter, text string, terms []policy.Term) (string, refusal) {
 	found, _ := lookUp(terms, text)
-	retired := parameter == "item" && exchange.Item(text).Valid() || parameter == "purpose" && exchange.Purpose(text).Valid()
+	retired := parameter == "item" && exchange.Item(text).Valid() ||
+		parameter == "purpose" && exchange.Purpose(text).Valid()
 	switch {
 	case len(found) == 1:
 		return found[0].Code, ""

@@ -94,7 +94,8 @@ func (c *console) emergencyList(w http.ResponseWriter, r *http.Request) error {
 	var waiting, settled []emergencyItem
 	for _, s := range list {
 		item := c.emergencyItem(s)
-		v.Blocked = v.Blocked || len(authority.Suspended([]authority.Emergency{s.Emergency}, c.cfg.Self, c.cfg.Clock())) > 0
+		v.Blocked = v.Blocked || len(authority.Suspended([]authority.Emergency{s.Emergency}, c.cfg.Self,
+			c.cfg.Clock())) > 0
 		switch {
 		case v.State != "" && (item.State != v.State || !c.partyTo(s)) || !v.Period.has(s.At):
 		case s.Verdict == "":

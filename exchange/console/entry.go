@@ -41,7 +41,8 @@ func indexOf(r *http.Request) (uint64, error) {
 	s := r.PathValue("index")
 	n, err := strconv.ParseUint(s, 10, 53)
 	if err != nil || strconv.FormatUint(n, 10) != s {
-		return 0, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "not the index of an entry"}
+		return 0, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
+			Msg: "not the index of an entry"}
 	}
 	return n, nil
 }
@@ -73,7 +74,8 @@ func (c *console) readEntry(r *http.Request) (view entryView, err error) {
 		(row.Open || row.Viewing != nil && row.Viewing.Sight == exchange.ByOfficer && row.Viewing.By != v.officer)
 	for _, reason := range view.Row.Reasons {
 		text, article, remedy := c.cfg.Explain(reason.Code, string(v.lang))
-		view.Reasons = append(view.Reasons, reasonView{reason.Code, text, cmp.Or(article, reason.Article), reason.Detail, remedy})
+		view.Reasons = append(view.Reasons,
+			reasonView{reason.Code, text, cmp.Or(article, reason.Article), reason.Detail, remedy})
 	}
 	if row.Open && c.cfg.Audit != nil {
 		grounds, err := c.cfg.Audit.Grounds(ctx, index, v.lang)

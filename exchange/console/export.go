@@ -26,7 +26,8 @@ func download(w http.ResponseWriter, name, media string, content []byte) {
 }
 
 func (c *console) fileName(kind, extension string) string {
-	return fmt.Sprintf("%s-%s-%s.%s", kind, c.cfg.Self, c.cfg.Clock().In(exchange.Zone()).Format("20060102-150405"), extension)
+	return fmt.Sprintf("%s-%s-%s.%s",
+		kind, c.cfg.Self, c.cfg.Clock().In(exchange.Zone()).Format("20060102-150405"), extension)
 }
 
 // noReason is recorded for the evidence of a GET request, which released programs send without a reason.

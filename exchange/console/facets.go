@@ -18,7 +18,8 @@ func ranking[K comparable](f filter, parameter string, counts map[K]int, name fu
 	for key, count := range counts {
 		figures = append(figures, figure{name(key), count, f.with(parameter, fmt.Sprint(key)).address()})
 	}
-	slices.SortFunc(figures, func(a, b figure) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.Address, b.Address)) })
+	slices.SortFunc(figures,
+		func(a, b figure) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.Address, b.Address)) })
 	return figures[:min(len(figures), maxFigures)]
 }
 
@@ -30,7 +31,8 @@ func (c *console) facets(r *http.Request, f filter, n exchange.LedgerCounts) (gr
 			groups = append(groups, figureGroup{page.T("filter." + parameter), figures})
 		}
 	}
-	add("outcome", ranking(f, "outcome", n.Outcomes, func(o exchange.Outcome) string { return page.T("outcome." + o.String()) }))
+	add("outcome", ranking(f,
+		"outcome", n.Outcomes, func(o exchange.Outcome) string { return page.T("outcome." + o.String()) }))
 	maps.DeleteFunc(n.Depts, func(d exchange.Dept, count int) bool { return d == c.cfg.Self && count == n.Rows })
 	add("department", ranking(f, "department", n.Depts, page.Name))
 	add("kind", ranking(f, "kind", n.Kinds, func(kind string) string { return page.T("kind." + kind) }))

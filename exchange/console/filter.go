@@ -34,11 +34,11 @@ func outcomes() []string { return []string{"allowed", "no_record", "denied"} }
 // kinds are those of a ledger entry, as the filter offers them.
 func kinds() []string {
 	return []string{"access", "denials", "emergency", "emergency-review", "authority", "authority-withdrawn",
-		"confirmation", "confirmation-denied", "case", "case-withdrawn", "ack", "disposal", "correction", "erase", "view",
-		"rules", "rules-withdrawn", "restrictions", "restrictions-withdrawn", "roster", "roster-withdrawn", "status",
-		"earlier-status", "systems", "verdict", "catalogue", "catalogue-withdrawn", "catalogue-review", "share-step",
-		"grant", "grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline", "clock",
-		"recovery", "feature"}
+		"confirmation", "confirmation-denied", "case", "case-withdrawn", "ack", "disposal", "correction", "erase",
+		"view", "rules", "rules-withdrawn", "restrictions", "restrictions-withdrawn", "roster", "roster-withdrawn",
+		"status", "earlier-status", "systems", "verdict", "catalogue", "catalogue-withdrawn", "catalogue-review",
+		"share-step", "grant", "grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline",
+		"clock", "recovery", "feature"}
 }
 
 func readFilter(values url.Values) filter {

@@ -74,7 +74,8 @@ func TestCompare(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if alone := compare(activity(40, 40, 1, 1), audit.Activity{}, nil)[0]; alone != (measure{Key: "per_day", Recent: "40.0"}) {
+	if alone := compare(activity(40, 40, 1, 1), audit.Activity{},
+		nil)[0]; alone != (measure{Key: "per_day", Recent: "40.0"}) {
 		t.Errorf("without comparisons: %v", alone)
 	}
 }

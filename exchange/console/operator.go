@@ -51,7 +51,8 @@ func (c *console) usage(r *http.Request, f filter, p audit.Periods, about map[st
 // operators lists the busiest operators, or shows one.
 func (c *console) operators(w http.ResponseWriter, r *http.Request) error {
 	if f := readFilter(r.URL.Query()); f["operator"] != "" {
-		return c.operator(w, r, exchange.Dept(cmp.Or(f["department"], string(c.cfg.Self))), exchange.Operator(f["operator"]))
+		return c.operator(w, r, exchange.Dept(cmp.Or(f["department"], string(c.cfg.Self))),
+			exchange.Operator(f["operator"]))
 	}
 	days := c.lastDays(trendDays)
 	usage, err := c.usage(r, filter{"department": string(c.cfg.Self)}, days,
@@ -90,7 +91,8 @@ type measure struct {
 	High                       bool // well above their own past or their colleagues
 }
 
-func (c *console) operator(w http.ResponseWriter, r *http.Request, dept exchange.Dept, operator exchange.Operator) error {
+func (c *console) operator(w http.ResponseWriter, r *http.Request, dept exchange.Dept,
+	operator exchange.Operator) error {
 	own := operatorFilter(dept, operator)
 	recent, all := c.lastDays(recentDays), c.lastDays(recentDays+earlierDays)
 	earlier := audit.Periods{Start: all.Start, Length: audit.Day, Count: earlierDays}
@@ -126,7 +128,8 @@ func (c *console) operator(w http.ResponseWriter, r *http.Request, dept exchange
 	view.Colleagues, view.Measures = len(colleagues), compare(self, past, colleagues)
 	view.Hours = c.hourChart(r, c.text(r, "operator.hours", recentDays), self.Hours)
 	week := func(f filter) filter { return f.during(recent.Start, recent.At(recent.Count)) }
-	view.Items = figureGroup{c.text(r, "operator.items", recentDays), ranking(week(own), "item", now.Items, titles.item)}
+	view.Items = figureGroup{c.text(r, "operator.items", recentDays), ranking(week(own),
+		"item", now.Items, titles.item)}
 	view.Ranking.Title = c.text(r, "operator.ranking", recentDays)
 	for _, a := range slices.Concat([]audit.Activity{self}, colleagues[:min(len(colleagues), maxFigures-1)]) {
 		view.Ranking.Figures = append(view.Ranking.Figures,

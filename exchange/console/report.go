@@ -36,8 +36,10 @@ func (c *console) report(w http.ResponseWriter, r *http.Request) error {
 		return c.page(w, r, http.StatusBadRequest, "report", view)
 	}
 	to := from.AddDate(0, 1, 0)
-	view.Month, view.Year, view.Number, view.Partial = from.Format(monthFormat), from.Year(), int(from.Month()), now.Before(to)
-	if err := c.reportTraffic(r, audit.Periods{Start: from, Length: audit.Day, Count: int(to.Sub(from) / audit.Day)}, &view); err != nil {
+	view.Month, view.Partial = from.Format(monthFormat), now.Before(to)
+	view.Year, view.Number = from.Year(), int(from.Month())
+	if err := c.reportTraffic(r, audit.Periods{Start: from, Length: audit.Day, Count: int(to.Sub(from) / audit.Day)},
+		&view); err != nil {
 		return err
 	}
 	for _, a := range c.areas {
@@ -103,7 +105,8 @@ func (c *console) otherEntries(r *http.Request, from, to time.Time, view *report
 	own := filter{"department": string(c.cfg.Self)}.during(from, to)
 	group := figureGroup{Title: c.text(r, "report.other")}
 	for _, kind := range []string{"view", "denials", "erase", "rules", "roster"} {
-		group.Figures = append(group.Figures, figure{c.text(r, "kind."+kind), counts.Kinds[kind], own.with("kind", kind).address()})
+		group.Figures = append(group.Figures, figure{c.text(r,
+			"kind."+kind), counts.Kinds[kind], own.with("kind", kind).address()})
 	}
 	return group, err
 }

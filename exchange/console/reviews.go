@@ -276,7 +276,8 @@ func (c *console) reviewTasks(r *http.Request) (tasks []task, err error) {
 	for _, s := range all {
 		if s.Mine {
 			tasks = append(tasks, task{Kind: c.text(r, "review.kind"), Address: reviewsAddress + "/" + s.ID,
-				Title: c.text(r, "review.task."+string(s.State), c.caseTitle(r, s.Review)), Since: s.Opened, Due: s.Due})
+				Title: c.text(r,
+					"review.task."+string(s.State), c.caseTitle(r, s.Review)), Since: s.Opened, Due: s.Due})
 		}
 	}
 	return tasks, err

@@ -190,7 +190,8 @@ func (t titles) row(r exchange.LedgerRow) rowView {
 	}
 	v.Title = t.item(r.Item)
 	for _, view := range r.Views {
-		f := fieldView{Name: string(view.Field), Title: t.fields[r.Item][view.Field], Mode: view.Mode.String(), Predicate: view.Predicate}
+		f := fieldView{Name: string(view.Field), Title: t.fields[r.Item][view.Field], Mode: view.Mode.String(),
+			Predicate: view.Predicate}
 		if f.Title == "" {
 			f.Title = f.Name
 		}

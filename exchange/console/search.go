@@ -35,7 +35,8 @@ func (c *console) auditArea() area {
 		return area{}
 	}
 	return area{
-		menu: []menuItem{{"menu.operators", "/console/operators", roleAudit}, {"menu.report", "/console/report", roleAudit}},
+		menu: []menuItem{{"menu.operators", "/console/operators", roleAudit}, {"menu.report",
+			"/console/report", roleAudit}},
 		routes: []route{
 			{"GET /console/ledger/csv", roleAudit, c.exportCSV},
 			{"POST /console/ledger/evidence", roleAudit, c.exportEvidence},
@@ -111,7 +112,8 @@ func (c *console) newSearchView(r *http.Request, f filter, d directory) searchVi
 			value = audit.Mask(visitOf(r).session.recall(value))
 		}
 		if f[name] != "" {
-			view.Chips = append(view.Chips, link{c.text(r, "filter.chip", c.label(r, name), value), f.with(name, "").address()})
+			view.Chips = append(view.Chips, link{c.text(r, "filter.chip", c.label(r, name), value), f.with(name,
+				"").address()})
 		}
 	}
 	return view
@@ -133,7 +135,8 @@ func (c *console) choices(r *http.Request, f filter, d directory) map[string][]c
 		for _, t := range d.of(name) {
 			all[name] = append(all[name], choice{t.Code, termName(t, visitOf(r).lang)})
 		}
-		if code := f[name]; code != "" && !slices.ContainsFunc(all[name], func(c choice) bool { return c.Code == code }) {
+		if code := f[name]; code != "" && !slices.ContainsFunc(all[name],
+			func(c choice) bool { return c.Code == code }) {
 			all[name] = append(all[name], choice{code, code}) // no longer listed
 		}
 	}
@@ -148,7 +151,8 @@ func (c *console) label(r *http.Request, parameter string) string {
 }
 
 // refuseSearch shows the form again, with what is wrong with it.
-func (c *console) refuseSearch(w http.ResponseWriter, r *http.Request, f filter, d directory, text string, why refusal) error {
+func (c *console) refuseSearch(w http.ResponseWriter, r *http.Request, f filter, d directory, text string,
+	why refusal) error {
 	view := c.newSearchView(r, f, d)
 	view.Text, view.Refused = text, why
 	return c.page(w, r, http.StatusBadRequest, "ledger", view)
@@ -217,7 +221,8 @@ func (c *console) find(r *http.Request, q exchange.LedgerQuery) (views []rowView
 	counts exchange.LedgerCounts, err error) {
 	q.Page = exchange.Page{Cursor: r.URL.Query().Get("cursor"), Limit: pageSize}
 	if len(q.Page.Cursor) > maxCursor {
-		return nil, "", counts, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "the cursor is malformed"}
+		return nil, "", counts, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField,
+			Msg: "the cursor is malformed"}
 	}
 	if counts, err = c.cfg.Ledger.Count(r.Context(), q); err != nil {
 		return nil, "", counts, err

@@ -55,7 +55,8 @@ func (c *console) followSearch(w http.ResponseWriter, r *http.Request, typed url
 	}
 	// Beside an operator, a department is their employer. If it has no such operator, the officer means the holder.
 	if why == "" && q.Operator != "" && q.Dept != "" {
-		if n, err := c.cfg.Ledger.Count(r.Context(), exchange.LedgerQuery{Dept: q.Dept, Operator: q.Operator}); err != nil {
+		if n, err := c.cfg.Ledger.Count(r.Context(),
+			exchange.LedgerQuery{Dept: q.Dept, Operator: q.Operator}); err != nil {
 			return err
 		} else if n.Rows == 0 {
 			found = found.with("holder", found["department"], "department", "")

@@ -97,5 +97,6 @@ func cookie(name, value string) *http.Cookie {
 }
 
 func newSessions(cfg Config) *sessions {
-	return &sessions{cookie: sessionCookie + "-" + string(cfg.Self), engine: cfg.Engines[0], clock: cfg.Clock, open: map[gm.Digest]*session{}}
+	return &sessions{cookie: sessionCookie + "-" + string(cfg.Self), engine: cfg.Engines[0], clock: cfg.Clock,
+		open: map[gm.Digest]*session{}}
 }

@@ -85,7 +85,8 @@ func (c *console) todaysTraffic(r *http.Request, now time.Time, view *todayView)
 	own := filter{"department": string(c.cfg.Self)}
 	midnight := audit.Floor(now, audit.Day)
 	var counts []audit.Counts
-	view.Hours, counts, err = c.chartOf(r, c.text(r, "today.hours"), own, audit.Periods{Start: midnight, Length: time.Hour, Count: 24})
+	view.Hours, counts, err = c.chartOf(r, c.text(r,
+		"today.hours"), own, audit.Periods{Start: midnight, Length: time.Hour, Count: 24})
 	if err != nil {
 		return err
 	}
@@ -99,7 +100,8 @@ func (c *console) totals(r *http.Request, f filter, sum audit.Counts) []figure {
 	figures := []figure{{c.text(r, "figure.accesses"), sum.Total(), f.address()}}
 	for _, p := range parts(sum) {
 		if slices.Contains(outcomes(), p.outcome) {
-			figures = append(figures, figure{c.text(r, "outcome."+p.outcome), p.count, f.with("outcome", p.outcome).address()})
+			figures = append(figures, figure{c.text(r,
+				"outcome."+p.outcome), p.count, f.with("outcome", p.outcome).address()})
 		}
 	}
 	return figures

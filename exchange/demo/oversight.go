@@ -46,7 +46,8 @@ func (s *story) snoop(ctx context.Context) error {
 		return err
 	}
 	s.say("住建 %s 自行登记法定职责, 在一个办件中查询 %d 人: 逐条准予, 节点随即发出预警 %s",
-		"housing's %s registers duties and reads %d people in one case: each is allowed, and the node raises the flag %s",
+		"housing's %s registers duties and reads %d people in one case: each is allowed, "+
+			"and the node raises the flag %s",
 		snooper, victims, flag.Rule)
 	return nil
 }
@@ -83,7 +84,8 @@ func (s *story) tryConsole(ctx context.Context, line func(zh, en, command string
 	line("被拒绝条目的页面(登录后):", "The page of the denied entry (after logging in):",
 		fmt.Sprintf("%s/console/entries/%d", site.URL, s.denied.Receipt.Index))
 	line(fmt.Sprintf("签署结论须在浏览器中打开签名页, 节点地址为 %s; 两人各用自己的密钥和口令:", site.URL),
-		fmt.Sprintf("To sign a verdict, open the signer page. The node is %s, and two people each have a key:", site.URL),
+		fmt.Sprintf("To sign a verdict, open the signer page. The node is %s, and two people each have a key:",
+			site.URL),
 		s.signerPage())
 	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin} {
 		dir := filepath.Join(filepath.Dir(site.Config), string(role))

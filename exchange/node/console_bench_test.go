@@ -27,11 +27,13 @@ func BenchmarkConsole(b *testing.B) {
 	var last exchange.Answer
 	for i := range 50 {
 		number := exchange.Case(fmt.Sprint("ZJ-", i))
-		consent, err := c.Clients[demo.Zhujian].Register(b.Context(), fmt.Sprint("bench-consent-", i), form(demo.Wife(), number, 1))
+		consent, err := c.Clients[demo.Zhujian].Register(b.Context(), fmt.Sprint("bench-consent-", i),
+			form(demo.Wife(), number, 1))
 		if err != nil {
 			b.Fatal(err)
 		}
-		last, err = c.Clients[demo.Zhujian].Ask(b.Context(), fmt.Sprint("bench-ask-", i), question(demo.Wife(), number, consent.ID))
+		last, err = c.Clients[demo.Zhujian].Ask(b.Context(), fmt.Sprint("bench-ask-", i),
+			question(demo.Wife(), number, consent.ID))
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -78,9 +80,11 @@ func addAccesses(x *index.Index, n int) {
 	holders := []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Renshe, demo.Shuiwu, demo.Weijian}
 	first, now := x.Next(), time.Now()
 	for i := range n {
-		row := exchange.LedgerRow{Index: first + uint64(i), Entry: fmt.Sprintf("%032x", i+1), Kind: "access", Result: "committed",
-			Time: now, Author: holders[i%5], Holder: holders[i%5], Requester: demo.Zhujian, Outcome: exchange.Allowed}
-		d := index.Detail{Subject: fmt.Sprint(i / 3 * 7919 % 300_000), Item: exchange.Item(fmt.Sprint("civil/item-", i%37)),
+		row := exchange.LedgerRow{Index: first + uint64(i), Entry: fmt.Sprintf("%032x", i+1), Kind: "access",
+			Result: "committed",
+			Time:   now, Author: holders[i%5], Holder: holders[i%5], Requester: demo.Zhujian, Outcome: exchange.Allowed}
+		d := index.Detail{Subject: fmt.Sprint(i / 3 * 7919 % 300_000), Item: exchange.Item(fmt.Sprint("civil/item-",
+			i%37)),
 			Purpose: demo.StoryPurpose, Case: exchange.Case(fmt.Sprint("C-", i/3)), Authority: fmt.Sprintf("%032x", i),
 			Operator: exchange.Operator(fmt.Sprint("op-", i/3%2000))}
 		if i%10 == 1 {
@@ -93,7 +97,8 @@ func addAccesses(x *index.Index, n int) {
 
 // openConsole logs in at the housing department. The function that it returns gets a page, or posts a form to it, and
 // returns the address at which it arrives.
-func openConsole(b *testing.B, c *nodetest.Cluster, role exchange.AdminRole) func(*testing.B, string, url.Values) string {
+func openConsole(b *testing.B, c *nodetest.Cluster, role exchange.AdminRole) func(*testing.B, string,
+	url.Values) string {
 	site := c.Site(demo.Zhujian)
 	jar, _ := cookiejar.New(nil)
 	client := &http.Client{Transport: c.HTTP.Transport, Jar: jar}

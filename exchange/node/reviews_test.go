@@ -164,7 +164,8 @@ func (w casework) refusesWrongPeople(id string, access uint64) {
 	w.refused("an entry without detail", err, review.ErrNoDetail)
 	act := review.Act{Case: id, Action: exchange.StepJustified, Seen: 1, Text: "x"}
 	for _, involved := range []exchange.Operator{handler, reviewer} { // the operator, and the second witness
-		w.refused(string(involved), w.cases().Take(review.Officer{ID: string(involved), Role: exchange.SecurityAdmin}, act),
+		w.refused(string(involved),
+			w.cases().Take(review.Officer{ID: string(involved), Role: exchange.SecurityAdmin}, act),
 			review.ErrOwnAct)
 	}
 	if _, err := w.cases().View(ctx, officer("owner"), id); !exchange.Is(err, exchange.NotFound) {
@@ -261,7 +262,8 @@ func (w casework) commitsOnceEnabled(ids ...string) {
 			w.t.Errorf("entry %d is %+v, want only the commitment %x", c.Entry, entry.Fact, digest)
 		}
 	}
-	if rows := w.rows(w.t, demo.Gongan, func(r exchange.LedgerRow) bool { return r.Kind == "verdict" }); len(rows) != 2 {
+	if rows := w.rows(w.t, demo.Gongan,
+		func(r exchange.LedgerRow) bool { return r.Kind == "verdict" }); len(rows) != 2 {
 		w.t.Errorf("%d verdict entries, want 2", len(rows))
 	}
 }

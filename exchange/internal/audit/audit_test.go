@@ -14,7 +14,8 @@ import (
 )
 
 func TestMask(t *testing.T) {
-	for id, want := range map[string]string{"99010219880808028X": "9901**********028X", "12345678": "********", "": ""} {
+	for id, want := range map[string]string{"99010219880808028X": "9901**********028X", "12345678": "********",
+		"": ""} {
 		if got := audit.Mask(id); got != want {
 			t.Errorf("Mask(%q) = %q, want %q", id, got, want)
 		}
@@ -46,7 +47,8 @@ func TestCounting(t *testing.T) {
 	}{
 		{-time.Millisecond, "zhujian", exchange.Allowed, &index.Detail{Subject: "a", Case: "1", Operator: "li"}},
 		{0, "zhujian", exchange.NoRecord, &index.Detail{Subject: "a", Case: "2", Operator: "li", Supervisor: "wu"}},
-		{9 * time.Hour, "zhujian", exchange.Refused, &index.Detail{Subject: "b", Case: "2", Operator: "li", Reasons: purpose}},
+		{9 * time.Hour,
+			"zhujian", exchange.Refused, &index.Detail{Subject: "b", Case: "2", Operator: "li", Reasons: purpose}},
 		{9 * time.Hour, "renshe", exchange.Allowed, &index.Detail{Subject: "b", Case: "2", Operator: "li"}},
 		{audit.Day, "zhujian", exchange.Allowed, nil},
 	} {
@@ -65,9 +67,11 @@ func TestCounting(t *testing.T) {
 	usage := audit.Tally(all)
 	var got []string
 	for _, a := range usage.Operators {
-		got = append(got, fmt.Sprint(a.Department, " ", a.Operator, " ", a.Total(), a.Subjects, a.Cases, a.Days, a.Hours[9].Total()))
+		got = append(got, fmt.Sprint(a.Department, " ", a.Operator,
+			" ", a.Total(), a.Subjects, a.Cases, a.Days, a.Hours[9].Total()))
 	}
-	if want := []string{"zhujian li 3 2 2 2 1", "renshe li 1 1 1 1 1", "zhujian wu 1 1 1 1 0"}; !slices.Equal(got, want) {
+	if want := []string{"zhujian li 3 2 2 2 1", "renshe li 1 1 1 1 1",
+		"zhujian wu 1 1 1 1 0"}; !slices.Equal(got, want) {
 		t.Errorf("operators: got %q, want %q", got, want)
 	}
 	if usage.Requesters["zhujian"] != 4 || usage.Holders["minzheng"] != 5 || usage.Reasons[exchange.DenyField] != 1 {

@@ -277,7 +277,8 @@ func TestMute(t *testing.T) {
 	s.refuses(exchange.Denied, s.Mute(ctx, "op-secret", id, "it was me", until))
 	s.refuses(exchange.NotFound, s.Mute(ctx, "audit", "nothing", "known", until))
 	s.refuses(exchange.Conflict, s.Unmute(ctx, "audit", id))
-	for _, reason := range []string{" \n", "a\x1b[2J", "a\u202ebc", "990102 19920825 0017", "\xff", strings.Repeat("长", MaxText+1)} {
+	for _, reason := range []string{" \n", "a\x1b[2J", "a\u202ebc", "990102 19920825 0017",
+		"\xff", strings.Repeat("长", MaxText+1)} {
 		s.refuses(exchange.Invalid, s.Mute(ctx, "audit", id, reason, until))
 	}
 	for _, bad := range []time.Time{{}, s.now, s.now.Add(MaxMute + time.Second)} {
@@ -410,7 +411,8 @@ func TestQueries(t *testing.T) {
 	}
 	for q, want := range map[exchange.FlagQuery]int{{Rule: "bulk-reads"}: 2,
 		{Department: "zhujian", Operator: "op-1"}: 1,
-		{Department: "minzheng"}:                  0, {From: s.now}: 1, {To: s.now}: 4, {State: exchange.FlagMuted}: 0} {
+		{Department: "minzheng"}:                  0, {From: s.now}: 1, {To: s.now}: 4,
+		{State: exchange.FlagMuted}: 0} {
 		if n, err := s.Count(ctx, q); err != nil || n.ByState[exchange.FlagOpen] != want {
 			t.Errorf("%+v: %v, %v", q, n, err)
 		}

@@ -113,7 +113,8 @@ func conflict(op string, f *flag, now time.Time) error {
 func cleanText(op, pointer, text string) (string, error) {
 	text, fault := audit.CleanText(text, MaxText)
 	if fault != "" {
-		return "", invalid(op, pointer, "the text is empty or too long, or has control characters or an identity number",
+		return "", invalid(op, pointer,
+			"the text is empty or too long, or has control characters or an identity number",
 			fmt.Sprintf("write 1 to %d characters of plain text", MaxText))
 	}
 	return text, nil

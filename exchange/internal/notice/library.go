@@ -31,7 +31,8 @@ func (l Library) Wording(r authority.Record, words rule.Vocabulary, unit exchang
 		if r.Grantee == l.self {
 			s.contact = l.contact
 		}
-		_, text := s.Consent(template, r, exchange.Covered{Unit: unit, Case: r.Case, MaxReads: r.Use.MaxReads}, retain, lang)
+		_, text := s.Consent(template, r, exchange.Covered{Unit: unit, Case: r.Case, MaxReads: r.Use.MaxReads}, retain,
+			lang)
 		return text
 	}
 	return ""

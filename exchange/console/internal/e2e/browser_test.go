@@ -275,7 +275,8 @@ func (b *tab) violations() []string {
 		return nil
 	}
 	eval[bool](b, source+`; window.found = null; axe.run({resultTypes: ["violations"]}).then(
-		r => { window.found = r.violations.flatMap(v => v.nodes.map(n => v.id + ": " + n.html + " " + n.failureSummary)) },
+		r => { window.found = r.violations.flatMap(v => v.nodes.map(n => v.id + ": " + n.html + " " +
+			n.failureSummary)) },
 		e => { window.found = [String(e)] }); true`)
 	b.until("window.found")
 	return eval[[]string](b, "window.found")

@@ -25,7 +25,8 @@ func (w world) declareAndRead() (id string) {
 		w.t.Fatal(err)
 	}
 	a, err := health.Ask(w.t.Context(), rand.Text(), exchange.Question{Holder: demo.Gongan, Item: demo.HouseholdRecord,
-		Subject: covered.Subject, Purpose: "emergency-care", Matter: covered.Matter, Case: covered.Case, Operator: clerk,
+		Subject: covered.Subject, Purpose: "emergency-care", Matter: covered.Matter, Case: covered.Case,
+		Operator:  clerk,
 		Authority: info.ID, Views: []exchange.View{name}})
 	if err != nil || a.Outcome != exchange.Allowed {
 		w.t.Fatalf("read in an emergency: %v %v, %v", a.Outcome, a.Reasons, err)

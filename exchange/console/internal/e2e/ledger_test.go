@@ -33,7 +33,8 @@ func newTraffic(w world) traffic {
 	w.t.Helper()
 	view := exchange.View{Field: "marital_status", Mode: exchange.Value}
 	consent, err := w.Clients[demo.Zhujian].Register(w.t.Context(), "first-consent", exchange.ConsentForm{
-		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: demo.Wife(), Matter: demo.StoryMatter, Case: "000417",
+		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: demo.Wife(), Matter: demo.StoryMatter,
+			Case:     "000417",
 			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
 			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
 		Channel: "window", Officers: []exchange.Operator{clerk, "op-0502"}, Notice: demo.Told(),
@@ -246,7 +247,8 @@ func (tr traffic) operator(b *tab) {
 	b.inspectBoth("operators")
 	b.click("tbody a")
 	b.wants("经办人 op-0417", "同事中位数（1 人）")
-	if got := eval[string](b, "subjects_per_case.innerText"); !slices.Equal(strings.Fields(got)[1:], []string{"偏高", "6.5", "—", "1.0"}) {
+	if got := eval[string](b,
+		"subjects_per_case.innerText"); !slices.Equal(strings.Fields(got)[1:], []string{"偏高", "6.5", "—", "1.0"}) {
 		b.t.Errorf("subjects per case: %q", got)
 	}
 	b.followCounts(".ranking a")
@@ -258,7 +260,8 @@ func (tr traffic) export(b *tab) {
 	_, file := tr.fetch(b, "GET", eval[string](b, `csv.getAttribute("href")`), nil)
 	text, marked := strings.CutPrefix(string(file), "\uFEFF")
 	records, err := csv.NewReader(strings.NewReader(text)).ReadAll()
-	if err != nil || !marked || len(records) != 14 || !strings.Contains(text, "\r\n") || strings.Contains(text, demo.Wife().ID) {
+	if err != nil || !marked || len(records) != 14 || !strings.Contains(text,
+		"\r\n") || strings.Contains(text, demo.Wife().ID) {
 		b.t.Fatalf("%v:\n%s", err, file)
 	}
 	for column, want := range map[string]string{"办件号": "000417\t", "信息主体": audit.Mask(demo.Wife().ID) + "\t",

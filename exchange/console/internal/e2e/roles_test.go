@@ -13,11 +13,13 @@ import (
 func roleMatrix(entry string) map[string][]string {
 	return map[string][]string{
 		"audit security owner system": {"GET /", "GET /signatures/ID", "POST /signatures/ID/cancel"},
-		"audit": {"GET /ledger", "POST /ledger", "GET /ledger/csv", "POST /ledger/evidence", "GET /person", "GET /operators",
+		"audit": {"GET /ledger", "POST /ledger", "GET /ledger/csv", "POST /ledger/evidence", "GET /person",
+			"GET /operators",
 			"GET /report", "GET /sample", "GET " + entry, "GET " + entry + "/evidence", "POST " + entry + "/reveal",
 			"POST " + entry + "/person", "POST " + entry + "/evidence"},
 		"security": {"GET /watchlist", "POST /watchlist", "POST /watchlist/ID/remove"},
-		"audit security": {"GET /flags", "GET /flags/ID", "POST /flags/ID/mute", "POST /flags/ID/unmute", "POST /reviews",
+		"audit security": {"GET /flags", "GET /flags/ID", "POST /flags/ID/mute", "POST /flags/ID/unmute",
+			"POST /reviews",
 			"GET /emergencies", "GET /emergencies/ID", "POST /emergencies/ID"},
 		"audit security owner": {"GET /reviews", "GET /reviews/ID", "POST /reviews/ID"},
 		"security owner": {"GET /approvals", "GET /approvals/shares/ID", "POST /approvals/shares/ID",

@@ -92,7 +92,8 @@ func (b *tab) drop(files map[string][]byte) {
 	b.t.Helper()
 	script := "{ const dataTransfer = new DataTransfer();"
 	for name, content := range files {
-		script += fmt.Sprintf("dataTransfer.items.add(new File([Uint8Array.from(atob(%q), c => c.charCodeAt(0))], %q));",
+		script += fmt.Sprintf(
+			"dataTransfer.items.add(new File([Uint8Array.from(atob(%q), c => c.charCodeAt(0))], %q));",
 			base64.StdEncoding.EncodeToString(content), name)
 	}
 	eval[bool](b, script+`document.body.dispatchEvent(new DragEvent("drop", {dataTransfer, bubbles: true})) }`)

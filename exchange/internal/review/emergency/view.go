@@ -149,7 +149,8 @@ func (d *Desk) findings(ctx context.Context, e authority.Emergency) (list []Find
 		opening, kept, err := d.openings.Get(openingKey(f.Commitment))
 		if err == nil && kept && f.Author == d.party.Self {
 			found.Signer = opening.Signed[0].Signer
-			found.Verified, err = opening.Proves(ctx, d.party, f.Commitment, d.statement(e, Act{e.ID, r.Verdict, r.Text}))
+			found.Verified, err = opening.Proves(ctx, d.party, f.Commitment,
+				d.statement(e, Act{e.ID, r.Verdict, r.Text}))
 		}
 		if err != nil {
 			return nil, err

@@ -134,7 +134,8 @@ func (a Auditor) factsOf(leaf ledger.Leaf, e ledger.Entry, body ledger.Body,
 	if !ok {
 		return reading.Facts, nil, errors.Join(err, errors.New("the share grant is malformed"))
 	}
-	return reading.Facts, &audit.Grant{Scenario: grant.Scenario, Basis: grant.Basis, From: time.Unix(grant.NotBefore, 0),
+	return reading.Facts, &audit.Grant{Scenario: grant.Scenario, Basis: grant.Basis,
+		From:  time.Unix(grant.NotBefore, 0),
 		Until: time.Unix(grant.NotAfter, 0), Entry: ref.Version - 1}, err
 }
 
