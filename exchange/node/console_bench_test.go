@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/api"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/index"
 )
 
@@ -39,6 +41,11 @@ func BenchmarkConsole(b *testing.B) {
 		}
 	}
 	c.Sync(b, demo.Zhujian)
+	var flags api.FlagPage
+	wait.Until(b, "50 cases about one person are flagged", func() bool {
+		flags, _ = c.Clients[demo.Zhujian].Flags(b.Context(), exchange.FlagQuery{})
+		return len(flags.Flags) > 0
+	})
 	x := node.SearchIndex(c.Nodes[demo.Zhujian])
 	addAccesses(x, 1_000_000)
 	start := time.Now()
@@ -49,6 +56,7 @@ func BenchmarkConsole(b *testing.B) {
 
 	auditor, security := openConsole(b, c, exchange.AuditAdmin), openConsole(b, c, exchange.SecurityAdmin)
 	person := auditor(b, "/console/ledger", url.Values{"q": {demo.Wife().ID}})
+	review := auditor(b, "/console/reviews", url.Values{"flag": {flags.Flags[0].ID}})
 	for _, page := range []struct{ name, address string }{
 		{"today", "/console/"}, {"search", "/console/ledger"}, {"search-all-kinds", "/console/ledger?kind=all"},
 		{"search-filtered", "/console/ledger?department=minzheng&outcome=denied&item=civil/item-3"},
@@ -57,10 +65,11 @@ func BenchmarkConsole(b *testing.B) {
 		{"operators", "/console/operators"}, {"operator", "/console/operators?operator=op-7"},
 		{"report", "/console/report"}, {"flags", "/console/flags"}, {"sample", "/console/sample"},
 		{"reviews", "/console/reviews"}, {"emergencies", "/console/emergencies"}, {"approvals", "/console/approvals"},
+		{"flag", "/console/flags/" + flags.Flags[0].ID}, {"review", review}, {"watchlist", "/console/watchlist"},
 	} {
 		b.Run(page.name, func(b *testing.B) {
 			get := auditor
-			if page.name == "approvals" {
+			if page.name == "approvals" || page.name == "watchlist" {
 				get = security
 			}
 			var slowest time.Duration
