@@ -59,7 +59,8 @@ func TestMonitoring(t *testing.T) {
 		own:     "XinqiaoMemberUnreachable " + string(victim),
 	} {
 		var firing []string
-		for _, s := range server.await(`ALERTS{alertstate="firing"}`) {
+		// At night, the requests above raise a flag.
+		for _, s := range server.await(`ALERTS{alertstate="firing", rule!="off-hours"}`) {
 			firing = append(firing, s.Metric["alertname"]+" "+s.Metric["instance"])
 		}
 		if !slices.Equal(firing, []string{want}) {
