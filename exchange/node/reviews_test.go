@@ -366,7 +366,8 @@ func (w casework) expires(id string) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer stop()
-	running.Go(func() { review.New(cfg).Run(ctx) })
+	cases := review.New(cfg) // declares a table, which must not overlap with the calls below
+	running.Go(func() { cases.Run(ctx) })
 	wait.Until(w.t, "the case is deleted", func() bool {
 		_, err := review.New(cfg).Get(ctx, id)
 		return exchange.Is(err, exchange.NotFound)
