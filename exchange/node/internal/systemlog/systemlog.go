@@ -146,8 +146,15 @@ func (l *Log) record(ctx context.Context, snap snapshot) error {
 		l.host.Log.Error("too many calling systems to record on the ledger", "systems", len(snap.Systems))
 		return nil // a retry cannot succeed, and would hold up later changes
 	}
-	return l.host.AppendFact(ctx, &ledger.FactChange{Type: ledger.FactSystems, Key: string(l.host.Config.Department),
+	err = l.host.AppendFact(ctx, &ledger.FactChange{Type: ledger.FactSystems, Key: string(l.host.Config.Department),
 		Action: ledger.Set, Content: content, Replaces: version})
+	if err != nil {
+		// An entry that this node sent before a crash can be committed after the version was read.
+		if newest, readErr := l.version(ctx); readErr == nil && newest != version {
+			return l.record(ctx, snap)
+		}
+	}
+	return err
 }
 
 func (l *Log) version(ctx context.Context) (version uint64, err error) {
