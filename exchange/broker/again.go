@@ -52,11 +52,10 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 // has ended. It updates the ledger position of the licences in out.
 func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answered, out *exchange.Answer) error {
 	const op = "broker.Answered"
-	sent, _, err := b.tables.requests.Get(stored.Key)
+	q, err := sentRequest(b.party, entry)
 	if err != nil {
 		return err
 	}
-	q, _ := party.ReadUnverified(sent.Request) // of one that was erased a moment ago, nothing is offered
 	a := stored.Answer
 	slot, ok, err := b.revalidator.current(ctx, *entry.Access, q, responseTerms{Retain: a.Retain})
 	if err != nil {
@@ -83,6 +82,14 @@ func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answ
 			Msg: "the retention period of the response has ended", Hint: "send a new request with a new key"}
 	}
 	return b.stillOffered(ctx, q)
+}
+
+// sentRequest returns the request of an access from its detail, which outlives the idempotency key. Without the
+// detail, as after an erasure a moment ago, it is the zero request, to which nothing is offered.
+func sentRequest(p *party.Party, entry ledger.Entry) (request, error) {
+	body, _, err := p.BodyOf(entry)
+	q, _ := party.ReadUnverified(body.Request)
+	return q, err
 }
 
 // stillOffered holds what goes out after its decision to the catalogue of now, which is no slot of a basis.

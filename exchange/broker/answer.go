@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -35,6 +36,11 @@ type prepared struct {
 
 	entry ledger.Entry // what Entry says
 	body  []byte       // sealed; it lies where all bodies do
+}
+
+// tombstone returns the stored record without its response. It still keeps the request from being decided again.
+func (p prepared) tombstone() []byte {
+	return canon.MustMarshal(prepared{Request: p.Request, Entry: p.Entry})
 }
 
 // errStanding is the cause of Answer's error for a watch that the rules permit: nothing is released before a change.
@@ -206,6 +212,7 @@ func (b *Broker) keep(key []byte, p prepared, d draft) error {
 		changes = append(changes, followUp...)
 	}
 	changes = append(changes, b.tables.outbox.Set(key, canon.MustMarshal(p)),
+		b.expiry.outbox.Set(records.Timer{At: outboxEnd(p.entry), Key: key}),
 		b.party.Bodies.Set(party.BodyKey(p.entry.Author, p.entry.ID), p.body))
 	if d.outcome == exchange.Allowed {
 		files, err := b.letOut(d, p)
@@ -548,7 +555,8 @@ func (b *Broker) record(ctx context.Context, q request, p prepared) (out []byte,
 // release is the one door through which a sealed response leaves.
 func (b *Broker) release(ctx context.Context, r ledger.Receipt, q request, p prepared) ([]byte, error) {
 	if len(p.Sealed) == 0 {
-		return nil, errors.New("no response to release")
+		return nil, &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: "broker.Answer",
+			Msg: "the holder no longer has this response", Hint: "send a new request with a new key"}
 	}
 	if !b.cfg.Ledger.Enabled(ledger.FeatureRevalidation) {
 		p.Terms = nil // an older requester would reject a revalidated response on every retry

@@ -66,7 +66,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	if err := b.party.CheckSubject(q.Subject); err != nil {
 		return exchange.Answer{}, err
 	}
-	name, err := b.cfg.Keys.LocalTag("idempotency", []byte("ask\x00"+system+"\x00"+key))
+	name, err := requestKey(b.cfg.Keys, system, key)
 	if err != nil {
 		return exchange.Answer{}, err
 	}
@@ -99,7 +99,11 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 		if a, err = b.newRequest(ctx, q, question); err != nil {
 			return exchange.Answer{}, err
 		}
-		if err := b.tables.requests.Put(name[:], a); err != nil {
+		expires, err := keyTimer(name[:], a)
+		if err != nil {
+			return exchange.Answer{}, err
+		}
+		if err := b.tables.requests.Put(name[:], a, b.expiry.keys.Set(expires)); err != nil {
 			return exchange.Answer{}, err
 		}
 	}
@@ -110,6 +114,11 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	}
 	b.cfg.Crash("requester-after-reply")
 	return b.receive(ctx, caller{system, name[:]}, q, a, out)
+}
+
+// requestKey returns the key of the record that a system's idempotency key stands for.
+func requestKey(keys party.Keys, system, key string) (gm.Digest, error) {
+	return keys.LocalTag("idempotency", []byte("ask\x00"+system+"\x00"+key))
 }
 
 // caller is who gets an answer, and under which idempotency record.

@@ -113,6 +113,7 @@ type Broker struct {
 	db     *records.DB
 	tables tables
 	queues queues
+	expiry *expiry
 
 	corrections *correction.Service
 	views       *viewlog.Recorder
@@ -146,6 +147,7 @@ func New(cfg Config) *Broker {
 	})
 	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db)}
 	b.queues = newQueues(db, b.tables, cfg.Clock)
+	b.expiry = newExpiry(p, b.tables)
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
 	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
 	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles)

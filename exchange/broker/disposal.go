@@ -217,7 +217,7 @@ func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 		}
 		_, e, err := b.party.Access(b.cfg.Self, id)
 		if err == nil && e.Access.Requester == by {
-			err = b.tables.retained.Delete(key)
+			err = b.db.Commit(append(b.expiry.disposed(e), b.tables.retained.Unset(key))...)
 		}
 		if err != nil && !errors.Is(err, ledger.ErrNotFound) {
 			return err

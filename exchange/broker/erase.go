@@ -152,7 +152,7 @@ func (b *Broker) emptyOutbox(key []byte, id ledger.ID) error {
 	if p.entry.ID != id {
 		return nil
 	}
-	return b.db.Commit(b.tables.outbox.Set(key, canon.MustMarshal(prepared{Request: p.Request, Entry: p.Entry})))
+	return b.db.Commit(b.tables.outbox.Set(key, p.tombstone()))
 }
 
 // forgetAnswer deletes a requester's answer and optionally its notice, in one write,

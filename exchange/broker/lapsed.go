@@ -73,11 +73,14 @@ func (b *Broker) Lapsed(ctx context.Context, system string, p exchange.Page) (li
 		if next = hex.EncodeToString(f.key); !known || a.System != system {
 			continue
 		}
-		q, _, err := b.tables.requests.Get(a.Key) // empty when it was erased a moment ago
+		_, entry, err := b.party.Access(a.Author, a.Entry)
 		if err != nil {
 			return nil, "", err
 		}
-		r, _ := party.ReadUnverified(q.Request)
+		r, err := sentRequest(b.party, entry)
+		if err != nil {
+			return nil, "", err
+		}
 		list = append(list, exchange.Lapsed{Exchange: id.String(), Holder: a.Answer.Holder, Item: a.Answer.Item,
 			Case: r.Case.Case, State: f.state,
 			Row: a.Answer.rowOf([16]byte(f.key))})

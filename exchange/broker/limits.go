@@ -30,6 +30,9 @@ type account struct {
 	uses  []use       // what counts now
 
 	earlier []gm.Digest // reads that precede a daily limit; see earlierReads
+
+	request gm.Digest // the digest of this request's id, as a draw
+	issued  int64     // when this request was signed, Unix ms
 }
 
 // use is one thing that an answer has used up.
@@ -110,6 +113,9 @@ func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
 		if f.Named {
 			a.probes.tries = this // a right one is free, however often it is stated
 		}
+	}
+	for _, one := range a.all() {
+		one.request, one.issued = this[0], q.Issued
 	}
 	return a, err
 }
@@ -240,9 +246,29 @@ func (b *Broker) readUses(a *account) error {
 				u.Open = 0
 			}
 		}
+		if u.What == a.request {
+			if reused, err := precedes(b.party, u.Entry, a.issued); err != nil {
+				return err
+			} else if reused {
+				u.What = b.cfg.Engine.Sum(append(u.What[:], u.Entry[:]...))
+			}
+		}
 		a.uses = append(a.uses, u)
 	}
 	return nil
+}
+
+// precedes reports whether an access of this holder is too old to answer a request signed at issued. The outbox refuses
+// a request's id only until it expires; a requester that uses the id again after that must not read for free.
+func precedes(p *party.Party, access ledger.ID, issued int64) (bool, error) {
+	_, entry, err := p.Access(p.Self, access)
+	switch {
+	case errors.Is(err, ledger.ErrArchived):
+		return true, nil
+	case errors.Is(err, ledger.ErrNotFound):
+		return false, nil
+	}
+	return entry.Origin < issued-grounds.ClockSkew.Milliseconds(), err
 }
 
 // errSpent means that another request has used up what a decision had counted on.
@@ -291,18 +317,24 @@ func (b *Broker) charge(d draft, answer ledger.ID) (changes []Change, done func(
 	return changes, done, nil
 }
 
-// forgetEvery bounds how long an account outlives its last use.
-const forgetEvery = 10 * time.Minute
+// forgetEvery bounds how long a record outlives its expiry, by the node's clock.
+const forgetEvery = time.Minute
 
-// ForgetLoop throws away what no limit counts any more, and files whose time is over, until ctx
-// ends.
+// ForgetLoop deletes expired records and files until ctx ends.
 func (b *Broker) ForgetLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, forgetEvery, "failed to delete expired records", func(ctx context.Context) error {
+	last := b.cfg.Clock()
+	jobs.Every(ctx, b.cfg.Log, time.Second, "failed to delete expired records", func(ctx context.Context) error {
+		now := b.cfg.Clock()
+		if now.Sub(last).Abs() < forgetEvery {
+			return nil
+		}
+		last = now
 		return errors.Join(b.forget(ctx), b.licences.Sweep(ctx), b.views.Sweep(ctx))
 	})
 }
 
 func (b *Broker) forget(ctx context.Context) error {
 	accountLock := func(key []byte) (string, error) { return string(key), nil }
-	return b.tables.uses.Sweep(ctx, b.cfg.Clock(), accountLock, b.tables.uses.Delete)
+	return errors.Join(b.tables.uses.Sweep(ctx, b.cfg.Clock(), accountLock, b.tables.uses.Delete),
+		b.expiry.run(ctx), b.consents.Expire(ctx))
 }

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 )
 
@@ -90,7 +91,7 @@ func (b *Broker) letOut(d draft, p prepared) ([]Change, error) {
 	}
 	slices.Sort(n.Files)
 	kept, err := b.tables.named.Set(party.BodyKey(p.entry.Author, p.entry.ID), n)
-	return []Change{kept}, err
+	return []Change{kept, b.expiry.named.Set(records.Timer{At: outboxEnd(p.entry), Key: kept.Key})}, err
 }
 
 // Piece gives a requester a piece of a file that an answer to it names. Each piece passes the
@@ -107,6 +108,9 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	n, known, err := b.tables.named.Get(party.BodyKey(b.cfg.Self, q.Entry))
 	if err != nil {
 		return nil, err
+	} else if !known && filesExpired(b.party, from, q.Entry) {
+		return nil, &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: "broker.Piece",
+			Msg: "the attachments were not fetched in time", Hint: "send a new request with a new key"}
 	} else if !known || n.Requester != from {
 		return nil, none
 	}
@@ -153,6 +157,12 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 		return nil, err
 	}
 	return sealed, nil
+}
+
+// filesExpired reports whether an entry is a response to the requester whose list of attachments has expired.
+func filesExpired(p *party.Party, requester exchange.Dept, id ledger.ID) bool {
+	_, entry, err := p.Access(p.Self, id)
+	return err == nil && entry.Access.Requester == requester && !outboxEnd(entry).After(p.Clock())
 }
 
 // servedRequest returns the request that this holder served with an entry, and the terms of its response.

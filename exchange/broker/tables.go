@@ -21,14 +21,14 @@ type tables struct {
 
 func newTables(db *records.DB) tables {
 	return tables{
-		outbox:   records.NewPlain(db, "outbox", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
-		requests: records.NewTable[asked](db, "idempotency", records.Indefinite, records.Emptied),
+		outbox:   records.NewPlain(db, "outbox", records.Bytes[[]byte](), records.UntilExpired, records.Emptied),
+		requests: records.NewTable[asked](db, "idempotency", records.UntilExpired, records.Emptied),
 		answers:  records.NewTable[answered](db, "answer", records.UntilDisposed, records.Deleted),
 		held:     records.NewPlain(db, "held", records.Bytes[[]byte](), records.UntilDisposed, records.Deleted),
 		retained: records.NewPlain(db, "retained", records.Times(), records.UntilDisposed, records.Deleted),
-		named:    records.NewTable[named](db, "named", records.Indefinite, records.Deleted),
+		named:    records.NewTable[named](db, "named", records.UntilExpired, records.Deleted),
 		uses:     records.NewTimed[[]use](db, "use", records.UntilExpired, records.Kept),
 		tallies:  records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),
-		tasks:    records.NewTable[task](db, "task", records.Indefinite, records.Emptied),
+		tasks:    records.NewTable[task](db, "task", records.UntilExpired, records.Emptied),
 	}
 }

@@ -177,7 +177,9 @@ func (b *Broker) keepTask(id ledger.ID, t task) error {
 		}
 		completed := event.Draft{Type: exchange.EventExchangeCompleted, Ref: id.String(),
 			Audience: event.Asker(t.System)}
-		return b.party.Journal.Commit([]event.Draft{completed}, ended, b.queues.tasks.Done(id[:]))
+		expires := records.Timer{At: b.cfg.Clock().Add(party.KeyLife), Key: id[:]}
+		return b.party.Journal.Commit([]event.Draft{completed}, ended, b.queues.tasks.Done(id[:]),
+			b.expiry.tasks.Set(expires))
 	}
 	next := records.Stamp{At: b.cfg.Clock().Add(time.Duration(t.Pause) * time.Millisecond), Label: t.System}
 	return b.tables.tasks.Put(id[:], t, b.queues.tasks.Enqueue(id[:], next))

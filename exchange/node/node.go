@@ -73,6 +73,7 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 		{"exchange", func() error { return n.openBroker(run) }},
 		{"oversight", func() error { return n.oversight.open(n) }},
 		{"services", func() error { return n.onceOnly.open(n) }},
+		{"records", func() error { return n.onceOnly.records.Migrate(ctx, n.host.Log) }},
 		{"web", func() error { return n.openWeb(run) }},
 		{"run", func() error { return n.run(run) }},
 	} {

@@ -12,6 +12,6 @@ type onceOnly struct {
 }
 
 func (o *onceOnly) open(n *Node) error {
-	o.records = local.NewDB(records{n.host.Store}, n.host.ID.Keys)
+	o.records = n.broker.Party().DB // shared, because the journal commits changes of the broker's indexed tables
 	return n.extensions.open(n, o.events.open, o.matters.open, o.deposits.open, o.cases.open)
 }

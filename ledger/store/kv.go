@@ -59,6 +59,7 @@ const (
 	KindCaseDue     = "casedue"     // when the node next works on a case
 	KindJoint       = "joint"       // referrals and progress of joint cases
 	KindJointDue    = "jointdue"    // messages about joint cases that are still to be delivered
+	KindTimer       = "timer"       // when records need attention, in time order
 )
 
 // Kinds lists them.
@@ -68,7 +69,8 @@ func Kinds() []string {
 		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing,
 		KindFlag, KindFlagCursor, KindWatch, KindReview, KindStatement,
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
-		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue}
+		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
+		KindTimer}
 }
 
 // Limits of a record, in bytes.
@@ -162,8 +164,22 @@ func (s *Store) Get(kind string, key []byte) (value []byte, found bool, err erro
 	return value, err == nil, err
 }
 
-// Limits of what Each reads in one transaction.
+// Count returns the number of records of a kind without reading them.
+func (s *Store) Count(kind string) (int, error) {
+	if !slices.Contains(Kinds(), kind) {
+		return 0, fmt.Errorf("%w: unknown kind %q", ErrRecord, kind)
+	}
+	var n uint64
+	err := s.view(func(tx *bbolt.Tx) (err error) {
+		n, err = readCount(tx, bucketOf(kind))
+		return err
+	})
+	return int(n), err
+}
+
+// Limits of what Each reads in one transaction. It starts small, because many callers stop at the first record.
 const (
+	eachFirst   = 2
 	eachRecords = 256
 	eachBytes   = 1 << 20
 )
@@ -173,15 +189,24 @@ const (
 // fn runs: fn may write to the store, and what is written meanwhile may or may
 // not be seen. fn owns its arguments.
 func (s *Store) Each(kind string, fn func(key, value []byte) error) error {
+	return s.EachFrom(kind, nil, fn)
+}
+
+// EachFrom is Each for the records whose key is not below from.
+func (s *Store) EachFrom(kind string, from []byte, fn func(key, value []byte) error) error {
 	if !slices.Contains(Kinds(), kind) {
 		return fmt.Errorf("%w: unknown kind %q", ErrRecord, kind)
 	}
-	return s.each(bucketOf(kind), fn)
+	return s.eachFrom(bucketOf(kind), from, fn)
 }
 
 func (s *Store) each(bucket string, fn func(key, value []byte) error) error {
-	for from := []byte(nil); ; {
-		part, more, err := s.part(bucket, from)
+	return s.eachFrom(bucket, nil, fn)
+}
+
+func (s *Store) eachFrom(bucket string, from []byte, fn func(key, value []byte) error) error {
+	for limit := eachFirst; ; limit = min(4*limit, eachRecords) {
+		part, more, err := s.part(bucket, from, limit)
 		if err != nil {
 			return err
 		}
@@ -198,12 +223,12 @@ func (s *Store) each(bucket string, fn func(key, value []byte) error) error {
 }
 
 // part reads records from key from on, up to the limits, and whether there are more.
-func (s *Store) part(bucket string, from []byte) (part []Record, more bool, err error) {
+func (s *Store) part(bucket string, from []byte, limit int) (part []Record, more bool, err error) {
 	err = s.view(func(tx *bbolt.Tx) error {
 		size := 0
 		c := in(tx, bucket).Cursor()
 		for k, v := c.Seek(from); k != nil; k, v = c.Next() {
-			if len(part) == eachRecords || size > eachBytes {
+			if len(part) == limit || size > eachBytes {
 				more = true
 				return nil
 			}

@@ -76,9 +76,12 @@ func (s *Service) reindex(r *record) (changes []records.Change) {
 // Open returns a page of the caller's open cases and of the referrals that no system has accepted, oldest first.
 // A page may be short although there is a next one.
 func (s *Service) Open(_ context.Context, by cases.Caller, p exchange.Page) ([]cases.Summary, string, error) {
-	ids, next, err := records.PageIDs(p, func(take func(ledger.ID) error) error {
-		return s.index.Each(func(key, id []byte) error {
-			if !bytes.HasPrefix(key, []byte(openPrefix)) || len(id) != len(ledger.ID{}) {
+	ids, next, err := records.PageIDs(p, func(from []byte, take func(ledger.ID) error) error {
+		return s.index.EachFrom(append([]byte(openPrefix), from...), func(key, id []byte) error {
+			if !bytes.HasPrefix(key, []byte(openPrefix)) {
+				return records.ErrStop
+			}
+			if len(id) != len(ledger.ID{}) {
 				return nil
 			}
 			return take(ledger.ID(id))

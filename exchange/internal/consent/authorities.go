@@ -100,7 +100,7 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 			}
 		}
 		r.Form = digest
-		if err := m.registrations.Put(name[:], r); err != nil {
+		if err := m.registrations.Put(name[:], r, m.keyTimers.Set(m.keyTimer(name[:], r))); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
 	}

@@ -110,7 +110,7 @@ func (m *Manager) CountUnconfirmed(ctx context.Context) (n Unheard, err error) {
 // Unconfirmed returns a page of the consents about which people have to be asked, in the order
 // of their ids, and the cursor of the next, empty at the end.
 func (m *Manager) Unconfirmed(ctx context.Context, p exchange.Page) (list []exchange.Inquiry, next string, err error) {
-	ids, next, err := records.PageIDs(p, func(take func(ledger.ID) error) error {
+	ids, next, err := records.PageIDs(p, func(_ []byte, take func(ledger.ID) error) error {
 		return m.eachInquiry(func(id ledger.ID, _ inquiry) error { return take(id) })
 	})
 	if err != nil {

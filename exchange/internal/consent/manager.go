@@ -41,13 +41,15 @@ type Manager struct {
 	refusals      records.Table[refusal]
 	bySubject     records.Table[[]given]
 	owners        records.Table[exchange.Unit] // the unit that registered a legal basis
+
+	keyTimers *records.Timers // when a registration expires
 }
 
 // New returns a Manager and declares its tables.
 func New(p *party.Party, cfg Config) *Manager {
-	return &Manager{
+	m := &Manager{
 		UnitQuota: party.DailyQuota{Limit: maxUnitDay}, party: p, cfg: cfg,
-		registrations: records.NewTable[registered](p.DB, "idempotency", records.Indefinite, records.Kept),
+		registrations: records.NewTable[registered](p.DB, "idempotency", records.UntilExpired, records.Kept),
 		inquiries:     records.NewTable[inquiry](p.DB, "inquiry", records.UntilDone, records.Kept),
 		authorities:   newAuthorities(p.DB),
 		cases:         records.NewTable[caseRecord](p.DB, "authority", records.Indefinite, records.Kept),
@@ -57,6 +59,8 @@ func New(p *party.Party, cfg Config) *Manager {
 		bySubject:     records.NewTable[[]given](p.DB, "authority", records.Indefinite, records.Kept),
 		owners:        records.NewTable[exchange.Unit](p.DB, "authority", records.Indefinite, records.Kept),
 	}
+	m.keyTimers = records.NewTimers("registration-key", m.registrations, m.backfillKey)
+	return m
 }
 
 // Notices returns the department's notices.

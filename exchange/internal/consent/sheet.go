@@ -73,6 +73,9 @@ func (m *Manager) RegisterSheet(ctx context.Context, system string, unit exchang
 			if err := m.notTakenBack(id.String()); err != nil {
 				return registered{}, err
 			}
+			if fact, err := m.party.Fact(ctx, ledger.FactAuthority, id.String()); fact != nil || err != nil {
+				return registered{Key: id.String()}, err // its registration has expired; the record must stay as it is
+			}
 			if err := m.mayAsk(ctx, system, c); err != nil {
 				return registered{}, err
 			}

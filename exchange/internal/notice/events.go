@@ -14,7 +14,7 @@ import (
 func (tr *Tracker) DueEvents() event.Scanner {
 	return event.Scanner{Name: "notices", List: func(_ context.Context, found func(event.Cause)) error {
 		now := tr.party.Clock()
-		return tr.undelivered(func(id ledger.ID, due time.Time) error {
+		return tr.undelivered(nil, func(id ledger.ID, due time.Time) error {
 			if due.After(now) {
 				return nil
 			}

@@ -135,8 +135,8 @@ func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.
 }
 
 // undelivered goes through the notices that nobody was told yet, the oldest first.
-func (tr *Tracker) undelivered(fn func(id ledger.ID, due time.Time) error) error {
-	return tr.due.Each(func(key []byte, due time.Time) error {
+func (tr *Tracker) undelivered(from []byte, fn func(id ledger.ID, due time.Time) error) error {
+	return tr.due.EachFrom(from, func(key []byte, due time.Time) error {
 		if len(key) != len(ledger.ID{}) {
 			return fmt.Errorf("malformed due-date record for notice %x", key)
 		}
@@ -153,7 +153,7 @@ type Stats struct {
 // Stats counts the undelivered notices without decrypting them.
 func (tr *Tracker) Stats() (s Stats, err error) {
 	now := tr.party.Clock()
-	err = tr.undelivered(func(_ ledger.ID, due time.Time) error {
+	err = tr.undelivered(nil, func(_ ledger.ID, due time.Time) error {
 		if due.After(now) {
 			s.Deferred++
 			return nil
@@ -180,8 +180,8 @@ func (tr *Tracker) Undelivered(ctx context.Context, p exchange.Page) ([]exchange
 }
 
 func (tr *Tracker) noticePage(ctx context.Context, p exchange.Page, wanted func(due time.Time) bool) (list []exchange.OwedNotice, next string, err error) {
-	ids, next, err := records.PageIDs(p, func(take func(ledger.ID) error) error {
-		return tr.undelivered(func(id ledger.ID, due time.Time) error {
+	ids, next, err := records.PageIDs(p, func(from []byte, take func(ledger.ID) error) error {
+		return tr.undelivered(from, func(id ledger.ID, due time.Time) error {
 			if !wanted(due) {
 				return nil
 			}

@@ -10,6 +10,9 @@ import (
 // RequestLife is how long a signed request is valid.
 const RequestLife = 5 * time.Minute
 
+// KeyLife is how long an idempotency key is kept at least. It outlasts the longest public holiday.
+const KeyLife = 14 * 24 * time.Hour
+
 // FromMillis converts Unix milliseconds to UTC.
 func FromMillis(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 
@@ -64,4 +67,12 @@ func AddPeriod(t time.Time, span string) time.Time {
 		}
 	}
 	return t
+}
+
+// Later returns the later of two times.
+func Later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
 }

@@ -70,8 +70,12 @@ type DB struct {
 	cipher Cipher
 	tables []Declaration
 
-	mu    sync.Mutex // protects locks
-	locks map[string]*namedLock
+	indexes    map[string]*timeIndex // by kind
+	migrations []*migration
+
+	mu      sync.Mutex // protects the fields below
+	locks   map[string]*namedLock
+	written map[string]chan struct{} // by kind
 }
 
 type namedLock struct {
@@ -81,14 +85,58 @@ type namedLock struct {
 
 // NewDB returns a DB without tables.
 func NewDB(store Store, cipher Cipher) *DB {
-	return &DB{store: store, cipher: cipher, locks: map[string]*namedLock{}}
+	return &DB{store: store, cipher: cipher, indexes: map[string]*timeIndex{}, locks: map[string]*namedLock{},
+		written: map[string]chan struct{}{}}
 }
 
 // Declarations lists the declared tables.
 func (db *DB) Declarations() []Declaration { return slices.Clone(db.tables) }
 
 // Commit applies the changes in one durable transaction.
-func (db *DB) Commit(changes ...Change) error { return db.store.Update(changes) }
+func (db *DB) Commit(changes ...Change) error {
+	all, unlock, err := db.withIndexes(changes)
+	defer unlock()
+	if err != nil {
+		return err
+	}
+	defer db.notify(changes) // a write that fails may have happened
+	return db.store.Update(all)
+}
+
+func (db *DB) notify(changes []Change) {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	for _, c := range changes {
+		if waiting := db.written[c.Kind]; waiting != nil && !c.Delete {
+			close(waiting)
+			delete(db.written, c.Kind)
+		}
+	}
+}
+
+// Written returns a channel that is closed when the DB next stores a record of the table's kind.
+func (b bucket) Written() <-chan struct{} {
+	b.db.mu.Lock()
+	defer b.db.mu.Unlock()
+	if b.db.written[b.kind] == nil {
+		b.db.written[b.kind] = make(chan struct{})
+	}
+	return b.db.written[b.kind]
+}
+
+// lockAll acquires the named mutexes in a fixed order. It sorts names, which may repeat.
+func (db *DB) lockAll(names []string) (unlock func()) {
+	slices.Sort(names)
+	var held []func()
+	for _, name := range slices.Compact(names) {
+		held = append(held, db.Lock(name))
+	}
+	return func() {
+		for _, unlock := range held {
+			unlock()
+		}
+	}
+}
 
 // Lock acquires the named mutex. All users of the DB share one namespace.
 func (db *DB) Lock(name string) (unlock func()) {

@@ -8,8 +8,9 @@ import (
 )
 
 // PageIDs returns a page of the ids that each goes through in order, and the cursor of the
-// next, empty at the end.
-func PageIDs(p exchange.Page, each func(take func(ledger.ID) error) error) (ids []ledger.ID, next string, err error) {
+// next, empty at the end. each may skip the ids below from.
+func PageIDs(p exchange.Page, each func(from []byte, take func(ledger.ID) error) error) (
+	ids []ledger.ID, next string, err error) {
 	var after ledger.ID
 	if p.Cursor != "" {
 		if after, err = ledger.ParseID(p.Cursor); err != nil {
@@ -20,7 +21,7 @@ func PageIDs(p exchange.Page, each func(take func(ledger.ID) error) error) (ids 
 	if p.Limit == 0 {
 		p.Limit = 50
 	}
-	err = each(func(id ledger.ID) error {
+	err = each(after[:], func(id ledger.ID) error {
 		if bytes.Compare(id[:], after[:]) <= 0 {
 			return nil
 		}

@@ -35,9 +35,16 @@ func (t Plain[T]) Set(key []byte, v T) Change {
 }
 
 // Each calls fn for the records in key order. It continues past a malformed record and reports it at the end.
-func (t Plain[T]) Each(fn func(key []byte, v T) error) error {
+func (t Plain[T]) Each(fn func(key []byte, v T) error) error { return t.decodeEach(t.scan, fn) }
+
+// EachFrom is Each for the records whose key is not below from.
+func (t Plain[T]) EachFrom(from []byte, fn func(key []byte, v T) error) error {
+	return t.decodeEach(func(visit func(key, raw []byte) error) error { return t.scanFrom(from, visit) }, fn)
+}
+
+func (t Plain[T]) decodeEach(scan func(func(key, raw []byte) error) error, fn func(key []byte, v T) error) error {
 	var malformed error
-	err := t.scan(func(key, raw []byte) error {
+	err := scan(func(key, raw []byte) error {
 		v, err := t.decode(key, raw)
 		if err != nil {
 			malformed = err

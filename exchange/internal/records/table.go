@@ -30,7 +30,7 @@ func (b bucket) Kind() string { return b.kind }
 func (b bucket) Unset(key []byte) Change { return Change{Kind: b.kind, Key: key, Delete: true} }
 
 // Delete deletes a record now.
-func (b bucket) Delete(key []byte) error { return b.db.store.Delete(b.kind, key) }
+func (b bucket) Delete(key []byte) error { return b.db.Commit(b.Unset(key)) }
 
 // Keys returns all keys in order.
 func (b bucket) Keys() (keys [][]byte, err error) {
@@ -39,13 +39,6 @@ func (b bucket) Keys() (keys [][]byte, err error) {
 		return nil
 	})
 	return keys, err
-}
-
-func (b bucket) scan(fn func(key, raw []byte) error) error {
-	if err := b.db.store.Each(b.kind, fn); !errors.Is(err, ErrStop) {
-		return err
-	}
-	return nil
 }
 
 func (b bucket) seal(key []byte, v any) (Change, error) {
@@ -96,16 +89,23 @@ func (t Table[T]) Put(key []byte, v T, with ...Change) error {
 	return t.db.Commit(append([]Change{c}, with...)...)
 }
 
+// Decode opens a stored value. It is not ok if it is damaged or of another type, and an error while the cipher is
+// unavailable.
+func (t Table[T]) Decode(key, sealed []byte) (v T, ok bool, err error) {
+	v, err = open[T](t.bucket, key, sealed)
+	if exchange.Is(err, exchange.Unavailable) {
+		return v, false, err
+	}
+	return v, err == nil, nil
+}
+
 // Find returns the first matching record, or a nil key. It skips records that are damaged or of another type, but
 // fails while the cipher is unavailable.
 func (t Table[T]) Find(match func(*T) bool) (key []byte, found T, err error) {
 	err = t.scan(func(k, sealed []byte) error {
-		v, err := open[T](t.bucket, k, sealed)
-		if exchange.Is(err, exchange.Unavailable) {
+		v, ok, err := t.Decode(k, sealed)
+		if !ok || !match(&v) {
 			return err
-		}
-		if err != nil || !match(&v) {
-			return nil
 		}
 		key, found = bytes.Clone(k), v
 		return ErrStop

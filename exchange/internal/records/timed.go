@@ -5,13 +5,20 @@ import (
 	"time"
 )
 
-// A Timed table is like a Table, with an unencrypted time in front of each value. Finding the expired records
-// therefore needs no decryption.
-type Timed[T any] struct{ bucket }
+// A Timed table is like a Table, with an unencrypted time in front of each value. The table is indexed by that time,
+// so finding the expired records reads no others and needs no decryption.
+type Timed[T any] struct {
+	bucket
+	index *timeIndex
+}
 
 // NewTimed declares a Timed table.
 func NewTimed[T any](db *DB, kind string, r Retention, e Erasure) Timed[T] {
-	return Timed[T]{db.declare(kind, r, e)}
+	table := db.declare(kind, r, e)
+	return Timed[T]{table, newTimeIndex(table, func(_, raw []byte) (time.Time, bool) {
+		at, _, ok := cutTime(raw)
+		return at, ok
+	})}
 }
 
 // Get returns a record, or the zero value if there is none.
@@ -32,12 +39,9 @@ func (t Timed[T]) Set(key []byte, at time.Time, v T) (Change, error) {
 	return c, err
 }
 
-// Each calls fn with each record's key and time, in key order. A truncated record has the zero time.
+// Each calls fn with each record's key and time, in time order. It skips truncated records.
 func (t Timed[T]) Each(fn func(key []byte, at time.Time) error) error {
-	return t.scan(func(key, raw []byte) error {
-		at, _, _ := cutTime(raw)
-		return fn(key, at)
-	})
+	return t.index.eachFrom(time.Time{}, func(at time.Time, key, _ []byte) error { return fn(key, at) })
 }
 
 // Sweep calls drop for each record whose time is not after cutoff. It holds the record's lock during the call, and
@@ -48,9 +52,12 @@ func (t Timed[T]) Sweep(ctx context.Context, cutoff time.Time, lockName func(key
 		at, _, ok := cutTime(raw)
 		return ok && !at.After(cutoff)
 	}
-	return t.scan(func(key, raw []byte) error {
-		if !expired(raw) {
-			return ctx.Err()
+	return t.index.eachFrom(time.Time{}, func(at time.Time, key, _ []byte) error {
+		if at.After(cutoff) {
+			return ErrStop
+		}
+		if err := ctx.Err(); err != nil {
+			return err
 		}
 		name, err := lockName(key)
 		if err != nil {

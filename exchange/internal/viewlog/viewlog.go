@@ -166,13 +166,13 @@ func (r *Recorder) Describe(entry ledger.ID, v exchange.Viewing) (exchange.Viewi
 
 // Sweep forgets who has looked when logs need not be kept any longer.
 func (r *Recorder) Sweep(ctx context.Context) error {
-	law, err := r.party.Law(ctx)
-	if err != nil {
-		return err
-	}
 	return r.viewings.Each(func(key []byte, at time.Time) error {
+		law, err := r.party.Law(ctx)
+		if err != nil {
+			return err
+		}
 		if r.party.Clock().Before(r.keptUntil(law, at)) {
-			return records.ErrStop // ids of one author sort by time: those behind it are younger
+			return records.ErrStop // those behind it are younger
 		}
 		id := ledger.ID(key)
 		if err := r.viewings.Delete(id[:]); err != nil {

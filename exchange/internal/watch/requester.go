@@ -251,7 +251,7 @@ func (s *Service) List(ctx context.Context, system string, p exchange.Page) ([]e
 	}
 	s.mu.Unlock()
 	slices.Sort(keys)
-	ids, next, err := records.PageIDs(p, func(take func(ledger.ID) error) error {
+	ids, next, err := records.PageIDs(p, func(_ []byte, take func(ledger.ID) error) error {
 		for _, key := range keys {
 			if take(ledger.ID([]byte(key[len(ownPrefix):]))) != nil {
 				break
