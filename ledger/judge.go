@@ -44,14 +44,15 @@ func (s *State) basisHolds(a *Access) Slot {
 			return slot
 		}
 		if t, key := slotFact(slot, a.Holder, a.Requester); t.pair() {
-			if fact := s.facts.get(t, a.Basis.At(slot).Key); fact.Provider != a.Holder || fact.Grantee != a.Requester {
+			fact := s.fact(t, a.Basis.At(slot).Key)
+			if fact == nil || fact.Provider != a.Holder || fact.Grantee != a.Requester {
 				return slot
 			}
 		} else if ref := a.Basis.At(slot); ref.Version != 0 && ref.Key != key {
 			return slot
 		}
 	}
-	if s.facts.get(FactAuthority, a.Basis.At(SlotAuthority).Key).Left() == 0 {
+	if f := s.fact(FactAuthority, a.Basis.At(SlotAuthority).Key); f == nil || f.Left() == 0 {
 		return SlotQuota
 	}
 	return SlotNone
@@ -62,14 +63,14 @@ func (s *State) slotHolds(a *Access, slot Slot, now time.Time) bool {
 	t, key := slotFact(slot, a.Holder, a.Requester)
 	ref := a.Basis.At(slot)
 	if slot == SlotReview { // who knew of none, or of an older one, may have missed an objection
-		return *ref == s.facts.get(t, key).Ref()
+		return *ref == s.fact(t, key).Ref()
 	}
-	fact := s.facts.get(t, ref.Key)
+	fact := s.fact(t, ref.Key)
 	return fact != nil && fact.continues(ref.Version) && fact.In(now)
 }
 
 func (s *State) judgeFact(author exchange.Dept, c *FactChange) (Result, Slot) {
-	old := s.facts.get(c.Type, c.Key)
+	old := s.fact(c.Type, c.Key)
 	if !s.member(author) || !c.mayWrite(author, old) {
 		return Rejected, SlotRights
 	}
@@ -106,7 +107,7 @@ func (s *State) admitted(dept exchange.Dept) bool {
 // keys of those are for everybody to see: otherwise anybody could take the one place that
 // there is for the provider's word.
 func (s *State) between(c *FactChange) bool {
-	of := s.facts.get(FactAuthority, c.Key)
+	of := s.fact(FactAuthority, c.Key)
 	return of != nil && of.Provider == c.Provider && of.Grantee == c.Grantee
 }
 

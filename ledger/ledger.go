@@ -68,6 +68,8 @@ type Ledger struct {
 	once    sync.Once
 	wg      sync.WaitGroup
 
+	flushedDaily dailyCounts // of the leaves on disk; only flush uses it
+
 	vouched   vouched            // frames that this node has verified before they were proposed
 	recording atomic.Pointer[ID] // see RecordCheckpoint
 
@@ -165,9 +167,10 @@ func (l *Ledger) takeUp() (err error) {
 	if err != nil {
 		return err
 	}
-	if l.state, err = loadState(l.cfg.Engine, l.cfg.Origin, l.cfg.AuthorityCert, disk, at); err != nil {
+	if l.state, err = loadState(l.cfg, at); err != nil {
 		return err
 	}
+	l.flushedDaily = maps.Clone(l.state.rooms.daily)
 	l.tree, err = merkle.Restore(l.cfg.Engine, disk, at.Leaves, func(index uint64) (gm.Digest, error) {
 		b, err := disk.Leaf(index)
 		return merkle.LeafHash(l.cfg.Engine, b), err
@@ -223,8 +226,8 @@ func (l *Ledger) ApplyBatch(raftIndex uint64, cmd []byte) error {
 		return nil
 	}
 	leaves, late := l.state.apply(batch, frames)
-	if l.state.broken != nil {
-		return l.haltLocked(fmt.Errorf("read the stored state: %w", l.state.broken))
+	if err := l.state.failure(); err != nil {
+		return l.haltLocked(err)
 	}
 	l.stats.LateFrames += uint64(late)
 	l.place(leaves)
@@ -373,7 +376,8 @@ func (l *Ledger) flush() error {
 			out.Frames[n.leaf.Frame] = n.frame.record
 		}
 	}
-	out.Records = append(out.Records, records(batch)...)
+	l.flushedDaily.addLeaves(batch)
+	out.Records = append(append(out.Records, records(batch)...), l.flushedDaily.record(out.Position.Leaves))
 	out.Tiles = l.tree.Complete(out.Position.Leaves)
 	l.cfg.Crash("ledger-before-flush")
 	if err := l.cfg.Storage.Flush(out); err != nil {

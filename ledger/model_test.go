@@ -402,7 +402,7 @@ func (m *machine) check(t rapid.TB, first int) {
 			t.Fatalf("leaf %d: %s with slot %s", i, leaf.Result, leaf.Slot)
 		}
 	}
-	for _, f := range ref.state.facts[FactAuthority] {
+	for _, f := range (&View{state: ref.state}).All(FactAuthority) {
 		// A narrower one may have fewer than were used before it; none is committed after that.
 		if f.MaxReads > 0 && f.Reads > f.MaxReads && len(f.Wider()) == 0 {
 			t.Fatalf("%d reads of %d", f.Reads, f.MaxReads)
@@ -413,9 +413,9 @@ func (m *machine) check(t rapid.TB, first int) {
 
 // scanned is what a state's rooms have to be, by going through all its facts.
 func scanned(s *State) rooms {
-	r := rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: map[exchange.Dept]daily{}}
+	r := rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: dailyCounts{}}
 	for _, t := range []FactType{FactAuthority, FactCase} {
-		for _, f := range s.facts[t] {
+		for _, f := range (&View{state: s}).All(t) {
 			switch d := r.daily[f.Grantee]; {
 			case f.day() > d.day:
 				r.daily[f.Grantee] = daily{f.day(), 1}
@@ -464,7 +464,7 @@ func (m *machine) crash(t rapid.TB, r *replica) {
 		t.Fatalf("%d leaves after the crash", r.Size())
 	}
 	opts := cmp.Options{cmp.AllowUnexported(State{}, rooms{}, room{}, daily{}, authorID{}, placed{}, tagKey{}), cmp.FilterPath(func(p cmp.Path) bool {
-		return p.Last().String() == ".engine"
+		return p.Last().String() == ".engine" || p.Last().String() == ".cache"
 	}, cmp.Ignore())}
 	if d := cmp.Diff(inMemory(t, m.replicas[0].state), inMemory(t, r.state), opts); d != "" {
 		t.Fatalf("state after the crash: %s", d)
@@ -475,7 +475,10 @@ func (m *machine) crash(t rapid.TB, r *replica) {
 // inMemory returns a state with what its disk holds.
 func inMemory(t rapid.TB, s *State) *State {
 	all := newState(s.engine, s.origin, s.root)
-	all.time, all.witnessed, all.size, all.facts, all.rooms, all.authors, all.broken = s.time, s.witnessed, s.size, s.facts, s.rooms, s.authors, s.broken
+	all.time, all.witnessed, all.size, all.rooms, all.authors, all.broken = s.time, s.witnessed, s.size, s.rooms, s.authors, s.failure()
+	for typ := range factNames {
+		s.eachFact(typ, all.facts.put)
+	}
 	read := func(table Table, take func(key, value []byte)) {
 		err := s.disk.Records(table, func(key, value []byte) error { take(key, value); return nil })
 		if err != nil {

@@ -132,6 +132,9 @@ func (l *Ledger) Release(r Receipt, g Gate, response gm.Digest) error {
 			"send a new request with a new idempotency key")
 	}
 	if slot := l.state.stillHolds(&r.access, now); slot != SlotNone {
+		if err := l.state.failure(); err != nil {
+			return l.haltLocked(err)
+		}
 		return refuse(slotDenial(slot), exchange.Denied,
 			"a basis of the decision was withdrawn or changed: "+slot.String(), "ask again; the decision is made anew")
 	}

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -78,18 +77,23 @@ func numbered(b []byte) (n uint64, hash gm.Digest, err error) {
 
 func be64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
-// loadState reads back the state at a position: facts and chains into memory, the
-// places of entries when they are asked for.
-func loadState(e gm.Engine, origin string, authorityCert []byte, disk Storage, at Position) (*State, error) {
-	s := newState(e, origin, authorityCert)
+// loadState reads back the state at a position: chains, counters and the departments' facts into memory, personal
+// facts and the places of entries when they are asked for.
+func loadState(cfg Config, at Position) (s *State, err error) {
+	disk := cfg.Storage
+	s = newState(cfg.Engine, cfg.Origin, cfg.AuthorityCert)
 	s.disk, s.size, s.time, s.witnessed = disk, at.Leaves, at.Time, at.Witnessed
-	err := disk.Records(TableFact, func(key, value []byte) error {
-		f, err := decodeFact(key, value)
-		if err == nil {
-			s.put(f)
+	for t := range factNames {
+		if t.personal() {
+			continue
 		}
-		return err
-	})
+		if err := eachStoredFact(disk, t, func(f *Fact) { s.put(f) }); err != nil {
+			return nil, err
+		}
+	}
+	if s.rooms.daily, err = storedDaily(disk, at.Leaves); err == nil && s.rooms.daily == nil {
+		s.rooms.daily, err = recountDaily(disk, cfg.Log)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -193,10 +197,11 @@ func records(leaves []newLeaf) []Record {
 	return out
 }
 
-// forget drops from memory where flushed leaves stand: the disk knows.
+// forget drops from memory where flushed leaves stand, and their personal facts: the disk knows.
 func (s *State) forget(leaves []newLeaf) {
 	for _, n := range leaves {
 		delete(s.ids, authorID{n.entry.Author, n.entry.ID})
+		s.evict(n.fact)
 		if a := n.entry.Access; a != nil {
 			if key := (tagKey{n.entry.Author, a.Epoch, a.HolderTag}); s.back[key] == n.index+1 {
 				delete(s.back, key)
@@ -206,45 +211,4 @@ func (s *State) forget(leaves []newLeaf) {
 			delete(s.erased, e.of())
 		}
 	}
-}
-
-// record returns the value that a state in memory calls for under a stored key.
-// About disputed frames a state knows nothing: any mark may stand.
-func (s *State) record(t Table, key []byte) (value []byte, ok bool) {
-	switch t {
-	case TableFact:
-		if len(key) == 0 {
-			return nil, false
-		}
-		f := s.facts.get(FactType(key[0]), string(key[1:]))
-		if f == nil {
-			return nil, false
-		}
-		return recordOfFact(f).Value, true
-	case TableAuthor:
-		a, ok := s.authors[exchange.Dept(key)]
-		return recordOfAuthor("", a).Value, ok
-	case TableID, TableErased:
-		author, id, _ := bytes.Cut(key, []byte{0})
-		if len(id) != len(ID{}) {
-			return nil, false
-		}
-		if t == TableErased {
-			by, ok := s.erased[authorID{exchange.Dept(author), ID(id)}]
-			return be64(by), ok
-		}
-		p, ok := s.ids[authorID{exchange.Dept(author), ID(id)}]
-		return authorID{}.record(p).Value, ok
-	case TableBack:
-		holder, rest, _ := bytes.Cut(key, []byte{0})
-		epoch, tag, _ := bytes.Cut(rest, []byte{0})
-		if len(tag) != len(Tag{}) {
-			return nil, false
-		}
-		last, ok := s.back[tagKey{exchange.Dept(holder), string(epoch), Tag(tag)}]
-		return be64(last), ok
-	case TableDisputed:
-		return nil, len(key) == gm.HashSize
-	}
-	return nil, false
 }

@@ -29,7 +29,7 @@ type room struct {
 type rooms struct {
 	facts   map[room]int
 	written map[exchange.Dept]int // bytes of content
-	daily   map[exchange.Dept]daily
+	daily   dailyCounts
 }
 
 // daily is how many authority records and cases a department has made on the last day on
@@ -65,24 +65,21 @@ func roomOf(t FactType, provider, grantee, author exchange.Dept) (r room, ok boo
 	return room{t, provider, grantee, author}, true
 }
 
-// put takes up a version of a fact. Of those that count, later versions change no content.
-func (s *State) put(f *Fact) {
-	if f.Type.perDay() && s.facts.get(f.Type, f.Key) == nil {
-		d := s.rooms.daily[f.Grantee]
-		if day := f.day(); day > d.day {
-			d = daily{day, 1}
-		} else if day == d.day {
-			d.made++
-		}
-		s.rooms.daily[f.Grantee] = d
+// put takes up a version of a fact, and reports whether it is the first. Of those that count, later versions change
+// no content.
+func (s *State) put(f *Fact) (created bool) {
+	created = s.fact(f.Type, f.Key) == nil
+	if created && f.Type.perDay() {
+		s.rooms.daily.add(f)
 	}
-	if r, ok := roomOf(f.Type, f.Provider, f.Grantee, f.Author); ok && s.facts.get(f.Type, f.Key) == nil {
+	if r, ok := roomOf(f.Type, f.Provider, f.Grantee, f.Author); ok && created {
 		s.rooms.facts[r]++
 		s.rooms.written[r.author] += len(f.Content)
 		r.author = ""
 		s.rooms.facts[r]++
 	}
 	s.facts.put(f)
+	return created
 }
 
 // roomFor reports whether author may write one more. The authority always may.

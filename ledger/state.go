@@ -23,13 +23,14 @@ type State struct {
 	// Unix ms; the time of the first leaf before that. See admits.
 	witnessed int64
 	size      uint64
-	facts     factTable // only put adds to them
+	facts     factTable // only put adds to them; of the personal ones, those that disk does not have yet
+	cache     factCache
 	rooms     rooms
 	authors   map[exchange.Dept]authorState
 	ids       map[authorID]placed // all of them, or those that disk does not have yet
 	back      map[tagKey]uint64   // 1 + index of the last access with the tag; as ids
 	erased    map[authorID]uint64 // 1 + index of the entry that erased an access's detail; as ids
-	disk      Storage             // where the rest of ids, back and erased is; nil when they are whole
+	disk      recordReader        // where the rest of facts, ids, back and erased is; nil when they are whole
 	root      []byte              // the authority's first certificate, from genesis
 	broken    error               // disk could not be read while the state was brought forward
 }
@@ -79,7 +80,7 @@ type tagKey struct {
 }
 
 func newState(e gm.Engine, origin string, authorityCert []byte) *State {
-	return &State{engine: e, origin: origin, root: authorityCert, facts: factTable{}, rooms: rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: map[exchange.Dept]daily{}},
+	return &State{engine: e, origin: origin, root: authorityCert, facts: factTable{}, rooms: rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: dailyCounts{}},
 		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{}, erased: map[authorID]uint64{}}
 }
 
@@ -93,6 +94,7 @@ type newLeaf struct {
 	entryHash gm.Digest
 	frame     *acceptedFrame // that it begins, or nil
 	fact      *Fact          // the version that it made, or nil
+	created   bool           // fact had no version before
 }
 
 // acceptedFrame is a frame that brought leaves, with the certificate that was
@@ -273,12 +275,12 @@ func (s *State) take(n *newLeaf) {
 		s.erased[n.entry.Erase.of()] = s.size
 	}
 	if n.fact != nil {
-		s.put(n.fact)
+		n.created = s.put(n.fact)
 	}
 }
 
 func (s *State) countRead(a *Access) *Fact {
-	fact := s.facts.get(FactAuthority, a.Basis.At(SlotAuthority).Key)
+	fact := s.fact(FactAuthority, a.Basis.At(SlotAuthority).Key)
 	if fact == nil || a.Outcome == exchange.Refused {
 		return nil
 	}
@@ -289,7 +291,7 @@ func (s *State) countRead(a *Access) *Fact {
 
 func (s *State) takeFact(n *newLeaf) *Fact {
 	c, next := n.entry.Fact, factOf(n.index, n.leaf, n.entry)
-	old := s.facts.get(c.Type, c.Key)
+	old := s.fact(c.Type, c.Key)
 	if c.Action != Set { // it names the fact, or a part of it, alone
 		next.withdraws(old)
 	} else if renewal(old, c) {
@@ -361,7 +363,7 @@ func (s *State) restore(index uint64, b []byte, r FrameRecord) (newLeaf, error) 
 	if accepted != nil {
 		accepted.clock = s.proofOf(n)
 	}
-	return n, s.broken
+	return n, s.failure()
 }
 
 // restoreFrame checks a stored frame record as apply checked the frame: its

@@ -69,11 +69,12 @@ const (
 	TableBack     Table = "back"     // holder, epoch, tag -> 1 + index of the last access
 	TableErased   Table = "erased"   // author, id of an access -> 1 + index of the entry that erased its detail
 	TableDisputed Table = "disputed" // hash of a frame about which the engines disagree
+	TableCounter  Table = "counter"  // "daily" -> dailyRecord
 )
 
 // Tables lists them.
 func Tables() []Table {
-	return []Table{TableFact, TableAuthor, TableID, TableBack, TableErased, TableDisputed}
+	return []Table{TableFact, TableAuthor, TableID, TableBack, TableErased, TableDisputed, TableCounter}
 }
 
 // Record is one new value of the state. Nothing in the state is ever removed.

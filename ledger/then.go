@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -17,7 +18,6 @@ func (l *Ledger) Then(a *Access, b Body, at time.Time) (*View, error) {
 	}
 	facts := factTable{}
 	l.mu.RLock()
-	halted := l.haltErr
 	for _, f := range l.state.urgent(a, b) {
 		facts.put(f)
 	}
@@ -27,7 +27,7 @@ func (l *Ledger) Then(a *Access, b Body, at time.Time) (*View, error) {
 		if n.Type == FactRoster && slices.ContainsFunc(named[:i], func(m Named) bool { return m.Type == FactRoster }) {
 			continue // it is a strike, which counts on all that came after it
 		}
-		f := l.state.facts.get(n.Type, n.Key)
+		f := l.state.fact(n.Type, n.Key)
 		if f != nil && f.Version == n.Version {
 			facts.put(f)
 			continue
@@ -37,6 +37,7 @@ func (l *Ledger) Then(a *Access, b Body, at time.Time) (*View, error) {
 			struck = append(struck, f.Struck...) // of the roster, which alone has any
 		}
 	}
+	halted := cmp.Or(l.haltErr, l.state.failure())
 	l.mu.RUnlock()
 	for _, n := range older {
 		f, err := l.then(n)
@@ -76,7 +77,7 @@ func (l *Ledger) Proving(a *Access, b Body) ([]uint64, error) {
 	l.mu.RLock()
 	for _, n := range named {
 		list = append(list, n.Version-1)
-		f := l.state.facts.get(n.Type, n.Key)
+		f := l.state.fact(n.Type, n.Key)
 		if f != nil && f.Version == n.Version && !f.Active && n.Type.pair() {
 			list = append(list, f.Since-1)
 		}
@@ -87,7 +88,11 @@ func (l *Ledger) Proving(a *Access, b Body) ([]uint64, error) {
 	for _, f := range l.state.urgent(a, b) {
 		list = append(list, f.Version-1)
 	}
+	err = l.state.failure()
 	l.mu.RUnlock()
+	if err != nil {
+		return nil, err
+	}
 	led := map[uint64]bool{} // back already: each of many strikes may be named itself
 	for _, at := range rosters {
 		for !led[at] {

@@ -34,7 +34,7 @@ type View struct {
 
 // Fact returns a fact, or nil. The Fact must not be changed and may be kept.
 func (v *View) Fact(t FactType, key string) *Fact {
-	f := v.state.facts.get(t, key)
+	f := v.state.fact(t, key)
 	if f != nil {
 		v.high = max(v.high, f.Version)
 	}
@@ -44,13 +44,7 @@ func (v *View) Fact(t FactType, key string) *Fact {
 // Pair returns the facts of type t between provider and grantee, withdrawn ones too, in
 // order of key. What others have between them costs and delays nothing here.
 func (v *View) Pair(t FactType, provider, grantee exchange.Dept) []*Fact {
-	var list []*Fact
-	for _, f := range v.state.facts[t] {
-		if f.Provider == provider && f.Grantee == grantee {
-			v.high = max(v.high, f.Version)
-			list = append(list, f)
-		}
-	}
+	list := v.matching(t, func(f *Fact) bool { return f.Provider == provider && f.Grantee == grantee })
 	sort.Slice(list, func(i, j int) bool { return list[i].Key < list[j].Key })
 	return list
 }
@@ -58,25 +52,27 @@ func (v *View) Pair(t FactType, provider, grantee exchange.Dept) []*Fact {
 // Of returns the facts of type t whose grantee is dept, withdrawn ones too, in the order in
 // which they came.
 func (v *View) Of(t FactType, dept exchange.Dept) []*Fact {
-	var list []*Fact
-	for _, f := range v.state.facts[t] {
-		if f.Grantee == dept {
-			v.high = max(v.high, f.Version)
-			list = append(list, f)
-		}
-	}
+	list := v.matching(t, func(f *Fact) bool { return f.Grantee == dept })
 	sort.Slice(list, func(i, j int) bool { return list[i].Version < list[j].Version })
 	return list
 }
 
 // All returns every fact of type t, withdrawn ones too, in order of key.
 func (v *View) All(t FactType) []*Fact {
-	var list []*Fact
-	for _, f := range v.state.facts[t] {
-		v.high = max(v.high, f.Version)
-		list = append(list, f)
-	}
+	list := v.matching(t, func(*Fact) bool { return true })
 	sort.Slice(list, func(i, j int) bool { return list[i].Key < list[j].Key })
+	return list
+}
+
+// matching returns the facts of a type that keep accepts. It reads every fact of the type, so for authority records,
+// cases and confirmations its time grows with the ledger.
+func (v *View) matching(t FactType, keep func(*Fact) bool) (list []*Fact) {
+	v.state.eachFact(t, func(f *Fact) {
+		if keep(f) {
+			v.high = max(v.high, f.Version)
+			list = append(list, f)
+		}
+	})
 	return list
 }
 
@@ -124,8 +120,11 @@ func (l *Ledger) Read(ctx context.Context, fn func(*View) error) error {
 		}
 		v := &View{state: l.state, now: l.now()}
 		err := fn(v)
-		seen := v.high <= l.verified
+		seen, unread := v.high <= l.verified, l.state.failure()
 		l.mu.RUnlock()
+		if unread != nil {
+			return l.haltWith(unread)
+		}
 		if seen {
 			return err
 		}

@@ -110,7 +110,7 @@ func Size(ctx context.Context, o SizeOptions) (r SizeReport, err error) {
 	}
 	o.Progress("scrub: every entry judged again")
 	started := time.Now()
-	_, err = ledger.Scrub(ctx, s.config())
+	_, err = s.store.Scrub(ctx, s.config())
 	r.ScrubSeconds = time.Since(started).Seconds()
 	return r, err
 }
@@ -334,6 +334,6 @@ func Check(ctx context.Context, path string, t Trust) (sum uint64, err error) {
 	if sum, err = s.store.Check(); err != nil {
 		return 0, err
 	}
-	_, err = ledger.Scrub(ctx, s.config())
+	_, err = s.store.Scrub(ctx, s.config())
 	return sum, err
 }

@@ -75,9 +75,9 @@ func readApart(ctx context.Context, c host.Config, read Elsewhere) (damage, err 
 // scrub looks at the whole ledger of a node that is not running.
 func scrub(ctx context.Context, h *host.Host) (entries uint64, err error) {
 	if _, err = h.Store.Check(); err == nil {
-		entries, err = ledger.Scrub(ctx, h.LedgerConfig(nil))
+		entries, err = h.Store.Scrub(ctx, h.LedgerConfig(nil))
 	}
-	if err != nil && ctx.Err() == nil && !errors.Is(err, ledger.ErrArchived) {
+	if err != nil && ctx.Err() == nil && !errors.Is(err, ledger.ErrArchived) && !errors.Is(err, ledger.ErrScratch) {
 		err = fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	return entries, err
