@@ -12,11 +12,13 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/bench"
+	"xinqiao/exchange/demo"
 )
 
 func newBenchExchange() *cobra.Command {
 	var dir, profile, profiles string
-	var seconds, clients, file int
+	var seconds, clients, file, nodes int
+	var rate float64
 	cmd := &cobra.Command{
 		Use:   "exchange",
 		Short: "Measure end-to-end exchanges between six nodes",
@@ -35,6 +37,11 @@ no overhead.`,
 				return usageError(cmd, fmt.Errorf("--seconds %d: want at least 1", seconds))
 			case clients < 1 || clients > 1024:
 				return usageError(cmd, fmt.Errorf("--clients %d: want 1 to 1024", clients))
+			case nodes < len(demo.Departments()) || nodes > demo.MaxNodes:
+				return usageError(cmd, fmt.Errorf("--nodes %d: want %d to %d", nodes, len(demo.Departments()),
+					demo.MaxNodes))
+			case rate != 0 && !(rate >= 0.1 && rate <= 100_000):
+				return usageError(cmd, fmt.Errorf("--rate %v: want 0.1 to 100000, or 0 for no limit", rate))
 			case file < 0 || file > exchange.MaxPart>>20:
 				return usageError(cmd, fmt.Errorf("--file %d: want 0 to %d", file, exchange.MaxPart>>20))
 			}
@@ -51,6 +58,7 @@ no overhead.`,
 				return fmt.Errorf("create the benchmark directory: %w", err)
 			}
 			r, err := bench.Run(cmd.Context(), bench.Options{Dir: dir, Exe: exe, For: time.Duration(seconds) * time.Second, Clients: clients, Mix: mix, FileMiB: file, Profiles: profiles,
+				Nodes: nodes, Rate: rate,
 				Progress: func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }})
 			return reportBench(cmd, dir, r, err, printExchangeBench)
 		},
@@ -63,6 +71,8 @@ no overhead.`,
 	flags.StringVar(&profiles, "pprof", "", "directory for each node's CPU and allocation profiles (go tool pprof)")
 	flags.IntVar(&seconds, "seconds", 20, "duration in seconds, at least 1")
 	flags.IntVar(&clients, "clients", 16, "number of concurrent clients, 1 to 1024")
+	flags.IntVar(&nodes, "nodes", len(demo.Departments()), "number of node processes, 6 to 99")
+	flags.Float64Var(&rate, "rate", 0, "exchanges per second (default: as many as the clients can make)")
 	flags.IntVar(&file, "file", 0, "also transfer a file of this size, in MiB")
 	return cmd
 }

@@ -121,6 +121,7 @@ func report(l load, did figures, prices map[string]float64) Report {
 		r.Operations[name] = count / n
 		crypto += count * prices[name]
 	}
+	r.Verifications = r.Operations["verify"] + r.Operations["verify_again"]
 	r.CPUMillis, r.CryptoMillis = did.cpu*1e3/n, crypto/1e3/n
 	if crypto > 0 {
 		r.CPUOverCrypto = did.cpu * 1e6 / crypto

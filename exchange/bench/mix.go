@@ -4,12 +4,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"xinqiao/exchange/demo"
 )
 
 // Mix is how large the materials are that are asked for.
 type Mix struct {
 	Name  string
 	sizes []size
+	reads int // requests under one case and consent
 }
 
 type size struct {
@@ -22,10 +25,11 @@ type size struct {
 // measured. An answer has at most 4 MiB, so its largest document is a file that a licence names.
 func Mixes() []Mix {
 	return []Mix{
-		{"fields", []size{{share: 1000}}},
-		{"10kb", []size{{share: 1000, bytes: 10 << 10}}},
-		{"xroad", []size{{share: 300, bytes: 2 << 10}, {share: 600, bytes: 10 << 10}, {share: 90, bytes: 100 << 10}, {share: 9, bytes: 2_000_000},
-			{share: 1, bytes: 10_000_000, file: true}}},
+		{"fields", []size{{share: 1000}}, demo.ReadsPerConsent},
+		{"realistic", []size{{share: 1000}}, 1},
+		{"10kb", []size{{share: 1000, bytes: 10 << 10}}, demo.ReadsPerConsent},
+		{"xroad", []size{{share: 300, bytes: 2 << 10}, {share: 600, bytes: 10 << 10}, {share: 90, bytes: 100 << 10},
+			{share: 9, bytes: 2_000_000}, {share: 1, bytes: 10_000_000, file: true}}, demo.ReadsPerConsent},
 	}
 }
 

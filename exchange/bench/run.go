@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,8 @@ type Options struct {
 	For     time.Duration // of asking; starting the nodes and the prices come on top
 	Clients int           // that ask at once
 	Mix     Mix           // of what they ask for
+	Nodes   int           // 0 is the demo's six
+	Rate    float64       // exchanges per second; 0 is as many as the clients can make
 	FileMiB int           // of a file that is carried when that is done; 0 is none
 	// Profiles is a directory for profiles of each node's process while many clients ask;
 	// empty takes none.
@@ -41,38 +44,42 @@ type Report struct {
 	P50                float64 `json:"p50_ms"` // with all clients, from question to material
 	P99                float64 `json:"p99_ms"`
 	Errors             int     `json:"errors"`                // questions that did not end as the rules say
-	CPUOverCrypto      float64 `json:"cpu_over_crypto_ratio"` // of all six nodes, with all clients
+	CPUOverCrypto      float64 `json:"cpu_over_crypto_ratio"` // of all nodes, with all clients
 
-	Profile      string             `json:"profile"`
-	MemoryMiB    []int              `json:"memory_mib"` // of all nodes, at each quarter of the time
-	OneP50       float64            `json:"one_client_p50_ms"`
-	OneP99       float64            `json:"one_client_p99_ms"`
-	OneAppend    float64            `json:"one_client_append_ms"` // of that, mean time until the entry stood at the holder
-	Exchanges    int                `json:"exchanges"`
-	Consents     int                `json:"consents"` // registered meanwhile, one for ten questions
-	CPUMillis    float64            `json:"cpu_ms_per_exchange"`
-	CryptoMillis float64            `json:"crypto_ms_per_exchange"`
-	Operations   map[string]float64 `json:"operations_per_exchange"` // on all nodes; bytes where the name says so
-	Prices       map[string]float64 `json:"prices_us"`               // of CPU, for one operation or byte
-	Clients      int                `json:"clients"`
-	Cores        int                `json:"cores"`
-	FirstError   string             `json:"first_error,omitempty"`
-	File         *File              `json:"file,omitempty"`
+	Nodes         int                `json:"nodes"`
+	Rate          float64            `json:"rate"`                       // that was set; 0 is none
+	Verifications float64            `json:"verifications_per_exchange"` // on all nodes, by both engines
+	Profile       string             `json:"profile"`
+	MemoryMiB     []int              `json:"memory_mib"` // of all nodes, at each quarter of the time
+	OneP50        float64            `json:"one_client_p50_ms"`
+	OneP99        float64            `json:"one_client_p99_ms"`
+	OneAppend     float64            `json:"one_client_append_ms"` // of that, mean time until the entry stood at the holder
+	Exchanges     int                `json:"exchanges"`
+	Consents      int                `json:"consents"` // registered meanwhile
+	CPUMillis     float64            `json:"cpu_ms_per_exchange"`
+	CryptoMillis  float64            `json:"crypto_ms_per_exchange"`
+	Operations    map[string]float64 `json:"operations_per_exchange"` // on all nodes; bytes where the name says so
+	Prices        map[string]float64 `json:"prices_us"`               // of CPU, for one operation or byte
+	Clients       int                `json:"clients"`
+	Cores         int                `json:"cores"`
+	FirstError    string             `json:"first_error,omitempty"`
+	File          *File              `json:"file,omitempty"`
 }
 
-// Run founds the demo's six departments, has one of them ask another, first one
+// Run founds the demo's departments, has one of them ask another, first one
 // question after the other and then from many clients at once, and holds the CPU
 // time of all nodes against the price of the cryptography that they did in it.
 func Run(ctx context.Context, o Options) (r Report, err error) {
 	if o.Progress == nil {
 		o.Progress = func(string, ...any) {}
 	}
-	o.Progress("starting six departments")
+	o.Nodes = cmp.Or(o.Nodes, len(demo.Departments()))
+	o.Progress("starting %d departments", o.Nodes)
 	people, err := demo.People()
 	if err != nil {
 		return r, err
 	}
-	network, err := demo.SetupFor(o.Dir, "auto", time.Now(), people.Sized(o.Mix.texts()))
+	network, err := demo.SetupCity(o.Dir, "auto", time.Now(), people.Sized(o.Mix.texts()), o.Nodes)
 	if err != nil {
 		return r, err
 	}
@@ -93,7 +100,7 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 			return r, err
 		}
 	}
-	a := &asking{people: people, mix: o.Mix, requester: cluster.Client(demo.Zhujian)}
+	a := &asking{people: people, mix: o.Mix, rate: o.Rate, requester: cluster.Client(demo.Zhujian)}
 	if _, err := a.spell(ctx, o.Clients, o.For/10); err != nil { // connections and caches are no part of it
 		return r, err
 	}
@@ -147,18 +154,18 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 	alone = before.minus(alone)
 	r.OneAppend = alone.wait / max(1, alone.made) * 1e3
 	r.Errors += one.errors
-	r.Clients, r.Cores = o.Clients, runtime.NumCPU()
+	r.Clients, r.Cores, r.Nodes, r.Rate = o.Clients, runtime.NumCPU(), o.Nodes, o.Rate
 	if r.FirstError = one.first; r.FirstError == "" {
 		r.FirstError = many.first
 	}
 	return r, nil
 }
 
-// upWithin is patient with a machine that is slow.
-const upWithin = time.Minute
+// upWithin is the time for each node to start. It is patient with a machine that is slow.
+const upWithin = 10 * time.Second
 
 func up(ctx context.Context, c *demo.Cluster) error {
-	ctx, cancel := context.WithTimeout(ctx, upWithin)
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(len(c.Sites))*upWithin)
 	defer cancel()
 	for _, dept := range all(c) {
 		if err := c.Start(dept); err != nil {
@@ -179,6 +186,7 @@ func all(c *demo.Cluster) (depts []exchange.Dept) {
 type asking struct {
 	people    *demo.Population
 	mix       Mix
+	rate      float64
 	requester *client.Client
 	cases     atomic.Int64
 	asked     atomic.Int64
@@ -209,9 +217,10 @@ func (a *asking) spell(ctx context.Context, clients int, d time.Duration) (load,
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	started := time.Now()
+	due := &schedule{start: started, end: d, rate: a.rate}
 	for range clients {
 		wg.Go(func() {
-			own := a.work(ctx, func(asked int) bool { return ctx.Err() == nil && (asked == 0 || time.Since(started) < d) })
+			own := a.work(ctx, func(asked int) bool { return due.next(ctx, asked) })
 			mu.Lock()
 			defer mu.Unlock()
 			total.latencies = append(total.latencies, own.latencies...)
@@ -256,7 +265,7 @@ func (a *asking) work(ctx context.Context, more func(asked int) bool) (l load) {
 				return l
 			}
 			l.consents++
-			c.left = demo.ReadsPerConsent
+			c.left = a.mix.reads
 		}
 		c.left--
 		began := time.Now()

@@ -2,7 +2,9 @@ package demo
 
 import (
 	"embed"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 	"strings"
@@ -53,7 +55,7 @@ func Rules() ([]policy.Rule, error) {
 // filesOf returns a department's shipped rule files by name.
 func filesOf(dept exchange.Dept) (map[string][]byte, error) {
 	names, err := ruleFiles.ReadDir("rules/" + string(dept))
-	if err != nil {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a department without data has no rules
 		return nil, err
 	}
 	files := map[string][]byte{}

@@ -89,12 +89,16 @@ func Setup(dir, engine string, now time.Time) (*Network, error) {
 
 // SetupFor is Setup with other people, or other records of them. It leaves the matters unsigned.
 func SetupFor(dir, engine string, now time.Time, people *Population) (*Network, error) {
+	return setup(dir, engine, founder{now: now, people: people, depts: Departments()})
+}
+
+func setup(dir, engine string, f founder) (*Network, error) {
 	e, _, err := gm.ByName(engine)
 	if err != nil {
 		return nil, err
 	}
 	n := &Network{Dir: dir, Origin: "demo.xinqiao.example/ledger"}
-	f := founder{n: n, engine: e, name: engine, now: now, people: people}
+	f.n, f.engine, f.name = n, e, engine
 	for _, step := range []func() error{f.makeCA, f.makeAuthority, f.makeCitizens, f.makeSites, f.found} {
 		if err := step(); err != nil {
 			return nil, fmt.Errorf("set up the demo network: %w", err)
@@ -110,6 +114,7 @@ type founder struct {
 	name      string
 	now       time.Time
 	people    *Population
+	depts     []Department
 	ca        *cert.CA
 	root      []byte
 	webCert   []byte
@@ -198,7 +203,7 @@ func (f *founder) makeAuthority() (err error) {
 
 // makeSites makes every department's directory, two at a time.
 func (f *founder) makeSites() (err error) {
-	depts := Departments()
+	depts := f.depts
 	if f.n.ports, err = loopback.Claim(3 * len(depts)); err != nil {
 		return err
 	}

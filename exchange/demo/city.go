@@ -1,0 +1,26 @@
+package demo
+
+import (
+	"fmt"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// MaxNodes is the largest network that SetupCity creates.
+const MaxNodes = 99
+
+// SetupCity is SetupFor with more members, up to MaxNodes. Those beyond the demo's six hold no data: their nodes only
+// replicate and verify the ledger.
+func SetupCity(dir, engine string, now time.Time, people *Population, nodes int) (*Network, error) {
+	depts := Departments()
+	if nodes < len(depts) || nodes > MaxNodes {
+		return nil, fmt.Errorf("%d nodes: want %d to %d", nodes, len(depts), MaxNodes)
+	}
+	for i := len(depts) + 1; i <= nodes; i++ {
+		depts = append(depts, Department{Dept: exchange.Dept(fmt.Sprintf("dept-%02d", i)),
+			Name: fmt.Sprintf("部门%02d", i), NameEN: fmt.Sprintf("Department %02d", i),
+			USCC: syntheticUSCC(fmt.Sprintf("11990100MB1A001%02d", i))})
+	}
+	return setup(dir, engine, founder{now: now, people: people, depts: depts})
+}
