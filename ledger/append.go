@@ -20,6 +20,7 @@ type appending struct {
 	hash  gm.Digest
 	there chan struct{} // the entry is on this replica; holds one
 	fail  chan error    // the append loop has given up; holds one
+	with  []*appending  // entries that follow it in the same frame
 	once  bool          // not to be sent again after a refusal
 	tried atomic.Bool   // handed to the replicator with an outcome other than ErrNotProposed
 
@@ -44,19 +45,65 @@ type Placed struct {
 // other bytes it is ErrConflict. ErrNotProposed and ErrBusy mean that nothing
 // happened, ErrUndetermined that it may have: append the same entry again.
 func (l *Ledger) Append(ctx context.Context, e Entry) (Placed, error) {
-	a, err := l.newAppending(e)
+	placed, err := l.AppendAll(ctx, e)
 	if err != nil {
 		return Placed{}, err
 	}
-	l.expect(a)
-	defer l.forgo(a)
-	if p, ok, err := l.find(a); ok || err != nil {
-		return p, err
+	return placed[0], nil
+}
+
+// maxTogether bounds the entries of one AppendAll, so that gather can leave room for them.
+const maxTogether = 4
+
+// AppendAll is Append for up to four small entries, which it places in order and in one frame. Each is judged by
+// itself, and those that are there already are left out. After an error, append all of them again.
+func (l *Ledger) AppendAll(ctx context.Context, entries ...Entry) ([]Placed, error) {
+	placed := make([]Placed, len(entries))
+	var missing []*appending
+	var at []int // of missing, in entries
+	size := 0
+	for i, e := range entries {
+		a, err := l.newAppending(e)
+		if err != nil {
+			return nil, err
+		}
+		if size += len(a.raw); i >= maxTogether || size > MaxEntry {
+			return nil, fmt.Errorf("%w: the entries are too many or too large for one frame", ErrFormat)
+		}
+		l.expect(a)
+		defer l.forgo(a)
+		found := false
+		if placed[i], found, err = l.find(a); err != nil {
+			return nil, err
+		}
+		if !found {
+			missing, at = append(missing, a), append(at, i)
+		}
 	}
-	if err := l.admit(e, a); err != nil {
-		return Placed{}, err
+	if len(missing) == 0 {
+		return placed, nil
 	}
-	return l.await(ctx, a)
+	missing[0].with = missing[1:]
+	defer missing[0].leave()
+	if err := l.admit(entries, missing[0]); err != nil {
+		return nil, err
+	}
+	for i, a := range missing {
+		var err error
+		if placed[at[i]], err = l.await(ctx, a); err != nil {
+			return nil, err
+		}
+	}
+	return placed, nil
+}
+
+// size returns the bytes of the entry and of those that go with it.
+func (a *appending) size() int {
+	n := len(a.raw)
+	for _, b := range a.with {
+		n += len(b.raw)
+	}
+	return n
 }
 
 func (l *Ledger) newAppending(e Entry) (*appending, error) {
@@ -122,6 +169,15 @@ func (l *Ledger) arrived(e Entry) {
 	}
 }
 
+// leave notes that nobody waits any more. The entries that go with a are marked first, so that none of them is sent
+// without a.
+func (a *appending) leave() {
+	for _, b := range slices.Backward(a.with) {
+		b.gone.Store(true)
+	}
+	a.gone.Store(true)
+}
+
 // await blocks until an entry that is expected is there or will not come.
 func (l *Ledger) await(ctx context.Context, a *appending) (Placed, error) {
 	defer a.gone.Store(true)
@@ -136,7 +192,7 @@ func (l *Ledger) await(ctx context.Context, a *appending) (Placed, error) {
 	case <-l.stop:
 		return Placed{}, ErrUndetermined
 	case <-ctx.Done():
-		a.gone.Store(true)
+		a.leave()
 		if a.tried.Load() || a.flying.Load() {
 			return Placed{}, fmt.Errorf("%w: %w", ErrUndetermined, ctx.Err())
 		}
@@ -163,7 +219,7 @@ func (l *Ledger) appendLoop(r Replicator) {
 		case clock := <-l.clocks:
 			l.carry(r, []*appending{clock})
 		case first := <-l.queue:
-			l.pending.Add(-int64(len(first.raw)))
+			l.pending.Add(-int64(first.size()))
 			batch := l.gather(first, &next)
 			began := time.Now() // a duration is measured, not a time told
 			l.carry(r, batch)
@@ -173,9 +229,9 @@ func (l *Ledger) appendLoop(r Replicator) {
 }
 
 func (l *Ledger) gather(first *appending, c *crowd) []*appending {
-	batch, size := []*appending{first}, len(first.raw)
+	batch, size := append([]*appending{first}, first.with...), first.size()
 	late := c.wait()
-	for len(batch) < MaxFrameEntries && size < MaxFrame/2 {
+	for len(batch) <= MaxFrameEntries-maxTogether && size < MaxFrame/2 {
 		var a *appending
 		select {
 		case a = <-l.queue:
@@ -193,8 +249,8 @@ func (l *Ledger) gather(first *appending, c *crowd) []*appending {
 				return batch
 			}
 		}
-		l.pending.Add(-int64(len(a.raw)))
-		batch, size = append(batch, a), size+len(a.raw)
+		l.pending.Add(-int64(a.size()))
+		batch, size = append(append(batch, a), a.with...), size+a.size()
 	}
 	c.came(late)
 	return batch

@@ -101,7 +101,7 @@ func (l *Ledger) CatchUp(ctx context.Context, manifest []byte, from Archives, de
 		}
 		at := l.Size()
 		if at >= m.Leaves {
-			if err := l.waitFor(ctx, func() bool { return l.stats.Flushed >= m.Leaves }); err != nil {
+			if err := l.awaitStored(ctx, m.Leaves); err != nil {
 				return err
 			}
 			continue
@@ -194,7 +194,7 @@ type Whole struct {
 // Whole waits until the leaves from first up to next are cosigned and on disk, and proves them. With next
 // 0 they are all that are cosigned; it returns where they end.
 func (l *Ledger) Whole(ctx context.Context, first, next uint64) (w Whole, end uint64, err error) {
-	if err := l.waitFor(ctx, func() bool { return l.cosigned.size >= max(next, first+1) }); err != nil {
+	if err := l.AwaitCheckpoint(ctx, max(next, first+1)); err != nil {
 		return w, 0, fmt.Errorf("no cosigned checkpoint covers the entries yet: %w", err)
 	}
 	size, note, err := l.Checkpoint()
@@ -207,7 +207,7 @@ func (l *Ledger) Whole(ctx context.Context, first, next uint64) (w Whole, end ui
 	if first >= next {
 		return w, 0, fmt.Errorf("entries %d to %d: %w", first, next, ErrNotFound)
 	}
-	if err := l.waitFor(ctx, func() bool { return l.stats.Flushed >= next }); err != nil {
+	if err := l.awaitStored(ctx, next); err != nil {
 		return w, 0, err
 	}
 	w.Note, w.Size = note, size

@@ -76,13 +76,14 @@ func (s *State) witness(first Entry) int64 {
 	return at
 }
 
-// quorumTime returns the newest time that a quorum of the members has reached
+// quorumTime returns the newest time that a quorum of the witnesses has reached
 // by the note, Unix ms. It counts who is named and compares certificates; the
 // signatures are checked by whoever verifies the frame.
 func (s *State) quorumTime(c *Clock) (ms int64, ok bool) {
 	n, err := checkpoint.Parse(c.Note)
-	need := checkpoint.Quorum(len(s.members()))
-	if err != nil || n.Origin != s.origin || n.Size > s.size || len(n.Cosignatures) < need {
+	witnesses := s.witnesses()
+	need := checkpoint.Quorum(len(witnesses))
+	if err != nil || n.Origin != s.origin || n.Size > s.size {
 		return 0, false
 	}
 	var times []int64
@@ -92,7 +93,12 @@ func (s *State) quorumTime(c *Clock) (ms int64, ok bool) {
 		if dept == exchange.Authority || !s.member(dept) || fact == nil || !fact.Active || fact.Version != c.Certs[i] {
 			return 0, false
 		}
-		times = append(times, sig.Time.UnixMilli())
+		if slices.Contains(witnesses, dept) {
+			times = append(times, sig.Time.UnixMilli())
+		}
+	}
+	if len(times) < need {
+		return 0, false
 	}
 	slices.Sort(times)
 	return times[len(times)-need], true
@@ -166,6 +172,7 @@ func (l *Ledger) checkClock(f *parsedFrame, now time.Time) error {
 	late := l.state.size > 0 && at-max(l.state.witnessed, l.state.witness(first)) > bound
 	if l.clockDue(now) {
 		l.clockOld = l.state.witnessed
+		l.publishNow.raise()
 	}
 	var proof *clockProof
 	result := Committed
@@ -241,8 +248,7 @@ func (l *Ledger) clockEntry(note checkpoint.Note) (Entry, error) {
 	if err != nil {
 		return Entry{}, err
 	}
-	voters := l.electorate()
-	valid, _ := checkpoint.Verify([]gm.Engine{l.cfg.Engine, l.cfg.Second}, note, voters.keys, 1) // the count is judged below
+	valid, _ := l.electorate().verify(note, l.cfg.Engine, l.cfg.Second) // the count is judged below
 	seen := checkpoint.Note{Checkpoint: note.Checkpoint}
 	for _, name := range valid {
 		i := slices.IndexFunc(note.Cosignatures, func(c checkpoint.Cosignature) bool { return c.Name == name })

@@ -437,12 +437,24 @@ func (l *Ledger) CompareLoop(ctx context.Context, from Heads) {
 		case <-tick.C:
 		}
 		l.lookAgain(ctx)
-		members := slices.DeleteFunc(l.Members(), func(d exchange.Dept) bool { return d == l.cfg.Self })
+		members := l.comparedWith()
 		if len(members) == 0 {
 			continue
 		}
 		l.compare(ctx, from, members[turn%len(members)])
 	}
+}
+
+// comparedWith lists whom this node asks for heads. A witness asks every member. The others ask only the witnesses,
+// so that they keep few connections.
+func (l *Ledger) comparedWith() []exchange.Dept {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	list := l.state.witnesses()
+	if slices.Contains(list, l.cfg.Self) {
+		list = l.state.members()
+	}
+	return slices.DeleteFunc(list, func(d exchange.Dept) bool { return d == l.cfg.Self })
 }
 
 // lookAgain weighs the heads that this node has caught up with.
@@ -478,12 +490,12 @@ func (l *Ledger) compare(ctx context.Context, from Heads, dept exchange.Dept) {
 		if err != nil || n.Origin != l.cfg.Origin || l.knows(n) {
 			continue
 		}
-		valid, _ := checkpoint.Verify([]gm.Engine{l.cfg.Engine}, n, voters.keys, 1) // those that do not verify count for nothing
+		valid, short := voters.verify(n, l.cfg.Engine) // those that do not verify count for nothing
 		n = only(n, valid)
 		l.mu.RLock()
 		reached := n.Size <= l.verified
 		l.mu.RUnlock()
-		if !reached || len(valid) < checkpoint.Quorum(voters.members) {
+		if !reached || short != nil {
 			l.weigh(ctx, n)
 			continue
 		}

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -188,7 +189,7 @@ func (l *Ledger) mayCosign(size uint64, root gm.Digest, lastSize uint64, lastRoo
 }
 
 // Accept takes a cosigned checkpoint from anyone. It must carry a quorum of the
-// members' cosignatures; one that does and contradicts this node's tree, at
+// witnesses' cosignatures; one that does and contradicts this node's tree, at
 // whatever size, is proof of a fork and halts the node. Whatever contradicts it with
 // fewer of them, but one at least, is kept as evidence.
 func (l *Ledger) Accept(ctx context.Context, note []byte) error {
@@ -203,7 +204,7 @@ func (l *Ledger) Accept(ctx context.Context, note []byte) error {
 		return nil
 	}
 	voters := l.electorate()
-	valid, err := checkpoint.Verify([]gm.Engine{l.cfg.Engine}, n, voters.keys, checkpoint.Quorum(voters.members))
+	valid, err := voters.verify(n, l.cfg.Engine)
 	if err != nil {
 		l.weigh(ctx, only(n, valid))
 		return err
@@ -231,8 +232,8 @@ func (l *Ledger) take(ctx context.Context, n checkpoint.Note, note []byte, valid
 			valid = slices.DeleteFunc(valid, func(name string) bool { return name == c.Name })
 		}
 	}
-	if need := checkpoint.Quorum(voters.members); len(valid) < need {
-		return fmt.Errorf("%w: of %d that are needed, %d have a time at which they can have been made", checkpoint.ErrQuorum, need, len(valid))
+	if need, got := voters.quorum(), voters.count(valid); got < need {
+		return fmt.Errorf("%w: of %d that are needed, %d have a time at which they can have been made", checkpoint.ErrQuorum, need, got)
 	}
 	l.sawCosignatures(n.Checkpoint, valid...)
 	if err := l.cfg.Storage.PutCheckpoint(n.Size, note); err != nil {
@@ -329,37 +330,6 @@ func (l *Ledger) contradicts(c checkpoint.Checkpoint) (known bool, err error) {
 	return c.Size <= l.cosigned.size, l.haltErr
 }
 
-// electorate is who may cosign: a quorum is counted over all members, also
-// those whose certificates have expired and who therefore have no key in it.
-type electorate struct {
-	members int
-	keys    map[string]gm.PublicKey
-	high    uint64 // newest version of the facts that say so
-}
-
-func (l *Ledger) electorate() electorate {
-	v := electorate{keys: map[string]gm.PublicKey{}}
-	certs := map[exchange.Dept][]byte{}
-	l.mu.RLock()
-	for _, dept := range l.state.members() {
-		v.members++
-		v.high = max(v.high, l.state.facts.get(FactMember, string(dept)).Version)
-		if cert := l.state.signCert(dept); cert != nil {
-			certs[dept] = cert
-			v.high = max(v.high, l.state.facts.get(FactCert, string(dept)).Version)
-		}
-	}
-	l.mu.RUnlock()
-	now := l.cfg.Clock()
-	for dept, cert := range certs {
-		// An expired or foreign certificate cosigns nothing.
-		if who, key, err := l.idents.At(cert, now); err == nil && who == string(dept) {
-			v.keys[string(dept)] = key
-		}
-	}
-	return v
-}
-
 // Checkpoint returns the newest cosigned checkpoint and its size; ErrNotFound
 // before the first.
 func (l *Ledger) Checkpoint() (size uint64, note []byte, err error) {
@@ -371,11 +341,6 @@ func (l *Ledger) Checkpoint() (size uint64, note []byte, err error) {
 	return l.cosigned.size, l.cosigned.note, nil
 }
 
-// AwaitCheckpoint blocks until a cosigned checkpoint has size leaves or ctx ends.
-func (l *Ledger) AwaitCheckpoint(ctx context.Context, size uint64) error {
-	return l.waitFor(ctx, func() bool { return l.cosigned.size >= size })
-}
-
 // Witnesses reaches the other departments' nodes.
 type Witnesses interface {
 	// Cosign asks dept for its cosignature over a head of this ledger.
@@ -385,43 +350,39 @@ type Witnesses interface {
 }
 
 // PublishLoop gathers cosignatures for new heads while leading reports true,
-// about every 100 ms when something has changed, less often where that is much work,
-// and a clock entry when frames wait for one, until ctx ends. In quiet times it sends the newest checkpoint again
+// as often as awaitRound says, and a clock entry when frames wait for one, until ctx
+// ends. In quiet times it sends the newest checkpoint again
 // now and then, and asks who has not cosigned it: a node that was down or slow must
 // not wait for the next entry, neither for its answers nor for its vote.
 func (l *Ledger) PublishLoop(ctx context.Context, w Witnesses, leading func() bool) {
-	next := time.NewTimer(publishEvery)
-	defer next.Stop()
-	failing := false // said once, not ten times a second
-	quiet := 0
+	failing := false       // said once, not ten times a second
+	spreadAt := time.Now() // a duration is measured, not a time told
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	var witnessing atomic.Bool
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-next.C:
+	for rest := publishEvery; l.awaitRound(ctx, rest); {
+		rest = publishEvery
+		if !leading() {
+			continue
 		}
-		next.Reset(publishEvery)
 		l.mu.RLock()
 		size, done := l.settled(), l.cosigned.size
 		root, err := l.tree.RootAt(size)
 		l.mu.RUnlock()
 		clock := l.wantsClock()
-		if !leading() || err != nil {
+		if err != nil {
 			continue
 		}
 		if size <= done && !clock {
-			if _, text, err := l.Checkpoint(); err == nil && quiet%spreadTicks == spreadTicks-1 {
+			if _, text, err := l.Checkpoint(); err == nil && time.Since(spreadAt) >= spreadEvery {
 				l.spread(ctx, w, text)
 				l.askLate(ctx, w, checkpoint.Checkpoint{Origin: l.cfg.Origin, Size: size, Root: root}, &wg)
+				spreadAt = time.Now()
 			}
-			quiet++
 			continue
 		}
 		var note checkpoint.Note
-		next.Reset(restAfter(func() { note, err = l.publish(ctx, w, size, root) }))
+		rest = restAfter(func() { note, err = l.publish(ctx, w, size, root) })
 		if err == nil && clock && witnessing.CompareAndSwap(false, true) {
 			wg.Go(func() {
 				defer witnessing.Store(false)
@@ -435,20 +396,20 @@ func (l *Ledger) PublishLoop(ctx context.Context, w Witnesses, leading func() bo
 	}
 }
 
-// publish asks every member at once and goes on when a quorum has answered. What
+// publish asks every witness at once and goes on when a quorum has answered. What
 // does not verify is dropped here: one member's garbage must not spoil the note.
 func (l *Ledger) publish(ctx context.Context, w Witnesses, size uint64, root gm.Digest) (checkpoint.Note, error) {
 	ctx, cancel := context.WithTimeout(ctx, publishWithin)
 	defer cancel()
 	head := checkpoint.Checkpoint{Origin: l.cfg.Origin, Size: size, Root: root}
-	voters, members := l.electorate(), l.Members()
-	answers := make(chan *checkpoint.Cosignature, len(members))
-	for _, dept := range members {
-		go func() { answers <- l.ask(ctx, w, dept, voters.keys[string(dept)], head) }()
+	voters := l.electorate()
+	answers := make(chan *checkpoint.Cosignature, len(voters.witnesses))
+	for _, dept := range voters.witnesses {
+		go func() { answers <- l.ask(ctx, w, dept, voters, head) }()
 	}
 	note := checkpoint.Note{Checkpoint: head}
-	need := checkpoint.Quorum(voters.members)
-	if note.Cosignatures = collect(ctx, answers, len(members), need); len(note.Cosignatures) < need {
+	need := voters.quorum()
+	if note.Cosignatures = collect(ctx, answers, len(voters.witnesses), need); len(note.Cosignatures) < need {
 		return note, fmt.Errorf("%d of %d cosignatures", len(note.Cosignatures), need)
 	}
 	text, valid := note.Encode(), make([]string, len(note.Cosignatures))
@@ -462,18 +423,18 @@ func (l *Ledger) publish(ctx context.Context, w Witnesses, size uint64, root gm.
 	return note, nil
 }
 
-// askLate asks the members whose cosignature the newest head went without. It does not
+// askLate asks the witnesses whose cosignature the newest head went without. It does not
 // wait for them, whose nodes may be down: the next entry wants its checkpoint.
 func (l *Ledger) askLate(ctx context.Context, w Witnesses, head checkpoint.Checkpoint, asking *sync.WaitGroup) {
 	voters := l.electorate()
-	for _, dept := range l.Members() {
+	for _, dept := range voters.witnesses {
 		if l.CaughtUp(dept) {
 			continue
 		}
 		asking.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, publishWithin)
 			defer cancel()
-			l.ask(ctx, w, dept, voters.keys[string(dept)], head)
+			l.ask(ctx, w, dept, voters, head)
 		})
 	}
 }
@@ -506,12 +467,13 @@ func (l *Ledger) witness(ctx context.Context, note checkpoint.Note) {
 const (
 	publishWithin = 2 * time.Second
 	publishEvery  = 100 * time.Millisecond
-	spreadTicks   = int(uncosignedRelease / publishEvery / 2) // in time for a node whose releases wait for it
-	publishGrace  = 150 * time.Millisecond                    // for the members that are a little later than the quorum
+	spreadEvery   = uncosignedRelease / 2  // in time for a node whose releases wait for it
+	publishGrace  = 150 * time.Millisecond // for the members that are a little later than the quorum
 )
 
 // ask returns dept's cosignature over a head, verified under its key and taken note of, or nil.
-func (l *Ledger) ask(ctx context.Context, w Witnesses, dept exchange.Dept, key gm.PublicKey, head checkpoint.Checkpoint) *checkpoint.Cosignature {
+func (l *Ledger) ask(ctx context.Context, w Witnesses, dept exchange.Dept, voters electorate,
+	head checkpoint.Checkpoint) *checkpoint.Cosignature {
 	var c checkpoint.Cosignature
 	var err error
 	if dept == l.cfg.Self {
@@ -521,7 +483,9 @@ func (l *Ledger) ask(ctx context.Context, w Witnesses, dept exchange.Dept, key g
 	}
 	alone := checkpoint.Note{Checkpoint: head, Cosignatures: []checkpoint.Cosignature{c}}
 	if err == nil {
-		_, err = checkpoint.Verify([]gm.Engine{l.cfg.Engine}, alone, map[string]gm.PublicKey{string(dept): key}, 1)
+		if valid, why := voters.verify(alone, l.cfg.Engine); !slices.Contains(valid, string(dept)) {
+			err = fmt.Errorf("the cosignature is invalid: %w", cmp.Or(why, checkpoint.ErrQuorum))
+		}
 	}
 	if err == nil {
 		err = l.dated(dept, c.Time, head.Size)

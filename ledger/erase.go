@@ -140,7 +140,7 @@ func (l *Ledger) Erasures(rows []exchange.LedgerRow) (map[uint64]uint64, error) 
 	var ask []uint64
 	var keys [][]byte
 	l.mu.RLock()
-	disk := l.state.disk
+	disk := l.cfg.Storage
 	for _, r := range rows {
 		id, err := ParseID(r.Entry)
 		if r.Kind != KindAccess.String() || err != nil {

@@ -44,6 +44,7 @@ const (
 	FactSystems         FactType = 21 // key department; its own, never withdrawn: the systems that may call its node
 	FactVerdict         FactType = 22 // key department; its own, never withdrawn: each version commits to one verdict
 	FactMatters         FactType = 23 // key department; its own: the signed definitions of the matters that it leads
+	FactWitnesses       FactType = 24 // key "authority"; set by the authority: the members that cosign checkpoints
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -56,7 +57,7 @@ var factNames = map[FactType]string{
 	FactCatalogue: "catalogue", FactRecovery: "recovery", FactStep: "share-step", FactEmergency: "emergency", FactReview: "emergency-review",
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
-	FactMatters: "matters",
+	FactMatters: "matters", FactWitnesses: "witnesses",
 }
 
 // String returns the type's name.
@@ -213,6 +214,8 @@ func (c *FactChange) check() error {
 		return bad("the key is not a department, or of its catalogue")
 	case (c.Type == FactBaseline || c.Type == FactRecovery) && c.Key != string(exchange.Authority):
 		return bad("baseline and recovery are the authority's")
+	case c.Type == FactWitnesses && (c.Key != string(exchange.Authority) || c.NotBefore != 0 || c.NotAfter != 0):
+		return bad("the witnesses have the authority's key and no validity period")
 	case c.Type.happened() && c.Action != Set:
 		return bad("what has happened is not withdrawn")
 	case (c.Type == FactMember || c.Type == FactCatalogueReview) && c.Key == string(exchange.Authority):
@@ -240,6 +243,11 @@ func (c *FactChange) check() error {
 			return bad("the content is not a department's certificates")
 		}
 	}
+	if c.Type == FactWitnesses && c.Action == Set {
+		if _, err := DecodeWitnesses(c.Content); err != nil {
+			return err
+		}
+	}
 	if c.Type == FactRecovery {
 		if _, err := DecodeRecovery(c.Content); err != nil {
 			return err
@@ -257,7 +265,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		return false
 	}
 	switch c.Type {
-	case FactBaseline, FactMember, FactRecovery, FactCatalogueReview, FactFeature:
+	case FactBaseline, FactMember, FactRecovery, FactCatalogueReview, FactFeature, FactWitnesses:
 		return author == exchange.Authority
 	case FactCert:
 		// A department renews under the certificate that it has: once withdrawn, only

@@ -30,6 +30,10 @@ const (
 	FeatureCases Feature = "cases"
 	// FeatureWatches lets a department be told that a record has changed.
 	FeatureWatches Feature = "watches"
+	// FeatureRounds has checkpoints cosigned once a second, and at once when a node requests it.
+	FeatureRounds Feature = "rounds"
+	// FeatureWitnesses lets the sharing authority name the members that cosign checkpoints.
+	FeatureWitnesses Feature = "witnesses"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -55,6 +59,8 @@ func gates() []gate {
 		{feature: FeatureMatters, facts: []FactType{FactMatters}},
 		{feature: FeatureCases, kinds: []Kind{KindStatement}},
 		{feature: FeatureWatches},
+		{feature: FeatureRounds},
+		{feature: FeatureWitnesses, facts: []FactType{FactWitnesses}},
 	}
 }
 

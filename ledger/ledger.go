@@ -56,17 +56,20 @@ type Config struct {
 // flushed, and the watermark up to which this node has itself verified who
 // wrote what. It is safe for concurrent use.
 type Ledger struct {
-	cfg     Config
-	idents  *Identities
-	gates   []gate
-	queue   chan *appending
-	clocks  chan *appending // a clock entry that goes in front of the queue
-	seconds chan *due       // frames in line for their second verdict
-	pending atomic.Int64    // bytes of the entries in queue
-	halt    chan struct{}
-	stop    chan struct{}
-	once    sync.Once
-	wg      sync.WaitGroup
+	cfg        Config
+	idents     *Identities
+	gates      []gate
+	queue      chan *appending
+	clocks     chan *appending // a clock entry that goes in front of the queue
+	seconds    chan *due       // frames in line for their second verdict
+	pending    atomic.Int64    // bytes of the entries in queue
+	flushNow   signal          // for flushLoop
+	publishNow signal          // for PublishLoop
+	requestNow signal          // for RequestLoop
+	halt       chan struct{}
+	stop       chan struct{}
+	once       sync.Once
+	wg         sync.WaitGroup
 
 	flushedDaily dailyCounts // of the leaves on disk; only flush uses it
 
@@ -96,6 +99,7 @@ type Ledger struct {
 	changed   chan struct{}          // closed and replaced whenever something above changes
 	haltErr   error
 	cosigned  cosignState
+	wanted    uint64 // the largest checkpoint that somebody has waited for
 	heads     heads
 	witnesses map[exchange.Dept]witnessed
 	opened    time.Time // this node's clock
@@ -153,7 +157,8 @@ func Open(cfg Config) (*Ledger, error) {
 func newLedger(cfg Config) *Ledger {
 	l := &Ledger{cfg: cfg, queue: make(chan *appending, maxPending), busy: map[Pressure]uint64{}, clocks: make(chan *appending, 1), seconds: make(chan *due, maxDue), clockOld: -1, halt: make(chan struct{}), stop: make(chan struct{}),
 		disputed: map[gm.Digest]struct{}{}, expected: map[ID][]*appending{}, witnesses: map[exchange.Dept]witnessed{}, opened: cfg.Clock(), changed: make(chan struct{}),
-		idents: NewIdentities(cfg.Engine, cfg.Identify), gates: gates()}
+		idents: NewIdentities(cfg.Engine, cfg.Identify), gates: gates(),
+		flushNow: newSignal(), publishNow: newSignal(), requestNow: newSignal()}
 	if l.cfg.Crash == nil {
 		l.cfg.Crash = func(string) {}
 	}
@@ -331,85 +336,4 @@ func (l *Ledger) haltLocked(cause error) error {
 func (l *Ledger) wake() {
 	close(l.changed)
 	l.changed = make(chan struct{})
-}
-
-// flushEvery bounds how long an applied entry stays in memory alone. The
-// replicated log is the write-ahead log: what is lost here is applied again.
-const flushEvery = 200 * time.Millisecond
-
-func (l *Ledger) flushLoop() {
-	tick := time.NewTicker(flushEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-l.stop:
-			return
-		case <-tick.C:
-			if err := l.flush(); err != nil {
-				l.haltWith(fmt.Errorf("flush: %w", err))
-				return
-			}
-		}
-	}
-}
-
-// flush writes the commands of which every leaf is verified, by both engines where
-// that is due here: what is on disk need not be verified again, and no state there
-// rests on what was not.
-func (l *Ledger) flush() error {
-	l.mu.Lock()
-	out, batch, ok := l.verifiedBatches()
-	if l.flushing = ok; !ok {
-		l.mu.Unlock()
-		return nil
-	}
-	for _, n := range batch {
-		if _, disputed := l.disputed[n.leaf.Frame]; disputed && n.frame != nil {
-			out.Records = append(out.Records, Record{Table: TableDisputed, Key: n.leaf.Frame[:]})
-		}
-	}
-	l.mu.Unlock()
-	started := time.Now() // what is not in this transaction came later
-	for _, n := range batch {
-		out.Leaves = append(out.Leaves, n.bytes)
-		if n.frame != nil {
-			out.Frames[n.leaf.Frame] = n.frame.record
-		}
-	}
-	l.flushedDaily.addLeaves(batch)
-	out.Records = append(append(out.Records, records(batch)...), l.flushedDaily.record(out.Position.Leaves))
-	out.Tiles = l.tree.Complete(out.Position.Leaves)
-	l.cfg.Crash("ledger-before-flush")
-	if err := l.cfg.Storage.Flush(out); err != nil {
-		return err
-	}
-	l.cfg.Crash("ledger-after-flush")
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.flushing = false
-	l.state.forget(batch)
-	l.tree.Stored(out.Position.Leaves)
-	clear(batch) // the array lives on behind what was applied meanwhile
-	l.leaves = l.leaves[len(batch):]
-	l.stats.Flushed = out.Position.Leaves
-	if l.unflushed = started; len(l.leaves) == 0 {
-		l.unflushed = time.Time{}
-	}
-	l.wake()
-	return nil
-}
-
-// verifiedBatches takes the commands that may be flushed out of batches and
-// returns their leaves. The caller holds mu.
-func (l *Ledger) verifiedBatches() (f Flush, leaves []newLeaf, ok bool) {
-	n := 0
-	for l.haltErr == nil && n < len(l.batches) && l.batches[n].Leaves <= l.settled() {
-		n++
-	}
-	if n == 0 {
-		return f, nil, false
-	}
-	f = Flush{Position: l.batches[n-1], First: l.state.size - uint64(len(l.leaves)), Frames: map[gm.Digest]FrameRecord{}}
-	l.batches = l.batches[n:]
-	return f, l.leaves[:f.Position.Leaves-f.First], true
 }

@@ -47,7 +47,7 @@ func (l *Ledger) Manifest() ([]byte, error) {
 // AwaitFlushed blocks until everything up to a position of the replicated log is
 // verified and on disk, or ctx ends.
 func (l *Ledger) AwaitFlushed(ctx context.Context, applied uint64) error {
-	return l.waitFor(ctx, func() bool {
+	return l.awaitFlush(ctx, func() bool {
 		return l.applied >= applied && (len(l.batches) == 0 || l.batches[0].Applied > applied) && !l.flushing
 	})
 }

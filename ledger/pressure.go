@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"time"
 
 	"xinqiao/exchange"
@@ -27,7 +28,7 @@ const (
 	maxPending      = 4096     // entries that wait for a frame
 	maxPendingBytes = 32 << 20 // of their bytes
 	maxUnflushed    = 20000    // leaves that are in memory alone
-	maxFlushLag     = 2 * time.Second
+	maxFlushLag     = flushEvery + 2*time.Second
 	// maxBehind is how many leaves a node that catches up takes before it has
 	// verified and flushed others; a leader refuses frames long before.
 	maxBehind = 2 * maxUnflushed
@@ -60,12 +61,15 @@ func (l *Ledger) pressed(e Entry) Pressure {
 	return ""
 }
 
-// admit reports why e may not join the queue now, as an error that is ErrBusy.
-func (l *Ledger) admit(e Entry, a *appending) error {
+// admit reports why the entries that a carries may not join the queue now, as an error that is ErrBusy.
+func (l *Ledger) admit(entries []Entry, a *appending) error {
+	var p Pressure
 	l.mu.RLock()
-	p := l.pressed(e)
+	for _, e := range entries {
+		p = cmp.Or(p, l.pressed(e))
+	}
 	l.mu.RUnlock()
-	size := int64(len(a.raw))
+	size := int64(a.size())
 	switch {
 	case p != "":
 	case l.pending.Add(size) > maxPendingBytes:

@@ -114,8 +114,7 @@ func (r *Rebuild) prove() error {
 	if root, err := r.l.tree.RootAt(r.head.Size); err != nil || root != r.head.Root {
 		return errors.Join(fmt.Errorf("%w: another root at size %d", ErrNotCosigned, r.head.Size), err)
 	}
-	voters := r.l.electorate()
-	_, err := checkpoint.Verify([]gm.Engine{r.l.cfg.Engine}, r.head, voters.keys, checkpoint.Quorum(voters.members))
+	_, err := r.l.electorate().verify(r.head, r.l.cfg.Engine)
 	r.proven = err == nil
 	return nil
 }

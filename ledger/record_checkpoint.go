@@ -64,7 +64,7 @@ func (l *Ledger) askAll(ctx context.Context, w Witnesses) (checkpoint.Note, erro
 	var asking sync.WaitGroup
 	for _, dept := range l.Members() {
 		asking.Go(func() {
-			if c := l.ask(ctx, w, dept, voters.keys[string(dept)], head); c != nil {
+			if c := l.ask(ctx, w, dept, voters, head); c != nil {
 				mu.Lock()
 				defer mu.Unlock()
 				note.Cosignatures = append(note.Cosignatures, *c)

@@ -138,8 +138,8 @@ func (w *world) cosignAllOf(t *testing.T, size uint64, renewed map[exchange.Dept
 		if err != nil {
 			t.Fatal(err)
 		}
-		if keys := w.leader().electorate().keys; keys[string(d)] != p.key || c.Name != string(d) {
-			t.Errorf("%s cosigns with %v, the others count %v", d, p.key, keys[string(d)])
+		if key, _ := w.leader().electorate().key(string(d)); key != p.key || c.Name != string(d) {
+			t.Errorf("%s cosigns with %v, the others count %v", d, p.key, key)
 		}
 	}
 }

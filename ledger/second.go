@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 )
 
 // maxDue is how many frames may wait for their second verdict here: a tenth of a
@@ -9,6 +10,31 @@ import (
 // the watermark waits, and with it whoever appends; were it higher, a busy machine would
 // refuse entries because the disk is behind (maxFlushLag) instead of slowing them down.
 const maxDue = 64
+
+// scrutiny says which nodes, besides the leader before it proposes, verify a frame with the second engine.
+type scrutiny struct {
+	everywhere bool // it has an entry that every node acts on
+	consents   bool // it has an authority record or a case, which only their provider decides by
+	provider   bool // this node is such a provider
+	chosen     bool // it has other entries, which one witness verifies
+}
+
+// scrutinyOf looks at the leaves of the frame that the first of items began.
+func scrutinyOf(items []newLeaf, self exchange.Dept) (need scrutiny) {
+	for _, item := range items {
+		switch e := item.entry; {
+		case item.leaf.Frame != items[0].leaf.Frame:
+			return need
+		case e.Kind == KindFact && e.Fact.Type.perDay():
+			need.consents, need.provider = true, need.provider || e.Fact.Provider == self
+		case e.Kind.controls():
+			need.everywhere = true
+		default:
+			need.chosen = true
+		}
+	}
+	return need
+}
 
 // due is a frame that the first engine accepts and whose second verdict this node
 // has to give.

@@ -43,6 +43,9 @@ func (l *Ledger) verifyLoop() {
 		if n > 0 {
 			l.mu.Lock()
 			l.verified = items[n-1].index + 1
+			if len(l.leaves) >= flushLeaves && !l.flushing {
+				l.flushNow.raise()
+			}
 			l.wake()
 			l.mu.Unlock()
 			changed = closed // there may be more
@@ -65,13 +68,10 @@ func (l *Ledger) unverified() []newLeaf {
 	return l.leaves[uint64(len(l.leaves))-(l.state.size-l.verified):]
 }
 
-// verifyFrame checks the certificate and signature of the frame that the first
-// of items began, and the cosignatures of a clock entry. Frames that carry facts,
-// a clock entry or an erasure pass both engines on every node,
-// others pass the second engine on the one node that the frame's hash chooses:
-// the second verdict costs a millisecond. There it is returned as due. What the
-// engines disagree about is counted; it is a failure for those, on which everything
-// rests, and makes any other frame disputed: its entries are never released or
+// verifyFrame checks the certificate and signature of the frame that the first of items began, and the cosignatures
+// of a clock entry. The second engine takes a millisecond, so scrutiny decides which nodes ask it. Where the
+// watermark need not wait for it, the second verdict is returned as due. A split verdict is counted. It is a failure
+// if decisions on this node rest on the frame, and makes any other frame disputed: its entries are never released or
 // handed on here.
 func (l *Ledger) verifyFrame(items []newLeaf) (*due, error) {
 	f := items[0].frame
@@ -88,22 +88,19 @@ func (l *Ledger) verifyFrame(items []newLeaf) (*due, error) {
 	case dept != string(f.Dept):
 		return fail(fmt.Errorf("certificate of %s names %s", f.Dept, dept))
 	}
-	controls := false
-	for _, item := range items {
-		if item.leaf.Frame != f.hash {
-			break
-		}
-		controls = controls || item.entry.Kind.controls()
-	}
+	need := scrutinyOf(items, l.cfg.Self)
 	if f.clock != nil {
 		if err := l.verifyClock(f.clock, items[0].leaf.At()); err != nil {
 			return fail(err)
 		}
 	}
 	msg := gm.Preimage(DomainFrame, f.record.Body)
-	first := !controls && l.vouched.signature(f.hash, f.Cert) || l.cfg.Engine.Verify(key, msg, f.record.Sig)
+	// CheckFrame has asked both engines about a frame with facts.
+	vouched := !need.everywhere && l.vouched.signature(f.hash, f.Cert)
+	controls := need.everywhere || need.provider && !vouched
+	first := vouched || l.cfg.Engine.Verify(key, msg, f.record.Sig)
 	if first && !controls {
-		if l.chosen(f.hash) {
+		if need.chosen && l.chosen(f.hash) {
 			return &due{items[0].index, f.parsedFrame, key}, nil
 		}
 		return nil, nil
@@ -116,7 +113,7 @@ func (l *Ledger) verifyFrame(items []newLeaf) (*due, error) {
 		return nil, nil
 	}
 	l.dispute(f.parsedFrame, first, second)
-	if controls {
+	if controls || need.consents && !first {
 		return fail(fmt.Errorf("frame %d of %s: the engines disagree about its signature", f.Seq, f.Dept))
 	}
 	return nil, nil
@@ -141,9 +138,11 @@ func (l *Ledger) reportSplit(f *parsedFrame, first, second bool) {
 }
 
 // chosen reports whether this node is the one that gives a frame its second
-// verdict: members in order of name, picked by the frame's hash.
+// verdict: witnesses in order of name, picked by the frame's hash.
 func (l *Ledger) chosen(hash gm.Digest) bool {
-	members := l.Members()
+	l.mu.RLock()
+	members := l.state.witnesses()
+	l.mu.RUnlock()
 	if len(members) == 0 {
 		return false
 	}
@@ -323,8 +322,11 @@ func (l *Ledger) Proof(ctx context.Context, index uint64) (exchange.LedgerProof,
 	if index >= l.Size() {
 		return p, ErrNotFound
 	}
-	if err := l.waitFor(ctx, func() bool { return l.cosigned.size > index && l.stats.Flushed > index }); err != nil {
+	if err := l.AwaitCheckpoint(ctx, index+1); err != nil {
 		return p, fmt.Errorf("no cosigned checkpoint covers the entry yet: %w", err)
+	}
+	if err := l.awaitStored(ctx, index+1); err != nil {
+		return p, fmt.Errorf("the entry is not on disk yet: %w", err)
 	}
 	size, note, err := l.Checkpoint()
 	if err != nil {

@@ -42,11 +42,11 @@ func (l *Ledger) CaughtUp(dept exchange.Dept) bool {
 	return member != nil && member.Active && l.witnesses[dept].size >= max(member.Version, l.cosigned.size)
 }
 
-// lagging lists the members whose cosignature the checkpoints have gone without
+// lagging lists the witnesses whose cosignature the checkpoints have gone without
 // for too long. An idle ledger has no new checkpoints, so nobody lags behind it.
 // The caller holds mu.
 func (l *Ledger) lagging() []exchange.Dept {
-	return slices.DeleteFunc(l.state.members(), func(dept exchange.Dept) bool {
+	return slices.DeleteFunc(l.state.witnesses(), func(dept exchange.Dept) bool {
 		seen := l.witnesses[dept].at
 		if seen.Before(l.opened) {
 			seen = l.opened

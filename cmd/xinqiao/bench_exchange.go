@@ -13,24 +13,28 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/bench"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/governance"
 )
 
 func newBenchExchange() *cobra.Command {
 	var dir, profile, profiles string
-	var seconds, clients, file, nodes int
+	var seconds, clients, file, nodes, witnesses int
 	var rate float64
 	cmd := &cobra.Command{
 		Use:   "exchange",
-		Short: "Measure end-to-end exchanges between six nodes",
-		Long: `Run the six demo departments as separate processes. One requests two fields of a marriage record
-from another, with a new consent for every ten requests. The cryptographic operations involved are
-then measured alone. --profile selects larger responses; --file adds a file transfer and reports
-both nodes' memory use.
+		Short: "Measure end-to-end exchanges between nodes",
+		Long: `Run the demo departments as separate processes. One requests two fields of a marriage record from
+another. The profile realistic opens a case and registers a consent for every request; the others
+reuse them for ten requests. The cryptographic operations involved are then measured alone.
+
+--rate sets sparse traffic, which costs more per exchange than saturation does. --nodes adds members
+that only replicate. --file adds a file transfer and reports both nodes' memory use.
 
 cpu_over_crypto_ratio is the CPU time of all nodes divided by that of their cryptography; 1 means
 no overhead.`,
-		Example: "  xinqiao bench exchange -o json",
-		Args:    usageArgs(cobra.NoArgs),
+		Example: `  xinqiao bench exchange -o json
+  xinqiao bench exchange --profile realistic --rate 2 --nodes 18`,
+		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case seconds < 1:
@@ -40,6 +44,9 @@ no overhead.`,
 			case nodes < len(demo.Departments()) || nodes > demo.MaxNodes:
 				return usageError(cmd, fmt.Errorf("--nodes %d: want %d to %d", nodes, len(demo.Departments()),
 					demo.MaxNodes))
+			case witnesses != 0 && witnesses < governance.MinWitnesses:
+				return usageError(cmd, fmt.Errorf("--witnesses %d: want at least %d, or 0 for all nodes", witnesses,
+					governance.MinWitnesses))
 			case rate != 0 && !(rate >= 0.1 && rate <= 100_000):
 				return usageError(cmd, fmt.Errorf("--rate %v: want 0.1 to 100000, or 0 for no limit", rate))
 			case file < 0 || file > exchange.MaxPart>>20:
@@ -58,7 +65,7 @@ no overhead.`,
 				return fmt.Errorf("create the benchmark directory: %w", err)
 			}
 			r, err := bench.Run(cmd.Context(), bench.Options{Dir: dir, Exe: exe, For: time.Duration(seconds) * time.Second, Clients: clients, Mix: mix, FileMiB: file, Profiles: profiles,
-				Nodes: nodes, Rate: rate,
+				Nodes: nodes, Witnesses: witnesses, Rate: rate,
 				Progress: func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }})
 			return reportBench(cmd, dir, r, err, printExchangeBench)
 		},
@@ -67,11 +74,12 @@ no overhead.`,
 	offerOutput(cmd)
 	flags.StringVar(&dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
 	flags.StringVar(&profile, "profile", "fields",
-		"workload: fields (two short ones), 10kb, or xroad (2 KB to 10 MB; use --clients 64 --seconds 90)")
+		"workload: fields, realistic, 10kb, or xroad (2 KB to 10 MB; use --clients 64 --seconds 90)")
 	flags.StringVar(&profiles, "pprof", "", "directory for each node's CPU and allocation profiles (go tool pprof)")
 	flags.IntVar(&seconds, "seconds", 20, "duration in seconds, at least 1")
 	flags.IntVar(&clients, "clients", 16, "number of concurrent clients, 1 to 1024")
 	flags.IntVar(&nodes, "nodes", len(demo.Departments()), "number of node processes, 6 to 99")
+	flags.IntVar(&witnesses, "witnesses", 7, "number of nodes that cosign checkpoints; 0 means all")
 	flags.Float64Var(&rate, "rate", 0, "exchanges per second (default: as many as the clients can make)")
 	flags.IntVar(&file, "file", 0, "also transfer a file of this size, in MiB")
 	return cmd
@@ -80,10 +88,12 @@ no overhead.`,
 func printExchangeBench(w io.Writer, r bench.Report) {
 	t := newColumnWriter(w)
 	line := func(name, form string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(form, args...)) }
-	line("exchanges", "%.0f/s from %d clients on %d cores, and a consent for ten of them", r.ExchangesPerSecond, r.Clients, r.Cores)
+	line("nodes", "%d, of which %d cosign", r.Nodes, r.Witnesses)
+	line("exchanges", "%.1f/s from %d clients on %d cores: %d with %d consents", r.ExchangesPerSecond, r.Clients,
+		r.Cores, r.Exchanges, r.Consents)
 	line("question to material", "%.1f ms median, %.1f ms at 99 %%", r.P50, r.P99)
 	line("one client", "%.1f ms median, %.1f ms at 99 %%; the entry takes %.1f ms of it on average", r.OneP50, r.OneP99, r.OneAppend)
-	line("CPU over cryptography", "%.1f: %.1f ms an exchange on all six nodes, of which its cryptography needs %.1f ms", r.CPUOverCrypto, r.CPUMillis, r.CryptoMillis)
+	line("CPU over cryptography", "%.1f: %.1f ms an exchange on all nodes, of which its cryptography needs %.1f ms", r.CPUOverCrypto, r.CPUMillis, r.CryptoMillis)
 	for _, name := range slices.Sorted(maps.Keys(r.Operations)) {
 		line("  "+name, "%.1f an exchange, %.4g µs each", r.Operations[name], r.Prices[name])
 	}

@@ -30,7 +30,7 @@ A signed change is bound to its snapshot. It has no effect if another change by 
 recorded first.`,
 	}
 	cmd.AddCommand(newMemberList(), newMemberAdmit(), newMemberSet(), newMemberWithdraw(), newMemberRecover(),
-		newMemberSubmit())
+		newMemberWitnesses(), newMemberSubmit())
 	return cmd
 }
 
@@ -73,6 +73,9 @@ func printMembers(cmd *cobra.Command, s governance.Standing) error {
 	state := map[bool]string{true: "in force", false: "withdrawn"}
 	for _, m := range s.Members {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n", m.Department, state[m.Active], state[m.CertActive], m.Vote, m.Raft, m.Peer, m.Version, m.Name)
+	}
+	if named := s.NamedWitnesses(); named != nil {
+		printf(cmd, w, "\nWitnesses: %s\n", joinDepts(named))
 	}
 	return w.Flush()
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -217,6 +218,10 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 			return usageError(cmd, err)
 		}
 	}
+	if named := s.NamedWitnesses(); next.Voter && named != nil && !slices.Contains(named, was.Department) {
+		return &hintError{fmt.Errorf("%s is not a witness, so it cannot vote", name),
+			"name it first with xinqiao member witnesses"}
+	}
 	if err := votersAfter(cmd, s, was.Department, next.Voter); err != nil {
 		return err
 	}
@@ -335,6 +340,9 @@ data until the authority sets new ones with xinqiao member set.`,
 			}
 			if !active {
 				return &hintError{fmt.Errorf("%s has no %s in force", args[0], t), "see xinqiao member list"}
+			}
+			if slices.Contains(s.NamedWitnesses(), was.Department) {
+				notef(cmd, "%s is a witness. Name another one in its place with xinqiao member witnesses.\n", args[0])
 			}
 			return f.sign(cmd, s, ledger.FactChange{Type: t, Key: args[0], Action: ledger.Withdraw})
 		},

@@ -19,14 +19,15 @@ import (
 
 // Options are the choices of a run.
 type Options struct {
-	Dir     string        // empty, and on the disk that is meant
-	Exe     string        // the xinqiao binary that the nodes run
-	For     time.Duration // of asking; starting the nodes and the prices come on top
-	Clients int           // that ask at once
-	Mix     Mix           // of what they ask for
-	Nodes   int           // 0 is the demo's six
-	Rate    float64       // exchanges per second; 0 is as many as the clients can make
-	FileMiB int           // of a file that is carried when that is done; 0 is none
+	Dir       string        // empty, and on the disk that is meant
+	Exe       string        // the xinqiao binary that the nodes run
+	For       time.Duration // of asking; starting the nodes and the prices come on top
+	Clients   int           // that ask at once
+	Mix       Mix           // of what they ask for
+	Nodes     int           // 0 is the demo's six
+	Witnesses int           // how many of the nodes cosign checkpoints; 0 is all
+	Rate      float64       // exchanges per second; 0 is as many as the clients can make
+	FileMiB   int           // of a file that is carried when that is done; 0 is none
 	// Profiles is a directory for profiles of each node's process while many clients ask;
 	// empty takes none.
 	Profiles string
@@ -47,6 +48,7 @@ type Report struct {
 	CPUOverCrypto      float64 `json:"cpu_over_crypto_ratio"` // of all nodes, with all clients
 
 	Nodes         int                `json:"nodes"`
+	Witnesses     int                `json:"witnesses"`
 	Rate          float64            `json:"rate"`                       // that was set; 0 is none
 	Verifications float64            `json:"verifications_per_exchange"` // on all nodes, by both engines
 	Profile       string             `json:"profile"`
@@ -79,7 +81,7 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 	if err != nil {
 		return r, err
 	}
-	network, err := demo.SetupCity(o.Dir, "auto", time.Now(), people.Sized(o.Mix.texts()), o.Nodes)
+	network, err := demo.SetupCity(o.Dir, "auto", time.Now(), people.Sized(o.Mix.texts()), o.Nodes, o.Witnesses)
 	if err != nil {
 		return r, err
 	}
@@ -155,6 +157,7 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 	r.OneAppend = alone.wait / max(1, alone.made) * 1e3
 	r.Errors += one.errors
 	r.Clients, r.Cores, r.Nodes, r.Rate = o.Clients, runtime.NumCPU(), o.Nodes, o.Rate
+	r.Witnesses = min(cmp.Or(o.Witnesses, o.Nodes), o.Nodes)
 	if r.FirstError = one.first; r.FirstError == "" {
 		r.FirstError = many.first
 	}

@@ -11,8 +11,8 @@ import (
 const MaxNodes = 99
 
 // SetupCity is SetupFor with more members, up to MaxNodes. Those beyond the demo's six hold no data: their nodes only
-// replicate and verify the ledger.
-func SetupCity(dir, engine string, now time.Time, people *Population, nodes int) (*Network, error) {
+// replicate and verify the ledger. If there are more members than witnesses, the first are named as witnesses.
+func SetupCity(dir, engine string, now time.Time, people *Population, nodes, witnesses int) (*Network, error) {
 	depts := Departments()
 	if nodes < len(depts) || nodes > MaxNodes {
 		return nil, fmt.Errorf("%d nodes: want %d to %d", nodes, len(depts), MaxNodes)
@@ -22,5 +22,9 @@ func SetupCity(dir, engine string, now time.Time, people *Population, nodes int)
 			Name: fmt.Sprintf("部门%02d", i), NameEN: fmt.Sprintf("Department %02d", i),
 			USCC: syntheticUSCC(fmt.Sprintf("11990100MB1A001%02d", i))})
 	}
-	return setup(dir, engine, founder{now: now, people: people, depts: depts})
+	f := founder{now: now, people: people, depts: depts}
+	for i := 0; witnesses < nodes && i < witnesses; i++ {
+		f.witnesses = append(f.witnesses, depts[i].Dept)
+	}
+	return setup(dir, engine, f)
 }

@@ -115,6 +115,7 @@ type founder struct {
 	now       time.Time
 	people    *Population
 	depts     []Department
+	witnesses []exchange.Dept // none means all
 	ca        *cert.CA
 	root      []byte
 	webCert   []byte
@@ -343,7 +344,7 @@ func (f *founder) found() error {
 		return err
 	}
 	founding := node.Founding{Origin: f.n.Origin, Root: f.root, Sign: f.authSign, Enc: f.authEnc,
-		Members: f.members, Baseline: bundle, Grants: grants, At: f.now}
+		Members: f.members, Witnesses: f.witnesses, Baseline: bundle, Grants: grants, At: f.now}
 	g, err := node.Found(f.engine, f.authority, founding)
 	if err != nil {
 		return err

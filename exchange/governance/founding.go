@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,6 +32,8 @@ type Charter struct {
 	Baseline string          `yaml:"baseline"` // the baseline rules, YAML
 	Members  []CharterMember `yaml:"members"`
 	Grants   []CharterGrant  `yaml:"grants"`
+	// Witnesses are the members that cosign checkpoints; none means all.
+	Witnesses []exchange.Dept `yaml:"witnesses"`
 }
 
 // CharterMember admits one department: as it stands here, or as the department has written
@@ -180,6 +183,11 @@ func (c Charter) founding(base string, now time.Time) (Founding, error) {
 		}
 		f.Grants = append(f.Grants, grant)
 	}
+	if f.Witnesses = c.Witnesses; len(f.Witnesses) > 0 {
+		if err := checkWitnesses(f.Witnesses, admitted); err != nil {
+			return f, fmt.Errorf("witnesses: %w", err)
+		}
+	}
 	return f, c.voters()
 }
 
@@ -237,11 +245,17 @@ func (g CharterGrant) grant() (authority.Grant, error) {
 // authority and the members' certificates.
 func (f Founding) WriteTrust(path string) error {
 	e := gm.Emmansun()
-	t := verify.Trust{Origin: f.Origin, Root: f.Root, Authority: verify.Fingerprint(e, f.Sign), Quorum: checkpoint.Quorum(len(f.Members))}
+	t := verify.Trust{Origin: f.Origin, Root: f.Root, Authority: verify.Fingerprint(e, f.Sign)}
 	for _, m := range f.Members {
-		t.Members = append(t.Members, verify.Member{Dept: m.Dept, Name: m.Member.Name,
-			Certificates: []string{verify.Fingerprint(e, m.Certs.Sign)}})
+		listed := verify.Member{Dept: m.Dept, Name: m.Member.Name,
+			Certificates: []string{verify.Fingerprint(e, m.Certs.Sign)}}
+		if len(f.Witnesses) == 0 || slices.Contains(f.Witnesses, m.Dept) {
+			t.Members = append(t.Members, listed)
+		} else {
+			t.Joined = append(t.Joined, listed)
+		}
 	}
+	t.Quorum = checkpoint.Quorum(len(t.Members))
 	b, err := t.Encode()
 	if err != nil {
 		return err

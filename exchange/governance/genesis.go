@@ -136,14 +136,15 @@ type Admission struct {
 
 // Founding is what the sharing authority decides before the first start.
 type Founding struct {
-	Origin   string
-	Root     []byte // DER
-	Sign     []byte // the authority's own certificates, DER
-	Enc      []byte
-	Members  []Admission
-	Baseline []byte // content of the baseline fact
-	Grants   []authority.Grant
-	At       time.Time
+	Origin    string
+	Root      []byte // DER
+	Sign      []byte // the authority's own certificates, DER
+	Enc       []byte
+	Members   []Admission
+	Witnesses []exchange.Dept // the members that cosign checkpoints; none means all
+	Baseline  []byte          // content of the baseline fact
+	Grants    []authority.Grant
+	At        time.Time
 }
 
 // Found signs the genesis of a new ledger as the authority.
@@ -169,6 +170,9 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 	for _, feature := range ledger.Features() {
 		changes = append(changes, feature.Enable())
 	}
+	if len(f.Witnesses) > 0 {
+		changes = append(changes, ledger.NameWitnesses(f.Witnesses, 0))
+	}
 	entries := make([][]byte, 0, len(changes))
 	for i := range changes {
 		id, err := ledger.NewID()
@@ -182,13 +186,34 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 		}
 		entries = append(entries, b)
 	}
-	frame, err := ledger.NewFrame(e, s, f.Origin, exchange.Authority, e.Sum(f.Sign), 1, gm.Digest{}, entries)
-	if err != nil {
+	var err error
+	if g.Frames, err = f.frames(e, s, entries); err != nil {
 		return g, err
 	}
-	g.Frames = [][]byte{frame}
 	_, err = g.Verify(f.At)
 	return g, err
+}
+
+// frames signs the entries of a genesis, in as many frames as they need.
+func (f Founding) frames(e gm.Engine, s ledger.Signer, entries [][]byte) (frames [][]byte, err error) {
+	var prev gm.Digest
+	for len(entries) > 0 {
+		n := 0
+		for size := 0; n < min(len(entries), ledger.MaxFrameEntries) && size < ledger.MaxFrame/2; n++ {
+			size += len(entries[n])
+		}
+		seq := uint64(len(frames) + 1)
+		raw, err := ledger.NewFrame(e, s, f.Origin, exchange.Authority, e.Sum(f.Sign), seq, prev, entries[:n])
+		if err != nil {
+			return nil, err
+		}
+		var frame ledger.Frame
+		if err := canon.Unmarshal(raw, &frame); err != nil {
+			return nil, err
+		}
+		frames, entries, prev = append(frames, raw), entries[n:], ledger.FrameHash(e, frame.Body, frame.Sig)
+	}
+	return frames, nil
 }
 
 // Membership is who belongs to the ledger by the authority's signed word, as others have

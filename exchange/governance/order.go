@@ -48,6 +48,8 @@ type Standing struct {
 	Node      StandingNode       `json:"node"` // that gives it
 	// Features are the enabled ledger features.
 	Features []ledger.Feature `json:"features,omitempty"`
+	// Witnesses is there once the sharing authority has named any.
+	Witnesses *StandingWitnesses `json:"witnesses,omitempty"`
 }
 
 // StandingMember is one department as the ledger has it.

@@ -60,7 +60,7 @@ func (n *Node) openWeb(ctx context.Context) error {
 	pages, err := console.New(n.extensions.consoleConfig(console.Config{Self: h.Config.Department,
 		Population: h.Config.Population, Ledger: n.query.Reader(exchange.ByOfficer), Audit: auditor, State: state,
 		Login: n.codes, Role: n.roleOf,
-		Engines: []gm.Engine{h.ID.Engine, h.ID.Second}, Members: n.memberKeys, Explain: n.explain,
+		Engines: []gm.Engine{h.ID.Engine, h.ID.Second}, Members: n.witnessKeys, Explain: n.explain,
 		Name: n.departmentName, Purpose: n.purposeName, Catalogue: n.broker, Clock: h.Clock, Log: h.Log,
 		Observe: n.metrics.observeRequest}))
 	if err != nil {
@@ -131,12 +131,13 @@ func (n *Node) explain(code exchange.Code, tag string) (text, article, remedy st
 	return policy.Explain(law, code, tag)
 }
 
-// memberKeys returns the signing keys with which members cosign.
-func (n *Node) memberKeys(ctx context.Context) (map[string]gm.PublicKey, error) {
+// witnessKeys returns the signing keys of the witnesses.
+func (n *Node) witnessKeys(ctx context.Context) (map[string]gm.PublicKey, error) {
 	keys := map[string]gm.PublicKey{}
 	err := n.host.Ledger.Read(ctx, func(v *ledger.View) error {
-		for _, f := range v.All(ledger.FactCert) {
-			if m := v.Fact(ledger.FactMember, f.Key); !m.In(v.Now()) || !f.In(v.Now()) {
+		for _, witness := range v.Witnesses() {
+			f := v.Fact(ledger.FactCert, string(witness))
+			if m := v.Fact(ledger.FactMember, string(witness)); !m.In(v.Now()) || !f.In(v.Now()) {
 				continue
 			}
 			certs, err := ledger.DecodeCerts(f.Content)

@@ -146,6 +146,13 @@ func (c *Client) Cosign(ctx context.Context, dept exchange.Dept, size uint64, ro
 	return checkpoint.Cosignature{Name: s.Name, Time: time.Unix(s.Time, 0).UTC(), Sig: s.Sig, KeyHash: s.KeyHash}, nil
 }
 
+// RequestRound asks the leader for a checkpoint of at least size leaves, and returns when the leader has one. The
+// route needs ledger.FeatureRounds.
+func (c *Client) RequestRound(ctx context.Context, leader exchange.Dept, size uint64) error {
+	_, err := c.call(ctx, "peer.RequestRound", leader, pathRound, canon.MustMarshal(size))
+	return err
+}
+
 // Publish hands dept's node a cosigned checkpoint.
 func (c *Client) Publish(ctx context.Context, dept exchange.Dept, note []byte) error {
 	_, err := c.call(ctx, "peer.Publish", dept, pathCheckpoint, canon.MustMarshal(published{Note: note}))

@@ -91,6 +91,8 @@ type ServerConfig struct {
 	Emergencies Emergencies
 	Joint       Joint
 	Watches     Watches
+	// Round blocks until this node has a checkpoint of at least size leaves.
+	Round func(ctx context.Context, size uint64) error
 	// Notes returns the checkpoints that dept should know of: the newest one, and the
 	// newest that dept itself has cosigned.
 	Notes func(dept exchange.Dept) [][]byte
@@ -288,6 +290,12 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 			return nil, malformed(err)
 		}
 		return nil, s.cfg.Witness.Accept(ctx, p.Note)
+	case path == pathRound && s.cfg.Round != nil:
+		var size uint64
+		if err := canon.Unmarshal(body, &size); err != nil {
+			return nil, malformed(err)
+		}
+		return nil, s.cfg.Round(ctx, size)
 	case path == pathHeads && s.cfg.Witness != nil:
 		return canon.Marshal(known{Notes: s.cfg.Witness.Heads()})
 	case path == pathMembers && s.cfg.Members != nil:

@@ -29,6 +29,7 @@ const (
 	pathEmergency  = "/peer/v1/emergency"
 	pathJoint      = "/peer/v1/joint"
 	pathWatch      = "/peer/v1/watch"
+	pathRound      = "/peer/v1/round"
 )
 
 const contentType = "application/cbor"
@@ -58,7 +59,7 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxAsk, maxReply, 30 * time.Second}, true
 	case pathFrame:
 		return limits{maxFrame, maxSmall, 5 * time.Second}, true
-	case pathCosign:
+	case pathCosign, pathRound:
 		return limits{maxSmall, maxSmall, 3 * time.Second}, true
 	case pathCheckpoint:
 		return limits{maxCheckpoint, maxSmall, 5 * time.Second}, true

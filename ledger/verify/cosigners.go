@@ -11,7 +11,7 @@ import (
 	"xinqiao/ledger/checkpoint"
 )
 
-// A change is a committed entry that sets or withdraws a membership or a department's certificates.
+// A change is a committed entry that sets or withdraws a membership, a department's certificates or the witnesses.
 type change struct {
 	index  uint64
 	author exchange.Dept
@@ -28,7 +28,8 @@ type certPool map[string]Certificate
 // changeOf returns the change that a leaf makes, if any, without its signer. It adds the certificates to the pool.
 func (pool certPool) changeOf(e gm.Engine, r ledger.Recorded) (c change, ok bool) {
 	f := r.Entry.Fact
-	if f == nil || r.Leaf.Result != ledger.Committed || f.Type != ledger.FactMember && f.Type != ledger.FactCert {
+	if f == nil || r.Leaf.Result != ledger.Committed ||
+		f.Type != ledger.FactMember && f.Type != ledger.FactCert && f.Type != ledger.FactWitnesses {
 		return c, false
 	}
 	c = change{index: r.Index, author: r.Entry.Author, fact: f}
@@ -47,7 +48,8 @@ func (pool certPool) changeOf(e gm.Engine, r ledger.Recorded) (c change, ok bool
 type cosignerSet struct {
 	members map[exchange.Dept]bool
 	certs   map[exchange.Dept][]string
-	quorum  int // zero means checkpoint.Quorum of the members
+	named   []exchange.Dept // as witnesses
+	quorum  int             // zero means checkpoint.Quorum of the witnesses
 }
 
 func newCosignerSet() cosignerSet {
@@ -65,11 +67,13 @@ func (t Trust) cosigners() cosignerSet {
 }
 
 func (s cosignerSet) clone() cosignerSet {
-	return cosignerSet{maps.Clone(s.members), maps.Clone(s.certs), s.quorum}
+	return cosignerSet{maps.Clone(s.members), maps.Clone(s.certs), s.named, s.quorum}
 }
 
-func (s cosignerSet) apply(c change) {
+func (s *cosignerSet) apply(c change) {
 	switch {
+	case c.fact.Type == ledger.FactWitnesses:
+		s.named, _ = ledger.DecodeWitnesses(c.fact.Content) // a withdrawal names none
 	case c.fact.Type == ledger.FactCert:
 		s.certs[c.dept()] = c.certs
 	case c.fact.Action == ledger.Set:
@@ -89,10 +93,11 @@ func (s cosignerSet) approves(n checkpoint.Note, later []change, valid func(chec
 			certs[c.author] = slices.Concat(c.certs, certs[c.author])
 		}
 	}
+	witnesses := ledger.WitnessesAmong(slices.Collect(maps.Keys(s.members)), s.named)
 	cosigned := map[exchange.Dept]bool{}
 	for _, c := range n.Cosignatures {
 		dept := exchange.Dept(c.Name)
-		if s.members[dept] && !cosigned[dept] &&
+		if slices.Contains(witnesses, dept) && !cosigned[dept] &&
 			slices.ContainsFunc(certs[dept], func(f string) bool { return valid(c, f) }) {
 			cosigned[dept] = true
 		}
@@ -100,5 +105,5 @@ func (s cosignerSet) approves(n checkpoint.Note, later []change, valid func(chec
 	if s.quorum > 0 {
 		return len(cosigned) >= s.quorum
 	}
-	return len(cosigned) >= checkpoint.Quorum(len(s.members))
+	return len(cosigned) >= checkpoint.Quorum(len(witnesses))
 }

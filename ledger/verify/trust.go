@@ -32,7 +32,8 @@ type Trust struct {
 	Authority string   `json:"authority"` // fingerprint (SM3, hexadecimal) of the authority's signing certificate
 	Members   []Member `json:"members"`
 	Quorum    int      `json:"quorum"` // departments that must have cosigned a tree head
-	// Joined are members that were admitted later. Their signatures are valid, but do not count towards Quorum.
+	// Joined are members that were admitted later or are not witnesses. Their signatures are valid, but do not count
+	// towards Quorum.
 	Joined []Member `json:"joined,omitempty"`
 }
 

@@ -104,23 +104,32 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 			return exchange.AuthorityInfo{}, err
 		}
 	}
-	if err := m.OpenCase(ctx, c.Case, c.Provider, c.Subject); err != nil {
+	m.party.Crash("register-before-append")
+	if err := m.appendRegistered(ctx, op, c, r); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
-	m.party.Crash("register-before-append")
+	return m.Status(ctx, r.Key)
+}
+
+// appendRegistered opens the case and appends a registration's entries. A record follows its First in a frame of its
+// own, because it must not stand if the ledger refuses that.
+func (m *Manager) appendRegistered(ctx context.Context, op string, c exchange.Covered, r registered) error {
+	if len(r.Entry) == 0 {
+		return m.OpenCase(ctx, c.Case, c.Provider, c.Subject)
+	}
 	for _, raw := range [][]byte{r.First, r.Entry} {
 		if len(raw) == 0 {
 			continue
 		}
 		entry, err := ledger.DecodeEntry(raw)
-		if err != nil {
-			return exchange.AuthorityInfo{}, err
+		if err == nil {
+			err = m.appendInCase(ctx, op, c.Case, c.Provider, c.Subject, entry)
 		}
-		if err := m.party.Append(ctx, op, entry); err != nil {
-			return exchange.AuthorityInfo{}, err
+		if err != nil {
+			return err
 		}
 	}
-	return m.Status(ctx, r.Key)
+	return nil
 }
 
 // recordReserve keeps this node clear of the ledger's own limit: what the ledger has refused

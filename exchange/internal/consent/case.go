@@ -2,6 +2,7 @@ package consent
 
 import (
 	"context"
+	"sync"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -33,12 +34,19 @@ func (m *Manager) caseNames(c exchange.Case, holder exchange.Dept, s exchange.Su
 
 // OpenCase opens the case about a subject towards holder, once.
 func (m *Manager) OpenCase(ctx context.Context, c exchange.Case, holder exchange.Dept, s exchange.Subject) error {
+	return m.appendInCase(ctx, "broker.openCase", c, holder, s)
+}
+
+// appendInCase appends entries. If their case is not open yet, the same frame opens it.
+func (m *Manager) appendInCase(ctx context.Context, op string, c exchange.Case, holder exchange.Dept,
+	s exchange.Subject, entries ...ledger.Entry) error {
 	names, err := m.caseNames(c, holder, s)
 	if err != nil {
 		return err
 	}
 	name := names[0]
-	defer m.party.DB.Lock(string(name))()
+	unlock := sync.OnceFunc(m.party.DB.Lock(string(name)))
+	defer unlock()
 	rec, known, err := m.cases.Get(name)
 	if err != nil {
 		return err
@@ -61,14 +69,19 @@ func (m *Manager) OpenCase(ctx context.Context, c exchange.Case, holder exchange
 			return err
 		}
 	}
-	if f, err := m.party.Fact(ctx, ledger.FactCase, rec.Key); err != nil || f != nil {
+	f, err := m.party.Fact(ctx, ledger.FactCase, rec.Key)
+	if err != nil {
 		return err
+	}
+	if f != nil {
+		unlock()
+		return m.party.Append(ctx, op, entries...)
 	}
 	entry, err := ledger.DecodeEntry(rec.Entry)
 	if err != nil {
 		return err
 	}
-	return m.party.Append(ctx, "broker.openCase", entry)
+	return m.party.Append(ctx, op, append([]ledger.Entry{entry}, entries...)...)
 }
 
 // CloseCase withdraws the case about a subject towards holder, if it is open. No response in it can be read again.

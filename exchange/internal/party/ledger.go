@@ -25,15 +25,17 @@ func (p *Party) EncodedFactEntry(c ledger.FactChange) ([]byte, error) {
 	return entry.Encode()
 }
 
-// Append has the entry committed, and says why when the ledger refuses it.
-func (p *Party) Append(ctx context.Context, op string, e ledger.Entry) error {
-	placed, err := p.Ledger.Append(ctx, e)
+// Append has the entries committed in one frame, and says why when the ledger refuses one.
+func (p *Party) Append(ctx context.Context, op string, entries ...ledger.Entry) error {
+	all, err := p.Ledger.AppendAll(ctx, entries...)
 	if err != nil {
 		return LedgerError(op, err)
 	}
-	if placed.Result != ledger.Committed {
-		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
-			Msg: "the ledger refused the change: " + placed.Slot.String(), Hint: "read the current state and retry"}
+	for _, placed := range all {
+		if placed.Result != ledger.Committed {
+			return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
+				Msg: "the ledger refused the change: " + placed.Slot.String(), Hint: "read the current state and retry"}
+		}
 	}
 	return nil
 }

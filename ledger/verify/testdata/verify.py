@@ -332,7 +332,7 @@ NUMBER, COUNT, CODE = below(64), below(32), below(8)
 
 ACCESS = {1: DEPT, 2: DEPT, 3: matching("[a-z][a-z0-9_-]{0,63}"), 4: among(1, 2, 3), 5: many(slot, 13, 13), 6: HASH, 7: HASH,
           8: HASH, 9: ID, 10: ID, 11: CODE, 12: matching(r"\d{4}-(0[1-9]|1[0-2])"), 13: ID}
-FACT = {1: among(*range(1, 24)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
+FACT = {1: among(*range(1, 25)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
         8: Opt(COUNT), 9: Opt(blob), 10: HASH, 11: Opt(NUMBER), 12: Opt(NUMBER)}
 ENTRY = {1: among("SM-1"), 2: among(*range(1, 9)), 3: ID, 4: DEPT, 5: integer,
          6: Opt(ACCESS),
@@ -405,6 +405,7 @@ def check_fact(fact, _):
         key = key[:-5]
     conform(key, matching("[0-9a-f]{32}") if shared else DEPT)
     must(kind not in (1, 12) or key == "authority", "a baseline or recovery that is not the authority's")
+    must(kind != 24 or key == "authority" and not fact.keys() & {6, 7}, "witnesses with another key or a validity")
     must(kind != 20 or fact == {1: 20, 2: key, 3: 1, 10: ZERO}, "a feature that is withdrawn or has more than a name")
     must(kind != 22 or fact[10] != ZERO and not fact.keys() & {6, 7, 8, 12}, "a verdict that is not just a commitment")
     must(kind not in (4, 17) or key != "authority", "the authority as a member")
@@ -418,6 +419,9 @@ def check_fact(fact, _):
         must(kind == 9 and struck and len(struck) % 32 == 0 and not fact.keys() & {6, 7, 8, 12}, "a strike out of anything but a roster, or of no digests")
     elif kind == 5:
         must(read(fact.get(9), CERTIFICATES)[1], "no signing certificate")
+    elif kind == 24:
+        named = read(fact.get(9), many(DEPT, 1))
+        must(named == sorted(set(named)) and "authority" not in named, "the named witnesses")
     elif kind == 12:
         r = read(fact.get(9), RECOVERY)
         must(r[6] == sorted(set(r[6])) and r[1] not in r[6] and "authority" not in r[6] + [r[1]], "the lost voters")
@@ -1165,7 +1169,7 @@ class History:
         must(begins == (3 in part), "a frame is missing or repeated")
         if begins:
             self.frame = Frame("membership.bin", part[3])
-        fact = entry[8] if leaf[5] == 1 and entry[2] == 3 and entry[8][1] in (4, 5) else None
+        fact = entry[8] if leaf[5] == 1 and entry[2] == 3 and entry[8][1] in (4, 5, 24) else None
         if fact and (fact[1], fact[3]) == (5, 1):
             certs = read(fact[9], CERTIFICATES)
             self.chains |= {sm3(pair[1] or b""): pair[1] or b"" for pair in [certs] + certs.get(3, [])}
@@ -1201,15 +1205,19 @@ class History:
     def approve(self):
         members, certs, unseen, pending = set(), {}, set(self.trust.members), list(self.changes)
         pinned = {dept: set(self.trust.pinned[dept]) for dept in self.trust.members}
+        named = set()
         for note in self.notes + [self.head]:
-            n = len(members)
-            approved = not unseen and n and self.count(note, members, certs, pending) > (n + (n - 1) // 3) // 2
+            witnesses = members & named or members
+            n = len(witnesses)
+            approved = not unseen and n and self.count(note, witnesses, certs, pending) > (n + (n - 1) // 3) // 2
             approved = approved or self.count(note, self.trust.members, pinned, self.changes) >= self.trust.quorum
             while approved and pending and pending[0][0] < note.size:
                 _, _, _, fact, listed = pending.pop(0)
                 if fact[1] == 5:
                     certs[fact[2]] = listed
                     unseen -= {fact[2]} if listed & pinned.get(fact[2], set()) else set()
+                elif fact[1] == 24:
+                    named = set(cbor(fact[9])) if fact[3] == 1 else set()
                 else:
                     (members.add if fact[3] == 1 else members.discard)(fact[2])
         must(approved, "the earlier members have not cosigned it")
@@ -1560,7 +1568,7 @@ def ticket_digest(p):
 
 # --- The report for people [8.1] ---------------------------------------------------------------------------------------
 
-FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters".split()
+FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses".split()
 FACTS = dict(enumerate(FACTS, 1))
 SLOTS = dict(enumerate("baseline holder_rules requester_rules holder_member requester_member holder_cert requester_cert grant "
                        "authority case roster status review".split(), 1))

@@ -73,7 +73,7 @@ func (c *Cluster) Open(ctx context.Context) error {
 func (c *Cluster) PeerConfig() peer.ServerConfig {
 	h := c.host
 	return peer.ServerConfig{Appender: c.Replica, Witness: witness{c}, Archive: h.Ledger, Notes: h.Ledger.Notes,
-		Status: c.status, Members: h.SignedMembers, PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
+		Round: c.round, Status: c.status, Members: h.SignedMembers, PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
 }
 
 // Run publishes and compares checkpoints and follows the membership, until ctx ends.
@@ -82,6 +82,7 @@ func (c *Cluster) Run(ctx context.Context) {
 	mayPublish := func() bool { return c.Replica.IsLeader() && c.signedVoters() == nil }
 	var wg sync.WaitGroup
 	wg.Go(func() { h.Ledger.PublishLoop(ctx, h.Peers, mayPublish) })
+	wg.Go(func() { h.Ledger.RequestLoop(ctx, c.requestRound) })
 	wg.Go(func() { h.Ledger.CompareLoop(ctx, h.Peers) })
 	wg.Go(func() { c.recheckLoop(ctx) })
 	wg.Go(func() { jobs.Every(ctx, h.Log, meetEvery, "failed to discover members", c.discover) })

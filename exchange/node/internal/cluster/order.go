@@ -30,6 +30,12 @@ func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 		if f := v.Fact(ledger.FactRecovery, string(exchange.Authority)); f != nil {
 			s.Recovery = f.Version
 		}
+		if f := v.Fact(ledger.FactWitnesses, string(exchange.Authority)); f != nil {
+			s.Witnesses = &governance.StandingWitnesses{Version: f.Version}
+			if f.Active {
+				s.Witnesses.Named, _ = ledger.DecodeWitnesses(f.Content) // the ledger has checked the content
+			}
+		}
 		s.Features = nil
 		for _, f := range v.All(ledger.FactFeature) {
 			s.Features = append(s.Features, ledger.Feature(f.Key))

@@ -64,6 +64,20 @@ func (w witness) Accept(ctx context.Context, note []byte) error {
 
 func (w witness) Heads() [][]byte { return w.cluster.host.Ledger.Heads() }
 
+// requestRound asks the leader for a checkpoint. The leader's own PublishLoop needs no request.
+func (c *Cluster) requestRound(ctx context.Context, size uint64) error {
+	leader := c.Replica.Leader()
+	if leader == "" || leader == c.host.Config.Department {
+		return nil
+	}
+	return c.host.Peers.RequestRound(ctx, leader, size)
+}
+
+// round serves another node's requestRound.
+func (c *Cluster) round(ctx context.Context, size uint64) error {
+	return headError("node.Round", c.host.Ledger.AwaitCheckpoint(ctx, size))
+}
+
 // headError tells a peer what its tree head lacks. Whatever a peer sends is no
 // internal error of this node, or one peer could fill this node's log with
 // warnings.

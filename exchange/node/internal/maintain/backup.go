@@ -197,24 +197,31 @@ func WriteBackup(ctx context.Context, h *host.Host, r admin.BackupRequest, w io.
 	return s, errors.Join(err, sealer.Close())
 }
 
-// flushedWithin bounds how long a backup waits until the ledger has on disk what a
-// quorum has cosigned; it takes some 200 ms where anything writes.
-const flushedWithin = 3 * time.Second
+// A backup of a running node waits this long for a checkpoint over the newest entries, and then for the disk. It goes
+// on without either: a node that has no quorum or has halted must still be saved.
+const (
+	cosignedWithin = time.Second
+	flushedWithin  = 3 * time.Second
+)
 
 // choosePosition chooses the moment: the newest checkpoint has to be covered, or it would
 // prove nothing. A node that was killed may have its last leaves in the raft log alone.
 func choosePosition(ctx context.Context, h *host.Host) (at backupPosition, err error) {
-	size, note, err := h.Store.Checkpoint()
+	if h.Ledger != nil {
+		wait, cancel := context.WithTimeout(ctx, cosignedWithin)
+		_ = h.Ledger.AwaitCheckpoint(wait, h.Ledger.Size())
+		cancel()
+	}
+	_, note, err := h.Store.Checkpoint()
 	if err != nil {
 		return at, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, flushedWithin)
-	defer cancel()
-	p, err := h.Store.Position()
-	for err == nil && p.Leaves < size && h.Ledger != nil && ctx.Err() == nil {
-		host.Sleep(ctx, 10*time.Millisecond)
-		p, err = h.Store.Position()
+	if h.Ledger != nil {
+		wait, cancel := context.WithTimeout(ctx, flushedWithin)
+		_ = h.Ledger.AwaitFlushed(wait, h.Ledger.AppliedIndex())
+		cancel()
 	}
+	p, err := h.Store.Position()
 	if err == nil && p.Leaves == 0 {
 		err = ErrNoLedger
 	}

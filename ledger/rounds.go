@@ -1,0 +1,99 @@
+package ledger
+
+import (
+	"context"
+	"time"
+)
+
+const (
+	// roundEvery is the time between two rounds of cosigning while nobody waits for a checkpoint. Without
+	// FeatureRounds it is publishEvery, because older nodes cannot request a round.
+	roundEvery = time.Second
+	// publishRest is the longest rest between two rounds of cosigning.
+	publishRest = 500 * time.Millisecond
+)
+
+// A signal wakes one loop. Signals that are raised before the loop looks count as one.
+type signal chan struct{}
+
+func newSignal() signal { return make(signal, 1) }
+
+func (s signal) raise() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+// restAfter does a round of cosigning and returns how long the next one waits for its turn. A
+// round has every node sign, verify and write. Where nodes are so busy that it takes long, rounds
+// at any price would take up most of what is left for the entries that they are about.
+func restAfter(round func()) time.Duration {
+	began := time.Now() // a duration is measured, not a time told
+	round()
+	took := time.Since(began)
+	return max(publishEvery-took, min(2*took, publishRest))
+}
+
+// awaitRound rests, and then waits until a round is due or somebody needs one. It reports false when ctx has ended.
+func (l *Ledger) awaitRound(ctx context.Context, rest time.Duration) bool {
+	pause(ctx.Done(), rest)
+	if !l.Enabled(FeatureRounds) {
+		return ctx.Err() == nil
+	}
+	due := time.NewTimer(roundEvery - rest)
+	defer due.Stop()
+	for l.wantedSize() == 0 && !l.wantsClock() {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-due.C:
+			return true
+		case <-l.publishNow:
+		}
+	}
+	return ctx.Err() == nil
+}
+
+// wantedSize returns the size of the checkpoint that somebody on this node has waited for in vain, or 0.
+func (l *Ledger) wantedSize() uint64 {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	if l.wanted <= l.cosigned.size {
+		return 0
+	}
+	return l.wanted
+}
+
+// AwaitCheckpoint blocks until a cosigned checkpoint has size leaves or ctx ends. It has the leader start a round
+// at once, instead of when the next one is due.
+func (l *Ledger) AwaitCheckpoint(ctx context.Context, size uint64) error {
+	if err := l.waitFor(ctx, func() bool { return max(l.settled(), l.cosigned.size) >= size }); err != nil {
+		return err
+	}
+	l.mu.Lock()
+	if size > max(l.wanted, l.cosigned.size) {
+		l.wanted = size
+		l.publishNow.raise()
+		l.requestNow.raise()
+	}
+	l.mu.Unlock()
+	return l.waitFor(ctx, func() bool { return l.cosigned.size >= size })
+}
+
+// RequestLoop calls request whenever somebody on this node waits for a checkpoint, until ctx ends. request has the
+// leader call AwaitCheckpoint. If it fails, the checkpoint comes with the next regular round.
+func (l *Ledger) RequestLoop(ctx context.Context, request func(ctx context.Context, size uint64) error) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-l.requestNow:
+		}
+		if size := l.wantedSize(); size > 0 && l.Enabled(FeatureRounds) {
+			if err := request(ctx, size); err != nil {
+				l.cfg.Log.Debug("failed to request a checkpoint", "size", size, "err", err)
+			}
+		}
+	}
+}
