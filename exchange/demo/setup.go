@@ -89,12 +89,16 @@ func Setup(dir, engine string, now time.Time) (*Network, error) {
 
 // SetupFor is Setup with other people, or other records of them. It leaves the matters unsigned.
 func SetupFor(dir, engine string, now time.Time, people *Population) (*Network, error) {
+	return setup(dir, engine, founder{now: now, people: people, depts: Departments()})
+}
+
+func setup(dir, engine string, f founder) (*Network, error) {
 	e, _, err := gm.ByName(engine)
 	if err != nil {
 		return nil, err
 	}
 	n := &Network{Dir: dir, Origin: "demo.xinqiao.example/ledger"}
-	f := founder{n: n, engine: e, name: engine, now: now, people: people}
+	f.n, f.engine, f.name = n, e, engine
 	for _, step := range []func() error{f.makeCA, f.makeAuthority, f.makeCitizens, f.makeSites, f.found} {
 		if err := step(); err != nil {
 			return nil, fmt.Errorf("set up the demo network: %w", err)
@@ -110,6 +114,8 @@ type founder struct {
 	name      string
 	now       time.Time
 	people    *Population
+	depts     []Department
+	witnesses []exchange.Dept // none means all
 	ca        *cert.CA
 	root      []byte
 	webCert   []byte
@@ -198,7 +204,7 @@ func (f *founder) makeAuthority() (err error) {
 
 // makeSites makes every department's directory, two at a time.
 func (f *founder) makeSites() (err error) {
-	depts := Departments()
+	depts := f.depts
 	if f.n.ports, err = loopback.Claim(3 * len(depts)); err != nil {
 		return err
 	}
@@ -338,7 +344,7 @@ func (f *founder) found() error {
 		return err
 	}
 	founding := node.Founding{Origin: f.n.Origin, Root: f.root, Sign: f.authSign, Enc: f.authEnc,
-		Members: f.members, Baseline: bundle, Grants: grants, At: f.now}
+		Members: f.members, Witnesses: f.witnesses, Baseline: bundle, Grants: grants, At: f.now}
 	g, err := node.Found(f.engine, f.authority, founding)
 	if err != nil {
 		return err
