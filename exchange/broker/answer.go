@@ -219,7 +219,7 @@ func (b *Broker) keep(key []byte, p prepared, d draft) error {
 		if err != nil {
 			return err
 		}
-		changes = append(append(changes, b.retainedUntil(p.entry, d.retain)), files...)
+		changes = slices.Concat(changes, b.retention.start(p.entry, d.retain), files)
 	}
 	if err := b.db.Commit(changes...); err != nil {
 		return fmt.Errorf("store the prepared response: %w", err)

@@ -447,11 +447,10 @@ func (b *Broker) keepAnswer(ctx context.Context, to caller, q request, entry led
 			return err
 		}
 		if answer.Outcome == exchange.Allowed {
-			changes = append(changes, b.retainedUntil(entry, answer.Retain))
+			changes = append(changes, b.retention.start(entry, answer.Retain)...)
 		}
 		for _, l := range answer.licences() {
-			changes = append(changes,
-				b.tables.held.Set(heldKey(&l, q.ID), canon.MustMarshal(held{answer.Holder, l.ValidTo})))
+			changes = append(changes, b.lapses.hold(answer.Holder, l, q.ID)...)
 		}
 		changes = append(append(changes, owed...), b.queues.acks.Enqueue(party.BodyKey(entry.Author, entry.ID), entry.Author))
 	}

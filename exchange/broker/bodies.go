@@ -7,7 +7,6 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/jobs"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
@@ -65,13 +64,28 @@ func (b *Broker) opened(author exchange.Dept, entry ledger.ID, d ledger.Body) {
 		Signed: d.Signed, Subject: d.Subject, Rule: d.Rule, Reasons: d.Reasons, Request: d.Request})
 }
 
-// ackEvery bounds how long an opened answer waits for its acknowledgement.
-const ackEvery = 500 * time.Millisecond
+// Every node verifies and stores each acknowledgement entry, so a steady flow of responses gets one round of them per
+// ackPause, unless a batch fills up sooner. After a quiet time, ackBurst rounds follow each other within ackEvery.
+const (
+	ackEvery = 500 * time.Millisecond
+	ackPause = 5 * time.Second
+	ackBurst = 5
+	ackBatch = 256
+)
 
 // AcknowledgeLoop appends, in batches, that this department has opened answers,
 // until ctx ends. What is not appended stays queued.
 func (b *Broker) AcknowledgeLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, ackEvery, "acknowledgements wait", b.acknowledge)
+	var rested time.Time // when the rounds so far would have ended at the steady rate
+	b.queues.acks.Every(ctx, b.cfg.Log, ackEvery, "acknowledgements wait", func(ctx context.Context) error {
+		now := time.Now() // measures a duration, so it ignores the node's clock
+		if rested.Sub(now) <= (ackBurst-1)*ackPause {
+			rested = party.Later(rested, now).Add(ackPause)
+		} else if waiting, err := b.queues.acks.Len(); err != nil || waiting < ackBatch {
+			return err
+		}
+		return b.acknowledge(ctx)
+	})
 }
 
 func (b *Broker) acknowledge(ctx context.Context) error {

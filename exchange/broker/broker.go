@@ -113,7 +113,10 @@ type Broker struct {
 	db     *records.DB
 	tables tables
 	queues queues
-	expiry *expiry
+
+	expiry    *expiry
+	retention *retention
+	lapses    *lapseEvents
 
 	corrections *correction.Service
 	views       *viewlog.Recorder
@@ -124,6 +127,8 @@ type Broker struct {
 
 	revalidator  revalidator
 	earlierReads *earlierReads
+
+	erased chan struct{} // wakes EraseLoop
 
 	mu       sync.Mutex // protects the fields below
 	denials  DenialStats
@@ -145,13 +150,14 @@ func New(cfg Config) *Broker {
 		SealingCert: cfg.SealingCert, Roster: cfg.Roster, CatchUp: cfg.CatchUp, Clock: cfg.Clock, Log: cfg.Log,
 		Crash: cfg.Crash,
 	})
-	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db)}
+	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db), erased: make(chan struct{}, 1)}
 	b.queues = newQueues(db, b.tables, cfg.Clock)
 	b.expiry = newExpiry(p, b.tables)
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
 	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
 	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles)
 	b.notices = notice.New(p, cfg.Contact, cfg.Notices)
+	b.retention, b.lapses = newRetention(p, b.tables.retained), newLapseEvents(p, b.tables, b.notices)
 	b.consents = consent.New(p, consent.Config{
 		Notices: b.notices, Views: b.views, FollowUpPercent: cfg.CallBacks, PersonRevoked: cfg.PersonRevoked,
 		AwaitRecovery: func(ctx context.Context, provider exchange.Dept) error {

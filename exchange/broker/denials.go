@@ -108,7 +108,7 @@ func (b *Broker) spend(requester exchange.Dept, request gm.Digest) error {
 
 // SummariseLoop puts on the ledger what was counted, until ctx ends.
 func (b *Broker) SummariseLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, summariseEvery, "failed to record denial summaries", b.summarise)
+	b.queues.summaries.Every(ctx, b.cfg.Log, summariseEvery, "failed to record denial summaries", b.summarise)
 }
 
 // summarise appends the summaries of the windows that have ended. One that fails

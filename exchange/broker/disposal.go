@@ -14,13 +14,6 @@ import (
 	"xinqiao/ledger"
 )
 
-// retainedUntil notes at both parties until when the requester may keep an answer: in the
-// clear, so that to find what is due costs no key. A holder that does not say how long gives
-// no time at all.
-func (b *Broker) retainedUntil(e ledger.Entry, retain string) Change {
-	return b.tables.retained.Set(party.BodyKey(e.Author, e.ID), party.AddPeriod(party.FromMillis(e.Origin), retain))
-}
-
 // ofBody returns the author and the entry that bodyKey was made of.
 func ofBody(key []byte) (author exchange.Dept, entry ledger.ID) {
 	return exchange.Dept(key[len(entry):]), ledger.ID(key[:len(entry)])
@@ -28,8 +21,8 @@ func ofBody(key []byte) (author exchange.Dept, entry ledger.ID) {
 
 // overdue goes through the answers whose time was over by then, of others' data here and of
 // this department's elsewhere.
-func (b *Broker) overdue(then time.Time, fn func(key []byte, until time.Time) error) error {
-	return b.tables.retained.Each(func(key []byte, until time.Time) error {
+func (b *Broker) overdue(from []byte, then time.Time, fn func(key []byte, until time.Time) error) error {
+	return b.tables.retained.EachFrom(from, func(key []byte, until time.Time) error {
 		if len(key) <= len(ledger.ID{}) {
 			return fmt.Errorf("malformed retention record for response %x", key)
 		}
@@ -57,16 +50,8 @@ const (
 // OverdueStats counts the answers whose time has been over for too long: those that this
 // department still has, and those of whose end at others it has no certificate.
 func (b *Broker) OverdueStats() (own, others int64, err error) {
-	now := b.cfg.Clock()
-	err = b.overdue(now.Add(-disposeWithin), func(key []byte, until time.Time) error {
-		if holder, _ := ofBody(key); holder != b.cfg.Self {
-			own++
-		} else if !until.Add(disposeWithin + certifyWithin).After(now) {
-			others++
-		}
-		return nil
-	})
-	return own, others, err
+	received, provided, err := b.retention.count(context.Background())
+	return int64(received), int64(provided), err
 }
 
 // Overdue returns a page of the answers whose time is over, oldest first, and the cursor of
@@ -80,7 +65,8 @@ func (b *Broker) Overdue(ctx context.Context, p exchange.Page) (list []exchange.
 		until time.Time
 	}
 	var page []found
-	err = b.overdue(b.cfg.Clock(), func(key []byte, until time.Time) error {
+	from, _ := hex.DecodeString(p.Cursor) // of a malformed cursor, the part before the fault
+	err = b.overdue(from, b.cfg.Clock(), func(key []byte, until time.Time) error {
 		if hex.EncodeToString(key) <= p.Cursor {
 			return nil
 		}
@@ -149,11 +135,10 @@ func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalFo
 			return c, err
 		}
 		when := now.Add(jobs.Jitter(certifyWithin))
-		changes = append(changes, b.tables.retained.Unset(key),
-			b.queues.disposals.Enqueue(key, records.Stamp{At: when, Label: string(f.How)}))
+		changes = append(changes, b.queues.disposals.Enqueue(key, records.Stamp{At: when, Label: string(f.How)}))
 	}
 	b.cfg.Crash("disposal-before-certificate")
-	if err := b.db.Commit(changes...); err != nil {
+	if err := b.retention.end(keys, changes...); err != nil {
 		return c, err
 	}
 	b.cfg.Log.Info("data disposed of", "system", system, "accesses", len(f.Accesses), "how", string(f.How))
@@ -162,7 +147,7 @@ func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalFo
 
 // CertifyLoop appends the certificates of disposals when their time has come, until ctx ends.
 func (b *Broker) CertifyLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, certifyEvery, "failed to record disposal certificates", b.certify)
+	b.queues.disposals.Every(ctx, b.cfg.Log, certifyEvery, "failed to record disposal certificates", b.certify)
 }
 
 // certify appends what is due in any order: after a stop that can be much at once.
@@ -217,7 +202,7 @@ func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 		}
 		_, e, err := b.party.Access(b.cfg.Self, id)
 		if err == nil && e.Access.Requester == by {
-			err = b.db.Commit(append(b.expiry.disposed(e), b.tables.retained.Unset(key))...)
+			err = b.retention.end([][]byte{key}, b.expiry.disposed(e)...)
 		}
 		if err != nil && !errors.Is(err, ledger.ErrNotFound) {
 			return err

@@ -33,12 +33,24 @@ func (b *Broker) Erase(holder exchange.Dept, entry ledger.ID) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.erasures = append(b.erasures, erasure{holder, entry})
+	select {
+	case b.erased <- struct{}{}:
+	default:
+	}
 }
 
 // EraseLoop deletes what was erased, until ctx ends. What fails is tried again, and
 // after a restart as well; it does not hold up the others.
 func (b *Broker) EraseLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, eraseEvery, "failed to delete erased details", b.erasePending)
+	idle := func() <-chan struct{} {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		if len(b.erasures) > 0 {
+			return nil
+		}
+		return b.erased
+	}
+	jobs.WhileBusy(ctx, b.cfg.Log, eraseEvery, "failed to delete erased details", idle, b.erasePending)
 }
 
 func (b *Broker) erasePending(ctx context.Context) error {
@@ -107,9 +119,9 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 		return err
 	}
 	b.cfg.Crash("erase-before-body")
+	key := party.BodyKey(holder, id)
 	// The body goes last: until it has, all of this is done again.
-	if err := b.db.Commit(b.party.Bodies.Set(party.BodyKey(holder, id), nil), b.tables.retained.Unset(party.BodyKey(holder, id)),
-		b.tables.named.Unset(party.BodyKey(holder, id))); err != nil {
+	if err := b.retention.end([][]byte{key}, b.party.Bodies.Set(key, nil), b.tables.named.Unset(key)); err != nil {
 		return err
 	}
 	if b.cfg.BodyErased != nil {
@@ -182,7 +194,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 		return err
 	}
 	for _, l := range was.Answer.licences() {
-		gone = append(gone, b.tables.held.Unset(heldKey(&l, request)))
+		gone = append(gone, b.lapses.drop(l, request)...)
 	}
 	if withNotice {
 		gone = append(gone, b.notices.Erase(request)...)

@@ -19,6 +19,8 @@ import (
 type held struct {
 	Holder  exchange.Dept `cbor:"1,keyasint"`
 	ValidTo int64         `cbor:"2,keyasint,omitempty"`
+	// Reported is the state that the latest event was about, or empty while the licence is valid.
+	Reported exchange.LicenceState `cbor:"3,keyasint,omitempty"`
 }
 
 func heldKey(l *licence.Ref, request ledger.ID) []byte {

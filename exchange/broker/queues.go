@@ -31,7 +31,7 @@ func newQueues(db *records.DB, t tables, clock func() time.Time) queues {
 		acks: jobs.NewQueue(acks, clock, jobs.Options[exchange.Dept]{
 			Valid:    func(j ackJob) bool { return len(j.Key) > idSize },
 			Group:    func(j ackJob) string { return string(j.Value) },
-			PerGroup: 256,
+			PerGroup: ackBatch,
 			FailFast: true,
 		}),
 		summaries: jobs.NewQueue(t.tallies.Raw(), clock, jobs.Options[[]byte]{

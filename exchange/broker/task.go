@@ -240,7 +240,7 @@ func (b *Broker) Cancel(ctx context.Context, system, id string) error {
 
 // TaskLoop asks what systems have left to this node, until ctx ends.
 func (b *Broker) TaskLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, askEvery, "failed to retry asynchronous requests", b.askDue)
+	b.queues.tasks.Every(ctx, b.cfg.Log, askEvery, "failed to retry asynchronous requests", b.askDue)
 }
 
 func (b *Broker) askDue(ctx context.Context) error {

@@ -191,7 +191,7 @@ func (s standing) Receive(ctx context.Context, holder exchange.Dept, digest gm.D
 	}
 	q.ID = entry.ID // each access has a notice of its own
 	owed, err := b.notices.Prepare(ctx, q, entry, exchange.Allowed, retain)
-	got.Changes = append(slices.Concat(got.Changes, owed), b.retainedUntil(entry, retain),
+	got.Changes = append(slices.Concat(got.Changes, owed, b.retention.start(entry, retain)),
 		b.queues.acks.Enqueue(party.BodyKey(holder, entry.ID), holder))
 	return got, err
 }

@@ -146,7 +146,10 @@ func (b *backlog) countNotices(ctx context.Context) {
 		} else if ctx.Err() == nil {
 			b.host.Log.Debug("failed to count notices, disposals and licences", "err", err)
 		}
-		host.Sleep(ctx, max(time.Second, 100*time.Since(begun)))
+		select {
+		case <-ctx.Done():
+		case <-jobs.Tick(min(max(time.Second, 100*time.Since(begun)), countEvery)):
+		}
 	}
 }
 

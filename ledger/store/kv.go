@@ -60,6 +60,9 @@ const (
 	KindJoint       = "joint"       // referrals and progress of joint cases
 	KindJointDue    = "jointdue"    // messages about joint cases that are still to be delivered
 	KindTimer       = "timer"       // when records need attention, in time order
+	KindOverdue     = "overdue"     // responses that this department should have disposed of
+	KindUncertified = "uncertified" // responses whose disposal another department should have certified
+	KindInquiryLate = "inquirylate" // follow-up checks that are past their deadline
 )
 
 // Kinds lists them.
@@ -70,7 +73,7 @@ func Kinds() []string {
 		KindFlag, KindFlagCursor, KindWatch, KindReview, KindStatement,
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
 		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
-		KindTimer}
+		KindTimer, KindOverdue, KindUncertified, KindInquiryLate}
 }
 
 // Limits of a record, in bytes.

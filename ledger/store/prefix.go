@@ -8,8 +8,8 @@ import (
 
 // RecordsWithPrefix is Records for the keys that start with prefix. It seeks to the first of them.
 func (s *Store) RecordsWithPrefix(t ledger.Table, prefix []byte, fn func(key, value []byte) error) error {
-	for from := prefix; ; {
-		part, more, err := s.part(tableOf(t), from)
+	for from, limit := prefix, eachFirst; ; limit = min(4*limit, eachRecords) {
+		part, more, err := s.part(tableOf(t), from, limit)
 		if err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/merkle"
 )
@@ -87,8 +88,11 @@ func (s *Service) reportHistory(r *record) (list []cases.Link, proof *cases.Anch
 func (s *Service) Anchor(ctx context.Context) error {
 	var ids []ledger.ID
 	today := midnight(s.party.Clock())
-	err := s.unanchored.Each(func(key []byte, since time.Time) error {
-		if since.Before(today) && len(key) == len(ledger.ID{}) {
+	err := s.unanchored.EachSince(time.Time{}, func(key []byte, since time.Time) error {
+		if !since.Before(today) {
+			return records.ErrStop
+		}
+		if len(key) == len(ledger.ID{}) {
 			ids = append(ids, ledger.ID(key))
 		}
 		return nil

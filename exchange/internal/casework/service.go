@@ -55,7 +55,7 @@ type Service struct {
 
 	cases      records.Timed[record] // with the time at which it is deleted
 	index      records.Plain[[]byte] // case ids, by the keys in index.go
-	unanchored records.Plain[time.Time]
+	unanchored records.Ordered[time.Time]
 	dueAt      records.Plain[time.Time]
 	due        *jobs.Queue[time.Time]     // by case
 	unsent     *jobs.Queue[records.Stamp] // by case and recipient
@@ -75,7 +75,7 @@ func New(cfg Config) *Service {
 		cfg: cfg, party: cfg.Party, plans: party.DailyQuota{Limit: maxDailyPlans},
 		cases:      records.NewTimed[record](cfg.DB, "case", records.UntilExpired, records.Kept),
 		index:      records.NewPlain(cfg.DB, "caseindex", records.Bytes[[]byte](), records.UntilExpired, records.Kept),
-		unanchored: records.NewPlain(cfg.DB, "joint", records.Times(), records.UntilDone, records.Kept),
+		unanchored: records.ByTime(records.NewPlain(cfg.DB, "joint", records.Times(), records.UntilDone, records.Kept)),
 		dueAt:      records.NewPlain(cfg.DB, "casedue", records.Times(), records.UntilDone, records.Kept),
 	}
 	s.due = jobs.NewQueue(s.dueAt, s.party.Clock, jobs.Options[time.Time]{
@@ -97,8 +97,8 @@ func New(cfg Config) *Service {
 func (s *Service) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	log := s.party.Log
-	wg.Go(func() { jobs.Every(ctx, log, time.Second, "failed to continue cases", s.resumeDue) })
-	wg.Go(func() { jobs.Every(ctx, log, time.Second/2, "failed to deliver joint case messages", s.deliverDue) })
+	wg.Go(func() { s.due.Every(ctx, log, time.Second, "failed to continue cases", s.resumeDue) })
+	wg.Go(func() { s.unsent.Every(ctx, log, time.Second/2, "failed to deliver joint case messages", s.deliverDue) })
 	wg.Go(func() { jobs.Every(ctx, log, 5*time.Second, "failed to record the progress of joint cases", s.Anchor) })
 	wg.Go(func() { jobs.Every(ctx, log, time.Hour, "failed to delete expired cases", s.Expire) })
 	s.cfg.Journal.Consume(ctx, "cases", s.follow)

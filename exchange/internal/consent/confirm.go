@@ -50,13 +50,13 @@ func (m *Manager) RequestConfirmation(q grounds.Request, denial ledger.ID) error
 		asks.AskBy = until.Add(askWithin).UnixMilli()
 	}
 	asks.Denial = denial
-	return m.inquiries.Put(id[:], asks)
+	return m.inquiries.Put(id[:], asks, m.states.activate(id)...)
 }
 
 // eachInquiry goes through the consents about which somebody had to be asked, in order, but
 // for those who have since said no to the same and about whom nothing was given.
-func (m *Manager) eachInquiry(fn func(authority ledger.ID, asks inquiry) error) error {
-	return m.inquiries.Raw().Each(func(key, _ []byte) error {
+func (m *Manager) eachInquiry(from []byte, fn func(authority ledger.ID) error) error {
+	return m.inquiries.Raw().EachFrom(from, func(key, _ []byte) error {
 		if len(key) != len(ledger.ID{}) {
 			return fmt.Errorf("malformed confirmation record for consent %x", key)
 		}
@@ -66,7 +66,7 @@ func (m *Manager) eachInquiry(fn func(authority ledger.ID, asks inquiry) error) 
 				return err
 			}
 		}
-		return fn(ledger.ID(key), asks)
+		return fn(ledger.ID(key))
 	})
 }
 
@@ -78,41 +78,21 @@ func waits(v *ledger.View, law profile.Profile, id ledger.ID, given bool) (open,
 	if f == nil || grounds.Heard(v, f.Key) != "" {
 		return false, true
 	}
-	ended := time.Unix(f.NotAfter, 0)
-	if !f.Active {
-		ended = f.Time
-	}
-	return f.In(v.Now()) || given, !v.Now().Before(law.RefusalRests.From(ended))
+	return f.In(v.Now()) || given, !v.Now().Before(law.RefusalRests.From(basisEnd(f)))
 }
 
-// CountUnconfirmed counts the consents that await confirmation by their subject.
-func (m *Manager) CountUnconfirmed(ctx context.Context) (n Unheard, err error) {
-	all := map[ledger.ID]inquiry{}
-	if err := m.eachInquiry(func(id ledger.ID, asks inquiry) error { all[id] = asks; return nil }); err != nil || len(all) == 0 {
-		return n, err
+// basisEnd returns when a legal basis ends, or was withdrawn.
+func basisEnd(f *ledger.Fact) time.Time {
+	if !f.Active {
+		return f.Time
 	}
-	law, err := m.party.Law(ctx)
-	if err != nil {
-		return n, err
-	}
-	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		n = Unheard{}
-		for id, asks := range all {
-			if open, _ := waits(v, law, id, asks.given); open {
-				n.add(asks, m.party.Clock())
-			}
-		}
-		return nil
-	})
-	return n, err
+	return time.Unix(f.NotAfter, 0)
 }
 
 // Unconfirmed returns a page of the consents about which people have to be asked, in the order
 // of their ids, and the cursor of the next, empty at the end.
 func (m *Manager) Unconfirmed(ctx context.Context, p exchange.Page) (list []exchange.Inquiry, next string, err error) {
-	ids, next, err := records.PageIDs(p, func(_ []byte, take func(ledger.ID) error) error {
-		return m.eachInquiry(func(id ledger.ID, _ inquiry) error { return take(id) })
-	})
+	ids, next, err := records.PageIDs(p, m.eachInquiry)
 	if err != nil {
 		return nil, "", err
 	}
@@ -153,7 +133,7 @@ func (m *Manager) unheard(ctx context.Context, id ledger.ID) (r authority.Record
 	case err != nil:
 		return r, asks, false, party.LedgerError("broker.Inquiries", err)
 	case over:
-		return r, asks, false, m.inquiries.Delete(id[:])
+		return r, asks, false, m.party.DB.Commit(m.dropInquiry(id)...)
 	case !open:
 		return r, asks, false, nil
 	}
@@ -179,6 +159,8 @@ type confirmation struct {
 	Given   bool      `cbor:"3,keyasint"`
 	Entry   ledger.ID `cbor:"4,keyasint"`
 }
+
+func confirmationKey(id string) []byte { return []byte("confirmation " + id) }
 
 // Confirm records what a person has said about a consent of theirs. A no ends it for good:
 // once it returns, nothing is released on it any more. To say the same again is no error.
@@ -227,7 +209,11 @@ func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Rep
 	if err != nil {
 		return info, err
 	}
-	if err := m.confirmations.Put([]byte("confirmation "+id), confirmation{System: system, Channel: r.Channel, Given: r.Given, Entry: entry.ID}); err != nil {
+	unlock := m.party.DB.Lock(inquiryLock(key)) // or a survey could set the inquiry aside right after this write
+	err = m.confirmations.Put(confirmationKey(id), confirmation{System: system, Channel: r.Channel, Given: r.Given, Entry: entry.ID},
+		m.states.activate(key)...)
+	unlock()
+	if err != nil {
 		return info, err
 	}
 	placed, err := m.party.Ledger.Append(ctx, entry)

@@ -40,7 +40,7 @@ func (m *Manager) PrepareFollowUp(q grounds.Request, facts *policy.Facts, answer
 	}
 	asks.Record, asks.Answers = q.Authority.Record, append(asks.Answers, answer)
 	c, err := m.inquiries.Set(id[:], asks)
-	return []records.Change{c}, done, err
+	return append(m.states.activate(id), c), done, err
 }
 
 // drawn reports whether a consent is among those about which people are asked. It depends on

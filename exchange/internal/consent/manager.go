@@ -43,6 +43,7 @@ type Manager struct {
 	owners        records.Table[exchange.Unit] // the unit that registered a legal basis
 
 	keyTimers *records.Timers // when a registration expires
+	states    inquiryStates
 }
 
 // New returns a Manager and declares its tables.
@@ -60,6 +61,7 @@ func New(p *party.Party, cfg Config) *Manager {
 		owners:        records.NewTable[exchange.Unit](p.DB, "authority", records.Indefinite, records.Kept),
 	}
 	m.keyTimers = records.NewTimers("registration-key", m.registrations, m.backfillKey)
+	m.states = newInquiryStates(p.DB, m.inquiries)
 	return m
 }
 

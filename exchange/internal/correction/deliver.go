@@ -36,7 +36,7 @@ func wordContext(from, to exchange.Dept) []byte {
 // DeliverLoop says to other departments what this one has to say about values, until ctx
 // ends. What is not heard is said again.
 func (s *Service) DeliverLoop(ctx context.Context) {
-	jobs.Every(ctx, s.party.Log, sayEvery, "failed to deliver correction messages", s.DeliverPending)
+	s.unsent.Every(ctx, s.party.Log, sayEvery, "failed to deliver correction messages", s.DeliverPending)
 }
 
 // VoidLoop answers corrections whose detail never comes, until ctx ends: nobody can look into

@@ -178,37 +178,52 @@ func TestConsumeResumes(t *testing.T) {
 
 func TestScansReportOnlyNews(t *testing.T) {
 	t.Parallel()
-	for _, remember := range []bool{false, true} {
-		f := newFixture(t)
-		causes := map[string]time.Time{"before the upgrade": f.now.Add(-time.Hour)}
-		scanner := Scanner{Name: "test", Remember: remember, List: func(_ context.Context, found func(Cause)) error {
-			for ref, at := range causes {
-				found(Cause{ref, at, func() (Draft, error) { return Draft{Ref: ref, Key: at.String()}, nil }})
-			}
-			return nil
-		}}
-		scan := func() { // as after a crash
-			f.restart()
-			f.ok((&scanState{Scanner: scanner, journal: f.Journal}).once(t.Context()))
+	f := newFixture(t)
+	causes := map[string]time.Time{"before the upgrade": f.now.Add(-time.Hour)}
+	scanner := Scanner{Name: "test", List: func(_ context.Context, found func(Cause)) error {
+		for ref, at := range causes {
+			found(Cause{ref, at, func() (Draft, error) { return Draft{Ref: ref, Key: at.String()}, nil }})
 		}
-		f.now = f.now.Add(time.Minute)
-		causes["new"] = f.now
-		scan()
-		scan()
-		f.want("", "new")
-		f.now = f.now.Add(2 * Retention)
-		f.ok(f.Expire(t.Context()))
-		if remember { // its times are upper bounds, which move
-			causes["before the upgrade"], causes["new"] = f.now, f.now
-		}
-		scan()
-		f.want("", "")
-		delete(causes, "new")
-		scan()
-		causes["new"] = f.now
-		scan()
-		f.want("", "new")
+		return nil
+	}}
+	scan := func() { // as after a crash
+		f.restart()
+		f.ok((&scanState{Scanner: scanner, journal: f.Journal}).once(t.Context()))
 	}
+	f.now = f.now.Add(time.Minute)
+	causes["new"] = f.now
+	scan()
+	scan()
+	f.want("", "new")
+	f.now = f.now.Add(2 * Retention)
+	f.ok(f.Expire(t.Context()))
+	scan()
+	f.want("", "")
+	causes["new"] = f.now
+	scan()
+	f.want("", "new")
+}
+
+func TestAnnounceReportsEachDueTimerOnce(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	timers := records.NewTimers("test", f.events, nil)
+	for ref, after := range map[string]time.Duration{"old": -1, "broken": 1, "ended": 2, "due": 3, "later": 4} {
+		f.ok(f.cfg.DB.Commit(timers.Set(records.Timer{At: f.now.Add(after * time.Hour), Key: []byte(ref)})))
+	}
+	f.now = f.now.Add(3 * time.Hour)
+	for _, broken := range []string{"broken", "", ""} {
+		err := f.Announce(t.Context(), timers, func(timer records.Timer) (Draft, bool, error) {
+			if string(timer.Key) == broken {
+				return Draft{}, false, context.DeadlineExceeded
+			}
+			return Draft{Ref: string(timer.Key)}, string(timer.Key) != "ended", nil
+		})
+		if (err != nil) != (broken != "") {
+			t.Errorf("with %q unreadable: %v", broken, err)
+		}
+	}
+	f.want("", "due broken")
 }
 
 func TestLedgerReplayIsNoNews(t *testing.T) {

@@ -3,10 +3,9 @@ package event
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/jobs"
 )
 
 // A Cause is a stored state that deserves one event, such as a deadline that has passed.
@@ -20,11 +19,11 @@ type Cause struct {
 // A Scanner derives events from stored state, so that the writes of that state need not wait for the journal.
 type Scanner struct {
 	Name string
-	// List calls found for each cause that holds now.
+	// List calls found for each cause that holds now. A cause is news if it is behind the journal's horizon and not
+	// journalled.
 	List func(ctx context.Context, found func(Cause)) error
-	// Remember stores which causes have had their event. It is for causes whose At is only an upper bound, and which
-	// can end and return. Without it, a cause is news if it is behind the journal's horizon and not journalled.
-	Remember bool
+	// Step takes the place of List where there can be many causes. It journals the new ones itself; see Announce.
+	Step func(ctx context.Context, j *Journal) error
 }
 
 // The bounds of the pause between two scans, which otherwise take a hundredth of the time.
@@ -46,7 +45,7 @@ func (j *Journal) Scan(ctx context.Context, s Scanner) {
 		failing, costs[i%len(costs)] = err != nil, time.Since(started)
 		select {
 		case <-ctx.Done():
-		case <-time.After(min(max(100*slices.Min(costs[:]), shortestScanPause), longestScanPause)):
+		case <-jobs.Tick(min(max(100*slices.Min(costs[:]), shortestScanPause), longestScanPause)):
 		}
 	}
 }
@@ -54,43 +53,20 @@ func (j *Journal) Scan(ctx context.Context, s Scanner) {
 type scanState struct {
 	Scanner
 	journal *Journal
-	known   map[string]bool // the causes that the last scan found; nil before the first
-}
-
-// mark is the key that records a known cause. The empty cause records that a scan has finished.
-func (s *scanState) mark(cause string) []byte { return []byte("cause " + s.Name + " " + cause) }
-
-func (s *scanState) load() error {
-	known := map[string]bool{}
-	if s.Remember {
-		keys, err := s.journal.cursors.Keys()
-		if err != nil {
-			return err
-		}
-		for _, key := range keys {
-			if cause, ok := strings.CutPrefix(string(key), string(s.mark(""))); ok {
-				known[cause] = true
-			}
-		}
-	}
-	s.known = known
-	return nil
+	known   map[string]bool // the causes that the last scan found
 }
 
 func (s *scanState) once(ctx context.Context) error {
-	if s.known == nil {
-		if err := s.load(); err != nil {
-			return err
-		}
+	if s.Step != nil {
+		return s.Step(ctx, s.journal)
 	}
 	horizon, current := s.journal.Horizon(), map[string]bool{}
 	var fresh []Cause
 	err := s.List(ctx, func(c Cause) {
-		news := c.At.After(horizon) || s.known[""]
-		if news || s.Remember {
-			current[c.Key] = true
+		if !c.At.After(horizon) {
+			return
 		}
-		if news && !s.known[c.Key] {
+		if current[c.Key] = true; !s.known[c.Key] {
 			fresh = append(fresh, c)
 		}
 	})
@@ -107,28 +83,9 @@ func (s *scanState) once(ctx context.Context) error {
 			drafts = append(drafts, d)
 		}
 	}
-	if err := s.journal.Commit(drafts, s.marks(current)...); err != nil {
+	if err := s.journal.Commit(drafts); err != nil {
 		return err
 	}
 	s.known = current
 	return unreadable
-}
-
-// marks returns the changes that store current in place of s.known.
-func (s *scanState) marks(current map[string]bool) (changes []records.Change) {
-	if !s.Remember {
-		return nil
-	}
-	current[""] = true
-	for cause := range current {
-		if !s.known[cause] {
-			changes = append(changes, s.journal.cursors.Set(s.mark(cause), 0))
-		}
-	}
-	for cause := range s.known {
-		if !current[cause] {
-			changes = append(changes, s.journal.cursors.Unset(s.mark(cause)))
-		}
-	}
-	return changes
 }

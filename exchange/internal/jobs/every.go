@@ -6,18 +6,38 @@ import (
 	"time"
 )
 
-// Every calls run once per interval and returns when ctx ends. The first call comes after one interval, and calls
-// never overlap. If run fails before ctx has ended, Every logs the error under the message warning and continues.
+// Tick returns a channel that receives after d, or up to a second sooner: on a whole second, or on a multiple of d if
+// that is shorter. All periodic work of a process thus shares one wake-up, which costs more CPU than most of that work.
+func Tick(d time.Duration) <-chan time.Time {
+	return time.After(d - time.Duration(time.Now().UnixNano())%min(d, time.Second))
+}
+
+// Every calls run at each Tick of the interval and returns when ctx ends. Calls never overlap. If run fails before ctx
+// has ended, Every logs the error under the message warning and continues.
 func Every(ctx context.Context, log *slog.Logger, interval time.Duration, warning string,
 	run func(context.Context) error) {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for {
+	WhileBusy(ctx, log, interval, warning, func() <-chan struct{} { return nil }, run)
+}
+
+// WhileBusy is like Every, but pauses while there is no work. Before each call of run it calls idle, which returns nil
+// if there is work, and otherwise a channel that is ready once there may be.
+func WhileBusy(ctx context.Context, log *slog.Logger, interval time.Duration, warning string,
+	idle func() <-chan struct{}, run func(context.Context) error) {
+	for tick := Tick(interval); ctx.Err() == nil; {
+		if work := idle(); work != nil {
+			select {
+			case <-ctx.Done():
+			case <-work:
+			}
+			tick = Tick(interval)
+			continue
+		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-tick:
 		}
+		tick = Tick(interval)
 		if err := run(ctx); err != nil && ctx.Err() == nil {
 			log.Warn(warning, "err", err)
 		}

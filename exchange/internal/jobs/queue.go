@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -23,7 +24,7 @@ type Job[T any] struct {
 // Options say how a Queue schedules its jobs. By default, each run handles every job, one at a time in key order.
 type Options[T any] struct {
 	Valid    func(Job[T]) bool      // a job that fails this check is reported and never handled
-	Due      func(Job[T]) time.Time // the earliest time to handle a job
+	Due      func(Job[T]) time.Time // the earliest time to handle a job; a run reads no job that is not due
 	Group    func(Job[T]) string    // for PerGroup, Admit and RunBatches
 	PerGroup int                    // the most jobs of one group that a run handles
 	Shuffle  bool                   // select and handle jobs in an unpredictable order
@@ -44,13 +45,15 @@ type Stats struct {
 // Done, so handlers must be idempotent. A Queue is safe for concurrent use, but runs must not overlap.
 type Queue[T any] struct {
 	table    records.Plain[T]
+	each     func(fn func(key []byte, v T) error) error // in the order of Options.Due, if there is one
 	clock    func() time.Time
 	opts     Options[T]
 	failures atomic.Uint64
 
 	mu       sync.Mutex // protects the fields below
 	depth    int
-	groups   map[string]int       // jobs by group, plus admissions since the last scan
+	admitted int                  // since the last scan
+	groups   map[string]int       // jobs by group, with admissions; nil until Admit needs it
 	dueSince map[string]time.Time // by key; replaced by each scan, never modified
 }
 
@@ -59,8 +62,40 @@ func NewQueue[T any](table records.Plain[T], clock func() time.Time, opts Option
 	if opts.Group == nil {
 		opts.Group = func(Job[T]) string { return "" }
 	}
-	return &Queue[T]{table: table, clock: clock, opts: opts, groups: map[string]int{}}
+	q := &Queue[T]{table: table, each: table.Each, clock: clock, opts: opts}
+	if opts.Due != nil {
+		ordered := records.OrderBy(table, func(key []byte, v T) (time.Time, bool) {
+			if job := (Job[T]{key, v}); q.valid(job) {
+				return opts.Due(job), true
+			}
+			return time.Time{}, false
+		})
+		q.each = func(fn func([]byte, T) error) error { return ordered.EachSince(time.Time{}, fn) }
+	}
+	return q
 }
+
+func (q *Queue[T]) valid(job Job[T]) bool { return q.opts.Valid == nil || q.opts.Valid(job) }
+
+// Every calls run like the function Every, and sleeps while the queue is empty.
+func (q *Queue[T]) Every(ctx context.Context, log *slog.Logger, interval time.Duration, warning string,
+	run func(context.Context) error) {
+	WhileBusy(ctx, log, interval, warning, q.idle, run)
+}
+
+func (q *Queue[T]) idle() <-chan struct{} {
+	written := q.table.Written()
+	if n, err := q.table.Count(); n > 0 || err != nil {
+		return nil
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.depth, q.admitted, q.groups, q.dueSince = 0, 0, nil, nil
+	return written
+}
+
+// Len returns the number of jobs, due or not.
+func (q *Queue[T]) Len() (int, error) { return q.table.Count() }
 
 // Enqueue returns the change that adds or reschedules a job, for the caller's transaction.
 func (q *Queue[T]) Enqueue(key []byte, v T) records.Change { return q.table.Set(key, v) }
@@ -75,6 +110,17 @@ func (q *Queue[T]) Keys() ([][]byte, error) { return q.table.Keys() }
 func (q *Queue[T]) Admit(group string, limit int) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	if q.groups == nil && q.depth+q.admitted < limit { // no group can be full, so none is counted
+		q.admitted++
+		return true
+	}
+	if q.groups == nil {
+		q.groups = map[string]int{}
+		_ = q.table.Each(func(key []byte, v T) error { // the next run reports what cannot be read
+			q.groups[q.opts.Group(Job[T]{key, v})]++
+			return nil
+		})
+	}
 	if q.groups[group] >= limit {
 		return false
 	}
@@ -115,27 +161,25 @@ func (q *Queue[T]) scan() (batches [][]Job[T], err error) {
 	q.mu.Lock()
 	seen := q.dueSince
 	q.mu.Unlock()
-	now, depth := q.clock(), 0
-	groups, dueSince, due := map[string]int{}, map[string]time.Time{}, map[string][]Job[T]{}
+	depth, errCount := q.table.Count()
+	now, dueSince, due := q.clock(), map[string]time.Time{}, map[string][]Job[T]{}
 	var invalid error
-	err = q.table.Each(func(key []byte, v T) error {
-		depth++
+	err = q.each(func(key []byte, v T) error {
 		job := Job[T]{bytes.Clone(key), v}
-		if q.opts.Valid != nil && !q.opts.Valid(job) {
+		if !q.valid(job) {
 			invalid = fmt.Errorf("malformed %s job %x", q.table.Kind(), key)
 			return nil
 		}
 		group, since := q.opts.Group(job), cmp.Or(seen[string(key)], now)
-		groups[group]++
 		if q.opts.Due != nil {
 			if since = q.opts.Due(job); since.After(now) {
-				return nil
+				return records.ErrStop
 			}
 		}
 		dueSince[string(key)], due[group] = since, append(due[group], job)
 		return nil
 	})
-	if err = cmp.Or(err, invalid); err != nil {
+	if err = cmp.Or(err, invalid, errCount); err != nil {
 		q.failures.Add(1)
 	}
 	for _, batch := range due {
@@ -149,7 +193,7 @@ func (q *Queue[T]) scan() (batches [][]Job[T], err error) {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.depth, q.groups, q.dueSince = depth, groups, dueSince
+	q.depth, q.admitted, q.groups, q.dueSince = depth, 0, nil, dueSince
 	return batches, err
 }
 

@@ -3,6 +3,7 @@ package jobs
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -18,17 +19,20 @@ type testJob = Job[records.Stamp]
 
 var errHandler = errors.New("handler failed")
 
-// fixture is a queue over an in-memory store of one kind, with a manual clock.
+// fixture is a queue over an in-memory store, with a manual clock.
 type fixture struct {
 	records.Store
+	db    *records.DB
 	queue *Queue[records.Stamp]
-	rows  map[string][]byte
+	rows  map[string][]byte // by kind, a space and key
+	reads int               // of jobs
 	now   time.Time
 }
 
 func newFixture(opts Options[records.Stamp], keys ...string) *fixture {
 	f := &fixture{rows: map[string][]byte{}, now: time.Unix(1000, 0)}
-	table := records.NewPlain(records.NewDB(f, nil), "test", records.Stamps(), records.UntilDone, records.Kept)
+	f.db = records.NewDB(f, nil)
+	table := records.NewPlain(f.db, "test", records.Stamps(), records.UntilDone, records.Kept)
 	f.queue = NewQueue(table, func() time.Time { return f.now }, opts)
 	for _, key := range keys {
 		f.commit(f.queue.Enqueue([]byte(key), records.Stamp{At: f.now}))
@@ -36,17 +40,32 @@ func newFixture(opts Options[records.Stamp], keys ...string) *fixture {
 	return f
 }
 
-func (f *fixture) commit(c records.Change) {
-	if f.rows[string(c.Key)] = c.Value; c.Delete {
-		delete(f.rows, string(c.Key))
+func (f *fixture) commit(c records.Change) { _ = f.db.Commit(c) } // the store never fails
+
+func (f *fixture) Update(changes []records.Change) error {
+	for _, c := range changes {
+		if f.rows[c.Kind+" "+string(c.Key)] = c.Value; c.Delete {
+			delete(f.rows, c.Kind+" "+string(c.Key))
+		}
 	}
+	return nil
 }
 
-func (f *fixture) Each(_ string, fn func(key, value []byte) error) (err error) {
-	for _, key := range slices.Sorted(maps.Keys(f.rows)) {
-		err = errors.Join(err, fn([]byte(key), f.rows[key]))
+func (f *fixture) Get(kind string, key []byte) ([]byte, bool, error) {
+	f.reads++
+	v, ok := f.rows[kind+" "+string(key)]
+	return v, ok, nil
+}
+
+func (f *fixture) Each(kind string, fn func(key, value []byte) error) error {
+	for _, row := range slices.Sorted(maps.Keys(f.rows)) {
+		if key, ok := strings.CutPrefix(row, kind+" "); ok {
+			if err := fn([]byte(key), f.rows[row]); err != nil {
+				return err
+			}
+		}
 	}
-	return err
+	return nil
 }
 
 // run completes every due job except failing, and returns the handled keys in order.
@@ -98,6 +117,38 @@ func TestJobsWaitUntilDue(t *testing.T) {
 	if got, err := f.run(t.Context(), ""); got != "a" || err != nil {
 		t.Errorf("run at the due time handled %q, %v", got, err)
 	}
+}
+
+func TestRunReadsNoJobThatIsNotDue(t *testing.T) {
+	t.Parallel()
+	f := newFixture(Options[records.Stamp]{Due: func(j testJob) time.Time { return j.Value.At }})
+	for i, key := range strings.Split("abcdefghij", "") {
+		f.commit(f.queue.Enqueue([]byte(key), records.Stamp{At: f.now.Add(time.Duration(8-i) * time.Second)}))
+	}
+	f.reads = 0
+	// It reads two due jobs, the one behind them, and each due job once more to delete it.
+	if got, err := f.run(t.Context(), ""); got != "ji" || err != nil || f.reads != 5 || f.queue.Stats().Depth != 10 {
+		t.Errorf("handled %q with %d reads, %v; stats %+v", got, f.reads, err, f.queue.Stats())
+	}
+}
+
+func TestEmptyQueueSleeps(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f, runs := newFixture(Options[records.Stamp]{}), 0
+		go f.queue.Every(t.Context(), slog.New(slog.DiscardHandler), time.Second, "", func(ctx context.Context) error {
+			runs++
+			_, err := f.run(ctx, "")
+			return err
+		})
+		for want := range 3 {
+			time.Sleep(time.Hour)
+			if synctest.Wait(); runs != want || len(f.rows) > 0 || f.queue.Stats().Depth != 0 {
+				t.Errorf("%d runs for %d jobs; stats %+v", runs, want, f.queue.Stats())
+			}
+			f.commit(f.queue.Enqueue([]byte("a"), records.Stamp{}))
+		}
+	})
 }
 
 func TestMalformedJobsBlockNoOthers(t *testing.T) {

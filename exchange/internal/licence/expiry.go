@@ -69,11 +69,8 @@ type lapsing struct {
 
 func (r *Registry) lapsing() (list []lapsing, err error) {
 	now := r.party.Clock()
-	err = r.lastAsked.Each(func(key []byte, asked time.Time) error {
+	err = r.lastAsked.EachSince(now.Add(-askedLately), func(key []byte, asked time.Time) error {
 		l := lapsing{asked: asked}
-		if now.Sub(l.asked) > askedLately {
-			return nil
-		}
 		end, ends, err := r.expiries.Get(key)
 		l.end = end
 		if err != nil || !ends || l.end.After(now.Add(lapsesSoon)) || !l.end.After(now) && l.asked.Before(l.end) {

@@ -357,7 +357,7 @@ const settleEvery = time.Second
 
 // CommitLoop finishes what a stop or a ledger without a quorum has held up, until ctx ends.
 func (r *Registry) CommitLoop(ctx context.Context) {
-	jobs.Every(ctx, r.party.Log, settleEvery, "failed to record licence status changes", r.CommitPending)
+	r.unsettled.Every(ctx, r.party.Log, settleEvery, "failed to record licence status changes", r.CommitPending)
 }
 
 // CommitPending makes one attempt to commit each queued change.

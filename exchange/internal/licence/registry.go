@@ -32,14 +32,14 @@ type Registry struct {
 	stage     Stage
 	keepFiles time.Duration
 
-	licences  records.Table[licence]   // by item and subject, and slot if there are several
-	serials   records.Plain[[]byte]    // key in licences, by serial number; and each subject's slots
-	expiries  records.Plain[time.Time] // when a licence expires
-	lastAsked records.Plain[time.Time] // when an expiring licence was last requested
-	files     records.Timed[placed]    // when to delete a file from the vault
-	uploading records.Timed[upload]    // uploads in progress
-	uploaded  records.Timed[upload]    // completed uploads
-	unsettled *jobs.Queue[struct{}]    // licences with changes to commit to the vault or the ledger
+	licences  records.Table[licence]     // by item and subject, and slot if there are several
+	serials   records.Plain[[]byte]      // key in licences, by serial number; and each subject's slots
+	expiries  records.Plain[time.Time]   // when a licence expires
+	lastAsked records.Ordered[time.Time] // when an expiring licence was last requested
+	files     records.Timed[placed]      // when to delete a file from the vault
+	uploading records.Timed[upload]      // uploads in progress
+	uploaded  records.Timed[upload]      // completed uploads
+	unsettled *jobs.Queue[struct{}]      // licences with changes to commit to the vault or the ledger
 }
 
 // New returns a Registry and declares its tables. Attachments outlive their licence by keepFiles.
@@ -50,7 +50,7 @@ func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration) *Reg
 		licences:  newLicences(p.DB),
 		serials:   records.NewPlain(p.DB, "licencename", records.Bytes[[]byte](), records.Indefinite, records.Kept),
 		expiries:  records.NewPlain(p.DB, "end", records.Times(), records.Indefinite, records.Kept),
-		lastAsked: records.NewPlain(p.DB, "askedfor", records.Times(), records.Indefinite, records.Kept),
+		lastAsked: records.ByTime(records.NewPlain(p.DB, "askedfor", records.Times(), records.Indefinite, records.Kept)),
 		files:     records.NewTimed[placed](p.DB, "file", records.UntilExpired, records.Kept),
 		uploading: records.NewTimed[upload](p.DB, "upload", records.UntilExpired, records.Kept),
 		uploaded:  records.NewTimed[upload](p.DB, "uploaded", records.UntilExpired, records.Kept),

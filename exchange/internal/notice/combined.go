@@ -47,9 +47,9 @@ func (tr *Tracker) Combine(exchanges []ledger.ID) error {
 	case 0:
 		return nil
 	case 1:
-		return tr.party.DB.Commit(tr.due.Set(combined.Parts[0][:], combined.from()))
+		return tr.party.DB.Commit(tr.dueAt(combined.Parts[0], combined.from())...)
 	}
-	return tr.notices.Put(id[:], combined, append(changes, tr.due.Set(id[:], combined.from()))...)
+	return tr.notices.Put(id[:], combined, append(changes, tr.dueAt(id, combined.from())...)...)
 }
 
 // expand fills a combined notice in from those of its parts that were not erased.

@@ -4,6 +4,7 @@ package notice
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -21,18 +22,29 @@ import (
 type Tracker struct {
 	party   *party.Party
 	contact string
-	texts   map[string]texts         // by the name of the law's profile
-	notices records.Table[notice]    // by request
-	due     records.Plain[time.Time] // when an undelivered notice is due, by request
+	texts   map[string]texts           // by the name of the law's profile
+	notices records.Table[notice]      // by request
+	due     records.Ordered[time.Time] // when an undelivered notice is due, by request
+
+	announce *records.Timers // when a notice gets its event
 }
 
 // New returns a Tracker and declares its tables. The department's contact details and own notices are optional.
 func New(p *party.Party, contact string, own []ConsentNotice) *Tracker {
-	return &Tracker{
+	tr := &Tracker{
 		party: p, contact: contact, texts: shippedTexts(p.Engine, own),
 		notices: records.NewTable[notice](p.DB, "notice", records.Indefinite, records.Deleted),
-		due:     records.NewPlain(p.DB, "due", records.Times(), records.UntilDone, records.Deleted),
+		due:     records.ByTime(records.NewPlain(p.DB, "due", records.Times(), records.UntilDone, records.Deleted)),
 	}
+	tr.announce = records.NewTimers("notice-event", tr.due, tr.due.Backfill(func(id []byte, due time.Time) []records.Timer {
+		return []records.Timer{{At: due, Key: id}}
+	}))
+	return tr
+}
+
+// dueAt returns the changes that make a notice due at a time.
+func (tr *Tracker) dueAt(id ledger.ID, due time.Time) []records.Change {
+	return []records.Change{tr.due.Set(id[:], due), tr.announce.Set(records.Timer{At: due, Key: id[:]})}
 }
 
 // notice is what this department has to tell a person about an answer that it opened,
@@ -131,7 +143,7 @@ func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.
 		due = due.Add(combineWithin)
 	}
 	kept, err := tr.notices.Set(q.ID[:], n)
-	return []records.Change{kept, tr.due.Set(q.ID[:], due)}, err
+	return append(tr.dueAt(q.ID, due), kept), err
 }
 
 // undelivered goes through the notices that nobody was told yet, the oldest first.
@@ -150,20 +162,19 @@ type Stats struct {
 	Oldest        time.Time // the earliest due time that has passed; zero if there is none
 }
 
-// Stats counts the undelivered notices without decrypting them.
+// Stats counts the undelivered notices. It reads only the oldest and the deferred ones, and decrypts none.
 func (tr *Tracker) Stats() (s Stats, err error) {
 	now := tr.party.Clock()
-	err = tr.undelivered(nil, func(_ ledger.ID, due time.Time) error {
-		if due.After(now) {
-			s.Deferred++
-			return nil
-		}
-		if s.Due++; s.Oldest.IsZero() || due.Before(s.Oldest) {
+	all, errCount := tr.due.Count()
+	errOldest := tr.due.EachSince(time.Time{}, func(_ []byte, due time.Time) error {
+		if !due.After(now) {
 			s.Oldest = due
 		}
-		return nil
+		return records.ErrStop
 	})
-	return s, err
+	err = tr.due.EachSince(now.Add(time.Millisecond), func([]byte, time.Time) error { s.Deferred++; return nil })
+	s.Due = uint64(all) - min(uint64(all), s.Deferred)
+	return s, errors.Join(errCount, errOldest, err)
 }
 
 // Due returns a page of the notices that are due, in the order of their
@@ -323,12 +334,12 @@ func (tr *Tracker) changeNotice(ctx context.Context, exchangeID string, change f
 		if err != nil {
 			return none, err
 		}
-		due := tr.due.Unset(id[:])
+		due := []records.Change{tr.due.Unset(id[:])}
 		if n.Delivery == nil {
-			due = tr.due.Set(id[:], n.from())
+			due = tr.dueAt(id, n.from())
 		}
 		tr.logNotice(exchangeID, n)
-		if err := tr.party.DB.Commit(kept, due); err != nil {
+		if err := tr.party.DB.Commit(append(due, kept)...); err != nil {
 			return none, err
 		}
 	}

@@ -26,7 +26,7 @@ func newTimeIndex(table bucket, timeOf func(key, raw []byte) (time.Time, bool)) 
 	return x
 }
 
-// build makes sure that the index is complete before its table changes.
+// build makes sure that the index is complete before it is read or its table changes.
 func (x *timeIndex) build() error {
 	m := x.entries.migration
 	if m.done.Load() {
@@ -74,6 +74,9 @@ func (db *DB) withIndexes(changes []Change) (all []Change, unlock func(), err er
 
 // eachFrom calls fn for the records whose time is not before from, in time order. fn may change them.
 func (x *timeIndex) eachFrom(from time.Time, fn func(at time.Time, key, raw []byte) error) error {
+	if err := x.build(); err != nil {
+		return err
+	}
 	return x.entries.EachFrom(from, func(entry Timer) error {
 		raw, found, err := x.table.db.store.Get(x.table.kind, entry.Key)
 		if err != nil {
@@ -112,4 +115,9 @@ func (t Ordered[T]) EachSince(from time.Time, fn func(key []byte, v T) error) er
 	return t.decodeEach(func(visit func(key, raw []byte) error) error {
 		return t.index.eachFrom(from, func(_ time.Time, key, raw []byte) error { return visit(key, raw) })
 	}, fn)
+}
+
+// ByTime indexes a table whose values are times.
+func ByTime(t Plain[time.Time]) Ordered[time.Time] {
+	return OrderBy(t, func(_ []byte, at time.Time) (time.Time, bool) { return at, true })
 }

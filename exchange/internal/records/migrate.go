@@ -69,7 +69,7 @@ const (
 
 // run completes the migration. log may be nil.
 func (m *migration) run(ctx context.Context, log *slog.Logger) error {
-	if m.done.Load() {
+	if m == nil || m.done.Load() {
 		return nil
 	}
 	m.mu.Lock()

@@ -24,7 +24,7 @@ type Timer struct {
 type Timers struct {
 	bucket
 	prefix    []byte
-	migration *migration
+	migration *migration // or nil
 }
 
 // A Source is a table of any type.
@@ -33,10 +33,13 @@ type Source interface{ source() bucket }
 func (b bucket) source() bucket { return b }
 
 // NewTimers declares the timers of the records in a table. The name is stored and never changes. For each record that
-// an earlier version wrote, backfill returns the timers to set; see DB.Migrate.
+// an earlier version wrote, backfill returns the timers to set; see DB.Migrate. It is nil if they need none.
 func NewTimers(name string, table Source, backfill func(key, raw []byte) ([]Timer, error)) *Timers {
 	db := table.source().db
 	t := &Timers{bucket: db.declare(timerKind, UntilExpired, Kept), prefix: []byte(name + "\x00")}
+	if backfill == nil {
+		return t
+	}
 	t.migration = db.addMigration(name, table.source(), func(key, raw []byte) (changes []Change, err error) {
 		timers, err := backfill(key, raw)
 		for _, timer := range timers {
@@ -45,6 +48,16 @@ func NewTimers(name string, table Source, backfill func(key, raw []byte) ([]Time
 		return changes, err
 	})
 	return t
+}
+
+// Backfill adapts fn to NewTimers. A malformed record gets no timer.
+func (t Plain[T]) Backfill(fn func(key []byte, v T) []Timer) func(key, raw []byte) ([]Timer, error) {
+	return func(key, raw []byte) ([]Timer, error) {
+		if v, ok := t.codec.decode(raw); ok {
+			return fn(key, v), nil
+		}
+		return nil, nil
+	}
 }
 
 func (t *Timers) storedKey(at time.Time, key []byte) []byte {
@@ -110,6 +123,9 @@ func (t *Timers) EachDue(now time.Time, fn func([]Timer) error) error {
 	}
 }
 
+// ErrLater is returned by the handler of a timer to keep it for the next call without an error.
+var ErrLater = errors.New("handle the timer later")
+
 // Fire calls handle for each timer that is not after now, and commits its changes with the deletion of the timer.
 // The lock that lockName returns is held from the call until the commit; a batch of timers shares one commit. If
 // handle fails, its timer stays for the next call and delays no other.
@@ -124,10 +140,10 @@ func (t *Timers) Fire(ctx context.Context, now time.Time, lockName func(key []by
 		defer t.db.lockAll(names)()
 		var changes []Change
 		for _, timer := range batch {
-			if more, err := handle(timer); err != nil {
-				failed = cmp.Or(failed, err)
-			} else {
+			if more, err := handle(timer); err == nil {
 				changes = append(append(changes, t.Unset(timer)), more...)
+			} else if !errors.Is(err, ErrLater) {
+				failed = cmp.Or(failed, err)
 			}
 		}
 		if len(changes) == 0 {

@@ -10,8 +10,7 @@ import (
 )
 
 func orderedTimes(db *DB) Ordered[time.Time] {
-	return OrderBy(NewPlain(db, "times", Times(), UntilDone, Kept),
-		func(_ []byte, at time.Time) (time.Time, bool) { return at, true })
+	return ByTime(NewPlain(db, "times", Times(), UntilDone, Kept))
 }
 
 func keysSince(t *testing.T, table Ordered[time.Time], ms int64) (keys []string) {

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/jobs"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
@@ -29,8 +30,7 @@ func (s *Service) Entry(t ledger.Told) {
 func (s *Service) Run(ctx context.Context) {
 	var senders sync.WaitGroup
 	defer senders.Wait()
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
+	tick := jobs.Tick(time.Second)
 	var swept time.Time
 	for {
 		for peer, keys := range s.takeDue() {
@@ -41,7 +41,8 @@ func (s *Service) Run(ctx context.Context) {
 			return
 		case <-s.wake:
 			continue
-		case <-tick.C:
+		case <-tick:
+			tick = jobs.Tick(time.Second)
 		}
 		if now := s.party.Clock(); s.sweepDue.Swap(false) || now.Sub(swept).Abs() >= sweepEvery {
 			if err := s.sweep(ctx); err != nil && ctx.Err() == nil {
