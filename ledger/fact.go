@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -123,15 +124,26 @@ const (
 // MaxContent is the most content that any fact may have, in bytes.
 const MaxContent = maxContent
 
-// MaxCatalogueParts bounds in how many facts a department's catalogue may stand, and its
-// earlier statuses.
+// MaxCatalogueParts bounds in how many facts a department's catalogue may stand, and, without
+// FeatureStatusParts, its earlier statuses.
 const MaxCatalogueParts = 128
 
 // CatalogueKey is the key of one part of a department's catalogue, or of its earlier
-// statuses, counted from 0: its name, a hyphen and always four digits, so that no part is
-// another department's.
+// statuses, counted from 0: its name, a hyphen and at least four digits. The last hyphen
+// ends the name, so that no part is another department's.
 func CatalogueKey(dept exchange.Dept, part int) string {
-	return string(append([]byte(dept), '-', byte('0'+part/1000%10), byte('0'+part/100%10), byte('0'+part/10%10), byte('0'+part%10)))
+	digits := strconv.Itoa(part)
+	return string(dept) + "-" + "0000"[min(len(digits), 4):] + digits
+}
+
+// cutCatalogueKey is the inverse of CatalogueKey. The department is empty if the key is malformed.
+func cutCatalogueKey(key string) (dept exchange.Dept, part int) {
+	at := strings.LastIndexByte(key, '-')
+	part, err := strconv.Atoi(key[at+1:])
+	if at < 0 || err != nil || CatalogueKey(exchange.Dept(key[:at]), part) != key {
+		return "", 0
+	}
+	return exchange.Dept(key[:at]), part
 }
 
 // owner returns the department that the key names, which is malformed otherwise.
@@ -139,11 +151,20 @@ func (c *FactChange) owner() exchange.Dept {
 	if c.Type != FactCatalogue && c.Type != FactEarlierStatus {
 		return exchange.Dept(c.Key)
 	}
-	dept, digits := c.Key[:max(0, len(c.Key)-5)], c.Key[max(0, len(c.Key)-4):]
-	if part, err := strconv.Atoi(digits); err != nil || part >= MaxCatalogueParts || CatalogueKey(exchange.Dept(dept), part) != c.Key {
+	dept, part := cutCatalogueKey(c.Key)
+	if c.Type == FactCatalogue && part >= MaxCatalogueParts {
 		return ""
 	}
-	return exchange.Dept(dept)
+	return dept
+}
+
+// extendsStatus reports whether the change is of an earlier status beyond the first MaxCatalogueParts.
+func (c *FactChange) extendsStatus() bool {
+	if c.Type != FactEarlierStatus {
+		return false
+	}
+	_, part := cutCatalogueKey(c.Key)
+	return part >= MaxCatalogueParts
 }
 
 // maxSerialStep bounds how far a serial goes up at once. Otherwise one entry could use up

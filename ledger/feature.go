@@ -34,6 +34,8 @@ const (
 	FeatureRounds Feature = "rounds"
 	// FeatureWitnesses lets the sharing authority name the members that cosign checkpoints.
 	FeatureWitnesses Feature = "witnesses"
+	// FeatureStatusParts lets a department's licence status list have more than MaxCatalogueParts earlier parts.
+	FeatureStatusParts Feature = "status-parts"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -45,6 +47,7 @@ type gate struct {
 	feature Feature
 	kinds   []Kind
 	facts   []FactType
+	changes func(*FactChange) bool // optional: the changes of other fact types
 }
 
 // gates declares every feature of this version, oldest first.
@@ -61,11 +64,13 @@ func gates() []gate {
 		{feature: FeatureWatches},
 		{feature: FeatureRounds},
 		{feature: FeatureWitnesses, facts: []FactType{FactWitnesses}},
+		{feature: FeatureStatusParts, changes: (*FactChange).extendsStatus},
 	}
 }
 
 func (g gate) covers(e Entry) bool {
-	return slices.Contains(g.kinds, e.Kind) || e.Fact != nil && slices.Contains(g.facts, e.Fact.Type)
+	return slices.Contains(g.kinds, e.Kind) ||
+		e.Fact != nil && (slices.Contains(g.facts, e.Fact.Type) || g.changes != nil && g.changes(e.Fact))
 }
 
 // Features returns the features that this version supports, oldest first.

@@ -174,13 +174,16 @@ func (f *Fact) strikes(old *Fact, before []Struck, c *FactChange) {
 // Parts returns the facts of a type of which a department has several, in order of their keys
 // (CatalogueKey).
 func (v *View) Parts(t FactType, dept exchange.Dept) (parts []*Fact) {
-	for i := range MaxCatalogueParts {
-		f := v.Fact(t, CatalogueKey(dept, i))
-		if f != nil {
-			parts = append(parts, f)
-		} else if !v.past { // they are counted without a gap; of the past one part may be all that is known
-			break
-		}
+	if v.past { // one part may be all that is known
+		parts = v.matching(t, func(f *Fact) bool { owner, _ := cutCatalogueKey(f.Key); return owner == dept })
+		slices.SortFunc(parts, func(a, b *Fact) int {
+			return cmp.Or(cmp.Compare(len(a.Key), len(b.Key)), cmp.Compare(a.Key, b.Key))
+		})
+		return parts
+	}
+	// They are counted without a gap.
+	for f := v.Fact(t, CatalogueKey(dept, 0)); f != nil; f = v.Fact(t, CatalogueKey(dept, len(parts))) {
+		parts = append(parts, f)
 	}
 	return parts
 }

@@ -1,6 +1,10 @@
 package ledger
 
-import "xinqiao/exchange"
+import (
+	"time"
+
+	"xinqiao/exchange"
+)
 
 // Facts that are never forgotten stay in every node's memory, and any member can make them
 // about any two others. So there is room for so many and no more. Nobody uses up another's.
@@ -15,6 +19,9 @@ const (
 	// those there is one for each that a citizen has, so a number for good would one day end
 	// its work.
 	MaxDaily = 1 << 17
+	// statusWindow is the time in which a department adds at most MaxCatalogueParts parts to its licence status list.
+	// The list is bounded by the rate, because a bound for good would one day keep it from revoking a licence.
+	statusWindow = 7 * 24 * time.Hour
 )
 
 // A room is what is counted together: facts of one type between two departments, by one
@@ -87,6 +94,10 @@ func (s *State) roomFor(author exchange.Dept, c *FactChange, old *Fact) bool {
 	if c.Type.perDay() { // one that is narrowed has its room
 		return old != nil || s.rooms.left(author, s.time) > 0
 	}
+	if old == nil && c.extendsStatus() {
+		dept, part := cutCatalogueKey(c.Key)
+		return statusRoom(s.fact, dept, part, time.UnixMilli(s.time))
+	}
 	r, ok := roomOf(c.Type, c.Provider, c.Grantee, author)
 	if !ok || author == exchange.Authority {
 		return true
@@ -99,4 +110,15 @@ func (s *State) roomFor(author exchange.Dept, c *FactChange, old *Fact) bool {
 		most += s.rooms.facts[room{FactReview, c.Provider, c.Grantee, ""}]
 	}
 	return s.rooms.facts[r] < most && s.rooms.written[r.author]+len(c.Content) <= maxWritten
+}
+
+// statusRoom reports whether a department may add a part beyond the first MaxCatalogueParts to its earlier statuses.
+func statusRoom(fact func(FactType, string) *Fact, dept exchange.Dept, part int, now time.Time) bool {
+	first := fact(FactEarlierStatus, CatalogueKey(dept, part-MaxCatalogueParts))
+	return first != nil && !now.Before(first.Time.Add(statusWindow))
+}
+
+// HasStatusRoom reports whether a department may add the part with this number to its earlier statuses now.
+func (v *View) HasStatusRoom(dept exchange.Dept, part int) bool {
+	return part < MaxCatalogueParts || statusRoom(v.Fact, dept, part, v.now)
 }

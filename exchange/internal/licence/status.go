@@ -63,13 +63,14 @@ func (r *Registry) standingChanges(ctx context.Context, list []StatusChange) (ch
 	var head, last *ledger.Fact
 	var recent, earlier material.Standings
 	var said grounds.Standings
-	parts := 0
+	parts, room := 0, false
 	err = r.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		if said, err = r.party.Reader.Standings(v, r.party.Self); err != nil {
 			return err
 		}
 		recent, earlier, last = said[0], material.Standings{}, nil
 		head, parts = v.Fact(ledger.FactStatus, string(r.party.Self)), len(said)-1
+		room = v.HasStatusRoom(r.party.Self, parts)
 		if parts > 0 {
 			earlier, last = said[1], v.Fact(ledger.FactEarlierStatus, ledger.CatalogueKey(r.party.Self, parts-1))
 		}
@@ -90,12 +91,11 @@ func (r *Registry) standingChanges(ctx context.Context, list []StatusChange) (ch
 	if next.Len() > maxRecent {
 		spilt := earlier.Add(recent)
 		if last == nil || spilt.Len() > material.MaxStandings {
+			if err := r.mayAddPart(parts, room); err != nil {
+				return nil, err
+			}
 			spilt, last = recent, nil
 			parts++
-		}
-		if parts > ledger.MaxCatalogueParts {
-			return nil, licenceError("", "this department has reached the ledger's limit of licence status changes",
-				"tell the node's operator")
 		}
 		if changes, err = say(changes, ledger.FactEarlierStatus, ledger.CatalogueKey(r.party.Self, parts-1), spilt, last); err != nil {
 			return nil, err
@@ -106,6 +106,22 @@ func (r *Registry) standingChanges(ctx context.Context, list []StatusChange) (ch
 		}
 	}
 	return say(changes, ledger.FactStatus, string(r.party.Self), next, head)
+}
+
+// mayAddPart refuses the part of the status list with this number if the ledger would. The change stays queued.
+func (r *Registry) mayAddPart(part int, room bool) error {
+	full := &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRecords, Op: "broker.Licence"}
+	switch {
+	case part >= ledger.MaxCatalogueParts && !r.party.Ledger.Enabled(ledger.FeatureStatusParts):
+		full.Msg = "this department's licence status list is full"
+		full.Hint = "have the sharing authority enable the feature status-parts; the node then records the change"
+	case !room:
+		full.Msg = "this department has reached the limit of licence status changes in seven days"
+		full.Hint = "find the system that causes this; the node records the change when there is room"
+	default:
+		return nil
+	}
+	return full
 }
 
 // say adds what has old say s, unless it does.

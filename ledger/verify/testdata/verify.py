@@ -397,12 +397,15 @@ def check_access(access, author):
     must(all((key == "") == (version == 0) and len(key) <= 40 for key, version in access[5]), "a basis that is half filled")
 
 
+PART = {11: "0(0[0-9]{2}|1[01][0-9]|12[0-7])", 19: "([0-9]{4}|[1-9][0-9]{4,17})"}
+
+
 def check_fact(fact, _):
     kind, key, shared = fact[1], fact[2], fact[1] in (6, 7, 8, 13, 14, 15, 16, 18)
     must((4 in fact) == (5 in fact) == shared and (not shared or fact[4] != fact[5]), "provider and grantee")
     if kind in (11, 19):
-        must(re.fullmatch("-0(0[0-9]{2}|1[01][0-9]|12[0-7])", key[-5:]), "no part of a catalogue")
-        key = key[:-5]
+        key, _, part = key.rpartition("-")
+        must(re.fullmatch(PART[kind], part) and len(fact[2]) <= 40, "no part of a catalogue")
     conform(key, matching("[0-9a-f]{32}") if shared else DEPT)
     must(kind not in (1, 12) or key == "authority", "a baseline or recovery that is not the authority's")
     must(kind != 24 or key == "authority" and not fact.keys() & {6, 7}, "witnesses with another key or a validity")
@@ -1390,7 +1393,7 @@ def named_by(access, body):
             yield kind, key, version
     last = 0, 0
     for kind, key, version in body.get(15, []):
-        part = kind in (11, 19) and re.fullmatch(re.escape(holder) + "-0(0[0-9]{2}|1[01][0-9]|12[0-7])", key, re.ASCII)
+        part = kind in (11, 19) and re.fullmatch(re.escape(holder) + "-" + PART[kind], key, re.ASCII)
         own = {4: key not in (holder, requester), 9: key == requester, 16: key == access[5][8][0]}.get(kind, part)
         need(version and own and (kind, version if kind == 9 else 0) > last, "basis", "a fact beside the basis that is none of this access")
         yield kind, key, version
