@@ -31,7 +31,7 @@ func TestIssue(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			files, err := filepath.Glob(filepath.Join(dir, "*.rec"))
+			files, err := filepath.Glob(filepath.Join(dir, "*", "*.rec"))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/vaultdir"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
@@ -47,6 +48,9 @@ func (n *Node) openBroker(ctx context.Context) error {
 	stage, err := source.OpenVault(h.Config.Vault, h.ID.Keys, h.ID.Engine)
 	if err != nil {
 		return err
+	}
+	if err := vaultdir.New(h.Config.Vault).Migrate(ctx, h.Log); err != nil {
+		h.Log.Warn("failed to migrate the vault; its files are used where they are", "err", err)
 	}
 	n.people, err = host.OpenPersonLists(h.Config.PersonCRL, h.Log, h.Clock)
 	if err != nil && (len(h.Config.PersonCRLFrom) == 0 || !errors.Is(err, os.ErrNotExist)) {

@@ -12,13 +12,11 @@ import (
 	"io/fs"
 	"math"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/ledger/durable"
 )
 
 // ErrPart reports a file that is not what it is said to be, or could harm whoever opens it.
@@ -85,7 +83,7 @@ type piece struct {
 func (v *Vault) partPlace(s exchange.Subject, item exchange.Item, p exchange.Part) (name string, tag gm.Digest, err error) {
 	where := canon.MustMarshal(location{Format: 1, Kind: s.Kind, Subject: s.Key(), Item: item})
 	tag, err = v.keys.LocalTag(purposePart, append(where, p.String()...))
-	return filepath.Join(v.dir, hex.EncodeToString(tag[:])+suffixPart), tag, err
+	return v.dir.Path(hex.EncodeToString(tag[:]) + suffixPart), tag, err
 }
 
 // PlacePart stores a file that belongs to the subject's record of an item, as it comes: the
@@ -99,7 +97,7 @@ func (v *Vault) PlacePart(s exchange.Subject, item exchange.Item, p exchange.Par
 	if err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(v.dir, "put-*.tmp")
+	f, err := v.dir.CreateTemp()
 	if err != nil {
 		return fmt.Errorf("place a file: %w", err)
 	}
@@ -119,10 +117,10 @@ func (v *Vault) PlacePart(s exchange.Subject, item exchange.Item, p exchange.Par
 	if err := f.Sync(); err != nil {
 		return fmt.Errorf("place a file: %w", err)
 	}
-	if err := os.Rename(f.Name(), name); err != nil {
+	if err := v.dir.Rename(f.Name(), name); err != nil {
 		return fmt.Errorf("place a file: %w", err)
 	}
-	return durable.SyncDir(v.dir)
+	return v.dir.Sync()
 }
 
 // magic is how the files of a type begin.
@@ -197,7 +195,7 @@ func (v *Vault) DropPart(s exchange.Subject, item exchange.Item, p exchange.Part
 	if err != nil {
 		return err
 	}
-	if err := os.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := v.dir.Remove(name); err != nil {
 		return fmt.Errorf("delete a file: %w", err)
 	}
 	return nil

@@ -93,7 +93,7 @@ func TestPart(t *testing.T) {
 			t.Errorf("under another %s: %v", name, err)
 		}
 	}
-	files, err := filepath.Glob(filepath.Join(v.dir, "*"+suffixPart))
+	files, err := filepath.Glob(filepath.Join(v.dir.Path("."), "*", "*"+suffixPart))
 	if err != nil || len(files) != 1 {
 		t.Fatalf("%v: %v", files, err)
 	}
@@ -162,7 +162,7 @@ func TestPartRefused(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if left, err := os.ReadDir(v.dir); err != nil || len(left) > 0 {
+	if left, err := os.ReadDir(v.dir.Path(".")); err != nil || len(left) > 0 {
 		t.Errorf("%d files are left: %v", len(left), err)
 	}
 	if err := v.PlacePart(exchange.Subject{Kind: exchange.Person, ID: "990102199403120029"}, "civil/x-record", partOf(ofd, fine), bytes.NewReader(fine)); err != nil {

@@ -8,7 +8,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
@@ -22,7 +21,7 @@ const (
 // stagePlace returns where a piece of a file lies that is not whole yet, and its additional data.
 func (v *Vault) stagePlace(id [16]byte, n int) (name string, aad []byte, err error) {
 	tag, err := v.keys.LocalTag(purposeStage, id[:])
-	return filepath.Join(v.dir, fmt.Sprintf("%s-%d%s", hex.EncodeToString(tag[:]), n, suffixStage)), canon.MustMarshal(piece{Format: 1, Tag: tag, Number: uint32(n)}), err
+	return v.dir.Path(fmt.Sprintf("%s-%d%s", hex.EncodeToString(tag[:]), n, suffixStage)), canon.MustMarshal(piece{Format: 1, Tag: tag, Number: uint32(n)}), err
 }
 
 // Stage keeps a piece of a file until it is whole, sealed as everything here. A file of which no

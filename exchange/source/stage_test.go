@@ -40,7 +40,7 @@ func TestStage(t *testing.T) {
 	if _, err := v.Describe(v.Staged([16]byte{2}, 2)); !exchange.Is(err, exchange.Invalid) {
 		t.Errorf("what never came: %v", err)
 	}
-	files, err := filepath.Glob(filepath.Join(v.dir, "*"+suffixStage))
+	files, err := filepath.Glob(filepath.Join(v.dir.Path("."), "*"+suffixStage))
 	if err != nil || len(files) != 2 {
 		t.Fatalf("%v: %v", files, err)
 	}
@@ -58,7 +58,7 @@ func TestStage(t *testing.T) {
 	if err := v.Unstage([16]byte{1}, 3); err != nil {
 		t.Fatal(err)
 	}
-	if left, err := os.ReadDir(v.dir); err != nil || len(left) != 0 {
+	if left, err := os.ReadDir(v.dir.Path(".")); err != nil || len(left) != 0 {
 		t.Errorf("%d files stay: %v", len(left), err)
 	}
 }

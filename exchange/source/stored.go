@@ -5,10 +5,10 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"path/filepath"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/vaultdir"
 )
 
 // ErrUnattached reports an item of which the vault never had any record. That somebody has none
@@ -17,12 +17,9 @@ var ErrUnattached error = &exchange.Error{Kind: exchange.Unavailable, Code: exch
 	Msg:  "nothing here has records of this item",
 	Hint: "attach a source to it in node.yaml, or issue the first record (xinqiao manual integrate/sources)"}
 
-// suffixItem ends the name of an empty file that stands for an item of which there was a record.
-const suffixItem = ".item"
-
 func (v *Vault) itemName(item exchange.Item) (string, error) {
 	tag, err := v.keys.LocalTag(purpose, canon.MustMarshal(location{Format: 2, Item: item}))
-	return filepath.Join(v.dir, hex.EncodeToString(tag[:])+suffixItem), err
+	return v.dir.Path(hex.EncodeToString(tag[:]) + vaultdir.ItemSuffix), err
 }
 
 // Stored reports whether the vault has ever had a record of the item.
@@ -49,9 +46,8 @@ func (v *Vault) note(item exchange.Item) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(name, os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
+	if _, err := os.Stat(name); err == nil {
+		return nil
 	}
-	return f.Close()
+	return replace(v.dir, name, nil)
 }

@@ -8,13 +8,12 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/vaultdir"
 	"xinqiao/exchange/material"
-	"xinqiao/ledger/durable"
 	"xinqiao/policy"
 )
 
@@ -50,7 +49,7 @@ const suffix = ".rec"
 // maxFile bounds what is read back: an encoded material, salt and tag.
 const maxFile = canon.MaxSize + 4096
 
-// Vault keeps one sealed file per subject and item in a directory of its own.
+// Vault keeps one sealed file per subject and item in a directory of its own, spread over subdirectories.
 // File names are keyed tags, so a listing tells only how many records there are
 // and about how long each is. A Vault is safe for concurrent use, also by several
 // processes.
@@ -58,7 +57,7 @@ const maxFile = canon.MaxSize + 4096
 // Whoever can write to the directory can put an older file of the same record
 // back, or remove one; the vault notices neither.
 type Vault struct {
-	dir    string
+	dir    *vaultdir.Dir
 	keys   LocalKeys
 	engine gm.Engine
 }
@@ -77,7 +76,7 @@ func OpenVault(dir string, keys LocalKeys, e gm.Engine) (*Vault, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("open vault: %w", err)
 	}
-	return &Vault{dir: dir, keys: keys, engine: e}, nil
+	return &Vault{dir: vaultdir.New(dir), keys: keys, engine: e}, nil
 }
 
 // Put stores m as the subject's record of its item and replaces an earlier one.
@@ -88,7 +87,7 @@ func (v *Vault) Put(subject exchange.Subject, m material.Material) error {
 	if err := v.write(subject, m); err != nil {
 		return err
 	}
-	return durable.SyncDir(v.dir)
+	return v.dir.Sync()
 }
 
 // Fetch returns the subject's record of the permit's item, whole; the caller
@@ -175,7 +174,7 @@ func (v *Vault) place(s exchange.Subject, item exchange.Item) (name string, aad 
 		return "", nil, err
 	}
 	aad = canon.MustMarshal(seal{Format: 1, Tag: tag, Item: item})
-	return filepath.Join(v.dir, hex.EncodeToString(tag[:])+suffix), aad, nil
+	return v.dir.Path(hex.EncodeToString(tag[:]) + suffix), aad, nil
 }
 
 // seal is the additional data of a sealed record.

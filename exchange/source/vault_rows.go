@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -14,7 +13,6 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
-	"xinqiao/ledger/durable"
 	"xinqiao/policy"
 )
 
@@ -57,7 +55,7 @@ func (v *Vault) PutRows(item exchange.Item, all []SubjectRows) error {
 	if err := errors.Join(errs[:]...); err != nil {
 		return err
 	}
-	return errors.Join(v.note(item), durable.SyncDir(v.dir))
+	return errors.Join(v.note(item), v.dir.Sync())
 }
 
 // PlaceRow stores a licence as one of the subject's rows, in place of the one in the same slot. It also drops those
@@ -84,7 +82,7 @@ func (v *Vault) PlaceRow(subject exchange.Subject, slot []byte, m material.Mater
 	if err := v.writeRows(subject, head.Item, append(rows, storedRow{Slot: slot, Licence: &m})); err != nil {
 		return err
 	}
-	return errors.Join(v.note(head.Item), durable.SyncDir(v.dir))
+	return errors.Join(v.note(head.Item), v.dir.Sync())
 }
 
 // DropRow deletes the licence in a slot, if it is there. The caller serialises it as PlaceRow.
@@ -94,7 +92,7 @@ func (v *Vault) DropRow(subject exchange.Subject, item exchange.Item, slot []byt
 		return err
 	}
 	rows = slices.DeleteFunc(rows, func(r storedRow) bool { return slices.Equal(r.Slot, slot) })
-	return errors.Join(v.writeRows(subject, item, rows), durable.SyncDir(v.dir))
+	return errors.Join(v.writeRows(subject, item, rows), v.dir.Sync())
 }
 
 // placeRows is place for the file with a subject's rows.
@@ -106,7 +104,7 @@ func (v *Vault) placeRows(s exchange.Subject, item exchange.Item) (name string, 
 	tag, err := v.keys.LocalTag(purpose, canon.MustMarshal(location{Format: formatRows,
 		Subject: filepath.Base(single)}))
 	aad = canon.MustMarshal(seal{Format: formatRows, Tag: tag, Item: item})
-	return filepath.Join(v.dir, hex.EncodeToString(tag[:])+suffixRows), aad, err
+	return v.dir.Path(hex.EncodeToString(tag[:]) + suffixRows), aad, err
 }
 
 // writeRows replaces the subject's file of rows. Without rows there is no file.
@@ -116,7 +114,7 @@ func (v *Vault) writeRows(subject exchange.Subject, item exchange.Item, rows []s
 		return fmt.Errorf("put rows of %s: %w", item, err)
 	}
 	if len(rows) == 0 {
-		if err := os.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := v.dir.Remove(name); err != nil {
 			return fmt.Errorf("delete rows of %s: %w", item, err)
 		}
 		return nil

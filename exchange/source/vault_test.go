@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -205,18 +206,18 @@ func TestPutRefuses(t *testing.T) {
 	}
 }
 
-// files returns the vault's files by name.
+// files returns the vault's files by their relative paths.
 func files(t testing.TB, dir string) map[string][]byte {
 	t.Helper()
-	entries, err := os.ReadDir(dir)
+	out := map[string][]byte{}
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			out[name], err = os.ReadFile(filepath.Join(dir, name))
+		}
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
-	}
-	out := map[string][]byte{}
-	for _, e := range entries {
-		if out[e.Name()], err = os.ReadFile(filepath.Join(dir, e.Name())); err != nil {
-			t.Fatal(err)
-		}
 	}
 	return out
 }
@@ -456,5 +457,29 @@ func TestUnattached(t *testing.T) {
 	}
 	if left, err := d.Unattached(items); err != nil || !slices.Equal(left, []exchange.Item{"civil/other"}) {
 		t.Errorf("with one that has records: %v, %v", left, err)
+	}
+}
+
+func TestFlatVaultIsReadAndReplacedInPlace(t *testing.T) {
+	t.Parallel()
+	k, dir := newKeys(t), t.TempDir()
+	if err := newVault(t, dir, k).Put(wife(), issue(t, k, wife(), marriage, "old")); err != nil {
+		t.Fatal(err)
+	}
+	for name := range files(t, dir) { // as an earlier version stored them
+		if err := os.Rename(filepath.Join(dir, name), filepath.Join(dir, filepath.Base(name))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	v, open, next := newVault(t, dir, k), permit(t, "minzheng", marriage), issue(t, k, wife(), marriage, "new")
+	if _, err := v.Fetch(t.Context(), open, husband()); !errors.Is(err, source.ErrNoRecord) {
+		t.Errorf("somebody without a record: %v", err)
+	}
+	if err := v.Put(wife(), next); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := v.Fetch(t.Context(), open, wife()); err != nil || !bytes.Equal(got.Body, next.Body) ||
+		len(records(t, dir)) != 1 {
+		t.Errorf("%d records after a replacement: %v", len(records(t, dir)), err)
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/vaultdir"
 	"xinqiao/exchange/material"
-	"xinqiao/ledger/durable"
 )
 
 // Record is a material with the subject it is put under.
@@ -18,7 +18,7 @@ type Record struct {
 }
 
 // PutAll stores many records as Put stores one, with workers at a time and one
-// sync of the directory. When it fails, some of the records may be stored.
+// sync of each directory. When it fails, some of the records may be stored.
 func (v *Vault) PutAll(records []Record, workers int) error {
 	if workers < 1 {
 		return errors.New("put records: no workers")
@@ -48,11 +48,11 @@ func (v *Vault) PutAll(records []Record, workers int) error {
 	if errs != nil {
 		return errs
 	}
-	return durable.SyncDir(v.dir)
+	return v.dir.Sync()
 }
 
 // write puts a record's file in place. The content is on disk before the name
-// is; the name is there for good after durable.SyncDir.
+// is; the name is there for good after a sync of its directory.
 func (v *Vault) write(subject exchange.Subject, m material.Material) (err error) {
 	head, err := m.Head()
 	if err != nil {
@@ -83,9 +83,9 @@ func (v *Vault) write(subject exchange.Subject, m material.Material) (err error)
 }
 
 // replace gives name the content, in one step for every reader and after every
-// crash. os.CreateTemp makes the file readable to its owner alone.
-func replace(dir, name string, content []byte) error {
-	f, err := os.CreateTemp(dir, "put-*.tmp")
+// crash.
+func replace(dir *vaultdir.Dir, name string, content []byte) error {
+	f, err := dir.CreateTemp()
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func replace(dir, name string, content []byte) error {
 		err = f.Sync()
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), name)
+		err = dir.Rename(f.Name(), name)
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))

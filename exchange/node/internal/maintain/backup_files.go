@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"xinqiao/exchange/internal/vaultdir"
 	"xinqiao/exchange/node/internal/host"
 )
 
@@ -65,7 +66,10 @@ func missingExports(c host.Config) (paths []string) {
 	return slices.Compact(paths) // items may share a workbook
 }
 
-// expand returns f, or the files directly in it if it is a directory. It follows symbolic links, as the node does.
+const vaultName = "vault"
+
+// expand returns f or, if it is a directory, the files directly in it and in a vault's subdirectories. It follows
+// symbolic links, as the node does.
 func (f keptFile) expand() (files []keptFile, err error) {
 	if !f.dir {
 		return []keptFile{f}, checkReadable(f.path)
@@ -76,6 +80,14 @@ func (f keptFile) expand() (files []keptFile, err error) {
 	}
 	for _, e := range entries {
 		if ext := filepath.Ext(e.Name()); strings.HasPrefix(e.Name(), ".") || ext == ".tmp" || ext == ".new" {
+			continue
+		}
+		if f.name == vaultName && vaultdir.IsShard(e.Name()) { // a backup names the files without their subdirectory
+			inShard, err := keptFile{f.name, filepath.Join(f.path, e.Name()), true}.expand()
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, inShard...)
 			continue
 		}
 		file := keptFile{name: f.name + "/" + e.Name(), path: filepath.Join(f.path, e.Name())}
@@ -107,7 +119,7 @@ func checkReadable(path string) error {
 // putFiles writes the files that listBackupFiles returned.
 func (w partWriter) putFiles(files []keptFile) error {
 	for _, f := range files {
-		if strings.HasPrefix(f.name, "vault/") {
+		if strings.HasPrefix(f.name, vaultName+"/") {
 			// Attachments can be large, and a running node deletes expired ones.
 			if err := w.putLong(f.name, f.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return err

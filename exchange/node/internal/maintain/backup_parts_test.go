@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/internal/vaultdir"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
@@ -125,8 +126,10 @@ func TestBackupOfLongFiles(t *testing.T) {
 	vault, back := t.TempDir(), filepath.Join(t.TempDir(), "vault")
 	long := bytes.Repeat([]byte("scan"), maxFollowing/4+2)
 	want := map[string][]byte{"a.part": long, "b.part": long[:longStep], "c.sealed": []byte("a record"), "d.sealed": {}}
+	want[vaultdir.Sharded(strings.Repeat("ab", 32)+".part")] = long[:longStep+1]
 	for name, content := range want {
-		if err := os.WriteFile(filepath.Join(vault, name), content, 0o600); err != nil {
+		path := filepath.Join(vault, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, content, 0o600)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/vaultdir"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/durable"
@@ -302,6 +303,12 @@ func (s *restoring) files() error {
 				return err
 			}
 		}
+		if unit == vaultName {
+			name = vaultdir.Sharded(name)
+			if err := os.MkdirAll(filepath.Dir(filepath.Join(f.path+".restoring", name)), 0o700); err != nil {
+				return fmt.Errorf("restore %s: %w", p.File, err)
+			}
+		}
 		if within && p.At > 0 {
 			err = goOn(filepath.Join(f.path+".restoring", name), p.At, content)
 		} else if within {
@@ -352,6 +359,9 @@ func (s *restoring) placeDirs(places map[string]keptFile, dirs []string) error {
 	for _, unit := range dirs {
 		path := places[unit].path
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // an empty one
+			return err
+		}
+		if err := durable.SyncDir(path + ".restoring"); err != nil { // for the names of its subdirectories
 			return err
 		}
 		if err := durable.Rename(path+".restoring", path); err != nil {
