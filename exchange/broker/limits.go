@@ -322,13 +322,8 @@ const forgetEvery = time.Minute
 
 // ForgetLoop deletes expired records and files until ctx ends.
 func (b *Broker) ForgetLoop(ctx context.Context) {
-	last := b.cfg.Clock()
-	jobs.Every(ctx, b.cfg.Log, time.Second, "failed to delete expired records", func(ctx context.Context) error {
-		now := b.cfg.Clock()
-		if now.Sub(last).Abs() < forgetEvery {
-			return nil
-		}
-		last = now
+	const warning = "failed to delete expired records"
+	jobs.EveryBy(ctx, b.cfg.Log, b.cfg.Clock, forgetEvery, warning, func(ctx context.Context) error {
 		return errors.Join(b.forget(ctx), b.licences.Sweep(ctx), b.views.Sweep(ctx))
 	})
 }

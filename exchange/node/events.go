@@ -73,7 +73,7 @@ func (e *eventing) open(n *Node) (_ extension, err error) {
 				work.Go(func() { e.journal.Scan(ctx, s) })
 			}
 			work.Go(func() { e.watches.Run(ctx) })
-			jobs.Every(ctx, h.Log, time.Hour, "failed to delete expired events", func(ctx context.Context) error {
+			jobs.EveryBy(ctx, h.Log, h.Clock, time.Hour, "failed to delete expired events", func(ctx context.Context) error {
 				return errors.Join(e.journal.Expire(ctx), e.webhooks.Expire(ctx))
 			})
 			work.Wait()

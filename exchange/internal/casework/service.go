@@ -100,7 +100,7 @@ func (s *Service) Run(ctx context.Context) {
 	wg.Go(func() { s.due.Every(ctx, log, time.Second, "failed to continue cases", s.resumeDue) })
 	wg.Go(func() { s.unsent.Every(ctx, log, time.Second/2, "failed to deliver joint case messages", s.deliverDue) })
 	wg.Go(func() { jobs.Every(ctx, log, 5*time.Second, "failed to record the progress of joint cases", s.Anchor) })
-	wg.Go(func() { jobs.Every(ctx, log, time.Hour, "failed to delete expired cases", s.Expire) })
+	wg.Go(func() { jobs.EveryBy(ctx, log, s.party.Clock, time.Hour, "failed to delete expired cases", s.Expire) })
 	s.cfg.Journal.Consume(ctx, "cases", s.follow)
 	wg.Wait()
 }

@@ -43,3 +43,20 @@ func WhileBusy(ctx context.Context, log *slog.Logger, interval time.Duration, wa
 		}
 	}
 }
+
+// clockPoll is how soon EveryBy notices that its clock has moved.
+const clockPoll = 5 * time.Second
+
+// EveryBy is like Every, but measures the interval with a clock that may jump. The first call comes within clockPoll.
+func EveryBy(ctx context.Context, log *slog.Logger, clock func() time.Time, interval time.Duration, warning string,
+	run func(context.Context) error) {
+	var last time.Time
+	Every(ctx, log, clockPoll, warning, func(ctx context.Context) error {
+		now := clock()
+		if now.Sub(last).Abs() < interval {
+			return nil
+		}
+		last = now
+		return run(ctx)
+	})
+}

@@ -37,3 +37,23 @@ func TestEveryContinuesAfterFailureUntilCancelled(t *testing.T) {
 		}
 	})
 }
+
+func TestEveryByFollowsItsClock(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		var calls []time.Duration
+		start := time.Now()
+		clock := func() time.Time { // jumps by a day after a minute, and otherwise stands still
+			return start.Add(min(time.Since(start)/time.Minute, 1) * 24 * time.Hour)
+		}
+		EveryBy(ctx, slog.New(slog.DiscardHandler), clock, time.Minute, "", func(context.Context) error {
+			calls = append(calls, time.Since(start))
+			return nil
+		})
+		if want := []time.Duration{clockPoll, time.Minute}; !slices.Equal(calls, want) {
+			t.Errorf("calls at %v, want %v", calls, want)
+		}
+	})
+}
