@@ -52,7 +52,7 @@ func (l *Ledger) Append(ctx context.Context, e Entry) (Placed, error) {
 	return placed[0], nil
 }
 
-// maxTogether bounds the entries of one AppendAll, so that gather can leave room for them.
+// maxTogether bounds the entries of one AppendAll. gather leaves room for them.
 const maxTogether = 4
 
 // AppendAll is Append for up to four small entries, which it places in order and in one frame. Each is judged by

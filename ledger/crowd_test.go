@@ -44,7 +44,7 @@ func TestLoneWriterNeverWaits(t *testing.T) {
 	}
 	// Those who wait already are taken without patience, and no more than fit.
 	full := crowd{entries: 1}
-	if batch := crowdLedger(2*MaxFrameEntries).gather(first, &full); len(batch) != MaxFrameEntries {
+	if batch := crowdLedger(2*MaxFrameEntries).gather(first, &full); len(batch) != MaxFrameEntries-maxTogether+1 {
 		t.Errorf("%d entries in a frame", len(batch))
 	}
 }

@@ -40,7 +40,7 @@ func history(t testing.TB, n int, take func(cmd []byte)) {
 		if now.UnixMilli()-s.witnessed > clockEvery.Milliseconds() {
 			certs := map[exchange.Dept]uint64{}
 			for _, d := range depts() {
-				certs[d] = s.facts.get(FactCert, string(d)).Version
+				certs[d] = s.fact(FactCert, string(d)).Version
 			}
 			head := checkpoint.Checkpoint{Origin: testOrigin, Size: s.size}
 			push(r.clockEntry(t, "gongan", label(fmt.Sprint("golden ", i)), head, now, certs))
@@ -77,7 +77,7 @@ func history(t testing.TB, n int, take func(cmd []byte)) {
 			push(factEntry(author, id, FactChange{Type: FactAuthority, Key: consent, Action: Withdraw, Provider: "minzheng", Grantee: "zhujian"}))
 		case 1:
 			push(factEntry(author, id, FactChange{Type: FactRoster, Key: "zhujian", Action: Set, Content: id[:],
-				Replaces: s.facts.get(FactRoster, "zhujian").Version}))
+				Replaces: s.fact(FactRoster, "zhujian").Version}))
 		case 2:
 			consent = id.String()
 			push(factEntry(author, id, FactChange{Type: FactAuthority, Key: consent, Action: Set, Provider: "minzheng", Grantee: "zhujian",

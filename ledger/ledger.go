@@ -57,6 +57,7 @@ type Config struct {
 // wrote what. It is safe for concurrent use.
 type Ledger struct {
 	cfg        Config
+	members    memberCache
 	idents     *Identities
 	gates      []gate
 	queue      chan *appending

@@ -232,7 +232,7 @@ func basisOf(s *State, holder, requester exchange.Dept, grant, consent, matter s
 		if key == "" {
 			key = named[t]
 		}
-		*b.At(slot) = s.facts.get(t, key).Ref()
+		*b.At(slot) = s.fact(t, key).Ref()
 	}
 	return b
 }

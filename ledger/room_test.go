@@ -185,7 +185,7 @@ func TestFloodOfRecords(t *testing.T) {
 	}
 	refused("zhujian", Rejected)
 	refused("minzheng", Committed)
-	old := s.facts.get(FactAuthority, ID{2, 0, 0, 20}.String())
+	old := s.fact(FactAuthority, ID{2, 0, 0, 20}.String())
 	narrower := FactChange{Type: FactAuthority, Key: old.Key, Action: Set, Provider: "gongan", Grantee: "zhujian", MaxReads: 1, Content: old.wider()}
 	if got, slot := s.judgeFact("zhujian", &narrower); got != Committed {
 		t.Errorf("somebody's consent cannot be narrowed: %v %v", got, slot)

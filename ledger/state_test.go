@@ -239,7 +239,7 @@ func (s *script) entry(author exchange.Dept, a args) Entry {
 	c := FactChange{Type: typ, Key: key(typ, a.words[2]), Action: Withdraw, Provider: exchange.Dept(a.named["provider"]),
 		Grantee: exchange.Dept(a.named["grantee"])}
 	if a.words[0] == "narrow" {
-		c = s.state.facts.get(c.Type, c.Key).Narrowing(gm.Digest{byte(s.serial)})
+		c = s.state.fact(c.Type, c.Key).Narrowing(gm.Digest{byte(s.serial)})
 		c.NotAfter, c.MaxReads = a.number(s.t, "until"), uint32(a.number(s.t, "reads"))
 		if a.has("rewritten") {
 			c.Content[0] ^= 1
@@ -258,7 +258,7 @@ func (s *script) entry(author exchange.Dept, a args) Entry {
 		c.Action, c.Content = Strike, make([]byte, gm.HashSize*max(1, a.number(s.t, "digests")))
 	}
 	if a.named["replaces"] == "now" {
-		c.Replaces = s.state.facts.get(c.Type, c.Key).Ref().Version
+		c.Replaces = s.state.fact(c.Type, c.Key).Ref().Version
 	} else {
 		c.Replaces = uint64(a.number(s.t, "replaces"))
 	}
@@ -269,7 +269,7 @@ func (s *script) entry(author exchange.Dept, a args) Entry {
 func (s *script) clock(author exchange.Dept, id ID, a args) Entry {
 	certs := map[exchange.Dept]uint64{}
 	for name := range strings.SplitSeq(a.words[1], ",") {
-		certs[exchange.Dept(name)] = s.state.facts.get(FactCert, name).Ref().Version
+		certs[exchange.Dept(name)] = s.state.fact(FactCert, name).Ref().Version
 		if name == a.named["old"] {
 			certs[exchange.Dept(name)]--
 		}
@@ -283,7 +283,7 @@ func (s *script) clock(author exchange.Dept, id ID, a args) Entry {
 func (s *script) certificates(dept string, pair CertPair, renews string) []byte {
 	certs := Certs{Sign: pair.Sign, Enc: pair.Enc}
 	if renews != "" {
-		old, err := DecodeCerts(s.state.facts.get(FactCert, dept).Content)
+		old, err := DecodeCerts(s.state.fact(FactCert, dept).Content)
 		if err != nil {
 			s.t.Fatal(err)
 		}

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sort"
+	"sync"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -169,6 +171,28 @@ func (l *Ledger) Await(ctx context.Context, author exchange.Dept, id ID) (index 
 	return index, leaf, entry, nil
 }
 
+// memberCache holds the decoded content of each department's newest member fact. Raft and the peer client ask for
+// members several times a second.
+type memberCache struct{ byKey sync.Map }
+
+type decodedMember struct {
+	version uint64
+	member  Member
+	err     error
+}
+
+func (c *memberCache) decode(f *Fact) (Member, error) {
+	cached, _ := c.byKey.Load(f.Key)
+	d, _ := cached.(decodedMember)
+	if d.version != f.Version {
+		d.version = f.Version
+		d.member, d.err = DecodeMember(f.Content)
+		c.byKey.Store(f.Key, d)
+	}
+	d.member.Administrators = slices.Clone(d.member.Administrators)
+	return d.member, d.err
+}
+
 // AppliedMembers returns the active members of the applied state, which may be
 // ahead of the watermark: for admitting connections, never for a decision.
 func (l *Ledger) AppliedMembers() map[exchange.Dept]Member {
@@ -176,7 +200,7 @@ func (l *Ledger) AppliedMembers() map[exchange.Dept]Member {
 	defer l.mu.RUnlock()
 	found := map[exchange.Dept]Member{}
 	for key, fact := range l.state.facts[FactMember] {
-		if m, err := DecodeMember(fact.Content); err == nil && fact.Active {
+		if m, err := l.members.decode(fact); err == nil && fact.Active {
 			found[exchange.Dept(key)] = m
 		}
 	}
@@ -193,7 +217,7 @@ func (l *Ledger) AppliedMember(dept exchange.Dept) (m Member, serial uint64) {
 		return Member{}, 0
 	}
 	if fact.Active {
-		m, _ = DecodeMember(fact.Content) // a malformed membership has no address
+		m, _ = l.members.decode(fact) // a malformed membership has no address
 	}
 	return m, fact.Serial
 }

@@ -325,7 +325,8 @@ func TestSplitVerdict(t *testing.T) {
 		}
 
 		// A fact that hides behind another entry of its frame is checked all the same.
-		frame := []Entry{ackEntry("zhujian", label("ack"), "minzheng"), withdrawConsent("zhujian")}
+		frame := []Entry{ackEntry("zhujian", label("ack"), "minzheng"),
+			factEntry("zhujian", label("rules"), FactChange{Type: FactRules, Key: "zhujian", Action: Withdraw})}
 		doubt(t, frame...)
 		raw := w.realm.parties["zhujian"].frameOf(t, w.last("zhujian"), frame...)
 		if err := n.CheckFrame(raw); exchange.KindOf(err) != exchange.Forged {

@@ -253,7 +253,7 @@ func (n *node) basis() Basis {
 func (n *node) version(t FactType, key string) uint64 {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	return n.state.facts.get(t, key).Ref().Version
+	return n.state.fact(t, key).Ref().Version
 }
 
 // answer has the node append an allowed access and returns its receipt.

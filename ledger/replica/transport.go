@@ -31,6 +31,8 @@ type netConfig struct {
 	Dial     func(addr string, timeout time.Duration) (net.Conn, error)
 	PeerOf   func(net.Conn) (exchange.Dept, bool)
 	Voter    func(exchange.Dept) bool
+	// ReplicaPause delays each heartbeat to a node without a vote.
+	ReplicaPause time.Duration
 	// Arriving is asked about a snapshot before raft sees it, and may replace its Reader.
 	Arriving func(from exchange.Dept, rpc *raft.RPC) error
 	Logger   hclog.Logger
@@ -87,6 +89,21 @@ func (n *network) transport(s *stream) *raft.NetworkTransport {
 
 // SetHeartbeatHandler does nothing, on purpose.
 func (n *network) SetHeartbeatHandler(func(raft.RPC)) {}
+
+// AppendEntries implements raft.Transport. The library sends about seven heartbeats per timeout to every node, for
+// the sake of the leader's lease. Nodes without a vote are no part of the lease, and in a large exchange they are
+// nearly all nodes, so they get fewer.
+func (n *network) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest,
+	resp *raft.AppendEntriesResponse) error {
+	heartbeat := len(args.Entries) == 0 && args.PrevLogEntry == 0 && args.LeaderCommitIndex == 0
+	if heartbeat && n.cfg.ReplicaPause > 0 && !n.cfg.Voter(exchange.Dept(id)) {
+		select {
+		case <-time.After(n.cfg.ReplicaPause):
+		case <-n.cfg.Stopping:
+		}
+	}
+	return n.NetworkTransport.AppendEntries(id, target, args, resp)
+}
 
 // RequestVote asks nobody for a vote while this node is muted: one that it cast and
 // has forgotten may have been in the same term.

@@ -256,6 +256,25 @@ func TestMembershipHistory(t *testing.T) {
 	g.depts = stolen
 	expect(ReasonMembership, "keys that a newer trust file omits", newer, g.export(nil, "gongan", "minzheng", "a1"))
 
+	// Five members, of whom two become the witnesses.
+	narrowed := func(approvers ...exchange.Dept) *growing {
+		g := newGrowing(t)
+		g.join("a1")
+		g.join("a2")
+		g.cosign(founders()...)
+		g.commit(exchange.Authority, ledger.NameWitnesses([]exchange.Dept{"a1", "a2"}, 0))
+		g.cosign(approvers...)
+		return g
+	}
+	g = narrowed("a1", "a2")
+	expect(ReasonMembership, "witnesses approve themselves", g.first, g.export(nil, "a1", "a2"))
+	g = narrowed("a1", "a2", "gongan", "zhujian")
+	expect("", "the named witnesses cosign", g.first, g.export(nil, "a1", "a2"))
+	expect(ReasonMembership, "another member completes their quorum", g.first, g.export(nil, "a1", "gongan"))
+	g.commit(exchange.Authority, ledger.FactChange{Type: ledger.FactWitnesses, Key: "authority", Action: ledger.Withdraw})
+	g.cosign("a1", "a2")
+	expect(ReasonMembership, "all members are witnesses again", g.first, g.export(nil, "a1", "a2", "gongan"))
+
 	// Version 0.1.0 exports no history.
 	g = newGrowing(t)
 	g.join("a1")

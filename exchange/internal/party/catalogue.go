@@ -132,8 +132,9 @@ func (p *Party) Words(ctx context.Context) (words rule.Vocabulary, err error) {
 
 // Baseline returns the authority's baseline in force, nil when there is none.
 func (p *Party) Baseline(ctx context.Context) (base *policy.Baseline, err error) {
-	err = p.Ledger.Read(ctx, func(v *ledger.View) (err error) {
-		_, base, err = p.Vocabulary(v)
+	err = p.Ledger.Read(ctx, func(v *ledger.View) error {
+		words, err := p.Reader.Words(v)
+		base = words.Baseline
 		return err
 	})
 	return base, err

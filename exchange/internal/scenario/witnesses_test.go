@@ -1,0 +1,53 @@
+package scenario_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/rejudge"
+	"xinqiao/ledger/verify"
+)
+
+// Three of six members are no quorum of all, but are one of four named witnesses.
+func TestNamedWitnesses(t *testing.T) {
+	t.Parallel()
+	c := nodetest.New(t)
+	c.Start(t, c.All()...)
+	c.Ready(t)
+	ctx, socket := t.Context(), c.Admin(t, demo.Weijian)
+	standing := must(admin.Standing().Call(ctx, socket, admin.StandingQuery{}))(t)
+	change := must(standing.NameWitnesses([]exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe}))(t)
+	dir := filepath.Join(c.Dir, "authority")
+	passphrase := must(os.ReadFile(filepath.Join(dir, "passphrase")))(t)
+	keys := must(keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun()))(t)
+	order := must(standing.Order(gm.Emmansun(), keys, time.Now(), change))(t)
+	named := must(admin.SubmitOrder().Call(ctx, socket, order))(t)[0]
+
+	trust := must(verify.ParseTrust(must(os.ReadFile(filepath.Join(c.Dir, "trust.json")))(t)))(t)
+	proves := func(at exchange.Dept, index uint64) {
+		t.Helper()
+		if _, err := verify.Run(must(c.Clients[at].Evidence(ctx, index))(t), trust, rejudge.New()); err != nil {
+			t.Errorf("evidence of entry %d from %s, with the founding trust file: %v", index, at, err)
+		}
+	}
+	c.Sync(t)
+	proves(demo.Weijian, named.Index) // waits until the earlier witnesses have approved the change
+
+	c.Stop(t, demo.Renshe, demo.Shuiwu, demo.Weijian)
+	form, q := must(demo.People())(t).Housing(1)
+	q.Authority = must(c.Clients[demo.Zhujian].Register(ctx, client.NewKey(), form))(t).ID
+	answer := must(c.Clients[demo.Zhujian].Ask(ctx, client.NewKey(), q))(t)
+	if answer.Outcome != exchange.Allowed {
+		t.Fatalf("%s: %v", answer.Outcome, answer.Reasons)
+	}
+	proves(demo.Zhujian, answer.Receipt.Index)
+}
