@@ -19,7 +19,8 @@ func newBenchCommand() *cobra.Command {
 		Use:   "bench",
 		Short: "Run performance benchmarks",
 	}
-	cmd.AddCommand(newBenchLedger(), newBenchExchange(), newBenchEvidence(), newBenchSearch(), newBenchNode())
+	cmd.AddCommand(newBenchLedger(), newBenchExchange(), newBenchEvidence(), newBenchSearch(), newBenchGrowth(),
+		newBenchNode())
 	return cmd
 }
 
