@@ -19,7 +19,7 @@ func newBenchGrowth() *cobra.Command {
 
 Heap and start time come from node processes on two generated histories: --exchanges and a tenth
 of it. A history repeats the entries and the sealed detail of one real exchange. They are signed,
-verified and stored as usual, but 100 exchanges share a frame and there are no responses. The
+verified and stored as usual, but 125 exchanges share a frame and there are no responses. The
 first start, with any migration or index build, is reported apart from the restart.
 
 Disk use comes from up to 400 real exchanges, two a second, before and after the nodes' clocks
@@ -53,7 +53,8 @@ A million exchanges need about 15 GB of disk.`,
 	offerOutput(cmd)
 	flags.StringVar(&o.Dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
 	flags.IntVar(&o.Exchanges, "exchanges", 20_000, "number of exchanges in the history, 10 to 5000000")
-	flags.StringVar(&o.Program, "program", "", "xinqiao binary to start on the histories (default: this one)")
+	flags.StringVar(&o.Program, "program", "",
+		"xinqiao binary to start on the histories, no older than this one (default: this one)")
 	return cmd
 }
 

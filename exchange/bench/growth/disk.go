@@ -17,11 +17,11 @@ const (
 	// expiryShift is beyond every expiry period, and within the year for which the demo's certificates are valid.
 	expiryShift = 300 * 24 * time.Hour
 	// expiryWait is how long the nodes run after that, so that their expiry jobs can finish.
-	expiryWait = 3 * time.Second
+	expiryWait = 11 * time.Second
 )
 
 // sampleSize returns the number of real exchanges that take about as long as the histories do, at two a second.
-func sampleSize(exchanges int) int { return min(max(exchanges/500, 2), 400) }
+func sampleSize(exchanges int) int { return min(max(exchanges/625, 2), 400) }
 
 // measureDisk makes real exchanges and returns the bytes that each adds.
 func measureDisk(ctx context.Context, dir string, sample int, progress func(string, ...any)) (d Disk, err error) {

@@ -7,10 +7,10 @@
 //
 // Two histories are generated: the full one and a tenth of it. Each begins with one real exchange, and continues with
 // copies of its case, consent, access and acknowledgement entries at 27,400 exchanges a day. Every copy has its own
-// identifiers, tags, commitments, signed request and sealed detail. The ledger verifies and judges the copies, and
-// the stores of the holder and the bystander keep them. Unlike real traffic, a frame carries 100 exchanges, no policy
-// is evaluated, and there is no response. The sealed detail is the holder's only private record of a generated
-// exchange, and the requester's node gets no history.
+// identifiers, tags, commitments, request and sealed detail. The ledger verifies and judges the copies, and
+// the stores of the holder and the bystander keep them. Unlike real traffic, a frame carries 125 exchanges, no policy
+// is evaluated, there is no response, and the request inside the detail keeps the real one's signature. The sealed
+// detail is the holder's only private record of a generated exchange, and the requester's node gets no history.
 //
 // The holder and the bystander then run as "xinqiao serve" processes, twice on each history. The first start includes
 // any migration or index build. The second is an ordinary restart, and gives the headline figures. Start time is the

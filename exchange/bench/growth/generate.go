@@ -16,9 +16,9 @@ const (
 	// exchangeInterval gives 30 million exchanges in three years.
 	exchangeInterval = 24 * time.Hour / 27_400
 	// frameExchanges is the number of exchanges whose entries share frames.
-	frameExchanges = 100
+	frameExchanges = 125
 	// stepExchanges is the number of exchanges at one ledger time. Each step needs a clock entry.
-	stepExchanges = 5 * frameExchanges
+	stepExchanges = 8 * frameExchanges
 )
 
 // generator appends copies of a real exchange.

@@ -20,27 +20,35 @@ const (
 	heapGoalMetric = "go_memstats_next_gc_bytes"
 )
 
-// metrics reads the named metrics from a node. Each must exist.
-func (n *network) metrics(ctx context.Context, dept exchange.Dept, names ...string) (map[string]float64, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.Site(dept).URL+"/metrics", nil)
+func (n *network) get(ctx context.Context, dept exchange.Dept, path string) (string, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.Site(dept).URL+path, nil)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	resp, err := n.http.Do(req)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return "", fmt.Errorf("read from %s: status %d", dept, resp.StatusCode)
+	}
 	page, err := io.ReadAll(resp.Body)
+	return string(page), err
+}
+
+// metrics reads the named metrics from a node. Each must exist.
+func (n *network) metrics(ctx context.Context, dept exchange.Dept, names ...string) (map[string]float64, error) {
+	page, err := n.get(ctx, dept, "/metrics")
 	if err != nil {
 		return nil, err
 	}
 	values := map[string]float64{}
 	for _, name := range names {
-		_, rest, _ := strings.Cut(string(page), "\n"+name+" ")
+		_, rest, _ := strings.Cut(page, "\n"+name+" ")
 		text, _, _ := strings.Cut(rest, "\n")
 		if values[name], err = strconv.ParseFloat(text, 64); err != nil {
-			return nil, fmt.Errorf("read %s from %s (status %d): %w", name, dept, resp.StatusCode, err)
+			return nil, fmt.Errorf("read %s from %s: %w", name, dept, err)
 		}
 	}
 	return values, nil
@@ -48,7 +56,7 @@ func (n *network) metrics(ctx context.Context, dept exchange.Dept, names ...stri
 
 // A node is idle when it uses less than idleCPU seconds of CPU in idleWindow.
 const (
-	idleWindow = time.Second
+	idleWindow = 500 * time.Millisecond
 	idleCPU    = 0.055
 )
 
@@ -73,16 +81,24 @@ func collectorSettings() []string {
 }
 
 // liveHeap returns the bytes that survive garbage collection in a process with collectorSettings. A node has no
-// endpoint that forces a collection, so liveHeap reads the metrics until their garbage has caused two: the second
-// frees what sync.Pool kept through the first.
+// endpoint that forces a collection, so liveHeap sends long liveness probes until their garbage has caused two: the
+// second frees what sync.Pool kept through the first.
 func (n *network) liveHeap(ctx context.Context, dept exchange.Dept) (float64, error) {
-	m, err := n.metrics(ctx, dept, cyclesMetric)
-	for last := m[cyclesMetric] + 2; err == nil && m[cyclesMetric] < last; {
-		m, err = n.metrics(ctx, dept, cyclesMetric)
+	probe := "/livez?" + strings.Repeat("x", 30<<10)
+	for last := math.Inf(1); ; {
+		m, err := n.metrics(ctx, dept, cyclesMetric)
+		if err != nil {
+			return 0, err
+		}
+		if last = min(last, m[cyclesMetric]+2); m[cyclesMetric] >= last {
+			break
+		}
+		for range 100 {
+			if _, err := n.get(ctx, dept, probe); err != nil {
+				return 0, err
+			}
+		}
 	}
-	if err != nil {
-		return 0, err
-	}
-	m, err = n.metrics(ctx, dept, heapGoalMetric) // the previous page may have read the goal before the collection
+	m, err := n.metrics(ctx, dept, heapGoalMetric) // the previous page may have read the goal before the collection
 	return m[heapGoalMetric] / 2, err
 }

@@ -72,16 +72,18 @@ func (n *network) measureStart(ctx context.Context, probes []probe) (s Start, er
 		return s, err
 	}
 	s.SearchCPU = m[cpuMetric]
-	if s.IdleCPU, err = n.awaitIdle(ctx, holder); err != nil {
-		return s, err
+	other := make(chan error, 1)
+	go func() {
+		_, err := n.awaitIdle(ctx, bystander)
+		if err == nil {
+			s.BystanderHeap, err = n.liveHeap(ctx, bystander)
+		}
+		other <- err
+	}()
+	if s.IdleCPU, err = n.awaitIdle(ctx, holder); err == nil {
+		s.HolderHeap, err = n.liveHeap(ctx, holder)
 	}
-	if s.HolderHeap, err = n.liveHeap(ctx, holder); err != nil {
-		return s, err
-	}
-	if _, err = n.awaitIdle(ctx, bystander); err != nil {
-		return s, err
-	}
-	if s.BystanderHeap, err = n.liveHeap(ctx, bystander); err != nil {
+	if err = errors.Join(err, <-other); err != nil {
 		return s, err
 	}
 	for _, dept := range depts { // Stop would kill a slow node, and the next start would not be an ordinary one

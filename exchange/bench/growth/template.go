@@ -25,6 +25,7 @@ type template struct {
 	index                   uint64 // of read
 	body                    ledger.Body
 	request                 grounds.Request
+	signature               gm.Signature // of request; the copies reuse it, because only an audit verifies it
 	record                  authority.Record
 }
 
@@ -59,9 +60,11 @@ func (t *template) load(s *store.Store, enc gm.Digest) error {
 	if t.body, err = ledger.ReadBody(raw); err != nil {
 		return err
 	}
-	if t.request, err = party.ReadUnverified(t.body.Request); err != nil {
+	signed, err := grounds.ReadSigned(t.body.Request, &t.request)
+	if err != nil {
 		return err
 	}
+	t.signature = signed.Sig
 	t.record, err = authority.Decode(t.request.Authority.Record)
 	return err
 }
@@ -125,8 +128,7 @@ func (t *template) copy(i int, at time.Time, first uint64, sealer *envelope.Seal
 	check(err)
 	body := t.body
 	body.Salt, body.Subject, body.Case, body.Authority = party.Nonce(), subject, number, consent.Key
-	body.Request, err = party.Sign(t.requester, grounds.DomainRequest, q)
-	check(err)
+	body.Request = canon.MustMarshal(grounds.Signed{Body: canon.MustMarshal(q), Sig: t.signature})
 	detail, commitment, err := body.Encode(t.engine)
 	check(err)
 

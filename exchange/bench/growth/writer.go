@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -69,6 +70,8 @@ type writer struct {
 	stores  mirror
 	ledger  *ledger.Ledger
 	closers []func() error
+
+	identities sync.Map // cert.Identity by certificate
 }
 
 // chain identifies a department's last frame.
@@ -144,7 +147,13 @@ func (w *writer) close() (err error) {
 }
 
 func (w *writer) identify(der []byte, at time.Time) (string, gm.PublicKey, error) {
+	if who, ok := w.identities.Load(string(der)); ok { // the certificates outlast every history
+		return who.(cert.Identity).Dept, who.(cert.Identity).Key, nil
+	}
 	who, err := cert.Verify(w.anchors.RootDER, der, at)
+	if err == nil {
+		w.identities.Store(string(der), who)
+	}
 	return who.Dept, who.Key, err
 }
 
