@@ -19,8 +19,8 @@ func newLedgerScrub() *cobra.Command {
 result with the stored tree, state and cosigned checkpoint. Startup does not do this. Run it after
 a disk fault, a restore or suspected tampering.
 
-A million entries in frames of 20 take about two minutes on one core, and 300 bytes of memory
-each. Smaller frames take longer. The exit code is 3 if verification fails.`,
+A million entries in frames of 20 take about two minutes on one core, and 400 MB of temporary
+space in the data directory. Smaller frames take longer. The exit code is 3 if verification fails.`,
 		Example: "  systemctl stop xinqiao && xinqiao ledger scrub --config /etc/xinqiao/node.yaml",
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {

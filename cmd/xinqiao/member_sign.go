@@ -218,10 +218,6 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 			return usageError(cmd, err)
 		}
 	}
-	if named := s.NamedWitnesses(); next.Voter && named != nil && !slices.Contains(named, was.Department) {
-		return &hintError{fmt.Errorf("%s is not a witness, so it cannot vote", name),
-			"name it first with xinqiao member witnesses"}
-	}
 	if err := votersAfter(cmd, s, was.Department, next.Voter); err != nil {
 		return err
 	}
@@ -287,6 +283,10 @@ func (f *memberFlags) certificates(cmd *cobra.Command, was governance.StandingMe
 // votersAfter refuses a change that leaves too few or too many voters, and warns
 // of a number that gains nothing.
 func votersAfter(cmd *cobra.Command, s governance.Standing, dept exchange.Dept, votes bool) error {
+	if named := s.NamedWitnesses(); votes && named != nil && !slices.Contains(named, dept) {
+		return &hintError{fmt.Errorf("%s is not a witness, so it cannot vote", dept),
+			"name it first with xinqiao member witnesses"}
+	}
 	n, now := 0, 0
 	for _, m := range s.Members {
 		if m.Active && m.Voter {

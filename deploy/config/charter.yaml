@@ -49,6 +49,10 @@ members:
     enc_cert: gongan/enc.pem
     administrators: gongan/administrators.yaml
 
+# The members that cosign checkpoints: at least four, including every voter. Without this key, all members do.
+# Name witnesses if there are more than about ten members.
+# witnesses: [minzheng, zhujian, gongan, renshe]
+
 # Initial share grants (共享授权), already approved through the statutory procedure.
 # A view is written field:mode, or field:predicate:age>=18.
 grants:

@@ -14,8 +14,9 @@ import (
 )
 
 // Verify checks, without trust in the node, that the entry of a receipt stands on the ledger: that
-// a quorum of the members has signed a tree which has it. members holds the key of each
-// department's signing certificate, from the sharing authority and not from the node. An error
+// a quorum of the witnesses has signed a tree which has it. members holds the key of each
+// witness's signing certificate (all members, unless the sharing authority has named some), from
+// the sharing authority and not from the node. An error
 // of kind Integrity says that the node gives no proof; any other, that it could not be asked.
 func (c *Client) Verify(ctx context.Context, r exchange.Receipt, members map[exchange.Dept]gm.PublicKey) error {
 	p, err := c.Proof(ctx, r.Index)
