@@ -95,17 +95,15 @@ func Run(ctx context.Context, o Options) (Report, error) {
 			}
 		})
 	}
-	// The tasks spend much of their time waiting, and only CPU time and bytes are measured.
+	// The first task spends most of its time waiting, and only CPU time and bytes are measured.
 	run("measure disk use", func() (err error) {
 		r.Disk, err = measureDisk(ctx, filepath.Join(o.Dir, "d"), sampleSize(o.Exchanges), o.Progress)
 		return err
 	})
-	run("measure the small history", func() (err error) {
-		r.Small, err = measureHistory(ctx, filepath.Join(o.Dir, "s"), o.Exchanges/10, o)
-		return err
-	})
-	run("measure the full history", func() (err error) {
-		r.Full, err = measureHistory(ctx, filepath.Join(o.Dir, "f"), o.Exchanges, o)
+	run("measure the histories", func() (err error) {
+		if r.Small, err = measureHistory(ctx, filepath.Join(o.Dir, "s"), o.Exchanges/10, o); err == nil {
+			r.Full, err = measureHistory(ctx, filepath.Join(o.Dir, "f"), o.Exchanges, o)
+		}
 		return err
 	})
 	wg.Wait()
