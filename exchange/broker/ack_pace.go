@@ -1,0 +1,36 @@
+package broker
+
+import (
+	"time"
+
+	"xinqiao/exchange/internal/party"
+)
+
+// Every node verifies and stores each acknowledgement entry, so a steady flow of responses gets one round of them per
+// ackPause. A round comes sooner if a batch is full or the flow stops, and for the first ackBurst after a quiet time.
+const (
+	ackPause = 5 * time.Second
+	ackQuiet = 900 * time.Millisecond // two of ackEvery, whatever the jitter
+	ackBurst = 5
+	ackBatch = 256
+)
+
+// ackPace decides when to append the waiting acknowledgements.
+type ackPace struct {
+	rested  time.Time // when the rounds so far would have ended at the steady rate
+	waiting int
+	grown   time.Time // when waiting last changed
+}
+
+func (p *ackPace) allow(now time.Time, waiting int) bool {
+	if waiting != p.waiting {
+		p.waiting, p.grown = waiting, now
+	}
+	if p.rested.Sub(now) <= (ackBurst-1)*ackPause {
+		p.rested = party.Later(p.rested, now).Add(ackPause)
+	} else if waiting < ackBatch && now.Sub(p.grown) < ackQuiet {
+		return false
+	}
+	p.waiting = 0
+	return true
+}
