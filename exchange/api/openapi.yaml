@@ -1468,7 +1468,9 @@ components:
       name: Idempotency-Key
       in: header
       required: true
-      description: New for each question or consent; the same when trying again.
+      description: >-
+        New for each question or consent; the same when trying again. It is kept for at least 14 days, and until the
+        legal basis ends. A later retry is a new request, which is denied or refused.
       schema: {type: string, pattern: '^[A-Za-z0-9._:-]{8,128}$'}
     PathID: {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/ID'}}
     Index: {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Count'}}
