@@ -31,7 +31,8 @@ const (
 
 // A Log is one node's record of its calling systems. It is safe for concurrent use.
 type Log struct {
-	host *host.Host
+	host  *host.Host
+	noted chan struct{} // wakes Run
 
 	mu      sync.Mutex
 	loaded  bool
@@ -39,7 +40,7 @@ type Log struct {
 }
 
 // New returns the log of a host. The host must be open by the first call of a method.
-func New(h *host.Host) *Log { return &Log{host: h} }
+func New(h *host.Host) *Log { return &Log{host: h, noted: make(chan struct{}, 1)} }
 
 func (l *Log) path() string { return filepath.Join(l.host.Config.Data, pendingFile) }
 
@@ -64,6 +65,10 @@ func (l *Log) note(systems []api.System) error {
 		return err
 	}
 	l.pending = append(l.pending, snap)
+	select {
+	case l.noted <- struct{}{}:
+	default:
+	}
 	return errors.Join(err, l.save())
 }
 
@@ -104,6 +109,20 @@ func (l *Log) Run(ctx context.Context, started func()) {
 		}
 		started()
 		host.Sleep(ctx, pause)
+		l.awaitPending(ctx)
+	}
+}
+
+// awaitPending blocks while the queue is empty.
+func (l *Log) awaitPending(ctx context.Context) {
+	l.mu.Lock()
+	empty := len(l.pending) == 0
+	l.mu.Unlock()
+	if empty {
+		select {
+		case <-l.noted:
+		case <-ctx.Done():
+		}
 	}
 }
 
