@@ -18,7 +18,7 @@ func (s *Store) Snapshot(fn func(Record) error) error {
 		for _, kind := range Kinds() {
 			c := in(tx, bucketOf(kind)).Cursor()
 			for k, v := c.First(); k != nil; k, v = c.Next() {
-				value, err := open(bucketOf(kind), k, v)
+				value, err := openWhole(tx, bucketOf(kind), k, v)
 				if err != nil {
 					return err
 				}

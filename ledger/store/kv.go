@@ -98,10 +98,7 @@ func buckets() []string {
 	for _, t := range ledger.Tables() {
 		out = append(out, tableOf(t))
 	}
-	for _, k := range Kinds() {
-		out = append(out, bucketOf(k))
-	}
-	return out
+	return append(out, kvBuckets()...)
 }
 
 // Put stores value under key; it is on disk when Put returns nil. After any
@@ -134,6 +131,13 @@ func (s *Store) Update(records []Record) error {
 }
 
 func (r Record) apply(tx *bbolt.Tx) error {
+	if r.Kind == KindBody {
+		return applyBody(tx, r)
+	}
+	return r.applyWhole(tx)
+}
+
+func (r Record) applyWhole(tx *bbolt.Tx) error {
 	if r.Delete {
 		return remove(tx, bucketOf(r.Kind), r.Key)
 	}
@@ -235,7 +239,7 @@ func (s *Store) part(bucket string, from []byte, limit int) (part []Record, more
 				more = true
 				return nil
 			}
-			value, err := open(bucket, k, v)
+			value, err := openWhole(tx, bucket, k, v)
 			if err != nil {
 				return err
 			}

@@ -93,13 +93,11 @@ func (s *Store) Flush(f ledger.Flush) error {
 }
 
 func putLeaves(tx *bbolt.Tx, f ledger.Flush) error {
-	in(tx, bucketLeaf).FillPercent = 0.95 // keys only grow
 	for i, leaf := range f.Leaves {
 		if err := put(tx, bucketLeaf, be64(f.First+uint64(i)), leaf); err != nil {
 			return err
 		}
 	}
-	in(tx, bucketTile).FillPercent = 0.95
 	for _, t := range f.Tiles {
 		if err := put(tx, bucketTile, tileKey(t.Level, t.Index), t.Bytes); err != nil {
 			return err
@@ -335,7 +333,7 @@ func (s *Store) get(bucket string, key []byte) (value []byte, err error) {
 		if sealed == nil {
 			return ledger.ErrNotFound
 		}
-		value, err = open(bucket, key, sealed)
+		value, err = openWhole(tx, bucket, key, sealed)
 		return err
 	})
 }

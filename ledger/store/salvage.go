@@ -196,6 +196,9 @@ func Rebuild(ctx context.Context, path, origin string, read Elsewhere) (saved Sa
 		}
 	}
 	if err == nil {
+		err = s.dropPartial(&saved)
+	}
+	if err == nil {
 		size, _, e := s.Cosigned()
 		saved.Cosigned, err = size > 0, e
 	}
@@ -215,7 +218,7 @@ func kvBuckets() (list []string) {
 	for _, k := range Kinds() {
 		list = append(list, bucketOf(k))
 	}
-	return list
+	return append(list, bucketOf(kindBodyTail))
 }
 
 // take copies a bucket from its beginning, and where that is cut off from its end.
@@ -239,7 +242,9 @@ func (s *Store) take(ctx context.Context, path, bucket string, read Elsewhere, s
 	}
 	var have uint64
 	err := s.view(func(tx *bbolt.Tx) (err error) { have, err = readCount(tx, bucket); return err })
-	saved.Records += have
+	if bucket != bucketOf(kindBodyTail) { // a body counts once
+		saved.Records += have
+	}
 	if kind := strings.TrimPrefix(bucket, "kv-"); want == unknown {
 		saved.Lost = append(saved.Lost, Loss{Kind: kind, Unknown: true})
 	} else if have < want {

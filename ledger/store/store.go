@@ -25,6 +25,7 @@
 //	state-TABLE  the ledger's          the ledger's, one bucket for each ledger.Table
 //	mark         "checkpoint"          size (8) note
 //	mark         "cosigned"            size (8) root (32)
+//	kv-bodytail  a body's              the part of a body that does not fit in half a page
 //	kv-KIND      the caller's          the caller's, one bucket for each Kind constant
 package store
 
@@ -456,7 +457,9 @@ func in(tx *bbolt.Tx, bucket string) *bbolt.Bucket { return tx.Bucket([]byte(buc
 // put writes a value behind its checksum.
 func put(tx *bbolt.Tx, bucket string, key, value []byte) error {
 	sealed := binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(value)), checksum(bucket, key, value))
-	return in(tx, bucket).Put(key, append(sealed, value...))
+	b := in(tx, bucket)
+	b.FillPercent = fillOf(bucket)
+	return b.Put(key, append(sealed, value...))
 }
 
 // open checks a value that put wrote and returns a copy of it.
