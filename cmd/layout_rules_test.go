@@ -63,6 +63,7 @@ func house() houseRules {
 			"math/rand/v2":      {"exchange/client", "exchange/demo", "exchange/loopback", "ledger/bench"}, // jitter, and what to prove; no secret is drawn from it
 			"testing":           {"crypto/canon/golden", "exchange/nodetest", "exchange/nodetest/wait"},
 			"os": {"cmd/xinqiao/internal/joinfile", "cmd/xinqiao/internal/trial", "exchange/node/internal/systemlog",
+				"exchange/internal/vaultdir",
 				"crypto/canon/golden", "crypto/keyring", "exchange/source", "exchange/node", "exchange/demo",
 				"ledger/archive", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify",
 				"cmd/xinqiao/internal/itemdraft", "cmd/xinqiao/internal/ca", "exchange/governance",
@@ -97,7 +98,9 @@ func house() houseRules {
 			"exchange/broker", "exchange/grounds", "exchange/material", "exchange/rejudge", "exchange/source", "policy", "policy/authority", "policy/catalogue", "policy/rule", "ledger/merkle",
 			"ledger/checkpoint", "ledger/index", "ledger/verify", "ledger/state.go", "ledger/judge.go", "ledger/watermark.go",
 			"ledger/receipt.go", "ledger/cosign.go", "ledger/compare.go", "ledger/fork.go",
-			"exchange/internal/records", "exchange/internal/jobs", "exchange/internal/party",
+			"exchange/internal/records",
+			"exchange/internal/jobs/every.go", "exchange/internal/jobs/queue.go", "exchange/internal/jobs/schedule.go",
+			"exchange/internal/party",
 			"exchange/internal/viewlog", "exchange/internal/correction", "exchange/internal/licence",
 			"exchange/internal/notice", "exchange/internal/consent", "policy/misuse", "exchange/internal/audit",
 			"exchange/internal/detect", "exchange/internal/review", "exchange/internal/approval"},
@@ -221,9 +224,12 @@ func coreImports() map[string][]string {
 			"ledger/archive", "ledger/index", "ledger/merkle", "ledger/replica", "ledger/store", "ledger/verify"},
 
 		// The broker is where policy, ledger, keys and materials meet, and nothing else.
-		"exchange/material": {"crypto/canon", "crypto/gm", "exchange"},
-		"exchange/schema":   {"exchange"},
+		"exchange/material":          {"crypto/canon", "crypto/gm", "exchange"},
+		"exchange/schema":            {"exchange"},
+		"exchange/internal/vaultdir": {"ledger/durable"},
+
 		"exchange/source": {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/normalize",
+			"exchange/internal/vaultdir",
 			"exchange/table", "ledger/durable", "policy"},
 		"exchange/grounds": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material",
 			"exchange/normalize", "ledger", "ledger/merkle",
@@ -254,7 +260,7 @@ func coreImports() map[string][]string {
 		"exchange/internal/notice": {"crypto/gm", "exchange", "exchange/cases", "exchange/grounds",
 			"exchange/internal/event", "exchange/internal/party", "exchange/internal/records", "exchange/lang",
 			"ledger", "policy", "policy/authority", "policy/profile", "policy/rule"},
-		"exchange/internal/consent": {"crypto/canon", "crypto/gm", "exchange", "exchange/grounds",
+		"exchange/internal/consent": {"crypto/canon", "crypto/gm", "exchange", "exchange/grounds", "exchange/internal/event",
 			"exchange/internal/notice", "exchange/internal/party", "exchange/internal/records",
 			"exchange/internal/viewlog", "ledger", "policy", "policy/authority", "policy/profile"},
 		"exchange/internal/recovery": {"crypto/canon", "crypto/gm", "exchange", "exchange/internal/consent",
@@ -286,6 +292,7 @@ func nodeImports() map[string][]string {
 			"exchange/peer", "exchange/source", "ledger", "ledger/durable", "ledger/replica", "ledger/store",
 			"policy/authority", "policy/misuse", "policy/profile", "policy/rule"},
 		"exchange/node/internal/maintain": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope",
+			"exchange/internal/vaultdir",
 			"crypto/gm", "crypto/keyring", "exchange", "exchange/admin", "exchange/governance",
 			"exchange/internal/records", "exchange/internal/recovery", "exchange/node/internal/host",
 			"exchange/peer", "exchange/source", "ledger", "ledger/checkpoint", "ledger/durable", "ledger/replica",
@@ -332,6 +339,7 @@ func nodeImports() map[string][]string {
 
 		// Assembly.
 		"exchange/node": {"crypto/cert", "crypto/channel", "crypto/envelope", "crypto/gm", "crypto/keyring",
+			"exchange/internal/vaultdir",
 			"exchange", "exchange/admin", "exchange/api", "exchange/broker", "exchange/console",
 			"exchange/governance", "exchange/internal/approval", "exchange/internal/audit",
 			"exchange/internal/casework", "exchange/internal/definition", "exchange/internal/deposit",

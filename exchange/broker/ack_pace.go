@@ -10,7 +10,7 @@ import (
 // ackPause. A round comes sooner if a batch is full or the flow stops, and for the first ackBurst after a quiet time.
 const (
 	ackPause = 5 * time.Second
-	ackQuiet = 900 * time.Millisecond // two of ackEvery, whatever the jitter
+	ackQuiet = 2 // calls without a new response
 	ackBurst = 5
 	ackBatch = 256
 )
@@ -19,16 +19,19 @@ const (
 type ackPace struct {
 	rested  time.Time // when the rounds so far would have ended at the steady rate
 	waiting int
-	grown   time.Time // when waiting last changed
+	quiet   int // calls since waiting last changed
 }
 
 func (p *ackPace) allow(now time.Time, waiting int) bool {
-	if waiting != p.waiting {
-		p.waiting, p.grown = waiting, now
+	if p.quiet++; waiting != p.waiting {
+		p.waiting, p.quiet = waiting, 0
+	}
+	if p.rested.Sub(now) > ackBurst*ackPause { // the clock was set back
+		p.rested = now
 	}
 	if p.rested.Sub(now) <= (ackBurst-1)*ackPause {
 		p.rested = party.Later(p.rested, now).Add(ackPause)
-	} else if waiting < ackBatch && now.Sub(p.grown) < ackQuiet {
+	} else if waiting < ackBatch && p.quiet < ackQuiet {
 		return false
 	}
 	p.waiting = 0

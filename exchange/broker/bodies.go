@@ -73,7 +73,7 @@ func (b *Broker) AcknowledgeLoop(ctx context.Context) {
 	var pace ackPace
 	b.queues.acks.Every(ctx, b.cfg.Log, ackEvery, "acknowledgements wait", func(ctx context.Context) error {
 		waiting, err := b.queues.acks.Len()
-		if err != nil || !pace.allow(time.Now(), waiting) { // measures durations, so it ignores the node's clock
+		if err != nil || !pace.allow(b.cfg.Clock(), waiting) {
 			return err
 		}
 		return b.acknowledge(ctx)

@@ -10,14 +10,14 @@ import (
 // Keys that grow, in all or within each author or name, never return to a page, so its free half would stay empty.
 func fillOf(bucket string) float64 {
 	switch bucket {
-	case bucketLeaf, bucketTile, bucketOf(KindBody), bucketOf(kindBodyTail), tableOf(ledger.TableID):
+	case bucketLeaf, bucketTile, bucketOf(KindBody), bucketOf(kindBodyTail):
 		return 1
-	case tableOf(ledger.TableFact), bucketOf(KindAnswer), bucketOf(KindNotice), bucketOf(KindOutbox),
-		bucketOf(KindRetained), bucketOf(KindDue), bucketOf(KindTimer), bucketOf(KindViewing),
+	case tableOf(ledger.TableID), tableOf(ledger.TableFact), bucketOf(KindAnswer), bucketOf(KindNotice),
+		bucketOf(KindOutbox), bucketOf(KindRetained), bucketOf(KindDue), bucketOf(KindViewing),
 		bucketOf(KindOverdue), bucketOf(KindUncertified):
-		return 0.95 // some arrive out of order, and some grow when they are updated
-	case bucketOf(KindAuthority):
-		return 0.75 // ids that grow, among random tags
+		return 0.9 // some arrive out of order, and some grow when they are updated
+	case bucketOf(KindAuthority), bucketOf(KindTimer):
+		return 0.75 // keys that grow, among scattered ones
 	}
 	return bbolt.DefaultFillPercent
 }

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
-	"time"
 )
 
 // A migration derives new records from those that an earlier version wrote. It runs once for each store. Every batch
@@ -64,7 +63,7 @@ func (m *migration) position(next []byte) Change {
 
 const (
 	migrationBatch = 4096
-	progressEvery  = 5 * time.Second
+	progressEvery  = 16 * migrationBatch
 )
 
 // run completes the migration. log may be nil.
@@ -75,12 +74,10 @@ func (m *migration) run(ctx context.Context, log *slog.Logger) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	next, started, err := m.table.db.store.Get(timerKind, m.positionKey())
-	var logged time.Time
 	for read := 0; err == nil && (!started || len(next) > 0); read += migrationBatch {
-		if log != nil && time.Since(logged) >= progressEvery {
+		if log != nil && read%progressEvery == 0 {
 			total, _ := m.table.Count() // the batch reports a store that fails
 			log.Info("indexing stored records by time", "index", m.name, "read", read, "total", total)
-			logged = time.Now()
 		}
 		if started, err = true, ctx.Err(); err == nil {
 			next, err = m.batch(next)
