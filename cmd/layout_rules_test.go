@@ -210,7 +210,7 @@ func coreImports() map[string][]string {
 			"ledger/merkle"},
 		"ledger/replica": {"crypto/canon", "exchange", "ledger", "ledger/durable", "ledger/internal/boltfile"},
 		"ledger/chaos":   {}, "ledger/byzantine": {}, "ledger/bitflip": {}, // tests alone
-		"ledger/index":  {"crypto/gm", "exchange", "ledger"},
+		"ledger/index":  {"crypto/gm", "exchange", "ledger", "ledger/durable", "ledger/merkle"},
 		"ledger/verify": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "ledger", "ledger/checkpoint", "ledger/merkle"},
 		"ledger/archive": {"crypto/cert", "crypto/gm", "exchange", "ledger", "ledger/checkpoint",
 			"ledger/durable", "ledger/merkle", "ledger/store", "ledger/verify"},
@@ -297,7 +297,7 @@ func nodeImports() map[string][]string {
 			"exchange/node/internal/host", "exchange/source", "policy"},
 		"exchange/node/internal/systemlog": {"crypto/canon", "crypto/gm", "exchange", "exchange/admin",
 			"exchange/api", "exchange/node/internal/host", "ledger", "ledger/durable"},
-		"exchange/node/internal/query": {"crypto/cert", "crypto/envelope", "crypto/gm", "exchange",
+		"exchange/node/internal/query": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/keyring", "exchange",
 			"exchange/admin", "exchange/broker", "exchange/governance", "exchange/grounds",
 			"exchange/internal/audit", "exchange/internal/notice", "exchange/lang", "exchange/node/internal/cluster",
 			"exchange/node/internal/host", "ledger", "ledger/archive", "ledger/audit", "ledger/checkpoint",

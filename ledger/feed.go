@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"runtime"
@@ -18,79 +19,114 @@ type Told struct {
 	Hash  gm.Digest // the leaf's, as the tree has it
 }
 
-// feed is what Config.Verified has still to be told of: after a restart the stored
-// leaves come first, and those that are verified meanwhile wait.
+// feed is the state of the calls of Config.Verified.
 type feed struct {
-	done    bool
-	waiting []Told
+	live     bool   // leaves are told as they are verified; otherwise feedFrom reads them back
+	verified uint64 // behind the newest leaf that was verified since the start
 }
 
 // maxTold bounds how many stored leaves are in memory at a time.
 const maxTold = 1024
 
-// tell hands a verified leaf to Config.Verified, or to the feed while stored ones
-// come before it.
+// tell hands a verified leaf to Config.Verified, unless earlier ones have to come first.
 func (l *Ledger) tell(n newLeaf) {
 	if l.cfg.Verified == nil {
 		return
 	}
 	l.feeding.Lock()
 	defer l.feeding.Unlock()
-	one := Told{n.index, n.leaf, n.entry, n.hash}
-	if !l.feed.done {
-		l.feed.waiting = append(l.feed.waiting, one)
-		return
+	if l.feed.verified = n.index + 1; l.feed.live {
+		l.cfg.Verified([]Told{{n.index, n.leaf, n.entry, n.hash}})
 	}
-	l.cfg.Verified([]Told{one})
 }
 
-// feedLoop hands on the leaves that were stored when the ledger was opened, but those that
-// lie in archives out of reach, and then what has waited for them.
+// feedLoop tells the leaves that were stored when the ledger was opened.
 func (l *Ledger) feedLoop(stored uint64) {
-	if l.cfg.Verified == nil {
-		return
+	if l.cfg.Verified != nil {
+		l.feedFrom(context.Background(), stored)
 	}
-	for at := uint64(0); at < stored; {
-		select {
-		case <-l.stop:
+}
+
+// Refeed asks Config.Resume again and tells Config.Verified the leaves that it names, as after a start. It returns
+// when new leaves are told at once again, or when ctx ends; then no more are told. While stored leaves are being told, it
+// does nothing and reports false.
+func (l *Ledger) Refeed(ctx context.Context) bool {
+	l.feeding.Lock()
+	live := l.feed.live
+	l.feed.live = false
+	l.feeding.Unlock()
+	if live {
+		l.feedFrom(ctx, l.Verified())
+	}
+	return live
+}
+
+// feedFrom tells the leaves that Config.Resume names, but those that lie in archives out of reach, until it has caught
+// up with those that are verified meanwhile.
+func (l *Ledger) feedFrom(ctx context.Context, stored uint64) {
+	var again []uint64
+	var at uint64
+	if l.cfg.Resume != nil {
+		again, at = l.cfg.Resume()
+	}
+	for indices := range slices.Chunk(again, maxTold) {
+		if !l.tellStored(ctx, indices) {
 			return
-		default: // one that has halted stays up to be looked at, in the index too
 		}
-		end := min(at+maxTold, stored)
-		if half := stored / 2; at == half {
+	}
+	for half := at + (stored-min(at, stored))/2; ; {
+		l.feeding.Lock()
+		end := min(at+maxTold, max(stored, l.feed.verified))
+		l.feed.live = at >= end
+		l.feeding.Unlock()
+		if at >= end {
+			return
+		}
+		if at == half {
 			l.cfg.Crash("feed-half")
 		} else if at < half {
 			end = min(end, half)
 		}
-		leaves, err := l.readAll(at, end)
-		if len(leaves) > 0 {
-			l.cfg.Verified(leaves)
+		indices := make([]uint64, 0, end-at)
+		for ; at < end; at++ {
+			indices = append(indices, at)
 		}
-		if err != nil {
-			l.haltWith(err)
+		if !l.tellStored(ctx, indices) {
 			return
 		}
-		at = end
 	}
-	l.feeding.Lock()
-	defer l.feeding.Unlock()
-	for waiting := range slices.Chunk(l.feed.waiting, maxTold) {
-		l.cfg.Verified(waiting)
-	}
-	l.feed = feed{done: true}
 }
 
-// readAll reads the leaves from first to before end, on all cores, but those that lie in archives out of
-// reach. With an error come the leaves before the one that it is about.
-func (l *Ledger) readAll(first, end uint64) ([]Told, error) {
-	read, errs := make([]Told, end-first), make([]error, end-first)
+// tellStored reports whether the feed may go on. A ledger that has halted stays up to be looked at, in the index too.
+func (l *Ledger) tellStored(ctx context.Context, indices []uint64) bool {
+	select {
+	case <-l.stop:
+		return false
+	case <-ctx.Done():
+		return false
+	default:
+	}
+	leaves, err := l.readAll(indices)
+	if len(leaves) > 0 {
+		l.cfg.Verified(leaves)
+	}
+	if err != nil {
+		l.haltWith(err)
+	}
+	return err == nil
+}
+
+// readAll reads leaves on all cores, but those that lie in archives out of reach. With an error come the leaves
+// before the one that it is about.
+func (l *Ledger) readAll(indices []uint64) ([]Told, error) {
+	read, errs := make([]Told, len(indices)), make([]error, len(indices))
 	var readers sync.WaitGroup
 	cores := runtime.GOMAXPROCS(0)
 	for core := range cores {
 		readers.Go(func() {
 			for i := core; i < len(read); i += cores {
 				t := &read[i]
-				t.Index = first + uint64(i)
+				t.Index = indices[i]
 				t.Leaf, t.Entry, t.Hash, errs[i] = l.read(t.Index)
 			}
 		})

@@ -59,6 +59,42 @@ func TestVerifiedIsToldOfEveryLeaf(t *testing.T) {
 	})
 }
 
+func TestResumeAndRefeed(t *testing.T) {
+	t.Parallel()
+	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
+		n := w.nodes["gongan"]
+		stored := n.Size()
+		if err := n.Close(); err != nil {
+			t.Fatal(err)
+		}
+		var told []uint64
+		kept, next := []uint64{1, 3}, stored-1
+		again := w.open("gongan", n.storage, func(c *Config) {
+			c.Resume = func() ([]uint64, uint64) { return kept, next }
+			c.Verified = func(leaves []Told) {
+				for _, l := range leaves {
+					told = append(told, l.Index)
+				}
+			}
+		})
+		w.mu.Lock()
+		w.nodes["gongan"] = again
+		w.mu.Unlock()
+		w.write("renshe", ackEntry("renshe", label("first"), "minzheng"))
+		w.settle()
+		if want := []uint64{1, 3, stored - 1, stored}; !slices.Equal(told, want) {
+			t.Errorf("told of %v, want %v", told, want)
+		}
+		told, kept, next = nil, nil, 0
+		again.Refeed(t.Context())
+		w.write("renshe", ackEntry("renshe", label("second"), "minzheng"))
+		w.settle()
+		if !slices.Equal(told, upTo(stored+2)) {
+			t.Errorf("told again of %v", told)
+		}
+	})
+}
+
 func must(l Leaf, _ Entry, err error) Leaf {
 	if err != nil {
 		panic(err)

@@ -20,7 +20,6 @@ import (
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
-	"xinqiao/ledger/index"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
 )
@@ -28,7 +27,7 @@ import (
 // openBroker opens what the broker works with, the broker, and the components that use it.
 func (n *Node) openBroker(ctx context.Context) error {
 	h := n.host
-	n.metrics, n.index = newMetrics(n), query.NewIndex(h.ID.Engine)
+	n.metrics = newMetrics(n)
 	items, drafts, err := governance.ReadCatalogue(h.Config.Catalogue, h.Config.Department)
 	if err != nil {
 		return err
@@ -62,22 +61,21 @@ func (n *Node) openBroker(ctx context.Context) error {
 		PersonRevoked: n.people.Check, Source: n.sources, Vault: n.sources, Stage: stage, Peer: h.Peers,
 		Store: records{h.Store}, Contact: h.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(h.Config),
 		Clock: h.Clock, Log: h.Log, Observe: n.metrics.observeExchange, Crash: h.Crash,
+		// The publisher and the query need the broker, so these look them up when called.
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
-			n.index.Open(author, entry.String(),
-				index.Detail{Subject: d.Subject.Key(), Item: d.Item, Views: d.Views, Purpose: d.Purpose,
-					Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,
-					Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons})
-			n.oversight.flags.opened(author, entry, d)
+			n.oversight.flags.opened(author, entry, d) // first: the query then stops awaiting the detail
+			n.query.DetailOpened(author, entry, d)
 		},
-		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.index.Forget(author, entry.String()) },
-		// The publisher and the query need the broker, so these two look them up when called.
-		Roster: func() []authority.Ticket { return n.publisher.Tickets() },
+		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.query.DetailDeleted(author, entry) },
+		Roster:     func() []authority.Ticket { return n.publisher.Tickets() },
 		Answers: func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error) {
 			return n.query.AnswersAbout(s, item, upTo)
 		},
 		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: h.Config.Retention.FilesKept(),
 		LogsKept: h.Config.Retention.LogsUntil})
-	n.query = query.New(h, n.cluster, n.broker, n.index)
+	if n.query, err = query.Open(h, n.cluster, n.broker); err != nil {
+		return err
+	}
 	n.publisher = publish.New(h, n.cluster, n.broker, n.sources, items)
 	n.service = service.New(h, n.cluster, n.broker, n.query, n.publisher)
 	n.backlog = newBacklog(h, n.broker, n.publisher)

@@ -61,8 +61,9 @@ func (e *eventing) open(n *Node) (_ extension, err error) {
 	}
 	n.metrics.registry.MustRegister(newWebhookCollector(e.webhooks.Stats))
 	return extension{
-		subscriber: host.Subscriber{Entry: func(t ledger.Told) { authorities.Entry(t); e.watches.Entry(t) }},
-		api:        func(c *api.Config) { c.Events = eventAPI{e.webhooks, e} },
+		subscriber: host.Subscriber{Entry: func(t ledger.Told) { authorities.Entry(t); e.watches.Entry(t) },
+			Pending: authorities.Pending},
+		api: func(c *api.Config) { c.Events = eventAPI{e.webhooks, e} },
 		run: func(ctx context.Context) {
 			var work sync.WaitGroup
 			work.Go(func() { authorities.Run(ctx) })

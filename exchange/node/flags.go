@@ -30,9 +30,10 @@ func (f *flagging) open(n *Node) (extension, error) {
 	}
 	n.metrics.registry.MustRegister(newFlagCollector(f.service.Open))
 	return extension{
-		subscriber: host.Subscriber{Batch: f.service.Entries},
-		run:        f.service.Run,
-		console:    func(c *console.Config) { c.Flags = f.service },
+		subscriber: host.Subscriber{Name: "misuse rules", Batch: f.service.Entries, Save: f.service.Snapshot,
+			Restore: f.service.Restore},
+		run:     f.service.Run,
+		console: func(c *console.Config) { c.Flags = f.service },
 	}, nil
 }
 
@@ -44,7 +45,7 @@ func detectorConfig(n *Node) (detect.Config, error) {
 	}
 	return detect.Config{
 		Self: h.Config.Department, Population: h.Config.Population, Thresholds: h.Config.Flags,
-		Engine: h.ID.Engine, TagKey: key, DB: n.oversight.records, Index: n.index, Ledger: h.Ledger,
+		Engine: h.ID.Engine, TagKey: key, DB: n.oversight.records, Index: n.query.Index(), Ledger: h.Ledger,
 		Viewed: n.broker.Viewed, CatchUp: n.cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
 		Record: func(ctx context.Context, v exchange.Viewing) error { return n.broker.View(ctx, v, "") },
 		Calendar: func(ctx context.Context) (calendar.Calendar, error) {

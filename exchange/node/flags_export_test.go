@@ -37,7 +37,7 @@ func RepeatDetection(t testing.TB, n *Node, first uint64) func() *detect.Detecto
 	check(err)
 	var entries []ledger.Told
 	bodies := map[uint64]ledger.Body{}
-	for index := first; index < n.index.Next(); index++ {
+	for index := first; index < n.query.Index().Next(); index++ {
 		raw, err := n.host.Ledger.Leaf(index)
 		check(err)
 		leaf, entry, err := ledger.DecodeLeaf(raw)

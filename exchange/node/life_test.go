@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"sync"
@@ -42,6 +44,7 @@ func TestLife(t *testing.T) {
 	n.restart(t, answer)
 	n.newRules(t, answer)
 	n.disposes(t, answer)
+	n.rebuildsIndex(t, answer)
 }
 
 type condition struct {
@@ -156,8 +159,13 @@ func (n *network) restart(t *testing.T, answer exchange.Answer) {
 	for _, dept := range n.All() {
 		n.free(t, dept)
 	}
+	checkResumed := n.watchReplay(t, demo.Minzheng)
 	n.Start(t, demo.Minzheng)
 	n.tellsNothingAlone(t, answer)
+	checkResumed()
+	if err := os.RemoveAll(filepath.Join(n.Config(t, demo.Zhujian).Data, "index")); err != nil {
+		t.Fatal(err)
+	}
 	goOn := n.holdIndex(demo.Zhujian)
 	defer goOn() // a node does not stop while its index is held
 	n.Start(t, demo.Gongan, demo.Zhujian, demo.Renshe, demo.Shuiwu, demo.Weijian)

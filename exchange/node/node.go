@@ -21,14 +21,12 @@ import (
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/node/internal/status"
 	"xinqiao/exchange/node/internal/systemlog"
-	"xinqiao/ledger/index"
 )
 
 // Node is one department's running node.
 type Node struct {
 	host       *host.Host
 	cluster    *cluster.Cluster
-	index      *index.Index
 	broker     *broker.Broker
 	sources    *sources.Set
 	query      *query.Ledger
@@ -98,24 +96,13 @@ func (n *Node) Stop(ctx context.Context) error {
 	return n.host.Close(ctx)
 }
 
-// subscribers lists the consumers of verified ledger entries, in the order in which they see each entry.
-func (n *Node) subscribers() []host.Subscriber {
-	return []host.Subscriber{
-		{Entry: n.query.IndexRow}, // first: others look up rows
-		{Entry: n.cluster.RecheckPeers},
-		{Entry: n.query.ApplyErasure},
-		{Entry: n.query.ApplyDisposal},
-		{Batch: n.query.IndexDetails},
-	}
-}
-
 // run starts what goes on in the background.
 func (n *Node) run(ctx context.Context) error {
 	initial, err := publish.ReadInitial(n.host.Config)
 	if err != nil {
 		return err
 	}
-	n.host.Subscribe(n.subscribers()...)
+	n.host.Subscribe(host.Subscriber{Entry: n.cluster.RecheckPeers})
 	for _, e := range n.extensions {
 		n.host.Subscribe(e.subscriber)
 	}
@@ -145,7 +132,7 @@ func (n *Node) run(ctx context.Context) error {
 	n.wg.Go(func() { n.cluster.Run(ctx) })
 	n.wg.Go(func() { n.watch(ctx) })
 	n.wg.Go(func() { n.monitor.Run(ctx) })
-	n.wg.Go(func() { n.query.LogProgress(ctx) })
+	n.wg.Go(func() { n.query.MaintainIndex(ctx) })
 	n.wg.Go(func() { n.query.ApproveMembership(ctx) })
 	n.wg.Go(func() { n.backlog.watchDeadlines(ctx) })
 	n.wg.Go(func() { n.sources.Watch(ctx) })
@@ -181,7 +168,7 @@ func (n *Node) watch(ctx context.Context) {
 			return
 		case <-tick.C:
 			if size, _, err := n.host.Ledger.Checkpoint(); err == nil {
-				n.index.SetCosigned(size)
+				n.query.Index().SetCosigned(size)
 			}
 			if err := n.host.Store.Stats().SealErr; (err == nil) != sealing {
 				if sealing = err == nil; !sealing {

@@ -31,11 +31,11 @@ func (r *reviewing) open(n *Node) (extension, error) {
 	return extension{
 		subscriber: host.Subscriber{Entry: func(t ledger.Told) {
 			if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
-				if row, ok := n.index.Lookup(x.Holder, x.Entry.String()); ok {
+				if row, ok := n.query.Index().Lookup(x.Holder, x.Entry.String()); ok {
 					r.cases.NoteErasure(row.Index)
 				}
 			}
-		}},
+		}, Name: "review cases", Save: func() ([]byte, error) { return nil, r.cases.ApplyErasures() }},
 		run:     r.cases.Run,
 		console: func(c *console.Config) { c.Reviews, c.Emergencies = r.cases, r.emergencies },
 		api:     func(c *api.Config) { c.Oversight = r.audited.By(exchange.BySystem) },

@@ -3,174 +3,194 @@ package index
 import (
 	"encoding/binary"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange"
 )
 
-// opened is a detail as it is kept: the numbers of its words, 0 for what it does not tell. There
-// are as many as open rows, and mostly the same words.
-type opened struct {
-	subject, item, purpose, matter, operator, unit, supervisor, authority, rest int32
-}
-
-// word is something that details tell, and by which their rows are found.
-type word struct {
-	kind byte
-	text string
-}
+// A word is something that details tell: a byte for its kind, then a text. The empty word stands for no value.
+type word string
 
 // The kinds of word.
 const (
-	wordSubject   = 's' // its tag
-	wordItem      = 'i'
-	wordPurpose   = 'p'
-	wordCase      = 'c'
-	wordOperator  = 'o' // who asked, approved or looked
-	wordUnit      = 'u'
-	wordAuthority = 'a'
-	wordReason    = 'r'
-	wordPerson    = 'v' // the mark of whom a viewing was about
-	wordRest      = 'x' // what nobody searches by, in one
+	wordSubject   = "s" // its tag
+	wordItem      = "i"
+	wordPurpose   = "p"
+	wordCase      = "c"
+	wordOperator  = "o" // who asked, approved or looked
+	wordUnit      = "u"
+	wordAuthority = "a"
+	wordReason    = "r"
+	wordPerson    = "v" // the mark of whom a viewing was about
+	wordRest      = "x" // see packRest
 )
 
-// filed is a word with the positions of the rows that have it, ascending.
-type filed struct {
-	word
-	rows []int32
-}
-
-// wanted are lists of positions, ascending. A row has to be on each of them to match.
-func (x *Index) wanted(q exchange.LedgerQuery) (lists [][]int32) {
-	for _, w := range []word{x.subject(q.Subject), {wordItem, string(q.Item)}, {wordPurpose, string(q.Purpose)}, {wordCase, string(q.Case)},
-		{wordOperator, string(q.Operator)}, {wordUnit, string(q.Unit)}, {wordAuthority, q.Authority}, {wordReason, string(q.Reason)}} {
-		if w.text == "" {
-			continue
-		}
-		list := x.with(w)
-		if w.kind == wordSubject && q.Mark != "" {
-			list = slices.Concat(list, x.with(word{wordPerson, q.Mark}))
-			slices.Sort(list)
-		}
-		lists = append(lists, list)
-	}
-	return lists
-}
-
-// subject is the word for a person, without text for nobody.
-func (x *Index) subject(id string) word {
-	if id == "" {
-		return word{kind: wordSubject}
-	}
-	tag := x.tag(id)
-	return word{wordSubject, string(tag[:])}
-}
-
-// with returns the rows that have a word.
-func (x *Index) with(w word) []int32 {
-	if n := x.wordAs.find(w); n > 0 {
-		return x.words.at(n).rows
-	}
-	return nil
-}
-
-// text returns what a number stands for.
-func (x *Index) text(number int32) string {
-	if number == 0 {
+func wordOf[T ~string](kind string, text T) word {
+	if text == "" {
 		return ""
 	}
-	return x.words.at(number).text
+	return word(kind + string(text))
 }
 
-// open files d under the row at position at. The caller holds mu.
-func (x *Index) open(at int32, d Detail) {
-	x.close(at)
-	o := opened{subject: x.file(at, x.subject(d.Subject)), item: x.file(at, word{wordItem, string(d.Item)}),
-		purpose: x.file(at, word{wordPurpose, string(d.Purpose)}), matter: x.file(at, word{wordCase, string(d.Case)}),
-		operator: x.file(at, word{wordOperator, string(d.Operator)}), unit: x.file(at, word{wordUnit, string(d.Unit)}),
-		supervisor: x.file(at, word{wordOperator, string(d.Supervisor)}), authority: x.file(at, word{wordAuthority, d.Authority}),
-		rest: x.file(at, word{wordRest, packRest(d)})}
-	for _, r := range d.Reasons {
-		x.file(at, word{wordReason, string(r.Code)})
-	}
-	x.rows[at].detail = x.details.add(o)
-	x.countFor(at, d.Purpose)
+func (w word) kind() string { return string(w[:min(1, len(w))]) }
+func (w word) text() string { return string(w[min(1, len(w)):]) }
+
+// The columns of a record.
+const (
+	colSubject = iota
+	colItem
+	colPurpose
+	colCase
+	colOperator
+	colUnit
+	colSupervisor
+	colAuthority
+	colRest
+	columns
+)
+
+// A state says what a row's record is.
+type state uint8
+
+const (
+	stateClosed  state = iota // there is none
+	stateOpen                 // the detail of an access
+	stateViewing              // who looked, and for what
+	stateErased               // a mark without words
+)
+
+// A record is the private part of a row. It never changes.
+type record struct {
+	state state
+	words [columns]word
 }
 
-// close takes away again what was told of a row. The caller holds mu.
-func (x *Index) close(at int32) {
-	if number := x.rows[at].detail; number > 0 {
-		o := *x.details.at(number)
-		for _, r := range x.detail(at).Reasons {
-			x.unfile(at, x.wordAs.find(word{wordReason, string(r.Code)}))
-		}
-		for _, w := range []int32{o.subject, o.item, o.purpose, o.matter, o.operator, o.unit, o.supervisor, o.authority, o.rest} {
-			x.unfile(at, w)
-		}
-		x.rows[at].detail = 0
-		x.details.drop(number)
-		x.countFor(at, "")
-	}
-	if more := x.rare[at]; more.looked != nil {
-		for _, w := range more.looked {
-			x.unfile(at, w)
-		}
-		more.looked = nil
-		x.rare[at] = more
-	}
+// recordOf returns the record of a detail. The caller holds mu.
+func (x *Index) recordOf(d Detail) *record {
+	return &record{stateOpen, [columns]word{
+		colSubject: x.subject(d.Subject), colItem: wordOf(wordItem, d.Item), colPurpose: wordOf(wordPurpose, d.Purpose),
+		colCase: wordOf(wordCase, d.Case), colOperator: wordOf(wordOperator, d.Operator),
+		colUnit: wordOf(wordUnit, d.Unit), colSupervisor: wordOf(wordOperator, d.Supervisor),
+		colAuthority: wordOf(wordAuthority, d.Authority), colRest: wordOf(wordRest, packRest(d, nil))}}
 }
 
-// detail returns what is known of an open row, but for its subject.
-func (x *Index) detail(at int32) Detail {
-	o := x.details.at(x.rows[at].detail)
-	d := unpackRest(x.text(o.rest))
-	d.Item, d.Purpose, d.Case, d.Authority = exchange.Item(x.text(o.item)), exchange.Purpose(x.text(o.purpose)), exchange.Case(x.text(o.matter)), x.text(o.authority)
-	d.Operator, d.Unit, d.Supervisor = exchange.Operator(x.text(o.operator)), exchange.Unit(x.text(o.unit)), exchange.Operator(x.text(o.supervisor))
+// recordOfViewing returns nil if nothing is known of the viewing.
+func recordOfViewing(v exchange.Viewing) *record {
+	r := &record{stateViewing, [columns]word{colSubject: wordOf(wordPerson, v.For[exchange.LookedFor]),
+		colCase: wordOf(wordCase, v.For["case"]), colAuthority: wordOf(wordAuthority, v.For["authority"])}}
+	if names := v.Names(); len(names) > 0 {
+		r.words[colRest] = wordOf(wordRest, packRest(Detail{}, names))
+	}
+	if r.words == [columns]word{} {
+		return nil
+	}
+	return r
+}
+
+// subject is the word for a person. The caller holds mu.
+func (x *Index) subject(id string) word {
+	if id == "" {
+		return ""
+	}
+	tag := x.tag(id)
+	return wordOf(wordSubject, string(tag[:]))
+}
+
+// fill adds an open record to its row.
+func (r *record) fill(row *exchange.LedgerRow) {
+	text := func(column int) string { return strings.Clone(r.words[column].text()) } // or it pins a whole segment
+	d, _ := unpackRest(text(colRest))
+	row.Open, row.Rule, row.Views, row.Signed, row.Reasons = true, d.Rule, d.Views, d.Signed, d.Reasons
+	row.Item, row.Purpose = exchange.Item(text(colItem)), exchange.Purpose(text(colPurpose))
+	row.Case, row.Unit, row.Authority = exchange.Case(text(colCase)), exchange.Unit(text(colUnit)), text(colAuthority)
+	row.Operator, row.Supervisor = exchange.Operator(text(colOperator)), exchange.Operator(text(colSupervisor))
+}
+
+// details are a segment's records with each word stored once. Word 0 is the empty word.
+type details struct {
+	states []state           // by position; later rows are closed
+	cells  [][columns]uint16 // by position: numbers of words
+	text   string            // all words
+	ends   []uint32          // by number: where the word ends in text
+}
+
+func compile(draft []*record) *details {
+	for len(draft) > 0 && draft[len(draft)-1] == nil {
+		draft = draft[:len(draft)-1]
+	}
+	d := &details{states: make([]state, len(draft)), cells: make([][columns]uint16, len(draft))}
+	numbers, words := map[word]uint16{"": 0}, []word{""}
+	for at, r := range draft {
+		if r == nil {
+			continue
+		}
+		d.states[at] = r.state
+		for column, w := range r.words {
+			d.cells[at][column] = intern(numbers, &words, w)
+		}
+	}
+	var text []byte
+	d.ends = make([]uint32, len(words))
+	for i, w := range words {
+		text = append(text, w...)
+		d.ends[i] = uint32(len(text))
+	}
+	d.text = string(text)
 	return d
 }
 
-// file has a row found by a word, and returns the word's number. The caller holds mu.
-func (x *Index) file(at int32, w word) (number int32) {
-	if w.text == "" {
-		return 0
+func (d *details) word(number uint16) word {
+	if number == 0 {
+		return ""
 	}
-	if number = x.wordAs.find(w); number == 0 {
-		number = x.words.add(filed{word: w})
-		x.wordAs.put(number, int32(len(x.words.all)))
-	}
-	f := x.words.at(number)
-	if i, there := slices.BinarySearch(f.rows, at); !there {
-		f.rows = slices.Insert(f.rows, i, at)
-	}
-	return number
+	return word(d.text[d.ends[number-1]:d.ends[number]])
 }
 
-// unfile undoes file. The caller holds mu.
-func (x *Index) unfile(at, number int32) {
-	if number == 0 {
-		return
+func (d *details) isOpen(at int) bool { return at < len(d.states) && d.states[at] == stateOpen }
+
+func (d *details) record(at int) *record {
+	if at >= len(d.states) || d.states[at] == stateClosed {
+		return nil
 	}
-	f := x.words.at(number)
-	if i, there := slices.BinarySearch(f.rows, at); there {
-		if f.rows = slices.Delete(f.rows, i, i+1); len(f.rows) == 0 {
-			x.words.drop(number)
+	r := &record{state: d.states[at]}
+	for column, number := range d.cells[at] {
+		r.words[column] = d.word(number)
+	}
+	return r
+}
+
+// holders marks the words that are one of the wanted, or that have one inside. It returns nil if there are none.
+func (d *details) holders(wanted term) (marks []bool) {
+	inside := wanted[0].kind() == wordReason || wanted[0].kind() == wordOperator
+	for n := 1; n < len(d.ends); n++ {
+		w := word(d.text[d.ends[n-1]:d.ends[n]])
+		if w == wanted[0] || w == wanted[1] || inside && slices.Contains(w.inner(), wanted[0]) {
+			if marks == nil {
+				marks = make([]bool, len(d.ends))
+			}
+			marks[n] = true
 		}
 	}
+	return marks
 }
 
-// lookedAt files a viewing under its words, and returns their numbers. The caller holds mu.
-func (x *Index) lookedAt(at int32, v exchange.Viewing) (words []int32) {
-	list := []word{{wordPerson, v.For[exchange.LookedFor]}, {wordCase, v.For["case"]}, {wordAuthority, v.For["authority"]}}
-	for _, who := range v.Names() {
-		list = append(list, word{wordOperator, string(who)})
+// inner returns the searchable words inside a packed one: reasons of a denial, and the names of who looked.
+func (w word) inner() (words []word) {
+	if w.kind() != wordRest {
+		return nil
 	}
-	for _, w := range list {
-		words = append(words, x.file(at, w))
+	d, viewers := unpackRest(w.text())
+	for _, r := range d.Reasons {
+		words = append(words, wordOf(wordReason, r.Code))
+	}
+	for _, name := range viewers {
+		words = append(words, wordOf(wordOperator, name))
 	}
 	return words
 }
 
-// packRest puts into one text what details have of which nobody searches by.
-func packRest(d Detail) string {
+// packRest puts into one text the rule and the lists of a record.
+func packRest(d Detail, viewers []exchange.Operator) string {
 	texts := []string{d.Rule}
 	for _, v := range d.Views {
 		texts = append(texts, "v", string(v.Field), string([]byte{byte(v.Mode)}), v.Predicate)
@@ -181,6 +201,9 @@ func packRest(d Detail) string {
 	for _, r := range d.Reasons {
 		texts = append(texts, "r", string(r.Code), r.Article, r.Detail)
 	}
+	for _, o := range viewers {
+		texts = append(texts, "l", string(o))
+	}
 	var b []byte
 	for _, t := range texts {
 		b = append(binary.AppendUvarint(b, uint64(len(t))), t...)
@@ -188,23 +211,31 @@ func packRest(d Detail) string {
 	return string(b)
 }
 
-// unpackRest undoes packRest.
-func unpackRest(packed string) (d Detail) {
-	next := func() string {
+// unpackRest undoes packRest. It stops where the text is malformed.
+func unpackRest(packed string) (d Detail, viewers []exchange.Operator) {
+	next := func() (text string) {
 		length, size := binary.Uvarint([]byte(packed[:min(len(packed), binary.MaxVarintLen64)]))
-		text := packed[size:][:length]
-		packed = packed[size:][length:]
+		if size <= 0 || length > uint64(len(packed)-size) {
+			packed = ""
+			return ""
+		}
+		text, packed = packed[size:][:length], packed[size:][length:]
 		return text
 	}
 	for d.Rule = next(); packed != ""; {
 		switch next() {
 		case "v":
-			d.Views = append(d.Views, exchange.View{Field: exchange.Field(next()), Mode: exchange.Mode(next()[0]), Predicate: next()})
+			if field, mode, predicate := next(), next(), next(); mode != "" {
+				d.Views = append(d.Views,
+					exchange.View{Field: exchange.Field(field), Mode: exchange.Mode(mode[0]), Predicate: predicate})
+			}
 		case "s":
 			d.Signed = append(d.Signed, exchange.Operator(next()))
 		case "r":
 			d.Reasons = append(d.Reasons, exchange.Reason{Code: exchange.Code(next()), Article: next(), Detail: next()})
+		case "l":
+			viewers = append(viewers, exchange.Operator(next()))
 		}
 	}
-	return d
+	return d, viewers
 }

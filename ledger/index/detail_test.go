@@ -1,7 +1,6 @@
 package index
 
 import (
-	"fmt"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -54,27 +53,8 @@ func TestDetailsComeBackWhole(t *testing.T) {
 		for _, r := range rows {
 			x.Forget(r.Author, r.Entry)
 		}
-		for _, w := range x.words.all {
-			if w.text != "" || w.rows != nil {
-				t.Fatalf("%+v is kept", w)
-			}
+		if kept := x.held[0].details().text; kept != "" {
+			t.Fatalf("%q is kept", kept)
 		}
 	})
-}
-
-// TestWordsThatComeAndGo take no more room than those that are there at a time.
-func TestWordsThatComeAndGo(t *testing.T) {
-	t.Parallel()
-	x := New(tag)
-	r := row(0, "minzheng", "minzheng", "zhujian", exchange.Allowed)
-	x.Add(r)
-	for i := range 10_000 {
-		x.Open(r.Author, r.Entry, Detail{Case: exchange.Case(fmt.Sprint(i))})
-	}
-	if len(all(t, x, exchange.LedgerQuery{Case: "9999"})) != 1 || len(all(t, x, exchange.LedgerQuery{Case: "9998"})) != 0 {
-		t.Error("the newest case is not found, or the one before is")
-	}
-	if len(x.words.all) > 10 || len(x.details.all) > 10 || len(x.wordAs.slots) > 100 {
-		t.Errorf("%d words, %d details, %d slots", len(x.words.all), len(x.details.all), len(x.wordAs.slots))
-	}
 }

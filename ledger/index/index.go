@@ -1,16 +1,19 @@
 // Package index searches what this node may read of the ledger.
 //
-// It lives in memory, is fed after commit with rows in the ledger's order, and
-// is rebuilt from the ledger at will: nothing rests on it. Rows of accesses to
-// which this node is a party are opened with their details when their body is
-// at hand. A subject's identifier is never kept; a keyed tag of it is.
+// It is fed after commit with rows in the ledger's order, and can be rebuilt from the ledger at any time. Rows of
+// accesses to which this node is a party are opened with their details when their body is at hand. A subject's
+// identifier is never kept; a keyed tag of it is.
+//
+// An index from New lives in memory. One from Load lives in encrypted files behind a bounded cache: see FORMAT.md.
 package index
 
 import (
-	"cmp"
+	"encoding/hex"
 	"slices"
 	"sync"
+	"sync/atomic"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 )
@@ -38,8 +41,7 @@ type Detail struct {
 const (
 	defaultPage = 50
 	maxPage     = 200
-	// maxScan bounds the rows that one page looks at, a few milliseconds' work;
-	// a page that reaches it is short and names where to go on.
+	// maxScan bounds the rows that one page examines in vain; a page that reaches it is short and names where to go on.
 	maxScan = 200_000
 	// maxWaiting bounds the details that wait for their row.
 	maxWaiting = 4096
@@ -47,24 +49,27 @@ const (
 
 // Index is a searchable copy of the ledger's rows. It is safe for concurrent use.
 type Index struct {
-	tag func(subject string) Tag
+	files *files // nil for an index in memory
+	width uint64 // segmentWidth, less in tests
+	max   int    // maxScan, less in tests
+
+	writing sync.Mutex // serializes changes to the files; taken before mu
+	faults  atomic.Uint64
+	damage  atomic.Pointer[error]
 
 	// mu protects what follows.
 	mu       sync.RWMutex
-	rows     []line          // ascending by index and by time
-	entries  table[entryKey] // positions in rows, plus 1
-	groups   []group
-	groupOf  map[group]int32 // the reverse
-	rare     map[int32]rare  // by position in rows
-	details  numbered[opened]
-	words    numbered[filed] // of open rows
-	wordAs   table[word]
-	byDept   map[exchange.Dept][]int32 // positions, ascending
-	cosigned uint64                    // size of the newest cosigned tree
-	missing  exchange.Unsearched       // rows that were never added
-	waiting  map[entryKey]Detail       // details that came before their row
-	queue    []entryKey                // of waiting, oldest first
-	max      int                       // maxScan, less in tests
+	tag      func(subject string) Tag
+	numbers  []uint64            // of the segments that have rows, ascending
+	held     map[uint64]*segment // by number: the newest and those with unwritten changes; all, without files
+	spillAt  int                 // how many held segments make a change write them
+	located  map[entryKey]uint64 // ledger indices of the rows that were added to segments that are still held
+	size     int
+	next     uint64
+	cosigned uint64              // size of the newest cosigned tree
+	missing  exchange.Unsearched // rows that were never added
+	waiting  map[entryKey]Detail // details that came before their row
+	queue    []entryKey          // of waiting, oldest first
 }
 
 // entryKey names an entry: ids are unique only per author.
@@ -79,60 +84,92 @@ func keyOf(author exchange.Dept, entry string) (entryKey, bool) {
 	return entryKey{author, id}, err == nil
 }
 
-// positionOf returns where the row of an entry stands. The caller holds mu.
-func (x *Index) positionOf(key entryKey) (at int32, ok bool) {
-	number := x.entries.find(key)
-	return number - 1, number > 0
-}
-
-// New returns an empty index that keeps subjects as tag makes of them. The tag
+// New returns an empty index in memory that keeps subjects as tag makes of them. The tag
 // function must be keyed: identifiers are short enough to be guessed.
 func New(tag func(subject string) Tag) *Index {
-	x := &Index{tag: tag, groupOf: map[group]int32{}, rare: map[int32]rare{}, byDept: map[exchange.Dept][]int32{}, waiting: map[entryKey]Detail{}, max: maxScan}
-	x.entries = newTable(func(number int32) entryKey {
-		l := &x.rows[number-1]
-		return entryKey{x.groups[l.group].author, l.entry}
-	})
-	x.wordAs = newTable(func(number int32) word { return x.words.at(number).word })
-	return x
+	return &Index{tag: tag, width: segmentWidth, max: maxScan, spillAt: maxHeld, held: map[uint64]*segment{},
+		located: map[entryKey]uint64{}, waiting: map[entryKey]Detail{}}
 }
 
 // Add takes a committed row. Rows come in the order of their index; one that is
 // not above the newest is already here and changes nothing. Only the first half
 // of the row is used, and Cosigned is not.
 func (x *Index) Add(r exchange.LedgerRow) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
 	key, ok := keyOf(r.Author, r.Entry)
-	next := x.next()
-	if !ok || r.Index < next {
+	x.mu.Lock()
+	defer x.unlockAndSpill()
+	if !ok || r.Index < x.next {
 		return
 	}
-	if n := r.Index - next; n > 0 {
+	if n := r.Index - x.next; n > 0 {
 		x.missing = exchange.Unsearched{Entries: x.missing.Entries + n, Before: r.Time, Last: r.Index - 1}
 	}
-	at := int32(len(x.rows))
-	x.rows = append(x.rows, x.lineOf(r, key.id))
-	if r.Emergency != "" || r.Viewing != nil {
-		x.rare[at] = rare{emergency: r.Emergency, viewing: r.Viewing}
-	}
-	parties := []exchange.Dept{r.Author, r.Holder, r.Requester}
-	for i, d := range parties {
-		if d != "" && !slices.Contains(parties[:i], d) {
-			x.byDept[d] = append(x.byDept[d], at)
+	s := x.tail(r.Index / x.width)
+	s.add(r, key.id, uint16(r.Index%x.width))
+	if x.files == nil {
+		var leaf gm.Digest
+		if b, err := hex.DecodeString(r.Leaf); err == nil {
+			copy(leaf[:], b)
 		}
+		s.leaves = append(s.leaves, leaf)
 	}
-	x.entries.put(at+1, at+1)
+	x.located[key], x.next, x.size = r.Index, r.Index+1, x.size+1
 	if d, ok := x.waiting[key]; ok {
 		x.leave(key)
-		x.open(at, d)
+		s.set(len(s.ids)-1, x.recordOf(d))
 	}
+}
+
+// tail returns the segment with a number, and begins it unless it is the newest. The caller holds mu.
+func (x *Index) tail(number uint64) *segment {
+	if n := len(x.numbers); n > 0 {
+		newest := x.held[x.numbers[n-1]]
+		if x.numbers[n-1] == number {
+			return newest
+		}
+		newest.complete()
+		if n > 1 && x.files == nil {
+			x.held[x.numbers[n-2]].freeze()
+		}
+	}
+	s := newSegment(x.size)
+	x.numbers, x.held[number] = append(x.numbers, number), s
+	return s
 }
 
 // leave forgets a detail that waits for its row. The caller holds mu.
 func (x *Index) leave(key entryKey) {
 	delete(x.waiting, key)
 	x.queue = slices.DeleteFunc(x.queue, func(k entryKey) bool { return k == key })
+}
+
+// locate returns the ledger index of an entry, if the index has got that far. The caller holds mu.
+func (x *Index) locate(key entryKey) (index uint64, ok bool, err error) {
+	if index, ok = x.located[key]; ok || x.files == nil {
+		return index, ok, nil
+	}
+	index, ok, err = x.files.Ledger.Lookup(key.author, key.id)
+	return index, ok && index < x.next, err
+}
+
+// edit returns the row of an entry for a change. If that fails, the change is lost, and so the index is damaged. The
+// caller holds mu.
+func (x *Index) edit(key entryKey) (s *segment, at int, ok bool) {
+	index, ok, err := x.locate(key)
+	if ok {
+		_, ok = slices.BinarySearch(x.numbers, index/x.width)
+	}
+	if ok && err == nil {
+		s, err = x.hold(index / x.width)
+	}
+	if err != nil {
+		x.markDamaged(err)
+	}
+	if !ok || err != nil {
+		return nil, 0, false
+	}
+	at, ok = slices.BinarySearch(s.rows.offsets, uint16(index%x.width))
+	return s, at, ok
 }
 
 // Open adds what the body of author's entry tells. It may come before the row;
@@ -143,9 +180,9 @@ func (x *Index) Open(author exchange.Dept, entry string, d Detail) {
 		return
 	}
 	x.mu.Lock()
-	defer x.mu.Unlock()
-	if at, ok := x.positionOf(key); ok {
-		x.open(at, d)
+	defer x.unlockAndSpill()
+	if s, at, ok := x.edit(key); ok {
+		s.set(at, x.recordOf(d))
 		return
 	}
 	if _, again := x.waiting[key]; !again {
@@ -160,45 +197,45 @@ func (x *Index) Open(author exchange.Dept, entry string, d Detail) {
 
 // Look has author's viewing found by who has looked, and at whom and what. It comes after its row.
 func (x *Index) Look(author exchange.Dept, entry string, v exchange.Viewing) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	key, _ := keyOf(author, entry)
-	at, ok := x.positionOf(key)
-	if !ok {
-		return
-	}
-	x.close(at)
-	more := x.rare[at]
-	more.looked = x.lookedAt(at, v)
-	x.rare[at] = more
+	x.replace(author, entry, recordOfViewing(v))
 }
 
-// Forget closes a row again, after its body was erased or who has looked was forgotten.
-func (x *Index) Forget(author exchange.Dept, entry string) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+// Forget closes a row again, after its body was erased or who has looked was forgotten. The files follow at the next
+// Flush.
+func (x *Index) Forget(author exchange.Dept, entry string) { x.replace(author, entry, nil) }
+
+// Erase is Forget for good: a detail that arrives later is dropped.
+func (x *Index) Erase(author exchange.Dept, entry string) {
+	x.replace(author, entry, &record{state: stateErased})
+}
+
+func (x *Index) replace(author exchange.Dept, entry string, r *record) {
 	key, _ := keyOf(author, entry)
-	if at, ok := x.positionOf(key); ok {
-		x.close(at)
-		return
+	x.mu.Lock()
+	defer x.unlockAndSpill()
+	if s, at, ok := x.edit(key); ok {
+		s.set(at, r)
+	} else {
+		x.leave(key)
 	}
-	x.leave(key)
 }
 
 // Dispose notes that by has certified to have disposed of what it got in author's entry. Of
 // an entry by which it got nothing there is nothing to note.
 func (x *Index) Dispose(by, author exchange.Dept, entry string, d exchange.Disposed) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
 	key, _ := keyOf(author, entry)
-	at, ok := x.positionOf(key)
+	x.mu.Lock()
+	defer x.unlockAndSpill()
+	s, at, ok := x.edit(key)
 	if !ok {
 		return
 	}
-	if g := x.groups[x.rows[at].group]; g.requester == by && g.outcome == exchange.Allowed {
-		more := x.rare[at]
+	g := &s.summary.groups[s.rows.groups[at]]
+	if s.summary.dept(g.requester) == by && g.outcome == exchange.Allowed {
+		more := s.rows.rare[uint16(at)]
 		more.disposed = &d
-		x.rare[at] = more
+		s.rows.rare[uint16(at)] = more
+		s.changes++
 	}
 }
 
@@ -213,21 +250,14 @@ func (x *Index) SetCosigned(size uint64) {
 func (x *Index) Size() int {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	return len(x.rows)
+	return x.size
 }
 
 // Next returns the ledger index behind the newest row.
 func (x *Index) Next() uint64 {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	return x.next()
-}
-
-func (x *Index) next() uint64 {
-	if len(x.rows) == 0 {
-		return 0
-	}
-	return x.rows[len(x.rows)-1].index + 1
+	return x.next
 }
 
 // Missing says how many entries lie before a time and are not here: nobody could read them when
@@ -242,21 +272,34 @@ func (x *Index) Missing() exchange.Unsearched {
 func (x *Index) Row(index uint64) (exchange.LedgerRow, bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	at, ok := slices.BinarySearchFunc(x.rows, index, func(l line, i uint64) int { return cmp.Compare(l.index, i) })
-	if !ok {
-		return exchange.LedgerRow{}, false
-	}
-	return x.row(int32(at)), true
+	row, ok, _ := x.rowAt(index) // Guard reports the error
+	return row, ok
 }
 
-// Lookup returns the row of author's entry.
-func (x *Index) Lookup(author exchange.Dept, entry string) (exchange.LedgerRow, bool) {
+// Lookup returns the row of author's entry. Those who feed the index depend on it, so a failed read damages the index.
+func (x *Index) Lookup(author exchange.Dept, entry string) (row exchange.LedgerRow, ok bool) {
+	key, _ := keyOf(author, entry)
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	key, _ := keyOf(author, entry)
-	at, ok := x.positionOf(key)
-	if !ok {
-		return exchange.LedgerRow{}, false
+	index, ok, err := x.locate(key)
+	if ok && err == nil {
+		row, ok, err = x.rowAt(index)
 	}
-	return x.row(at), true
+	if err != nil {
+		x.markDamaged(err)
+	}
+	return row, ok && err == nil
+}
+
+// rowAt is Row for a caller who holds mu.
+func (x *Index) rowAt(index uint64) (row exchange.LedgerRow, ok bool, err error) {
+	if _, ok := slices.BinarySearch(x.numbers, index/x.width); !ok {
+		return row, false, nil
+	}
+	v := x.view(index/x.width, forLookup)
+	at, ok := slices.BinarySearch(v.rows().offsets, uint16(index%x.width))
+	if ok {
+		row = v.row(at)
+	}
+	return row, ok && v.err == nil, v.err
 }

@@ -80,7 +80,7 @@ func TestSearchAgreesWithAScan(t *testing.T) {
 	subjects := []string{"", "A", "B"}
 	rapid.Check(t, func(rt *rapid.T) {
 		x := New(tag)
-		x.max = rapid.IntRange(1, 20).Draw(rt, "scan")
+		x.max, x.width = rapid.IntRange(1, 20).Draw(rt, "scan"), rapid.Uint64Range(1, 100).Draw(rt, "width")
 		type full struct {
 			exchange.LedgerRow
 			d *Detail
@@ -257,7 +257,7 @@ func TestTheSubjectIsNotKept(t *testing.T) {
 	r := row(0, "minzheng", "minzheng", "zhujian", exchange.Allowed)
 	x.Add(r)
 	x.Open(r.Author, r.Entry, Detail{Subject: "11010119900307000X"})
-	if strings.Contains(fmt.Sprintf("%+v %+v", x.details.all, x), "11010119900307000X") {
+	if strings.Contains(fmt.Sprintf("%+v %+v", x.held[0].details(), x), "11010119900307000X") {
 		t.Error("the identifier stands in the index")
 	}
 }
@@ -282,6 +282,7 @@ func TestFeedLeavesNothingOut(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		x := New(tag)
+		x.width = 4
 		after, added, away := int64(-1), uint64(0), map[uint64]bool{}
 		read := func(limit int) (more bool) {
 			rows, gap := x.After(after, limit)
@@ -338,9 +339,9 @@ func TestMalformedPages(t *testing.T) {
 	}
 }
 
-func TestMatchesContinuesAcrossBatches(t *testing.T) {
+func TestMatchesContinuesAcrossSegments(t *testing.T) {
 	x := New(tag)
-	const n = 2*matchBatch + 7
+	const n = 2*segmentWidth + 7
 	for i := range uint64(n) {
 		x.Add(row(i, "minzheng", "minzheng", "zhujian", exchange.Outcome(1+i%2)))
 	}

@@ -1,63 +1,72 @@
 package index
 
 import (
+	"hash/maphash"
 	"iter"
+	"slices"
+	"strings"
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/ledger"
 )
-
-// matchBatch is how many rows Matches examines under the read lock. New entries wait for that lock.
-const matchBatch = 20_000
 
 // Matches yields every row that matches q, oldest first, whatever its page. The loop runs under the index's read
 // lock, so it must be quick and must not call the index.
 func (x *Index) Matches(q exchange.LedgerQuery) iter.Seq[Match] {
 	return func(yield func(Match) bool) {
-		for from, more := uint64(0), true; more; {
-			from, more = x.yieldBatch(q, from, yield)
-		}
+		keys := &keyTable{seed: maphash.MakeSeed(), slots: make([]keySlot, 1024)}
+		x.each(q, slices.All, func(m *matcher, number uint64) bool {
+			s := m.begin(number)
+			if s == nil || !m.load(s) {
+				return true
+			}
+			c := &cursor{scan: s, sum: s.summary(), table: keys}
+			for at := s.first; at < s.end; at++ {
+				if s.matches(at) && !yield(Match{c, at}) {
+					return false
+				}
+			}
+			return true
+		})
 	}
 }
 
-// yieldBatch yields matches from a ledger index on, and returns the index at which to continue.
-func (x *Index) yieldBatch(q exchange.LedgerQuery, from uint64, yield func(Match) bool) (next uint64, more bool) {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	m := x.matcher(q)
-	c, first, end := x.candidates(q, m.lists, ^uint64(0))
-	first = max(first, c.search(func(l *line) bool { return l.index >= from }))
-	for i := first; i < end; i++ {
-		at := c.position(i)
-		if i-first == matchBatch {
-			return x.rows[at].index, true
-		}
-		if m.matches(at) && !yield(Match{x, &x.rows[at]}) {
-			break
-		}
-	}
-	return 0, false
+// A cursor is the segment that a loop over Matches has reached.
+type cursor struct {
+	*scan
+	sum                 *summary
+	table               *keyTable
+	groupKeys, wordKeys []Key // by number in the segment; 0 until needed
 }
 
 // A Match reads one row without copying it. It is valid only in its iteration of the loop over Matches.
 type Match struct {
-	x    *Index
-	line *line
+	c  *cursor
+	at int
 }
 
+func (m Match) group() *group { return &m.c.sum.groups[m.c.public.groups[m.at]] }
+
+// Index returns the row's ledger index.
+func (m Match) Index() uint64 { return m.c.number*m.c.x.width + uint64(m.c.public.offsets[m.at]) }
+
+// Committed reports whether the row's entry took effect.
+func (m Match) Committed() bool { return m.c.sum.names[m.group().result] == ledger.Committed.String() }
+
 // Time returns the row's ledger time.
-func (m Match) Time() time.Time { return m.line.at() }
+func (m Match) Time() time.Time { return timeOf(m.c.public.times[m.at]) }
 
 // Outcome returns the outcome of an access.
-func (m Match) Outcome() exchange.Outcome { return m.x.groups[m.line.group].outcome }
+func (m Match) Outcome() exchange.Outcome { return m.group().outcome }
 
 // Parties returns the two departments of an access.
 func (m Match) Parties() (requester, holder exchange.Dept) {
-	g := &m.x.groups[m.line.group]
-	return g.requester, g.holder
+	return m.c.sum.dept(m.group().requester), m.c.sum.dept(m.group().holder)
 }
 
-// A Key is a small number that stands for a value, so that rows can be counted without comparing texts.
+// A Key is a small number that stands for a value, so that rows can be counted without comparing texts. Keys of
+// different loops over Matches cannot be compared.
 type Key int32
 
 // Keys are the keys of a row. Except for Group, a key is 0 if the row lacks the value or is not open.
@@ -69,18 +78,100 @@ type Keys struct {
 
 // Keys returns the row's keys.
 func (m Match) Keys() Keys {
-	if m.line.detail == 0 {
-		return Keys{Group: Key(m.line.group)}
+	c := m.c
+	if c.groupKeys == nil {
+		c.private = c.details()
+		c.groupKeys, c.wordKeys = make([]Key, len(c.sum.groups)), make([]Key, len(c.private.ends))
 	}
-	o := m.x.details.at(m.line.detail)
-	return Keys{Key(m.line.group), Key(o.item), Key(o.operator), Key(o.supervisor), Key(o.unit), Key(o.subject),
-		Key(o.matter), Key(o.rest)}
+	group := &c.groupKeys[c.public.groups[m.at]]
+	if *group == 0 {
+		requester, holder := m.Parties()
+		*group = c.table.groupKey(groupName{requester, holder, m.Outcome()})
+	}
+	if !c.private.isOpen(m.at) {
+		return Keys{Group: *group}
+	}
+	cells := &c.private.cells[m.at]
+	return Keys{*group, c.key(cells[colItem]), c.key(cells[colOperator]), c.key(cells[colSupervisor]),
+		c.key(cells[colUnit]), c.key(cells[colSubject]), c.key(cells[colCase]), c.key(cells[colRest])}
+}
+
+func (c *cursor) key(number uint16) Key {
+	if c.wordKeys[number] == 0 && number != 0 {
+		c.wordKeys[number] = c.table.wordKey(c.private.word(number))
+	}
+	return c.wordKeys[number]
 }
 
 // Text returns the item, operator, supervisor or unit that one of the row's keys stands for.
-func (m Match) Text(k Key) string { return m.x.text(int32(k)) }
+func (m Match) Text(k Key) string {
+	if c := m.c; k != 0 && c.wordKeys != nil && c.private.isOpen(m.at) {
+		for _, number := range &c.private.cells[m.at] {
+			if c.wordKeys[number] == k {
+				return strings.Clone(c.private.word(number).text())
+			}
+		}
+	}
+	return ""
+}
 
 // Reasons returns why an open row was denied.
 func (m Match) Reasons() []exchange.Reason {
-	return unpackRest(m.Text(m.Keys().Decision)).Reasons
+	d, _ := unpackRest(m.Text(m.Keys().Decision))
+	return d.Reasons
+}
+
+// A keyTable numbers the values of one loop over Matches. It knows words by a 64-bit hash under a random seed, so
+// that it keeps no segment in memory.
+type keyTable struct {
+	groups map[groupName]Key
+	seed   maphash.Seed
+	slots  []keySlot // open addressing; a power of two of them
+	words  Key
+}
+
+type groupName struct {
+	requester, holder exchange.Dept
+	outcome           exchange.Outcome
+}
+
+type keySlot struct {
+	hash uint64
+	key  Key // 0 if the slot is free
+}
+
+func (t *keyTable) groupKey(name groupName) Key {
+	if t.groups == nil {
+		t.groups = map[groupName]Key{}
+	}
+	if t.groups[name] == 0 {
+		t.groups[name] = Key(len(t.groups) + 1)
+	}
+	return t.groups[name]
+}
+
+func (t *keyTable) wordKey(w word) Key {
+	if old := t.slots; int(t.words) > len(old)/4*3 {
+		t.slots = make([]keySlot, 4*len(old))
+		for _, s := range old {
+			if s.key != 0 {
+				*t.slot(s.hash) = s
+			}
+		}
+	}
+	hash := maphash.String(t.seed, string(w))
+	s := t.slot(hash)
+	if s.key == 0 {
+		t.words++
+		*s = keySlot{hash, t.words}
+	}
+	return s.key
+}
+
+func (t *keyTable) slot(hash uint64) *keySlot {
+	for i, mask := hash, uint64(len(t.slots)-1); ; i++ {
+		if s := &t.slots[i&mask]; s.key == 0 || s.hash == hash {
+			return s
+		}
+	}
 }

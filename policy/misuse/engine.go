@@ -58,6 +58,10 @@ type profile struct {
 	lookups                  []lookup
 }
 
+func (p *profile) windows() []*window {
+	return []*window{&p.minute, &p.tenMinutes, &p.hour, &p.quickCases, &p.night, &p.offHours, &p.awake}
+}
+
 // New returns an engine without history. The thresholds must have passed Check.
 func New(t Thresholds, days calendar.Calendar) *Engine {
 	g := &Engine{limits: t.WithDefaults(), days: days}
@@ -143,8 +147,7 @@ func (s *step) found(w *window, r Reason) {
 // so pass many rows at once.
 func (g *Engine) Forget(rows map[uint64]bool) {
 	for _, p := range g.actors.all() {
-		for _, w := range []*window{&p.minute, &p.tenMinutes, &p.hour, &p.quickCases, &p.night, &p.offHours,
-			&p.awake} {
+		for _, w := range p.windows() {
 			w.forget(rows)
 		}
 		p.lookups = slices.DeleteFunc(p.lookups, func(l lookup) bool { return rows[l.Row] })
@@ -155,6 +158,29 @@ func (g *Engine) Forget(rows map[uint64]bool) {
 				c.remove(key)
 			}
 		}
+	}
+}
+
+// Erase is Forget for erased accesses, given with their times. It also rounds those times in the operators' histories
+// down to the day, and forgets an operator who made no other access: a time would link the operator to the entry.
+func (g *Engine) Erase(accesses map[uint64]time.Time) {
+	rows, times := map[uint64]bool{}, map[int64]bool{}
+	for row, at := range accesses {
+		rows[row], times[at.UnixMilli()] = true, true
+	}
+	g.Forget(rows)
+	for actor, p := range g.actors.all() {
+		if times[p.firstAccess] && p.firstAccess == p.lastAccess && len(p.hour.marks) == 0 {
+			g.actors.remove(actor)
+		}
+		for _, ms := range []*int64{&p.firstAccess, &p.lastAccess, &p.workedUntil, &p.usualPairAt, &p.wokeAt} {
+			if times[*ms] {
+				*ms = dayOf(*ms)*day.Milliseconds() - (exchange.MinutesEast * time.Minute).Milliseconds()
+			}
+		}
+	}
+	for _, o := range g.offices.all() {
+		o.crew = slices.DeleteFunc(o.crew, func(m mark) bool { return times[m.Time] })
 	}
 }
 

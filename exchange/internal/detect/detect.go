@@ -1,9 +1,10 @@
 // Package detect applies the misuse rules to a node's accesses, and keeps the flags, the watch list and the daily
 // sample.
 //
-// The exchange and the ledger only put details into an inbox; Run evaluates them. The rules' state lives in memory and
-// is rebuilt when the ledger is replayed at start. A stored cursor says from which entry on that replay may raise
-// flags. The cursor lags, and the entries that are evaluated twice add nothing to the flags that already list them.
+// The exchange and the ledger only put details into an inbox; Run evaluates them. The rules' state is in memory. The
+// node stores a Snapshot of it with the search index, and replays the later entries at start, or all of them if it
+// rebuilds the index. A stored cursor says from which entry on a replay may raise flags. The cursor lags, and the
+// entries that are evaluated twice add nothing to the flags that already list them.
 package detect
 
 import (
@@ -66,11 +67,10 @@ type Detector struct {
 	cfg    Config
 	tables tables
 	inbox  inbox
-	days   accessDays
 
 	mu      sync.Mutex // protects the fields below
 	engine  *misuse.Engine
-	seen    bitset  // entries that were evaluated or erased
+	seen    seenSet // entries that were evaluated or erased
 	flags   []*flag // ascending by ID
 	byActor map[misuse.Actor][]*flag
 	unsaved map[*flag]bool
@@ -228,18 +228,4 @@ func (d *Detector) Sweep(ctx context.Context) error {
 		d.remove(f)
 	}
 	return d.sweepWatchList(now)
-}
-
-// A bitset is a set of ledger indices.
-type bitset []uint64
-
-// add inserts an index and reports whether it was new.
-func (s *bitset) add(i uint64) bool {
-	word, bit := int(i/64), uint64(1)<<(i%64)
-	if missing := word + 1 - len(*s); missing > 0 {
-		*s = append(*s, make([]uint64, missing)...)
-	}
-	fresh := (*s)[word]&bit == 0
-	(*s)[word] |= bit
-	return fresh
 }

@@ -122,7 +122,7 @@ func (s *site) append(e ledger.Entry, result ledger.Result) ledger.Told {
 func (s *site) deliver(told ledger.Told) {
 	s.cfg.Index.Add(exchange.LedgerRow{Index: told.Index, Entry: told.Entry.ID.String(), Time: told.Leaf.At(),
 		Result: told.Leaf.Result.String(), Author: "minzheng", Holder: "minzheng", Requester: "zhujian",
-		Outcome: exchange.Allowed})
+		Outcome: exchange.Allowed, Kind: map[bool]string{true: "access", false: "erase"}[told.Entry.Access != nil]})
 	s.Entries([]ledger.Told{told})
 }
 

@@ -95,14 +95,23 @@ func (d *Detector) change(op, id string, edit func(f *flag, now time.Time) error
 		return fmt.Errorf("store flag %s: %w", id, err)
 	}
 	if f.Review != edited.Review {
-		rows := map[uint64]bool{}
-		for _, row := range f.Rows {
-			rows[row.Row] = true
-		}
-		d.engine.Forget(rows)
+		d.forgetReviewed(f)
 	}
 	*f = edited
 	return nil
+}
+
+// forgetReviewed stops the rows of flags from counting as evidence. The caller holds mu.
+func (d *Detector) forgetReviewed(flags ...*flag) {
+	rows := map[uint64]bool{}
+	for _, f := range flags {
+		for _, row := range f.Rows {
+			rows[row.Row] = true
+		}
+	}
+	if len(rows) > 0 {
+		d.engine.Forget(rows)
+	}
 }
 
 func conflict(op string, f *flag, now time.Time) error {

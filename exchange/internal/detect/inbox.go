@@ -36,8 +36,8 @@ type arrival struct {
 type inbox struct {
 	mu       sync.Mutex
 	arrivals []arrival
-	erased   map[uint64]bool // ledger indices
-	through  uint64          // the entries before it have reached the search index, with the details that were stored
+	erased   map[uint64]time.Time // ledger time by index
+	through  uint64               // the entries before it have reached the search index, with the details that were stored
 }
 
 func (in *inbox) length() int {
@@ -56,7 +56,6 @@ func (d *Detector) Opened(author exchange.Dept, entry ledger.ID, detail ledger.B
 
 // Entries is a ledger subscriber. Call it after the search index has the batch and its details.
 func (d *Detector) Entries(batch []ledger.Told) {
-	d.days.note(d.cfg.Self, batch)
 	if d.enqueue(batch) < maxInbox {
 		return
 	}
@@ -83,9 +82,9 @@ func (d *Detector) enqueue(batch []ledger.Told) int {
 				continue
 			}
 			if in.erased == nil {
-				in.erased = map[uint64]bool{}
+				in.erased = map[uint64]time.Time{}
 			}
-			in.erased[row.Index] = true
+			in.erased[row.Index] = row.Time
 		}
 	}
 	in.through = batch[len(batch)-1].Index + 1
@@ -204,18 +203,18 @@ func basisOf(detail *ledger.Body) misuse.Basis {
 // applyErasures takes the erased accesses out of the rules and the flags. The caller holds mu.
 func (d *Detector) applyErasures() {
 	d.inbox.mu.Lock()
-	erased := d.inbox.erased
+	times := d.inbox.erased
 	d.inbox.erased = nil
 	d.inbox.mu.Unlock()
-	if len(erased) == 0 {
+	if len(times) == 0 {
 		return
 	}
-	evaluated := false
-	for row := range erased {
-		evaluated = !d.seen.add(row) || evaluated
+	erased, evaluated := map[uint64]bool{}, false
+	for row := range times {
+		erased[row], evaluated = true, !d.seen.add(row) || evaluated
 	}
 	if evaluated {
-		d.engine.Forget(erased)
+		d.engine.Erase(times)
 	}
 	for _, f := range d.flags {
 		actor := f.Actor

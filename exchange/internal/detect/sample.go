@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -32,46 +31,35 @@ type Sample struct {
 	Entries  []uint64  // ascending
 }
 
-// accessDays holds the department's committed accesses of the latest days that have ledger entries.
-type accessDays struct {
-	mu   sync.Mutex
-	list []accessDay // ascending
-}
-
+// An accessDay is a day of the ledger.
 type accessDay struct {
-	start    time.Time
-	treeSize uint64
-	accesses []uint64
+	over     bool     // the ledger has an entry of a later day
+	treeSize uint64   // at its end
+	accesses []uint64 // committed, in which the department took part
 }
 
-func (a *accessDays) note(self exchange.Dept, batch []ledger.Told) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for i := range batch {
-		t := &batch[i]
-		if n := len(a.list); n == 0 || t.Leaf.At().Sub(a.list[n-1].start) >= audit.Day {
-			a.list = slices.Delete(a.list, 0, max(0, n-SampleDays))
-			a.list = append(a.list, accessDay{start: audit.Floor(t.Leaf.At(), audit.Day)})
-		}
-		day, access := &a.list[len(a.list)-1], t.Entry.Access
-		day.treeSize = t.Index + 1
-		if access != nil && t.Leaf.Result == ledger.Committed && (access.Holder == self || access.Requester == self) {
-			day.accesses = append(day.accesses, t.Index)
+// readDay reads a day from the search index.
+func (d *Detector) readDay(start time.Time) (day accessDay, err error) {
+	x, end, newest := d.cfg.Index, start.Add(audit.Day), exchange.Page{Limit: 1}
+	check := x.Guard()
+	if err := d.cfg.Ready(); err != nil {
+		return day, err
+	}
+	later, _, err := x.Search(exchange.LedgerQuery{From: end, Page: newest})
+	if err != nil {
+		return day, err
+	}
+	last, _, err := x.Search(exchange.LedgerQuery{From: start, To: end, Page: newest})
+	if day.over = len(later) > 0; err != nil || len(last) == 0 {
+		return day, err
+	}
+	day.treeSize = last[0].Index + 1
+	for m := range x.Matches(exchange.LedgerQuery{Party: d.cfg.Self, Kind: ledger.KindAccess.String(), From: start, To: end}) {
+		if m.Committed() && m.Index() < day.treeSize {
+			day.accesses = append(day.accesses, m.Index())
 		}
 	}
-}
-
-// get returns a day, and whether the ledger has an entry of a later day.
-func (a *accessDays) get(start time.Time) (day accessDay, over bool) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, d := range a.list {
-		if d.start.Equal(start) {
-			day = d
-		}
-		over = d.start.After(start)
-	}
-	return day, over
+	return day, check()
 }
 
 // Sample draws from the accesses of the day that contains at. The draw depends only on the ledger's tree head at the
@@ -82,18 +70,20 @@ func (d *Detector) Sample(ctx context.Context, at time.Time) (Sample, error) {
 		return s, invalid("draw the sample", "/day", fmt.Sprintf("the day is not one of the last %d", SampleDays),
 			"choose another day")
 	}
-	if err := d.cfg.Ready(); err != nil {
+	day, err := d.readDay(s.Day)
+	if err != nil {
 		return s, err
 	}
-	day, over := d.days.get(s.Day)
-	if !over { // on an idle ledger only the clock can end a day
+	if !day.over { // on an idle ledger only the clock can end a day
 		if s.Pending = now.Sub(s.Day) < audit.Day+ledger.ClockBound; s.Pending {
 			return s, nil
 		}
 		if err := d.cfg.CatchUp(ctx); err != nil {
 			return s, err
 		}
-		day, _ = d.days.get(s.Day)
+		if day, err = d.readDay(s.Day); err != nil {
+			return s, err
+		}
 	}
 	if len(day.accesses) == 0 {
 		return s, nil

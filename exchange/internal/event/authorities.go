@@ -2,6 +2,7 @@ package event
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -9,16 +10,17 @@ import (
 	"xinqiao/ledger"
 )
 
-// Authorities derives events from the ledger's entries about one department's legal bases. The ledger replays its
-// entries at every start: the journal's horizon and the entries' ids keep each from becoming news twice.
+// Authorities derives events from the ledger's entries about one department's legal bases. Entries may come
+// again: the journal's horizon and the entries' ids keep each from becoming news twice.
 type Authorities struct {
 	journal *Journal
 	self    exchange.Dept
 	owner   func(id string) (exchange.Unit, error)
 	wake    chan struct{}
 
-	mu      sync.Mutex
-	pending []Draft // without their audience; protected by mu
+	mu      sync.Mutex // protects the fields below
+	pending []Draft    // without their audience
+	indices []uint64   // of their entries
 }
 
 // NewAuthorities returns the producer for a department. owner returns the unit that registered a legal basis.
@@ -47,12 +49,19 @@ func (a *Authorities) Entry(t ledger.Told) {
 		return
 	}
 	a.mu.Lock()
-	a.pending = append(a.pending, d)
+	a.pending, a.indices = append(a.pending, d), append(a.indices, t.Index)
 	a.mu.Unlock()
 	select {
 	case a.wake <- struct{}{}:
 	default:
 	}
+}
+
+// Pending returns the ledger indices of the entries whose events are not journalled yet.
+func (a *Authorities) Pending() []uint64 {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Clone(a.indices)
 }
 
 // Run journals the queued events in ledger order, until ctx ends.
@@ -88,6 +97,6 @@ func (a *Authorities) flush() error {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.pending = a.pending[len(drafts):]
+	a.pending, a.indices = a.pending[len(drafts):], a.indices[len(drafts):]
 	return nil
 }

@@ -24,6 +24,16 @@ func (c *Cases) NoteErasure(index uint64) {
 	c.erased = append(c.erased, index)
 }
 
+// ApplyErasures stores the effects of the queued erasures. It also works while the node catches up.
+func (c *Cases) ApplyErasures() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := c.load(); err != nil {
+		return err
+	}
+	return c.applyErasures()
+}
+
 func (c *Cases) applyErasures() error {
 	c.erasedMu.Lock()
 	queued := c.erased

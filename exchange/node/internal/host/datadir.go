@@ -23,6 +23,9 @@ func RaftDir(c Config) string { return filepath.Join(c.Data, "raft") }
 // ForgottenMarker returns the path of the file that marks a data directory as rolled back.
 func ForgottenMarker(c Config) string { return filepath.Join(c.Data, forgottenFile) }
 
+// IndexDir returns the directory of the search index.
+func IndexDir(c Config) string { return filepath.Join(c.Data, "index") }
+
 // ForksDir returns the directory of fork evidence.
 func ForksDir(c Config) string { return filepath.Join(c.Data, "forks") }
 

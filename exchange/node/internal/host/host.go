@@ -46,15 +46,16 @@ type Host struct {
 	Endpoint *channel.Endpoint
 	Peers    *peer.Client
 
+	Subscribers Subscribers
+
 	// Recalled is set once a peer has reported which tree heads this node may have cosigned.
 	Recalled atomic.Bool
 	// OnRollback is ledger.Config.OnRollback. Set it before the node talks to peers.
 	OnRollback func(note []byte)
 
-	met         atomic.Pointer[governance.Membership]
-	addresses   addressBook
-	subscribers []Subscriber
-	fatal       chan error
+	met       atomic.Pointer[governance.Membership]
+	addresses addressBook
+	fatal     chan error
 
 	mu    sync.Mutex
 	stops []stop // protected by mu
@@ -157,7 +158,8 @@ func (h *Host) OpenLedger() (err error) {
 	if err != nil {
 		return err
 	}
-	h.Subscribe(Subscriber{Entry: h.learn}, Subscriber{Entry: h.tellRecovery})
+	h.Subscribe(Subscriber{Entry: h.learn, Keep: isFact(ledger.FactCert)},
+		Subscriber{Entry: h.tellRecovery, Keep: isFact(ledger.FactRecovery)})
 	h.Ledger, err = ledger.Open(h.LedgerConfig(forks))
 	return err
 }
@@ -166,7 +168,8 @@ func (h *Host) OpenLedger() (err error) {
 func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
 	return ledger.Config{Origin: h.ID.Anchors.Origin, Self: h.Config.Department, AuthorityCert: h.ID.Anchors.AuthoritySignDER,
 		Engine: h.ID.Engine, Second: h.ID.Second, Signers: h.ID.Own.Signer, Storage: h.Store,
-		Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Verified: h.deliver, Crash: h.Crash, Evidence: forks,
+		Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Crash: h.Crash, Evidence: forks,
+		Verified: h.Subscribers.deliver, Resume: h.Subscribers.resume,
 		OnRollback: func(note []byte) { h.OnRollback(note) }}
 }
 

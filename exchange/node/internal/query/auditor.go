@@ -54,7 +54,8 @@ func (a Auditor) Names(ctx context.Context) (audit.Names, error) {
 func (a Auditor) Rows(ctx context.Context, officer string, indices []uint64,
 	about map[string]string) ([]exchange.LedgerRow, error) {
 	l := a.reader.query
-	if err := l.whole("node.Rows"); err != nil {
+	check, err := l.guard("node.Rows")
+	if err != nil {
 		return nil, err
 	}
 	var rows []exchange.LedgerRow
@@ -63,7 +64,7 @@ func (a Auditor) Rows(ctx context.Context, officer string, indices []uint64,
 			rows = append(rows, row)
 		}
 	}
-	if err := l.shown(rows); err != nil || len(rows) == 0 {
+	if err := cmp.Or(check(), l.shown(rows)); err != nil || len(rows) == 0 {
 		return nil, err
 	}
 	if err := a.record(ctx, officer, "search", len(rows), about, ""); err != nil {
@@ -109,43 +110,49 @@ func (a Auditor) prepare(q exchange.LedgerQuery, details bool) (exchange.LedgerQ
 	return a.reader.marked(q)
 }
 
-func (a Auditor) matches(q exchange.LedgerQuery, details bool) (iter.Seq[index.Match], error) {
+// scan passes the rows that match q to read. After an error, read may have got only some of them.
+func (a Auditor) scan(q exchange.LedgerQuery, details bool, read func(iter.Seq[index.Match]) error) error {
+	x := a.reader.query.index
+	check := x.Guard()
 	q, err := a.prepare(q, details)
-	return a.reader.query.index.Matches(q), err
+	if err != nil {
+		return err
+	}
+	return cmp.Or(read(x.Matches(q)), check())
 }
 
 // Span returns the times of the first and last row that match q, or zero times.
 func (a Auditor) Span(q exchange.LedgerQuery) (first, last time.Time, err error) {
-	rows, err := a.matches(q, false)
-	if err == nil {
+	err = a.scan(q, false, func(rows iter.Seq[index.Match]) error {
 		first, last = audit.Span(rows)
-	}
+		return nil
+	})
 	return first, last, err
 }
 
 // Histogram counts the rows that match q in each period.
-func (a Auditor) Histogram(q exchange.LedgerQuery, p audit.Periods) ([]audit.Counts, error) {
+func (a Auditor) Histogram(q exchange.LedgerQuery, p audit.Periods) (counts []audit.Counts, err error) {
 	if q.From.Before(p.Start) {
 		q.From = p.Start
 	}
-	rows, err := a.matches(q, false)
-	if err != nil {
-		return nil, err
-	}
-	return audit.Histogram(rows, p), nil
+	err = a.scan(q, false, func(rows iter.Seq[index.Match]) error {
+		counts = audit.Histogram(rows, p)
+		return nil
+	})
+	return counts, err
 }
 
 // Usage counts the accesses that match q by party, item, reason and operator. about describes the read.
 func (a Auditor) Usage(ctx context.Context, officer string, q exchange.LedgerQuery,
-	about map[string]string) (audit.Usage, error) {
-	rows, err := a.matches(q, true)
-	if err == nil {
-		err = a.record(ctx, officer, "search", 0, about, "")
-	}
-	if err != nil {
-		return audit.Usage{}, err
-	}
-	return audit.Tally(rows), nil
+	about map[string]string) (usage audit.Usage, err error) {
+	err = a.scan(q, true, func(rows iter.Seq[index.Match]) error {
+		if err := a.record(ctx, officer, "search", 0, about, ""); err != nil {
+			return err
+		}
+		usage = audit.Tally(rows)
+		return nil
+	})
+	return usage, err
 }
 
 // Subject returns the subject of an access, so that the console can search for them. It must not be shown.

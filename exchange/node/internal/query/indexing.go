@@ -3,7 +3,6 @@ package query
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/hex"
 	"fmt"
 	"runtime"
@@ -12,7 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/node/internal/cluster"
@@ -29,29 +27,47 @@ type Ledger struct {
 	broker     *broker.Broker
 	index      *index.Index
 	membership *verify.Membership
-	indexed    atomic.Uint64               // the number of entries in the index, details included
-	declared   map[string][2]exchange.Dept // provider and grantee by emergency; used only by IndexRow
+	indexed    atomic.Uint64 // the number of entries in the index, details included
+	progress   progress
+	unfinished unfinished
+
+	// These two are used only by subscribers.
+	declared map[string][2]exchange.Dept // provider and grantee by emergency
+	followed uint64                      // behind the latest entry that membership has
 }
 
-// New returns a Ledger over an empty index, which its ledger subscribers fill. Call it before the ledger starts.
-func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, x *index.Index) *Ledger {
-	l := &Ledger{host: h, cluster: c, broker: b, index: x, declared: map[string][2]exchange.Dept{},
+// Open returns a Ledger over the stored index, which its ledger subscribers continue. Call it before the ledger
+// starts.
+func Open(h *host.Host, c *cluster.Cluster, b *broker.Broker) (*Ledger, error) {
+	l := &Ledger{host: h, cluster: c, broker: b, declared: map[string][2]exchange.Dept{},
 		membership: verify.NewMembership(h.ID.Engine, len(h.ID.Anchors.Frames))}
-	h.Subscribe(host.Subscriber{Entry: l.followMembership})
-	return l
+	if err := l.loadIndex(); err != nil {
+		return nil, fmt.Errorf("open the search index: %w", err)
+	}
+	h.Subscribe(host.Subscriber{Entry: l.followMembership, Keep: l.inMembership},
+		host.Subscriber{Entry: l.indexRow, Keep: declaresEmergency}, // before those that look up rows
+		host.Subscriber{Entry: l.applyErasure}, host.Subscriber{Entry: l.applyDisposal},
+		host.Subscriber{Batch: l.indexDetails, Pending: l.pending})
+	return l, nil
 }
+
+// Index returns the search index.
+func (l *Ledger) Index() *index.Index { return l.index }
 
 // Reader returns the ledger for callers who are identified as sight says.
 func (l *Ledger) Reader(sight exchange.Sight) Reader { return Reader{l, sight} }
 
 // IndexLag returns how many entries the search index has yet to take of those that it should
-// have. It is more than none only after a start, until the stored ones are read again.
+// have. It is more than none only after a start, and while the index is rebuilt.
 func (l *Ledger) IndexLag() (lag, of uint64) {
 	of = l.host.Ledger.Verified() // first: the index is told of an entry before this counts it
+	if l.index.Damaged() != nil {
+		return of, of
+	}
 	return of - min(of, l.indexed.Load()), of
 }
 
-// reopen hands the details of accesses and viewings to the search index, on all cores: after a start there
+// reopen hands the details of accesses and viewings to the search index, on all cores: in a rebuild there
 // are many, and to unseal one takes longer than all else that the index needs of it.
 func (l *Ledger) reopen(own []ledger.Entry) {
 	var others sync.WaitGroup
@@ -94,37 +110,17 @@ func (l *Ledger) awaitWhole(ctx context.Context, op string) error {
 	}
 }
 
-// LogProgress says now and then how far the index is, until it has all entries.
-func (l *Ledger) LogProgress(ctx context.Context) {
-	began, told := time.Now(), false
-	for next := began.Add(5 * time.Second); ctx.Err() == nil; host.Sleep(ctx, 100*time.Millisecond) {
-		lag, of := l.IndexLag()
-		switch {
-		case lag == 0 && told:
-			l.host.Log.Info("the search index is complete", "entries", of, "seconds", int(time.Since(began).Seconds()))
-			return
-		case lag == 0:
-			return
-		case time.Now().After(next):
-			next, told = time.Now().Add(5*time.Second), true
-			l.host.Log.Info("building the search index; searches are unavailable until it is complete",
-				"indexed", of-lag, "entries", of)
-		}
-	}
+// guard is whole for a read of the index that returns no error. Call the result after that read.
+func (l *Ledger) guard(op string) (check func() error, err error) {
+	return l.index.Guard(), l.whole(op)
 }
 
-// NewIndex returns an empty search index. It lives in this process only, and so does the key of its subject tags.
-func NewIndex(engine gm.Engine) *index.Index {
-	key := make([]byte, gm.HashSize)
-	_, _ = rand.Read(key) // never fails
-	return index.New(func(subject string) index.Tag {
-		d := gm.HMAC(engine, key, []byte(subject))
-		return index.Tag(d[:16])
-	})
+func declaresEmergency(t ledger.Told) bool {
+	return t.Entry.Fact != nil && t.Entry.Fact.Type == ledger.FactEmergency && t.Leaf.Result == ledger.Committed
 }
 
-// IndexRow is a ledger subscriber that adds the public part of an entry to the index.
-func (l *Ledger) IndexRow(t ledger.Told) {
+// indexRow is a ledger subscriber that adds the public part of an entry to the index.
+func (l *Ledger) indexRow(t ledger.Told) {
 	leaf, e := t.Leaf, t.Entry
 	row := exchange.LedgerRow{Index: t.Index, Entry: e.ID.String(), Kind: host.KindName(e),
 		Result: leaf.Result.String(), Time: leaf.At(), Author: e.Author, Leaf: hex.EncodeToString(t.Hash[:]),
@@ -143,7 +139,7 @@ func (l *Ledger) IndexRow(t ledger.Told) {
 	}
 	if f := e.Fact; f != nil {
 		row.Holder, row.Requester = f.Provider, f.Grantee
-		if f.Type == ledger.FactEmergency && leaf.Result == ledger.Committed {
+		if declaresEmergency(t) {
 			row.Emergency, l.declared[f.Key] = f.Key, [2]exchange.Dept{f.Provider, f.Grantee}
 		}
 	}
@@ -154,18 +150,22 @@ func (l *Ledger) IndexRow(t ledger.Told) {
 	l.index.Add(row)
 }
 
-// ApplyErasure is a ledger subscriber that deletes this department's copy of an erased detail.
-func (l *Ledger) ApplyErasure(t ledger.Told) {
+// applyErasure is a ledger subscriber that deletes this department's copy of an erased detail.
+func (l *Ledger) applyErasure(t ledger.Told) {
 	if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
 		if erased, _ := l.index.Lookup(x.Holder, x.Entry.String()); l.isParty(x.Holder, erased.Requester) {
+			l.index.Erase(x.Holder, x.Entry.String())
+			l.unfinished.done(awaitDetail, entryName{x.Holder, x.Entry})
+			l.unfinished.add(awaitDeletion, entryName{x.Holder, x.Entry}, t.Index)
+			l.progress.erased.Store(t.Index + 1)
 			l.broker.Erase(x.Holder, x.Entry)
 		}
 	}
 }
 
-// ApplyDisposal is a ledger subscriber that records a certificate of disposal: in the index at both parties, and in
+// applyDisposal is a ledger subscriber that records a certificate of disposal: in the index at both parties, and in
 // the broker at the holder.
-func (l *Ledger) ApplyDisposal(t ledger.Told) {
+func (l *Ledger) applyDisposal(t ledger.Told) {
 	e, ack := t.Entry, t.Entry.Ack
 	if ack == nil || ack.Disposed == "" || t.Leaf.Result != ledger.Committed || !l.isParty(ack.Holder, e.Author) {
 		return
@@ -178,24 +178,29 @@ func (l *Ledger) ApplyDisposal(t ledger.Told) {
 		if err := l.broker.Disposed(e.Author, ack.Entries); err != nil {
 			l.host.Log.Warn("failed to note a disposal certificate; retrying at the next start",
 				"entry", e.ID.String(), "err", err)
+			l.unfinished.add(awaitRestart, entryName{e.Author, e.ID}, t.Index)
 		}
 	}
 }
 
-// IndexDetails is a ledger subscriber that indexes the details of this department's accesses and audited reads, and
+// indexDetails is a ledger subscriber that indexes the details of this department's accesses and audited reads, and
 // then marks the batch as searchable.
-func (l *Ledger) IndexDetails(batch []ledger.Told) {
+func (l *Ledger) indexDetails(batch []ledger.Told) {
 	var own []ledger.Entry
 	for _, t := range batch {
 		e := t.Entry
 		if e.View != nil && l.isParty(e.Author) || e.Access != nil && l.isParty(e.Access.Holder, e.Access.Requester) {
 			own = append(own, e)
+			if t.Leaf.Result == ledger.Committed || l.isParty(e.Author) { // others never send the detail of the rest
+				l.unfinished.add(awaitDetail, entryName{e.Author, e.ID}, t.Index)
+			}
 		}
 	}
 	if len(batch) > 1 {
 		l.host.Crash("rows-alone")
 	}
 	l.reopen(own)
+	l.skipErased(own)
 	l.indexed.Store(batch[len(batch)-1].Index + 1)
 }
 

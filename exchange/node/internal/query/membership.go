@@ -19,7 +19,17 @@ const (
 
 // followMembership is a ledger subscriber.
 func (l *Ledger) followMembership(t ledger.Told) {
-	l.membership.Add(ledger.Recorded{Index: t.Index, Leaf: t.Leaf, Entry: t.Entry})
+	if t.Index >= l.followed { // a rebuild of the index brings all entries again
+		l.membership.Add(ledger.Recorded{Index: t.Index, Leaf: t.Leaf, Entry: t.Entry})
+		l.followed = t.Index + 1
+	}
+}
+
+// inMembership reports whether the membership history depends on an entry that it has taken.
+func (l *Ledger) inMembership(t ledger.Told) bool {
+	e := &t.Entry
+	return e.Author == exchange.Authority || e.Fact != nil && e.Fact.Type == ledger.FactCert ||
+		e.Clock != nil && l.membership.Needs(t.Index)
 }
 
 // ApproveMembership has the leader record, after each change of members or certificates, a checkpoint that a quorum of

@@ -72,17 +72,20 @@ func (a Reader) Unsearched() exchange.Unsearched { return a.query.index.Missing(
 
 // Count says how many rows match.
 func (a Reader) Count(_ context.Context, q exchange.LedgerQuery) (exchange.LedgerCounts, error) {
-	if err := a.query.whole("node.Count"); err != nil {
+	check, err := a.query.guard("node.Count")
+	if err != nil {
 		return exchange.LedgerCounts{}, err
 	}
 	if q.ByDetail() && !a.query.cluster.Current() {
 		return exchange.LedgerCounts{}, cluster.NotCurrent("node.Count")
 	}
-	q, err := a.marked(q)
-	if err != nil {
+	if q, err = a.marked(q); err != nil {
 		return exchange.LedgerCounts{}, err
 	}
 	counts := a.query.index.Count(q)
+	if err := check(); err != nil {
+		return exchange.LedgerCounts{}, err
+	}
 	if !a.query.cluster.Current() {
 		counts.Purposes = nil // of details that may have been erased meanwhile
 	}
@@ -96,13 +99,17 @@ const detailWithin = time.Minute
 // Feed returns cosigned rows after a ledger index, oldest first. It leaves none out: where entries
 // come next that this node cannot read, it fails.
 func (a Reader) Feed(_ context.Context, after int64, limit int) ([]exchange.LedgerRow, error) {
-	if err := a.query.whole("node.Feed"); err != nil {
+	check, err := a.query.guard("node.Feed")
+	if err != nil {
 		return nil, err
 	}
 	if !a.query.cluster.Current() {
 		return nil, cluster.NotCurrent("node.Feed")
 	}
 	rows, gap := a.query.index.After(after, limit)
+	if err := check(); err != nil {
+		return nil, err
+	}
 	if gap {
 		return nil, a.query.gapAfter(after)
 	}
@@ -132,10 +139,14 @@ func (a Reader) Row(ctx context.Context, who string, at uint64) (exchange.Ledger
 
 // Peek is Row without the audit record. Use it for access checks only, and never show its result.
 func (a Reader) Peek(at uint64) (exchange.LedgerRow, error) {
+	check := a.query.index.Guard()
 	if at >= a.query.indexed.Load() { // its row may be there, without the detail
 		return exchange.LedgerRow{}, cmp.Or(a.query.whole("node.ledger"), NoEntry(nil))
 	}
 	row, ok := a.query.index.Row(at)
+	if err := check(); err != nil {
+		return exchange.LedgerRow{}, err
+	}
 	if !ok {
 		return row, noArchive(nil)
 	}

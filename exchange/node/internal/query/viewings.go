@@ -29,6 +29,7 @@ func (l *Ledger) reopenViewing(e ledger.Entry) {
 		return
 	}
 	l.index.Look(e.Author, e.ID.String(), v)
+	l.unfinished.done(awaitDetail, entryName{e.Author, e.ID})
 }
 
 // known reports whether this node can tell what an entry is about, or who has looked.
