@@ -64,7 +64,7 @@ func house() houseRules {
 			"testing":           {"crypto/canon/golden", "exchange/nodetest", "exchange/nodetest/wait"},
 			"os": {"cmd/xinqiao/internal/joinfile", "cmd/xinqiao/internal/trial", "exchange/node/internal/systemlog",
 				"crypto/canon/golden", "crypto/keyring", "exchange/source", "exchange/node", "exchange/demo",
-				"ledger/archive", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify",
+				"ledger/archive", "ledger/index", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify",
 				"cmd/xinqiao/internal/itemdraft", "cmd/xinqiao/internal/ca", "exchange/governance",
 				"exchange/node/internal/cluster", "exchange/node/internal/host", "exchange/node/internal/maintain",
 				"exchange/node/internal/publish", "exchange/node/internal/query", "exchange/nodetest", "ledger/durable",

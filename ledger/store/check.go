@@ -73,6 +73,9 @@ func remove(tx *bbolt.Tx, bucket string, key []byte) error {
 func (s *Store) Check() (sum uint64, err error) {
 	s.sealing.Lock()
 	defer s.sealing.Unlock()
+	if err := s.recheck(); err != nil {
+		return 0, err
+	}
 	if err := s.thin(s.run); err != nil { // or records would count twice
 		return 0, err
 	}

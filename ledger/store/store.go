@@ -39,6 +39,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -101,6 +102,9 @@ type Options struct {
 type Store struct {
 	path      string
 	db        *bbolt.DB
+	file      *os.File    // of db
+	markFrom  int64       // see closeDatabase; zero until Open has succeeded
+	unchecked atomic.Bool // Open skipped the check of the structure
 	openFile  func(name string, flag int, perm os.FileMode) (*os.File, error)
 	crash     func(point string)
 	onFailure func(error)
@@ -139,8 +143,8 @@ type write struct {
 	err   error
 }
 
-// Open opens or makes the store at path, whose directory exists. Opening reads
-// the whole file's page structure, about a second for each gigabyte.
+// Open opens or makes the store at path, whose directory exists. Unless the store was closed in good order,
+// opening reads the whole file's page structure, about a second for each gigabyte.
 func Open(path string, o Options) (*Store, error) {
 	if o.LockTimeout == 0 {
 		o.LockTimeout = time.Second
@@ -161,11 +165,12 @@ func Open(path string, o Options) (*Store, error) {
 	if s.openFile == nil {
 		s.openFile = os.OpenFile
 	}
-	if err := checkStructure(path, o.LockTimeout); err != nil {
+	skipped, err := checkStructure(path, o.LockTimeout)
+	if err != nil {
 		return nil, fmt.Errorf("open store %s: %w", path, err)
 	}
 	var file *os.File
-	err := guard(func() (err error) {
+	err = guard(func() (err error) {
 		s.db, err = bbolt.Open(path, 0o600, &bbolt.Options{
 			Timeout: o.LockTimeout,
 			// With a synced array freelist every commit rewrites the list of free
@@ -197,7 +202,7 @@ func Open(path string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open store %s: %w", path, err)
 	}
-	s.pageSize = s.db.Info().PageSize
+	s.file, s.pageSize = file, s.db.Info().PageSize
 	err = s.prepare(o.Origin, fresh)
 	if err == nil {
 		err = s.openShards()
@@ -205,6 +210,9 @@ func Open(path string, o Options) (*Store, error) {
 	s.archive = &Archive{dirs: o.Archives, width: s.width, root: s.rootOf, open: map[uint64]*shard{}}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open store %s: %w", path, err), s.Close())
+	}
+	if s.markFrom = markFrom; skipped {
+		s.recheckSoon()
 	}
 	s.sealSoon(0) // goes on with what was begun; the next checkpoint begins more
 	return s, nil
@@ -271,9 +279,10 @@ func (s *Store) Close() error {
 		s.mu.Unlock()
 		return nil
 	}
+	sound := s.failed == nil
 	s.failed = ErrClosed
 	s.mu.Unlock()
-	err := errors.Join(s.db.Close(), s.archive.Close())
+	err := errors.Join(s.closeDatabase(sound), s.archive.Close())
 	for _, sh := range s.sealed() {
 		err = errors.Join(err, sh.close())
 	}

@@ -17,14 +17,14 @@ import (
 func newEngine() *misuse.Engine { return misuse.New(misuse.Thresholds{}, calendar.Shipped()) }
 
 // randomEvents returns bursts of events from small pools of values, over about a year.
-func randomEvents(n int) (events []misuse) {
+func randomEvents(n int) (events []misuse.Event) {
 	r, at := rand.New(rand.NewPCG(1, 0)), firstDay()
 	name := func(pool int) string { return fmt.Sprint("name-", r.IntN(1+r.IntN(pool))) }
 	for i := range n {
 		if at = at.Add(time.Duration(r.IntN(20)) * time.Second); r.IntN(12) == 0 {
 			at = at.Add(time.Duration(r.IntN(36*60)) * time.Minute)
 		}
-		events = append(events, misuse{Row: uint64(i), Time: at, Subject: r.Uint64N(30), Revealed: r.IntN(8),
+		events = append(events, misuse.Event{Row: uint64(i), Time: at, Subject: r.Uint64N(30), Revealed: r.IntN(8),
 			Actor: misuse.Actor{Dept: "zhujian", Name: name(12), Officer: r.IntN(20) == 0},
 			Item:  exchange.Item(name(3)), Case: exchange.Case(name(40)), Outcome: exchange.Outcome(1 + r.IntN(3)),
 			Watched: r.IntN(50) == 0, Withdrawn: r.IntN(10) == 0,
@@ -44,7 +44,7 @@ func TestRestoredEngineFindsTheSame(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		want, got := steady.Observe(e.Event), restarted.Observe(e.Event)
+		want, got := steady.Observe(e), restarted.Observe(e)
 		if findings += len(want); !reflect.DeepEqual(want, got) {
 			t.Fatalf("event %d: found %v, want %v", i, got, want)
 		}

@@ -60,6 +60,33 @@ func Check(r io.ReaderAt, size int64) error {
 	return c.freePages()
 }
 
+// CheckTree is Check for the pages of one open transaction, while others write. It does not check the freelist.
+func CheckTree(r io.ReaderAt, pageSize, pages, root uint64) error {
+	c := checker{r: r, meta: meta{pageSize: pageSize, pages: pages}, used: make([]bool, pages)}
+	return c.tree(root, nil, nil, 0)
+}
+
+// Fingerprint returns a checksum of what bbolt reads when it opens a file that has a freelist: that list and the
+// header. It returns ErrStructure for a file without one.
+func Fingerprint(r io.ReaderAt, size int64) (uint64, error) {
+	m, err := newestMeta(r)
+	if err != nil {
+		return 0, err
+	}
+	if m.pages > uint64(size)/m.pageSize {
+		return 0, invalid("it is truncated")
+	}
+	c := checker{r: r, meta: m, used: make([]bool, m.pages)}
+	freelist, err := c.read(m.freelist, 0)
+	if err != nil {
+		return 0, err
+	}
+	sum := fnv.New64a()
+	sum.Write(fmt.Append(nil, m))
+	sum.Write(freelist)
+	return sum.Sum64(), nil
+}
+
 func invalid(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrStructure, fmt.Sprintf(format, args...))
 }
