@@ -52,5 +52,6 @@ func printSearchBench(w io.Writer, r bench.SearchReport) {
 		fmt.Fprintf(t, "%s\t%.2f ms\t%.2f ms\t%.2f ms\n", l.name, l.P50, l.P99, l.CPU)
 	}
 	_ = t.Flush()
-	fmt.Fprintf(w, "after a start the index takes %.1f s, and %.0f MiB\n", r.IndexSeconds, r.IndexHeapMiB)
+	fmt.Fprintf(w, "the index takes %.1f s to build and %.3f s to open, %.0f MiB of memory and %.0f MiB of disk\n",
+		r.IndexSeconds, r.LoadSeconds, r.IndexHeapMiB, r.IndexDiskMiB)
 }

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"math/rand/v2"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -19,8 +21,10 @@ import (
 // SearchReport is what it costs to search the ledger of one node that is a party to every access.
 type SearchReport struct {
 	Entries      int     `json:"entries"`
-	IndexSeconds float64 `json:"index_s"` // after a start, until searches are answered
-	IndexHeapMiB float64 `json:"index_heap_mib"`
+	IndexSeconds float64 `json:"index_s"`        // to build the index from the ledger
+	IndexHeapMiB float64 `json:"index_heap_mib"` // after building it; searches add a bounded cache
+	IndexDiskMiB float64 `json:"index_disk_mib"`
+	LoadSeconds  float64 `json:"load_s"`  // to open the stored index at a start
 	Subject      Spread  `json:"subject"` // a page of 50 rows
 	Operator     Spread  `json:"operator"`
 	Authority    Spread  `json:"authority"`
@@ -42,9 +46,9 @@ const (
 	apart       = 30 * time.Second // so that a million take a year
 )
 
-// Search fills one node's ledger and searches it: the index in memory and, for each row of a page,
+// Search fills one node's ledger and searches it: the stored index and, for each row of a page,
 // the ledger on disk, which knows whether its detail was erased. What a node also does, is left out:
-// it records a search for a person, and unseals the details when it starts.
+// it records a search for a person, and unseals the details when it builds the index.
 func Search(ctx context.Context, o SizeOptions) (r SearchReport, err error) {
 	s, err := fill(ctx, filepath.Join(o.Dir, "ledger.db"), o.Entries, &SizeReport{}, o.Progress)
 	if err != nil {
@@ -55,27 +59,11 @@ func Search(ctx context.Context, o SizeOptions) (r SearchReport, err error) {
 		return r, err
 	}
 	o.Progress("indexing")
-	before, began := heap(), time.Now()
-	x := index.New(func(subject string) index.Tag {
-		d := gm.Emmansun().Sum([]byte(subject))
-		return index.Tag(d[:])
-	})
-	s.told = func(leaves []ledger.Told) {
-		for _, l := range leaves {
-			list(x, l.Index, l.Entry, l.Hash)
-		}
-	}
-	if err := s.open(); err != nil {
+	x, err := s.buildIndex(ctx, filepath.Join(o.Dir, "index"), &r)
+	if err != nil {
 		return r, err
 	}
-	for x.Next() < s.Ledger.Size() {
-		select {
-		case <-ctx.Done():
-			return r, ctx.Err()
-		case <-time.After(time.Millisecond):
-		}
-	}
-	r.Entries, r.IndexSeconds, r.IndexHeapMiB = o.Entries, time.Since(began).Seconds(), heap()-before
+	r.Entries = o.Entries
 	o.Progress("searching")
 	size := s.Ledger.Size()
 	for _, of := range []struct {
@@ -101,6 +89,50 @@ func Search(ctx context.Context, o SizeOptions) (r SearchReport, err error) {
 		return nil
 	})
 	return r, err
+}
+
+// buildIndex opens the ledger, indexes it, and returns the index as a start finds it.
+func (s *single) buildIndex(ctx context.Context, dir string, r *SearchReport) (*index.Index, error) {
+	keys := s.realm.parties[depts()[0]].keys
+	config := index.Config{Dir: dir, Engine: gm.Emmansun(), Ledger: s,
+		Seal:   func(b []byte) ([]byte, error) { return keys.SealLocal("index", nil, b) },
+		Unseal: func(b []byte) ([]byte, error) { return keys.OpenLocal("index", nil, b) }}
+	before, began := heap(), time.Now()
+	x, _, err := index.Load(config)
+	if err != nil {
+		return nil, err
+	}
+	var listed atomic.Uint64
+	s.told = func(leaves []ledger.Told) {
+		for _, l := range leaves {
+			list(x, l.Index, l.Entry, l.Hash)
+			listed.Store(l.Index + 1)
+		}
+	}
+	if err := s.open(); err != nil {
+		return nil, err
+	}
+	for listed.Load() < s.Size() {
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(time.Millisecond):
+		}
+	}
+	if err := x.Commit(s.Size(), nil); err != nil {
+		return nil, err
+	}
+	r.IndexSeconds, r.IndexHeapMiB = time.Since(began).Seconds(), heap()-before
+	err = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
+		if err == nil && !info.IsDir() {
+			r.IndexDiskMiB += float64(info.Size()) / (1 << 20)
+		}
+		return err
+	})
+	began = time.Now()
+	loaded, _, loadErr := index.Load(config)
+	r.LoadSeconds = time.Since(began).Seconds()
+	return loaded, errors.Join(err, loadErr)
 }
 
 // search finds a page as a node shows it.

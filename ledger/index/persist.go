@@ -33,7 +33,7 @@ type Config struct {
 // Ledger is the part of ledger.Ledger that a stored index reads. It must not call the index.
 type Ledger interface {
 	Lookup(author exchange.Dept, id ledger.ID) (index uint64, ok bool, err error)
-	LeafHash(index uint64) (gm.Digest, error)
+	LeafHashes(from, to uint64, fn func(gm.Digest) error) error
 }
 
 // Load opens the index in a directory as of its last Commit, and returns the state that was committed with it. It

@@ -19,7 +19,7 @@ import (
 	"xinqiao/ledger"
 )
 
-// A disk is a stored index. Its ledger has the entries that row makes, all with a leaf hash of zero.
+// A disk is a stored index. Its ledger has the entries that row makes.
 type disk struct {
 	*Index
 	t      testing.TB
@@ -29,7 +29,14 @@ type disk struct {
 
 type numberedLedger struct{}
 
-func (numberedLedger) LeafHash(uint64) (gm.Digest, error) { return gm.Digest{}, nil }
+func leafOf(index uint64) gm.Digest { return gm.Digest{1, byte(index)} }
+
+func (numberedLedger) LeafHashes(from, to uint64, fn func(gm.Digest) error) (err error) {
+	for ; from < to && err == nil; from++ {
+		err = fn(leafOf(from))
+	}
+	return err
+}
 
 func (numberedLedger) Lookup(_ exchange.Dept, id ledger.ID) (index uint64, ok bool, err error) {
 	_, err = fmt.Sscanf(id.String(), "%x", &index)
@@ -97,6 +104,7 @@ func randomEntry(r *rand.Rand, i uint64) func(*Index) {
 	pick := func(texts ...string) string { return texts[r.IntN(len(texts))] }
 	added := row(i, "minzheng", exchange.Dept(pick("minzheng", "gongan", "")), exchange.Dept(pick("zhujian", "renshe")),
 		exchange.Outcome(r.IntN(4)))
+	added.Leaf = fmt.Sprintf("%x", [32]byte(leafOf(i)))
 	if added.Emergency = pick("", "", "flood"); r.IntN(5) == 0 {
 		added.Kind, added.Viewing = ledger.KindView.String(), &exchange.Viewing{Action: "search", Entries: 3}
 	}
@@ -132,7 +140,8 @@ func results(t *testing.T, x *Index) (out []any) {
 		for m := range x.Matches(q) {
 			keys = append(keys, m.Keys())
 		}
-		out = append(out, all(t, x, q), x.Count(q), keys)
+		page, _, err := x.Search(q)
+		out = append(out, page, err, all(t, x, q), x.Count(q), keys)
 	}
 	for i := range x.Next() {
 		r, ok := x.Lookup("minzheng", fmt.Sprintf("%032x", i))

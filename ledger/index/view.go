@@ -19,6 +19,9 @@ type view struct {
 	use    use
 	parts  [partCount]part
 	err    error
+
+	firstLeaf uint64 // the ledger index of leaves[0]
+	leaves    []gm.Digest
 }
 
 func (x *Index) view(number uint64, u use) *view {
@@ -113,11 +116,24 @@ func (v *view) leaf(at int) gm.Digest {
 	if v.x.files == nil {
 		return v.held.leaves[at]
 	}
-	hash, err := v.x.files.Ledger.LeafHash(v.index(at))
-	if err != nil && !errors.Is(err, merkle.ErrRange) { // a row that the tree lacks has no hash
-		v.x.faults.Add(1) // the ledger's fault: to rebuild the index would not help
+	index := v.index(at)
+	if index-v.firstLeaf >= uint64(len(v.leaves)) {
+		first, end := index, index+1
+		if v.leaves != nil { // a page has more rows here, and the tree reads a whole tile anyway
+			first = index - index%merkle.TileWidth
+			end = min(first+merkle.TileWidth, v.x.next)
+		}
+		v.firstLeaf, v.leaves = first, make([]gm.Digest, 0, end-first)
+		err := v.x.files.Ledger.LeafHashes(first, end, func(hash gm.Digest) error {
+			v.leaves = append(v.leaves, hash)
+			return nil
+		})
+		if err != nil && !errors.Is(err, merkle.ErrRange) { // a row that the tree lacks has no hash
+			v.x.faults.Add(1) // the ledger's fault: to rebuild the index would not help
+		}
+		v.leaves = v.leaves[:end-first]
 	}
-	return hash
+	return v.leaves[index-v.firstLeaf]
 }
 
 func timeOf(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
