@@ -82,6 +82,9 @@ func (m Match) Keys() Keys {
 	if c.groupKeys == nil {
 		c.private = c.details()
 		c.groupKeys, c.wordKeys = make([]Key, len(c.sum.groups)), make([]Key, len(c.private.ends))
+		if len(c.terms) == 0 && c.end-c.first > len(c.private.cells)/2 {
+			c.table.keyAll(c.private, c.wordKeys)
+		}
 	}
 	group := &c.groupKeys[c.public.groups[m.at]]
 	if *group == 0 {
@@ -97,9 +100,15 @@ func (m Match) Keys() Keys {
 }
 
 func (c *cursor) key(number uint16) Key {
-	if c.wordKeys[number] == 0 && number != 0 {
-		c.wordKeys[number] = c.table.wordKey(c.private.word(number))
+	if key := c.wordKeys[number]; key != 0 || number == 0 {
+		return key
 	}
+	return c.newKey(number)
+}
+
+func (c *cursor) newKey(number uint16) Key {
+	c.table.reserve(1)
+	c.wordKeys[number] = c.table.keyOf(maphash.String(c.table.seed, string(c.private.word(number))))
 	return c.wordKeys[number]
 }
 
@@ -128,6 +137,8 @@ type keyTable struct {
 	seed   maphash.Seed
 	slots  []keySlot // open addressing; a power of two of them
 	words  Key
+	batch  []keySlot // scratch space of keyAll
+	sink   Key       // keeps the compiler from dropping loads
 }
 
 type groupName struct {
@@ -150,8 +161,28 @@ func (t *keyTable) groupKey(name groupName) Key {
 	return t.groups[name]
 }
 
-func (t *keyTable) wordKey(w word) Key {
-	if old := t.slots; int(t.words) > len(old)/4*3 {
+// keyAll sets the keys of all words that Keys returns. It is about twice as fast as one by one, because its loops let
+// the processor wait for many slots at once.
+func (t *keyTable) keyAll(d *details, keys []Key) {
+	t.batch = t.batch[:0]
+	for n := 1; n < len(d.ends); n++ {
+		if w := d.word(uint16(n)); w.kind() != wordAuthority {
+			t.batch = append(t.batch, keySlot{maphash.String(t.seed, string(w)), Key(n)})
+		}
+	}
+	t.reserve(len(t.batch))
+	for _, w := range t.batch {
+		t.sink += t.slots[w.hash&uint64(len(t.slots)-1)].key
+	}
+	for _, w := range t.batch {
+		keys[w.key] = t.keyOf(w.hash)
+	}
+}
+
+// reserve makes room for more words.
+func (t *keyTable) reserve(more int) {
+	for int(t.words)+more > len(t.slots)/4*3 {
+		old := t.slots
 		t.slots = make([]keySlot, 4*len(old))
 		for _, s := range old {
 			if s.key != 0 {
@@ -159,7 +190,9 @@ func (t *keyTable) wordKey(w word) Key {
 			}
 		}
 	}
-	hash := maphash.String(t.seed, string(w))
+}
+
+func (t *keyTable) keyOf(hash uint64) Key {
 	s := t.slot(hash)
 	if s.key == 0 {
 		t.words++

@@ -136,9 +136,17 @@ func results(t *testing.T, x *Index) (out []any) {
 	for _, q := range []exchange.LedgerQuery{{}, {Subject: "A"}, {Subject: "B", Mark: "m", Operator: "op1"},
 		{Dept: "gongan", Outcome: exchange.Allowed}, {Reason: "X", Item: "a"}, {Purpose: "housing"}, {Case: "c3"},
 		{From: start.Add(13 * time.Second), To: start.Add(50 * time.Second)}, {Operator: "op1", Kind: "view"}} {
-		var keys []Keys
+		var keys []any // each key as the place of its first use
+		first := map[Key]int{0: -1}
 		for m := range x.Matches(q) {
-			keys = append(keys, m.Keys())
+			k := m.Keys()
+			for _, key := range []Key{-k.Group, k.Item, k.Operator, k.Subject, k.Case, k.Decision} {
+				if _, known := first[key]; !known {
+					first[key] = len(keys)
+				}
+				keys = append(keys, first[key])
+			}
+			keys = append(keys, m.Index(), m.Text(k.Item), m.Text(k.Operator), m.Reasons())
 		}
 		page, _, err := x.Search(q)
 		out = append(out, page, err, all(t, x, q), x.Count(q), keys)
