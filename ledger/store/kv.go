@@ -59,6 +59,10 @@ const (
 	KindCaseDue     = "casedue"     // when the node next works on a case
 	KindJoint       = "joint"       // referrals and progress of joint cases
 	KindJointDue    = "jointdue"    // messages about joint cases that are still to be delivered
+	KindTimer       = "timer"       // when records need attention, in time order
+	KindOverdue     = "overdue"     // responses that this department should have disposed of
+	KindUncertified = "uncertified" // responses whose disposal another department should have certified
+	KindInquiryLate = "inquirylate" // follow-up checks that are past their deadline
 )
 
 // Kinds lists them.
@@ -68,7 +72,8 @@ func Kinds() []string {
 		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing,
 		KindFlag, KindFlagCursor, KindWatch, KindReview, KindStatement,
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
-		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue}
+		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
+		KindTimer, KindOverdue, KindUncertified, KindInquiryLate}
 }
 
 // Limits of a record, in bytes.
@@ -93,10 +98,7 @@ func buckets() []string {
 	for _, t := range ledger.Tables() {
 		out = append(out, tableOf(t))
 	}
-	for _, k := range Kinds() {
-		out = append(out, bucketOf(k))
-	}
-	return out
+	return append(out, kvBuckets()...)
 }
 
 // Put stores value under key; it is on disk when Put returns nil. After any
@@ -129,6 +131,13 @@ func (s *Store) Update(records []Record) error {
 }
 
 func (r Record) apply(tx *bbolt.Tx) error {
+	if r.Kind == KindBody {
+		return applyBody(tx, r)
+	}
+	return r.applyWhole(tx)
+}
+
+func (r Record) applyWhole(tx *bbolt.Tx) error {
 	if r.Delete {
 		return remove(tx, bucketOf(r.Kind), r.Key)
 	}
@@ -162,8 +171,22 @@ func (s *Store) Get(kind string, key []byte) (value []byte, found bool, err erro
 	return value, err == nil, err
 }
 
-// Limits of what Each reads in one transaction.
+// Count returns the number of records of a kind without reading them.
+func (s *Store) Count(kind string) (int, error) {
+	if !slices.Contains(Kinds(), kind) {
+		return 0, fmt.Errorf("%w: unknown kind %q", ErrRecord, kind)
+	}
+	var n uint64
+	err := s.view(func(tx *bbolt.Tx) (err error) {
+		n, err = readCount(tx, bucketOf(kind))
+		return err
+	})
+	return int(n), err
+}
+
+// Limits of what Each reads in one transaction. It starts small, because many callers stop at the first record.
 const (
+	eachFirst   = 2
 	eachRecords = 256
 	eachBytes   = 1 << 20
 )
@@ -173,15 +196,24 @@ const (
 // fn runs: fn may write to the store, and what is written meanwhile may or may
 // not be seen. fn owns its arguments.
 func (s *Store) Each(kind string, fn func(key, value []byte) error) error {
+	return s.EachFrom(kind, nil, fn)
+}
+
+// EachFrom is Each for the records whose key is not below from.
+func (s *Store) EachFrom(kind string, from []byte, fn func(key, value []byte) error) error {
 	if !slices.Contains(Kinds(), kind) {
 		return fmt.Errorf("%w: unknown kind %q", ErrRecord, kind)
 	}
-	return s.each(bucketOf(kind), fn)
+	return s.eachFrom(bucketOf(kind), from, fn)
 }
 
 func (s *Store) each(bucket string, fn func(key, value []byte) error) error {
-	for from := []byte(nil); ; {
-		part, more, err := s.part(bucket, from)
+	return s.eachFrom(bucket, nil, fn)
+}
+
+func (s *Store) eachFrom(bucket string, from []byte, fn func(key, value []byte) error) error {
+	for limit := eachFirst; ; limit = min(4*limit, eachRecords) {
+		part, more, err := s.part(bucket, from, limit)
 		if err != nil {
 			return err
 		}
@@ -198,16 +230,16 @@ func (s *Store) each(bucket string, fn func(key, value []byte) error) error {
 }
 
 // part reads records from key from on, up to the limits, and whether there are more.
-func (s *Store) part(bucket string, from []byte) (part []Record, more bool, err error) {
+func (s *Store) part(bucket string, from []byte, limit int) (part []Record, more bool, err error) {
 	err = s.view(func(tx *bbolt.Tx) error {
 		size := 0
 		c := in(tx, bucket).Cursor()
 		for k, v := c.Seek(from); k != nil; k, v = c.Next() {
-			if len(part) == eachRecords || size > eachBytes {
+			if len(part) == limit || size > eachBytes {
 				more = true
 				return nil
 			}
-			value, err := open(bucket, k, v)
+			value, err := openWhole(tx, bucket, k, v)
 			if err != nil {
 				return err
 			}
