@@ -7,6 +7,7 @@
 // always returned, or reading fails. Hidden rows and sheets count like visible ones. Errors name lines, columns and
 // sheets but never the value of a data cell, so they can be logged.
 //
-// Limits: a file has at most 256 MiB, a workbook at most 512 MiB when unpacked, and a row at most 16,384 cells.
+// Limits: Open takes at most 256 MiB. Stream takes a workbook of that size, or a text file of 8 GiB whose rows have
+// at most 16 MiB. A workbook has at most 512 MiB when unpacked, and a row at most 16,384 cells.
 // The header must be among the first 100 rows that are not empty. Nothing is written to disk.
 package table

@@ -13,37 +13,102 @@ import (
 
 const bom = "\ufeff"
 
-// decode converts data to UTF-8. Invalid bytes are an error, never a replacement character.
-func decode(data []byte, encoding string) (string, error) {
-	order := utf16Order(data)
+// decoder converts a file to UTF-8, piece by piece. Invalid bytes are an error, never a replacement character.
+type decoder struct {
+	chunks
+	convert func(data []byte, line int) (string, error)
+	line    int // on which the next piece starts
+}
+
+// newDecoder detects the encoding, or checks the given one. head is the beginning of the file.
+func newDecoder(c chunks, head []byte, encoding string) (*decoder, error) {
+	c.order = utf16Order(head)
+	d := &decoder{chunks: c, line: 1}
 	switch {
 	case encoding != "" && encoding != "utf-8" && encoding != "utf-16" && encoding != "gb18030":
-		return "", fmt.Errorf("unknown encoding %q: use utf-8, utf-16 or gb18030", encoding)
-	case bytes.HasPrefix(data, []byte("\xff\xfe\x00\x00")), bytes.HasPrefix(data, []byte("\x00\x00\xfe\xff")):
-		return "", errors.New("the file is in UTF-32: save it as UTF-8")
-	case order != nil && (encoding == "" || encoding == "utf-16"):
-		return decodeUTF16(data, order)
-	case order != nil:
-		return "", fmt.Errorf("the file is in UTF-16, not %s: remove the encoding setting", encoding)
+		return nil, fmt.Errorf("unknown encoding %q: use utf-8, utf-16 or gb18030", encoding)
+	case bytes.HasPrefix(head, []byte("\xff\xfe\x00\x00")), bytes.HasPrefix(head, []byte("\x00\x00\xfe\xff")):
+		return nil, errors.New("the file is in UTF-32: save it as UTF-8")
+	case c.order != nil && (encoding == "" || encoding == "utf-16"):
+		d.convert = func(data []byte, line int) (string, error) { return decodeUTF16(data, c.order, line) }
+		return d, nil
+	case c.order != nil:
+		return nil, fmt.Errorf("the file is in UTF-16, not %s: remove the encoding setting", encoding)
 	case encoding == "utf-16":
-		return "", errors.New("the file is not in UTF-16: remove the encoding setting")
-	case utf8.Valid(data):
-		if encoding == "gb18030" && utf8.RuneCount(data) != len(data) {
-			return "", errors.New("the file is in UTF-8, not gb18030: remove the encoding setting")
+		return nil, errors.New("the file is not in UTF-16: remove the encoding setting")
+	}
+	ascii := true
+	for data, err := range c.remaining() {
+		if err != nil {
+			return nil, err
 		}
-		return string(data), nil
+		if !utf8.Valid(data) {
+			d.convert = decodeGB18030
+			return d, checkGB18030(c, encoding, bytes.HasPrefix(head, []byte(bom)))
+		}
+		ascii = ascii && (encoding != "gb18030" || utf8.RuneCount(data) == len(data))
 	}
-	first, invalid, long := surveyUTF8(data)
-	damaged := bytes.HasPrefix(data, []byte(bom)) || long > invalid
-	if encoding == "" {
-		damaged = damaged || 3*long >= invalid || hasUTF8Line(data) || !resemblesGB(data)
+	if !ascii {
+		return nil, errors.New("the file is in UTF-8, not gb18030: remove the encoding setting")
 	}
+	return d, nil
+}
+
+// checkGB18030 fails if a file that is not valid UTF-8 is more likely damaged than in GB 18030.
+func checkGB18030(c chunks, encoding string, hasBOM bool) error {
+	line, invalid, long, balance, mixed := 1, 0, 0, 0, false
+	for data, err := range c.remaining() {
+		if err != nil {
+			return err
+		}
+		first, moreInvalid, moreLong := surveyUTF8(data)
+		if moreInvalid == 0 {
+			first = len(data)
+		}
+		if invalid == 0 {
+			line += countLines(string(data[:first]))
+		}
+		invalid, long = invalid+moreInvalid, long+moreLong
+		if encoding == "" {
+			mixed, balance = mixed || hasUTF8Line(data), balance+pairBalance(data)
+		}
+	}
+	damaged := hasBOM || long > invalid || encoding == "" && (3*long >= invalid || mixed || balance < 0)
 	if damaged || encoding == "utf-8" {
-		return "", fmt.Errorf("line %d: invalid UTF-8: the file is damaged or in another encoding; "+
-			"export it again as UTF-8, or set encoding to gb18030 if all of it is in GBK or GB 18030",
-			1+countLines(string(data[:first])))
+		return fmt.Errorf("line %d: invalid UTF-8: the file is damaged or in another encoding; "+
+			"export it again as UTF-8, or set encoding to gb18030 if all of it is in GBK or GB 18030", line)
 	}
-	return decodeGB18030(data)
+	return nil
+}
+
+// text returns the next piece as UTF-8.
+func (d *decoder) text() (text string, err error) {
+	data, err := d.next()
+	if err != nil {
+		return "", err
+	}
+	if d.convert == nil {
+		text = string(data)
+	} else if text, err = d.convert(data, d.line); err == nil {
+		d.line += countLines(text)
+	} else {
+		d.offset -= int64(len(data)) // the error is permanent
+	}
+	if d.done() {
+		text = strings.TrimSuffix(text, "\x1a") // DOS tools end a file with Ctrl-Z
+	}
+	return text, err
+}
+
+// explain returns an encoding error in the unread text if there is one, and otherwise err. A wrong encoding causes
+// other errors, so it is reported first.
+func (d decoder) explain(err error) error {
+	for d.buf = nil; d.convert != nil && !d.done(); {
+		if _, cause := d.text(); cause != nil {
+			return cause
+		}
+	}
+	return err
 }
 
 // surveyUTF8 returns the offset of the first invalid byte, the number of invalid bytes, and the number of valid
@@ -91,7 +156,7 @@ func utf16Order(data []byte) binary.ByteOrder {
 	case bytes.HasPrefix(data, []byte("\xfe\xff")):
 		return binary.BigEndian
 	}
-	data = data[:min(len(data), 1<<16)]
+	data = data[:min(len(data), headSize)]
 	little, big := 0, 0
 	for i := 0; i+1 < len(data); i += 2 {
 		if a, b := data[i], data[i+1]; a != 0 && b == 0 {
@@ -109,7 +174,7 @@ func utf16Order(data []byte) binary.ByteOrder {
 	return binary.BigEndian
 }
 
-func decodeUTF16(data []byte, order binary.ByteOrder) (string, error) {
+func decodeUTF16(data []byte, order binary.ByteOrder, line int) (string, error) {
 	var text strings.Builder
 	text.Grow(len(data))
 	for len(data) >= 2 {
@@ -126,7 +191,7 @@ func decodeUTF16(data []byte, order binary.ByteOrder) (string, error) {
 		data = data[size:]
 	}
 	if len(data) > 0 {
-		return "", fmt.Errorf("line %d: invalid UTF-16: export the file again", 1+countLines(text.String()))
+		return "", fmt.Errorf("line %d: invalid UTF-16: export the file again", line+countLines(text.String()))
 	}
 	return text.String(), nil
 }

@@ -16,10 +16,16 @@ func unsupported(format string) error {
 
 func isZip(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
 
+func isCompound(data []byte) bool {
+	return bytes.HasPrefix(data, []byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"))
+}
+
+func isWorkbook(data []byte) bool { return isZip(data) || isCompound(data) }
+
 // checkBinaryFormat names the unsupported formats that are commonly mistaken for a table.
 func checkBinaryFormat(data []byte) error {
 	switch {
-	case bytes.HasPrefix(data, []byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")):
+	case isCompound(data):
 		// An encrypted .xlsx is a compound file with a stream "EncryptedPackage", named in UTF-16.
 		if bytes.Contains(data, []byte("E\x00n\x00c\x00r\x00y\x00p\x00t\x00e\x00d\x00P\x00")) {
 			return errors.New("the workbook is encrypted: save it without a password")

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// resemblesGB tells Chinese text, where most bytes above ASCII come in pairs, from a single-byte encoding.
-func resemblesGB(data []byte) bool {
+// pairBalance is negative for a single-byte encoding. In Chinese text most bytes above ASCII come in pairs.
+func pairBalance(data []byte) int {
 	balance := 0
 	for i := 0; i+1 < len(data); i++ {
 		if data[i] < utf8.RuneSelf {
@@ -21,12 +21,12 @@ func resemblesGB(data []byte) bool {
 			balance--
 		}
 	}
-	return balance >= 0
+	return balance
 }
 
 // decodeGB18030 decodes character by character, because x/text returns U+FFFD for user-defined characters and
 // invalid bytes alike.
-func decodeGB18030(data []byte) (string, error) {
+func decodeGB18030(data []byte, line int) (string, error) {
 	const replacement = "\x84\x31\xa4\x37" // U+FFFD itself
 	decoder := simplifiedchinese.GB18030.NewDecoder()
 	var text strings.Builder
@@ -51,7 +51,7 @@ func decodeGB18030(data []byte) (string, error) {
 		}
 		if err != nil || r == utf8.RuneError && string(data[:size]) != replacement {
 			return "", fmt.Errorf("line %d: the text is neither UTF-8 nor GB 18030: export the file again as UTF-8",
-				1+countLines(text.String()))
+				line+countLines(text.String()))
 		}
 		text.WriteRune(r)
 		data = data[size:]

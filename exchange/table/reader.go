@@ -1,6 +1,7 @@
 package table
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -10,7 +11,11 @@ import (
 // MaxSize is the size of the largest file that Open accepts, in bytes.
 const MaxSize = 256 << 20
 
+// MaxStreamSize is the size of the largest text file that Stream accepts, in bytes.
+const MaxStreamSize int64 = 8 << 30
+
 const (
+	headSize    = 64 << 10 // enough to detect the format
 	maxUnpacked = 512 << 20
 	maxColumns  = 16384
 	previewRows = 100
@@ -34,7 +39,7 @@ type Row struct {
 	// Line is the line on which the row starts, or its row number in the sheet, from 1.
 	Line int
 	// Cells are untrimmed, and at least as many as the columns. Next reuses the slice. The strings share memory
-	// with the text of the whole file: clone those that are kept.
+	// with the surrounding text: clone those that are kept.
 	Cells []string
 	// Err is set if the cells cannot be assigned to columns. An identifier may then be in any cell.
 	Err error
@@ -54,6 +59,7 @@ type scanner interface {
 // Reader returns the data rows of one table. It is not safe for concurrent use.
 type Reader struct {
 	records scanner
+	input   *decoder // nil for a workbook
 	header  header
 	used    map[int]bool // columns that the caller has named
 	titles  map[string]bool
@@ -70,19 +76,82 @@ func Open(data []byte, o Options) (*Reader, error) {
 	if err := checkBinaryFormat(data); err != nil {
 		return nil, err
 	}
-	open := openText
-	if isZip(data) {
-		open = openWorkbook
+	if !isZip(data) {
+		return stream(chunks{file: bytes.NewReader(data), size: int64(len(data)), step: len(data)}, data, o)
 	}
-	records, h, err := open(data, o)
+	records, h, err := openWorkbook(data, o)
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{records: records, header: h, used: map[int]bool{}, titles: map[string]bool{}}
+	return newReader(records, nil, h), nil
+}
+
+// Stream is Open for a file of the given size. It reads a text file in bounded memory, and more than once: the file
+// must not change until the Reader is closed. A workbook is read into memory.
+func Stream(file io.ReaderAt, size int64, o Options) (*Reader, error) {
+	head, err := readHead(file, size)
+	if err != nil {
+		return nil, err
+	}
+	if !isWorkbook(head) {
+		if err := checkBinaryFormat(head); err != nil {
+			return nil, err
+		}
+		return stream(chunks{file: file, size: size, step: chunkSize}, head, o)
+	}
+	data := make([]byte, size)
+	if err := readAt(file, data, 0); err != nil {
+		return nil, err
+	}
+	return Open(data, o)
+}
+
+// CheckSize fails if a file is too large for Stream. It reads only the beginning.
+func CheckSize(file io.ReaderAt, size int64) error {
+	_, err := readHead(file, size)
+	return err
+}
+
+func readHead(file io.ReaderAt, size int64) ([]byte, error) {
+	if size > MaxStreamSize {
+		return nil, fmt.Errorf("the file is larger than %d GiB: export fewer columns, or use a database source",
+			MaxStreamSize>>30)
+	}
+	head := make([]byte, min(size, headSize))
+	if err := readAt(file, head, 0); err != nil {
+		return nil, err
+	}
+	if size > MaxSize && isWorkbook(head) {
+		return nil, fmt.Errorf("the workbook is larger than %d MiB: save it as CSV", MaxSize>>20)
+	}
+	return head, nil
+}
+
+func stream(c chunks, head []byte, o Options) (*Reader, error) {
+	input, err := newDecoder(c, head, o.Encoding)
+	if err != nil {
+		return nil, err
+	}
+	t, err := openText(input, o)
+	if err != nil {
+		return nil, err
+	}
+	return newReader(t, input, t.header), nil
+}
+
+func newReader(records scanner, input *decoder, h header) *Reader {
+	r := &Reader{records: records, input: input, header: h, used: map[int]bool{}, titles: map[string]bool{}}
 	for i, key := range h.keys {
 		r.used[i] = len(h.wanted) == 0 || slices.Contains(h.wanted, key)
 	}
-	return r, nil
+	return r
+}
+
+func (r *Reader) explain(err error) error {
+	if r.input == nil || err == io.EOF {
+		return err
+	}
+	return r.input.explain(err)
 }
 
 // Columns returns the names in the header row, untrimmed, without unnamed columns at the end.
@@ -97,11 +166,11 @@ func (r *Reader) Index(name string) (int, error) {
 	}
 	i := slices.Index(names, key)
 	if i < 0 {
-		return 0, fmt.Errorf("line %d: column %q is %w", r.header.line, name, ErrNoColumn)
+		return 0, r.explain(fmt.Errorf("line %d: column %q is %w", r.header.line, name, ErrNoColumn))
 	}
 	if j := slices.Index(names[i+1:], key); j >= 0 {
-		return 0, fmt.Errorf("line %d: column %q appears twice (columns %d and %d): rename one of them",
-			r.header.line, name, i+1, i+j+2)
+		return 0, r.explain(fmt.Errorf("line %d: column %q appears twice (columns %d and %d): rename one of them",
+			r.header.line, name, i+1, i+j+2))
 	}
 	r.used[i] = true
 	return i, nil
@@ -123,6 +192,7 @@ func (r *Reader) Next() (Row, error) {
 			return rec.Row, nil
 		}
 	}
+	r.err, r.input = r.explain(r.err), nil
 	return Row{}, r.err
 }
 
@@ -167,7 +237,7 @@ func (r *Reader) Skipped() int { return r.skipped }
 
 // Close releases the file's contents. Next fails afterwards.
 func (r *Reader) Close() error {
-	r.records, r.err = nil, errors.New("the table is closed")
+	r.records, r.input, r.err = nil, nil, errors.New("the table is closed")
 	return nil
 }
 

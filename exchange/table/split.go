@@ -13,6 +13,8 @@ type splitter struct {
 	line      int
 	delimiter byte
 	literalCR bool // a lone CR does not end a line
+	// starved is set when a result depends on where rest ends. Copies of the splitter share it.
+	starved *bool
 
 	// Of the last record:
 	cells     []string
@@ -36,6 +38,7 @@ func countLines(s string) int {
 
 func (s *splitter) scan() (record, error) {
 	if s.rest == "" {
+		*s.starved = true
 		return record{}, io.EOF
 	}
 	rec := record{Row: Row{Line: s.line}}
@@ -72,9 +75,13 @@ func (s *splitter) cellEnd(text string, literalCR bool) int {
 	for i := range len(text) {
 		c := text[i]
 		if c == s.delimiter || c == '\n' || c == '\r' && (!literalCR || i+1 == len(text) || text[i+1] == '\n') {
+			if literalCR && c == '\r' && i+1 == len(text) {
+				*s.starved = true
+			}
 			return i
 		}
 	}
+	*s.starved = true
 	return len(text)
 }
 
@@ -88,6 +95,7 @@ func (s *splitter) cell() (cell string, wellFormed bool, err error) {
 	for {
 		i := strings.IndexByte(body[end:], '"')
 		if i < 0 {
+			*s.starved = true
 			return "", false, strayQuote(s.line)
 		}
 		if end += i; !strings.HasPrefix(body[end:], `""`) {

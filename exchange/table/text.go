@@ -16,18 +16,51 @@ var (
 // textTable checks the records of delimited text against the shape of its header.
 type textTable struct {
 	splitter
+	input  *decoder
 	header header
 	usual  int // cells in a row; differs from the header if only one of them has trailing delimiters
 }
 
-func openText(data []byte, o Options) (scanner, header, error) {
-	text, err := decode(data, o.Encoding)
-	if err != nil {
-		return nil, header{}, err
+func openText(input *decoder, o Options) (*textTable, error) {
+	for text := ""; ; {
+		var err error
+		if text, err = extend(text, input); err != nil {
+			return nil, err
+		}
+		starved := false
+		t, err := detectLayout(text, o, &starved)
+		switch {
+		case starved && !input.done() && len(text) < maxRow:
+		case err != nil:
+			return nil, input.explain(err)
+		default:
+			t.input = input
+			return t, nil
+		}
 	}
-	text = strings.TrimSuffix(strings.TrimLeft(text, bom), "\x1a") // DOS tools end a file with Ctrl-Z
+}
+
+// extend appends whole lines to text until its length has doubled or the input ends.
+func extend(text string, input *decoder) (string, error) {
+	pieces := []string{text}
+	for added := 0; added <= len(text) && !input.done(); {
+		piece, err := input.text()
+		if err != nil {
+			return "", err
+		}
+		pieces, added = append(pieces, piece), added+len(piece)
+	}
+	if text == "" {
+		pieces = pieces[1:] // Join does not copy a single piece
+	}
+	return strings.Join(pieces, ""), nil
+}
+
+// detectLayout finds the delimiter and the header in the first lines of a file.
+func detectLayout(text string, o Options, starved *bool) (_ *textTable, err error) {
+	text = strings.TrimLeft(text, bom)
 	if markup.MatchString(text) {
-		return nil, header{}, unsupported("HTML or XML, whatever its name says")
+		return nil, unsupported("HTML or XML, whatever its name says")
 	}
 	delimiters, line := ",;\t", 1
 	if m := sepDirective.FindStringSubmatch(text); m != nil {
@@ -35,7 +68,7 @@ func openText(data []byte, o Options) (scanner, header, error) {
 	}
 	var best *textTable
 	for _, delimiter := range []byte(delimiters) {
-		start := splitter{rest: text, line: line, delimiter: delimiter}
+		start := splitter{rest: text, line: line, delimiter: delimiter, starved: starved}
 		trial := start
 		rows, scanErr := preview(&trial)
 		h, headerErr := findHeader(rows, o.Columns)
@@ -46,7 +79,7 @@ func openText(data []byte, o Options) (scanner, header, error) {
 			}
 		}
 	}
-	return best, best.header, err
+	return best, err
 }
 
 // usualWidth returns the number of cells in a data row. Empty surplus cells count as trailing delimiters only if
@@ -64,7 +97,24 @@ func usualWidth(rows []Row, h header) int {
 	return slices.Min(widths)
 }
 
+// scan reads more of the file and tries again if a record may continue beyond the text in memory. A quote that is
+// still open after maxRow bytes counts as unclosed.
 func (t *textTable) scan() (record, error) {
+	for {
+		before := t.splitter
+		*t.starved = false
+		rec, err := t.scanLoaded()
+		if !*t.starved || t.input.done() || len(before.rest) >= maxRow {
+			return rec, err
+		}
+		t.splitter = before
+		if t.rest, err = extend(t.rest, t.input); err != nil {
+			return record{}, err
+		}
+	}
+}
+
+func (t *textTable) scanLoaded() (record, error) {
 	before := t.splitter
 	rec, err := t.splitter.scan()
 	if err != nil || rec.Line <= t.header.line {
