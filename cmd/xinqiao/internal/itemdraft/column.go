@@ -46,7 +46,7 @@ func (c *column) title() string { return strings.Join(strings.Fields(normalize.T
 
 func (c *column) observe(cell string, p exchange.Population) {
 	if cell = normalize.Text(cell); cell != "" && len(c.values) <= maxCodes {
-		c.values[cell] = true
+		c.values[strings.Clone(cell)] = true // a substring would keep the surrounding text alive
 	}
 	if len(c.fingerprints) < fingerprintRows {
 		var fingerprint uint64

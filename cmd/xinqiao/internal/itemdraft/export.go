@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
@@ -26,50 +27,51 @@ type export struct {
 }
 
 func readExport(r Request) (origin, []*column, error) {
-	data, err := readBounded(r.File)
+	in, err := os.Open(r.File)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer in.Close()
+	info, err := in.Stat()
 	if err != nil {
 		return nil, nil, err
 	}
 	x := &export{item: r.Item, options: table.Options{Sheet: r.Sheet, Encoding: r.Encoding}}
-	columns, err := surveyTable(data, x.options, r.Config.Population)
+	columns, err := surveyTable(in, info.Size(), x.options, r.Config.Population)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", r.File, err)
 	}
-	var dir string
-	x.at, dir = exportsDirectory(r)
-	path, sum := filepath.Join(dir, filepath.Base(r.File)), sm3(data)
-	x.data, x.hash = file{path: path, content: data}, file{path: path + ".sm3", content: []byte(sum + "\n")}
-	info, err := os.Stat(r.File)
+	sum, err := copyHashed(io.Discard, r.File)
 	if err != nil {
 		return nil, nil, err
 	}
+	var dir string
+	x.at, dir = exportsDirectory(r)
+	path := filepath.Join(dir, filepath.Base(r.File))
+	x.data, x.hash = file{path: path, from: r.File, sum: sum}, file{path: path + ".sm3", content: []byte(sum + "\n")}
 	x.data.modified, x.hash.modified = info.ModTime(), info.ModTime() // responses state it as the time of the data
-	for _, f := range []file{x.data, x.hash} {
-		switch old, err := readBounded(f.path); {
-		case errors.Is(err, fs.ErrNotExist):
-			x.missing = append(x.missing, f)
-		case err != nil:
-			return nil, nil, err
-		case f.path == path && !bytes.Equal(old, data):
-			return nil, nil, fmt.Errorf("%s exists with other content: rename your file", path)
-		case f.path != path && !bytes.Contains(bytes.ToLower(old), []byte(sum)):
-			return nil, nil, fmt.Errorf("%s does not match the export: if the export is complete, delete the hash file", f.path)
-		}
+	switch old, err := copyHashed(io.Discard, path); {
+	case errors.Is(err, fs.ErrNotExist):
+		x.missing = append(x.missing, x.data)
+	case err != nil:
+		return nil, nil, err
+	case old != sum:
+		return nil, nil, fmt.Errorf("%s exists with other content: rename your file", path)
+	}
+	switch old, err := os.ReadFile(x.hash.path); {
+	case errors.Is(err, fs.ErrNotExist):
+		x.missing = append(x.missing, x.hash)
+	case err != nil:
+		return nil, nil, err
+	case !bytes.Contains(bytes.ToLower(old), []byte(sum)):
+		return nil, nil, fmt.Errorf("%s does not match the export: if the export is complete, delete the hash file",
+			x.hash.path)
 	}
 	return x, columns, nil
 }
 
-func readBounded(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, table.MaxSize+1))
-}
-
-func surveyTable(data []byte, o table.Options, p exchange.Population) ([]*column, error) {
-	r, err := table.Open(data, o)
+func surveyTable(in io.ReaderAt, size int64, o table.Options, p exchange.Population) ([]*column, error) {
+	r, err := table.Stream(in, size, o)
 	if err != nil {
 		return nil, err
 	}
@@ -121,6 +123,13 @@ func (x *export) stage(c source.Config, dir string) error {
 	dir = filepath.Join(dir, "exports")
 	*c.Tables = source.Tables{Dir: dir, Items: map[exchange.Item]source.Table{x.item: c.Tables.Items[x.item]}}
 	path := filepath.Join(dir, filepath.Base(x.data.path))
-	return errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(path, x.data.content, 0o600),
-		os.WriteFile(path+".sm3", x.hash.content, 0o600), os.Chtimes(path, x.data.modified, x.data.modified))
+	original, err := filepath.Abs(x.data.from)
+	if err := errors.Join(err, os.Mkdir(dir, 0o700), os.WriteFile(path+".sm3", x.hash.content, 0o600)); err != nil {
+		return err
+	}
+	if os.Symlink(original, path) == nil {
+		return nil
+	}
+	// Windows allows links only with a privilege.
+	return errors.Join(replaceFile(path, x.data, path+".sm3", 0o600), os.Chtimes(path, time.Time{}, x.data.modified))
 }

@@ -62,6 +62,7 @@ func (d *draft) checkSource(ctx context.Context, config, catalogue []byte) (sour
 	}
 	name := d.origin.location().source
 	cfg.Catalogue, cfg.Sources = cataloguePath, map[string]source.Config{name: cfg.Sources[name]}
+	cfg.Data = d.Config.Data // for the index of a large export
 	if err := d.origin.stage(cfg.Sources[name], dir); err != nil {
 		return none, err
 	}

@@ -4,11 +4,14 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
+
+	"xinqiao/crypto/gm"
 )
 
 // file is a file to create or replace.
@@ -17,6 +20,32 @@ type file struct {
 	content  []byte
 	old      []byte    // what it replaces; nil for a new file
 	modified time.Time // zero for now
+
+	from, sum string // in place of content: a file to copy, and its SM3 hash
+}
+
+func (f file) writeTo(w io.Writer) error {
+	if f.from == "" {
+		_, err := w.Write(f.content)
+		return err
+	}
+	sum, err := copyHashed(w, f.from)
+	if err == nil && sum != f.sum {
+		err = fmt.Errorf("%s changed while the item was checked: run the command again", f.from)
+	}
+	return err
+}
+
+// copyHashed copies a file to w and returns its SM3 hash.
+func copyHashed(w io.Writer, path string) (string, error) {
+	in, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer in.Close()
+	h := gm.Emmansun().NewHash()
+	_, err = io.Copy(io.MultiWriter(w, h), in)
+	return fmt.Sprintf("%x", h.Sum(nil)), err
 }
 
 // editFile prepares a change to an existing file, or to the target of a symbolic link.
@@ -51,7 +80,7 @@ func writeAll(files []file, model string) (err error) {
 		like, mask, revert := model, fs.FileMode(0o660), func() error { return os.Remove(f.path) }
 		if f.old != nil {
 			like, mask = f.path, fs.ModePerm
-			revert = func() error { return replaceFile(f.path, f.old, like, mask) }
+			revert = func() error { return replaceFile(f.path, file{content: f.old}, like, mask) }
 		}
 		if dir := filepath.Dir(f.path); os.Mkdir(dir, 0o750) == nil { // otherwise it exists, or the write fails
 			undo = append(undo, func() error { return os.Remove(dir) })
@@ -59,7 +88,7 @@ func writeAll(files []file, model string) (err error) {
 				return err
 			}
 		}
-		if err := replaceFile(f.path, f.content, like, mask); err != nil {
+		if err := replaceFile(f.path, f, like, mask); err != nil {
 			return fmt.Errorf("write %s: %w", f.path, err)
 		}
 		undo = append(undo, revert)
@@ -71,7 +100,7 @@ func writeAll(files []file, model string) (err error) {
 }
 
 // replaceFile writes a file atomically, with the owner and the masked mode of model.
-func replaceFile(path string, content []byte, model string, mask fs.FileMode) error {
+func replaceFile(path string, f file, model string, mask fs.FileMode) error {
 	info, err := os.Stat(model)
 	if err != nil {
 		return err
@@ -81,7 +110,7 @@ func replaceFile(path string, content []byte, model string, mask fs.FileMode) er
 		return err
 	}
 	defer os.Remove(tmp.Name())
-	_, err = tmp.Write(content)
+	err = f.writeTo(tmp)
 	err = errors.Join(err, tmp.Chmod(info.Mode()&mask), copyOwner(tmp.Name(), model), tmp.Sync(), tmp.Close())
 	if err != nil {
 		return err
