@@ -63,6 +63,7 @@ func house() houseRules {
 			"math/rand/v2":      {"exchange/client", "exchange/demo", "exchange/loopback", "ledger/bench"}, // jitter, and what to prove; no secret is drawn from it
 			"testing":           {"crypto/canon/golden", "exchange/nodetest", "exchange/nodetest/wait"},
 			"os": {"cmd/xinqiao/internal/joinfile", "cmd/xinqiao/internal/trial", "exchange/node/internal/systemlog",
+				"exchange/source/internal/diskmap",
 				"crypto/canon/golden", "crypto/keyring", "exchange/source", "exchange/node", "exchange/demo",
 				"ledger/archive", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify",
 				"cmd/xinqiao/internal/itemdraft", "cmd/xinqiao/internal/ca", "exchange/governance",
@@ -224,7 +225,8 @@ func coreImports() map[string][]string {
 		"exchange/material": {"crypto/canon", "crypto/gm", "exchange"},
 		"exchange/schema":   {"exchange"},
 		"exchange/source": {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/normalize",
-			"exchange/table", "ledger/durable", "policy"},
+			"exchange/source/internal/diskmap", "exchange/table", "ledger/durable", "policy"},
+		"exchange/source/internal/diskmap": {"crypto/gm"},
 		"exchange/grounds": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material",
 			"exchange/normalize", "ledger", "ledger/merkle",
 			"policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},

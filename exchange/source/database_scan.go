@@ -44,19 +44,26 @@ func (t *tables) refresh(ctx context.Context, item exchange.Item) error {
 	for _, f := range q.item.Fields {
 		columns = append(columns, string(f.Name))
 	}
-	next := &scan{index: newIndex(q.item, subjectColumn, columns, t.office.Progress), spellings: map[string][]string{}}
+	index, err := newIndex(q.item, subjectColumn, columns, t.office, false) // rows are looked up in the database
+	if err != nil {
+		return err
+	}
+	defer index.endBuild()
+	next := &scan{index: index, spellings: map[string][]string{}}
 	err = q.each(ctx, tx, q.Scan, nil, func(subject string, values []string) error {
-		id := next.index.add(row{line: next.index.report.Rows + 1, subject: subject, values: values, cells: values})
+		id, err := index.add(row{line: index.report.Rows + 1, subject: subject, values: values, cells: values})
 		if id.State == normalize.Valid && id.Key != subject && !slices.Contains(next.spellings[id.Key], subject) {
 			next.spellings[id.Key] = append(next.spellings[id.Key], subject)
 		}
-		return nil
+		return err
 	})
 	if err != nil {
 		return fmt.Errorf("scan query: %w", err)
 	}
-	next.index.finish()
-	next.index.rows, next.index.lists, next.index.report.AsOf = nil, nil, now // rows are looked up in the database
+	if err := index.finish(ctx); err != nil {
+		return err
+	}
+	index.report.AsOf = now
 	q.scanned.Store(next)
 	return nil
 }

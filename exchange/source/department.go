@@ -173,7 +173,13 @@ func (d *Department) DropPart(s exchange.Subject, item exchange.Item, p exchange
 // Probe asks each system for a record of nobody, item by item, and reports which items
 // are not really attached. ErrMapping is the department's mistake, anything else a
 // system that cannot be asked now, or not in this way. It also loads new exports and repeats expired scans.
-func (d *Department) Probe(ctx context.Context) error {
+func (d *Department) Probe(ctx context.Context) error { return d.probe(ctx, true) }
+
+// Poll is Probe without waiting for large exports, which load in the background. An item of which no version is
+// ready yet gives ErrIndexing.
+func (d *Department) Poll(ctx context.Context) error { return d.probe(ctx, false) }
+
+func (d *Department) probe(ctx context.Context, wait bool) error {
 	var (
 		wg   sync.WaitGroup
 		mu   sync.Mutex
@@ -182,7 +188,7 @@ func (d *Department) Probe(ctx context.Context) error {
 	for _, l := range d.live {
 		for item := range l.items {
 			wg.Go(func() {
-				if err := l.probe(ctx, item); err != nil {
+				if err := l.probe(ctx, item, wait); err != nil {
 					mu.Lock()
 					defer mu.Unlock()
 					errs = errors.Join(errs, fmt.Errorf("source %s: %s: %w", l.name, item, err))
@@ -212,7 +218,7 @@ func (d *Department) Unattached(items []exchange.CatalogueItem) (left []exchange
 	return left, nil
 }
 
-// Close ends the connections to the department's own systems.
+// Close ends the connections to the department's own systems, and deletes the indexes of its exports.
 func (d *Department) Close() error {
 	var errs error
 	for _, l := range d.live {

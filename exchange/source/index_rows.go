@@ -1,16 +1,14 @@
 package source
 
 import (
-	"fmt"
+	"encoding/binary"
 	"slices"
 	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/diskmap"
 )
-
-// rowKey identifies a row of an item with several rows per subject.
-type rowKey struct{ subject, key string }
 
 // group returns the one key under which all spellings of an identifier meet.
 func (x *index) group(id string) string {
@@ -18,27 +16,30 @@ func (x *index) group(id string) string {
 	return keys[len(keys)-1]
 }
 
-// addListed indexes a row of an item with several rows per subject, and reports what would deny requests about them.
-func (x *index) addListed(id normalize.ID, r row) {
-	x.lists[id.Key] = append(x.lists[id.Key], indexed{number: int32(x.report.Rows - 1), line: int32(r.line)})
-	subject := x.group(id.Key)
-	if spec := x.item.Rows; spec != nil && len(x.item.Params) == 0 {
-		if x.counts[subject]++; x.counts[subject] == spec.Max+1 {
-			x.report.add(Finding{TooManyRows, r.line, x.subject,
-				fmt.Sprintf("the subject has more than %d rows", spec.Max),
-				"raise rows.max in the catalogue, or declare a parameter that selects fewer"})
+// store adds a row with a valid identifier to its group. The encoding sorts by list key, then by line.
+func (x *index) store(id normalize.ID, r row) error {
+	var listKey string
+	if x.item.NeedsLists() {
+		if key, column := x.keyOf(r); key != "" {
+			listKey, x.keyColumn = key, column
 		}
 	}
-	key, column := x.keyOf(r)
-	if key == "" {
-		return // a bad cell
+	b := diskmap.Append(x.encoded[:0], listKey)
+	b = diskmap.Append(binary.BigEndian.AppendUint64(b, uint64(r.line)), id.Key)
+	if x.keepRows {
+		for _, value := range r.values {
+			b = diskmap.Append(b, value)
+		}
 	}
-	if first, seen := x.keys[rowKey{subject, key}]; seen {
-		x.report.add(Finding{Duplicate, r.line, column, fmt.Sprintf("line %d has the same subject and key", first),
-			"remove one of the rows, or choose a rows.key that tells them apart"})
-	} else {
-		x.keys[rowKey{subject, key}] = r.line
-	}
+	x.encoded = b
+	return x.builder.Add(x.group(id.Key), b)
+}
+
+// decodeRow reverses the encoding of store.
+func decodeRow(stored []byte) (listKey []byte, line int, key, values []byte) {
+	listKey, rest := diskmap.Cut(stored)
+	key, values = diskmap.Cut(rest[8:])
+	return listKey, int(binary.BigEndian.Uint64(rest)), key, values
 }
 
 // keyOf returns what must differ between a subject's rows, and its column: the list's key, within each year that a
@@ -65,11 +66,33 @@ func (x *index) keyOf(r row) (key, column string) {
 	return strings.Join(parts, "\x00"), column
 }
 
-// lookupAll returns all rows of the subject with these keys.
+// lookupAll returns the rows of the subject with these keys, ordered by key and line. Of a subject with too many
+// rows it returns enough to show that.
 func (x *index) lookupAll(keys []string) ([]indexed, error) {
-	var found []indexed
-	for _, key := range keys {
-		found = slices.Concat(found, x.lists[key])
+	if err := x.quarantine.check(keys); err != nil {
+		return nil, err
 	}
-	return found, x.quarantine.check(keys)
+	byKey := make([][]indexed, len(keys))
+	err := x.rows.Find(keys[len(keys)-1], func(stored []byte) {
+		_, line, key, values := decodeRow(stored)
+		i := slices.Index(keys, string(key))
+		if i < 0 {
+			return // another subject with the same short form
+		}
+		found := indexed{line: line}
+		for len(values) > 0 {
+			var value []byte
+			value, values = diskmap.Cut(values)
+			found.values = append(found.values, string(value))
+		}
+		byKey[i] = append(byKey[i], found)
+	})
+	if err != nil {
+		x.damaged.Store(true)
+		return nil, err
+	}
+	for _, rows := range byKey {
+		slices.SortFunc(rows, func(a, b indexed) int { return a.line - b.line })
+	}
+	return slices.Concat(byKey...), nil
 }

@@ -41,6 +41,11 @@ type Office struct {
 	Population exchange.Population
 	// Progress, if set, is called while a large export or table is read, from several goroutines.
 	Progress func(item exchange.Item, rows int)
+	// IndexDir is the directory for the encrypted temporary files of large exports and scans. If it is empty, missing
+	// or not writable by this user, they are in /var/tmp, or on Windows in the user's temporary directory.
+	IndexDir string
+	// Indexed, if set, is called when a large export has been loaded in the background or has failed to load.
+	Indexed func(item exchange.Item, err error)
 }
 
 // Signer signs materials as they are issued.
@@ -244,8 +249,11 @@ func nobody(kind exchange.SubjectKind) string {
 	return "000000190001010009"
 }
 
-func (l *live) probe(ctx context.Context, item exchange.Item) error {
+func (l *live) probe(ctx context.Context, item exchange.Item, wait bool) error {
 	a := l.items[item]
+	if d, ok := l.system.(directory); ok && wait {
+		d.exports[item].await(ctx)
+	}
 	err := a.probes.pass(ctx, a.Holder, l.within, l.office.Clock, func(ctx context.Context) error {
 		if a.NeedsLists() {
 			_, err := l.findAll(ctx, a, nobody(a.about))

@@ -138,6 +138,7 @@ func BenchmarkLoadRegister(b *testing.B) {
 	for b.Loop() {
 		h.must(h.attachExport(exchange.Real, "text", ""))
 		h.must(h.Probe(b.Context()))
+		h.must(h.Close())
 		*h.Department = source.Department{} // release the rows
 	}
 }

@@ -40,6 +40,9 @@ type holder struct {
 	clock *clock
 	dir   string
 	about exchange.SubjectKind
+
+	indexDir string
+	progress func(exchange.Item, int)
 }
 
 func newHolder(t testing.TB) *holder {
@@ -63,7 +66,7 @@ func (h *holder) attach(config string, p exchange.Population, fields ...exchange
 	h.t.Cleanup(func() { _ = d.Close() })
 	item := exchange.CatalogueItem{Item: marriage, Holder: "minzheng", Version: 1, Fields: fields, NameField: "name"}
 	return d.Attach("register", c, source.Office{Items: []exchange.CatalogueItem{item}, Engine: gm.Emmansun(),
-		Clock: h.clock.read, Population: p,
+		Clock: h.clock.read, Population: p, IndexDir: h.indexDir, Progress: h.progress,
 		Signer: func() (gm.Digest, source.Signer, error) { return gm.Digest{7}, h.keys, nil }})
 }
 

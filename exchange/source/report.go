@@ -67,6 +67,31 @@ func (r *Report) add(f Finding) {
 	}
 }
 
+func byLine(a, b Finding) int { return a.Line - b.Line }
+
+// earliest collects findings of one kind in any order, and keeps at least the maxFindings with the lowest lines.
+type earliest struct {
+	findings []Finding
+	dropped  int
+}
+
+func (e *earliest) add(f Finding) {
+	if e.findings = append(e.findings, f); len(e.findings) == 2*maxFindings {
+		slices.SortFunc(e.findings, byLine)
+		e.findings, e.dropped = e.findings[:maxFindings], e.dropped+maxFindings
+	}
+}
+
+func (r *Report) addAll(e earliest) {
+	slices.SortFunc(e.findings, byLine)
+	for _, f := range e.findings {
+		r.add(f)
+	}
+	if e.dropped > 0 {
+		*r.counter(e.findings[0].Kind) += e.dropped
+	}
+}
+
 // Count returns the number of findings of a kind, including those that Findings omits.
 func (r Report) Count(kind FindingKind) int { return *r.counter(kind) }
 

@@ -37,9 +37,6 @@ type Table struct {
 	Options *Options `yaml:",inline"`
 }
 
-// maxTable bounds a file, in bytes: it is kept in memory.
-const maxTable = 256 << 20
-
 func (t *Tables) files() map[string]*string { return map[string]*string{"tables.dir": &t.Dir} }
 
 func (t *Tables) about() map[exchange.Item]exchange.SubjectKind {
@@ -125,7 +122,12 @@ func (d directory) stretch(_ context.Context, name string, b []byte, from int64)
 	return errors.Join(unnamed(err), f.Close())
 }
 
-func (directory) close() error { return nil }
+func (d directory) close() error {
+	for _, x := range d.exports {
+		x.close()
+	}
+	return nil
+}
 
 func (d directory) find(ctx context.Context, item exchange.CatalogueItem, id string) (record, error) {
 	if err := ctx.Err(); err != nil {

@@ -27,17 +27,21 @@ type Set struct {
 
 	configs func() (map[string]source.Config, error)
 	host    *host.Host
+	indexed chan struct{} // signals that a large export has been loaded or has failed
 }
 
 // New returns a set without sources. Pass the result of Open to Use.
-func New(h *host.Host) *Set { return &Set{host: h, configs: sourceConfigs(h.Config)} }
+func New(h *host.Host) *Set {
+	return &Set{host: h, configs: sourceConfigs(h.Config), indexed: make(chan struct{}, 1)}
+}
 
 // Silent reports whether a source failed the last probe.
 func (s *Set) Silent() bool { return s.silent.Load() }
 
 // Open opens the vault and the department's own systems. A description that does
 // not give what the catalogue lists keeps the node from starting; a system that cannot be
-// reached does not, since it may come later.
+// reached does not, since it may come later. While other sources are in use, Open waits for large exports, so that
+// replacing those interrupts nothing. At start it does not wait.
 func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *source.Department, err error) {
 	configs, err := s.configs()
 	if err != nil {
@@ -53,7 +57,8 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 			err = errors.Join(err, all.Close())
 		}
 	}()
-	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock, Population: s.host.Config.Population}
+	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock,
+		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed}
 	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err
@@ -62,11 +67,36 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 	if left, err := all.Unattached(items); err != nil || len(left) > 0 {
 		s.host.Log.Warn("some catalogue items have no source; requests for them will fail", "items", left, "err", err)
 	}
-	if err = all.Probe(ctx); errors.Is(err, source.ErrMapping) {
+	if s.inUse() {
+		if err = all.Probe(ctx); errors.Is(err, source.ErrIndexFile) || err != nil && ctx.Err() != nil {
+			return nil, err // the indexes in use are better than none
+		}
+	} else {
+		err = all.Poll(ctx)
+	}
+	if errors.Is(err, source.ErrMapping) {
 		return nil, err
 	}
 	s.noteSilence(err)
 	return all, nil
+}
+
+func (s *Set) inUse() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.now != nil
+}
+
+func (s *Set) noteIndexed(item exchange.Item, err error) {
+	if err != nil {
+		s.host.Log.Warn("failed to index an export", "item", item, "err", err)
+	} else {
+		s.host.Log.Info("export indexed", "item", item)
+	}
+	select {
+	case s.indexed <- struct{}{}:
+	default:
+	}
 }
 
 // noteSilence takes what became of asking all systems, and logs when that has changed.
@@ -232,21 +262,35 @@ func (s *Set) issuer() (cert gm.Digest, key source.Signer, err error) {
 }
 
 // Watch probes the sources every minute until ctx ends, so that an outage is known before a request depends on it.
+// It also probes after a large export is indexed, which updates the reports.
 func (s *Set) Watch(ctx context.Context) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() {
+		for {
+			select {
+			case <-s.indexed:
+				_, _ = s.Probe(ctx) // fails only if the node is stopping
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
 	jobs.Every(ctx, s.host.Log, time.Minute, "failed to probe the sources", func(ctx context.Context) error {
 		_, err := s.Probe(ctx)
 		return err
 	})
 }
 
-// Probe loads new exports and checks that each source responds. It fails only if the node is stopping.
+// Probe loads new exports, large ones in the background, and checks that each source responds. It fails only if the
+// node is stopping.
 func (s *Set) Probe(ctx context.Context) ([]source.Report, error) {
 	current, done, err := s.take()
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	if err := current.Probe(ctx); ctx.Err() == nil {
+	if err := current.Poll(ctx); ctx.Err() == nil {
 		s.noteSilence(err)
 	}
 	return s.Reports(), nil

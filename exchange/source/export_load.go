@@ -1,0 +1,161 @@
+package source
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/table"
+)
+
+// version is what a hash file says.
+type version struct {
+	hash   gm.Digest
+	hashed time.Time // modification time of the hash file
+}
+
+func (v version) equal(other version) bool {
+	return v.hash == other.hash && v.hashed.Equal(other.hashed)
+}
+
+// readHash reads the hash file. empty is true if it has no content, as while a shell waits for the hash.
+func (x *export) readHash() (v version, empty bool, err error) {
+	f, err := os.Open(x.path + ".sm3")
+	if errors.Is(err, os.ErrNotExist) {
+		err = fmt.Errorf("%w: write it with xinqiao sm hash FILE > FILE.sm3", err)
+	}
+	if err != nil {
+		return v, false, err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return v, false, err
+	}
+	raw, err := io.ReadAll(io.LimitReader(f, 64<<10))
+	if err != nil {
+		return v, false, err
+	}
+	text := exchange.Typed(raw)
+	if n, err := hex.Decode(v.hash[:], text[:min(len(text), 2*gm.HashSize)]); err != nil || n != gm.HashSize {
+		return v, len(raw) == 0, x.errorf("its .sm3 file does not begin with a hexadecimal SM3 hash in ASCII")
+	}
+	v.hashed = info.ModTime()
+	return v, false, nil
+}
+
+// load reads version v. Content that cannot be parsed gives a snapshot with an error. An error of load itself says
+// that the version could not be read now. If previous has the same content, only the time is new.
+func (x *export) load(ctx context.Context, v version, previous *snapshot) (*snapshot, error) {
+	file, modified, done, err := x.openVerified(ctx, v.hash)
+	if err == nil {
+		defer done()
+	}
+	if previous.has(v.hash) {
+		next := *previous
+		if next.version = v; err == nil {
+			next.modified = modified
+		}
+		return &next, ctx.Err()
+	}
+	if err != nil {
+		return nil, err
+	}
+	index, err := x.parse(ctx, file)
+	next := &snapshot{version: v, modified: modified, large: x.isLarge(file.size), index: index}
+	switch {
+	case err == nil:
+	case errors.Is(file.err, errChanged):
+		return nil, x.errorf("%w", file.err)
+	case file.err != nil, ctx.Err() != nil:
+		return nil, err
+	case errors.Is(err, ErrIndexFile):
+		return nil, fmt.Errorf("%s is not loaded; check the free space in the data directory: %w", x.File, err)
+	default:
+		next.err = x.errorf("%w", err)
+	}
+	return next, nil
+}
+
+// openVerified opens the export if it has the given hash. The caller calls done to close it.
+func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
+	file *pinnedFile, modified time.Time, done func() error, err error) {
+	f, err := os.Open(x.path)
+	if err != nil {
+		return nil, modified, nil, err
+	}
+	defer func() {
+		if err != nil {
+			_ = f.Close() // it was only read
+		}
+	}()
+	info, err := f.Stat()
+	if err != nil {
+		return nil, modified, nil, err
+	}
+	if err := table.CheckSize(f, info.Size()); err != nil {
+		return nil, modified, nil, x.errorf("%w", err)
+	}
+	h := x.office.Engine.NewHash()
+	file, err = pin(ctx, f, info.Size(), h)
+	if errors.Is(err, errChanged) || err == nil && gm.Digest(h.Sum(nil)) != hash {
+		err = x.errorf("it does not match %s.sm3: write the hash after the export is complete", x.File)
+	}
+	return file, info.ModTime(), f.Close, err
+}
+
+// parse indexes the rows with their mapped cells. Its errors quote no cell.
+func (x *export) parse(ctx context.Context, file *pinnedFile) (*index, error) {
+	names := []string{x.Subject}
+	for _, f := range x.item.Fields {
+		names = append(names, x.Fields[f.Name])
+	}
+	rows, err := table.Stream(file, file.size, table.Options{Encoding: x.Encoding, Sheet: x.Sheet, Columns: names})
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	at := make([]int, len(names))
+	for i, name := range names {
+		if at[i], err = rows.Index(name); err != nil {
+			return nil, err
+		}
+	}
+	identifier, err := x.item.documents.identifier(rows, at[0])
+	if err != nil {
+		return nil, err
+	}
+	index, err := newIndex(x.item, x.Subject, names[1:], x.office, true)
+	if err != nil {
+		return nil, err
+	}
+	defer index.endBuild()
+	values := make([]string, len(x.item.Fields))
+	for {
+		r, err := rows.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
+			return nil, err
+		}
+		for i, column := range at[1:] {
+			values[i] = r.Cells[column]
+		}
+		_, err = index.add(row{line: r.Line, subject: identifier(r.Cells), values: values, cells: r.Cells,
+			malformed: r.Err != nil})
+		if err != nil {
+			return nil, err
+		}
+	}
+	index.report.Skipped = rows.Skipped()
+	if err := index.finish(ctx); err != nil {
+		return nil, err
+	}
+	return index, nil
+}

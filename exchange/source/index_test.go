@@ -1,0 +1,65 @@
+package source
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
+)
+
+func TestSuspectsAreBounded(t *testing.T) {
+	t.Parallel()
+	var s suspects
+	stranger := []string{"990102198808080037"}
+	for line := range 2 * maxSuspects { // each identifier twice
+		s.add(suspect{normalize.ID{State: normalize.Damaged, Key: fmt.Sprint("A", line/2)}, line})
+	}
+	if err := s.check(stranger); err != nil {
+		t.Errorf("at the limit: %v", err)
+	}
+	s.add(suspect{normalize.ID{State: normalize.Damaged, Key: "B"}, 7})
+	if err := s.check(stranger); !errors.Is(err, ErrQuarantined) || len(s.list) != maxSuspects {
+		t.Errorf("above the limit: %v, %d kept", err, len(s.list))
+	}
+}
+
+// indexOf indexes rows of one subject, each with the given value.
+func indexOf(t *testing.T, id, value string, rows int) *index {
+	item, err := newMapping(exchange.CatalogueItem{Fields: []exchange.CatalogueField{{Name: "v", Type: "text"}}},
+		exchange.Person, nil, exchange.Synthetic)
+	if err != nil {
+		t.Fatal(err)
+	}
+	x, err := newIndex(item, "id", []string{"v"}, Office{Engine: gm.Emmansun(), IndexDir: t.TempDir()}, true)
+	for line := 1; line <= rows && err == nil; line++ {
+		_, err = x.add(row{line: line, subject: id, values: []string{value}})
+	}
+	if err := errors.Join(err, x.finish(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	x.endBuild()
+	t.Cleanup(x.close)
+	return x
+}
+
+func TestFirstDuplicatesAreReported(t *testing.T) {
+	t.Parallel()
+	r := indexOf(t, "990102198808080037", "", 2*maxFindings+10).report
+	if n := len(r.Findings); r.Duplicates != 2*maxFindings+9 || n != maxFindings || r.Findings[n-1].Line != n+1 {
+		t.Errorf("%d duplicates, %d findings, the last %+v", r.Duplicates, n, r.Findings[n-1])
+	}
+}
+
+func TestUnreadableIndexIsNotNoRecord(t *testing.T) {
+	t.Parallel()
+	const id = "990102198808080037"
+	s := &snapshot{index: indexOf(t, id, strings.Repeat("a", 2<<20), 1)}
+	s.index.close()
+	if _, err := s.index.lookup(s.index.item.keys(id)); !errors.Is(err, ErrIndexFile) || s.has(s.hash) {
+		t.Errorf("got %v; loaded again: %v", err, !s.has(s.hash))
+	}
+}

@@ -1,0 +1,200 @@
+package diskmap
+
+import (
+	"bytes"
+	"cmp"
+	"container/heap"
+	"context"
+	"errors"
+	"hash/maphash"
+	"slices"
+
+	"xinqiao/crypto/gm"
+)
+
+// limits are sizes in bytes. One record may exceed each.
+type limits struct {
+	page   int
+	buffer int // of sealed pages in memory
+	run    int // of records that are sorted in memory
+}
+
+// Builder collects the entries of a Map with an external merge sort.
+type Builder struct {
+	seed    maphash.Seed
+	records []byte // of the current run; each is a field with the key, then the value
+	slots   []slot
+	runs    *pages
+	ends    []int // page after each run
+	result  *pages
+}
+
+// slot locates a record in Builder.records.
+type slot struct {
+	hash       uint64
+	start, end uint32
+}
+
+// NewBuilder returns an empty builder whose temporary files are in dir. If dir is empty, missing or not writable by
+// this user, they are in /var/tmp, or on Windows in the user's temporary directory.
+func NewBuilder(e gm.Engine, dir string) (*Builder, error) {
+	return newBuilder(e, dir, limits{page: 8 << 10, buffer: 2 << 20, run: 8 << 20})
+}
+
+func newBuilder(e gm.Engine, dir string, l limits) (*Builder, error) {
+	runs, err := newPages(e, dir, l)
+	if err != nil {
+		return nil, err
+	}
+	result, err := newPages(e, dir, l)
+	return &Builder{seed: maphash.MakeSeed(), runs: runs, result: result}, err
+}
+
+// Add copies an entry. After an error the builder can only be closed.
+func (b *Builder) Add(key string, value []byte) error {
+	start := len(b.records)
+	b.records = append(Append(b.records, key), value...)
+	b.slots = append(b.slots, slot{maphash.String(b.seed, key), uint32(start), uint32(len(b.records))})
+	if len(b.records) < b.runs.run {
+		return nil
+	}
+	return b.spill()
+}
+
+// drain passes on the records of the current run, ordered by the hash of the key and then by their bytes.
+func (b *Builder) drain(emit func(hash uint64, record []byte) error) error {
+	slices.SortFunc(b.slots, func(x, y slot) int {
+		if x.hash != y.hash {
+			return cmp.Compare(x.hash, y.hash)
+		}
+		return bytes.Compare(b.records[x.start:x.end], b.records[y.start:y.end])
+	})
+	for _, s := range b.slots {
+		if err := emit(s.hash, b.records[s.start:s.end]); err != nil {
+			return err
+		}
+	}
+	b.records, b.slots = b.records[:0], b.slots[:0]
+	return nil
+}
+
+func (b *Builder) spill() error {
+	err := b.drain(func(_ uint64, record []byte) error { return b.runs.add(record) })
+	if err == nil {
+		err = b.runs.endPage()
+	}
+	b.ends = append(b.ends, len(b.runs.ends))
+	return err
+}
+
+// Build returns a Map of the entries that keep accepts. keep sees the values of a key together and in byte order; its
+// arguments are valid during the call.
+func (b *Builder) Build(ctx context.Context, keep func(key, value []byte) bool) (*Map, error) {
+	m := &Map{seed: b.seed, pages: b.result}
+	emit := func(hash uint64, record []byte) error {
+		if !keep(Cut(record)) {
+			return nil
+		}
+		if len(m.pages.open) == 0 {
+			m.first = append(m.first, hash)
+		}
+		return m.pages.add(record)
+	}
+	var err error
+	if len(b.ends) == 0 {
+		err = b.drain(emit)
+	} else if err = b.spill(); err == nil {
+		b.records, b.slots = nil, nil
+		err = b.merge(ctx, emit)
+	}
+	if err == nil {
+		err = m.pages.finish()
+	}
+	if err != nil {
+		return nil, err
+	}
+	b.result = nil
+	return m, nil
+}
+
+// Close deletes the builder's files. A Map that it has built stays open.
+func (b *Builder) Close() error {
+	err := b.runs.close()
+	if b.result != nil {
+		err = errors.Join(err, b.result.close())
+	}
+	return err
+}
+
+// cursor is a position in a run.
+type cursor struct {
+	page, end int // the next page to read, and the one after the run
+	buf, rest []byte
+	record    []byte // nil at the end
+	hash      uint64
+}
+
+func (b *Builder) advance(ctx context.Context, c *cursor) (err error) {
+	if len(c.rest) == 0 {
+		if c.record = nil; c.page == c.end || ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if c.buf, err = b.runs.read(c.buf, c.page); err != nil {
+			return err
+		}
+		c.page, c.rest = c.page+1, c.buf
+	}
+	c.record, c.rest = Cut(c.rest)
+	key, _ := Cut(c.record)
+	c.hash = maphash.Bytes(b.seed, key)
+	return nil
+}
+
+func (b *Builder) merge(ctx context.Context, emit func(hash uint64, record []byte) error) error {
+	var open cursors
+	start := 0
+	for _, end := range b.ends {
+		c := &cursor{page: start, end: end}
+		if err := b.advance(ctx, c); err != nil {
+			return err
+		}
+		if start = end; c.record != nil {
+			heap.Push(&open, c)
+		}
+	}
+	for len(open) > 0 {
+		c := open[0]
+		if err := emit(c.hash, c.record); err != nil {
+			return err
+		}
+		if err := b.advance(ctx, c); err != nil {
+			return err
+		}
+		if c.record == nil {
+			heap.Pop(&open)
+		} else {
+			heap.Fix(&open, 0)
+		}
+	}
+	return nil
+}
+
+// cursors implements heap.Interface in the order of drain.
+type cursors []*cursor
+
+func (h cursors) Len() int      { return len(h) }
+func (h cursors) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
+func (h *cursors) Push(c any)   { *h = append(*h, c.(*cursor)) }
+
+func (h cursors) Less(i, j int) bool {
+	if h[i].hash != h[j].hash {
+		return h[i].hash < h[j].hash
+	}
+	return bytes.Compare(h[i].record, h[j].record) < 0
+}
+
+func (h *cursors) Pop() any {
+	last := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return last
+}
