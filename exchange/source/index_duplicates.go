@@ -1,6 +1,7 @@
 package source
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 )
@@ -12,9 +13,11 @@ type duplicates struct {
 	repeated, twins, tooMany earliest // twins are a long and a short form of one identifier
 
 	// Of the current group:
-	group     string
-	spellings map[string]spelling // by normalize.ID.Key
-	lines     []int               // the lowest, to find the row that exceeds rows.max
+	group     []byte
+	firstKey  []byte               // the normalize.ID.Key of its first row
+	first     spelling             // of firstKey
+	spellings map[string]*spelling // by key; nil while there is only the first
+	lines     []int                // the lowest, to find the row that exceeds rows.max
 	listKey   string
 	listLine  int // the first with listKey
 }
@@ -23,16 +26,15 @@ type spelling struct{ firstLine, rows int }
 
 // visit checks a stored row and reports whether a lookup needs it.
 func (d *duplicates) visit(group, stored []byte) bool {
-	if string(group) != d.group || d.spellings == nil {
-		d.endGroup()
-		d.group = string(group)
-	}
 	listKey, line, key, _ := decodeRow(stored)
-	s := d.spellings[string(key)]
+	if d.first.rows == 0 || !bytes.Equal(group, d.group) {
+		d.endGroup()
+		d.group, d.firstKey = append(d.group[:0], group...), append(d.firstKey[:0], key...)
+	}
+	s := d.spelling(key)
 	if s.rows++; s.rows == 1 {
 		s.firstLine = line
 	}
-	d.spellings[string(key)] = s
 	if !d.index.item.NeedsLists() {
 		if s.rows > 1 {
 			d.repeated.add(d.sameSubject(s.firstLine, line))
@@ -55,6 +57,19 @@ func (d *duplicates) visit(group, stored []byte) bool {
 	return s.rows <= maxSubjectRows+1
 }
 
+func (d *duplicates) spelling(key []byte) *spelling {
+	if bytes.Equal(key, d.firstKey) {
+		return &d.first
+	}
+	if d.spellings == nil {
+		d.spellings = map[string]*spelling{string(d.firstKey): &d.first}
+	}
+	if d.spellings[string(key)] == nil {
+		d.spellings[string(key)] = &spelling{}
+	}
+	return d.spellings[string(key)]
+}
+
 // maxRows returns the most rows that a subject may have, or 0 if that depends on the request.
 func (d *duplicates) maxRows() int {
 	if item := d.index.item; item.Rows != nil && len(item.Params) == 0 {
@@ -71,18 +86,14 @@ func (d *duplicates) endGroup() {
 			fmt.Sprintf("the subject has more than %d rows", limit),
 			"raise rows.max in the catalogue, or declare a parameter that selects fewer"})
 	}
-	if short, ok := d.spellings[d.group]; ok && x.sawShort && !x.item.NeedsLists() {
-		for key, long := range d.spellings {
-			if key != d.group {
+	if short := d.spellings[string(d.group)]; short != nil && x.sawShort && !x.item.NeedsLists() {
+		for _, long := range d.spellings {
+			if long != short {
 				d.twins.add(d.sameSubject(long.firstLine, short.firstLine))
 			}
 		}
 	}
-	if d.spellings == nil || len(d.spellings) > 8 { // clearing a map that was once large is slow
-		d.spellings = map[string]spelling{}
-	}
-	clear(d.spellings)
-	d.lines, d.listKey = d.lines[:0], ""
+	d.first, d.spellings, d.lines, d.listKey = spelling{}, nil, d.lines[:0], ""
 }
 
 func (d *duplicates) sameSubject(a, b int) Finding {

@@ -5,8 +5,10 @@ import (
 	"cmp"
 	"container/heap"
 	"context"
+	"encoding/binary"
 	"errors"
 	"hash/maphash"
+	"math/bits"
 	"slices"
 
 	"xinqiao/crypto/gm"
@@ -38,7 +40,7 @@ type slot struct {
 // NewBuilder returns an empty builder whose temporary files are in dir. If dir is empty, missing or not writable by
 // this user, they are in /var/tmp, or on Windows in the user's temporary directory.
 func NewBuilder(e gm.Engine, dir string) (*Builder, error) {
-	return newBuilder(e, dir, limits{page: 8 << 10, buffer: 2 << 20, run: 8 << 20})
+	return newBuilder(e, dir, limits{page: 8 << 10, buffer: 2 << 20, run: 20 << 20})
 }
 
 func newBuilder(e gm.Engine, dir string, l limits) (*Builder, error) {
@@ -53,22 +55,54 @@ func newBuilder(e gm.Engine, dir string, l limits) (*Builder, error) {
 // Add copies an entry. After an error the builder can only be closed.
 func (b *Builder) Add(key string, value []byte) error {
 	start := len(b.records)
-	b.records = append(Append(b.records, key), value...)
-	b.slots = append(b.slots, slot{maphash.String(b.seed, key), uint32(start), uint32(len(b.records))})
+	b.records = append(Append(grow(b.records, binary.MaxVarintLen64+len(key)+len(value), b.runs.run), key), value...)
+	added := slot{maphash.String(b.seed, key), uint32(start), uint32(len(b.records))}
+	b.slots = append(grow(b.slots, 1, b.runs.run), added)
 	if len(b.records) < b.runs.run {
 		return nil
 	}
 	return b.spill()
 }
 
+// grow makes room for n more elements. It doubles s up to limit: the smaller steps of append copy much more.
+func grow[E any](s []E, n, limit int) []E {
+	if len(s)+n <= cap(s) {
+		return s
+	}
+	return append(make([]E, 0, min(2*len(s), max(limit, len(s)))+n), s...)
+}
+
+// sortSlots first partitions the slots in place by the top bits of the hash, which saves most comparisons.
+func (b *Builder) sortSlots() {
+	slots := b.slots
+	width := bits.Len(uint(len(slots) / 4))
+	next, end := make([]int32, 1<<width), make([]int32, 1<<width)
+	for _, s := range slots {
+		end[s.hash>>(64-width)]++
+	}
+	for i := 1; i < len(end); i++ {
+		next[i], end[i] = end[i-1], end[i-1]+end[i]
+	}
+	var start int32
+	for i := range end {
+		for next[i] < end[i] {
+			part := slots[next[i]].hash >> (64 - width)
+			slots[next[i]], slots[next[part]] = slots[next[part]], slots[next[i]]
+			next[part]++
+		}
+		slices.SortFunc(slots[start:end[i]], func(x, y slot) int {
+			if x.hash != y.hash {
+				return cmp.Compare(x.hash, y.hash)
+			}
+			return bytes.Compare(b.records[x.start:x.end], b.records[y.start:y.end])
+		})
+		start = end[i]
+	}
+}
+
 // drain passes on the records of the current run, ordered by the hash of the key and then by their bytes.
 func (b *Builder) drain(emit func(hash uint64, record []byte) error) error {
-	slices.SortFunc(b.slots, func(x, y slot) int {
-		if x.hash != y.hash {
-			return cmp.Compare(x.hash, y.hash)
-		}
-		return bytes.Compare(b.records[x.start:x.end], b.records[y.start:y.end])
-	})
+	b.sortSlots()
 	for _, s := range b.slots {
 		if err := emit(s.hash, b.records[s.start:s.end]); err != nil {
 			return err

@@ -50,7 +50,7 @@ func (p *pages) endPage() error {
 	if len(p.open) == 0 {
 		return nil
 	}
-	p.pending = slices.Grow(p.pending, len(p.open)+p.aead.Overhead()) // Seal would grow it by one page at a time
+	p.pending = grow(p.pending, len(p.open)+p.aead.Overhead(), p.buffer)
 	p.pending, p.open = p.aead.Seal(p.pending, nonce(len(p.ends)), p.open, nil), p.open[:0]
 	if p.ends = append(p.ends, p.written+int64(len(p.pending))); len(p.pending) < p.buffer {
 		return nil
