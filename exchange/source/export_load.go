@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/source/internal/diskmap"
 	"xinqiao/exchange/table"
 )
 
@@ -75,8 +76,8 @@ func (x *export) load(ctx context.Context, v version, previous *snapshot) (*snap
 		return nil, x.errorf("%w", file.err)
 	case file.err != nil, ctx.Err() != nil:
 		return nil, err
-	case errors.Is(err, ErrIndexFile):
-		return nil, fmt.Errorf("%s is not loaded; check the free space in the data directory: %w", x.File, err)
+	case errors.Is(err, diskmap.ErrStorage):
+		return nil, fmt.Errorf("%s: %w: %w", x.File, ErrIndexFile, err)
 	default:
 		next.err = x.errorf("%w", err)
 	}

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source/internal/diskmap"
 )
 
 const (
@@ -26,8 +25,8 @@ const (
 var ErrIndexing error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
 	Msg: "the export is being indexed", Hint: "retry later with the same idempotency key"}
 
-// ErrIndexFile reports that the temporary file of an index cannot be written or read, as on a full disk.
-var ErrIndexFile = diskmap.ErrStorage
+// ErrIndexFile reports an export that is not loaded because its index cannot be written, as on a full disk.
+var ErrIndexFile = errors.New("the index cannot be stored; check the free space in the data directory")
 
 // attempt is a load in the background.
 type attempt struct {
