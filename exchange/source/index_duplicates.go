@@ -1,0 +1,102 @@
+package source
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+)
+
+// duplicates finds the subjects with more rows than the item allows. It sees the stored rows group by group, and
+// within a group ordered by list key and line.
+type duplicates struct {
+	index                    *index
+	repeated, twins, tooMany earliest // twins are a long and a short form of one identifier
+
+	// Of the current group:
+	group     []byte
+	firstKey  []byte               // the normalize.ID.Key of its first row
+	first     spelling             // of firstKey
+	spellings map[string]*spelling // by key; nil while there is only the first
+	lines     []int                // the lowest, to find the row that exceeds rows.max
+	listKey   string
+	listLine  int // the first with listKey
+}
+
+type spelling struct{ firstLine, rows int }
+
+// visit checks a stored row and reports whether a lookup needs it.
+func (d *duplicates) visit(group, stored []byte) bool {
+	listKey, line, key, _ := decodeRow(stored)
+	if d.first.rows == 0 || !bytes.Equal(group, d.group) {
+		d.endGroup()
+		d.group, d.firstKey = append(d.group[:0], group...), append(d.firstKey[:0], key...)
+	}
+	s := d.spelling(key)
+	if s.rows++; s.rows == 1 {
+		s.firstLine = line
+	}
+	if !d.index.item.NeedsLists() {
+		if s.rows > 1 {
+			d.repeated.add(d.sameSubject(s.firstLine, line))
+		}
+		return s.rows <= 2 // the second makes the subject ambiguous
+	}
+	if limit := d.maxRows(); limit > 0 {
+		if d.lines = append(d.lines, line); len(d.lines) > 2*limit {
+			slices.Sort(d.lines)
+			d.lines = d.lines[:limit+1]
+		}
+	}
+	if string(listKey) != d.listKey {
+		d.listKey, d.listLine = string(listKey), line
+	} else if d.listKey != "" { // otherwise a cell is bad
+		d.repeated.add(Finding{Duplicate, line, d.index.keyColumn,
+			fmt.Sprintf("line %d has the same subject and key", d.listLine),
+			"remove one of the rows, or choose a rows.key that tells them apart"})
+	}
+	return s.rows <= maxSubjectRows+1
+}
+
+func (d *duplicates) spelling(key []byte) *spelling {
+	if bytes.Equal(key, d.firstKey) {
+		return &d.first
+	}
+	if d.spellings == nil {
+		d.spellings = map[string]*spelling{string(d.firstKey): &d.first}
+	}
+	if d.spellings[string(key)] == nil {
+		d.spellings[string(key)] = &spelling{}
+	}
+	return d.spellings[string(key)]
+}
+
+// maxRows returns the most rows that a subject may have, or 0 if that depends on the request.
+func (d *duplicates) maxRows() int {
+	if item := d.index.item; item.Rows != nil && len(item.Params) == 0 {
+		return item.Rows.Max
+	}
+	return 0
+}
+
+func (d *duplicates) endGroup() {
+	x := d.index
+	if limit := d.maxRows(); len(d.lines) > limit {
+		slices.Sort(d.lines)
+		d.tooMany.add(Finding{TooManyRows, d.lines[limit], x.subject,
+			fmt.Sprintf("the subject has more than %d rows", limit),
+			"raise rows.max in the catalogue, or declare a parameter that selects fewer"})
+	}
+	if short := d.spellings[string(d.group)]; short != nil && x.sawShort && !x.item.NeedsLists() {
+		for _, long := range d.spellings {
+			if long != short {
+				d.twins.add(d.sameSubject(long.firstLine, short.firstLine))
+			}
+		}
+	}
+	d.first, d.spellings, d.lines, d.listKey = spelling{}, nil, d.lines[:0], ""
+}
+
+func (d *duplicates) sameSubject(a, b int) Finding {
+	return Finding{Duplicate, max(a, b), d.index.subject, fmt.Sprintf("line %d has the same subject", min(a, b)),
+		`keep one row per subject, or declare a list in the catalogue: "rows": {"key": FIELD, "max": N}`}
+}
