@@ -168,3 +168,23 @@ func TestEndedTasksAndAttachmentListsExpire(t *testing.T) {
 		w.wantRows(asker, map[string]int{store.KindTask: 0})
 	})
 }
+
+func TestFollowUpChecksAreCountedUntilTheyExpire(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		w.callBacks(100)
+		w.migrate()
+		w.asks(asker, "ZJ-1") // its consent lasts three days
+		for _, step := range []struct {
+			after time.Duration
+			want  Unheard
+		}{{0, Unheard{All: 1}}, {6 * oneDay, Unheard{All: 1}}, {oneDay, Unheard{All: 1, Late: 1}},
+			{25 * oneDay, Unheard{All: 1, Late: 1}}, {oneDay, Unheard{}}} {
+			w.pass(step.after)
+			if got := must[NoticeStats](t)(w.sites[holder].broker.NoticeStats(t.Context())).Unheard; got != step.want {
+				t.Errorf("at %v: %+v, want %+v", w.now(), got, step.want)
+			}
+		}
+		w.wantRows(holder, map[string]int{store.KindInquiry: 0, store.KindInquiryLate: 0})
+	})
+}
