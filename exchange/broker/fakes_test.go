@@ -228,10 +228,21 @@ func (m *memLedger) Record(t ledger.Table, key []byte) ([]byte, error) {
 	return b, nil
 }
 
-// Records is asked at the start alone, when there are none.
-func (m *memLedger) Records(ledger.Table, func(key, value []byte) error) error { return nil }
+func (m *memLedger) Records(t ledger.Table, fn func(key, value []byte) error) error {
+	m.mu.Lock()
+	rows := maps.Clone(m.records)
+	m.mu.Unlock()
+	for _, name := range slices.Sorted(maps.Keys(rows)) {
+		if key, ok := bytes.CutPrefix([]byte(name), []byte(t)); ok {
+			if err := fn(key, rows[name]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
 
-// Leaves is as Records.
+// Leaves is asked only when a ledger opens, and this one opens empty.
 func (m *memLedger) Leaves(uint64, uint64, func(uint64, []byte) error) error { return nil }
 
 // Tile is never asked: no test here has so many leaves.
