@@ -20,7 +20,7 @@ import (
 
 var registerRows = flag.Int("register-rows", 20_000, "rows of the file that BenchmarkLargeRegister generates")
 
-// generate writes a register with about 150 bytes per row, in scattered order. One row in 1,000 is damaged.
+// generate writes a register with about 130 bytes per row, in scattered order. One row in 1,000 is damaged.
 func (h *holder) generate(rows int, status string) (size int64) {
 	f, err := os.Create(filepath.Join(h.dir, "r.csv"))
 	h.must(err)
