@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -192,4 +193,40 @@ func TestFloodOfRecords(t *testing.T) {
 	}
 	s.time += day
 	refused("zhujian", Committed)
+}
+
+func TestStatusListIsBoundedByRate(t *testing.T) {
+	t.Parallel()
+	s := roomy("gongan", "zhujian")
+	part := func(n int) *FactChange {
+		return &FactChange{Type: FactEarlierStatus, Key: CatalogueKey("gongan", n), Action: Set}
+	}
+	const parts = 10_001 // the last key has five digits
+	for n := range parts {
+		c := part(n)
+		gated := slices.ContainsFunc(gates(), func(g gate) bool { return g.covers(Entry{Kind: KindFact, Fact: c}) })
+		if err := c.check(); err != nil || gated != (n >= MaxCatalogueParts) || c.mayWrite("zhujian", nil) {
+			t.Fatalf("%s: gated is %t, %v", c.Key, gated, err)
+		}
+		if n > 0 && n%MaxCatalogueParts == 0 {
+			s.time += statusWindow.Milliseconds() - 1
+			if got, slot := s.judgeFact("gongan", c); got != Rejected || slot != SlotQuota {
+				t.Fatalf("%s too early: %v %v", c.Key, got, slot)
+			}
+			s.time++
+		}
+		if got, slot := s.judgeFact("gongan", c); got != Committed {
+			t.Fatalf("%s: %v %v", c.Key, got, slot)
+		}
+		s.put(&Fact{Type: c.Type, Key: c.Key, Active: true, Time: time.UnixMilli(s.time)})
+	}
+	if got, _ := s.judgeFact("gongan", part(parts+MaxCatalogueParts)); got != Rejected {
+		t.Errorf("a part far ahead: %v", got)
+	}
+	for _, past := range []bool{false, true} {
+		if got := (&View{state: s, past: past}).Parts(FactEarlierStatus, "gongan"); len(got) != parts ||
+			got[parts-1].Key != "gongan-10000" {
+			t.Errorf("past %t: %d parts", past, len(got))
+		}
+	}
 }

@@ -7,7 +7,6 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/jobs"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
@@ -65,13 +64,20 @@ func (b *Broker) opened(author exchange.Dept, entry ledger.ID, d ledger.Body) {
 		Signed: d.Signed, Subject: d.Subject, Rule: d.Rule, Reasons: d.Reasons, Request: d.Request})
 }
 
-// ackEvery bounds how long an opened answer waits for its acknowledgement.
+// ackEvery is how often a node with unacknowledged responses considers a round of acknowledgements.
 const ackEvery = 500 * time.Millisecond
 
 // AcknowledgeLoop appends, in batches, that this department has opened answers,
 // until ctx ends. What is not appended stays queued.
 func (b *Broker) AcknowledgeLoop(ctx context.Context) {
-	jobs.Every(ctx, b.cfg.Log, ackEvery, "acknowledgements wait", b.acknowledge)
+	var pace ackPace
+	b.queues.acks.Every(ctx, b.cfg.Log, ackEvery, "acknowledgements wait", func(ctx context.Context) error {
+		waiting, err := b.queues.acks.Len()
+		if err != nil || !pace.allow(time.Now(), waiting) { // measures durations, so it ignores the node's clock
+			return err
+		}
+		return b.acknowledge(ctx)
+	})
 }
 
 func (b *Broker) acknowledge(ctx context.Context) error {

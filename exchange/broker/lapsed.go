@@ -19,6 +19,8 @@ import (
 type held struct {
 	Holder  exchange.Dept `cbor:"1,keyasint"`
 	ValidTo int64         `cbor:"2,keyasint,omitempty"`
+	// Reported is the state that the latest event was about, or empty while the licence is valid.
+	Reported exchange.LicenceState `cbor:"3,keyasint,omitempty"`
 }
 
 func heldKey(l *licence.Ref, request ledger.ID) []byte {
@@ -73,11 +75,14 @@ func (b *Broker) Lapsed(ctx context.Context, system string, p exchange.Page) (li
 		if next = hex.EncodeToString(f.key); !known || a.System != system {
 			continue
 		}
-		q, _, err := b.tables.requests.Get(a.Key) // empty when it was erased a moment ago
+		_, entry, err := b.party.Access(a.Author, a.Entry)
 		if err != nil {
 			return nil, "", err
 		}
-		r, _ := party.ReadUnverified(q.Request)
+		r, err := sentRequest(b.party, entry)
+		if err != nil {
+			return nil, "", err
+		}
 		list = append(list, exchange.Lapsed{Exchange: id.String(), Holder: a.Answer.Holder, Item: a.Answer.Item,
 			Case: r.Case.Case, State: f.state,
 			Row: a.Answer.rowOf([16]byte(f.key))})

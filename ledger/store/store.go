@@ -25,6 +25,7 @@
 //	state-TABLE  the ledger's          the ledger's, one bucket for each ledger.Table
 //	mark         "checkpoint"          size (8) note
 //	mark         "cosigned"            size (8) root (32)
+//	kv-bodytail  a body's              the part of a body that does not fit in half a page
 //	kv-KIND      the caller's          the caller's, one bucket for each Kind constant
 package store
 
@@ -39,6 +40,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -101,6 +103,9 @@ type Options struct {
 type Store struct {
 	path      string
 	db        *bbolt.DB
+	file      *os.File    // of db
+	markFrom  int64       // see closeDatabase; zero until Open has succeeded
+	unchecked atomic.Bool // Open skipped the check of the structure
 	openFile  func(name string, flag int, perm os.FileMode) (*os.File, error)
 	crash     func(point string)
 	onFailure func(error)
@@ -139,8 +144,8 @@ type write struct {
 	err   error
 }
 
-// Open opens or makes the store at path, whose directory exists. Opening reads
-// the whole file's page structure, about a second for each gigabyte.
+// Open opens or makes the store at path, whose directory exists. Unless the store was closed in good order,
+// opening reads the whole file's page structure, about a second for each gigabyte.
 func Open(path string, o Options) (*Store, error) {
 	if o.LockTimeout == 0 {
 		o.LockTimeout = time.Second
@@ -161,11 +166,12 @@ func Open(path string, o Options) (*Store, error) {
 	if s.openFile == nil {
 		s.openFile = os.OpenFile
 	}
-	if err := checkStructure(path, o.LockTimeout); err != nil {
+	skipped, err := checkStructure(path, o.LockTimeout)
+	if err != nil {
 		return nil, fmt.Errorf("open store %s: %w", path, err)
 	}
 	var file *os.File
-	err := guard(func() (err error) {
+	err = guard(func() (err error) {
 		s.db, err = bbolt.Open(path, 0o600, &bbolt.Options{
 			Timeout: o.LockTimeout,
 			// With a synced array freelist every commit rewrites the list of free
@@ -197,7 +203,7 @@ func Open(path string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open store %s: %w", path, err)
 	}
-	s.pageSize = s.db.Info().PageSize
+	s.file, s.pageSize = file, s.db.Info().PageSize
 	err = s.prepare(o.Origin, fresh)
 	if err == nil {
 		err = s.openShards()
@@ -205,6 +211,9 @@ func Open(path string, o Options) (*Store, error) {
 	s.archive = &Archive{dirs: o.Archives, width: s.width, root: s.rootOf, open: map[uint64]*shard{}}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open store %s: %w", path, err), s.Close())
+	}
+	if s.markFrom = markFrom; skipped {
+		s.recheckSoon()
 	}
 	s.sealSoon(0) // goes on with what was begun; the next checkpoint begins more
 	return s, nil
@@ -271,9 +280,10 @@ func (s *Store) Close() error {
 		s.mu.Unlock()
 		return nil
 	}
+	sound := s.failed == nil
 	s.failed = ErrClosed
 	s.mu.Unlock()
-	err := errors.Join(s.db.Close(), s.archive.Close())
+	err := errors.Join(s.closeDatabase(sound), s.archive.Close())
 	for _, sh := range s.sealed() {
 		err = errors.Join(err, sh.close())
 	}
@@ -456,7 +466,9 @@ func in(tx *bbolt.Tx, bucket string) *bbolt.Bucket { return tx.Bucket([]byte(buc
 // put writes a value behind its checksum.
 func put(tx *bbolt.Tx, bucket string, key, value []byte) error {
 	sealed := binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(value)), checksum(bucket, key, value))
-	return in(tx, bucket).Put(key, append(sealed, value...))
+	b := in(tx, bucket)
+	b.FillPercent = fillOf(bucket)
+	return b.Put(key, append(sealed, value...))
 }
 
 // open checks a value that put wrote and returns a copy of it.
