@@ -3,6 +3,8 @@ package node_test
 import (
 	"os"
 	"path/filepath"
+	"runtime"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -57,4 +59,40 @@ func (n *network) rebuildsIndex(t *testing.T, answer exchange.Answer) {
 	if x.Size() >= 4096 {
 		t.Errorf("the index has %d rows, more than the ledger", x.Size())
 	}
+}
+
+// indexesLateDetail: a requester that stops between storing a detail and indexing it does so at the next start.
+func (n *network) indexesLateDetail(t *testing.T) {
+	t.Helper()
+	var once sync.Once
+	abandon := func(_ exchange.Dept, point string) {
+		if point == "requester-after-store" {
+			once.Do(runtime.Goexit)
+		}
+	}
+	n.OnCrashPoint.Store(&abandon)
+	defer n.OnCrashPoint.Store(nil)
+	requester, byCase := n.Clients[demo.Zhujian], exchange.LedgerQuery{Case: "ZJ-LATE"}
+	_, _ = requester.Ask(soon(t), "late-detail-0001", question(demo.Wife(), byCase.Case, "")) // denied, if it returns at all
+	var atHolder []exchange.LedgerRow
+	wait.Until(t, "the holder has the access", func() bool {
+		atHolder, _, _ = node.SearchIndex(n.Nodes[demo.Minzheng]).Search(byCase)
+		return len(atHolder) > 0
+	})
+	later := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-LATER", "")).Receipt.Index
+	if _, err := requester.Evidence(soon(t), later); err != nil { // waits until the ledger has flushed it
+		t.Fatal(err)
+	}
+	isOpen := func() bool {
+		row, _ := node.SearchIndex(n.Nodes[demo.Zhujian]).Row(atHolder[0].Index)
+		return row.Open
+	}
+	if isOpen() {
+		t.Fatal("the detail is indexed already")
+	}
+	n.Stop(t, demo.Zhujian)
+	checkResumed := n.watchReplay(t, demo.Zhujian)
+	n.Start(t, demo.Zhujian)
+	wait.Until(t, "the detail is indexed", isOpen)
+	checkResumed()
 }

@@ -45,6 +45,7 @@ func TestLife(t *testing.T) {
 	n.newRules(t, answer)
 	n.disposes(t, answer)
 	n.rebuildsIndex(t, answer)
+	n.indexesLateDetail(t)
 }
 
 type condition struct {

@@ -47,7 +47,7 @@ type progress struct {
 
 	mu          sync.Mutex // serializes saving and resuming, and protects what follows
 	loaded      []byte     // the stored state, until the subscribers have it
-	opened uint64 // the ledger's size at the start
+	opened      uint64     // the ledger's size at the start
 	resumed     bool
 	unreachable map[uint64]uint64
 	next        uint64 // of the stored progress
