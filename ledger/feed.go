@@ -48,8 +48,8 @@ func (l *Ledger) feedLoop(stored uint64) {
 }
 
 // Refeed asks Config.Resume again and tells Config.Verified the leaves that it names, as after a start. It returns
-// when new leaves are told at once again, or when ctx ends; then no more are told. While stored leaves are being told, it
-// does nothing and reports false.
+// when new leaves are told at once again, or when ctx ends; then no more are told. While stored leaves are being
+// told, it does nothing and reports false.
 func (l *Ledger) Refeed(ctx context.Context) bool {
 	l.feeding.Lock()
 	live := l.feed.live

@@ -231,7 +231,8 @@ func (x *Index) Guard() func() error {
 			return nil
 		}
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: "index.Search",
-			Msg: "failed to read the search index", Hint: "retry shortly; the node rebuilds a damaged index", Err: damage}
+			Msg: "failed to read the search index", Hint: "retry shortly; the node rebuilds a damaged index",
+			Err: damage}
 	}
 }
 

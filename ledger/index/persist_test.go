@@ -280,10 +280,12 @@ func TestDamageIsNoticed(t *testing.T) {
 		"truncated":      func(d *disk, _ []byte) { d.ok(os.Truncate(d.files.path(2), 100)) },
 		"missing":        func(d *disk, _ []byte) { d.ok(os.Remove(d.files.path(2))) },
 		"newest missing": func(d *disk, _ []byte) { d.ok(os.Remove(d.files.path(4))) },
-		"misplaced":      func(d *disk, _ []byte) { d.ok(os.WriteFile(d.files.path(2), d.content(d.files.path(0)), 0o600)) },
-		"older copy":     func(d *disk, old []byte) { d.ok(os.WriteFile(d.files.path(1), old, 0o600)) },
-		"manifest":       func(d *disk, _ []byte) { edit(d, d.files.manifestPath(), flip) },
-		"lost key":       func(d *disk, _ []byte) { d.newKeys() },
+		"misplaced": func(d *disk, _ []byte) {
+			d.ok(os.WriteFile(d.files.path(2), d.content(d.files.path(0)), 0o600))
+		},
+		"older copy": func(d *disk, old []byte) { d.ok(os.WriteFile(d.files.path(1), old, 0o600)) },
+		"manifest":   func(d *disk, _ []byte) { edit(d, d.files.manifestPath(), flip) },
+		"lost key":   func(d *disk, _ []byte) { d.newKeys() },
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDisk(t, 4)
@@ -294,14 +296,16 @@ func TestDamageIsNoticed(t *testing.T) {
 			d.restart()
 			check := d.Guard()
 			d.Count(exchange.LedgerQuery{})
-			if _, _, err := d.Search(exchange.LedgerQuery{}); !exchange.Is(err, exchange.Unavailable) || check() == nil ||
+			_, _, err := d.Search(exchange.LedgerQuery{})
+			if !exchange.Is(err, exchange.Unavailable) || check() == nil ||
 				!errors.Is(d.Commit(20, nil), ErrDamaged) {
 				t.Fatalf("search: %v; damage: %v", err, d.Damaged())
 			}
 			d.ok(d.Reset())
 			d.fill(20, secret)
 			d.restart()
-			if got := all(t, d.Index, exchange.LedgerQuery{Subject: secret(9).Subject}); !slices.Equal(got, []uint64{9}) {
+			got := all(t, d.Index, exchange.LedgerQuery{Subject: secret(9).Subject})
+			if !slices.Equal(got, []uint64{9}) {
 				t.Errorf("found %v after the rebuild", got)
 			}
 		})

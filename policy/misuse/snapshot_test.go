@@ -28,7 +28,8 @@ func randomEvents(n int) (events []misuse.Event) {
 			Actor: misuse.Actor{Dept: "zhujian", Name: name(12), Officer: r.IntN(20) == 0},
 			Item:  exchange.Item(name(3)), Case: exchange.Case(name(40)), Outcome: exchange.Outcome(1 + r.IntN(3)),
 			Watched: r.IntN(50) == 0, Withdrawn: r.IntN(10) == 0,
-			Basis: misuse.Basis{ID: name(9), Kind: misuse.BasisKind(r.IntN(4)), Witnesses: [2]string{name(4), name(14)}}})
+			Basis: misuse.Basis{ID: name(9), Kind: misuse.BasisKind(r.IntN(4)),
+				Witnesses: [2]string{name(4), name(14)}}})
 	}
 	return events
 }

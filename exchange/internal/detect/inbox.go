@@ -37,7 +37,7 @@ type inbox struct {
 	mu       sync.Mutex
 	arrivals []arrival
 	erased   map[uint64]time.Time // ledger time by index
-	through  uint64               // the entries before it have reached the search index, with the details that were stored
+	through  uint64               // earlier entries are in the search index, with the details that were stored
 }
 
 func (in *inbox) length() int {

@@ -54,7 +54,8 @@ func (d *Detector) readDay(start time.Time) (day accessDay, err error) {
 		return day, err
 	}
 	day.treeSize = last[0].Index + 1
-	for m := range x.Matches(exchange.LedgerQuery{Party: d.cfg.Self, Kind: ledger.KindAccess.String(), From: start, To: end}) {
+	own := exchange.LedgerQuery{Party: d.cfg.Self, Kind: ledger.KindAccess.String(), From: start, To: end}
+	for m := range x.Matches(own) {
 		if m.Committed() && m.Index() < day.treeSize {
 			day.accesses = append(day.accesses, m.Index())
 		}

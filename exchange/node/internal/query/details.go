@@ -43,7 +43,8 @@ func (l *Ledger) skipErased(entries []ledger.Entry) {
 func (l *Ledger) pending() []uint64 {
 	self := &ledger.Access{Requester: l.host.Config.Department}
 	for _, name := range l.unfinished.names(awaitDeletion) {
-		if held, err := l.broker.Holds(ledger.Entry{Author: name.author, ID: name.id, Access: self}); !held && err == nil {
+		held, err := l.broker.Holds(ledger.Entry{Author: name.author, ID: name.id, Access: self})
+		if !held && err == nil {
 			l.unfinished.done(awaitDeletion, name)
 		}
 	}

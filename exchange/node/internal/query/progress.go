@@ -146,7 +146,8 @@ func (l *Ledger) save() error {
 	seen := h.Subscribers.Delivered()
 	next := min(seen, h.Ledger.Stats().Flushed)
 	// The kept entries must have come again, and the index can only end with a row.
-	if missing := l.index.Missing(); !p.resumed || next < max(p.next, 1) || missing.Entries > 0 && missing.Last+1 >= next {
+	missing := l.index.Missing()
+	if !p.resumed || next < max(p.next, 1) || missing.Entries > 0 && missing.Last+1 >= next {
 		return nil
 	}
 	s, state := saved{Unreachable: p.unreachable}, bytes.Buffer{}
