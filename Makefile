@@ -30,7 +30,7 @@ export RAPID_SEED ?= 20261217
 
 # Long trials: benchmarks, fault injection, mutation, disaster drills and comparisons with other implementations.
 # `test` leaves them to `test-all`. Each word is a test's name without "Test".
-LONG = BenchExchange BenchLedger BenchSearch Faults \
+LONG = BenchGrowth BenchExchange BenchLedger BenchSearch Faults \
 	Chaos Salvage SlowEverywhere CrashAtEveryPoint CaseSurvivesCrashes \
 	NoQuorumReleasesNothing NodeMemoryNeverHoldsTheKeys \
 	Backup RestoreLostExchange RecoverLostMajority JoinUnderALeaderOfAnotherGeneration EmergencyByHand DemoTour \

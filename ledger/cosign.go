@@ -355,8 +355,9 @@ type Witnesses interface {
 // now and then, and asks who has not cosigned it: a node that was down or slow must
 // not wait for the next entry, neither for its answers nor for its vote.
 func (l *Ledger) PublishLoop(ctx context.Context, w Witnesses, leading func() bool) {
-	failing := false       // said once, not ten times a second
-	spreadAt := time.Now() // a duration is measured, not a time told
+	failing := false // said once, not ten times a second
+	spreadDue := time.NewTicker(spreadEvery)
+	defer spreadDue.Stop()
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	var witnessing atomic.Bool
@@ -374,10 +375,9 @@ func (l *Ledger) PublishLoop(ctx context.Context, w Witnesses, leading func() bo
 			continue
 		}
 		if size <= done && !clock {
-			if _, text, err := l.Checkpoint(); err == nil && time.Since(spreadAt) >= spreadEvery {
+			if _, text, err := l.Checkpoint(); err == nil && ticked(spreadDue) {
 				l.spread(ctx, w, text)
 				l.askLate(ctx, w, checkpoint.Checkpoint{Origin: l.cfg.Origin, Size: size, Root: root}, &wg)
-				spreadAt = time.Now()
 			}
 			continue
 		}

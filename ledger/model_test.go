@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
@@ -470,42 +469,6 @@ func (m *machine) crash(t rapid.TB, r *replica) {
 		t.Fatalf("state after the crash: %s", d)
 	}
 	m.compare(t)
-}
-
-// inMemory returns a state with what its disk holds.
-func inMemory(t rapid.TB, s *State) *State {
-	all := newState(s.engine, s.origin, s.root)
-	all.time, all.witnessed, all.size, all.rooms, all.authors, all.broken = s.time, s.witnessed, s.size, s.rooms, s.authors, s.failure()
-	for typ := range factNames {
-		s.eachFact(typ, all.facts.put)
-	}
-	read := func(table Table, take func(key, value []byte)) {
-		err := s.disk.Records(table, func(key, value []byte) error { take(key, value); return nil })
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	read(TableID, func(key, value []byte) {
-		author, id, _ := bytes.Cut(key, []byte{0})
-		p, err := decodePlaced(value)
-		if err != nil {
-			t.Fatal(err)
-		}
-		all.ids[authorID{exchange.Dept(author), ID(id)}] = p
-	})
-	read(TableErased, func(key, value []byte) {
-		author, id, _ := bytes.Cut(key, []byte{0})
-		all.erased[authorID{exchange.Dept(author), ID(id)}] = binary.BigEndian.Uint64(value)
-	})
-	read(TableBack, func(key, value []byte) {
-		holder, rest, _ := bytes.Cut(key, []byte{0})
-		epoch, tag, _ := bytes.Cut(rest, []byte{0})
-		all.back[tagKey{exchange.Dept(holder), string(epoch), Tag(tag)}] = binary.BigEndian.Uint64(value)
-	})
-	maps.Copy(all.ids, s.ids)
-	maps.Copy(all.back, s.back)
-	maps.Copy(all.erased, s.erased)
-	return all
 }
 
 func (m *machine) drawEntry(t *rapid.T, author exchange.Dept) Entry {

@@ -25,6 +25,16 @@ func (s signal) raise() {
 	}
 }
 
+// ticked reports whether t has ticked since the last call.
+func ticked(t *time.Ticker) bool {
+	select {
+	case <-t.C:
+		return true
+	default:
+		return false
+	}
+}
+
 // restAfter does a round of cosigning and returns how long the next one waits for its turn. A
 // round has every node sign, verify and write. Where nodes are so busy that it takes long, rounds
 // at any price would take up most of what is left for the entries that they are about.

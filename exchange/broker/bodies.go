@@ -36,8 +36,8 @@ func (b *Broker) Holds(access ledger.Entry) (bool, error) {
 }
 
 // Reopen hands the body of a verified entry to the search index, where this node holds
-// one: a holder does when it has answered, and both parties after a restart, when the ledger
-// is read from its beginning. One that does not open is left out: the ledger row stays,
+// one: a holder does when it has answered, and both parties when the index
+// is rebuilt. One that does not open is left out: the ledger row stays,
 // without its detail.
 func (b *Broker) Reopen(author exchange.Dept, entry ledger.ID) {
 	sealed, ok, err := b.party.SealedBody(author, entry)

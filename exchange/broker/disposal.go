@@ -197,7 +197,7 @@ func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 		if err != nil {
 			return err
 		}
-		if !kept { // each start tells of all certificates again
+		if !kept { // a start may tell of a certificate again
 			continue
 		}
 		_, e, err := b.party.Access(b.cfg.Self, id)

@@ -24,8 +24,8 @@ type erasure struct {
 // meanwhile: whatever hands out a detail asks the ledger first.
 const eraseEvery = 200 * time.Millisecond
 
-// Erase tells of a verified erasure; EraseLoop then deletes the detail. After a
-// restart it is told of all erasures again, and one that was carried out costs it a look.
+// Erase tells of a verified erasure; EraseLoop then deletes the detail. It is told again
+// after each restart until the detail is gone.
 func (b *Broker) Erase(holder exchange.Dept, entry ledger.ID) {
 	if done, err := b.isForgotten(holder, entry); done && err == nil {
 		return

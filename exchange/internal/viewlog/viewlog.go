@@ -58,7 +58,7 @@ const (
 	// other viewings need, so a system that looks for thousands of people would hold these up.
 	maxActs = 1000
 	// maxLooks is how many acts of one system or person a day has room for. Every department keeps each,
-	// and has it in memory for searches: a single stolen token could otherwise end all nodes.
+	// and indexes it for searches: a single stolen token could otherwise end all nodes.
 	maxLooks = 1 << 16
 	// appendView bounds how long somebody waits for the ledger before they see anything.
 	appendView = 5 * time.Second
@@ -175,11 +175,11 @@ func (r *Recorder) Sweep(ctx context.Context) error {
 			return records.ErrStop // those behind it are younger
 		}
 		id := ledger.ID(key)
+		if r.deleted != nil { // first, so that a crash cannot leave the record's words in the index
+			r.deleted(r.party.Self, id)
+		}
 		if err := r.viewings.Delete(id[:]); err != nil {
 			return err
-		}
-		if r.deleted != nil {
-			r.deleted(r.party.Self, id)
 		}
 		return ctx.Err()
 	})

@@ -27,6 +27,7 @@ type Ledger struct {
 	broker     *broker.Broker
 	index      *index.Index
 	membership *verify.Membership
+	ordered    chan struct{} // wakes ApproveMembership after an entry of the authority
 	indexed    atomic.Uint64 // the number of entries in the index, details included
 	progress   progress
 	unfinished unfinished
@@ -40,7 +41,7 @@ type Ledger struct {
 // starts.
 func Open(h *host.Host, c *cluster.Cluster, b *broker.Broker) (*Ledger, error) {
 	l := &Ledger{host: h, cluster: c, broker: b, declared: map[string][2]exchange.Dept{},
-		membership: verify.NewMembership(h.ID.Engine, len(h.ID.Anchors.Frames))}
+		membership: verify.NewMembership(h.ID.Engine, len(h.ID.Anchors.Frames)), ordered: make(chan struct{}, 1)}
 	if err := l.loadIndex(); err != nil {
 		return nil, fmt.Errorf("open the search index: %w", err)
 	}

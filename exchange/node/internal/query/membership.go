@@ -23,6 +23,12 @@ func (l *Ledger) followMembership(t ledger.Told) {
 		l.membership.Add(ledger.Recorded{Index: t.Index, Leaf: t.Leaf, Entry: t.Entry})
 		l.followed = t.Index + 1
 	}
+	if t.Entry.Author == exchange.Authority {
+		select {
+		case l.ordered <- struct{}{}:
+		default:
+		}
+	}
 }
 
 // inMembership reports whether the membership history depends on an entry that it has taken.
@@ -38,6 +44,12 @@ func (l *Ledger) ApproveMembership(ctx context.Context) {
 	warned := uint64(0)
 	for pause := approveEvery; ctx.Err() == nil; host.Sleep(ctx, pause) {
 		index, waiting := l.membership.Unapproved()
+		if !waiting {
+			select {
+			case <-l.ordered:
+			case <-ctx.Done():
+			}
+		}
 		if lag, _ := l.IndexLag(); !waiting || lag > 0 || !l.cluster.Replica.IsLeader() {
 			pause = approveEvery
 			continue
