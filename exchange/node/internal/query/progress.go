@@ -47,7 +47,7 @@ type progress struct {
 
 	mu          sync.Mutex // serializes saving and resuming, and protects what follows
 	loaded      []byte     // the stored state, until the subscribers have it
-	opened uint64 // the ledger's size at the start
+	opened      uint64     // the ledger's size at the start
 	resumed     bool
 	unreachable map[uint64]uint64
 	next        uint64 // of the stored progress
@@ -146,7 +146,8 @@ func (l *Ledger) save() error {
 	seen := h.Subscribers.Delivered()
 	next := min(seen, h.Ledger.Stats().Flushed)
 	// The kept entries must have come again, and the index can only end with a row.
-	if missing := l.index.Missing(); !p.resumed || next < max(p.next, 1) || missing.Entries > 0 && missing.Last+1 >= next {
+	missing := l.index.Missing()
+	if !p.resumed || next < max(p.next, 1) || missing.Entries > 0 && missing.Last+1 >= next {
 		return nil
 	}
 	s, state := saved{Unreachable: p.unreachable}, bytes.Buffer{}
