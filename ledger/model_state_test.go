@@ -3,6 +3,7 @@ package ledger
 import (
 	"bytes"
 	"encoding/binary"
+	"maps"
 
 	"pgregory.net/rapid"
 

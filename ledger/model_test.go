@@ -3,7 +3,6 @@ package ledger
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
 	"testing"
 	"time"

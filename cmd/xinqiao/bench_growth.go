@@ -22,7 +22,7 @@ of it. A history repeats the entries and the sealed detail of one real exchange.
 verified and stored as usual, but 125 exchanges share a frame and there are no responses. The
 first start, with any migration or index build, is reported apart from the restart.
 
-Disk use comes from up to 400 real exchanges, two a second, before and after the nodes' clocks
+Disk use comes from up to 2,000 real exchanges, one at a time, before and after the nodes' clocks
 move past the expiry periods. These nodes always run this program, whatever --program says.
 
 heap_bytes_per_exchange is the slope of the live heap between the two histories, at the holder or

@@ -24,8 +24,8 @@ type Engine struct {
 
 	actors   cache[Actor, profile]
 	actorIDs uint64
-	cases    cache[topic, window] // subjects by actor and case
-	subjects cache[topic, window] // cases by actor and subject
+	cases    topics               // subjects by actor and case
+	subjects topics               // cases by actor and subject
 	rare     cache[topic, window] // denials, emergencies, watched subjects and witness pairs
 	pairs    cache[uint64, pairHistory]
 	items    cache[topic, answers] // by item, for one actor or for all
@@ -66,7 +66,7 @@ func (p *profile) windows() []*window {
 func New(t Thresholds, days calendar.Calendar) *Engine {
 	g := &Engine{limits: t.WithDefaults(), days: days}
 	g.actors.limit, g.offices.limit = maxActors, maxActors
-	g.cases.limit, g.subjects.limit, g.rare.limit = maxTopics, maxTopics, maxTopics
+	g.cases.windows.limit, g.subjects.windows.limit, g.rare.limit = maxTopics, maxTopics, maxTopics
 	g.pairs.limit, g.items.limit = maxTopics, maxTopics
 	return g
 }
@@ -152,7 +152,14 @@ func (g *Engine) Forget(rows map[uint64]bool) {
 		}
 		p.lookups = slices.DeleteFunc(p.lookups, func(l lookup) bool { return rows[l.Row] })
 	}
-	for _, c := range []*cache[topic, window]{&g.cases, &g.subjects, &g.rare} {
+	for _, t := range []*topics{&g.cases, &g.subjects} {
+		t.eachSingle(func(s *single) {
+			if rows[s.Row] {
+				*s = single{}
+			}
+		})
+	}
+	for _, c := range []*cache[topic, window]{&g.cases.windows, &g.subjects.windows, &g.rare} {
 		for key, w := range c.all() {
 			if w.forget(rows); len(w.marks) == 0 {
 				c.remove(key)

@@ -105,8 +105,10 @@ func (s *step) newBasis() {
 		if w.marks[len(w.marks)-1].Time-w.marks[0].Time < retryPeriod.Milliseconds() {
 			r.Threshold++ // the first retry is a reflex
 		}
+		inCase := 0
+		s.cases.update(s.topic(CaseSubjects, hash(s.Case)), func(w *window) { inCase = len(w.marks) })
 		// Obtaining a consent is the proper answer to a denial, and a case in progress may have lacked one basis.
-		if inCase := s.cases.use(s.topic(CaseSubjects, hash(s.Case))); consent || len(inCase.marks) > len(w.marks)+1 {
+		if consent || inCase > len(w.marks)+1 {
 			r.Threshold *= 3
 		}
 		s.afterDenials(w, r)

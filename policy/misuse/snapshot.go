@@ -113,13 +113,26 @@ func (c *codec) engine(g *Engine) {
 	}
 	numbers(c, &g.actorIDs)
 	entries(c, &g.actors, c.actor, c.profile)
-	for _, windows := range []*cache[topic, window]{&g.cases, &g.subjects, &g.rare} {
+	for _, windows := range []*cache[topic, window]{&g.cases.windows, &g.subjects.windows, &g.rare} {
 		entries(c, windows, c.topic, c.window)
 	}
+	c.singles(&g.cases)
+	c.singles(&g.subjects)
 	entries(c, &g.pairs, func(key *uint64) { numbers(c, key) },
 		func(p *pairHistory) { numbers(c, &p.days); numbers(c, &p.lastDay) })
 	entries(c, &g.items, c.topic, func(a *answers) { numbers(c, &a.all, &a.empty) })
 	entries(c, &g.offices, func(dept *exchange.Dept) { text(c, dept) }, c.office)
+}
+
+func (c *codec) singles(t *topics) {
+	var used []single
+	t.eachSingle(func(s *single) { used = append(used, *s) })
+	list(c, &used, func(s *single) {
+		numbers(c, &s.id)
+		if c.mark(&s.mark); c.reading && !c.bad {
+			t.put(*s)
+		}
+	})
 }
 
 func (c *codec) actor(a *Actor) {

@@ -59,15 +59,18 @@ func (s *step) bulkReads() {
 }
 
 func (s *step) caseSubjects() {
-	s.count(s.cases.use(s.topic(CaseSubjects, hash(s.Case))), s.Subject,
-		Reason{Rule: CaseSubjects, Threshold: s.limits.SubjectsPerCase, Window: caseWindow})
+	s.cases.update(s.topic(CaseSubjects, hash(s.Case)), func(w *window) {
+		s.count(w, s.Subject, Reason{Rule: CaseSubjects, Threshold: s.limits.SubjectsPerCase, Window: caseWindow})
+	})
 }
 
 // repeatSubject leaves out organisations: an employer or a developer is party to many cases.
 func (s *step) repeatSubject() {
 	if !s.Organisation {
-		s.count(s.subjects.use(s.topic(RepeatSubject, s.Subject)), hash(s.Case),
-			Reason{Rule: RepeatSubject, Threshold: s.limits.CasesPerSubject, Window: subjectWindow})
+		s.subjects.update(s.topic(RepeatSubject, s.Subject), func(w *window) {
+			s.count(w, hash(s.Case),
+				Reason{Rule: RepeatSubject, Threshold: s.limits.CasesPerSubject, Window: subjectWindow})
+		})
 	}
 }
 

@@ -20,8 +20,8 @@ const (
 	expiryWait = 11 * time.Second
 )
 
-// sampleSize returns the number of real exchanges that take about as long as the histories do, at two a second.
-func sampleSize(exchanges int) int { return min(max(exchanges/625, 2), 400) }
+// sampleSize returns the number of real exchanges. Pages are allocated 4 KiB at a time, so small samples are coarse.
+func sampleSize(exchanges int) int { return min(max(exchanges/20, 2), 2000) }
 
 // measureDisk makes real exchanges and returns the bytes that each adds.
 func measureDisk(ctx context.Context, dir string, sample int, progress func(string, ...any)) (d Disk, err error) {
@@ -31,12 +31,7 @@ func measureDisk(ctx context.Context, dir string, sample int, progress func(stri
 	}
 	defer func() { err = errors.Join(err, n.Close()) }()
 	exchanges := func(from, to int) func() error {
-		return func() (err error) {
-			for i := from; i < to && err == nil; i++ {
-				err = n.exchange(ctx, i)
-			}
-			return err
-		}
+		return func() error { return n.exchanges(ctx, from, to) }
 	}
 	progress("disk: making %d real exchanges", sample)
 	base, err := n.usageAfter(ctx, exchanges(0, warmUp))

@@ -20,7 +20,8 @@
 //
 // # Disk
 //
-// Disk use comes from a sample of real exchanges through nodes in this process, slow enough that entries do not share
-// frames. The nodes' clocks then move past every expiry period. No disposal is certified. The count includes the
+// Disk use comes from a sample of real exchanges through nodes in this process. They follow each other, so that only
+// acknowledgements share frames, and they repeat the demo's 200 or so subjects. No shard is sealed.
+// The nodes' clocks then move past every expiry period. No disposal is certified. The count includes the
 // pages in use of each bbolt file, and every other file of the data directory except the Raft log.
 package growth

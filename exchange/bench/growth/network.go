@@ -44,7 +44,7 @@ func newNetwork(dir, program string, exchanges int, shift time.Duration) (*netwo
 		return nil, err
 	}
 	var subjects []exchange.Subject
-	for i := range exchanges {
+	for i := range min(exchanges, len(people.Records(holder))) {
 		form, _ := people.Housing(i)
 		subjects = append(subjects, form.Subject)
 	}
@@ -107,35 +107,53 @@ func (n *network) stopNodes(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// exchange makes the i-th real exchange, and waits until every role has its acknowledgement. The next exchange
-// therefore shares no frame with it.
-func (n *network) exchange(ctx context.Context, i int) error {
+// exchanges makes real exchanges one after the other, so that only their acknowledgements share frames. It returns
+// when every role has the last of those.
+func (n *network) exchanges(ctx context.Context, from, to int) (err error) {
+	var index uint64
+	for i := from; i < to; i++ {
+		if index, err = n.exchange(ctx, i); err != nil {
+			return err
+		}
+	}
+	return n.awaitAck(ctx, index)
+}
+
+// exchange makes the i-th real exchange, and returns the index of its access.
+func (n *network) exchange(ctx context.Context, i int) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	form, question := n.people.Housing(i)
 	form.NotAfter = form.NotAfter.Add(n.shift)
 	consent, err := n.Client(requester).Register(ctx, client.NewKey(), form)
 	if err != nil {
-		return fmt.Errorf("register a consent: %w", err)
+		return 0, fmt.Errorf("register a consent: %w", err)
 	}
 	question.Authority = consent.ID
 	answer, err := n.Client(requester).Ask(ctx, client.NewKey(), question)
 	if err != nil {
-		return fmt.Errorf("request a record: %w", err)
+		return 0, fmt.Errorf("request a record: %w", err)
 	}
 	if answer.Outcome != exchange.Allowed {
-		return fmt.Errorf("request a record: outcome %s: %v", answer.Outcome, answer.Reasons)
+		return 0, fmt.Errorf("request a record: outcome %s: %v", answer.Outcome, answer.Reasons)
 	}
+	return answer.Receipt.Index, nil
+}
+
+// awaitAck waits until every role has an acknowledgement that follows the access at an index.
+func (n *network) awaitAck(ctx context.Context, access uint64) error {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
 	// A system sees only its own department's rows, so the other roles are compared by ledger size.
 	newestAck := exchange.LedgerQuery{Kind: ledger.KindAck.String(), Page: exchange.Page{Limit: 1}}
 	var size float64
-	err = poll(ctx, 40*time.Millisecond, func() (bool, error) {
+	err := poll(ctx, 40*time.Millisecond, func() (bool, error) {
 		rows, _, err := n.Client(requester).Search(ctx, newestAck)
 		if err != nil || len(rows) == 0 {
 			return false, err
 		}
 		size = float64(rows[0].Index + 1)
-		return rows[0].Index > answer.Receipt.Index, nil
+		return rows[0].Index > access, nil
 	})
 	if err != nil {
 		return fmt.Errorf("wait for the acknowledgement: %w", err)

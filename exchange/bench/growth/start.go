@@ -25,7 +25,7 @@ func measureHistory(ctx context.Context, dir string, exchanges int, o Options) (
 	progress := func(format string, args ...any) {
 		o.Progress("history of %d: %s", exchanges, fmt.Sprintf(format, args...))
 	}
-	if err := n.run(ctx, func() error { return n.exchange(ctx, 0) }); err != nil {
+	if err := n.run(ctx, func() error { return n.exchanges(ctx, 0, 1) }); err != nil {
 		return h, err
 	}
 	h.Exchanges = exchanges
