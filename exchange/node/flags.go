@@ -38,6 +38,7 @@ func (f *flagging) open(n *Node) (extension, error) {
 }
 
 func detectorConfig(n *Node) (detect.Config, error) {
+	shipped := calendar.Shipped()
 	h := n.host
 	key, err := h.ID.Keys.LocalTag("flags", []byte("subject tags"))
 	if err != nil {
@@ -51,9 +52,9 @@ func detectorConfig(n *Node) (detect.Config, error) {
 		Calendar: func(ctx context.Context) (calendar.Calendar, error) {
 			base, err := n.broker.Baseline(ctx)
 			if err != nil || base == nil {
-				return calendar.Shipped(), err
+				return shipped, err
 			}
-			return calendar.Shipped().With(base.Calendar...)
+			return shipped.With(base.Calendar...)
 		},
 		KeptUntil: func(ctx context.Context, changed time.Time) (time.Time, error) {
 			law, err := n.broker.Law(ctx)
