@@ -28,3 +28,16 @@ func SetupCity(dir, engine string, now time.Time, people *Population, nodes, wit
 	}
 	return setup(dir, engine, f)
 }
+
+// bystanderRules returns the rule files of a department that holds no data.
+func bystanderRules(dept exchange.Dept) map[string][]byte {
+	return map[string][]byte{"restrictions.yaml": fmt.Appendf(nil, `restrictions: %[1]s-own-01
+dept: %[1]s
+limit:
+  - {id: no-photo, never: [photo]}
+examples:
+  - allow: {item: civil/marriage-record, views: {marital_status: value}}
+  - deny: {item: civil/marriage-record, views: {photo: value}}
+    because: requester
+`, dept)}
+}

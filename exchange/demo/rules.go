@@ -55,7 +55,10 @@ func Rules() ([]policy.Rule, error) {
 // filesOf returns a department's shipped rule files by name.
 func filesOf(dept exchange.Dept) (map[string][]byte, error) {
 	names, err := ruleFiles.ReadDir("rules/" + string(dept))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a department without data has no rules
+	if errors.Is(err, fs.ErrNotExist) {
+		return bystanderRules(dept), nil
+	}
+	if err != nil {
 		return nil, err
 	}
 	files := map[string][]byte{}

@@ -2,17 +2,18 @@
 package loopback
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 )
 
 // Ports are loopback addresses on which nobody listens yet. An address that is merely
-// free now may be another network's by then, so each holds a block of ports by
-// listening on its first one.
+// free now may be another network's by then, so each holds blocks of ports by
+// listening on their first ones.
 type Ports struct {
-	Addrs []string // host:port
-	claim net.Listener
+	Addrs  []string // host:port
+	claims []net.Listener
 }
 
 // The blocks lie below the ports that systems give to outgoing connections, or one
@@ -23,16 +24,17 @@ const (
 	blockSize  = 32
 )
 
-// Claim returns n addresses, at most 31, that are free and that nobody else who
+// Claim returns n addresses that are free and that nobody else who
 // asks here is given before Close, or before this process has ended.
 func Claim(n int) (*Ports, error) {
+	p := &Ports{}
 	for _, block := range rand.Perm((endOfPorts - lowestPort) / blockSize) {
 		first := lowestPort + block*blockSize
 		claim, err := net.Listen("tcp", address(first))
 		if err != nil {
 			continue // another's, or somebody's port
 		}
-		p := &Ports{claim: claim}
+		p.claims = append(p.claims, claim)
 		for port := first + 1; port < first+blockSize && len(p.Addrs) < n; port++ {
 			if l, err := net.Listen("tcp", address(port)); err == nil && l.Close() == nil {
 				p.Addrs = append(p.Addrs, address(port))
@@ -41,14 +43,17 @@ func Claim(n int) (*Ports, error) {
 		if len(p.Addrs) == n {
 			return p, nil
 		}
-		if err := p.Close(); err != nil {
-			return nil, err
-		}
 	}
-	return nil, fmt.Errorf("no %d free ports together between %d and %d on this computer", n, lowestPort, endOfPorts)
+	return nil, errors.Join(fmt.Errorf("no %d free ports between %d and %d on this computer", n, lowestPort, endOfPorts),
+		p.Close())
 }
 
 // Close lets others have the addresses.
-func (p *Ports) Close() error { return p.claim.Close() }
+func (p *Ports) Close() (err error) {
+	for _, claim := range p.claims {
+		err = errors.Join(err, claim.Close())
+	}
+	return err
+}
 
 func address(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }

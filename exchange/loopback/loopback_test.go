@@ -13,7 +13,7 @@ func TestPortsAreClaimed(t *testing.T) {
 	var wg sync.WaitGroup
 	for network := range 24 {
 		wg.Go(func() {
-			p, err := Claim(18)
+			p, err := Claim(54)
 			if err != nil {
 				t.Error(err)
 				return
@@ -30,7 +30,7 @@ func TestPortsAreClaimed(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if len(owners) != 24*18 {
+	if len(owners) != 24*54 {
 		t.Errorf("%d ports", len(owners))
 	}
 }
