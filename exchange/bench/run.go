@@ -170,12 +170,18 @@ const upWithin = 10 * time.Second
 func up(ctx context.Context, c *demo.Cluster) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(len(c.Sites))*upWithin)
 	defer cancel()
-	for _, dept := range all(c) {
-		if err := c.Start(dept); err != nil {
+	// In groups, because the handshakes of many nodes at once would time out on one machine.
+	for group := range slices.Chunk(all(c), len(demo.Departments())) {
+		for _, dept := range group {
+			if err := c.Start(dept); err != nil {
+				return err
+			}
+		}
+		if err := c.WaitReady(ctx, group...); err != nil {
 			return err
 		}
 	}
-	return c.WaitReady(ctx, all(c)...)
+	return nil
 }
 
 func all(c *demo.Cluster) (depts []exchange.Dept) {

@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"xinqiao/exchange"
@@ -63,25 +64,15 @@ func (h *Host) SignedMembers(ctx context.Context) (list []ledger.Signed, err err
 // DiscoverMembers asks all known members for the signed memberships, admits those that the local ledger lacks,
 // and learns the addresses of those that have moved.
 func (h *Host) DiscoverMembers(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
-	defer cancel()
-	known := h.Members()
-	answers := make(chan []ledger.Signed, len(known))
-	for dept := range known {
-		go func() {
-			var list []ledger.Signed
-			if dept != h.Config.Department {
-				var err error
-				if list, err = h.Peers.Members(ctx, dept); err != nil {
-					h.Log.Debug("failed to fetch the member list", "dept", string(dept), "err", err)
-				}
+	asked := h.Contacts()
+	all := h.fetchMembers(ctx, asked)
+	if len(all.Members) == 0 { // the voters may have moved or left, so try one of the others
+		for dept := range h.Members() {
+			if dept != h.Config.Department && !slices.Contains(asked, dept) {
+				all = h.fetchMembers(ctx, []exchange.Dept{dept})
+				break // the order of a map varies, so every member gets a turn
 			}
-			answers <- list
-		}()
-	}
-	var all governance.Membership
-	for range known {
-		all.Merge(h.ID.Anchors.VerifyMembers(h.ID.Engine, <-answers, h.Clock()))
+		}
 	}
 	h.addresses.learn(all)
 	// What this node's own ledger knows counts, unless a vote has come since.
@@ -118,3 +109,23 @@ func (h *Host) DiscoveredVoters() (list []replica.Peer) {
 
 // ForgetDiscovered drops the result of DiscoverMembers.
 func (h *Host) ForgetDiscovered() { h.met.Store(nil) }
+
+// fetchMembers returns the verified memberships that the departments' nodes report.
+func (h *Host) fetchMembers(ctx context.Context, from []exchange.Dept) (all governance.Membership) {
+	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
+	defer cancel()
+	answers := make(chan []ledger.Signed, len(from))
+	for _, dept := range from {
+		go func() {
+			list, err := h.Peers.Members(ctx, dept)
+			if err != nil {
+				h.Log.Debug("failed to fetch the member list", "dept", string(dept), "err", err)
+			}
+			answers <- list
+		}()
+	}
+	for range from {
+		all.Merge(h.ID.Anchors.VerifyMembers(h.ID.Engine, <-answers, h.Clock()))
+	}
+	return all
+}

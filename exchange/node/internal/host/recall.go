@@ -27,10 +27,7 @@ func (h *Host) Recall(ctx context.Context) (forgotten bool, err error) {
 	var mu sync.Mutex
 	var found [][]byte
 	var wg sync.WaitGroup
-	for dept := range h.Members() {
-		if dept == h.Config.Department {
-			continue
-		}
+	for _, dept := range h.Contacts() {
 		wg.Go(func() {
 			notes, err := h.Peers.Notes(ctx, dept)
 			if err != nil {

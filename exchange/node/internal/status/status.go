@@ -35,7 +35,7 @@ type Monitor struct {
 // New returns a monitor. self returns what this node tells its peers, and problems why it is not ready.
 func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems func() []string) *Monitor {
 	m := &Monitor{host: h, replica: r, self: self, problems: problems}
-	members := m.members()
+	members := m.watched()
 	survey(context.Background(), members, func(_ context.Context, dept exchange.Dept) (peer.Status, error) {
 		if dept != h.Config.Department {
 			return peer.Status{}, errors.New("not surveyed yet")
@@ -48,7 +48,7 @@ func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems fun
 
 // Report surveys the members now. It returns within surveyTimeout.
 func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
-	members := m.survey(ctx)
+	members := m.survey(ctx, m.members())
 	self, raft, problems := m.self(), m.replica.Stats(), m.problems()
 	s := admin.ClusterStatus{Department: self.Dept, Origin: self.Origin, Ready: len(problems) == 0, Problems: problems,
 		Leader: raft.Leader, Term: raft.Term, Entries: self.Size, Cosigned: self.Cosigned,
@@ -77,7 +77,7 @@ func (m *Monitor) LastBackup() time.Time {
 // Run surveys the members periodically until ctx ends, so that a scrape neither waits for peers nor causes traffic.
 func (m *Monitor) Run(ctx context.Context) {
 	refresh := func(ctx context.Context) error {
-		m.latest.Store(new(m.survey(ctx)))
+		m.latest.Store(new(m.survey(ctx, m.watched())))
 		return nil
 	}
 	_ = refresh(ctx) // it never fails
@@ -87,8 +87,7 @@ func (m *Monitor) Run(ctx context.Context) {
 // Latest returns the result of Run's last survey. Before the first, only this node counts as reachable.
 func (m *Monitor) Latest() []admin.MemberStatus { return *m.latest.Load() }
 
-func (m *Monitor) survey(ctx context.Context) []admin.MemberStatus {
-	members := m.members()
+func (m *Monitor) survey(ctx context.Context, members []admin.MemberStatus) []admin.MemberStatus {
 	survey(ctx, members, func(ctx context.Context, dept exchange.Dept) (peer.Status, error) {
 		if dept == m.host.Config.Department {
 			return m.self(), nil
@@ -96,6 +95,14 @@ func (m *Monitor) survey(ctx context.Context) []admin.MemberStatus {
 		return m.host.Peers.Status(ctx, dept)
 	})
 	return members
+}
+
+// watched returns the members of the background survey: this node and its contacts.
+func (m *Monitor) watched() []admin.MemberStatus {
+	watched := append(m.host.Contacts(), m.host.Config.Department)
+	return slices.DeleteFunc(m.members(), func(s admin.MemberStatus) bool {
+		return !slices.Contains(watched, s.Department)
+	})
 }
 
 // members returns what the ledger and the Raft configuration say about each member.
