@@ -110,13 +110,15 @@ test-all: check
 	@$(MAKE) --no-print-directory -j2 race long
 
 # Long trials take several times as long under the detector, so only those of the replicated core run under it.
-# Left out: the commands, whose programs are built without the detector, the browser tests, and single-threaded rules.
+# Left out: the commands, whose programs are built without the detector, the browser tests, single-threaded rules, and
+# the sweep of malformed requests.
 # The two packages of cluster tests run one after the other: together they starve two cores.
 CORE    = ./ledger ./ledger/replica ./ledger/chaos
 OUTSIDE = go list ./... | grep -Ev '^xinqiao/ledger(/replica|/chaos)?$$'
 race:
 	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
-	@$(GOTEST) $(RACE) -skip $(LONG_TESTS) $(TESTFLAGS) ./exchange/node ./exchange/broker \
+	@$(GOTEST) $(RACE) -skip $(LONG_TESTS)'|^TestNetwork$$/every_operation_attacked' $(TESTFLAGS) \
+		./exchange/node ./exchange/broker \
 		$$($(OUTSIDE) | grep -Ev '^xinqiao/(cmd|exchange/console/internal/e2e|exchange/internal/scenario|policy/misuse)')
 	@$(GOTEST) $(RACE) $(TESTFLAGS) ./exchange/internal/scenario $(CORE)
 
