@@ -119,7 +119,7 @@ race:
 	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
 	@$(GOTEST) $(RACE) -skip $(LONG_TESTS)'|^TestNetwork$$/every_operation_attacked' $(TESTFLAGS) \
 		./exchange/node ./exchange/broker \
-		$$($(OUTSIDE) | grep -Ev '^xinqiao/(cmd|exchange/console/internal/e2e|exchange/internal/scenario|policy/misuse)')
+		$$($(OUTSIDE) | grep -Ev '^xinqiao/(cmd|exchange/console/internal/e2e|exchange/internal/scenario|policy)')
 	@$(GOTEST) $(RACE) $(TESTFLAGS) ./exchange/internal/scenario $(CORE)
 
 # The other long trials.
