@@ -80,8 +80,9 @@ func Name(dept string) string { return dept + nameSuffix }
 // Root is a root certificate that was found fit to issue departments'
 // certificates. It is safe for concurrent use.
 type Root struct {
-	cert *tx509.Certificate
-	key  gm.PublicKey
+	cert     *tx509.Certificate
+	key      gm.PublicKey
+	accepted *chainSet
 }
 
 // ParseRoot reads a root certificate (DER): version 3, self-signed with SM2, a
@@ -98,7 +99,7 @@ func ParseRoot(der []byte) (*Root, error) {
 	if !bothAccept(key, c.RawTBSCertificate, c.Signature) {
 		return nil, fmt.Errorf("root: %w: it is not signed by its own key", ErrProfile)
 	}
-	return &Root{cert: c, key: key}, nil
+	return &Root{cert: c, key: key, accepted: &chainSet{}}, nil
 }
 
 // DER returns the root certificate.

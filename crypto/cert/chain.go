@@ -117,9 +117,13 @@ func (r *Root) verify(c chain, at time.Time) error {
 				v.NotBefore.UTC().Format(time.RFC3339), v.NotAfter.UTC().Format(time.RFC3339))
 		}
 	}
+	if r.accepted.has(c.id.Chain) {
+		return nil
+	}
 	if err := r.second(c, at); err != nil {
 		return fmt.Errorf("%w: %w", ErrForeign, err)
 	}
+	r.accepted.add(c.id.Chain)
 	return nil
 }
 
