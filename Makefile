@@ -109,18 +109,23 @@ test-all: check
 	@$(MAKE) --no-print-directory chaos bitflip decisions SECONDS=60 FLIPS=150 SEED=20261217
 	@$(MAKE) --no-print-directory -j2 race long
 
-# Long trials take several times as long under the detector, so only those of the replicated core run under it.
-# Left out: the commands, whose programs are built without the detector, the browser tests, single-threaded rules, and
-# the sweep of malformed requests.
-# The two packages of cluster tests run one after the other: together they starve two cores.
-CORE    = ./ledger ./ledger/replica ./ledger/chaos
-OUTSIDE = go list ./... | grep -Ev '^xinqiao/ledger(/replica|/chaos)?$$'
+# A cluster test needs three times the CPU under the detector, most of it to start nodes. So of exchange/node only
+# RACE_NODE and RACE_NETWORK run under it, and of the long trials only those of the replicated core. Also left out:
+# packages that start no goroutine, the commands, whose programs are built without the detector, and the browser tests.
+RACE_NODE    = Life VoteMoves ByzantineFork ErasedStaysErased ReviewCases SystemsComeAndGo BackupEnds
+RACE_NETWORK = one_key,_one_entry withdrawal_races_with_reads corrections licences notices \
+	catalogue_and_rules_while_they_are_used
+RACE_TESTS   = "^Test($$(echo $(RACE_NODE) | tr ' ' '|'))$$|^TestNetwork$$/^($$(echo $(RACE_NETWORK) | tr ' ' '|'))$$"
+
+CORE       = ./ledger ./ledger/replica ./ledger/chaos
+OUTSIDE    = go list ./... | grep -Ev '^xinqiao/ledger(/replica|/chaos)?$$'
+CONCURRENT = grep -rlE --include='*.go' '^[[:space:]]*go [a-z]|\.Go\(' ./crypto ./exchange ./ledger ./policy | \
+	sed 's,/[^/]*$$,,' | sort -u | grep -Ev '/(gm|ledger|replica|chaos|node|scenario|e2e)$$'
 race:
 	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
-	@$(GOTEST) $(RACE) -skip $(LONG_TESTS)'|^TestNetwork$$/every_operation_attacked' $(TESTFLAGS) \
-		./exchange/node ./exchange/broker \
-		$$($(OUTSIDE) | grep -Ev '^xinqiao/(cmd|exchange/console/internal/e2e|exchange/internal/scenario|policy)')
-	@$(GOTEST) $(RACE) $(TESTFLAGS) ./exchange/internal/scenario $(CORE)
+	@$(GOTEST) $(RACE) -p 2 -skip $(LONG_TESTS) $(TESTFLAGS) $$($(CONCURRENT))
+	@$(GOTEST) $(RACE) -p 2 $(TESTFLAGS) ./exchange/internal/scenario $(CORE)
+	@$(GOTEST) $(RACE) -run $(RACE_TESTS) $(TESTFLAGS) ./exchange/node
 
 # The other long trials.
 long:
