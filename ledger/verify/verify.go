@@ -457,16 +457,9 @@ func (v *verifier) checkInclusion(index uint64, leaf []byte) error {
 	if p.Index != index || p.Size != v.head.Size {
 		return fail(ReasonInclusion, name, "a path of index %d in a tree of %d: want %d in %d", p.Index, p.Size, index, v.head.Size)
 	}
-	if p.Path == nil {
-		return fail(ReasonInclusion, name, "it has no path")
-	}
-	path := make([]gm.Digest, len(p.Path))
-	for i, s := range p.Path {
-		b, err := hex.DecodeString(s)
-		if err != nil || len(b) != gm.HashSize {
-			return fail(ReasonInclusion, name, "hash %d of the path is malformed", i)
-		}
-		path[i] = gm.Digest(b)
+	path, err := hashesIn(p.Path)
+	if err != nil {
+		return fail(ReasonInclusion, name, "path: %w", err)
 	}
 	for _, e := range v.engines {
 		if err := merkle.VerifyInclusion(e, merkle.LeafHash(e, leaf), index, p.Size, path, v.head.Root); err != nil {

@@ -279,6 +279,9 @@ func attacks() map[string]struct {
 		"path hash malformed":  {func(t *testing.T, a *attack) { a.editProof(t, target, func(p *proof) { p.Path[0] = "zz" }) }, ReasonInclusion},
 		"path not JSON":        {func(_ *testing.T, a *attack) { a.files[proofFile(target)] = []byte("{") }, ReasonInclusion},
 		"path with a stranger": {func(_ *testing.T, a *attack) { a.files[proofFile(target)] = []byte(`{"index":4,"note":1}`) }, ReasonInclusion},
+		"path hash in upper case": {func(t *testing.T, a *attack) {
+			a.editProof(t, target, func(p *proof) { p.Path[0] = strings.ToUpper(p.Path[0]) })
+		}, ReasonInclusion},
 		"frame signature": {func(t *testing.T, a *attack) {
 			a.editFrame(t, target, func(r *ledger.FrameRecord, _ *ledger.FrameBody) { r.Sig[3] ^= 1 })
 		}, ReasonFrame},
