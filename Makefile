@@ -118,18 +118,20 @@ RACE_NETWORK = one_key,_one_entry withdrawal_races_with_reads corrections licenc
 RACE_TESTS   = "^Test($$(echo $(RACE_NODE) | tr ' ' '|'))$$|^TestNetwork$$/^($$(echo $(RACE_NETWORK) | tr ' ' '|'))$$"
 
 CORE       = ./ledger ./ledger/replica ./ledger/chaos
-OUTSIDE    = go list ./... | grep -Ev '^xinqiao/ledger(/replica|/chaos)?$$'
+# Turns a list of files into their packages, without those of the core.
+OUTSIDE    = sed 's,/[^/]*$$,,' | sort -u | grep -Ev '^./ledger(/replica|/chaos)?$$'
 CONCURRENT = grep -rlE --include='*.go' '^[[:space:]]*go [a-z]|\.Go\(' ./crypto ./exchange ./ledger ./policy | \
-	sed 's,/[^/]*$$,,' | sort -u | grep -Ev '/(gm|ledger|replica|chaos|node|scenario|e2e)$$'
+	$(OUTSIDE) | grep -Ev '/(gm|node|scenario|e2e)$$'
 race:
 	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
 	@$(GOTEST) $(RACE) -p 2 -skip $(LONG_TESTS) $(TESTFLAGS) $$($(CONCURRENT))
 	@$(GOTEST) $(RACE) -p 2 $(TESTFLAGS) ./exchange/internal/scenario $(CORE)
 	@$(GOTEST) $(RACE) -run $(RACE_TESTS) $(TESTFLAGS) ./exchange/node
 
-# The other long trials.
+# The other long trials, in the packages that have any.
 long:
-	@GOGC=400 $(GOTEST) -p 1 -run $(LONG_TESTS) $(TESTFLAGS) ./cmd/xinqiao ./exchange/node $$($(OUTSIDE))
+	@GOGC=400 $(GOTEST) -p 1 -run $(LONG_TESTS) $(TESTFLAGS) \
+		$$(grep -rlE --include='*_test.go' "^func Test($$(echo $(LONG) | tr ' ' '|'))\(" . | $(OUTSIDE))
 
 # Checks that download tools or depend on a vulnerability database.
 check: vet check-js
