@@ -39,6 +39,7 @@ type Anchors struct {
 	Authority                                  cert.Identity
 	Members                                    map[exchange.Dept]ledger.Member
 	Certs                                      map[exchange.Dept]ledger.Certs
+	Size                                       uint64 // number of entries in Frames
 }
 
 // ReadGenesis reads and checks a genesis file.
@@ -106,6 +107,7 @@ func (a *Anchors) readMembers() error {
 		if body.Origin != a.Origin || body.Dept != exchange.Authority {
 			return errors.New("genesis: a frame belongs to another ledger or is not signed by the authority")
 		}
+		a.Size += uint64(len(entries))
 		for _, e := range entries {
 			if e.Fact == nil {
 				continue

@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
@@ -73,6 +74,16 @@ func TestVoteMoves(t *testing.T) {
 			return len(applied) == len(entries) && says(dept, `xinqiao_raft_peers{suffrage="voter"} 3`) &&
 				says(dept, "xinqiao_raft_unsigned_voters 0") && says(dept, "xinqiao_raft_unpromoted_voters 0")
 		})
+	}
+	// A node without a leader is sent only the members that its ledger lacks, each with its certificates.
+	genesis := uint64(len(a.first.Entries))
+	for size, want := range map[uint64]int{0: len(n.All()), genesis: 2, genesis + 1<<20: 0} {
+		m, err := node.MembersSince(t.Context(), n.Nodes[demo.Shuiwu], demo.Minzheng, size)
+		delete(m.Certs, exchange.Authority)
+		if err != nil || len(m.Members) != want || len(m.Certs) != want || want > 0 && !m.Members[demo.Weijian].Voter {
+			t.Errorf("members since entry %d: got %v with %d certificates, %v; want %d", size, m.Members, len(m.Certs),
+				err, want)
+		}
 	}
 	n.Stop(t, demo.Gongan)
 	n.Ready(t)

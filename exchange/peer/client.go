@@ -44,6 +44,10 @@ type Client struct {
 // maxConns bounds the connections to one node.
 const maxConns = 128
 
+// idleTimeout is shorter than the server's 90 seconds, and longer than a witness needs to compare tree heads with 60
+// members in turn.
+const idleTimeout = 80 * time.Second
+
 // NewClient returns a Client.
 func NewClient(cfg ClientConfig) *Client {
 	c := &Client{cfg: cfg}
@@ -52,7 +56,7 @@ func NewClient(cfg ClientConfig) *Client {
 		DisableCompression:     true,
 		MaxIdleConnsPerHost:    maxConns, // a handshake costs as much as a whole exchange
 		MaxConnsPerHost:        maxConns,
-		IdleConnTimeout:        time.Minute, // before the other side's
+		IdleConnTimeout:        idleTimeout,
 		MaxResponseHeaderBytes: 8 << 10,
 	}
 	return c
@@ -227,8 +231,18 @@ func (c *Client) Notes(ctx context.Context, dept exchange.Dept) ([][]byte, error
 // Members asks dept's node for the authority's entries about the members. The caller
 // verifies them: the node may leave some out, or give old ones.
 func (c *Client) Members(ctx context.Context, dept exchange.Dept) ([]ledger.Signed, error) {
+	return c.members(ctx, dept, nil)
+}
+
+// MembersSince is like Members, but leaves out the members that have not changed after the ledger's first size
+// entries. Version 0.1.0 ignores the size.
+func (c *Client) MembersSince(ctx context.Context, dept exchange.Dept, size uint64) ([]ledger.Signed, error) {
+	return c.members(ctx, dept, canon.MustMarshal(size))
+}
+
+func (c *Client) members(ctx context.Context, dept exchange.Dept, request []byte) ([]ledger.Signed, error) {
 	const op = "peer.Members"
-	b, err := c.call(ctx, op, dept, pathMembers, nil)
+	b, err := c.call(ctx, op, dept, pathMembers, request)
 	if err != nil {
 		return nil, err
 	}

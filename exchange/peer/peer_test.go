@@ -81,6 +81,9 @@ func serve(t *testing.T, b *backend, change func(*ServerConfig)) *harness {
 		Members: func(context.Context) ([]ledger.Signed, error) {
 			return []ledger.Signed{{Record: []byte("r"), Pos: 1, Entry: []byte("e")}}, nil
 		},
+		MembersSince: func(_ context.Context, size uint64) ([]ledger.Signed, error) {
+			return []ledger.Signed{{Pos: uint32(size)}}, nil
+		},
 		Notes:  func(d exchange.Dept) [][]byte { return [][]byte{[]byte("newest"), []byte("of " + string(d))} },
 		Status: func() Status { return Status{Dept: "minzheng", Size: 7, Leader: "zhujian"} },
 		PeerOf: func(net.Conn) (exchange.Dept, bool) { return "zhujian", true }}
@@ -198,6 +201,10 @@ func TestCallsArriveAsTheyWereMade(t *testing.T) {
 	list, err := h.client.Members(t.Context(), "minzheng")
 	if err != nil || len(list) != 1 || string(list[0].Entry) != "e" {
 		t.Errorf("members: %+v, %v", list, err)
+	}
+	list, err = h.client.MembersSince(t.Context(), "minzheng", 41)
+	if err != nil || len(list) != 1 || list[0].Pos != 41 {
+		t.Errorf("members since 41: %+v, %v", list, err)
 	}
 	s, err := h.client.Status(t.Context(), "minzheng")
 	if err != nil || s.Size != 7 || s.Leader != "zhujian" {

@@ -176,13 +176,13 @@ func TestIdleConnectionsEnd(t *testing.T) {
 			if err := c.Forward(t.Context(), "minzheng", []byte("frame")); err != nil {
 				t.Fatal(err)
 			}
-			time.Sleep(50 * time.Second)
+			time.Sleep(75 * time.Second)
 			synctest.Wait()
 			if p.open.Load() != 1 || p.dials.Load() != 1 {
 				t.Fatalf("%d of %d connections are open between two calls", p.open.Load(), p.dials.Load())
 			}
 		}
-		time.Sleep(20 * time.Second)
+		time.Sleep(10 * time.Second)
 		synctest.Wait()
 		if p.open.Load() != 0 {
 			t.Error("the idle connection is still open")

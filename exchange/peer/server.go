@@ -98,7 +98,10 @@ type ServerConfig struct {
 	Notes func(dept exchange.Dept) [][]byte
 	// Members returns the authority's entries about the members in force.
 	Members func(ctx context.Context) ([]ledger.Signed, error)
-	Status  func() Status
+	// MembersSince is like Members, for the members that changed after the ledger's first size entries. If it is nil,
+	// Members responds in its place.
+	MembersSince func(ctx context.Context, size uint64) ([]ledger.Signed, error)
+	Status       func() Status
 	// PeerOf returns whose connection the listener has authenticated.
 	PeerOf func(net.Conn) (exchange.Dept, bool)
 	Clock  func() time.Time // for the rate of frames; time.Now when nil
@@ -299,7 +302,7 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 	case path == pathHeads && s.cfg.Witness != nil:
 		return canon.Marshal(known{Notes: s.cfg.Witness.Heads()})
 	case path == pathMembers && s.cfg.Members != nil:
-		list, err := s.cfg.Members(ctx)
+		list, err := s.members(ctx, body)
 		if err != nil {
 			return nil, err
 		}
@@ -395,4 +398,16 @@ func (s *Server) write(w http.ResponseWriter, status int, body []byte) {
 	if _, err := w.Write(body); err != nil {
 		s.cfg.Log.Debug("answer not delivered", "err", err) // the peer asks again
 	}
+}
+
+// members returns the member entries. The body is empty, or the size of the caller's ledger.
+func (s *Server) members(ctx context.Context, body []byte) ([]ledger.Signed, error) {
+	if len(body) == 0 || s.cfg.MembersSince == nil {
+		return s.cfg.Members(ctx)
+	}
+	var size uint64
+	if err := canon.Unmarshal(body, &size); err != nil {
+		return nil, malformed(err)
+	}
+	return s.cfg.MembersSince(ctx, size)
 }

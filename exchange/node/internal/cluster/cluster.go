@@ -73,7 +73,8 @@ func (c *Cluster) Open(ctx context.Context) error {
 func (c *Cluster) PeerConfig() peer.ServerConfig {
 	h := c.host
 	return peer.ServerConfig{Appender: c.Replica, Witness: witness{c}, Archive: h.Ledger, Notes: h.Ledger.Notes,
-		Round: c.round, Status: c.status, Members: h.SignedMembers, PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
+		Round: c.round, Status: c.status, Members: h.SignedMembers, MembersSince: h.SignedMembersSince,
+		PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
 }
 
 // Run publishes and compares checkpoints and follows the membership, until ctx ends.

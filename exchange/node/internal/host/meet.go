@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -17,21 +18,26 @@ const flushWithin = 2 * time.Second
 
 // SignedMembers returns the authority's entries about members in force, with their
 // proofs.
-func (h *Host) SignedMembers(ctx context.Context) (list []ledger.Signed, err error) {
+func (h *Host) SignedMembers(ctx context.Context) ([]ledger.Signed, error) {
+	return h.SignedMembersSince(ctx, 0)
+}
+
+// SignedMembersSince is like SignedMembers, but leaves out the members that have not changed after the ledger's first
+// size entries. When a leader fails, every node asks at once, and the full list of a city would overload the voters.
+func (h *Host) SignedMembersSince(ctx context.Context, size uint64) (list []ledger.Signed, err error) {
 	var versions []uint64
 	err = h.Ledger.Read(ctx, func(v *ledger.View) error {
 		versions = nil
-		add := func(f *ledger.Fact) {
-			if f != nil && f.Active && f.Author == exchange.Authority {
-				versions = append(versions, f.Version)
+		for _, f := range v.All(ledger.FactMember) {
+			if !f.Active {
+				continue
+			}
+			if member := signedVersions(f, v.Fact(ledger.FactCert, f.Key)); len(member) > 0 && slices.Max(member) > size {
+				versions = append(versions, member...)
 			}
 		}
-		add(v.Fact(ledger.FactCert, string(exchange.Authority)))
-		for _, f := range v.All(ledger.FactMember) {
-			if f.Active {
-				add(f)
-				add(v.Fact(ledger.FactCert, f.Key))
-			}
+		if len(versions) > 0 { // the authority may have signed them with a renewed certificate
+			versions = append(signedVersions(v.Fact(ledger.FactCert, string(exchange.Authority))), versions...)
 		}
 		return nil
 	})
@@ -61,15 +67,25 @@ func (h *Host) SignedMembers(ctx context.Context) (list []ledger.Signed, err err
 	return list, err
 }
 
-// DiscoverMembers asks all known members for the signed memberships, admits those that the local ledger lacks,
+// signedVersions returns the versions of those facts that are in force and that the authority wrote.
+func signedVersions(facts ...*ledger.Fact) (versions []uint64) {
+	for _, f := range facts {
+		if f != nil && f.Active && f.Author == exchange.Authority {
+			versions = append(versions, f.Version)
+		}
+	}
+	return versions
+}
+
+// DiscoverMembers asks this node's contacts for the signed memberships, admits those that the local ledger lacks,
 // and learns the addresses of those that have moved.
 func (h *Host) DiscoverMembers(ctx context.Context) {
 	asked := h.Contacts()
-	all := h.fetchMembers(ctx, asked)
-	if len(all.Members) == 0 { // the voters may have moved or left, so try one of the others
+	all, reached := h.fetchMembers(ctx, asked)
+	if !reached { // the voters may have moved or left, so try one of the others
 		for dept := range h.Members() {
 			if dept != h.Config.Department && !slices.Contains(asked, dept) {
-				all = h.fetchMembers(ctx, []exchange.Dept{dept})
+				all, _ = h.fetchMembers(ctx, []exchange.Dept{dept})
 				break // the order of a map varies, so every member gets a turn
 			}
 		}
@@ -110,22 +126,30 @@ func (h *Host) DiscoveredVoters() (list []replica.Peer) {
 // ForgetDiscovered drops the result of DiscoverMembers.
 func (h *Host) ForgetDiscovered() { h.met.Store(nil) }
 
-// fetchMembers returns the verified memberships that the departments' nodes report.
-func (h *Host) fetchMembers(ctx context.Context, from []exchange.Dept) (all governance.Membership) {
+// fetchMembers returns the verified memberships that the departments' nodes report as newer than this node's ledger or
+// genesis, and whether any node responded.
+func (h *Host) fetchMembers(ctx context.Context, from []exchange.Dept) (all governance.Membership, reached bool) {
 	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
-	answers := make(chan []ledger.Signed, len(from))
+	type response struct {
+		list []ledger.Signed
+		err  error
+	}
+	size := cmp.Or(h.Ledger.Size(), h.ID.Anchors.Size)
+	responses := make(chan response, len(from))
 	for _, dept := range from {
 		go func() {
-			list, err := h.Peers.Members(ctx, dept)
+			list, err := h.Peers.MembersSince(ctx, dept, size)
 			if err != nil {
 				h.Log.Debug("failed to fetch the member list", "dept", string(dept), "err", err)
 			}
-			answers <- list
+			responses <- response{list, err}
 		}()
 	}
 	for range from {
-		all.Merge(h.ID.Anchors.VerifyMembers(h.ID.Engine, <-answers, h.Clock()))
+		r := <-responses
+		reached = reached || r.err == nil
+		all.Merge(h.ID.Anchors.VerifyMembers(h.ID.Engine, r.list, h.Clock()))
 	}
-	return all
+	return all, reached
 }

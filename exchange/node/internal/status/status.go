@@ -48,7 +48,7 @@ func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems fun
 
 // Report surveys the members now. It returns within surveyTimeout.
 func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
-	members := m.survey(ctx, m.members())
+	members := m.survey(ctx, m.members(slices.Collect(maps.Keys(m.host.Members()))))
 	self, raft, problems := m.self(), m.replica.Stats(), m.problems()
 	s := admin.ClusterStatus{Department: self.Dept, Origin: self.Origin, Ready: len(problems) == 0, Problems: problems,
 		Leader: raft.Leader, Term: raft.Term, Entries: self.Size, Cosigned: self.Cosigned,
@@ -99,21 +99,21 @@ func (m *Monitor) survey(ctx context.Context, members []admin.MemberStatus) []ad
 
 // watched returns the members of the background survey: this node and its contacts.
 func (m *Monitor) watched() []admin.MemberStatus {
-	watched := append(m.host.Contacts(), m.host.Config.Department)
-	return slices.DeleteFunc(m.members(), func(s admin.MemberStatus) bool {
-		return !slices.Contains(watched, s.Department)
-	})
+	return m.members(append(m.host.Contacts(), m.host.Config.Department))
 }
 
-// members returns what the ledger and the Raft configuration say about each member.
-func (m *Monitor) members() []admin.MemberStatus {
+// members returns what the ledger and the Raft configuration say about those of depts that are members.
+func (m *Monitor) members(depts []exchange.Dept) []admin.MemberStatus {
 	votes := map[exchange.Dept]bool{}
 	for _, p := range m.replica.Peers() {
 		votes[p.Dept] = p.Voter
 	}
 	admitted := m.host.Members()
 	var list []admin.MemberStatus
-	for _, dept := range slices.Sorted(maps.Keys(admitted)) {
+	for _, dept := range slices.Sorted(slices.Values(depts)) {
+		if _, ok := admitted[dept]; !ok {
+			continue
+		}
 		list = append(list, admin.MemberStatus{Department: dept, Voter: votes[dept],
 			Raft: admitted[dept].Raft, Peer: admitted[dept].Peer, CertificateExpires: m.certificateExpiry(dept)})
 	}
