@@ -76,6 +76,15 @@ func TestAdmit(t *testing.T) {
 		}
 		return nil
 	})
+
+	witnesses := list + " -o json > standing.json; xinqiao member witnesses --standing standing.json --out order.xq" +
+		authority
+	sh.expect("!"+witnesses, "name the witnesses, or use --all")
+	sh.expect("!"+witnesses+" holder requester witness", "want at least 4")
+	sh.expect("!"+witnesses+" holder requester witness stranger", "stranger")
+	sh.expect(witnesses+" holder requester witness late", "3 of 4 witnesses")
+	sh.expect("xinqiao member submit --config xinqiao-trial/holder/node.yaml order.xq")
+	sh.expect(list, "Witnesses: holder, late, requester, witness")
 }
 
 func TestGenesisFromRequestsRefuses(t *testing.T) {

@@ -1,7 +1,10 @@
 package governance
 
 import (
+	"bytes"
 	"crypto/rand"
+	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -79,5 +82,39 @@ func TestVerifyMembers(t *testing.T) {
 	told := a.VerifyMembers(gm.Emmansun(), list, time.UnixMilli(1795426200000))
 	if len(told.Members) != 1 || !told.Members["renshe"].Voter || len(told.Certs) != 0 {
 		t.Errorf("taken: %+v", told)
+	}
+}
+
+// A city's genesis has more entries than one frame holds.
+func TestGenesisFramesFormAChain(t *testing.T) {
+	t.Parallel()
+	private, err := gm.GenerateKey(rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, f := testKey{private}, Founding{Origin: "city.gov.example/ledger"}
+	entries := make([][]byte, 2*ledger.MaxFrameEntries+1)
+	for i := range entries {
+		entries[i] = key.told(t, f.Origin, exchange.Authority, ledger.FeatureWitnesses.Enable()).Entry
+	}
+	frames, err := f.frames(gm.Emmansun(), key, entries)
+	if err != nil || len(frames) != 3 {
+		t.Fatalf("got %d frames, %v; want 3", len(frames), err)
+	}
+	var previous gm.Digest
+	var all [][]byte
+	for i, raw := range frames {
+		body, _, err := ledger.OpenFrame(gm.Emmansun(), raw, key.Public())
+		var frame ledger.Frame
+		if err := errors.Join(err, canon.Unmarshal(raw, &frame)); err != nil {
+			t.Fatal(err)
+		}
+		if body.Seq != uint64(i+1) || body.Prev != previous {
+			t.Errorf("frame %d has number %d and follows %x, want %x", i+1, body.Seq, body.Prev, previous)
+		}
+		previous, all = ledger.FrameHash(gm.Emmansun(), frame.Body, frame.Sig), append(all, frame.Entries...)
+	}
+	if !slices.EqualFunc(all, entries, bytes.Equal) {
+		t.Error("the frames do not hold the entries in order")
 	}
 }
