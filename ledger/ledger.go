@@ -60,7 +60,7 @@ type Config struct {
 // wrote what. It is safe for concurrent use.
 type Ledger struct {
 	cfg        Config
-	members    memberCache
+	members    contentCache[Member]
 	idents     *Identities
 	gates      []gate
 	queue      chan *appending

@@ -462,7 +462,7 @@ func (m *machine) crash(t rapid.TB, r *replica) {
 		t.Fatalf("%d leaves after the crash", r.Size())
 	}
 	opts := cmp.Options{cmp.AllowUnexported(State{}, rooms{}, room{}, daily{}, authorID{}, placed{}, tagKey{}), cmp.FilterPath(func(p cmp.Path) bool {
-		return p.Last().String() == ".engine" || p.Last().String() == ".cache"
+		return p.Last().String() == ".engine" || p.Last().String() == ".cache" || p.Last().String() == ".certs"
 	}, cmp.Ignore())}
 	if d := cmp.Diff(inMemory(t, m.replicas[0].state), inMemory(t, r.state), opts); d != "" {
 		t.Fatalf("state after the crash: %s", d)

@@ -25,6 +25,7 @@ type State struct {
 	size      uint64
 	facts     factTable // only put adds to them; of the personal ones, those that disk does not have yet
 	cache     factCache
+	certs     contentCache[Certs]
 	rooms     rooms
 	authors   map[exchange.Dept]authorState
 	ids       map[authorID]placed // all of them, or those that disk does not have yet
@@ -208,7 +209,7 @@ func (s *State) signCert(dept exchange.Dept) []byte {
 	if !fact.Active {
 		return nil
 	}
-	certs, err := DecodeCerts(fact.Content)
+	certs, err := s.certs.decode(fact, DecodeCerts)
 	if err != nil {
 		return nil
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"sync"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -171,26 +170,11 @@ func (l *Ledger) Await(ctx context.Context, author exchange.Dept, id ID) (index 
 	return index, leaf, entry, nil
 }
 
-// memberCache holds the decoded content of each department's newest member fact. Raft and the peer client ask for
-// members several times a second.
-type memberCache struct{ byKey sync.Map }
-
-type decodedMember struct {
-	version uint64
-	member  Member
-	err     error
-}
-
-func (c *memberCache) decode(f *Fact) (Member, error) {
-	cached, _ := c.byKey.Load(f.Key)
-	d, _ := cached.(decodedMember)
-	if d.version != f.Version {
-		d.version = f.Version
-		d.member, d.err = DecodeMember(f.Content)
-		c.byKey.Store(f.Key, d)
-	}
-	d.member.Administrators = slices.Clone(d.member.Administrators)
-	return d.member, d.err
+// member decodes a member fact. The caller holds mu.
+func (l *Ledger) member(f *Fact) (Member, error) {
+	m, err := l.members.decode(f, DecodeMember)
+	m.Administrators = slices.Clone(m.Administrators)
+	return m, err
 }
 
 // AppliedMembers returns the active members of the applied state, which may be
@@ -200,7 +184,7 @@ func (l *Ledger) AppliedMembers() map[exchange.Dept]Member {
 	defer l.mu.RUnlock()
 	found := map[exchange.Dept]Member{}
 	for key, fact := range l.state.facts[FactMember] {
-		if m, err := l.members.decode(fact); err == nil && fact.Active {
+		if m, err := l.member(fact); err == nil && fact.Active {
 			found[exchange.Dept(key)] = m
 		}
 	}
@@ -217,7 +201,7 @@ func (l *Ledger) AppliedMember(dept exchange.Dept) (m Member, serial uint64) {
 		return Member{}, 0
 	}
 	if fact.Active {
-		m, _ = l.members.decode(fact) // a malformed membership has no address
+		m, _ = l.member(fact) // a malformed membership has no address
 	}
 	return m, fact.Serial
 }

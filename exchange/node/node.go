@@ -171,7 +171,7 @@ func (n *Node) watch(ctx context.Context) {
 			if size, _, err := n.host.Ledger.Checkpoint(); err == nil {
 				n.query.Index().SetCosigned(size)
 			}
-			if err := n.host.Store.Stats().SealErr; (err == nil) != sealing {
+			if err := n.host.Store.SealErr(); (err == nil) != sealing {
 				if sealing = err == nil; !sealing {
 					n.host.Log.Warn("failed to write a shard; older entries stay in the database, which keeps growing",
 						"err", err)

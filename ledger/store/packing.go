@@ -10,7 +10,7 @@ import (
 // Keys that grow, in all or within each author or name, never return to a page, so its free half would stay empty.
 func fillOf(bucket string) float64 {
 	switch bucket {
-	case bucketLeaf, bucketTile, bucketOf(KindBody), bucketOf(kindBodyTail):
+	case bucketLeaf, bucketTile, bucketOf(KindBody), bucketOf(kindBodyTail), bucketOf(KindEvent):
 		return 1
 	case tableOf(ledger.TableID), tableOf(ledger.TableFact), bucketOf(KindAnswer), bucketOf(KindNotice),
 		bucketOf(KindOutbox), bucketOf(KindRetained), bucketOf(KindDue), bucketOf(KindViewing),

@@ -330,6 +330,13 @@ func (s *Store) Stats() Stats {
 	return st
 }
 
+// SealErr returns why the last attempt to write a shard failed, or nil. Unlike Stats, it makes no system call.
+func (s *Store) SealErr() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.sealErr
+}
+
 // do queues w and returns when it is on disk. Whoever gets the turn first
 // commits everything queued by then, so writers wait for at most the transaction
 // under way and their own, and there is no timer.

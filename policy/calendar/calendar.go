@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"sync"
 	"time"
 
 	"xinqiao/exchange"
@@ -43,7 +44,12 @@ type Calendar struct {
 }
 
 // Shipped returns the calendar of China, from 2025 on: each year is a file in cn.
-func Shipped() Calendar {
+func Shipped() Calendar { return parsedOnce() }
+
+// parsedOnce can share its result, because a Calendar is immutable.
+var parsedOnce = sync.OnceValue(parseShipped)
+
+func parseShipped() Calendar {
 	names, err := fs.Glob(shipped, "cn/*.json")
 	if err != nil {
 		panic(err) // the pattern is a constant

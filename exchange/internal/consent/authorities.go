@@ -284,13 +284,17 @@ func (m *Manager) keepRecord(id ledger.ID, record authority.Record) (registered,
 	if err != nil {
 		return registered{}, err
 	}
-	if err := m.authorities.Put([]byte(id.String()), rec); err != nil {
+	stored, err := m.authorities.Set([]byte(id.String()), rec)
+	if err != nil {
 		return registered{}, err
 	}
 	if record.Basis == policy.Consent {
-		if err := m.keepGiven(id, record); err != nil {
-			return registered{}, err
-		}
+		err = m.keepGiven(id, record, stored)
+	} else {
+		err = m.party.DB.Commit(stored)
+	}
+	if err != nil {
+		return registered{}, err
 	}
 	entry, err := m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set, Provider: record.Provider,
 		Grantee: m.party.Self, NotBefore: record.NotBefore, NotAfter: record.NotAfter, MaxReads: record.Use.MaxReads, Commitment: commitment})

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -27,8 +28,9 @@ func (m *Manager) givenKey(s exchange.Subject) ([]byte, error) {
 // maxGiven is how many consents of one person are found: more than anybody gives one department.
 const maxGiven = 1000
 
-// keepGiven makes a consent findable by its subject. Those that have ended make room.
-func (m *Manager) keepGiven(id ledger.ID, r authority.Record) error {
+// keepGiven makes a consent findable by its subject, in one transaction with the other changes. Those that have ended
+// make room.
+func (m *Manager) keepGiven(id ledger.ID, r authority.Record, with ...records.Change) error {
 	key, err := m.givenKey(r.Subject)
 	if err != nil {
 		return err
@@ -40,7 +42,7 @@ func (m *Manager) keepGiven(id ledger.ID, r authority.Record) error {
 	}
 	list = slices.DeleteFunc(list, func(g given) bool { return g.ID == id || g.NotAfter <= m.party.Clock().Unix() })
 	list = append(list, given{ID: id, NotAfter: r.NotAfter})
-	return m.bySubject.Put(key, list[max(0, len(list)-maxGiven):])
+	return m.bySubject.Put(key, list[max(0, len(list)-maxGiven):], with...)
 }
 
 // Search lists the consents of a person that this department has registered and that can still be

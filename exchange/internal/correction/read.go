@@ -39,9 +39,10 @@ func (s *Service) followCorrections(ctx context.Context, which func(*ledger.View
 	var facts []*ledger.Fact
 	var base *policy.Baseline
 	now := s.party.Clock()
-	err := s.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+	err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		facts, now = which(v), v.Now()
-		_, base, err = s.party.Vocabulary(v)
+		words, err := s.party.Reader.Words(v)
+		base = words.Baseline
 		return err
 	})
 	if err != nil {
