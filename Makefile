@@ -47,7 +47,7 @@ PACKAGES = ./exchange/node ./cmd/xinqiao ./exchange/console/internal/e2e ./excha
 	./ledger/replica ./...
 
 .PHONY: install dist test-install
-.PHONY: help build demo demo-tour test test-all race long compat vet check check-js fmt clean
+.PHONY: help build demo demo-tour test test-all trials race long compat vet check check-js fmt clean
 .PHONY: chaos byzantine bitflip evidence-vectors privacy drill decisions
 
 help:
@@ -104,8 +104,11 @@ vet:
 test: vet
 	@GOGC=400 $(GOTEST) -skip $(LONG_TESTS) $(TESTFLAGS) $(PACKAGES)
 
-# The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
 test-all: check
+	@$(MAKE) --no-print-directory trials
+
+# The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
+trials:
 	@$(MAKE) --no-print-directory chaos bitflip decisions SECONDS=60 FLIPS=150 SEED=20261217
 	@$(MAKE) --no-print-directory -j2 race long
 
