@@ -223,7 +223,7 @@ func (l *Ledger) appendLoop(r Replicator) {
 			batch := l.gather(first, &next)
 			began := time.Now() // a duration is measured, not a time told
 			l.carry(r, batch)
-			next.expect(len(batch)+len(l.queue), time.Since(began))
+			next.update(len(batch), len(l.queue), time.Since(began))
 		}
 	}
 }

@@ -48,3 +48,30 @@ func TestLoneWriterNeverWaits(t *testing.T) {
 		t.Errorf("%d entries in a frame", len(batch))
 	}
 }
+
+func TestOnlySustainedLoadWaitsLonger(t *testing.T) {
+	t.Parallel()
+	const round = 8 * time.Millisecond
+	var c crowd
+	for range 100 { // bursts, each followed by a quiet frame
+		if c.update(1, 9, round); c.patience > round/4 {
+			t.Fatalf("a burst waits %v", c.patience)
+		}
+		c.update(9, 0, round)
+	}
+	for range sustainedBacklog {
+		c.update(2, 1, round)
+	}
+	if c.patience != 2*round || c.entries <= 3 || c.entries > 10 {
+		t.Errorf("sustained load waits %v for %d entries", c.patience, c.entries)
+	}
+	if c.update(2, 1, time.Hour); c.patience != maxSustainedPatience {
+		t.Errorf("after a slow frame it waits %v", c.patience)
+	}
+	if c.update(largeFrame, 1, round); c.patience > round/4 {
+		t.Errorf("after a large frame it waits %v", c.patience)
+	}
+	if c.update(1, 0, round); c.entries != 1 {
+		t.Errorf("a lone writer waits for %d entries", c.entries)
+	}
+}
