@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"sync"
 	"time"
 
 	"xinqiao/exchange"
@@ -44,12 +43,7 @@ type Calendar struct {
 }
 
 // Shipped returns the calendar of China, from 2025 on: each year is a file in cn.
-func Shipped() Calendar { return parsedOnce() }
-
-// parsedOnce can share its result, because a Calendar is immutable.
-var parsedOnce = sync.OnceValue(parseShipped)
-
-func parseShipped() Calendar {
+func Shipped() Calendar {
 	names, err := fs.Glob(shipped, "cn/*.json")
 	if err != nil {
 		panic(err) // the pattern is a constant

@@ -48,6 +48,9 @@ func (s *Service) followCorrections(ctx context.Context, which func(*ledger.View
 	if err != nil {
 		return nil, party.LedgerError("broker.Corrections", err)
 	}
+	if len(facts) == 0 { // the scan for overdue corrections runs every second; it need not parse the calendar
+		return []authority.Correction{}, nil
+	}
 	if base == nil {
 		base = &policy.Baseline{}
 	}
