@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"os"
@@ -9,6 +10,9 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"testing"
+
+	"xinqiao/ledger/replica"
 )
 
 // tear leaves half a record behind the last one in the raft log of a node that is
@@ -26,7 +30,8 @@ func tear(dir string) error {
 		return err
 	}
 	defer f.Close()
-	var last []byte // record
+	// A record to tear if the segment is empty, as after a rotation, a deleted suffix or an installed snapshot.
+	last := append([]byte{entry, 0, 0, 0, 64, 0, 0, 0}, bytes.Repeat([]byte{0xff}, 64)...)
 	at := int64(fileHeader)
 	for h := make([]byte, header); ; {
 		if _, err := f.ReadAt(h, at); err != nil || h[0] == 0 || h[0] > commit {
@@ -44,11 +49,27 @@ func tear(dir string) error {
 		}
 		at += size
 	}
-	if last == nil {
-		return errors.New("the raft log has no record to tear")
-	}
 	_, err = f.WriteAt(last[:len(last)/2], at)
 	return errors.Join(err, f.Sync())
+}
+
+func TestTearAnEmptySegment(t *testing.T) {
+	home := t.TempDir()
+	dir := filepath.Join(home, "raft")
+	// Check creates the first segment.
+	if err := errors.Join(os.MkdirAll(filepath.Join(dir, "log"), 0o700), replica.Check(dir, 0), tear(home)); err != nil {
+		t.Fatal(err)
+	}
+	files, err := filepath.Glob(filepath.Join(dir, "log", "*.wal"))
+	if err != nil || len(files) != 1 {
+		t.Fatalf("segments: %v, %v", files, err)
+	}
+	if content, err := os.ReadFile(files[0]); err != nil || !bytes.Contains(content, []byte{0xff}) {
+		t.Errorf("the segment has no torn record: %v", err)
+	}
+	if err := replica.Check(dir, 0); err != nil {
+		t.Errorf("the torn log does not open: %v", err)
+	}
 }
 
 // failLog has every later fsync of this process's raft log fail, and nothing written
