@@ -38,9 +38,12 @@ func logError(path string, err error) error {
 
 // openLog opens or creates the log in dir. The caller holds the replica's lock.
 func openLog(dir string, logger hclog.Logger, f *fault) (*wal.WAL, error) {
+	return openLogWith(dir, unsealingSegments{newLogSegments(dir, f)}, logger, f)
+}
+
+func openLogWith(dir string, segments types.SegmentFiler, logger hclog.Logger, f *fault) (*wal.WAL, error) {
 	meta := &logMeta{fault: f}
-	log, err := wal.Open(dir, wal.WithLogger(logger), wal.WithMetaStore(meta),
-		wal.WithSegmentFiler(logSegments{segment.NewFiler(dir, walfs.New()), dir, f}))
+	log, err := wal.Open(dir, wal.WithLogger(logger), wal.WithMetaStore(meta), wal.WithSegmentFiler(segments))
 	if err != nil {
 		if !strings.Contains(err.Error(), dir) {
 			err = logError(dir, err)
@@ -112,6 +115,10 @@ type logSegments struct {
 	fault *fault
 }
 
+func newLogSegments(dir string, f *fault) logSegments {
+	return logSegments{segment.NewFiler(dir, walfs.New()), dir, f}
+}
+
 func (s logSegments) named(info types.SegmentInfo, err error) error {
 	if err == nil {
 		return nil
@@ -162,7 +169,7 @@ func Check(dir string, applied uint64) error {
 	if err != nil {
 		return err
 	}
-	log, err := openLog(logDir, quiet, f)
+	log, err := openLogWith(logDir, newLogSegments(logDir, f), quiet, f) // a sealed tail is readable; Open repairs it
 	if err != nil {
 		return err
 	}
