@@ -273,13 +273,17 @@ func (n *nemesis) failDisk(stop <-chan struct{}) {
 // acknowledged until then. The leader writes whatever anybody writes, so it is the one.
 func (n *nemesis) failLog(stop <-chan struct{}) {
 	d := n.leader()
-	if !n.strike(d, Fault{FailLog: true}) {
-		return
-	}
-	from, node := time.Now(), n.c.nodes[d]
+	node := n.c.nodes[d]
 	n.mu.Lock()
 	n.reason[d] = []int{exitDisk, exitPanic} // raft itself ends a follower that cannot read what it is to apply
 	n.mu.Unlock()
+	if !n.strike(d, Fault{FailLog: true}) {
+		// A busy node exits on the fault before it replies. A slow one must not get the fault later.
+		node.kill()
+		n.did("fail-log", "the leader %s did not reply, and exited with code %d", d, node.exitCode())
+		return
+	}
+	from := time.Now()
 	for deadline := from.Add(10 * time.Second); node.running() && time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		select {
 		case <-stop: // nobody may have written since
