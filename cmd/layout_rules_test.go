@@ -117,6 +117,10 @@ func allowedImports() map[string][]string {
 	maps.Copy(all, nodeImports())
 	maps.Copy(all, oversightImports())
 	maps.Copy(all, onceOnlyImports())
+	maps.Copy(all, inquiryImports())
+	maps.Copy(all, portalImports())
+	maps.Copy(all, feedbackImports())
+	maps.Copy(all, publicImports())
 	return all
 }
 
@@ -342,7 +346,7 @@ func nodeImports() map[string][]string {
 
 		// Assembly.
 		"exchange/node": {"crypto/cert", "crypto/channel", "crypto/envelope", "crypto/gm", "crypto/keyring",
-			"exchange/internal/vaultdir",
+			"exchange/internal/vaultdir", "exchange/internal/citizen",
 			"exchange", "exchange/admin", "exchange/api", "exchange/broker", "exchange/console",
 			"exchange/governance", "exchange/internal/approval", "exchange/internal/audit",
 			"exchange/internal/casework", "exchange/internal/definition", "exchange/internal/deposit",

@@ -36,6 +36,8 @@ const (
 	FeatureWitnesses Feature = "witnesses"
 	// FeatureStatusParts lets a department's licence status list have more than MaxCatalogueParts earlier parts.
 	FeatureStatusParts Feature = "status-parts"
+	// FeatureCitizens adds the citizen portal, complaints and the disclosure register, and deferrals in requests.
+	FeatureCitizens Feature = "citizens"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -65,6 +67,7 @@ func gates() []gate {
 		{feature: FeatureRounds},
 		{feature: FeatureWitnesses, facts: []FactType{FactWitnesses}},
 		{feature: FeatureStatusParts, changes: (*FactChange).extendsStatus},
+		{feature: FeatureCitizens},
 	}
 }
 

@@ -78,6 +78,8 @@ type Baseline struct {
 	Calendar []calendar.Year
 	// Materials lists the material types (材料类型) that catalogue items and matters refer to.
 	Materials []Term
+	// Portal is the zero value where there is no citizen portal.
+	Portal Portal
 }
 
 // Term is one entry of a code list with its names.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"xinqiao/exchange"
 	"xinqiao/ledger"
 )
 
@@ -23,4 +24,26 @@ func (s Standing) EnableFeatures(names ...string) ([]ledger.FactChange, error) {
 		}
 	}
 	return changes, nil
+}
+
+// checkBaselineFeatures refuses a baseline with keys that older nodes cannot parse while such nodes may be running.
+// They would deny every request.
+func (s Standing) checkBaselineFeatures(baseline []byte) error {
+	disabled := func(f ledger.Feature) bool { return !slices.Contains(s.Features, f) }
+	if !disabled(ledger.FeatureMatters) && !disabled(ledger.FeatureCitizens) {
+		return nil
+	}
+	var book RuleBook
+	s.Rules = &RuleStanding{Baseline: baseline}
+	if err := book.LoadBaseline(exchange.Authority, s); err != nil {
+		return err
+	}
+	const message = "baseline: %s needs the feature %s: upgrade all nodes, then run xinqiao feature enable"
+	switch {
+	case len(book.Baseline.Materials) > 0 && disabled(ledger.FeatureMatters):
+		return fmt.Errorf(message, "materials", ledger.FeatureMatters)
+	case book.Baseline.Portal.Centre != "" && disabled(ledger.FeatureCitizens):
+		return fmt.Errorf(message, "portal", ledger.FeatureCitizens)
+	}
+	return nil
 }

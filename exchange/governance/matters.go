@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/ledger"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
@@ -81,19 +79,4 @@ func DraftShareRequest(d matter.Definition, n matter.Need, holder exchange.Dept,
 		"scenario: %q\nbasis: %q\nfrom: %s\nto: %s\n", holder, requester, n.Item, strings.Join(views, ", "), purpose,
 		fmt.Sprintf("%s（%s）：%s", d.Title.ZH, d.Matter, n.Title.ZH), basis,
 		from.Format(time.RFC3339), from.AddDate(1, 0, 0).Format(time.RFC3339))
-}
-
-// checkMaterialTypes refuses a baseline with material types while older nodes may be running. They cannot parse it,
-// and would deny every request.
-func (s Standing) checkMaterialTypes(baseline []byte) error {
-	if slices.Contains(s.Features, ledger.FeatureMatters) {
-		return nil
-	}
-	var book RuleBook
-	s.Rules = &RuleStanding{Baseline: baseline}
-	if err := book.LoadBaseline(exchange.Authority, s); err != nil || len(book.Baseline.Materials) == 0 {
-		return err
-	}
-	return fmt.Errorf("baseline: materials needs the feature %s: upgrade all nodes, then run xinqiao feature enable",
-		ledger.FeatureMatters)
 }

@@ -11,13 +11,15 @@ import (
 	"xinqiao/ledger"
 )
 
-func TestMaterialTypesWaitForTheFeature(t *testing.T) {
+func TestBaselineKeysWaitForTheirFeatures(t *testing.T) {
 	with, err := os.ReadFile("../demo/rules/baseline.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	head, rest, _ := strings.Cut(string(with), "materials:")
 	without := head + rest[strings.Index(rest, "roles:"):]
+	head, rest, _ = strings.Cut(without, "portal:")
+	without = head + rest[strings.Index(rest, "forbid:"):]
 	s := Standing{Members: []StandingMember{{Department: "zhujian"}, {Department: "gongan"}, {Department: "renshe"},
 		{Department: "weijian"}}}
 	if _, err := s.NewBaseline([]byte(without)); err != nil {
@@ -27,6 +29,10 @@ func TestMaterialTypesWaitForTheFeature(t *testing.T) {
 		t.Errorf("before the feature: %v", err)
 	}
 	s.Features = []ledger.Feature{ledger.FeatureMatters}
+	if _, err := s.NewBaseline(with); err == nil || !strings.Contains(err.Error(), "portal needs the feature citizens") {
+		t.Errorf("before the second feature: %v", err)
+	}
+	s.Features = append(s.Features, ledger.FeatureCitizens)
 	if _, err := s.NewBaseline(with); err != nil {
 		t.Errorf("after it: %v", err)
 	}

@@ -179,7 +179,7 @@ func (m StandingMember) Certify(c ledger.Certs) ledger.FactChange {
 func (s Standing) NewBaseline(text []byte) (ledger.FactChange, error) {
 	content, err := baselineBundle(text, s.terms())
 	if err == nil {
-		err = s.checkMaterialTypes(content)
+		err = s.checkBaselineFeatures(content)
 	}
 	return ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set, Replaces: s.Baseline, Content: content}, err
 }

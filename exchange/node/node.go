@@ -42,6 +42,7 @@ type Node struct {
 	words      words
 	oversight  oversight
 	onceOnly   onceOnly
+	citizens   citizenServices
 	extensions extensions
 	people     *host.PersonLists
 	published  atomic.Bool // all components exist, and the initial facts are on the ledger
@@ -71,6 +72,7 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 		{"exchange", func() error { return n.openBroker(run) }},
 		{"oversight", func() error { return n.oversight.open(n) }},
 		{"services", func() error { return n.onceOnly.open(n) }},
+		{"citizens", func() error { return n.citizens.open(n) }},
 		{"records", func() error { return n.onceOnly.records.Migrate(ctx, n.host.Log) }},
 		{"web", func() error { return n.openWeb(run) }},
 		{"run", func() error { return n.run(run) }},

@@ -21,7 +21,7 @@ func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, erro
 		return policy.Baseline{}, err
 	}
 	o := root.object("baseline!", "profile!", "purposes!", "matters!", "roles!", "bases!", "forbid", "certifiers",
-		"calendar", "materials", "examples!")
+		"calendar", "materials", "portal", "examples!")
 	b := policy.Baseline{
 		ID:       o["baseline"].id(),
 		Purposes: terms(o["purposes"], func(c string) bool { return exchange.Purpose(c).Valid() }),
@@ -48,6 +48,7 @@ func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, erro
 		b.Forbid = append(b.Forbid, p)
 	}
 	b.Materials = terms(o["materials"], func(c string) bool { return exchange.Field(c).Valid() })
+	b.Portal = portal(o["portal"])
 	b.Certifiers = certifiers(o["certifiers"])
 	for _, e := range o["calendar"].list() {
 		b.Calendar = append(b.Calendar, year(e))

@@ -30,6 +30,7 @@ roles:
   - {code: reviewer, zh: 复核人, en: reviewer}
   - {code: supervisor, zh: 负责人, en: supervisor}
 bases: [consent, statutory_duty, emergency]
+portal: {centre: renshe, demo_login: true}
 forbid:
   - id: no-photo
     fields: [photo]

@@ -1,0 +1,65 @@
+package citizen
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
+)
+
+// Accesses lists who read a person's data, across all members.
+type Accesses interface {
+	List(ctx context.Context, who Login) (AccessList, error)
+	// Find returns one access of the person by its ID. Anybody else's is NotFound.
+	Find(ctx context.Context, who Login, id string) (Access, error)
+	// Download returns the list with its proof, as the zip file that xqverify checks.
+	Download(ctx context.Context, who Login) ([]byte, error)
+}
+
+// An AccessList covers the period from Since to Until. It never shows an access while its notice is deferred.
+type AccessList struct {
+	Since     time.Time       `json:"since"`
+	Until     time.Time       `json:"until"`
+	Accesses  []Access        `json:"accesses"`  // newest first
+	Inquiries []Inquiry       `json:"inquiries"` // newest first
+	Silent    []exchange.Dept `json:"silent"`    // members that gave no valid statement
+	Omitting  []exchange.Dept `json:"omitting"`  // members that left out an access
+}
+
+// Complete reports whether every member answered and none left out an access.
+func (l AccessList) Complete() bool { return len(l.Silent)+len(l.Omitting) == 0 }
+
+// An Access is one request about the person. The fields after Erased are empty if no party gave its detail.
+type Access struct {
+	ID        string           `json:"id"` // URL-safe
+	Index     uint64           `json:"index"`
+	Time      time.Time        `json:"time"`
+	Requester exchange.Dept    `json:"requester"`
+	Holder    exchange.Dept    `json:"holder"`
+	Outcome   exchange.Outcome `json:"outcome"`
+	Erased    bool             `json:"erased"`
+
+	Item        exchange.Item    `json:"item,omitempty"`
+	ItemTitle   lang.Text        `json:"-"`
+	Fields      []Field          `json:"fields,omitempty"`
+	Purpose     exchange.Purpose `json:"purpose,omitempty"`
+	PurposeName lang.Text        `json:"-"`
+	Matter      exchange.Matter  `json:"matter,omitempty"`
+	MatterName  lang.Text        `json:"-"`
+	Case        exchange.Case    `json:"case,omitempty"`
+	Basis       string           `json:"basis,omitempty"` // a policy.BasisKind
+}
+
+// A Field is one field of an access, with how much of it was requested.
+type Field struct {
+	Name  exchange.Field `json:"name"`
+	Title lang.Text      `json:"-"`
+	Mode  exchange.Mode  `json:"mode"`
+}
+
+// An Inquiry is one login with which the person's records were looked up.
+type Inquiry struct {
+	Time   time.Time `json:"time"`
+	Method Method    `json:"method"`
+}

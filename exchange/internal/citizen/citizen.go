@@ -1,0 +1,92 @@
+// Package citizen declares what the citizen portal shows and does, and how members exchange it. It has no logic.
+package citizen
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/policy"
+)
+
+// A Method is a way to log in.
+type Method string
+
+// The methods.
+const (
+	ByOIDC    Method = "oidc"    // an ID token of an issuer in the baseline
+	ByKey     Method = "key"     // a signature with the person's own certified SM2 key
+	AtCounter Method = "counter" // the signatures of two officers of the service centre
+	InDemo    Method = "demo"    // no proof; for synthetic people only
+)
+
+// A Challenge begins one login. It can be used once.
+type Challenge struct {
+	Token   string    // URL-safe; names the challenge in Credentials
+	Nonce   string    // for the OpenID Connect request
+	Expires time.Time // of the challenge and of the login that it begins
+}
+
+// Credentials answer a challenge. Only the fields of the method are read.
+type Credentials struct {
+	Challenge string // the token
+	Method    Method
+
+	IDToken   string             // ByOIDC
+	Chain     [][]byte           // ByKey: DER certificates, the person's first and the root last
+	Signature []byte             // ByKey: DER
+	Subject   exchange.Subject   // AtCounter and InDemo
+	Officers  []OfficerSignature // AtCounter
+}
+
+// An OfficerSignature confirms that an officer has checked the person's identity document.
+type OfficerSignature struct {
+	Operator  exchange.Operator
+	Signature []byte // DER
+}
+
+// A Login is a person's verified identity. The zero Login is refused everywhere.
+type Login struct {
+	Subject exchange.Subject
+	Method  Method
+	Expires time.Time
+	Proof   []byte // a secret: every member verifies it, and answers about Subject until Expires
+}
+
+// Logins turns credentials into logins, at the service centre. A refusal is an exchange.Error of kind Unauthenticated.
+type Logins interface {
+	// Settings returns the baseline's portal section. It fails unless that names this department as the centre.
+	Settings(ctx context.Context) (policy.Portal, error)
+	Challenge(ctx context.Context) (Challenge, error)
+	// ToSign returns the bytes to sign for ByKey, with a zero subject, or for AtCounter.
+	ToSign(token string, subject exchange.Subject) ([]byte, error)
+	Login(ctx context.Context, c Credentials) (Login, error)
+}
+
+// A Handler answers one operation about the person whose login this node has verified.
+type Handler func(ctx context.Context, who Login, request []byte) ([]byte, error)
+
+// A MemberHandler answers one operation that a member requests in its own name.
+type MemberHandler func(ctx context.Context, from exchange.Dept, request []byte) ([]byte, error)
+
+// A Reply is one member's response, or the reason that there is none.
+type Reply struct {
+	Department exchange.Dept
+	Body       []byte
+	Err        error
+}
+
+// A Network carries signed and sealed operations between members, this one included. An exchange.Error of a handler
+// reaches the caller. Handlers are registered before the node serves.
+type Network interface {
+	// Handle registers an operation that only the service centre may call, and only with a valid login. The node has
+	// caught up with the ledger and recorded the inquiry before h runs.
+	Handle(op string, h Handler)
+	Call(ctx context.Context, dept exchange.Dept, who Login, op string, request []byte) ([]byte, error)
+	// CallAll calls every member in parallel, and returns their replies ordered by department.
+	CallAll(ctx context.Context, who Login, op string, request []byte) ([]Reply, error)
+
+	// HandleMember registers an operation without a login. h decides which members may call it.
+	HandleMember(op string, h MemberHandler)
+	Send(ctx context.Context, dept exchange.Dept, op string, request []byte) ([]byte, error)
+}
