@@ -51,7 +51,9 @@ func house() houseRules {
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao",
 				"exchange/source"}, // the others in tests only
 			"github.com/standard-webhooks": {"exchange/client", "exchange/internal/event/webhook"},
-			"net/http": {"crypto/httpsig", "exchange/api", "exchange/bench", "exchange/client", "exchange/console",
+			"github.com/coreos/go-oidc":    {"exchange/internal/inquiry"},
+			"net/http": {"exchange/internal/inquiry",
+				"crypto/httpsig", "exchange/api", "exchange/bench", "exchange/client", "exchange/console",
 				"exchange/demo", "exchange/node", "exchange/peer", "exchange/source", "cmd/xinqiao", "exchange/admin",
 				"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/nodetest",
 				"cmd/xinqiao/internal/trial", "exchange/internal/event/webhook", "exchange/bench/growth"},
@@ -346,7 +348,7 @@ func nodeImports() map[string][]string {
 
 		// Assembly.
 		"exchange/node": {"crypto/cert", "crypto/channel", "crypto/envelope", "crypto/gm", "crypto/keyring",
-			"exchange/internal/vaultdir", "exchange/internal/citizen",
+			"exchange/internal/vaultdir", "exchange/internal/citizen", "exchange/internal/inquiry",
 			"exchange", "exchange/admin", "exchange/api", "exchange/broker", "exchange/console",
 			"exchange/governance", "exchange/internal/approval", "exchange/internal/audit",
 			"exchange/internal/casework", "exchange/internal/definition", "exchange/internal/deposit",

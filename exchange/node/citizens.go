@@ -1,14 +1,19 @@
 package node
 
-import "xinqiao/exchange/internal/citizen"
+import (
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/inquiry"
+)
 
 // citizenServices holds the components behind the citizen portal and the public site.
 type citizenServices struct {
-	network  citizen.Network
-	logins   citizen.Logins
-	accesses citizen.Accesses
+	inquiries *inquiry.Service
+	network   citizen.Network
+	logins    citizen.Logins
+	accesses  citizen.Accesses
 }
 
 func (s *citizenServices) open(n *Node) error {
+	s.openInquiries(n)
 	return n.extensions.open(n)
 }

@@ -24,7 +24,7 @@ func (n *Node) openChannels(ctx context.Context) error {
 	config := n.cluster.PeerConfig()
 	config.Asked, config.Corrector, config.Files = lateAsked{n}, lateAsked{n}, lateAsked{n}
 	config.Details, config.Emergencies, config.Joint = lateAsked{n}, lateAsked{n}, lateAsked{n}
-	config.Watches = lateAsked{n}
+	config.Watches, config.Citizen = lateAsked{n}, lateAsked{n}.Citizen
 	server := peer.NewServer(config)
 	n.host.OnClose("peer server", server.Shutdown)
 	n.wg.Go(func() {
@@ -86,6 +86,13 @@ func (a lateAsked) Watch(ctx context.Context, from exchange.Dept, message []byte
 		return nil, starting("node.Watch")
 	}
 	return a.n.onceOnly.events.watches.Serve(ctx, from, message)
+}
+
+func (a lateAsked) Citizen(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error) {
+	if !a.n.published.Load() {
+		return nil, starting("node.Citizen")
+	}
+	return a.n.citizens.inquiries.Serve(ctx, from, message)
 }
 
 func starting(op string) error {

@@ -193,6 +193,11 @@ func (c *Client) Joint(ctx context.Context, dept exchange.Dept, message []byte) 
 	return err
 }
 
+// Citizen sends a request of the citizen portal or the public site. The route needs ledger.FeatureCitizens.
+func (c *Client) Citizen(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error) {
+	return c.call(ctx, "peer.Citizen", dept, pathCitizen, message)
+}
+
 // Watch sends a message about a standing request. The route needs ledger.FeatureWatches.
 func (c *Client) Watch(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Watch", dept, pathWatch, message)

@@ -91,6 +91,8 @@ type ServerConfig struct {
 	Emergencies Emergencies
 	Joint       Joint
 	Watches     Watches
+	// Citizen answers a request of the citizen portal or the public site.
+	Citizen func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
 	// Round blocks until this node has a checkpoint of at least size leaves.
 	Round func(ctx context.Context, size uint64) error
 	// Notes returns the checkpoints that dept should know of: the newest one, and the
@@ -281,6 +283,8 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 		return nil, s.cfg.Joint.Receive(ctx, from, body)
 	case path == pathEmergency && s.cfg.Emergencies != nil:
 		return s.cfg.Emergencies.Emergency(ctx, from, body)
+	case path == pathCitizen && s.cfg.Citizen != nil:
+		return s.cfg.Citizen(ctx, from, body)
 	case path == pathWatch && s.cfg.Watches != nil:
 		return s.cfg.Watches.Watch(ctx, from, body)
 	case path == pathFrame && s.cfg.Appender != nil:

@@ -29,6 +29,7 @@ const (
 	pathEmergency  = "/peer/v1/emergency"
 	pathJoint      = "/peer/v1/joint"
 	pathWatch      = "/peer/v1/watch"
+	pathCitizen    = "/peer/v1/citizen"
 	pathRound      = "/peer/v1/round"
 )
 
@@ -55,7 +56,7 @@ type limits struct {
 // limitsOf returns a route's limits; ok is false for anything else.
 func limitsOf(path string) (l limits, ok bool) {
 	switch path {
-	case pathAsk, pathWatch:
+	case pathAsk, pathWatch, pathCitizen:
 		return limits{maxAsk, maxReply, 30 * time.Second}, true
 	case pathFrame:
 		return limits{maxFrame, maxSmall, 5 * time.Second}, true

@@ -1,0 +1,93 @@
+// Package inquiry lets the service centre ask every member about a person who has logged in. Each member verifies the
+// person's proof itself and records the inquiry, so the centre cannot look up anyone at will.
+package inquiry
+
+import (
+	"context"
+	"crypto/rand"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/policy"
+)
+
+const (
+	// loginLife is how long a challenge, and the login that answers it, is valid.
+	loginLife = 30 * time.Minute
+	// counterQuota bounds the people whom one officer may look up in a day.
+	counterQuota = 100
+	// maxRunning bounds the inquiries that a member answers at once, so that they leave CPU time for exchanges.
+	maxRunning = 4
+)
+
+// Config is what a Service needs. Every field is required.
+type Config struct {
+	Party   *party.Party
+	Members func() []exchange.Dept // the active ones
+	Post    func(ctx context.Context, to exchange.Dept, message []byte) ([]byte, error)
+	// Revoked fails if a person's certificate chain is revoked, or if no current revocation list covers it.
+	Revoked func(chain []byte, at time.Time) error
+	// Record records an audited read about a subject.
+	Record func(ctx context.Context, v exchange.Viewing, subject string) error
+	// Sync waits until this node has verified everything that the leader has applied.
+	Sync func(context.Context) error
+}
+
+// A Service implements citizen.Logins and citizen.Network. It is safe for concurrent use.
+type Service struct {
+	cfg      Config
+	party    *party.Party
+	handlers map[string]citizen.Handler
+	members  map[string]citizen.MemberHandler
+	running  chan struct{}
+
+	challengeKey []byte // authenticates the challenges of this process
+	used         expiring
+	admitted     expiring // the proofs whose inquiry is recorded
+	issuers      issuers
+	counter      party.DailyQuota // by officer
+}
+
+// New returns a Service without operations.
+func New(cfg Config) *Service {
+	return &Service{cfg: cfg, party: cfg.Party, handlers: map[string]citizen.Handler{},
+		members: map[string]citizen.MemberHandler{}, running: make(chan struct{}, maxRunning),
+		challengeKey: []byte(rand.Text()), issuers: issuers{clock: cfg.Party.Clock},
+		counter: party.DailyQuota{Limit: counterQuota}}
+}
+
+// Settings implements citizen.Logins.
+func (s *Service) Settings(ctx context.Context) (policy.Portal, error) {
+	base, err := s.baselineOf(ctx, s.party.Self)
+	if err != nil {
+		return policy.Portal{}, err
+	}
+	return base.Portal, nil
+}
+
+// baselineOf returns the baseline if it names centre as the service centre.
+func (s *Service) baselineOf(ctx context.Context, centre exchange.Dept) (*policy.Baseline, error) {
+	base, err := s.party.Baseline(ctx)
+	if err != nil {
+		return nil, party.LedgerError("inquiry.Settings", err)
+	}
+	if base == nil || base.Portal.Centre != centre {
+		return nil, &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Op: "inquiry.Settings",
+			Msg:  "the baseline does not name " + string(centre) + " as the service centre",
+			Hint: "ask the sharing authority to set portal.centre in the baseline"}
+	}
+	return base, nil
+}
+
+// refused returns the error for a login that is invalid.
+func refused(why string, cause error) error {
+	return &exchange.Error{Kind: exchange.Unauthenticated, Code: exchange.CodeCredentials, Op: "inquiry.Login",
+		Msg: "the login is refused: " + why, Hint: "log in again", Err: cause}
+}
+
+func busy(why string) error {
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "inquiry.Login", Msg: why,
+		Hint: "retry later"}
+}

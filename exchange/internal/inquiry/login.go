@@ -1,0 +1,138 @@
+package inquiry
+
+import (
+	"bytes"
+	"context"
+	"crypto/hmac"
+	"encoding/base64"
+	"encoding/hex"
+	"fmt"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/party"
+)
+
+const domainLogin = "xinqiao/citizen-login/v1"
+
+// A challenge names one login at one service centre.
+type challenge struct {
+	Origin  string        `cbor:"1,keyasint"` // of the ledger
+	Centre  exchange.Dept `cbor:"2,keyasint"`
+	Random  gm.Digest     `cbor:"3,keyasint"`
+	Expires int64         `cbor:"4,keyasint"` // Unix seconds
+}
+
+func (c challenge) expires() time.Time { return time.Unix(c.Expires, 0).UTC() }
+
+// text returns what is signed. It is readable, so that a signer sees the centre, the expiry and, at a counter, whose
+// records are opened.
+func (c challenge) text(subject exchange.Subject) []byte {
+	text := fmt.Appendf(nil, "ledger: %s\ncentre: %s\nexpires: %s\nrandom: %x\n",
+		c.Origin, c.Centre, c.expires().Format(time.RFC3339), c.Random[:])
+	if subject != (exchange.Subject{}) {
+		text = fmt.Appendf(text, "subject: %s\n", subject.Key())
+	}
+	return gm.Preimage(domainLogin, text)
+}
+
+func (c challenge) digest(e gm.Engine) gm.Digest { return e.Sum(c.text(exchange.Subject{})) }
+
+// nonce binds an ID token to the challenge.
+func (c challenge) nonce(e gm.Engine) string {
+	d := c.digest(e)
+	return hex.EncodeToString(d[:])
+}
+
+// Challenge implements citizen.Logins. It stores nothing: the token is authenticated.
+func (s *Service) Challenge(ctx context.Context) (citizen.Challenge, error) {
+	if _, err := s.Settings(ctx); err != nil {
+		return citizen.Challenge{}, err
+	}
+	c := challenge{Origin: s.party.Ledger.Origin(), Centre: s.party.Self, Random: party.Nonce(),
+		Expires: s.party.Clock().Add(loginLife).Unix()}
+	raw := canon.MustMarshal(c)
+	return citizen.Challenge{Token: base64.RawURLEncoding.EncodeToString(append(s.mac(raw), raw...)),
+		Nonce: c.nonce(s.party.Engine), Expires: c.expires()}, nil
+}
+
+func (s *Service) mac(raw []byte) []byte {
+	h := hmac.New(s.party.Engine.NewHash, s.challengeKey)
+	h.Write(raw)
+	return h.Sum(nil)
+}
+
+// parseToken accepts only the unexpired challenges of this process, so none can be used again after a restart.
+func (s *Service) parseToken(token string) (c challenge, err error) {
+	const size = len(gm.Digest{})
+	raw, err := base64.RawURLEncoding.DecodeString(token)
+	if err != nil || len(raw) < size || !hmac.Equal(raw[:size], s.mac(raw[size:])) {
+		return c, refused("the challenge is unknown", nil)
+	}
+	if err := canon.Unmarshal(raw[size:], &c); err != nil {
+		return c, err
+	}
+	if !s.party.Clock().Before(c.expires()) {
+		return c, refused("it has expired", nil)
+	}
+	return c, nil
+}
+
+// ToSign implements citizen.Logins.
+func (s *Service) ToSign(token string, subject exchange.Subject) ([]byte, error) {
+	c, err := s.parseToken(token)
+	if err != nil {
+		return nil, err
+	}
+	return c.text(subject), nil
+}
+
+// Login implements citizen.Logins.
+func (s *Service) Login(ctx context.Context, c citizen.Credentials) (citizen.Login, error) {
+	p, err := s.newProof(c)
+	if err != nil {
+		return citizen.Login{}, err
+	}
+	who, err := s.verify(ctx, s.party.Self, p)
+	if err != nil {
+		return citizen.Login{}, err
+	}
+	fresh, err := s.used.add(p.Challenge.Random, p.Challenge.expires(), s.party.Clock())
+	if err != nil {
+		return citizen.Login{}, err
+	}
+	if !fresh {
+		return citizen.Login{}, refused("its challenge was used before", nil)
+	}
+	return who, nil
+}
+
+func (s *Service) newProof(c citizen.Credentials) (p proof, err error) {
+	if p.Challenge, err = s.parseToken(c.Challenge); err != nil {
+		return p, err
+	}
+	switch p.Method = c.Method; c.Method {
+	case citizen.ByOIDC:
+		p.IDToken = c.IDToken
+	case citizen.ByKey:
+		p.Chain = bytes.Join(c.Chain, nil)
+		if p.Signature, err = gm.ParseSignature(c.Signature); err != nil {
+			return p, refused("the signature cannot be read", err)
+		}
+	case citizen.AtCounter:
+		p.Subject = c.Subject
+		for _, o := range c.Officers {
+			officer := s.party.OperatorProof(o.Operator, false)
+			if officer.Signature, err = gm.ParseSignature(o.Signature); err != nil {
+				return p, refused("an officer's signature cannot be read", err)
+			}
+			p.Officers = append(p.Officers, officer)
+		}
+	case citizen.InDemo:
+		p.Subject = c.Subject
+	}
+	return p, nil
+}

@@ -1,0 +1,183 @@
+package inquiry
+
+import (
+	"context"
+	"encoding/hex"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/cert"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/normalize"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+)
+
+// maxProof bounds an encoded proof, in bytes.
+const maxProof = 32 << 10
+
+// The keys under which an inquiry appears in exchange.Viewing.For.
+const (
+	ViewMethod   = "portal"
+	viewLogin    = "login"
+	viewOfficers = "officers"
+)
+
+// A proof shows every member who has logged in.
+type proof struct {
+	Challenge challenge               `cbor:"1,keyasint"`
+	Method    citizen.Method          `cbor:"2,keyasint"`
+	IDToken   string                  `cbor:"3,keyasint,omitempty"`
+	Chain     []byte                  `cbor:"4,keyasint,omitempty"`
+	Signature gm.Signature            `cbor:"5,keyasint,omitzero"`
+	Subject   exchange.Subject        `cbor:"6,keyasint,omitzero"`
+	Officers  []grounds.OperatorProof `cbor:"7,keyasint,omitempty"`
+}
+
+// verify checks a proof that centre presents. It does so for every request, so a revoked key, a suspended officer or a
+// removed issuer ends the login at once.
+func (s *Service) verify(ctx context.Context, centre exchange.Dept, p proof) (citizen.Login, error) {
+	base, err := s.baselineOf(ctx, centre)
+	if err != nil {
+		return citizen.Login{}, err
+	}
+	who := citizen.Login{Method: p.Method, Expires: p.Challenge.expires()}
+	now := s.party.Clock()
+	switch who.Proof, err = canon.Marshal(p); {
+	case err != nil || len(who.Proof) > maxProof:
+		err = refused("the proof is malformed or larger than 32 KiB", err)
+	case p.Challenge.Origin != s.party.Ledger.Origin() || p.Challenge.Centre != centre:
+		err = refused("it is meant for another portal", nil)
+	case !now.Before(who.Expires) || who.Expires.After(now.Add(loginLife+grounds.ClockSkew)):
+		err = refused("it has expired, or is not valid yet", nil)
+	case p.Method == citizen.ByOIDC:
+		who.Subject, who.Expires, err = s.verifyToken(ctx, base.Portal, p)
+	case p.Method == citizen.ByKey:
+		who.Subject, err = s.verifyKey(base, p, now)
+	case p.Method == citizen.AtCounter:
+		who.Subject, err = p.Subject, s.verifyOfficers(ctx, p)
+	case p.Method == citizen.InDemo && base.Portal.DemoLogin && s.party.Population == exchange.Synthetic:
+		who.Subject = s.person(p.Subject.ID) // only a citizen number shows that a person is synthetic
+	default:
+		err = refused("this way to log in is not accepted", nil)
+	}
+	if err != nil {
+		return citizen.Login{}, err
+	}
+	if !identifies(who.Subject, s.party.Population) {
+		return citizen.Login{}, refused("it names no valid identity number of this exchange", nil)
+	}
+	return who, nil
+}
+
+func identifies(s exchange.Subject, p exchange.Population) bool {
+	if s.Document != "" { // Check would also require the birth date
+		return s.Kind == exchange.Person && p.Has(s.Key())
+	}
+	return s.Kind == exchange.Person && s.Check(p) == nil
+}
+
+func (s *Service) verifyToken(ctx context.Context, portal policy.Portal, p proof) (exchange.Subject, time.Time, error) {
+	token, err := s.issuers.verify(ctx, portal.Issuers, p.IDToken)
+	switch {
+	case err != nil:
+		return exchange.Subject{}, time.Time{}, err
+	case token.nonce != p.Challenge.nonce(s.party.Engine):
+		return exchange.Subject{}, time.Time{}, refused("the ID token belongs to another login", nil)
+	case token.issued.Before(p.Challenge.expires().Add(-loginLife - grounds.ClockSkew)):
+		// Otherwise the centre could have a person answer a challenge that it uses much later.
+		return exchange.Subject{}, time.Time{}, refused("the ID token is older than its challenge", nil)
+	}
+	if token.expires.After(p.Challenge.expires()) {
+		token.expires = p.Challenge.expires()
+	}
+	return s.person(token.number), token.expires, nil
+}
+
+func (s *Service) person(number string) exchange.Subject {
+	return normalize.Subject(exchange.Subject{Kind: exchange.Person, ID: number}, s.party.Population)
+}
+
+func (s *Service) verifyKey(base *policy.Baseline, p proof, now time.Time) (exchange.Subject, error) {
+	owner, err := cert.VerifyPerson(p.Chain, now)
+	trusted := func(ca policy.Certifier) bool { return ca.Root == hex.EncodeToString(owner.Root[:]) }
+	switch {
+	case err != nil:
+		return exchange.Subject{}, refused("the certificate is invalid: "+err.Error(), err)
+	case !slices.ContainsFunc(base.Certifiers, trusted):
+		return exchange.Subject{}, refused("the baseline does not list the certificate's CA", nil)
+	case owner.Organisation:
+		return exchange.Subject{}, refused("the certificate is an organisation's", nil)
+	case !s.party.Engine.Verify(owner.Key, p.Challenge.text(exchange.Subject{}), p.Signature):
+		return exchange.Subject{}, refused("the signature does not match the challenge and the certificate", nil)
+	}
+	if err := s.cfg.Revoked(p.Chain, now); err != nil {
+		return exchange.Subject{}, refused("the certificate is revoked, or no current revocation list covers it", err)
+	}
+	return s.person(owner.ID), nil
+}
+
+func (s *Service) verifyOfficers(ctx context.Context, p proof) error {
+	o := p.Officers
+	if len(o) != 2 || o[0].Operator == o[1].Operator || o[0].Key == o[1].Key {
+		return refused("it needs two officers, each with their own key on the roster", nil)
+	}
+	for _, officer := range o {
+		var serves bool
+		if err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+			serves, _ = s.party.Reader.Serves(v, p.Challenge.Centre, officer.Ticket())
+			return nil
+		}); err != nil {
+			return party.LedgerError("inquiry.Login", err)
+		}
+		if !serves {
+			return refused("an officer is not on the service centre's roster, or is suspended", nil)
+		}
+		key, err := gm.ParsePublicKey(officer.Key[:])
+		if err != nil || !s.party.Engine.Verify(key, p.Challenge.text(p.Subject), officer.Signature) {
+			return refused("an officer's signature does not match the challenge and the person", err)
+		}
+	}
+	return nil
+}
+
+// admit verifies a proof and, the first time that this node sees it, records the inquiry on the ledger. It does so
+// whether or not this department knows the person, so the entry tells nobody that it does.
+func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (citizen.Login, error) {
+	var p proof
+	if err := canon.Unmarshal(raw, &p); err != nil {
+		return citizen.Login{}, refused("the proof is malformed", err)
+	}
+	who, err := s.verify(ctx, centre, p)
+	if err != nil {
+		return citizen.Login{}, err
+	}
+	id := s.party.Engine.Sum(raw)
+	defer s.party.DB.Lock("inquiry" + string(id[:]))()
+	if s.admitted.has(id) {
+		return who, nil
+	}
+	view := exchange.Viewing{Action: "search", Sight: exchange.BySystem, By: "portal:" + string(centre),
+		For: map[string]string{ViewMethod: string(p.Method), viewLogin: hex.EncodeToString(id[:8])}}
+	var officers []string
+	for _, o := range p.Officers {
+		if p.Method == citizen.AtCounter && !s.counter.Take(string(o.Operator), s.party.Clock()) {
+			return citizen.Login{}, busy("an officer has reached today's limit of 100 inquiries")
+		}
+		officers = append(officers, string(o.Operator))
+	}
+	if len(officers) > 0 {
+		view.For[viewOfficers] = strings.Join(officers, ", ")
+	}
+	if err := s.cfg.Record(ctx, view, who.Subject.Key()); err != nil {
+		return citizen.Login{}, err
+	}
+	_, err = s.admitted.add(id, p.Challenge.expires(), s.party.Clock())
+	return who, err
+}

@@ -1,0 +1,17 @@
+package node
+
+import (
+	"maps"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/inquiry"
+)
+
+// openInquiries assembles logins and the list of a person's accesses.
+func (s *citizenServices) openInquiries(n *Node) {
+	s.inquiries = inquiry.New(inquiry.Config{Party: n.broker.Party(), Post: n.host.Peers.Citizen,
+		Members: func() []exchange.Dept { return slices.Collect(maps.Keys(n.host.Members())) },
+		Revoked: n.people.Check, Record: n.broker.View, Sync: n.cluster.SyncWithLeader})
+	s.network, s.logins = s.inquiries, s.inquiries
+}
