@@ -12,7 +12,11 @@ func inquiryImports() map[string][]string {
 
 // portalImports covers the portal's pages.
 func portalImports() map[string][]string {
-	return map[string][]string{}
+	return map[string][]string{
+		"exchange/internal/portal": {"crypto/cert", "crypto/gm", "exchange", "exchange/internal/citizen",
+			"exchange/internal/webui", "exchange/lang", "policy"},
+		"exchange/internal/webui": {"exchange/lang"},
+	}
 }
 
 // feedbackImports covers a person's records, complaints and ratings.

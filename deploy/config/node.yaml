@@ -42,6 +42,8 @@ listen:
   peer: 10.1.0.5:7444
   # HTTPS for the department's systems, officers and Prometheus.
   web: 10.1.0.5:8443
+  # HTTPS for the citizen portal, at the service centre only. See docs/privacy/portal.md.
+  # portal: 10.1.0.5:9443
 
 # Behind NAT or a port forward: the addresses at which others reach the node. They default to those under listen. The
 # sharing authority signs raft and peer.

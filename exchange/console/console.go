@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/webui"
 	"xinqiao/exchange/lang"
 )
 
@@ -45,7 +46,7 @@ func New(cfg Config) (http.Handler, error) {
 	if c.words, err = readTexts(); err != nil {
 		return nil, err
 	}
-	if c.pages, err = readPages(); err != nil {
+	if c.pages, err = webui.ParsePages(files); err != nil {
 		return nil, err
 	}
 	if err := c.readAssets(); err != nil {
@@ -109,27 +110,15 @@ func (w *recorder) Write(b []byte) (int, error) {
 	return w.ResponseWriter.Write(b)
 }
 
-// policyHeader forbids every script and everything from elsewhere.
-const policyHeader = "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; base-uri 'none'; " +
-	"frame-ancestors 'none'; require-trusted-types-for 'script'"
-
 func (c *console) serve(next http.Handler, rw http.ResponseWriter, r *http.Request) {
 	start := c.cfg.Clock()
 	var id [16]byte
 	rand.Read(id[:]) // never fails
-	v := &visit{trace: hex.EncodeToString(id[:]), route: "none", lang: languageOf(r)}
+	v := &visit{trace: hex.EncodeToString(id[:]), route: "none", lang: webui.Language(r)}
 	r = r.WithContext(context.WithValue(r.Context(), visitKey{}, v))
 	w := &recorder{ResponseWriter: rw, visit: v}
-	h := w.Header()
-	h.Set("Content-Security-Policy", policyHeader)
-	h.Set("Cache-Control", "no-store")
-	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("X-Frame-Options", "DENY")
-	h.Set("Referrer-Policy", "same-origin")
-	h.Set("Cross-Origin-Opener-Policy", "same-origin")
-	h.Set("Cross-Origin-Resource-Policy", "same-origin")
-	h.Set("Permissions-Policy", "camera=(), geolocation=(), microphone=()")
-	h.Set("Trace-Id", v.trace)
+	webui.SetHeaders(w.Header())
+	w.Header().Set("Trace-Id", v.trace)
 	defer c.finish(r, v, start)
 	defer func() {
 		if p := recover(); p != nil {

@@ -3,10 +3,9 @@ package console
 import (
 	"net"
 	"net/http"
-	"net/url"
-	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/webui"
 	"xinqiao/exchange/lang"
 )
 
@@ -52,14 +51,14 @@ func (c *console) login(w http.ResponseWriter, r *http.Request) error {
 	log.InfoContext(r.Context(), "console log-in", "officer", officer)
 	visitOf(r).officer = officer
 	c.sessions.end(r)
-	http.SetCookie(w, cookie(c.sessions.cookie, c.sessions.begin(officer)))
+	http.SetCookie(w, webui.Cookie(c.sessions.cookie, c.sessions.begin(officer)))
 	http.Redirect(w, r, next, http.StatusSeeOther)
 	return nil
 }
 
 func (c *console) logout(w http.ResponseWriter, r *http.Request) error {
 	c.sessions.end(r)
-	http.SetCookie(w, cookie(c.sessions.cookie, ""))
+	http.SetCookie(w, webui.Cookie(c.sessions.cookie, ""))
 	http.Redirect(w, r, "/console/login", http.StatusSeeOther)
 	return nil
 }
@@ -72,9 +71,7 @@ func (c *console) language(w http.ResponseWriter, r *http.Request) error {
 	if !known {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "unknown language"}
 	}
-	ck := cookie(languageCookie, string(l))
-	ck.MaxAge = 365 * 24 * 3600
-	http.SetCookie(w, ck)
+	http.SetCookie(w, webui.LanguageCookie(l))
 	http.Redirect(w, r, local(r.PostForm.Get("next")), http.StatusSeeOther)
 	return nil
 }
@@ -89,11 +86,4 @@ func form(w http.ResponseWriter, r *http.Request) error {
 
 // local returns where to go next: an address of this console, never one that a
 // link from outside could choose.
-func local(next string) string {
-	u, err := url.Parse(next)
-	if err != nil || u.IsAbs() || u.Host != "" || u.User != nil || strings.ContainsAny(next, "\\\r\n\t") ||
-		!strings.HasPrefix(u.Path, "/console/") || strings.Contains(u.Path, "..") || strings.Contains(u.Path, "//") {
-		return "/console/"
-	}
-	return (&url.URL{Path: u.Path, RawQuery: u.RawQuery}).String()
-}
+func local(next string) string { return webui.LocalAddress(next, "/console/") }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/hex"
 	"fmt"
-	"html/template"
 	"io/fs"
 	"mime"
 	"net/http"
@@ -17,19 +16,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
 )
-
-const languageCookie = "__Host-xinqiao-lang"
-
-// languageOf returns the language of the cookie, then of the browser, then
-// Chinese.
-func languageOf(r *http.Request) lang.Language {
-	if ck, err := r.Cookie(languageCookie); err == nil {
-		if l, known := lang.Parse(ck.Value); known {
-			return l
-		}
-	}
-	return lang.Negotiate(r.Header.Values("Accept-Language")...)
-}
 
 // readTexts merges the message catalogues of all areas.
 func readTexts() (lang.Catalogue, error) {
@@ -51,29 +37,6 @@ func readTexts() (lang.Catalogue, error) {
 		}
 	}
 	return all, nil
-}
-
-// readPages parses each page together with the layout and the other shared parts.
-func readPages() (map[string]*template.Template, error) {
-	parts, err := template.ParseFS(files, "templates/parts/*.html")
-	if err != nil {
-		return nil, fmt.Errorf("read layout: %w", err)
-	}
-	names, err := fs.Glob(files, "templates/*.html")
-	if err != nil {
-		return nil, err
-	}
-	pages := map[string]*template.Template{}
-	for _, name := range names {
-		clone, err := parts.Clone()
-		if err == nil {
-			pages[strings.TrimSuffix(path.Base(name), ".html")], err = clone.ParseFS(files, name)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("read page %s: %w", name, err)
-		}
-	}
-	return pages, nil
 }
 
 // timeView is a moment: Local for reading, UTC as its tooltip.

@@ -86,16 +86,6 @@ func (s *sessions) end(r *http.Request) {
 	}
 }
 
-// cookie returns a cookie that only this host, over TLS, in same-site requests
-// gets back. An empty value removes it.
-func cookie(name, value string) *http.Cookie {
-	c := &http.Cookie{Name: name, Value: value, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode}
-	if value == "" {
-		c.MaxAge = -1
-	}
-	return c
-}
-
 func newSessions(cfg Config) *sessions {
 	return &sessions{cookie: sessionCookie + "-" + string(cfg.Self), engine: cfg.Engines[0], clock: cfg.Clock,
 		open: map[gm.Digest]*session{}}

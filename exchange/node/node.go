@@ -75,6 +75,7 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 		{"citizens", func() error { return n.citizens.open(n) }},
 		{"records", func() error { return n.onceOnly.records.Migrate(ctx, n.host.Log) }},
 		{"web", func() error { return n.openWeb(run) }},
+		{"portal", n.openPortal},
 		{"run", func() error { return n.run(run) }},
 	} {
 		if err := step.do(); err != nil {

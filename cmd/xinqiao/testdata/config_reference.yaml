@@ -80,6 +80,10 @@ sections:
         default: *required
         en: HTTPS for the API, console, metrics and health checks.
         zh: 以 HTTPS 提供接口、控制台、指标和健康检查。
+      - key: listen.portal
+        default: *none
+        en: HTTPS for the [citizen portal](../privacy/portal.md), at the service centre. If omitted, the portal is off.
+        zh: 在服务中心以 HTTPS 提供[群众门户](../privacy/portal.zh-CN.md)，省略则不启用。
       - key: advertise
         default: {en: "`listen`", zh: "`listen`"}
         en: The addresses at which others reach the node, as behind NAT. Each is a host name or IP address, and a port.
@@ -96,6 +100,34 @@ sections:
         default: {en: "`listen.web`", zh: "`listen.web`"}
         en: The HTTPS certificate must name its host.
         zh: HTTPS 证书须包含其主机名。
+      - key: advertise.portal
+        default: {en: "`listen.portal`", zh: "`listen.portal`"}
+        en: The portal's public address, which its redirect URIs use. Required if `listen.portal` names all interfaces.
+        zh: 群众门户的公开地址，用于回调地址。`listen.portal` 为所有网络接口时必填。
+      - key: portal
+        default: *none
+        en: Credentials of the citizen portal. They are read at start.
+        zh: 群众门户的凭据，启动时读取。
+      - key: portal.cert
+        default: {en: "`web.cert`", zh: "`web.cert`"}
+        en: Certificate chain that people's browsers trust, PEM.
+        zh: 群众的浏览器信任的证书链，PEM 格式。
+      - key: portal.key
+        default: {en: "`web.key`", zh: "`web.key`"}
+        en: Private key of that certificate, PEM.
+        zh: 该证书的私钥，PEM 格式。
+      - key: portal.clients
+        default: *none
+        en: OpenID Connect client secrets. At an issuer without one, the portal is a public client.
+        zh: OpenID Connect 客户端密钥。对未列出的签发方，门户按公开客户端处理。
+      - key: portal.clients[].issuer
+        default: *required
+        en: The issuer's `code` in the baseline.
+        zh: 签发方在基线中的 `code`。
+      - key: portal.clients[].secret_file
+        default: *required
+        en: File with the client secret.
+        zh: 存放客户端密钥的文件。
       - key: web
         default: *required
         en: Credentials of the HTTPS listener.

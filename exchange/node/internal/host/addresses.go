@@ -29,6 +29,8 @@ func Advertised(c Config) Listen {
 		Raft: cmp.Or(c.Advertise.Raft, specific(c.Listen.Raft)),
 		Peer: cmp.Or(c.Advertise.Peer, specific(c.Listen.Peer)),
 		Web:  cmp.Or(c.Advertise.Web, specific(c.Listen.Web)),
+
+		Portal: cmp.Or(c.Advertise.Portal, specific(c.Listen.Portal)),
 	}
 }
 

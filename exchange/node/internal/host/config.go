@@ -57,13 +57,15 @@ type Config struct {
 	PersonCRL string `yaml:"person_crl,omitempty"`
 	// PersonCRLFrom is where the node fetches the lists of that file, which it then writes itself.
 	PersonCRLFrom []ListSource `yaml:"person_crl_from,omitempty"`
-	// Listen are the addresses of this node's three listeners, host:port.
+	// Listen are the addresses of this node's listeners, host:port.
 	Listen Listen `yaml:"listen"`
 	// Advertise are the addresses at which others reach the listeners, where these differ, as behind NAT.
 	Advertise Listen `yaml:"advertise,omitempty"`
 	// Web is the P-256 certificate with which browsers, department systems and
 	// Prometheus reach this node over HTTPS.
 	Web Web `yaml:"web"`
+	// Portal holds the citizen portal's credentials, if it has any of its own.
+	Portal *Portal `yaml:"portal,omitempty"`
 	// Rules is the directory of this department's rules: one YAML file for each
 	// item, and restrictions.yaml.
 	Rules string `yaml:"rules"`
@@ -111,6 +113,8 @@ type Listen struct {
 	Raft string `yaml:"raft"` // replication, GM TLS
 	Peer string `yaml:"peer"` // node to node, GM TLS
 	Web  string `yaml:"web"`  // exchange API, ledger pages, metrics and health, HTTPS
+
+	Portal string `yaml:"portal,omitempty"` // citizen portal, HTTPS; empty turns it off
 }
 
 // Web names the HTTPS certificate.
@@ -226,6 +230,7 @@ func ParseConfig(path string, raw []byte) (Config, error) {
 			*file = relative(base, *file)
 		}
 	}
+	c.Portal.resolvePaths(base)
 	c.Keyring = relativeKeyring(base, c.Keyring)
 	for i, s := range c.Systems {
 		c.Systems[i].Key = relative(base, s.Key)
@@ -291,7 +296,7 @@ func (c Config) check() error {
 				fmt.Errorf("sources.%s: the name may contain only lower-case letters, digits and hyphens", name))
 		}
 	}
-	errs = append(errs, checkOperators(c.Operators), c.Retention.check(), c.Flags.Check())
+	errs = append(errs, checkOperators(c.Operators), c.Retention.check(), c.Flags.Check(), checkPortal(c))
 	for _, s := range c.Systems {
 		if s.Webhook != nil {
 			if err := s.Webhook.Check(); err != nil {

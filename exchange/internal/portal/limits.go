@@ -1,0 +1,69 @@
+package portal
+
+import (
+	"net/netip"
+	"sync"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// The limits, which the manual states.
+const (
+	maxBody           = 32 << 10
+	maxInProgress     = 8
+	maxSessions       = 10_000
+	maxSessionsEach   = 4   // of one person
+	perAddress        = 120 // requests without a session, in a minute
+	perPerson         = 60  // requests in a minute
+	maxCounted        = 100_000
+	requestTimeout    = 30 * time.Second
+	accessesPerPage   = 20
+	ipv6NetworkLength = 64 // one subscriber has a whole network
+
+	// MaxConnections is the most connections that the portal's listener should keep open.
+	MaxConnections = 1024
+)
+
+// checkRate counts a request against its person or, without a session, against its address. A city's app and a
+// counter serve many people from one address.
+func (p *portal) checkRate(q *request) error {
+	count, key, limit := &p.addresses, network(q.RemoteAddr), perAddress
+	if q.loggedIn {
+		count, key, limit = &p.people, q.login.Subject.Key(), perPerson
+	}
+	if !count.allow(key, limit, p.Clock()) {
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate}
+	}
+	return nil
+}
+
+func network(remote string) string {
+	peer, _ := netip.ParseAddrPort(remote) // all unparsable addresses count as one
+	address := peer.Addr().Unmap()
+	if address.Is6() {
+		return netip.PrefixFrom(address, ipv6NetworkLength).Masked().String()
+	}
+	return address.String()
+}
+
+// A counter counts requests by key, and starts again every minute. It refuses new keys once it has maxCounted.
+type counter struct {
+	mu     sync.Mutex
+	since  time.Time
+	counts map[string]int
+}
+
+func (c *counter) allow(key string, limit int, now time.Time) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.counts == nil || now.Sub(c.since).Abs() >= time.Minute {
+		c.since, c.counts = now, map[string]int{}
+	}
+	n := c.counts[key]
+	if n >= limit || n == 0 && len(c.counts) >= maxCounted {
+		return false
+	}
+	c.counts[key]++
+	return true
+}

@@ -1,0 +1,112 @@
+package portal
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/lang"
+)
+
+// A frame is the data of a template. The page's own data is V.
+type frame struct {
+	texts       lang.Catalogue
+	departments map[exchange.Dept]lang.Text
+
+	Lang, Other lang.Language
+	Page        string
+	Here        string    // to come back to after switching the language
+	Person      string    // the end of the person's number; empty without a session
+	Expires     time.Time // of the session
+	Now         time.Time
+	Done        string // confirms the form that led here
+	V           any
+}
+
+func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) error {
+	f := frame{texts: p.texts, departments: p.Departments(), Lang: q.language, Other: lang.EN, Page: page, Here: "/",
+		Expires: q.login.Expires, Now: p.Clock(), Done: p.texts["done."+q.URL.Query().Get("done")].In(q.language),
+		V: view}
+	if q.language == lang.EN {
+		f.Other = lang.ZH
+	}
+	if q.Method == http.MethodGet && page != "problem" {
+		f.Here = q.URL.RequestURI()
+	}
+	if id := q.login.Subject.ID; q.loggedIn {
+		f.Person = id[max(0, len(id)-4):]
+	}
+	q.header.Set("Content-Type", "text/html; charset=utf-8")
+	q.header.Set("Content-Language", string(q.language))
+	return p.pages[page].ExecuteTemplate(body, "layout", f)
+}
+
+// T returns the text for a key, with the arguments in its verbs. An unknown key is an error.
+func (f frame) T(key string, args ...any) (string, error) {
+	text, ok := f.texts[key]
+	if !ok {
+		return "", fmt.Errorf("the message catalogue has no key %q", key)
+	}
+	return fmt.Sprintf(text.In(f.Lang), args...), nil
+}
+
+// Label returns the text for a value of an enumeration, or the value itself if a newer member has sent an unknown one.
+func (f frame) Label(enumeration string, value any) string {
+	if text, ok := f.texts[fmt.Sprint(enumeration, ".", value)]; ok {
+		return text.In(f.Lang)
+	}
+	return fmt.Sprint(value)
+}
+
+// In returns a name in the page's language.
+func (f frame) In(t lang.Text) string { return t.In(f.Lang) }
+
+// Name returns a department's name.
+func (f frame) Name(d exchange.Dept) string {
+	if name := f.departments[d].In(f.Lang); name != "" {
+		return name
+	}
+	return string(d)
+}
+
+// Names returns the names of departments as a list.
+func (f frame) Names(list []exchange.Dept) string {
+	var all []string
+	for _, d := range list {
+		all = append(all, f.Name(d))
+	}
+	return strings.Join(all, f.texts["separator"].In(f.Lang))
+}
+
+// Day formats the day of t in Beijing time.
+func (f frame) Day(t time.Time) string {
+	return t.In(exchange.Zone()).Format(f.texts["layout.day"].In(f.Lang))
+}
+
+// Clock formats the time of day of t in Beijing time.
+func (frame) Clock(t time.Time) string { return t.In(exchange.Zone()).Format("15:04") }
+
+// Time formats day and time of day.
+func (f frame) Time(t time.Time) string { return f.Day(t) + " " + f.Clock(t) }
+
+// LastDay formats the last day before a deadline.
+func (f frame) LastDay(due time.Time) string { return f.Day(due.Add(-time.Second)) }
+
+// With returns the frame with other data, for a shared template.
+func (f frame) With(view any) frame {
+	f.V = view
+	return f
+}
+
+// Limit returns a limit that a form states.
+func (frame) Limit(name string) int {
+	return map[string]int{
+		"text": citizen.MaxText, "complaints": citizen.MaxOpenComplaints, "complaintDays": citizen.ComplaintDays,
+		"topicTitle": citizen.MaxTopicTitle, "topicText": citizen.MaxTopicText, "topics": citizen.MaxOpenTopics,
+		"topicDays": citizen.TopicWorkdays, "replyDays": citizen.ReplyWorkdays,
+	}[name]
+}

@@ -1,0 +1,138 @@
+package portal
+
+import (
+	"strconv"
+
+	"xinqiao/exchange/internal/citizen"
+)
+
+// personRoutes lists what a person sees and does once logged in, and the disclosure register.
+func (p *portal) personRoutes() []route {
+	return []route{
+		{pattern: "GET /{$}", handle: func(*request) (any, error) { return nil, nil }, page: "home", only: asHTML},
+
+		{pattern: "GET /accesses", handle: p.accesses, page: "accesses"},
+		{pattern: "GET /my-accesses.zip", handle: p.proof},
+		{pattern: "GET /accesses/{id}", handle: p.access, page: "access"},
+		{pattern: "POST /accesses/{id}/complaint", handle: p.complain, fields: []string{"text"},
+			next: "/complaints?done=complaint"},
+		{pattern: "GET /complaints", handle: p.complaints, page: "complaints"},
+
+		{pattern: "GET /consents", handle: p.consents, page: "consents"},
+		{pattern: "POST /consents/{id}/withdrawal", handle: p.withdraw, next: "/consents?done=withdrawal"},
+		{pattern: "GET /cases", handle: p.cases, page: "cases"},
+		{pattern: "GET /cases/{id}", handle: p.oneCase, page: "case"},
+		{pattern: "POST /cases/{id}/rating", handle: p.rate, fields: []string{"level", "comment"},
+			next: "/cases/{id}?done=rating"},
+		{pattern: "GET /deposits", handle: p.deposits, page: "deposits"},
+
+		{pattern: "GET /topics", handle: p.topics, page: "topics"},
+		{pattern: "POST /topics", handle: p.propose, fields: []string{"title", "text"}, next: "/topics?done=topic"},
+		{pattern: "GET /disclosures", handle: p.disclosures, page: "disclosures", public: true},
+		{pattern: "GET /disclosures/{id}", handle: p.disclosure, page: "disclosure", public: true},
+		{pattern: "POST /disclosures/{id}/feedback", handle: p.comment, fields: []string{"text"},
+			next: "/topics?done=feedback"},
+	}
+}
+
+// An accessesView has one page of the accesses in HTML, and all of them in JSON.
+type accessesView struct {
+	citizen.AccessList
+	Complete bool   `json:"complete"`
+	Notice   string `json:"notice"` // on deferred notices; the same for everybody, so that it tips nobody off
+
+	Total, Page, Pages, Previous, Next int `json:"-"`
+}
+
+func (p *portal) accesses(q *request) (any, error) {
+	list, err := p.Accesses.List(q.Context(), q.login)
+	if err != nil {
+		return nil, err
+	}
+	v := accessesView{AccessList: list, Complete: list.Complete(), Notice: p.texts["accesses.deferred"].In(q.language),
+		Total: len(list.Accesses)}
+	if q.format == asJSON {
+		return v, nil
+	}
+	page, _ := strconv.Atoi(q.URL.Query().Get("page")) // anything else is the first page
+	v.Pages = max(1, (v.Total+accessesPerPage-1)/accessesPerPage)
+	v.Page = min(max(page, 1), v.Pages)
+	v.Previous, v.Next = v.Page-1, (v.Page+1)%(v.Pages+1)
+	v.Accesses = list.Accesses[(v.Page-1)*accessesPerPage : min(v.Page*accessesPerPage, v.Total)]
+	return v, nil
+}
+
+func (p *portal) proof(q *request) (any, error) {
+	file, err := p.Accesses.Download(q.Context(), q.login)
+	return download{"my-accesses.zip", "application/zip", file}, err
+}
+
+func (p *portal) access(q *request) (any, error) {
+	return p.Accesses.Find(q.Context(), q.login, q.PathValue("id"))
+}
+
+func (p *portal) complain(q *request) (any, error) {
+	return p.Feedback.Complain(q.Context(), q.login, q.PathValue("id"), q.text("text"))
+}
+
+func (p *portal) complaints(q *request) (any, error) {
+	return p.Feedback.Complaints(q.Context(), q.login)
+}
+
+func (p *portal) consents(q *request) (any, error) { return p.Records.Consents(q.Context(), q.login) }
+
+func (p *portal) withdraw(q *request) (any, error) {
+	return p.Records.Withdraw(q.Context(), q.login, q.PathValue("id"))
+}
+
+func (p *portal) cases(q *request) (any, error) { return p.Records.Cases(q.Context(), q.login) }
+
+type caseView struct {
+	citizen.Case
+	Rating *citizen.Rating `json:"rating,omitempty"`
+}
+
+func (p *portal) oneCase(q *request) (any, error) {
+	c, err := p.Records.Case(q.Context(), q.login, q.PathValue("id"))
+	v := caseView{Case: c}
+	if err != nil || !c.Closed {
+		return v, err
+	}
+	rating, found, err := p.Feedback.Rating(q.Context(), q.login, c.ID)
+	if found {
+		v.Rating = &rating
+	}
+	return v, err
+}
+
+func (p *portal) rate(q *request) (any, error) {
+	level, err := strconv.Atoi(q.fields["level"])
+	if err != nil {
+		return nil, errInvalid("level: want a number from 1 to 5")
+	}
+	return p.Feedback.Rate(q.Context(), q.login, q.PathValue("id"), citizen.Level(level), q.text("comment"))
+}
+
+func (p *portal) deposits(q *request) (any, error) { return p.Records.Deposits(q.Context(), q.login) }
+
+func (p *portal) topics(q *request) (any, error) { return p.Topics.Mine(q.Context(), q.login) }
+
+func (p *portal) propose(q *request) (any, error) {
+	return p.Topics.Propose(q.Context(), q.login, q.text("title"), q.text("text"))
+}
+
+func (p *portal) disclosures(q *request) (any, error) {
+	items, next, err := p.Topics.Disclosures(q.Context(), q.URL.Query().Get("cursor"))
+	return struct {
+		Items []citizen.Disclosure `json:"items"`
+		Next  string               `json:"next,omitempty"`
+	}{items, next}, err
+}
+
+func (p *portal) disclosure(q *request) (any, error) {
+	return p.Topics.Disclosure(q.Context(), q.PathValue("id"))
+}
+
+func (p *portal) comment(q *request) (any, error) {
+	return p.Topics.Comment(q.Context(), q.login, q.PathValue("id"), q.text("text"))
+}

@@ -1,0 +1,157 @@
+// Package portal serves the citizen portal: pages without scripts, and the same as JSON under /api/v1. It keeps only
+// sessions, in memory. Everything that it shows comes from the interfaces of package citizen.
+package portal
+
+import (
+	"bytes"
+	"context"
+	"embed"
+	"html/template"
+	"log/slog"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/webui"
+	"xinqiao/exchange/lang"
+)
+
+//go:embed templates static i18n
+var files embed.FS
+
+const apiPrefix = "/api/v1"
+
+// Config is what the portal needs. Every field but ClientSecrets is required.
+type Config struct {
+	URL           string            // at which people reach the portal, without a trailing slash
+	ClientSecrets map[string]string // by the issuer's code; without one, the portal is a public client
+	Population    exchange.Population
+
+	Logins   citizen.Logins
+	Accesses citizen.Accesses
+	Records  citizen.Records
+	Feedback citizen.Feedback
+	Topics   citizen.Topics
+
+	Departments func() map[exchange.Dept]lang.Text
+	Engine      gm.Engine
+	Clock       func() time.Time
+	Log         *slog.Logger
+	Observe     func(route string, status int, seconds float64)
+}
+
+type portal struct {
+	Config
+	texts     lang.Catalogue
+	pages     map[string]*template.Template
+	sessions  sessions
+	endpoints sync.Map      // the discovered oauth2.Endpoint of each issuer
+	addresses counter       // requests without a session
+	people    counter       // requests with one
+	slots     chan struct{} // one for each request in progress
+}
+
+// A route is a page or a form, and its counterpart in JSON.
+type route struct {
+	pattern string // "METHOD /path"
+	handle  func(*request) (any, error)
+	fields  []string // that a POST may have
+	public  bool     // needs no login
+	only    format   // zero for both
+	page    string   // the template that shows the result of a GET
+	next    string   // where a browser goes after a POST; {id} stands for the path's
+}
+
+type format uint8
+
+const (
+	asHTML format = iota + 1
+	asJSON
+)
+
+// New returns the portal's handler.
+func New(cfg Config) (http.Handler, error) {
+	p := &portal{Config: cfg, sessions: sessions{engine: cfg.Engine}, slots: make(chan struct{}, maxInProgress)}
+	var err error
+	if p.texts, err = lang.Load(files, "i18n"); err != nil {
+		return nil, err
+	}
+	if p.pages, err = webui.ParsePages(files); err != nil {
+		return nil, err
+	}
+	mux := http.NewServeMux()
+	for _, rt := range append(p.loginRoutes(), p.personRoutes()...) {
+		if rt.only != asJSON {
+			mux.Handle(rt.pattern, p.handler(rt, asHTML))
+		}
+		if rt.only != asHTML {
+			mux.Handle(strings.Replace(rt.pattern, " ", " "+apiPrefix, 1), p.handler(rt, asJSON))
+		}
+	}
+	missing := route{public: true, handle: func(*request) (any, error) { return nil, errNotFound() }}
+	mux.Handle("/", p.handler(missing, asHTML))
+	mux.Handle(apiPrefix+"/", p.handler(missing, asJSON))
+	mux.HandleFunc("GET /static/{file}", func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "public, max-age=3600")
+		http.ServeFileFS(w, r, files, "static/"+r.PathValue("file"))
+	})
+	protected := http.NewCrossOriginProtection().Handler(mux)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		webui.SetHeaders(w.Header())
+		if len(r.TransferEncoding) > 0 {
+			w.Header().Set("Connection", "close") // prevents request smuggling, as in package api
+		}
+		protected.ServeHTTP(w, r)
+	}), nil
+}
+
+// handler reads the request before it takes a slot, and sends the response after it has released the slot. A slow
+// client therefore occupies none.
+func (p *portal) handler(rt route, f format) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		start := p.Clock()
+		ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
+		defer cancel()
+		q := &request{Request: r.WithContext(ctx), format: f, language: webui.Language(r), header: w.Header()}
+		q.login, q.loggedIn = p.sessions.find(q.token(), start)
+		var body bytes.Buffer
+		status, err := p.serve(q, rt, &body)
+		if err != nil {
+			body.Reset()
+			status = p.problem(q, err, &body)
+		}
+		w.WriteHeader(status)
+		w.Write(body.Bytes()) // a client that has gone cannot be told
+		p.Observe("portal "+r.Pattern, status, p.Clock().Sub(start).Seconds())
+	})
+}
+
+func (p *portal) serve(q *request, rt route, body *bytes.Buffer) (status int, err error) {
+	if err := p.checkRate(q); err != nil {
+		return 0, err
+	}
+	if !rt.public && !q.loggedIn {
+		if q.format == asHTML {
+			return p.respond(q, rt, redirect("/login"), body)
+		}
+		return 0, errRefused("the session is missing or has expired")
+	}
+	if err := q.readFields(rt.fields); err != nil {
+		return 0, err
+	}
+	select {
+	case p.slots <- struct{}{}:
+		defer func() { <-p.slots }()
+	default:
+		return 0, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy}
+	}
+	result, err := rt.handle(q)
+	if err != nil {
+		return 0, err
+	}
+	return p.respond(q, rt, result, body)
+}

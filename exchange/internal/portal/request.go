@@ -1,0 +1,132 @@
+package portal
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"mime"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/webui"
+	"xinqiao/exchange/lang"
+)
+
+type request struct {
+	*http.Request
+	format   format
+	language lang.Language
+	login    citizen.Login
+	loggedIn bool
+	fields   map[string]string // of a POST
+	header   http.Header       // of the response
+}
+
+// token returns the session's token. The JSON routes ignore cookies, so no other site can make a browser call them.
+func (q *request) token() string {
+	if q.format == asJSON {
+		token, _ := strings.CutPrefix(q.Header.Get("Authorization"), "Bearer ")
+		return token
+	}
+	return q.cookie(sessionCookie)
+}
+
+func (q *request) cookie(name string) string {
+	if c, err := q.Cookie(name); err == nil {
+		return c.Value
+	}
+	return ""
+}
+
+// setCookie uses SameSite=Lax, because the browser returns from the identity provider by a cross-site navigation.
+func (q *request) setCookie(name, value string) {
+	c := webui.Cookie(name, value)
+	c.SameSite = http.SameSiteLaxMode
+	q.header.Add("Set-Cookie", c.String())
+}
+
+// text returns a field that a person typed, with the line ends of a browser normalised.
+func (q *request) text(name string) string {
+	return strings.TrimSpace(strings.ReplaceAll(q.fields[name], "\r\n", "\n"))
+}
+
+// readFields reads the body of a POST: a form, with or without files, or a JSON object of strings and numbers.
+func (q *request) readFields(known []string) error {
+	if q.Method != http.MethodPost {
+		return nil
+	}
+	body, err := io.ReadAll(io.LimitReader(q.Body, maxBody+1))
+	if len(body) > maxBody {
+		return &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge,
+			Msg: fmt.Sprintf("the request has more than %d bytes", maxBody)}
+	}
+	q.fields = map[string]string{}
+	media, params, _ := mime.ParseMediaType(q.Header.Get("Content-Type")) // the parser rejects what is not its type
+	switch {
+	case err != nil || len(body) == 0:
+	case q.format == asJSON:
+		err = parseJSON(body, q.fields)
+	case media == "multipart/form-data":
+		err = parseMultipart(body, params["boundary"], q.fields)
+	default:
+		err = parseForm(body, q.fields)
+	}
+	if err != nil {
+		return errInvalid("cannot parse the request body")
+	}
+	for name := range q.fields {
+		if !slices.Contains(known, name) {
+			return errInvalid(fmt.Sprintf("unknown field; want only %q", known))
+		}
+	}
+	return nil
+}
+
+func parseJSON(body []byte, fields map[string]string) error {
+	var object map[string]any
+	if err := json.Unmarshal(body, &object); err != nil {
+		return err
+	}
+	for name, value := range object {
+		switch value.(type) {
+		case string, float64:
+			fields[name] = fmt.Sprint(value)
+		default:
+			return errors.New("want a string or a number")
+		}
+	}
+	return nil
+}
+
+func parseForm(body []byte, fields map[string]string) error {
+	form, err := url.ParseQuery(string(body))
+	for name := range form {
+		fields[name] = form.Get(name)
+	}
+	return err
+}
+
+func parseMultipart(body []byte, boundary string, fields map[string]string) error {
+	parts := multipart.NewReader(bytes.NewReader(body), boundary)
+	for {
+		part, err := parts.NextPart()
+		if err == io.EOF {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		value, err := io.ReadAll(part)
+		if err != nil {
+			return err
+		}
+		fields[part.FormName()] = string(value)
+	}
+}

@@ -1,0 +1,121 @@
+package portal
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"xinqiao/exchange"
+)
+
+// A handler returns a download, a redirect, or data for its page and for JSON.
+type (
+	download struct {
+		name, media string
+		content     []byte
+	}
+	redirect string
+)
+
+// respond writes a handler's result to body and returns the status.
+func (p *portal) respond(q *request, rt route, result any, body *bytes.Buffer) (int, error) {
+	switch r := result.(type) {
+	case download:
+		q.header.Set("Content-Type", r.media)
+		q.header.Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", r.name))
+		body.Write(r.content)
+		return http.StatusOK, nil
+	case redirect:
+		q.header.Set("Location", string(r))
+		return http.StatusSeeOther, nil
+	}
+	switch {
+	case q.format == asJSON:
+		q.header.Set("Content-Type", "application/json")
+		return http.StatusOK, json.NewEncoder(body).Encode(struct {
+			Data  any   `json:"data"`
+			Names names `json:"names"`
+		}{result, p.namesIn(result, q.language)})
+	case rt.next != "":
+		q.header.Set("Location", strings.Replace(rt.next, "{id}", url.PathEscape(q.PathValue("id")), 1))
+		return http.StatusSeeOther, nil
+	}
+	return http.StatusOK, p.render(q, rt.page, result, body)
+}
+
+func errNotFound() error { return &exchange.Error{Kind: exchange.NotFound} }
+
+func errInvalid(msg string) error { return &exchange.Error{Kind: exchange.Invalid, Msg: msg} }
+
+func errRefused(msg string) error { return &exchange.Error{Kind: exchange.Unauthenticated, Msg: msg} }
+
+// A problem is an error as a page, or as an RFC 9457 document.
+type problem struct {
+	Status int    `json:"status"`
+	Code   string `json:"code"`
+	Title  string `json:"title"`
+	Hint   string `json:"hint"`
+	Detail string `json:"detail,omitempty"` // in English, for developers
+}
+
+// classify leaves out the message of NotFound, so that another person's record looks exactly like a missing one.
+func classify(e *exchange.Error) problem {
+	switch e.Code {
+	case exchange.CodeRate:
+		return problem{Status: http.StatusTooManyRequests, Code: "rate"}
+	case exchange.CodeBusy:
+		return problem{Status: http.StatusServiceUnavailable, Code: "busy"}
+	}
+	switch e.Kind {
+	case exchange.NotFound:
+		return problem{Status: http.StatusNotFound, Code: "not_found"}
+	case exchange.Invalid:
+		return problem{Status: http.StatusBadRequest, Code: "invalid", Detail: e.Msg}
+	case exchange.TooLarge:
+		return problem{Status: http.StatusRequestEntityTooLarge, Code: "too_large", Detail: e.Msg}
+	case exchange.Unauthenticated:
+		return problem{Status: http.StatusUnauthorized, Code: "login", Detail: e.Msg}
+	case exchange.Denied:
+		return problem{Status: http.StatusForbidden, Code: "denied", Detail: e.Msg}
+	case exchange.Conflict:
+		return problem{Status: http.StatusConflict, Code: "conflict", Detail: e.Msg}
+	case exchange.Unavailable, exchange.Undetermined:
+		return problem{Status: http.StatusServiceUnavailable, Code: "unavailable"}
+	}
+	return problem{Status: http.StatusInternalServerError, Code: "internal"}
+}
+
+// problem writes err to body and returns the status.
+func (p *portal) problem(q *request, err error, body *bytes.Buffer) int {
+	e := exchange.AsError(err)
+	if q.Context().Err() != nil { // the client has gone, or the time is up
+		e = &exchange.Error{Kind: exchange.Unavailable}
+	}
+	v := classify(e)
+	v.Title, v.Hint = p.texts["problem."+v.Code].In(q.language), p.texts["problem."+v.Code+".hint"].In(q.language)
+	switch v.Code {
+	case "internal":
+		p.Log.Error("portal request failed", "route", q.Pattern, "err", err)
+	case "unavailable":
+		p.Log.Warn("portal request failed", "route", q.Pattern, "err", err)
+	case "login":
+		q.header.Set("WWW-Authenticate", `Bearer realm="portal"`)
+	case "rate":
+		q.header.Set("Retry-After", "60")
+	case "busy":
+		q.header.Set("Retry-After", "2")
+	}
+	if q.format == asJSON {
+		q.header.Set("Content-Type", "application/problem+json")
+		err = json.NewEncoder(body).Encode(v)
+	} else {
+		err = p.render(q, "problem", v, body)
+	}
+	if err != nil {
+		p.Log.Error("failed to write the portal's error page", "route", q.Pattern, "err", err)
+	}
+	return v.Status
+}

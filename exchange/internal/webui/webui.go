@@ -1,0 +1,90 @@
+// Package webui has what the console and the citizen portal share: security headers, cookies, the choice of language,
+// and the loading of templates.
+package webui
+
+import (
+	"fmt"
+	"html/template"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+
+	"xinqiao/exchange/lang"
+)
+
+const languageCookie = "__Host-xinqiao-lang"
+
+// SetHeaders forbids every script, every outside resource, framing and caching.
+func SetHeaders(h http.Header) {
+	h.Set("Content-Security-Policy", "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; "+
+		"base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'")
+	h.Set("Cache-Control", "no-store")
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("X-Frame-Options", "DENY")
+	h.Set("Referrer-Policy", "same-origin")
+	h.Set("Cross-Origin-Opener-Policy", "same-origin")
+	h.Set("Cross-Origin-Resource-Policy", "same-origin")
+	h.Set("Permissions-Policy", "camera=(), geolocation=(), microphone=()")
+}
+
+// Cookie returns a cookie that only this host gets back, over TLS, in same-site requests. An empty value removes it.
+func Cookie(name, value string) *http.Cookie {
+	c := &http.Cookie{Name: name, Value: value, Path: "/", Secure: true, HttpOnly: true,
+		SameSite: http.SameSiteStrictMode}
+	if value == "" {
+		c.MaxAge = -1
+	}
+	return c
+}
+
+// LanguageCookie returns the cookie that keeps a choice of language for a year.
+func LanguageCookie(l lang.Language) *http.Cookie {
+	c := Cookie(languageCookie, string(l))
+	c.MaxAge, c.SameSite = 365*24*3600, http.SameSiteLaxMode // also after a login at an identity provider
+	return c
+}
+
+// Language returns the language of the cookie, then of the browser, then Chinese.
+func Language(r *http.Request) lang.Language {
+	if c, err := r.Cookie(languageCookie); err == nil {
+		if l, known := lang.Parse(c.Value); known {
+			return l
+		}
+	}
+	return lang.Negotiate(r.Header.Values("Accept-Language")...)
+}
+
+// LocalAddress returns next if it is an address of this site below root, and root otherwise.
+func LocalAddress(next, root string) string {
+	u, err := url.Parse(next)
+	if err != nil || u.IsAbs() || u.Host != "" || u.User != nil || strings.ContainsAny(next, "\\\r\n\t") ||
+		!strings.HasPrefix(u.Path, root) || strings.Contains(u.Path, "..") || strings.Contains(u.Path, "//") {
+		return root
+	}
+	return (&url.URL{Path: u.Path, RawQuery: u.RawQuery}).String()
+}
+
+// ParsePages parses each file of templates/ together with those of templates/parts/, and returns them by base name.
+func ParsePages(files fs.FS) (map[string]*template.Template, error) {
+	parts, err := template.ParseFS(files, "templates/parts/*.html")
+	if err != nil {
+		return nil, fmt.Errorf("read layout: %w", err)
+	}
+	names, err := fs.Glob(files, "templates/*.html")
+	if err != nil {
+		return nil, err
+	}
+	pages := map[string]*template.Template{}
+	for _, name := range names {
+		clone, err := parts.Clone()
+		if err == nil {
+			pages[strings.TrimSuffix(path.Base(name), ".html")], err = clone.ParseFS(files, name)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read page %s: %w", name, err)
+		}
+	}
+	return pages, nil
+}

@@ -1,0 +1,61 @@
+package node
+
+import (
+	"cmp"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"time"
+
+	"golang.org/x/net/netutil"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/portal"
+	"xinqiao/exchange/lang"
+	"xinqiao/exchange/node/internal/host"
+)
+
+// openPortal opens the citizen portal's listener, if it is configured. It serves nothing else.
+func (n *Node) openPortal() error {
+	h, s := n.host, &n.citizens
+	if h.Config.Listen.Portal == "" {
+		return nil
+	}
+	credentials := *cmp.Or(h.Config.Portal, &host.Portal{})
+	secrets, err := host.ReadClientSecrets(credentials)
+	if err != nil {
+		return err
+	}
+	certificate := h.ID.Web.Load
+	if credentials.Cert != "" {
+		own, err := tls.LoadX509KeyPair(credentials.Cert, credentials.Key)
+		if err != nil {
+			return fmt.Errorf("portal.cert and portal.key: %w", err)
+		}
+		certificate = func() *tls.Certificate { return &own }
+	}
+	handler, err := portal.New(portal.Config{URL: host.PortalURL(h.Config), ClientSecrets: secrets,
+		Population: h.Config.Population, Logins: s.logins, Accesses: s.accesses,
+		Departments: func() map[exchange.Dept]lang.Text {
+			names := map[exchange.Dept]lang.Text{}
+			for dept, m := range h.Members() {
+				names[dept] = lang.Text{ZH: m.Name, EN: m.NameEN}
+			}
+			return names
+		},
+		Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, Observe: n.metrics.observeRequest})
+	if err != nil {
+		return err
+	}
+	l, err := net.Listen("tcp", h.Config.Listen.Portal)
+	if err != nil {
+		return fmt.Errorf("listen.portal: %w", err)
+	}
+	server := n.serve("portal", handler)
+	server.IdleTimeout = 10 * time.Second // an idle connection counts against the limit
+	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, // for old phones
+		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return certificate(), nil }}
+	h.OnClose("portal", server.Shutdown)
+	n.wg.Go(func() { n.served("portal", server.ServeTLS(netutil.LimitListener(l, portal.MaxConnections), "", "")) })
+	return nil
+}
