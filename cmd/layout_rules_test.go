@@ -51,12 +51,15 @@ func house() houseRules {
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao",
 				"exchange/source"}, // the others in tests only
 			"github.com/standard-webhooks": {"exchange/client", "exchange/internal/event/webhook"},
-			"github.com/coreos/go-oidc":    {"exchange/internal/inquiry"},
+			"github.com/coreos/go-oidc":    {"exchange/internal/inquiry", "exchange/internal/portal"},
+			"golang.org/x/oauth2":          {"exchange/internal/portal"},
+			"golang.org/x/net":             {"exchange/node"},
 			"net/http": {"exchange/internal/inquiry",
 				"crypto/httpsig", "exchange/api", "exchange/bench", "exchange/client", "exchange/console",
 				"exchange/demo", "exchange/node", "exchange/peer", "exchange/source", "cmd/xinqiao", "exchange/admin",
 				"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/nodetest",
-				"cmd/xinqiao/internal/trial", "exchange/internal/event/webhook", "exchange/bench/growth"},
+				"cmd/xinqiao/internal/trial", "exchange/internal/event/webhook", "exchange/bench/growth",
+				"exchange/internal/portal", "exchange/internal/webui"},
 			"golang.org/x/time": {"exchange/api", "exchange/peer"},
 			"golang.org/x/exp":  {},
 			"plugin":            {},
@@ -109,7 +112,7 @@ func house() houseRules {
 			"exchange/internal/detect", "exchange/internal/review", "exchange/internal/approval"},
 		skips: []string{"standardwebhooks", "openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl",
 			"java", "go",
-			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe"},
+			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe", "oidc-provider"},
 	}
 }
 
@@ -341,6 +344,7 @@ func nodeImports() map[string][]string {
 		"exchange/console": {"crypto/gm", "exchange", "exchange/governance", "exchange/internal/approval",
 			"exchange/internal/audit", "exchange/internal/detect", "exchange/internal/review",
 			"exchange/internal/review/emergency", "exchange/internal/signing", "exchange/lang", "exchange/normalize",
+			"exchange/internal/webui",
 			"ledger/checkpoint", "ledger/merkle", "policy", "policy/authority", "policy/misuse", "policy/rule"},
 		"exchange/client": {"crypto/gm", "crypto/httpsig", "exchange", "exchange/api", "exchange/cases", "ledger",
 			"ledger/checkpoint", "ledger/merkle", "policy/matter"}, // the wire form is the api's
@@ -355,6 +359,7 @@ func nodeImports() map[string][]string {
 			"exchange/internal/detect", "exchange/internal/event", "exchange/internal/event/webhook",
 			"exchange/internal/jobs", "exchange/internal/notice", "exchange/internal/records",
 			"exchange/internal/review", "exchange/internal/review/emergency", "exchange/internal/signing",
+			"exchange/internal/portal",
 			"exchange/internal/watch", "exchange/lang", "exchange/node/internal/cluster",
 			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/node/internal/publish",
 			"exchange/node/internal/query", "exchange/node/internal/service", "exchange/node/internal/sources",

@@ -88,6 +88,7 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 	s.say("每个授权可查询 %d 次。Ctrl-C 结束。", "Each consent is good for %d reads. Ctrl-C ends it.", ReadsPerConsent)
 	fmt.Fprintf(s.Out, "\n%s/docs\n%s ask %s --node %s --ca %s --token-file %s\n", site.URL, s.Exe, filepath.Join(s.Dir, trials(people)[0].name+".json"),
 		site.URL, filepath.Join(s.Dir, "web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token"))
+	s.showPortal()
 	<-ctx.Done()
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/goccy/go-yaml"
@@ -32,6 +33,7 @@ type Network struct {
 	Origin string
 	Sites  []Site
 	WebCA  []byte // PEM, with which every node's HTTPS verifies
+	Portal string // URL of the citizen portal
 	Issued int    // materials in all vaults
 
 	ports *loopback.Ports // claimed until Close
@@ -205,10 +207,11 @@ func (f *founder) makeAuthority() (err error) {
 // makeSites makes every department's directory, two at a time.
 func (f *founder) makeSites() (err error) {
 	depts := f.depts
-	if f.n.ports, err = loopback.Claim(3 * len(depts)); err != nil {
+	if f.n.ports, err = loopback.Claim(3*len(depts) + 1); err != nil {
 		return err
 	}
 	ports := f.n.ports.Addrs
+	f.n.Portal = "https://" + ports[len(ports)-1]
 	type made struct {
 		site   Site
 		member node.Admission
@@ -260,6 +263,9 @@ func (f *founder) makeSite(d Department, ports []string) (Site, node.Admission, 
 	}
 	token := rand.Text()
 	cfg := f.config(d.Dept, ports, token)
+	if d.Dept == centre {
+		cfg.Listen.Portal = strings.TrimPrefix(f.n.Portal, "https://")
+	}
 	text, err := yaml.Marshal(cfg)
 	if err != nil {
 		return fail(err)

@@ -65,7 +65,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if o.Tour {
 		scenes = append(scenes, s.tour()...)
 	}
-	for _, scene := range append(scenes, s.survive, s.prove) {
+	for _, scene := range append(scenes, s.listAccesses, s.survive, s.prove) {
 		within, cancel := context.WithTimeout(ctx, 60*time.Second)
 		err := scene(within)
 		cancel()
@@ -329,6 +329,29 @@ func (s *story) prove(ctx context.Context) error {
 	if err := os.WriteFile(path, file, 0o644); err != nil {
 		return err
 	}
+	if err := s.showVerdict(ctx, path, trust); err != nil {
+		return err
+	}
+	bad := bytes.Clone(file)
+	bad[len(bad)/2] ^= 1
+	badPath := filepath.Join(s.Dir, "evidence-tampered.zip")
+	if err := os.WriteFile(badPath, bad, 0o644); err != nil {
+		return err
+	}
+	text, code, err := s.xqverify(ctx, badPath, trust)
+	if err != nil {
+		return err
+	}
+	s.say("$ %s %s --trust %s   # 改动了一个字节 → 退出码 %d", "$ %s %s --trust %s   # one byte changed → exit %d", s.verifier(), badPath, trust, code)
+	fmt.Fprint(s.Out, indent(text))
+	if code != 3 {
+		return fmt.Errorf("xqverify exits with %d on tampered evidence, want 3", code)
+	}
+	return nil
+}
+
+// showVerdict verifies a file that must be valid, and prints the first line of the report.
+func (s *story) showVerdict(ctx context.Context, path, trust string) error {
 	text, code, err := s.xqverify(ctx, path, trust)
 	if err != nil {
 		return err
@@ -338,22 +361,7 @@ func (s *story) prove(ctx context.Context) error {
 	fmt.Fprint(s.Out, indent(verdict+fmt.Sprintf(s.text(" (另有 %d 行详情)\n", " (and %d lines of detail)\n"),
 		strings.Count(details, "\n"))))
 	if code != 0 {
-		return fmt.Errorf("xqverify exits with %d on the evidence", code)
-	}
-	bad := bytes.Clone(file)
-	bad[len(bad)/2] ^= 1
-	badPath := filepath.Join(s.Dir, "evidence-tampered.zip")
-	if err := os.WriteFile(badPath, bad, 0o644); err != nil {
-		return err
-	}
-	text, code, err = s.xqverify(ctx, badPath, trust)
-	if err != nil {
-		return err
-	}
-	s.say("$ %s %s --trust %s   # 改动了一个字节 → 退出码 %d", "$ %s %s --trust %s   # one byte changed → exit %d", s.verifier(), badPath, trust, code)
-	fmt.Fprint(s.Out, indent(text))
-	if code != 3 {
-		return fmt.Errorf("xqverify exits with %d on tampered evidence, want 3", code)
+		return fmt.Errorf("xqverify exits with %d on %s", code, filepath.Base(path))
 	}
 	return nil
 }

@@ -273,6 +273,7 @@ func (s *story) tryNext(ctx context.Context) error {
 	line("自己办一件(先取同意书):", "Start a case of your own (this returns the consent sheets):",
 		curl+" -H 'Content-Type: application/json' -d @"+filepath.Join(s.Dir,
 			"plan.json")+" "+site.URL+"/api/v1/cases/plan")
+	s.showPortal()
 	line("接口文档:", "The API, to read:", site.URL+"/docs")
 	line("检索台账:", "Search the ledger:", fmt.Sprintf("%s ledger search --outcome denied --node %s --ca %s --token-file %s", s.Exe, site.URL, ca, token))
 	if err := s.tryConsole(ctx, line); err != nil {

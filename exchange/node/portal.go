@@ -52,7 +52,7 @@ func (n *Node) openPortal() error {
 		return fmt.Errorf("listen.portal: %w", err)
 	}
 	server := n.serve("portal", handler)
-	server.IdleTimeout = 10 * time.Second // an idle connection counts against the limit
+	server.IdleTimeout = 10 * time.Second                        // an idle connection counts against the limit
 	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, // for old phones
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return certificate(), nil }}
 	h.OnClose("portal", server.Shutdown)
