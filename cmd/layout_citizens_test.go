@@ -4,6 +4,9 @@ package cmd
 func inquiryImports() map[string][]string {
 	return map[string][]string{
 		"exchange/internal/citizen": {"exchange", "exchange/lang", "policy"},
+		"exchange/internal/accesslist": {"crypto/canon", "exchange", "exchange/grounds", "exchange/internal/citizen",
+			"exchange/internal/inquiry", "exchange/internal/party", "exchange/lang", "ledger", "ledger/verify", "policy",
+			"policy/authority"},
 		"exchange/internal/inquiry": {"crypto/canon", "crypto/cert", "crypto/envelope", "crypto/gm", "exchange",
 			"exchange/grounds", "exchange/internal/citizen", "exchange/internal/party", "exchange/normalize", "ledger",
 			"policy"},

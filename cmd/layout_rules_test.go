@@ -349,6 +349,7 @@ func nodeImports() map[string][]string {
 		// Assembly.
 		"exchange/node": {"crypto/cert", "crypto/channel", "crypto/envelope", "crypto/gm", "crypto/keyring",
 			"exchange/internal/vaultdir", "exchange/internal/citizen", "exchange/internal/inquiry",
+			"exchange/internal/accesslist",
 			"exchange", "exchange/admin", "exchange/api", "exchange/broker", "exchange/console",
 			"exchange/governance", "exchange/internal/approval", "exchange/internal/audit",
 			"exchange/internal/casework", "exchange/internal/definition", "exchange/internal/deposit",

@@ -197,6 +197,8 @@ type LedgerRow struct {
 	// Disposed is there at both parties, once the requester has certified it.
 	Disposed *Disposed `json:"disposed,omitempty"`
 	Viewing  *Viewing  `json:"viewing,omitempty"` // of an entry that says that somebody has looked
+	// DeferredUntil is set in an open row whose request deferred the notice. The subject must not be told before then.
+	DeferredUntil time.Time `json:"deferredUntil,omitzero"`
 }
 
 // Erasure is the end of an access's detail.

@@ -70,6 +70,12 @@ type Deferral struct {
 	Supervisor Operator // who approved it
 }
 
+// A RequestDeferral is a Deferral that is part of the request, so that the holder knows of it too.
+type RequestDeferral struct {
+	Reason Withholding `json:"reason"`
+	Until  time.Time   `json:"until"` // whole seconds
+}
+
 // Delivery is how a person was told.
 type Delivery struct {
 	Channel string // a code of the department's own list, "sms"

@@ -36,6 +36,8 @@ type Question struct {
 	Params Params `cbor:",omitempty" json:",omitempty"`
 	// Batch is set if Signatures cover several requests of a case. Only a node sets it: the API does not carry it.
 	Batch *BatchProof `cbor:",omitempty" json:",omitempty"`
+	// Deferral withholds the notice, and keeps the access off the subject's list, until a date. It needs a Supervisor.
+	Deferral *RequestDeferral `cbor:",omitempty" json:",omitempty"`
 }
 
 // MaxViews bounds the fields of one question, and MaxExpect a value to compare with,
@@ -101,6 +103,15 @@ func (q Question) Check(p Population) *Error {
 	}
 	if err := q.checkSignatures(); err != nil {
 		return err
+	}
+	switch d := q.Deferral; {
+	case d == nil:
+	case d.Reason != Confidentiality && d.Reason != ObstructsDuty:
+		return bad("/deferral/reason", "the reason of a deferral is confidentiality or obstructs_duty")
+	case d.Until.Unix() <= 0 || d.Until.Nanosecond() != 0:
+		return bad("/deferral/until", "a deferral needs an end, in whole seconds")
+	case q.Supervisor == "":
+		return bad("/supervisor", "a deferral needs the approval of a supervisor")
 	}
 	if n := q.SubjectName; len(n) > MaxExpect || !utf8.ValidString(n) || strings.TrimSpace(n) != n {
 		return bad("/subjectName", fmt.Sprintf("subjectName is longer than %d bytes, or has white space around it", MaxExpect))

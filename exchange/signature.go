@@ -51,6 +51,9 @@ func (q Question) content() map[string]any {
 	}
 	all := map[string]any{"holder": q.Holder, "item": q.Item, "subject": q.Subject.statement(),
 		"fields": fields, "purpose": q.Purpose, "matter": q.Matter, "case": q.Case}
+	if d := q.Deferral; d != nil {
+		all["deferral"] = map[string]any{"reason": d.Reason, "until": d.Until.UTC().Format(time.RFC3339)}
+	}
 	if q.SubjectName != "" {
 		all["subjectName"] = q.SubjectName
 	}

@@ -49,6 +49,8 @@ func (q Question) CheckWatch() *Error {
 	switch {
 	case q.Authority == "":
 		return bad("/authority", "a watch needs a legal basis", "register a consent or duty with periodic set")
+	case q.Deferral != nil:
+		return bad("/deferral", "the notices of a watch cannot be deferred in advance", "omit deferral")
 	case q.SubjectName != "":
 		return bad("/subjectName", "a watch compares no name", "omit subjectName")
 	case len(q.Params) > 0:

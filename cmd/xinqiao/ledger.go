@@ -174,6 +174,9 @@ func printRows(t io.Writer, rows []exchange.LedgerRow) {
 		if r.Outcome != exchange.Undecided {
 			outcome = r.Outcome.String()
 		}
+		if r.DeferredUntil.After(time.Now()) {
+			outcome += " (deferred)"
+		}
 		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%v\n", r.Index, localTimestamp(r.Time), r.Kind,
 			r.Result, r.Author,
 			dash(string(r.Holder)), dash(visible(strings.TrimSpace(string(r.Requester)+" "+string(r.Unit)))), dash(what), dash(outcome), dash(visible(who)), dash(visible(string(r.Supervisor))), r.Cosigned)
@@ -273,6 +276,9 @@ func printEntry(cmd *cobra.Command, w io.Writer, r exchange.LedgerRow, p exchang
 		}
 		if r.Supervisor != "" {
 			line("supervisor", r.Supervisor)
+		}
+		if !r.DeferredUntil.IsZero() {
+			line("deferred until", localTimestamp(r.DeferredUntil))
 		}
 		if r.Authority != "" {
 			line("authority", r.Authority)

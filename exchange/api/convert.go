@@ -28,7 +28,7 @@ func (q Question) noun() exchange.Question {
 	return exchange.Question{Holder: q.Holder, Item: q.Item, Subject: exchange.Subject(q.Subject), SubjectName: q.SubjectName, Views: views, Expect: expect, Purpose: q.Purpose,
 		Matter: q.Matter, Case: q.Case, Operator: q.Operator, Supervisor: q.Supervisor, Authority: q.Authority,
 		Signatures: signatures,
-		Params:     q.Params}
+		Params:     q.Params, Deferral: q.Deferral}
 }
 
 // CoveredBy returns c in JSON. No list is nil: an absent one is written as [], and refused
@@ -138,7 +138,7 @@ func (s *server) toRow(r exchange.LedgerRow, l lang.Language) Row {
 	for _, v := range r.Views {
 		out.Fields = append(out.Fields, Field(v))
 	}
-	out.Reasons = s.reasons(r.Reasons, l)
+	out.Reasons, out.DeferredUntil = s.reasons(r.Reasons, l), r.DeferredUntil
 	return out
 }
 

@@ -1688,6 +1688,16 @@ components:
           type: array
           maxItems: 2
           items: {$ref: '#/components/schemas/QuestionSignature'}
+        deferral:
+          description: >-
+            Defers the notice, and keeps the access off the subject's list in the citizen portal, until a time at most
+            a year ahead. It needs a `supervisor` and the feature `citizens`. Signatures cover `until` in UTC.
+          type: object
+          additionalProperties: false
+          required: [reason, until]
+          properties:
+            reason: {type: string, enum: [confidentiality, obstructs_duty]}
+            until: {type: string, format: date-time, description: In whole seconds.}
     Params:
       description: >-
         A value for each parameter that the catalogue item declares: a year, as `2025`, or a range of months with both
@@ -3242,6 +3252,10 @@ components:
         operator: {$ref: '#/components/schemas/Reference'}
         unit: {$ref: '#/components/schemas/Unit'}
         supervisor: {$ref: '#/components/schemas/Reference'}
+        deferredUntil:
+          description: The request deferred its notice. Do not tell the subject of the access before this time.
+          type: string
+          format: date-time
         authority: {$ref: '#/components/schemas/ID', description: 'The consent, duty or emergency that the access rested on.'}
         signed:
           description: Those of operator and supervisor with whose signature the question came; one that does not hold is a reason of denial. Who is missing was named by the requester's system.

@@ -45,6 +45,8 @@ type Question struct {
 	Supervisor  exchange.Operator `json:"supervisor,omitempty"`
 	Authority   string            `json:"authority,omitempty"`
 	Signatures  []Signature       `json:"signatures,omitempty"`
+
+	Deferral *exchange.RequestDeferral `json:"deferral,omitempty"`
 }
 
 // Signature is exchange.Signature in JSON.
@@ -409,6 +411,8 @@ type Row struct {
 	Erasure  *Erasure            `json:"erasure,omitempty"`
 	Disposed *exchange.Disposed  `json:"disposed,omitempty"`
 	Viewing  *exchange.Viewing   `json:"viewing,omitempty"`
+
+	DeferredUntil time.Time `json:"deferredUntil,omitzero"`
 }
 
 // Erasure is exchange.Erasure in JSON.

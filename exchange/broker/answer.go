@@ -164,6 +164,9 @@ func (b *Broker) authenticate(ctx context.Context, from exchange.Dept, msg []byt
 	if err := q.Question().Check(b.cfg.Population); err != nil {
 		return q, refuse(err.Code)
 	}
+	if q.Deferral != nil && b.party.CheckDeferral(ctx, q.Question(), party.FromMillis(q.Issued)) != nil {
+		return q, refuse(exchange.CodeField)
+	}
 	return q, nil
 }
 
@@ -305,16 +308,6 @@ type draft struct {
 	retain    string
 	reasons   []exchange.Reason
 	gate      ledger.Gate // of an answer
-}
-
-// tagEpoch separates the tags of denials from those of answers. Anyone may ask
-// about anyone and be denied; the tag that the denial's entry shows must not
-// tell which answers were about the same person.
-func tagEpoch(epoch string, o exchange.Outcome) string {
-	if o == exchange.Refused {
-		return epoch + " denied"
-	}
-	return epoch
 }
 
 // fetch opens the source with the permit and presents no more than it permits.
@@ -476,7 +469,12 @@ func (b *Broker) prepare(d draft) (prepared, error) {
 	var detail ledger.Body
 	if d.authentic {
 		access.Class, access.RequesterTag, access.Epoch = d.q.Item.Class(), d.q.Tag, d.q.Epoch
-		if access.HolderTag, err = b.cfg.Keys.Tag(tagEpoch(access.Epoch, d.outcome), party.SubjectKey(d.q.Subject)); err != nil {
+		if d.q.Deferral != nil {
+			access.HolderTag, err = b.party.OneOffTag(access.Epoch, d.from, d.q.ID)
+		} else {
+			access.HolderTag, err = b.party.HolderTag(access.Epoch, d.q.Subject, d.outcome == exchange.Refused)
+		}
+		if err != nil {
 			return p, err
 		}
 		detail = d.q.Detail()

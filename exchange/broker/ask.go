@@ -162,8 +162,13 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, question g
 		Params: q.Params, Purpose: q.Purpose, Matter: q.Matter, Case: caseProof{Case: q.Case},
 		Operator: b.party.OperatorProof(q.Operator, false),
 		Epoch:    ledger.Epoch(now), Issued: now.UnixMilli(), Expires: now.Add(party.RequestLife).UnixMilli(), Seen: b.cfg.Ledger.Size()}
-	// A tag for each holder: everybody sees it, and could otherwise tell what was asked of several about one person.
-	if r.Tag, err = b.cfg.Keys.Tag(r.Epoch, string(q.Holder)+"\x00"+party.SubjectKey(q.Subject)); err != nil {
+	if d := q.Deferral; d == nil {
+		r.Tag, err = b.party.RequesterTag(r.Epoch, q.Holder, q.Subject)
+	} else if err = b.party.CheckDeferral(ctx, q, now); err == nil {
+		r.Deferral = &grounds.Deferral{Reason: d.Reason, Until: d.Until.UnixMilli()}
+		r.Tag, err = b.party.OneOffTag(r.Epoch, r.Requester, r.ID)
+	}
+	if err != nil {
 		return asked{}, err
 	}
 	if q.Unit != "" && r.Operator.Unit != q.Unit {

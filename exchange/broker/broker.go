@@ -103,6 +103,7 @@ type Detail struct {
 	Rule       string // of the holder
 	Reasons    []exchange.Reason
 	Request    []byte // the signed request
+	Deferred   int64  // until when it is kept from its subject, in Unix ms
 }
 
 // Broker conducts exchanges for one department, as requester and as holder. It

@@ -18,7 +18,7 @@ func fromQuestion(q exchange.Question) api.Question {
 	}
 	return api.Question{Holder: q.Holder, Item: q.Item, Subject: api.Subject(q.Subject), SubjectName: q.SubjectName, Fields: fields, Purpose: q.Purpose, Matter: q.Matter,
 		Case: q.Case, Operator: q.Operator, Supervisor: q.Supervisor, Authority: q.Authority, Signatures: signatures,
-		Params: q.Params}
+		Params: q.Params, Deferral: q.Deferral}
 }
 
 func fromDeputy(d *exchange.Deputy) *api.Deputy {
@@ -132,6 +132,7 @@ func toRow(r api.Row) (exchange.LedgerRow, error) {
 	out := exchange.LedgerRow{Index: r.Index, Entry: r.Entry, Kind: r.Kind, Result: r.Result, Time: r.Time, Author: r.Author, Holder: r.Holder,
 		Requester: r.Requester, Class: r.Class, Emergency: r.Emergency, Leaf: r.LeafHash, Cosigned: r.Cosigned, Open: r.Open, Item: r.Item, Purpose: r.Purpose,
 		Case: r.Case, Operator: r.Operator, Unit: r.Unit, Supervisor: r.Supervisor, Authority: r.Authority, Signed: r.Signed, Rule: r.Rule, Reasons: toReasons(r.Reasons), Disposed: r.Disposed, Viewing: r.Viewing}
+	out.DeferredUntil = r.DeferredUntil
 	if r.Outcome != "" {
 		var err error
 		if out.Outcome, err = exchange.ParseOutcome(r.Outcome); err != nil {

@@ -49,6 +49,9 @@ func writeCSV(w io.Writer, page frame, rows []rowView) error {
 		if v := row.Viewing; v != nil {
 			viewer, action, note = v.By, page.Action(v), describeRead(page, v)
 		}
+		if row.Deferred.Local != "" {
+			note = page.T("entry.deferred") + " " + row.Deferred.Local
+		}
 		record := []string{strconv.FormatUint(row.Index, 10), row.When.Local}
 		for _, cell := range []string{word("kind", row.Kind), word("result", row.Result),
 			names(cmp.Or(row.Requester, row.Author)), string(row.Unit), string(row.Operator), string(row.Supervisor),

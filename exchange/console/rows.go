@@ -32,6 +32,7 @@ type rowView struct {
 	EmergencyState string
 	Fields         []fieldView
 	Erased         timeView // when there is an Erasure
+	Deferred       timeView // until when the subject must not be told
 	Other          uint64   // then the other of its two entries
 }
 
@@ -189,6 +190,9 @@ func (t titles) row(r exchange.LedgerRow) rowView {
 		return v
 	}
 	v.Title = t.item(r.Item)
+	if !r.DeferredUntil.IsZero() {
+		v.Deferred = when(r.DeferredUntil)
+	}
 	for _, view := range r.Views {
 		f := fieldView{Name: string(view.Field), Title: t.fields[r.Item][view.Field], Mode: view.Mode.String(),
 			Predicate: view.Predicate}

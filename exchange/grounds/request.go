@@ -61,6 +61,14 @@ type Request struct {
 
 	// Batch is set if the people have signed the root of a batch. Only cases send it, which need ledger.FeatureCases.
 	Batch *exchange.BatchProof `cbor:"26,keyasint,omitempty"`
+
+	Deferral *Deferral `cbor:"27,keyasint,omitempty"` // sent only once ledger.FeatureCitizens is enabled
+}
+
+// A Deferral keeps an access from its subject until a time. The request's supervisor has approved it.
+type Deferral struct {
+	Reason exchange.Withholding `cbor:"1,keyasint"`
+	Until  int64                `cbor:"2,keyasint"` // Unix ms
 }
 
 // CaseProof opens the commitment of a case fact to the holder.
@@ -130,6 +138,9 @@ func (q *Request) Detail() ledger.Body {
 	d := ledger.Body{Item: q.Item, Subject: q.Subject, Views: q.Views, Purpose: q.Purpose, Matter: q.Matter,
 		Case: q.Case.Case, Operator: q.Operator.Operator, Unit: q.Operator.Unit}
 	d.Watch = q.Watch
+	if q.Deferral != nil {
+		d.Deferred = q.Deferral.Until
+	}
 	if q.Authority != nil {
 		d.Authority = q.Authority.Key
 	}
@@ -163,6 +174,9 @@ func (q *Request) Question() exchange.Question {
 	}
 	if q.Authority != nil {
 		out.Authority = q.Authority.Key
+	}
+	if d := q.Deferral; d != nil {
+		out.Deferral = &exchange.RequestDeferral{Reason: d.Reason, Until: millis(d.Until)}
 	}
 	return out
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/accesslist"
 	"xinqiao/exchange/internal/inquiry"
 )
 
@@ -14,4 +15,6 @@ func (s *citizenServices) openInquiries(n *Node) {
 		Members: func() []exchange.Dept { return slices.Collect(maps.Keys(n.host.Members())) },
 		Revoked: n.people.Check, Record: n.broker.View, Sync: n.cluster.SyncWithLeader})
 	s.network, s.logins = s.inquiries, s.inquiries
+	s.accesses = accesslist.New(accesslist.Config{Party: n.broker.Party(), Network: s.network,
+		Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader})
 }

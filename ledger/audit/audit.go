@@ -223,7 +223,7 @@ func (a *Audit) Search(q exchange.LedgerQuery) (all []exchange.LedgerRow, err er
 			x.Open(one.Holder, one.row.Entry,
 				index.Detail{Subject: d.Subject.Key(), Item: d.Item, Views: d.Views, Purpose: d.Purpose, Case: d.Case,
 					Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,
-					Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons})
+					Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons, Deferred: d.Deferred})
 		}
 	}
 	x.SetCosigned(a.next)

@@ -96,7 +96,7 @@ func (a *Audit) Report(p Period) Report {
 		switch {
 		case x.detail != nil:
 			r.Opened++
-			if x.proof == proven {
+			if x.proof == proven && x.detail.Deferred == 0 { // a deferred access has one-off tags
 				r.Findings = append(r.Findings, tags.judge(at, x)...)
 			}
 		case isGone:

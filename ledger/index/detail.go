@@ -3,7 +3,9 @@ package index
 import (
 	"encoding/binary"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"xinqiao/exchange"
 )
@@ -104,6 +106,9 @@ func (r *record) fill(row *exchange.LedgerRow) {
 	row.Item, row.Purpose = exchange.Item(text(colItem)), exchange.Purpose(text(colPurpose))
 	row.Case, row.Unit, row.Authority = exchange.Case(text(colCase)), exchange.Unit(text(colUnit)), text(colAuthority)
 	row.Operator, row.Supervisor = exchange.Operator(text(colOperator)), exchange.Operator(text(colSupervisor))
+	if d.Deferred != 0 {
+		row.DeferredUntil = time.UnixMilli(d.Deferred).UTC()
+	}
 }
 
 // details are a segment's records with each word stored once. Word 0 is the empty word.
@@ -201,6 +206,9 @@ func packRest(d Detail, viewers []exchange.Operator) string {
 	for _, r := range d.Reasons {
 		texts = append(texts, "r", string(r.Code), r.Article, r.Detail)
 	}
+	if d.Deferred != 0 {
+		texts = append(texts, "d", strconv.FormatInt(d.Deferred, 10))
+	}
 	for _, o := range viewers {
 		texts = append(texts, "l", string(o))
 	}
@@ -233,6 +241,8 @@ func unpackRest(packed string) (d Detail, viewers []exchange.Operator) {
 			d.Signed = append(d.Signed, exchange.Operator(next()))
 		case "r":
 			d.Reasons = append(d.Reasons, exchange.Reason{Code: exchange.Code(next()), Article: next(), Detail: next()})
+		case "d":
+			d.Deferred, _ = strconv.ParseInt(next(), 10, 64) // packRest wrote it
 		case "l":
 			viewers = append(viewers, exchange.Operator(next()))
 		}

@@ -35,6 +35,7 @@ type Detail struct {
 	Signed     []exchange.Operator
 	Rule       string // the holder's that decided
 	Reasons    []exchange.Reason
+	Deferred   int64 // until when it is kept from its subject, in Unix ms
 }
 
 // Limits.

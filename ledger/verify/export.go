@@ -95,6 +95,8 @@ type Selection struct {
 	Certificates []Certificate
 	// Membership is the history for that tree head (Membership.History), if there is one.
 	Membership []byte
+	// List, if set, makes the file a person's access list.
+	List *ListSelection
 }
 
 // SameHead has all proofs lead to the newest tree head among them: others came while they were gathered. Under proves
@@ -149,7 +151,7 @@ func Export(e gm.Engine, s ledger.Signer, sel Selection) ([]byte, error) {
 			return nil, fmt.Errorf("%w: entry %d: %w", ErrSelection, p.Index, err)
 		}
 	}
-	if err := x.addFacts(); err != nil {
+	if err := errors.Join(x.addFacts(), x.addList(sel.List)); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSelection, err)
 	}
 	m := Manifest{Decisions: x.decisions, Files: map[string]string{}}

@@ -42,6 +42,7 @@ type history struct {
 	authority chained // the authority's last frame
 	missing   uint32  // entries of that frame that have not come yet
 	versions  map[ledger.Named]uint64
+	members   map[exchange.Dept]bool // at the head, once it is approved
 }
 
 func badHistory(format string, args ...any) error {
@@ -77,7 +78,7 @@ func (v *verifier) followMembership(note, file []byte) error {
 		return err
 	}
 	if v.approved = true; reached {
-		v.learned = h.listed
+		v.learned, v.members = h.listed, h.members
 	}
 	return nil
 }
@@ -220,6 +221,7 @@ func (h *history) approve() (reached bool, err error) {
 		}
 	}
 	if approved {
+		h.members = current.members
 		return len(unseen) == 0, nil
 	}
 	if applied < len(h.changes) {

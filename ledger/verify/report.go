@@ -31,6 +31,8 @@ type Evidence struct {
 	Range     *Stretch        `json:"range,omitempty"` // instead of entries
 	// Chains say whether accesses about one person are missing among the entries; no file says it.
 	Chains []*Chain `json:"chains,omitempty"`
+	// List is set in a person's access list. Entries then are what proves it.
+	List *AccessList `json:"list,omitempty"`
 }
 
 // Finding is one entry.
@@ -115,7 +117,11 @@ func describe(files map[string][]byte, m Manifest, head checkpoint.Note, stretch
 		}
 		d.Entries = append(d.Entries, f)
 	}
-	return d, nil
+	var err error
+	if _, ok := files[fileList]; ok {
+		d.List, err = listIn(files, m)
+	}
+	return d, err
 }
 
 func finding(files map[string][]byte, index uint64) (Finding, error) {
@@ -217,10 +223,12 @@ type section struct {
 
 // Text returns what the evidence says in Chinese ("zh") or English ("en"). Times
 // are those of China.
-func (d Evidence) Text(lang string) string {
+func (d Evidence) Text(lang string) string { return plainText(d.sections(lang)) }
+
+func plainText(sections []section) string {
 	var b strings.Builder
-	for i, s := range d.sections(lang) {
-		if i > 0 {
+	for _, s := range sections {
+		if s.title != "" {
 			b.WriteString("\n" + s.title + "\n")
 		}
 		for _, l := range s.lines {
@@ -238,6 +246,9 @@ func (d Evidence) sections(lang string) []section {
 		{w.cosigned, fmt.Sprintf("%s (%s)", join(d.Cosigners), clock(d.Cosigned))},
 		{w.exported, fmt.Sprintf("%s (%s)", d.Exporter, clock(d.Created))},
 	}}}
+	if d.List != nil {
+		return append(out, d.List.sections(lang)...)
+	}
 	if d.Range != nil {
 		out = append(out, d.Range.section(w))
 	}
@@ -402,6 +413,9 @@ func (r Report) Text(lang string) string {
 	}
 	if r.Detail != "" {
 		s += "  " + visible(r.Detail) + "\n"
+	}
+	if r.List != nil {
+		s += plainText(r.List.sections(lang))
 	}
 	for _, w := range r.Wrong {
 		s += fmt.Sprintf("  %s %d: %s: %s\n", wordsOf(lang).entry, w.Entry, w.Reason, visible(w.Detail))

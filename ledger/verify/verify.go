@@ -9,6 +9,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -22,12 +23,12 @@ import (
 
 // Step is one thing that was checked.
 type Step struct {
-	Name   string `json:"name"` // trust | archive | manifest | membership | exporter | tree-head | entries | facts | report | complete | decisions; of forks trust | fork | contradiction | cosignatures | conviction | complete
+	Name   string `json:"name"` // trust | archive | manifest | membership | exporter | tree-head | entries | facts | list | report | complete | decisions | list-complete; of forks trust | fork | contradiction | cosignatures | conviction | complete
 	Passed bool   `json:"passed"`
 }
 
 // Report is the outcome of Run. What stands beside Proven and Steps was read
-// from the file and holds only when Proven.
+// from the file and holds only when Proven. List also holds with ReasonIncomplete.
 type Report struct {
 	Proven bool   `json:"proven"`
 	Reason Reason `json:"reason,omitempty"` // why not
@@ -70,9 +71,11 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 		{"tree-head", v.checkHead},
 		{"entries", v.checkEntries},
 		{"facts", v.checkFacts},
+		{"list", v.checkStatements},
 		{"report", v.checkReport},
 		{"complete", v.checkComplete},
 		{"decisions", v.judgeAll},
+		{"list-complete", v.checkListComplete},
 	}
 	if b, err := forkIn(file, size); err != nil {
 		return Report{}, err
@@ -81,7 +84,7 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 	}
 	var r Report
 	for _, s := range steps {
-		if s.name == "membership" && !v.has(fileMembership) {
+		if s.name == "membership" && !v.has(fileMembership) || strings.HasPrefix(s.name, "list") && !v.has(fileList) {
 			continue
 		}
 		err := s.check()
@@ -95,6 +98,9 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 			if f.Err != nil {
 				r.Detail = f.Err.Error()
 			}
+		}
+		if r.Reason == ReasonIncomplete {
+			r.List = v.list
 		}
 		if s.name == "decisions" && v.shelf != nil {
 			r.Wrong = v.shelf.rejudged.First
@@ -124,6 +130,8 @@ type verifier struct {
 	certs    map[string]CertificateFile // by fingerprint
 	learned  map[CertificateFile]bool   // certificates that the membership history adds to the trust file
 	approved bool                       // the membership history has shown that the head has a quorum
+	members  map[exchange.Dept]bool     // at the head, if the membership history tells
+	list     *AccessList
 	head     checkpoint.Note
 	newest   time.Time // ledger time of the last leaf in the file
 	evidence Evidence
@@ -583,7 +591,9 @@ func (v *verifier) checkReport() error {
 		}
 	}
 	v.evidence = d
-	v.evidence.Chains, err = v.chains()
+	if v.list == nil {
+		v.evidence.Chains, err = v.chains()
+	}
 	return err
 }
 

@@ -24,10 +24,18 @@ const maxProof = 32 << 10
 
 // The keys under which an inquiry appears in exchange.Viewing.For.
 const (
-	ViewMethod   = "portal"
+	viewMethod   = "portal"
 	viewLogin    = "login"
 	viewOfficers = "officers"
 )
+
+// Describe returns the id and method of the login that an audited read records, if it records one.
+func Describe(v *exchange.Viewing) (login, method string, ok bool) {
+	if v == nil || v.For[viewMethod] == "" {
+		return "", "", false
+	}
+	return v.For[viewLogin], v.For[viewMethod], true
+}
 
 // A proof shows every member who has logged in.
 type proof struct {
@@ -164,7 +172,7 @@ func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (
 		return who, nil
 	}
 	view := exchange.Viewing{Action: "search", Sight: exchange.BySystem, By: "portal:" + string(centre),
-		For: map[string]string{ViewMethod: string(p.Method), viewLogin: hex.EncodeToString(id[:8])}}
+		For: map[string]string{viewMethod: string(p.Method), viewLogin: hex.EncodeToString(id[:8])}}
 	var officers []string
 	for _, o := range p.Officers {
 		if p.Method == citizen.AtCounter && !s.counter.Take(string(o.Operator), s.party.Clock()) {

@@ -127,6 +127,9 @@ func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.
 		Purpose: q.Purpose, Matter: q.Matter, Case: q.Case.Case, Unit: q.Operator.Unit, Basis: basis.Basis, Statutes: basis.Statute, Retain: retain,
 		Template: told.newest().hash}
 	n.Watch = q.Watch
+	if d := q.Deferral; d != nil {
+		n.Deferral, n.Deferred = &deferral{Reason: d.Reason, Until: d.Until, Supervisor: q.Question().Supervisor}, 1
+	}
 	if basis.Basis == policy.Emergency {
 		n.Over = basis.NotAfter * 1000
 	}

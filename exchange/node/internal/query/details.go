@@ -15,7 +15,7 @@ import (
 func (l *Ledger) DetailOpened(author exchange.Dept, entry ledger.ID, d broker.Detail) {
 	l.index.Open(author, entry.String(), index.Detail{Subject: d.Subject.Key(), Item: d.Item, Views: d.Views,
 		Purpose: d.Purpose, Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor,
-		Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons})
+		Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons, Deferred: d.Deferred})
 	l.unfinished.done(awaitDetail, entryName{author, entry})
 }
 
@@ -48,7 +48,7 @@ func (l *Ledger) pending() []uint64 {
 			l.unfinished.done(awaitDeletion, name)
 		}
 	}
-	return l.unfinished.indices()
+	return l.unfinished.indices(awaitDetail, awaitDeletion, awaitRestart)
 }
 
 // A wait is why an entry is unfinished.
@@ -108,11 +108,11 @@ func (u *unfinished) names(w wait) []entryName {
 	return slices.Collect(maps.Keys(u.entries[w]))
 }
 
-func (u *unfinished) indices() (all []uint64) {
+func (u *unfinished) indices(waits ...wait) (all []uint64) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	for _, list := range u.entries {
-		all = slices.AppendSeq(all, maps.Values(list))
+	for _, w := range waits {
+		all = slices.AppendSeq(all, maps.Values(u.entries[w]))
 	}
 	return all
 }

@@ -162,6 +162,7 @@ func (l *Ledger) shown(rows []exchange.LedgerRow) error {
 		}
 		if gone || !l.cluster.Current() {
 			row.Open, row.Item, row.Views, row.Purpose, row.Case, row.Operator, row.Unit, row.Supervisor, row.Authority, row.Signed, row.Rule, row.Reasons = false, "", nil, "", "", "", "", "", "", nil, "", nil
+			row.DeferredUntil = time.Time{}
 		}
 		if gone {
 			if row.Erasure, err = l.erasure(at); err != nil {

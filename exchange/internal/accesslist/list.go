@@ -1,0 +1,137 @@
+package accesslist
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strconv"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/ledger/verify"
+)
+
+// gathered holds the valid statements about a person, and the entries that they are compared with.
+type gathered struct {
+	verify.ListSelection
+	statements []verify.ListStatement
+	entries    entries
+}
+
+// List implements citizen.Accesses.
+func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.AccessList, error) {
+	g, err := s.gather(ctx, who)
+	if err != nil {
+		return citizen.AccessList{}, err
+	}
+	list, err := verify.Reconcile(g.Scope, g.Members, g.statements, g.entries)
+	if err != nil {
+		return citizen.AccessList{}, err
+	}
+	return s.describe(ctx, list)
+}
+
+// Find implements citizen.Accesses.
+func (s *Service) Find(ctx context.Context, who citizen.Login, id string) (citizen.Access, error) {
+	list, err := s.List(ctx, who)
+	if err != nil {
+		return citizen.Access{}, err
+	}
+	if at := slices.IndexFunc(list.Accesses, func(a citizen.Access) bool { return a.ID == id }); at >= 0 {
+		return list.Accesses[at], nil
+	}
+	return citizen.Access{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "accesslist.Find",
+		Msg: "your list has no such access"}
+}
+
+func accessID(index uint64) string { return strconv.FormatUint(index, 10) }
+
+// Download implements citizen.Accesses.
+func (s *Service) Download(ctx context.Context, who citizen.Login) ([]byte, error) {
+	g, err := s.gather(ctx, who)
+	if err != nil {
+		return nil, err
+	}
+	indices := slices.Sorted(maps.Keys(g.entries))
+	if len(indices) == 0 {
+		indices = []uint64{0} // an evidence file needs an entry; the first of the ledger is about nobody
+	}
+	return s.cfg.Index.Prove(ctx, indices, g.ListSelection)
+}
+
+func (s *Service) gather(ctx context.Context, who citizen.Login) (gathered, error) {
+	if err := s.cfg.Sync(ctx); err != nil {
+		return gathered{}, err
+	}
+	g := gathered{entries: entries{}}
+	g.Signed = map[exchange.Dept][]byte{}
+	g.Scope = verify.ListScope{Origin: s.party.Ledger.Origin(), Subject: who.Subject.Key(),
+		Size: s.party.Ledger.Verified(), At: s.party.Clock().UnixMilli(), Nonce: party.Nonce()}
+	replies, err := s.cfg.Network.CallAll(ctx, who, opStatement, canon.MustMarshal(g.Scope))
+	if err != nil {
+		return g, err
+	}
+	for _, reply := range replies {
+		g.Members = append(g.Members, reply.Department)
+		if reply.Err == nil {
+			reply.Err = s.take(ctx, &g, reply)
+		}
+		if reply.Err != nil {
+			s.party.Log.Warn("a member gave no valid statement for an access list", "member", string(reply.Department),
+				"err", reply.Err)
+		}
+	}
+	return g, s.addErasures(g.entries)
+}
+
+// take adds a member's statement and the entries that it leads to, or nothing if the statement is invalid.
+func (s *Service) take(ctx context.Context, g *gathered, reply citizen.Reply) error {
+	member, err := s.party.Member(ctx, reply.Department)
+	if err != nil {
+		return err
+	}
+	var statement verify.ListStatement
+	cert, err := s.party.VerifyMessage(member, reply.Department, verify.DomainListStatement, reply.Body, &statement,
+		s.party.Clock())
+	if err != nil {
+		return err
+	}
+	if statement.Scope != g.Scope || statement.Dept != reply.Department || statement.Certificate != cert ||
+		len(statement.Accesses) > maxAccesses || len(statement.Inquiries) > maxInquiries {
+		return errors.New("the statement is too long, or belongs to another list")
+	}
+	found := entries{}
+	if err := found.addTagged(s.party, statement); err != nil {
+		return err
+	}
+	for _, stated := range statement.Accesses {
+		r, err := found.add(s.party, stated.Index)
+		if err != nil {
+			return err
+		}
+		a := r.Entry.Access
+		if !g.Scope.Covers(r) || a.Holder != statement.Dept && a.Requester != statement.Dept {
+			return errors.New("the statement names an entry that is not one of the member's accesses")
+		}
+	}
+	maps.Copy(g.entries, found)
+	g.statements, g.Signed[reply.Department] = append(g.statements, statement), reply.Body
+	return nil
+}
+
+// addErasures adds the entries that have erased the detail of an access.
+func (s *Service) addErasures(found entries) error {
+	for _, r := range slices.Collect(maps.Values(found)) {
+		by, erased, err := s.party.Ledger.Erased(r.Entry.Author, r.Entry.ID)
+		if err == nil && erased {
+			_, err = found.add(s.party, by)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,186 @@
+package accesslist
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/inquiry"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/ledger"
+	"xinqiao/ledger/verify"
+	"xinqiao/policy/authority"
+)
+
+// maxScopeAge bounds how old a scope may be, so that the centre cannot hide recent accesses behind an old one.
+const maxScopeAge = 2 * time.Minute
+
+// state returns this member's signed statement about the person.
+func (s *Service) state(ctx context.Context, who citizen.Login, request []byte) ([]byte, error) {
+	statement := verify.ListStatement{Dept: s.party.Self}
+	if err := canon.Unmarshal(request, &statement.Scope); err != nil {
+		return nil, badScope()
+	}
+	scope := statement.Scope
+	if err := s.checkScope(ctx, who, scope); err != nil {
+		return nil, err
+	}
+	for _, epoch := range scope.Epochs() {
+		for _, denied := range []bool{false, true} {
+			tag, err := s.party.HolderTag(epoch, who.Subject, denied)
+			if err != nil {
+				return nil, err
+			}
+			statement.Tags = append(statement.Tags, tag)
+		}
+	}
+	var err error
+	if statement.Accesses, err = s.accesses(ctx, who.Subject, statement); err != nil {
+		return nil, err
+	}
+	if statement.Inquiries, err = s.inquiries(ctx, scope); err != nil {
+		return nil, err
+	}
+	cert, key, err := s.party.Signer("accesslist.State")
+	if err != nil {
+		return nil, err
+	}
+	statement.Certificate = cert
+	return party.Sign(key, verify.DomainListStatement, statement)
+}
+
+func badScope() error {
+	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "accesslist.State",
+		Msg: "the list's scope is malformed, outdated or about another person", Hint: "check the clocks of both nodes"}
+}
+
+func (s *Service) checkScope(ctx context.Context, who citizen.Login, scope verify.ListScope) error {
+	at := party.FromMillis(scope.At)
+	age := s.party.Clock().Sub(at)
+	if scope.Origin != s.party.Ledger.Origin() || scope.Subject != who.Subject.Key() ||
+		age < -grounds.ClockSkew || age > maxScopeAge {
+		return badScope()
+	}
+	if err := s.party.Ledger.AwaitVerified(ctx, scope.Size); err != nil {
+		return party.LedgerError("accesslist.State", err)
+	}
+	if scope.Size >= s.party.Ledger.Verified() {
+		return nil
+	}
+	firstLeftOut, _, err := s.party.EntryAt(scope.Size)
+	if err == nil && at.Sub(firstLeftOut.At()) > maxScopeAge {
+		return badScope()
+	}
+	return err
+}
+
+// accesses lists this department's accesses about the subject, as holder and as requester.
+func (s *Service) accesses(
+	ctx context.Context, subject exchange.Subject, statement verify.ListStatement,
+) ([]verify.StatedAccess, error) {
+	scope, found := statement.Scope, entries{}
+	if err := found.addTagged(s.party, statement); err != nil {
+		return nil, err
+	}
+	// Before the search: a detail that arrives in between is then found twice instead of never.
+	if err := s.addUnanswered(ctx, subject, scope, found); err != nil {
+		return nil, err
+	}
+	rows, err := s.cfg.Index.About(ctx, scope.Subject, ledger.KindAccess, scope.Size, maxAccesses+1)
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range rows {
+		if row.DeferredUntil.After(party.FromMillis(scope.At)) {
+			continue
+		}
+		if _, err := found.add(s.party, row.Index); err != nil {
+			return nil, err
+		}
+	}
+	if len(rows) > maxAccesses || len(found) > maxAccesses {
+		return nil, tooMany()
+	}
+	var stated []verify.StatedAccess
+	for _, index := range slices.Sorted(maps.Keys(found)) {
+		if r := found[index]; scope.Covers(r) {
+			detail, err := s.detail(r.Entry)
+			if err != nil {
+				return nil, err
+			}
+			stated = append(stated, verify.StatedAccess{Index: index, Detail: detail})
+		}
+	}
+	return stated, nil
+}
+
+// addUnanswered adds the requests whose response has not arrived here. The search index cannot find those by subject.
+func (s *Service) addUnanswered(
+	ctx context.Context, subject exchange.Subject, scope verify.ListScope, found entries,
+) error {
+	waiting, err := s.cfg.Index.AwaitingDetail(ctx, scope.Size)
+	if err != nil {
+		return err
+	}
+	for _, index := range waiting {
+		leaf, entry, err := s.party.EntryAt(index)
+		if err != nil {
+			return err
+		}
+		a := entry.Access
+		if a == nil || a.Requester != s.party.Self {
+			continue
+		}
+		tag, err := s.party.RequesterTag(a.Epoch, a.Holder, subject)
+		if err != nil {
+			return err
+		}
+		if tag == a.RequesterTag {
+			found[index] = ledger.Recorded{Index: index, Leaf: leaf, Entry: entry}
+		}
+	}
+	return nil
+}
+
+// detail returns what the person sees of an access, or nil if this node lacks its detail. It leaves out the officers,
+// the values that were compared, and the reasons of a denial.
+func (s *Service) detail(e ledger.Entry) (*verify.StatedDetail, error) {
+	raw, ok, err := s.party.Body(e.Author, e.ID)
+	if err != nil || !ok {
+		return nil, err
+	}
+	body, err := ledger.ReadBody(raw)
+	if err != nil {
+		return nil, err
+	}
+	d := &verify.StatedDetail{Item: body.Item, Views: body.Views, Purpose: body.Purpose, Matter: body.Matter,
+		Case: body.Case}
+	// Only an answered request has a basis that the holder accepted.
+	if q, err := party.ReadUnverified(body.Request); err == nil && q.Authority != nil &&
+		e.Access.Outcome != exchange.Refused {
+		if record, err := authority.Decode(q.Authority.Record); err == nil {
+			d.Basis = string(record.Basis)
+		}
+	}
+	return d, nil
+}
+
+// inquiries lists the latest logins about the person that this node has recorded.
+func (s *Service) inquiries(ctx context.Context, scope verify.ListScope) ([]verify.StatedInquiry, error) {
+	rows, err := s.cfg.Index.About(ctx, scope.Subject, ledger.KindView, scope.Size, maxAccesses)
+	if err != nil {
+		return nil, err
+	}
+	var stated []verify.StatedInquiry
+	for _, row := range rows {
+		if login, method, ok := inquiry.Describe(row.Viewing); ok && len(stated) < maxInquiries {
+			stated = append(stated, verify.StatedInquiry{Login: login, At: row.Time.UnixMilli(), Method: method})
+		}
+	}
+	return stated, nil
+}

@@ -1,0 +1,27 @@
+package party
+
+import (
+	"xinqiao/exchange"
+	"xinqiao/ledger"
+)
+
+// HolderTag returns this department's tag of a subject in an epoch. Denials have their own: anyone may request anyone's
+// data and be denied, and must not learn from that entry which answers were about the same person.
+func (p *Party) HolderTag(epoch string, s exchange.Subject, denied bool) (ledger.Tag, error) {
+	if denied {
+		epoch += " denied"
+	}
+	return p.Keys.Tag(epoch, SubjectKey(s))
+}
+
+// RequesterTag returns this department's tag of a subject in its requests to one holder. With one tag for all holders,
+// every member could tell what was requested of several about the same person.
+func (p *Party) RequesterTag(epoch string, holder exchange.Dept, s exchange.Subject) (ledger.Tag, error) {
+	return p.Keys.Tag(epoch, string(holder)+"\x00"+SubjectKey(s))
+}
+
+// OneOffTag returns the tag of a request whose notice is deferred. No other entry has it, so neither the subject's
+// monthly tags nor a back-link lead to the access.
+func (p *Party) OneOffTag(epoch string, requester exchange.Dept, request ledger.ID) (ledger.Tag, error) {
+	return p.Keys.Tag(epoch, "deferred\x00"+string(requester)+"\x00"+request.String())
+}
