@@ -17,6 +17,7 @@ const (
 	refPrefix      = "r" // the id of a response, task or legal basis of an open case
 	referralPrefix = "j" // the id that a referral has at the other department
 	numberPrefix   = "n" // a keyed digest of the case number
+	personPrefix   = "p" // a keyed digest of a party, and the id of a submitted case that this department leads
 )
 
 func (s *Service) numberKey(number exchange.Case) ([]byte, error) {
@@ -117,6 +118,13 @@ func (s *Service) delete(r *record) error {
 	changes := []records.Change{s.cases.Unset(r.ID[:]), s.due.Done(r.ID[:]), s.unanchored.Unset(r.ID[:])}
 	for _, key := range r.Keys {
 		changes = append(changes, s.index.Unset(key))
+	}
+	people, err := s.indexPeople(*r)
+	if err != nil {
+		return err
+	}
+	for _, c := range people {
+		changes = append(changes, s.index.Unset(c.Key))
 	}
 	for _, p := range r.Peers {
 		changes = append(changes, s.unsent.Done(unsentKey(r.ID, p.Dept)))

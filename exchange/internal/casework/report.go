@@ -51,14 +51,18 @@ func (s *Service) Progress(ctx context.Context, by cases.Caller, q cases.Lookup)
 	if err != nil {
 		return cases.Progress{}, err
 	}
-	p := find(r.People, func(p *person) bool { return p.Subject.Key() == q.Subject.Key() })
+	p := r.personOf(q.Subject)
 	if portal := by.Portal && (by.Unit == "" || by.Unit == r.Unit); p == nil || !portal && !r.visibleTo(by) {
 		return cases.Progress{}, noCase()
 	}
-	steps, err := s.reportSteps(ctx, r, by.Language)
-	return cases.Progress{Matter: r.Matter.Matter, Title: title(r.Matter.Title, by.Language), Case: r.Number,
+	return s.progress(ctx, r, p, by.Language)
+}
+
+func (s *Service) progress(ctx context.Context, r *record, p *person, l lang.Language) (cases.Progress, error) {
+	steps, err := s.reportSteps(ctx, r, l)
+	return cases.Progress{Matter: r.Matter.Matter, Title: title(r.Matter.Title, l), Case: r.Number,
 		Lead: r.Matter.Lead, State: r.State, Steps: append([]cases.Step{}, steps...),
-		Bring: slices.DeleteFunc(r.toBring(by.Language), func(b cases.Bring) bool { return b.Party != p.Party })}, err
+		Bring: slices.DeleteFunc(r.toBring(l), func(b cases.Bring) bool { return b.Party != p.Party })}, err
 }
 
 func (r *record) summary(l lang.Language) cases.Summary {

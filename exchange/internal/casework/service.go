@@ -78,6 +78,7 @@ func New(cfg Config) *Service {
 		unanchored: records.ByTime(records.NewPlain(cfg.DB, "joint", records.Times(), records.UntilDone, records.Kept)),
 		dueAt:      records.NewPlain(cfg.DB, "casedue", records.Times(), records.UntilDone, records.Kept),
 	}
+	s.cases.Derive("case-people", s.indexPeople)
 	s.due = jobs.NewQueue(s.dueAt, s.party.Clock, jobs.Options[time.Time]{
 		Valid:   func(j jobs.Job[time.Time]) bool { return len(j.Key) == len(ledger.ID{}) },
 		Due:     func(j jobs.Job[time.Time]) time.Time { return j.Value },
@@ -162,6 +163,13 @@ func (s *Service) save(r *record, due time.Time) error {
 
 // commit is save without a change of the schedule.
 func (s *Service) commit(r *record, changes ...records.Change) error {
+	if len(r.Keys) == 0 { // a draft, or a case that is just being submitted
+		people, err := s.indexPeople(*r)
+		if err != nil {
+			return err
+		}
+		changes = append(changes, people...)
+	}
 	changes = append(changes, s.reindex(r)...)
 	for _, to := range r.pending.recipients {
 		changes = append(changes,

@@ -20,7 +20,20 @@ func (k *Keeper) List(ctx context.Context, system string, q exchange.GivenSearch
 		}
 		sought = map[string]string{"deposits": q.Channel, exchange.LookedBy: string(q.Officer)}
 	}
-	key, err := k.taggedKey(subjectKey, party.SubjectKey(q.Subject))
+	list, err := k.OfPerson(ctx, q.Subject)
+	if err != nil {
+		return nil, err
+	}
+	read := exchange.Viewing{Action: "search", Entries: len(list), Sight: exchange.BySystem, By: system, For: sought}
+	if err := k.cfg.Audit(ctx, read, q.Subject.Key()); err != nil {
+		return nil, err
+	}
+	return list, nil
+}
+
+// OfPerson is List for a caller that has verified the person and audits the read.
+func (k *Keeper) OfPerson(ctx context.Context, who exchange.Subject) ([]exchange.Deposit, error) {
+	key, err := k.taggedKey(subjectKey, party.SubjectKey(who))
 	if err != nil {
 		return nil, err
 	}
@@ -35,10 +48,6 @@ func (k *Keeper) List(ctx context.Context, system string, q exchange.GivenSearch
 		} else if stored {
 			list = append(list, d)
 		}
-	}
-	read := exchange.Viewing{Action: "search", Entries: len(list), Sight: exchange.BySystem, By: system, For: sought}
-	if err := k.cfg.Audit(ctx, read, q.Subject.Key()); err != nil {
-		return nil, err
 	}
 	return list, nil
 }

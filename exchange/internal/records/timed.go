@@ -70,3 +70,16 @@ func (t Timed[T]) Sweep(ctx context.Context, cutoff time.Time, lockName func(key
 		return drop(key)
 	})
 }
+
+// Derive declares a migration that gives each record of an earlier version the changes from fn, such as the entries of
+// a new index; see DB.Migrate. The name is stored and never changes. A damaged record gets none.
+func (t Timed[T]) Derive(name string, fn func(v T) ([]Change, error)) {
+	t.db.addMigration(name, t.bucket, func(key, raw []byte) ([]Change, error) {
+		_, sealed, _ := cutTime(raw)
+		v, ok, err := Table[T]{t.bucket}.Decode(key, sealed)
+		if err != nil || !ok {
+			return nil, err
+		}
+		return fn(v)
+	})
+}
