@@ -92,7 +92,7 @@ func (b *tab) observe(event any) {
 	case *runtime.EventExceptionThrown:
 		b.complaints = append(b.complaints, "exception: "+e.ExceptionDetails.Text)
 	case *network.EventRequestWillBeSent:
-		local := []string{"data:", "blob:", "file:", "https://127.0.0.1:", "https://localhost:"}
+		local := []string{"data:", "blob:", "file:", "https://127.0.0.1:", "https://localhost:", "http://127.0.0.1:"}
 		if !slices.ContainsFunc(local, func(prefix string) bool { return strings.HasPrefix(e.Request.URL, prefix) }) {
 			b.complaints = append(b.complaints, "request to "+e.Request.URL)
 		}

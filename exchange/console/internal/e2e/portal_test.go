@@ -1,0 +1,224 @@
+package e2e
+
+import (
+	"bytes"
+	"crypto/rand"
+	"net/http"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/citizen"
+)
+
+// markup must come back as text wherever a person has typed it.
+const markup = `<b id="injected">我没有申请过</b>`
+
+// TestCitizenPortal follows the wife through the portal on a phone. The steps share one cluster and build on each other.
+func TestCitizenPortal(t *testing.T) {
+	t.Parallel()
+	b := newBrowser(t)
+	c := newCity(t)
+	b.base = c.Portal
+	b.do(chromedp.EmulateViewport(375, 800))
+	c.PublishMatters(t, demo.Zhujian)
+	housing := c.Clients[demo.Zhujian]
+	filed := must(housing.SubmitCase(t.Context(),
+		demo.SignOnPaper(must(housing.PlanCase(t.Context(), demo.HousingPlan("ZJ-2026-0416"))))))
+
+	b.open("/accesses") // leads to the login
+	b.inspectPhone("login")
+	b.click(`a[href="/login/oidc/city"]`)
+	b.fill("#number", demo.Wife().ID)
+	b.click("button")
+	b.wants("您想看什么", demo.Wife().ID[14:])
+	b.lacks(demo.Wife().ID)
+	b.inspectPhone("home")
+
+	b.click(`a[href="/accesses"]`)
+	for _, d := range demo.Departments() {
+		if d.Dept != demo.Weijian {
+			b.wants(d.Name)
+		}
+	}
+	b.wants("所有部门都已答复", "暂缓告知", "只问是否符合条件", "统一身份认证")
+	b.inspectPhone("accesses")
+	if status, file := c.fetch(b, http.MethodGet, "/my-accesses.zip", nil); !bytes.HasPrefix(file, []byte("PK")) {
+		t.Errorf("the download: %d %s", status, file)
+	}
+
+	c.withdrawConsent(b)
+	c.complain(b)
+	c.rateCase(b, filed.ID)
+	c.showDeposit(b)
+	c.proposeTopic(b)
+	c.hideOthersCase()
+	b.click("#logout")
+	b.wants("您已退出登录")
+	c.otherLogins(b)
+	c.refuseLogins(b)
+}
+
+// inspectPhone inspects a page in both languages, and returns to the width of a phone.
+func (b *tab) inspectPhone(name string) {
+	b.t.Helper()
+	b.inspectBoth("portal-" + name)
+	b.do(chromedp.EmulateViewport(375, 800))
+}
+
+func counterConsent() (channel string, officers []exchange.Operator, evidence []string) {
+	return "window", []exchange.Operator{clerk, "op-0502"}, []string{strings.Repeat("a5", 32)}
+}
+
+func (c *city) withdrawConsent(b *tab) {
+	const number = "ZJ-2026-0417"
+	form := exchange.ConsentForm{Notice: demo.Told(), Covered: exchange.Covered{Provider: demo.Minzheng,
+		Subject: demo.Wife(), Matter: demo.StoryMatter, Case: number, Purposes: []exchange.Purpose{demo.StoryPurpose},
+		NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5, Views: []exchange.ItemView{
+			{Item: demo.MarriageRecord, View: exchange.View{Field: "marital_status", Mode: exchange.Value}}}}}
+	form.Channel, form.Officers, form.Evidence = counterConsent()
+	consent := must(c.Clients[demo.Zhujian].Register(c.t.Context(), rand.Text(), form))
+	if a := c.ask(clerk, demo.Wife(), number, consent.ID); a.Outcome != exchange.Allowed {
+		c.t.Fatalf("before the withdrawal: %s %v", a.Outcome, a.Reasons)
+	}
+	b.open("/consents")
+	b.click(`form[action="/consents/` + consent.ID + `/withdrawal"] button`)
+	b.wants("不能再凭这份同意书", "已撤回或已终止")
+	b.inspectPhone("consents")
+	if a := c.ask(clerk, demo.Wife(), number, consent.ID); a.Outcome != exchange.Refused ||
+		a.Reasons[0].Code != exchange.DenyWithdrawn {
+		c.t.Errorf("after the withdrawal: %s %v", a.Outcome, a.Reasons)
+	}
+	b.open("/accesses")
+	b.require("article:first-of-type .denied")
+}
+
+func (c *city) complain(b *tab) {
+	b.click("article a")
+	b.inspectPhone("complain")
+	b.fill("#text", markup)
+	b.click("#complain")
+	b.wants("已收到您的投诉", "正在处理", markup)
+
+	const answer = "经核查，这次查询已被拒绝，没有提供任何信息。"
+	desk := c.login(b.newTab(), demo.Renshe, exchange.AuditAdmin)
+	desk.open("/console/complaints")
+	desk.click("tbody a")
+	desk.fill("#upheld-yes", "")
+	desk.fill("#answer-text", answer)
+	desk.click("#answer")
+
+	b.open("/complaints")
+	b.wants("投诉成立", answer)
+	b.lacks(markup)
+	b.inspectPhone("complaints")
+}
+
+func (c *city) rateCase(b *tab, id string) {
+	b.open("/cases")
+	b.wants("申请公共租赁住房", "正在办理")
+	b.inspectPhone("cases")
+	must(c.Clients[demo.Zhujian].CloseCase(c.t.Context(), id, clerk))
+	b.click("article a")
+	b.inspectPhone("case")
+	b.fill(`[name=level][value="2"]`, "")
+	b.fill("#comment", markup)
+	b.click("#rate")
+	b.wants("已收到您的评价", "不满意", "答复您", markup)
+	b.inspectPhone("rated")
+}
+
+func (c *city) showDeposit(b *tab) {
+	const scan = "a scanned lease"
+	keeper := c.Clients[demo.Minzheng]
+	file := must(keeper.SendFile(c.t.Context(), demo.Wife(), demo.Lease, strings.NewReader(scan), int64(len(scan))))
+	form := exchange.DepositForm{Item: demo.Lease, Subject: demo.Wife(), Provenance: exchange.OriginalSeen,
+		KeepUntil: time.Now().AddDate(1, 0, 0), Fields: []exchange.LicenceField{{Field: "address", Value: "示例路 1 号"},
+			{Field: "ends_on", Value: "2031-05-31"}, {Field: "scan", Value: file}}}
+	form.Consent.Channel, form.Consent.Officers, form.Consent.Evidence = counterConsent()
+	must(keeper.Deposit(c.t.Context(), rand.Text(), form))
+	b.open("/deposits")
+	b.wants("留存的房屋租赁合同", "已核对原件")
+	b.inspectPhone("deposits")
+}
+
+func (c *city) proposeTopic(b *tab) {
+}
+
+func (c *city) hideOthersCase() {
+	wife := c.session(fields{"method": "demo", "subject": demo.Wife().ID})
+	stranger := c.session(fields{"method": "demo", "subject": demo.Elder().ID})
+	for path, id := range map[string]string{
+		"/cases/":    data[citizen.CaseList](c, wife, "/cases", nil).Cases[0].ID,
+		"/accesses/": data[citizen.AccessList](c, wife, "/accesses", nil).Accesses[0].ID,
+	} {
+		data[any](c, wife, path+id, nil)
+		status, others := c.call(stranger, path+id, nil)
+		if _, missing := c.call(stranger, path+"missing", nil); status != http.StatusNotFound ||
+			!bytes.Equal(others, missing) {
+			c.t.Errorf("%s: another person's is %d %s, a missing one %s", path, status, others, missing)
+		}
+	}
+}
+
+func (c *city) otherLogins(b *tab) {
+	b.open("/login/key")
+	b.inspectPhone("login-key")
+	own := must(gm.ParsePrivatePEM(must(os.ReadFile(c.citizenFile("wife.key")))))
+	b.choose("#signature", c.signStatement(b, own)[0])
+	b.choose("#certificates", c.citizenFile("wife.pem"))
+	b.click("#enter")
+	b.wants("您想看什么", demo.Wife().ID[14:])
+
+	b.open("/login/counter")
+	b.inspectPhone("login-counter")
+	b.fill("#subject", demo.Elder().ID)
+	for i, file := range c.signStatement(b, c.officers[:]...) {
+		n := "12"[i : i+1]
+		b.fill("#officer"+n, "counter-"+n)
+		b.choose("#signature"+n, file)
+	}
+	b.click("#enter")
+	b.click(`a[href="/accesses"]`)
+	b.wants(demo.Elder().ID[14:], "共有 0 次查询", "服务窗口")
+	b.click("#logout")
+}
+
+func (c *city) refuseLogins(b *tab) {
+	b.open("/login/oidc/city")
+	b.open("/login/oidc/city/callback?code=stolen&state=foreign")
+	if b.wants("did not begin the login"); b.status() != http.StatusUnauthorized {
+		c.t.Errorf("a callback with another state: %d", b.status())
+	}
+	b.inspect("portal-problem")
+
+	credentials := func(client string) fields {
+		begun := data[struct{ Challenge, Nonce string }](c, "", "/login/challenge", fields{})
+		return fields{"method": "oidc", "challenge": begun.Challenge,
+			"idToken": c.idToken(client, begun.Nonce, demo.Husband())}
+	}
+	refused := func(f fields, why string) {
+		c.t.Helper()
+		if status, body := c.call("", "/login", f); status != http.StatusUnauthorized ||
+			!bytes.Contains(body, []byte(why)) {
+			c.t.Errorf("%d %s, want 401 with %q", status, body, why)
+		}
+	}
+	used, unused := credentials("portal"), credentials("portal")
+	token := c.session(used)
+	data[citizen.ConsentList](c, token, "/consents", nil)
+	refused(used, "used before")
+	refused(fields{"method": "oidc", "challenge": unused["challenge"], "idToken": used["idToken"]}, "another login")
+	refused(credentials("another-site"), "another client")
+	c.Skew.Store(int64(11 * time.Minute)) // the provider's tokens last ten
+	refused(unused, "ID token has expired")
+	if status, _ := c.call(token, "/consents", nil); status != http.StatusUnauthorized {
+		c.t.Errorf("a session after its token has expired: %d", status)
+	}
+}

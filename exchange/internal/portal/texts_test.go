@@ -1,0 +1,38 @@
+package portal
+
+import (
+	"io/fs"
+	"regexp"
+	"slices"
+	"testing"
+
+	"xinqiao/exchange/lang"
+)
+
+func TestTemplatesHaveTheirTexts(t *testing.T) {
+	texts, err := lang.Load(files, "i18n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	verbs, uses := regexp.MustCompile(`%.`), regexp.MustCompile(`\.T "([^"]+)"`)
+	for key, text := range texts {
+		if !slices.Equal(verbs.FindAllString(text.ZH, -1), verbs.FindAllString(text.EN, -1)) {
+			t.Errorf("%s has other verbs in English than in Chinese", key)
+		}
+	}
+	err = fs.WalkDir(files, "templates", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		source, err := files.ReadFile(name)
+		for _, use := range uses.FindAllSubmatch(source, -1) {
+			if _, ok := texts[string(use[1])]; !ok {
+				t.Errorf("%s: no text for %s", name, use[1])
+			}
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
