@@ -17,7 +17,15 @@ func portalImports() map[string][]string {
 
 // feedbackImports covers a person's records, complaints and ratings.
 func feedbackImports() map[string][]string {
-	return map[string][]string{}
+	return map[string][]string{
+		"exchange/internal/complaint": {"crypto/canon", "crypto/envelope", "crypto/gm", "exchange",
+			"exchange/internal/audit", "exchange/internal/citizen", "exchange/internal/event",
+			"exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records", "ledger",
+			"policy/calendar", "policy/profile"},
+		"exchange/internal/holdings": {"exchange", "exchange/cases", "exchange/internal/casework",
+			"exchange/internal/citizen", "exchange/internal/consent", "exchange/internal/deposit",
+			"exchange/internal/party", "exchange/lang", "ledger", "policy", "policy/authority"},
+	}
 }
 
 // publicImports covers the disclosure register and the public site.

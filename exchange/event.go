@@ -64,6 +64,16 @@ const (
 	EventWatchEnded   EventType = "watch.ended"
 )
 
+// Events whose reference is the id of a complaint, or of the follow-up of a bad rating.
+const (
+	EventComplaintFiled    EventType = "complaint.filed"
+	EventComplaintAnswered EventType = "complaint.answered"
+	EventComplaintOverdue  EventType = "complaint.overdue"
+	EventFollowUpOpened    EventType = "followup.opened"
+	EventFollowUpClosed    EventType = "followup.closed"
+	EventFollowUpOverdue   EventType = "followup.overdue"
+)
+
 // A DeadLetter is an event that a system's webhook did not accept, and that the node no longer retries.
 type DeadLetter struct {
 	System string    `json:"system"`

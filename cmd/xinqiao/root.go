@@ -45,7 +45,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 	addGroup(root, "govern", "Governing the exchange (sharing authority):",
 		newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(), newTrustCommand())
 	addGroup(root, "audit", "Auditing (auditors):",
-		newLedgerCommand(), newFlagCommand(), newReviewCommand(), newLoginCommand())
+		newLedgerCommand(), newFlagCommand(), newReviewCommand(), newComplaintCommand(), newLoginCommand())
 	addGroup(root, "tools", "Tools and help:",
 		newManualCommand(), newVersionCommand(), newSMCommand(), newBenchCommand(), newExitCodes())
 	root.SetHelpCommandGroupID("tools")

@@ -187,11 +187,12 @@ type Config struct {
 	Systems     []System // until Handler.Admit names others
 	// Oversight is optional. Without it, the routes of flags and reviews answer 404.
 	Oversight Oversight
-	// Matters, Cases, Deposits and Events are optional in the same way.
+	// Matters, Cases, Deposits, Events and Feedback are optional in the same way.
 	Matters  Matters
 	Cases    Cases
 	Deposits Deposits
 	Events   Events
+	Feedback Feedback
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a
 	// unit. Required when a system has one.
 	Unit func(exchange.Unit) Unit

@@ -936,6 +936,23 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/NoticeResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/feedback/{id}:
+    get:
+      tags: [events]
+      operationId: feedback
+      summary: 投诉或回访的通知对象 / Whom to notify of a complaint or follow-up
+      description: |
+        Scope `notice`, at the service centre; not for a unit's systems. `id` is the `ref` of a `complaint.*` or
+        `followup.*` event. The response names no department or access. The read is audited.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The person and the current state.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FeedbackNotice'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/confirmations:
     get:
       tags: [notices]
@@ -3420,8 +3437,18 @@ components:
         id: {$ref: '#/components/schemas/ID'}
         type: {type: string, examples: [licence.lapsed], description: 'See `xinqiao manual integrate/events`. Ignore unknown types.'}
         timestamp: {type: string, format: date-time}
-        ref: {type: string, description: 'The id of the exchange, legal basis, correction, case or watch.'}
+        ref: {type: string, description: 'The id of the exchange, legal basis, correction, case, watch, complaint or follow-up.'}
         cursor: {type: string}
+    FeedbackNotice:
+      type: object
+      additionalProperties: false
+      required: [id, kind, state, subject, due]
+      properties:
+        id: {$ref: '#/components/schemas/ID'}
+        kind: {type: string, enum: [complaint, followup]}
+        state: {type: string, enum: [open, overdue, closed]}
+        subject: {$ref: '#/components/schemas/Subject'}
+        due: {type: string, format: date-time, description: The first instant at which an answer is late.}
     EventPage:
       type: object
       additionalProperties: false

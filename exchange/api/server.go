@@ -93,6 +93,7 @@ func routes() []route {
 		{"GET", "/api/v1/notices", ScopeNotice, true, (*server).notices},
 		{"POST", "/api/v1/notices/{id}/delivery", ScopeNotice, false, (*server).deliver},
 		{"POST", "/api/v1/notices/{id}/deferral", ScopeNotice, false, (*server).postpone},
+		{"GET", "/api/v1/feedback/{id}", ScopeNotice, false, (*server).feedback},
 		{"GET", "/api/v1/confirmations", ScopeNotice, true, (*server).inquiries},
 		{"POST", "/api/v1/confirmations/{id}", ScopeNotice, false, (*server).confirm},
 		{"GET", "/api/v1/corrections", ScopeCorrection, true, (*server).corrections},

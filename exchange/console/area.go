@@ -11,6 +11,8 @@ import (
 type area struct {
 	routes []route
 	menu   []menuItem
+	// inMenu, if set, says whether the menu has the area's items now.
+	inMenu func(*http.Request) bool
 	// tasks, if set, lists what waits for the request's officer, whatever their role.
 	tasks func(*http.Request) ([]task, error)
 	// figures, if set, returns the area's part of the report on the period [from, to).
@@ -18,7 +20,8 @@ type area struct {
 }
 
 func (c *console) allAreas() []area {
-	return []area{c.frameArea(), c.todayArea(), c.flagsArea(), c.reviewsArea(), c.emergenciesArea(), c.approvalsArea(),
+	return []area{c.frameArea(), c.todayArea(), c.flagsArea(), c.reviewsArea(), c.complaintsArea(),
+		c.emergenciesArea(), c.approvalsArea(),
 		c.ledgerArea(), c.auditArea(), c.signaturesArea()}
 }
 

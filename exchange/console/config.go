@@ -93,6 +93,7 @@ type Config struct {
 	Audit       Audit
 	Flags       Flags
 	Reviews     Reviews
+	Complaints  Complaints
 	Emergencies Emergencies
 	Approvals   Approvals
 	Signatures  Signatures

@@ -134,7 +134,7 @@ func (c *console) menu(r *http.Request) (links []menuLink) {
 	}
 	for _, a := range c.areas {
 		for _, item := range a.menu {
-			if item.roles.has(visitOf(r).role) {
+			if item.roles.has(visitOf(r).role) && (a.inMenu == nil || a.inMenu(r)) {
 				below := item.Address != "/console/" && strings.HasPrefix(path, item.Address+"/")
 				links = append(links, menuLink{item, path == item.Address || below})
 			}

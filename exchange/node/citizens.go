@@ -7,6 +7,7 @@ import (
 
 // citizenServices holds the components behind the citizen portal and the public site.
 type citizenServices struct {
+	feedbackServices
 	inquiries *inquiry.Service
 	network   citizen.Network
 	logins    citizen.Logins
@@ -15,5 +16,7 @@ type citizenServices struct {
 
 func (s *citizenServices) open(n *Node) error {
 	s.openInquiries(n)
-	return n.extensions.open(n)
+	return n.extensions.open(n,
+		s.openFeedback,
+	)
 }

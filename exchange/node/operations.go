@@ -57,6 +57,7 @@ func (n *Node) adminServer() *admin.Server {
 			return admin.ReviewPage{Reviews: append([]exchange.Review{}, list...), Next: next}, err
 		})
 	admin.ShowReview().Handle(s, byName(n.oversight.reviews.audited.Review))
+	n.citizens.bindComplaints(s)
 	n.onceOnly.events.bind(s)
 	admin.Erase().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.EraseRequest) ([]admin.Ordered, error) {

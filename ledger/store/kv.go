@@ -14,55 +14,59 @@ import (
 // The kinds of record that a node keeps beside its ledger. The set is closed;
 // the names are in the file and are never changed.
 const (
-	KindOutbox      = "outbox"      // sealed answers, written before their entry is appended
-	KindBody        = "body"        // sealed bodies of entries
-	KindRequest     = "request"     // signed requests as received
-	KindAnswer      = "answer"      // answers as received
-	KindAuthority   = "authority"   // what lies behind authority records
-	KindIdempotency = "idempotency" // keys of department systems and what they led to
-	KindAck         = "ack"         // acknowledgements not yet appended
-	KindSession     = "session"     // officers' sessions
-	KindDenials     = "denials"     // denials by requester and time, until they are summed up
-	KindNotice      = "notice"      // what persons have to be told
-	KindDue         = "due"         // when, while they have not been
-	KindUse         = "use"         // what answers have used up of limits
-	KindInquiry     = "inquiry"     // what persons have to be asked
-	KindCorrection  = "correction"  // what departments say to each other about wrong values
-	KindRetained    = "retained"    // until when answers may be kept, while they are
-	KindDisposed    = "disposed"    // whose disposal is still to be certified
-	KindUnsaid      = "unsaid"      // which corrections something is left to be said about
-	KindLicence     = "licence"     // the register of electronic licences
-	KindLicenceName = "licencename" // which line of it an identifier leads to
-	KindUnsettled   = "unsettled"   // lines of it that are not everywhere yet
-	KindHeld        = "held"        // which answers have shown a licence
-	KindTask        = "task"        // questions that are answered later
-	KindTaskDue     = "taskdue"     // when they are asked next
-	KindNamed       = "named"       // which files answers name
-	KindFile        = "file"        // when files of licences go
-	KindUpload      = "upload"      // files that systems are sending
-	KindUploaded    = "uploaded"    // and have sent
-	KindEnd         = "end"         // when licences end
-	KindAskedFor    = "askedfor"    // when one that lapses was last asked for
-	KindViewing     = "viewing"     // who has looked at the ledger, and at what
-	KindFlag        = "flag"        // misuse flags
-	KindFlagCursor  = "flagcursor"  // how much of the ledger was checked for them
-	KindWatch       = "watch"       // the watch list
-	KindReview      = "review"      // review cases
-	KindStatement   = "statement"   // statements that administrators have signed
-	KindEvent       = "event"       // the event journal
-	KindEventCursor = "eventcursor" // how far the journal's producers and subscribers have come
-	KindDeadLetter  = "deadletter"  // events that a webhook target did not accept
-	KindStanding    = "standing"    // standing requests to be told that a record has changed
-	KindDeposit     = "deposit"     // materials that people have handed in for reuse
-	KindCase        = "case"        // applications and the state of their materials
-	KindCaseIndex   = "caseindex"   // which case an answer or a legal basis belongs to
-	KindCaseDue     = "casedue"     // when the node next works on a case
-	KindJoint       = "joint"       // referrals and progress of joint cases
-	KindJointDue    = "jointdue"    // messages about joint cases that are still to be delivered
-	KindTimer       = "timer"       // when records need attention, in time order
-	KindOverdue     = "overdue"     // responses that this department should have disposed of
-	KindUncertified = "uncertified" // responses whose disposal another department should have certified
-	KindInquiryLate = "inquirylate" // follow-up checks that are past their deadline
+	KindOutbox         = "outbox"         // sealed answers, written before their entry is appended
+	KindBody           = "body"           // sealed bodies of entries
+	KindRequest        = "request"        // signed requests as received
+	KindAnswer         = "answer"         // answers as received
+	KindAuthority      = "authority"      // what lies behind authority records
+	KindIdempotency    = "idempotency"    // keys of department systems and what they led to
+	KindAck            = "ack"            // acknowledgements not yet appended
+	KindSession        = "session"        // officers' sessions
+	KindDenials        = "denials"        // denials by requester and time, until they are summed up
+	KindNotice         = "notice"         // what persons have to be told
+	KindDue            = "due"            // when, while they have not been
+	KindUse            = "use"            // what answers have used up of limits
+	KindInquiry        = "inquiry"        // what persons have to be asked
+	KindCorrection     = "correction"     // what departments say to each other about wrong values
+	KindRetained       = "retained"       // until when answers may be kept, while they are
+	KindDisposed       = "disposed"       // whose disposal is still to be certified
+	KindUnsaid         = "unsaid"         // which corrections something is left to be said about
+	KindLicence        = "licence"        // the register of electronic licences
+	KindLicenceName    = "licencename"    // which line of it an identifier leads to
+	KindUnsettled      = "unsettled"      // lines of it that are not everywhere yet
+	KindHeld           = "held"           // which answers have shown a licence
+	KindTask           = "task"           // questions that are answered later
+	KindTaskDue        = "taskdue"        // when they are asked next
+	KindNamed          = "named"          // which files answers name
+	KindFile           = "file"           // when files of licences go
+	KindUpload         = "upload"         // files that systems are sending
+	KindUploaded       = "uploaded"       // and have sent
+	KindEnd            = "end"            // when licences end
+	KindAskedFor       = "askedfor"       // when one that lapses was last asked for
+	KindViewing        = "viewing"        // who has looked at the ledger, and at what
+	KindFlag           = "flag"           // misuse flags
+	KindFlagCursor     = "flagcursor"     // how much of the ledger was checked for them
+	KindWatch          = "watch"          // the watch list
+	KindReview         = "review"         // review cases
+	KindStatement      = "statement"      // statements that administrators have signed
+	KindEvent          = "event"          // the event journal
+	KindEventCursor    = "eventcursor"    // how far the journal's producers and subscribers have come
+	KindDeadLetter     = "deadletter"     // events that a webhook target did not accept
+	KindStanding       = "standing"       // standing requests to be told that a record has changed
+	KindDeposit        = "deposit"        // materials that people have handed in for reuse
+	KindCase           = "case"           // applications and the state of their materials
+	KindCaseIndex      = "caseindex"      // which case an answer or a legal basis belongs to
+	KindCaseDue        = "casedue"        // when the node next works on a case
+	KindJoint          = "joint"          // referrals and progress of joint cases
+	KindJointDue       = "jointdue"       // messages about joint cases that are still to be delivered
+	KindComplaint      = "complaint"      // complaints and ratings, at the service centre
+	KindComplaintIndex = "complaintindex" // which of them a person or case has, and which are open
+	KindComplaintDue   = "complaintdue"   // complaints whose statements are not on the ledger yet
+	KindSatisfaction   = "satisfaction"   // monthly counts of ratings
+	KindTimer          = "timer"          // when records need attention, in time order
+	KindOverdue        = "overdue"        // responses that this department should have disposed of
+	KindUncertified    = "uncertified"    // responses whose disposal another department should have certified
+	KindInquiryLate    = "inquirylate"    // follow-up checks that are past their deadline
 )
 
 // Kinds lists them.
@@ -73,6 +77,7 @@ func Kinds() []string {
 		KindFlag, KindFlagCursor, KindWatch, KindReview, KindStatement,
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
 		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
+		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
 		KindTimer, KindOverdue, KindUncertified, KindInquiryLate}
 }
 

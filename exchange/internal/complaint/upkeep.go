@@ -1,0 +1,96 @@
+package complaint
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/event"
+	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger"
+)
+
+const (
+	domainCommitment = "xinqiao/complaint/v1"
+	appendTimeout    = 10 * time.Second // also how long an officer's answer can wait for the record's lock
+)
+
+// Run records statements, reports missed deadlines and deletes expired records, until ctx ends.
+func (d *Desk) Run(ctx context.Context) {
+	var wg sync.WaitGroup
+	log := d.party.Log
+	wg.Go(func() { d.statements.Every(ctx, log, 5*time.Second, "failed to record complaints", d.RecordDue) })
+	jobs.Every(ctx, log, time.Minute, "failed to check the deadlines of complaints", d.Sweep)
+	wg.Wait()
+}
+
+// RecordDue appends the statements about the complaints that were filed before today, in random order.
+func (d *Desk) RecordDue(ctx context.Context) error {
+	return d.statements.RunOnce(ctx, func(ctx context.Context, j jobs.Job[time.Time]) error {
+		defer d.party.DB.Lock(lockName(j.Key))()
+		r, found, err := d.records.Get(j.Key)
+		for err == nil && found && (r.Recorded == 0 || r.Recorded == 1 && r.Answer != nil) {
+			err = d.appendNext(ctx, &r)
+		}
+		if err != nil {
+			return err
+		}
+		return d.party.DB.Commit(d.statements.Done(j.Key))
+	})
+}
+
+// appendNext appends a complaint's next statement. After a crash it may repeat one, so readers count commitments.
+func (d *Desk) appendNext(ctx context.Context, r *record) error {
+	id, err := ledger.NewID()
+	if err != nil {
+		return err
+	}
+	kind, public := citizen.StatementFiled, citizen.ComplaintStatement{Department: r.Department, Due: r.Due}
+	if r.Recorded > 0 {
+		kind, public.Upheld = citizen.StatementClosed, r.Answer.Upheld
+	}
+	submitted := r.Sealed
+	if submitted == nil {
+		submitted = canon.MustMarshal(r.Content)
+	}
+	ctx, cancel := context.WithTimeout(ctx, appendTimeout)
+	defer cancel()
+	err = d.party.Append(ctx, "complaint.Record", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
+		Author: d.party.Self, Origin: d.party.Clock().UnixMilli(),
+		Statement: &ledger.Statement{Type: kind, Content: canon.MustMarshal(public),
+			Commitment: gm.Commit(d.party.Engine, domainCommitment, r.Salt[:], submitted)}})
+	if err != nil {
+		return err
+	}
+	r.Recorded++
+	stored, err := d.records.Set(r.ID[:], time.Unix(r.Expires, 0), *r)
+	if err != nil {
+		return err
+	}
+	return d.party.DB.Commit(stored)
+}
+
+// Sweep journals an event for each missed deadline, and deletes the records whose retention period has ended.
+func (d *Desk) Sweep(ctx context.Context) error {
+	overdue := d.cfg.Journal.Announce(ctx, d.deadlines, func(t records.Timer) (event.Draft, bool, error) {
+		r, err := d.load(t.Key)
+		if exchange.Is(err, exchange.NotFound) {
+			return event.Draft{}, false, nil
+		}
+		return r.event(stateOverdue), r.Answer == nil, err
+	})
+	name := func(key []byte) (string, error) { return lockName(key), nil }
+	return errors.Join(overdue, d.records.Sweep(ctx, d.party.Clock(), name, func(key []byte) error {
+		r, err := d.load(key)
+		if err != nil {
+			return err
+		}
+		return d.party.DB.Commit(append(d.unindex(r), d.records.Unset(key))...)
+	}))
+}
