@@ -35,7 +35,8 @@ func (n *Node) openPortal() error {
 		certificate = func() *tls.Certificate { return &own }
 	}
 	handler, err := portal.New(portal.Config{URL: host.PortalURL(h.Config), ClientSecrets: secrets,
-		Population: h.Config.Population, Logins: s.logins, Accesses: s.accesses,
+		Population: h.Config.Population, Logins: s.logins, Accesses: s.accesses, Records: s.records,
+		Feedback: s.feedback,
 		Departments: func() map[exchange.Dept]lang.Text {
 			names := map[exchange.Dept]lang.Text{}
 			for dept, m := range h.Members() {

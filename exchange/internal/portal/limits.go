@@ -15,7 +15,7 @@ const (
 	maxSessions       = 10_000
 	maxSessionsEach   = 4   // of one person
 	perAddress        = 120 // requests without a session, in a minute
-	perPerson         = 60  // requests in a minute
+	perPerson         = 120 // requests in a minute
 	maxCounted        = 100_000
 	requestTimeout    = 30 * time.Second
 	accessesPerPage   = 20

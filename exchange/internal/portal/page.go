@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -95,6 +96,13 @@ func (f frame) Time(t time.Time) string { return f.Day(t) + " " + f.Clock(t) }
 
 // LastDay formats the last day before a deadline.
 func (f frame) LastDay(due time.Time) string { return f.Day(due.Add(-time.Second)) }
+
+// Distinct leaves out a field that is also requested in a mode that discloses more.
+func (frame) Distinct(fields []citizen.Field) []citizen.Field {
+	return slices.DeleteFunc(slices.Clone(fields), func(f citizen.Field) bool {
+		return slices.ContainsFunc(fields, func(o citizen.Field) bool { return o.Name == f.Name && o.Mode > f.Mode })
+	})
+}
 
 // With returns the frame with other data, for a shared template.
 func (f frame) With(view any) frame {

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -36,12 +37,18 @@ type city struct {
 	officers       [2]*gm.PrivateKey // of counter-1 and counter-2
 }
 
-// must fails the test by a panic, which is enough for steps of a setup.
+// must panics at an error. A test that calls it defers failOnPanic.
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
 	}
 	return v
+}
+
+func failOnPanic(t *testing.T) {
+	if p := recover(); p != nil {
+		t.Errorf("%v\n%s", p, debug.Stack())
+	}
 }
 
 func (c *city) check(err error) {

@@ -23,6 +23,7 @@ const markup = `<b id="injected">我没有申请过</b>`
 // TestCitizenPortal follows the wife through the portal on a phone. The steps share one cluster and build on each other.
 func TestCitizenPortal(t *testing.T) {
 	t.Parallel()
+	defer failOnPanic(t)
 	b := newBrowser(t)
 	c := newCity(t)
 	b.base = c.Portal
@@ -148,7 +149,50 @@ func (c *city) showDeposit(b *tab) {
 	b.inspectPhone("deposits")
 }
 
+// proposeTopic has another person, with the demo's login, ask for a disclosure and comment on the published answer.
 func (c *city) proposeTopic(b *tab) {
+	const title = "公租房轮候名单多久更新一次"
+	b.open("/login")
+	b.fill("#subject", demo.Widow().ID)
+	b.click("#demo")
+	b.click(`a[href="/topics"]`)
+	b.fill("#title", title)
+	b.fill("#text", markup)
+	b.click("#propose")
+	b.wants("已收到您的点题", "等待处理", markup)
+
+	desk := c.login(b.newTab(), demo.Renshe, exchange.OwnerAdmin)
+	desk.open("/console/disclosures/new")
+	for field, value := range map[string]string{"#title": "公租房轮候规则", "#audience": "全体居民", "#form": "门户网站",
+		"#content": "轮候名单每月更新一次。\n可在服务中心查阅。", "#feedback": "群众门户",
+		"#until": time.Now().AddDate(0, 6, 0).Format(time.DateOnly)} {
+		desk.fill(field, value)
+	}
+	desk.click("#save")
+	draft := eval[string](desk, "location.pathname")
+	c.login(desk, demo.Renshe, exchange.SecurityAdmin).open(draft)
+	desk.fill("#review", "同意公开")
+	desk.click("#approve")
+	item := data[struct{ Items []citizen.Disclosure }](c, "", "/disclosures", nil).Items[0]
+	desk.open("/console/disclosures/topics")
+	desk.click("tbody a")
+	topic := eval[string](desk, "location.pathname")
+	desk.click("#accept")
+	desk.open(topic)
+	desk.fill("#answer", item.ID)
+	desk.click("#send")
+
+	b.open("/disclosures")
+	b.inspectPhone("disclosures")
+	b.open("/topics")
+	b.wants(title, "已答复")
+	b.click("article a")
+	b.wants("轮候名单每月更新一次")
+	b.inspectPhone("disclosure")
+	b.fill("#text", "希望也在社区张贴。")
+	b.click("#comment")
+	b.wants("对《公租房轮候规则》的意见")
+	b.inspectPhone("topics")
 }
 
 func (c *city) hideOthersCase() {
