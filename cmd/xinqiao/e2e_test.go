@@ -100,6 +100,9 @@ func TestDemoOnce(t *testing.T) {
 			if _, text := exits(t, "xqverify", evidence, "--trust", trust, "-o", "json"); strings.Count(text, `"judged": true`) != 2 {
 				t.Errorf("the demo's two decisions were not made again:\n%s", text)
 			}
+			if code, text := verified(t, filepath.Join(dir, "my-accesses.zip"), trust); code != 0 {
+				t.Errorf("xqverify exits with %d on the wife's list of accesses:\n%s", code, text)
+			}
 			raw, err := os.ReadFile(evidence)
 			if err != nil {
 				t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"xinqiao/crypto/gm"
@@ -50,6 +51,7 @@ func TestCitizenPortal(t *testing.T) {
 	}
 	b.wants("所有部门都已答复", "暂缓告知", "只问是否符合条件", "统一身份认证")
 	b.inspectPhone("accesses")
+	b.inspectPrint()
 	if status, file := c.fetch(b, http.MethodGet, "/my-accesses.zip", nil); !bytes.HasPrefix(file, []byte("PK")) {
 		t.Errorf("the download: %d %s", status, file)
 	}
@@ -70,6 +72,18 @@ func TestCitizenPortal(t *testing.T) {
 func (b *tab) inspectPhone(name string) {
 	b.t.Helper()
 	b.inspectBoth("portal-" + name)
+	b.do(chromedp.EmulateViewport(375, 800))
+}
+
+// inspectPrint checks the list of accesses as a counter prints it.
+func (b *tab) inspectPrint() {
+	must(chromedp.Call(b.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "print"}))
+	b.wants("查询时间", "证件号码尾号", "暂缓告知")
+	if text := b.text(); strings.Contains(text, "我要投诉") || strings.Contains(text, "退出登录") {
+		b.t.Errorf("the printed page has buttons:\n%s", text)
+	}
+	b.inspect("portal-print")
+	must(chromedp.Call(b.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "screen"}))
 	b.do(chromedp.EmulateViewport(375, 800))
 }
 
@@ -136,7 +150,7 @@ func (c *city) rateCase(b *tab, id string) {
 }
 
 func (c *city) showDeposit(b *tab) {
-	const scan = "a scanned lease"
+	const scan = "%PDF-1.7 a scanned lease"
 	keeper := c.Clients[demo.Minzheng]
 	file := must(keeper.SendFile(c.t.Context(), demo.Wife(), demo.Lease, strings.NewReader(scan), int64(len(scan))))
 	form := exchange.DepositForm{Item: demo.Lease, Subject: demo.Wife(), Provenance: exchange.OriginalSeen,
