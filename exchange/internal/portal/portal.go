@@ -6,9 +6,11 @@ import (
 	"bytes"
 	"context"
 	"embed"
+	"fmt"
 	"html/template"
 	"log/slog"
 	"net/http"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"time"
@@ -131,6 +133,11 @@ func (p *portal) handler(rt route, f format) http.Handler {
 }
 
 func (p *portal) serve(q *request, rt route, body *bytes.Buffer) (status int, err error) {
+	defer func() {
+		if v := recover(); v != nil { // the value could quote personal data
+			err = fmt.Errorf("panic of type %T\n%s", v, debug.Stack())
+		}
+	}()
 	if err := p.checkRate(q); err != nil {
 		return 0, err
 	}

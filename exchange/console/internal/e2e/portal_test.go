@@ -66,6 +66,11 @@ func TestCitizenPortal(t *testing.T) {
 	b.wants("您已退出登录")
 	c.otherLogins(b)
 	c.refuseLogins(b)
+	for _, personal := range []string{demo.Wife().ID, demo.Elder().ID, demo.Widow().ID, "我没有申请过", c.secret} {
+		if bytes.Contains(c.Log.Bytes(), []byte(personal)) {
+			t.Errorf("the log contains %s", personal)
+		}
+	}
 }
 
 // inspectPhone inspects a page in both languages, and returns to the width of a phone.
