@@ -15,7 +15,7 @@ import (
 
 const (
 	opStatement = "accesses"
-	// maxAccesses bounds a member's statement. A member with more is reported as silent.
+	// maxAccesses bounds a member's statement, and a download. A member with more is reported as silent.
 	maxAccesses = 5000
 	// maxInquiries is how many of the latest logins a statement lists.
 	maxInquiries = 50
@@ -101,5 +101,5 @@ func (e entries) addTagged(p *party.Party, s verify.ListStatement) error {
 
 func tooMany() error {
 	return &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge, Op: "accesslist.List",
-		Msg: fmt.Sprintf("a department has more than %d accesses about this person", maxAccesses)}
+		Msg: fmt.Sprintf("there are more than %d entries about this person", maxAccesses)}
 }

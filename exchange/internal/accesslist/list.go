@@ -56,6 +56,9 @@ func (s *Service) Download(ctx context.Context, who citizen.Login) ([]byte, erro
 		return nil, err
 	}
 	indices := slices.Sorted(maps.Keys(g.entries))
+	if len(indices) > maxAccesses {
+		return nil, tooMany()
+	}
 	if len(indices) == 0 {
 		indices = []uint64{0} // an evidence file needs an entry; the first of the ledger is about nobody
 	}

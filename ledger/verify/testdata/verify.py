@@ -350,7 +350,7 @@ FRAME_BODY = {1: among("SM-1"), 2: text, 3: DEPT, 4: HASH, 5: NUMBER, 6: HASH, 7
 LEAF = {1: blob, 2: HASH, 3: COUNT, 4: integer, 5: among(1, 2, 3), 6: among(*range(14), *range(32, 37)), 7: NUMBER}
 BODY = {1: HASH, 2: text, 3: {1: text, 2: text, 3: Opt(text), 4: Opt(text), 5: Opt(text)}, 4: many({1: text, 2: CODE, 3: Opt(text)}), 5: text, 6: text, 7: text,
         8: text, 9: Opt(text), 10: Opt(text), 11: Opt(many({1: text, 2: Opt(text), 3: Opt(text)})), 12: Opt(blob), 13: Opt(text), 14: Opt(many(text)),
-        15: Opt(many(named)), 16: Opt(seen), 17: Opt(text), 30: Opt(among(True))}
+        15: Opt(many(named)), 16: Opt(seen), 17: Opt(text), 18: Opt(integer), 30: Opt(among(True))}
 
 MEMBER = {1: text, 2: text, 3: text, 4: among(True, False), 5: text, 6: text, 7: Opt(many({1: text, 2: text, 3: text, 4: Opt(integer)}))}
 SIGNED = {1: blob, 2: SIGNATURE}
@@ -359,7 +359,7 @@ REQUEST = {1: text, 2: text, 3: ID, 4: HASH, 5: text, 6: text, 7: HASH, 8: HASH,
            14: {1: text, 2: Opt(text), 3: HASH}, 15: PERSON, 16: Opt({1: text, 2: blob, 3: HASH, 4: Opt(many({1: blob, 2: HASH}))}), 17: ID, 18: text,
            19: integer, 20: integer, 21: Opt(NUMBER), 22: Opt(from_text(text)), 23: Opt(PERSON), 24: Opt(text),
            25: Opt(from_text(text)), 26: Opt({1: HASH, 2: HASH, 3: NUMBER, 4: NUMBER, 5: Opt(many(HASH, 1))}),
-           30: Opt(among(True))}
+           27: Opt({1: text, 2: integer}), 30: Opt(among(True))}
 BUNDLE = {1: blob, 2: from_text(blob), 3: many({1: text, 2: SIGNATURE})}
 MANIFEST = {1: among("SM-1"), 2: text, 3: text, 4: text, 5: NUMBER, 6: HASH, 7: integer, 8: integer, 9: among(1), 10: from_text(HASH)}
 ROSTER = {1: among("SM-1"), 2: many(HASH)}
@@ -1454,7 +1454,7 @@ class Decision:
         need([q[9].split("/")[0], q[17], q[18]] == [a[3], a[10], a[12]], "request", "about something else than the entry")
         people = [p for p in (q[15], q.get(23)) if p]
         says = {2: q[9], 3: q[10], 4: q[11], 5: q[12], 6: q[13], 7: q[14][1], 8: q[15][1], 9: q.get(16, {}).get(1), 13: q.get(23, {}).get(1), 17: q[15].get(7),
-                30: q.get(30), 14: [p[1] for p in people if 5 in p or 6 in p]}
+                18: q.get(27, {}).get(2), 30: q.get(30), 14: [p[1] for p in people if 5 in p or 6 in p]}
         need(all((b.get(key) or None) == (value or None) for key, value in says.items()), "request", "about something else than the body")
         return q
 
@@ -1530,6 +1530,10 @@ def canonical(fields):
     return out.replace("\u2028", "\\u2028").replace("\u2029", "\\u2029").encode()
 
 
+def utc_text(seconds: int) -> str:
+    return datetime.fromtimestamp(seconds, timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
 def request_content(q):
     """The fields of a statement that say what is requested [exchange/FORMAT.md, 2]."""
     names = {1: "kind", 2: "id", 3: "document", 4: "country", 5: "birthDate"}
@@ -1540,7 +1544,8 @@ def request_content(q):
         wanted = {"field": view[1], "mode": mode, "predicate": view.get(3), "expect": expect}
         fields.append({k: v for k, v in wanted.items() if v})
     return {"holder": q[6], "item": q[9], "subject": {names[k]: v for k, v in q[10].items()}, "fields": fields,
-            "purpose": q[12], "matter": q[13], "case": q[14][1], "subjectName": q.get(24), "params": q.get(25)}
+            "purpose": q[12], "matter": q[13], "case": q[14][1], "subjectName": q.get(24), "params": q.get(25),
+            "deferral": 27 in q and {"reason": q[27][1], "until": utc_text(q[27][2] // 1000)}}
 
 
 def person_signed(q, p):
@@ -1549,7 +1554,7 @@ def person_signed(q, p):
     if not 0 < at < YEAR_10000 or not -30000 <= q[19] - 1000 * at < 3600000:
         return False
     signer = {"ledger": q[2], "requester": q[5], "operator": q[15][1], "supervisor": q.get(23, {}).get(1),
-              "signedBy": p[1], "signedAt": datetime.fromtimestamp(at, timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")}
+              "signedBy": p[1], "signedAt": utc_text(at)}
     batch = q.get(26)
     if batch:
         leaf = leaf_hash(batch[2] + canonical(request_content(q)))

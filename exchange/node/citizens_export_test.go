@@ -1,0 +1,63 @@
+package node
+
+import (
+	"context"
+
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/accesslist"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/ledger/verify"
+)
+
+// CitizenServices returns what the portal of a node uses.
+func CitizenServices(n *Node) (citizen.Logins, citizen.Network, citizen.Accesses) {
+	return n.citizens.logins, n.citizens.network, n.citizens.accesses
+}
+
+// AlterStatements makes a node dishonest: it changes each of its list statements before it signs it.
+func AlterStatements(n *Node, alter func(*verify.ListStatement)) {
+	accesslist.New(accesslist.Config{Party: n.broker.Party(), Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader,
+		Network: alteringNetwork{n.citizens.network, n.broker.Party(), alter}})
+}
+
+// AlteredDownloads returns the lists of a dishonest service centre, which changes each one before it signs the file.
+func AlteredDownloads(n *Node, alter func(*verify.ListSelection)) citizen.Accesses {
+	return accesslist.New(accesslist.Config{Party: n.broker.Party(), Network: n.citizens.network,
+		Index: alteringIndex{n.query.Subjects(), alter}, Sync: n.cluster.SyncWithLeader})
+}
+
+type alteringIndex struct {
+	accesslist.Index
+	alter func(*verify.ListSelection)
+}
+
+func (a alteringIndex) Prove(ctx context.Context, indices []uint64, list verify.ListSelection) ([]byte, error) {
+	a.alter(&list)
+	return a.Index.Prove(ctx, indices, list)
+}
+
+type alteringNetwork struct {
+	citizen.Network
+	party *party.Party
+	alter func(*verify.ListStatement)
+}
+
+func (a alteringNetwork) Handle(op string, honest citizen.Handler) {
+	a.Network.Handle(op, func(ctx context.Context, who citizen.Login, request []byte) ([]byte, error) {
+		signed, err := honest(ctx, who, request)
+		if err != nil {
+			return nil, err
+		}
+		var statement verify.ListStatement
+		if _, err := grounds.ReadSigned(signed, &statement); err != nil {
+			return nil, err
+		}
+		a.alter(&statement)
+		_, key, err := a.party.Signer("test")
+		if err != nil {
+			return nil, err
+		}
+		return party.Sign(key, verify.DomainListStatement, statement)
+	})
+}

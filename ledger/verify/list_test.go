@@ -1,0 +1,85 @@
+package verify
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/ledger"
+)
+
+// threeAccesses returns the statements and entries of three linked accesses in the first month of the period.
+func threeAccesses() (ListScope, []ListStatement, map[uint64]ledger.Recorded) {
+	scope := ListScope{Subject: "990101199001010011", Size: 10, At: time.Date(2026, 12, 31, 23, 0, 0, 0, time.UTC).UnixMilli()}
+	statements := []ListStatement{{Scope: scope, Dept: "holder"}, {Scope: scope, Dept: "requester"}}
+	entries := map[uint64]ledger.Recorded{}
+	for i := range statements {
+		for j := range 2 * len(scope.Epochs()) {
+			statements[i].Tags = append(statements[i].Tags, ledger.Tag{1, byte(j)})
+		}
+		statements[i].Accesses = []StatedAccess{{Index: 1}, {Index: 2}, {Index: 3}}
+	}
+	for index, back := range map[uint64]uint64{1: 0, 2: 2, 3: 3} {
+		entries[index] = ledger.Recorded{Index: index, Leaf: ledger.Leaf{Result: ledger.Committed, Back: back},
+			Entry: ledger.Entry{Access: &ledger.Access{Holder: "holder", Requester: "requester", Epoch: "2023-12",
+				HolderTag: ledger.Tag{1, 0}}}}
+	}
+	return scope, statements, entries
+}
+
+func TestListCoversThreeYears(t *testing.T) {
+	scope, statements, entries := threeAccesses()
+	if epochs := scope.Epochs(); epochs[0] != "2023-12" || epochs[len(epochs)-1] != "2027-01" {
+		t.Errorf("months: %v", epochs)
+	}
+	stale := entries[2]
+	stale.Leaf.Result = ledger.Stale // it links the others, and released nothing
+	entries[2] = stale
+	list, err := Reconcile(scope, []exchange.Dept{"requester", "holder"}, statements, entries)
+	if err != nil || len(list.Accesses) != 2 || list.Accesses[0].Index != 3 || len(list.Omissions)+len(list.Silent) > 0 {
+		t.Errorf("%+v, %v", list, err)
+	}
+}
+
+func TestListRefusesWhatTheExporterLeftOut(t *testing.T) {
+	for want, change := range map[string]func([]ListStatement, map[uint64]ledger.Recorded){
+		"entry 3, which holder states": func(_ []ListStatement, e map[uint64]ledger.Recorded) { delete(e, 3) },
+		"to which entry 3 links back": func(s []ListStatement, e map[uint64]ledger.Recorded) {
+			delete(e, 2) // with the help of both parties
+			s[0].Accesses, s[1].Accesses = slices.Delete(s[0].Accesses, 1, 2), slices.Delete(s[1].Accesses, 1, 2)
+		},
+		"another list": func(s []ListStatement, _ map[uint64]ledger.Recorded) { s[1].Scope.Size-- },
+		"twice":        func(s []ListStatement, _ map[uint64]ledger.Recorded) { s[1] = s[0] },
+		"lacks tags":   func(s []ListStatement, _ map[uint64]ledger.Recorded) { s[0].Tags = s[0].Tags[2:] },
+	} {
+		scope, statements, entries := threeAccesses()
+		change(statements, entries)
+		if _, err := Reconcile(scope, nil, statements, entries); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %q, got %v", want, err)
+		}
+	}
+}
+
+func FuzzListStatement(f *testing.F) {
+	scope, statements, entries := threeAccesses()
+	statements[0].Accesses[0].Detail = &StatedDetail{Item: "civil/marriage-record", Case: "a\nb"}
+	f.Add(canon.MustMarshal(signedStatement{Body: canon.MustMarshal(statements[0])}))
+	f.Fuzz(func(t *testing.T, raw []byte) {
+		_, statement, err := decodeStatement(raw)
+		if err != nil {
+			return
+		}
+		list, err := Reconcile(scope, nil, []ListStatement{statement}, entries)
+		if err != nil {
+			return
+		}
+		for _, s := range list.sections("en") {
+			if slices.ContainsFunc(s.lines, func(l line) bool { return strings.ContainsAny(l.label+l.value, "\n\x1b") }) {
+				t.Errorf("a statement writes lines of the report: %q", s.lines)
+			}
+		}
+	})
+}
