@@ -92,6 +92,8 @@ func TestFormat(t *testing.T) {
 		BirthDate: "1990-01-02"}
 	whole.Watch = true
 	golden.Value(t, "body-whole", whole)
+	whole.Deferred = 1811808000000
+	golden.Value(t, "body-deferred", whole)
 	for name, v := range map[string]any{"recovery": recovery, "frame-body": body, "frame": frame,
 		"frame-record": record, "leaf": leaf, "batch": batch, "body": whole,
 		"member": member, "certs": certs} {

@@ -63,7 +63,9 @@ func TestFormat(t *testing.T) {
 		Country: "FRA", BirthDate: "1994-03-12"}
 	golden.Value(t, "request-params", newer)
 	newer.Batch = &exchange.BatchProof{Root: run(0x11), Salt: run(0x31), Index: 1, Size: 2, Path: [][32]byte{run(0x51)}}
-	golden.Whole(t, "request-batch", newer)
+	golden.Value(t, "request-batch", newer)
+	newer.Deferral = &grounds.Deferral{Reason: exchange.ObstructsDuty, Until: 1811808000000}
+	golden.Whole(t, "request-deferral", newer)
 	golden.Whole(t, "signed", signed{Body: []byte("a body"), Sig: gm.Signature{1, 63: 2}})
 	resp := response{Suite: gm.Suite, Request: run(1), Entry: ledger.ID{1, 15: 3}, Holder: "minzheng", Requester: "zhujian",
 		Outcome: exchange.Refused, AsOf: 1795426201000, Retain: "P30D", Annotations: [][]byte{[]byte("a note")},

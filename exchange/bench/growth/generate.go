@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/envelope"
+	"xinqiao/exchange"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -21,6 +22,19 @@ const (
 	stepExchanges = 8 * frameExchanges
 )
 
+// A plan describes a history.
+type plan struct {
+	exchanges int
+	replicas  []exchange.Dept // that get it; the holder is one
+	// about returns the subject of the i-th exchange, and the epoch of its tags.
+	about func(i int, at time.Time) (exchange.Subject, string)
+}
+
+// distinctSubjects gives every exchange a subject of its own.
+func distinctSubjects(i int, at time.Time) (exchange.Subject, string) {
+	return subjectOf(i), ledger.Epoch(at)
+}
+
 // generator appends copies of a real exchange.
 type generator struct {
 	*writer
@@ -28,17 +42,17 @@ type generator struct {
 	sealers  map[string]*envelope.Sealer // by epoch
 }
 
-// generate extends the ledger of a stopped network from one exchange to the given number. It returns the number of
+// generate extends the ledger of a stopped network from one exchange to the planned number. It returns the number of
 // entries, and probes for the oldest and the newest generated exchange.
-func generate(ctx context.Context, n *network, exchanges int, progress func(string, ...any)) (
+func generate(ctx context.Context, n *network, p plan, progress func(string, ...any)) (
 	entries uint64, probes []probe, err error) {
-	w := &writer{}
+	w, exchanges := &writer{}, p.exchanges
 	defer func() { err = errors.Join(err, w.close()) }()
-	if err := w.open(n); err != nil {
+	if err := w.open(n, p.replicas); err != nil {
 		return 0, nil, err
 	}
 	g := &generator{writer: w, sealers: map[string]*envelope.Sealer{},
-		template: template{engine: w.engine, holder: w.keys[holder], requester: w.keys[requester]}}
+		template: template{about: p.about, engine: w.engine, holder: w.keys[holder], requester: w.keys[requester]}}
 	if err := g.template.load(w.stores.Store, w.engine.Sum(w.anchors.Certs[holder].Enc)); err != nil {
 		return 0, nil, err
 	}
@@ -90,8 +104,12 @@ func (g *generator) append(ctx context.Context, at time.Time, from, count int) (
 		facts, accesses = append(facts, c.caseFact, c.consent), append(accesses, c.access)
 		acks, details = append(acks, c.ack), append(details, c.detail)
 	}
-	if err := g.stores.Update(details); err != nil {
-		return 0, fmt.Errorf("store the details: %w", err)
+	for _, party := range []exchange.Dept{holder, requester} {
+		if s := g.stores.all[party]; s != nil {
+			if err := s.Update(details); err != nil {
+				return 0, fmt.Errorf("store the details: %w", err)
+			}
+		}
 	}
 	err = g.apply(ctx, at, frame{requester, facts}, frame{holder, accesses}, frame{requester, acks})
 	return size + uint64(len(facts)), err

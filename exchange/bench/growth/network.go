@@ -35,6 +35,8 @@ type network struct {
 	http   *http.Client  // for metrics; without compression, whose buffers would stay on the node's heap
 	shift  time.Duration // added to the nodes' clocks; changes only while they are stopped
 	nodes  []*node.Node
+
+	depts []exchange.Dept // whose nodes run starts: at least the three roles and a fourth cosigner
 }
 
 // newNetwork bootstraps a network whose holder has records for the given number of real exchanges.
@@ -60,7 +62,8 @@ func newNetwork(dir, program string, exchanges int, shift time.Duration) (*netwo
 	roots.AppendCertsFromPEM(files.WebCA) // NewCluster has checked it
 	transport := &http.Transport{DisableCompression: true,
 		TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: roots}}
-	return &network{Cluster: cluster, people: people, http: &http.Client{Transport: transport}, shift: shift}, nil
+	return &network{Cluster: cluster, people: people, http: &http.Client{Transport: transport}, shift: shift,
+		depts: []exchange.Dept{bystander, holder, requester, demo.Renshe}}, nil
 }
 
 func (n *network) now() time.Time { return time.Now().Add(n.shift) }
@@ -69,13 +72,12 @@ func (n *network) config(dept exchange.Dept) (node.Config, error) {
 	return node.Load(n.Site(dept).Config)
 }
 
-// run starts the three roles and a fourth cosigner in this process, calls fn when they are ready, and stops them.
+// run starts nodes in this process, calls fn when they are ready, and stops them.
 func (n *network) run(ctx context.Context, fn func() error) (err error) {
 	defer func() { err = errors.Join(err, n.stopNodes(ctx)) }()
 	starting, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	depts := []exchange.Dept{bystander, holder, requester, demo.Renshe}
-	for _, dept := range depts {
+	for _, dept := range n.depts {
 		cfg, err := n.config(dept)
 		if err != nil {
 			return err
@@ -88,7 +90,7 @@ func (n *network) run(ctx context.Context, fn func() error) (err error) {
 	}
 	for i, started := range n.nodes {
 		if err := started.WaitReady(starting); err != nil {
-			return fmt.Errorf("wait for %s: %w", depts[i], err)
+			return fmt.Errorf("wait for %s: %w", n.depts[i], err)
 		}
 	}
 	return fn()
@@ -140,11 +142,11 @@ func (n *network) exchange(ctx context.Context, i int) (uint64, error) {
 	return answer.Receipt.Index, nil
 }
 
-// awaitAck waits until every role has an acknowledgement that follows the access at an index.
+// awaitAck waits until every node has an acknowledgement that follows the access at an index.
 func (n *network) awaitAck(ctx context.Context, access uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	// A system sees only its own department's rows, so the other roles are compared by ledger size.
+	// A system sees only its own department's rows, so the other nodes are compared by ledger size.
 	newestAck := exchange.LedgerQuery{Kind: ledger.KindAck.String(), Page: exchange.Page{Limit: 1}}
 	var size float64
 	err := poll(ctx, 40*time.Millisecond, func() (bool, error) {
@@ -158,7 +160,7 @@ func (n *network) awaitAck(ctx context.Context, access uint64) error {
 	if err != nil {
 		return fmt.Errorf("wait for the acknowledgement: %w", err)
 	}
-	for _, dept := range []exchange.Dept{holder, bystander} {
+	for _, dept := range n.depts {
 		err := poll(ctx, 10*time.Millisecond, func() (bool, error) {
 			m, err := n.metrics(ctx, dept, verifiedMetric)
 			return m[verifiedMetric] >= size, err

@@ -30,7 +30,8 @@ func measureHistory(ctx context.Context, dir string, exchanges int, o Options) (
 	}
 	h.Exchanges = exchanges
 	var probes []probe
-	if h.Entries, probes, err = generate(ctx, n, exchanges, progress); err != nil {
+	history := plan{exchanges, []exchange.Dept{holder, bystander}, distinctSubjects}
+	if h.Entries, probes, err = generate(ctx, n, history, progress); err != nil {
 		return h, fmt.Errorf("generate: %w", err)
 	}
 	progress("first start")

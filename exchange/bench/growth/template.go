@@ -19,6 +19,7 @@ import (
 
 // template is a real exchange, from which the generated ones are copied. It is read-only.
 type template struct {
+	about                   func(i int, at time.Time) (exchange.Subject, string)
 	engine                  gm.Engine
 	holder, requester       *keyring.Keyring
 	caseFact, consent, read ledger.Entry
@@ -101,7 +102,8 @@ func (t *template) copy(i int, at time.Time, first uint64, sealer *envelope.Seal
 		check(err)
 		return raw
 	}
-	subject, number, epoch := subjectOf(i), exchange.Case(fmt.Sprintf("ZJ-G-%09d", i)), ledger.Epoch(at)
+	subject, epoch := t.about(i, at)
+	number := exchange.Case(fmt.Sprintf("ZJ-G-%09d", i))
 	seconds := at.Unix() - t.consent.Time().Unix()
 
 	q := t.request

@@ -22,37 +22,53 @@ import (
 	"xinqiao/ledger/store"
 )
 
-// cosigners returns a quorum of the members in order of name. It omits the measured nodes, which would take their
-// own cosignature on a checkpoint that they never saw for proof of a rollback.
+// cosigners returns a quorum of the members in order of name.
 func cosigners() []exchange.Dept {
 	return []exchange.Dept{demo.Renshe, demo.Shuiwu, demo.Weijian, requester}
 }
 
-// mirror writes one ledger to the stores of the holder and the bystander. It leaves their positions in the Raft log
-// unchanged, so that the nodes continue with the logs that they have.
+// mirror writes one ledger to the stores of several nodes. It leaves their positions in the Raft log unchanged, so
+// that the nodes continue with the logs that they have.
 type mirror struct {
 	*store.Store // the holder's
-	bystander    *store.Store
+	all          map[exchange.Dept]*store.Store
+}
+
+// each calls fn for all stores in parallel.
+func (m mirror) each(fn func(*store.Store) error) (err error) {
+	results := make(chan error)
+	for _, s := range m.all {
+		go func() { results <- fn(s) }()
+	}
+	for range m.all {
+		err = errors.Join(err, <-results)
+	}
+	return err
 }
 
 // Flush implements ledger.Storage.
 func (m mirror) Flush(f ledger.Flush) error {
-	flush := func(s *store.Store, f ledger.Flush) error {
+	return m.each(func(s *store.Store) error {
 		at, err := s.Position()
 		if err != nil {
 			return err
 		}
-		f.Applied = at.Applied
-		return s.Flush(f)
-	}
-	other := make(chan error, 1)
-	go func() { other <- flush(m.bystander, f) }()
-	return errors.Join(flush(m.Store, f), <-other)
+		own := f
+		own.Applied = at.Applied
+		return s.Flush(own)
+	})
 }
 
-// PutCheckpoint implements ledger.Storage.
+// PutCheckpoint implements ledger.Storage. A cosigner also remembers the head, or it would take its own cosignature
+// for proof of a rollback.
 func (m mirror) PutCheckpoint(size uint64, note []byte) error {
-	return errors.Join(m.Store.PutCheckpoint(size, note), m.bystander.PutCheckpoint(size, note))
+	head, err := checkpoint.Parse(note)
+	for _, dept := range cosigners() {
+		if s := m.all[dept]; s != nil && err == nil {
+			err = s.PutCosigned(size, head.Root)
+		}
+	}
+	return errors.Join(err, m.each(func(s *store.Store) error { return s.PutCheckpoint(size, note) }))
 }
 
 // noRaft is the replicator of a ledger that gets all its frames from ApplyBatch.
@@ -86,8 +102,8 @@ type frame struct {
 	entries [][]byte
 }
 
-// open opens the keys, stores and ledger. Call close even if it fails.
-func (w *writer) open(n *network) error {
+// open opens the keys, the stores of the replicas and the ledger. Call close even if it fails.
+func (w *writer) open(n *network, replicas []exchange.Dept) error {
 	genesis, err := governance.ReadGenesis(filepath.Join(n.Dir, "genesis.json"))
 	if err != nil {
 		return err
@@ -111,7 +127,7 @@ func (w *writer) open(n *network) error {
 			return err
 		}
 		w.keys[site.Dept], w.closers = keys, append(w.closers, keys.Close)
-		if site.Dept != holder && site.Dept != bystander {
+		if !slices.Contains(replicas, site.Dept) {
 			continue
 		}
 		s, err := store.Open(filepath.Join(cfg.Data, "ledger.db"), store.Options{Origin: n.Origin})
@@ -120,7 +136,7 @@ func (w *writer) open(n *network) error {
 		}
 		stores[site.Dept], w.closers = s, append(w.closers, s.Close)
 	}
-	w.stores = mirror{stores[holder], stores[bystander]}
+	w.stores = mirror{stores[holder], stores}
 	w.ledger, err = ledger.Open(ledger.Config{Origin: n.Origin, Self: holder, Storage: w.stores,
 		AuthorityCert: w.anchors.AuthoritySignDER, Engine: w.engine, Second: gm.Tjfoc(), Identify: w.identify,
 		Signers: func(gm.Digest) (ledger.SigningKey, bool) { return ledger.SigningKey{}, false },
@@ -257,5 +273,5 @@ func (w *writer) finish(ctx context.Context) error {
 	if err := w.ledger.Accept(ctx, note); err != nil {
 		return fmt.Errorf("accept the last checkpoint: %w", err)
 	}
-	return errors.Join(w.stores.Seal(ctx), w.stores.bystander.Seal(ctx))
+	return w.stores.each(func(s *store.Store) error { return s.Seal(ctx) })
 }
