@@ -1,8 +1,6 @@
 package node
 
 import (
-	"context"
-
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -26,16 +24,9 @@ type feedbackServices struct {
 func (s *feedbackServices) openFeedback(n *Node) (extension, error) {
 	s.records = holdings.New(holdings.Config{Party: n.broker.Party(), Network: n.citizens.network,
 		Consents: n.broker.Consents(), Cases: n.onceOnly.cases.service, Deposits: n.onceOnly.deposits.keeper,
-		Held: func(who exchange.Subject, limit int) ([]exchange.LedgerRow, error) {
-			rows, _, err := n.query.Index().Search(exchange.LedgerQuery{Subject: who.Key(),
-				Holder: n.host.Config.Department, Kind: ledger.KindAccess.String(), Page: exchange.Page{Limit: limit}})
-			return rows, err
-		}})
+		About: n.query.Subjects().About})
 	s.desk = complaint.New(complaint.Config{Party: n.broker.Party(), Journal: n.onceOnly.events.journal,
-		Access: func(ctx context.Context, who citizen.Login, id string) (citizen.Access, error) {
-			return n.citizens.accesses.Find(ctx, who, id)
-		},
-		Case: s.records.Case, Audit: n.broker.View, AuditList: n.broker.Lists,
+		Access: n.citizens.accesses.Find, Case: s.records.Case, Audit: n.broker.View, AuditList: n.broker.Lists,
 		AuthorityCert: n.host.ID.Anchors.AuthoritySignDER, KeptUntil: n.host.Config.Retention.RecordsUntil})
 	s.feedback, s.satisfaction = s.desk, s.desk
 	return extension{run: s.desk.Run,

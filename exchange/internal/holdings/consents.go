@@ -81,13 +81,15 @@ func (s *Service) ownRecords(ctx context.Context, who exchange.Subject) ([]autho
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.cfg.Held(who, citizen.MaxRecords)
+	p := s.cfg.Party
+	rows, err := s.cfg.About(ctx, who.Key(), ledger.KindAccess, p.Ledger.Size(), citizen.MaxRecords)
 	if err != nil {
 		return nil, err
 	}
 	seen := map[string]bool{"": true}
 	for _, row := range rows {
-		if seen[row.Authority] {
+		// Listing a consent only because of a deferred access would reveal that access.
+		if seen[row.Authority] || row.Holder != p.Self || p.Clock().Before(row.DeferredUntil) {
 			continue
 		}
 		if r, ok, err := s.cfg.Consents.ReliedOn(ctx, who, row.Index); err != nil {

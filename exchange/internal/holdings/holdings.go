@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/deposit"
 	"xinqiao/exchange/internal/party"
+	"xinqiao/ledger"
 )
 
 // The operations between members. Responses are JSON.
@@ -30,8 +31,9 @@ type Config struct {
 	Consents *consent.Manager
 	Cases    *casework.Service
 	Deposits *deposit.Keeper
-	// Held returns this department's newest accesses about a person as holder, at most limit.
-	Held func(who exchange.Subject, limit int) ([]exchange.LedgerRow, error)
+	// About returns up to limit rows about a subject, newest first, once size entries are indexed.
+	About func(ctx context.Context, subject string, kind ledger.Kind, size uint64,
+		limit int) ([]exchange.LedgerRow, error)
 }
 
 // A Service responds to the centre as a member, and implements citizen.Records at the centre.
