@@ -52,7 +52,7 @@ func (d *Desk) checkQuota(next record) error {
 		return conflict("a complaint about this access is still open", "wait for its answer")
 	}
 	if len(open) >= citizen.MaxOpenComplaints || total >= citizen.MaxComplaints {
-		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeRate,
+		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
 			Msg: fmt.Sprintf("a person may have %d open complaints, and %d in all", citizen.MaxOpenComplaints,
 				citizen.MaxComplaints), Hint: "wait for an answer, or write to the sharing authority"}
 	}

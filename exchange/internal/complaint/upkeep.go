@@ -26,7 +26,7 @@ func (d *Desk) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	log := d.party.Log
 	wg.Go(func() { d.statements.Every(ctx, log, 5*time.Second, "failed to record complaints", d.RecordDue) })
-	jobs.Every(ctx, log, time.Minute, "failed to check the deadlines of complaints", d.Sweep)
+	jobs.EveryBy(ctx, log, d.party.Clock, time.Minute, "failed to check the deadlines of complaints", d.Sweep)
 	wg.Wait()
 }
 
