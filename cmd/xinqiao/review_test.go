@@ -104,4 +104,5 @@ func TestFlagAndReviewCommands(t *testing.T) {
 			t.Errorf("%s: got %v, want an error with %q", command, err, want)
 		}
 	}
+	t.Run("complaints", func(t *testing.T) { checkComplaintCommands(t, c) })
 }

@@ -90,8 +90,8 @@ const (
 	StatementClosed = "complaint-closed"
 )
 
-// A ComplaintStatement is the public content of both statements, in canonical CBOR. They are recorded after the day of
-// the filing has ended, so that their time does not point to a login.
+// A ComplaintStatement is the public content of both statements, in canonical CBOR. They are recorded from noon of the
+// day after the filing, so that their time does not point to a login.
 type ComplaintStatement struct {
 	Department exchange.Dept `cbor:"1,keyasint"`           // the accused
 	Due        int64         `cbor:"2,keyasint"`           // Unix seconds; the first instant that is too late

@@ -1,5 +1,5 @@
 // Package complaint keeps the service centre's complaints about accesses, its ratings of cases, and the follow-ups of
-// bad ratings. None of them is ever sent to another member. See DESIGN.md.
+// bad ratings. None of them is ever sent to another member.
 package complaint
 
 import (
@@ -120,7 +120,9 @@ func (d *Desk) save(r record, changes ...records.Change) error {
 		changes = append(changes, d.index.Set(key, r.ID[:]))
 	}
 	if r.Kind == Complaint {
-		changes = append(changes, d.statements.Enqueue(r.ID[:], dayOf(time.UnixMilli(r.Filed)).AddDate(0, 0, 1)))
+		// Every member sees each login. A statement right after one would name the complainant.
+		nextNoon := dayOf(time.UnixMilli(r.Filed)).Add(36 * time.Hour)
+		changes = append(changes, d.statements.Enqueue(r.ID[:], nextNoon))
 	}
 	var drafts []event.Draft
 	if r.Kind != plainRating && r.Sealed == nil {

@@ -45,16 +45,21 @@ func (d *Desk) Rate(ctx context.Context, who citizen.Login, caseID string, level
 	if r.About, err = d.aboutTag([]byte(c.ID)); err != nil {
 		return citizen.Rating{}, err
 	}
+	return r.rating(c.ID), d.saveRating(r)
+}
+
+// saveRating stores and counts a rating, unless its case has one.
+func (d *Desk) saveRating(r record) error {
 	defer d.party.DB.Lock("satisfaction")()
 	if _, rated, err := d.index.Get(prefixed(casePrefix, r.About)); err != nil || rated {
-		return citizen.Rating{}, cmp.Or(err, conflict("the case has been rated", "a case has one rating"))
+		return cmp.Or(err, conflict("the case has been rated", "a case has one rating"))
 	}
-	key := append(append(monthKey(time.UnixMilli(r.Filed)), byte(level)), c.Lead...)
+	key := append(append(monthKey(time.UnixMilli(r.Filed)), byte(r.Content.Level)), r.Department...)
 	count, _, err := d.totals.Get(key)
 	if err != nil {
-		return citizen.Rating{}, err
+		return err
 	}
-	return r.rating(c.ID), d.save(r, d.totals.Set(key, count+1))
+	return d.save(r, d.totals.Set(key, count+1))
 }
 
 // Rating returns the rating of one of the person's cases.

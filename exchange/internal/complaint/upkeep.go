@@ -25,13 +25,13 @@ const (
 func (d *Desk) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	log := d.party.Log
-	wg.Go(func() { d.statements.Every(ctx, log, 5*time.Second, "failed to record complaints", d.RecordDue) })
-	jobs.EveryBy(ctx, log, d.party.Clock, time.Minute, "failed to check the deadlines of complaints", d.Sweep)
+	wg.Go(func() { d.statements.Every(ctx, log, 5*time.Second, "failed to record complaints", d.recordDue) })
+	jobs.EveryBy(ctx, log, d.party.Clock, time.Minute, "failed to check the deadlines of complaints", d.sweep)
 	wg.Wait()
 }
 
-// RecordDue appends the statements about the complaints that were filed before today, in random order.
-func (d *Desk) RecordDue(ctx context.Context) error {
+// recordDue appends the statements that are due, in random order.
+func (d *Desk) recordDue(ctx context.Context) error {
 	return d.statements.RunOnce(ctx, func(ctx context.Context, j jobs.Job[time.Time]) error {
 		defer d.party.DB.Lock(lockName(j.Key))()
 		r, found, err := d.records.Get(j.Key)
@@ -76,8 +76,8 @@ func (d *Desk) appendNext(ctx context.Context, r *record) error {
 	return d.party.DB.Commit(stored)
 }
 
-// Sweep journals an event for each missed deadline, and deletes the records whose retention period has ended.
-func (d *Desk) Sweep(ctx context.Context) error {
+// sweep journals an event for each missed deadline, and deletes the records whose retention period has ended.
+func (d *Desk) sweep(ctx context.Context) error {
 	overdue := d.cfg.Journal.Announce(ctx, d.deadlines, func(t records.Timer) (event.Draft, bool, error) {
 		r, err := d.load(t.Key)
 		if exchange.Is(err, exchange.NotFound) {

@@ -1,0 +1,73 @@
+package e2e
+
+import (
+	"crypto/rand"
+	"net/http"
+	"testing"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/citizen"
+)
+
+func TestComplaintsInConsole(t *testing.T) {
+	t.Parallel()
+	defer failOnPanic(t)
+	b := newBrowser(t)
+	c := &city{world: newWorld(t)}
+	c.PublishMatters(t, demo.Zhujian)
+	housing := c.Clients[demo.Zhujian]
+	plan := demo.HousingPlan("ZJ-1")
+	plan.Parties, plan.Materials = plan.Parties[:1], plan.Materials[:1]
+	filed := must(housing.SubmitCase(t.Context(), demo.SignOnPaper(must(housing.PlanCase(t.Context(), plan)))))
+	must(housing.CloseCase(t.Context(), filed.ID, clerk))
+	must(c.Clients[demo.Renshe].Ask(t.Context(), rand.Text(), exchange.Question{Holder: demo.Minzheng,
+		Item: demo.MarriageRecord, Subject: demo.Wife(), Purpose: demo.StoryPurpose, Matter: demo.StoryMatter,
+		Case: "RS-1", Operator: clerk, Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}}))
+
+	wife := c.session(fields{"method": "demo", "subject": demo.Wife().ID})
+	accesses := data[citizen.AccessList](c, wife, "/accesses", nil).Accesses
+	complain := func(a citizen.Access) string {
+		filed := data[citizen.Complaint](c, wife, "/accesses/"+a.ID+"/complaint", fields{"text": markup})
+		return "/console/complaints/" + filed.ID
+	}
+	sealed, readable := complain(accesses[0]), complain(accesses[1])
+	rated := data[citizen.CaseList](c, wife, "/cases", nil).Cases[0].ID
+	data[citizen.Rating](c, wife, "/cases/"+rated+"/rating", fields{"level": "2", "comment": "等了太久"})
+
+	c.login(b, demo.Zhujian, exchange.AuditAdmin).lacks("/console/complaints")
+	c.login(b, demo.Renshe, exchange.OwnerAdmin).lacks("/console/complaints")
+	if b.open(readable); b.status() != http.StatusForbidden {
+		t.Errorf("an owner opens a complaint: %d", b.status())
+	}
+	c.login(b, demo.Renshe, exchange.SecurityAdmin).wants("答复对", "回访对", "转交密封的投诉")
+	b.click(`nav a[href="/console/complaints"]`)
+	b.inspectBoth("complaints")
+
+	b.click("tbody a") // the follow-up has the earliest deadline
+	b.wants("不满意", "等了太久", "ZJ-1")
+	b.inspect("complaint-followup")
+	b.fill("#answer-text", "已增开窗口")
+	b.click("#answer")
+	b.wants("已回访", "已增开窗口")
+
+	b.open(sealed)
+	b.wants("xinqiao complaint export")
+	b.lacks("我没有申请过", "#answer")
+	b.inspect("complaint-sealed")
+
+	b.open(readable)
+	b.wants(markup)
+	b.lacks(demo.Wife().ID, demo.WifeName)
+	b.inspectBoth("complaint-open")
+	b.fill("#upheld-yes", "")
+	b.fill("#answer-text", "属实 "+demo.Wife().ID)
+	b.click("#answer")
+	b.wants("文字中含有身份证号码")
+	b.fill("#answer-text", "属实")
+	b.click("#answer")
+	b.wants("投诉成立", "xinqiao roster suspend")
+	b.inspect("complaint-upheld")
+	b.open("/console/complaints?state=closed")
+	b.wants("投诉成立", "已回访")
+}

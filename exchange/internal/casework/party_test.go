@@ -1,0 +1,86 @@
+package casework
+
+import (
+	"log/slog"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger"
+	"xinqiao/ledger/store"
+)
+
+// flakyStore fails every write after a number of them, as a killed process would.
+type flakyStore struct {
+	*store.Store
+	writesLeft *int
+}
+
+func (s flakyStore) Update(changes []records.Change) error {
+	if *s.writesLeft--; *s.writesLeft < 0 {
+		return store.ErrRecord
+	}
+	list := make([]store.Record, len(changes))
+	for i, c := range changes {
+		list[i] = store.Record(c)
+	}
+	return s.Store.Update(list)
+}
+
+func TestEarlierCasesAreIndexedByParty(t *testing.T) {
+	t.Parallel()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	file, err := store.Open(filepath.Join(t.TempDir(), "ledger.db"), store.Options{})
+	check(err)
+	defer file.Close()
+	keys, err := keyring.Generate(gm.Emmansun())
+	check(err)
+	start := func(writes int) *Service {
+		db := records.NewDB(flakyStore{file, &writes}, keys)
+		return New(Config{DB: db, Party: &party.Party{Config: party.Config{Keys: keys, Clock: time.Now}}})
+	}
+	migrate := func(s *Service) error { return s.cfg.DB.Migrate(t.Context(), slog.New(slog.DiscardHandler)) }
+
+	s := start(1)
+	led, _ := sample()
+	led.Needs, led.Steps = nil, nil
+	referral, draft := led, led
+	referral.ID, referral.Self = ledger.ID{2}, "gongan"
+	draft.ID, draft.NumberKey = ledger.ID{3}, nil
+	earlier := []records.Change{{Kind: "case", Key: []byte("damaged"), Value: []byte("not a case at all")}}
+	for _, r := range []record{led, referral, draft} {
+		c, err := s.cases.Set(r.ID[:], r.expiry(), r)
+		check(err)
+		earlier = append(earlier, c)
+	}
+	check(s.cfg.DB.Commit(earlier...))
+	for starts := 0; migrate(start(1)) != nil; starts++ { // each start is cut off after one write
+		if starts > 10 {
+			t.Fatal("the migration makes no progress")
+		}
+	}
+
+	s = start(1)
+	wantCases := func(who exchange.Subject, want int) {
+		t.Helper()
+		if list, err := s.OfPerson(t.Context(), who, 10); err != nil || len(list) != want {
+			t.Errorf("got %+v, %v; want %d cases", list, err, want)
+		}
+	}
+	wantCases(led.People[0].Subject, 1)
+	wantCases(exchange.Subject{Kind: exchange.Person, ID: "990102199403120010"}, 0)
+	check(s.delete(&led))
+	if n, err := s.index.Count(); n != 0 || err != nil {
+		t.Errorf("%d index entries outlast the case: %v", n, err)
+	}
+}
