@@ -46,7 +46,10 @@ func newComplaintExport() *cobra.Command {
 				return err
 			}
 			notef(cmd, "Sealed complaints exported: %d\n", len(list))
-			return nil
+			if out == "-" {
+				return nil
+			}
+			return done(cmd, map[string]any{"file": out, "complaints": len(list)})
 		},
 	}
 	own.add(cmd)
@@ -147,7 +150,7 @@ func newComplaintAnswer() *cobra.Command {
 			}
 			notef(cmd, "Wrote %s. Next, at the service centre: xinqiao complaint submit --config node.yaml %s\n",
 				f.out, f.out)
-			return nil
+			return done(cmd, map[string]string{"id": args[0], "file": f.out})
 		},
 	}
 	f.addKeyring(cmd)
@@ -155,6 +158,7 @@ func newComplaintAnswer() *cobra.Command {
 	cmd.Flags().StringVar(&text, "text", "", "the answer; the centre can read it, so do not name the person or access")
 	cmd.Flags().StringVar(&f.out, "out", "", "output file for the signed answer")
 	mustRequire(cmd, "upheld", "text", "keyring", "out")
+	offerOutput(cmd)
 	return cmd
 }
 
