@@ -1,5 +1,5 @@
-// Package portal serves the citizen portal: pages without scripts, and the same as JSON under /api/v1. It keeps only
-// sessions, in memory. Everything that it shows comes from the interfaces of package citizen.
+// Package portal serves the citizen portal, as pages without scripts and as JSON. It keeps only sessions, in memory.
+// Everything that it shows comes from the interfaces of package citizen.
 package portal
 
 import (

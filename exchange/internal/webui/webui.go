@@ -1,5 +1,4 @@
-// Package webui has what the console and the citizen portal share: security headers, cookies, the choice of language,
-// and the loading of templates.
+// Package webui has the headers, cookies and template loading that the console and the portal share.
 package webui
 
 import (
