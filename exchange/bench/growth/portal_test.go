@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -39,7 +42,7 @@ func listHistory(b *testing.B, exchanges int) *network {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { _ = n.Close() })
-	n.depts = []exchange.Dept{bystander, holder, requester, demo.Renshe, demo.Shuiwu, demo.Weijian}
+	n.depts = allMembers()
 	if err := n.run(b.Context(), func() error { return n.exchanges(b.Context(), 0, 1) }); err != nil {
 		b.Fatal(err)
 	}
@@ -68,9 +71,8 @@ func measureList(b *testing.B, n *network) error {
 			return err
 		}
 	}
-	var session struct{ Token string }
-	login := fmt.Sprintf(`{"method": "demo", "subject": %q}`, subjectOf(0).ID)
-	if err := n.callPortal(b.Context(), http.MethodPost, "/login", "", login, &session); err != nil {
+	token, err := n.logIn(b.Context(), subjectOf(0))
+	if err != nil {
 		return err
 	}
 	var took []time.Duration
@@ -80,7 +82,7 @@ func measureList(b *testing.B, n *network) error {
 			Accesses []struct{ Item string }
 		}
 		start := time.Now()
-		if err := n.callPortal(b.Context(), http.MethodGet, "/accesses", session.Token, "", &list); err != nil {
+		if err := n.callPortal(b.Context(), http.MethodGet, "/accesses", token, "", &list); err != nil {
 			return err
 		}
 		took = append(took, time.Since(start))
@@ -90,9 +92,79 @@ func measureList(b *testing.B, n *network) error {
 	}
 	b.ReportMetric(took[0].Seconds()*1000, "first-ms") // with cold caches, and six entries that record the inquiry
 	start := time.Now()
-	err := n.callPortal(b.Context(), http.MethodGet, "/my-accesses.zip", session.Token, "", nil)
+	err = n.callPortal(b.Context(), http.MethodGet, "/my-accesses.zip", token, "", nil)
 	b.ReportMetric(time.Since(start).Seconds()*1000, "download-ms")
 	return err
+}
+
+// BenchmarkPortalLoad compares the time of an exchange with and without 100 people who each request their list every
+// second, which is more than the portal admits. Run it with -benchtime 1x.
+func BenchmarkPortalLoad(b *testing.B) {
+	const people, exchanges = 100, 40
+	n, err := newNetwork(b.TempDir(), "", 2*exchanges, 0)
+	if err != nil {
+		b.Fatal(err)
+	}
+	b.Cleanup(func() { _ = n.Close() })
+	n.depts = allMembers()
+	median := func(from int) (time.Duration, error) {
+		var took []time.Duration
+		for i := range exchanges {
+			start := time.Now()
+			if _, err := n.exchange(b.Context(), from+i); err != nil {
+				return 0, err
+			}
+			took = append(took, time.Since(start))
+		}
+		slices.Sort(took)
+		return took[exchanges/2], nil
+	}
+	err = n.run(b.Context(), func() error {
+		quiet, err := median(0)
+		tokens := make([]string, people)
+		for i := 0; i < people && err == nil; i++ {
+			tokens[i], err = n.logIn(b.Context(), subjectOf(i))
+		}
+		if err != nil {
+			return err
+		}
+		ctx, stop := context.WithCancel(b.Context())
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		defer stop()
+		var served atomic.Int64
+		for i, token := range tokens {
+			wg.Go(func() {
+				<-time.After(time.Duration(i) * time.Second / people) // spreads the requests over the second
+				_ = poll(ctx, time.Second, func() (bool, error) {
+					if n.callPortal(ctx, http.MethodGet, "/accesses", token, "", nil) == nil {
+						served.Add(1)
+					}
+					return false, nil
+				})
+			})
+		}
+		start := time.Now()
+		loaded, err := median(exchanges)
+		b.ReportMetric(quiet.Seconds()*1000, "quiet-ms")
+		b.ReportMetric(loaded.Seconds()/quiet.Seconds(), "loaded/quiet")
+		b.ReportMetric(float64(served.Load())/time.Since(start).Seconds(), "lists/s")
+		return err
+	})
+	if err != nil {
+		b.Fatal(err)
+	}
+}
+
+func allMembers() []exchange.Dept {
+	return []exchange.Dept{bystander, holder, requester, demo.Renshe, demo.Shuiwu, demo.Weijian}
+}
+
+func (n *network) logIn(ctx context.Context, person exchange.Subject) (token string, err error) {
+	var session struct{ Token string }
+	body := fmt.Sprintf(`{"method": "demo", "subject": %q}`, person.ID)
+	err = n.callPortal(ctx, http.MethodPost, "/login", "", body, &session)
+	return session.Token, err
 }
 
 func (n *network) callPortal(ctx context.Context, method, path, token, body string, data any) error {
