@@ -63,6 +63,11 @@ const (
 	KindComplaintIndex = "complaintindex" // which of them a person or case has, and which are open
 	KindComplaintDue   = "complaintdue"   // complaints whose statements are not on the ledger yet
 	KindSatisfaction   = "satisfaction"   // monthly counts of ratings
+	KindDisclosure     = "disclosure"     // published texts of the disclosure register
+	KindDraft          = "draft"          // its drafts
+	KindTopic          = "topic"          // topic requests and feedback, at the service centre
+	KindTopicIndex     = "topicindex"     // which of them a person has, and which are open
+	KindDeclared       = "declared"       // up to which month the totals are declared
 	KindTimer          = "timer"          // when records need attention, in time order
 	KindOverdue        = "overdue"        // responses that this department should have disposed of
 	KindUncertified    = "uncertified"    // responses whose disposal another department should have certified
@@ -78,6 +83,7 @@ func Kinds() []string {
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
 		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
+		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
 		KindTimer, KindOverdue, KindUncertified, KindInquiryLate}
 }
 

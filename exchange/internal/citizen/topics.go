@@ -19,8 +19,8 @@ const (
 )
 
 // Topics takes requests to publish something (点题公开) and feedback on the disclosure register, at the service
-// centre. Nothing that a person writes is published. Bad input is an exchange.Error of kind Invalid, and a person at a
-// limit gets one of kind Conflict.
+// centre. Only a request's moderated title is ever published. Bad input is an exchange.Error of kind Invalid, and a
+// person at a limit gets one of kind Conflict.
 type Topics interface {
 	Propose(ctx context.Context, who Login, title, text string) (Topic, error)
 	// Comment files feedback on a published register item. Any other item is NotFound.
