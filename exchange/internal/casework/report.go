@@ -8,7 +8,6 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
-	"xinqiao/policy/matter"
 )
 
 func (s *Service) get(by cases.Caller, id string) (*record, error) {
@@ -98,7 +97,7 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 		if n.Holder == "" {
 			out.Holders = spec.Holders
 		}
-		if n.inUse() || n.Status == cases.Supplied && spec.Origin == matter.Own {
+		if r.spared(n) {
 			c.Spared++
 		}
 		c.Needs = append(c.Needs, out)

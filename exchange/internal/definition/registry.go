@@ -40,13 +40,14 @@ func New(p *party.Party) *Registry {
 // Definitions lists the definitions in force, by matter and lead.
 func (r *Registry) Definitions(ctx context.Context) (all []matter.Definition, err error) {
 	err = r.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		all = r.inForce(v)
+		all = r.InForce(v)
 		return nil
 	})
 	return all, err
 }
 
-func (r *Registry) inForce(v *ledger.View) (all []matter.Definition) {
+// InForce is Definitions for any view, also one of the past.
+func (r *Registry) InForce(v *ledger.View) (all []matter.Definition) {
 	for _, f := range v.All(ledger.FactMatters) {
 		if member := v.Fact(ledger.FactMember, f.Key); f.In(v.Now()) && member.In(v.Now()) {
 			all = append(all, r.open(f, member)...)

@@ -36,7 +36,7 @@ func (r *Registry) facts(v *ledger.View) (matter.Facts, error) {
 	if err != nil || words.Baseline == nil {
 		return matter.Facts{}, errors.Join(errors.New("cannot read the baseline: run xinqiao doctor"), err)
 	}
-	facts := matter.Facts{At: v.Now(), Baseline: *words.Baseline, Published: r.inForce(v),
+	facts := matter.Facts{At: v.Now(), Baseline: *words.Baseline, Published: r.InForce(v),
 		Rules: map[exchange.Dept][]policy.Rule{}, Restrictions: map[exchange.Dept]*policy.Restrictions{},
 		Grants: map[matter.Pair][]policy.Grant{}}
 	for _, m := range v.All(ledger.FactMember) {
