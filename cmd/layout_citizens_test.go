@@ -37,5 +37,26 @@ func feedbackImports() map[string][]string {
 
 // publicImports covers the disclosure register and the public site.
 func publicImports() map[string][]string {
-	return map[string][]string{}
+	return map[string][]string{
+		"cmd/xinqiao/internal/sitedir": {"ledger/durable"},
+		"exchange/internal/disclosure": {"crypto/canon", "crypto/gm", "exchange", "exchange/internal/citizen",
+			"exchange/internal/event", "exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records",
+			"exchange/lang", "ledger", "policy/calendar"},
+		"exchange/internal/public": {"crypto/canon", "crypto/gm", "exchange", "exchange/grounds",
+			"exchange/internal/citizen", "exchange/internal/disclosure", "exchange/internal/party",
+			"exchange/internal/records", "exchange/lang", "ledger", "policy", "policy/authority", "policy/calendar",
+			"policy/matter"},
+	}
+}
+
+// addPublicUsers extends the lists of the packages that use the register and the public site.
+func addPublicUsers(all map[string][]string) {
+	for user, imports := range map[string][]string{
+		"cmd/xinqiao":                  {"cmd/xinqiao/internal/sitedir"},
+		"exchange/console":             {"exchange/internal/citizen", "exchange/internal/disclosure"},
+		"exchange/node":                {"exchange/internal/disclosure", "exchange/internal/public"},
+		"exchange/node/internal/query": {"exchange/internal/public"},
+	} {
+		all[user] = append(all[user], imports...)
+	}
 }

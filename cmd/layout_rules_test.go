@@ -47,7 +47,7 @@ func house() houseRules {
 			"golang.org/x/sys":       {"ledger/store", "ledger/durable", "crypto/keyring", "cmd/xinqiao"},
 			"golang.org/x/term":      {"cmd/xinqiao"},
 			"golang.org/x/text": {"exchange", "exchange/console", "exchange/normalize", "exchange/source",
-				"exchange/table", "cmd/xinqiao"},
+				"exchange/table", "cmd/xinqiao", "exchange/internal/disclosure"},
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao",
 				"exchange/source"}, // the others in tests only
 			"github.com/standard-webhooks": {"exchange/client", "exchange/internal/event/webhook"},
@@ -68,7 +68,7 @@ func house() houseRules {
 			"math/rand/v2":      {"exchange/client", "exchange/demo", "exchange/loopback", "ledger/bench"}, // jitter, and what to prove; no secret is drawn from it
 			"testing":           {"crypto/canon/golden", "exchange/nodetest", "exchange/nodetest/wait"},
 			"os": {"cmd/xinqiao/internal/joinfile", "cmd/xinqiao/internal/trial", "exchange/node/internal/systemlog",
-				"exchange/internal/vaultdir",
+				"exchange/internal/vaultdir", "cmd/xinqiao/internal/sitedir",
 				"exchange/source/internal/diskmap",
 				"crypto/canon/golden", "crypto/keyring", "exchange/source", "exchange/node", "exchange/demo",
 				"ledger/archive", "ledger/index", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify",
@@ -126,6 +126,7 @@ func allowedImports() map[string][]string {
 	maps.Copy(all, portalImports())
 	maps.Copy(all, feedbackImports())
 	maps.Copy(all, publicImports())
+	addPublicUsers(all)
 	return all
 }
 

@@ -18,6 +18,8 @@ func TestFeaturesOfNewLedger(t *testing.T) {
 	h.refused(exitFailed, enable...)
 	h.refused(exitUsage, append(enable, "no-such-feature")...)
 
+	buildsPublicSite(t, h)
+
 	h.kill(demo.Gongan)
 	out := h.run("feature", "list", "--config", "minzheng/node.yaml")
 	rows := []string{`minzheng +\d+\.\d+\.\d+`, `gongan +unreachable`}

@@ -22,7 +22,7 @@ type area struct {
 func (c *console) allAreas() []area {
 	return []area{c.frameArea(), c.todayArea(), c.flagsArea(), c.reviewsArea(), c.complaintsArea(),
 		c.emergenciesArea(), c.approvalsArea(),
-		c.ledgerArea(), c.auditArea(), c.signaturesArea()}
+		c.ledgerArea(), c.auditArea(), c.disclosuresArea(), c.signaturesArea()}
 }
 
 type route struct {

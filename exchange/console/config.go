@@ -97,6 +97,8 @@ type Config struct {
 	Emergencies Emergencies
 	Approvals   Approvals
 	Signatures  Signatures
+	Disclosures Disclosures
+	Topics      Topics
 }
 
 func (c *Config) check() error {

@@ -12,11 +12,14 @@ type citizenServices struct {
 	network   citizen.Network
 	logins    citizen.Logins
 	accesses  citizen.Accesses
+	topics    citizen.Topics
+	site      publicSite
 }
 
 func (s *citizenServices) open(n *Node) error {
 	s.openInquiries(n)
 	return n.extensions.open(n,
 		s.openFeedback,
+		s.site.open,
 	)
 }

@@ -71,6 +71,7 @@ func (n *Node) adminServer() *admin.Server {
 		func(ctx context.Context, by admin.Principal, r admin.ExportRequest, w io.Writer) (admin.Exported, error) {
 			return n.query.Export(ctx, by, r.Range, r.Details, w)
 		})
+	admin.BuildSite().Handle(s, n.citizens.site.build)
 	admin.Disclose().Handle(s, n.query.Disclose)
 	admin.Prune().Handle(s,
 		func(ctx context.Context, _ admin.Principal, _ admin.None, _ io.Writer) ([]admin.Pruned, error) {

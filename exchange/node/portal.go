@@ -44,6 +44,7 @@ func (n *Node) openPortal() error {
 			}
 			return names
 		},
+		Topics: s.topics,
 		Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, Observe: n.metrics.observeRequest})
 	if err != nil {
 		return err

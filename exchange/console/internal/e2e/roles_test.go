@@ -23,7 +23,11 @@ func roleMatrix(entry string) map[string][]string {
 			"GET /emergencies", "GET /emergencies/ID", "POST /emergencies/ID"},
 		"audit security owner": {"GET /reviews", "GET /reviews/ID", "POST /reviews/ID"},
 		"security owner": {"GET /approvals", "GET /approvals/shares/ID", "POST /approvals/shares/ID",
-			"GET /approvals/changes/rules", "POST /approvals/changes/rules"},
+			"GET /approvals/changes/rules", "POST /approvals/changes/rules",
+			"GET /disclosures", "GET /disclosures/new", "POST /disclosures/new", "GET /disclosures/items/ID",
+			"POST /disclosures/items/ID", "GET /disclosures/edit/ID", "POST /disclosures/edit/ID",
+			"GET /disclosures/drafts/ID", "POST /disclosures/drafts/ID", "GET /disclosures/topics",
+			"GET /disclosures/topics/ID", "POST /disclosures/topics/ID"},
 	}
 }
 

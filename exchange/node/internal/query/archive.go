@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/public"
 	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
 	"xinqiao/ledger/verify"
@@ -26,6 +27,9 @@ func (l *Ledger) keeps(law profile.Profile, now time.Time, index uint64, raw []b
 	leaf, e, err := ledger.DecodeLeaf(raw)
 	if err != nil {
 		return false, err
+	}
+	if public.ReadsStatement(e) {
+		return true, nil
 	}
 	switch e.Kind {
 	case ledger.KindFact, ledger.KindErase: // decisions rest on them, and what people are shown
