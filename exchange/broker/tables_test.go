@@ -14,6 +14,7 @@ func TestEveryRecordKindHasRules(t *testing.T) {
 		declared := map[string]bool{store.KindRequest: true, store.KindSession: true} // nothing writes these two
 		for _, kind := range []string{store.KindFlag, store.KindFlagCursor, store.KindWatch,
 			store.KindReview, store.KindStatement, store.KindEvent, store.KindEventCursor, store.KindDeadLetter,
+			store.KindComplaint, store.KindComplaintIndex, store.KindComplaintDue, store.KindSatisfaction,
 			store.KindStanding, store.KindDeposit, store.KindCase, store.KindCaseIndex, store.KindCaseDue,
 			store.KindJoint, store.KindJointDue} {
 			declared[kind] = true // by the node's extensions, and tested there

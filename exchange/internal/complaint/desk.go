@@ -195,6 +195,7 @@ func cleanText(text string) (string, error) {
 // A TextError is the cause of a refused text.
 type TextError audit.TextFault
 
+// Error returns the name of the fault.
 func (e TextError) Error() string { return string(e) }
 
 func errNotFound() error {
