@@ -340,7 +340,12 @@ func (w feedbackWorld) consents(t *testing.T) {
 	wantListed(1, deferred, used, unused)
 
 	w.Stop(t, demo.Zhujian)
-	w.Sync(t)
+	for _, dept := range w.Running() { // it may have been the leader
+		wait.For(t, "an audited read at "+string(dept), func() error {
+			_, _, err := w.Clients[dept].Search(t.Context(), exchange.LedgerQuery{Case: "ZJ-USED"})
+			return err
+		})
+	}
 	wantListed(2, used) // the provider knows a consent only from an access
 	elder.refused(t, withdrawal(deferred), portalFields{}, http.StatusServiceUnavailable)
 	portalData[citizen.Consent](t, elder, withdrawal(used), portalFields{})
