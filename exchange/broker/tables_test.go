@@ -16,6 +16,7 @@ func TestEveryRecordKindHasRules(t *testing.T) {
 			store.KindReview, store.KindStatement, store.KindEvent, store.KindEventCursor, store.KindDeadLetter,
 			store.KindComplaint, store.KindComplaintIndex, store.KindComplaintDue, store.KindSatisfaction,
 			store.KindStanding, store.KindDeposit, store.KindCase, store.KindCaseIndex, store.KindCaseDue,
+			store.KindDisclosure, store.KindDraft, store.KindTopic, store.KindTopicIndex, store.KindDeclared,
 			store.KindJoint, store.KindJointDue} {
 			declared[kind] = true // by the node's extensions, and tested there
 		}
