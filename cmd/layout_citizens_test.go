@@ -17,7 +17,7 @@ func inquiryImports() map[string][]string {
 func portalImports() map[string][]string {
 	return map[string][]string{
 		"exchange/internal/portal": {"crypto/cert", "crypto/gm", "exchange", "exchange/internal/citizen",
-			"exchange/internal/webui", "exchange/lang", "policy"},
+			"exchange/internal/webui", "exchange/lang", "exchange/normalize", "policy"},
 		"exchange/internal/webui": {"exchange/lang"},
 	}
 }

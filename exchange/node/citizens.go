@@ -18,8 +18,5 @@ type citizenServices struct {
 
 func (s *citizenServices) open(n *Node) error {
 	s.openInquiries(n)
-	return n.extensions.open(n,
-		s.openFeedback,
-		s.site.open,
-	)
+	return n.extensions.open(n, s.openFeedback, s.site.open)
 }

@@ -36,7 +36,7 @@ func (n *Node) openPortal() error {
 	}
 	handler, err := portal.New(portal.Config{URL: host.PortalURL(h.Config), ClientSecrets: secrets,
 		Population: h.Config.Population, Logins: s.logins, Accesses: s.accesses, Records: s.records,
-		Feedback: s.feedback,
+		Feedback: s.feedback, Topics: s.topics,
 		Departments: func() map[exchange.Dept]lang.Text {
 			names := map[exchange.Dept]lang.Text{}
 			for dept, m := range h.Members() {
@@ -44,7 +44,6 @@ func (n *Node) openPortal() error {
 			}
 			return names
 		},
-		Topics: s.topics,
 		Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, Observe: n.metrics.observeRequest})
 	if err != nil {
 		return err

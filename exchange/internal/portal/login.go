@@ -1,7 +1,6 @@
 package portal
 
 import (
-	"strings"
 	"time"
 
 	"xinqiao/crypto/cert"
@@ -10,6 +9,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/webui"
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/normalize"
 )
 
 func (p *portal) loginRoutes() []route {
@@ -63,21 +63,19 @@ func (p *portal) challenge(q *request) (any, error) {
 }
 
 // subject returns the person whose number an officer or a user of the demo has typed, or the zero subject.
-func (q *request) subject() exchange.Subject {
-	key := q.text("subject")
-	if key == "" {
+func (p *portal) subject(q *request) exchange.Subject {
+	typed := q.text("subject")
+	if typed == "" {
 		return exchange.Subject{}
 	}
-	s := exchange.PersonOf(key)
-	s.ID = strings.ToUpper(s.ID)
-	return s
+	return normalize.ParseSubject(typed, p.Population)
 }
 
 func (p *portal) statement(q *request) (any, error) {
 	if citizen.Method(q.fields["method"]) == citizen.AtCounter && q.text("subject") == "" {
 		return nil, errInvalid("subject is missing")
 	}
-	statement, err := p.Logins.ToSign(q.fields["challenge"], q.subject())
+	statement, err := p.Logins.ToSign(q.fields["challenge"], p.subject(q))
 	return download{"login.bin", "application/octet-stream", statement}, err
 }
 
@@ -90,9 +88,9 @@ func (q *request) signature(name string) ([]byte, error) {
 	return sig.ASN1(), nil
 }
 
-func (q *request) credentials() (c citizen.Credentials, err error) {
+func (p *portal) credentials(q *request) (c citizen.Credentials, err error) {
 	c = citizen.Credentials{Challenge: q.fields["challenge"], Method: citizen.Method(q.fields["method"]),
-		IDToken: q.fields["idToken"], Subject: q.subject()}
+		IDToken: q.fields["idToken"], Subject: p.subject(q)}
 	switch c.Method {
 	case citizen.ByKey:
 		chain, err := cert.DecodePerson([]byte(q.fields["certificates"]))
@@ -116,7 +114,7 @@ func (q *request) credentials() (c citizen.Credentials, err error) {
 }
 
 func (p *portal) login(q *request) (any, error) {
-	c, err := q.credentials()
+	c, err := p.credentials(q)
 	if err != nil {
 		return nil, err
 	}

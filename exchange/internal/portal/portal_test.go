@@ -91,6 +91,15 @@ func (f *fixture) expect(w *httptest.ResponseRecorder, status int, texts ...stri
 	}
 }
 
+func TestTypedNumbers(t *testing.T) {
+	p := &portal{Config: Config{Population: exchange.Synthetic}}
+	for _, typed := range []string{"99010219940312002X", " 990102 19940312 002x ", "９９０１０２１９９４０３１２００２ｘ"} {
+		if s := p.subject(&request{fields: map[string]string{"subject": typed}}); s.ID != "99010219940312002X" {
+			t.Errorf("%q is read as %q", typed, s.ID)
+		}
+	}
+}
+
 func TestSessionsEnd(t *testing.T) {
 	f := newFixture(t)
 	first := f.login("A")

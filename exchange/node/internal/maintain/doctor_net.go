@@ -33,7 +33,12 @@ import (
 // ports finds out whether this node listens, or could.
 func (d *doctor) ports(ctx context.Context) {
 	var dial net.Dialer
-	for _, p := range [][2]string{{"listen.raft", d.cfg.Listen.Raft}, {"listen.peer", d.cfg.Listen.Peer}, {"listen.web", d.cfg.Listen.Web}} {
+	listen := d.cfg.Listen
+	ports := [][2]string{{"listen.raft", listen.Raft}, {"listen.peer", listen.Peer}, {"listen.web", listen.Web}}
+	if listen.Portal != "" {
+		ports = append(ports, [2]string{"listen.portal", listen.Portal})
+	}
+	for _, p := range ports {
 		if d.runs {
 			within, cancel := context.WithTimeout(ctx, reachWithin)
 			conn, err := dial.DialContext(within, "tcp", p[1])
