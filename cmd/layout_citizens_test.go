@@ -5,8 +5,9 @@ func inquiryImports() map[string][]string {
 	return map[string][]string{
 		"exchange/internal/citizen": {"exchange", "exchange/lang", "policy"},
 		"exchange/internal/accesslist": {"crypto/canon", "exchange", "exchange/grounds", "exchange/internal/citizen",
-			"exchange/internal/inquiry", "exchange/internal/party", "exchange/lang", "ledger", "ledger/verify", "policy",
-			"policy/authority"},
+			"exchange/internal/glossary", "exchange/internal/inquiry", "exchange/internal/party", "ledger",
+			"ledger/verify", "policy/authority"},
+		"exchange/internal/glossary": {"exchange", "exchange/internal/party", "exchange/lang", "policy"},
 		"exchange/internal/inquiry": {"crypto/canon", "crypto/cert", "crypto/envelope", "crypto/gm", "exchange",
 			"exchange/grounds", "exchange/internal/citizen", "exchange/internal/party", "exchange/normalize", "ledger",
 			"policy"},
@@ -29,7 +30,8 @@ func feedbackImports() map[string][]string {
 			"exchange/internal/audit", "exchange/internal/citizen", "exchange/internal/event",
 			"exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records", "ledger",
 			"policy/calendar", "policy/profile"},
-		"exchange/internal/holdings": {"exchange", "exchange/cases", "exchange/internal/casework",
+		"exchange/internal/holdings": {"exchange/internal/glossary",
+			"exchange", "exchange/cases", "exchange/internal/casework",
 			"exchange/internal/citizen", "exchange/internal/consent", "exchange/internal/deposit",
 			"exchange/internal/party", "exchange/lang", "ledger", "policy", "policy/authority"},
 	}

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/glossary"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger/verify"
 )
@@ -31,7 +32,8 @@ func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.AccessLi
 	if err != nil {
 		return citizen.AccessList{}, err
 	}
-	return s.describe(ctx, list)
+	names, err := glossary.Read(ctx, s.party)
+	return describe(list, names), err
 }
 
 // Find implements citizen.Accesses.

@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/glossary"
 	"xinqiao/ledger"
 )
 
@@ -49,11 +50,11 @@ func caseOf(lead exchange.Dept, c casework.PartyCase) citizen.Case {
 		Number: c.Case, Created: c.Created, Closed: c.State == cases.Closed, Ready: c.Ready,
 		Bring: []citizen.Material{}, Steps: []citizen.Step{}}
 	for _, b := range c.Bring {
-		out.Bring = append(out.Bring, citizen.Material{ID: b.Need, Title: names(c.NeedTitles).of(b.Need),
+		out.Bring = append(out.Bring, citizen.Material{ID: b.Need, Title: glossary.Names(c.NeedTitles).Of(b.Need),
 			Required: b.Required, Department: b.Department})
 	}
 	for _, st := range c.Steps {
-		out.Steps = append(out.Steps, citizen.Step{ID: st.ID, Title: names(c.StepTitles).of(st.ID),
+		out.Steps = append(out.Steps, citizen.Step{ID: st.ID, Title: glossary.Names(c.StepTitles).Of(st.ID),
 			Department: st.Department, State: string(st.State), Result: st.Result, Reason: st.Reason,
 			Changed: st.Changed, Due: st.Due, Overdue: st.Overdue})
 	}

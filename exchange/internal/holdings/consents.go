@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/glossary"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -16,7 +17,7 @@ import (
 
 // Consents merges the lists of grantees and providers.
 func (s *Service) Consents(ctx context.Context, who citizen.Login) (citizen.ConsentList, error) {
-	g, err := s.glossary(ctx)
+	g, err := glossary.Read(ctx, s.cfg.Party)
 	if err != nil {
 		return citizen.ConsentList{}, err
 	}
@@ -24,7 +25,7 @@ func (s *Service) Consents(ctx context.Context, who citizen.Login) (citizen.Cons
 	silent, err := collect(ctx, s.cfg.Network, who, opConsents, func(from exchange.Dept, c citizen.Consent) {
 		// The grantee's version wins: the provider may not have seen a narrowing.
 		if _, listed := byID[c.ID]; exchange.ValidID(c.ID) && (from == c.Grantee || from == c.Provider && !listed) {
-			byID[c.ID] = g.describe(c)
+			byID[c.ID] = describe(c, g)
 		}
 	})
 	list := slices.AppendSeq([]citizen.Consent{}, maps.Values(byID))
@@ -35,13 +36,13 @@ func (s *Service) Consents(ctx context.Context, who citizen.Login) (citizen.Cons
 	return citizen.ConsentList{Consents: list, Silent: silent}, err
 }
 
-func (g glossary) describe(c citizen.Consent) citizen.Consent {
-	c.MatterName = g.matters.of(string(c.Matter))
+func describe(c citizen.Consent, g glossary.Glossary) citizen.Consent {
+	c.MatterName = g.Matters.Of(string(c.Matter))
 	for i := range c.Items {
-		c.Items[i].Title = g.items[c.Provider].of(string(c.Items[i].Item))
+		c.Items[i].Title = g.Items[c.Provider].Of(string(c.Items[i].Item))
 	}
 	for i := range c.Purposes {
-		c.Purposes[i].Name = g.purposes.of(string(c.Purposes[i].Purpose))
+		c.Purposes[i].Name = g.Purposes.Of(string(c.Purposes[i].Purpose))
 	}
 	return c
 }
@@ -51,7 +52,7 @@ func (s *Service) Withdraw(ctx context.Context, who citizen.Login, id string) (c
 	if err := s.cfg.Party.CatchUp(ctx); err != nil {
 		return citizen.Consent{}, err
 	}
-	g, err := s.glossary(ctx)
+	g, err := glossary.Read(ctx, s.cfg.Party)
 	if err != nil {
 		return citizen.Consent{}, err
 	}
@@ -65,7 +66,7 @@ func (s *Service) Withdraw(ctx context.Context, who citizen.Login, id string) (c
 	}
 	switch {
 	case err == nil:
-		return g.describe(c), nil
+		return describe(c, g), nil
 	case exchange.Is(err, exchange.Unauthenticated):
 		return citizen.Consent{}, err
 	case exchange.Is(granteeErr, exchange.NotFound):

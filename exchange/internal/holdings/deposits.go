@@ -6,17 +6,18 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/glossary"
 )
 
 // Deposits lists the person's deposits at their keepers.
 func (s *Service) Deposits(ctx context.Context, who citizen.Login) (citizen.DepositList, error) {
-	g, err := s.glossary(ctx)
+	g, err := glossary.Read(ctx, s.cfg.Party)
 	if err != nil {
 		return citizen.DepositList{}, err
 	}
 	list := []citizen.Deposit{}
 	silent, err := collect(ctx, s.cfg.Network, who, opDeposits, func(keeper exchange.Dept, d citizen.Deposit) {
-		d.Keeper, d.ItemTitle = keeper, g.items[keeper].of(string(d.Item))
+		d.Keeper, d.ItemTitle = keeper, g.Items[keeper].Of(string(d.Item))
 		list = append(list, d)
 	})
 	slices.SortStableFunc(list, func(a, b citizen.Deposit) int { return b.DepositedAt.Compare(a.DepositedAt) })
