@@ -42,7 +42,7 @@ func publicImports() map[string][]string {
 	return map[string][]string{
 		"cmd/xinqiao/internal/sitedir": {"ledger/durable"},
 		"exchange/internal/disclosure": {"crypto/canon", "crypto/gm", "exchange", "exchange/internal/citizen",
-			"exchange/internal/event", "exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records",
+			"exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records",
 			"exchange/lang", "ledger", "policy/calendar"},
 		"exchange/internal/public": {"crypto/canon", "crypto/gm", "exchange", "exchange/grounds",
 			"exchange/internal/citizen", "exchange/internal/disclosure", "exchange/internal/party",

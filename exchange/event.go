@@ -58,9 +58,6 @@ const (
 	EventCaseOverdue  EventType = "case.overdue"
 )
 
-// EventTopicProgress has the id of a topic request, or of feedback on the disclosure register, as its reference.
-const EventTopicProgress EventType = "topic.progress"
-
 // Events whose reference is the id of a watch.
 const (
 	EventWatchChanged EventType = "watch.changed" // the holder reported a change of the record

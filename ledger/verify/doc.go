@@ -58,8 +58,8 @@ const (
 	ReasonRules          Reason = "rules"              // rules that a decision rests on do not count: not signed by two administrators, or unreadable
 	ReasonDecision       Reason = "decision"           // the rules of then do not give the decision that was recorded
 	ReasonJudges         Reason = "judge-split"        // the two judges disagree about a decision
-	ReasonList           Reason = "list"               // a statement of an access list is invalid, or an entry that the list needs is missing
-	ReasonIncomplete     Reason = "list-incomplete"    // an access list is authentic, but a member is silent or omits an access
+	ReasonList           Reason = "list"               // a statement is invalid, or a listed entry is missing
+	ReasonIncomplete     Reason = "list-incomplete"    // a member is silent, or omits an access
 	ReasonReport         Reason = "report"             // the readable report does not say what the files say
 	ReasonSplit          Reason = "engine-split"       // the two engines disagree about a signature
 	ReasonFork           Reason = "fork"               // a fork file is malformed, or says what its heads do not

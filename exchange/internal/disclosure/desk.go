@@ -10,7 +10,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/event"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/lang"
@@ -118,7 +117,7 @@ func (d *Desk) list(prefix []byte, limit int) (list []Request, err error) {
 	return list, nil
 }
 
-// store commits a topic with its index entries and an event. A closed one is kept for a year.
+// store commits a topic with its index entries. A closed one is kept for a year.
 func (d *Desk) store(t topic) error {
 	const openYears = 100 // an open one is never deleted
 	expiry := party.FromMillis(t.Filed).AddDate(openYears, 0, 0)
@@ -134,8 +133,7 @@ func (d *Desk) store(t topic) error {
 	if err != nil {
 		return err
 	}
-	progress := event.Draft{Type: exchange.EventTopicProgress, Ref: t.ID, Audience: event.Audience{Scope: "notice"}}
-	return d.party.Journal.Commit([]event.Draft{progress}, append(changes, stored)...)
+	return d.party.DB.Commit(append(changes, stored)...)
 }
 
 // Expire deletes the topics that were closed more than a year ago.

@@ -13,7 +13,6 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/event"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
@@ -58,7 +57,6 @@ func newMember(t *testing.T) *member {
 	m := &member{Store: db, now: time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)}
 	p := &party.Party{Config: party.Config{Self: "renshe", Engine: gm.Emmansun(), DB: records.NewDB(m, keys),
 		Keys: keys, Clock: func() time.Time { return m.now }, Log: slog.New(slog.DiscardHandler)}}
-	p.Journal = event.Discard{DB: p.DB}
 	m.register = New(Config{Party: p, Network: m, Ready: func() error { return nil },
 		Members: func() []exchange.Dept { return []exchange.Dept{"gongan", "renshe", "zhujian"} }})
 	return m

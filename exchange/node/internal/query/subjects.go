@@ -81,7 +81,7 @@ func (s Subjects) Prove(ctx context.Context, indices []uint64, list verify.ListS
 		}
 		sel.Proofs = append(sel.Proofs, p)
 	}
-	former, _, err := archived{s.query}.certificates(ctx)
+	former, _, err := archived(s).certificates(ctx)
 	if err != nil {
 		return nil, err
 	}
