@@ -30,10 +30,10 @@ func feedbackImports() map[string][]string {
 			"exchange/internal/audit", "exchange/internal/citizen", "exchange/internal/event",
 			"exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records", "ledger",
 			"policy/calendar", "policy/profile"},
-		"exchange/internal/holdings": {"exchange/internal/glossary",
-			"exchange", "exchange/cases", "exchange/internal/casework",
+		"exchange/internal/holdings": {"exchange", "exchange/cases", "exchange/internal/casework",
 			"exchange/internal/citizen", "exchange/internal/consent", "exchange/internal/deposit",
-			"exchange/internal/party", "exchange/lang", "ledger", "policy", "policy/authority"},
+			"exchange/internal/glossary", "exchange/internal/party", "exchange/lang", "ledger", "policy",
+			"policy/authority"},
 	}
 }
 
@@ -42,8 +42,8 @@ func publicImports() map[string][]string {
 	return map[string][]string{
 		"cmd/xinqiao/internal/sitedir": {"ledger/durable"},
 		"exchange/internal/disclosure": {"crypto/canon", "crypto/gm", "exchange", "exchange/internal/citizen",
-			"exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records",
-			"exchange/lang", "ledger", "policy/calendar"},
+			"exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records", "exchange/lang", "ledger",
+			"policy/calendar"},
 		"exchange/internal/public": {"crypto/canon", "crypto/gm", "exchange", "exchange/grounds",
 			"exchange/internal/citizen", "exchange/internal/disclosure", "exchange/internal/party",
 			"exchange/internal/records", "exchange/lang", "ledger", "policy", "policy/authority", "policy/calendar",

@@ -39,7 +39,7 @@ type Body struct {
 	Emergencies Seen `cbor:"16,keyasint,omitzero"`
 	// Unit is the part of the requester's department whose operator has asked.
 	Unit exchange.Unit `cbor:"17,keyasint,omitempty"`
-	// Deferred is when the access may first be shown to its subject, in Unix ms, or 0. Its tags link to no other access.
+	// Deferred is when the subject may first see the access, in Unix ms, or 0. Its tags link to no other access.
 	Deferred int64 `cbor:"18,keyasint,omitempty"`
 	// Watch means that the request asked to be told of changes in Views, and that no value was released.
 	Watch bool `cbor:"30,keyasint,omitempty"`

@@ -55,6 +55,7 @@ or an earlier site.`,
 	}
 	own.add(cmd)
 	cmd.Flags().StringVar(&out, "out", "", "directory of the site")
-	cmd.Flags().Uint64Var(&checkpoint, "checkpoint", 0, "number of ledger entries to use (default: the newest checkpoint)")
+	cmd.Flags().Uint64Var(&checkpoint, "checkpoint", 0,
+		"number of ledger entries to use (default: the newest checkpoint)")
 	return cmd
 }

@@ -61,7 +61,8 @@ func (b *Broker) opened(author exchange.Dept, entry ledger.ID, d ledger.Body) {
 		return
 	}
 	b.cfg.BodyOpened(author, entry, Detail{Item: d.Item, Views: d.Views, Purpose: d.Purpose, Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,
-		Signed: d.Signed, Subject: d.Subject, Rule: d.Rule, Reasons: d.Reasons, Request: d.Request, Deferred: d.Deferred})
+		Signed: d.Signed, Subject: d.Subject, Rule: d.Rule, Reasons: d.Reasons, Request: d.Request,
+		Deferred: d.Deferred})
 }
 
 // ackEvery is how often a node with unacknowledged responses considers a round of acknowledgements.

@@ -75,7 +75,8 @@ func (c *console) finishForm(w http.ResponseWriter, r *http.Request, err error, 
 		text = c.text(r, key, refusal.Limit)
 	}
 	if refusal.Field != "" {
-		status, text = http.StatusBadRequest, c.text(r, "disclosure.refused", c.text(r, "disclosure."+refusal.Field), text)
+		status, text = http.StatusBadRequest, c.text(r, "disclosure.refused", c.text(r, "disclosure."+refusal.Field),
+			text)
 	}
 	return again(w, r, status, text)
 }

@@ -29,7 +29,7 @@ func TestBaselineKeysWaitForTheirFeatures(t *testing.T) {
 		t.Errorf("before the feature: %v", err)
 	}
 	s.Features = []ledger.Feature{ledger.FeatureMatters}
-	if _, err := s.NewBaseline(with); err == nil || !strings.Contains(err.Error(), "portal needs the feature citizens") {
+	if _, err := s.NewBaseline(with); err == nil || !strings.Contains(err.Error(), "needs the feature citizens") {
 		t.Errorf("before the second feature: %v", err)
 	}
 	s.Features = append(s.Features, ledger.FeatureCitizens)

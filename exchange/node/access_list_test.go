@@ -49,7 +49,8 @@ func got[T any](v T, err error) func(*testing.T) T {
 
 func TestAccessList(t *testing.T) {
 	t.Parallel()
-	c := &centre{Cluster: nodetest.New(t), people: got(demo.People())(t), made: map[exchange.Subject][]exchange.Receipt{}}
+	c := &centre{Cluster: nodetest.New(t), people: got(demo.People())(t),
+		made: map[exchange.Subject][]exchange.Receipt{}}
 	c.giveOfficersKeys(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
@@ -142,7 +143,9 @@ func (c *centre) randomWorkload(t *testing.T) {
 		}
 		holders := slices.DeleteFunc(c.All(), func(d exchange.Dept) bool { return len(demo.Catalogue(d)) == 0 })
 		q.Holder = holders[random.IntN(len(holders))]
-		items := slices.DeleteFunc(demo.Catalogue(q.Holder), func(i exchange.CatalogueItem) bool { return i.Params != nil })
+		items := slices.DeleteFunc(demo.Catalogue(q.Holder), func(i exchange.CatalogueItem) bool {
+			return i.Params != nil
+		})
 		q.Item, q.Views = items[0].Item, []exchange.View{{Field: items[0].Fields[0].Name, Mode: exchange.Value}}
 		others := slices.DeleteFunc(c.All(), func(d exchange.Dept) bool { return d == q.Holder })
 		c.ask(t, others[random.IntN(len(others))], nil, q)
@@ -154,7 +157,8 @@ func (c *centre) randomWorkload(t *testing.T) {
 			t.Errorf("person %d: %+v", i, report.List)
 		}
 		for _, a := range list.Accesses {
-			if a.ItemTitle.ZH == string(a.Item) || a.PurposeName.EN != "Housing support eligibility" || len(a.Fields) == 0 ||
+			if a.ItemTitle.ZH == string(a.Item) || a.PurposeName.EN != "Housing support eligibility" ||
+				len(a.Fields) == 0 ||
 				(a.Basis == "consent") != (a.Outcome == exchange.Allowed) {
 				t.Errorf("detail: %+v", a)
 			}
@@ -219,7 +223,8 @@ func (c *centre) omissions(t *testing.T) {
 		s.Accesses = append(s.Accesses, verify.StatedAccess{Index: c.made[q.Subject][0].Index})
 	})
 	defer node.AlterStatements(c.Nodes[demo.Shuiwu], func(*verify.ListStatement) {})
-	if list, _ := c.list(t, c.subject(9)); len(list.Accesses) > 0 || !slices.Equal(list.Silent, []exchange.Dept{demo.Shuiwu}) {
+	if list, _ := c.list(t, c.subject(9)); len(list.Accesses) > 0 ||
+		!slices.Equal(list.Silent, []exchange.Dept{demo.Shuiwu}) {
 		t.Errorf("with a false access: %+v", list)
 	}
 }
@@ -249,7 +254,8 @@ func (c *centre) erased(t *testing.T) {
 	list, report := c.list(t, s)
 	c.wantAll(t, s, list)
 	for i, a := range list.Accesses {
-		if erased := i == 1; a.Erased != erased || report.List.Accesses[i].Erased != erased || (a.Item == "") != erased {
+		if erased := i == 1; a.Erased != erased || report.List.Accesses[i].Erased != erased ||
+			(a.Item == "") != erased {
 			t.Errorf("access %d: %+v", i, a)
 		}
 	}
@@ -310,7 +316,8 @@ func (c *centre) verifyTwice(t *testing.T, file []byte) {
 		if _, err := exec.LookPath("python3"); err != nil {
 			t.Skip("python3 is not installed")
 		}
-		second := exec.CommandContext(t.Context(), "python3", "../../ledger/verify/testdata/verify.py", path, "--trust", trust)
+		second := exec.CommandContext(t.Context(), "python3", "../../ledger/verify/testdata/verify.py", path, "--trust",
+			trust)
 		if out, err := second.CombinedOutput(); err != nil {
 			t.Errorf("%v: %s", err, out)
 		}

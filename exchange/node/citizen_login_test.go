@@ -23,7 +23,8 @@ func (c *centre) giveOfficersKeys(t *testing.T) {
 		config.Operators[i].Key = filepath.Join(t.TempDir(), "key.pem")
 		got(0, os.WriteFile(config.Operators[i].Key, gm.MarshalPublicPEM(c.officers[o.ID].Public()), 0o600))(t)
 	}
-	got(0, c.Site(demo.Renshe).SignRoster(config.Operators, got(node.FoundingStanding(config.Genesis))(t), time.Now()))(t)
+	got(0, c.Site(demo.Renshe).SignRoster(config.Operators, got(node.FoundingStanding(config.Genesis))(t),
+		time.Now()))(t)
 }
 
 func (c *centre) byKey(t *testing.T) citizen.Credentials {
@@ -94,12 +95,14 @@ func (c *centre) membersCheck(t *testing.T) {
 		"not the centre":         {other, who, exchange.Denied},
 		"a valid proof":          {c.network, who, exchange.Invalid}, // it gets as far as the missing scope
 	} {
-		if _, err := call.network.Call(t.Context(), demo.Gongan, call.who, "accesses", nil); !exchange.Is(err, call.want) {
+		_, err := call.network.Call(t.Context(), demo.Gongan, call.who, "accesses", nil)
+		if !exchange.Is(err, call.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	c.Sync(t, demo.Gongan)
-	rows, _, err := c.Clients[demo.Gongan].Search(t.Context(), exchange.LedgerQuery{Subject: demo.Wife().ID, Kind: "view"})
+	rows, _, err := c.Clients[demo.Gongan].Search(t.Context(),
+		exchange.LedgerQuery{Subject: demo.Wife().ID, Kind: "view"})
 	if err != nil || len(rows) == 0 || rows[0].Viewing.For["officers"] != "op-0417, op-0502" ||
 		rows[0].Viewing.By != "portal:renshe" {
 		t.Errorf("a member's record of the inquiry: %+v, %v", rows, err)
@@ -112,7 +115,8 @@ func (c *centre) expiry(t *testing.T) {
 	if _, err := c.logins.Login(t.Context(), late); !exchange.Is(err, exchange.Unauthenticated) {
 		t.Errorf("an expired challenge: %v", err)
 	}
-	if _, err := c.network.Call(t.Context(), demo.Gongan, who, "accesses", nil); !exchange.Is(err, exchange.Unauthenticated) {
+	_, err := c.network.Call(t.Context(), demo.Gongan, who, "accesses", nil)
+	if !exchange.Is(err, exchange.Unauthenticated) {
 		t.Errorf("an expired login at a member: %v", err)
 	}
 }

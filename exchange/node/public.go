@@ -43,7 +43,9 @@ func (p *publicSite) open(n *Node) (extension, error) {
 		run: func(ctx context.Context) {
 			n.cluster.AwaitCurrent(ctx)
 			var wg sync.WaitGroup
-			wg.Go(func() { jobs.EveryBy(ctx, h.Log, h.Clock, time.Hour, "failed to delete expired topics", desk.Expire) })
+			wg.Go(func() {
+				jobs.EveryBy(ctx, h.Log, h.Clock, time.Hour, "failed to delete expired topics", desk.Expire)
+			})
 			wg.Go(func() { jobs.EveryBy(ctx, h.Log, h.Clock, time.Hour, "failed to declare totals", declarer.Declare) })
 			register.Run(ctx)
 			wg.Wait()

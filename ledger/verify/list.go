@@ -250,6 +250,8 @@ func mergeInquiries(statements []ListStatement) []StatedInquiry {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b StatedInquiry) int { return time.UnixMilli(b.At).Compare(time.UnixMilli(a.At)) })
+	slices.SortStableFunc(all, func(a, b StatedInquiry) int {
+		return time.UnixMilli(b.At).Compare(time.UnixMilli(a.At))
+	})
 	return all
 }

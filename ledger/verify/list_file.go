@@ -54,7 +54,9 @@ func (x *export) addList(list *ListSelection) error {
 		if err != nil {
 			return fmt.Errorf("the statement of %s: %w", dept, err)
 		}
-		at := slices.IndexFunc(x.sel.Certificates, func(c Certificate) bool { return x.engine.Sum(c.DER) == s.Certificate })
+		at := slices.IndexFunc(x.sel.Certificates, func(c Certificate) bool {
+			return x.engine.Sum(c.DER) == s.Certificate
+		})
 		if at < 0 {
 			return fmt.Errorf("the certificate of the statement of %s is not given", dept)
 		}

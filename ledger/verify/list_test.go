@@ -15,7 +15,8 @@ import (
 
 // threeAccesses returns the statements and entries of three linked accesses in the first month of the period.
 func threeAccesses() (ListScope, []ListStatement, map[uint64]ledger.Recorded) {
-	scope := ListScope{Subject: "990101199001010011", Size: 10, At: time.Date(2026, 12, 31, 23, 0, 0, 0, time.UTC).UnixMilli()}
+	scope := ListScope{Subject: "990101199001010011", Size: 10,
+		At: time.Date(2026, 12, 31, 23, 0, 0, 0, time.UTC).UnixMilli()}
 	statements := []ListStatement{{Scope: scope, Dept: "holder"}, {Scope: scope, Dept: "requester"}}
 	entries := map[uint64]ledger.Recorded{}
 	for i := range statements {
@@ -41,7 +42,8 @@ func TestListCoversThreeYears(t *testing.T) {
 	stale.Leaf.Result = ledger.Stale // it links the others, and released nothing
 	entries[2] = stale
 	list, err := Reconcile(scope, []exchange.Dept{"requester", "holder"}, statements, entries)
-	if err != nil || len(list.Accesses) != 2 || list.Accesses[0].Index != 3 || len(list.Omissions)+len(list.Silent) > 0 {
+	if err != nil || len(list.Accesses) != 2 || list.Accesses[0].Index != 3 ||
+		len(list.Omissions)+len(list.Silent) > 0 {
 		t.Errorf("%+v, %v", list, err)
 	}
 }
@@ -71,8 +73,9 @@ func TestFormatOfLists(t *testing.T) {
 	golden.Whole(t, "list-head", listHead{scope, []exchange.Dept{"minzheng"}})
 	golden.Whole(t, "list-statement", ListStatement{Scope: scope, Dept: "minzheng", Certificate: gm.Digest{2},
 		Tags: []ledger.Tag{{3}}, Inquiries: []StatedInquiry{{Login: "0123456789abcdef", At: 1, Method: "key"}},
-		Accesses: []StatedAccess{{4, &StatedDetail{Item: "civil/marriage-record", Purpose: "housing", Matter: "1", Case: "2",
-			Basis: "consent", Views: []exchange.View{{Field: "age", Mode: exchange.Predicate, Predicate: "age>=18"}}}}}})
+		Accesses: []StatedAccess{{4, &StatedDetail{Item: "civil/marriage-record", Purpose: "housing", Matter: "1",
+			Case: "2", Basis: "consent",
+			Views: []exchange.View{{Field: "age", Mode: exchange.Predicate, Predicate: "age>=18"}}}}}})
 }
 
 func FuzzListStatement(f *testing.F) {
@@ -89,7 +92,9 @@ func FuzzListStatement(f *testing.F) {
 			return
 		}
 		for _, s := range list.sections("en") {
-			if slices.ContainsFunc(s.lines, func(l line) bool { return strings.ContainsAny(l.label+l.value, "\n\x1b") }) {
+			if slices.ContainsFunc(s.lines, func(l line) bool {
+				return strings.ContainsAny(l.label+l.value, "\n\x1b")
+			}) {
 				t.Errorf("a statement writes lines of the report: %q", s.lines)
 			}
 		}

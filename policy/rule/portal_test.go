@@ -22,7 +22,8 @@ func TestPortalSection(t *testing.T) {
 		return p, root.doc.err()
 	}
 	for _, url := range []string{"https://id.example/realms/city", "http://127.0.0.1:8080", "http://[::1]:8080"} {
-		want := policy.Portal{Centre: "renshe", Issuers: []policy.Issuer{{Term: policy.Term{Code: "city", ZH: "市", EN: "City"},
+		want := policy.Portal{Centre: "renshe", Issuers: []policy.Issuer{{Term: policy.Term{Code: "city", ZH: "市",
+			EN: "City"},
 			URL: url, ClientID: "portal", Claim: "id_number"}}}
 		if p, err := read(url); err != nil || !reflect.DeepEqual(p, want) {
 			t.Errorf("%s: %+v, %v", url, p, err)
@@ -34,7 +35,8 @@ func TestPortalSection(t *testing.T) {
 			t.Errorf("%s: %v", url, err)
 		}
 	}
-	if _, err := read("https://id.example", "https://id.example"); err == nil || !strings.Contains(err.Error(), "twice") {
+	if _, err := read("https://id.example", "https://id.example"); err == nil ||
+		!strings.Contains(err.Error(), "twice") {
 		t.Errorf("one issuer twice: %v", err)
 	}
 }

@@ -48,7 +48,8 @@ func listHistory(b *testing.B, exchanges int) *network {
 	}
 	now, every := time.Now().UTC(), (exchanges-1)/listedAccesses
 	about := func(i int, _ time.Time) (exchange.Subject, string) {
-		epoch := ledger.Epoch(time.Date(now.Year()-3, now.Month()+1+time.Month(36*i/exchanges), 1, 0, 0, 0, 0, time.UTC))
+		month := now.Month() + 1 + time.Month(36*i/exchanges)
+		epoch := ledger.Epoch(time.Date(now.Year()-3, month, 1, 0, 0, 0, 0, time.UTC))
 		if i%every == 0 && i/every <= listedAccesses {
 			return subjectOf(0), epoch
 		}

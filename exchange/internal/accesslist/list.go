@@ -45,8 +45,8 @@ func (s *Service) Find(ctx context.Context, who citizen.Login, id string) (citiz
 	if at := slices.IndexFunc(list.Accesses, func(a citizen.Access) bool { return a.ID == id }); at >= 0 {
 		return list.Accesses[at], nil
 	}
-	return citizen.Access{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "accesslist.Find",
-		Msg: "your list has no such access"}
+	return citizen.Access{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
+		Op: "accesslist.Find", Msg: "your list has no such access"}
 }
 
 func accessID(index uint64) string { return strconv.FormatUint(index, 10) }

@@ -86,8 +86,8 @@ func (s *Service) personKey(who exchange.Subject) ([]byte, error) {
 	return append([]byte(personPrefix), tag[:]...), err
 }
 
-// indexPeople returns the changes that make a submitted case findable by its parties, at its lead. These keys are not in
-// record.Keys, so that the migration need not rewrite a case.
+// indexPeople returns the changes that make a submitted case findable by its parties, at its lead. These keys are not
+// in record.Keys, so that the migration need not rewrite a case.
 func (s *Service) indexPeople(r record) (changes []records.Change, err error) {
 	if r.NumberKey == nil || !r.leads() {
 		return nil, nil

@@ -200,7 +200,8 @@ func (e TextError) Error() string { return string(e) }
 
 func errNotFound() error {
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
-		Msg: "there is no such complaint or follow-up", Hint: "check the id, and that this node is the service centre's"}
+		Msg:  "there is no such complaint or follow-up",
+		Hint: "check the id, and that this node is the service centre's"}
 }
 
 func conflict(msg, hint string) error {

@@ -52,7 +52,8 @@ func (d *Desk) file(ctx context.Context, who citizen.Login, t topic, workdays in
 		return citizen.Topic{}, err
 	}
 	now := d.party.Clock()
-	t.ID, t.State, t.Filed, t.Due = newID(), citizen.TopicHeld, now.UnixMilli(), days.After(now, workdays).End.UnixMilli()
+	t.ID, t.State = newID(), citizen.TopicHeld
+	t.Filed, t.Due = now.UnixMilli(), days.After(now, workdays).End.UnixMilli()
 	return t.request().Topic, d.store(t)
 }
 
@@ -62,7 +63,9 @@ func (d *Desk) checkQuota(ctx context.Context, who citizen.Login) error {
 		return err
 	}
 	if len(mine) >= citizen.MaxTopics ||
-		len(slices.DeleteFunc(mine, func(t citizen.Topic) bool { return !t.Closed.IsZero() })) >= citizen.MaxOpenTopics {
+		len(slices.DeleteFunc(mine, func(t citizen.Topic) bool {
+			return !t.Closed.IsZero()
+		})) >= citizen.MaxOpenTopics {
 		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeRate, Op: "disclosure.File",
 			Msg: fmt.Sprintf("a person may have %d open requests, and %d in all", citizen.MaxOpenTopics,
 				citizen.MaxTopics), Hint: "wait for an answer"}
@@ -70,7 +73,8 @@ func (d *Desk) checkQuota(ctx context.Context, who citizen.Login) error {
 	open, err := d.ids([]byte(byOpen), MaxOpen)
 	if err == nil && len(open) >= MaxOpen {
 		err = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "disclosure.File",
-			Msg: fmt.Sprintf("%d requests are waiting at the service centre", MaxOpen), Hint: "try again on another day"}
+			Msg:  fmt.Sprintf("%d requests are waiting at the service centre", MaxOpen),
+			Hint: "try again on another day"}
 	}
 	return err
 }

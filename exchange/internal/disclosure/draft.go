@@ -131,7 +131,8 @@ func (r *Register) Approve(ctx context.Context, officer, id, revision, opinion s
 		if err := d.Fields.clean(r.scanner, r.party.Clock()); err != nil { // its period may have ended since
 			return err
 		}
-		if err := r.publish(ctx, typeItem, Text{ID: id, Version: d.Version, Fields: d.Fields, Review: opinion}); err != nil {
+		text := Text{ID: id, Version: d.Version, Fields: d.Fields, Review: opinion}
+		if err := r.publish(ctx, typeItem, text); err != nil {
 			return err
 		}
 		r.party.Log.Info("register item published", "id", id, "version", d.Version, "author", d.Author,

@@ -107,7 +107,8 @@ func TestClosedTopicsExpire(t *testing.T) {
 	m := newMember(t)
 	desk, open, closed := NewDesk(m.register), newID(), newID()
 	for _, id := range []string{open, closed} {
-		if err := desk.store(topic{ID: id, Person: []byte("tag"), About: "item", Filed: m.now.UnixMilli()}); err != nil {
+		if err := desk.store(topic{ID: id, Person: []byte("tag"), About: "item",
+			Filed: m.now.UnixMilli()}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 func TestFormat(t *testing.T) {
 	c := challenge{Origin: "city.gov.example/ledger", Centre: "renshe", Random: gm.Digest{1}, Expires: 1795426200}
 	subject := exchange.Subject{Kind: exchange.Person, ID: "990101199001010011"}
-	golden.Whole(t, "message", message{To: "gongan", Nonce: gm.Digest{2}, Op: "accesses", Proof: []byte{3}, Body: []byte{4}})
+	golden.Whole(t, "message", message{To: "gongan", Nonce: gm.Digest{2}, Op: "accesses", Proof: []byte{3},
+		Body: []byte{4}})
 	golden.Value(t, "proof", proof{Challenge: c, Method: citizen.AtCounter, IDToken: "a.b.c", Chain: []byte{5},
 		Signature: gm.Signature{6}, Subject: subject, Officers: []grounds.OperatorProof{{Operator: "op-0417"}}})
 	const want = "SM-1\x00xinqiao/citizen-login/v1\x00ledger: city.gov.example/ledger\ncentre: renshe\n" +

@@ -73,7 +73,8 @@ func claimedIssuer(raw string) string {
 	var claims struct {
 		Issuer string `json:"iss"`
 	}
-	if payload, err := base64.RawURLEncoding.DecodeString(encoded); err != nil || json.Unmarshal(payload, &claims) != nil {
+	payload, err := base64.RawURLEncoding.DecodeString(encoded)
+	if err != nil || json.Unmarshal(payload, &claims) != nil {
 		return ""
 	}
 	return claims.Issuer

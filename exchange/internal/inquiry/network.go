@@ -60,7 +60,7 @@ func (s *Service) CallAll(ctx context.Context, who citizen.Login, op string, req
 			return nil, r.Err
 		}
 		if r.Err != nil {
-			s.party.Log.Debug("a member did not answer an inquiry", "member", string(r.Department), "op", op, "err", r.Err)
+			s.party.Log.Debug("an inquiry failed", "member", string(r.Department), "op", op, "err", r.Err)
 		}
 	}
 	return replies, nil

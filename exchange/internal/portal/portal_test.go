@@ -138,7 +138,8 @@ func TestBrowserProtections(t *testing.T) {
 	f := newFixture(t)
 	w := f.send("", "POST /login", "method=demo&challenge=c&subject=A")
 	c := w.Result().Cookies()[0]
-	if !c.Secure || !c.HttpOnly || c.SameSite != http.SameSiteLaxMode || w.Header().Get("Cache-Control") != "no-store" ||
+	if !c.Secure || !c.HttpOnly || c.SameSite != http.SameSiteLaxMode ||
+		w.Header().Get("Cache-Control") != "no-store" ||
 		!strings.HasPrefix(w.Header().Get("Content-Security-Policy"), "default-src 'none'") {
 		t.Errorf("headers: %v", w.Header())
 	}

@@ -51,7 +51,9 @@ type site struct {
 }
 
 // Build passes each file of the site for the first size entries to write. File names have no directory.
-func Build(ctx context.Context, src Source, size uint64, write func(name string, content []byte) error) (Report, error) {
+func Build(
+	ctx context.Context, src Source, size uint64, write func(name string, content []byte) error,
+) (Report, error) {
 	s := &site{src: src, write: write, scanner: disclosure.NewScanner(), names: map[exchange.Dept]lang.Text{}}
 	root, err := src.Root(size)
 	if err != nil {

@@ -209,7 +209,8 @@ func TestPages(t *testing.T) {
 	src, size := h.source(now)
 	src.Matters = func(*ledger.View) []matter.Definition {
 		title := matter.Text{ZH: "结婚证", EN: "Marriage certificate"}
-		return []matter.Definition{{Lead: centre, Title: title, Needs: []matter.Need{{Origin: matter.Own, Title: title}}},
+		return []matter.Definition{{Lead: centre, Title: title,
+			Needs: []matter.Need{{Origin: matter.Own, Title: title}}},
 			{Lead: centre, Title: title, Needs: []matter.Need{{Origin: matter.Upload, Title: title,
 				Exception: &matter.Exception{Reason: "档案尚未电子化", Until: "2026-09-19"}}}}}
 	}

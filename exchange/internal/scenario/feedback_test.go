@@ -238,7 +238,8 @@ func (w feedbackWorld) complaint(t *testing.T) {
 	}
 	status, body := w.Call(t, demo.Renshe, http.MethodGet,
 		"/api/v1/feedback/"+w.lastEvent(t, exchange.EventComplaintAnswered), "", nil)
-	if checkSchema(t, "FeedbackNotice", body); status != http.StatusOK || !bytes.Contains(body, []byte(demo.Wife().ID)) {
+	if checkSchema(t, "FeedbackNotice", body); status != http.StatusOK ||
+		!bytes.Contains(body, []byte(demo.Wife().ID)) {
 		t.Errorf("the gateway learns %d %s", status, body)
 	}
 }
@@ -333,7 +334,8 @@ func (w feedbackWorld) consents(t *testing.T) {
 
 	w.visit(t, demo.Husband()).refused(t, withdrawal(used), portalFields{}, http.StatusNotFound)
 	for range 2 {
-		if c := portalData[citizen.Consent](t, elder, withdrawal(unused), portalFields{}); c.State != citizen.ConsentEnded {
+		if c := portalData[citizen.Consent](t, elder, withdrawal(unused),
+			portalFields{}); c.State != citizen.ConsentEnded {
 			t.Errorf("after the withdrawal: %+v", c)
 		}
 	}

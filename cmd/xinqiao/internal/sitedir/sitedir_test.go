@@ -50,7 +50,8 @@ func TestReplace(t *testing.T) {
 	}
 
 	work := filepath.Join(parent, ".www.xinqiao-build")
-	err := errors.Join(os.MkdirAll(filepath.Join(work, "new", "half"), 0o755), os.Rename(dir, filepath.Join(work, "old")))
+	err := errors.Join(os.MkdirAll(filepath.Join(work, "new", "half"), 0o755),
+		os.Rename(dir, filepath.Join(work, "old")))
 	if err != nil {
 		t.Fatal(err)
 	}

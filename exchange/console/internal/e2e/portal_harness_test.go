@@ -63,7 +63,8 @@ func newCity(t *testing.T) *city {
 	c.startProvider()
 	dir, centre := c.NodeDir(demo.Renshe), c.Site(demo.Renshe)
 	c.check(os.WriteFile(filepath.Join(dir, "client-secret"), []byte(c.secret+"\n"), 0o600))
-	config := string(must(os.ReadFile(centre.Config))) + "portal: {clients: [{issuer: city, secret_file: client-secret}]}\n"
+	config := string(must(os.ReadFile(centre.Config))) +
+		"portal: {clients: [{issuer: city, secret_file: client-secret}]}\n"
 	for i := range c.officers {
 		c.officers[i] = must(gm.GenerateKey(rand.Reader))
 		name := fmt.Sprint("counter-", i+1)
@@ -134,19 +135,21 @@ func (c *city) idToken(client, nonce string, who exchange.Subject) string {
 	app := oauth2.Config{ClientID: client, ClientSecret: c.secret, RedirectURL: c.callback(),
 		Scopes:   []string{"openid", "profile"},
 		Endpoint: oauth2.Endpoint{AuthURL: c.issuer + "/auth", TokenURL: c.issuer + "/token"}}
-	browser := http.Client{Jar: must(cookiejar.New(nil)), CheckRedirect: func(r *http.Request, _ []*http.Request) error {
-		if strings.HasPrefix(r.URL.String(), c.Portal) {
-			return http.ErrUseLastResponse
-		}
-		return nil
-	}}
+	browser := http.Client{Jar: must(cookiejar.New(nil)),
+		CheckRedirect: func(r *http.Request, _ []*http.Request) error {
+			if strings.HasPrefix(r.URL.String(), c.Portal) {
+				return http.ErrUseLastResponse
+			}
+			return nil
+		}}
 	verifier := oauth2.GenerateVerifier()
 	form := must(browser.Get(app.AuthCodeURL("state", oauth2.S256ChallengeOption(verifier),
 		oauth2.SetAuthURLParam("nonce", nonce))))
 	defer form.Body.Close()
 	back := must(browser.PostForm(form.Request.URL.String(), url.Values{"number": {who.ID}}))
 	defer back.Body.Close()
-	token := must(app.Exchange(c.t.Context(), must(back.Location()).Query().Get("code"), oauth2.VerifierOption(verifier)))
+	token := must(app.Exchange(c.t.Context(), must(back.Location()).Query().Get("code"),
+		oauth2.VerifierOption(verifier)))
 	return token.Extra("id_token").(string)
 }
 

@@ -21,7 +21,8 @@ import (
 // markup must come back as text wherever a person has typed it.
 const markup = `<b id="injected">我没有申请过</b>`
 
-// TestCitizenPortal follows the wife through the portal on a phone. The steps share one cluster and build on each other.
+// TestCitizenPortal follows the wife through the portal on a phone. The steps share one cluster and build on each
+// other.
 func TestCitizenPortal(t *testing.T) {
 	t.Parallel()
 	defer failOnPanic(t)

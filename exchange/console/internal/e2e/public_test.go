@@ -292,7 +292,8 @@ func (p publisher) inspectSite(item string) {
 		d[1].ID != demo.Minzheng || d[1].Indicators[0].Figure != (public.Figure{Total: 2, Min: 1, Max: 1}) {
 		p.t.Errorf("the report: %+v", d)
 	}
-	for _, text := range []string{accusation, "停车费", "请写明位置", leakedText, demo.Wife().ID, "<script", "<b>申请方式</b>见办事指南。<"} {
+	for _, text := range []string{accusation, "停车费", "请写明位置", leakedText, demo.Wife().ID, "<script",
+		"<b>申请方式</b>见办事指南。<"} {
 		if names := filesWith(files, text); len(names) > 0 {
 			p.t.Errorf("%q is in %s", text, names)
 		}

@@ -21,7 +21,8 @@ func TestCheckPortal(t *testing.T) {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
-	if got := PortalURL(Config{Listen: on, Advertise: Listen{Portal: "portal.example:443"}}); got != "https://portal.example" {
+	advertised := Config{Listen: on, Advertise: Listen{Portal: "portal.example:443"}}
+	if got := PortalURL(advertised); got != "https://portal.example" {
 		t.Errorf("the URL is %s", got)
 	}
 }
