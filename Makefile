@@ -112,10 +112,12 @@ trials:
 	@$(MAKE) --no-print-directory chaos bitflip decisions SECONDS=60 FLIPS=150 SEED=20261217
 	@$(MAKE) --no-print-directory -j2 race long
 
-# A cluster test needs three times the CPU under the detector, most of it to start nodes. So of exchange/node only
-# RACE_NODE and RACE_NETWORK run under it, and of the long trials only those of the replicated core. Also left out:
-# packages that start no goroutine, the commands, whose programs are built without the detector, and the browser tests.
-RACE_NODE    = Life VoteMoves ByzantineFork ErasedStaysErased ReviewCases SystemsComeAndGo BackupEnds
+# A cluster test needs three times the CPU under the detector, most of it to start nodes. So of exchange/node and
+# the scenarios only RACE_NODE and RACE_NETWORK run under it, and of the long trials only those of the replicated core.
+# Also left out: packages that start no goroutine, the commands, whose programs are built without the detector, and the
+# browser tests.
+RACE_NODE    = Life VoteMoves ByzantineFork ErasedStaysErased ReviewCases SystemsComeAndGo BackupEnds \
+	PrivacyCases PrivacyJointCases PrivacyEvents PrivacyFeedback
 RACE_NETWORK = one_key,_one_entry withdrawal_races_with_reads corrections licences notices \
 	catalogue_and_rules_while_they_are_used
 RACE_TESTS   = "^Test($$(echo $(RACE_NODE) | tr ' ' '|'))$$|^TestNetwork$$/^($$(echo $(RACE_NETWORK) | tr ' ' '|'))$$"
@@ -128,8 +130,8 @@ CONCURRENT = grep -rlE --include='*.go' '^[[:space:]]*go [a-z]|\.Go\(' ./crypto 
 race:
 	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
 	@$(GOTEST) $(RACE) -p 2 -skip $(LONG_TESTS) $(TESTFLAGS) $$($(CONCURRENT))
-	@$(GOTEST) $(RACE) -p 2 $(TESTFLAGS) ./exchange/internal/scenario $(CORE)
-	@$(GOTEST) $(RACE) -run $(RACE_TESTS) $(TESTFLAGS) ./exchange/node
+	@$(GOTEST) $(RACE) -p 2 $(TESTFLAGS) $(CORE)
+	@$(GOTEST) $(RACE) -p 2 -run $(RACE_TESTS) $(TESTFLAGS) ./exchange/node ./exchange/internal/scenario
 
 # The other long trials, in the packages that have any.
 long:
