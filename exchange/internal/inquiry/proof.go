@@ -3,8 +3,8 @@ package inquiry
 import (
 	"context"
 	"encoding/hex"
+	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -173,15 +173,12 @@ func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (
 	}
 	view := exchange.Viewing{Action: "search", Sight: exchange.BySystem, By: "portal:" + string(centre),
 		For: map[string]string{viewMethod: string(p.Method), viewLogin: hex.EncodeToString(id[:8])}}
-	var officers []string
-	for _, o := range p.Officers {
-		if p.Method == citizen.AtCounter && !s.counter.Take(string(o.Operator), s.party.Clock()) {
-			return citizen.Login{}, busy("an officer has reached today's limit of 100 inquiries")
+	if p.Method == citizen.AtCounter {
+		first, second := string(p.Officers[0].Operator), string(p.Officers[1].Operator)
+		if now := s.party.Clock(); !s.counter.Take(first, now) || !s.counter.Take(second, now) {
+			return citizen.Login{}, busy(fmt.Sprintf("an officer has reached the limit of %d a day", counterQuota))
 		}
-		officers = append(officers, string(o.Operator))
-	}
-	if len(officers) > 0 {
-		view.For[viewOfficers] = strings.Join(officers, ", ")
+		view.For[viewOfficers] = first + ", " + second
 	}
 	if err := s.cfg.Record(ctx, view, who.Subject.Key()); err != nil {
 		return citizen.Login{}, err
