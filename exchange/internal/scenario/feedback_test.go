@@ -358,7 +358,8 @@ func (w feedbackWorld) consents(t *testing.T) {
 	}
 }
 
-// statements returns the ledger's statements as the accused department has them.
+// statements returns the statements about complaints, as the accused department has them. When the clock passes the
+// end of a month, the ledger also gets declared totals.
 func (w feedbackWorld) statements(t *testing.T) (list []ledger.Statement) {
 	t.Helper()
 	w.Sync(t, demo.Zhujian)
@@ -366,7 +367,9 @@ func (w feedbackWorld) statements(t *testing.T) (list []ledger.Statement) {
 	rows, _, err := accused.Search(t.Context(), exchange.LedgerQuery{Kind: "statement"})
 	for _, row := range must(rows, err)(t) {
 		_, e, err := ledger.DecodeLeaf(must(accused.Proof(t.Context(), row.Index))(t).Leaf)
-		list = append(list, *must(e, err)(t).Statement)
+		if s := *must(e, err)(t).Statement; s.Type == citizen.StatementFiled || s.Type == citizen.StatementClosed {
+			list = append(list, s)
+		}
 	}
 	return list
 }
