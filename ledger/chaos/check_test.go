@@ -282,7 +282,7 @@ func released(c *cluster, leaves [][]byte, f *findings) int {
 	}
 	n := 0
 	for _, d := range depts() {
-		file, err := os.ReadFile(filepath.Join(c.nodes[d].dir, "released"))
+		file, err := os.ReadFile(releasedFile(c.nodes[d].dir))
 		if err != nil {
 			f.add(other, "what %s released: %v", d, err)
 			continue

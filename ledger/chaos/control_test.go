@@ -90,6 +90,9 @@ func (c *Control) unowned(ctx context.Context, e ledger.Entry, out *Outcome) err
 	return nil
 }
 
+// releasedFile lies beside a node's directory, not in it: a test fills that disk, which would cut a line short.
+func releasedFile(nodeDir string) string { return nodeDir + ".released" }
+
 // release lets a response out of the process: a line in a file that outlives it.
 func (p *process) release(id ledger.ID) error {
 	_, err := fmt.Fprintln(p.released, id)

@@ -163,7 +163,7 @@ func (p *process) openLedger() (err error) {
 	if err != nil {
 		return err
 	}
-	if p.released, err = os.OpenFile(filepath.Join(p.dir, "released"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600); err != nil {
+	if p.released, err = os.OpenFile(releasedFile(p.dir), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600); err != nil {
 		return err
 	}
 	own := gm.Emmansun().Sum(p.Sign[p.Self])
