@@ -208,7 +208,7 @@ func TestNodeMemoryNeverHoldsTheKeys(t *testing.T) {
 
 	agent := startAgent(t, dir, socket)
 	c := nodetest.StartProcesses(t, n, bin(t, "xinqiao"))
-	first := subsidy(t, c, 1)
+	first := subsidy(t, c, 3) // the manual, which is in the executable, has the first people as examples
 	ctx, cancel := context.WithTimeout(t.Context(), 180*time.Second)
 	defer cancel()
 	if a := askUntil(ctx, t, c, "question-1", first); a.Outcome != exchange.Allowed || len(a.Fields) != 1 {
@@ -258,6 +258,9 @@ func TestNodeMemoryNeverHoldsTheKeys(t *testing.T) {
 func strangerRemembersNothing(t *testing.T, c nodetest.Processes, q exchange.Question) {
 	t.Helper()
 	canaries := map[string][]byte{"subject": []byte(q.Subject.ID), "case": []byte(q.Case)}
+	if strings.Contains(read(t, bin(t, "xinqiao")), q.Subject.ID) {
+		t.Fatal("the executable contains the subject's number: choose another subject")
+	}
 	show := func(b []byte) [][]byte {
 		sm3, sha := gm.Emmansun().Sum(b), sha256.Sum256(b)
 		return [][]byte{b, []byte(hex.EncodeToString(b)), sm3[:], sha[:], []byte(hex.EncodeToString(sm3[:])), []byte(hex.EncodeToString(sha[:]))}
