@@ -36,7 +36,7 @@ LONG = BenchGrowth BenchExchange BenchLedger BenchSearch Faults \
 	Backup RestoreLostExchange RecoverLostMajority JoinUnderALeaderOfAnotherGeneration EmergencyByHand DemoTour \
 	Archive RotationUnderLoad LargeCatalogue StateAgainstModel DeployRulesMutated \
 	OldDisk LedgerRepair DamagedFiles FullDisk RotationOfALostKey LargeShards Bitflip EveryGuardCounts TenThousandChanges \
-	RealHosts Admit Monitoring FirstTrustFileLasts RestoreAndSystemChanges \
+	OldDiskStartsFirst RealHosts Admit Monitoring FirstTrustFileLasts RestoreAndSystemChanges \
 	EveryFlippedByteOfAFileInsideIsNotProven EveryFlippedByteOfAForkIsNotProven \
 	AnotherVerifierAgrees AnotherVerifierKnowsWhoSigned JavaOnBothSides WebCertificateWithJava
 LONG_TESTS = "^Test($$(echo $(LONG) | tr ' ' '|'))$$"

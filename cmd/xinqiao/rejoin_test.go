@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -44,6 +45,12 @@ func (h *handmade) empty(dept exchange.Dept) {
 func (h *handmade) refuses(dept exchange.Dept) {
 	h.t.Helper()
 	h.serve(dept)
+	h.fails(dept)
+}
+
+// fails waits until a running node exits with an error.
+func (h *handmade) fails(dept exchange.Dept) {
+	h.t.Helper()
 	ended := make(chan error, 1)
 	p := h.processes[dept]
 	go func() { ended <- p.Wait() }()
@@ -135,4 +142,41 @@ func TestOldDisk(t *testing.T) {
 	h.rejoins(demo.Gongan)
 	h.kill(demo.Zhujian) // now its vote is needed
 	h.busy()
+}
+
+// TestOldDiskStartsFirst starts a rolled-back voter while no peer runs, and then a peer that lacks a committed entry.
+// Together they are a majority. The voter must find the rollback before it votes, or that entry is overwritten.
+func TestOldDiskStartsFirst(t *testing.T) {
+	t.Parallel()
+	h := foundByHand(t)
+	h.kill(demo.Gongan)
+	put := h.backup(demo.Gongan)
+	h.serve(demo.Gongan)
+	h.ready(demo.Gongan)
+	h.gonganCosigns()
+
+	const name = "Committed without minzheng"
+	h.standing()
+	if err := h.sign("set", demo.Minzheng, "--name-en", name); err != nil {
+		t.Fatal(err)
+	}
+	minzheng := h.processes[demo.Minzheng]
+	if err := errors.Join(minzheng.Process.Signal(syscall.SIGTERM), minzheng.Wait()); err != nil {
+		t.Fatal(err)
+	}
+	h.run("member", "submit", "--config", "zhujian/node.yaml", "order.xq")
+	h.kill(demo.Zhujian)
+	h.kill(demo.Gongan)
+
+	put()
+	h.serve(demo.Gongan)
+	wait.For(t, "gongan runs alone", func() error { _, err := h.get(demo.Gongan, "/metrics"); return err })
+	h.serve(demo.Minzheng)
+	h.fails(demo.Gongan)
+	h.serve(demo.Zhujian)
+	h.ready(demo.Zhujian)
+	h.ready(demo.Minzheng)
+	wait.Until(t, "minzheng has the entry", func() bool {
+		return strings.Contains(h.run("member", "list", "--config", "minzheng/node.yaml", "-o", "json"), name)
+	})
 }

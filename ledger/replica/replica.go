@@ -117,6 +117,9 @@ type Config struct {
 	// Forgotten says that there is proof that this node once knew more than its disk
 	// holds; see ErrForgotten.
 	Forgotten bool
+	// BeforeVote is called before Raft sees a candidate's request for a vote or a pre-vote. An error refuses the
+	// request. While it runs, only that candidate's messages wait. It may be nil.
+	BeforeVote func(candidate exchange.Dept) error
 	// Recovered reports whether the order of a recovery has taken effect on the
 	// ledger, and fails when the ledger is not the one that it goes on from. It may be
 	// nil where nothing recovers.
@@ -199,7 +202,8 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 	}
 	r.net = newNetwork(netConfig{Addr: string(cfg.Self), Resolver: byDepartment{},
 		Listener: l, Dial: r.dialer(dial), PeerOf: cfg.PeerOf, Voter: r.isVoter, Arriving: r.arriving,
-		Logger: logger, Log: cfg.Log, Count: &r.count, Stopping: r.done, Mute: &r.mute, ReplicaPause: cfg.Heartbeat / 3})
+		Logger: logger, Log: cfg.Log, Count: &r.count, Stopping: r.done, Mute: &r.mute, ReplicaPause: cfg.Heartbeat / 3,
+		BeforeVote: cfg.BeforeVote})
 	notify := make(chan bool, 16)
 	rc := raftConfig(cfg, logger, notify)
 	if err := r.start(rc, st); err != nil {

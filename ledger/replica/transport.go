@@ -40,6 +40,8 @@ type netConfig struct {
 	Count    *counters
 	Mute     *mute
 	Stopping <-chan struct{} // closed when nobody is to wait for a connection any more
+
+	BeforeVote func(candidate exchange.Dept) error // see Config
 }
 
 // network is the transport given to raft. What goes out is raft's own
@@ -220,8 +222,8 @@ func (n *network) relay(dept exchange.Dept, p *inbound) {
 				rpc.Respond(nil, err)
 				continue
 			}
-			if n.cfg.Mute.muted() && election(rpc.Command) {
-				rpc.Respond(nil, ErrForgotten)
+			if err := n.checkElection(dept, rpc.Command); err != nil {
+				rpc.Respond(nil, err)
 				continue
 			}
 			n.cfg.Mute.heard(rpc.Command)
@@ -240,6 +242,22 @@ func (n *network) relay(dept exchange.Dept, p *inbound) {
 			}
 		}
 	}
+}
+
+// checkElection refuses election messages if this node may have lost its votes or acknowledged entries.
+func (n *network) checkElection(from exchange.Dept, command any) error {
+	if !election(command) {
+		return nil
+	}
+	if _, transfer := command.(*raft.TimeoutNowRequest); !transfer && n.cfg.BeforeVote != nil {
+		if err := n.cfg.BeforeVote(from); err != nil {
+			return err
+		}
+	}
+	if n.cfg.Mute.muted() { // checked last, because BeforeVote can mute the node
+		return ErrForgotten
+	}
+	return nil
 }
 
 // acceptable refuses messages in another department's name, snapshots that are more

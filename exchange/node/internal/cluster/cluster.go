@@ -35,6 +35,8 @@ type Cluster struct {
 
 	rollbackMu sync.Mutex  // serializes checkRollback
 	rolledBack atomic.Bool // this node must stop; see checkRollback
+	opened     atomic.Bool // Replica is set
+	candidates sync.Map    // the departments that have requested a vote; see beforeVote
 }
 
 // New returns the cluster of a host whose ledger is open.
@@ -58,9 +60,11 @@ func (c *Cluster) Open(ctx context.Context) error {
 	if cfg.Forgotten, err = c.host.Recall(ctx); err != nil {
 		return err
 	}
+	cfg.BeforeVote = c.beforeVote
 	if c.Replica, err = replica.Open(cfg, c.host.Ledger, c.host.Peers, raftListener, c.host.Dial); err != nil {
 		return forgottenError(err)
 	}
+	c.opened.Store(true)
 	c.host.OnClose("replica", c.Replica.Shutdown)
 	if err := os.Remove(host.ForgottenMarker(c.host.Config)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err // a replica goes on; the mark in its raft directory says until when without a vote

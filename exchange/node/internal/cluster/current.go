@@ -38,6 +38,32 @@ func (c *Cluster) checkRollback(note []byte) error {
 	return err
 }
 
+// beforeVote asks a candidate for proof of a rollback, unless this node has caught up with a leader since it started.
+// A voter that was rolled back could otherwise elect a candidate that lacks committed entries. Each candidate is asked
+// once, so one whose peer port is unreachable delays an election but does not prevent it.
+func (c *Cluster) beforeVote(candidate exchange.Dept) error {
+	if !c.opened.Load() {
+		return errors.New("the node is starting")
+	}
+	if _, asked := c.candidates.LoadOrStore(candidate, struct{}{}); !asked && !c.current.Load() {
+		ctx, cancel := context.WithTimeout(context.Background(), host.PeerTimeout) // a stopping node still votes
+		defer cancel()
+		notes, err := c.host.Peers.Notes(ctx, candidate)
+		if err != nil {
+			c.host.Log.Debug("failed to get a candidate's checkpoints", "dept", string(candidate), "err", err)
+		}
+		for _, note := range notes {
+			if err := c.checkRollback(note); err != nil {
+				return err
+			}
+		}
+	}
+	if c.rolledBack.Load() {
+		return replica.ErrForgotten
+	}
+	return nil
+}
+
 // recall reports whether this node knows what it has cosigned. If no peer responded during startup, it asks the leader
 // first: a new cosignature would destroy the proof of a rollback.
 func (c *Cluster) recall(ctx context.Context) bool {
