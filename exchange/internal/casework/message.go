@@ -188,16 +188,7 @@ func (s *Service) delivered(id ledger.ID, sent message, refusal error) error {
 }
 
 func (s *Service) seal(ctx context.Context, m message) ([]byte, error) {
-	const op = "casework.send"
-	member, err := s.party.Member(ctx, m.To)
-	if err != nil {
-		return nil, party.LedgerError(op, err)
-	}
-	if !member.Active(s.party.Clock()) {
-		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: op,
-			Msg: string(m.To) + " is not an active member"}
-	}
-	recipient, err := s.party.Recipient(m.To, member.Certs.Enc)
+	recipient, err := s.party.ActiveRecipient(ctx, "casework.send", m.To)
 	if err != nil {
 		return nil, err
 	}

@@ -140,15 +140,7 @@ func (s *Service) tell(ctx context.Context, to exchange.Dept, w Message, away ma
 
 // Seal signs w and seals it to another department.
 func (s *Service) Seal(ctx context.Context, to exchange.Dept, w Message) ([]byte, error) {
-	p, err := s.party.Member(ctx, to)
-	if err != nil {
-		return nil, party.LedgerError("broker.Correct", err)
-	}
-	if !p.Active(s.party.Clock()) {
-		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "broker.Correct",
-			Msg: string(to) + " is not an active member"}
-	}
-	r, err := s.party.Recipient(to, p.Certs.Enc)
+	r, err := s.party.ActiveRecipient(ctx, "broker.Correct", to)
 	if err != nil {
 		return nil, err
 	}

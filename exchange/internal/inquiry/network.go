@@ -138,15 +138,7 @@ func sealContext(domain string, from, to exchange.Dept) []byte {
 
 func (s *Service) seal(ctx context.Context, domain string, m message) ([]byte, error) {
 	const op = "inquiry.Call"
-	member, err := s.party.Member(ctx, m.To)
-	if err != nil {
-		return nil, party.LedgerError(op, err)
-	}
-	if !member.Active(s.party.Clock()) {
-		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: op,
-			Msg: string(m.To) + " is not an active member"}
-	}
-	recipient, err := s.party.Recipient(m.To, member.Certs.Enc)
+	recipient, err := s.party.ActiveRecipient(ctx, op, m.To)
 	if err != nil {
 		return nil, err
 	}

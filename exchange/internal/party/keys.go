@@ -1,6 +1,7 @@
 package party
 
 import (
+	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -180,4 +181,17 @@ func (p *Party) Recipient(dept exchange.Dept, der []byte) (envelope.Recipient, e
 		return envelope.Recipient{}, fmt.Errorf("encryption certificate of %s: %w", dept, err)
 	}
 	return envelope.Recipient{ID: p.Engine.Sum(der), Key: key}, nil
+}
+
+// ActiveRecipient returns the encryption key of an active member. op names the operation in errors.
+func (p *Party) ActiveRecipient(ctx context.Context, op string, dept exchange.Dept) (envelope.Recipient, error) {
+	member, err := p.Member(ctx, dept)
+	if err != nil {
+		return envelope.Recipient{}, LedgerError(op, err)
+	}
+	if !member.Active(p.Clock()) {
+		return envelope.Recipient{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: op,
+			Msg: string(dept) + " is not an active member"}
+	}
+	return p.Recipient(dept, member.Certs.Enc)
 }
