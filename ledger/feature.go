@@ -38,6 +38,8 @@ const (
 	FeatureStatusParts Feature = "status-parts"
 	// FeatureCitizens adds the citizen portal, complaints and the disclosure register, and deferrals in requests.
 	FeatureCitizens Feature = "citizens"
+	// FeatureDeliveries adds areas as subjects, and tables that are delivered as files.
+	FeatureDeliveries Feature = "deliveries"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -68,6 +70,7 @@ func gates() []gate {
 		{feature: FeatureWitnesses, facts: []FactType{FactWitnesses}},
 		{feature: FeatureStatusParts, changes: (*FactChange).extendsStatus},
 		{feature: FeatureCitizens},
+		{feature: FeatureDeliveries},
 	}
 }
 
