@@ -6,7 +6,7 @@ func inquiryImports() map[string][]string {
 		"exchange/internal/citizen": {"exchange", "exchange/lang", "policy"},
 		"exchange/internal/accesslist": {"crypto/canon", "exchange", "exchange/grounds", "exchange/internal/citizen",
 			"exchange/internal/glossary", "exchange/internal/inquiry", "exchange/internal/party", "ledger",
-			"ledger/verify", "policy/authority"},
+			"exchange/normalize", "ledger/verify", "policy/authority"},
 		"exchange/internal/glossary": {"exchange", "exchange/internal/party", "exchange/lang", "policy"},
 		"exchange/internal/inquiry": {"crypto/canon", "crypto/cert", "crypto/envelope", "crypto/gm", "exchange",
 			"exchange/grounds", "exchange/internal/citizen", "exchange/internal/party", "exchange/normalize", "ledger",

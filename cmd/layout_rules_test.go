@@ -241,7 +241,7 @@ func coreImports() map[string][]string {
 		"exchange/internal/vaultdir": {"ledger/durable"},
 
 		"exchange/source": {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/normalize",
-			"exchange/internal/vaultdir",
+			"exchange/internal/tablefile", "exchange/internal/vaultdir",
 			"exchange/source/internal/diskmap", "exchange/table", "ledger/durable", "policy"},
 		"exchange/source/internal/diskmap": {"crypto/gm"},
 		"exchange/grounds": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material",
@@ -254,6 +254,7 @@ func coreImports() map[string][]string {
 			"exchange/internal/jobs", "exchange/internal/licence", "exchange/internal/notice",
 			"exchange/internal/party", "exchange/internal/records", "exchange/internal/recovery",
 			"exchange/internal/viewlog", "exchange/internal/watch", "exchange/material", "exchange/normalize",
+			"exchange/internal/delivery",
 			"ledger", "policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
 
 		// The broker's features. Each imports only those above it.
@@ -277,6 +278,9 @@ func coreImports() map[string][]string {
 			"exchange/internal/event", "exchange/internal/notice", "exchange/internal/party",
 			"exchange/internal/records",
 			"exchange/internal/viewlog", "ledger", "policy", "policy/authority", "policy/profile"},
+		"exchange/internal/tablefile": {"exchange"},
+		"exchange/internal/delivery": {"crypto/gm", "exchange", "exchange/internal/party", "exchange/internal/records",
+			"exchange/internal/tablefile", "ledger"},
 		"exchange/internal/recovery": {"crypto/canon", "crypto/gm", "exchange", "exchange/internal/consent",
 			"exchange/internal/licence", "exchange/internal/party", "exchange/internal/records",
 			"exchange/material", "ledger"},

@@ -17,6 +17,8 @@ type Answer struct {
 	Receipt  Receipt          //
 	// Rows has the views of each row, if the item is a list. Fields then has the predicates over the whole list.
 	Rows []Row
+	// Manifest is set if the item is a table. Fields then has only TableField, which names the file.
+	Manifest *Manifest
 }
 
 // Disclosed is one field as it was released. Value is set for Value views, and for

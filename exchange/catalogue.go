@@ -44,6 +44,8 @@ type CatalogueItem struct {
 	MaterialType string `json:"materialType,omitempty" cbor:"30,keyasint,omitempty"`
 	// Documents lists the documents by which the holder can find a person, beside the citizen number.
 	Documents []Document `json:"documents,omitempty" cbor:"31,keyasint,omitempty"`
+	// Table makes the item a table that is delivered as one file.
+	Table *TableSpec `json:"table,omitempty" cbor:"32,keyasint,omitempty"`
 }
 
 // Sharing is how an item is shared (共享属性, Art. 14). The zero value shares nothing.

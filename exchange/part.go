@@ -37,6 +37,8 @@ func extension(media string) string {
 		return "png"
 	case "image/jpeg":
 		return "jpg"
+	case TableType:
+		return "csv"
 	}
 	return ""
 }
@@ -78,6 +80,8 @@ type Annotation struct {
 	Matter    Matter    `json:"matter"`
 	Made      time.Time `json:"made"`
 	Until     time.Time `json:"until"` // the recipient may not keep it for longer
+	// Manifest is set if the file is a delivered table.
+	Manifest *Manifest `json:"manifest,omitempty"`
 }
 
 // PartForm says whose record a file belongs to.

@@ -116,7 +116,7 @@ func (q Question) Check(p Population) *Error {
 	if n := q.SubjectName; len(n) > MaxExpect || !utf8.ValidString(n) || strings.TrimSpace(n) != n {
 		return bad("/subjectName", fmt.Sprintf("subjectName is longer than %d bytes, or has white space around it", MaxExpect))
 	}
-	if err := q.Subject.Check(p); err != nil {
+	if err := q.Subject.CheckAskable(p); err != nil {
 		err.Pointer = "/subject/id"
 		return err
 	}

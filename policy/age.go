@@ -20,7 +20,7 @@ const (
 
 // AgeOf returns the subject's age at a time, by the calendar of China.
 func AgeOf(law profile.Profile, s exchange.Subject, at time.Time) Age {
-	if s.Kind == exchange.Organisation {
+	if s.Kind == exchange.Organisation || s.Kind == exchange.Area {
 		return Adult
 	}
 	born, known := s.Born()

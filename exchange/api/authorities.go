@@ -153,7 +153,7 @@ func (c *Covered) check(p exchange.Population) error {
 	if err := views(c.Views); err != nil {
 		return err
 	}
-	if err := exchange.Subject(c.Subject).Check(p); err != nil {
+	if err := exchange.Subject(c.Subject).CheckAskable(p); err != nil {
 		err.Pointer = "/subject/id"
 		return err
 	}

@@ -81,7 +81,7 @@ func toAnswer(a exchange.Answer) Answer {
 	if a.Outcome != exchange.Allowed {
 		return out // whatever else the answer holds, nothing was released
 	}
-	out.Licence, out.Fields = a.Licence, toReleased(a.Fields)
+	out.Licence, out.Fields, out.Manifest = a.Licence, toReleased(a.Fields), a.Manifest
 	if a.Rows != nil {
 		out.Rows = make([]ReleasedRow, len(a.Rows))
 	}

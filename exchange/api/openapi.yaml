@@ -1637,11 +1637,12 @@ components:
         reads lower case, full width, white space and, in a real population, the 15-digit citizen number. Responses and
         signatures use the canonical 18 characters. A person without a citizen number is identified by `document`,
         its number and `birthDate`. Residence permits of Hong Kong, Macao and Taiwan residents and the foreign permanent
-        resident's card of 2023 carry 18 characters, and are sent like citizen numbers.
+        resident's card of 2023 carry 18 characters, and are sent like citizen numbers. The kind `area` is for requesting a
+        table, and for the statutory duty that covers it; its id is the six-digit division code of this department.
       additionalProperties: false
       required: [kind, id]
       properties:
-        kind: {type: string, enum: [person, organisation]}
+        kind: {type: string, enum: [person, organisation, area]}
         id: {type: string, minLength: 5, maxLength: 19, description: '18 characters in a response without `document`.'}
         document: {$ref: '#/components/schemas/Document'}
         country: {type: string, description: 'Of a passport: the issuing state, in three letters.', examples: [FRA]}
@@ -1779,7 +1780,26 @@ components:
               licence: {$ref: '#/components/schemas/LicenceStanding'}
         retain: {type: string, description: How long the requester may keep it (ISO 8601 duration).}
         licence: {$ref: '#/components/schemas/LicenceStanding'}
+        manifest: {$ref: '#/components/schemas/Manifest'}
         receipt: {$ref: '#/components/schemas/Receipt'}
+    Manifest:
+      type: object
+      description: >-
+        Describes a delivered table. `fields` then has only `table`; download the file from
+        GET /api/v1/exchanges/{id}/files/table. The holder signs the manifest together with the file's hash.
+      additionalProperties: false
+      required: [schema, columns, asOf, rows, invalidRows, unassignedRows]
+      properties:
+        area: {type: string, description: The division whose rows these are. Missing for reference data.}
+        schema: {type: integer, minimum: 1, description: The version of the catalogue item.}
+        columns: {type: array, items: {$ref: '#/components/schemas/Name'}}
+        asOf: {type: string, format: date-time, description: The time of the data.}
+        rows: {type: integer, minimum: 0, description: 'The rows of the area in the source, and in the file.'}
+        invalidRows: {type: integer, minimum: 0, description: Those of them in which a value could not be read.}
+        unassignedRows: {type: integer, minimum: 0, description: Rows of the source whose area could not be read.}
+        previous:
+          description: The ledger entry of the last delivery of this item to this department.
+          allOf: [{$ref: '#/components/schemas/ID'}]
     LicenceStanding:
       type: object
       description: |
@@ -3004,10 +3024,21 @@ components:
         sourceDepartment:
           description: Where the data arises (数源部门); another than the holder of a copy.
           allOf: [{$ref: '#/components/schemas/Dept'}]
-        about: {type: array, items: {type: string, enum: [person, organisation]}, description: Whom it can be asked about.}
+        about: {type: array, items: {type: string, enum: [person, organisation, area]}, description: Whom it can be asked about.}
+        table:
+          description: The item is delivered as one file. Every request includes the fields that are named here.
+          type: object
+          additionalProperties: false
+          properties:
+            area:
+              description: The field with each row's division code. Without it, every requester receives all rows.
+              allOf: [{$ref: '#/components/schemas/Name'}]
+            person:
+              description: The field that identifies whom a row is about.
+              allOf: [{$ref: '#/components/schemas/Name'}]
         format: {type: string, enum: [database, document, spreadsheet, image, media]}
         updated: {type: string, enum: [realtime, daily, weekly, monthly, quarterly, yearly, irregular]}
-        methods: {type: array, items: {type: string, enum: [interface, batch, file]}, description: 'Only `interface` goes through an exchange.'}
+        methods: {type: array, items: {type: string, enum: [interface, batch, file]}, description: 'Only `interface` goes through an exchange, unless the item is a table.'}
         class: {type: string, description: How its department classifies it.}
         grade: {type: string, enum: [general, important]}
         rows:

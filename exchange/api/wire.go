@@ -80,6 +80,8 @@ type Answer struct {
 	Receipt  *Receipt                  `json:"receipt,omitempty"`
 	// Rows is present, though perhaps empty, if the rows of a list were requested.
 	Rows []ReleasedRow `json:"rows,omitzero"`
+	// Manifest is present if the item is a table.
+	Manifest *exchange.Manifest `json:"manifest,omitempty"`
 }
 
 // ReleasedRow is exchange.Row in JSON.

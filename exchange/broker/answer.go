@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/delivery"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
@@ -36,6 +37,7 @@ type prepared struct {
 
 	entry ledger.Entry // what Entry says
 	body  []byte       // sealed; it lies where all bodies do
+	with  []Change     // to commit with it
 }
 
 // tombstone returns the stored record without its response. It still keeps the request from being decided again.
@@ -222,7 +224,7 @@ func (b *Broker) keep(key []byte, p prepared, d draft) error {
 		if err != nil {
 			return err
 		}
-		changes = slices.Concat(changes, b.retention.start(p.entry, d.retain), files)
+		changes = slices.Concat(changes, b.retention.start(p.entry, d.retain), files, p.with)
 	}
 	if err := b.db.Commit(changes...); err != nil {
 		return fmt.Errorf("store the prepared response: %w", err)
@@ -300,10 +302,11 @@ type draft struct {
 	dataTime  int64 // see response.DataTime
 	outcome   exchange.Outcome
 	shown     *material.Presentation
-	list      *material.List // in place of shown
-	material  [16]byte       // id of the material shown
-	licences  [][16]byte     // ids of the licences that the list rests on
-	files     []attachment   // that it names
+	list      *material.List  // in place of shown
+	table     *delivery.Table // in place of shown
+	material  [16]byte        // id of the material shown
+	licences  [][16]byte      // ids of the licences that the list rests on
+	files     []attachment    // that it names
 	rule      string
 	retain    string
 	reasons   []exchange.Reason
@@ -329,7 +332,11 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	}
 	var m material.Material
 	var rows []material.Row
-	if withTime := b.cfg.Ledger.Enabled(ledger.FeatureDataTime); r.Item.NeedsLists() {
+	if withTime := b.cfg.Ledger.Enabled(ledger.FeatureDataTime); r.Item.Table != nil {
+		if err = d.fetchTable(ctx, &b.cfg, permit, r.Item); err == nil {
+			return nil
+		}
+	} else if r.Item.NeedsLists() {
 		rows, err = d.fetchRows(ctx, b.cfg.Source, permit, r.Item, withTime)
 	} else {
 		m, err = d.fetchFrom(ctx, b.cfg.Source, permit, withTime)
@@ -454,13 +461,18 @@ func (b *Broker) prepare(d draft) (prepared, error) {
 	if err != nil {
 		return prepared{}, err
 	}
+	if d.table != nil {
+		if p.with, err = b.deliveries.Prepare(d.table, d.from, d.q.Item, id); err != nil {
+			return p, fmt.Errorf("check the table: %w", err)
+		}
+	}
 	notes, err := b.annotate(d, id, key)
 	if err != nil {
 		return p, err
 	}
 	answer, err := party.Sign(key, domainResponse, response{Suite: gm.Suite, Request: d.digest, Entry: id, Holder: b.cfg.Self,
 		Requester: d.from, Outcome: d.outcome, AsOf: d.asOf.UnixMilli(), Presentation: d.shown, Reasons: d.reasons, Retain: d.retain, Annotations: notes,
-		DataTime: d.dataTime, List: d.list})
+		DataTime: d.dataTime, List: d.list, Table: d.tableFile()})
 	if err != nil {
 		return p, err
 	}

@@ -63,7 +63,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	if err := q.Check(b.cfg.Population); err != nil {
 		return exchange.Answer{}, err
 	}
-	if err := b.party.CheckSubject(q.Subject); err != nil {
+	if err := b.party.CheckRequested(ctx, q.Subject); err != nil {
 		return exchange.Answer{}, err
 	}
 	name, err := requestKey(b.cfg.Keys, system, key)
@@ -233,7 +233,7 @@ func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.P
 		err.Op = "broker.Ask"
 		return holder, err
 	}
-	return holder, nil
+	return holder, checkTableRequest(item, q)
 }
 
 // receive is the requester's half of the promise: nothing is opened before this
@@ -357,9 +357,7 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 		return none, untrue(exchange.CodeSignature, "the holder's signature is invalid", err)
 	}
 	if resp.Suite != gm.Suite || resp.Request != digest || resp.Entry != entry.ID || resp.Holder != q.Holder ||
-		resp.Requester != b.cfg.Self || resp.Outcome != entry.Access.Outcome || resp.Presentation != nil &&
-		resp.List != nil ||
-		(resp.Presentation != nil || resp.List != nil) != (resp.Outcome == exchange.Allowed) {
+		resp.Requester != b.cfg.Self || resp.Outcome != entry.Access.Outcome || !resp.hasContentOfOutcome() {
 		return none, untrue(exchange.CodeBinding, "the signed response belongs to another exchange", nil)
 	}
 	// An allowed answer is of now, by the clock that the holder let the request in with.
@@ -373,6 +371,8 @@ func (b *Broker) open(ctx context.Context, q request, digest gm.Digest, entry le
 	answer := answerRecord{Outcome: resp.Outcome, Holder: q.Holder, Item: q.Item, AsOf: cmp.Or(resp.DataTime, resp.AsOf), Reasons: resp.Reasons, Retain: resp.Retain}
 	want := material.Want{Item: q.Item, Subject: q.Subject, Views: q.Views, Issuer: q.Holder, At: asOf}
 	switch {
+	case resp.Table != "":
+		err = answer.takeTable(q, resp)
 	case resp.List != nil:
 		err = answer.takeList(b, holder, resp.List, want, q.Params)
 	case resp.Presentation != nil:
@@ -470,5 +470,6 @@ func (a answerRecord) public(id ledger.ID, r exchange.Receipt) exchange.Answer {
 		out.IssuedAt = time.UnixMilli(a.IssuedAt).UTC()
 	}
 	out.Licence, out.Rows = validStanding(a.Licence, r.Index), a.publicRows(r.Index)
+	out.Manifest = manifestIn(a.Annotations)
 	return out
 }

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/correction"
+	"xinqiao/exchange/internal/delivery"
 	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/notice"
 	"xinqiao/exchange/internal/party"
@@ -125,6 +126,7 @@ type Broker struct {
 	notices     *notice.Tracker
 	consents    *consent.Manager
 	recovery    *recovery.Service
+	deliveries  *delivery.Log
 
 	revalidator  revalidator
 	earlierReads *earlierReads
@@ -155,6 +157,7 @@ func New(cfg Config) *Broker {
 	b.queues = newQueues(db, b.tables, cfg.Clock)
 	b.expiry = newExpiry(p, b.tables)
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
+	b.deliveries = delivery.New(p)
 	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
 	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles)
 	b.notices = notice.New(p, cfg.Contact, cfg.Notices)

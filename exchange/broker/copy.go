@@ -83,6 +83,9 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 		return nil, untrue(exchange.CodeMaterial,
 			"the attachment's chunk list differs from the one that the issuer signed", nil)
 	}
+	if err := c.acceptTable(ctx); err != nil {
+		return nil, err
+	}
 	return c, nil
 }
 
@@ -182,12 +185,9 @@ func (c *Copy) WriteFrom(ctx context.Context, w io.Writer, from int64) error {
 	at := from - int64(len(c.head))
 	for at < c.file.Size {
 		n := int(at / exchange.PieceSize)
-		piece, err := c.piece(ctx, n)
+		piece, err := c.verifiedPiece(ctx, n)
 		if err != nil {
 			return err
-		}
-		if want := c.hashes[n*gm.HashSize : (n+1)*gm.HashSize]; len(piece) != c.file.Length(n) || !equalSum(c.b.cfg.Engine.Sum(piece), want) {
-			return untrue(exchange.CodeMaterial, "a chunk of the attachment differs from what the issuer signed", nil)
 		}
 		if _, err := w.Write(piece[at%exchange.PieceSize:]); err != nil {
 			return err

@@ -79,7 +79,9 @@ func TestFormat(t *testing.T) {
 	findings := resp.Presentation.Findings
 	resp.List = &material.List{Body: []byte("a list"), Sig: gm.Signature{7, 63: 8}, Salt: run(9), Totals: findings,
 		Rows: []material.ShownRow{{Findings: findings, Licence: resp.Presentation}}}
-	golden.Whole(t, "response-list", resp)
+	golden.Value(t, "response-list", resp)
+	resp.Table = `{"sm3":"ab"}`
+	golden.Whole(t, "response-table", resp)
 	golden.Whole(t, "piece", pieceAsked{Entry: ledger.ID{1, 15: 3}, Hash: strings.Repeat("ab", 32), Number: 2})
 	golden.Whole(t, "reply", reply{Entry: ledger.ID{1, 15: 3}, Sealed: []byte("an envelope"), Denial: []byte("a response"), Body: []byte("another")})
 	basis := exchange.LegalBasis{Kind: "law", Title: "中华人民共和国税收征收管理法", Number: "中华人民共和国主席令第四十九号", Article: "第八条"}
@@ -98,7 +100,9 @@ func TestFormat(t *testing.T) {
 	items[0].Params = []exchange.Param{{Name: "year", Type: exchange.ParamYear, Field: "birth_date", Title: "年度",
 		TitleEN: "Year"}}
 	items[0].Documents = []exchange.Document{exchange.Passport}
-	golden.Whole(t, "catalogue-list", items)
+	golden.Value(t, "catalogue-list", items)
+	items[0].Table = &exchange.TableSpec{Area: "division", Person: "citizen_no"}
+	golden.Whole(t, "catalogue-table", items)
 	golden.Whole(t, "word", correction.Message{Suite: gm.Suite, Salt: run(0x20), ID: ledger.ID{1, 15: 4}, Entry: ledger.ID{1, 15: 3}, Field: "marital_status", State: exchange.CorrectionKept, At: 1795426200123,
 		Value: "离异", Evidence: []string{strings.Repeat("a5", 32)}, Wish: "更正", Reason: "已核实"})
 	golden.Whole(t, "status", material.Standings{Suspended: bytes.Repeat([]byte{7}, 16), Revoked: bytes.Repeat([]byte{8}, 32), Replaced: bytes.Repeat([]byte{9}, 16),

@@ -331,5 +331,5 @@ func (b *Broker) ForgetLoop(ctx context.Context) {
 func (b *Broker) forget(ctx context.Context) error {
 	accountLock := func(key []byte) (string, error) { return string(key), nil }
 	return errors.Join(b.tables.uses.Sweep(ctx, b.cfg.Clock(), accountLock, b.tables.uses.Delete),
-		b.expiry.run(ctx), b.consents.Expire(ctx))
+		b.expiry.run(ctx), b.consents.Expire(ctx), b.deliveries.Expire(ctx))
 }

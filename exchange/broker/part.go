@@ -66,7 +66,7 @@ func (b *Broker) annotate(d draft, entry ledger.ID, key ledger.Signer) (list [][
 		text, err := json.Marshal(exchange.Annotation{Origin: b.cfg.Ledger.Origin(), Entry: entry.String(),
 			Holder: b.cfg.Self, Recipient: d.from, Item: d.q.Item, Field: a.field,
 			File: a.file.Hash, Purpose: d.q.Purpose, Matter: d.q.Matter, Made: d.asOf.UTC(),
-			Until: party.AddPeriod(d.asOf, d.retain).UTC()})
+			Until: party.AddPeriod(d.asOf, d.retain).UTC(), Manifest: d.manifest()})
 		if err != nil {
 			return nil, err
 		}
@@ -128,7 +128,9 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 		return nil, party.LedgerError("broker.Piece", err)
 	}
 	piece, err := b.cfg.Vault.Piece(n.Subject, n.Item, file, int(q.Number))
-	if err != nil {
+	if exchange.Is(err, exchange.Expired) {
+		return nil, err
+	} else if err != nil {
 		b.cfg.Log.Warn("failed to read an attachment", "item", string(n.Item), "err", err)
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Piece",
 			Msg: "the holder could not read the attachment from its vault", Hint: "try again later", Err: err}

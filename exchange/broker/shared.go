@@ -2,6 +2,7 @@ package broker
 
 import (
 	"xinqiao/exchange/internal/consent"
+	"xinqiao/exchange/internal/delivery"
 	"xinqiao/exchange/internal/party"
 )
 
@@ -10,3 +11,6 @@ func (b *Broker) Party() *party.Party { return b.party }
 
 // Consents returns the department's legal bases.
 func (b *Broker) Consents() *consent.Manager { return b.consents }
+
+// Deliveries returns the records of the tables that the department has delivered and received.
+func (b *Broker) Deliveries() *delivery.Log { return b.deliveries }

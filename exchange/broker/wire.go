@@ -61,6 +61,9 @@ type response struct {
 	DataTime int64 `cbor:"12,keyasint,omitempty"`
 	// List takes the place of Presentation if the item is a list, which needs ledger.FeatureLists.
 	List *material.List `cbor:"13,keyasint,omitempty"`
+	// Table takes the place of Presentation if the item is a table: its file, as exchange.Part. The one annotation has
+	// the manifest. It needs ledger.FeatureDeliveries.
+	Table string `cbor:"14,keyasint,omitempty"`
 }
 
 // reply is what travels back: exactly one of Sealed and Denial, and the sealed
@@ -75,4 +78,15 @@ type reply struct {
 // sealContext binds a sealed response to its request and entry.
 func sealContext(request gm.Digest, entry ledger.ID) []byte {
 	return gm.Preimage(domainResponse, append(request[:], entry[:]...))
+}
+
+// hasContentOfOutcome reports whether an allowed response has exactly one kind of content, and any other none.
+func (r response) hasContentOfOutcome() bool {
+	kinds := 0
+	for _, has := range []bool{r.Presentation != nil, r.List != nil, r.Table != ""} {
+		if has {
+			kinds++
+		}
+	}
+	return kinds <= 1 && (kinds == 1) == (r.Outcome == exchange.Allowed)
 }

@@ -61,7 +61,7 @@ func toAnswer(a api.Answer) (exchange.Answer, error) {
 		return exchange.Answer{}, unreadable(errors.New("fields and outcome do not agree"))
 	}
 	out := exchange.Answer{ID: a.ID, Outcome: outcome, Holder: a.Holder, Item: a.Item, AsOf: a.AsOf, IssuedAt: a.IssuedAt, Retain: a.Retain,
-		Licence: a.Licence, Receipt: toReceipt(a.Receipt)}
+		Licence: a.Licence, Receipt: toReceipt(a.Receipt), Manifest: a.Manifest}
 	if out.Fields, err = toDisclosed(a.Fields); err != nil {
 		return exchange.Answer{}, err
 	}

@@ -90,6 +90,18 @@ type Party struct {
 // Active reports whether it is a member with a certificate in force.
 func (p Party) Active(now time.Time) bool { return p.Member.In(now) && p.Cert.In(now) }
 
+// Area returns the division code in the member's unified social credit code, or "" if it has none.
+func (p Party) Area() string {
+	if p.Member == nil {
+		return ""
+	}
+	m, err := ledger.DecodeMember(p.Member.Content)
+	if err != nil {
+		return ""
+	}
+	return authority.Forum(m.USCC, m.USCC)
+}
+
 // ReadParty reads what the view says of a department.
 func ReadParty(v *ledger.View, dept exchange.Dept) (Party, error) {
 	p := Party{Member: v.Fact(ledger.FactMember, string(dept)), Cert: v.Fact(ledger.FactCert, string(dept))}
@@ -125,6 +137,9 @@ func (rd *Reader) Read(v *ledger.View, q Request) (r Reading, err error) {
 	rd.readCaseAndOperator(v, q, &r)
 	err = errors.Join(rd.readRules(v, q, &r), rd.readAuthority(v, q, &r),
 		rd.readStatus(v, q, &r), rd.readEmergency(v, q, &r))
+	if q.Subject.Kind == exchange.Area && q.Subject.ID != requester.Area() {
+		r.Facts.Authority.SubjectMatches = false // no duty covers another area than the requester's own
+	}
 	return r, err
 }
 

@@ -37,8 +37,8 @@ type centre struct {
 	made     map[exchange.Subject][]exchange.Receipt // oldest first
 }
 
-func got[T any](v T, err error) func(*testing.T) T {
-	return func(t *testing.T) T {
+func got[T any](v T, err error) func(testing.TB) T {
+	return func(t testing.TB) T {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/accesslist"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/delivery"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger/verify"
 )
@@ -14,6 +15,9 @@ import (
 func CitizenServices(n *Node) (citizen.Logins, citizen.Network, citizen.Accesses) {
 	return n.citizens.logins, n.citizens.network, n.citizens.accesses
 }
+
+// Deliveries returns a node's records of delivered tables.
+func Deliveries(n *Node) *delivery.Log { return n.broker.Deliveries() }
 
 // AlterStatements makes a node dishonest: it changes each of its list statements before it signs it.
 func AlterStatements(n *Node, alter func(*verify.ListStatement)) {

@@ -104,7 +104,7 @@ func (n *network) accesses(t *testing.T, holder exchange.Dept, number exchange.C
 
 // soon ends calls that the client would otherwise repeat until the tests' own end,
 // against nodes that never serve again.
-func soon(t *testing.T) context.Context {
+func soon(t testing.TB) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	t.Cleanup(cancel)

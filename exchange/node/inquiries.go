@@ -16,5 +16,5 @@ func (s *citizenServices) openInquiries(n *Node) {
 		Revoked: n.people.Check, Record: n.broker.View, Sync: n.cluster.SyncWithLeader})
 	s.network, s.logins = s.inquiries, s.inquiries
 	s.accesses = accesslist.New(accesslist.Config{Party: n.broker.Party(), Network: s.network,
-		Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader})
+		Index: n.query.Subjects(), Deliveries: n.broker.Deliveries().About, Sync: n.cluster.SyncWithLeader})
 }

@@ -76,7 +76,7 @@ func publishedAndRead(t *testing.T, n *network) {
 }
 
 // share has 住建 ask the holder for a share of what the question is about, and get it.
-func (n *network) share(t *testing.T, q exchange.Question) {
+func (n *network) share(t testing.TB, q exchange.Question) {
 	t.Helper()
 	wanted := &node.CharterGrant{Provider: q.Holder, Requester: demo.Zhujian, Item: q.Item, Purposes: []exchange.Purpose{q.Purpose},
 		Scenario: "公租房资格复核", Basis: "政务数据共享条例 第二十条", From: time.Now().Add(-time.Hour), To: time.Now().AddDate(1, 0, 0)}

@@ -126,6 +126,7 @@ func TestPostgreSQLTypes(t *testing.T) {
 	r.checkAggregate()
 	r.checkScan()
 	r.checkList()
+	r.checkTable()
 }
 
 func TestMariaDBTypes(t *testing.T) {
@@ -147,6 +148,7 @@ func TestMariaDBTypes(t *testing.T) {
 	r.checkAggregate()
 	r.checkScan()
 	r.checkList()
+	r.checkTable()
 }
 
 func TestPgBouncerInTransactionMode(t *testing.T) {

@@ -88,7 +88,7 @@ func (d *Department) Attach(name string, c Config, o Office) error {
 	}
 	for item := range l.items {
 		if other := d.of(item); other != nil {
-			return errors.Join(fmt.Errorf("%w: %s is in source %s and in source %s", ErrMapping, item, other.name, name), l.system.close())
+			return errors.Join(fmt.Errorf("%w: %s is in source %s and in source %s", ErrMapping, item, other.name, name), l.close())
 		}
 	}
 	d.live = append(d.live, l)
@@ -159,7 +159,9 @@ func (d *Department) PlacePart(s exchange.Subject, item exchange.Item, p exchang
 
 // Piece returns a piece of it.
 func (d *Department) Piece(s exchange.Subject, item exchange.Item, p exchange.Part, n int) ([]byte, error) {
-	if l := d.of(item); l != nil {
+	if l := d.of(item); l != nil && l.items[item].table != nil {
+		return l.items[item].table.piece(p, n)
+	} else if l != nil {
 		return l.Piece(p, n)
 	}
 	return d.Vault.Piece(s, item, p, n)
@@ -222,7 +224,7 @@ func (d *Department) Unattached(items []exchange.CatalogueItem) (left []exchange
 func (d *Department) Close() error {
 	var errs error
 	for _, l := range d.live {
-		errs = errors.Join(errs, l.system.close())
+		errs = errors.Join(errs, l.close())
 	}
 	return errs
 }

@@ -90,6 +90,7 @@ type live struct {
 // attached is an item that a system has.
 type attached struct {
 	*mapping
+	table  *tableItem            // set if the item is a table; the finder then does not have it
 	probed atomic.Pointer[error] // result of the last probe
 	guard  guard
 	probes guard // with the same places: what fails about nobody rests no question about somebody
@@ -115,7 +116,10 @@ func openLive(name string, c Config, o Office) (*live, error) {
 		switch {
 		case i < 0:
 			return nil, fmt.Errorf("%w: the catalogue has no item %s", ErrMapping, item)
-		case about != exchange.Person && about != exchange.Organisation:
+		case (about == exchange.Area) != (o.Items[i].Table != nil):
+			return nil, fmt.Errorf("%w: %s: about must be area if the catalogue declares a table, and only then",
+				ErrMapping, item)
+		case about != exchange.Person && about != exchange.Organisation && about != exchange.Area:
 			return nil, fmt.Errorf("%w: %s is about neither person nor organisation", ErrMapping, item)
 		}
 		m, err := newMapping(o.Items[i], about, k.options(item), o.Population)
@@ -125,7 +129,9 @@ func openLive(name string, c Config, o Office) (*live, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item, err)
 		}
-		items = append(items, m)
+		if m.Table == nil {
+			items = append(items, m)
+		}
 		places := make(chan struct{}, atOnce)
 		l.items[item] = &attached{mapping: m, guard: newGuard(places), probes: newGuard(places)}
 	}
@@ -140,7 +146,24 @@ func openLive(name string, c Config, o Office) (*live, error) {
 			return nil, errors.Join(fmt.Errorf("%w: %s has a field of type file: only tables and services have files", ErrMapping, item.Item), l.system.close())
 		}
 	}
+	for _, a := range l.items {
+		if a.Table == nil {
+			continue
+		}
+		if a.table, err = openTable(c, l.system, a.mapping, o); err != nil {
+			return nil, errors.Join(err, l.close())
+		}
+	}
 	return l, nil
+}
+
+func (l *live) close() error {
+	for _, a := range l.items {
+		if a.table != nil {
+			a.table.close()
+		}
+	}
+	return l.system.close()
 }
 
 // fetch issues the subject's record of the permit's item, and returns the time of the data. ErrNoRecord says that
@@ -156,7 +179,7 @@ func (l *live) fetch(
 		return m, asOf, ErrNoRecord
 	case item.Holder != permit.Holder():
 		return m, asOf, ErrPermit
-	case item.NeedsLists():
+	case item.NeedsLists() || item.table != nil:
 		return m, asOf, ErrResting // a new version of the catalogue is being published
 	case item.about != subject.Kind || subject.ID == "":
 		return m, asOf, ErrNoRecord
@@ -251,6 +274,11 @@ func nobody(kind exchange.SubjectKind) string {
 
 func (l *live) probe(ctx context.Context, item exchange.Item, wait bool) error {
 	a := l.items[item]
+	if a.table != nil {
+		err := a.table.probe(ctx, wait)
+		a.probed.Store(&err)
+		return err
+	}
 	if d, ok := l.system.(directory); ok && wait {
 		d.exports[item].await(ctx)
 	}

@@ -90,7 +90,7 @@ func (v *Vault) partPlace(s exchange.Subject, item exchange.Item, p exchange.Par
 // vault has it when PlacePart returns nil, and otherwise nothing of it. What r gives has to
 // be what p says. The pieces are sealed each for itself, so no file is ever in memory.
 func (v *Vault) PlacePart(s exchange.Subject, item exchange.Item, p exchange.Part, r io.Reader) (err error) {
-	if known, ok := exchange.ParsePart(p.String()); !ok || known != p {
+	if known, ok := exchange.ParsePart(p.String()); !ok || known != p || p.Type == exchange.TableType {
 		return notTaken("its description is malformed")
 	}
 	name, tag, err := v.partPlace(s, item, p)

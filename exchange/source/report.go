@@ -140,7 +140,9 @@ func (d *Department) Reports() []Report {
 	for _, l := range d.live {
 		for name, item := range l.items {
 			var r Report
-			if system, ok := l.system.(reporter); ok {
+			if system, ok := l.system.(reporter); item.table != nil {
+				r = item.table.lastReport()
+			} else if ok {
 				r = system.report(name)
 			}
 			r.Source, r.Item = l.name, name

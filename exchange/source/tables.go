@@ -25,7 +25,7 @@ type Tables struct {
 // Table is the file with the records of one item. Columns that it does not name are left
 // alone.
 type Table struct {
-	About exchange.SubjectKind `yaml:"about"` // person or organisation
+	About exchange.SubjectKind `yaml:"about"` // person, organisation, or area for a delivered table
 	File  string               `yaml:"file"`
 	// Encoding of a text file is utf-8, utf-16 or gb18030, which includes GBK. It is detected when left out.
 	Encoding string                    `yaml:"encoding,omitempty"`
@@ -53,22 +53,29 @@ func (t *Tables) open(o Office, items []*mapping) (finder, error) {
 	d := directory{dir: t.Dir, exports: map[exchange.Item]*export{}}
 	for _, item := range items {
 		table := t.Items[item.Item]
-		for _, f := range item.Fields {
-			if table.Fields[f.Name] == "" {
-				return nil, fmt.Errorf("%w: %s: fields has no %s", ErrMapping, item.Item, f.Name)
-			}
-		}
-		switch {
-		case len(table.Fields) != len(item.Fields):
-			return nil, fmt.Errorf("%w: %s: fields has some that the catalogue does not have", ErrMapping, item.Item)
-		case table.Subject == "" || table.File == "" || filepath.Base(table.File) != table.File:
-			return nil, fmt.Errorf("%w: %s: subject is missing, or file is not the name of a file in dir", ErrMapping, item.Item)
-		case !slices.Contains([]string{"", "utf-8", "utf-16", "gb18030"}, table.Encoding):
-			return nil, fmt.Errorf("%w: %s: encoding must be utf-8, utf-16 or gb18030 (includes GBK)", ErrMapping, item.Item)
+		if err := table.check(item); err != nil {
+			return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item.Item, err)
 		}
 		d.exports[item.Item] = &export{Table: table, item: item, office: o, path: filepath.Join(t.Dir, table.File)}
 	}
 	return d, nil
+}
+
+func (t Table) check(item *mapping) error {
+	for _, f := range item.Fields {
+		if t.Fields[f.Name] == "" {
+			return fmt.Errorf("fields has no %s", f.Name)
+		}
+	}
+	switch {
+	case len(t.Fields) != len(item.Fields):
+		return errors.New("fields has some that the catalogue does not have")
+	case t.Subject == "" && item.Table == nil || t.File == "" || filepath.Base(t.File) != t.File:
+		return errors.New("subject is missing, or file is not the name of a file in dir")
+	case !slices.Contains([]string{"", "utf-8", "utf-16", "gb18030"}, t.Encoding):
+		return errors.New("encoding must be utf-8, utf-16 or gb18030 (includes GBK)")
+	}
+	return nil
 }
 
 // directory is a directory of exports at work. Records name files in it, or in folders of it.

@@ -68,6 +68,9 @@ const (
 	KindTopic          = "topic"          // topic requests and feedback, at the service centre
 	KindTopicIndex     = "topicindex"     // which of them a person has, and which are open
 	KindDeclared       = "declared"       // up to which month the totals are declared
+	KindDelivery       = "delivery"       // tables that were delivered or received
+	KindDeliveryIndex  = "deliveryindex"  // whose rows each contained
+	KindDeliveryLast   = "deliverylast"   // the last delivery of each item to each recipient
 	KindTimer          = "timer"          // when records need attention, in time order
 	KindOverdue        = "overdue"        // responses that this department should have disposed of
 	KindUncertified    = "uncertified"    // responses whose disposal another department should have certified
@@ -84,6 +87,7 @@ func Kinds() []string {
 		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
+		KindDelivery, KindDeliveryIndex, KindDeliveryLast,
 		KindTimer, KindOverdue, KindUncertified, KindInquiryLate}
 }
 

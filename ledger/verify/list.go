@@ -69,6 +69,8 @@ type StatedDetail struct {
 	Matter  exchange.Matter  `json:"matter" cbor:"4,keyasint"`
 	Case    exchange.Case    `json:"case" cbor:"5,keyasint"`
 	Basis   string           `json:"basis,omitempty" cbor:"6,keyasint,omitempty"`
+	// Area is set if the person's row was part of a table that was delivered for this area.
+	Area string `json:"area,omitempty" cbor:"7,keyasint,omitempty"`
 }
 
 // A StatedInquiry is a login with which the service centre asked about the person.
@@ -222,6 +224,8 @@ func (c claims) add(list *AccessList, r ledger.Recorded, tagged bool) {
 		return
 	}
 	erased := c.erased[accessName{a.Holder, r.Entry.ID}]
+	// A requester learns who is in a table only if it downloads the file.
+	delivered := detail != nil && detail.Area != ""
 	if detail == nil {
 		detail = requesterDetail
 	}
@@ -234,7 +238,7 @@ func (c claims) add(list *AccessList, r ledger.Recorded, tagged bool) {
 	if !byHolder && c.stated[a.Holder] != nil && (tagged || !erased) {
 		list.Omissions = append(list.Omissions, Omission{a.Holder, r.Index})
 	}
-	if !byRequester && c.stated[a.Requester] != nil && !erased {
+	if !byRequester && c.stated[a.Requester] != nil && !erased && !delivered {
 		list.Omissions = append(list.Omissions, Omission{a.Requester, r.Index})
 	}
 }

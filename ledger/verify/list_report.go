@@ -9,7 +9,7 @@ import (
 // listWords are the labels of an access list. Like words, they are part of the format.
 type listWords struct {
 	title, period, count, stated, silent, omitted, exception, deferred string
-	basis, detail, erased, unknown, inquiries                          string
+	basis, detail, erased, unknown, inquiries, area                    string
 }
 
 func listWordsOf(lang string) listWords {
@@ -18,12 +18,13 @@ func listWordsOf(lang string) listWords {
 			stated: "statements from", silent: "NO STATEMENT FROM", omitted: "LEFT OUT BY", exception: "note",
 			deferred: "An access whose notice is lawfully deferred appears only when the deferral ends.",
 			basis:    "legal basis", detail: "detail", erased: "erased", unknown: "no party has given it",
-			inquiries: "Logins to the portal"}
+			inquiries: "Logins to the portal", area: "in the table of area"}
 	}
 	return listWords{title: "个人数据查询记录", period: "期间", count: "查询次数",
 		stated: "已出具声明的部门", silent: "未出具声明的部门", omitted: "有遗漏的部门", exception: "说明",
 		deferred: "依法暂缓告知的查询，在暂缓期满后才会列出。",
-		basis:    "合法性基础", detail: "详情", erased: "已删除", unknown: "双方均未提供", inquiries: "门户登录记录"}
+		basis:    "合法性基础", detail: "详情", erased: "已删除", unknown: "双方均未提供", inquiries: "门户登录记录",
+		area: "随区域数据回流"}
 }
 
 func (l AccessList) sections(lang string) []section {
@@ -74,6 +75,9 @@ func (a ListedAccess) lines(w words, lw listWords) []line {
 		line{w.matter, string(d.Matter)}, line{w.case_, string(d.Case)})
 	if d.Basis != "" {
 		lines = append(lines, line{lw.basis, d.Basis})
+	}
+	if d.Area != "" {
+		lines = append(lines, line{lw.area, d.Area})
 	}
 	return lines
 }

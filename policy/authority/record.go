@@ -173,6 +173,8 @@ func (r *Record) form() error {
 		return bad("unknown schema")
 	case r.ID == [16]byte{}:
 		return bad("it has no id")
+	case r.Subject.Kind == exchange.Area && r.Basis != policy.StatutoryDuty:
+		return bad("only a statutory duty covers an area")
 	case !named(r.Subject):
 		return bad("the subject is malformed")
 	case !r.Provider.Valid() || !r.Grantee.Valid() || r.Provider == r.Grantee:
@@ -205,6 +207,9 @@ func (r *Record) form() error {
 }
 
 func named(s exchange.Subject) bool {
+	if s.Kind == exchange.Area {
+		return s.CheckAskable(exchange.Real) == nil
+	}
 	if s.Document != "" {
 		return s.Check(exchange.Real) == nil || s.Check(exchange.Synthetic) == nil
 	}

@@ -98,7 +98,8 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 	}
 	c.list("/about", len(c.About))
 	for i, a := range first(c.About) {
-		c.among(fmt.Sprintf("/about/%d", i), string(a), string(exchange.Person), string(exchange.Organisation))
+		c.among(fmt.Sprintf("/about/%d", i), string(a), string(exchange.Person), string(exchange.Organisation),
+			string(exchange.Area))
 	}
 	c.unless(c.MaterialType == "" || exchange.Field(c.MaterialType).Valid(), "/materialType", "not a code",
 		"use a code from materials in the baseline")
@@ -114,6 +115,7 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 	c.rows()
 	c.params()
 	c.deposit()
+	c.table()
 	c.sharing()
 	c.safety()
 	return c.found
@@ -223,7 +225,8 @@ func (c *item) safety() {
 		c.among("/grade", c.Grade, "general", "important")
 	}
 	sensitive := func(f exchange.CatalogueField) bool { return f.Sensitive }
-	c.assessed("/privacyAssessment", c.Privacy, slices.Contains(c.About, exchange.Person) || slices.ContainsFunc(c.Fields, sensitive),
+	personal := slices.Contains(c.About, exchange.Person) || c.Table != nil && c.Table.Person != ""
+	c.assessed("/privacyAssessment", c.Privacy, personal || slices.ContainsFunc(c.Fields, sensitive),
 		"its fields are personal information, and no impact assessment is named", "make the assessment first (PIPL, Art. 55), then state its number and the SM3 of the report")
 	c.assessed("/riskAssessment", c.Risk, c.Grade == "important",
 		"it is important data, and no risk assessment is named", "make the assessment first (Data Security Law, Art. 30), then state its number and the SM3 of the report")
@@ -240,7 +243,8 @@ func (c *item) assessed(pointer string, a *exchange.Assessment, needed bool, mis
 
 // Open reports whether an item can be asked for through an exchange at all.
 func Open(c exchange.CatalogueItem) bool {
-	return (c.Sharing == exchange.Unconditional || c.Sharing == exchange.Conditional) && slices.Contains(c.Methods, "interface")
+	return (c.Sharing == exchange.Unconditional || c.Sharing == exchange.Conditional) &&
+		(slices.Contains(c.Methods, "interface") || c.Table != nil)
 }
 
 // Windowed reports whether a consent that was given at a window opens the views: the value of
@@ -255,6 +259,9 @@ func Windowed(c exchange.CatalogueItem, views []exchange.View) bool {
 // and in these views. No rule goes beyond it.
 func Offers(c exchange.CatalogueItem, about exchange.SubjectKind, purpose exchange.Purpose, views []exchange.View) bool {
 	if !Open(c) || !slices.Contains(c.About, about) || c.Conditions != nil && !slices.Contains(c.Conditions.Purposes, purpose) {
+		return false
+	}
+	if c.Table != nil && c.Table.Missing(views) != "" {
 		return false
 	}
 	for _, v := range views {

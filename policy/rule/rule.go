@@ -66,6 +66,7 @@ func ParseRule(name string, src []byte, v Vocabulary) (policy.Rule, error) {
 	r.Assurance, r.Confirm = ofConsents(o["assurance"], o["confirm"], r.Basis)
 	r.Watch = o["watch"].at != nil && word[string](o["watch"], "watch setting", []string{"allowed"}) == "allowed"
 	r.NotBefore, r.NotAfter = o["valid"].period()
+	checkTable(o, r, item)
 	if err := root.doc.err(); err != nil {
 		return policy.Rule{}, err
 	}

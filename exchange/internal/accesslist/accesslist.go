@@ -36,6 +36,8 @@ type Config struct {
 	Party   *party.Party
 	Network citizen.Network
 	Index   Index
+	// Deliveries returns the indices of the delivered tables that had a row under one of a person's identifiers.
+	Deliveries func(ctx context.Context, identifiers []string) ([]uint64, error)
 	// Sync waits until this node has verified everything that the leader has applied.
 	Sync func(context.Context) error
 }

@@ -18,7 +18,7 @@ func describe(list verify.AccessList, g glossary.Glossary) citizen.AccessList {
 			access.Item, access.ItemTitle = d.Item, g.Items[a.Holder].Of(string(d.Item))
 			access.Purpose, access.PurposeName = d.Purpose, g.Purposes.Of(string(d.Purpose))
 			access.Matter, access.MatterName = d.Matter, g.Matters.Of(string(d.Matter))
-			access.Case, access.Basis = d.Case, d.Basis
+			access.Case, access.Basis, access.Area = d.Case, d.Basis, d.Area
 			for _, v := range d.Views {
 				access.Fields = append(access.Fields,
 					citizen.Field{Name: v.Field, Mode: v.Mode, Title: g.Fields(a.Holder, d.Item).Of(string(v.Field))})

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/inquiry"
 	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy/authority"
@@ -103,6 +104,18 @@ func (s *Service) accesses(
 			return nil, err
 		}
 	}
+	delivered, err := s.cfg.Deliveries(ctx, normalize.Keys(subject))
+	if err != nil {
+		return nil, err
+	}
+	for _, index := range delivered {
+		if index >= scope.Size {
+			continue
+		}
+		if _, err := found.add(s.party, index); err != nil {
+			return nil, err
+		}
+	}
 	if len(rows) > maxAccesses || len(found) > maxAccesses {
 		return nil, tooMany()
 	}
@@ -160,6 +173,9 @@ func (s *Service) detail(e ledger.Entry) (*verify.StatedDetail, error) {
 	}
 	d := &verify.StatedDetail{Item: body.Item, Views: body.Views, Purpose: body.Purpose, Matter: body.Matter,
 		Case: body.Case}
+	if body.Subject.Kind == exchange.Area {
+		d.Area = body.Subject.ID
+	}
 	// Only an answered request has a basis that the holder accepted.
 	if q, err := party.ReadUnverified(body.Request); err == nil && q.Authority != nil &&
 		e.Access.Outcome != exchange.Refused {

@@ -49,6 +49,7 @@ type Access struct {
 	MatterName  lang.Text        `json:"-"`
 	Case        exchange.Case    `json:"case,omitempty"`
 	Basis       string           `json:"basis,omitempty"` // a policy.BasisKind
+	Area        string           `json:"area,omitempty"`  // set if the row was delivered in this area's table
 }
 
 // A Field is one field of an access, with how much of it was requested.

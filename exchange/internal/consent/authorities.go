@@ -87,7 +87,7 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		if err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
-		if err := m.party.CheckSubject(c.Subject); err != nil {
+		if err := m.party.CheckRequested(ctx, c.Subject); err != nil {
 			err.Pointer = "/subject/id"
 			return exchange.AuthorityInfo{}, err
 		}

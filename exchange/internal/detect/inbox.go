@@ -159,7 +159,7 @@ func (d *Detector) accessEvent(row exchange.LedgerRow, detail *ledger.Body) misu
 	tag := d.tag(detail.Subject.Key())
 	e := misuse.Event{Row: row.Index, Time: row.Time,
 		Actor:   misuse.Actor{Dept: row.Requester, Name: string(detail.Operator)},
-		Subject: binary.BigEndian.Uint64(tag[:]), Organisation: detail.Subject.Kind == exchange.Organisation,
+		Subject: binary.BigEndian.Uint64(tag[:]), Organisation: detail.Subject.Kind != exchange.Person,
 		Holder: row.Holder, Item: detail.Item, Case: detail.Case, Outcome: row.Outcome,
 		Approved: detail.Supervisor != "", Basis: misuse.Basis{ID: detail.Authority}}
 	if row.Index >= d.cursor.atStart || d.cfg.Clock().Sub(row.Time) < basisHistory {

@@ -1,6 +1,8 @@
 package party
 
 import (
+	"context"
+
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 )
@@ -14,6 +16,31 @@ func (p *Party) CheckSubject(s exchange.Subject) *exchange.Error {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeSubject, Pointer: "/subject/document",
 			Msg:  "this exchange does not accept other documents than citizen numbers yet",
 			Hint: "the sharing authority enables the feature documents once all nodes are upgraded"}
+	}
+	return nil
+}
+
+// CheckRequested is CheckSubject for the subject of a request or a legal basis, which may be this department's area.
+func (p *Party) CheckRequested(ctx context.Context, s exchange.Subject) *exchange.Error {
+	if s.Kind != exchange.Area {
+		return p.CheckSubject(s)
+	}
+	if err := s.CheckAskable(p.Population); err != nil {
+		return err
+	}
+	if !p.Ledger.Enabled(ledger.FeatureDeliveries) {
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeSubject, Pointer: "/subject/kind",
+			Msg:  "this exchange does not deliver tables yet",
+			Hint: "the sharing authority enables the feature deliveries once all nodes are upgraded"}
+	}
+	self, err := p.Member(ctx, p.Self)
+	if err != nil {
+		return exchange.AsError(LedgerError("party.CheckRequested", err))
+	}
+	if own := self.Area(); s.ID != own {
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeSubject, Pointer: "/subject/id",
+			Msg:  "a department can request tables only for its own area, which is " + own,
+			Hint: "use the division code in this department's unified social credit code"}
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"reflect"
 	"slices"
 
 	"xinqiao/crypto/canon"
@@ -113,6 +114,9 @@ func CompareCatalogues(was, now []exchange.CatalogueItem) (c admin.CatalogueChan
 		case sameItem(old, item):
 		case item.Version <= old.Version:
 			problems = append(problems, fmt.Errorf("%s: version: %w: it differs from version %d on the ledger: raise it to %d", item.Item, ErrNotRaised, old.Version, old.Version+1))
+		case !reflect.DeepEqual(old.Table, item.Table): // it would change what the signed rules and grants open
+			problems = append(problems, fmt.Errorf("%s: table: it cannot change once the item is published: "+
+				"add an item with another name", item.Item))
 		default:
 			c.Changed = append(c.Changed, item.Item)
 		}

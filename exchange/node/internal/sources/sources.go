@@ -158,6 +158,17 @@ func (s *Set) FetchRows(ctx context.Context, permit policy.Permit, item exchange
 	return now.FetchRows(ctx, permit, item, subject)
 }
 
+// FetchTable returns the file and the manifest of an item that is a table.
+func (s *Set) FetchTable(ctx context.Context, permit policy.Permit, item exchange.CatalogueItem,
+	area string) (exchange.Part, exchange.Manifest, error) {
+	now, done, err := s.take()
+	if err != nil {
+		return exchange.Part{}, exchange.Manifest{}, err
+	}
+	defer done()
+	return now.FetchTable(ctx, permit, item, area)
+}
+
 // PlaceRow stores one of a subject's several licences.
 func (s *Set) PlaceRow(subject exchange.Subject, slot []byte, m material.Material) error {
 	now, done, err := s.take()

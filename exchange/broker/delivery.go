@@ -1,0 +1,145 @@
+package broker
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/delivery"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+)
+
+// tableSource is a Source that has items which are tables. The Vault reads their files.
+type tableSource interface {
+	FetchTable(ctx context.Context, permit policy.Permit, item exchange.CatalogueItem, area string) (
+		exchange.Part, exchange.Manifest, error)
+}
+
+// fetchTable completes the draft of a delivery.
+func (d *draft) fetchTable(ctx context.Context, cfg *Config, permit policy.Permit, item exchange.CatalogueItem) error {
+	from, ok := cfg.Source.(tableSource)
+	if !ok {
+		return errors.New("the source has no tables")
+	}
+	file, manifest, err := from.FetchTable(ctx, permit, item, d.q.Subject.ID)
+	if err != nil {
+		return err
+	}
+	if d.noteDataTime(manifest.AsOf); d.dataTime == 0 { // an export with a time in the future
+		manifest.AsOf = d.asOf
+	}
+	manifest.AsOf = manifest.AsOf.Truncate(time.Millisecond).UTC()
+	subject := d.q.Subject
+	d.table = &delivery.Table{Spec: *item.Table, Manifest: manifest, File: file,
+		Piece: func(n int) ([]byte, error) { return cfg.Vault.Piece(subject, item.Item, file, n) }}
+	d.files, d.outcome = []attachment{{exchange.TableField, file}}, exchange.Allowed
+	return nil
+}
+
+// manifest returns the manifest of the table that the draft delivers, or nil.
+func (d *draft) manifest() *exchange.Manifest {
+	if d.table == nil {
+		return nil
+	}
+	return &d.table.Manifest
+}
+
+// tableFile returns the value of response.Table.
+func (d *draft) tableFile() string {
+	if d.table == nil {
+		return ""
+	}
+	return d.table.File.String()
+}
+
+// takeTable puts a delivered table into the answer, if its manifest matches the request. The caller verifies the
+// signature of the annotation that has the manifest.
+func (a *answerRecord) takeTable(q request, r response) error {
+	file, ok := exchange.ParsePart(r.Table)
+	if !ok || file.Type != exchange.TableType || q.Subject.Kind != exchange.Area || len(r.Annotations) != 1 {
+		return errors.New("the table's file is malformed or was not requested")
+	}
+	m := manifestIn(r.Annotations)
+	requested := func(f exchange.Field, v exchange.View) bool { return f == v.Field }
+	if m == nil || m.Area != "" && m.Area != q.Subject.ID || !slices.EqualFunc(m.Columns, q.Views, requested) {
+		return errors.New("the table's manifest is missing, or has another area or other columns")
+	}
+	a.Fields = []exchange.Disclosed{{View: exchange.View{Field: exchange.TableField, Mode: exchange.Value},
+		Value: r.Table}}
+	return nil
+}
+
+// manifestIn returns the manifest in a response's annotations, or nil.
+func manifestIn(annotations [][]byte) *exchange.Manifest {
+	if len(annotations) != 1 {
+		return nil
+	}
+	var text string
+	var a exchange.Annotation
+	if _, err := grounds.ReadSigned(annotations[0], &text); err != nil || json.Unmarshal([]byte(text), &a) != nil {
+		return nil
+	}
+	return a.Manifest
+}
+
+// acceptTable checks a table against its manifest and indexes its people, before any of it leaves this node.
+func (c *Copy) acceptTable(ctx context.Context) error {
+	m := manifestIn(c.answer.Answer.Annotations)
+	if m == nil {
+		return nil
+	}
+	var item exchange.CatalogueItem
+	if err := c.b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
+		item, _ = c.b.party.Reader.Holdings(v, c.answer.Author).Item(c.answer.Answer.Item)
+		return nil
+	}); err != nil {
+		return party.LedgerError("broker.Copy", err)
+	}
+	if item.Table == nil {
+		return groundGone(exchange.DenyUnknownItem, "catalogue")
+	}
+	piece := func(n int) ([]byte, error) { return c.verifiedPiece(ctx, n) }
+	return c.b.deliveries.Accept(delivery.Table{Spec: *item.Table, Manifest: *m, File: c.file, Piece: piece},
+		c.answer.Author, c.answer.Entry)
+}
+
+// verifiedPiece returns a piece of the file if it is what the holder has signed.
+func (c *Copy) verifiedPiece(ctx context.Context, n int) ([]byte, error) {
+	piece, err := c.piece(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	want := c.hashes[n*gm.HashSize : (n+1)*gm.HashSize]
+	if len(piece) != c.file.Length(n) || !equalSum(c.b.cfg.Engine.Sum(piece), want) {
+		return nil, untrue(exchange.CodeMaterial, "a chunk of the attachment differs from what the issuer signed", nil)
+	}
+	return piece, nil
+}
+
+// checkTableRequest explains a request for a table that the holder would deny as one for an unknown item.
+func checkTableRequest(item exchange.CatalogueItem, q exchange.Question) error {
+	invalid := func(pointer, msg, hint string) error {
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Ask", Pointer: pointer,
+			Msg: msg, Hint: hint}
+	}
+	const manual = "see xinqiao manual integrate/tables"
+	switch isArea := q.Subject.Kind == exchange.Area; {
+	case item.Table == nil && isArea:
+		return invalid("/subject/kind", "the item is not a table, so it cannot be requested for an area", manual)
+	case item.Table == nil:
+	case !isArea:
+		return invalid("/subject/kind", "the item is a table, which is requested for an area", manual)
+	case item.Table.Missing(q.Views) != "":
+		return invalid("/fields", fmt.Sprintf("a request for this table must include the field %s in mode value",
+			item.Table.Missing(q.Views)), manual)
+	}
+	return nil
+}

@@ -1,0 +1,80 @@
+package delivery
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
+)
+
+// memory is a records.Store for one goroutine.
+type memory struct {
+	records.Store
+	rows map[[2]string][]byte
+}
+
+func (m memory) Update(changes []records.Change) error {
+	for _, c := range changes {
+		if key := [2]string{c.Kind, string(c.Key)}; c.Delete {
+			delete(m.rows, key)
+		} else {
+			m.rows[key] = c.Value
+		}
+	}
+	return nil
+}
+
+func (m memory) Get(kind string, key []byte) ([]byte, bool, error) {
+	value, ok := m.rows[[2]string{kind, string(key)}]
+	return value, ok, nil
+}
+
+func (m memory) Each(kind string, fn func(key, value []byte) error) error {
+	for key, value := range m.rows {
+		if key[0] != kind {
+			continue
+		}
+		if err := fn([]byte(key[1]), value); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func TestIndexFindsEveryoneUntilItExpires(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	keys, err := keyring.Generate(gm.Emmansun())
+	must(err)
+	store, now := memory{rows: map[[2]string][]byte{}}, time.Unix(1_800_000_000, 0)
+	db := records.NewDB(store, keys)
+	l := New(&party.Party{Config: party.Config{DB: db, Engine: gm.Emmansun(), Clock: func() time.Time { return now }}})
+	const people = 2*bucketSize + 1
+	set := l.index.newSet()
+	for n := range people {
+		set.add(fmt.Sprint(n))
+	}
+	changes, err := l.index.store([]byte("entry"), set, now.Add(time.Hour))
+	must(err)
+	must(db.Commit(changes...))
+	must(l.Expire(t.Context()))
+	for n := range people + 100 {
+		found, err := l.index.find(t.Context(), []string{"another spelling", fmt.Sprint(n)})
+		if err != nil || (len(found) == 1) != (n < people) {
+			t.Fatalf("person %d: %q, %v", n, found, err)
+		}
+	}
+	now = now.Add(time.Hour)
+	must(l.Expire(t.Context()))
+	if len(store.rows) > 0 {
+		t.Errorf("%d records are left", len(store.rows))
+	}
+}

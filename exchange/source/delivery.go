@@ -1,0 +1,253 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/policy"
+)
+
+const (
+	// reuseScan is how long a table from a database is delivered again, so that a retry finds it.
+	reuseScan = 10 * time.Minute
+	// keepDelivery is longer than a response lets its files be fetched.
+	keepDelivery = 70 * time.Minute
+	// maxDeliveries bounds the prepared files of one item.
+	maxDeliveries = 256
+)
+
+// ErrPreparing reports a table that is not ready yet. The work continues, and a retry gets its result.
+var ErrPreparing error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
+	Msg: "the table is being prepared", Hint: "retry later with the same idempotency key"}
+
+// tableItem prepares the deliveries of an item that is a table, and keeps their files while they can be fetched.
+type tableItem struct {
+	item   *mapping
+	office Office
+	rows   rowScanner
+	report atomic.Pointer[Report] // of the last complete check
+
+	ctx     context.Context // ends with close
+	cancel  context.CancelFunc
+	workers sync.WaitGroup
+	turn    sync.Mutex // held while a file is written: one at a time bounds memory and the load on the source
+
+	mu       sync.Mutex // protects prepared, and the times in its elements
+	prepared []*preparation
+}
+
+// selection says which rows and columns of which data a file has.
+type selection struct {
+	version string // see rowScanner
+	area    string
+	columns []exchange.Field
+}
+
+// preparation is a file that is ready or being written.
+type preparation struct {
+	selection
+	used, finished time.Time
+	done           chan struct{} // closed when file or err is set
+	file           *tableFile
+	err            error
+}
+
+func newTableItem(item *mapping, o Office, rows rowScanner) *tableItem {
+	t := &tableItem{item: item, office: o, rows: rows}
+	t.ctx, t.cancel = context.WithCancel(context.Background())
+	return t
+}
+
+// FetchTable returns the file with the permit's fields of the area's rows, and its manifest. Piece reads the file.
+func (d *Department) FetchTable(
+	ctx context.Context, permit policy.Permit, item exchange.CatalogueItem, area string,
+) (exchange.Part, exchange.Manifest, error) {
+	l := d.of(item.Item)
+	switch {
+	case !permit.Valid() || permit.Item() != item.Item || permit.Holder() != item.Holder || item.Table == nil:
+		return exchange.Part{}, exchange.Manifest{}, ErrPermit
+	case l == nil:
+		return exchange.Part{}, exchange.Manifest{}, fmt.Errorf("%w: %s has no source", ErrMapping, item.Item)
+	}
+	t := l.items[item.Item].table
+	if t == nil || t.item.Version != item.Version || *t.item.Table != *item.Table {
+		return exchange.Part{}, exchange.Manifest{}, ErrResting // a new version of the catalogue is being published
+	}
+	var want selection
+	if item.Table.Area != "" {
+		want.area = area
+	}
+	for _, v := range permit.Views() {
+		if _, known := t.item.Field(v.Field); !known || v.Mode != exchange.Value {
+			return exchange.Part{}, exchange.Manifest{}, ErrPermit
+		}
+		want.columns = append(want.columns, v.Field)
+	}
+	ctx, cancel := context.WithTimeout(ctx, l.within)
+	defer cancel()
+	file, err := t.fetch(ctx, want)
+	if err != nil {
+		return exchange.Part{}, exchange.Manifest{}, fmt.Errorf("fetch %s: %w", item.Item, err)
+	}
+	return file.part, file.manifest, nil
+}
+
+func (t *tableItem) fetch(ctx context.Context, want selection) (_ *tableFile, err error) {
+	if want.version, err = t.rows.version(); err != nil {
+		return nil, err
+	}
+	p, err := t.prepare(want)
+	if err != nil {
+		return nil, err
+	}
+	select {
+	case <-p.done:
+	case <-ctx.Done():
+		return nil, ErrPreparing
+	}
+	if p.err != nil { // reported once; the next request starts again
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.prepared = slices.DeleteFunc(t.prepared, func(other *preparation) bool { return other == p })
+	}
+	return p.file, p.err
+}
+
+// prepare returns the current preparation of a selection, and starts one if there is none.
+func (t *tableItem) prepare(want selection) (*preparation, error) {
+	t.sweep()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	now := t.office.Clock()
+	for _, p := range t.prepared {
+		current := p.finished.IsZero() || now.Sub(p.finished) < reuseScan || p.version != "" && p.err == nil
+		if current && p.version == want.version && p.area == want.area && slices.Equal(p.columns, want.columns) {
+			p.used = now
+			return p, nil
+		}
+	}
+	if t.ctx.Err() != nil || len(t.prepared) >= maxDeliveries {
+		return nil, ErrResting
+	}
+	p := &preparation{selection: want, used: now, done: make(chan struct{})}
+	t.prepared = append(t.prepared, p)
+	t.workers.Go(func() {
+		defer close(p.done)
+		t.turn.Lock()
+		defer t.turn.Unlock()
+		file, err := t.write(t.ctx, want)
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		p.file, p.err, p.finished = file, err, t.office.Clock()
+	})
+	return p, nil
+}
+
+// sweep deletes the files that nobody can fetch any more.
+func (t *tableItem) sweep() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	cutoff := t.office.Clock().Add(-keepDelivery)
+	t.prepared = slices.DeleteFunc(t.prepared, func(p *preparation) bool {
+		expired := !p.finished.IsZero() && p.finished.Before(cutoff) && p.used.Before(cutoff)
+		if expired {
+			p.file.close()
+		}
+		return expired
+	})
+}
+
+// piece returns a piece of a prepared file, as Vault.Piece does.
+func (t *tableItem) piece(part exchange.Part, n int) ([]byte, error) {
+	file := t.find(part)
+	switch {
+	case file == nil:
+		return nil, &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate,
+			Msg:  "the holder has restarted or reloaded its sources since it prepared the table",
+			Hint: "send a new request with a new key"}
+	case n < 0 || n > part.Count():
+		return nil, notTaken("it has no piece %d", n)
+	case n == part.Count():
+		return file.hashes, nil
+	}
+	return file.spool.Block(n)
+}
+
+func (t *tableItem) find(part exchange.Part) *tableFile {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, p := range t.prepared {
+		if p.file != nil && p.file.part == part {
+			return p.file
+		}
+	}
+	return nil
+}
+
+// probe tests that the source can be reached. With all set, it reads every row for the report.
+func (t *tableItem) probe(ctx context.Context, all bool) error {
+	t.sweep()
+	if !all {
+		ctx, cancel := context.WithTimeout(ctx, maxWithin)
+		defer cancel()
+		return t.rows.ping(ctx)
+	}
+	c := newRowConverter(t.item, t.rows.columns())
+	asOf, err := t.rows.scan(ctx, func(r row) error {
+		if c.convert(r, ""); t.office.Progress != nil && c.report.Rows%progressRows == 0 {
+			t.office.Progress(t.item.Item, c.report.Rows)
+		}
+		return nil
+	})
+	if err == nil {
+		report := c.finish(asOf)
+		t.report.Store(&report)
+	}
+	return err
+}
+
+func (t *tableItem) lastReport() Report {
+	if r := t.report.Load(); r != nil {
+		return *r
+	}
+	return Report{}
+}
+
+func (t *tableItem) close() {
+	t.mu.Lock()
+	t.cancel()
+	t.mu.Unlock()
+	t.workers.Wait()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, p := range t.prepared {
+		p.file.close()
+	}
+	t.prepared = nil
+}
+
+// openTable returns the tableItem of an item that is a table, once the source's other items are open.
+func openTable(c Config, system finder, item *mapping, o Office) (*tableItem, error) {
+	var rows rowScanner
+	var err error
+	switch db, isDatabase := system.(*tables); {
+	case item.documents != nil:
+		err = errors.New("a table has no documents setting")
+	case isDatabase:
+		rows, err = newDatabaseScanner(db, c.Database.Queries[item.Item], item)
+	case c.Tables != nil:
+		rows, err = newExportScanner(c.Tables, item, o)
+	default:
+		err = errors.New("a table comes from an exported file or a database")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item.Item, err)
+	}
+	return newTableItem(item, o, rows), nil
+}

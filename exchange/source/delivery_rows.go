@@ -1,0 +1,105 @@
+package source
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
+)
+
+// rowConverter converts the rows of a table one by one, and reports what is wrong with them.
+type rowConverter struct {
+	item         *mapping
+	columns      []string // in the source, in the catalogue's order
+	area, person int      // positions among the item's fields; -1 if there is none
+	wanted       []bool   // the fields to convert
+
+	// The last row, in the catalogue's order:
+	values  []string
+	invalid []bool
+
+	report                 Report
+	sawRounded, sawZeroEnd bool // see finish
+}
+
+func newRowConverter(item *mapping, columns []string) *rowConverter {
+	n := len(item.Fields)
+	return &rowConverter{item: item, columns: columns, area: item.position(item.Table.Area),
+		person: item.position(item.Table.Person), wanted: slices.Repeat([]bool{true}, n),
+		values: make([]string, n), invalid: make([]bool, n), report: Report{Scanned: true}}
+}
+
+func (m *mapping) position(name exchange.Field) int {
+	return slices.IndexFunc(m.Fields, func(f exchange.CatalogueField) bool { return f.Name == name })
+}
+
+// convert sets values and invalid if the row lies in the area, and reports whether it does. "" is every area.
+func (c *rowConverter) convert(r row, area string) bool {
+	if c.report.Rows++; !c.assign(r) || area != "" && !exchange.InArea(c.values[c.area], area) {
+		return false
+	}
+	// A row that cannot be tied to its person would be read unseen. It still counts, but only its area is delivered.
+	identified := c.person < 0 || c.identify(r)
+	for i, f := range c.item.Fields {
+		switch {
+		case i == c.area || !c.wanted[i]:
+		case !identified || i == c.person:
+			c.invalid[i] = !identified
+		default:
+			var bad *normalize.Error
+			c.values[i], bad = c.item.convert(f, r.values[i])
+			if c.invalid[i] = bad != nil; bad != nil {
+				c.report.add(Finding{BadCell, r.line, c.columns[i], bad.Cause, bad.Remedy})
+			}
+		}
+	}
+	return true
+}
+
+// assign reads the row's division code, and reports whether the row can be delivered to anybody.
+func (c *rowConverter) assign(r row) bool {
+	if r.malformed {
+		c.report.add(Finding{Unidentified, r.line, "", "the row has too few or too many cells, or a misplaced quote",
+			"give it one cell per column, quote cells that contain the delimiter, and keep it below the header"})
+		return false
+	}
+	if c.area < 0 {
+		return true
+	}
+	code, ok := c.item.decode(c.item.Fields[c.area], r.values[c.area])
+	if c.values[c.area] = normalize.Division(code); !ok || c.values[c.area] == "" {
+		c.report.add(Finding{Unidentified, r.line, c.columns[c.area], "the cell is not a division code",
+			"use 6, 9 or 12 digits and export the column as text, or map the value with codes"})
+		return false
+	}
+	return true
+}
+
+func (c *rowConverter) identify(r row) bool {
+	id := normalize.ParseID(exchange.Person, r.values[c.person], c.item.population)
+	if id.State != normalize.Valid {
+		c.sawRounded = c.sawRounded || id.Rounded()
+		c.report.add(Finding{Quarantined, r.line, c.columns[c.person], id.Cause, remedyReexport})
+		return false
+	}
+	c.values[c.person], c.sawZeroEnd = id.Key, c.sawZeroEnd || id.Rounded()
+	return true
+}
+
+// finish returns the report. Its Incomplete says why the rows cannot be delivered.
+func (c *rowConverter) finish(asOf time.Time) Report {
+	r := &c.report
+	switch r.AsOf = asOf; {
+	case r.Rows == 0 && !c.item.allowEmpty:
+		r.Incomplete = "there are no rows: check the export, or set allow_empty if the table can be empty"
+	case float64(r.Unidentified)*100 > c.item.maxUnidentified*float64(r.Rows):
+		r.Incomplete = fmt.Sprintf("%d of %d rows are malformed or have no usable division code, more than %g%%: "+
+			"correct them, or raise max_unidentified_percent", r.Unidentified, r.Rows, c.item.maxUnidentified)
+	case c.sawRounded && c.sawZeroEnd: // some rounded numbers pass the check, and would name the wrong person
+		r.Incomplete = fmt.Sprintf("a spreadsheet has rounded the identifiers: export column %s as text",
+			c.columns[c.person])
+	}
+	return *r
+}
