@@ -106,6 +106,7 @@ func (c *Copy) acceptTable(ctx context.Context) error {
 	if item.Table == nil {
 		return groundGone(exchange.DenyUnknownItem, "catalogue")
 	}
+	ctx = context.WithoutCancel(ctx) // if the caller times out, its retry finds the work done
 	piece := func(n int) ([]byte, error) { return c.verifiedPiece(ctx, n) }
 	return c.b.deliveries.Accept(delivery.Table{Spec: *item.Table, Manifest: *m, File: c.file, Piece: piece},
 		c.answer.Author, c.answer.Entry)

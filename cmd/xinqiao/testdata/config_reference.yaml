@@ -542,8 +542,8 @@ sections:
     keys:
       - key: about
         default: *required
-        en: "Kind of subject: `person` or `organisation`."
-        zh: 当事人类型：`person` 或 `organisation`。
+        en: "Kind of subject: `person`, `organisation`, or `area` for a [table](../integrate/tables.md)."
+        zh: 当事人类型：`person`、`organisation`；[数据表](../integrate/tables.zh-CN.md)写 `area`。
       - key: codes
         default: *none
         en: Maps stored values to shared values, by field. See [data quality](../integrate/data-quality.md).
