@@ -47,6 +47,7 @@ func house() houseRules {
 			"golang.org/x/sys":       {"ledger/store", "ledger/durable", "crypto/keyring", "cmd/xinqiao"},
 			"golang.org/x/term":      {"cmd/xinqiao"},
 			"golang.org/x/text": {"exchange", "exchange/console", "exchange/normalize", "exchange/source",
+				"exchange/source/internal/document", "exchange/source/internal/template",
 				"exchange/table", "cmd/xinqiao", "exchange/internal/disclosure"},
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao",
 				"exchange/source"}, // the others in tests only
@@ -113,7 +114,7 @@ func house() houseRules {
 		skips: []string{"standardwebhooks", "openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl",
 			"java", "go",
 			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe",
-			"oidc-provider"},
+			"oidc-provider", "soap"},
 	}
 }
 
@@ -241,9 +242,18 @@ func coreImports() map[string][]string {
 		"exchange/internal/vaultdir": {"ledger/durable"},
 
 		"exchange/source": {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/normalize",
+			"exchange/internal/lookup", "exchange/source/internal/document", "exchange/source/internal/gateway",
+			"exchange/source/internal/template",
 			"exchange/internal/vaultdir",
 			"exchange/source/internal/diskmap", "exchange/table", "ledger/durable", "policy"},
 		"exchange/source/internal/diskmap": {"crypto/gm"},
+
+		// Requests to a department's services, and their responses.
+		"exchange/internal/lookup":          {"exchange"},
+		"exchange/source/internal/document": {},
+		"exchange/source/internal/gateway":  {},
+		"exchange/source/internal/template": {},
+
 		"exchange/grounds": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material",
 			"exchange/normalize", "ledger", "ledger/merkle",
 			"policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},
@@ -251,7 +261,8 @@ func coreImports() map[string][]string {
 			"ledger/verify", "policy", "policy/authority", "policy/profile", "policy/rule"},
 		"exchange/broker": {"crypto/canon", "crypto/envelope", "crypto/gm", "exchange", "exchange/grounds",
 			"exchange/internal/consent", "exchange/internal/correction", "exchange/internal/event",
-			"exchange/internal/jobs", "exchange/internal/licence", "exchange/internal/notice",
+			"exchange/internal/jobs", "exchange/internal/licence", "exchange/internal/lookup",
+			"exchange/internal/notice",
 			"exchange/internal/party", "exchange/internal/records", "exchange/internal/recovery",
 			"exchange/internal/viewlog", "exchange/internal/watch", "exchange/material", "exchange/normalize",
 			"ledger", "policy", "policy/authority", "policy/catalogue", "policy/profile", "policy/rule"},

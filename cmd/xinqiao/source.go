@@ -24,6 +24,7 @@ func newSourceCommand() *cobra.Command {
 
 func newSourceCheck() *cobra.Command {
 	var config string
+	var trial sourceTrial
 	cmd := &cobra.Command{
 		Use:   "check --config FILE",
 		Short: "Check every source and report irregular rows",
@@ -33,13 +34,21 @@ identifiers and bad cells, each with its line and remedy. No identifier or value
 A database is read in full if its item has a scan query beside sql in the configuration.
 Otherwise, and for a service, one test request is made. The node need not be running.
 
+With --item, look up one subject in a service, or read a saved response, and show how each
+field is mapped. Values are masked unless --show-values is given. The lookup is not recorded
+in the ledger: use a test subject.
+
 The exit code is 1 if an item cannot be read, or some requests would be denied because of its data.`,
-		Example: "  xinqiao source check --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
+		Example: `  xinqiao source check --config node.yaml
+  xinqiao source check --config node.yaml --item civil/marriage-record --response saved.xml`,
+		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cfg, err := loadNode(config)
 			if err != nil {
 				return err
+			}
+			if trial.requested() {
+				return trial.run(cmd, cfg)
 			}
 			l := localeOf(cmd)
 			fmt.Fprintf(cmd.ErrOrStderr(), l.text("reading the sources of %s\n"), cfg.Department)
@@ -70,6 +79,7 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 	}
 	cmd.Flags().StringVar(&config, "config", "", "node configuration file")
 	mustRequire(cmd, "config")
+	trial.add(cmd)
 	offerOutput(cmd)
 	return cmd
 }

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/lookup"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
@@ -329,6 +330,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	}
 	var m material.Material
 	var rows []material.Row
+	ctx = lookup.WithName(ctx, d.q.SubjectName)
 	if withTime := b.cfg.Ledger.Enabled(ledger.FeatureDataTime); r.Item.NeedsLists() {
 		rows, err = d.fetchRows(ctx, b.cfg.Source, permit, r.Item, withTime)
 	} else {
@@ -338,6 +340,10 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 		err = presentList(b.party, d, r, rows)
 	} else if err == nil && r.Item.NeedsLists() {
 		m, err = soleRow(b.party, d, r.Item, rows)
+	}
+	if errors.Is(err, lookup.ErrName) {
+		d.denyForName(exchange.AsError(err).Reasons[0])
+		return nil
 	}
 	if why, ok := dataFault(err); ok {
 		b.cfg.Log.Warn("request denied because of the source's data; run xinqiao source check",

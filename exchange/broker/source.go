@@ -57,6 +57,15 @@ func (d *draft) denyForData(why exchange.Reason) {
 	d.outcome, d.retain, d.reasons, d.told = exchange.Refused, "", []exchange.Reason{why}, true
 }
 
+// denyForName denies a request to a source that finds records by name. A stated name counts as a guess, as it does
+// when the node compares it.
+func (d *draft) denyForName(why exchange.Reason) {
+	if d.q.SubjectName != "" {
+		d.misnamed()
+	}
+	d.denyForData(why)
+}
+
 // chargeGuesses makes a denial count as the request's guesses, but not as a read.
 func (d *draft) chargeGuesses() {
 	d.accounts, d.charged = accounts{probes: d.accounts.probes}, d.accounts.probes != nil

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/lookup"
 )
 
 // ErrResting reports a source that was not asked: it has not answered for a while, or
@@ -100,7 +101,7 @@ func (g *guard) leave(by exchange.Dept, now time.Time, answered, failed bool) {
 // answered reports whether the source has said something, right or wrong.
 func answered(err error) bool {
 	for _, said := range []error{ErrNoRecord, ErrAmbiguous, ErrMapping, ErrAnswer, ErrMismatch, ErrQuarantined,
-		ErrIncomplete, ErrTooManyRows, ErrIndexing} {
+		ErrIncomplete, ErrTooManyRows, ErrIndexing, lookup.ErrName} {
 		if errors.Is(err, said) {
 			return true
 		}

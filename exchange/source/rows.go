@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/lookup"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )
@@ -69,7 +70,7 @@ func (l *live) fetchRows(ctx context.Context, permit policy.Permit, published ex
 		return nil, asOf, ErrDocument
 	}
 	err = item.guard.pass(ctx, permit.Requester(), l.within, l.office.Clock, func(ctx context.Context) error {
-		found, err := l.findAll(ctx, item, subject.Key())
+		found, err := l.findAll(lookup.WithParams(ctx, permit.Params()), item, subject.Key())
 		if asOf = found.asOf; err != nil {
 			return err
 		}

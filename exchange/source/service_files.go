@@ -2,7 +2,7 @@ package source
 
 import (
 	"context"
-	"errors"
+	"crypto/rand"
 	"fmt"
 	"io"
 	"net/http"
@@ -20,22 +20,19 @@ func (w *web) original(ctx context.Context, method, name, stretch string, want i
 	if err != nil || !strings.HasPrefix(name, "/") || u.Host != "" || path.Clean(u.Path) != u.Path || strings.Contains(u.Path, `\`) {
 		return nil, fmt.Errorf("%w: a record names a file by something else than a path behind url", ErrAnswer)
 	}
-	req, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(w.URL, "/")+u.EscapedPath()+strings.TrimSuffix("?"+u.RawQuery, "?"), nil)
+	req, err := http.NewRequestWithContext(ctx, method, w.url+u.EscapedPath()+strings.TrimSuffix("?"+u.RawQuery, "?"), nil)
 	if err != nil {
 		return nil, fmt.Errorf("%w: a record names a file by something else than a path behind url", ErrAnswer)
 	}
 	if stretch != "" {
 		req.Header.Set("Range", stretch)
 	}
-	if w.token != "" {
-		req.Header.Set("Authorization", "Bearer "+w.token)
+	if err := w.addHeaders(req, nil, w.sharedValues(inputs{now: w.clock(), requestID: rand.Text()})); err != nil {
+		return nil, err
 	}
 	res, err := w.client.Do(req)
 	if err != nil {
-		if at := (*url.Error)(nil); errors.As(err, &at) { // it quotes the address
-			err = at.Err
-		}
-		return nil, err
+		return nil, withoutURL(err)
 	}
 	if res.StatusCode == want {
 		return res, nil

@@ -1,0 +1,173 @@
+package source
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"xinqiao/exchange/source/internal/document"
+)
+
+// Paging says how a service divides a subject's rows into pages. It needs Total or Last.
+type Paging struct {
+	// Total is the path of the number of rows on all pages.
+	Total string `yaml:"total,omitempty"`
+	// Last holds the values that only the last page has.
+	Last map[string]Literal `yaml:"last,omitempty"`
+	// First is {page.number} of the first page. It has no default: a wrong one would skip rows.
+	First *int `yaml:"first,omitempty"`
+	// Cursor is the path of the next page's {page.cursor}, which is empty for the first page.
+	Cursor string `yaml:"cursor,omitempty"`
+}
+
+const (
+	maxPages     = 100
+	maxPagesSize = 16 << 20
+)
+
+func (e *endpoint) checkPaging() error {
+	p, uses := e.Paging, e.request.uses
+	switch {
+	case p == nil && !e.request.pages():
+		return nil
+	case p == nil || p.Total == "" && len(p.Last) == 0:
+		return errors.New("paging needs total or last, which tell when all rows have been read")
+	case uses["page.number"] != (p.First != nil):
+		return errors.New("{page.number} and paging.first need each other")
+	case uses["page.cursor"] != (p.Cursor != ""):
+		return errors.New("{page.cursor} and paging.cursor need each other")
+	}
+	return nil
+}
+
+// pages reports whether the request can ask for a further page.
+func (r requestTemplate) pages() bool {
+	return r.uses["page.number"] || r.uses["page.offset"] || r.uses["page.cursor"]
+}
+
+// collect returns the rows of all pages, at least one, or an error. It is the only place where a response becomes
+// ErrNoRecord.
+func (e *endpoint) collect(in inputs, send func(inputs) (response, error)) ([]responseRow, error) {
+	p := pager{endpoint: e, seen: map[string]int{}}
+	if e.Paging != nil && e.Paging.First != nil {
+		in.page = *e.Paging.First
+	}
+	for ; p.pages < maxPages && p.size <= maxPagesSize && len(p.rows) <= maxSubjectRows; in.page++ {
+		in.offset, in.cursor = len(p.rows), p.cursor
+		r, err := send(in)
+		if err != nil {
+			return nil, err
+		}
+		switch done, err := p.add(r); {
+		case err != nil:
+			return nil, err
+		case done && len(p.rows) > 0:
+			return p.rows, nil
+		case done && e.request.uses["subject.name"] && len(e.wrongName) == 0:
+			return nil, errNoneByName
+		case done:
+			return nil, ErrNoRecord
+		}
+	}
+	return nil, ErrTooManyRows
+}
+
+// pager gathers the pages of one lookup.
+type pager struct {
+	*endpoint
+	rows        []responseRow
+	seen        map[string]int // the page on which each row was
+	pages, size int
+	total       int
+	cursor      string
+}
+
+// add takes the next page and reports whether it is the last. A last page leaves no rows only if it meets none.
+func (p *pager) add(r response) (done bool, err error) {
+	p.pages, p.size = p.pages+1, p.size+r.size
+	var rows []responseRow
+	switch err = p.classify(r); {
+	case errors.Is(err, ErrNoRecord) && p.pages == 1:
+		return true, p.checkNone(r)
+	case errors.Is(err, ErrNoRecord): // the page after the last, if paging.last says so
+	case err != nil:
+		return false, err
+	default:
+		if rows, err = p.rowsOf(r); err != nil {
+			return false, err
+		} else if len(rows) == 0 && p.pages == 1 {
+			return false, fmt.Errorf("%w: there is no record at %q, and none does not match", ErrAnswer, p.Record)
+		}
+	}
+	if p.rows = append(p.rows, rows...); p.Paging == nil {
+		return true, nil
+	}
+	for _, row := range rows {
+		key := row.value.Literal()
+		if page, seen := p.seen[key]; seen && page != p.pages {
+			return false, p.unfinished("it repeats a row of an earlier page")
+		}
+		p.seen[key] = p.pages
+	}
+	if done, err = p.isLast(r); err != nil || done {
+		return done, err
+	}
+	p.cursor = textAt(r.body, p.Paging.Cursor)
+	switch {
+	case len(rows) == 0:
+		return false, p.unfinished("it is empty, but is not the last")
+	case !p.request.pages() || p.Paging.Cursor != "" && p.cursor == "":
+		return false, p.unfinished("it is not the last, and the next one cannot be requested")
+	}
+	return false, nil
+}
+
+func (p *pager) isLast(r response) (bool, error) {
+	last := document.Condition(texts(p.Paging.Last)).Matches(r.body, p.Record)
+	if p.Paging.Total == "" {
+		return last, nil
+	}
+	total, err := strconv.Atoi(textAt(r.body, p.Paging.Total))
+	switch {
+	case err != nil:
+		return false, p.unfinished("it has no number at paging.total")
+	case total > maxSubjectRows:
+		return false, ErrTooManyRows
+	case p.pages > 1 && total != p.total, len(p.rows) > total, last && len(p.rows) < total:
+		return false, p.unfinished("its total contradicts the rows or an earlier page")
+	}
+	p.total = total
+	return len(p.rows) == total, nil
+}
+
+// checkNone refuses a first page that meets none while it announces rows or a further page.
+func (p *pager) checkNone(r response) error {
+	if p.Paging == nil {
+		return nil
+	}
+	total := textAt(r.body, p.Paging.Total)
+	last := document.Condition(texts(p.Paging.Last))
+	more := total != "" && total != "0" || textAt(r.body, p.Paging.Cursor) != "" && !last.Matches(r.body, p.Record)
+	for path := range last { // a response that means "no record" often has no paging fields
+		more = more || textAt(r.body, path) != "" && !last.Matches(r.body, p.Record)
+	}
+	if more {
+		return p.unfinished("it matches none, but announces more rows")
+	}
+	return nil
+}
+
+func (p *pager) unfinished(cause string) error {
+	return fmt.Errorf("%w: page %d: %s", ErrAnswer, p.pages, cause)
+}
+
+// textAt returns the single value at a path, or "" if there is none or the path is empty.
+func textAt(v document.Value, path string) string {
+	if path == "" {
+		return ""
+	}
+	v, _, _ = v.Get(path)
+	text, _ := v.Text()
+	return strings.TrimSpace(text)
+}

@@ -1,0 +1,141 @@
+package source
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/source/internal/document"
+)
+
+// responseRow is one record and the response that it is in.
+type responseRow struct{ value, response document.Value }
+
+func (r responseRow) get(path string) (document.Value, bool, error) {
+	if path, absolute := strings.CutPrefix(path, "$/"); absolute {
+		return r.response.Get("/" + path)
+	}
+	return r.value.Get(path)
+}
+
+// checkFields compares the mapping with the catalogue.
+func (e *endpoint) checkFields() error {
+	if (e.Subject == "") != e.SubjectOmitted {
+		return errors.New("set either subject, or subject_omitted if responses do not repeat the identifier")
+	}
+	for _, f := range e.item.Fields {
+		if e.Fields[f.Name] == "" {
+			return fmt.Errorf("fields has no %s", f.Name)
+		}
+	}
+	for _, name := range slices.Concat(slices.Collect(maps.Keys(e.Fields)), e.Optional, e.Milliseconds) {
+		if f, ok := e.item.Field(name); !ok {
+			return fmt.Errorf("the catalogue has no field %s", name)
+		} else if f.Type != "date" && slices.Contains(e.Milliseconds, name) {
+			return fmt.Errorf("milliseconds: %s is not a date", name)
+		}
+	}
+	if len(e.wrongName) > 0 && !e.request.uses["subject.name"] {
+		return errors.New("wrong_name needs {subject.name} in the request")
+	}
+	return nil
+}
+
+// rowsOf returns the records of a response, which may be none.
+func (e *endpoint) rowsOf(r response) (rows []responseRow, err error) {
+	list, _, err := r.body.Get(e.Record)
+	if err == nil {
+		list, err = openRecord(list)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: record %q: %w", ErrAnswer, e.Record, err)
+	}
+	if text, single := list.Text(); single && strings.TrimSpace(text) == "" && !list.IsObject() {
+		return nil, nil
+	}
+	for _, value := range list.Elements() {
+		if value, err = openRecord(value); err != nil || !value.IsObject() {
+			return nil, fmt.Errorf("%w: there is no record at %q, and none does not match", ErrAnswer, e.Record)
+		}
+		rows = append(rows, responseRow{value, r.body})
+	}
+	return rows, nil
+}
+
+// openRecord opens a record or list that is sent as text. An XML element with attributes may be the record itself.
+func openRecord(v document.Value) (document.Value, error) {
+	opened, err := v.Open()
+	if err != nil && v.IsObject() {
+		return v, nil
+	}
+	return opened, err
+}
+
+// read maps one record. id is the requested identifier.
+func (e *endpoint) read(row responseRow, id string) (record, error) {
+	found := record{subject: id, values: map[exchange.Field]string{}}
+	if err := e.checkUnmapped(row); err != nil {
+		return found, err
+	}
+	blank := true
+	for _, f := range e.item.Fields {
+		raw, _, err := e.cell(row, f.Name)
+		if err != nil {
+			return found, fmt.Errorf("%w: %s: %w", ErrMapping, e.Fields[f.Name], err)
+		}
+		found.values[f.Name], blank = e.timestamp(f.Name, raw), blank && strings.TrimSpace(raw) == ""
+	}
+	if !e.SubjectOmitted {
+		subject, _, _ := row.get(e.Subject)
+		found.subject, _ = subject.Text()
+	} else if blank {
+		return found, fmt.Errorf("%w: the record has no value, and none does not match", ErrAnswer)
+	}
+	return found, nil
+}
+
+// cell returns a field's value as the service wrote it.
+func (e *endpoint) cell(row responseRow, field exchange.Field) (raw string, present bool, err error) {
+	v, present, err := row.get(e.Fields[field])
+	raw, single := v.Text()
+	switch {
+	case err != nil:
+		return "", false, err
+	case !present && !slices.Contains(e.Optional, field):
+		return "", false, errors.New("it is missing: correct the path, or list the field under optional")
+	case !single:
+		return "", true, errors.New("it is an object or a list: extend the path to a single value, or add /*")
+	}
+	return raw, present, nil
+}
+
+// timestamp rewrites a value in milliseconds to a form that the shared conversion reads.
+func (e *endpoint) timestamp(field exchange.Field, raw string) string {
+	ms, err := strconv.ParseInt(strings.TrimSpace(raw), 10, 64)
+	if err != nil || !slices.Contains(e.Milliseconds, field) {
+		return raw
+	} else if ms == 0 { // a zero date
+		return ""
+	}
+	return time.UnixMilli(ms).UTC().Format(time.RFC3339)
+}
+
+// checkUnmapped refuses a record with a field that the configuration does not name.
+func (e *endpoint) checkUnmapped(row responseRow) error {
+	if slices.Contains(e.Ignore, "*") {
+		return nil
+	}
+	path := row.value.Unmapped(slices.Concat(slices.Collect(maps.Values(e.Fields)), e.Ignore, []string{e.Subject}))
+	if path == "" {
+		return nil
+	} else if strings.ContainsAny(path, "0123456789") { // objects can be keyed by people's numbers
+		path = "whose name has digits"
+	}
+	return fmt.Errorf(`%w: the record has a member %s: name it in fields or in ignore, or set ignore: ["*"]`,
+		ErrMapping, path)
+}

@@ -1,0 +1,292 @@
+package source
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/lookup"
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/template"
+)
+
+// requestTemplate is the parsed request of one item.
+type requestTemplate struct {
+	method  string
+	path    template.Template
+	body    *template.Template
+	headers headerTemplates
+	embeds  map[string]template.Template
+	uses    map[string]bool // the names of its placeholders
+}
+
+type headerTemplates map[string]template.Template
+
+// inputs are the values that differ between requests.
+type inputs struct {
+	id, name     string
+	params       exchange.Params
+	page, offset int
+	cursor       string
+	now          time.Time
+	requestID    string
+}
+
+// newInputs returns the inputs of a lookup's first request. A probe gets a placeholder name and the current period.
+func newInputs(ctx context.Context, e *endpoint, id string, now time.Time) (in inputs, probe bool) {
+	in = inputs{id: id, name: lookup.Name(ctx), params: lookup.Params(ctx), now: now}
+	if probe = id == nobody(e.item.about); !probe {
+		return in, false
+	}
+	in.name, in.params = "测试", exchange.Params{}
+	month := exchange.MonthOf(now)
+	for _, p := range e.item.Params {
+		if in.params[p.Name] = strconv.Itoa(month.Year()); p.Type == exchange.ParamMonths {
+			in.params[p.Name] = exchange.Period{First: month, Last: month}.String()
+		}
+	}
+	return in, true
+}
+
+var headerName = regexp.MustCompile(`^[\w.-]+$`)
+
+func parseHeaders(headers map[string]Literal) (parsed headerTemplates, err error) {
+	parsed = headerTemplates{}
+	for name, text := range headers {
+		if !headerName.MatchString(name) {
+			return nil, fmt.Errorf("headers: %q is not a header name", name)
+		}
+		if parsed[name], err = template.Header(string(text)); err != nil {
+			return nil, fmt.Errorf("headers.%s: %w", name, err)
+		}
+	}
+	return parsed, nil
+}
+
+// parseSharedHeaders parses the service's own headers. Requests for files have them too, and have no subject.
+func (w *web) parseSharedHeaders(headers map[string]Literal) (headerTemplates, error) {
+	parsed, err := parseHeaders(headers)
+	for name, t := range parsed {
+		if _, err := t.Text(w.sharedValues(inputs{})); err != nil {
+			return nil, fmt.Errorf("headers.%s: %w", name, err)
+		}
+	}
+	return parsed, err
+}
+
+// parseRequest parses an item's request, and fills it in once to find unknown placeholders.
+func (w *web) parseRequest(e *endpoint) (r requestTemplate, err error) {
+	r = requestTemplate{method: http.MethodGet, embeds: map[string]template.Template{}, uses: map[string]bool{}}
+	if r.path, err = template.Path(e.Path, w.charset); err != nil {
+		return r, fmt.Errorf("path: %w", err)
+	}
+	if r.headers, err = parseHeaders(e.Headers); err != nil {
+		return r, err
+	}
+	all := append(slices.Collect(maps.Values(r.headers)), r.path)
+	if e.Body != "" || len(e.Form) > 0 {
+		body, err := template.Form(texts(e.Form), w.charset)
+		if e.Body != "" {
+			body, err = template.Body(e.Body, w.charset)
+		}
+		if err != nil {
+			return r, fmt.Errorf("body or form: %w", err)
+		}
+		r.method, r.body, all = http.MethodPost, &body, append(all, body)
+	}
+	for name, text := range e.Embed {
+		if r.embeds[name], err = template.Body(text, w.charset); err != nil {
+			return r, fmt.Errorf("embed.%s: %w", name, err)
+		}
+	}
+	sample, _ := newInputs(context.Background(), e, nobody(e.item.about), time.Unix(0, 0))
+	sample.cursor, sample.requestID = "1", "x"
+	for _, t := range all {
+		if _, err := t.Text(w.values(r.embeds, sample, func(name string) { r.uses[name] = true })); err != nil {
+			return r, err
+		}
+	}
+	r.method = cmp.Or(strings.ToUpper(e.Method), r.method)
+	switch {
+	case e.Body != "" && len(e.Form) > 0:
+		return r, errors.New("a request has either body or form")
+	case !slices.Contains([]string{http.MethodGet, http.MethodPost, http.MethodPut}, r.method):
+		return r, errors.New("method must be GET, POST or PUT")
+	case !r.uses["subject"]:
+		return r, errors.New("the request does not contain {subject}")
+	case r.uses["subject.name"] && e.item.NameField == "":
+		return r, errors.New("{subject.name} needs a nameField in the catalogue: other items take no name")
+	}
+	return r, nil
+}
+
+func texts(literals map[string]Literal) map[string]string {
+	all := map[string]string{}
+	for key, value := range literals {
+		all[key] = string(value)
+	}
+	return all
+}
+
+// values resolves an item's placeholders, and passes the name of each to used.
+func (w *web) values(embeds map[string]template.Template, in inputs, used func(string)) template.Values {
+	plain := map[string]string{"subject": in.id, "subject.name": in.name, "page.number": strconv.Itoa(in.page),
+		"page.offset": strconv.Itoa(in.offset), "page.cursor": in.cursor}
+	months := map[string]time.Time{}
+	for name, value := range in.params {
+		period, _, _ := exchange.ParsePeriod(value)
+		first := time.Date(0, time.Month(period.First+1), 1, 0, 0, 0, 0, time.UTC)
+		plain["param."+name], months["param."+name+".first"] = value, first
+		months["param."+name+".last"] = first.AddDate(0, period.Months(), 0).Add(-time.Second)
+	}
+	return func(p template.Placeholder) (string, error) {
+		used(p.Name)
+		if value, ok := plain[p.Name]; ok && p.Format == "" {
+			return value, nil
+		} else if t, ok := months[p.Name]; ok {
+			return formatTime(t, cmp.Or(p.Format, "yyyy-MM"))
+		}
+		name, isEmbed := strings.CutPrefix(p.Name, "embed.")
+		embed, ok := embeds[name]
+		if !isEmbed || !ok || p.Format != "" && p.Format != "base64" {
+			return w.sharedValues(in)(p)
+		}
+		others := maps.Clone(embeds)
+		delete(others, name) // a document cannot contain itself
+		if p.Format == "" {
+			return embed.Text(w.values(others, in, used))
+		}
+		raw, err := embed.Bytes(w.values(others, in, used))
+		return base64.StdEncoding.EncodeToString(raw), err
+	}
+}
+
+// sharedValues resolves the placeholders that do not depend on the item or the subject.
+func (w *web) sharedValues(in inputs) template.Values {
+	return func(p template.Placeholder) (string, error) {
+		name, isSecret := strings.CutPrefix(p.Name, "secret.")
+		switch secret, ok := w.secrets[name]; {
+		case p.Name == "request.time":
+			return formatTime(in.now.In(exchange.Zone()), cmp.Or(p.Format, "yyyy-MM-dd HH:mm:ss"))
+		case p.Format != "":
+			return "", fmt.Errorf("{%s:%s} is not a placeholder that can be used here", p.Name, p.Format)
+		case p.Name == "request.id":
+			return in.requestID, nil
+		case isSecret && ok:
+			return secret, nil
+		}
+		return "", fmt.Errorf("{%s} is not a placeholder that can be used here", p.Name)
+	}
+}
+
+var timeFormat = regexp.MustCompile(`^(?:yyyy|MM|dd|HH|mm|ss|[-/.: T年月日])+$`)
+
+func formatTime(t time.Time, format string) (string, error) {
+	if !timeFormat.MatchString(format) {
+		return "", fmt.Errorf("time format %q: use yyyy, MM, dd, HH, mm and ss", format)
+	}
+	layout := strings.NewReplacer("yyyy", "2006", "MM", "01", "dd", "02", "HH", "15", "mm", "04", "ss", "05")
+	return t.Format(layout.Replace(format)), nil
+}
+
+// send requests one page.
+func (w *web) send(ctx context.Context, e *endpoint, in inputs) (response, error) {
+	req, err := w.newRequest(ctx, e.request, in)
+	switch bad, _ := errors.AsType[template.ValueError](err); {
+	case bad.Name == "subject" && e.item.parseID(in.id).State != normalize.Valid:
+		return response{}, ErrNoRecord // such as ../x, which is nobody's identifier
+	case bad.Name == "subject.name":
+		return response{}, errNoName
+	case err != nil:
+		return response{}, withoutURL(err)
+	}
+	res, err := w.client.Do(req)
+	if err != nil {
+		return response{}, withoutURL(err)
+	}
+	defer res.Body.Close()
+	return readResponse(res, w.charset)
+}
+
+func (w *web) newRequest(ctx context.Context, r requestTemplate, in inputs) (*http.Request, error) {
+	if r.uses["subject.name"] && in.name == "" {
+		return nil, errNoName
+	}
+	in.now, in.requestID = w.clock(), rand.Text()
+	values := w.values(r.embeds, in, func(string) {})
+	path, err := r.path.Text(values)
+	var body []byte
+	if err == nil && r.body != nil {
+		body, err = r.body.Bytes(values)
+	}
+	if err != nil {
+		return nil, err
+	}
+	req, err := http.NewRequestWithContext(ctx, r.method, w.url+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Accept", "application/json")
+	if r.body != nil {
+		if req.Header.Set("Content-Type", r.body.ContentType()); strings.Contains(r.body.ContentType(), "xml") {
+			req.Header.Set("Accept", "text/xml, application/soap+xml, application/xml")
+		}
+	}
+	return req, w.addHeaders(req, r.headers, values)
+}
+
+// addHeaders adds the token, the service's and the item's headers, and the gateway's signature. Each replaces what
+// came before it.
+func (w *web) addHeaders(req *http.Request, own headerTemplates, values template.Values) error {
+	req.Header.Set("Accept-Encoding", "identity")
+	if w.token != "" {
+		req.Header.Set("Authorization", "Bearer "+w.token)
+	}
+	for _, headers := range []headerTemplates{w.headers, own} {
+		for name, t := range headers {
+			value, err := t.Text(values)
+			if err != nil {
+				return err
+			}
+			setHeader(req, name, value)
+		}
+	}
+	for name, value := range w.signer.Headers(req.Method, req.URL, w.clock()) {
+		setHeader(req, name, value)
+	}
+	return nil
+}
+
+// setHeader keeps the name's letter case, on which some services depend.
+func setHeader(req *http.Request, name, value string) {
+	maps.DeleteFunc(req.Header, func(other string, _ []string) bool { return strings.EqualFold(other, name) })
+	switch canonical := http.CanonicalHeaderKey(name); canonical {
+	case "Host":
+		req.Host = value
+	case "User-Agent": // net/http would add its own beside any other spelling
+		req.Header.Set(canonical, value)
+	default:
+		req.Header[name] = []string{value}
+	}
+}
+
+// withoutURL removes the URL that net/http quotes in its errors. It may hold an identifier, a name or a secret.
+func withoutURL(err error) error {
+	if quoting, ok := errors.AsType[*url.Error](err); ok {
+		return quoting.Err
+	}
+	return err
+}

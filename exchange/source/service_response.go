@@ -1,0 +1,120 @@
+package source
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"regexp"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/lookup"
+	"xinqiao/exchange/source/internal/document"
+)
+
+// maxAnswer bounds a response, compressed or not. It is more than a material's values can be together.
+const maxAnswer = 4 << 20
+
+var (
+	errNoName     = nameDenial(exchange.DenyIdentity, "the request has no name that can be sent to the service")
+	errWrongName  = nameDenial(exchange.DenyIdentity, "the service has another name for the subject")
+	errNoneByName = nameDenial(exchange.DenyIncomplete,
+		`"no record" could be due to a wrong name: set wrong_name if the service tells the two apart`)
+)
+
+func nameDenial(code exchange.Code, msg string) error {
+	return &exchange.Error{Kind: exchange.Integrity, Code: code, Msg: msg, Err: lookup.ErrName,
+		Reasons: []exchange.Reason{{Code: code, Detail: "name"}}}
+}
+
+// response is a complete, well-formed response.
+type response struct {
+	status int
+	body   document.Value
+	size   int
+}
+
+var charsetParam = regexp.MustCompile(`(?i)charset\s*=\s*["']?([\w-]+)`)
+
+// readResponse takes only the character set from Content-Type: services call JSON text/plain or text/html.
+func readResponse(res *http.Response, charset string) (response, error) {
+	switch status := res.StatusCode; {
+	case status >= 500 || status == http.StatusTooManyRequests:
+		return response{}, fmt.Errorf("the service fails with status %d", status)
+	case status >= 300 && status < 400:
+		return response{}, badAnswer(status, "it redirects, which is not followed: set url and path to where it is")
+	case status == http.StatusUnauthorized || status == http.StatusForbidden:
+		return response{}, badAnswer(status,
+			"it does not accept this node: check the token, secret or certificate, and the clock")
+	}
+	raw, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer+1))
+	if err != nil {
+		return response{}, err
+	}
+	if m := charsetParam.FindStringSubmatch(res.Header.Get("Content-Type")); m != nil {
+		charset = cmp.Or(charset, m[1])
+	}
+	return parseResponse(res.StatusCode, raw, charset)
+}
+
+func parseResponse(status int, raw []byte, charset string) (response, error) {
+	if len(raw) <= maxAnswer && bytes.HasPrefix(raw, []byte{0x1f, 0x8b}) {
+		zipped, err := gzip.NewReader(bytes.NewReader(raw))
+		if err == nil {
+			raw, err = io.ReadAll(io.LimitReader(zipped, maxAnswer+1))
+		}
+		if err != nil {
+			return response{}, badAnswer(status, "the gzip data is damaged or truncated")
+		}
+	}
+	if len(raw) > maxAnswer {
+		return response{}, badAnswer(status, "the response is larger than 4 MiB")
+	}
+	body, err := document.Parse(raw, charset)
+	if err == nil {
+		body, err = body.Open()
+	}
+	if err != nil {
+		return response{}, badAnswer(status, err.Error())
+	}
+	return response{status, body, len(raw)}, nil
+}
+
+func badAnswer(status int, cause string) error {
+	return fmt.Errorf("%w: status %d: %s", ErrAnswer, status, cause)
+}
+
+// conditions are the owner's statements of what an item's responses mean.
+type conditions struct{ none, found, wrongName document.Condition }
+
+func newConditions(s *Service, q Question) (conditions, error) {
+	c := conditions{s.None, s.Found, texts(q.WrongName)}
+	if len(q.None) > 0 {
+		c.none = texts(q.None)
+	}
+	if len(q.Found) > 0 {
+		c.found = texts(q.Found)
+	}
+	for _, value := range c.none {
+		if value != document.Absent {
+			return c, nil
+		}
+	}
+	return c, errors.New(`none must require a value: otherwise a failure could read as "no record"`)
+}
+
+// classify returns nil for a response with records, ErrNoRecord if it meets none, and otherwise why it is neither.
+func (c conditions) classify(r response) error {
+	switch {
+	case c.wrongName.Matches(r.body):
+		return errWrongName
+	case c.none.Matches(r.body) && (r.status == http.StatusOK || r.status == http.StatusNotFound):
+		return ErrNoRecord
+	case r.status != http.StatusOK || len(c.found) > 0 && !c.found.Matches(r.body):
+		return badAnswer(r.status, "it matches neither none nor found: compare the request with the service's")
+	}
+	return nil
+}

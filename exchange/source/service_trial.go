@@ -1,0 +1,216 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"unicode"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/lookup"
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/document"
+)
+
+// TrialRequest is a lookup that an operator makes to test the mapping of a service's item.
+type TrialRequest struct {
+	Item     exchange.Item
+	ID, Name string
+	Params   exchange.Params
+	// Response, if not nil, is a saved response body that is mapped instead. Then nothing is sent, and ID is optional.
+	Response []byte
+	// ShowValues puts the response's values in the result. Otherwise only their form is there.
+	ShowValues bool
+}
+
+// TrialOutcome is what a trial's responses amount to.
+type TrialOutcome string
+
+// The outcomes.
+const (
+	TrialRecord   TrialOutcome = "record"
+	TrialNoRecord TrialOutcome = "no_record"
+	TrialFailed   TrialOutcome = "failed" // also if only one field cannot be converted
+)
+
+// Trial shows how a service's responses were mapped.
+type Trial struct {
+	Item    exchange.Item `json:"item"`
+	Outcome TrialOutcome  `json:"outcome"`
+	Error   string        `json:"error,omitempty"`
+	Pages   int           `json:"pages"` // responses that could be parsed
+	// Masked is true if each digit of a value is replaced by 9, each ASCII letter by x, and anything outside ASCII
+	// by *.
+	Masked bool `json:"masked"`
+	// Conditions are evaluated on the last response.
+	Conditions []TrialCondition `json:"conditions"`
+	Rows       [][]TrialField   `json:"rows"`
+}
+
+// TrialCondition is one path of none, found or wrong_name.
+type TrialCondition struct {
+	Key   string `json:"key"`
+	Path  string `json:"path"`
+	Want  string `json:"want"`
+	Got   string `json:"got"`
+	Equal bool   `json:"equal"`
+}
+
+// TrialField is one field of a record.
+type TrialField struct {
+	Field  exchange.Field `json:"field"`
+	Path   string         `json:"path"`
+	Absent bool           `json:"absent,omitempty"`
+	Raw    string         `json:"raw"`
+	Value  string         `json:"value"`
+	Error  string         `json:"error,omitempty"`
+}
+
+// Try makes one lookup in the service that has the item, and shows its mapping. Nothing is signed or recorded. It
+// fails if the lookup cannot be made; what is wrong with the response is in the result.
+func Try(ctx context.Context, sources map[string]Config, o Office, r TrialRequest) (Trial, error) {
+	for _, name := range slices.Sorted(maps.Keys(sources)) {
+		if s := sources[name].Service; s == nil || s.Items[r.Item].About == "" {
+			continue
+		}
+		l, err := openLive(name, sources[name], o)
+		if err != nil {
+			return Trial{}, fmt.Errorf("source %s: %w", name, err)
+		}
+		defer l.system.close()
+		ctx, cancel := context.WithTimeout(ctx, l.within)
+		defer cancel()
+		return l.system.(*web).try(ctx, r)
+	}
+	return Trial{}, fmt.Errorf("no service under sources has the item %s", r.Item)
+}
+
+func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
+	e := w.items[r.Item]
+	subject := normalize.Subject(exchange.Subject{Kind: e.item.about, ID: r.ID}, e.item.population)
+	if e.item.about == exchange.Person {
+		subject = normalize.ParseSubject(r.ID, e.item.population)
+	}
+	if bad := subject.Check(e.item.population); bad != nil && (r.Response == nil || r.ID != "") {
+		return Trial{}, bad
+	}
+	if bad := e.item.CheckParams(r.Params); bad != nil && r.Response == nil {
+		return Trial{}, bad
+	}
+	t := trial{Trial{Item: r.Item, Masked: !r.ShowValues, Conditions: []TrialCondition{}, Rows: [][]TrialField{}}, e}
+	in, _ := newInputs(lookup.WithParams(lookup.WithName(ctx, r.Name), r.Params), e, subject.Key(), w.clock())
+	var last response
+	rows, err := e.collect(in, func(in inputs) (res response, err error) {
+		switch {
+		case r.Response == nil:
+			res, err = w.send(ctx, e, in)
+		case t.Pages == 0:
+			res, err = parseResponse(http.StatusOK, r.Response, w.charset)
+		default:
+			err = errors.New("the saved response is not the last page")
+		}
+		if err == nil {
+			last, t.Pages = res, t.Pages+1
+		}
+		return res, err
+	})
+	if t.Pages > 0 {
+		t.addConditions(last.body)
+	}
+	if err != nil && !errors.Is(err, ErrNoRecord) && e.Paging != nil {
+		rows, _ = e.rowsOf(last) // an unfinished page still shows its mapping
+	}
+	for _, row := range rows {
+		err = cmp.Or(err, t.addRow(row, in.id))
+	}
+	if err == nil && len(rows) > 1 && !e.item.NeedsLists() {
+		err = ErrAmbiguous
+	}
+	switch {
+	case err == nil:
+		t.Outcome = TrialRecord
+	case errors.Is(err, ErrNoRecord):
+		t.Outcome = TrialNoRecord
+	default:
+		t.Outcome, t.Error = TrialFailed, err.Error()
+	}
+	return t.Trial, nil
+}
+
+// trial builds a Trial.
+type trial struct {
+	Trial
+	e *endpoint
+}
+
+func (t *trial) addConditions(body document.Value) {
+	all := map[string]document.Condition{"none": t.e.none, "found": t.e.found, "wrong_name": t.e.wrongName}
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		for _, path := range slices.Sorted(maps.Keys(all[key])) {
+			c := TrialCondition{Key: key, Path: path, Want: all[key][path], Got: document.Absent}
+			v, found, err := body.Get(path)
+			switch _, single := v.Text(); {
+			case err != nil:
+				c.Got = "(" + err.Error() + ")"
+			case !found:
+				c.Equal = c.Want == document.Absent
+			case v.Literal() == c.Want:
+				c.Got, c.Equal = c.Want, true
+			case single:
+				c.Got = t.mask(v.Literal())
+			default:
+				c.Got = "(...)"
+			}
+			t.Conditions = append(t.Conditions, c)
+		}
+	}
+}
+
+// addRow returns the error that a request for all fields would get.
+func (t *trial) addRow(row responseRow, id string) error {
+	found, rowErr := t.e.read(row, id)
+	if rowErr == nil && id != "" {
+		rowErr = t.e.item.checkOwner(found.subject, id)
+	} else if rowErr == nil && !t.e.SubjectOmitted && t.e.item.parseID(found.subject).State != normalize.Valid {
+		rowErr = fmt.Errorf("%w: there is no valid identifier at %s", ErrMapping, t.e.Subject)
+	}
+	var fields []TrialField
+	for _, f := range t.e.item.Fields {
+		raw, present, err := t.e.cell(row, f.Name)
+		shown := TrialField{Field: f.Name, Path: t.e.Fields[f.Name], Absent: !present, Raw: t.mask(raw)}
+		if err == nil {
+			value, bad := t.e.item.convert(f, t.e.timestamp(f.Name, raw))
+			if shown.Value = t.mask(value); bad != nil {
+				err = bad
+			}
+		}
+		if err != nil {
+			shown.Error, rowErr = err.Error(), cmp.Or(rowErr, fmt.Errorf("%s: %w", f.Name, err))
+		}
+		fields = append(fields, shown)
+	}
+	t.Rows = append(t.Rows, fields)
+	return rowErr
+}
+
+func (t *trial) mask(value string) string {
+	if !t.Masked {
+		return value
+	}
+	return strings.Map(func(r rune) rune {
+		switch {
+		case unicode.IsNumber(r):
+			return '9'
+		case r > unicode.MaxASCII:
+			return '*'
+		case unicode.IsLetter(r):
+			return 'x'
+		}
+		return r
+	}, value)
+}
