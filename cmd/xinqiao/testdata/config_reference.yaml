@@ -416,8 +416,8 @@ sections:
         zh: PostgreSQL 或 MariaDB 数据库。
       - key: sources.*.service
         default: *none
-        en: An HTTPS service that returns JSON.
-        zh: 返回 JSON 的 HTTPS 服务。
+        en: A JSON, XML or SOAP [service](../integrate/services.md).
+        zh: JSON、XML 或 SOAP [服务](../integrate/services.zh-CN.md)。
       - key: sources.*.tables
         default: *none
         en: A directory of exported CSV files or workbooks.
@@ -453,9 +453,13 @@ sections:
         en: HTTPS base URL.
         zh: HTTPS 基础地址。
       - key: ca
-        default: *required
+        default: {en: required for HTTPS, zh: HTTPS 必填}
         en: CA certificate that verifies the service, PEM.
         zh: 用于验证该服务的 CA 证书，PEM 格式。
+      - key: plain_http
+        default: {en: "`false`", zh: "`false`"}
+        en: Permit an unencrypted `http://` URL.
+        zh: 允许不加密的 `http://` 地址。
       - key: token_file
         default: *none
         en: File with a bearer token for the service.
@@ -468,14 +472,54 @@ sections:
         default: *none
         en: Private key of that certificate, PEM.
         zh: 该证书的私钥，PEM 格式。
-      - key: none
+      - key: secrets
+        default: *none
+        en: Values of `{secret.NAME}`, by name.
+        zh: "`{secret.NAME}` 的取值，以名称为键。"
+      - key: secrets.*.file
         default: *required
-        en: JSON pointers and values that identify a "no record" response (status 200 or 404). No error may match.
-        zh: 用于识别“无记录”响应（状态码 200 或 404）的 JSON 指针及取值，不得与错误响应匹配。
+        en: File with one line.
+        zh: 仅含一行内容的文件。
+      - key: headers
+        default: *none
+        en: Headers of every request.
+        zh: 每个请求都带的请求头。
+      - key: encoding
+        default: {en: "`utf-8`, or as a response declares", zh: "`utf-8`，或按响应的声明"}
+        en: "`gbk` or `gb18030`, for requests and responses."
+        zh: 请求和响应的编码：`gbk` 或 `gb18030`。
+      - key: gateway
+        default: *none
+        en: Sign requests for an API gateway.
+        zh: 按 API 网关的要求对请求签名。
+      - key: gateway.scheme
+        default: *required
+        en: "`national`, `x-tif` or `zhejiang-irs`."
+        zh: "`national`、`x-tif` 或 `zhejiang-irs`。"
+      - key: gateway.id
+        default: *required
+        en: Requester ID, PaaS ID or access key.
+        zh: 请求者标识、PaaS ID 或访问密钥标识。
+      - key: gateway.secret_file
+        default: *required
+        en: File with the secret or token.
+        zh: 密钥或令牌文件。
+      - key: gateway.service_id
+        default: *none
+        en: Interface ID. Required for `national`, optional for `x-tif`.
+        zh: 接口标识。`national` 必填，`x-tif` 选填。
+      - key: gateway.lower_case
+        default: {en: "`false`", zh: "`false`"}
+        en: Write the `x-tif` signature in lower case.
+        zh: "`x-tif` 签名使用小写。"
+      - key: none
+        default: {en: required here or in each item, zh: 此处或各目录项中必填}
+        en: Paths and values that identify a "no record" response (status 200 or 404). No error may match.
+        zh: 用于识别“无记录”响应（状态码 200 或 404）的路径及取值，不得与错误响应匹配。
       - key: found
         default: *none
-        en: JSON pointers and values that every response with a record must have.
-        zh: 有记录的响应必须具备的 JSON 指针及取值。
+        en: Paths and values that every response with a record must have.
+        zh: 有记录的响应必须具备的路径及取值。
       - key: items
         default: *required
         en: Requests, by catalogue item.
@@ -486,24 +530,84 @@ sections:
         zh: 基础地址之后的路径，其中 `{subject}` 替换为身份号码。
       - key: items.*.body
         default: *none
-        en: JSON to POST. Put `{subject}` here to keep it out of access logs.
-        zh: 以 POST 发送的 JSON。将 `{subject}` 放在此处，可避免号码进入访问日志。
+        en: JSON or XML template. Put `{subject}` here to keep it out of access logs.
+        zh: JSON 或 XML 模板。将 `{subject}` 放在此处，可避免号码进入访问日志。
+      - key: items.*.form
+        default: *none
+        en: Fields of a URL-encoded form, instead of `body`.
+        zh: URL 编码表单的字段，与 `body` 二选一。
+      - key: items.*.method
+        default: {en: "`POST` with a body or form, else `GET`", zh: 有请求体或表单时为 `POST`，否则为 `GET`}
+        en: "`GET`, `POST` or `PUT`."
+        zh: "`GET`、`POST` 或 `PUT`。"
+      - key: items.*.headers
+        default: *none
+        en: Further headers.
+        zh: 附加的请求头。
+      - key: items.*.embed
+        default: *none
+        en: JSON or XML templates of `{embed.NAME}`, by name.
+        zh: "`{embed.NAME}` 的 JSON 或 XML 模板，以名称为键。"
+      - key: items.*.paging
+        default: *none
+        en: How rows are divided into pages. Needs `total` or `last`.
+        zh: 分页方式，须设置 `total` 或 `last`。
+      - key: items.*.paging.total
+        default: *none
+        en: Path to the number of rows on all pages.
+        zh: 总行数的路径。
+      - key: items.*.paging.last
+        default: *none
+        en: Paths and values that only the last page has.
+        zh: 仅末页具备的路径及取值。
+      - key: items.*.paging.first
+        default: *none
+        en: Number of the first page. Required with `{page.number}`.
+        zh: 首页的页码，使用 `{page.number}` 时必填。
+      - key: items.*.paging.cursor
+        default: *none
+        en: Path to the next `{page.cursor}`.
+        zh: 下一页 `{page.cursor}` 的路径。
+      - key: items.*.none
+        default: {en: "the service's", zh: 同服务的设置}
+        en: "`none` for this item."
+        zh: 本目录项的 `none`。
+      - key: items.*.found
+        default: {en: "the service's", zh: 同服务的设置}
+        en: "`found` for this item."
+        zh: 本目录项的 `found`。
+      - key: items.*.wrong_name
+        default: *none
+        en: Paths and values of the response to a wrong `{subject.name}`.
+        zh: "`{subject.name}` 不符时响应具备的路径及取值。"
       - key: items.*.record
         default: {en: whole response, zh: 整个响应}
-        en: JSON pointer to the record, or to a list of one record.
-        zh: 指向记录（或仅含一条记录的数组）的 JSON 指针。
+        en: Path to the record, or to a list of the subject's rows.
+        zh: 指向记录（或信息主体各行的列表）的路径。
       - key: items.*.subject
-        default: *required
-        en: JSON pointer to the identifier, within the record.
-        zh: 身份号码在记录中的 JSON 指针。
+        default: {en: required unless omitted, zh: 响应含号码时必填}
+        en: Path to the identifier, within the record.
+        zh: 身份号码在记录中的路径。
+      - key: items.*.subject_omitted
+        default: {en: "`false`", zh: "`false`"}
+        en: Responses do not repeat the identifier.
+        zh: 响应中不含身份号码。
       - key: items.*.fields
         default: *required
-        en: JSON pointer to each field of the item, within the record.
-        zh: 目录项各字段在记录中的 JSON 指针。
+        en: Path to each field of the item, within the record.
+        zh: 目录项各字段在记录中的路径。
       - key: items.*.ignore
         default: *none
-        en: JSON pointers to ignore. Any other unmapped field is an error.
-        zh: 要忽略的字段的 JSON 指针。出现其他未映射的字段即报错。
+        en: Paths to ignore, or `*` for all. Any other unmapped field is an error.
+        zh: 要忽略的字段的路径，`*` 表示全部。出现其他未映射的字段即报错。
+      - key: items.*.optional
+        default: *none
+        en: Fields that the service leaves out when they have no value.
+        zh: 无值时被服务省略的字段。
+      - key: items.*.milliseconds
+        default: *none
+        en: Date fields that are sent as Unix time in milliseconds.
+        zh: 以 Unix 毫秒时间戳返回的日期字段。
 
   - title: {en: File sources, zh: 文件数据源}
     prefixes: ["sources.*.tables"]
