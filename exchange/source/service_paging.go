@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/source/internal/document"
 )
 
@@ -65,7 +66,8 @@ func (e *endpoint) collect(in inputs, send func(inputs) (response, error)) ([]re
 		case done && len(p.rows) > 0:
 			return p.rows, nil
 		case done && e.request.uses["subject.name"] && len(e.wrongName) == 0:
-			return nil, errNoneByName
+			return nil, nameDenial(exchange.DenyIncomplete,
+				`"no record" could be due to a wrong name: set wrong_name if the service tells the two apart`)
 		case done:
 			return nil, ErrNoRecord
 		}

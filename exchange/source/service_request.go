@@ -209,7 +209,7 @@ func (w *web) send(ctx context.Context, e *endpoint, in inputs) (response, error
 	case bad.Name == "subject" && e.item.parseID(in.id).State != normalize.Valid:
 		return response{}, ErrNoRecord // such as ../x, which is nobody's identifier
 	case bad.Name == "subject.name":
-		return response{}, errNoName
+		return response{}, nameDenial(exchange.DenyIdentity, "the request has no name that can be sent")
 	case err != nil:
 		return response{}, withoutURL(err)
 	}
@@ -223,7 +223,7 @@ func (w *web) send(ctx context.Context, e *endpoint, in inputs) (response, error
 
 func (w *web) newRequest(ctx context.Context, r requestTemplate, in inputs) (*http.Request, error) {
 	if r.uses["subject.name"] && in.name == "" {
-		return nil, errNoName
+		return nil, template.ValueError{Name: "subject.name"}
 	}
 	in.now, in.requestID = w.clock(), rand.Text()
 	values := w.values(r.embeds, in, func(string) {})

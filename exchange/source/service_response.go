@@ -18,16 +18,15 @@ import (
 // maxAnswer bounds a response, compressed or not. It is more than a material's values can be together.
 const maxAnswer = 4 << 20
 
-var (
-	errNoName     = nameDenial(exchange.DenyIdentity, "the request has no name that can be sent to the service")
-	errWrongName  = nameDenial(exchange.DenyIdentity, "the service has another name for the subject")
-	errNoneByName = nameDenial(exchange.DenyIncomplete,
-		`"no record" could be due to a wrong name: set wrong_name if the service tells the two apart`)
-)
-
+// nameDenial returns a denial that depends on the request's name. Verifiers accept only the details that released
+// nodes give, and for DenyIncomplete there is none.
 func nameDenial(code exchange.Code, msg string) error {
+	why := exchange.Reason{Code: code}
+	if code == exchange.DenyIdentity {
+		why.Detail = "name"
+	}
 	return &exchange.Error{Kind: exchange.Integrity, Code: code, Msg: msg, Err: lookup.ErrName,
-		Reasons: []exchange.Reason{{Code: code, Detail: "name"}}}
+		Reasons: []exchange.Reason{why}}
 }
 
 // response is a complete, well-formed response.
@@ -110,7 +109,7 @@ func newConditions(s *Service, q Question) (conditions, error) {
 func (c conditions) classify(r response) error {
 	switch {
 	case c.wrongName.Matches(r.body):
-		return errWrongName
+		return nameDenial(exchange.DenyIdentity, "the service has another name for the subject")
 	case c.none.Matches(r.body) && (r.status == http.StatusOK || r.status == http.StatusNotFound):
 		return ErrNoRecord
 	case r.status != http.StatusOK || len(c.found) > 0 && !c.found.Matches(r.body):

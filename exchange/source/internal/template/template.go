@@ -141,16 +141,6 @@ func wholeValue(found string, whole bool, escape escaper) (escaper, error) {
 	return nil, nil
 }
 
-// Placeholders returns the placeholders in order.
-func (t Template) Placeholders() (all []Placeholder) {
-	for _, p := range t.parts {
-		if p.escape != nil {
-			all = append(all, p.Placeholder)
-		}
-	}
-	return all
-}
-
 // Text fills in the values.
 func (t Template) Text(values Values) (string, error) {
 	var out strings.Builder
