@@ -122,7 +122,8 @@ func servicesInstall(t *testing.T, c *nodetest.Cluster, dept exchange.Dept, url 
 		listsMust(t, err)
 		_, example, _ = bytes.Cut(example, []byte("sources:\n"))
 		config = append(config, regexp.MustCompile(`https://\w+\.example`).ReplaceAll(example, []byte(url))...)
-		for pattern, content := range map[string][]byte{`\w+-ca\.pem`: ca, `\w+\.secret`: []byte(servicesSecret + "\r\n")} {
+		files := map[string][]byte{`\w+-ca\.pem`: ca, `\w+\.secret`: []byte(servicesSecret + "\r\n")}
+		for pattern, content := range files {
 			file := filepath.Join(c.NodeDir(dept), string(regexp.MustCompile(pattern).Find(example)))
 			listsMust(t, os.WriteFile(file, content, 0o600))
 		}

@@ -92,7 +92,8 @@ func TestCharsets(t *testing.T) {
 
 func TestFault(t *testing.T) {
 	t.Parallel()
-	const fault = `<e:Envelope xmlns:e="http://www.w3.org/2003/05/soap-envelope"><e:Body><e:Fault/></e:Body></e:Envelope>`
+	const fault = `<e:Envelope xmlns:e="http://www.w3.org/2003/05/soap-envelope">
+		<e:Body><e:Fault/></e:Body></e:Envelope>`
 	if _, err := Parse([]byte(fault), ""); !errors.Is(err, ErrFault) {
 		t.Error(err)
 	}

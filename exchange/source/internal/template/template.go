@@ -57,7 +57,8 @@ func split(text string, place func(from, to int) (escaper, error)) (parts []part
 			return nil, err
 		} else if escape != nil {
 			name, format, _ := strings.Cut(text[m[0]+1:m[1]-1], ":")
-			parts = append(parts, part{text: text[done:m[0]]}, part{Placeholder: Placeholder{name, format}, escape: escape})
+			parts = append(parts, part{text: text[done:m[0]]},
+				part{Placeholder: Placeholder{name, format}, escape: escape})
 			done = m[1]
 		}
 	}

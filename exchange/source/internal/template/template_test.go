@@ -75,7 +75,8 @@ func FuzzParse(f *testing.F) {
 
 func TestRefusedTemplates(t *testing.T) {
 	t.Parallel()
-	for _, body := range []string{`{"a": {subject}}`, `{"a": "{\"id\": \"{subject}\"}"}`, `{"a": "x {secret.k}"}`, `a=b`,
+	for _, body := range []string{`{"a": {subject}}`, `{"a": "{\"id\": \"{subject}\"}"}`, `{"a": "x {secret.k}"}`,
+		`a=b`,
 		`<a><![CDATA[<id>{subject}</id>]]></a>`, `<a>&lt;id>{subject}&lt;/id></a>`, `<a><!-- {subject} --></a>`, `<a>`,
 		`<?xml version="1.0" encoding="big5"?><a/>`} {
 		if _, err := Body(body, ""); err == nil {
