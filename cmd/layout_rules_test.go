@@ -47,7 +47,9 @@ func house() houseRules {
 			"golang.org/x/sys":       {"ledger/store", "ledger/durable", "crypto/keyring", "cmd/xinqiao"},
 			"golang.org/x/term":      {"cmd/xinqiao"},
 			"golang.org/x/text": {"exchange", "exchange/console", "exchange/normalize", "exchange/source",
-				"exchange/table", "cmd/xinqiao", "exchange/internal/disclosure"},
+				"exchange/table", "cmd/xinqiao", "exchange/internal/disclosure", "exchange/internal/stamp"},
+			"github.com/pdfcpu":    {"exchange/internal/stamp"},
+			"github.com/boombuler": {"exchange/internal/stamp"},
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao",
 				"exchange/source"}, // the others in tests only
 			"github.com/standard-webhooks": {"exchange/client", "exchange/internal/event/webhook"},
@@ -113,7 +115,7 @@ func house() houseRules {
 		skips: []string{"standardwebhooks", "openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl",
 			"java", "go",
 			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe",
-			"oidc-provider"},
+			"oidc-provider", "pdftoppm", "zbarimg"},
 	}
 }
 
@@ -179,7 +181,9 @@ func onceOnlyImports() map[string][]string {
 			"exchange/internal/records", "ledger"},
 		"exchange/internal/event/webhook": {"exchange", "exchange/internal/event", "exchange/internal/jobs",
 			"exchange/internal/records"},
-		"exchange/internal/scenario": {},
+		"exchange/internal/readable": {"crypto/cert", "crypto/gm", "exchange", "exchange/broker",
+			"exchange/internal/glossary", "exchange/internal/party", "exchange/internal/stamp"},
+		"exchange/internal/scenario": {}, "exchange/internal/stamp": {},
 		"exchange/internal/watch": {"crypto/canon", "crypto/gm", "exchange", "exchange/grounds",
 			"exchange/internal/event", "exchange/internal/jobs", "exchange/internal/party",
 			"exchange/internal/records", "ledger"},
@@ -330,7 +334,8 @@ func nodeImports() map[string][]string {
 			"policy/matter", "policy/profile", "policy/rule"},
 		"exchange/node/internal/service": {"exchange", "exchange/admin", "exchange/api", "exchange/broker",
 			"exchange/internal/review", "exchange/node/internal/cluster", "exchange/node/internal/host",
-			"exchange/node/internal/publish", "exchange/node/internal/query", "policy/authority"},
+			"exchange/node/internal/publish", "exchange/node/internal/query", "policy/authority",
+			"exchange/internal/readable"},
 		"exchange/node/internal/status": {"crypto/cert", "exchange", "exchange/admin", "exchange/internal/jobs",
 			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/peer", "ledger/replica"},
 
@@ -360,7 +365,7 @@ func nodeImports() map[string][]string {
 			"exchange/internal/definition", "exchange/internal/deposit", "exchange/internal/detect",
 			"exchange/internal/event", "exchange/internal/event/webhook", "exchange/internal/holdings",
 			"exchange/internal/inquiry", "exchange/internal/jobs", "exchange/internal/notice",
-			"exchange/internal/portal", "exchange/internal/records", "exchange/internal/review",
+			"exchange/internal/portal", "exchange/internal/readable", "exchange/internal/records", "exchange/internal/review",
 			"exchange/internal/review/emergency", "exchange/internal/signing", "exchange/internal/vaultdir",
 			"exchange/internal/watch", "exchange/lang", "exchange/node/internal/cluster", "exchange/node/internal/host",
 			"exchange/node/internal/maintain", "exchange/node/internal/publish", "exchange/node/internal/query",

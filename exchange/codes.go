@@ -23,6 +23,7 @@ const (
 	CodeSheet         Code = "XQ-REQ-SHEET"           // the signed consent sheet is not the planned one
 	CodeCursorExpired Code = "XQ-REQ-CURSOR-EXPIRED"  // the event journal no longer has everything behind the cursor
 	CodeWebhook       Code = "XQ-REQ-WEBHOOK"         // a webhook did not accept a redelivery
+	CodeDocument      Code = "XQ-REQ-DOCUMENT"        // the attachment cannot get a visible annotation
 	CodeRate          Code = "XQ-REQ-RATE"            // one system sends too fast
 	CodeCorrection    Code = "XQ-REQ-CORRECTION"      // the correction was filed or answered already, and otherwise
 	CodeLicence       Code = "XQ-REQ-LICENCE"         // an identifier that is none, or a step that the licence's state does not allow

@@ -31,39 +31,6 @@ purpose.`,
 	return cmd
 }
 
-func newCopyFetch() *cobra.Command {
-	f := &nodeFlags{}
-	var out string
-	cmd := &cobra.Command{
-		Use:   "fetch EXCHANGE FIELD --out FILE",
-		Short: "Download an annotated copy",
-		Long: `Download the attachment in FIELD of the response with ID EXCHANGE. If FILE exists, the download
-resumes. Attachments are available for one hour after the response; after that, send a new
-request.`,
-		Example: "  xinqiao copy fetch 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 scan --out scan.zip",
-		Args:    usageArgs(cobra.ExactArgs(2)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := f.client(cmd)
-			if err != nil {
-				return err
-			}
-			file, err := os.OpenFile(out, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-			if err != nil {
-				return err
-			}
-			info, err := file.Stat()
-			if err == nil {
-				_, err = c.File(cmd.Context(), args[0], exchange.Field(args[1]), info.Size(), file)
-			}
-			return errors.Join(err, file.Close())
-		},
-	}
-	f.add(cmd)
-	cmd.Flags().StringVar(&out, "out", "", "output file")
-	mustRequire(cmd, "out")
-	return cmd
-}
-
 func newCopyCheck() *cobra.Command {
 	var n ownNode
 	var purpose, matter, root string
@@ -72,6 +39,7 @@ func newCopyCheck() *cobra.Command {
 		Short: "Verify an annotated copy's signature and permitted use",
 		Long: `Verify that the holder signed the note for this file, that the copy was made for this department,
 purpose and matter, and that it has not expired. The exit code is 3 if verification fails.
+A document with a visible annotation must be the one that the recipient signed for this note.
 
 With --root, anyone can verify a copy offline, whatever its recipient. Only a node can check
 whether the holder's certificate had been withdrawn.`,
@@ -81,18 +49,27 @@ whether the holder's certificate had been withdrawn.`,
 			if (n.config == "") == (root == "") {
 				return usageError(cmd, errors.New("set either --config or --root"))
 			}
-			act, holder, err := readCopy(args[0])
+			parts, err := readCopy(args[0])
 			if err != nil {
 				return exitError{exitUnverified, err}
 			}
-			a, here, err := n.checkCopy(cmd, act, holder, root)
+			a, here, err := n.checkCopy(cmd, parts.act, parts.holder, root)
 			if err != nil {
 				return err
 			}
-			err = show(cmd, a, func(w io.Writer) {
+			result := checkedCopy{Annotation: a, Readable: parts.readable.Name}
+			if result.Readable != "" {
+				if result.Code, err = n.checkReadable(cmd, parts.readable, root); err != nil {
+					return err
+				}
+			}
+			err = show(cmd, result, func(w io.Writer) {
 				printf(cmd, w,
 					"holder\t%s\nmade for\t%s\npurpose\t%s\nmatter\t%s\nitem\t%s %s\nuntil\t%s\nledger entry\t%s\n",
 					a.Holder, a.Recipient, a.Purpose, a.Matter, a.Item, a.Field, localTime(a.Until), a.Entry)
+				if result.Readable != "" {
+					printf(cmd, w, "readable\t%s, signed by %s\nQR code\t%s\n", visible(result.Readable), a.Recipient, result.Code)
+				}
 			})
 			if err != nil {
 				return err
@@ -109,6 +86,13 @@ whether the holder's certificate had been withdrawn.`,
 	cmd.Flags().StringVar(&purpose, "purpose", "", "purpose for which the copy is being used")
 	cmd.Flags().StringVar(&matter, "matter", "", "service matter in which the copy is being used")
 	return cmd
+}
+
+// checkedCopy is the output of `copy check`.
+type checkedCopy struct {
+	exchange.Annotation
+	Readable string `json:"readable,omitempty"` // the name of the annotated document
+	Code     string `json:"qrCode,omitempty"`
 }
 
 // misused says for what else than its use a genuine copy was made; what a use leaves empty does not
@@ -148,14 +132,35 @@ func (n *ownNode) checkCopy(cmd *cobra.Command, act admin.CopyAct, holder []byte
 	return a, cfg.Department, err
 }
 
+// checkReadable verifies the annotated document and returns the text of its QR code.
+func (n *ownNode) checkReadable(cmd *cobra.Command, act admin.ReadableAct, root string) (code string, err error) {
+	var file []byte
+	if root == "" {
+		code, err = askOwn(cmd, *n, admin.CheckReadable(), act)
+	} else if file, err = os.ReadFile(root); err == nil {
+		code, err = node.CheckReadableAlone(file, act)
+	}
+	if exchange.Is(err, exchange.Forged) {
+		return "", exitError{exitUnverified, err}
+	}
+	return code, err
+}
+
 const maxNote = 64 << 10
+
+// copyParts is what verifying a copy needs.
+type copyParts struct {
+	act      admin.CopyAct
+	holder   []byte
+	readable admin.ReadableAct // zero for a plain copy
+}
 
 // readCopy takes an annotated copy apart. It may be anybody's work: nothing of it is unpacked
 // onto a disk, and no more is read than a copy has. Whatever a person could open in it has to be what
 // the holder has signed.
-func readCopy(name string) (act admin.CopyAct, holder []byte, err error) {
-	bad := func(why string) (admin.CopyAct, []byte, error) {
-		return act, nil, fmt.Errorf("%s is not a valid annotated copy: %s", name, why)
+func readCopy(name string) (c copyParts, err error) {
+	bad := func(why string) (copyParts, error) {
+		return c, fmt.Errorf("%s is not a valid annotated copy: %s", name, why)
 	}
 	file, err := os.Open(name)
 	if err != nil {
@@ -170,14 +175,14 @@ func readCopy(name string) (act admin.CopyAct, holder []byte, err error) {
 	if err != nil {
 		return bad(err.Error())
 	}
-	const second, last = 1, 5
-	if len(z.File) != last+1 {
+	const second, holder, plainFiles = 1, 4, 6
+	if len(z.File) < plainFiles {
 		return bad("it contains unexpected files")
 	}
-	if act.Signed, err = readEntry(z.File[second], maxNote); err != nil {
+	if c.act.Signed, err = readEntry(z.File[second], maxNote); err != nil {
 		return bad(err.Error())
 	}
-	notes, err := node.NotesOf(act.Signed)
+	notes, err := node.NotesOf(c.act.Signed)
 	if err != nil {
 		return bad(err.Error())
 	}
@@ -188,23 +193,50 @@ func readCopy(name string) (act admin.CopyAct, holder []byte, err error) {
 		}
 		names = append(names, note.Name)
 	}
-	if !onlyCopied(file, z.File, append(names, node.AnnotationHolder), info.Size()) {
+	original, added := z.File[len(z.File)-1], z.File[holder+1:len(z.File)-1]
+	if names = append(names, node.AnnotationHolder); len(added) > 0 {
+		names = append(names, node.ReadableNames(path.Ext(original.Name))...)
+	}
+	if !onlyCopied(file, z.File, names, info.Size()) {
 		return bad("it contains unexpected files")
 	}
-	if holder, err = readEntry(z.File[last-1], maxNote); err != nil {
+	if c.holder, err = readEntry(z.File[holder], maxNote); err != nil {
 		return bad(err.Error())
 	}
-	r, err := z.File[last].Open()
-	if err != nil {
+	if c.act.File, err = hashEntry(original); err != nil {
 		return bad(err.Error())
+	}
+	if len(added) > 0 {
+		if c.readable, err = readReadable(c.act.Signed, added); err != nil {
+			return bad(err.Error())
+		}
+	}
+	return c, nil
+}
+
+// readReadable reads the files of node.ReadableNames.
+func readReadable(signed []byte, files []*zip.File) (a admin.ReadableAct, err error) {
+	a.Signed, a.Name = signed, files[0].Name
+	for i, to := range []*[]byte{&a.Statement, &a.Signature, &a.Certificate} {
+		if *to, err = readEntry(files[1+i], maxNote); err != nil {
+			return a, err
+		}
+	}
+	a.Hash, err = hashEntry(files[0])
+	return a, err
+}
+
+func hashEntry(f *zip.File) (string, error) {
+	r, err := f.Open()
+	if err != nil {
+		return "", err
 	}
 	defer r.Close()
 	h := gm.Emmansun().NewHash()
 	if n, err := io.Copy(h, io.LimitReader(r, exchange.MaxPart+1)); err != nil || n > exchange.MaxPart {
-		return bad("the enclosed file is unreadable or too large")
+		return "", errors.New("the enclosed file is unreadable or too large")
 	}
-	act.File = fmt.Sprintf("%x", h.Sum(nil))
-	return act, holder, nil
+	return fmt.Sprintf("%x", h.Sum(nil)), nil
 }
 
 // onlyCopied reports whether an archive has the notes, the file behind them, and room for nothing

@@ -143,6 +143,11 @@ func CheckCopy() Operation[CopyAct, exchange.Annotation] {
 	return declare[exchange.Annotation]("/copy", SocketUser, jsonBody[CopyAct](maxBody))
 }
 
+// CheckReadable verifies the annotated document of a readable copy, and returns the text of its QR code.
+func CheckReadable() Operation[ReadableAct, string] {
+	return declare[string]("/copy/readable", SocketUser, jsonBody[ReadableAct](maxBody))
+}
+
 // ListOverdue returns the page of overdue disposals at a cursor.
 func ListOverdue() Operation[string, OverduePage] {
 	return declare[OverduePage]("/disposals", SocketUser, param[string]("cursor"))

@@ -210,6 +210,16 @@ type CopyAct struct {
 	File   string `json:"sm3"` // of the file in it
 }
 
+// ReadableAct is what a readable copy contains about its annotated document.
+type ReadableAct struct {
+	Signed      []byte `json:"signed"` // the holder's annotation
+	Name        string `json:"file"`
+	Hash        string `json:"sm3"`
+	Statement   []byte `json:"statement"`
+	Signature   []byte `json:"signature"`
+	Certificate []byte `json:"certificate"`
+}
+
 // LicenceAct is what a person does about a licence: issues one, changes one, or looks at it.
 type LicenceAct struct {
 	Issue  *exchange.LicenceForm   `json:"issue,omitempty"`

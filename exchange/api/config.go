@@ -193,6 +193,8 @@ type Config struct {
 	Deposits Deposits
 	Events   Events
 	Feedback Feedback
+	// ReadableCopies is optional in the same way.
+	ReadableCopies ReadableCopies
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a
 	// unit. Required when a system has one.
 	Unit func(exchange.Unit) Unit

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -11,14 +12,22 @@ import (
 	"xinqiao/exchange"
 )
 
+// pathFile returns the exchange and the field in a file's URL.
+func pathFile(r *http.Request) (id string, field exchange.Field, err error) {
+	if id, err = pathID(r); err != nil {
+		return "", "", err
+	}
+	field = exchange.Field(r.PathValue("field"))
+	if _, _, ok := field.CutRow(); !ok {
+		return "", "", invalid(exchange.CodeField, "", "the field name in the URL is malformed")
+	}
+	return id, field, nil
+}
+
 func (s *server) file(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
+	id, field, err := pathFile(r)
 	if err != nil {
 		return err
-	}
-	field := exchange.Field(r.PathValue("field"))
-	if _, _, ok := field.CutRow(); !ok {
-		return invalid(exchange.CodeField, "", "the field name in the URL is malformed")
 	}
 	done, err := s.atFiles()
 	if err != nil {
@@ -55,23 +64,24 @@ func (s *server) file(w http.ResponseWriter, r *http.Request, sys System) error 
 }
 
 // atFiles has a system that takes minutes over each file leave room for everybody's questions, and
-// for the files of other units.
-func (s *server) atFiles() (done func(), err error) {
+// for the files of other units. It also takes a token from each of more.
+func (s *server) atFiles(more ...chan struct{}) (done func(), err error) {
+	rooms := slices.Concat(s.files, more)
 	leave := func(rooms []chan struct{}) {
 		for _, room := range rooms {
 			<-room
 		}
 	}
-	for i, room := range s.files {
+	for i, room := range rooms {
 		select {
 		case room <- struct{}{}:
 		default:
-			leave(s.files[:i])
+			leave(rooms[:i])
 			return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy,
 				Msg: "too many concurrent file transfers"}
 		}
 	}
-	return func() { leave(s.files) }, nil
+	return func() { leave(rooms) }, nil
 }
 
 func (s *server) upload(w http.ResponseWriter, r *http.Request, sys System) error {

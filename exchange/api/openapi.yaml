@@ -131,6 +131,26 @@ paths:
         '200': {$ref: '#/components/responses/Copy'}
         '206': {$ref: '#/components/responses/Copy'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/exchanges/{id}/files/{field}/readable:
+    get:
+      tags: [exchanges]
+      operationId: readableFile
+      summary: 带可见加注的加注件 / The annotated copy with a visible annotation
+      description: |
+        Scope `exchange`; only the system that asked. The archive of `file`, and in it also the PDF or OFD document with
+        recipient, purpose, expiry and a QR code on every page, signed by this node. Each response is made anew, so
+        `Range` is ignored. A document of another type, a damaged or encrypted one, and one above 32 MiB or 500 pages
+        gets 415 with `XQ-REQ-DOCUMENT`; `file` still returns it.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+        - name: field
+          in: path
+          required: true
+          description: As in `file`.
+          schema: {type: string, pattern: '^[a-z][a-z0-9_-]{0,63}(\.[1-9][0-9]{0,2})?$'}
+      responses:
+        '200': {$ref: '#/components/responses/Copy'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/exchanges/{id}/receipt:
     get:
       tags: [exchanges]

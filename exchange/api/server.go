@@ -38,6 +38,7 @@ type server struct {
 	texts    map[exchange.Code]map[lang.Language]message
 	inFlight chan struct{}   // one token per request that is being served
 	files    []chan struct{} // one more in each for every file that is on its way: the unit's, then all
+	readable chan struct{}   // one token per readable copy in memory
 	pace     *pace
 	replays  *httpsig.Replays
 	places   chan struct{} // one token per request of the unit's; nil of the department's
@@ -61,6 +62,7 @@ func routes() []route {
 		{"GET", "/api/v1/exchanges/{id}", ScopeExchange, false, (*server).answered},
 		{"DELETE", "/api/v1/exchanges/{id}", ScopeExchange, false, (*server).cancel},
 		{"GET", "/api/v1/exchanges/{id}/files/{field}", ScopeExchange, false, (*server).file},
+		{"GET", "/api/v1/exchanges/{id}/files/{field}/readable", ScopeExchange, false, (*server).readableFile},
 		{"GET", "/api/v1/exchanges/{id}/receipt", ScopeExchange, false, (*server).receipt},
 		{"POST", "/api/v1/authorities", ScopeConsent, false, (*server).register},
 		{"POST", "/api/v1/authorities/statement", ScopeConsent, false, (*server).toSign},
@@ -121,7 +123,7 @@ func New(cfg Config) (*Handler, error) {
 		return nil, err
 	}
 	s := &server{cfg: cfg, texts: texts, inFlight: make(chan struct{}, cfg.MaxInFlight), files: []chan struct{}{make(chan struct{}, max(1, cfg.MaxInFlight/4))},
-		pace: newPace(), replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
+		readable: make(chan struct{}, maxReadable), pace: newPace(), replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
 	h := &Handler{server: s, mux: http.NewServeMux()}
 	h.callers.Store(&callers{})
 	if err := h.Admit(cfg.Systems); err != nil {

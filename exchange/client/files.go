@@ -19,16 +19,32 @@ import (
 // up again; whoever stops in between goes on with from. What was withdrawn meanwhile is not
 // given any more.
 func (c *Client) File(ctx context.Context, id string, field exchange.Field, from int64, w io.Writer) (n int64, err error) {
+	return c.download(ctx, filePath(id, field), from, true, w)
+}
+
+// ReadableFile is like File, but the archive also contains the PDF or OFD document with a visible annotation. Use it
+// for a copy that a person will read. It cannot resume: after an error, discard what was written. If the error's code
+// is [exchange.CodeDocument], File still returns the original.
+func (c *Client) ReadableFile(ctx context.Context, id string, field exchange.Field, w io.Writer) (n int64, err error) {
+	return c.download(ctx, filePath(id, field)+"/readable", 0, false, w)
+}
+
+func filePath(id string, field exchange.Field) string {
+	return "/api/v1/exchanges/" + url.PathEscape(id) + "/files/" + url.PathEscape(string(field))
+}
+
+// download retries a transfer that has begun only if the route resumes.
+func (c *Client) download(ctx context.Context, path string, from int64, resumes bool, w io.Writer) (n int64, err error) {
 	if c.err != nil {
 		return 0, c.err
 	}
-	in := call{method: http.MethodGet, path: "/api/v1/exchanges/" + url.PathEscape(id) + "/files/" + url.PathEscape(string(field))}
+	in := call{method: http.MethodGet, path: path}
 	for backoff := firstWait; ; backoff = min(2*backoff, maxWait) {
 		got, a := c.rest(ctx, in, from+n, w)
 		if n += got; got > 0 {
 			backoff = firstWait
 		}
-		if a.err == nil || !a.again || !c.retry {
+		if a.err == nil || !a.again || !c.retry || n > 0 && !resumes {
 			return n, a.failure(nil)
 		}
 		if err := c.wait(ctx, max(a.after, backoff)); err != nil {

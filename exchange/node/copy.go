@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/readable"
 	"xinqiao/exchange/source"
 )
 
@@ -49,4 +50,25 @@ func CheckCopyAlone(root, holder []byte, c admin.CopyAct) (a exchange.Annotation
 		return a, errors.New("the annotation belongs to another file, or its signer is not the holder")
 	}
 	return a, nil
+}
+
+// ReadableNames returns the files that a readable copy has in front of an original with the extension: the annotated
+// document, the recipient's statement, its signature and the certificates.
+func ReadableNames(extension string) []string {
+	return []string{readable.Document + extension, readable.StatementFile, readable.SignatureFile,
+		readable.CertificateFile}
+}
+
+// CheckReadableAlone is admin.CheckReadable without a node. root is the exchange's root certificate, in PEM.
+func CheckReadableAlone(root []byte, a admin.ReadableAct) (code string, err error) {
+	trusted, err := cert.DecodeChain(root)
+	if err != nil {
+		return "", err
+	}
+	for _, e := range []gm.Engine{gm.Emmansun(), gm.Tjfoc()} {
+		if code, err = readable.Verify(e, readable.Claim(a), readable.ByRoot(trusted)); err != nil {
+			return "", err
+		}
+	}
+	return code, nil
 }

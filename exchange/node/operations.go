@@ -41,6 +41,7 @@ func (n *Node) adminServer() *admin.Server {
 		})
 	admin.Attach().Handle(s, anyCaller(n.service.Attach))
 	admin.CheckCopy().Handle(s, anyCaller(n.service.CheckCopy))
+	admin.CheckReadable().Handle(s, anyCaller(n.service.CheckReadable))
 	admin.ListOverdue().Handle(s, anyCaller(n.service.Overdue))
 	admin.Dispose().Handle(s, anyCaller(n.service.Dispose))
 	admin.ListNotices().Handle(s, anyCaller(n.service.Notices))

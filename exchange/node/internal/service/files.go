@@ -1,11 +1,14 @@
 package service
 
 import (
+	"cmp"
 	"context"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/readable"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 )
@@ -20,6 +23,14 @@ func (s *Service) OnCopy(fn func(exchange.Part) error) { s.onCopy = fn }
 
 // Copy returns the annotated copy of one.
 func (f files) Copy(ctx context.Context, system, id string, field exchange.Field) (api.Copy, error) {
+	c, err := f.open(ctx, system, id, field)
+	if err != nil {
+		return nil, err // and no Copy that is nil inside
+	}
+	return c, nil
+}
+
+func (f files) open(ctx context.Context, system, id string, field exchange.Field) (*broker.Copy, error) {
 	if !f.service.cluster.Current() {
 		return nil, cluster.NotCurrent("node.Copy")
 	}
@@ -27,10 +38,23 @@ func (f files) Copy(ctx context.Context, system, id string, field exchange.Field
 	if err == nil && f.service.onCopy != nil {
 		err = f.service.onCopy(c.File())
 	}
+	return c, err
+}
+
+// ReadableCopy returns the copy with a visible annotation.
+func (f files) ReadableCopy(ctx context.Context, system, id string, field exchange.Field) ([]byte, error) {
+	c, err := f.open(ctx, system, id, field)
 	if err != nil {
-		return nil, err // and no Copy that is nil inside
+		return nil, err
 	}
-	return c, nil
+	maker := readable.Maker{Party: f.service.broker.Party(), Department: func(d exchange.Dept) string {
+		return cmp.Or(f.service.host.Members()[d].Name, string(d))
+	}}
+	archive, hash, err := maker.Make(ctx, c)
+	if err == nil && f.service.onCopy != nil { // the annotated document is another department's file too
+		err = f.service.onCopy(exchange.Part{Hash: hash})
+	}
+	return archive, err
 }
 
 // roomFor refuses files for which there is not enough room on the disk: a node that cannot write its
@@ -71,4 +95,10 @@ func (s *Service) Attach(_ context.Context, a admin.Attachment) (admin.None, err
 // CheckCopy returns that, if the holder has signed it about this very file.
 func (s *Service) CheckCopy(ctx context.Context, a admin.CopyAct) (exchange.Annotation, error) {
 	return s.broker.ReadAnnotation(ctx, a.Signed, a.File)
+}
+
+// CheckReadable verifies the annotated document of a readable copy.
+func (s *Service) CheckReadable(ctx context.Context, a admin.ReadableAct) (string, error) {
+	p := s.broker.Party()
+	return readable.Verify(p.Engine, readable.Claim(a), readable.ByLedger(ctx, p))
 }

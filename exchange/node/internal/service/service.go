@@ -32,7 +32,7 @@ func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, q *query.Ledger, p 
 // WithBackends returns c with the implementations of the API's routes.
 func (s *Service) WithBackends(c api.Config) api.Config {
 	c.Exchanges, c.Notices, c.Corrections, c.Disposals = answers{s}, notices{s}, corrections{s}, disposals{s}
-	c.Licences, c.Files = licences{s}, files{s}
+	c.Licences, c.Files, c.ReadableCopies = licences{s}, files{s}, files{s}
 	c.Authorities, c.Catalogue, c.Ledger = s.broker, s.broker, s.query.Reader(exchange.BySystem)
 	c.Unit = func(u exchange.Unit) api.Unit { return within{s, u} }
 	return c

@@ -1,0 +1,51 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"xinqiao/exchange"
+)
+
+// ReadableCopies makes annotated copies that also contain the document with a visible annotation.
+type ReadableCopies interface {
+	// ReadableCopy returns the ZIP archive for the file that a field of a response to system names.
+	ReadableCopy(ctx context.Context, system, id string, field exchange.Field) ([]byte, error)
+}
+
+// maxReadable bounds the readable copies that are being made or sent, since each is held in memory.
+const maxReadable = 4
+
+func (s *server) readableFile(w http.ResponseWriter, r *http.Request, sys System) error {
+	if s.cfg.ReadableCopies == nil {
+		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
+			Msg: "this node makes no readable copies"}
+	}
+	id, field, err := pathFile(r)
+	if err != nil {
+		return err
+	}
+	done, err := s.atFiles(s.readable)
+	if err != nil {
+		return err
+	}
+	defer done()
+	archive, err := s.cfg.ReadableCopies.ReadableCopy(r.Context(), sys.Name, id, field)
+	if err != nil {
+		return err
+	}
+	h := w.Header()
+	h.Set("Content-Type", "application/zip")
+	h.Set("Content-Disposition", `attachment; filename="`+string(field)+`.zip"`)
+	h.Set("Content-Length", strconv.Itoa(len(archive)))
+	h.Set("Accept-Ranges", "none") // each archive has a new signature
+	for chunk := range slices.Chunk(archive, exchange.PieceSize) {
+		if _, err := (patient{w, http.NewResponseController(w)}).Write(chunk); err != nil {
+			infoOf(r).err = err
+			break
+		}
+	}
+	return nil
+}
