@@ -28,6 +28,7 @@ publishes its department's catalogue file. The sharing authority reviews it with
 days. An item it objects to is disabled on every node until a higher version is published.`,
 	}
 	cmd.AddCommand(newCatalogueCheck(), newCataloguePublish(), newCatalogueList(), newCatalogueShow(), newCatalogueSchema(), newCatalogueStanding(), newCatalogueReview())
+	cmd.AddCommand(newCatalogueExport(), newCatalogueImport())
 	return cmd
 }
 

@@ -53,14 +53,18 @@ func copiesByHand(t *testing.T, c nodetest.Processes) {
 		t.Fatalf("%+v: %v", a, err)
 	}
 	site, out := c.Site(demo.Zhujian), filepath.Join(t.TempDir(), "scan.zip")
-	fetch := func() {
+	fetch := func(want int, flags ...string) {
 		t.Helper()
-		if code, text := exits(t, "xinqiao", "copy", "fetch", a.ID, "scan", "--out", out, "--node", site.URL, "--ca", filepath.Join(c.Dir, "web-ca.pem"),
-			"--token-file", filepath.Join(filepath.Dir(site.Config), "token")); code != 0 {
+		// The scan is no real PDF, so it gets no visible annotation.
+		code, text := exits(t, "xinqiao", append([]string{"copy", "fetch", a.ID, "scan", "--out", out, "--node", site.URL,
+			"--ca", filepath.Join(c.Dir, "web-ca.pem"), "--token-file", filepath.Join(filepath.Dir(site.Config), "token")},
+			flags...)...)
+		if code != want || !strings.Contains(text, "the document is") {
 			t.Fatalf("exit code %d: %s", code, text)
 		}
 	}
-	fetch()
+	fetch(exitFailed, "--readable")
+	fetch(0)
 	whole, err := os.ReadFile(out)
 	if err != nil {
 		t.Fatal(err)
@@ -68,7 +72,7 @@ func copiesByHand(t *testing.T, c nodetest.Processes) {
 	if err := os.Truncate(out, int64(len(whole)/2)); err != nil {
 		t.Fatal(err)
 	}
-	fetch()
+	fetch(0)
 	if again, err := os.ReadFile(out); err != nil || !bytes.Equal(again, whole) {
 		t.Errorf("fetched in two parts it is another file: %v", err)
 	}

@@ -23,7 +23,8 @@ const (
 
 const (
 	asciiWidth     = 0.6 // of the font size; every other character is square
-	watermarkAlpha = 0.18
+	watermarkAlpha = 0.4
+	watermarkGray  = 150 // of 255: readers that ignore transparency still show the page's text
 	maxPageSide    = 1e6 // points
 )
 

@@ -102,6 +102,9 @@ func (u *ofdUpdate) addResources(name string) error {
 }
 
 func (u *ofdUpdate) stampPage(name, document string, common *element) error {
+	if u.saved(name) { // listed twice
+		return nil
+	}
 	page, err := u.parse(name)
 	if err != nil {
 		return err
@@ -178,7 +181,7 @@ func (u *ofdUpdate) layer(l layout) string {
 		}
 		b.WriteString(strings.Join(steps, " ") + "</AbbreviatedData></PathObject>")
 	}
-	show := func(t text, attributes string) {
+	show := func(t text, gray, alpha int, attributes string) {
 		steps := make([]float64, max(0, len(t.runes)-1))
 		for i := range steps {
 			steps[i] = advance(t.runes[i]) * t.size * mm
@@ -187,18 +190,18 @@ func (u *ofdUpdate) layer(l layout) string {
 			numbers(t.size*mm), attributes)
 		// Readers trim or collapse ASCII spaces, and a backslash starts an escape.
 		content := strings.NewReplacer(" ", "\u00a0", `\`, "＼").Replace(html.EscapeString(string(t.runes)))
-		fmt.Fprintf(&b, `<FillColor Value="0 0 0" ColorSpace="%d"/><TextCode X="%s" Y="%s" DeltaX="%s">%s</TextCode>`,
-			u.colorSpace, numbers(t.x*mm), numbers(t.y*mm), cmp.Or(numbers(steps...), "0"), content)
-		b.WriteString("</TextObject>")
+		fmt.Fprintf(&b, `<FillColor Value="%d %[1]d %[1]d" ColorSpace="%d" Alpha="%d"/>`, gray, u.colorSpace, alpha)
+		fmt.Fprintf(&b, `<TextCode X="%s" Y="%s" DeltaX="%s">%s</TextCode></TextObject>`, numbers(t.x*mm),
+			numbers(t.y*mm), cmp.Or(numbers(steps...), "0"), content)
 	}
 	fmt.Fprintf(&b, `<Layer ID="%d" Type="Foreground">`, u.newID())
 	fill("255 255 255", l.band)
 	fill("0 0 0", l.black...)
 	for _, t := range l.lines {
-		show(t, "")
+		show(t, 0, 255, "")
 	}
 	w := l.watermark
-	show(text{0, 0, w.size, w.runes}, fmt.Sprintf(` CTM="%s" Alpha="%.0f"`,
-		numbers(l.cos, -l.sin, l.sin, l.cos, w.x*mm, w.y*mm), watermarkAlpha*255))
+	show(text{0, 0, w.size, w.runes}, watermarkGray, watermarkAlpha*255,
+		` CTM="`+numbers(l.cos, -l.sin, l.sin, l.cos, w.x*mm, w.y*mm)+`"`)
 	return b.String() + "</Layer>"
 }

@@ -80,7 +80,7 @@ func (p pdfPage) before(l layout) []byte {
 // after draws the watermark.
 func (p pdfPage) after(l layout) []byte {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "\nQ Q q %s cm /%s gs 0 g\n", numbers(p.matrix()...), resourceName)
+	fmt.Fprintf(&b, "\nQ Q q %s cm /%s gs %s g\n", numbers(p.matrix()...), resourceName, numbers(watermarkGray/255.0))
 	showText(&b, l.watermark, l.cos, l.sin)
 	b.WriteString("Q\n")
 	return b.Bytes()

@@ -1,0 +1,225 @@
+package main
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
+)
+
+// readableRig is a cluster in which 民政 has issued a licence with a PDF of two pages.
+type readableRig struct {
+	*nodetest.Cluster
+	original []byte
+}
+
+func newReadableRig(t *testing.T) readableRig {
+	t.Helper()
+	c := nodetest.New(t)
+	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian)
+	c.Ready(t)
+	doc, err := os.ReadFile(filepath.Join("testdata", "certificate.pdf"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	issuer := c.Clients[demo.Minzheng]
+	scan, err := issuer.SendFile(t.Context(), demo.Elder(), demo.AssistanceCertificate, bytes.NewReader(doc), int64(len(doc)))
+	if err == nil {
+		_, err = issuer.IssueLicence(t.Context(), exchange.LicenceForm{Item: demo.AssistanceCertificate,
+			Subject: demo.Elder(), Type: "11990100MB1A000221001", Serial: "1", Fields: []exchange.LicenceField{
+				{Field: "name", Value: "欧阳德顺"}, {Field: "household_size", Value: "2"},
+				{Field: "monthly_amount", Value: "1450"}, {Field: "scan", Value: scan}}})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return readableRig{c, doc}
+}
+
+// ask returns the ID of a new exchange.
+func (r readableRig) ask(t *testing.T, key string) string {
+	t.Helper()
+	people, err := demo.People()
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, q := people.Housing(3)
+	scan := exchange.View{Field: "scan", Mode: exchange.Value}
+	f.Subject, f.Views = demo.Elder(), []exchange.ItemView{{Item: demo.AssistanceCertificate, View: scan}}
+	consent, err := r.Clients[demo.Zhujian].Register(t.Context(), "readable-consent-"+key, f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	q.Subject, q.Item, q.Views, q.Authority = f.Subject, demo.AssistanceCertificate, []exchange.View{scan}, consent.ID
+	a, err := r.Clients[demo.Zhujian].Ask(t.Context(), "readable-request-"+key, q)
+	if err != nil || a.Outcome != exchange.Allowed {
+		t.Fatalf("%+v: %v", a, err)
+	}
+	return a.ID
+}
+
+func (r readableRig) fetch(t *testing.T, want int, id, out string, flags ...string) {
+	t.Helper()
+	code, text := exits(t, "xinqiao", append([]string{"copy", "fetch", id, "scan", "--out", out,
+		"--node", r.Site(demo.Zhujian).URL, "--ca", filepath.Join(r.Dir, "web-ca.pem"),
+		"--token-file", filepath.Join(r.NodeDir(demo.Zhujian), "token")}, flags...)...)
+	if code != want {
+		t.Fatalf("fetch %v: exit code %d: %s", flags, code, text)
+	}
+}
+
+// unpackCopy returns the names in a copy, in their order, and their contents.
+func unpackCopy(t *testing.T, name string) (names []string, files map[string][]byte) {
+	t.Helper()
+	z, err := zip.OpenReader(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer z.Close()
+	files = map[string][]byte{}
+	for _, f := range z.File {
+		if files[f.Name], err = readEntry(f, exchange.MaxPart); err != nil {
+			t.Fatal(err)
+		}
+		names = append(names, f.Name)
+	}
+	return names, files
+}
+
+// changedCopy writes a copy again with other contents, and valid checksums.
+func changedCopy(t *testing.T, name string, changes map[string][]byte) string {
+	t.Helper()
+	names, files := unpackCopy(t, name)
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for _, name := range names {
+		if content, ok := changes[name]; ok {
+			files[name] = content
+		}
+		w, err := z.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Store})
+		if err == nil {
+			_, err = w.Write(files[name])
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	out := filepath.Join(t.TempDir(), "changed.zip")
+	if err := errors.Join(z.Close(), os.WriteFile(out, b.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+func TestReadableCopy(t *testing.T) {
+	t.Parallel()
+	r := newReadableRig(t)
+	id, out, otherOut := r.ask(t, "1"), filepath.Join(t.TempDir(), "scan.zip"), filepath.Join(t.TempDir(), "other.zip")
+	r.fetch(t, 0, id, out, "--plain")
+	if names, _ := unpackCopy(t, out); len(names) != 6 {
+		t.Errorf("a plain copy has %v", names)
+	}
+	r.fetch(t, 0, id, out)
+	if err := os.Truncate(out, 100+int64(len(r.original))); err != nil {
+		t.Fatal(err)
+	}
+	r.fetch(t, 0, id, out)
+	otherID := r.ask(t, "2")
+	r.fetch(t, exitFailed, otherID, out) // it holds another copy
+	r.fetch(t, 0, otherID, otherOut, "--readable")
+	_, files := unpackCopy(t, out)
+	_, other := unpackCopy(t, otherOut)
+	if !bytes.Equal(files["original.pdf"], r.original) {
+		t.Error("the original has changed")
+	}
+	hash := func(b []byte) []byte { return fmt.Appendf(nil, "%x", [gm.HashSize]byte(gm.Emmansun().Sum(b))) }
+	for name, c := range map[string]struct {
+		changes map[string][]byte
+		want    int
+	}{
+		"unchanged":                {nil, 0},
+		"the original for it":      {map[string][]byte{"readable.pdf": r.original}, exitUnverified},
+		"another original":         {map[string][]byte{"original.pdf": files["readable.pdf"]}, exitUnverified},
+		"the holder's certificate": {map[string][]byte{"recipient.pem": files["holder.pem"]}, exitUnverified},
+		"a statement to match": {map[string][]byte{"readable.pdf": r.original, "readable.tbs": bytes.Replace(
+			files["readable.tbs"], hash(files["readable.pdf"]), hash(r.original), 1)}, exitUnverified},
+		"another copy's, signed": {map[string][]byte{"readable.pdf": other["readable.pdf"],
+			"readable.tbs": other["readable.tbs"], "readable.sig": other["readable.sig"]}, exitUnverified},
+	} {
+		changed := changedCopy(t, out, c.changes)
+		for flag, file := range map[string]string{"--config": r.Site(demo.Zhujian).Config,
+			"--root": filepath.Join(r.Dir, "ca", "root.pem")} {
+			code, text := exits(t, "xinqiao", "copy", "check", changed, flag, file)
+			if code != c.want || code == 0 && !strings.Contains(text, "xinqiao:copy:"+string(hash(files["annotation.tbs"]))) {
+				t.Errorf("%s, %s: exit code %d: %s", name, flag, code, text)
+			}
+		}
+	}
+}
+
+// TestInteropReadableCopy reads a copy from a whole exchange with poppler and zbar, and checks it with the manual's
+// openssl commands.
+func TestInteropReadableCopy(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("pdftoppm"); err != nil {
+		t.Skip("pdftoppm is not installed")
+	}
+	if _, err := exec.LookPath("zbarimg"); err != nil {
+		t.Skip("zbarimg is not installed")
+	}
+	r, dir := newReadableRig(t), t.TempDir()
+	out := filepath.Join(dir, "scan.zip")
+	r.fetch(t, 0, r.ask(t, "1"), out)
+	_, files := unpackCopy(t, out)
+	for name, content := range files {
+		writeFile(t, filepath.Join(dir, name), string(content))
+	}
+	run := func(script string) string {
+		t.Helper()
+		cmd := exec.CommandContext(t.Context(), "sh", "-ec", script)
+		cmd.Dir = dir
+		text, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v: %s", script, err, text)
+		}
+		return string(text)
+	}
+	code := "xinqiao:copy:" + run("openssl dgst -sm3 -r annotation.tbs")[:64] + "\n"
+	if got := run("pdftoppm -r 100 -png readable.pdf page; zbarimg -q --nodbus --raw page-*"); got != code+code {
+		t.Errorf("QR codes %q, want %q on both pages", got, code)
+	}
+	if keep := os.Getenv("XINQIAO_SCREENSHOTS"); keep != "" {
+		if err := os.CopyFS(filepath.Join(keep, "readable-copy"), os.DirFS(dir)); err != nil {
+			t.Error(err)
+		}
+	}
+	var a exchange.Annotation
+	page, err := os.ReadFile(filepath.Join("..", "..", "deploy", "docs", "integrate", "copies.md"))
+	if err := errors.Join(err, json.Unmarshal(files["annotation.json"], &a)); err != nil {
+		t.Fatal(err)
+	}
+	text := strings.ReplaceAll(run("pdftotext -raw readable.pdf -"), " ", "")
+	for _, want := range []string{"接收部门：RECIPIENT", "用途：PURPOSE", a.Entry,
+		"有效期至：" + a.Until.In(exchange.Zone()).Format("2006年1月2日")} {
+		if strings.Count(text, want) != 2 {
+			t.Errorf("%q is not on both pages:\n%s", want, text)
+		}
+	}
+	text = run(regexp.MustCompile("(?s)```sh\n(openssl.*?)```").FindStringSubmatch(string(page))[1])
+	if hash := regexp.MustCompile("[0-9a-f]{64}").FindString(text); !strings.Contains(text, "Verified Successfully") ||
+		!bytes.Contains(files["readable.tbs"], []byte(`"sm3":"`+hash+`"`)) {
+		t.Errorf("openssl: %s", text)
+	}
+}
