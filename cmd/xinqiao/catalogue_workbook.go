@@ -52,9 +52,11 @@ func withConversion(convert func(name string) (out []byte, items int, err error)
 		if err := durable.Replace(out, 0o644, durable.Bytes(content), nil); err != nil {
 			return err
 		}
-		notef(cmd, "wrote %d items to %s\n", items, out)
-		return nil
+		return show(cmd, map[string]any{"file": out, "items": items}, func(w io.Writer) {
+			printf(cmd, w, "wrote %d items to %s\n", items, out)
+		})
 	}
+	offerOutput(cmd)
 	cmd.Flags().StringVar(&out, "out", "", "output file")
 	cmd.Flags().BoolVar(&replace, "replace", false, "replace the output file if it exists")
 	mustRequire(cmd, "out")

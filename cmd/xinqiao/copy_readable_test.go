@@ -211,7 +211,7 @@ func TestInteropReadableCopy(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := strings.ReplaceAll(run("pdftotext -raw readable.pdf -"), " ", "")
-	for _, want := range []string{"接收部门：RECIPIENT", "用途：PURPOSE", a.Entry,
+	for _, want := range []string{"接收部门：住建", "用途：住房保障资格核定", a.Entry,
 		"有效期至：" + a.Until.In(exchange.Zone()).Format("2006年1月2日")} {
 		if strings.Count(text, want) != 2 {
 			t.Errorf("%q is not on both pages:\n%s", want, text)
