@@ -27,8 +27,9 @@ type readableRig struct {
 
 func newReadableRig(t *testing.T) readableRig {
 	t.Helper()
+	bin(t, "xinqiao") // the first call builds it
 	c := nodetest.New(t)
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian)
+	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe) // a quorum cosigns
 	c.Ready(t)
 	doc, err := os.ReadFile(filepath.Join("testdata", "certificate.pdf"))
 	if err != nil {
