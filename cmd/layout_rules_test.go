@@ -184,7 +184,8 @@ func onceOnlyImports() map[string][]string {
 			"exchange/internal/records"},
 		"exchange/internal/readable": {"crypto/cert", "crypto/gm", "exchange", "exchange/broker",
 			"exchange/internal/glossary", "exchange/internal/party", "exchange/internal/stamp"},
-		"exchange/internal/scenario": {}, "exchange/internal/stamp": {},
+		"cmd/xinqiao/internal/workbook": {"exchange", "exchange/table", "policy/catalogue"},
+		"exchange/internal/scenario":    {}, "exchange/internal/stamp": {},
 		"exchange/internal/watch": {"crypto/canon", "crypto/gm", "exchange", "exchange/grounds",
 			"exchange/internal/event", "exchange/internal/jobs", "exchange/internal/party",
 			"exchange/internal/records", "ledger"},
@@ -339,8 +340,7 @@ func nodeImports() map[string][]string {
 			"policy/matter", "policy/profile", "policy/rule"},
 		"exchange/node/internal/service": {"exchange", "exchange/admin", "exchange/api", "exchange/broker",
 			"exchange/internal/review", "exchange/node/internal/cluster", "exchange/node/internal/host",
-			"exchange/node/internal/publish", "exchange/node/internal/query", "policy/authority",
-			"exchange/internal/readable"},
+			"exchange/node/internal/publish", "exchange/node/internal/query", "policy/authority", "exchange/internal/readable"},
 		"exchange/node/internal/status": {"crypto/cert", "exchange", "exchange/admin", "exchange/internal/jobs",
 			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/peer", "ledger/replica"},
 
@@ -407,7 +407,6 @@ func nodeImports() map[string][]string {
 
 		"cmd/xinqiao/internal/ca":       {"crypto/cert", "crypto/gm", "crypto/keyring", "ledger/durable"},
 		"cmd/xinqiao/internal/joinfile": {"crypto/gm", "exchange"},
-		"cmd/xinqiao/internal/workbook": {"exchange", "exchange/table", "policy/catalogue"},
 		"cmd/xinqiao/internal/itemdraft": {"crypto/gm", "exchange", "exchange/node", "exchange/normalize", "exchange/source",
 			"exchange/table", "policy", "policy/authority", "policy/rule"},
 		"cmd/xinqiao/internal/trial": {"crypto/gm", "exchange", "exchange/admin", "exchange/loopback",

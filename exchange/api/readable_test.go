@@ -25,7 +25,7 @@ func TestReadableFile(t *testing.T) {
 	w := with(func() ([]byte, error) {
 		return nil, &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeDocument, Msg: "damaged"}
 	}).call(t, "GET", path, "")
-	if w.Code != http.StatusUnsupportedMediaType || problemOf(t, w).Code != exchange.CodeDocument {
+	if w.Code != http.StatusUnsupportedMediaType || problemOf(t, w).Detail != "damaged" {
 		t.Errorf("a damaged document: %d %s", w.Code, w.Body)
 	}
 

@@ -26,6 +26,7 @@ type Label struct {
 // A Refusal says why a document cannot be stamped. It never quotes the document, which holds personal data.
 type Refusal string
 
+// Error returns the reason.
 func (r Refusal) Error() string { return string(r) }
 
 // The reasons for a refusal.
