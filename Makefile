@@ -73,6 +73,7 @@ build:
 	@mkdir -p bin
 	@echo 'building the programs and offline pages in bin/ (the first time this takes some minutes)' >&2
 	@go build -trimpath -o bin/ ./cmd/xinqiao ./cmd/xqverify
+	@if [ "$$(go env GOOS)" = linux ]; then go build -trimpath -o bin/ ./crypto/internal/sdf/xinqiao-sdf; fi
 	@go run ./exchange/internal/offline/build bin bin/.wasm
 
 install:

@@ -21,6 +21,9 @@ const (
 	maxMain     = 60
 )
 
+// sdfLoader is the only program that loads shared libraries.
+const sdfLoader = "crypto/internal/sdf/xinqiao-sdf"
+
 // house returns the rules of this repository.
 func house() houseRules {
 	return houseRules{
@@ -44,7 +47,8 @@ func house() houseRules {
 			"github.com/prometheus":  {"exchange/node"},
 			"github.com/spf13/cobra": {"cmd/xinqiao"},
 			"github.com/spf13/pflag": {"cmd/xinqiao"},
-			"golang.org/x/sys":       {"ledger/store", "ledger/durable", "crypto/keyring", "cmd/xinqiao"},
+			"golang.org/x/sys":       {"ledger/store", "ledger/durable", "crypto/keyring", "cmd/xinqiao", sdfLoader},
+			"github.com/ebitengine":  {sdfLoader}, // links a program dynamically
 			"golang.org/x/term":      {"cmd/xinqiao"},
 			"golang.org/x/text": {"exchange", "exchange/console", "exchange/normalize", "exchange/source",
 				"exchange/table", "cmd/xinqiao", "exchange/internal/disclosure"},
@@ -66,10 +70,12 @@ func house() houseRules {
 			"unsafe":            {},
 			"math/rand":         {"exchange/demo"},
 			"math/rand/v2":      {"exchange/client", "exchange/demo", "exchange/loopback", "ledger/bench"}, // jitter, and what to prove; no secret is drawn from it
-			"testing":           {"crypto/canon/golden", "exchange/nodetest", "exchange/nodetest/wait"},
+			"testing": {"crypto/canon/golden", "crypto/keyring/sdftest", "exchange/nodetest",
+				"exchange/nodetest/wait"},
 			"os": {"cmd/xinqiao/internal/joinfile", "cmd/xinqiao/internal/trial", "exchange/node/internal/systemlog",
 				"exchange/internal/vaultdir", "cmd/xinqiao/internal/sitedir",
 				"exchange/source/internal/diskmap",
+				"crypto/internal/sdf", sdfLoader, "crypto/keyring/sdftest",
 				"crypto/canon/golden", "crypto/keyring", "exchange/source", "exchange/node", "exchange/demo",
 				"ledger/archive", "ledger/index", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify",
 				"cmd/xinqiao/internal/itemdraft", "cmd/xinqiao/internal/ca", "exchange/governance",
@@ -78,10 +84,13 @@ func house() houseRules {
 				"cmd/xinqiao/internal/backupdir", "exchange/internal/offline", "exchange/internal/offline/build",
 				"exchange/internal/event/webhook"},
 			"os/exec": {"exchange/demo", "cmd/xinqiao", "cmd/xinqiao/internal/trial",
-				"exchange/internal/offline"},
-			"database/sql":                  {"exchange/source"},
+				"crypto/internal/sdf", "crypto/keyring/sdftest", "exchange/internal/offline"},
+			"database/sql":                  {"exchange/source", "exchange/source/internal/dialect"},
 			"github.com/jackc/pgx":          {"exchange/source"},
 			"github.com/go-sql-driver":      {"exchange/source"},
+			"github.com/sijms/go-ora":       {"exchange/source/internal/dialect"},
+			"github.com/microsoft":          {"exchange/source/internal/dialect"},
+			"gitee.com/opengauss":           {"exchange/source/internal/dialect"},
 			"github.com/google/go-cmp":      {},
 			"github.com/getkin/kin-openapi": {},
 			"github.com/rogpeppe":           {},
@@ -193,11 +202,17 @@ func coreImports() map[string][]string {
 		// The primitives know nothing of exchanges.
 		"crypto/canon": {}, "crypto/canon/golden": {"crypto/canon"}, // the second for tests
 		"crypto/gm": {"crypto/internal/armor"}, "crypto/internal/armor": {},
-		"crypto/keyring":  {"crypto/canon", "crypto/gm"},
+		"crypto/keyring":  {"crypto/canon", "crypto/gm", "crypto/internal/sdf"},
 		"crypto/envelope": {"crypto/canon", "crypto/gm"},
 		"crypto/cert":     {"crypto/canon", "crypto/gm", "crypto/internal/armor"},
 		"crypto/channel":  {"crypto/canon", "crypto/cert", "crypto/gm"},
 		"crypto/httpsig":  {"crypto/gm"},
+
+		// Cryptographic devices.
+		"crypto/internal/sdf":      {"crypto/gm", "crypto/internal/sdf/wire"},
+		"crypto/internal/sdf/wire": {},
+		sdfLoader:                  {"crypto/internal/sdf/wire"},
+		"crypto/keyring/sdftest":   {"crypto/gm"},
 
 		// The nouns are standard library only, the judge sees nothing but nouns.
 		"exchange": {}, "exchange/loopback": {},
@@ -241,8 +256,9 @@ func coreImports() map[string][]string {
 		"exchange/internal/vaultdir": {"ledger/durable"},
 
 		"exchange/source": {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/normalize",
-			"exchange/internal/vaultdir",
+			"exchange/internal/vaultdir", "exchange/source/internal/dialect",
 			"exchange/source/internal/diskmap", "exchange/table", "ledger/durable", "policy"},
+		"exchange/source/internal/dialect": {},
 		"exchange/source/internal/diskmap": {"crypto/gm"},
 		"exchange/grounds": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/material",
 			"exchange/normalize", "ledger", "ledger/merkle",

@@ -29,7 +29,8 @@ func newKeyringCommand() *cobra.Command {
 replace the file atomically and do not interrupt a running node or agent. Back up the file after
 each change.`,
 	}
-	cmd.AddCommand(newKeyringShow(), newKeyringRotate(), newKeyringRetire(), newKeyringPassphrase(), newKeyringImport(), newKeyringServe())
+	cmd.AddCommand(newKeyringShow(), newKeyringRotate(), newKeyringRetire(), newKeyringPassphrase(), newKeyringImport(),
+		newKeyringServe(), newKeyringDevice())
 	return cmd
 }
 

@@ -154,7 +154,7 @@ func pidOf(t *testing.T, config string) int {
 
 // startAgent runs `xinqiao keyring serve` for a department and waits until it
 // answers.
-func startAgent(t *testing.T, dir, socket string) *exec.Cmd {
+func startAgent(t *testing.T, dir, socket string, flags ...string) *exec.Cmd {
 	t.Helper()
 	log, err := os.OpenFile(filepath.Join(dir, "agent.log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -163,6 +163,7 @@ func startAgent(t *testing.T, dir, socket string) *exec.Cmd {
 	defer log.Close()
 	cmd := exec.Command(bin(t, "xinqiao"), "keyring", "serve", "--keyring", filepath.Join(dir, "keys.xq"), "--socket", socket,
 		"--passphrase-file", filepath.Join(dir, "passphrase"))
+	cmd.Args = append(cmd.Args, flags...)
 	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {

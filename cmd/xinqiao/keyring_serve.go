@@ -17,7 +17,7 @@ const countsEvery = 5 * time.Minute
 
 func newKeyringServe() *cobra.Command {
 	var f keyringFlags
-	var socket, engine string
+	var socket, engine, device string
 	cmd := keyringVerb(&cobra.Command{
 		Use:   "serve --keyring FILE --socket PATH",
 		Short: "Run a key agent that keeps private keys out of the node",
@@ -29,15 +29,16 @@ The passphrase is read once at startup. Store it where the node process cannot r
 		Example: "  xinqiao keyring serve --keyring /etc/xinqiao/keys.xq --socket /run/xinqiao-keyring/agent.sock --passphrase-file pass",
 	}, &f)
 	cmd.Annotations = map[string]string{serverAnnotation: ""}
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.serve(cmd.Context(), socket, engine) }
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.serve(cmd.Context(), socket, engine, device) }
 	cmd.Flags().StringVar(&socket, "socket", "",
 		"socket path, in a dedicated directory with mode 0700 (created if missing)")
 	cmd.Flags().StringVar(&engine, "engine", "auto", "crypto engine, matching the node's: auto or tjfoc")
+	cmd.Flags().StringVar(&device, "device", "", "also serve the keys of this device file (see xinqiao keyring device)")
 	mustRequire(cmd, "socket")
 	return cmd
 }
 
-func (f *keyringFlags) serve(ctx context.Context, socket, engine string) error {
+func (f *keyringFlags) serve(ctx context.Context, socket, engine, device string) error {
 	log, err := newLog("")
 	if err != nil {
 		return err
@@ -59,6 +60,16 @@ func (f *keyringFlags) serve(ctx context.Context, socket, engine string) error {
 		return errors.Join(err, l.Close())
 	}
 	defer k.Close()
+	if device != "" {
+		if k, err = attachDevice(k, device, e); err != nil {
+			return errors.Join(err, l.Close())
+		}
+		defer k.Close()
+		// The agent keeps running: a supervisor that restarted it would try a wrong PIN until the device locks.
+		if err := k.CheckDevice(); err != nil {
+			log.Error("the device is not available", "err", err)
+		}
+	}
 	defer onHangup(ctx, func(context.Context) {
 		if err := k.Reload(); err != nil {
 			log.Error("failed to reload the keyring; the previous keys stay in use", "err", err)

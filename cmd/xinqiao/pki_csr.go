@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/cert"
+	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 )
 
@@ -108,6 +110,9 @@ func (f *csrFlags) requests(sign *keyring.SignKey, enc *keyring.EncKey) ([]file,
 		return nil, err
 	}
 	encCSR, err := cert.NewCSR(f.dept, cert.Encryption, f.hosts, enc.RequestSigner())
+	if errors.Is(err, keyring.ErrRefused) { // a device signs only with signing keys
+		encCSR, err = cert.NewPairedCSR(f.dept, f.hosts, enc.Public(), sign.TLSSigner())
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +131,10 @@ func newestKeys(keys *keyring.Keyring) (*keyring.SignKey, *keyring.EncKey, error
 }
 
 // readCSR reads one signing request.
-func readCSR(path string) (cert.CSR, error) {
+func readCSR(path string) (cert.CSR, error) { return readPairedCSR(path, gm.PublicKey{}) }
+
+// readPairedCSR also accepts a request for an encryption key that signKey has signed.
+func readPairedCSR(path string, signKey gm.PublicKey) (cert.CSR, error) {
 	var csr cert.CSR
 	b, err := readSmall(path)
 	if err != nil {
@@ -134,7 +142,7 @@ func readCSR(path string) (cert.CSR, error) {
 	}
 	der, err := cert.DecodeCSR(b)
 	if err == nil {
-		csr, err = cert.ParseCSR(der)
+		csr, err = cert.ParsePairedCSR(der, signKey)
 	}
 	if err != nil {
 		return csr, fmt.Errorf("%s: %w", filepath.Base(path), err)
@@ -145,10 +153,11 @@ func readCSR(path string) (cert.CSR, error) {
 // pairCSR reads a department's two requests. A request that says which key it is
 // for is taken at its word; of two that do not, the first is for the signing key.
 func pairCSR(paths []string) (sign, enc cert.CSR, err error) {
-	if sign, err = readCSR(paths[0]); err != nil {
+	second, _ := readCSR(paths[1]) // its key may have signed the first; an error is reported below
+	if sign, err = readPairedCSR(paths[0], second.Key); err != nil {
 		return sign, enc, err
 	}
-	if enc, err = readCSR(paths[1]); err != nil {
+	if enc, err = readPairedCSR(paths[1], sign.Key); err != nil {
 		return sign, enc, err
 	}
 	if sign.Usage == cert.Encryption && enc.Usage != cert.Encryption || enc.Usage == cert.Signing && sign.Usage != cert.Signing {

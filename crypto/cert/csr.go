@@ -40,6 +40,29 @@ type CSR struct {
 // NewCSR makes a request (DER) for the signer's key. The signer has the shape of
 // gm.NewSigner. Errors of the names and of the usage are ErrRequest.
 func NewCSR(dept string, usage Usage, hosts []string, signer crypto.Signer) ([]byte, error) {
+	return newCSR(dept, usage, hosts, signer, gm.PublicKey{})
+}
+
+// NewPairedCSR makes the request for an encryption key that cannot sign, such as one in a device. The department's
+// signing key signs it instead.
+func NewPairedCSR(dept string, hosts []string, enc gm.PublicKey, sign crypto.Signer) ([]byte, error) {
+	signKey, err := gm.PublicKeyOf(sign.Public())
+	if err != nil {
+		return nil, fmt.Errorf("make signing request: %w", err)
+	}
+	return newCSR(dept, Encryption, hosts, pairedSigner{sign, enc}, signKey)
+}
+
+// pairedSigner puts another public key into a request than the one that signs it.
+type pairedSigner struct {
+	crypto.Signer
+	subject gm.PublicKey
+}
+
+// Public implements crypto.Signer.
+func (p pairedSigner) Public() crypto.PublicKey { return p.subject.Tjfoc() }
+
+func newCSR(dept string, usage Usage, hosts []string, signer crypto.Signer, signKey gm.PublicKey) ([]byte, error) {
 	if !deptForm.MatchString(dept) || usage != Signing && usage != Encryption {
 		return nil, fmt.Errorf("make signing request: %w: %q names no department, or its key is for nothing", ErrRequest, dept)
 	}
@@ -53,7 +76,7 @@ func NewCSR(dept string, usage Usage, hosts []string, signer crypto.Signer) ([]b
 	}, signer)
 	if err == nil {
 		// A signer that answers with another key's signature shows here.
-		_, err = ParseCSR(der)
+		_, err = ParsePairedCSR(der, signKey)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("make signing request: %w", err)
@@ -66,7 +89,11 @@ func NewCSR(dept string, usage Usage, hosts []string, signer crypto.Signer) ([]b
 // department as common name and nothing else; it asks for names, addresses and one of
 // the two key usages, and nothing else. Whoever wanted more would not get it, and is
 // told so. Errors are ErrCSR.
-func ParseCSR(der []byte) (csr CSR, err error) {
+func ParseCSR(der []byte) (CSR, error) { return ParsePairedCSR(der, gm.PublicKey{}) }
+
+// ParsePairedCSR is ParseCSR, but also accepts a request for an encryption key that signKey has signed. Such a request
+// proves that the holder of signKey made it, not that they hold the encryption key.
+func ParsePairedCSR(der []byte, signKey gm.PublicKey) (csr CSR, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			csr, err = CSR{}, fmt.Errorf("%w: it cannot be parsed", ErrCSR)
@@ -88,7 +115,8 @@ func ParseCSR(der []byte) (csr CSR, err error) {
 	if err != nil || !bytes.Equal(w.spki, canonical) {
 		return CSR{}, fmt.Errorf("%w: another encoding of the public key", ErrCSR)
 	}
-	if !bothAccept(key, w.info, w.signature) {
+	paired := w.usage == Encryption && !signKey.IsZero() && bothAccept(signKey, w.info, w.signature)
+	if !paired && !bothAccept(key, w.info, w.signature) {
 		return CSR{}, fmt.Errorf("%w: it is not signed by its own key (with the SM2 id %s)", ErrCSR, gm.DefaultUID)
 	}
 	csr = CSR{Dept: c.Subject.CommonName, Usage: w.usage, Key: key}

@@ -52,3 +52,6 @@ func strictCiphertext(b []byte) bool {
 	_, err := esm2.NewPublicKey(point[:])
 	return err == nil
 }
+
+// ValidCiphertext reports whether b is an SM2 ciphertext (GM/T 0009) that may be passed to a private key in a device.
+func ValidCiphertext(b []byte) bool { return strictCiphertext(b) }

@@ -120,8 +120,7 @@ const (
 
 // A Device holds keys and uses them; no operation returns one. The software
 // store is one Device, an agent in another process a second (Dial), and a
-// cryptographic device behind SDF (GM/T 0018) fits the same four operations:
-// DESIGN.md has the table.
+// cryptographic device behind SDF (GM/T 0018) a third (SDF.Attach).
 //
 // A Device is safe for concurrent use, refuses what its doc of Use and of Kind
 // does not allow with ErrRefused, a key that it does not hold with ErrNoKey, and

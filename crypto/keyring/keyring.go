@@ -4,9 +4,8 @@
 //
 // A Keyring stands on a Device. The software device keeps its keys in one
 // encrypted file; it is not a certified cryptographic module (GB/T 37092). An
-// agent (Serve, Dial) holds the same file in a process of its own, and a device
-// behind SDF takes its place without a caller noticing, because nothing here
-// returns a key.
+// agent (Serve, Dial) holds the same file in a process of its own, and SDF.Attach adds the keys of a
+// cryptographic device. Callers notice neither, because nothing here returns a key.
 package keyring
 
 import (

@@ -9,8 +9,8 @@ description: |
   Audited data exchange between government departments
   Xinqiao exchanges certified data using SM2, SM3 and SM4, and records every
   access in a replicated ledger. This package contains the node, the
-  command-line tools, the offline verifier xqverify, and the signer and
-  verify pages for officers' browsers.
+  command-line tools, the offline verifier xqverify, the loader for
+  cryptographic devices, and the signer and verify pages for officers' browsers.
 
 contents:
   - {src: "${STAGE}", dst: /usr, type: tree, expand: true}

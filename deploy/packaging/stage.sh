@@ -25,8 +25,12 @@ put() {
 	done
 }
 
+set -- ./cmd/xinqiao ./cmd/xqverify
+if [ "$os" = linux ]; then
+	set -- "$@" ./crypto/internal/sdf/xinqiao-sdf # needs glibc at run time; the others are static
+fi
 mkdir -p "$dir/bin"
-GOOS=$os GOARCH=$arch go build -ldflags='-s -w' -o "$dir/bin/" ./cmd/xinqiao ./cmd/xqverify
+GOOS=$os GOARCH=$arch go build -ldflags='-s -w' -o "$dir/bin/" "$@"
 GOOS=$host_os GOARCH=$host_arch go run ./exchange/internal/offline/build "$dir/share/xinqiao" "$scratch"
 
 put share/doc/xinqiao README.md README.zh-CN.md LICENSE deploy/CHANGELOG*.md
@@ -34,7 +38,7 @@ put share/doc/xinqiao README.md README.zh-CN.md LICENSE deploy/CHANGELOG*.md
 	echo "Go $(go env GOROOT)"
 	format='{{with .Module}}{{if not .Main}}{{.Path}}@{{.Version}} {{.Dir}}{{end}}{{end}}'
 	{
-		GOOS=$os GOARCH=$arch go list -deps -f "$format" ./cmd/xinqiao ./cmd/xqverify
+		GOOS=$os GOARCH=$arch go list -deps -f "$format" "$@"
 		GOOS=js GOARCH=wasm go list -deps -f "$format" ./exchange/internal/offline/wasm/...
 	} | sort -u
 } | while read -r module source; do

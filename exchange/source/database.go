@@ -17,14 +17,15 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/source/internal/dialect"
 )
 
-// Database is a PostgreSQL or MariaDB database with records of this department.
-// Transactions are read-only; a role that can do nothing but read these tables is better
-// still.
+// Database is a PostgreSQL, MariaDB, openGauss, Oracle or SQL Server database with records of this department.
+// Transactions are read-only, except in SQL Server, and are never committed. A role that can only read these tables is
+// better still.
 type Database struct {
 	// URLFile holds the connection URL, postgres://ROLE:PASSWORD@HOST/NAME or the same with
-	// mariadb:// or mysql://.
+	// mariadb://, mysql://, opengauss://, oracle:// or sqlserver://.
 	URLFile string                  `yaml:"url_file"`
 	Queries map[exchange.Item]Query `yaml:"queries"`
 }
@@ -33,8 +34,8 @@ type Database struct {
 type Query struct {
 	About exchange.SubjectKind `yaml:"about"` // person or organisation
 	// SQL is a SELECT that gives one row, or all rows of a list, for the subject's identifier, which is $1 for
-	// PostgreSQL and ? for MariaDB. Its columns are subject_id, the identifier as it stands
-	// in the row, and the item's fields, named as in the catalogue, all of them.
+	// PostgreSQL and openGauss, ? for MariaDB, :1 for Oracle and @p1 for SQL Server. Its columns are subject_id, the
+	// identifier as it stands in the row, and the item's fields, named as in the catalogue, all of them.
 	SQL string `yaml:"sql"`
 	// Scan is an optional SELECT without parameters that returns the same columns for all rows. It finds the
 	// identifiers that SQL would miss.
@@ -88,7 +89,8 @@ func (d *Database) connect() (*sql.DB, error) {
 }
 
 // errURL does not quote the URL, which holds a password.
-var errURL = errors.New("the file that url_file names holds no URL of a postgres://, mariadb:// or mysql:// database")
+var errURL = errors.New("the file that url_file names holds no URL of a postgres://, mariadb://, mysql://, " +
+	"opengauss://, oracle:// or sqlserver:// database")
 
 // connector returns the database that a URL names. Left out, sslmode is verify-full.
 func connector(text string) (*sql.DB, error) {
@@ -117,8 +119,23 @@ func connector(text string) (*sql.DB, error) {
 		return stdlib.OpenDB(*cfg), nil
 	case "mariadb", "mysql":
 		return openMariaDB(u)
+	case "opengauss", "oracle", "sqlserver":
+		return openDialect(u)
 	}
 	return nil, errURL
+}
+
+func openDialect(u *url.URL) (*sql.DB, error) {
+	config, err := tlsOfURL(u)
+	switch {
+	case err != nil:
+		return nil, err
+	case u.Scheme == "oracle":
+		return dialect.Oracle(u, config, subjectColumn)
+	case u.Scheme == "sqlserver":
+		return dialect.SQLServer(u, config)
+	}
+	return dialect.OpenGauss(u, config)
 }
 
 // tables is a database at work.

@@ -177,6 +177,9 @@ func (q *query) each(
 		return err
 	}
 	defer result.Close()
+	for i, name := range result.names {
+		result.names[i] = strings.ToLower(name) // Oracle returns unquoted names in upper case
+	}
 	if err := checkColumns(q.item.CatalogueItem, result.names); err != nil {
 		return err
 	}

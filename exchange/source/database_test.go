@@ -36,7 +36,9 @@ type register struct {
 // do wrong.
 func TestDatabases(t *testing.T) {
 	t.Parallel()
-	for name, product := range map[string]func(*testing.T) product{"PostgreSQL": postgres, "MariaDB": mariadb} {
+	for name, product := range map[string]func(*testing.T) product{
+		"PostgreSQL": postgres, "MariaDB": mariadb, "openGauss driver": openGaussDriver,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := &register{server: newServer(t, product(t)), t: t, k: newKeys(t), at: &clock{now: now()}}
@@ -210,7 +212,7 @@ func TestNoDatabase(t *testing.T) {
 			_ = c.Close()
 		}
 	}()
-	for _, scheme := range []string{"postgres", "mariadb"} {
+	for _, scheme := range []string{"postgres", "mariadb", "opengauss", "oracle", "sqlserver"} {
 		url := filepath.Join(t.TempDir(), "url")
 		if err := os.WriteFile(url, []byte(scheme+"://a:secret@"+l.Addr().String()+"/b"), 0o600); err != nil {
 			t.Fatal(err)
@@ -237,7 +239,13 @@ func TestDatabaseConfig(t *testing.T) {
 		"records about nobody":     {"postgres://a:canary@b/c", marriage, source.Query{SQL: "SELECT 1"}, source.ErrMapping},
 		"an item of no catalogue":  {"postgres://a:canary@b/c", "tax/none", query, source.ErrMapping},
 		"no URL":                   {"canary", marriage, query, nil},
-		"another database":         {"oracle://a:canary@b/c", marriage, query, nil},
+		"another database":         {"db2://a:canary@b/c", marriage, query, nil},
+		"no service name":          {"oracle://a:canary@b", marriage, query, nil},
+		"a trace file":             {"oracle://a:canary@b/c?TRACE+FILE=x", marriage, query, nil},
+		"an unverified server":     {"sqlserver://a:canary@b/c?TrustServerCertificate=true", marriage, query, nil},
+		"a port out of range":      {"sqlserver://a:canary@b:99999/c", marriage, query, nil},
+		"a port out of range (2)":  {"opengauss://a:canary@b:99999/c", marriage, query, nil},
+		"the driver's log":         {"opengauss://a:canary@b/c?loggerLevel=debug", marriage, query, nil},
 		"a malformed URL":          {"mariadb://a:canary@b:x/c", marriage, query, nil},
 		"a malformed URL, too":     {"postgres://a:canary@b:x/c", marriage, query, nil},
 		"without TLS, perhaps":     {"mariadb://a:canary@b/c?sslmode=prefer", marriage, query, nil},

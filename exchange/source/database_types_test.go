@@ -107,7 +107,15 @@ const postgresColumns = "(id char(20), name char(10), sex smallint, day timestam
 
 func TestPostgreSQLTypes(t *testing.T) {
 	t.Parallel()
-	r := newLiveRegister(t, postgres(t), postgresColumns)
+	checkPostgreSQLTypes(newLiveRegister(t, postgres(t), postgresColumns))
+}
+
+func TestOpenGaussDriverTypes(t *testing.T) {
+	t.Parallel()
+	checkPostgreSQLTypes(newLiveRegister(t, openGaussDriver(t), postgresColumns))
+}
+
+func checkPostgreSQLTypes(r liveRegister) {
 	r.checkSpellings()
 	r.want(idA, "at", "2017-05-20T17:30:00+08:00")
 	const alter = "ALTER TABLE register.reg ALTER "
@@ -122,6 +130,7 @@ func TestPostgreSQLTypes(t *testing.T) {
 	r.after(alter+"sex TYPE bit(1) USING B'1'", "sex", "1")
 	r.after(`UPDATE register.reg SET photo = '\xffd8ffe000'`, "photo", "data:image/jpeg;base64,/9j/4AA=")
 	r.after(`UPDATE register.reg SET photo = '\xfe01'`, "photo", badValue)
+	r.query(`SELECT id AS "SUBJECT_ID", name AS "NAME", sex, day, at, amount, photo FROM register.reg WHERE id = $1`, "")
 	r.want(idA, "name", "测一")
 	r.checkAggregate()
 	r.checkScan()

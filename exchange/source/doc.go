@@ -2,6 +2,6 @@
 // certified material of one subject to a caller who holds a policy.Permit, which
 // only a decision that allowed can make.
 //
-// There are the built-in Vault, and the department's own systems: a PostgreSQL or MariaDB
+// There are the built-in Vault, and the department's own systems: a SQL
 // Database, and an HTTPS Service. DESIGN.md shows what another kind takes.
 package source

@@ -412,8 +412,8 @@ sections:
         zh: 单次查询的超时时间，含排队时间，最长 `10s`。
       - key: sources.*.database
         default: *none
-        en: A PostgreSQL or MariaDB database.
-        zh: PostgreSQL 或 MariaDB 数据库。
+        en: A PostgreSQL, MariaDB, openGauss, Oracle or SQL Server database.
+        zh: PostgreSQL、MariaDB、openGauss、Oracle 或 SQL Server 数据库。
       - key: sources.*.service
         default: *none
         en: An HTTPS service that returns JSON.
@@ -428,8 +428,10 @@ sections:
     keys:
       - key: url_file
         default: *required
-        en: File with the URL `postgres://ROLE:PASSWORD@HOST/NAME`, or the same with `mariadb://` or `mysql://`.
-        zh: 连接 URL 所在的文件，形如 `postgres://ROLE:PASSWORD@HOST/NAME`，也可用 `mariadb://` 或 `mysql://`。
+        en: "File with the URL `postgres://ROLE:PASSWORD@HOST/NAME`, or the same with `mariadb://`, `mysql://`, \
+          `opengauss://`, `oracle://` or `sqlserver://`."
+        zh: "连接 URL 所在的文件，形如 `postgres://ROLE:PASSWORD@HOST/NAME`，也可用 `mariadb://`、`mysql://`、\
+          `opengauss://`、`oracle://` 或 `sqlserver://`。"
       - key: queries
         default: *required
         en: Queries, by catalogue item.
@@ -437,9 +439,9 @@ sections:
       - key: queries.*.sql
         default: *required
         en: "SELECT that returns `subject_id` and all fields of one subject. The identifier is `$1` in PostgreSQL and \
-          `?` in MariaDB."
-        zh: "返回一名当事人的 `subject_id` 和全部字段的 SELECT 语句。身份号码参数在 PostgreSQL 中为 `$1`，在 MariaDB \
-          中为 `?`。"
+          openGauss, `?` in MariaDB, `:1` in Oracle and `@p1` in SQL Server."
+        zh: "返回一名当事人的 `subject_id` 和全部字段的 SELECT 语句。身份号码参数在 PostgreSQL 和 openGauss 中为 `$1`，\
+          在 MariaDB 中为 `?`，在 Oracle 中为 `:1`，在 SQL Server 中为 `@p1`。"
       - key: queries.*.scan
         default: *none
         en: SELECT of the same columns for all rows, run hourly. Without it, irregular identifiers give "no record".

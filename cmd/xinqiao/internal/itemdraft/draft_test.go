@@ -211,7 +211,7 @@ func TestColumnInference(t *testing.T) {
 }
 
 func TestQueryQuotesColumns(t *testing.T) {
-	q := query{sql: "SELECT * FROM t -- all", quote: `"`, parameter: "$1"}
+	q := query{sql: "SELECT * FROM t -- all", syntax: syntaxOf("postgres:")}
 	f := &field{CatalogueField: exchange.CatalogueField{Name: "order"}, column: &column{name: `a"b`}}
 	const scan = `SELECT "ID" AS subject_id, "a""b" AS "order" FROM (SELECT * FROM t -- all` + "\n) AS q"
 	got := q.mapping(&column{name: "ID"}, []*field{f})

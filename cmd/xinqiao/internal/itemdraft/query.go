@@ -19,14 +19,30 @@ const subjectAlias = "subject_id"
 
 // query is an item's data in a database.
 type query struct {
-	item             exchange.Item
-	at               location
-	sql, urlFile     string
-	quote, parameter string // of the SQL dialect
+	item         exchange.Item
+	at           location
+	sql, urlFile string
+	syntax
+}
+
+// syntax is what differs between the SQL dialects.
+type syntax struct{ quote, parameter, alias string }
+
+func syntaxOf(url string) syntax {
+	scheme, _, _ := strings.Cut(strings.ToLower(url), ":")
+	switch {
+	case strings.Contains(scheme, "postgres"), strings.Contains(scheme, "opengauss"):
+		return syntax{`"`, "$1", "AS q"}
+	case strings.Contains(scheme, "oracle"):
+		return syntax{`"`, ":1", "q"}
+	case strings.Contains(scheme, "sqlserver"):
+		return syntax{`"`, "@p1", "AS q"}
+	}
+	return syntax{"`", "?", "AS q"}
 }
 
 func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
-	q := &query{item: r.Item, sql: strings.Trim(r.Query, "; \t\r\n"), quote: "`", parameter: "?"}
+	q := &query{item: r.Item, sql: strings.Trim(r.Query, "; \t\r\n")}
 	if err := q.locate(r); err != nil {
 		return nil, nil, err
 	}
@@ -34,9 +50,7 @@ func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if scheme, _, _ := strings.Cut(string(url), ":"); strings.Contains(strings.ToLower(scheme), "postgres") {
-		q.quote, q.parameter = `"`, "$1"
-	}
+	q.syntax = syntaxOf(string(exchange.Typed(url)))
 	names, rows, err := (&source.Database{URLFile: q.urlFile}).Sample(ctx, q.sql, sampleRows)
 	if err != nil {
 		return nil, nil, fmt.Errorf("run --query (one SELECT of all rows, without parameters): %w", err)
@@ -79,7 +93,7 @@ func (q *query) format() string     { return "database" }
 func (q *query) location() location { return q.at }
 func (q *query) files() []file      { return nil }
 
-// mapping uses the user's query as a subquery, so it need not be parsed. Both databases push the condition into a
+// mapping uses the user's query as a subquery, so it need not be parsed. The databases push the condition into a
 // simple subquery and use its indexes.
 func (q *query) mapping(subject *column, fields []*field) mapping {
 	list := []string{q.identifier(subject.name) + " AS " + subjectAlias}
@@ -90,7 +104,7 @@ func (q *query) mapping(subject *column, fields []*field) mapping {
 	if strings.Contains(inner, "--") || strings.Contains(inner, "#") {
 		inner += "\n" // ends a comment
 	}
-	scan := fmt.Sprintf("SELECT %s FROM (%s) AS q", strings.Join(list, ", "), inner)
+	scan := fmt.Sprintf("SELECT %s FROM (%s) %s", strings.Join(list, ", "), inner, q.alias)
 	return mapping{{"sql", scan + " WHERE q." + q.identifier(subject.name) + " = " + q.parameter}, {"scan", scan}}
 }
 

@@ -1,0 +1,19 @@
+package itemdraft
+
+import "testing"
+
+func TestQuerySyntax(t *testing.T) {
+	t.Parallel()
+	for url, want := range map[string]string{
+		"postgres://h/d":  `SELECT "ID" AS subject_id FROM (SELECT * FROM t) AS q WHERE q."ID" = $1`,
+		"opengauss://h/d": `SELECT "ID" AS subject_id FROM (SELECT * FROM t) AS q WHERE q."ID" = $1`,
+		"oracle://h/d":    `SELECT "ID" AS subject_id FROM (SELECT * FROM t) q WHERE q."ID" = :1`,
+		"sqlserver://h/d": `SELECT "ID" AS subject_id FROM (SELECT * FROM t) AS q WHERE q."ID" = @p1`,
+		"mariadb://h/d":   "SELECT `ID` AS subject_id FROM (SELECT * FROM t) AS q WHERE q.`ID` = ?",
+	} {
+		q := query{sql: "SELECT * FROM t", syntax: syntaxOf(url)}
+		if got := q.mapping(&column{name: "ID"}, nil)[0].value; got != want {
+			t.Errorf("%s: %s", url, got)
+		}
+	}
+}

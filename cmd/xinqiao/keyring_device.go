@@ -1,0 +1,172 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+)
+
+func newKeyringDevice() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "device",
+		Short: "Use keys in a cryptographic device (GM/T 0018)",
+		Long: `Test a device through its vendor's SDF library, and choose which of its keys the key agent serves.
+Generate the keys with the vendor's tool. See xinqiao manual operate/devices.`,
+	}
+	cmd.AddCommand(newDeviceTest(), newDeviceBind(), newDeviceUnbind())
+	return cmd
+}
+
+// newSDF finds xinqiao-sdf beside this program.
+func newSDF(engine gm.Engine) (keyring.SDF, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return keyring.SDF{}, err
+	}
+	program := filepath.Join(filepath.Dir(self), "xinqiao-sdf")
+	if _, err := os.Stat(program); err != nil {
+		return keyring.SDF{}, &hintError{err, "install xinqiao-sdf beside xinqiao; it is available for Linux only"}
+	}
+	return keyring.SDF{Program: program, Engine: engine}, nil
+}
+
+func slotFlags(cmd *cobra.Command, slot *keyring.Slot) {
+	cmd.Args = usageArgs(cobra.NoArgs)
+	cmd.Flags().StringVar(&slot.Library, "library", "", "path of the vendor's SDF library")
+	cmd.Flags().Uint32Var(&slot.Index, "index", 0, "key index in the device")
+	cmd.Flags().StringVar(&slot.PINFile, "pin-file", "", "file with the PIN of the key index, mode 0600")
+	offerOutput(cmd)
+	mustRequire(cmd, "library", "index", "pin-file")
+}
+
+// deviceStep is one row of a self-test.
+type deviceStep struct {
+	Step   string `json:"step"`
+	OK     bool   `json:"ok"`
+	Detail string `json:"detail,omitempty"`
+}
+
+// testDevice runs a function that tests a device, and prints the steps.
+func testDevice(cmd *cobra.Command, run func(keyring.SDF) error) error {
+	s, err := newSDF(gm.Emmansun())
+	if err != nil {
+		return err
+	}
+	var steps []deviceStep
+	s.Output = cmd.ErrOrStderr()
+	s.Report = func(step, detail string, err error) {
+		if err != nil {
+			detail = err.Error()
+		}
+		steps = append(steps, deviceStep{step, err == nil, detail})
+	}
+	if err = run(s); len(steps) == 0 {
+		return err
+	}
+	if last := steps[len(steps)-1]; !last.OK {
+		err = &hintError{err, "look up the failed step in xinqiao manual operate/devices; " +
+			"check the PIN before you try again, because wrong PINs lock the device"}
+	}
+	return errors.Join(err, show(cmd, steps, func(w io.Writer) {
+		printHeader(cmd, w, "STEP\tRESULT\tDETAIL")
+		for _, step := range steps {
+			result := "failed"
+			if step.OK {
+				result = "ok"
+			}
+			fmt.Fprintf(w, "%s\t%s\t%s\n", step.Step, result, dash(step.Detail))
+		}
+	}))
+}
+
+func newDeviceTest() *cobra.Command {
+	var slot keyring.Slot
+	cmd := &cobra.Command{
+		Use:   "test --library FILE --index N --pin-file FILE",
+		Short: "Check that a device signs and decrypts correctly",
+		Long: `Open the device, read the public keys at the index, try the PIN once, and check one signature and
+one decryption in software. The test changes nothing and stops at the first failure.`,
+		Example: "  xinqiao keyring device test --library /opt/vendor/libsdf.so --index 1 --pin-file pin-1",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return testDevice(cmd, func(s keyring.SDF) error { return s.Test(slot) })
+		},
+	}
+	slotFlags(cmd, &slot)
+	return cmd
+}
+
+func newDeviceBind() *cobra.Command {
+	var slot keyring.Slot
+	var file string
+	cmd := &cobra.Command{
+		Use:   "bind --device FILE --library FILE --index N --pin-file FILE",
+		Short: "Add a device's keys to a device file",
+		Long: `Test the device, then record the index and its two public keys in the device file. The key agent
+refuses any other key at that index. Binding the same keys again updates their library, index and
+PIN file.`,
+		Example: "  xinqiao keyring device bind --device device.json --library /opt/vendor/libsdf.so --index 1 " +
+			"--pin-file pin-1",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			var keys []keyring.Key
+			err := testDevice(cmd, func(s keyring.SDF) (err error) {
+				keys, err = s.Bind(file, slot, time.Now())
+				return err
+			})
+			if err == nil {
+				notef(cmd, "bound the signing key %s and the encryption key %s; back up %s\n"+
+					"next: run `xinqiao keyring serve --device`, then `xinqiao pki csr --keyring unix:PATH`\n",
+					keys[0].ID, keys[1].ID, file)
+			}
+			return err
+		},
+	}
+	slotFlags(cmd, &slot)
+	cmd.Flags().StringVar(&file, "device", "", "device file, created if missing")
+	mustRequire(cmd, "device")
+	return cmd
+}
+
+func newDeviceUnbind() *cobra.Command {
+	var file, id string
+	cmd := &cobra.Command{
+		Use:   "unbind --device FILE --key KEY",
+		Short: "Remove a pair of keys from a device file",
+		Long: `Stop using the signing and encryption keys of one index. Give the ID of either key from xinqiao
+keyring show. Data encrypted to them cannot be decrypted until they are bound again. The keys stay
+in the device.`,
+		Example: "  xinqiao keyring device unbind --device device.json --key 0123456789abcdef0123456789abcdef",
+		Args:    usageArgs(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			slot, err := keyring.SDF{Engine: gm.Emmansun()}.Unbind(file, id)
+			if errors.Is(err, keyring.ErrLast) {
+				return &hintError{err, "bind the replacement keys first: xinqiao keyring device bind"}
+			} else if err != nil {
+				return err
+			}
+			notef(cmd, "unbound the keys at index %d\nnext: run `xinqiao renew` to unload them\n", slot.Index)
+			return done(cmd, slot)
+		},
+	}
+	cmd.Flags().StringVar(&file, "device", "", "device file")
+	cmd.Flags().StringVar(&id, "key", "", "key ID, all 32 digits")
+	offerOutput(cmd)
+	mustRequire(cmd, "device", "key")
+	return cmd
+}
+
+// attachDevice adds the keys of a device file to a keyring.
+func attachDevice(base *keyring.Keyring, file string, engine gm.Engine) (*keyring.Keyring, error) {
+	s, err := newSDF(engine)
+	if err != nil {
+		return nil, err
+	}
+	return s.Attach(base, file)
+}

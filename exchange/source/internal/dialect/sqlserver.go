@@ -1,0 +1,119 @@
+package dialect
+
+import (
+	"context"
+	"crypto/tls"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	mssql "github.com/microsoft/go-mssqldb"
+	"github.com/microsoft/go-mssqldb/msdsn"
+)
+
+// SQLServer opens the database at a URL whose path is the database's name. A nil config disables TLS.
+func SQLServer(u *url.URL, config *tls.Config) (*sql.DB, error) {
+	t, err := newTarget(u, config, "1433")
+	if err != nil {
+		return nil, err
+	}
+	options := url.Values{"database": {t.database}, "app name": {"xinqiao"}, "encrypt": {"true"}}
+	if config == nil {
+		options.Set("encrypt", "disable")
+	}
+	dsn := url.URL{Scheme: "sqlserver", User: t.user, Host: t.address, RawQuery: options.Encode()}
+	parsed, err := msdsn.Parse(dsn.String())
+	if err != nil {
+		return nil, errors.New("the SQL Server URL is invalid") // the driver's error may quote it
+	}
+	parsed.TLSConfig = config
+	return open(sqlServer{parsed}), nil
+}
+
+type sqlServer struct{ config msdsn.Config }
+
+func (s sqlServer) connect(ctx context.Context, d *dialer) (driver.Conn, error) {
+	c := mssql.NewConnectorConfig(s.config)
+	c.Dialer = d
+	return c.Connect(ctx)
+}
+
+// begin starts an ordinary transaction, because SQL Server has no read-only ones. It is never committed.
+func (sqlServer) begin(ctx context.Context, c driverConn) (driver.Tx, error) {
+	return c.BeginTx(ctx, driver.TxOptions{})
+}
+
+func (sqlServer) query(
+	ctx context.Context, c driverConn, statement string, args []driver.NamedValue,
+) (driver.Rows, error) {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		// A string is sent as NVARCHAR, and comparing that with a VARCHAR column can scan the whole table.
+		if s, ok := arg.Value.(string); ok && !strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxASCII }) {
+			args[i].Value = mssql.VarChar(s)
+		}
+	}
+	stmt, err := c.Prepare(statement) // holds nothing on the server
+	if err != nil {
+		return nil, err
+	}
+	return stmt.(driver.StmtQueryContext).QueryContext(ctx, args)
+}
+
+// column needs no case for DECIMAL and MONEY: the driver returns exact decimal text.
+func (sqlServer) column(driverType string) column {
+	switch driverType {
+	case "CHAR", "NCHAR":
+		return paddedText()
+	case "DATETIMEOFFSET":
+		return instant()
+	case "REAL":
+		return singleFloat()
+	case "TIME":
+		return timeOfDay(time.TimeOnly)
+	case "BIT":
+		return column{convert: bitValue}
+	case "UNIQUEIDENTIFIER":
+		return column{convert: guidText}
+	}
+	return wallClock()
+}
+
+func bitValue(v driver.Value) driver.Value {
+	switch v {
+	case true:
+		return "1"
+	case false:
+		return "0"
+	}
+	return v
+}
+
+func guidText(v driver.Value) driver.Value {
+	var id mssql.UniqueIdentifier
+	if id.Scan(v) != nil {
+		return v
+	}
+	return id.String()
+}
+
+func (sqlServer) redact(err error) error {
+	var e mssql.Error
+	if !errors.As(err, &e) {
+		return err
+	}
+	code := fmt.Sprintf("SQL Server error %d", e.Number)
+	switch e.Number {
+	case 102, 137, 156, 207, 208, 209, 229, 230, 1033, 4060, 4104, 8155, 8156, 18456: // syntax, names, rights and login
+		return fmt.Errorf("%s: %s", code, e.Message) // e.Error() includes earlier messages
+	case 220, 232, 235, 241, 242, 244, 245, 248, 295, 8114, 8115, 8169:
+		return serverError{code, true}
+	}
+	return serverError{code, false}
+}
