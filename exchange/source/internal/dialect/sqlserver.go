@@ -105,7 +105,7 @@ func guidText(v driver.Value) driver.Value {
 
 func (sqlServer) redact(err error) error {
 	var e mssql.Error
-	if !errors.As(err, &e) {
+	if !errors.As(err, &e) || e.Number == 0 { // the driver's own errors have no number
 		return err
 	}
 	code := fmt.Sprintf("SQL Server error %d", e.Number)
