@@ -120,7 +120,7 @@ func house() houseRules {
 			"exchange/internal/notice", "exchange/internal/consent", "policy/misuse", "exchange/internal/audit",
 			"exchange/internal/detect", "exchange/internal/review", "exchange/internal/approval"},
 		skips: []string{"standardwebhooks", "openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl",
-			"java", "go",
+			"java", "go", "cc",
 			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe",
 			"oidc-provider"},
 	}

@@ -68,6 +68,9 @@ func BuildProgram(t testing.TB, dir string) string {
 // New builds the library and starts a device with keys at index 1.
 func New(t testing.TB) *Device {
 	t.Helper()
+	if _, err := exec.LookPath("cc"); err != nil {
+		t.Skip("cc is not installed (Debian: gcc)")
+	}
 	dir, err := os.MkdirTemp("", "xq-") // a socket's path is short
 	check(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
