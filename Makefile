@@ -36,10 +36,11 @@ LONG = BenchGrowth BenchExchange BenchLedger BenchSearch Faults \
 	Backup RestoreLostExchange RecoverLostMajority JoinUnderALeaderOfAnotherGeneration EmergencyByHand DemoTour \
 	Archive RotationUnderLoad LargeCatalogue StateAgainstModel DeployRulesMutated \
 	OldDisk LedgerRepair DamagedFiles FullDisk RotationOfALostKey LargeShards Bitflip EveryGuardCounts TenThousandChanges \
-	OldDiskStartsFirst RealHosts Admit Monitoring FirstTrustFileLasts RestoreAndSystemChanges \
+	OldDiskStartsFirst KeysInADevice RealHosts Admit Monitoring FirstTrustFileLasts RestoreAndSystemChanges \
 	EveryFlippedByteOfAFileInsideIsNotProven EveryFlippedByteOfAForkIsNotProven \
 	AnotherVerifierAgrees AnotherVerifierKnowsWhoSigned JavaOnBothSides WebCertificateWithJava
 LONG_TESTS = "^Test($$(echo $(LONG) | tr ' ' '|'))$$"
+NOT_QUICK  = $(LONG_TESTS)'|^TestInterop'
 
 # The slowest packages start first. Cluster tests often wait for elections, so one more package than cores runs.
 GOTEST   = go run .ci/testsum.go go test -json -vet=off -timeout $(TIMEOUT) -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
@@ -47,7 +48,7 @@ PACKAGES = ./exchange/node ./cmd/xinqiao ./exchange/console/internal/e2e ./excha
 	./ledger/replica ./...
 
 .PHONY: install dist test-install
-.PHONY: help build demo demo-tour test test-all trials race long compat vet check check-js fmt clean
+.PHONY: help build demo demo-tour test test-all trials race long compat interop vet check check-js fmt clean
 .PHONY: chaos byzantine bitflip evidence-vectors privacy drill decisions
 
 help:
@@ -56,6 +57,7 @@ help:
 	@echo 'make test       gofmt, go vet and the tests (TESTFLAGS=-count=1 bypasses the test cache)'
 	@echo 'make test-all   linters, vulnerability scan, long trials and the race detector'
 	@echo 'make compat     tests this tree against the last release'
+	@echo 'make interop    tests against outside programs: a SOAP service, openssl, pdftoppm and zbarimg'
 	@echo 'make chaos      breaks a cluster of real processes (SECONDS=120 SEED=...)'
 	@echo 'make byzantine  lets one department lie, and checks what the others do'
 	@echo 'make bitflip    flips bits in a stored ledger (FLIPS=200 SEED=...): each must be found'
@@ -73,6 +75,7 @@ build:
 	@mkdir -p bin
 	@echo 'building the programs and offline pages in bin/ (the first time this takes some minutes)' >&2
 	@go build -trimpath -o bin/ ./cmd/xinqiao ./cmd/xqverify
+	@if [ "$$(go env GOOS)" = linux ]; then go build -trimpath -o bin/ ./crypto/internal/sdf/xinqiao-sdf; fi
 	@go run ./exchange/internal/offline/build bin bin/.wasm
 
 install:
@@ -102,9 +105,9 @@ vet:
 
 # The last line counts. In CI a skipped test is a failure. GOGC trades memory for the time of many small heaps.
 test: vet
-	@GOGC=400 $(GOTEST) -skip $(LONG_TESTS) $(TESTFLAGS) $(PACKAGES)
+	@GOGC=400 $(GOTEST) -skip $(NOT_QUICK) $(TESTFLAGS) $(PACKAGES)
 
-test-all: check
+test-all: check interop
 	@$(MAKE) --no-print-directory trials
 
 # The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
@@ -129,7 +132,7 @@ CONCURRENT = grep -rlE --include='*.go' '^[[:space:]]*go [a-z]|\.Go\(' ./crypto 
 	$(OUTSIDE) | grep -Ev '/(gm|node|scenario|e2e)$$'
 race:
 	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
-	@$(GOTEST) $(RACE) -p 2 -skip $(LONG_TESTS) $(TESTFLAGS) $$($(CONCURRENT))
+	@$(GOTEST) $(RACE) -p 2 -skip $(NOT_QUICK) $(TESTFLAGS) $$($(CONCURRENT))
 	@$(GOTEST) $(RACE) -p 2 $(TESTFLAGS) $(CORE)
 	@$(GOTEST) $(RACE) -p 2 -run $(RACE_TESTS) $(TESTFLAGS) ./exchange/node ./exchange/internal/scenario
 
@@ -157,6 +160,10 @@ check-js: .ci/node_modules/.package-lock.json
 
 .ci/node_modules/.package-lock.json: .ci/package-lock.json
 	@cd .ci && npm ci
+
+interop: .ci/node_modules/.package-lock.json
+	@$(GOTEST) -run '^TestInterop' $(TESTFLAGS) \
+		$$(grep -rl --include='*_test.go' '^func TestInterop' cmd exchange | sed 's,^,./,' | $(OUTSIDE))
 
 compat: build
 	@OASDIFF=$(OASDIFF) .ci/compat $(RELEASE) $(TESTFLAGS)

@@ -67,6 +67,9 @@ whether the holder's certificate had been withdrawn.`,
 				printf(cmd, w,
 					"holder\t%s\nmade for\t%s\npurpose\t%s\nmatter\t%s\nitem\t%s %s\nuntil\t%s\nledger entry\t%s\n",
 					a.Holder, a.Recipient, a.Purpose, a.Matter, a.Item, a.Field, localTime(a.Until), a.Entry)
+				if m := a.Manifest; m != nil {
+					printf(cmd, w, "rows\t%d (%d invalid, %d unassigned)\n", m.Rows, m.InvalidRows, m.UnassignedRows)
+				}
 				if result.Readable != "" {
 					printf(cmd, w, "readable\t%s, signed by %s\nQR code\t%s\n", visible(result.Readable), a.Recipient, result.Code)
 				}
