@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"xinqiao/exchange/table"
@@ -136,6 +137,9 @@ func (s databaseScanner) scan(ctx context.Context, visit func(row) error) (time.
 	result, err := selectText(ctx, tx, s.item.format.Zone, s.query)
 	if err != nil {
 		return asOf, err
+	}
+	for i, name := range result.names {
+		result.names[i] = strings.ToLower(name) // Oracle returns unquoted names in upper case
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(result.names)), slices.Sorted(slices.Values(s.names))) {
 		return asOf, fmt.Errorf("%w: the scan query returns the columns %q, want %q", ErrMapping, result.names, s.names)
