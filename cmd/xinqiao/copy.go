@@ -71,7 +71,8 @@ whether the holder's certificate had been withdrawn.`,
 					printf(cmd, w, "rows\t%d (%d invalid, %d unassigned)\n", m.Rows, m.InvalidRows, m.UnassignedRows)
 				}
 				if result.Readable != "" {
-					printf(cmd, w, "readable\t%s, signed by %s\nQR code\t%s\n", visible(result.Readable), a.Recipient, result.Code)
+					printf(cmd, w, "readable\t%s, signed by %s\nQR code\t%s\n", visible(result.Readable), a.Recipient,
+						result.Code)
 				}
 			})
 			if err != nil {

@@ -36,7 +36,8 @@ func newReadableRig(t *testing.T) readableRig {
 		t.Fatal(err)
 	}
 	issuer := c.Clients[demo.Minzheng]
-	scan, err := issuer.SendFile(t.Context(), demo.Elder(), demo.AssistanceCertificate, bytes.NewReader(doc), int64(len(doc)))
+	scan, err := issuer.SendFile(t.Context(), demo.Elder(), demo.AssistanceCertificate, bytes.NewReader(doc),
+		int64(len(doc)))
 	if err == nil {
 		_, err = issuer.IssueLicence(t.Context(), exchange.LicenceForm{Item: demo.AssistanceCertificate,
 			Subject: demo.Elder(), Type: "11990100MB1A000221001", Serial: "1", Fields: []exchange.LicenceField{
@@ -163,7 +164,8 @@ func TestReadableCopy(t *testing.T) {
 		for flag, file := range map[string]string{"--config": r.Site(demo.Zhujian).Config,
 			"--root": filepath.Join(r.Dir, "ca", "root.pem")} {
 			code, text := exits(t, "xinqiao", "copy", "check", changed, flag, file)
-			if code != c.want || code == 0 && !strings.Contains(text, "xinqiao:copy:"+string(hash(files["annotation.tbs"]))) {
+			if code != c.want || code == 0 && !strings.Contains(text,
+				"xinqiao:copy:"+string(hash(files["annotation.tbs"]))) {
 				t.Errorf("%s, %s: exit code %d: %s", name, flag, code, text)
 			}
 		}

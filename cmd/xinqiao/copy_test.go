@@ -56,8 +56,10 @@ func copiesByHand(t *testing.T, c nodetest.Processes) {
 	fetch := func(want int, flags ...string) {
 		t.Helper()
 		// The scan is no real PDF, so it gets no visible annotation.
-		code, text := exits(t, "xinqiao", append([]string{"copy", "fetch", a.ID, "scan", "--out", out, "--node", site.URL,
-			"--ca", filepath.Join(c.Dir, "web-ca.pem"), "--token-file", filepath.Join(filepath.Dir(site.Config), "token")},
+		code, text := exits(t, "xinqiao", append([]string{"copy", "fetch", a.ID, "scan", "--out", out, "--node",
+			site.URL,
+			"--ca", filepath.Join(c.Dir, "web-ca.pem"), "--token-file",
+			filepath.Join(filepath.Dir(site.Config), "token")},
 			flags...)...)
 		if code != want || !strings.Contains(text, "the document is") {
 			t.Fatalf("exit code %d: %s", code, text)

@@ -85,7 +85,8 @@ func (s *server) document(r *http.Request, e *exchange.Error) Problem {
 
 // exact reports codes whose exact words matter in any language: they name a scope, entries, or a document's fault.
 func exact(c exchange.Code) bool {
-	return c == exchange.CodeScope || c == exchange.CodeIndexing || c == exchange.CodeArchived || c == exchange.CodeDocument
+	return c == exchange.CodeScope || c == exchange.CodeIndexing || c == exchange.CodeArchived ||
+		c == exchange.CodeDocument
 }
 
 // denial writes an exchange that ended in a denial.

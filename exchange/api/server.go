@@ -123,7 +123,8 @@ func New(cfg Config) (*Handler, error) {
 		return nil, err
 	}
 	s := &server{cfg: cfg, texts: texts, inFlight: make(chan struct{}, cfg.MaxInFlight), files: []chan struct{}{make(chan struct{}, max(1, cfg.MaxInFlight/4))},
-		readable: make(chan struct{}, maxReadable), pace: newPace(), replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
+		readable: make(chan struct{}, maxReadable), pace: newPace(),
+		replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
 	h := &Handler{server: s, mux: http.NewServeMux()}
 	h.callers.Store(&callers{})
 	if err := h.Admit(cfg.Systems); err != nil {

@@ -34,7 +34,8 @@ func filePath(id string, field exchange.Field) string {
 }
 
 // download retries a transfer that has begun only if the route resumes.
-func (c *Client) download(ctx context.Context, path string, from int64, resumes bool, w io.Writer) (n int64, err error) {
+func (c *Client) download(ctx context.Context, path string, from int64, resumes bool, w io.Writer) (n int64,
+	err error) {
 	if c.err != nil {
 		return 0, c.err
 	}

@@ -26,7 +26,8 @@ func TestReadableFileDoesNotResume(t *testing.T) {
 	ca := x509.NewCertPool()
 	ca.AddCert(node.Certificate())
 	var got bytes.Buffer
-	if n, err := client.New(node.URL, ca, "token").ReadableFile(t.Context(), someID, "scan", &got); err == nil || n != 2 {
+	if n, err := client.New(node.URL, ca, "token").ReadableFile(t.Context(), someID, "scan", &got); err == nil ||
+		n != 2 {
 		t.Errorf("%d bytes: %v", n, err)
 	}
 }

@@ -208,7 +208,8 @@ func (f *flowBack) listed(t *testing.T) {
 		}
 	}
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
-		if have := got(node.Deliveries(f.Nodes[dept]).About(t.Context(), []string{recipient(0).ID}))(t); len(have) != 1 {
+		if have := got(node.Deliveries(f.Nodes[dept]).About(t.Context(),
+			[]string{recipient(0).ID}))(t); len(have) != 1 {
 			t.Errorf("%s has indexed the person in %v", dept, have)
 		}
 	}
@@ -221,7 +222,8 @@ func (f *flowBack) chained(t *testing.T) {
 		t.Errorf("%+v", m)
 	}
 	// The requester has not downloaded this one, and is not accused of leaving it out.
-	if have := f.deliveriesTo(t, recipient(0)); !slices.Equal(have, []uint64{next.Receipt.Index, f.first.Receipt.Index}) {
+	if have := f.deliveriesTo(t, recipient(0)); !slices.Equal(have,
+		[]uint64{next.Receipt.Index, f.first.Receipt.Index}) {
 		t.Errorf("got the entries %v", have)
 	}
 	if rows, _ := f.file(t, f.first); len(rows) != 1+f.first.Manifest.Rows {

@@ -99,7 +99,8 @@ type pieceWriter struct {
 func (w *pieceWriter) Write(b []byte) (int, error) {
 	if w.file.part.Size += int64(len(b)); w.file.part.Size > exchange.MaxPart {
 		return 0, &exchange.Error{Kind: exchange.Integrity, Code: exchange.DenyRows,
-			Msg: "the table is larger than 512 MiB", Reasons: []exchange.Reason{{Code: exchange.DenyRows, Detail: "size"}}}
+			Msg: "the table is larger than 512 MiB", Reasons: []exchange.Reason{{Code: exchange.DenyRows,
+				Detail: "size"}}}
 	}
 	for rest := b; len(rest) > 0; {
 		n := min(len(rest), exchange.PieceSize-len(w.piece))

@@ -228,7 +228,8 @@ func (r liveRegister) checkTable() {
 		"INSERT INTO register.areas VALUES (990102, '" + idA + "', 'A', 1.5), (990200, '" + idX + "', 'B', NULL)")
 	item := areaTable()
 	r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, "+
-		"scan: 'SELECT amount, name, id, d AS \"DIVISION\" FROM register.areas'}}}", filepath.Join(r.dir, "url"), marriage), item)
+		"scan: 'SELECT amount, name, id, d AS \"DIVISION\" FROM register.areas'}}}", filepath.Join(r.dir, "url"),
+		marriage), item)
 	r.wantTable(item, "990100", fileHeader+"990102,"+idA+",A,1.5,\n1 0 0")
 	r.db.exec("DELETE FROM register.areas WHERE d = 990102")
 	r.clock.move(11 * time.Minute)

@@ -88,7 +88,8 @@ func (d *Department) Attach(name string, c Config, o Office) error {
 	}
 	for item := range l.items {
 		if other := d.of(item); other != nil {
-			return errors.Join(fmt.Errorf("%w: %s is in source %s and in source %s", ErrMapping, item, other.name, name), l.close())
+			return errors.Join(fmt.Errorf("%w: %s is in source %s and in source %s", ErrMapping, item, other.name,
+				name), l.close())
 		}
 	}
 	d.live = append(d.live, l)

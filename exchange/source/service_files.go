@@ -20,7 +20,8 @@ func (w *web) original(ctx context.Context, method, name, stretch string, want i
 	if err != nil || !strings.HasPrefix(name, "/") || u.Host != "" || path.Clean(u.Path) != u.Path || strings.Contains(u.Path, `\`) {
 		return nil, fmt.Errorf("%w: a record names a file by something else than a path behind url", ErrAnswer)
 	}
-	req, err := http.NewRequestWithContext(ctx, method, w.url+u.EscapedPath()+strings.TrimSuffix("?"+u.RawQuery, "?"), nil)
+	req, err := http.NewRequestWithContext(ctx, method, w.url+u.EscapedPath()+strings.TrimSuffix("?"+u.RawQuery, "?"),
+		nil)
 	if err != nil {
 		return nil, fmt.Errorf("%w: a record names a file by something else than a path behind url", ErrAnswer)
 	}

@@ -127,8 +127,8 @@ func (s *session) testDecryption() error {
 	return err
 }
 
-// SelfTest opens the device, tries the PIN once, and checks a signature and a decryption against the engine. It stops at
-// the first failure. The signed message is fixed and has no meaning in any protocol.
+// SelfTest opens the device, tries the PIN once, and checks a signature and a decryption against the engine. It stops
+// at the first failure. The signed message is fixed and has no meaning in any protocol.
 func SelfTest(c Config, report Reporter) (Keys, error) {
 	pin, err := c.PIN()
 	if err != nil {

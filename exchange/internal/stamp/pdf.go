@@ -137,7 +137,8 @@ func (u *pdfUpdate) walk(o types.Object, from inherited, depth int) error {
 		return ErrDamaged
 	}
 	u.visited[node.object] = true
-	for key, to := range map[string]*types.Object{"MediaBox": &from.media, "CropBox": &from.crop, "Rotate": &from.rotate} {
+	for key, to := range map[string]*types.Object{"MediaBox": &from.media, "CropBox": &from.crop,
+		"Rotate": &from.rotate} {
 		if d[key] != nil {
 			*to = d[key]
 		}

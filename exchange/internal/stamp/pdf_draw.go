@@ -65,7 +65,8 @@ func (p pdfPage) extended(l layout) [4]float64 {
 // leave the graphics state in any condition.
 func (p pdfPage) before(l layout) []byte {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "q %s cm 1 g %s re f 0 g\n", numbers(p.matrix()...), numbers(l.band.x, l.band.y, l.band.w, l.band.h))
+	fmt.Fprintf(&b, "q %s cm 1 g %s re f 0 g\n", numbers(p.matrix()...),
+		numbers(l.band.x, l.band.y, l.band.w, l.band.h))
 	for _, r := range l.black {
 		fmt.Fprintf(&b, "%s re\n", numbers(r.x, r.y, r.w, r.h))
 	}

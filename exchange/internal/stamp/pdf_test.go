@@ -157,7 +157,8 @@ func TestInteropOddPages(t *testing.T) {
 	cmd.Dir = dir
 	text, err := cmd.CombinedOutput()
 	for _, want := range []string{testLabel().Code, testLabel().Lines[0]} {
-		if n := strings.Count(string(text), want); err != nil || n != len(oddPages()) || bytes.Contains(text, []byte("Error")) {
+		if n := strings.Count(string(text), want); err != nil || n != len(oddPages()) ||
+			bytes.Contains(text, []byte("Error")) {
 			t.Errorf("%q is on %d pages: %v\n%s", want, n, err, text)
 		}
 	}

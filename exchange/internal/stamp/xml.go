@@ -45,7 +45,8 @@ type element struct {
 func toUTF8(src []byte) ([]byte, error) {
 	declaration := regexp.MustCompile(`^\s*<\?xml\s(?:[^>]*?encoding\s*=\s*["']([^"']+))?[^>]*>`)
 	decoder := transform.Transformer(transform.Nop)
-	if m := declaration.FindSubmatch(src); m != nil && m[1] != nil && !bytes.HasPrefix(bytes.ToLower(m[1]), []byte("utf")) {
+	if m := declaration.FindSubmatch(src); m != nil && m[1] != nil &&
+		!bytes.HasPrefix(bytes.ToLower(m[1]), []byte("utf")) {
 		encoding, err := htmlindex.Get(string(m[1]))
 		if err != nil {
 			return nil, err
@@ -78,7 +79,8 @@ func parseXML(src []byte) (*xmlFile, error) {
 				return nil, ErrTooLarge
 			} else if depth <= keptDepth {
 				name := src[before+1 : before+bytes.IndexAny(src[before:], " \t\r\n/>")]
-				e := &element{StartElement: t, prefix: strings.TrimSuffix(string(name), t.Name.Local), start: before, body: after}
+				e := &element{StartElement: t, prefix: strings.TrimSuffix(string(name), t.Name.Local), start: before,
+					body: after}
 				current.children, open, count = append(current.children, e), append(open, e), count+1
 			}
 		case xml.CharData:
@@ -139,7 +141,9 @@ func (e *element) qualify(markup string) string {
 // insert adds markup to parent, in front of its first child with one of the names, or else at its end.
 func (f *xmlFile) insert(parent *element, markup string, before ...string) {
 	at := parent.tail
-	if i := slices.IndexFunc(parent.children, func(c *element) bool { return slices.Contains(before, c.Name.Local) }); i >= 0 {
+	if i := slices.IndexFunc(parent.children, func(c *element) bool {
+		return slices.Contains(before, c.Name.Local)
+	}); i >= 0 {
 		at = parent.children[i].start
 	}
 	if parent.tail < parent.end {

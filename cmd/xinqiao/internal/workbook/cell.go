@@ -74,7 +74,9 @@ func (c column) format(v any) string {
 
 // clean removes what typing adds to a code: full-width forms, spaces and invisible characters.
 func clean(cell string) string {
-	return strings.TrimFunc(width.Fold.String(cell), func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
+	return strings.TrimFunc(width.Fold.String(cell), func(r rune) bool {
+		return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r)
+	})
 }
 
 // parse returns the value of a cell, or nil for an empty one.

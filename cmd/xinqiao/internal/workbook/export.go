@@ -81,12 +81,14 @@ func (s sheet) write(f *excelize.File, rows [][]string) error {
 	const textFormat, columnWidth = 49, 26
 	alignment := &excelize.Alignment{Vertical: "top", WrapText: true}
 	body, bodyErr := f.NewStyle(&excelize.Style{NumFmt: textFormat, Alignment: alignment})
-	head, headErr := f.NewStyle(&excelize.Style{NumFmt: textFormat, Alignment: alignment, Font: &excelize.Font{Bold: true}})
+	head, headErr := f.NewStyle(&excelize.Style{NumFmt: textFormat, Alignment: alignment,
+		Font: &excelize.Font{Bold: true}})
 	_, err := f.NewSheet(s.name)
 	last := columnName(len(s.columns) - 1)
 	err = errors.Join(bodyErr, headErr, err, f.SetColWidth(s.name, "A", last, columnWidth),
 		f.SetColStyle(s.name, "A:"+last, body),
-		f.SetPanes(s.name, &excelize.Panes{Freeze: true, XSplit: 1, YSplit: 1, TopLeftCell: "B2", ActivePane: "bottomRight"}))
+		f.SetPanes(s.name, &excelize.Panes{Freeze: true, XSplit: 1, YSplit: 1, TopLeftCell: "B2",
+			ActivePane: "bottomRight"}))
 	for i, row := range rows {
 		for j := range row {
 			row[j] = escapeLike.ReplaceAllString(row[j], "_x005F$0")

@@ -49,7 +49,8 @@ func Import(data []byte) ([]Item, error) {
 			return nil, err
 		}
 		if items = append(items, item); item.Holder != items[0].Holder {
-			found = append(found, e.places["/holder"].errorf("the holder is %q, but the first item's is %q", item.Holder,
+			found = append(found, e.places["/holder"].errorf("the holder is %q, but the first item's is %q",
+				item.Holder,
 				items[0].Holder))
 		}
 		for _, problem := range catalogue.Check(item.CatalogueItem) {

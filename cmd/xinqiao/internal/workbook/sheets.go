@@ -50,7 +50,8 @@ func sheets() []sheet {
 	return []sheet{
 		{"目录项", "", itemColumns()},
 		{"数据项", "/fields", append([]column{owner}, fieldColumns()...)},
-		{"其他使用条件", "/conditions/terms", append([]column{owner, {"条件内容", "/text", text, nil}}, basisColumns("/basis")...)},
+		{"其他使用条件", "/conditions/terms", append([]column{owner, {"条件内容", "/text", text, nil}},
+			basisColumns("/basis")...)},
 		{"不予共享依据", "/denial/basis", append([]column{owner}, basisColumns("")...)},
 		{"请求参数", "/params", []column{owner,
 			{"参数代码", "/name", code, nil},

@@ -136,7 +136,9 @@ func TestImportErrors(t *testing.T) {
 		"sheet 目录项, row 2, column AF (整表交付)":   {"目录项", "AD2", "town"},
 		"取值范围": {"数据项", "J1", "备注"},
 	} {
-		got, err := Import(edited(t, items, func(f *excelize.File) error { return f.SetCellStr(c.sheet, c.cell, c.value) }))
+		got, err := Import(edited(t, items, func(f *excelize.File) error {
+			return f.SetCellStr(c.sheet, c.cell, c.value)
+		}))
 		if got != nil || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)
 		}

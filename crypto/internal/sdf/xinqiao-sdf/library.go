@@ -48,7 +48,9 @@ func (l *library) call(q wire.Request) (r wire.Response, err error) {
 		})
 		l.sessionOpen = err == nil && r.Code == 0
 	case wire.GetDeviceInfo:
-		r.Code, err = invoke(l, q.Function, func(fn func(uintptr, *byte) uint32) uint32 { return fn(l.session, &out[0]) })
+		r.Code, err = invoke(l, q.Function, func(fn func(uintptr, *byte) uint32) uint32 {
+			return fn(l.session, &out[0])
+		})
 	case wire.ExportSignKey, wire.ExportEncKey:
 		r.Code, err = invoke(l, q.Function, func(fn func(uintptr, uint32, *byte) uint32) uint32 {
 			return fn(l.session, q.Index, &out[0])
@@ -65,7 +67,8 @@ func (l *library) call(q wire.Request) (r wire.Response, err error) {
 			return fn(l.session, q.Index, &in[0], size, &out[0])
 		})
 	case wire.Decrypt:
-		r.Code, err = invoke(l, q.Function, func(fn func(uintptr, uint32, uint32, *byte, *byte, *uint32) uint32) uint32 {
+		r.Code, err = invoke(l, q.Function, func(fn func(uintptr, uint32, uint32, *byte, *byte,
+			*uint32) uint32) uint32 {
 			return fn(l.session, q.Index, sm2Encryption, &in[0], &out[0], &outSize)
 		})
 	default:

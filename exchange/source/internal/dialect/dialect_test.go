@@ -38,7 +38,8 @@ func listen(t *testing.T, scheme string, config *tls.Config, handle func(net.Con
 			}()
 		}
 	}()
-	u := &url.URL{Scheme: scheme, User: url.UserPassword("reader", "canary"), Host: l.Addr().String(), Path: "/register"}
+	u := &url.URL{Scheme: scheme, User: url.UserPassword("reader", "canary"), Host: l.Addr().String(),
+		Path: "/register"}
 	var db *sql.DB
 	switch scheme {
 	case "oracle":

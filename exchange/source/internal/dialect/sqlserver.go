@@ -55,7 +55,9 @@ func (sqlServer) query(
 	args = slices.Clone(args)
 	for i, arg := range args {
 		// A string is sent as NVARCHAR, and comparing that with a VARCHAR column can scan the whole table.
-		if s, ok := arg.Value.(string); ok && !strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxASCII }) {
+		if s, ok := arg.Value.(string); ok && !strings.ContainsFunc(s, func(r rune) bool {
+			return r > unicode.MaxASCII
+		}) {
 			args[i].Value = mssql.VarChar(s)
 		}
 	}

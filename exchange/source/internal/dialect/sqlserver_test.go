@@ -84,7 +84,8 @@ func TestSQLServerQuery(t *testing.T) {
 		t.Fatal(err)
 	}
 	v := make([]any, len(columns))
-	err = tx.QueryRow("SELECT * FROM t WHERE id = @p1", "99010219900101001X").Scan(&v[0], &v[1], &v[2], &v[3], &v[4], &v[5])
+	err = tx.QueryRow("SELECT * FROM t WHERE id = @p1", "99010219900101001X").Scan(&v[0], &v[1], &v[2], &v[3], &v[4],
+		&v[5])
 	if err != nil {
 		t.Fatal(err)
 	}
