@@ -119,10 +119,6 @@ func askTrial(cmd *cobra.Command, t *trial.Trial, name, id string, paramFlags []
 	if err != nil {
 		return err
 	}
-	if item.Table != nil {
-		return exitError{exitUsage, &hintError{errors.New("the item is a table, which is requested for an area"),
-			"see xinqiao manual integrate/tables"}}
-	}
 	params, err := parseParams(paramFlags)
 	if err != nil {
 		return usageError(cmd, err)

@@ -22,13 +22,14 @@ func Deliveries(n *Node) *delivery.Log { return n.broker.Deliveries() }
 // AlterStatements makes a node dishonest: it changes each of its list statements before it signs it.
 func AlterStatements(n *Node, alter func(*verify.ListStatement)) {
 	accesslist.New(accesslist.Config{Party: n.broker.Party(), Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader,
-		Network: alteringNetwork{n.citizens.network, n.broker.Party(), alter}})
+		Deliveries: n.broker.Deliveries().About, Network: alteringNetwork{n.citizens.network, n.broker.Party(), alter}})
 }
 
 // AlteredDownloads returns the lists of a dishonest service centre, which changes each one before it signs the file.
 func AlteredDownloads(n *Node, alter func(*verify.ListSelection)) citizen.Accesses {
 	return accesslist.New(accesslist.Config{Party: n.broker.Party(), Network: n.citizens.network,
-		Index: alteringIndex{n.query.Subjects(), alter}, Sync: n.cluster.SyncWithLeader})
+		Index: alteringIndex{n.query.Subjects(), alter}, Sync: n.cluster.SyncWithLeader,
+		Deliveries: n.broker.Deliveries().About})
 }
 
 type alteringIndex struct {

@@ -178,7 +178,7 @@ func TestShippedSources(t *testing.T) {
 	files := map[string]string{"database.url_file": "mariadb://a:b@c/d", "service.token_file": "token",
 		"service.ca": string(certificatePEM(srv))}
 	blocks := strings.Split(string(text), "```yaml\n")[1:]
-	if len(blocks) != 4 {
+	if len(blocks) != 3 {
 		t.Errorf("%d examples", len(blocks))
 	}
 	for _, block := range blocks {

@@ -45,7 +45,7 @@ matters:
   - {code: "` + matter + `", zh: 试用事项, en: Trial matter}
 roles:
   - {code: case_handler, zh: 经办人, en: case handler}
-bases: [consent, statutory_duty]
+bases: [consent]
 examples:
   - allow: {item: trial/item, views: {name: value}}
 `
