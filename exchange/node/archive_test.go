@@ -67,10 +67,9 @@ func TestArchive(t *testing.T) {
 	if _, _, err := n.Clients[demo.Gongan].Search(soon(t), exchange.LedgerQuery{Case: "ZJ-ARCHIVE"}); err != nil {
 		t.Fatal(err)
 	}
-	wait.For(t, "the first checkpoint", func() error {
-		_, err := n.Nodes[demo.Minzheng].Archived().Standing(t.Context())
-		return err
-	})
+	if _, err := n.Nodes[demo.Minzheng].Archived().Standing(t.Context()); err != nil { // waits for a checkpoint
+		t.Fatal(err)
+	}
 	earlier, sizes := n.recorded(t)
 	for _, dept := range n.Running() {
 		n.seal(t, dept)

@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"xinqiao/exchange"
@@ -93,8 +94,16 @@ func (l *Ledger) withHistory(ctx context.Context, pick func() (note []byte, err 
 	}
 }
 
-// newestHead is withHistory for the newest checkpoint.
+// newestHead is withHistory for the newest checkpoint. On a new ledger it waits for the first one.
 func (l *Ledger) newestHead(ctx context.Context) (size uint64, note, history []byte, err error) {
+	if _, _, err := l.host.Ledger.Checkpoint(); errors.Is(err, ledger.ErrNotFound) {
+		wait, cancel := context.WithTimeout(ctx, 10*time.Second)
+		defer cancel()
+		if err := l.host.Ledger.AwaitCheckpoint(wait, 1); err != nil {
+			return 0, nil, nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Err: err,
+				Msg: "no checkpoint is cosigned yet", Hint: "retry when the other nodes are reachable"}
+		}
+	}
 	history, err = l.withHistory(ctx, func() (_ []byte, err error) {
 		size, note, err = l.host.Ledger.Checkpoint()
 		return note, err
