@@ -71,11 +71,14 @@ func TestFormatOfLists(t *testing.T) {
 	scope := ListScope{Origin: "city.gov.example/ledger", Subject: "990101199001010011", Size: 10, At: 1795426200123,
 		Nonce: gm.Digest{1}}
 	golden.Whole(t, "list-head", listHead{scope, []exchange.Dept{"minzheng"}})
-	golden.Whole(t, "list-statement", ListStatement{Scope: scope, Dept: "minzheng", Certificate: gm.Digest{2},
+	statement := ListStatement{Scope: scope, Dept: "minzheng", Certificate: gm.Digest{2},
 		Tags: []ledger.Tag{{3}}, Inquiries: []StatedInquiry{{Login: "0123456789abcdef", At: 1, Method: "key"}},
 		Accesses: []StatedAccess{{4, &StatedDetail{Item: "civil/marriage-record", Purpose: "housing", Matter: "1",
 			Case: "2", Basis: "consent",
-			Views: []exchange.View{{Field: "age", Mode: exchange.Predicate, Predicate: "age>=18"}}}}}})
+			Views: []exchange.View{{Field: "age", Mode: exchange.Predicate, Predicate: "age>=18"}}}}}}
+	golden.Value(t, "list-statement", statement)
+	statement.Accesses[0].Detail.Area = "990100"
+	golden.Whole(t, "list-statement-table", statement)
 }
 
 func FuzzListStatement(f *testing.F) {
