@@ -9,11 +9,11 @@ import (
 // Area is the subject of a request for a table: the requester's administrative division, by its six-digit code.
 const Area SubjectKind = "area"
 
-// TableField names the attachment of a response that delivers a table, and TableType is its media type.
-const (
-	TableField Field = "table"
-	TableType        = "text/csv"
-)
+// TableField names the attachment of a response that delivers a table.
+const TableField Field = "table"
+
+// TableType is the media type of a delivered table.
+const TableType = "text/csv"
 
 // TableSpec declares a catalogue item to be a table that is delivered as one file.
 type TableSpec struct {

@@ -34,9 +34,10 @@ import (
 	"xinqiao/ledger/verify"
 )
 
+const recipients exchange.Item = "assistance/recipients"
+
 const (
-	recipients exchange.Item = "assistance/recipients"
-	ownArea                  = "990100"
+	ownArea = "990100"
 	// flowBackRows makes a file of several pieces.
 	flowBackRows = 45_000
 )
