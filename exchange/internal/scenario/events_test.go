@@ -389,9 +389,11 @@ func eventsDeadLetters(w eventsWorld) {
 		w.t.Errorf("the first dead letter is %+v", letter)
 	}
 	_, metrics := w.Call(w.t, demo.Zhujian, "GET", "/metrics", "", nil)
-	if !bytes.Contains(metrics, []byte(`xinqiao_webhook_dead_letters 3`)) ||
-		bytes.Contains(metrics, []byte(`xinqiao_webhook_backlog 0`)) {
-		w.t.Error("the metrics lack the dead letters, or the backlog of the webhook that hangs")
+	if !bytes.Contains(metrics, []byte("\nxinqiao_webhook_dead_letters 3\n")) {
+		w.t.Error("the metrics do not count three dead letters")
+	}
+	if bytes.Contains(metrics, []byte("\nxinqiao_webhook_backlog 0\n")) {
+		w.t.Error("the metrics lack the backlog of the webhook that hangs")
 	}
 	if err := w.system("other").Discard(ctx, letter.Event.ID); !exchange.Is(err, exchange.NotFound) {
 		w.t.Errorf("another system discards a dead letter: %v", err)

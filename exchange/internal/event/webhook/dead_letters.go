@@ -34,6 +34,10 @@ func parseKey(raw []byte) (k letterKey) {
 	return k
 }
 
+// lock covers a dead letter's record and its share of the count. The store shows a change to readers before its commit
+// returns, so a reader without the lock could list a dead letter that Stats does not count yet.
+func (d *Dispatcher) lock(key []byte) (unlock func()) { return d.db.Lock("dead letter " + string(key)) }
+
 func (d *Dispatcher) count(system string, change int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -45,7 +49,7 @@ func (d *Dispatcher) count(system string, change int) {
 // bury stores a dead letter, or updates its last error.
 func (d *Dispatcher) bury(system string, e exchange.Event, cause error) error {
 	key := []byte(letterKey{system, e.Cursor, e.ID}.String())
-	defer d.db.Lock("dead letter " + string(key))()
+	defer d.lock(key)()
 	_, known, err := d.dead.Raw().Get(key)
 	if err != nil {
 		return err
@@ -60,7 +64,7 @@ func (d *Dispatcher) bury(system string, e exchange.Event, cause error) error {
 
 func (d *Dispatcher) remove(k letterKey) error {
 	key := []byte(k.String())
-	defer d.db.Lock("dead letter " + string(key))()
+	defer d.lock(key)()
 	if _, known, err := d.dead.Raw().Get(key); err != nil || !known {
 		return err
 	}
@@ -78,7 +82,9 @@ func (d *Dispatcher) each(match func(letterKey) bool, fn func(letterKey, exchang
 		if !match(k) {
 			return nil
 		}
+		unlock := d.lock(raw)
 		l, known, err := d.dead.Get(raw)
+		unlock()
 		if err != nil || !known {
 			return err
 		}

@@ -201,3 +201,40 @@ func TestRetrySchedule(t *testing.T) {
 			"", func() { check(t, d.Expire(ctx)); emit() }), 0, 0, 1, 0)
 	})
 }
+
+// slowCommit shows a change to readers before its commit returns, as bbolt does during its last sync.
+type slowCommit struct {
+	*memory
+	written, synced chan struct{}
+}
+
+func (s slowCommit) Update(changes []records.Change) error {
+	err := s.memory.Update(changes)
+	close(s.written)
+	<-s.synced
+	return err
+}
+
+func TestListedDeadLetterIsCounted(t *testing.T) {
+	t.Parallel()
+	keys, err := keyring.Generate(gm.Emmansun())
+	check(t, err)
+	store := slowCommit{&memory{rows: map[string][]byte{}}, make(chan struct{}), make(chan struct{})}
+	d, err := Open(nil, records.NewDB(store, keys), time.Now, slog.New(slog.DiscardHandler))
+	check(t, err)
+	buried := make(chan error, 1)
+	go func() { buried <- d.bury("a", exchange.Event{ID: "1", Cursor: "1"}, errAccessEnded) }()
+	<-store.written
+	if got := d.Stats()["a"].DeadLetters; got != 0 { // and a scrape does not wait for the disk
+		t.Errorf("%d dead letters are counted before the commit has returned", got)
+	}
+
+	// A correct listing waits for the commit. The timer only releases it; a slow machine cannot fail the test.
+	time.AfterFunc(20*time.Millisecond, func() { close(store.synced) })
+	page, err := d.DeadLetters("a", exchange.Page{})
+	check(t, err)
+	if listed, counted := len(page.DeadLetters), d.Stats()["a"].DeadLetters; listed != 1 || counted != 1 {
+		t.Errorf("%d dead letters are listed and %d counted, want 1 and 1", listed, counted)
+	}
+	check(t, <-buried)
+}
