@@ -51,7 +51,9 @@ func (c *item) unless(ok bool, pointer, wrong, remedy string) {
 // anything out, whatever was declared.
 func (c *item) text(pointer, text string) {
 	c.unless(text != "", pointer, "it is missing", "state it: the regulation on government data sharing asks for it in Art. 13")
-	c.unless(len(text) <= maxText && authority.Printable(text), pointer, "it is too long, or more than one line of text", fmt.Sprintf("write one line of at most %d bytes", maxText))
+	c.unless(len(text) <= maxText && authority.Printable(text), pointer,
+		"it is too long, or has a line break or an invisible character",
+		fmt.Sprintf("write one line of at most %d bytes", maxText))
 	c.unless(!strings.Contains(text, "密★"), pointer, "it bears a secrecy mark", "keep it out of the exchange: state secrets and work secrets are not shared here (Art. 2)")
 }
 

@@ -79,6 +79,20 @@ func clean(cell string) string {
 	})
 }
 
+// plain repairs pasted text, which the catalogue would refuse for characters that the user cannot see. Tabs and special
+// spaces become spaces, and zero-width spaces and soft hyphens are removed. The ideographic space is valid, and stays.
+func plain(cell string) string {
+	return strings.Map(func(r rune) rune {
+		switch {
+		case r == '\t' || unicode.Is(unicode.Zs, r) && r != '\u3000':
+			return ' '
+		case strings.ContainsRune("\u00ad\u200b\u2060\ufeff", r):
+			return -1
+		}
+		return r
+	}, cell)
+}
+
 // parse returns the value of a cell, or nil for an empty one.
 func (c column) parse(cell string) (any, error) {
 	word := clean(cell)
@@ -86,8 +100,10 @@ func (c column) parse(cell string) (any, error) {
 		return nil, nil
 	}
 	switch c.kind {
-	case text:
+	case exact:
 		return cell, nil
+	case text:
+		return plain(cell), nil
 	case code:
 		return c.code(word), nil
 	case number:
@@ -108,7 +124,7 @@ func (c column) parse(cell string) (any, error) {
 		if word := clean(part); word != "" && c.kind == codes {
 			list = append(list, c.code(word))
 		} else if word != "" {
-			list = append(list, part)
+			list = append(list, plain(part))
 		}
 	}
 	return list, nil

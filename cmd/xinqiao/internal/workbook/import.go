@@ -136,7 +136,8 @@ func (r *reading) readRow(s sheet, places []place, row table.Row) {
 	e, to, under := r.byCode[name], object{}, ""
 	switch {
 	case name == "":
-		r.found = append(r.found, key.errorf("the cell is empty: give the item's code in every row, without merged cells"))
+		r.found = append(r.found,
+			key.errorf("the cell is empty: give the item's code in every row, without merged cells"))
 		return
 	case s.list == "" && e != nil:
 		r.found = append(r.found, key.errorf("%.64q is also in row %d", name, e.places["/item"].row))

@@ -13,7 +13,8 @@ type Item struct {
 type kind int
 
 const (
-	text    kind = iota // as it is
+	text    kind = iota // one line
+	exact               // as it is
 	lines               // a list of texts, one a line
 	code                // an identifier or one of the column's labels
 	codes               // a list of those, one a line or with commas between
@@ -118,7 +119,7 @@ func fieldColumns() []column {
 			{"value", "原值"}}},
 		{"判定条件", "/predicates", lines, nil},
 		{"取值范围", "/values", lines, nil},
-		{"格式正则表达式", "/pattern", text, nil},
+		{"格式正则表达式", "/pattern", exact, nil},
 	}
 }
 

@@ -83,7 +83,7 @@ func TestRoundTrip(t *testing.T) {
 	fill(reflect.ValueOf(&full).Elem())
 	full.Item, full.Holder, full.Title, full.Class = "civil/full", "minzheng", "=1+1", "合计"
 	full.Fields[0].Values = []string{"01", "@a", "1e3", "a,b、c", "_x000D_", "<&>", "'1", "１"}
-	full.Fields[0].Pattern = ` \d+ `
+	full.Fields[0].Pattern = " \\d+\u00a0"
 	items := append(manualItems(t), full, Item{exchange.CatalogueItem{Item: "civil/codes", Holder: "minzheng",
 		Table: &exchange.TableSpec{}}, true})
 	got, err := Import(edited(t, items, func(f *excelize.File) error {
@@ -119,6 +119,21 @@ func TestImportAsClerksEdit(t *testing.T) {
 	}
 }
 
+func TestImportPastedText(t *testing.T) {
+	t.Parallel()
+	items := manualItems(t)
+	got, err := Import(edited(t, items, func(f *excelize.File) error {
+		return errors.Join(f.SetCellStr("目录项", "B2", "婚姻\u3000登记\u200b"),
+			f.SetCellStr("目录项", "C2", "\ufeffMar\u00adriage\u00a0record\tof\u2002the city"),
+			f.SetCellStr("数据项", "J2", "未\u00a0婚\n已婚\u2060"))
+	}))
+	items[0].Title, items[0].TitleEN = "婚姻\u3000登记", "Marriage record of the city"
+	items[0].Fields[0].Values = []string{"未 婚", "已婚"}
+	if diff := cmp.Diff(items, got); err != nil || diff != "" {
+		t.Errorf("%v\n%s", err, diff)
+	}
+}
+
 func TestImportErrors(t *testing.T) {
 	t.Parallel()
 	items := manualItems(t)
@@ -134,7 +149,8 @@ func TestImportErrors(t *testing.T) {
 		"sheet 数据项, row 4, column A (目录项代码)":   {"数据项", "A4", "civil/other"},
 		"sheet 其他使用条件, row 2, column E (依据文号)": {"其他使用条件", "E2", "1号"},
 		"sheet 目录项, row 2, column AF (整表交付)":   {"目录项", "AD2", "town"},
-		"取值范围": {"数据项", "J1", "备注"},
+		"取值范围":         {"数据项", "J1", "备注"},
+		"a line break": {"目录项", "B2", "婚姻\n登记"},
 	} {
 		got, err := Import(edited(t, items, func(f *excelize.File) error {
 			return f.SetCellStr(c.sheet, c.cell, c.value)
