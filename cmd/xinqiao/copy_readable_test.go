@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -19,22 +20,28 @@ import (
 	"xinqiao/exchange/nodetest"
 )
 
-// readableRig is a cluster in which 民政 has issued a licence with a PDF of two pages.
+// readableRig is a cluster in which 民政 has issued a licence with a document.
 type readableRig struct {
 	*nodetest.Cluster
 	original []byte
 }
 
-func newReadableRig(t *testing.T) readableRig {
+// twoPagePDF returns the sample certificate.
+func twoPagePDF(t *testing.T) []byte {
+	t.Helper()
+	doc, err := os.ReadFile(filepath.Join("testdata", "certificate.pdf"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return doc
+}
+
+func newReadableRig(t *testing.T, doc []byte) readableRig {
 	t.Helper()
 	bin(t, "xinqiao") // the first call builds it
 	c := nodetest.New(t)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe) // a quorum cosigns
 	c.Ready(t)
-	doc, err := os.ReadFile(filepath.Join("testdata", "certificate.pdf"))
-	if err != nil {
-		t.Fatal(err)
-	}
 	issuer := c.Clients[demo.Minzheng]
 	scan, err := issuer.SendFile(t.Context(), demo.Elder(), demo.AssistanceCertificate, bytes.NewReader(doc),
 		int64(len(doc)))
@@ -127,7 +134,7 @@ func changedCopy(t *testing.T, name string, changes map[string][]byte) string {
 
 func TestReadableCopy(t *testing.T) {
 	t.Parallel()
-	r := newReadableRig(t)
+	r := newReadableRig(t, twoPagePDF(t))
 	id, out, otherOut := r.ask(t, "1"), filepath.Join(t.TempDir(), "scan.zip"), filepath.Join(t.TempDir(), "other.zip")
 	r.fetch(t, 0, id, out, "--plain")
 	if names, _ := unpackCopy(t, out); len(names) != 6 {
@@ -172,6 +179,41 @@ func TestReadableCopy(t *testing.T) {
 	}
 }
 
+func TestReadableCopyOfOFD(t *testing.T) {
+	t.Parallel()
+	const namespace = ` xmlns="http://www.ofdspec.org/2016">`
+	var doc bytes.Buffer
+	z := zip.NewWriter(&doc)
+	err := z.AddFS(fstest.MapFS{
+		"OFD.xml": {Data: []byte(`<OFD` + namespace + `
+			<DocBody><DocRoot>Doc_0/Document.xml</DocRoot></DocBody></OFD>`)},
+		"Doc_0/Document.xml": {Data: []byte(`<Document` + namespace + `<CommonData><MaxUnitID>1</MaxUnitID>
+			<PageArea><PhysicalBox>0 0 210 297</PhysicalBox></PageArea></CommonData>
+			<Pages><Page ID="1" BaseLoc="Page.xml"/></Pages></Document>`)},
+		"Doc_0/Page.xml": {Data: []byte(`<Page` + namespace + `<Content/></Page>`)},
+	})
+	if err := errors.Join(err, z.Close()); err != nil {
+		t.Fatal(err)
+	}
+	r, out := newReadableRig(t, doc.Bytes()), filepath.Join(t.TempDir(), "scan.zip")
+	r.fetch(t, 0, r.ask(t, "1"), out)
+	if code, text := exits(t, "xinqiao", "copy", "check", out, "--config", r.Site(demo.Zhujian).Config); code != 0 {
+		t.Errorf("check: exit code %d: %s", code, text)
+	}
+	names, files := unpackCopy(t, out)
+	if !bytes.Equal(files["original.ofd"], r.original) {
+		t.Fatalf("the original is not among %v", names)
+	}
+	readable := filepath.Join(t.TempDir(), "readable.ofd")
+	writeFile(t, readable, string(files["readable.ofd"]))
+	_, parts := unpackCopy(t, readable)
+	for _, want := range []string{"接收部门：住建", "用途：住房保障资格核定", "有效期至："} {
+		if !bytes.Contains(parts["Doc_0/Page.xml"], []byte(want)) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}
+
 // TestInteropReadableCopy reads a copy from a whole exchange with poppler and zbar, and checks it with the manual's
 // openssl commands.
 func TestInteropReadableCopy(t *testing.T) {
@@ -182,7 +224,7 @@ func TestInteropReadableCopy(t *testing.T) {
 	if _, err := exec.LookPath("zbarimg"); err != nil {
 		t.Skip("zbarimg is not installed")
 	}
-	r, dir := newReadableRig(t), t.TempDir()
+	r, dir := newReadableRig(t, twoPagePDF(t)), t.TempDir()
 	out := filepath.Join(dir, "scan.zip")
 	r.fetch(t, 0, r.ask(t, "1"), out)
 	_, files := unpackCopy(t, out)

@@ -130,7 +130,8 @@ func checkPostgreSQLTypes(r liveRegister) {
 	r.after(alter+"sex TYPE bit(1) USING B'1'", "sex", "1")
 	r.after(`UPDATE register.reg SET photo = '\xffd8ffe000'`, "photo", "data:image/jpeg;base64,/9j/4AA=")
 	r.after(`UPDATE register.reg SET photo = '\xfe01'`, "photo", badValue)
-	r.query(`SELECT id AS "SUBJECT_ID", name AS "NAME", sex, day, at, amount, photo FROM register.reg WHERE id = $1`, "")
+	r.query(`SELECT id AS "SUBJECT_ID", name AS "NAME", sex, day, at, amount, photo
+		FROM register.reg WHERE id = $1`, "")
 	r.want(idA, "name", "测一")
 	r.checkAggregate()
 	r.checkScan()

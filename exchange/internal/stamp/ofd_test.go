@@ -19,24 +19,31 @@ const namespace = `="http://www.ofdspec.org/2016"`
 
 // testOFD has two documents, with the ways in which writers differ.
 func testOFD() map[string]string {
-	gbk, _ := simplifiedchinese.GBK.NewEncoder().String(`<?xml version="1.0" encoding="GBK"?><x:Page xmlns:x` + namespace +
-		`><x:Template TemplateID="7"/><x:Content/><!-- 证明 --></x:Page>`)
+	gbk, _ := simplifiedchinese.GBK.NewEncoder().String(`<?xml version="1.0" encoding="GBK"?>` +
+		`<x:Page xmlns:x` + namespace + `><x:Template TemplateID="7"/><x:Content/><!-- 证明 --></x:Page>`)
 	return map[string]string{
-		"OFD.xml": `<ofd:OFD xmlns:ofd` + namespace + `><ofd:DocBody><ofd:DocRoot>Doc_0/Document.xml</ofd:DocRoot></ofd:DocBody>
+		"OFD.xml": `<ofd:OFD xmlns:ofd` + namespace + `>
+			<ofd:DocBody><ofd:DocRoot>Doc_0/Document.xml</ofd:DocRoot></ofd:DocBody>
 			<ofd:DocBody><ofd:DocRoot> /Doc_1/Document.xml </ofd:DocRoot></ofd:DocBody></ofd:OFD>`,
 		"Doc_0/Document.xml": "\ufeff" + `<?xml version="1.0"?><ofd:Document xmlns:ofd` + namespace + `><ofd:CommonData>
 			<ofd:MaxUnitID>2</ofd:MaxUnitID><ofd:PageArea><ofd:PhysicalBox>0 0 210 140</ofd:PhysicalBox></ofd:PageArea>
 			<ofd:PublicRes>PublicRes.xml</ofd:PublicRes><ofd:TemplatePage ID="7" BaseLoc="Tpl.xml"/></ofd:CommonData>
-			<ofd:Pages><ofd:Page ID="1" BaseLoc="Pages/0.xml"/><ofd:Page ID="2" BaseLoc="/doc_0\Pages\1.xml"/></ofd:Pages>
+			<ofd:Pages><ofd:Page ID="1" BaseLoc="Pages/0.xml"/>
+			<ofd:Page ID="2" BaseLoc="/doc_0\Pages\1.xml"/></ofd:Pages>
 			<ofd:Annotations>Annots.xml</ofd:Annotations></ofd:Document>`,
-		"Doc_0/PublicRes.xml": `<ofd:Res xmlns:ofd` + namespace + `><ofd:Fonts><ofd:Font ID="3" FontName="楷体"/></ofd:Fonts></ofd:Res>`,
-		"Doc_0/Tpl.xml":       `<Page xmlns` + namespace + `><Area><PhysicalBox>0 0 297 210</PhysicalBox></Area></Page>`,
-		"Doc_0/Annots.xml":    `<Annotations xmlns` + namespace + `><Annot ID="8"/></Annotations>`,
-		"Doc_0/Pages/0.xml": `<ofd:Page xmlns:ofd` + namespace + `><ofd:Area><ofd:PhysicalBox>0 0 86 54</ofd:PhysicalBox>
-			<ofd:ApplicationBox>0 0 86 54</ofd:ApplicationBox></ofd:Area><ofd:Content><ofd:Layer ID="9"><ofd:TextObject ID="10">
+		"Doc_0/PublicRes.xml": `<ofd:Res xmlns:ofd` + namespace + `>
+			<ofd:Fonts><ofd:Font ID="3" FontName="楷体"/></ofd:Fonts></ofd:Res>`,
+		"Doc_0/Tpl.xml": `<Page xmlns` + namespace + `>
+			<Area><PhysicalBox>0 0 297 210</PhysicalBox></Area></Page>`,
+		"Doc_0/Annots.xml": `<Annotations xmlns` + namespace + `><Annot ID="8"/></Annotations>`,
+		"Doc_0/Pages/0.xml": `<ofd:Page xmlns:ofd` + namespace + `>
+			<ofd:Area><ofd:PhysicalBox>0 0 86 54</ofd:PhysicalBox>
+			<ofd:ApplicationBox>0 0 86 54</ofd:ApplicationBox></ofd:Area>
+			<ofd:Content><ofd:Layer ID="9"><ofd:TextObject ID="10">
 			<ofd:TextCode>证明</ofd:TextCode></ofd:TextObject></ofd:Layer></ofd:Content></ofd:Page>`,
 		"Doc_0/Pages/1.xml": gbk,
-		"Doc_1/Document.xml": `<Document xmlns` + namespace + `><CommonData><PageArea><PhysicalBox>0 0 200 100</PhysicalBox>
+		"Doc_1/Document.xml": `<Document xmlns` + namespace + `>
+			<CommonData><PageArea><PhysicalBox>0 0 200 100</PhysicalBox>
 			</PageArea></CommonData><Pages><Page ID="11" BaseLoc="../Doc_1/./0.xml"/></Pages></Document>`,
 		"Doc_1/0.xml":     `<Page xmlns` + namespace + ` />`,
 		"Doc_1/Res/a.png": "an image",
@@ -112,7 +119,8 @@ func TestOFD(t *testing.T) {
 		}
 		texts := p.Layers[len(p.Layers)-1].Texts
 		if len(p.Box) != 1 || !strings.HasPrefix(p.Box[0], c.box) || texts[0].Code != testLabel().Lines[0] ||
-			!strings.Contains(texts[1].Code, "<A&B>") || !strings.Contains(after[c.resources], `Font ID="`+texts[0].Font) {
+			!strings.Contains(texts[1].Code, "<A&B>") ||
+			!strings.Contains(after[c.resources], `Font ID="`+texts[0].Font) {
 			t.Errorf("%s: %+v", name, p)
 		}
 	}
@@ -147,12 +155,13 @@ func TestOFDRefusals(t *testing.T) {
 		"truncated":        {good[:len(good)/2], ErrDamaged},
 		"a wrong checksum": {bytes.Replace(good, []byte("an image"), []byte("an imagE"), 1), ErrDamaged},
 		"broken XML":       {with("Doc_1/0.xml", "<Page><canary></Page>"), ErrDamaged},
-		"a missing page":   {with("Doc_1/Document.xml", `<D><CommonData/><Pages><Page BaseLoc="9.xml"/></Pages></D>`), ErrDamaged},
-		"no document":      {with("OFD.xml", "<OFD/>"), ErrDamaged},
-		"two entries":      {with("/OFD.xml", "<OFD/>"), ErrDamaged},
-		"a ZIP password":   {locked, ErrEncrypted},
-		"encrypted":        {with("Encryptions.xml", "<Encryptions/>"), ErrEncrypted},
-		"deep nesting":     {with("Doc_1/0.xml", strings.Repeat("<a>", 1000)), ErrTooLarge},
+		"a missing page": {with("Doc_1/Document.xml",
+			`<D><CommonData/><Pages><Page BaseLoc="9.xml"/></Pages></D>`), ErrDamaged},
+		"no document":    {with("OFD.xml", "<OFD/>"), ErrDamaged},
+		"two entries":    {with("/OFD.xml", "<OFD/>"), ErrDamaged},
+		"a ZIP password": {locked, ErrEncrypted},
+		"encrypted":      {with("Encryptions.xml", "<Encryptions/>"), ErrEncrypted},
+		"deep nesting":   {with("Doc_1/0.xml", strings.Repeat("<a>", 1000)), ErrTooLarge},
 		"too many pages": {with("Doc_1/Document.xml",
 			"<D><CommonData/><Pages>"+strings.Repeat(`<Page BaseLoc="0.xml"/>`, MaxPages)+"</Pages></D>"), ErrPages},
 	} {

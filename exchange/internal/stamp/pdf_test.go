@@ -30,7 +30,8 @@ func writePDF(objects ...string) []byte {
 		xref += fmt.Sprintf("%010d 00000 n \n", len(doc))
 		doc += fmt.Sprintf("%d 0 obj\n%s\nendobj\n", i+1, o)
 	}
-	return fmt.Appendf(nil, "%s%strailer\n<</Size %d/Root 1 0 R>>\nstartxref\n%d\n%%%%EOF", doc, xref, len(objects)+1, len(doc))
+	return fmt.Appendf(nil, "%s%strailer\n<</Size %d/Root 1 0 R>>\nstartxref\n%d\n%%%%EOF",
+		doc, xref, len(objects)+1, len(doc))
 }
 
 // testPDF has a page for each set of entries. Its content paints beyond the page and leaves the graphics state changed.

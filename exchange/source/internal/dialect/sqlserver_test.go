@@ -74,8 +74,9 @@ func TestSQLServerQuery(t *testing.T) {
 				requests <- body
 				_ = writeTDS(c, 4, slices.Concat(metadata, row, done))
 			default:
-				requests <- body[binary.LittleEndian.Uint32(body):][:1]                                       // a transaction request's type
-				_ = writeTDS(c, 4, slices.Concat([]byte{0xe3, 11, 0, 8, 8, 1, 0, 0, 0, 0, 0, 0, 0, 0}, done)) // its ID
+				// A transaction request: note its type, and respond with an ID.
+				requests <- body[binary.LittleEndian.Uint32(body):][:1]
+				_ = writeTDS(c, 4, slices.Concat([]byte{0xe3, 11, 0, 8, 8, 1, 0, 0, 0, 0, 0, 0, 0, 0}, done))
 			}
 		}
 	})
