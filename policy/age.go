@@ -15,7 +15,7 @@ type Age uint8
 const (
 	Child Age = iota // under the law's ConsentAge
 	Youth            // from then on, and under its FullAge
-	Adult            // and an organisation, which has no age
+	Adult            // and an organisation or an area, which has no age
 )
 
 // AgeOf returns the subject's age at a time, by the calendar of China.

@@ -1,6 +1,7 @@
 package policy_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -47,9 +48,16 @@ func TestUnknownAge(t *testing.T) {
 			t.Errorf("%q: %d", s.ID, a)
 		}
 	}
-	if a := policy.AgeOf(law, exchange.Subject{Kind: exchange.Organisation, ID: "11330100002489559X"}, at); a != policy.Adult {
-		t.Errorf("an organisation is of age %d", a)
+	for _, s := range agelessMinors() {
+		t.Errorf("a subject of kind %s counts as a minor", s.Kind)
 	}
+}
+
+// agelessMinors returns the subjects that have no age and yet count as minors.
+func agelessMinors() []exchange.Subject {
+	ageless := []exchange.Subject{{Kind: exchange.Organisation, ID: "11330100002489559X"},
+		{Kind: exchange.Area, ID: "990100"}}
+	return slices.DeleteFunc(ageless, func(s exchange.Subject) bool { return policy.AgeOf(law, s, at) == policy.Adult })
 }
 
 // TestWhoConsents: at each age exactly one consent counts, the guardian's or the

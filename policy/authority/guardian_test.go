@@ -58,6 +58,9 @@ func TestGuardiansConsent(t *testing.T) {
 		"with the same twice":           func(r *authority.Record) { r.Collection.Deputy.Evidence = []gm.Digest{{7}, {7}} },
 		"with evidence of nothing":      func(r *authority.Record) { r.Collection.Deputy.Evidence = []gm.Digest{{}} },
 		"passed off as the child's":     func(r *authority.Record) { r.Collection.Assurance = policy.C3 },
+		"by an area": func(r *authority.Record) {
+			r.Collection.Deputy.Subject = exchange.Subject{Kind: exchange.Area, ID: "990100"}
+		},
 		"for a duty": func(r *authority.Record) {
 			g := r.Collection.Deputy
 			*r = duty()

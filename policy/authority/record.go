@@ -166,6 +166,7 @@ func (r *Record) lawful(law profile.Profile) error {
 // form holds what every record satisfies at any time, whatever the law.
 func (r *Record) form() error {
 	bad := func(what string) error { return fmt.Errorf("%w: %s", ErrRecord, what) }
+	area := r.Subject.Kind == exchange.Area
 	switch {
 	case r.Suite != gm.Suite:
 		return bad("unknown suite")
@@ -173,9 +174,9 @@ func (r *Record) form() error {
 		return bad("unknown schema")
 	case r.ID == [16]byte{}:
 		return bad("it has no id")
-	case r.Subject.Kind == exchange.Area && r.Basis != policy.StatutoryDuty:
+	case area && r.Basis != policy.StatutoryDuty:
 		return bad("only a statutory duty covers an area")
-	case !named(r.Subject):
+	case area && r.Subject.CheckAskable(exchange.Real) != nil, !area && !named(r.Subject):
 		return bad("the subject is malformed")
 	case !r.Provider.Valid() || !r.Grantee.Valid() || r.Provider == r.Grantee:
 		return bad("provider and grantee must be two departments")
@@ -207,9 +208,6 @@ func (r *Record) form() error {
 }
 
 func named(s exchange.Subject) bool {
-	if s.Kind == exchange.Area {
-		return s.CheckAskable(exchange.Real) == nil
-	}
 	if s.Document != "" {
 		return s.Check(exchange.Real) == nil || s.Check(exchange.Synthetic) == nil
 	}
