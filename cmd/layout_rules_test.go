@@ -134,6 +134,7 @@ func house() houseRules {
 func allowedImports() map[string][]string {
 	all := coreImports()
 	maps.Copy(all, nodeImports())
+	maps.Copy(all, commandImports())
 	maps.Copy(all, oversightImports())
 	maps.Copy(all, onceOnlyImports())
 	maps.Copy(all, inquiryImports())
@@ -320,7 +321,7 @@ func coreImports() map[string][]string {
 	}
 }
 
-// nodeImports covers the node, its front ends and the commands.
+// nodeImports covers the node and its front ends.
 func nodeImports() map[string][]string {
 	return map[string][]string{
 		// Shared by the node and the commands.
@@ -399,14 +400,14 @@ func nodeImports() map[string][]string {
 			"exchange/internal/event", "exchange/internal/event/webhook", "exchange/internal/holdings",
 			"exchange/internal/inquiry", "exchange/internal/jobs", "exchange/internal/notice",
 			"exchange/internal/portal", "exchange/internal/readable", "exchange/internal/records",
-			"exchange/internal/review",
-			"exchange/internal/review/emergency", "exchange/internal/signing", "exchange/internal/vaultdir",
-			"exchange/internal/watch", "exchange/lang", "exchange/node/internal/cluster", "exchange/node/internal/host",
-			"exchange/node/internal/maintain", "exchange/node/internal/publish", "exchange/node/internal/query",
-			"exchange/node/internal/service", "exchange/node/internal/sources", "exchange/node/internal/status",
-			"exchange/node/internal/systemlog", "exchange/peer", "exchange/source", "ledger", "ledger/archive",
-			"ledger/audit", "ledger/buildinfo", "ledger/index", "ledger/replica", "ledger/store", "ledger/verify",
-			"policy", "policy/authority", "policy/calendar", "policy/misuse", "policy/rule"},
+			"exchange/internal/review", "exchange/internal/review/emergency", "exchange/internal/signing",
+			"exchange/internal/vaultdir", "exchange/internal/watch", "exchange/lang", "exchange/node/internal/cluster",
+			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/node/internal/publish",
+			"exchange/node/internal/query", "exchange/node/internal/service", "exchange/node/internal/sources",
+			"exchange/node/internal/status", "exchange/node/internal/systemlog", "exchange/peer", "exchange/source",
+			"ledger", "ledger/archive", "ledger/audit", "ledger/buildinfo", "ledger/index", "ledger/replica",
+			"ledger/store", "ledger/verify", "policy", "policy/authority", "policy/calendar", "policy/misuse",
+			"policy/rule"},
 		"exchange/demo": {"crypto/cert", "crypto/gm", "crypto/keyring", "exchange", "exchange/api",
 			"exchange/cases", "exchange/client", "exchange/governance", "exchange/lang", "exchange/loopback",
 			"exchange/material", "exchange/node", "exchange/rejudge", "exchange/source", "ledger",
@@ -418,6 +419,12 @@ func nodeImports() map[string][]string {
 			"policy/authority"},
 		// Measures whole exchanges, over the demo's processes.
 		"exchange/bench": {"crypto/cert", "crypto/channel", "crypto/gm", "exchange", "exchange/client", "exchange/demo", "ledger/bench"},
+	}
+}
+
+// commandImports covers the commands.
+func commandImports() map[string][]string {
+	return map[string][]string{
 		"cmd/xinqiao": {"cmd/xinqiao/internal/backupdir", "cmd/xinqiao/internal/ca",
 			"cmd/xinqiao/internal/itemdraft", "cmd/xinqiao/internal/joinfile", "cmd/xinqiao/internal/trial",
 			"cmd/xinqiao/internal/workbook", "ledger/durable",
