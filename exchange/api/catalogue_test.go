@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demodata"
 )
 
 // TestCatalogueSearch: whatever the case of its letters, a text is found by any part of it.
@@ -60,7 +60,7 @@ func TestETag(t *testing.T) {
 // that finds nothing.
 func BenchmarkCatalogue(b *testing.B) {
 	r := newRig(b)
-	item := demo.Catalogue(demo.Minzheng)[0]
+	item := demodata.Catalogue(demodata.Minzheng)[0]
 	r.items = nil
 	for i := range 10000 {
 		item.Item = exchange.Item(fmt.Sprintf("many/record-%05d", i))

@@ -15,7 +15,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demodata"
 	"xinqiao/policy"
 	"xinqiao/policy/profile"
 )
@@ -298,7 +298,7 @@ func newRig(t testing.TB, change ...func(*api.Config)) *rig {
 	r.answer = allowed()
 	r.authority = exchange.AuthorityInfo{ID: someID, State: "active", Basis: "consent", Provider: "minzheng", Grantee: "zhujian",
 		NotAfter: noon.Add(time.Hour), MaxReads: 3, Receipt: receipt()}
-	r.items = append(demo.Catalogue(demo.Minzheng)[:1], demo.Catalogue(demo.Shuiwu)[0])
+	r.items = append(demodata.Catalogue(demodata.Minzheng)[:1], demodata.Catalogue(demodata.Shuiwu)[0])
 	r.rows = []exchange.LedgerRow{{Index: 7, Entry: someID, Kind: "access", Result: "committed", Time: noon, Author: "minzheng", Holder: "minzheng",
 		Requester: "zhujian", Class: "civil", Outcome: exchange.Refused, Leaf: leaf, Open: true, Item: "civil/marriage-record",
 		Views: []exchange.View{{Field: "photo", Mode: exchange.Value}}, Purpose: "housing-eligibility", Case: "ZJ-1", Operator: "zj-1", Unit: "城关镇", Supervisor: "zj-9", Rule: "marriage-01",

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demodata"
 )
 
 // MaxNodes is the largest network that SetupCity creates.
@@ -20,7 +21,7 @@ func SetupCity(dir, engine string, now time.Time, people *Population, nodes, wit
 	for i := len(depts) + 1; i <= nodes; i++ {
 		depts = append(depts, Department{Dept: exchange.Dept(fmt.Sprintf("dept-%02d", i)),
 			Name: fmt.Sprintf("部门%02d", i), NameEN: fmt.Sprintf("Department %02d", i),
-			USCC: syntheticUSCC(fmt.Sprintf("11990100MB1A001%02d", i))})
+			USCC: demodata.SyntheticUSCC(fmt.Sprintf("11990100MB1A001%02d", i))})
 	}
 	f := founder{now: now, people: people, depts: depts}
 	for i := 0; witnesses < nodes && i < witnesses; i++ {

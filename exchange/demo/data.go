@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"xinqiao/exchange/internal/demodata"
 )
 
 // The lists that the population is drawn from. Surnames carry a weight, about
@@ -54,7 +56,7 @@ func readNames() (names, error) {
 	}
 	organisations := func(to *[]organisation) func(row []string) error {
 		return func(row []string) error {
-			*to = append(*to, organisation{row[0], syntheticUSCC(row[1])})
+			*to = append(*to, organisation{row[0], demodata.SyntheticUSCC(row[1])})
 			return nil
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demodata"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/source"
 )
@@ -51,6 +52,7 @@ func Issue(e gm.Engine, s material.Signer, cert gm.Digest, v *source.Vault, dept
 }
 
 func certify(e gm.Engine, s material.Signer, cert gm.Digest, dept exchange.Dept, r Record, now time.Time) (material.Material, error) {
-	return material.Issue(e, s, rand.Reader, material.Draft{Item: r.Item, Schema: schema, Subject: r.Subject, Issuer: dept, Cert: cert,
+	return material.Issue(e, s, rand.Reader, material.Draft{Item: r.Item, Schema: demodata.Schema, Subject: r.Subject,
+		Issuer: dept, Cert: cert,
 		IssuedAt: now, Fields: r.Fields})
 }

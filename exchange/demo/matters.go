@@ -49,36 +49,6 @@ func (s Site) SignMatters(standing governance.Standing, now time.Time) error {
 	})
 }
 
-// forMatters adds the material types, purposes and deposits that the demo's matters need to a department's items.
-func forMatters(items []exchange.CatalogueItem) []exchange.CatalogueItem {
-	for i := range items {
-		c := &items[i]
-		switch c.Item {
-		case HouseholdRecord:
-			c.MaterialType, c.Conditions.Purposes = "household-register", append(c.Conditions.Purposes, "retirement")
-		case MarriageRecord, MarriageHistory:
-			c.MaterialType = "marriage-certificate"
-		case InsuranceRecord:
-			c.MaterialType, c.Conditions.Purposes = "insurance-record", append(c.Conditions.Purposes, "retirement")
-			c.Conditions.Scope = append(c.Conditions.Scope, "办理退休")
-		case Contributions:
-			c.MaterialType = "insurance-record"
-		case IncomeCertificate, AnnualIncome:
-			c.MaterialType = "income-certificate"
-		case PropertyRecord, Properties:
-			c.MaterialType = "property-certificate"
-		case BirthCertificate:
-			c.MaterialType, c.Conditions.Purposes = "birth-certificate", append(c.Conditions.Purposes, "birth-services")
-			c.Conditions.Scope = append(c.Conditions.Scope, "出生联办服务")
-			c.Documents = []exchange.Document{exchange.BirthCertificate}
-		}
-	}
-	if len(items) == 0 {
-		return nil
-	}
-	return append(items, deposits(items[0].Holder)...)
-}
-
 // NewbornName is the name of Newborn.
 const NewbornName = "李一诺"
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demodata"
 	"xinqiao/exchange/material"
 )
 
@@ -12,7 +13,7 @@ import (
 // (住房保障资格核定) and 住建 asks 民政 for their marriage record.
 const (
 	StoryMatter  exchange.Matter  = "000725001000"
-	StoryPurpose exchange.Purpose = "housing-eligibility"
+	StoryPurpose exchange.Purpose = demodata.StoryPurpose
 	StoryCase    exchange.Case    = "ZJ-2026-0417"
 )
 
@@ -46,7 +47,7 @@ func Elder() exchange.Subject { return person("99010519430930001") }
 func Widow() exchange.Subject { return person("99012119610520002") }
 
 func person(digits string) exchange.Subject {
-	return exchange.Subject{Kind: exchange.Person, ID: syntheticID(digits)}
+	return exchange.Subject{Kind: exchange.Person, ID: demodata.SyntheticID(digits)}
 }
 
 // Record is one record as its department holds it: every field of the item, in

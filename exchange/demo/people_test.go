@@ -267,7 +267,7 @@ func TestHouseholdsAndDates(t *testing.T) {
 		for _, c := range Catalogue(d.Dept) {
 			for _, r := range of(p, d.Dept, c.Item) {
 				for _, f := range c.Fields {
-					if f.Type != dateType {
+					if f.Type != "date" {
 						continue
 					}
 					on, err := time.Parse(time.DateOnly, r.Value(f.Name))

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demodata"
 )
 
 // The seed of the population. With another one every generated person changes;
@@ -150,7 +151,7 @@ func (t *town) number(r *resident) {
 	if r.sex == female {
 		order++
 	}
-	r.id = syntheticID(fmt.Sprintf("%s%03d", key, order))
+	r.id = demodata.SyntheticID(fmt.Sprintf("%s%03d", key, order))
 	r.hue = t.rng.IntN(360)
 }
 

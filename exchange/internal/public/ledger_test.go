@@ -13,8 +13,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/demodata"
 	"xinqiao/exchange/internal/disclosure"
 	"xinqiao/exchange/internal/public"
 	"xinqiao/ledger"
@@ -24,7 +24,7 @@ import (
 	"xinqiao/policy/rule"
 )
 
-const centre = demo.Renshe
+const centre = demodata.Renshe
 
 func must[T any](v T, err error) T {
 	if err != nil {
@@ -38,7 +38,7 @@ func day(year int, month time.Month, d int) time.Time {
 }
 
 func members() []exchange.Dept {
-	return []exchange.Dept{demo.Gongan, demo.Minzheng, centre, demo.Zhujian}
+	return []exchange.Dept{demodata.Gongan, demodata.Minzheng, centre, demodata.Zhujian}
 }
 
 // A history is a ledger without signatures, whose entries may be added in any order of time.
@@ -52,11 +52,11 @@ func newHistory() *history {
 	baseline := must(os.ReadFile("../../demo/rules/baseline.yaml"))
 	h.fact(founded, exchange.Authority, ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority),
 		Content: must(rule.EncodeBundle(map[string][]byte{"baseline.yaml": baseline}))})
-	for _, d := range demo.Departments() {
+	for _, d := range demodata.Departments() {
 		if slices.Contains(members(), d.Dept) {
 			h.fact(founded, exchange.Authority, ledger.FactChange{Type: ledger.FactMember, Key: string(d.Dept),
 				Content: canon.MustMarshal(ledger.Member{Name: d.Name, NameEN: d.NameEN})})
-			h.catalogue(founded, d.Dept, demo.Catalogue(d.Dept))
+			h.catalogue(founded, d.Dept, demodata.Catalogue(d.Dept))
 		}
 	}
 	return h
@@ -90,10 +90,10 @@ func (h *history) statement(at time.Time, author exchange.Dept, kind string, abo
 }
 
 func (h *history) request(at time.Time, provider exchange.Dept, item exchange.Item) authority.Grant {
-	g := authority.Grant{Suite: gm.Suite, ID: h.id(), Provider: provider, Requester: demo.Shuiwu, Class: item.Class(),
+	g := authority.Grant{Suite: gm.Suite, ID: h.id(), Provider: provider, Requester: demodata.Shuiwu, Class: item.Class(),
 		Scenario: "审核", Basis: "第二十条", NotBefore: at.Unix(), NotAfter: at.AddDate(1, 0, 0).Unix(),
 		Items: []policy.GrantItem{{Item: item, Views: []exchange.View{{Field: "name", Mode: exchange.Value}},
-			Purposes: []exchange.Purpose{demo.StoryPurpose}}}}
+			Purposes: []exchange.Purpose{demodata.StoryPurpose}}}}
 	h.step(at, g.Requester, g, authority.Step{Kind: authority.StepRequest, Wanted: &g, Document: "函1号"})
 	return g
 }

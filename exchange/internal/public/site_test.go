@@ -12,8 +12,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/demodata"
 	"xinqiao/exchange/internal/public"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -75,7 +75,7 @@ func workload(seed uint64, now time.Time) (*history, tally) {
 			sums[scoreKey{dept, i}] = new(sum)
 		}
 		for range 20 * d {
-			asked, item := now.Add(-hours(14*30*24)), demo.Catalogue(dept)[0]
+			asked, item := now.Add(-hours(14*30*24)), demodata.Catalogue(dept)[0]
 			due := afterWorkdays(days, asked, map[bool]int{true: 1, false: 10}[item.Sharing == exchange.Unconditional])
 			g, acted, kind := h.request(asked, dept, item.Item), asked.Add(hours(20*24)), r.IntN(8)
 			switch kind {
@@ -138,9 +138,9 @@ func TestIndicatorsAgreeWithATally(t *testing.T) {
 
 // AT-13: nothing that a department adds later improves its score, whatever time its entries claim.
 func TestLaterEntriesImproveNoScore(t *testing.T) {
-	const dept = demo.Minzheng
+	const dept = demodata.Minzheng
 	h, start, later := newHistory(), day(2026, 6, 1), day(2026, 7, 10)
-	items := demo.Catalogue(dept)
+	items := demodata.Catalogue(dept)
 	open := items[0]
 	open.Sharing, open.Conditions = exchange.Unconditional, nil
 	h.catalogue(start.Add(-time.Hour), dept, []exchange.CatalogueItem{open})
@@ -168,10 +168,10 @@ func TestLaterEntriesImproveNoScore(t *testing.T) {
 	h.catalogue(later, dept, items) // the item is now conditional, with a longer deadline
 	h.refuse(later, ignored[0], "早已答复")
 	h.withdraw(later, dept, ignored[1])
-	h.withdraw(later, demo.Shuiwu, ignored[2])
+	h.withdraw(later, demodata.Shuiwu, ignored[2])
 	for _, id := range complaints {
 		for _, by := range []exchange.Dept{dept, centre} {
-			h.complaint(later, by, citizen.StatementFiled, id, demo.Gongan, later.AddDate(1, 0, 0))
+			h.complaint(later, by, citizen.StatementFiled, id, demodata.Gongan, later.AddDate(1, 0, 0))
 			h.complaint(later, by, citizen.StatementClosed, id, dept, later.AddDate(1, 0, 0))
 		}
 		invented := h.id()
@@ -179,12 +179,12 @@ func TestLaterEntriesImproveNoScore(t *testing.T) {
 		h.complaint(later, dept, citizen.StatementClosed, invented, dept, later.AddDate(0, 0, 21))
 	}
 	may := day(2026, 5, 1)
-	h.declare(later, dept, public.MaterialsSpared, dept, start, good)      // a second time
-	h.declare(later, centre, public.Satisfaction, dept, start, good)       // likewise
-	h.declare(later, dept, public.MaterialsSpared, dept, later, good)      // an unfinished month
-	h.declare(later, dept, public.Satisfaction, dept, may, good)           // not the centre
-	h.declare(later, demo.Gongan, public.MaterialsSpared, dept, may, good) // another department's
-	h.declare(later, dept, public.TimelyReplies, dept, may, good)          // a recomputed indicator
+	h.declare(later, dept, public.MaterialsSpared, dept, start, good)          // a second time
+	h.declare(later, centre, public.Satisfaction, dept, start, good)           // likewise
+	h.declare(later, dept, public.MaterialsSpared, dept, later, good)          // an unfinished month
+	h.declare(later, dept, public.Satisfaction, dept, may, good)               // not the centre
+	h.declare(later, demodata.Gongan, public.MaterialsSpared, dept, may, good) // another department's
+	h.declare(later, dept, public.TimelyReplies, dept, may, good)              // a recomputed indicator
 	for _, f := range []public.Figure{{Total: 100, Min: 99, Max: 99}, {Total: 5, Min: 5, Max: 5},
 		{Total: 100, Min: 200, Max: 200}, {Total: -30}} { // not suppressed, or impossible
 		h.declare(later, dept, public.MaterialsSpared, dept, may, f)
@@ -198,14 +198,14 @@ func TestPages(t *testing.T) {
 	now := day(2026, 9, 20)
 	h, _ := workload(1, now)
 	for range 60 {
-		h.refuse(now, h.request(now, demo.Gongan, "population/unlisted"), "<script>请致电</script>")
+		h.refuse(now, h.request(now, demodata.Gongan, "population/unlisted"), "<script>请致电</script>")
 	}
-	h.refuse(now, h.request(now, demo.Gongan, "population/unlisted"), "请致电 138 0013 8000")
-	secret := demo.Catalogue(demo.Gongan)[0]
+	h.refuse(now, h.request(now, demodata.Gongan, "population/unlisted"), "请致电 138 0013 8000")
+	secret := demodata.Catalogue(demodata.Gongan)[0]
 	secret.Sharing, secret.Conditions = exchange.NotShared, nil
 	secret.Denial = &exchange.Denial{Reason: "法律禁止", Basis: []exchange.LegalBasis{
 		{Kind: "law", Title: "中华人民共和国统计法", Number: "主席令第十五号", Article: "第二十五条"}}}
-	h.catalogue(now, demo.Gongan, []exchange.CatalogueItem{secret})
+	h.catalogue(now, demodata.Gongan, []exchange.CatalogueItem{secret})
 	src, size := h.source(now)
 	src.Matters = func(*ledger.View) []matter.Definition {
 		title := matter.Text{ZH: "结婚证", EN: "Marriage certificate"}

@@ -1,4 +1,4 @@
-package demo
+package demodata
 
 import (
 	"fmt"
@@ -6,9 +6,9 @@ import (
 	"xinqiao/exchange"
 )
 
-// syntheticID completes 17 digits to a citizen identification number with a
+// SyntheticID completes 17 digits to a citizen identification number with a
 // check character that is wrong, and so nobody's.
-func syntheticID(digits string) string {
+func SyntheticID(digits string) string {
 	right := exchange.CitizenCheck(digits)
 	if right == 'X' {
 		return digits + "0"
@@ -16,10 +16,10 @@ func syntheticID(digits string) string {
 	return digits + string('0'+(right-'0'+1)%10)
 }
 
-// syntheticUSCC completes 17 characters to a unified social credit code with a
+// SyntheticUSCC completes 17 characters to a unified social credit code with a
 // check character that is wrong. It panics on characters that no code has: all
 // callers pass data of this package.
-func syntheticUSCC(first string) string {
+func SyntheticUSCC(first string) string {
 	for _, check := range "0123456789" {
 		code := first + string(check)
 		if (exchange.Subject{Kind: exchange.Organisation, ID: code}).Check(exchange.Synthetic) == nil {

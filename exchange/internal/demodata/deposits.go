@@ -1,4 +1,4 @@
-package demo
+package demodata
 
 import "xinqiao/exchange"
 
