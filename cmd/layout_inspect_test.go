@@ -253,9 +253,10 @@ func (i *inspector) closures() {
 
 // machines finds paths of the machine that something was written on.
 func (i *inspector) machines() {
-	form := regexp.MustCompile(`(^|[^A-Za-z0-9_.])/(?:home|root|work|Users|tmp)/[A-Za-z0-9]`)
+	folder := regexp.MustCompile(`/(?:home|root|work|Users|tmp)/[A-Za-z0-9]`) // fast, because it starts with a literal
+	form := regexp.MustCompile(`(^|[^A-Za-z0-9_.])` + folder.String())
 	for name, b := range i.files {
-		if !utf8.Valid(b) || strings.HasPrefix(name, "cmd/testdata/layout/") {
+		if !utf8.Valid(b) || strings.HasPrefix(name, "cmd/testdata/layout/") || !folder.Match(b) {
 			continue
 		}
 		if at := form.FindIndex(b); at != nil {

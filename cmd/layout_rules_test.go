@@ -75,10 +75,10 @@ func house() houseRules {
 			"math/rand":         {"exchange/demo"},
 			"math/rand/v2":      {"exchange/client", "exchange/demo", "exchange/loopback", "ledger/bench"}, // jitter, and what to prove; no secret is drawn from it
 			"testing": {"crypto/canon/golden", "crypto/keyring/sdftest", "exchange/nodetest",
-				"exchange/nodetest/wait"},
+				"exchange/nodetest/wait", "exchange/internal/e2etest"},
 			"os": {"cmd/xinqiao/internal/joinfile", "cmd/xinqiao/internal/trial", "exchange/node/internal/systemlog",
 				"exchange/internal/vaultdir", "cmd/xinqiao/internal/sitedir",
-				"exchange/source/internal/diskmap",
+				"exchange/source/internal/diskmap", "exchange/internal/e2etest",
 				"crypto/internal/sdf", sdfLoader, "crypto/keyring/sdftest",
 				"crypto/canon/golden", "crypto/keyring", "exchange/source", "exchange/node", "exchange/demo",
 				"ledger/archive", "ledger/index", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify",
@@ -87,7 +87,7 @@ func house() houseRules {
 				"exchange/node/internal/publish", "exchange/node/internal/query", "exchange/nodetest", "ledger/durable",
 				"cmd/xinqiao/internal/backupdir", "exchange/internal/offline", "exchange/internal/offline/build",
 				"exchange/internal/event/webhook"},
-			"os/exec": {"exchange/demo", "cmd/xinqiao", "cmd/xinqiao/internal/trial",
+			"os/exec": {"exchange/demo", "cmd/xinqiao", "cmd/xinqiao/internal/trial", "exchange/internal/e2etest",
 				"crypto/internal/sdf", "crypto/keyring/sdftest", "exchange/internal/offline"},
 			"database/sql":                  {"exchange/source", "exchange/source/internal/dialect"},
 			"github.com/jackc/pgx":          {"exchange/source"},
@@ -209,7 +209,7 @@ func coreImports() map[string][]string {
 	return map[string][]string{
 		// The primitives know nothing of exchanges.
 		"crypto/canon": {}, "crypto/canon/golden": {"crypto/canon"}, // the second for tests
-		"crypto/gm": {"crypto/internal/armor"}, "crypto/internal/armor": {},
+		"crypto/gm": {"crypto/internal/armor"}, "crypto/internal/armor": {}, "crypto/gm/gmtest": {"crypto/gm"},
 		"crypto/keyring":  {"crypto/canon", "crypto/gm", "crypto/internal/sdf"},
 		"crypto/envelope": {"crypto/canon", "crypto/gm"},
 		"crypto/cert":     {"crypto/canon", "crypto/gm", "crypto/internal/armor"},
@@ -375,9 +375,10 @@ func nodeImports() map[string][]string {
 
 		// Test support.
 		"exchange/nodetest": {"exchange", "exchange/admin", "exchange/client", "exchange/demo",
-			"exchange/governance", "exchange/node", "exchange/nodetest/wait"},
-		"exchange/nodetest/wait": {},
-		"cmd/internal/compat":    {},
+			"exchange/governance", "exchange/node", "exchange/nodetest/wait", "crypto/gm", "crypto/gm/gmtest"},
+		"exchange/internal/e2etest": {},
+		"exchange/nodetest/wait":    {},
+		"cmd/internal/compat":       {},
 
 		// Faces of a node: they decode, call and encode.
 		"exchange/api": {"crypto/gm", "crypto/httpsig", "exchange", "exchange/cases", "exchange/lang",

@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/gm/gmtest"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/ledger/checkpoint"
@@ -37,7 +38,8 @@ func (p *party) signers(cert gm.Digest) (SigningKey, bool) {
 // realm holds the identities of a test, the authority's among them.
 type realm struct {
 	ca      *cert.CA
-	root    []byte
+	root    *cert.Root
+	second  gm.Engine // shared by the nodes
 	parties map[exchange.Dept]*party
 }
 
@@ -53,7 +55,10 @@ func newRealm(t testing.TB, at time.Time, life time.Duration) *realm {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &realm{ca: ca, root: root, parties: map[exchange.Dept]*party{}}
+	r := &realm{ca: ca, second: gmtest.Memoize(gm.Tjfoc()), parties: map[exchange.Dept]*party{}}
+	if r.root, err = cert.ParseRoot(root); err != nil {
+		t.Fatal(err)
+	}
 	for _, dept := range append(depts(), exchange.Authority) {
 		r.parties[dept] = r.enrol(t, dept, at, life)
 	}
@@ -75,7 +80,7 @@ func (r *realm) enrol(t testing.TB, dept exchange.Dept, at time.Time, life time.
 }
 
 func (r *realm) identify(der []byte, at time.Time) (string, gm.PublicKey, error) {
-	who, err := cert.Verify(r.root, der, at)
+	who, err := r.root.Verify(der, at)
 	if err == nil && who.Usage != cert.Signing {
 		err = errors.New("not a signing certificate")
 	}

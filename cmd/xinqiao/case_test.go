@@ -38,7 +38,7 @@ func clusterWithMatters(t *testing.T, n *demo.Network, leads ...exchange.Dept) n
 // the case by itself, with one consent and one access for each material, and one event.
 func TestCaseSurvivesCrashes(t *testing.T) {
 	t.Parallel()
-	c := clusterWithMatters(t, nodetest.Bootstrap(t), demo.Renshe) // it does not vote, so its death costs no election
+	c := clusterWithMatters(t, nodetest.BootstrapTLS13(t), demo.Renshe) // it does not vote, so its death costs no election
 	lead := c.Client(demo.Renshe)
 	people, err := demo.People()
 	if err != nil {
@@ -133,7 +133,7 @@ func giveOperatorKey(t *testing.T, site demo.Site, id exchange.Operator) string 
 
 func TestCaseCommands(t *testing.T) {
 	t.Parallel()
-	n := nodetest.Bootstrap(t)
+	n := nodetest.BootstrapTLS13(t)
 	key := giveOperatorKey(t, n.Site(demo.Renshe), "op-0417")
 	c := clusterWithMatters(t, n, demo.Renshe)
 	dir, site := t.TempDir(), c.Site(demo.Renshe)

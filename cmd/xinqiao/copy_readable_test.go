@@ -39,7 +39,7 @@ func twoPagePDF(t *testing.T) []byte {
 func newReadableRig(t *testing.T, doc []byte) readableRig {
 	t.Helper()
 	bin(t, "xinqiao") // the first call builds it
-	c := nodetest.New(t)
+	c := nodetest.NewTLS13(t)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe) // a quorum cosigns
 	c.Ready(t)
 	issuer := c.Clients[demo.Minzheng]

@@ -104,7 +104,7 @@ func copiesByHand(t *testing.T, c nodetest.Processes) {
 	for what, wrong := range repacked(t, out) {
 		alone(map[bool]int{true: exitUnverified}[what != "the same"], wrong, root)
 	}
-	sealedForOpenSSL(t, out)
+	t.Run("openssl checks the seal", func(t *testing.T) { sealedForOpenSSL(t, out) })
 	check(0, out, "--purpose", string(q.Purpose), "--matter", string(q.Matter))
 	check(exitUnverified, out, "--matter", "000714003000")
 	check(exitUnverified, altered)
@@ -190,8 +190,7 @@ func repacked(t *testing.T, copied string) map[string]string {
 func sealedForOpenSSL(t *testing.T, copied string) {
 	t.Helper()
 	if _, err := exec.LookPath("openssl"); err != nil {
-		t.Log("openssl is not installed")
-		return
+		t.Skip("openssl is not installed")
 	}
 	page, err := os.ReadFile(filepath.Join("..", "..", "deploy", "docs", "integrate", "licences.md"))
 	if err != nil {

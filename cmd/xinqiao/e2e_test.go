@@ -29,7 +29,9 @@ var binaries = sync.OnceValues(func() (dir string, err error) {
 	if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
 		return "", err
 	}
-	out, err := exec.Command("go", "build", "-o", dir, "xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify").CombinedOutput()
+	build := exec.Command("go", "build", "-o", dir, "xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as shipped, also in the race run
+	out, err := build.CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("%w: %s", err, out)
 	}
@@ -78,53 +80,64 @@ func exits(t *testing.T, name string, args ...string) (int, string) {
 // TestSandbox: each question that it offers to integrators brings about what it says.
 func TestSandbox(t *testing.T) {
 	t.Parallel()
+	nodetest.CountStart(t)
 	if code, out := exits(t, "xinqiao", "sandbox", "--once", "--dir", filepath.Join(t.TempDir(), "s")); code != 0 {
 		t.Errorf("it exits with %d\n%s", code, out)
 	}
 }
 
-// TestDemoOnce is the promise of the README's first command, on both engines.
+// TestDemoOnce is the promise of the README's first command.
 func TestDemoOnce(t *testing.T) {
 	t.Parallel()
-	for _, engine := range []string{"auto", "tjfoc"} {
-		t.Run(engine, func(t *testing.T) {
-			dir := filepath.Join(t.TempDir(), "d")
-			out, err := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "demo", "--once", "--dir", dir, "--engine", engine).CombinedOutput()
-			if err != nil {
-				t.Fatalf("demo --once: %v\n%s", err, out)
-			}
-			evidence, trust := filepath.Join(dir, "evidence.zip"), filepath.Join(dir, "trust.json")
-			if code, text := verified(t, evidence, trust); code != 0 {
-				t.Fatalf("xqverify exits with %d on the demo's evidence:\n%s", code, text)
-			}
-			if _, text := exits(t, "xqverify", evidence, "--trust", trust, "-o", "json"); strings.Count(text, `"judged": true`) != 2 {
-				t.Errorf("the demo's two decisions were not made again:\n%s", text)
-			}
-			if code, text := verified(t, filepath.Join(dir, "my-accesses.zip"), trust); code != 0 {
-				t.Errorf("xqverify exits with %d on the wife's list of accesses:\n%s", code, text)
-			}
-			raw, err := os.ReadFile(evidence)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for at := 40; at < len(raw); at += max(1, len(raw)/12) {
-				bad := bytes.Clone(raw)
-				bad[at] ^= 0x20
-				path := filepath.Join(t.TempDir(), "bad.zip")
-				if err := os.WriteFile(path, bad, 0o600); err != nil {
-					t.Fatal(err)
-				}
-				if code, text := verified(t, path, trust); code != 3 {
-					t.Errorf("byte %d changed: xqverify exits with %d, want 3:\n%s", at, code, text)
-				}
-			}
-		})
+	dir := demoOnce(t, "auto")
+	t.Run("ledger scrub", func(t *testing.T) { scrubsLedger(t, dir) })
+}
+
+func TestDemoOnTjfoc(t *testing.T) {
+	t.Parallel()
+	demoOnce(t, "tjfoc")
+}
+
+// demoOnce runs the demo, checks its evidence and returns its directory.
+func demoOnce(t *testing.T, engine string) string {
+	nodetest.CountStart(t)
+	dir := filepath.Join(t.TempDir(), "d")
+	out, err := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "demo", "--once", "--dir", dir, "--engine", engine).CombinedOutput()
+	if err != nil {
+		t.Fatalf("demo --once: %v\n%s", err, out)
 	}
+	evidence, trust := filepath.Join(dir, "evidence.zip"), filepath.Join(dir, "trust.json")
+	if code, text := verified(t, evidence, trust); code != 0 {
+		t.Fatalf("xqverify exits with %d on the demo's evidence:\n%s", code, text)
+	}
+	if _, text := exits(t, "xqverify", evidence, "--trust", trust, "-o", "json"); strings.Count(text, `"judged": true`) != 2 {
+		t.Errorf("the demo's two decisions were not made again:\n%s", text)
+	}
+	if code, text := verified(t, filepath.Join(dir, "my-accesses.zip"), trust); code != 0 {
+		t.Errorf("xqverify exits with %d on the wife's list of accesses:\n%s", code, text)
+	}
+	raw, err := os.ReadFile(evidence)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for at := 40; at < len(raw); at += max(1, len(raw)/12) {
+		bad := bytes.Clone(raw)
+		bad[at] ^= 0x20
+		path := filepath.Join(t.TempDir(), "bad.zip")
+		if err := os.WriteFile(path, bad, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if code, text := verified(t, path, trust); code != 3 {
+			t.Errorf("byte %d changed: xqverify exits with %d, want 3:\n%s", at, code, text)
+		}
+	}
+	return dir
 }
 
 // TestDemoTour: the further scenes end as they say, too.
 func TestDemoTour(t *testing.T) {
 	t.Parallel()
+	nodetest.CountStart(t)
 	dir := filepath.Join(t.TempDir(), "d")
 	if out, err := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "demo", "--tour", "--once", "--dir", dir).CombinedOutput(); err != nil {
 		t.Fatalf("demo --tour: %v\n%s", err, out)
@@ -134,7 +147,7 @@ func TestDemoTour(t *testing.T) {
 // cluster is a running network of six processes for one test.
 func cluster(t *testing.T) nodetest.Processes {
 	t.Helper()
-	return nodetest.StartProcesses(t, nodetest.Bootstrap(t), bin(t, "xinqiao"))
+	return nodetest.StartProcesses(t, nodetest.BootstrapTLS13(t), bin(t, "xinqiao"))
 }
 
 // subsidy is a question that renshe may ask shuiwu; neither of them votes.

@@ -33,7 +33,7 @@ func TestEventsSurviveSIGKILL(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	n := nodetest.Bootstrap(t)
+	n := nodetest.BootstrapTLS13(t)
 	run := func(dept exchange.Dept, args string) string {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), bin(t, "xinqiao"), strings.Fields(args)...)

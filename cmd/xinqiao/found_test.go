@@ -25,6 +25,7 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -196,6 +197,7 @@ func (h *handmade) get(dept exchange.Dept, path string) (string, error) {
 
 func foundByHand(t *testing.T) *handmade {
 	t.Helper()
+	nodetest.CountStart(t)
 	h := &handmade{t: t, dir: t.TempDir(), processes: map[exchange.Dept]*exec.Cmd{}}
 	depts := []exchange.Dept{demo.Minzheng, demo.Zhujian, demo.Gongan}
 	h.run("pki", "init", "--dir", "ca", "--name", "Test root")

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -133,6 +134,7 @@ func (h *hosts) requireHealthy(want map[string]string) {
 // and a founding voter moves.
 func TestRealHosts(t *testing.T) {
 	t.Parallel()
+	nodetest.CountStart(t)
 	h := newHosts(t)
 	bootstrap, rest, _ := strings.Cut(manualPage(t, "operate/hosts"), "\n## Add a department")
 	admit, move, _ := strings.Cut(rest, "\n## Move a node")

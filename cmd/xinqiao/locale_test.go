@@ -110,7 +110,15 @@ func TestTranslationsKeepFormatVerbs(t *testing.T) {
 
 func TestEveryCommandAcceptsLang(t *testing.T) {
 	t.Parallel()
-	zh := newLocale(t, "zh")
+	zh, root := newLocale(t, "zh"), newRoot()
+	execute := func(args string) (string, error) {
+		var out strings.Builder
+		*localeOf(root) = locale{}
+		root.SetOut(&out)
+		root.SetArgs(strings.Fields(args))
+		err := root.ExecuteContext(t.Context())
+		return out.String(), err
+	}
 	for _, cmd := range commandTree(newRoot()) {
 		path := strings.TrimPrefix(cmd.CommandPath(), "xinqiao")
 		for args, want := range map[string]string{
@@ -118,11 +126,11 @@ func TestEveryCommandAcceptsLang(t *testing.T) {
 			path + " --help --lang zh":     description(zh, cmd),
 			path + " --lang=en --help":     description(new(locale), cmd),
 		} {
-			if out, _, err := runHere(t, "", strings.Fields(args)...); err != nil || !strings.HasPrefix(out, want) {
+			if out, err := execute(args); err != nil || !strings.HasPrefix(out, want) {
 				t.Errorf("%s: %v\n%s", args, err, out)
 			}
 		}
-		if _, _, err := runHere(t, "", strings.Fields(path+" --help --lang fr")...); exitCode(err) != exitUsage {
+		if _, err := execute(path + " --help --lang fr"); exitCode(err) != exitUsage {
 			t.Errorf("%s --lang fr: got %v, want a usage error", path, err)
 		}
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -60,6 +61,9 @@ func TestHintsNeedNoCheckout(t *testing.T) {
 			return nil
 		}
 		text, err := os.ReadFile(file)
+		if !bytes.Contains(text, []byte("deploy/")) && !bytes.Contains(text, []byte("go run ./")) && !cited.Match(text) {
+			return err // removing comments is slow
+		}
 		text = comment.ReplaceAll(text, nil)
 		if hint := checkout.Find(text); hint != nil {
 			t.Errorf("%s mentions %s…, which an installed program lacks", file, hint)

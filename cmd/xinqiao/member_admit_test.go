@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -14,6 +15,7 @@ import (
 // then find the others although every address in its genesis file is out of date.
 func TestAdmit(t *testing.T) {
 	t.Parallel()
+	nodetest.CountStart(t)
 	sh := newTerminal(t)
 	sh.expect("xinqiao trial start --synthetic")
 	const authority = " --keyring xinqiao-trial/authority/keys.xq --passphrase-file xinqiao-trial/authority/passphrase"

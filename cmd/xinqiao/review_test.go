@@ -46,7 +46,7 @@ func consoleOf(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) func(strin
 
 func TestFlagAndReviewCommands(t *testing.T) {
 	t.Parallel()
-	c := nodetest.New(t)
+	c := nodetest.NewTLS13(t)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Weijian)
 	c.Ready(t)
 	name := exchange.View{Field: "name", Mode: exchange.Value}

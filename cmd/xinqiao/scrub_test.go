@@ -7,14 +7,9 @@ import (
 	"testing"
 )
 
-// TestLedgerScrub scrubs the ledger that a node of a demo has left, as it is and
+// scrubsLedger scrubs the ledger that a node of a demo has left, as it is and
 // with one department's name spelled otherwise wherever it is stored.
-func TestLedgerScrub(t *testing.T) {
-	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "d")
-	if code, out := exits(t, "xinqiao", "demo", "--once", "--dir", dir); code != 0 {
-		t.Fatalf("demo --once exits with %d\n%s", code, out)
-	}
+func scrubsLedger(t *testing.T, dir string) {
 	files, err := filepath.Glob(filepath.Join(dir, "gongan", "*", "ledger.db"))
 	if err != nil || len(files) != 1 {
 		t.Fatalf("ledgers of the node: %v, %v", files, err)

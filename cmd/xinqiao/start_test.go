@@ -12,6 +12,7 @@ import (
 	"testing"
 	"unicode"
 
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -21,6 +22,7 @@ import (
 // on at once.
 func TestStart(t *testing.T) {
 	t.Parallel()
+	nodetest.CountStart(t)
 	page := func(name string) string {
 		text, err := os.ReadFile("../../deploy/" + name)
 		if err != nil {

@@ -200,12 +200,16 @@ func TestVerifyForeign(t *testing.T) {
 	if _, err := cert.Verify(otherRoot, der, epoch); !errors.Is(err, cert.ErrForeign) {
 		t.Errorf("root of the same name: %v", err)
 	}
+	parsed, err := cert.ParseRoot(root)
+	if err != nil {
+		t.Fatal(err)
+	}
 	// Any changed byte is refused, whatever the reason; nothing panics.
 	for i := range der {
 		for _, flip := range []byte{1, 0x80, 0xff} {
 			bad := append([]byte(nil), der...)
 			bad[i] ^= flip
-			if id, err := cert.Verify(root, bad, epoch); err == nil {
+			if id, err := parsed.Verify(bad, epoch); err == nil {
 				t.Fatalf("byte %d changed by %#x still verifies as %+v", i, flip, id)
 			} else if !errors.Is(err, cert.ErrProfile) && !errors.Is(err, cert.ErrForeign) && !errors.Is(err, cert.ErrExpired) {
 				t.Fatalf("byte %d: %v is none of the sentinels", i, err)
@@ -213,7 +217,7 @@ func TestVerifyForeign(t *testing.T) {
 		}
 	}
 	for n := range der {
-		if _, err := cert.Verify(root, der[:n], epoch); !errors.Is(err, cert.ErrProfile) {
+		if _, err := parsed.Verify(der[:n], epoch); !errors.Is(err, cert.ErrProfile) {
 			t.Fatalf("cut to %d bytes: %v", n, err)
 		}
 	}

@@ -61,6 +61,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]
 	// After the first record the caller going away changes nothing.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second)
 	defer cancel()
+	b.cfg.Crash("holder-after-receive")
 	digest := grounds.Digest(b.cfg.Engine, msg)
 	// Before anything is believed: who asks and with which certificates may be news.
 	if q, err := party.ReadUnverified(msg); err == nil {

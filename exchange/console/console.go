@@ -26,7 +26,7 @@ var files embed.FS
 type console struct {
 	cfg      Config
 	words    lang.Catalogue
-	pages    map[string]*template.Template
+	pages    webui.Pages
 	assets   map[string]asset // by address
 	css      string           // address of the style sheet
 	icon     string

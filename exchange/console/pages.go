@@ -162,7 +162,7 @@ func (c *console) page(w http.ResponseWriter, r *http.Request, status int, name 
 	}
 	f.Self = f.Name(c.cfg.Self)
 	var b bytes.Buffer // so that a failing page is not half sent
-	if err := c.pages[name].ExecuteTemplate(&b, "layout", f); err != nil {
+	if err := c.pages.Render(&b, name, f); err != nil {
 		return fmt.Errorf("make page %s: %w", name, err)
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")

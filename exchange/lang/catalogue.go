@@ -32,11 +32,14 @@ func LoadTranslations(fsys fs.FS, dir string) (Catalogue, error) {
 	if err != nil {
 		return nil, err
 	}
-	en := make(map[string]string, len(zh))
-	for key := range zh {
-		en[key] = key
+	c := make(Catalogue, len(zh))
+	for key, text := range zh {
+		if key == "" || text == "" {
+			return nil, fmt.Errorf("load message catalogue: key %q has no text in %s", key, ZH)
+		}
+		c[key] = Text{ZH: text, EN: key}
 	}
-	return combine(zh, en)
+	return c, nil
 }
 
 func readMessages(fsys fs.FS, dir string, l Language) (messages map[string]string, err error) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -19,6 +18,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/rejudge"
@@ -49,7 +49,7 @@ func got[T any](v T, err error) func(testing.TB) T {
 
 func TestAccessList(t *testing.T) {
 	t.Parallel()
-	c := &centre{Cluster: nodetest.New(t), people: got(demo.People())(t),
+	c := &centre{Cluster: nodetest.NewTLS13(t), people: got(demo.People())(t),
 		made: map[exchange.Subject][]exchange.Receipt{}}
 	c.giveOfficersKeys(t)
 	c.Start(t, c.All()...)
@@ -309,19 +309,9 @@ func (c *centre) deferred(t *testing.T) {
 
 // verifyTwice checks an evidence file with both verifiers.
 func (c *centre) verifyTwice(t *testing.T, file []byte) {
-	trust, path := filepath.Join(c.Dir, "trust.json"), filepath.Join(t.TempDir(), "evidence.zip")
+	trust := filepath.Join(c.Dir, "trust.json")
 	got(verify.Run(file, got(verify.ParseTrust(got(os.ReadFile(trust))(t)))(t), rejudge.New()))(t)
-	got(0, os.WriteFile(path, file, 0o600))(t)
-	t.Run("second verifier", func(t *testing.T) {
-		if _, err := exec.LookPath("python3"); err != nil {
-			t.Skip("python3 is not installed")
-		}
-		second := exec.CommandContext(t.Context(), "python3", "../../ledger/verify/testdata/verify.py", path, "--trust",
-			trust)
-		if out, err := second.CombinedOutput(); err != nil {
-			t.Errorf("%v: %s", err, out)
-		}
-	})
+	e2etest.VerifyInPython(t, file, trust)
 }
 
 func (c *centre) silent(t *testing.T) {

@@ -65,7 +65,7 @@ func (n *network) addKeys(t *testing.T, dept exchange.Dept) {
 // nothing is released; when it is back the same key is answered, with one entry.
 func TestKeysInAnAgent(t *testing.T) {
 	t.Parallel()
-	n := found(t)
+	n := foundGMTLS(t)
 	stops := map[exchange.Dept]func(){}
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
 		n.addKeys(t, dept)
@@ -80,7 +80,18 @@ func TestKeysInAnAgent(t *testing.T) {
 	}
 	for _, away := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
 		before := len(n.accesses(t, demo.Minzheng, "ZJ-AGENT"))
-		stops[away]()
+		// A handshake needs the key too, and whether a request finds an idle connection is chance. So the holder's agent
+		// stops once the request has arrived.
+		stop := stops[away]
+		onArrival := func(_ exchange.Dept, point string) {
+			if point == "holder-after-receive" {
+				stop()
+			}
+		}
+		n.OnCrashPoint.Store(&onArrival)
+		if away == demo.Zhujian {
+			stop()
+		}
 		key := client.NewKey()
 		_, err := n.Clients[demo.Zhujian].Once().Ask(soon(t), key, q)
 		if e := exchange.AsError(err); err == nil || e.Kind != exchange.Unavailable || e.Code != exchange.CodeKeys {

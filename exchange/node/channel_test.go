@@ -65,7 +65,7 @@ func (n *network) banish(t *testing.T, dept exchange.Dept) {
 // nothing, its log and theirs say why, and the others go on.
 func TestMixedChannels(t *testing.T) {
 	t.Parallel()
-	n := found(t)
+	n := foundGMTLS(t)
 	n.Configure = func(c *node.Config) {
 		if c.Department == demo.Weijian {
 			c.Channel = "tls13"

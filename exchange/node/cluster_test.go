@@ -23,6 +23,12 @@ type network struct{ *nodetest.Cluster }
 // found makes a network and starts nothing.
 func found(t *testing.T) *network {
 	t.Helper()
+	return &network{nodetest.NewTLS13(t)}
+}
+
+// foundGMTLS is found with the default channel, for tests that depend on it.
+func foundGMTLS(t *testing.T) *network {
+	t.Helper()
 	return &network{nodetest.New(t)}
 }
 

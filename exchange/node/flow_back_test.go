@@ -11,7 +11,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"runtime/metrics"
@@ -25,6 +24,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
@@ -85,7 +85,7 @@ func check(t testing.TB, err error) {
 }
 
 func startFlowBack(t testing.TB) *flowBack {
-	f := &flowBack{centre: &centre{Cluster: nodetest.New(t)}, exports: t.TempDir()}
+	f := &flowBack{centre: &centre{Cluster: nodetest.NewTLS13(t)}, exports: t.TempDir()}
 	f.export(t, flowBackRows, divisionOf)
 	f.Configure = func(c *node.Config) {
 		if c.Department == demo.Minzheng {
@@ -233,22 +233,14 @@ func (f *flowBack) chained(t *testing.T) {
 }
 
 func (f *flowBack) rejudged(t *testing.T) {
-	trustPath, path := filepath.Join(f.Dir, "trust.json"), filepath.Join(t.TempDir(), "evidence.zip")
+	trustPath := filepath.Join(f.Dir, "trust.json")
 	var file []byte
 	wait.For(t, "the entry is cosigned", func() (err error) {
 		file, err = f.Clients[demo.Zhujian].Evidence(t.Context(), f.first.Receipt.Index)
 		return err
 	})
 	got(verify.Run(file, got(verify.ParseTrust(mustRead(t, trustPath)))(t), rejudge.New()))(t)
-	check(t, os.WriteFile(path, file, 0o600))
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("python3 is not installed")
-	}
-	second := exec.CommandContext(t.Context(), "python3", "../../ledger/verify/testdata/verify.py", path,
-		"--trust", trustPath)
-	if out, err := second.CombinedOutput(); err != nil {
-		t.Errorf("the second verifier: %v: %s", err, out)
-	}
+	e2etest.VerifyInPython(t, file, trustPath)
 }
 
 func (f *flowBack) refused(t *testing.T) {

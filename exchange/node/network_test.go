@@ -1,76 +1,87 @@
 package node_test
 
-import (
-	"testing"
+import "testing"
 
-	"xinqiao/exchange"
-	"xinqiao/exchange/demo"
-)
+// A scenario runs on a shared cluster of six nodes. It uses its own case numbers, leaves every node running, and must
+// also pass alone.
+type scenario struct {
+	name string
+	run  func(*testing.T, *network)
+}
 
-// TestNetwork runs each scenario on its own cluster.
-func TestNetwork(t *testing.T) {
-	t.Parallel()
-	// Starting a cluster costs more than most scenarios. The three voters and one replica are a cosigning quorum.
-	quorum := []exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Weijian}
-	all := append([]exchange.Dept{demo.Renshe, demo.Shuiwu}, quorum...)
-	for _, scenario := range []struct {
-		name  string
-		run   func(*testing.T, *network)
-		nodes []exchange.Dept
-	}{
-		{"two fields and no more", twoFieldsAndNoMore, all},
-		{"no record is an answer", noRecordIsAnAnswer, quorum},
-		{"compared and not shown", comparedAndNotShown, quorum},
-		{"denials", denials, all},
-		{"minors", minors, quorum},
-		{"notices", notices, quorum},
-		{"confirmed by the person", confirmedByThePerson, quorum},
-		{"signed by the person", signedByThePerson, quorum},
-		{"corrections", corrections, all},
-		{"database out of reach", databaseOutOfReach, all},
-		{"service of the department", serviceOfTheDepartment, all},
-		{"withdrawn at either side", withdrawnAtEitherSide, quorum},
-		{"reads are exact", readsAreExact, quorum},
-		{"reads of a case are exact", readsOfACaseAreExact, all},
-		{"one key, one entry", oneKeyOneEntry, quorum},
-		{"withdrawal races with reads", withdrawalRacesWithReads, quorum},
-		{"strange requests", strangeRequests, all},
-		{"replays", replays, all},
-		{"forged frames", forgedFrames, all},
-		{"forged heads", forgedHeads, all},
-		{"bad input", badInput, quorum},
-		{"smuggled requests", smuggledRequests, quorum},
-		{"metrics", metricsAsDocumented, quorum},
-		{"prometheus", scrapedByPrometheus, all},
-		{"ledger pages", ledgerPages, quorum},
-		{"who looked", whoLooked, quorum},
-		{"signed requests", signedRequests, quorum},
-		{"chunked bodies", chunkedBodies, quorum},
-		{"behind nginx", behindNginx, quorum},
-		{"curl and openssl", curlAndOpenSSL, quorum},
-		{"a module of one's own", ownModule, all},
-		{"proven receipts", provenReceipts, all},
-		{"signed questions", signedQuestions, quorum},
-		{"erased for good", erasedForGood, all},
-		{"disclosed to the authority", disclosesWhatItCan, all},
-		{"units", units, quorum},
-		{"rosters", rosters, quorum},
-		{"catalogue and rules while they are used", activations, quorum},
-		{"published and read", publishedAndRead, all},
-		{"licences", licences, all},
-		{"exported as a range", exportsRanges, quorum},
-		{"past decisions", pastDecisions, all},
-		{"every operation attacked", everyOperationAttacked, quorum},
-	} {
-		t.Run(scenario.name, func(t *testing.T) {
-			t.Parallel()
-			n := found(t)
-			giveKeys(t, n)
-			giveUnits(t, n)
-			n.Configure = fetchedLists(t, n, ownSystems(t))
-			n.Start(t, scenario.nodes...)
+// play starts the cluster and runs the scenarios one after another.
+func (n *network) play(t *testing.T, scenarios []scenario) {
+	giveKeys(t, n)
+	giveUnits(t, n)
+	n.Configure = fetchedLists(t, n, ownSystems(t))
+	n.Start(t, n.All()...)
+	for _, s := range scenarios {
+		t.Run(s.name, func(t *testing.T) {
 			n.Ready(t)
-			scenario.run(t, n)
+			s.run(t, n)
 		})
 	}
+}
+
+// TestNetwork runs the scenarios that change no rules, rosters or nodes.
+func TestNetwork(t *testing.T) {
+	t.Parallel()
+	foundGMTLS(t).play(t, []scenario{
+		{"two fields and no more", twoFieldsAndNoMore},
+		{"no record is an answer", noRecordIsAnAnswer},
+		{"compared and not shown", comparedAndNotShown},
+		{"denials", denials},
+		{"minors", minors},
+		{"notices", notices},
+		{"confirmed by the person", confirmedByThePerson},
+		{"signed by the person", signedByThePerson},
+		{"corrections", corrections},
+		{"database out of reach", databaseOutOfReach},
+		{"service of the department", serviceOfTheDepartment},
+		{"withdrawn at either side", withdrawnAtEitherSide},
+		{"reads are exact", readsAreExact},
+		{"reads of a case are exact", readsOfACaseAreExact},
+		{"one key, one entry", oneKeyOneEntry},
+		{"withdrawal races with reads", withdrawalRacesWithReads},
+		{"strange requests", strangeRequests},
+		{"replays", replays},
+		{"forged frames", forgedFrames},
+		{"forged heads", forgedHeads},
+		{"bad input", badInput},
+		{"smuggled requests", smuggledRequests},
+		{"metrics", metricsAsDocumented},
+		{"ledger pages", ledgerPages},
+		{"who looked", whoLooked},
+		{"signed requests", signedRequests},
+		{"chunked bodies", chunkedBodies},
+		{"proven receipts", provenReceipts},
+		{"signed questions", signedQuestions},
+	})
+}
+
+// TestAdministration runs the scenarios that restart nodes or publish new rules, rosters and catalogues.
+func TestAdministration(t *testing.T) {
+	t.Parallel()
+	found(t).play(t, []scenario{
+		{"erased for good", erasedForGood},
+		{"disclosed to the authority", disclosesWhatItCan},
+		{"units", units},
+		{"rosters", rosters},
+		{"catalogue and rules while they are used", activations},
+		{"published and read", publishedAndRead},
+		{"licences", licences},
+		{"exported as a range", exportsRanges},
+		{"past decisions", pastDecisions},
+		{"every operation attacked", everyOperationAttacked},
+	})
+}
+
+func TestOutsideClients(t *testing.T) {
+	t.Parallel()
+	found(t).play(t, []scenario{
+		{"prometheus", scrapedByPrometheus},
+		{"behind nginx", behindNginx},
+		{"curl and openssl", curlAndOpenSSL},
+		{"a module of one's own", ownModule},
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -61,21 +62,21 @@ func signedByThePerson(t *testing.T, n *network) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := exec.LookPath("openssl"); err != nil {
-			return s
-		}
-		dir := t.TempDir()
-		in, out := filepath.Join(dir, "in"), filepath.Join(dir, "out")
-		if err := os.WriteFile(in, statement, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if said, err := exec.CommandContext(t.Context(), "openssl", "pkeyutl", "-sign", "-rawin", "-digest", "sm3", "-pkeyopt", "distid:1234567812345678",
-			"-inkey", filepath.Join(n.Dir, "citizens", "wife.key"), "-in", in, "-out", out).CombinedOutput(); err != nil {
-			t.Fatalf("openssl: %v\n%s", err, said)
-		}
-		if s.Value, err = os.ReadFile(out); err != nil {
-			t.Fatal(err)
-		}
+		e2etest.Run(t, "openssl signs", func(t *testing.T) {
+			dir := t.TempDir()
+			in, out := filepath.Join(dir, "in"), filepath.Join(dir, "out")
+			if err := os.WriteFile(in, statement, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			if said, err := exec.CommandContext(t.Context(), "openssl", "pkeyutl", "-sign", "-rawin", "-digest", "sm3",
+				"-pkeyopt", "distid:1234567812345678", "-inkey", filepath.Join(n.Dir, "citizens", "wife.key"),
+				"-in", in, "-out", out).CombinedOutput(); err != nil {
+				t.Fatalf("openssl: %v\n%s", err, said)
+			}
+			if s.Value, err = os.ReadFile(out); err != nil {
+				t.Fatal(err)
+			}
+		}, "openssl")
 		return s
 	}
 	signature := byHand(sign.Consent)

@@ -141,7 +141,9 @@ func (n *network) trusts(t *testing.T, renewed ...[]byte) verify.Trust {
 // again from disk.
 func TestRotationUnderLoad(t *testing.T) {
 	t.Parallel()
-	n := grow(t)
+	n := foundGMTLS(t)
+	n.Start(t, n.All()...)
+	n.Ready(t)
 	var stop atomic.Bool
 	wait := n.load(t, &stop)
 	var renewed [][]byte

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -22,6 +21,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/internal/review"
 	"xinqiao/exchange/internal/review/emergency"
@@ -147,7 +147,7 @@ func TestReviewCases(t *testing.T) {
 		Text: "正常办件"})
 	w.take("security", review.Act{Case: second, Action: exchange.StepConfirmed, Seen: 2})
 	w.commitsOnceEnabled(first, second)
-	t.Run("second verifier", func(t *testing.T) { w.provesInPython(t, w.get(first).Commitment.Entry) })
+	w.provesInPython(t, w.get(first).Commitment.Entry)
 	w.servesLogPlatform(first, second)
 	w.restoresAndErases(first, second, secondAccess)
 	w.detectsChangedVerdict(first)
@@ -269,20 +269,8 @@ func (w casework) commitsOnceEnabled(ids ...string) {
 }
 
 func (w casework) provesInPython(t *testing.T, entry uint64) {
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("python3 is not installed")
-	}
 	_, evidence := w.Call(t, demo.Gongan, "GET", fmt.Sprint("/api/v1/ledger/evidence?entry=", entry), "", nil)
-	file := filepath.Join(t.TempDir(), "evidence.zip")
-	if err := os.WriteFile(file, evidence, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	out, err := exec.Command(python, "-B", "../../ledger/verify/testdata/verify.py", file,
-		"--trust", filepath.Join(w.NodeDir(demo.Gongan), "../trust.json")).CombinedOutput()
-	if err != nil {
-		t.Errorf("verify.py: %v\n%s", err, out)
-	}
+	e2etest.VerifyInPython(t, evidence, filepath.Join(w.Dir, "trust.json"))
 }
 
 func (w casework) servesLogPlatform(older, newer string) {

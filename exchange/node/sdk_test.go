@@ -54,7 +54,7 @@ func ownModule(t *testing.T, n *network) {
 	dir := t.TempDir()
 	build := exec.CommandContext(t.Context(), "bash", "-ec", commands)
 	// The proxy stays on: go mod tidy reads go.mod files that building this repository does not download.
-	build.Dir, build.Env = dir, append(os.Environ(), "XINQIAO="+root, "GOFLAGS=-trimpath")
+	build.Dir, build.Env = dir, append(os.Environ(), "XINQIAO="+root, "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s\n%s", err, commands, out)
 	}

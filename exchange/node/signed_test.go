@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/node"
 )
 
@@ -91,9 +92,7 @@ func signedQuestions(t *testing.T, n *network) {
 		t.Errorf("a signature is good for a second answer: %s %v %v", a.Outcome, a.Reasons, err)
 	}
 	want := 2
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Log("python3 is not installed: deploy/examples/sign.sh is not run")
-	} else {
+	e2etest.Run(t, "sign.sh", func(t *testing.T) {
 		sign := exec.CommandContext(t.Context(), "bash", filepath.Join("..", "..", "deploy", "examples", "sign.sh"), "--ledger", n.Origin, "--department", string(demo.Zhujian),
 			"--by", string(handler), "--key", filepath.Join(n.NodeDir(demo.Zhujian), string(handler)+".key"), "-")
 		q.Views = q.Views[:1] // another question, should the second be the same
@@ -106,7 +105,7 @@ func signedQuestions(t *testing.T, n *network) {
 			t.Errorf("signed with openssl: %d %s", status, answer)
 		}
 		want++
-	}
+	}, "bash", "openssl", "python3")
 	rows := n.accesses(t, demo.Minzheng, "ZJ-HAND")
 	for _, row := range rows {
 		if !slices.Equal(row.Signed, []exchange.Operator{handler}) {

@@ -122,6 +122,7 @@ func databaseOutOfReach(t *testing.T, n *network) {
 		}
 	}
 	n.OnCrashPoint.Store(&count)
+	defer n.OnCrashPoint.Store(nil)
 	wait.Until(t, "the node retries", func() bool { return retries.Load() > 0 })
 	if a, err := asking.Later().Answer(soon(t), open.ID); err != nil || a.Outcome != exchange.Undecided {
 		t.Errorf("while the database is away: %+v, %v", a, err)

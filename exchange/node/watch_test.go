@@ -22,6 +22,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
@@ -61,16 +62,14 @@ func metricsAsDocumented(t *testing.T, n *network) {
 			}
 		}
 	}
-	promtool, err := exec.LookPath("promtool")
-	if err != nil {
-		t.Skip("promtool is not installed")
-	}
-	_, page := n.Call(t, demo.Minzheng, "GET", "/metrics", "", nil)
-	cmd := exec.CommandContext(t.Context(), promtool, "check", "metrics")
-	cmd.Stdin = bytes.NewReader(page)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("promtool check metrics: %v\n%s", err, out)
-	}
+	e2etest.Run(t, "promtool", func(t *testing.T) {
+		_, page := n.Call(t, demo.Minzheng, "GET", "/metrics", "", nil)
+		cmd := exec.CommandContext(t.Context(), "promtool", "check", "metrics")
+		cmd.Stdin = bytes.NewReader(page)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Errorf("promtool check metrics: %v\n%s", err, out)
+		}
+	}, "promtool")
 }
 
 // scrapedByPrometheus has a real Prometheus watch all six nodes with what a

@@ -1,6 +1,6 @@
 // Package nodetest gives a test its own cluster of the demo's six departments.
 //
-// The nodes are real: they use Raft, bbolt and GM TLS over loopback. A Cluster runs them in the test's process, with
+// The nodes are real: they use Raft, bbolt and TLS over loopback. A Cluster runs them in the test's process, with
 // a clock that the test can move. StartProcesses runs them as processes that the test can kill.
 package nodetest
 
@@ -15,11 +15,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/gm/gmtest"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
@@ -53,6 +56,25 @@ func Bootstrap(t testing.TB) *demo.Network {
 	return n
 }
 
+// BootstrapTLS13 is Bootstrap with TLS 1.3 between the nodes, whose handshakes cost a fraction of GM TLS's.
+func BootstrapTLS13(t testing.TB) *demo.Network {
+	t.Helper()
+	n := Bootstrap(t)
+	for _, s := range n.Sites {
+		text, err := os.ReadFile(s.Config)
+		check(t, err)
+		before, after, found := strings.Cut(string(text), "\nchannel: \"\"\n")
+		if !found {
+			t.Fatalf("%s has no empty channel setting", s.Config)
+		}
+		check(t, os.WriteFile(s.Config, []byte(before+"\nchannel: tls13\n"+after), 0o600))
+	}
+	return n
+}
+
+// CountStart charges one cluster start to the test budget of t's package. Cluster.Start and StartProcesses call it.
+func CountStart(t testing.TB) { t.Attr("cluster", "start") }
+
 // A Cluster runs nodes in the test's process. Only the test's own goroutine may start and stop them.
 type Cluster struct {
 	*demo.Network
@@ -69,15 +91,32 @@ type Cluster struct {
 	// Configure, ShardLeaves and KeepLog apply to the nodes that start afterwards. See node.Options.
 	Configure            func(*node.Config)
 	ShardLeaves, KeepLog uint64
+
+	second  gm.Engine // shared, so that tjfoc verifies each signature once; nil in benchmarks
+	counted sync.Once
 }
 
 // New bootstraps a cluster and starts no node. The test fails if a node logs an error or asks to be stopped.
 func New(t testing.TB) *Cluster {
 	t.Helper()
+	return newCluster(t, Bootstrap(t))
+}
+
+// NewTLS13 is New with BootstrapTLS13. Prefer it, and keep one cluster of each package on GM TLS.
+func NewTLS13(t testing.TB) *Cluster {
+	t.Helper()
+	return newCluster(t, BootstrapTLS13(t))
+}
+
+func newCluster(t testing.TB, n *demo.Network) *Cluster {
+	t.Helper()
 	c := &Cluster{
-		Network: Bootstrap(t),
+		Network: n,
 		Nodes:   map[exchange.Dept]*node.Node{},
 		Clients: map[exchange.Dept]*client.Client{},
+	}
+	if _, benchmark := t.(*testing.B); !benchmark {
+		c.second = gmtest.Memoize(gm.Tjfoc())
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(c.WebCA) {
@@ -125,6 +164,7 @@ func (c *Cluster) Config(t testing.TB, dept exchange.Dept) node.Config {
 func (c *Cluster) Options(dept exchange.Dept) node.Options {
 	log := slog.New(slog.NewJSONHandler(&c.Log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	return node.Options{
+		Second:      c.second,
 		Log:         log.With("department", string(dept)),
 		Clock:       func() time.Time { return time.Now().Add(time.Duration(c.Skew.Load())) },
 		ShardLeaves: c.ShardLeaves,
@@ -140,6 +180,7 @@ func (c *Cluster) Options(dept exchange.Dept) node.Options {
 // Start starts nodes and does not wait until they are ready.
 func (c *Cluster) Start(t testing.TB, depts ...exchange.Dept) {
 	t.Helper()
+	c.counted.Do(func() { CountStart(t) })
 	for _, dept := range depts {
 		n, err := node.Start(t.Context(), c.Config(t, dept), c.Options(dept))
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/gm/gmtest"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
@@ -42,7 +43,8 @@ type party struct {
 
 // realm is the identities of a test.
 type realm struct {
-	root    []byte
+	root    *cert.Root
+	second  gm.Engine // shared by the nodes
 	parties map[exchange.Dept]*party
 }
 
@@ -57,7 +59,10 @@ func newRealm(t *testing.T) *realm {
 	fatal(err)
 	ca, root, err := cert.NewCA("test root", caKeys.TLSSigner(), time.Now(), 1000*time.Hour)
 	fatal(err)
-	r := &realm{root: root, parties: map[exchange.Dept]*party{}}
+	r := &realm{second: gmtest.Memoize(gm.Tjfoc()), parties: map[exchange.Dept]*party{}}
+	if r.root, err = cert.ParseRoot(root); err != nil {
+		t.Fatal(err)
+	}
 	for _, d := range append(depts(), exchange.Authority) {
 		keys, err := keyring.Generate(gm.Emmansun())
 		fatal(err)
@@ -69,7 +74,7 @@ func newRealm(t *testing.T) *realm {
 }
 
 func (r *realm) identify(der []byte, at time.Time) (string, gm.PublicKey, error) {
-	who, err := cert.Verify(r.root, der, at)
+	who, err := r.root.Verify(der, at)
 	if err == nil && who.Usage != cert.Signing {
 		err = errors.New("not a signing certificate")
 	}
@@ -79,7 +84,7 @@ func (r *realm) identify(der []byte, at time.Time) (string, gm.PublicKey, error)
 // trust is what an outsider takes as given.
 func (r *realm) trust() verify.Trust {
 	e := gm.Emmansun()
-	t := verify.Trust{Format: verify.FormatTrust, Origin: origin, Root: r.root, Quorum: checkpoint.Quorum(len(depts())),
+	t := verify.Trust{Format: verify.FormatTrust, Origin: origin, Root: r.root.DER(), Quorum: checkpoint.Quorum(len(depts())),
 		Authority: verify.Fingerprint(e, r.parties[exchange.Authority].cert)}
 	for _, d := range depts() {
 		t.Members = append(t.Members, verify.Member{Dept: d, Name: string(d), Certificates: []string{verify.Fingerprint(e, r.parties[d].cert)}})

@@ -105,7 +105,7 @@ func (w *world) start(d exchange.Dept, path string) {
 	p := w.parties[d]
 	print := gm.Emmansun().Sum(p.cert)
 	n.Ledger, err = ledger.Open(ledger.Config{Origin: origin, Self: d, AuthorityCert: w.parties[exchange.Authority].cert,
-		Engine: slow{gm.Emmansun(), w}, Second: gm.Tjfoc(), Storage: s, Evidence: n.evidence, Identify: w.identify, Log: quiet(),
+		Engine: slow{gm.Emmansun(), w}, Second: w.second, Storage: s, Evidence: n.evidence, Identify: w.identify, Log: quiet(),
 		Clock: func() time.Time { return time.Now().Add(w.off(d)) },
 		Signers: func(cert gm.Digest) (ledger.SigningKey, bool) {
 			return ledger.SigningKey{Signer: p.keys, Public: p.keys.SignPublic()}, cert == print

@@ -182,11 +182,8 @@ func replaceFounders(t testing.TB) replaced {
 	return r
 }
 
-// TestMembershipHistory has both verifiers judge honest and forged histories with the founding trust file.
-func TestMembershipHistory(t *testing.T) {
-	t.Parallel()
-	var vectors []vector
-	var want []string
+// membershipVectors returns evidence files with valid and forged histories, and the verdict on each.
+func membershipVectors(t *testing.T) (vectors []vector, want []string) {
 	expect := func(verdict Reason, what string, trust Trust, file []byte) {
 		raw, err := trust.Encode()
 		if err != nil {
@@ -285,12 +282,22 @@ func TestMembershipHistory(t *testing.T) {
 	none := func([]historyPart) []historyPart { return nil }
 	expect("", "a new member is added to the trust file", added, g.export(none, "a1", "gongan", "zhujian"))
 	expect(ReasonQuorum, "and does not count towards its quorum", added, g.export(none, "a1", "gongan"))
+	return vectors, want
+}
 
+func TestMembershipHistory(t *testing.T) {
+	t.Parallel()
+	vectors, want := membershipVectors(t)
 	for i, v := range vectors {
 		if got := judged(v); got != want[i] {
 			t.Errorf("%s: %s, want %s", v.what, got, want[i])
 		}
 	}
+}
+
+func TestMembershipHistoryInPython(t *testing.T) {
+	t.Parallel()
+	vectors, want := membershipVectors(t)
 	python, err := exec.LookPath("python3")
 	if err != nil {
 		t.Skip("python3 is not installed: testdata/verify.py is not compared")

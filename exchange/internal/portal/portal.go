@@ -7,7 +7,6 @@ import (
 	"context"
 	"embed"
 	"fmt"
-	"html/template"
 	"log/slog"
 	"net/http"
 	"runtime/debug"
@@ -49,7 +48,7 @@ type Config struct {
 type portal struct {
 	Config
 	texts     lang.Catalogue
-	pages     map[string]*template.Template
+	pages     webui.Pages
 	sessions  sessions
 	endpoints sync.Map      // the discovered oauth2.Endpoint of each issuer
 	addresses counter       // requests without a session

@@ -32,9 +32,6 @@ func checkSchema(t *testing.T, schema string, body []byte) {
 
 // withCurl makes the two calls of the manual.
 func (c counter) withCurl(t *testing.T) {
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("curl is not installed")
-	}
 	site := c.Site(demo.Zhujian)
 	post := func(path, schema, body string) (got api.Case) {
 		checkSchema(t, schema, []byte(body))

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/rejudge"
@@ -154,7 +155,7 @@ func (c counter) await(t *testing.T, id, what string, ok func(cases.Case) bool) 
 
 func TestPrivacyCases(t *testing.T) {
 	t.Parallel()
-	cluster := nodetest.New(t)
+	cluster := nodetest.NewTLS13(t)
 	cluster.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	cluster.Ready(t)
 	cluster.PublishMatters(t, demo.Zhujian)
@@ -166,7 +167,7 @@ func TestPrivacyCases(t *testing.T) {
 	t.Run("correction", c.correction)
 	t.Run("denial and another operator", c.denial)
 	t.Run("holder down", c.holderDown)
-	t.Run("curl", c.withCurl)
+	e2etest.Run(t, "curl", c.withCurl, "curl")
 	t.Run("AT-2 and AT-5", c.reuseAndRevocation)
 	t.Run("passport", c.passport)
 	t.Run("duty, declaration and sensitive line", c.dutyAndSensitiveLine)

@@ -94,6 +94,7 @@ func depositsRefusals(t *testing.T, keeper *client.Client, form exchange.Deposit
 }
 
 func TestPrivacyDeposits(t *testing.T) {
+	t.Parallel()
 	c := nodetest.New(t)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe)
 	c.Ready(t)

@@ -30,6 +30,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
@@ -130,7 +131,7 @@ func eventsStart(t *testing.T) eventsWorld {
 	receiver := &eventsReceiver{}
 	server := httptest.NewTLSServer(receiver)
 	t.Cleanup(server.Close) // after the nodes have stopped
-	w := eventsWorld{nodetest.New(t), t, receiver}
+	w := eventsWorld{nodetest.NewTLS13(t), t, receiver}
 	w.writeSecrets(eventsSecret(1))
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 	w.must(os.WriteFile(filepath.Join(w.NodeDir(demo.Zhujian), "hook.pem"), ca, 0o600))
@@ -238,7 +239,7 @@ func TestPrivacyEvents(t *testing.T) {
 	w.Stop(t, demo.Zhujian) // with an open stream, and a webhook that hangs
 	w.Start(t, demo.Zhujian)
 	w.Ready(t)
-	w.run("npm verifies both secrets of a rotation", eventsNPM)
+	w.run("rotation of secrets", eventsRotation)
 	w.run("deadlines", eventsDeadlines)
 	journal := w.all(counter)
 	seen := map[string]bool{}
@@ -442,7 +443,7 @@ for (const secret of process.argv.slice(2)) {
 	try { console.log(new Webhook(secret).verify(body, headers).ref); } catch (e) { console.log("refused"); }
 }`
 
-func eventsNPM(w eventsWorld) {
+func eventsRotation(w eventsWorld) {
 	w.writeSecrets("not a secret")
 	if _, err := w.Nodes[demo.Zhujian].ReloadSystems(w.t.Context()); err == nil {
 		w.t.Error("a malformed secret was loaded")
@@ -462,17 +463,18 @@ func eventsNPM(w eventsWorld) {
 		}
 		return i >= 0
 	})
-	library, err := filepath.Abs("../../../.ci/node_modules/standardwebhooks")
-	w.must(err)
-	if _, err := os.Stat(library); err != nil {
-		w.t.Skip("standardwebhooks is not installed")
-	}
-	cmd := exec.CommandContext(w.t.Context(), "node", "-e", eventsVerifyJS, library,
-		eventsSecret(1), eventsSecret(2), eventsSecret(3))
-	cmd.Stdin = bytes.NewReader(input)
-	if out, err := cmd.CombinedOutput(); err != nil || string(out) != ref+"\n"+ref+"\nrefused\n" {
-		w.t.Errorf("standardwebhooks: %v\n%s", err, out)
-	}
+	e2etest.Run(w.t, "npm verifies both secrets", func(t *testing.T) {
+		library := must(filepath.Abs("../../../.ci/node_modules/standardwebhooks"))(t)
+		if _, err := os.Stat(library); err != nil {
+			t.Skip("standardwebhooks is not installed")
+		}
+		cmd := exec.CommandContext(t.Context(), "node", "-e", eventsVerifyJS, library,
+			eventsSecret(1), eventsSecret(2), eventsSecret(3))
+		cmd.Stdin = bytes.NewReader(input)
+		if out, err := cmd.CombinedOutput(); err != nil || string(out) != ref+"\n"+ref+"\nrefused\n" {
+			t.Errorf("standardwebhooks: %v\n%s", err, out)
+		}
+	}, "node")
 }
 
 func eventsDeadlines(w eventsWorld) {
@@ -586,18 +588,7 @@ func eventsWatchEvidence(w eventsWorld, index uint64) {
 		!bytes.Contains(text, []byte(`"judged":true`)) {
 		w.t.Errorf("the access is not re-evaluated as a watch: %s", text)
 	}
-	w.run("verify.py", func(w eventsWorld) {
-		if _, err := exec.LookPath("python3"); err != nil {
-			w.t.Skip("python3 is not installed")
-		}
-		path := filepath.Join(w.t.TempDir(), "evidence.zip")
-		w.must(os.WriteFile(path, file, 0o600))
-		out, err := exec.Command("python3", "-B", "../../../ledger/verify/testdata/verify.py", path,
-			"--trust", trustFile).CombinedOutput()
-		if err != nil {
-			w.t.Errorf("%v\n%s", err, out)
-		}
-	})
+	e2etest.VerifyInPython(w.t, file, trustFile)
 }
 
 // eventsWatchErasure checks that a watch's access has a notice of its own, which goes with its detail.

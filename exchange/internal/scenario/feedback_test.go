@@ -120,7 +120,7 @@ func (v visitor) snoop(t *testing.T, by exchange.Dept, who exchange.Subject) (pa
 
 func TestPrivacyFeedback(t *testing.T) {
 	t.Parallel()
-	w := feedbackWorld{nodetest.New(t)}
+	w := feedbackWorld{nodetest.NewTLS13(t)}
 	w.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	w.Ready(t)
 	w.PublishMatters(t, demo.Zhujian)

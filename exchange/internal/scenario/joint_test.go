@@ -29,7 +29,7 @@ type birth struct {
 
 func TestPrivacyJointCases(t *testing.T) {
 	t.Parallel()
-	c := nodetest.New(t)
+	c := nodetest.NewTLS13(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	c.PublishMatters(t, demo.Weijian)

@@ -41,7 +41,7 @@ func bootstrapWithout(t *testing.T, c *nodetest.Cluster, feature ledger.Feature)
 
 func TestListsAreRefusedWhileDisabled(t *testing.T) {
 	t.Parallel()
-	c := nodetest.New(t)
+	c := nodetest.NewTLS13(t)
 	bootstrapWithout(t, c, ledger.FeatureLists)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Shuiwu)
 	c.Ready(t)

@@ -4,13 +4,11 @@ import (
 	"archive/zip"
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/rejudge"
 )
@@ -121,7 +120,7 @@ func listsEditItem(t *testing.T, c *nodetest.Cluster, dept exchange.Dept, item e
 // not be.
 func TestPrivacyOfLists(t *testing.T) {
 	t.Parallel()
-	c := nodetest.New(t)
+	c := nodetest.NewTLS13(t)
 	listsEditItem(t, c, demo.Renshe, demo.Contributions, func(item *exchange.CatalogueItem) { item.Rows.Max = 23 })
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	c.Ready(t)
@@ -225,22 +224,15 @@ func listsProve(t *testing.T, c *nodetest.Cluster, answers ...exchange.Answer) {
 	}
 	evidence, err := c.Clients[demo.Zhujian].Evidence(t.Context(), indices...)
 	listsMust(t, err)
-	trustFile, file := filepath.Join(c.Dir, "trust.json"), filepath.Join(t.TempDir(), "evidence.zip")
+	trustFile := filepath.Join(c.Dir, "trust.json")
 	trust, err := os.ReadFile(trustFile)
-	listsMust(t, errors.Join(err, os.WriteFile(file, evidence, 0o600)))
+	listsMust(t, err)
 	report, err := rejudge.Check(bytes.NewReader(evidence), int64(len(evidence)), trust, nil)
 	if text := rejudge.Text(report, "en"); err != nil || !report.Proven ||
 		strings.Count(text, "decision: made again") != 2 {
 		t.Errorf("the Go verifier: %v\n%s", err, text)
 	}
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("python3 is not installed")
-	}
-	if out, err := exec.Command(python, "-B", "../../../ledger/verify/testdata/verify.py", file, "--trust",
-		trustFile).CombinedOutput(); err != nil {
-		t.Errorf("verify.py: %v\n%s", err, out)
-	}
+	e2etest.VerifyInPython(t, evidence, trustFile)
 }
 
 func listsTaxYear(t *testing.T, c *nodetest.Cluster) {

@@ -41,7 +41,8 @@ func mattersReview(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) []matt
 }
 
 func TestMatters(t *testing.T) {
-	c := nodetest.New(t)
+	t.Parallel()
+	c := nodetest.NewTLS13(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	reader := c.Clients[demo.Gongan]

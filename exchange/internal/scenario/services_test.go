@@ -50,7 +50,7 @@ func TestInteropServices(t *testing.T) {
 	t.Cleanup(gateway.Close)
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: gateway.Certificate().Raw})
 
-	c := nodetest.New(t)
+	c := nodetest.NewTLS13(t)
 	servicesInstall(t, c, demo.Minzheng, servicesStartSOAP(t, gateway, ca), ca, "soap")
 	servicesInstall(t, c, demo.Renshe, gateway.URL, ca, "x-tif")
 	servicesInstall(t, c, demo.Shuiwu, gateway.URL, ca, "national", "zhejiang-irs")

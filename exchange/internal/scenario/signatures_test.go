@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/rand"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/rejudge"
@@ -32,7 +32,7 @@ func bothOfficers() cases.Staff { return cases.Staff{Operator: handler, Supervis
 
 func TestSignedCases(t *testing.T) {
 	t.Parallel()
-	cluster := nodetest.New(t)
+	cluster := nodetest.NewTLS13(t)
 	c := signingCounter{counter{cluster, cluster.Clients[demo.Zhujian].In("en")}, map[exchange.Operator]httpsig.Key{}}
 	standing := must(node.FoundingStanding(c.Config(t, demo.Zhujian).Genesis))(t)
 	operators := c.Config(t, demo.Zhujian).Operators
@@ -133,17 +133,7 @@ func (c signingCounter) checkWhoSigned(t *testing.T, indexes []uint64) {
 		strings.Count(text, "with their signature") != 2*len(indexes) {
 		t.Errorf("the Go verifier:\n%s", text)
 	}
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("python3 is not installed")
-	}
-	file := filepath.Join(t.TempDir(), "evidence.zip")
-	must(0, os.WriteFile(file, evidence, 0o600))(t)
-	verify := exec.CommandContext(t.Context(), python, "-B", "../../../ledger/verify/testdata/verify.py", file,
-		"--trust", trust)
-	if out, err := verify.CombinedOutput(); err != nil {
-		t.Errorf("verify.py: %v\n%s", err, out)
-	}
+	e2etest.VerifyInPython(t, evidence, trust)
 }
 
 func (c signingCounter) signedRetry(t *testing.T) {

@@ -2,12 +2,10 @@ package scenario_test
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io/fs"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/e2etest"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/rejudge"
@@ -55,7 +54,8 @@ func subjectsDenied(a exchange.Answer, code exchange.Code) bool {
 }
 
 func TestPrivacySubjectsWithDocuments(t *testing.T) {
-	c := nodetest.New(t)
+	t.Parallel()
+	c := nodetest.NewTLS13(t)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Weijian)
 	c.Ready(t)
 	police, newborn := c.Clients[demo.Gongan], demo.Newborn()
@@ -153,18 +153,10 @@ func subjectsVerify(t *testing.T, c *nodetest.Cluster, dept exchange.Dept, index
 	if err == nil {
 		_, err = verify.Run(file, trust, rejudge.New())
 	}
-	path := filepath.Join(t.TempDir(), "evidence.zip")
-	if err = errors.Join(err, os.WriteFile(path, file, 0o600)); err != nil {
+	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("python3 is not installed")
-	}
-	second := exec.CommandContext(t.Context(), "python3", "../../../ledger/verify/testdata/verify.py",
-		path, "--trust", trustPath)
-	if out, err := second.CombinedOutput(); err != nil {
-		t.Errorf("the second verifier: %v: %s", err, out)
-	}
+	e2etest.VerifyInPython(t, file, trustPath)
 }
 
 // subjectsNowhere stops the cluster, and looks for canaries in its metrics, its log and all its files.

@@ -20,7 +20,7 @@ import (
 // Three of six members are no quorum of all, but are one of four named witnesses.
 func TestNamedWitnesses(t *testing.T) {
 	t.Parallel()
-	c := nodetest.New(t)
+	c := nodetest.NewTLS13(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	ctx, socket := t.Context(), c.Admin(t, demo.Weijian)

@@ -4,11 +4,13 @@ package webui
 import (
 	"fmt"
 	"html/template"
+	"io"
 	"io/fs"
 	"net/http"
 	"net/url"
 	"path"
 	"strings"
+	"sync"
 
 	"xinqiao/exchange/lang"
 )
@@ -65,8 +67,12 @@ func LocalAddress(next, root string) string {
 	return (&url.URL{Path: u.Path, RawQuery: u.RawQuery}).String()
 }
 
-// ParsePages parses each file of templates/ together with those of templates/parts/, and returns them by base name.
-func ParsePages(files fs.FS) (map[string]*template.Template, error) {
+// Pages holds a site's templates by base name.
+type Pages map[string]func() (*template.Template, error)
+
+// ParsePages parses the files of templates/ and templates/parts/. A page gets its own copy of the parts, which costs
+// more than parsing, when it is first rendered.
+func ParsePages(files fs.FS) (Pages, error) {
 	parts, err := template.ParseFS(files, "templates/parts/*.html")
 	if err != nil {
 		return nil, fmt.Errorf("read layout: %w", err)
@@ -75,15 +81,27 @@ func ParsePages(files fs.FS) (map[string]*template.Template, error) {
 	if err != nil {
 		return nil, err
 	}
-	pages := map[string]*template.Template{}
+	pages := Pages{}
 	for _, name := range names {
-		clone, err := parts.Clone()
-		if err == nil {
-			pages[strings.TrimSuffix(path.Base(name), ".html")], err = clone.ParseFS(files, name)
-		}
-		if err != nil {
+		if _, err := template.ParseFS(files, name); err != nil {
 			return nil, fmt.Errorf("read page %s: %w", name, err)
 		}
+		pages[strings.TrimSuffix(path.Base(name), ".html")] = sync.OnceValues(func() (*template.Template, error) {
+			clone, err := parts.Clone()
+			if err != nil {
+				return nil, err
+			}
+			return clone.ParseFS(files, name)
+		})
 	}
 	return pages, nil
+}
+
+// Render writes a page inside the layout.
+func (p Pages) Render(w io.Writer, name string, data any) error {
+	page, err := p[name]()
+	if err != nil {
+		return fmt.Errorf("read page %s: %w", name, err)
+	}
+	return page.ExecuteTemplate(w, "layout", data)
 }

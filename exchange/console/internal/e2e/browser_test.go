@@ -267,12 +267,12 @@ func (b *tab) inspectBoth(name string) {
 	}
 }
 
-// violations returns what axe finds. Without axe it returns nothing, and TestAxeFindsFaults is skipped.
+// violations returns what axe finds.
 func (b *tab) violations() []string {
 	b.t.Helper()
 	source, err := axeSource()
 	if err != nil {
-		return nil
+		b.t.Skip("axe is not installed")
 	}
 	eval[bool](b, source+`; window.found = null; axe.run({resultTypes: ["violations"]}).then(
 		r => { window.found = r.violations.flatMap(v => v.nodes.map(n => v.id + ": " + n.html + " " +
@@ -290,9 +290,6 @@ func axeSource() (string, error) {
 // TestAxeFindsFaults is the control of inspect and of the check for outside requests.
 func TestAxeFindsFaults(t *testing.T) {
 	t.Parallel()
-	if _, err := axeSource(); err != nil {
-		t.Skip("axe is not installed")
-	}
 	b := newBrowser(t)
 	b.open(`data:text/html,<meta http-equiv="Content-Security-Policy" content="default-src 'none'">` +
 		`<img src="https://outside.invalid/x.png">`)

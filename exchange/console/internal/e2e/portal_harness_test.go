@@ -59,7 +59,7 @@ func (c *city) check(err error) {
 }
 
 func newCity(t *testing.T) *city {
-	c := &city{world: world{nodetest.New(t), t}, secret: rand.Text()}
+	c := &city{world: world{nodetest.NewTLS13(t), t}, secret: rand.Text()}
 	c.startProvider()
 	dir, centre := c.NodeDir(demo.Renshe), c.Site(demo.Renshe)
 	c.check(os.WriteFile(filepath.Join(dir, "client-secret"), []byte(c.secret+"\n"), 0o600))

@@ -30,7 +30,7 @@ type world struct {
 // newWorld starts the four departments that a cosigned checkpoint needs, and any others.
 func newWorld(t *testing.T, others ...exchange.Dept) world {
 	t.Helper()
-	c := nodetest.New(t)
+	c := nodetest.NewTLS13(t)
 	c.Start(t, append([]exchange.Dept{demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian}, others...)...)
 	c.Ready(t)
 	return world{c, t}

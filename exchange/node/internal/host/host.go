@@ -14,6 +14,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/channel"
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
@@ -32,6 +33,8 @@ type Options struct {
 	ShardLeaves uint64
 	// KeepLog is replica.Config.KeepLog; tests set it, for which the real one is too long.
 	KeepLog uint64
+	// Second replaces the configured second engine if it has the same name. Tests share one among their nodes.
+	Second gm.Engine
 }
 
 // Host holds a node's open resources. Each Open method sets its fields and needs the ones before it: OpenIdentity,
@@ -117,6 +120,9 @@ var ErrHalfRestored = errors.New("a restore of the data directory was interrupte
 func (h *Host) OpenIdentity() (err error) {
 	if h.ID, err = LoadIdentity(h.Config, h.Clock(), h.Log); err != nil {
 		return err
+	}
+	if h.Second != nil && h.Second.Name() == h.ID.Second.Name() {
+		h.ID.Second = gm.Count(h.Second, &h.ID.Counts.Second)
 	}
 	h.OnClose("keyring", func(context.Context) error { return h.ID.Keys.Close() })
 	return nil

@@ -31,6 +31,7 @@ type Identity struct {
 	Revocations *Revocations
 
 	// What was found out about certificates of either use.
+	root    *cert.Root
 	signers *ledger.Identities
 	sealers *ledger.Identities
 }
@@ -67,13 +68,12 @@ func LoadIdentity(c Config, now time.Time, log *slog.Logger) (*Identity, error) 
 	id.Web.Store(web)
 	// Parsed once: this is asked about in every exchange, and a root's own signature
 	// does not change.
-	root, err := cert.ParseRoot(id.Anchors.RootDER)
-	if err != nil {
+	if id.root, err = cert.ParseRoot(id.Anchors.RootDER); err != nil {
 		return nil, err
 	}
 	identify := func(usage cert.Usage) func([]byte, time.Time) (string, gm.PublicKey, error) {
 		return func(der []byte, at time.Time) (string, gm.PublicKey, error) {
-			who, err := root.Verify(der, at)
+			who, err := id.root.Verify(der, at)
 			if err == nil && who.Usage != usage {
 				err = errors.New("the certificate has the wrong key usage")
 			}
@@ -117,7 +117,7 @@ func (id *Identity) certificate(c Config, path string, usage cert.Usage, now tim
 	if err != nil {
 		return nil, cert.Identity{}, fmt.Errorf("certificate: %w", err)
 	}
-	who, err := cert.Verify(id.Anchors.RootDER, der, now)
+	who, err := id.root.Verify(der, now)
 	switch {
 	case err != nil:
 		return nil, who, fmt.Errorf("certificate: %w", err)
