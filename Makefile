@@ -2,12 +2,9 @@
 # prerequisite of either.
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
-OASDIFF     = github.com/oasdiff/oasdiff@v1.39.0
 NFPM        = github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 PREFIX     ?= /usr/local
 PLATFORMS   = linux/amd64 linux/arm64 linux/loong64 windows/amd64 darwin/amd64 darwin/arm64
-# The commit of the last release, 0.1.0.
-RELEASE     = 27e8898
 TIMEOUT     = 30m
 SECONDS     = 120
 FLIPS       = 200
@@ -15,48 +12,51 @@ GOOD        = 2000
 MUTATED     = 2000
 REQUESTS    = 200000
 SEED        = $(shell date +%s)
-# The race detector makes the second engine's arithmetic, most of what tests compute, ten times
-# slower. That its functions share nothing is one test's matter, which `race` runs with all watched.
-RACE        = -race -gcflags='github.com/tjfoc/gmsm/sm...=-race=false'
 
 # The offline pages' programs, which only build for the browser.
 WASM          = GOOS=js GOARCH=wasm
 WASM_PACKAGES = ./exchange/internal/offline/wasm/...
 
-# Programs and tests are compiled alike, so that they share the build cache.
-export GOFLAGS += -trimpath
+# Programs, tests and linters are compiled alike, so that they share the build cache. Debug information costs a tenth of
+# the compiler's time; plain `go build` keeps it. deploy/packaging/stage.sh has the same flags.
+export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+export CGO_ENABLED = 0
 # Property tests also assert how often their generators reach each case, so they get a fixed seed. 0 draws a new one.
 export RAPID_SEED ?= 20261217
 
-# Long trials: benchmarks, fault injection, mutation, disaster drills and comparisons with other implementations.
-# `test` leaves them to `test-all`. Each word is a test's name without "Test".
-LONG = BenchGrowth BenchExchange BenchLedger BenchSearch Faults \
-	Chaos Salvage SlowEverywhere CrashAtEveryPoint CaseSurvivesCrashes \
-	NoQuorumReleasesNothing NodeMemoryNeverHoldsTheKeys \
-	Backup RestoreLostExchange RecoverLostMajority JoinUnderALeaderOfAnotherGeneration EmergencyByHand DemoTour \
-	Archive RotationUnderLoad LargeCatalogue StateAgainstModel DeployRulesMutated \
-	OldDisk LedgerRepair DamagedFiles FullDisk RotationOfALostKey LargeShards Bitflip EveryGuardCounts TenThousandChanges \
-	OldDiskStartsFirst KeysInADevice RealHosts Admit Monitoring FirstTrustFileLasts RestoreAndSystemChanges \
-	EveryFlippedByteOfAFileInsideIsNotProven EveryFlippedByteOfAForkIsNotProven \
-	AnotherVerifierAgrees AnotherVerifierKnowsWhoSigned JavaOnBothSides WebCertificateWithJava
-LONG_TESTS = "^Test($$(echo $(LONG) | tr ' ' '|'))$$"
-NOT_QUICK  = $(LONG_TESTS)'|^TestInterop'
+# Cluster tests often wait for elections, so more packages and tests run at once than there are cores. GOGC trades
+# memory for the time of many small heaps.
+JOBS    = $$(($$(getconf _NPROCESSORS_ONLN) + 1))
+TESTSUM = GOGC=400 go run ./.ci/testsum
+GOTEST  = go test -json -vet=off -timeout $(TIMEOUT) -p $(JOBS) -parallel $(JOBS) $(TESTFLAGS)
+SLOWEST = ./exchange/node ./cmd/xinqiao ./exchange/internal/scenario ./ledger/replica ./ledger ./ledger/verify
+# e2e: tests that need outside programs or many processes. long: fault injection, exhaustive inputs and benchmarks.
+TAGS    = e2e,long
 
-# The slowest packages start first. Cluster tests often wait for elections, so one more package than cores runs.
-GOTEST   = go run .ci/testsum.go go test -json -vet=off -timeout $(TIMEOUT) -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
-PACKAGES = ./exchange/node ./cmd/xinqiao ./exchange/console/internal/e2e ./exchange/internal/scenario ./ledger \
-	./ledger/replica ./...
+# Packages whose tests share nothing between goroutines. All others run under the race detector.
+SEQUENTIAL = cmd $(wildcard cmd/xinqiao/internal/*) cmd/xqverify exchange policy \
+	$(addprefix crypto/,canon gm internal/armor) \
+	$(addprefix exchange/,governance lang material normalize schema table) \
+	$(addprefix exchange/internal/,signer stamp strictyaml tablefile) \
+	$(addprefix exchange/source/internal/,document gateway template) \
+	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle) \
+	$(addprefix policy/,authority calendar catalogue matter misuse profile rule)
+# The detector makes arithmetic ten times slower, so it does not watch these libraries, except in crypto/gm's contract.
+UNWATCHED = github.com/tjfoc/gmsm/sm... math/big crypto/internal/fips140/... golang.org/x/crypto/argon2
+RACETEST  = env CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race
+RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=-dwarf=false -race=false')
 
 .PHONY: install dist test-install
-.PHONY: help build demo demo-tour test test-all trials race long compat interop vet check check-js fmt clean
+.PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
 .PHONY: chaos byzantine bitflip evidence-vectors privacy drill decisions
 
 help:
 	@echo 'make demo       six departments, one exchange, on this computer; Ctrl-C ends it'
 	@echo 'make demo-tour  the same with more scenes'
-	@echo 'make test       gofmt, go vet and the tests (TESTFLAGS=-count=1 bypasses the test cache)'
-	@echo 'make test-all   linters, vulnerability scan, long trials and the race detector'
-	@echo 'make compat     tests this tree against the last release'
+	@echo 'make test       the tests that need only Go (TESTFLAGS=-count=1 bypasses the test cache)'
+	@echo 'make check      gofmt, go vet, linters and the vulnerability scan'
+	@echo 'make test-all   both, and the tests tagged e2e and long, the race detector and the trials'
+	@echo 'make compat     tests this tree against every release'
 	@echo 'make interop    tests against outside programs: a SOAP service, openssl, pdftoppm and zbarimg'
 	@echo 'make chaos      breaks a cluster of real processes (SECONDS=120 SEED=...)'
 	@echo 'make byzantine  lets one department lie, and checks what the others do'
@@ -95,58 +95,41 @@ demo-tour: build
 	@bin/xinqiao demo --tour $(DEMOFLAGS)
 
 fmt:
-	@gofmt -w cmd crypto deploy exchange ledger policy .ci/*.go
+	@gofmt -w cmd crypto deploy exchange ledger policy .ci/*.go .ci/testsum
 
 vet:
-	@unformatted=$$(gofmt -l cmd crypto deploy exchange ledger policy .ci/*.go); \
+	@unformatted=$$(gofmt -l cmd crypto deploy exchange ledger policy .ci/*.go .ci/testsum); \
 	if [ -n "$$unformatted" ]; then echo "not formatted, run make fmt: $$unformatted" >&2; exit 1; fi
-	@go vet -tags compat ./... && go vet .ci/testsum.go && go vet .ci/crosscheck.go
+	@go vet -tags $(TAGS),compat ./... ./.ci/testsum && go vet .ci/crosscheck.go
 	@$(WASM) go vet $(WASM_PACKAGES)
 
-# The last line counts. In CI a skipped test is a failure. GOGC trades memory for the time of many small heaps.
-test: vet
-	@GOGC=400 $(GOTEST) -skip $(NOT_QUICK) $(TESTFLAGS) $(PACKAGES)
+# The slowest packages start first. The last line counts the tests. In CI a skipped test is a failure.
+test:
+	@$(TESTSUM) -budget .ci/budgets/test.txt $(GOTEST) $(SLOWEST) ./...
 
-test-all: check interop
-	@$(MAKE) --no-print-directory trials
+test-all: test race tagged trials check
+
+race: .ci/node_modules/.package-lock.json
+	@$(TESTSUM) -budget .ci/budgets/race.txt $(RACETEST) $(RACEFLAGS) -tags $(TAGS) \
+		./exchange/console/internal/e2e $(SLOWEST) \
+		$$(go list -tags $(TAGS) ./... | grep -vxF $(SEQUENTIAL:%=-e xinqiao/%))
+	@$(TESTSUM) $(RACETEST) crypto/gm/contract_test.go
+
+# The tagged tests that `race` leaves out.
+tagged:
+	@$(TESTSUM) -budget .ci/budgets/tagged.txt $(GOTEST) -tags $(TAGS) \
+		$$(grep -lE '^//go:build.*(e2e|long)' $(wildcard $(SEQUENTIAL:%=%/*_test.go)))
 
 # The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
 trials:
 	@$(MAKE) --no-print-directory chaos bitflip decisions SECONDS=60 FLIPS=150 SEED=20261217
-	@$(MAKE) --no-print-directory -j2 race long
-
-# A cluster test needs three times the CPU under the detector, most of it to start nodes. So of exchange/node and
-# the scenarios only RACE_NODE and RACE_NETWORK run under it, and of the long trials only those of the replicated core.
-# Also left out: packages that start no goroutine, the commands, whose programs are built without the detector, and the
-# browser tests.
-RACE_NODE    = Life VoteMoves ByzantineFork ErasedStaysErased ReviewCases SystemsComeAndGo BackupEnds \
-	PrivacyCases PrivacyJointCases PrivacyEvents PrivacyFeedback
-RACE_NETWORK = one_key,_one_entry withdrawal_races_with_reads corrections licences notices \
-	catalogue_and_rules_while_they_are_used
-RACE_TESTS   = "^Test($$(echo $(RACE_NODE) | tr ' ' '|'))$$|^TestNetwork$$/^($$(echo $(RACE_NETWORK) | tr ' ' '|'))$$"
-
-CORE       = ./ledger ./ledger/replica ./ledger/chaos
-# Turns a list of files into their packages, without those of the core.
-OUTSIDE    = sed 's,/[^/]*$$,,' | sort -u | grep -Ev '^./ledger(/replica|/chaos)?$$'
-CONCURRENT = grep -rlE --include='*.go' '^[[:space:]]*go [a-z]|\.Go\(' ./crypto ./exchange ./ledger ./policy | \
-	$(OUTSIDE) | grep -Ev '/(gm|node|scenario|e2e)$$'
-race:
-	@go test -race -run '^TestConcurrentUse$$' ./crypto/gm
-	@$(GOTEST) $(RACE) -p 2 -skip $(NOT_QUICK) $(TESTFLAGS) $$($(CONCURRENT))
-	@$(GOTEST) $(RACE) -p 2 $(TESTFLAGS) $(CORE)
-	@$(GOTEST) $(RACE) -p 2 -run $(RACE_TESTS) $(TESTFLAGS) ./exchange/node ./exchange/internal/scenario
-
-# The other long trials, in the packages that have any.
-long:
-	@GOGC=400 $(GOTEST) -p 1 -run $(LONG_TESTS) $(TESTFLAGS) \
-		$$(grep -rlE --include='*_test.go' "^func Test($$(echo $(LONG) | tr ' ' '|'))\(" . | $(OUTSIDE))
 
 # Checks that download tools or depend on a vulnerability database.
 check: vet check-js
 	@echo 'go mod verify'
 	@go mod verify
 	@echo 'staticcheck'
-	@go run $(STATICCHECK) -tags compat ./...
+	@go run $(STATICCHECK) -tags $(TAGS),compat ./... ./.ci/testsum
 	@go run -exec 'env $(WASM)' $(STATICCHECK) -tests=false $(WASM_PACKAGES)
 	@echo 'oapi-codegen: what integrators make of the contract'
 	@.ci/generate
@@ -162,50 +145,48 @@ check-js: .ci/node_modules/.package-lock.json
 	@cd .ci && npm ci
 
 interop: .ci/node_modules/.package-lock.json
-	@$(GOTEST) -run '^TestInterop' $(TESTFLAGS) \
-		$$(grep -rl --include='*_test.go' '^func TestInterop' cmd exchange | sed 's,^,./,' | $(OUTSIDE))
+	@$(TESTSUM) $(GOTEST) -tags e2e $$(find cmd exchange -name '*interop_test.go')
 
-compat: build
-	@OASDIFF=$(OASDIFF) .ci/compat $(RELEASE) $(TESTFLAGS)
+compat:
+	@.ci/compat $(TESTFLAGS)
 
-# First the deliberate mistakes, which must be found, then the run itself, which tells
-# what it found. A failure names the seed and the directory that was kept.
+# The remaining targets run one subject's tests with their logs, most at a larger size.
+TRIAL = $(TESTSUM) -v $(GOTEST) -count=1 -tags $(TAGS)
+
+# First the controls, deliberate mistakes that must be found. A failure names the seed and the directory that was kept.
 chaos:
-	@echo 'control: raft writes in a foreign term over its stock transport' >&2
-	@go test -count=1 -run '^TestStockTransportWritesInAForeignTerm$$' ./ledger/replica
-	@go test -count=1 -v -run '^TestChaos$$' -timeout $$(($(SECONDS)+600))s ./ledger/chaos -args \
+	@$(TRIAL) ledger/replica/transport_test.go
+	@$(TRIAL) -timeout $$(($(SECONDS)+600))s ./ledger/chaos -args \
 		-chaos.all -chaos.clients 8 -chaos.seconds $(SECONDS) -chaos.seed $(SEED)
 
-# The attacks in the table of ledger/DESIGN.md: those on the ledger, then those on Raft and on
-# what stands between ledger and answer, which are tests of the packages concerned.
+# The attacks in the table of ledger/DESIGN.md are tests of the packages concerned.
 byzantine:
-	@go test $(RACE) -count=1 ./ledger/byzantine
-	@go test $(RACE) -count=1 -run '^Test(Byzantine|ScrubFindsTamperedDisk|OpenRefusesRollback|CommittedEntriesAreNotDeleted|SlowLeaderYields|DishonestHolder|AnswerBeforeEntry)' \
-		./ledger ./ledger/replica ./exchange/node ./exchange/broker
+	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) -count=1 ./ledger/byzantine ./ledger ./ledger/replica ./exchange/broker \
+		./exchange/node/internal/cluster
+	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) -count=1 exchange/node/fork_test.go
 
 bitflip:
-	@go test -count=1 -v -timeout 30m ./ledger/bitflip -args -bitflip.flips $(FLIPS) -bitflip.seed $(SEED)
+	@$(TRIAL) ledger/bitflip/bitflip_test.go -args -bitflip.flips $(FLIPS) -bitflip.seed $(SEED)
 
 # The second verifier is ledger/verify/testdata/verify.py, which knows ledger/FORMAT.md only.
 evidence-vectors:
-	@go test -count=1 -v -run '^TestAnotherVerifierAgrees$$' -timeout 60m ./ledger/verify -args \
+	@$(TRIAL) -timeout 60m ledger/verify/other_test.go -args \
 		-vectors.good $(GOOD) -vectors.mutated $(MUTATED) -vectors.seed $(SEED)
-	@go test -count=1 -v -run '^TestAnotherVerifierKnowsWhoSigned$$' ./exchange/broker
+	@$(TRIAL) exchange/broker/evidence_other_test.go
 
 # Canaries in everything that six nodes write, log, tell, seal, archive and remember, and entries that may not link.
 privacy:
-	@go test -count=1 -v -run '^Test(EntriesDoNotLink|DenialTagsLinkNoAnswers|ErasedEverywhere)$$' ./exchange/broker
-	@go test -count=1 -v -run '^Test(Life|Archive)$$' ./exchange/node
-	@go test -count=1 -v -run '^TestPrivacy' ./exchange/internal/scenario
-	@go test -count=1 -v -run '^TestNodeMemoryNeverHoldsTheKeys$$' ./cmd/xinqiao
+	@$(TESTSUM) $(GOTEST) -count=1 ./exchange/broker ./exchange/internal/scenario
+	@$(TRIAL) $(patsubst %,exchange/node/%_test.go,life archive flow_back) cmd/xinqiao/keyring_memory_test.go
 
 # Every node is lost with its disk; the exchange goes on from backups, to the same entries.
 drill:
-	@go test -count=1 -v -run '^Test(Backup|RestoreLostExchange)$$' -timeout 15m ./cmd/xinqiao
+	@$(TRIAL) cmd/xinqiao/backup_test.go
 
 # 200 requests are judged by each draw of rules.
 decisions:
-	@go test -count=1 -v -run '^TestJudgesAgree$$' -timeout 60m ./policy/rule -rapid.checks $$((($(REQUESTS)+199)/200)) -rapid.seed $(SEED)
+	@$(TRIAL) -timeout 60m policy/rule/judges_test.go -args \
+		-rapid.checks $$((($(REQUESTS)+199)/200)) -rapid.seed $(SEED)
 
 clean:
 	@rm -rf bin dist .demo

@@ -194,7 +194,8 @@ func TestReadmeCommands(t *testing.T) {
 	for target, want := range map[string][]string{
 		"demo":      {"go build ", "./cmd/xinqiao", "./cmd/xqverify", "bin/xinqiao demo"},
 		"demo-tour": {"go build ", "bin/xinqiao demo --tour"},
-		"test":      {"gofmt -l", "go vet ", "go test ", "./..."},
+		"test":      {"go test ", "./..."},
+		"check":     {"gofmt -l", "go vet "},
 		"test-all":  {"gofmt -l", "go vet ", "staticcheck@", ".ci/vulncheck", "./ledger/chaos", "-race", "./..."},
 	} {
 		cmd := exec.CommandContext(t.Context(), "make", "-n", target)

@@ -1,9 +1,12 @@
+//go:build long
+
 package ledger
 
 import (
 	"bytes"
 	"encoding/binary"
 	"maps"
+	"slices"
 
 	"pgregory.net/rapid"
 
@@ -44,4 +47,29 @@ func inMemory(t rapid.TB, s *State) *State {
 	maps.Copy(all.back, s.back)
 	maps.Copy(all.erased, s.erased)
 	return all
+}
+
+// replaced lists the commitments that have stood under an authority's key, newest first.
+func (m *model) replaced(key string) (all []byte) {
+	for _, h := range m.history {
+		if f := h.entry.Fact; f != nil && h.result == Committed && f.Type == FactAuthority && f.Key == key && f.Action == Set {
+			all = slices.Concat(f.Commitment[:], all)
+		}
+	}
+	return all
+}
+
+// drawNarrower draws what would take an authority's place, mostly with the right to.
+func (m *machine) drawNarrower(t *rapid.T, old *FactChange, version uint64) FactChange {
+	c := FactChange{Type: old.Type, Key: old.Key, Action: Set, Provider: old.Provider, Grantee: old.Grantee, NotBefore: old.NotBefore, Replaces: version}
+	if c.Content = m.model.replaced(c.Key); len(c.Content) > maxWider { // no entry has room for more
+		c.Content = nil
+	}
+	c.Commitment[0] = rapid.Byte().Draw(t, "commitment")
+	c.MaxReads = rapid.Uint32Range(0, max(2, old.MaxReads)).Draw(t, "reads")
+	c.NotAfter = max(0, old.NotAfter-rapid.Int64Range(-1, 3).Draw(t, "earlier"))
+	if c.NotAfter <= c.NotBefore {
+		c.NotAfter = 0
+	}
+	return c
 }

@@ -1,10 +1,11 @@
+//go:build e2e
+
 package main
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -97,26 +98,6 @@ func asksATable(t *testing.T, c nodetest.Processes) {
 	before := len(access(t, c.Client(demo.Zhujian), exchange.Allowed))
 	if again := run(exitFailed, ask...); outcomesOf(t, again) != outcomesOf(t, first) || len(access(t, c.Client(demo.Zhujian), exchange.Allowed)) != before {
 		t.Errorf("asked again: %s", again)
-	}
-}
-
-// TestEachRow: a cell is one text, whatever it holds, and a table that does not fit asks nothing.
-func TestEachRow(t *testing.T) {
-	t.Parallel()
-	one := []json.RawMessage{json.RawMessage(`{"subject": {"id": "{no}"}, "case": "A-{case}", "authority": "{consent}", "fields": [{"field": "x"}]}`)}
-	got, err := eachRow(stderrTo(io.Discard), one,
-		[]byte("no,case, consent\n1,{no},\n\"2\"\", \"\"holder\"\": \"\"x\",3,c\n"))
-	want := []string{`{"case":"A-{no}","fields":[{"field":"x"}],"subject":{"id":"1"}}`, `{"authority":"c","case":"A-3","fields":[{"field":"x"}],"subject":{"id":"2\", \"holder\": \"x"}}`}
-	if err != nil || len(got) != 2 || string(got[0]) != want[0] || string(got[1]) != want[1] {
-		t.Errorf("%s, %v", got, err)
-	}
-	for name, table := range map[string]string{"a column is missing": "no,case\n1,2\n", "a cell too many": "no,case,consent\n1,2,3,4\n", "no row": "no,case,consent\n", "nothing": ""} {
-		if got, err := eachRow(stderrTo(io.Discard), one, []byte(table)); err == nil {
-			t.Errorf("%s: %s", name, got)
-		}
-	}
-	if _, err := eachRow(stderrTo(io.Discard), append(one, one...), []byte("no,case,consent\n1,2,3\n")); err == nil {
-		t.Error("two questions are asked about one table")
 	}
 }
 

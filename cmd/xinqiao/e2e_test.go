@@ -1,17 +1,13 @@
+//go:build e2e
+
 package main
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -21,128 +17,6 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
 )
-
-// binaries builds both commands once for all end-to-end tests. They are not
-// built with the race detector: six such processes would starve each other.
-var binaries = sync.OnceValues(func() (dir string, err error) {
-	dir = binariesDir()
-	if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
-		return "", err
-	}
-	build := exec.Command("go", "build", "-o", dir, "xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as shipped, also in the race run
-	out, err := build.CombinedOutput()
-	if err != nil {
-		err = fmt.Errorf("%w: %s", err, out)
-	}
-	return dir, err
-})
-
-func binariesDir() string {
-	return filepath.Join(os.TempDir(), fmt.Sprint("xinqiao-bin-", os.Getpid()))
-}
-
-func TestMain(m *testing.M) {
-	code := m.Run()
-	_ = os.RemoveAll(binariesDir()) // a temporary directory, and none where no test has needed them
-	os.Exit(code)
-}
-
-func bin(t *testing.T, name string) string {
-	t.Helper()
-	dir, err := binaries()
-	if err != nil {
-		t.Fatalf("build the binaries: %v", err)
-	}
-	return filepath.Join(dir, name)
-}
-
-// verified runs xqverify and returns its exit code.
-func verified(t *testing.T, file, trust string) (int, string) {
-	t.Helper()
-	return exits(t, "xqverify", file, "--trust", trust)
-}
-
-// exits runs one of the binaries and returns its exit code.
-func exits(t *testing.T, name string, args ...string) (int, string) {
-	t.Helper()
-	out, err := exec.CommandContext(t.Context(), bin(t, name), args...).CombinedOutput()
-	exit := (*exec.ExitError)(nil)
-	if errors.As(err, &exit) {
-		return exit.ExitCode(), string(out)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return 0, string(out)
-}
-
-// TestSandbox: each question that it offers to integrators brings about what it says.
-func TestSandbox(t *testing.T) {
-	t.Parallel()
-	nodetest.CountStart(t)
-	if code, out := exits(t, "xinqiao", "sandbox", "--once", "--dir", filepath.Join(t.TempDir(), "s")); code != 0 {
-		t.Errorf("it exits with %d\n%s", code, out)
-	}
-}
-
-// TestDemoOnce is the promise of the README's first command.
-func TestDemoOnce(t *testing.T) {
-	t.Parallel()
-	dir := demoOnce(t, "auto")
-	t.Run("ledger scrub", func(t *testing.T) { scrubsLedger(t, dir) })
-}
-
-func TestDemoOnTjfoc(t *testing.T) {
-	t.Parallel()
-	demoOnce(t, "tjfoc")
-}
-
-// demoOnce runs the demo, checks its evidence and returns its directory.
-func demoOnce(t *testing.T, engine string) string {
-	nodetest.CountStart(t)
-	dir := filepath.Join(t.TempDir(), "d")
-	out, err := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "demo", "--once", "--dir", dir, "--engine", engine).CombinedOutput()
-	if err != nil {
-		t.Fatalf("demo --once: %v\n%s", err, out)
-	}
-	evidence, trust := filepath.Join(dir, "evidence.zip"), filepath.Join(dir, "trust.json")
-	if code, text := verified(t, evidence, trust); code != 0 {
-		t.Fatalf("xqverify exits with %d on the demo's evidence:\n%s", code, text)
-	}
-	if _, text := exits(t, "xqverify", evidence, "--trust", trust, "-o", "json"); strings.Count(text, `"judged": true`) != 2 {
-		t.Errorf("the demo's two decisions were not made again:\n%s", text)
-	}
-	if code, text := verified(t, filepath.Join(dir, "my-accesses.zip"), trust); code != 0 {
-		t.Errorf("xqverify exits with %d on the wife's list of accesses:\n%s", code, text)
-	}
-	raw, err := os.ReadFile(evidence)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for at := 40; at < len(raw); at += max(1, len(raw)/12) {
-		bad := bytes.Clone(raw)
-		bad[at] ^= 0x20
-		path := filepath.Join(t.TempDir(), "bad.zip")
-		if err := os.WriteFile(path, bad, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if code, text := verified(t, path, trust); code != 3 {
-			t.Errorf("byte %d changed: xqverify exits with %d, want 3:\n%s", at, code, text)
-		}
-	}
-	return dir
-}
-
-// TestDemoTour: the further scenes end as they say, too.
-func TestDemoTour(t *testing.T) {
-	t.Parallel()
-	nodetest.CountStart(t)
-	dir := filepath.Join(t.TempDir(), "d")
-	if out, err := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "demo", "--tour", "--once", "--dir", dir).CombinedOutput(); err != nil {
-		t.Fatalf("demo --tour: %v\n%s", err, out)
-	}
-}
 
 // cluster is a running network of six processes for one test.
 func cluster(t *testing.T) nodetest.Processes {

@@ -1,3 +1,5 @@
+//go:build e2e
+
 package main
 
 import (
@@ -67,9 +69,6 @@ func (h *handmade) run(args ...string) string {
 	}
 	return out
 }
-
-// lowestCost is the passphrase cost of tests. At the default cost, opening keyrings takes most of a test's time.
-var lowestCost = keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}
 
 // fastKeyring creates or re-encrypts a keyring with lowestCost.
 func (h *handmade) fastKeyring(name string) {
@@ -301,16 +300,6 @@ func untilLogged(t *testing.T, log, text string) {
 		}
 		return err
 	})
-}
-
-func writeFile(t *testing.T, path, content string) {
-	t.Helper()
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
 }
 
 func free(t *testing.T) string {

@@ -3,11 +3,15 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/json"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"xinqiao/crypto/keyring"
 )
 
 // runHere runs xinqiao in this process.
@@ -105,4 +109,26 @@ func TestAdvice(t *testing.T) {
 			t.Errorf("%s: %v, and %q", c.typed, err, hintOf(err))
 		}
 	}
+}
+
+// lowestCost is the passphrase cost of tests. At the default cost, opening keyrings takes most of a test's time.
+var lowestCost = keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}
+
+func writeFile(t *testing.T, path, content string) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func mustJSON(t *testing.T, v any) []byte {
+	t.Helper()
+	b, err := json.Marshal(v)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b
 }

@@ -1,7 +1,8 @@
+//go:build e2e
+
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -121,13 +122,4 @@ func TestMembersByHand(t *testing.T) {
 	if m := h.standing().Member(demo.Gongan); !m.Active || m.Voter || m.Serial != now.Member(demo.Gongan).Serial+1 {
 		t.Errorf("admitted anew as %+v", m)
 	}
-}
-
-func mustJSON(t *testing.T, v any) []byte {
-	t.Helper()
-	b, err := json.Marshal(v)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
 }

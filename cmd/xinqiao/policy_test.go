@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
@@ -130,62 +129,5 @@ func TestPolicyCommands(t *testing.T) {
 	}
 	if _, code := policy("explain", "--config", config, "no-such-rule"); code != exitFailed {
 		t.Errorf("an unknown rule: exit %d", code)
-	}
-}
-
-// replaysThePast: an owner holds a draft that gives an item to other officers against
-// what its running node has decided.
-func replaysThePast(t *testing.T, c nodetest.Processes) {
-	t.Helper()
-	q := subsidy(t, c, 7)
-	var asked [2]exchange.Answer
-	for i, by := range []exchange.Operator{"op-0417", "op-0502"} {
-		var err error
-		q.Operator = by
-		if asked[i], err = c.Client(demo.Renshe).Ask(t.Context(), "past-"+string(by), q); err != nil {
-			t.Fatal(err)
-		}
-	}
-	config := c.Site(demo.Shuiwu).Config
-	rules, draft := filepath.Join(filepath.Dir(config), "rules"), t.TempDir()
-	if out, code := runPolicy(t, "replay", "--config", config, rules); code != 0 || !strings.Contains(out, " 0 would change") {
-		t.Errorf("the present rules: exit %d: %s", code, out)
-	}
-	if err := os.CopyFS(draft, os.DirFS(rules)); err != nil {
-		t.Fatal(err)
-	}
-	names, err := filepath.Glob(filepath.Join(draft, "*.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range names {
-		b, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		writeFile(t, name, strings.ReplaceAll(string(b), "roles: [case_handler]}", "roles: [reviewer]}"))
-	}
-	out, code := runPolicy(t, "replay", "--config", config, "--days", "1", "-o", "json", draft)
-	var all node.Replayed
-	if err := json.Unmarshal([]byte(out), &all); err != nil || code != 0 {
-		t.Fatalf("exit %d, %v: %s", code, err, out)
-	}
-	if strings.Contains(out, q.Subject.ID) {
-		t.Error("it says whom a decision was about")
-	}
-	now := map[uint64]string{}
-	for _, f := range all.Flips {
-		now[f.Index] = outcome(f.Was) + " " + outcome(f.Now)
-	}
-	if now[asked[0].Receipt.Index] != "allowed XQ-DENY-OPERATOR" || now[asked[1].Receipt.Index] != "XQ-DENY-OPERATOR allowed" {
-		t.Errorf("entries %d and %d: %s", asked[0].Receipt.Index, asked[1].Receipt.Index, out)
-	}
-	out, code = runPolicy(t, "replay", "--config", config, draft)
-	if code != 0 || !strings.Contains(out, string(demo.IncomeCertificate)) || !strings.Contains(out, "XQ-DENY-OPERATOR") {
-		t.Errorf("exit %d: %s", code, out)
-	}
-	writeFile(t, filepath.Join(draft, "more.yaml"), "rule: [")
-	if out, code := runPolicy(t, "replay", "--config", config, draft); code != exitFailed || !strings.Contains(out, "more.yaml") {
-		t.Errorf("a draft that does not read: exit %d: %s", code, out)
 	}
 }

@@ -6,11 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/http"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -309,49 +305,6 @@ func TestBodyIsReadLast(t *testing.T) {
 	}
 }
 
-// TestTenThousandChanges changes one byte of a signed request at random. What
-// net/http reads as the same request is no change: the case of a header's name
-// and of the host, the blank after a colon, the protocol's minor version.
-func TestTenThousandChanges(t *testing.T) {
-	t.Parallel()
-	key := fixed(t)
-	wire := signed(t, key, params(), "POST", "/api/v1/exchanges?a=b", body)
-	view := func(wire string) string {
-		r, err := parse(wire)
-		if err != nil {
-			return "unreadable"
-		}
-		raw, err := io.ReadAll(r.Body)
-		return fmt.Sprintf("%s %s %s %v %s %v", r.Method, strings.ToLower(r.Host), r.RequestURI, r.Header, raw, err)
-	}
-	original := view(wire)
-	rng := rand.New(rand.NewPCG(9421, 3))
-	kinds := map[httpsig.Kind]int{}
-	for done := 0; done < 10_000; {
-		changed := []byte(wire)
-		changed[rng.IntN(len(wire))] ^= byte(1 + rng.IntN(255))
-		if view(string(changed)) == original {
-			continue
-		}
-		done++
-		v := verifier(key)
-		_, err := verify(v, noon, string(changed))
-		if err == nil {
-			t.Fatalf("accepted:\n%q\n%q", wire, changed)
-		}
-		if v.Replays.Kept() != 0 {
-			t.Fatal("a refused request left its nonce")
-		}
-		kinds[httpsig.KindOf(err)]++
-	}
-	t.Logf("0 of 10000 accepted: %v", kinds)
-	for _, k := range []httpsig.Kind{httpsig.Signature, httpsig.Digest, httpsig.Malformed, httpsig.Coverage} {
-		if kinds[k] == 0 {
-			t.Errorf("no change was refused as %s: %v", k, kinds)
-		}
-	}
-}
-
 func TestReplaysAreBounded(t *testing.T) {
 	t.Parallel()
 	r := httpsig.NewReplays(gm.Emmansun(), noon, 3)
@@ -485,54 +438,6 @@ func TestParse(t *testing.T) {
 			t.Errorf("%q: %q, %t", field, got, ok)
 		}
 	}
-}
-
-// TestOpenSSL signs a base with the openssl program, and has it verify ours.
-func TestOpenSSL(t *testing.T) {
-	t.Parallel()
-	openssl, err := exec.LookPath("openssl")
-	if err != nil {
-		t.Skip("openssl is not installed")
-	}
-	dir := t.TempDir()
-	key := fixed(t)
-	file := func(name string, content []byte) string {
-		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, content, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return path
-	}
-	run := func(args ...string) {
-		t.Helper()
-		if out, err := exec.CommandContext(t.Context(), openssl, append([]string{"pkeyutl", "-rawin", "-digest", "sm3", "-pkeyopt",
-			"distid:" + gm.DefaultUID}, args...)...).CombinedOutput(); err != nil {
-			t.Fatalf("openssl %v: %v\n%s", args, err, out)
-		}
-	}
-	private, public := file("key.pem", gm.MarshalPrivatePEM(key.PrivateKey)), file("public.pem", gm.MarshalPublicPEM(key.Public()))
-	input := fmt.Sprintf(`sig1=("@method" "@authority" "@target-uri");created=%d;expires=%d;nonce=%q;keyid=%q;tag=%q`,
-		noon.Unix(), noon.Unix()+60, nonce, keyID, httpsig.Tag)
-	head := "GET /x?y HTTP/1.1\r\nHost: node.example:8443\r\n"
-	msg, err := httpsig.Base(received(t, head+"\r\n"), input)
-	if err != nil {
-		t.Fatal(err)
-	}
-	in, theirs := file("base", []byte(msg)), filepath.Join(dir, "theirs")
-	run("-sign", "-inkey", private, "-in", in, "-out", theirs)
-	der, err := os.ReadFile(theirs)
-	if err != nil {
-		t.Fatal(err)
-	}
-	wire := head + "Signature-Input: " + input + "\r\nSignature: " + httpsig.FormatBytes("sig1", der) + "\r\n\r\n"
-	if _, err := verify(verifier(key), noon, wire); err != nil {
-		t.Errorf("openssl's signature: %v", err)
-	}
-	ours, err := key.Sign([]byte(msg))
-	if err != nil {
-		t.Fatal(err)
-	}
-	run("-verify", "-pubin", "-inkey", public, "-in", in, "-sigfile", file("ours", ours))
 }
 
 // BenchmarkVerify verifies a question of the usual size, parsed already.

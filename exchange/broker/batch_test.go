@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -8,6 +9,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/merkle"
 )
@@ -98,4 +101,13 @@ func signAlone(keys pens, w *world, q exchange.Question) exchange.Question {
 func signInBatch(keys pens, w *world, q exchange.Question) exchange.Question {
 	_, second := keys.signBatch(w, q, w.now())
 	return second
+}
+
+// invents has the holder's node answer another request than the one that came, which it made up.
+func (w *world) invents(change func(q *request) (by *keyring.Keyring)) {
+	w.ask = func(ctx context.Context, _, _ exchange.Dept, msg []byte) ([]byte, error) {
+		q := must[request](w.t)(party.ReadUnverified(msg))
+		by := change(&q)
+		return lie{}.answer(ctx, w, must[[]byte](w.t)(party.Sign(by, grounds.DomainRequest, q)))
+	}
 }

@@ -1,8 +1,9 @@
+//go:build e2e
+
 package broker
 
 import (
 	"bytes"
-	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,23 +14,12 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
-
-// invents has the holder's node answer another request than the one that came, which it made up.
-func (w *world) invents(change func(q *request) (by *keyring.Keyring)) {
-	w.ask = func(ctx context.Context, _, _ exchange.Dept, msg []byte) ([]byte, error) {
-		q := must[request](w.t)(party.ReadUnverified(msg))
-		by := change(&q)
-		return lie{}.answer(ctx, w, must[[]byte](w.t)(party.Sign(by, grounds.DomainRequest, q)))
-	}
-}
 
 // rests has the holder's node rest its next answer on a change that its ledger takes.
 func (w *world) rests(slot ledger.Slot, change ledger.FactChange) {

@@ -1,3 +1,5 @@
+//go:build long
+
 package node_test
 
 import (
@@ -12,42 +14,16 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
 )
-
-// seal records consents and exchanges until a node has a shard of them.
-func (n *network) seal(t *testing.T, dept exchange.Dept) {
-	t.Helper()
-	shard := filepath.Join(n.Config(t, dept).Data, "ledger.db.00000.shard")
-	for round := 0; ; round++ {
-		if _, err := os.Stat(shard); err == nil {
-			return
-		}
-		if round == 40 {
-			t.Fatal("nothing is sealed")
-		}
-		var wg sync.WaitGroup
-		for i := range 16 {
-			wg.Go(func() {
-				f := form(demo.Wife(), exchange.Case(fmt.Sprintf("seal-%d-%d", round, i)), 1)
-				if _, err := n.Clients[demo.Zhujian].Register(soon(t), client.NewKey(), f); err != nil {
-					t.Error(err)
-				}
-			})
-		}
-		wg.Wait()
-	}
-}
 
 // TestArchive archives the sealed entries of a network, has nodes leave them to the archive, and
 // does with such nodes what has to go on: search, prove, erase, come back from a backup and from a

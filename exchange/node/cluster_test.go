@@ -196,3 +196,11 @@ func recordOf(t *testing.T, dept exchange.Dept, item exchange.Item, subject exch
 	t.Fatal(errors.New("the demo has no such record"))
 	return demo.Record{}
 }
+
+// readyFromBehind is Ready for a cluster with a node on an older copy, which logs that as an error. It may learn
+// it from the leader's checkpoint or from any peer's tree heads, also after it is ready.
+func (n *network) readyFromBehind(t *testing.T) {
+	t.Helper()
+	n.Ready(t)
+	n.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
+}

@@ -171,7 +171,7 @@ func TestDoctor(t *testing.T) {
 	}
 	p.finds("a clock behind", p.look(-8*time.Second, nil), "clock", node.FindingFail, node.ReasonClock)
 	p.finds("a clock ahead", p.look(3*time.Second, nil), "clock", node.FindingWarn, node.ReasonClock)
-	p.finds("another protocol", p.look(0, map[string]string{"channel": "tls13"}), "peer minzheng", node.FindingFail, node.ReasonPeerRefuses)
+	p.finds("another protocol", p.look(0, map[string]string{"channel": "gmtls"}), "peer minzheng", node.FindingFail, node.ReasonPeerRefuses)
 	p.finds("another port", p.look(0, map[string]string{"raft": "127.0.0.1:1"}), "listen.raft", node.FindingFail, node.ReasonPortSilent)
 	n.Stop(t, n.All()...)
 	n.Start(t, demo.Gongan)

@@ -2,7 +2,9 @@ package node_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"sync"
@@ -201,4 +203,9 @@ func (n *network) provesWithoutDetail(t *testing.T, answer exchange.Answer) {
 			t.Errorf("evidence from %s: %+v, %v", dept, r.Entries, err)
 		}
 	}
+}
+
+// readHere reads a database that is sound, which may be done in this process.
+func readHere(_ context.Context, path, bucket string, back bool, w io.Writer) error {
+	return node.ReadStored(path, bucket, back, w)
 }

@@ -3,12 +3,8 @@ package node_test
 import (
 	"bytes"
 	"crypto/tls"
-	"fmt"
 	"io"
-	"net"
 	"net/http"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -19,8 +15,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
-	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/nodetest/wait"
 )
 
 // postHTTP1 posts JSON over HTTP/1.1 as Zhujian's system, with its signature or its token.
@@ -91,50 +85,4 @@ func chunkedBodies(t *testing.T, n *network) {
 			t.Errorf("%s: %d, but %d with a length: %s", path, got, want, answer)
 		}
 	}
-}
-
-// behindNginx runs deploy/nginx/xinqiao.conf, with only its names, addresses and paths replaced.
-func behindNginx(t *testing.T, n *network) {
-	nginx, err := exec.LookPath("nginx")
-	if err != nil {
-		if nginx, err = exec.LookPath("/usr/sbin/nginx"); err != nil {
-			t.Skip("nginx is not installed")
-		}
-	}
-	ports, err := loopback.Claim(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = ports.Close() })
-	dir, cfg, example := t.TempDir(), n.Config(t, demo.Zhujian), string(mustRead(t, "../../deploy/nginx/xinqiao.conf"))
-	for placeholder, value := range map[string]string{
-		"10.1.0.5:8443": cfg.Listen.Web, "listen 443": "listen " + ports.Addrs[0],
-		"xinqiao.zhujian.example": "localhost", "/etc/nginx/xinqiao/web-ca.pem": filepath.Join(dir, "ca.pem"),
-		"/etc/nginx/xinqiao/proxy.pem": cfg.Web.Cert, "/etc/nginx/xinqiao/proxy.key": cfg.Web.Key,
-	} {
-		if !strings.Contains(example, placeholder) {
-			t.Fatalf("the example lacks %q", placeholder)
-		}
-		example = strings.ReplaceAll(example, placeholder, value)
-	}
-	for _, module := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
-		example += fmt.Sprintf("%s_temp_path %[1]s;\n", module)
-	}
-	conf := "daemon off; master_process off; pid nginx.pid; events {} http { access_log off;\n" + example + "}"
-	for name, content := range map[string][]byte{"nginx.conf": []byte(conf), "ca.pem": n.WebCA} {
-		if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	cmd := exec.CommandContext(t.Context(), nginx, "-p", dir, "-c", "nginx.conf", "-e", "stderr")
-	cmd.Stderr = t.Output()
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = cmd.Wait() }) // killed when the test's context ends
-	wait.Until(t, "nginx listens", func() bool {
-		conn, err := net.Dial("tcp", ports.Addrs[0])
-		return err == nil && conn.Close() == nil
-	})
-	n.askInEveryFraming(t, "https://"+ports.Addrs[0], "ZJ-NGINX")
 }

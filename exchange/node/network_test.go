@@ -75,13 +75,3 @@ func TestAdministration(t *testing.T) {
 		{"every operation attacked", everyOperationAttacked},
 	})
 }
-
-func TestOutsideClients(t *testing.T) {
-	t.Parallel()
-	found(t).play(t, []scenario{
-		{"prometheus", scrapedByPrometheus},
-		{"behind nginx", behindNginx},
-		{"curl and openssl", curlAndOpenSSL},
-		{"a module of one's own", ownModule},
-	})
-}

@@ -1,13 +1,17 @@
+//go:build long
+
 package node_test
 
 import (
 	"bytes"
-	"context"
-	"io"
+	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 
+	"xinqiao/exchange"
+	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 )
@@ -51,7 +55,26 @@ func TestRepair(t *testing.T) {
 	n.Ready(t)
 }
 
-// readHere reads a database that is sound, which may be done in this process.
-func readHere(_ context.Context, path, bucket string, back bool, w io.Writer) error {
-	return node.ReadStored(path, bucket, back, w)
+// seal records consents and exchanges until a node has a shard of them.
+func (n *network) seal(t *testing.T, dept exchange.Dept) {
+	t.Helper()
+	shard := filepath.Join(n.Config(t, dept).Data, "ledger.db.00000.shard")
+	for round := 0; ; round++ {
+		if _, err := os.Stat(shard); err == nil {
+			return
+		}
+		if round == 40 {
+			t.Fatal("nothing is sealed")
+		}
+		var wg sync.WaitGroup
+		for i := range 16 {
+			wg.Go(func() {
+				f := form(demo.Wife(), exchange.Case(fmt.Sprintf("seal-%d-%d", round, i)), 1)
+				if _, err := n.Clients[demo.Zhujian].Register(soon(t), client.NewKey(), f); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		wg.Wait()
+	}
 }

@@ -1,3 +1,5 @@
+//go:build long
+
 package node_test
 
 import (
@@ -14,14 +16,6 @@ import (
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/store"
 )
-
-// readyFromBehind is Ready for a cluster with a node on an older copy, which logs that as an error. It may learn
-// it from the leader's checkpoint or from any peer's tree heads, also after it is ready.
-func (n *network) readyFromBehind(t *testing.T) {
-	t.Helper()
-	n.Ready(t)
-	n.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
-}
 
 // slowFile has something happen while a backup is being written.
 type slowFile struct {

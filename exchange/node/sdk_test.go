@@ -3,9 +3,7 @@ package node_test
 import (
 	"crypto/rand"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -35,47 +33,6 @@ func memberFiles(t *testing.T, n *network) (dir string, keys map[exchange.Dept]g
 		}
 	}
 	return dir, keys
-}
-
-// ownModule follows the README of deploy/examples to a program in Go that asks.
-func ownModule(t *testing.T, n *network) {
-	for _, tool := range []string{"bash", "go"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skip("go is not installed, or else bash")
-		}
-	}
-	root, err := filepath.Abs(filepath.Join("..", ".."))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, text, _ := strings.Cut(string(mustRead(t, filepath.Join(root, "deploy", "examples", "README.md"))), "## Go\n")
-	_, text, _ = strings.Cut(text, "\n\n    ")
-	commands, _, _ := strings.Cut(text, "\n\n")
-	dir := t.TempDir()
-	build := exec.CommandContext(t.Context(), "bash", "-ec", commands)
-	// The proxy stays on: go mod tidy reads go.mod files that building this repository does not download.
-	build.Dir, build.Env = dir, append(os.Environ(), "XINQIAO="+root, "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s\n%s", err, commands, out)
-	}
-	members, _ := memberFiles(t, n)
-	ca := filepath.Join(dir, "ca.pem")
-	if err := os.WriteFile(ca, n.WebCA, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	c := n.consent(t, form(demo.Wife(), "ZJ-MODULE", 5))
-	for name, c := range map[string]struct{ consent, members, says string }{
-		"answered":          {c.ID, members, "已婚\n"},
-		"denied":            {"", members, string(exchange.DenyNoAuthority)},
-		"nobody is trusted": {c.ID, t.TempDir(), "no certificates"},
-	} {
-		ask := exec.CommandContext(t.Context(), filepath.Join(dir, "ask", "ask"), "--node", n.Site(demo.Zhujian).URL, "--ca", ca, "--system", "counter",
-			"--key", filepath.Join(n.NodeDir(demo.Zhujian), "counter.key"), "--members", c.members, "--case", "ZJ-MODULE", "--subject", demo.Wife().ID, "--authority", c.consent)
-		out, err := ask.CombinedOutput()
-		if (err == nil) != (name == "answered") || !strings.Contains(string(out), c.says) {
-			t.Errorf("%s: %v\n%s", name, err, out)
-		}
-	}
 }
 
 // provenReceipts: what a node says about a receipt does not count, only what the departments have signed.

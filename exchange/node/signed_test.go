@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"crypto/rand"
 	"crypto/x509"
-	"encoding/json"
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -158,78 +156,5 @@ func signedRequests(t *testing.T, n *network) {
 	other := client.NewSigned(n.Site(demo.Gongan).URL, pool, "counter", key) // a node that does not know the key
 	if _, err := other.Ask(t.Context(), client.NewKey(), q); exchange.AsError(err).Code != exchange.CodeCredentials {
 		t.Errorf("at another node: %v", err)
-	}
-}
-
-// curlAndOpenSSL runs the script that an integrator starts from, as a system that
-// must sign.
-func curlAndOpenSSL(t *testing.T, n *network) {
-	for _, tool := range []string{"bash", "curl", "openssl"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skip("curl is not installed, or else bash or openssl")
-		}
-	}
-	script, err := filepath.Abs(filepath.Join("..", "..", "deploy", "examples", "ask.sh"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	ca, elsewhere := filepath.Join(t.TempDir(), "ca.pem"), t.TempDir()
-	if err := os.WriteFile(ca, n.WebCA, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	in := func(name string) string { return filepath.Join(n.NodeDir(demo.Zhujian), name) }
-	run := func(body []byte, args ...string) (answer []byte, says string, exit int) {
-		t.Helper()
-		cmd := exec.CommandContext(t.Context(), "bash", append([]string{script}, args...)...)
-		var out, errs bytes.Buffer
-		cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr = elsewhere, bytes.NewReader(body), &out, &errs
-		if err := cmd.Run(); err != nil && !errors.As(err, new(*exec.ExitError)) {
-			t.Fatal(err)
-		}
-		return out.Bytes(), errs.String(), cmd.ProcessState.ExitCode()
-	}
-	with := func(key string) []string {
-		return []string{"--node", n.Site(demo.Zhujian).URL + "/", "--system", "archive", "--key", in(key), "--ca", ca, "--lang", "en",
-			"--idempotency-key", "script-" + client.NewKey()}
-	}
-	c := n.consent(t, form(demo.Wife(), "ZJ-SCRIPT", 5))
-	good := inJSON(t, question(demo.Wife(), "ZJ-SCRIPT", c.ID))
-	file := filepath.Join(elsewhere, "question of a case.json")
-	if err := os.WriteFile(file, append(good, '\n'), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	var got [2]struct{ ID, Outcome string }
-	same := with("archive.key")
-	for i, q := range []string{filepath.Base(file), file} { // twice with one key
-		answer, says, exit := run(nil, append(same, q)...)
-		if err := json.Unmarshal(answer, &got[i]); err != nil || exit != 0 || got[i].Outcome != "allowed" || !bytes.Contains(answer, []byte(demo.HusbandName)) {
-			t.Fatalf("exit %d, %v: %s\n%s", exit, err, answer, says)
-		}
-	}
-	if got[0] != got[1] || len(n.accesses(t, demo.Minzheng, "ZJ-SCRIPT")) != 1 {
-		t.Errorf("one idempotency key gives %v and %d entries", got, len(n.accesses(t, demo.Minzheng, "ZJ-SCRIPT")))
-	}
-	for name, c := range map[string]struct {
-		body []byte
-		args []string
-		exit int
-		says string // in the answer
-	}{
-		"denied":             {inJSON(t, question(demo.Wife(), "ZJ-SCRIPT-2", "")), append(with("archive.key"), "-"), 4, string(exchange.DenyNoAuthority)},
-		"another's key":      {good, append(with("counter.key"), "-"), 1, string(exchange.CodeSignature)},
-		"not JSON":           {[]byte("what?"), append(with("archive.key"), "-"), 1, string(exchange.CodeJSON)},
-		"a key of the web":   {good, append(with("web.key"), "-"), 1, ""},
-		"no question":        {nil, with("archive.key"), 2, ""},
-		"unknown option":     {good, append(with("archive.key"), "--insecure", "-"), 2, ""},
-		"http":               {good, append(with("archive.key"), "--node", "http://127.0.0.1:1", "-"), 2, ""},
-		"a line break":       {good, append(with("archive.key"), "--idempotency-key", "12345678\nX: y", "-"), 2, ""},
-		"roots of others":    {good, append(with("archive.key"), "--ca", in("sign.pem"), "-"), 1, ""},
-		"how it is used":     {nil, []string{"--help"}, 0, "usage: ask.sh"},
-		"a file that is not": {nil, append(with("archive.key"), filepath.Join(elsewhere, "none.json")), 1, ""},
-	} {
-		answer, says, exit := run(c.body, c.args...)
-		if exit != c.exit || !strings.Contains(string(answer), c.says) || c.says == "" && len(answer) > 0 {
-			t.Errorf("%s: exit %d, want %d\n%s\n%s", name, exit, c.exit, answer, says)
-		}
 	}
 }

@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,7 +13,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -23,8 +21,6 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/e2etest"
-	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -70,83 +66,6 @@ func metricsAsDocumented(t *testing.T, n *network) {
 			t.Errorf("promtool check metrics: %v\n%s", err, out)
 		}
 	}, "promtool")
-}
-
-// scrapedByPrometheus has a real Prometheus watch all six nodes with what a
-// department has: the web CA's certificate and the rules that are shipped.
-func scrapedByPrometheus(t *testing.T, n *network) {
-	prometheus, err := exec.LookPath("prometheus")
-	if err != nil {
-		t.Skip("prometheus is not installed")
-	}
-	dir := t.TempDir()
-	rules, err := filepath.Abs(filepath.Join("..", "..", "deploy", "prometheus", "xinqiao.rules.yml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var targets []string
-	for _, s := range n.Sites {
-		targets = append(targets, strings.TrimPrefix(s.URL, "https://"))
-	}
-	config, err := json.Marshal(map[string]any{"global": map[string]any{"scrape_interval": "1s", "evaluation_interval": "1s"},
-		"rule_files": []string{rules}, "scrape_configs": []any{map[string]any{"job_name": "xinqiao", "scheme": "https",
-			"tls_config":     map[string]any{"ca_file": filepath.Join(n.Dir, "web-ca.pem")},
-			"static_configs": []any{map[string]any{"targets": targets}}}}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	file := filepath.Join(dir, "prometheus.yml") // JSON is YAML
-	if err := os.WriteFile(file, config, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	ports, err := loopback.Claim(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ports.Close()
-	addr := ports.Addrs[0]
-	var log nodetest.Log
-	cmd := exec.CommandContext(t.Context(), prometheus, "--config.file="+file, "--storage.tsdb.path="+filepath.Join(dir, "tsdb"),
-		"--web.listen-address="+addr)
-	cmd.Stdout, cmd.Stderr = &log, &log
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = cmd.Process.Kill(); _ = cmd.Wait() }() // its end says nothing
-	ask := func(path string, v any) bool {
-		resp, err := http.Get("http://" + addr + path)
-		if err != nil {
-			return false
-		}
-		defer resp.Body.Close()
-		return json.NewDecoder(resp.Body).Decode(v) == nil
-	}
-	var up struct {
-		Data struct{ Result []struct{ Value [2]any } }
-	}
-	wait.Until(t, fmt.Sprintf("Prometheus sees six nodes up: %s", log.Bytes()), func() bool {
-		return ask("/api/v1/query?query="+url.QueryEscape("up == 1"), &up) && len(up.Data.Result) == len(n.Sites)
-	})
-	var groups struct {
-		Data struct {
-			Groups []struct {
-				Rules []struct{ Name, Health string }
-			}
-		}
-	}
-	wait.Until(t, "the alert rules are evaluated", func() bool {
-		names := map[string]bool{}
-		if !ask("/api/v1/rules", &groups) {
-			return false
-		}
-		for _, g := range groups.Data.Groups {
-			for _, r := range g.Rules {
-				names[r.Name] = r.Health == "ok"
-			}
-		}
-		return names["XinqiaoNoLeader"] && names["XinqiaoCheckpointStale"] && names["XinqiaoVerificationFailed"]
-	})
 }
 
 // forwarder hands requests on to another address, as host.

@@ -1,3 +1,5 @@
+//go:build e2e
+
 package source_test
 
 import (
@@ -196,4 +198,35 @@ default_pool_size = 2
 		})
 	}
 	callers.Wait()
+}
+
+func (r liveRegister) checkTable() {
+	r.db.exec("CREATE TABLE register.areas (d int, id char(20), name char(10), amount decimal(8,1)); " +
+		"GRANT SELECT ON register.areas TO exchange; " +
+		"INSERT INTO register.areas VALUES (990102, '" + idA + "', 'A', 1.5), (990200, '" + idX + "', 'B', NULL)")
+	item := areaTable()
+	r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, "+
+		"scan: 'SELECT amount, name, id, d AS \"DIVISION\" FROM register.areas'}}}", filepath.Join(r.dir, "url"),
+		marriage), item)
+	r.wantTable(item, "990100", fileHeader+"990102,"+idA+",A,1.5,\n1 0 0")
+	r.db.exec("DELETE FROM register.areas WHERE d = 990102")
+	r.clock.move(11 * time.Minute)
+	r.wantTable(item, "990100", fileHeader+"0 0 0")
+}
+
+// checkList is part of each database's test of types, which has the server running.
+func (r liveRegister) checkList() {
+	r.db.exec("CREATE TABLE register.paid (id char(20), period varchar(20), amount varchar(9)); " +
+		"GRANT SELECT ON register.paid TO exchange")
+	for _, row := range paymentRows() {
+		r.db.exec("INSERT INTO register.paid VALUES ('" + strings.Join(row, "', '") + "')")
+	}
+	const scan = "SELECT id AS subject_id, period AS month, amount FROM register.paid"
+	c := r.config("{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q}}}}",
+		filepath.Join(r.dir, "url"), marriage, scan+" WHERE id = "+r.db.identity, scan)
+	r.attachList(c, payments())
+	r.checkPayments()
+	r.db.exec("INSERT INTO register.paid VALUES (NULL, '2025-01', '1')")
+	r.attachList(c, payments())
+	r.wantRows(payments(), idA, firstQuarter, incomplete)
 }

@@ -221,17 +221,3 @@ func TestTableConfiguration(t *testing.T) {
 		}
 	}
 }
-
-func (r liveRegister) checkTable() {
-	r.db.exec("CREATE TABLE register.areas (d int, id char(20), name char(10), amount decimal(8,1)); " +
-		"GRANT SELECT ON register.areas TO exchange; " +
-		"INSERT INTO register.areas VALUES (990102, '" + idA + "', 'A', 1.5), (990200, '" + idX + "', 'B', NULL)")
-	item := areaTable()
-	r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, "+
-		"scan: 'SELECT amount, name, id, d AS \"DIVISION\" FROM register.areas'}}}", filepath.Join(r.dir, "url"),
-		marriage), item)
-	r.wantTable(item, "990100", fileHeader+"990102,"+idA+",A,1.5,\n1 0 0")
-	r.db.exec("DELETE FROM register.areas WHERE d = 990102")
-	r.clock.move(11 * time.Minute)
-	r.wantTable(item, "990100", fileHeader+"0 0 0")
-}

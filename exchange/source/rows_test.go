@@ -182,23 +182,6 @@ func TestOneRowPerYear(t *testing.T) {
 	}
 }
 
-// checkList is part of each database's test of types, which has the server running.
-func (r liveRegister) checkList() {
-	r.db.exec("CREATE TABLE register.paid (id char(20), period varchar(20), amount varchar(9)); " +
-		"GRANT SELECT ON register.paid TO exchange")
-	for _, row := range paymentRows() {
-		r.db.exec("INSERT INTO register.paid VALUES ('" + strings.Join(row, "', '") + "')")
-	}
-	const scan = "SELECT id AS subject_id, period AS month, amount FROM register.paid"
-	c := r.config("{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q}}}}",
-		filepath.Join(r.dir, "url"), marriage, scan+" WHERE id = "+r.db.identity, scan)
-	r.attachList(c, payments())
-	r.checkPayments()
-	r.db.exec("INSERT INTO register.paid VALUES (NULL, '2025-01', '1')")
-	r.attachList(c, payments())
-	r.wantRows(payments(), idA, firstQuarter, incomplete)
-}
-
 func TestListFromService(t *testing.T) {
 	t.Parallel()
 	srv := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {

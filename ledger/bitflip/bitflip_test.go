@@ -1,3 +1,5 @@
+//go:build long
+
 // Package bitflip flips bits in a node's store and looks whether anybody notices.
 //
 // bbolt notices none of them by itself. A flip counts when the store's records are

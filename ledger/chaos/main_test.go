@@ -1,3 +1,5 @@
+//go:build long
+
 // Package chaos breaks a cluster of real node processes and checks that nothing
 // is lost, forked or released unrecorded.
 //

@@ -2,9 +2,9 @@ package verify
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"maps"
-	"os/exec"
 	"slices"
 	"testing"
 
@@ -295,20 +295,6 @@ func TestMembershipHistory(t *testing.T) {
 	}
 }
 
-func TestMembershipHistoryInPython(t *testing.T) {
-	t.Parallel()
-	vectors, want := membershipVectors(t)
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("python3 is not installed: testdata/verify.py is not compared")
-	}
-	for i, line := range judgedByPython(t, python, vectors) {
-		if verdictIn(line) != want[i] {
-			t.Errorf("%s: verify.py: %s, want %s", vectors[i].what, line, want[i])
-		}
-	}
-}
-
 // FuzzMembershipHistory checks that no history makes an invented member's head valid.
 func FuzzMembershipHistory(f *testing.F) {
 	g := newGrowing(f)
@@ -329,4 +315,25 @@ func FuzzMembershipHistory(f *testing.F) {
 			t.Fatal("the head is accepted")
 		}
 	})
+}
+
+// vector is a file with the trust file to judge it by, and what was done to it.
+type vector struct {
+	what        string
+	file, trust []byte
+}
+
+// judged is this package's verdict, as verify.py writes it.
+func judged(v vector) string {
+	trust, err := ParseTrust(v.trust)
+	if err == nil {
+		_, err = Run(v.file, trust, nil)
+	}
+	switch {
+	case err == nil:
+		return "proven"
+	case errors.Is(err, ErrNotZip):
+		return "error"
+	}
+	return "not proven: " + string(reason(err))
 }

@@ -1,3 +1,5 @@
+//go:build e2e
+
 package verify
 
 import (
@@ -19,12 +21,6 @@ var (
 	mutatedFiles = flag.Int("vectors.mutated", 320, "how many changed ones")
 	vectorSeed   = flag.Uint64("vectors.seed", 1, "chooses the changes; make evidence-vectors takes another each time")
 )
-
-// vector is a file with the trust file to judge it by, and what was done to it.
-type vector struct {
-	what        string
-	file, trust []byte
-}
 
 // TestAnotherVerifierAgrees: testdata/verify.py was written from FORMAT.md alone and
 // shares nothing with this package. What the one calls proven the other does, and
@@ -62,21 +58,6 @@ func TestAnotherVerifierAgrees(t *testing.T) {
 		}
 	}
 	t.Logf("%d files, %d of them proven, %d verdicts differ", len(vectors), proven, differ)
-}
-
-// judged is this package's verdict, as verify.py writes it.
-func judged(v vector) string {
-	trust, err := ParseTrust(v.trust)
-	if err == nil {
-		_, err = Run(v.file, trust, nil)
-	}
-	switch {
-	case err == nil:
-		return "proven"
-	case errors.Is(err, ErrNotZip):
-		return "error"
-	}
-	return "not proven: " + string(reason(err))
 }
 
 // verdictIn leaves out the detail of a line of verify.py.

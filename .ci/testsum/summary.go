@@ -1,16 +1,9 @@
-// Command testsum runs `go test -json …`, shows one line a package and what
-// went wrong, and ends with a line that counts: "12 passed, 0 failed, 0 skipped".
-// It exits 1 when anything failed, when nothing ran and, in CI (CI=true), when
-// anything was skipped.
 package main
 
 import (
-	"bufio"
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
-	"os/exec"
 	"strings"
 )
 
@@ -21,6 +14,7 @@ type event struct {
 	ImportPath string
 	Test       string
 	Output     string
+	Key        string // of an attribute
 	Elapsed    float64
 }
 
@@ -28,59 +22,12 @@ type event struct {
 // known whether anyone wants to read it.
 type summary struct {
 	out                     io.Writer
+	verbose                 bool
 	said                    map[string][]string
 	passed, failed, skipped int
 	broken                  bool // a package failed, or its build
 	skips                   []string
-}
-
-func main() {
-	if len(os.Args) < 2 {
-		fmt.Fprintln(os.Stderr, "usage: testsum go test -json PACKAGES")
-		os.Exit(2)
-	}
-	ok, err := run(os.Args[1:], os.Stdout, os.Getenv("CI") == "true")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "testsum:", err)
-	}
-	if err != nil || !ok {
-		os.Exit(1)
-	}
-}
-
-func run(command []string, out io.Writer, ci bool) (ok bool, err error) {
-	cmd := exec.Command(command[0], command[1:]...)
-	cmd.Stderr = os.Stderr
-	pipe, err := cmd.StdoutPipe()
-	if err != nil {
-		return false, err
-	}
-	if err := cmd.Start(); err != nil {
-		return false, err
-	}
-	s := &summary{out: out, said: map[string][]string{}}
-	lines := bufio.NewReader(pipe)
-	for {
-		line, readErr := lines.ReadString('\n')
-		if line != "" {
-			s.line(line)
-		}
-		if readErr != nil {
-			break
-		}
-	}
-	exit := cmd.Wait()
-	for _, name := range s.skips {
-		fmt.Fprintln(out, "skipped:", name)
-	}
-	fmt.Fprintf(out, "%d passed, %d failed, %d skipped\n", s.passed, s.failed, s.skipped)
-	if ci && s.skipped > 0 {
-		return false, fmt.Errorf("in CI nothing may be skipped: install what the tests above name")
-	}
-	if exit == nil && s.passed == 0 {
-		return false, fmt.Errorf("no test ran")
-	}
-	return exit == nil && s.failed == 0 && !s.broken, nil
+	used                    map[string]*usage // by package
 }
 
 func (s *summary) line(line string) {
@@ -90,6 +37,10 @@ func (s *summary) line(line string) {
 		return
 	}
 	key := e.Package + "\x00" + e.Test
+	if s.used[e.Package] == nil {
+		s.used[e.Package] = &usage{starts: map[string]int{}}
+	}
+	s.used[e.Package].record(e)
 	switch e.Action {
 	case "output":
 		s.said[key] = append(s.said[key], e.Output)
@@ -112,6 +63,9 @@ func (s *summary) end(e event, said []string) {
 	switch e.Action {
 	case "pass":
 		s.passed++
+		if s.verbose {
+			fmt.Fprint(s.out, strings.Join(said, ""))
+		}
 	case "fail":
 		s.failed++
 		fmt.Fprintf(s.out, "--- FAIL: %s (%.2fs)\n%s", name, e.Elapsed, strings.Join(said, ""))
@@ -126,7 +80,7 @@ func (s *summary) end(e event, said []string) {
 func (s *summary) endPackage(e event, said []string) {
 	switch e.Action {
 	case "pass":
-		fmt.Fprintf(s.out, "ok   %s %.1fs\n", e.Package, e.Elapsed)
+		fmt.Fprintf(s.out, "ok   %s %.1fs%s\n", e.Package, e.Elapsed, s.used[e.Package].cost())
 	case "fail":
 		s.broken = true
 		for key, left := range s.said {

@@ -1,0 +1,196 @@
+//go:build e2e
+
+package source_test
+
+import (
+	"crypto/x509"
+	"database/sql"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+	"xinqiao/exchange/material"
+	"xinqiao/exchange/source"
+)
+
+const tables = `
+CREATE SCHEMA register;
+CREATE TABLE register.marriage (asked text, holder text, status %s, registered date, remarks text);
+CREATE TABLE register.household (holder bigint, members int);
+INSERT INTO register.household VALUES (990102199403120030, 4);`
+
+// register is a database server with tables and what a test asks it.
+type register struct {
+	*server
+	t     *testing.T
+	k     *keyring.Keyring
+	at    *clock
+	owner *sql.DB
+}
+
+// TestDatabases asks real servers: what every source keeps, and what only a database can
+// do wrong.
+func TestDatabases(t *testing.T) {
+	t.Parallel()
+	for name, product := range map[string]func(*testing.T) product{
+		"PostgreSQL": postgres, "MariaDB": mariadb, "openGauss driver": openGaussDriver,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := &register{server: newServer(t, product(t)), t: t, k: newKeys(t), at: &clock{now: now()}}
+			r.owner = r.start()
+			r.exec(fmt.Sprintf(tables, r.long))
+			r.exec(r.role)
+			ask := r.marriages()
+			d := r.open("exchange", marriage, ask)
+			if err := d.Probe(t.Context()); err != nil {
+				t.Errorf("the query: %v", err)
+			}
+			contract(t, r.k, d, r.side())
+			r.fields(d)
+			r.mappings(ask)
+			r.numbers()
+			r.impostors(ask)
+			r.underLoad(d)
+		})
+	}
+}
+
+// impostors: a server is asked only if the CA that is named vouches for it, by the name in the URL.
+func (r *register) impostors(ask string) {
+	r.t.Helper()
+	right := r.url("exchange", r.server)
+	address, _, _ := strings.Cut(right, "?")
+	for name, url := range map[string]string{
+		"no known CA vouches for it": address,
+		"another CA's":               address + "?sslrootcert=" + stranger(r.t),
+		"of another name":            strings.Replace(right, "127.0.0.1", "localhost", 1),
+	} {
+		var unknown x509.UnknownAuthorityError
+		var misnamed x509.HostnameError
+		if err := r.attach(url, marriage, ask).Probe(r.t.Context()); !errors.As(err, &unknown) && !errors.As(err, &misnamed) {
+			r.t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func (r *register) exec(query string) {
+	r.t.Helper()
+	if _, err := r.owner.ExecContext(r.t.Context(), query); err != nil {
+		r.t.Fatalf("%s: %v", query, err)
+	}
+}
+
+// marriages is a query whose table says apart who was asked about and whose the row is.
+func (r *register) marriages() string {
+	return "SELECT remarks, status AS marital_status, holder AS subject_id, registered AS registered_on FROM register.marriage WHERE asked = " + r.identity
+}
+
+func (r *register) open(role string, item exchange.Item, query string) *source.Department {
+	r.t.Helper()
+	return r.attach(r.url(role, r.server), item, query)
+}
+
+func (r *register) attach(address string, item exchange.Item, query string) *source.Department {
+	r.t.Helper()
+	url := filepath.Join(r.t.TempDir(), "url")
+	if err := os.WriteFile(url, []byte(address+"\n"), 0o600); err != nil {
+		r.t.Fatal(err)
+	}
+	d, err := attach(r.t, r.k, source.Config{Within: within, Database: &source.Database{URLFile: url,
+		Queries: map[exchange.Item]source.Query{item: {About: exchange.Person, SQL: query}}}}, r.at)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return d
+}
+
+func (r *register) side() side {
+	insert := func(asked, holder exchange.Subject, status string) {
+		r.exec(fmt.Sprintf("INSERT INTO register.marriage VALUES ('%s', '%s', '%s', '2017-05-20', NULL)", asked.ID, holder.ID, status))
+	}
+	remove := func(s exchange.Subject) { r.exec("DELETE FROM register.marriage WHERE asked = '" + s.ID + "'") }
+	var locked *sql.Conn
+	return side{
+		put: func(s exchange.Subject, m material.Material) {
+			if head, err := m.Head(); err != nil || head.Item != marriage {
+				return // the contract's other items are not in this database
+			}
+			remove(s)
+			insert(s, s, m.Disclosures[0].Value)
+		},
+		lie:   func(asked, other exchange.Subject) { remove(asked); insert(asked, other, "x") },
+		twice: func(s exchange.Subject) { insert(s, s, "another") },
+		flood: func(s exchange.Subject) { remove(s); insert(s, s, strings.Repeat("x", material.MaxValue+1)) },
+		slow: func(on bool) {
+			var err error
+			if on {
+				if locked, err = r.owner.Conn(r.t.Context()); err == nil {
+					_, err = locked.ExecContext(r.t.Context(), r.lock[0])
+				}
+			} else if _, err = locked.ExecContext(r.t.Context(), r.lock[1]); err == nil {
+				err = locked.Close()
+			}
+			if err != nil {
+				r.t.Fatal(err)
+			}
+		},
+		stop:  func() { _ = r.owner.Close(); r.stop(r.fail) },
+		start: func() { r.owner = r.server.start() },
+	}
+}
+
+func (r *register) fields(d *source.Department) {
+	r.t.Helper()
+	got, err := d.Fetch(r.t.Context(), permit(r.t, "minzheng", marriage), husband())
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	for i, want := range []string{"his", "2017-05-20", ""} {
+		if got.Disclosures[i].Value != want {
+			r.t.Errorf("%s is %q, want %q", got.Disclosures[i].Field, got.Disclosures[i].Value, want)
+		}
+	}
+}
+
+// mappings that do not give the fields are found before anybody asks.
+func (r *register) mappings(ask string) {
+	r.t.Helper()
+	for name, query := range map[string]string{
+		"a column too few":  strings.Replace(ask, "remarks,", "", 1),
+		"a column too many": strings.Replace(ask, "SELECT", "SELECT asked,", 1),
+		"a column twice":    strings.Replace(ask, "remarks,", "remarks, remarks,", 1),
+		"nobody's row":      strings.Replace(ask, "holder AS subject_id,", "", 1),
+	} {
+		if err := r.open("exchange", marriage, query).Probe(r.t.Context()); !errors.Is(err, source.ErrMapping) {
+			r.t.Errorf("%s: %v", name, err)
+		}
+	}
+	deletes := "DELETE FROM register.household WHERE holder <> " + r.identity + " RETURNING holder AS subject_id, members"
+	if err := r.open("owner", household, deletes).Probe(r.t.Context()); err == nil {
+		r.t.Error("a query that deletes is run")
+	}
+}
+
+// numbers: a register that keeps identifiers as numbers gives nobody another's record.
+func (r *register) numbers() {
+	r.t.Helper()
+	d := r.open("exchange", household, "SELECT holder AS subject_id, members FROM register.household WHERE holder = "+r.identity)
+	fetch := func(id string) error {
+		_, err := d.Fetch(r.t.Context(), permit(r.t, "minzheng", household), person(id))
+		return err
+	}
+	if err := fetch("990102199403120030"); err != nil {
+		r.t.Errorf("the holder's own: %v", err)
+	}
+	for _, id := range []string{"990102199403120029", "99010219940312003X"} {
+		if err := fetch(id); err == nil || strings.Contains(err.Error(), id) {
+			r.t.Errorf("another's: %v", err)
+		}
+	}
+}
