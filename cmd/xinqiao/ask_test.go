@@ -85,7 +85,8 @@ func asksATable(t *testing.T, c nodetest.Processes) {
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
 	for i, block := range regexp.MustCompile("(?s)```json\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
-		writeFile(t, in([]string{"question.json", "duty.json"}[i]), strings.Replace(block[1], "2027-06-30", time.Now().AddDate(0, 1, 0).Format(time.DateOnly), 1))
+		writeFile(t, in([]string{"question.json", "duty.json"}[i]),
+			strings.Replace(block[1], "YYYY-MM-DD", time.Now().AddDate(0, 1, 0).Format(time.DateOnly), 1))
 	}
 	writeFile(t, in("people.csv"), "\ufeff身份证号,办件,姓名\n"+demo.Wife().ID+",ZJ-T-1,\n"+demo.Unmarried().ID+",ZJ-T-2,\n"+
 		demo.Widow().ID+",ZJ-T-3,\"别人\"\"\"\n,ZJ-T-4,\n")

@@ -92,7 +92,7 @@ func (h *handmade) shareWorkbook() {
 	h.run("item", "publish", "--config", holderConfig)
 	writeFile(h.t, filepath.Join(h.dir, "wanted.yaml"), `{provider: minzheng, item: civil/marriages,
   views: ["marital_status:value"], purposes: [housing-eligibility], scenario: 资格核定, basis: 政务数据共享条例 第二十条,
-  from: "2026-01-01T00:00:00Z", to: "2036-01-01T00:00:00Z"}`)
+  from: "2026-01-01T00:00:00Z", to: "2126-01-01T00:00:00Z"}`)
 	id := h.share(demo.Gongan, "request", "wanted.yaml", "--document", "公函1号").ID
 	h.share(demo.Minzheng, "agree", id, "--document", "民函2号")
 	h.share(demo.Minzheng, "provide", id)

@@ -46,7 +46,7 @@ func TestCatalogueByHand(t *testing.T) {
 		h.run("member", "submit", "--config", "zhujian/node.yaml", "order.xq")
 	}
 	wanted := "provider: minzheng\nitem: " + item + "\nviews: [registered_on:value]\npurposes: [housing-eligibility]\n" +
-		"scenario: 公租房资格复核\nbasis: 政务数据共享条例 第二十条\nfrom: 2025-08-01T00:00:00+08:00\nto: 2036-01-01T00:00:00+08:00\n"
+		"scenario: 公租房资格复核\nbasis: 政务数据共享条例 第二十条\nfrom: 2025-08-01T00:00:00+08:00\nto: 2126-01-01T00:00:00+08:00\n"
 	writeFile(t, filepath.Join(h.dir, "wanted.yaml"), wanted)
 
 	stands(node.ItemInForce, false)

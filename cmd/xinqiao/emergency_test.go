@@ -35,7 +35,7 @@ fields: {spouse_name: value, photo: never}
 limits: {per_case: 10, batch: 1}
 retain: P30D
 onward: deny
-valid: {from: 2025-08-01, to: 2036-01-01}
+valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {spouse_name: value}}
   - allow: {basis: emergency, views: {spouse_name: value}}

@@ -101,6 +101,7 @@ func (f *nodeInit) config() (string, error) {
 	}
 	return strings.NewReplacer("{dept}", f.dept, "{population}", population, "{data}", quoted(data), "{vault}", quoted(vault),
 		"{passphrase}", passphrase, "{raft}", quoted(f.raft), "{peer}", quoted(f.peer), "{web}", quoted(f.web),
+		"{expires}", quoted(time.Now().AddDate(1, 0, 0).Format(time.RFC3339)),
 		"{advertise}", f.advertiseSection(), "{people}", people, "{systems}", systems).Replace(configTemplate), nil
 }
 
@@ -193,7 +194,7 @@ vault: {vault}
 #   key: systems/counter.pem
 #   signed: true
 #   scopes: [exchange, consent, catalogue, ledger]
-#   expires: "2027-06-30T00:00:00+08:00"
+#   expires: {expires}
 
 # Where people reach this department about their data: it stands in the notices that
 # they are owed (xinqiao manual privacy/notices).

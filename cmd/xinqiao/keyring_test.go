@@ -80,14 +80,16 @@ func states(rows []shownKey) string {
 // does.
 func TestKeyringLife(t *testing.T) {
 	t.Parallel()
-	path := keyringDir(t)
+	started, path := time.Now(), keyringDir(t)
 	at := []string{"--keyring", path("keys.xq"), "--passphrase-file", path("pass")}
 	with := func(args ...string) []string { return append(args, at...) }
 	if got := states(listedKeys(t, at...)); got != "sign* enc* tag* local* name*" {
 		t.Errorf("a new keyring: %s", got)
 	}
 	table := mustKeyring(t, with("show")...)
-	if lines := strings.Split(strings.TrimSpace(table), "\n"); len(lines) != 6 || !strings.Contains(lines[1], time.Now().Format("2006-01-02")) {
+	if lines := strings.Split(strings.TrimSpace(table), "\n"); len(lines) != 6 ||
+		!strings.Contains(lines[1], started.Format(time.DateOnly)) &&
+			!strings.Contains(lines[1], time.Now().Format(time.DateOnly)) {
 		t.Errorf("the table:\n%s", table)
 	}
 	made := strings.Fields(mustKeyring(t, with("rotate", "--sign", "--enc", "--tag", "--local")...))
@@ -95,7 +97,7 @@ func TestKeyringLife(t *testing.T) {
 	if got := states(rows); got != "sign* enc* tag* local name* sign enc tag local*" || len(made) != 4 {
 		t.Errorf("after a rotation: %s, printed %v", got, made)
 	}
-	if rows[7].From <= time.Now().UTC().Format("2006-01") {
+	if rows[7].From <= started.UTC().Format("2006-01") {
 		t.Errorf("the tag master begins at %q", rows[7].From)
 	}
 	for i, row := range rows[5:] {

@@ -4,6 +4,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -70,7 +71,9 @@ func licensesByHand(t *testing.T, c nodetest.Processes) {
 func importsLicences(t *testing.T, c nodetest.Processes) {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "certificates.csv")
-	good := "\ufeffsubject,serial,validTo,户主姓名,household_size,monthly_amount\r\n" + demo.Widow().ID + ",W1,2027-12-31,\"某,某\",1,1450\r\n"
+	year := time.Now().Year() + 2
+	good := "\ufeffsubject,serial,validTo,户主姓名,household_size,monthly_amount\r\n" + demo.Widow().ID +
+		fmt.Sprintf(",W1,%d-12-31,\"某,某\",1,1450\r\n", year)
 	bad := demo.Unmarried().ID + ",W2,03/04/2027,某某,1,1450\r\n" + demo.Husband().ID + ",W3,,某某,一,\"1,45\"\r\n" + "9.9E+17,W4,,某某,1,1450\r\n" + demo.Wife().ID + ",W5\r\n"
 	run := func(want int, flags ...string) (rows []importedRow) {
 		t.Helper()
@@ -89,7 +92,8 @@ func importsLicences(t *testing.T, c nodetest.Processes) {
 		t.Errorf("checked: %+v", rows)
 	}
 	rows := run(exitFailed)
-	if len(rows) != 5 || rows[0].Licence == nil || !rows[0].Licence.ValidTo.Equal(time.Date(2027, 12, 31, 16, 0, 0, 0, time.UTC)) {
+	if len(rows) != 5 || rows[0].Licence == nil ||
+		!rows[0].Licence.ValidTo.Equal(time.Date(year, 12, 31, 16, 0, 0, 0, time.UTC)) {
 		t.Fatalf("imported: %+v", rows)
 	}
 	for i, row := range rows[1:] {

@@ -50,7 +50,7 @@ func TestShareByHand(t *testing.T) {
 	want := func(views string) string {
 		name := filepath.Join(h.dir, "wanted.yaml")
 		text := "provider: minzheng\nitem: civil/marriage-record\nviews: [" + views + "]\npurposes: [housing-eligibility]\n" +
-			"scenario: 公租房资格复核\nbasis: 政务数据共享条例 第二十条\nfrom: 2025-08-01T00:00:00+08:00\nto: 2036-01-01T00:00:00+08:00\n"
+			"scenario: 公租房资格复核\nbasis: 政务数据共享条例 第二十条\nfrom: 2025-08-01T00:00:00+08:00\nto: 2126-01-01T00:00:00+08:00\n"
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}

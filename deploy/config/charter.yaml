@@ -64,4 +64,4 @@ grants:
     scenario: 住房保障资格核定
     basis: 政务数据共享条例 第二十条
     from: 2025-08-01T00:00:00+08:00
-    to: 2036-01-01T00:00:00+08:00
+    to: 2126-01-01T00:00:00+08:00   # a placeholder: set the agreed end

@@ -111,14 +111,14 @@ systems:
   - name: marriage-counter
     token_sm3: "0000000000000000000000000000000000000000000000000000000000000000"
     scopes: [exchange, consent, catalogue]
-    expires: "2027-06-30T00:00:00+08:00"
+    expires: "2126-01-01T00:00:00+08:00"   # a placeholder: set a date within a year
     rate: 500   # requests per second (the default)
   # - name: marriage-archive
   #   key: systems/marriage-archive.pem
   #   signed: true
   #   certificates: [systems/marriage-archive-tls.pem]
   #   scopes: [exchange]
-  #   expires: "2027-06-30T00:00:00+08:00"
+  #   expires: "YYYY-MM-DDT00:00:00+08:00"
 
   # The portal scope, together with consent, lets a system act for a logged-in citizen without an officer. Never give it
   # to a system at a service counter.

@@ -3,6 +3,7 @@ package demo
 import (
 	"embed"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -55,7 +56,7 @@ const NewbornName = "李一诺"
 // Newborn returns the couple's second child, who has a birth certificate and no citizen number yet.
 func Newborn() exchange.Subject {
 	return exchange.Subject{Kind: exchange.Person, Document: exchange.BirthCertificate, ID: "TESTZ990000001",
-		BirthDate: "2025-07-20"}
+		BirthDate: fmt.Sprintf("%d-07-20", 2025+birthYearShift())}
 }
 
 // addNewborn gives the health department Newborn's birth certificate. She is not among Subjects, who are citizens.

@@ -3,6 +3,7 @@ package demo
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demodata"
@@ -34,8 +35,11 @@ func Wife() exchange.Subject { return person("99010219940312002") }
 // Husband returns 李浩然, her husband.
 func Husband() exchange.Subject { return person("99010219920825001") }
 
-// Child returns 李一桥, their daughter, born in 2018.
-func Child() exchange.Subject { return person("99010220180601002") }
+// Child returns 李一桥, their daughter, who is under 14.
+func Child() exchange.Subject { return person(fmt.Sprintf("990102%d0601002", 2018+birthYearShift())) }
+
+// birthYearShift keeps Child and Newborn under 14: every five years from 2031 on, they are born five years later.
+func birthYearShift() int { return (time.Now().Year() - today().Year()) / 5 * 5 }
 
 // Unmarried returns 周䶮, an adult of whom there is no marriage record.
 func Unmarried() exchange.Subject { return person("99010319980117001") }

@@ -234,7 +234,7 @@ func TestParentsAreOlder(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if child.Before(born.AddDate(18, 0, 0)) || child.After(today()) {
+			if child.Before(born.AddDate(18, 0, 0)) || child.After(today().AddDate(birthYearShift(), 0, 0)) {
 				t.Errorf("a %s born on %s of a child born on %s", parent, home.Value("birth_date"), r.Value("born_on"))
 			}
 		}
@@ -271,7 +271,7 @@ func TestHouseholdsAndDates(t *testing.T) {
 						continue
 					}
 					on, err := time.Parse(time.DateOnly, r.Value(f.Name))
-					if err != nil || (f.Name != "valid_to" && on.After(today())) {
+					if err != nil || (f.Name != "valid_to" && on.After(today().AddDate(birthYearShift(), 0, 0))) {
 						t.Errorf("%s: %s is %q", c.Item, f.Name, r.Value(f.Name))
 					}
 				}

@@ -69,7 +69,9 @@ func (s *story) childsRecord(ctx context.Context) error {
 	if codesOf(alone.Reasons) != string(exchange.DenySupervisor) || approved.Outcome != exchange.Allowed {
 		return fmt.Errorf("a child's record: %s %v without approval, %s %v with it", alone.Outcome, alone.Reasons, approved.Outcome, approved.Reasons)
 	}
-	s.say("公安 → 卫健 8 岁儿童的出生证明, 监护人已同意: 拒绝 %s; 负责人批准后 准予 %s", "police → health, birth certificate of a child of eight, its guardian consents: DENY %s; approved by the person in charge ALLOW %s",
+	s.say("公安 → 卫健 儿童的出生证明, 监护人已同意: 拒绝 %s; 负责人批准后 准予 %s",
+		"police → health, birth certificate of a child, its guardian consents: DENY %s; "+
+			"approved by the person in charge ALLOW %s",
 		codesOf(alone.Reasons), approved.Fields[0].Value)
 	return nil
 }
@@ -135,7 +137,7 @@ purposes: [housing-eligibility]
 scenario: 公租房资格核定
 basis: 政务数据共享条例 第二十条
 from: 2026-01-01T00:00:00+08:00
-to: 2036-01-01T00:00:00+08:00
+to: 2126-01-01T00:00:00+08:00
 `
 	if err := os.WriteFile(filepath.Join(s.Dir, "wanted.yaml"), []byte(wanted), 0o644); err != nil {
 		return err
@@ -165,7 +167,7 @@ purposes: [licence-check]
 scenario: 医护人员社保补贴核定
 basis: 政务数据共享条例 第二十条
 from: 2026-01-01T00:00:00+08:00
-to: 2036-01-01T00:00:00+08:00
+to: 2126-01-01T00:00:00+08:00
 `
 	if err := os.WriteFile(filepath.Join(s.Dir, "wanted-at-once.yaml"), []byte(wanted), 0o644); err != nil {
 		return err

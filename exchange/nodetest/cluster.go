@@ -138,6 +138,19 @@ func newCluster(t testing.TB, n *demo.Network) *Cluster {
 	return c
 }
 
+// Now returns the time on the nodes' clock.
+func (c *Cluster) Now() time.Time { return time.Now().Add(time.Duration(c.Skew.Load())) }
+
+// AvoidMidnight moves the nodes' clock to the next day if the day in China is about to end. A test that counts by day
+// or month calls it before Start.
+func (c *Cluster) AvoidMidnight() {
+	now := c.Now().In(exchange.Zone())
+	midnight := time.Date(now.Year(), now.Month(), now.Day()+1, 0, 0, 0, 0, now.Location())
+	if left := midnight.Sub(now); left < 9*time.Minute {
+		c.Skew.Add(int64(left))
+	}
+}
+
 // All returns every department.
 func (c *Cluster) All() []exchange.Dept { return departments(c.Network) }
 
@@ -166,7 +179,7 @@ func (c *Cluster) Options(dept exchange.Dept) node.Options {
 	return node.Options{
 		Second:      c.second,
 		Log:         log.With("department", string(dept)),
-		Clock:       func() time.Time { return time.Now().Add(time.Duration(c.Skew.Load())) },
+		Clock:       c.Now,
 		ShardLeaves: c.ShardLeaves,
 		KeepLog:     c.KeepLog,
 		Crash: func(point string) {

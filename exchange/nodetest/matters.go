@@ -4,7 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
@@ -30,7 +29,7 @@ func (c *Cluster) SignMatters(t testing.TB, dept exchange.Dept) {
 	t.Helper()
 	standing, err := c.Nodes[dept].RuleStanding(t.Context())
 	check(t, err)
-	check(t, c.Site(dept).SignMatters(standing, time.Now().Add(time.Duration(c.Skew.Load()))))
+	check(t, c.Site(dept).SignMatters(standing, c.Now()))
 }
 
 // PublishMatters signs and publishes the definitions of the leads, and waits until all running nodes have them.

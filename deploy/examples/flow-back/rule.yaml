@@ -9,7 +9,7 @@ statute: ["政务数据共享条例 第二十四条"]
 fields: {division: value, citizen_no: value, name: value, since: value}
 retain: P1Y
 onward: deny
-valid: {from: 2026-01-01, to: 2036-01-01}
+valid: {from: 2026-01-01, to: 2126-01-01}
 examples:
   - allow: {views: {division: value, citizen_no: value}}
   - allow: {views: {division: value, citizen_no: value, name: value, since: value}}

@@ -121,6 +121,7 @@ func (v visitor) snoop(t *testing.T, by exchange.Dept, who exchange.Subject) (pa
 func TestPrivacyFeedback(t *testing.T) {
 	t.Parallel()
 	w := feedbackWorld{nodetest.NewTLS13(t)}
+	w.AvoidMidnight()
 	w.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	w.Ready(t)
 	w.PublishMatters(t, demo.Zhujian)

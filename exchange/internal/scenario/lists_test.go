@@ -121,6 +121,7 @@ func listsEditItem(t *testing.T, c *nodetest.Cluster, dept exchange.Dept, item e
 func TestPrivacyOfLists(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewTLS13(t)
+	c.AvoidMidnight()
 	listsEditItem(t, c, demo.Renshe, demo.Contributions, func(item *exchange.CatalogueItem) { item.Rows.Max = 23 })
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	c.Ready(t)
@@ -174,7 +175,7 @@ func listsHomes(t *testing.T, c *nodetest.Cluster) (canary string) {
 }
 
 func listsContributions(t *testing.T, c *nodetest.Cluster) (canary string) {
-	now := exchange.MonthOf(time.Now())
+	now := exchange.MonthOf(c.Now())
 	year := listsPredicate("month", "count(month)>=12")
 	l := listsOpen(t, c, demo.Zhujian, demo.Renshe, demo.Contributions, demo.Wife(), listsMonths(now-30, now-1),
 		listsValue("month"), listsValue("employer_name"), year, listsPredicate("amount", "sum(amount)>=12000"))
@@ -236,7 +237,7 @@ func listsProve(t *testing.T, c *nodetest.Cluster, answers ...exchange.Answer) {
 }
 
 func listsTaxYear(t *testing.T, c *nodetest.Cluster) {
-	this := exchange.MonthOf(time.Now()).Year()
+	this := exchange.MonthOf(c.Now()).Year()
 	for year, want := range map[int]string{this - 1: "allowed true", this + 1: "no_record",
 		this - 5: "denied XQ-DENY-PARAM year"} {
 		listsOpen(t, c, demo.Zhujian, demo.Shuiwu, demo.AnnualIncome, demo.Wife(),

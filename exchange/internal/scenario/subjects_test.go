@@ -81,7 +81,7 @@ func TestPrivacySubjectsWithDocuments(t *testing.T) {
 			t.Errorf("without a guardian: %+v", a)
 		}
 		other := q
-		other.Subject.BirthDate, other.Subject.ID = "2025-07-21", "test z99 000 0001"
+		other.Subject.BirthDate, other.Subject.ID = newborn.BirthDate[:4]+"-07-21", "test z99 000 0001"
 		canonical := other
 		canonical.Subject.ID = newborn.ID
 		if a := subjectsAsk(t, police, guarded(other, demo.Wife()), canonical); a.Outcome != exchange.Allowed {

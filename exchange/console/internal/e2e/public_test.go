@@ -63,7 +63,7 @@ func TestDisclosureAndPublicSite(t *testing.T) {
 }
 
 func (p publisher) today() string {
-	return time.Now().Add(time.Duration(p.Skew.Load())).In(exchange.Zone()).Format(time.DateOnly)
+	return p.Now().In(exchange.Zone()).Format(time.DateOnly)
 }
 
 func (p publisher) pageID() string { return path.Base(eval[string](p.b, "location.pathname")) }

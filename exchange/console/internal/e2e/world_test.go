@@ -33,6 +33,7 @@ type world struct {
 func newWorld(t *testing.T, others ...exchange.Dept) world {
 	t.Helper()
 	c := nodetest.NewTLS13(t)
+	c.AvoidMidnight()
 	c.Start(t, append([]exchange.Dept{demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian}, others...)...)
 	c.Ready(t)
 	return world{c, t}

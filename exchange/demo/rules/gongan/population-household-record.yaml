@@ -16,7 +16,7 @@ limits: {per_case: 10, batch: 1}
 minor: {guardian: required, supervisor_approval: required}
 retain: P30D
 onward: deny
-valid: {from: 2025-08-01, to: 2036-01-01}
+valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {name: value}}
   - allow: {views: {birth_date: {predicate: ["age>=18", "age>=60"]}}}

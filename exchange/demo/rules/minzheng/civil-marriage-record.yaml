@@ -17,7 +17,7 @@ fields:
 limits: {per_case: 10, batch: 1}
 retain: P30D
 onward: deny
-valid: {from: 2025-08-01, to: 2036-01-01}
+valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {marital_status: value}}
   - allow: {views: {marital_status: value, spouse_name: value}}
@@ -38,5 +38,5 @@ examples:
     because: basis
   - deny: {authority: withdrawn, views: {marital_status: value}}
     because: withdrawn
-  - deny: {at: 2036-01-01, views: {marital_status: value}}
+  - deny: {at: 2126-01-01, views: {marital_status: value}}
     because: rule_expired

@@ -15,7 +15,7 @@ fields:
 limits: {per_case: 10, batch: 1}
 retain: P30D
 onward: deny
-valid: {from: 2025-08-01, to: 2036-01-01}
+valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {provenance: value, deposited_on: value, address: value, ends_on: value}}
   - allow: {views: {scan: value}}

@@ -15,7 +15,7 @@ params:
 limits: {per_case: 10, batch: 1}
 retain: P30D
 onward: deny
-valid: {from: 2025-08-01, to: 2036-01-01}
+valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {month: value}, params: {months: 2023-08/2025-07}}
   - allow: {views: {amount: {predicate: ["sum(amount)>=6000"]}}, params: {months: 2022-01/2022-12}}

@@ -15,7 +15,7 @@ limits: {per_case: 10, batch: 1}
 watch: allowed
 retain: P30D
 onward: deny
-valid: {from: 2025-08-01, to: 2036-01-01}
+valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {status: value}}
   - allow: {views: {months_paid: {predicate: ["months_paid>=12"]}}}

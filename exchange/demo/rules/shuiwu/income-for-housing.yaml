@@ -13,7 +13,7 @@ fields:
 limits: {per_case: 10, batch: 1}
 retain: P30D
 onward: deny
-valid: {from: 2025-08-01, to: 2036-01-01}
+valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {year: value, taxable_income: {predicate: ["taxable_income<=120000"]}}}
   - allow: {views: {taxable_income: {predicate: ["taxable_income<=60000"]}}}

@@ -13,7 +13,7 @@ fields:
 limits: {per_case: 10, batch: 1}
 retain: P30D
 onward: deny
-valid: {from: 2025-08-01, to: 2036-01-01}
+valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {child_name: value, born_on: value}}
   - allow: {dept: shuiwu, views: {child_name: mask}}

@@ -11,7 +11,7 @@ fields:
 limits: {per_case: 10, batch: 1}
 retain: P30D
 onward: deny
-valid: {from: 2025-08-01, to: 2036-01-01}
+valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {property_no: {predicate: ["count(property_no)<=0"]}}}
   - allow: {basis: statutory_duty, views: {property_no: {predicate: ["count(property_no)<=0"]}}}
