@@ -26,7 +26,8 @@ export RAPID_SEED ?= 20261217
 
 # Cluster tests often wait for elections, so more packages and tests run at once than there are cores. GOGC trades
 # memory for the time of many small heaps.
-JOBS    = $$(($$(getconf _NPROCESSORS_ONLN) + 1))
+CORES   = $(shell getconf _NPROCESSORS_ONLN)
+JOBS    = $$(($(CORES) + 1))
 TESTSUM = GOGC=400 go run ./.ci/testsum
 GOTEST  = go test -json -vet=off -timeout $(TIMEOUT) -p $(JOBS) -parallel $(JOBS) $(TESTFLAGS)
 SLOWEST = ./exchange/node ./cmd/xinqiao ./exchange/internal/scenario ./ledger/replica ./ledger ./ledger/verify
@@ -41,10 +42,13 @@ SEQUENTIAL = cmd $(wildcard cmd/xinqiao/internal/*) cmd/xqverify exchange policy
 	$(addprefix exchange/source/internal/,document gateway template) \
 	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle) \
 	$(addprefix policy/,authority calendar catalogue matter misuse profile rule)
-# The detector makes arithmetic ten times slower, so it does not watch these libraries, except in crypto/gm's contract.
-UNWATCHED = github.com/tjfoc/gmsm/sm... math/big crypto/internal/fips140/... golang.org/x/crypto/argon2
-RACETEST  = env CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race
-RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=-dwarf=false -race=false')
+# The detector makes these libraries' inner loops ten times slower, so it does not watch them. It watches the SM
+# libraries in crypto/gm's contract. Pointer checks are off because this module does not use unsafe.
+UNWATCHED = github.com/tjfoc/gmsm/sm... github.com/emmansun/gmsm/internal/sm2ec... crypto/internal/fips140/... \
+	math/big golang.org/x/crypto/argon2 compress/flate regexp/... github.com/go-json-experiment/json/internal/jsonwire
+RACEGC    = -dwarf=false -d=checkptr=0
+RACETEST  = env CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race -parallel $(CORES) -gcflags='all=$(RACEGC)'
+RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false')
 
 .PHONY: install dist test-install
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
@@ -113,7 +117,8 @@ race: .ci/node_modules/.package-lock.json
 	@$(TESTSUM) -budget .ci/budgets/race.txt $(RACETEST) $(RACEFLAGS) -tags $(TAGS) \
 		./exchange/console/internal/e2e $(SLOWEST) \
 		$$(go list -tags $(TAGS) ./... | grep -vxF $(SEQUENTIAL:%=-e xinqiao/%))
-	@$(TESTSUM) $(RACETEST) crypto/gm/contract_test.go
+	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) -gcflags='github.com/...=$(RACEGC)' -gcflags='math/big=$(RACEGC)' \
+		crypto/gm/contract_test.go
 
 # The tagged tests that `race` leaves out.
 tagged:

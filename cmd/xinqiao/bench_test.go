@@ -1,25 +1,22 @@
 package main
 
 import (
-	"bytes"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 
 	"xinqiao/ledger/verify"
 )
 
-// runBench runs `xinqiao bench …` in this process.
+// runBench runs xinqiao bench as a process, which the race detector does not slow down.
 func runBench(t *testing.T, args ...string) (stdout []byte, code int) {
 	t.Helper()
-	root := newRoot()
-	var out, errs bytes.Buffer
-	root.SetOut(&out)
-	root.SetErr(&errs)
-	root.SetArgs(append([]string{"bench"}, args...))
-	err := root.ExecuteContext(t.Context())
-	t.Logf("bench %v: %v\n%s", args, err, errs.Bytes())
-	return out.Bytes(), exitCode(err)
+	cmd := exec.CommandContext(t.Context(), bin(t, "xinqiao"), append([]string{"bench"}, args...)...)
+	cmd.Stderr = t.Output()
+	stdout, err := cmd.Output()
+	t.Logf("bench %v: %v", args, err)
+	return stdout, cmd.ProcessState.ExitCode()
 }
 
 // TestBenchEvidence holds that what is written to be measured can be checked, and nothing else is

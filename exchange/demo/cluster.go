@@ -48,7 +48,8 @@ func NewCluster(n *Network, exe string) (*Cluster, error) {
 	if !pool.AppendCertsFromPEM(n.WebCA) {
 		return nil, errors.New("the web CA certificate does not parse")
 	}
-	transport := &http.Transport{TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: pool}, MaxIdleConnsPerHost: 4}
+	transport := &http.Transport{TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: pool},
+		MaxIdleConnsPerHost: 4, DisableCompression: true}
 	c := &Cluster{Network: n, Verb: []string{"serve"}, exe: exe, procs: map[exchange.Dept]*process{}, sdk: map[exchange.Dept]*client.Client{},
 		http: &http.Client{Transport: transport, Timeout: 5 * time.Second}}
 	for _, s := range n.Sites {

@@ -125,7 +125,10 @@ func newCluster(t testing.TB, n *demo.Network) *Cluster {
 	c.HTTP = &http.Client{
 		Timeout:       40 * time.Second,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		Transport:     &http.Transport{TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: roots}},
+		Transport: &http.Transport{
+			TLSClientConfig:    &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: roots},
+			DisableCompression: true, // Sync reads the metrics often
+		},
 	}
 	for _, s := range c.Sites {
 		c.Clients[s.Dept] = client.New(s.URL, roots, s.Token)
@@ -182,6 +185,7 @@ func (c *Cluster) Options(dept exchange.Dept) node.Options {
 		Clock:       c.Now,
 		ShardLeaves: c.ShardLeaves,
 		KeepLog:     c.KeepLog,
+		Heartbeat:   heartbeat,
 		Crash: func(point string) {
 			if fn := c.OnCrashPoint.Load(); fn != nil {
 				(*fn)(dept, point)

@@ -28,15 +28,22 @@ func (get getter) page(ctx context.Context, dept exchange.Dept, path string) (st
 func awaitEntries(t testing.TB, get getter, writers, readers []exchange.Dept) {
 	t.Helper()
 	var target float64
+	indexed := map[exchange.Dept]float64{}
+	read := func(dept exchange.Dept) (applied float64) {
+		m := scrape(t, get, dept)
+		indexed[dept] = m["xinqiao_ledger_verified_entries"] - m["xinqiao_ledger_index_lag_entries"]
+		return m["xinqiao_ledger_entries"]
+	}
 	for _, dept := range writers {
-		target = max(target, scrape(t, get, dept)["xinqiao_ledger_entries"])
+		target = max(target, read(dept))
 	}
 	for _, dept := range readers {
+		if indexed[dept] >= target {
+			continue
+		}
 		wait.For(t, string(dept)+" has caught up", func() error {
-			m := scrape(t, get, dept)
-			indexed := m["xinqiao_ledger_verified_entries"] - m["xinqiao_ledger_index_lag_entries"]
-			if indexed < target {
-				return fmt.Errorf("%v of %v entries are indexed", indexed, target)
+			if read(dept); indexed[dept] < target {
+				return fmt.Errorf("%v of %v entries are indexed", indexed[dept], target)
 			}
 			return nil
 		})
@@ -49,6 +56,9 @@ func scrape(t testing.TB, get getter, dept exchange.Dept) map[string]float64 {
 	check(t, err)
 	samples := map[string]float64{}
 	for line := range strings.SplitSeq(page, "\n") {
+		if !strings.HasPrefix(line, "xinqiao_ledger_") {
+			continue
+		}
 		name, text, _ := strings.Cut(line, " ")
 		if value, err := strconv.ParseFloat(text, 64); err == nil {
 			samples[name] = value

@@ -39,7 +39,10 @@ type tab struct {
 // newBrowser starts Chromium with an empty profile, in Chinese.
 func newBrowser(t *testing.T) *tab {
 	t.Helper()
-	path, err := exec.LookPath("chromium")
+	path, err := exec.LookPath("chromium-headless-shell") // the same engine, without the cost of a user interface
+	if err != nil {
+		path, err = exec.LookPath("chromium")
+	}
 	if err != nil {
 		t.Skip("chromium is not installed")
 	}

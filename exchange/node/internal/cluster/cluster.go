@@ -115,7 +115,8 @@ func ignoreClosed(err error) error {
 
 func (c *Cluster) replicaConfig() replica.Config {
 	cfg := replica.Config{Self: c.host.Config.Department, Dir: host.RaftDir(c.host.Config), Locate: c.raftAddress,
-		Members: c.raftMembers, Met: c.host.DiscoveredVoters, Recovered: c.recovered, CaughtUp: c.host.Ledger.CaughtUp, CatchUp: c.catchUp, Genesis: c.host.ID.Anchors.Frames, Check: c.host.Ledger.CheckFrame, PeerOf: peerOf, Clock: c.host.Clock, Log: c.host.Log, KeepLog: c.host.KeepLog}
+		Members: c.raftMembers, Met: c.host.DiscoveredVoters, Recovered: c.recovered, CaughtUp: c.host.Ledger.CaughtUp, CatchUp: c.catchUp, Genesis: c.host.ID.Anchors.Frames, Check: c.host.Ledger.CheckFrame, PeerOf: peerOf, Clock: c.host.Clock, Log: c.host.Log, KeepLog: c.host.KeepLog,
+		Heartbeat: c.host.Heartbeat}
 	for dept, m := range c.host.ID.Anchors.Members {
 		if m.Voter {
 			cfg.Voters = append(cfg.Voters, replica.Peer{Dept: dept, Addr: m.Raft, Voter: true})

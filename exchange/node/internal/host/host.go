@@ -33,6 +33,8 @@ type Options struct {
 	ShardLeaves uint64
 	// KeepLog is replica.Config.KeepLog; tests set it, for which the real one is too long.
 	KeepLog uint64
+	// Heartbeat is replica.Config.Heartbeat.
+	Heartbeat time.Duration
 	// Second replaces the configured second engine if it has the same name. Tests share one among their nodes.
 	Second gm.Engine
 }
