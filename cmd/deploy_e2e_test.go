@@ -128,7 +128,7 @@ func TestCIVulnerabilities(t *testing.T) {
 	}{
 		"clean":              {"No vulnerabilities found.", 0, "", 0, "No vulnerabilities found."},
 		"finding":            {"Vulnerability #1: GO-2026-0001", 3, "", 1, "GO-2026-0001"},
-		"neither":            {unreachable, 1, "", 0, "NOT CHECKED"},
+		"neither":            {unreachable, 1, "", 77, "skipped: govulncheck: NOT CHECKED: neither"},
 		"module, clean":      {unreachable, 1, "No vulnerabilities found.", 0, "No vulnerabilities found."},
 		"module, finding":    {unreachable, 1, "Vulnerability #1: GO-2026-0002", 1, "GO-2026-0002"},
 		"no tool":            {"go: golang.org/x/vuln: no such module", 1, "No vulnerabilities found.", 1, "no such module"},
@@ -142,7 +142,7 @@ case "$*" in
 "mod download"*) [ -n "$module" ] && echo '  "Dir": "/reports",' ;;
 *indexdb*) ;;
 *file://*) echo "$module"; case "$module" in Vuln*) exit 3 ;; esac ;;
-*govulncheck*) [ "$GOTOOLCHAIN" = go1.99.1 ] || exit 9; echo '%s'; exit %d ;;
+*govulncheck*) [ "$3" = "env GOTOOLCHAIN=go1.99.1" ] || exit 9; echo '%s'; exit %d ;;
 *) exit 8 ;;
 esac
 `, c.module, c.says, c.exit)
