@@ -4,7 +4,6 @@ package compat
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"math/rand/v2"
 	"os"
@@ -16,31 +15,31 @@ import (
 	"testing"
 
 	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestNodeChaos kills, upgrades, backs up, restores, moves and adds whole nodes with the operator's commands, while
-// departments register and withdraw consents, change a licence and exchange data through the API.
+// departments register and withdraw consents, change a licence and exchange data through the API. It starts from
+// the last release.
 func TestNodeChaos(t *testing.T) {
-	release, current := trees(t)
+	t.Parallel()
+	releases, current := trees(t)
+	release := releases[len(releases)-1]
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("CHAOS_SEED"), "1"), 10, 64)
 	check(t, err)
 	c := &chaos{cluster: bootstrap(t, release), current: current, rand: rand.New(rand.NewPCG(seed, 0)),
 		versions: map[string]tree{"minzheng": release, "zhujian": release, "gongan": release}}
-	firstTrust := readFile(t, filepath.Join(c.dir, "trust.json"))
 	c.start(release, "minzheng", "zhujian", "gongan")
-	c.load = startLoad(c.cluster, current)
+	c.load = newLoad(c.cluster, current)
+	c.load.start()
 
 	c.inRandomOrder(c.upgrade("minzheng"), c.upgrade("zhujian"), c.upgrade("gongan"), c.killOne())
-	check(t, enableFeatures(c.shell(current)))
+	enableNewFeatures(c.shell(current))
 	c.inRandomOrder(c.killOne(), c.killAll(), c.restore("minzheng"), c.restore("zhujian"),
 		c.move("minzheng"), c.move("gongan"), c.join("renshe"))
 	c.load.stop()
 	c.rollBack("gongan", "renshe")
-
-	c.shell(current).write("first-trust.json", firstTrust)
-	c.load.audit("first-trust.json")
+	c.load.audit()
 }
 
 type chaos struct {
@@ -64,11 +63,6 @@ func (c *chaos) inRandomOrder(faults ...fault) {
 		faults[i].run()
 	}
 	c.load.awaitProgress()
-}
-
-func (c *chaos) kill(dept string) {
-	check(c.t, c.processes[dept].Process.Kill())
-	_ = c.processes[dept].Wait() // it reports the signal
 }
 
 func (c *chaos) killOne() fault {
@@ -113,16 +107,6 @@ func (c *chaos) restore(dept string) fault {
 	}}
 }
 
-// awaitVote waits until a restored or rejoined voter takes part in elections, as the manual requires.
-func (c *chaos) awaitVote(dept string) {
-	wait.For(c.t, dept+" votes again", func() error {
-		if !strings.Contains(readFile(c.t, c.logFile(dept)), "takes part in elections again") {
-			return fmt.Errorf("%s does not say so", c.logFile(dept))
-		}
-		return nil
-	})
-}
-
 func (c *chaos) freeAddresses(n int) []string {
 	ports, err := loopback.Claim(n)
 	check(c.t, err)
@@ -140,9 +124,7 @@ func (c *chaos) move(dept string) fault {
 			"--out order.xq", dept, named.Replace(next[0]), named.Replace(next[1]))
 		sh.run("xinqiao member submit --config zhujian/node.yaml order.xq")
 		c.stop(dept)
-		config := filepath.Join(c.dir, dept, "node.yaml")
-		cfg, err := node.Load(config)
-		check(c.t, err)
+		config, cfg := filepath.Join(c.dir, dept, "node.yaml"), c.config(dept)
 		sh.write(dept+"/node.yaml",
 			strings.NewReplacer(cfg.Listen.Raft, next[0], cfg.Listen.Peer, next[1]).Replace(readFile(c.t, config)))
 		c.start(c.current, dept)
@@ -174,9 +156,7 @@ func (c *chaos) rollBack(dept, spare string) {
 	c.load.once()
 	c.load.awaitCosigned()
 	running := slices.Collect(maps.Keys(c.processes))
-	for _, name := range running {
-		c.stop(name)
-	}
+	c.stop(running...)
 	c.remove(dept + "/data")
 	check(c.t, os.Rename(data+".old", data))
 	c.launch(c.current, dept)

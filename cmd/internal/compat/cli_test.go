@@ -3,25 +3,39 @@
 package compat
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 	"testing"
 )
 
 func TestCommandsAndFlags(t *testing.T) {
-	release, current := trees(t)
-	requireKept(t, "command or flag", commandLine(t, release), commandLine(t, current))
+	t.Parallel()
+	compareReleases(t, commandLine, func(t *testing.T, released, current map[string]bool) {
+		requireKept(t, "command, flag or default", released, current)
+	})
 }
 
+// Help leaves out a default that is the zero value.
+const helpDefault = `.*?( \(default [^()\n]*\))?$`
+
 var (
-	cobraFlag = regexp.MustCompile(`(?m)^  (?:(-\w), |    )(--[\w-]+)( \S)?`)
-	stdFlag   = regexp.MustCompile(`(?m)^  (-[\w-]+)`)
+	cobraFlag = regexp.MustCompile(`(?m)^  (?:(-\w), |    )(--[\w-]+)( \S)?` + helpDefault)
+	stdFlag   = regexp.MustCompile(`(?m)^  (-[\w-]+)[^\t]*\t` + helpDefault)
 )
 
-// commandLine lists every command and flag that a version's help shows, such as "xinqiao serve --config VALUE".
+// commandLine lists every command and flag that a version's help shows, such as
+// "xinqiao ledger search --limit VALUE (default 50)".
 func commandLine(t *testing.T, v tree) map[string]bool {
 	t.Helper()
 	sh, names := shell{t: t, version: v}, map[string]bool{}
+	add := func(flag, value string) {
+		names[flag] = true
+		// Since 0.2.0, the help describes the defaults of --lang and --last in prose.
+		if v.version != "0.1.0" || !strings.HasSuffix(flag, " --lang VALUE") && value != " (default )" {
+			names[flag+cmp.Or(value, " (no default)")] = true
+		}
+	}
 	var visit func(command string)
 	visit = func(command string) {
 		names["xinqiao"+command] = true
@@ -32,7 +46,7 @@ func commandLine(t *testing.T, v tree) map[string]bool {
 			if m[3] != "" {
 				flag += " VALUE"
 			}
-			names[flag] = true
+			add(flag, m[4])
 			if short != "" {
 				names[flag+" as "+short] = true
 			}
@@ -54,10 +68,11 @@ func commandLine(t *testing.T, v tree) map[string]bool {
 
 	usage, _ := sh.command("xqverify --help").CombinedOutput() // only the text matters here
 	for _, m := range stdFlag.FindAllStringSubmatch(string(usage), -1) {
-		names["xqverify "+m[1]] = true
+		add("xqverify "+m[1], m[2])
 	}
-	if !names["xinqiao ledger export --out VALUE"] || !names["xqverify -trust"] {
-		t.Fatalf("%s: cannot parse the help output", v)
+	if !names["xinqiao ledger export --out VALUE"] || !names["xqverify -trust"] ||
+		!names["xinqiao ledger search --limit VALUE (default 50)"] || !names[`xqverify -o (default "text")`] {
+		t.Fatalf("%s: cannot parse the help output", v.version)
 	}
 	return names
 }

@@ -3,17 +3,14 @@
 package compat
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -43,11 +40,13 @@ func (c *cluster) system(v tree, dept string) shell {
 	return sh
 }
 
-func (c *cluster) url(dept string) string {
+func (c *cluster) config(dept string) node.Config {
 	cfg, err := node.Load(filepath.Join(c.dir, dept, "node.yaml"))
 	check(c.t, err)
-	return "https://" + cfg.Listen.Web
+	return cfg
 }
+
+func (c *cluster) url(dept string) string { return "https://" + c.config(dept).Listen.Web }
 
 // start runs the nodes with a version's program and waits until they are ready.
 func (c *cluster) start(v tree, depts ...string) {
@@ -55,6 +54,11 @@ func (c *cluster) start(v tree, depts ...string) {
 	for _, dept := range depts {
 		c.launch(v, dept)
 	}
+	c.awaitReady(depts...)
+}
+
+func (c *cluster) awaitReady(depts ...string) {
+	c.t.Helper()
 	for _, dept := range depts {
 		wait.For(c.t, dept+" is ready", func() error { _, err := c.get(dept, "/readyz"); return err })
 	}
@@ -84,10 +88,29 @@ func (c *cluster) launch(v tree, dept string) {
 
 func (c *cluster) logFile(dept string) string { return filepath.Join(c.dir, dept+".log") }
 
-func (c *cluster) stop(dept string) {
+func (c *cluster) stop(depts ...string) {
 	c.t.Helper()
-	check(c.t, c.processes[dept].Process.Signal(syscall.SIGTERM))
-	check(c.t, c.processes[dept].Wait())
+	for _, dept := range depts {
+		check(c.t, c.processes[dept].Process.Signal(syscall.SIGTERM))
+	}
+	for _, dept := range depts {
+		check(c.t, c.processes[dept].Wait())
+	}
+}
+
+func (c *cluster) kill(dept string) {
+	check(c.t, c.processes[dept].Process.Kill())
+	_ = c.processes[dept].Wait() // it reports the signal
+}
+
+// awaitVote waits until a restored or rejoined voter takes part in elections, as the manual requires.
+func (c *cluster) awaitVote(dept string) {
+	wait.For(c.t, dept+" votes again", func() error {
+		if !strings.Contains(readFile(c.t, c.logFile(dept)), "takes part in elections again") {
+			return fmt.Errorf("%s does not say so", c.logFile(dept))
+		}
+		return nil
+	})
 }
 
 // restoreBackup replaces a node's data with the backup DEPT.xqb.
@@ -106,9 +129,13 @@ func (c *cluster) roots() *x509.CertPool {
 	return roots
 }
 
-func (c *cluster) client(dept string) *client.Client {
+// client returns an API client that reports temporary errors.
+func (c *cluster) client(dept string) *client.Client { return c.sdk(dept).Once() }
+
+// sdk returns an API client that handles temporary errors itself.
+func (c *cluster) sdk(dept string) *client.Client {
 	token := strings.TrimSpace(readFile(c.t, filepath.Join(c.dir, dept, c.tokenFile)))
-	return client.New(c.url(dept), c.roots(), token).Once().In("en")
+	return client.New(c.url(dept), c.roots(), token).In("en")
 }
 
 func (c *cluster) httpClient() *http.Client {
@@ -127,49 +154,6 @@ func (c *cluster) get(dept, path string) (string, error) {
 		return "", fmt.Errorf("GET %s: %s: %s", path, resp.Status, body)
 	}
 	return string(body), err
-}
-
-var metricLabel = regexp.MustCompile(`[{,](\w+)="`)
-
-// metrics returns the names, types and label names that the nodes export. Some appear only on the leader.
-func (c *cluster) metrics() map[string]bool {
-	c.t.Helper()
-	names := map[string]bool{}
-	for dept := range c.processes {
-		text, err := c.get(dept, "/metrics")
-		check(c.t, err)
-		for line := range strings.SplitSeq(text, "\n") {
-			if strings.HasPrefix(line, "# TYPE xinqiao_") {
-				names[strings.TrimPrefix(line, "# TYPE ")] = true
-			} else if name, _, ok := strings.Cut(line, "{"); ok && strings.HasPrefix(name, "xinqiao_") {
-				for _, m := range metricLabel.FindAllStringSubmatch(line, -1) {
-					names[name+"{"+m[1]+"}"] = true
-				}
-			}
-		}
-	}
-	return names
-}
-
-// requireSocketRoutes probes dept's admin socket with GET, which runs nothing: a known route responds with 405.
-func (c *cluster) requireSocketRoutes(dept string) {
-	c.t.Helper()
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true,
-		DialContext: func(context.Context, string, string) (net.Conn, error) {
-			return net.Dial("unix", filepath.Join(c.dir, dept, "data", node.AdminSocket))
-		}}}
-	want := map[string]int{"/no-such-route": http.StatusNotFound}
-	for route := range strings.FieldsSeq(readFile(c.t, "testdata/socket-routes.txt")) {
-		want[route] = http.StatusMethodNotAllowed
-	}
-	for route, status := range want {
-		resp, err := client.Get("http://node" + route)
-		check(c.t, err)
-		check(c.t, resp.Body.Close())
-		if resp.StatusCode != status {
-			c.t.Errorf("admin socket: GET %s: got %s, want %d", route, resp.Status, status)
-		}
-	}
 }
 
 func (c *cluster) remove(name string) {

@@ -7,8 +7,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io/fs"
-	"os"
 	"path"
 	"reflect"
 	"slices"
@@ -19,8 +17,11 @@ import (
 // TestStructTags compares the CBOR keys and the JSON and YAML names of all named structs, exported or not.
 // apidiff ignores tags, and no scenario writes every kind of record.
 func TestStructTags(t *testing.T) {
-	release, current := trees(t)
-	released, structs := taggedStructs(t, release), taggedStructs(t, current)
+	t.Parallel()
+	compareReleases(t, taggedStructs, compareStructs)
+}
+
+func compareStructs(t *testing.T, released, structs map[string][]string) {
 	for name, want := range released {
 		if got, ok := structs[name]; ok {
 			if lost := without(want, got); len(lost) > 0 {
@@ -41,47 +42,32 @@ func TestStructTags(t *testing.T) {
 
 // TestGoldenFiles keeps the format tests honest: a changed encoding cannot be hidden by rewriting its golden file.
 func TestGoldenFiles(t *testing.T) {
-	release, current := trees(t)
-	kept := map[string]bool{}
-	for _, name := range files(t, current, ".golden") {
-		kept[readFile(t, current.path(name))] = true
-	}
-	for _, name := range files(t, release, ".golden") {
-		if !kept[readFile(t, release.path(name))] {
-			t.Errorf("%s was removed or changed", name)
+	t.Parallel()
+	byContent := func(t *testing.T, v tree) map[string]string {
+		names := map[string]string{}
+		for _, name := range files(t, v, ".golden") {
+			names[readFile(t, v.path(name))] = name
 		}
+		return names
 	}
+	compareReleases(t, byContent, func(t *testing.T, released, current map[string]string) {
+		for content, name := range released {
+			if current[content] == "" {
+				t.Errorf("%s was removed or changed", name)
+			}
+		}
+	})
 }
 
 func without(list, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(others, s) })
 }
 
-// files returns the relative paths of a tree's files with an extension.
-func files(t *testing.T, v tree, ext string) (names []string) {
-	t.Helper()
-	for _, top := range []string{"cmd", "crypto", "exchange", "ledger", "policy"} {
-		check(t, fs.WalkDir(os.DirFS(string(v)), top, func(name string, _ fs.DirEntry, err error) error {
-			if path.Ext(name) == ext {
-				names = append(names, name)
-			}
-			return err
-		}))
-	}
-	if len(names) == 0 {
-		t.Fatalf("%s has no %s files", v, ext)
-	}
-	return names
-}
-
 // taggedStructs maps names such as "ledger.Entry" to their encoded fields.
 func taggedStructs(t *testing.T, v tree) map[string][]string {
 	t.Helper()
 	structs := map[string][]string{}
-	for _, name := range files(t, v, ".go") {
-		if strings.HasSuffix(name, "_test.go") || strings.Contains(name, "/testdata/") {
-			continue
-		}
+	for _, name := range sources(t, v) {
 		file, err := parser.ParseFile(token.NewFileSet(), v.path(name), nil, parser.SkipObjectResolution)
 		check(t, err)
 		for n := range ast.Preorder(file) {

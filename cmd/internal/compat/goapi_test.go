@@ -13,15 +13,19 @@ import (
 )
 
 func TestGoAPI(t *testing.T) {
-	release, current := trees(t)
-	released := flatten(t, release)
-	for _, change := range apidiff.Changes(released, flatten(t, current)).Changes {
-		if !change.Compatible {
-			t.Error(change.Message)
+	t.Parallel()
+	compareReleases(t, flatten, func(t *testing.T, released, current *types.Package) {
+		for _, change := range apidiff.Changes(released, current).Changes {
+			if !change.Compatible && !strings.HasPrefix(change.Message, versionRaised) {
+				t.Error(change.Message)
+			}
 		}
-	}
-	t.Logf("%d exported names compared", released.Scope().Len())
+		t.Logf("%d exported names compared", released.Scope().Len())
+	})
 }
+
+// versionRaised is how apidiff reports that two versions have different numbers.
+const versionRaised = "Xinqiao/ledger/buildinfo.Version: value changed"
 
 // flatten copies the exported API of a module into one package, under names such as "Xinqiao/ledger.Entry".
 //
@@ -29,11 +33,11 @@ func TestGoAPI(t *testing.T) {
 // an alias as incompatible, and would not compare its fields and methods.
 func flatten(t *testing.T, v tree) *types.Package {
 	t.Helper()
-	cfg := &packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: string(v)}
+	cfg := &packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: v.dir}
 	loaded, err := packages.Load(cfg, "./...")
 	check(t, err)
 	if len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {
-		t.Fatalf("%s does not compile", v)
+		t.Fatalf("%s does not compile", v.dir)
 	}
 	f := flattener{t: t, pkg: types.NewPackage("api", "api"), copies: map[types.Type]types.Type{}}
 	for _, p := range loaded {

@@ -21,11 +21,15 @@ import (
 // outage is how long a client repeats a call that fails temporarily.
 const outage = 90 * time.Second
 
-// A load is the departments' work during TestNodeChaos. Each worker knows what every request must return.
+// idlePause is the time between rounds that nobody waits for.
+const idlePause = 3 * time.Second
+
+// A load is the departments' work during upgrades and faults. Each worker knows what every request must return.
 type load struct {
 	*cluster
 	sh      shell
 	workers []*worker
+	calls   atomic.Int64 // that have succeeded
 	stopped atomic.Bool
 	wg      sync.WaitGroup
 }
@@ -37,7 +41,8 @@ type worker struct {
 	requester, holder string
 	item              exchange.Item
 	round             func()
-	rounds            atomic.Int64
+	begun, rounds     atomic.Int64 // rounds counts the finished ones
+	wake              chan struct{}
 
 	open        []consent // oldest first
 	licence     string
@@ -58,7 +63,7 @@ func subject() exchange.Subject {
 	return exchange.Subject{Kind: exchange.Person, ID: "990102198808080037"}
 }
 
-func startLoad(c *cluster, current tree) *load {
+func newLoad(c *cluster, current tree) *load {
 	l := &load{cluster: c, sh: c.shell(current)}
 	for _, w := range []*worker{
 		{requester: "zhujian", holder: "minzheng", item: "minzheng/record"},
@@ -72,17 +77,27 @@ func startLoad(c *cluster, current tree) *load {
 		}
 		l.workers = append(l.workers, w)
 	}
+	return l
+}
+
+// start repeats every worker's round until stop. Rounds follow each other without a pause around the start of a fault,
+// and slowly otherwise, so that waiting for nodes costs little CPU.
+func (l *load) start() {
 	for _, w := range l.workers {
+		w.wake = make(chan struct{}, 1)
 		l.wg.Go(func() {
-			pace := time.Tick(250 * time.Millisecond)
-			for ; !l.stopped.Load() && !l.t.Failed(); <-pace {
+			for !l.stopped.Load() && !l.t.Failed() {
+				w.begun.Add(1)
 				w.round()
 				w.rounds.Add(1)
+				select {
+				case <-w.wake:
+				case <-time.After(idlePause):
+				}
 			}
 		})
 	}
-	c.t.Cleanup(l.stop)
-	return l
+	l.t.Cleanup(l.stop)
 }
 
 func (l *load) stop() {
@@ -90,21 +105,41 @@ func (l *load) stop() {
 	l.wg.Wait()
 }
 
-// once runs one more round of a stopped load.
+// once runs one round of a load that is not running.
 func (l *load) once() {
 	for _, w := range l.workers {
 		w.round()
+		w.rounds.Add(1)
 	}
 }
 
-// awaitProgress waits until every worker has begun and finished a round.
+// hurry ends the worker's current or next pause.
+func (w *worker) hurry() {
+	select {
+	case w.wake <- struct{}{}:
+	default:
+	}
+}
+
+// awaitProgress waits until every worker has begun and finished a round. It leaves them all at work.
 func (l *load) awaitProgress() {
 	l.t.Helper()
+	targets := map[*worker]int64{}
 	for _, w := range l.workers {
-		target := w.rounds.Load() + 2
+		targets[w] = w.begun.Load() + 1
+		w.hurry()
+	}
+	for w, target := range targets {
 		wait.Until(l.t, string(w.item)+" is exchanged",
 			func() bool { return w.rounds.Load() >= target || l.t.Failed() })
 	}
+	calls := l.calls.Load()
+	wait.Until(l.t, "the workers are amid a round", func() bool {
+		for _, w := range l.workers {
+			w.hurry()
+		}
+		return l.calls.Load() > calls+calls%8 || l.t.Failed() // the remainder varies where a fault finds them
+	})
 	if l.t.Failed() {
 		l.t.FailNow()
 	}
@@ -117,6 +152,7 @@ func persist[T any](w *worker, what string, call func(context.Context) (T, error
 	for {
 		result, err := call(ctx)
 		if err == nil {
+			w.calls.Add(1)
 			return result, true
 		}
 		kind := exchange.KindOf(err)
@@ -127,7 +163,7 @@ func persist[T any](w *worker, what string, call func(context.Context) (T, error
 			w.t.Errorf("%s, %s: %s: %v", w.requester, w.item, what, err)
 			return result, false
 		}
-		time.Sleep(50 * time.Millisecond)
+		time.Sleep(250 * time.Millisecond)
 	}
 }
 
@@ -278,8 +314,8 @@ func (l *load) awaitCosigned() {
 	}
 }
 
-// audit checks that every node has the entry of every receipt, and exports evidence that the trust file proves.
-func (l *load) audit(trust string) {
+// audit checks that every node has the entry of every receipt, and exports evidence that the first trust file proves.
+func (l *load) audit() {
 	l.awaitCosigned()
 	var accesses []uint64
 	withdrawals, lost := 0, 0
@@ -293,14 +329,14 @@ func (l *load) audit(trust string) {
 	for dept := range l.processes {
 		l.requireEntries(l.t, dept)
 		l.sh.run("xinqiao ledger export --config %s/node.yaml --first 0 --out %[1]s-all.zip", dept)
-		l.sh.run("xqverify %s-all.zip --trust %s", dept, trust)
+		l.sh.run("xqverify %s-all.zip --trust first-trust.json", dept)
 	}
 	for i, batch := range slices.Collect(slices.Chunk(accesses, 100)) {
 		dept := []string{"minzheng", "zhujian"}[i%2]
 		evidence, err := l.client(dept).Evidence(l.t.Context(), batch...)
 		check(l.t, err)
 		l.sh.write("accesses.zip", string(evidence))
-		l.sh.run("xqverify accesses.zip --trust %s", trust)
+		l.sh.run("xqverify accesses.zip --trust first-trust.json")
 	}
 	l.t.Logf("%d receipts on %d nodes: %d accesses, %d withdrawals, %d licence changes, %d consents registered again",
 		len(l.receipts()), len(l.processes), len(accesses), withdrawals, 2*l.workers[2].rounds.Load(), lost)

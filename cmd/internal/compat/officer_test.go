@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -115,6 +116,20 @@ func (o *officer) sign(path string, form url.Values) page {
 		o.t.Fatalf("signing %v at %s failed:\n%s", form, path, result.text)
 	}
 	return result
+}
+
+func (o *officer) mute(flag string) {
+	o.t.Helper()
+	o.submit("/console/flags/"+flag+"/mute",
+		url.Values{"reason": {"an exercise"}, "until": {time.Now().AddDate(0, 0, 7).Format(time.DateOnly)}})
+}
+
+// judge reviews a flag, has both officers sign the verdict "misuse", and returns the closed review's page.
+func judge(security, auditor *officer, flag string) page {
+	security.t.Helper()
+	address := security.submit("/console/reviews", url.Values{"flag": {flag}}).path
+	security.sign(address, url.Values{"action": {"verdict_proposed"}, "verdict": {"misuse"}, "text": {"与办件无关"}})
+	return auditor.sign(address, url.Values{"action": {"verdict_confirmed"}})
 }
 
 // command sends one of the signer page's commands, in the form that exchange/internal/signing defines.

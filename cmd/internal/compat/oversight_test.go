@@ -170,17 +170,14 @@ func (o *oversight) inMixedCluster(others []string) {
 	auditor := o.officer("zhujian", "audit")
 	first := o.requireFirstFlag("zhujian", o.security)
 	o.requireHistory(auditor)
-	o.security.submit("/console/flags/"+first.ID+"/mute",
-		url.Values{"reason": {"an exercise"}, "until": {time.Now().AddDate(0, 0, 7).Format(time.DateOnly)}})
+	o.security.mute(first.ID)
 
 	flag := o.awaitFlag("zhujian", o.snoop("NEW-1", o.take(snoopingRun))...)
-	address := o.security.submit("/console/reviews", url.Values{"flag": {flag.ID}}).path
-	o.review = path.Base(address)
-	o.security.sign(address, url.Values{"action": {"verdict_proposed"}, "verdict": {"misuse"}, "text": {"与办件无关"}})
-	closed := auditor.sign(address, url.Values{"action": {"verdict_confirmed"}})
+	closed := judge(o.security, auditor, flag.ID)
+	o.review = path.Base(closed.path)
 	auditor.requireText(closed, "commitment-pending", "once all nodes are upgraded")
 
-	o.suspend(address)
+	o.suspend(closed.path)
 	o.reviewEmergency(auditor, others)
 	if r := o.reviewCase(); r.State != exchange.ReviewClosed || r.Commitment.State != exchange.CommitmentPending {
 		o.t.Errorf("before the feature is enabled: %+v", r)

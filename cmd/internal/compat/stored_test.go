@@ -3,105 +3,121 @@
 package compat
 
 import (
-	"errors"
-	"fmt"
+	"io/fs"
+	"maps"
+	"os"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
-	"time"
-
-	"xinqiao/exchange/nodetest/wait"
 )
 
-// TestStoredData opens what the release's demo tour leaves behind, the widest range of records that it can write.
-// On the way, one upgraded department reviews a snooper and an emergency among nodes that run the release.
+// TestStoredData upgrades each release's demo, and restores the release's backups.
 func TestStoredData(t *testing.T) {
-	release, current := trees(t)
-	c := &cluster{t: t, dir: filepath.Join(t.TempDir(), "demo"), caFile: "web-ca.pem", tokenFile: "token"}
-	shell{t: t, version: release}.run("xinqiao demo --tour --once --dir %s", c.dir)
-	depts := []string{"gongan", "minzheng", "zhujian", "renshe", "weijian", "shuiwu"}
-	before, after := c.shell(release), c.shell(current)
-
-	c.start(release, depts...)
-	before.write("subject.txt", "990102199208250017")
-	consent := c.system(release, "zhujian").run(`xinqiao consent register --provider minzheng --case STORED-1
-		--view civil/marriage-record:marital_status --subject-file subject.txt --matter 000725001000
-		--purpose housing-eligibility --officer op-0417 --officer op-0502 --evidence subject.txt --get id`)
-	before.write("request.json", fmt.Sprintf(`{"holder": "minzheng", "item": "civil/marriage-record",
-		"subject": {"kind": "person", "id": "990102199208250017"}, "case": "STORED-1", "authority": %q,
-		"fields": [{"field": "marital_status", "mode": "value"}],
-		"purpose": "housing-eligibility", "matter": "000725001000", "operator": "op-0417"}`, consent))
-	officers := snoopOnRelease(c, release, current)
-	until := time.Now()
-	released := map[string]string{}
-	for _, dept := range []string{"minzheng", "zhujian"} {
-		released[dept] = c.accesses(release, dept, until)
+	t.Parallel()
+	releases, current := trees(t)
+	for i, release := range releases {
+		t.Run(release.version, func(t *testing.T) {
+			t.Parallel()
+			if c := runDemo(t, release, current); i == 0 {
+				upgradeFirstRelease(c)
+			} else {
+				upgradeLaterRelease(c)
+			}
+		})
 	}
-	before.run("xinqiao ledger export --config minzheng/node.yaml --details --out range.zip")
-	before.run("xinqiao ledger archive --config minzheng/node.yaml --out archive")
-	for _, dept := range depts {
-		c.stop(dept)
-	}
-
-	offline := []string{
-		"xqverify evidence.zip --trust trust.json",
-		"xqverify range.zip --trust trust.json",
-		"xinqiao ledger archive --verify archive --trust trust.json",
-	}
-	for _, dept := range depts {
-		const scrub = "xinqiao ledger scrub --config %s/node.yaml"
-		count := regexp.MustCompile(`\d+`).FindString
-		if got, want := after.run(scrub, dept), before.run(scrub, dept); count(got) != count(want) {
-			t.Errorf("scrub of %s: got %q, want the count in %q", dept, got, want)
-		}
-	}
-	for _, owner := range append(depts, "authority", "ca") {
-		offline = append(offline,
-			fmt.Sprintf("xinqiao keyring show --keyring %s/keys.xq --passphrase-file %[1]s/passphrase", owner))
-	}
-	for _, command := range offline {
-		requireSameJSON(t, command, before.run("%s -o json", command), after.run("%s -o json", command))
-	}
-
-	requireUsable := func() {
-		t.Helper()
-		for dept, want := range released {
-			requireSameJSON(t, "access at "+dept, want, c.accesses(current, dept, until))
-		}
-	}
-	others := slices.DeleteFunc(slices.Clone(depts), func(dept string) bool { return dept == "zhujian" })
-	c.start(release, others...)
-	c.start(current, "zhujian")
-	officers.inMixedCluster(others)
-	before.run("xinqiao backup --config minzheng/node.yaml --out minzheng.xqb")
-	for _, dept := range others {
-		c.stop(dept)
-	}
-	c.start(current, others...)
-	requireUsable()
-	officers.commitVerdict()
-
-	c.restoreBackup(current, "minzheng")
-	requireUsable()
-	officers.requireFirstFlag("minzheng", c.officer("minzheng", "security"))
-	officers.requireRestored()
-
-	// The release registered the consent, and the value comes from the restored vault.
-	parseAsk(t, c.system(current, "zhujian").run("xinqiao ask request.json")).requireValue(t, "已婚")
 }
 
-// accesses returns dept's view of the accesses before a time, with the details that it decrypts from its own records.
-func (c *cluster) accesses(v tree, dept string, until time.Time) (list string) {
-	c.t.Helper()
-	wait.For(c.t, dept+" has indexed its ledger", func() (err error) {
-		list, err = c.system(v, dept).try("xinqiao ledger search --kind access --limit 200 --to %s -o json",
-			until.Format(time.RFC3339Nano))
-		if strings.Contains(list, `"cosigned": false`) {
-			return errors.New("the index does not have the latest checkpoint")
+// upgradeFirstRelease also has one upgraded department review a snooper and an emergency among nodes that run 0.1.0.
+func upgradeFirstRelease(c demoCluster) {
+	requireConsent := c.registerConsent()
+	officers := snoopOnRelease(c.cluster, c.release, c.current)
+	requireAccesses := c.recordAccesses()
+	c.stopAndCompareFiles()
+
+	others := without(demoDepts, []string{"zhujian"})
+	c.start(c.release, others...)
+	c.start(c.current, "zhujian")
+	officers.inMixedCluster(others)
+	c.shell(c.release).run("xinqiao backup --config minzheng/node.yaml --out minzheng.xqb")
+	c.stop(others...)
+	c.start(c.current, others...)
+	requireAccesses()
+	officers.commitVerdict()
+
+	c.restoreBackup(c.current, "minzheng")
+	requireAccesses()
+	officers.requireFirstFlag("minzheng", c.officer("minzheng", "security"))
+	officers.requireRestored()
+	requireConsent()
+}
+
+// upgradeLaterRelease has the release write every kind of record. They must read the same when their nodes are upgraded
+// among nodes of the release, and again when all are upgraded and those nodes are restored.
+func upgradeLaterRelease(c demoCluster) {
+	owners := []string{"minzheng", "zhujian", "renshe"}
+	others := without(demoDepts, owners)
+	requireConsent := c.registerConsent()
+	r := writeRecords(c)
+	requireAccesses, requireRoutes := c.recordAccesses(), c.recordRoutes(c.release, centre)
+	for _, dept := range owners {
+		c.shell(c.release).run("xinqiao backup --config %s/node.yaml --out %[1]s.xqb", dept)
+	}
+	metrics := c.metrics()
+	c.stopAndCompareFiles(r.offline...)
+	index := c.searchIndex("zhujian")
+
+	for _, dept := range others {
+		c.launch(c.release, dept)
+	}
+	c.start(c.current, owners...)
+	c.awaitReady(others...)
+	requireRoutes()
+	r.requireSame("the upgrade")
+	requireAccesses()
+	c.stop(demoDepts...)
+	c.requireIndexContinued("zhujian", index)
+
+	c.start(c.current, demoDepts...)
+	for _, dept := range owners {
+		c.restoreBackup(c.current, dept)
+		if dept != centre { // which has no vote
+			c.awaitVote(dept)
+		}
+	}
+	enableNewFeatures(c.shell(c.current), "--passphrase-file authority/passphrase")
+	r.requireSame("the restore")
+	requireAccesses()
+	requireConsent()
+	for _, resume := range r.unfinished {
+		resume()
+	}
+	c.requireMetrics(metrics)
+}
+
+// searchIndex returns the contents of a stopped node's index files, by name.
+func (c *cluster) searchIndex(dept string) map[string]string {
+	dir, contents := filepath.Join(c.dir, dept, "data", "index"), map[string]string{}
+	check(c.t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			contents[name] = readFile(c.t, filepath.Join(dir, name))
 		}
 		return err
-	})
-	return list
+	}))
+	if len(contents) == 0 {
+		c.t.Fatalf("%s has stored no search index", dept)
+	}
+	return contents
+}
+
+// requireIndexContinued checks that a stopped node has added to the release's search index. Searches alone would not
+// show that it could not read the index, because it then builds a new one, which takes hours for a large ledger.
+func (c *cluster) requireIndexContinued(dept string, released map[string]string) {
+	for line := range strings.Lines(readFile(c.t, c.logFile(dept))) {
+		if strings.Contains(line, "rebuilding") {
+			c.t.Errorf("%s discarded the release's search index: %s", dept, line)
+		}
+	}
+	if maps.Equal(released, c.searchIndex(dept)) {
+		c.t.Errorf("%s ignored the release's search index", dept)
+	}
 }

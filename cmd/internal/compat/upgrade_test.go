@@ -14,12 +14,16 @@ import (
 
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/ledger"
 )
 
-// TestRollingUpgrade upgrades three voters one at a time while two of them exchange data in both directions.
-// The clients stay on the release throughout.
+// TestRollingUpgrade upgrades three voters from 0.1.0 one at a time while two of them exchange data in both directions.
+// Their clients stay on the release throughout. Consents and a licence span the steps, and the release's trust file
+// must still prove every receipt after a change of members.
 func TestRollingUpgrade(t *testing.T) {
-	release, current := trees(t)
+	t.Parallel()
+	releases, current := trees(t)
+	release := releases[0]
 	c := bootstrap(t, release)
 	depts := []string{"minzheng", "gongan", "zhujian"}
 	c.start(release, depts...)
@@ -27,9 +31,10 @@ func TestRollingUpgrade(t *testing.T) {
 		{requester: c.system(release, "zhujian"), holder: c.system(release, "minzheng"), holderName: "minzheng"},
 		{requester: c.system(release, "minzheng"), holder: c.system(release, "zhujian"), holderName: "zhujian"},
 	}
+	work := newLoad(c, current)
+	work.once()
 	underLoad(t, flows, func() {})
-	metrics := c.metrics()
-	c.requireSocketRoutes("minzheng")
+	metrics, requireRoutes := c.metrics(), c.recordRoutes(release, "minzheng")
 	c.shell(current).run("xinqiao member list --config minzheng/node.yaml")
 	c.shell(current).run("xinqiao backup --config gongan/node.yaml --dir backups")
 	_, err := c.shell(current).try("xinqiao status --config minzheng/node.yaml")
@@ -40,9 +45,14 @@ func TestRollingUpgrade(t *testing.T) {
 	c.draftNewFormats()
 	for i, dept := range depts {
 		underLoad(t, flows, func() {
-			c.stop(dept)
+			if dept == "gongan" {
+				c.kill(dept) // the new version must also recover from the release's crash
+			} else {
+				c.stop(dept)
+			}
 			c.start(current, dept)
 		})
+		work.once()
 		if outdated := depts[i+1:]; len(outdated) > 0 {
 			t.Log(c.shell(current).run("xinqiao feature list --config minzheng/node.yaml"))
 			wait.For(t, "status shows the peers of the release", func() error {
@@ -60,8 +70,8 @@ func TestRollingUpgrade(t *testing.T) {
 			}
 		}
 	}
-	requireKept(t, "metric", metrics, c.metrics())
-	c.requireSocketRoutes("minzheng")
+	c.requireMetrics(metrics)
+	requireRoutes()
 	c.shell(release).run("xinqiao member list --config minzheng/node.yaml")
 
 	for _, f := range flows {
@@ -83,6 +93,12 @@ func TestRollingUpgrade(t *testing.T) {
 		decode[response](t, stored).requireValue(t, f.holderName)
 		t.Logf("%s served %d exchanges", f.holderName, len(f.responses))
 	}
+
+	members := &chaos{cluster: c, current: current}
+	members.move("gongan").run()
+	members.join("renshe").run()
+	work.once()
+	work.audit()
 }
 
 func bootstrap(t *testing.T, release tree) *cluster {
@@ -93,7 +109,7 @@ func bootstrap(t *testing.T, release tree) *cluster {
 	c := &cluster{t: t, dir: t.TempDir(), caFile: "ca/web-ca.pem", tokenFile: "trial.token",
 		env: []string{"XINQIAO_PASSPHRASE=a passphrase for this test"}}
 	cmd := exec.CommandContext(t.Context(), "bash", append([]string{"testdata/bootstrap.sh", c.dir}, ports.Addrs...)...)
-	cmd.Env = append(append(os.Environ(), c.env...), "PATH="+release.path("bin")+":"+os.Getenv("PATH"))
+	cmd.Env = append(append(os.Environ(), c.env...), "PATH="+release.bin()+":"+os.Getenv("PATH"))
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("bootstrap: %v\n%s", err, out)
 	}
@@ -107,6 +123,15 @@ func enableFeatures(sh shell, flags ...string) error {
 		strings.Join(flags, " "))
 	_, err := sh.try("xinqiao member submit --config minzheng/node.yaml order.xq")
 	return err
+}
+
+// enableNewFeatures enables the features that were added since the ledger's release, if there are any.
+func enableNewFeatures(sh shell, flags ...string) {
+	sh.t.Helper()
+	report := sh.run("xinqiao feature list --config minzheng/node.yaml -o json")
+	if len(decode[struct{ Enabled []string }](sh.t, report).Enabled) < len(ledger.Features()) {
+		check(sh.t, enableFeatures(sh, flags...))
+	}
 }
 
 type response struct {

@@ -7,6 +7,8 @@ cd "$1"
 shift
 depts=(minzheng zhujian gongan)
 declare -A uscc=([minzheng]=11990100MB1A000221 [zhujian]=11990100MB1A000330 [gongan]=11990100MB1A000110)
+year=$(date +%Y)
+from=$((year - 1))-01-01 to=$((year + 9))-01-01
 subject=990102198808080037
 echo $subject >subject.txt
 
@@ -68,7 +70,7 @@ share() {
 	local holder=$1 requester=$2 name=$3 fields=${4-}
 	cat >>charter.yaml <<EOF
   - {provider: $holder, requester: $requester, item: $holder/$name, views: ["origin:value"], purposes: [eligibility],
-     scenario: 资格核定, basis: 政务数据共享条例 第二十条, from: "2026-01-01T00:00:00Z", to: "2036-01-01T00:00:00Z"}
+     scenario: 资格核定, basis: 政务数据共享条例 第二十条, from: "${from}T00:00:00Z", to: "${to}T00:00:00Z"}
 EOF
 	cat <<EOF
 {
@@ -95,13 +97,13 @@ fields: {origin: value}
 limits: {per_case: 1000, batch: 1}
 retain: P30D
 onward: deny
-valid: {from: 2026-01-01, to: 2036-01-01}
+valid: {from: $from, to: $to}
 examples:
   - allow: {views: {origin: value}}
-  - allow: {at: 2030-01-01, views: {origin: value}}
+  - allow: {at: $((year + 4))-01-01, views: {origin: value}}
   - {deny: {dept: gongan, views: {origin: value}}, because: no_rule}
   - {deny: {authority: withdrawn, views: {origin: value}}, because: withdrawn}
-  - {deny: {at: 2036-01-01, views: {origin: value}}, because: rule_expired}
+  - {deny: {at: $to, views: {origin: value}}, because: rule_expired}
 EOF
 }
 export_records minzheng
@@ -112,6 +114,7 @@ echo "[$(share minzheng zhujian record), $(share minzheng zhujian licence "$iden
 echo "[$(share zhujian minzheng record)]" >zhujian/catalogue.json
 
 xinqiao genesis --charter charter.yaml --keyring authority/keys.xq
+cp trust.json first-trust.json
 for dept in "${depts[@]}"; do
 	xinqiao join --config "$dept/node.yaml" --from .
 	for role in owner security; do

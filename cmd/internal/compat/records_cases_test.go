@@ -1,0 +1,107 @@
+//go:build compat
+
+package compat
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+func (r *records) plan(dept string, plan cases.Plan) cases.Case {
+	r.t.Helper()
+	draft, err := r.sdk(dept).PlanCase(r.t.Context(), plan)
+	check(r.t, err)
+	return draft
+}
+
+// submit signs a draft, and waits until the case has all its materials.
+func (r *records) submit(dept string, draft cases.Case) cases.Case {
+	r.t.Helper()
+	c, err := r.sdk(dept).SubmitCase(r.t.Context(), demo.SignOnPaper(draft))
+	check(r.t, err)
+	wait.For(r.t, "the case is ready", func() error {
+		c, err = r.client(dept).Case(r.t.Context(), draft.ID)
+		waiting := slices.ContainsFunc(c.Needs, func(n cases.Need) bool { return n.Status == cases.Waiting })
+		if err == nil && (waiting || !c.Ready) {
+			err = fmt.Errorf("needs: %+v", c.Needs)
+		}
+		return err
+	})
+	return c
+}
+
+// writeCases closes the demo's case, and adds an open case and a draft that reuse the deposit.
+func (r *records) writeCases() {
+	sh, lease := r.system(r.release, "zhujian"), cases.Ref{Party: "applicant", Need: "lease"}
+	plan := func(number exchange.Case) cases.Case {
+		p := demo.HousingPlan(number)
+		p.Parties, p.Materials = p.Parties[:1], p.Materials[:1]
+		p.Deposits = []cases.Deposited{{Ref: lease, Holder: centre}}
+		return r.plan("zhujian", p)
+	}
+	fetchLease := func(c cases.Case, file string) {
+		need := c.Needs[slices.IndexFunc(c.Needs, func(n cases.Need) bool { return n.Ref == lease })]
+		sh.run("xinqiao copy fetch %s scan.1 --readable --out %s", need.Exchange, file)
+		sh.run("xinqiao copy check %s --config zhujian/node.yaml", file)
+	}
+	closed := decode[cases.Summary](r.t, readFile(r.t, filepath.Join(r.dir, "case.json"))).ID
+	sh.run("xinqiao case close %s --operator op-0417", closed)
+	open, draft := r.submit("zhujian", plan("OPEN-1")), plan("DRAFT-1")
+	fetchLease(open, "lease.zip")
+	r.offline = append(r.offline, "xinqiao copy check lease.zip --root ca/root.pem")
+
+	r.recordAPI("zhujian", "/cases/"+closed, "", `"closed"`)
+	r.recordAPI("zhujian", "/cases/"+open.ID, "", `"fetched"`, `"reused"`, "示例路1号")
+	r.ignore(".licence.position") // the ledger's size at the time of the read
+	r.recordAPI("zhujian", "/cases/"+draft.ID, "", `"draft"`)
+	r.recordAPI("zhujian", "/cases", "", "OPEN-1", "JOINT-1")
+	r.unfinished = append(r.unfinished, func() {
+		fetchLease(r.submit("zhujian", draft), "restored-lease.zip")
+		sh.run("xinqiao case close %s --operator op-0417", open.ID)
+	})
+}
+
+// writeJointCase leaves a retirement whose last step the centre has referred to zhujian.
+func (r *records) writeJointCase() {
+	c := r.submit(centre, r.plan(centre, cases.Plan{Matter: "000714009000", Case: "JOINT-1", Without: []string{"award"},
+		Parties:   []cases.Person{{Role: "applicant", Name: demo.WifeName, Subject: demo.Wife()}},
+		Materials: []cases.Material{{Ref: cases.Ref{Party: "applicant", Need: "contributions"}}}}))
+	report := func(dept, id, step, state string) {
+		r.system(r.release, dept).run("xinqiao case report %s --step %s --state %s --operator op-0417", id, step, state)
+	}
+	report(centre, c.ID, "eligibility", "decided --result approved")
+	report(centre, c.ID, "pension", "accepted")
+	report(centre, c.ID, "pension", "decided --result approved")
+	var referral string
+	wait.Until(r.t, "zhujian has the referral", func() bool {
+		list, _, _ := r.client("zhujian").OpenCases(r.t.Context(), exchange.Page{})
+		for _, summary := range list {
+			if summary.Lead == centre {
+				referral = summary.ID
+			}
+		}
+		return referral != ""
+	})
+	r.awaitStep("zhujian", referral, "fund", "referred")
+	r.recordAPI("zhujian", "/cases/"+referral, "", `"referred"`)
+	r.recordAPI(centre, "/cases/"+c.ID, "", `"referred"`, `"history"`)
+	r.ignore(".anchor") // renewed after midnight
+	r.unfinished = append(r.unfinished, func() {
+		report("zhujian", referral, "fund", "accepted")
+		r.awaitStep(centre, c.ID, "fund", "accepted")
+	})
+}
+
+func (r *records) awaitStep(dept, id, step string, state cases.StepState) {
+	r.t.Helper()
+	wait.Until(r.t, fmt.Sprintf("%s shows the step %s as %s", dept, step, state), func() bool {
+		c, _ := r.client(dept).Case(r.t.Context(), id)
+		return slices.ContainsFunc(c.Steps, func(s cases.Step) bool { return s.ID == step && s.State == state })
+	})
+}
