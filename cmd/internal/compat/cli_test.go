@@ -12,6 +12,10 @@ import (
 func TestCommandsAndFlags(t *testing.T) {
 	t.Parallel()
 	compareReleases(t, commandLine, func(t *testing.T, released, current map[string]bool) {
+		if !released["xinqiao ledger export --out VALUE"] || !released["xqverify -trust"] ||
+			!released["xinqiao ledger search --limit VALUE (default 50)"] || !released[`xqverify -o (default "text")`] {
+			t.Fatal("cannot parse the release's help")
+		}
 		requireKept(t, "command, flag or default", released, current)
 	})
 }
@@ -69,10 +73,6 @@ func commandLine(t *testing.T, v tree) map[string]bool {
 	usage, _ := sh.command("xqverify --help").CombinedOutput() // only the text matters here
 	for _, m := range stdFlag.FindAllStringSubmatch(string(usage), -1) {
 		add("xqverify "+m[1], m[2])
-	}
-	if !names["xinqiao ledger export --out VALUE"] || !names["xqverify -trust"] ||
-		!names["xinqiao ledger search --limit VALUE (default 50)"] || !names[`xqverify -o (default "text")`] {
-		t.Fatalf("%s: cannot parse the help output", v.version)
 	}
 	return names
 }

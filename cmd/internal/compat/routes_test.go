@@ -12,14 +12,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml"
-
 	"xinqiao/exchange/node"
 )
 
 var (
 	pathLiteral   = regexp.MustCompile(`"(?:POST )?((?:/[a-z0-9_-]+)+)"`)
 	portalPattern = regexp.MustCompile(`pattern: "([A-Z]+ /[^"]*)"`)
+	pathOrMethod  = regexp.MustCompile(`(?m)^  (/\S+):$|^    (get|put|post|patch|delete):$`)
 	pathParameter = regexp.MustCompile(`\{[^}]*\}`)
 )
 
@@ -101,8 +100,6 @@ func (c *cluster) portalRoutes(release tree, dept string) map[string]bool {
 
 // requireOperations checks that dept's node serves each operation in the release's contract.
 func (c *cluster) requireOperations(release tree, dept string) {
-	var contract struct{ Paths map[string]map[string]any }
-	check(c.t, yaml.Unmarshal([]byte(readFile(c.t, release.path(contractFile))), &contract))
 	client, base := c.httpClient(), c.url(dept)
 	serves := func(route string) bool {
 		status := c.status(client, base, route)
@@ -112,12 +109,17 @@ func (c *cluster) requireOperations(release tree, dept string) {
 		c.t.Fatal("API: unknown routes cannot be told from known ones")
 	}
 	released, served := map[string]bool{}, map[string]bool{}
-	for path, operations := range contract.Paths {
-		delete(operations, "parameters")
-		for method := range operations {
-			route := strings.ToUpper(method) + " " + path
-			released[route], served[route] = true, serves(route)
+	contract, path := readFile(c.t, release.path(contractFile)), ""
+	for _, m := range pathOrMethod.FindAllStringSubmatch(contract, -1) {
+		if m[1] != "" {
+			path = m[1]
+			continue
 		}
+		route := strings.ToUpper(m[2]) + " " + path
+		released[route], served[route] = true, serves(route)
+	}
+	if want := strings.Count(contract, "operationId:"); len(released) != want {
+		c.t.Fatalf("found %d of the %d operations of %s", len(released), want, release.version)
 	}
 	requireKept(c.t, "API route", released, served)
 }
