@@ -34,21 +34,30 @@ SLOWEST = ./exchange/node ./cmd/xinqiao ./exchange/internal/scenario ./ledger/re
 # e2e: tests that need outside programs or many processes. long: fault injection, exhaustive inputs and benchmarks.
 TAGS    = e2e,long
 
-# Packages whose tests share nothing between goroutines. All others run under the race detector.
-SEQUENTIAL = cmd $(wildcard cmd/xinqiao/internal/*) cmd/xqverify exchange policy \
-	$(addprefix crypto/,canon gm internal/armor) \
-	$(addprefix exchange/,governance lang material normalize schema table) \
-	$(addprefix exchange/internal/,signer stamp strictyaml tablefile) \
+# Packages whose own tests share nothing between goroutines. All others run under the race detector, and so do the
+# commands' tests with nodes in their process.
+SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/*) cmd/xqverify exchange policy \
+	$(addprefix crypto/,canon cert gm internal/armor) \
+	$(addprefix exchange/,governance grounds lang material normalize schema table node/internal/systemlog) \
+	$(addprefix exchange/internal/,audit consent delivery disclosure notice party public review review/emergency \
+		signer signing stamp strictyaml tablefile viewlog) \
 	$(addprefix exchange/source/internal/,document gateway template) \
 	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle) \
 	$(addprefix policy/,authority calendar catalogue matter misuse profile rule)
 # The detector makes these libraries' inner loops ten times slower, so it does not watch them. It watches the SM
 # libraries in crypto/gm's contract. Pointer checks are off because this module does not use unsafe.
 UNWATCHED = github.com/tjfoc/gmsm/sm... github.com/emmansun/gmsm/internal/sm2ec... crypto/internal/fips140/... \
-	math/big golang.org/x/crypto/argon2 compress/flate regexp/... github.com/go-json-experiment/json/internal/jsonwire
+	math/big golang.org/x/crypto/argon2 compress/flate regexp/... github.com/go-json-experiment/json/internal/jsonwire \
+	github.com/santhosh-tekuri/... $(addprefix github.com/goccy/go-yaml/,scanner token parser)
+# These take longer to optimise than to run.
+UNOPTIMISED = github.com/sijms/... github.com/jackc/... github.com/microsoft/... gitee.com/... github.com/pdfcpu/... \
+	github.com/xuri/... github.com/chromedp/... xinqiao/cmd/... \
+	$(patsubst %,xinqiao/exchange/%...,admin bench broker console internal node)
 RACEGC    = -dwarf=false -d=checkptr=0
-RACETEST  = env CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race -parallel $(CORES) -gcflags='all=$(RACEGC)'
-RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false')
+RACETEST  = env CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race -p $(CORES) -parallel $(CORES) \
+	-gcflags='all=$(RACEGC)'
+RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
+	$(foreach p,$(UNOPTIMISED),-gcflags='$(p)=$(RACEGC) -N -l')
 
 .PHONY: install dist test-install
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
@@ -115,19 +124,20 @@ test-all: test race tagged trials check
 
 race: .ci/node_modules/.package-lock.json
 	@$(TESTSUM) -budget .ci/budgets/race.txt $(RACETEST) $(RACEFLAGS) -tags $(TAGS) \
-		./exchange/console/internal/e2e $(SLOWEST) \
-		$$(go list -tags $(TAGS) ./... | grep -vxF $(SEQUENTIAL:%=-e xinqiao/%))
+		$$(go list -tags $(TAGS) $(SLOWEST) ./... | grep -vxF $(SEQUENTIAL:%=-e xinqiao/%))
+	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) $$(grep -l 'nodetest\.New' cmd/xinqiao/*_test.go)
 	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) -gcflags='github.com/...=$(RACEGC)' -gcflags='math/big=$(RACEGC)' \
 		crypto/gm/contract_test.go
 
 # The tagged tests that `race` leaves out.
 tagged:
 	@$(TESTSUM) -budget .ci/budgets/tagged.txt $(GOTEST) -tags $(TAGS) \
-		$$(grep -lE '^//go:build.*(e2e|long)' $(wildcard $(SEQUENTIAL:%=%/*_test.go)))
+		$$(grep -lE '^//go:build.*(e2e|long)' $(wildcard $(SEQUENTIAL:%=%/*_test.go))) \
+		$$(grep -rl --include='*_test.go' '^//go:build.*!race' crypto exchange ledger policy)
 
 # The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
 trials:
-	@$(MAKE) --no-print-directory chaos bitflip decisions SECONDS=60 FLIPS=150 SEED=20261217
+	@$(MAKE) --no-print-directory -j2 chaos bitflip decisions SECONDS=60 FLIPS=150 SEED=20261217
 
 # Checks that download tools or depend on a vulnerability database.
 check: vet check-js

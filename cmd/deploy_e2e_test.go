@@ -140,7 +140,6 @@ module='%s'
 case "$*" in
 "mod edit -json") echo '  "Toolchain": "go1.99.1"' ;;
 "mod download"*) [ -n "$module" ] && echo '  "Dir": "/reports",' ;;
-*indexdb*) ;;
 *file://*) echo "$module"; case "$module" in Vuln*) exit 3 ;; esac ;;
 *govulncheck*) [ "$3" = "env GOTOOLCHAIN=go1.99.1" ] || exit 9; echo '%s'; exit %d ;;
 *) exit 8 ;;

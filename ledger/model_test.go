@@ -464,8 +464,12 @@ func (m *machine) crash(t rapid.TB, r *replica) {
 		t.Fatalf("%d leaves after the crash", r.Size())
 	}
 	opts := cmp.Options{cmp.AllowUnexported(State{}, rooms{}, room{}, daily{}, authorID{}, placed{}, tagKey{}), cmp.FilterPath(func(p cmp.Path) bool {
-		return p.Last().String() == ".engine" || p.Last().String() == ".cache" || p.Last().String() == ".certs"
-	}, cmp.Ignore())}
+		field, ok := p.Last().(cmp.StructField)
+		return ok && (field.Name() == "engine" || field.Name() == "cache" || field.Name() == "certs")
+	}, cmp.Ignore()),
+		// cmp is slow to compare byte by byte.
+		cmp.Comparer(func(a, b []byte) bool { return bytes.Equal(a, b) && (a == nil) == (b == nil) }),
+		cmp.Comparer(func(a, b gm.Digest) bool { return a == b })}
 	if d := cmp.Diff(inMemory(t, m.replicas[0].state), inMemory(t, r.state), opts); d != "" {
 		t.Fatalf("state after the crash: %s", d)
 	}

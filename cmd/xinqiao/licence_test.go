@@ -26,7 +26,8 @@ func licensesByHand(t *testing.T, c nodetest.Processes) {
 		t.Fatal(err)
 	}
 	name := filepath.Join(t.TempDir(), "certificate.json")
-	writeFile(t, name, regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(string(page))[1])
+	example := regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(string(page))[1]
+	writeFile(t, name, strings.Replace(example, "YYYY-MM-DD", time.Now().AddDate(1, 0, 0).Format(time.DateOnly), 1))
 	as := func(want int, args ...string) (l exchange.Licence) {
 		t.Helper()
 		code, out := exits(t, "xinqiao", append([]string{"licence", args[0], "--config", c.Site(demo.Minzheng).Config, "-o", "json"}, args[1:]...)...)

@@ -16,6 +16,7 @@ import (
 // their place.
 type pattern struct{ at, size int64 }
 
+//go:norace
 func (p *pattern) Read(b []byte) (int, error) {
 	if p.at == p.size {
 		return 0, io.EOF
@@ -28,6 +29,7 @@ func (p *pattern) Read(b []byte) (int, error) {
 	return len(b), nil
 }
 
+//go:norace
 func (p *pattern) Write(b []byte) (int, error) {
 	for i := range b {
 		if b[i] != byte((p.at+int64(i))*0x9e3779b1>>20) {

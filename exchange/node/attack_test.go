@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -50,7 +51,7 @@ func everyOperationAttacked(t *testing.T, n *network) {
 			ops = append(ops, operation{doc, method, path, item, item.GetOperation(method)})
 		}
 	}
-	reached, refusals := map[int]int{}, map[string]bool{}
+	reached, validated := map[int]int{}, map[string]bool{}
 	rapid.Check(t, func(rt *rapid.T) {
 		for _, op := range ops {
 			req, path := op.request(rt, n.Site(demo.Zhujian).URL)
@@ -73,9 +74,13 @@ func everyOperationAttacked(t *testing.T, n *network) {
 				rt.Fatalf("%s %s: %v", op.method, req.URL.EscapedPath(), err)
 			}
 			reached[resp.StatusCode/100]++
-			if kind := op.refusal(resp.StatusCode, body); kind == "" || !refusals[kind] {
+			// Validation compiles a schema each time, so it is not repeated for the same response.
+			kind := cmp.Or(op.refusal(resp.StatusCode, body),
+				fmt.Sprint(op.OperationID, resp.Status, slices.Sorted(maps.Keys(resp.Header)),
+					resp.Header["Content-Type"], string(body)))
+			if !validated[kind] {
 				op.check(rt, req, path, resp, body)
-				refusals[kind] = true
+				validated[kind] = true
 			}
 			if unit && op.OperationID != "spec" && bytes.Contains(bytes.ReplaceAll(body, []byte("ZJ-ATTACK"), nil), []byte("ZJ-")) {
 				rt.Fatalf("%s %s tells a township of the department's cases: %s", op.method, req.URL.EscapedPath(), body)

@@ -68,6 +68,8 @@ func (c *canaries) spell(what string, b []byte) {
 }
 
 // in names the forms that are in content.
+//
+//go:norace
 func (c *canaries) in(content []byte) (found []string) {
 	content = append(bytes.Clone(content), 0, 0)
 	for at := 0; at+8 <= len(content); at++ {

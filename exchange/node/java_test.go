@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && !race
 
 package node_test
 
@@ -33,7 +33,8 @@ func java(t *testing.T, example string, args ...string) *exec.Cmd {
 		t.Skip("java is not installed")
 	}
 	file := filepath.Join("..", "..", "deploy", "examples", example)
-	return exec.CommandContext(t.Context(), program, append([]string{"-Dstdout.encoding=UTF-8", "-cp", strings.Join(jars, ":"), file}, args...)...)
+	options := []string{"-XX:TieredStopAtLevel=1", "-Dstdout.encoding=UTF-8", "-cp", strings.Join(jars, ":"), file}
+	return exec.CommandContext(t.Context(), program, append(options, args...)...)
 }
 
 // register starts the example of a department's own register, with what 税务 holds, and

@@ -142,7 +142,6 @@ func denials(t *testing.T, n *network) {
 		{"another's consent", demo.Renshe, func(*exchange.Question) {}, exchange.DenyNoAuthority},
 	} {
 		t.Run(d.name, func(t *testing.T) {
-			t.Parallel()
 			q := question(demo.Wife(), "ZJ-DENY", c.ID)
 			d.change(&q)
 			a := n.ask(t, d.from, q)
@@ -165,7 +164,6 @@ func denials(t *testing.T, n *network) {
 func withdrawnAtEitherSide(t *testing.T, n *network) {
 	for _, at := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
 		t.Run(string(at), func(t *testing.T) {
-			t.Parallel()
 			number := exchange.Case("ZJ-GONE-" + string(at))
 			c := n.consent(t, form(demo.Wife(), number, 5))
 			key, q := client.NewKey(), question(demo.Wife(), number, c.ID)

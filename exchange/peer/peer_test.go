@@ -134,7 +134,7 @@ func TestLeaves(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := h.client.Leaves(t.Context(), "minzheng", 3, 10)
-	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+	if diff := cmp.Diff(want, got, cmp.Comparer(bytes.Equal)); err != nil || diff != "" {
 		t.Errorf("%v\n%s", err, diff)
 	}
 	if _, err := h.client.Leaves(t.Context(), "minzheng", 3, 11); exchange.KindOf(err) != exchange.NotFound {

@@ -32,7 +32,7 @@ func TestAnotherVerifierAgrees(t *testing.T) {
 	if err != nil {
 		t.Skip("python3 is not installed: testdata/verify.py is not compared")
 	}
-	t.Logf("again: go test ./ledger/verify -run '^TestAnotherVerifierAgrees$' -args -vectors.good %d -vectors.mutated %d -vectors.seed %d",
+	t.Logf("again: make evidence-vectors GOOD=%d MUTATED=%d SEED=%d",
 		*goodFiles, *mutatedFiles, *vectorSeed)
 	m := &maker{rand: rand.New(rand.NewPCG(*vectorSeed, 0))}
 	vectors := m.vectors(t, *goodFiles, *mutatedFiles)

@@ -1,9 +1,10 @@
+//go:build long
+
 package misuse_test
 
 import (
 	"flag"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -80,19 +81,6 @@ func (s *score) add(g *traffic, nodeOf func(*labelled) exchange.Dept) {
 			s.flagged[kind]++
 		}
 	}
-}
-
-// merge adds a finding to the latest related incident, or to a new one.
-func merge(list []*misuse.Incident, f misuse.Finding) []*misuse.Incident {
-	for _, n := range slices.Backward(list) {
-		if n.Related(f) {
-			n.Add(f)
-			return list
-		}
-	}
-	n := &misuse.Incident{}
-	n.Add(f)
-	return append(list, n)
 }
 
 func (s *score) check(t *testing.T, side string) {

@@ -351,3 +351,16 @@ func TestThresholds(t *testing.T) {
 		}
 	}
 }
+
+// merge adds a finding to the latest related incident, or to a new one.
+func merge(list []*misuse.Incident, f misuse.Finding) []*misuse.Incident {
+	for _, n := range slices.Backward(list) {
+		if n.Related(f) {
+			n.Add(f)
+			return list
+		}
+	}
+	n := &misuse.Incident{}
+	n.Add(f)
+	return append(list, n)
+}

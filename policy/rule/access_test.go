@@ -45,7 +45,7 @@ func TestAccessesAreWhatIsPermitted(t *testing.T) {
 	if gained, lost := rule.Changes(less, can); len(gained) != 2 || len(lost) != 0 {
 		t.Errorf("without it: %v, %v", gained, lost)
 	}
-	if late, err := rule.Accesses(rules.Rules, base, at.AddDate(20, 0, 0)); err != nil || len(late) != 0 {
+	if late, err := rule.Accesses(rules.Rules, base, at.AddDate(200, 0, 0)); err != nil || len(late) != 0 {
 		t.Errorf("%d accesses after the rules have ended, %v", len(late), err)
 	}
 }

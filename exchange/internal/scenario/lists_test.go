@@ -120,6 +120,7 @@ func listsEditItem(t *testing.T, c *nodetest.Cluster, dept exchange.Dept, item e
 // not be.
 func TestPrivacyOfLists(t *testing.T) {
 	t.Parallel()
+	year := exchange.MonthOf(time.Now()).Year()
 	c := nodetest.NewTLS13(t)
 	c.AvoidMidnight()
 	listsEditItem(t, c, demo.Renshe, demo.Contributions, func(item *exchange.CatalogueItem) { item.Rows.Max = 23 })
@@ -128,7 +129,7 @@ func TestPrivacyOfLists(t *testing.T) {
 	var canaries []string
 	t.Run("homes", func(t *testing.T) { canaries = append(canaries, listsHomes(t, c)) })
 	t.Run("contributions", func(t *testing.T) { canaries = append(canaries, listsContributions(t, c)) })
-	t.Run("tax year", func(t *testing.T) { listsTaxYear(t, c) })
+	t.Run("tax year", func(t *testing.T) { listsTaxYear(t, c, year) })
 	t.Run("licences", func(t *testing.T) { canaries = append(canaries, listsLicences(t, c)) })
 
 	places := map[string][]byte{"log": c.Log.Bytes()}
@@ -236,8 +237,8 @@ func listsProve(t *testing.T, c *nodetest.Cluster, answers ...exchange.Answer) {
 	e2etest.VerifyInPython(t, evidence, trustFile)
 }
 
-func listsTaxYear(t *testing.T, c *nodetest.Cluster) {
-	this := exchange.MonthOf(c.Now()).Year()
+// listsTaxYear counts from the year in which the vault was written.
+func listsTaxYear(t *testing.T, c *nodetest.Cluster, this int) {
 	for year, want := range map[int]string{this - 1: "allowed true", this + 1: "no_record",
 		this - 5: "denied XQ-DENY-PARAM year"} {
 		listsOpen(t, c, demo.Zhujian, demo.Shuiwu, demo.AnnualIncome, demo.Wife(),

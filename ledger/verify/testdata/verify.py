@@ -12,6 +12,7 @@ promise that someone else can. What the text did not say was added there. Number
 import base64
 import binascii
 import functools
+import hashlib
 import json
 import re
 import struct
@@ -83,6 +84,8 @@ def sm3_block(v, block):
 
 @functools.lru_cache(maxsize=1 << 14)
 def sm3(data):
+    if len(data) > 64 and "sm3" in hashlib.algorithms_available:  # OpenSSL's; short inputs keep the fallback tested
+        return hashlib.new("sm3", data).digest()
     padded = data + b"\x80" + bytes(-(len(data) + 9) % 64) + struct.pack(">Q", 8 * len(data))
     v = SM3_IV
     for i in range(0, len(padded), 64):
