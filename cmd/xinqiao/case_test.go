@@ -40,7 +40,8 @@ func clusterWithMatters(t *testing.T, n *demo.Network, leads ...exchange.Dept) n
 // the case by itself, with one consent and one access for each material, and one event.
 func TestCaseSurvivesCrashes(t *testing.T) {
 	t.Parallel()
-	c := clusterWithMatters(t, nodetest.BootstrapTLS13(t), demo.Renshe) // it does not vote, so its death costs no election
+	// it does not vote, so its death costs no election
+	c := clusterWithMatters(t, nodetest.BootstrapTLS13(t), demo.Renshe)
 	lead := c.Client(demo.Renshe)
 	people, err := demo.People()
 	if err != nil {

@@ -42,7 +42,7 @@ func TestSaysTheSame(t *testing.T) {
 	if who, err := saysTheSame(form, statement(), now); err != nil || who != "zhujian on the ledger example/ledger" {
 		t.Errorf("%q, %v", who, err)
 	}
-	for part, other := range map[string]any{"case": "ZJ-CLI-2", "maxReads": 3.0, "views": []any{}, "notAfter": "2126-01-01T00:00:00Z", "provider": "gongan", "notice": nil, "notBefore": now.Add(time.Hour).Format(time.RFC3339)} {
+	for part, other := range map[string]any{"case": "ZJ-CLI-2", "maxReads": 3.0, "views": []any{}, "notAfter": "2036-01-01T00:00:00Z", "provider": "gongan", "notice": nil, "notBefore": now.Add(time.Hour).Format(time.RFC3339)} {
 		was := said[part]
 		said[part] = other
 		if _, err := saysTheSame(form, statement(), now); err == nil {

@@ -61,7 +61,8 @@ func TestHintsNeedNoCheckout(t *testing.T) {
 			return nil
 		}
 		text, err := os.ReadFile(file)
-		if !bytes.Contains(text, []byte("deploy/")) && !bytes.Contains(text, []byte("go run ./")) && !cited.Match(text) {
+		if !bytes.Contains(text, []byte("deploy/")) && !bytes.Contains(text, []byte("go run ./")) &&
+			!cited.Match(text) {
 			return err // removing comments is slow
 		}
 		text = comment.ReplaceAll(text, nil)

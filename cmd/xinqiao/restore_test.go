@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/ledger"
 )
 
 // noErr returns a function that passes a value on and ends the test on an error.
@@ -246,6 +247,8 @@ func changeSystems(t *testing.T, c nodetest.Processes, p *people) {
 	}
 	t.Log(p.must("system", "history", "--config", config))
 	rows, _, err := c.Client(demo.Gongan).Search(t.Context(), exchange.LedgerQuery{Kind: "systems", Dept: demo.Renshe})
+	// If an entry sent before the kill is committed late, the node's second attempt is recorded as stale.
+	rows = slices.DeleteFunc(rows, func(r exchange.LedgerRow) bool { return r.Result == ledger.Stale.String() })
 	if err != nil || len(rows) != 4 {
 		t.Errorf("another member finds %d entries: %v", len(rows), err)
 	}

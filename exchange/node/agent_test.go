@@ -80,8 +80,8 @@ func TestKeysInAnAgent(t *testing.T) {
 	}
 	for _, away := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
 		before := len(n.accesses(t, demo.Minzheng, "ZJ-AGENT"))
-		// A handshake needs the key too, and whether a request finds an idle connection is chance. So the holder's agent
-		// stops once the request has arrived.
+		// A handshake needs the key too, and whether a request finds an idle connection is chance. So the holder's
+		// agent stops once the request has arrived.
 		stop := stops[away]
 		onArrival := func(_ exchange.Dept, point string) {
 			if point == "holder-after-receive" {

@@ -90,7 +90,8 @@ func (h *history) statement(at time.Time, author exchange.Dept, kind string, abo
 }
 
 func (h *history) request(at time.Time, provider exchange.Dept, item exchange.Item) authority.Grant {
-	g := authority.Grant{Suite: gm.Suite, ID: h.id(), Provider: provider, Requester: demodata.Shuiwu, Class: item.Class(),
+	g := authority.Grant{Suite: gm.Suite, ID: h.id(), Provider: provider, Requester: demodata.Shuiwu,
+		Class:    item.Class(),
 		Scenario: "审核", Basis: "第二十条", NotBefore: at.Unix(), NotAfter: at.AddDate(1, 0, 0).Unix(),
 		Items: []policy.GrantItem{{Item: item, Views: []exchange.View{{Field: "name", Mode: exchange.Value}},
 			Purposes: []exchange.Purpose{demodata.StoryPurpose}}}}

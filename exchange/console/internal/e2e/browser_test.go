@@ -36,8 +36,7 @@ type tab struct {
 	complaints []string
 }
 
-// newBrowser starts Chromium with an empty profile, in Chinese.
-func newBrowser(t *testing.T) *tab {
+func chromiumPath(t *testing.T) string {
 	t.Helper()
 	path, err := exec.LookPath("chromium-headless-shell") // the same engine, without the cost of a user interface
 	if err != nil {
@@ -46,6 +45,13 @@ func newBrowser(t *testing.T) *tab {
 	if err != nil {
 		t.Skip("chromium is not installed")
 	}
+	return path
+}
+
+// newBrowser starts Chromium with an empty profile, in Chinese.
+func newBrowser(t *testing.T) *tab {
+	t.Helper()
+	path := chromiumPath(t)
 	scratch, err := os.MkdirTemp("", "xq") // short enough for Chromium's socket
 	if err != nil {
 		t.Fatal(err)

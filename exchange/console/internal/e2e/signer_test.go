@@ -137,7 +137,7 @@ func hangUp(t *testing.T) string {
 // newStrictBrowser starts a Chromium that checks certificates.
 func newStrictBrowser(t *testing.T) *tab {
 	ctx, cancel := chromedp.NewExecAllocator(context.Background(),
-		append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath("chromium"), chromedp.NoSandbox)...)
+		append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(chromiumPath(t)), chromedp.NoSandbox)...)
 	t.Cleanup(cancel)
 	return openTab(t, ctx)
 }
