@@ -224,6 +224,7 @@ func TestRecoverLostMajority(t *testing.T) {
 	if err := c.Start(demo.Zhujian); err != nil {
 		t.Fatal(err)
 	}
+	c.Ready(t) // an empty node learns from a running voter that the ledger already exists
 	p.returns(ctx, demo.Minzheng)
 	p.returns(ctx, demo.Gongan)
 	p.proven(askUntil(ctx, t, c, "question-in-the-end", subsidy(t, c, 3)).Receipt.Index)
