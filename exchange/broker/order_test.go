@@ -38,6 +38,7 @@ func (w *world) askInBackground(key string, q exchange.Question) (finished func(
 
 // holdBack keeps a site from taking any further access as verified.
 func (s *site) holdBack() (open func()) {
+	synctest.Wait() // until the feed has caught up after the start, the gate would stop the feed and not the verifier
 	gate := make(chan struct{})
 	fn := func(e ledger.Entry) {
 		if e.Kind == ledger.KindAccess {
