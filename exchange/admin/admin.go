@@ -3,7 +3,11 @@
 // Handle, and a client runs it with Call.
 package admin
 
-import "time"
+import (
+	"io"
+	"net/url"
+	"time"
+)
 
 // SocketName is where the node's administrator reaches it, inside Data: whoever
 // may open the socket administers the node.
@@ -40,11 +44,17 @@ type Principal struct {
 }
 
 // Operation is a POST request with input In and the JSON response Out.
-type Operation[In, Out any] struct {
+type Operation[In, Out any] struct{ route *route }
+
+// A route is an operation without its types. The work is done here, because the methods of Operation are compiled again
+// for each operation in each package that uses it.
+type route struct {
 	path    string
 	allow   Access
-	input   codec[In]
 	untimed bool
+	limit   int64                                           // of the body, in bytes
+	encode  func(in any, q url.Values) (io.Reader, error)   // in points to the input
+	decode  func(url.Values, io.Reader) (in any, err error) // likewise
 }
 
 // Download is an operation that responds with a file of any length, followed by the summary Out.
@@ -54,13 +64,20 @@ type Download[In, Out any] Operation[In, Out]
 type None struct{}
 
 func declare[Out, In any](path string, allow Access, input codec[In]) Operation[In, Out] {
-	return Operation[In, Out]{path: path, allow: allow, input: input}
+	return Operation[In, Out]{&route{
+		path: path, allow: allow, limit: input.limit,
+		encode: func(in any, q url.Values) (io.Reader, error) { return input.encode(*in.(*In), q) },
+		decode: func(q url.Values, body io.Reader) (any, error) {
+			in := new(In)
+			return in, input.decode(in, q, body)
+		},
+	}}
 }
 
 // withoutTimeout lifts Timeout: the operation runs for as long as the client waits.
-func (op Operation[In, Out]) withoutTimeout() Operation[In, Out] {
-	op.untimed = true
+func withoutTimeout[In, Out any](op Operation[In, Out]) Operation[In, Out] {
+	op.route.untimed = true
 	return op
 }
 
-func (op Operation[In, Out]) download() Download[In, Out] { return Download[In, Out](op) }
+func download[In, Out any](op Operation[In, Out]) Download[In, Out] { return Download[In, Out](op) }

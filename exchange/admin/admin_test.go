@@ -56,8 +56,8 @@ func checkWire[In, Out any](t *testing.T, op Operation[In, Out], in In, wantTarg
 	t.Helper()
 	s := newServer()
 	op.Handle(s, func(ctx context.Context, by Principal, got In) (out Out, _ error) {
-		if _, timed := ctx.Deadline(); by != alice || !reflect.DeepEqual(got, in) || timed == op.untimed {
-			t.Errorf("%s: caller %v, input %v, deadline %t", op.path, by, got, timed)
+		if _, timed := ctx.Deadline(); by != alice || !reflect.DeepEqual(got, in) || timed == op.route.untimed {
+			t.Errorf("%s: caller %v, input %v, deadline %t", op.route.path, by, got, timed)
 		}
 		return out, nil
 	})
@@ -70,7 +70,7 @@ func checkWire[In, Out any](t *testing.T, op Operation[In, Out], in In, wantTarg
 		s.ServeHTTP(w, r)
 	}))
 	if _, err := op.Call(t.Context(), c, in); err != nil {
-		t.Errorf("%s: %v", op.path, err)
+		t.Errorf("%s: %v", op.route.path, err)
 	}
 }
 

@@ -40,18 +40,23 @@ func NewClient(dataDir string) *Client {
 
 // Call runs the operation on the node.
 func (op Operation[In, Out]) Call(ctx context.Context, c *Client, in In) (out Out, err error) {
+	err = op.route.call(ctx, c, &in, &out)
+	return out, err
+}
+
+func (op *route) call(ctx context.Context, c *Client, in, out any) error {
 	resp, err := op.post(ctx, c, in)
 	if err != nil {
-		return out, err
+		return err
 	}
 	body, err := readBody(resp)
 	if err != nil {
-		return out, err
+		return err
 	}
-	if err := json.Unmarshal(body, &out); err != nil {
-		return out, fmt.Errorf("decode the node's response: %w", err)
+	if err := json.Unmarshal(body, out); err != nil {
+		return fmt.Errorf("decode the node's response: %w", err)
 	}
-	return out, nil
+	return nil
 }
 
 // Raw returns the operation with its response left undecoded, which keeps fields that this version does not know.
@@ -61,21 +66,26 @@ func (op Operation[In, Out]) Raw() Operation[In, json.RawMessage] {
 
 // Call copies the file to w and returns its summary. After an error, discard what was written.
 func (d Download[In, Out]) Call(ctx context.Context, c *Client, in In, w io.Writer) (summary Out, err error) {
-	resp, err := Operation[In, Out](d).post(ctx, c, in)
+	err = d.route.download(ctx, c, &in, w, &summary)
+	return summary, err
+}
+
+func (op *route) download(ctx context.Context, c *Client, in any, w io.Writer, summary any) error {
+	resp, err := op.post(ctx, c, in)
 	if err != nil {
-		return summary, err
+		return err
 	}
 	defer resp.Body.Close()
 	if _, err := io.Copy(w, downloadBody{resp.Body}); err != nil {
-		return summary, err
+		return err
 	}
 	if failure := new(Error); json.Unmarshal([]byte(resp.Trailer.Get(errorTrailer)), failure) == nil {
-		return summary, failure
+		return failure
 	}
-	if err := json.Unmarshal([]byte(resp.Trailer.Get(WholeTrailer)), &summary); err != nil {
-		return summary, fmt.Errorf("download incomplete: missing summary: %w", err)
+	if err := json.Unmarshal([]byte(resp.Trailer.Get(WholeTrailer)), summary); err != nil {
+		return fmt.Errorf("download incomplete: missing summary: %w", err)
 	}
-	return summary, nil
+	return nil
 }
 
 // downloadBody marks read errors with ErrInterrupted, which tells them from errors of the destination.
@@ -100,9 +110,9 @@ func explainClose(err error) error {
 }
 
 // post returns a successful response, whose body the caller closes.
-func (op Operation[In, Out]) post(ctx context.Context, c *Client, in In) (*http.Response, error) {
+func (op *route) post(ctx context.Context, c *Client, in any) (*http.Response, error) {
 	q := url.Values{}
-	body, err := op.input.encode(in, q)
+	body, err := op.encode(in, q)
 	if err != nil {
 		return nil, err
 	}

@@ -21,5 +21,5 @@ func ListDeadLetters() Operation[string, exchange.DeadLetterPage] {
 
 // SettleDeadLetters redelivers or discards dead letters.
 func SettleDeadLetters() Operation[DeadLetterAct, Settled] {
-	return declare[Settled]("/dead-letter", SocketUser, jsonBody[DeadLetterAct](maxBody)).withoutTimeout()
+	return withoutTimeout(declare[Settled]("/dead-letter", SocketUser, jsonBody[DeadLetterAct](maxBody)))
 }

@@ -50,17 +50,17 @@ func ReloadSystems() Operation[None, SystemsChange] {
 
 // ProbeSources checks the sources and reports what they have loaded.
 func ProbeSources() Operation[None, []source.Report] {
-	return declare[[]source.Report]("/sources", SocketUser, noInput()).withoutTimeout()
+	return withoutTimeout(declare[[]source.Report]("/sources", SocketUser, noInput()))
 }
 
 // ReloadSources opens the sources as the configuration file has them now.
 func ReloadSources() Operation[None, []source.Report] {
-	return declare[[]source.Report]("/sources/reload", SocketUser, noInput()).withoutTimeout()
+	return withoutTimeout(declare[[]source.Report]("/sources/reload", SocketUser, noInput()))
 }
 
 // PublishCatalogue publishes the catalogue file.
 func PublishCatalogue() Operation[None, CatalogueChange] {
-	return declare[CatalogueChange]("/catalogue", SocketUser, noInput()).withoutTimeout()
+	return withoutTimeout(declare[CatalogueChange]("/catalogue", SocketUser, noInput()))
 }
 
 // PublishRules publishes the signed rules and restrictions.
@@ -135,7 +135,7 @@ func ListExpiring() Operation[None, LapsingList] {
 
 // Attach stores a file for a licence.
 func Attach() Operation[Attachment, None] {
-	return declare[None]("/part", SocketUser, attachmentBody()).withoutTimeout()
+	return withoutTimeout(declare[None]("/part", SocketUser, attachmentBody()))
 }
 
 // CheckCopy verifies an annotated copy.
@@ -175,22 +175,22 @@ func Erase() Operation[EraseRequest, []Ordered] {
 
 // Backup writes an encrypted backup.
 func Backup() Download[BackupRequest, Saved] {
-	return declare[Saved]("/backup", SocketUser, jsonBody[BackupRequest](maxBody)).download()
+	return download(declare[Saved]("/backup", SocketUser, jsonBody[BackupRequest](maxBody)))
 }
 
 // Export writes an evidence file for a range of entries.
 func Export() Download[ExportRequest, Exported] {
-	return declare[Exported]("/export", SocketUser, query((*ExportRequest).params)).download()
+	return download(declare[Exported]("/export", SocketUser, query((*ExportRequest).params)))
 }
 
 // Disclose writes the ledger since a time, with details sealed to the sharing authority.
 func Disclose() Download[time.Time, Disclosed] {
-	return declare[Disclosed]("/disclosures", SocketUser, param[time.Time]("since")).download()
+	return download(declare[Disclosed]("/disclosures", SocketUser, param[time.Time]("since")))
 }
 
 // Prune drops archived entries whose retention is over. Its file is empty.
 func Prune() Download[None, []Pruned] {
-	return declare[[]Pruned]("/prune", SocketUser, noInput()).download()
+	return download(declare[[]Pruned]("/prune", SocketUser, noInput()))
 }
 
 // ArchiveStatus lists the sealed shards, with the certificates and checkpoint that prove them.
@@ -200,15 +200,15 @@ func ArchiveStatus() Operation[None, archive.Standing] {
 
 // ArchiveShard writes the shard numbered From.
 func ArchiveShard() Download[Span, None] {
-	return declare[None]("/archive/shard", SocketUser, query((*Span).params)).download()
+	return download(declare[None]("/archive/shard", SocketUser, query((*Span).params)))
 }
 
 // ArchiveEvidence writes the evidence file of the shard numbered From.
 func ArchiveEvidence() Download[Span, None] {
-	return declare[None]("/archive/evidence", SocketUser, query((*Span).params)).download()
+	return download(declare[None]("/archive/evidence", SocketUser, query((*Span).params)))
 }
 
 // ArchiveHashes writes the leaf hashes of a range of entries.
 func ArchiveHashes() Download[Span, None] {
-	return declare[None]("/archive/hashes", SocketUser, query((*Span).params)).download()
+	return download(declare[None]("/archive/hashes", SocketUser, query((*Span).params)))
 }

@@ -5,7 +5,7 @@ import "time"
 // BuildSite downloads the public site as a tar archive, for a checkpoint's number of entries, or for the newest if
 // that is zero.
 func BuildSite() Download[uint64, Site] {
-	return declare[Site]("/public", SocketUser, param[uint64]("checkpoint")).download()
+	return download(declare[Site]("/public", SocketUser, param[uint64]("checkpoint")))
 }
 
 // Site describes a build of the public site.

@@ -35,7 +35,11 @@ func WithPrincipal(ctx context.Context, p Principal) context.Context {
 
 // Handle binds the operation to run. An error from run has status 409, whatever its kind.
 func (op Operation[In, Out]) Handle(s *Server, run func(context.Context, Principal, In) (Out, error)) {
-	op.route(s, func(w http.ResponseWriter, r *http.Request, by Principal, in In) {
+	op.route.handle(s, func(ctx context.Context, by Principal, in any) (any, error) { return run(ctx, by, *in.(*In)) })
+}
+
+func (op *route) handle(s *Server, run func(context.Context, Principal, any) (any, error)) {
+	op.register(s, func(w http.ResponseWriter, r *http.Request, by Principal, in any) {
 		ctx := r.Context()
 		if op.untimed {
 			control := http.NewResponseController(w)
@@ -64,13 +68,13 @@ func (op Operation[In, Out]) Handle(s *Server, run func(context.Context, Princip
 // Handle binds the download to write. An error after the first byte is sent in a trailer to a client that accepts
 // JSON. Other clients would take the file for complete, so their connection is aborted.
 func (d Download[In, Out]) Handle(s *Server, write func(context.Context, Principal, In, io.Writer) (Out, error)) {
-	Operation[In, Out](d).route(s, func(w http.ResponseWriter, r *http.Request, by Principal, in In) {
-		s.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) { return write(ctx, by, in, to) })
+	d.route.register(s, func(w http.ResponseWriter, r *http.Request, by Principal, in any) {
+		s.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) { return write(ctx, by, *in.(*In), to) })
 	})
 }
 
-// route registers serve behind the access check and the decoding of the input.
-func (op Operation[In, Out]) route(s *Server, serve func(http.ResponseWriter, *http.Request, Principal, In)) {
+// register puts serve behind the access check and the decoding of the input.
+func (op *route) register(s *Server, serve func(http.ResponseWriter, *http.Request, Principal, any)) {
 	s.mux.HandleFunc("POST "+op.path, func(w http.ResponseWriter, r *http.Request) {
 		by, _ := r.Context().Value(principalKey{}).(Principal)
 		if by.Via&op.allow == 0 {
@@ -78,8 +82,8 @@ func (op Operation[In, Out]) route(s *Server, serve func(http.ResponseWriter, *h
 				&exchange.Error{Kind: exchange.Denied, Msg: "this caller may not use " + op.path})
 			return
 		}
-		var in In
-		if err := op.input.decode(&in, r.URL.Query(), http.MaxBytesReader(w, r.Body, op.input.limit)); err != nil {
+		in, err := op.decode(r.URL.Query(), http.MaxBytesReader(w, r.Body, op.limit))
+		if err != nil {
 			status, kind := http.StatusBadRequest, exchange.Invalid
 			if errors.Is(err, errTooLarge) {
 				status, kind = http.StatusRequestEntityTooLarge, exchange.TooLarge

@@ -12,6 +12,20 @@ import (
 // ErrStop is returned by the callback of a scan to end the scan without an error.
 var ErrStop = errors.New("stop the scan")
 
+// A Source is a table of any type.
+//
+// Table and Timed are interfaces to keep builds short: the compiler generates the methods of a generic struct again in
+// every package that can reach it, even through unexported fields. Plain is part of the released API.
+type Source interface {
+	Kind() string
+	Unset(key []byte) Change
+	Delete(key []byte) error
+	Keys() ([][]byte, error)
+	Count() (int, error)
+	Written() <-chan struct{}
+	source() bucket
+}
+
 // bucket has the operations that do not depend on the type of a table's values.
 type bucket struct {
 	db   *DB
@@ -22,6 +36,8 @@ func (db *DB) declare(kind string, r Retention, e Erasure) bucket {
 	db.tables = append(db.tables, Declaration{kind, r, e})
 	return bucket{db, kind}
 }
+
+func (b bucket) source() bucket { return b }
 
 // Kind returns the name of the table in the store.
 func (b bucket) Kind() string { return b.kind }
@@ -60,15 +76,32 @@ func open[T any](b bucket, key, sealed []byte) (v T, err error) {
 }
 
 // A Table stores values as encrypted CBOR, bound to their kind and key.
-type Table[T any] struct{ bucket }
+type Table[T any] interface {
+	Source
+	// Get returns a record, or the zero value if there is none.
+	Get(key []byte) (v T, found bool, err error)
+	// Set returns the change that stores a record.
+	Set(key []byte, v T) (Change, error)
+	// Put stores a record now, in one transaction with the other changes.
+	Put(key []byte, v T, with ...Change) error
+	// Decode opens a stored value. It is not ok if it is damaged or of another type, and an error while the cipher is
+	// unavailable.
+	Decode(key, sealed []byte) (v T, ok bool, err error)
+	// Find returns the first matching record, or a nil key. It skips records that are damaged or of another type, but
+	// fails while the cipher is unavailable.
+	Find(match func(*T) bool) (key []byte, found T, err error)
+	// Raw returns a view of the ciphertexts, for scans that need only the keys.
+	Raw() Plain[[]byte]
+}
+
+type encrypted[T any] struct{ bucket }
 
 // NewTable declares a Table.
 func NewTable[T any](db *DB, kind string, r Retention, e Erasure) Table[T] {
-	return Table[T]{db.declare(kind, r, e)}
+	return &encrypted[T]{db.declare(kind, r, e)}
 }
 
-// Get returns a record, or the zero value if there is none.
-func (t Table[T]) Get(key []byte) (v T, found bool, err error) {
+func (t *encrypted[T]) Get(key []byte) (v T, found bool, err error) {
 	sealed, found, err := t.db.store.Get(t.kind, key)
 	if err != nil || !found {
 		return v, false, err
@@ -77,11 +110,9 @@ func (t Table[T]) Get(key []byte) (v T, found bool, err error) {
 	return v, true, err
 }
 
-// Set returns the change that stores a record.
-func (t Table[T]) Set(key []byte, v T) (Change, error) { return t.seal(key, v) }
+func (t *encrypted[T]) Set(key []byte, v T) (Change, error) { return t.seal(key, v) }
 
-// Put stores a record now, in one transaction with the other changes.
-func (t Table[T]) Put(key []byte, v T, with ...Change) error {
+func (t *encrypted[T]) Put(key []byte, v T, with ...Change) error {
 	c, err := t.Set(key, v)
 	if err != nil {
 		return err
@@ -89,9 +120,7 @@ func (t Table[T]) Put(key []byte, v T, with ...Change) error {
 	return t.db.Commit(append([]Change{c}, with...)...)
 }
 
-// Decode opens a stored value. It is not ok if it is damaged or of another type, and an error while the cipher is
-// unavailable.
-func (t Table[T]) Decode(key, sealed []byte) (v T, ok bool, err error) {
+func (t *encrypted[T]) Decode(key, sealed []byte) (v T, ok bool, err error) {
 	v, err = open[T](t.bucket, key, sealed)
 	if exchange.Is(err, exchange.Unavailable) {
 		return v, false, err
@@ -99,9 +128,7 @@ func (t Table[T]) Decode(key, sealed []byte) (v T, ok bool, err error) {
 	return v, err == nil, nil
 }
 
-// Find returns the first matching record, or a nil key. It skips records that are damaged or of another type, but
-// fails while the cipher is unavailable.
-func (t Table[T]) Find(match func(*T) bool) (key []byte, found T, err error) {
+func (t *encrypted[T]) Find(match func(*T) bool) (key []byte, found T, err error) {
 	err = t.scan(func(k, sealed []byte) error {
 		v, ok, err := t.Decode(k, sealed)
 		if !ok || !match(&v) {
@@ -113,5 +140,4 @@ func (t Table[T]) Find(match func(*T) bool) (key []byte, found T, err error) {
 	return key, found, err
 }
 
-// Raw returns a view of the ciphertexts, for scans that need only the keys.
-func (t Table[T]) Raw() Plain[[]byte] { return Plain[[]byte]{t.bucket, Bytes[[]byte]()} }
+func (t *encrypted[T]) Raw() Plain[[]byte] { return Plain[[]byte]{t.bucket, Bytes[[]byte]()} }

@@ -7,7 +7,24 @@ import (
 
 // A Timed table is like a Table, with an unencrypted time in front of each value. The table is indexed by that time,
 // so finding the expired records reads no others and needs no decryption.
-type Timed[T any] struct {
+type Timed[T any] interface {
+	Source
+	// Get returns a record, or the zero value if there is none.
+	Get(key []byte) (v T, found bool, err error)
+	// Set returns the change that stores a record with its time.
+	Set(key []byte, at time.Time, v T) (Change, error)
+	// Each calls fn with each record's key and time, in time order. It skips truncated records.
+	Each(fn func(key []byte, at time.Time) error) error
+	// Sweep calls drop for each record whose time is not after cutoff. It holds the record's lock during the call, and
+	// skips records that are truncated or were renewed before it got the lock.
+	Sweep(ctx context.Context, cutoff time.Time, lockName func(key []byte) (string, error),
+		drop func(key []byte) error) error
+	// Derive declares a migration that gives each record of an earlier version the changes from fn, such as the entries of
+	// a new index; see DB.Migrate. The name is stored and never changes. A damaged record gets none.
+	Derive(name string, fn func(v T) ([]Change, error))
+}
+
+type timed[T any] struct {
 	bucket
 	index *timeIndex
 }
@@ -15,14 +32,13 @@ type Timed[T any] struct {
 // NewTimed declares a Timed table.
 func NewTimed[T any](db *DB, kind string, r Retention, e Erasure) Timed[T] {
 	table := db.declare(kind, r, e)
-	return Timed[T]{table, newTimeIndex(table, func(_, raw []byte) (time.Time, bool) {
+	return &timed[T]{table, newTimeIndex(table, func(_, raw []byte) (time.Time, bool) {
 		at, _, ok := cutTime(raw)
 		return at, ok
 	})}
 }
 
-// Get returns a record, or the zero value if there is none.
-func (t Timed[T]) Get(key []byte) (v T, found bool, err error) {
+func (t *timed[T]) Get(key []byte) (v T, found bool, err error) {
 	raw, found, err := t.db.store.Get(t.kind, key)
 	if err != nil || !found {
 		return v, false, err
@@ -32,21 +48,17 @@ func (t Timed[T]) Get(key []byte) (v T, found bool, err error) {
 	return v, true, err
 }
 
-// Set returns the change that stores a record with its time.
-func (t Timed[T]) Set(key []byte, at time.Time, v T) (Change, error) {
+func (t *timed[T]) Set(key []byte, at time.Time, v T) (Change, error) {
 	c, err := t.seal(key, v)
 	c.Value = append(encodeTime(at), c.Value...)
 	return c, err
 }
 
-// Each calls fn with each record's key and time, in time order. It skips truncated records.
-func (t Timed[T]) Each(fn func(key []byte, at time.Time) error) error {
+func (t *timed[T]) Each(fn func(key []byte, at time.Time) error) error {
 	return t.index.eachFrom(time.Time{}, func(at time.Time, key, _ []byte) error { return fn(key, at) })
 }
 
-// Sweep calls drop for each record whose time is not after cutoff. It holds the record's lock during the call, and
-// skips records that are truncated or were renewed before it got the lock.
-func (t Timed[T]) Sweep(ctx context.Context, cutoff time.Time, lockName func(key []byte) (string, error),
+func (t *timed[T]) Sweep(ctx context.Context, cutoff time.Time, lockName func(key []byte) (string, error),
 	drop func(key []byte) error) error {
 	expired := func(raw []byte) bool {
 		at, _, ok := cutTime(raw)
@@ -71,12 +83,10 @@ func (t Timed[T]) Sweep(ctx context.Context, cutoff time.Time, lockName func(key
 	})
 }
 
-// Derive declares a migration that gives each record of an earlier version the changes from fn, such as the entries of
-// a new index; see DB.Migrate. The name is stored and never changes. A damaged record gets none.
-func (t Timed[T]) Derive(name string, fn func(v T) ([]Change, error)) {
+func (t *timed[T]) Derive(name string, fn func(v T) ([]Change, error)) {
 	t.db.addMigration(name, t.bucket, func(key, raw []byte) ([]Change, error) {
 		_, sealed, _ := cutTime(raw)
-		v, ok, err := Table[T]{t.bucket}.Decode(key, sealed)
+		v, ok, err := (&encrypted[T]{t.bucket}).Decode(key, sealed)
 		if err != nil || !ok {
 			return nil, err
 		}

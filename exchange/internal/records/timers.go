@@ -27,11 +27,6 @@ type Timers struct {
 	migration *migration // or nil
 }
 
-// A Source is a table of any type.
-type Source interface{ source() bucket }
-
-func (b bucket) source() bucket { return b }
-
 // NewTimers declares the timers of the records in a table. The name is stored and never changes. For each record that
 // an earlier version wrote, backfill returns the timers to set; see DB.Migrate. It is nil if they need none.
 func NewTimers(name string, table Source, backfill func(key, raw []byte) ([]Timer, error)) *Timers {
