@@ -258,10 +258,13 @@ func callee(call *ast.CallExpr) string {
 }
 
 // fixed reports whether the value can stand at package level: an error, a
-// pattern, or an unexported table.
+// pattern, an unexported table, or the read-only result of parsing embedded files.
 func fixed(e ast.Expr, name *ast.Ident) bool {
 	switch e := e.(type) {
 	case *ast.CallExpr:
+		if strings.HasPrefix(callee(e), "sync.OnceValue") {
+			return strings.HasPrefix(name.Name, "embedded")
+		}
 		return slices.Contains([]string{"errors.New", "fmt.Errorf", "regexp.MustCompile", "strings.NewReplacer"}, callee(e))
 	case *ast.CompositeLit:
 		return !name.IsExported()

@@ -43,10 +43,10 @@ func New(cfg Config) (http.Handler, error) {
 	}
 	c := &console{cfg: cfg, sessions: newSessions(cfg)}
 	var err error
-	if c.words, err = readTexts(); err != nil {
+	if c.words, err = embeddedTexts(); err != nil {
 		return nil, err
 	}
-	if c.pages, err = webui.ParsePages(files); err != nil {
+	if c.pages, err = embeddedPages(); err != nil {
 		return nil, err
 	}
 	if err := c.readAssets(); err != nil {

@@ -11,10 +11,18 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/webui"
 	"xinqiao/exchange/lang"
+)
+
+// The embedded files are parsed once, and the results are read-only.
+var (
+	embeddedTexts = sync.OnceValues(readTexts)
+	embeddedPages = sync.OnceValues(func() (webui.Pages, error) { return webui.ParsePages(files) })
 )
 
 // readTexts merges the message catalogues of all areas.

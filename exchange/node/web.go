@@ -48,7 +48,7 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	library := notice.NewLibrary(h.ID.Engine, h.Config.Department, h.Config.Contact, notices)
+	library := notice.NewLibrary(h.Config.Department, h.Config.Contact, notices)
 	auditor, err := query.NewAuditor(n.query, library)
 	if err != nil {
 		return err

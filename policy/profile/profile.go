@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/goccy/go-yaml"
 
@@ -94,8 +95,27 @@ func Find(r Ref) (Profile, error) {
 	return p, err
 }
 
-// open reads a shipped profile with what lies beside it.
+// embeddedProfiles parses the embedded files once: every baseline that is read names a profile.
+var embeddedProfiles = sync.OnceValues(func() (all map[string]Profile, err error) {
+	all = map[string]Profile{}
+	for _, name := range Names() {
+		if all[name], err = read(name); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+})
+
+// open returns a copy of a shipped profile.
 func open(name string) (Profile, error) {
+	all, err := embeddedProfiles()
+	p := all[name]
+	p.Bases, p.Denials = maps.Clone(p.Bases), maps.Clone(p.Denials)
+	return p, err
+}
+
+// read parses a shipped profile and its articles of denial.
+func read(name string) (Profile, error) {
 	text, err := Text(name)
 	if err != nil {
 		return Profile{}, err

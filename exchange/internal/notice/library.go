@@ -3,7 +3,6 @@ package notice
 import (
 	"strings"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
@@ -17,8 +16,8 @@ type Library struct {
 }
 
 // NewLibrary returns a Library of the built-in notices and the department's own.
-func NewLibrary(e gm.Engine, self exchange.Dept, contact string, own []ConsentNotice) Library {
-	return Library{self, contact, shippedTexts(e, own)}
+func NewLibrary(self exchange.Dept, contact string, own []ConsentNotice) Library {
+	return Library{self, contact, shippedTexts(own)}
 }
 
 // Wording fills in the template whose hash the consent names. It returns "" if this node lacks that template.

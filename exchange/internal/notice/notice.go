@@ -32,7 +32,7 @@ type Tracker struct {
 // New returns a Tracker and declares its tables. The department's contact details and own notices are optional.
 func New(p *party.Party, contact string, own []ConsentNotice) *Tracker {
 	tr := &Tracker{
-		party: p, contact: contact, texts: shippedTexts(p.Engine, own),
+		party: p, contact: contact, texts: shippedTexts(own),
 		notices: records.NewTable[notice](p.DB, "notice", records.Indefinite, records.Deleted),
 		due:     records.ByTime(records.NewPlain(p.DB, "due", records.Times(), records.UntilDone, records.Deleted)),
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -58,8 +59,18 @@ type texts struct {
 func (t *texts) newest() *template { return &t.notices[len(t.notices)-1] }
 
 // shippedTexts returns them by the name of the law's profile, with the department's own notices.
-func shippedTexts(e gm.Engine, own []ConsentNotice) map[string]texts {
+func shippedTexts(own []ConsentNotice) map[string]texts {
 	all := map[string]texts{}
+	for name, t := range embeddedTexts() {
+		t.before = slices.Concat(t.before, own)
+		all[name] = t
+	}
+	return all
+}
+
+// embeddedTexts parses the embedded files once. The result is read-only.
+var embeddedTexts = sync.OnceValue(func() map[string]texts {
+	e, all := gm.Emmansun(), map[string]texts{}
 	for _, name := range profile.Names() {
 		files, err := profile.Notices(name, "access")
 		consents, consentsErr := profile.Consents(name)
@@ -76,7 +87,6 @@ func shippedTexts(e gm.Engine, own []ConsentNotice) map[string]texts {
 			err = errors.Join(err, oneErr)
 			t.before = append(t.before, one)
 		}
-		t.before = append(t.before, own...)
 		sheets, sheetsErr := profile.Notices(name, "case")
 		for _, raw := range sheets { // the newest is used
 			t.cases = caseTemplate{hash: fmt.Sprintf("%x", e.Sum(raw))}
@@ -88,7 +98,7 @@ func shippedTexts(e gm.Engine, own []ConsentNotice) map[string]texts {
 		all[name] = t
 	}
 	return all
-}
+})
 
 // textsUnder returns the texts under the law of the baseline in force. While none can be read
 // people are told all the same.

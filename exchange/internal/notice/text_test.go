@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/policy"
 )
@@ -24,7 +23,7 @@ const (
 // nothing in braces is left, and a shipped version stays what it was.
 func TestNoticeTemplates(t *testing.T) {
 	t.Parallel()
-	list := shippedTexts(gm.Emmansun(), nil)["cn"].notices
+	list := shippedTexts(nil)["cn"].notices
 	if got := fmt.Sprintf("%x", list[0].hash); got != "cf1eab05c5deb27ff741a6299dbceb9be080d0fb2f24d95c3c0dccf210b5022b" {
 		t.Errorf("version 1 has another text, with hash %s: once released, a change is a new version", got)
 	}
@@ -65,7 +64,7 @@ func TestNoticeTemplates(t *testing.T) {
 
 func TestEveryConsentStateHasAText(t *testing.T) {
 	t.Parallel()
-	for lang, words := range shippedTexts(gm.Emmansun(), nil)["cn"].consents {
+	for lang, words := range shippedTexts(nil)["cn"].consents {
 		for _, state := range []policy.AuthorityState{policy.StateActive, policy.StatePending, policy.StateWithdrawn, policy.StateInvalid, policy.StateExpired, policy.StateExhausted} {
 			if words.States[state] == "" {
 				t.Errorf("%s has no word for %s", lang, state)
