@@ -375,7 +375,8 @@ func nodeImports() map[string][]string {
 
 		// Test support.
 		"exchange/nodetest": {"exchange", "exchange/admin", "exchange/client", "exchange/demo",
-			"exchange/governance", "exchange/node", "exchange/nodetest/wait", "crypto/gm", "crypto/gm/gmtest"},
+			"exchange/governance", "exchange/node", "exchange/nodetest/wait", "crypto/gm", "crypto/gm/gmtest",
+			"crypto/cert"},
 		"exchange/internal/e2etest": {},
 		"exchange/nodetest/wait":    {},
 		"cmd/internal/compat":       {},

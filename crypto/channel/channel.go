@@ -60,6 +60,9 @@ type Config struct {
 	Credentials        // of this department; Reload replaces them
 	Mode        Mode   // GMTLS unless set; both ends need the same
 
+	// ParsedRoot, if set, is used instead of Root, so that the endpoint shares its cache of verified chains.
+	ParsedRoot *cert.Root
+
 	// Admit decides about membership and revocation. It is asked in each handshake
 	// about the peer's signing identity, after the certificates were verified and
 	// before the peer has proven that it holds the key, and once more when the channel
@@ -107,9 +110,12 @@ func New(cfg Config) (*Endpoint, error) {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
-	root, err := cert.ParseRoot(cfg.Root)
-	if err != nil {
-		return nil, fmt.Errorf("channel: %w", err)
+	var err error
+	root := cfg.ParsedRoot
+	if root == nil {
+		if root, err = cert.ParseRoot(cfg.Root); err != nil {
+			return nil, fmt.Errorf("channel: %w", err)
+		}
 	}
 	e := &Endpoint{cfg: cfg, root: root, conns: connections{open: map[*Conn]struct{}{}, accepted: map[string]int{}}}
 	if cfg.Mode == TLS13 {

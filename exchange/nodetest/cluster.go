@@ -21,11 +21,13 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/gm/gmtest"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -92,7 +94,8 @@ type Cluster struct {
 	Configure            func(*node.Config)
 	ShardLeaves, KeepLog uint64
 
-	second  gm.Engine // shared, so that tjfoc verifies each signature once; nil in benchmarks
+	second  gm.Engine  // shared, so that tjfoc verifies each signature once; nil in benchmarks
+	root    *cert.Root // likewise for certificates
 	counted sync.Once
 }
 
@@ -116,7 +119,7 @@ func newCluster(t testing.TB, n *demo.Network) *Cluster {
 		Clients: map[exchange.Dept]*client.Client{},
 	}
 	if _, benchmark := t.(*testing.B); !benchmark {
-		c.second = gmtest.Memoize(gm.Tjfoc())
+		c.second, c.root = gmtest.Memoize(gm.Tjfoc()), readRoot(t, c.Config(t, n.Sites[0].Dept).Genesis)
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(c.WebCA) {
@@ -139,6 +142,17 @@ func newCluster(t testing.TB, n *demo.Network) *Cluster {
 		c.Log.report(t)
 	})
 	return c
+}
+
+func readRoot(t testing.TB, genesisFile string) *cert.Root {
+	t.Helper()
+	genesis, err := governance.ReadGenesis(genesisFile)
+	check(t, err)
+	der, err := cert.DecodePEM([]byte(genesis.Root))
+	check(t, err)
+	root, err := cert.ParseRoot(der)
+	check(t, err)
+	return root
 }
 
 // Now returns the time on the nodes' clock.
@@ -181,6 +195,7 @@ func (c *Cluster) Options(dept exchange.Dept) node.Options {
 	log := slog.New(slog.NewJSONHandler(&c.Log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	return node.Options{
 		Second:      c.second,
+		Root:        c.root,
 		Log:         log.With("department", string(dept)),
 		Clock:       c.Now,
 		ShardLeaves: c.ShardLeaves,

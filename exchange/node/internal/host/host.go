@@ -3,6 +3,7 @@
 package host
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/canon"
+	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
@@ -37,6 +39,8 @@ type Options struct {
 	Heartbeat time.Duration
 	// Second replaces the configured second engine if it has the same name. Tests share one among their nodes.
 	Second gm.Engine
+	// Root replaces the genesis's root if it is the same certificate. Tests share one, with its verified chains.
+	Root *cert.Root
 }
 
 // Host holds a node's open resources. Each Open method sets its fields and needs the ones before it: OpenIdentity,
@@ -125,6 +129,9 @@ func (h *Host) OpenIdentity() (err error) {
 	}
 	if h.Second != nil && h.Second.Name() == h.ID.Second.Name() {
 		h.ID.Second = gm.Count(h.Second, &h.ID.Counts.Second)
+	}
+	if h.Root != nil && bytes.Equal(h.Root.DER(), h.ID.Anchors.RootDER) {
+		h.ID.root = h.Root
 	}
 	h.OnClose("keyring", func(context.Context) error { return h.ID.Keys.Close() })
 	return nil

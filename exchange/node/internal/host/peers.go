@@ -25,8 +25,8 @@ func (h *Host) OpenPeers() error {
 		return err
 	}
 	h.addresses.learn(listed)
-	h.Endpoint, err = channel.New(channel.Config{Root: h.ID.Anchors.RootDER, Credentials: h.ID.Credentials.Load().Channel(), Mode: mode,
-		Admit: h.admit, Issuers: h.issuers, Clock: h.Clock, Log: h.Log})
+	h.Endpoint, err = channel.New(channel.Config{ParsedRoot: h.ID.root, Credentials: h.ID.Credentials.Load().Channel(),
+		Mode: mode, Admit: h.admit, Issuers: h.issuers, Clock: h.Clock, Log: h.Log})
 	if err != nil {
 		return err
 	}
