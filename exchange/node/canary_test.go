@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 )
 
 // canaries are what exchanges were about, in each form in which it could lie somewhere.
@@ -119,17 +119,9 @@ func (c *canaries) notIn(t *testing.T, where string, content []byte) {
 func (c *canaries) notUnder(t *testing.T, roots ...string) (files, size int) {
 	t.Helper()
 	for _, root := range roots {
-		err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-			if err != nil || !d.Type().IsRegular() {
-				return err
-			}
-			b, err := os.ReadFile(path)
+		for path, b := range nodetest.Files(t, root) {
 			files, size = files+1, size+len(b)
-			c.notIn(t, path, append([]byte(d.Name()+"\n"), b...))
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
+			c.notIn(t, path, append([]byte(filepath.Base(path)+"\n"), b...))
 		}
 	}
 	return files, size
@@ -178,4 +170,17 @@ func (n *network) nothingArchived(t *testing.T, dir string) {
 		roots = append(roots, filepath.Join(n.Config(t, dept).Data, "ledger.db.00000.shard"))
 	}
 	planted(t).notUnder(t, roots...)
+}
+
+func TestFilesReadsPastHoles(t *testing.T) {
+	t.Parallel()
+	f := got(os.Create(filepath.Join(t.TempDir(), "sparse")))(t)
+	defer f.Close()
+	check(t, f.Truncate(4<<20))
+	for i, offset := range []int64{0, 1 << 20, 4<<20 - 6} {
+		got(f.WriteAt([]byte("canary"), offset))(t)
+		if n := bytes.Count(nodetest.Files(t, f.Name())[f.Name()], []byte("canary")); n != i+1 {
+			t.Errorf("found %d of %d canaries", n, i+1)
+		}
+	}
 }

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -266,13 +265,8 @@ func (f *flowBack) refused(t *testing.T) {
 }
 
 func (f *flowBack) confidential(t *testing.T) {
-	places := map[string][]byte{"log": f.Log.Bytes()}
-	check(t, filepath.WalkDir(f.Dir, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() {
-			places[path], _ = os.ReadFile(path) // a temporary file may have gone
-		}
-		return nil
-	}))
+	places := nodetest.Files(t, f.Dir)
+	places["log"] = f.Log.Bytes()
 	for place, content := range places {
 		for _, canary := range []string{"回流样例", recipient(1).ID} {
 			if bytes.Contains(content, []byte(canary)) {

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io/fs"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -186,13 +186,7 @@ func findCanaries(t *testing.T, c *nodetest.Cluster, canaries ...string) {
 				t.Errorf("GET %s: %d", path, status)
 			}
 		}
-		err := filepath.WalkDir(c.Config(t, dept).Data, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && d.Type().IsRegular() {
-				places[path], _ = os.ReadFile(path) // a temporary file may have gone
-			}
-			return nil
-		})
-		must(0, err)(t)
+		maps.Copy(places, nodetest.Files(t, c.Config(t, dept).Data))
 	}
 	for place, content := range places {
 		for _, canary := range canaries {

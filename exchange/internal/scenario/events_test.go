@@ -10,7 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -266,13 +266,7 @@ func TestPrivacyEvents(t *testing.T) {
 		_, places["events of "+string(dept)] = w.Call(t, dept, "GET", "/api/v1/events?limit=200", "", nil)
 		_, places["watches of "+string(dept)] = w.Call(t, dept, "GET", "/api/v1/watches", "", nil)
 		_, places["metrics of "+string(dept)] = w.Call(t, dept, "GET", "/metrics", "", nil)
-		data := filepath.Join(w.NodeDir(dept), "data")
-		w.must(filepath.WalkDir(data, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && d.Type().IsRegular() {
-				places[path], _ = os.ReadFile(path) // a temporary file may have gone
-			}
-			return nil
-		}))
+		maps.Copy(places, nodetest.Files(t, w.Config(t, dept).Data))
 	}
 	places["webhooks"], _ = json.Marshal(w.receiver.deliveries())
 	for place, content := range places {

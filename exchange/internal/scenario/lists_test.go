@@ -132,13 +132,8 @@ func TestPrivacyOfLists(t *testing.T) {
 	t.Run("tax year", func(t *testing.T) { listsTaxYear(t, c, year) })
 	t.Run("licences", func(t *testing.T) { canaries = append(canaries, listsLicences(t, c)) })
 
-	places := map[string][]byte{"log": c.Log.Bytes()}
-	listsMust(t, filepath.WalkDir(c.Dir, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() {
-			places[path], _ = os.ReadFile(path) // a temporary file may have gone
-		}
-		return nil
-	}))
+	places := nodetest.Files(t, c.Dir)
+	places["log"] = c.Log.Bytes()
 	for place, content := range places {
 		for _, canary := range append(canaries, demo.Elder().ID, demo.Wife().ID) {
 			if bytes.Contains(content, []byte(canary)) {

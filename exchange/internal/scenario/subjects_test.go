@@ -3,7 +3,6 @@ package scenario_test
 import (
 	"bytes"
 	"fmt"
-	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -175,15 +174,7 @@ func subjectsNowhere(t *testing.T, c *nodetest.Cluster, canaries ...string) {
 	}
 	c.Stop(t, c.Running()...)
 	search("the log", c.Log.Bytes())
-	err := filepath.WalkDir(c.Dir, func(path string, e fs.DirEntry, err error) error {
-		if err != nil || !e.Type().IsRegular() {
-			return err
-		}
-		content, err := os.ReadFile(path)
+	for path, content := range nodetest.Files(t, c.Dir) {
 		search(path, append(content, path...))
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
 	}
 }
