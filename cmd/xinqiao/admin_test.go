@@ -8,10 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // administrators change while the nodes run: the owner leaves, another comes. Neither the
@@ -20,6 +22,9 @@ func (h *handmade) administrators(t *testing.T) {
 	t.Helper()
 	writeFile(t, filepath.Join(h.dir, "new.yaml"), h.run("admin", "key", "--keyring", "next.xq", "--id", "owner-2", "--role", "owner")+
 		h.run("admin", "key", "--keyring", "audit.xq", "--id", "audit-1", "--role", "audit"))
+	// A departure has whole seconds, and voids what was published in its own second.
+	published := time.Now().Unix()
+	wait.Until(t, "the next second", func() bool { return time.Now().Unix() > published })
 	h.standing()
 	apply := []string{"admin", "apply", "--dept", "minzheng", "--standing", "standing.json", "--add", "new.yaml", "--leave", "owner-1", "--out", "change.xq"}
 	appoint := []string{"member", "set", "minzheng", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq", "--administrators"}

@@ -21,8 +21,6 @@ import (
 	"time"
 
 	"xinqiao/crypto/cert"
-	"xinqiao/crypto/gm"
-	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/loopback"
@@ -41,12 +39,13 @@ type handmade struct {
 	dir       string
 	client    *http.Client
 	processes map[exchange.Dept]*exec.Cmd
+	address   func() string // returns an unused one
 }
 
 // try runs a command in the people's directory and returns what it says.
 func (h *handmade) try(args ...string) (string, error) {
 	h.t.Helper()
-	cmd := exec.CommandContext(h.t.Context(), bin(h.t, "xinqiao"), args...)
+	cmd := exec.CommandContext(h.t.Context(), fastProgram(h.t), args...)
 	cmd.Dir = h.dir
 	cmd.Env = append(os.Environ(), "XINQIAO_PASSPHRASE=a passphrase for this test")
 	var said bytes.Buffer
@@ -70,31 +69,15 @@ func (h *handmade) run(args ...string) string {
 	return out
 }
 
-// fastKeyring creates or re-encrypts a keyring with lowestCost.
-func (h *handmade) fastKeyring(name string) {
-	h.t.Helper()
-	path, passphrase := filepath.Join(h.dir, name), []byte("a passphrase for this test")
-	keys, err := keyring.Open(path, passphrase, gm.Emmansun())
-	if err == nil {
-		err = keys.Rekey(passphrase, lowestCost)
-	} else if err = os.MkdirAll(filepath.Dir(path), 0o700); err == nil {
-		_, err = keyring.CreateFrom(path, passphrase, gm.Emmansun(), keyring.First{At: time.Now(), Cost: lowestCost})
-	}
-	if err != nil {
-		h.t.Fatal(err)
-	}
-}
-
 // initialise sets a department's node up by xinqiao init and has the CA issue its
 // certificates into the directory post/DEPARTMENT, as if they were sent.
 func (h *handmade) initialise(dept exchange.Dept) (raft, peer string) {
 	h.t.Helper()
 	name, post := string(dept), "post/"+string(dept)
-	web := free(h.t)
-	raft, peer = free(h.t), free(h.t)
+	web := h.address()
+	raft, peer = h.address(), h.address()
 	h.run("init", "--dir", name, "--dept", name, "--name", "部门", "--name-en", "Department", "--uscc", "11330100MB1234567X", "--synthetic",
 		"--raft", raft, "--peer", peer, "--web", web)
-	h.fastKeyring(name + "/keys.xq")
 	h.run("pki", "issue", "--ca", "issuing", "--dept", name, "--csr", name, "--out", post, "--host", "127.0.0.1", "-o", "json")
 	h.run("pki", "issue", "--web", "--ca", "ca", "--host", "127.0.0.1", "--out", post, "-o", "json")
 	writeFile(h.t, filepath.Join(h.dir, name, "web.addr"), web)
@@ -107,7 +90,6 @@ func (h *handmade) appoint(dept exchange.Dept) {
 	h.t.Helper()
 	lines := ""
 	for _, role := range []string{"owner", "security"} {
-		h.fastKeyring(string(dept) + "-" + role + ".xq")
 		lines += h.run("admin", "key", "--keyring", string(dept)+"-"+role+".xq", "--id", role+"-1", "--role", role)
 	}
 	writeFile(h.t, filepath.Join(h.dir, string(dept), nodeAdmins), lines)
@@ -140,7 +122,6 @@ func (h *handmade) post(dept exchange.Dept, names ...string) {
 func (h *handmade) certify(dept exchange.Dept) (raft, peer string) {
 	h.t.Helper()
 	name := string(dept)
-	h.fastKeyring(name + "/keys.xq")
 	if dept == demo.Minzheng {
 		h.run("pki", "csr", "--dept", name, "--keyring", name+"/keys.xq", "--out", name, "--host", "127.0.0.1", "-o", "json")
 		h.run("pki", "issue", "--ca", "issuing", "--dept", name, "--csr", name+"/sign.csr", "--csr", name+"/enc.csr", "--out", name, "--host", "127.0.0.1")
@@ -148,8 +129,8 @@ func (h *handmade) certify(dept exchange.Dept) (raft, peer string) {
 		h.run("pki", "issue", "--ca", "issuing", "--dept", name, "--keyring", name+"/keys.xq", "--out", name, "--host", "127.0.0.1")
 	}
 	h.run("pki", "issue", "--web", "--ca", "ca", "--host", "127.0.0.1", "--out", name)
-	raft, peer = free(h.t), free(h.t)
-	department(h.t, filepath.Join(h.dir, name), dept, raft, peer, free(h.t))
+	raft, peer = h.address(), h.address()
+	department(h.t, filepath.Join(h.dir, name), dept, raft, peer, h.address())
 	h.appoint(dept)
 	return raft, peer
 }
@@ -194,16 +175,12 @@ func (h *handmade) get(dept exchange.Dept, path string) (string, error) {
 	return string(body), err
 }
 
-func foundByHand(t *testing.T) *handmade {
+// found writes the files of a new ledger, and starts no node.
+func (h *handmade) found(depts []exchange.Dept) {
+	t := h.t
 	t.Helper()
-	nodetest.CountStart(t)
-	h := &handmade{t: t, dir: t.TempDir(), processes: map[exchange.Dept]*exec.Cmd{}}
-	depts := []exchange.Dept{demo.Minzheng, demo.Zhujian, demo.Gongan}
 	h.run("pki", "init", "--dir", "ca", "--name", "Test root")
-	h.fastKeyring("ca/keys.xq")
 	h.run("pki", "init", "--under", "ca", "--dir", "issuing", "--name", "Test issuing CA")
-	h.fastKeyring("issuing/keys.xq")
-	h.fastKeyring("authority/keys.xq")
 	h.run("pki", "revoke", "--ca", "issuing", "--refresh")
 	h.run("pki", "issue", "--ca", "ca", "--dept", "authority", "--keyring", "authority/keys.xq", "--out", "authority")
 	charter, err := os.ReadFile("../../deploy/config/charter.yaml")
@@ -232,7 +209,18 @@ func foundByHand(t *testing.T) *handmade {
 	h.run("genesis", "--charter", "charter.yaml", "--keyring", "authority/keys.xq", "--out", ".", "-o", "json")
 	h.post(demo.Gongan, nodeGenesis, nodeTrust, "issuing/"+pkiCRL)
 	h.run("join", "--config", "gongan/node.yaml", "--from", "post/gongan")
+	for _, dept := range depts {
+		h.signRules(dept)
+	}
+}
 
+// foundByHand starts the three nodes of a ledger that has never run.
+func foundByHand(t *testing.T) *handmade {
+	t.Helper()
+	nodetest.CountStart(t)
+	depts := []exchange.Dept{demo.Minzheng, demo.Zhujian, demo.Gongan}
+	h := &handmade{t: t, dir: copyFounded(t, depts), processes: map[exchange.Dept]*exec.Cmd{},
+		address: func() string { return free(t) }}
 	ca, err := os.ReadFile(filepath.Join(h.dir, "ca", "web-ca.pem"))
 	if err != nil {
 		t.Fatal(err)
@@ -244,7 +232,6 @@ func foundByHand(t *testing.T) *handmade {
 	h.client = &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool}}}
 	t.Cleanup(h.client.CloseIdleConnections)
 	for _, dept := range depts {
-		h.signRules(dept)
 		h.serve(dept)
 	}
 	for _, dept := range depts {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -31,6 +32,9 @@ func binariesDir() string {
 }
 
 func TestMain(m *testing.M) {
+	if filepath.Base(os.Args[0]) == "xinqiao" { // see fastProgram
+		os.Exit(run(context.WithValue(context.Background(), keyringCostKey{}, lowestCost), os.Args[1:]))
+	}
 	code := m.Run()
 	_ = os.RemoveAll(binariesDir()) // a temporary directory, and none where no test has needed them
 	os.Exit(code)

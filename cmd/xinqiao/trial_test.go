@@ -15,7 +15,7 @@ import (
 // pathWithPrograms returns a PATH setting with the programs under test first, as after an installation.
 func pathWithPrograms(t *testing.T) string {
 	t.Helper()
-	return "PATH=" + filepath.Dir(bin(t, "xinqiao")) + ":" + os.Getenv("PATH")
+	return "PATH=" + filepath.Dir(fastProgram(t)) + ":" + filepath.Dir(bin(t, "xinqiao")) + ":" + os.Getenv("PATH")
 }
 
 func manualPage(t *testing.T, name string) string {
