@@ -46,18 +46,22 @@ SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/*) cmd/xqverify exc
 	$(addprefix policy/,authority calendar catalogue matter misuse profile rule)
 # The detector makes these libraries' inner loops ten times slower, so it does not watch them. It watches the SM
 # libraries in crypto/gm's contract. Pointer checks are off because this module does not use unsafe.
-UNWATCHED = github.com/tjfoc/gmsm/sm... github.com/emmansun/gmsm/internal/sm2ec... crypto/internal/fips140/... \
+UNWATCHED = github.com/tjfoc/gmsm/sm... github.com/emmansun/gmsm/internal/sm... crypto/internal/fips140/... \
 	math/big golang.org/x/crypto/argon2 compress/flate regexp/... github.com/go-json-experiment/json/internal/jsonwire \
 	github.com/santhosh-tekuri/... $(addprefix github.com/goccy/go-yaml/,scanner token parser)
-# These take longer to optimise than to run.
-UNOPTIMISED = github.com/sijms/... github.com/jackc/... github.com/microsoft/... gitee.com/... github.com/pdfcpu/... \
-	github.com/xuri/... github.com/chromedp/... xinqiao/cmd/... \
-	$(patsubst %,xinqiao/exchange/%...,admin bench broker console internal node)
+# Nor does it watch these codecs. Without inlining, it still sees their reads and writes of our values through reflect.
+CODECS = github.com/fxamacker/cbor/v2 encoding/json encoding/asn1
+# Inlining these takes longer than it saves.
+NOT_INLINED = github.com/sijms/... github.com/jackc/... github.com/microsoft/... gitee.com/... github.com/pdfcpu/... \
+	github.com/xuri/... github.com/chromedp/... github.com/getkin/... google.golang.org/... go/... xinqiao/cmd/... \
+	$(patsubst %,xinqiao/exchange/%...,admin api bench broker console demo internal node)
+# The detector clears the shadow memory of buffers up to 4 MB in place, which costs less than mapping it again.
+export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=8388608
 RACEGC    = -dwarf=false -d=checkptr=0
-RACETEST  = env CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race -p $(CORES) -parallel $(CORES) \
-	-gcflags='all=$(RACEGC)'
+RACETEST  = env CGO_ENABLED=1 $(GOTEST) -race -p $(CORES) -parallel $(CORES) -gcflags='all=$(RACEGC)'
 RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
-	$(foreach p,$(UNOPTIMISED),-gcflags='$(p)=$(RACEGC) -N -l')
+	$(foreach p,$(CODECS),-gcflags='$(p)=$(RACEGC) -race=false -l') \
+	$(foreach p,$(NOT_INLINED),-gcflags='$(p)=$(RACEGC) -l')
 
 .PHONY: install dist test-install
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
@@ -129,10 +133,10 @@ race: .ci/node_modules/.package-lock.json
 	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) -gcflags='github.com/...=$(RACEGC)' -gcflags='math/big=$(RACEGC)' \
 		crypto/gm/contract_test.go
 
-# The tagged tests that `race` leaves out.
+# The tagged tests that `race` and `trials` leave out.
 tagged:
 	@$(TESTSUM) -budget .ci/budgets/tagged.txt $(GOTEST) -tags $(TAGS) \
-		$$(grep -lE '^//go:build.*(e2e|long)' $(wildcard $(SEQUENTIAL:%=%/*_test.go))) \
+		$$(grep -lE '^//go:build.*(e2e|long)' $(filter-out %/bitflip_test.go,$(wildcard $(SEQUENTIAL:%=%/*_test.go)))) \
 		$$(grep -rl --include='*_test.go' '^//go:build.*!race' crypto exchange ledger policy)
 
 # The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.

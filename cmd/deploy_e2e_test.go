@@ -46,6 +46,7 @@ func TestDeployRulesMutated(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	var mutants []string
 	for _, c := range [][2]string{
 		{`expr: up{job="xinqiao"} == 0`, "expr: up == 0"},
 		{"expr: >-\n          max by (job, member)", "expr: >-\n          min by (job, member)"},
@@ -79,12 +80,13 @@ func TestDeployRulesMutated(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if out, code := output(t, dir, nil, "promtool", "check", "rules", "xinqiao.rules.yml"); code != 0 {
-			t.Errorf("%q for %q is no rule:\n%s", c[1], c[0], out)
-		}
+		mutants = append(mutants, filepath.Join(dir, "xinqiao.rules.yml"))
 		if out, code := output(t, dir, nil, "promtool", "test", "rules", "xinqiao.rules.test.yml"); code == 0 || !strings.Contains(out, "got:") {
 			t.Errorf("no test notices %q for %q:\n%s", c[1], c[0], out)
 		}
+	}
+	if out, code := output(t, ".", nil, "promtool", append([]string{"check", "rules"}, mutants...)...); code != 0 {
+		t.Errorf("a changed rule is invalid:\n%s", out)
 	}
 }
 

@@ -27,5 +27,8 @@ overrides:
   rpm:
     depends: [/usr/sbin/useradd]
 
+deb:
+  compression: gzip:6 # level 9 takes five times as long
+
 rpm:
   buildhost: localhost

@@ -36,7 +36,11 @@ func archive(t *testing.T, size int, names ...string) []byte {
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
 	for _, name := range names {
-		w, err := z.Create(name)
+		header := &zip.FileHeader{Name: name}
+		if size > 0 { // each compressor allocates a megabyte
+			header.Method = zip.Deflate
+		}
+		w, err := z.CreateHeader(header)
 		if err == nil {
 			_, err = w.Write(make([]byte, size))
 		}

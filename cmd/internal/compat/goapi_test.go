@@ -34,6 +34,9 @@ const versionRaised = "Xinqiao/ledger/buildinfo.Version: value changed"
 func flatten(t *testing.T, v tree) *types.Package {
 	t.Helper()
 	cfg := &packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: v.dir}
+	if v.version != "current" {
+		cfg.BuildFlags = []string{*releaseFlag} // to find the packages in the build cache
+	}
 	loaded, err := packages.Load(cfg, "./...")
 	check(t, err)
 	if len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {

@@ -163,7 +163,7 @@ func persist[T any](w *worker, what string, call func(context.Context) (T, error
 			w.t.Errorf("%s, %s: %s: %v", w.requester, w.item, what, err)
 			return result, false
 		}
-		time.Sleep(250 * time.Millisecond)
+		time.Sleep(250 * time.Millisecond) // the client's backoff
 	}
 }
 
