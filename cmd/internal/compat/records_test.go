@@ -5,9 +5,14 @@ package compat
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"path"
+	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	"xinqiao/exchange"
@@ -30,7 +35,8 @@ func writeRecords(c demoCluster) *records {
 	c.shell(c.release).write("wife.txt", demo.Wife().ID)
 	r.writeDelivery()
 	r.writeDeposit()
-	r.writeWatch()
+	r.writeDeadLetter(r.writeWatch)
+	r.writeDisclosure()
 	r.writeJointCase()
 	r.writeCases()
 	r.writeReview()
@@ -75,6 +81,48 @@ func (r *records) writeWatch() {
 	report(1)
 	r.recordAPI("zhujian", "/watches", "", `"active"`)
 	r.unfinished = append(r.unfinished, func() { report(2) })
+}
+
+// writeDeadLetter gives zhujian's system a webhook that rejects the first event.
+func (r *records) writeDeadLetter(causeEvent func()) {
+	var calls atomic.Int64
+	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if calls.Add(1) == 1 {
+			w.WriteHeader(http.StatusUnprocessableEntity)
+		}
+	}))
+	r.t.Cleanup(receiver.Close)
+	const config, system = "zhujian/node.yaml", "- name: counter\n"
+	sh := r.shell(r.release)
+	sh.run("xinqiao event secret zhujian/webhook.secret")
+	sh.write(config, strings.Replace(readFile(r.t, filepath.Join(r.dir, config)), system,
+		fmt.Sprintf("%s  webhook: {url: %q, secret_file: webhook.secret}\n", system, receiver.URL), 1))
+	sh.run("xinqiao system reload --config %s", config)
+	causeEvent()
+	r.recordAPI("zhujian", "/events/dead-letters", "", `"counter"`, "422")
+	r.unfinished = append(r.unfinished, func() {
+		r.shell(r.current).run("xinqiao event redeliver counter --config %s", config)
+	})
+}
+
+// writeDisclosure publishes one item of the disclosure register, and leaves another as a draft.
+func (r *records) writeDisclosure() {
+	owner, security := r.officer("zhujian", "owner"), r.officer("zhujian", "security")
+	draft := func(content string) string {
+		return owner.submit("/console/disclosures/new", url.Values{"title": {"公租房"}, "audience": {"社会公众"},
+			"form": {"政府网站"}, "content": {content}, "feedback": {"12345 热线"},
+			"until": {time.Now().AddDate(0, 1, 0).Format(time.DateOnly)}}).path
+	}
+	approve := func(address string) page {
+		revision := regexp.MustCompile(`name="revision" value="(.*?)"`).FindStringSubmatch(security.open(address).text)
+		return security.submit(address, url.Values{"action": {"approve"}, "review": {"同意公开"}, "revision": revision[1:]})
+	}
+	published, waiting := approve(draft("房源数量")).path, draft("申请方式")
+	r.unfinished = append(r.unfinished, func() {
+		security.logIn()
+		security.requireText(security.open(published), "房源数量", "同意公开")
+		security.requireText(approve(waiting), "申请方式", "同意公开")
+	})
 }
 
 // writeReview closes a review of the demo's snooper, and mutes a flag of the watch list.
