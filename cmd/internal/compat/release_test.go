@@ -14,8 +14,9 @@ import (
 )
 
 var (
-	buildDir    = flag.String("builds", "", "directory with each release's source in VERSION, and programs in VERSION/bin")
-	versions    = flag.String("releases", "", "released versions, oldest first and separated by spaces")
+	buildDir = flag.String("builds", "", "directory with each release's source in VERSION, and programs in VERSION/bin")
+	versions = flag.String("releases", "", "released versions, oldest first and separated by spaces")
+
 	releaseFlag = flag.String("release-flag", "", "go build flag with which the releases were compiled")
 )
 

@@ -19,8 +19,8 @@ type Timed[T any] interface {
 	// skips records that are truncated or were renewed before it got the lock.
 	Sweep(ctx context.Context, cutoff time.Time, lockName func(key []byte) (string, error),
 		drop func(key []byte) error) error
-	// Derive declares a migration that gives each record of an earlier version the changes from fn, such as the entries of
-	// a new index; see DB.Migrate. The name is stored and never changes. A damaged record gets none.
+	// Derive declares a migration that gives each record of an earlier version the changes from fn, such as the entries
+	// of a new index; see DB.Migrate. The name is stored and never changes. A damaged record gets none.
 	Derive(name string, fn func(v T) ([]Change, error))
 }
 
