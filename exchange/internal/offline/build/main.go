@@ -4,11 +4,9 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync"
 
 	"xinqiao/exchange/internal/offline"
 )
@@ -18,16 +16,12 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: build DIR CACHE_DIR")
 		os.Exit(2)
 	}
-	pages := []offline.Page{offline.Signer, offline.Verify}
-	errs := make([]error, len(pages))
-	var wg sync.WaitGroup
-	for i, p := range pages {
-		wg.Go(func() { errs[i] = write(p, os.Args[1], os.Args[2]) })
-	}
-	wg.Wait()
-	if err := errors.Join(errs...); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
+	// In turn, because the pages share most of their packages and concurrent builds would compile them twice.
+	for _, p := range []offline.Page{offline.Signer, offline.Verify} {
+		if err := write(p, os.Args[1], os.Args[2]); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
 	}
 }
 
