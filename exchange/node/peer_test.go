@@ -259,6 +259,12 @@ func strangeRequests(t *testing.T, n *network) {
 			return signAs(t, bad, askDomain, m)
 		}
 	}
+	issuedIn := func(d time.Duration) func() []byte {
+		return with(func(m *askMessage) {
+			at := time.UnixMilli(m.Issued).Add(d)
+			m.Issued, m.Expires, m.Epoch = at.UnixMilli(), at.Add(time.Minute).UnixMilli(), ledger.Epoch(at)
+		})
+	}
 	good := func() []byte { return signAs(t, bad, askDomain, n.message(t, bad)) }
 	for _, c := range []struct {
 		name string
@@ -276,8 +282,8 @@ func strangeRequests(t *testing.T, n *network) {
 		{"to another certificate", with(func(m *askMessage) { m.HolderCert = owner.cert }), exchange.CodeAudience},
 		{"of another ledger", with(func(m *askMessage) { m.Origin = "other.example/ledger" }), exchange.CodeAudience},
 		{"suite", with(func(m *askMessage) { m.Suite = "SM-0" }), exchange.CodeSuite},
-		{"expired", with(func(m *askMessage) { m.Issued, m.Expires = m.Issued-120_000, m.Issued-60_000 }), exchange.CodeExpired},
-		{"from the future", with(func(m *askMessage) { m.Issued, m.Expires = m.Issued+120_000, m.Issued+180_000 }), exchange.CodeExpired},
+		{"expired", issuedIn(-2 * time.Minute), exchange.CodeExpired},
+		{"from the future", issuedIn(2 * time.Minute), exchange.CodeExpired},
 		{"good for a year", with(func(m *askMessage) { m.Expires += 365 * 86400_000 }), exchange.CodeExpired},
 		{"no id", with(func(m *askMessage) { m.ID = ledger.ID{} }), exchange.CodeField},
 		{"tag of another epoch", with(func(m *askMessage) { m.Epoch = "2001-01" }), exchange.CodeField},
