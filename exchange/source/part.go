@@ -13,6 +13,9 @@ import (
 	"math"
 	"os"
 	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
@@ -139,7 +142,7 @@ func (v *Vault) sealPieces(w io.Writer, tag gm.Digest, p exchange.Part, r io.Rea
 		if _, err := io.ReadFull(r, b); err != nil {
 			return notTaken("it ends before its size is reached")
 		}
-		if n == 0 && !bytes.HasPrefix(b, []byte(magic(p.Type))) {
+		if n == 0 && typeOf(b) != p.Type {
 			return notTaken("it does not begin as %s does", p.Type)
 		}
 		whole.Write(b)
@@ -294,7 +297,11 @@ func checkArchive(r io.ReaderAt, size int64) error {
 	seen, root := map[string]bool{}, false
 	for _, f := range z.File {
 		name := strings.TrimSuffix(f.Name, "/")
-		if !fs.ValidPath(name) || strings.ContainsAny(name, "\\:") || seen[name] || f.Mode()&^(fs.ModeDir|fs.ModePerm) != 0 {
+		if !utf8.ValidString(name) { // Windows names entries in GBK
+			name, _ = simplifiedchinese.GB18030.NewDecoder().String(name)
+		}
+		if !fs.ValidPath(name) || strings.ContainsAny(f.Name, "\\:") ||
+			seen[name] || f.Mode()&^(fs.ModeDir|fs.ModePerm) != 0 {
 			return bad("has an entry that leads out of it, or stands twice")
 		}
 		seen[name], root = true, root || name == "OFD.xml"

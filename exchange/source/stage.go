@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"regexp"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
@@ -101,12 +102,19 @@ func (s *staged) Read(b []byte) (int, error) {
 	return s.now.Read(b)
 }
 
+var executable = regexp.MustCompile(`^(MZ|#!|\x7fELF)`)
+
 // typeOf returns the media type of a file that begins so, "" for those that are not taken.
 func typeOf(b []byte) string {
 	for _, media := range []string{"application/pdf", "application/ofd", "image/png", "image/jpeg"} {
 		if bytes.HasPrefix(b, []byte(magic(media))) {
 			return media
 		}
+	}
+	// Viewers accept a byte order mark or a download's headers before a PDF. Markup and programs are refused.
+	before, _, isPDF := bytes.Cut(b[:min(len(b), 1024)], []byte(magic("application/pdf")))
+	if isPDF && !bytes.Contains(before, []byte("<")) && !executable.Match(before) {
+		return "application/pdf"
 	}
 	return ""
 }

@@ -12,6 +12,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
 const (
@@ -28,8 +31,13 @@ type archive struct {
 	lastID  uint64            // the highest object ID; MaxUnitID is often too low
 }
 
-// foldName makes the spellings of one path equal: writers on Windows mix case and separators.
-func foldName(name string) string { return strings.ToLower(resolve("", name)) }
+// foldName makes the spellings of one path equal: writers on Windows mix case and separators, and name entries in GBK.
+func foldName(name string) string {
+	if !utf8.ValidString(name) {
+		name, _ = simplifiedchinese.GB18030.NewDecoder().String(name) // it replaces what it cannot decode
+	}
+	return strings.ToLower(resolve("", name))
+}
 
 // resolve returns the path that a location in the file from refers to.
 func resolve(from, location string) string {

@@ -191,3 +191,15 @@ func FuzzOFD(f *testing.F) {
 		}
 	})
 }
+
+func TestOFDWithGBKNames(t *testing.T) {
+	t.Parallel()
+	const page = "Doc_1/\xd5\xfd\xb1\xbe/0.xml"
+	files := testOFD()
+	files[page] = files["Doc_1/0.xml"]
+	files["Doc_1/Document.xml"] = strings.Replace(files["Doc_1/Document.xml"], "./0.xml", "正本/0.xml", 1)
+	out, err := Apply(t.Context(), ofdType, writeOFD(t, files), testLabel())
+	if err != nil || !strings.Contains(readOFD(t, out)[page], testLabel().Watermark) {
+		t.Errorf("the page has no watermark: %v", err)
+	}
+}

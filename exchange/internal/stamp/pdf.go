@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"regexp"
+	"slices"
 
 	"github.com/pdfcpu/pdfcpu/pkg/pdfcpu"
 	"github.com/pdfcpu/pdfcpu/pkg/pdfcpu/model"
@@ -15,6 +16,7 @@ import (
 const (
 	maxObjects   = 1_000_000
 	maxTreeDepth = 64
+	maxPreamble  = 1024
 )
 
 // A pdfUpdate collects an incremental update (ISO 32000-1, 7.5.6), which leaves the document's own bytes in place.
@@ -39,7 +41,22 @@ type inherited struct {
 	resources           pdfDict // the node with the entry
 }
 
-func stampPDF(ctx context.Context, doc []byte, d design) (_ []byte, err error) {
+// stampPDF accepts bytes before the header, as viewers do. Offsets then count from the header or from the file's start.
+func stampPDF(ctx context.Context, doc []byte, d design) ([]byte, error) {
+	start := max(0, bytes.Index(doc[:min(len(doc), maxPreamble)], []byte("%PDF-")))
+	out, err := updatePDF(ctx, doc[start:], d)
+	if start == 0 {
+		return out, err
+	} else if end := start + len("%PDF-1.7"); err != nil && end < len(doc) {
+		moved := slices.Concat(doc[start:end], bytes.Repeat([]byte("\n"), start), doc[end:])
+		if out, err := updatePDF(ctx, moved, d); err == nil {
+			return out, nil
+		}
+	}
+	return slices.Concat(doc[:start], out), err
+}
+
+func updatePDF(ctx context.Context, doc []byte, d design) (_ []byte, err error) {
 	defer func() {
 		if recover() != nil { // a fault in the parser must not stop the node
 			err = ErrDamaged
@@ -55,7 +72,7 @@ func stampPDF(ctx context.Context, doc []byte, d design) (_ []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := u.walk(catalog["Pages"], inherited{}, 0); err != nil {
+	if err := u.walk(ctx, catalog["Pages"], inherited{}, 0); err != nil {
 		return nil, err
 	}
 	if u.pages == 0 {
@@ -129,7 +146,7 @@ func (u *pdfUpdate) child(parent pdfDict, key string) (pdfDict, error) {
 }
 
 // walk stamps the pages under a node of the page tree.
-func (u *pdfUpdate) walk(o types.Object, from inherited, depth int) error {
+func (u *pdfUpdate) walk(ctx context.Context, o types.Object, from inherited, depth int) error {
 	ref, ok := o.(types.IndirectRef)
 	d, err := u.file.DereferenceDict(o)
 	node := pdfDict{d, ref.ObjectNumber.Value()}
@@ -147,21 +164,21 @@ func (u *pdfUpdate) walk(o types.Object, from inherited, depth int) error {
 		from.resources = node
 	}
 	if d["Kids"] == nil {
-		return u.stampPage(node, from)
+		return u.stampPage(ctx, node, from)
 	}
 	kids, err := u.file.DereferenceArray(d["Kids"])
 	if err != nil {
 		return err
 	}
 	for _, kid := range kids {
-		if err := u.walk(kid, from, depth+1); err != nil {
+		if err := u.walk(ctx, kid, from, depth+1); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (u *pdfUpdate) stampPage(node pdfDict, from inherited) error {
+func (u *pdfUpdate) stampPage(ctx context.Context, node pdfDict, from inherited) error {
 	if u.pages++; u.pages > MaxPages {
 		return ErrPages
 	}
@@ -170,7 +187,7 @@ func (u *pdfUpdate) stampPage(node pdfDict, from inherited) error {
 	if err != nil {
 		return err
 	}
-	contents, err := u.contents(node.Dict["Contents"])
+	contents, err := u.contents(ctx, node.Dict["Contents"], &page.nesting)
 	if err != nil {
 		return err
 	}
@@ -212,8 +229,8 @@ func (u *pdfUpdate) stampPage(node pdfDict, from inherited) error {
 	return nil
 }
 
-// contents returns the references to a page's content streams.
-func (u *pdfUpdate) contents(entry types.Object) (types.Array, error) {
+// contents returns the references to a page's content streams, and measures their nesting.
+func (u *pdfUpdate) contents(ctx context.Context, entry types.Object, n *nesting) (types.Array, error) {
 	if entry == nil {
 		return nil, nil
 	}
@@ -223,7 +240,14 @@ func (u *pdfUpdate) contents(entry types.Object) (types.Array, error) {
 	}
 	for _, ref := range list {
 		o, _ := u.file.Dereference(ref)
-		if _, ok := o.(types.StreamDict); !ok {
+		stream, ok := o.(types.StreamDict)
+		if !ok || ctx.Err() != nil {
+			return nil, ErrDamaged
+		}
+		if stream.DecodeWithLimit(MaxSize) == nil { // otherwise it is taken as balanced
+			n.add(stream.Content)
+		}
+		if n.open+n.surplus > maxNesting {
 			return nil, ErrDamaged
 		}
 	}

@@ -3,6 +3,7 @@ package stamp
 import (
 	"bytes"
 	"fmt"
+	"strings"
 	"unicode/utf16"
 
 	"github.com/pdfcpu/pdfcpu/pkg/pdfcpu/types"
@@ -33,6 +34,7 @@ func (u *pdfUpdate) addResources() {
 type pdfPage struct {
 	box   [4]float64
 	turns int
+	nesting
 }
 
 func ordered(b [4]float64) [4]float64 {
@@ -75,12 +77,14 @@ func (p pdfPage) before(l layout) []byte {
 		showText(&b, t, 1, 0)
 	}
 	fmt.Fprintf(&b, "Q q %s re W n q\n", numbers(p.box[0], p.box[1], p.box[2]-p.box[0], p.box[3]-p.box[1]))
+	b.WriteString(strings.Repeat("q\n", p.surplus))
 	return b.Bytes()
 }
 
 // after draws the watermark.
 func (p pdfPage) after(l layout) []byte {
 	var b bytes.Buffer
+	b.WriteString(strings.Repeat("\nQ", p.open))
 	fmt.Fprintf(&b, "\nQ Q q %s cm /%s gs %s g\n", numbers(p.matrix()...), resourceName, numbers(watermarkGray/255.0))
 	showText(&b, l.watermark, l.cos, l.sin)
 	b.WriteString("Q\n")

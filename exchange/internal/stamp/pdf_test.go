@@ -72,7 +72,8 @@ func TestPDF(t *testing.T) {
 	t.Setenv("HOME", home)
 	t.Setenv("XDG_CONFIG_HOME", home)
 	plain := testPDF(oddPages()...)
-	for name, doc := range map[string][]byte{"plain": plain, "owner password": encrypted(t, plain, "")} {
+	for name, doc := range map[string][]byte{"plain": plain, "owner password": encrypted(t, plain, ""),
+		"preamble": slices.Concat([]byte("\ufeff\r\n"), plain)} {
 		original := bytes.Clone(doc)
 		out, err := Apply(t.Context(), pdfType, doc, testLabel())
 		if err != nil {
@@ -81,6 +82,7 @@ func TestPDF(t *testing.T) {
 		if !bytes.Equal(doc, original) || !bytes.HasPrefix(out, original) {
 			t.Errorf("%s: the original's bytes changed, which breaks a signature over them", name)
 		}
+		out = out[bytes.Index(out, []byte("%PDF-")):]
 		file, err := api.ReadAndValidate(t.Context(), bytes.NewReader(out), model.NewStatelessConfiguration())
 		if err != nil || file.PageCount != len(oddPages()) {
 			t.Fatalf("%s: %v", name, err)
@@ -135,4 +137,42 @@ func TestPDFRefusals(t *testing.T) {
 	if _, err := Apply(ctx, pdfType, good, testLabel()); !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled: %v", err)
 	}
+}
+
+// The watermark is drawn in the page's initial graphics state, whatever the content leaves behind.
+func TestPDFWithUnbalancedContent(t *testing.T) {
+	t.Parallel()
+	for content, want := range map[string]nesting{
+		"0.24 0 0 -0.24 0 842 cm q q BT (A) Tj ET": {open: 2},
+		"Q Q Q 2 0 0 2 0 0 cm q":                   {open: 1, surplus: 3},
+		"q(q \\) (q) q)Tj/q gs % q\nBI ID q EI Q":  {},
+	} {
+		var got nesting
+		if got.add([]byte(content)); got != want {
+			t.Errorf("%q: got %+v, want %+v", content, got, want)
+		}
+		out, err := Apply(t.Context(), pdfType, writePDF("<</Type/Catalog/Pages 2 0 R>>",
+			"<</Type/Pages/Kids[3 0 R]/Count 1>>", "<</Type/Page/Parent 2 0 R/MediaBox[0 0 595 842]/Contents 4 0 R>>",
+			fmt.Sprintf("<</Length %d>>\nstream\n%s\nendstream", len(content), content)), testLabel())
+		file, readErr := api.ReadAndValidate(t.Context(), bytes.NewReader(out), model.NewStatelessConfiguration())
+		if err := errors.Join(err, readErr); err != nil {
+			t.Fatal(err)
+		}
+		page, _, _, _ := file.PageDict(t.Context(), 1, false)
+		stamped, err := file.PageContent(page, 1)
+		var left nesting
+		if left.add(stamped); err != nil || left != (nesting{}) {
+			t.Errorf("%q: the stamped page is unbalanced: %+v, %v", content, left, err)
+		}
+	}
+}
+
+func FuzzNesting(f *testing.F) {
+	f.Add([]byte("q (a\\) %\nBI ID x EI Q"))
+	f.Fuzz(func(t *testing.T, content []byte) {
+		var n nesting
+		if n.add(content); n.open < 0 || n.open > bytes.Count(content, []byte("q")) {
+			t.Errorf("%q: %+v", content, n)
+		}
+	})
 }
