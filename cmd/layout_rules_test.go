@@ -236,7 +236,7 @@ func coreImports() map[string][]string {
 
 		// Input is converted to its canonical form in one place.
 		"exchange/normalize": {"exchange"},
-		"exchange/table":     {},
+		"exchange/table":     {"exchange/normalize"},
 
 		// The ledger records judgements and never sees the judge.
 		"ledger/internal/boltfile": {},
@@ -273,7 +273,7 @@ func coreImports() map[string][]string {
 
 		// Requests to a department's services, and their responses.
 		"exchange/internal/lookup":          {"exchange"},
-		"exchange/source/internal/document": {},
+		"exchange/source/internal/document": {"exchange/normalize"},
 		"exchange/source/internal/gateway":  {},
 		"exchange/source/internal/template": {},
 

@@ -3,6 +3,7 @@ package exchange
 import (
 	"bytes"
 	"fmt"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -46,7 +47,8 @@ func CheckUTF8(file []byte) *EncodingError {
 
 // ambiguousGBK returns the offset of GBK text that happens to be valid UTF-8, or -1. This occurs when a document's
 // only Chinese text is a short name: 谢伟 reads as a Cyrillic and a Greek letter. It requires that every non-ASCII
-// character is also a GB 2312 code, and that two are adjacent of which one is outside the European Latin letters.
+// character is also a GB 2312 code, and that two are adjacent of which one is outside the European Latin letters
+// and which cannot be part of one word.
 func ambiguousGBK(text string) int {
 	const firstTrailByte, lastLatin = 0xa1, 0x17f
 	found, previous := -1, rune(0)
@@ -54,10 +56,20 @@ func ambiguousGBK(text string) int {
 		if r >= utf8.RuneSelf && (utf8.RuneLen(r) != 2 || text[i+1] < firstTrailByte) {
 			return -1
 		}
-		if found < 0 && min(r, previous) >= utf8.RuneSelf && max(r, previous) > lastLatin {
+		if found < 0 && min(r, previous) >= utf8.RuneSelf && max(r, previous) > lastLatin &&
+			!inOneWord(previous, r) {
 			found = i
 		}
 		previous = r
 	}
 	return found
+}
+
+func inOneWord(a, b rune) bool {
+	for _, script := range []*unicode.RangeTable{unicode.Cyrillic, unicode.Greek, unicode.Arabic, unicode.Armenian} {
+		if unicode.Is(script, a) && unicode.Is(script, b) {
+			return !unicode.IsLower(a) || !unicode.IsUpper(b)
+		}
+	}
+	return a == '·' || b == '·'
 }

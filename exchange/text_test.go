@@ -13,6 +13,8 @@ func TestCheckUTF8(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]*exchange.EncodingError{
 		"": nil, "\ufeffname: 民政\r\n": nil, "§§ 3, José·Muñoz": nil, "Пётр Иванов": nil, "\ufeffли": nil,
+		`{"value": "Хан"}`: nil, "ли·ван": nil,
+		"\xd0\xbb\xd0\xa1":            {Line: 1}, // 谢小 in GBK
 		"a: 1\r\nb: \xc3\xf1\xd5\xfe": {Line: 2}, // 民政 in GBK
 		"\n\nb: \xd0\xbb\xce\xb0":     {Line: 3}, // 谢伟 in GBK is valid UTF-8
 		"\xff\xfe[\x00":               {Line: 1, UTF16: true},

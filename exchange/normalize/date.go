@@ -2,7 +2,6 @@ package normalize
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"strings"
 	"time"
@@ -25,12 +24,18 @@ var (
 	yearLast    = regexp.MustCompile(`^(\d\d?)[-/.] ?(\d\d?)[-/.] ?(\d{4})(?:$|,? +)(.*)$`)
 	shortYear   = regexp.MustCompile(`^\d\d?[-/.年]\w{1,3}[-/.月]\d\d?(?:\D|$)`)
 	serialDate  = regexp.MustCompile(`^\d{5}(?:\.\d+)?$`)
-	// clock captures hour, minute and zone. A 12-hour time has no zone, so it never changes the day.
-	clock = regexp.MustCompile(`^(?:[上下]午 ?)?([01]?\d|2[0-3])[:时]?([0-5]\d)分?(?::?[0-5]\d(?:[.,]\d+)?秒?)?` +
-		` ?(?:[AaPp][Mm]|(Z|UTC|GMT|[+-][01]\d(?::?[0-5]\d)?))?$`)
+	// clock captures the half of the day before the time, hour, minute, second, the half after the time, and zone.
+	clock = regexp.MustCompile(`^([上下]午)? ?([01]?\d|2[0-3])[:时]?([0-5]\d)分?(?::?([0-5]\d)(?:[.,]\d+)?秒?)?` +
+		` ?([AaPp][Mm]|[上下]午)? ?(Z|UTC|GMT|(?:UTC|GMT)?[+-][01]\d(?::?[0-5]\d)?)?$`)
+	// noEnd matches the far dates that stand for "without end".
+	noEnd = regexp.MustCompile(`^(?:9999-|\d999-|\d\d99-12-31|\d000-01-01|4712-12-31)`)
 )
 
-var monthNameLayouts = [...]string{"2 Jan 2006", "2 January 2006", "2-Jan-2006", "Jan 2, 2006", "January 2, 2006"}
+// A timestamp is a date with an optional time of day.
+type timestamp struct {
+	time.Time      // in UTC if it has no zone
+	zoned     bool // it is an instant
+}
 
 // Date returns a date or timestamp as 2006-01-02, or "" for a zero date or a marker for no value. A timestamp with a
 // zone gives its day in f.Zone.
@@ -42,9 +47,58 @@ func (f Format) Date(raw string) (string, error) {
 	if noValue(s) || strings.Trim(s, "0-/.: ") == "" {
 		return "", nil
 	}
+	t, err := f.parseTime(s)
+	if err != nil {
+		return "", err
+	}
+	// 9999-12-31 means "no end" in every zone.
+	if local := t.In(cmp.Or(f.Zone, exchange.Zone())); t.zoned && local.Year() >= 0 && local.Year() <= 9999 {
+		t.Time = local
+	}
+	return t.Format(time.DateOnly), nil
+}
+
+// Time reads the same forms as Date. A date alone is the start of its day in f.Zone.
+func (f Format) Time(raw string) (time.Time, error) {
+	t, err := f.parseTime(fold(Text(raw)))
+	if err != nil || t.zoned {
+		return t.Time, err
+	}
+	zone := cmp.Or(f.Zone, exchange.Zone())
+	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), 0, zone), nil
+}
+
+// plausibleDate is Date for a stored value, which may be what a program writes when it has none.
+func (f Format) plausibleDate(raw string) (string, error) {
+	day, err := f.Date(raw)
+	switch day {
+	case "", "0000-12-30", "0000-12-31", "0001-01-01", "0001-01-03", "1000-01-01", "1753-01-01", "1800-01-01",
+		"1899-12-30", "1899-12-31", "1900-01-01":
+		return "", err
+	case "1970-01-01": // also a real date of birth
+		if t, _ := f.Time(raw); t.Unix() == 0 && raw != day {
+			return "", &Error{"the time is Unix time zero, which often means no value",
+				"store NULL or a date without a time, or map the value with codes"}
+		}
+	}
+	if day < "1800" || day > "2200" && !noEnd.MatchString(day) {
+		return "", &Error{"the date is before 1800 or after 2199", "correct it, or give the field the type text"}
+	}
+	return day, nil
+}
+
+func (f Format) parseTime(s string) (timestamp, error) {
+	t, err := f.parseNumeric(s)
+	if err != nil {
+		t, err = f.parseNumeric(numericDate(s))
+	}
+	return t, err
+}
+
+func (f Format) parseNumeric(s string) (timestamp, error) {
 	for _, pattern := range [...]*regexp.Regexp{yearFirst, compactDate} {
 		if m := pattern.FindStringSubmatch(s); m != nil {
-			return f.day(atoi(m[1]), atoi(m[2]), atoi(m[3]), m[4])
+			return newTimestamp(atoi(m[1]), atoi(m[2]), atoi(m[3]), m[4])
 		}
 	}
 	if m := yearLast.FindStringSubmatch(s); m != nil {
@@ -53,48 +107,44 @@ func (f Format) Date(raw string) (string, error) {
 		case f.DateOrder == MonthFirst, f.DateOrder == "" && month > 12:
 			day, month = month, day
 		case f.DateOrder == "" && day <= 12 && day != month:
-			return "", &Error{"the order of day and month is ambiguous",
+			return timestamp{}, &Error{"the order of day and month is ambiguous",
 				"write the date as 2017-05-20, or set date_order to dmy or mdy in the source"}
 		}
-		return f.day(atoi(m[3]), month, day, m[4])
-	}
-	for _, layout := range monthNameLayouts {
-		if t, err := time.Parse(layout, s); err == nil {
-			return t.Format(time.DateOnly), nil
-		}
+		return newTimestamp(atoi(m[3]), month, day, m[4])
 	}
 	switch {
 	case shortYear.MatchString(s):
-		return "", badDate("the year has only two digits")
+		return timestamp{}, badDate("the year has only two digits")
 	case serialDate.MatchString(s):
-		return "", &Error{"the date is a spreadsheet's serial number", "format the column as dates and export again"}
+		return timestamp{}, &Error{"the date is a spreadsheet's serial number",
+			"format the column as dates and export again"}
 	}
-	return "", badDate("the value is not a date")
+	return timestamp{}, badDate("the value is not a date")
 }
 
-func (f Format) day(year, month, day int, timeOfDay string) (string, error) {
-	m := clock.FindStringSubmatch(timeOfDay)
-	if m == nil && timeOfDay != "" {
-		return "", badDate("the date is followed by something other than a time")
-	}
-	if m != nil && m[3] != "" && validDay(year, month, day) {
-		t := time.Date(year, time.Month(month), day, atoi(m[1]), atoi(m[2])-minutesEast(m[3]), 0, 0, time.UTC)
-		t = t.In(cmp.Or(f.Zone, exchange.Zone()))
-		if t.Year() <= 9999 { // 9999-12-31 means "no end" in every zone
-			year, month, day = t.Year(), int(t.Month()), t.Day()
-		}
+func newTimestamp(year, month, day int, timeOfDay string) (timestamp, error) {
+	m := clock.FindStringSubmatch(cmp.Or(timeOfDay, "0:00"))
+	if m == nil {
+		return timestamp{}, badDate("the date is followed by something other than a time")
 	}
 	if !validDay(year, month, day) {
-		return "", badDate("the calendar has no such day")
+		return timestamp{}, badDate("the calendar has no such day")
 	}
-	return fmt.Sprintf("%04d-%02d-%02d", year, month, day), nil
+	hour, zone := atoi(m[2]), time.UTC
+	switch strings.ToUpper(m[1] + m[5]) {
+	case "AM", "上午":
+		hour %= 12
+	case "PM", "下午":
+		hour = hour%12 + 12
+	}
+	if offset := strings.TrimLeft(m[6], "ZUTCGM"); offset != "" {
+		zone = time.FixedZone("", 60*minutesEast(offset))
+	}
+	return timestamp{time.Date(year, time.Month(month), day, hour, atoi(m[3]), atoi(m[4]), 0, zone), m[6] != ""}, nil
 }
 
 // minutesEast returns the offset of a zone that clock has matched.
 func minutesEast(zone string) int {
-	if zone[0] != '+' && zone[0] != '-' {
-		return 0
-	}
 	minutes := atoi(zone[1:3])*60 + atoi(strings.TrimPrefix(zone[3:], ":"))
 	if zone[0] == '-' {
 		return -minutes

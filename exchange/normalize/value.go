@@ -26,31 +26,40 @@ type Format struct {
 }
 
 var (
-	formulaError = regexp.MustCompile(`^#(?:N/A|REF!|VALUE!|DIV/0!|NAME\?|NUM!|NULL!|SPILL!|#{3,})$`)
-	roundedText  = regexp.MustCompile(`^[1-9](?:\.\d+)?[Ee]\+[1-9]\d$`)
+	formulaError = regexp.MustCompile(`^#(?:N/A|REF!|VALUE!|DIV/0!|NAME\?|NUM!|NULL!|SPILL!|CALC!|#{3,})$`)
+	roundedText  = regexp.MustCompile(`^[1-9](?:(?:\.\d+)?[Ee]\+[1-9]\d|\.\d+E\+?\d\d?)$`)
 )
 
 // Value returns the canonical form of a value for the field's type; "" is no value. It does not enforce the field's
 // list of values or its pattern. Errors are of type *Error.
 func (f Format) Value(field exchange.CatalogueField, raw string) (string, error) {
+	if bad := MarkerError(raw); bad != nil {
+		return "", bad
+	}
 	switch {
 	case field.Type == "date":
-		return f.Date(raw)
+		return f.plausibleDate(raw)
 	case field.Type == "number":
 		return Number(raw)
 	case slices.Contains(field.Values, raw):
 		return raw, nil
 	}
 	s := Text(raw)
+	if bad := MarkerError(markerFor(s)); bad != nil {
+		return "", bad
+	}
 	switch {
 	case !utf8.ValidString(s) || strings.ContainsFunc(s, binary) || s == "" && strings.ContainsFunc(raw, binaryFlag):
 		return "", &Error{"the value is binary data or not in the source's encoding",
 			"convert it to text in the query or export"}
 	case strings.Contains(s, "\ufffd"):
 		return "", &Error{"the value has lost a character (U+FFFD)", "export it again in UTF-8 or GB 18030"}
+	case garbled(s), s != raw && garbled(raw): // trimming can remove a garbled character's last byte
+		return "", &Error{"the text is garbled by a wrong character encoding",
+			"correct the encoding of the column, the connection or the export"}
 	case strings.HasPrefix(s, "#") && formulaError.MatchString(s):
 		return "", &Error{"the value is a spreadsheet error", "fix the formula or the column width and export again"}
-	case strings.Contains(s, "+") && roundedText.MatchString(s):
+	case len(s) > 4 && strings.Contains(".Ee", s[1:2]) && roundedText.MatchString(s):
 		return "", roundedValue()
 	case len(s) == longID && s[longID-1] == 'x' && wellFormed(exchange.Person, strings.ToUpper(s)):
 		return strings.ToUpper(s), nil

@@ -24,6 +24,15 @@ func TestValues(t *testing.T) {
 			"２０１７－０５－２０", " 2017-05-20 17:30:00.0", "2017/5/20 9:05", "20170520173000", "2017-05-19T16:00:00Z",
 			"2017-05-20 00:00:00+08", "2017-05-19T12:30-03:30", "20/05/2017", "5/20/2017 5:30:00 PM", "20-MAY-2017",
 			"May 20, 2017", `="2017-05-20"`, "2017年05月20日 17时30分"}},
+		{"date", "2017-05-20", []string{"2017-05-20+08:00", "2017-05-20-05:00", "2017-05-20Z", "二〇一七年五月二十日",
+			"May 20, 2017 12:00:00 AM", "May 20, 2017, 11:59:00\u202fPM", "Sat May 20 00:00:00 CST 2017",
+			"Fri May 19 16:00:00 UTC 2017", "Sat May 20 00:00:00 GMT+08:00 2017", "/Date(1495209600000+0800)/",
+			"2017-05-20T00:00+08:00[Asia/Shanghai]", "Fri, 19 May 2017 16:00:00 GMT", "5/19/2017 4:00:00 PM +00:00",
+			"Saturday, May 20, 2017", "五月 20, 2017", "2017年5月20日 星期六", "2017-05-20T00:00:00.0000000+08:00"}},
+		{"date", "2010-12-31", []string{"二零一零年十二月三十一日"}},
+		{"date", "1970-01-01", []string{"1970-01-01", "1970/1/1", "1970-01-01 00:00:00"}},
+		{"date", "", []string{"0001-01-01T00:00:00", "0001-01-01", "/Date(-62135596800000)/", "1753-01-01",
+			"1900-01-01 00:00:00.000", "1899/12/30"}},
 		{"date", "9999-12-31", []string{"99991231", "9999-12-31T23:59:59Z"}},
 		{"date", "", []string{"", `\N`, "0000-00-00", "0000-00-00 00:00:00", "—", "无"}},
 		{"number", "1450.00", []string{"1450.00", "1,450.00", "￥1,450.00", "1450.00元", "+01450.00", "１４５０．００",
@@ -45,7 +54,9 @@ func TestValues(t *testing.T) {
 }
 
 func TestTextKeepsItsBytes(t *testing.T) {
-	for _, raw := range []string{"无", "-", "Null", "测　一", "（甲）１号", "'t Hart", "2017/5/20", "a\nb", "测\ue863"} {
+	for _, raw := range []string{"无", "-", "Null", "测　一", "（甲）１号", "'t Hart", "2017/5/20", "a\nb", "测\ue863",
+		"José·Muñoz", "NÃO", "Ääni", "Þórður", "Çağrı", "Nguyễn Đỗ", "Хан", "Иванов", "Ελένη", "ئەلى", "Ω·m", "α",
+		"濮光海", "濮\ue863", "濮阳市", "鄢然", "阿测·买试", "90m²", "±5°", "张××", "R&D 50%", "why?", "a.b@example.cn"} {
 		if got, err := value("text", raw); got != raw || err != nil {
 			t.Errorf("%q: got %q, %v", raw, got, err)
 		}
@@ -60,6 +71,14 @@ func TestBadValuesNameTheCause(t *testing.T) {
 		{"number", "0,450", "decimal comma"}, {"number", "1.2万", "not a number"}, {"number", "10²", "not a number"},
 		{"number", "1.23457E+11", "lost digits"}, {"number", "1234567890123456789", "18 characters"},
 		{"text", "9.90102E+17", "lost digits"}, {"text", "#REF!", "spreadsheet error"}, {"text", "\xff\xd8", "binary"},
+		{"text", "å·²å©š", "garbled"}, {"text", "å¼\u00a0", "garbled"}, {"text", "JosÃ©", "garbled"},
+		{"text", "ÒÑ»é", "garbled"}, {"code", "ÄÐ", "garbled"}, {"code", "Ů", "garbled"}, {"text", "лΰ", "garbled"},
+		{"text", "寮犱笁", "garbled"}, {"text", "宸插\ue7f7", "garbled"}, {"code", "鐢?", "garbled"},
+		{"text", "锟斤拷", "garbled"}, {"text", "???", "garbled"}, {"text", "&#24050;&#23130;", "garbled"},
+		{"text", `\u5df2`, "garbled"}, {"text", "=C2+D2", "formula"}, {"text", "[B@1b6d3586", "reference"},
+		{"text", "同上", "reference"}, {"code", "1.25E7", "lost digits"}, {"number", normalize.MergedAmount, "merged"},
+		{"date", "2612-01-08", "after 2199"}, {"date", "0217-05-20", "before 1800"},
+		{"date", "1970-01-01 08:00:00", "Unix time"}, {"date", "Sat May 20 00:00:00 PDT 2017", "followed"},
 		{"code", "\x01", "binary"}, {"text", "测\ufffd", "lost a character"},
 	} {
 		got, err := value(c[0], c[1])
@@ -126,7 +145,7 @@ func TestCase(t *testing.T) {
 	}
 }
 
-// FuzzValue checks that results conform to the item's schema, and that conforming dates and numbers do not change.
+// FuzzValue checks that results conform to the item's schema, and that plausible dates and numbers do not change.
 func FuzzValue(f *testing.F) {
 	for _, seed := range []string{"2017/5/20 9:05+08", "(1,450.00)", "1.5e-3", `="001"`, "测\ue863"} {
 		f.Add(seed)
@@ -143,12 +162,57 @@ func FuzzValue(f *testing.F) {
 		for fieldType, records := range schemas {
 			conforms := func(s string) bool { return records.Check(map[exchange.Field]string{"f": s}) == nil }
 			got, err := value(fieldType, raw)
-			if !conforms(got) || fieldType != "text" && conforms(raw) && got != raw {
+			if !conforms(got) || fieldType != "text" && conforms(raw) && got != raw &&
+				(fieldType != "date" || raw > "1901" && raw < "2200") {
 				t.Errorf("%s: got %q, %v", fieldType, got, err)
 			}
 			if equal, _ := normalize.Equal(fieldType, got, raw); !equal && got != "" && fieldType != "text" {
 				t.Errorf("%s: %q does not equal its input", fieldType, got)
 			}
 		}
+	})
+}
+
+func TestTime(t *testing.T) {
+	for _, raw := range []string{"2017-05-20 17:30:05", "2017-05-20T09:30:05Z", "May 20, 2017 5:30:05 PM",
+		"20170520173005", "2017/5/20 下午5:30:05"} {
+		if got, err := (normalize.Format{}).Time(raw); got.Unix() != 1495272605 || err != nil {
+			t.Errorf("%q: got %v, %v", raw, got, err)
+		}
+	}
+}
+
+func TestFindIDs(t *testing.T) {
+	const a, x = "990102198808080037", "99010219900101001X"
+	for text, want := range map[string]string{
+		a: a, "共有人：测一（" + a + "）、99010219900101001x": a + x, a + " " + x: a + x, "ID" + a: a,
+		"990102 19880808 0037": a, "９９０１０２１９８８０８０８００３７": a, "990102880808003": "990102880808003",
+		"990102********0037": "990102*0037", "9.90102E+17": "9.90102E+17",
+		"J990601-2017-000000001": "", "13800000000": "", "138****0000": "", "2017-05-20 17:30:00": "",
+		"6222020200112233445": "",
+	} {
+		got := ""
+		for _, id := range normalize.FindIDs(exchange.Person, text, exchange.Synthetic) {
+			got += id.Key
+		}
+		if got != want {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+	if got := normalize.FindIDs(exchange.Organisation, "股东91990100ma1a000220，"+a, exchange.Real); len(got) != 1 {
+		t.Errorf("credit codes: %v", got)
+	}
+}
+
+func FuzzFindIDs(f *testing.F) {
+	f.Add("990102 19880808 003")
+	f.Fuzz(func(t *testing.T, text string) {
+		const id = "990102198808080037"
+		found := normalize.FindIDs(exchange.Person, text+"；"+id, exchange.Synthetic)
+		if len(found) == 0 || found[len(found)-1].Key != id {
+			t.Errorf("%q hides an identifier", text)
+		}
+		normalize.FindIDs(exchange.Person, text, exchange.Real)
+		normalize.FindIDs(exchange.Organisation, text, exchange.Real)
 	})
 }

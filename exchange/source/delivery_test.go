@@ -100,9 +100,9 @@ func TestReferenceTable(t *testing.T) {
 	t.Parallel()
 	h, item := newHolder(t), areaTable()
 	item.Table = &exchange.TableSpec{}
-	h.export(tableHeader + "990102,A1,=SUM(A1),1\n,007,\"'甲,乙\",2\n")
+	h.export(tableHeader + "990102,A1,@SUM(A1),1\n,007,\"'甲,乙\",2\n")
 	h.attachList(h.tableExport(""), item)
-	h.wantTable(item, "980100", fileHeader+"990102,A1,'=SUM(A1),1,\n,007,\"''甲,乙\",2,\n2 0 0")
+	h.wantTable(item, "980100", fileHeader+"990102,A1,'@SUM(A1),1,\n,007,\"''甲,乙\",2,\n2 0 0")
 }
 
 func TestTableAsPeopleSaveIt(t *testing.T) {

@@ -15,6 +15,7 @@ type content struct {
 	text    string
 	stored  bool // there is a value, possibly empty
 	formula bool
+	array   string // the range that an array formula fills
 }
 
 // readContent consumes the rest of an element. It joins rich-text runs and omits phonetic guides.
@@ -26,6 +27,9 @@ func readContent(d *xml.Decoder) (c content, err error) {
 		switch t := token.(type) {
 		case xml.StartElement:
 			if name := t.Name.Local; name == "f" || name == "rPh" {
+				if attribute(t, "t") == "array" {
+					c.array = attribute(t, "ref")
+				}
 				c.formula, err = c.formula || name == "f", d.Skip()
 			} else {
 				depth, inValue = depth+1, name == "v" || name == "t"
@@ -80,13 +84,19 @@ func (b *workbook) cellText(kind, style, value string) (string, error) {
 	if value == "" {
 		return "", nil
 	}
+	var format numberFormat
+	if i, err := strconv.Atoi(style); err == nil && i >= 0 && i < len(b.formats) {
+		format = b.formats[i]
+	}
 	switch kind {
+	case "e":
+		return value, nil
 	case "s":
 		i, err := strconv.Atoi(strings.TrimSpace(value))
 		if err != nil || i < 0 || i >= len(b.strings) {
 			return "", errDamaged
 		}
-		return unguard(b.strings[i]), nil
+		return format.applyText(unguard(b.strings[i])), nil
 	case "b":
 		truth, err := strconv.ParseBool(value)
 		return strings.ToUpper(strconv.FormatBool(truth)), err
@@ -97,11 +107,7 @@ func (b *workbook) cellText(kind, style, value string) (string, error) {
 		}
 		return strings.TrimSpace(day + " " + clock), nil
 	case "", "n":
-		var format numberFormat
-		if i, err := strconv.Atoi(style); err == nil && i >= 0 && i < len(b.formats) {
-			format = b.formats[i]
-		}
 		return format.apply(value, b.date1904), nil
 	}
-	return unguard(value), nil
+	return format.applyText(unguard(value)), nil
 }

@@ -19,10 +19,12 @@ var (
 		`[0-9a-z]*\d{9}[0-9a-z]*|[0-9a-z]{2}\d{6}[0-9a-z]+)['"‘’]*$`)
 
 	totalsLabel = regexp.MustCompile(`^[(\[【]?((本页)?(合计|总计|小计|共计|累计|汇总|总数|总人数|记录数)|` +
-		`(grand|sub)?totals?|sum|((合计|总计|共计|共|第)?\d+(条|行|人|户|家|项|页)(记录|数据)?[,/]?)+|` +
+		`(grand|sub)?totals?|sum|rows|((合计|总计|共计|共|第)?\d+(条|行|人|户|家|项|页)(记录|数据)?[,/]?)+|` +
 		`\d+(rows?|records?)(selected|affected)?|以下空白)([:(].*|[)\]】.。]*)$`)
 	noteLabel = regexp.MustCompile(`^(注|备注|说明|(数据)?来源|(制表|填表|填报|审核|负责|导出|打印)(人|单位|日期|时间)?|` +
 		`notes?|source|(exported|generated|printed)(on|at|by)?):`)
+	rowCount = regexp.MustCompile(`(?:共|[共合总]计):? *(\d[\d,]*)[条行]|(?:记录总?数|总[条行]数|^rows):? *(\d[\d,]*)|` +
+		`^\(?(\d+)(?:rows?|records?)`)
 	ruleLine = regexp.MustCompile(`^[-=+]{2,}$`)
 )
 

@@ -9,6 +9,8 @@ import (
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"xinqiao/exchange/normalize"
 )
 
 const bom = "\ufeff"
@@ -37,7 +39,7 @@ func newDecoder(c chunks, head []byte, encoding string) (*decoder, error) {
 	case encoding == "utf-16":
 		return nil, errors.New("the file is not in UTF-16: remove the encoding setting")
 	}
-	ascii := true
+	mislabelled := false
 	for data, err := range c.remaining() {
 		if err != nil {
 			return nil, err
@@ -46,9 +48,12 @@ func newDecoder(c chunks, head []byte, encoding string) (*decoder, error) {
 			d.convert = decodeGB18030
 			return d, checkGB18030(c, encoding, bytes.HasPrefix(head, []byte(bom)))
 		}
-		ascii = ascii && (encoding != "gb18030" || utf8.RuneCount(data) == len(data))
+		mislabelled = mislabelled || encoding == "gb18030" && normalize.MislabelledUTF8(data)
 	}
-	if !ascii {
+	if encoding == "gb18030" {
+		d.convert = decodeGB18030
+	}
+	if mislabelled {
 		return nil, errors.New("the file is in UTF-8, not gb18030: remove the encoding setting")
 	}
 	return d, nil

@@ -3,25 +3,25 @@ package table
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/xuri/excelize/v2"
+
+	"xinqiao/exchange/normalize"
 )
 
 // numberFormat is the part of a cell's number format that affects its meaning.
 type numberFormat struct {
-	date   bool
-	clock  bool // a time of day or a duration
-	digits int  // the integer part is padded with zeros to this length
-}
+	date    bool
+	clock   bool // a time of day or a duration
+	digits  int  // the integer part is padded with zeros to this length
+	unknown bool // it changes a number's text in a way that is not rendered
 
-var (
-	formatLiterals = regexp.MustCompile(`"[^"]*"|[\\_*].|\[[^\]]*\]|general|am/pm`)
-	zeroPadding    = regexp.MustCompile(`^(0{2,32})(\.0+)?$`)
-)
+	// The tokens of a format that adds text to a whole number or to a string; otherwise nil.
+	number, text []token
+}
 
 // numberFormats returns the format of each cell style.
 func numberFormats(f *excelize.File) (formats []numberFormat) {
@@ -54,19 +54,7 @@ func builtinFormat(id int) numberFormat {
 	if in(18, 21) || in(32, 35) || in(45, 47) || in(55, 56) {
 		return numberFormat{clock: true}
 	}
-	return numberFormat{date: in(14, 22) || in(27, 36) || in(50, 58)}
-}
-
-func parseFormat(code string) numberFormat {
-	code, _, _ = strings.Cut(formatLiterals.ReplaceAllString(strings.ToLower(code), ""), ";")
-	if m := zeroPadding.FindStringSubmatch(strings.TrimSpace(code)); m != nil {
-		return numberFormat{digits: len(m[1])}
-	}
-	if strings.ContainsAny(code, "yd") {
-		return numberFormat{date: true}
-	}
-	clock := strings.ContainsAny(code, "hs") || strings.Contains(code, ":m")
-	return numberFormat{clock: clock, date: !clock && strings.Contains(code, "m")}
+	return numberFormat{date: in(14, 22) || in(27, 36) || in(50, 58), unknown: in(59, 81)}
 }
 
 // apply renders a stored number. Spreadsheets keep 15 significant digits, so a longer number is written in
@@ -83,6 +71,10 @@ func (f numberFormat) apply(value string, date1904 bool) string {
 	}
 	seconds := int64(math.Round(n * 86400))
 	switch {
+	case f.unknown, f.number != nil && (n < 0 || n != math.Trunc(n)):
+		return normalize.UnknownFormat
+	case f.number != nil:
+		return fillDigits(f.number, strconv.FormatFloat(n, 'f', 0, 64))
 	case n < 0 || n >= lastDay+1:
 	case f.clock:
 		return fmt.Sprintf("%02d:%02d:%02d", seconds/3600, seconds/60%60, seconds%60)

@@ -6,6 +6,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
+	"strings"
+
+	"xinqiao/exchange/normalize"
 )
 
 // MaxSize is the size of the largest file that Open accepts, in bytes.
@@ -32,6 +36,9 @@ type Options struct {
 	Encoding string   // "utf-8", "utf-16" or "gb18030"; empty detects it. Workbooks ignore it.
 	Sheet    string   // may be empty if only one sheet contains data. Text files ignore it.
 	Columns  []string // names that the header row must contain; empty detects the header
+	// MarkBadCells replaces a workbook's cell that cannot be read with a marker such as normalize.Uncomputed.
+	// Otherwise such a cell in a column in use fails the table.
+	MarkBadCells bool
 }
 
 // Row is one data row.
@@ -43,12 +50,20 @@ type Row struct {
 	Cells []string
 	// Err is set if the cells cannot be assigned to columns. An identifier may then be in any cell.
 	Err error
+	// Merged lists the columns whose value a merged cell shares with other rows.
+	Merged []int
 }
 
 // record is a row before it is classified.
 type record struct {
 	Row
-	uncomputed []int // columns with a formula that has no cached value
+	bad []badCell
+}
+
+// badCell is a cell of a workbook whose text is not known.
+type badCell struct {
+	column int
+	marker string // see normalize.MarkerError
 }
 
 // scanner yields the records of a text or sheet, then io.EOF.
@@ -65,6 +80,8 @@ type Reader struct {
 	titles  map[string]bool
 	started bool // a data row has been found below the header
 	skipped int
+	stated  []int
+	mark    bool // Options.MarkBadCells
 	err     error
 }
 
@@ -83,7 +100,9 @@ func Open(data []byte, o Options) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newReader(records, nil, h), nil
+	r := newReader(records, nil, h)
+	r.mark = o.MarkBadCells
+	return r, nil
 }
 
 // Stream is Open for a file of the given size. It reads a text file in bounded memory, and more than once: the file
@@ -200,7 +219,7 @@ func (r *Reader) Next() (Row, error) {
 func (r *Reader) classify(rec *record) (data bool, err error) {
 	above := rec.Line < r.header.line
 	switch {
-	case rec.Line == r.header.line, isBlank(rec.Cells) && len(rec.uncomputed) == 0:
+	case rec.Line == r.header.line, isBlank(rec.Cells) && len(rec.bad) == 0:
 		return false, nil
 	case hasIdentifier(rec.Cells):
 		if above {
@@ -209,28 +228,40 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 		}
 	case above:
 		r.titles[rowKey(rec.Cells)] = true
-		r.skipped++
+		r.skip(rec.Cells)
 		return false, nil
 	case r.header.resembles(rec.Cells):
 		if !r.header.repeatedBy(rec.Cells, !r.started) {
 			return false, fmt.Errorf("line %d: a second header differs from the one on line %d: "+
 				"export one table with one order of columns", rec.Line, r.header.line)
 		}
-		r.skipped++
+		r.skip(rec.Cells)
 		return false, nil
-	case isFooter(rec.Cells), len(rec.uncomputed) == 0 && r.titles[rowKey(rec.Cells)]:
-		r.skipped++
+	case isFooter(rec.Cells), len(rec.bad) == 0 && r.titles[rowKey(rec.Cells)]:
+		r.skip(rec.Cells)
 		return false, nil
 	}
-	for _, i := range rec.uncomputed {
-		if r.used[i] {
-			return false, fmt.Errorf("line %d, column %d: the formula has no stored result: "+
-				"open the workbook in a spreadsheet program and save it again", rec.Line, i+1)
+	for _, c := range rec.bad {
+		if r.used[c.column] && !r.mark {
+			return false, fmt.Errorf("line %d, column %d: %w", rec.Line, c.column+1, normalize.MarkerError(c.marker))
+		} else if r.used[c.column] {
+			rec.Cells[c.column] = c.marker
 		}
 	}
 	r.started = true
 	return !isBlank(rec.Cells), nil
 }
+
+func (r *Reader) skip(cells []string) {
+	r.skipped++
+	if m := rowCount.FindStringSubmatch(rowKey(cells)); m != nil {
+		n, _ := strconv.Atoi(strings.ReplaceAll(m[1]+m[2]+m[3], ",", "")) // too many digits give the largest int
+		r.stated = append(r.stated, n)
+	}
+}
+
+// StatedRows returns the row counts, such as 共120条, in the titles and totals that Next has passed so far.
+func (r *Reader) StatedRows() []int { return r.stated }
 
 // Skipped returns the number of title, repeated header and totals rows that Next has passed so far.
 func (r *Reader) Skipped() int { return r.skipped }

@@ -6,11 +6,14 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/xuri/excelize/v2"
+
+	"xinqiao/exchange/normalize"
 )
 
 // sheetScanner decodes a sheet one row at a time. It does not use excelize's Rows, which takes malformed XML for
@@ -22,23 +25,27 @@ type sheetScanner struct {
 	cells   []string
 	pending []merge // by first row
 	active  []merge
+	stale   bool        // as in workbook
+	arrays  map[int]int // by column, the last row that a stale array formula fills
 	err     error
 }
 
 // merge is the first column of a merged range that spans several rows.
 type merge struct {
 	column, top, bottom int
-	value               string
+	value, marker       string // marker as in badCell
 }
 
 func (b *workbook) scanner(s sheet) *sheetScanner {
-	merges, err := verticalMerges(s.xml)
-	return &sheetScanner{book: b, decoder: xml.NewDecoder(bytes.NewReader(s.xml)), pending: merges, err: err}
+	tail := s.xml[max(0, bytes.LastIndex(s.xml, []byte("sheetData>"))):]
+	merges, err := verticalMerges(tail)
+	return &sheetScanner{book: b, decoder: xml.NewDecoder(bytes.NewReader(s.xml)), pending: merges, err: err,
+		stale: b.stale || needsCalculation.Match(tail), arrays: map[int]int{}}
 }
 
-// verticalMerges reads the merged ranges, which are stored after the rows.
-func verticalMerges(content []byte) (merges []merge, err error) {
-	d := xml.NewDecoder(bytes.NewReader(content[max(0, bytes.LastIndex(content, []byte("sheetData>"))):]))
+// verticalMerges reads the merged ranges from what follows the rows.
+func verticalMerges(tail []byte) (merges []merge, err error) {
+	d := xml.NewDecoder(bytes.NewReader(tail))
 	for {
 		token, err := d.RawToken()
 		if err == io.EOF {
@@ -77,7 +84,7 @@ func (s *sheetScanner) scan() (record, error) {
 			}
 		case xml.EndElement:
 			if t.Name.Local == "row" && isSpreadsheetML(t.Name) {
-				s.fillMerged()
+				s.fillMerged(&rec)
 				rec.Line, rec.Cells = s.line, s.cells
 				return rec, nil
 			}
@@ -111,10 +118,20 @@ func (s *sheetScanner) readCell(start xml.StartElement, rec *record) (err error)
 		return err
 	}
 	kind := attribute(start, "t")
-	if content.formula && content.text == "" && (kind != "str" || !content.stored) {
-		rec.uncomputed = append(rec.uncomputed, column-1)
+	if _, last, ok := strings.Cut(content.array, ":"); ok && s.stale {
+		right, bottom, _ := excelize.CellNameToCoordinates(last)
+		for c := column; c <= min(right, maxColumns); c++ {
+			s.arrays[c] = bottom
+		}
 	}
-	*s.cell(column - 1), err = s.book.cellText(kind, attribute(start, "s"), content.text)
+	text, err := s.book.cellText(kind, attribute(start, "s"), content.text)
+	missing := content.text == "" && (kind != "str" || !content.stored)
+	if content.formula && (s.stale || missing) || s.arrays[column] >= s.line {
+		rec.bad = append(rec.bad, badCell{column - 1, normalize.Uncomputed})
+	} else if text == normalize.UnknownFormat {
+		text, rec.bad = content.text, append(rec.bad, badCell{column - 1, text})
+	}
+	*s.cell(column - 1) = text
 	return err
 }
 
@@ -126,26 +143,50 @@ func (s *sheetScanner) cell(column int) *string {
 	return &s.cells[column]
 }
 
-// fillMerged repeats the value of a merged range in each of its rows that has content of its own.
-func (s *sheetScanner) fillMerged() {
+// fillMerged repeats the value of a merged range in each of its rows that has content of its own, and sets rec.Merged.
+func (s *sheetScanner) fillMerged(rec *record) {
 	s.active = slices.DeleteFunc(s.active, func(m merge) bool { return m.bottom < s.line })
 	for ; len(s.pending) > 0 && s.pending[0].top <= s.line; s.pending = s.pending[1:] {
 		if m := s.pending[0]; m.top == s.line {
 			m.value = *s.cell(m.column)
+			if i := slices.IndexFunc(rec.bad, func(c badCell) bool { return c.column == m.column }); i >= 0 {
+				m.marker = rec.bad[i].marker
+			}
 			s.active = append(s.active, m)
 		}
 	}
 	if len(s.active) > maxColumns {
 		s.err = errDamaged // the ranges overlap
 	}
-	if isBlank(s.cells) {
+	if len(s.active) == 0 || isBlank(s.cells) {
 		return
 	}
+	end := s.recordEnd()
 	for _, m := range s.active {
 		if cell := s.cell(m.column); *cell == "" {
 			*cell = m.value
 		}
+		if m.marker != "" {
+			rec.bad = append(rec.bad, badCell{m.column, m.marker})
+		}
+		if m.value != "" && (m.top < s.line || m.bottom > end) {
+			rec.Merged = append(rec.Merged, m.column)
+		}
 	}
+}
+
+// recordEnd returns the last row that all filled cells of the current row span.
+func (s *sheetScanner) recordEnd() int {
+	bottoms, end := map[int]int{}, math.MaxInt
+	for _, m := range s.active {
+		bottoms[m.column] = m.bottom
+	}
+	for column, cell := range s.cells {
+		if cell != "" {
+			end = min(end, max(s.line, bottoms[column]))
+		}
+	}
+	return end
 }
 
 func attribute(start xml.StartElement, name string) string {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,12 +19,17 @@ import (
 // errDamaged replaces the errors of the ZIP and XML decoders, which can quote cell values.
 var errDamaged = errors.New("the workbook is damaged or incomplete: export it again")
 
+// needsCalculation matches the settings with which a writer leaves the calculation of formulas to the reader.
+var needsCalculation = regexp.MustCompile(
+	`[cC]alcPr\b[^>]*(fullCalcOnLoad=["'](1|true)|calcMode=["']manual|calc(Completed|Id)=["'](0|false)["'])`)
+
 // workbook holds the unpacked sheets and what their cells refer to.
 type workbook struct {
 	sheets   []sheet
 	strings  []string
 	formats  []numberFormat // by style index
 	date1904 bool
+	stale    bool // the stored results of formulas cannot be trusted
 }
 
 type sheet struct {
@@ -101,7 +107,9 @@ func unpack(data []byte) (*workbook, error) {
 	for name, content := range f.Pkg.Range {
 		parts[strings.ToLower(fmt.Sprint("/", name))], _ = content.([]byte)
 	}
-	related := relationships(parts, relationships(parts, "/")["officeDocument"])
+	main := relationships(parts, "/")["officeDocument"]
+	related := relationships(parts, main)
+	book.stale = needsCalculation.Match(parts[main])
 	for _, s := range f.WorkBook.Sheets.Sheet {
 		content := parts[related[s.ID]]
 		if len(content) == 0 {

@@ -79,6 +79,13 @@ func TestWorkbookCells(t *testing.T) {
 		{20170520, 14, "20170520"}, {0.5, "h:mm", "12:00:00"}, {0.30000000000000004, 0, "0.3"},
 		{-1450.5, `[Red]#,##0.00" yd"`, "-1450.5"}, {7, "000", "007"}, {990102880808003, 11, "990102880808003"},
 		{990102198808080037, 1, "9.90102198808080E+17"}, {"007", 14, "007"}, {true, 0, "TRUE"},
+		{417, `"JZ"000000`, "JZ000417"}, {17, `"2024-"0000`, "2024-0017"}, {1234567, `\S\D00-000`, "SD1234-567"},
+		{"417", `"JZ"@`, "JZ417"}, {5, `General"万元"`, "5万元"}, {20170520, `0000"/"00"/"00`, "2017/05/20"},
+		{90.5, `0.00"㎡"`, "90.5"}, {0.125, "0.0%", "0.125"}, {0.5, "# ?/?", "0.5"}, {1.5, "[h]:mm", "36:00:00"},
+		{-3, `_ "¥"* #,##0.00_ ;_ "¥"* \-#,##0.00_ ;_ "¥"* "-"??_ ;_ @_ `, "-3"}, {3, `0_);[Red]\(0\)`, "3"},
+		{42875, `[$-F800]dddd\,\ mmmm\ dd\,\ yyyy`, "2017-05-20"}, {42875, `yyyy\.m\.d`, "2017-05-20"},
+		{1, `[=1]"男";[=2]"女"`, "#FORMAT!"}, {0, `0;-0;"未知"`, "#FORMAT!"}, {5.5, `0.0"万"`, "#FORMAT!"},
+		{42876, `"JZ"yyyymmdd`, "#FORMAT!"},
 	} {
 		f, style := fill(t, excelize.NewFile(), first, "$H\n$A"), excelize.Style{}
 		if code, ok := c.format.(string); ok {
@@ -87,7 +94,7 @@ func TestWorkbookCells(t *testing.T) {
 		style.NumFmt, _ = c.format.(int)
 		id, err := f.NewStyle(&style)
 		check(t, err, f.SetCellValue(first, "B2", c.value), f.SetCellStyle(first, "B2", "B2", id))
-		wantRows(t, fmt.Sprint(c), save(t, f), table.Options{}, "2:$A|"+c.want)
+		wantRows(t, fmt.Sprint(c), save(t, f), table.Options{MarkBadCells: true}, "2:$A|"+c.want)
 		if c.value == 42875 {
 			check(t, f.SetWorkbookProps(&excelize.WorkbookPropsOptions{Date1904: new(true)}))
 			wantRows(t, "1904", save(t, f), table.Options{}, "2:$A|2021-05-21")

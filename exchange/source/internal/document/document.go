@@ -10,11 +10,12 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
 	utf16 "golang.org/x/text/encoding/unicode"
+
+	"xinqiao/exchange/normalize"
 )
 
 // Value is a document or a part of one. The zero value is null.
@@ -49,8 +50,8 @@ func trim(text string) string { return strings.Trim(text, "\ufeff \t\r\n") }
 
 var declaresGB = regexp.MustCompile(`(?i)^\s*<\?xml[^>]*encoding\s*=\s*["']gb`)
 
-// decode converts raw to UTF-8. It takes GB 18030, which includes GBK, only where that is declared. Valid UTF-8 with
-// Chinese characters is UTF-8 whatever its label says.
+// decode converts raw to UTF-8. It takes GB 18030, which includes GBK, only where that is declared. A declaration is
+// overruled only if the content cannot be in that encoding.
 func decode(raw []byte, charset string) (string, error) {
 	if bytes.HasPrefix(raw, []byte{0xff, 0xfe}) || bytes.HasPrefix(raw, []byte{0xfe, 0xff}) {
 		text, err := utf16.UTF16(utf16.BigEndian, utf16.ExpectBOM).NewDecoder().Bytes(raw)
@@ -59,7 +60,7 @@ func decode(raw []byte, charset string) (string, error) {
 	charset = strings.ToLower(charset)
 	gb := strings.HasPrefix(charset, "gb") || declaresGB.Match(raw)
 	switch {
-	case utf8.Valid(raw) && (!gb || strings.HasPrefix(charset, "utf") || bytes.ContainsFunc(raw, marksUTF8)):
+	case utf8.Valid(raw) && (!gb || strings.HasPrefix(charset, "utf") || normalize.MislabelledUTF8(raw)):
 		return string(raw), nil
 	case !gb:
 		return "", errors.New("the content is not UTF-8: if it is GBK, set encoding: gbk")
@@ -68,8 +69,6 @@ func decode(raw []byte, charset string) (string, error) {
 	text, err := simplifiedchinese.GB18030.NewDecoder().Bytes(raw)
 	return string(text), err
 }
-
-func marksUTF8(r rune) bool { return r == '\ufeff' || unicode.Is(unicode.Han, r) }
 
 // Open returns the document that a text holds: JSON or XML, as it is or in base64. Any other value is returned as it
 // is, and so is a blank text.
@@ -119,8 +118,33 @@ func (v Value) Literal() string {
 	} else if text, ok := v.v.(string); ok {
 		return text
 	}
+	return v.Content()
+}
+
+// Content returns a text that is equal for two values only if all their fields and attributes are.
+func (v Value) Content() string {
 	raw, _ := json.Marshal(v.v) // the parsers produce only types that it can encode
 	return string(raw)
+}
+
+// ErrReference reports a value that a serialiser has replaced with a pointer to another place.
+var ErrReference error = normalize.MarkerError(normalize.Unresolved)
+
+// isReference recognises the references of fastjson, Json.NET, SOAP encoding, XStream and WCF.
+func (v Value) isReference() (found bool) {
+	if text, _ := v.Text(); trim(text) != "" {
+		return false
+	}
+	for name := range v.fields() {
+		switch strings.ToLower(name) {
+		case "$ref", "@href", "@ref", "@idref", "@refid", "@reference":
+			found = true
+		case "$type", "@type", "@class":
+		default:
+			return false
+		}
+	}
+	return found
 }
 
 // IsObject reports whether v has fields: it is a JSON object, or an XML element with children or attributes.

@@ -32,11 +32,15 @@ func steps(path string) []string {
 func (v Value) Get(path string) (_ Value, found bool, err error) { return v.get(steps(path)) }
 
 func (v Value) get(path []string) (_ Value, found bool, err error) {
-	if len(path) == 0 || v.v == nil {
-		return v, true, nil
+	if len(path) > 0 {
+		if child, ok := v.fields()[v.fieldName(path[0])]; ok {
+			return Value{child, v.charset}.get(path[1:])
+		}
 	}
-	if child, ok := v.fields()[v.fieldName(path[0])]; ok {
-		return Value{child, v.charset}.get(path[1:])
+	if v.isReference() {
+		return Value{}, false, ErrReference
+	} else if len(path) == 0 || v.v == nil {
+		return v, true, nil
 	}
 	_, isList := v.v.([]any)
 	_, isXML := v.v.(*element)
@@ -104,6 +108,9 @@ func (v Value) Unmapped(paths []string) string {
 }
 
 func (v Value) unmapped(paths [][]string) string {
+	if v.isReference() {
+		return "" // Get reports it; to ignore it would lose a value
+	}
 	for _, name := range slices.Sorted(maps.Keys(v.fields())) {
 		var below [][]string
 		whole := false

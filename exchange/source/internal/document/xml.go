@@ -101,5 +101,5 @@ func newElement(attributes []xml.Attr) (e *element, null bool) {
 			e.add("@"+a.Name.Local, a.Value)
 		}
 	}
-	return e, null
+	return e, null && !Value{v: e}.isReference() // WCF marks a reference as nil
 }
