@@ -46,6 +46,8 @@ type CatalogueItem struct {
 	Documents []Document `json:"documents,omitempty" cbor:"31,keyasint,omitempty"`
 	// Table makes the item a table that is delivered as one file.
 	Table *TableSpec `json:"table,omitempty" cbor:"32,keyasint,omitempty"`
+	// IssuedCodes lists credit codes that were really issued although their check character is wrong.
+	IssuedCodes []string `json:"issuedCodes,omitempty" cbor:"33,keyasint,omitempty"`
 }
 
 // Sharing is how an item is shared (共享属性, Art. 14). The zero value shares nothing.

@@ -40,6 +40,8 @@ const (
 	FeatureCitizens Feature = "citizens"
 	// FeatureDeliveries adds areas as subjects, and tables that are delivered as files.
 	FeatureDeliveries Feature = "deliveries"
+	// FeatureIssuedCodes lets a catalogue list credit codes that were issued with a wrong check character.
+	FeatureIssuedCodes Feature = "issued-codes"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -71,6 +73,7 @@ func gates() []gate {
 		{feature: FeatureStatusParts, changes: (*FactChange).extendsStatus},
 		{feature: FeatureCitizens},
 		{feature: FeatureDeliveries},
+		{feature: FeatureIssuedCodes},
 	}
 }
 

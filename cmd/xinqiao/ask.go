@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -224,9 +225,10 @@ func askOne(ctx context.Context, c *client.Client, progress *retryProgress, key 
 // receipts returns where the answers in a file of `xinqiao ask` stand on the ledger.
 func receipts(name string) (indices []uint64, err error) {
 	text, err := os.ReadFile(name)
-	if err == nil {
+	if err == nil && !utf8.Valid(text) { // this program wrote it, so valid UTF-8 is not GBK
 		text, err = decodeText(name, text)
 	}
+	text = exchange.Typed(text)
 	if err != nil {
 		return nil, err
 	}

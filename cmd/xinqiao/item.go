@@ -120,7 +120,9 @@ Each requester also needs a share grant for the item (xinqiao share request).
 }
 
 func printDraftedItem(cmd *cobra.Command, w io.Writer, r itemdraft.Result) {
-	printf(cmd, w, "subject: %s, in column %s\n", r.Entry.About[0], visible(r.Subject))
+	for _, column := range append([]string{r.Subject}, r.OtherSubjects...) {
+		printf(cmd, w, "subject: %s, in column %s\n", r.Entry.About[0], visible(column))
+	}
 	printHeader(cmd, w, "FIELD\tTYPE\tCOLUMN")
 	for _, f := range r.Entry.Fields {
 		note := ""

@@ -18,7 +18,7 @@ const findingsShown = 20
 
 func newSourceCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "source", Short: "Check and reload this department's data sources"}
-	cmd.AddCommand(newSourceCheck(), newSourceReload())
+	cmd.AddCommand(newSourceCheck(), newSourceReload(), newSourceAccept())
 	return cmd
 }
 
@@ -31,7 +31,7 @@ func newSourceCheck() *cobra.Command {
 		Long: `Read every source as the node would. Report repaired, quarantined, unidentified and duplicate
 identifiers and bad cells, each with its line and remedy. No identifier or value is printed.
 
-A database is read in full if its item has a scan query beside sql in the configuration.
+A database is read in full if its item has a scan query, or if one can be derived from sql.
 Otherwise, and for a service, one test request is made. The node need not be running.
 
 With --item, look up one subject in a service, or read a saved response, and show how each
@@ -104,6 +104,31 @@ A new export needs no reload: the node loads it when its .sm3 file is written.`,
 		},
 	}
 	own.add(cmd)
+	return cmd
+}
+
+func newSourceAccept() *cobra.Command {
+	var own ownNode
+	var rows int
+	cmd := &cobra.Command{
+		Use:   "accept ITEM --rows N --config FILE",
+		Short: "Accept a source that has really shrunk",
+		Long: `A source that is empty or has shrunk sharply gives no "no record", list, count or sum. If the
+rows were removed on purpose, accept the present load. xinqiao doctor shows its number of rows.`,
+		Example: "  xinqiao source accept housing/homes --rows 8200 --config node.yaml",
+		Args:    usageArgs(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			load := admin.SourceAcceptance{Item: exchange.Item(args[0]), Rows: rows}
+			reports, err := askOwn(cmd, own, admin.AcceptSource(), load)
+			if err != nil {
+				return err
+			}
+			return showSourceReports(cmd, reports)
+		},
+	}
+	own.add(cmd)
+	cmd.Flags().IntVar(&rows, "rows", 0, "the number of rows in the load that you have examined")
+	mustRequire(cmd, "rows")
 	return cmd
 }
 

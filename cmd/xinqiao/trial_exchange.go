@@ -139,7 +139,7 @@ func askTrial(cmd *cobra.Command, t *trial.Trial, name, id string, paramFlags []
 		return err
 	}
 	subject := normalize.Subject(exchange.Subject{Kind: item.About[0], ID: id}, population)
-	if err := subject.Check(population); err != nil {
+	if err := subject.Check(population); err != nil && !slices.Contains(item.IssuedCodes, subject.ID) {
 		return exitError{exitUsage, &hintError{errors.New(err.Msg), populationHint}}
 	}
 	// A comparison needs a value to compare with.

@@ -58,6 +58,11 @@ func ReloadSources() Operation[None, []source.Report] {
 	return withoutTimeout(declare[[]source.Report]("/sources/reload", SocketUser, noInput()))
 }
 
+// AcceptSource ends the hold on an item whose data has really shrunk.
+func AcceptSource() Operation[SourceAcceptance, []source.Report] {
+	return withoutTimeout(declare[[]source.Report]("/sources/accept", SocketUser, jsonBody[SourceAcceptance](maxBody)))
+}
+
 // PublishCatalogue publishes the catalogue file.
 func PublishCatalogue() Operation[None, CatalogueChange] {
 	return withoutTimeout(declare[CatalogueChange]("/catalogue", SocketUser, noInput()))

@@ -294,3 +294,9 @@ type FeatureReport struct {
 	Enabled []ledger.Feature  `json:"enabled"`
 	Members []feature.Support `json:"members"`
 }
+
+// SourceAcceptance names an item and the number of rows that its owner has found to be right.
+type SourceAcceptance struct {
+	Item exchange.Item `json:"item"`
+	Rows int           `json:"rows"`
+}

@@ -44,7 +44,7 @@ func (s *server) duty(w http.ResponseWriter, r *http.Request, sys System) error 
 
 // put reads a record of authority from the request and answers with what record makes of it.
 func (s *server) put(w http.ResponseWriter, r *http.Request, in interface {
-	check(exchange.Population) error
+	check(populationOf) error
 }, record func(key string) (exchange.AuthorityInfo, error)) error {
 	key, err := idempotencyKey(r)
 	if err != nil {
@@ -53,7 +53,7 @@ func (s *server) put(w http.ResponseWriter, r *http.Request, in interface {
 	if err := s.body(w, r, in); err != nil {
 		return err
 	}
-	if err := in.check(s.cfg.Population); err != nil {
+	if err := in.check(s.cfg.PopulationOf); err != nil {
 		return err
 	}
 	a, err := record(key)
@@ -134,7 +134,7 @@ func bad(pointer, format string, args ...any) error {
 }
 
 // check looks at the form alone; whether a record suffices is not for the API to say.
-func (c *Covered) check(p exchange.Population) error {
+func (c *Covered) check(p populationOf) error {
 	switch {
 	case !c.Provider.Valid():
 		return bad("/provider", "provider is not the name of a department")
@@ -153,7 +153,7 @@ func (c *Covered) check(p exchange.Population) error {
 	if err := views(c.Views); err != nil {
 		return err
 	}
-	if err := exchange.Subject(c.Subject).CheckAskable(p); err != nil {
+	if err := exchange.Subject(c.Subject).CheckAskable(p(exchange.Subject(c.Subject))); err != nil {
 		err.Pointer = "/subject/id"
 		return err
 	}
@@ -170,7 +170,7 @@ func purposes(list []exchange.Purpose) error {
 	return nil
 }
 
-func (e *Emergency) check(p exchange.Population) error {
+func (e *Emergency) check(p populationOf) error {
 	switch {
 	case !e.Incident.Valid():
 		return bad("/incident", "incident is not the number of an incident")
@@ -184,7 +184,7 @@ func (e *Emergency) check(p exchange.Population) error {
 	return e.Covered.check(p)
 }
 
-func (c *Consent) check(p exchange.Population) error {
+func (c *Consent) check(p populationOf) error {
 	if (c.Signature != nil) != (c.Channel == "subject_key") {
 		return bad("/signature", "a signature goes with the channel subject_key, and the channel with a signature")
 	}
@@ -195,7 +195,7 @@ func (c *Consent) check(p exchange.Population) error {
 }
 
 // checkForm looks at everything but the subject's own signature.
-func (c *Consent) checkForm(p exchange.Population) error {
+func (c *Consent) checkForm(p populationOf) error {
 	switch {
 	case !c.NotBefore.IsZero() && !c.NotAfter.IsZero() && !c.NotBefore.Before(c.NotAfter):
 		return bad("/notAfter", "notAfter is not after notBefore")
@@ -226,7 +226,7 @@ func (c *Consent) checkForm(p exchange.Population) error {
 	return errors.Join(c.Guardian.check("/guardian", p), c.Agent.check("/agent", p), c.Representative.check("/representative", p))
 }
 
-func (d *Deputy) check(at string, p exchange.Population) error {
+func (d *Deputy) check(at string, p populationOf) error {
 	if d == nil {
 		return nil
 	}
@@ -236,7 +236,7 @@ func (d *Deputy) check(at string, p exchange.Population) error {
 	if i := slices.IndexFunc(d.Evidence, unhashed); i >= 0 {
 		return bad(fmt.Sprintf("%s/evidence/%d", at, i), "not 64 hexadecimal digits in lower case")
 	}
-	if err := exchange.Subject(d.Subject).Check(p); err != nil {
+	if err := exchange.Subject(d.Subject).Check(p(exchange.Subject(d.Subject))); err != nil {
 		err.Pointer = at + "/subject/id"
 		return err
 	}
@@ -262,7 +262,7 @@ func (d *Deputy) check(at string, p exchange.Population) error {
 
 func unhashed(s string) bool { return !exchange.ValidHash(s) }
 
-func (d *Duty) check(p exchange.Population) error {
+func (d *Duty) check(p populationOf) error {
 	if len(d.Statutes) == 0 || len(d.Statutes) > maxStatutes {
 		return bad("/statutes", "statutes does not cite 1 to %d articles", maxStatutes)
 	}

@@ -176,7 +176,7 @@ func (s *server) submitCase(w http.ResponseWriter, r *http.Request, sys System) 
 	a := cases.Application{Plan: in.Plan, Staff: in.Staff, Materials: in.Materials, Form: in.Form,
 		Signatures: in.Signatures}
 	for i, sheet := range in.Sheets {
-		if err := sheet.check(sys, s.cfg.Population); err != nil {
+		if err := sheet.check(sys, s.cfg.PopulationOf); err != nil {
 			e := *exchange.AsError(err)
 			e.Pointer = fmt.Sprintf("/sheets/%d%s", i, e.Pointer)
 			return &e
@@ -187,7 +187,7 @@ func (s *server) submitCase(w http.ResponseWriter, r *http.Request, sys System) 
 	return replyCase(w, http.StatusCreated, c, err)
 }
 
-func (sheet SignedSheet) check(sys System, p exchange.Population) error {
+func (sheet SignedSheet) check(sys System, p populationOf) error {
 	switch {
 	case sheet.Agreed == nil:
 		return bad("/agreed", "agreed is missing: list the numbers of the ticked lines, or send an empty list")
@@ -235,7 +235,7 @@ func (s *server) caseProgress(w http.ResponseWriter, r *http.Request, sys System
 	if !in.Case.Valid() {
 		return bad("/case", "case is not a case number")
 	}
-	if err := in.Subject.Check(s.cfg.Population); err != nil {
+	if err := in.Subject.Check(s.cfg.PopulationOf(in.Subject)); err != nil {
 		err.Pointer = "/subject/id"
 		return err
 	}

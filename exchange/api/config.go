@@ -202,6 +202,8 @@ type Config struct {
 	// signed request for another host is refused. Required when a system has a key.
 	Host       func(host string) bool
 	Population exchange.Population // zero: real people
+	// PopulationOf, if set, returns the population by which one subject is checked; see CatalogueItem.IssuedCodes.
+	PopulationOf func(exchange.Subject) exchange.Population
 	// Explain tells a person what a code of denial means; policy.Explain is one.
 	Explain func(code exchange.Code, lang string) (text, article, remedy string)
 	Engine  gm.Engine // hashes tokens, verifies signatures
@@ -216,12 +218,17 @@ type Config struct {
 	MaxInFlight int
 }
 
+type populationOf = func(exchange.Subject) exchange.Population
+
 func (c *Config) check() error {
 	switch {
 	case c.Exchanges == nil || c.Authorities == nil || c.Catalogue == nil || c.Ledger == nil || c.Notices == nil || c.Corrections == nil || c.Disposals == nil || c.Licences == nil || c.Files == nil:
 		return errors.New("api: Exchanges, Authorities, Catalogue, Ledger, Notices, Corrections, Disposals, Licences and Files are required")
 	case c.Explain == nil || c.Engine == nil || c.Clock == nil || c.Log == nil || c.CursorKey == gm.Digest{}:
 		return errors.New("api: Explain, Engine, Clock, Log and CursorKey are required")
+	}
+	if p := c.Population; c.PopulationOf == nil {
+		c.PopulationOf = func(exchange.Subject) exchange.Population { return p }
 	}
 	if c.MaxInFlight <= 0 {
 		c.MaxInFlight = 256

@@ -19,7 +19,7 @@ func (d Deceased) noun() exchange.DeceasedForm {
 	return exchange.DeceasedForm{Covered: d.Covered.Noun(), Relative: *d.Relative.noun(), Kinship: d.Kinship, Interest: d.Interest, Evidence: d.Evidence, Officers: d.Officers}
 }
 
-func (d *Deceased) check(p exchange.Population) error {
+func (d *Deceased) check(p populationOf) error {
 	switch {
 	case !d.Kinship.Near():
 		return bad("/kinship", "kinship is none of %q", exchange.Kinships())

@@ -51,7 +51,7 @@ func (s *server) createWatch(w http.ResponseWriter, r *http.Request, sys System)
 	}
 	q := in.noun()
 	q.Unit = sys.Unit
-	if err := q.Check(s.cfg.Population); err != nil {
+	if err := q.Check(s.cfg.PopulationOf(q.Subject)); err != nil {
 		return err
 	}
 	watch, err := s.cfg.Events.Watches().Create(r.Context(), sys.Name, key, q)
@@ -101,7 +101,7 @@ func (s *server) reportChange(w http.ResponseWriter, r *http.Request, sys System
 	if !c.Item.Valid() {
 		return bad("/item", `item does not have the form "class/name"`)
 	}
-	if err := c.Subject.Check(s.cfg.Population); err != nil {
+	if err := c.Subject.Check(s.cfg.PopulationOf(c.Subject)); err != nil {
 		err.Pointer = "/subject/id"
 		return err
 	}

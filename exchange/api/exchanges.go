@@ -56,7 +56,7 @@ func (s *server) ask(w http.ResponseWriter, r *http.Request, sys System) error {
 	}
 	q.SubjectName = cmp.Or(normalize.Trim(q.SubjectName), q.SubjectName) // a blank name must not turn the check off
 	noun := q.noun()
-	if err := noun.Check(s.cfg.Population); err != nil {
+	if err := noun.Check(s.cfg.PopulationOf(noun.Subject)); err != nil {
 		return err
 	}
 	ask := s.cfg.Exchanges.Ask

@@ -89,7 +89,7 @@ func (s *server) upload(w http.ResponseWriter, r *http.Request, sys System) erro
 	if err := s.body(w, r, &f); err != nil {
 		return err
 	}
-	if err := f.Check(s.cfg.Population); err != nil {
+	if err := f.Check(s.cfg.PopulationOf(f.Subject)); err != nil {
 		return err
 	}
 	u, err := s.cfg.Files.Upload(r.Context(), sys.Name, f)

@@ -52,7 +52,7 @@ func (s *server) personSearch(w http.ResponseWriter, r *http.Request, sys System
 	if err := sys.admits(in.Channel); err != nil {
 		return q, err
 	}
-	if err := exchange.Subject(in.Subject).Check(s.cfg.Population); err != nil {
+	if err := exchange.Subject(in.Subject).Check(s.cfg.PopulationOf(exchange.Subject(in.Subject))); err != nil {
 		err.Pointer = "/subject/id"
 		return q, err
 	}
@@ -100,7 +100,7 @@ func (s *server) notice(w http.ResponseWriter, r *http.Request, sys System) erro
 	if !exchange.ValidTemplate(in.Template) {
 		return bad("/template", "template is not a name of 1 to 64 letters, digits and ._-")
 	}
-	if err := in.check(s.cfg.Population); err != nil {
+	if err := in.check(s.cfg.PopulationOf); err != nil {
 		return err
 	}
 	n, text, err := s.cfg.Authorities.Notice(r.Context(), sys.Name, in.Noun(), in.Template, string(language(r)))

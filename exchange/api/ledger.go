@@ -48,7 +48,7 @@ func (s *server) search(w http.ResponseWriter, r *http.Request, sys System) erro
 
 func (s *server) page(w http.ResponseWriter, r *http.Request, sys System, in LedgerSearch) error {
 	in.Subject, in.Case = normalize.SearchID(in.Subject, s.cfg.Population), normalize.Case(in.Case)
-	q, err := in.noun(s.cfg.Population)
+	q, err := in.noun(s.searchPopulation(in.Subject))
 	if err != nil {
 		return err
 	}
@@ -216,4 +216,12 @@ func (s *server) evidence(w http.ResponseWriter, r *http.Request, sys System) er
 	w.WriteHeader(http.StatusOK)
 	w.Write(file)
 	return nil
+}
+
+// searchPopulation is Config.PopulationOf for an identifier of unknown kind.
+func (s *server) searchPopulation(id string) exchange.Population {
+	if s.cfg.Population.Has(id) {
+		return s.cfg.Population
+	}
+	return s.cfg.PopulationOf(exchange.Subject{Kind: exchange.Organisation, ID: id})
 }

@@ -11,7 +11,7 @@ func (s *server) issue(w http.ResponseWriter, r *http.Request, sys System) error
 	if err := s.body(w, r, &f); err != nil {
 		return err
 	}
-	if err := f.Check(s.cfg.Population); err != nil {
+	if err := f.Check(s.cfg.PopulationOf(f.Subject)); err != nil {
 		return err
 	}
 	l, err := s.cfg.Licences.IssueLicence(r.Context(), sys.Name, f)

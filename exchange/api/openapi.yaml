@@ -3099,6 +3099,10 @@ components:
           description: The field with the subject's own name. With it a question can state `subjectName`.
           allOf: [{$ref: '#/components/schemas/Name'}]
         materialType: {type: string, description: 材料类型. The baseline's code of the paper that the item replaces.}
+        issuedCodes:
+          type: array
+          description: Credit codes that can be requested although their check character is wrong.
+          items: {type: string}
         documents:
           type: array
           description: The documents by which the holder can find a person, beside the citizen number.

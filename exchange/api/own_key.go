@@ -83,7 +83,7 @@ func (s *server) toSign(w http.ResponseWriter, r *http.Request, sys System) erro
 	if c.Channel != "subject_key" || c.Signature != nil {
 		return bad("/channel", "want the channel subject_key, and no signature yet")
 	}
-	if err := c.checkForm(s.cfg.Population); err != nil {
+	if err := c.checkForm(s.cfg.PopulationOf); err != nil {
 		return err
 	}
 	out, err := s.cfg.Authorities.ToSign(r.Context(), sys.Name, c.noun())

@@ -56,7 +56,7 @@ func (s *server) refusalOf(in Refusal) (f exchange.Refusal, err error) {
 	if err := purposes(in.Purposes); err != nil {
 		return f, err
 	}
-	if err := exchange.Subject(in.Subject).Check(s.cfg.Population); err != nil {
+	if err := exchange.Subject(in.Subject).Check(s.cfg.PopulationOf(exchange.Subject(in.Subject))); err != nil {
 		err.Pointer = "/subject/id"
 		return f, err
 	}

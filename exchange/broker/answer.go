@@ -165,7 +165,7 @@ func (b *Broker) authenticate(ctx context.Context, from exchange.Dept, msg []byt
 	case !timely(q, now):
 		return q, refuse(exchange.CodeExpired)
 	}
-	if err := q.Question().Check(b.cfg.Population); err != nil {
+	if err := q.Question().Check(b.party.PopulationOf(q.Subject)); err != nil {
 		return q, refuse(err.Code)
 	}
 	if q.Deferral != nil && b.party.CheckDeferral(ctx, q.Question(), party.FromMillis(q.Issued)) != nil {
@@ -379,9 +379,7 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 		}
 		b.cfg.Log.Log(ctx, level, "a permitted exchange failed: the source did not respond",
 			"item", string(permit.Item()), "err", err)
-		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Answer",
-			Msg:  "the holder's source could not be read; nothing was released",
-			Hint: "retry later with the same idempotency key", Err: err}
+		return sourceError(err)
 	}
 	if r.Item.Rows != nil {
 		if d.list != nil {

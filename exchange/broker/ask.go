@@ -60,7 +60,7 @@ type answerRecord struct {
 // entry, whatever failed in between. A denial is an Answer, not an error.
 func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Question) (exchange.Answer, error) {
 	const op = "broker.Ask"
-	if err := q.Check(b.cfg.Population); err != nil {
+	if err := q.Check(b.party.PopulationOf(q.Subject)); err != nil {
 		return exchange.Answer{}, err
 	}
 	if err := b.party.CheckRequested(ctx, q.Subject); err != nil {

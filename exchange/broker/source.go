@@ -2,9 +2,11 @@ package broker
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/lookup"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )
@@ -32,6 +34,16 @@ func (d *draft) noteDataTime(at time.Time) {
 	if !at.IsZero() && at.Before(d.asOf) {
 		d.dataTime = max(at.UnixMilli(), 1) // zero would mean "current"
 	}
+}
+
+// sourceError is what the requester gets for a source that gives no answer now.
+func sourceError(cause error) error {
+	msg := "the holder's source could not be read; nothing was released"
+	if errors.Is(cause, lookup.ErrHeld) {
+		msg = "the holder's data is incomplete or being reloaded; nothing was released"
+	}
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Answer", Msg: msg,
+		Hint: "retry later with the same idempotency key", Err: cause}
 }
 
 // dataFault returns the reason for a denial if err says that the source's data about the subject is unreliable.

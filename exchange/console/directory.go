@@ -18,6 +18,7 @@ import (
 // A directory has the names that officers know for the codes that the ledger holds.
 type directory struct {
 	departments, items, purposes []policy.Term
+	issuedCodes                  []string
 }
 
 func (c *console) directory(r *http.Request) (d directory, err error) {
@@ -35,6 +36,7 @@ func (c *console) directory(r *http.Request) (d directory, err error) {
 		}
 		for _, i := range items {
 			d.items = append(d.items, policy.Term{Code: string(i.Item), ZH: i.Title, EN: i.TitleEN})
+			d.issuedCodes = append(d.issuedCodes, i.IssuedCodes...)
 		}
 	}
 	return d, nil

@@ -143,7 +143,8 @@ func (c *console) query(r *http.Request, f filter, d directory) (q exchange.Ledg
 		return q, refusal(c.text(r, "filter.reversed"))
 	}
 	if f["person"] != "" {
-		if q.Subject = visitOf(r).session.recall(f["person"]); !c.cfg.Population.Has(q.Subject) {
+		q.Subject = visitOf(r).session.recall(f["person"])
+		if !exchange.Real.Has(q.Subject) && !exchange.Synthetic.Has(q.Subject) {
 			return q, refusal(c.text(r, "person.expired"))
 		}
 	}

@@ -34,7 +34,8 @@ func (c *console) followSearch(w http.ResponseWriter, r *http.Request, typed url
 	}
 	f, session := readFilter(typed), visitOf(r).session
 	text := normalize.Trim(cmp.Or(typed.Get("subject"), typed.Get("q")))
-	if id := normalize.SearchID(text, c.cfg.Population); c.cfg.Population.Has(id) {
+	id := normalize.SearchID(text, c.cfg.Population)
+	if c.cfg.Population.Has(id) || slices.Contains(d.issuedCodes, id) {
 		redirect(w, r, filter{"person": session.remember(id)}.at("/console/person"))
 		return nil
 	}

@@ -375,8 +375,10 @@ func sourceFigures(gauge func(name, help string, read func(reading) float64, lab
 		sum(func(r source.Report) float64 { return float64(r.Rows) }))
 	gauge("source_items_unreliable", "Items for which some requests are denied because of the loaded data.",
 		sum(func(r source.Report) float64 { return flag(r.Error == "" && !r.Reliable()) }))
+	gauge("source_items_held", "Items whose data is empty, has shrunk sharply or is being reloaded.",
+		sum(func(r source.Report) float64 { return flag(r.Held) }))
 	for _, kind := range []source.FindingKind{
-		source.Repaired, source.Quarantined, source.Unidentified, source.Duplicate, source.BadCell,
+		source.Repaired, source.Quarantined, source.Unidentified, source.Duplicate, source.BadCell, source.Doubtful,
 	} {
 		gauge("source_findings", "Irregular rows and cells in the loaded exports and database scans.",
 			sum(func(r source.Report) float64 { return float64(r.Count(kind)) }), "kind", string(kind))

@@ -21,6 +21,7 @@ func (n *Node) adminServer() *admin.Server {
 	admin.ReloadSystems().Handle(s, noInput(n.ReloadSystems))
 	admin.ProbeSources().Handle(s, noInput(n.sources.Probe))
 	admin.ReloadSources().Handle(s, noInput(n.publisher.ReloadSources))
+	admin.AcceptSource().Handle(s, n.sources.Accept)
 	admin.PublishCatalogue().Handle(s, noInput(n.publisher.PublishCatalogue))
 	admin.PublishRules().Handle(s, noInput(n.publisher.Publish))
 	admin.PublishRoster().Handle(s, noInput(n.publisher.PublishRoster))

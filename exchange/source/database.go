@@ -9,7 +9,6 @@ import (
 	"os"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -37,9 +36,13 @@ type Query struct {
 	// PostgreSQL and openGauss, ? for MariaDB, :1 for Oracle and @p1 for SQL Server. Its columns are subject_id, the
 	// identifier as it stands in the row, and the item's fields, named as in the catalogue, all of them.
 	SQL string `yaml:"sql"`
-	// Scan is an optional SELECT without parameters that returns the same columns for all rows. It finds the
-	// identifiers that SQL would miss.
+	// Scan is a SELECT without parameters that returns the same columns, and any others, for all rows. It counts the
+	// rows and finds the identifiers that SQL would miss. Left out, it is derived from SQL if that is simple enough.
+	// With State it can be "none".
 	Scan string `yaml:"scan,omitempty"`
+	// State is an optional SELECT of one row that describes the last load, in one or more of the columns ready,
+	// as_of and row_count.
+	State string `yaml:"state,omitempty"`
 
 	Options *Options `yaml:",inline"`
 }
@@ -74,8 +77,13 @@ func (d *Database) open(o Office, items []*mapping) (finder, error) {
 	db.SetMaxIdleConns(atOnce)
 	db.SetConnMaxIdleTime(idleWithin)
 	t := &tables{db: db, office: o, queries: map[exchange.Item]*query{}}
+	t.ctx, t.cancel = context.WithCancel(context.Background())
 	for _, item := range items {
-		t.queries[item.Item] = &query{Query: d.Queries[item.Item], item: item}
+		q := d.Queries[item.Item]
+		if q.Scan == noScan && q.State == "" {
+			return nil, errors.Join(fmt.Errorf("%w: %s: scan: none needs state", ErrMapping, item.Item), t.close())
+		}
+		t.queries[item.Item] = newQuery(q, item, t.isMariaDB())
 	}
 	return t, nil
 }
@@ -116,6 +124,7 @@ func connector(text string) (*sql.DB, error) {
 			// Named prepared statements survive neither a pooler in transaction mode nor a changed column type.
 			cfg.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
 		}
+		cfg.RuntimeParams["client_encoding"] = "UTF8" // the default is the database's own encoding
 		return stdlib.OpenDB(*cfg), nil
 	case "mariadb", "mysql":
 		return openMariaDB(u)
@@ -143,32 +152,42 @@ type tables struct {
 	db      *sql.DB
 	office  Office
 	queries map[exchange.Item]*query
+
+	ctx    context.Context // ends with close
+	cancel context.CancelFunc
+	scans  sync.WaitGroup
 }
 
-// query is one item of an open database.
-type query struct {
-	Query
-	item     *mapping
-	scanning sync.Mutex // held during a scan
-	scanned  atomic.Pointer[scan]
+func (t *tables) close() error {
+	t.cancel()
+	t.scans.Wait()
+	for _, q := range t.queries {
+		q.swap(nil)
+	}
+	return t.db.Close()
 }
 
-func (t *tables) close() error { return t.db.Close() }
+func (t *tables) isMariaDB() bool {
+	_, ok := t.db.Driver().(*mysql.MySQLDriver)
+	return ok
+}
 
-// begin starts a read-only transaction for an item in this time zone.
-func (t *tables) begin(ctx context.Context, zone *time.Location) (*sql.Tx, error) {
-	tx, err := readOnly(ctx, t.db)
-	if _, mariadb := t.db.Driver().(*mysql.MySQLDriver); err != nil || !mariadb {
+// transaction is a read-only transaction for one item.
+type transaction struct {
+	*sql.Tx
+	zone    *time.Location // the item's
+	session *time.Location // in which MariaDB prints TIMESTAMP columns, if that is another
+}
+
+func (t *tables) begin(ctx context.Context, zone *time.Location, level sql.IsolationLevel) (tx transaction, err error) {
+	tx.zone = zone
+	if tx.Tx, err = t.db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true, Isolation: level}); err != nil || !t.isMariaDB() {
 		return tx, err
 	}
-	if err := setSessionZone(ctx, tx, t.office.Clock().In(zone)); err != nil {
-		return nil, errors.Join(err, tx.Rollback())
+	if tx.session, err = setSessionZone(ctx, tx.Tx, t.office.Clock().In(zone)); err != nil {
+		return tx, errors.Join(err, tx.Rollback())
 	}
 	return tx, nil
-}
-
-func readOnly(ctx context.Context, db *sql.DB) (*sql.Tx, error) {
-	return db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
 }
 
 // withoutValues keeps what a database says about its tables and its state, and leaves
@@ -178,6 +197,10 @@ func withoutValues(err error) error {
 	state := stateOfMariaDB(err)
 	if errors.As(err, &postgres) {
 		state = postgres.SQLState()
+	}
+	if state == "22021" || state == "22P05" { // a fault of the data must not keep the node from starting
+		return exportError{errors.New("a stored text cannot be converted to UTF-8: correct it, " +
+			"or decode its column with convert_from in the query")}
 	}
 	if strings.HasPrefix(state, "22") {
 		return fmt.Errorf("%w: a value does not fit where the query uses it, SQLSTATE %s", ErrMapping, state)

@@ -1,82 +1,108 @@
 package source
 
 import (
+	"cmp"
 	"context"
+	"database/sql"
+	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 )
 
-const (
-	scanInterval = time.Hour
-	scanTimeout  = 10 * time.Minute
-)
+// sampleTimeout bounds the lookups of a scan's sample in a table without an index.
+const sampleTimeout = 2 * time.Second
 
-// scan is what a lookup cannot find out by itself: the irregular identifiers in a table. It holds no values.
+// scan is what a lookup cannot find out by itself: who has how many rows, and the irregular identifiers. It holds no
+// values, and is immutable.
 type scan struct {
 	index     *index
 	spellings map[string][]string // stored identifiers that are not canonical, by key
+	sample    []sampled
+	gone      []sampled // the subjects of the previous sample that have lost rows
+	state     loadState
+	began     time.Time
 }
 
-// refresh runs the item's scan query if there is one and its last result has expired. After an error the previous
-// result stays in use.
-func (t *tables) refresh(ctx context.Context, item exchange.Item) error {
-	q := t.queries[item]
-	if q.Scan == "" || !q.scanning.TryLock() {
-		return nil
-	}
-	defer q.scanning.Unlock()
-	now := t.office.Clock()
-	if last := q.scanned.Load(); last != nil && now.Sub(last.index.report.AsOf) < scanInterval {
-		return nil
-	}
+// scan reads all rows in one snapshot. The caller closes the result's index.
+func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
+	s := &scan{spellings: map[string][]string{}, began: t.office.Clock()}
 	ctx, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel()
-	tx, err := t.begin(ctx, q.item.format.Zone)
+	tx, err := t.begin(ctx, q.item.format.Zone, sql.LevelRepeatableRead)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer func() { _ = tx.Rollback() }() // there is nothing to commit
+	if s.state, err = q.readState(ctx, tx, s.began); err != nil {
+		return nil, err
+	}
 	var columns []string
 	for _, f := range q.item.Fields {
 		columns = append(columns, string(f.Name))
 	}
-	index, err := newIndex(q.item, subjectColumn, columns, t.office, false) // rows are looked up in the database
-	if err != nil {
-		return err
+	if s.index, err = newIndex(q.item, subjectColumn, columns, t.office, false); err != nil {
+		return nil, err
 	}
-	defer index.endBuild()
-	next := &scan{index: index, spellings: map[string][]string{}}
-	err = q.each(ctx, tx, q.Scan, nil, func(subject string, values []string) error {
-		id, err := index.add(row{line: index.report.Rows + 1, subject: subject, values: values, cells: values})
-		if id.State == normalize.Valid && id.Key != subject && !slices.Contains(next.spellings[id.Key], subject) {
-			next.spellings[id.Key] = append(next.spellings[id.Key], subject)
-		}
-		return err
-	})
-	if err != nil {
-		return fmt.Errorf("scan query: %w", err)
+	defer s.index.endBuild()
+	if err := q.each(ctx, tx, q.Scan, nil, func(r row) error { return s.add(q, r) }); err != nil {
+		return nil, fmt.Errorf("scan query: %w", err)
 	}
-	if err := index.finish(ctx); err != nil {
-		return err
+	if err := s.countSample(ctx, tx, q); err != nil {
+		return nil, err
 	}
-	index.report.AsOf = now
-	q.scanned.Store(next)
-	return nil
+	if err := s.index.finish(ctx, s.state.rows); err != nil {
+		return nil, err
+	}
+	r := &s.index.report
+	if r.AsOf = cmp.Or(s.state.asOf, s.began); q.derived && q.limited { // the lookup picks one of them
+		r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Kind == Duplicate })
+		r.Duplicates = 0
+	}
+	return s, nil
 }
 
-func (t *tables) report(item exchange.Item) Report {
-	q := t.queries[item]
-	if q.Scan == "" {
-		return Report{Warning: "without a scan query, damaged or unusually spelled identifiers are not found"}
+func (s *scan) add(q *query, r row) error {
+	if q.isZeroTotal(r.values) {
+		// An outer join keeps such rows when the counted table is emptied, so they are no evidence.
+		if id := q.item.parseID(r.subjects[0]); id.State == normalize.Valid && id.Key == r.subjects[0] {
+			return nil
+		}
 	}
-	if s := q.scanned.Load(); s != nil {
-		return s.index.report
+	err := s.index.add(r)
+	for i, id := range s.index.owners {
+		stored := r.subjects[i]
+		if id.State != normalize.Valid {
+			continue
+		}
+		if id.Key != stored && !slices.Contains(s.spellings[id.Key], stored) {
+			s.spellings[id.Key] = append(s.spellings[id.Key], stored)
+		}
+		if len(s.sample) < sampleSize { // reservoir sampling
+			s.sample = append(s.sample, sampled{spelling: stored})
+		} else if n := rand.IntN(s.index.report.Rows); n < sampleSize {
+			s.sample[n].spelling = stored
+		}
 	}
-	return Report{}
+	return err
+}
+
+// countSample looks up this scan's sample and the previous one. It drops the subjects that the lookup does not find.
+func (s *scan) countSample(ctx context.Context, tx transaction, q *query) (err error) {
+	if previous := q.scanned.Load(); previous != nil {
+		s.gone, _, err = q.missing(ctx, tx, previous.sample, sampleTimeout)
+	}
+	for i, start := 0, time.Now(); i < len(s.sample) && err == nil && time.Since(start) < sampleTimeout; i++ {
+		s.sample[i].rows, err = q.countRows(ctx, tx, s.sample[i].spelling)
+	}
+	s.sample = slices.DeleteFunc(s.sample, func(s sampled) bool { return s.rows == 0 })
+	if errors.Is(err, ErrMapping) { // the lookup does not take that spelling
+		return nil
+	}
+	return err
 }
 
 // Sample runs a query without parameters in a read-only transaction. It returns the names of the columns and at most
@@ -93,11 +119,11 @@ func (d *Database) Sample(ctx context.Context, query string, limit int) (columns
 	defer db.Close()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // ends the transaction without reading the remaining rows
-	tx, err := readOnly(ctx, db)
+	tx, err := (&tables{db: db, office: Office{Clock: time.Now}}).begin(ctx, zone, sql.LevelDefault)
 	if err != nil {
 		return nil, nil, err
 	}
-	result, err := selectText(ctx, tx, zone, query)
+	result, err := tx.selectText(ctx, query)
 	if err != nil {
 		return nil, nil, err
 	}

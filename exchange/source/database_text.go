@@ -18,15 +18,13 @@ import (
 // textRows reads the result of a query as text.
 type textRows struct {
 	*sql.Rows
-	names []string
-	types []string // as the driver names them
-	zone  *time.Location
+	names         []string
+	types         []string       // as the driver names them
+	zone, session *time.Location // as in transaction
 }
 
 // selectText runs a statement. The caller closes the result.
-func selectText(
-	ctx context.Context, tx *sql.Tx, zone *time.Location, statement string, args ...any,
-) (*textRows, error) {
+func (tx transaction) selectText(ctx context.Context, statement string, args ...any) (*textRows, error) {
 	rows, err := tx.QueryContext(ctx, statement, args...)
 	if err != nil {
 		return nil, withoutValues(err)
@@ -35,7 +33,7 @@ func selectText(
 	if err != nil {
 		return nil, errors.Join(withoutValues(err), rows.Close())
 	}
-	result := &textRows{Rows: rows, zone: zone}
+	result := &textRows{Rows: rows, zone: tx.zone, session: tx.session}
 	for _, c := range columns {
 		result.names, result.types = append(result.names, c.Name()), append(result.types, c.DatabaseTypeName())
 	}
@@ -81,6 +79,11 @@ func (r *textRows) text(v any, columnType string) string {
 		}
 		if bytes.HasPrefix(v, []byte("0000-00-00")) && (strings.HasPrefix(columnType, "DATE") || columnType == "TIMESTAMP") {
 			return "" // MariaDB's zero date
+		}
+		if n := len(time.DateTime); columnType == "TIMESTAMP" && r.session != nil && len(v) >= n {
+			if t, err := time.ParseInLocation(time.DateTime, string(v[:n]), r.session); err == nil {
+				return t.In(r.zone).Format(time.DateTime) + string(v[n:])
+			}
 		}
 		return string(v)
 	case float32:

@@ -67,9 +67,6 @@ func (r liveRegister) checkSpellings() {
 	r.want("990102196503030040", "name", "测三")
 	r.want(idOther, "name", "")
 	r.want(idNone, "name", noRecord)
-	if report := r.Reports()[0]; report.Scanned || report.Warning == "" {
-		r.t.Errorf("without a scan: %+v", report)
-	}
 	database := source.Database{URLFile: filepath.Join(r.dir, "url")}
 	columns, rows, err := database.Sample(r.t.Context(), "SELECT name, sex FROM register.reg ORDER BY id", 2)
 	if got := fmt.Sprint(columns, rows, err); got != "[name sex] [[测一 1] [测二 2]] <nil>" {
@@ -84,6 +81,9 @@ func (r liveRegister) checkAggregate() {
 		"FROM (SELECT CAST("+r.db.identity+" AS char(18)) AS id) q", "")
 	for id, count := range map[string]string{idA: "1", idX: "1", "990102196503030040": "1", idNone: "0"} {
 		r.want(id, "amount", count)
+	}
+	if report := r.Reports()[0]; report.Scanned || report.Warning == "" {
+		r.t.Errorf("without a scan: %+v", report)
 	}
 }
 
@@ -101,7 +101,7 @@ func (r liveRegister) checkScan() {
 	r.db.exec("DELETE FROM register.reg")
 	r.clock.move(time.Hour)
 	r.must(r.Probe(r.t.Context()))
-	r.want(idA, "name", incomplete)
+	r.want(idA, "name", held)
 }
 
 const postgresColumns = "(id char(20), name char(10), sex smallint, day timestamp, at timestamp, " +
@@ -109,7 +109,10 @@ const postgresColumns = "(id char(20), name char(10), sex smallint, day timestam
 
 func TestPostgreSQLTypes(t *testing.T) {
 	t.Parallel()
-	checkPostgreSQLTypes(newLiveRegister(t, postgres(t), postgresColumns))
+	r := newLiveRegister(t, postgres(t), postgresColumns)
+	checkPostgreSQLTypes(r)
+	r.checkWholeData(t)
+	r.checkDatabaseEncoding(t)
 }
 
 func TestOpenGaussDriverTypes(t *testing.T) {
@@ -161,6 +164,8 @@ func TestMariaDBTypes(t *testing.T) {
 	r.checkScan()
 	r.checkList()
 	r.checkTable()
+	r.checkWholeData(t)
+	r.checkOldMariaDBData(t)
 }
 
 func TestPgBouncerInTransactionMode(t *testing.T) {

@@ -190,23 +190,23 @@ func (t *tableItem) find(part exchange.Part) *tableFile {
 	return nil
 }
 
-// probe tests that the source can be reached. With all set, it reads every row for the report.
+// probe tests that the source can be reached. With all set or during a hold, it reads every row for the report.
 func (t *tableItem) probe(ctx context.Context, all bool) error {
 	t.sweep()
-	if !all {
+	if !all && !t.lastReport().Held {
 		ctx, cancel := context.WithTimeout(ctx, maxWithin)
 		defer cancel()
 		return t.rows.ping(ctx)
 	}
 	c := newRowConverter(t.item, t.rows.columns())
-	asOf, err := t.rows.scan(ctx, func(r row) error {
+	state, err := t.rows.scan(ctx, func(r row) error {
 		if c.convert(r, ""); t.office.Progress != nil && c.report.Rows%progressRows == 0 {
 			t.office.Progress(t.item.Item, c.report.Rows)
 		}
 		return nil
 	})
 	if err == nil {
-		report := c.finish(asOf)
+		report := c.finish(state)
 		t.report.Store(&report)
 	}
 	return err

@@ -65,7 +65,7 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 		return err
 	}
 	values, invalid := make([]string, len(fields)), make([]bool, len(fields))
-	asOf, err := t.rows.scan(ctx, func(r row) error {
+	state, err := t.rows.scan(ctx, func(r row) error {
 		if !c.convert(r, s.area) {
 			return nil
 		}
@@ -80,11 +80,14 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 	if err != nil {
 		return err
 	}
-	report := c.finish(asOf)
-	if report.Incomplete != "" {
+	report := c.finish(state)
+	if report.Held {
+		t.report.Store(&report)
+		return heldError(report.Incomplete)
+	} else if report.Incomplete != "" {
 		return fmt.Errorf("%w: %s", ErrIncomplete, report.Incomplete)
 	}
-	m.AsOf, m.UnassignedRows = asOf, report.Unidentified
+	m.AsOf, m.UnassignedRows = state.asOf, report.Unidentified
 	return out.Flush()
 }
 

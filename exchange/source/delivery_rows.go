@@ -3,7 +3,6 @@ package source
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
@@ -89,11 +88,9 @@ func (c *rowConverter) identify(r row) bool {
 }
 
 // finish returns the report. Its Incomplete says why the rows cannot be delivered.
-func (c *rowConverter) finish(asOf time.Time) Report {
+func (c *rowConverter) finish(state loadState) Report {
 	r := &c.report
-	switch r.AsOf = asOf; {
-	case r.Rows == 0 && !c.item.allowEmpty:
-		r.Incomplete = "there are no rows: check the export, or set allow_empty if the table can be empty"
+	switch r.AsOf = state.asOf; {
 	case float64(r.Unidentified)*100 > c.item.maxUnidentified*float64(r.Rows):
 		r.Incomplete = fmt.Sprintf("%d of %d rows are malformed or have no usable division code, more than %g%%: "+
 			"correct them, or raise max_unidentified_percent", r.Unidentified, r.Rows, c.item.maxUnidentified)
@@ -101,5 +98,5 @@ func (c *rowConverter) finish(asOf time.Time) Report {
 		r.Incomplete = fmt.Sprintf("a spreadsheet has rounded the identifiers: export column %s as text",
 			c.columns[c.person])
 	}
-	return *r
+	return r.withHold(c.item.admit(measure(r.Rows, r.Unidentified, state.rows)))
 }

@@ -1,17 +1,15 @@
 package source
 
 import (
+	"cmp"
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
-
-	"xinqiao/exchange/table"
 )
 
 // rowScanner reads all rows of an item that is a table. It is safe for concurrent use.
@@ -22,15 +20,14 @@ type rowScanner interface {
 	columns() []string
 	// ping tests cheaply that the source can be reached.
 	ping(ctx context.Context) error
-	// scan calls visit with each row of one state of the data, and returns the time of that state. After an error,
+	// scan calls visit with each row of one state of the data, and describes that state. After an error,
 	// rows may be missing. The row's values are reused.
-	scan(ctx context.Context, visit func(row) error) (asOf time.Time, err error)
+	scan(ctx context.Context, visit func(row) error) (loadState, error)
 }
 
 // exportScanner reads an exported file.
 type exportScanner struct {
 	export *export // for its path and hash file; nothing is loaded into it
-	names  []string
 }
 
 func newExportScanner(t *Tables, item *mapping, o Office) (rowScanner, error) {
@@ -41,14 +38,10 @@ func newExportScanner(t *Tables, item *mapping, o Office) (rowScanner, error) {
 	if err := config.check(item); err != nil {
 		return nil, err
 	}
-	s := exportScanner{export: &export{Table: config, office: o, path: filepath.Join(t.Dir, config.File)}}
-	for _, f := range item.Fields {
-		s.names = append(s.names, config.Fields[f.Name])
-	}
-	return s, nil
+	return exportScanner{&export{Table: config, item: item, office: o, path: filepath.Join(t.Dir, config.File)}}, nil
 }
 
-func (s exportScanner) columns() []string { return s.names }
+func (s exportScanner) columns() []string { return s.export.fieldColumns() }
 
 func (s exportScanner) version() (string, error) {
 	v, _, err := s.export.readHash()
@@ -63,49 +56,33 @@ func (s exportScanner) ping(context.Context) error {
 	return err
 }
 
-func (s exportScanner) scan(ctx context.Context, visit func(row) error) (time.Time, error) {
+func (s exportScanner) scan(ctx context.Context, visit func(row) error) (loadState, error) {
 	x := s.export
 	v, _, err := x.readHash()
 	if err != nil {
-		return time.Time{}, err
+		return loadState{}, err
 	}
 	file, modified, done, err := x.openVerified(ctx, v.hash)
 	if err != nil {
-		return modified, err
+		return loadState{}, err
 	}
 	defer func() { _ = done() }() // it was only read
-	rows, err := table.Stream(file, file.size, table.Options{Encoding: x.Encoding, Sheet: x.Sheet, Columns: s.names})
+	rows, err := x.openRows(file, nil)
+	if err == nil {
+		defer rows.Close()
+		err = rows.each(visit)
+	}
 	if err != nil {
-		return modified, x.errorf("%w", err)
+		return loadState{}, x.errorf("%w", err)
 	}
-	defer rows.Close()
-	positions, values := make([]int, len(s.names)), make([]string, len(s.names))
-	for i, name := range s.names {
-		if positions[i], err = rows.Index(name); err != nil {
-			return modified, x.errorf("%w", err)
-		}
-	}
-	for {
-		r, err := rows.Next()
-		if errors.Is(err, io.EOF) {
-			return modified, nil
-		} else if err != nil {
-			return modified, x.errorf("%w", err)
-		}
-		for i, at := range positions {
-			values[i] = r.Cells[at]
-		}
-		if err := visit(row{line: r.Line, values: values, malformed: r.Err != nil}); err != nil {
-			return modified, err
-		}
-	}
+	return loadState{modified, rows.StatedRows()}, nil
 }
 
 // databaseScanner runs an item's scan query.
 type databaseScanner struct {
 	db    *tables
 	item  *mapping
-	query string
+	query Query
 	names []string
 }
 
@@ -113,7 +90,7 @@ func newDatabaseScanner(db *tables, q Query, item *mapping) (rowScanner, error) 
 	if q.Scan == "" || q.SQL != "" {
 		return nil, errors.New("a table has a scan query that returns all rows, and no sql")
 	}
-	s := databaseScanner{db: db, item: item, query: q.Scan}
+	s := databaseScanner{db: db, item: item, query: q}
 	for _, f := range item.Fields {
 		s.names = append(s.names, string(f.Name))
 	}
@@ -126,39 +103,44 @@ func (databaseScanner) version() (string, error) { return "", nil }
 
 func (s databaseScanner) ping(ctx context.Context) error { return s.db.db.PingContext(ctx) }
 
-func (s databaseScanner) scan(ctx context.Context, visit func(row) error) (time.Time, error) {
-	asOf := s.db.office.Clock()
+func (s databaseScanner) scan(ctx context.Context, visit func(row) error) (state loadState, err error) {
+	began := s.db.office.Clock()
 	ctx, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel() // ends the query without reading the remaining rows
-	tx, err := s.db.begin(ctx, s.item.format.Zone)
+	tx, err := s.db.begin(ctx, s.item.format.Zone, sql.LevelRepeatableRead)
 	if err != nil {
-		return asOf, err
+		return state, err
 	}
-	result, err := selectText(ctx, tx, s.item.format.Zone, s.query)
+	if state, err = tx.state(ctx, s.query.State, s.item, began); err != nil {
+		return state, err
+	}
+	state.asOf = cmp.Or(state.asOf, began)
+	result, err := tx.selectText(ctx, s.query.Scan)
 	if err != nil {
-		return asOf, err
+		return state, err
 	}
 	for i, name := range result.names {
 		result.names[i] = strings.ToLower(name) // Oracle returns unquoted names in upper case
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(result.names)), slices.Sorted(slices.Values(s.names))) {
-		return asOf, fmt.Errorf("%w: the scan query returns the columns %q, want %q", ErrMapping, result.names, s.names)
+		return state, fmt.Errorf("%w: the scan query returns the columns %q, want %q",
+			ErrMapping, result.names, s.names)
 	}
 	values := make([]string, len(s.names))
 	for line := 1; result.Next(); line++ {
 		cells, err := result.cells()
 		if err != nil {
-			return asOf, err
+			return state, err
 		}
 		for i, name := range s.names {
 			values[i] = cells[slices.Index(result.names, name)]
 		}
 		if err := visit(row{line: line, values: values}); err != nil {
-			return asOf, err
+			return state, err
 		}
 	}
 	if err := result.Err(); err != nil {
-		return asOf, withoutValues(err)
+		return state, withoutValues(err)
 	}
-	return asOf, tx.Rollback()
+	return state, tx.Rollback()
 }

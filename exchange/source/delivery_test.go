@@ -148,7 +148,9 @@ func TestTableWithDamagedRows(t *testing.T) {
 	h.export(tableHeader + "990102,9.90102E+17,测一,1\n990102,990102198808080000,测二,2\n")
 	h.wantTable(item, "990100", incomplete)
 	h.export(tableHeader)
-	h.wantTable(item, "990100", incomplete)
+	h.wantTable(item, "990100", held)
+	h.must(h.Accept(t.Context(), marriage, 0))
+	h.wantTable(item, "990100", fileHeader+"0 0 0")
 }
 
 func TestTableIsWholeOrFails(t *testing.T) {

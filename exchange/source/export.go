@@ -1,6 +1,7 @@
 package source
 
 import (
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -78,23 +79,14 @@ func (x *export) read(lookup func(*snapshot) error) error {
 	}
 }
 
-func (x *export) find(id string) (found record, err error) {
-	err = x.read(func(s *snapshot) error {
-		at, err := s.index.lookup(x.item.keys(id))
-		if found.asOf = s.modified; err == nil {
-			found = x.record(s, id, at)
-		}
-		return err
-	})
-	return found, err
-}
-
 func (x *export) findAll(id string) (found recordSet, err error) {
 	err = x.read(func(s *snapshot) error {
-		keys := x.item.keys(id)
-		found = recordSet{asOf: s.modified, doubt: certain(s.index.absent(keys))}
-		rows, err := s.index.lookupAll(keys)
+		rows, doubt, err := s.index.lookup(x.item.keys(id))
+		found = recordSet{asOf: s.modified, doubt: doubt}
 		for _, at := range rows {
+			if at.line == s.index.lastLine && errors.Is(doubt, ErrHeld) {
+				return doubt // the row itself may be cut short
+			}
 			found.records = append(found.records, x.record(s, id, at))
 		}
 		return err
@@ -103,7 +95,7 @@ func (x *export) findAll(id string) (found recordSet, err error) {
 }
 
 func (x *export) record(s *snapshot, id string, at indexed) record {
-	found := record{subject: id, values: map[exchange.Field]string{}, asOf: s.modified, line: at.line, columns: x.Fields}
+	found := record{subject: id, values: map[exchange.Field]string{}, line: at.line, columns: x.Fields}
 	for i, f := range x.item.Fields {
 		found.values[f.Name] = at.values[i]
 	}
@@ -115,7 +107,7 @@ func (x *export) report() Report {
 	if s == nil || s.err != nil {
 		return Report{}
 	}
-	r := s.index.report
+	r := s.index.report.withHold(x.item.hold(s.index.size))
 	r.AsOf = s.modified
 	r.Warning, _ = x.warning.Load().(string)
 	return r

@@ -117,6 +117,7 @@ func TestLargeExportIsSwappedInTheBackground(t *testing.T) {
 		t.Errorf("a bad file: %v", err)
 	}
 	h.export("号码,值\n" + idA + ",small\n")
+	h.must(h.Accept(t.Context(), marriage, 1))
 	h.want(idA, "v", "small")
 }
 

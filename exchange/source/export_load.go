@@ -103,6 +103,10 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 	if err := table.CheckSize(f, info.Size()); err != nil {
 		return nil, modified, nil, x.errorf("%w", err)
 	}
+	// The file system stamps files with the system's clock, which a caller's own may be behind.
+	if checkDataTime(info.ModTime(), time.Now()) != nil && checkDataTime(info.ModTime(), x.office.Clock()) != nil {
+		return nil, modified, nil, x.errorf("it was modified in the future: correct the clock of the exporting host")
+	}
 	h := x.office.Engine.NewHash()
 	file, err = pin(ctx, f, info.Size(), h)
 	if errors.Is(err, errChanged) || err == nil && gm.Digest(h.Sum(nil)) != hash {
@@ -113,49 +117,21 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 
 // parse indexes the rows with their mapped cells. Its errors quote no cell.
 func (x *export) parse(ctx context.Context, file *pinnedFile) (*index, error) {
-	names := []string{x.Subject}
-	for _, f := range x.item.Fields {
-		names = append(names, x.Fields[f.Name])
-	}
-	rows, err := table.Stream(file, file.size, table.Options{Encoding: x.Encoding, Sheet: x.Sheet, Columns: names})
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	at := make([]int, len(names))
-	for i, name := range names {
-		if at[i], err = rows.Index(name); err != nil {
-			return nil, err
-		}
-	}
-	identifier, err := x.item.documents.identifier(rows, at[0])
-	if err != nil {
-		return nil, err
-	}
-	index, err := newIndex(x.item, x.Subject, names[1:], x.office, true)
+	index, err := newIndex(x.item, x.Subject, x.fieldColumns(), x.office, true)
 	if err != nil {
 		return nil, err
 	}
 	defer index.endBuild()
-	values := make([]string, len(x.item.Fields))
-	for {
-		r, err := rows.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return nil, err
-		}
-		for i, column := range at[1:] {
-			values[i] = r.Cells[column]
-		}
-		_, err = index.add(row{line: r.Line, subject: identifier(r.Cells), values: values, cells: r.Cells,
-			malformed: r.Err != nil})
-		if err != nil {
-			return nil, err
-		}
+	rows, err := x.openRows(file, index.subjects)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	if err := rows.each(index.add); err != nil {
+		return nil, err
 	}
 	index.report.Skipped = rows.Skipped()
-	if err := index.finish(ctx); err != nil {
+	if err := index.finish(ctx, rows.StatedRows()); err != nil {
 		return nil, err
 	}
 	return index, nil

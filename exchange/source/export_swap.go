@@ -151,6 +151,9 @@ func (x *export) abandon() {
 // swap serves next, and closes the previous version once no lookup uses it.
 func (x *export) swap(next *snapshot) {
 	x.reading.Lock()
+	if next.usable() {
+		_ = x.item.admit(next.index.size) // each lookup checks the hold, which the owner can end at any time
+	}
 	previous := x.loaded.Swap(next)
 	x.reading.Unlock()
 	if previous != nil {

@@ -101,7 +101,7 @@ func (g *guard) leave(by exchange.Dept, now time.Time, answered, failed bool) {
 // answered reports whether the source has said something, right or wrong.
 func answered(err error) bool {
 	for _, said := range []error{ErrNoRecord, ErrAmbiguous, ErrMapping, ErrAnswer, ErrMismatch, ErrQuarantined,
-		ErrIncomplete, ErrTooManyRows, ErrIndexing, lookup.ErrName} {
+		ErrIncomplete, ErrTooManyRows, ErrIndexing, ErrHeld, lookup.ErrName} {
 		if errors.Is(err, said) {
 			return true
 		}

@@ -3,6 +3,7 @@ package source
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,10 +28,12 @@ var (
 // add, finish and endBuild, and is read-only afterwards.
 type index struct {
 	item     *mapping
-	subject  string   // name of the column with the identifier
+	subjects []string // names of the columns with the identifiers
 	columns  []string // names of the fields' columns, in the catalogue's order
 	progress func(exchange.Item, int)
 	report   Report
+	size     loadSize
+	lastLine int
 
 	rows       *diskmap.Map // the rows with a valid identifier, by group
 	damaged    atomic.Bool  // a lookup in rows has failed
@@ -39,7 +42,9 @@ type index struct {
 
 	// Only until endBuild:
 	builder              *diskmap.Builder
-	keepRows             bool // false if rows are only checked
+	keepValues           bool           // false if rows are looked up elsewhere
+	owners, above        []normalize.ID // of the current row and the last with a subject, by subject column
+	nonRecords           int
 	encoded              []byte
 	keyColumn            string   // see keyOf
 	zeroEnded            suspects // valid identifiers that look rounded
@@ -57,10 +62,17 @@ type indexed struct {
 // row is a row as it is stored.
 type row struct {
 	line      int
-	subject   string
+	subjects  []string // the identifiers, as in index.subjects
 	values    []string // of the item's fields, in the catalogue's order
 	cells     []string // all of them
+	header    []column // of cells; it may be shorter
 	malformed bool     // the cells cannot be assigned to columns
+}
+
+// column is a column of an export or a scan.
+type column struct {
+	name     string
+	declared bool // as a subject's, or as none
 }
 
 const (
@@ -69,10 +81,12 @@ const (
 	remedyReexport = "correct the identifier in the register, and export the column as text"
 )
 
-func newIndex(item *mapping, subject string, columns []string, o Office, keepRows bool) (*index, error) {
+func newIndex(item *mapping, subject string, columns []string, o Office, keepValues bool) (*index, error) {
 	builder, err := diskmap.NewBuilder(o.Engine, o.IndexDir)
-	return &index{item: item, subject: subject, columns: columns, progress: o.Progress, report: Report{Scanned: true},
-		builder: builder, keepRows: keepRows}, err
+	return &index{item: item, subjects: append([]string{subject}, item.otherSubjects...), columns: columns,
+		progress: o.Progress, report: Report{Scanned: true},
+		builder: builder, keepValues: keepValues, owners: make([]normalize.ID, 1+len(item.otherSubjects)),
+		above: make([]normalize.ID, 1+len(item.otherSubjects))}, err
 }
 
 // endBuild releases what only add and finish need.
@@ -84,37 +98,86 @@ func (x *index) endBuild() {
 
 func (x *index) close() { _ = x.rows.Close() } // its file is temporary
 
-// add indexes the next row and returns its identifier. After an error the index must be discarded.
-func (x *index) add(r row) (normalize.ID, error) {
+// add indexes the next row, and leaves its identifiers in x.owners. After an error the index must be discarded.
+func (x *index) add(r row) error {
 	if x.report.Rows++; x.progress != nil && x.report.Rows%progressRows == 0 {
 		x.progress(x.item.Item, x.report.Rows)
 	}
-	id := x.item.parseID(r.subject)
-	switch {
-	case r.malformed:
-		kind, ids := Unidentified, x.identifiersIn(r)
-		if len(ids) > 0 {
-			kind = Quarantined
-			x.quarantine.add(ids...)
+	if x.lastLine = r.line; r.malformed {
+		return x.addMalformed(r)
+	}
+	for i, cell := range r.subjects {
+		x.owners[i] = x.item.parseID(cell)
+	}
+	kind := x.item.kindOf(r.values)
+	if kind == totalRow || kind == noneRow {
+		if x.nonRecords++; !slices.ContainsFunc(x.owners, identifies) {
+			return nil
 		}
-		x.report.add(Finding{kind, r.line, "", "the row has too few or too many cells, or a misplaced quote",
-			"give it one cell per column, quote cells that contain the delimiter, and keep it below the header"})
+	}
+	if err := x.resolveContinuation(r); err != nil {
+		return err
+	}
+	for i, id := range x.owners {
+		x.checkID(id, i, r)
+		if id.State == normalize.Valid && !x.among(x.owners[:i], id) {
+			if err := x.store(id, r, kind); err != nil {
+				return err
+			}
+		}
+	}
+	if kind == totalRow || kind == noneRow {
+		return nil
+	}
+	x.checkCells(r, kind)
+	return x.searchOtherCells(r)
+}
+
+func identifies(id normalize.ID) bool { return id.State != normalize.Unidentified }
+
+// among reports whether one of ids is the same subject's as id.
+func (x *index) among(ids []normalize.ID, id normalize.ID) bool {
+	return slices.ContainsFunc(ids, func(other normalize.ID) bool {
+		return other.State == normalize.Valid &&
+			(other.Key == id.Key || len(other.Key) != len(id.Key) && x.group(other.Key) == x.group(id.Key))
+	})
+}
+
+func (x *index) addMalformed(r row) (err error) {
+	kind, ids := Unidentified, x.identifiersIn(r)
+	if clear(x.owners); len(ids) > 0 {
+		kind = Quarantined
+		x.quarantine.add(ids...)
+		clear(x.above)
+	} else if x.item.NeedsLists() {
+		err = x.note(continued, r.line, x.subjects[0], x.above...)
+	}
+	x.report.add(Finding{kind, r.line, "", "the row has too few or too many cells, or a misplaced quote",
+		"give it one cell per column, quote cells that contain the delimiter, and keep it below the header"})
+	return errors.Join(err, x.searchOtherCells(r))
+}
+
+// checkID records what is irregular about the identifier in subject column i.
+func (x *index) checkID(id normalize.ID, i int, r row) {
+	switch {
 	case id.State == normalize.Valid:
-		x.checkValid(id, r)
-		return id, x.store(id, r)
+		x.checkValid(id, r.subjects[i], x.subjects[i], r.line)
 	case id.State == normalize.Damaged:
 		x.quarantine.add(suspect{id, r.line})
 		x.sawRounded = x.sawRounded || id.Rounded()
-		x.report.add(Finding{Quarantined, r.line, x.subject, id.Cause, remedyReexport})
+		x.report.add(Finding{Quarantined, r.line, x.subjects[i], id.Cause, remedyReexport})
+	case i > 0 && isNothing(r.subjects[i]): // as for a home without a co-owner
 	default:
 		// Keep every hint at whose the row is: a fragment, or an identifier that has slipped into another column.
-		if x.doubtful.add(x.identifiersIn(r)...); id.Key != "" {
+		if !slices.ContainsFunc(x.owners, identifies) {
+			x.doubtful.add(x.identifiersIn(r)...)
+		}
+		if id.Key != "" {
 			x.doubtful.add(suspect{id, r.line})
 		}
-		x.report.add(Finding{Unidentified, r.line, x.subject, id.Cause,
+		x.report.add(Finding{Unidentified, r.line, x.subjects[i], id.Cause,
 			"fill in the identifier, and check that the columns are in the header's order"})
 	}
-	return id, nil
 }
 
 func (x *index) identifiersIn(r row) (found []suspect) {
@@ -126,22 +189,32 @@ func (x *index) identifiersIn(r row) (found []suspect) {
 	return found
 }
 
-func (x *index) checkValid(id normalize.ID, r row) {
+func (x *index) checkValid(id normalize.ID, cell, column string, line int) {
 	short := len(id.Key) < longIDLength
 	switch {
 	case short:
 		x.sawShort = true
-		x.report.add(Finding{Repaired, r.line, x.subject, "the identifier is in the old short form", "none needed"})
-	case id.Key != r.subject:
-		x.report.add(Finding{Repaired, r.line, x.subject,
+		x.report.add(Finding{Repaired, line, column, "the identifier is in the old short form", "none needed"})
+	case id.Key != cell:
+		x.report.add(Finding{Repaired, line, column,
 			"the identifier differs in case, width, spacing or quoting", "none needed"})
 	}
 	if id.Rounded() {
-		x.zeroEnded.add(suspect{id, r.line})
-		x.zeroEndedFindings.add(Finding{Quarantined, r.line, x.subject,
+		x.zeroEnded.add(suspect{id, line})
+		x.zeroEndedFindings.add(Finding{Quarantined, line, column,
 			"the identifier ends in 000 and the column may have been rounded", remedyReexport})
 	} else if !x.sawExact {
-		x.sawExact = !short && strings.Trim(r.subject, "0123456789") == ""
+		x.sawExact = !short && strings.Trim(cell, "0123456789") == ""
+	}
+}
+
+func (x *index) checkCells(r row, kind rowKind) {
+	if !slices.ContainsFunc(x.owners, func(id normalize.ID) bool { return id.State == normalize.Valid }) {
+		return
+	}
+	if kind == unclearRow {
+		x.report.add(Finding{BadCell, r.line, x.columns[x.item.key], unclearCause, unclearRemedy})
+		return
 	}
 	for i, f := range x.item.Fields {
 		if _, bad := x.item.convert(f, r.values[i]); bad != nil {
@@ -150,10 +223,10 @@ func (x *index) checkValid(id normalize.ID, r row) {
 	}
 }
 
-// finish makes the decisions that depend on all rows.
-func (x *index) finish(ctx context.Context) (err error) {
+// finish makes the decisions that depend on all rows. stated are the source's own counts of them.
+func (x *index) finish(ctx context.Context, stated []int) (err error) {
 	d := duplicates{index: x}
-	x.rows, err = x.builder.Build(ctx, func(group, stored []byte) bool { return d.visit(group, stored) && x.keepRows })
+	x.rows, err = x.builder.Build(ctx, d.visit)
 	if err != nil {
 		return err
 	}
@@ -166,15 +239,17 @@ func (x *index) finish(ctx context.Context) (err error) {
 	r.Findings = append(r.Findings, others...)
 	x.resolveZeroEnded()
 	r.addAll(d.twins)
+	r.addAll(d.doubtful)
+	r.Skipped += x.nonRecords
+	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, stated)
 	switch {
 	case cmp.Or(x.quarantine.overflow, x.doubtful.overflow) > 0:
 		r.Incomplete = fmt.Sprintf("more than %d different identifiers are damaged or misplaced: "+
-			"correct column %s, and export it as text", maxSuspects, x.subject)
-	case r.Rows == 0 && !x.item.allowEmpty:
-		r.Incomplete = "there are no rows: check the export, or set allow_empty if the register can be empty"
+			"correct column %s, and export it as text", maxSuspects, x.subjects[0])
 	case float64(r.Unidentified)*100 > x.item.maxUnidentified*float64(r.Rows):
 		r.Incomplete = fmt.Sprintf("%d of %d rows have no usable identifier, more than %g%%: "+
-			"check column %s, or raise max_unidentified_percent", r.Unidentified, r.Rows, x.item.maxUnidentified, x.subject)
+			"check column %s, or raise max_unidentified_percent", r.Unidentified, r.Rows, x.item.maxUnidentified,
+			x.subjects[0])
 	}
 	slices.SortStableFunc(r.Findings, byLine)
 	return nil
@@ -190,29 +265,4 @@ func (x *index) resolveZeroEnded() {
 	case x.item.population == exchange.Synthetic: // no check character vouches for them
 		x.doubtful.addAll(x.zeroEnded)
 	}
-}
-
-// lookup returns the one row of the subject with these keys.
-func (x *index) lookup(keys []string) (indexed, error) {
-	found, err := x.lookupAll(keys)
-	switch {
-	case err != nil:
-		return indexed{}, err
-	case len(found) == 0:
-		return indexed{}, x.absent(keys)
-	case len(found) > 1:
-		return indexed{}, fmt.Errorf("line %d: %w", found[0].line, ErrAmbiguous)
-	}
-	return found[0], nil
-}
-
-// absent returns the result for a subject without a row: ErrNoRecord if that is certain enough.
-func (x *index) absent(keys []string) error {
-	if err := x.doubtful.check(keys); err != nil {
-		return err
-	}
-	if x.report.Incomplete != "" {
-		return fmt.Errorf("%w: %s", ErrIncomplete, x.report.Incomplete)
-	}
-	return ErrNoRecord
 }

@@ -11,8 +11,10 @@ import (
 type duplicates struct {
 	index                    *index
 	repeated, twins, tooMany earliest // twins are a long and a short form of one identifier
+	doubtful                 earliest
 
 	// Of the current group:
+	notes     []groupNote
 	group     []byte
 	firstKey  []byte               // the normalize.ID.Key of its first row
 	first     spelling             // of firstKey
@@ -24,12 +26,30 @@ type duplicates struct {
 
 type spelling struct{ firstLine, rows int }
 
-// visit checks a stored row and reports whether a lookup needs it.
+// groupNote is the first note of its kind about one key.
+type groupNote struct {
+	key     string
+	kind    entryKind
+	finding Finding
+}
+
+// visit checks a stored entry and reports whether a lookup needs it.
 func (d *duplicates) visit(group, stored []byte) bool {
-	listKey, line, key, _ := decodeRow(stored)
-	if d.first.rows == 0 || !bytes.Equal(group, d.group) {
+	e := decodeEntry(stored)
+	listKey, line, key := e.listKey, e.line, e.key
+	if !bytes.Equal(group, d.group) {
 		d.endGroup()
-		d.group, d.firstKey = append(d.group[:0], group...), append(d.firstKey[:0], key...)
+		d.group = append(d.group[:0], group...)
+	}
+	if e.isNote() {
+		first := !slices.ContainsFunc(d.notes, func(n groupNote) bool { return n.kind == e.kind && n.key == string(key) })
+		if first {
+			d.notes = append(d.notes, groupNote{string(key), e.kind, e.finding()})
+		}
+		return first
+	}
+	if d.first.rows == 0 {
+		d.firstKey = append(d.firstKey[:0], key...)
 	}
 	s := d.spelling(key)
 	if s.rows++; s.rows == 1 {
@@ -41,7 +61,7 @@ func (d *duplicates) visit(group, stored []byte) bool {
 		}
 		return s.rows <= 2 // the second makes the subject ambiguous
 	}
-	if limit := d.maxRows(); limit > 0 {
+	if limit := d.maxRows(); limit > 0 && e.kind == ownRow {
 		if d.lines = append(d.lines, line); len(d.lines) > 2*limit {
 			slices.Sort(d.lines)
 			d.lines = d.lines[:limit+1]
@@ -82,7 +102,7 @@ func (d *duplicates) endGroup() {
 	x := d.index
 	if limit := d.maxRows(); len(d.lines) > limit {
 		slices.Sort(d.lines)
-		d.tooMany.add(Finding{TooManyRows, d.lines[limit], x.subject,
+		d.tooMany.add(Finding{TooManyRows, d.lines[limit], x.subjects[0],
 			fmt.Sprintf("the subject has more than %d rows", limit),
 			"raise rows.max in the catalogue, or declare a parameter that selects fewer"})
 	}
@@ -93,10 +113,15 @@ func (d *duplicates) endGroup() {
 			}
 		}
 	}
-	d.first, d.spellings, d.lines, d.listKey = spelling{}, nil, d.lines[:0], ""
+	for _, n := range d.notes {
+		if n.kind != mentioned || x.item.NeedsLists() || d.first.rows == 0 { // otherwise the own row is the answer
+			d.doubtful.add(n.finding)
+		}
+	}
+	d.first, d.spellings, d.lines, d.listKey, d.notes = spelling{}, nil, d.lines[:0], "", d.notes[:0]
 }
 
 func (d *duplicates) sameSubject(a, b int) Finding {
-	return Finding{Duplicate, max(a, b), d.index.subject, fmt.Sprintf("line %d has the same subject", min(a, b)),
+	return Finding{Duplicate, max(a, b), d.index.subjects[0], fmt.Sprintf("line %d has the same subject", min(a, b)),
 		`keep one row per subject, or declare a list in the catalogue: "rows": {"key": FIELD, "max": N}`}
 }

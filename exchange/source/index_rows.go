@@ -1,7 +1,9 @@
 package source
 
 import (
+	"cmp"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -16,30 +18,51 @@ func (x *index) group(id string) string {
 	return keys[len(keys)-1]
 }
 
-// store adds a row with a valid identifier to its group. The encoding sorts by list key, then by line.
-func (x *index) store(id normalize.ID, r row) error {
-	var listKey string
-	if x.item.NeedsLists() {
+// store adds a row for a valid identifier.
+func (x *index) store(id normalize.ID, r row, kind rowKind) error {
+	listKey, stored := "", ownRow
+	if kind != recordRow {
+		stored = fillerRow
+	} else if x.item.NeedsLists() {
 		if key, column := x.keyOf(r); key != "" {
 			listKey, x.keyColumn = key, column
 		}
 	}
-	b := diskmap.Append(x.encoded[:0], listKey)
-	b = diskmap.Append(binary.BigEndian.AppendUint64(b, uint64(r.line)), id.Key)
-	if x.keepRows {
-		for _, value := range r.values {
-			b = diskmap.Append(b, value)
-		}
+	if !x.keepValues {
+		r.values = nil
 	}
-	x.encoded = b
-	return x.builder.Add(x.group(id.Key), b)
+	return x.put(stored, listKey, r.line, id.Key, r.values...)
 }
 
-// decodeRow reverses the encoding of store.
-func decodeRow(stored []byte) (listKey []byte, line int, key, values []byte) {
+// put adds an entry to its identifier's group. The encoding sorts by list key, then by line.
+func (x *index) put(kind entryKind, listKey string, line int, key string, values ...string) error {
+	b := binary.BigEndian.AppendUint64(diskmap.Append(x.encoded[:0], listKey), uint64(line))
+	b = diskmap.Append(append(b, byte(kind)), key)
+	for _, value := range values {
+		b = diskmap.Append(b, value)
+	}
+	x.encoded = b
+	return x.builder.Add(x.group(key), b)
+}
+
+// entry is what put has stored. The value of a note is its column.
+type entry struct {
+	kind                 entryKind
+	line                 int
+	listKey, key, values []byte
+}
+
+func decodeEntry(stored []byte) entry {
 	listKey, rest := diskmap.Cut(stored)
-	key, values = diskmap.Cut(rest[8:])
-	return listKey, int(binary.BigEndian.Uint64(rest)), key, values
+	key, values := diskmap.Cut(rest[9:])
+	return entry{entryKind(rest[8]), int(binary.BigEndian.Uint64(rest)), listKey, key, values}
+}
+
+func (e entry) isNote() bool { return e.kind >= mentioned }
+
+func (e entry) finding() Finding {
+	column, _ := diskmap.Cut(e.values)
+	return e.kind.finding(e.line, string(column))
 }
 
 // keyOf returns what must differ between a subject's rows, and its column: the list's key, within each year that a
@@ -66,33 +89,42 @@ func (x *index) keyOf(r row) (key, column string) {
 	return strings.Join(parts, "\x00"), column
 }
 
-// lookupAll returns the rows of the subject with these keys, ordered by key and line. Of a subject with too many
-// rows it returns enough to show that.
-func (x *index) lookupAll(keys []string) ([]indexed, error) {
+// lookup returns the rows of the subject with these keys, ordered by key and line. Of a subject with too many rows it
+// returns enough to show that. doubt is as in recordSet.
+func (x *index) lookup(keys []string) (rows []indexed, doubt, err error) {
 	if err := x.quarantine.check(keys); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	byKey := make([][]indexed, len(keys))
-	err := x.rows.Find(keys[len(keys)-1], func(stored []byte) {
-		_, line, key, values := decodeRow(stored)
-		i := slices.Index(keys, string(key))
-		if i < 0 {
-			return // another subject with the same short form
+	byKey, ambiguous := make([][]indexed, len(keys)), false
+	err = x.rows.Find(keys[len(keys)-1], func(stored []byte) {
+		e := decodeEntry(stored)
+		switch i := slices.Index(keys, string(e.key)); {
+		case i < 0: // another subject with the same short form
+		case e.isNote():
+			f := e.finding()
+			doubt = fmt.Errorf("%w: line %d, column %s: %s", ErrIncomplete, f.Line, f.Column, f.Cause)
+			ambiguous = ambiguous || e.kind == continued && !x.item.NeedsLists()
+		default:
+			found := indexed{line: e.line}
+			for len(e.values) > 0 {
+				var value []byte
+				value, e.values = diskmap.Cut(e.values)
+				found.values = append(found.values, string(value))
+			}
+			byKey[i] = append(byKey[i], found)
 		}
-		found := indexed{line: line}
-		for len(values) > 0 {
-			var value []byte
-			value, values = diskmap.Cut(values)
-			found.values = append(found.values, string(value))
-		}
-		byKey[i] = append(byKey[i], found)
 	})
 	if err != nil {
 		x.damaged.Store(true)
-		return nil, err
+		return nil, nil, err
+	} else if ambiguous {
+		return nil, nil, doubt
 	}
 	for _, rows := range byKey {
 		slices.SortFunc(rows, func(a, b indexed) int { return a.line - b.line })
 	}
-	return slices.Concat(byKey...), nil
+	if doubt == nil && x.report.Incomplete != "" {
+		doubt = fmt.Errorf("%w: %s", ErrIncomplete, x.report.Incomplete)
+	}
+	return slices.Concat(byKey...), cmp.Or(x.item.hold(x.size), x.doubtful.check(keys), doubt), nil
 }

@@ -31,15 +31,15 @@ func TestSuspectsAreBounded(t *testing.T) {
 // indexOf indexes rows of one subject, each with the given value.
 func indexOf(t *testing.T, id, value string, rows int) *index {
 	item, err := newMapping(exchange.CatalogueItem{Fields: []exchange.CatalogueField{{Name: "v", Type: "text"}}},
-		exchange.Person, nil, exchange.Synthetic)
+		exchange.Person, nil, Office{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	x, err := newIndex(item, "id", []string{"v"}, Office{Engine: gm.Emmansun(), IndexDir: t.TempDir()}, true)
 	for line := 1; line <= rows && err == nil; line++ {
-		_, err = x.add(row{line: line, subject: id, values: []string{value}})
+		err = x.add(row{line: line, subjects: []string{id}, values: []string{value}})
 	}
-	if err := errors.Join(err, x.finish(t.Context())); err != nil {
+	if err := errors.Join(err, x.finish(t.Context(), nil)); err != nil {
 		t.Fatal(err)
 	}
 	x.endBuild()
@@ -60,7 +60,7 @@ func TestUnreadableIndexIsNotNoRecord(t *testing.T) {
 	const id = "990102198808080037"
 	s := &snapshot{index: indexOf(t, id, strings.Repeat("a", 2<<20), 1)}
 	s.index.close()
-	if _, err := s.index.lookup(s.index.item.keys(id)); !errors.Is(err, diskmap.ErrStorage) || s.has(s.hash) {
+	if _, _, err := s.index.lookup(s.index.item.keys(id)); !errors.Is(err, diskmap.ErrStorage) || s.has(s.hash) {
 		t.Errorf("got %v; loaded again: %v", err, !s.has(s.hash))
 	}
 }

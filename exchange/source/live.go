@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -46,6 +47,8 @@ type Office struct {
 	IndexDir string
 	// Indexed, if set, is called when a large export has been loaded in the background or has failed to load.
 	Indexed func(item exchange.Item, err error)
+	// RowCounts, if set, keeps the sizes of accepted loads across reloads and restarts.
+	RowCounts *RowCounts
 }
 
 // Signer signs materials as they are issued.
@@ -54,12 +57,9 @@ type Signer = material.Signer
 // finder is a source at work. It has no judgement of its own: live compares whom and
 // what the record is about. It is safe for concurrent use.
 type finder interface {
-	// find returns the record of an identifier. ErrNoRecord is only what the system
-	// itself said, in the form that it has for that; several records are ErrAmbiguous. An
-	// answer that is not as configured is ErrMapping or ErrAnswer; every other error is
-	// one of a system that cannot be asked now.
-	find(ctx context.Context, item exchange.CatalogueItem, id string) (record, error)
-	// findAll is find for an item with several rows per subject. A subject without any is not an error.
+	// findAll returns the records of an identifier. No records and no doubt certify that there are none. An answer
+	// that is not as configured is ErrMapping or ErrAnswer; other errors without a kind are those of a system that
+	// cannot be asked now.
 	findAll(ctx context.Context, item exchange.CatalogueItem, id string) (recordSet, error)
 	close() error
 }
@@ -68,9 +68,9 @@ type finder interface {
 type record struct {
 	subject string                    // whose it is, as the system says
 	values  map[exchange.Field]string // as stored
+	others  []string                  // the identifiers under other_subjects
 
 	// Only an export sets these.
-	asOf    time.Time
 	line    int
 	columns map[exchange.Field]string
 }
@@ -122,9 +122,9 @@ func openLive(name string, c Config, o Office) (*live, error) {
 		case about != exchange.Person && about != exchange.Organisation && about != exchange.Area:
 			return nil, fmt.Errorf("%w: %s is about neither person nor organisation", ErrMapping, item)
 		}
-		m, err := newMapping(o.Items[i], about, k.options(item), o.Population)
+		m, err := newMapping(o.Items[i], about, k.options(item), o)
 		if err == nil {
-			err = m.documents.check(c.Tables != nil)
+			err = errors.Join(m.documents.check(c.Tables != nil), m.checkSubjectOptions(c))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item, err)
@@ -192,10 +192,11 @@ func (l *live) fetch(
 		return m, asOf, fmt.Errorf("fetch %s: %w", item.Item, err)
 	}
 	err = item.guard.pass(ctx, permit.Requester(), l.within, l.office.Clock, func(ctx context.Context) error {
-		found, err := l.find(ctx, item, subject.Key())
-		if asOf = found.asOf; err == nil {
-			draft.Fields, err = l.fields(ctx, item, found, permit.Views())
+		found, err := l.findAll(ctx, item, subject.Key())
+		if asOf = found.asOf; err != nil || len(found.records) == 0 {
+			return cmp.Or(err, found.doubt, ErrNoRecord)
 		}
+		draft.Fields, err = l.fields(ctx, item, found.records[0], permit.Views())
 		return err
 	})
 	if err == nil {
@@ -206,15 +207,6 @@ func (l *live) fetch(
 		err = fmt.Errorf("fetch %s: %w", item.Item, withhold(err, subject.ID))
 	}
 	return m, asOf, err
-}
-
-// find returns the subject's own record, whatever the system responds.
-func (l *live) find(ctx context.Context, item *attached, id string) (record, error) {
-	found, err := l.system.find(ctx, item.CatalogueItem, id)
-	if err == nil {
-		err = item.checkOwner(found.subject, id)
-	}
-	return found, err
 }
 
 // fields converts a record's values, in the catalogue's order. A bad cell is an error if a view asks for it.
@@ -283,18 +275,14 @@ func (l *live) probe(ctx context.Context, item exchange.Item, wait bool) error {
 		d.exports[item].await(ctx)
 	}
 	err := a.probes.pass(ctx, a.Holder, l.within, l.office.Clock, func(ctx context.Context) error {
-		if a.NeedsLists() {
-			_, err := l.findAll(ctx, a, nobody(a.about))
-			return err
-		}
-		_, err := l.find(ctx, a, nobody(a.about))
+		_, err := l.findAll(ctx, a, nobody(a.about))
 		return err
 	})
-	if errors.Is(err, ErrNoRecord) || errors.Is(err, ErrIncomplete) || errors.Is(err, ErrQuarantined) {
+	if errors.Is(err, ErrIncomplete) || errors.Is(err, ErrQuarantined) || errors.Is(err, ErrHeld) {
 		err = nil // the source responds; its Report covers the data
 	}
 	if db, ok := l.system.(*tables); ok && err == nil {
-		err = db.refresh(ctx, item)
+		err = db.refresh(ctx, item, wait)
 	}
 	if last := a.probed.Load(); last == nil || !errors.Is(err, ErrResting) { // which would hide the cause
 		a.probed.Store(&err)

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 	_ "time/tzdata" // servers often have no zone database
 
@@ -32,6 +33,15 @@ type Options struct {
 	MaxUnidentifiedPercent *float64 `yaml:"max_unidentified_percent,omitempty"`
 	// Documents says how the source identifies people who have no citizen number.
 	Documents *Documents `yaml:"documents,omitempty"`
+	// MaxShrinkPercent is the share of its rows that a source may lose between two loads before it is held. The
+	// default is 10.
+	MaxShrinkPercent *float64 `yaml:"max_shrink_percent,omitempty"`
+	// OtherSubjects names further columns, or a service's paths, whose identifiers a row is also about.
+	OtherSubjects []string `yaml:"other_subjects,omitempty"`
+	// NotSubjects names the columns whose identifiers a row is not about, such as that of an applicant's agent.
+	NotSubjects []string `yaml:"not_subjects,omitempty"`
+	// ContinuationRows states that an export's row with a blank identifier or a ditto mark is about the subject above.
+	ContinuationRows bool `yaml:"continuation_rows,omitempty"`
 }
 
 // Literal is a YAML scalar as it is written. Decoded as a plain string, the code 010 would become 8.
@@ -53,7 +63,8 @@ const (
 	defaultUnidentifiedPercent = 1
 )
 
-// mapping converts what a source stores about one item to what the catalogue describes. It is immutable.
+// mapping converts what a source stores about one item to what the catalogue describes. It is safe for concurrent
+// use.
 type mapping struct {
 	exchange.CatalogueItem
 	about           exchange.SubjectKind
@@ -64,16 +75,32 @@ type mapping struct {
 	allowEmpty      bool
 	maxUnidentified float64 // percent
 	documents       *Documents
+
+	otherSubjects, notSubjects []string
+	continuationRows           bool
+	key                        int // position of a list's key among the fields, or -1
+
+	counts    *RowCounts
+	maxShrink float64     // percent
+	held      atomic.Bool // the last load was held, and that is logged
 }
 
 func newMapping(
-	item exchange.CatalogueItem, about exchange.SubjectKind, o *Options, p exchange.Population,
+	item exchange.CatalogueItem, about exchange.SubjectKind, o *Options, office Office,
 ) (*mapping, error) {
 	o = cmp.Or(o, &Options{})
 	zone, err := loadZone(cmp.Or(o.Zone, defaultZone))
-	m := &mapping{CatalogueItem: item, about: about, population: cmp.Or(p, exchange.Synthetic), codes: o.Codes,
+	m := &mapping{CatalogueItem: item, about: about, population: cmp.Or(office.Population, exchange.Synthetic),
 		format: normalize.Format{DateOrder: o.DateOrder, Zone: zone}, patterns: map[exchange.Field]*regexp.Regexp{},
-		allowEmpty: o.AllowEmpty, maxUnidentified: defaultUnidentifiedPercent, documents: o.Documents}
+		allowEmpty: o.AllowEmpty, maxUnidentified: defaultUnidentifiedPercent, documents: o.Documents, codes: o.Codes,
+		otherSubjects: o.OtherSubjects, notSubjects: o.NotSubjects, continuationRows: o.ContinuationRows, key: -1,
+		counts: cmp.Or(office.RowCounts, &RowCounts{}), maxShrink: defaultShrinkPercent}
+	if item.Rows != nil {
+		m.key = m.position(item.Rows.Key)
+	}
+	if o.MaxShrinkPercent != nil {
+		m.maxShrink = *o.MaxShrinkPercent
+	}
 	if o.MaxUnidentifiedPercent != nil {
 		m.maxUnidentified = *o.MaxUnidentifiedPercent
 	}
@@ -84,6 +111,8 @@ func newMapping(
 		return nil, errors.New("date_order must be dmy or mdy")
 	case !(m.maxUnidentified >= 0 && m.maxUnidentified <= 100):
 		return nil, errors.New("max_unidentified_percent must be between 0 and 100")
+	case !(m.maxShrink >= 0 && m.maxShrink <= 100):
+		return nil, errors.New("max_shrink_percent must be between 0 and 100")
 	}
 	for _, f := range item.Fields {
 		if f.Pattern == "" {
@@ -94,6 +123,18 @@ func newMapping(
 		}
 	}
 	return m, m.checkCodes()
+}
+
+func (m *mapping) checkSubjectOptions(c Config) error {
+	switch {
+	case m.continuationRows && (c.Tables == nil || m.Table != nil):
+		return errors.New("continuation_rows needs an exported file with a subject column")
+	case m.Table != nil && len(m.otherSubjects) > 0:
+		return errors.New("a table has no other_subjects")
+	case m.NameField != "" && len(m.otherSubjects) > 0:
+		return errors.New("an item with other_subjects cannot have a nameField: it names only one of them")
+	}
+	return nil
 }
 
 func loadZone(name string) (*time.Location, error) {
@@ -120,11 +161,27 @@ func (m *mapping) checkCodes() error {
 }
 
 func (m *mapping) parseID(raw string) normalize.ID {
-	return normalize.ParseID(m.about, raw, m.population)
+	id := normalize.ParseID(m.about, raw, m.population)
+	if id.State == normalize.Damaged && len(m.IssuedCodes) > 0 {
+		unchecked := normalize.ParseID(m.about, raw, exchange.Synthetic)
+		isIssued := func(code string) bool { return slices.Contains(m.keys(code), unchecked.Key) }
+		if slices.ContainsFunc(m.IssuedCodes, isIssued) {
+			return unchecked
+		}
+	}
+	return id
 }
 
 func (m *mapping) keys(id string) []string {
 	return normalize.Keys(exchange.Subject{Kind: m.about, ID: id})
+}
+
+// checkOwners verifies that the requested identifier is one of a record's subjects.
+func (m *mapping) checkOwners(r record, id string) error {
+	if slices.ContainsFunc(r.others, func(other string) bool { return m.checkOwner(other, id) == nil }) {
+		return nil
+	}
+	return m.checkOwner(r.subject, id)
 }
 
 // checkOwner verifies that the identifier stored in a record is a spelling of the requested one.
@@ -148,6 +205,9 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 	}
 	if len(raw) > material.MaxValue {
 		return fail("the value is larger than 3 MiB", "share it in a field of type file")
+	}
+	if bad := normalize.MarkerError(raw); bad != nil {
+		return "", bad
 	}
 	raw, ok := m.decode(f, raw)
 	if !ok {

@@ -6,7 +6,6 @@ import (
 	"crypto/x509"
 	"database/sql"
 	"errors"
-	"fmt"
 	"net"
 	"net/url"
 	"os"
@@ -81,14 +80,23 @@ func stateOfMariaDB(err error) string {
 	return string(e.SQLState[:])
 }
 
-// setSessionZone makes MariaDB print TIMESTAMP columns in the zone of now. A session that has this offset already
-// keeps its own zone, which also knows the offsets of the past.
-func setSessionZone(ctx context.Context, tx *sql.Tx, now time.Time) error {
+// setSessionZone makes MariaDB print TIMESTAMP columns in a known zone. A session whose own zone has the rules of
+// now's keeps it, and the result is nil. Any other gets now's offset, which is returned.
+func setSessionZone(ctx context.Context, tx *sql.Tx, now time.Time) (*time.Location, error) {
+	var name string
+	var current int
+	var winter, summer int64 // of a year in which China had summer time
+	err := tx.QueryRowContext(ctx, "SELECT @@time_zone, TIMESTAMPDIFF(SECOND, UTC_TIMESTAMP(), NOW()), "+
+		"UNIX_TIMESTAMP(19880101), UNIX_TIMESTAMP(19880701)").Scan(&name, &current, &winter, &summer)
+	start := func(m time.Month) int64 { return time.Date(1988, m, 1, 0, 0, 0, 0, now.Location()).Unix() }
 	_, offset := now.Zone()
-	_, err := tx.ExecContext(ctx, fmt.Sprintf(
-		"SET time_zone = IF(TIMESTAMPDIFF(SECOND, UTC_TIMESTAMP(), NOW()) = %d, @@time_zone, '%s')",
-		offset, now.Format("-07:00")))
-	return err
+	if fixed := now.Format("-07:00"); err == nil && name != fixed {
+		if current == offset && winter == start(time.January) && summer == start(time.July) {
+			return nil, nil
+		}
+		_, err = tx.ExecContext(ctx, "SET time_zone = '"+fixed+"'")
+	}
+	return time.FixedZone("", offset), err
 }
 
 // keepZeroFill wraps a statement so that the server formats its unsigned columns. The driver drops the leading zeros

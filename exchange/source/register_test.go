@@ -28,6 +28,7 @@ const (
 	noRecord    = string(exchange.CodeNotFound)
 	quarantined = string(exchange.DenyQuarantined)
 	incomplete  = string(exchange.DenyIncomplete)
+	held        = string(exchange.CodeSource)
 	badValue    = string(exchange.DenyBadValue)
 	ambiguous   = string(exchange.DenyIdentity)
 )
@@ -201,7 +202,7 @@ func TestNoRecordNeedsIdentifiedRows(t *testing.T) {
 	t.Parallel()
 	rows := func(n int) string { return strings.Repeat(idOther+",已婚\n", n) }
 	for _, c := range []struct{ name, options, rows, want string }{
-		{"empty", "", "", incomplete},
+		{"empty", "", "", held},
 		{"declared empty", "allow_empty: true", "", noRecord},
 		{"at the limit", "", rows(99) + ",已婚\n", noRecord},
 		{"above the limit", "", rows(98) + ",已婚\n", incomplete},

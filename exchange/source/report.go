@@ -17,6 +17,8 @@ type Report struct {
 	Error string `json:"error,omitempty"`
 	// Incomplete says why the item gives no "no record".
 	Incomplete string `json:"incomplete,omitempty"`
+	// Held is true if that is because the data is empty, has shrunk or is being reloaded. Requests can be retried.
+	Held bool `json:"held,omitempty"`
 	// Warning says what the counts below do not cover.
 	Warning string `json:"warning,omitempty"`
 
@@ -32,6 +34,7 @@ type Report struct {
 	Duplicates   int `json:"duplicates"`
 	BadCells     int `json:"badCells"`
 	TooManyRows  int `json:"tooManyRows,omitempty"` // subjects of a list
+	Doubtful     int `json:"doubtful,omitempty"`    // subjects
 	// Findings holds the first 10,000 of each kind, ordered by line.
 	Findings []Finding `json:"findings,omitempty"`
 }
@@ -47,6 +50,7 @@ const (
 	Duplicate    FindingKind = "duplicate"     // requests about the subject are denied
 	BadCell      FindingKind = "bad_cell"      // requests for this field of the subject are denied
 	TooManyRows  FindingKind = "too_many_rows" // requests about the subject are denied
+	Doubtful     FindingKind = "doubtful"      // the subject gets neither "no record" nor a list
 )
 
 // Finding is one irregular row or cell.
@@ -109,13 +113,23 @@ func (r *Report) counter(kind FindingKind) *int {
 		return &r.BadCells
 	case TooManyRows:
 		return &r.TooManyRows
+	case Doubtful:
+		return &r.Doubtful
 	}
 	return new(int)
 }
 
 // Reliable reports whether no request is known to fail because of the source.
 func (r Report) Reliable() bool {
-	return r.Error == "" && r.Incomplete == "" && r.Quarantined+r.Duplicates+r.BadCells+r.TooManyRows == 0
+	return r.Error == "" && r.Incomplete == "" && r.Quarantined+r.Duplicates+r.BadCells+r.TooManyRows+r.Doubtful == 0
+}
+
+// withHold returns the report with the cause of a hold, if there is one.
+func (r Report) withHold(held error) Report {
+	if held != nil {
+		r.Held, r.Incomplete = true, held.Error()
+	}
+	return r
 }
 
 // Summary returns the counts in one line.
@@ -138,22 +152,26 @@ type reporter interface {
 func (d *Department) Reports() []Report {
 	reports := []Report{}
 	for _, l := range d.live {
-		for name, item := range l.items {
-			var r Report
-			if system, ok := l.system.(reporter); item.table != nil {
-				r = item.table.lastReport()
-			} else if ok {
-				r = system.report(name)
-			}
-			r.Source, r.Item = l.name, name
-			if err := item.probed.Load(); err != nil && *err != nil {
-				r.Error = (*err).Error()
-			}
-			reports = append(reports, r)
+		for item := range l.items {
+			reports = append(reports, l.report(item))
 		}
 	}
 	slices.SortFunc(reports, func(a, b Report) int {
 		return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Item, b.Item))
 	})
 	return reports
+}
+
+func (l *live) report(name exchange.Item) (r Report) {
+	item := l.items[name]
+	if system, ok := l.system.(reporter); item.table != nil {
+		r = item.table.lastReport()
+	} else if ok {
+		r = system.report(name)
+	}
+	r.Source, r.Item = l.name, name
+	if err := item.probed.Load(); err != nil && *err != nil {
+		r.Error = (*err).Error()
+	}
+	return r
 }

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,17 +25,9 @@ var ErrTooManyRows error = &exchange.Error{Kind: exchange.Integrity, Code: excha
 // recordSet is all that a system has about one subject.
 type recordSet struct {
 	records []record
-	asOf    time.Time // of an export
+	asOf    time.Time // zero for current data
 	// doubt says why the subject may have further rows; it is nil if the system can certify that there are none.
 	doubt error
-}
-
-// certain turns the result of index.absent into recordSet.doubt.
-func certain(absent error) error {
-	if errors.Is(absent, ErrNoRecord) {
-		return nil
-	}
-	return absent
 }
 
 // FetchRows returns the subject's rows that the permit's parameters select, of an item that is a list or has
@@ -80,7 +73,7 @@ func (l *live) fetchRows(ctx context.Context, permit policy.Permit, published ex
 		}
 		for _, r := range selected {
 			fields, err := l.fields(ctx, item, r, permit.Views())
-			if err != nil {
+			if err = cmp.Or(err, checkTotals(r, fields, permit.Views())); err != nil {
 				return err
 			}
 			rows = append(rows, material.Row{Fields: fields})
@@ -97,12 +90,18 @@ func sameSelection(a, b exchange.Param) bool {
 // findAll returns the subject's own records, whatever the system responds.
 func (l *live) findAll(ctx context.Context, item *attached, id string) (recordSet, error) {
 	found, err := l.system.findAll(ctx, item.CatalogueItem, id)
-	if err == nil && len(found.records) > maxSubjectRows {
+	switch {
+	case err != nil:
+	case len(found.records) > 1 && !item.NeedsLists():
+		if err = ErrAmbiguous; found.records[0].line > 0 {
+			err = fmt.Errorf("line %d: %w", found.records[0].line, err)
+		}
+	case len(found.records) > maxSubjectRows:
 		err = ErrTooManyRows
 	}
 	for _, r := range found.records {
 		if err == nil {
-			err = item.checkOwner(r.subject, id)
+			err = item.checkOwners(r, id)
 		}
 	}
 	return found, err
@@ -113,6 +112,9 @@ func (l *live) findAll(ctx context.Context, item *attached, id string) (recordSe
 func (m *mapping) selectRecords(found recordSet, params exchange.Params) (selected []record, err error) {
 	if m.Rows != nil && found.doubt != nil {
 		return nil, found.doubt
+	}
+	if found.records, err = m.withoutFiller(found.records); err != nil {
+		return nil, err
 	}
 	for _, r := range found.records {
 		in, err := material.Selected(m.Params, params, func(name exchange.Field) (string, bool) {

@@ -133,7 +133,7 @@ func TestListFromCSV(t *testing.T) {
 		h.wantRows(payments(), idA, firstQuarter, want)
 	}
 	h.export("号码,月份,金额\n")
-	h.wantRows(payments(), idNone, firstQuarter, incomplete)
+	h.wantRows(payments(), idNone, firstQuarter, held)
 }
 
 func TestListFromWorkbook(t *testing.T) {

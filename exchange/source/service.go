@@ -95,6 +95,8 @@ type Question struct {
 	Optional []exchange.Field `yaml:"optional,omitempty"`
 	// Milliseconds lists the date fields that the service sends as Unix time in milliseconds.
 	Milliseconds []exchange.Field `yaml:"milliseconds,omitempty"`
+	// AsOf is the path of the data's time in every response, also in one that means "no record".
+	AsOf string `yaml:"as_of,omitempty"`
 
 	Options *Options `yaml:",inline"`
 }
@@ -125,15 +127,16 @@ func (s *Service) options(item exchange.Item) *Options { return s.Items[item].Op
 
 // web is a service at work.
 type web struct {
-	url     string
-	charset string // empty for UTF-8
-	client  http.Client
-	clock   func() time.Time
-	token   string
-	secrets map[string]string
-	signer  gateway.Signer // the zero value adds no header
-	headers headerTemplates
-	items   map[exchange.Item]*endpoint
+	url      string
+	charset  string // of requests; empty for UTF-8
+	encoding string // of responses; empty if they declare it
+	client   http.Client
+	clock    func() time.Time
+	token    string
+	secrets  map[string]string
+	signer   gateway.Signer // the zero value adds no header
+	headers  headerTemplates
+	items    map[exchange.Item]*endpoint
 }
 
 // endpoint is one item of a service.
@@ -145,7 +148,8 @@ type endpoint struct {
 }
 
 func (s *Service) open(o Office, items []*mapping) (finder, error) {
-	w := &web{url: strings.TrimSuffix(s.URL, "/"), clock: o.Clock, items: map[exchange.Item]*endpoint{}}
+	w := &web{url: strings.TrimSuffix(s.URL, "/"), clock: o.Clock, encoding: s.Encoding,
+		items: map[exchange.Item]*endpoint{}}
 	switch strings.ToLower(s.Encoding) {
 	case "", "utf-8":
 	case "gbk", "gb18030":
@@ -256,22 +260,13 @@ func (w *web) close() error {
 	return nil
 }
 
-func (w *web) find(ctx context.Context, item exchange.CatalogueItem, id string) (record, error) {
-	e := w.items[item.Item]
-	rows, err := w.lookUp(ctx, e, id)
-	if err != nil {
-		return record{}, err
-	} else if len(rows) > 1 {
-		return record{}, ErrAmbiguous
-	}
-	return e.read(rows[0], id)
-}
-
 func (w *web) findAll(ctx context.Context, item exchange.CatalogueItem, id string) (found recordSet, err error) {
 	e := w.items[item.Item]
-	rows, err := w.lookUp(ctx, e, id)
-	if errors.Is(err, ErrNoRecord) {
+	rows, asOf, err := w.lookUp(ctx, e, id)
+	if found.asOf = asOf; errors.Is(err, ErrNoRecord) {
 		return found, nil
+	} else if len(rows) > 1 && !item.NeedsLists() {
+		return found, ErrAmbiguous
 	}
 	for i := 0; err == nil && i < len(rows); i++ {
 		var r record
@@ -284,16 +279,16 @@ func (w *web) findAll(ctx context.Context, item exchange.CatalogueItem, id strin
 	return found, nil
 }
 
-// lookUp returns the subject's rows, at least one, or an error.
-func (w *web) lookUp(ctx context.Context, e *endpoint, id string) ([]responseRow, error) {
+// lookUp returns the subject's rows, at least one, or an error. It also returns the time of the data.
+func (w *web) lookUp(ctx context.Context, e *endpoint, id string) ([]responseRow, time.Time, error) {
 	in, probe := newInputs(ctx, e, id, w.clock())
-	rows, err := e.collect(in, func(in inputs) (response, error) { return w.send(ctx, e, in) })
+	rows, asOf, err := e.collect(in, func(in inputs) (response, error) { return w.send(ctx, e, in) })
 	switch {
 	case probe && errors.Is(err, lookup.ErrName):
-		return nil, ErrNoRecord
+		return nil, asOf, ErrNoRecord
 	case probe && err == nil && e.SubjectOmitted:
-		return nil, fmt.Errorf("%w: it returns a record for an identifier that nobody has: check the request and none",
-			ErrAnswer)
+		return nil, asOf, fmt.Errorf(
+			"%w: it returns a record for an identifier that nobody has: check the request and none", ErrAnswer)
 	}
-	return rows, err
+	return rows, asOf, err
 }

@@ -3,8 +3,10 @@ package source
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source/internal/document"
@@ -47,9 +49,9 @@ func (r requestTemplate) pages() bool {
 	return r.uses["page.number"] || r.uses["page.offset"] || r.uses["page.cursor"]
 }
 
-// collect returns the rows of all pages, at least one, or an error. It is the only place where a response becomes
-// ErrNoRecord.
-func (e *endpoint) collect(in inputs, send func(inputs) (response, error)) ([]responseRow, error) {
+// collect returns the rows of all pages, at least one, or an error, and the time of the data. It is the only place
+// where a response becomes ErrNoRecord.
+func (e *endpoint) collect(in inputs, send func(inputs) (response, error)) ([]responseRow, time.Time, error) {
 	p := pager{endpoint: e, seen: map[string]int{}}
 	if e.Paging != nil && e.Paging.First != nil {
 		in.page = *e.Paging.First
@@ -58,21 +60,25 @@ func (e *endpoint) collect(in inputs, send func(inputs) (response, error)) ([]re
 		in.offset, in.cursor = len(p.rows), p.cursor
 		r, err := send(in)
 		if err != nil {
-			return nil, err
+			return nil, p.asOf, err
 		}
-		switch done, err := p.add(r); {
+		done, err := p.add(r)
+		if err == nil && e.AsOf != "" {
+			err = p.readTime(r, in.now)
+		}
+		switch {
 		case err != nil:
-			return nil, err
+			return nil, p.asOf, err
 		case done && len(p.rows) > 0:
-			return p.rows, nil
+			return p.rows, p.asOf, nil
 		case done && e.request.uses["subject.name"] && len(e.wrongName) == 0:
-			return nil, nameDenial(exchange.DenyIncomplete,
+			return nil, p.asOf, nameDenial(exchange.DenyIncomplete,
 				`"no record" could be due to a wrong name: set wrong_name if the service tells the two apart`)
 		case done:
-			return nil, ErrNoRecord
+			return nil, p.asOf, ErrNoRecord
 		}
 	}
-	return nil, ErrTooManyRows
+	return nil, p.asOf, ErrTooManyRows
 }
 
 // pager gathers the pages of one lookup.
@@ -83,13 +89,28 @@ type pager struct {
 	pages, size int
 	total       int
 	cursor      string
+	asOf        time.Time // the earliest of all pages
+}
+
+func (p *pager) readTime(r response, now time.Time) error {
+	at, err := p.item.dataTime(textAt(r.body, strings.TrimPrefix(p.AsOf, "$")), now)
+	if err != nil {
+		return fmt.Errorf("%w: as_of %s: %w", ErrAnswer, p.AsOf, err)
+	}
+	if p.pages == 1 || at.Before(p.asOf) {
+		p.asOf = at
+	}
+	return nil
 }
 
 // add takes the next page and reports whether it is the last. A last page leaves no rows only if it meets none.
 func (p *pager) add(r response) (done bool, err error) {
 	p.pages, p.size = p.pages+1, p.size+r.size
 	var rows []responseRow
-	switch err = p.classify(r); {
+	if err = p.classify(r); errors.Is(err, ErrNoRecord) && p.hasAttributeRow(r) {
+		err = conditions{found: p.found}.classify(r)
+	}
+	switch {
 	case errors.Is(err, ErrNoRecord) && p.pages == 1:
 		return true, p.checkNone(r)
 	case errors.Is(err, ErrNoRecord): // the page after the last, if paging.last says so
@@ -106,7 +127,7 @@ func (p *pager) add(r response) (done bool, err error) {
 		return true, nil
 	}
 	for _, row := range rows {
-		key := row.value.Literal()
+		key := row.value.Content()
 		if page, seen := p.seen[key]; seen && page != p.pages {
 			return false, p.unfinished("it repeats a row of an earlier page")
 		}
@@ -123,6 +144,14 @@ func (p *pager) add(r response) (done bool, err error) {
 		return false, p.unfinished("it is not the last, and the next one cannot be requested")
 	}
 	return false, nil
+}
+
+// hasAttributeRow reports whether none has taken an XML record with only attributes for an empty element.
+func (p *pager) hasAttributeRow(r response) bool {
+	want, required := p.none[p.Record]
+	return required && want == "" && slices.ContainsFunc(p.item.Fields, func(f exchange.CatalogueField) bool {
+		return p.Fields[f.Name] != p.Subject && textAt(r.body, p.Record+p.Fields[f.Name]) != ""
+	})
 }
 
 func (p *pager) isLast(r response) (bool, error) {

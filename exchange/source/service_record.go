@@ -4,12 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/document"
 )
 
@@ -88,10 +90,17 @@ func (e *endpoint) read(row responseRow, id string) (record, error) {
 		if err != nil {
 			return found, fmt.Errorf("%w: %s: %w", ErrMapping, e.Fields[f.Name], err)
 		}
-		found.values[f.Name], blank = e.timestamp(f.Name, raw), blank && strings.TrimSpace(raw) == ""
+		found.values[f.Name], blank = e.standardValue(f, raw), blank && strings.TrimSpace(raw) == ""
+	}
+	for _, path := range e.item.otherSubjects {
+		other, _, _ := row.get(path)
+		found.others = append(found.others, other.Literal())
 	}
 	if !e.SubjectOmitted {
-		subject, _, _ := row.get(e.Subject)
+		subject, _, err := row.get(e.Subject)
+		if errors.Is(err, document.ErrReference) {
+			return found, fmt.Errorf("%w: %s: %w", ErrAnswer, e.Subject, err)
+		}
 		found.subject, _ = subject.Text()
 	} else if blank {
 		return found, fmt.Errorf("%w: the record has no value, and none does not match", ErrAnswer)
@@ -103,7 +112,14 @@ func (e *endpoint) read(row responseRow, id string) (record, error) {
 func (e *endpoint) cell(row responseRow, field exchange.Field) (raw string, present bool, err error) {
 	v, present, err := row.get(e.Fields[field])
 	raw, single := v.Text()
+	if f, _ := e.item.Field(field); !single && f.Type == "date" {
+		if m := jacksonDate.FindStringSubmatch(v.Literal()); m != nil {
+			return strings.Join(m[1:], "-"), true, nil
+		}
+	}
 	switch {
+	case errors.Is(err, document.ErrReference):
+		return normalize.Unresolved, true, nil
 	case err != nil:
 		return "", false, err
 	case !present && !slices.Contains(e.Optional, field):
@@ -114,15 +130,42 @@ func (e *endpoint) cell(row responseRow, field exchange.Field) (raw string, pres
 	return raw, present, nil
 }
 
-// timestamp rewrites a value in milliseconds to a form that the shared conversion reads.
-func (e *endpoint) timestamp(field exchange.Field, raw string) string {
-	ms, err := strconv.ParseInt(strings.TrimSpace(raw), 10, 64)
-	if err != nil || !slices.Contains(e.Milliseconds, field) {
-		return raw
-	} else if ms == 0 { // a zero date
+var (
+	jacksonDate = regexp.MustCompile(`^\[(\d{4}),(\d\d?),(\d\d?)(?:,\d+){0,4}\]$`)
+	// double matches a floating-point number as programs print it, with all of its digits.
+	double = regexp.MustCompile(`^-?(?:\d(?:\.\d{1,16})?[Ee][-+]?\d{1,3}|[\d.]{18,21})$`)
+)
+
+// standardValue rewrites a floating-point number or a time in milliseconds to a form that the shared conversion reads.
+// Unlike a spreadsheet, a service does not round a number for display.
+func (e *endpoint) standardValue(f exchange.CatalogueField, raw string) string {
+	text := strings.TrimSpace(raw)
+	if ms, err := strconv.ParseInt(text, 10, 64); err == nil && slices.Contains(e.Milliseconds, f.Name) {
+		return fromMilliseconds(ms, e.item.format.Zone)
+	}
+	if f.Type == "number" && double.MatchString(text) {
+		v, err := strconv.ParseFloat(text, 64)
+		exact := strings.ContainsAny(text, "Ee") || strconv.FormatFloat(v, 'f', -1, 64) == text
+		if _, unread := normalize.Number(text); unread != nil && err == nil && exact {
+			return doubleText(v)
+		}
+	}
+	return raw
+}
+
+// fromMilliseconds refuses a number that is more likely a time in seconds or a date's digits, unless it is a midnight.
+func fromMilliseconds(ms int64, zone *time.Location) string {
+	if ms == 0 { // a zero date
 		return ""
 	}
-	return time.UnixMilli(ms).UTC().Format(time.RFC3339)
+	t := time.UnixMilli(ms)
+	midnight := func(t time.Time) bool { return t.Format("150405.000") == "000000.000" }
+	digits, err := time.Parse("200601021504", strconv.FormatInt(ms, 10))
+	doubtful := max(ms, -ms) < 1<<32 || err == nil && digits.Year() >= 1900 && digits.Year() < 2100
+	if doubtful && !midnight(t.UTC()) && !midnight(t.In(zone)) {
+		return normalize.NotMillis
+	}
+	return t.UTC().Format(time.RFC3339)
 }
 
 // checkUnmapped refuses a record with a field that the configuration does not name.
@@ -130,7 +173,8 @@ func (e *endpoint) checkUnmapped(row responseRow) error {
 	if slices.Contains(e.Ignore, "*") {
 		return nil
 	}
-	path := row.value.Unmapped(slices.Concat(slices.Collect(maps.Values(e.Fields)), e.Ignore, []string{e.Subject}))
+	path := row.value.Unmapped(slices.Concat(slices.Collect(maps.Values(e.Fields)), e.Ignore, e.item.otherSubjects,
+		[]string{e.Subject, strings.TrimPrefix(e.AsOf, e.Record)}))
 	if path == "" {
 		return nil
 	} else if strings.ContainsAny(path, "0123456789") { // objects can be keyed by people's numbers

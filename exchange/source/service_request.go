@@ -218,7 +218,7 @@ func (w *web) send(ctx context.Context, e *endpoint, in inputs) (response, error
 		return response{}, withoutURL(err)
 	}
 	defer res.Body.Close()
-	return readResponse(res, w.charset)
+	return readResponse(res, w.encoding)
 }
 
 func (w *web) newRequest(ctx context.Context, r requestTemplate, in inputs) (*http.Request, error) {

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"xinqiao/exchange"
@@ -44,6 +45,7 @@ type Trial struct {
 	Outcome TrialOutcome  `json:"outcome"`
 	Error   string        `json:"error,omitempty"`
 	Pages   int           `json:"pages"` // responses that could be parsed
+	AsOf    time.Time     `json:"asOf,omitzero"`
 	// Masked is true if each digit of a value is replaced by 9, each ASCII letter by x, and anything outside ASCII
 	// by *.
 	Masked bool `json:"masked"`
@@ -96,7 +98,8 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 	if e.item.about == exchange.Person {
 		subject = normalize.ParseSubject(r.ID, e.item.population)
 	}
-	if bad := subject.Check(e.item.population); bad != nil && (r.Response == nil || r.ID != "") {
+	if bad := subject.Check(e.item.population); bad != nil && (r.Response == nil || r.ID != "") &&
+		!slices.Contains(e.item.IssuedCodes, subject.ID) {
 		return Trial{}, bad
 	}
 	if bad := e.item.CheckParams(r.Params); bad != nil && r.Response == nil {
@@ -105,12 +108,12 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 	t := trial{Trial{Item: r.Item, Masked: !r.ShowValues, Conditions: []TrialCondition{}, Rows: [][]TrialField{}}, e}
 	in, _ := newInputs(lookup.WithParams(lookup.WithName(ctx, r.Name), r.Params), e, subject.Key(), w.clock())
 	var last response
-	rows, err := e.collect(in, func(in inputs) (res response, err error) {
+	rows, asOf, err := e.collect(in, func(in inputs) (res response, err error) {
 		switch {
 		case r.Response == nil:
 			res, err = w.send(ctx, e, in)
 		case t.Pages == 0:
-			res, err = parseResponse(http.StatusOK, r.Response, w.charset)
+			res, err = parseResponse(http.StatusOK, r.Response, w.encoding)
 		default:
 			err = errors.New("the saved response is not the last page")
 		}
@@ -119,7 +122,7 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 		}
 		return res, err
 	})
-	if t.Pages > 0 {
+	if t.AsOf = asOf; t.Pages > 0 {
 		t.addConditions(last.body)
 	}
 	if err != nil && !errors.Is(err, ErrNoRecord) && e.Paging != nil {
@@ -175,7 +178,7 @@ func (t *trial) addConditions(body document.Value) {
 func (t *trial) addRow(row responseRow, id string) error {
 	found, rowErr := t.e.read(row, id)
 	if rowErr == nil && id != "" {
-		rowErr = t.e.item.checkOwner(found.subject, id)
+		rowErr = t.e.item.checkOwners(found, id)
 	} else if rowErr == nil && !t.e.SubjectOmitted && t.e.item.parseID(found.subject).State != normalize.Valid {
 		rowErr = fmt.Errorf("%w: there is no valid identifier at %s", ErrMapping, t.e.Subject)
 	}
@@ -184,7 +187,7 @@ func (t *trial) addRow(row responseRow, id string) error {
 		raw, present, err := t.e.cell(row, f.Name)
 		shown := TrialField{Field: f.Name, Path: t.e.Fields[f.Name], Absent: !present, Raw: t.mask(raw)}
 		if err == nil {
-			value, bad := t.e.item.convert(f, t.e.timestamp(f.Name, raw))
+			value, bad := t.e.item.convert(f, t.e.standardValue(f, raw))
 			if shown.Value = t.mask(value); bad != nil {
 				err = bad
 			}

@@ -136,13 +136,6 @@ func (d directory) close() error {
 	return nil
 }
 
-func (d directory) find(ctx context.Context, item exchange.CatalogueItem, id string) (record, error) {
-	if err := ctx.Err(); err != nil {
-		return record{}, err
-	}
-	return d.exports[item.Item].find(id)
-}
-
 func (d directory) findAll(ctx context.Context, item exchange.CatalogueItem, id string) (recordSet, error) {
 	if err := ctx.Err(); err != nil {
 		return recordSet{}, err

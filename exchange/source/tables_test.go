@@ -105,7 +105,7 @@ func TestTablesAreWhole(t *testing.T) {
 		is           error
 	}{
 		"whole":               {columns + row, columns + row, nil},
-		"nobody in it":        {columns, columns, source.ErrIncomplete},
+		"nobody in it":        {columns, columns, source.ErrHeld},
 		"half":                {columns, columns + row, source.ErrAnswer},
 		"empty":               {"", "", source.ErrAnswer},
 		"a column less":       {strings.Replace(columns+row, "备注", "其他", 1), strings.Replace(columns+row, "备注", "其他", 1), source.ErrAnswer},

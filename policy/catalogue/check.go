@@ -109,6 +109,10 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 		c.unless(slices.Contains(exchange.Documents(), d), fmt.Sprintf("/documents/%d", i), "unknown document",
 			fmt.Sprintf("use one of %q", exchange.Documents()))
 	}
+	c.unless(len(c.IssuedCodes) <= maxIssuedCodes && !slices.ContainsFunc(c.IssuedCodes, func(code string) bool {
+		return exchange.Subject{Kind: exchange.Organisation, ID: code}.Check(exchange.Synthetic) != nil
+	}), "/issuedCodes", "not a list of credit codes with a wrong check character",
+		"list at most 1000 codes, each with 18 digits and capital letters")
 	c.fields()
 	c.unless(c.NameField == "" || slices.ContainsFunc(first(c.Fields), func(f exchange.CatalogueField) bool {
 		return f.Type == "text" && f.Permits(exchange.View{Field: c.NameField, Mode: exchange.Compare})
@@ -122,6 +126,8 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 	c.safety()
 	return c.found
 }
+
+const maxIssuedCodes = 1000
 
 func credit(code string) bool {
 	s := exchange.Subject{Kind: exchange.Organisation, ID: code}

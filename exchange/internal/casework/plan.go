@@ -97,7 +97,7 @@ func (s *Service) newDraft(ctx context.Context, by cases.Caller, p cases.Plan) (
 	now := s.party.Clock()
 	r := &record{ID: id, State: cases.Draft, System: by.System, Unit: by.Unit, Self: s.party.Self, Matter: def,
 		Number: p.Case, Lang: language, Created: now.Unix(), Expires: now.Add(draftLife).Unix()}
-	if err := r.addPeople(p.Parties, s.party.Population); err != nil {
+	if err := r.addPeople(p.Parties, s.party.PopulationOf); err != nil {
 		return nil, err
 	}
 	if err := r.addSteps(p.Without); err != nil {
@@ -124,7 +124,7 @@ func (s *Service) unusedNumber(number exchange.Case) ([]byte, error) {
 	return key, err
 }
 
-func (r *record) addPeople(people []cases.Person, population exchange.Population) error {
+func (r *record) addPeople(people []cases.Person, population func(exchange.Subject) exchange.Population) error {
 	var roles []string
 	for _, role := range r.Matter.Parties {
 		roles = append(roles, role.Role)
@@ -140,7 +140,7 @@ func (r *record) addPeople(people []cases.Person, population exchange.Population
 			return invalid(at+"/role", "see the matter's definition", "at most %d can have the role %s",
 				role.Max, p.Role)
 		}
-		if err := p.Subject.Check(population); err != nil {
+		if err := p.Subject.Check(population(p.Subject)); err != nil {
 			err.Pointer = at + "/subject/id"
 			return err
 		}

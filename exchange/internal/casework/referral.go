@@ -190,7 +190,7 @@ func (s *Service) acceptReferral(ctx context.Context, lead exchange.Dept, id led
 	r := &record{ID: id, State: cases.Open, Self: s.party.Self, Matter: def, Number: f.Number, Lang: f.Lang,
 		Created: f.Created, NotAfter: f.NotAfter, Expires: s.cfg.KeptUntil(law, s.party.Clock()).Unix(),
 		Peers: []peer{{Dept: lead, Referral: id}}}
-	if err := r.adopt(f, s.party.Population); err != nil {
+	if err := r.adopt(f, s.party.PopulationOf); err != nil {
 		return nil, err
 	}
 	if err := r.enterForwarded(f.Form); err != nil {
@@ -209,12 +209,12 @@ func (s *Service) acceptReferral(ctx context.Context, lead exchange.Dept, id led
 }
 
 // adopt copies from a referral what the lead is entitled to say.
-func (r *record) adopt(f *referral, population exchange.Population) error {
+func (r *record) adopt(f *referral, population func(exchange.Subject) exchange.Population) error {
 	if !f.Number.Valid() || len(f.People) == 0 || len(f.Steps) == 0 {
 		return badReferral("it lacks a case number, a party or a step")
 	}
 	for _, p := range f.People {
-		if p.Subject.Check(population) != nil || r.person(p.Party) != nil {
+		if p.Subject.Check(population(p.Subject)) != nil || r.person(p.Party) != nil {
 			return badReferral("a party is malformed or listed twice")
 		}
 		r.People = append(r.People, person{Party: p.Party, Role: p.Role, Name: p.Name, Subject: p.Subject})

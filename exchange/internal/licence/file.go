@@ -83,7 +83,7 @@ func filesOf(item exchange.CatalogueItem, fields []material.FieldValue) (files [
 
 // StoreFile takes a file that belongs to a licence which this department is about to issue.
 func (r *Registry) StoreFile(f exchange.PartForm, content io.Reader) error {
-	if err := f.Subject.Check(r.party.Population); err != nil {
+	if err := f.Subject.Check(r.party.PopulationOf(f.Subject)); err != nil {
 		return err
 	}
 	if err := r.awaitLicence(f); err != nil {

@@ -107,7 +107,7 @@ func (r *Registry) Issue(ctx context.Context, system string, f exchange.LicenceF
 func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceForm, dryRun bool) (
 	exchange.Licence, error) {
 	var none exchange.Licence
-	if err := f.Check(r.party.Population); err != nil {
+	if err := f.Check(r.party.PopulationOf(f.Subject)); err != nil {
 		return none, err
 	}
 	key, err := r.licenceKey(f.Item, f.Subject)

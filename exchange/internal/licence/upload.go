@@ -48,7 +48,7 @@ func uploadLock(key []byte) string { return "upload\x00" + string(key) }
 // Upload begins to take a file for a licence, or says how far it has come. The same system and
 // form are the same file, for a day after its last piece.
 func (r *Registry) Upload(ctx context.Context, system string, f exchange.FileForm) (exchange.Upload, error) {
-	if err := f.Check(r.party.Population); err != nil {
+	if err := f.Check(r.party.PopulationOf(f.Subject)); err != nil {
 		return exchange.Upload{}, err
 	}
 	tag, err := r.party.Keys.LocalTag("upload", append([]byte(system+"\x00"), canon.MustMarshal(f)...))

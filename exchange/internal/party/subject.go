@@ -2,14 +2,31 @@ package party
 
 import (
 	"context"
+	"slices"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 )
 
+// PopulationOf returns the population by which a subject is checked. For a credit code that a catalogue lists as
+// issued with a wrong check character, that is the one that accepts such codes.
+func (p *Party) PopulationOf(s exchange.Subject) exchange.Population {
+	if s.Kind != exchange.Organisation || s.Check(p.Population) == nil {
+		return p.Population
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	items, _ := p.Catalogue(ctx) // without it, the subject is refused
+	if slices.ContainsFunc(items, func(c exchange.CatalogueItem) bool { return slices.Contains(c.IssuedCodes, s.ID) }) {
+		return exchange.Synthetic
+	}
+	return p.Population
+}
+
 // CheckSubject checks a subject that other nodes will read. Older nodes cannot decode one with a document.
 func (p *Party) CheckSubject(s exchange.Subject) *exchange.Error {
-	if err := s.Check(p.Population); err != nil {
+	if err := s.Check(p.PopulationOf(s)); err != nil {
 		return err
 	}
 	if s.Document != "" && !p.Ledger.Enabled(ledger.FeatureDocuments) {

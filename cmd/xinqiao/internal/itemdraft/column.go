@@ -4,6 +4,7 @@ import (
 	"hash/maphash"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
@@ -30,13 +31,15 @@ type column struct {
 	fingerprints []uint64 // of the first fingerprintRows cells; 0 for an empty one
 
 	filled, persons, creditCodes, orgCodes, dates, numbers, shortCodes, serials int
-	ambiguousDate                                                               bool
+	mentions                                                                    map[exchange.SubjectKind]bool // some cell has an identifier of this kind
+	binary, ambiguousDate                                                       bool
 }
 
 func newColumns(names []string) []*column {
 	columns := make([]*column, len(names))
 	for i, name := range names {
-		columns[i] = &column{name: name, values: map[string]bool{}, seed: maphash.MakeSeed()}
+		columns[i] = &column{name: name, values: map[string]bool{}, seed: maphash.MakeSeed(),
+			mentions: map[exchange.SubjectKind]bool{}}
 	}
 	return columns
 }
@@ -55,7 +58,7 @@ func (c *column) observe(cell string, p exchange.Population) {
 		}
 		c.fingerprints = append(c.fingerprints, fingerprint)
 	}
-	if c.filled >= sampleRows {
+	if c.filled >= sampleRows || normalize.MarkerError(cell) != nil {
 		return
 	}
 	number, numberErr := normalize.Number(cell)
@@ -73,6 +76,10 @@ func (c *column) observe(cell string, p exchange.Population) {
 		}
 	}
 	c.filled++
+	c.binary = c.binary || !utf8.ValidString(cell)
+	for _, kind := range []exchange.SubjectKind{exchange.Person, exchange.Organisation} {
+		c.mentions[kind] = c.mentions[kind] || normalize.FindIDs(kind, cell, p) != nil
+	}
 	person := normalize.ParseID(exchange.Person, cell, p).State == normalize.Valid
 	org := normalize.ParseID(exchange.Organisation, cell, p)
 	count(&c.persons, person)
@@ -106,7 +113,7 @@ func (c *column) coded() bool {
 func (c *column) fieldType() string {
 	quantity := quantityTitle.MatchString(c.title())
 	switch {
-	case quantity && c.mostly(c.numbers):
+	case quantity && (c.mostly(c.numbers) || c.values[normalize.Uncomputed] && c.filled == 0):
 		return "number"
 	case c.coded(), c.mostly(c.persons + c.creditCodes), codeTitle.MatchString(c.title()):
 		return "code"

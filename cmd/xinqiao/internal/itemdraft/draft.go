@@ -36,19 +36,20 @@ type Request struct {
 
 // Result describes what Add has written.
 type Result struct {
-	Entry   exchange.CatalogueItem `json:"entry"`
-	Subject string                 `json:"subjectColumn"`
-	Files   []string               `json:"files"`
-	Report  source.Report          `json:"source"`
+	Entry         exchange.CatalogueItem `json:"entry"`
+	Subject       string                 `json:"subjectColumn"`
+	OtherSubjects []string               `json:"otherSubjectColumns,omitempty"`
+	Files         []string               `json:"files"`
+	Report        source.Report          `json:"source"`
 }
 
 // draft collects what is inferred and answered.
 type draft struct {
 	Request
 	interview
-	origin    origin
-	columns   []*column
-	subject   *column
+	origin  origin
+	columns []*column
+	subjectColumns
 	fields    []*field
 	dateOrder string
 	rows      *exchange.RowSpec

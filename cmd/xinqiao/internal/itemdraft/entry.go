@@ -28,6 +28,9 @@ func (d *draft) askEntry() {
 			e.Conditions.Scope = append(e.Conditions.Scope, cmp.Or(purpose.ZH, purpose.Code))
 		}
 	}
+	if d.given("issued-code") {
+		e.IssuedCodes = splitList(strings.ToUpper(d.text("issued-code")))
+	}
 	e.Title = d.text("title")
 	e.Class = d.text("class")
 	e.Updated = d.oneOf("updated", "realtime", "daily", "weekly", "monthly", "quarterly", "yearly", "irregular")
@@ -38,7 +41,7 @@ func (d *draft) askEntry() {
 		f.Modes = []exchange.Mode{exchange.Compare, exchange.Value}
 		if f.Sensitive {
 			personal, f.Modes = true, []exchange.Mode{cmp.Or(f.allowed, exchange.Compare)}
-		} else if f.Name == "name" && f.Type == "text" && d.rows == nil {
+		} else if f.Name == "name" && f.Type == "text" && d.rows == nil && len(d.otherSubjects) == 0 {
 			e.NameField = f.Name
 		}
 		if f.Sensitive && f.allowed == exchange.Never && len(f.Predicates) > 0 {

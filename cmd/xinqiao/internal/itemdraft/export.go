@@ -36,7 +36,7 @@ func readExport(r Request) (origin, []*column, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	x := &export{item: r.Item, options: table.Options{Sheet: r.Sheet, Encoding: r.Encoding}}
+	x := &export{item: r.Item, options: table.Options{Sheet: r.Sheet, Encoding: r.Encoding, MarkBadCells: true}}
 	columns, err := surveyTable(in, info.Size(), x.options, r.Config.Population)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", r.File, err)
@@ -110,13 +110,14 @@ func (x *export) format() string     { return "spreadsheet" }
 func (x *export) location() location { return x.at }
 func (x *export) files() []file      { return x.missing }
 
-func (x *export) mapping(subject *column, fields []*field) mapping {
+func (x *export) mapping(d *draft) mapping {
 	var columns mapping
-	for _, f := range fields {
+	for _, f := range d.fields {
 		columns = append(columns, pair{string(f.Name), f.column.name})
 	}
 	m := mapping{{"file", filepath.Base(x.data.path)}}.with("sheet", x.options.Sheet).with("encoding", x.options.Encoding)
-	return append(m, pair{"subject", subject.name}, pair{"fields", columns})
+	return slices.Concat(m, mapping{{"subject", d.subject.name}}, d.settings(func(c *column) string { return c.name }),
+		mapping{{"fields", columns}})
 }
 
 func (x *export) stage(c source.Config, dir string) error {

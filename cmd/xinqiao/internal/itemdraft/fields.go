@@ -2,10 +2,8 @@ package itemdraft
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,36 +24,6 @@ var usualNames = map[string]string{
 	"姓名": "name", "企业名称": "name", "性别": "sex", "民族": "ethnicity", "出生日期": "birth_date", "住址": "address",
 	"地址": "address", "联系电话": "phone", "婚姻状况": "marital_status", "登记日期": "registered_on",
 	"登记机关": "registry_office", "法定代表人": "legal_representative", "状态": "status", "金额": "amount", "备注": "remarks",
-}
-
-// ErrNoSubject means that no column could identify whom the rows are about.
-var ErrNoSubject = errors.New("no column has valid citizen numbers or credit codes: " +
-	"the data needs at least one row, with its identifier exported as text")
-
-var otherParty = regexp.MustCompile(`(?i)配偶|监护|代理|代表|经办|联系人|父|母|子女|spouse|guardian|agent|parent`)
-
-func (d *draft) askSubject() error {
-	candidates := slices.DeleteFunc(slices.Clone(d.columns), func(c *column) bool { return !c.identifies() })
-	if len(candidates) == 0 {
-		return ErrNoSubject
-	}
-	d.subject = candidates[0]
-	certain := len(candidates) == 1 && 2*(d.subject.persons+d.subject.orgCodes) >= d.subject.filled &&
-		!otherParty.MatchString(d.subject.name)
-	if certain && !d.given("subject") {
-		return nil
-	}
-	d.ask("subject", d.describe(candidates), func(answer string) error {
-		c, err := d.column(answer)
-		if err == nil && !c.identifies() {
-			err = fmt.Errorf("column %q has no valid identifier", answer)
-		}
-		if err == nil {
-			d.subject = c
-		}
-		return err
-	})
-	return nil
 }
 
 // describe lists columns with their positions and inferred types.

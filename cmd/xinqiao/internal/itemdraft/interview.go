@@ -16,7 +16,9 @@ type Question struct{ Flag, Help string }
 // Questions lists the questions in the order in which they are asked.
 func Questions() []Question {
 	return []Question{
-		{"subject", "the `column` that identifies whom a row is about"},
+		{"subject", "the `column` that identifies whom a row is about; several for spouses or co-owners"},
+		{"not-subject", "the `columns` with identifiers of others, such as an agent, whom a row is not about"},
+		{"issued-code", "credit `codes` that were really issued although their check character is wrong"},
 		{"field", "the `columns` to put in the catalogue, by title or position: COLUMN,field_name=COLUMN,…"},
 		{"codes", "the `meanings` of a field's codes, as FIELD:1=男,2=女; or FIELD:keep, or FIELD:number"},
 		{"date-order", "the `order` of day and month in dates such as 03/04/2017"},

@@ -16,7 +16,7 @@ type origin interface {
 	// location says where the item's mapping belongs in the configuration.
 	location() location
 	// mapping returns the keys that select the columns.
-	mapping(subject *column, fields []*field) mapping
+	mapping(d *draft) mapping
 	// files returns the files to create beside the drafts.
 	files() []file
 	// stage narrows a loaded source to the new item and makes it readable, using the scratch directory dir.
@@ -31,7 +31,7 @@ type location struct {
 
 // insertMapping adds the item to the text of the node's configuration.
 func (d *draft) insertMapping(config []byte) ([]byte, error) {
-	item := append(mapping{{"about", string(d.subject.kind())}}, d.origin.mapping(d.subject, d.fields)...)
+	item := append(mapping{{"about", string(d.subject.kind())}}, d.origin.mapping(d)...)
 	var coded mapping
 	for _, f := range d.fields {
 		var codes mapping

@@ -95,17 +95,43 @@ func (q *query) files() []file      { return nil }
 
 // mapping uses the user's query as a subquery, so it need not be parsed. The databases push the condition into a
 // simple subquery and use its indexes.
-func (q *query) mapping(subject *column, fields []*field) mapping {
-	list := []string{q.identifier(subject.name) + " AS " + subjectAlias}
-	for _, f := range fields {
-		list = append(list, q.identifier(f.column.name)+" AS "+q.identifier(string(f.Name)))
+func (q *query) mapping(d *draft) mapping {
+	names := map[*column]string{} // in the result
+	list := []string{q.identifier(d.subject.name) + " AS " + subjectAlias}
+	add := func(c *column, name string) {
+		names[c], list = name, append(list, q.identifier(c.name)+" AS "+q.identifier(name))
 	}
-	inner := q.sql
-	if strings.Contains(inner, "--") || strings.Contains(inner, "#") {
-		inner += "\n" // ends a comment
+	for _, f := range d.fields {
+		add(f.column, string(f.Name))
 	}
-	scan := fmt.Sprintf("SELECT %s FROM (%s) %s", strings.Join(list, ", "), inner, q.alias)
-	return mapping{{"sql", scan + " WHERE q." + q.identifier(subject.name) + " = " + q.parameter}, {"scan", scan}}
+	// selectWith selects further columns, under names that no field can have.
+	selectWith := func(wanted func(*column) bool) string {
+		for _, c := range d.columns {
+			if names[c] == "" && c != d.subject && wanted(c) {
+				add(c, "_"+c.name)
+			}
+		}
+		inner := q.sql
+		if strings.Contains(inner, "--") || strings.Contains(inner, "#") {
+			inner += "\n" // ends a comment
+		}
+		return fmt.Sprintf("SELECT %s FROM (%s) %s", strings.Join(list, ", "), inner, q.alias)
+	}
+	var conditions []string
+	for _, c := range d.subjects() {
+		conditions = append(conditions, "q."+q.identifier(c.name))
+	}
+	where := strings.Join(conditions, " = "+q.parameter+" OR ") + " = " + q.parameter
+	if q.parameter == ":1" && len(conditions) > 1 { // Oracle takes the parameter once
+		where = ":1 IN (" + strings.Join(conditions, ", ") + ")"
+	}
+	lookup := selectWith(func(c *column) bool { return slices.Contains(d.otherSubjects, c) })
+	scan := selectWith(func(c *column) bool { // it has or may get an identifier
+		_, err := d.column(c.title())
+		return err == nil && (d.declares(c) || c.mentions[d.subject.kind()] || c.fieldType() == "text" && !c.binary)
+	})
+	return append(mapping{{"sql", lookup + " WHERE " + where}, {"scan", scan}},
+		d.settings(func(c *column) string { return names[c] })...)
 }
 
 func (q *query) identifier(name string) string {

@@ -36,6 +36,9 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 	// Each file refers only to those before it, so the node can start even after a crash between two of them.
 	files := slices.Concat(d.origin.files(), []file{catalogue, config, ruleFile})
 	result := Result{Entry: d.entry, Subject: d.subject.title(), Report: report}
+	for _, c := range d.otherSubjects {
+		result.OtherSubjects = append(result.OtherSubjects, c.title())
+	}
 	for _, f := range files {
 		result.Files = append(result.Files, f.path)
 	}

@@ -23,12 +23,12 @@ func (d *draft) assume(flag string, answer ...string) {
 	}
 }
 
-// assumeFields selects every titled column but the subject's. A column with no usable name is named by its position.
+// assumeFields selects every titled column but a sole subject's. One with no usable name is named by its position.
 func (d *draft) assumeFields() {
 	var specs []string
 	var taken []exchange.Field
 	for i, c := range d.columns {
-		if c == d.subject || c.title() == "" {
+		if c == d.subject && len(d.otherSubjects) == 0 || c.title() == "" {
 			continue
 		}
 		name := defaultName(c)

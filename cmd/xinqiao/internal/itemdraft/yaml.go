@@ -13,7 +13,7 @@ import (
 	"github.com/goccy/go-yaml/parser"
 )
 
-// mapping is an ordered YAML mapping. Values are strings or mappings, and for flow also encoded.
+// mapping is an ordered YAML mapping. Values are strings, lists of strings or mappings, and for flow also encoded.
 type mapping []pair
 
 // encoded is a value that is YAML in flow style already.
@@ -62,6 +62,8 @@ func (m mapping) flow() string {
 			parts = append(parts, scalar(p.key)+": "+value.flow())
 		case string:
 			parts = append(parts, scalar(p.key)+": "+scalar(value))
+		case []string:
+			parts = append(parts, scalar(p.key)+": "+sequence(value))
 		case encoded:
 			parts = append(parts, scalar(p.key)+": "+string(value))
 		}
@@ -77,6 +79,8 @@ func (m mapping) block(indent int) (text string) {
 			text += ":\n" + value.block(indent+2)
 		case string:
 			text += ": " + scalar(value) + "\n"
+		case []string:
+			text += ": " + sequence(value) + "\n"
 		}
 	}
 	return text
@@ -91,6 +95,12 @@ func (m mapping) mergeInto(document any) any {
 	for _, p := range m {
 		if inner, ok := p.value.(mapping); ok {
 			p.value = inner.mergeInto(object[p.key])
+		} else if list, ok := p.value.([]string); ok {
+			decoded := make([]any, len(list))
+			for i, text := range list {
+				decoded[i] = text
+			}
+			p.value = decoded
 		}
 		object[p.key] = p.value
 	}

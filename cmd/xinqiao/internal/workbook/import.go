@@ -103,6 +103,10 @@ func read(data []byte) ([]*entry, error) {
 // readSheet requires every column, so that a deleted one does not silently empty a property.
 func (r *reading) readSheet(data []byte, s sheet) error {
 	rows, err := table.Open(data, table.Options{Sheet: s.name, Columns: s.headers()})
+	if last := len(s.columns) - 1; err != nil && s.columns[last].header == issuedCodesHeader {
+		s.columns = s.columns[:last]
+		rows, err = table.Open(data, table.Options{Sheet: s.name, Columns: s.headers()})
+	}
 	if err != nil {
 		return err
 	}

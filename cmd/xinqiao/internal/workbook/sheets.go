@@ -46,6 +46,9 @@ func (k kind) yesOrNo() bool { return k == flag || k == decided || k == present 
 
 const yes, no = "是", "否"
 
+// issuedCodesHeader names the one column that a workbook may lack.
+const issuedCodesHeader = "校验位有误的已发代码"
+
 func sheets() []sheet {
 	owner := column{"目录项代码", "", code, nil}
 	return []sheet{
@@ -102,6 +105,7 @@ func itemColumns() []column {
 		{"整表人员数据项", "/table/person", code, nil},
 		{"整表交付", "/table", present, nil},
 		{"草稿", "/draft", flag, nil},
+		{issuedCodesHeader, "/issuedCodes", codes, nil},
 	}
 }
 

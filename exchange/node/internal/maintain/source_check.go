@@ -23,7 +23,7 @@ func CheckSources(ctx context.Context, c host.Config, progress func(exchange.Ite
 		return nil, err
 	}
 	office := source.Office{Items: items, Engine: gm.Emmansun(), Clock: time.Now, Population: c.Population,
-		Progress: progress, IndexDir: c.Data}
+		Progress: progress, IndexDir: c.Data, RowCounts: source.ReadRowCounts(c.Vault)}
 	var all source.Department
 	var refused []source.Report
 	for _, name := range slices.Sorted(maps.Keys(c.Sources)) {
@@ -44,7 +44,7 @@ func (d *doctor) sources(ctx context.Context) {
 	loaded, err := loadedSources(ctx, d.cfg)
 	running := err == nil
 	office := source.Office{Items: items, Engine: gm.Emmansun(), Clock: d.clock, Population: d.cfg.Population,
-		IndexDir: d.cfg.Data}
+		IndexDir: d.cfg.Data, RowCounts: source.ReadRowCounts(d.cfg.Vault)}
 	for _, name := range slices.Sorted(maps.Keys(d.cfg.Sources)) {
 		var own source.Department
 		if err := own.Attach(name, d.cfg.Sources[name], office); err != nil {

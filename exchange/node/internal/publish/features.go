@@ -21,6 +21,7 @@ func (p *Publisher) checkFeatures(items []exchange.CatalogueItem) error {
 			{c.MaterialType != "", "materialType", ledger.FeatureMatters},
 			{len(c.Documents) > 0, "documents", ledger.FeatureDocuments},
 			{c.Table != nil, "table", ledger.FeatureDeliveries},
+			{len(c.IssuedCodes) > 0, "issuedCodes", ledger.FeatureIssuedCodes},
 		} {
 			if use.used && !p.host.Ledger.Enabled(use.feature) {
 				return disabled(fmt.Sprintf("%s: %s", c.Item, use.keys), use.feature)

@@ -6,12 +6,14 @@ import (
 	"errors"
 	"io"
 	"reflect"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/jobs"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/node/internal/host"
@@ -27,12 +29,14 @@ type Set struct {
 
 	configs func() (map[string]source.Config, error)
 	host    *host.Host
-	indexed chan struct{} // signals that a large export has been loaded or has failed
+	counts  *source.RowCounts // in the vault's directory, so that backups have them
+	indexed chan struct{}     // signals that a large export has been loaded or has failed
 }
 
 // New returns a set without sources. Pass the result of Open to Use.
 func New(h *host.Host) *Set {
-	return &Set{host: h, configs: sourceConfigs(h.Config), indexed: make(chan struct{}, 1)}
+	return &Set{host: h, configs: sourceConfigs(h.Config), indexed: make(chan struct{}, 1),
+		counts: source.OpenRowCounts(h.Config.Vault, h.Log)}
 }
 
 // Silent reports whether a source failed the last probe.
@@ -58,7 +62,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 		}
 	}()
 	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock,
-		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed}
+		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed, RowCounts: s.counts}
 	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err
@@ -305,6 +309,20 @@ func (s *Set) Probe(ctx context.Context) ([]source.Report, error) {
 		s.noteSilence(err)
 	}
 	return s.Reports(), nil
+}
+
+// Accept ends the hold on an item, and returns its report.
+func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcceptance) ([]source.Report, error) {
+	current, done, err := s.take()
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	if err := current.Accept(ctx, a.Item, a.Rows); err != nil {
+		return nil, err
+	}
+	s.host.Log.Info("source accepted", "item", a.Item, "rows", a.Rows, "by", by.Name)
+	return slices.DeleteFunc(s.Reports(), func(r source.Report) bool { return r.Item != a.Item }), nil
 }
 
 // sourceConfigs returns a function that reads the sources from c's file again. Sources that a program has set itself

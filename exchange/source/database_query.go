@@ -1,0 +1,160 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// noScan is the value of Query.Scan that turns the scan off.
+const noScan = "none"
+
+// These match SQL in which literals and comments are blanked.
+var (
+	sqlOpaque    = regexp.MustCompile(`(?s)'[^']*'|--[^\n]*|/\*.*?\*/|"[^"]*"|` + "`[^`]*`")
+	sqlParameter = regexp.MustCompile(`(?i)([^<>!]=\s*)?(?:\$1|\?|:1|@p1)(?:::\w+)?`)
+	sqlWhere     = regexp.MustCompile(`(?i)\bwhere\b`)
+	sqlLimit     = regexp.MustCompile(`(?i)\b(?:limit\s+\d+|fetch\s+first\s+\d*\s*rows?\s+only)[\s;]*$`)
+	sqlFirstRows = regexp.MustCompile(`(?i)\b(?:limit|fetch|top|rownum|distinct|group\s+by)\b`)
+	sqlTopRows   = regexp.MustCompile(`(?i)\b(?:limit|fetch|top|rownum)\b`)
+	sqlCondition = regexp.MustCompile(`(?i)\b(?:where|and|having|join)\b`)
+	sqlGroup     = regexp.MustCompile(`(?i)\bgroup\s+by\b`)
+	sqlTotal     = regexp.MustCompile(`(?i)\b(?:count|sum)\s*\(`)
+	sqlAggregate = regexp.MustCompile(`(?i)\b(?:count|sum|avg|min|max|exists|\w*agg|group_concat)\s*\(|` +
+		`\b(?:left|right|full)\s+(?:outer\s+)?join\b`)
+)
+
+// query is one item of an open database.
+type query struct {
+	Query
+	item *mapping
+
+	// What the text of SQL shows:
+	parameters int  // how often the driver needs the identifier
+	derived    bool // Scan is made from it
+	echoes     bool // it may return the requested identifier instead of the stored one
+	limited    bool // it returns only some of a subject's rows in the scan
+	filtered   bool // it may return none of them
+	totals     bool // it counts or adds
+	aggregates bool // one result depends on other rows, or on their absence
+
+	scanner
+}
+
+func blankSQL(statement string) string {
+	return sqlOpaque.ReplaceAllStringFunc(statement, func(s string) string { return strings.Repeat(" ", len(s)) })
+}
+
+func newQuery(config Query, item *mapping, mariadb bool) *query {
+	lookup, scan := blankSQL(config.SQL), blankSQL(config.Scan)
+	surplus := func(words *regexp.Regexp) int {
+		return len(words.FindAllString(lookup, -1)) - len(words.FindAllString(scan, -1))
+	}
+	q := &query{Query: config, item: item, parameters: 1, limited: surplus(sqlFirstRows) > 0,
+		filtered: config.Scan != "" && surplus(sqlCondition) > 1, totals: sqlTotal.MatchString(lookup),
+		aggregates: sqlAggregate.MatchString(lookup) || sqlTopRows.MatchString(lookup)}
+	for _, at := range sqlParameter.FindAllStringSubmatchIndex(lookup, -1) {
+		q.echoes = q.echoes || at[2] < 0 || !sqlWhere.MatchString(lookup[:at[0]])
+	}
+	if mariadb && len(item.otherSubjects) > 0 {
+		q.parameters = strings.Count(lookup, "?")
+	}
+	if q.Scan == noScan {
+		q.Scan = ""
+	} else if q.Scan == "" && !q.echoes && (!q.totals || sqlGroup.MatchString(lookup)) {
+		q.Scan, q.derived = deriveScan(q.SQL, lookup), true
+	}
+	return q
+}
+
+// deriveScan turns each "= PARAMETER" of a lookup into "IS NOT NULL". It returns "" if that would not give all rows.
+// blanked is the result of blankSQL.
+func deriveScan(lookup, blanked string) string {
+	if at := sqlLimit.FindStringIndex(blanked); at != nil {
+		lookup, blanked = lookup[:at[0]], blanked[:at[0]]
+	}
+	uses := sqlParameter.FindAllStringIndex(blanked, -1)
+	if uses == nil || sqlTopRows.MatchString(blanked) {
+		return ""
+	}
+	for _, at := range slices.Backward(uses) {
+		lookup = lookup[:at[0]+strings.LastIndex(blanked[at[0]:at[1]], "=")] + " IS NOT NULL" + lookup[at[1]:]
+	}
+	return lookup
+}
+
+// eachOf runs the lookup for one spelling of an identifier.
+func (q *query) eachOf(ctx context.Context, tx transaction, spelling string, visit func(row) error) error {
+	if err := q.each(ctx, tx, q.SQL, slices.Repeat([]any{spelling}, q.parameters), visit); err != nil {
+		return withhold(err, spelling)
+	}
+	return nil
+}
+
+// each runs a statement and calls visit with each row. The row's slices are reused.
+func (q *query) each(ctx context.Context, tx transaction, statement string, args []any, visit func(row) error) error {
+	result, err := tx.selectText(ctx, statement, args...)
+	if err != nil {
+		return err
+	}
+	defer result.Close()
+	header, at, err := q.columns(result.names, args == nil)
+	if err != nil {
+		return err
+	}
+	picked, subjects := make([]string, len(at)), len(at)-len(q.item.Fields)
+	r := row{subjects: picked[:subjects], values: picked[subjects:], header: header}
+	for r.line = 1; result.Next(); r.line++ {
+		if r.cells, err = result.cells(); err != nil {
+			return err
+		}
+		for i, column := range at {
+			if picked[i] = r.cells[column]; i >= subjects && q.item.Fields[i-subjects].Type == "image" {
+				picked[i], r.cells[column] = imageURL(picked[i]), ""
+			}
+		}
+		if err := visit(r); err != nil {
+			return err
+		}
+	}
+	return withoutValues(result.Err())
+}
+
+// columns returns a result's header, and the positions of the subjects and then the fields. Only a scan may have
+// further columns. Names are compared without case: Oracle returns unquoted ones in upper case.
+func (q *query) columns(names []string, scan bool) (header []column, at []int, err error) {
+	find := func(list []string, name string) int {
+		return slices.IndexFunc(list, func(other string) bool { return strings.EqualFold(other, name) })
+	}
+	wanted := append([]string{subjectColumn}, q.item.otherSubjects...)
+	declared := slices.Concat(wanted, q.item.notSubjects)
+	for _, f := range q.item.Fields {
+		wanted = append(wanted, string(f.Name))
+	}
+	for i, name := range names {
+		if find(names, name) != i || !scan && find(wanted, name) < 0 {
+			return nil, nil, fmt.Errorf("%w: column %q is none of them, or stands twice", ErrMapping, name)
+		}
+		header = append(header, column{name, find(declared, name) >= 0})
+	}
+	for _, name := range wanted {
+		if at = append(at, find(names, name)); at[len(at)-1] < 0 {
+			return nil, nil, fmt.Errorf("%w: there is no column %q", ErrMapping, name)
+		}
+	}
+	return header, at, nil
+}
+
+// isZeroTotal reports whether a row is what a counting query returns for a subject without any rows.
+func (q *query) isZeroTotal(values []string) (zero bool) {
+	for i := range values {
+		if q.totals && q.item.isAmount(i) {
+			if zero = isNothing(values[i]); !zero {
+				break
+			}
+		}
+	}
+	return zero
+}

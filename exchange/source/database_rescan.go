@@ -1,0 +1,189 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+const (
+	scanInterval = time.Hour
+	scanTimeout  = 10 * time.Minute
+	// scanPause is the pause after a scan in multiples of its duration, which bounds the load on the database.
+	scanPause = 3
+	// A table that has shrunk is scanned again after settleTime, at most settleScans times, until its size is stable.
+	settleTime  = time.Second
+	settleScans = 10
+)
+
+// scanner holds the scans of one item.
+type scanner struct {
+	reading sync.RWMutex         // shared while the index of scanned is read
+	scanned atomic.Pointer[scan] // the last accepted scan or, before there is one, the last
+
+	mu     sync.Mutex
+	status scanStatus
+}
+
+type scanStatus struct {
+	running chan struct{} // closed when the scan in progress ends; nil if there is none
+	ended   time.Time
+	took    time.Duration
+	err     error // of the last scan
+
+	rejected *scan // the last scan, if it is held
+	cause    error // of that hold
+
+	held    error     // of the last check in a lookup
+	sampled time.Time // when all of the sample was last looked up
+	rows    int       // as the state query counts them, for an item without a scan
+}
+
+func (s *scanner) currentStatus() scanStatus {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.status
+}
+
+func (s *scanner) update(change func(*scanStatus)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	change(&s.status)
+}
+
+// swap puts a scan in force, and closes the previous one.
+func (s *scanner) swap(next *scan) {
+	s.reading.Lock()
+	previous := s.scanned.Swap(next)
+	s.reading.Unlock()
+	if previous != nil {
+		previous.index.close()
+	}
+}
+
+// refresh starts a scan if the last one has expired, failed or is held. Unless wait is set, it waits only for the
+// first run of a configured scan query. After an error the previous scan stays in force.
+func (t *tables) refresh(ctx context.Context, item exchange.Item, wait bool) error {
+	q := t.queries[item]
+	last, status := q.scanned.Load(), q.currentStatus()
+	if q.Scan == "" || last != nil && t.office.Clock().Sub(last.began) < scanInterval &&
+		cmp.Or(status.err, status.cause, status.held) == nil {
+		return nil
+	}
+	if done := t.rescan(q); wait || status.ended.IsZero() && !q.derived {
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	if q.derived {
+		return nil // the report has a warning
+	}
+	return q.currentStatus().err
+}
+
+// rescanBriefly starts a scan, and reports whether it has ended within half of the caller's time.
+func (t *tables) rescanBriefly(ctx context.Context, q *query) bool {
+	deadline, _ := ctx.Deadline()
+	done, patience := t.rescan(q), time.Until(deadline)/2
+	if q.currentStatus().took > patience {
+		return false
+	}
+	select {
+	case <-done:
+		return true
+	case <-time.After(patience):
+		return false
+	}
+}
+
+// rescan starts a scan unless one is running. The result is closed when it has ended.
+func (t *tables) rescan(q *query) <-chan struct{} {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.status.running == nil {
+		done, pause := make(chan struct{}), time.Until(q.status.ended.Add(scanPause*q.status.took))
+		q.status.running = done
+		t.scans.Go(func() {
+			defer close(done)
+			next, err := t.stableScan(q, pause)
+			if err == nil {
+				q.adopt(next)
+			} else if errors.Is(err, ErrHeld) {
+				err = nil // the lookups report it
+			}
+			q.update(func(s *scanStatus) { s.running, s.ended, s.err = nil, time.Now(), err })
+		})
+	}
+	return q.status.running
+}
+
+// stableScan scans after a pause. A table that has shrunk within the tolerance may be in the last part of a reload
+// or the first part of a deletion, so its scan counts only once the next one agrees.
+func (t *tables) stableScan(q *query, pause time.Duration) (*scan, error) {
+	for n, before := 0, -1; n < settleScans; n, pause = n+1, settleTime {
+		select {
+		case <-time.After(pause):
+		case <-t.ctx.Done():
+			return nil, t.ctx.Err()
+		}
+		start := time.Now()
+		next, err := t.scan(t.ctx, q)
+		if q.update(func(s *scanStatus) { s.took = time.Since(start) }); err != nil {
+			return nil, err
+		}
+		accepted, _ := q.item.counts.get(q.item.Item)
+		size := next.index.size
+		churn := size.rows / 10_000 // a large table in use is never quite still
+		if size.rows >= accepted.Rows || q.item.hold(size) != nil || max(size.rows-before, before-size.rows) <= churn {
+			return next, nil
+		}
+		before = size.rows
+		next.index.close()
+	}
+	return nil, heldf("the number of rows keeps changing")
+}
+
+// adopt puts a scan in force, unless it is held and there is an accepted one.
+func (q *query) adopt(next *scan) {
+	cause, previous := q.item.admit(next.index.size), q.scanned.Load()
+	if cause == nil {
+		q.swap(next)
+		q.update(func(s *scanStatus) { s.rejected, s.cause, s.held, s.sampled = nil, nil, nil, time.Time{} })
+		return
+	}
+	keep := previous != nil && q.item.hold(previous.index.size) == nil
+	if !keep {
+		next.gone = nil // their return would prove nothing
+	}
+	if q.update(func(s *scanStatus) { s.rejected, s.cause, s.held = next, cause, cause }); keep {
+		next.index.close()
+	} else {
+		q.swap(next)
+	}
+}
+
+func (t *tables) report(item exchange.Item) Report {
+	q := t.queries[item]
+	status := q.currentStatus()
+	r := Report{Rows: status.rows}
+	if s := cmp.Or(status.rejected, q.scanned.Load()); s != nil {
+		r = s.index.report
+	} else if q.Scan == "" || q.derived {
+		r.Warning = "without a scan query, damaged or unusually spelled identifiers are not found"
+		if q.State == "" {
+			r.Warning = `without a scan or state query, an emptied table or an unusual identifier gives "no record"`
+		}
+	}
+	if q.derived && status.err != nil {
+		r.Warning = fmt.Sprintf("the scan that is derived from sql fails; set scan or state: %v", status.err)
+	}
+	return r.withHold(status.held)
+}

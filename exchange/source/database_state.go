@@ -1,0 +1,83 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"xinqiao/exchange/normalize"
+)
+
+// clockSkew is how far the clock of a source may be ahead.
+const clockSkew = 5 * time.Minute
+
+// loadState is what a source says about its own data.
+type loadState struct {
+	asOf time.Time // zero if it does not say
+	rows []int     // its counts of its rows
+}
+
+func checkDataTime(at, now time.Time) error {
+	if at.After(now.Add(clockSkew)) {
+		return errors.New("the time is in the future: check the source's clock and the item's zone")
+	}
+	return nil
+}
+
+// dataTime reads the time that a source gives for its data: a date, a timestamp, or Unix time.
+func (m *mapping) dataTime(raw string, now time.Time) (time.Time, error) {
+	at, err := m.format.Time(raw)
+	if n, notNumber := strconv.ParseInt(raw, 10, 64); notNumber == nil && len(raw) == len("1700000000") {
+		at, err = time.Unix(n, 0), nil
+	} else if notNumber == nil && len(raw) == len("1700000000000") {
+		at, err = time.UnixMilli(n), nil
+	}
+	if err == nil && at.Unix() <= 0 {
+		err = errors.New("the time is a placeholder")
+	}
+	return at, cmp.Or(err, checkDataTime(at, now))
+}
+
+// state runs an item's state query, if it has one. It returns ErrHeld unless the load is positively finished.
+func (tx transaction) state(ctx context.Context, query string, item *mapping, now time.Time) (s loadState, err error) {
+	if query == "" {
+		return s, nil
+	}
+	result, err := tx.selectText(ctx, query)
+	if err != nil {
+		return s, fmt.Errorf("state query: %w", err)
+	}
+	defer result.Close()
+	var cells []string
+	if result.Next() {
+		cells, err = result.cells()
+	}
+	if err != nil || cells == nil || result.Next() || result.Err() != nil {
+		return s, cmp.Or(err, withoutValues(result.Err()), heldf("the state query does not return exactly one row"))
+	}
+	for i, name := range result.names {
+		switch cell := normalize.Text(cells[i]); strings.ToLower(name) {
+		case "ready":
+			if !slices.Contains([]string{"1", "t", "true", "y", "yes"}, strings.ToLower(cell)) {
+				return s, heldf("the state query says that the load has not finished")
+			}
+		case "as_of":
+			if s.asOf, err = item.dataTime(cell, now); err != nil {
+				return s, heldf("the state query has no usable as_of: %v", err)
+			}
+		case "row_count":
+			n, err := strconv.Atoi(cell)
+			if s.rows = []int{n}; err != nil || n < 0 {
+				return s, heldf("the state query has no usable row_count")
+			}
+		default:
+			return s, fmt.Errorf("%w: state query: column %q is not ready, as_of or row_count", ErrMapping, name)
+		}
+	}
+	return s, nil
+}

@@ -1,0 +1,87 @@
+package source
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/table"
+)
+
+// exportRows reads an export's rows by its mapping.
+type exportRows struct {
+	*table.Reader
+	item             *mapping
+	subjects, fields []int // positions of the columns
+	header           []column
+	identifier       func(cells []string) string // of the first subject column; nil for a table
+}
+
+// fieldColumns returns the names of the fields' columns, in the catalogue's order.
+func (x *export) fieldColumns() (names []string) {
+	for _, f := range x.item.Fields {
+		names = append(names, x.Fields[f.Name])
+	}
+	return names
+}
+
+func (x *export) openRows(file *pinnedFile, subjects []string) (*exportRows, error) {
+	names := slices.Concat(subjects, x.item.notSubjects, x.fieldColumns())
+	reader, err := table.Stream(file, file.size,
+		table.Options{Encoding: x.Encoding, Sheet: x.Sheet, Columns: names, MarkBadCells: true})
+	if err != nil {
+		return nil, err
+	}
+	at, declared := make([]int, len(names)), len(names)-len(x.item.Fields)
+	for i, name := range names {
+		if at[i], err = reader.Index(name); err != nil {
+			return nil, err
+		}
+	}
+	rows := &exportRows{Reader: reader, item: x.item, subjects: at[:len(subjects)], fields: at[declared:]}
+	for i, name := range reader.Columns() {
+		rows.header = append(rows.header, column{normalize.Trim(name), slices.Contains(at[:declared], i)})
+	}
+	if len(subjects) > 0 {
+		rows.identifier, err = x.item.documents.identifier(reader, at[0])
+	}
+	return rows, err
+}
+
+// each calls visit with every row. The row's slices are reused.
+func (e *exportRows) each(visit func(row) error) error {
+	r := row{subjects: make([]string, len(e.subjects)), values: make([]string, len(e.fields)), header: e.header}
+	for {
+		next, err := e.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		r.line, r.cells, r.malformed = next.Line, next.Cells, next.Err != nil
+		for i, at := range e.subjects {
+			if bad := normalize.MarkerError(r.cells[at]); bad != nil { // the row could be anybody's
+				return fmt.Errorf("line %d, column %d: %w", r.line, at+1, bad)
+			}
+			if r.subjects[i] = r.cells[at]; i == 0 {
+				r.subjects[i] = e.identifier(r.cells)
+			}
+		}
+		for i, at := range e.fields {
+			if r.values[i] = r.cells[at]; slices.Contains(next.Merged, at) && e.item.isAmount(i) {
+				r.values[i] = normalize.MergedAmount
+			}
+		}
+		if err := visit(r); err != nil {
+			return err
+		}
+	}
+}
+
+// isAmount reports whether a field is a number that does not label its row, as a year does.
+func (m *mapping) isAmount(field int) bool {
+	_, selects := m.param(m.Fields[field].Name)
+	return m.Fields[field].Type == "number" && !selects && field != m.key
+}

@@ -1,0 +1,97 @@
+package source
+
+import (
+	"slices"
+	"strings"
+
+	"xinqiao/exchange/normalize"
+)
+
+// An entryKind says what an entry of the index is: a subject's row, or a note that their rows may not be complete.
+type entryKind byte
+
+const (
+	ownRow    entryKind = iota
+	fillerRow           // see rowKind
+	mentioned           // the subject is in a column that is not declared
+	continued           // a row below the subject's has no identifier
+	subtotal            // one of the subject's rows has a total's label outside its key
+)
+
+// finding describes a note.
+func (k entryKind) finding(line int, column string) Finding {
+	switch k {
+	case mentioned:
+		return Finding{Doubtful, line, column, "the column has an identifier and is not declared",
+			"list the column under other_subjects or not_subjects"}
+	case continued:
+		return Finding{Doubtful, line, column, "the row has no identifier and may continue the one above",
+			"fill in the identifier, or set continuation_rows for an export"}
+	}
+	return Finding{Doubtful, line, column, "the row is labelled as a total", "delete the row"}
+}
+
+// note adds a note for each valid identifier.
+func (x *index) note(kind entryKind, line int, column string, ids ...normalize.ID) error {
+	for _, id := range ids {
+		if id.State != normalize.Valid {
+			continue
+		}
+		if err := x.put(kind, "", line, id.Key, column); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// resolveContinuation gives a row that repeats no identifier to the subjects above it, if the configuration says so.
+// Otherwise it notes that the row may be theirs.
+func (x *index) resolveContinuation(r row) error {
+	anonymous := !slices.ContainsFunc(x.owners, identifies)
+	for i, id := range x.owners {
+		if identifies(id) || len(id.Key) > 5 && strings.ContainsAny(id.Key, "123456789") { // or another document's
+			x.above[i] = id
+			continue
+		}
+		cell := normalize.Text(r.subjects[i])
+		switch above, ditto := x.above[i], normalize.IsDitto(cell); {
+		case i > 0 && !ditto && !anonymous:
+			x.above[i] = id
+		case above.State != normalize.Valid:
+		case x.item.continuationRows && (ditto || cell == "" && i == 0):
+			x.owners[i], r.subjects[i] = above, above.Key
+		case ditto || x.item.NeedsLists():
+			if err := x.note(continued, r.line, x.subjects[i], above); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// searchOtherCells notes the identifiers and the labels of totals outside the declared columns.
+func (x *index) searchOtherCells(r row) (err error) {
+	for i := 0; i < len(r.cells) && err == nil; i++ {
+		var c column
+		if i < len(r.header) {
+			c = r.header[i]
+		}
+		if c.declared {
+			continue
+		}
+		if x.item.Rows != nil && isTotalLabel(r.cells[i]) {
+			err = x.note(subtotal, r.line, c.name, x.owners...)
+		}
+		for _, id := range normalize.FindIDs(x.item.about, r.cells[i], x.item.population) {
+			switch {
+			case err != nil, x.among(x.owners, id):
+			case id.State == normalize.Valid:
+				err = x.note(mentioned, r.line, c.name, id)
+			case !id.CouldBe(x.item.keys(x.owners[0].Key)): // unless it is a masked copy of the row's own identifier
+				x.doubtful.add(suspect{id, r.line})
+				x.report.add(mentioned.finding(r.line, c.name))
+			}
+		}
+	}
+	return err
+}
