@@ -100,7 +100,7 @@ func (f *genesisFlags) readBaseline(applicants []*applicant) ([]byte, error) {
 	if err != nil {
 		return nil, &hintError{err, "start from the example: xinqiao manual config/baseline.yaml > baseline.yaml"}
 	}
-	var s governance.Standing
+	s := governance.Standing{Features: ledger.Features()}
 	for _, a := range applicants {
 		s.Members = append(s.Members, governance.StandingMember{Department: a.Dept, Member: a.Member})
 	}
