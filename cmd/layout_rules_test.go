@@ -73,7 +73,8 @@ func house() houseRules {
 			"plugin":            {},
 			"unsafe":            {},
 			"math/rand":         {"exchange/demo"},
-			"math/rand/v2":      {"exchange/client", "exchange/demo", "exchange/loopback", "ledger/bench"}, // jitter, and what to prove; no secret is drawn from it
+			"math/rand/v2": {"exchange/client", "exchange/demo", "exchange/loopback", "exchange/source",
+				"ledger/bench"}, // jitter, samples, and what to prove; no secret is drawn from it
 			"testing": {"crypto/canon/golden", "crypto/keyring/sdftest", "exchange/nodetest",
 				"exchange/nodetest/wait", "exchange/internal/e2etest"},
 			"os": {"cmd/xinqiao/internal/joinfile", "cmd/xinqiao/internal/trial", "exchange/node/internal/systemlog",
@@ -266,6 +267,7 @@ func coreImports() map[string][]string {
 		"exchange/source": {"crypto/canon", "crypto/gm", "exchange", "exchange/material", "exchange/normalize",
 			"exchange/internal/lookup", "exchange/source/internal/document", "exchange/source/internal/gateway",
 			"exchange/source/internal/template", "exchange/source/internal/dialect",
+			"exchange/source/internal/realtime",
 			"exchange/internal/tablefile", "exchange/internal/vaultdir",
 			"exchange/source/internal/diskmap", "exchange/table", "ledger/durable", "policy"},
 		"exchange/source/internal/dialect": {},
@@ -274,6 +276,7 @@ func coreImports() map[string][]string {
 		// Requests to a department's services, and their responses.
 		"exchange/internal/lookup":          {"exchange"},
 		"exchange/source/internal/document": {"exchange/normalize"},
+		"exchange/source/internal/realtime": {},
 		"exchange/source/internal/gateway":  {},
 		"exchange/source/internal/template": {},
 
@@ -299,6 +302,8 @@ func coreImports() map[string][]string {
 			"policy/authority", "policy/profile", "policy/rule"},
 		"exchange/internal/viewlog": {"crypto/canon", "crypto/gm", "exchange", "exchange/internal/party",
 			"exchange/internal/records", "ledger", "policy", "policy/profile"},
+		"exchange/internal/correction/recall": {"crypto/canon", "exchange", "exchange/governance",
+			"exchange/internal/event", "exchange/internal/party", "exchange/internal/records", "ledger"},
 		"exchange/internal/correction": {"crypto/canon", "crypto/envelope", "crypto/gm", "exchange",
 			"exchange/internal/event", "exchange/internal/jobs", "exchange/internal/party",
 			"exchange/internal/records", "ledger", "policy", "policy/authority"},
@@ -328,7 +333,7 @@ func nodeImports() map[string][]string {
 		"exchange/lang":                {},
 		"exchange/internal/strictyaml": {"exchange"},
 		"exchange/internal/feature":    {"exchange", "exchange/peer", "ledger", "ledger/buildinfo"},
-		"exchange/governance": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange",
+		"exchange/governance": {"crypto/canon", "crypto/cert", "crypto/gm", "exchange", "exchange/normalize",
 			"exchange/internal/strictyaml", "ledger", "ledger/checkpoint", "ledger/verify", "policy",
 			"policy/authority", "policy/calendar", "policy/catalogue", "policy/matter", "policy/profile",
 			"policy/rule"},
@@ -353,7 +358,7 @@ func nodeImports() map[string][]string {
 			"exchange/governance", "exchange/internal/feature", "exchange/internal/jobs",
 			"exchange/node/internal/host", "exchange/peer", "ledger", "ledger/checkpoint", "ledger/replica"},
 		"exchange/node/internal/sources": {"crypto/gm", "exchange", "exchange/internal/jobs", "exchange/material",
-			"exchange/node/internal/host", "exchange/source", "policy"},
+			"exchange/admin", "exchange/node/internal/host", "exchange/source", "policy"},
 		"exchange/node/internal/systemlog": {"crypto/canon", "crypto/gm", "exchange", "exchange/admin",
 			"exchange/api", "exchange/node/internal/host", "ledger", "ledger/durable"},
 		"exchange/node/internal/query": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/keyring", "exchange",
@@ -374,7 +379,8 @@ func nodeImports() map[string][]string {
 			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/peer", "ledger/replica"},
 
 		// Test support.
-		"exchange/nodetest": {"exchange", "exchange/admin", "exchange/client", "exchange/demo",
+		"exchange/nodetest": {"crypto/keyring",
+			"exchange", "exchange/admin", "exchange/client", "exchange/demo",
 			"exchange/governance", "exchange/node", "exchange/nodetest/wait", "crypto/gm", "crypto/gm/gmtest",
 			"crypto/cert"},
 		"exchange/internal/e2etest": {},
@@ -398,6 +404,7 @@ func nodeImports() map[string][]string {
 			"exchange/admin", "exchange/api", "exchange/broker", "exchange/console", "exchange/governance",
 			"exchange/internal/accesslist", "exchange/internal/approval", "exchange/internal/audit",
 			"exchange/internal/casework", "exchange/internal/citizen", "exchange/internal/complaint",
+			"exchange/internal/correction/recall",
 			"exchange/internal/definition", "exchange/internal/deposit", "exchange/internal/detect",
 			"exchange/internal/event", "exchange/internal/event/webhook", "exchange/internal/holdings",
 			"exchange/internal/inquiry", "exchange/internal/jobs", "exchange/internal/notice",

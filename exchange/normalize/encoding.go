@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"regexp"
 	"strings"
+	"sync"
 	"unicode"
 	"unicode/utf8"
 
@@ -27,15 +28,17 @@ var (
 func garbled(s string) bool {
 	var latin, extended, alphanumerics, marks bool
 	firstHan := -1
-	for i, r := range s {
-		switch {
-		case r >= 0x4e00 && firstHan < 0:
-			firstHan = i
-		case r >= 0x800:
-		case r >= 0x100:
+	for i := 0; i < len(s); i++ {
+		switch r := s[i]; { // the first byte of each character is enough, and this runs for every cell
+		case r >= 0xe0:
+			if firstHan < 0 && s[i:] >= "\u4e00" {
+				firstHan = i
+			}
+			i += 2
+		case r >= 0xc4:
 			extended = true
 		case r >= 0x80:
-			latin = latin || r != '·' && r != '×'
+			latin = latin || r >= 0xc2 && !strings.HasPrefix(s[i:], "·") && !strings.HasPrefix(s[i:], "×")
 		case r == '&' || r == '\\' || r == '%' || r == '?':
 			marks = true
 		case r >= '0':
@@ -81,12 +84,21 @@ func readAsGBK(s string) bool {
 	return rareCharacters(string(whole)) < rareCharacters(s)
 }
 
-// gbk returns the code of a character. The second byte of ASCII is zero.
+// embeddedGBK is the encoder's built-in table, unpacked for lookups that do not allocate.
+// The second byte of ASCII is zero.
+var embeddedGBK = sync.OnceValue(func() [][2]byte {
+	codes, encoder, buf := make([][2]byte, 1<<16), simplifiedchinese.GBK.NewEncoder(), make([]byte, 0, utf8.UTFMax)
+	for r := range codes {
+		_, _, _ = encoder.Transform(codes[r][:], utf8.AppendRune(buf, rune(r)), true) // otherwise it stays zero
+	}
+	return codes
+})
+
 func gbk(r rune) (code [2]byte, ok bool) {
-	var buf [len(code) + utf8.UTFMax]byte
-	to, from := buf[:len(code)], utf8.AppendRune(buf[len(code):len(code)], r)
-	_, _, err := simplifiedchinese.GBK.NewEncoder().Transform(to, from, true)
-	return [2]byte(to), err == nil
+	if codes := embeddedGBK(); int(r) < len(codes) {
+		code = codes[r]
+	}
+	return code, code[0] != 0
 }
 
 // rareCharacters counts what is not ASCII, punctuation or among the 3,755 common characters of GB 2312.

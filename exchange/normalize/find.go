@@ -18,7 +18,10 @@ func FindIDs(kind exchange.SubjectKind, text string, p exchange.Population) (fou
 			return []ID{id}
 		}
 	}
-	// word holds consecutive characters of an identifier, across single spaces and hyphens. Its last part starts at part.
+	if kind != exchange.Organisation && possibleDigits(text) < shortCitizen-1 {
+		return nil
+	}
+	// word holds an identifier's characters, across single spaces and hyphens. Its last part starts at part.
 	word, part := make([]byte, 0, 2*longID), 0
 	try := func(candidate []byte) {
 		if n := len(candidate); n >= shortCitizen && n <= longID || n == shortOrg && kind == exchange.Organisation {
@@ -48,6 +51,16 @@ func FindIDs(kind exchange.SubjectKind, text string, p exchange.Population) (fou
 	}
 	end(true)
 	return found
+}
+
+// possibleDigits counts digits, asterisks and full-width characters.
+func possibleDigits(text string) (n int) {
+	for _, b := range []byte(text) {
+		if b >= '0' && b <= '9' || b == '*' || b == "０"[0] {
+			n++
+		}
+	}
+	return n
 }
 
 func appendID(found []ID, kind exchange.SubjectKind, s string, p exchange.Population) []ID {

@@ -92,17 +92,20 @@ func SearchID(raw string, p exchange.Population) string {
 
 // Keys returns the identifiers under which a register may list a canonical subject: the long form, then the short
 // form if there is one.
-func Keys(s exchange.Subject) []string {
-	switch {
-	case strings.Contains(s.Key(), ":"):
-		return documentKeys(s.Key())
+func Keys(s exchange.Subject) []string { return AppendKeys(nil, s) }
+
+// AppendKeys appends the result of Keys.
+func AppendKeys(keys []string, s exchange.Subject) []string {
+	switch key := s.Key(); {
+	case strings.Contains(key, ":"):
+		return append(keys, documentKeys(key)...)
 	case len(s.ID) != longID:
 	case s.Kind == exchange.Organisation:
-		return []string{s.ID, s.ID[8:17]}
+		return append(keys, s.ID, s.ID[8:17])
 	case s.ID[6:8] == "19":
-		return []string{s.ID, s.ID[:6] + s.ID[8:17]}
+		return append(keys, s.ID, s.ID[:6]+s.ID[8:17])
 	}
-	return []string{s.ID}
+	return append(keys, s.ID)
 }
 
 func spelling(raw string) string {

@@ -42,7 +42,9 @@ func unguard(s string) string {
 	return s
 }
 
-func blank(r rune) bool { return unicode.IsSpace(r) || invisible(r) }
+func blank(r rune) bool {
+	return (r <= ' ' || r >= 0x7f) && (r < 0x4e00 || r > 0x9fff) && (unicode.IsSpace(r) || invisible(r))
+}
 
 func invisible(r rune) bool {
 	switch {

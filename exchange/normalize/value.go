@@ -49,7 +49,8 @@ func (f Format) Value(field exchange.CatalogueField, raw string) (string, error)
 		return "", bad
 	}
 	switch {
-	case !utf8.ValidString(s) || strings.ContainsFunc(s, binary) || s == "" && strings.ContainsFunc(raw, binaryFlag):
+	case !utf8.ValidString(s) || slices.ContainsFunc([]byte(s), binary) ||
+		s == "" && strings.ContainsFunc(raw, binaryFlag):
 		return "", &Error{"the value is binary data or not in the source's encoding",
 			"convert it to text in the query or export"}
 	case strings.Contains(s, "\ufffd"):
@@ -67,10 +68,10 @@ func (f Format) Value(field exchange.CatalogueField, raw string) (string, error)
 	return s, nil
 }
 
-func binary(r rune) bool { return r < '\t' }
+func binary(b byte) bool { return b < '\t' }
 
 // binaryFlag finds a byte such as 0x01, which must not be trimmed to "no value". Zero bytes are padding.
-func binaryFlag(r rune) bool { return r != 0 && binary(r) }
+func binaryFlag(r rune) bool { return r != 0 && r < '\t' }
 
 // noValue reports whether s stands for a missing date or number. In a text field these are ordinary values.
 func noValue(s string) bool {

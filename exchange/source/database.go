@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"fmt"
 	"net/url"
@@ -120,12 +121,13 @@ func connector(text string) (*sql.DB, error) {
 		if err != nil {
 			return nil, errURL
 		}
-		if !options.Has("default_query_exec_mode") {
-			// Named prepared statements survive neither a pooler in transaction mode nor a changed column type.
-			cfg.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
-		}
 		cfg.RuntimeParams["client_encoding"] = "UTF8" // the default is the database's own encoding
-		return stdlib.OpenDB(*cfg), nil
+		if options.Has("default_query_exec_mode") {
+			return stdlib.OpenDB(*cfg), nil
+		}
+		// Named prepared statements survive neither a pooler in transaction mode nor a changed column type.
+		cfg.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
+		return sql.OpenDB(describing{stdlib.GetConnector(*cfg)}), nil
 	case "mariadb", "mysql":
 		return openMariaDB(u)
 	case "opengauss", "oracle", "sqlserver":
@@ -133,6 +135,13 @@ func connector(text string) (*sql.DB, error) {
 	}
 	return nil, errURL
 }
+
+// describing marks PostgreSQL connections on which reading rows takes two round trips, and counting them one.
+type describing struct{ driver.Connector }
+
+func (d describing) Driver() driver.Driver { return describingDriver{d.Connector.Driver()} }
+
+type describingDriver struct{ driver.Driver }
 
 func openDialect(u *url.URL) (*sql.DB, error) {
 	config, err := tlsOfURL(u)
@@ -175,12 +184,14 @@ func (t *tables) isMariaDB() bool {
 // transaction is a read-only transaction for one item.
 type transaction struct {
 	*sql.Tx
-	zone    *time.Location // the item's
-	session *time.Location // in which MariaDB prints TIMESTAMP columns, if that is another
+	zone      *time.Location // the item's
+	session   *time.Location // in which MariaDB prints TIMESTAMP columns, if that is another
+	describes bool           // see describing
 }
 
 func (t *tables) begin(ctx context.Context, zone *time.Location, level sql.IsolationLevel) (tx transaction, err error) {
 	tx.zone = zone
+	_, tx.describes = t.db.Driver().(describingDriver)
 	if tx.Tx, err = t.db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true, Isolation: level}); err != nil || !t.isMariaDB() {
 		return tx, err
 	}

@@ -37,7 +37,7 @@ type register struct {
 // do wrong.
 func TestDatabases(t *testing.T) {
 	t.Parallel()
-	for name, product := range map[string]func(*testing.T) product{
+	for name, product := range map[string]func(testing.TB) product{
 		"PostgreSQL": postgres, "MariaDB": mariadb, "openGauss driver": openGaussDriver,
 	} {
 		t.Run(name, func(t *testing.T) {

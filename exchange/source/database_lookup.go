@@ -60,9 +60,9 @@ func (t *tables) lookup(ctx context.Context, q *query, id string) (found recordS
 // findRows returns the rows under all spellings. A row that an earlier spelling has found counts once, because a
 // case-insensitive comparison finds it twice.
 func (q *query) findRows(ctx context.Context, tx transaction, spellings []string) (found []record, err error) {
-	for _, spelling := range spellings {
+	for i, spelling := range spellings {
 		earlier, rows := found, 0
-		err := q.eachOf(ctx, tx, spelling, func(next row) error {
+		visit := func(next row) error {
 			r := q.record(next)
 			if !slices.ContainsFunc(earlier, func(e record) bool { return q.sameRow(e, r) }) {
 				found = append(found, r)
@@ -73,7 +73,14 @@ func (q *query) findRows(ctx context.Context, tx transaction, spellings []string
 				return ErrTooManyRows
 			}
 			return nil
-		})
+		}
+		stored := 1
+		if i > 0 && q.countsCheaply(tx) { // other spellings are rare
+			stored, err = q.countRows(ctx, tx, spelling)
+		}
+		if stored > 0 {
+			err = q.eachOf(ctx, tx, spelling, visit)
+		}
 		if errors.Is(err, ErrMapping) && len(earlier) > 0 && len(found) == len(earlier) {
 			break // the query takes only the long form, and has found the subject under it
 		}

@@ -8,10 +8,11 @@ import (
 func TestDerivedScan(t *testing.T) {
 	t.Parallel()
 	for lookup, want := range map[string]string{
-		"SELECT a FROM t WHERE id=$1":                           "SELECT a FROM t WHERE id IS NOT NULL",
-		"SELECT '=?' FROM t WHERE `号`=? AND b<>'limit' LIMIT 1": "SELECT '=?' FROM t WHERE `号` IS NOT NULL AND b<>'limit' ",
-		"SELECT a FROM t WHERE m=@p1 OR f=@p1":                  "SELECT a FROM t WHERE m IS NOT NULL OR f IS NOT NULL",
-		"SELECT sum(a) FROM t WHERE id=:1 GROUP BY id":          "SELECT sum(a) FROM t WHERE id IS NOT NULL GROUP BY id",
+		"SELECT a FROM t WHERE id=$1": "SELECT a FROM t WHERE id IS NOT NULL",
+		"SELECT '=?' FROM t WHERE `号`=? AND b<>'limit' LIMIT 1": "SELECT '=?' FROM t WHERE `号` IS NOT NULL " +
+			"AND b<>'limit' ",
+		"SELECT a FROM t WHERE m=@p1 OR f=@p1":         "SELECT a FROM t WHERE m IS NOT NULL OR f IS NOT NULL",
+		"SELECT sum(a) FROM t WHERE id=:1 GROUP BY id": "SELECT sum(a) FROM t WHERE id IS NOT NULL GROUP BY id",
 
 		"SELECT count(*) FROM t WHERE id=?": "", "SELECT $1 FROM t WHERE id=$1": "", "SELECT a FROM f($1)": "",
 		"SELECT TOP 1 a FROM t WHERE id=@p1": "", "SELECT a FROM t WHERE id>=$1": "",

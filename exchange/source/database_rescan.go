@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/source/internal/realtime"
 )
 
 const (
@@ -33,16 +34,16 @@ type scanner struct {
 
 type scanStatus struct {
 	running chan struct{} // closed when the scan in progress ends; nil if there is none
-	ended   time.Time
+	ended   realtime.Stopwatch
 	took    time.Duration
 	err     error // of the last scan
 
 	rejected *scan // the last scan, if it is held
 	cause    error // of that hold
 
-	held    error     // of the last check in a lookup
-	sampled time.Time // when all of the sample was last looked up
-	rows    int       // as the state query counts them, for an item without a scan
+	held    error              // of the last check in a lookup
+	sampled realtime.Stopwatch // when all of the sample was last looked up
+	rows    int                // as the state query counts them, for an item without a scan
 }
 
 func (s *scanner) currentStatus() scanStatus {
@@ -76,7 +77,7 @@ func (t *tables) refresh(ctx context.Context, item exchange.Item, wait bool) err
 		cmp.Or(status.err, status.cause, status.held) == nil {
 		return nil
 	}
-	if done := t.rescan(q); wait || status.ended.IsZero() && !q.derived {
+	if done := t.rescan(q); wait || status.took == 0 && !q.derived {
 		select {
 		case <-done:
 		case <-ctx.Done():
@@ -92,7 +93,7 @@ func (t *tables) refresh(ctx context.Context, item exchange.Item, wait bool) err
 // rescanBriefly starts a scan, and reports whether it has ended within half of the caller's time.
 func (t *tables) rescanBriefly(ctx context.Context, q *query) bool {
 	deadline, _ := ctx.Deadline()
-	done, patience := t.rescan(q), time.Until(deadline)/2
+	done, patience := t.rescan(q), realtime.Until(deadline)/2
 	if q.currentStatus().took > patience {
 		return false
 	}
@@ -109,7 +110,7 @@ func (t *tables) rescan(q *query) <-chan struct{} {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.status.running == nil {
-		done, pause := make(chan struct{}), time.Until(q.status.ended.Add(scanPause*q.status.took))
+		done, pause := make(chan struct{}), scanPause*q.status.took-q.status.ended.Elapsed()
 		q.status.running = done
 		t.scans.Go(func() {
 			defer close(done)
@@ -119,7 +120,7 @@ func (t *tables) rescan(q *query) <-chan struct{} {
 			} else if errors.Is(err, ErrHeld) {
 				err = nil // the lookups report it
 			}
-			q.update(func(s *scanStatus) { s.running, s.ended, s.err = nil, time.Now(), err })
+			q.update(func(s *scanStatus) { s.running, s.ended, s.err = nil, realtime.Start(), err })
 		})
 	}
 	return q.status.running
@@ -134,9 +135,9 @@ func (t *tables) stableScan(q *query, pause time.Duration) (*scan, error) {
 		case <-t.ctx.Done():
 			return nil, t.ctx.Err()
 		}
-		start := time.Now()
+		start := realtime.Start()
 		next, err := t.scan(t.ctx, q)
-		if q.update(func(s *scanStatus) { s.took = time.Since(start) }); err != nil {
+		if q.update(func(s *scanStatus) { s.took = start.Elapsed() }); err != nil {
 			return nil, err
 		}
 		accepted, _ := q.item.counts.get(q.item.Item)
@@ -156,7 +157,7 @@ func (q *query) adopt(next *scan) {
 	cause, previous := q.item.admit(next.index.size), q.scanned.Load()
 	if cause == nil {
 		q.swap(next)
-		q.update(func(s *scanStatus) { s.rejected, s.cause, s.held, s.sampled = nil, nil, nil, time.Time{} })
+		q.update(func(s *scanStatus) { s.rejected, s.cause, s.held, s.sampled = nil, nil, nil, realtime.Stopwatch{} })
 		return
 	}
 	keep := previous != nil && q.item.hold(previous.index.size) == nil

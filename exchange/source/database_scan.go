@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/realtime"
 )
 
 // sampleTimeout bounds the lookups of a scan's sample in a table without an index.
@@ -95,7 +96,7 @@ func (s *scan) countSample(ctx context.Context, tx transaction, q *query) (err e
 	if previous := q.scanned.Load(); previous != nil {
 		s.gone, _, err = q.missing(ctx, tx, previous.sample, sampleTimeout)
 	}
-	for i, start := 0, time.Now(); i < len(s.sample) && err == nil && time.Since(start) < sampleTimeout; i++ {
+	for i, start := 0, realtime.Start(); i < len(s.sample) && err == nil && start.Elapsed() < sampleTimeout; i++ {
 		s.sample[i].rows, err = q.countRows(ctx, tx, s.sample[i].spelling)
 	}
 	s.sample = slices.DeleteFunc(s.sample, func(s sampled) bool { return s.rows == 0 })
@@ -119,7 +120,8 @@ func (d *Database) Sample(ctx context.Context, query string, limit int) (columns
 	defer db.Close()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // ends the transaction without reading the remaining rows
-	tx, err := (&tables{db: db, office: Office{Clock: time.Now}}).begin(ctx, zone, sql.LevelDefault)
+	tx := transaction{zone: zone}
+	tx.Tx, err = db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -22,13 +22,6 @@ type loadState struct {
 	rows []int     // its counts of its rows
 }
 
-func checkDataTime(at, now time.Time) error {
-	if at.After(now.Add(clockSkew)) {
-		return errors.New("the time is in the future: check the source's clock and the item's zone")
-	}
-	return nil
-}
-
 // dataTime reads the time that a source gives for its data: a date, a timestamp, or Unix time.
 func (m *mapping) dataTime(raw string, now time.Time) (time.Time, error) {
 	at, err := m.format.Time(raw)
@@ -39,8 +32,10 @@ func (m *mapping) dataTime(raw string, now time.Time) (time.Time, error) {
 	}
 	if err == nil && at.Unix() <= 0 {
 		err = errors.New("the time is a placeholder")
+	} else if at.Sub(now) > clockSkew {
+		err = errors.New("the time is in the future: check the source's clock and the item's zone")
 	}
-	return at, cmp.Or(err, checkDataTime(at, now))
+	return at, err
 }
 
 // state runs an item's state query, if it has one. It returns ErrHeld unless the load is positively finished.

@@ -7,6 +7,10 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"xinqiao/exchange/source/internal/realtime"
 )
 
 const (
@@ -109,7 +113,7 @@ func (q *query) checkSample(ctx context.Context, tx transaction, s *scan, status
 		return nil
 	}
 	first := rand.IntN(len(s.sample))
-	if status.held == nil && time.Since(status.sampled) < sampleInterval {
+	if status.held == nil && status.sampled.Elapsed() < sampleInterval {
 		if confirmed {
 			return nil
 		}
@@ -118,7 +122,7 @@ func (q *query) checkSample(ctx context.Context, tx transaction, s *scan, status
 		}
 	}
 	gone, checked, err := q.missing(ctx, tx, slices.Concat(s.sample[first:], s.sample[:first]), sampleBudget)
-	q.update(func(s *scanStatus) { s.sampled = time.Now() })
+	q.update(func(s *scanStatus) { s.sampled = realtime.Start() })
 	if err == nil && (len(gone) == checked || float64(len(gone))*100 > q.item.maxShrink*float64(checked)) {
 		return heldf("%d of %d sampled subjects have lost rows since the last scan", len(gone), checked)
 	}
@@ -129,7 +133,7 @@ func (q *query) checkSample(ctx context.Context, tx transaction, s *scan, status
 func (q *query) missing(
 	ctx context.Context, tx transaction, sample []sampled, budget time.Duration,
 ) (gone []sampled, checked int, err error) {
-	for start := time.Now(); checked < len(sample) && (checked == 0 || time.Since(start) < budget); checked++ {
+	for start := realtime.Start(); checked < len(sample) && (checked == 0 || start.Elapsed() < budget); checked++ {
 		rows, err := q.countRows(ctx, tx, sample[checked].spelling)
 		if err != nil {
 			return nil, checked, err
@@ -140,7 +144,18 @@ func (q *query) missing(
 	return gone, checked, nil
 }
 
+// countsCheaply reports whether the server's count of selected rows can replace reading them.
+func (q *query) countsCheaply(tx transaction) bool { return tx.describes && !q.totals && !q.echoes }
+
 func (q *query) countRows(ctx context.Context, tx transaction, spelling string) (n int, err error) {
+	if q.countsCheaply(tx) {
+		result, err := tx.ExecContext(ctx, q.SQL, pgx.QueryExecModeExec, spelling)
+		if err != nil {
+			return 0, withhold(withoutValues(err), spelling)
+		}
+		selected, err := result.RowsAffected()
+		return int(selected), err
+	}
 	err = q.eachOf(ctx, tx, spelling, func(r row) error {
 		if !q.isZeroTotal(r.values) {
 			n++

@@ -42,6 +42,14 @@ func (h *holder) generate(rows int, status string) (size int64) {
 	return size
 }
 
+func (h *holder) attachGenerated() {
+	h.must(h.attach(fmt.Sprintf("tables: {dir: %q, items: {%s: {about: person, file: r.csv, subject: 号码, "+
+		"fields: {name: 姓名, v: 值, day: 日期, address: 住址, serial: 编号}}}}", h.dir, marriage), exchange.Real,
+		exchange.CatalogueField{Name: "name", Type: "text"}, exchange.CatalogueField{Name: "v", Type: "code"},
+		exchange.CatalogueField{Name: "day", Type: "date"}, exchange.CatalogueField{Name: "address", Type: "text"},
+		exchange.CatalogueField{Name: "serial", Type: "text"}))
+}
+
 // heapMB returns the bytes in heap objects, including garbage that has not been collected yet.
 func heapMB() float64 {
 	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
@@ -75,11 +83,7 @@ func BenchmarkLargeRegister(b *testing.B) {
 	for b.Loop() {
 		h := newHolder(b)
 		h.indexDir = b.TempDir()
-		h.must(h.attach(fmt.Sprintf("tables: {dir: %q, items: {%s: {about: person, file: r.csv, subject: 号码, "+
-			"fields: {name: 姓名, v: 值, day: 日期, address: 住址, serial: 编号}}}}", h.dir, marriage), exchange.Real,
-			exchange.CatalogueField{Name: "name", Type: "text"}, exchange.CatalogueField{Name: "v", Type: "code"},
-			exchange.CatalogueField{Name: "day", Type: "date"}, exchange.CatalogueField{Name: "address", Type: "text"},
-			exchange.CatalogueField{Name: "serial", Type: "text"}))
+		h.attachGenerated()
 		var peak float64
 		for _, status := range []string{"未婚", "已婚"} {
 			b.ReportMetric(float64(h.generate(*registerRows, status))/1e6, "file-MB")
@@ -98,5 +102,15 @@ func BenchmarkLargeRegister(b *testing.B) {
 		b.ReportMetric(peak, "peak-heap-MB")
 		b.ReportMetric(heapMB(), "kept-heap-MB")
 		h.must(h.Close())
+	}
+}
+
+// BenchmarkLoadWideRegister is BenchmarkLoadRegister with names, addresses, dates and serial numbers.
+func BenchmarkLoadWideRegister(b *testing.B) {
+	h := newHolder(b)
+	h.generate(100_000, "已婚")
+	for b.Loop() {
+		h.attachGenerated()
+		h.must(errors.Join(h.Probe(b.Context()), h.Close()))
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/source/internal/diskmap"
+	"xinqiao/exchange/source/internal/realtime"
 	"xinqiao/exchange/table"
 )
 
@@ -103,8 +104,7 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 	if err := table.CheckSize(f, info.Size()); err != nil {
 		return nil, modified, nil, x.errorf("%w", err)
 	}
-	// The file system stamps files with the system's clock, which a caller's own may be behind.
-	if checkDataTime(info.ModTime(), time.Now()) != nil && checkDataTime(info.ModTime(), x.office.Clock()) != nil {
+	if realtime.Until(info.ModTime()) > clockSkew && info.ModTime().Sub(x.office.Clock()) > clockSkew {
 		return nil, modified, nil, x.errorf("it was modified in the future: correct the clock of the exporting host")
 	}
 	h := x.office.Engine.NewHash()

@@ -82,7 +82,11 @@ const (
 )
 
 func newIndex(item *mapping, subject string, columns []string, o Office, keepValues bool) (*index, error) {
-	builder, err := diskmap.NewBuilder(o.Engine, o.IndexDir)
+	pageSize := 2 << 10 // about 40 rows
+	if keepValues {
+		pageSize = 8 << 10
+	}
+	builder, err := diskmap.NewBuilder(o.Engine, o.IndexDir, pageSize)
 	return &index{item: item, subjects: append([]string{subject}, item.otherSubjects...), columns: columns,
 		progress: o.Progress, report: Report{Scanned: true},
 		builder: builder, keepValues: keepValues, owners: make([]normalize.ID, 1+len(item.otherSubjects)),

@@ -42,7 +42,8 @@ func (d *duplicates) visit(group, stored []byte) bool {
 		d.group = append(d.group[:0], group...)
 	}
 	if e.isNote() {
-		first := !slices.ContainsFunc(d.notes, func(n groupNote) bool { return n.kind == e.kind && n.key == string(key) })
+		first := !slices.ContainsFunc(d.notes,
+			func(n groupNote) bool { return n.kind == e.kind && n.key == string(key) })
 		if first {
 			d.notes = append(d.notes, groupNote{string(key), e.kind, e.finding()})
 		}

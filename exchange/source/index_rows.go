@@ -14,7 +14,7 @@ import (
 
 // group returns the one key under which all spellings of an identifier meet.
 func (x *index) group(id string) string {
-	keys := x.item.keys(id)
+	keys := normalize.AppendKeys(make([]string, 0, 2), exchange.Subject{Kind: x.item.about, ID: id})
 	return keys[len(keys)-1]
 }
 

@@ -13,7 +13,7 @@ import (
 
 // openGaussDriver is PostgreSQL behind a relay for the openGauss driver. The driver asks for protocol 3.51, which
 // PostgreSQL does not know, so the relay ends TLS and changes that number to 3.0. It passes everything else unchanged.
-func openGaussDriver(t *testing.T) product {
+func openGaussDriver(t testing.TB) product {
 	t.Helper()
 	p := postgres(t)
 	direct := p.url
@@ -32,7 +32,7 @@ func openGaussDriver(t *testing.T) product {
 	return p
 }
 
-func startRelay(t *testing.T, server, cert, key string) (address string) {
+func startRelay(t testing.TB, server, cert, key string) (address string) {
 	t.Helper()
 	pair, err := tls.LoadX509KeyPair(cert, key)
 	if err != nil {

@@ -38,7 +38,7 @@ type product struct {
 // server is a database server of this test's own.
 type server struct {
 	product
-	t    *testing.T
+	t    testing.TB
 	dir  string
 	port string
 	run  *syscall.SysProcAttr // as whom: these servers refuse root
@@ -46,7 +46,7 @@ type server struct {
 }
 
 // postgres runs with TLS, as departments should.
-func postgres(t *testing.T) product {
+func postgres(t testing.TB) product {
 	t.Helper()
 	find := func(name string) string {
 		if found, err := filepath.Glob("/usr/lib/postgresql/*/bin/" + name); err == nil && len(found) > 0 {
@@ -78,7 +78,7 @@ func postgres(t *testing.T) product {
 }
 
 // mariadb does so, too.
-func mariadb(t *testing.T) product {
+func mariadb(t testing.TB) product {
 	t.Helper()
 	program, err := exec.LookPath("mariadbd")
 	if err != nil {
@@ -112,7 +112,7 @@ func (s *server) command(args []string) *exec.Cmd {
 	return cmd
 }
 
-func newServer(t *testing.T, p product) *server {
+func newServer(t testing.TB, p product) *server {
 	t.Helper()
 	s := &server{product: p, t: t}
 	var err error

@@ -33,7 +33,7 @@ import (
 )
 
 // certificate writes one of 127.0.0.1, which is its own CA, and its key.
-func certificate(t *testing.T) (cert, key string) {
+func certificate(t testing.TB) (cert, key string) {
 	t.Helper()
 	srv := httptest.NewTLSServer(nil)
 	defer srv.Close()

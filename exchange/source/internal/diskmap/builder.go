@@ -38,9 +38,10 @@ type slot struct {
 }
 
 // NewBuilder returns an empty builder whose temporary files are in dir. If dir is empty, missing or not writable by
-// this user, they are in /var/tmp, or on Windows in the user's temporary directory.
-func NewBuilder(e gm.Engine, dir string) (*Builder, error) {
-	return newBuilder(e, dir, limits{page: 8 << 10, buffer: 2 << 20, run: 20 << 20})
+// this user, they are in /var/tmp, or on Windows in the user's temporary directory. A lookup decrypts one page of
+// pageSize bytes, and each page takes 16 bytes of memory.
+func NewBuilder(e gm.Engine, dir string, pageSize int) (*Builder, error) {
+	return newBuilder(e, dir, limits{page: pageSize, buffer: 2 << 20, run: 20 << 20})
 }
 
 func newBuilder(e gm.Engine, dir string, l limits) (*Builder, error) {

@@ -128,7 +128,7 @@ func (v Value) Content() string {
 }
 
 // ErrReference reports a value that a serialiser has replaced with a pointer to another place.
-var ErrReference error = normalize.MarkerError(normalize.Unresolved)
+var ErrReference = errors.New("the value is an unresolved reference: have the service write out each value in full")
 
 // isReference recognises the references of fastjson, Json.NET, SOAP encoding, XStream and WCF.
 func (v Value) isReference() (found bool) {

@@ -1,0 +1,70 @@
+//go:build e2e
+
+package source_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+func cpuTime() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
+
+// BenchmarkDatabaseLookup asks PostgreSQL about subjects with and without a row. CPU is that of this process.
+func BenchmarkDatabaseLookup(b *testing.B) {
+	const scan = "SELECT id AS subject_id, v FROM register.large"
+	s, h := newServer(b, postgres(b)), newHolder(b)
+	db, url := s.start(), filepath.Join(h.dir, "url")
+	exec := func(statement string, args ...any) {
+		_, err := db.Exec(statement, args...)
+		h.must(err)
+	}
+	exec("CREATE SCHEMA register; CREATE UNLOGGED TABLE register.large (id text, v text); " + s.role)
+	for next := 0; next < *registerRows; {
+		var ids []string
+		for ; next < *registerRows && len(ids) < 100_000; next++ {
+			ids = append(ids, numbered(next))
+		}
+		exec("INSERT INTO register.large SELECT unnest(string_to_array($1, ',')), '已婚'", strings.Join(ids, ","))
+	}
+	exec("CREATE INDEX ON register.large (id); ANALYZE register.large")
+	h.must(os.WriteFile(url, []byte(s.url("exchange", s)), 0o600))
+	h.indexDir = b.TempDir()
+	h.must(h.attach(fmt.Sprintf("database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q}}}",
+		url, marriage, scan+" WHERE id = $1", scan), exchange.Real, exchange.CatalogueField{Name: "v", Type: "text"}))
+	start := time.Now()
+	h.must(h.Probe(b.Context()))
+	scanned, permit := time.Since(start), permitField(b, "zhujian", "minzheng", marriage, "v")
+	h.want(idNone, "v", noRecord)
+
+	for i, name := range []string{"record", "no record"} {
+		b.Run(name, func(b *testing.B) {
+			cpu, took := cpuTime(), []time.Duration{}
+			for b.Loop() {
+				subject := exchange.Subject{Kind: exchange.Person, ID: idNone}
+				if i == 0 {
+					subject.ID = numbered(len(took) * 7919 % *registerRows)
+				}
+				start := time.Now()
+				_, err := h.Fetch(b.Context(), permit, subject)
+				if took = append(took, time.Since(start)); err != nil && !exchange.Is(err, exchange.NotFound) {
+					b.Fatal(err)
+				}
+			}
+			b.ReportMetric(float64((cpuTime()-cpu).Microseconds())/float64(b.N), "cpu-µs/op")
+			b.ReportMetric(slices.Max(took).Seconds()*1000, "slowest-ms")
+			b.ReportMetric(scanned.Seconds(), "scan-s")
+		})
+	}
+}
