@@ -96,7 +96,7 @@ const (
 // Codes of a permitted request that the holder's data cannot answer. They are final until the holder fixes the data.
 const (
 	DenyQuarantined  Code = "XQ-DENY-DATA-QUARANTINED"  // a row with a damaged identifier could be the subject's
-	DenyIncomplete   Code = "XQ-DENY-DATA-INCOMPLETE"   // too few rows are identified to certify "no record"
+	DenyIncomplete   Code = "XQ-DENY-DATA-INCOMPLETE"   // a row that is not attributed may be the subject's
 	DenyBadValue     Code = "XQ-DENY-DATA-VALUE"        // a requested field cannot be read; the detail names it
 	DenyRows         Code = "XQ-DENY-DATA-ROWS"         // a list has too many rows (detail "max"), bytes ("size"), or a key twice ("key")
 	DenyDocument     Code = "XQ-DENY-DATA-DOCUMENT"     // the holder cannot find people by this kind of document

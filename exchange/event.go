@@ -26,7 +26,7 @@ type EventType string
 // Events whose reference is the id of an exchange.
 const (
 	EventExchangeCompleted EventType = "exchange.completed" // an asynchronous request has its response or its error
-	EventExchangeCorrected EventType = "exchange.corrected" // the holder corrected a value in the response
+	EventExchangeCorrected EventType = "exchange.corrected" // the holder corrected a value in it, or recalled it
 	EventLicenceLapsed     EventType = "licence.lapsed"     // a licence in the response is no longer valid
 	EventNoticeDue         EventType = "notice.due"         // the subject must be told of the access
 	EventDisposalDue       EventType = "disposal.due"       // the response's retention period has ended
@@ -46,6 +46,9 @@ const (
 	EventCorrectionAnswered EventType = "correction.answered"
 	EventCorrectionOverdue  EventType = "correction.overdue"
 )
+
+// EventRecallIssued says that a holder has recalled responses to this department. Its reference is the recall's id.
+const EventRecallIssued EventType = "recall.issued"
 
 // Events whose reference is the id of a case.
 const (

@@ -46,6 +46,7 @@ const (
 	FactVerdict         FactType = 22 // key department; its own, never withdrawn: each version commits to one verdict
 	FactMatters         FactType = 23 // key department; its own: the signed definitions of the matters that it leads
 	FactWitnesses       FactType = 24 // key "authority"; set by the authority: the members that cosign checkpoints
+	FactRecall          FactType = 25 // key an id; the provider's, to the authority, or a grantee's confirmation
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -58,7 +59,7 @@ var factNames = map[FactType]string{
 	FactCatalogue: "catalogue", FactRecovery: "recovery", FactStep: "share-step", FactEmergency: "emergency", FactReview: "emergency-review",
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
-	FactMatters: "matters", FactWitnesses: "witnesses",
+	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall",
 }
 
 // String returns the type's name.
@@ -73,13 +74,13 @@ func (t FactType) String() string {
 // Those are withdrawn once and for all; their keys are never used again. See narrows.
 func (t FactType) pair() bool {
 	return t == FactGrant || t == FactAuthority || t == FactCase || t == FactStep || t == FactEmergency || t == FactReview ||
-		t == FactConfirmation || t == FactCorrection
+		t == FactConfirmation || t == FactCorrection || t == FactRecall
 }
 
 // happened reports whether facts of the type say what has happened, which nobody takes back.
 func (t FactType) happened() bool {
 	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation ||
-		t == FactCorrection || t == FactSystems || t == FactVerdict
+		t == FactCorrection || t == FactSystems || t == FactVerdict || t == FactRecall
 }
 
 // Action is what happens to a fact.
@@ -184,7 +185,7 @@ func (t FactType) room() int {
 		return maxWider
 	case FactGrant, FactStep:
 		return maxShared
-	case FactReview:
+	case FactReview, FactRecall:
 		return maxReview
 	case FactConfirmation:
 		return len(Given)
@@ -299,6 +300,8 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		return author == exchange.Authority || author == c.Provider || withdraw && author == c.Grantee
 	case FactCorrection:
 		return author == c.Grantee && len(c.Content) == 0 || author == c.Provider && len(c.Content) > 0
+	case FactRecall:
+		return author == c.Grantee || author == c.Provider && c.Grantee == exchange.Authority
 	case FactStep:
 		return author == exchange.Authority || author == c.Provider || author == c.Grantee
 	case FactAuthority:

@@ -42,6 +42,8 @@ const (
 	FeatureDeliveries Feature = "deliveries"
 	// FeatureIssuedCodes lets a catalogue list credit codes that were issued with a wrong check character.
 	FeatureIssuedCodes Feature = "issued-codes"
+	// FeatureRecalls lets a holder recall its responses, and their recipients confirm that.
+	FeatureRecalls Feature = "recalls"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -74,6 +76,7 @@ func gates() []gate {
 		{feature: FeatureCitizens},
 		{feature: FeatureDeliveries},
 		{feature: FeatureIssuedCodes},
+		{feature: FeatureRecalls, facts: []FactType{FactRecall}},
 	}
 }
 

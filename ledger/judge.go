@@ -81,7 +81,8 @@ func (s *State) judgeFact(author exchange.Dept, c *FactChange) (Result, Slot) {
 		return Rejected, SlotOrder
 	case c.Action == Set && c.Type == FactAuthority && !bytes.Equal(c.Content, old.wider()):
 		return Rejected, SlotOrder
-	case c.Action == Set && c.Type.pair() && author != exchange.Authority && !(s.admitted(c.Provider) && s.admitted(c.Grantee)):
+	case c.Action == Set && c.Type.pair() && author != exchange.Authority &&
+		!(s.admitted(c.Provider) && (s.admitted(c.Grantee) || c.Type == FactRecall)):
 		return Rejected, SlotRights
 	case c.Type == FactConfirmation && !s.between(c):
 		return Rejected, SlotRights

@@ -65,7 +65,7 @@ func roomOf(t FactType, provider, grantee, author exchange.Dept) (r room, ok boo
 	switch t {
 	case FactGrant:
 		author = provider // whoever has withdrawn it since
-	case FactStep, FactEmergency, FactReview, FactCorrection:
+	case FactStep, FactEmergency, FactReview, FactCorrection, FactRecall:
 	default:
 		return room{}, false
 	}

@@ -34,7 +34,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 		newAskCommand(), newCallCommand(), newCopyCommand(), newDutyCommand(),
 		newEventCommand(), newWatchCommand())
 	addGroup(root, "citizen", "Serving citizens (case officers):",
-		newConsentCommand(), newNoticeCommand(), newEmergencyCommand(), newCorrectionCommand(),
+		newConsentCommand(), newNoticeCommand(), newEmergencyCommand(), newCorrectionCommand(), newRecallCommand(),
 		newDisposalCommand(), newLicenceCommand(), newDepositCommand(), newCaseCommand())
 	addGroup(root, "provide", "Sharing data (department administrators):",
 		newItemCommand(), newSourceCommand(), newCatalogueCommand(), newPolicyCommand(), newShareCommand(),

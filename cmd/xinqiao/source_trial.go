@@ -89,6 +89,9 @@ func printSourceTrial(cmd *cobra.Command, w io.Writer, t source.Trial) {
 		return dash(visible(text))
 	}
 	printf(cmd, w, "%s: %s (pages %d, rows %d)\n", t.Item, t.Outcome, t.Pages, len(t.Rows))
+	if !t.AsOf.IsZero() {
+		fmt.Fprintf(w, l.text("  %s: %s\n"), "as_of", t.AsOf.Format(time.RFC3339))
+	}
 	if t.Error != "" {
 		fmt.Fprintf(w, l.text("  %s: %s\n"), l.text("error"), l.message(visible(t.Error)))
 	}

@@ -86,16 +86,21 @@ func TestTrial(t *testing.T) {
 	sh.expect("xinqiao trial ask civil/marriage 990102199001010022", "no_record")
 	sh.expect("!xinqiao trial ask civil/marriag 990102199001010022", "items are: civil/marriage")
 
+	sh.holdAndRecall()
+
 	// The check characters are valid, but the district does not exist.
 	const person, company = "990102198808080036", "91990100MA1A00022M"
+	const issued = "91990203M0009TT71X" // with a wrong check character
 	const add = "xinqiao item add --config xinqiao-trial/holder/node.yaml "
 	sh.expect("!xinqiao trial ask civil/marriage "+person, "--synthetic=false")
 	writeFile(t, filepath.Join(sh.dir, "people.csv"), "\ufeff证件号;补贴 金额;类别\r\n"+person+";1450.5;低保\r\n")
-	writeFile(t, filepath.Join(sh.dir, "firms.csv"), "统一社会信用代码,企业名称\n"+company+",甲公司\n")
+	writeFile(t, filepath.Join(sh.dir, "firms.csv"), "统一社会信用代码,企业名称\n"+company+",甲公司\n"+issued+",Хан\n")
 	sh.expect("xinqiao trial start --synthetic=false")
 	sh.expect(add+"my/people --file people.csv; xinqiao trial share my/people; xinqiao trial ask my/people "+person,
 		"column_2 补贴 金额 1450.5 column_3 类别 低保")
-	sh.expect(add+"my/firms --file firms.csv; xinqiao trial share my/firms; xinqiao trial ask my/firms "+company,
-		"name 企业名称 甲公司")
+	sh.expect(add + "my/firms --file firms.csv --issued-code " + issued + "; xinqiao trial share my/firms")
+	sh.expect("xinqiao trial ask my/firms "+company, "name 企业名称 甲公司")
+	sh.expect("!xinqiao trial ask my/firms 91990203M0009TT71Y", "wrong check character")
+	sh.expect("xinqiao trial ask my/firms "+issued, "name 企业名称 Хан")
 	sh.expect("xqverify xinqiao-trial/evidence.zip --trust xinqiao-trial/trust.json")
 }

@@ -838,6 +838,25 @@ tests:
               summary_zh: "节点 minzheng:8443：本部门的一个业务系统没有应答，其他部门查询不到其中的记录"
               runbook: deploy/runbooks/XinqiaoSourceSilent.md
 
+  - name: a held source alerts once, unless its reload finishes soon
+    interval: 1m
+    input_series:
+      - series: xinqiao_source_items_held{instance="minzheng:8443", job="xinqiao"}
+        values: 0 1x5 0x2 1x15
+      - series: xinqiao_source_items_unreliable{instance="minzheng:8443", job="xinqiao"}
+        values: 0 1x5 0x2 1x15
+    alert_rule_test:
+      - {eval_time: 6m, alertname: XinqiaoSourceHeld}
+      - {eval_time: 22m, alertname: XinqiaoSourceData}
+      - eval_time: 22m
+        alertname: XinqiaoSourceHeld
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node minzheng:8443: a source is empty, has shrunk or is being reloaded; absences and totals are withheld"
+              summary_zh: "节点 minzheng:8443：数据源为空、大幅缩减或正在重新装载，暂不答复“无记录”和汇总结果"
+              runbook: deploy/runbooks/XinqiaoSourceHeld.md
+
   - name: a faulty export alerts unless it is replaced soon
     interval: 1m
     input_series:

@@ -392,7 +392,7 @@ groups:
 
       # Bad data does not heal by itself. The delay leaves time to repeat a faulty export.
       - alert: XinqiaoSourceData
-        expr: xinqiao_source_items_unreliable > 0
+        expr: xinqiao_source_items_unreliable > 0 unless xinqiao_source_items_unreliable == xinqiao_source_items_held
         for: 10m
         labels:
           severity: warning
@@ -400,3 +400,14 @@ groups:
           summary: "Node {{ $labels.instance }}: some requests are denied because of faults in a source's data"
           summary_zh: "节点 {{ $labels.instance }}：数据源中的数据有误，部分查询会被拒绝"
           runbook: deploy/runbooks/XinqiaoSourceData.md
+
+      # The delay lets an ordinary reload finish.
+      - alert: XinqiaoSourceHeld
+        expr: xinqiao_source_items_held > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: a source is empty, has shrunk or is being reloaded; absences and totals are withheld"
+          summary_zh: "节点 {{ $labels.instance }}：数据源为空、大幅缩减或正在重新装载，暂不答复“无记录”和汇总结果"
+          runbook: deploy/runbooks/XinqiaoSourceHeld.md

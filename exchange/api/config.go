@@ -195,6 +195,10 @@ type Config struct {
 	Feedback Feedback
 	// ReadableCopies is optional in the same way.
 	ReadableCopies ReadableCopies
+	// Recalls is optional in the same way.
+	Recalls Recalls
+	// Read, if set, runs each handler that answers from this node's replica, or refuses while the replica is behind.
+	Read func(ctx context.Context, handler func() error) error
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a
 	// unit. Required when a system has one.
 	Unit func(exchange.Unit) Unit

@@ -1239,6 +1239,56 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/CorrectionResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/recalls:
+    get:
+      tags: [corrections]
+      operationId: recalls
+      summary: 数据召回 / List recalls
+      description: |
+        Scope `correction`. The recalls that this department has made or is affected by, newest first.
+      responses:
+        '200':
+          description: The recalls.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RecallList'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/recalls/{id}:
+    get:
+      tags: [corrections]
+      operationId: recall
+      summary: 召回涉及的交换 / Read a recall and its exchanges
+      description: |
+        Scope `correction`. Resolves the reference of a `recall.issued` event. A page may be short although there is
+        a next one.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: The recall and a page of its exchanges, newest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RecallDetail'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/recalls/{id}/confirmation:
+    post:
+      tags: [corrections]
+      operationId: confirmRecall
+      summary: 确认已复核 / Confirm the re-examination
+      description: |
+        Scope `correction`. A recipient states on the ledger that it has re-examined every recalled exchange.
+        Repeating the request changes nothing.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The recall.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Recall'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/disposals:
     get:
       tags: [disposals]
@@ -2841,6 +2891,58 @@ components:
         supervisor:
           description: Who approved it, on the roster in the role `supervisor`.
           allOf: [{$ref: '#/components/schemas/Reference'}]
+    Recall:
+      type: object
+      additionalProperties: false
+      required: [id, holder, item, from, to, reason, published, recipients]
+      properties:
+        id: {$ref: '#/components/schemas/ID'}
+        holder: {type: string}
+        item: {type: string}
+        from: {type: string, format: date-time}
+        to: {type: string, format: date-time, description: The first instant after the period.}
+        reason: {type: string}
+        published: {type: string, format: date-time}
+        recipients:
+          type: array
+          description: Every recipient at the holder, and otherwise only this department.
+          items: {$ref: '#/components/schemas/RecallRecipient'}
+        incomplete: {type: boolean, description: A part of the period is in archives that this node cannot read.}
+    RecallRecipient:
+      type: object
+      additionalProperties: false
+      required: [department, responses]
+      properties:
+        department: {type: string}
+        responses: {type: integer}
+        confirmed: {type: string, format: date-time, description: Missing until it has confirmed its re-examination.}
+        confirmedBy: {type: string}
+    RecalledExchange:
+      type: object
+      additionalProperties: false
+      required: [access, time, requester, outcome]
+      description: Without `case`, this node lacks the entry's detail, and it may be about another item of the class.
+      properties:
+        access: {type: integer, format: int64, description: The index of the ledger entry.}
+        time: {type: string, format: date-time}
+        requester: {type: string}
+        outcome: {type: string, examples: [allowed, no_record]}
+        exchange: {$ref: '#/components/schemas/ID'}
+        case: {type: string}
+    RecallDetail:
+      type: object
+      additionalProperties: false
+      required: [recall, exchanges]
+      properties:
+        recall: {$ref: '#/components/schemas/Recall'}
+        exchanges: {type: array, items: {$ref: '#/components/schemas/RecalledExchange'}}
+        next: {type: string, description: The cursor of the next page; missing at the end.}
+    RecallList:
+      type: object
+      additionalProperties: false
+      required: [recalls]
+      properties:
+        recalls: {type: array, items: {$ref: '#/components/schemas/Recall'}}
     CorrectionPage:
       type: object
       additionalProperties: false
@@ -3506,7 +3608,7 @@ components:
         id: {$ref: '#/components/schemas/ID'}
         type: {type: string, examples: [licence.lapsed], description: 'See `xinqiao manual integrate/events`. Ignore unknown types.'}
         timestamp: {type: string, format: date-time}
-        ref: {type: string, description: 'The id of the exchange, legal basis, correction, case, watch, complaint or follow-up.'}
+        ref: {type: string, description: 'The id of the exchange, legal basis, correction, recall, case, watch, complaint or follow-up.'}
         cursor: {type: string}
     FeedbackNotice:
       type: object

@@ -52,12 +52,26 @@ type route struct {
 	handle       func(s *server, w http.ResponseWriter, r *http.Request, sys System) error
 }
 
+// readsReplica reports whether a route needs Config.Read. Exchanges and changes of legal bases check for lag
+// themselves, and only where it could change the result. The other routes use the node's own records.
+func (rt route) readsReplica() bool {
+	resource, rest, _ := strings.Cut(strings.TrimPrefix(rt.path, "/api/v1/"), "/")
+	switch resource {
+	case "catalogue", "schemas", "matters", "ledger", "flags", "corrections", "recalls", "disposals":
+		return rest != "checkpoint" // it states its own size
+	case "authorities", "licences", "confirmations", "cases":
+		return rt.method == http.MethodGet && resource != "cases" ||
+			slices.Contains([]string{"search", "notice", "statement", "plan"}, rest)
+	}
+	return false
+}
+
 // pieces is where files come in, piece by piece: the one address that takes long bodies.
 const pieces = "/api/v1/files/{id}/pieces/{number}"
 
 // routes lists everything the API answers. A test holds it against openapi.yaml.
 func routes() []route {
-	return slices.Concat(matterRoutes(), caseRoutes(), depositRoutes(), eventRoutes(), []route{
+	return slices.Concat(matterRoutes(), caseRoutes(), depositRoutes(), eventRoutes(), recallRoutes(), []route{
 		{"POST", "/api/v1/exchanges", ScopeExchange, false, (*server).ask},
 		{"GET", "/api/v1/exchanges/{id}", ScopeExchange, false, (*server).answered},
 		{"DELETE", "/api/v1/exchanges/{id}", ScopeExchange, false, (*server).cancel},
@@ -326,7 +340,9 @@ func (s *server) dispatch(w http.ResponseWriter, r *http.Request, known *callers
 	if !rt.query {
 		_, err = query(r, "")
 	}
-	if err == nil {
+	if err == nil && s.cfg.Read != nil && rt.readsReplica() {
+		err = s.cfg.Read(r.Context(), func() error { return rt.handle(on, w, r, sys) })
+	} else if err == nil {
 		err = rt.handle(on, w, r, sys)
 	}
 	if err != nil {

@@ -65,9 +65,17 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]
 	digest := grounds.Digest(b.cfg.Engine, msg)
 	// Before anything is believed: who asks and with which certificates may be news.
 	if q, err := party.ReadUnverified(msg); err == nil {
-		b.catchUp(ctx, q.Seen)
+		if err := b.catchUp(ctx, q.Seen); err != nil {
+			return nil, err
+		}
 	}
 	q, refusal := b.authenticate(ctx, from, msg)
+	if refusal != nil { // both nodes may be behind
+		if err := b.party.Sync(ctx); err != nil {
+			return nil, err
+		}
+		q, refusal = b.authenticate(ctx, from, msg)
+	}
 	key := outboxKey(from, q.ID, digest, refusal != nil)
 	defer b.db.Lock(string(key))()
 
@@ -114,17 +122,18 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]
 // catchUpWithin bounds how long a holder waits for what a requester has seen.
 const catchUpWithin = 2 * time.Second
 
-// catchUp waits until this node has verified as much of the ledger as the
-// requester had when it asked: a consent that was registered a moment ago must
-// not be denied because this replica is a moment behind. Whoever claims to have
-// seen more than there is waits, for nothing; the decision is made by what is
-// here.
-func (b *Broker) catchUp(ctx context.Context, seen uint64) {
+// catchUp waits until this node has verified as much of the ledger as the requester had. Otherwise nothing is decided
+// or recorded, so a requester that claims entries which do not exist fails only its own request.
+func (b *Broker) catchUp(ctx context.Context, seen uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWithin)
 	defer cancel()
-	if err := b.cfg.Ledger.AwaitVerified(ctx, seen); err != nil {
-		b.cfg.Log.Debug("this node's ledger is behind the requester's", "err", err)
+	err := b.cfg.Ledger.AwaitVerified(ctx, seen)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "broker.Answer",
+			Msg:  "the holder's ledger is behind the requester's; nothing was decided",
+			Hint: "retry shortly with the same idempotency key"}
 	}
+	return party.LedgerError("broker.Answer", err)
 }
 
 // authenticate checks that the request is from's, meant for this department,
@@ -250,6 +259,14 @@ func (b *Broker) decide(ctx context.Context, from exchange.Dept, q request, msg 
 		return p, d, err
 	}
 	r, err := b.read(ctx, q)
+	decision := policy.Decide(r.Facts)
+	if err != nil || !decision.Allow { // the ledger checks the basis of a permit, but not that of a denial
+		if err := b.party.Sync(ctx); err != nil {
+			return p, d, err
+		}
+		r, err = b.read(ctx, q)
+		decision = policy.Decide(r.Facts)
+	}
 	if exchange.Is(err, exchange.Unavailable) {
 		return p, d, err // to be asked again: a denial would stay
 	}
@@ -261,7 +278,6 @@ func (b *Broker) decide(ctx context.Context, from exchange.Dept, q request, msg 
 	}
 	d.encCert, d.basis, d.beside, d.urgent = r.EncCert, r.Basis, r.Beside, r.Emergencies
 	d.gate, d.facts, d.accounts = r.Gate, r.Facts, r.accounts
-	decision := policy.Decide(r.Facts)
 	d.rule, d.reasons = decision.Rule, decision.Reasons
 	if decision.Allow && q.Watch {
 		return p, d, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Answer",

@@ -141,7 +141,11 @@ func claimed(err error) error {
 // newRequest signs a question. The signature covers everything that the
 // decision will rest on, and its nonce hides it in the ledger.
 func (b *Broker) newRequest(ctx context.Context, q exchange.Question, question gm.Digest) (asked, error) {
-	holder, err := b.findHolder(ctx, q)
+	var holder grounds.Party
+	err := b.party.Recheck(ctx, func() (err error) {
+		holder, err = b.findHolder(ctx, q)
+		return err
+	})
 	if err != nil {
 		return asked{}, err
 	}

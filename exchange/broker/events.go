@@ -12,7 +12,7 @@ import (
 // JournalTo makes the broker commit its events to a journal, and returns the scanners that derive the others. Call it
 // before the broker serves requests.
 func (b *Broker) JournalTo(j event.Committer) []event.Scanner {
-	b.party.Journal, b.corrections.Asker = j, b.tables.asker
+	b.party.Journal, b.party.Asker = j, b.tables.asker
 	return append(b.consents.DueEvents(),
 		event.Scanner{Name: "lapses", Step: b.lapses.step},
 		event.Scanner{Name: "disposals", Step: disposalEvents{b}.step},

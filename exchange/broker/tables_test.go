@@ -17,7 +17,7 @@ func TestEveryRecordKindHasRules(t *testing.T) {
 			store.KindComplaint, store.KindComplaintIndex, store.KindComplaintDue, store.KindSatisfaction,
 			store.KindStanding, store.KindDeposit, store.KindCase, store.KindCaseIndex, store.KindCaseDue,
 			store.KindDisclosure, store.KindDraft, store.KindTopic, store.KindTopicIndex, store.KindDeclared,
-			store.KindJoint, store.KindJointDue} {
+			store.KindJoint, store.KindJointDue, store.KindRecall} {
 			declared[kind] = true // by the node's extensions, and tested there
 		}
 		for _, d := range w.sites[holder].broker.db.Declarations() {

@@ -21,7 +21,7 @@ type area struct {
 
 func (c *console) allAreas() []area {
 	return []area{c.frameArea(), c.todayArea(), c.flagsArea(), c.reviewsArea(), c.complaintsArea(),
-		c.emergenciesArea(), c.approvalsArea(),
+		c.emergenciesArea(), c.approvalsArea(), c.recallsArea(),
 		c.ledgerArea(), c.auditArea(), c.disclosuresArea(), c.signaturesArea()}
 }
 

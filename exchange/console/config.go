@@ -87,6 +87,8 @@ type Config struct {
 	Log       *slog.Logger
 	// Observe, when not nil, is called once per request with the route's pattern.
 	Observe func(route string, status int, seconds float64)
+	// Read, if set, runs the handler of each page but Today, or refuses while this node's replica is behind.
+	Read func(ctx context.Context, handler func() error) error
 
 	// The console leaves out the pages of those that are nil.
 	State       func() audit.NodeState
@@ -99,6 +101,7 @@ type Config struct {
 	Signatures  Signatures
 	Disclosures Disclosures
 	Topics      Topics
+	Recalls     Recalls
 }
 
 func (c *Config) check() error {
@@ -117,6 +120,9 @@ func (c *Config) check() error {
 			}
 			return ""
 		}
+	}
+	if c.Read == nil {
+		c.Read = func(_ context.Context, handler func() error) error { return handler() }
 	}
 	if c.Name == nil {
 		c.Name = func(d exchange.Dept, _ string) string { return string(d) }

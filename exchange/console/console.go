@@ -176,7 +176,7 @@ func (c *console) dispatch(w http.ResponseWriter, r *http.Request, rt route) {
 		c.problem(w, r, &exchange.Error{Kind: exchange.Denied})
 		return
 	}
-	if err := rt.handle(w, r); err != nil {
+	if err := c.handle(w, r, rt); err != nil {
 		e := exchange.AsError(err)
 		if !slices.Contains([]exchange.Kind{exchange.NotFound, exchange.Invalid, exchange.Denied, exchange.Conflict},
 			e.Kind) {
@@ -192,4 +192,12 @@ func (c *console) nowhere(http.ResponseWriter, *http.Request) error {
 
 func redirect(w http.ResponseWriter, r *http.Request, address string) {
 	http.Redirect(w, r, address, http.StatusSeeOther)
+}
+
+// handle runs a route. Logging in and Today, which shows the node's problems, also work on a replica that is behind.
+func (c *console) handle(w http.ResponseWriter, r *http.Request, rt route) error {
+	if rt.roles == everyone || r.URL.Path == "/console/" || r.Method != http.MethodGet {
+		return rt.handle(w, r)
+	}
+	return c.cfg.Read(r.Context(), func() error { return rt.handle(w, r) })
 }

@@ -48,6 +48,7 @@ func (c *console) today(w http.ResponseWriter, r *http.Request) error {
 			c.cfg.Log.WarnContext(r.Context(), "failed to read a part of the Today page", "err", err)
 		}
 	}
+	failed(c.cfg.Read(r.Context(), func() error { return nil }))
 	var tasks []task
 	for _, a := range c.areas {
 		if a.tasks != nil {

@@ -14,6 +14,7 @@ func (h *handling) open(n *Node) (extension, error) {
 		Exchanges: n.service.WithBackends(api.Config{}).Exchanges,
 		Matters:   n.onceOnly.matters.Registry, DB: n.onceOnly.records, Journal: n.onceOnly.events.journal,
 		Send: n.host.Peers.Joint, KeptUntil: n.host.Config.Retention.RecordsUntil,
+		Recalled: n.onceOnly.recalls.Recalled,
 	})
 	return extension{run: h.service.Run, api: func(c *api.Config) { c.Cases = h.service }}, nil
 }

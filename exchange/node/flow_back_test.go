@@ -217,6 +217,8 @@ func (f *flowBack) listed(t *testing.T) {
 
 func (f *flowBack) chained(t *testing.T) {
 	f.export(t, 5, divisionOf)
+	shrunk := admin.SourceAcceptance{Item: recipients, Rows: 5}
+	got(admin.AcceptSource().Call(t.Context(), f.Admin(t, demo.Minzheng), shrunk))(t)
 	next := f.request(t)
 	if m := next.Manifest; m.Previous != f.first.Receipt.Entry || m.Rows != 3 {
 		t.Errorf("%+v", m)

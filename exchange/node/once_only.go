@@ -1,6 +1,9 @@
 package node
 
-import local "xinqiao/exchange/internal/records"
+import (
+	"xinqiao/exchange/internal/correction/recall"
+	local "xinqiao/exchange/internal/records"
+)
 
 // onceOnly holds the components with which a department handles an application without asking for papers again.
 type onceOnly struct {
@@ -8,10 +11,11 @@ type onceOnly struct {
 	events   eventing
 	matters  defining
 	deposits depositing
+	recalls  *recall.Service
 	cases    handling
 }
 
 func (o *onceOnly) open(n *Node) error {
 	o.records = n.broker.Party().DB // shared, because the journal commits changes of the broker's indexed tables
-	return n.extensions.open(n, o.events.open, o.matters.open, o.deposits.open, o.cases.open)
+	return n.extensions.open(n, o.events.open, o.matters.open, o.deposits.open, o.openRecalls, o.cases.open)
 }

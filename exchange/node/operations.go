@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/cluster"
 )
 
 // adminServer binds each admin operation to its implementation.
@@ -27,13 +28,13 @@ func (n *Node) adminServer() *admin.Server {
 	admin.PublishRoster().Handle(s, noInput(n.publisher.PublishRoster))
 	admin.PublishMatters().Handle(s, noInput(n.publisher.PublishMatters))
 	admin.ReviewMatters().Handle(s, anyCaller(n.onceOnly.matters.Review))
-	admin.ListMatters().Handle(s, noInput(n.onceOnly.matters.Definitions))
+	admin.ListMatters().Handle(s, caughtUp(n.cluster, noInput(n.onceOnly.matters.Definitions)))
 	admin.Suspend().Handle(s, anyCaller(n.publisher.Suspend))
-	admin.Share().Handle(s, anyCaller(n.publisher.Share))
-	admin.ReviewEmergency().Handle(s, anyCaller(n.publisher.Review))
-	admin.Replay().Handle(s, anyCaller(n.query.Replay))
-	admin.ListCorrections().Handle(s, noInput(n.service.Corrections))
-	admin.Correct().Handle(s, n.service.Correct)
+	admin.Share().Handle(s, caughtUp(n.cluster, anyCaller(n.publisher.Share)))
+	admin.ReviewEmergency().Handle(s, caughtUp(n.cluster, anyCaller(n.publisher.Review)))
+	admin.Replay().Handle(s, caughtUp(n.cluster, anyCaller(n.query.Replay)))
+	admin.ListCorrections().Handle(s, caughtUp(n.cluster, noInput(n.service.Corrections)))
+	admin.Correct().Handle(s, caughtUp(n.cluster, n.service.Correct))
 	admin.License().Handle(s, n.service.License)
 	admin.ImportLicences().Handle(s, anyCaller(n.service.LicenseAll))
 	admin.ListExpiring().Handle(s,
@@ -41,9 +42,9 @@ func (n *Node) adminServer() *admin.Server {
 			return n.service.Lapsing(ctx, by)
 		})
 	admin.Attach().Handle(s, anyCaller(n.service.Attach))
-	admin.CheckCopy().Handle(s, anyCaller(n.service.CheckCopy))
-	admin.CheckReadable().Handle(s, anyCaller(n.service.CheckReadable))
-	admin.ListOverdue().Handle(s, anyCaller(n.service.Overdue))
+	admin.CheckCopy().Handle(s, caughtUp(n.cluster, anyCaller(n.service.CheckCopy)))
+	admin.CheckReadable().Handle(s, caughtUp(n.cluster, anyCaller(n.service.CheckReadable)))
+	admin.ListOverdue().Handle(s, caughtUp(n.cluster, anyCaller(n.service.Overdue)))
 	admin.Dispose().Handle(s, anyCaller(n.service.Dispose))
 	admin.ListNotices().Handle(s, anyCaller(n.service.Notices))
 	admin.ListInquiries().Handle(s, anyCaller(n.service.Inquiries))
@@ -61,6 +62,7 @@ func (n *Node) adminServer() *admin.Server {
 	admin.ShowReview().Handle(s, byName(n.oversight.reviews.audited.Review))
 	n.citizens.bindComplaints(s)
 	n.onceOnly.events.bind(s)
+	bindRecalls(s, n.cluster, n.onceOnly.recalls)
 	admin.Erase().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.EraseRequest) ([]admin.Ordered, error) {
 			return n.query.Erase(ctx, r.Entry, r.Reason)
@@ -90,6 +92,17 @@ func (n *Node) adminServer() *admin.Server {
 }
 
 type handler[In, Out any] = func(context.Context, admin.Principal, In) (Out, error)
+
+// caughtUp guards an operation that answers from this node's replica.
+func caughtUp[In, Out any](c *cluster.Cluster, run handler[In, Out]) handler[In, Out] {
+	return func(ctx context.Context, by admin.Principal, in In) (out Out, err error) {
+		err = c.Read(ctx, func() (err error) {
+			out, err = run(ctx, by, in)
+			return err
+		})
+		return out, err
+	}
+}
 
 // anyCaller adapts a function that does the same for every permitted caller.
 func anyCaller[In, Out any](run func(context.Context, In) (Out, error)) handler[In, Out] {

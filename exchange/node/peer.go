@@ -49,7 +49,7 @@ func (a lateAsked) Hear(ctx context.Context, from exchange.Dept, word []byte) er
 	if !a.n.published.Load() {
 		return starting("node.Hear")
 	}
-	return a.n.broker.Hear(ctx, from, word)
+	return a.n.broker.Party().Recheck(ctx, func() error { return a.n.broker.Hear(ctx, from, word) })
 }
 
 // Piece gives another department a piece of a file.

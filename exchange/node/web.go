@@ -59,7 +59,7 @@ func (n *Node) openWeb(ctx context.Context) error {
 	}
 	pages, err := console.New(n.extensions.consoleConfig(console.Config{Self: h.Config.Department,
 		Population: h.Config.Population, Ledger: n.query.Reader(exchange.ByOfficer), Audit: auditor, State: state,
-		Login: n.codes, Role: n.roleOf,
+		Login: n.codes, Role: n.roleOf, Read: n.cluster.Read,
 		Engines: []gm.Engine{h.ID.Engine, h.ID.Second}, Members: n.witnessKeys, Explain: n.explain,
 		Name: n.departmentName, Purpose: n.purposeName, Catalogue: n.broker, Clock: h.Clock, Log: h.Log,
 		Observe: n.metrics.observeRequest}))

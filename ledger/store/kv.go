@@ -75,6 +75,7 @@ const (
 	KindOverdue        = "overdue"        // responses that this department should have disposed of
 	KindUncertified    = "uncertified"    // responses whose disposal another department should have certified
 	KindInquiryLate    = "inquirylate"    // follow-up checks that are past their deadline
+	KindRecall         = "recall"         // who received how many of the responses in each recall
 )
 
 // Kinds lists them.
@@ -88,7 +89,7 @@ func Kinds() []string {
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
 		KindDelivery, KindDeliveryIndex, KindDeliveryLast,
-		KindTimer, KindOverdue, KindUncertified, KindInquiryLate}
+		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall}
 }
 
 // Limits of a record, in bytes.

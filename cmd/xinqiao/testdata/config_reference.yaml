@@ -443,9 +443,13 @@ sections:
         zh: "返回一名当事人的 `subject_id` 和全部字段的 SELECT 语句。身份号码参数在 PostgreSQL 和 openGauss 中为 `$1`，\
           在 MariaDB 中为 `?`，在 Oracle 中为 `:1`，在 SQL Server 中为 `@p1`。"
       - key: queries.*.scan
+        default: {en: "derived from `sql`", zh: "由 `sql` 推导"}
+        en: SELECT of the same columns, and any others, for all rows; run hourly. With `state` it can be `none`.
+        zh: 返回全部行相同列（可含其他列）的 SELECT 语句，每小时执行。配置了 `state` 时可以设为 `none`。
+      - key: queries.*.state
         default: *none
-        en: SELECT of the same columns for all rows, run hourly. Without it, irregular identifiers give "no record".
-        zh: 返回全部行相同列的 SELECT 语句，每小时执行。不配置时，身份号码不规范的行会被当作“无记录”。
+        en: SELECT of one row about the last load, with any of the columns `ready`, `as_of` and `row_count`.
+        zh: 返回一行装载状态的 SELECT 语句，可含 `ready`、`as_of` 和 `row_count` 列。
 
   - title: {en: Service sources, zh: 服务数据源}
     prefixes: ["sources.*.service"]
@@ -606,6 +610,10 @@ sections:
         default: *none
         en: Fields that the service leaves out when they have no value.
         zh: 无值时被服务省略的字段。
+      - key: items.*.as_of
+        default: *none
+        en: Path of the data's time in every response.
+        zh: 每个响应中数据时间的路径。
       - key: items.*.milliseconds
         default: *none
         en: Date fields that are sent as Unix time in milliseconds.
@@ -662,6 +670,22 @@ sections:
         default: {en: "`Asia/Shanghai`", zh: "`Asia/Shanghai`"}
         en: Time zone of the source, as a name or an offset such as `+08:00`.
         zh: 数据源的时区，可写名称或 `+08:00` 形式的偏移量。
+      - key: other_subjects
+        default: *none
+        en: Further columns, or a service's paths, whose identifiers a row is also about.
+        zh: 同样标识当事人的其他列（服务为路径）。
+      - key: not_subjects
+        default: *none
+        en: Columns with identifiers that a row is not about, such as an agent's.
+        zh: 含有证件号码但不是当事人的列，如代理人。
+      - key: continuation_rows
+        default: {en: "`false`", zh: "`false`"}
+        en: An export's row with a blank identifier or a ditto mark belongs to the subject above.
+        zh: 导出文件中号码为空或为“同上”的行属于上一行的当事人。
+      - key: max_shrink_percent
+        default: {en: "`10`", zh: "`10`"}
+        en: Share of its rows that a source may lose between two loads before it is held.
+        zh: 两次装载之间允许减少的行数百分比，超过则暂扣。
       - key: allow_empty
         default: {en: "`false`", zh: "`false`"}
         en: Let a source without rows return "no record".

@@ -72,8 +72,8 @@ func remedies() map[cause]lang.Text {
 			EN: "The request needs signatures that are less than an hour old. Have the operator and any " +
 				"supervisor sign " +
 				"the retry batch in toSign (xinqiao case sign), then retry with signatures."},
-		corrected: {ZH: "提供部门已更正该记录。请暂停办理并重新查询。",
-			EN: "The holder has corrected this record. Stop, and retry the request before you decide."},
+		corrected: {ZH: "提供部门已更正或者召回该记录。请暂停办理并重新查询。",
+			EN: "The holder has corrected or recalled this record. Stop, and retry the request before you decide."},
 		revoked: {ZH: "该证照已失效。请暂停办理，重新查询或者请当事人提交有效证照。",
 			EN: "The licence is no longer valid. Stop, and retry the request or ask for a valid one."},
 		unavailable: {ZH: "答复的依据或者保存期限已终止，或者详情已删除。请重新查询，或者请当事人提交。",

@@ -77,7 +77,7 @@ func referred() (*record, *referral) {
 func TestReferralMustFitDefinition(t *testing.T) {
 	t.Parallel()
 	r, f := referred()
-	if err := r.adopt(f, exchange.Synthetic); err != nil || r.Needs[0].Exchange != "" || r.Bases[0].Registered ||
+	if err := r.adopt(f, synthetic); err != nil || r.Needs[0].Exchange != "" || r.Bases[0].Registered ||
 		r.Steps[0].Staff != (staff{}) {
 		t.Fatalf("%v; the lead's own state was adopted: %+v", err, r)
 	}
@@ -96,7 +96,7 @@ func TestReferralMustFitDefinition(t *testing.T) {
 		"a malformed case name": func(f *referral) { f.Number = "a\nb" },
 	} {
 		r, f := referred()
-		if change(f); !exchange.Is(r.adopt(f, exchange.Synthetic), exchange.Invalid) {
+		if change(f); !exchange.Is(r.adopt(f, synthetic), exchange.Invalid) {
 			t.Errorf("a referral with %s is adopted", name)
 		}
 	}
@@ -110,7 +110,7 @@ func FuzzReferral(f *testing.F) {
 		var in referral
 		r, _ := referred()
 		if canon.Unmarshal(raw, &in) != nil || r.adopt(&in,
-			exchange.Synthetic) != nil || r.enterForwarded(in.Form) != nil {
+			synthetic) != nil || r.enterForwarded(in.Form) != nil {
 			return
 		}
 		r.declineUncovered()
@@ -119,3 +119,5 @@ func FuzzReferral(f *testing.F) {
 		}
 	})
 }
+
+func synthetic(exchange.Subject) exchange.Population { return exchange.Synthetic }

@@ -2,6 +2,7 @@ package casework
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -72,7 +73,7 @@ func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 			stored = append(stored, n)
 		}
 	}
-	return concurrently(stored, func(n *need) error {
+	err := concurrently(stored, func(n *need) error {
 		a, err := s.cfg.Exchanges.Answered(ctx, r.System, n.Exchange)
 		switch {
 		case err == nil:
@@ -87,4 +88,21 @@ func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 		}
 		return nil
 	})
+	return errors.Join(err, s.dropRecalled(ctx, r, got))
+}
+
+// dropRecalled does not rely on the recall's event, which may come before a case has its response or after its next
+// decision.
+func (s *Service) dropRecalled(ctx context.Context, r *record, got *answers) error {
+	for i := range r.Needs {
+		if n := &r.Needs[i]; r.State == cases.Open && n.inUse() && got.of(n) != nil {
+			if recalled, err := s.cfg.Recalled(ctx, *got.of(n)); err != nil {
+				return err
+			} else if recalled {
+				n.set(cases.Invalid, corrected)
+				delete(got.byNeed, n.ref())
+			}
+		}
+	}
+	return nil
 }

@@ -43,6 +43,8 @@ type Config struct {
 	Journal   *event.Journal
 	// Send carries a sealed message about a joint case to another department's node.
 	Send func(ctx context.Context, to exchange.Dept, message []byte) error
+	// Recalled reports whether its holder has recalled a response.
+	Recalled func(context.Context, exchange.Answer) (bool, error)
 	// KeptUntil returns until when the record of a case that was opened at a time is kept.
 	KeptUntil func(law profile.Profile, at time.Time) time.Time
 }

@@ -157,6 +157,10 @@ func roomFor(op string, left int) error {
 
 // knowsProvider keeps a consent towards nobody off the ledger.
 func (m *Manager) knowsProvider(ctx context.Context, dept exchange.Dept) error {
+	return m.party.Recheck(ctx, func() error { return m.checkProvider(ctx, dept) })
+}
+
+func (m *Manager) checkProvider(ctx context.Context, dept exchange.Dept) error {
 	known := false
 	err := m.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		known = v.Fact(ledger.FactMember, string(dept)).In(v.Now())

@@ -32,9 +32,6 @@ type AnswerSearch func(s exchange.Subject, item exchange.Item, upTo ledger.ID) (
 
 // A Service handles one department's corrections, as holder and as requester. It is safe for concurrent use.
 type Service struct {
-	// Asker returns the audience of events about a response. Set it before the Service is used.
-	Asker func(request ledger.ID) (event.Audience, error)
-
 	party       *party.Party
 	peer        Peer
 	answers     AnswerSearch
@@ -47,7 +44,6 @@ func New(p *party.Party, peer Peer, answers AnswerSearch) *Service {
 	unsent := records.NewPlain(p.DB, "unsaid", records.Empty(), records.UntilDone, records.Deleted)
 	return &Service{
 		party: p, peer: peer, answers: answers,
-		Asker:       func(ledger.ID) (event.Audience, error) { return event.Audience{}, nil },
 		corrections: records.NewTable[correction](p.DB, "correction", records.UntilDisposed, records.Deleted),
 		unsent:      jobs.NewQueue(unsent, p.Clock, jobs.Options[struct{}]{Shuffle: true, Quiet: party.IsTransient}),
 	}

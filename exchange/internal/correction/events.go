@@ -28,7 +28,7 @@ func (s *Service) eventsOf(id ledger.ID, w Message, body ledger.Body) ([]event.D
 	if err != nil {
 		return nil, err
 	}
-	asker, err := s.Asker(q.ID)
+	asker, err := s.party.Asker(q.ID)
 	corrected := event.Draft{Type: exchange.EventExchangeCorrected, Ref: q.ID.String(),
 		Key:      key + " " + string(w.Field),
 		Audience: asker}

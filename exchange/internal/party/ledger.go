@@ -153,3 +153,23 @@ func (p *Party) Receipt(ctx context.Context, author exchange.Dept, id ledger.ID)
 	hash, err := p.Ledger.LeafHash(index)
 	return ledger.PublicReceipt(p.Ledger.Origin(), author, id, index, hash, leaf.At()), entry, err
 }
+
+// Sync waits until this replica has what the leader has. Call it before concluding that the ledger lacks something.
+func (p *Party) Sync(ctx context.Context) error {
+	if p.CatchUp == nil {
+		return nil
+	}
+	return p.CatchUp(ctx)
+}
+
+// Recheck runs a check against this replica. A final refusal counts only if it is repeated after Sync.
+func (p *Party) Recheck(ctx context.Context, check func() error) error {
+	err := check()
+	if !exchange.Is(err, exchange.NotFound) && !exchange.Is(err, exchange.Invalid) {
+		return err
+	}
+	if err := p.Sync(ctx); err != nil {
+		return err
+	}
+	return check()
+}

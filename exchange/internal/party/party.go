@@ -59,6 +59,8 @@ type Party struct {
 	// Journal commits changes together with their events. A node replaces it before it serves requests; until then
 	// events are dropped.
 	Journal event.Committer
+	// Asker returns the audience of events about a response. It is replaced together with Journal.
+	Asker func(request ledger.ID) (event.Audience, error)
 
 	bodyKeys bodyKeys
 
@@ -74,6 +76,7 @@ func New(cfg Config) *Party {
 		Reader:  grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log),
 		Bodies:  records.NewPlain(cfg.DB, "body", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
 		Journal: event.Discard{DB: cfg.DB},
+		Asker:   func(ledger.ID) (event.Audience, error) { return event.Audience{}, nil },
 		sealers: map[string]*envelope.Sealer{},
 	}
 }

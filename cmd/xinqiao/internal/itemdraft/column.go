@@ -31,8 +31,9 @@ type column struct {
 	fingerprints []uint64 // of the first fingerprintRows cells; 0 for an empty one
 
 	filled, persons, creditCodes, orgCodes, dates, numbers, shortCodes, serials int
-	mentions                                                                    map[exchange.SubjectKind]bool // some cell has an identifier of this kind
-	binary, ambiguousDate                                                       bool
+
+	mentions              map[exchange.SubjectKind]bool // some cell has an identifier of this kind
+	binary, ambiguousDate bool
 }
 
 func newColumns(names []string) []*column {

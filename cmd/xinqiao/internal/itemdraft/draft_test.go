@@ -214,7 +214,7 @@ func TestQueryQuotesColumns(t *testing.T) {
 	q := query{sql: "SELECT * FROM t -- all", syntax: syntaxOf("postgres:")}
 	f := &field{CatalogueField: exchange.CatalogueField{Name: "order"}, column: &column{name: `a"b`}}
 	const scan = `SELECT "ID" AS subject_id, "a""b" AS "order" FROM (SELECT * FROM t -- all` + "\n) AS q"
-	got := q.mapping(&column{name: "ID"}, []*field{f})
+	got := q.mapping(&draft{subjectColumns: subjectColumns{subject: &column{name: "ID"}}, fields: []*field{f}})
 	if got[0] != (pair{"sql", scan + ` WHERE q."ID" = $1`}) || got[1] != (pair{"scan", scan}) {
 		t.Error(got)
 	}

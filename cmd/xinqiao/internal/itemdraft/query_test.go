@@ -12,7 +12,8 @@ func TestQuerySyntax(t *testing.T) {
 		"mariadb://h/d":   "SELECT `ID` AS subject_id FROM (SELECT * FROM t) AS q WHERE q.`ID` = ?",
 	} {
 		q := query{sql: "SELECT * FROM t", syntax: syntaxOf(url)}
-		if got := q.mapping(&draft{subjectColumns: subjectColumns{subject: &column{name: "ID"}}})[0].value; got != want {
+		d := &draft{subjectColumns: subjectColumns{subject: &column{name: "ID"}}}
+		if got := q.mapping(d)[0].value; got != want {
 			t.Errorf("%s: %s", url, got)
 		}
 	}

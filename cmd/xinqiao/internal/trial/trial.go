@@ -45,6 +45,8 @@ matters:
   - {code: "` + matter + `", zh: 试用事项, en: Trial matter}
 roles:
   - {code: case_handler, zh: 经办人, en: case handler}
+materials:
+  - {code: trial-material, zh: 试用材料, en: Trial material}
 bases: [consent]
 examples:
   - allow: {item: trial/item, views: {name: value}}

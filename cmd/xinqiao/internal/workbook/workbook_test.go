@@ -119,6 +119,18 @@ func TestImportAsClerksEdit(t *testing.T) {
 	}
 }
 
+func TestImportWithoutIssuedCodes(t *testing.T) {
+	t.Parallel()
+	items := manualItems(t)
+	got, err := Import(edited(t, items, func(f *excelize.File) error { // as 0.2.0 exports it
+		last, err := excelize.ColumnNumberToName(len(itemColumns()))
+		return errors.Join(err, f.RemoveCol("目录项", last))
+	}))
+	if diff := cmp.Diff(items, got); err != nil || diff != "" {
+		t.Errorf("%v\n%s", err, diff)
+	}
+}
+
 func TestImportPastedText(t *testing.T) {
 	t.Parallel()
 	items := manualItems(t)

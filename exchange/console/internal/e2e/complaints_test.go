@@ -72,4 +72,6 @@ func TestComplaintsInConsole(t *testing.T) {
 	b.inspect("complaint-upheld")
 	b.open("/console/complaints?state=closed")
 	b.wants("投诉成立", "已回访")
+
+	c.recallInConsole(b)
 }

@@ -51,6 +51,9 @@ func (d *Desk) Serve(ctx context.Context, from exchange.Dept, raw []byte) ([]byt
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op,
 			Msg: "cannot decode the request for an emergency's summary", Err: err}
 	}
+	if err := d.party.Sync(ctx); err != nil {
+		return nil, err
+	}
 	s, err := d.status(ctx, q.Emergency)
 	// NotFound would tell the caller that this node is too old for the route.
 	if exchange.Is(err, exchange.NotFound) || err == nil && s.Provider != d.party.Self && s.Grantee != d.party.Self {

@@ -34,7 +34,7 @@ func (s *Service) WithBackends(c api.Config) api.Config {
 	c.Exchanges, c.Notices, c.Corrections, c.Disposals = answers{s}, notices{s}, corrections{s}, disposals{s}
 	c.Licences, c.Files, c.ReadableCopies = licences{s}, files{s}, files{s}
 	c.Authorities, c.Catalogue, c.Ledger = s.broker, s.broker, s.query.Reader(exchange.BySystem)
-	c.PopulationOf = s.broker.Party().PopulationOf
+	c.PopulationOf, c.Read = s.broker.Party().PopulationOf, s.cluster.Read
 	c.Unit = func(u exchange.Unit) api.Unit { return within{s, u} }
 	return c
 }

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/policy/rule"
+)
+
+func newRecallCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "recall",
+		Short: "Recall wrong responses, and confirm their re-examination",
+		Long: `A holder recalls all responses of an item in a period (数据召回), under two signatures. Each
+recipient's open cases stop, and it confirms once it has re-examined what it based on them.`,
+	}
+	subcommand := func(use, short, example string, run func(*cobra.Command, ownNode, []string) error, args int) {
+		var own ownNode
+		sub := &cobra.Command{Use: use + " --config FILE", Short: short, Args: usageArgs(cobra.ExactArgs(args)),
+			Example: "  xinqiao recall " + example + " --config node.yaml",
+			RunE:    func(cmd *cobra.Command, args []string) error { return run(cmd, own, args) }}
+		own.add(sub)
+		cmd.AddCommand(sub)
+	}
+	const id = " 5f1c0e7a9b2d4c6e8a0b1c2d3e4f5a6b"
+	cmd.AddCommand(newRecallSign())
+	subcommand("publish FILE", "Publish a recall that has both signatures", "publish recall.xq", publishRecall, 1)
+	subcommand("list", "List recalls, and who has confirmed them", "list", listRecalls, 0)
+	subcommand("show RECALL", "Show a recall with its exchanges and cases", "show"+id, showRecall, 1)
+	subcommand("confirm RECALL", "Confirm that the recalled responses were re-examined", "confirm"+id, confirmRecall, 1)
+	return cmd
+}
+
+func publishRecall(cmd *cobra.Command, own ownNode, args []string) error {
+	content, err := readInput(cmd, args[0], rule.MaxBundle)
+	if err != nil {
+		return err
+	}
+	r, err := askOwn(cmd, own, admin.PublishRecall(), content)
+	if err != nil {
+		return err
+	}
+	return show(cmd, r, func(w io.Writer) { printRecalls(cmd, w, r) })
+}
+
+func listRecalls(cmd *cobra.Command, own ownNode, _ []string) error {
+	list, err := askOwn(cmd, own, admin.ListRecalls(), admin.None{})
+	if err != nil {
+		return err
+	}
+	return show(cmd, list, func(w io.Writer) { printRecalls(cmd, w, list.Recalls...) })
+}
+
+func showRecall(cmd *cobra.Command, own ownNode, args []string) error {
+	all := exchange.RecallDetail{Exchanges: []exchange.RecalledExchange{}}
+	for more := true; more; more = all.Next != "" {
+		page, err := askOwn(cmd, own, admin.ShowRecall(), admin.RecallQuery{ID: args[0], Cursor: all.Next})
+		if err != nil {
+			return err
+		}
+		all.Recall, all.Exchanges, all.Next = page.Recall, append(all.Exchanges, page.Exchanges...), page.Next
+	}
+	return show(cmd, all, func(w io.Writer) {
+		printRecallForm(cmd, w, all.Recall.RecallForm)
+		printRecalls(cmd, w, all.Recall)
+		fmt.Fprintln(w)
+		printHeader(cmd, w, "ENTRY\tTIME\tRECIPIENT\tOUTCOME\tCASE\tEXCHANGE")
+		for _, x := range all.Exchanges {
+			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n", x.Access, localTime(x.Time), x.Requester, x.Outcome,
+				dash(visible(string(x.Case))), dash(x.Exchange))
+		}
+	})
+}
+
+func confirmRecall(cmd *cobra.Command, own ownNode, args []string) error {
+	r, err := askOwn(cmd, own, admin.ConfirmRecall(), args[0])
+	if err != nil {
+		return err
+	}
+	return show(cmd, r, func(w io.Writer) { printRecalls(cmd, w, r) })
+}
+
+func printRecallForm(cmd *cobra.Command, w io.Writer, f exchange.RecallForm) {
+	printf(cmd, w, "Recall of the responses of %s from %s to %s\nReason: %s\n\n", f.Item, localTime(f.From),
+		localTime(f.To), visible(f.Reason))
+}
+
+func printRecalls(cmd *cobra.Command, w io.Writer, list ...exchange.Recall) {
+	printHeader(cmd, w, "RECALL\tHOLDER\tITEM\tRECIPIENT\tRESPONSES\tCONFIRMED")
+	for _, r := range list {
+		for _, to := range r.Recipients {
+			confirmed := sprintf(cmd, "not yet")
+			if !to.Confirmed.IsZero() {
+				confirmed = localTime(to.Confirmed)
+			}
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\n", r.ID, r.Holder, r.Item, to.Department, to.Responses, confirmed)
+		}
+		if r.Incomplete {
+			notef(cmd, "Recall %s may have more responses, in archives that this node cannot read.\n", r.ID)
+		}
+	}
+}

@@ -1,0 +1,104 @@
+package governance
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
+	"xinqiao/ledger"
+	"xinqiao/policy/authority"
+	"xinqiao/policy/rule"
+)
+
+const maxRecallReason = 300 // characters
+
+var errRecallFuture = errors.New("the period ends in the future: correct the data first, then recall")
+
+// A Recall is the document by which a holder recalls responses, with the signatures that it has so far.
+type Recall struct {
+	ID       string
+	Form     exchange.RecallForm
+	Manifest rule.Manifest
+	Bundle   rule.Signed
+}
+
+// NewRecall returns a recall without signatures. It can be published for a week.
+func NewRecall(e gm.Engine, origin string, holder exchange.Dept, f exchange.RecallForm, now time.Time) (Recall, error) {
+	if f.To.After(now) {
+		return Recall{}, errRecallFuture
+	}
+	if normalize.FindIDs(exchange.Person, f.Reason, exchange.Real) != nil {
+		return Recall{}, errors.New("the reason has a citizen number: every member reads it, and it cannot be erased")
+	}
+	text, err := json.Marshal(f)
+	if err != nil {
+		return Recall{}, err
+	}
+	from := now.Add(-time.Hour) // the ledger's clock may be behind
+	m := rule.Manifest{Origin: origin, Publisher: holder, Kind: rule.KindRecall, Version: 1, NotBefore: from.Unix(),
+		NotAfter: from.Add(rule.PublishWithin).Unix()}
+	bundle, err := rule.NewSigned(e, m, map[string][]byte{rule.RecallFile: text})
+	if err != nil {
+		return Recall{}, err
+	}
+	content, err := bundle.Encode()
+	if err != nil {
+		return Recall{}, err
+	}
+	return ReadRecall(e, content)
+}
+
+// ReadRecall decodes a recall and checks its form. Verify checks the signatures.
+func ReadRecall(e gm.Engine, content []byte) (r Recall, err error) {
+	r.Bundle, r.Manifest, err = rule.DecodeSigned(content)
+	text, sum := r.Bundle.Files[rule.RecallFile], e.Sum(r.Bundle.Manifest)
+	if err != nil || r.Manifest.Kind != rule.KindRecall || r.Manifest.Files[rule.RecallFile] != e.Sum(text) ||
+		json.Unmarshal(text, &r.Form) != nil {
+		return r, errors.New("the file is not a recall, or was changed: create it with xinqiao recall sign")
+	}
+	r.ID = hex.EncodeToString(sum[:len(ledger.ID{})])
+	switch f := r.Form; {
+	case !f.Item.Valid():
+		err = errors.New(`item does not have the form "class/name"`)
+	case f.From.Unix() <= 0 || !f.From.Before(f.To):
+		err = errors.New("the period does not begin before it ends")
+	case strings.TrimSpace(f.Reason) == "" || len([]rune(f.Reason)) > maxRecallReason || !authority.Printable(f.Reason):
+		err = fmt.Errorf("the reason must be one line of at most %d characters", maxRecallReason)
+	}
+	return r, err
+}
+
+// Sign adds the signature of an owner or a security administrator, unless that role has signed already.
+func (r *Recall) Sign(by rule.Signer, administrators []exchange.Administrator, now time.Time) error {
+	var role exchange.AdminRole
+	signed := map[exchange.AdminRole]bool{}
+	for _, a := range administrators {
+		if a.Key == rule.AdminKey(by.SignPublic()) && a.SignsAt(now) {
+			role = a.Role
+		}
+		signed[a.Role] = signed[a.Role] || r.Bundle.SignedBy(a.Key)
+	}
+	if role != exchange.OwnerAdmin && role != exchange.SecurityAdmin {
+		return ErrNotSigner
+	} else if signed[role] {
+		return ErrSignedAlready
+	}
+	return r.Bundle.Sign(by)
+}
+
+// Verify checks that an owner and a security administrator of the holder have signed a recall that is published at a
+// time.
+func (r Recall) Verify(e gm.Engine, origin string, holder exchange.Dept, member ledger.Member, at time.Time) error {
+	if r.Form.To.After(at.Add(5 * time.Minute)) {
+		return errRecallFuture
+	}
+	return r.Bundle.Check(e, rule.Terms{Origin: origin, Publisher: holder, Kind: rule.KindRecall, Version: 1,
+		NotBefore: r.Manifest.NotBefore, NotAfter: r.Manifest.NotAfter, Published: at, Now: at,
+		Administrators: member.Administrators})
+}

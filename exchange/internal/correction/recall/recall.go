@@ -1,0 +1,239 @@
+// Package recall handles a holder's recall of all responses of an item in a period.
+//
+// A recall and its confirmations are facts on the ledger, and each node finds the affected responses in its own
+// replica. So a node that was down or restored misses nothing.
+package recall
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/records"
+	"xinqiao/ledger"
+)
+
+// A Service handles one department's recalls, as holder and as recipient. It is safe for concurrent use.
+type Service struct {
+	party   *party.Party
+	index   Index
+	tallies records.Table[tally] // by recall ID
+
+	verified sync.Map // *recall by the key of its fact; nil if the fact is no valid recall
+	settled  sync.Map // the IDs of the recalls whose tally is final
+}
+
+// New returns a Service and declares its table.
+func New(p *party.Party, index Index) *Service {
+	return &Service{party: p, index: index,
+		tallies: records.NewTable[tally](p.DB, "recall", records.Indefinite, records.Kept)}
+}
+
+// recall is a verified recall on the ledger.
+type recall struct {
+	exchange.RecallForm
+	id        string
+	holder    exchange.Dept
+	published time.Time
+}
+
+// confirmation is the content of the fact by which a recipient confirms its re-examination.
+type confirmation struct {
+	Recall string `cbor:"1,keyasint"`
+	By     string `cbor:"2,keyasint"`
+}
+
+// facts returns some facts of the ledger, oldest first.
+func (s *Service) facts(ctx context.Context, which func(*ledger.View) []*ledger.Fact) (list []*ledger.Fact, err error) {
+	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error { list = which(v); return nil })
+	slices.SortFunc(list, func(a, b *ledger.Fact) int { return cmp.Compare(a.Version, b.Version) })
+	return list, party.LedgerError("recall.Read", err)
+}
+
+// all returns every holder's recalls, oldest first.
+func (s *Service) all(ctx context.Context) (list []*recall, err error) {
+	facts, err := s.facts(ctx, func(v *ledger.View) []*ledger.Fact { return v.All(ledger.FactRecall) })
+	seen := map[string]bool{}
+	for _, f := range facts {
+		if f.Author != f.Provider || err != nil {
+			continue
+		}
+		var r *recall
+		if r, err = s.open(ctx, f); r != nil && !seen[r.id] {
+			list, seen[r.id] = append(list, r), true
+		}
+	}
+	return list, err
+}
+
+// open returns the recall in a fact, or nil if it lacks its two signatures.
+func (s *Service) open(ctx context.Context, f *ledger.Fact) (r *recall, err error) {
+	if known, ok := s.verified.Load(f.Key); ok {
+		return known.(*recall), nil
+	}
+	signed, err := s.verify(ctx, f.Content, f.Author, f.Time)
+	if err != nil && !exchange.Is(err, exchange.Invalid) {
+		return nil, err
+	} else if err != nil && signed.Manifest.Publisher == f.Author {
+		if _, verifiedEarlier, _ := s.tallies.Get([]byte(signed.ID)); verifiedEarlier { // its signers have left since
+			err = nil
+		}
+	}
+	if err == nil {
+		r = &recall{signed.Form, signed.ID, f.Author, f.Time}
+	} else {
+		s.party.Log.Warn("ignoring an invalid recall", "holder", f.Author, "entry", f.Version-1, "err", err)
+	}
+	s.verified.Store(f.Key, r)
+	return r, nil
+}
+
+// verify returns an error of kind Invalid unless content is the holder's signed recall.
+func (s *Service) verify(
+	ctx context.Context, content []byte, holder exchange.Dept, at time.Time,
+) (signed governance.Recall, err error) {
+	f, err := s.party.Fact(ctx, ledger.FactMember, string(holder))
+	if err != nil {
+		return signed, party.LedgerError("recall.Verify", err)
+	}
+	var member ledger.Member // without one, nobody's signature counts
+	if f != nil {
+		member, _ = ledger.DecodeMember(f.Content)
+	}
+	if signed, err = governance.ReadRecall(s.party.Engine, content); err == nil {
+		err = signed.Verify(s.party.Engine, s.party.Ledger.Origin(), holder, member, at)
+	}
+	if err != nil {
+		err = invalidRecall(err.Error(), "the owner and the security administrator each run xinqiao recall sign")
+	}
+	return signed, err
+}
+
+func invalidRecall(msg, hint string) error {
+	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "recall", Msg: msg, Hint: hint}
+}
+
+// Publish puts this department's signed recall on the ledger. It is idempotent.
+func (s *Service) Publish(ctx context.Context, content []byte) (none exchange.Recall, err error) {
+	if !s.party.Ledger.Enabled(ledger.FeatureRecalls) {
+		return none, invalidRecall("this exchange has no recalls yet",
+			"the sharing authority enables the feature recalls once all nodes are upgraded")
+	}
+	signed, err := s.verify(ctx, content, s.party.Self, s.party.Clock())
+	if err != nil {
+		return none, err
+	}
+	if _, status, err := s.find(ctx, signed.ID); !exchange.Is(err, exchange.NotFound) {
+		return status, err
+	}
+	r := &recall{RecallForm: signed.Form, holder: s.party.Self}
+	if some, _, err := s.exchanges(ctx, r, exchange.Page{}); err != nil {
+		return none, err
+	} else if len(some) == 0 && !s.incomplete(r) {
+		return none, invalidRecall("this department gave no response of this item in the period",
+			"check the item and the period with xinqiao ledger search")
+	}
+	return s.record(ctx, signed.ID, s.party.Self, exchange.Authority, content)
+}
+
+// Confirm records that this department has re-examined its recalled responses. It is idempotent.
+func (s *Service) Confirm(ctx context.Context, by, id string) (exchange.Recall, error) {
+	r, status, err := s.find(ctx, id)
+	switch {
+	case err != nil:
+		return status, err
+	case r.holder == s.party.Self:
+		return status, invalidRecall("only a recipient confirms a recall", "see xinqiao recall show for the recipients")
+	case !status.Recipients[0].Confirmed.IsZero():
+		return status, nil
+	}
+	return s.record(ctx, id, r.holder, s.party.Self, canon.MustMarshal(confirmation{id, by}))
+}
+
+// record appends a fact about a recall, and returns the recall.
+func (s *Service) record(
+	ctx context.Context, id string, provider, grantee exchange.Dept, content []byte,
+) (status exchange.Recall, err error) {
+	change := ledger.FactChange{Type: ledger.FactRecall, Action: ledger.Set, Provider: provider, Grantee: grantee,
+		Content: content}
+	entry, err := s.party.FactEntry(change)
+	if entry.Fact.Key = entry.ID.String(); err == nil {
+		err = s.party.Append(ctx, "recall.Record", entry)
+	}
+	if err == nil {
+		_, status, err = s.find(ctx, id)
+	}
+	return status, err
+}
+
+// List returns the recalls that this department has made or is affected by.
+func (s *Service) List(ctx context.Context) (exchange.RecallList, error) {
+	list := exchange.RecallList{Recalls: []exchange.Recall{}}
+	all, err := s.all(ctx)
+	for i := len(all) - 1; i >= 0 && err == nil; i-- {
+		var status exchange.Recall
+		if status, err = s.status(ctx, all[i]); s.concerns(status) {
+			list.Recalls = append(list.Recalls, status)
+		}
+	}
+	return list, err
+}
+
+// Get returns one of them, with a page of its exchanges.
+func (s *Service) Get(ctx context.Context, id string, p exchange.Page) (d exchange.RecallDetail, err error) {
+	var r *recall
+	if r, d.Recall, err = s.find(ctx, id); err == nil {
+		d.Exchanges, d.Next, err = s.exchanges(ctx, r, p)
+	}
+	return d, err
+}
+
+func (s *Service) concerns(r exchange.Recall) bool {
+	return r.Holder == s.party.Self || len(r.Recipients) > 0
+}
+
+func (s *Service) find(ctx context.Context, id string) (r *recall, status exchange.Recall, err error) {
+	all, err := s.all(ctx)
+	if i := slices.IndexFunc(all, func(r *recall) bool { return r.id == id }); i >= 0 && err == nil {
+		r = all[i]
+		status, err = s.status(ctx, r)
+	}
+	if err == nil && !s.concerns(status) {
+		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "recall.Get",
+			Msg: "no such recall concerns this department", Hint: "see xinqiao recall list or GET /api/v1/recalls"}
+	}
+	return r, status, err
+}
+
+func (s *Service) status(ctx context.Context, r *recall) (exchange.Recall, error) {
+	t, known, err := s.tallies.Get([]byte(r.id))
+	if err == nil && !known {
+		t, err = s.search(ctx, r)
+	}
+	status := exchange.Recall{ID: r.id, Holder: r.holder, RecallForm: r.RecallForm, Published: r.published,
+		Recipients: []exchange.RecallRecipient{}, Incomplete: t.Incomplete}
+	for _, dept := range slices.Sorted(maps.Keys(t.Recipients)) {
+		got := t.Recipients[dept]
+		facts, err := s.facts(ctx,
+			func(v *ledger.View) []*ledger.Fact { return v.Pair(ledger.FactRecall, r.holder, dept) })
+		if err != nil {
+			return status, err
+		}
+		recipient := exchange.RecallRecipient{Department: dept, Responses: got.Responses}
+		for _, f := range slices.Backward(facts) {
+			var c confirmation // it does not cover a response that was recorded after it
+			if f.Version > got.Last && canon.Unmarshal(f.Content, &c) == nil && c.Recall == r.id {
+				recipient.Confirmed, recipient.ConfirmedBy = f.Time, c.By
+			}
+		}
+		status.Recipients = append(status.Recipients, recipient)
+	}
+	return status, err
+}
