@@ -24,6 +24,8 @@ type appending struct {
 	once  bool          // not to be sent again after a refusal
 	tried atomic.Bool   // handed to the replicator with an outcome other than ErrNotProposed
 
+	renewal bool // an expired key may sign it
+
 	// Who stops waiting sets gone and then looks at flying; the append loop sets
 	// flying and then looks at gone. So an entry of which its caller was told that
 	// nothing happened is never sent.
@@ -118,7 +120,7 @@ func (l *Ledger) newAppending(e Entry) (*appending, error) {
 		return nil, err
 	}
 	return &appending{id: e.ID, raw: raw, hash: merkle.LeafHash(l.cfg.Engine, raw), there: make(chan struct{}, 1), fail: make(chan error, 1),
-		once: e.Kind == KindClock}, nil
+		once: e.Kind == KindClock, renewal: e.IsRenewal()}, nil
 }
 
 // find looks for the entry on this replica.
@@ -222,7 +224,7 @@ func (l *Ledger) appendLoop(r Replicator) {
 			l.pending.Add(-int64(first.size()))
 			batch := l.gather(first, &next)
 			began := time.Now() // a duration is measured, not a time told
-			l.carry(r, batch)
+			l.carry(r, l.signable(batch))
 			next.update(len(batch), len(l.queue), time.Since(began))
 		}
 	}
@@ -328,7 +330,7 @@ func (l *Ledger) carryClock(r Replicator) {
 func (l *Ledger) sign(batch []*appending, author authorState, cert gm.Digest) ([]byte, error) {
 	key, ok := l.cfg.Signers(cert)
 	if !ok {
-		return nil, errNoKey
+		return nil, errNoKey()
 	}
 	entries, hashes := make([][]byte, len(batch)), make([]gm.Digest, len(batch))
 	for i, a := range batch {
@@ -336,10 +338,6 @@ func (l *Ledger) sign(batch []*appending, author authorState, cert gm.Digest) ([
 	}
 	return newFrame(l.cfg.Engine, key, FrameBody{Origin: l.cfg.Origin, Dept: l.cfg.Self, Cert: cert, Seq: author.Seq + 1, Prev: author.Last}, entries, hashes)
 }
-
-// errNoKey means that nothing can be signed: the certificate in force was
-// withdrawn, or its key is not in this node's keyring.
-var errNoKey = fmt.Errorf("%w: this node has no key for the certificate that the ledger holds for its department", ErrNotProposed)
 
 // signingCert returns the fingerprint of this department's signing certificate
 // in force; no certificate has the zero one. The caller holds mu.

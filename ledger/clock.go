@@ -164,8 +164,8 @@ func (l *Ledger) verifyClock(p *clockProof, at ...time.Time) error {
 
 // checkClock is the leader's part of the bound: it takes no frame that would be
 // refused for its time, and no witness that does not hold. now is the time that
-// a batch would get.
-func (l *Ledger) checkClock(f *parsedFrame, now time.Time) error {
+// a batch would get. mayBeLate admits a renewal that the clock itself is waiting for.
+func (l *Ledger) checkClock(f *parsedFrame, now time.Time, mayBeLate bool) error {
 	first := f.entries[0]
 	l.mu.Lock()
 	at, bound := now.UnixMilli(), (ClockBound - clockMargin).Milliseconds()
@@ -185,7 +185,7 @@ func (l *Ledger) checkClock(f *parsedFrame, now time.Time) error {
 		return &exchange.Error{Kind: kind, Code: code, Op: "ledger.CheckFrame", Msg: msg, Hint: hint, Err: err}
 	}
 	switch {
-	case late:
+	case late && !mayBeLate:
 		return refuse(exchange.Unavailable, exchange.CodeNoQuorum, "no quorum has witnessed the time of this node's clock yet",
 			"wait a moment; if it stays so, compare the nodes' clocks", nil)
 	case first.Author == exchange.Authority && first.Origin-at > ClockBound.Milliseconds():
@@ -249,6 +249,8 @@ func (l *Ledger) clockEntry(note checkpoint.Note) (Entry, error) {
 		return Entry{}, err
 	}
 	valid, _ := l.electorate().verify(note, l.cfg.Engine, l.cfg.Second) // the count is judged below
+	// One certificate that is about to expire would have the whole entry refused.
+	valid = slices.DeleteFunc(valid, func(name string) bool { return l.CheckSigner(exchange.Dept(name)) != nil })
 	seen := checkpoint.Note{Checkpoint: note.Checkpoint}
 	for _, name := range valid {
 		i := slices.IndexFunc(note.Cosignatures, func(c checkpoint.Cosignature) bool { return c.Name == name })

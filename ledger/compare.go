@@ -534,7 +534,7 @@ func (l *Ledger) knows(n checkpoint.Note) bool {
 // checkDate counts an entry that ledger time dates before its author wrote it: the
 // leader that dated it is behind or lies, or the author's clock is ahead.
 func (l *Ledger) checkDate(n newLeaf) {
-	if n.entry.Origin-n.leaf.Time <= clockSkew.Milliseconds() {
+	if n.entry.Origin-n.leaf.Time <= clockSkew.Milliseconds() || n.entry.IsRenewal() { // see State.apply
 		return
 	}
 	l.mu.Lock()

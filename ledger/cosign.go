@@ -146,7 +146,7 @@ func (l *Ledger) Cosign(ctx context.Context, size uint64, root gm.Digest) (check
 	key, ok := l.cfg.Signers(l.signingCert())
 	l.mu.RUnlock()
 	if !ok {
-		return none, errNoKey
+		return none, errNoKey()
 	}
 	head := checkpoint.Checkpoint{Origin: l.cfg.Origin, Size: size, Root: root}
 	c, err := checkpoint.Cosign(key, l.cfg.Engine, string(l.cfg.Self), key.Public, l.cfg.Clock(), head)

@@ -48,13 +48,43 @@ func (s *State) witnesses() []exchange.Dept {
 	if f := s.facts.get(FactWitnesses, string(exchange.Authority)); f != nil && f.Active {
 		named, _ = DecodeWitnesses(f.Content) // an entry with malformed content does not decode
 	}
-	return WitnessesAmong(s.members(), named)
+	return WitnessesAmong(slices.DeleteFunc(s.members(), s.pending), named)
 }
+
+// pending reports whether a member is no witness because its node has not run yet. A later withdrawal or naming of
+// witnesses ends this: otherwise evidence that omits the node's first entry could claim a smaller set than ever existed.
+func (s *State) pending(dept exchange.Dept) bool {
+	f := s.facts.get(FactCert, string(dept))
+	if f == nil || f.Author != exchange.Authority || !f.Active {
+		return false
+	}
+	if certs, err := s.certs.decode(f, DecodeCerts); err != nil || !certs.Pending {
+		return false
+	}
+	for _, m := range s.facts[FactMember] {
+		if !m.Active && m.Version > f.Version {
+			return false
+		}
+	}
+	return s.facts.get(FactWitnesses, string(exchange.Authority)).Ref().Version < f.Version
+}
+
+func (c *FactChange) setsPending() bool {
+	if c.Type != FactCert {
+		return false
+	}
+	certs, err := DecodeCerts(c.Content)
+	return err == nil && certs.Pending
+}
+
+// AppliedWitnesses returns the members that cosign checkpoints in the applied state, in order of name.
+func (l *Ledger) AppliedWitnesses() []exchange.Dept { return l.electorate().witnesses }
 
 // Witnesses returns the members that cosign checkpoints, in order of name.
 func (v *View) Witnesses() []exchange.Dept {
 	v.All(FactMember) // so that Read waits until these facts are verified
 	v.All(FactWitnesses)
+	v.All(FactCert)
 	return v.state.witnesses()
 }
 

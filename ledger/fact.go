@@ -403,6 +403,9 @@ type Certs struct {
 	// what was signed under an earlier pair stays good until a set leaves it out, as
 	// one does whose key was lost.
 	Earlier []CertPair `cbor:"3,keyasint,omitempty"`
+	// Pending marks a new member whose node has not run yet, and so is no witness. The authority sets it, and the node
+	// clears it when it has caught up.
+	Pending bool `cbor:"4,keyasint,omitempty"`
 }
 
 // CertPair is a department's two certificates as they once were, DER.

@@ -44,6 +44,11 @@ const (
 	FeatureIssuedCodes Feature = "issued-codes"
 	// FeatureRecalls lets a holder recall its responses, and their recipients confirm that.
 	FeatureRecalls Feature = "recalls"
+	// FeatureRenewals lets an expired key sign its own renewal, and the sharing authority move to a new root.
+	FeatureRenewals Feature = "renewals"
+	// FeatureCosigners keeps a new member out of the cosigning quorum until its node runs, and has nodes report to
+	// their peers when they cannot sign.
+	FeatureCosigners Feature = "cosigners"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -77,6 +82,8 @@ func gates() []gate {
 		{feature: FeatureDeliveries},
 		{feature: FeatureIssuedCodes},
 		{feature: FeatureRecalls, facts: []FactType{FactRecall}},
+		{feature: FeatureRenewals},
+		{feature: FeatureCosigners, changes: (*FactChange).setsPending},
 	}
 }
 

@@ -43,7 +43,13 @@ func (busyError) Unwrap() error { return ErrBusy }
 
 // Busy returns the error for an entry that a bound keeps out: an *exchange.Error
 // of kind Unavailable with code CodeBusy that is ErrBusy. Nothing has happened.
+// PressureCosign has the code CodeNoQuorum.
 func Busy(op string, p Pressure) error {
+	if p == PressureCosign {
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: op, Err: busyError{p},
+			Msg:  "too few departments are cosigning the ledger, so nothing is released",
+			Hint: "retry with the same idempotency key; xinqiao status shows the operator which nodes are missing"}
+	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: op,
 		Msg: "more is being recorded than the ledger can take now", Hint: "retry shortly", Err: busyError{p}}
 }

@@ -154,8 +154,12 @@ func (s *State) apply(b Batch, frames []*parsedFrame) (leaves []newLeaf, late in
 			first = f.entries[0]
 		}
 		if !s.admits(first, at) {
-			late++
-			continue
+			if !s.renews(f) {
+				late++
+				continue
+			}
+			// Expired members cannot witness the time, so their renewals get the last time that was witnessed.
+			at = max(s.time, s.witnessed, s.witness(first))
 		}
 		s.time = at
 		from := len(leaves)

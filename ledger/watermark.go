@@ -82,6 +82,9 @@ func (l *Ledger) verifyFrame(items []newLeaf) (*due, error) {
 		return nil, err
 	}
 	dept, key, err := l.idents.At(f.cert, items[0].leaf.At())
+	if end, expired := LastValid(err); expired && onlyRenewals(items) {
+		dept, key, err = l.idents.At(f.cert, end)
+	}
 	switch {
 	case err != nil:
 		return fail(fmt.Errorf("certificate of %s: %w", f.Dept, err))
@@ -168,7 +171,7 @@ func (l *Ledger) CheckFrame(frame []byte) error {
 	l.mu.RLock()
 	cert, halted := l.state.signCert(f.Dept), l.haltErr
 	now, last := l.now(), l.state.authors[f.Dept].Seq
-	pressure := l.pressed(Entry{})
+	pressure, renews := l.pressed(Entry{}), l.state.renews(f)
 	l.mu.RUnlock()
 	switch {
 	case halted != nil:
@@ -181,9 +184,12 @@ func (l *Ledger) CheckFrame(frame []byte) error {
 	if cert == nil || l.cfg.Engine.Sum(cert) != f.Cert || f.Origin != l.cfg.Origin {
 		return forged
 	}
-	dept, key, err := l.idents.At(cert, now)
-	if err == nil {
-		_, _, err = l.idents.At(cert, now.Add(expiryMargin))
+	dept, key, err := l.usable(cert, now)
+	if end, expired := LastValid(err); expired && renews {
+		dept, key, err = l.idents.At(cert, end)
+	} else if expired {
+		cause := expiredError(f.Dept, err)
+		forged.Msg, forged.Hint = cause.Msg, cause.Hint
 	}
 	if err != nil || dept != string(f.Dept) {
 		forged.Err = err
@@ -207,7 +213,7 @@ func (l *Ledger) CheckFrame(frame []byte) error {
 	if err := l.checkRenewals(f, now); err != nil {
 		return err
 	}
-	if err := l.checkClock(f, now); err != nil {
+	if err := l.checkClock(f, now, renews && l.clockStopped()); err != nil {
 		return err
 	}
 	if f.Seq <= last {
@@ -231,16 +237,15 @@ func (l *Ledger) checkRenewals(f *parsedFrame, now time.Time) error {
 		if err != nil {
 			return err
 		}
-		dept, _, err := l.idents.At(certs.Sign, now)
-		if err == nil {
-			_, _, err = l.idents.At(certs.Sign, now.Add(expiryMargin))
-		}
-		if err != nil || dept != string(f.Dept) {
+		if dept, _, err := l.usable(certs.Sign, now); err != nil || dept != string(f.Dept) {
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "ledger.CheckFrame", Err: err,
 				Msg: "the certificate that the department sets for itself is not its own, or about to end", Hint: "ask the authority for a certificate of this department"}
 		}
 	}
-	return nil
+	if l.cfg.CheckEntries == nil {
+		return nil
+	}
+	return l.cfg.CheckEntries(f.entries)
 }
 
 // Members returns the active members in order of name.

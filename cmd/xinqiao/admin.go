@@ -117,7 +117,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 			errors.New("the first signer must set --dept, --standing and --out; the second passes only the application file"))
 	}
 	engine := gm.Emmansun()
-	a, err := f.application(engine, path)
+	a, err := f.application(engine, path, timeNow(cmd))
 	if err != nil {
 		return err
 	}
@@ -157,7 +157,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 }
 
 // application is what is to be signed: what the first signs is made, the second's read.
-func (f *applyFlags) application(engine gm.Engine, path string) (a governance.Application, err error) {
+func (f *applyFlags) application(engine gm.Engine, path string, now time.Time) (a governance.Application, err error) {
 	if path != "" {
 		b, err := os.ReadFile(path)
 		if err != nil {
@@ -169,7 +169,6 @@ func (f *applyFlags) application(engine gm.Engine, path string) (a governance.Ap
 	if err != nil {
 		return a, err
 	}
-	now := time.Now()
 	since := now
 	if f.since != "" {
 		if since, err = time.Parse(time.RFC3339, f.since); err != nil {

@@ -163,7 +163,7 @@ func (f backupFlags) request() (req admin.BackupRequest, err error) {
 func backUp(ctx context.Context, cfg node.Config, req admin.BackupRequest, w io.Writer) (admin.Saved, error) {
 	saved, err := downloadFromNode(ctx, cfg, admin.Backup(), req, w)
 	if nodeIsStopped(err) {
-		return node.Backup(ctx, cfg, req, w, stoppedNode())
+		return node.Backup(ctx, cfg, req, w, stoppedNode(ctx))
 	}
 	return saved, err
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
@@ -67,14 +66,13 @@ func (f *orderFlags) addKeyring(cmd *cobra.Command) {
 
 func newComplaintRead() *cobra.Command {
 	var f orderFlags
-	var encCert string
 	cmd := &cobra.Command{
-		Use:     "read EXPORT --keyring FILE --enc-cert FILE",
+		Use:     "read EXPORT --keyring FILE",
 		Short:   "Decrypt exported complaints, as the sharing authority",
-		Example: "  xinqiao complaint read complaints.json --keyring authority/keys.xq --enc-cert authority/enc.pem",
+		Example: "  xinqiao complaint read complaints.json --keyring authority/keys.xq",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			list, err := openComplaints(&f, encCert, args[0])
+			list, err := openComplaints(&f, args[0])
 			if err != nil {
 				return err
 			}
@@ -91,13 +89,13 @@ func newComplaintRead() *cobra.Command {
 		},
 	}
 	f.addKeyring(cmd)
-	cmd.Flags().StringVar(&encCert, "enc-cert", "", "the sharing authority's encryption certificate, PEM")
-	mustRequire(cmd, "keyring", "enc-cert")
+	cmd.Flags().String("enc-cert", "", "ignored: every encryption key in the keyring is tried")
+	mustRequire(cmd, "keyring")
 	offerOutput(cmd)
 	return cmd
 }
 
-func openComplaints(f *orderFlags, encCert, export string) ([]exchange.OpenedComplaint, error) {
+func openComplaints(f *orderFlags, export string) ([]exchange.OpenedComplaint, error) {
 	raw, err := os.ReadFile(export)
 	if err != nil {
 		return nil, err
@@ -106,20 +104,13 @@ func openComplaints(f *orderFlags, encCert, export string) ([]exchange.OpenedCom
 	if err := json.Unmarshal(raw, &sealed); err != nil {
 		return nil, fmt.Errorf("%s: %w", export, err)
 	}
-	if raw, err = os.ReadFile(encCert); err != nil {
-		return nil, err
-	}
-	der, err := cert.DecodeChain(raw)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", encCert, err)
-	}
 	keys, _, err := f.open()
 	if err != nil {
 		return nil, err
 	}
 	list := make([]exchange.OpenedComplaint, len(sealed))
 	for i, s := range sealed {
-		if list[i], err = node.OpenComplaint(gm.Emmansun(), der, keys, s); err != nil {
+		if list[i], err = node.OpenComplaint(gm.Emmansun(), nil, anyKey{keys}, s); err != nil {
 			return nil, fmt.Errorf("decrypt complaint %q: %w", s.ID, err)
 		}
 	}
@@ -141,7 +132,11 @@ func newComplaintAnswer() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			signed, err := node.AnswerComplaint(keys, args[0], upheld, text)
+			key, _, err := newestKeys(keys)
+			if err != nil {
+				return err
+			}
+			signed, err := node.AnswerComplaint(key, args[0], upheld, text)
 			if err != nil {
 				return err
 			}

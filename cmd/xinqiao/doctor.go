@@ -73,7 +73,7 @@ func starts(ctx context.Context, path string, end time.Time) bool {
 
 // look has everything looked at once, and counts what fails.
 func look(ctx context.Context, path string) (found []node.Finding, failed int) {
-	found = node.Doctor(ctx, path, node.Options{Log: slog.New(slog.DiscardHandler), Clock: time.Now})
+	found = node.Doctor(ctx, path, node.Options{Log: slog.New(slog.DiscardHandler), Clock: clockOf(ctx)})
 	for _, f := range found {
 		if f.State == node.FindingFail {
 			failed++

@@ -146,7 +146,7 @@ func (f *genesisFlags) authorityCertificates(store *ca.Store, keys *keyring.Keyr
 	dir := filepath.Dir(f.keys)
 	_, err := os.Stat(filepath.Join(dir, pkiSign))
 	if errors.Is(err, fs.ErrNotExist) {
-		if store.Issuing() != nil {
+		if !store.IsRoot() {
 			return &hintError{fmt.Errorf("%s has no certificates of the authority", dir),
 				"issue them with the root CA: xinqiao pki issue --ca ROOT --dept authority --keyring FILE --out " + dir}
 		}

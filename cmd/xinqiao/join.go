@@ -44,7 +44,7 @@ Without --from, the installed files are checked again.`,
   xinqiao join --config /etc/xinqiao/node.yaml`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return joinError(f.run(cmd, time.Now()))
+			return joinError(f.run(cmd, timeNow(cmd)))
 		},
 	}
 	flags := cmd.Flags()

@@ -31,7 +31,7 @@ keys remain available for existing data until retired.`,
 		Example: `  xinqiao keyring rotate --keyring minzheng/keys.xq --sign --enc
   xinqiao keyring rotate --keyring minzheng/keys.xq --tag --from-epoch 2027-01`,
 	}, &f.keyringFlags)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.run(cmd, time.Now()) }
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.run(cmd, timeNow(cmd)) }
 	offerOutput(cmd)
 	flags := cmd.Flags()
 	flags.BoolVar(&f.sign, "sign", false, "rotate the signing key")

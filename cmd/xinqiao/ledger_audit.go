@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/crypto/cert"
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -60,12 +59,12 @@ can detect omissions. The export is recorded.`,
 }
 
 // auditFlags are what the authority opens disclosures with.
-type auditFlags struct{ trust, keys, passphrase, encCert string }
+type auditFlags struct{ trust, keys, passphrase string }
 
 func newLedgerAudit(out *nodeFlags) *cobra.Command {
 	f, s := &auditFlags{}, &searchFlags{}
 	cmd := &cobra.Command{
-		Use:   "audit --trust FILE --keyring FILE --enc-cert FILE --from TIME --to TIME DISCLOSURE…",
+		Use:   "audit --trust FILE --keyring FILE --from TIME --to TIME DISCLOSURE…",
 		Short: "Search disclosed accesses and detect omissions",
 		Long: `As the sharing authority, decrypt the files from xinqiao ledger disclose and search their accesses
 offline, for example for one person.
@@ -74,7 +73,7 @@ Each file must cover the whole period: create it after --to, with --since no lat
 The exit code is 3 if the result may be incomplete or a disclosure contradicts the ledger. The
 report names the departments and entries concerned, and lists erased accesses, whose subjects
 cannot be determined.`,
-		Example: "  xinqiao ledger audit --trust trust.json --keyring authority/keys.xq --enc-cert authority/enc.pem --subject-file who --from 2026-11-01T00:00:00+08:00 --to 2026-12-01T00:00:00+08:00 *.disclosure",
+		Example: "  xinqiao ledger audit --trust trust.json --keyring authority/keys.xq --subject-file who --from 2026-11-01T00:00:00+08:00 --to 2026-12-01T00:00:00+08:00 *.disclosure",
 		Args:    usageArgs(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			q, err := s.query(cmd)
@@ -117,9 +116,9 @@ cannot be determined.`,
 	flags.StringVar(&f.trust, "trust", "", "trust file from the sharing authority")
 	flags.StringVar(&f.keys, "keyring", "", "the sharing authority's keyring")
 	flags.StringVar(&f.passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
-	flags.StringVar(&f.encCert, "enc-cert", "", "the sharing authority's encryption certificate, PEM")
+	flags.String("enc-cert", "", "ignored: every encryption key in the keyring is tried")
 	s.add(flags)
-	mustRequire(cmd, "trust", "keyring", "enc-cert", "from", "to")
+	mustRequire(cmd, "trust", "keyring", "from", "to")
 	return cmd
 }
 
@@ -132,13 +131,6 @@ func (f *auditFlags) begin() (*audit.Audit, error) {
 	if err != nil {
 		return nil, err
 	}
-	if file, err = os.ReadFile(f.encCert); err != nil {
-		return nil, err
-	}
-	der, err := cert.DecodeChain(file)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", f.encCert, err)
-	}
 	secret, err := (node.Config{PassphraseFile: f.passphrase}).Passphrase()
 	if err != nil {
 		return nil, err
@@ -148,9 +140,8 @@ func (f *auditFlags) begin() (*audit.Audit, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the authority's keyring: %w", err)
 	}
-	own := engine.Sum(der)
 	return node.NewAudit(trust, engine, func(entry ledger.ID, sealed []byte) ([]byte, error) {
-		return envelope.Open(engine, own, keys, ledger.BodyContext(entry), sealed)
+		return envelope.OpenAny(engine, anyKey{keys}, ledger.BodyContext(entry), sealed)
 	}), nil
 }
 

@@ -36,7 +36,7 @@ The repair ends with a full verification, which takes as long as xinqiao ledger 
 			if err != nil {
 				return err
 			}
-			done, err := node.Repair(cmd.Context(), cfg, stoppedNode(), readElsewhere)
+			done, err := node.Repair(cmd.Context(), cfg, stoppedNode(cmd.Context()), readElsewhere)
 			printRepaired(cmd, cmd.OutOrStdout(), done)
 			if err != nil {
 				return withHint(err, []hinted{

@@ -28,7 +28,7 @@ space in the data directory. Smaller frames take longer. The exit code is 3 if v
 			if err != nil {
 				return err
 			}
-			entries, err := node.Scrub(cmd.Context(), cfg, stoppedNode(), readElsewhere)
+			entries, err := node.Scrub(cmd.Context(), cfg, stoppedNode(cmd.Context()), readElsewhere)
 			if err != nil {
 				return withHint(err, []hinted{
 					{node.ErrDamaged, exitUnverified,

@@ -5,7 +5,6 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -51,7 +50,7 @@ Without --keyring, this is only a preview.`,
 			if err != nil {
 				return err
 			}
-			next, err := governance.MatterSigning(gm.Emmansun(), cfg.Department, cfg.Rules, s, time.Now(), until)
+			next, err := governance.MatterSigning(gm.Emmansun(), cfg.Department, cfg.Rules, s, timeNow(cmd), until)
 			if err != nil {
 				return err
 			}

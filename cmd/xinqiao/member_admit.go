@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
@@ -37,7 +36,7 @@ With --standing, it works offline and also writes the signed change for xinqiao 
 		Example: "  xinqiao member admit renshe.request --ca ca --keyring authority/keys.xq --standing standing.json",
 		Args:    usageArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return pkiError(f.run(cmd, args[0], time.Now()))
+			return pkiError(f.run(cmd, args[0], timeNow(cmd)))
 		},
 	}
 	f.issuer.add(cmd)
@@ -159,7 +158,8 @@ func (f *admitFlags) sign(
 		return nil, err
 	}
 	was := s.Member(a.Dept)
-	return s.Order(gm.Emmansun(), keys, now, was.Become(a.Member), was.Certify(a.Certs))
+	warnOfQuorum(cmd, s, was.Pending)
+	return signOrder(s, keys, now, was.Become(a.Member), was.Certify(a.Certs))
 }
 
 // deliver submits the signed change, or writes it for a node to submit.

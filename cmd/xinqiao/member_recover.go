@@ -83,7 +83,7 @@ func (f *orderFlags) signRecovery(cmd *cobra.Command, s governance.Standing, cha
 	}
 	slices.Sort(taken)
 	printf(cmd, to, "Votes or memberships removed: %s\n", dash(strings.Join(taken, ", ")))
-	if err := f.signed(s, changes...); err != nil {
+	if err := f.signed(cmd, s, changes...); err != nil {
 		return err
 	}
 	printf(cmd, to,

@@ -62,7 +62,7 @@ func (f *orderFlags) department(name string) (governance.Standing, governance.St
 
 // sign writes the order and says what is next.
 func (f *orderFlags) sign(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) error {
-	if err := f.signed(s, changes...); err != nil {
+	if err := f.signed(cmd, s, changes...); err != nil {
 		return err
 	}
 	notef(cmd,
@@ -99,7 +99,7 @@ func (f *orderFlags) open() (*keyring.Keyring, []byte, error) {
 }
 
 // signed writes the order.
-func (f *orderFlags) signed(s governance.Standing, changes ...ledger.FactChange) error {
+func (f *orderFlags) signed(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) error {
 	authority, _, err := f.open()
 	if err != nil {
 		return err
@@ -109,7 +109,7 @@ func (f *orderFlags) signed(s governance.Standing, changes ...ledger.FactChange)
 		return &hintError{err,
 			"take a new snapshot from another department's node, and check that the keyring is the sharing authority's"}
 	}
-	order, err := s.Order(engine, authority, time.Now(), changes...)
+	order, err := signOrder(s, authority, timeNow(cmd), changes...)
 	if err != nil {
 		return err
 	}
@@ -221,6 +221,9 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	if err := votersAfter(cmd, s, was.Department, next.Voter); err != nil {
 		return err
 	}
+	if !was.Active {
+		warnOfQuorum(cmd, s, was.Pending && certs != nil)
+	}
 	notef(cmd, "Signing for %s: %s (%s), %s, raft %s, peer %s, vote %v\n",
 		name, next.Name, next.NameEN, next.USCC, next.Raft, next.Peer, next.Voter)
 	if err := printAdministrators(cmd.ErrOrStderr(), next.Administrators); err != nil {
@@ -241,7 +244,7 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Standing, was gov
 	if err != nil {
 		return err
 	}
-	next.Administrators, err = was.Appoint(gm.Emmansun(), s.Origin, text, time.Now())
+	next.Administrators, err = was.Appoint(gm.Emmansun(), s.Origin, text, timeNow(cmd))
 	if err != nil {
 		return &hintError{fmt.Errorf("%s: %w", f.administrators, err),
 			"to change existing administrators, two of them must sign an application: xinqiao admin apply"}
@@ -258,26 +261,39 @@ func (f *memberFlags) certificates(cmd *cobra.Command, was governance.StandingMe
 	if f.signCert == "" || f.encCert == "" {
 		return nil, usageError(cmd, errors.New("--sign-cert and --enc-cert must be used together"))
 	}
-	sign, err := readCertificate(f.signCert)
+	pair, err := readPair(was.Department, f.signCert, f.encCert, timeNow(cmd))
 	if err != nil {
 		return nil, err
 	}
-	enc, err := readCertificate(f.encCert)
-	if err != nil {
-		return nil, err
-	}
-	for der, usage := range map[string]cert.Usage{string(sign): cert.Signing, string(enc): cert.Encryption} {
-		id, err := cert.Inspect([]byte(der))
+	return new(was.Certify(ledger.Certs{Sign: pair.Sign, Enc: pair.Enc})), nil
+}
+
+// readPair reads a department's two certificates, and refuses them if they are another's, swapped or expired.
+func readPair(dept exchange.Dept, signFile, encFile string, now time.Time) (pair ledger.CertPair, err error) {
+	read := func(path string, usage cert.Usage) ([]byte, error) {
+		der, err := readCertificate(path)
 		if err != nil {
 			return nil, err
 		}
-		if id.Dept != string(was.Department) || id.Usage != usage || time.Now().After(id.NotAfter) {
-			return nil, &hintError{fmt.Errorf("the %s certificate is %s's %s certificate until %s", usage, id.Dept, id.Usage, localTime(id.NotAfter)),
-				"use a valid certificate pair of this department"}
+		id, err := cert.Inspect(der)
+		if err == nil && (id.Dept != string(dept) || id.Usage != usage || now.After(id.NotAfter)) {
+			err = &hintError{fmt.Errorf("the %s certificate is %s's %s certificate until %s",
+				usage, id.Dept, id.Usage, localTime(id.NotAfter)), "use a valid certificate pair of this department"}
 		}
+		return der, err
 	}
-	change := was.Certify(ledger.Certs{Sign: sign, Enc: enc})
-	return &change, nil
+	if pair.Sign, err = read(signFile, cert.Signing); err == nil {
+		pair.Enc, err = read(encFile, cert.Encryption)
+	}
+	return pair, err
+}
+
+// warnOfQuorum warns of an admission that enlarges the cosigning quorum before the new node runs.
+func warnOfQuorum(cmd *cobra.Command, s governance.Standing, pending bool) {
+	if !pending && s.NamedWitnesses() == nil {
+		notef(cmd, "WARNING: the department counts towards the cosigning quorum before its node runs. "+
+			"To avoid that, enable the feature cosigners first and set its certificates in this change.\n")
+	}
 }
 
 // votersAfter refuses a change that leaves too few or too many voters, and warns

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -22,7 +23,7 @@ const (
 
 // initFlags are the flags of `pki init`.
 type initFlags struct {
-	dir, name, under                 string
+	dir, name, under, replaces       string
 	passphraseFile, caPassphraseFile string
 	cost                             keyring.Cost
 }
@@ -30,31 +31,36 @@ type initFlags struct {
 func newPKIInit() *cobra.Command {
 	var f initFlags
 	cmd := &cobra.Command{
-		Use:   "init --dir DIR --name NAME [--under ROOT]",
+		Use:   "init --dir DIR --name NAME [--under ROOT | --replaces ROOT]",
 		Short: "Create a root CA or an issuing CA",
 		Long: `Create a root certificate and keyring in a new directory. With --under, create an issuing CA
 certified by that root instead. Then take the root offline; it is needed only to create or revoke
-issuing CAs. Each directory also gets a web CA.`,
+issuing CAs. Each directory also gets a web CA.
+
+With --replaces, create the next root, certified by the present one, which may have expired. It takes
+effect with xinqiao authority renew. root.pem stays the first root, which verifies all later ones.`,
 		Example: `  xinqiao pki init --dir root --name '信桥根 2026' --passphrase-file root.pass
   xinqiao pki init --under root --dir issuing --name '信桥签发 2026' --passphrase-file issuing.pass --ca-passphrase-file root.pass`,
 		Args: usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, time.Now())) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, timeNow(cmd))) },
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.dir, "dir", "", "directory of the new CA, created if missing")
 	flags.StringVar(&f.name, "name", "", "subject name of the new CA")
 	flags.StringVar(&f.under, "under", "", "create an issuing CA under the root in this directory")
+	flags.StringVar(&f.replaces, "replaces", "", "create the successor of the root in this directory")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the new CA's keyring")
 	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "",
-		"with --under: file with the root keyring's passphrase, if different")
+		"with --under or --replaces: file with the root keyring's passphrase, if different")
 	offerOutput(cmd)
 	mustRequire(cmd, "dir", "name")
+	cmd.MarkFlagsMutuallyExclusive("under", "replaces")
 	return cmd
 }
 
 func (f *initFlags) run(cmd *cobra.Command, now time.Time) error {
 	f.cost = keyringCost(cmd)
-	if f.under != "" {
+	if f.under != "" || f.replaces != "" {
 		return f.initIssuing(cmd, now)
 	}
 	if f.caPassphraseFile != "" {
@@ -110,12 +116,12 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	if err != nil {
 		return err
 	}
-	root, err := ca.Open(f.under, above, cmd.ErrOrStderr(), now)
+	root, err := ca.Open(cmp.Or(f.under, f.replaces), above, cmd.ErrOrStderr(), now)
 	if err != nil {
 		return err
 	}
 	defer root.Close()
-	if root.Issuing() != nil {
+	if f.under != "" && !root.IsRoot() {
 		return fmt.Errorf("%w: %s is an issuing CA; --under requires the root", cert.ErrRequest, f.under)
 	}
 	keys, files, err := f.create(passphrase, now)
@@ -127,6 +133,10 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 			err = errors.Join(err, os.Remove(filepath.Join(f.dir, pkiKeyring)))
 		}
 	}()
+	files = append(files, file{pkiRoot, 0o644, cert.EncodePEM(root.Root().DER())})
+	if f.replaces != "" {
+		return f.rollOver(cmd, root, keys.SignPublic(), files, now)
+	}
 	der, err := root.IssueCA(f.name, keys.SignPublic(), now, years(now, pkiIssuingYears))
 	if err != nil {
 		return err
@@ -138,13 +148,27 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	if err := root.Registry.Append(record); err != nil {
 		return err
 	}
-	files = append(files, file{pkiIssuing, 0o644, cert.EncodePEM(der)}, file{pkiRoot, 0o644, cert.EncodePEM(root.Root().DER())})
+	files = append(files, file{pkiIssuing, 0o644, cert.EncodePEM(der)})
 	if err := writeFiles(f.dir, files); err != nil {
 		return err
 	}
 	notef(cmd, "created %s, valid until %s: back up %s, then take it offline\n"+
 		"next: xinqiao pki issue --ca %s --dept NAME --csr SIGN.csr --csr ENC.csr --out DIR\n",
 		f.dir, localTime(record.Until), f.under, f.dir)
+	return wrote(cmd, filepath.Join(f.dir, pkiIssuing), filepath.Join(f.dir, pkiWebCA))
+}
+
+// rollOver certifies the next root's key, and writes its chain with the other files.
+func (f *initFlags) rollOver(cmd *cobra.Command, root *ca.Store, key gm.PublicKey, files []file, now time.Time) error {
+	der, err := root.Rollover(f.name, key, now, years(now, pkiRootYears))
+	if err == nil {
+		err = writeFiles(f.dir, append(files, file{pkiIssuing, 0o644, cert.EncodePEM(der)}))
+	}
+	if err != nil {
+		return err
+	}
+	notef(cmd, "created %s: back it up, issue the authority's certificates with it, and run xinqiao authority renew\n",
+		f.dir)
 	return wrote(cmd, filepath.Join(f.dir, pkiIssuing), filepath.Join(f.dir, pkiWebCA))
 }
 

@@ -44,7 +44,7 @@ created if needed.
   xinqiao pki issue --ca ca --dept minzheng --keyring minzheng/keys.xq --out minzheng --host 10.1.0.5
   xinqiao pki issue --ca ca --web --host node.minzheng.example --out minzheng`,
 		Args: usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, time.Now())) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, timeNow(cmd))) },
 	}
 	f.define(cmd)
 	cmd.Flags().BoolVar(&f.web, "web", false, "issue a P-256 HTTPS certificate, alone or in addition")
@@ -256,7 +256,7 @@ func openKeyring(cmd *cobra.Command, path string, passphrase []byte) (*keyring.K
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
-	first := keyring.First{At: time.Now(), Cost: keyringCost(cmd)}
+	first := keyring.First{At: timeNow(cmd), Cost: keyringCost(cmd)}
 	if keys, err = keyring.CreateFrom(path, passphrase, gm.Emmansun(), first); err != nil {
 		return nil, err
 	}

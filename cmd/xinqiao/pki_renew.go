@@ -21,7 +21,7 @@ valid until they expire. Host names are kept unless --host is given. Renewal in 
 the validity period requires --early.`,
 		Example: "  xinqiao pki renew --ca issuing --dept minzheng --csr sign.csr --csr enc.csr --out minzheng",
 		Args:    usageArgs(cobra.NoArgs),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.renew(cmd, early, time.Now())) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.renew(cmd, early, timeNow(cmd))) },
 	}
 	f.define(cmd)
 	cmd.Flags().BoolVar(&early, "early", false, "allow renewal in the first half of the validity period")

@@ -37,7 +37,7 @@ or while the ledger is unavailable.
 Reasons: ` + reasonWords() + `.`,
 		Example: "  xinqiao pki revoke --ca issuing --serial 5f3a… --reason keyCompromise",
 		Args:    usageArgs(cobra.NoArgs),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, time.Now())) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, timeNow(cmd))) },
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.ca, "ca", "", "CA directory")

@@ -104,7 +104,7 @@ func (f *policyFlags) ledger(cmd *cobra.Command) (cfg node.Config, s governance.
 		s, err = initialStanding(cfg)
 	}
 	if err == nil {
-		err = s.Vouched(cfg.Genesis, cfg.Department, time.Now())
+		err = s.Vouched(cfg.Genesis, cfg.Department, timeNow(cmd))
 	}
 	return cfg, s, withHint(err, []hinted{{governance.ErrUnproven, exitUnverified,
 		"the node reports unproven administrators, or genesis.json belongs to another ledger"}})

@@ -122,10 +122,10 @@ func (w *signingFlags) add(cmd *cobra.Command) {
 
 func (w *signingFlags) end(cmd *cobra.Command) (time.Time, error) {
 	if w.until == "" {
-		return time.Now().AddDate(1, 0, 0), nil
+		return timeNow(cmd).AddDate(1, 0, 0), nil
 	}
 	end, err := time.ParseInLocation(time.DateOnly, w.until, time.Local)
-	if err != nil || !end.After(time.Now()) {
+	if err != nil || !end.After(timeNow(cmd)) {
 		return end, usageError(cmd, fmt.Errorf("--until %s: want a future date, such as 2027-12-31", w.until))
 	}
 	return end, nil
@@ -188,7 +188,7 @@ func (f *policyFlags) sign(cmd *cobra.Command, dir string, w signingFlags, until
 	if err != nil {
 		return err
 	}
-	list, err := governance.Signings(gm.Emmansun(), cfg.Department, dir, s, time.Now(), until)
+	list, err := governance.Signings(gm.Emmansun(), cfg.Department, dir, s, timeNow(cmd), until)
 	if err != nil {
 		return withHint(err,
 			[]hinted{{rule.ErrBundle, exitFailed, "remove that file from the rules directory and sign again"}})
@@ -239,11 +239,11 @@ func showRules(cmd *cobra.Command, to io.Writer, next governance.Signing, book g
 		fmt.Fprintln(to, rule.Paraphrase(r, book.Words, string(localeOf(cmd).content())))
 	}
 	printf(cmd, to, "-- what changes\n")
-	can, err := rule.Accesses(now.Rules, book.Baseline, time.Now())
+	can, err := rule.Accesses(now.Rules, book.Baseline, timeNow(cmd))
 	if err != nil {
 		return err
 	}
-	could, err := rule.Accesses(before.Rules, book.Baseline, time.Now())
+	could, err := rule.Accesses(before.Rules, book.Baseline, timeNow(cmd))
 	if err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ follow it. Restore votes with xinqiao member set --vote.`,
 			if err != nil {
 				return err
 			}
-			rec, err := node.Recover(cmd.Context(), cfg, order, stoppedNode())
+			rec, err := node.Recover(cmd.Context(), cfg, order, stoppedNode(cmd.Context()))
 			if err != nil {
 				return recoverError(err)
 			}

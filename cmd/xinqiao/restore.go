@@ -61,7 +61,7 @@ It reports the time taken and the data missing from the backup, then removes the
 			if err != nil {
 				return exitError{exitUsage, err}
 			}
-			options := stoppedNode()
+			options := stoppedNode(cmd.Context())
 			options.Crash = crash
 			if try {
 				return tryBackup(cmd, req, options)

@@ -44,7 +44,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 		newRenewCommand(), newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
 	addGroup(root, "govern", "Governing the exchange (sharing authority):",
 		newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(), newTrustCommand(),
-		newPublicCommand())
+		newAuthorityCommand(), newPublicCommand())
 	addGroup(root, "audit", "Auditing (auditors):",
 		newLedgerCommand(), newFlagCommand(), newReviewCommand(), newComplaintCommand(), newLoginCommand())
 	addGroup(root, "tools", "Tools and help:",

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -74,7 +73,7 @@ roster.tickets, which contains the names, to the second signer and the node too.
 			if err != nil {
 				return err
 			}
-			next, err := node.NextRoster(gm.Emmansun(), cfg, s, time.Now(), end)
+			next, err := node.NextRoster(gm.Emmansun(), cfg, s, timeNow(cmd), end)
 			if err != nil {
 				return withHint(err,
 					[]hinted{{authority.ErrRoster, exitFailed, "fix the operators list in the node's configuration"}})

@@ -94,8 +94,8 @@ func logFrom(level slog.Level) *slog.Logger {
 
 // stoppedNode is for commands that open a stopped node's files themselves. They
 // print their result; the log adds what went wrong on the way.
-func stoppedNode() node.Options {
-	return node.Options{Log: logFrom(slog.LevelWarn), Clock: time.Now}
+func stoppedNode(ctx context.Context) node.Options {
+	return node.Options{Log: logFrom(slog.LevelWarn), Clock: clockOf(ctx)}
 }
 
 // crashPoint reads "name" or "name:n": the process kills itself when it comes

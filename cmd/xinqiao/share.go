@@ -83,7 +83,7 @@ func (r *standingReading) shares(cmd *cobra.Command) ([]governance.ShareInfo, er
 	if err != nil {
 		return nil, err
 	}
-	return s.Shares.Shares(time.Now())
+	return s.Shares.Shares(timeNow(cmd))
 }
 
 func withShares(s governance.Standing, err error) (governance.Standing, error) {
@@ -382,7 +382,7 @@ func (f *orderFlags) share(cmd *cobra.Command, act governance.ShareAct) error {
 	if err != nil {
 		return err
 	}
-	_, changes, err := s.Shares.Act(act, exchange.Authority, time.Now())
+	_, changes, err := s.Shares.Act(act, exchange.Authority, timeNow(cmd))
 	if err != nil {
 		return errors.Join(err, errors.New("check its status with xinqiao share show "+act.Request))
 	}

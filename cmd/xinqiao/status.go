@@ -27,6 +27,8 @@ func newStatusCommand() *cobra.Command {
 version, certificate expiry and addresses. LAG is the number of entries that a member has not
 verified yet. The command needs no quorum, and gives each member two seconds to respond.
 
+The last table lists everything that expires; see xinqiao manual operate/renewal.
+
 The exit code is 0 whenever this node responds, even if the cluster is unhealthy.`,
 		Example: `  xinqiao status --config /etc/xinqiao/node.yaml
   xinqiao status --config node.yaml -o json | jq -r '.members[] | select(.reachable | not).department'`,
@@ -43,6 +45,7 @@ The exit code is 0 whenever this node responds, even if the cluster is unhealthy
 			return show(cmd, s, func(w io.Writer) {
 				printNodeStatus(cmd, w, s)
 				printMemberStatus(cmd, w, s)
+				printExpiries(cmd, w, s.Expiries)
 			})
 		},
 	}
@@ -75,7 +78,7 @@ func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 		printf(cmd, w, "Node\t%s, NOT READY\n", s.Department)
 	}
 	for _, problem := range s.Problems {
-		fmt.Fprintf(w, "\t%s\n", localeOf(cmd).text(problem))
+		fmt.Fprintf(w, "\t%s\n", oneLine(localeOf(cmd).message(problem)))
 	}
 	if s.Leader == "" {
 		printf(cmd, w, "Leader\tnone\n")
@@ -83,6 +86,10 @@ func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 		printf(cmd, w, "Leader\t%s, term %d\n", s.Leader, s.Term)
 	}
 	printf(cmd, w, "Voters\t%d of %d reachable, %d needed\n", s.ReachableVoters, s.Voters, s.Quorum)
+	if s.Witnesses > 0 { // an older node reports none
+		printf(cmd, w, "Witnesses\t%d of %d can cosign, %d needed\n", s.AvailableWitnesses, s.Witnesses, s.CosignQuorum)
+		printf(cmd, w, "Spare nodes\t%d more may fail\n", max(s.FailureTolerance, 0))
+	}
 	printf(cmd, w, "Ledger\t%s, %d entries, %d cosigned\n", s.Origin, s.Entries, s.Cosigned)
 	printf(cmd, w, "HTTPS certificate\tvalid until %s\n", localTime(s.WebCertificateExpires))
 	if s.LastBackup == nil {
@@ -108,6 +115,8 @@ func printMemberStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 			causes = append(causes, fmt.Sprintf("%s: %s", m.Department, localeOf(cmd).message(m.Error)))
 		} else if m.Halted {
 			state = sprintf(cmd, "HALTED")
+		} else if m.CannotSign {
+			state = sprintf(cmd, "CANNOT SIGN")
 		}
 		if m.Lag != nil {
 			lag = fmt.Sprint(*m.Lag)
@@ -120,5 +129,20 @@ func printMemberStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 	}
 	if len(causes) > 0 {
 		fmt.Fprintf(w, "\n%s\n", strings.Map(quiet, strings.Join(causes, "\n")))
+	}
+}
+
+func printExpiries(cmd *cobra.Command, w io.Writer, list []admin.Expiry) {
+	fmt.Fprintln(w)
+	printHeader(cmd, w, "EXPIRES\tSTATE\tKIND\tRENEW WITH\tNAME")
+	for _, e := range list {
+		state := "-"
+		if e.Expires.Before(timeNow(cmd)) {
+			state = sprintf(cmd, "EXPIRED")
+		} else if e.Due {
+			state = sprintf(cmd, "RENEW NOW")
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n",
+			e.Expires.Local().Format(time.DateOnly), state, e.Kind, e.Renew, oneLine(e.Name))
 	}
 }

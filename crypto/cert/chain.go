@@ -2,6 +2,7 @@ package cert
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ import (
 var ErrChain = fmt.Errorf("%w: not a department's certificate with at most its issuing CA", ErrProfile)
 
 // maxLinks is a leaf and an issuing CA. The root is an anchor and never travels.
+// Rollover certificates may follow them.
 const maxLinks = 2
 
 // A chain is a department's certificate and the CA between it and the root, if
@@ -28,6 +30,8 @@ type chain struct {
 	issuer *tx509.Certificate // nil if the root issued the leaf
 	key    gm.PublicKey       // of the issuer
 	id     Identity
+
+	rollovers [][]byte
 }
 
 // Leaf returns the first certificate of a chain: what travels on a TLCP hop,
@@ -40,13 +44,13 @@ func Leaf(chain []byte) []byte {
 	return list[0]
 }
 
-// Issuer returns the issuing CA's certificate of a chain, or nil if there is none.
+// Issuer returns the rest of a chain after its leaf: the issuing CA and the rollover certificates, or nil.
 func Issuer(chain []byte) []byte {
 	list, err := links(chain)
 	if err != nil || len(list) < maxLinks {
 		return nil
 	}
-	return list[1]
+	return chain[len(list[0]):]
 }
 
 // links takes a chain apart at its DER lengths, which say where each certificate ends.
@@ -58,7 +62,8 @@ func links(der []byte) ([][]byte, error) {
 	var list [][]byte
 	for len(list) == 0 || !in.Empty() {
 		var one cryptobyte.String
-		if len(list) == maxLinks || !in.ReadASN1Element(&one, cbasn1.SEQUENCE) {
+		if len(list) == maxLinks+maxRollovers || !in.ReadASN1Element(&one, cbasn1.SEQUENCE) ||
+			len(list) >= maxLinks && !isRollover(one) {
 			return nil, ErrChain
 		}
 		list = append(list, one)
@@ -82,7 +87,10 @@ func parseChain(der []byte) (chain, error) {
 		return chain{}, err
 	}
 	c.id.Chain = string(der)
-	if len(list) == 1 {
+	if len(list) > 1 {
+		c.id.Fingerprint = gm.Emmansun().Sum(der)
+	}
+	if list, c.rollovers = cutRollovers(list); len(list) == 1 {
 		return c, nil
 	}
 	if c.issuer, c.key, err = parse(list[1]); err != nil {
@@ -94,28 +102,28 @@ func parseChain(der []byte) (chain, error) {
 	if !issuedBy(leaf, c.issuer) || key == c.key {
 		return chain{}, fmt.Errorf("%w: the second did not issue the first", ErrChain)
 	}
-	c.id.Fingerprint = gm.Emmansun().Sum(der)
 	return c, nil
 }
 
 // verify follows the chain to the root: names, key identifiers, times, and every
 // signature by both engines.
 func (r *Root) verify(c chain, at time.Time) error {
-	above, key, valid := r.cert, r.key, []*tx509.Certificate{c.leaf, r.cert}
+	r, err := r.follow(c.rollovers)
+	if err != nil {
+		return err
+	}
+	above, key := r.cert, r.key
 	if c.issuer != nil {
 		if err := r.verifyIssuing(c.issuer, c.key); err != nil {
 			return err
 		}
-		above, key, valid = c.issuer, c.key, append(valid, c.issuer)
+		above, key = c.issuer, c.key
 	}
 	if !issuedBy(c.leaf, above) || !signedBy(c.leaf, key) {
 		return ErrForeign
 	}
-	for _, v := range valid {
-		if at.Before(v.NotBefore) || at.After(v.NotAfter) {
-			return fmt.Errorf("%w: valid from %s until %s", ErrExpired,
-				v.NotBefore.UTC().Format(time.RFC3339), v.NotAfter.UTC().Format(time.RFC3339))
-		}
+	if p := r.period(c); at.Before(p.from) || at.After(p.to) {
+		return p
 	}
 	if r.accepted.has(c.id.Chain) {
 		return nil
@@ -135,25 +143,61 @@ func (r *Root) Validity(chain []byte) (from, to time.Time, err error) {
 	if err != nil {
 		return from, to, err
 	}
-	from, to = r.cert.NotBefore, r.cert.NotAfter
-	for _, v := range []*tx509.Certificate{c.leaf, c.issuer} {
-		if v == nil {
-			continue
-		}
-		if v.NotBefore.After(from) {
-			from = v.NotBefore
-		}
-		if v.NotAfter.Before(to) {
-			to = v.NotAfter
-		}
+	if r, err = r.follow(c.rollovers); err != nil {
+		return from, to, err
 	}
-	return from, to, nil
+	p := r.period(c)
+	return p.from, p.to, nil
 }
 
-// parseIssuing reads the certificate of an issuing CA of the root's, and nothing
-// else; both engines must accept its signature.
+// periodError is ErrExpired with the period in which the chain is valid.
+type periodError struct{ from, to time.Time }
+
+func (r *Root) period(c chain) periodError {
+	p := periodError{r.cert.NotBefore, r.cert.NotAfter}
+	for _, v := range []*tx509.Certificate{c.leaf, c.issuer} {
+		if v != nil {
+			p = periodError{later(p.from, v.NotBefore), earlier(p.to, v.NotAfter)}
+		}
+	}
+	return p
+}
+
+func (p periodError) Error() string {
+	return fmt.Sprintf("%v: valid from %s until %s", ErrExpired,
+		p.from.UTC().Format(time.RFC3339), p.to.UTC().Format(time.RFC3339))
+}
+
+func (periodError) Unwrap() error { return ErrExpired }
+
+// NotAfter returns the last time at which the chain is valid.
+func (p periodError) NotAfter() time.Time { return p.to }
+
+// VerifyIssued is Verify, but also accepts a chain that has expired by that time. It is for starting, restoring and
+// reading. A new act needs Verify.
+func (r *Root) VerifyIssued(chain []byte, at time.Time) (Identity, error) {
+	id, err := r.Verify(chain, at)
+	if p, ok := errors.AsType[periodError](err); ok && at.After(p.to) {
+		return r.Verify(chain, p.to)
+	}
+	return id, err
+}
+
+// parseIssuing reads the chain of an issuing CA or of a later root, and nothing
+// else; both engines must accept its signatures.
 func (r *Root) parseIssuing(der []byte) (*tx509.Certificate, gm.PublicKey, error) {
-	c, key, err := parse(der)
+	list, err := links(der)
+	own, rollovers := cutRollovers(list)
+	if err == nil {
+		r, err = r.follow(rollovers)
+	}
+	if err != nil {
+		return nil, gm.PublicKey{}, err
+	}
+	if len(own) == 0 {
+		return r.cert, r.key, nil
+	}
+	c, key, err := parse(slices.Concat(own...))
 	if err == nil {
 		err = checkIssuing(c)
 	}
@@ -224,17 +268,17 @@ func (r *Root) VerifyLeaf(leaf []byte, issuers [][]byte, at time.Time) (Identity
 	if err != nil {
 		return Identity{}, nil, err
 	}
-	if alone.issuer != nil || issuedBy(alone.leaf, r.cert) {
+	if Issuer(leaf) != nil || issuedBy(alone.leaf, r.cert) {
 		if err := r.verify(alone, at); err != nil {
 			return Identity{}, nil, err
 		}
 		return alone.id, leaf, nil
 	}
-	err = ErrForeign
+	err = fmt.Errorf("%w: its issuer %q is unknown here", ErrForeign, printable(alone.leaf.Issuer.CommonName))
 	for _, issuer := range issuers {
 		der := slices.Concat(leaf, issuer)
 		c, reason := parseChain(der)
-		if reason != nil || c.issuer == nil {
+		if reason != nil || !bytes.Contains(Leaf(issuer), alone.leaf.RawIssuer) {
 			continue // of another department's issuer, most likely
 		}
 		if err = r.verify(c, at); err == nil {
@@ -245,7 +289,10 @@ func (r *Root) VerifyLeaf(leaf []byte, issuers [][]byte, at time.Time) (Identity
 }
 
 // checkIssuing holds an issuing CA to exactly what IssueCA writes.
-func checkIssuing(c *tx509.Certificate) error {
+func checkIssuing(c *tx509.Certificate) error { return checkCA(c, 0) }
+
+// checkCA checks the profile of a CA that may have pathLen CAs below it.
+func checkCA(c *tx509.Certificate, pathLen int) error {
 	if bytes.Equal(c.RawSubject, c.RawIssuer) {
 		return fmt.Errorf("%w: it issued itself", ErrChain)
 	}
@@ -264,7 +311,7 @@ func checkIssuing(c *tx509.Certificate) error {
 		return fmt.Errorf("%w: it is no CA", ErrChain)
 	case !slices.Equal(have, want):
 		return fmt.Errorf("%w: extensions %v, want exactly %v of 2.5.29", ErrProfile, have, want)
-	case c.MaxPathLen != 0:
+	case c.MaxPathLen != pathLen:
 		return fmt.Errorf("%w: it may have CAs below it", ErrProfile)
 	case c.KeyUsage != rootUsage:
 		return fmt.Errorf("%w: its key is not for certificates and revocation lists, and for nothing else", ErrProfile)

@@ -128,7 +128,7 @@ func DecodeAll(file []byte) ([]*pem.Block, error) {
 // DecodeChain is DecodePEM for a file supplied by a user, in any encoding that ToPEM reads. A root at the end of
 // the chain, as PKCS #7 files have it, is dropped. Errors are ErrFile.
 func DecodeChain(file []byte) ([]byte, error) {
-	blocks, err := decodeFile(file, maxLinks+1, pemCertificate)
+	blocks, err := decodeFile(file, maxLinks+maxRollovers+1, pemCertificate)
 	if err != nil {
 		return nil, err
 	}

@@ -350,20 +350,27 @@ func (r *Revocations) Follows(number uint64) error {
 // Revoked reports whether a chain that passed Verify ends in this list: its leaf,
 // or the issuing CA in it.
 func (r *Revocations) Revoked(chain []byte) (Revoked, bool) {
-	list, err := links(chain)
-	if err != nil {
-		return Revoked{}, false
-	}
+	list, _ := links(chain) // a malformed chain is in no list
+	one, ok := r.bySerial[r.serialIn(list)]
+	return one, ok
+}
+
+// Covers reports whether the list's CA issued a chain's leaf or issuing CA.
+func (r *Revocations) Covers(chain []byte) bool {
+	list, _ := links(chain)
+	own, _ := cutRollovers(list)
+	return r.serialIn(own) != ""
+}
+
+// serialIn returns the serial number of the certificate that the list's CA issued, or "".
+func (r *Revocations) serialIn(list [][]byte) string {
 	for _, der := range list {
 		c, err := tx509.ParseCertificate(der)
-		if err != nil || !bytes.Equal(c.RawIssuer, r.issuer) || !bytes.Equal(c.AuthorityKeyId, r.key) {
-			continue
-		}
-		if one, ok := r.bySerial[fmt.Sprintf("%x", c.SerialNumber)]; ok {
-			return one, true
+		if err == nil && bytes.Equal(c.RawIssuer, r.issuer) && bytes.Equal(c.AuthorityKeyId, r.key) {
+			return fmt.Sprintf("%x", c.SerialNumber)
 		}
 	}
-	return Revoked{}, false
+	return ""
 }
 
 // EncodeRevocations returns a list as openssl reads it. The certificate of an
@@ -393,7 +400,7 @@ func DecodeRevocations(file []byte) ([][]byte, error) {
 		switch {
 		case b.Type == pemCRL:
 			lists = append(lists, b.Bytes)
-		case !open:
+		case !open && (len(lists) == 0 || !isRollover(b.Bytes)):
 			return nil, fmt.Errorf("%w: a certificate that follows no revocation list", ErrFile)
 		default:
 			lists[len(lists)-1] = append(bytes.Clone(lists[len(lists)-1]), b.Bytes...)

@@ -58,9 +58,12 @@ func Describe(der []byte) (Description, error) {
 		Name: printable(c.Subject.CommonName), Issuer: printable(c.Issuer.CommonName), Serial: fmt.Sprintf("%x", c.SerialNumber),
 		Fingerprint: hex.EncodeToString(sum[:]), NotBefore: c.NotBefore, NotAfter: c.NotAfter,
 	}
-	switch {
+	switch list, _ = cutRollovers(list); {
 	case !c.IsCA:
 		return d, d.department(der)
+	case len(list) == 0:
+		d.Kind = KindRoot
+		return d, checkCA(c, 1)
 	case len(list) > 1:
 		return Description{}, fmt.Errorf("%w: it begins with a CA", ErrChain)
 	case bytes.Equal(c.RawSubject, c.RawIssuer):

@@ -30,7 +30,7 @@ var ErrRequest = errors.New("the certificate cannot be issued")
 // membership and withdrawal are ledger entries.
 type CA struct {
 	root    *Root
-	issuing []byte             // DER; nil for a root
+	issuing []byte             // the CA's chain, DER; nil for the first root
 	cert    *tx509.Certificate // the CA's own
 	key     gm.PublicKey
 	signer  crypto.Signer
@@ -115,8 +115,7 @@ func openCA(ca *CA) (*CA, error) {
 // Root returns the root above what the CA issues.
 func (ca *CA) Root() *Root { return ca.root }
 
-// Issuing returns the CA's own certificate (DER) if it is an issuing CA, and nil
-// if it is a root.
+// Issuing returns the CA's own chain (DER), or nil if it is the first root.
 func (ca *CA) Issuing() []byte { return bytes.Clone(ca.issuing) }
 
 // IssueCA returns the certificate (DER) of an issuing CA: the root's key can then
@@ -130,9 +129,19 @@ func (ca *CA) IssueCA(name string, key gm.PublicKey, now time.Time, life time.Du
 }
 
 func (ca *CA) issueCA(name string, key gm.PublicKey, now time.Time, life time.Duration) ([]byte, error) {
-	switch {
-	case ca.issuing != nil || ca.cert.MaxPathLen == 0:
+	if ca.cert.MaxPathLen == 0 {
 		return nil, fmt.Errorf("%w: this CA may have none below it", ErrRequest)
+	}
+	if now.After(ca.cert.NotAfter) {
+		return nil, fmt.Errorf("the root: %w", periodError{ca.cert.NotBefore, ca.cert.NotAfter})
+	}
+	return ca.certifyCA(name, key, now, life, func(c *tx509.Certificate) { c.MaxPathLenZero = true })
+}
+
+// certifyCA returns the chain of a new CA. finish completes the certificate's template.
+func (ca *CA) certifyCA(name string, key gm.PublicKey, now time.Time, life time.Duration,
+	finish func(*tx509.Certificate)) ([]byte, error) {
+	switch {
 	case !issuingName(name) || name == ca.cert.Subject.CommonName:
 		return nil, fmt.Errorf("%w: a name of 1 to 64 bytes is needed, other than the root's and not below %s", ErrRequest, nameSuffix)
 	case key.IsZero() || key == ca.key || life <= 0:
@@ -145,11 +154,12 @@ func (ca *CA) issueCA(name string, key gm.PublicKey, now time.Time, life time.Du
 	ca.limit(template, now, life)
 	template.KeyUsage = rootUsage
 	template.IsCA = true
-	template.MaxPathLenZero = true
+	finish(template)
 	der, err := tx509.CreateCertificate(template, ca.cert, key.Tjfoc(), ca.signer)
 	if err != nil {
 		return nil, err
 	}
+	der = append(der, ca.issuing...)
 	if _, _, err := ca.root.parseIssuing(der); err != nil {
 		return nil, err
 	}
@@ -183,6 +193,9 @@ func (ca *CA) issue(r Request, now time.Time) ([]byte, error) {
 	}
 	if r.Key == ca.root.key || r.Key == ca.key {
 		return nil, fmt.Errorf("%w: a CA's own key cannot be a department's", ErrRequest)
+	}
+	if now.After(ca.cert.NotAfter) {
+		return nil, fmt.Errorf("the CA: %w", periodError{ca.cert.NotBefore, ca.cert.NotAfter})
 	}
 	template, err := newTemplate(r.Dept, r.Key)
 	if err != nil {

@@ -32,19 +32,20 @@ func EncodePEM(chain []byte) []byte {
 
 // DecodePEM returns the certificate of a file, or the two of a chain, leaf first,
 // as one. Text in front of a block is allowed, as `openssl x509 -text` writes it.
-// A third block is not, nor one certificate twice, nor anything behind the last:
+// A third block is not, unless it is a rollover certificate, nor one certificate twice, nor anything behind the last:
 // what a reader skips without a word is where people err.
 func DecodePEM(file []byte) ([]byte, error) {
-	blocks, err := decodeBlocks(file, maxLinks, pemCertificate)
+	blocks, err := decodeBlocks(file, maxLinks+maxRollovers, pemCertificate)
 	if err != nil {
 		return nil, err
 	}
 	return joinChain(blocks)
 }
 
-// joinChain concatenates at most maxLinks distinct certificates.
+// joinChain concatenates at most maxLinks distinct certificates, and the rollover certificates after them.
 func joinChain(blocks []*pem.Block) ([]byte, error) {
-	if len(blocks) > maxLinks {
+	extra := func(b *pem.Block) bool { return !isRollover(b.Bytes) }
+	if len(blocks) > maxLinks && slices.ContainsFunc(blocks[maxLinks:], extra) {
 		return nil, fmt.Errorf("%w: it holds more than %d blocks", ErrFile, maxLinks)
 	}
 	if len(blocks) > 1 && bytes.Equal(blocks[0].Bytes, blocks[1].Bytes) {

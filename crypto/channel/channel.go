@@ -62,6 +62,8 @@ type Config struct {
 
 	// ParsedRoot, if set, is used instead of Root, so that the endpoint shares its cache of verified chains.
 	ParsedRoot *cert.Root
+	// StartExpired lets New accept expired credentials. Peers refuse them until Reload brings valid ones.
+	StartExpired bool
 
 	// Admit decides about membership and revocation. It is asked in each handshake
 	// about the peer's signing identity, after the certificates were verified and
@@ -123,7 +125,13 @@ func New(cfg Config) (*Endpoint, error) {
 			return nil, fmt.Errorf("channel: %w", err)
 		}
 	}
-	own, err := e.check(cfg.Credentials)
+	own, err := e.check(cfg.Credentials, e.verify)
+	if errors.Is(err, cert.ErrExpired) && cfg.StartExpired {
+		own, err = e.check(cfg.Credentials, func(chain []byte, _ [][]byte, at time.Time) (verdict, error) {
+			id, err := root.VerifyIssued(chain, at)
+			return verdict{id: id}, err
+		})
+	}
 	if err != nil {
 		return nil, fmt.Errorf("channel: %w", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"time"
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
@@ -52,7 +53,7 @@ type credentials struct {
 // Handshakes under way end with those that they began with, and open channels
 // stay. Credentials that New would refuse change nothing.
 func (e *Endpoint) Reload(c Credentials) error {
-	own, err := e.check(c)
+	own, err := e.check(c, e.verify)
 	if err == nil && own.id.Dept != e.dept {
 		err = fmt.Errorf("%w: certificates of %q for the endpoint of %q", ErrIdentity, own.id.Dept, e.dept)
 	}
@@ -65,11 +66,11 @@ func (e *Endpoint) Reload(c Credentials) error {
 
 // check holds credentials to what a peer will ask of them, and the keys to the
 // certificates.
-func (e *Endpoint) check(c Credentials) (*credentials, error) {
+func (e *Endpoint) check(c Credentials, verify func([]byte, [][]byte, time.Time) (verdict, error)) (*credentials, error) {
 	if c.Signer == nil || c.Decrypter == nil {
 		return nil, errors.New("a signer and a decrypter are needed")
 	}
-	own, enc, err := e.verifyPair([][]byte{c.SignCert, c.EncCert}, e.verify)
+	own, enc, err := e.verifyPair([][]byte{c.SignCert, c.EncCert}, verify)
 	if err != nil {
 		return nil, fmt.Errorf("own certificates: %w", err)
 	}

@@ -200,6 +200,20 @@ func Open(e gm.Engine, id gm.Digest, u Unwrapper, context, sealed []byte) ([]byt
 	return plaintext, nil
 }
 
+// OpenAny is Open for a reader who has the key, but not the id under which it is a recipient.
+func OpenAny(e gm.Engine, u Unwrapper, context, sealed []byte) (plaintext []byte, err error) {
+	h, _, _, err := parse(sealed)
+	if err != nil {
+		return nil, err
+	}
+	for _, to := range h.To {
+		if plaintext, err = Open(e, to.ID, u, context, sealed); !errors.Is(err, ErrOpen) {
+			return plaintext, err
+		}
+	}
+	return nil, ErrOpen
+}
+
 // unlock returns the keys of a message for one recipient, once the commitment has
 // shown that they are the ones it was sealed under.
 func unlock(e gm.Engine, id gm.Digest, u Unwrapper, context []byte, h header, head, salt, commitment []byte) (*message, error) {

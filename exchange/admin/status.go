@@ -21,6 +21,15 @@ type ClusterStatus struct {
 	ReachableVoters int `json:"reachableVoters"`
 	Quorum          int `json:"quorum"` // voters needed for a leader
 
+	Witnesses          int `json:"witnesses"`          // members that cosign checkpoints
+	AvailableWitnesses int `json:"availableWitnesses"` // those that are reachable and can sign
+	CosignQuorum       int `json:"cosignQuorum"`
+	// FailureTolerance is how many more nodes, whichever they are, may fail before exchanges stop. It is negative when
+	// they have stopped.
+	FailureTolerance int `json:"failureTolerance"`
+
+	Expiries []Expiry `json:"expiries"` // earliest first
+
 	WebCertificateExpires time.Time      `json:"webCertificateExpires"`
 	LastBackup            *time.Time     `json:"lastBackup"` // nil if none is recorded
 	Members               []MemberStatus `json:"members"`    // by department, this node included
@@ -35,11 +44,21 @@ type MemberStatus struct {
 	// CertificateExpires is the earlier expiry of its signing and encryption certificates; zero if they are withdrawn.
 	CertificateExpires time.Time `json:"certificateExpires,omitzero"`
 
-	Reachable bool   `json:"reachable"`
-	Error     string `json:"error,omitempty"` // why it is unreachable
+	Reachable  bool   `json:"reachable"`
+	Error      string `json:"error,omitempty"`      // why it is unreachable
+	CannotSign bool   `json:"cannotSign,omitempty"` // its certificate has expired or its key is unavailable
 
 	// The rest is set only for a reachable member.
 	Version string  `json:"version,omitempty"`
 	Lag     *uint64 `json:"lag,omitempty"` // entries of the longest reachable ledger that it has not verified yet
 	Halted  bool    `json:"halted,omitempty"`
+}
+
+// Expiry is one thing with an end date that a node depends on.
+type Expiry struct {
+	Kind    string    `json:"kind"`
+	Name    string    `json:"name"` // unique within the kind
+	Expires time.Time `json:"expires"`
+	Due     bool      `json:"due"`   // it has expired, or will within 30 days
+	Renew   string    `json:"renew"` // the commands that renew it
 }

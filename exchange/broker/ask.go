@@ -109,6 +109,9 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	}
 	b.cfg.Crash("requester-before-send")
 	out, err := b.cfg.Peer.Ask(ctx, q.Holder, a.Request)
+	if exchange.Is(err, exchange.Unavailable) { // an expired holder looks like one that is down
+		err = cmp.Or(b.cfg.Ledger.CheckSigner(q.Holder), err)
+	}
 	if err != nil {
 		return exchange.Answer{}, claimed(err)
 	}

@@ -57,6 +57,8 @@ type Config struct {
 	Authority   envelope.Recipient // the authority's encryption key: it can open every body
 	SigningCert Identify
 	SealingCert Identify
+	// AuthorityKey, if set, is used instead of Authority, so that the authority can renew its key.
+	AuthorityKey func() (envelope.Recipient, error)
 	// PersonRevoked returns an error unless it is known that none of the certificates that say
 	// whose own key it is was revoked by the time at which somebody relied on them.
 	PersonRevoked func(chain []byte, relied time.Time) error
@@ -149,7 +151,8 @@ func New(cfg Config) *Broker {
 	db := records.NewDB(cfg.Store, cfg.Keys)
 	p := party.New(party.Config{
 		Self: cfg.Self, Population: cfg.Population, Engine: cfg.Engine, Ledger: cfg.Ledger, DB: db, Keys: cfg.Keys,
-		Signers: cfg.Signers, Openers: cfg.Openers, Authority: cfg.Authority, SigningCert: cfg.SigningCert,
+		Signers: cfg.Signers, Openers: cfg.Openers, Authority: cfg.Authority, AuthorityKey: cfg.AuthorityKey,
+		SigningCert: cfg.SigningCert,
 		SealingCert: cfg.SealingCert, Roster: cfg.Roster, CatchUp: cfg.CatchUp, Clock: cfg.Clock, Log: cfg.Log,
 		Crash: cfg.Crash,
 	})

@@ -38,6 +38,9 @@ func (d *draft) noteDataTime(at time.Time) {
 
 // sourceError is what the requester gets for a source that gives no answer now.
 func sourceError(cause error) error {
+	if keys, ok := errors.AsType[*exchange.Error](cause); ok && keys.Code == exchange.CodeKeys {
+		return keys // the record was read, but could not be signed
+	}
 	msg := "the holder's source could not be read; nothing was released"
 	if errors.Is(cause, lookup.ErrHeld) {
 		msg = "the holder's data is incomplete or being reloaded; nothing was released"

@@ -75,7 +75,8 @@ func (g Genesis) Write(path string) error {
 	return os.WriteFile(path, append(b, '\n'), 0o644)
 }
 
-// Verify checks the authority's certificate and signatures at now, and returns the trust anchors.
+// Verify checks the authority's certificate and signatures, and returns the trust anchors. The certificate may have
+// expired by now: the ledger judges the signatures at the time of its first entries.
 func (g Genesis) Verify(now time.Time) (*Anchors, error) {
 	if g.Format != genesisFormat {
 		return nil, fmt.Errorf("genesis: format is not %q", genesisFormat)
@@ -87,7 +88,11 @@ func (g Genesis) Verify(now time.Time) (*Anchors, error) {
 			return nil, fmt.Errorf("genesis: %w", err)
 		}
 	}
-	if a.Authority, err = cert.Verify(a.RootDER, a.AuthoritySignDER, now); err != nil {
+	root, err := cert.ParseRoot(a.RootDER)
+	if err == nil {
+		a.Authority, err = root.VerifyIssued(a.AuthoritySignDER, now)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("genesis: the authority's certificate: %w", err)
 	}
 	if a.Authority.Dept != string(exchange.Authority) || a.Authority.Usage != cert.Signing {
@@ -192,7 +197,12 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 	if g.Frames, err = f.frames(e, s, entries); err != nil {
 		return g, err
 	}
-	_, err = g.Verify(f.At)
+	if _, err = g.Verify(f.At); err != nil {
+		return g, err
+	}
+	if _, err = cert.Verify(f.Root, f.Sign, f.At); err != nil {
+		err = fmt.Errorf("genesis: the authority's certificate: %w", err)
+	}
 	return g, err
 }
 
@@ -253,16 +263,15 @@ func (a *Anchors) VerifyMembers(engine gm.Engine, list []ledger.Signed, now time
 	keys := []gm.PublicKey{a.Authority.Key}
 	// The authority may have renewed its certificate since the genesis: the root says
 	// whether it is one.
-	for _, s := range list {
-		e, err := ledger.DecodeEntry(s.Entry)
-		if err != nil || e.Fact == nil || e.Fact.Type != ledger.FactCert || e.Fact.Key != string(exchange.Authority) {
-			continue
+	if certs, _ := authorityCerts(list); len(certs.Sign) > 0 && !bytes.Equal(certs.Sign, a.AuthoritySignDER) {
+		root, err := cert.ParseRoot(a.RootDER)
+		if err != nil {
+			return told
 		}
-		if c, err := ledger.DecodeCerts(e.Fact.Content); err == nil {
-			for _, pair := range c.Pairs() {
-				if who, err := cert.Verify(a.RootDER, pair.Sign, now); err == nil && who.Dept == string(exchange.Authority) && who.Usage == cert.Signing {
-					keys = append(keys, who.Key)
-				}
+		for _, pair := range certs.Pairs() {
+			who, err := root.VerifyIssued(pair.Sign, now)
+			if err == nil && who.Dept == string(exchange.Authority) && who.Usage == cert.Signing {
+				keys = append(keys, who.Key)
 			}
 		}
 	}

@@ -30,6 +30,8 @@ type Standing struct {
 	Seq    uint64 `json:"seq"`  // of the authority's last frame
 	Last   string `json:"last"` // its hash, hexadecimal
 	Cert   string `json:"cert"` // fingerprint of the authority's certificate in force
+	// CertVersion is the version of the authority's certificates.
+	CertVersion uint64 `json:"certVersion,omitempty"`
 	// Recovery is the version of the authority's last recovery, 0 without one.
 	Recovery uint64           `json:"recovery,omitempty"`
 	Baseline uint64           `json:"baseline"` // its version
@@ -50,6 +52,8 @@ type Standing struct {
 	Features []ledger.Feature `json:"features,omitempty"`
 	// Witnesses is there once the sharing authority has named any.
 	Witnesses *StandingWitnesses `json:"witnesses,omitempty"`
+	// Issuers are the chains of the members' CAs. Whoever uses one verifies it against the root.
+	Issuers [][]byte `json:"issuers,omitempty"`
 }
 
 // StandingMember is one department as the ledger has it.
@@ -62,6 +66,8 @@ type StandingMember struct {
 	CertVersion uint64 `json:"certVersion"`
 	CertActive  bool   `json:"certActive"`
 	Vote        Vote   `json:"vote"`
+	// Pending means that the department does not cosign until its node has run.
+	Pending bool `json:"pending,omitempty"`
 
 	withdrawn bool // by the authority's own word: see Standing.Readmit
 }
@@ -145,12 +151,12 @@ func ReadStanding(b []byte) (s Standing, err error) {
 
 // Member returns a department's standing, or a new one's: without a version.
 func (s Standing) Member(dept exchange.Dept) StandingMember {
-	for _, m := range s.Members {
-		if m.Department == dept {
-			return m
-		}
+	m := StandingMember{Department: dept, Vote: Absent}
+	if i := slices.IndexFunc(s.Members, func(m StandingMember) bool { return m.Department == dept }); i >= 0 {
+		m = s.Members[i]
 	}
-	return StandingMember{Department: dept, Vote: Absent}
+	m.Pending = m.Pending || !m.Active && slices.Contains(s.Features, ledger.FeatureCosigners)
+	return m
 }
 
 // terms are the members' names, as rules use them.
@@ -171,6 +177,7 @@ func (m StandingMember) Become(next ledger.Member) ledger.FactChange {
 // Certify is the authority's change that puts a department's certificates in force,
 // in the place of those on the ledger.
 func (m StandingMember) Certify(c ledger.Certs) ledger.FactChange {
+	c.Pending = m.Pending
 	return ledger.FactChange{Type: ledger.FactCert, Key: string(m.Department), Action: ledger.Set, Replaces: m.CertVersion, Content: canon.MustMarshal(c)}
 }
 

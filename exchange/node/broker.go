@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
@@ -40,10 +39,6 @@ func (n *Node) openBroker(ctx context.Context) error {
 	}
 	n.sources.Use(opened)
 	h.OnClose("sources", func(context.Context) error { return n.sources.Use(nil) })
-	key, id, err := h.ID.AuthorityKey(h.Clock())
-	if err != nil {
-		return err
-	}
 	stage, err := source.OpenVault(h.Config.Vault, h.ID.Keys, h.ID.Engine)
 	if err != nil {
 		return err
@@ -61,7 +56,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	}
 	n.broker = broker.New(broker.Config{Self: h.Config.Department, Population: h.Config.Population,
 		Engine: h.ID.Engine, Ledger: h.Ledger, Keys: h.ID.Keys, Signers: h.ID.Own.Signer, Openers: h.ID.Own.Openers,
-		Authority: envelope.Recipient{ID: id, Key: key}, SigningCert: h.ID.SigningKey, SealingCert: h.ID.SealingKey,
+		AuthorityKey: h.AuthorityKey, SigningCert: h.ID.SigningKey, SealingCert: h.ID.SealingKey,
 		PersonRevoked: n.people.Check, Source: n.sources, Vault: n.sources, Stage: stage, Peer: h.Peers,
 		Store: records{h.Store}, Contact: h.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(h.Config),
 		Clock: h.Clock, Log: h.Log, Observe: n.metrics.observeExchange, Crash: h.Crash,

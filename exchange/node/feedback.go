@@ -27,7 +27,7 @@ func (s *feedbackServices) openFeedback(n *Node) (extension, error) {
 		About: n.query.Subjects().About})
 	s.desk = complaint.New(complaint.Config{Party: n.broker.Party(), Journal: n.onceOnly.events.journal,
 		Access: n.citizens.accesses.Find, Case: s.records.Case, Audit: n.broker.View, AuditList: n.broker.Lists,
-		AuthorityCert: n.host.ID.Anchors.AuthoritySignDER, KeptUntil: n.host.Config.Retention.RecordsUntil})
+		KeptUntil: n.host.Config.Retention.RecordsUntil})
 	s.feedback, s.satisfaction = s.desk, s.desk
 	return extension{run: s.desk.Run,
 		console: func(c *console.Config) { c.Complaints = s.desk },
@@ -40,11 +40,11 @@ func (s *feedbackServices) bindComplaints(server *admin.Server) {
 	admin.SubmitComplaintAnswer().Handle(server, anyCaller(s.desk.Submit))
 }
 
-// OpenComplaint decrypts a complaint about the service centre with the sharing authority's key. encCert is the
-// authority's encryption certificate, DER. It needs no node.
-func OpenComplaint(e gm.Engine, encCert []byte, key envelope.Unwrapper,
+// OpenComplaint decrypts a complaint about the service centre with the sharing authority's key. It needs neither a
+// node nor the second argument, the authority's encryption certificate.
+func OpenComplaint(e gm.Engine, _ []byte, key envelope.Unwrapper,
 	s exchange.SealedComplaint) (exchange.OpenedComplaint, error) {
-	return complaint.Open(e, encCert, key, s)
+	return complaint.Open(e, key, s)
 }
 
 // AnswerComplaint signs the sharing authority's answer to a complaint about the service centre. It needs no node.

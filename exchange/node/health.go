@@ -3,10 +3,23 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/maintain"
+)
+
+// Reasons of Doctor's findings about expiry, membership and quorums.
+const (
+	ReasonExpiry      = maintain.ReasonExpiry
+	ReasonCertHost    = maintain.ReasonCertHost
+	ReasonWithdrawn   = maintain.ReasonWithdrawn
+	ReasonRejected    = maintain.ReasonRejected
+	ReasonNoWitnesses = maintain.ReasonNoWitnesses
+	ReasonNoTolerance = maintain.ReasonNoTolerance
 )
 
 // check is one condition of readiness.
@@ -14,11 +27,21 @@ type check struct {
 	Name string `json:"name"`
 	OK   bool   `json:"ok"`
 	Why  string `json:"why,omitempty"`
+	// Tolerance is how many more nodes may fail. Only the check of the cosigning quorum has it.
+	Tolerance *int `json:"failureTolerance,omitempty"`
 }
 
 // readiness lists why this node can or cannot conduct exchanges now.
 func (n *Node) readiness() []check {
 	stats, raft := n.host.Ledger.Stats(), n.cluster.Replica.Stats()
+	tolerance, cosigning := n.monitor.Cosigning()
+	keys := ""
+	if err := n.host.CheckKeys(); err != nil {
+		keys = err.Error()
+		if e, ok := errors.AsType[*exchange.Error](err); ok {
+			keys = e.Msg + ": " + e.Hint
+		}
+	}
 	checks := []check{
 		{Name: "leader", OK: raft.Leader != "", Why: "no leader is known: the voters have no quorum or cannot be reached"},
 		{Name: "archive", OK: !n.cluster.NeedsArchive(),
@@ -27,9 +50,12 @@ func (n *Node) readiness() []check {
 		{Name: "replica", OK: raft.CommitIndex-min(raft.CommitIndex, stats.Applied) < 100, Why: "this node is behind in applying entries"},
 		{Name: "ledger", OK: !stats.Halted, Why: "the ledger has halted: it does not verify, or a write failed"},
 		{Name: "watermark", OK: stats.Size-stats.Verified < 1000, Why: "this node is behind in verifying entries"},
-		{Name: "facts", OK: n.published.Load(), Why: "this department's rules and catalogue are not on the ledger yet"},
+		{Name: "facts", OK: n.published.Load(), Why: n.publisher.Blocker()},
 		{Name: "store", OK: n.host.Store.Err() == nil, Why: "the store has failed"},
 		{Name: "checkpoint", OK: n.cluster.Current(), Why: "this node has not verified the leader's latest checkpoint"},
+		{Name: "membership", OK: !n.host.Withdrawn(), Why: "the sharing authority has withdrawn this department"},
+		{Name: "keys", OK: keys == "", Why: keys},
+		{Name: "cosigning", OK: cosigning == "", Why: cosigning, Tolerance: &tolerance},
 	}
 	for i := range checks {
 		if checks[i].OK {

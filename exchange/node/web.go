@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/internal/audit"
 	"xinqiao/exchange/internal/notice"
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/node/internal/expiry"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/status"
 	"xinqiao/ledger"
@@ -66,8 +67,15 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.monitor = status.New(h, n.cluster.Replica, n.cluster.PeerConfig().Status, n.problems)
-	n.metrics.registry.MustRegister(newMemberCollector(h, n.monitor))
+	expiries := expiry.New(h, n.people, func() map[string]time.Time {
+		ends := map[string]time.Time{}
+		for _, s := range n.api.Systems() {
+			ends[s.Name] = s.Ends()
+		}
+		return ends
+	})
+	n.monitor = status.New(h, n.cluster.Replica, n.cluster.PeerConfig().Status, n.problems, expiries)
+	n.metrics.registry.MustRegister(newMemberCollector(h, n.monitor), newHealthCollector(n.readiness, expiries))
 	n.admin = n.adminServer()
 	docs := api.Docs()
 	mux := http.NewServeMux()

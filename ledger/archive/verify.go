@@ -238,7 +238,7 @@ func (c *checker) frames(ctx context.Context, sh store.Sealed, r *Report, to cha
 			f.hashes = append(f.hashes, gm.Digest(row[at%merkle.TileWidth*gm.HashSize:][:gm.HashSize]))
 			at++
 		}
-		leaf, _, err := ledger.DecodeLeaf(f.leaves[0])
+		leaf, first, err := ledger.DecodeLeaf(f.leaves[0])
 		if err != nil {
 			return err
 		}
@@ -246,7 +246,7 @@ func (c *checker) frames(ctx context.Context, sh store.Sealed, r *Report, to cha
 			r.From = leaf.At()
 		}
 		r.To = leaf.At()
-		if f.FrameRecord, f.key, err = c.signer(carried.Record, leaf.At()); err != nil {
+		if f.FrameRecord, f.key, err = c.signer(carried, leaf.At(), first.IsRenewal()); err != nil {
 			return fmt.Errorf("frame of leaf %d: %w", f.first, err)
 		}
 		select {
@@ -259,10 +259,19 @@ func (c *checker) frames(ctx context.Context, sh store.Sealed, r *Report, to cha
 }
 
 // signer returns the key of who has to have signed a frame.
-func (c *checker) signer(record []byte, at time.Time) (r ledger.FrameRecord, key gm.PublicKey, err error) {
-	r, body, err := ledger.DecodeFrameRecord(record)
+// renewal is whether its first entry is one.
+func (c *checker) signer(f ledger.Carried, at time.Time, renewal bool) (r ledger.FrameRecord, key gm.PublicKey,
+	err error) {
+	r, body, err := ledger.DecodeFrameRecord(f.Record)
 	if err != nil {
 		return r, key, err
+	}
+	other := func(leaf []byte) bool { _, e, err := ledger.DecodeLeaf(leaf); return err != nil || !e.IsRenewal() }
+	if renewal && !slices.ContainsFunc(f.Leaves, other) {
+		_, err := c.signers.Key(body.Dept, body.Cert, at)
+		if end, expired := ledger.LastValid(err); expired {
+			at = end
+		}
 	}
 	u := c.used[body.Cert]
 	if u == nil {
@@ -272,7 +281,9 @@ func (c *checker) signer(record []byte, at time.Time) (r ledger.FrameRecord, key
 		u = &used{dept: body.Dept, key: key}
 		c.used[body.Cert] = u
 	}
-	u.last = at
+	if at.After(u.last) {
+		u.last = at
+	}
 	if u.dept != body.Dept || body.Origin != c.tree.Origin {
 		err = fmt.Errorf("it names %s, of %s", body.Dept, body.Origin)
 	}

@@ -18,6 +18,8 @@ type change struct {
 	signer string // fingerprint of the certificate that signed its frame
 	fact   *ledger.FactChange
 	certs  []string // fingerprints of the signing certificates that it sets
+
+	pending bool // the authority sets them for a member whose node has not run yet
 }
 
 func (c change) dept() exchange.Dept { return exchange.Dept(c.fact.Key) }
@@ -34,6 +36,7 @@ func (pool certPool) changeOf(e gm.Engine, r ledger.Recorded) (c change, ok bool
 	}
 	c = change{index: r.Index, author: r.Entry.Author, fact: f}
 	if certs, err := ledger.DecodeCerts(f.Content); f.Type == ledger.FactCert && err == nil {
+		c.pending = certs.Pending && c.author == exchange.Authority
 		for _, pair := range certs.Pairs() {
 			fingerprint := Fingerprint(e, pair.Sign)
 			c.certs = append(c.certs, fingerprint)
@@ -47,13 +50,15 @@ func (pool certPool) changeOf(e gm.Engine, r ledger.Recorded) (c change, ok bool
 // A cosignerSet is the members at one point of the ledger, with the certificates under which they may cosign.
 type cosignerSet struct {
 	members map[exchange.Dept]bool
+	pending map[exchange.Dept]bool // members that are not witnesses yet
 	certs   map[exchange.Dept][]string
 	named   []exchange.Dept // as witnesses
 	quorum  int             // zero means checkpoint.Quorum of the witnesses
 }
 
 func newCosignerSet() cosignerSet {
-	return cosignerSet{members: map[exchange.Dept]bool{}, certs: map[exchange.Dept][]string{}}
+	return cosignerSet{members: map[exchange.Dept]bool{}, pending: map[exchange.Dept]bool{},
+		certs: map[exchange.Dept][]string{}}
 }
 
 // cosigners returns the set that the trust file pins.
@@ -67,19 +72,21 @@ func (t Trust) cosigners() cosignerSet {
 }
 
 func (s cosignerSet) clone() cosignerSet {
-	return cosignerSet{maps.Clone(s.members), maps.Clone(s.certs), s.named, s.quorum}
+	return cosignerSet{maps.Clone(s.members), maps.Clone(s.pending), maps.Clone(s.certs), s.named, s.quorum}
 }
 
 func (s *cosignerSet) apply(c change) {
 	switch {
 	case c.fact.Type == ledger.FactWitnesses:
 		s.named, _ = ledger.DecodeWitnesses(c.fact.Content) // a withdrawal names none
+		clear(s.pending)
 	case c.fact.Type == ledger.FactCert:
-		s.certs[c.dept()] = c.certs
+		s.certs[c.dept()], s.pending[c.dept()] = c.certs, c.pending
 	case c.fact.Action == ledger.Set:
 		s.members[c.dept()] = true
 	default:
 		delete(s.members, c.dept())
+		clear(s.pending)
 	}
 }
 
@@ -93,7 +100,8 @@ func (s cosignerSet) approves(n checkpoint.Note, later []change, valid func(chec
 			certs[c.author] = slices.Concat(c.certs, certs[c.author])
 		}
 	}
-	witnesses := ledger.WitnessesAmong(slices.Collect(maps.Keys(s.members)), s.named)
+	pending := func(dept exchange.Dept) bool { return s.pending[dept] }
+	witnesses := ledger.WitnessesAmong(slices.DeleteFunc(slices.Collect(maps.Keys(s.members)), pending), s.named)
 	cosigned := map[exchange.Dept]bool{}
 	for _, c := range n.Cosignatures {
 		dept := exchange.Dept(c.Name)

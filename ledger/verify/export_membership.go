@@ -38,7 +38,7 @@ type authorityLeaf struct {
 	seq   int
 }
 
-// unapproved is a change by the authority that no recorded checkpoint approves yet.
+// unapproved is a change of the signers that no recorded checkpoint approves yet.
 type unapproved struct {
 	at     int // in Membership.changes
 	before cosignerSet
@@ -90,6 +90,9 @@ func (m *Membership) addChange(c change, authorityFrame int, at time.Time) {
 	switch {
 	case c.author != exchange.Authority:
 		m.own, m.changed = append(m.own, c.index), at
+		if m.current.pending[c.author] { // it becomes a witness
+			m.waiting = append(m.waiting, unapproved{len(m.changes), m.current.clone()})
+		}
 	case authorityFrame > m.founding && !sameSigners:
 		m.needed, m.changed = authorityFrame, at
 		m.waiting = append(m.waiting, unapproved{len(m.changes), m.current.clone()})

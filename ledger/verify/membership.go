@@ -33,6 +33,7 @@ type history struct {
 	v       *verifier
 	head    checkpoint.Note
 	pool    certPool
+	keys    keys
 	listed  map[CertificateFile]bool // by the changes read so far
 	changes []change
 	notes   []checkpoint.Note
@@ -69,7 +70,7 @@ func (v *verifier) followMembership(note, file []byte) error {
 		return err
 	}
 	h := history{v: v, head: v.head, pool: certPool{}, listed: map[CertificateFile]bool{},
-		versions: map[ledger.Named]uint64{}}
+		versions: map[ledger.Named]uint64{}, keys: keys{known: map[string]known{}}}
 	if err := h.read(file); err != nil {
 		return err
 	}
@@ -180,10 +181,9 @@ func (h *history) signerKey(dept exchange.Dept, fingerprint string, at time.Time
 	if !pinned && !h.listed[CertificateFile{dept, fingerprint}] {
 		return gm.PublicKey{}, fmt.Errorf("%s signed it under an unknown certificate", dept)
 	}
-	if h.frame.signed { // all leaves of a frame have one time
-		return gm.PublicKey{}, nil
-	}
-	return h.v.certified(fileMembership, dept, h.pool[fingerprint].DER, at)
+	return h.keys.find(dept, fingerprint, at, func(at time.Time) (gm.PublicKey, error) {
+		return h.v.certified(fileMembership, dept, h.pool[fingerprint].DER, at)
+	})
 }
 
 func (h *history) addNote(p historyPart) error {

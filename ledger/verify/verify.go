@@ -539,6 +539,9 @@ func (f *frame) holds(leaf ledger.Leaf, entry ledger.Entry, key keyOf) error {
 		}
 	}
 	signer, err := key(f.body.Dept, hex.EncodeToString(f.body.Cert[:]), leaf.At())
+	if end, expired := ledger.LastValid(err); expired && entry.IsRenewal() {
+		signer, err = key(f.body.Dept, hex.EncodeToString(f.body.Cert[:]), end)
+	}
 	if err != nil || f.signed {
 		return err
 	}

@@ -31,9 +31,13 @@ func sealedContext(id string, due time.Time) []byte {
 }
 
 // seal leaves a complaint's content to the sharing authority alone.
-func (d *Desk) seal(r *record) (err error) {
+func (d *Desk) seal(r *record) error {
+	authority, err := d.party.AuthorityRecipient()
+	if err != nil {
+		return err
+	}
 	r.Sealed, err = envelope.Seal(d.party.Engine, rand.Reader, sealedContext(r.ID.String(), r.due()),
-		canon.MustMarshal(r.Content), d.party.Authority)
+		canon.MustMarshal(r.Content), authority)
 	r.Content, r.Filed = content{}, dayOf(time.UnixMilli(r.Filed)).UnixMilli()
 	return err
 }
@@ -48,11 +52,10 @@ func (d *Desk) Sealed(context.Context) ([]exchange.SealedComplaint, error) {
 	return list, err
 }
 
-// Open decrypts a complaint with the sharing authority's key. encCert is its encryption certificate, DER.
-func Open(e gm.Engine, encCert []byte, key envelope.Unwrapper,
-	s exchange.SealedComplaint) (exchange.OpenedComplaint, error) {
+// Open decrypts a complaint with the sharing authority's key.
+func Open(e gm.Engine, key envelope.Unwrapper, s exchange.SealedComplaint) (exchange.OpenedComplaint, error) {
 	var c content
-	raw, err := envelope.Open(e, e.Sum(encCert), key, sealedContext(s.ID, s.Due), s.Sealed)
+	raw, err := envelope.OpenAny(e, key, sealedContext(s.ID, s.Due), s.Sealed)
 	if err == nil {
 		err = canon.Unmarshal(raw, &c)
 	}
@@ -72,8 +75,12 @@ func SignAnswer(key ledger.Signer, id string, upheld bool, text string) ([]byte,
 }
 
 // Submit closes a sealed complaint with the sharing authority's answer, and returns its id.
-func (d *Desk) Submit(_ context.Context, signed []byte) (string, error) {
-	_, key, err := d.party.SigningCert(d.cfg.AuthorityCert, d.party.Clock())
+func (d *Desk) Submit(ctx context.Context, signed []byte) (string, error) {
+	authority, err := d.party.Member(ctx, exchange.Authority)
+	if err != nil {
+		return "", err
+	}
+	_, key, err := d.party.SigningCert(authority.Certs.Sign, d.party.Clock())
 	if err != nil {
 		return "", fmt.Errorf("check the sharing authority's certificate: %w", err)
 	}

@@ -32,8 +32,6 @@ type Config struct {
 	// Audit records a read, and AuditList that a system was told whom to notify.
 	Audit     func(ctx context.Context, v exchange.Viewing, subject string) error
 	AuditList func(ctx context.Context, system, which string, people int) error
-	// AuthorityCert is the sharing authority's signing certificate, DER.
-	AuthorityCert []byte
 	// KeptUntil returns until when a record that was made at a time is kept.
 	KeptUntil func(law profile.Profile, at time.Time) time.Time
 }

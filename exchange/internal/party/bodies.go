@@ -21,12 +21,16 @@ func (p *Party) SealBody(requester exchange.Dept, encCert []byte, epoch string, 
 	if err != nil {
 		return nil, err
 	}
-	name := string(requester) + "\x00" + epoch + "\x00" + string(own.ID[:]) + string(encCert)
+	authority, err := p.AuthorityRecipient()
+	if err != nil {
+		return nil, err
+	}
+	name := string(requester) + "\x00" + epoch + "\x00" + string(own.ID[:]) + string(authority.ID[:]) + string(encCert)
 	p.mu.Lock()
 	sealer := p.sealers[name]
 	p.mu.Unlock()
 	if sealer == nil {
-		to := []envelope.Recipient{own, p.Authority}
+		to := []envelope.Recipient{own, authority}
 		// A requester without a certificate in force was refused; the others can read why.
 		if len(encCert) > 0 {
 			if r, err := p.Recipient(requester, encCert); err == nil {

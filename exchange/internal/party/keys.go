@@ -34,6 +34,9 @@ func errNoKey(op string) error {
 // Signer returns the key of this department's certificate in force, and the
 // certificate's fingerprint.
 func (p *Party) Signer(op string) (cert gm.Digest, key ledger.SigningKey, err error) {
+	if err := p.Ledger.CheckSigner(p.Self); err != nil {
+		return cert, key, err
+	}
 	certs, ok := p.Ledger.AppliedCerts(p.Self)
 	if ok {
 		cert = p.Engine.Sum(certs.Sign)
@@ -52,6 +55,14 @@ func (p *Party) ownRecipient() (envelope.Recipient, error) {
 		return envelope.Recipient{}, errNoKey("broker.seal")
 	}
 	return p.Recipient(p.Self, certs.Enc)
+}
+
+// AuthorityRecipient returns the sharing authority's encryption key.
+func (p *Party) AuthorityRecipient() (envelope.Recipient, error) {
+	if p.AuthorityKey == nil {
+		return p.Authority, nil
+	}
+	return p.AuthorityKey()
 }
 
 // HasCert reports whether materials that were issued under the certificate still

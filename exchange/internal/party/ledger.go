@@ -42,7 +42,11 @@ func (p *Party) Append(ctx context.Context, op string, entries ...ledger.Entry) 
 
 // LedgerError says what an append's failure means to a caller.
 func LedgerError(op string, err error) error {
+	cause, named := errors.AsType[*exchange.Error](err)
 	switch {
+	case named && !errors.Is(err, ledger.ErrUndetermined) &&
+		(cause.Code == exchange.CodeKeys || cause.Code == exchange.CodeNoQuorum && errors.Is(err, ledger.ErrBusy)):
+		return cause
 	case errors.Is(err, ledger.ErrHalted):
 		return &exchange.Error{Kind: exchange.Integrity, Code: exchange.CodeLedgerBroken, Op: op,
 			Msg: "this node's ledger does not verify, so it releases nothing", Hint: "tell the node's operator", Err: err}

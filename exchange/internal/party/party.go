@@ -49,6 +49,8 @@ type Config struct {
 	Clock       func() time.Time
 	Log         *slog.Logger
 	Crash       func(point string) // fault injection
+
+	AuthorityKey func() (envelope.Recipient, error) // optional: replaces Authority
 }
 
 // A Party is safe for concurrent use. Its exported fields are read-only.

@@ -91,6 +91,7 @@ func (c *Cluster) Run(ctx context.Context) {
 	wg.Go(func() { h.Ledger.CompareLoop(ctx, h.Peers) })
 	wg.Go(func() { c.recheckLoop(ctx) })
 	wg.Go(func() { jobs.Every(ctx, h.Log, meetEvery, "failed to discover members", c.discover) })
+	wg.Go(func() { jobs.Every(ctx, h.Log, meetEvery, "failed to renew the expired certificates", c.renewExpired) })
 	wg.Wait()
 }
 
@@ -177,5 +178,6 @@ func (c *Cluster) status() peer.Status {
 	s := c.host.Ledger.Stats()
 	return peer.Status{Dept: c.host.Config.Department, Version: feature.Version, Origin: c.host.ID.Anchors.Origin,
 		Size: s.Size, Verified: s.Verified, Cosigned: s.CosignedSize,
-		Leader: leader, Time: c.host.Clock().UnixMilli(), Halted: s.Halted}
+		Leader: leader, Time: c.host.Clock().UnixMilli(), Halted: s.Halted,
+		NoKey: c.host.Ledger.Enabled(ledger.FeatureCosigners) && c.host.CheckKeys() != nil}
 }

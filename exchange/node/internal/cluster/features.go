@@ -1,10 +1,12 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/feature"
 	"xinqiao/ledger"
@@ -35,5 +37,13 @@ func (c *Cluster) checkFeatures(ctx context.Context, order []ledger.Entry) error
 	if err := c.SyncWithLeader(ctx); err != nil { // a node that is behind may not know all members
 		return err
 	}
-	return feature.Check(c.survey(ctx), enabling...)
+	members := c.survey(ctx)
+	if slices.Equal(enabling, []ledger.Feature{ledger.FeatureRenewals}) {
+		// Expired members are unreachable, and an expired authority cannot withdraw anybody, until this is enabled.
+		members = slices.DeleteFunc(members, func(m feature.Support) bool {
+			return m.Error != "" &&
+				cmp.Or(c.host.Ledger.CheckSigner(exchange.Authority), c.host.Ledger.CheckSigner(m.Department)) != nil
+		})
+	}
+	return feature.Check(members, enabling...)
 }

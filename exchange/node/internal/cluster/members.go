@@ -49,3 +49,20 @@ func (c *Cluster) recheckLoop(ctx context.Context) {
 		c.host.Endpoint.Recheck()
 	}
 }
+
+// renewExpired records the configured certificates when the ledger's have expired. Startup cannot do that, because it
+// first waits for a checkpoint, which needs valid certificates.
+func (c *Cluster) renewExpired(ctx context.Context) error {
+	h := c.host
+	held, _ := h.Ledger.AppliedCerts(h.Config.Department)
+	if c.Replica.Leader() == "" || held.Sign == nil || h.Ledger.CheckSigner(h.Config.Department) == nil {
+		return nil
+	}
+	err := c.SyncWithLeader(ctx)
+	if err == nil {
+		ctx, cancel := context.WithTimeout(ctx, levelWithin)
+		defer cancel()
+		_, err = h.RecordRenewal(ctx, false)
+	}
+	return err
+}

@@ -17,6 +17,7 @@ import (
 // Standing returns the ledger's standing as this node has verified it.
 func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 	s := governance.Standing{Format: governance.StandingFormat, Origin: c.host.Ledger.Origin()}
+	s.Issuers = c.host.KnownIssuers()
 	peers := c.Replica.Peers()
 	var err error
 	if s.Node, err = c.standingNode(); err != nil {
@@ -24,6 +25,7 @@ func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 	}
 	err = c.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		s.Baseline = v.Fact(ledger.FactBaseline, string(exchange.Authority)).Ref().Version
+		s.CertVersion = v.Fact(ledger.FactCert, string(exchange.Authority)).Ref().Version
 		seq, last := v.Chain(exchange.Authority)
 		cert := v.SignCert(exchange.Authority)
 		s.Seq, s.Last, s.Cert, s.Members = seq, hex.EncodeToString(last[:]), hex.EncodeToString(cert[:]), nil
@@ -48,6 +50,8 @@ func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 			}
 			if certs := v.Fact(ledger.FactCert, f.Key); certs != nil {
 				m.CertVersion, m.CertActive = certs.Version, certs.Active
+				held, _ := ledger.DecodeCerts(certs.Content) // the ledger has checked the content
+				m.Pending = held.Pending
 			}
 			m.Vote = voteOf(peers, m)
 			s.Members = append(s.Members, m)

@@ -63,8 +63,12 @@ type Host struct {
 	OnRollback func(note []byte)
 
 	met       atomic.Pointer[governance.Membership]
+	authority atomic.Pointer[authorityKey]
+	keyAgent  atomic.Pointer[error] // the result of the last ProbeKeys
 	addresses addressBook
 	fatal     chan error
+
+	renewing sync.Mutex // serializes RecordRenewal
 
 	mu    sync.Mutex
 	stops []stop // protected by mu
@@ -184,7 +188,7 @@ func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
 	return ledger.Config{Origin: h.ID.Anchors.Origin, Self: h.Config.Department, AuthorityCert: h.ID.Anchors.AuthoritySignDER,
 		Engine: h.ID.Engine, Second: h.ID.Second, Signers: h.ID.Own.Signer, Storage: h.Store,
 		Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Crash: h.Crash, Evidence: forks,
-		Verified: h.Subscribers.deliver, Resume: h.Subscribers.resume,
+		Verified: h.Subscribers.deliver, Resume: h.Subscribers.resume, CheckEntries: h.checkEntries,
 		OnRollback: func(note []byte) { h.OnRollback(note) }}
 }
 

@@ -13,7 +13,6 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 )
@@ -117,7 +116,7 @@ func (id *Identity) certificate(c Config, path string, usage cert.Usage, now tim
 	if err != nil {
 		return nil, cert.Identity{}, fmt.Errorf("certificate: %w", err)
 	}
-	who, err := id.root.Verify(der, now)
+	who, err := id.root.VerifyIssued(der, now)
 	switch {
 	case err != nil:
 		return nil, who, fmt.Errorf("certificate: %w", err)
@@ -136,13 +135,4 @@ func (id *Identity) SigningKey(der []byte, at time.Time) (string, gm.PublicKey, 
 // SealingKey is SigningKey for an encryption certificate.
 func (id *Identity) SealingKey(der []byte, at time.Time) (string, gm.PublicKey, error) {
 	return id.sealers.At(der, at)
-}
-
-// AuthorityKey returns the authority's encryption key from the genesis.
-func (id *Identity) AuthorityKey(now time.Time) (gm.PublicKey, gm.Digest, error) {
-	dept, key, err := id.SealingKey(id.Anchors.AuthorityEncDER, now)
-	if err == nil && dept != string(exchange.Authority) {
-		err = errors.New("genesis: the authority's encryption certificate belongs to another department")
-	}
-	return key, id.Engine.Sum(id.Anchors.AuthorityEncDER), err
 }

@@ -91,3 +91,33 @@ func (d keyDevice) Close() error {
 	}
 	return nil
 }
+
+// probeDomain separates the signature with which ProbeKeys tests the key agent.
+const probeDomain = "xinqiao/key-probe/v1"
+
+// ProbeKeys has the key agent, if there is one, make a signature. CheckKeys reports the result.
+func (h *Host) ProbeKeys() {
+	if _, agent := AgentSocket(h.Config.Keyring); agent {
+		_, err := h.ID.Credentials.Load().SignKey.Sign(probeDomain, nil)
+		h.keyAgent.Store(&err)
+	}
+}
+
+// CheckKeys returns why this node cannot sign or decrypt as the department that the ledger knows, or nil.
+func (h *Host) CheckKeys() error {
+	if err := h.Ledger.CheckSigner(h.Config.Department); err != nil {
+		return err
+	}
+	if err := h.keyAgent.Load(); err != nil && *err != nil {
+		return errors.New("the key agent or its device does not sign")
+	}
+	held, _ := h.Ledger.AppliedCerts(h.Config.Department)
+	_, key, err := h.ID.SealingKey(held.Enc, h.Clock())
+	if err != nil {
+		return fmt.Errorf("enc_cert: %w", err)
+	}
+	if _, ok := h.ID.Keys.DecrypterOf(key); !ok {
+		return errors.New("the keyring lacks the key of this department's encryption certificate in the ledger")
+	}
+	return nil
+}

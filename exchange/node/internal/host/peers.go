@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"xinqiao/crypto/cert"
@@ -26,7 +28,7 @@ func (h *Host) OpenPeers() error {
 	}
 	h.addresses.learn(listed)
 	h.Endpoint, err = channel.New(channel.Config{ParsedRoot: h.ID.root, Credentials: h.ID.Credentials.Load().Channel(),
-		Mode: mode, Admit: h.admit, Issuers: h.issuers, Clock: h.Clock, Log: h.Log})
+		StartExpired: true, Mode: mode, Admit: h.admit, Issuers: h.KnownIssuers, Clock: h.Clock, Log: h.Log})
 	if err != nil {
 		return err
 	}
@@ -49,6 +51,12 @@ func (h *Host) Members() map[exchange.Dept]ledger.Member {
 		return h.ID.Anchors.Members
 	}
 	return found
+}
+
+// Withdrawn reports whether this node's ledger has the withdrawal of its own department.
+func (h *Host) Withdrawn() bool {
+	m, serial := h.Ledger.AppliedMember(h.Config.Department)
+	return serial > 0 && m.Peer == ""
 }
 
 func (h *Host) peerAddress(dept exchange.Dept) (string, bool) {
@@ -83,23 +91,41 @@ func (h *Host) admit(who cert.Identity) error {
 			return h.ID.Revocations.Check(who, h.Clock())
 		}
 	}
-	if newest, err := cert.Inspect(held.Sign); err == nil && who.NotBefore.After(newest.NotBefore) {
+	newest, err := cert.Inspect(held.Sign)
+	if err == nil && who.NotBefore.After(newest.NotBefore) && bytes.HasSuffix([]byte(who.Chain), h.currentRoot()) {
 		return h.ID.Revocations.Check(who, h.Clock())
 	}
 	return fmt.Errorf("%s presented a certificate that differs from the one in the ledger", who.Dept)
 }
 
-// issuers returns the issuing CAs in the certificates that the applied ledger, or
+// KnownIssuers returns the issuing CAs in the certificates that the applied ledger, or
 // the genesis, holds for members. Peers show their leaves alone, and the channel
 // makes chains of them again. Naming a CA here trusts nothing: the channel holds
 // each to the root.
-func (h *Host) issuers() [][]byte {
-	var certs []ledger.Certs
+func (h *Host) KnownIssuers() [][]byte {
+	authority, _ := h.Ledger.AppliedCerts(exchange.Authority)
+	certs := append(LocalCerts(h.Config, h.ID), authority)
 	for dept := range h.Members() {
 		applied, _ := h.Ledger.AppliedCerts(dept)
 		certs = append(certs, applied, h.ID.Anchors.Certs[dept])
 	}
 	return Issuers(certs)
+}
+
+// LocalCerts returns this node's own certificates, and those in the directory issuers beside the genesis file. They
+// name CAs that its ledger may not have yet.
+func LocalCerts(c Config, id *Identity) []ledger.Certs {
+	own := id.Credentials.Load().Pair
+	certs := []ledger.Certs{{Sign: own.Sign, Enc: own.Enc}}
+	dir := filepath.Join(filepath.Dir(c.Genesis), "issuers")
+	files, _ := os.ReadDir(dir) // it is optional; a handshake names the CA that is missing
+	for _, f := range files {
+		file, _ := os.ReadFile(filepath.Join(dir, f.Name()))
+		if chain, err := cert.DecodeChain(file); err == nil {
+			certs = append(certs, ledger.Certs{Sign: chain})
+		}
+	}
+	return certs
 }
 
 // Issuers returns the distinct issuing CAs in members' certificate chains.

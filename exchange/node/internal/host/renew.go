@@ -28,7 +28,7 @@ type Credentials struct {
 }
 
 // readCredentials reads the configured certificates and finds their keys. They
-// must be this department's, of the right uses, and valid at the time.
+// must be this department's, and of the right uses. They may have expired.
 func (id *Identity) readCredentials(c Config, now time.Time) (*Credentials, error) {
 	var out Credentials
 	var err error
@@ -73,6 +73,7 @@ func (h *Host) RenewalChange(v *ledger.View, forget bool) (*ledger.FactChange, e
 		return nil, err
 	}
 	next := held
+	next.Pending = false // this node runs
 	if !bytes.Equal(held.Sign, creds.Pair.Sign) || !bytes.Equal(held.Enc, creds.Pair.Enc) {
 		if was, err := older(creds, held); was || err != nil {
 			h.Log.Warn("the configured certificates are older than those in the ledger: nothing was changed",
@@ -130,19 +131,30 @@ func (h *Host) Renew(ctx context.Context, forget bool) (admin.Renewed, error) {
 	}
 	h.ID.use(creds)
 	h.ID.Web.Store(web)
+	changed, err := h.RecordRenewal(ctx, forget)
+	if err != nil {
+		return admin.Renewed{}, fmt.Errorf("put the certificates on the ledger: %w", err)
+	}
+	h.Log.Info("certificates read again", "serial", creds.Sign.Serial, "changed", changed, "forget", forget)
+	return admin.Renewed{Serial: creds.Sign.Serial, Until: creds.Sign.NotAfter, Web: web.Leaf.NotAfter, Changed: changed}, nil
+}
+
+// RecordRenewal appends the RenewalChange, if there is one.
+func (h *Host) RecordRenewal(ctx context.Context, forget bool) (changed bool, err error) {
+	h.renewing.Lock()
+	defer h.renewing.Unlock()
 	var change *ledger.FactChange
 	err = h.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		change, err = h.RenewalChange(v, forget)
 		return err
 	})
-	if err == nil && change != nil {
-		err = h.AppendFact(ctx, change)
+	if err != nil || change == nil {
+		return false, err
 	}
-	if err != nil {
-		return admin.Renewed{}, fmt.Errorf("put the certificates on the ledger: %w", err)
+	if err := h.checkCerts(h.Config.Department, change, false); err != nil { // the leader would refuse it
+		return false, err
 	}
-	h.Log.Info("certificates read again", "serial", creds.Sign.Serial, "changed", change != nil, "forget", forget)
-	return admin.Renewed{Serial: creds.Sign.Serial, Until: creds.Sign.NotAfter, Web: web.Leaf.NotAfter, Changed: change != nil}, nil
+	return true, h.AppendFact(ctx, change)
 }
 
 // use makes the certificates those that this node shows and answers for.

@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -46,6 +48,16 @@ func OpenRevocations(path string, root []byte, log *slog.Logger, now time.Time) 
 // Check returns ErrRevoked if a list names the certificate that a peer shows, or
 // the CA that issued it.
 func (r *Revocations) Check(who cert.Identity, now time.Time) error {
+	for _, list := range r.Lists(now) {
+		if one, ok := list.Revoked([]byte(who.Chain)); ok {
+			return fmt.Errorf("%w since %s by %q: %s", ErrRevoked, one.At.Format(time.RFC3339), list.Issuer, one.Reason)
+		}
+	}
+	return nil
+}
+
+// Lists returns the lists that apply now.
+func (r *Revocations) Lists(now time.Time) []*cert.Revocations {
 	if r.path == "" {
 		return nil
 	}
@@ -61,11 +73,8 @@ func (r *Revocations) Check(who cert.Identity, now time.Time) error {
 			r.tell("the CRL has expired but still applies: get the latest from the CA", fmt.Errorf("list %d of %q",
 				list.Number, list.Issuer))
 		}
-		if one, ok := list.Revoked([]byte(who.Chain)); ok {
-			return fmt.Errorf("%w since %s by %q: %s", ErrRevoked, one.At.Format(time.RFC3339), list.Issuer, one.Reason)
-		}
 	}
-	return nil
+	return slices.Collect(maps.Values(r.lists))
 }
 
 // tell warns about one thing once, until there is another.

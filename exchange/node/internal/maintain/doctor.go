@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
@@ -87,6 +88,13 @@ const (
 	ReasonSourceUnscanned Reason = "source-unscanned"
 	ReasonAddress         Reason = "address"
 	ReasonWebhookSilent   Reason = "webhook-silent"
+
+	ReasonExpiry      Reason = "expiry"
+	ReasonCertHost    Reason = "certificate-host"
+	ReasonWithdrawn   Reason = "withdrawn"
+	ReasonRejected    Reason = "rejected"
+	ReasonNoWitnesses Reason = "no-cosigning-quorum"
+	ReasonNoTolerance Reason = "no-tolerance"
 )
 
 // Reasons lists them.
@@ -96,7 +104,8 @@ func Reasons() []Reason {
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
-		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent}
+		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent,
+		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance}
 }
 
 // When a look is not well.
@@ -120,7 +129,9 @@ type doctor struct {
 	anchors *governance.Anchors // nil when the genesis does not hold
 	keys    *keyring.Keyring    // nil when it does not open
 
-	recorded governance.Membership // the members in a stopped node's ledger
+	recorded  governance.Membership // the members in a stopped node's ledger
+	witnesses []exchange.Dept       // and its witnesses
+	issuers   [][]byte              // the CAs that a running node knows
 }
 
 // Doctor looks at everything that the node of a configuration file needs, whether it runs
@@ -162,7 +173,12 @@ func (d *doctor) others(ctx context.Context) {
 	}
 	defer id.Keys.Close()
 	d.ledger(ctx, id) // first: it has the members' addresses
-	d.peers(ctx, id)
+	// Peers refuse a withdrawn or expired node, which says nothing about their health.
+	if !slices.ContainsFunc(d.found, func(f Finding) bool {
+		return f.Reason == ReasonWithdrawn || f.Reason == ReasonCertEnded && f.Check != "web.cert"
+	}) {
+		d.peers(ctx, id)
+	}
 }
 
 func (d *doctor) add(check, state string, why Reason, value string) {
@@ -218,6 +234,8 @@ func (d *doctor) certificates() {
 	}
 	if web, err := host.ReadWebCertificate(d.cfg); err != nil {
 		d.add("web.cert", FindingFail, ReasonCertKey, err.Error())
+	} else if err := checkWebHost(d.cfg, web.Leaf); err != nil {
+		d.add("web.cert", FindingFail, ReasonCertHost, err.Error())
 	} else {
 		d.until("web.cert", web.Leaf.NotAfter)
 	}

@@ -77,7 +77,7 @@ func (d *doctor) peers(ctx context.Context, id *host.Identity) {
 	// Peers present their leaf certificates only, so the channel needs the issuing CAs.
 	known := d.knownMembers(ctx, id)
 	certs := slices.AppendSeq(slices.Collect(maps.Values(id.Anchors.Certs)), maps.Values(known.Certs))
-	issuers := host.Issuers(certs)
+	issuers := append(host.Issuers(append(certs, host.LocalCerts(d.cfg, id)...)), d.issuers...)
 	end, err := channel.New(channel.Config{Root: id.Anchors.RootDER, Credentials: id.Credentials.Load().Channel(), Mode: mode,
 		Issuers: func() [][]byte { return issuers },
 		Admit: func(who cert.Identity) error {
@@ -126,6 +126,7 @@ func (d *doctor) knownMembers(ctx context.Context, id *host.Identity) governance
 		defer cancel()
 		s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{})
 		if err == nil && len(s.Members) > 0 {
+			d.issuers = s.Issuers
 			return governance.Membership{Members: s.ActiveMembers(),
 				Certs: id.Anchors.VerifyMembers(id.Engine, s.Signed, d.clock()).Certs}
 		}
@@ -191,7 +192,7 @@ var errSilent = errors.New("no connection")
 
 // reached judges who answers, and whether that is a majority of the voters with this node.
 func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[exchange.Dept]told, origin string) {
-	voters, heard := 0, 0
+	voters, heard, refusing := 0, 0, 0
 	for _, dept := range slices.Sorted(maps.Keys(members)) {
 		t, check := answers[dept], "peer "+string(dept)
 		if members[dept].Voter {
@@ -208,6 +209,9 @@ func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[ex
 			d.add(check, FindingWarn, ReasonPeerSilent, members[dept].Peer)
 		case t.err != nil:
 			d.add(check, FindingFail, ReasonPeerRefuses, t.err.Error())
+			if members[dept].Voter {
+				refusing++
+			}
 		case t.Origin != origin:
 			d.add(check, FindingFail, ReasonPeerForeign, t.Origin)
 		default:
@@ -217,10 +221,14 @@ func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[ex
 			}
 		}
 	}
-	if value := fmt.Sprintf("%d/%d", heard, voters); heard <= voters/2 {
-		d.add("voters", FindingFail, ReasonNoMajority, value)
-	} else {
+	switch value := fmt.Sprintf("%d/%d", heard, voters); {
+	case heard > voters/2:
 		d.add("voters", FindingOK, "", value)
+		d.stoppedQuorums(answers, heard-(voters/2+1))
+	case refusing > 0: // they are running, so they are not lost
+		d.add("voters", FindingFail, ReasonRejected, value)
+	default:
+		d.add("voters", FindingFail, ReasonNoMajority, value)
 	}
 }
 
@@ -253,15 +261,17 @@ func (d *doctor) clocks(answers map[exchange.Dept]told) {
 // does, which compares its end and its root with what was cosigned.
 func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	if d.runs {
+		d.runningHealth(ctx)
 		d.running(ctx, id)
-		return
-	}
-	if !hasLedger(d.cfg) {
-		d.add("ledger", FindingOK, "", "0")
 		return
 	}
 	h := host.New(d.cfg, host.Options{Log: d.log, Clock: d.clock})
 	h.ID = id
+	if !hasLedger(d.cfg) {
+		d.add("ledger", FindingOK, "", "0")
+		d.stoppedHealth(ctx, h)
+		return
+	}
 	err := h.OpenStore()
 	if err == nil {
 		err = h.OpenLedger()
@@ -272,6 +282,7 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	}
 	if err == nil {
 		d.recorded = recordedMembers(h.Ledger)
+		d.stoppedHealth(ctx, h)
 		s := h.Ledger.Stats()
 		value = fmt.Sprintf("%d, %d cosigned", s.Size, s.CosignedSize)
 		applied = h.Ledger.AppliedIndex()
@@ -317,7 +328,9 @@ func (d *doctor) running(ctx context.Context, id *host.Identity) {
 		return
 	}
 	for _, c := range checks {
-		if !c.OK {
+		if !c.OK && c.Name == "membership" {
+			d.add(c.Name, FindingFail, ReasonWithdrawn, string(d.cfg.Department))
+		} else if !c.OK {
 			d.add("node "+c.Name, FindingFail, ReasonNotReady, c.Why)
 		}
 	}

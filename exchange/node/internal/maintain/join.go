@@ -171,15 +171,21 @@ func checkWeb(c host.Config, in Invitation, now time.Time) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, fmt.Errorf("web certificate: %w", err)
 	}
-	if name, _, err := net.SplitHostPort(host.Advertised(c).Web); err == nil {
-		if err := leaf.VerifyHostname(name); err != nil {
-			return time.Time{}, fmt.Errorf("%w: advertise.web or listen.web: %w", ErrNotOurs, err)
-		}
+	if err := checkWebHost(c, leaf); err != nil {
+		return time.Time{}, fmt.Errorf("%w: advertise.web or listen.web: %w", ErrNotOurs, err)
 	}
 	if now.After(leaf.NotAfter) {
 		return time.Time{}, fmt.Errorf("%w: the web certificate expired at %s", ErrNotOurs, leaf.NotAfter)
 	}
 	return leaf.NotAfter, nil
+}
+
+// checkWebHost checks that an HTTPS certificate is for the node's address, unless that is a wildcard.
+func checkWebHost(c host.Config, leaf *x509.Certificate) error {
+	if name, _, err := net.SplitHostPort(host.Advertised(c).Web); err == nil {
+		return leaf.VerifyHostname(name)
+	}
+	return nil
 }
 
 // sameTrust holds a verifier's file to the genesis.

@@ -32,6 +32,7 @@ type Publisher struct {
 
 	staff      atomic.Pointer[[]authority.Ticket] // the operators whom a request may name
 	published  atomic.Bool                        // PublishInitial has succeeded
+	blocker    atomic.Pointer[error]              // why its last attempt failed
 	sharing    sync.Mutex                         // held while share requests are read and acted upon
 	catalogues sync.Mutex                         // held while the catalogue or the sources change
 	inForce    []exchange.CatalogueItem           // the published items; protected by catalogues
@@ -95,10 +96,20 @@ func (p *Publisher) PublishInitial(ctx context.Context, in Initial) bool {
 			p.published.Store(true)
 			return true
 		}
+		p.blocker.Store(&err)
 		p.host.Log.Debug("this department's facts are not published yet", "err", err)
 		host.Sleep(ctx, 200*time.Millisecond)
 	}
 	return false
+}
+
+// Blocker says why the initial facts are not on the ledger yet.
+func (p *Publisher) Blocker() string {
+	const waiting = "this department's rules and catalogue are not on the ledger yet"
+	if err := p.blocker.Load(); err != nil {
+		return waiting + ": " + (*err).Error()
+	}
+	return waiting
 }
 
 func (p *Publisher) publish(ctx context.Context, own []ownFact) error {
@@ -124,12 +135,11 @@ func (p *Publisher) publish(ctx context.Context, own []ownFact) error {
 			}
 			changes = append(changes, c)
 		}
-		c, err := p.host.RenewalChange(v, false)
-		if c != nil {
-			changes = append(changes, *c)
-		}
-		return err
+		return nil
 	})
+	if err == nil {
+		_, err = p.host.RecordRenewal(ctx, false)
+	}
 	if err != nil {
 		return err
 	}

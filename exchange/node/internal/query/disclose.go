@@ -58,11 +58,11 @@ func (l *Ledger) Disclose(ctx context.Context, by admin.Principal, since time.Ti
 	for _, c := range sel.Certificates {
 		h.Certificates = append(h.Certificates, c.DER)
 	}
-	to, id, err := l.host.ID.AuthorityKey(l.host.Clock())
+	to, err := l.host.AuthorityKey()
 	if err != nil {
 		return d, err
 	}
-	sealer, err := envelope.NewSealer(l.host.ID.Engine, rand.Reader, envelope.Recipient{ID: id, Key: to})
+	sealer, err := envelope.NewSealer(l.host.ID.Engine, rand.Reader, to)
 	if err != nil {
 		return d, err
 	}

@@ -24,7 +24,7 @@ func (l *Ledger) followMembership(t ledger.Told) {
 		l.membership.Add(ledger.Recorded{Index: t.Index, Leaf: t.Leaf, Entry: t.Entry})
 		l.followed = t.Index + 1
 	}
-	if t.Entry.Author == exchange.Authority {
+	if t.Entry.Author == exchange.Authority || t.Entry.IsRenewal() {
 		select {
 		case l.ordered <- struct{}{}:
 		default:

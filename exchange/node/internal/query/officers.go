@@ -375,7 +375,7 @@ func (a Reader) certificates(ctx context.Context, sel *verify.Selection) (ledger
 		}
 		return nil
 	})
-	if err != nil {
+	if err = cmp.Or(err, a.query.host.Ledger.CheckSigner(a.query.host.Config.Department)); err != nil {
 		return ledger.SigningKey{}, err
 	}
 	key, ok := a.query.host.ID.Own.Signer(a.query.host.ID.Engine.Sum(own.Sign))

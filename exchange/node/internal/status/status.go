@@ -13,7 +13,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/node/internal/expiry"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/peer"
@@ -23,18 +23,24 @@ import (
 // surveyEvery is the interval of the background survey. It adds to the time until an alert names a dead peer.
 const surveyEvery = 10 * time.Second
 
+// surveySoon is the first interval after a change or a start. It grows up to surveyEvery, or up to surveyTimeout
+// while this node's readiness depends on the next survey.
+const surveySoon = 100 * time.Millisecond
+
 // Monitor observes the cluster from a running node.
 type Monitor struct {
 	host     *host.Host
 	replica  *replica.Replica
 	self     func() peer.Status
 	problems func() []string
+	expiries *expiry.Inventory
 	latest   atomic.Pointer[[]admin.MemberStatus]
 }
 
 // New returns a monitor. self returns what this node tells its peers, and problems why it is not ready.
-func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems func() []string) *Monitor {
-	m := &Monitor{host: h, replica: r, self: self, problems: problems}
+func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems func() []string,
+	expiries *expiry.Inventory) *Monitor {
+	m := &Monitor{host: h, replica: r, self: self, problems: problems, expiries: expiries}
 	members := m.watched()
 	survey(context.Background(), members, func(_ context.Context, dept exchange.Dept) (peer.Status, error) {
 		if dept != h.Config.Department {
@@ -49,16 +55,15 @@ func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems fun
 // Report surveys the members now. It returns within surveyTimeout.
 func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
 	members := m.survey(ctx, m.members(slices.Collect(maps.Keys(m.host.Members()))))
-	self, raft, problems := m.self(), m.replica.Stats(), m.problems()
-	s := admin.ClusterStatus{Department: self.Dept, Origin: self.Origin, Ready: len(problems) == 0, Problems: problems,
-		Leader: raft.Leader, Term: raft.Term, Entries: self.Size, Cosigned: self.Cosigned,
-		Voters: raft.Voters, Quorum: raft.Voters/2 + 1,
-		WebCertificateExpires: m.host.ID.Web.Load().Leaf.NotAfter, Members: members}
-	for _, member := range members {
-		if member.Voter && member.Reachable {
-			s.ReachableVoters++
-		}
-	}
+	watched := append(m.host.Contacts(), m.host.Config.Department)
+	m.latest.Store(new(slices.DeleteFunc(slices.Clone(members),
+		func(member admin.MemberStatus) bool { return !slices.Contains(watched, member.Department) })))
+	self, raft := m.self(), m.replica.Stats()
+	s, _ := m.quorums(members)
+	s.Department, s.Origin, s.Entries, s.Cosigned = self.Dept, self.Origin, self.Size, self.Cosigned
+	s.Leader, s.Term, s.Members, s.Problems = raft.Leader, raft.Term, members, m.problems()
+	s.Ready, s.WebCertificateExpires = len(s.Problems) == 0, m.host.ID.Web.Load().Leaf.NotAfter
+	s.Expiries = m.expiries.List(ctx)
 	if at := m.LastBackup(); !at.IsZero() {
 		s.LastBackup = &at
 	}
@@ -76,12 +81,19 @@ func (m *Monitor) LastBackup() time.Time {
 
 // Run surveys the members periodically until ctx ends, so that a scrape neither waits for peers nor causes traffic.
 func (m *Monitor) Run(ctx context.Context) {
-	refresh := func(ctx context.Context) error {
+	pause, before := surveySoon, 0
+	for ; ctx.Err() == nil; host.Sleep(ctx, pause) {
+		m.host.ProbeKeys()
 		m.latest.Store(new(m.survey(ctx, m.watched())))
-		return nil
+		switch tolerance, _ := m.Cosigning(); {
+		case tolerance != before:
+			pause, before = surveySoon, tolerance
+		case tolerance < 0 || m.host.CheckKeys() != nil:
+			pause = min(pause+surveySoon, surveyTimeout)
+		default:
+			pause = min(2*pause, surveyEvery)
+		}
 	}
-	_ = refresh(ctx) // it never fails
-	jobs.Every(ctx, m.host.Log, surveyEvery, "failed to survey the members", refresh)
 }
 
 // Latest returns the result of Run's last survey. Before the first, only this node counts as reachable.
@@ -115,7 +127,8 @@ func (m *Monitor) members(depts []exchange.Dept) []admin.MemberStatus {
 			continue
 		}
 		list = append(list, admin.MemberStatus{Department: dept, Voter: votes[dept],
-			Raft: admitted[dept].Raft, Peer: admitted[dept].Peer, CertificateExpires: m.certificateExpiry(dept)})
+			Raft: admitted[dept].Raft, Peer: admitted[dept].Peer, CertificateExpires: m.certificateExpiry(dept),
+			CannotSign: m.host.Ledger.CheckSigner(dept) != nil})
 	}
 	return list
 }

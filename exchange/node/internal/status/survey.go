@@ -40,6 +40,7 @@ func survey(ctx context.Context, members []admin.MemberStatus,
 	for i, s := range responses {
 		if m := &members[i]; m.Reachable {
 			m.Version, m.Halted, m.Lag = version(s), s.Halted, new(longest-min(longest, s.Verified))
+			m.CannotSign = m.CannotSign || s.NoKey
 		}
 	}
 }

@@ -1,0 +1,88 @@
+package maintain
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/cert"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/expiry"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger/checkpoint"
+)
+
+// runningHealth reports a running node's expiries and quorums. Its keys are among the readiness checks.
+func (d *doctor) runningHealth(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 5*reachWithin)
+	defer cancel()
+	s, err := admin.Status().Call(ctx, admin.NewClient(d.cfg.Data), admin.None{})
+	switch {
+	case err != nil:
+		d.add("expiry", FindingWarn, ReasonNotReady, err.Error())
+	case s.Witnesses > 0: // none on an older node, or before the ledger has arrived
+		d.expiries(s.Expiries)
+		d.quorums(s.AvailableWitnesses, s.Witnesses, s.FailureTolerance)
+	}
+}
+
+// stoppedHealth reports a stopped node's expiries, and compares its keys with its ledger if that is open.
+func (d *doctor) stoppedHealth(ctx context.Context, h *host.Host) {
+	d.expiries(expiry.New(h, nil, func() map[string]time.Time { return expiry.ConfiguredSystems(d.cfg) }).List(ctx))
+	if h.Ledger == nil {
+		return
+	}
+	d.witnesses = h.Ledger.AppliedWitnesses()
+	if h.Withdrawn() {
+		d.add("membership", FindingFail, ReasonWithdrawn, string(d.cfg.Department))
+	}
+	held, _ := h.Ledger.AppliedCerts(d.cfg.Department)
+	if who, err := cert.Inspect(held.Sign); err == nil && !slices.Contains(h.ID.Keys.SignKeys(), who.Key) {
+		d.add("ledger key", FindingFail, ReasonCertKey, who.Serial)
+	}
+}
+
+// stoppedQuorums counts the witnesses that would cosign once this node has started.
+func (d *doctor) stoppedQuorums(answers map[exchange.Dept]told, spareVoters int) {
+	available := 0
+	for _, dept := range d.witnesses {
+		if a, asked := answers[dept]; dept == d.cfg.Department || asked && a.err == nil && !a.Halted && !a.NoKey {
+			available++
+		}
+	}
+	if n := len(d.witnesses); n > 0 {
+		d.quorums(available, n, min(spareVoters, available-checkpoint.Quorum(n)))
+	}
+}
+
+func (d *doctor) quorums(available, witnesses, tolerance int) {
+	value := fmt.Sprintf("%d/%d", available, witnesses)
+	if available < checkpoint.Quorum(witnesses) {
+		d.add("witnesses", FindingFail, ReasonNoWitnesses, value)
+	} else {
+		d.add("witnesses", FindingOK, "", value)
+	}
+	if tolerance == 0 {
+		d.add("spare nodes", FindingWarn, ReasonNoTolerance, "0")
+	} else if tolerance > 0 {
+		d.add("spare nodes", FindingOK, "", fmt.Sprint(tolerance))
+	}
+}
+
+// expiries reports the entries that are due, or else the next one.
+func (d *doctor) expiries(list []admin.Expiry) {
+	describe := func(e admin.Expiry) string {
+		return fmt.Sprintf("%s %s, %s", e.Kind, e.Name, e.Expires.Local().Format(time.RFC3339))
+	}
+	before := len(d.found)
+	for _, e := range list {
+		if e.Due {
+			d.add("expiry", FindingWarn, ReasonExpiry, describe(e)+"; "+e.Renew)
+		}
+	}
+	if len(d.found) == before && len(list) > 0 {
+		d.add("expiry", FindingOK, "", describe(list[0]))
+	}
+}

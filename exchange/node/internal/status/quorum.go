@@ -1,0 +1,69 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/ledger"
+	"xinqiao/ledger/checkpoint"
+)
+
+// cosignWithin is how long an entry may lack a checkpoint before releases stop.
+const cosignWithin = 10 * time.Second
+
+// quorums counts the voters and witnesses in a survey, and returns the witnesses that cannot cosign. A witness that
+// was not surveyed counts as available.
+func (m *Monitor) quorums(members []admin.MemberStatus) (s admin.ClusterStatus, missing []string) {
+	witnesses := m.host.Ledger.AppliedWitnesses()
+	down := map[exchange.Dept]bool{}
+	for _, member := range members {
+		down[member.Department] = !member.Reachable || member.Halted || member.CannotSign
+		if member.Voter && member.Reachable {
+			s.ReachableVoters++
+		}
+	}
+	for _, dept := range witnesses {
+		if down[dept] || m.host.Ledger.CheckSigner(dept) != nil {
+			missing = append(missing, string(dept))
+		}
+	}
+	s.Voters, s.Witnesses, s.AvailableWitnesses = m.replica.Stats().Voters, len(witnesses), len(witnesses)-len(missing)
+	s.Quorum, s.CosignQuorum = s.Voters/2+1, checkpoint.Quorum(s.Witnesses)
+	s.FailureTolerance = min(s.ReachableVoters-s.Quorum, s.AvailableWitnesses-s.CosignQuorum)
+	if m.stalled() {
+		s.FailureTolerance = min(s.FailureTolerance, -1)
+	}
+	return s, missing
+}
+
+// stalled reports whether an entry has waited too long for a checkpoint, whatever the members say of themselves.
+func (m *Monitor) stalled() bool {
+	stats, since := m.host.Ledger.Stats(), m.host.Clock().Add(-cosignWithin)
+	if stats.CosignedSize >= stats.Size || stats.CosignedTime.After(since) {
+		return false
+	}
+	raw, err := m.host.Ledger.Leaf(stats.CosignedSize)
+	if err != nil {
+		return true
+	}
+	leaf, _, err := ledger.DecodeLeaf(raw)
+	return err != nil || leaf.At().Before(since)
+}
+
+// Cosigning returns how many more nodes may fail by the latest survey, and why checkpoints cannot be cosigned, or "".
+func (m *Monitor) Cosigning() (tolerance int, problem string) {
+	s, missing := m.quorums(m.Latest())
+	switch {
+	case s.Witnesses == 0:
+		problem = "this node has not received the ledger yet"
+	case s.AvailableWitnesses < s.CosignQuorum:
+		problem = fmt.Sprintf("%d of %d witnesses can cosign and %d are needed; missing: %s",
+			s.AvailableWitnesses, s.Witnesses, s.CosignQuorum, strings.Join(missing, ", "))
+	case m.stalled():
+		problem = "no quorum has cosigned the latest entries; check the other nodes' clocks and logs"
+	}
+	return s.FailureTolerance, problem
+}
