@@ -85,6 +85,7 @@ func house() houseRules {
 				"ledger/archive", "ledger/index", "ledger/store", "ledger/replica", "cmd/xinqiao", "cmd/xqverify",
 				"cmd/xinqiao/internal/itemdraft", "cmd/xinqiao/internal/ca", "exchange/governance",
 				"exchange/node/internal/cluster", "exchange/node/internal/host", "exchange/node/internal/maintain",
+				"exchange/node/internal/expiry",
 				"exchange/node/internal/publish", "exchange/node/internal/query", "exchange/nodetest", "ledger/durable",
 				"cmd/xinqiao/internal/backupdir", "exchange/internal/offline", "exchange/internal/offline/build",
 				"exchange/internal/event/webhook"},
@@ -349,6 +350,7 @@ func nodeImports() map[string][]string {
 			"exchange/peer", "exchange/source", "ledger", "ledger/durable", "ledger/replica", "ledger/store",
 			"policy/authority", "policy/misuse", "policy/profile", "policy/rule"},
 		"exchange/node/internal/maintain": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope",
+			"exchange/node/internal/expiry",
 			"exchange/internal/vaultdir",
 			"crypto/gm", "crypto/keyring", "exchange", "exchange/admin", "exchange/governance",
 			"exchange/internal/records", "exchange/internal/recovery", "exchange/node/internal/host",
@@ -376,7 +378,11 @@ func nodeImports() map[string][]string {
 			"exchange/node/internal/publish", "exchange/node/internal/query", "policy/authority",
 			"exchange/internal/readable"},
 		"exchange/node/internal/status": {"crypto/cert", "exchange", "exchange/admin", "exchange/internal/jobs",
-			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/peer", "ledger/replica"},
+			"exchange/node/internal/host", "exchange/node/internal/maintain", "exchange/peer", "ledger/replica",
+			"exchange/node/internal/expiry", "ledger", "ledger/checkpoint"},
+		"exchange/node/internal/expiry": {"crypto/cert", "exchange", "exchange/admin", "exchange/governance",
+			"exchange/grounds", "exchange/node/internal/host", "ledger", "policy/calendar", "policy/matter",
+			"policy/rule"},
 
 		// Test support.
 		"exchange/nodetest": {"crypto/keyring",
@@ -401,6 +407,7 @@ func nodeImports() map[string][]string {
 
 		// Assembly.
 		"exchange/node": {"crypto/cert", "crypto/channel", "crypto/envelope", "crypto/gm", "crypto/keyring", "exchange",
+			"exchange/node/internal/expiry",
 			"exchange/admin", "exchange/api", "exchange/broker", "exchange/console", "exchange/governance",
 			"exchange/internal/accesslist", "exchange/internal/approval", "exchange/internal/audit",
 			"exchange/internal/casework", "exchange/internal/citizen", "exchange/internal/complaint",

@@ -94,9 +94,12 @@ func TestFormat(t *testing.T) {
 	golden.Value(t, "body-whole", whole)
 	whole.Deferred = 1811808000000
 	golden.Value(t, "body-deferred", whole)
+	pending := certs
+	pending.Pending = true
+	golden.Value(t, "certs-pending", pending)
 	for name, v := range map[string]any{"recovery": recovery, "frame-body": body, "frame": frame,
 		"frame-record": record, "leaf": leaf, "batch": batch, "body": whole,
-		"member": member, "certs": certs} {
+		"member": member, "certs": pending} {
 		golden.Filled(t, name, v)
 	}
 	golden.Value(t, "frame-body", body)

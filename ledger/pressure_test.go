@@ -18,7 +18,11 @@ func pressedBy(t *testing.T, err error, want Pressure) {
 	t.Helper()
 	var e *exchange.Error
 	var b busyError
-	if !errors.As(err, &e) || e.Kind != exchange.Unavailable || e.Code != exchange.CodeBusy || !errors.Is(err, ErrBusy) ||
+	code := exchange.CodeBusy
+	if want == PressureCosign {
+		code = exchange.CodeNoQuorum
+	}
+	if !errors.As(err, &e) || e.Kind != exchange.Unavailable || e.Code != code || !errors.Is(err, ErrBusy) ||
 		!errors.As(err, &b) || b.pressure != want {
 		t.Errorf("got %v, want to be kept out by %s", err, want)
 	}

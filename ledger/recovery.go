@@ -66,3 +66,13 @@ func (r Recovery) check() error {
 	}
 	return nil
 }
+
+// RecoveryFrames returns the frames in a recovery file. The file is the recovery's frame, or, if the authority's
+// certificate has expired, a list of its renewal and that frame.
+func RecoveryFrames(file []byte) [][]byte {
+	var frames [][]byte
+	if canon.Unmarshal(file, &frames) != nil || len(frames) != 2 {
+		return [][]byte{file}
+	}
+	return frames
+}

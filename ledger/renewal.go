@@ -89,7 +89,7 @@ func expiredError(dept exchange.Dept, cause error) *exchange.Error {
 	if end, ok := LastValid(cause); ok {
 		msg = fmt.Sprintf("the certificate of %s is valid only until %s", dept, end.UTC().Format(time.RFC3339))
 	}
-	return keyError(msg, "it must be renewed: see xinqiao manual operate/renewal")
+	return keyError(msg, "it must be renewed; see xinqiao manual operate/renewal")
 }
 
 // signable fails the entries that this node cannot sign, and returns the others. They would otherwise keep a renewal

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -23,8 +24,7 @@ func newAuthorityCommand() *cobra.Command {
 }
 
 func newAuthorityRenew() *cobra.Command {
-	var f orderFlags
-	var signCert, encCert string
+	var f renewalFlags
 	cmd := &cobra.Command{
 		Use:   "renew --sign-cert FILE --enc-cert FILE --standing FILE --keyring FILE --out FILE",
 		Short: "Sign a change that puts the authority's new certificates in force",
@@ -39,20 +39,7 @@ trust files stay valid. Keep the old keys in the keyring: they open older access
 			if err != nil {
 				return err
 			}
-			pair, err := readPair(exchange.Authority, signCert, encCert, timeNow(cmd))
-			if err != nil {
-				return err
-			}
-			keys, _, err := f.open()
-			if err != nil {
-				return err
-			}
-			sign, _ := cert.Inspect(pair.Sign) // readPair has parsed both
-			enc, _ := cert.Inspect(pair.Enc)
-			if keys.Use(sign.Key, enc.Key) != nil {
-				return errors.New("the keyring lacks the keys of the new certificates")
-			}
-			changes, err := s.RenewAuthority(gm.Emmansun(), keys.SignKeys(), pair, timeNow(cmd))
+			changes, err := f.renewal(cmd, s)
 			if err != nil {
 				return err
 			}
@@ -60,10 +47,59 @@ trust files stay valid. Keep the old keys in the keyring: they open older access
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&signCert, "sign-cert", "", "signing certificate, PEM")
-	cmd.Flags().StringVar(&encCert, "enc-cert", "", "encryption certificate, PEM")
+	f.addCertificates(cmd)
 	mustRequire(cmd, "sign-cert", "enc-cert")
 	return cmd
+}
+
+// renewalFlags are the flags of an order that renews the authority's certificates.
+type renewalFlags struct {
+	orderFlags
+	signCert, encCert string
+}
+
+func (f *renewalFlags) addCertificates(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.signCert, "sign-cert", "", "the authority's new signing certificate, PEM")
+	cmd.Flags().StringVar(&f.encCert, "enc-cert", "", "the authority's new encryption certificate, PEM")
+	cmd.MarkFlagsRequiredTogether("sign-cert", "enc-cert")
+}
+
+func (f *renewalFlags) renewal(cmd *cobra.Command, s governance.Standing) ([]ledger.FactChange, error) {
+	pair, err := readPair(exchange.Authority, f.signCert, f.encCert, timeNow(cmd))
+	if err != nil {
+		return nil, err
+	}
+	keys, _, err := f.open()
+	if err != nil {
+		return nil, err
+	}
+	sign, _ := cert.Inspect(pair.Sign) // readPair has parsed both
+	enc, _ := cert.Inspect(pair.Enc)
+	if keys.Use(sign.Key, enc.Key) != nil {
+		return nil, errors.New("the keyring lacks the keys of the new certificates")
+	}
+	return s.RenewAuthority(gm.Emmansun(), keys.SignKeys(), pair, timeNow(cmd))
+}
+
+// recoveryFile signs a recovery, after the authority's renewal if certificates were given.
+func (f *renewalFlags) recoveryFile(cmd *cobra.Command, s governance.Standing,
+	recovery []ledger.FactChange) ([]byte, error) {
+	if f.signCert == "" {
+		return f.signed(cmd, s, recovery...)
+	}
+	changes, err := f.renewal(cmd, s)
+	if err != nil {
+		return nil, err
+	}
+	first, err := f.signed(cmd, s, changes...)
+	if err == nil {
+		s, err = s.AfterRenewal(gm.Emmansun(), first)
+	}
+	if err != nil {
+		return nil, err
+	}
+	second, err := f.signed(cmd, s, recovery...)
+	return canon.MustMarshal([][]byte{first, second}), err
 }
 
 // signOrder signs changes with the key of the authority's certificate in force.

@@ -19,7 +19,7 @@ import (
 func newMemberRecover() *cobra.Command {
 	var standings, lost []string
 	var decided governance.Lost
-	f := &orderFlags{}
+	f := &renewalFlags{}
 	cmd := &cobra.Command{
 		Use:   "recover --lost D… --standing FILE… --reason TEXT --keyring FILE --out FILE",
 		Short: "Authorise recovery after permanent loss of quorum",
@@ -32,7 +32,9 @@ leader. The survivor with the latest log continues. Lost voters lose their votes
 ends their membership, so their cosignatures are no longer awaited.
 
 The authorisation is valid once, on that node, for nine minutes. Sign it when the node's operator
-is ready.`,
+is ready.
+
+If the authority's certificate has expired, --sign-cert and --enc-cert renew it in the same file.`,
 		Example: `  xinqiao member recover --lost zhujian --lost gongan --standing minzheng.json --reason '12 月 3 日机房失火' --keyring authority/keys.xq --out recovery.xq`,
 		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -67,13 +69,14 @@ is ready.`,
 	flags.StringVar(&f.keys, "keyring", "", "the sharing authority's keyring")
 	flags.StringVar(&f.passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 	flags.StringVar(&f.out, "out", "", "output file for the signed change")
+	f.addCertificates(cmd)
 	offerOutput(cmd)
 	mustRequire(cmd, "standing", "lost", "reason", "keyring", "out")
 	return cmd
 }
 
 // signRecovery shows what is signed, and signs it.
-func (f *orderFlags) signRecovery(cmd *cobra.Command, s governance.Standing, changes []ledger.FactChange) error {
+func (f *renewalFlags) signRecovery(cmd *cobra.Command, s governance.Standing, changes []ledger.FactChange) error {
 	to := cmd.ErrOrStderr()
 	printf(cmd, to, "Signing for the ledger %s: %s continues as the only voter, from Raft log index %d in term %d\n",
 		s.Origin, s.Node.Department, s.Node.Index, s.Node.Term)
@@ -83,7 +86,11 @@ func (f *orderFlags) signRecovery(cmd *cobra.Command, s governance.Standing, cha
 	}
 	slices.Sort(taken)
 	printf(cmd, to, "Votes or memberships removed: %s\n", dash(strings.Join(taken, ", ")))
-	if err := f.signed(cmd, s, changes...); err != nil {
+	order, err := f.recoveryFile(cmd, s, changes)
+	if err == nil {
+		err = os.WriteFile(f.out, order, 0o600)
+	}
+	if err != nil {
 		return err
 	}
 	printf(cmd, to,

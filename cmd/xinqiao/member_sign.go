@@ -62,7 +62,11 @@ func (f *orderFlags) department(name string) (governance.Standing, governance.St
 
 // sign writes the order and says what is next.
 func (f *orderFlags) sign(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) error {
-	if err := f.signed(cmd, s, changes...); err != nil {
+	order, err := f.signed(cmd, s, changes...)
+	if err == nil {
+		err = os.WriteFile(f.out, order, 0o600)
+	}
+	if err != nil {
 		return err
 	}
 	notef(cmd,
@@ -98,22 +102,18 @@ func (f *orderFlags) open() (*keyring.Keyring, []byte, error) {
 	return authority, secret, nil
 }
 
-// signed writes the order.
-func (f *orderFlags) signed(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) error {
+// signed returns the order.
+func (f *orderFlags) signed(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) ([]byte, error) {
 	authority, _, err := f.open()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	engine := gm.Emmansun()
 	if err := s.Proven(engine, authority.SignKeys(), changes); err != nil {
-		return &hintError{err,
+		return nil, &hintError{err,
 			"take a new snapshot from another department's node, and check that the keyring is the sharing authority's"}
 	}
-	order, err := signOrder(s, authority, timeNow(cmd), changes...)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(f.out, order, 0o600)
+	return signOrder(s, authority, timeNow(cmd), changes...)
 }
 
 // memberFlags are a membership as it is typed; what is left out stays as it is.

@@ -323,6 +323,7 @@ func TestTenYearsOfNeglect(t *testing.T) {
 	s.checkRefusedRenewals()
 	s.prove(first, second, s.checkAdmission(), s.exchange())
 	s.checkLostQuorum()
+	s.checkLateRecovery()
 }
 
 // expectAnnouncements moves the clock to 30 days before each expiry of each node.
@@ -439,6 +440,24 @@ func (s *agingSite) checkLostQuorum() {
 		}
 		return nil
 	})
-	s.run("pki issue --ca first-ca --web --host old.example --out fourth")
+	s.run("pki issue --ca first-ca --web --host 192.0.2.1 --out fourth")
 	s.refused("not for this node's address", "doctor --lang en --config fourth/node.yaml")
+}
+
+// checkLateRecovery loses the majority of the voters after all certificates have expired once more.
+func (s *agingSite) checkLateRecovery() {
+	s.stop("holder", "requester", "witness", "fourth")
+	s.moveTo(s.now().AddDate(3, 0, 0))
+	s.renew("holder", "certificate")
+	s.start("holder")
+	s.run("member list --config holder/node.yaml -o json > standing.json")
+	s.stop("holder")
+	const authorise = "member recover --lost requester --lost witness --withdraw --reason fire" + orderFiles
+	s.refused("the authority's certificate expired", authorise)
+	s.run("keyring rotate --keyring authority/keys.xq --sign --enc")
+	s.run("pki issue --ca root --dept authority --keyring authority/keys.xq --out authority")
+	s.run(authorise + " --sign-cert authority/sign.pem --enc-cert authority/enc.pem")
+	s.run("recover --config holder/node.yaml order.xq")
+	s.start("holder")
+	s.expectQuorum(1, 0)
 }

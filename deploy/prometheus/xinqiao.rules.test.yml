@@ -806,6 +806,55 @@ tests:
               runbook: deploy/runbooks/XinqiaoCalendarEnds.md
       - {eval_time: 50m, alertname: XinqiaoCalendarEnds}
 
+  - name: one alert announces an expiry 30 days ahead
+    interval: 1m
+    input_series:
+      - series: xinqiao_expiry_timestamp_seconds{instance="a", job="xinqiao", kind="calendar", renew="r"}
+        values: 2592900x40 99999999x10
+      - series: xinqiao_expiry_timestamp_seconds{instance="a", job="xinqiao", kind="person-crl"}
+        values: 86400x50
+      - series: xinqiao_calendar_not_after_timestamp_seconds{instance="a", job="xinqiao"}
+        values: 2592900x50
+    alert_rule_test:
+      - {eval_time: 14m, alertname: XinqiaoExpiry}
+      - eval_time: 15m
+        alertname: XinqiaoExpiry
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, job: xinqiao, kind: calendar, renew: r}
+            exp_annotations:
+              summary: "Node a: calendar is valid only until 1970-01-31 00:15:00 +0000 UTC; renew it with r"
+              summary_zh: "节点 a：calendar 的有效期至 1970-01-31 00:15:00 +0000 UTC，续期命令：r"
+              runbook: deploy/runbooks/XinqiaoExpiry.md
+      - {eval_time: 30m, alertname: XinqiaoCalendarEnds}
+      - {eval_time: 50m, alertname: XinqiaoExpiry}
+
+  - name: witnesses fail one after the other
+    interval: 1m
+    input_series:
+      - series: xinqiao_failure_tolerance{instance="a", job="xinqiao"}
+        values: 1x4 0x14 -1x10
+      - series: xinqiao_ready{instance="a", job="xinqiao", check="cosigning"}
+        values: 1x19 0x10
+    alert_rule_test:
+      - {eval_time: 10m, alertname: XinqiaoNoSpareNode}
+      - eval_time: 16m
+        alertname: XinqiaoNoSpareNode
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, job: xinqiao}
+            exp_annotations:
+              summary: "Node a: one more failed node can stop all exchanges"
+              summary_zh: "节点 a：再有一个节点故障，全部交换就可能停止"
+              runbook: deploy/runbooks/XinqiaoNoSpareNode.md
+      - {eval_time: 16m, alertname: XinqiaoNotReady}
+      - eval_time: 22m
+        alertname: XinqiaoNotReady
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, job: xinqiao, check: cosigning}
+            exp_annotations:
+              summary: "Node a is not ready: the check cosigning fails"
+              summary_zh: "节点 a 未就绪：cosigning 检查未通过"
+              runbook: deploy/runbooks/XinqiaoNotReady.md
+
   - name: a disk that fills up
     interval: 1m
     input_series:

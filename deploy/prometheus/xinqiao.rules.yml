@@ -53,6 +53,28 @@ groups:
           summary_zh: "节点 {{ $labels.instance }} 不知道谁是主节点：不放行任何数据"
           runbook: deploy/runbooks/XinqiaoNoLeader.md
 
+      # A node that has a leader can still be unable to exchange, for example without its key or a cosigning quorum.
+      - alert: XinqiaoNotReady
+        expr: xinqiao_ready == 0 unless on (job, instance) xinqiao_raft_leader == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Node {{ $labels.instance }} is not ready: the check {{ $labels.check }} fails"
+          summary_zh: "节点 {{ $labels.instance }} 未就绪：{{ $labels.check }} 检查未通过"
+          runbook: deploy/runbooks/XinqiaoNotReady.md
+
+      # Longer than the restart of one node.
+      - alert: XinqiaoNoSpareNode
+        expr: xinqiao_failure_tolerance == 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: one more failed node can stop all exchanges"
+          summary_zh: "节点 {{ $labels.instance }}：再有一个节点故障，全部交换就可能停止"
+          runbook: deploy/runbooks/XinqiaoNoSpareNode.md
+
       # Denials and bad requests are not errors. The minimum count keeps one failure on a quiet node from alerting.
       - alert: XinqiaoAPIErrors
         expr: >-
@@ -321,10 +343,26 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：个人证书的吊销列表已经到期，或者将在一小时内到期"
           runbook: deploy/runbooks/XinqiaoPersonListsEnd.md
 
+      # Everything else in a node's inventory. The next four alerts cover only older nodes, which have no inventory.
+      - alert: XinqiaoExpiry
+        expr: xinqiao_expiry_timestamp_seconds{kind!="person-crl"} <= time() + 30 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Node {{ $labels.instance }}: {{ $labels.kind }} is valid only until
+            {{ $value | humanizeTimestamp }}; renew it with {{ $labels.renew }}
+          summary_zh: >-
+            节点 {{ $labels.instance }}：{{ $labels.kind }} 的有效期至
+            {{ $value | humanizeTimestamp }}，续期命令：{{ $labels.renew }}
+          runbook: deploy/runbooks/XinqiaoExpiry.md
+
       # Signed rules end, and then everything that rests on them is denied. Two people have to
       # sign anew, so there are two weeks for it.
       - alert: XinqiaoRulesEnd
-        expr: xinqiao_rules_not_after_timestamp_seconds > 0 and xinqiao_rules_not_after_timestamp_seconds - time() < 14 * 86400
+        expr: >-
+          xinqiao_rules_not_after_timestamp_seconds > 0 and xinqiao_rules_not_after_timestamp_seconds - time() < 14 * 86400
+          unless on (job, instance) xinqiao_expiry_timestamp_seconds
         for: 10m
         labels:
           severity: warning
@@ -336,7 +374,9 @@ groups:
       # An ended certificate stops the node like a pulled plug, and somebody at the CA has to
       # renew it: 30 days, as `xinqiao doctor` warns.
       - alert: XinqiaoCertificateEnds
-        expr: xinqiao_certificate_not_after_timestamp_seconds - time() < 30 * 86400
+        expr: >-
+          xinqiao_certificate_not_after_timestamp_seconds - time() < 30 * 86400
+          unless on (job, instance) xinqiao_expiry_timestamp_seconds
         for: 10m
         labels:
           severity: warning
@@ -347,7 +387,9 @@ groups:
 
       # Each system's access ends, and its counters would be the first to notice.
       - alert: XinqiaoSystemEnds
-        expr: (xinqiao_systems_not_after_timestamp_seconds > 0) - time() < 30 * 86400
+        expr: >-
+          (xinqiao_systems_not_after_timestamp_seconds > 0) - time() < 30 * 86400
+          unless on (job, instance) xinqiao_expiry_timestamp_seconds
         for: 10m
         labels:
           severity: warning
@@ -358,7 +400,9 @@ groups:
 
       # The notice comes in November, and from early December periods of 20 working days reach into its year.
       - alert: XinqiaoCalendarEnds
-        expr: xinqiao_calendar_not_after_timestamp_seconds - time() < 30 * 86400
+        expr: >-
+          xinqiao_calendar_not_after_timestamp_seconds - time() < 30 * 86400
+          unless on (job, instance) xinqiao_expiry_timestamp_seconds
         for: 10m
         labels:
           severity: warning

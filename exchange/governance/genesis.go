@@ -260,21 +260,7 @@ func newMembership() Membership {
 // VerifyMembers takes what the authority has signed out of what a node has told.
 func (a *Anchors) VerifyMembers(engine gm.Engine, list []ledger.Signed, now time.Time) Membership {
 	told := newMembership()
-	keys := []gm.PublicKey{a.Authority.Key}
-	// The authority may have renewed its certificate since the genesis: the root says
-	// whether it is one.
-	if certs, _ := authorityCerts(list); len(certs.Sign) > 0 && !bytes.Equal(certs.Sign, a.AuthoritySignDER) {
-		root, err := cert.ParseRoot(a.RootDER)
-		if err != nil {
-			return told
-		}
-		for _, pair := range certs.Pairs() {
-			who, err := root.VerifyIssued(pair.Sign, now)
-			if err == nil && who.Dept == string(exchange.Authority) && who.Usage == cert.Signing {
-				keys = append(keys, who.Key)
-			}
-		}
-	}
+	keys := a.authorityKeys(list, now)
 	for _, s := range list {
 		for _, key := range keys {
 			body, e, err := s.Open(engine, key)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -28,6 +29,27 @@ func authorityCerts(list []ledger.Signed) (ledger.Certs, ledger.Signed) {
 		}
 	}
 	return ledger.Certs{}, ledger.Signed{}
+}
+
+// authorityKeys returns the authority's key in the genesis, and those of its renewed certificates in the list that the
+// root has issued. Expired keys count, for what they signed in their time.
+func (a *Anchors) authorityKeys(list []ledger.Signed, now time.Time) []gm.PublicKey {
+	keys := []gm.PublicKey{a.Authority.Key}
+	certs, _ := authorityCerts(list)
+	if certs.Sign == nil || bytes.Equal(certs.Sign, a.AuthoritySignDER) {
+		return keys
+	}
+	root, err := cert.ParseRoot(a.RootDER)
+	if err != nil {
+		return keys
+	}
+	for _, pair := range certs.Pairs() {
+		who, err := root.VerifyIssued(pair.Sign, now)
+		if err == nil && who.Dept == string(exchange.Authority) && who.Usage == cert.Signing {
+			keys = append(keys, who.Key)
+		}
+	}
+	return keys
 }
 
 // Authority returns the authority's signing certificate in force. ok is false if the snapshot lacks it.
@@ -59,4 +81,17 @@ func (s Standing) RenewAuthority(e gm.Engine, keys []gm.PublicKey, next ledger.C
 	// Older nodes do not report the version. The genesis sets the certificates with the ledger's first entry.
 	own := StandingMember{Department: exchange.Authority, CertVersion: cmp.Or(s.CertVersion, 1)}
 	return append(changes, own.Certify(held.Renew(next))), nil
+}
+
+// AfterRenewal returns the snapshot as it will be after a signed renewal of the authority, which it does not verify.
+func (s Standing) AfterRenewal(e gm.Engine, order []byte) (Standing, error) {
+	var frame ledger.Frame
+	if err := canon.Unmarshal(order, &frame); err != nil {
+		return s, fmt.Errorf("%w: %w", ErrOrder, err)
+	}
+	s.Signed = slices.Concat(frame.Signed(e), s.Signed)
+	certs, _ := authorityCerts(s.Signed)
+	s.Seq++
+	s.Last, s.Cert = fmt.Sprintf("%x", ledger.FrameHash(e, frame.Body, frame.Sig)), fmt.Sprintf("%x", e.Sum(certs.Sign))
+	return s, nil
 }

@@ -71,7 +71,7 @@ func TestMixedChannels(t *testing.T) {
 			c.Channel = "tls13"
 		}
 	}
-	n.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Weijian)
+	n.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Weijian)
 	says := func(odd bool, what string) func() bool {
 		return func() bool {
 			for line := range bytes.Lines(n.Log.Bytes()) {

@@ -21,7 +21,7 @@ func newHealthCollector(readiness func() []check, inventory *expiry.Inventory) h
 		tolerance: prometheus.NewDesc("xinqiao_failure_tolerance",
 			"Nodes that may still fail before exchanges stop; negative if they have stopped.", nil, nil),
 		expires: prometheus.NewDesc("xinqiao_expiry_timestamp_seconds",
-			"Expiry of each entry in the node's inventory, Unix time.", []string{"kind", "name", "renew"}, nil),
+			"Earliest expiry of each kind in the node's inventory, Unix time.", []string{"kind", "renew"}, nil),
 	}
 }
 
@@ -40,7 +40,11 @@ func (c healthCollector) Collect(ch chan<- prometheus.Metric) {
 			ch <- prometheus.MustNewConstMetric(c.tolerance, prometheus.GaugeValue, float64(*check.Tolerance))
 		}
 	}
+	seen := map[string]bool{} // the metrics need no login, so they name no system, rule or grant
 	for _, e := range c.inventory.List(context.Background()) {
-		ch <- prometheus.MustNewConstMetric(c.expires, prometheus.GaugeValue, unix(e.Expires), e.Kind, e.Name, e.Renew)
+		if !seen[e.Kind] {
+			ch <- prometheus.MustNewConstMetric(c.expires, prometheus.GaugeValue, unix(e.Expires), e.Kind, e.Renew)
+		}
+		seen[e.Kind] = true
 	}
 }

@@ -14,6 +14,7 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 
 	"xinqiao/exchange"
+	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
 )
 
@@ -206,7 +207,7 @@ func (r *Replica) recovered() bool {
 	done, err := r.cfg.Recovered(order)
 	conf := r.raft.GetConfiguration()
 	if err == nil && !done && conf.Error() == nil && alone(conf.Configuration(), r.cfg.Self) {
-		if err := r.commit([][]byte{order}); err != nil {
+		if err := r.commit(ledger.RecoveryFrames(order)); err != nil {
 			r.cfg.Log.Warn("the order of the recovery is not committed", "err", err)
 			return false
 		}

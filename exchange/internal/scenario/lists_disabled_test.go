@@ -43,7 +43,7 @@ func TestListsAreRefusedWhileDisabled(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewTLS13(t)
 	bootstrapWithout(t, c, ledger.FeatureLists)
-	c.Start(t, demo.Gongan, demo.Minzheng, demo.Shuiwu)
+	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Shuiwu)
 	c.Ready(t)
 	_, catalogue := admin.PublishCatalogue().Call(t.Context(), c.Admin(t, demo.Shuiwu), admin.None{})
 	_, rules := admin.PublishRules().Call(t.Context(), c.Admin(t, demo.Shuiwu), admin.None{})

@@ -150,7 +150,8 @@ func (c *Cluster) standingNode() (governance.StandingNode, error) {
 // ledger. Its own log has been applied by then, so the ledger must be the one that
 // the recovery names.
 func (c *Cluster) recovered(order []byte) (bool, error) {
-	entries, err := governance.OrderEntries(order)
+	frames := ledger.RecoveryFrames(order)
+	entries, err := governance.OrderEntries(frames[len(frames)-1])
 	if err != nil {
 		return false, err
 	}

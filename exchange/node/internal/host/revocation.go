@@ -32,13 +32,13 @@ type Revocations struct {
 	mu    sync.Mutex
 	seen  os.FileInfo                  // mu protects these
 	lists map[string]*cert.Revocations // by the issuer's key
-	told  string                       // the last complaint, so that each is made once
+	told  map[string]bool              // the complaints so far, so that each is made once
 }
 
 // OpenRevocations reads the file, which must be there and be good: a node whose
 // operator named it does not start without it. No path means no lists.
 func OpenRevocations(path string, root []byte, log *slog.Logger, now time.Time) (*Revocations, error) {
-	r := &Revocations{path: path, root: root, log: log}
+	r := &Revocations{path: path, root: root, log: log, told: map[string]bool{}}
 	if path == "" {
 		return r, nil
 	}
@@ -77,10 +77,10 @@ func (r *Revocations) Lists(now time.Time) []*cert.Revocations {
 	return slices.Collect(maps.Values(r.lists))
 }
 
-// tell warns about one thing once, until there is another.
+// tell warns about one thing once, until a new file is read.
 func (r *Revocations) tell(what string, err error) {
-	if said := what + err.Error(); said != r.told {
-		r.told = said
+	if said := what + err.Error(); !r.told[said] {
+		r.told[said] = true
 		r.log.Warn(what, "err", err)
 	}
 }
@@ -130,5 +130,6 @@ func (r *Revocations) read(now time.Time) error {
 		}
 	}
 	r.lists = lists
+	clear(r.told)
 	return nil
 }

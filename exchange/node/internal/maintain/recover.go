@@ -1,7 +1,9 @@
 package maintain
 
 import (
+	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"net"
@@ -87,6 +89,15 @@ func checkRecovery(ctx context.Context, h *host.Host, order []byte) (ledger.Reco
 	}
 	if err != nil {
 		return rec, err
+	}
+	if frames := ledger.RecoveryFrames(order); len(frames) > 1 {
+		next, err := governance.Standing{}.AfterRenewal(h.ID.Engine, frames[0])
+		if err = cmp.Or(err, h.Ledger.CheckFrame(frames[0])); err != nil {
+			return rec, fmt.Errorf("%w: the authority's renewal: %w", governance.ErrRecovery, err)
+		}
+		renewed, _ := next.Authority() // without one, the next check fails
+		hash, _ := hex.DecodeString(next.Last)
+		order, seq, last, cert, der = frames[1], seq+1, gm.Digest(hash), renewed.Fingerprint, []byte(renewed.Chain)
 	}
 	now := h.Clock()
 	_, key, err := h.ID.SigningKey(der, now)

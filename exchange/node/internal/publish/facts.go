@@ -32,7 +32,7 @@ type Publisher struct {
 
 	staff      atomic.Pointer[[]authority.Ticket] // the operators whom a request may name
 	published  atomic.Bool                        // PublishInitial has succeeded
-	blocker    atomic.Pointer[error]              // why its last attempt failed
+	blocker    atomic.Pointer[error]              // why its first step failed last time, if it did
 	sharing    sync.Mutex                         // held while share requests are read and acted upon
 	catalogues sync.Mutex                         // held while the catalogue or the sources change
 	inForce    []exchange.CatalogueItem           // the published items; protected by catalogues
@@ -83,6 +83,7 @@ func (p *Publisher) PublishInitial(ctx context.Context, in Initial) bool {
 	p.cluster.AwaitCurrent(ctx)
 	for ctx.Err() == nil {
 		err := p.publish(ctx, in.own)
+		p.blocker.Store(new(err))
 		if err == nil {
 			err = p.publishAtStart(ctx, in.items)
 		}
@@ -96,7 +97,6 @@ func (p *Publisher) PublishInitial(ctx context.Context, in Initial) bool {
 			p.published.Store(true)
 			return true
 		}
-		p.blocker.Store(&err)
 		p.host.Log.Debug("this department's facts are not published yet", "err", err)
 		host.Sleep(ctx, 200*time.Millisecond)
 	}
@@ -106,7 +106,7 @@ func (p *Publisher) PublishInitial(ctx context.Context, in Initial) bool {
 // Blocker says why the initial facts are not on the ledger yet.
 func (p *Publisher) Blocker() string {
 	const waiting = "this department's rules and catalogue are not on the ledger yet"
-	if err := p.blocker.Load(); err != nil {
+	if err := p.blocker.Load(); err != nil && *err != nil {
 		return waiting + ": " + (*err).Error()
 	}
 	return waiting
