@@ -323,7 +323,7 @@ func coreImports() map[string][]string {
 			"exchange/internal/tablefile", "ledger"},
 		"exchange/internal/recovery": {"crypto/canon", "crypto/gm", "exchange", "exchange/internal/consent",
 			"exchange/internal/licence", "exchange/internal/party", "exchange/internal/records",
-			"exchange/material", "ledger"},
+			"exchange/internal/event", "exchange/material", "ledger"},
 	}
 }
 
@@ -351,7 +351,7 @@ func nodeImports() map[string][]string {
 			"policy/authority", "policy/misuse", "policy/profile", "policy/rule"},
 		"exchange/node/internal/maintain": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope",
 			"exchange/node/internal/expiry",
-			"exchange/internal/vaultdir",
+			"exchange/internal/vaultdir", "exchange/internal/licence", "exchange/node/internal/systemlog",
 			"crypto/gm", "crypto/keyring", "exchange", "exchange/admin", "exchange/governance",
 			"exchange/internal/records", "exchange/internal/recovery", "exchange/node/internal/host",
 			"exchange/peer", "exchange/source", "ledger", "ledger/checkpoint", "ledger/durable", "ledger/replica",
@@ -362,7 +362,7 @@ func nodeImports() map[string][]string {
 		"exchange/node/internal/sources": {"crypto/gm", "exchange", "exchange/internal/jobs", "exchange/material",
 			"exchange/admin", "exchange/node/internal/host", "exchange/source", "policy"},
 		"exchange/node/internal/systemlog": {"crypto/canon", "crypto/gm", "exchange", "exchange/admin",
-			"exchange/api", "exchange/node/internal/host", "ledger", "ledger/durable"},
+			"exchange/api", "exchange/internal/records", "exchange/node/internal/host", "ledger", "ledger/durable"},
 		"exchange/node/internal/query": {"crypto/cert", "crypto/envelope", "crypto/gm", "crypto/keyring", "exchange",
 			"exchange/admin", "exchange/broker", "exchange/governance", "exchange/grounds",
 			"exchange/internal/audit", "exchange/internal/notice", "exchange/lang", "exchange/node/internal/cluster",
@@ -411,7 +411,7 @@ func nodeImports() map[string][]string {
 			"exchange/admin", "exchange/api", "exchange/broker", "exchange/console", "exchange/governance",
 			"exchange/internal/accesslist", "exchange/internal/approval", "exchange/internal/audit",
 			"exchange/internal/casework", "exchange/internal/citizen", "exchange/internal/complaint",
-			"exchange/internal/correction/recall",
+			"exchange/internal/correction/recall", "exchange/internal/recovery",
 			"exchange/internal/definition", "exchange/internal/deposit", "exchange/internal/detect",
 			"exchange/internal/event", "exchange/internal/event/webhook", "exchange/internal/holdings",
 			"exchange/internal/inquiry", "exchange/internal/jobs", "exchange/internal/notice",

@@ -51,6 +51,7 @@ const (
 	CodeSource        Code = "XQ-SOURCE-UNAVAILABLE"  //
 	CodeMaterial      Code = "XQ-MATERIAL-INVALID"    // a material does not verify
 	CodeKeys          Code = "XQ-KEYS-UNAVAILABLE"    // whatever holds this node's keys does not answer
+	CodeRestored      Code = "XQ-NODE-RESTORED"       // a restored node awaits the ledger or a confirmation
 	CodeBusy          Code = "XQ-NODE-BUSY"           // a queue is full
 	CodeQuota         Code = "XQ-PEER-QUOTA"          // the holder has denied so much that it only counts now
 )

@@ -77,6 +77,9 @@ const (
 	EventFollowUpOverdue   EventType = "followup.overdue"
 )
 
+// EventNodeRestored says that a restore has lost records and events. Its reference is the time of the backup.
+const EventNodeRestored EventType = "node.restored"
+
 // A DeadLetter is an event that a system's webhook did not accept, and that the node no longer retries.
 type DeadLetter struct {
 	System string    `json:"system"`

@@ -231,6 +231,10 @@ func TestRestoreLostExchange(t *testing.T) {
 		})
 	}
 	begin()
+	if _, err := c.Client(demo.Zhujian).Once().Catalogue(ctx, ""); err == nil ||
+		exchange.AsError(err).Code != exchange.CodeRestored {
+		t.Errorf("before the node has reconciled: %v", err)
+	}
 	standing := p.standing(demo.Zhujian, true)
 	if _, code := p.sign("member", "recover", "--standing", standing, "--lost", "minzheng", "--lost", "gongan", "--reason", "机房失火", "--out", "recovery.xq"); code != 0 {
 		t.Fatalf("member recover exits with %d", code)

@@ -25,7 +25,8 @@ func newRestoreCommand() *cobra.Command {
 		Use:   "restore --config FILE --in FILE",
 		Short: "Restore a node from a backup",
 		Long: `Restore a backup into an empty data directory. The configuration and the files it names are
-restored if missing, and never overwritten. Run this as the service user.
+restored if missing. Only a keyring or certificates that were replaced since are overwritten, from
+--keyring and the ledger. Run this as the service user.
 
 The backup must be complete and signed by the department. If genesis.json is lost too, get its
 hash from the sharing authority or another member and pass --genesis-sm3. Every entry is
@@ -47,8 +48,7 @@ It reports the time taken and the data missing from the backup, then removes the
   xinqiao restore --config /etc/xinqiao/node.yaml --in minzheng.xqb --try`,
 		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var err error
-			if req.Keys, err = backupKeys(cmd, key, &ring); err != nil {
+			if err := readBackupKeys(cmd, key, &ring, &req); err != nil {
 				return err
 			}
 			from, err := os.Open(in)
@@ -139,23 +139,25 @@ func (t triedBackup) print(cmd *cobra.Command, w io.Writer) {
 	printLosses(cmd, w, t.Restored)
 }
 
-// backupKeys reads the keys that were named.
-func backupKeys(cmd *cobra.Command, key string, ring *keyringFlags) (keys []node.BackupKey, err error) {
+// readBackupKeys adds the keys that were named to req.
+func readBackupKeys(cmd *cobra.Command, key string, ring *keyringFlags, req *node.RestoreRequest) error {
 	switch {
 	case key != "":
 		private, err := readPrivateKey(cmd, key)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		return []node.BackupKey{{Public: private.Public(), Unwrap: softKey{gm.Emmansun(), private}.Unwrap}}, nil
+		req.Keys = []node.BackupKey{{Public: private.Public(), Unwrap: softKey{gm.Emmansun(), private}.Unwrap}}
 	case ring.keyring != "":
 		k, err := ring.openOrDial()
 		if err != nil {
-			return nil, err
+			return err
 		}
-		return node.BackupKeys(k), nil
+		if req.Keys = node.BackupKeys(k); !ring.byAgent() {
+			req.Keyring, req.KeyringKeys = ring.keyring, k.Keys()
+		}
 	}
-	return nil, nil
+	return nil
 }
 
 func restoreError(err error) error {
@@ -166,6 +168,8 @@ func restoreError(err error) error {
 		{node.ErrRestoring, exitFailed, "wait for the other process, or stop it"},
 		{node.ErrBackupKey, exitFailed,
 			"set --key or --keyring to the department's key at backup time, or to a key given with backup --to"},
+		{node.ErrOlderKeys, exitFailed,
+			"copy the current keyring and certificates to their configured paths and retry; see xinqiao manual operate/backup"},
 		{node.ErrBackupForeign, exitDenied, "use this node's own backup; nothing was written"},
 		{node.ErrBackupGenesis, exitDenied,
 			"get the hash of genesis.json from the sharing authority or a member and pass --genesis-sm3; nothing was written"},
@@ -182,6 +186,9 @@ func sayPlaced(cmd *cobra.Command, r node.Restored) {
 	to := cmd.ErrOrStderr()
 	if len(r.Placed) > 0 {
 		printf(cmd, to, "restored missing files: %s\n", strings.Join(r.Placed, ", "))
+	}
+	if len(r.Updated) > 0 {
+		printf(cmd, to, "used newer versions from --keyring or the ledger: %s\n", strings.Join(r.Updated, ", "))
 	}
 	if len(r.Differs) > 0 {
 		printf(cmd, to, "kept existing files that differ from the backup: %s\n", strings.Join(r.Differs, ", "))
@@ -205,6 +212,7 @@ func sayRestored(cmd *cobra.Command, config string, r node.Restored) error {
 				"it will be checked against peers\n")
 	}
 	printf(cmd, to, "next: xinqiao serve --config %s; the node logs when it resumes voting\n", config)
+	printf(cmd, to, "then: xinqiao hold list --config %s, for systems and licence items that stay off\n", config)
 	if !r.Alone {
 		printf(cmd, to, "the other nodes must be running: this backup does not record its position in the Raft log\n")
 	}

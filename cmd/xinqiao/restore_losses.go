@@ -12,6 +12,14 @@ import (
 
 // printLosses lists what is newer than the backup: first what the node recovers, then what is lost.
 func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
+	defer printf(cmd, w, `changes since %s that leave no entry are lost and cannot be listed:
+  new licences, deposits and built-in source records: enter them again
+  cases and their steps, watches, queued requests and their cancellation: tell the client systems
+  events, dead letters and idempotency keys: webhooks may repeat, and a retry counts as a new request
+  refusals, withdrawals of unregistered consents, delivered notices: enter them again
+  complaints, ratings, reviews, watch lists and disclosure drafts: enter them again
+  in restored files, changes of webhooks, CRLs, the HTTPS key, passwords and other settings: repeat them
+`, localTimestamp(r.At))
 	l := r.Losses
 	if l == nil {
 		printf(cmd, w, "cannot list what is lost: %s\n", r.LossesError)
@@ -31,6 +39,9 @@ func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 		printf(cmd, w, "lost: the limit counts, follow-up checks and disposal deadlines of %d served responses\n",
 			l.ResponsesServed)
 	}
+	if l.CaseChanges > 0 {
+		printf(cmd, w, "lost: the case records behind %d openings and closings of cases\n", l.CaseChanges)
+	}
 	if l.AuditedReads > 0 {
 		printf(cmd, w, "lost: who read what in %d audited reads\n", l.AuditedReads)
 	}
@@ -42,6 +53,28 @@ func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 		}
 		_ = table.Flush() // the caller reports a failed write
 	}
-	printf(cmd, w, "refusals, new licences and source records since %s leave no entry and cannot be listed; "+
-		"see xinqiao manual operate/backup\n", localTimestamp(r.At))
+	explained := map[string]bool{}
+	for _, one := range l.Lost {
+		if kind := string(one.Kind); !explained[kind] {
+			explained[kind] = true
+			explainLoss(cmd, w, kind)
+		}
+	}
+}
+
+func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
+	switch kind {
+	case "legal-basis":
+		printf(cmd, w, "%s: not used since it was registered or narrowed; withdraw it and register it again\n", kind)
+	case "licence":
+		printf(cmd, w, "%s: issued after the backup, then revoked, replaced or suspended; it stays so\n", kind)
+	case "licence-version":
+		printf(cmd, w, "%s: its next version is lost; issue that under a new serial number\n", kind)
+	case "licence-reason":
+		printf(cmd, w, "%s: the ledger's newer status applies, but its reason is lost\n", kind)
+	case "correction":
+		printf(cmd, w, "%s: the text of a request or ruling is lost; ask the other department\n", kind)
+	case "file":
+		printf(cmd, w, "%s: changed after the backup; what was revoked stays revoked; put the newer file back\n", kind)
+	}
 }

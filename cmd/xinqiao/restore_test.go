@@ -3,15 +3,20 @@
 package main
 
 import (
+	"bytes"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
@@ -41,6 +46,7 @@ func TestRestoreAndSystemChanges(t *testing.T) {
 	t.Run("requester", func(t *testing.T) { restoreRequester(t, c, &people{t, c, dir}) })
 	t.Run("issuer", func(t *testing.T) { restoreIssuer(t, c, &people{t, c, dir}) })
 	t.Run("systems", func(t *testing.T) { changeSystems(t, c, &people{t, c, dir}) })
+	t.Run("revoked systems", func(t *testing.T) { restoreSystems(t, c, &people{t, c, dir}) })
 }
 
 // restore replaces a node's data with its backup, and returns the result with the losses as "kind id".
@@ -94,11 +100,12 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 	ask(withdrawn, exchange.Allowed)
 	info(renshe.Withdraw(ctx, withdrawn.Authority, withdrawn.Operator, "changed-mind"))
 	narrow(narrowedUnused)
+	cursor := noErr[exchange.EventPage](t)(renshe.Events(ctx, exchange.Page{Cursor: "latest"})).Next
 
 	r, lost := p.restore(demo.Renshe)
 	want := []string{"legal-basis " + unused.Authority, "legal-basis " + narrowedUnused.Authority}
 	if l := r.Losses; !slices.Equal(lost, want) || l.RecoverableBases != 2 ||
-		l.RecoverableDetails != 3 || l.ResponsesReceived != 3 {
+		l.RecoverableDetails != 3 || l.ResponsesReceived != 3 || l.CaseChanges != 4 {
 		t.Errorf("lost %v, want %v; %+v", lost, want, l)
 	}
 	table := p.must("restore", "--config", p.config(demo.Renshe), "--in", "renshe.xqb", "--try")
@@ -120,6 +127,18 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 		return err
 	})
 
+	p.wantHolds(demo.Renshe, "[]")
+	events := noErr[exchange.EventPage](t)(renshe.Events(ctx, exchange.Page{Cursor: cursor})).Events
+	if !slices.ContainsFunc(events, func(e exchange.Event) bool { return e.Type == exchange.EventNodeRestored }) {
+		t.Errorf("a consumer is not told of the restore: %v", events)
+	}
+	_, noAnswer := renshe.Answer(ctx, first.ID)
+	_, noCase := renshe.Case(ctx, first.ID)
+	for _, err := range []error{noAnswer, noCase} {
+		if !exchange.Is(err, exchange.NotFound) || !strings.Contains(err.Error(), r.At.Format(time.RFC3339)) {
+			t.Errorf("a lost record does not name the backup: %v", err)
+		}
+	}
 	ask(used, exchange.Allowed)
 	ask(narrowed, exchange.Allowed)
 	if a := ask(withdrawn, exchange.Refused); a.Reasons[0].Code != exchange.DenyWithdrawn {
@@ -165,11 +184,14 @@ func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
 	departments := demo.Departments()
 	at := slices.IndexFunc(departments, func(d demo.Department) bool { return d.Dept == demo.Minzheng })
 	uscc := departments[at].USCC
-	issue := func(subject exchange.Subject, serial, replaces string) exchange.Licence {
-		return licence(issuer.IssueLicence(ctx, exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: subject,
+	try := func(subject exchange.Subject, serial, replaces string) (exchange.Licence, error) {
+		return issuer.IssueLicence(ctx, exchange.LicenceForm{Item: demo.AssistanceCertificate, Subject: subject,
 			Type: uscc + "001", Serial: serial, Replaces: replaces, Fields: []exchange.LicenceField{
 				{Field: "name", Value: demo.ElderName}, {Field: "household_size", Value: "2"},
-				{Field: "monthly_amount", Value: "1450"}}}))
+				{Field: "monthly_amount", Value: "1450"}}})
+	}
+	issue := func(subject exchange.Subject, serial, replaces string) exchange.Licence {
+		return licence(try(subject, serial, replaces))
 	}
 	revoke := func(l exchange.Licence) {
 		licence(issuer.ChangeLicence(ctx,
@@ -195,6 +217,108 @@ func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
 			t.Errorf("licence %s is %s, want %s", id, got, want)
 		}
 	}
+	if l, err := try(demo.Husband(), "2026000004", ""); !exchange.Is(err, exchange.Conflict) {
+		t.Errorf("the revoked identifier is issued as %q: %v", l.State, err)
+	}
+	hold := "item:" + string(demo.AssistanceCertificate)
+	p.wantHolds(demo.Minzheng, "[{"+hold+" item}]")
+	p.must("hold", "confirm", hold, "--config", p.config(demo.Minzheng))
+	p.wantHolds(demo.Minzheng, "[]")
+}
+
+func (p *people) wantHolds(dept exchange.Dept, want string) {
+	p.t.Helper()
+	var holds []admin.RestoreHold
+	err := json.Unmarshal([]byte(p.must("hold", "list", "--config", p.config(dept), "-o", "json")), &holds)
+	if err != nil || fmt.Sprint(holds) != want {
+		p.t.Errorf("holds: %v, %v; want %s", holds, err, want)
+	}
+}
+
+// restoreSystems restores a configuration whose systems were replaced, removed and narrowed after the backup.
+func restoreSystems(t *testing.T, c nodetest.Processes, p *people) {
+	const dept = demo.Weijian
+	config, pool := p.config(dept), x509.NewCertPool()
+	pool.AppendCertsFromPEM(c.WebCA)
+	original := string(noErr[[]byte](t)(os.ReadFile(config)))
+	token := func(word string) string { return strings.Repeat(word, 8) }
+	system := func(name, word, scopes string) string {
+		return fmt.Sprintf("- {name: %s, scopes: [%s], expires: '2999-01-01T00:00:00Z', token_sm3: '%x'}\n",
+			name, scopes, gm.Emmansun().Sum([]byte(token(word))))
+	}
+	configure := func(systems string) {
+		writeFile(t, config, strings.Replace(original, "systems:\n", "systems:\n"+systems, 1))
+		p.must("system", "reload", "--config", config)
+		wait.Until(t, "the change is recorded", func() bool {
+			return strings.Contains(p.must("system", "history", "--config", config, "-o", "json"), `"pending": 0`)
+		})
+	}
+	wantAccepted := func(want ...string) {
+		t.Helper()
+		for _, word := range []string{"leaked", "removed", "narrowed", "unchanged", "replacement"} {
+			_, err := client.New(c.Site(dept).URL, pool, token(word)).Catalogue(t.Context(), "")
+			if (err == nil) != slices.Contains(want, word) {
+				t.Errorf("the %s token: %v; want only %v accepted", word, err, want)
+			}
+		}
+	}
+	wide, kept := system("sc", "narrowed", "catalogue, exchange"), system("sd", "unchanged", "catalogue")
+	before := system("sa", "leaked", "catalogue") + system("sb", "removed", "catalogue") + wide + kept
+	configure(before)
+	p.must("backup", "--config", config, "--out", "weijian.xqb")
+	configure(system("sa", "replacement", "catalogue") + system("sc", "narrowed", "exchange") + kept)
+	writeFile(t, config, strings.Replace(original, "systems:\n", "systems:\n"+before, 1))
+
+	if _, lost := p.restore(dept); !slices.Equal(lost, []string{"file systems"}) {
+		t.Errorf("lost %v", lost)
+	}
+	p.start(dept)
+	wantAccepted("unchanged")
+	p.wantHolds(dept, "[{system:sa replaced} {system:sb removed} {system:sc narrowed}]")
+	if _, code := p.run("hold", "confirm", "system:sa", "--config", config); code == 0 {
+		t.Error("a replaced token can be confirmed")
+	}
+	if out, _ := p.run("doctor", "--config", config); !strings.Contains(out, "system:sa") {
+		t.Errorf("doctor lacks the hold:\n%s", out)
+	}
+	configure(before)
+	wantAccepted("unchanged")
+	stop(t, c, dept)
+	p.start(dept)
+	wantAccepted("unchanged")
+	p.must("backup", "--config", config, "--out", "weijian.xqb")
+	p.restore(dept)
+	p.start(dept)
+	wantAccepted("unchanged")
+
+	configure(system("sa", "replacement", "catalogue") + system("renamed", "leaked", "catalogue") + wide + kept)
+	p.must("hold", "confirm", "system:sc", "--config", config)
+	wantAccepted("unchanged", "replacement", "narrowed")
+}
+
+// restoreRotated loses a node's machine after a key rotation, and restores the backup from before it.
+func (h *handmade) restoreRotated(dept exchange.Dept) {
+	h.kill(dept)
+	dir, files := filepath.Join(h.dir, string(dept)), []string{"keys.xq", "sign.pem", "enc.pem"}
+	for _, name := range append(files, "data") {
+		if err := os.Rename(filepath.Join(dir, name), filepath.Join(h.dir, "lost-"+name)); err != nil {
+			h.t.Fatal(err)
+		}
+	}
+	restore := []string{"restore", "--config", filepath.Join(dir, "node.yaml"), "--in", string(dept) + ".xqb"}
+	_, err := h.try(append(restore, "--keyring", "older.xq")...)
+	if err == nil || !strings.Contains(err.Error(), "the keyring lacks the keys") {
+		h.t.Fatalf("a restore with the older keys: %v", err)
+	}
+	h.run(append(restore, "--keyring", "lost-keys.xq")...)
+	for _, name := range files {
+		read := noErr[[]byte](h.t)
+		if !bytes.Equal(read(os.ReadFile(filepath.Join(dir, name))), read(os.ReadFile(filepath.Join(h.dir, "lost-"+name)))) {
+			h.t.Errorf("%s is not the newer file", name)
+		}
+	}
+	h.serve(dept)
+	h.ready(dept)
 }
 
 // changeSystems changes a node's systems while it has no quorum, by reloads and by a restart.

@@ -41,7 +41,8 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 		newMatterCommand(), newRosterCommand(), newAdminCommand())
 	addGroup(root, "operate", "Running a node (system administrators):",
 		newServeCommand(), newStatusCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(),
-		newRenewCommand(), newBackupCommand(), newRestoreCommand(), newRejoinCommand(), newRecoverCommand())
+		newRenewCommand(), newBackupCommand(), newRestoreCommand(), newHoldCommand(), newRejoinCommand(),
+		newRecoverCommand())
 	addGroup(root, "govern", "Governing the exchange (sharing authority):",
 		newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(), newTrustCommand(),
 		newAuthorityCommand(), newPublicCommand())

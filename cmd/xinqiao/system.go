@@ -116,6 +116,7 @@ no other node is needed. An invalid configuration changes nothing.`,
 				return fmt.Errorf("reload systems (the previous credentials still work): %w", err)
 			}
 			notef(cmd, "the node has read %s\n", c.File)
+			printHolds(cmd, cmd.ErrOrStderr(), c.Holds)
 			for _, name := range c.Looser {
 				notef(cmd,
 					"warning: %s needed two credentials and now needs only one; to block it, remove the whole system\n", name)

@@ -69,7 +69,10 @@ func TestFirstTrustFileLasts(t *testing.T) {
 	h.run("restore", "--config", "zhujian/node.yaml", "--in", "zhujian.xqb")
 	h.serve(demo.Zhujian)
 	h.ready(demo.Zhujian)
+	writeFile(t, filepath.Join(h.dir, "older.xq"),
+		string(noErr[[]byte](t)(os.ReadFile(filepath.Join(h.dir, "zhujian", "keys.xq")))))
 	renew(demo.Zhujian)
+	h.restoreRotated(demo.Zhujian)
 	proven(demo.Zhujian)
 
 	h.run("ledger", "archive", "--config", "renshe/node.yaml", "--out", "archive")

@@ -151,6 +151,8 @@ type SystemsChange struct {
 	Removed []string `json:"removed,omitempty"`
 	// Looser are those of Changed that needed a certificate and a token or key, and now one of the two.
 	Looser []string `json:"looser,omitempty"`
+	// Holds are the systems that a restored node refuses or limits.
+	Holds []RestoreHold `json:"holds,omitempty"`
 }
 
 // InquiryPage lists the consents about which this department has to ask people, without

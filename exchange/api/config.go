@@ -215,6 +215,10 @@ type Config struct {
 	Log     *slog.Logger
 	// CursorKey is the secret that signs cursors (HMAC-SM3). They hold for as long as it stays the same.
 	CursorKey gm.Digest
+	// Unavailable, when not nil, returns why no system may be authenticated now, or nil.
+	Unavailable func() *exchange.Error
+	// Remark, when not nil, returns text in a language to append to the detail of problems with a code.
+	Remark func(code exchange.Code, language string) string
 	// Observe, when not nil, is called once per request with the route's
 	// pattern, never with a path.
 	Observe func(route string, status int, seconds float64)

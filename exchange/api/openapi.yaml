@@ -3608,7 +3608,7 @@ components:
         id: {$ref: '#/components/schemas/ID'}
         type: {type: string, examples: [licence.lapsed], description: 'See `xinqiao manual integrate/events`. Ignore unknown types.'}
         timestamp: {type: string, format: date-time}
-        ref: {type: string, description: 'The id of the exchange, legal basis, correction, recall, case, watch, complaint or follow-up.'}
+        ref: {type: string, description: 'The id of the exchange, legal basis, correction, recall, case, watch, complaint or follow-up; for `node.restored`, the time of the backup.'}
         cursor: {type: string}
     FeedbackNotice:
       type: object

@@ -80,6 +80,9 @@ func (s *server) document(r *http.Request, e *exchange.Error) Problem {
 	if l == lang.ZH && e.Kind != exchange.Invalid && known && !exact(e.Code) {
 		p.Detail = text.Title // the exact words exist in English only
 	}
+	if s.cfg.Remark != nil {
+		p.Detail += s.cfg.Remark(e.Code, string(l))
+	}
 	return p
 }
 

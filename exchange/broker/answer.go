@@ -15,9 +15,11 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/delivery"
+	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/lookup"
 	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/recovery"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -359,6 +361,11 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 		rows, err = d.fetchRows(ctx, b.cfg.Source, permit, r.Item, withTime)
 	} else {
 		m, err = d.fetchFrom(ctx, b.cfg.Source, permit, withTime)
+	}
+	if licence.IsItem(r.Item) && (r.Item.NeedsLists() || exchange.Is(err, exchange.NotFound)) {
+		if err := b.recovery.CheckHold(recovery.HoldItem + string(r.Item.Item)); err != nil {
+			return err
+		}
 	}
 	if err == nil && r.Item.Rows != nil {
 		err = presentList(b.party, d, r, rows)

@@ -162,7 +162,8 @@ func New(cfg Config) *Broker {
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
 	b.deliveries = delivery.New(p)
 	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
-	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles)
+	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles,
+		func() error { return b.recovery.CheckHold(recovery.HoldIssuing) })
 	b.notices = notice.New(p, cfg.Contact, cfg.Notices)
 	b.retention, b.lapses = newRetention(p, b.tables.retained), newLapseEvents(p, b.tables, b.notices)
 	b.consents = consent.New(p, consent.Config{

@@ -2,6 +2,7 @@ package material
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -68,6 +69,7 @@ type Draft struct {
 	ValidTo   time.Time // zero: no bound; otherwise the first second after it
 	Licence   bool      // the issuer says on the ledger how it stands (Standings)
 	Fields    []FieldValue
+	ID        [16]byte // zero: a random one
 }
 
 // Head is what a material says about itself without showing a field.
@@ -138,6 +140,7 @@ func Issue(e gm.Engine, s Signer, rand io.Reader, d Draft) (Material, error) {
 	}
 	take := func(to []byte) { random = random[copy(to, random):] }
 	take(b.ID[:])
+	b.ID = cmp.Or(d.ID, b.ID)
 	take(decoys[:])
 	take(m.SubjectSalt[:])
 	b.Subject = commitSubject(e, m.SubjectSalt, d.Subject)

@@ -22,3 +22,6 @@ func VerifyBackup(c Config, backup io.Reader) error {
 // RecordBackup notes that a backup begun at the given time is safely stored. The node, which need not be running,
 // reports that time in its status and metrics.
 func RecordBackup(c Config, at time.Time) error { return maintain.RecordBackup(c, at) }
+
+// ReasonRestoreHold means that something is off since a restore.
+const ReasonRestoreHold = maintain.ReasonRestoreHold

@@ -57,7 +57,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	n.broker = broker.New(broker.Config{Self: h.Config.Department, Population: h.Config.Population,
 		Engine: h.ID.Engine, Ledger: h.Ledger, Keys: h.ID.Keys, Signers: h.ID.Own.Signer, Openers: h.ID.Own.Openers,
 		AuthorityKey: h.AuthorityKey, SigningCert: h.ID.SigningKey, SealingCert: h.ID.SealingKey,
-		PersonRevoked: n.people.Check, Source: n.sources, Vault: n.sources, Stage: stage, Peer: h.Peers,
+		PersonRevoked: n.restored.checkPerson, Source: n.sources, Vault: n.sources, Stage: stage, Peer: h.Peers,
 		Store: records{h.Store}, Contact: h.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(h.Config),
 		Clock: h.Clock, Log: h.Log, Observe: n.metrics.observeExchange, Crash: h.Crash,
 		// The publisher and the query need the broker, so these look them up when called.

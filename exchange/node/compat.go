@@ -331,6 +331,7 @@ var (
 	ErrBackupArchive = maintain.ErrBackupArchive
 	ErrBackupForeign = maintain.ErrBackupForeign
 	ErrBackupGenesis = maintain.ErrBackupGenesis
+	ErrOlderKeys     = host.ErrOlderKeys
 	ErrBackupKey     = maintain.ErrBackupKey
 	ErrDamaged       = maintain.ErrDamaged
 	ErrGenesis       = maintain.ErrGenesis

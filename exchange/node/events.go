@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -48,23 +49,15 @@ func (e *eventing) open(n *Node) (_ extension, err error) {
 	if e.webhooks, err = webhook.Open(e.journal, db, h.Clock, h.Log); err != nil {
 		return extension{}, err
 	}
-	systems, err := readSystems(h.Config)
-	if err != nil {
-		return extension{}, err
-	}
-	subscribers, err := readWebhooks(h.Config, systems)
-	if err == nil {
-		err = e.admit(systems, subscribers)
-	}
-	if err != nil {
-		return extension{}, err
-	}
 	n.metrics.registry.MustRegister(newWebhookCollector(e.webhooks.Stats))
 	return extension{
 		subscriber: host.Subscriber{Entry: func(t ledger.Told) { authorities.Entry(t); e.watches.Entry(t) },
 			Pending: authorities.Pending},
 		api: func(c *api.Config) { c.Events = eventAPI{e.webhooks, e} },
 		run: func(ctx context.Context) {
+			if !n.restored.await(ctx) {
+				return
+			}
 			var work sync.WaitGroup
 			work.Go(func() { authorities.Run(ctx) })
 			work.Go(func() { e.webhooks.Run(ctx) })
@@ -82,10 +75,11 @@ func (e *eventing) open(n *Node) (_ extension, err error) {
 	}, nil
 }
 
-// readWebhooks loads the webhooks of a configuration. systems are those of the same configuration, in its order.
+// readWebhooks loads the webhooks of a configuration. systems are those of its systems that may call.
 func readWebhooks(c host.Config, systems []api.System) (list []webhook.Subscriber, err error) {
-	for i, s := range c.Systems {
-		if s.Webhook == nil {
+	for _, s := range c.Systems {
+		i := slices.IndexFunc(systems, func(sys api.System) bool { return sys.Name == s.Name })
+		if s.Webhook == nil || i < 0 {
 			continue
 		}
 		target, err := s.Webhook.Load()

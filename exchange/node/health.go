@@ -57,6 +57,9 @@ func (n *Node) readiness() []check {
 		{Name: "keys", OK: keys == "", Why: keys},
 		{Name: "cosigning", OK: cosigning == "", Why: cosigning, Tolerance: &tolerance},
 	}
+	if err := n.restored.blocked.Load(); err != nil {
+		checks = append(checks, check{Name: "restore", Why: err.Msg})
+	}
 	for i := range checks {
 		if checks[i].OK {
 			checks[i].Why = ""

@@ -32,6 +32,7 @@ type Node struct {
 	query      *query.Ledger
 	publisher  *publish.Publisher
 	systemLog  *systemlog.Log
+	restored   restored
 	backlog    *backlog
 	service    *service.Service
 	api        *api.Handler
@@ -70,6 +71,7 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 		{"ledger", n.host.OpenLedger},
 		{"channels", func() error { return n.openChannels(run) }},
 		{"exchange", func() error { return n.openBroker(run) }},
+		{"restore", func() error { return n.restored.open(n) }},
 		{"oversight", func() error { return n.oversight.open(n) }},
 		{"services", func() error { return n.onceOnly.open(n) }},
 		{"citizens", func() error { return n.citizens.open(n) }},
@@ -111,8 +113,8 @@ func (n *Node) run(ctx context.Context) error {
 		n.host.Subscribe(e.subscriber)
 	}
 	n.host.Ledger.Start(n.cluster.Replica)
-	n.noteSystems()
 	n.wg.Go(func() {
+		n.restored.run(ctx)
 		if n.publisher.PublishInitial(ctx, initial) {
 			n.systemLog.Run(ctx, func() { n.published.Store(true) })
 		}
@@ -127,7 +129,9 @@ func (n *Node) run(ctx context.Context) error {
 	n.wg.Go(func() { n.broker.LicenceLoop(ctx) })
 	n.wg.Go(func() {
 		n.cluster.AwaitCurrent(ctx) // what a question rests on may have been erased while this node was away
-		n.broker.TaskLoop(ctx)
+		if n.restored.await(ctx) {
+			n.broker.TaskLoop(ctx)
+		}
 	})
 	n.wg.Go(func() {
 		n.cluster.AwaitCurrent(ctx)

@@ -20,6 +20,8 @@ func (n *Node) adminServer() *admin.Server {
 	admin.ListSystems().Handle(s, noInput(n.Systems))
 	admin.SystemHistory().Handle(s, noInput(n.systemLog.History))
 	admin.ReloadSystems().Handle(s, noInput(n.ReloadSystems))
+	admin.ListRestoreHolds().Handle(s, noInput(n.restored.holds))
+	admin.ConfirmRestoreHold().Handle(s, n.restored.confirm)
 	admin.ProbeSources().Handle(s, noInput(n.sources.Probe))
 	admin.ReloadSources().Handle(s, noInput(n.publisher.ReloadSources))
 	admin.AcceptSource().Handle(s, n.sources.Accept)

@@ -31,17 +31,17 @@ import (
 // Prometheus, and the local socket for this node's administrator.
 func (n *Node) openWeb(ctx context.Context) error {
 	h := n.host
-	systems, err := readSystems(h.Config)
-	if err != nil {
-		return err
-	}
 	cursorKey, err := h.ID.Keys.LocalTag("cursor", nil) // the same after a restart
 	if err != nil {
 		return err
 	}
-	n.api, err = api.New(n.extensions.apiConfig(n.service.WithBackends(api.Config{Systems: systems, Host: n.reachedAs,
+	n.api, err = api.New(n.extensions.apiConfig(n.service.WithBackends(api.Config{Host: n.reachedAs,
 		Explain: n.explain, Population: h.Config.Population, Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log,
-		CursorKey: cursorKey, Observe: n.metrics.observeRequest})))
+		CursorKey: cursorKey, Observe: n.metrics.observeRequest, Unavailable: n.restored.blocked.Load,
+		Remark: n.restored.remark})))
+	if err == nil {
+		_, err = n.applySystems(h.Config, "") // nothing can reload yet
+	}
 	if err != nil {
 		return err
 	}

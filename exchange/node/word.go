@@ -152,6 +152,9 @@ func (n *Node) whose(ctx context.Context, host, domain string, in signing.Envelo
 // administrator returns the department's current administrator that matches, or the zero value.
 func (n *Node) administrator(ctx context.Context, match func(exchange.Administrator) bool) (
 	found exchange.Administrator, err error) {
+	if err := n.restored.blocked.Load(); err != nil {
+		return found, err
+	}
 	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		found = exchange.Administrator{}
 		f := v.Fact(ledger.FactMember, string(n.host.Config.Department))

@@ -76,6 +76,7 @@ const (
 	KindUncertified    = "uncertified"    // responses whose disposal another department should have certified
 	KindInquiryLate    = "inquirylate"    // follow-up checks that are past their deadline
 	KindRecall         = "recall"         // who received how many of the responses in each recall
+	KindRestore        = "restore"        // the last restore, and what it has turned off
 )
 
 // Kinds lists them.
@@ -89,7 +90,7 @@ func Kinds() []string {
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
 		KindDelivery, KindDeliveryIndex, KindDeliveryLast,
-		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall}
+		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore}
 }
 
 // Limits of a record, in bytes.

@@ -21,6 +21,8 @@ type authorityRecord struct {
 	authority.Opening
 	// Narrower are the records that have superseded it, or may have: the ledger says which.
 	Narrower []authority.Opening `cbor:"3,keyasint,omitempty"`
+	// LostResponse is set if a restore has lost a response that used one of its reads.
+	LostResponse bool `cbor:"4,keyasint,omitempty"`
 }
 
 // registered is what a registration's idempotency key stands for. The ids are

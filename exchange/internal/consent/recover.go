@@ -74,6 +74,11 @@ func (m *Manager) RefuseLost(ctx context.Context, op, id string) error {
 	if err != nil {
 		return party.LedgerError(op, err)
 	}
+	if f != nil && f.Active && f.Grantee == m.party.Self && f.Left() == 0 {
+		if err := m.refuseLostResponse(ctx, op, f); err != nil {
+			return err
+		}
+	}
 	// A withdrawn one is waited for too, so that the denial gives the right reason.
 	if lost, err := m.lost(ctx, id, f); !lost || !f.Active {
 		return err
@@ -81,6 +86,21 @@ func (m *Manager) RefuseLost(ctx context.Context, op, id string) error {
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeLost, Op: op, Pointer: "/authority",
 		Msg:  "this legal basis was lost when the node was restored from an older backup",
 		Hint: "withdraw it and register it again with a new idempotency key"}
+}
+
+// refuseLostResponse fails for an exhausted legal basis if a restore has lost one of its responses. The request may be
+// a retry for that response, whose idempotency key was lost with it.
+func (m *Manager) refuseLostResponse(ctx context.Context, op string, f *ledger.Fact) error {
+	if err := m.cfg.AwaitRecovery(ctx, f.Provider); err != nil {
+		return err
+	}
+	if own, _, err := m.authorities.Get([]byte(f.Key)); err != nil || !own.LostResponse {
+		return err
+	}
+	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeLost, Op: op, Pointer: "/authority",
+		Msg: "a response under this legal basis was lost when the node was restored from an older backup, " +
+			"and no reads are left",
+		Hint: "register a new legal basis and repeat the request with a new idempotency key"}
 }
 
 // Status returns the state of a legal basis that this department is a party to. One that was lost in a restore is
@@ -122,7 +142,7 @@ func (m *Manager) Adopt(ctx context.Context, access ledger.Entry, body ledger.Bo
 	if err := m.adoptCase(ctx, q); err != nil {
 		return err
 	}
-	return m.adoptBasis(ctx, q)
+	return m.adoptBasis(ctx, q, access.Access.Outcome != exchange.Refused)
 }
 
 func (m *Manager) adoptCase(ctx context.Context, q grounds.Request) error {
@@ -143,7 +163,7 @@ func (m *Manager) adoptCase(ctx context.Context, q grounds.Request) error {
 	return m.cases.Put(name, caseRecord{Key: q.Case.Key, Salt: q.Case.Salt})
 }
 
-func (m *Manager) adoptBasis(ctx context.Context, q grounds.Request) error {
+func (m *Manager) adoptBasis(ctx context.Context, q grounds.Request, responded bool) error {
 	id := q.Authority.Key
 	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
 	if err != nil || f == nil || f.Grantee != m.party.Self {
@@ -163,9 +183,10 @@ func (m *Manager) adoptBasis(ctx context.Context, q grounds.Request) error {
 			missing = append(missing, o)
 		}
 	}
-	if len(missing) == 0 {
+	if len(missing) == 0 && (!known || !responded || own.LostResponse) {
 		return nil
 	}
+	own.LostResponse = own.LostResponse || responded
 	if !known {
 		own.Opening, missing = missing[0], missing[1:]
 		if err := m.index(id, own.Record, q.Operator.Unit); err != nil {

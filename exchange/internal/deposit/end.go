@@ -60,6 +60,17 @@ func (k *Keeper) end(ctx context.Context, system string, id ledger.ID, d *deposi
 	return k.put(id, d, k.cfg.KeptUntil(law, time.Unix(d.Ended, 0)))
 }
 
+// Reconcile deletes the content of the deposits that were withdrawn after the backup that was restored.
+func (k *Keeper) Reconcile(ctx context.Context) error {
+	keys, err := k.table.Keys()
+	for i := 0; i < len(keys) && err == nil; i++ {
+		if keys[i][0] == depositKey {
+			_, _, err = k.current(ctx, ledger.ID(keys[i][1:]))
+		}
+	}
+	return err
+}
+
 // sweepEvery bounds how long the content of an expired deposit stays on disk.
 const sweepEvery = time.Minute
 

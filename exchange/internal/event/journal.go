@@ -34,6 +34,9 @@ type Audience struct {
 // Asker returns the audience of an event about a system's own exchange.
 func Asker(system string) Audience { return Audience{Scope: "exchange", System: system} }
 
+// Everyone returns the audience of an event about the node itself.
+func Everyone() Audience { return Audience{Scope: "*"} }
+
 // A Draft is an event to be journalled. None of its fields may hold personal data.
 type Draft struct {
 	Type     exchange.EventType

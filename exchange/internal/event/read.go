@@ -33,7 +33,7 @@ type Reader struct {
 // Sees reports whether the system belongs to the audience.
 func (r Reader) Sees(a Audience) bool {
 	if !slices.Contains(r.Scopes, a.Scope) {
-		return false
+		return a == Everyone()
 	}
 	if a.System != "" {
 		return a.System == r.System

@@ -136,6 +136,9 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 		return none, err
 	}
 	if !known || l.Form != form {
+		if err := r.mayIssue(); err != nil {
+			return none, err
+		}
 		if known { // it may have been revoked, and the register be from before
 			if err := r.party.CatchUp(ctx); err != nil {
 				return none, err
@@ -145,7 +148,7 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 			}
 		}
 		before := l.Files
-		if l, err = r.newLicence(l, known, f, item); err != nil {
+		if l, err = r.newLicence(ctx, l, known, f, item); err != nil {
 			return none, err
 		}
 		if err := r.checkRoom(item, key); err != nil || dryRun {
@@ -186,7 +189,7 @@ func (r *Registry) licensed(ctx context.Context, f exchange.LicenceForm) (item e
 	switch {
 	case err != nil:
 		return item, party.LedgerError("broker.IssueLicence", err)
-	case !known || !slices.ContainsFunc(item.Fields, func(c exchange.CatalogueField) bool { return c.Name == exchange.ECertField }):
+	case !known || !IsItem(item):
 		return item, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Pointer: "/item", Op: "broker.IssueLicence",
 			Msg:  "this department's catalogue has no such licence",
 			Hint: "a licence is an active item with the field " + string(exchange.ECertField)}
@@ -232,7 +235,8 @@ func (r *Registry) conforms(f exchange.LicenceForm, item exchange.CatalogueItem)
 }
 
 // newLicence certifies what f says, as what follows the line before where there is one.
-func (r *Registry) newLicence(before licence, known bool, f exchange.LicenceForm, item exchange.CatalogueItem) (l licence, err error) {
+func (r *Registry) newLicence(ctx context.Context, before licence, known bool, f exchange.LicenceForm,
+	item exchange.CatalogueItem) (l licence, err error) {
 	now := r.party.Clock()
 	id := exchange.ECertID{Type: f.Type, Issuer: item.Provider, Serial: f.Serial, Version: 1}
 	l = licence{Item: f.Item, Subject: f.Subject, State: exchange.LicenceValid, Since: now.UnixMilli(), IssuedAt: now.Unix(),
@@ -262,6 +266,9 @@ func (r *Registry) newLicence(before licence, known bool, f exchange.LicenceForm
 		return l, err
 	}
 	l.ID = id.String()
+	if l.Material, err = r.materialID(ctx, l.ID); err != nil {
+		return l, err
+	}
 	cert, key, err := r.party.Signer("broker.IssueLicence")
 	if err != nil {
 		return l, err
@@ -277,15 +284,13 @@ func (r *Registry) newLicence(before licence, known bool, f exchange.LicenceForm
 	}
 	l.Files = filesOf(item, fields)
 	m, err := material.Issue(r.party.Engine, key, rand.Reader, material.Draft{Item: f.Item, Schema: item.Version, Subject: f.Subject, Issuer: r.party.Self,
-		Cert: cert, IssuedAt: now, ValidFrom: f.ValidFrom, ValidTo: f.ValidTo, Licence: true, Fields: fields})
+		Cert: cert, IssuedAt: now, ValidFrom: f.ValidFrom, ValidTo: f.ValidTo, Licence: true, Fields: fields,
+		ID: l.Material})
 	if errors.Is(err, material.ErrDraft) {
 		return l, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.IssueLicence",
 			Msg: err.Error(), Hint: "see the API description for the fields of a licence", Err: err}
 	}
 	if err != nil {
-		return l, err
-	}
-	if l.Material, err = m.ID(); err != nil {
 		return l, err
 	}
 	l.Unplaced, err = m.Encode()
@@ -345,6 +350,11 @@ func (r *Registry) settle(ctx context.Context, key []byte) (l licence, err error
 	r.party.Crash("licence-before-ledger")
 	if len(l.Unsaid) > 0 {
 		if err := r.PublishStatus(ctx, l.Unsaid); err != nil {
+			return l, err
+		}
+	}
+	if l.Unplaced != nil {
+		if err := r.markIssued(ctx, l.Item); err != nil {
 			return l, err
 		}
 	}

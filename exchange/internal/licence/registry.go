@@ -31,6 +31,7 @@ type Registry struct {
 	vault     Vault
 	stage     Stage
 	keepFiles time.Duration
+	mayIssue  func() error // fails while a restore has put issuing on hold
 
 	licences  records.Table[licence]     // by item and subject, and slot if there are several
 	serials   records.Plain[[]byte]      // key in licences, by serial number; and each subject's slots
@@ -43,12 +44,12 @@ type Registry struct {
 }
 
 // New returns a Registry and declares its tables. Attachments outlive their licence by keepFiles.
-func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration) *Registry {
+func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayIssue func() error) *Registry {
 	unsettled := records.NewPlain(p.DB, "unsettled", records.Empty(), records.UntilDone, records.Kept)
 	return &Registry{
-		party: p, vault: vault, stage: stage, keepFiles: keepFiles,
+		party: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue,
 		licences:  newLicences(p.DB),
-		serials:   records.NewPlain(p.DB, "licencename", records.Bytes[[]byte](), records.Indefinite, records.Kept),
+		serials:   newSerials(p.DB),
 		expiries:  records.NewPlain(p.DB, "end", records.Times(), records.Indefinite, records.Kept),
 		lastAsked: records.ByTime(records.NewPlain(p.DB, "askedfor", records.Times(), records.Indefinite, records.Kept)),
 		files:     records.NewTimed[placed](p.DB, "file", records.UntilExpired, records.Kept),

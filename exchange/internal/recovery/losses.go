@@ -25,6 +25,8 @@ type Losses struct {
 	// Of these accesses only the details come back.
 	ResponsesReceived int `json:"responsesReceived"`
 	ResponsesServed   int `json:"responsesServed"`
+	// CaseChanges counts the openings and closings of cases, once for each holder.
+	CaseChanges int `json:"caseChanges"`
 	// AuditedReads keep their entries, but lose who read what.
 	AuditedReads int    `json:"auditedReads"`
 	Lost         []Loss `json:"lost"`
@@ -128,6 +130,10 @@ func (s *Survey) addFact(author exchange.Dept, f *ledger.FactChange, l Loss) {
 			l.Kind, l.Party = LostBasis, f.Provider
 			s.bases[f.Key] = &basis{Loss: l, commitment: f.Commitment, notAfter: f.NotAfter}
 		}
+	case ledger.FactCase:
+		if author == s.self {
+			s.losses.CaseChanges++
+		}
 	case ledger.FactCorrection:
 		if l.Kind, l.Party = LostCorrection, f.Provider; f.Provider == s.self {
 			l.Party = f.Grantee
@@ -139,7 +145,8 @@ func (s *Survey) addFact(author exchange.Dept, f *ledger.FactChange, l Loss) {
 		if list, err := material.DecodeStandings(f.Content); err == nil && author == s.self {
 			s.addStatuses(list, l)
 		}
-	case ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster, ledger.FactCatalogue, ledger.FactCert:
+	case ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster, ledger.FactCatalogue, ledger.FactMatters,
+		ledger.FactSystems:
 		if author == s.self || f.Key == string(s.self) {
 			l.Kind, l.ID = LostFile, f.Type.String()
 			s.files[f.Type] = l
@@ -199,6 +206,8 @@ func (s *Survey) lostLicences(before []byte) (lost []Loss, err error) {
 	for id, now := range s.statuses {
 		l, ok := registered[id]
 		switch now.ID = l.ID; {
+		case !ok && now.state == exchange.LicenceValid: // an issuance marker, or a licence that is valid again
+			continue
 		case !ok:
 			now.Kind, now.ID = LostLicence, ledger.ID(id).String()
 		case now.state == exchange.LicenceReplaced:

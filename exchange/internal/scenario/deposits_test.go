@@ -205,6 +205,7 @@ func TestPrivacyDeposits(t *testing.T) {
 			t.Errorf("%d rows, %v", len(rows), err)
 		}
 	})
+	t.Run("restore", func(t *testing.T) { depositsRestore(t, c, emptyVault) })
 	subjectsNowhere(t, c, depositsAddress, "canary-of-a-lease", "2031-05-31", demo.Wife().ID)
 }
 
@@ -236,5 +237,20 @@ func depositsOfferLease(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) {
 	}
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// depositsRestore checks that a restore keeps a withdrawal, and needs no confirmation if no deposit is lost.
+func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
+	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
+	d := must(keeper.Deposit(ctx, "fourth-lease", depositsLease(t, keeper, demo.Wife(), depositsScan)))(t)
+	restore := backUp(t, c, demo.Renshe)
+	must(keeper.WithdrawDeposit(ctx, d.ID))(t)
+	restore()
+	if n := depositsVaultFiles(t, c, demo.Renshe); n != emptyVault+1 { // the mark of a restored vault
+		t.Errorf("the vault has %d files, want %d", n, emptyVault+1)
+	}
+	if a := depositsReuse(t, housing); a.Outcome != exchange.NoRecord {
+		t.Errorf("%+v", a)
 	}
 }

@@ -563,6 +563,19 @@ func eventsWatches(w eventsWorld) {
 	w.must(report("change-3", demo.Wife(), "status"))
 	w.await(counter, 3, exchange.EventWatchChanged, lasting.ID)
 	w.await(counter, 1, exchange.EventExchangeCompleted, late.ID)
+
+	// A restored holder drops a watch that was cancelled after its backup, and continues the others.
+	cancelled = create(5)
+	restore := backUp(w.t, w.Cluster, demo.Renshe)
+	must(counter.CancelWatch(ctx, cancelled.ID))(w.t)
+	restore()
+	for _, changes := range []int{4, 5} { // the second is sent after all reports of the first
+		w.must(report(fmt.Sprint("change-", changes), demo.Wife(), "status"))
+		w.await(counter, changes, exchange.EventWatchChanged, lasting.ID)
+	}
+	if info := must(counter.Authority(ctx, cancelled.Authority))(w.t); info.Reads != 0 {
+		w.t.Errorf("the cancelled watch has used %d reads", info.Reads)
+	}
 }
 
 func eventsWatchEvidence(w eventsWorld, index uint64) {

@@ -28,6 +28,8 @@ type held struct {
 	Reports  []ledger.ID `cbor:"9,keyasint,omitempty"`  // the idempotency keys of the latest reports
 	Reply    []byte      `cbor:"10,keyasint,omitempty"` // of the last access, until the requester has it
 	Closed   bool        `cbor:"11,keyasint,omitempty"` // it has ended, and only Reply is left to deliver
+
+	Unchecked bool `cbor:"12,keyasint,omitempty"` // since a restore
 }
 
 // keptReports is how many later changes of one record may come between a report and its retry.
@@ -42,7 +44,7 @@ func heldKey(requester exchange.Dept, id ledger.ID) string {
 
 func (w held) summary() *summary {
 	return &summary{peer: w.Requester, owner: "department " + string(w.Requester), basis: w.Basis, tag: w.Tag,
-		unsent: w.Reported > w.Covered || w.Reply != nil}
+		unsent: w.Reported > w.Covered || w.Reply != nil, unchecked: w.Unchecked}
 }
 
 func (s *Service) tagOf(item exchange.Item, subject exchange.Subject) (gm.Digest, error) {

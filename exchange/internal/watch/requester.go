@@ -35,6 +35,8 @@ type own struct {
 	Changed  int64               `cbor:"16,keyasint,omitempty"` // the time of the last of these
 	Entry    uint64              `cbor:"17,keyasint,omitempty"` // and its ledger index
 	Received uint64              `cbor:"18,keyasint,omitempty"` // the ledger index of the last access received
+
+	Unchecked bool `cbor:"19,keyasint,omitempty"` // since a restore
 }
 
 func ownKey(id ledger.ID) string { return ownPrefix + string(id[:]) }
@@ -45,7 +47,8 @@ func (w own) answerBy() time.Time {
 }
 
 func (w own) summary() *summary {
-	s := &summary{peer: w.Holder, owner: "system " + w.System, system: w.System, basis: w.Basis, unsent: w.Unsent}
+	s := &summary{peer: w.Holder, owner: "system " + w.System, system: w.System, basis: w.Basis, unsent: w.Unsent,
+		unchecked: w.Unchecked}
 	if s.ended = w.Ended != 0; s.ended {
 		s.deadline = party.FromMillis(w.Ended).Add(event.Retention)
 	} else if w.State == exchange.WatchPending {

@@ -84,7 +84,10 @@ func (s *Service) sendAll(ctx context.Context, peer exchange.Dept, keys []string
 		if strings.HasPrefix(key, ownPrefix) {
 			send = s.sendCancellation
 		}
-		err := send(ctx, key)
+		err := s.check(ctx, peer, key)
+		if err == nil {
+			err = send(ctx, key)
+		}
 		if err == nil {
 			continue
 		}

@@ -57,11 +57,12 @@ type Peer interface {
 	Watch(ctx context.Context, to exchange.Dept, message []byte) ([]byte, error)
 }
 
-// message travels between nodes. It has Request, Reply or, to cancel the watch, neither.
+// message travels between nodes. It has Request, Reply, Check or, to cancel the watch, none of them.
 type message struct {
 	ID      ledger.ID `cbor:"1,keyasint"`
 	Request []byte    `cbor:"2,keyasint,omitempty"` // to the holder
 	Reply   []byte    `cbor:"3,keyasint,omitempty"` // to the requester
+	Check   string    `cbor:"4,keyasint,omitempty"` // the key prefix of the record that the receiver should have
 }
 
 // Config is what a Service needs.
@@ -104,6 +105,7 @@ type summary struct {
 	unsent    bool      // a message or a change is waiting
 	deadline  time.Time // when a pending watch is given up, or an ended one deleted
 	ended     bool
+	unchecked bool
 	pause     time.Duration
 	notBefore time.Time // of the next attempt
 }
@@ -173,7 +175,7 @@ func (s *Service) setSummary(key string, next *summary) {
 	if next != nil {
 		s.index[key] = next
 	}
-	if next != nil && next.unsent {
+	if next != nil && (next.unsent || next.unchecked) {
 		s.pending[key] = true
 		s.signal()
 	}
@@ -205,6 +207,8 @@ func (s *Service) Serve(ctx context.Context, from exchange.Dept, raw []byte) ([]
 		return nil, malformed(err)
 	}
 	switch {
+	case m.Check != "":
+		return nil, s.serveCheck(from, m)
 	case m.Request != nil:
 		return s.admit(ctx, from, m)
 	case m.Reply != nil:

@@ -40,10 +40,10 @@ func (id *Identity) readCredentials(c Config, now time.Time) (*Credentials, erro
 	}
 	var ok bool
 	if out.SignKey, ok = id.Keys.SignerOf(out.Sign.Key); !ok {
-		return nil, errors.New("sign_cert: the keyring does not hold its key")
+		return nil, fmt.Errorf("sign_cert: %w", ErrNoKey)
 	}
 	if out.encKey, ok = id.Keys.DecrypterOf(out.Enc.Key); !ok {
-		return nil, errors.New("enc_cert: the keyring does not hold its key")
+		return nil, fmt.Errorf("enc_cert: %w", ErrNoKey)
 	}
 	return &out, nil
 }

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -16,6 +17,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/recovery"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/systemlog"
 	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
 	"xinqiao/ledger/replica"
@@ -50,6 +52,10 @@ type RestoreRequest struct {
 	GenesisSM3 string
 	// Keys open the backup; without any, the keyring that the configuration names.
 	Keys []BackupKey
+	// Keyring is the file that Keys are from, if any, and KeyringKeys lists all its keys. It is installed if it is newer
+	// than the backup's.
+	Keyring     string
+	KeyringKeys []keyring.Key
 	// Data is restored into in place of the configuration's data directory: to try a backup
 	// while the node runs.
 	Data string
@@ -62,6 +68,8 @@ type Restored struct {
 	admin.Saved
 	// MissingExports are the paths of source files, which no backup contains, that have to be put back.
 	MissingExports []string `json:"missingExports,omitempty"`
+	// Updated are the files that were taken from RestoreRequest.Keyring or from the ledger instead of the backup.
+	Updated []string `json:"updated,omitempty"`
 
 	At      time.Time `json:"at"`                // the backup was made
 	Proven  bool      `json:"proven"`            // a quorum has cosigned a head of what was restored
@@ -85,6 +93,10 @@ type restoring struct {
 	at      backupPosition
 	batch   []store.Record
 	bytes   int // in batch
+
+	oldConfig bool                                   // the configuration file is the backup's
+	drill     bool                                   // the node's own files must not be replaced
+	newest    map[ledger.FactType]*ledger.FactChange // of this department, since the backup
 }
 
 // Restore makes the empty data directory of a configuration what it was when a backup was
@@ -94,7 +106,7 @@ type restoring struct {
 // Until all of it is done the directory is marked: a node does not start in it, and
 // another Restore replaces what is there.
 func Restore(ctx context.Context, r RestoreRequest, o host.Options) (done Restored, err error) {
-	s := &restoring{}
+	s := &restoring{drill: r.Data != "", newest: map[ledger.FactType]*ledger.FactChange{}}
 	cfg, err := s.open(r, o)
 	if err != nil {
 		return s.Restored, err
@@ -109,7 +121,12 @@ func Restore(ctx context.Context, r RestoreRequest, o host.Options) (done Restor
 		return s.Restored, err
 	}
 	s.MissingExports = missingExports(cfg)
-	if err := s.host.OpenIdentity(); err != nil {
+	if err := s.keepNewerKeyring(r); err != nil {
+		return s.Restored, err
+	}
+	if err := s.host.OpenIdentity(); errors.Is(err, host.ErrNoKey) {
+		return s.Restored, fmt.Errorf("%w: %w", host.ErrOlderKeys, err)
+	} else if err != nil {
 		return s.Restored, err
 	}
 	s.host.Crash("restore-begun")
@@ -122,13 +139,39 @@ func Restore(ctx context.Context, r RestoreRequest, o host.Options) (done Restor
 			return s.Restored, err
 		}
 	}
-	if err := recovery.Schedule(s.db(), s.Entries); err != nil {
+	if err := s.schedule(); err != nil {
 		return s.Restored, err
 	}
-	if s.Losses, err = s.findLosses(ctx); err != nil {
+	if s.Losses, err = s.findLosses(ctx); errors.Is(err, host.ErrOlderKeys) {
+		return s.Restored, err
+	} else if err != nil {
 		s.Losses, s.LossesError = nil, err.Error() // a restore must work when every other node is lost
 	}
+	if err := s.useCertificates(); err != nil {
+		return s.Restored, err
+	}
 	return s.Restored, s.end()
+}
+
+// restoredVault marks a vault that came from a backup. Backups leave it out.
+const restoredVault = ".restored"
+
+// schedule has the node reconcile with the ledger when it starts. It does not rely on Placed, because an earlier run may
+// have put the files back.
+func (s *restoring) schedule() error {
+	c, db := s.host.Config, recordsOf(s.host)
+	_, unmarked := os.Stat(filepath.Join(c.Vault, restoredVault))
+	err := recovery.NewRecord(db).Update(func(state *recovery.State) {
+		if !state.Pending { // otherwise the backup was made before an earlier restore had reconciled
+			state.BackupAt, state.Entries = s.At.UnixMilli(), s.Entries
+		}
+		state.RestoredAt, state.Pending = s.host.Clock().UnixMilli(), true
+		state.VaultLost = unmarked == nil || !filled(c.Vault)
+		if len(c.PersonCRLFrom) == 0 && !slices.Contains(s.Differs, "person_crl") && host.ModifiedAfter(c.PersonCRL, s.At) {
+			state.Holds = append(state.Holds, recovery.HoldPersonCRL)
+		}
+	})
+	return errors.Join(err, recovery.Schedule(db, s.Entries), systemlog.NewGuard(s.host, db).Begin(s.At))
 }
 
 // begin claims the data directory and clears away what an earlier restore has left.

@@ -6,16 +6,19 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/internal/recovery"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
+	"xinqiao/policy/rule"
 )
 
 // flushWithin is how long a peer may take to write the entries that it has verified.
@@ -32,7 +35,7 @@ func (r recordStore) Update(changes []records.Change) error {
 	return r.Store.Update(list)
 }
 
-func (s *restoring) db() *records.DB { return records.NewDB(recordStore{s.host.Store}, s.host.ID.Keys) }
+func recordsOf(h *host.Host) *records.DB { return records.NewDB(recordStore{h.Store}, h.ID.Keys) }
 
 // findLosses compares the restored records with the longest ledger among the reachable members. It only reads, and
 // takes that member's word: the node verifies the entries when it catches up.
@@ -49,8 +52,14 @@ func (s *restoring) findLosses(ctx context.Context) (*recovery.Losses, error) {
 	if err != nil {
 		return nil, err
 	}
-	survey := recovery.NewSurvey(h.Config.Department, h.ID.Engine, s.db(), h.Clock())
-	if err := eachEntry(ctx, h, peer, s.Entries, size, survey.Add); err != nil {
+	survey := recovery.NewSurvey(h.Config.Department, h.ID.Engine, recordsOf(h), h.Clock())
+	if err := eachEntry(ctx, h, peer, s.Entries, size, func(r ledger.Recorded) {
+		survey.Add(r)
+		f := r.Entry.Fact
+		if f != nil && f.Action == ledger.Set && f.Key == string(s.Department) && r.Leaf.Result == ledger.Committed {
+			s.newest[f.Type] = f
+		}
+	}); err != nil {
 		return nil, fmt.Errorf("fetch entries from %s: %w", peer, err)
 	}
 	var statuses []byte
@@ -63,21 +72,21 @@ func (s *restoring) findLosses(ctx context.Context) (*recovery.Losses, error) {
 	if err != nil {
 		return nil, err
 	}
-	losses, err := survey.Losses(statuses, s.fromBackup)
+	losses, err := survey.Losses(statuses, s.outdated)
 	losses.Peer = peer
 	return &losses, err
 }
 
-// fromBackup reports whether the file behind a type of fact was missing, and so is the backup's.
-func (s *restoring) fromBackup(t ledger.FactType) bool {
-	name := "rules"
+// outdated reports whether the file behind a type of fact that has changed since the backup lacks that change.
+func (s *restoring) outdated(t ledger.FactType) bool {
 	switch t {
 	case ledger.FactCatalogue:
-		name = "catalogue"
-	case ledger.FactCert:
-		name = "sign_cert"
+		return !slices.Contains(s.Differs, "catalogue")
+	case ledger.FactSystems:
+		return s.oldConfig
 	}
-	return slices.ContainsFunc(s.Placed, func(placed string) bool { return strings.HasPrefix(placed, name) })
+	_, m, err := governance.ReadSigned(s.host.Config.Rules, rule.Kind(t.String()))
+	return err != nil || s.newest[t] != nil && m.Version < s.newest[t].Serial
 }
 
 // longestLedger returns the other member that has verified the most entries.
@@ -88,15 +97,21 @@ func longestLedger(ctx context.Context, h *host.Host) (peer exchange.Dept, size 
 	others = slices.DeleteFunc(others, func(d exchange.Dept) bool { return d == h.Config.Department })
 	sizes := make([]uint64, len(others))
 	var asking sync.WaitGroup
+	var refused atomic.Bool
 	for i, dept := range others {
 		asking.Go(func() {
 			if status, err := h.Peers.Status(ctx, dept); err == nil && !status.Halted {
 				sizes[i] = status.Verified
+			} else if errors.Is(err, channel.ErrRefused) {
+				refused.Store(true)
 			}
 		})
 	}
 	asking.Wait()
 	if size = slices.Max(append(sizes, 0)); size == 0 {
+		if refused.Load() && h.Clock().Before(h.ID.Credentials.Load().Sign.NotAfter) {
+			return "", 0, fmt.Errorf("%w, or withdrawn: the other members refuse sign_cert", host.ErrOlderKeys)
+		}
 		return "", 0, errors.New("no other member's node is reachable")
 	}
 	return others[slices.Index(sizes, size)], size, nil

@@ -141,6 +141,8 @@ func (s *restoring) open(r RestoreRequest, o host.Options) (host.Config, error) 
 			return cfg, err
 		}
 	}
+	present, _ := os.ReadFile(r.Config) // it was loaded above, or is missing
+	s.oldConfig = bare || bytes.Equal(present, head.Config)
 	if r.Data != "" {
 		cfg.Data = r.Data
 	}
@@ -360,6 +362,11 @@ func (s *restoring) placeDirs(places map[string]keptFile, dirs []string) error {
 		path := places[unit].path
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // an empty one
 			return err
+		}
+		if unit == vaultName {
+			if err := durable.WriteFile(filepath.Join(path+".restoring", restoredVault), nil); err != nil {
+				return err
+			}
 		}
 		if err := durable.SyncDir(path + ".restoring"); err != nil { // for the names of its subdirectories
 			return err

@@ -149,8 +149,7 @@ func (l *Log) flush(ctx context.Context) error {
 	return nil
 }
 
-// record appends a snapshot unless the ledger has the same systems. It compares with the ledger and not with local
-// state, so that a restored configuration counts as a change.
+// record appends a snapshot unless the ledger has the same systems.
 func (l *Log) record(ctx context.Context, snap snapshot) error {
 	version, err := l.version(ctx)
 	if err != nil {

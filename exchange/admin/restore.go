@@ -1,0 +1,31 @@
+package admin
+
+// A RestoreHold is something that a restored node has turned off or limited.
+type RestoreHold struct {
+	Name   string     `json:"name"`
+	Reason HoldReason `json:"reason"`
+}
+
+// HoldReason says why a RestoreHold exists.
+type HoldReason string
+
+// The reasons. A hold for one of the first two cannot be confirmed.
+const (
+	HoldReplaced   HoldReason = "replaced"   // the ledger has newer credentials for the system
+	HoldRemoved    HoldReason = "removed"    // the ledger no longer lists the system
+	HoldNarrowed   HoldReason = "narrowed"   // the ledger's scopes, expiry, rate and unit apply
+	HoldUnrecorded HoldReason = "unrecorded" // the ledger does not know the system's credentials
+	HoldItem       HoldReason = "item"       // licences may be lost
+	HoldIssuing    HoldReason = "issuing"    // the identifier of a revoked licence is unknown
+	HoldPersonCRL  HoldReason = "person_crl" // the file is the backup's
+)
+
+// ListRestoreHolds lists the holds.
+func ListRestoreHolds() Operation[None, []RestoreHold] {
+	return declare[[]RestoreHold]("/restore/holds", SocketUser, noInput())
+}
+
+// ConfirmRestoreHold ends the hold with a name, and lists the others.
+func ConfirmRestoreHold() Operation[string, []RestoreHold] {
+	return declare[[]RestoreHold]("/restore/confirm", SocketUser, param[string]("name"))
+}

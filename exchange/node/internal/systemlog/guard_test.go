@@ -1,0 +1,43 @@
+package systemlog
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
+)
+
+func TestJudge(t *testing.T) {
+	t.Parallel()
+	current, earlier, end := [8]byte{1}, [8]byte{2}, time.Now().Add(time.Hour).Truncate(time.Second).UTC()
+	want := api.System{Name: "counter", Scopes: []api.Scope{api.ScopeExchange}, Expires: end, Rate: 5, Unit: "east"}
+	state := guardState{Tags: [][8]byte{current, earlier}, Recorded: snapshot{Systems: []system{
+		{Name: want.Name, Tag: current, Scopes: want.Scopes, Expires: end.Unix(), Rate: want.Rate, Unit: want.Unit}}}}
+	for name, c := range map[string]struct {
+		tag    [8]byte
+		edit   func(*api.System)
+		reason admin.HoldReason
+	}{
+		"unchanged":  {current, func(*api.System) {}, ""},
+		"widened":    {current, func(s *api.System) { s.Rate-- }, ""},
+		"replaced":   {earlier, func(*api.System) {}, admin.HoldReplaced},
+		"removed":    {earlier, func(s *api.System) { s.Name = "gone" }, admin.HoldRemoved},
+		"unrecorded": {[8]byte{3}, func(*api.System) {}, admin.HoldUnrecorded},
+		"scopes":     {current, func(s *api.System) { s.Scopes = append(s.Scopes, "ledger") }, admin.HoldNarrowed},
+		"expiry":     {current, func(s *api.System) { s.Expires = end.Add(time.Second) }, admin.HoldNarrowed},
+		"rate":       {current, func(s *api.System) { s.Rate++ }, admin.HoldNarrowed},
+		"unit":       {current, func(s *api.System) { s.Unit = "" }, admin.HoldNarrowed},
+	} {
+		restored := want
+		c.edit(&restored)
+		got, reason := state.judge(restored, c.tag)
+		if reason != c.reason || reason == admin.HoldNarrowed && !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %q and %+v, want %q", name, reason, got, c.reason)
+		}
+	}
+	if _, reason := (guardState{}).judge(want, current); reason != admin.HoldUnrecorded {
+		t.Errorf("without the feature systems: %q", reason)
+	}
+}
