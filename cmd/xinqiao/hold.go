@@ -71,7 +71,7 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 			printf(cmd, w, "%s: refused, because the ledger does not record its credentials\n"+
 				"  check that it was not changed or removed after the backup\n", h.Name)
 		case admin.HoldItem:
-			printf(cmd, w, "%s: gives no \"no record\" and no list, because newer licences or deposits may be lost\n"+
+			printf(cmd, w, "%s: gives no \"no record\" or list of licences, because newer records may be lost\n"+
 				"  enter them again, and have the owner check that none is missing\n", h.Name)
 		case admin.HoldIssuing:
 			printf(cmd, w, "%s: no licence is issued, because a lost licence with an unknown identifier is not valid\n"+

@@ -294,6 +294,20 @@ func restoreSystems(t *testing.T, c nodetest.Processes, p *people) {
 	configure(system("sa", "replacement", "catalogue") + system("renamed", "leaked", "catalogue") + wide + kept)
 	p.must("hold", "confirm", "system:sc", "--config", config)
 	wantAccepted("unchanged", "replacement", "narrowed")
+
+	// The ledger can vouch neither for a system that it never recorded nor for restored CRLs.
+	stop(t, c, dept)
+	writeFile(t, config, strings.Replace(original, "systems:\n", "systems:\n"+system("se", "unchanged", "catalogue"), 1))
+	if err := os.Remove(noErr[node.Config](t)(node.Load(config)).PersonCRL); err != nil {
+		t.Fatal(err)
+	}
+	p.lose(dept)
+	p.must("restore", "--config", config, "--in", "weijian.xqb", "--verify")
+	p.start(dept)
+	wantAccepted()
+	p.wantHolds(dept, "[{system:se unrecorded} {person_crl person_crl}]")
+	p.must("hold", "confirm", "system:se", "--config", config)
+	wantAccepted("unchanged")
 }
 
 // restoreRotated loses a node's machine after a key rotation, and restores the backup from before it.

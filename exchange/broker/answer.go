@@ -362,7 +362,9 @@ func (b *Broker) fetch(ctx context.Context, d *draft, permit policy.Permit, r gr
 	} else {
 		m, err = d.fetchFrom(ctx, b.cfg.Source, permit, withTime)
 	}
-	if licence.IsItem(r.Item) && (r.Item.NeedsLists() || exchange.Is(err, exchange.NotFound)) {
+	// A lost licence is still valid, so a list without it is wrong. A list of deposits only says which are kept.
+	deposits := len(rows) > 0 && r.Item.Item.Class() == exchange.DepositClass
+	if licence.IsItem(r.Item) && (r.Item.NeedsLists() && !deposits || exchange.Is(err, exchange.NotFound)) {
 		if err := b.recovery.CheckHold(recovery.HoldItem + string(r.Item.Item)); err != nil {
 			return err
 		}
