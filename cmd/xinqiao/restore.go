@@ -169,7 +169,8 @@ func restoreError(err error) error {
 		{node.ErrBackupKey, exitFailed,
 			"set --key or --keyring to the department's key at backup time, or to a key given with backup --to"},
 		{node.ErrOlderKeys, exitFailed,
-			"copy the current keyring and certificates to their configured paths and retry; see xinqiao manual operate/backup"},
+			"copy the current keyring and certificates to their configured paths and retry; " +
+				"see xinqiao manual operate/backup"},
 		{node.ErrBackupForeign, exitDenied, "use this node's own backup; nothing was written"},
 		{node.ErrBackupGenesis, exitDenied,
 			"get the hash of genesis.json from the sharing authority or a member and pass --genesis-sm3; nothing was written"},

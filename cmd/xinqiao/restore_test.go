@@ -327,7 +327,8 @@ func (h *handmade) restoreRotated(dept exchange.Dept) {
 	h.run(append(restore, "--keyring", "lost-keys.xq")...)
 	for _, name := range files {
 		read := noErr[[]byte](h.t)
-		if !bytes.Equal(read(os.ReadFile(filepath.Join(dir, name))), read(os.ReadFile(filepath.Join(h.dir, "lost-"+name)))) {
+		if !bytes.Equal(read(os.ReadFile(filepath.Join(dir, name))),
+			read(os.ReadFile(filepath.Join(h.dir, "lost-"+name)))) {
 			h.t.Errorf("%s is not the newer file", name)
 		}
 	}

@@ -49,6 +49,9 @@ func (e *eventing) open(n *Node) (_ extension, err error) {
 	if e.webhooks, err = webhook.Open(e.journal, db, h.Clock, h.Log); err != nil {
 		return extension{}, err
 	}
+	if _, err := host.ReadSystems(h.Config); err != nil { // fail before the records are migrated
+		return extension{}, err
+	}
 	n.metrics.registry.MustRegister(newWebhookCollector(e.webhooks.Stats))
 	return extension{
 		subscriber: host.Subscriber{Entry: func(t ledger.Told) { authorities.Entry(t); e.watches.Entry(t) },

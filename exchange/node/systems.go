@@ -24,7 +24,8 @@ func (n *Node) Systems(context.Context) ([]admin.Caller, error) {
 
 // mayAsk reports whether a system could put a question now.
 func (n *Node) mayAsk(system string) bool {
-	return slices.ContainsFunc(slices.Concat(n.restored.systems.Load().Waiting, n.api.Systems()), func(s api.System) bool {
+	systems := slices.Concat(n.restored.systems.Load().Waiting, n.api.Systems())
+	return slices.ContainsFunc(systems, func(s api.System) bool {
 		return s.Name == system && slices.Contains(s.Scopes, api.ScopeExchange) && n.host.Clock().Before(s.Ends())
 	})
 }
@@ -52,7 +53,8 @@ func (n *Node) ReloadSystems(context.Context) (admin.SystemsChange, error) {
 	}
 	c, err := n.applySystems(cfg, "")
 	if err == nil {
-		n.host.Log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed, "looser", c.Looser)
+		n.host.Log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed,
+			"looser", c.Looser)
 	}
 	return c, err
 }

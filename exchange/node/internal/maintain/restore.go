@@ -167,7 +167,8 @@ func (s *restoring) schedule() error {
 		}
 		state.RestoredAt, state.Pending = s.host.Clock().UnixMilli(), true
 		state.VaultLost = unmarked == nil || !filled(c.Vault)
-		if len(c.PersonCRLFrom) == 0 && !slices.Contains(s.Differs, "person_crl") && host.ModifiedAfter(c.PersonCRL, s.At) {
+		if len(c.PersonCRLFrom) == 0 && !slices.Contains(s.Differs, "person_crl") &&
+			host.ModifiedAfter(c.PersonCRL, s.At) {
 			state.Holds = append(state.Holds, recovery.HoldPersonCRL)
 		}
 	})

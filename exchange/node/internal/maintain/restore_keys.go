@@ -16,7 +16,8 @@ import (
 // A keyring that was in place and is not the backup's is left alone.
 func (s *restoring) keepNewerKeyring(r RestoreRequest) error {
 	c := s.host.Config
-	if _, agent := host.AgentSocket(c.Keyring); agent || r.Keyring == "" || s.drill || slices.Contains(s.Differs, "keyring") {
+	_, agent := host.AgentSocket(c.Keyring)
+	if agent || r.Keyring == "" || s.drill || slices.Contains(s.Differs, "keyring") {
 		return nil
 	}
 	newer := false
