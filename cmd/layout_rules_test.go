@@ -350,7 +350,7 @@ func nodeImports() map[string][]string {
 			"exchange/peer", "exchange/source", "ledger", "ledger/durable", "ledger/replica", "ledger/store",
 			"policy/authority", "policy/misuse", "policy/profile", "policy/rule"},
 		"exchange/node/internal/maintain": {"crypto/canon", "crypto/cert", "crypto/channel", "crypto/envelope",
-			"exchange/node/internal/expiry",
+			"exchange/node/internal/expiry", "exchange/api",
 			"exchange/internal/vaultdir", "exchange/internal/licence", "exchange/node/internal/systemlog",
 			"crypto/gm", "crypto/keyring", "exchange", "exchange/admin", "exchange/governance",
 			"exchange/internal/records", "exchange/internal/recovery", "exchange/node/internal/host",
@@ -382,7 +382,7 @@ func nodeImports() map[string][]string {
 			"exchange/node/internal/expiry", "ledger", "ledger/checkpoint"},
 		"exchange/node/internal/expiry": {"crypto/cert", "exchange", "exchange/admin", "exchange/governance",
 			"exchange/grounds", "exchange/node/internal/host", "ledger", "policy/calendar", "policy/matter",
-			"policy/rule"},
+			"policy/rule", "exchange/api"},
 
 		// Test support.
 		"exchange/nodetest": {"crypto/keyring",

@@ -52,7 +52,7 @@ func (s *State) witnesses() []exchange.Dept {
 }
 
 // pending reports whether a member is no witness because its node has not run yet. A later withdrawal or naming of
-// witnesses ends this: otherwise evidence that omits the node's first entry could claim a smaller set than ever existed.
+// witnesses ends this: otherwise evidence that omits the node's first entry could claim a set that never existed.
 func (s *State) pending(dept exchange.Dept) bool {
 	f := s.facts.get(FactCert, string(dept))
 	if f == nil || f.Author != exchange.Authority || !f.Active {

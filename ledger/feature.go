@@ -49,6 +49,8 @@ const (
 	// FeatureCosigners keeps a new member out of the cosigning quorum until its node runs, and has nodes report to
 	// their peers when they cannot sign.
 	FeatureCosigners Feature = "cosigners"
+	// FeatureWatchChecks lets a restored node ask whether a watch was cancelled after its backup.
+	FeatureWatchChecks Feature = "watch-checks"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -84,6 +86,7 @@ func gates() []gate {
 		{feature: FeatureRecalls, facts: []FactType{FactRecall}},
 		{feature: FeatureRenewals},
 		{feature: FeatureCosigners, changes: (*FactChange).setsPending},
+		{feature: FeatureWatchChecks},
 	}
 }
 

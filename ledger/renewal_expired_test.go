@@ -14,7 +14,8 @@ func TestExpiredKeySignsOnlyItsRenewal(t *testing.T) {
 	var next *party
 	inWorld(t, worldConfig{certs: time.Hour, config: ownsBoth("minzheng", &next)}, func(t *testing.T, w *world) {
 		n, founded := w.node("minzheng"), w.clock()
-		w.write("gongan", factEntry("gongan", label("stolen"), FactChange{Type: FactCert, Key: "gongan", Action: Withdraw}))
+		w.write("gongan", factEntry("gongan", label("stolen"),
+			FactChange{Type: FactCert, Key: "gongan", Action: Withdraw}))
 		w.advance(2 * time.Hour)
 		next = w.realm.enrol(t, "minzheng", w.clock(), time.Hour)
 		renewal := n.renewal(t, "renewal", next)

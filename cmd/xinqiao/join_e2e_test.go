@@ -121,6 +121,9 @@ func (h *handmade) attackOnTheWay(join func(...string) []string, digest string) 
 	stranger := read(filepath.Join(h.dir, nodeOrder))
 	h.run("member", "set", "renshe", "--name", "n", "--name-en", "n", "--uscc", "1", "--raft", "127.0.0.1:1", "--peer", "127.0.0.1:2",
 		"--administrators", "renshe/administrators.yaml", "--sign-cert", "post/renshe/sign.pem", "--enc-cert", "post/renshe/enc.pem", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "elsewhere.xq")
+	// A snapshot with the authority's certificate would have the command refuse another keyring.
+	snapshot := filepath.Join(h.dir, "standing.json")
+	writeFile(h.t, snapshot, strings.Replace(read(snapshot), `"signed"`, `"ignored"`, 1))
 	h.run("member", "set", "renshe", "--name", "n", "--name-en", "n", "--uscc", "1", "--raft", "127.0.0.1:1", "--peer", "127.0.0.1:2",
 		"--administrators", "renshe/administrators.yaml", "--sign-cert", "post/renshe/sign.pem", "--enc-cert", "post/renshe/enc.pem", "--standing", "standing.json", "--keyring", "evil/keys.xq", "--out", "forged.xq")
 

@@ -221,7 +221,8 @@ func (s *agingSite) try(format string, values ...any) (string, error) {
 	args := shellWord.FindAllString(line, -1)
 	directories := strings.Fields("--dir --under --replaces --ca --out --csr --admin-keys")
 	for i, arg := range args {
-		if args[i] = strings.Trim(arg, "'"); fileName.MatchString(arg) || i > 0 && slices.Contains(directories, args[i-1]) {
+		args[i] = strings.Trim(arg, "'")
+		if fileName.MatchString(arg) || i > 0 && slices.Contains(directories, args[i-1]) {
 			args[i] = s.path(arg)
 		}
 	}

@@ -58,7 +58,8 @@ func (s *agingSite) follow(dept, kind string) {
 			s.ready()
 			dept = "holder"
 		}
-		line = strings.NewReplacer("node.minzheng.example", "127.0.0.1", "minzheng", dept, "node.yaml", dept+"/node.yaml",
+		line = strings.NewReplacer("node.minzheng.example", "127.0.0.1", "minzheng", dept,
+			"node.yaml", dept+"/node.yaml",
 			"owner.xq", "people/"+dept+"/owner.xq", "security.xq", "people/"+dept+"/security.xq", "REQUEST", request,
 			" 2'", fmt.Sprintf(" %d'", s.serial)).Replace(line)
 		if strings.HasPrefix(line, "share request") {
@@ -78,7 +79,8 @@ func (s *agingSite) renew(dept, kind string) {
 		s.write("holder/rules/marriage.yaml",
 			fmt.Sprintf(agingRule, yesterday.Format(time.DateOnly), later.Format(time.DateOnly)))
 	case "exception":
-		s.write("requester/rules/matters/housing.yaml", fmt.Sprintf(agingMatter, s.now().AddDate(0, 0, 360).Format(time.DateOnly)))
+		s.write("requester/rules/matters/housing.yaml",
+			fmt.Sprintf(agingMatter, s.now().AddDate(0, 0, 360).Format(time.DateOnly)))
 	case "grant":
 		dept = "requester"
 		s.write("wanted.yaml", fmt.Sprintf("{provider: holder, item: civil/marriage, views: ['status:value'], "+
@@ -112,7 +114,8 @@ func (s *agingSite) renew(dept, kind string) {
 
 func (s *agingSite) changeAdministrators(dept, flags string) {
 	s.run("member list --config %s/node.yaml -o json > standing.json", dept)
-	s.run("admin apply --dept %s --standing standing.json %s --keyring people/%[1]s/owner.xq --out change.xq", dept, flags)
+	s.run("admin apply --dept %s --standing standing.json %s --keyring people/%[1]s/owner.xq --out change.xq",
+		dept, flags)
 	s.run("admin apply change.xq --keyring people/%s/security.xq", dept)
 	s.order("member set " + dept + " --administrators change.xq")
 }
@@ -229,6 +232,7 @@ func TestTenYearsOfRenewals(t *testing.T) {
 	s.changeAdministrators("witness", "--leave audit-1 --since "+s.now().AddDate(2, 0, 0).Format(time.RFC3339))
 	evidence, renewed := []string{s.exchange()}, map[string]int{}
 	firstAudit := s.disclose(1)
+	s.run("backup --config witness/node.yaml --out first.xqb")
 	next := s.answerAlerts(renewed)
 	for year := 1; year <= 10; year++ {
 		anniversary := time.Now().AddDate(year, 0, 0)
@@ -252,6 +256,11 @@ func TestTenYearsOfRenewals(t *testing.T) {
 			t.Errorf("no alert fired for %s", kind)
 		}
 	}
+	s.stop("witness")
+	s.check(os.RemoveAll(s.path("witness/data")))
+	s.run("restore --config witness/node.yaml --in first.xqb --verify") // from before every renewal
+	s.start("witness")
+	s.ready()
 	s.prove(evidence...)
 	firstAudit()
 	s.disclose(len(evidence))()
@@ -274,7 +283,8 @@ func withoutNewFeatures(s *agingSite) {
 			kept = append(kept, raw)
 		}
 	}
-	g.Frames[0], err = ledger.NewFrame(gm.Emmansun(), keys, g.Origin, exchange.Authority, body.Cert, 1, gm.Digest{}, kept)
+	g.Frames[0], err = ledger.NewFrame(gm.Emmansun(), keys, g.Origin, exchange.Authority, body.Cert,
+		1, gm.Digest{}, kept)
 	s.check(err)
 	for _, dir := range append([]string{"."}, s.depts...) {
 		s.check(g.Write(s.path(dir + "/genesis.json")))
@@ -291,6 +301,8 @@ func TestTenYearsOfNeglect(t *testing.T) {
 	s.start("holder")
 	s.expectProblem("holder", "the certificate of holder is valid only until")
 	s.refused("the certificate has expired", "doctor --lang en --config holder/node.yaml")
+	s.run("backup --config holder/node.yaml --out expired.xqb")
+	s.run("restore --try --config holder/node.yaml --in expired.xqb")
 	s.stop("holder")
 
 	for _, kind := range []string{"root", "issuing-ca", "crl"} {
@@ -350,8 +362,8 @@ func (s *agingSite) expectAnnouncements() {
 		}
 		kinds[e.Kind] = true
 	}
-	const want = "authority calendar certificate crl exception grant https issuing-ca matters restrictions root roster " +
-		"rule rules system"
+	const want = "authority calendar certificate crl exception grant https issuing-ca matters restrictions root " +
+		"roster rule rules system"
 	if got := strings.Join(slices.Sorted(maps.Keys(kinds)), " "); got != want {
 		s.Errorf("the inventory has %s, want %s", got, want)
 	}
@@ -399,7 +411,8 @@ func (s *agingSite) expectQuorum(witnesses, tolerance int) {
 func (s *agingSite) checkAdmission() (evidence string) {
 	s.order("feature enable")
 	s.initNode(3, "fourth")
-	s.run("member admit fourth/fourth.request --ca issuing --keyring authority/keys.xq --config holder/node.yaml --dir .")
+	s.run("member admit fourth/fourth.request --ca issuing --keyring authority/keys.xq " +
+		"--config holder/node.yaml --dir .")
 	s.expectQuorum(3, 1)
 	s.stop("witness")
 	s.expectQuorum(3, 0)

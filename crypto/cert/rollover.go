@@ -12,7 +12,7 @@ import (
 )
 
 // A rollover certificate is a new root's certificate, signed by the root before it. Every chain under the new root ends
-// with the rollover certificates back to the first root, so a verifier needs only the first root, even after its expiry.
+// with the rollover certificates back to the first root, so a verifier needs only that one, even after its expiry.
 const (
 	rolloverUnit = "Xinqiao root rollover" // the subject's organisational unit, so that no other CA is taken for a root
 	maxRollovers = 4

@@ -66,7 +66,8 @@ func (e *Endpoint) Reload(c Credentials) error {
 
 // check holds credentials to what a peer will ask of them, and the keys to the
 // certificates.
-func (e *Endpoint) check(c Credentials, verify func([]byte, [][]byte, time.Time) (verdict, error)) (*credentials, error) {
+func (e *Endpoint) check(c Credentials,
+	verify func([]byte, [][]byte, time.Time) (verdict, error)) (*credentials, error) {
 	if c.Signer == nil || c.Decrypter == nil {
 		return nil, errors.New("a signer and a decrypter are needed")
 	}

@@ -67,13 +67,7 @@ func (n *Node) openWeb(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	expiries := expiry.New(h, n.people, func() map[string]time.Time {
-		ends := map[string]time.Time{}
-		for _, s := range n.api.Systems() {
-			ends[s.Name] = s.Ends()
-		}
-		return ends
-	})
+	expiries := expiry.New(h, n.people, n.api.Systems)
 	n.monitor = status.New(h, n.cluster.Replica, n.cluster.PeerConfig().Status, n.problems, expiries)
 	n.metrics.registry.MustRegister(newMemberCollector(h, n.monitor), newHealthCollector(n.readiness, expiries))
 	n.admin = n.adminServer()

@@ -23,8 +23,8 @@ func TestFormat(t *testing.T) {
 	golden.Whole(t, "members", members{Entries: []ledger.Signed{{Record: []byte("a record"), Pos: 3, Entry: []byte("an entry")}}})
 	golden.Whole(t, "notes", notes{Notes: [][]byte{[]byte("a note"), []byte("another")}})
 	golden.Whole(t, "supported", supported{Features: []ledger.Feature{"data-time", "revalidation"}})
-	status := Status{Dept: "minzheng", Version: "1", Origin: "city.gov.example/ledger", Size: 3, Verified: 2, Cosigned: 1,
-		Leader: "gongan", Time: 1795426200123, Halted: true}
+	status := Status{Dept: "minzheng", Version: "1", Origin: "city.gov.example/ledger", Size: 3, Verified: 2,
+		Cosigned: 1, Leader: "gongan", Time: 1795426200123, Halted: true}
 	golden.Value(t, "status", status)
 	status.NoKey = true
 	golden.Whole(t, "status-no-key", status)

@@ -335,9 +335,11 @@ func (s *Server) frame(ctx context.Context, from exchange.Dept, frame []byte) er
 	switch cause, named := errors.AsType[*exchange.Error](err); {
 	case err == nil:
 		return nil
-	case named && errors.Is(err, ledger.ErrNotProposed) && (cause.Kind == exchange.Invalid || cause.Kind == exchange.Forged):
+	case named && errors.Is(err, ledger.ErrNotProposed) &&
+		(cause.Kind == exchange.Invalid || cause.Kind == exchange.Forged):
 		// Invalid tells nodes of every version that nothing happened.
-		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: cause.Msg, Hint: cause.Hint, Err: err}
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: cause.Msg, Hint: cause.Hint,
+			Err: err}
 	case errors.Is(err, ledger.ErrNotProposed):
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Msg: "the frame was not proposed", Hint: "try again", Err: err}
 	}

@@ -12,6 +12,9 @@ import (
 
 // MarkRestored has Run check every watch with its other party before it reports another change.
 func (s *Service) MarkRestored() error {
+	if !s.party.Ledger.Enabled(ledger.FeatureWatchChecks) {
+		return nil
+	}
 	keys, err := s.own.Keys()
 	for i := 0; i < len(keys) && err == nil; i++ {
 		err = s.setUnchecked(string(keys[i]), true)
@@ -49,7 +52,7 @@ func (s *Service) check(ctx context.Context, peer exchange.Dept, key string) err
 	if exchange.Is(err, exchange.NotFound) {
 		err = end()
 	}
-	if err != nil && !exchange.Is(err, exchange.Invalid) { // version 0.2.0 rejects the message
+	if err != nil {
 		return err
 	}
 	return s.setUnchecked(key, false)

@@ -77,21 +77,6 @@ func (d dates) addFiles(c host.Config) {
 	}
 }
 
-// ConfiguredSystems returns when the access of each client system in a configuration ends.
-func ConfiguredSystems(c host.Config) map[string]time.Time {
-	ends := map[string]time.Time{}
-	for _, s := range c.Systems {
-		d := dates{}
-		for _, path := range s.Certificates {
-			d.extend("", "", fileEnd(path))
-		}
-		expires, _ := time.Parse(time.RFC3339, s.Expires) // a node does not start with a malformed one
-		d.add("", "", expires)
-		ends[s.Name] = d[key{}]
-	}
-	return ends
-}
-
 // fileEnd returns the expiry of the leaf in a file, or of the last to expire in a bundle of CAs. It is zero if the file
 // cannot be read, which its user reports.
 func fileEnd(path string) (end time.Time) {

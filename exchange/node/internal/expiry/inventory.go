@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/node/internal/host"
@@ -64,7 +65,7 @@ type Inventory struct {
 	host    *host.Host
 	reader  *grounds.Reader
 	people  *host.PersonLists
-	systems func() map[string]time.Time
+	systems func() []api.System
 	loaded  dates // the TLS files as the node read them at startup
 
 	mu     sync.Mutex
@@ -72,9 +73,8 @@ type Inventory struct {
 	parsed dates
 }
 
-// New returns the inventory of a host whose identity is open; its ledger may be nil. systems returns when the access
-// of each client system ends.
-func New(h *host.Host, people *host.PersonLists, systems func() map[string]time.Time) *Inventory {
+// New returns the inventory of a host whose identity is open; its ledger and people may be nil.
+func New(h *host.Host, people *host.PersonLists, systems func() []api.System) *Inventory {
 	v := &Inventory{host: h, people: people, systems: systems, loaded: dates{},
 		reader: grounds.NewReader(h.ID.Engine, h.ID.Anchors.Origin, h.Log)}
 	v.loaded.addFiles(h.Config)
@@ -89,8 +89,8 @@ func (v *Inventory) List(ctx context.Context) []admin.Expiry {
 	if v.people != nil {
 		all.add("person-crl", "person_crl", v.people.Latest().Ends())
 	}
-	for name, end := range v.systems() {
-		all.add("system", name, end)
+	for _, s := range v.systems() {
+		all.add("system", s.Name, s.Ends())
 	}
 	for _, list := range h.ID.Revocations.Lists(now) {
 		if slices.ContainsFunc(v.chainsInUse(), list.Covers) { // a retired CA issues no more lists

@@ -136,7 +136,8 @@ func (h *Host) Renew(ctx context.Context, forget bool) (admin.Renewed, error) {
 		return admin.Renewed{}, fmt.Errorf("put the certificates on the ledger: %w", err)
 	}
 	h.Log.Info("certificates read again", "serial", creds.Sign.Serial, "changed", changed, "forget", forget)
-	return admin.Renewed{Serial: creds.Sign.Serial, Until: creds.Sign.NotAfter, Web: web.Leaf.NotAfter, Changed: changed}, nil
+	return admin.Renewed{Serial: creds.Sign.Serial, Until: creds.Sign.NotAfter, Web: web.Leaf.NotAfter,
+		Changed: changed}, nil
 }
 
 // RecordRenewal appends the RenewalChange, if there is one.

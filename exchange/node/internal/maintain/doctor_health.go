@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/expiry"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/checkpoint"
@@ -30,7 +31,11 @@ func (d *doctor) runningHealth(ctx context.Context) {
 
 // stoppedHealth reports a stopped node's expiries, and compares its keys with its ledger if that is open.
 func (d *doctor) stoppedHealth(ctx context.Context, h *host.Host) {
-	d.expiries(expiry.New(h, nil, func() map[string]time.Time { return expiry.ConfiguredSystems(d.cfg) }).List(ctx))
+	systems, err := host.ReadSystems(d.cfg)
+	if err != nil {
+		d.add("expiry", FindingWarn, ReasonConfig, err.Error())
+	}
+	d.expiries(expiry.New(h, nil, func() []api.System { return systems }).List(ctx))
 	if h.Ledger == nil {
 		return
 	}
