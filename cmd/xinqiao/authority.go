@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -78,7 +79,7 @@ func (f *renewalFlags) renewal(cmd *cobra.Command, s governance.Standing) ([]led
 	if keys.Use(sign.Key, enc.Key) != nil {
 		return nil, errors.New("the keyring lacks the keys of the new certificates")
 	}
-	return s.RenewAuthority(gm.Emmansun(), keys.SignKeys(), pair, timeNow(cmd))
+	return s.RenewAuthority(gm.Emmansun(), f.ownKeys(cmd, keys, s), pair, timeNow(cmd))
 }
 
 // recoveryFile signs a recovery, after the authority's renewal if certificates were given.
@@ -100,6 +101,13 @@ func (f *renewalFlags) recoveryFile(cmd *cobra.Command, s governance.Standing,
 	}
 	second, err := f.signed(cmd, s, recovery...)
 	return canon.MustMarshal([][]byte{first, second}), err
+}
+
+// ownKeys returns the keys by which the authority recognises its earlier entries: those in its keyring, and retired
+// ones that the root beside the keyring has certified.
+func (f *orderFlags) ownKeys(cmd *cobra.Command, keys *keyring.Keyring, s governance.Standing) []gm.PublicKey {
+	root, _ := readCertificate(filepath.Join(filepath.Dir(f.keys), pkiRoot)) // it is optional
+	return append(keys.SignKeys(), governance.AuthorityKeys(root, s.Signed, timeNow(cmd))...)
 }
 
 // signOrder signs changes with the key of the authority's certificate in force.

@@ -100,13 +100,14 @@ func (h *hosts) script(host, commands string) string {
 // follow runs the commands of a section of the manual. A host receives only the files that its commands name.
 func (h *hosts) follow(text string) {
 	h.t.Helper()
-	travels := regexp.MustCompile(`\b(\w+\.request|\w+\.reply|standing\.json|order\.xq)\b`)
+	travels := regexp.MustCompile(`\b(\w+\.request|\w+\.reply|standing\.json|order\.xq|web\.pem|web\.key)\b`)
 	for _, step := range strings.Split(shellBlocks(text), "# On ")[1:] {
 		host, commands, _ := strings.Cut(step, "\n")
 		script := h.script(host, commands)
 		for _, name := range travels.FindAllString(commands, -1) {
 			from := map[string]string{".request": strings.TrimSuffix(name, ".request") + "/etc",
-				".reply": "authority", ".json": "zhujian", ".xq": "authority"}[filepath.Ext(name)]
+				".reply": "authority", ".json": "zhujian", ".xq": "authority",
+				".pem": "authority", ".key": "authority"}[filepath.Ext(name)]
 			if from != host {
 				h.expect(fmt.Sprintf("cp %s/%s %s", from, name, host))
 			}

@@ -109,7 +109,7 @@ func (f *orderFlags) signed(cmd *cobra.Command, s governance.Standing, changes .
 		return nil, err
 	}
 	engine := gm.Emmansun()
-	if err := s.Proven(engine, authority.SignKeys(), changes); err != nil {
+	if err := s.Proven(engine, f.ownKeys(cmd, authority, s), changes); err != nil {
 		return nil, &hintError{err,
 			"take a new snapshot from another department's node, and check that the keyring is the sharing authority's"}
 	}

@@ -101,6 +101,10 @@ func (s *agingSite) renew(dept, kind string) {
 	}
 	s.follow(dept, kind)
 	switch kind {
+	case "authority": // as keyring rotate suggests
+		keys, err := keyring.Open(s.path("authority/keys.xq"), []byte(s.read("passphrase")), gm.Emmansun())
+		s.check(err)
+		s.check(keys.Retire(keys.SignKeys()[1]))
 	case "root", "issuing-ca":
 		name := strings.TrimSuffix(kind, "-ca")
 		s.check(os.RemoveAll(s.path("old-" + name)))
@@ -335,6 +339,7 @@ func TestTenYearsOfNeglect(t *testing.T) {
 	s.checkRefusedRenewals()
 	s.prove(first, second, s.checkAdmission(), s.exchange())
 	s.checkLostQuorum()
+	s.checkExpiredHolder()
 	s.checkLateRecovery()
 }
 
@@ -401,7 +406,8 @@ func (s *agingSite) checkRefusedRenewals() {
 func (s *agingSite) expectQuorum(witnesses, tolerance int) {
 	s.Helper()
 	s.ready()
-	if got := s.status("holder"); got.Witnesses != witnesses || got.FailureTolerance != tolerance {
+	if got := s.status(slices.Max(slices.Collect(maps.Keys(s.nodes)))); got.Witnesses != witnesses ||
+		got.FailureTolerance != tolerance {
 		s.Fatalf("%d witnesses tolerate %d failures, want %d and %d",
 			got.Witnesses, got.FailureTolerance, witnesses, tolerance)
 	}
@@ -457,9 +463,32 @@ func (s *agingSite) checkLostQuorum() {
 	s.refused("not for this node's address", "doctor --lang en --config fourth/node.yaml")
 }
 
+// checkExpiredHolder lets one member expire while the others work, and renews it under a CA that they do not know.
+func (s *agingSite) checkExpiredHolder() {
+	s.stop("fourth")
+	s.run("pki issue --ca issuing --dept holder --keyring holder/keys.xq --days 1 --out holder")
+	s.run("renew --config holder/node.yaml")
+	s.ready()
+	request := s.request()
+	s.stop("holder")
+	s.moveTo(s.now().AddDate(0, 0, 2))
+	s.expectQuorum(3, 0)
+	if _, body := s.call("requester", http.MethodPost, "/api/v1/exchanges", request); !strings.Contains(body,
+		"the certificate of holder is valid only until") {
+		s.Errorf("a request to an expired holder gets %s", body)
+	}
+	s.renew("holder", "issuing-ca")
+	s.renew("holder", "certificate")
+	s.write("requester/issuers/holder.pem", s.read("holder/sign.pem"))
+	s.write("witness/issuers/holder.pem", s.read("holder/sign.pem"))
+	s.start("holder")
+	s.expectQuorum(3, 1)
+	s.prove(s.exchange())
+}
+
 // checkLateRecovery loses the majority of the voters after all certificates have expired once more.
 func (s *agingSite) checkLateRecovery() {
-	s.stop("holder", "requester", "witness", "fourth")
+	s.stop(s.depts...)
 	s.moveTo(s.now().AddDate(3, 0, 0))
 	s.renew("holder", "certificate")
 	s.start("holder")

@@ -260,7 +260,7 @@ func newMembership() Membership {
 // VerifyMembers takes what the authority has signed out of what a node has told.
 func (a *Anchors) VerifyMembers(engine gm.Engine, list []ledger.Signed, now time.Time) Membership {
 	told := newMembership()
-	keys := a.authorityKeys(list, now)
+	keys := append(AuthorityKeys(a.RootDER, list, now), a.Authority.Key)
 	for _, s := range list {
 		for _, key := range keys {
 			body, e, err := s.Open(engine, key)

@@ -31,17 +31,16 @@ func authorityCerts(list []ledger.Signed) (ledger.Certs, ledger.Signed) {
 	return ledger.Certs{}, ledger.Signed{}
 }
 
-// authorityKeys returns the authority's key in the genesis, and those of its renewed certificates in the list that the
-// root has issued. Expired keys count, for what they signed in their time.
-func (a *Anchors) authorityKeys(list []ledger.Signed, now time.Time) []gm.PublicKey {
-	keys := []gm.PublicKey{a.Authority.Key}
+// AuthorityKeys returns the keys of those certificates of the authority in the list that the root (DER) has issued.
+// Expired keys count, for what they signed in their time.
+func AuthorityKeys(rootDER []byte, list []ledger.Signed, now time.Time) (keys []gm.PublicKey) {
 	certs, _ := authorityCerts(list)
-	if certs.Sign == nil || bytes.Equal(certs.Sign, a.AuthoritySignDER) {
-		return keys
+	if certs.Sign == nil {
+		return nil
 	}
-	root, err := cert.ParseRoot(a.RootDER)
+	root, err := cert.ParseRoot(rootDER)
 	if err != nil {
-		return keys
+		return nil
 	}
 	for _, pair := range certs.Pairs() {
 		who, err := root.VerifyIssued(pair.Sign, now)

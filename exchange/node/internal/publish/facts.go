@@ -105,11 +105,10 @@ func (p *Publisher) PublishInitial(ctx context.Context, in Initial) bool {
 
 // Blocker says why the initial facts are not on the ledger yet.
 func (p *Publisher) Blocker() string {
-	const waiting = "this department's rules and catalogue are not on the ledger yet"
 	if err := p.blocker.Load(); err != nil && *err != nil {
-		return waiting + ": " + (*err).Error()
+		return (*err).Error()
 	}
-	return waiting
+	return "this department's rules and catalogue are not on the ledger yet"
 }
 
 func (p *Publisher) publish(ctx context.Context, own []ownFact) error {
