@@ -43,6 +43,8 @@ func slotFlags(cmd *cobra.Command, slot *keyring.Slot) {
 	cmd.Flags().StringVar(&slot.Library, "library", "", "path of the vendor's SDF library")
 	cmd.Flags().Uint32Var(&slot.Index, "index", 0, "key index in the device")
 	cmd.Flags().StringVar(&slot.PINFile, "pin-file", "", "file with the PIN of the key index, mode 0600")
+	cmd.Flags().Uint32Var(&slot.Algorithm, "algorithm-id", 0,
+		"value of SGD_SM2_3 in the vendor's header, such as 0x00020400 (default: 0x00020800)")
 	offerOutput(cmd)
 	mustRequire(cmd, "library", "index", "pin-file")
 }

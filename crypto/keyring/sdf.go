@@ -31,7 +31,8 @@ type SDF struct {
 
 func (s SDF) config(slot Slot) sdf.Config {
 	return sdf.Config{Program: s.Program, Library: slot.Library, Index: slot.Index, Engine: s.Engine, Output: s.Output,
-		Timeout: cmp.Or(s.Timeout, sdfTimeout), PIN: func() ([]byte, error) { return readPIN(slot.PINFile) }}
+		Algorithm: slot.Algorithm,
+		Timeout:   cmp.Or(s.Timeout, sdfTimeout), PIN: func() ([]byte, error) { return readPIN(slot.PINFile) }}
 }
 
 // Test checks that a slot signs and decrypts correctly. It tries the PIN once and changes nothing.

@@ -26,6 +26,8 @@ type Slot struct {
 	Library string `json:"library"` // the vendor's SDF library
 	Index   uint32 `json:"index"`
 	PINFile string `json:"pin_file"`
+	// Algorithm is the value of SGD_SM2_3 in the vendor's header. Zero means 0x00020800.
+	Algorithm uint32 `json:"algorithm_id,omitempty"`
 }
 
 // binding is one entry of a device file. It holds nothing secret.

@@ -137,6 +137,7 @@ func TestSDFFaults(t *testing.T) {
 	for name, test := range map[string]func(*rig){
 		"outage": sdfOutage, "hang": sdfHang, "wrong PIN": sdfWrongPIN, "PIN files": sdfPINFiles,
 		"another key": sdfAnotherKey, "rotation": sdfRotation, "self-test": sdfSelfTest, "ciphertexts": sdfCiphertexts,
+		"algorithm": sdfAlgorithm,
 	} {
 		t.Run(name, func(t *testing.T) { test(newRig(t, s)) })
 	}
@@ -286,8 +287,8 @@ func sdfSelfTest(r *rig) {
 			r.Errorf("%v at %s, want %q at %s", err, last, cause, step)
 		}
 	}
-	fails(Slot{r.slot.Library, 9, r.slot.PINFile}, wire.ExportSignKey, "SDR_KEYNOTEXIST 0x01000008")
-	fails(Slot{r.file, 1, r.slot.PINFile}, wire.Load, r.file)
+	fails(Slot{r.slot.Library, 9, r.slot.PINFile, 0}, wire.ExportSignKey, "SDR_KEYNOTEXIST 0x01000008")
+	fails(Slot{r.file, 1, r.slot.PINFile, 0}, wire.Load, r.file)
 	for function, cause := range map[string]string{
 		wire.ExportEncKey: "key", wire.Sign: "does not verify", wire.Decrypt: "data is wrong",
 	} {
@@ -311,4 +312,17 @@ func sdfCiphertexts(r *rig) {
 	if r.device.Calls(wire.Decrypt) != before {
 		r.Error("an unsafe ciphertext reached the device")
 	}
+}
+
+func sdfAlgorithm(r *rig) {
+	if bytes.Contains(must[[]byte](r)(os.ReadFile(r.file)), []byte("algorithm")) {
+		r.Error("the default is written to the device file")
+	}
+	r.slot.Index = 4 // at which the library expects the other identifier
+	r.device.Generate(r, r.slot.Index)
+	if err := r.sdf.Test(r.slot); err == nil || !strings.Contains(err.Error(), "SDR_ALGNOTSUPPORT") {
+		r.Errorf("with the default: %v", err)
+	}
+	r.slot.Algorithm = 0x00020400
+	bindRig(r.T, r.sdf, r.slot).works()
 }

@@ -63,11 +63,11 @@ func start(c Config) (*process, error) {
 }
 
 // call runs one function. After errTimeout or errCrashed the process is dead.
-func (p *process) call(function string, index uint32, input []byte) ([]byte, error) {
+func (p *process) call(q wire.Request) ([]byte, error) {
 	var r wire.Response
 	err := p.responses.SetReadDeadline(time.Now().Add(p.timeout))
 	if err == nil {
-		err = json.NewEncoder(p.requests).Encode(wire.Request{Function: function, Index: index, Input: input})
+		err = json.NewEncoder(p.requests).Encode(q)
 	}
 	if err == nil {
 		err = p.decoder.Decode(&r)

@@ -37,7 +37,7 @@ type session struct {
 // step calls a function and, if check is not nil, checks its output.
 func (s *session) step(function string, input []byte, check func(output []byte) (detail string, err error)) error {
 	var detail string
-	output, err := s.call(function, s.Index, input)
+	output, err := s.call(wire.Request{Function: function, Index: s.Index, Input: input, Algorithm: s.Algorithm})
 	if err == nil && check != nil {
 		detail, err = check(output)
 	}

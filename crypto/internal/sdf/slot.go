@@ -21,6 +21,8 @@ type Config struct {
 	Timeout time.Duration          // for one call, and for the wait for earlier calls
 	Engine  gm.Engine              // checks the device's results
 	Output  io.Writer              // receives what the library prints; nil discards it
+
+	Algorithm uint32 // as in wire.Request
 }
 
 // A Slot uses the signing and encryption keys at one index, one call at a time. It connects on first use and after each

@@ -28,11 +28,15 @@ const (
 // have extended.
 const BufferSize = 1024
 
+// DefaultAlgorithm is the identifier SGD_SM2_3. Many vendors' headers define it as 0x00020400 instead.
+const DefaultAlgorithm = 0x00020800
+
 // A Request calls one function.
 type Request struct {
-	Function string
-	Index    uint32 // of the key
-	Input    []byte // the library's path, a PIN, a digest or an ECCCipher
+	Function  string
+	Index     uint32 // of the key
+	Input     []byte // the library's path, a PIN, a digest or an ECCCipher
+	Algorithm uint32 // for Decrypt; zero is DefaultAlgorithm
 }
 
 // A Response is the result of one call.

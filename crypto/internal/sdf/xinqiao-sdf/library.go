@@ -3,15 +3,13 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/ebitengine/purego"
 
 	"xinqiao/crypto/internal/sdf/wire"
 )
-
-// sm2Encryption is the algorithm identifier SGD_SM2_3 of GM/T 0006.
-const sm2Encryption = 0x00020800
 
 // library is a loaded SDF library with one session.
 type library struct {
@@ -69,7 +67,7 @@ func (l *library) call(q wire.Request) (r wire.Response, err error) {
 	case wire.Decrypt:
 		r.Code, err = invoke(l, q.Function, func(fn func(uintptr, uint32, uint32, *byte, *byte,
 			*uint32) uint32) uint32 {
-			return fn(l.session, q.Index, sm2Encryption, &in[0], &out[0], &outSize)
+			return fn(l.session, q.Index, cmp.Or(q.Algorithm, wire.DefaultAlgorithm), &in[0], &out[0], &outSize)
 		})
 	default:
 		err = errors.New("xinqiao-sdf does not know this function; install it from the same release as xinqiao")

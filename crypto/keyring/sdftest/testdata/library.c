@@ -81,7 +81,7 @@ u32 SDF_InternalSign_ECC(void *session, u32 index, u8 *digest, u32 size, signatu
 
 u32 SDF_InternalDecrypt_ECC(void *session, u32 index, u32 algorithm, cipher *in, u8 *out, u32 *size) {
 	u8 data[256];
-	if (algorithm != 0x00020800) return ALGNOTSUPPORT;
+	if (algorithm != (index == 4 ? 0x00020400 : 0x00020800)) return ALGNOTSUPPORT; // vendors differ
 	if (in->size > 136) return INARGERR;
 	memcpy(data, in->x + 32, 32), memcpy(data + 32, in->y + 32, 32), memcpy(data + 64, in->hash, 32);
 	memcpy(data + 96, in->data, in->size);
