@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/event"
 	"xinqiao/exchange/internal/event/webhook"
 	"xinqiao/exchange/internal/jobs"
@@ -71,7 +72,8 @@ func (e *eventing) open(n *Node) (_ extension, err error) {
 			}
 			work.Go(func() { e.watches.Run(ctx) })
 			jobs.EveryBy(ctx, h.Log, h.Clock, time.Hour, "failed to delete expired events", func(ctx context.Context) error {
-				return errors.Join(e.journal.Expire(ctx), e.webhooks.Expire(ctx))
+				consumers := append(e.webhooks.Consumers(), casework.Consumer)
+				return errors.Join(e.journal.Expire(ctx, consumers...), e.webhooks.Expire(ctx))
 			})
 			work.Wait()
 		},

@@ -20,6 +20,9 @@ import (
 	"xinqiao/policy/profile"
 )
 
+// Consumer is the name under which the service follows the event journal.
+const Consumer = "cases"
+
 // Exchanges requests materials. Every method is the broker's, so a case has no way to data of its own.
 type Exchanges interface {
 	AskLater(ctx context.Context, system, key string, q exchange.Question) (exchange.Answer, error)
@@ -104,7 +107,7 @@ func (s *Service) Run(ctx context.Context) {
 	wg.Go(func() { s.unsent.Every(ctx, log, time.Second/2, "failed to deliver joint case messages", s.deliverDue) })
 	wg.Go(func() { jobs.Every(ctx, log, 5*time.Second, "failed to record the progress of joint cases", s.Anchor) })
 	wg.Go(func() { jobs.EveryBy(ctx, log, s.party.Clock, time.Hour, "failed to delete expired cases", s.Expire) })
-	s.cfg.Journal.Consume(ctx, "cases", s.follow)
+	s.cfg.Journal.Consume(ctx, Consumer, s.follow)
 	wg.Wait()
 }
 

@@ -222,14 +222,18 @@ func (j *Journal) Horizon() time.Time {
 	return j.floor.time()
 }
 
-// Expire deletes the events that are older than Retention and that no running consumer still needs.
-func (j *Journal) Expire(ctx context.Context) error {
+// Expire deletes the events that are older than Retention and that no running consumer still needs. It deletes
+// nothing while one of the expected consumers is not running.
+func (j *Journal) Expire(ctx context.Context, expected ...string) error {
 	const perCommit = 1000
 	for ctx.Err() == nil {
 		j.mu.Lock()
 		cutoff := positionAt(j.cfg.Clock().Add(-Retention))
 		for _, p := range j.consumers {
 			cutoff = min(cutoff, p)
+		}
+		for _, name := range expected {
+			cutoff = min(cutoff, j.consumers[name])
 		}
 		expired := slices.Clone(j.index[:min(j.indexAfter(cutoff), perCommit)])
 		if len(expired) == 0 {

@@ -71,6 +71,11 @@ func (d *Dispatcher) Subscribe(list []Subscriber) (err error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	for system, s := range d.subscribers {
+		if n, _ := d.journal.Backlog(s.consumer(), s.Sees); n > 0 && next[system].Target == nil {
+			d.log.Warn("a removed webhook has undelivered events; they will expire", "system", system, "events", n)
+		}
+	}
 	d.subscribers = next
 	d.stop()
 	select {
@@ -107,8 +112,15 @@ func (d *Dispatcher) Run(ctx context.Context) {
 		for _, s := range d.subscribers {
 			workers.Go(func() {
 				defer s.Target.client.CloseIdleConnections()
+				suspended := false
 				d.journal.ConsumeFor(current, s.consumer(), s.Sees, func(ctx context.Context, e exchange.Event) error {
-					return d.deliver(ctx, s, e)
+					if !suspended {
+						err := d.deliver(ctx, s, e)
+						if suspended = errors.Is(err, errSuspended); !suspended {
+							return err
+						}
+					}
+					return d.hold(ctx, s, e)
 				})
 			})
 		}
@@ -118,7 +130,32 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	}
 }
 
-var errAccessEnded = errors.New("the system's access has expired")
+var (
+	errAccessEnded = errors.New("the system's access has expired")
+	errSuspended   = errors.New("the webhook responded with 410 and was suspended")
+)
+
+// hold keeps an event of a suspended webhook for as long as it would be retried, and then stores it as a dead letter.
+func (d *Dispatcher) hold(ctx context.Context, s Subscriber, e exchange.Event) error {
+	for d.clock().Sub(e.Time) < giveUpAfter {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(time.Minute):
+		}
+	}
+	return d.bury(s.System, e, errSuspended)
+}
+
+// Consumers returns the subscribers' names in the journal. Their workers do not run during a start or a reload.
+func (d *Dispatcher) Consumers() (names []string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, s := range d.subscribers {
+		names = append(names, s.consumer())
+	}
+	return names
+}
 
 func (d *Dispatcher) attempt(ctx context.Context, s Subscriber, e exchange.Event) error {
 	if now := d.clock(); now.Before(s.Ends) {
@@ -141,8 +178,7 @@ func (d *Dispatcher) deliver(ctx context.Context, s Subscriber, e exchange.Event
 		errors.As(err, &refused)
 		if refused.status == http.StatusGone {
 			d.log.Warn("a webhook responded with 410 and is suspended until the next reload", "system", s.System)
-			<-ctx.Done()
-			return ctx.Err()
+			return errSuspended
 		}
 		if refused.status == http.StatusUnprocessableEntity || d.clock().Sub(e.Time) >= giveUpAfter {
 			d.log.Warn("a webhook did not accept an event; it is a dead letter", "system", s.System, "event", e.ID,

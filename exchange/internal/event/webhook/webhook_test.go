@@ -165,7 +165,8 @@ func TestRetrySchedule(t *testing.T) {
 	target, script := load(t, "https://cases.example/"), &scripted{}
 	target.client.Transport = script // no socket is opened
 	synctest.Test(t, func(t *testing.T) {
-		db, log := records.NewDB(&memory{rows: map[string][]byte{}}, keys), slog.New(slog.DiscardHandler)
+		var logged strings.Builder
+		db, log := records.NewDB(&memory{rows: map[string][]byte{}}, keys), slog.New(slog.NewTextHandler(&logged, nil))
 		journal, err := event.Open(event.Config{DB: db, Engine: gm.Emmansun(), Clock: time.Now, Log: log})
 		check(t, err)
 		d, err := Open(journal, db, time.Now, log)
@@ -199,6 +200,23 @@ func TestRetrySchedule(t *testing.T) {
 		time.Sleep(deadLetterLife)
 		want("expired access", script.during(time.Hour, 200,
 			"", func() { check(t, d.Expire(ctx)); emit() }), 0, 0, 1, 0)
+		want("gone for good", script.during(73*time.Hour, 410, "", func() { subscribe(); emit() }), 1, 1, 0, 2)
+		want("still gone", script.during(73*time.Hour, 200, "", emit), 0, 0, 0, 3)
+
+		emit()
+		cancel()
+		time.Sleep(2 * event.Retention)
+		want("expiry before the workers start", script.during(time.Second, 200, "", func() {
+			subscribe()
+			check(t, journal.Expire(t.Context(), d.Consumers()...))
+			go d.Run(t.Context())
+		}), 1, 1, 0, 3)
+
+		script.during(time.Second, 410, "", emit)
+		check(t, d.Subscribe(nil))
+		if !strings.Contains(logged.String(), `they will expire" system=a events=1`) {
+			t.Error("removing a webhook with a backlog is not logged")
+		}
 	})
 }
 
