@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -70,12 +71,12 @@ func (d *Database) about() map[exchange.Item]exchange.SubjectKind {
 func (d *Database) options(item exchange.Item) *Options { return d.Queries[item].Options }
 
 func (d *Database) open(o Office, items []*mapping) (finder, error) {
-	db, err := d.connect()
+	db, err := d.connect(o.Logins, o.Clock)
 	if err != nil {
 		return nil, err
 	}
-	db.SetMaxOpenConns((atOnce + 1) * len(items)) // so no item waits for another, or for a scan
-	db.SetMaxIdleConns(atOnce)
+	db.SetMaxOpenConns((atOnce + 1) * len(items))   // so no item waits for another, or for a scan
+	db.SetMaxIdleConns(atOnce * max(1, len(items))) // logins take turns, so they should be rare
 	db.SetConnMaxIdleTime(idleWithin)
 	t := &tables{db: db, office: o, queries: map[exchange.Item]*query{}}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
@@ -89,12 +90,28 @@ func (d *Database) open(o Office, items []*mapping) (finder, error) {
 	return t, nil
 }
 
-func (d *Database) connect() (*sql.DB, error) {
-	url, err := os.ReadFile(d.URLFile)
+func (d *Database) connect(logins *Logins, clock func() time.Time) (*sql.DB, error) {
+	u, err := readURL(d.URLFile)
 	if err != nil {
 		return nil, err
 	}
-	return connector(strings.TrimSpace(string(exchange.Typed(url))))
+	c, err := connector(*u)
+	if err != nil {
+		return nil, err
+	}
+	return sql.OpenDB(loginGuard{c, cmp.Or(logins, &Logins{}).account(u), u, d.URLFile, clock}), nil
+}
+
+func readURL(file string) (*url.URL, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	u, err := url.Parse(strings.TrimSpace(string(exchange.Typed(text))))
+	if err != nil {
+		return nil, errURL
+	}
+	return u, nil
 }
 
 // errURL does not quote the URL, which holds a password.
@@ -102,11 +119,7 @@ var errURL = errors.New("the file that url_file names holds no URL of a postgres
 	"opengauss://, oracle:// or sqlserver:// database")
 
 // connector returns the database that a URL names. Left out, sslmode is verify-full.
-func connector(text string) (*sql.DB, error) {
-	u, err := url.Parse(text)
-	if err != nil {
-		return nil, errURL
-	}
+func connector(u url.URL) (driver.Connector, error) {
 	options := u.Query()
 	if !options.Has("sslmode") {
 		options.Set("sslmode", "verify-full")
@@ -123,15 +136,15 @@ func connector(text string) (*sql.DB, error) {
 		}
 		cfg.RuntimeParams["client_encoding"] = "UTF8" // the default is the database's own encoding
 		if options.Has("default_query_exec_mode") {
-			return stdlib.OpenDB(*cfg), nil
+			return stdlib.GetConnector(*cfg), nil
 		}
 		// Named prepared statements survive neither a pooler in transaction mode nor a changed column type.
 		cfg.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
-		return sql.OpenDB(describing{stdlib.GetConnector(*cfg)}), nil
+		return describing{stdlib.GetConnector(*cfg)}, nil
 	case "mariadb", "mysql":
-		return openMariaDB(u)
+		return openMariaDB(&u)
 	case "opengauss", "oracle", "sqlserver":
-		return openDialect(u)
+		return openDialect(&u)
 	}
 	return nil, errURL
 }
@@ -143,7 +156,7 @@ func (d describing) Driver() driver.Driver { return describingDriver{d.Connector
 
 type describingDriver struct{ driver.Driver }
 
-func openDialect(u *url.URL) (*sql.DB, error) {
+func openDialect(u *url.URL) (driver.Connector, error) {
 	config, err := tlsOfURL(u)
 	switch {
 	case err != nil:
@@ -204,11 +217,7 @@ func (t *tables) begin(ctx context.Context, zone *time.Location, level sql.Isola
 // withoutValues keeps what a database says about its tables and its state, and leaves
 // out what it says about a value that does not fit: it would quote it.
 func withoutValues(err error) error {
-	var postgres interface{ SQLState() string }
-	state := stateOfMariaDB(err)
-	if errors.As(err, &postgres) {
-		state = postgres.SQLState()
-	}
+	state := sqlState(err)
 	if state == "22021" || state == "22P05" { // a fault of the data must not keep the node from starting
 		return exportError{errors.New("a stored text cannot be converted to UTF-8: correct it, " +
 			"or decode its column with convert_from in the query")}
@@ -217,4 +226,12 @@ func withoutValues(err error) error {
 		return fmt.Errorf("%w: a value does not fit where the query uses it, SQLSTATE %s", ErrMapping, state)
 	}
 	return err
+}
+
+func sqlState(err error) string {
+	var postgres interface{ SQLState() string }
+	if errors.As(err, &postgres) {
+		return postgres.SQLState()
+	}
+	return stateOfMariaDB(err)
 }

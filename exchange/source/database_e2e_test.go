@@ -9,8 +9,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
@@ -56,6 +58,7 @@ func TestDatabases(t *testing.T) {
 			r.mappings(ask)
 			r.numbers()
 			r.impostors(ask)
+			r.changedPassword(ask)
 			r.underLoad(d)
 		})
 	}
@@ -192,5 +195,52 @@ func (r *register) numbers() {
 		if err := fetch(id); err == nil || strings.Contains(err.Error(), id) {
 			r.t.Errorf("another's: %v", err)
 		}
+	}
+}
+
+// changedPassword counts the refusals in the server's log over two days of probes and requests, then corrects the file.
+func (r *register) changedPassword(ask string) {
+	t := r.t
+	if r.driver == "mysql" {
+		r.exec("CREATE USER changed IDENTIFIED BY 'new'; GRANT SELECT ON register.* TO changed")
+	} else {
+		r.exec("SET password_encryption = md5; CREATE ROLE changed LOGIN PASSWORD 'new' IN ROLE exchange")
+		rules := "host all changed 127.0.0.1/32 md5\nhost all all 127.0.0.1/32 trust\n"
+		if err := os.WriteFile(r.file("data/pg_hba.conf"), []byte(rules), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_ = r.owner.Close()
+		r.stop(r.close)
+		r.owner = r.start()
+	}
+	file := filepath.Join(t.TempDir(), "url")
+	save := func(password string) {
+		address := regexp.MustCompile(`//.*@`).ReplaceAllString(r.url("x", r.server), "//changed:"+password+"@")
+		if err := os.WriteFile(file, []byte(address), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	save("old")
+	d, err := attach(t, r.k, source.Config{Database: &source.Database{URLFile: file,
+		Queries: map[exchange.Item]source.Query{marriage: {About: exchange.Person, SQL: ask}, household: {
+			About: exchange.Person,
+			SQL:   "SELECT holder AS subject_id, members FROM register.household WHERE holder = " + r.identity}}}}, r.at)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 48 {
+		_, fetchErr := d.Fetch(t.Context(), permit(t, "minzheng", marriage), wife())
+		if err := d.Probe(t.Context()); fetchErr == nil || err == nil || !strings.Contains(err.Error(), "url_file") {
+			t.Fatalf("with the old password: %v; %v", fetchErr, err)
+		}
+		r.at.move(time.Hour)
+	}
+	log, err := os.ReadFile(r.file("log"))
+	if n := len(regexp.MustCompile(`(failed|denied) for user .changed`).FindAll(log, -1)); n != 5 {
+		t.Errorf("the server refused %d logins, want 5: %v", n, err)
+	}
+	save("new")
+	if err := d.Probe(t.Context()); err != nil {
+		t.Errorf("with the new password: %v", err)
 	}
 }

@@ -113,7 +113,7 @@ func (d *Database) Sample(ctx context.Context, query string, limit int) (columns
 	if err != nil {
 		return nil, nil, err
 	}
-	db, err := d.connect()
+	db, err := d.connect(nil, func() time.Time { return time.Time{} }) // a refused login is never retried
 	if err != nil {
 		return nil, nil, err
 	}

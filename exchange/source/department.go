@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -75,13 +76,16 @@ func (c Config) Files() map[string]*string {
 // Department is all sources of one: what its own systems have, and the vault for the
 // rest.
 type Department struct {
-	Vault *Vault
-	live  []*live
+	Vault  *Vault
+	live   []*live
+	logins *Logins
 }
 
 // Attach adds one of the department's own systems and connects to nothing yet. No two
 // may have the same item.
 func (d *Department) Attach(name string, c Config, o Office) error {
+	d.logins = cmp.Or(o.Logins, d.logins, &Logins{})
+	o.Logins = d.logins
 	l, err := openLive(name, c, o)
 	if err != nil {
 		return fmt.Errorf("source %s: %w", name, err)

@@ -49,6 +49,8 @@ type Office struct {
 	Indexed func(item exchange.Item, err error)
 	// RowCounts, if set, keeps the sizes of accepted loads across reloads and restarts.
 	RowCounts *RowCounts
+	// Logins, if set, keeps refused database logins across reloads.
+	Logins *Logins
 }
 
 // Signer signs materials as they are issued.

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"net"
 	"net/url"
@@ -18,7 +19,7 @@ import (
 
 // openMariaDB takes the URL that PostgreSQL would: sslrootcert names the CA's file where the
 // system does not know it.
-func openMariaDB(u *url.URL) (*sql.DB, error) {
+func openMariaDB(u *url.URL) (driver.Connector, error) {
 	cfg := mysql.NewConfig()
 	cfg.User, cfg.DBName = u.User.Username(), strings.TrimPrefix(u.Path, "/")
 	cfg.Passwd, _ = u.User.Password()
@@ -31,11 +32,7 @@ func openMariaDB(u *url.URL) (*sql.DB, error) {
 	if cfg.TLS, err = tlsOfURL(u); err != nil {
 		return nil, err
 	}
-	connector, err := mysql.NewConnector(cfg)
-	if err != nil {
-		return nil, err
-	}
-	return sql.OpenDB(connector), nil
+	return mysql.NewConnector(cfg)
 }
 
 func tlsOfURL(u *url.URL) (*tls.Config, error) {

@@ -30,7 +30,8 @@ type Set struct {
 	configs func() (map[string]source.Config, error)
 	host    *host.Host
 	counts  *source.RowCounts // in the vault's directory, so that backups have them
-	indexed chan struct{}     // signals that a large export has been loaded or has failed
+	logins  source.Logins
+	indexed chan struct{} // signals that a large export has been loaded or has failed
 }
 
 // New returns a set without sources. Pass the result of Open to Use.
@@ -62,7 +63,8 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 		}
 	}()
 	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock,
-		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed, RowCounts: s.counts}
+		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed, RowCounts: s.counts,
+		Logins: &s.logins}
 	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err

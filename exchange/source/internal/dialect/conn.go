@@ -5,7 +5,6 @@ package dialect
 import (
 	"context"
 	"crypto/tls"
-	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
@@ -17,6 +16,9 @@ import (
 
 // cancelGrace is the time a driver gets to cancel a statement before its socket is closed.
 const cancelGrace = 500 * time.Millisecond
+
+// ErrLogin marks the errors with which Oracle and SQL Server refuse an account or its password.
+var ErrLogin = errors.New("login refused")
 
 // A dialect holds what differs between the drivers.
 type dialect interface {
@@ -73,8 +75,6 @@ func (d *dialer) DialContext(ctx context.Context, network, address string) (net.
 }
 
 type connector struct{ dialect dialect }
-
-func open(d dialect) *sql.DB { return sql.OpenDB(connector{d}) }
 
 // Driver implements driver.Connector.
 func (c connector) Driver() driver.Driver { return c }

@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -40,18 +41,19 @@ func listen(t *testing.T, scheme string, config *tls.Config, handle func(net.Con
 	}()
 	u := &url.URL{Scheme: scheme, User: url.UserPassword("reader", "canary"), Host: l.Addr().String(),
 		Path: "/register"}
-	var db *sql.DB
+	var c driver.Connector
 	switch scheme {
 	case "oracle":
-		db, err = Oracle(u, config, "subject_id")
+		c, err = Oracle(u, config, "subject_id")
 	case "sqlserver":
-		db, err = SQLServer(u, config)
+		c, err = SQLServer(u, config)
 	default:
-		db, err = OpenGauss(u, config)
+		c, err = OpenGauss(u, config)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
+	db := sql.OpenDB(c)
 	t.Cleanup(func() { _ = db.Close() })
 	return db
 }
@@ -258,7 +260,7 @@ func (c connectedOracle) connect(context.Context, *dialer) (driver.Conn, error) 
 func TestOracleFindsPaddedIdentifier(t *testing.T) {
 	t.Parallel()
 	table := &oracleTable{stored: "990102650303004   "}
-	db := open(connectedOracle{oracle{keyColumn: "subject_id"}, table})
+	db := sql.OpenDB(connector{connectedOracle{oracle{keyColumn: "subject_id"}, table}})
 	defer db.Close()
 	tx, err := db.BeginTx(t.Context(), &sql.TxOptions{ReadOnly: true})
 	if err != nil {
@@ -278,5 +280,71 @@ func TestOracleFindsPaddedIdentifier(t *testing.T) {
 		`Q "990102650303004   "`, "ROLLBACK"}
 	if !slices.Equal(table.log, want) {
 		t.Errorf("statements: %q", table.log)
+	}
+}
+
+// answerTNS reads a packet of Oracle's protocol, and sends one.
+func answerTNS(c net.Conn, kind byte, body []byte) {
+	_, _ = c.Read(make([]byte, 4096))
+	_, _ = c.Write(append([]byte{0, byte(8 + len(body)), 0, 0, kind, 0, 0, 0}, body...))
+}
+
+func TestOracleRedirectKeepsTLS(t *testing.T) {
+	t.Parallel()
+	web := httptest.NewTLSServer(nil) // for its certificate
+	defer web.Close()
+	config := verifying()
+	config.RootCAs.AddCert(web.Certificate())
+	for protocol, want := range map[string]string{"tcp": "", "TCP": "", "tcps": "\x16"} {
+		var redirected atomic.Bool
+		received := make(chan string, 8)
+		_, err := listen(t, "oracle", config, func(c net.Conn) {
+			if redirected.Swap(true) {
+				first, _ := io.ReadAll(io.LimitReader(c, 1))
+				received <- string(first)
+				return
+			}
+			to := fmt.Sprintf("(ADDRESS=(PROTOCOL=%s)(HOST=127.0.0.1)(PORT=%d))", protocol,
+				c.LocalAddr().(*net.TCPAddr).Port)
+			answerTNS(tls.Server(c, web.TLS), 5, append([]byte{0, byte(len(to))}, to...))
+			_, _ = io.Copy(io.Discard, c)
+		}).BeginTx(t.Context(), nil)
+		if err == nil || strings.Contains(err.Error(), "without TLS") != (want == "") {
+			t.Fatalf("%s: %v", protocol, err)
+		}
+		if got := <-received; got != want {
+			t.Errorf("%s: the new address received %q", protocol, got)
+		}
+	}
+}
+
+func TestOracleNamesGB18030(t *testing.T) {
+	t.Parallel()
+	_, err := listen(t, "oracle", nil, func(c net.Conn) {
+		// Accept with version 310, then negotiate the protocol with the character set 854.
+		answerTNS(c, 2, []byte{1, 54, 0, 0, 32, 0, 32, 0, 0, 1, 0, 0, 0, 32, 23: 0})
+		capabilities := []byte{48, 48: 0}
+		answerTNS(c, 6, slices.Concat([]byte{0, 0, 1, 6, 0, 'x', 0, 0x56, 3, 0, 0, 0, 0, 11}, make([]byte, 11),
+			capabilities, capabilities))
+		_, _ = io.Copy(io.Discard, c)
+	}).BeginTx(t.Context(), nil)
+	if err == nil || !strings.Contains(err.Error(), "GB 18030") {
+		t.Error(err)
+	}
+}
+
+func TestRefusedLoginsAreMarked(t *testing.T) {
+	t.Parallel()
+	for err, want := range map[error]bool{
+		oracle{}.redact(network.NewOracleError(1017)):                                      true,
+		oracle{}.redact(network.NewOracleError(28000)):                                     true,
+		oracle{}.redact(network.NewOracleError(12514)):                                     false,
+		sqlServer{}.redact(mssql.Error{Number: 18456}):                                     true,
+		sqlServer{}.redact(mssql.Error{Number: 18486}):                                     true,
+		sqlServer{}.redact(mssql.Error{Number: 18456, All: []mssql.Error{{Number: 4060}}}): false,
+	} {
+		if errors.Is(err, ErrLogin) != want {
+			t.Errorf("%v: want %t", err, want)
+		}
 	}
 }

@@ -3,7 +3,6 @@ package dialect
 import (
 	"context"
 	"crypto/tls"
-	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
@@ -13,8 +12,8 @@ import (
 	pq "gitee.com/opengauss/openGauss-connector-go-pq"
 )
 
-// OpenGauss opens the database at a URL whose path is the database's name. A nil config disables TLS.
-func OpenGauss(u *url.URL, config *tls.Config) (*sql.DB, error) {
+// OpenGauss connects to the database at a URL whose path is the database's name. A nil config disables TLS.
+func OpenGauss(u *url.URL, config *tls.Config) (driver.Connector, error) {
 	t, err := newTarget(u, config, "5432")
 	if err != nil {
 		return nil, err
@@ -26,7 +25,7 @@ func OpenGauss(u *url.URL, config *tls.Config) (*sql.DB, error) {
 		return nil, errors.New("the openGauss URL is invalid") // the driver's error may quote it
 	}
 	parsed.TLSConfig, parsed.Fallbacks, parsed.Logger = config, nil, nil
-	return open(openGauss{*parsed}), nil
+	return connector{openGauss{*parsed}}, nil
 }
 
 // openGauss hides cancellation from its driver, which writes a cancel request to the wrong socket under TLS.

@@ -1,16 +1,18 @@
 package dialect
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
-	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"unicode/utf8"
 
 	ora "github.com/sijms/go-ora/v2"
@@ -19,7 +21,7 @@ import (
 
 // Oracle opens the database at a URL whose path is the service name. A nil config disables TLS. keyColumn names the
 // result column with which queries compare their parameter.
-func Oracle(u *url.URL, config *tls.Config, keyColumn string) (*sql.DB, error) {
+func Oracle(u *url.URL, config *tls.Config, keyColumn string) (driver.Connector, error) {
 	port := "2484"
 	if config == nil {
 		port = "1521"
@@ -28,7 +30,7 @@ func Oracle(u *url.URL, config *tls.Config, keyColumn string) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	return open(oracle{t, keyColumn}), nil
+	return connector{oracle{t, keyColumn}}, nil
 }
 
 type oracle struct {
@@ -42,9 +44,37 @@ func (o oracle) connect(ctx context.Context, d *dialer) (driver.Conn, error) {
 		u.RawQuery = "SSL=true"
 	}
 	c := ora.NewConnector(u.String()).(*ora.OracleConnector)
-	c.Dialer(d)
+	if c.Dialer(d); o.tls != nil {
+		c.Dialer(tlsDialer{d})
+	}
 	c.WithTLSConfig(o.tls.Clone())               // the driver writes to it
 	return c.Connect(context.WithoutCancel(ctx)) // the driver's cancellation races with its login; d ends it instead
+}
+
+// tlsDialer opens sockets that refuse cleartext. The driver turns TLS off when a listener redirects to PROTOCOL=tcp.
+type tlsDialer struct{ *dialer }
+
+// DialContext implements the driver's dialer interface.
+func (d tlsDialer) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	socket, err := d.dialer.DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return &tlsSocket{Conn: socket}, nil
+}
+
+type tlsSocket struct {
+	net.Conn
+	started atomic.Bool
+}
+
+// Write fails unless the first bytes sent are a TLS handshake record.
+func (s *tlsSocket) Write(b []byte) (int, error) {
+	if !s.started.Load() && !bytes.HasPrefix(b, []byte{0x16, 3}) {
+		return 0, errors.New("the Oracle listener redirects to an address without TLS: have it redirect to TCPS")
+	}
+	s.started.Store(true)
+	return s.Conn.Write(b)
 }
 
 func (oracle) begin(ctx context.Context, c driverConn) (driver.Tx, error) {
@@ -123,11 +153,18 @@ func (oracle) column(driverType string) column {
 }
 
 func (oracle) redact(err error) error {
+	if err != nil && strings.Contains(err.Error(), "charset with id: 854 ") { // the driver's error has no type
+		return errors.New("the Oracle driver does not support the database's character set, GB 18030 " +
+			"(ZHS32GB18030): use exported files, or a database in AL32UTF8 or ZHS16GBK")
+	}
 	var e *network.OracleError
 	if !errors.As(err, &e) {
 		return err
 	}
 	n := e.ErrCode
+	if n == 1005 || n == 1017 || n == 28000 || n == 28001 { // empty or wrong password, locked, expired
+		return fmt.Errorf("%w: %w", ErrLogin, err)
+	}
 	if n >= 900 && n <= 1099 || n >= 12150 && n <= 12699 || n >= 28000 && n <= 28040 { // syntax, login and network
 		return err
 	}

@@ -3,7 +3,6 @@ package dialect
 import (
 	"context"
 	"crypto/tls"
-	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
@@ -17,8 +16,8 @@ import (
 	"github.com/microsoft/go-mssqldb/msdsn"
 )
 
-// SQLServer opens the database at a URL whose path is the database's name. A nil config disables TLS.
-func SQLServer(u *url.URL, config *tls.Config) (*sql.DB, error) {
+// SQLServer connects to the database at a URL whose path is the database's name. A nil config disables TLS.
+func SQLServer(u *url.URL, config *tls.Config) (driver.Connector, error) {
 	t, err := newTarget(u, config, "1433")
 	if err != nil {
 		return nil, err
@@ -33,7 +32,7 @@ func SQLServer(u *url.URL, config *tls.Config) (*sql.DB, error) {
 		return nil, errors.New("the SQL Server URL is invalid") // the driver's error may quote it
 	}
 	parsed.TLSConfig = config
-	return open(sqlServer{parsed}), nil
+	return connector{sqlServer{parsed}}, nil
 }
 
 type sqlServer struct{ config msdsn.Config }
@@ -111,6 +110,11 @@ func (sqlServer) redact(err error) error {
 		return err
 	}
 	code := fmt.Sprintf("SQL Server error %d", e.Number)
+	// 18456 also follows 4060, with which the server accepts the password but cannot open the database.
+	offline := slices.ContainsFunc(e.All, func(e mssql.Error) bool { return e.Number == 4060 })
+	if e.Number == 18456 && !offline || e.Number >= 18486 && e.Number <= 18488 { // wrong password; locked or expired
+		return fmt.Errorf("%w: %s: %s", ErrLogin, code, e.Message)
+	}
 	switch e.Number {
 	case 102, 137, 156, 207, 208, 209, 229, 230, 1033, 4060, 4104, 8155, 8156, 18456: // syntax, names, rights and login
 		return fmt.Errorf("%s: %s", code, e.Message) // e.Error() includes earlier messages
