@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -322,4 +323,28 @@ func (c *centre) silent(t *testing.T) {
 		!strings.Contains(report.Text("en"), "NO STATEMENT FROM: weijian") {
 		t.Errorf("%+v\n%s", list, report.Text("en"))
 	}
+}
+
+// BenchmarkStoppedMember measures the access lists after the first while a member's port accepts connections and
+// never responds, as under SIGSTOP.
+func BenchmarkStoppedMember(b *testing.B) {
+	c, ctx := nodetest.NewTLS13(b), b.Context()
+	c.Start(b, c.All()...)
+	c.Ready(b)
+	c.Stop(b, demo.Weijian)
+	c.Ready(b)
+	defer got(net.Listen("tcp", c.Config(b, demo.Weijian).Listen.Peer))(b).Close()
+	logins, _, accesses := node.CitizenServices(c.Nodes[demo.Renshe])
+	who := got(logins.Login(ctx, citizen.Credentials{Challenge: got(logins.Challenge(ctx))(b).Token,
+		Method: citizen.InDemo, Subject: demo.Wife()}))(b)
+	got(accesses.List(ctx, who))(b)
+	var slowest time.Duration
+	for b.Loop() {
+		start := time.Now()
+		if list := got(accesses.List(ctx, who))(b); !slices.Equal(list.Silent, []exchange.Dept{demo.Weijian}) {
+			b.Fatalf("silent members: %v", list.Silent)
+		}
+		slowest = max(slowest, time.Since(start))
+	}
+	b.ReportMetric(float64(slowest.Milliseconds()), "max-ms")
 }

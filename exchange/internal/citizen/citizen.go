@@ -33,6 +33,7 @@ type Credentials struct {
 	Method    Method
 
 	IDToken   string             // ByOIDC
+	Prompted  bool               // ByOIDC: the issuer was asked to authenticate the person again
 	Chain     [][]byte           // ByKey: DER certificates, the person's first and the root last
 	Signature []byte             // ByKey: DER
 	Subject   exchange.Subject   // AtCounter and InDemo

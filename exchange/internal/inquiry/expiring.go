@@ -11,37 +11,42 @@ import (
 // maxLogins bounds the unexpired logins that a node remembers.
 const maxLogins = 1 << 16
 
-// expiring is a bounded set whose keys expire. The zero value is empty, and it is safe for concurrent use.
-type expiring struct {
+// expiring is a bounded map whose keys expire. The zero value is empty, and it is safe for concurrent use.
+type expiring[V any] struct {
 	mu      sync.Mutex
-	expires map[gm.Digest]time.Time
+	entries map[gm.Digest]entry[V]
 	swept   time.Time
 }
 
-func (e *expiring) has(key gm.Digest) bool {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	_, ok := e.expires[key]
-	return ok
+type entry[V any] struct {
+	value   V
+	expires time.Time
 }
 
-// add reports whether the key is new. It fails if the set is full.
-func (e *expiring) add(key gm.Digest, expires, now time.Time) (bool, error) {
+func (e *expiring[V]) get(key gm.Digest) (V, bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.expires == nil {
-		e.expires = map[gm.Digest]time.Time{}
+	found, ok := e.entries[key]
+	return found.value, ok
+}
+
+// add reports whether the key is new. It fails if the map is full.
+func (e *expiring[V]) add(key gm.Digest, value V, expires, now time.Time) (bool, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.entries == nil {
+		e.entries = map[gm.Digest]entry[V]{}
 	}
 	if now.Sub(e.swept).Abs() > time.Minute {
-		maps.DeleteFunc(e.expires, func(_ gm.Digest, at time.Time) bool { return at.Before(now) })
+		maps.DeleteFunc(e.entries, func(_ gm.Digest, old entry[V]) bool { return old.expires.Before(now) })
 		e.swept = now
 	}
-	if _, ok := e.expires[key]; ok {
+	if _, ok := e.entries[key]; ok {
 		return false, nil
 	}
-	if len(e.expires) >= maxLogins {
+	if len(e.entries) >= maxLogins {
 		return false, busy("too many people are logged in")
 	}
-	e.expires[key] = expires
+	e.entries[key] = entry[V]{value, expires}
 	return true, nil
 }

@@ -42,10 +42,11 @@ type Service struct {
 	handlers map[string]citizen.Handler
 	members  map[string]citizen.MemberHandler
 	running  chan struct{}
+	peers    breaker[[]byte]
 
 	challengeKey []byte // authenticates the challenges of this process
-	used         expiring
-	admitted     expiring // the proofs whose inquiry is recorded
+	used         expiring[struct{}]
+	admitted     expiring[struct{}] // the proofs whose inquiry is recorded
 	issuers      issuers
 	counter      party.DailyQuota // by officer
 }
@@ -54,7 +55,7 @@ type Service struct {
 func New(cfg Config) *Service {
 	return &Service{cfg: cfg, party: cfg.Party, handlers: map[string]citizen.Handler{},
 		members: map[string]citizen.MemberHandler{}, running: make(chan struct{}, maxRunning),
-		challengeKey: []byte(rand.Text()), issuers: issuers{clock: cfg.Party.Clock},
+		challengeKey: []byte(rand.Text()), issuers: issuers{clock: cfg.Party.Clock, engine: cfg.Party.Engine},
 		counter: party.DailyQuota{Limit: counterQuota}}
 }
 

@@ -2,52 +2,86 @@ package inquiry
 
 import (
 	"context"
-	"encoding/base64"
-	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
 	"xinqiao/policy"
 )
 
-// issuerTimeout bounds each request for an issuer's configuration or keys.
-const issuerTimeout = 5 * time.Second
+const (
+	// issuerTimeout bounds fetching an issuer's configuration and keys.
+	issuerTimeout = 5 * time.Second
+	// issuerSkew is how far an issuer's clock may be behind. go-oidc lets it be as far ahead.
+	issuerSkew = 5 * time.Minute
+)
 
-// issuers verifies ID tokens. It fetches keys only from issuers in the baseline.
+// issuers verifies the ID tokens of the issuers in the baseline. It caches verified tokens instead of keys: a withdrawn
+// key admits no new token, and an outage of the issuer ends no session.
 type issuers struct {
-	clock     func() time.Time
-	providers sync.Map // *oidc.Provider by issuer URL
+	clock    func() time.Time
+	engine   gm.Engine
+	verified expiring[idToken]
+	breaker  breaker[idToken]
 }
 
 // An idToken is what a verified token says.
 type idToken struct {
 	number, nonce   string
 	issued, expires time.Time
+	sessionAge      time.Duration // from auth_time to iat; zero without auth_time
 }
 
 func (i *issuers) verify(ctx context.Context, trusted []policy.Issuer, raw string) (idToken, error) {
-	named := claimedIssuer(raw)
+	named := citizen.ClaimedIssuer(raw)
 	at := slices.IndexFunc(trusted, func(issuer policy.Issuer) bool { return issuer.URL == named })
 	if at < 0 {
 		return idToken{}, refused("the baseline does not list the ID token's issuer", nil)
 	}
 	issuer := trusted[at]
-	provider, err := i.provider(ctx, issuer.URL)
-	if err != nil {
-		return idToken{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "inquiry.Login",
-			Msg: "cannot read the configuration of the issuer " + issuer.URL, Err: err,
+	key := i.engine.Sum(fmt.Appendf(nil, "%q %q %s", issuer.ClientID, issuer.Claim, raw))
+	token, known := i.verified.get(key)
+	if known && token.expires.Before(i.clock()) {
+		return idToken{}, refused("the ID token has expired", nil)
+	} else if known {
+		return token, nil
+	}
+	token, err := i.breaker.call(ctx, issuer.URL, issuerTimeout, func(ctx context.Context) (idToken, error) {
+		return i.verifyOnline(ctx, issuer, raw)
+	})
+	if err == nil {
+		_, err = i.verified.add(key, token, i.clock().Add(loginLife), i.clock())
+	}
+	return token, err
+}
+
+// verifyOnline verifies a token with the keys that the issuer publishes now.
+func (i *issuers) verifyOnline(ctx context.Context, issuer policy.Issuer, raw string) (idToken, error) {
+	unavailable := func(what string, err error) error {
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "inquiry.Login",
+			Msg: "cannot read the " + what + " of the issuer " + issuer.URL, Err: err,
 			Hint: "every member's node must be able to reach the issuer"}
+	}
+	// go-oidc's request for the keys outlives ctx, so the client needs a timeout of its own.
+	provider, err := oidc.NewProvider(oidc.ClientContext(ctx, &http.Client{Timeout: 2 * issuerTimeout}), issuer.URL)
+	if err != nil {
+		return idToken{}, unavailable("configuration", err)
 	}
 	token, err := provider.Verifier(&oidc.Config{ClientID: issuer.ClientID, Now: i.clock}).Verify(ctx, raw)
 	if _, expired := errors.AsType[*oidc.TokenExpiredError](err); expired {
 		return idToken{}, refused("the ID token has expired", nil)
+	}
+	if err != nil && strings.HasPrefix(err.Error(), "failed to verify signature: fetching keys") { // it has no type
+		return idToken{}, unavailable("signing keys", err)
 	}
 	if err != nil {
 		return idToken{}, refused("the ID token is invalid, or is meant for another client", err)
@@ -63,31 +97,9 @@ func (i *issuers) verify(ctx context.Context, trusted []policy.Issuer, raw strin
 	if number == "" {
 		return idToken{}, refused("the ID token lacks the text claim "+issuer.Claim, nil)
 	}
-	return idToken{number: number, nonce: token.Nonce, issued: token.IssuedAt, expires: token.Expiry}, nil
-}
-
-// claimedIssuer returns the unverified issuer of a token. It only selects the keys to verify with.
-func claimedIssuer(raw string) string {
-	_, rest, _ := strings.Cut(raw, ".")
-	encoded, _, _ := strings.Cut(rest, ".")
-	var claims struct {
-		Issuer string `json:"iss"`
+	verified := idToken{number: number, nonce: token.Nonce, issued: token.IssuedAt, expires: token.Expiry}
+	if at, err := strconv.ParseFloat(fmt.Sprint(claims["auth_time"]), 64); err == nil { // a number, or one in quotes
+		verified.sessionAge = token.IssuedAt.Sub(time.Unix(int64(at), 0))
 	}
-	payload, err := base64.RawURLEncoding.DecodeString(encoded)
-	if err != nil || json.Unmarshal(payload, &claims) != nil {
-		return ""
-	}
-	return claims.Issuer
-}
-
-// provider discovers an issuer once. The provider fetches the keys again when a token names a new one.
-func (i *issuers) provider(ctx context.Context, url string) (*oidc.Provider, error) {
-	if known, ok := i.providers.Load(url); ok {
-		return known.(*oidc.Provider), nil
-	}
-	provider, err := oidc.NewProvider(oidc.ClientContext(ctx, &http.Client{Timeout: issuerTimeout}), url)
-	if err == nil {
-		i.providers.Store(url, provider)
-	}
-	return provider, err
+	return verified, nil
 }

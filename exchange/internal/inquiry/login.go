@@ -100,7 +100,7 @@ func (s *Service) Login(ctx context.Context, c citizen.Credentials) (citizen.Log
 	if err != nil {
 		return citizen.Login{}, err
 	}
-	fresh, err := s.used.add(p.Challenge.Random, p.Challenge.expires(), s.party.Clock())
+	fresh, err := s.used.add(p.Challenge.Random, struct{}{}, p.Challenge.expires(), s.party.Clock())
 	if err != nil {
 		return citizen.Login{}, err
 	}
@@ -116,7 +116,7 @@ func (s *Service) newProof(c citizen.Credentials) (p proof, err error) {
 	}
 	switch p.Method = c.Method; c.Method {
 	case citizen.ByOIDC:
-		p.IDToken = c.IDToken
+		p.IDToken, p.prompted = c.IDToken, c.Prompted
 	case citizen.ByKey:
 		p.Chain = bytes.Join(c.Chain, nil)
 		if p.Signature, err = gm.ParseSignature(c.Signature); err != nil {

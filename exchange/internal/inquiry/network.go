@@ -19,7 +19,7 @@ import (
 const (
 	domainRequest  = "xinqiao/citizen-request/v1"
 	domainResponse = "xinqiao/citizen-response/v1"
-	// callTimeout bounds how long a silent member delays a page.
+	// callTimeout bounds how long a silent member delays the first page.
 	callTimeout = 12 * time.Second
 )
 
@@ -84,10 +84,13 @@ func (s *Service) Call(
 	if err != nil {
 		return nil, err
 	}
-	if sealed, err = s.cfg.Post(ctx, dept, sealed); err != nil {
+	reply, err := s.peers.call(ctx, string(dept), callTimeout, func(ctx context.Context) ([]byte, error) {
+		return s.cfg.Post(ctx, dept, sealed)
+	})
+	if err != nil {
 		return nil, err
 	}
-	response, err := s.open(ctx, domainResponse, dept, sealed)
+	response, err := s.open(ctx, domainResponse, dept, reply)
 	if err == nil && response.Nonce != m.Nonce {
 		return nil, forged(nil)
 	}

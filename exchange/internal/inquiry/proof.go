@@ -46,6 +46,8 @@ type proof struct {
 	Signature gm.Signature            `cbor:"5,keyasint,omitzero"`
 	Subject   exchange.Subject        `cbor:"6,keyasint,omitzero"`
 	Officers  []grounds.OperatorProof `cbor:"7,keyasint,omitempty"`
+
+	prompted bool // as in citizen.Credentials; it is not sent to the members
 }
 
 // verify checks a proof that centre presents. It does so for every request, so a revoked key, a suspended officer or a
@@ -93,14 +95,18 @@ func identifies(s exchange.Subject, p exchange.Population) bool {
 
 func (s *Service) verifyToken(ctx context.Context, portal policy.Portal, p proof) (exchange.Subject, time.Time, error) {
 	token, err := s.issuers.verify(ctx, portal.Issuers, p.IDToken)
+	begun := p.Challenge.expires().Add(-loginLife)
 	switch {
 	case err != nil:
 		return exchange.Subject{}, time.Time{}, err
 	case token.nonce != p.Challenge.nonce(s.party.Engine):
 		return exchange.Subject{}, time.Time{}, refused("the ID token belongs to another login", nil)
-	case token.issued.Before(p.Challenge.expires().Add(-loginLife - grounds.ClockSkew)):
+	case token.issued.Before(begun.Add(-issuerSkew)):
 		// Otherwise the centre could have a person answer a challenge that it uses much later.
-		return exchange.Subject{}, time.Time{}, refused("the ID token is older than its challenge", nil)
+		return exchange.Subject{}, time.Time{}, refused("the ID token is older than its challenge: "+
+			"check the issuer's clock", nil)
+	case p.prompted && token.sessionAge > s.party.Clock().Sub(begun)+grounds.ClockSkew:
+		return exchange.Subject{}, time.Time{}, refused("the issuer reused an earlier login despite prompt=login", nil)
 	}
 	if token.expires.After(p.Challenge.expires()) {
 		token.expires = p.Challenge.expires()
@@ -168,7 +174,7 @@ func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (
 	}
 	id := s.party.Engine.Sum(raw)
 	defer s.party.DB.Lock("inquiry" + string(id[:]))()
-	if s.admitted.has(id) {
+	if _, known := s.admitted.get(id); known {
 		return who, nil
 	}
 	view := exchange.Viewing{Action: "search", Sight: exchange.BySystem, By: "portal:" + string(centre),
@@ -183,6 +189,6 @@ func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (
 	if err := s.cfg.Record(ctx, view, who.Subject.Key()); err != nil {
 		return citizen.Login{}, err
 	}
-	_, err = s.admitted.add(id, p.Challenge.expires(), s.party.Clock())
+	_, err = s.admitted.add(id, struct{}{}, p.Challenge.expires(), s.party.Clock())
 	return who, err
 }

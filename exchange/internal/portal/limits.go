@@ -2,22 +2,25 @@ package portal
 
 import (
 	"net/netip"
+	"strings"
 	"sync"
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
 )
 
 // The limits, which the manual states.
 const (
 	maxBody           = 32 << 10
-	maxInProgress     = 8
+	maxInProgress     = 8 // in each pool
 	maxSessions       = 10_000
 	maxSessionsEach   = 4   // of one person
 	perAddress        = 120 // requests without a session, in a minute
 	perPerson         = 120 // requests in a minute
 	maxCounted        = 100_000
 	requestTimeout    = 30 * time.Second
+	issuerTimeout     = 5 * time.Second
 	accessesPerPage   = 20
 	ipv6NetworkLength = 64 // one subscriber has a whole network
 
@@ -65,5 +68,39 @@ func (c *counter) allow(key string, limit int, now time.Time) bool {
 		return false
 	}
 	c.counts[key]++
+	return true
+}
+
+// poolOf groups requests by what they may wait for, so that a slow member or issuer fills only its own slots.
+func poolOf(q *request, rt route) string {
+	switch _, path, _ := strings.Cut(rt.pattern, " "); {
+	case strings.HasPrefix(path, "/login/oidc/"):
+		return "issuer " + q.PathValue("id")
+	case path == "/login" && citizen.Method(q.fields["method"]) == citizen.ByOIDC:
+		return "token " + citizen.ClaimedIssuer(q.fields["idToken"])
+	case strings.HasPrefix(path, "/login"):
+		return "login"
+	case path == "/logout", path == "/language", path == "/{$}":
+		return "local"
+	}
+	return "members"
+}
+
+// slots counts the requests in progress by pool.
+type slots struct {
+	mu   sync.Mutex
+	used map[string]int
+}
+
+// add changes a pool's count, unless that would exceed the limit.
+func (s *slots) add(pool string, n int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.used[pool]+n > maxInProgress {
+		return false
+	}
+	if s.used[pool] += n; s.used[pool] == 0 {
+		delete(s.used, pool)
+	}
 	return true
 }

@@ -1,9 +1,11 @@
 package portal
 
 import (
+	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"slices"
 
@@ -32,19 +34,52 @@ func (p *portal) client(q *request) (*oauth2.Config, error) {
 		return nil, errNotFound()
 	}
 	issuer := settings.Issuers[i]
-	endpoint, ok := p.endpoints.Load(issuer.URL)
+	endpoint, ok := p.endpoints.Load(issuer)
 	if !ok {
-		provider, err := oidc.NewProvider(q.Context(), issuer.URL)
-		if err != nil {
+		if endpoint, err = discover(issuerContext(q), issuer.URL, p.ClientSecrets[issuer.Code] == ""); err != nil {
 			return nil, &exchange.Error{Kind: exchange.Unavailable, Op: "discover issuer " + issuer.Code, Err: err}
 		}
-		endpoint = provider.Endpoint()
-		p.endpoints.Store(issuer.URL, endpoint)
+		p.endpoints.Store(issuer, endpoint)
 	}
 	// Each issuer has its own redirect URI, so that one cannot receive another's code.
 	return &oauth2.Config{ClientID: issuer.ClientID, ClientSecret: p.ClientSecrets[issuer.Code],
 		Endpoint: endpoint.(oauth2.Endpoint), Scopes: []string{scope},
 		RedirectURL: p.URL + "/login/oidc/" + url.PathEscape(issuer.Code) + "/callback"}, nil
+}
+
+// issuerContext replaces the default client of oauth2 and go-oidc, which has no timeout.
+func issuerContext(q *request) context.Context {
+	return oidc.ClientContext(q.Context(), &http.Client{Timeout: issuerTimeout})
+}
+
+// discover returns an issuer's endpoints with an AuthStyle. Without one, oauth2 sends a code again after any failure.
+func discover(ctx context.Context, issuer string, public bool) (oauth2.Endpoint, error) {
+	provider, err := oidc.NewProvider(ctx, issuer)
+	if err != nil {
+		return oauth2.Endpoint{}, err
+	}
+	var offers struct {
+		Methods []string `json:"token_endpoint_auth_methods_supported"`
+	}
+	_ = provider.Claims(&offers) // without a list, the default is client_secret_basic
+	endpoint := provider.Endpoint()
+	endpoint.AuthStyle = oauth2.AuthStyleInHeader
+	if public || len(offers.Methods) > 0 && !slices.Contains(offers.Methods, "client_secret_basic") {
+		endpoint.AuthStyle = oauth2.AuthStyleInParams
+	}
+	return endpoint, nil
+}
+
+// redeem sends the code a second time only if the issuer rejected the client, and so has not used the code. The client
+// may be registered for client_secret_post, which discovery does not show.
+func redeem(ctx context.Context, client *oauth2.Config, code, verifier string) (*oauth2.Token, error) {
+	token, err := client.Exchange(ctx, code, oauth2.VerifierOption(verifier))
+	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok && refusal.ErrorCode == "invalid_client" &&
+		client.Endpoint.AuthStyle == oauth2.AuthStyleInHeader {
+		client.Endpoint.AuthStyle = oauth2.AuthStyleInParams
+		return redeem(ctx, client, code, verifier)
+	}
+	return token, err
 }
 
 func (p *portal) beginOIDC(q *request) (any, error) {
@@ -59,9 +94,10 @@ func (p *portal) beginOIDC(q *request) (any, error) {
 	state, verifier := rand.Text(), oauth2.GenerateVerifier()
 	q.setCookie(flowCookie, url.Values{"issuer": {q.PathValue("id")}, "state": {state}, "verifier": {verifier},
 		"challenge": {challenge.Token}}.Encode())
-	// prompt=login keeps the next user of a shared device from inheriting the session at the issuer.
+	// prompt=login keeps the next user of a shared device from inheriting the session at the issuer. max_age
+	// obliges the issuer to state auth_time, which shows whether it complied.
 	return redirect(client.AuthCodeURL(state, oidc.Nonce(challenge.Nonce), oauth2.S256ChallengeOption(verifier),
-		oauth2.SetAuthURLParam("prompt", "login"))), nil
+		oauth2.SetAuthURLParam("prompt", "login"), oauth2.SetAuthURLParam("max_age", "0"))), nil
 }
 
 func (p *portal) finishOIDC(q *request) (any, error) {
@@ -78,7 +114,7 @@ func (p *portal) finishOIDC(q *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	token, err := client.Exchange(q.Context(), query.Get("code"), oauth2.VerifierOption(flow.Get("verifier")))
+	token, err := redeem(issuerContext(q), client, query.Get("code"), flow.Get("verifier"))
 	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
 		if refusal.ErrorCode == "invalid_grant" {
 			return nil, errRefused("the authorization code is used or has expired")
@@ -90,5 +126,5 @@ func (p *portal) finishOIDC(q *request) (any, error) {
 	}
 	idToken, _ := token.Extra("id_token").(string) // Login refuses an empty one
 	return p.openSession(q, citizen.Credentials{Challenge: flow.Get("challenge"), Method: citizen.ByOIDC,
-		IDToken: idToken})
+		IDToken: idToken, Prompted: true})
 }

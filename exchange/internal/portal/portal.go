@@ -50,10 +50,10 @@ type portal struct {
 	texts     lang.Catalogue
 	pages     webui.Pages
 	sessions  sessions
-	endpoints sync.Map      // the discovered oauth2.Endpoint of each issuer
-	addresses counter       // requests without a session
-	people    counter       // requests with one
-	slots     chan struct{} // one for each request in progress
+	endpoints sync.Map // the discovered oauth2.Endpoint of each issuer
+	addresses counter  // requests without a session
+	people    counter  // requests with one
+	slots     slots
 }
 
 // A route is a page or a form, and its counterpart in JSON.
@@ -76,7 +76,7 @@ const (
 
 // New returns the portal's handler.
 func New(cfg Config) (http.Handler, error) {
-	p := &portal{Config: cfg, sessions: sessions{engine: cfg.Engine}, slots: make(chan struct{}, maxInProgress)}
+	p := &portal{Config: cfg, sessions: sessions{engine: cfg.Engine}, slots: slots{used: map[string]int{}}}
 	var err error
 	if p.texts, err = lang.Load(files, "i18n"); err != nil {
 		return nil, err
@@ -149,12 +149,11 @@ func (p *portal) serve(q *request, rt route, body *bytes.Buffer) (status int, er
 	if err := q.readFields(rt.fields); err != nil {
 		return 0, err
 	}
-	select {
-	case p.slots <- struct{}{}:
-		defer func() { <-p.slots }()
-	default:
+	pool := poolOf(q, rt)
+	if !p.slots.add(pool, 1) {
 		return 0, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy}
 	}
+	defer p.slots.add(pool, -1)
 	result, err := rt.handle(q)
 	if err != nil {
 		return 0, err

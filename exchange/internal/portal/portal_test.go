@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/lang"
+	"xinqiao/policy"
 )
 
 // A fixture is a portal before back ends that return what a healthy cluster does not. The console's browser tests run
@@ -29,9 +30,14 @@ type fixture struct {
 	now     time.Time
 	list    func() citizen.AccessList
 	oneCase citizen.Case
+	issuers []policy.Issuer
+	verify  func(citizen.Credentials)
 }
 
 func (f *fixture) Login(_ context.Context, c citizen.Credentials) (citizen.Login, error) {
+	if f.verify != nil {
+		f.verify(c)
+	}
 	return citizen.Login{Subject: c.Subject, Method: c.Method, Expires: f.now.Add(30 * time.Minute)}, nil
 }
 
@@ -48,6 +54,7 @@ func newFixture(t *testing.T) *fixture {
 		list: func() citizen.AccessList { return citizen.AccessList{} }}
 	var err error
 	f.handler, err = New(Config{Logins: f, Accesses: f, Records: f, Engine: gm.Emmansun(),
+		ClientSecrets: map[string]string{"confidential": "secret"},
 		Departments: func() map[exchange.Dept]lang.Text {
 			return map[exchange.Dept]lang.Text{"gongan": {ZH: "公安局"}, "shuiwu": {ZH: "税务局"}}
 		},
@@ -201,6 +208,7 @@ func TestLoadIsRefusedBeforeItReachesTheMembers(t *testing.T) {
 		<-entered
 	}
 	f.expect(f.send(token, "GET /api/v1/accesses", ""), http.StatusServiceUnavailable, `"code":"busy"`)
+	f.expect(f.send(f.login("B"), "POST /logout", ""), http.StatusSeeOther)
 	close(release)
 	requests.Wait()
 	f.expect(f.send(token, "GET /accesses", ""), http.StatusOK)

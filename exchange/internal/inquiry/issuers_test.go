@@ -1,0 +1,77 @@
+package inquiry
+
+import (
+	"crypto/ed25519"
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/party"
+	"xinqiao/policy"
+)
+
+func TestIDTokens(t *testing.T) {
+	encode := base64.RawURLEncoding.EncodeToString
+	var published atomic.Pointer[ed25519.PublicKey]
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if key := published.Load(); r.URL.Path != "/keys" {
+			fmt.Fprintf(w, `{"issuer": "http://%s", "jwks_uri": "http://%[1]s/keys",
+				"id_token_signing_alg_values_supported": ["EdDSA"]}`, r.Host)
+		} else if key != nil {
+			fmt.Fprintf(w, `{"keys": [{"kty": "OKP", "crv": "Ed25519", "x": %q}]}`, encode(*key))
+		} else {
+			w.WriteHeader(http.StatusBadGateway)
+		}
+	}))
+	defer server.Close()
+	rotate := func() ed25519.PrivateKey {
+		public, private, _ := ed25519.GenerateKey(nil)
+		published.Store(&public)
+		return private
+	}
+	now, self := time.Now(), &party.Party{}
+	self.Engine, self.Clock = gm.Emmansun(), func() time.Time { return now }
+	s := New(Config{Party: self})
+	portal := policy.Portal{Issuers: []policy.Issuer{{URL: server.URL, ClientID: "portal", Claim: "no"}}}
+	// The issuer's clock is slow, and the person authenticated age ago, both in seconds.
+	login := func(key ed25519.PrivateKey, slow, age int64) proof {
+		c, issued := challenge{Random: party.Nonce(), Expires: now.Add(loginLife).Unix()}, now.Unix()-slow
+		text := encode([]byte(`{"alg": "EdDSA"}`)) + "." + encode(fmt.Appendf(nil,
+			`{"iss": %q, "aud": "portal", "no": "1", "nonce": %q, "iat": %d, "exp": %d, "auth_time": %d}`,
+			server.URL, c.nonce(self.Engine), issued, issued+900, issued-age))
+		return proof{Challenge: c, IDToken: text + "." + encode(ed25519.Sign(key, []byte(text))), prompted: true}
+	}
+	want := func(p proof, cause string) {
+		t.Helper()
+		_, _, err := s.verifyToken(t.Context(), portal, p)
+		if (err == nil) != (cause == "") || err != nil && !strings.Contains(err.Error(), cause) ||
+			exchange.Is(err, exchange.Unavailable) != (cause == "signing keys") {
+			t.Errorf("got %v, want %q", err, cause)
+		}
+	}
+	old := rotate()
+	want(login(old, 0, 0), "")
+	key := rotate()
+	want(login(old, 0, 0), "invalid")
+	want(login(key, 40, 0), "")
+	want(login(key, -240, 0), "")
+	want(login(key, 400, 0), "clock")
+	want(login(key, -240, 120), "earlier login")
+	session := login(key, 0, 7200)
+	want(session, "earlier login")
+	session.prompted = false
+	want(session, "")
+
+	published.Store(nil)
+	want(login(key, 0, 0), "signing keys")
+	want(session, "")
+	now = now.Add(16 * time.Minute)
+	want(session, "expired")
+}
