@@ -47,9 +47,10 @@ func house() houseRules {
 			"github.com/prometheus":  {"exchange/node"},
 			"github.com/spf13/cobra": {"cmd/xinqiao"},
 			"github.com/spf13/pflag": {"cmd/xinqiao"},
-			"golang.org/x/sys":       {"ledger/store", "ledger/durable", "crypto/keyring", "cmd/xinqiao", sdfLoader},
-			"github.com/ebitengine":  {sdfLoader}, // links a program dynamically
-			"golang.org/x/term":      {"cmd/xinqiao"},
+			"golang.org/x/sys": {"ledger/store", "ledger/durable", "crypto/keyring", "cmd/xinqiao", sdfLoader,
+				"exchange/table"},
+			"github.com/ebitengine": {sdfLoader}, // links a program dynamically
+			"golang.org/x/term":     {"cmd/xinqiao"},
 			"golang.org/x/text": {"exchange", "exchange/console", "exchange/normalize", "exchange/source",
 				"exchange/source/internal/document", "exchange/source/internal/template",
 				"exchange/table", "cmd/xinqiao", "exchange/internal/disclosure", "exchange/internal/stamp",

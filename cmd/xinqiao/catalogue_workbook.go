@@ -82,7 +82,7 @@ func importCatalogue(name string) ([]byte, int, error) {
 		return nil, 0, err
 	}
 	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(file, table.MaxSize+1))
+	data, err := table.ReadAll(file)
 	if err != nil {
 		return nil, 0, err
 	}

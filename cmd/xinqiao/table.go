@@ -16,12 +16,12 @@ func readTable(cmd *cobra.Command, path string) ([]byte, error) {
 		return nil, err
 	}
 	defer in.Close()
-	return io.ReadAll(io.LimitReader(in, table.MaxSize+1))
+	return table.ReadAll(in)
 }
 
-// openTable opens a table for a command that has no sheet setting.
+// openTable opens a table for a command that keeps all rows and has no sheet setting.
 func openTable(data []byte, columns []string) (*table.Reader, error) {
-	r, err := table.Open(data, table.Options{Columns: columns})
+	r, err := table.Open(data, table.Options{Columns: columns, CellCost: 128})
 	if errors.Is(err, table.ErrSheets) {
 		return nil, &hintError{table.ErrSheets, "put all rows on one sheet, or save the sheet you need as its own file"}
 	}

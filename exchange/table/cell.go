@@ -1,9 +1,8 @@
 package table
 
 import (
-	"bytes"
+	"cmp"
 	"encoding/xml"
-	"io"
 	"regexp"
 	"strconv"
 	"strings"
@@ -19,18 +18,18 @@ type content struct {
 }
 
 // readContent consumes the rest of an element. It joins rich-text runs and omits phonetic guides.
-func readContent(d *xml.Decoder) (c content, err error) {
+func readContent(d *xmlReader) (c content, err error) {
 	var text strings.Builder
 	for depth, inValue := 1, false; depth > 0 && err == nil; {
 		var token xml.Token
-		token, err = d.Token()
+		token, err = d.token()
 		switch t := token.(type) {
 		case xml.StartElement:
 			if name := t.Name.Local; name == "f" || name == "rPh" {
 				if attribute(t, "t") == "array" {
 					c.array = attribute(t, "ref")
 				}
-				c.formula, err = c.formula || name == "f", d.Skip()
+				c.formula, err = c.formula || name == "f", d.each(nil)
 			} else {
 				depth, inValue = depth+1, name == "v" || name == "t"
 				c.stored = c.stored || inValue
@@ -40,6 +39,9 @@ func readContent(d *xml.Decoder) (c content, err error) {
 		case xml.CharData:
 			if inValue {
 				text.Write(t)
+			}
+			if text.Len() > maxText {
+				return c, tooLarge("a cell of more than 2 MiB")
 			}
 		}
 	}
@@ -64,19 +66,13 @@ func unescape(text string) string {
 	})
 }
 
-func sharedStrings(part []byte) (list []string, err error) {
-	for d := xml.NewDecoder(bytes.NewReader(part)); err == nil; {
-		var token xml.Token
-		if token, err = d.Token(); err == io.EOF {
-			return list, nil
-		}
-		if start, ok := token.(xml.StartElement); ok && start.Name.Local == "si" {
-			var c content
-			c, err = readContent(d)
-			list = append(list, c.text)
-		}
+// readString reads a shared string, and ignores other elements.
+func (b *workbook) readString(r *xmlReader, e xml.StartElement) error {
+	if e.Name.Local != "si" {
+		return nil
 	}
-	return nil, errDamaged
+	c, err := readContent(r)
+	return cmp.Or(err, b.strings.add(c.text, &b.memory))
 }
 
 // cellText converts a stored value to text. An error value such as #N/A is returned as it would be saved in CSV.
@@ -85,18 +81,19 @@ func (b *workbook) cellText(kind, style, value string) (string, error) {
 		return "", nil
 	}
 	var format numberFormat
-	if i, err := strconv.Atoi(style); err == nil && i >= 0 && i < len(b.formats) {
-		format = b.formats[i]
+	if i, err := strconv.Atoi(style); err == nil && i >= 0 && i < len(b.styles) {
+		var custom bool
+		if format, custom = b.formats[b.styles[i]]; !custom {
+			format = builtinFormat(b.styles[i])
+		}
 	}
 	switch kind {
 	case "e":
 		return value, nil
 	case "s":
 		i, err := strconv.Atoi(strings.TrimSpace(value))
-		if err != nil || i < 0 || i >= len(b.strings) {
-			return "", errDamaged
-		}
-		return format.applyText(unguard(b.strings[i])), nil
+		text, missing := b.strings.get(i)
+		return format.applyText(unguard(text)), cmp.Or(err, missing)
 	case "b":
 		truth, err := strconv.ParseBool(value)
 		return strings.ToUpper(strconv.FormatBool(truth)), err

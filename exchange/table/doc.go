@@ -8,6 +8,7 @@
 // sheets but never the value of a data cell, so they can be logged.
 //
 // Limits: Open takes at most 256 MiB. Stream takes a workbook of that size, or a text file of 8 GiB whose rows have
-// at most 16 MiB. A workbook has at most 512 MiB when unpacked, and a row at most 16,384 cells.
+// at most 16 MiB. A workbook has at most 512 MiB when unpacked, and a row at most 16,384 cells and 2 MiB.
+// Its sheets are streamed; its compressed shared strings, styles and merged ranges must fit in 64 MiB.
 // The header must be among the first 100 rows that are not empty. Nothing is written to disk.
 package table

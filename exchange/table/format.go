@@ -1,9 +1,11 @@
 package table
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"regexp"
 )
 
@@ -22,12 +24,13 @@ func isCompound(data []byte) bool {
 
 func isWorkbook(data []byte) bool { return isZip(data) || isCompound(data) }
 
-// checkBinaryFormat names the unsupported formats that are commonly mistaken for a table.
-func checkBinaryFormat(data []byte) error {
+// checkBinaryFormat names the unsupported formats that are commonly mistaken for a table. data is the
+// beginning of file.
+func checkBinaryFormat(data []byte, file io.Reader) error {
 	switch {
 	case isCompound(data):
 		// An encrypted .xlsx is a compound file with a stream "EncryptedPackage", named in UTF-16.
-		if bytes.Contains(data, []byte("E\x00n\x00c\x00r\x00y\x00p\x00t\x00e\x00d\x00P\x00")) {
+		if at, _ := lastIndex(file, "E\x00n\x00c\x00r\x00y\x00p\x00t\x00e\x00d\x00P\x00"); at >= 0 {
 			return errors.New("the workbook is encrypted: save it without a password")
 		}
 		return unsupported("an Excel 97-2003 (.xls) or WPS (.et) workbook")
@@ -37,4 +40,22 @@ func checkBinaryFormat(data []byte) error {
 		return errors.New("the file is compressed with gzip: unpack it")
 	}
 	return nil
+}
+
+// lastIndex returns the offset of the last occurrence of text in a stream, or -1.
+func lastIndex(in io.Reader, text string) (int64, error) {
+	r, last := bufio.NewReader(in), int64(-1)
+	for offset := int64(0); ; {
+		window, err := r.Peek(r.Size())
+		if i := bytes.LastIndex(window, []byte(text)); i >= 0 {
+			last = offset + int64(i)
+		}
+		if err == io.EOF {
+			return last, nil
+		} else if err != nil {
+			return last, err
+		}
+		n, _ := r.Discard(len(window) - len(text)) // they are buffered
+		offset += int64(n)
+	}
 }

@@ -120,7 +120,9 @@ func (f numberFormat) applyText(value string) (text string) {
 		if t == (token{text: "@"}) {
 			t.text = value
 		}
-		text += t.text
+		if text += t.text; len(text) > maxText {
+			break // the row is refused
+		}
 	}
 	return text
 }

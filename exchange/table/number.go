@@ -1,13 +1,13 @@
 package table
 
 import (
+	"cmp"
+	"encoding/xml"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/xuri/excelize/v2"
 
 	"xinqiao/exchange/normalize"
 )
@@ -23,29 +23,22 @@ type numberFormat struct {
 	number, text []token
 }
 
-// numberFormats returns the format of each cell style.
-func numberFormats(f *excelize.File) (formats []numberFormat) {
-	if f.Styles == nil || f.Styles.CellXfs == nil {
+// readStyles reads the list of number formats or of cell styles, and ignores other elements.
+func (b *workbook) readStyles(r *xmlReader, list xml.StartElement) error {
+	if list.Name.Local != "numFmts" && list.Name.Local != "cellXfs" {
 		return nil
 	}
-	custom := map[int]numberFormat{}
-	if f.Styles.NumFmts != nil {
-		for _, n := range f.Styles.NumFmts.NumFmt {
-			custom[n.NumFmtID] = parseFormat(n.FormatCode)
+	return r.each(func(r *xmlReader, e xml.StartElement) error {
+		id, err := strconv.Atoi(cmp.Or(strings.TrimSpace(attribute(e, "numFmtId")), "0"))
+		code := attribute(e, "formatCode")
+		switch e.Name.Local {
+		case "numFmt":
+			b.formats[id] = parseFormat(code)
+		case "xf":
+			b.styles = append(b.styles, id)
 		}
-	}
-	for _, style := range f.Styles.CellXfs.Xf {
-		id := 0
-		if style.NumFmtID != nil {
-			id = *style.NumFmtID
-		}
-		format, ok := custom[id]
-		if !ok {
-			format = builtinFormat(id)
-		}
-		formats = append(formats, format)
-	}
-	return formats
+		return cmp.Or(err, b.memory.spend(192+128*len(code), "styles"), r.each(nil))
+	})
 }
 
 // builtinFormat interprets the locale-dependent formats 27 to 36 and 50 to 58 as in zh-CN.

@@ -2,6 +2,7 @@ package table
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -20,9 +21,9 @@ const MaxStreamSize int64 = 8 << 30
 
 const (
 	headSize    = 64 << 10 // enough to detect the format
-	maxUnpacked = 512 << 20
 	maxColumns  = 16384
 	previewRows = 100
+	previewSize = 4 << 20
 )
 
 // ErrSheets reports a workbook with data on several sheets when Options.Sheet is empty.
@@ -39,6 +40,9 @@ type Options struct {
 	// MarkBadCells replaces a workbook's cell that cannot be read with a marker such as normalize.Uncomputed.
 	// Otherwise such a cell in a column in use fails the table.
 	MarkBadCells bool
+	// CellCost is for a caller that keeps all rows: the bytes that it needs for a cell, beside the text. The rows then
+	// count against a workbook's memory limit. Text files ignore it.
+	CellCost int
 }
 
 // Row is one data row.
@@ -83,6 +87,9 @@ type Reader struct {
 	stated  []int
 	mark    bool // Options.MarkBadCells
 	err     error
+
+	book     *workbook // nil for a text file
+	cellCost int
 }
 
 // Open detects the format of data and finds the header row. It fails if one of o.Columns is missing.
@@ -90,39 +97,40 @@ func Open(data []byte, o Options) (*Reader, error) {
 	if len(data) > MaxSize {
 		return nil, fmt.Errorf("the file is larger than %d MiB", MaxSize>>20)
 	}
-	if err := checkBinaryFormat(data); err != nil {
+	if err := checkBinaryFormat(data, bytes.NewReader(data)); err != nil {
 		return nil, err
 	}
 	if !isZip(data) {
 		return stream(chunks{file: bytes.NewReader(data), size: int64(len(data)), step: len(data)}, data, o)
 	}
-	records, h, err := openWorkbook(data, o)
-	if err != nil {
-		return nil, err
-	}
-	r := newReader(records, nil, h)
-	r.mark = o.MarkBadCells
-	return r, nil
+	return openWorkbook(bytes.NewReader(data), int64(len(data)), budget(maxRetained-min(len(data), maxBuffered)), o)
 }
 
-// Stream is Open for a file of the given size. It reads a text file in bounded memory, and more than once: the file
-// must not change until the Reader is closed. A workbook is read into memory.
+// Stream is Open for a file of the given size. It reads the file in bounded memory, and more than once: the file must
+// not change until the Reader is closed.
 func Stream(file io.ReaderAt, size int64, o Options) (*Reader, error) {
 	head, err := readHead(file, size)
 	if err != nil {
 		return nil, err
 	}
-	if !isWorkbook(head) {
-		if err := checkBinaryFormat(head); err != nil {
-			return nil, err
-		}
-		return stream(chunks{file: file, size: size, step: chunkSize}, head, o)
-	}
-	data := make([]byte, size)
-	if err := readAt(file, data, 0); err != nil {
+	if err := checkBinaryFormat(head, io.NewSectionReader(file, 0, size)); err != nil {
 		return nil, err
 	}
-	return Open(data, o)
+	if isZip(head) {
+		return openWorkbook(file, size, maxRetained, o)
+	}
+	return stream(chunks{file: file, size: size, step: chunkSize}, head, o)
+}
+
+// ReadAll reads a file for Open. It refuses a workbook whose bytes would take too much of the memory for reading it.
+func ReadAll(in io.Reader) ([]byte, error) {
+	head, err := io.ReadAll(io.LimitReader(in, maxBuffered+1))
+	if err != nil || len(head) <= maxBuffered {
+		return head, err
+	} else if isWorkbook(head) {
+		return nil, tooLarge("more than 32 MiB, the limit of this command")
+	}
+	return io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(head), in), MaxSize+1))
 }
 
 // CheckSize fails if a file is too large for Stream. It reads only the beginning.
@@ -208,11 +216,33 @@ func (r *Reader) Next() (Row, error) {
 			for len(rec.Cells) < len(r.header.names) {
 				rec.Cells = append(rec.Cells, "")
 			}
+		}
+		if r.err = cmp.Or(r.err, r.retain(rec.Cells, data)); data && r.err == nil {
 			return rec.Row, nil
 		}
 	}
 	r.err, r.input = r.explain(r.err), nil
 	return Row{}, r.err
+}
+
+// retain counts what is kept of a workbook's row: its cells by the caller, or the row count that it states.
+func (r *Reader) retain(cells []string, data bool) error {
+	const rowOverhead = 6 // in cells
+	switch {
+	case r.book == nil:
+	case len(r.stated) > maxStated:
+		return tooLarge("too many totals rows")
+	case data && r.cellCost > 0:
+		return r.book.memory.spend(r.cellCost*(len(cells)+rowOverhead)+rowSize(cells), "rows")
+	}
+	return nil
+}
+
+func rowSize(cells []string) (size int) {
+	for _, cell := range cells {
+		size += stringSize + len(cell)
+	}
+	return size
 }
 
 // classify reports whether rec is a data row, and counts it if it is skipped.
@@ -268,13 +298,16 @@ func (r *Reader) Skipped() int { return r.skipped }
 
 // Close releases the file's contents. Next fails afterwards.
 func (r *Reader) Close() error {
-	r.records, r.input, r.err = nil, nil, errors.New("the table is closed")
+	if r.book != nil {
+		r.book.strings.free()
+	}
+	r.records, r.input, r.book, r.err = nil, nil, nil, errors.New("the table is closed")
 	return nil
 }
 
 // preview returns the first rows that are not empty, and the error that cut them short, if any.
 func preview(s scanner) (rows []Row, err error) {
-	for len(rows) < previewRows {
+	for size := 0; len(rows) < previewRows && size < previewSize; {
 		rec, err := s.scan()
 		if err == io.EOF {
 			break
@@ -283,7 +316,7 @@ func preview(s scanner) (rows []Row, err error) {
 		}
 		if !isBlank(rec.Cells) {
 			rec.Cells = slices.Clone(rec.Cells)
-			rows = append(rows, rec.Row)
+			rows, size = append(rows, rec.Row), size+rowSize(rec.Cells)
 		}
 	}
 	return rows, nil

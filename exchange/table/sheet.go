@@ -1,7 +1,6 @@
 package table
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/xml"
 	"fmt"
@@ -19,15 +18,16 @@ import (
 // sheetScanner decodes a sheet one row at a time. It does not use excelize's Rows, which takes malformed XML for
 // the end of the sheet and does not tell a number from text or an uncomputed formula from an empty cell.
 type sheetScanner struct {
-	book    *workbook
-	decoder *xml.Decoder
-	line    int
-	cells   []string
-	pending []merge // by first row
-	active  []merge
-	stale   bool        // as in workbook
-	arrays  map[int]int // by column, the last row that a stale array formula fills
-	err     error
+	book        *workbook
+	decoder     *xmlReader
+	line        int
+	cells       []string
+	size, total int    // bytes in the current row, and in all so far
+	pending     []span // by first row
+	active      []merge
+	stale       bool        // as in workbook
+	arrays      map[int]int // by column, the last row that a stale array formula fills
+	err         error
 }
 
 // merge is the first column of a merged range that spans several rows.
@@ -36,43 +36,69 @@ type merge struct {
 	value, marker       string // marker as in badCell
 }
 
-func (b *workbook) scanner(s sheet) *sheetScanner {
-	tail := s.xml[max(0, bytes.LastIndex(s.xml, []byte("sheetData>"))):]
-	merges, err := verticalMerges(tail)
-	return &sheetScanner{book: b, decoder: xml.NewDecoder(bytes.NewReader(s.xml)), pending: merges, err: err,
-		stale: b.stale || needsCalculation.Match(tail), arrays: map[int]int{}}
+// span is a merge that the scanner has not reached yet.
+type span struct{ column, top, bottom int32 }
+
+func (b *workbook) scanner(s *sheet) *sheetScanner {
+	if err := s.readTail(&b.memory); err != nil {
+		return &sheetScanner{err: err}
+	}
+	in, err := s.part.Open() // holds only memory, so it need not be closed
+	return &sheetScanner{book: b, decoder: newXMLReader(in), pending: s.merges, err: err,
+		stale: b.stale || s.stale, arrays: map[int]int{}}
 }
 
-// verticalMerges reads the merged ranges from what follows the rows.
-func verticalMerges(tail []byte) (merges []merge, err error) {
-	d := xml.NewDecoder(bytes.NewReader(tail))
-	for {
-		token, err := d.RawToken()
-		if err == io.EOF {
-			slices.SortFunc(merges, func(a, b merge) int { return cmp.Compare(a.top, b.top) })
-			return merges, nil
-		} else if err != nil {
-			return nil, errDamaged
-		}
-		if start, ok := token.(xml.StartElement); ok && start.Name.Local == "mergeCell" {
-			first, last, _ := strings.Cut(attribute(start, "ref"), ":")
-			column, top, firstErr := excelize.CellNameToCoordinates(first)
-			_, bottom, lastErr := excelize.CellNameToCoordinates(cmp.Or(last, first))
-			if firstErr != nil || lastErr != nil || column < 1 {
-				return nil, errDamaged
-			}
-			if bottom > top {
-				merges = append(merges, merge{column: column - 1, top: top, bottom: bottom})
-			}
-		}
+// readTail reads what follows the rows, once. It thereby verifies the checksum before any row is returned.
+func (s *sheet) readTail(memory *budget) error {
+	if s.read {
+		return nil
 	}
+	in, err := s.part.Open()
+	if err != nil {
+		return redact(err)
+	}
+	defer in.Close()
+	offset, err := lastIndex(in, "sheetData>")
+	if err != nil {
+		return err
+	}
+	err = walk(s.part, max(0, offset), func(_ *xmlReader, e xml.StartElement) error {
+		if s.stale = s.stale || needsCalculation(e); e.Name.Local != "mergeCell" {
+			return nil
+		}
+		first, last, _ := strings.Cut(attribute(e, "ref"), ":")
+		column, top, firstErr := excelize.CellNameToCoordinates(first)
+		_, bottom, lastErr := excelize.CellNameToCoordinates(cmp.Or(last, first))
+		if firstErr != nil || lastErr != nil || column < 1 {
+			return errDamaged
+		} else if bottom <= top {
+			return nil
+		}
+		s.merges = append(s.merges, span{int32(column - 1), int32(top), int32(bottom)})
+		return memory.spend(28, "merged cells") // a growing slice exists twice
+	})
+	slices.SortFunc(s.merges, func(a, b span) int { return cmp.Compare(a.top, b.top) })
+	s.read = err == nil
+	return err
+}
+
+// grow counts a cell against the limits of its row and its sheet.
+func (s *sheetScanner) grow(text string) error {
+	if s.size += stringSize + len(text); s.size > maxText {
+		return tooLarge("a row of more than 2 MiB")
+	} else if s.total += len(text); s.total > maxSheetText {
+		return tooLarge("more than 1 GiB of text on a sheet")
+	} else if int64(s.total) > 4*maxText+maxExpansion*s.decoder.decoder.InputOffset() {
+		return tooLarge("long text that too many cells repeat")
+	}
+	return nil
 }
 
 func (s *sheetScanner) scan() (record, error) {
 	var rec record
-	for s.err == nil {
+	for s.size = 0; s.err == nil; {
 		var token xml.Token
-		if token, s.err = s.decoder.Token(); s.err == io.EOF {
+		if token, s.err = s.decoder.token(); s.err == io.EOF {
 			return record{}, io.EOF
 		}
 		switch t := token.(type) {
@@ -84,13 +110,15 @@ func (s *sheetScanner) scan() (record, error) {
 			}
 		case xml.EndElement:
 			if t.Name.Local == "row" && isSpreadsheetML(t.Name) {
-				s.fillMerged(&rec)
+				if s.err = s.fillMerged(&rec); s.err != nil {
+					break
+				}
 				rec.Line, rec.Cells = s.line, s.cells
 				return rec, nil
 			}
 		}
 	}
-	return record{}, fmt.Errorf("line %d: %w", max(1, s.line), errDamaged)
+	return record{}, fmt.Errorf("line %d: %w", max(1, s.line), redact(s.err))
 }
 
 // isSpreadsheetML excludes the anchors of form controls, which also have elements named row.
@@ -132,7 +160,7 @@ func (s *sheetScanner) readCell(start xml.StartElement, rec *record) (err error)
 		text, rec.bad = content.text, append(rec.bad, badCell{column - 1, text})
 	}
 	*s.cell(column - 1) = text
-	return err
+	return cmp.Or(err, s.grow(text))
 }
 
 // cell returns a cell of the current row, which it extends as needed.
@@ -144,11 +172,11 @@ func (s *sheetScanner) cell(column int) *string {
 }
 
 // fillMerged repeats the value of a merged range in each of its rows that has content of its own, and sets rec.Merged.
-func (s *sheetScanner) fillMerged(rec *record) {
+func (s *sheetScanner) fillMerged(rec *record) error {
 	s.active = slices.DeleteFunc(s.active, func(m merge) bool { return m.bottom < s.line })
-	for ; len(s.pending) > 0 && s.pending[0].top <= s.line; s.pending = s.pending[1:] {
-		if m := s.pending[0]; m.top == s.line {
-			m.value = *s.cell(m.column)
+	for ; len(s.pending) > 0 && int(s.pending[0].top) <= s.line; s.pending = s.pending[1:] {
+		if p := s.pending[0]; int(p.top) == s.line && len(s.active) <= maxColumns {
+			m := merge{column: int(p.column), top: s.line, bottom: int(p.bottom), value: *s.cell(int(p.column))}
 			if i := slices.IndexFunc(rec.bad, func(c badCell) bool { return c.column == m.column }); i >= 0 {
 				m.marker = rec.bad[i].marker
 			}
@@ -156,10 +184,15 @@ func (s *sheetScanner) fillMerged(rec *record) {
 		}
 	}
 	if len(s.active) > maxColumns {
-		s.err = errDamaged // the ranges overlap
+		return errDamaged // the ranges overlap
+	}
+	for _, m := range s.active {
+		if err := s.grow(m.value); err != nil {
+			return err
+		}
 	}
 	if len(s.active) == 0 || isBlank(s.cells) {
-		return
+		return nil
 	}
 	end := s.recordEnd()
 	for _, m := range s.active {
@@ -173,6 +206,7 @@ func (s *sheetScanner) fillMerged(rec *record) {
 			rec.Merged = append(rec.Merged, m.column)
 		}
 	}
+	return nil
 }
 
 // recordEnd returns the last row that all filled cells of the current row span.

@@ -2,152 +2,126 @@ package table
 
 import (
 	"archive/zip"
-	"bytes"
 	"cmp"
 	"encoding/xml"
-	"errors"
 	"fmt"
 	"io"
 	"path"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
-
-	"github.com/xuri/excelize/v2"
 )
 
-// errDamaged replaces the errors of the ZIP and XML decoders, which can quote cell values.
-var errDamaged = errors.New("the workbook is damaged or incomplete: export it again")
-
-// needsCalculation matches the settings with which a writer leaves the calculation of formulas to the reader.
-var needsCalculation = regexp.MustCompile(
-	`[cC]alcPr\b[^>]*(fullCalcOnLoad=["'](1|true)|calcMode=["']manual|calc(Completed|Id)=["'](0|false)["'])`)
-
-// workbook holds the unpacked sheets and what their cells refer to.
+// workbook holds what the cells of the sheets refer to. The sheets stay in the file.
 type workbook struct {
-	sheets   []sheet
-	strings  []string
-	formats  []numberFormat // by style index
+	memory   budget
+	sheets   []*sheet
+	strings  *stringTable
+	styles   []int                // the number format's ID, by style index
+	formats  map[int]numberFormat // the custom ones, by ID
 	date1904 bool
 	stale    bool // the stored results of formulas cannot be trusted
 }
 
 type sheet struct {
 	name string
-	xml  []byte
+	part *zip.File
+
+	// Set by readTail:
+	read   bool
+	merges []span // by first row
+	stale  bool   // as in workbook
 }
 
-func openWorkbook(data []byte, o Options) (scanner, header, error) {
-	book, err := unpack(data)
-	if err != nil {
-		return nil, header{}, err
+func openWorkbook(file io.ReaderAt, size int64, memory budget, o Options) (_ *Reader, err error) {
+	book := &workbook{memory: memory, formats: map[int]numberFormat{}}
+	if book.strings, err = newStringTable(); err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			book.strings.free()
+		}
+	}()
+	if err := book.load(file, size); err != nil {
+		return nil, err
 	}
 	chosen, err := book.choose(o)
 	if err != nil {
-		return nil, header{}, err
+		return nil, err
 	}
 	rows, scanErr := preview(book.scanner(chosen))
 	h, err := findHeader(rows, o.Columns)
 	if err != nil {
-		return nil, h, fmt.Errorf("sheet %q: %w", chosen.name, cmp.Or(scanErr, err))
+		return nil, fmt.Errorf("sheet %q: %w", chosen.name, cmp.Or(scanErr, err))
 	}
-	return book.scanner(chosen), h, nil
+	r := newReader(book.scanner(chosen), nil, h)
+	r.mark, r.book, r.cellCost = o.MarkBadCells, book, o.CellCost
+	return r, nil
 }
 
-// checkArchive rejects archives that are too large or in another format, before anything is unpacked.
-func checkArchive(data []byte) error {
-	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+// load reads everything but the sheets. It does not use excelize, which unpacks all parts in memory.
+func (b *workbook) load(file io.ReaderAt, size int64) error {
+	parts, err := openArchive(file, size, &b.memory)
 	if err != nil {
-		return errDamaged
+		return err
 	}
-	var size uint64
-	for _, f := range archive.File {
-		size += min(f.UncompressedSize64, maxUnpacked+1)
-		switch {
-		case size > maxUnpacked:
-			return fmt.Errorf("the workbook is larger than %d MiB when unpacked: export it as CSV", maxUnpacked>>20)
-		case f.Name == "content.xml":
-			return unsupported("an OpenDocument (.ods) spreadsheet")
-		case f.Name == "xl/workbook.bin":
-			return unsupported("a binary (.xlsb) workbook")
+	related, err := b.relationships(parts, "/")
+	if err != nil {
+		return err
+	}
+	main := related["officeDocument"]
+	if related, err = b.relationships(parts, main); err != nil {
+		return err
+	}
+	err = walk(parts[main], 0, func(_ *xmlReader, e xml.StartElement) error {
+		b.stale = b.stale || needsCalculation(e)
+		if value := strings.TrimSpace(attribute(e, "date1904")); e.Name.Local == "workbookPr" && value != "" {
+			b.date1904, err = strconv.ParseBool(value)
+			return err
+		} else if e.Name.Local != "sheet" {
+			return nil
 		}
-	}
-	if !slices.ContainsFunc(archive.File, func(f *zip.File) bool { return strings.Contains(f.Name, "workbook") }) {
-		return unsupported("a ZIP archive without a workbook")
-	}
-	// excelize ignores checksum errors, and would return altered cells.
-	for _, f := range archive.File {
-		part, err := f.Open()
-		if err != nil {
+		name := related[attribute(e, "id")]
+		s := &sheet{name: attribute(e, "name"), part: parts[name]}
+		if s.part == nil || s.part.UncompressedSize64 == 0 {
 			return errDamaged
 		}
-		if _, err := io.Copy(io.Discard, part); errors.Join(err, part.Close()) != nil {
-			return errDamaged
-		}
+		delete(parts, name) // no two sheets share a part
+		b.sheets = append(b.sheets, s)
+		return b.memory.spend(128+64*len(s.name), "sheets") // errors quote all names
+	})
+	if err != nil || len(b.sheets) == 0 {
+		return cmp.Or(err, errDamaged)
 	}
-	return nil
+	if err := walk(cmp.Or(parts[related["styles"]], parts["/xl/styles.xml"]), 0, b.readStyles); err != nil {
+		return err
+	}
+	err = walk(parts[cmp.Or(related["sharedStrings"], "/xl/sharedstrings.xml")], 0, b.readString)
+	return cmp.Or(err, b.strings.flush(&b.memory))
 }
 
-func unpack(data []byte) (*workbook, error) {
-	if err := checkArchive(data); err != nil {
-		return nil, err
-	}
-	// With equal limits excelize writes no personal data to temporary files.
-	limits := excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked}
-	f, err := excelize.OpenReader(bytes.NewReader(data), limits)
-	if err != nil {
-		return nil, errDamaged
-	}
-	defer f.Close()
-	if len(f.GetSheetList()) == 0 {
-		return nil, errDamaged
-	}
-	book := &workbook{formats: numberFormats(f), date1904: f.WorkBook.WorkbookPr != nil && f.WorkBook.WorkbookPr.Date1904}
-	parts := map[string][]byte{}
-	for name, content := range f.Pkg.Range {
-		parts[strings.ToLower(fmt.Sprint("/", name))], _ = content.([]byte)
-	}
-	main := relationships(parts, "/")["officeDocument"]
-	related := relationships(parts, main)
-	book.stale = needsCalculation.Match(parts[main])
-	for _, s := range f.WorkBook.Sheets.Sheet {
-		content := parts[related[s.ID]]
-		if len(content) == 0 {
-			return nil, errDamaged
-		}
-		book.sheets = append(book.sheets, sheet{s.Name, content})
-	}
-	book.strings, err = sharedStrings(parts[cmp.Or(related["sharedStrings"], "/xl/sharedstrings.xml")])
-	return book, err
+// needsCalculation reports a setting with which a writer leaves the calculation of formulas to the reader.
+func needsCalculation(e xml.StartElement) bool {
+	is := func(name string, values ...string) bool { return slices.Contains(values, attribute(e, name)) }
+	return (e.Name.Local == "calcPr" || e.Name.Local == "sheetCalcPr") && (is("fullCalcOnLoad", "1", "true") ||
+		is("calcMode", "manual") || is("calcCompleted", "0", "false") || is("calcId", "0"))
 }
 
 // relationships returns the names of the parts that a part refers to, by relationship ID and by type.
-func relationships(parts map[string][]byte, name string) map[string]string {
-	var list struct {
-		Relationship []struct {
-			ID     string `xml:"Id,attr"`
-			Type   string `xml:",attr"`
-			Target string `xml:",attr"`
-		}
-	}
+func (b *workbook) relationships(parts map[string]*zip.File, name string) (map[string]string, error) {
 	dir, file := path.Split(name)
-	if xml.Unmarshal(parts[dir+"_rels/"+file+".rels"], &list) != nil {
-		return nil
-	}
 	targets := map[string]string{}
-	for _, r := range list.Relationship {
-		target := strings.ToLower(strings.ReplaceAll(r.Target, `\`, "/"))
-		if !path.IsAbs(target) {
-			target = path.Join(dir, target)
-		}
-		targets[r.ID], targets[path.Base(r.Type)] = target, target
-	}
-	return targets
+	return targets, walk(parts[dir+"_rels/"+file+".rels"], 0, func(_ *xmlReader, e xml.StartElement) error {
+		id, kind, target := attribute(e, "Id"), attribute(e, "Type"), partName(dir, attribute(e, "Target"))
+		targets[id], targets[path.Base(kind)] = target, target
+		return b.memory.spend(256+len(id)+len(kind)+len(target), "relationships")
+	})
 }
 
 // choose returns the named sheet, or the only one with data. A second sheet could continue the table or be last
 // year's copy, so it is neither appended nor ignored.
-func (b *workbook) choose(o Options) (sheet, error) {
+func (b *workbook) choose(o Options) (*sheet, error) {
 	var names, withData []string
 	for _, s := range b.sheets {
 		if s.name == o.Sheet || o.Sheet == "" && len(b.sheets) == 1 {
@@ -156,14 +130,14 @@ func (b *workbook) choose(o Options) (sheet, error) {
 		names = append(names, s.name)
 	}
 	if o.Sheet != "" {
-		return sheet{}, fmt.Errorf("the workbook has no sheet %q: set sheet to one of %q", o.Sheet, names)
+		return nil, fmt.Errorf("the workbook has no sheet %q: set sheet to one of %q", o.Sheet, names)
 	}
 	chosen, score := b.sheets[0], 0
 	for _, s := range b.sheets {
 		rows, scanErr := preview(b.scanner(s))
 		identified, err := containsIdentifier(b.scanner(s))
 		if err = cmp.Or(scanErr, err); err != nil {
-			return sheet{}, fmt.Errorf("sheet %q: %w", s.name, err)
+			return nil, fmt.Errorf("sheet %q: %w", s.name, err)
 		}
 		h, err := findHeader(rows, o.Columns)
 		if identified || err == nil && len(o.Columns) > 1 && rows[len(rows)-1].Line > h.line {
@@ -173,7 +147,7 @@ func (b *workbook) choose(o Options) (sheet, error) {
 		}
 	}
 	if len(withData) > 1 {
-		return sheet{}, fmt.Errorf("%w (%q): put all rows on one sheet, or set sheet to the one that has them all",
+		return nil, fmt.Errorf("%w (%q): put all rows on one sheet, or set sheet to the one that has them all",
 			ErrSheets, withData)
 	}
 	return chosen, nil

@@ -13,6 +13,10 @@ import (
 const (
 	sampleRows = 10_000 // values per column from which its type is inferred
 	maxCodes   = 64     // the longest list of values that a catalogue allows
+
+	// The columns share these limits, so that a wide table takes no more memory than a narrow one.
+	maxFingerprints = 3_000_000
+	maxValueBytes   = 8 << 20
 )
 
 var (
@@ -26,9 +30,10 @@ var (
 type column struct {
 	name   string          // as in the header
 	values map[string]bool // up to maxCodes+1 distinct values
+	room   int             // bytes left for values; negative if one did not fit
 
 	seed         maphash.Seed
-	fingerprints []uint64 // of the first fingerprintRows cells; 0 for an empty one
+	fingerprints []uint64 // of the first cells, up to its capacity; 0 for an empty one
 
 	filled, persons, creditCodes, orgCodes, dates, numbers, shortCodes, serials int
 
@@ -40,7 +45,8 @@ func newColumns(names []string) []*column {
 	columns := make([]*column, len(names))
 	for i, name := range names {
 		columns[i] = &column{name: name, values: map[string]bool{}, seed: maphash.MakeSeed(),
-			mentions: map[exchange.SubjectKind]bool{}}
+			mentions: map[exchange.SubjectKind]bool{}, room: maxValueBytes / len(names),
+			fingerprints: make([]uint64, 0, min(fingerprintRows, maxFingerprints/len(names)))}
 	}
 	return columns
 }
@@ -49,10 +55,12 @@ func newColumns(names []string) []*column {
 func (c *column) title() string { return strings.Join(strings.Fields(normalize.Trim(c.name)), " ") }
 
 func (c *column) observe(cell string, p exchange.Population) {
-	if cell = normalize.Text(cell); cell != "" && len(c.values) <= maxCodes {
-		c.values[strings.Clone(cell)] = true // a substring would keep the surrounding text alive
+	if cell = normalize.Text(cell); cell != "" && len(c.values) <= maxCodes && !c.values[cell] {
+		if c.room -= len(cell) + 48; c.room >= 0 {
+			c.values[strings.Clone(cell)] = true // a substring would keep the surrounding text alive
+		}
 	}
-	if len(c.fingerprints) < fingerprintRows {
+	if len(c.fingerprints) < cap(c.fingerprints) {
 		var fingerprint uint64
 		if cell != "" {
 			fingerprint = maphash.String(c.seed, cell)
@@ -108,7 +116,7 @@ func (c *column) kind() exchange.SubjectKind {
 
 // coded reports whether the values look like codes whose meaning only the owner knows.
 func (c *column) coded() bool {
-	return c.mostly(c.shortCodes) && len(c.values) <= maxCodes && !quantityTitle.MatchString(c.title())
+	return c.mostly(c.shortCodes) && len(c.values) <= maxCodes && c.room >= 0 && !quantityTitle.MatchString(c.title())
 }
 
 func (c *column) fieldType() string {

@@ -80,6 +80,9 @@ func (e entry) report(problem *exchange.Error) error {
 	return at.errorf("%s: %s", problem.Msg, problem.Hint)
 }
 
+// maxFindings bounds the memory for cells that cannot be read.
+const maxFindings = 10_000
+
 // A reading collects the entries of a workbook, and the cells that cannot be read.
 type reading struct {
 	entries []*entry
@@ -102,10 +105,11 @@ func read(data []byte) ([]*entry, error) {
 
 // readSheet requires every column, so that a deleted one does not silently empty a property.
 func (r *reading) readSheet(data []byte, s sheet) error {
-	rows, err := table.Open(data, table.Options{Sheet: s.name, Columns: s.headers()})
+	const cellCost = 512 // a value, its place and perhaps a finding
+	rows, err := table.Open(data, table.Options{Sheet: s.name, Columns: s.headers(), CellCost: cellCost})
 	if last := len(s.columns) - 1; err != nil && s.columns[last].header == issuedCodesHeader {
 		s.columns = s.columns[:last]
-		rows, err = table.Open(data, table.Options{Sheet: s.name, Columns: s.headers()})
+		rows, err = table.Open(data, table.Options{Sheet: s.name, Columns: s.headers(), CellCost: cellCost})
 	}
 	if err != nil {
 		return err
@@ -125,6 +129,8 @@ func (r *reading) readSheet(data []byte, s sheet) error {
 			return nil
 		case err != nil:
 			return fmt.Errorf("sheet %s: %w", s.name, err)
+		case len(r.found) >= maxFindings:
+			return errors.Join(append(r.found, errors.New("too many findings; the remaining rows were not checked"))...)
 		case row.Err != nil:
 			r.found = append(r.found, fmt.Errorf("sheet %s, row %d: %w", s.name, row.Line, row.Err))
 		default:
