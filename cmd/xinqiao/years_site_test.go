@@ -49,6 +49,8 @@ type agingSite struct {
 	api    string            // the flags with which a command calls the requester
 	crls   map[string]string // by the CA's certificate
 	serial int               // makes names unique
+
+	shardLeaves uint64 // of the nodes that start afterwards
 }
 
 const (
@@ -271,7 +273,7 @@ func (s *agingSite) start(depts ...string) {
 		cfg, err := node.Load(s.path(dept + "/node.yaml"))
 		s.check(err)
 		n, err := node.Start(s.Context(), cfg, node.Options{Clock: s.now, Second: s.second,
-			Log: slog.New(slog.NewTextHandler(&s.log, nil)).With("node", dept)})
+			ShardLeaves: s.shardLeaves, Log: slog.New(slog.NewTextHandler(&s.log, nil)).With("node", dept)})
 		s.check(err)
 		s.nodes[dept] = n
 	}

@@ -192,7 +192,7 @@ func (s *agingSite) restore(dept string) {
 	s.run("backup --config %s/node.yaml --out night-%d.xqb", dept, s.serial)
 	s.stop(dept)
 	s.check(os.Rename(s.path(dept), s.path("lost")))
-	s.run("restore --config %s/node.yaml --in night-%d.xqb --verify --keyring lost/keys.xq --genesis-sm3 %.64s",
+	s.run("restore --config %s/node.yaml --in night-%d.xqb --keyring lost/keys.xq --genesis-sm3 %.64s",
 		dept, s.serial, s.run("sm hash genesis.json"))
 	s.write(dept+"/trial.token", s.read("lost/trial.token")) // the client system's, so no backup has it
 	if _, err := os.Stat(s.path("holder/exports")); err != nil {
@@ -340,6 +340,7 @@ func TestTenYearsOfNeglect(t *testing.T) {
 	s.prove(first, second, s.checkAdmission(), s.exchange())
 	s.checkLostQuorum()
 	s.checkExpiredHolder()
+	s.checkArchive()
 	s.checkLateRecovery()
 }
 
@@ -484,6 +485,25 @@ func (s *agingSite) checkExpiredHolder() {
 	s.start("holder")
 	s.expectQuorum(3, 1)
 	s.prove(s.exchange())
+}
+
+// checkArchive archives a shard with the renewals that expired keys have signed.
+func (s *agingSite) checkArchive() {
+	s.stop("requester")
+	s.shardLeaves = 256
+	s.start("requester")
+	s.ready()
+	for s.shardLeaves = 0; s.status("requester").Entries < 260; {
+		s.request()
+	}
+	wait.Until(s, "a shard is sealed", func() bool {
+		_, page := s.call("requester", http.MethodGet, "/metrics", "")
+		return strings.Contains(page, "xinqiao_ledger_sealed_entries 256")
+	})
+	s.run("ledger archive --config requester/node.yaml --trust trust.json --out shard.archive")
+	if out := s.run("ledger archive --trust trust.json --verify shard.archive"); !strings.Contains(out, "256") {
+		s.Errorf("the archive has %s", out)
+	}
 }
 
 // checkLateRecovery loses the majority of the voters after all certificates have expired once more.

@@ -260,7 +260,10 @@ func newMembership() Membership {
 // VerifyMembers takes what the authority has signed out of what a node has told.
 func (a *Anchors) VerifyMembers(engine gm.Engine, list []ledger.Signed, now time.Time) Membership {
 	told := newMembership()
-	keys := append(AuthorityKeys(a.RootDER, list, now), a.Authority.Key)
+	keys := []gm.PublicKey{a.Authority.Key}
+	if certs, _ := authorityCerts(list); certs.Sign != nil && !bytes.Equal(certs.Sign, a.AuthoritySignDER) {
+		keys = append(keys, AuthorityKeys(a.RootDER, list, now)...)
+	}
 	for _, s := range list {
 		for _, key := range keys {
 			body, e, err := s.Open(engine, key)

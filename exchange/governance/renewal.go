@@ -35,9 +35,6 @@ func authorityCerts(list []ledger.Signed) (ledger.Certs, ledger.Signed) {
 // Expired keys count, for what they signed in their time.
 func AuthorityKeys(rootDER []byte, list []ledger.Signed, now time.Time) (keys []gm.PublicKey) {
 	certs, _ := authorityCerts(list)
-	if certs.Sign == nil {
-		return nil
-	}
 	root, err := cert.ParseRoot(rootDER)
 	if err != nil {
 		return nil

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -13,6 +14,7 @@ import (
 
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest/wait"
@@ -99,6 +101,10 @@ func TestKeysInAnAgent(t *testing.T) {
 		}
 		if got := len(n.accesses(t, demo.Minzheng, "ZJ-AGENT")); got != before {
 			t.Errorf("%s without its agent: %d accesses were recorded", away, got-before)
+		}
+		status, err := admin.Status().Call(t.Context(), n.Admin(t, away), admin.None{})
+		if err != nil || !slices.Contains(status.Problems, "the key agent or its device does not sign") {
+			t.Errorf("%s without its agent reports %q, %v", away, status.Problems, err)
 		}
 		stops[away] = n.hold(t, away)
 		var a exchange.Answer

@@ -64,7 +64,7 @@ type Host struct {
 
 	met       atomic.Pointer[governance.Membership]
 	authority atomic.Pointer[authorityKey]
-	keyAgent  atomic.Pointer[error] // the result of the last ProbeKeys
+	agentDown atomic.Bool // the result of the last ProbeKeys
 	addresses addressBook
 	fatal     chan error
 

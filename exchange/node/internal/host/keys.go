@@ -1,6 +1,7 @@
 package host
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -96,10 +97,20 @@ func (d keyDevice) Close() error {
 const probeDomain = "xinqiao/key-probe/v1"
 
 // ProbeKeys has the key agent, if there is one, make a signature. CheckKeys reports the result.
-func (h *Host) ProbeKeys() {
-	if _, agent := AgentSocket(h.Config.Keyring); agent {
+func (h *Host) ProbeKeys(ctx context.Context) {
+	if _, agent := AgentSocket(h.Config.Keyring); !agent {
+		return
+	}
+	failed := make(chan bool, 1)
+	go func() {
 		_, err := h.ID.Credentials.Load().SignKey.Sign(probeDomain, nil)
-		h.keyAgent.Store(&err)
+		failed <- err != nil
+	}()
+	select {
+	case down := <-failed:
+		h.agentDown.Store(down)
+	case <-ctx.Done():
+		h.agentDown.Store(true)
 	}
 }
 
@@ -108,7 +119,7 @@ func (h *Host) CheckKeys() error {
 	if err := h.Ledger.CheckSigner(h.Config.Department); err != nil {
 		return err
 	}
-	if err := h.keyAgent.Load(); err != nil && *err != nil {
+	if h.agentDown.Load() {
 		return errors.New("the key agent or its device does not sign")
 	}
 	held, _ := h.Ledger.AppliedCerts(h.Config.Department)

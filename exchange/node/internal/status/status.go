@@ -58,6 +58,9 @@ func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
 	watched := append(m.host.Contacts(), m.host.Config.Department)
 	m.latest.Store(new(slices.DeleteFunc(slices.Clone(members),
 		func(member admin.MemberStatus) bool { return !slices.Contains(watched, member.Department) })))
+	for i := range members {
+		members[i].CertificateExpires = m.certificateExpiry(members[i].Department)
+	}
 	self, raft := m.self(), m.replica.Stats()
 	s, _ := m.quorums(members)
 	s.Department, s.Origin, s.Entries, s.Cosigned = self.Dept, self.Origin, self.Size, self.Cosigned
@@ -83,7 +86,6 @@ func (m *Monitor) LastBackup() time.Time {
 func (m *Monitor) Run(ctx context.Context) {
 	pause, before := surveySoon, 0
 	for ; ctx.Err() == nil; host.Sleep(ctx, pause) {
-		m.host.ProbeKeys()
 		m.latest.Store(new(m.survey(ctx, m.watched())))
 		switch tolerance, _ := m.Cosigning(); {
 		case tolerance != before:
@@ -102,6 +104,7 @@ func (m *Monitor) Latest() []admin.MemberStatus { return *m.latest.Load() }
 func (m *Monitor) survey(ctx context.Context, members []admin.MemberStatus) []admin.MemberStatus {
 	survey(ctx, members, func(ctx context.Context, dept exchange.Dept) (peer.Status, error) {
 		if dept == m.host.Config.Department {
+			m.host.ProbeKeys(ctx)
 			return m.self(), nil
 		}
 		return m.host.Peers.Status(ctx, dept)
@@ -127,8 +130,7 @@ func (m *Monitor) members(depts []exchange.Dept) []admin.MemberStatus {
 			continue
 		}
 		list = append(list, admin.MemberStatus{Department: dept, Voter: votes[dept],
-			Raft: admitted[dept].Raft, Peer: admitted[dept].Peer, CertificateExpires: m.certificateExpiry(dept),
-			CannotSign: m.host.Ledger.CheckSigner(dept) != nil})
+			Raft: admitted[dept].Raft, Peer: admitted[dept].Peer, CannotSign: m.host.Ledger.CheckSigner(dept) != nil})
 	}
 	return list
 }
@@ -139,7 +141,7 @@ func (m *Monitor) certificateExpiry(dept exchange.Dept) (first time.Time) {
 		certs = m.host.ID.Anchors.Certs[dept]
 	}
 	for _, der := range [][]byte{certs.Sign, certs.Enc} {
-		if id, err := cert.Inspect(der); err == nil && (first.IsZero() || id.NotAfter.Before(first)) {
+		if id, err := cert.Inspect(cert.Leaf(der)); err == nil && (first.IsZero() || id.NotAfter.Before(first)) {
 			first = id.NotAfter
 		}
 	}
