@@ -29,7 +29,7 @@ func newKeyringRotate() *cobra.Command {
 ledger, a tag master key from its first epoch, and a local master key for newly stored data. Old
 keys remain available for existing data until retired.`,
 		Example: `  xinqiao keyring rotate --keyring minzheng/keys.xq --sign --enc
-  xinqiao keyring rotate --keyring minzheng/keys.xq --tag --from-epoch 2027-01`,
+  xinqiao keyring rotate --keyring minzheng/keys.xq --tag --from-epoch YYYY-MM`,
 	}, &f.keyringFlags)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.run(cmd, timeNow(cmd)) }
 	offerOutput(cmd)

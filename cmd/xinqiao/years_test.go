@@ -500,7 +500,7 @@ func (s *agingSite) checkArchive() {
 		_, page := s.call("requester", http.MethodGet, "/metrics", "")
 		return strings.Contains(page, "xinqiao_ledger_sealed_entries 256")
 	})
-	s.run("ledger archive --config requester/node.yaml --trust trust.json --out shard.archive")
+	s.run("ledger archive --config requester/node.yaml --out shard.archive")
 	if out := s.run("ledger archive --trust trust.json --verify shard.archive"); !strings.Contains(out, "256") {
 		s.Errorf("the archive has %s", out)
 	}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -161,7 +162,9 @@ func TestDoctor(t *testing.T) {
 	for _, dept := range []exchange.Dept{demo.Gongan, demo.Renshe} {
 		wait.Until(t, "all is well at "+string(dept), func() bool { // a node is ready before its first checkpoint
 			for _, f := range (patient{t, n, n.NodeDir(dept)}).look(0, nil) {
-				if f.State != node.FindingOK && f.Reason != node.ReasonSlowDisk && f.Reason != node.ReasonSpace {
+				holidays := strings.HasPrefix(f.Value, "calendar ") // the built-in years run out
+				if f.State != node.FindingOK && f.Reason != node.ReasonSlowDisk && f.Reason != node.ReasonSpace &&
+					!holidays {
 					t.Logf("at %s %+v", dept, f)
 					return false
 				}
