@@ -433,6 +433,8 @@ func (s *agingSite) checkAdmission() (evidence string) {
 // checkLostQuorum leaves a majority of the voters, but too few witnesses.
 func (s *agingSite) checkLostQuorum() {
 	requests := []string{s.request(), s.request()}
+	s.ready()
+	wait.Until(s, "all is cosigned", func() bool { st := s.status("holder"); return st.Cosigned == st.Entries })
 	s.stop("fourth")
 	const cause = "2 of 4 witnesses can cosign and 3 are needed; missing: fourth, witness"
 	s.expectProblem("holder", cause)

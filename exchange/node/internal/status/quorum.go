@@ -55,10 +55,13 @@ func (m *Monitor) stalled() bool {
 
 // Cosigning returns how many more nodes may fail by the latest survey, and why checkpoints cannot be cosigned, or "".
 func (m *Monitor) Cosigning() (tolerance int, problem string) {
-	s, missing := m.quorums(m.Latest())
+	latest := m.latest.Load()
+	s, missing := m.quorums(latest.members)
 	switch {
 	case s.Witnesses == 0:
 		problem = "this node has not received the ledger yet"
+	case m.host.Ledger.Stats().CosignedTime.After(latest.began): // busy members cosign although they miss a survey
+		s.FailureTolerance = max(s.FailureTolerance, 0)
 	case s.AvailableWitnesses < s.CosignQuorum:
 		problem = fmt.Sprintf("%d of %d witnesses can cosign and %d are needed; missing: %s",
 			s.AvailableWitnesses, s.Witnesses, s.CosignQuorum, strings.Join(missing, ", "))

@@ -34,7 +34,12 @@ type Monitor struct {
 	self     func() peer.Status
 	problems func() []string
 	expiries *expiry.Inventory
-	latest   atomic.Pointer[[]admin.MemberStatus]
+	latest   atomic.Pointer[surveyResult]
+}
+
+type surveyResult struct {
+	began   time.Time
+	members []admin.MemberStatus
 }
 
 // New returns a monitor. self returns what this node tells its peers, and problems why it is not ready.
@@ -48,16 +53,17 @@ func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems fun
 		}
 		return self(), nil
 	})
-	m.latest.Store(&members)
+	m.latest.Store(&surveyResult{h.Clock(), members})
 	return m
 }
 
 // Report surveys the members now. It returns within surveyTimeout.
 func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
+	began := m.host.Clock()
 	members := m.survey(ctx, m.members(slices.Collect(maps.Keys(m.host.Members()))))
 	watched := append(m.host.Contacts(), m.host.Config.Department)
-	m.latest.Store(new(slices.DeleteFunc(slices.Clone(members),
-		func(member admin.MemberStatus) bool { return !slices.Contains(watched, member.Department) })))
+	m.latest.Store(&surveyResult{began, slices.DeleteFunc(slices.Clone(members),
+		func(member admin.MemberStatus) bool { return !slices.Contains(watched, member.Department) })})
 	for i := range members {
 		members[i].CertificateExpires = m.certificateExpiry(members[i].Department)
 	}
@@ -86,7 +92,7 @@ func (m *Monitor) LastBackup() time.Time {
 func (m *Monitor) Run(ctx context.Context) {
 	pause, before := surveySoon, 0
 	for ; ctx.Err() == nil; host.Sleep(ctx, pause) {
-		m.latest.Store(new(m.survey(ctx, m.watched())))
+		m.latest.Store(&surveyResult{m.host.Clock(), m.survey(ctx, m.watched())})
 		switch tolerance, _ := m.Cosigning(); {
 		case tolerance != before:
 			pause, before = surveySoon, tolerance
@@ -99,7 +105,7 @@ func (m *Monitor) Run(ctx context.Context) {
 }
 
 // Latest returns the result of Run's last survey. Before the first, only this node counts as reachable.
-func (m *Monitor) Latest() []admin.MemberStatus { return *m.latest.Load() }
+func (m *Monitor) Latest() []admin.MemberStatus { return m.latest.Load().members }
 
 func (m *Monitor) survey(ctx context.Context, members []admin.MemberStatus) []admin.MemberStatus {
 	survey(ctx, members, func(ctx context.Context, dept exchange.Dept) (peer.Status, error) {
