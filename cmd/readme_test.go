@@ -109,7 +109,9 @@ func TestReadmeLanguages(t *testing.T) {
 			}
 			return names
 		},
-		"links": links,
+		"links": func(s string) []string { // a translated heading has another anchor
+			return links(regexp.MustCompile(`#[^\s)]+\)`).ReplaceAllString(s, "#)"))
+		},
 		"code": func(s string) []string {
 			found := regexp.MustCompile("`[^`\n]+`").FindAllString(s, -1)
 			slices.Sort(found)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/crypto/canon"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -100,7 +99,7 @@ func (f *renewalFlags) recoveryFile(cmd *cobra.Command, s governance.Standing,
 		return nil, err
 	}
 	second, err := f.signed(cmd, s, recovery...)
-	return canon.MustMarshal([][]byte{first, second}), err
+	return governance.RecoveryAfterRenewal(first, second), err
 }
 
 // ownKeys returns the keys by which the authority recognises its earlier entries: those in its keyring, and retired

@@ -91,3 +91,8 @@ func (s Standing) AfterRenewal(e gm.Engine, order []byte) (Standing, error) {
 	s.Last, s.Cert = fmt.Sprintf("%x", ledger.FrameHash(e, frame.Body, frame.Sig)), fmt.Sprintf("%x", e.Sum(certs.Sign))
 	return s, nil
 }
+
+// RecoveryAfterRenewal joins two orders into a recovery file. See ledger.RecoveryFrames.
+func RecoveryAfterRenewal(renewal, recovery []byte) []byte {
+	return canon.MustMarshal([][]byte{renewal, recovery})
+}
