@@ -73,7 +73,7 @@ func (e *eventing) open(n *Node) (_ extension, err error) {
 			work.Go(func() { e.watches.Run(ctx) })
 			jobs.EveryBy(ctx, h.Log, h.Clock, time.Hour, "failed to delete expired events", func(ctx context.Context) error {
 				consumers := append(e.webhooks.Consumers(), casework.Consumer)
-				return errors.Join(e.journal.Expire(ctx, consumers...), e.webhooks.Expire(ctx))
+				return errors.Join(e.journal.ExpireFor(ctx, consumers...), e.webhooks.Expire(ctx))
 			})
 			work.Wait()
 		},

@@ -161,12 +161,16 @@ func (c *chaos) rollBack(dept, spare string) {
 	check(c.t, os.Rename(data+".old", data))
 	c.launch(c.current, dept)
 	wait.For(c.t, dept+" runs alone", func() error { _, err := c.get(dept, "/metrics"); return err })
-	c.start(c.current, slices.DeleteFunc(running, func(name string) bool { return name == dept })...)
+	others := slices.DeleteFunc(running, func(name string) bool { return name == dept })
+	for _, name := range others {
+		c.launch(c.current, name) // too few to cosign, so they are not ready yet
+	}
 	wait.For(c.t, dept+" notices the rollback", func() error { _, err := os.Stat(data + "/forgotten"); return err })
 	if err := c.processes[dept].Wait(); err == nil {
 		c.t.Fatalf("%s exited with code 0 after a rollback", dept)
 	}
 	c.shell(c.current).run("xinqiao rejoin --config %s/node.yaml", dept)
 	c.start(c.current, dept, spare)
+	c.awaitReady(others...)
 	c.awaitVote(dept)
 }

@@ -222,9 +222,11 @@ func (j *Journal) Horizon() time.Time {
 	return j.floor.time()
 }
 
-// Expire deletes the events that are older than Retention and that no running consumer still needs. It deletes
-// nothing while one of the expected consumers is not running.
-func (j *Journal) Expire(ctx context.Context, expected ...string) error {
+// Expire deletes the events that are older than Retention and that no running consumer still needs.
+func (j *Journal) Expire(ctx context.Context) error { return j.ExpireFor(ctx) }
+
+// ExpireFor is Expire, but deletes nothing while one of the expected consumers is not running.
+func (j *Journal) ExpireFor(ctx context.Context, expected ...string) error {
 	const perCommit = 1000
 	for ctx.Err() == nil {
 		j.mu.Lock()

@@ -208,7 +208,7 @@ func TestRetrySchedule(t *testing.T) {
 		time.Sleep(2 * event.Retention)
 		want("expiry before the workers start", script.during(time.Second, 200, "", func() {
 			subscribe()
-			check(t, journal.Expire(t.Context(), d.Consumers()...))
+			check(t, journal.ExpireFor(t.Context(), d.Consumers()...))
 			go d.Run(t.Context())
 		}), 1, 1, 0, 3)
 
