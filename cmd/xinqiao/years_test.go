@@ -498,6 +498,9 @@ func (s *agingSite) checkArchive() {
 	for s.shardLeaves = 0; s.status("requester").Entries < 260; {
 		s.request()
 	}
+	// Only a checkpoint that arrives after the entries are on disk starts the sealing. An export waits for the disk.
+	s.exchange()
+	s.request()
 	wait.Until(s, "a shard is sealed", func() bool {
 		_, page := s.call("requester", http.MethodGet, "/metrics", "")
 		return strings.Contains(page, "xinqiao_ledger_sealed_entries 256")
