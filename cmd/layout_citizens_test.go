@@ -5,11 +5,11 @@ func inquiryImports() map[string][]string {
 	return map[string][]string{
 		"exchange/internal/citizen": {"exchange", "exchange/lang", "policy"},
 		"exchange/internal/accesslist": {"crypto/canon", "exchange", "exchange/grounds", "exchange/internal/citizen",
-			"exchange/internal/glossary", "exchange/internal/inquiry", "exchange/internal/party", "ledger",
+			"exchange/internal/core/glossary", "exchange/internal/inquiry", "exchange/internal/core/party", "ledger",
 			"exchange/normalize", "ledger/verify", "policy/authority"},
-		"exchange/internal/glossary": {"exchange", "exchange/internal/party", "exchange/lang", "policy"},
+		"exchange/internal/core/glossary": {"exchange", "exchange/internal/core/party", "exchange/lang", "policy"},
 		"exchange/internal/inquiry": {"crypto/canon", "crypto/cert", "crypto/envelope", "crypto/gm", "exchange",
-			"exchange/grounds", "exchange/internal/citizen", "exchange/internal/party", "exchange/normalize", "ledger",
+			"exchange/grounds", "exchange/internal/citizen", "exchange/internal/core/party", "exchange/normalize", "ledger",
 			"policy"},
 	}
 }
@@ -18,8 +18,8 @@ func inquiryImports() map[string][]string {
 func portalImports() map[string][]string {
 	return map[string][]string{
 		"exchange/internal/portal": {"crypto/cert", "crypto/gm", "exchange", "exchange/internal/citizen",
-			"exchange/internal/webui", "exchange/lang", "exchange/normalize", "policy"},
-		"exchange/internal/webui": {"exchange/lang"},
+			"exchange/internal/core/webui", "exchange/lang", "exchange/normalize", "policy"},
+		"exchange/internal/core/webui": {"exchange/lang"},
 	}
 }
 
@@ -27,12 +27,12 @@ func portalImports() map[string][]string {
 func feedbackImports() map[string][]string {
 	return map[string][]string{
 		"exchange/internal/complaint": {"crypto/canon", "crypto/envelope", "crypto/gm", "exchange",
-			"exchange/internal/audit", "exchange/internal/citizen", "exchange/internal/event",
-			"exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records", "ledger",
+			"exchange/internal/core/audit", "exchange/internal/citizen", "exchange/internal/core/event",
+			"exchange/internal/core/jobs", "exchange/internal/core/party", "exchange/internal/core/records", "ledger",
 			"policy/calendar", "policy/profile"},
 		"exchange/internal/holdings": {"exchange", "exchange/cases", "exchange/internal/casework",
 			"exchange/internal/citizen", "exchange/internal/consent", "exchange/internal/deposit",
-			"exchange/internal/glossary", "exchange/internal/party", "exchange/lang", "ledger", "policy",
+			"exchange/internal/core/glossary", "exchange/internal/core/party", "exchange/lang", "ledger", "policy",
 			"policy/authority"},
 	}
 }
@@ -42,11 +42,11 @@ func publicImports() map[string][]string {
 	return map[string][]string{
 		"cmd/xinqiao/internal/sitedir": {"ledger/durable"},
 		"exchange/internal/disclosure": {"crypto/canon", "crypto/gm", "exchange", "exchange/internal/citizen",
-			"exchange/internal/jobs", "exchange/internal/party", "exchange/internal/records", "exchange/lang", "ledger",
+			"exchange/internal/core/jobs", "exchange/internal/core/party", "exchange/internal/core/records", "exchange/lang", "ledger",
 			"policy/calendar"},
 		"exchange/internal/public": {"crypto/canon", "crypto/gm", "exchange", "exchange/grounds",
-			"exchange/internal/citizen", "exchange/internal/disclosure", "exchange/internal/party",
-			"exchange/internal/records", "exchange/lang", "ledger", "policy", "policy/authority", "policy/calendar",
+			"exchange/internal/citizen", "exchange/internal/disclosure", "exchange/internal/core/party",
+			"exchange/internal/core/records", "exchange/lang", "ledger", "policy", "policy/authority", "policy/calendar",
 			"policy/matter"},
 	}
 }

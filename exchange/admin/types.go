@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/feature"
+	"xinqiao/exchange/internal/core/feature"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/ledger/verify"

@@ -3,7 +3,7 @@ package broker
 import (
 	"time"
 
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 )
 
 // Every node verifies and stores each acknowledgement entry, so a steady flow of responses gets one round of them per

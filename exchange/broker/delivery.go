@@ -11,8 +11,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/delivery"
-	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )

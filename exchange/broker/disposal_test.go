@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
 

@@ -9,8 +9,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/jobs"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
 

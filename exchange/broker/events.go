@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/event"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 

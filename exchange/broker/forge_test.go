@@ -1,7 +1,7 @@
 package broker
 
 import (
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"

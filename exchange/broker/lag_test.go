@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 )
 
 func (w *world) wantUndecided(err error) {

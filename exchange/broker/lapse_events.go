@@ -12,11 +12,11 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/event"
+	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/notice"
-	"xinqiao/exchange/internal/party"
-	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 )
 

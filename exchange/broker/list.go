@@ -9,8 +9,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/licence"
-	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )

@@ -13,7 +13,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/jobs"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 

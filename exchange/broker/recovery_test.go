@@ -9,8 +9,8 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/licence"
-	"xinqiao/exchange/internal/party"
 	"xinqiao/exchange/internal/recovery"
 	"xinqiao/ledger/store"
 )

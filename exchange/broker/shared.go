@@ -2,8 +2,8 @@ package broker
 
 import (
 	"xinqiao/exchange/internal/consent"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/delivery"
-	"xinqiao/exchange/internal/party"
 )
 
 // Party returns the broker's access to the ledger, for feature packages that the node assembles itself.

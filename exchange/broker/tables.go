@@ -3,7 +3,7 @@ package broker
 import (
 	"time"
 
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 )
 
 // tables are the broker's local records, apart from its queues.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger/store"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 )
 
 // askLater has a system leave a question to its node, and returns the id under which it asks for

@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/approval"
-	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/signing"
 )
 

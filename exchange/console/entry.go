@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/core/audit"
 )
 
 // Limits of the reason for a reveal, in characters.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/detect"
 	"xinqiao/policy/misuse"
 )

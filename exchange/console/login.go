@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/webui"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
 )
 

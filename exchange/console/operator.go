@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/core/audit"
 )
 
 // An operator's last week is compared with the eight weeks before it.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/webui"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/core/audit"
 )
 
 type personView struct {

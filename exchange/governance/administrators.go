@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/strictyaml"
+	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/policy/rule"
 )
 

@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/strictyaml"
+	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/ledger"
 )
 

@@ -12,7 +12,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/strictyaml"
+	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/verify"

@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/strictyaml"
+	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/calendar"

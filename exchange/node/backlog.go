@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
-	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/policy/authority"

@@ -6,8 +6,8 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/accesslist"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/delivery"
-	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger/verify"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	local "xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/detect"
-	local "xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )

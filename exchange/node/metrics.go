@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"

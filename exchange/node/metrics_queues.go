@@ -3,7 +3,7 @@ package node
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/core/jobs"
 )
 
 // queueCollector exports the statistics of the durable job queues.

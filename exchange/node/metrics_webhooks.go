@@ -3,7 +3,7 @@ package node
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"xinqiao/exchange/internal/event/webhook"
+	"xinqiao/exchange/internal/core/event/webhook"
 )
 
 // webhookCollector exports the state of all webhooks together, because metrics must not name a system.

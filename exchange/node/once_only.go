@@ -1,8 +1,8 @@
 package node
 
 import (
+	local "xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/correction/recall"
-	local "xinqiao/exchange/internal/records"
 )
 
 // onceOnly holds the components with which a department handles an application without asking for papers again.

@@ -1,6 +1,6 @@
 package node
 
-import local "xinqiao/exchange/internal/records"
+import local "xinqiao/exchange/internal/core/records"
 
 // oversight holds the components behind the security officers' work.
 type oversight struct {

@@ -17,7 +17,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/console"
-	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/notice"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/expiry"

@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"

@@ -2,8 +2,8 @@ package accesslist
 
 import (
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/glossary"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/glossary"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger/verify"
 )
 

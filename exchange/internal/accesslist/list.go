@@ -10,8 +10,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/glossary"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/glossary"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger/verify"
 )
 

@@ -14,7 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/signing"
 	"xinqiao/policy/rule"
 )

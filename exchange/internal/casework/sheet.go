@@ -10,8 +10,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/notice"
-	"xinqiao/exchange/internal/party"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )

@@ -9,8 +9,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/event"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
 

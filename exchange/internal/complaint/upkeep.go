@@ -10,9 +10,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/event"
-	"xinqiao/exchange/internal/jobs"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 

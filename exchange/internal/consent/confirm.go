@@ -8,9 +8,9 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/notice"
-	"xinqiao/exchange/internal/party"
-	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"

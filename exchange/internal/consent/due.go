@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/event"
-	"xinqiao/exchange/internal/party"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 

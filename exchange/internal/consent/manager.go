@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/notice"
-	"xinqiao/exchange/internal/party"
-	"xinqiao/exchange/internal/records"
-	"xinqiao/exchange/internal/viewlog"
 )
 
 // Config is what a Manager needs besides its Party.

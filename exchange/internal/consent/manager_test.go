@@ -7,7 +7,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 )
 
 func TestRegistrationStopsShortOfTheLedgerLimit(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange/internal/party"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 )
 
 // memory is a records.Store for one goroutine.

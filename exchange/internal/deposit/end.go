@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/ledger"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/licence"
-	"xinqiao/exchange/internal/party"
-	"xinqiao/exchange/internal/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/profile"

@@ -17,8 +17,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/jobs"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
 	"xinqiao/policy/calendar"

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/glossary"
+	"xinqiao/exchange/internal/core/glossary"
 	"xinqiao/ledger"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/glossary"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/glossary"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"

@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/glossary"
+	"xinqiao/exchange/internal/core/glossary"
 )
 
 // Deposits lists the person's deposits at their keepers.

@@ -11,8 +11,8 @@ import (
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/consent"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/deposit"
-	"xinqiao/exchange/internal/party"
 	"xinqiao/ledger"
 )
 

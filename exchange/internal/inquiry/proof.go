@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/policy"

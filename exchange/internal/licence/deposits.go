@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 )
 
 // refuseDeposit keeps deposits out of the ordinary way of issuing, which would not record the person's consent.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 )
 
 const (

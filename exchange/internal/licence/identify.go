@@ -2,7 +2,7 @@ package licence
 
 import (
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 )
 
 // Identify returns the ID and stored state of the licences in db whose materials are wanted. It needs no running node.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/jobs"
-	"xinqiao/exchange/internal/party"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/material"
 )
 

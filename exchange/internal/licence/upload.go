@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 

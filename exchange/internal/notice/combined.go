@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 )

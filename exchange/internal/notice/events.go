@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/event"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 

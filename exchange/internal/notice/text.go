@@ -15,7 +15,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"

@@ -17,7 +17,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/webui"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/webui"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 )
 
 // A small count or complement must give the same figure as every other small one, and the figure must be true.

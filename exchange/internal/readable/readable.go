@@ -15,8 +15,8 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
-	"xinqiao/exchange/internal/glossary"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/glossary"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/stamp"
 )
 

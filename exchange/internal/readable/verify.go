@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 )
 
 const domain = "xinqiao/readable/v1"

@@ -9,8 +9,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/consent"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/licence"
-	"xinqiao/exchange/internal/records"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/party"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"

@@ -9,7 +9,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/signing"
 	"xinqiao/ledger"
 )

@@ -1,6 +1,6 @@
 package review
 
-import "xinqiao/exchange/internal/audit"
+import "xinqiao/exchange/internal/core/audit"
 
 // A Refusal is why an officer's step was not taken. The console explains it in the officer's language.
 type Refusal string

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/jobs"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/party"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/event"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
 

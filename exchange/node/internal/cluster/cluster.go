@@ -16,8 +16,8 @@ import (
 
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/feature"
-	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/core/feature"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"

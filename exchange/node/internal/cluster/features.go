@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/internal/feature"
+	"xinqiao/exchange/internal/core/feature"
 	"xinqiao/ledger"
 )
 

@@ -13,7 +13,7 @@ import (
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/recovery"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"

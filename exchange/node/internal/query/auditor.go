@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/notice"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/ledger/index"

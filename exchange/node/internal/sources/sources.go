@@ -14,7 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"

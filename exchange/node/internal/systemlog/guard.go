@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 )

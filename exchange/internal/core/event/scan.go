@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"xinqiao/exchange/internal/jobs"
+	"xinqiao/exchange/internal/core/jobs"
 )
 
 // A Cause is a stored state that deserves one event, such as a deadline that has passed.

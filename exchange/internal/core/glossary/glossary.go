@@ -6,7 +6,7 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/party"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy"
 )

@@ -3,7 +3,7 @@ package audit_test
 import (
 	"testing"
 
-	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/core/audit"
 )
 
 func TestCleanTextRefusesDocumentNumbers(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/audit"
+	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/ledger/index"
 )
 

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/event"
-	"xinqiao/exchange/internal/jobs"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/records"
 )
 
 // The retry schedule. Events are retried in order, so the age of an event ends its retries, not their number.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 )
 
 // Announce journals the event of each due timer and deletes the timer, in one transaction for a batch. describe is not

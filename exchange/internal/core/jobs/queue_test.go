@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 )
 
 type testJob = Job[records.Stamp]

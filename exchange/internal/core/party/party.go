@@ -12,8 +12,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/event"
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"xinqiao/exchange/internal/records"
+	"xinqiao/exchange/internal/core/records"
 )
 
 // A Job is one record in a Queue.
