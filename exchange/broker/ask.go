@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/licence"
+	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/delivery"
+	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )

@@ -2,7 +2,7 @@ package broker
 
 import (
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/licence"
+	"xinqiao/exchange/internal/supply/licence"
 )
 
 // Licences returns the department's register of licences, in which deposits are kept too.

@@ -15,8 +15,8 @@ import (
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
 )
 

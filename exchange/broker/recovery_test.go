@@ -10,8 +10,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/licence"
 	"xinqiao/exchange/internal/recovery"
+	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger/store"
 )
 

@@ -3,7 +3,7 @@ package broker
 import (
 	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/delivery"
+	"xinqiao/exchange/internal/supply/delivery"
 )
 
 // Party returns the broker's access to the ledger, for feature packages that the node assembles itself.

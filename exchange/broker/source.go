@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/lookup"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/watch"
+	"xinqiao/exchange/internal/supply/watch"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )

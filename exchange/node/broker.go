@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/vaultdir"
+	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"

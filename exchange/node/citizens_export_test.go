@@ -7,7 +7,7 @@ import (
 	"xinqiao/exchange/internal/accesslist"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/delivery"
+	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/ledger/verify"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"xinqiao/exchange/api"
-	"xinqiao/exchange/internal/deposit"
+	"xinqiao/exchange/internal/supply/deposit"
 )
 
 // depositing assembles deposited materials.

@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/watch"
+	"xinqiao/exchange/internal/supply/watch"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/ledger"

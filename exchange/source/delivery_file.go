@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/tablefile"
+	"xinqiao/exchange/internal/supply/tablefile"
 	"xinqiao/exchange/source/internal/diskmap"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/lookup"
+	"xinqiao/exchange/internal/supply/lookup"
 )
 
 // ErrResting reports a source that was not asked: it has not answered for a while, or

@@ -12,7 +12,7 @@ import (
 	"sync"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/lookup"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/ledger/durable"
 )
 

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/lookup"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/template"
 )

@@ -11,7 +11,7 @@ import (
 	"regexp"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/lookup"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/source/internal/document"
 )
 

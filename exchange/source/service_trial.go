@@ -13,7 +13,7 @@ import (
 	"unicode"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/lookup"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/document"
 )

@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/vaultdir"
+	"xinqiao/exchange/internal/supply/vaultdir"
 )
 
 // ErrUnattached reports an item of which the vault never had any record. That somebody has none

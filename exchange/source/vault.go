@@ -12,7 +12,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/vaultdir"
+	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/vaultdir"
+	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/material"
 )
 

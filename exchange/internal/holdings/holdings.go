@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/deposit"
+	"xinqiao/exchange/internal/supply/deposit"
 	"xinqiao/ledger"
 )
 

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/licence"
+	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )

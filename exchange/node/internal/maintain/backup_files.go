@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"xinqiao/exchange/internal/vaultdir"
+	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/host"
 )
 

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/internal/vaultdir"
+	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )

@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/tablefile"
+	"xinqiao/exchange/internal/supply/tablefile"
 	"xinqiao/ledger"
 )
 

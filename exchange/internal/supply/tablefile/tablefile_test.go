@@ -11,7 +11,7 @@ import (
 	"testing/iotest"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/tablefile"
+	"xinqiao/exchange/internal/supply/tablefile"
 )
 
 const sample = "area,id,note,_invalid\n990102,P1,a,\n990105001,,,id note\n"
