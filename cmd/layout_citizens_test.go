@@ -31,7 +31,7 @@ func feedbackImports() map[string][]string {
 			"exchange/internal/core/jobs", "exchange/internal/core/party", "exchange/internal/core/records", "ledger",
 			"policy/calendar", "policy/profile"},
 		"exchange/internal/holdings": {"exchange", "exchange/cases", "exchange/internal/casework",
-			"exchange/internal/citizen", "exchange/internal/consent", "exchange/internal/supply/deposit",
+			"exchange/internal/citizen", "exchange/internal/privacy/consent", "exchange/internal/supply/deposit",
 			"exchange/internal/core/glossary", "exchange/internal/core/party", "exchange/lang", "ledger", "policy",
 			"policy/authority"},
 	}

@@ -16,7 +16,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/recovery"
+	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/internal/supply/lookup"

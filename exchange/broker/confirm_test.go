@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"

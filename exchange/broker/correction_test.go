@@ -15,7 +15,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/correction"
+	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/correction"
+	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"

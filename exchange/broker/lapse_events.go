@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger"
 )

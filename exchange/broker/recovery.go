@@ -2,7 +2,7 @@ package broker
 
 import (
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/recovery"
+	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/ledger"
 )
 

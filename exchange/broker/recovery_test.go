@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/recovery"
+	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/ledger/store"
 )

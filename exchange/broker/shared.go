@@ -1,8 +1,8 @@
 package broker
 
 import (
-	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/supply/delivery"
 )
 

@@ -2,7 +2,7 @@ package node
 
 import (
 	local "xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/correction/recall"
+	"xinqiao/exchange/internal/privacy/correction/recall"
 )
 
 // onceOnly holds the components with which a department handles an application without asking for papers again.

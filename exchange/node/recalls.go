@@ -7,7 +7,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/console"
-	"xinqiao/exchange/internal/correction/recall"
+	"xinqiao/exchange/internal/privacy/correction/recall"
 	"xinqiao/exchange/node/internal/cluster"
 )
 

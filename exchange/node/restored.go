@@ -11,7 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/internal/recovery"
+	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/systemlog"

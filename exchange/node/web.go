@@ -18,7 +18,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/core/audit"
-	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/expiry"
 	"xinqiao/exchange/node/internal/query"

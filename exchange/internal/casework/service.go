@@ -10,11 +10,11 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/profile"

@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )

@@ -10,8 +10,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/supply/deposit"
 	"xinqiao/ledger"
 )

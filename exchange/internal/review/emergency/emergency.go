@@ -11,9 +11,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/review"
 	"xinqiao/exchange/internal/signing"
 	"xinqiao/ledger"

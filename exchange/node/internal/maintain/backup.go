@@ -22,7 +22,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/internal/recovery"
+	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"

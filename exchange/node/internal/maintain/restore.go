@@ -15,7 +15,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/internal/recovery"
+	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/systemlog"
 	"xinqiao/ledger"

@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/recovery"
+	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/audit"
-	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/ledger/index"
 	"xinqiao/policy"

@@ -8,8 +8,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/consent"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"

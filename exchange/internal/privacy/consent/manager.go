@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/viewlog"
-	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/internal/privacy/notice"
 )
 
 // Config is what a Manager needs besides its Party.

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/notice"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
