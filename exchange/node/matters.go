@@ -2,7 +2,7 @@ package node
 
 import (
 	"xinqiao/exchange/api"
-	"xinqiao/exchange/internal/definition"
+	"xinqiao/exchange/internal/casework/definition"
 )
 
 // defining assembles the look-up of matter definitions.

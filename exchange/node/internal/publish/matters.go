@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/definition"
+	"xinqiao/exchange/internal/casework/definition"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
