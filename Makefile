@@ -15,7 +15,7 @@ SEED        = $(shell date +%s)
 
 # The offline pages' programs, which only build for the browser.
 WASM          = GOOS=js GOARCH=wasm
-WASM_PACKAGES = ./exchange/internal/offline/wasm/...
+WASM_PACKAGES = ./exchange/internal/oversight/offline/wasm/...
 
 # Programs, tests and linters are compiled alike, so that they share the build cache. Debug information costs a tenth of
 # the compiler's time; plain `go build` keeps it. deploy/packaging/stage.sh has the same flags.
@@ -39,8 +39,8 @@ TAGS    = e2e,long
 SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/*) cmd/xqverify exchange policy \
 	$(addprefix crypto/,canon cert gm internal/armor) \
 	$(addprefix exchange/,governance grounds lang material normalize schema table node/internal/systemlog) \
-	$(addprefix exchange/internal/,core/audit privacy/consent supply/delivery disclosure privacy/notice core/party public review review/emergency \
-		signer signing stamp core/strictyaml supply/tablefile core/viewlog) \
+	$(addprefix exchange/internal/,core/audit privacy/consent supply/delivery disclosure privacy/notice core/party public oversight/review oversight/review/emergency \
+		oversight/signer oversight/signing stamp core/strictyaml supply/tablefile core/viewlog) \
 	$(addprefix exchange/source/internal/,document gateway template) \
 	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle) \
 	$(addprefix policy/,authority calendar catalogue matter misuse profile rule)
@@ -93,7 +93,7 @@ build:
 	@echo 'building the programs and offline pages in bin/ (the first time this takes some minutes)' >&2
 	@go build -trimpath -o bin/ ./cmd/xinqiao ./cmd/xqverify
 	@if [ "$$(go env GOOS)" = linux ]; then go build -trimpath -o bin/ ./crypto/internal/sdf/xinqiao-sdf; fi
-	@go run ./exchange/internal/offline/build bin bin/.wasm
+	@go run ./exchange/internal/oversight/offline/build bin bin/.wasm
 
 install:
 	@deploy/packaging/install.sh '$(DESTDIR)' '$(PREFIX)'

@@ -15,7 +15,7 @@ export default [
   },
   {
     // The offline pages join their files into one script. tsc checks the names that they share.
-    files: ['exchange/internal/offline/**/*.js'],
+    files: ['exchange/internal/oversight/offline/**/*.js'],
     languageOptions: {sourceType: 'script'},
     rules: {'no-undef': 'off'},
   },

@@ -32,7 +32,7 @@ if [ "$os" = linux ]; then
 fi
 mkdir -p "$dir/bin"
 GOOS=$os GOARCH=$arch go build -ldflags='-s -w' -o "$dir/bin/" "$@"
-GOOS=$host_os GOARCH=$host_arch go run ./exchange/internal/offline/build "$dir/share/xinqiao" "$scratch"
+GOOS=$host_os GOARCH=$host_arch go run ./exchange/internal/oversight/offline/build "$dir/share/xinqiao" "$scratch"
 
 put share/doc/xinqiao README.md README.zh-CN.md LICENSE deploy/CHANGELOG*.md
 {
@@ -40,7 +40,7 @@ put share/doc/xinqiao README.md README.zh-CN.md LICENSE deploy/CHANGELOG*.md
 	format='{{with .Module}}{{if not .Main}}{{.Path}}@{{.Version}} {{.Dir}}{{end}}{{end}}'
 	{
 		GOOS=$os GOARCH=$arch go list -deps -f "$format" "$@"
-		GOOS=js GOARCH=wasm go list -deps -f "$format" ./exchange/internal/offline/wasm/...
+		GOOS=js GOARCH=wasm go list -deps -f "$format" ./exchange/internal/oversight/offline/wasm/...
 	} | sort -u
 } | while read -r module source; do
 	for file in "$source"/LICEN[CS]E* "$source"/NOTICE* "$source"/COPYING*; do

@@ -10,8 +10,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/approval"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/approval"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy/rule"
 )
 

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/approval"
 	"xinqiao/exchange/internal/core/audit"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/approval"
+	"xinqiao/exchange/internal/oversight/signing"
 )
 
 func shareAddress(id string) string { return "/console/approvals/shares/" + id }

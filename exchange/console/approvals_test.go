@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/approval"
+	"xinqiao/exchange/internal/oversight/approval"
 )
 
 func TestFingerprintHintNeedsANewKey(t *testing.T) {

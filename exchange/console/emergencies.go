@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/review/emergency"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/review/emergency"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy/authority"
 )

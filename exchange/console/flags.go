@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
-	"xinqiao/exchange/internal/detect"
+	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/policy/misuse"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
-	"xinqiao/exchange/internal/detect"
+	"xinqiao/exchange/internal/oversight/detect"
 )
 
 // flagPageRows is how many of a flag's rows one page shows.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/detect"
+	"xinqiao/exchange/internal/oversight/detect"
 )
 
 type watchListView struct {

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/review"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/review"
+	"xinqiao/exchange/internal/oversight/signing"
 )
 
 // Reviews is the node's review cases.

@@ -6,7 +6,7 @@ import (
 	"net/url"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/signing"
 )
 
 // Signatures holds the requests that wait for an officer's signer page. *signing.Requests implements it.

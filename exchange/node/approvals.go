@@ -8,8 +8,8 @@ import (
 
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/approval"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/approval"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/node/internal/host"
 )
 

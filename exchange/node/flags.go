@@ -8,7 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
-	"xinqiao/exchange/internal/detect"
+	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"

@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
-	"xinqiao/exchange/internal/detect"
+	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 )

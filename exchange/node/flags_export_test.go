@@ -6,7 +6,7 @@ import (
 	"time"
 
 	local "xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/internal/detect"
+	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )

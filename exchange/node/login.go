@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy/rule"
 )
 

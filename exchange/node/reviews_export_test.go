@@ -1,8 +1,8 @@
 package node
 
 import (
-	"xinqiao/exchange/internal/review"
-	"xinqiao/exchange/internal/review/emergency"
+	"xinqiao/exchange/internal/oversight/review"
+	"xinqiao/exchange/internal/oversight/review/emergency"
 )
 
 // ReviewCases lets a test take an officer's steps without a browser.

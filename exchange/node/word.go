@@ -17,7 +17,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )

@@ -132,7 +132,7 @@ func judge(security, auditor *officer, flag string) page {
 	return auditor.sign(address, url.Values{"action": {"verdict_confirmed"}})
 }
 
-// command sends one of the signer page's commands, in the form that exchange/internal/signing defines.
+// command sends one of the signer page's commands, in the form that exchange/internal/oversight/signing defines.
 func (o *officer) command(command map[string]any) string {
 	o.t.Helper()
 	post := func(envelope map[string]any) string {

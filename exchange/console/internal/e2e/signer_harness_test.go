@@ -13,7 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/offline"
+	"xinqiao/exchange/internal/oversight/offline"
 )
 
 // builtPages holds the offline pages, each built once as make build does.

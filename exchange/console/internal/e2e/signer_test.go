@@ -16,7 +16,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
-	"xinqiao/exchange/internal/offline"
+	"xinqiao/exchange/internal/oversight/offline"
 	"xinqiao/exchange/nodetest/wait"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"xinqiao/exchange/internal/offline"
+	"xinqiao/exchange/internal/oversight/offline"
 	"xinqiao/exchange/rejudge"
 )
 

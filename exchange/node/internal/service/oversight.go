@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/review"
+	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/node/internal/cluster"
 )
 

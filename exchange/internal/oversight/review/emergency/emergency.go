@@ -13,9 +13,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/oversight/review"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/internal/privacy/consent"
-	"xinqiao/exchange/internal/review"
-	"xinqiao/exchange/internal/signing"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )

@@ -8,7 +8,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/signing"
 )
 
 // A record is a stored case. Times are Unix milliseconds. A change works on a clone, so that a failed write leaves

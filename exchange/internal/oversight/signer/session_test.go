@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/signing"
 )
 
 const challenge = `{"challenge": "2026-12-26T01:00:00Z 00"}`

@@ -8,7 +8,7 @@ import (
 	"errors"
 	"syscall/js"
 
-	"xinqiao/exchange/internal/offline/wasm/bridge"
+	"xinqiao/exchange/internal/oversight/offline/wasm/bridge"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/verify"

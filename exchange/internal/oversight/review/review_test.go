@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/signing"
 )
 
 func TestCleanText(t *testing.T) {

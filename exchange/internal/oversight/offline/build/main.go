@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"xinqiao/exchange/internal/offline"
+	"xinqiao/exchange/internal/oversight/offline"
 )
 
 func main() {

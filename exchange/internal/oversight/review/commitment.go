@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/signing"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/ledger"
 )
 

@@ -6,8 +6,8 @@ package main
 import (
 	"syscall/js"
 
-	"xinqiao/exchange/internal/offline/wasm/bridge"
-	"xinqiao/exchange/internal/signer"
+	"xinqiao/exchange/internal/oversight/offline/wasm/bridge"
+	"xinqiao/exchange/internal/oversight/signer"
 )
 
 func main() {

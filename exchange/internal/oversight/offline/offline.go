@@ -58,7 +58,7 @@ func Build(ctx context.Context, p Page, cacheDir string) ([]byte, error) {
 func compile(ctx context.Context, p Page, dir string) (program, runtime []byte, err error) {
 	output := filepath.Join(dir, string(p)+".wasm")
 	_, err = runGo(ctx, "build", "-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=-s -w",
-		"-o", output, "xinqiao/exchange/internal/offline/wasm/"+string(p))
+		"-o", output, "xinqiao/exchange/internal/oversight/offline/wasm/"+string(p))
 	if err != nil {
 		return nil, nil, err
 	}
