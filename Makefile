@@ -39,7 +39,7 @@ TAGS    = e2e,long
 SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/*) cmd/xqverify exchange policy \
 	$(addprefix crypto/,canon cert gm internal/armor) \
 	$(addprefix exchange/,governance grounds lang material normalize schema table node/internal/systemlog) \
-	$(addprefix exchange/internal/,core/audit privacy/consent supply/delivery disclosure privacy/notice core/party public oversight/review oversight/review/emergency \
+	$(addprefix exchange/internal/,core/audit privacy/consent supply/delivery citizen/disclosure privacy/notice core/party citizen/public oversight/review oversight/review/emergency \
 		oversight/signer oversight/signing stamp core/strictyaml supply/tablefile core/viewlog) \
 	$(addprefix exchange/source/internal/,document gateway template) \
 	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle) \

@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/complaint"
+	"xinqiao/exchange/internal/citizen/complaint"
 )
 
 // Complaints is the service centre's complaints and follow-ups.

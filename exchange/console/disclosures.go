@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/disclosure"
+	"xinqiao/exchange/internal/citizen/disclosure"
 )
 
 // Disclosures is the disclosure register. *disclosure.Register implements it.

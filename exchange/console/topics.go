@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/disclosure"
+	"xinqiao/exchange/internal/citizen/disclosure"
 )
 
 // Topics holds the topic requests and the feedback on the register. *disclosure.Desk implements it.

@@ -2,7 +2,7 @@ package node
 
 import (
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/inquiry"
+	"xinqiao/exchange/internal/citizen/inquiry"
 )
 
 // citizenServices holds the components behind the citizen portal and the public site.

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/accesslist"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/citizen/accesslist"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/ledger/verify"

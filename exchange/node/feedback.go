@@ -8,8 +8,8 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/complaint"
-	"xinqiao/exchange/internal/holdings"
+	"xinqiao/exchange/internal/citizen/complaint"
+	"xinqiao/exchange/internal/citizen/holdings"
 	"xinqiao/ledger"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/accesslist"
-	"xinqiao/exchange/internal/inquiry"
+	"xinqiao/exchange/internal/citizen/accesslist"
+	"xinqiao/exchange/internal/citizen/inquiry"
 )
 
 // openInquiries assembles logins and the list of a person's accesses.

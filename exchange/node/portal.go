@@ -10,7 +10,7 @@ import (
 	"golang.org/x/net/netutil"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/portal"
+	"xinqiao/exchange/internal/citizen/portal"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/host"
 )

@@ -13,9 +13,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/console"
+	"xinqiao/exchange/internal/citizen/disclosure"
+	"xinqiao/exchange/internal/citizen/public"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/disclosure"
-	"xinqiao/exchange/internal/public"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 )

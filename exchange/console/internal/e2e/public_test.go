@@ -29,7 +29,7 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/public"
+	"xinqiao/exchange/internal/citizen/public"
 	"xinqiao/exchange/nodetest/wait"
 )
 

@@ -15,7 +15,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/internal/public"
+	"xinqiao/exchange/internal/citizen/public"
 	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
 	"xinqiao/ledger/verify"

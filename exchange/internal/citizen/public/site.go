@@ -15,7 +15,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/disclosure"
+	"xinqiao/exchange/internal/citizen/disclosure"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy/matter"

@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/internal/disclosure"
+	"xinqiao/exchange/internal/citizen/disclosure"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"

@@ -9,7 +9,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/disclosure"
+	"xinqiao/exchange/internal/citizen/disclosure"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/calendar"
