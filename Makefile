@@ -40,7 +40,7 @@ SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/*) cmd/xqverify exc
 	$(addprefix crypto/,canon cert gm internal/armor) \
 	$(addprefix exchange/,governance grounds lang material normalize schema table node/internal/systemlog) \
 	$(addprefix exchange/internal/,core/audit privacy/consent supply/delivery citizen/disclosure privacy/notice core/party citizen/public oversight/review oversight/review/emergency \
-		oversight/signer oversight/signing stamp core/strictyaml supply/tablefile core/viewlog) \
+		oversight/signer oversight/signing readable/stamp core/strictyaml supply/tablefile core/viewlog) \
 	$(addprefix exchange/source/internal/,document gateway template) \
 	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle) \
 	$(addprefix policy/,authority calendar catalogue matter misuse profile rule)

@@ -17,7 +17,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/core/glossary"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/stamp"
+	"xinqiao/exchange/internal/readable/stamp"
 )
 
 // The names that a readable copy adds. The document's is Document with the original's extension.
