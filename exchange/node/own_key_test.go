@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
-	"xinqiao/exchange/internal/e2etest"
+	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )

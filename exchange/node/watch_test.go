@@ -20,7 +20,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
-	"xinqiao/exchange/internal/e2etest"
+	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/nodetest/wait"
 )
 

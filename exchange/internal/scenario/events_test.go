@@ -30,7 +30,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
-	"xinqiao/exchange/internal/e2etest"
+	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"

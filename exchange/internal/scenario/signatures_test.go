@@ -16,7 +16,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
-	"xinqiao/exchange/internal/e2etest"
+	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/rejudge"
