@@ -50,7 +50,7 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 
 // stillGiven refuses a stored response once the facts or the catalogue no longer permit it, or its retention period
 // has ended. It updates the ledger position of the licences in out.
-func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored answered, out *exchange.Answer) error {
+func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored storedAnswer, out *exchange.Answer) error {
 	const op = "broker.Answered"
 	q, err := sentRequest(b.party, entry)
 	if err != nil {

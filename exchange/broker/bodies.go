@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"bytes"
 	"context"
 	"time"
 
@@ -10,21 +9,6 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
-
-// takeBody checks the body that came with an answer against the entry's
-// commitment and against what was asked. A holder that sends none,
-// another, or one that tells officers and the authority something else than what
-// happened, is found out here, and its answer is not opened.
-func (b *Broker) takeBody(entry ledger.Entry, sealed []byte, q request, msg []byte) (ledger.Body, error) {
-	d, raw, commitment, err := b.party.UnsealBody(entry.ID, sealed)
-	if err != nil {
-		return d, untrue(exchange.CodeEnvelope, "cannot decrypt the entry's detail", err)
-	}
-	if commitment != entry.Access.Body || !bytes.Equal(q.Body(entry.Access, d, msg), raw) {
-		return d, untrue(exchange.CodeBinding, "the detail is not the one that the entry commits to, or not of this request", nil)
-	}
-	return d, nil
-}
 
 // Holds reports whether this node may still have something of what an access was about: its leaf
 // is needed for as long, also to erase that. A requester that never got the answer has no detail,
@@ -53,10 +37,11 @@ func (b *Broker) Reopen(author exchange.Dept, entry ledger.ID) {
 		b.cfg.Log.Warn("failed to decrypt a stored detail", "entry", entry.String(), "err", err)
 		return
 	}
-	b.opened(author, entry, d)
+	b.indexDetail(author, entry, d)
 }
 
-func (b *Broker) opened(author exchange.Dept, entry ledger.ID, d ledger.Body) {
+// indexDetail passes a decrypted detail to the search index and the misuse rules.
+func (b *Broker) indexDetail(author exchange.Dept, entry ledger.ID, d ledger.Body) {
 	if b.cfg.BodyOpened == nil {
 		return
 	}

@@ -79,9 +79,9 @@ type Config struct {
 	// Answers lists the entries by which this department has answered about a subject's item.
 	// It is an error while not everything in front of its own entry upTo was searched.
 	Answers      func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error)
-	Crash        func(point string)
-	AnswerWithin time.Duration // how long Ask waits for its own replica; 10 s when zero
-	KeepFiles    time.Duration // of a licence, once it was replaced or revoked, or has expired
+	Crash        func(point string) // optional; tests stop the node at these named points
+	AnswerWithin time.Duration      // how long Ask waits for its own replica; 10 s when zero
+	KeepFiles    time.Duration      // of a licence, once it was replaced or revoked, or has expired
 	// CatchUp returns once this node has verified what the leader had applied at the call, or says that
 	// it cannot. What appends nothing has no other way to know of a withdrawal elsewhere.
 	CatchUp func(ctx context.Context) error

@@ -242,11 +242,11 @@ func BenchmarkDecideAmongMany(b *testing.B) {
 	w := crowded(b)
 	r := w.request(question(w.consent(5)))
 	holds := w.sites[holder].broker
-	if got := must[reading](b)(holds.read(b.Context(), r)); !got.Facts.ItemKnown {
+	if got := must[inputs](b)(holds.readInputs(b.Context(), r)); !got.Facts.ItemKnown {
 		b.Fatal("the item is not known")
 	}
 	for b.Loop() {
-		if _, err := holds.read(b.Context(), r); err != nil {
+		if _, err := holds.readInputs(b.Context(), r); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -273,7 +273,7 @@ func BenchmarkPublishAmongMany(b *testing.B) {
 		item.Version++
 		w.list(holder, 0, item)
 		b.StartTimer()
-		if _, err := w.sites[holder].broker.read(b.Context(), r); err != nil {
+		if _, err := w.sites[holder].broker.readInputs(b.Context(), r); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -25,7 +25,7 @@ import (
 // the file in it comes from the holder piece by piece and is never here as a whole.
 type Copy struct {
 	b      *Broker
-	answer answered
+	answer storedAnswer
 	entry  ledger.Entry
 	file   exchange.Part
 	hashes []byte // of the pieces
@@ -80,7 +80,7 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 		return nil, err
 	}
 	if !b.hashed(c.file.Pieces, c.hashes) || len(c.hashes) != c.file.Count()*gm.HashSize {
-		return nil, untrue(exchange.CodeMaterial,
+		return nil, invalidReply(exchange.CodeMaterial,
 			"the attachment's chunk list differs from the one that the issuer signed", nil)
 	}
 	if err := c.acceptTable(ctx); err != nil {
@@ -155,7 +155,7 @@ func (c *Copy) sealer(ctx context.Context, signed []byte, text string) (file []b
 		}
 		return file, nil
 	}
-	return nil, untrue(exchange.CodeSignature,
+	return nil, invalidReply(exchange.CodeSignature,
 		"the certificate that signed the annotation is no longer listed for the holder", nil)
 }
 
@@ -219,7 +219,7 @@ func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
 	}
 	piece, err := c.b.party.Unseal(pieceContext(asked), sealed)
 	if err != nil {
-		return nil, untrue(exchange.CodeEnvelope, "cannot decrypt a chunk of the attachment", err)
+		return nil, invalidReply(exchange.CodeEnvelope, "cannot decrypt a chunk of the attachment", err)
 	}
 	return piece, nil
 }

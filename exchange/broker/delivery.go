@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -14,51 +13,7 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 )
-
-// tableSource is a Source that has items which are tables. The Vault reads their files.
-type tableSource interface {
-	FetchTable(ctx context.Context, permit policy.Permit, item exchange.CatalogueItem, area string) (
-		exchange.Part, exchange.Manifest, error)
-}
-
-// fetchTable completes the draft of a delivery.
-func (d *draft) fetchTable(ctx context.Context, cfg *Config, permit policy.Permit, item exchange.CatalogueItem) error {
-	from, ok := cfg.Source.(tableSource)
-	if !ok {
-		return errors.New("the source has no tables")
-	}
-	file, manifest, err := from.FetchTable(ctx, permit, item, d.q.Subject.ID)
-	if err != nil {
-		return err
-	}
-	if d.noteDataTime(manifest.AsOf); d.dataTime == 0 { // an export with a time in the future
-		manifest.AsOf = d.asOf
-	}
-	manifest.AsOf = manifest.AsOf.Truncate(time.Millisecond).UTC()
-	subject := d.q.Subject
-	d.table = &delivery.Table{Spec: *item.Table, Manifest: manifest, File: file,
-		Piece: func(n int) ([]byte, error) { return cfg.Vault.Piece(subject, item.Item, file, n) }}
-	d.files, d.outcome = []attachment{{exchange.TableField, file}}, exchange.Allowed
-	return nil
-}
-
-// manifest returns the manifest of the table that the draft delivers, or nil.
-func (d *draft) manifest() *exchange.Manifest {
-	if d.table == nil {
-		return nil
-	}
-	return &d.table.Manifest
-}
-
-// tableFile returns the value of response.Table.
-func (d *draft) tableFile() string {
-	if d.table == nil {
-		return ""
-	}
-	return d.table.File.String()
-}
 
 // takeTable puts a delivered table into the answer, if its manifest matches the request. The caller verifies the
 // signature of the annotation that has the manifest.
@@ -120,7 +75,7 @@ func (c *Copy) verifiedPiece(ctx context.Context, n int) ([]byte, error) {
 	}
 	want := c.hashes[n*gm.HashSize : (n+1)*gm.HashSize]
 	if len(piece) != c.file.Length(n) || !equalSum(c.b.cfg.Engine.Sum(piece), want) {
-		return nil, untrue(exchange.CodeMaterial, "a chunk of the attachment differs from what the issuer signed", nil)
+		return nil, invalidReply(exchange.CodeMaterial, "a chunk of the attachment differs from what the issuer signed", nil)
 	}
 	return piece, nil
 }

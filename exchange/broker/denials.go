@@ -64,10 +64,9 @@ func windowEnd(job jobs.Job[[]byte]) time.Time {
 // a zero byte, so no request has the name of a lock like it.
 func tallyLock(requester exchange.Dept) string { return "\x00denials\x00" + string(requester) }
 
-// spend counts a denial. It returns nil when the denial gets an entry of its
-// own, and otherwise the error that the requester gets instead of an answer. It
-// must not be called for what is not denied: nobody's answers count.
-func (b *Broker) spend(requester exchange.Dept, request gm.Digest) error {
+// countDenial keeps a flood of denials from filling the ledger. It returns nil if this denial gets its own entry.
+// Beyond the quota it returns an error for the requester, and the denial is recorded in a later summary.
+func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest) error {
 	defer b.db.Lock(tallyLock(requester))()
 	window := windowOf(b.cfg.Clock())
 	t, _, err := b.tables.tallies.Get(tallyKey(requester, window))
@@ -98,7 +97,7 @@ func (b *Broker) spend(requester exchange.Dept, request gm.Digest) error {
 	if !over {
 		return nil
 	}
-	b.countDenials(1, 0)
+	b.addDenialStats(1, 0)
 	b.cfg.Crash("holder-after-count")
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeQuota, Op: "broker.Answer",
 		Msg: fmt.Sprintf("more than %d requests of this department were denied within %v; this one is counted on the ledger, as number %d", denialQuota, denialWindow, t.Counted),
@@ -142,7 +141,7 @@ func (b *Broker) sumUp(ctx context.Context, requester exchange.Dept, window int6
 		if _, err := b.cfg.Ledger.Append(ctx, e); err != nil && !errors.Is(err, ledger.ErrConflict) {
 			return party.LedgerError("broker.summarise", err)
 		}
-		b.countDenials(0, t.Counted)
+		b.addDenialStats(0, t.Counted)
 		b.cfg.Crash("holder-after-summary")
 	}
 	return b.tables.tallies.Delete(key)
@@ -158,7 +157,7 @@ func (b *Broker) closeTally(requester exchange.Dept, key []byte) (t tally, err e
 	return t, b.tables.tallies.Put(key, t)
 }
 
-func (b *Broker) countDenials(counted, summarised uint64) {
+func (b *Broker) addDenialStats(counted, summarised uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.denials.Counted += counted

@@ -181,7 +181,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 			return err
 		}
 		if known && q.ID == request {
-			if err := b.tables.requests.Put(key, asked{ID: q.ID}); err != nil {
+			if err := b.tables.requests.Put(key, storedRequest{ID: q.ID}); err != nil {
 				return err
 			}
 		}
@@ -206,7 +206,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 // idempotency record that holds it, nil when there is none. What the request or its
 // answer does not tell is searched for among all of them.
 func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte, request ledger.ID, err error) {
-	var was answered
+	var was storedAnswer
 	if q, err := party.ReadUnverified(msg); err == nil && q.Watch {
 		return nil, id, nil // a watch has many accesses; the notice of each is under its entry's id
 	} else if err == nil {
@@ -215,7 +215,7 @@ func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte
 			return nil, request, err
 		}
 	} else {
-		name, found, err := b.tables.answers.Find(func(v *answered) bool { return v.Author == a.Holder && v.Entry == id })
+		name, found, err := b.tables.answers.Find(func(v *storedAnswer) bool { return v.Author == a.Holder && v.Entry == id })
 		if err != nil {
 			return nil, request, err
 		}
@@ -226,7 +226,7 @@ func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte
 		return was.Key, request, nil
 	}
 	// Anybody can copy the digest of a request into an entry of its own and erase that.
-	key, q, err := b.tables.requests.Find(func(v *asked) bool {
+	key, q, err := b.tables.requests.Find(func(v *storedRequest) bool {
 		q, err := party.ReadUnverified(v.Request)
 		return err == nil && q.Holder == a.Holder && grounds.Digest(b.cfg.Engine, v.Request) == a.Request
 	})

@@ -116,7 +116,7 @@ func keyEnd(q request) time.Time {
 	return end
 }
 
-func keyTimer(key []byte, a asked) (records.Timer, error) {
+func keyTimer(key []byte, a storedRequest) (records.Timer, error) {
 	q, err := party.ReadUnverified(a.Request)
 	return records.Timer{At: keyEnd(q), Key: key, Value: a.ID[:]}, err
 }
@@ -138,7 +138,7 @@ func (e *expiry) backfillKey(key, raw []byte) ([]records.Timer, error) {
 }
 
 // retentionEnd returns until when a stored response can be fetched again. It is the zero time for a denial.
-func (e *expiry) retentionEnd(a answered) (time.Time, error) {
+func (e *expiry) retentionEnd(a storedAnswer) (time.Time, error) {
 	if a.Answer.Outcome == exchange.Refused {
 		return time.Time{}, nil
 	}

@@ -38,7 +38,7 @@ type lie struct {
 // and answers.
 func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	b, q := w.sites[holder].broker, must[request](w.t)(party.ReadUnverified(msg))
-	r := must[reading](w.t)(b.read(ctx, q))
+	r := must[inputs](w.t)(b.readInputs(ctx, q))
 	id := must[ledger.ID](w.t)(ledger.NewID())
 	digest := grounds.Digest(w.engine, msg)
 	resp := response{Suite: gm.Suite, Request: digest, Entry: id, Holder: holder, Requester: asker, Outcome: exchange.Allowed, AsOf: w.now().UnixMilli()}
@@ -323,10 +323,14 @@ func TestStaleEntry(t *testing.T) {
 func answerStale(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	b, m := w.sites[holder].broker, w.members[asker]
 	q := must[request](w.t)(party.ReadUnverified(msg))
-	r := must[reading](w.t)(b.read(ctx, q))
+	r := must[inputs](w.t)(b.readInputs(ctx, q))
 	shown := must[material.Presentation](w.t)(w.record.Present(q.Views, nil, w.now()))
-	p := must[prepared](w.t)(b.prepare(draft{from: asker, q: q, authentic: true, msg: msg, digest: grounds.Digest(w.engine, msg), basis: r.Basis,
-		encCert: m.enc, to: envelope.Recipient{ID: w.engine.Sum(m.enc), Key: m.keys.EncPublic()}, asOf: w.now(), outcome: exchange.Allowed, shown: &shown}))
+	x, id := newIncoming(b, asker, msg), must[ledger.ID](w.t)(ledger.NewID())
+	x.req = q
+	d := decision{inputs: r, at: w.now(), recipient: envelope.Recipient{ID: w.engine.Sum(m.enc), Key: m.keys.EncPublic()}}
+	allowed := d.allowed(content{record: &shown})
+	p := must[prepared](w.t)(x.buildResponse(id, d, allowed))
+	w.ok(x.addEntry(&p, id, d, allowed))
 	entry := must[ledger.Entry](w.t)(ledger.DecodeEntry(p.Entry))
 	placed := must[ledger.Placed](w.t)(w.sites[holder].ledger.Append(ctx, entry))
 	if placed.Result != ledger.Stale || placed.Slot != ledger.SlotQuota {

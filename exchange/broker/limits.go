@@ -271,33 +271,29 @@ func precedes(p *party.Party, access ledger.ID, issued int64) (bool, error) {
 	return entry.Origin < issued-grounds.ClockSkew.Milliseconds(), err
 }
 
-// errSpent means that another request has used up what a decision had counted on.
-var errSpent = errors.New("a limit was reached while the response was prepared")
-
-// charge returns the changes that book the answer of an entry on its accounts, to be written together
-// with it, and holds the accounts until done is called. The decision is made once more by
-// what they say now: of two requests with one read left, one is answered.
-func (b *Broker) charge(d draft, answer ledger.ID) (changes []Change, done func(), err error) {
+// charge returns the changes that count a response against its quotas, and locks those until done is called. It repeats
+// the decision with their current values, so that only one of two concurrent requests gets the last read.
+func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (changes []Change, done func(), err error) {
 	var unlock []func()
 	done = func() {
 		for _, fn := range unlock {
 			fn()
 		}
 	}
-	list := d.accounts.all()
-	if d.outcome == exchange.Refused && !d.charged || len(list) == 0 {
+	list := quotas.all()
+	if len(list) == 0 {
 		return nil, done, nil
 	}
 	for _, a := range list {
-		unlock = append(unlock, b.db.Lock(string(a.key[:])))
+		unlock = append(unlock, x.db.Lock(string(a.key[:])))
 	}
-	if err := b.count(d.accounts, &d.facts); err != nil {
+	if err := x.count(quotas, &d.inputs.Facts); err != nil {
 		return nil, done, err
 	}
-	if again := policy.Decide(d.facts); !again.Allow || again.Rule != d.rule {
-		return nil, done, errSpent
+	if again := policy.Decide(d.inputs.Facts); !again.Allow || again.Rule != d.Rule {
+		return nil, done, errStale
 	}
-	open := party.FromMillis(d.q.Issued).Add(entryWithin).UnixMilli()
+	open := party.FromMillis(x.req.Issued).Add(entryWithin).UnixMilli()
 	for _, a := range list {
 		for _, what := range a.draws {
 			if !slices.ContainsFunc(a.uses, func(u use) bool { return u.What == what && u.Open == 0 }) {
@@ -307,8 +303,8 @@ func (b *Broker) charge(d draft, answer ledger.ID) (changes []Change, done func(
 		if len(a.uses) == 0 {
 			continue // the name was right, and nothing else was guessed
 		}
-		last := slices.MaxFunc(a.uses, func(x, y use) int { return int(x.Until - y.Until) })
-		c, err := b.tables.uses.Set(a.key[:], party.FromMillis(last.Until), a.uses)
+		last := slices.MaxFunc(a.uses, func(u, v use) int { return int(u.Until - v.Until) })
+		c, err := x.tables.uses.Set(a.key[:], party.FromMillis(last.Until), a.uses)
 		if err != nil {
 			return nil, done, err
 		}

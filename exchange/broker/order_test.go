@@ -19,21 +19,21 @@ import (
 	"xinqiao/ledger/store"
 )
 
-// result is what an Ask in the background came to.
-type result struct {
+// askResult is what an Ask in the background came to.
+type askResult struct {
 	answer exchange.Answer
 	err    error
 }
 
 // askInBackground starts an Ask. finished reports whether it has ended once
 // nothing can move any more.
-func (w *world) askInBackground(key string, q exchange.Question) (finished func() bool, wait func() result) {
-	done := make(chan result, 1)
+func (w *world) askInBackground(key string, q exchange.Question) (finished func() bool, wait func() askResult) {
+	done := make(chan askResult, 1)
 	go func() {
 		answer, err := w.askWith(key, q)
-		done <- result{answer, err}
+		done <- askResult{answer, err}
 	}()
-	return func() bool { synctest.Wait(); return len(done) > 0 }, func() result { return <-done }
+	return func() bool { synctest.Wait(); return len(done) > 0 }, func() askResult { return <-done }
 }
 
 // holdBack keeps a site from taking any further access as verified.
@@ -350,14 +350,14 @@ func TestSensitiveWaitsForACheckpoint(t *testing.T) {
 			t.Fatalf("without a checkpoint: %v, %v, %d on record", got.Outcome, err, w.released(holder)-before)
 		}
 		w.sites[holder].restart()
-		type result struct {
+		type askResult struct {
 			exchange.Answer
 			err error
 		}
-		done := make(chan result, 1)
+		done := make(chan askResult, 1)
 		go func() {
 			a, err := w.askWith("k", q)
-			done <- result{a, err}
+			done <- askResult{a, err}
 		}()
 		synctest.Wait()
 		select {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/envelope"
@@ -60,13 +61,17 @@ func attachments(item exchange.CatalogueItem, values func(visit func(exchange.Fi
 	return files
 }
 
-// annotate says of each file that an answer names for whom and for what its copies are.
-func (b *Broker) annotate(d draft, entry ledger.ID, key ledger.Signer) (list [][]byte, err error) {
-	for _, a := range d.files {
-		text, err := json.Marshal(exchange.Annotation{Origin: b.cfg.Ledger.Origin(), Entry: entry.String(),
-			Holder: b.cfg.Self, Recipient: d.from, Item: d.q.Item, Field: a.field,
-			File: a.file.Hash, Purpose: d.q.Purpose, Matter: d.q.Matter, Made: d.asOf.UTC(),
-			Until: party.AddPeriod(d.asOf, d.retain).UTC(), Manifest: d.manifest()})
+// annotate signs, for each attachment, a statement of who may use its copy, for what and until when.
+func (x *incoming) annotate(key ledger.Signer, entry ledger.ID, at time.Time, r result) (list [][]byte, err error) {
+	var manifest *exchange.Manifest
+	if r.content.table != nil {
+		manifest = &r.content.table.Manifest
+	}
+	for _, a := range r.content.files {
+		text, err := json.Marshal(exchange.Annotation{Origin: x.cfg.Ledger.Origin(), Entry: entry.String(),
+			Holder: x.cfg.Self, Recipient: x.from, Item: x.req.Item, Field: a.field,
+			File: a.file.Hash, Purpose: x.req.Purpose, Matter: x.req.Matter, Made: at.UTC(),
+			Until: party.AddPeriod(at, r.retain).UTC(), Manifest: manifest})
 		if err != nil {
 			return nil, err
 		}
@@ -80,18 +85,19 @@ func (b *Broker) annotate(d draft, entry ledger.ID, key ledger.Signer) (list [][
 	return list, nil
 }
 
-// letOut returns what keeps the files of a prepared answer behind its receipt.
-func (b *Broker) letOut(d draft, p prepared) ([]Change, error) {
-	if len(d.files) == 0 {
+// allowDownloads returns the records with which Piece serves the attachments of a response.
+func (x *incoming) allowDownloads(p prepared, files []attachment) ([]Change, error) {
+	if len(files) == 0 {
 		return nil, nil
 	}
-	n := named{Requester: d.from, Subject: d.q.Subject, Item: d.q.Item, Response: p.entry.Access.Response, Gate: p.Gate}
-	for _, a := range d.files {
+	n := named{Requester: x.from, Subject: x.req.Subject, Item: x.req.Item, Response: p.entry.Access.Response,
+		Gate: p.Gate}
+	for _, a := range files {
 		n.Files = append(n.Files, a.file.String())
 	}
 	slices.Sort(n.Files)
-	kept, err := b.tables.named.Set(party.BodyKey(p.entry.Author, p.entry.ID), n)
-	return []Change{kept, b.expiry.named.Set(records.Timer{At: outboxEnd(p.entry), Key: kept.Key})}, err
+	kept, err := x.tables.named.Set(party.BodyKey(p.entry.Author, p.entry.ID), n)
+	return []Change{kept, x.expiry.named.Set(records.Timer{At: outboxEnd(p.entry), Key: kept.Key})}, err
 }
 
 // Piece gives a requester a piece of a file that an answer to it names. Each piece passes the
@@ -237,9 +243,8 @@ func (b *Broker) saidOnce(holder grounds.Party, a exchange.Annotation, signed []
 	return failed
 }
 
-// annotated holds what a holder says of the files in its answer to what was asked, and to what
-// the material shows.
-func (b *Broker) annotated(holder grounds.Party, q request, r response, shown []exchange.Disclosed) error {
+// verifyAnnotations checks the signed statements about attachments against the request and the disclosed fields.
+func (b *Broker) verifyAnnotations(holder grounds.Party, q request, r response, shown []exchange.Disclosed) error {
 	for _, signed := range r.Annotations {
 		var text string
 		var a exchange.Annotation

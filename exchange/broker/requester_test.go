@@ -20,7 +20,7 @@ import (
 // request returns what the asker's node would sign for the question.
 func (w *world) request(q exchange.Question) request {
 	w.t.Helper()
-	a := must[asked](w.t)(w.sites[asker].broker.newRequest(w.t.Context(), q, gm.Digest{}))
+	a := must[storedRequest](w.t)(w.sites[asker].broker.newRequest(w.t.Context(), q, gm.Digest{}))
 	return must[request](w.t)(party.ReadUnverified(a.Request))
 }
 

@@ -8,22 +8,22 @@ import (
 
 // tables are the broker's local records, apart from its queues.
 type tables struct {
-	outbox   records.Plain[[]byte]    // prepared responses, by requester and request
-	requests records.Table[asked]     // sent requests, by system and idempotency key
-	answers  records.Table[answered]  // opened responses, by request
-	held     records.Plain[[]byte]    // licences in those responses, by material and request
-	retained records.Plain[time.Time] // when a response must be disposed of, by entry
-	named    records.Table[named]     // attachments of a served response, by entry
-	uses     records.Timed[[]use]     // usage of limits, by account
-	tallies  records.Table[tally]     // denial counts, by requester and time window
-	tasks    records.Table[task]      // asynchronous requests, by system and idempotency key
+	outbox   records.Plain[[]byte]        // prepared responses, by requester and request
+	requests records.Table[storedRequest] // sent requests, by system and idempotency key
+	answers  records.Table[storedAnswer]  // opened responses, by request
+	held     records.Plain[[]byte]        // licences in those responses, by material and request
+	retained records.Plain[time.Time]     // when a response must be disposed of, by entry
+	named    records.Table[named]         // attachments of a served response, by entry
+	uses     records.Timed[[]use]         // usage of limits, by account
+	tallies  records.Table[tally]         // denial counts, by requester and time window
+	tasks    records.Table[task]          // asynchronous requests, by system and idempotency key
 }
 
 func newTables(db *records.DB) tables {
 	return tables{
 		outbox:   records.NewPlain(db, "outbox", records.Bytes[[]byte](), records.UntilExpired, records.Emptied),
-		requests: records.NewTable[asked](db, "idempotency", records.UntilExpired, records.Emptied),
-		answers:  records.NewTable[answered](db, "answer", records.UntilDisposed, records.Deleted),
+		requests: records.NewTable[storedRequest](db, "idempotency", records.UntilExpired, records.Emptied),
+		answers:  records.NewTable[storedAnswer](db, "answer", records.UntilDisposed, records.Deleted),
 		held:     records.NewPlain(db, "held", records.Bytes[[]byte](), records.UntilDisposed, records.Deleted),
 		retained: records.NewPlain(db, "retained", records.Times(), records.UntilDisposed, records.Deleted),
 		named:    records.NewTable[named](db, "named", records.UntilExpired, records.Deleted),

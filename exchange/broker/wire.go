@@ -1,12 +1,9 @@
 package broker
 
 import (
-	"time"
-
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )
@@ -26,21 +23,6 @@ type (
 	authorityProof = grounds.AuthorityProof
 	signed         = grounds.Signed
 )
-
-// timely reports whether the request is of now. It compares before it
-// subtracts: the times are the requester's, and may be anything.
-func timely(q request, now time.Time) bool {
-	at, skew := now.UnixMilli(), grounds.ClockSkew.Milliseconds()
-	return q.Issued <= at+skew && q.Issued > 0 && q.Expires > q.Issued && at <= q.Expires &&
-		q.Expires-q.Issued <= party.RequestLife.Milliseconds()
-}
-
-// restsOn reports whether an access names the authority and the case that the
-// request named: on another authority's quota, this one's would not be used up.
-func restsOn(q request, a *ledger.Access) bool {
-	return q.Authority != nil && a.Basis.At(ledger.SlotAuthority).Key == q.Authority.Key &&
-		a.Basis.At(ledger.SlotCase).Key == q.Case.Key
-}
 
 // response is what a holder signs and seals to the requester; for a denial it
 // is signed alone.

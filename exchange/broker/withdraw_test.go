@@ -313,11 +313,11 @@ func TestIdempotency(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		id := w.consent(9)
-		results := make(chan result)
+		results := make(chan askResult)
 		for range 20 {
 			go func() {
 				answer, err := w.askWith("k", question(id))
-				results <- result{answer, err}
+				results <- askResult{answer, err}
 			}()
 		}
 		first := <-results

@@ -1,0 +1,92 @@
+package broker
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/crypto/envelope"
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+)
+
+// decision is the policy's verdict on a request, with the inputs that led to it.
+type decision struct {
+	policy.Decision
+	inputs    inputs
+	at        time.Time
+	recipient envelope.Recipient // the requester's encryption key, if the request is allowed
+}
+
+// inputs are the ledger's facts with their versions, and the quota counters that only the holder keeps.
+type inputs struct {
+	grounds.Reading
+	accounts accounts
+}
+
+// decide is step 4. It evaluates the policy. Inputs that cannot be read lead to a denial, unless a retry may succeed.
+func (x *incoming) decide(ctx context.Context) (decision, error) {
+	d := decision{at: x.cfg.Clock()}
+	if x.rejection != nil {
+		d.Reasons = []exchange.Reason{*x.rejection}
+		if sender, err := x.party.Member(ctx, x.from); err == nil {
+			d.inputs.EncCert = sender.Certs.Enc // so that it can read the detail
+		}
+		return d, nil
+	}
+	in, err := x.readInputs(ctx, x.req)
+	verdict := policy.Decide(in.Facts)
+	// Step 7 catches a permit that is based on outdated facts, but not a denial. So catch up before denying.
+	if err != nil || !verdict.Allow {
+		if err := x.party.Sync(ctx); err != nil {
+			return d, err
+		}
+		in, err = x.readInputs(ctx, x.req)
+		verdict = policy.Decide(in.Facts)
+	}
+	switch {
+	case exchange.Is(err, exchange.Unavailable):
+		return d, err
+	case err != nil:
+		x.cfg.Log.Error("request denied: failed to read its decision inputs", "err", err)
+		d.inputs.EncCert, d.Reasons = in.EncCert, []exchange.Reason{{Code: exchange.DenyUndetermined}}
+		return d, nil
+	case verdict.Allow && x.req.Watch: // a subscription to changes releases nothing now; see watch.go
+		return d, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: opAnswer,
+			Msg: "a watch gets no response", Hint: "send it to the route for watches", Err: errWatchPermitted}
+	}
+	d.Decision, d.inputs = verdict, in
+	if d.Allow {
+		if d.recipient, err = x.party.Recipient(x.from, in.EncCert); err != nil {
+			d.Allow, d.Reasons = false, x.fault(exchange.DenyMember, "cannot encrypt for the requester", err).reasons
+		}
+	}
+	return d, nil
+}
+
+// readInputs reads the facts from one consistent view of the ledger, and adds this holder's quota counters.
+func (b *Broker) readInputs(ctx context.Context, q request) (r inputs, err error) {
+	var rules, restrictions *ledger.Fact
+	err = b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		rules = v.Fact(ledger.FactRules, string(q.Holder))
+		restrictions = v.Fact(ledger.FactRestrictions, string(q.Requester))
+		r.Reading, err = b.party.Reader.Read(v, q)
+		return err
+	})
+	if err != nil {
+		return r, err
+	}
+	b.consents.CheckRevoked(q, &r.Reading)
+	r.Facts.Signing = q.Signing(b.cfg.Engine)
+	if r.accounts, err = b.accountsOf(q, r.Facts); err != nil {
+		return r, err
+	}
+	if err := b.earlierReads.addTo(r.accounts.reads, operatorCounter(q), rules); err != nil {
+		return r, err
+	}
+	if err := b.earlierReads.addTo(r.accounts.unit, unitCounter(q), restrictions); err != nil {
+		return r, err
+	}
+	return r, b.count(r.accounts, &r.Facts)
+}

@@ -1,0 +1,47 @@
+package broker
+
+import (
+	"context"
+	"errors"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/ledger"
+)
+
+// record is step 7. It appends the entry and waits for the commit. Appending the same entry again has no effect.
+//
+// The ledger orders the access against every withdrawal. If a fact in the entry's basis has changed, or the consent has
+// no reads left, the entry stays on the ledger marked as stale, and its response is never released.
+func (x *incoming) record(ctx context.Context, p prepared) error {
+	placed, err := x.cfg.Ledger.Append(ctx, p.entry)
+	if err != nil {
+		return party.LedgerError(opAnswer, err)
+	}
+	x.cfg.Crash("holder-after-append")
+	if err := x.party.RefuseErased(opAnswer, x.cfg.Self, p.entry.ID); err != nil { // a retry after an erasure
+		return err
+	}
+	if placed.Result != ledger.Committed {
+		x.staleEntry = p.entry.ID
+		return errStale
+	}
+	return nil
+}
+
+// errStale means that a decision's inputs changed before its response was released. Steps 6, 7 and 8 can find this.
+var errStale = errors.New("the decision is stale")
+
+// maxDecisions bounds the decisions on one request in one call.
+const maxDecisions = 4
+
+// retryIfStale repeats attempt, which starts with a new decision, while it returns errStale.
+func retryIfStale(attempt func() ([]byte, error)) ([]byte, error) {
+	for range maxDecisions {
+		if reply, err := attempt(); !errors.Is(err, errStale) {
+			return reply, err
+		}
+	}
+	return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: opAnswer,
+		Msg: "the decision's inputs kept changing", Hint: "retry with the same idempotency key"}
+}

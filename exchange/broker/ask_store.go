@@ -1,0 +1,53 @@
+package broker
+
+import (
+	"context"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/ledger"
+)
+
+// store is step 11. It commits the answer, encrypted, in one transaction with its detail and obligations, so that the
+// department never has the data without them. The calling system gets the answer with a receipt for its entry.
+func (x *outgoing) store(ctx context.Context, r *recordedReply, answer answerRecord) (none exchange.Answer, _ error) {
+	x.cfg.Crash("requester-before-store")
+	entry := r.entry
+	changes, err := x.obligations(ctx, r.req, entry, answer)
+	if err != nil {
+		return none, err
+	}
+	stored := storedAnswer{System: x.system, Author: entry.Author, Entry: entry.ID, Answer: answer, Key: x.key[:]}
+	if err := x.tables.answers.Put(r.req.ID[:], stored, append(changes, r.keepDetail(x.party))...); err != nil {
+		return none, err
+	}
+	x.cfg.Crash("requester-after-store")
+	x.indexDetail(entry.Author, entry.ID, r.detail)
+	hash, err := x.cfg.Ledger.LeafHash(r.index)
+	if err != nil {
+		return none, err
+	}
+	receipt := ledger.PublicReceipt(x.cfg.Ledger.Origin(), entry.Author, entry.ID, r.index, hash, r.leaf.At())
+	return answer.public(x.sent.ID, receipt), nil
+}
+
+// obligations returns the records of what the requester must do after receiving data: notify the subject, dispose of the
+// data in time, watch its licences for revocation, and acknowledge the response on the ledger.
+func (b *Broker) obligations(ctx context.Context, req request, entry ledger.Entry, a answerRecord) ([]Change, error) {
+	if a.Outcome == exchange.Refused {
+		return nil, nil
+	}
+	changes, err := b.notices.Prepare(ctx, req, entry, a.Outcome, a.Retain)
+	if a.Outcome == exchange.Allowed {
+		changes = append(changes, b.retention.start(entry, a.Retain)...)
+	}
+	for _, l := range a.licences() {
+		changes = append(changes, b.lapses.hold(a.Holder, l, req.ID)...)
+	}
+	return append(changes, b.queues.acks.Enqueue(party.BodyKey(entry.Author, entry.ID), entry.Author)), err
+}
+
+// keepDetail returns the change that stores the entry's encrypted detail.
+func (r *recordedReply) keepDetail(p *party.Party) Change {
+	return p.Bodies.Set(party.BodyKey(r.entry.Author, r.entry.ID), r.reply.Body)
+}

@@ -1,0 +1,93 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
+	"xinqiao/exchange/material"
+)
+
+// resultOfError converts an error of the source into "no record", a denial, or a retryable error for the requester.
+func (q *sourceQuery) resultOfError(ctx context.Context, err error) (result, error) {
+	why, badData := dataFault(err)
+	switch e := exchange.AsError(err); {
+	case errors.Is(err, lookup.ErrName) && q.req.SubjectName != "":
+		return q.decision.nameDenial(e.Reasons[0]), nil
+	case errors.Is(err, lookup.ErrName):
+		return dataDenial(e.Reasons[0]), nil
+	case badData:
+		q.cfg.Log.Warn("request denied because of the source's data; run xinqiao source check",
+			"item", string(q.req.Item), "err", err)
+		if q.item.NeedsLists() { // the denial may say something about the rows in the requested period
+			return q.decision.guessDenial(why), nil
+		}
+		return dataDenial(why), nil
+	case e.Kind == exchange.NotFound:
+		if err := q.checkComplete(); err != nil {
+			return result{}, err
+		}
+		return q.decision.noRecord(), nil
+	case e.Kind == exchange.Integrity && e.Code == exchange.DenyIdentity:
+		r := q.fault(exchange.DenyIdentity, "the source has several records of the subject", err)
+		r.revealsExistence = true
+		return r, nil
+	case e.Kind == exchange.Integrity:
+		return q.fault(exchange.DenyMaterial, "the source's records contradict each other", err), nil
+	}
+	level := slog.LevelWarn // the requester does not learn the cause
+	if exchange.Is(err, exchange.Unavailable) {
+		level = slog.LevelDebug // the source is busy, or has logged its outage itself
+	}
+	q.cfg.Log.Log(ctx, level, "a permitted exchange failed: the source did not respond",
+		"item", string(q.req.Item), "err", err)
+	return result{}, sourceError(err)
+}
+
+// sourceError is what the requester gets for a source that gives no answer now.
+func sourceError(cause error) error {
+	if keys, ok := errors.AsType[*exchange.Error](cause); ok && keys.Code == exchange.CodeKeys {
+		return keys // the record was read, but could not be signed
+	}
+	msg := "the holder's source could not be read; nothing was released"
+	if errors.Is(cause, lookup.ErrHeld) {
+		msg = "the holder's data is incomplete or being reloaded; nothing was released"
+	}
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: opAnswer, Msg: msg,
+		Hint: "retry later with the same idempotency key", Err: cause}
+}
+
+// dataFault returns the reason for a denial if err says that the source's data about the subject is unreliable.
+func dataFault(err error) (exchange.Reason, bool) {
+	if !exchange.Is(err, exchange.Integrity) {
+		return rowFault(err)
+	}
+	switch e := exchange.AsError(err); e.Code {
+	case exchange.DenyQuarantined, exchange.DenyIncomplete, exchange.DenyBadValue, exchange.DenyRows,
+		exchange.DenyIncomparable,
+		exchange.DenyDocument:
+		if len(e.Reasons) == 1 {
+			return e.Reasons[0], true
+		}
+		return exchange.Reason{Code: e.Code}, true
+	}
+	return exchange.Reason{}, false
+}
+
+// rowFault returns the reason for a denial if err is about the rows of a list.
+func rowFault(err error) (exchange.Reason, bool) {
+	if cell, ok := errors.AsType[material.CellError](err); ok {
+		return exchange.Reason{Code: exchange.DenyBadValue, Detail: string(cell.Field)}, true
+	}
+	switch {
+	case errors.Is(err, material.ErrTooManyRows):
+		return exchange.Reason{Code: exchange.DenyRows, Detail: "max"}, true
+	case errors.Is(err, material.ErrDuplicateKey):
+		return exchange.Reason{Code: exchange.DenyRows, Detail: "key"}, true
+	case errors.Is(err, material.ErrTooLarge):
+		return exchange.Reason{Code: exchange.DenyRows, Detail: "size"}, true
+	}
+	return exchange.Reason{}, false
+}
