@@ -65,7 +65,7 @@ func TestUnits(t *testing.T) {
 			who       exchange.Operator
 			authority string
 			recorded  exchange.Unit
-			want      []exchange.Code // none: storedAnswer
+			want      []exchange.Code // none: answered
 		}{
 			{"the town's own", town, townsman, own, town, nil},
 			{"another unit's operator", town, villager, own, town, []exchange.Code{exchange.DenyOperator, exchange.DenyRequester}},

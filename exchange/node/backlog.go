@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/policy/authority"
 )
@@ -159,4 +160,47 @@ func (b *backlog) countReviews(ctx context.Context) error {
 		b.reviews.count(b.host.Config.Department, late)
 	}
 	return err
+}
+
+func (l *lateSteps) sample(s metrics.Scrape, name, label, help string) {
+	s.Gauge(name, help, float64(l.own.Load()), label, "own")
+	s.Gauge(name, help, float64(l.others.Load()), label, "others")
+}
+
+func (b *backlog) sample(s metrics.Scrape) {
+	b.shares.sample(s, "share_requests_late", "turn",
+		"Share requests whose next step is overdue, by the responsible party.")
+	b.corrections.sample(s, "corrections_late", "turn", "Corrections whose reply is overdue, by the responsible party.")
+	b.disposals.sample(s, "disposals_overdue", "turn",
+		"Responses a day past their retention period without a disposal certificate, by the responsible party.")
+	b.reviews.sample(s, "catalogue_reviews_late", "whose",
+		"Departments whose catalogue review by the sharing authority is overdue.")
+
+	e := &b.emergencies
+	const unreviewed = "Emergencies that no other department has reviewed yet, by this department's role."
+	s.Gauge("emergencies_unreviewed", unreviewed, float64(e.requester.Load()), "side", "requester")
+	s.Gauge("emergencies_unreviewed", unreviewed, float64(e.holder.Load()), "side", "holder")
+	s.Gauge("emergencies_unreviewed", unreviewed, float64(e.others.Load()), "side", "others")
+	s.Gauge("emergencies_doubted",
+		"Emergencies of this department, or at its data, that one other department alone finds unjustified.",
+		float64(e.doubted.Load()))
+	s.Gauge("emergency_right_suspended", "1 while this department may not use emergencies.",
+		metrics.Bool(e.suspended.Load()))
+
+	n, now := b.notices.Load(), b.host.Clock()
+	const undelivered = "Notices that have not been delivered yet."
+	s.Gauge("notices_undelivered", undelivered, float64(n.Due), "state", "due")
+	s.Gauge("notices_undelivered", undelivered, float64(n.Deferred), "state", "deferred")
+	var oldest time.Duration
+	if !n.Oldest.IsZero() {
+		oldest = max(0, now.Sub(n.Oldest))
+	}
+	s.Gauge("notices_oldest_due_seconds", "Age of the oldest due notice; 0 if none is due.", oldest.Seconds())
+	s.Gauge("consents_unconfirmed", "Consents that this department must confirm with their subjects.",
+		float64(n.Unheard.All))
+	s.Gauge("consents_unconfirmed_late", "Consents whose confirmation is overdue.", float64(n.Unheard.Late))
+
+	const lapsing = "Licences requested in the last seven days that have expired or expire within seven days."
+	s.Gauge("licences_lapsing", lapsing, float64(b.licences.soon.Load()), "state", "soon")
+	s.Gauge("licences_lapsing", lapsing, float64(b.licences.ended.Load()), "state", "ended")
 }

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/service"
@@ -27,7 +28,7 @@ import (
 // openBroker opens what the broker works with, the broker, and the components that use it.
 func (n *Node) openBroker(ctx context.Context) error {
 	h := n.host
-	n.metrics = newMetrics(n)
+	n.metrics = metrics.New(h.ID.Engine.Name(), n.sample)
 	items, drafts, err := governance.ReadCatalogue(h.Config.Catalogue, h.Config.Department)
 	if err != nil {
 		return err
@@ -59,10 +60,13 @@ func (n *Node) openBroker(ctx context.Context) error {
 		AuthorityKey: h.AuthorityKey, SigningCert: h.ID.SigningKey, SealingCert: h.ID.SealingKey,
 		PersonRevoked: n.restored.checkPerson, Source: n.sources, Vault: n.sources, Stage: stage, Peer: h.Peers,
 		Store: records{h.Store}, Contact: h.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(h.Config),
-		Clock: h.Clock, Log: h.Log, Observe: n.metrics.observeExchange, Crash: h.Crash,
+		Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveExchange, Crash: h.Crash,
 		// The publisher and the query need the broker, so these look them up when called.
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
-			n.oversight.flags.opened(author, entry, d) // first: the query then stops awaiting the detail
+			// The flags come first: the query then stops awaiting the detail.
+			n.domains.oversight.Flags.Opened(author, entry, ledger.Body{Item: d.Item, Subject: d.Subject, Case: d.Case,
+				Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,
+				Reasons: d.Reasons, Request: d.Request})
 			n.query.DetailOpened(author, entry, d)
 		},
 		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.query.DetailDeleted(author, entry) },

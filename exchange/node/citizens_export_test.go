@@ -13,7 +13,7 @@ import (
 
 // CitizenServices returns what the portal of a node uses.
 func CitizenServices(n *Node) (citizen.Logins, citizen.Network, citizen.Accesses) {
-	return n.citizens.logins, n.citizens.network, n.citizens.accesses
+	return n.front.Portal.Logins, n.domains.citizen.Network, n.front.Portal.Accesses
 }
 
 // Deliveries returns a node's records of delivered tables.
@@ -22,12 +22,12 @@ func Deliveries(n *Node) *delivery.Log { return n.broker.Deliveries() }
 // AlterStatements makes a node dishonest: it changes each of its list statements before it signs it.
 func AlterStatements(n *Node, alter func(*verify.ListStatement)) {
 	accesslist.New(accesslist.Config{Party: n.broker.Party(), Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader,
-		Deliveries: n.broker.Deliveries().About, Network: alteringNetwork{n.citizens.network, n.broker.Party(), alter}})
+		Deliveries: n.broker.Deliveries().About, Network: alteringNetwork{n.domains.citizen.Network, n.broker.Party(), alter}})
 }
 
 // AlteredDownloads returns the lists of a dishonest service centre, which changes each one before it signs the file.
 func AlteredDownloads(n *Node, alter func(*verify.ListSelection)) citizen.Accesses {
-	return accesslist.New(accesslist.Config{Party: n.broker.Party(), Network: n.citizens.network,
+	return accesslist.New(accesslist.Config{Party: n.broker.Party(), Network: n.domains.citizen.Network,
 		Index: alteringIndex{n.query.Subjects(), alter}, Sync: n.cluster.SyncWithLeader,
 		Deliveries: n.broker.Deliveries().About})
 }

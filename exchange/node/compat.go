@@ -628,3 +628,15 @@ func (n *Node) Share(ctx context.Context, a ShareAct) (ShareInfo, error) {
 func (n *Node) Suspend(ctx context.Context, who Suspension) ([]exchange.Operator, error) {
 	return n.publisher.Suspend(ctx, who)
 }
+
+// Webhook is where a calling system receives its events.
+type Webhook = host.Webhook
+
+// ReasonWebhookSilent means that a webhook's address accepts no connection.
+const ReasonWebhookSilent = maintain.ReasonWebhookSilent
+
+// ReasonRaftLog means that the Raft log or the votes are damaged.
+const ReasonRaftLog = maintain.ReasonRaftLog
+
+// StorageReason calls [maintain.StorageReason].
+func StorageReason(err error) Reason { return maintain.StorageReason(err) }

@@ -7,12 +7,13 @@ import (
 
 	local "xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/detect"
+	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
 
 // Detector returns a node's misuse detection.
-func Detector(n *Node) *detect.Detector { return n.oversight.flags.service }
+func Detector(n *Node) *detect.Detector { return n.domains.oversight.Flags }
 
 // fromStart is a ledger that was empty when the detector first started.
 type fromStart struct{ detect.Ledger }
@@ -30,9 +31,9 @@ func RepeatDetection(t testing.TB, n *Node, first uint64) func() *detect.Detecto
 	disk, err := store.Open(filepath.Join(t.TempDir(), "flags.db"), store.Options{})
 	check(err)
 	t.Cleanup(func() { check(disk.Close()) })
-	cfg, err := detectorConfig(n)
+	cfg, err := assemble.DetectorConfig(n.base(), local.NewDB(records{disk}, n.host.ID.Keys))
 	check(err)
-	cfg.DB, cfg.Ledger = local.NewDB(records{disk}, n.host.ID.Keys), fromStart{cfg.Ledger}
+	cfg.Ledger = fromStart{cfg.Ledger}
 	d, err := detect.New(cfg)
 	check(err)
 	var entries []ledger.Told

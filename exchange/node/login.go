@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/node/internal/adminauth"
 	"xinqiao/policy/rule"
 )
 
@@ -28,14 +29,14 @@ const loginPath = signing.LoginPath
 // the address of its HTTPS listener, https://host:port.
 func LogIn(ctx context.Context, c *http.Client, node string, by rule.Signer) (string, error) {
 	var got oneTime
-	host, err := say(ctx, c, node, loginPath, DomainLogin, nil, by, &got)
+	host, err := adminauth.Send(ctx, c, node, loginPath, DomainLogin, nil, by, &got)
 	return fmt.Sprintf("https://%s/console/login?code=%s", host, got.Code), err
 }
 
 // serveLogin gives an administrator in any role a code.
 func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
-	allowSignerPage(w)
-	who, _, ok := n.heard(w, r, DomainLogin)
+	adminauth.AllowSignerPage(w)
+	who, _, ok := n.admins.Authenticate(w, r, DomainLogin)
 	if !ok {
 		return
 	}
@@ -45,16 +46,7 @@ func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	n.host.Log.Info("login code issued", "officer", who.ID)
-	answerWord(w, oneTime{code})
-}
-
-// roleOf returns an administrator's role, or "" if their key has expired or the ledger cannot be read.
-func (n *Node) roleOf(ctx context.Context, officer string) exchange.AdminRole {
-	a, err := n.administrator(ctx, func(a exchange.Administrator) bool { return a.ID == officer })
-	if err != nil {
-		return ""
-	}
-	return a.Role
+	adminauth.Respond(w, oneTime{code})
 }
 
 // DomainSuspension separates signatures of suspensions from all others.
@@ -69,17 +61,17 @@ func SuspendBy(ctx context.Context, c *http.Client, node string, by rule.Signer,
 	if err != nil {
 		return nil, err
 	}
-	_, err = say(ctx, c, node, suspendPath, DomainSuspension, about, by, &gone)
+	_, err = adminauth.Send(ctx, c, node, suspendPath, DomainSuspension, about, by, &gone)
 	return gone, err
 }
 
 func (n *Node) serveSuspension(w http.ResponseWriter, r *http.Request) {
-	by, about, ok := n.heard(w, r, DomainSuspension)
+	by, about, ok := n.admins.Authenticate(w, r, DomainSuspension)
 	if !ok {
 		return
 	}
 	n.host.Log.Warn("an administrator requested a suspension", "administrator", by.ID)
 	r = r.WithContext(admin.WithPrincipal(r.Context(), admin.Principal{Via: admin.Administrator, Name: by.ID}))
 	r.Body = io.NopCloser(bytes.NewReader(about))
-	n.admin.ServeHTTP(w, r)
+	n.front.Admin.ServeHTTP(w, r)
 }

@@ -2,19 +2,21 @@ package node
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
+	"xinqiao/exchange/node/internal/adminauth"
+	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/exchange/node/internal/expiry"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/service"
@@ -25,30 +27,28 @@ import (
 
 // Node is one department's running node.
 type Node struct {
-	host       *host.Host
-	cluster    *cluster.Cluster
-	broker     *broker.Broker
-	sources    *sources.Set
-	query      *query.Ledger
-	publisher  *publish.Publisher
-	systemLog  *systemlog.Log
-	restored   restored
-	backlog    *backlog
-	service    *service.Service
-	api        *api.Handler
-	admin      *admin.Server
-	metrics    *metrics
-	monitor    *status.Monitor
-	codes      *console.Codes
-	words      words
-	oversight  oversight
-	onceOnly   onceOnly
-	citizens   citizenServices
-	extensions extensions
-	people     *host.PersonLists
-	published  atomic.Bool // all components exist, and the initial facts are on the ledger
-	cancel     context.CancelFunc
-	wg         sync.WaitGroup
+	host      *host.Host
+	cluster   *cluster.Cluster
+	broker    *broker.Broker
+	sources   *sources.Set
+	query     *query.Ledger
+	publisher *publish.Publisher
+	systemLog *systemlog.Log
+	restored  restored
+	backlog   *backlog
+	service   *service.Service
+	api       *api.Handler
+	front     assemble.Frontends
+	metrics   *metrics.Registry
+	monitor   *status.Monitor
+	expiries  *expiry.Inventory
+	codes     *console.Codes
+	admins    *adminauth.Authenticator
+	domains   domains
+	people    *host.PersonLists
+	published atomic.Bool // all components exist, and the initial facts are on the ledger
+	cancel    context.CancelFunc
+	wg        sync.WaitGroup
 
 	reloading sync.Mutex // held while the systems change
 }
@@ -61,7 +61,7 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 	n := &Node{host: host.New(cfg, o), cancel: cancel}
 	n.codes = console.NewCodes(n.host.Clock)
 	n.systemLog = systemlog.New(n.host)
-	n.words.key = []byte(rand.Text())
+	n.admins = adminauth.New(n.host, n.restored.blocked.Load)
 	for _, step := range []struct {
 		name string
 		do   func() error
@@ -72,10 +72,9 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 		{"channels", func() error { return n.openChannels(run) }},
 		{"exchange", func() error { return n.openBroker(run) }},
 		{"restore", func() error { return n.restored.open(n) }},
-		{"oversight", func() error { return n.oversight.open(n) }},
-		{"services", func() error { return n.onceOnly.open(n) }},
-		{"citizens", func() error { return n.citizens.open(n) }},
-		{"records", func() error { return n.onceOnly.records.Migrate(ctx, n.host.Log) }},
+		{"services", n.openDomains},
+		{"systems", func() error { _, err := host.ReadSystems(n.host.Config); return err }}, // fail before migrating
+		{"records", func() error { return n.broker.Party().DB.Migrate(ctx, n.host.Log) }},
 		{"web", func() error { return n.openWeb(run) }},
 		{"portal", n.openPortal},
 		{"run", func() error { return n.run(run) }},
@@ -108,9 +107,10 @@ func (n *Node) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.host.Subscribe(host.Subscriber{Entry: n.cluster.RecheckPeers})
-	for _, e := range n.extensions {
-		n.host.Subscribe(e.subscriber)
+	work := []assemble.Job{n.watch, n.monitor.Run, n.backlog.watchDeadlines, n.backlog.countNotices}
+	for _, part := range n.domains.parts {
+		n.host.Subscribe(part.Subscribers...)
+		work = append(work, part.Jobs...)
 	}
 	n.host.Ledger.Start(n.cluster.Replica)
 	n.wg.Go(func() {
@@ -119,37 +119,8 @@ func (n *Node) run(ctx context.Context) error {
 			n.systemLog.Run(ctx, func() { n.published.Store(true) })
 		}
 	})
-	n.wg.Go(func() { n.broker.AcknowledgeLoop(ctx) })
-	n.wg.Go(func() { n.broker.SummariseLoop(ctx) })
-	n.wg.Go(func() { n.broker.EraseLoop(ctx) })
-	n.wg.Go(func() { n.broker.ForgetLoop(ctx) })
-	n.wg.Go(func() { n.broker.CorrectLoop(ctx) })
-	n.wg.Go(func() { n.broker.VoidLoop(ctx) })
-	n.wg.Go(func() { n.broker.CertifyLoop(ctx) })
-	n.wg.Go(func() { n.broker.LicenceLoop(ctx) })
-	n.wg.Go(func() {
-		n.cluster.AwaitCurrent(ctx) // what a question rests on may have been erased while this node was away
-		if n.restored.await(ctx) {
-			n.broker.TaskLoop(ctx)
-		}
-	})
-	n.wg.Go(func() {
-		n.cluster.AwaitCurrent(ctx)
-		n.broker.Recovery().Run(ctx, n.host.Peers)
-	})
-	n.wg.Go(func() { n.cluster.Run(ctx) })
-	n.wg.Go(func() { n.watch(ctx) })
-	n.wg.Go(func() { n.monitor.Run(ctx) })
-	n.wg.Go(func() { n.query.MaintainIndex(ctx) })
-	n.wg.Go(func() { n.query.ApproveMembership(ctx) })
-	n.wg.Go(func() { n.backlog.watchDeadlines(ctx) })
-	n.wg.Go(func() { n.sources.Watch(ctx) })
-	n.wg.Go(func() { n.backlog.countNotices(ctx) })
-	n.wg.Go(func() { n.host.FetchPersonLists(ctx) })
-	for _, e := range n.extensions {
-		if e.run != nil {
-			n.wg.Go(func() { e.run(ctx) })
-		}
+	for _, job := range work {
+		n.wg.Go(func() { job(ctx) })
 	}
 	return nil
 }

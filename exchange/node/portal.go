@@ -17,7 +17,7 @@ import (
 
 // openPortal opens the citizen portal's listener, if it is configured. It serves nothing else.
 func (n *Node) openPortal() error {
-	h, s := n.host, &n.citizens
+	h := n.host
 	if h.Config.Listen.Portal == "" {
 		return nil
 	}
@@ -34,17 +34,17 @@ func (n *Node) openPortal() error {
 		}
 		certificate = func() *tls.Certificate { return &own }
 	}
-	handler, err := portal.New(portal.Config{URL: host.PortalURL(h.Config), ClientSecrets: secrets,
-		Population: h.Config.Population, Logins: s.logins, Accesses: s.accesses, Records: s.records,
-		Feedback: s.feedback, Topics: s.topics,
-		Departments: func() map[exchange.Dept]lang.Text {
-			names := map[exchange.Dept]lang.Text{}
-			for dept, m := range h.Members() {
-				names[dept] = lang.Text{ZH: m.Name, EN: m.NameEN}
-			}
-			return names
-		},
-		Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, Observe: n.metrics.observeRequest})
+	c := n.front.Portal
+	c.URL, c.ClientSecrets, c.Population = host.PortalURL(h.Config), secrets, h.Config.Population
+	c.Engine, c.Clock, c.Log, c.Observe = h.ID.Engine, h.Clock, h.Log, n.metrics.ObserveRequest
+	c.Departments = func() map[exchange.Dept]lang.Text {
+		names := map[exchange.Dept]lang.Text{}
+		for dept, m := range h.Members() {
+			names[dept] = lang.Text{ZH: m.Name, EN: m.NameEN}
+		}
+		return names
+	}
+	handler, err := portal.New(c)
 	if err != nil {
 		return err
 	}

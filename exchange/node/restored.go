@@ -98,8 +98,8 @@ func (r *restored) reconcile(ctx context.Context) error {
 		}
 	}
 	items, unidentified, err := n.broker.Licences().Lost(ctx, r.state.Entries, r.state.VaultLost)
-	if err := errors.Join(err, r.reconcileSystems(ctx), n.onceOnly.deposits.keeper.Reconcile(ctx),
-		n.onceOnly.events.watches.MarkRestored(), n.broker.Recovery().Announce(ctx, r.state)); err != nil {
+	if err := errors.Join(err, r.reconcileSystems(ctx), n.domains.supply.Deposits.Reconcile(ctx),
+		n.domains.supply.Watches.MarkRestored(), n.broker.Recovery().Announce(ctx, r.state)); err != nil {
 		return err
 	}
 	return n.broker.Recovery().Update(func(s *recovery.State) {

@@ -1,14 +1,17 @@
 package node
 
 import (
+	local "xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/internal/oversight/review/emergency"
+	"xinqiao/exchange/node/internal/assemble"
 )
 
 // ReviewCases lets a test take an officer's steps without a browser.
-func ReviewCases(n *Node) *review.Cases { return n.oversight.reviews.cases }
+func ReviewCases(n *Node) *review.Cases { return n.domains.oversight.Reviews }
 
 // ReviewConfigs lets a test assemble the node's review components with one part changed.
 func ReviewConfigs(n *Node) (review.Config, emergency.Config) {
-	return casesConfig(n), emergencyConfig(n)
+	db := local.NewDB(records{n.host.Store}, n.host.ID.Keys)
+	return assemble.ReviewConfig(n.base(), db, Detector(n)), assemble.EmergencyConfig(n.base(), db)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/user"
@@ -11,6 +12,7 @@ import (
 	"strconv"
 
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/assemble"
 )
 
 // openAdmin opens the local socket. It takes new certificates and signed rules, carries between the ledger and the authority, and gives out backups.
@@ -29,7 +31,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	if err := os.Chmod(path, 0o600); err != nil {
 		return errors.Join(err, l.Close())
 	}
-	server := n.serve("admin", n.admin)
+	server := n.serve("admin", n.front.Admin)
 	server.BaseContext = func(net.Listener) context.Context { return ctx } // nobody's backup keeps the node from stopping
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		return admin.WithPrincipal(ctx, admin.Principal{Via: admin.SocketUser, Name: userOf(c)})
@@ -68,4 +70,20 @@ func loginID(text string) string {
 		return ""
 	}
 	return text
+}
+
+// adminServer returns a server with the operations on the node itself. The domains add theirs.
+func (n *Node) adminServer() *admin.Server {
+	s := admin.NewServer(n.host.Log)
+	admin.Status().Handle(s, assemble.NoInput(n.monitor.Report))
+	admin.ListSystems().Handle(s, assemble.NoInput(n.Systems))
+	admin.SystemHistory().Handle(s, assemble.NoInput(n.systemLog.History))
+	admin.ReloadSystems().Handle(s, assemble.NoInput(n.ReloadSystems))
+	admin.ListRestoreHolds().Handle(s, assemble.NoInput(n.restored.holds))
+	admin.ConfirmRestoreHold().Handle(s, n.restored.confirm)
+	admin.Backup().Handle(s,
+		func(ctx context.Context, _ admin.Principal, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
+			return n.Backup(ctx, r, w)
+		})
+	return s
 }

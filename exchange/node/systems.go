@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/service"
 )
 
 // Systems returns who may call now, whatever the configuration's file says by now.
@@ -66,7 +67,7 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 		return admin.SystemsChange{}, err
 	}
 	next := filtered.Admitted
-	subscribers, err := readWebhooks(cfg, next)
+	subscribers, err := service.ReadWebhooks(cfg, next)
 	if err != nil {
 		return admin.SystemsChange{}, err
 	}
@@ -81,11 +82,11 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 	c := compareSystems(before, next)
 	for _, s := range next {
 		listed := slices.Contains(c.Added, s.Name) || slices.Contains(c.Changed, s.Name)
-		if !listed && n.onceOnly.events.webhooks.Differs(s.Name, subscribers) {
+		if !listed && n.domains.core.Events.Differs(s.Name, subscribers) {
 			c.Changed = append(c.Changed, s.Name)
 		}
 	}
-	if err := n.onceOnly.events.admit(next, subscribers); err != nil {
+	if err := n.domains.core.Events.Admit(next, subscribers); err != nil {
 		return admin.SystemsChange{}, err
 	}
 	c.File, c.Holds = host.ConfigFile(cfg), filtered.Holds

@@ -11,8 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus/promhttp"
-
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
@@ -20,6 +18,7 @@ import (
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/expiry"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/status"
@@ -27,21 +26,10 @@ import (
 	"xinqiao/policy"
 )
 
-// openWeb opens the HTTPS listener for department systems, officers and
-// Prometheus, and the local socket for this node's administrator.
-func (n *Node) openWeb(ctx context.Context) error {
+// configureFrontends sets up the API, the console and the admin operations, and mounts the domains on them.
+func (n *Node) configureFrontends() error {
 	h := n.host
 	cursorKey, err := h.ID.Keys.LocalTag("cursor", nil) // the same after a restart
-	if err != nil {
-		return err
-	}
-	n.api, err = api.New(n.extensions.apiConfig(n.service.WithBackends(api.Config{Host: n.reachedAs,
-		Explain: n.explain, Population: h.Config.Population, Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log,
-		CursorKey: cursorKey, Observe: n.metrics.observeRequest, Unavailable: n.restored.blocked.Load,
-		Remark: n.restored.remark})))
-	if err == nil {
-		_, err = n.applySystems(h.Config, "") // nothing can reload yet
-	}
 	if err != nil {
 		return err
 	}
@@ -58,29 +46,48 @@ func (n *Node) openWeb(ctx context.Context) error {
 		cosigned, _, _ := h.Ledger.Checkpoint() // 0 before the first
 		return audit.NodeState{Problems: n.problems(), Entries: h.Ledger.Size(), Cosigned: cosigned}
 	}
-	pages, err := console.New(n.extensions.consoleConfig(console.Config{Self: h.Config.Department,
-		Population: h.Config.Population, Ledger: n.query.Reader(exchange.ByOfficer), Audit: auditor, State: state,
-		Login: n.codes, Role: n.roleOf, Read: n.cluster.Read,
-		Engines: []gm.Engine{h.ID.Engine, h.ID.Second}, Members: n.witnessKeys, Explain: n.explain,
-		Name: n.departmentName, Purpose: n.purposeName, Catalogue: n.broker, Clock: h.Clock, Log: h.Log,
-		Observe: n.metrics.observeRequest}))
+	n.expiries = expiry.New(h, n.people, func() []api.System { return n.api.Systems() })
+	n.monitor = status.New(h, n.cluster.Replica, n.cluster.PeerConfig().Status, n.problems, n.expiries)
+	n.front = assemble.Frontends{Admin: n.adminServer(), Routes: http.NewServeMux(),
+		API: n.service.WithBackends(api.Config{Host: h.ReachedAs, Explain: n.explain, Population: h.Config.Population,
+			Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, CursorKey: cursorKey, Observe: n.metrics.ObserveRequest,
+			Unavailable: n.restored.blocked.Load, Remark: n.restored.remark}),
+		Console: console.Config{Self: h.Config.Department, Population: h.Config.Population,
+			Ledger: n.query.Reader(exchange.ByOfficer), Audit: auditor, State: state, Login: n.codes,
+			Role: n.admins.Role, Read: n.cluster.Read, Engines: []gm.Engine{h.ID.Engine, h.ID.Second},
+			Members: n.witnessKeys, Explain: n.explain, Name: n.departmentName, Purpose: n.purposeName,
+			Catalogue: n.broker, Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveRequest}}
+	for _, part := range n.domains.parts {
+		part.Mount(&n.front)
+	}
+	return nil
+}
+
+// openWeb opens the HTTPS listener for department systems, officers and
+// Prometheus, and the local socket for this node's administrator.
+func (n *Node) openWeb(ctx context.Context) (err error) {
+	h := n.host
+	if err := n.configureFrontends(); err != nil {
+		return err
+	}
+	if n.api, err = api.New(n.front.API); err != nil {
+		return err
+	}
+	if _, err := n.applySystems(h.Config, ""); err != nil { // nothing can reload yet
+		return err
+	}
+	pages, err := console.New(n.front.Console)
 	if err != nil {
 		return err
 	}
-	expiries := expiry.New(h, n.people, n.api.Systems)
-	n.monitor = status.New(h, n.cluster.Replica, n.cluster.PeerConfig().Status, n.problems, expiries)
-	n.metrics.registry.MustRegister(newMemberCollector(h, n.monitor), newHealthCollector(n.readiness, expiries))
-	n.admin = n.adminServer()
-	docs := api.Docs()
-	mux := http.NewServeMux()
+	docs, mux := api.Docs(), n.front.Routes
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusSeeOther))
 	mux.Handle("GET /docs", docs)
 	mux.Handle("GET /docs.css", docs)
-	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{ErrorLog: slog.NewLogLogger(h.Log.Handler(), slog.LevelWarn)}))
+	mux.Handle("GET /metrics", n.metrics.Handler(h.Log))
 	mux.HandleFunc("POST "+loginPath, n.serveLogin)
 	mux.HandleFunc("POST "+suspendPath, n.serveSuspension)
 	n.health(mux)
-	n.extensions.addRoutes(mux)
 	l, err := net.Listen("tcp", h.Config.Listen.Web)
 	if err != nil {
 		return fmt.Errorf("listen.web: %w", err)
@@ -191,10 +198,4 @@ func (n *Node) served(name string, err error) {
 	if !errors.Is(err, http.ErrServerClosed) {
 		n.host.Fail(fmt.Errorf("%s: %w", name, err))
 	}
-}
-
-// reachedAs reports whether the web certificate stands for host: callers reach
-// this node under no other.
-func (n *Node) reachedAs(host string) bool {
-	return n.host.ID.Web.Load().Leaf.VerifyHostname(host) == nil
 }

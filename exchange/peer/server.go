@@ -93,6 +93,9 @@ type ServerConfig struct {
 	Watches     Watches
 	// Citizen answers a request of the citizen portal or the public site.
 	Citizen func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
+	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches and Citizen for each
+	// call, or the reason why they are not ready. So a node can replicate the ledger while it starts.
+	Services func() (*ServerConfig, error)
 	// Round blocks until this node has a checkpoint of at least size leaves.
 	Round func(ctx context.Context, size uint64) error
 	// Notes returns the checkpoints that dept should know of: the newest one, and the
@@ -271,22 +274,6 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 		}
 	}()
 	switch {
-	case path == pathAsk && s.cfg.Asked != nil:
-		return s.cfg.Asked.Answer(ctx, from, body)
-	case path == pathCorrection && s.cfg.Corrector != nil:
-		return nil, s.cfg.Corrector.Hear(ctx, from, body)
-	case path == pathPiece && s.cfg.Files != nil:
-		return s.cfg.Files.Piece(ctx, from, body)
-	case path == pathDetails && s.cfg.Details != nil:
-		return s.cfg.Details.Details(ctx, from, body)
-	case path == pathJoint && s.cfg.Joint != nil:
-		return nil, s.cfg.Joint.Receive(ctx, from, body)
-	case path == pathEmergency && s.cfg.Emergencies != nil:
-		return s.cfg.Emergencies.Emergency(ctx, from, body)
-	case path == pathCitizen && s.cfg.Citizen != nil:
-		return s.cfg.Citizen(ctx, from, body)
-	case path == pathWatch && s.cfg.Watches != nil:
-		return s.cfg.Watches.Watch(ctx, from, body)
 	case path == pathFrame && s.cfg.Appender != nil:
 		return nil, s.frame(ctx, from, body)
 	case path == pathCosign && s.cfg.Witness != nil:
@@ -319,6 +306,35 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 		return canon.Marshal(supported{Features: ledger.Features()})
 	case path == pathLeaves && s.cfg.Archive != nil:
 		return s.leaves(body)
+	}
+	services := &s.cfg
+	if s.cfg.Services != nil {
+		if services, err = s.cfg.Services(); err != nil {
+			return nil, err
+		}
+	}
+	return services.call(ctx, from, path, body)
+}
+
+// call runs a route that is not part of the ledger's replication.
+func (c *ServerConfig) call(ctx context.Context, from exchange.Dept, path string, body []byte) ([]byte, error) {
+	switch {
+	case path == pathAsk && c.Asked != nil:
+		return c.Asked.Answer(ctx, from, body)
+	case path == pathCorrection && c.Corrector != nil:
+		return nil, c.Corrector.Hear(ctx, from, body)
+	case path == pathPiece && c.Files != nil:
+		return c.Files.Piece(ctx, from, body)
+	case path == pathDetails && c.Details != nil:
+		return c.Details.Details(ctx, from, body)
+	case path == pathJoint && c.Joint != nil:
+		return nil, c.Joint.Receive(ctx, from, body)
+	case path == pathEmergency && c.Emergencies != nil:
+		return c.Emergencies.Emergency(ctx, from, body)
+	case path == pathCitizen && c.Citizen != nil:
+		return c.Citizen(ctx, from, body)
+	case path == pathWatch && c.Watches != nil:
+		return c.Watches.Watch(ctx, from, body)
 	}
 	return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "this node does not serve the route now"}
 }

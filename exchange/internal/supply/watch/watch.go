@@ -200,8 +200,8 @@ func (s *Service) checkRoom(owner string) error {
 		Msg: fmt.Sprintf("%s has reached the limit of %d watches", owner, maxWatches), Hint: "cancel unused watches"}
 }
 
-// Serve handles a message from another department's node.
-func (s *Service) Serve(ctx context.Context, from exchange.Dept, raw []byte) ([]byte, error) {
+// Watch handles a message from another department's node.
+func (s *Service) Watch(ctx context.Context, from exchange.Dept, raw []byte) ([]byte, error) {
 	var m message
 	if err := canon.Unmarshal(raw, &m); err != nil || m.Request != nil && m.Reply != nil {
 		return nil, malformed(err)

@@ -43,8 +43,8 @@ type Read struct {
 	Operator exchange.Operator `cbor:"5,keyasint"`
 }
 
-// Serve answers another member's request for a summary, and audits the read under that member's name.
-func (d *Desk) Serve(ctx context.Context, from exchange.Dept, raw []byte) ([]byte, error) {
+// Emergency answers another member's request for a summary, and audits the read under that member's name.
+func (d *Desk) Emergency(ctx context.Context, from exchange.Dept, raw []byte) ([]byte, error) {
 	const op = "describe an emergency"
 	var q request
 	if err := canon.Unmarshal(raw, &q); err != nil {

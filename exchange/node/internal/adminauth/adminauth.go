@@ -1,8 +1,10 @@
-package node
+// Package adminauth sends and authenticates the commands that administrators sign, by challenge and response.
+package adminauth
 
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -18,26 +20,35 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
 
-// words is what a node has to know of those that administrators sign.
-type words struct {
-	key     []byte       // marks this process's challenges
-	refused atomic.Int64 // when a refused one was logged last, Unix seconds
+// An Authenticator verifies signed commands against the department's administrators on the ledger.
+type Authenticator struct {
+	host    *host.Host
+	blocked func() *exchange.Error
+	key     []byte       // authenticates this process's challenges
+	refused atomic.Int64 // when a refusal was last logged, Unix seconds
+}
+
+// New returns an Authenticator. It refuses everybody while blocked returns an error.
+func New(h *host.Host, blocked func() *exchange.Error) *Authenticator {
+	return &Authenticator{host: h, blocked: blocked, key: []byte(rand.Text())}
 }
 
 const (
-	wordWithin = time.Minute // from challenge to signature
-	maxWord    = 64 << 10
+	challengeLife = time.Minute // from challenge to signature
+	maxCommand    = 64 << 10
 )
 
-var errWord = errors.New("the node refused the command")
+var errRefused = errors.New("the node refused the command")
 
-// say has a node do what about says, as the administrator whose key signs, and reads its answer
-// into out. node is the address of its HTTPS listener, https://host:port; the host is returned.
-func say(ctx context.Context, c *http.Client, node, path, domain string, about []byte, by rule.Signer, out any) (host string, err error) {
+// Send signs a command with an administrator's key, and decodes the node's response into out. node is the address of
+// the HTTPS listener, https://host:port.
+func Send(ctx context.Context, c *http.Client, node, path, domain string, about []byte, by rule.Signer, out any) (
+	host string, err error) {
 	base, err := url.Parse(node)
 	if err != nil || base.Scheme != "https" || base.Host == "" {
 		return "", fmt.Errorf("%q is not the address of a node: want https://host:port", node)
@@ -56,12 +67,12 @@ func say(ctx context.Context, c *http.Client, node, path, domain string, about [
 			return err
 		}
 		defer resp.Body.Close()
-		answer, err := io.ReadAll(io.LimitReader(resp.Body, maxWord))
+		answer, err := io.ReadAll(io.LimitReader(resp.Body, maxCommand))
 		switch {
 		case err != nil:
 			return err
 		case resp.StatusCode != http.StatusOK:
-			return fmt.Errorf("%w: %s", errWord, strings.TrimSpace(string(answer)))
+			return fmt.Errorf("%w: %s", errRefused, strings.TrimSpace(string(answer)))
 		}
 		return json.Unmarshal(answer, out)
 	}
@@ -78,31 +89,31 @@ func say(ctx context.Context, c *http.Client, node, path, domain string, about [
 	return base.Host, post(in, out)
 }
 
-// challenge is the time with this process's mark on it: it need not be kept.
-func (n *Node) challenge(at time.Time) string {
+// challenge is the time with a MAC, so the node need not store it.
+func (a *Authenticator) challenge(at time.Time) string {
 	text := at.UTC().Format(time.RFC3339)
-	mark := gm.HMAC(n.host.ID.Engine, n.words.key, []byte(text))
+	mark := gm.HMAC(a.host.ID.Engine, a.key, []byte(text))
 	return text + " " + hex.EncodeToString(mark[:])
 }
 
-// heard returns the administrator who signed the request's command, in any role. Unless ok, it has responded with a
+// Authenticate returns the administrator who signed the request's command, in any role. Unless ok, it has responded with a
 // challenge or a refusal.
-func (n *Node) heard(w http.ResponseWriter, r *http.Request, domain string) (
+func (a *Authenticator) Authenticate(w http.ResponseWriter, r *http.Request, domain string) (
 	who exchange.Administrator, about []byte, ok bool) {
 	var in signing.Envelope
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxWord)).Decode(&in); err != nil {
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxCommand)).Decode(&in); err != nil {
 		http.Error(w, "the body is not a signed admin command", http.StatusBadRequest)
 		return who, nil, false
 	}
 	if in.Key == "" {
-		answerWord(w, signing.Envelope{Challenge: n.challenge(n.host.Clock())})
+		Respond(w, signing.Envelope{Challenge: a.challenge(a.host.Clock())})
 		return who, nil, false
 	}
-	who, refusal, err := n.whose(r.Context(), r.Host, domain, in)
+	who, refusal, err := a.signer(r.Context(), r.Host, domain, in)
 	if err != nil {
 		// One line a second: whoever reaches the node can try.
-		if now := n.host.Clock().Unix(); n.words.refused.Swap(now) != now {
-			n.host.Log.Warn("refused a signed admin command", "path", r.URL.Path, "remote", r.RemoteAddr, "err", err)
+		if now := a.host.Clock().Unix(); a.refused.Swap(now) != now {
+			a.host.Log.Warn("refused a signed admin command", "path", r.URL.Path, "remote", r.RemoteAddr, "err", err)
 		}
 		w.Header().Set(signing.RefusalHeader, string(refusal))
 		http.Error(w, "the command must be signed within a minute, for this address, by an authorised administrator",
@@ -112,52 +123,53 @@ func (n *Node) heard(w http.ResponseWriter, r *http.Request, domain string) (
 	return who, in.About, true
 }
 
-// allowSignerPage lets a page that was opened from disk read the response. Browsers refuse this wildcard for requests
+// AllowSignerPage lets a page that was opened from disk read the response. Browsers refuse this wildcard for requests
 // with cookies, and only a signature authenticates these endpoints.
-func allowSignerPage(w http.ResponseWriter) {
+func AllowSignerPage(w http.ResponseWriter) {
 	w.Header().Set("Access-Control-Allow-Origin", "*")
 	w.Header().Set("Access-Control-Expose-Headers", signing.RefusalHeader)
 }
 
-func answerWord(w http.ResponseWriter, out any) {
+// Respond sends the result of a command.
+func Respond(w http.ResponseWriter, out any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
 	_ = json.NewEncoder(w).Encode(out) // the client is gone if it fails
 }
 
-// whose returns the administrator who signed an envelope.
-func (n *Node) whose(ctx context.Context, host, domain string, in signing.Envelope) (
+// signer returns the administrator who signed an envelope.
+func (a *Authenticator) signer(ctx context.Context, host, domain string, in signing.Envelope) (
 	who exchange.Administrator, _ signing.Refusal, err error) {
 	text, _, _ := strings.Cut(in.Challenge, " ")
 	at, err := time.Parse(time.RFC3339, text)
-	switch now := n.host.Clock(); {
-	case !n.reachedAs((&url.URL{Host: host}).Hostname()):
+	switch now := a.host.Clock(); {
+	case !a.host.ReachedAs((&url.URL{Host: host}).Hostname()):
 		return who, signing.RefusedAddress, errors.New("signed for another address")
-	case err != nil || !gm.Equal([]byte(n.challenge(at)), []byte(in.Challenge)) || now.Before(at) ||
-		now.Sub(at) > wordWithin:
+	case err != nil || !gm.Equal([]byte(a.challenge(at)), []byte(in.Challenge)) || now.Before(at) ||
+		now.Sub(at) > challengeLife:
 		return who, signing.RefusedChallenge, errors.New("the challenge has expired or is from another node")
 	case len(in.Signature) != gm.SignatureSize:
 		return who, signing.RefusedKey, errors.New("no signature")
 	}
-	if who, err = n.administrator(ctx, func(a exchange.Administrator) bool { return a.Key == in.Key }); err != nil {
+	if who, err = a.administrator(ctx, func(x exchange.Administrator) bool { return x.Key == in.Key }); err != nil {
 		return who, signing.RefusedLedger, err
 	}
 	key, err := rule.ReadAdminKey(who.Key)
-	if err != nil || !n.host.ID.Engine.Verify(key, gm.Preimage(domain, in.Body(host)), gm.Signature(in.Signature)) {
+	if err != nil || !a.host.ID.Engine.Verify(key, gm.Preimage(domain, in.Body(host)), gm.Signature(in.Signature)) {
 		return exchange.Administrator{}, signing.RefusedKey, errors.New("not signed by an authorised administrator")
 	}
 	return who, "", nil
 }
 
 // administrator returns the department's current administrator that matches, or the zero value.
-func (n *Node) administrator(ctx context.Context, match func(exchange.Administrator) bool) (
+func (a *Authenticator) administrator(ctx context.Context, match func(exchange.Administrator) bool) (
 	found exchange.Administrator, err error) {
-	if err := n.restored.blocked.Load(); err != nil {
+	if err := a.blocked(); err != nil {
 		return found, err
 	}
-	err = n.host.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = a.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		found = exchange.Administrator{}
-		f := v.Fact(ledger.FactMember, string(n.host.Config.Department))
+		f := v.Fact(ledger.FactMember, string(a.host.Config.Department))
 		if !f.In(v.Now()) {
 			return errors.New("the department is not a member")
 		}
@@ -173,4 +185,13 @@ func (n *Node) administrator(ctx context.Context, match func(exchange.Administra
 		return nil
 	})
 	return found, err
+}
+
+// Role returns an administrator's role, or "" if their key has expired or the ledger cannot be read.
+func (a *Authenticator) Role(ctx context.Context, officer string) exchange.AdminRole {
+	who, err := a.administrator(ctx, func(x exchange.Administrator) bool { return x.ID == officer })
+	if err != nil {
+		return ""
+	}
+	return who.Role
 }

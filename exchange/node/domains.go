@@ -1,0 +1,41 @@
+package node
+
+import (
+	local "xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/node/internal/assemble"
+)
+
+// domains has the parts of a node, and those components that the node also uses directly.
+type domains struct {
+	parts     []assemble.Part
+	core      assemble.Core
+	supply    assemble.Supply
+	oversight assemble.Oversight
+	citizen   assemble.Citizen
+}
+
+// openDomains wires the domains in the order of their dependencies.
+func (n *Node) openDomains() (err error) {
+	d, base := &n.domains, n.base()
+	d.oversight, err = assemble.NewOversight(base, local.NewDB(records{n.host.Store}, n.host.ID.Keys), n.admins)
+	if err != nil {
+		return err
+	}
+	if d.core, err = assemble.NewCore(base); err != nil {
+		return err
+	}
+	if d.supply, err = assemble.NewSupply(base, d.core, n.sources, n.mayAsk); err != nil {
+		return err
+	}
+	privacy := assemble.NewPrivacy(base, d.core)
+	casework := assemble.NewCasework(base, d.core, privacy)
+	d.citizen = assemble.NewCitizen(base, d.core, d.supply, casework, n.people)
+	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
+		d.supply.Part, privacy.Part, casework.Part, d.citizen.Part, assemble.NewReadable(base)}
+	return nil
+}
+
+func (n *Node) base() assemble.Base {
+	return assemble.Base{Host: n.host, Cluster: n.cluster, Broker: n.broker, Query: n.query, Publisher: n.publisher,
+		Service: n.service, Reconciled: n.restored.await}
+}

@@ -1,0 +1,79 @@
+// Package assemble wires each domain into a node.
+//
+// A domain has one file here, with one function that builds its components from explicit dependencies and describes
+// them as a [Part]. The node calls these functions in the order of their dependencies.
+package assemble
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
+	"xinqiao/exchange/broker"
+	"xinqiao/exchange/console"
+	"xinqiao/exchange/internal/citizen/portal"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/exchange/node/internal/publish"
+	"xinqiao/exchange/node/internal/query"
+	"xinqiao/exchange/node/internal/service"
+	"xinqiao/exchange/peer"
+)
+
+// Base is the running node that every domain builds on.
+type Base struct {
+	Host      *host.Host
+	Cluster   *cluster.Cluster
+	Broker    *broker.Broker
+	Query     *query.Ledger
+	Publisher *publish.Publisher
+	Service   *service.Service
+	// Reconciled waits until a restored node may act. It returns false if ctx ends first.
+	Reconciled func(ctx context.Context) bool
+}
+
+// A Part is what one domain adds to a node. Only Mount is required.
+type Part struct {
+	Mount       func(*Frontends)  // adds routes, pages, admin operations and peer calls
+	Jobs        []Job             // each gets a goroutine
+	Subscribers []host.Subscriber // called after the index has the entry and its detail
+	Metrics     func(metrics.Scrape)
+}
+
+// Frontends are the node's interfaces to its callers, before they start serving.
+type Frontends struct {
+	API     api.Config        // calling systems
+	Console console.Config    // security officers
+	Portal  portal.Config     // citizens
+	Peer    peer.ServerConfig // other nodes
+	Admin   *admin.Server     // the command line
+	Routes  *http.ServeMux    // the rest of the HTTPS listener
+}
+
+// A Job runs in the background until ctx ends.
+type Job func(ctx context.Context)
+
+// whenCurrent delays a job that reads the ledger's state until the node has caught up.
+func (b Base) whenCurrent(job Job) Job {
+	return func(ctx context.Context) {
+		b.Cluster.AwaitCurrent(ctx)
+		job(ctx)
+	}
+}
+
+// whenReconciled delays a job that acts for calling systems, whose access a restore may have revived.
+func (b Base) whenReconciled(job Job) Job {
+	return func(ctx context.Context) {
+		if b.Reconciled(ctx) {
+			job(ctx)
+		}
+	}
+}
+
+func (b Base) hourly(warning string, work func(context.Context) error) Job {
+	return func(ctx context.Context) { jobs.EveryBy(ctx, b.Host.Log, b.Host.Clock, time.Hour, warning, work) }
+}

@@ -1,0 +1,73 @@
+package assemble
+
+import (
+	"maps"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/citizen/accesslist"
+	"xinqiao/exchange/internal/citizen/complaint"
+	"xinqiao/exchange/internal/citizen/disclosure"
+	"xinqiao/exchange/internal/citizen/holdings"
+	"xinqiao/exchange/internal/citizen/inquiry"
+	"xinqiao/exchange/internal/citizen/portal"
+	"xinqiao/exchange/internal/citizen/public"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/exchange/node/internal/query"
+	"xinqiao/ledger"
+)
+
+// Citizen is the services behind the citizen portal and the public site.
+type Citizen struct {
+	Part
+	Network citizen.Network
+}
+
+// NewCitizen wires the citizen domain. people has the revocation lists of personal certificates.
+func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.PersonLists) Citizen {
+	h, p := b.Host, b.Broker.Party()
+	members := func() []exchange.Dept { return slices.Collect(maps.Keys(h.Members())) }
+	ready := func() error { return b.Service.Ready("node.Public") }
+
+	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
+		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader})
+	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
+		Deliveries: b.Broker.Deliveries().About, Sync: b.Cluster.SyncWithLeader})
+	held := holdings.New(holdings.Config{Party: p, Network: network, Consents: b.Broker.Consents(), Cases: work.Cases,
+		Deposits: supply.Deposits, About: b.Query.Subjects().About})
+	complaints := complaint.New(complaint.Config{Party: p, Journal: core.Events.Journal, Access: accesses.Find,
+		Case: held.Case, Audit: b.Broker.View, AuditList: b.Broker.Lists, KeptUntil: h.Config.Retention.RecordsUntil})
+
+	register := disclosure.New(disclosure.Config{Party: p, Network: network, Ready: ready, Members: members})
+	topics := disclosure.NewDesk(register)
+	totals := public.NewDeclarer(p, work.Cases.Spared, complaints)
+	site := query.Site{Ledger: h.Ledger, Ready: ready, Source: public.Source{Origin: h.Ledger.Origin(),
+		Engine: h.ID.Engine, Leaves: h.Store.Leaves, Root: h.Ledger.Root, Matters: b.Publisher.Matters().InForce,
+		Text: register.RawText, Log: h.Log}}
+
+	return Citizen{Network: network, Part: Part{
+		Jobs: []Job{h.FetchPersonLists, complaints.Run, b.whenCurrent(register.Run),
+			b.whenCurrent(b.hourly("failed to delete expired topics", topics.Expire)),
+			b.whenCurrent(b.hourly("failed to declare totals", totals.Declare))},
+		Subscribers: []host.Subscriber{{Entry: register.Note,
+			Keep: func(t ledger.Told) bool { return disclosure.IsStatement(t.Entry) }}},
+		Mount: func(f *Frontends) {
+			f.Portal = portal.Config{Logins: network, Accesses: accesses, Records: held, Feedback: complaints,
+				Topics: topics}
+			f.API.Feedback = complaints
+			f.Console.Complaints, f.Console.Disclosures, f.Console.Topics = complaints, register, topics
+			f.Peer.Citizen = network.Serve
+			admin.ExportComplaints().Handle(f.Admin, NoInput(complaints.Sealed))
+			admin.SubmitComplaintAnswer().Handle(f.Admin, anyCaller(complaints.Submit))
+			admin.BuildSite().Handle(f.Admin, site.Build)
+		},
+		Metrics: func(s metrics.Scrape) {
+			s.Gauge("person_crl_not_after_timestamp_seconds",
+				"Earliest expiry of a CRL for personal certificates, Unix time; 0 without CRLs.",
+				metrics.Unix(people.Latest().Ends()))
+		},
+	}}
+}

@@ -1,0 +1,41 @@
+package assemble
+
+import (
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/policy/rule"
+)
+
+// NewExchange wires the broker, and the publication of the catalogue, rules, roster and grants that it decides by.
+func NewExchange(b Base) Part {
+	return Part{
+		Jobs: []Job{b.Broker.AcknowledgeLoop, b.Broker.SummariseLoop, b.Broker.ForgetLoop,
+			b.whenCurrent(b.whenReconciled(b.Broker.TaskLoop))}, // a queued request's basis may have been erased
+		Mount: func(f *Frontends) {
+			f.Peer.Asked, f.Peer.Files = b.Broker, b.Broker
+			admin.PublishCatalogue().Handle(f.Admin, NoInput(b.Publisher.PublishCatalogue))
+			admin.PublishRules().Handle(f.Admin, NoInput(b.Publisher.Publish))
+			admin.PublishRoster().Handle(f.Admin, NoInput(b.Publisher.PublishRoster))
+			admin.Suspend().Handle(f.Admin, anyCaller(b.Publisher.Suspend))
+			admin.Share().Handle(f.Admin, caughtUp(b, anyCaller(b.Publisher.Share)))
+			admin.Replay().Handle(f.Admin, caughtUp(b, anyCaller(b.Query.Replay)))
+		},
+		Metrics: func(s metrics.Scrape) {
+			s.Queues(b.Broker.QueueStats())
+			denials, rulesEnd := b.Broker.Denials(), b.Publisher.RulesEnd()
+			s.Counter("exchange_denials_counted_total",
+				"Denials beyond a requester's quota, counted instead of recorded one by one.", float64(denials.Counted))
+			s.Counter("exchange_denials_summarised_total", "Denials that this node has recorded in a summary entry.",
+				float64(denials.Summarised))
+			for _, kind := range append(governance.BundleKinds(), rule.KindMatters) {
+				s.Gauge("rules_not_after_timestamp_seconds",
+					"Expiry of this department's signed rules, Unix time; 0 if none are in effect.",
+					float64(rulesEnd[kind]), "kind", string(kind))
+			}
+			s.Gauge("calendar_not_after_timestamp_seconds",
+				"Start of the first year without a holiday calendar, Unix time.",
+				metrics.Unix(b.Publisher.CalendarEnd()))
+		},
+	}
+}

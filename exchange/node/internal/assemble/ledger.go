@@ -1,0 +1,40 @@
+package assemble
+
+import (
+	"context"
+	"io"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/host"
+)
+
+// NewLedger wires the ledger's membership, search and archives.
+func NewLedger(b Base) Part {
+	return Part{
+		Jobs:        []Job{b.Cluster.Run, b.Query.MaintainIndex, b.Query.ApproveMembership},
+		Subscribers: []host.Subscriber{{Entry: b.Cluster.RecheckPeers}},
+		Mount: func(f *Frontends) {
+			admin.Standing().Handle(f.Admin, anyCaller(b.Publisher.Snapshot))
+			admin.SubmitOrder().Handle(f.Admin, anyCaller(b.Cluster.Submit))
+			admin.ListFeatures().Handle(f.Admin, NoInput(b.Cluster.Features))
+			admin.Renew().Handle(f.Admin, anyCaller(b.Host.Renew))
+			admin.Export().Handle(f.Admin,
+				func(ctx context.Context, by admin.Principal, r admin.ExportRequest, w io.Writer) (
+					admin.Exported, error) {
+					return b.Query.Export(ctx, by, r.Range, r.Details, w)
+				})
+			admin.Disclose().Handle(f.Admin, b.Query.Disclose)
+			admin.Prune().Handle(f.Admin,
+				func(ctx context.Context, _ admin.Principal, _ admin.None, _ io.Writer) ([]admin.Pruned, error) {
+					return b.Query.Prune(ctx, b.Host.Clock())
+				})
+			admin.ArchiveStatus().Handle(f.Admin, NoInput(b.Query.Archived().Standing))
+			admin.ArchiveShard().Handle(f.Admin, perShard(b.Query.Archived().Shard))
+			admin.ArchiveEvidence().Handle(f.Admin, perShard(b.Query.Archived().Evidence))
+			admin.ArchiveHashes().Handle(f.Admin,
+				func(ctx context.Context, _ admin.Principal, r admin.Span, w io.Writer) (admin.None, error) {
+					return admin.None{}, b.Query.Archived().Hashes(ctx, r.From, r.To, w)
+				})
+		},
+	}
+}

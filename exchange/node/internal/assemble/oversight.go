@@ -1,0 +1,168 @@
+package assemble
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/oversight/approval"
+	"xinqiao/exchange/internal/oversight/detect"
+	"xinqiao/exchange/internal/oversight/review"
+	"xinqiao/exchange/internal/oversight/review/emergency"
+	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/node/internal/adminauth"
+	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/exchange/node/internal/publish"
+	"xinqiao/ledger"
+	"xinqiao/policy/calendar"
+	"xinqiao/policy/misuse"
+)
+
+// Oversight is misuse flags, reviews and the administrators' approvals.
+type Oversight struct {
+	Part
+	Flags   *detect.Detector
+	Reviews *review.Cases
+}
+
+// NewOversight wires the oversight domain, which keeps its tables in db.
+func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Oversight, error) {
+	h := b.Host
+	cfg, err := DetectorConfig(b, db)
+	if err != nil {
+		return Oversight{}, err
+	}
+	flags, err := detect.New(cfg)
+	if err != nil {
+		return Oversight{}, err
+	}
+	reviews, emergencies := review.New(ReviewConfig(b, db, flags)), emergency.New(EmergencyConfig(b, db))
+	audited := b.Service.Oversight(flags, reviews)
+	signatures := signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
+	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
+		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h}})
+	noteErasure := func(t ledger.Told) {
+		if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
+			if row, ok := b.Query.Index().Lookup(x.Holder, x.Entry.String()); ok {
+				reviews.NoteErasure(row.Index)
+			}
+		}
+	}
+	stopping, stop := context.WithCancel(context.Background())
+	return Oversight{Flags: flags, Reviews: reviews, Part: Part{
+		Jobs: []Job{flags.Run, reviews.Run, func(ctx context.Context) { <-ctx.Done(); stop() }},
+		Subscribers: []host.Subscriber{
+			{Name: "misuse rules", Batch: flags.Entries, Save: flags.Snapshot, Restore: flags.Restore},
+			{Name: "review cases", Entry: noteErasure,
+				Save: func() ([]byte, error) { return nil, reviews.ApplyErasures() }},
+		},
+		Mount: func(f *Frontends) {
+			f.API.Oversight = audited.By(exchange.BySystem)
+			f.Console.Flags, f.Console.Reviews, f.Console.Emergencies = flags, reviews, emergencies
+			f.Console.Signatures, f.Console.Approvals = signatures, approvals
+			f.Peer.Emergencies = emergencies
+			f.Routes.Handle("POST "+signing.CommandPath, admins.SignerEndpoint(stopping, signatures))
+			admin.ReviewEmergency().Handle(f.Admin, caughtUp(b, anyCaller(b.Publisher.Review)))
+			admin.ShowFlag().Handle(f.Admin, byName(audited.Flag))
+			admin.ShowReview().Handle(f.Admin, byName(audited.Review))
+			admin.ListFlags().Handle(f.Admin,
+				func(ctx context.Context, by admin.Principal, q exchange.FlagQuery) (admin.FlagPage, error) {
+					list, next, err := audited.Flags(ctx, by.Name, q)
+					return admin.FlagPage{Flags: append([]exchange.Flag{}, list...), Next: next}, err
+				})
+			admin.ListReviews().Handle(f.Admin,
+				func(ctx context.Context, by admin.Principal, q exchange.ReviewQuery) (admin.ReviewPage, error) {
+					list, next, err := audited.Reviews(ctx, by.Name, q)
+					return admin.ReviewPage{Reviews: append([]exchange.Review{}, list...), Next: next}, err
+				})
+		},
+		Metrics: func(s metrics.Scrape) {
+			open := flags.Open()
+			for _, r := range misuse.Rules() {
+				s.Gauge("review_flags_open",
+					"Misuse flags that are neither muted, in review nor closed, by leading rule.",
+					float64(open[r]), "rule", string(r))
+			}
+		},
+	}}, nil
+}
+
+// DetectorConfig connects misuse detection to a node.
+func DetectorConfig(b Base, db *records.DB) (detect.Config, error) {
+	shipped := calendar.Shipped()
+	h := b.Host
+	key, err := h.ID.Keys.LocalTag("flags", []byte("subject tags"))
+	if err != nil {
+		return detect.Config{}, fmt.Errorf("derive the key of the watch list: %w", err)
+	}
+	return detect.Config{
+		Self: h.Config.Department, Population: h.Config.Population, Thresholds: h.Config.Flags,
+		Engine: h.ID.Engine, TagKey: key, DB: db, Index: b.Query.Index(), Ledger: h.Ledger,
+		Viewed: b.Broker.Viewed, CatchUp: b.Cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
+		Record: func(ctx context.Context, v exchange.Viewing) error { return b.Broker.View(ctx, v, "") },
+		Calendar: func(ctx context.Context) (calendar.Calendar, error) {
+			base, err := b.Broker.Baseline(ctx)
+			if err != nil || base == nil {
+				return shipped, err
+			}
+			return shipped.With(base.Calendar...)
+		},
+		KeptUntil: func(ctx context.Context, changed time.Time) (time.Time, error) {
+			law, err := b.Broker.Law(ctx)
+			return h.Config.Retention.LogsUntil(law, changed), err
+		},
+		Ready: func() error {
+			if lag, of := b.Query.IndexLag(); lag > 0 {
+				return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: "node.Flags",
+					Msg:  fmt.Sprintf("the search index is being built: %d of %d entries are indexed", of-lag, of),
+					Hint: "retry shortly"}
+			}
+			if !b.Cluster.Current() {
+				return cluster.NotCurrent("node.Flags")
+			}
+			return nil
+		},
+	}, nil
+}
+
+// ReviewConfig connects review cases to a node.
+func ReviewConfig(b Base, db *records.DB, flags *detect.Detector) review.Config {
+	return review.Config{
+		Party: b.Broker.Party(), DB: db, Flags: flags,
+		Ready: func() error { return b.Service.Ready("node.Reviews") },
+		Row:   b.Query.Reader(exchange.ByOfficer).Peek, Basis: b.Broker.Consents().Record,
+		Append: b.Host.AppendFact, KeptUntil: b.Host.Config.Retention.RecordsUntil,
+		Suspend: func(ctx context.Context, o exchange.Operator) error {
+			_, err := b.Publisher.Suspend(ctx, admin.Suspension{Operators: []exchange.Operator{o}})
+			if errors.Is(err, publish.ErrNobody) {
+				return review.ErrNotServing
+			}
+			return err
+		},
+	}
+}
+
+// EmergencyConfig connects the review of emergencies to a node.
+func EmergencyConfig(b Base, db *records.DB) emergency.Config {
+	return emergency.Config{
+		Party: b.Broker.Party(), Consents: b.Broker.Consents(), DB: db,
+		Row: b.Query.Reader(exchange.ByOfficer).Peek, Ask: b.Host.Peers.Emergency,
+		Search: func(ctx context.Context, sight exchange.Sight, by string,
+			q exchange.LedgerQuery) ([]exchange.LedgerRow, string, error) {
+			return b.Query.Reader(sight).Search(ctx, by, q)
+		},
+		Audit: func(ctx context.Context, v exchange.Viewing) error { return b.Broker.View(ctx, v, "") },
+		Publish: func(ctx context.Context, a emergency.Act, commitment gm.Digest) error {
+			_, err := b.Publisher.ReviewSigned(ctx, governance.ReviewAct(a), commitment)
+			return err
+		},
+	}
+}

@@ -1,0 +1,57 @@
+package assemble
+
+import (
+	"context"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/privacy/correction/recall"
+)
+
+// Privacy is consents, notices, corrections, recalls, disposal and erasure.
+type Privacy struct {
+	Part
+	Recalls *recall.Service
+}
+
+// NewPrivacy wires the privacy domain. The broker builds the components that take part in an exchange.
+func NewPrivacy(b Base, core Core) Privacy {
+	recalls := recall.New(b.Broker.Party(), b.Query.Reader(exchange.BySystem))
+	return Privacy{Recalls: recalls, Part: Part{
+		Jobs: []Job{b.Broker.EraseLoop, b.Broker.CorrectLoop, b.Broker.VoidLoop, b.Broker.CertifyLoop,
+			b.whenCurrent(func(ctx context.Context) { b.Broker.Recovery().Run(ctx, b.Host.Peers) }),
+			b.whenCurrent(func(ctx context.Context) { core.Events.Journal.Scan(ctx, recalls.Events()) })},
+		Mount: func(f *Frontends) {
+			f.API.Recalls, f.Console.Recalls = recalls, recalls
+			f.Peer.Corrector, f.Peer.Details = corrector{b.Broker}, b.Broker.Recovery()
+			admin.ListNotices().Handle(f.Admin, anyCaller(b.Service.Notices))
+			admin.ListInquiries().Handle(f.Admin, anyCaller(b.Service.Inquiries))
+			admin.ListCorrections().Handle(f.Admin, caughtUp(b, NoInput(b.Service.Corrections)))
+			admin.Correct().Handle(f.Admin, caughtUp(b, b.Service.Correct))
+			admin.ListOverdue().Handle(f.Admin, caughtUp(b, anyCaller(b.Service.Overdue)))
+			admin.Dispose().Handle(f.Admin, anyCaller(b.Service.Dispose))
+			admin.Erase().Handle(f.Admin,
+				func(ctx context.Context, _ admin.Principal, r admin.EraseRequest) ([]admin.Ordered, error) {
+					return b.Query.Erase(ctx, r.Entry, r.Reason)
+				})
+			admin.PublishRecall().Handle(f.Admin, caughtUp(b, anyCaller(recalls.Publish)))
+			admin.ListRecalls().Handle(f.Admin, caughtUp(b, NoInput(recalls.List)))
+			admin.ShowRecall().Handle(f.Admin, caughtUp(b,
+				anyCaller(func(ctx context.Context, q admin.RecallQuery) (exchange.RecallDetail, error) {
+					return recalls.Get(ctx, q.ID, exchange.Page{Cursor: q.Cursor, Limit: 200})
+				})))
+			admin.ConfirmRecall().Handle(f.Admin, caughtUp(b,
+				anyCaller(func(ctx context.Context, id string) (exchange.Recall, error) {
+					return recalls.Confirm(ctx, "administrator", id) // the ledger names no person
+				})))
+		},
+	}}
+}
+
+// corrector catches up with the leader before it rejects a message about a correction.
+type corrector struct{ broker *broker.Broker }
+
+func (c corrector) Hear(ctx context.Context, from exchange.Dept, message []byte) error {
+	return c.broker.Party().Recheck(ctx, func() error { return c.broker.Hear(ctx, from, message) })
+}

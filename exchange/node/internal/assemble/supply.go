@@ -1,0 +1,52 @@
+package assemble
+
+import (
+	"context"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/supply/deposit"
+	"xinqiao/exchange/internal/supply/watch"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/exchange/node/internal/sources"
+)
+
+// Supply is the department's sources, licences, deposits and watches.
+type Supply struct {
+	Part
+	Deposits *deposit.Keeper
+	Watches  *watch.Service
+}
+
+// NewSupply wires the supply domain. mayAsk reports whether a calling system still has access.
+func NewSupply(b Base, core Core, src *sources.Set, mayAsk func(system string) bool) (Supply, error) {
+	p := b.Broker.Party()
+	watches, err := watch.Open(watch.Config{Party: p, DB: p.DB, Exchange: b.Broker.Watches(), Peer: b.Host.Peers,
+		MayAsk: mayAsk})
+	if err != nil {
+		return Supply{}, err
+	}
+	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Broker.Licences(), Audit: b.Broker.View,
+		KeptUntil: b.Host.Config.Retention.RecordsUntil})
+	b.Service.OnCopy(deposits.NoteFetched)
+	return Supply{Deposits: deposits, Watches: watches, Part: Part{
+		Jobs: []Job{src.Watch, b.Broker.LicenceLoop, b.whenCurrent(deposits.Run),
+			b.whenReconciled(b.whenCurrent(watches.Run))},
+		Subscribers: []host.Subscriber{{Entry: watches.Entry}},
+		Metrics:     func(s metrics.Scrape) { s.Sources(src.Reports(), src.Silent()) },
+		Mount: func(f *Frontends) {
+			f.API.Deposits, f.API.Events = deposits, core.Events.API(watches)
+			f.Peer.Watches = watches
+			admin.ProbeSources().Handle(f.Admin, NoInput(src.Probe))
+			admin.ReloadSources().Handle(f.Admin, NoInput(b.Publisher.ReloadSources))
+			admin.AcceptSource().Handle(f.Admin, src.Accept)
+			admin.License().Handle(f.Admin, b.Service.License)
+			admin.ImportLicences().Handle(f.Admin, anyCaller(b.Service.LicenseAll))
+			admin.Attach().Handle(f.Admin, anyCaller(b.Service.Attach))
+			admin.ListExpiring().Handle(f.Admin,
+				func(ctx context.Context, by admin.Principal, _ admin.None) (admin.LapsingList, error) {
+					return b.Service.Lapsing(ctx, by)
+				})
+		},
+	}}, nil
+}

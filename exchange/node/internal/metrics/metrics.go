@@ -1,0 +1,121 @@
+// Package metrics exports a node's Prometheus metrics. Their names are a public interface, listed in
+// deploy/docs/reference/metrics.md. They need no login, so no label may name a person, operator, system or case.
+package metrics
+
+import (
+	"log/slog"
+	"net/http"
+	"runtime"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"xinqiao/exchange"
+	"xinqiao/ledger/buildinfo"
+)
+
+// Registry has one node's metrics. Several nodes can run in one process.
+type Registry struct {
+	registry  *prometheus.Registry
+	exchanges *prometheus.CounterVec
+	decide    prometheus.Histogram
+	record    prometheus.Histogram
+	requests  *prometheus.CounterVec
+	seconds   *prometheus.HistogramVec
+}
+
+// New returns a registry that calls sample for each scrape, so that no figure is older than the scrape.
+func New(engine string, sample func(Scrape)) *Registry {
+	buckets := []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10}
+	m := &Registry{registry: prometheus.NewRegistry(),
+		exchanges: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "xinqiao_exchanges_total",
+			Help: "Exchanges that this node decided as holder, by outcome."}, []string{"outcome"}),
+		decide: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "xinqiao_exchange_decision_seconds",
+			Help: "Time to decide an exchange and prepare its response.", Buckets: buckets}),
+		record: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "xinqiao_ledger_append_seconds",
+			Help: "Time from the prepared response until its entry is committed, " +
+				"applied and verified on this node.", Buckets: buckets}),
+		requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "xinqiao_api_requests_total",
+			Help: "Requests to the exchange API, by route pattern and status."}, []string{"route", "status"}),
+		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "xinqiao_api_request_seconds",
+			Help: "Time to serve requests to the exchange API.", Buckets: buckets}, []string{"route"}),
+	}
+	for _, o := range []exchange.Outcome{exchange.Allowed, exchange.NoRecord, exchange.Refused} {
+		m.exchanges.WithLabelValues(o.String())
+	}
+	info := prometheus.NewGauge(prometheus.GaugeOpts{Name: "xinqiao_build_info",
+		Help: "Always 1; the labels describe this build.",
+		ConstLabels: prometheus.Labels{"go": runtime.Version(), "engine": engine,
+			"version": buildinfo.Version, "commit": buildinfo.Commit()}})
+	info.Set(1)
+	m.registry.MustRegister(m.exchanges, m.decide, m.record, m.requests, m.seconds, info, sampler(sample),
+		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	return m
+}
+
+// Handler serves /metrics.
+func (m *Registry) Handler(log *slog.Logger) http.Handler {
+	errorLog := slog.NewLogLogger(log.Handler(), slog.LevelWarn)
+	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{ErrorLog: errorLog})
+}
+
+// ObserveExchange counts an exchange at its holder.
+func (m *Registry) ObserveExchange(outcome string, decide, record time.Duration) {
+	m.exchanges.WithLabelValues(outcome).Inc()
+	m.decide.Observe(decide.Seconds())
+	m.record.Observe(record.Seconds())
+}
+
+// ObserveRequest counts an HTTP request.
+func (m *Registry) ObserveRequest(route string, status int, seconds float64) {
+	m.requests.WithLabelValues(route, strconv.Itoa(status)).Inc()
+	m.seconds.WithLabelValues(route).Observe(seconds)
+}
+
+// sampler is an unchecked collector: its metrics are validated when they are gathered.
+type sampler func(Scrape)
+
+func (sampler) Describe(chan<- *prometheus.Desc) {}
+
+func (sample sampler) Collect(out chan<- prometheus.Metric) { sample(Scrape{out}) }
+
+// A Scrape receives current values. Names get the prefix "xinqiao_", and labels are pairs of name and value.
+type Scrape struct{ out chan<- prometheus.Metric }
+
+// Gauge reports a value that can fall.
+func (s Scrape) Gauge(name, help string, value float64, labels ...string) {
+	s.add(prometheus.GaugeValue, name, help, value, labels)
+}
+
+// Counter reports a total since the node's start.
+func (s Scrape) Counter(name, help string, value float64, labels ...string) {
+	s.add(prometheus.CounterValue, name, help, value, labels)
+}
+
+func (s Scrape) add(kind prometheus.ValueType, name, help string, value float64, pairs []string) {
+	labels := prometheus.Labels{}
+	for pair := range slices.Chunk(pairs, 2) {
+		labels[pair[0]] = pair[1]
+	}
+	s.out <- prometheus.MustNewConstMetric(prometheus.NewDesc("xinqiao_"+name, help, nil, labels), kind, value)
+}
+
+// Unix is t in seconds, 0 for the zero time.
+func Unix(t time.Time) float64 {
+	if t.IsZero() {
+		return 0
+	}
+	return float64(t.UnixMilli()) / 1000
+}
+
+// Bool is 1 for true and 0 for false.
+func Bool(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}
