@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -18,62 +19,34 @@ const (
 	maxItems    = 64
 )
 
-func (s *server) register(w http.ResponseWriter, r *http.Request, sys System) error {
-	var c Consent
-	return s.put(w, r, &c, func(key string) (exchange.AuthorityInfo, error) {
-		if err := sys.admits(c.Channel); err != nil {
-			return exchange.AuthorityInfo{}, err
-		}
-		return s.cfg.Authorities.Register(r.Context(), sys.Name, key, c.noun())
-	})
-}
-
-func (s *server) declare(w http.ResponseWriter, r *http.Request, sys System) error {
-	var e Emergency
-	return s.put(w, r, &e, func(key string) (exchange.AuthorityInfo, error) {
-		return s.cfg.Authorities.Declare(r.Context(), sys.Name, key, e.noun())
-	})
-}
-
-func (s *server) duty(w http.ResponseWriter, r *http.Request, sys System) error {
-	var d Duty
-	return s.put(w, r, &d, func(key string) (exchange.AuthorityInfo, error) {
-		return s.cfg.Authorities.RegisterDuty(r.Context(), sys.Name, key, d.noun())
-	})
-}
-
-// put reads a record of authority from the request and answers with what record makes of it.
-func (s *server) put(w http.ResponseWriter, r *http.Request, in interface {
-	check(populationOf) error
-}, record func(key string) (exchange.AuthorityInfo, error)) error {
-	key, err := idempotencyKey(r)
-	if err != nil {
-		return err
+func (s *server) register(r call, key string, in Consent) (any, error) {
+	if err := cmp.Or(in.check(s.cfg.PopulationOf), r.sys.admits(in.Channel)); err != nil {
+		return nil, err
 	}
-	if err := s.body(w, r, in); err != nil {
-		return err
-	}
+	return newAuthority(s.cfg.Authorities.Register(r.Context(), r.sys.Name, key, in.noun()))
+}
+
+func (s *server) declare(r call, key string, in Emergency) (any, error) {
 	if err := in.check(s.cfg.PopulationOf); err != nil {
-		return err
+		return nil, err
 	}
-	a, err := record(key)
-	if err != nil {
-		return err
-	}
-	w.Header().Set("Location", "/api/v1/authorities/"+a.ID)
-	return reply(w, http.StatusCreated, toAuthority(a))
+	return newAuthority(s.cfg.Authorities.Declare(r.Context(), r.sys.Name, key, in.noun()))
 }
 
-func (s *server) authority(w http.ResponseWriter, r *http.Request, _ System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
+func (s *server) duty(r call, key string, in Duty) (any, error) {
+	if err := in.check(s.cfg.PopulationOf); err != nil {
+		return nil, err
 	}
-	a, err := s.cfg.Authorities.Authority(r.Context(), id)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, toAuthority(a))
+	return newAuthority(s.cfg.Authorities.RegisterDuty(r.Context(), r.sys.Name, key, in.noun()))
+}
+
+func newAuthority(a exchange.AuthorityInfo, err error) (any, error) {
+	return created{"/api/v1/authorities/" + a.ID, toAuthority(a)}, err
+}
+
+func (s *server) authority(r call) (any, error) {
+	a, err := s.cfg.Authorities.Authority(r.Context(), r.id)
+	return toAuthority(a), err
 }
 
 func (s *server) printed(w http.ResponseWriter, r *http.Request, _ System) error {
@@ -88,37 +61,23 @@ func (s *server) printed(w http.ResponseWriter, r *http.Request, _ System) error
 	return plain(w, text)
 }
 
-func (s *server) withdraw(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	var in Withdrawal
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) withdraw(r call, in Withdrawal) (any, error) {
 	if in.Signature != nil {
 		if err := in.Signature.check(); err != nil {
-			return err
+			return nil, err
 		}
-		a, err := s.cfg.Authorities.TakeBack(r.Context(), sys.Name, id, *in.Signature.noun())
-		if err != nil {
-			return err
-		}
-		return reply(w, http.StatusOK, toAuthority(a))
+		a, err := s.cfg.Authorities.TakeBack(r.Context(), r.sys.Name, r.id, *in.Signature.noun())
+		return toAuthority(a), err
 	}
 	if !exchange.Purpose(in.Reason).Valid() {
-		return invalid(exchange.CodeField, "/reason", "reason is not a code of a-z, 0-9, _ and - that begins with a letter")
+		return nil, invalid(exchange.CodeField, "/reason", "reason is not a code of a-z, 0-9, _ and - that begins with a letter")
 	}
-	from, err := sys.heard(in.Officer)
+	from, err := r.sys.heard(in.Officer)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	a, err := s.cfg.Authorities.Withdraw(r.Context(), sys.Name, id, from, in.Reason)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, toAuthority(a))
+	a, err := s.cfg.Authorities.Withdraw(r.Context(), r.sys.Name, r.id, from, in.Reason)
+	return toAuthority(a), err
 }
 
 // heard says who has taken a person's word, as the system tells it.

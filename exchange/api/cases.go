@@ -71,31 +71,20 @@ type SignedSheet struct {
 }
 
 func caseRoutes() []route {
-	return []route{
-		{"POST", "/api/v1/cases/plan", ScopeConsent, false, withCases((*server).planCase)},
-		{"POST", "/api/v1/cases", ScopeConsent, false, withCases((*server).submitCase)},
-		{"GET", "/api/v1/cases", ScopeExchange, true, withCases((*server).openCases)},
-		{"POST", "/api/v1/cases/search", ScopeConsent, false, withCases((*server).caseProgress)},
-		{"GET", "/api/v1/cases/{id}", ScopeExchange, false, withCases((*server).showCase)},
-		{"GET", "/api/v1/cases/{id}/sheets/{party}", ScopeConsent, false, withCases((*server).printSheet)},
+	available := func(c *Config, _ System) bool { return c.Cases != nil }
+	return optional("this node handles no cases", available, slices.Concat([]route{
+		{"GET", "/api/v1/cases", ScopeExchange, true, jsonRoute((*server).openCases)},
+		{"POST", "/api/v1/cases/search", ScopeConsent, false, withBody((*server).caseProgress)},
+		{"GET", "/api/v1/cases/{id}", ScopeExchange, false, jsonRoute((*server).showCase)},
+		{"GET", "/api/v1/cases/{id}/sheets/{party}", ScopeConsent, false, (*server).printSheet},
 		{"POST", "/api/v1/cases/{id}/updates", ScopeExchange, false, changeCase(Cases.Update)},
-		{"POST", "/api/v1/cases/{id}/withdrawal", ScopeConsent, false, changeCase(Cases.Withdraw)},
 		{"POST", "/api/v1/cases/{id}/progress", ScopeExchange, false, changeCase(Cases.Report)},
 		{"POST", "/api/v1/cases/{id}/closing", ScopeExchange, false, changeCase(Cases.Close)},
-	}
-}
-
-type handler = func(*server, http.ResponseWriter, *http.Request, System) error
-
-// withCases answers 404 on a node without cases.
-func withCases(next handler) handler {
-	return func(s *server, w http.ResponseWriter, r *http.Request, sys System) error {
-		if s.cfg.Cases == nil {
-			return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
-				Msg: "this node handles no cases"}
-		}
-		return next(s, w, r, sys)
-	}
+	}, guarded(mayReadCases, []route{
+		{"POST", "/api/v1/cases/plan", ScopeConsent, false, withBody((*server).planCase)},
+		{"POST", "/api/v1/cases", ScopeConsent, false, withBody((*server).submitCase)},
+		{"POST", "/api/v1/cases/{id}/withdrawal", ScopeConsent, false, changeCase(Cases.Withdraw)},
+	})))
 }
 
 func caseCaller(r *http.Request, sys System) cases.Caller {
@@ -105,7 +94,7 @@ func caseCaller(r *http.Request, sys System) cases.Caller {
 }
 
 // mayReadCases refuses a system that may not see materials, on a route whose own scope is consent.
-func (sys System) mayReadCases() error {
+func mayReadCases(_ *server, sys System) error {
 	if sys.permits(ScopeExchange) {
 		return nil
 	}
@@ -115,27 +104,13 @@ func (sys System) mayReadCases() error {
 
 // changeCase returns the handler of a route that posts a change to one case.
 func changeCase[T any](change func(Cases, context.Context, cases.Caller, string, T) (cases.Case, error)) handler {
-	return withCases(func(s *server, w http.ResponseWriter, r *http.Request, sys System) error {
-		var in T
-		id, err := pathID(r)
-		if err == nil {
-			err = sys.mayReadCases()
-		}
-		if err == nil {
-			err = s.body(w, r, &in)
-		}
-		if err != nil {
-			return err
-		}
-		c, err := change(s.cfg.Cases, r.Context(), caseCaller(r, sys), id, in)
-		return replyCase(w, http.StatusOK, c, err)
+	return withBody(func(s *server, r call, in T) (any, error) {
+		c, err := change(s.cfg.Cases, r.Context(), caseCaller(r.Request, r.sys), r.id, in)
+		return toCase(c), err
 	})
 }
 
-func replyCase(w http.ResponseWriter, status int, c cases.Case, err error) error {
-	if err != nil {
-		return err
-	}
+func toCase(c cases.Case) Case {
 	out := Case{Case: c, Needs: make([]Need, len(c.Needs))}
 	for i, n := range c.Needs {
 		out.Needs[i].Need = n
@@ -144,47 +119,30 @@ func replyCase(w http.ResponseWriter, status int, c cases.Case, err error) error
 			out.Needs[i].Answer = &answer
 		}
 	}
-	if status == http.StatusCreated {
-		w.Header().Set("Location", "/api/v1/cases/"+c.ID)
-	}
-	return reply(w, status, out)
+	return out
 }
 
-func (s *server) planCase(w http.ResponseWriter, r *http.Request, sys System) error {
-	var in cases.Plan
-	if err := sys.mayReadCases(); err != nil {
-		return err
-	}
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
-	c, err := s.cfg.Cases.Plan(r.Context(), caseCaller(r, sys), in)
-	return replyCase(w, http.StatusCreated, c, err)
+func (s *server) planCase(r call, in cases.Plan) (any, error) {
+	c, err := s.cfg.Cases.Plan(r.Context(), caseCaller(r.Request, r.sys), in)
+	return created{"/api/v1/cases/" + c.ID, toCase(c)}, err
 }
 
-func (s *server) submitCase(w http.ResponseWriter, r *http.Request, sys System) error {
-	var in Application
-	if err := sys.mayReadCases(); err != nil {
-		return err
-	}
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) submitCase(r call, in Application) (any, error) {
 	if !exchange.ValidID(in.Plan) {
-		return bad("/plan", "plan is not the id that POST /api/v1/cases/plan returned")
+		return nil, bad("/plan", "plan is not the id that POST /api/v1/cases/plan returned")
 	}
 	a := cases.Application{Plan: in.Plan, Staff: in.Staff, Materials: in.Materials, Form: in.Form,
 		Signatures: in.Signatures}
 	for i, sheet := range in.Sheets {
-		if err := sheet.check(sys, s.cfg.PopulationOf); err != nil {
+		if err := sheet.check(r.sys, s.cfg.PopulationOf); err != nil {
 			e := *exchange.AsError(err)
 			e.Pointer = fmt.Sprintf("/sheets/%d%s", i, e.Pointer)
-			return &e
+			return nil, &e
 		}
 		a.Sheets = append(a.Sheets, sheet.noun())
 	}
-	c, err := s.cfg.Cases.Submit(r.Context(), caseCaller(r, sys), a)
-	return replyCase(w, http.StatusCreated, c, err)
+	c, err := s.cfg.Cases.Submit(r.Context(), caseCaller(r.Request, r.sys), a)
+	return created{"/api/v1/cases/" + c.ID, toCase(c)}, err
 }
 
 func (sheet SignedSheet) check(sys System, p populationOf) error {
@@ -208,40 +166,25 @@ func (sheet SignedSheet) noun() cases.SignedSheet {
 		Signature: signatureDER(sheet.Signature)}
 }
 
-func (s *server) showCase(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	c, err := s.cfg.Cases.Case(r.Context(), caseCaller(r, sys), id)
-	return replyCase(w, http.StatusOK, c, err)
+func (s *server) showCase(r call) (any, error) {
+	c, err := s.cfg.Cases.Case(r.Context(), caseCaller(r.Request, r.sys), r.id)
+	return toCase(c), err
 }
 
-func (s *server) openCases(w http.ResponseWriter, r *http.Request, sys System) error {
-	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]cases.Summary, string, error) {
-		return s.cfg.Cases.Open(r.Context(), caseCaller(r, sys), p)
+func (s *server) openCases(r call) (any, error) {
+	list, next, err := paged(s, r, func(p exchange.Page) ([]cases.Summary, string, error) {
+		return s.cfg.Cases.Open(r.Context(), caseCaller(r.Request, r.sys), p)
 	})
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, CasePage{Cases: list, Next: next})
+	return CasePage{Cases: list, Next: next}, err
 }
 
-func (s *server) caseProgress(w http.ResponseWriter, r *http.Request, sys System) error {
-	var in cases.Lookup
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) caseProgress(r call, in cases.Lookup) (any, error) {
 	if !in.Case.Valid() {
-		return bad("/case", "case is not a case number")
+		return nil, bad("/case", "case is not a case number")
 	}
 	if err := in.Subject.Check(s.cfg.PopulationOf(in.Subject)); err != nil {
 		err.Pointer = "/subject/id"
-		return err
+		return nil, err
 	}
-	progress, err := s.cfg.Cases.Progress(r.Context(), caseCaller(r, sys), in)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, progress)
+	return s.cfg.Cases.Progress(r.Context(), caseCaller(r.Request, r.sys), in)
 }

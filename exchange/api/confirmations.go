@@ -1,17 +1,13 @@
 package api
 
-import (
-	"net/http"
+import "xinqiao/exchange"
 
-	"xinqiao/exchange"
-)
-
-func (s *server) inquiries(w http.ResponseWriter, r *http.Request, sys System) error {
-	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.Inquiry, string, error) {
-		return s.cfg.Notices.Inquiries(r.Context(), sys.Name, p)
+func (s *server) inquiries(r call) (any, error) {
+	list, next, err := paged(s, r, func(p exchange.Page) ([]exchange.Inquiry, string, error) {
+		return s.cfg.Notices.Inquiries(r.Context(), r.sys.Name, p)
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	page := InquiryPage{Inquiries: make([]Inquiry, len(list)), Next: next}
 	for i, q := range list {
@@ -19,30 +15,19 @@ func (s *server) inquiries(w http.ResponseWriter, r *http.Request, sys System) e
 			AskBy: utc(q.AskBy), Given: q.Given, Text: q.Text, TextEN: q.TextEN}
 		page.Inquiries[i].NotAfter = utc(q.NotAfter)
 	}
-	return reply(w, http.StatusOK, page)
+	return page, nil
 }
 
-func (s *server) confirm(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	var in Reply
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) confirm(r call, in Reply) (any, error) {
 	switch {
 	case in.Given == nil: // a no ends the consent for good: none is read into silence
-		return bad("/given", "given is missing")
+		return nil, bad("/given", "given is missing")
 	case !exchange.Purpose(in.Channel).Valid():
-		return bad("/channel", "channel is not a code of a-z, 0-9, _ and - that begins with a letter")
+		return nil, bad("/channel", "channel is not a code of a-z, 0-9, _ and - that begins with a letter")
 	}
-	if _, err := sys.heard(in.Officer); err != nil {
-		return err
+	if _, err := r.sys.heard(in.Officer); err != nil {
+		return nil, err
 	}
-	a, err := s.cfg.Notices.Confirm(r.Context(), sys.Name, id, exchange.Reply{Given: *in.Given, Channel: in.Channel, Officer: in.Officer})
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, toAuthority(a))
+	a, err := s.cfg.Notices.Confirm(r.Context(), r.sys.Name, r.id, exchange.Reply{Given: *in.Given, Channel: in.Channel, Officer: in.Officer})
+	return toAuthority(a), err
 }

@@ -1,51 +1,24 @@
 package api
 
-import (
-	"net/http"
+import "xinqiao/exchange"
 
-	"xinqiao/exchange"
-)
-
-func (s *server) corrections(w http.ResponseWriter, r *http.Request, sys System) error {
-	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.Correction, string, error) {
+func (s *server) corrections(r call) (any, error) {
+	list, next, err := paged(s, r, func(p exchange.Page) ([]exchange.Correction, string, error) {
 		return s.cfg.Corrections.Corrections(r.Context(), p)
 	})
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, CorrectionPage{Corrections: append([]exchange.Correction{}, list...), Next: next})
+	return CorrectionPage{Corrections: append([]exchange.Correction{}, list...), Next: next}, err
 }
 
-func (s *server) correct(w http.ResponseWriter, r *http.Request, sys System) error {
-	var f exchange.CorrectionForm
-	if err := s.body(w, r, &f); err != nil {
-		return err
-	}
+func (s *server) correct(r call, f exchange.CorrectionForm) (any, error) {
 	if err := f.Check(); err != nil {
-		return err
+		return nil, err
 	}
-	c, err := s.cfg.Corrections.FileCorrection(r.Context(), sys.Name, f)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, c)
+	return s.cfg.Corrections.FileCorrection(r.Context(), r.sys.Name, f)
 }
 
-func (s *server) rule(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	var in exchange.CorrectionRuling
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) rule(r call, in exchange.CorrectionRuling) (any, error) {
 	if err := in.Check(); err != nil {
-		return err
+		return nil, err
 	}
-	c, err := s.cfg.Corrections.AnswerCorrection(r.Context(), sys.Name, id, in)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, c)
+	return s.cfg.Corrections.AnswerCorrection(r.Context(), r.sys.Name, r.id, in)
 }

@@ -4,7 +4,6 @@ import (
 	"crypto/subtle"
 	"encoding/base64"
 	"encoding/json"
-	"net/http"
 	"strings"
 
 	"xinqiao/crypto/gm"
@@ -46,8 +45,8 @@ func (l listing) place(cursor string) (string, error) {
 
 // paged has fetch read the page that a request asks for, of a list without conditions, and returns it
 // with the cursor of the next.
-func paged[T any](s *server, r *http.Request, sys System, fetch func(exchange.Page) ([]T, string, error)) ([]T, string, error) {
-	q, err := query(r, "", "cursor", "limit")
+func paged[T any](s *server, r call, fetch func(exchange.Page) ([]T, string, error)) ([]T, string, error) {
+	q, err := query(r.Request, "", "cursor", "limit")
 	if err != nil {
 		return nil, "", err
 	}
@@ -55,7 +54,7 @@ func paged[T any](s *server, r *http.Request, sys System, fetch func(exchange.Pa
 	if p.Limit, err = limitOf(q.Get("limit")); err != nil {
 		return nil, "", err
 	}
-	l := s.listing(sys, r.URL.Path)
+	l := s.listing(r.sys, r.URL.Path)
 	if p.Cursor, err = l.place(q.Get("cursor")); err != nil {
 		return nil, "", err
 	}

@@ -2,17 +2,16 @@ package api
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 
 	"xinqiao/exchange"
 )
 
-func (s *server) deceased(w http.ResponseWriter, r *http.Request, sys System) error {
-	var d Deceased
-	return s.put(w, r, &d, func(key string) (exchange.AuthorityInfo, error) {
-		return s.cfg.Authorities.RegisterDeceased(r.Context(), sys.Name, key, d.noun())
-	})
+func (s *server) deceased(r call, key string, in Deceased) (any, error) {
+	if err := in.check(s.cfg.PopulationOf); err != nil {
+		return nil, err
+	}
+	return newAuthority(s.cfg.Authorities.RegisterDeceased(r.Context(), r.sys.Name, key, in.noun()))
 }
 
 func (d Deceased) noun() exchange.DeceasedForm {

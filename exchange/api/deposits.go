@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"net/http"
 
 	"xinqiao/exchange"
 )
@@ -22,64 +21,30 @@ type DepositList struct {
 }
 
 func depositRoutes() []route {
-	return []route{
-		{"POST", "/api/v1/deposits", ScopeLicence, false, withDeposits((*server).keepDeposit)},
-		{"POST", "/api/v1/deposits/search", ScopeLicence, false, withDeposits((*server).listDeposits)},
-		{"DELETE", "/api/v1/deposits/{id}", ScopeLicence, false, withDeposits((*server).withdrawDeposit)},
-	}
+	available := func(c *Config, _ System) bool { return c.Deposits != nil }
+	return optional("this node keeps no deposits", available, []route{
+		{"POST", "/api/v1/deposits", ScopeLicence, false, withKey((*server).keepDeposit)},
+		{"POST", "/api/v1/deposits/search", ScopeLicence, false, withBody((*server).listDeposits)},
+		{"DELETE", "/api/v1/deposits/{id}", ScopeLicence, false, jsonRoute((*server).withdrawDeposit)},
+	})
 }
 
-type depositHandler = func(*server, http.ResponseWriter, *http.Request, System) error
-
-func withDeposits(handle depositHandler) depositHandler {
-	return func(s *server, w http.ResponseWriter, r *http.Request, sys System) error {
-		if s.cfg.Deposits == nil {
-			return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
-				Msg: "this node keeps no deposits"}
-		}
-		return handle(s, w, r, sys)
+func (s *server) keepDeposit(r call, key string, f exchange.DepositForm) (any, error) {
+	if err := r.sys.admits(f.Consent.Channel); err != nil {
+		return nil, err
 	}
+	return s.cfg.Deposits.Keep(r.Context(), r.sys.Name, key, f)
 }
 
-func (s *server) keepDeposit(w http.ResponseWriter, r *http.Request, sys System) error {
-	key, err := idempotencyKey(r)
+func (s *server) listDeposits(r call, in GivenSearch) (any, error) {
+	q, err := s.personSearch(in, r.sys)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var f exchange.DepositForm
-	if err := s.body(w, r, &f); err != nil {
-		return err
-	}
-	if err := sys.admits(f.Consent.Channel); err != nil {
-		return err
-	}
-	d, err := s.cfg.Deposits.Keep(r.Context(), sys.Name, key, f)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, d)
+	list, err := s.cfg.Deposits.List(r.Context(), r.sys.Name, q)
+	return DepositList{Deposits: list}, err
 }
 
-func (s *server) listDeposits(w http.ResponseWriter, r *http.Request, sys System) error {
-	q, err := s.personSearch(w, r, sys)
-	if err != nil {
-		return err
-	}
-	list, err := s.cfg.Deposits.List(r.Context(), sys.Name, q)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, DepositList{Deposits: list})
-}
-
-func (s *server) withdrawDeposit(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	d, err := s.cfg.Deposits.Withdraw(r.Context(), sys.Name, id)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, d)
+func (s *server) withdrawDeposit(r call) (any, error) {
+	return s.cfg.Deposits.Withdraw(r.Context(), r.sys.Name, r.id)
 }

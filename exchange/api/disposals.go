@@ -1,32 +1,18 @@
 package api
 
-import (
-	"net/http"
+import "xinqiao/exchange"
 
-	"xinqiao/exchange"
-)
-
-func (s *server) overdue(w http.ResponseWriter, r *http.Request, sys System) error {
-	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.Overdue, string, error) {
+func (s *server) overdue(r call) (any, error) {
+	list, next, err := paged(s, r, func(p exchange.Page) ([]exchange.Overdue, string, error) {
 		return s.cfg.Disposals.Overdue(r.Context(), p)
 	})
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, OverduePage{Overdue: append([]exchange.Overdue{}, list...), Next: next})
+	return OverduePage{Overdue: append([]exchange.Overdue{}, list...), Next: next}, err
 }
 
-func (s *server) dispose(w http.ResponseWriter, r *http.Request, sys System) error {
-	var f exchange.DisposalForm
-	if err := s.body(w, r, &f); err != nil {
-		return err
-	}
+func (s *server) dispose(r call, f exchange.DisposalForm) (any, error) {
 	if err := f.Check(); err != nil {
-		return err
+		return nil, err
 	}
-	out, err := s.cfg.Disposals.Dispose(r.Context(), sys.Name, f)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, exchange.Certified{By: utc(out.By)})
+	out, err := s.cfg.Disposals.Dispose(r.Context(), r.sys.Name, f)
+	return exchange.Certified{By: utc(out.By)}, err
 }

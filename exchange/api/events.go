@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"net/http"
 	"slices"
 
 	"xinqiao/exchange"
@@ -31,67 +30,42 @@ const ScopeChange Scope = "change"
 const anyScope Scope = "*"
 
 func eventRoutes() []route {
-	routes := slices.Concat(watchRoutes(), []route{
-		{"GET", "/api/v1/events", anyScope, true, (*server).events},
+	available := func(c *Config, _ System) bool { return c.Events != nil }
+	return optional("this node keeps no events", available, slices.Concat(watchRoutes(), []route{
+		{"GET", "/api/v1/events", anyScope, true, jsonRoute((*server).events)},
 		{"GET", "/api/v1/events/stream", anyScope, true, (*server).stream},
-		{"GET", "/api/v1/events/dead-letters", anyScope, true, (*server).deadLetters},
-		{"DELETE", "/api/v1/events/dead-letters/{id}", anyScope, false, (*server).discard},
-		{"POST", "/api/v1/events/dead-letters/{id}/redelivery", anyScope, false, (*server).redeliver},
-	})
-	for i, rt := range routes {
-		routes[i].handle = func(s *server, w http.ResponseWriter, r *http.Request, sys System) error {
-			if s.cfg.Events == nil {
-				return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
-					Msg: "this node keeps no events"}
-			}
-			return rt.handle(s, w, r, sys)
-		}
-	}
-	return routes
+		{"GET", "/api/v1/events/dead-letters", anyScope, true, jsonRoute((*server).deadLetters)},
+		{"DELETE", "/api/v1/events/dead-letters/{id}", anyScope, false, jsonRoute((*server).discard)},
+		{"POST", "/api/v1/events/dead-letters/{id}/redelivery", anyScope, false, jsonRoute((*server).redeliver)},
+	}))
 }
 
-func (s *server) events(w http.ResponseWriter, r *http.Request, sys System) error {
-	q, err := query(r, "", "cursor", "limit")
+func (s *server) events(r call) (any, error) {
+	q, err := query(r.Request, "", "cursor", "limit")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	limit, err := limitOf(q.Get("limit"))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	page, err := s.cfg.Events.Read(sys, q.Get("cursor"), limit)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, page)
+	return s.cfg.Events.Read(r.sys, q.Get("cursor"), limit)
 }
 
-func (s *server) deadLetters(w http.ResponseWriter, r *http.Request, sys System) error {
-	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.DeadLetter, string, error) {
-		page, err := s.cfg.Events.DeadLetters(sys.Name, p)
+func (s *server) deadLetters(r call) (any, error) {
+	list, next, err := paged(s, r, func(p exchange.Page) ([]exchange.DeadLetter, string, error) {
+		page, err := s.cfg.Events.DeadLetters(r.sys.Name, p)
 		return page.DeadLetters, page.Next, err
 	})
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, exchange.DeadLetterPage{DeadLetters: list, Next: next})
+	return exchange.DeadLetterPage{DeadLetters: list, Next: next}, err
 }
 
-func (s *server) redeliver(w http.ResponseWriter, r *http.Request, sys System) error {
-	return settleLetter(w, r, func(id string) (int, error) { return s.cfg.Events.Redeliver(r.Context(), sys.Name, id) })
+func (s *server) redeliver(r call) (any, error) {
+	_, err := s.cfg.Events.Redeliver(r.Context(), r.sys.Name, r.id)
+	return struct{}{}, err
 }
 
-func (s *server) discard(w http.ResponseWriter, r *http.Request, sys System) error {
-	return settleLetter(w, r, func(id string) (int, error) { return s.cfg.Events.Discard(sys.Name, id) })
-}
-
-func settleLetter(w http.ResponseWriter, r *http.Request, settle func(id string) (int, error)) error {
-	id, err := pathID(r)
-	if err == nil {
-		_, err = settle(id)
-	}
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, struct{}{})
+func (s *server) discard(r call) (any, error) {
+	_, err := s.cfg.Events.Discard(r.sys.Name, r.id)
+	return struct{}{}, err
 }

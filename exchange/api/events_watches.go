@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"fmt"
-	"net/http"
 
 	"xinqiao/exchange"
 )
@@ -32,89 +31,55 @@ type ChangeReport struct {
 
 func watchRoutes() []route {
 	return []route{
-		{"POST", "/api/v1/watches", ScopeExchange, false, (*server).createWatch},
-		{"GET", "/api/v1/watches", ScopeExchange, true, (*server).listWatches},
-		{"GET", "/api/v1/watches/{id}", ScopeExchange, false, oneWatch(Watches.Get)},
-		{"DELETE", "/api/v1/watches/{id}", ScopeExchange, false, oneWatch(Watches.Cancel)},
-		{"POST", "/api/v1/changes", ScopeChange, false, (*server).reportChange},
+		{"POST", "/api/v1/watches", ScopeExchange, false, withKey((*server).createWatch)},
+		{"GET", "/api/v1/watches", ScopeExchange, true, jsonRoute((*server).listWatches)},
+		{"GET", "/api/v1/watches/{id}", ScopeExchange, false, jsonRoute((*server).showWatch)},
+		{"DELETE", "/api/v1/watches/{id}", ScopeExchange, false, jsonRoute((*server).cancelWatch)},
+		{"POST", "/api/v1/changes", ScopeChange, false, withKey((*server).reportChange)},
 	}
 }
 
-func (s *server) createWatch(w http.ResponseWriter, r *http.Request, sys System) error {
-	key, err := idempotencyKey(r)
-	if err != nil {
-		return err
-	}
-	var in Question
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) createWatch(r call, key string, in Question) (any, error) {
 	q := in.noun()
-	q.Unit = sys.Unit
+	q.Unit = r.sys.Unit
 	if err := q.Check(s.cfg.PopulationOf(q.Subject)); err != nil {
-		return err
+		return nil, err
 	}
-	watch, err := s.cfg.Events.Watches().Create(r.Context(), sys.Name, key, q)
-	if err != nil {
-		return err
-	}
-	w.Header().Set("Location", "/api/v1/watches/"+watch.ID)
-	return reply(w, http.StatusCreated, watch)
+	watch, err := s.cfg.Events.Watches().Create(r.Context(), r.sys.Name, key, q)
+	return created{"/api/v1/watches/" + watch.ID, watch}, err
 }
 
-func (s *server) listWatches(w http.ResponseWriter, r *http.Request, sys System) error {
-	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.Watch, string, error) {
-		return s.cfg.Events.Watches().List(r.Context(), sys.Name, p)
+func (s *server) listWatches(r call) (any, error) {
+	list, next, err := paged(s, r, func(p exchange.Page) ([]exchange.Watch, string, error) {
+		return s.cfg.Events.Watches().List(r.Context(), r.sys.Name, p)
 	})
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, WatchPage{list, next})
+	return WatchPage{list, next}, err
 }
 
-// oneWatch returns the handler that applies do to the watch in the path.
-func oneWatch(do func(Watches, context.Context, string, string) (exchange.Watch, error)) func(
-	*server, http.ResponseWriter, *http.Request, System) error {
-	return func(s *server, w http.ResponseWriter, r *http.Request, sys System) error {
-		id, err := pathID(r)
-		if err != nil {
-			return err
-		}
-		watch, err := do(s.cfg.Events.Watches(), r.Context(), sys.Name, id)
-		if err != nil {
-			return err
-		}
-		return reply(w, http.StatusOK, watch)
-	}
+func (s *server) showWatch(r call) (any, error) {
+	return s.cfg.Events.Watches().Get(r.Context(), r.sys.Name, r.id)
 }
 
-func (s *server) reportChange(w http.ResponseWriter, r *http.Request, sys System) error {
-	key, err := idempotencyKey(r)
-	if err != nil {
-		return err
-	}
-	var in ChangeReport
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) cancelWatch(r call) (any, error) {
+	return s.cfg.Events.Watches().Cancel(r.Context(), r.sys.Name, r.id)
+}
+
+func (s *server) reportChange(r call, key string, in ChangeReport) (any, error) {
 	c := exchange.ChangeReport{Item: in.Item, Subject: exchange.Subject(in.Subject), Fields: in.Fields}
 	if !c.Item.Valid() {
-		return bad("/item", `item does not have the form "class/name"`)
+		return nil, bad("/item", `item does not have the form "class/name"`)
 	}
 	if err := c.Subject.Check(s.cfg.PopulationOf(c.Subject)); err != nil {
 		err.Pointer = "/subject/id"
-		return err
+		return nil, err
 	}
 	if len(c.Fields) == 0 {
-		return bad("/fields", "fields must name each field that has changed")
+		return nil, bad("/fields", "fields must name each field that has changed")
 	}
 	for i, f := range c.Fields {
 		if !f.Valid() {
-			return bad(fmt.Sprintf("/fields/%d", i), "not the name of a field")
+			return nil, bad(fmt.Sprintf("/fields/%d", i), "not the name of a field")
 		}
 	}
-	if err := s.cfg.Events.Watches().Report(r.Context(), sys.Name, key, c); err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, struct{}{})
+	return struct{}{}, s.cfg.Events.Watches().Report(r.Context(), r.sys.Name, key, c)
 }

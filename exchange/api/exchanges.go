@@ -79,15 +79,8 @@ func later(r *http.Request) bool {
 	return false
 }
 
-func (s *server) cancel(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	if err := s.cfg.Exchanges.Cancel(r.Context(), sys.Name, id); err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, Cancelled{ID: id})
+func (s *server) cancel(r call) (any, error) {
+	return Cancelled{ID: r.id}, s.cfg.Exchanges.Cancel(r.Context(), r.sys.Name, r.id)
 }
 
 func (s *server) answered(w http.ResponseWriter, r *http.Request, sys System) error {
@@ -124,18 +117,14 @@ func (s *server) ended(w http.ResponseWriter, r *http.Request, a exchange.Answer
 	return reply(w, http.StatusOK, toAnswer(a))
 }
 
-func (s *server) receipt(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
+func (s *server) receipt(r call) (any, error) {
+	a, err := s.cfg.Exchanges.Answered(r.Context(), r.sys.Name, r.id)
 	if err != nil {
-		return err
-	}
-	a, err := s.cfg.Exchanges.Answered(r.Context(), sys.Name, id)
-	if err != nil {
-		return err
+		return nil, err
 	}
 	receipt := toReceipt(a.Receipt)
 	if receipt == nil {
-		return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Msg: "the exchange has no entry yet"}
+		return nil, &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Msg: "the exchange has no entry yet"}
 	}
-	return reply(w, http.StatusOK, receipt)
+	return receipt, nil
 }

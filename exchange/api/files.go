@@ -84,46 +84,30 @@ func (s *server) atFiles(more ...chan struct{}) (done func(), err error) {
 	return func() { leave(rooms) }, nil
 }
 
-func (s *server) upload(w http.ResponseWriter, r *http.Request, sys System) error {
-	var f exchange.FileForm
-	if err := s.body(w, r, &f); err != nil {
-		return err
-	}
+func (s *server) upload(r call, f exchange.FileForm) (any, error) {
 	if err := f.Check(s.cfg.PopulationOf(f.Subject)); err != nil {
-		return err
+		return nil, err
 	}
-	u, err := s.cfg.Files.Upload(r.Context(), sys.Name, f)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, u)
+	return s.cfg.Files.Upload(r.Context(), r.sys.Name, f)
 }
 
 // assembledWithin is what the last piece of the longest file may take on a slow disk.
 const assembledWithin = 10 * time.Minute
 
-func (s *server) piece(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
+func (s *server) piece(r call) (any, error) {
 	n, err := strconv.Atoi(r.PathValue("number"))
 	if err != nil || n < 0 {
-		return invalid(exchange.CodeField, "", "the chunk number in the URL is not a non-negative integer")
+		return nil, invalid(exchange.CodeField, "", "the chunk number in the URL is not a non-negative integer")
 	}
 	if r.Header.Get("Content-Type") != "application/octet-stream" || r.Header.Get("Content-Encoding") != "" {
-		return &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType, Msg: "the body is not declared as plain application/octet-stream"}
+		return nil, &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType, Msg: "the body is not declared as plain application/octet-stream"}
 	}
-	raw, err := read(w, r)
+	raw, err := read(r.w, r.Request)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(assembledWithin)) // a writer without deadlines waits for ever
-	u, err := s.cfg.Files.Receive(r.Context(), sys.Name, id, n, raw)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, u)
+	_ = http.NewResponseController(r.w).SetWriteDeadline(time.Now().Add(assembledWithin)) // a writer without deadlines waits for ever
+	return s.cfg.Files.Receive(r.Context(), r.sys.Name, r.id, n, raw)
 }
 
 // begins returns from which byte on the request wants a file. Another range than one to its end

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"net/http"
 	"slices"
 
 	"xinqiao/exchange"
@@ -29,12 +28,8 @@ type GivenList struct {
 	Consents []Given `json:"consents"`
 }
 
-// personSearch reads a search for what this department keeps about a person, and who makes it.
-func (s *server) personSearch(w http.ResponseWriter, r *http.Request, sys System) (q exchange.GivenSearch, err error) {
-	var in GivenSearch
-	if err := s.body(w, r, &in); err != nil {
-		return q, err
-	}
+// personSearch checks a search for what this department keeps about a person, and who makes it.
+func (s *server) personSearch(in GivenSearch, sys System) (q exchange.GivenSearch, err error) {
 	switch {
 	case in.Channel != "window" && in.Channel != "authenticated":
 		return q, bad("/channel", `channel is neither "window" nor "authenticated"`)
@@ -60,21 +55,21 @@ func (s *server) personSearch(w http.ResponseWriter, r *http.Request, sys System
 		Evidence: in.Evidence}, nil
 }
 
-func (s *server) given(w http.ResponseWriter, r *http.Request, sys System) error {
-	q, err := s.personSearch(w, r, sys)
+func (s *server) given(r call, in GivenSearch) (any, error) {
+	q, err := s.personSearch(in, r.sys)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	found, err := s.cfg.Authorities.Given(r.Context(), sys.Name, q)
+	found, err := s.cfg.Authorities.Given(r.Context(), r.sys.Name, q)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	out := GivenList{Consents: make([]Given, len(found))}
 	for i, g := range found {
 		c := CoveredBy(exchange.Covered{Purposes: g.Purposes, Views: g.Views})
 		out.Consents[i] = Given{Authority: toAuthority(g.AuthorityInfo), Matter: g.Matter, Case: g.Case, Purposes: c.Purposes, Views: c.Views}
 	}
-	return reply(w, http.StatusOK, out)
+	return out, nil
 }
 
 // ToShow is the body of POST /api/v1/authorities/notice.
@@ -89,23 +84,16 @@ type Shown struct {
 	Text   string `json:"text"`
 }
 
-func (s *server) notice(w http.ResponseWriter, r *http.Request, sys System) error {
-	var in ToShow
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) notice(r call, in ToShow) (any, error) {
 	if in.Template == "" {
 		in.Template = "consent"
 	}
 	if !exchange.ValidTemplate(in.Template) {
-		return bad("/template", "template is not a name of 1 to 64 letters, digits and ._-")
+		return nil, bad("/template", "template is not a name of 1 to 64 letters, digits and ._-")
 	}
 	if err := in.check(s.cfg.PopulationOf); err != nil {
-		return err
+		return nil, err
 	}
-	n, text, err := s.cfg.Authorities.Notice(r.Context(), sys.Name, in.Noun(), in.Template, string(language(r)))
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, Shown{Notice: Notice(n), Text: text})
+	n, text, err := s.cfg.Authorities.Notice(r.Context(), r.sys.Name, in.Noun(), in.Template, string(language(r.Request)))
+	return Shown{Notice: Notice(n), Text: text}, err
 }

@@ -79,28 +79,25 @@ func (s *server) toPage(r *http.Request, rows []exchange.LedgerRow, next string)
 }
 
 // feed gives a log platform what is new since the row that it had last.
-func (s *server) feed(w http.ResponseWriter, r *http.Request, _ System) error {
-	q, err := query(r, "", "after", "limit")
+func (s *server) feed(r call) (any, error) {
+	q, err := query(r.Request, "", "after", "limit")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	limit, err := limitOf(q.Get("limit"))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	after := int64(-1)
 	if v := q.Get("after"); v != "" && v != "-1" {
 		index, err := parseIndex(v)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		after = int64(index)
 	}
 	rows, err := s.cfg.Ledger.Feed(r.Context(), after, limit)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, s.toPage(r, rows, ""))
+	return s.toPage(r.Request, rows, ""), err
 }
 
 func (in LedgerSearch) noun(people exchange.Population) (exchange.LedgerQuery, error) {
@@ -153,31 +150,28 @@ func parseIndex(s string) (uint64, error) {
 	return n, nil
 }
 
-func (s *server) entry(w http.ResponseWriter, r *http.Request, sys System) error {
+func (s *server) entry(r call) (any, error) {
 	index, err := parseIndex(r.PathValue("index"))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	row, err := s.cfg.Ledger.Row(r.Context(), sys.Name, index)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, s.toRow(row, language(r)))
+	row, err := s.cfg.Ledger.Row(r.Context(), r.sys.Name, index)
+	return s.toRow(row, language(r.Request)), err
 }
 
-func (s *server) proof(w http.ResponseWriter, r *http.Request, _ System) error {
+func (s *server) proof(r call) (any, error) {
 	index, err := parseIndex(r.PathValue("index"))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	p, err := s.cfg.Ledger.Proof(r.Context(), index)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if p.Path == nil {
 		p.Path = [][]byte{} // a tree of one leaf has an empty path, which is not null
 	}
-	return reply(w, http.StatusOK, Proof(p))
+	return Proof(p), nil
 }
 
 func (s *server) checkpoint(w http.ResponseWriter, r *http.Request, _ System) error {

@@ -1,63 +1,32 @@
 package api
 
-import (
-	"net/http"
+import "xinqiao/exchange"
 
-	"xinqiao/exchange"
-)
-
-func (s *server) issue(w http.ResponseWriter, r *http.Request, sys System) error {
-	var f exchange.LicenceForm
-	if err := s.body(w, r, &f); err != nil {
-		return err
-	}
+func (s *server) issue(r call, f exchange.LicenceForm) (any, error) {
 	if err := f.Check(s.cfg.PopulationOf(f.Subject)); err != nil {
-		return err
+		return nil, err
 	}
-	l, err := s.cfg.Licences.IssueLicence(r.Context(), sys.Name, f)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, l)
+	return s.cfg.Licences.IssueLicence(r.Context(), r.sys.Name, f)
 }
 
-func (s *server) change(w http.ResponseWriter, r *http.Request, sys System) error {
-	var c exchange.LicenceChange
-	if err := s.body(w, r, &c); err != nil {
-		return err
-	}
+func (s *server) change(r call, c exchange.LicenceChange) (any, error) {
 	if err := c.Check(); err != nil {
-		return err
+		return nil, err
 	}
-	l, err := s.cfg.Licences.ChangeLicence(r.Context(), sys.Name, c)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, l)
+	return s.cfg.Licences.ChangeLicence(r.Context(), r.sys.Name, c)
 }
 
-func (s *server) licence(w http.ResponseWriter, r *http.Request, _ System) error {
-	var in LicenceSearch
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) licence(r call, in LicenceSearch) (any, error) {
 	if _, err := exchange.ParseECertID(in.ID); err != nil {
 		err.Pointer = "/id"
-		return err
+		return nil, err
 	}
-	l, err := s.cfg.Licences.Licence(r.Context(), in.ID)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, l)
+	return s.cfg.Licences.Licence(r.Context(), in.ID)
 }
 
-func (s *server) lapsed(w http.ResponseWriter, r *http.Request, sys System) error {
-	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.Lapsed, string, error) {
-		return s.cfg.Licences.Lapsed(r.Context(), sys.Name, p)
+func (s *server) lapsed(r call) (any, error) {
+	list, next, err := paged(s, r, func(p exchange.Page) ([]exchange.Lapsed, string, error) {
+		return s.cfg.Licences.Lapsed(r.Context(), r.sys.Name, p)
 	})
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, LapsedPage{Lapsed: append([]exchange.Lapsed{}, list...), Next: next})
+	return LapsedPage{Lapsed: append([]exchange.Lapsed{}, list...), Next: next}, err
 }

@@ -25,25 +25,16 @@ type MatterPage struct {
 }
 
 func matterRoutes() []route {
-	return []route{
+	available := func(c *Config, _ System) bool { return c.Matters != nil }
+	return optional("this node has no matters", available, []route{
 		{"GET", "/api/v1/matters", ScopeCatalogue, true, (*server).listMatters},
 		{"GET", "/api/v1/matters/{code}", ScopeCatalogue, true, (*server).showMatter},
-	}
-}
-
-func (s *server) hasMatters() error {
-	if s.cfg.Matters == nil {
-		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "this node has no matters"}
-	}
-	return nil
+	})
 }
 
 func matterKey(d matter.Definition) string { return string(d.Matter) + " " + string(d.Lead) }
 
 func (s *server) listMatters(w http.ResponseWriter, r *http.Request, sys System) error {
-	if err := s.hasMatters(); err != nil {
-		return err
-	}
 	q, err := query(r, "", "cursor", "limit")
 	if err != nil {
 		return err
@@ -73,9 +64,6 @@ func (s *server) listMatters(w http.ResponseWriter, r *http.Request, sys System)
 }
 
 func (s *server) showMatter(w http.ResponseWriter, r *http.Request, _ System) error {
-	if err := s.hasMatters(); err != nil {
-		return err
-	}
 	code := exchange.Matter(r.PathValue("code"))
 	if !code.Valid() {
 		return invalid(exchange.CodeField, "", "the matter in the address is not a code of 6 to 31 digits")

@@ -2,7 +2,6 @@ package api
 
 import (
 	"fmt"
-	"net/http"
 	"time"
 
 	"xinqiao/exchange"
@@ -18,28 +17,17 @@ type Narrowing struct {
 	MaxReads uint32             `json:"maxReads,omitempty"`
 }
 
-func (s *server) narrow(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	var in Narrowing
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) narrow(r call, in Narrowing) (any, error) {
 	if err := in.check(); err != nil {
-		return err
+		return nil, err
 	}
-	from, err := sys.heard(in.Officer)
+	from, err := r.sys.heard(in.Officer)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	a, err := s.cfg.Authorities.Narrow(r.Context(), sys.Name, id, from,
+	a, err := s.cfg.Authorities.Narrow(r.Context(), r.sys.Name, r.id, from,
 		exchange.Narrowing{Purposes: in.Purposes, Views: Covered{Views: in.Views}.Noun().Views, NotAfter: in.NotAfter, MaxReads: in.MaxReads})
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, toAuthority(a))
+	return toAuthority(a), err
 }
 
 func (n *Narrowing) check() error {

@@ -1,69 +1,43 @@
 package api
 
-import (
-	"net/http"
+import "xinqiao/exchange"
 
-	"xinqiao/exchange"
-)
-
-func (s *server) notices(w http.ResponseWriter, r *http.Request, sys System) error {
-	list, next, err := paged(s, r, sys, func(p exchange.Page) ([]exchange.OwedNotice, string, error) {
-		return s.cfg.Notices.DueNotices(r.Context(), sys.Name, p)
+func (s *server) notices(r call) (any, error) {
+	list, next, err := paged(s, r, func(p exchange.Page) ([]exchange.OwedNotice, string, error) {
+		return s.cfg.Notices.DueNotices(r.Context(), r.sys.Name, p)
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	page := NoticePage{Notices: make([]OwedNotice, len(list)), Next: next}
 	for i, n := range list {
 		page.Notices[i] = toNotice(n)
 	}
-	return reply(w, http.StatusOK, page)
+	return page, nil
 }
 
-func (s *server) deliver(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	var in Delivery
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) deliver(r call, in Delivery) (any, error) {
 	switch {
 	case !exchange.Purpose(in.Channel).Valid():
-		return invalid(exchange.CodeField, "/channel", "channel is not a code of a-z, 0-9, _ and - that begins with a letter")
+		return nil, invalid(exchange.CodeField, "/channel", "channel is not a code of a-z, 0-9, _ and - that begins with a letter")
 	case in.At.IsZero():
-		return invalid(exchange.CodeField, "/at", "at is missing")
+		return nil, invalid(exchange.CodeField, "/at", "at is missing")
 	}
-	n, err := s.cfg.Notices.DeliverNotice(r.Context(), sys.Name, id, exchange.Delivery(in))
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, toNotice(n))
+	n, err := s.cfg.Notices.DeliverNotice(r.Context(), r.sys.Name, r.id, exchange.Delivery(in))
+	return toNotice(n), err
 }
 
-func (s *server) postpone(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	var in Deferral
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) postpone(r call, in Deferral) (any, error) {
 	switch {
 	case in.Reason == "":
-		return invalid(exchange.CodeField, "/reason", "reason is missing")
+		return nil, invalid(exchange.CodeField, "/reason", "reason is missing")
 	case in.Until.IsZero():
-		return invalid(exchange.CodeField, "/until", "until is missing")
+		return nil, invalid(exchange.CodeField, "/until", "until is missing")
 	case !in.Supervisor.Valid():
-		return invalid(exchange.CodeField, "/supervisor", "supervisor is not an operator's identifier")
+		return nil, invalid(exchange.CodeField, "/supervisor", "supervisor is not an operator's identifier")
 	}
-	n, err := s.cfg.Notices.DeferNotice(r.Context(), sys.Name, id, exchange.Deferral(in))
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, toNotice(n))
+	n, err := s.cfg.Notices.DeferNotice(r.Context(), r.sys.Name, r.id, exchange.Deferral(in))
+	return toNotice(n), err
 }
 
 func toNotice(n exchange.OwedNotice) OwedNotice {

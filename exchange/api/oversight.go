@@ -34,6 +34,15 @@ type ReviewPage struct {
 	AsOf time.Time `json:"asOf"`
 }
 
+func oversightRoutes() []route {
+	return guarded((*server).mayOversee, []route{
+		{"GET", "/api/v1/flags", ScopeLedger, true, jsonRoute((*server).flags)},
+		{"GET", "/api/v1/flags/{id}", ScopeLedger, false, jsonRoute((*server).flag)},
+		{"GET", "/api/v1/reviews", ScopeLedger, true, jsonRoute((*server).reviews)},
+		{"GET", "/api/v1/reviews/{id}", ScopeLedger, false, jsonRoute((*server).review)},
+	})
+}
+
 // pollOverlap sets AsOf back, to cover a change that has its time but is still being written.
 const pollOverlap = 5 * time.Second
 
@@ -62,9 +71,6 @@ type changes struct {
 }
 
 func (s *server) changesOf(r *http.Request, sys System, filters ...string) (c changes, err error) {
-	if err := s.mayOversee(sys); err != nil {
-		return c, err
-	}
 	if c.values, err = query(r, "", append(filters, "since", "cursor", "limit")...); err != nil {
 		return c, err
 	}
@@ -84,56 +90,33 @@ func (s *server) changesOf(r *http.Request, sys System, filters ...string) (c ch
 	return c, err
 }
 
-func (s *server) flags(w http.ResponseWriter, r *http.Request, sys System) error {
-	c, err := s.changesOf(r, sys, "state", "rule")
+func (s *server) flags(r call) (any, error) {
+	c, err := s.changesOf(r.Request, r.sys, "state", "rule")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	q := exchange.FlagQuery{State: exchange.FlagState(c.values.Get("state")), Rule: c.values.Get("rule"),
 		Since: c.since, Page: c.page}
 	asOf := s.asOf()
-	list, next, err := s.cfg.Oversight.Flags(r.Context(), sys.Name, q)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, FlagPage{append([]exchange.Flag{}, list...), c.listing.cursor(next), asOf})
+	list, next, err := s.cfg.Oversight.Flags(r.Context(), r.sys.Name, q)
+	return FlagPage{append([]exchange.Flag{}, list...), c.listing.cursor(next), asOf}, err
 }
 
-func (s *server) reviews(w http.ResponseWriter, r *http.Request, sys System) error {
-	c, err := s.changesOf(r, sys, "state")
+func (s *server) reviews(r call) (any, error) {
+	c, err := s.changesOf(r.Request, r.sys, "state")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	q := exchange.ReviewQuery{State: exchange.ReviewState(c.values.Get("state")), Since: c.since, Page: c.page}
 	asOf := s.asOf()
-	list, next, err := s.cfg.Oversight.Reviews(r.Context(), sys.Name, q)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, ReviewPage{append([]exchange.Review{}, list...), c.listing.cursor(next), asOf})
+	list, next, err := s.cfg.Oversight.Reviews(r.Context(), r.sys.Name, q)
+	return ReviewPage{append([]exchange.Review{}, list...), c.listing.cursor(next), asOf}, err
 }
 
-func (s *server) flag(w http.ResponseWriter, r *http.Request, sys System) error {
-	return overseen(s, w, r, sys, Oversight.Flag)
+func (s *server) flag(r call) (any, error) {
+	return s.cfg.Oversight.Flag(r.Context(), r.sys.Name, r.id)
 }
 
-func (s *server) review(w http.ResponseWriter, r *http.Request, sys System) error {
-	return overseen(s, w, r, sys, Oversight.Review)
-}
-
-// overseen answers with the flag or review that the path names.
-func overseen[T any](s *server, w http.ResponseWriter, r *http.Request, sys System,
-	get func(Oversight, context.Context, string, string) (T, error)) error {
-	if err := s.mayOversee(sys); err != nil {
-		return err
-	}
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	v, err := get(s.cfg.Oversight, r.Context(), sys.Name, id)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, v)
+func (s *server) review(r call) (any, error) {
+	return s.cfg.Oversight.Review(r.Context(), r.sys.Name, r.id)
 }

@@ -3,7 +3,6 @@ package api
 import (
 	"encoding/asn1"
 	"encoding/pem"
-	"net/http"
 	"strings"
 	"time"
 
@@ -75,20 +74,13 @@ func (s *OwnSignature) check() error {
 
 // toSign answers with what a subject signs to give the consent in the body. It is the body of
 // the registration, still without the signature.
-func (s *server) toSign(w http.ResponseWriter, r *http.Request, sys System) error {
-	var c Consent
-	if err := s.body(w, r, &c); err != nil {
-		return err
-	}
+func (s *server) toSign(r call, c Consent) (any, error) {
 	if c.Channel != "subject_key" || c.Signature != nil {
-		return bad("/channel", "want the channel subject_key, and no signature yet")
+		return nil, bad("/channel", "want the channel subject_key, and no signature yet")
 	}
 	if err := c.checkForm(s.cfg.PopulationOf); err != nil {
-		return err
+		return nil, err
 	}
-	out, err := s.cfg.Authorities.ToSign(r.Context(), sys.Name, c.noun())
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, ToSign(out))
+	out, err := s.cfg.Authorities.ToSign(r.Context(), r.sys.Name, c.noun())
+	return ToSign(out), err
 }

@@ -2,51 +2,30 @@ package api
 
 import (
 	"context"
-	"net/http"
 	"time"
 
 	"xinqiao/exchange"
 )
 
-func (s *server) refuse(w http.ResponseWriter, r *http.Request, sys System) error {
-	return s.silence(w, r, sys, s.cfg.Authorities.Refuse)
-}
-
-func (s *server) refused(w http.ResponseWriter, r *http.Request, sys System) error {
-	return s.silence(w, r, sys, s.cfg.Authorities.Refused)
+// refusal returns the handler that applies do to a refusal, and responds with the end of its effect.
+func refusal(do func(Authorities, context.Context, string, exchange.Refusal) (time.Time, error)) handler {
+	return withBody(func(s *server, r call, in Refusal) (any, error) {
+		f, err := s.refusalOf(in)
+		if err != nil {
+			return nil, err
+		}
+		until, err := do(s.cfg.Authorities, r.Context(), r.sys.Name, f)
+		return Silence{Until: utc(until)}, err
+	})
 }
 
 // reconsider ends a refusal: the person agrees after all.
-func (s *server) reconsider(w http.ResponseWriter, r *http.Request, sys System) error {
-	var in Reconsidered
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
+func (s *server) reconsider(r call, in Reconsidered) (any, error) {
 	f, err := s.refusalOf(in.Refusal)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := s.cfg.Authorities.Reconsider(r.Context(), sys.Name, in.Officer, f); err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, Silence{})
-}
-
-// silence reads a refusal and answers until when the person is left in peace.
-func (s *server) silence(w http.ResponseWriter, r *http.Request, sys System, until func(context.Context, string, exchange.Refusal) (time.Time, error)) error {
-	var in Refusal
-	if err := s.body(w, r, &in); err != nil {
-		return err
-	}
-	f, err := s.refusalOf(in)
-	if err != nil {
-		return err
-	}
-	at, err := until(r.Context(), sys.Name, f)
-	if err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, Silence{Until: utc(at)})
+	return Silence{}, s.cfg.Authorities.Reconsider(r.Context(), r.sys.Name, in.Officer, f)
 }
 
 func (s *server) refusalOf(in Refusal) (f exchange.Refusal, err error) {
