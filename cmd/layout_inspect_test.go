@@ -124,8 +124,8 @@ func (i *inspector) packages() {
 		}
 		if _, known := comments[s.pkg]; !known {
 			comments[s.pkg] = nil
-			if _, planned := i.rules.imports[s.pkg]; !planned {
-				i.report("package", s.pkg, 1, "not in the table of packages: say in cmd/layout_rules_test.go what it may import, and why it exists in its package comment")
+			if _, planned := i.rules.layerOf(s.pkg); !planned {
+				i.report("package", s.pkg, 1, "in no layer: move it into a domain, or see cmd/layout_layers_test.go")
 			}
 		}
 		code[s.pkg] = code[s.pkg] || !s.test
@@ -151,9 +151,11 @@ func (i *inspector) packages() {
 	if !i.rules.complete {
 		return
 	}
-	for pkg := range i.rules.imports {
-		if _, there := comments[pkg]; !there {
-			i.report("package", pkg, 1, "in the table of packages and not in the tree")
+	for _, l := range i.rules.layers {
+		for pkg := range strings.FieldsSeq(l.packages) {
+			if _, there := comments[pkg]; !there && !strings.HasSuffix(pkg, "...") {
+				i.report("package", pkg, 1, "in a layer and not in the tree")
+			}
 		}
 	}
 }
@@ -177,7 +179,7 @@ func (i *inspector) importsOf(s source) {
 		switch {
 		case door == "" && foreign && !s.test:
 			i.report("door", s.name, line, "%s has no door: say in cmd/layout_rules_test.go which one package may import it", target)
-		case door == "" || slices.Contains(allowed, s.pkg):
+		case door == "" || matches(s.pkg, allowed...):
 		case s.test && (len(allowed) == 0 || !foreign):
 		case s.test && strings.HasPrefix(s.pkg, "crypto/") && strings.Contains(door, "/gmsm"): // to show the bare library's trap
 		default:
@@ -193,8 +195,8 @@ func (i *inspector) arrow(s source, own string, line int) {
 		}
 		return
 	}
-	if allowed, planned := i.rules.imports[s.pkg]; planned && !slices.Contains(allowed, own) {
-		i.report("import", s.name, line, "%s may not import %s: imports go down, see the table in cmd/layout_rules_test.go", s.pkg, own)
+	if l, planned := i.rules.layerOf(s.pkg); planned && !l.mayImport(s.pkg, own) {
+		i.report("import", s.name, line, "%s may not import %s: see cmd/layout_layers_test.go", s.pkg, own)
 	}
 }
 

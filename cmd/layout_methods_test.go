@@ -11,7 +11,7 @@ import (
 func TestLayoutMethodLimits(t *testing.T) {
 	t.Parallel()
 	files := repository(t)
-	for typ, limit := range map[string]int{"Broker": 100, "Node": 40} {
+	for typ, limit := range map[string]int{"Broker": 90, "Node": 40} {
 		method, count := regexp.MustCompile(`(?m)^func \(\w+ \*?`+typ+`\)`), 0
 		for name, text := range files {
 			dir, file := path.Split(name)

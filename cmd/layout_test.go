@@ -82,6 +82,11 @@ func TestLayoutPlanted(t *testing.T) {
 		{"exchange", ".go", "xinqiao/policy", "import"},
 		{"exchange/api", ".go", "xinqiao/exchange/broker", "import"},
 		{"exchange/broker", ".go", "xinqiao/ledger/replica", "import"},
+		{"exchange/broker", ".go", "xinqiao/exchange/internal/citizen", "import"},
+		{"exchange/internal/core/jobs", ".go", "xinqiao/exchange/internal/supply/licence", "import"},
+		{"exchange/internal/oversight/new", ".go", "xinqiao/exchange/internal/casework", "import"},
+		{"exchange/internal/privacy/notice", ".go", "xinqiao/exchange/broker", "import"},
+		{"cmd/xinqiao/internal/command/audit", ".go", "xinqiao/cmd/xinqiao/internal/command/keys", "import"},
 		{"exchange/broker", ".go", "net/http", "door"},
 		{"policy/rule", ".go", "net/http", "door"},
 		{"ledger", ".go", "net/http", "door"},
@@ -163,7 +168,7 @@ func TestLayoutMissing(t *testing.T) {
 	t.Parallel()
 	files, rules := repository(t), house()
 	rules.complete = true
-	rules.imports["policy/forgotten"] = nil
+	rules.layers = append(rules.layers, layer{packages: "policy/forgotten"})
 	found := inspect(files, rules)
 	if !slices.ContainsFunc(found, func(v violation) bool { return v.rule == "package" && v.file == "policy/forgotten" }) {
 		t.Error("a package that only the table knows is not found")

@@ -40,7 +40,7 @@ func sentences(t *testing.T, files tree) map[string]string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if f.Doc == nil {
+		if f.Doc == nil || strings.Contains(pkg, "/internal/") && path.Dir(pkg) != "exchange/internal" { // only domains
 			continue
 		}
 		text := new(doc.Package).Synopsis(f.Doc.Text())

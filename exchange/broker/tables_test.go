@@ -1,41 +1,11 @@
 package broker
 
 import (
-	"slices"
 	"testing"
 
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger/store"
 )
-
-func TestEveryRecordKindHasRules(t *testing.T) {
-	t.Parallel()
-	newCast(t).play(t, func(t *testing.T, w *world) {
-		declared := map[string]bool{store.KindRequest: true, store.KindSession: true} // nothing writes these two
-		for _, kind := range []string{store.KindFlag, store.KindFlagCursor, store.KindWatch,
-			store.KindReview, store.KindStatement, store.KindEvent, store.KindEventCursor, store.KindDeadLetter,
-			store.KindComplaint, store.KindComplaintIndex, store.KindComplaintDue, store.KindSatisfaction,
-			store.KindStanding, store.KindDeposit, store.KindCase, store.KindCaseIndex, store.KindCaseDue,
-			store.KindDisclosure, store.KindDraft, store.KindTopic, store.KindTopicIndex, store.KindDeclared,
-			store.KindJoint, store.KindJointDue, store.KindRecall} {
-			declared[kind] = true // by the node's extensions, and tested there
-		}
-		for _, d := range w.sites[holder].broker.db.Declarations() {
-			declared[d.Kind] = true
-			if d.Retention == 0 || d.Erasure == 0 {
-				t.Errorf("kind %q needs a retention rule and an erasure rule", d.Kind)
-			}
-			if !slices.Contains(store.Kinds(), d.Kind) {
-				t.Errorf("kind %q is missing from store.Kinds", d.Kind)
-			}
-		}
-		for _, kind := range store.Kinds() {
-			if !declared[kind] {
-				t.Errorf("no table declares the rules of kind %q", kind)
-			}
-		}
-	})
-}
 
 func TestErasureFollowsTheDeclaredRules(t *testing.T) {
 	t.Parallel()

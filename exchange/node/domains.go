@@ -3,6 +3,7 @@ package node
 import (
 	local "xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/node/internal/assemble"
+	"xinqiao/exchange/node/internal/host"
 )
 
 // domains has the parts of a node, and those components that the node also uses directly.
@@ -32,7 +33,8 @@ func (n *Node) openDomains() (err error) {
 	d.citizen = assemble.NewCitizen(base, d.core, d.supply, casework, n.people)
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
 		d.supply.Part, privacy.Part, casework.Part, d.citizen.Part, assemble.NewReadable(base)}
-	return nil
+	_, err = host.ReadSystems(n.host.Config) // fail before the records are migrated
+	return err
 }
 
 func (n *Node) base() assemble.Base {

@@ -1,6 +1,11 @@
 package node_test
 
-import "testing"
+import (
+	"testing"
+
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+)
 
 // A scenario runs on a shared cluster of six nodes. It uses its own case numbers, leaves every node running, and must
 // also pass alone.
@@ -50,6 +55,7 @@ func TestNetwork(t *testing.T) {
 		{"bad input", badInput},
 		{"smuggled requests", smuggledRequests},
 		{"metrics", metricsAsDocumented},
+		{"record kinds", func(t *testing.T, n *network) { node.CheckRecordKinds(t, n.Nodes[demo.Zhujian]) }},
 		{"ledger pages", ledgerPages},
 		{"who looked", whoLooked},
 		{"signed requests", signedRequests},

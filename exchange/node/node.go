@@ -73,7 +73,6 @@ func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
 		{"exchange", func() error { return n.openBroker(run) }},
 		{"restore", func() error { return n.restored.open(n) }},
 		{"services", n.openDomains},
-		{"systems", func() error { _, err := host.ReadSystems(n.host.Config); return err }}, // fail before migrating
 		{"records", func() error { return n.broker.Party().DB.Migrate(ctx, n.host.Log) }},
 		{"web", func() error { return n.openWeb(run) }},
 		{"portal", n.openPortal},

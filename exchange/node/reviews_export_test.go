@@ -1,7 +1,6 @@
 package node
 
 import (
-	local "xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/internal/oversight/review/emergency"
 	"xinqiao/exchange/node/internal/assemble"
@@ -12,6 +11,6 @@ func ReviewCases(n *Node) *review.Cases { return n.domains.oversight.Reviews }
 
 // ReviewConfigs lets a test assemble the node's review components with one part changed.
 func ReviewConfigs(n *Node) (review.Config, emergency.Config) {
-	db := local.NewDB(records{n.host.Store}, n.host.ID.Keys)
+	db := n.domains.oversight.DB
 	return assemble.ReviewConfig(n.base(), db, Detector(n)), assemble.EmergencyConfig(n.base(), db)
 }

@@ -1,5 +1,3 @@
-// Package casework handles an application from its consent sheets to its closing: it registers the legal bases,
-// requests every material, prefills the form, and coordinates the departments of a joint case. See DESIGN.md.
 package casework
 
 import (

@@ -1,4 +1,3 @@
-// Package citizen declares what the citizen portal shows and does, and how members exchange it. It has no logic.
 package citizen
 
 import (

@@ -1,5 +1,3 @@
-// Package demodata declares the demo's departments and their catalogues. Unlike package demo it does not import the
-// node, so the tests of the node's own dependencies can use it without compiling the node again.
 package demodata
 
 import "xinqiao/exchange"

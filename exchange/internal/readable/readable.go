@@ -1,5 +1,3 @@
-// Package readable makes and verifies readable copies: annotated copies that also contain the document with a visible
-// annotation, signed by the recipient's node.
 package readable
 
 import (

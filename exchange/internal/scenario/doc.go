@@ -1,2 +1,5 @@
-// Package scenario tests the once-only services from the API, against real nodes.
+// Package scenario tests the domains through the API, against real nodes.
+//
+// It owns their shared test clusters, and steps that need outside programs (e2etest). It may import any package. No
+// program imports it, so it has no wiring.
 package scenario

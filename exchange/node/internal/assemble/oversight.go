@@ -29,6 +29,7 @@ import (
 // Oversight is misuse flags, reviews and the administrators' approvals.
 type Oversight struct {
 	Part
+	DB      *records.DB
 	Flags   *detect.Detector
 	Reviews *review.Cases
 }
@@ -57,7 +58,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 		}
 	}
 	stopping, stop := context.WithCancel(context.Background())
-	return Oversight{Flags: flags, Reviews: reviews, Part: Part{
+	return Oversight{DB: db, Flags: flags, Reviews: reviews, Part: Part{
 		Jobs: []Job{flags.Run, reviews.Run, func(ctx context.Context) { <-ctx.Done(); stop() }},
 		Subscribers: []host.Subscriber{
 			{Name: "misuse rules", Batch: flags.Entries, Save: flags.Snapshot, Restore: flags.Restore},

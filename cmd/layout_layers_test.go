@@ -1,0 +1,109 @@
+package cmd
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A layer is a set of packages. They may import each other and the packages in imports. Both are lists of paths, in which
+// "x/..." stands for x and everything below it.
+type layer struct{ packages, imports string }
+
+// domains gives each domain under exchange/internal the other domains that it may import.
+var domains = map[string]string{
+	"core":      "",
+	"supply":    "core",
+	"privacy":   "core supply",
+	"casework":  "core privacy",
+	"oversight": "core privacy",
+	"citizen":   "core supply privacy casework",
+	"readable":  "core",
+}
+
+// layers is the import rule, from the bottom up. A package belongs to the first layer that names it.
+func layers() []layer {
+	const (
+		types   = " exchange exchange/lang"
+		proofs  = " ledger ledger/checkpoint ledger/merkle ledger/verify" // the ledger without disk or network
+		formats = " exchange/cases exchange/governance exchange/grounds exchange/material exchange/normalize" +
+			" exchange/rejudge exchange/schema exchange/table"
+		logic  = types + proofs + formats + " crypto/... policy/..."
+		shared = logic + " exchange/peer ledger/buildinfo ledger/durable ledger/index ledger/store"
+		all    = "crypto/... deploy exchange/... ledger/... policy/..."
+	)
+	list := []layer{
+		{"crypto/...", ""},
+		{types + " deploy exchange/loopback", ""},
+		{"policy", types + " policy/calendar policy/profile"},
+		{"policy/...", types + " crypto/canon crypto/gm ledger/merkle"},
+		{proofs, "exchange crypto/canon crypto/cert crypto/gm"},
+		{"ledger/...", "exchange crypto/..."},
+		{formats, logic + " exchange/internal/core/strictyaml"},
+		{"exchange/peer exchange/api exchange/client exchange/internal/demodata", logic},
+		{"exchange/source/...", logic + folders("supply") + " ledger/durable"},
+		{"exchange/broker", logic + folders("core supply privacy")},
+		{"exchange/console/...", logic + folders("core oversight citizen")},
+		{"exchange/admin", shared + folders("core") + " exchange/api exchange/broker exchange/source ledger/archive"},
+		{"exchange/node/... exchange/nodetest/... exchange/demo exchange/bench/..." + folders("scenario"), all},
+		{"cmd/...", all},
+	}
+	for name, others := range domains {
+		imports := shared + folders(others)
+		if name == "readable" {
+			imports += " exchange/broker"
+		}
+		list = append(list, layer{folders(name), imports})
+	}
+	return list
+}
+
+func folders(names string) (patterns string) {
+	for name := range strings.FieldsSeq(names) {
+		patterns += " exchange/internal/" + name + "/..."
+	}
+	return patterns
+}
+
+func matches(pkg string, patterns ...string) bool {
+	return slices.ContainsFunc(strings.Fields(strings.Join(patterns, " ")), func(pattern string) bool {
+		root, below := strings.CutSuffix(pattern, "/...")
+		return pkg == root || below && strings.HasPrefix(pkg, root+"/")
+	})
+}
+
+func (r houseRules) layerOf(pkg string) (_ layer, found bool) {
+	for _, l := range r.layers {
+		if matches(pkg, l.packages) {
+			return l, true
+		}
+	}
+	return layer{}, false
+}
+
+// mayImport also keeps the command packages independent: only package main imports them.
+func (l layer) mayImport(pkg, target string) bool {
+	return matches(target, l.packages, l.imports) &&
+		(pkg == "cmd/xinqiao" || !matches(target, "cmd/xinqiao/internal/command/..."))
+}
+
+func TestDomainsAreDocumentedAndWired(t *testing.T) {
+	t.Parallel()
+	if entries, err := os.ReadDir("../exchange/internal"); err != nil || len(entries) > 10 {
+		t.Errorf("exchange/internal has %d entries, want at most 10: %v", len(entries), err)
+	}
+	files := repository(t)
+	for name, others := range domains {
+		want := "// It may import no other domain."
+		if others != "" {
+			want = "// It may import these domains: " + strings.ReplaceAll(others, " ", ", ") + "."
+		}
+		if !strings.Contains(string(files["exchange/internal/"+name+"/doc.go"]), want) {
+			t.Errorf("the doc.go of %s lacks %q", name, want)
+		}
+		if files["exchange/node/internal/assemble/"+name+".go"] == nil {
+			t.Errorf("%s has no wiring in package assemble", name)
+		}
+	}
+}

@@ -1,0 +1,7 @@
+// Package supply is the domain of the data that a department provides.
+//
+// It owns electronic licences (licence), deposited materials (deposit), delivered tables (delivery, tablefile),
+// subscriptions to changes (watch), and what sources share with the node (lookup, vaultdir).
+//
+// It may import these domains: core. assemble.NewSupply wires it into a node.
+package supply
