@@ -69,7 +69,8 @@ func (i *inspector) documented(s source, d ast.Decl) {
 		for _, spec := range d.Specs {
 			switch spec := spec.(type) {
 			case *ast.TypeSpec:
-				if spec.Name.IsExported() && spec.Doc == nil && spec.Comment == nil && (d.Doc == nil || d.Lparen.IsValid()) {
+				if spec.Name.IsExported() && spec.Doc == nil && spec.Comment == nil &&
+					(d.Doc == nil || d.Lparen.IsValid() && !spec.Assign.IsValid()) {
 					missing(spec.Name)
 				}
 			case *ast.ValueSpec:

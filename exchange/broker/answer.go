@@ -12,7 +12,7 @@ import (
 
 const (
 	opAnswer      = "broker.Answer"
-	answerTimeout = 20 * time.Second
+	holderTimeout = 20 * time.Second
 )
 
 // Answer is the holder's side of an exchange. msg is a signed request, and from is the department that the connection
@@ -21,15 +21,15 @@ const (
 // A denial and "no record" are replies too: they pass through the same steps, so they are signed and recorded. An error
 // means that nothing was released.
 func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout) // finish even if the requester leaves
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), holderTimeout) // finish even if the requester leaves
 	defer cancel()
 
 	x := newIncoming(b, from, msg)
 	if err := x.authenticate(ctx); err != nil { // 3. check the signature, audience and expiry
 		return nil, err
 	}
-	defer b.db.Lock(string(x.key()))() // copies of one request take turns
-	if reply, done, err := x.resend(ctx); done {
+	defer b.db.Lock(string(x.outboxKey()))()     // copies of one request take turns
+	if reply, done, err := x.resend(ctx); done { // a retry gets the response that step 6 stored
 		return reply, err
 	}
 	return retryIfStale(func() ([]byte, error) {
@@ -41,16 +41,17 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]
 		if err != nil {
 			return nil, err
 		}
-		response, err := x.prepare(decision, result) // 6. sign, encrypt and store the response and its entry
+		prepared, err := x.prepare(decision, result) // 6. sign, encrypt and store the response and its entry
 		if err != nil {
 			return nil, err
 		}
-		if err := x.record(ctx, response); err != nil { // 7. append the entry; the ledger checks that it is not stale
+		if err := x.record(ctx, prepared); err != nil { // 7. append the entry; the ledger checks that it is not stale
 			return nil, err
 		}
-		reply, err := x.release(ctx, response) // 8. release the response against the ledger's receipt
+		reply, err := x.release(ctx, prepared) // 8. release the response against the ledger's receipt
 		if err == nil {
-			b.cfg.Observe(result.outcome.String(), response.signedAt.Sub(decision.at), b.cfg.Clock().Sub(response.signedAt))
+			b.cfg.Observe(result.outcome.String(), prepared.signedAt.Sub(decision.at),
+				b.cfg.Clock().Sub(prepared.signedAt))
 		}
 		return reply, err
 	})

@@ -18,7 +18,7 @@ func (x *incoming) authenticate(ctx context.Context) error {
 	x.cfg.Crash("holder-after-receive")
 	// The requester's membership or certificate may be in entries that this node has not verified yet.
 	if unverified, err := party.ReadUnverified(x.msg); err == nil {
-		if err := x.catchUp(ctx, unverified.Seen); err != nil {
+		if err := x.awaitSeen(ctx, unverified.Seen); err != nil {
 			return err
 		}
 	}
@@ -45,7 +45,7 @@ func (x *incoming) verifyRequest(ctx context.Context) (req request, rejection *e
 		return err
 	})
 	now := x.cfg.Clock()
-	if err != nil || !sender.Active(now) {
+	if err != nil || !sender.Active(now) { // a membership that cannot be read admits nobody
 		return req, &exchange.Reason{Code: exchange.DenyMember}
 	}
 	cert, err := x.party.VerifyMessage(sender, x.from, grounds.DomainRequest, x.msg, &req, now)
@@ -86,9 +86,9 @@ func isFresh(req request, now time.Time) bool {
 // catchUpWithin bounds how long a holder waits for what a requester has seen.
 const catchUpWithin = 2 * time.Second
 
-// catchUp waits until this node has verified as much of the ledger as the requester had. Otherwise nothing is decided
+// awaitSeen waits until this node has verified as much of the ledger as the requester had. Otherwise nothing is decided
 // or recorded, so a requester that claims entries which do not exist fails only its own request.
-func (x *incoming) catchUp(ctx context.Context, seen uint64) error {
+func (x *incoming) awaitSeen(ctx context.Context, seen uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWithin)
 	defer cancel()
 	err := x.cfg.Ledger.AwaitVerified(ctx, seen)

@@ -36,7 +36,7 @@ func (x *incoming) decide(ctx context.Context) (decision, error) {
 		return d, nil
 	}
 	in, err := x.readInputs(ctx, x.req)
-	verdict := policy.Decide(in.Facts)
+	verdict := policy.Decide(in.Facts) // unused if err is not nil
 	// Step 7 catches a permit that is based on outdated facts, but not a denial. So catch up before denying.
 	if err != nil || !verdict.Allow {
 		if err := x.party.Sync(ctx); err != nil {
@@ -52,7 +52,7 @@ func (x *incoming) decide(ctx context.Context) (decision, error) {
 		x.cfg.Log.Error("request denied: failed to read its decision inputs", "err", err)
 		d.inputs.EncCert, d.Reasons = in.EncCert, []exchange.Reason{{Code: exchange.DenyUndetermined}}
 		return d, nil
-	case verdict.Allow && x.req.Watch: // a subscription to changes releases nothing now; see watch.go
+	case verdict.Allow && x.req.Watch: // a subscription releases nothing now; Admit in watch.go expects this error
 		return d, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: opAnswer,
 			Msg: "a watch gets no response", Hint: "send it to the route for watches", Err: errWatchPermitted}
 	}
@@ -77,6 +77,7 @@ func (b *Broker) readInputs(ctx context.Context, q request) (r inputs, err error
 	if err != nil {
 		return r, err
 	}
+	// Withdrawals are among the facts. This invalidates a consent that the subject signed with a revoked personal key.
 	b.consents.CheckRevoked(q, &r.Reading)
 	r.Facts.Signing = q.Signing(b.cfg.Engine)
 	if r.accounts, err = b.accountsOf(q, r.Facts); err != nil {

@@ -87,8 +87,8 @@ func (x *incoming) addEntry(p *prepared, id ledger.ID, d decision, r result) (er
 		access.Response, access.Size = x.cfg.Engine.Sum(p.Sealed), ledger.SizeBucket(len(p.Sealed))
 	}
 	var detail ledger.Body
-	// No field of a rejected request is copied. Its text is arbitrary, and a tag computed for a subject and epoch of
-	// the sender's choice would let the sender identify that subject's older entries.
+	// No field of a rejected request is copied, so its class stays Unread. Its text is arbitrary, and a tag for a
+	// subject and epoch of the sender's choice would let the sender identify that subject's older entries.
 	if x.rejection == nil {
 		access.Class, access.RequesterTag, access.Epoch = x.req.Item.Class(), x.req.Tag, x.req.Epoch
 		if access.HolderTag, err = x.subjectTag(r.outcome); err != nil {
@@ -97,7 +97,8 @@ func (x *incoming) addEntry(p *prepared, id ledger.ID, d decision, r result) (er
 		detail = x.req.Detail()
 	}
 	detail.Salt, detail.Rule, detail.Reasons, detail.Request = party.Nonce(), d.Rule, r.reasons, x.msg
-	detail.Beside, detail.Emergencies = d.inputs.Beside, d.inputs.Emergencies // versions that Basis has no slot for
+	// An auditor who re-evaluates the decision also needs the versions of the facts that have no slot in the basis.
+	detail.Beside, detail.Emergencies = d.inputs.Beside, d.inputs.Emergencies
 	raw, hash, err := detail.Encode(x.cfg.Engine)
 	if err != nil {
 		return err
@@ -116,6 +117,7 @@ func (x *incoming) subjectTag(outcome exchange.Outcome) (ledger.Tag, error) {
 	if x.req.Deferral != nil { // the subject is notified later, and must not find the entry before then
 		return x.party.OneOffTag(x.req.Epoch, x.from, x.req.ID)
 	}
+	// Anybody can provoke a denial, so its tag must not link to the subject's other entries.
 	return x.party.HolderTag(x.req.Epoch, x.req.Subject, outcome == exchange.Refused)
 }
 
@@ -136,8 +138,8 @@ func (x *incoming) save(p prepared, d decision, r result, tableIndex []Change) e
 		}
 		changes = append(changes, followUp...)
 	}
-	changes = append(changes, x.tables.outbox.Set(x.key(), canon.MustMarshal(p)),
-		x.expiry.outbox.Set(records.Timer{At: outboxEnd(p.entry), Key: x.key()}),
+	changes = append(changes, x.tables.outbox.Set(x.outboxKey(), canon.MustMarshal(p)),
+		x.expiry.outbox.Set(records.Timer{At: outboxEnd(p.entry), Key: x.outboxKey()}),
 		x.party.Bodies.Set(party.BodyKey(p.entry.Author, p.entry.ID), p.body))
 	if r.outcome == exchange.Allowed {
 		downloads, err := x.allowDownloads(p, r.content.files)

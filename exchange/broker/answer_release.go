@@ -49,6 +49,7 @@ func (x *incoming) releaseData(ctx context.Context, p prepared) ([]byte, error) 
 	}
 	switch err := x.revalidator.release(ctx, receipt, p.Gate, x.cfg.Engine.Sum(p.Sealed), x.req, p.Terms); {
 	case exchange.Is(err, exchange.Denied):
+		// The committed entry stays and counts as a read. The next entry refers to it, and shows the final outcome.
 		x.staleEntry = p.entry.ID
 		return nil, errStale
 	case err != nil:

@@ -14,14 +14,15 @@ const opAsk = "broker.Ask"
 // own replica of the ledger has the entry for it. A denial is an Answer, not an error.
 //
 // system is the calling system, which the API has authenticated, and key is its idempotency key. A retry with the same
-// key and request continues the same exchange, whatever failed in between.
+// key and request continues the same exchange, even after a crash of either node. Only if the request expired without an
+// answer does it start a new one, which gets its own entry and counts as another read.
 func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Question) (none exchange.Answer, _ error) {
 	x := &outgoing{Broker: b, system: system, question: q}
 	if err := x.validate(ctx, key); err != nil { // 1. check the request's form
 		return none, err
 	}
-	defer b.db.Lock(string(x.key[:]))() // calls with one key take turns
-	if answer, done, err := x.resume(ctx); done {
+	defer b.db.Lock(string(x.key[:]))()           // calls with one key take turns
+	if answer, done, err := x.resume(ctx); done { // a retry continues from what an earlier call stored
 		return answer, err
 	}
 	if err := x.sign(ctx); err != nil { // 2. sign and store the request

@@ -75,12 +75,13 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprin
 // attachProofs adds the officers' roster entries, the legal basis and the case. The ledger has only their hashes, against
 // which the holder checks them. A request that lacks a proof is still sent, so that the attempt is denied and recorded.
 func (b *Broker) attachProofs(ctx context.Context, r *request, q exchange.Question) error {
-	r.Operator = b.party.OperatorProof(q.Operator, false)
+	const asOperator, asSupervisor = false, true
+	r.Operator = b.party.OperatorProof(q.Operator, asOperator)
 	if q.Unit != "" && r.Operator.Unit != q.Unit { // a unit's system gets no proof for another unit's operator
 		r.Operator = operatorProof{Operator: q.Operator, Unit: q.Unit}
 	}
 	if q.Supervisor != "" {
-		r.Supervisor = new(b.party.OperatorProof(q.Supervisor, true))
+		r.Supervisor = new(b.party.OperatorProof(q.Supervisor, asSupervisor))
 	}
 	if err := b.consents.AttachAuthority(ctx, r, q); err != nil {
 		return err

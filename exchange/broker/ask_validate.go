@@ -5,7 +5,6 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
@@ -21,10 +20,10 @@ type storedRequest struct {
 // validate is step 1. It checks the request's form, and derives the hashes by which a retry is recognised.
 func (x *outgoing) validate(ctx context.Context, key string) (err error) {
 	q := x.question
-	if err := q.Check(x.party.PopulationOf(q.Subject)); err != nil {
+	if err := q.Check(x.party.PopulationOf(q.Subject)); err != nil { // a ledger has real or synthetic identifiers
 		return err
 	}
-	if err := x.party.CheckRequested(ctx, q.Subject); err != nil {
+	if err := x.party.CheckRequested(ctx, q.Subject); err != nil { // the kind of subject is enabled; an area is our own
 		return err
 	}
 	if x.key, err = requestKey(x.cfg.Keys, x.system, key); err != nil {
@@ -38,22 +37,4 @@ func (x *outgoing) validate(ctx context.Context, key string) (err error) {
 // requestKey returns the key of the record that a system's idempotency key stands for.
 func requestKey(keys party.Keys, system, key string) (gm.Digest, error) {
 	return keys.LocalTag("idempotency", []byte("ask\x00"+system+"\x00"+key))
-}
-
-// resume loads the request of an earlier call with the same key. If that call got its answer, resume returns it, unless
-// its consent or another basis has been withdrawn since. If done is false, the request has to be sent.
-func (x *outgoing) resume(ctx context.Context) (answer exchange.Answer, done bool, err error) {
-	earlier, found, err := x.tables.requests.Get(x.key[:])
-	switch {
-	case err != nil || !found:
-		return answer, err != nil, err
-	case len(earlier.Request) == 0:
-		return answer, true, party.ErasedError(opAsk)
-	case earlier.Question != x.fingerprint:
-		return answer, true, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: opAsk,
-			Msg: "the idempotency key was used for another request", Hint: "use a new key for each request"}
-	}
-	x.sent = earlier
-	answer, err = x.Answered(ctx, x.system, earlier.ID.String())
-	return answer, !exchange.Is(err, exchange.NotFound), err
 }

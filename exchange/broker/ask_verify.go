@@ -106,7 +106,8 @@ func (r *recordedReply) checkDetail(p *party.Party, signedRequest []byte) error 
 	if err != nil {
 		return invalidReply(exchange.CodeEnvelope, "cannot decrypt the entry's detail", err)
 	}
-	if hash != r.entry.Access.Body || !bytes.Equal(r.req.Body(r.entry.Access, detail, signedRequest), raw) {
+	expected := r.req.Body(r.entry.Access, detail, signedRequest) // our request's fields, with the holder's verdict
+	if hash != r.entry.Access.Body || !bytes.Equal(expected, raw) {
 		return invalidReply(exchange.CodeBinding,
 			"the detail is not the one that the entry commits to, or not of this request", nil)
 	}

@@ -89,3 +89,12 @@ func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at ti
 	}
 	return b.db.Commit(done...)
 }
+
+// detailRecovered indexes a recovered detail, or deletes it again if it was erased in the meantime.
+func (b *Broker) detailRecovered(holder exchange.Dept, entry ledger.ID) {
+	if _, erased, err := b.cfg.Ledger.Erased(holder, entry); erased && err == nil {
+		b.Erase(holder, entry)
+		return
+	}
+	b.Reopen(holder, entry)
+}

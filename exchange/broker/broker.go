@@ -25,21 +25,20 @@ import (
 	"xinqiao/policy/profile"
 )
 
-// Source opens the department's own records, with a permit in hand; package
-// source has implementations. It returns ErrNoRecord's kind, NotFound, when the
-// source has no record of the subject.
+// Source reads the department's own records, for a permit. Package source has implementations. An error of kind NotFound
+// means that there is no record of the subject.
 type Source interface {
 	Fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (material.Material, error)
 }
 
 // Peer carries a signed request to the holder's node and its reply back. An
 // error of kind Unavailable means that the request was not delivered; any other
-// leaves it open.
+// means that it may have been.
 type Peer interface {
 	Ask(ctx context.Context, holder exchange.Dept, request []byte) ([]byte, error)
-	// Tell carries a sealed word about a correction.
+	// Tell sends an encrypted message about a correction.
 	Tell(ctx context.Context, to exchange.Dept, word []byte) error
-	// Piece asks a holder's node for a piece of a file, sealed.
+	// Piece fetches an encrypted chunk of an attachment.
 	Piece(ctx context.Context, holder exchange.Dept, asked []byte) ([]byte, error)
 }
 
@@ -59,35 +58,32 @@ type Config struct {
 	SealingCert Identify
 	// AuthorityKey, if set, is used instead of Authority, so that the authority can renew its key.
 	AuthorityKey func() (envelope.Recipient, error)
-	// PersonRevoked returns an error unless it is known that none of the certificates that say
-	// whose own key it is was revoked by the time at which somebody relied on them.
+	// PersonRevoked fails unless a personal certificate chain is known not to have been revoked when it was relied on.
 	PersonRevoked func(chain []byte, relied time.Time) error
 	Source        Source
 	Vault         Vault
 	Stage         Stage
 	Peer          Peer
 	Store         Store
-	Roster        func() []authority.Ticket // this department's operators now
-	CallBacks     uint8                     // percent of the consents relied upon about which people are asked afterwards
-	Contact       string                    // where people reach this department about their data; may be empty
-	Notices       []ConsentNotice           // texts of the department's own that people are shown before they consent
+	Roster        func() []authority.Ticket // this department's current operators
+	CallBacks     uint8                     // the percentage of used consents that get a follow-up check
+	Contact       string                    // where subjects reach this department; may be empty
+	Notices       []ConsentNotice           // the department's own consent texts
 	Clock         func() time.Time
 	Log           *slog.Logger
 	Observe       func(outcome string, decide, record time.Duration)    // metrics of the holder's side
-	BodyOpened    func(author exchange.Dept, entry ledger.ID, d Detail) // what a party may search by
-	BodyErased    func(author exchange.Dept, entry ledger.ID)           // and no longer, also of a viewing
-	// Answers lists the entries by which this department has answered about a subject's item.
-	// It is an error while not everything in front of its own entry upTo was searched.
+	BodyOpened    func(author exchange.Dept, entry ledger.ID, d Detail) // indexes a detail
+	BodyErased    func(author exchange.Dept, entry ledger.ID)           // removes it from the index
+	// Answers lists this department's responses about a subject's item. It fails until the index has reached upTo.
 	Answers      func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error)
 	Crash        func(point string) // optional; tests stop the node at these named points
-	AnswerWithin time.Duration      // how long Ask waits for its own replica; 10 s when zero
-	KeepFiles    time.Duration      // of a licence, once it was replaced or revoked, or has expired
-	// CatchUp returns once this node has verified what the leader had applied at the call, or says that
-	// it cannot. What appends nothing has no other way to know of a withdrawal elsewhere.
+	AnswerWithin time.Duration      // how long Ask waits for the entry on its own replica; 10 s when zero
+	KeepFiles    time.Duration      // how long a licence's attachments outlast its replacement, revocation or expiry
+	// CatchUp waits until this node has verified all that the leader had applied at the call. Party.Sync calls it.
 	CatchUp func(ctx context.Context) error
-	// MayAsk reports whether a system still may, for which this node goes on asking.
+	// MayAsk reports whether a calling system still has access, for its queued requests.
 	MayAsk func(system string) bool
-	// LogsKept returns until when this department keeps who has looked at the ledger at a time.
+	// LogsKept returns when the record of an audited read expires.
 	LogsKept func(law profile.Profile, at time.Time) time.Time
 }
 
@@ -113,7 +109,7 @@ type Detail struct {
 // is safe for concurrent use.
 type Broker struct {
 	cfg    Config
-	party  *party.Party
+	party  *party.Party // signs, encrypts and reads as this department; a grounds.Party is any member on the ledger
 	db     *records.DB
 	tables tables
 	queues queues

@@ -206,7 +206,7 @@ func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
 	if err := c.b.party.RefuseErased("broker.Copy", c.answer.Author, c.answer.Entry); err != nil {
 		return nil, err
 	}
-	if err := c.b.stillGiven(ctx, c.entry, c.answer, &exchange.Answer{}); err != nil {
+	if err := c.b.checkStillPermitted(ctx, c.entry, c.answer, &exchange.Answer{}); err != nil {
 		return nil, err
 	}
 	asked, err := canon.Marshal(pieceAsked{Entry: c.answer.Entry, Hash: c.file.Hash, Number: uint32(n)})
@@ -263,3 +263,6 @@ const (
 	AnnotationSeal   = "annotation.sig"
 	AnnotationHolder = "holder.pem"
 )
+
+// File describes the file in the copy.
+func (c *Copy) File() exchange.Part { return c.file }

@@ -19,20 +19,25 @@ import (
 	"xinqiao/policy/authority"
 )
 
-// An account is what answers have used up of one limit. Its key is a tag that only this
-// department can make, and its uses are sealed: on the disk nobody can read who has read
-// what. It goes when its last use has stopped counting.
+// An account is the counter of one quota, such as an operator's reads in a day. It is stored encrypted under a keyed
+// hash, and deleted when its last use expires. Uses are digests, so that a retry is not counted twice.
 type account struct {
 	key   gm.Digest
-	until time.Time   // the uses of this request count until then
-	draws []gm.Digest // what this request uses up, if it is answered
-	tries []gm.Digest // what it uses up instead, if the name in it is wrong
-	uses  []use       // what counts now
+	until time.Time   // when this request's uses expire
+	draws []gm.Digest // the uses that this request adds if it is answered
+	tries []gm.Digest // those that it adds instead if its subject name is wrong
+	uses  []use       // the unexpired uses so far
 
 	earlier []gm.Digest // reads that precede a daily limit; see earlierReads
 
 	request gm.Digest // the digest of this request's id, as a draw
 	issued  int64     // when this request was signed, Unix ms
+}
+
+// forWrongName returns a copy that charges for the guessed name, and not for the request's other comparisons.
+func (a account) forWrongName() *account {
+	a.draws, a.tries = a.tries, nil
+	return &a
 }
 
 // use is one thing that an answer has used up.

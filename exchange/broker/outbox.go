@@ -1,8 +1,6 @@
 package broker
 
 import (
-	"context"
-	"errors"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -36,8 +34,8 @@ func (p prepared) tombstone() []byte {
 
 // outboxKey identifies a request by its ID. The ID of a request that failed authentication cannot be trusted, so its
 // digest is used instead.
-func outboxKey(from exchange.Dept, id ledger.ID, digest gm.Digest, refused bool) []byte {
-	if refused {
+func outboxKey(from exchange.Dept, id ledger.ID, digest gm.Digest, rejected bool) []byte {
+	if rejected {
 		return append([]byte(from+"\x01"), digest[:]...)
 	}
 	return append([]byte(from+"\x00"), id[:]...)
@@ -58,26 +56,6 @@ func (b *Broker) outbox(key []byte) (p prepared, ok bool, err error) {
 	return p, true, err
 }
 
-// resend repeats steps 7 and 8 if the outbox already has a response to this request. If done is false, the request is
-// new or that response is stale, and a decision is needed.
-func (x *incoming) resend(ctx context.Context) (reply []byte, done bool, err error) {
-	p, found, err := x.outbox(x.key())
-	if err != nil || !found {
-		return nil, err != nil, err
-	}
-	if p.Request != x.digest {
-		return nil, true, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeReplay, Op: opAnswer,
-			Msg: "the request's id was used for another request", Hint: "choose a new id for each request"}
-	}
-	reply, err = x.recordAndRelease(ctx, p)
-	return reply, !errors.Is(err, errStale), err
+func (x *incoming) outboxKey() []byte {
+	return outboxKey(x.from, x.req.ID, x.digest, x.rejection != nil)
 }
-
-func (x *incoming) recordAndRelease(ctx context.Context, p prepared) ([]byte, error) {
-	if err := x.record(ctx, p); err != nil {
-		return nil, err
-	}
-	return x.release(ctx, p)
-}
-
-func (x *incoming) key() []byte { return outboxKey(x.from, x.req.ID, x.digest, x.rejection != nil) }

@@ -157,7 +157,7 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if err != nil {
 		return nil, err
 	}
-	if err := b.stillOffered(ctx, req); err != nil {
+	if err := b.checkStillOffered(ctx, req); err != nil {
 		return nil, err
 	}
 	// Last, so that nothing comes between the gate and the door.

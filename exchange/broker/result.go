@@ -73,9 +73,7 @@ func (d *decision) guessDenial(why exchange.Reason) result {
 
 // nameDenial is a dataDenial for a wrong subject name. It rules out one name, so it counts as exactly one guess.
 func (d *decision) nameDenial(why exchange.Reason) result {
-	guess := *d.inputs.accounts.probes
-	guess.draws, guess.tries = guess.tries, nil
 	r := dataDenial(why)
-	r.usesQuota.probes = &guess
+	r.usesQuota.probes = d.inputs.accounts.probes.forWrongName()
 	return r
 }

@@ -67,7 +67,7 @@ func (s standing) Recorded(ctx context.Context, msg []byte, change ledger.ID) ([
 	if err != nil {
 		return nil, err
 	}
-	p, known, err := x.outbox(x.key())
+	p, known, err := x.outbox(x.outboxKey())
 	if err != nil || !known {
 		return nil, err
 	}

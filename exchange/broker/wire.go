@@ -15,7 +15,7 @@ const (
 	domainPiece      = "xinqiao/piece/v1"
 )
 
-// What a requester signs is read by others as well.
+// Package grounds declares the request, because the offline verifier reads it too.
 type (
 	request        = grounds.Request
 	caseProof      = grounds.CaseProof

@@ -22,233 +22,85 @@ import (
 	"xinqiao/policy/authority"
 )
 
-// BackupRequest is [admin.BackupRequest].
-type BackupRequest = admin.BackupRequest
-
-// Caller is [admin.Caller].
-type Caller = admin.Caller
-
-// CatalogueChange is [admin.CatalogueChange].
-type CatalogueChange = admin.CatalogueChange
-
-// CopyAct is [admin.CopyAct].
-type CopyAct = admin.CopyAct
-
-// CorrectionAct is [admin.CorrectionAct].
-type CorrectionAct = admin.CorrectionAct
-
-// Disclosed is [admin.Disclosed].
-type Disclosed = admin.Disclosed
-
-// Exported is [admin.Exported].
-type Exported = admin.Exported
-
-// Flip is [admin.Flip].
-type Flip = admin.Flip
-
-// InquiryInfo is [admin.InquiryInfo].
-type InquiryInfo = admin.InquiryInfo
-
-// InquiryPage is [admin.InquiryPage].
-type InquiryPage = admin.InquiryPage
-
-// LapsingList is [admin.LapsingList].
-type LapsingList = admin.LapsingList
-
-// LicenceAct is [admin.LicenceAct].
-type LicenceAct = admin.LicenceAct
-
-// LicenceRow is [admin.LicenceRow].
-type LicenceRow = admin.LicenceRow
-
-// LicenceRows is [admin.LicenceRows].
-type LicenceRows = admin.LicenceRows
-
-// NoticeInfo is [admin.NoticeInfo].
-type NoticeInfo = admin.NoticeInfo
-
-// NoticePage is [admin.NoticePage].
-type NoticePage = admin.NoticePage
-
-// Ordered is [admin.Ordered].
-type Ordered = admin.Ordered
-
-// OverduePage is [admin.OverduePage].
-type OverduePage = admin.OverduePage
-
-// Pruned is [admin.Pruned].
-type Pruned = admin.Pruned
-
-// Published is [admin.Published].
-type Published = admin.Published
-
-// Refused is [admin.Refused].
-type Refused = admin.Refused
-
-// Renewed is [admin.Renewed].
-type Renewed = admin.Renewed
-
-// ReplayRequest is [admin.ReplayRequest].
-type ReplayRequest = admin.ReplayRequest
-
-// Replayed is [admin.Replayed].
-type Replayed = admin.Replayed
-
-// Saved is [admin.Saved].
-type Saved = admin.Saved
-
-// Suspension is [admin.Suspension].
-type Suspension = admin.Suspension
-
-// SystemsChange is [admin.SystemsChange].
-type SystemsChange = admin.SystemsChange
-
-// Admission is [governance.Admission].
-type Admission = governance.Admission
-
-// Application is [governance.Application].
-type Application = governance.Application
-
-// CatalogueEntry is [governance.CatalogueEntry].
-type CatalogueEntry = governance.CatalogueEntry
-
-// CatalogueStanding is [governance.CatalogueStanding].
-type CatalogueStanding = governance.CatalogueStanding
-
-// CatalogueState is [governance.CatalogueState].
-type CatalogueState = governance.CatalogueState
-
-// Charter is [governance.Charter].
-type Charter = governance.Charter
-
-// CharterGrant is [governance.CharterGrant].
-type CharterGrant = governance.CharterGrant
-
-// CharterMember is [governance.CharterMember].
-type CharterMember = governance.CharterMember
-
-// ConsentAnswer is [governance.ConsentAnswer].
-type ConsentAnswer = governance.ConsentAnswer
-
-// Founding is [governance.Founding].
-type Founding = governance.Founding
-
-// Genesis is [governance.Genesis].
-type Genesis = governance.Genesis
-
-// HeldBundle is [governance.HeldBundle].
-type HeldBundle = governance.HeldBundle
-
-// Listed is [governance.Listed].
-type Listed = governance.Listed
-
-// Lost is [governance.Lost].
-type Lost = governance.Lost
-
-// ReviewAct is [governance.ReviewAct].
-type ReviewAct = governance.ReviewAct
-
-// RosterChange is [governance.RosterChange].
-type RosterChange = governance.RosterChange
-
-// RosterSigning is [governance.RosterSigning].
-type RosterSigning = governance.RosterSigning
-
-// RuleBook is [governance.RuleBook].
-type RuleBook = governance.RuleBook
-
-// RuleStanding is [governance.RuleStanding].
-type RuleStanding = governance.RuleStanding
-
-// ShareAct is [governance.ShareAct].
-type ShareAct = governance.ShareAct
-
-// ShareInfo is [governance.ShareInfo].
-type ShareInfo = governance.ShareInfo
-
-// ShareStanding is [governance.ShareStanding].
-type ShareStanding = governance.ShareStanding
-
-// ShareStepInfo is [governance.ShareStepInfo].
-type ShareStepInfo = governance.ShareStepInfo
-
-// Signing is [governance.Signing].
-type Signing = governance.Signing
-
-// Standing is [governance.Standing].
-type Standing = governance.Standing
-
-// StandingGrant is [governance.StandingGrant].
-type StandingGrant = governance.StandingGrant
-
-// StandingMember is [governance.StandingMember].
-type StandingMember = governance.StandingMember
-
-// StandingNode is [governance.StandingNode].
-type StandingNode = governance.StandingNode
-
-// StandingReviews is [governance.StandingReviews].
-type StandingReviews = governance.StandingReviews
-
-// StandingStep is [governance.StandingStep].
-type StandingStep = governance.StandingStep
-
-// Vote is [governance.Vote].
-type Vote = governance.Vote
-
-// Config is [host.Config].
-type Config = host.Config
-
-// ListSource is [host.ListSource].
-type ListSource = host.ListSource
-
-// Listen is [host.Listen].
-type Listen = host.Listen
-
-// Operator is [host.Operator].
-type Operator = host.Operator
-
-// Options is [host.Options].
-type Options = host.Options
-
-// Retention is [host.Retention].
-type Retention = host.Retention
-
-// System is [host.System].
-type System = host.System
-
-// Web is [host.Web].
-type Web = host.Web
-
-// BackupKey is [maintain.BackupKey].
-type BackupKey = maintain.BackupKey
-
-// Elsewhere is [maintain.Elsewhere].
-type Elsewhere = maintain.Elsewhere
-
-// Finding is [maintain.Finding].
-type Finding = maintain.Finding
-
-// Invitation is [maintain.Invitation].
-type Invitation = maintain.Invitation
-
-// Joining is [maintain.Joining].
-type Joining = maintain.Joining
-
-// Reason is [maintain.Reason].
-type Reason = maintain.Reason
-
-// Repaired is [maintain.Repaired].
-type Repaired = maintain.Repaired
-
-// RepairedShard is [maintain.RepairedShard].
-type RepairedShard = maintain.RepairedShard
-
-// RestoreRequest is [maintain.RestoreRequest].
-type RestoreRequest = maintain.RestoreRequest
-
-// Restored is [maintain.Restored].
-type Restored = maintain.Restored
+// Types that other packages define and document.
+type (
+	BackupRequest     = admin.BackupRequest
+	Caller            = admin.Caller
+	CatalogueChange   = admin.CatalogueChange
+	CopyAct           = admin.CopyAct
+	CorrectionAct     = admin.CorrectionAct
+	Disclosed         = admin.Disclosed
+	Exported          = admin.Exported
+	Flip              = admin.Flip
+	InquiryInfo       = admin.InquiryInfo
+	InquiryPage       = admin.InquiryPage
+	LapsingList       = admin.LapsingList
+	LicenceAct        = admin.LicenceAct
+	LicenceRow        = admin.LicenceRow
+	LicenceRows       = admin.LicenceRows
+	NoticeInfo        = admin.NoticeInfo
+	NoticePage        = admin.NoticePage
+	Ordered           = admin.Ordered
+	OverduePage       = admin.OverduePage
+	Pruned            = admin.Pruned
+	Published         = admin.Published
+	Refused           = admin.Refused
+	Renewed           = admin.Renewed
+	ReplayRequest     = admin.ReplayRequest
+	Replayed          = admin.Replayed
+	Saved             = admin.Saved
+	Suspension        = admin.Suspension
+	SystemsChange     = admin.SystemsChange
+	Admission         = governance.Admission
+	Application       = governance.Application
+	CatalogueEntry    = governance.CatalogueEntry
+	CatalogueStanding = governance.CatalogueStanding
+	CatalogueState    = governance.CatalogueState
+	Charter           = governance.Charter
+	CharterGrant      = governance.CharterGrant
+	CharterMember     = governance.CharterMember
+	ConsentAnswer     = governance.ConsentAnswer
+	Founding          = governance.Founding
+	Genesis           = governance.Genesis
+	HeldBundle        = governance.HeldBundle
+	Listed            = governance.Listed
+	Lost              = governance.Lost
+	ReviewAct         = governance.ReviewAct
+	RosterChange      = governance.RosterChange
+	RosterSigning     = governance.RosterSigning
+	RuleBook          = governance.RuleBook
+	RuleStanding      = governance.RuleStanding
+	ShareAct          = governance.ShareAct
+	ShareInfo         = governance.ShareInfo
+	ShareStanding     = governance.ShareStanding
+	ShareStepInfo     = governance.ShareStepInfo
+	Signing           = governance.Signing
+	Standing          = governance.Standing
+	StandingGrant     = governance.StandingGrant
+	StandingMember    = governance.StandingMember
+	StandingNode      = governance.StandingNode
+	StandingReviews   = governance.StandingReviews
+	StandingStep      = governance.StandingStep
+	Vote              = governance.Vote
+	Config            = host.Config
+	ListSource        = host.ListSource
+	Listen            = host.Listen
+	Operator          = host.Operator
+	Options           = host.Options
+	Retention         = host.Retention
+	System            = host.System
+	Web               = host.Web
+	BackupKey         = maintain.BackupKey
+	Elsewhere         = maintain.Elsewhere
+	Finding           = maintain.Finding
+	Invitation        = maintain.Invitation
+	Joining           = maintain.Joining
+	Reason            = maintain.Reason
+	Repaired          = maintain.Repaired
+	RepairedShard     = maintain.RepairedShard
+	RestoreRequest    = maintain.RestoreRequest
+	Restored          = maintain.Restored
+)
 
 // Constants that other packages define and document.
 const (

@@ -59,7 +59,7 @@ func (c *Copy) acceptTable(ctx context.Context) error {
 		return party.LedgerError("broker.Copy", err)
 	}
 	if item.Table == nil {
-		return groundGone(exchange.DenyUnknownItem, "catalogue")
+		return withdrawnError(exchange.DenyUnknownItem, "catalogue")
 	}
 	ctx = context.WithoutCancel(ctx) // if the caller times out, its retry finds the work done
 	piece := func(n int) ([]byte, error) { return c.verifiedPiece(ctx, n) }

@@ -9,8 +9,30 @@ import (
 	"xinqiao/policy/catalogue"
 )
 
-// Answered returns an answer again, to the system that asked. What it rested on
-// must still hold: an answer after a withdrawal is refused like a new request.
+// resume loads the request of an earlier call with the same key. If that call got its answer, resume returns it, unless
+// its consent or another basis has been withdrawn since. If done is false, the request has to be sent.
+func (x *outgoing) resume(ctx context.Context) (answer exchange.Answer, done bool, err error) {
+	earlier, found, err := x.tables.requests.Get(x.key[:])
+	switch {
+	case err != nil:
+		return answer, true, err
+	case !found:
+		return answer, false, nil
+	case len(earlier.Request) == 0:
+		return answer, true, party.ErasedError(opAsk)
+	case earlier.Question != x.fingerprint:
+		return answer, true, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: opAsk,
+			Msg: "the idempotency key was used for another request", Hint: "use a new key for each request"}
+	}
+	x.sent = earlier
+	if answer, err = x.Answered(ctx, x.system, earlier.ID.String()); exchange.Is(err, exchange.NotFound) {
+		return answer, false, nil // sent, but no answer was stored
+	}
+	return answer, true, err
+}
+
+// Answered returns a stored answer to the system that requested it. This appends no entry, so the node first catches up
+// with the leader: after a withdrawal, the answer is refused as a new request would be.
 func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answer, error) {
 	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Answered",
 		Msg:  "this system has no such exchange, or it has no response yet",
@@ -41,16 +63,16 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 	}
 	out := a.Answer.public(eid, receipt)
 	if entry.Access.Outcome != exchange.Refused {
-		if err := b.stillGiven(ctx, entry, a, &out); err != nil {
+		if err := b.checkStillPermitted(ctx, entry, a, &out); err != nil {
 			return exchange.Answer{}, err
 		}
 	}
 	return out, nil
 }
 
-// stillGiven refuses a stored response once the facts or the catalogue no longer permit it, or its retention period
+// checkStillPermitted refuses a stored response once the facts or the catalogue no longer permit it, or its retention period
 // has ended. It updates the ledger position of the licences in out.
-func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored storedAnswer, out *exchange.Answer) error {
+func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, stored storedAnswer, out *exchange.Answer) error {
 	const op = "broker.Answered"
 	q, err := sentRequest(b.party, entry)
 	if err != nil {
@@ -61,27 +83,27 @@ func (b *Broker) stillGiven(ctx context.Context, entry ledger.Entry, stored stor
 	if err != nil {
 		return err
 	}
-	code, detail := exchange.DenyWithdrawn, slot.String()
-	if shown := a.licences(); slot == ledger.SlotStatus || ok && len(shown) > 0 {
-		state, at, err := b.licences.StatusOfAll(ctx, a.Holder, shown)
-		if err != nil {
+	if !ok && slot != ledger.SlotStatus {
+		return withdrawnError(exchange.DenyWithdrawn, slot.String())
+	}
+	// A change of the holder's licence status list matters only if it concerns a licence in this answer.
+	if shown := a.licences(); slot == ledger.SlotStatus || len(shown) > 0 {
+		switch status, at, err := b.licences.StatusOfAll(ctx, a.Holder, shown); {
+		case err != nil:
 			return party.LedgerError(op, err)
-		}
-		if ok = state == exchange.LicenceValid; ok {
+		case status == "":
+			return withdrawnError(exchange.DenyWithdrawn, slot.String())
+		case status != exchange.LicenceValid:
+			return withdrawnError(exchange.DenyMaterial, string(status))
+		default:
 			out.Licence, out.Rows = validStanding(a.Licence, at), a.publicRows(at)
 		}
-		if state != "" {
-			code, detail = exchange.DenyMaterial, string(state)
-		}
-	}
-	if !ok {
-		return groundGone(code, detail)
 	}
 	if !b.cfg.Clock().Before(party.AddPeriod(party.FromMillis(entry.Origin), a.Retain)) {
 		return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: op,
 			Msg: "the retention period of the response has ended", Hint: "send a new request with a new key"}
 	}
-	return b.stillOffered(ctx, q)
+	return b.checkStillOffered(ctx, q)
 }
 
 // sentRequest returns the request of an access from its detail, which outlives the idempotency key. Without the
@@ -92,8 +114,8 @@ func sentRequest(p *party.Party, entry ledger.Entry) (request, error) {
 	return q, err
 }
 
-// stillOffered holds what goes out after its decision to the catalogue of now, which is no slot of a basis.
-func (b *Broker) stillOffered(ctx context.Context, q request) error {
+// checkStillOffered fails if the holder's catalogue no longer offers the views. A basis does not cover the catalogue.
+func (b *Broker) checkStillOffered(ctx context.Context, q request) error {
 	offered := false
 	if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {
 		item, known := b.party.Reader.Holdings(v, q.Holder).Item(q.Item)
@@ -103,12 +125,12 @@ func (b *Broker) stillOffered(ctx context.Context, q request) error {
 		return party.LedgerError("broker.Answered", err)
 	}
 	if !offered {
-		return groundGone(exchange.DenyUnknownItem, "catalogue")
+		return withdrawnError(exchange.DenyUnknownItem, "catalogue")
 	}
 	return nil
 }
 
-func groundGone(code exchange.Code, detail string) error {
+func withdrawnError(code exchange.Code, detail string) error {
 	return &exchange.Error{Kind: exchange.Denied, Code: code, Op: "broker.Answered",
 		Msg:     "a basis of the decision was withdrawn or changed: " + detail,
 		Hint:    "send a new request with a new idempotency key",
