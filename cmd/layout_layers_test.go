@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// A layer is a set of packages. They may import each other and the packages in imports. Both are lists of paths, in which
-// "x/..." stands for x and everything below it.
+// A layer is a set of packages. They may import each other and the packages in imports. Both are lists of paths, in
+// which "x/..." stands for x and everything below it.
 type layer struct{ packages, imports string }
 
 // domains gives each domain under exchange/internal the other domains that it may import.

@@ -70,7 +70,8 @@ func (s *server) withdraw(r call, in Withdrawal) (any, error) {
 		return toAuthority(a), err
 	}
 	if !exchange.Purpose(in.Reason).Valid() {
-		return nil, invalid(exchange.CodeField, "/reason", "reason is not a code of a-z, 0-9, _ and - that begins with a letter")
+		return nil, invalid(exchange.CodeField, "/reason",
+			"reason is not a code of a-z, 0-9, _ and - that begins with a letter")
 	}
 	from, err := r.sys.heard(in.Officer)
 	if err != nil {

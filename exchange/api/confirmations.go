@@ -28,6 +28,7 @@ func (s *server) confirm(r call, in Reply) (any, error) {
 	if _, err := r.sys.heard(in.Officer); err != nil {
 		return nil, err
 	}
-	a, err := s.cfg.Notices.Confirm(r.Context(), r.sys.Name, r.id, exchange.Reply{Given: *in.Given, Channel: in.Channel, Officer: in.Officer})
+	a, err := s.cfg.Notices.Confirm(r.Context(), r.sys.Name, r.id, exchange.Reply{Given: *in.Given, Channel: in.Channel,
+		Officer: in.Officer})
 	return toAuthority(a), err
 }

@@ -124,7 +124,8 @@ func (s *server) receipt(r call) (any, error) {
 	}
 	receipt := toReceipt(a.Receipt)
 	if receipt == nil {
-		return nil, &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult, Msg: "the exchange has no entry yet"}
+		return nil, &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult,
+			Msg: "the exchange has no entry yet"}
 	}
 	return receipt, nil
 }

@@ -100,7 +100,8 @@ func (s *server) piece(r call) (any, error) {
 		return nil, invalid(exchange.CodeField, "", "the chunk number in the URL is not a non-negative integer")
 	}
 	if r.Header.Get("Content-Type") != "application/octet-stream" || r.Header.Get("Content-Encoding") != "" {
-		return nil, &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType, Msg: "the body is not declared as plain application/octet-stream"}
+		return nil, &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeContentType,
+			Msg: "the body is not declared as plain application/octet-stream"}
 	}
 	raw, err := read(r.w, r.Request)
 	if err != nil {

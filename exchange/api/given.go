@@ -94,6 +94,7 @@ func (s *server) notice(r call, in ToShow) (any, error) {
 	if err := in.check(s.cfg.PopulationOf); err != nil {
 		return nil, err
 	}
-	n, text, err := s.cfg.Authorities.Notice(r.Context(), r.sys.Name, in.Noun(), in.Template, string(language(r.Request)))
+	n, text, err := s.cfg.Authorities.Notice(r.Context(), r.sys.Name, in.Noun(), in.Template,
+		string(language(r.Request)))
 	return Shown{Notice: Notice(n), Text: text}, err
 }

@@ -19,7 +19,8 @@ func (s *server) notices(r call) (any, error) {
 func (s *server) deliver(r call, in Delivery) (any, error) {
 	switch {
 	case !exchange.Purpose(in.Channel).Valid():
-		return nil, invalid(exchange.CodeField, "/channel", "channel is not a code of a-z, 0-9, _ and - that begins with a letter")
+		return nil, invalid(exchange.CodeField, "/channel",
+			"channel is not a code of a-z, 0-9, _ and - that begins with a letter")
 	case in.At.IsZero():
 		return nil, invalid(exchange.CodeField, "/at", "at is missing")
 	}

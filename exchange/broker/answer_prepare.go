@@ -121,8 +121,8 @@ func (x *incoming) subjectTag(outcome exchange.Outcome) (ledger.Tag, error) {
 	return x.party.HolderTag(x.req.Epoch, x.req.Subject, outcome == exchange.Refused)
 }
 
-// save commits the outbox record with all its effects in one transaction. The entry may still turn out stale, so readers
-// of these records check its status. save returns errStale if another request has used the remaining quota.
+// save commits the outbox record with all its effects in one transaction. The entry may still turn out stale, so
+// readers of these records check its status. save returns errStale if another request has used the remaining quota.
 func (x *incoming) save(p prepared, d decision, r result, tableIndex []Change) error {
 	x.cfg.Crash("holder-before-outbox")
 	changes, unlock, err := x.charge(r.usesQuota, d, p.entry.ID)

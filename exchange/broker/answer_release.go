@@ -9,8 +9,8 @@ import (
 	"xinqiao/ledger"
 )
 
-// release is step 8, the only place where a response leaves the holder. It waits until this node has itself verified the
-// entry, so it does not have to trust the leader.
+// release is step 8, the only place where a response leaves the holder. It waits until this node has itself verified
+// the entry, so it does not have to trust the leader.
 func (x *incoming) release(ctx context.Context, p prepared) (_ []byte, err error) {
 	out := reply{Entry: p.entry.ID, Denial: p.Denial, Body: p.body}
 	if p.Denial == nil {

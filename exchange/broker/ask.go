@@ -14,8 +14,8 @@ const opAsk = "broker.Ask"
 // own replica of the ledger has the entry for it. A denial is an Answer, not an error.
 //
 // system is the calling system, which the API has authenticated, and key is its idempotency key. A retry with the same
-// key and request continues the same exchange, even after a crash of either node. Only if the request expired without an
-// answer does it start a new one, which gets its own entry and counts as another read.
+// key and request continues the same exchange, even after a crash of either node. Only if the request expired without
+// an answer does it start a new one, which gets its own entry and counts as another read.
 func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Question) (none exchange.Answer, _ error) {
 	x := &outgoing{Broker: b, system: system, question: q}
 	if err := x.validate(ctx, key); err != nil { // 1. check the request's form

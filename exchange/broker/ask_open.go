@@ -135,7 +135,8 @@ func (a *answerRecord) takeList(b *Broker, holder grounds.Party, l *material.Lis
 
 // verifyMaterial checks a record's disclosed fields against its issuer's signature. A material outlives the certificate
 // that it was issued under, unless that is revoked.
-func (b *Broker) verifyMaterial(issuer grounds.Party, p *material.Presentation, w material.Want) (material.Verified, error) {
+func (b *Broker) verifyMaterial(issuer grounds.Party, p *material.Presentation, w material.Want) (
+	material.Verified, error) {
 	head, err := p.Head()
 	if err != nil {
 		return material.Verified{}, err

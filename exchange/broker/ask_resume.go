@@ -70,9 +70,10 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 	return out, nil
 }
 
-// checkStillPermitted refuses a stored response once the facts or the catalogue no longer permit it, or its retention period
-// has ended. It updates the ledger position of the licences in out.
-func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, stored storedAnswer, out *exchange.Answer) error {
+// checkStillPermitted refuses a stored response once the facts or the catalogue no longer permit it, or its retention
+// period has ended. It updates the ledger position of the licences in out.
+func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, stored storedAnswer,
+	out *exchange.Answer) error {
 	const op = "broker.Answered"
 	q, err := sentRequest(b.party, entry)
 	if err != nil {

@@ -27,7 +27,8 @@ func (x *outgoing) sign(ctx context.Context) (err error) {
 	return x.tables.requests.Put(x.key[:], x.sent, x.expiry.keys.Set(expires))
 }
 
-// newRequest builds and signs a request. Its hash will be on the ledger; the nonce keeps others from guessing its content.
+// newRequest builds and signs a request. Its hash will be on the ledger; the nonce keeps others from guessing its
+// content.
 func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprint gm.Digest) (storedRequest, error) {
 	var holder grounds.Party
 	err := b.party.Recheck(ctx, func() (err error) { // repeats a failed check once this node has caught up
@@ -72,8 +73,9 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprin
 	return storedRequest{Question: fingerprint, ID: id, Request: msg, Expires: r.Expires}, err
 }
 
-// attachProofs adds the officers' roster entries, the legal basis and the case. The ledger has only their hashes, against
-// which the holder checks them. A request that lacks a proof is still sent, so that the attempt is denied and recorded.
+// attachProofs adds the officers' roster entries, the legal basis and the case. The ledger has only their hashes,
+// against which the holder checks them. A request that lacks a proof is still sent, so that the attempt is denied and
+// recorded.
 func (b *Broker) attachProofs(ctx context.Context, r *request, q exchange.Question) error {
 	const asOperator, asSupervisor = false, true
 	r.Operator = b.party.OperatorProof(q.Operator, asOperator)

@@ -31,8 +31,8 @@ func (x *outgoing) store(ctx context.Context, r *recordedReply, answer answerRec
 	return answer.public(x.sent.ID, receipt), nil
 }
 
-// obligations returns the records of what the requester must do after receiving data: notify the subject, dispose of the
-// data in time, watch its licences for revocation, and acknowledge the response on the ledger.
+// obligations returns the records of what the requester must do after receiving data: notify the subject, dispose of
+// the data in time, watch its licences for revocation, and acknowledge the response on the ledger.
 func (b *Broker) obligations(ctx context.Context, req request, entry ledger.Entry, a answerRecord) ([]Change, error) {
 	if a.Outcome == exchange.Refused {
 		return nil, nil

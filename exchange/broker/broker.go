@@ -25,8 +25,8 @@ import (
 	"xinqiao/policy/profile"
 )
 
-// Source reads the department's own records, for a permit. Package source has implementations. An error of kind NotFound
-// means that there is no record of the subject.
+// Source reads the department's own records, for a permit. Package source has implementations. An error of kind
+// NotFound means that there is no record of the subject.
 type Source interface {
 	Fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (material.Material, error)
 }

@@ -215,7 +215,9 @@ func (b *Broker) askedAs(id ledger.ID, a *ledger.Access, msg []byte) (key []byte
 			return nil, request, err
 		}
 	} else {
-		name, found, err := b.tables.answers.Find(func(v *storedAnswer) bool { return v.Author == a.Holder && v.Entry == id })
+		name, found, err := b.tables.answers.Find(func(v *storedAnswer) bool {
+			return v.Author == a.Holder && v.Entry == id
+		})
 		if err != nil {
 			return nil, request, err
 		}

@@ -327,7 +327,8 @@ func answerStale(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	shown := must[material.Presentation](w.t)(w.record.Present(q.Views, nil, w.now()))
 	x, id := newIncoming(b, asker, msg), must[ledger.ID](w.t)(ledger.NewID())
 	x.req = q
-	d := decision{inputs: r, at: w.now(), recipient: envelope.Recipient{ID: w.engine.Sum(m.enc), Key: m.keys.EncPublic()}}
+	d := decision{inputs: r, at: w.now(), recipient: envelope.Recipient{ID: w.engine.Sum(m.enc),
+		Key: m.keys.EncPublic()}}
 	allowed := d.allowed(content{record: &shown})
 	p := must[prepared](w.t)(x.buildResponse(id, d, allowed))
 	w.ok(x.addEntry(&p, id, d, allowed))

@@ -38,7 +38,8 @@ type answerRecord struct {
 }
 
 func (a answerRecord) public(id ledger.ID, r exchange.Receipt) exchange.Answer {
-	out := exchange.Answer{ID: id.String(), Outcome: a.Outcome, Holder: a.Holder, Item: a.Item, AsOf: party.FromMillis(a.AsOf),
+	out := exchange.Answer{ID: id.String(), Outcome: a.Outcome, Holder: a.Holder, Item: a.Item,
+		AsOf:   party.FromMillis(a.AsOf),
 		Fields: a.Fields, Reasons: a.Reasons, Retain: a.Retain, Receipt: r}
 	if a.IssuedAt != 0 {
 		out.IssuedAt = time.UnixMilli(a.IssuedAt).UTC()

@@ -75,7 +75,8 @@ func (c *Copy) verifiedPiece(ctx context.Context, n int) ([]byte, error) {
 	}
 	want := c.hashes[n*gm.HashSize : (n+1)*gm.HashSize]
 	if len(piece) != c.file.Length(n) || !equalSum(c.b.cfg.Engine.Sum(piece), want) {
-		return nil, invalidReply(exchange.CodeMaterial, "a chunk of the attachment differs from what the issuer signed", nil)
+		return nil, invalidReply(exchange.CodeMaterial, "a chunk of the attachment differs from what the issuer signed",
+			nil)
 	}
 	return piece, nil
 }

@@ -22,7 +22,8 @@ func Deliveries(n *Node) *delivery.Log { return n.broker.Deliveries() }
 // AlterStatements makes a node dishonest: it changes each of its list statements before it signs it.
 func AlterStatements(n *Node, alter func(*verify.ListStatement)) {
 	accesslist.New(accesslist.Config{Party: n.broker.Party(), Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader,
-		Deliveries: n.broker.Deliveries().About, Network: alteringNetwork{n.domains.citizen.Network, n.broker.Party(), alter}})
+		Deliveries: n.broker.Deliveries().About, Network: alteringNetwork{n.domains.citizen.Network, n.broker.Party(),
+			alter}})
 }
 
 // AlteredDownloads returns the lists of a dishonest service centre, which changes each one before it signs the file.

@@ -96,8 +96,8 @@ func (a *Authenticator) challenge(at time.Time) string {
 	return text + " " + hex.EncodeToString(mark[:])
 }
 
-// Authenticate returns the administrator who signed the request's command, in any role. Unless ok, it has responded with a
-// challenge or a refusal.
+// Authenticate returns the administrator who signed the request's command, in any role. Unless ok, it has responded
+// with a challenge or a refusal.
 func (a *Authenticator) Authenticate(w http.ResponseWriter, r *http.Request, domain string) (
 	who exchange.Administrator, about []byte, ok bool) {
 	var in signing.Envelope
