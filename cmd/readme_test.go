@@ -132,7 +132,7 @@ func TestReadmeLanguages(t *testing.T) {
 		}
 		for name, part := range parts {
 			english := part(string(files[page+".md"]))
-			zh := part(strings.NewReplacer(ofChinese, ".md", ".zh-CN.png", ".png").Replace(string(text)))
+			zh := part(strings.NewReplacer(".zh-CN.", ".").Replace(string(text)))
 			if name == "links" { // each names the other
 				other := func(l string) bool { return l == own || l == path.Base(chinese) }
 				english, zh = slices.DeleteFunc(english, other), slices.DeleteFunc(zh, other)
