@@ -1,7 +1,5 @@
-// Package exchange names what the exchange talks about: who asks, of whom, for
-// what, about whom, why and on what authority, and the one error type that
-// crosses its borders.
+// Package exchange defines the values that all parts of Xinqiao share: departments, subjects, catalogue items, requests,
+// responses and legal bases, and the [Error] type that crosses package and network boundaries.
 //
-// The package is standard library only and does no I/O. Everything here is a
-// value: the zero value of each type denies or is invalid.
+// It does no I/O and imports no other Xinqiao package. Zero values grant no access. DESIGN.md describes the protocol.
 package exchange
