@@ -25,7 +25,7 @@ const (
 
 // ErrNoFork reports two heads that can both be true: nothing is wrong with whoever
 // signed them.
-var ErrNoFork = errors.New("the two heads do not contradict each other")
+var ErrNoFork = errors.New("the two checkpoints do not conflict")
 
 // A Fork is two signed heads of one ledger that cannot both be true. No honest
 // department signs both, whatever others have shown it: a signature under each is
@@ -68,11 +68,11 @@ func ParseFork(b []byte) (f Fork, first, second checkpoint.Note, err error) {
 		return bad(err)
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return bad(errors.New("something follows the value"))
+		return bad(errors.New("unexpected data after the JSON value"))
 	}
 	again, err := f.Encode()
 	if err != nil || !bytes.Equal(again, b) {
-		return bad(errors.New("not its canonical form"))
+		return bad(errors.New("not in canonical form"))
 	}
 	if f.Format != FormatFork {
 		return bad(fmt.Errorf("format %q: want %q", f.Format, FormatFork))
@@ -84,7 +84,7 @@ func ParseFork(b []byte) (f Fork, first, second checkpoint.Note, err error) {
 		return bad(err)
 	}
 	if first.Origin != f.Origin || second.Origin != f.Origin {
-		return bad(errors.New("a head of another ledger"))
+		return bad(errors.New("a checkpoint is from a different ledger"))
 	}
 	return f, first, second, nil
 }
@@ -96,7 +96,7 @@ func (f Fork) Contradicts(e gm.Engine, first, second checkpoint.Checkpoint) erro
 	if first.Size == second.Size {
 		switch {
 		case f.Prefix != "" || len(f.Path) > 0:
-			return fmt.Errorf("%w: fork: a proof where sizes are equal", ErrFormat)
+			return fmt.Errorf("%w: fork: unexpected proof for checkpoints of equal size", ErrFormat)
 		case first.Root == second.Root:
 			return ErrNoFork
 		}
@@ -120,7 +120,7 @@ func (f Fork) Contradicts(e gm.Engine, first, second checkpoint.Checkpoint) erro
 		}
 	}
 	if first.Size > second.Size {
-		return fmt.Errorf("%w: fork: the larger head stands first", ErrFormat)
+		return fmt.Errorf("%w: fork: the smaller checkpoint must come first", ErrFormat)
 	}
 	if err := merkle.VerifyConsistency(e, first.Size, second.Size, path, prefix, second.Root); err != nil {
 		return fmt.Errorf("%w: fork: %w", ErrFormat, err)

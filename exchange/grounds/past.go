@@ -12,7 +12,7 @@ import (
 )
 
 // ErrBasis reports facts that are not those on which an access says that it rests.
-var ErrBasis = errors.New("the facts of then are not those that the access names")
+var ErrBasis = errors.New("the decision inputs do not match those that the access references")
 
 // Past reads the facts of an access that was decided, from a view that has them as they
 // stood, and the detail, which has the request.

@@ -221,11 +221,11 @@ func Asked(e gm.Engine, origin string, a *ledger.Access, d ledger.Body, signed f
 			return err
 		}
 		if q.Origin != origin || q.Requester != a.Requester || q.Holder != a.Holder {
-			return fmt.Errorf("the request is one of %s to %s, or of another ledger", q.Requester, q.Holder)
+			return fmt.Errorf("the request (%s to %s) is for different parties or a different ledger", q.Requester, q.Holder)
 		}
 	}
 	if Digest(e, d.Request) != a.Request || !q.NamedIn(a) || !bytes.Equal(q.Body(a, d, d.Request), canon.MustMarshal(d)) {
-		return errors.New("the access is about something else than the request in its detail")
+		return errors.New("the access entry does not match the request in its detail")
 	}
 	return nil
 }

@@ -17,11 +17,9 @@ import (
 // and of the offline verify page. progress may be nil.
 func Check(file io.ReaderAt, size int64, trustFile []byte, progress func(done, total uint64)) (verify.Report, error) {
 	trust, err := verify.ParseTrust(trustFile)
-	if err != nil {
-		var f *verify.Failure
-		if errors.As(err, &f) {
-			return verify.Report{Reason: f.Reason, Detail: f.Err.Error()}, err
-		}
+	if f, ok := errors.AsType[*verify.Failure](err); ok {
+		return verify.Report{Reason: f.Reason, Detail: f.Err.Error()}, err
+	} else if err != nil {
 		return verify.Report{}, err
 	}
 	return verify.Check(file, size, trust, verify.Options{Judge: New(), Progress: progress})
@@ -30,9 +28,6 @@ func Check(file io.ReaderAt, size int64, trustFile []byte, progress func(done, t
 // Text returns the report in Chinese ("zh") or English ("en"), followed by the meanings of its denial codes. The
 // meanings come from this program and are not proven.
 func Text(r verify.Report, language string) string {
-	if !r.Proven {
-		return r.Text(language)
-	}
 	explained := map[exchange.Code]bool{}
 	var meanings strings.Builder
 	for _, f := range r.Entries {
@@ -49,6 +44,6 @@ func Text(r verify.Report, language string) string {
 	if meanings.Len() == 0 {
 		return r.Text(language)
 	}
-	heading := lang.Text{ZH: "\n理由的含义\n", EN: "\nWhat the reasons mean\n"}
+	heading := lang.Text{ZH: "\n拒绝理由说明\n", EN: "\nDenial codes\n"}
 	return r.Text(language) + heading.In(lang.Of(language)) + meanings.String()
 }

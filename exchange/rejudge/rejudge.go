@@ -82,7 +82,7 @@ func (j *judge) judge(p verify.Past) (verify.Gap, error) {
 func overlooked(p verify.Past, decided int64) error {
 	for _, r := range p.Before {
 		if p.Entry.Access.Outcome == exchange.Refused && r.Leaf.Time < decided-apart.Milliseconds() && p.Entry.Access.Overlooks(p.Body, r) {
-			return refuse(verify.ReasonBasis, fmt.Errorf("it was denied on another version of %s %s than entry %d, which had long been there", r.Entry.Fact.Type, r.Entry.Fact.Key, r.Index))
+			return refuse(verify.ReasonBasis, fmt.Errorf("the denial ignores the earlier update of %s %s in entry %d", r.Entry.Fact.Type, r.Entry.Fact.Key, r.Index))
 		}
 	}
 	return nil
@@ -110,7 +110,7 @@ func (j *judge) passedOver(p verify.Past, first, last int64) error {
 		return nil
 	}
 	if _, err := j.facts(more, time.UnixMilli(last).UTC()); errors.Is(err, grounds.ErrBasis) {
-		return refuse(verify.ReasonBasis, errors.New("the holder has passed over a strike that took somebody off the roster, an emergency or its review, which is in this file"))
+		return refuse(verify.ReasonBasis, errors.New("the holder ignored an operator suspension, emergency or emergency review in this file"))
 	}
 	return nil
 }
@@ -128,7 +128,7 @@ func asked(p verify.Past) error {
 				return p.Signed(a.Requester, pair.Sign, p.Leaf.At(), domain, body, sig)
 			}
 		}
-		return errors.New("it names a certificate that the requester did not have then")
+		return errors.New("the request names a certificate that the requester did not have at the time")
 	})
 	if why := (*verify.Failure)(nil); err != nil && !errors.As(err, &why) {
 		return refuse(verify.ReasonRequest, err)
@@ -246,7 +246,7 @@ func difference(was exchange.Outcome, recorded []exchange.Reason, now policy.Dec
 	if !now.Allow {
 		gives = fmt.Sprintf("denied for %v", policy.Codes(now.Reasons))
 	}
-	return fmt.Errorf("recorded as %s for %v; the rules of then give: %s", was, policy.Codes(recorded), gives)
+	return fmt.Errorf("recorded as %s with reasons %v, but re-evaluated as %s", was, policy.Codes(recorded), gives)
 }
 
 func refuse(why verify.Reason, err error) error { return &verify.Failure{Reason: why, Err: err} }

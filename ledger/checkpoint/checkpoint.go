@@ -49,7 +49,7 @@ func ParseBody(b []byte) (Checkpoint, error) {
 	}
 	lines := strings.Split(string(b), "\n")
 	if len(lines) != 4 || lines[3] != "" {
-		return c, fmt.Errorf("%w: want three lines, each ended", ErrFormat)
+		return c, fmt.Errorf("%w: want three newline-terminated lines", ErrFormat)
 	}
 	size, err := strconv.ParseUint(lines[1], 10, 64)
 	if err != nil {
@@ -61,7 +61,7 @@ func ParseBody(b []byte) (Checkpoint, error) {
 	}
 	c = Checkpoint{Origin: lines[0], Size: size, Root: gm.Digest(root)}
 	if !ValidOrigin(c.Origin) || !bytes.Equal(c.Body(), b) {
-		return Checkpoint{}, fmt.Errorf("%w: not its canonical form", ErrFormat)
+		return Checkpoint{}, fmt.Errorf("%w: not in canonical form", ErrFormat)
 	}
 	return c, nil
 }
@@ -124,7 +124,7 @@ func Parse(b []byte) (Note, error) {
 	for len(rest) > 0 {
 		line, after, ok := bytes.Cut(rest, []byte("\n"))
 		if !ok {
-			return Note{}, fmt.Errorf("%w: the last line is not ended", ErrFormat)
+			return Note{}, fmt.Errorf("%w: the last line has no newline", ErrFormat)
 		}
 		s, err := parseLine(string(line))
 		if err != nil {
@@ -133,7 +133,7 @@ func Parse(b []byte) (Note, error) {
 		n.Cosignatures, rest = append(n.Cosignatures, s), after
 	}
 	if !bytes.Equal(n.Encode(), b) {
-		return Note{}, fmt.Errorf("%w: not its canonical form", ErrFormat)
+		return Note{}, fmt.Errorf("%w: not in canonical form", ErrFormat)
 	}
 	return n, nil
 }

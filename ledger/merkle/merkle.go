@@ -19,7 +19,7 @@ import (
 // Errors of this package.
 var (
 	// ErrProof reports a proof that does not lead to the root it should.
-	ErrProof = errors.New("the proof does not hold")
+	ErrProof = errors.New("invalid Merkle proof")
 	// ErrRange reports an index or a size that the tree does not have.
 	ErrRange = errors.New("outside the tree")
 	// ErrTile reports a stored tile that is not one.
@@ -72,7 +72,7 @@ func VerifyInclusion(e gm.Engine, leaf gm.Digest, index, size uint64, path []gm.
 		return fmt.Errorf("a path of %d hashes is too short: %w", len(path), ErrProof)
 	}
 	if r != root {
-		return fmt.Errorf("the path leads to another root: %w", ErrProof)
+		return fmt.Errorf("root hash mismatch: %w", ErrProof)
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func VerifyConsistency(e gm.Engine, old, size uint64, proof []gm.Digest, oldRoot
 		return fmt.Errorf("the proof is too short: %w", ErrProof)
 	}
 	if fr != oldRoot || sr != newRoot {
-		return fmt.Errorf("the proof leads to other roots: %w", ErrProof)
+		return fmt.Errorf("root hash mismatch: %w", ErrProof)
 	}
 	return nil
 }

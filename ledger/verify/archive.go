@@ -38,7 +38,7 @@ const (
 )
 
 // ErrTooLarge reports files that no evidence file can hold.
-var ErrTooLarge = errors.New("more than an evidence file can hold: 4 GiB")
+var ErrTooLarge = errors.New("the evidence file would exceed the limit of 4 GiB")
 
 // member is a file of an archive, whose content is asked for when its turn comes.
 type member struct {
@@ -183,21 +183,21 @@ func openZip(r io.ReaderAt, size int64) (a archive, err error) {
 			return a, fail(ReasonContainer, m.name, "%w", err)
 		}
 		if sum.Sum32() != m.crc {
-			return a, fail(ReasonContainer, m.name, "its checksum is another")
+			return a, fail(ReasonContainer, m.name, "checksum mismatch")
 		}
 	}
 	return a, nil
 }
 
 func uncanonical() error {
-	return fail(ReasonContainer, "", "the archive is not the canonical encoding of its files: it was repacked or changed")
+	return fail(ReasonContainer, "", "the archive is not in canonical form: it was repacked or modified")
 }
 
 // readDirectory returns what an archive says that it holds, when it says so in the one form and
 // that fills the file.
 func readDirectory(r io.ReaderAt, size int64) ([]member, error) {
 	if size < zipEndSize || size > math.MaxUint32 {
-		return nil, fail(ReasonContainer, "", "%d bytes are no evidence file's", size)
+		return nil, fail(ReasonContainer, "", "invalid archive size: %d bytes", size)
 	}
 	le, end := binary.LittleEndian, make([]byte, zipEndSize)
 	if err := readAt(r, size-zipEndSize, end); err != nil {
@@ -208,7 +208,7 @@ func readDirectory(r io.ReaderAt, size int64) ([]member, error) {
 		return nil, uncanonical()
 	}
 	if count > maxFiles || length > maxArchive {
-		return nil, fail(ReasonContainer, "", "%d files are over the limit of %d", count, maxFiles)
+		return nil, fail(ReasonContainer, "", "%d files exceed the limit of %d", count, maxFiles)
 	}
 	central := make([]byte, length)
 	if err := readAt(r, offset, central); err != nil {
@@ -226,7 +226,7 @@ func readDirectory(r io.ReaderAt, size int64) ([]member, error) {
 			return nil, uncanonical()
 		}
 		if !fileName.MatchString(m.name) {
-			return nil, fail(ReasonContainer, "", "a file has a name of another form")
+			return nil, fail(ReasonContainer, "", "the archive contains an invalid file name")
 		}
 		members, central = append(members, m), central[len(want):]
 		if at += uint64(len(m.local())) + uint64(m.size); at > uint64(offset) {
@@ -240,7 +240,7 @@ func readDirectory(r io.ReaderAt, size int64) ([]member, error) {
 		return nil, uncanonical()
 	}
 	if whole > maxArchive {
-		return nil, fail(ReasonContainer, "", "%d bytes are over the limit of %d", whole, maxArchive)
+		return nil, fail(ReasonContainer, "", "%d bytes exceed the limit of %d", whole, maxArchive)
 	}
 	return members, nil
 }

@@ -102,7 +102,7 @@ func (v *verifier) pastOf(name string, leaf ledger.Leaf, entry ledger.Entry, bod
 			return p, fail(ReasonBody, name, "%w", err)
 		}
 		if gm.Commit(e, ledger.DomainRequest, nil, p.Body.Request) != entry.Access.Request {
-			return p, fail(ReasonRequest, name, "the entry is about another request")
+			return p, fail(ReasonRequest, name, "the disclosed request does not match the entry's request hash")
 		}
 	}
 	return p, nil
@@ -118,19 +118,19 @@ func (v *verifier) proveLeaf(index uint64) (ledger.Recorded, error) {
 func (v *verifier) checkGrounds(d Decision, p Past) error {
 	name := leafFile(d.Entry)
 	if p.Leaf.Result != ledger.Committed {
-		return fail(ReasonBasis, name, "it took no effect")
+		return fail(ReasonBasis, name, "decision inputs are listed for an entry that took no effect")
 	}
 	needed, err := grounds(p.Entry.Access, p.Body, d.Entry, p.Facts)
 	if err != nil {
 		return fail(ReasonBasis, name, "%w", err)
 	}
 	if !slices.Equal(needed, d.Facts) {
-		return fail(ReasonBasis, name, "facts are there on which the decision does not say that it rests")
+		return fail(ReasonBasis, name, "the file lists inputs that the decision does not reference")
 	}
 	return nil
 }
 
-var errMissing = errors.New("a fact on which the decision rests is missing, or is none that it can rest on")
+var errMissing = errors.New("a decision input is missing or invalid")
 
 // grounds returns the indices of those of the leaves that show what an access at index
 // rested on, in order.

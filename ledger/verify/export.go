@@ -130,13 +130,13 @@ func (s *Selection) ToHead(size uint64, note string,
 }
 
 // ErrSelection reports a selection of which no evidence file can be made.
-var ErrSelection = errors.New("no evidence file can be made of this selection")
+var ErrSelection = errors.New("cannot export this selection as evidence")
 
 // Export makes an evidence file, signed with the exporter's key behind s. It
 // leaves out cosignatures that do not verify with the certificates given.
 func Export(e gm.Engine, s ledger.Signer, sel Selection) ([]byte, error) {
 	if len(sel.Proofs) == 0 {
-		return nil, fmt.Errorf("%w: it is empty", ErrSelection)
+		return nil, fmt.Errorf("%w: no entries are selected", ErrSelection)
 	}
 	x := &export{engine: e, sel: sel, files: map[string][]byte{}, certs: map[string]CertificateFile{}}
 	newest, err := newestOf(sel)
@@ -144,7 +144,7 @@ func Export(e gm.Engine, s ledger.Signer, sel Selection) ([]byte, error) {
 		return nil, err
 	}
 	if err := x.addHead([]byte(sel.Proofs[0].Checkpoint), newest); err != nil {
-		return nil, fmt.Errorf("%w: tree head: %w", ErrSelection, err)
+		return nil, fmt.Errorf("%w: checkpoint: %w", ErrSelection, err)
 	}
 	for _, p := range sel.Proofs {
 		if err := x.addEntry(p); err != nil {
@@ -197,7 +197,7 @@ func (x *export) addHead(note []byte, newest time.Time) error {
 		return err
 	}
 	if tooEarly(x.sel.Created, newest) {
-		return fmt.Errorf("the exporter's clock says %s, and the last entry is of %s", x.sel.Created.UTC(), newest)
+		return fmt.Errorf("the exporter's clock (%s) is behind the last entry (%s)", x.sel.Created.UTC(), newest)
 	}
 	x.head = checkpoint.Note{Checkpoint: signed.Checkpoint}
 	taken := map[string]bool{}
@@ -225,10 +225,10 @@ func (x *export) addEntry(p exchange.LedgerProof) error {
 		return err
 	}
 	if p.Size != x.head.Size {
-		return fmt.Errorf("its proof leads to size %d, another to %d", p.Size, x.head.Size)
+		return fmt.Errorf("the proof is for tree size %d, want %d", p.Size, x.head.Size)
 	}
 	if _, twice := x.files[leafFile(p.Index)]; twice {
-		return errors.New("it is there twice")
+		return errors.New("selected twice")
 	}
 	signer, err := x.signer(p.Frame)
 	if err != nil {
@@ -257,7 +257,7 @@ func (x *export) signer(frame []byte) (Certificate, error) {
 	}
 	i := slices.IndexFunc(x.sel.Certificates, func(c Certificate) bool { return c.Dept == body.Dept && x.engine.Sum(c.DER) == body.Cert })
 	if i < 0 {
-		return Certificate{}, fmt.Errorf("the certificate that %s signed it with is not given", body.Dept)
+		return Certificate{}, fmt.Errorf("the signing certificate of %s is missing", body.Dept)
 	}
 	return x.sel.Certificates[i], nil
 }
@@ -321,7 +321,7 @@ func (x *export) sign(by ledger.Signer, m Manifest, stretch *Stretch) error {
 		}
 	}
 	if m.Certificate == "" {
-		return fmt.Errorf("%w: the exporter's certificate is not given", ErrSelection)
+		return fmt.Errorf("%w: the exporter's certificate is missing", ErrSelection)
 	}
 	for _, fingerprint := range slices.Sorted(maps.Keys(x.certs)) {
 		m.Certificates = append(m.Certificates, x.certs[fingerprint])
@@ -336,7 +336,7 @@ func (x *export) sign(by ledger.Signer, m Manifest, stretch *Stretch) error {
 	}
 	raw, err := indentJSON(m)
 	if err == nil && len(raw) > maxJSON {
-		err = fmt.Errorf("%w: they are too many for one file", ErrSelection)
+		err = fmt.Errorf("%w: too many entries for one file", ErrSelection)
 	}
 	if err != nil {
 		return err

@@ -37,7 +37,7 @@ type RangeSelection struct {
 }
 
 // ErrChanged reports a range that was another when it was read again: a detail was erased, say.
-var ErrChanged = errors.New("what was to be exported has changed meanwhile: try again")
+var ErrChanged = errors.New("the data changed during the export: try again")
 
 // ExportRange writes an evidence file of a range, signed with the exporter's key behind s, and
 // returns how many details are in it. It holds one frame's leaves at a time.
@@ -53,7 +53,7 @@ func ExportRange(to io.Writer, e gm.Engine, s ledger.Signer, sel RangeSelection)
 		return 0, err
 	}
 	if err := x.addHead(sel.Note, stretch.To); err != nil {
-		return 0, fmt.Errorf("%w: tree head: %w", ErrSelection, err)
+		return 0, fmt.Errorf("%w: checkpoint: %w", ErrSelection, err)
 	}
 	proof := rangeProof{First: sel.First, Next: sel.Next, Size: x.head.Size, Edge: hexadecimal(sel.Edge), Path: hexadecimal(sel.Path)}
 	if x.files[fileRangeProof], err = indentJSON(proof); err != nil {
@@ -169,7 +169,7 @@ func (x *export) read(sel RangeSelection, w io.Writer) (*Stretch, []uint64, erro
 		return writePart(w, p)
 	})
 	if err == nil && (at != sel.Next || at == sel.First) {
-		err = fmt.Errorf("%w: it has the entries %d to %d, not to %d", ErrSelection, sel.First, at, sel.Next)
+		err = fmt.Errorf("%w: got entries %d to %d, want up to %d", ErrSelection, sel.First, at, sel.Next)
 	}
 	return t.stretch(sel.Range, authors), slices.Sorted(maps.Keys(facts)), err
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -78,11 +77,11 @@ func (v *verifier) readFork(b []byte) (err error) {
 		return fail(ReasonFork, fileFork, "%w", err)
 	}
 	if v.fork.Origin != v.trust.Origin {
-		return fail(ReasonOrigin, fileFork, "ledger %q: the trusted one is %q", v.fork.Origin, v.trust.Origin)
+		return fail(ReasonOrigin, fileFork, "the file is from ledger %q, but the trust file is for %q", v.fork.Origin, v.trust.Origin)
 	}
 	for i, der := range v.fork.Certificates[min(1, len(v.fork.Certificates)):] {
 		if bytes.Compare(v.fork.Certificates[i], der) >= 0 {
-			return fail(ReasonFork, fileFork, "its certificates are out of order, or one is there twice")
+			return fail(ReasonFork, fileFork, "the certificates are out of order or duplicated")
 		}
 	}
 	return v.takeCertificates(fileFork, v.fork.Certificates)
@@ -127,48 +126,39 @@ func (v *verifier) checkContradiction() error {
 
 // checkForkSigners holds every cosignature to be a trusted department's.
 func (v *verifier) checkForkSigners() error {
-	v.fork.finding = &ForkFinding{Origin: v.fork.Origin}
-	for i, side := range []*SignedHead{&v.fork.finding.First, &v.fork.finding.Second} {
-		head := v.fork.heads[i]
+	for _, head := range v.fork.heads {
 		if _, err := v.cosigned(fileFork, head); err != nil {
 			return err
 		}
-		*side = SignedHead{Size: head.Size, Root: hex.EncodeToString(head.Root[:]), Cosigners: []exchange.Dept{}}
-		for _, c := range head.Cosignatures {
-			side.Cosigners = append(side.Cosigners, exchange.Dept(c.Name))
-			if c.Time.After(side.Cosigned) {
-				side.Cosigned = c.Time
-			}
-		}
-		slices.Sort(side.Cosigners)
 	}
+	v.fork.finding = &ForkFinding{Origin: v.fork.Origin, First: signedHead(v.fork.heads[0]),
+		Second: signedHead(v.fork.heads[1])}
 	return nil
+}
+
+func signedHead(n checkpoint.Note) SignedHead {
+	h := SignedHead{Size: n.Size, Root: hex.EncodeToString(n.Root[:])}
+	for _, c := range n.Cosignatures {
+		h.Cosigners = append(h.Cosigners, exchange.Dept(c.Name))
+		if c.Time.After(h.Cosigned) {
+			h.Cosigned = c.Time
+		}
+	}
+	slices.Sort(h.Cosigners)
+	return h
 }
 
 // checkConviction finds who signed both, and that the file names just them.
 func (v *verifier) checkConviction() error {
 	both := ledger.Convicted(v.fork.heads[0], v.fork.heads[1])
 	if !slices.Equal(both, v.fork.Convicts) {
-		return fail(ReasonFork, fileFork, "it names others than those who signed both heads")
+		return fail(ReasonFork, fileFork, "the accused departments differ from the signers of both checkpoints")
 	}
 	if len(both) == 0 {
 		f := v.fork.finding
-		return fail(ReasonNobody, fileFork, "%s signed one head and %s another that contradicts it: somebody was misled or lies, and no one department signed both",
+		return fail(ReasonNobody, fileFork, "one checkpoint is signed by %s, the conflicting one by %s",
 			join(f.First.Cosigners), join(f.Second.Cosigners))
 	}
 	v.fork.finding.Convicted = both
 	return nil
-}
-
-// Text returns what a fork file proves, in Chinese ("zh") or English ("en").
-func (f ForkFinding) Text(lang string) string {
-	title, by, origin, head := "下列部门对同一台账的两个互相矛盾的树头都作了签名，其中至多一个为真", "会签部门", "台账", "树头"
-	if lang == "en" {
-		title, by, origin, head = "signed two heads of one ledger that contradict each other, of which at most one is true", "cosigned by", "ledger", "tree head"
-	}
-	s := fmt.Sprintf("%s: %s\n  %s: %s\n", title, join(f.Convicted), origin, f.Origin)
-	for _, h := range []SignedHead{f.First, f.Second} {
-		s += fmt.Sprintf("  %s: %d, SM3 %s\n    %s: %s (%s)\n", head, h.Size, h.Root, by, join(h.Cosigners), clock(h.Cosigned))
-	}
-	return s
 }

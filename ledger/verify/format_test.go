@@ -29,6 +29,9 @@ func TestFormatNamesReasonsAndWords(t *testing.T) {
 	var want []string
 	for _, m := range regexp.MustCompile(`Reason = "([a-z-]+)"`).FindAllSubmatch(source, -1) {
 		want = append(want, "`"+string(m[1])+"`")
+		if p := Reason(m[1]).meaning(); p.zh == "" || p.en == "" {
+			t.Errorf("reason %s has no explanation", m[1])
+		}
 	}
 	if len(want) < 20 {
 		t.Fatalf("doc.go names %d reasons", len(want))

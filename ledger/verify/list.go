@@ -202,7 +202,7 @@ func collect(scope ListScope, statements []ListStatement, entries map[uint64]led
 		c.stated[s.Dept] = map[uint64]*StatedDetail{}
 		for _, a := range s.Accesses {
 			if _, ok := entries[a.Index]; !ok {
-				return c, fmt.Errorf("entry %d, which %s states, is missing", a.Index, s.Dept)
+				return c, fmt.Errorf("entry %d, listed in the statement of %s, is missing", a.Index, s.Dept)
 			}
 			c.stated[s.Dept][a.Index] = a.Detail
 		}

@@ -58,7 +58,7 @@ func (x *export) addList(list *ListSelection) error {
 			return x.engine.Sum(c.DER) == s.Certificate
 		})
 		if at < 0 {
-			return fmt.Errorf("the certificate of the statement of %s is not given", dept)
+			return fmt.Errorf("the certificate for the statement of %s is missing", dept)
 		}
 		x.take(x.sel.Certificates[at])
 		x.files[statementFile(dept)] = raw
@@ -109,7 +109,7 @@ func (v *verifier) checkStatements() error {
 	invalid := func(d exchange.Dept) bool { return !d.Valid() }
 	if head.Scope.Origin != v.trust.Origin || head.Scope.Size > v.head.Size || v.manifest.Range != nil ||
 		slices.ContainsFunc(head.Members, invalid) {
-		return fail(ReasonList, fileList, "it does not belong to this tree head, or names an invalid member")
+		return fail(ReasonList, fileList, "the list does not match the checkpoint, or names an invalid member")
 	}
 	for _, dept := range head.Members {
 		name := statementFile(dept)
@@ -120,7 +120,7 @@ func (v *verifier) checkStatements() error {
 		v.used[name] = true
 		signed, s, err := decodeStatement(raw)
 		if err != nil || s.Dept != dept {
-			return fail(ReasonList, name, "it is not a statement of %s", dept)
+			return fail(ReasonList, name, "not a valid statement of %s", dept)
 		}
 		key, err := v.key(dept, hex.EncodeToString(s.Certificate[:]), time.UnixMilli(head.Scope.At))
 		if err != nil {

@@ -27,8 +27,8 @@ func listWordsOf(lang string) listWords {
 		area: "随区域数据回流"}
 }
 
-func (l AccessList) sections(lang string) []section {
-	w, lw := wordsOf(lang), listWordsOf(lang)
+func (l AccessList) sections(w words) []section {
+	lw := w.list
 	summary := section{lw.title, []line{{w.subject, l.Subject}, {lw.period, clock(l.Since) + " – " + clock(l.Until)},
 		{lw.count, strconv.Itoa(len(l.Accesses))}, {lw.stated, join(l.Stated)}}}
 	if len(l.Silent) > 0 {

@@ -50,7 +50,7 @@ func TestListCoversThreeYears(t *testing.T) {
 
 func TestListRefusesWhatTheExporterLeftOut(t *testing.T) {
 	for want, change := range map[string]func([]ListStatement, map[uint64]ledger.Recorded){
-		"entry 3, which holder states": func(_ []ListStatement, e map[uint64]ledger.Recorded) { delete(e, 3) },
+		"entry 3, listed in the statement of holder": func(_ []ListStatement, e map[uint64]ledger.Recorded) { delete(e, 3) },
 		"to which entry 3 links back": func(s []ListStatement, e map[uint64]ledger.Recorded) {
 			delete(e, 2) // with the help of both parties
 			s[0].Accesses, s[1].Accesses = slices.Delete(s[0].Accesses, 1, 2), slices.Delete(s[1].Accesses, 1, 2)
@@ -94,7 +94,7 @@ func FuzzListStatement(f *testing.F) {
 		if err != nil {
 			return
 		}
-		for _, s := range list.sections("en") {
+		for _, s := range list.sections(wordsOf("en")) {
 			if slices.ContainsFunc(s.lines, func(l line) bool {
 				return strings.ContainsAny(l.label+l.value, "\n\x1b")
 			}) {

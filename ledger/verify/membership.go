@@ -100,7 +100,7 @@ func (h *history) read(file []byte) error {
 		case len(p.Note) > 0 && p.Index == 0 && len(p.Leaf) == 0 && len(p.Frame) == 0:
 			err = h.addNote(p)
 		default:
-			err = badHistory("a part is neither a leaf in its place nor a checkpoint")
+			err = badHistory("a record is misplaced, or is neither a leaf nor a checkpoint")
 		}
 		if err != nil {
 			return err
@@ -124,7 +124,7 @@ func (h *history) addLeaf(p historyPart) error {
 	}
 	begins := leaf.Frame != h.frame.hash
 	if begins != (len(p.Frame) > 0) || h.frame.v == nil && !begins {
-		return badHistory("entry %d lacks its frame, or repeats it", p.Index)
+		return badHistory("the frame of entry %d is missing or duplicated", p.Index)
 	}
 	if begins {
 		if h.frame, err = h.v.openFrame(fileMembership, p.Frame); err != nil {
@@ -138,7 +138,7 @@ func (h *history) addLeaf(p historyPart) error {
 	if entry.Author == exchange.Authority {
 		err = h.followAuthority(leaf, begins)
 	} else if !isChange || c.fact.Type != ledger.FactCert || c.dept() != entry.Author {
-		err = badHistory("entry %d is neither the authority's nor a change of its author's certificates", p.Index)
+		err = badHistory("entry %d is neither signed by the sharing authority nor a certificate renewal", p.Index)
 	}
 	if err != nil || !isChange {
 		return err
@@ -179,7 +179,7 @@ func (h *history) addChange(c change) error {
 func (h *history) signerKey(dept exchange.Dept, fingerprint string, at time.Time) (gm.PublicKey, error) {
 	pinned := dept == exchange.Authority && fingerprint == h.v.trust.Authority
 	if !pinned && !h.listed[CertificateFile{dept, fingerprint}] {
-		return gm.PublicKey{}, fmt.Errorf("%s signed it under an unknown certificate", dept)
+		return gm.PublicKey{}, fmt.Errorf("%s signed with an unknown certificate", dept)
 	}
 	return h.keys.find(dept, fingerprint, at, func(at time.Time) (gm.PublicKey, error) {
 		return h.v.certified(fileMembership, dept, h.pool[fingerprint].DER, at)
@@ -227,10 +227,10 @@ func (h *history) approve() (reached bool, err error) {
 	if applied < len(h.changes) {
 		c := h.changes[applied]
 		return false, badHistory(
-			"entry %d (%s %s %s) is under no checkpoint that a quorum of the earlier members cosigned",
+			"entry %d (%s %s %s) was not cosigned by a quorum of the earlier members",
 			c.index, c.fact.Action, c.fact.Type, c.dept())
 	}
-	return false, badHistory("no quorum of the members that it leads to has cosigned the tree head")
+	return false, badHistory("the checkpoint was not cosigned by a quorum of the resulting members")
 }
 
 // cosigned reports whether c is a valid cosignature of n under the certificate with this fingerprint.

@@ -39,7 +39,7 @@ func (p factPart) size() int { return partSize + len(p.Leaf) + len(p.Frame) + le
 func writePart(w io.Writer, p any) error {
 	b, err := canon.Marshal(p)
 	if err == nil && len(b) > canon.MaxSize {
-		err = errors.New("an entry and its detail are too long for a file of parts")
+		err = errors.New("an entry and its detail exceed the record size limit")
 	}
 	if err != nil {
 		return err
@@ -64,7 +64,7 @@ func (r *partsIn) next(v any) error {
 	}
 	n := binary.BigEndian.Uint32(length[:])
 	if n > canon.MaxSize {
-		return errors.New("a part is too long")
+		return errors.New("a record exceeds the size limit")
 	}
 	b := make([]byte, n)
 	if _, err := io.ReadFull(r.from, b); err != nil {

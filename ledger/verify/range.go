@@ -73,7 +73,7 @@ func (v *verifier) checkRange() error {
 		return err
 	}
 	if _, there := v.parts[fileRange]; !there {
-		return fail(ReasonMissingFile, fileRange, "the proof needs it")
+		return fail(ReasonMissingFile, fileRange, "the proof requires this file")
 	}
 	v.used[fileRange] = true
 	if err := w.count(); err != nil {
@@ -105,7 +105,7 @@ func (w *walk) readProof() error {
 		return fail(ReasonInclusion, fileRangeProof, "%w", err)
 	}
 	if p.First != w.First || p.Next != w.Next || p.Size != w.head.Size || p.Next > p.Size {
-		return fail(ReasonInclusion, fileRangeProof, "it is about the leaves %d to %d in a tree of %d, not %d to %d in %d", p.First, p.Next, p.Size, w.First, w.Next, w.head.Size)
+		return fail(ReasonInclusion, fileRangeProof, "the proof is for leaves %d to %d at tree size %d, want %d to %d at size %d", p.First, p.Next, p.Size, w.First, w.Next, w.head.Size)
 	}
 	edge, err := hashesIn(p.Edge)
 	if err == nil {
@@ -151,7 +151,7 @@ func (w *walk) count() error {
 			return fail(ReasonRange, fileRange, "leaf %d: %w", at, err)
 		}
 		if at == w.First && len(p.Frame) == 0 || len(p.Frame) > 0 && bytes.Equal(p.Frame, frame) {
-			return fail(ReasonRange, fileRange, "leaf %d comes without its frame, or with one that is there already", at)
+			return fail(ReasonRange, fileRange, "the frame of leaf %d is missing or duplicated", at)
 		}
 		if len(p.Frame) > 0 {
 			frame = p.Frame
@@ -161,7 +161,7 @@ func (w *walk) count() error {
 		}
 	}
 	if _, err := in.leaf(); err != io.EOF {
-		return fail(ReasonRange, fileRange, "something follows leaf %d, the last of the range", w.Next-1)
+		return fail(ReasonRange, fileRange, "unexpected data after leaf %d, the last of the range", w.Next-1)
 	}
 	return nil
 }
@@ -275,7 +275,7 @@ func (w *walk) check(r inFrame) (s seen) {
 		}
 		hash := merkle.LeafHash(w.engines[0], p.Leaf)
 		if hash != merkle.LeafHash(w.engines[1], p.Leaf) {
-			s.err = fail(ReasonSplit, name, "the engines hash differently")
+			s.err = fail(ReasonSplit, name, "the two crypto engines compute different hashes")
 			return s
 		}
 		s.tally.add(r.first+uint64(i), leaf, entry, len(p.Body) > 0)
@@ -338,15 +338,15 @@ func (w *walk) follow(s seen) error {
 	last, known := w.chains[dept]
 	again := s.frame.hash == w.frame // a frame with too much in it for one go
 	if known && !again && (body.Seq != last.seq+1 || body.Prev != last.hash) {
-		return bad(0, "it came in frame %d of %s, and the one before it here is %d: something was left out, repeated or put elsewhere", body.Seq, dept, last.seq)
+		return bad(0, "frame %d of %s does not link to the preceding frame %d", body.Seq, dept, last.seq)
 	}
 	w.chains[dept] = chained{body.Seq, s.frame.hash}
 	for i, leaf := range s.leaves {
 		if (again || i > 0) && leaf.Pos <= w.pos {
-			return bad(i, "it is entry %d of its frame, and the one before it %d", leaf.Pos, w.pos)
+			return bad(i, "out of order within the frame: position %d follows %d", leaf.Pos, w.pos)
 		}
 		if leaf.Time < w.time && s.first+uint64(i) > w.First {
-			return bad(i, "its time is before that of the one in front")
+			return bad(i, "the entry is dated before the preceding entry")
 		}
 		w.frame, w.pos, w.time = leaf.Frame, leaf.Pos, leaf.Time
 	}
@@ -360,11 +360,11 @@ func (w *walk) follow(s seen) error {
 func (w *walk) arrive() error {
 	roots := [2]gm.Digest{w.edges[0].Root(), w.edges[1].Root()}
 	if roots[0] != roots[1] {
-		return fail(ReasonSplit, fileRange, "the engines hash differently")
+		return fail(ReasonSplit, fileRange, "the two crypto engines compute different hashes")
 	}
 	for _, e := range w.engines {
 		if err := merkle.VerifyConsistency(e, w.Next, w.head.Size, w.path, roots[0], w.head.Root); err != nil {
-			return fail(ReasonInclusion, fileRange, "these are not the ledger's leaves %d to %d: %w", w.First, w.Next-1, err)
+			return fail(ReasonInclusion, fileRange, "leaves %d to %d do not match the cosigned root: %w", w.First, w.Next-1, err)
 		}
 	}
 	return nil
@@ -431,7 +431,7 @@ func (w *walk) readFacts() error {
 	next := uint64(0)
 	err := w.eachFact(file, func(_ int64, p factPart) error {
 		if p.Index < next || p.Index >= w.First {
-			return fail(ReasonRange, fileRangeFacts, "leaf %d is out of order, or none in front of the range", p.Index)
+			return fail(ReasonRange, fileRangeFacts, "leaf %d is out of order, or does not precede the range", p.Index)
 		}
 		next = p.Index + 1
 		return nil
@@ -504,7 +504,7 @@ func (w *walk) checkFact(p factPart, at int64) (s shelved, err error) {
 		return s, fail(ReasonLeaf, name, "%w", err)
 	}
 	if entry.Fact == nil || leaf.Result != ledger.Committed {
-		return s, fail(ReasonRange, name, "it is no fact that took effect")
+		return s, fail(ReasonRange, name, "the entry is not a committed state change")
 	}
 	for _, e := range w.engines {
 		if err := merkle.VerifyInclusion(e, merkle.LeafHash(e, p.Leaf), p.Index, w.head.Size, p.Path, w.head.Root); err != nil {

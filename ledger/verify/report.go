@@ -102,14 +102,9 @@ type Detail struct {
 // describe reads what the files say. It proves nothing; it is a pure function
 // of the files, so that exporter and verifier write the same report.
 func describe(files map[string][]byte, m Manifest, head checkpoint.Note, stretch *Stretch) (Evidence, error) {
-	d := Evidence{Range: stretch, Origin: m.Origin, Exporter: m.Exporter, Created: m.Created.UTC(), Size: head.Size, Root: hex.EncodeToString(head.Root[:])}
-	for _, c := range head.Cosignatures {
-		d.Cosigners = append(d.Cosigners, exchange.Dept(c.Name))
-		if c.Time.After(d.Cosigned) {
-			d.Cosigned = c.Time
-		}
-	}
-	slices.Sort(d.Cosigners)
+	h := signedHead(head)
+	d := Evidence{Range: stretch, Origin: m.Origin, Exporter: m.Exporter, Created: m.Created.UTC(),
+		Size: h.Size, Root: h.Root, Cosigners: h.Cosigners, Cosigned: h.Cosigned}
 	for _, index := range m.Entries {
 		f, err := finding(files, index)
 		if err != nil {
@@ -223,7 +218,7 @@ type section struct {
 
 // Text returns what the evidence says in Chinese ("zh") or English ("en"). Times
 // are those of China.
-func (d Evidence) Text(lang string) string { return plainText(d.sections(lang)) }
+func (d Evidence) Text(lang string) string { return plainText(d.sections(displayWords(lang))) }
 
 func plainText(sections []section) string {
 	var b strings.Builder
@@ -238,8 +233,7 @@ func plainText(sections []section) string {
 	return b.String()
 }
 
-func (d Evidence) sections(lang string) []section {
-	w := wordsOf(lang)
+func (d Evidence) sections(w words) []section {
 	out := []section{{lines: []line{
 		{w.ledger, d.Origin},
 		{w.head, fmt.Sprintf("%d, SM3 %s", d.Size, d.Root)},
@@ -247,7 +241,7 @@ func (d Evidence) sections(lang string) []section {
 		{w.exported, fmt.Sprintf("%s (%s)", d.Exporter, clock(d.Created))},
 	}}}
 	if d.List != nil {
-		return append(out, d.List.sections(lang)...)
+		return append(out, d.List.sections(w)...)
 	}
 	if d.Range != nil {
 		out = append(out, d.Range.section(w))
@@ -351,8 +345,8 @@ func (f Finding) lines(w words) []line {
 }
 
 func (d Evidence) text() []byte {
-	zh, en := wordsOf("zh"), wordsOf("en")
-	return []byte(zh.title + "\n" + zh.claim + "\n\n" + d.Text("zh") + "\n" + en.title + "\n" + en.claim + "\n\n" + d.Text("en"))
+	page := func(w words) string { return w.title + "\n" + w.claim + "\n\n" + plainText(d.sections(w)) }
+	return []byte(page(wordsOf("zh")) + "\n" + page(wordsOf("en")))
 }
 
 func (d Evidence) html() []byte {
@@ -367,7 +361,7 @@ func (d Evidence) html() []byte {
 	for _, lang := range []string{"zh", "en"} {
 		w := wordsOf(lang)
 		fmt.Fprintf(&b, "<section lang=%q>\n<h1>%s</h1>\n<p>%s</p>\n", lang, html.EscapeString(w.title), html.EscapeString(w.claim))
-		for _, s := range d.sections(lang) {
+		for _, s := range d.sections(w) {
 			if s.title != "" {
 				b.WriteString("<h2>" + html.EscapeString(s.title) + "</h2>\n")
 			}
@@ -393,32 +387,4 @@ func join[T ~string](list []T) string {
 		out[i] = string(s)
 	}
 	return strings.Join(out, ", ")
-}
-
-// Text returns the outcome for a person, in Chinese ("zh") or English ("en").
-func (r Report) Text(lang string) string {
-	proven, not, file := "已核验：下列内容得到证明。", "未通过核验", "文件"
-	if lang == "en" {
-		proven, not, file = "PROVEN: what follows is proven.", "NOT PROVEN", "file"
-	}
-	if r.Proven && r.Fork != nil {
-		return proven + "\n" + r.Fork.Text(lang)
-	}
-	if r.Proven {
-		return proven + "\n" + r.Evidence.Text(lang)
-	}
-	s := fmt.Sprintf("%s: %s\n", not, r.Reason)
-	if r.File != "" {
-		s += fmt.Sprintf("  %s: %s\n", file, visible(r.File))
-	}
-	if r.Detail != "" {
-		s += "  " + visible(r.Detail) + "\n"
-	}
-	if r.List != nil {
-		s += plainText(r.List.sections(lang))
-	}
-	for _, w := range r.Wrong {
-		s += fmt.Sprintf("  %s %d: %s: %s\n", wordsOf(lang).entry, w.Entry, w.Reason, visible(w.Detail))
-	}
-	return s
 }

@@ -60,7 +60,7 @@ func ParseTrust(b []byte) (Trust, error) {
 		return Trust{}, fail(ReasonTrust, "", "the trust file is damaged or %s", bad.Reason())
 	}
 	if err := strictJSON(b, &t); err != nil {
-		return Trust{}, fail(ReasonTrust, "", "this is not the trust file that the sharing authority gives out: %w", err)
+		return Trust{}, fail(ReasonTrust, "", "not a trust file as issued by the sharing authority: %w", err)
 	}
 	if err := t.check(); err != nil {
 		return Trust{}, fail(ReasonTrust, "", "%w", err)
@@ -101,7 +101,7 @@ func (t Trust) check() error {
 	case t.Origin == "" || len(t.Root) == 0 || !validFingerprint(t.Authority):
 		return errors.New("origin, root or authority is missing or malformed")
 	case t.Quorum < 1 || t.Quorum > len(t.Members):
-		return fmt.Errorf("a quorum of %d among %d members", t.Quorum, len(t.Members))
+		return fmt.Errorf("invalid quorum: %d of %d members", t.Quorum, len(t.Members))
 	}
 	seen := map[exchange.Dept]bool{}
 	for _, m := range slices.Concat(t.Members, t.Joined) {
@@ -129,7 +129,7 @@ func (t Trust) Renewed(der []byte, at time.Time) (Trust, exchange.Dept, error) {
 	}
 	dept := exchange.Dept(id.Dept)
 	if id.Usage != cert.Signing {
-		return t, dept, fmt.Errorf("it is %s's for %s, not for signing", dept, id.Usage)
+		return t, dept, fmt.Errorf("the certificate of %s is for %s, not for signing", dept, id.Usage)
 	}
 	i := slices.IndexFunc(t.Members, func(m Member) bool { return m.Dept == dept })
 	if i < 0 {
@@ -184,7 +184,7 @@ const maxJSON = 16 << 20
 // that another reader of the same signed bytes could see something else.
 func strictJSON(b []byte, v any) error {
 	if len(b) > maxJSON {
-		return fmt.Errorf("%d bytes are over the limit of %d", len(b), maxJSON)
+		return fmt.Errorf("%d bytes exceed the limit of %d", len(b), maxJSON)
 	}
 	var dense bytes.Buffer
 	if err := json.Compact(&dense, b); err != nil {
@@ -198,10 +198,10 @@ func strictJSON(b []byte, v any) error {
 	case err != nil || bytes.Equal(again, dense.Bytes()):
 		return err
 	case countBytes(again) == countBytes(dense.Bytes()):
-		return errors.New("its keys are in another order, as if a program had sorted them: use the original file")
+		return errors.New("the JSON fields were reordered: use the original file")
 	}
-	return errors.New("a member is unknown, missing, out of order or there twice, " +
-		"or a value is not in its one form: use the file as it was given out")
+	return errors.New("a field is unknown, missing, out of order or duplicated, " +
+		"or a value is not in canonical form: use the original file")
 }
 
 func countBytes(b []byte) (counts [256]int) {

@@ -50,9 +50,9 @@ func savedTrusts(t *testing.T, trust Trust) map[string]savedTrust {
 		"half a pair":       {bytes.Replace(wide, []byte{0x42, 0xd8}, nil, 1), "damaged"},
 		"two marks":         {[]byte(mark + text), "invalid character"},
 		"two marks, UTF-16": {inUTF16(binary.LittleEndian, mark+text), "invalid character"},
-		"two quorums":       {inUTF16(binary.LittleEndian, twice), "twice"},
+		"two quorums":       {inUTF16(binary.LittleEndian, twice), "duplicated"},
 		"GBK":               {bytes.Replace(clean, []byte("公安"), []byte("\xb9\xab\xb0\xb2"), 1), "GBK"},
-		"keys sorted":       {sorted, "keys are in another order"},
+		"keys sorted":       {sorted, "fields were reordered"},
 	}
 }
 

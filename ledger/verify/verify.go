@@ -36,8 +36,9 @@ type Report struct {
 	Detail string `json:"detail,omitempty"`
 	Steps  []Step `json:"steps"`
 	Evidence
-	Fork  *ForkFinding `json:"fork,omitempty"`  // of a fork file, instead of Evidence
-	Wrong []Wrong      `json:"wrong,omitempty"` // the first decisions of a range that are not right, when they alone are not proven
+	Fork    *ForkFinding `json:"fork,omitempty"`  // of a fork file, instead of Evidence
+	Wrong   []Wrong      `json:"wrong,omitempty"` // the first decisions of a range that are not right, when they alone are not proven
+	Members int          `json:"-"`               // the number of member departments, for Text
 }
 
 // Run is Check of a file in memory.
@@ -107,7 +108,7 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 		}
 		return r, err
 	}
-	r.Proven, r.Evidence, r.Fork = true, v.evidence, v.fork.finding
+	r.Proven, r.Evidence, r.Fork, r.Members = true, v.evidence, v.fork.finding, len(v.owing())
 	return r, nil
 }
 
@@ -152,7 +153,7 @@ func (v *verifier) checkTrust() error {
 func (v *verifier) file(name string) ([]byte, error) {
 	b, ok := v.files[name]
 	if !ok {
-		return nil, fail(ReasonMissingFile, name, "the proof needs it")
+		return nil, fail(ReasonMissingFile, name, "the proof requires this file")
 	}
 	v.used[name] = true
 	return b, nil
@@ -162,7 +163,7 @@ func (v *verifier) file(name string) ([]byte, error) {
 func (v *verifier) sum(parts ...[]byte) (gm.Digest, error) {
 	a, b := v.engines[0].Sum(parts...), v.engines[1].Sum(parts...)
 	if a != b {
-		return gm.Digest{}, fail(ReasonSplit, "", "the engines hash differently")
+		return gm.Digest{}, fail(ReasonSplit, "", "the two crypto engines compute different hashes")
 	}
 	return a, nil
 }
@@ -175,7 +176,7 @@ func (v *verifier) signed(why Reason, file string, key gm.PublicKey, domain stri
 	case gm.Split:
 		return fail(ReasonSplit, file, "one engine accepts the signature, the other does not")
 	}
-	return fail(why, file, "the signature does not hold")
+	return fail(why, file, "invalid signature")
 }
 
 // key returns the key of dept's certificate with this fingerprint, which the
@@ -197,7 +198,7 @@ func (v *verifier) key(dept exchange.Dept, fingerprint string, at time.Time) (gm
 // identified returns the key in a certificate from anywhere, held to the trust file.
 func (v *verifier) identified(name string, dept exchange.Dept, fingerprint string, der []byte, at time.Time) (gm.PublicKey, error) {
 	if !v.trust.trusts(dept, fingerprint) && !v.learned[CertificateFile{dept, fingerprint}] {
-		return gm.PublicKey{}, fail(ReasonMember, name, "the trust file does not know it as a certificate of %s", dept)
+		return gm.PublicKey{}, fail(ReasonMember, name, "the trust file does not list this certificate for %s", dept)
 	}
 	return v.certified(name, dept, der, at)
 }
@@ -210,9 +211,9 @@ func (v *verifier) certified(name string, dept exchange.Dept, der []byte, at tim
 	case err != nil:
 		return none, fail(ReasonCertificate, name, "%w", err)
 	case id.Usage != cert.Signing:
-		return none, fail(ReasonCertificate, name, "it is for %s, not for signing", id.Usage)
+		return none, fail(ReasonCertificate, name, "the certificate is for %s, not for signing", id.Usage)
 	case id.Dept != string(dept):
-		return none, fail(ReasonMember, name, "it names %s, not %s", id.Dept, dept)
+		return none, fail(ReasonMember, name, "the certificate belongs to %s, not %s", id.Dept, dept)
 	}
 	return id.Key, nil
 }
@@ -231,13 +232,13 @@ func (v *verifier) checkManifest() error {
 	case m.Format != FormatEvidence:
 		return fail(ReasonFormat, fileManifest, "format %q: want %q", m.Format, FormatEvidence)
 	case m.Origin != v.trust.Origin:
-		return fail(ReasonOrigin, fileManifest, "ledger %q: the trusted one is %q", m.Origin, v.trust.Origin)
+		return fail(ReasonOrigin, fileManifest, "the file is from ledger %q, but the trust file is for %q", m.Origin, v.trust.Origin)
 	case m.Created.Location() != time.UTC || m.Created.Nanosecond() != 0:
-		return fail(ReasonManifest, fileManifest, "its time is not one of whole seconds in UTC")
+		return fail(ReasonManifest, fileManifest, "the creation time must be in UTC and in whole seconds")
 	case m.Entries == nil || (len(m.Entries) == 0) != (m.Range != nil) || !ascending(m.Entries):
-		return fail(ReasonManifest, fileManifest, "its entries are missing or out of order")
+		return fail(ReasonManifest, fileManifest, "the entry list is missing or out of order")
 	case m.Range != nil && m.Range.First >= m.Range.Next:
-		return fail(ReasonManifest, fileManifest, "its range is empty")
+		return fail(ReasonManifest, fileManifest, "the range is empty")
 	case slices.ContainsFunc(m.Certificates, func(c CertificateFile) bool { return !validFingerprint(c.Fingerprint) || !c.Dept.Valid() }):
 		return fail(ReasonManifest, fileManifest, "a certificate is malformed")
 	}
@@ -250,7 +251,7 @@ func (v *verifier) checkManifest() error {
 	v.certs = map[string]CertificateFile{}
 	for _, c := range m.Certificates {
 		if name := certFile(c.Dept, c.Fingerprint); m.Files[name] != c.Fingerprint {
-			return fail(ReasonFileDigest, name, "it is not the certificate that the manifest names")
+			return fail(ReasonFileDigest, name, "the certificate's fingerprint does not match the manifest")
 		}
 		v.certs[c.Fingerprint] = c
 	}
@@ -289,7 +290,7 @@ func (m *Manifest) checkDecisions() error {
 	for _, d := range m.Decisions {
 		at, known := slices.BinarySearch(m.Entries, d.Entry)
 		if !known || at <= last || len(d.Facts) == 0 || !ascending(d.Facts) {
-			return fail(ReasonManifest, fileManifest, "its decisions are not of its entries, or out of order")
+			return fail(ReasonManifest, fileManifest, "the decision list is out of order or does not match the entries")
 		}
 		last = at
 	}
@@ -313,19 +314,19 @@ func (v *verifier) checkDigests() error {
 		}
 		want, listed := v.manifest.Files[name]
 		if !listed {
-			return fail(ReasonUnknownFile, name, "the manifest does not list it")
+			return fail(ReasonUnknownFile, name, "the file is not listed in the manifest")
 		}
 		have, err := v.sumOf(name)
 		if err != nil {
 			return err
 		}
 		if hex.EncodeToString(have[:]) != want {
-			return fail(ReasonFileDigest, name, "its digest is not the listed one")
+			return fail(ReasonFileDigest, name, "SM3 digest mismatch")
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(v.manifest.Files)) {
 		if !v.has(name) {
-			return fail(ReasonMissingFile, name, "the manifest lists it")
+			return fail(ReasonMissingFile, name, "the file is listed in the manifest but is not in the archive")
 		}
 	}
 	return nil
@@ -346,7 +347,7 @@ func (v *verifier) parseHead(raw []byte) (err error) {
 		return fail(ReasonCheckpoint, fileCheckpoint, "%w", err)
 	}
 	if v.head.Origin != v.trust.Origin {
-		return fail(ReasonOrigin, fileCheckpoint, "a tree head of %q", v.head.Origin)
+		return fail(ReasonOrigin, fileCheckpoint, "the checkpoint is from ledger %q", v.head.Origin)
 	}
 	return nil
 }
@@ -410,7 +411,7 @@ func (v *verifier) cosigner(file string, c checkpoint.Cosignature) (by []Certifi
 		}
 	}
 	if len(by) == 0 {
-		return nil, key, cmp.Or(err, error(fail(ReasonCosignature, file, "no certificate of %q has its key", c.Name)))
+		return nil, key, cmp.Or(err, error(fail(ReasonCosignature, file, "no certificate of %q matches the cosignature's key", c.Name)))
 	}
 	return by, key, nil
 }
@@ -463,7 +464,7 @@ func (v *verifier) checkInclusion(index uint64, leaf []byte) error {
 		return fail(ReasonInclusion, name, "%w", err)
 	}
 	if p.Index != index || p.Size != v.head.Size {
-		return fail(ReasonInclusion, name, "a path of index %d in a tree of %d: want %d in %d", p.Index, p.Size, index, v.head.Size)
+		return fail(ReasonInclusion, name, "the proof is for index %d at tree size %d, want %d at size %d", p.Index, p.Size, index, v.head.Size)
 	}
 	path, err := hashesIn(p.Path)
 	if err != nil {
@@ -509,7 +510,7 @@ func (v *verifier) openFrame(name string, raw []byte) (f frame, err error) {
 		return f, fail(ReasonFrame, name, "%w", err)
 	}
 	if n := len(f.Leaves); n < 1 || n > ledger.MaxFrameEntries {
-		return f, fail(ReasonFrame, name, "it has %d entries", n)
+		return f, fail(ReasonFrame, name, "invalid number of entries in the frame: %d", n)
 	}
 	for _, e := range v.engines {
 		f.covered = f.covered && merkle.Root(e, f.Leaves) == f.body.Root
@@ -525,17 +526,17 @@ type keyOf func(dept exchange.Dept, fingerprint string, at time.Time) (gm.Public
 func (f *frame) holds(leaf ledger.Leaf, entry ledger.Entry, key keyOf) error {
 	switch {
 	case f.hash != leaf.Frame:
-		return fail(ReasonFrame, f.name, "it is not the frame that the leaf names")
+		return fail(ReasonFrame, f.name, "the frame's hash does not match the leaf")
 	case f.body.Suite != gm.Suite || f.body.Origin != f.v.trust.Origin:
-		return fail(ReasonFrame, f.name, "it is of another suite or ledger")
+		return fail(ReasonFrame, f.name, "the frame belongs to a different cipher suite or ledger")
 	case f.body.Dept != entry.Author:
-		return fail(ReasonFrame, f.name, "it is by %s, the entry by %s", f.body.Dept, entry.Author)
+		return fail(ReasonFrame, f.name, "the frame's author is %s, but the entry's is %s", f.body.Dept, entry.Author)
 	case int(f.body.Count) != len(f.Leaves) || int64(leaf.Pos) >= int64(len(f.Leaves)):
-		return fail(ReasonFrameRoot, f.name, "it does not have the entry's place")
+		return fail(ReasonFrameRoot, f.name, "the frame's entry count or the entry's position is invalid")
 	}
 	for _, e := range f.v.engines {
 		if !f.covered || merkle.LeafHash(e, leaf.Entry) != f.Leaves[leaf.Pos] {
-			return fail(ReasonFrameRoot, f.name, "its root does not cover the entry")
+			return fail(ReasonFrameRoot, f.name, "the entry's hash does not match the frame's signed root")
 		}
 	}
 	signer, err := key(f.body.Dept, hex.EncodeToString(f.body.Cert[:]), leaf.At())
@@ -563,7 +564,7 @@ func (v *verifier) checkBody(index uint64, entry ledger.Entry) error {
 
 func (v *verifier) committed(name string, body []byte, entry ledger.Entry) error {
 	if entry.Access == nil {
-		return fail(ReasonBody, name, "its entry has no body")
+		return fail(ReasonBody, name, "a detail is disclosed for an entry that is not an access")
 	}
 	for _, e := range v.engines {
 		_, commitment, err := ledger.DecodeBody(e, body)
@@ -571,7 +572,7 @@ func (v *verifier) committed(name string, body []byte, entry ledger.Entry) error
 			return fail(ReasonBody, name, "%w", err)
 		}
 		if commitment != entry.Access.Body {
-			return fail(ReasonBody, name, "the entry commits to another body")
+			return fail(ReasonBody, name, "the detail does not match the entry's commitment")
 		}
 	}
 	return nil
@@ -590,7 +591,7 @@ func (v *verifier) checkReport() error {
 			return err
 		}
 		if !bytes.Equal(have, want) {
-			return fail(ReasonReport, name, "it does not say what the files say")
+			return fail(ReasonReport, name, "the report differs from the one generated from the entries")
 		}
 	}
 	v.evidence = d
@@ -604,12 +605,12 @@ func (v *verifier) checkReport() error {
 func (v *verifier) checkComplete() error {
 	for _, name := range v.names() {
 		if !v.used[name] {
-			return fail(ReasonUnknownFile, name, "it has no place in the proof")
+			return fail(ReasonUnknownFile, name, "the proof does not use this file")
 		}
 	}
 	for _, c := range v.manifest.Certificates {
 		if !v.used[certFile(c.Dept, c.Fingerprint)] {
-			return fail(ReasonUnknownFile, certFile(c.Dept, c.Fingerprint), "nothing was signed with it")
+			return fail(ReasonUnknownFile, certFile(c.Dept, c.Fingerprint), "no signature uses this certificate")
 		}
 	}
 	return nil
@@ -623,11 +624,7 @@ func (r Report) String() string {
 	if r.Fork != nil {
 		return fmt.Sprintf("proven: %s signed two histories of %s", join(r.Fork.Convicted), r.Fork.Origin)
 	}
-	entries := uint64(len(r.Entries))
-	if r.Range != nil {
-		entries = r.Range.Entries()
-	}
-	return fmt.Sprintf("proven: %d entries of %s at size %d", entries, r.Origin, r.Size)
+	return fmt.Sprintf("proven: %d entries of %s at size %d", r.entryCount(), r.Origin, r.Size)
 }
 
 // sumOf hashes a file with both engines.
@@ -651,7 +648,7 @@ func (v *verifier) sumOf(name string) (gm.Digest, error) {
 		return sums[0], fail(ReasonContainer, name, "%w", err)
 	}
 	if sums[0] != sums[1] {
-		return sums[0], fail(ReasonSplit, name, "the engines hash differently")
+		return sums[0], fail(ReasonSplit, name, "the two crypto engines compute different hashes")
 	}
 	return sums[0], nil
 }

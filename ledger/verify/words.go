@@ -12,7 +12,8 @@ type words struct {
 	signed                                                            string // in brackets after a person's name
 	erased, because, disposed, how                                    string
 	entries, number, details, idle                                    string // of a range
-	decision, judged, unjudged, chains, whole, missing                string // what xqverify says, and no file
+	decision, judged, unjudged, chains, whole, missing                string // set only by displayWords
+	list                                                              listWords
 	terms                                                             map[string]string
 }
 
@@ -37,13 +38,8 @@ func wordsOf(lang string) words {
 			signed: "with their signature",
 			erased: "detail erased of", because: "because", disposed: "data disposed of", how: "how",
 			entries: "Entries", number: "number of entries", details: "details disclosed", idle: "without effect",
-			decision: "decision", judged: "made again: the rules and facts of then give this outcome, for these reasons", unjudged: "not made again",
-			chains: "Accesses about one person", whole: "none before the last of them is left out", missing: "left out, and maybe others before:",
-			terms: map[string]string{
-				"gap-stale": "it took no effect, and was decided anew", "gap-undisclosed": "its detail is not in this file",
-				"gap-no-facts": "what it rested on is not in this file", "gap-unread": "the holder refused the message before it asked any rule",
-				"gap-withheld": "the rules permit it; the holder says that it had nothing that it could show",
-				"access":       "access", "ack": "acknowledgement", "fact": "fact", "view": "viewing by an officer",
+			list: listWordsOf(lang), terms: map[string]string{
+				"access": "access", "ack": "acknowledgement", "fact": "fact", "view": "viewing by an officer",
 				"clock": "time witnessed by a quorum", "denials": "denials beyond the quota, summed up", "erase": "erasure of a detail",
 				"statement":       "statement",
 				"erase-retention": "its time of retention is over", "erase-request": "the person has asked for it",
@@ -65,11 +61,7 @@ func wordsOf(lang string) words {
 		signed: "附本人签名",
 		erased: "删除详情的条目", because: "原因", disposed: "已处置数据的条目", how: "处置方式",
 		entries: "条目", number: "条目数", details: "已披露详情数", idle: "未生效条目",
-		decision: "决定复核", judged: "已重新裁决：按当时的规则和事实，得出同样的结果和理由", unjudged: "未重新裁决",
-		chains: "同一主体的查询", whole: "最后一条之前无未列入的", missing: "未列入，其之前可能还有:",
-		terms: map[string]string{
-			"gap-stale": "该条目未生效，已另行决定", "gap-undisclosed": "本文件未披露其详情", "gap-no-facts": "本文件未包含其所依据的事实",
-			"gap-unread": "数源部门在适用规则之前已拒收该消息", "gap-withheld": "规则准予；数源部门称没有可出具的材料",
+		list: listWordsOf(lang), terms: map[string]string{
 			"access": "查询", "ack": "签收", "fact": "事实变更", "view": "人员查阅",
 			"clock": "多数部门见证的时间", "denials": "超出定额的拒绝（汇总）", "erase": "删除详情", "statement": "存证声明",
 			"erase-retention": "保存期限已届满", "erase-request": "个人请求删除",

@@ -273,7 +273,7 @@ func (c counter) checkUnlinkable(t *testing.T, rows []exchange.LedgerRow) {
 	}
 	trust := must(verify.ParseTrust(must(os.ReadFile(filepath.Join(c.Dir, "trust.json")))(t)))(t)
 	report := must(verify.Run(must(c.Evidence(t.Context(), indexes[0]))(t), trust, rejudge.New()))(t)
-	if !report.Proven || !strings.Contains(report.Text("en"), "made again: ") {
+	if !report.Proven || !strings.Contains(report.Text("en"), "re-evaluated, same result") {
 		t.Errorf("the evidence is not proven:\n%s", report.Text("en"))
 	}
 }

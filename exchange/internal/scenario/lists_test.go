@@ -226,7 +226,7 @@ func listsProve(t *testing.T, c *nodetest.Cluster, answers ...exchange.Answer) {
 	listsMust(t, err)
 	report, err := rejudge.Check(bytes.NewReader(evidence), int64(len(evidence)), trust, nil)
 	if text := rejudge.Text(report, "en"); err != nil || !report.Proven ||
-		strings.Count(text, "decision: made again") != 2 {
+		strings.Count(text, "decision: re-evaluated, same result") != 2 {
 		t.Errorf("the Go verifier: %v\n%s", err, text)
 	}
 	e2etest.VerifyInPython(t, evidence, trustFile)

@@ -129,7 +129,7 @@ func (c signingCounter) checkWhoSigned(t *testing.T, indexes []uint64) {
 	evidence, trust := must(c.Evidence(t.Context(), indexes...))(t), filepath.Join(c.Dir, "trust.json")
 	report := must(rejudge.Check(bytes.NewReader(evidence), int64(len(evidence)), must(os.ReadFile(trust))(t), nil))(t)
 	if text := rejudge.Text(report, "en"); !report.Proven || strings.Count(text,
-		"decision: made again") != len(indexes) ||
+		"decision: re-evaluated, same result") != len(indexes) ||
 		strings.Count(text, "with their signature") != 2*len(indexes) {
 		t.Errorf("the Go verifier:\n%s", text)
 	}
