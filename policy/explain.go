@@ -17,6 +17,7 @@ const (
 // of denial yields empty strings. The texts never say whether a person is on
 // record.
 func Explain(law profile.Profile, code exchange.Code, language string) (text, article, remedy string) {
-	l, from := lang.Of(language), law.Denials[string(code)]
-	return denialMeaning(code).In(l), lang.Text{ZH: from.ZH, EN: from.EN}.In(l), denialRemedy(code).In(l)
+	in := func(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(lang.Of(language)) }
+	e, cited := explanationOf(code), law.Denials[string(code)]
+	return in(e.meaningZH, e.meaningEN), in(cited.ZH, cited.EN), in(e.remedyZH, e.remedyEN)
 }

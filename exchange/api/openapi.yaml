@@ -6,24 +6,24 @@ info:
     name: Apache 2.0
     identifier: Apache-2.0
   description: |
-    部门业务系统通过本部门节点向其他部门查询经认证的材料。每次查询，无论准予或拒绝，均先记入台账，后提供数据。
+    部门业务系统通过本部门节点向其他部门查询经认证的材料。每次查询，无论准予或拒绝，均先记入台账，再返回结果。
 
-    - 成员名用小驼峰，时间为 UTC（RFC 3339），文本为 UTF-8。含有未知、重复或 null 成员的请求，以及超过 64 KiB 的请求体，一律拒收。
+    - 字段名用小驼峰，时间为 UTC（RFC 3339），文本为 UTF-8。含有未知、重复或 null 字段的请求，以及超过 64 KiB 的 JSON 请求体，一律拒收。
     - 错误以问题文档（RFC 9457）返回，其中的 `code` 固定不变，全部代码见 ERRORS.md。`Accept-Language` 选择 zh-CN（默认）或 en。
     - 发起查询或登记同意的 POST 须带 `Idempotency-Key`。收到 202、503 或连接中断后，用同一个键重发同一请求，不会重复执行。
-    - 单位（不设节点的乡镇街道或窗口）的系统只能替本单位人员查询，也只能查到本单位的内容。
+    - 单位（不设节点的乡镇街道或窗口）的系统只能以本单位经办人的名义查询，也只能查看本单位的记录。
 
-    A department system asks its own node for certified material that another department holds. Every exchange,
-    allowed or denied, stands on the ledger before anything is released.
+    A department's system calls its own node to request certified data from another department, the holder. Every
+    exchange, allowed or denied, is recorded on the ledger before any data is released.
 
-    - Members are camelCase, times are UTC in RFC 3339, texts are UTF-8. A request with an unknown, duplicate or null member
-      is refused; so is a body above 64 KiB.
-    - Errors are problem documents (RFC 9457) with a stable `code`; ERRORS.md lists all codes. `Accept-Language` chooses
+    - Field names are camelCase, times are UTC in RFC 3339, and text is UTF-8. The node rejects unknown, duplicate or
+      null fields, and JSON bodies over 64 KiB.
+    - Errors are problem documents (RFC 9457) with a stable `code`; ERRORS.md lists all codes. `Accept-Language` selects
       zh-CN (default) or en.
-    - A POST that starts an exchange or registers a consent carries an `Idempotency-Key`. After 202, 503 or a broken
-      connection, send the same request with the same key: it never happens twice.
-    - The system of a unit (单位), a township or a counter without a node of its own, asks for that unit's people alone, and finds what is theirs.
-      The rest is not found.
+    - A POST that starts an exchange or registers a consent needs an `Idempotency-Key`. After a 202, a 503 or a broken
+      connection, resend the request with the same key. It takes effect at most once.
+    - A unit (单位) is a township or service counter without its own node. Its system can act only for the unit's
+      operators and read only the unit's records. Other records return 404.
 servers:
   - url: /
 security:
@@ -31,28 +31,29 @@ security:
   - signature: []
   - certificate: []
 tags:
-  - {name: exchanges, description: 查询 / asking other departments}
-  - {name: cases, description: 办件 / one application with every material}
-  - {name: authorities, description: 授权记录 / authority records}
-  - {name: catalogue, description: 目录 / what departments hold}
-  - {name: ledger, description: 台账 / the access ledger}
-  - {name: oversight, description: 预警与核查 / misuse flags and review cases}
-  - {name: notices, description: 告知 / what people have to be told}
-  - {name: events, description: 事件 / what has happened at the node}
-  - {name: watches, description: 变更订阅 / being told that a record has changed}
-  - {name: corrections, description: 校核纠错 / values that turned out wrong}
-  - {name: disposals, description: 数据处置 / what may not be kept any longer}
-  - {name: licences, description: 电子证照 / electronic licences}
-  - {name: contract, description: 本文件 / this file}
+  - {name: exchanges, description: '查询 / Data requests to other departments'}
+  - {name: cases, description: '办件 / Applications and their materials'}
+  - {name: authorities, description: '授权记录 / Consents and other legal bases'}
+  - {name: catalogue, description: '目录 / Data catalogue'}
+  - {name: ledger, description: '台账 / Access ledger'}
+  - {name: oversight, description: '预警与核查 / Misuse flags and review cases'}
+  - {name: notices, description: '告知 / Notices to data subjects'}
+  - {name: events, description: '事件 / Node events'}
+  - {name: watches, description: '变更订阅 / Change subscriptions'}
+  - {name: corrections, description: '校核纠错 / Data corrections'}
+  - {name: disposals, description: '数据处置 / Data disposal'}
+  - {name: licences, description: '电子证照 / Electronic licences'}
+  - {name: contract, description: '接口契约 / API contract'}
 paths:
   /api/v1/exchanges:
     post:
       tags: [exchanges]
       operationId: ask
-      summary: 向其他部门查询 / Ask another department
-      description: |
-        Scope `exchange`. With `Prefer: respond-async` a system does not wait for a holder that cannot answer yet, or for a person who has to confirm a consent first (`XQ-DENY-UNCONFIRMED`): it gets 202, and
-        the node goes on asking, for seven days and over restarts. Location has the answer then.
+      summary: 向其他部门查询 / Request data from another department
+      description: >-
+        Scope `exchange`. With `Prefer: respond-async`, the call returns 202 if the holder is unavailable or the person
+        must first confirm the consent (`XQ-DENY-UNCONFIRMED`). The node then retries for seven days, across restarts.
+        Fetch the result from the URL in `Location`.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - {name: Prefer, in: header, schema: {type: string}, example: respond-async}
@@ -79,10 +80,10 @@ paths:
     get:
       tags: [exchanges]
       operationId: answered
-      summary: 查询的结果 / How an exchange ended
-      description: |
-        Scope `exchange`; only the system that asked. The responses are those of the POST. An answer is not given again
-        when what it rested on has been withdrawn, or after its retention period (422, `XQ-LEDGER-RELEASE-LATE`).
+      summary: 获取查询结果 / Get the result of an exchange
+      description: >-
+        Scope `exchange`; only the requesting system. Returns the same responses as the POST. A response cannot be
+        fetched again after its legal basis is withdrawn, or after its retention period (422, `XQ-LEDGER-RELEASE-LATE`).
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
@@ -93,14 +94,15 @@ paths:
     delete:
       tags: [exchanges]
       operationId: cancel
-      summary: 撤回尚未答复的查询 / Take back a question that has no answer yet
-      description: |
-        Scope `exchange`; only the system that asked, with `Prefer: respond-async`. Once this returns, the node does not ask any more. What has ended stays as it ended: GET says so.
+      summary: 取消待处理的查询 / Cancel a pending request
+      description: >-
+        Scope `exchange`; only the requesting system. Stops the retries of a request sent with `Prefer: respond-async`.
+        A completed exchange is unaffected; GET returns its result.
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
         '200':
-          description: The question is not open any more.
+          description: The request is no longer pending.
           content:
             application/json:
               schema:
@@ -114,17 +116,19 @@ paths:
     get:
       tags: [exchanges]
       operationId: file
-      summary: 答复所列文件的加注件 / The annotated copy of a file that an answer names
-      description: |
-        Scope `exchange`; only the system that asked. A field of type `file` names a file (PDF, OFD, PNG, JPEG) by its SM3 hash, size and media type. Here is a ZIP archive of it, with
-        a note for whom the copy was made and what for, which the holder has signed (`xinqiao copy check`). It comes from the holder as it is read, within an hour of the answer: when
-        what the answer rests on is withdrawn meanwhile, it breaks off before its end (Content-Length). `Range: bytes=N-` goes on from byte N; other ranges are ignored.
+      summary: 下载附件的加注件 / Download an annotated copy of an attachment
+      description: >-
+        Scope `exchange`; only the requesting system. A field of type `file` identifies a PDF, OFD, PNG or JPEG file by
+        SM3 hash, size and media type. This call returns a ZIP archive with that file and a holder-signed annotation of
+        the recipient and purpose; verify it with `xinqiao copy check`. The archive is streamed from the holder and is
+        available for an hour after the response. If the legal basis is withdrawn during the download, the stream ends
+        short of `Content-Length`. `Range: bytes=N-` resumes at byte N; other ranges are ignored.
       parameters:
         - $ref: '#/components/parameters/PathID'
         - name: field
           in: path
           required: true
-          description: The field's name. In a list, a dot and the row's number from 1 follow, as in `scan.2`.
+          description: The field name. For a list, append a dot and the 1-based row number, as in `scan.2`.
           schema: {type: string, pattern: '^[a-z][a-z0-9_-]{0,63}(\.[1-9][0-9]{0,2})?$'}
         - {name: Range, in: header, schema: {type: string}}
       responses:
@@ -135,18 +139,19 @@ paths:
     get:
       tags: [exchanges]
       operationId: readableFile
-      summary: 带可见加注的加注件 / The annotated copy with a visible annotation
-      description: |
-        Scope `exchange`; only the system that asked. The archive of `file`, and in it also the PDF or OFD document with
-        recipient, purpose, expiry and a QR code on every page, signed by this node. Each response is made anew, so
-        `Range` is ignored. A document of another type, a damaged or encrypted one, and one above 32 MiB or 500 pages
-        gets 415 with `XQ-REQ-DOCUMENT`; `file` still returns it.
+      summary: 带可见加注的加注件 / Download a copy with a visible annotation
+      description: >-
+        Scope `exchange`; only the requesting system. Returns the archive of the `file` operation plus a copy of the PDF
+        or OFD document, signed by this node, that shows the recipient, purpose, expiry and a QR code on every page. The
+        copy is generated for each call, so `Range` is ignored. Returns 415 (`XQ-REQ-DOCUMENT`) if the document has a
+        different type, is damaged or encrypted, or exceeds 32 MiB or 500 pages. The `file` operation still returns such
+        documents.
       parameters:
         - $ref: '#/components/parameters/PathID'
         - name: field
           in: path
           required: true
-          description: As in `file`.
+          description: The field name, as in the `file` operation.
           schema: {type: string, pattern: '^[a-z][a-z0-9_-]{0,63}(\.[1-9][0-9]{0,2})?$'}
       responses:
         '200': {$ref: '#/components/responses/Copy'}
@@ -155,13 +160,13 @@ paths:
     get:
       tags: [exchanges]
       operationId: receipt
-      summary: 台账回执 / The receipt of an exchange
+      summary: 台账回执 / Get the receipt of an exchange
       description: Scope `exchange`. Denials have receipts too.
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
         '200':
-          description: The entry of the exchange.
+          description: The receipt for the exchange's ledger entry.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Receipt'}
@@ -172,8 +177,9 @@ paths:
       operationId: planCase
       summary: 办件预审 / Plan a case
       description: >-
-        Scopes `consent` and `exchange`, and `duty` if a need rests on one. Stores a draft for 24 hours and returns a
-        consent sheet for each person and the list of what to bring. Nothing is requested yet.
+        Scopes `consent` and `exchange`, plus `duty` if a material is requested under a statutory duty. Stores a draft
+        for 24 hours, and returns a consent sheet for each person and the list of materials to bring. No data is
+        requested yet.
       requestBody:
         required: true
         content:
@@ -188,9 +194,9 @@ paths:
       operationId: submitCase
       summary: 提交办件 / Submit a planned case
       description: >-
-        Scopes `consent` and `exchange`. Registers a consent for each ticked line and requests all materials at once. A
-        holder that is down or denies affects only its own needs. The plan makes the request idempotent. After an error
-        with a 4xx status the draft is unchanged.
+        Scopes `consent` and `exchange`. Registers a consent for each ticked line and requests all materials at once. An
+        outage or denial at one holder affects only that holder's materials. The plan id makes the call idempotent. A
+        4xx error leaves the draft unchanged.
       requestBody:
         required: true
         content:
@@ -202,7 +208,7 @@ paths:
     get:
       tags: [cases]
       operationId: openCases
-      summary: 在办办件 / Open cases
+      summary: 在办办件 / List open cases
       description: >-
         Scope `exchange`. The system's open cases and the referrals that no system has accepted, oldest first.
       parameters:
@@ -210,7 +216,7 @@ paths:
         - $ref: '#/components/parameters/Limit'
       responses:
         '200':
-          description: A page, which may be short although there is a next one.
+          description: A page of cases. A short page is not necessarily the last.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/CasePage'}
@@ -219,10 +225,10 @@ paths:
     post:
       tags: [cases]
       operationId: caseProgress
-      summary: 查询办理进度 / Progress for one party
+      summary: 查询办理进度 / Get a party's case progress
       description: >-
-        Scope `consent`; for another system's case also `portal`. At the lead. A case in which the subject is not a
-        party gives the same 404 as one that does not exist.
+        Scope `consent`, plus `portal` for another system's case. Call the lead department's node. Returns the same 404
+        whether the case does not exist or the subject is not a party to it.
       requestBody:
         required: true
         content:
@@ -230,7 +236,7 @@ paths:
             schema: {$ref: '#/components/schemas/CaseLookup'}
       responses:
         '200':
-          description: The steps, and what this person has to bring.
+          description: The steps, and the materials that this person must bring.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/CaseProgress'}
@@ -239,7 +245,7 @@ paths:
     get:
       tags: [cases]
       operationId: showCase
-      summary: 查看办件 / One case
+      summary: 查看办件 / Get a case
       description: >-
         Scope `exchange`. Materials are checked against the ledger each time, so this needs a quorum.
       parameters:
@@ -251,7 +257,7 @@ paths:
     get:
       tags: [cases]
       operationId: printSheet
-      summary: 打印同意书 / A consent sheet to print
+      summary: 打印同意书 / Get a printable consent sheet
       description: >-
         Scope `consent`.
       parameters:
@@ -287,8 +293,8 @@ paths:
       operationId: withdrawLine
       summary: 撤回一项同意 / Withdraw one line of a sheet
       description: >-
-        Scopes `consent` and `exchange`. At the lead. With status 200 the withdrawal is in effect everywhere. With 503
-        the node keeps trying; repeat the request to see when it is done.
+        Scopes `consent` and `exchange`. Call the lead department's node. A 200 means that the withdrawal is in effect
+        on every node. After a 503 the node keeps trying; repeat the call until it returns 200.
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -324,7 +330,8 @@ paths:
       summary: 办结 / Close a case
       description: >-
         Scope `exchange`. Withdraws the case's legal bases and deletes the entered values. Its responses can no longer
-        be read. The lead's closing also closes the other departments' parts. Closing a draft deletes it.
+        be read. When the lead department closes a case, the other departments' parts close too. Closing a draft deletes
+        it.
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -340,7 +347,9 @@ paths:
       tags: [authorities]
       operationId: register
       summary: 登记同意 / Register a consent
-      description: Scope `consent`, with the channel `authenticated` also `portal`. Returns once the record stands on the ledger.
+      description: >-
+        Scope `consent`, plus `portal` for the channel `authenticated`. Returns once the consent is recorded on the
+        ledger.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -350,7 +359,7 @@ paths:
             schema: {$ref: '#/components/schemas/Consent'}
       responses:
         '201':
-          description: The record.
+          description: The legal basis record.
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -361,12 +370,13 @@ paths:
     post:
       tags: [authorities]
       operationId: statement
-      summary: 由当事人签名的同意内容 / What a subject signs to consent
-      description: |
-        Scope `consent`. For a consent that a person or an organisation signs with an SM2 key of their own (mobile shield, token, organisation certificate).
-        The body is that of the registration, with the channel `subject_key` and without `signature`. The subject signs `consent`, and to take it back, at any
-        time, `withdrawal`: SM2 with SM3 and the default id over these very bytes, as `openssl pkeyutl -sign -rawin -digest sm3` does. Then register the same
-        body with `notBefore` and `signature`, within a day. It changes nothing, and needs no idempotency key.
+      summary: 获取待当事人签名的内容 / Get the statements for a subject to sign
+      description: >-
+        Scope `consent`. For a consent that a person or organisation signs with their own SM2 key (mobile shield,
+        hardware token or organisation certificate). Send the registration body with the channel `subject_key` and no
+        `signature`. The subject signs the returned `consent` bytes, and can later sign `withdrawal` to withdraw. Use
+        SM2 with SM3 and the default id, as `openssl pkeyutl -sign -rawin -digest sm3` does. Within a day, register the
+        same body with `notBefore` and `signature`. This call changes nothing and needs no idempotency key.
       requestBody:
         required: true
         content:
@@ -374,7 +384,7 @@ paths:
             schema: {$ref: '#/components/schemas/Consent'}
       responses:
         '200':
-          description: The bytes.
+          description: The bytes to sign.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ToSign'}
@@ -384,10 +394,11 @@ paths:
       tags: [authorities]
       operationId: registerDuty
       summary: 登记法定职责 / Register a statutory duty
-      description: |
-        Scope `duty`. What the law gives the department to do in this case (PIPL Arts. 13(1)(3) and 34); the person is not asked, and is told. The
-        holder's rule has to accept the basis `statutory_duty` and to name one of the articles, written `act article` (`XQ-DENY-BASIS` otherwise). Name the
-        record's id as `authority` of the question.
+      description: >-
+        Scope `duty`. Registers a statutory duty as the legal basis for a case (PIPL Arts. 13(1)(3) and 34). The person
+        is notified but is not asked for consent. The holder's rule must accept the basis `statutory_duty` and list one
+        of the cited articles as `act article`; otherwise requests are denied with `XQ-DENY-BASIS`. Send the record's id
+        as the request's `authority`.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -397,7 +408,7 @@ paths:
             schema: {$ref: '#/components/schemas/Duty'}
       responses:
         '201':
-          description: The record.
+          description: The legal basis record.
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -408,11 +419,13 @@ paths:
     post:
       tags: [authorities]
       operationId: registerDeceased
-      summary: 登记死者近亲属的查阅申请 / A near relative asks about somebody who has died
-      description: |
-        Scope `consent`. The subject has died, and a near relative wants the records for a lawful interest of their own (PIPL Art. 49), unless the subject had arranged otherwise: the
-        application that the relative signs says that they had not. It is for one case and at most 30 days. The holder confirms it first, as it does consents: until then questions are denied
-        with `XQ-DENY-UNCONFIRMED`. The relative gets the notice. Name the record's id as `authority` of the question.
+      summary: 登记死者近亲属的查阅申请 / Register a close relative's access to a deceased person's data
+      description: >-
+        Scope `consent`. A close relative may access a deceased person's records for their own lawful interest, unless
+        the deceased arranged otherwise (PIPL Art. 49). The relative's signed application states that no such
+        arrangement exists. The record covers one case for at most 30 days. Requests are denied with
+        `XQ-DENY-UNCONFIRMED` until the holder confirms it. Notices go to the relative. Send the record's id as the
+        request's `authority`.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -422,7 +435,7 @@ paths:
             schema: {$ref: '#/components/schemas/Deceased'}
       responses:
         '201':
-          description: The record.
+          description: The legal basis record.
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -434,11 +447,13 @@ paths:
       tags: [authorities]
       operationId: declare
       summary: 登记应急访问 / Declare an emergency
-      description: |
-        Scope `emergency`. For when life, health or property cannot wait for a consent or a notice (PIPL Art. 13(1)(4)). Two people of the
-        department's roster declare it, for one person and at most four hours; it opens what the holder's rule gives on the basis `emergency`. Every
-        department sees at once that there is one, and another reviews it within three working days. Until that is done in time, or when it was
-        unjustified, the department may use no other (`XQ-DENY-EMERGENCY`). Name the record's id as `authority` of the question.
+      description: >-
+        Scope `emergency`. Use it when protecting life, health or property cannot wait for consent or notice (PIPL Art.
+        13(1)(4)). Two people on the roster declare the emergency, for one subject and at most four hours. It gives
+        access to the fields that the holder's rule permits under the basis `emergency`. Every department sees the
+        declaration immediately, and another department must review it within three working days of its end. An overdue
+        review or a finding of unjustified use suspends the department's emergency access (`XQ-DENY-EMERGENCY`). Send
+        the record's id as the request's `authority`.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -448,7 +463,7 @@ paths:
             schema: {$ref: '#/components/schemas/Emergency'}
       responses:
         '201':
-          description: The record.
+          description: The legal basis record.
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -459,10 +474,11 @@ paths:
     post:
       tags: [authorities]
       operationId: toShow
-      summary: 征得同意前的告知书 / What to show a person before they consent
-      description: |
-        Scope `consent`. Send what the consent would cover, show the person the `text` that comes back, and register their consent with the `notice` that comes with it:
-        a consent to a text that the node does not have is refused. The language is that of Accept-Language. Nothing is registered by this.
+      summary: 征得同意前的告知书 / Get the notice to show before consent
+      description: >-
+        Scope `consent`. Send the scope of the intended consent, show the returned `text` to the person, and register
+        the consent with the returned `notice`. The node rejects a consent that cites an unknown notice.
+        `Accept-Language` selects the language. This call registers nothing.
       requestBody:
         required: true
         content:
@@ -470,7 +486,7 @@ paths:
             schema: {$ref: '#/components/schemas/ToShow'}
       responses:
         '200':
-          description: The text.
+          description: The notice text and its reference.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Shown'}
@@ -480,10 +496,11 @@ paths:
       tags: [authorities]
       operationId: given
       summary: 查找当事人的同意 / Find a person's consents
-      description: |
-        Scope `consent`, with the channel `authenticated` also `portal`. For who comes to withdraw a consent and does not know its number: withdraw one of these by `authority.id`. These are the consents that this
-        department, or the system's unit, has registered and that can still be withdrawn, the newest first. That somebody has looked for them is recorded before
-        anything is shown, with the officer or the evidence of the person's own log-in. It changes nothing; a POST, so that no person stands in an address.
+      description: >-
+        Scope `consent`, plus `portal` for the channel `authenticated`. Lists the consents that this department, or the
+        system's unit, has registered for a person and that can still be withdrawn, newest first. Use `authority.id` to
+        withdraw one. The search is audited before results are returned, with the officer or the evidence of the
+        person's login. The call is read-only, and uses POST to keep identifiers out of URLs.
       requestBody:
         required: true
         content:
@@ -500,7 +517,7 @@ paths:
     get:
       tags: [authorities]
       operationId: authority
-      summary: 授权记录的状态 / The state of an authority record
+      summary: 授权记录的状态 / Get the status of a legal basis
       description: Scope `consent`.
       parameters:
         - $ref: '#/components/parameters/PathID'
@@ -511,11 +528,12 @@ paths:
     post:
       tags: [authorities]
       operationId: refuse
-      summary: 登记当事人拒绝同意 / A person has refused
-      description: |
-        Scope `consent`. For 30 days the department registers no consent of this person for these purposes and this provider (`XQ-REQ-REFUSED`): they are not
-        to be asked again and again (Network Data Security Regulation Art. 22). Sending it again counts from then, and needs no idempotency key.
-        That the system has said so is recorded first, like a search for the person: a no in somebody else's name keeps them from what they need.
+      summary: 登记当事人拒绝同意 / Record a refusal to consent
+      description: >-
+        Scope `consent`. For 30 days the department cannot register this person's consent for these purposes and this
+        provider (`XQ-REQ-REFUSED`). This prevents repeated solicitation (Network Data Security Regulation Art. 22).
+        Repeating the call restarts the period; no idempotency key is needed. The call is audited first, because a false
+        refusal could keep the person from a service.
       requestBody:
         required: true
         content:
@@ -528,8 +546,10 @@ paths:
     post:
       tags: [authorities]
       operationId: refused
-      summary: 可否征求同意 / May the person be asked
-      description: Scope `consent`. For a system that is about to ask somebody. That it learns of a refusal, here or by `XQ-REQ-REFUSED`, is recorded. It changes nothing; a POST, so that no person stands in an address.
+      summary: 可否征求同意 / Check for a recent refusal
+      description: >-
+        Scope `consent`. Call it before asking a person for consent. Each disclosure of a refusal, here or through
+        `XQ-REQ-REFUSED`, is audited. The call is read-only, and uses POST to keep identifiers out of URLs.
       requestBody:
         required: true
         content:
@@ -542,10 +562,11 @@ paths:
     post:
       tags: [authorities]
       operationId: reconsider
-      summary: 当事人改变主意，表示同意 / The person agrees after all
-      description: |
-        Scope `consent`. For somebody who comes of their own accord: the refusal ends, also one that somebody else has entered in their name, and a consent can be
-        registered. Nobody is asked for this. `officer`, on the department's roster, has heard it from them; that stands on record first.
+      summary: 应当事人要求解除拒绝记录 / Lift a refusal at the person's request
+      description: >-
+        Scope `consent`. Ends a refusal, including one that someone else entered in the person's name, so that a consent
+        can be registered. Use it only on the person's own initiative. `officer` is the witness and must be on the
+        roster. The call is audited first.
       requestBody:
         required: true
         content:
@@ -558,15 +579,16 @@ paths:
     get:
       tags: [authorities]
       operationId: printedReceipt
-      summary: 可打印的授权回执 / A receipt to print
-      description: |
-        Scope `consent`. For whoever gives or withdraws a consent at a window: who gets what, why and until when, how to withdraw, and the ledger's receipt, with
-        which anybody can check it; in Chinese and in English. It names no person. The department that registered the consent has it.
+      summary: 可打印的授权回执 / Get a printable consent receipt
+      description: >-
+        Scope `consent`. The receipt is for a person who gives or withdraws consent at a service counter. It states the
+        recipient, data, purpose, expiry and withdrawal procedure in Chinese and English, with a verifiable ledger
+        receipt. It names no person. Call the node that registered the consent.
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
         '200':
-          description: The text.
+          description: The notice text and its reference.
           content:
             text/plain:
               schema: {type: string}
@@ -575,11 +597,12 @@ paths:
     post:
       tags: [authorities]
       operationId: narrow
-      summary: 缩小同意的范围 / Have a consent cover less
-      description: |
-        Scope `consent`. The consent keeps its number and covers less from now on: nobody has to be asked for that. Whatever is left out of the body stays as it is.
-        Once this returns, no node releases anything on what was covered before; reads that were used stay used. More than before is refused (400): that is another
-        consent, for which the person is asked. Sending it again changes nothing, so it needs no idempotency key. Up to 8 times for one consent. `officer` is as in a withdrawal.
+      summary: 缩小同意的范围 / Narrow a consent
+      description: >-
+        Scope `consent`. Reduces the scope of a consent without asking the person again. The id, the used reads and any
+        omitted fields stay unchanged. Once the call returns, no node releases data outside the new scope. Widening
+        returns 400, because it needs a new consent. A consent can be narrowed up to 8 times. `officer` works as in a
+        withdrawal. The call is idempotent and needs no idempotency key.
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -594,11 +617,12 @@ paths:
     post:
       tags: [authorities]
       operationId: withdraw
-      summary: 撤回授权 / Withdraw an authority record
-      description: |
-        Scope `consent`. Once this returns, no node releases anything on the record. Withdrawing again changes nothing, so
-        the request needs no idempotency key. At a window, `officer` says who has heard it from the person, and is on record: without it the answer is 400 at `/officer`. A system in which
-        people have logged in themselves (scope `portal`) names nobody, and neither does whoever ends a duty or an emergency.
+      summary: 撤回授权 / Withdraw a legal basis
+      description: >-
+        Scope `consent`. Once the call returns, no node releases data under this record. At a service counter, `officer`
+        names the witness and is recorded; omitting it returns 400 with the pointer `/officer`. No officer is needed for
+        a self-service system (scope `portal`), or to end a duty or an emergency. The call is idempotent and needs no
+        idempotency key.
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -631,7 +655,7 @@ paths:
     get:
       tags: [catalogue]
       operationId: catalogueItem
-      summary: 一个目录项 / One item, by each department that holds it
+      summary: 查看目录项 / Get an item from each of its holders
       description: Scope `catalogue`.
       parameters:
         - {name: class, in: path, required: true, schema: {type: string}}
@@ -645,8 +669,8 @@ paths:
     get:
       tags: [catalogue]
       operationId: matters
-      summary: 事项列表 / The matter definitions in force
-      description: Scope `catalogue`. In order of code, with every need and every exception.
+      summary: 事项列表 / List current matter definitions
+      description: Scope `catalogue`. Sorted by code. Includes all needs and exceptions.
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -663,13 +687,13 @@ paths:
     get:
       tags: [catalogue]
       operationId: matter
-      summary: 一个事项 / One matter's definition
+      summary: 查看事项定义 / Get a matter definition
       description: Scope `catalogue`. The node has verified the signatures of the lead's two administrators.
       parameters:
         - {name: code, in: path, required: true, schema: {type: string}}
         - name: version
           in: query
-          description: An earlier version, such as the one that a case has pinned. Not one that is archived.
+          description: An earlier version, such as the one that a case uses. Archived versions are unavailable.
           schema: {type: integer, minimum: 1}
         - $ref: '#/components/parameters/IfNoneMatch'
       responses:
@@ -684,10 +708,11 @@ paths:
     get:
       tags: [catalogue]
       operationId: schema
-      summary: 目录项的数据结构 / The JSON Schema of an item's records
+      summary: 目录项的数据结构 / Get the JSON Schema of an item
       description: >-
-        Scope `catalogue`. JSON Schema 2020-12, made of the catalogue's entry and versioned with it: an object with a text for each field, or null where the record has none. The holder's
-        node holds licences that it issues, and what the department's own systems answer, to the same.
+        Scope `catalogue`. The schema (JSON Schema 2020-12) is generated from the catalogue entry and shares its
+        version. A record is an object with a string for each field, or null for a missing value. The holder's node
+        validates issued licences and source system responses against the same schema.
       parameters:
         - {name: holder, in: path, required: true, schema: {type: string}}
         - {name: class, in: path, required: true, schema: {type: string}}
@@ -708,13 +733,14 @@ paths:
       tags: [ledger]
       operationId: entries
       summary: 台账检索 / Search the ledger
-      description: |
-        Scope `ledger`. Rows are this node's replica, newest first. `item`, `purpose`, `case`, `operator`, `unit`, `authority` and `reason` match only rows that this
-        department is a party to. `operator` also finds what somebody at this department has looked at (`kind` view). To find who has looked for a case, an authority record or a subject, add that kind.
-        To search by subject, POST to /api/v1/ledger/entries/search. After a start the node reads its ledger first: until
-        then it answers 503 with XQ-LEDGER-INDEXING and how far it is, and leaves nothing out.
+      description: >-
+        Scope `ledger`. Searches this node's replica, newest first. `item`, `purpose`, `case`, `operator`, `unit`,
+        `authority` and `reason` match only entries to which this department is a party. `operator` also matches this
+        department's audited reads (`kind` view). Set that kind to find the searches for a case, legal basis or subject.
+        To search by subject, use POST /api/v1/ledger/entries/search. While the node builds its index after a start, it
+        returns 503 (`XQ-LEDGER-INDEXING`) with its progress instead of partial results.
       parameters:
-        - {name: department, in: query, description: 'As holder, requester or author. With `operator`, the department of that operator.', schema: {$ref: '#/components/schemas/Dept'}}
+        - {name: department, in: query, description: 'Matches the holder, requester or author. With `operator`, it is that operator''s department.', schema: {$ref: '#/components/schemas/Dept'}}
         - {name: outcome, in: query, schema: {$ref: '#/components/schemas/EndedOutcome'}}
         - {name: kind, in: query, description: Kind of entry., schema: {$ref: '#/components/schemas/Name'}}
         - {name: from, in: query, schema: {type: string, format: date-time}}
@@ -722,10 +748,10 @@ paths:
         - {name: item, in: query, schema: {$ref: '#/components/schemas/Item'}}
         - {name: purpose, in: query, schema: {$ref: '#/components/schemas/Name'}}
         - {name: case, in: query, schema: {$ref: '#/components/schemas/CaseNumber'}}
-        - {name: operator, in: query, description: 'Who asked, approved or looked.', schema: {$ref: '#/components/schemas/Reference'}}
+        - {name: operator, in: query, description: 'The person who made the request, approved it or performed the audited read.', schema: {$ref: '#/components/schemas/Reference'}}
         - {name: unit, in: query, schema: {$ref: '#/components/schemas/Unit'}}
-        - {name: authority, in: query, description: 'The consent, duty or emergency that an access rested on.', schema: {$ref: '#/components/schemas/ID'}}
-        - {name: reason, in: query, description: A code of denial., schema: {$ref: '#/components/schemas/Code'}}
+        - {name: authority, in: query, description: 'The id of the access''s legal basis (consent, duty or emergency).', schema: {$ref: '#/components/schemas/ID'}}
+        - {name: reason, in: query, description: 'A denial code.', schema: {$ref: '#/components/schemas/Code'}}
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
       responses:
@@ -735,8 +761,8 @@ paths:
     post:
       tags: [ledger]
       operationId: search
-      summary: 按数据主体检索台账 / Search the ledger, by subject as well
-      description: Scope `ledger`. A POST so that no identifier stands in an address; it changes nothing.
+      summary: 按数据主体检索台账 / Search the ledger by subject or other filters
+      description: Scope `ledger`. The call is read-only, and uses POST to keep identifiers out of URLs.
       requestBody:
         required: true
         content:
@@ -749,15 +775,16 @@ paths:
     get:
       tags: [ledger]
       operationId: feed
-      summary: 台账新增条目 / What the ledger has gained
-      description: |
-        Scope `ledger`. For log platforms: rows after the one that you had last, oldest first, each once and none left out, also over restarts of either
-        side. A row comes once a cosigned checkpoint covers it, and with the detail that this department has. An empty page means: ask again later.
-        Where the next rows lie in an archive that the node cannot read, the answer is 404 with XQ-LEDGER-ARCHIVED, and says after which row to go on without them.
+      summary: 台账新增条目 / Follow new ledger entries
+      description: >-
+        Scope `ledger`. For log collectors. Returns the entries after a given index, oldest first, without gaps or
+        duplicates, even across restarts. An entry appears once a cosigned checkpoint covers it, with any detail that
+        this department holds. After an empty page, poll again later. If the next entries are in an unreadable archive,
+        the call returns 404 (`XQ-LEDGER-ARCHIVED`) with the index from which to continue.
       parameters:
         - name: after
           in: query
-          description: Index of the row that you had last; missing or -1 for all.
+          description: The index of the last entry received. Omit it, or send -1, to start from the beginning.
           schema: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1}
         - $ref: '#/components/parameters/Limit'
       responses:
@@ -767,13 +794,13 @@ paths:
     get:
       tags: [ledger]
       operationId: entry
-      summary: 一个条目 / One entry
+      summary: 查看条目 / Get an entry
       description: Scope `ledger`.
       parameters:
         - $ref: '#/components/parameters/Index'
       responses:
         '200':
-          description: The entry as this department may see it.
+          description: The entry, with the fields visible to this department.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Row'}
@@ -782,8 +809,8 @@ paths:
     get:
       tags: [ledger]
       operationId: proof
-      summary: 条目的存在证明 / The inclusion proof of an entry
-      description: Scope `ledger`. RFC 9162 shape with SM3; check it without this node.
+      summary: 条目的存在证明 / Get the inclusion proof of an entry
+      description: Scope `ledger`. An RFC 9162 proof with SM3, which can be verified without this node.
       parameters:
         - $ref: '#/components/parameters/Index'
       responses:
@@ -797,7 +824,7 @@ paths:
     get:
       tags: [ledger]
       operationId: checkpoint
-      summary: 最新检查点 / The latest cosigned checkpoint
+      summary: 最新检查点 / Get the latest cosigned checkpoint
       description: Scope `ledger`. A C2SP signed note (SM profile).
       responses:
         '200':
@@ -810,13 +837,13 @@ paths:
     get:
       tags: [ledger]
       operationId: evidence
-      summary: 证据文件 / An evidence file
+      summary: 导出证据文件 / Export an evidence file
       description: Scope `ledger`. xqverify checks the file offline.
       parameters:
         - name: entry
           in: query
           required: true
-          description: Index of an entry; repeat it for more, up to 100.
+          description: An entry index. Repeat the parameter for up to 100 entries.
           explode: true
           schema: {type: array, minItems: 1, maxItems: 100, items: {$ref: '#/components/schemas/Count'}}
       responses:
@@ -832,13 +859,13 @@ paths:
     get:
       tags: [oversight]
       operationId: flags
-      summary: 预警列表 / Misuse flags
-      description: |
-        Scope `ledger`; not for a unit's systems. The read is audited.
-        To poll for changes, read all pages, then send the first page's `asOf` as `since`. An item can come twice.
+      summary: 预警列表 / List misuse flags
+      description: >-
+        Scope `ledger`; not for a unit's systems. The read is audited. To poll for changes, read all pages, then send
+        the first page's `asOf` as `since`. An item may be returned twice.
       parameters:
         - {name: state, in: query, schema: {$ref: '#/components/schemas/FlagState'}}
-        - {name: rule, in: query, description: Of any of a flag's reasons., schema: {type: string}}
+        - {name: rule, in: query, description: 'Matches the rule of any of a flag''s reasons.', schema: {type: string}}
         - $ref: '#/components/parameters/Since'
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -853,7 +880,7 @@ paths:
     get:
       tags: [oversight]
       operationId: flag
-      summary: 一条预警 / One misuse flag
+      summary: 查看预警 / Get a misuse flag
       description: |
         Scope `ledger`; not for a unit's systems. The read is audited.
       parameters:
@@ -869,10 +896,10 @@ paths:
     get:
       tags: [oversight]
       operationId: reviews
-      summary: 核查列表 / Review cases
-      description: |
-        Scope `ledger`; not for a unit's systems. The read is audited.
-        To poll for changes, read all pages, then send the first page's `asOf` as `since`. An item can come twice.
+      summary: 核查列表 / List review cases
+      description: >-
+        Scope `ledger`; not for a unit's systems. The read is audited. To poll for changes, read all pages, then send
+        the first page's `asOf` as `since`. An item may be returned twice.
       parameters:
         - {name: state, in: query, schema: {$ref: '#/components/schemas/ReviewState'}}
         - $ref: '#/components/parameters/Since'
@@ -889,10 +916,10 @@ paths:
     get:
       tags: [oversight]
       operationId: review
-      summary: 一项核查 / One review case
-      description: |
-        Scope `ledger`; not for a unit's systems. The read is audited.
-        The node checks the verdict against its ledger entry, and includes what is needed to repeat the check.
+      summary: 查看核查 / Get a review case
+      description: >-
+        Scope `ledger`; not for a unit's systems. The read is audited. The node verifies the verdict against its ledger
+        entry, and returns the data needed to repeat that check.
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
@@ -906,17 +933,18 @@ paths:
     get:
       tags: [notices]
       operationId: notices
-      summary: 应告知事项 / What people have to be told now
-      description: |
-        Scope `notice`; of all the department's systems. The person whom an answer was about is owed a notice, whatever the answer rests on (PIPL Arts.
-        17, 18, 23, 35), also when the holder has no record. Each stays here until it is delivered or deferred. Oldest first; what comes back from
-        a deferral while you turn the pages is on the next round's. Which system has read the list is on record, once in a quarter of an hour, so this needs a quorum (503 otherwise).
+      summary: 应告知事项 / List due notices
+      description: >-
+        Scope `notice`. Covers all of the department's systems. The subject of a response must be notified under every
+        legal basis, even if the holder has no record (PIPL Arts. 17, 18, 23, 35). A notice is listed until it is
+        delivered or deferred, oldest first. If a deferral expires during pagination, the notice appears in the next
+        listing. Reads are audited once per system every 15 minutes, so the call returns 503 without a quorum.
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
       responses:
         '200':
-          description: A page of notices. It may have fewer than the limit, and more behind it all the same.
+          description: A page of notices. A short page is not necessarily the last.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/NoticePage'}
@@ -925,10 +953,10 @@ paths:
     post:
       tags: [notices]
       operationId: deliver
-      summary: 已告知 / The person was told
-      description: |
-        Scope `notice`. `id` is that of the exchange. To say the same again changes nothing, so the request needs no idempotency key; to say otherwise is
-        a conflict (XQ-REQ-NOTICE-DONE).
+      summary: 登记已告知 / Record the delivery of a notice
+      description: >-
+        Scope `notice`. `id` is the notice's id, which for a single access is the exchange id. The call is idempotent
+        and needs no idempotency key. A repeat with different content returns 409 (`XQ-REQ-NOTICE-DONE`).
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -943,9 +971,10 @@ paths:
     post:
       tags: [notices]
       operationId: defer
-      summary: 暂缓告知 / Withhold the notice until a date
-      description: |
-        Scope `notice`. On its date the notice is due again by itself; it can be deferred anew. To say the same again changes nothing.
+      summary: 暂缓告知 / Defer a notice
+      description: >-
+        Scope `notice`. The notice becomes due again on the given date, and can then be deferred again. The call is
+        idempotent.
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -960,7 +989,7 @@ paths:
     get:
       tags: [events]
       operationId: feedback
-      summary: 投诉或回访的通知对象 / Whom to notify of a complaint or follow-up
+      summary: 投诉或回访的通知对象 / Get the person to notify about a complaint or follow-up
       description: |
         Scope `notice`, at the service centre; not for a unit's systems. `id` is the `ref` of a `complaint.*` or
         `followup.*` event. The response names no department or access. The read is audited.
@@ -977,17 +1006,18 @@ paths:
     get:
       tags: [notices]
       operationId: inquiries
-      summary: 待向当事人核实的同意 / Consents about which people have to be asked
-      description: |
-        Scope `notice`. Another department says that these people agreed to it getting their data from this one, and a rule of this department demands their own
-        word (`confirm: required`). Ask them over a channel that this department knows them by, not one that the other gives. Each stays here until it is answered or over.
-        Who has read the list is on record as for `/api/v1/notices`.
+      summary: 待向当事人核实的同意 / List consents awaiting confirmation
+      description: >-
+        Scope `notice`. Lists consents that other departments have registered for this department's data, where a rule
+        requires confirmation by the person (`confirm: required`). Use this department's own contact details for the
+        person, not the requester's. A consent is listed until the person replies or it expires. Reads are audited as
+        for `/api/v1/notices`.
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
       responses:
         '200':
-          description: A page. It may have fewer than the limit, and more behind it all the same.
+          description: A page of consents to confirm. A short page is not necessarily the last.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/InquiryPage'}
@@ -996,10 +1026,11 @@ paths:
     post:
       tags: [notices]
       operationId: confirm
-      summary: 当事人的答复 / What the person has answered
-      description: |
-        Scope `notice`. The answer stands on the ledger for every department to see, without the person. A no ends the consent for good, before this returns. To say
-        the same again changes nothing, so the request needs no idempotency key; to say otherwise is a conflict (XQ-REQ-ANSWERED).
+      summary: 登记当事人的答复 / Record the person's reply
+      description: >-
+        Scope `notice`. The reply is recorded on the ledger without identifying the person. A negative reply permanently
+        invalidates the consent before the call returns. The call is idempotent and needs no idempotency key. A
+        different reply returns 409 (`XQ-REQ-ANSWERED`).
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -1014,10 +1045,10 @@ paths:
     get:
       tags: [events]
       operationId: events
-      summary: 事件列表 / Events
-      description: |
-        Any scope: a system gets the events about what it may read. The node keeps them for 14 days.
-        A cursor behind which events have expired gets 422, `XQ-REQ-CURSOR-EXPIRED`.
+      summary: 事件列表 / List events
+      description: >-
+        Any scope. A system receives events about the resources that it may read. The node keeps events for 14 days. If
+        events after the cursor have expired, the call returns 422 (`XQ-REQ-CURSOR-EXPIRED`).
       parameters:
         - $ref: '#/components/parameters/EventCursor'
         - $ref: '#/components/parameters/Limit'
@@ -1032,7 +1063,7 @@ paths:
     get:
       tags: [events]
       operationId: stream
-      summary: 事件流 / Events as they happen
+      summary: 事件流 / Stream events
       description: |
         Server-sent events. Each has its cursor as `id` and an `Event` as `data`. A keep-alive comes every 15 seconds.
         The stream ends when the node stops or the system's access changes. A system may have 16 streams.
@@ -1050,7 +1081,7 @@ paths:
     get:
       tags: [events]
       operationId: deadLetters
-      summary: 死信列表 / Dead letters
+      summary: 死信列表 / List dead letters
       description: |
         Any scope. The events that the system's webhook did not accept, kept for 90 days.
       parameters:
@@ -1068,13 +1099,12 @@ paths:
       tags: [events]
       operationId: discard
       summary: 丢弃死信 / Discard a dead letter
-      description: |
-        Any scope. `id` is the event's.
+      description: Any scope. `id` is the event id.
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
         '200':
-          description: It is deleted.
+          description: The dead letter is deleted.
           content:
             application/json:
               schema: {type: object, additionalProperties: false}
@@ -1121,9 +1151,8 @@ paths:
     get:
       tags: [watches]
       operationId: watches
-      summary: 变更订阅列表 / Watches
-      description: |
-        Scope `exchange`; the system's own. One that has ended is listed for 14 days.
+      summary: 变更订阅列表 / List watches
+      description: Scope `exchange`. Lists the calling system's watches. An ended watch is listed for 14 days.
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -1138,7 +1167,7 @@ paths:
     get:
       tags: [watches]
       operationId: watch
-      summary: 一项变更订阅 / One watch
+      summary: 查看变更订阅 / Get a watch
       description: |
         Scope `exchange`; only the system that created it.
       parameters:
@@ -1154,8 +1183,7 @@ paths:
       tags: [watches]
       operationId: cancelWatch
       summary: 取消变更订阅 / Cancel a watch
-      description: |
-        Scope `exchange`; only the system that created it. One that has ended stays as it is.
+      description: Scope `exchange`; only the system that created it. Cancelling an ended watch has no effect.
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
@@ -1191,10 +1219,12 @@ paths:
     get:
       tags: [corrections]
       operationId: corrections
-      summary: 校核纠错事项 / Values that turned out wrong
-      description: |
-        Scope `correction`; of all the department's systems. At the requester, each `corrected` one names a case that rests on a value which its holder has
-        corrected since, whoever found it wrong: ask again under a new key. At the holder, each `asked` one waits for an answer. In order of ids.
+      summary: 校核纠错事项 / List corrections
+      description: >-
+        Scope `correction`. Covers all of the department's systems. Sorted by id. At the requester, the state
+        `corrected` marks a case that used a value which the holder has since corrected, regardless of who reported it;
+        request the value again with a new idempotency key. At the holder, the state `asked` marks a request that awaits
+        a ruling.
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -1209,10 +1239,11 @@ paths:
       tags: [corrections]
       operationId: correct
       summary: 提出校核申请 / Ask the holder to correct a value
-      description: |
-        Scope `correction`. About one field of an answer that this department got (State Council Decree 809 Art. 26). The holder has ten working days. Everybody sees that
-        one department waits for the other; what it is about goes to the holder alone. To file the same again changes nothing, so the request needs no
-        idempotency key; to say otherwise about the same field is a conflict (XQ-REQ-CORRECTION).
+      description: >-
+        Scope `correction`. Disputes one field of a response that this department received (State Council Decree 809
+        Art. 26). The holder has ten working days to rule. All members see that a request is pending, but only the
+        holder receives its content. The call is idempotent and needs no idempotency key. A different request about the
+        same field returns 409 (`XQ-REQ-CORRECTION`).
       requestBody:
         required: true
         content:
@@ -1225,10 +1256,11 @@ paths:
     post:
       tags: [corrections]
       operationId: rule
-      summary: 答复校核申请 / Say what was done about a value of one's own
-      description: |
-        Scope `correction`; only the holder, and once. Correct the record first: from then on the node tells every department whose answers rested on the value. To say
-        the same again changes nothing; to say otherwise is a conflict (XQ-REQ-CORRECTION).
+      summary: 答复校核申请 / Rule on a correction request
+      description: >-
+        Scope `correction`; holder only. Correct the source record first, because the node then notifies every
+        department whose responses depended on the value. The call is idempotent. A different ruling returns 409
+        (`XQ-REQ-CORRECTION`).
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -1258,9 +1290,8 @@ paths:
       tags: [corrections]
       operationId: recall
       summary: 召回涉及的交换 / Read a recall and its exchanges
-      description: |
-        Scope `correction`. Resolves the reference of a `recall.issued` event. A page may be short although there is
-        a next one.
+      description: >-
+        Scope `correction`. Resolves the reference of a `recall.issued` event. A short page is not necessarily the last.
       parameters:
         - $ref: '#/components/parameters/PathID'
         - $ref: '#/components/parameters/Cursor'
@@ -1293,16 +1324,17 @@ paths:
     get:
       tags: [disposals]
       operationId: overdue
-      summary: 已到期应处置的数据 / What may not be kept any longer
-      description: |
-        Scope `disposal`; of all the department's systems. Each answer says how long its requester may keep it (`retain`). Here are those whose time is over and that nobody has
-        certified to be disposed of: what this department still has, and what others still have of it.
+      summary: 已到期应处置的数据 / List data overdue for disposal
+      description: >-
+        Scope `disposal`. Covers all of the department's systems. Lists responses whose retention period (`retain`) has
+        expired without a disposal certificate. It includes both data that this department received and data that it
+        provided.
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
       responses:
         '200':
-          description: A page of answers, oldest first.
+          description: A page of overdue responses, oldest first.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/OverduePage'}
@@ -1311,10 +1343,12 @@ paths:
       tags: [disposals]
       operationId: dispose
       summary: 出具处置证明 / Certify that data was disposed of
-      description: |
-        Scope `disposal`. Dispose of the data in the department's own systems first. A signed certificate stands on the ledger for the holder to see (State Council Decree 809
-        Art. 27): one for each access, at some time within a day, so that the ledger does not tell which accesses belong to one case. `disposed` in the access's row names it then.
-        The node deletes its own copy of the answers, which nobody is given again. It can be done before the time is over, when the purpose is achieved. To certify again does no harm.
+      description: >-
+        Scope `disposal`. Dispose of the data in the department's own systems first. The node deletes its copies of the
+        responses and records a signed certificate for each access on the ledger (State Council Decree 809 Art. 27). The
+        certificates are spread over a day, so that the ledger does not reveal which accesses share a case. Each then
+        appears as `disposed` in the access's entry. You can certify early, once the purpose is achieved. The call is
+        idempotent.
       requestBody:
         required: true
         content:
@@ -1322,7 +1356,7 @@ paths:
             schema: {$ref: '#/components/schemas/DisposalForm'}
       responses:
         '200':
-          description: The node has deleted its copies and certifies the disposal.
+          description: The node has deleted its copies and scheduled the certificates.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Certified'}
@@ -1332,10 +1366,10 @@ paths:
       tags: [licences]
       operationId: issue
       summary: 签发或换发电子证照 / Issue a licence, or its next version
-      description: |
-        Scope `licence`. An item is issued as licences when its catalogue entry has the field `ecert_id`; the node makes the identifier (GB/T 36904) and signs the
-        licence. A subject has one licence of an item. With `replaces`, this is its next version, and the one before ends. To issue the same again gives the same
-        licence, so the request needs no idempotency key.
+      description: >-
+        Scope `licence`. A catalogue item is a licence if it has the field `ecert_id`. The node generates the identifier
+        (GB/T 36904) and signs the licence. A subject has one licence per item. Set `replaces` to issue a new version,
+        which invalidates the previous one. The call is idempotent and needs no idempotency key.
       requestBody:
         required: true
         content:
@@ -1348,7 +1382,7 @@ paths:
     post:
       tags: [licences]
       operationId: deposit
-      summary: 留存材料 / Keep a material that a person has handed in
+      summary: 留存材料 / Deposit a material that a person has handed in
       description: >-
         Scope `licence`; a consent with the channel `authenticated` also needs `portal`. Upload files first, with
         `POST /api/v1/files`. The department signs the fields with `provenance` and `deposited_on`. Another department
@@ -1367,8 +1401,8 @@ paths:
     post:
       tags: [licences]
       operationId: deposits
-      summary: 当事人的留存材料 / A person's deposits
-      description: Scope `licence`. Newest first, with those that have ended. The read is audited.
+      summary: 当事人的留存材料 / List a person's deposits
+      description: Scope `licence`. Newest first, including expired and withdrawn deposits. The read is audited.
       requestBody:
         required: true
         content:
@@ -1403,10 +1437,12 @@ paths:
     post:
       tags: [licences]
       operationId: upload
-      summary: 上传证照文件 / Begin to send the file of a licence, or ask how far it has come
-      description: |
-        Scope `licence`. A PDF, OFD, PNG or JPEG file of up to 512 MiB comes in pieces of 1048576 bytes, but for the last, each with `PUT /api/v1/files/{id}/pieces/{number}`. To say the same again tells which piece is next, so
-        a system goes on where it stopped. The `value` that the last piece brings is what the licence's field of type `file` says. The node forgets a file that nobody goes on with, or that no licence names, after a day.
+      summary: 上传证照文件 / Start or resume a file upload
+      description: >-
+        Scope `licence`. Upload a PDF, OFD, PNG or JPEG file of up to 512 MiB in chunks of 1048576 bytes (the last may
+        be shorter), each with `PUT /api/v1/files/{id}/pieces/{number}`. To resume, repeat this call: it returns the
+        next chunk number. The response to the last chunk has the `value` for the licence's field of type `file`. The
+        node deletes abandoned uploads and unreferenced files after a day.
       requestBody:
         required: true
         content:
@@ -1418,7 +1454,7 @@ paths:
               properties:
                 subject: {$ref: '#/components/schemas/Subject'}
                 item: {$ref: '#/components/schemas/Item'}
-                sm3: {type: string, pattern: '^[0-9a-f]{64}$', description: Of the whole file.}
+                sm3: {type: string, pattern: '^[0-9a-f]{64}$', description: 'The hash of the whole file.'}
                 size: {type: integer, minimum: 1, maximum: 536870912}
       responses:
         '200': {$ref: '#/components/responses/Upload'}
@@ -1427,13 +1463,14 @@ paths:
     put:
       tags: [licences]
       operationId: piece
-      summary: 上传文件分片 / Send a piece of a file
-      description: |
-        Scope `licence`; only the system that has begun the file. Pieces come in their order; one that is there already changes nothing. With the last the node holds the file to its hash and size, refuses an archive that unpacks
-        outside of its folder or into more than a document has, and stores it sealed.
+      summary: 上传文件分片 / Upload a chunk
+      description: >-
+        Scope `licence`; only the system that started the upload. Send chunks in order; resending one has no effect.
+        After the last chunk, the node checks the hash and size and stores the file encrypted. It rejects an archive
+        with path traversal or an excessive unpacked size.
       parameters:
         - $ref: '#/components/parameters/PathID'
-        - {name: number, in: path, required: true, schema: {type: integer, minimum: 0}, description: From 0.}
+        - {name: number, in: path, required: true, schema: {type: integer, minimum: 0}, description: 'The 0-based chunk number.'}
       requestBody:
         required: true
         content:
@@ -1447,9 +1484,9 @@ paths:
       tags: [licences]
       operationId: change
       summary: 暂停、恢复或吊销电子证照 / Suspend, resume or revoke a licence
-      description: |
-        Scope `licence`. Once this returns, no node gives out another answer that shows the licence as valid, and every department that was shown it can see what
-        became of it. To say the same again changes nothing.
+      description: >-
+        Scope `licence`. Once a suspension or revocation returns, no node reports the licence as valid, and every
+        department that received it can see the new status. The call is idempotent.
       requestBody:
         required: true
         content:
@@ -1462,8 +1499,8 @@ paths:
     post:
       tags: [licences]
       operationId: licence
-      summary: 查看本部门签发的证照 / A licence that this department has issued
-      description: Scope `licence`. A POST so that no identifier stands in an address; it changes nothing.
+      summary: 查看本部门签发的证照 / Find a licence issued by this department
+      description: Scope `licence`. The call is read-only, and uses POST to keep identifiers out of URLs.
       requestBody:
         required: true
         content:
@@ -1481,16 +1518,17 @@ paths:
     get:
       tags: [licences]
       operationId: lapsed
-      summary: 查询过且现已失效的证照 / Licences that were shown to this system and are not valid any more
-      description: |
-        Scope `exchange`; only the system that asked. Each names a case that rests on a licence which was suspended, revoked, replaced or has expired since: look at
-        the case, and ask again under a new key.
+      summary: 查询过且现已失效的证照 / List received licences that are no longer valid
+      description: >-
+        Scope `exchange`; only the requesting system. Each item identifies a case that used a licence which has since
+        expired or been suspended, revoked or replaced. Review the case, and request the licence again with a new
+        idempotency key.
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
       responses:
         '200':
-          description: A page. It may have fewer than the limit, and more behind it all the same.
+          description: A page of consents to confirm. A short page is not necessarily the last.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/LapsedPage'}
@@ -1499,7 +1537,7 @@ paths:
     get:
       tags: [contract]
       operationId: spec
-      summary: 接口契约 / This file
+      summary: 接口契约 / Get this OpenAPI document
       security: []
       parameters:
         - $ref: '#/components/parameters/IfNoneMatch'
@@ -1521,7 +1559,8 @@ components:
       description: |
         令牌由节点运维人员发给单个业务系统，带有权限范围和到期时间，以 `Authorization: Bearer` 发送。
 
-        Issued to one system by the node's operator, with scopes and an expiry. It is sent as `Authorization: Bearer`.
+        The node's administrator issues each system a token with scopes and an expiry. Send it as `Authorization:
+        Bearer`.
     signature:
       type: apiKey
       in: header
@@ -1529,46 +1568,50 @@ components:
       description: |
         用业务系统的 SM2 密钥对每个请求签名（RFC 9421），代替令牌；两者同时出现的请求一律拒收。`xinqiao manual examples/ask.sh` 是用 openssl 签名的示例。
 
-        HTTP Message Signatures (RFC 9421) with the system's SM2 key, in place of the token; a request with both is refused.
-        Exactly one signature. It covers "@method" "@authority" "@target-uri", and "content-digest" "content-type"
-        "idempotency-key" whenever these headers are there; a request with a body has `Content-Digest: sm3=:base64:` and
-        Content-Type. `Signature-Input` has created, expires (at most 300 s later), nonce (16 to 64 characters, new for
-        every sending, also of a retry under the same idempotency key), keyid (the system's name) and tag="xinqiao-v1", and
-        no alg. The signature is SM2 with SM3 over the signature base, id 1234567812345678,
-        in DER or as r and s of 32 bytes each. Codes of refusal:
-        XQ-MSG-SIGNATURE, XQ-MSG-EXPIRED, XQ-MSG-REPLAY, XQ-AUTH-CREDENTIALS; and XQ-NODE-BUSY (503) for a time before the
-        node started and for too many at once: sign again. `xinqiao manual examples/ask.sh` does it with openssl.
+        HTTP Message Signatures (RFC 9421) with the system's SM2 key, instead of a token. A request with both is
+        rejected. `xinqiao manual examples/ask.sh` shows how to sign with openssl.
+
+        - Send exactly one signature. It covers "@method" "@authority" "@target-uri", and each of "content-digest"
+          "content-type" "idempotency-key" that is present.
+        - A request with a body needs `Content-Digest: sm3=:base64:` and `Content-Type`.
+        - `Signature-Input` has created, expires (at most 300 s later), nonce (16 to 64 characters, new for every
+          attempt, including retries), keyid (the system's name) and tag="xinqiao-v1". It has no alg.
+        - Sign the signature base using SM2 with SM3 and the id 1234567812345678. Encode the signature in DER, or as r
+          and s of 32 bytes each.
+        - Failures return XQ-MSG-SIGNATURE, XQ-MSG-EXPIRED, XQ-MSG-REPLAY or XQ-AUTH-CREDENTIALS. XQ-NODE-BUSY (503)
+          means that the signature predates the node's start or that too many arrived at once: sign again and retry.
     certificate:
       type: mutualTLS
       description: |
         由节点运维人员登记的 TLS 客户端证书。登记了证书的系统每次连接都须出示；另有令牌或签名密钥的，仍须发送令牌或签名。
 
-        A TLS client certificate that the node's operator has entered for the system. A system that has one shows it on every
-        connection, and sends its token or signs as well if it has those. Another system's token or signature is refused on that connection.
+        A TLS client certificate that the node's administrator has registered for the system. The system must present it
+        on every connection, in addition to any token or signature that it uses. Other systems' credentials are rejected
+        on that connection.
   headers:
-    Location: {description: Where the thing is., schema: {type: string}}
-    ETag: {description: Names this content; send it as If-None-Match next time., schema: {type: string}}
+    Location: {description: 'The URL of the resource.', schema: {type: string}}
+    ETag: {description: 'The version of the content. Send it as `If-None-Match` in the next request.', schema: {type: string}}
     RetryAfter: {description: Seconds to wait., schema: {type: integer, minimum: 1}}
-    TraceId: {description: Give it to the node's operator., schema: {$ref: '#/components/schemas/ID'}}
+    TraceId: {description: 'Identifies the request in the node''s logs. Quote it when you report a problem.', schema: {$ref: '#/components/schemas/ID'}}
   parameters:
     IdempotencyKey:
       name: Idempotency-Key
       in: header
       required: true
       description: >-
-        New for each question or consent; the same when trying again. It is kept for at least 14 days, and until the
-        legal basis ends. A later retry is a new request, which is denied or refused.
+        Use a new key for each request or consent, and the same key for retries. The node keeps a key for at least 14
+        days, and until the legal basis expires. A later retry counts as a new request and is denied or rejected.
       schema: {type: string, pattern: '^[A-Za-z0-9._:-]{8,128}$'}
     PathID: {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/ID'}}
     Index: {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Count'}}
-    Cursor: {name: cursor, in: query, description: 'The `next` of the page before. It holds for the same system, list and conditions.', schema: {type: string, maxLength: 256}}
+    Cursor: {name: cursor, in: query, description: 'The previous page''s `next`. It is valid only for the same system, list and filters.', schema: {type: string, maxLength: 256}}
     EventCursor: {name: cursor, in: query, description: 'A page''s `next`, an event''s `cursor`, or `latest`. Without it, the oldest event comes first.', schema: {type: string, maxLength: 256}}
-    Since: {name: since, in: query, description: 'Only what changed at or after this RFC 3339 time, or since this date began in Beijing time.', schema: {type: string}}
-    IfNoneMatch: {name: If-None-Match, in: header, description: The `ETag` of what the system has kept., schema: {type: string}}
+    Since: {name: since, in: query, description: 'Returns only items changed at or after this RFC 3339 time, or since the start of this date in Beijing time.', schema: {type: string}}
+    IfNoneMatch: {name: If-None-Match, in: header, description: 'The `ETag` of the cached response.', schema: {type: string}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
   responses:
     Upload:
-      description: How far the file has come.
+      description: The progress of the upload.
       content:
         application/json:
           schema:
@@ -1577,18 +1620,20 @@ components:
             required: [id, pieces, received]
             properties:
               id: {$ref: '#/components/schemas/ID'}
-              pieces: {type: integer, description: In all.}
-              received: {type: integer, description: 'So many are there: the next has this number.'}
-              value: {type: string, description: 'What the licence says in the field, once the file is whole.'}
+              pieces: {type: integer, description: 'The total number of chunks.'}
+              received: {type: integer, description: 'The number of chunks received, which is also the next chunk''s number.'}
+              value: {type: string, description: 'The value for the licence''s file field. Present once the upload is complete.'}
     Ended:
-      description: Allowed, with exactly the fields asked for; or the holder has no record as of the stated time.
+      description: >-
+        The request is allowed and exactly the requested fields are returned, or the holder has no record as of the
+        stated time.
       headers:
         Trace-Id: {$ref: '#/components/headers/TraceId'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Answer'}
     Undetermined:
-      description: Not known yet. Ask again with the same key, or at Location.
+      description: The result is pending. Retry with the same idempotency key, or poll the URL in `Location`.
       headers:
         Location: {$ref: '#/components/headers/Location'}
         Retry-After: {$ref: '#/components/headers/RetryAfter'}
@@ -1596,17 +1641,17 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Undecided'}
     Denied:
-      description: |
-        Denied by policy, with complete reasons and the receipt of the denial's entry (`outcome` is "denied"); or the
-        system lacks the scope (code XQ-AUTH-SCOPE).
+      description: >-
+        The policy denies the request (`outcome` is "denied", with all reasons and a ledger receipt), or the system
+        lacks the scope (`XQ-AUTH-SCOPE`).
       content:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
     ProblemResult:
-      description: |
-        400 malformed, 401 no valid token or signature, 403 no scope, 404 no such thing, 405 method, 409 conflict, 413 too large,
-        415 content type, 422 expired, 429 this system sends too fast, 500 internal, 502 what the other node sent does not verify, 503 nothing
-        happened or not known yet (with Retry-After).
+      description: >-
+        400 malformed request, 401 invalid token or signature, 403 missing scope, 404 not found, 405 method not allowed,
+        409 conflict, 413 too large, 415 unsupported content type, 422 expired, 429 rate limit exceeded, 500 internal
+        error, 502 the other node's message failed verification, 503 unavailable or result unknown (with `Retry-After`).
       headers:
         Trace-Id: {$ref: '#/components/headers/TraceId'}
         Retry-After: {$ref: '#/components/headers/RetryAfter'}
@@ -1619,22 +1664,22 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/CaseReport'}
     AuthorityResult:
-      description: The record.
+      description: The legal basis record.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Authority'}
     NoticeResult:
-      description: The notice as it stands now.
+      description: The current state of the notice.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/OwedNotice'}
     CorrectionResult:
-      description: The correction as it stands now.
+      description: The current state of the correction.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Correction'}
     Copy:
-      description: The archive, or the rest of it.
+      description: The archive, or the requested range of it.
       headers:
         Content-Disposition: {schema: {type: string}}
         Content-Range: {schema: {type: string}}
@@ -1648,17 +1693,17 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Deposit'}
     LicenceResult:
-      description: The licence as it stands now.
+      description: The current state of the licence.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Licence'}
     SilenceResult:
-      description: Until when the person may not be asked.
+      description: The waiting period before the person may be asked for consent again.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Silence'}
     NotModified:
-      description: What the system has kept is still right.
+      description: The cached response is still current.
       headers:
         ETag: {$ref: '#/components/headers/ETag'}
     Catalogue:
@@ -1675,7 +1720,7 @@ components:
           schema: {$ref: '#/components/schemas/LedgerPage'}
   schemas:
     ID: {type: string, pattern: '^[0-9a-f]{32}$'}
-    Hash: {type: string, pattern: '^[0-9a-f]{64}$', description: SM3}
+    Hash: {type: string, pattern: '^[0-9a-f]{64}$', description: 'An SM3 hash.'}
     Count: {type: integer, minimum: 0, maximum: 9007199254740991}
     Dept: {type: string, pattern: '^[a-z][a-z0-9-]{1,31}$', examples: [minzheng]}
     Item: {type: string, pattern: '^[a-z][a-z0-9-]{1,31}/[a-z][a-z0-9-]{1,47}$', examples: [civil/marriage-record]}
@@ -1692,31 +1737,34 @@ components:
       type: string
       minLength: 2
       maxLength: 40
-      description: 单位. A part of the requester's department, a township or a counter, whose operator has asked. Missing where that is the department itself.
+      description: >-
+        单位. The township or service counter of the requesting operator. Absent if the operator belongs to the department
+        itself.
       examples: [城关镇便民服务中心]
     Code: {type: string, pattern: '^XQ-[A-Z]+(-[A-Z]+)*$'}
     EndedOutcome: {type: string, enum: [allowed, no_record, denied]}
     Mode:
       type: string
-      description: How much of a field is disclosed. Ask for the least that serves the purpose.
+      description: The level of disclosure for a field. Request the lowest level that serves the purpose.
       enum: [exists, compare, predicate, mask, value]
     Subject:
       type: object
       description: >-
         数据主体. A person's citizen identification number or an organisation's unified social credit code. The node also
-        reads lower case, full width, white space and, in a real population, the 15-digit citizen number. Responses and
-        signatures use the canonical 18 characters. A person without a citizen number is identified by `document`,
-        its number and `birthDate`. Residence permits of Hong Kong, Macao and Taiwan residents and the foreign permanent
-        resident's card of 2023 carry 18 characters, and are sent like citizen numbers. The kind `area` is for requesting a
-        table, and for the statutory duty that covers it; its id is the six-digit division code of this department.
+        accepts lower case, full-width characters, white space and, in a real population, 15-digit citizen numbers.
+        Responses and signatures use the canonical 18 characters. Identify a person without a citizen number by
+        `document`, the document number and `birthDate`. Residence permits of Hong Kong, Macao and Taiwan residents and
+        the 2023 foreign permanent resident's card have 18 characters; send them as citizen numbers. Use the kind
+        `area`, with this department's six-digit division code, to request a table or register the statutory duty for
+        one.
       additionalProperties: false
       required: [kind, id]
       properties:
         kind: {type: string, enum: [person, organisation, area]}
         id: {type: string, minLength: 5, maxLength: 19, description: '18 characters in a response without `document`.'}
         document: {$ref: '#/components/schemas/Document'}
-        country: {type: string, description: 'Of a passport: the issuing state, in three letters.', examples: [FRA]}
-        birthDate: {type: string, format: date, description: Required with `document`. It decides the person's age.}
+        country: {type: string, description: 'The three-letter code of a passport''s issuing state.', examples: [FRA]}
+        birthDate: {type: string, format: date, description: 'Required with `document`. It determines the person''s age.'}
     Document:
       type: string
       description: 身份证件类型. `foreign_resident` is the foreign permanent resident's card with 15 characters.
@@ -1728,7 +1776,7 @@ components:
       properties:
         field: {$ref: '#/components/schemas/Name'}
         mode: {$ref: '#/components/schemas/Mode'}
-        predicate: {type: string, minLength: 1, description: 'Exactly when mode is predicate.', examples: ['age>=18']}
+        predicate: {type: string, minLength: 1, description: 'Required in the mode `predicate`, and forbidden otherwise.', examples: ['age>=18']}
     Wanted:
       type: object
       additionalProperties: false
@@ -1736,12 +1784,15 @@ components:
       properties:
         field: {$ref: '#/components/schemas/Name'}
         mode: {$ref: '#/components/schemas/Mode'}
-        predicate: {type: string, minLength: 1, description: 'Exactly when mode is predicate.', examples: ['age>=18']}
+        predicate: {type: string, minLength: 1, description: 'Required in the mode `predicate`, and forbidden otherwise.', examples: ['age>=18']}
         expect:
           type: string
           minLength: 1
           maxLength: 1024
-          description: 'Exactly when mode is compare: the value to compare with. Numbers compare as decimals, dates as days, and text without regard to width, spacing and the kind of middle dot. Each question is a read, and on record.'
+          description: >-
+            The value to compare with. Required in the mode `compare`, and forbidden otherwise. Numbers compare as
+            decimals and dates as days. Text comparison ignores width, spacing and the kind of middle dot. Each request
+            counts as a read and is recorded.
     Question:
       type: object
       additionalProperties: false
@@ -1752,8 +1803,9 @@ components:
         subject: {$ref: '#/components/schemas/Subject'}
         subjectName:
           description: >-
-            The subject's name as this department has it. Where the holder's record under the number has another, apart from width, spacing and middle dots, the question is denied with `XQ-DENY-IDENTITY` and
-            nothing is released. Each such denial uses up a guess about the record, and with none left no name is compared (`XQ-DENY-PROBES`). Only items with a `nameField` take one.
+            The subject's name, to check against the holder's record. Only for items with a `nameField`. The check
+            ignores width, spacing and middle dots. A mismatch is denied with `XQ-DENY-IDENTITY` and counts towards the
+            record's comparison limit. At the limit, the request is denied with `XQ-DENY-PROBES` without comparing.
           type: string
           minLength: 1
           maxLength: 1024
@@ -1768,11 +1820,15 @@ components:
         case: {$ref: '#/components/schemas/CaseNumber'}
         operator: {$ref: '#/components/schemas/Reference'}
         supervisor:
-          description: Who approved this access, another than the operator, on the roster in the role `supervisor`. Access to the information of anyone under 18 needs it.
+          description: >-
+            The approver, who must have the roster role `supervisor` and differ from the operator. Required if the
+            subject is under 18.
           allOf: [{$ref: '#/components/schemas/Reference'}]
         authority: {$ref: '#/components/schemas/ID'}
         signatures:
-          description: Those of the operator and of the supervisor, where they sign. A holder's rule can demand them. Without one, who asks is the calling system's word.
+          description: >-
+            The operator's and supervisor's signatures, which a holder's rule can require. Without a signature, the
+            calling system asserts the operator's identity.
           type: array
           maxItems: 2
           items: {$ref: '#/components/schemas/QuestionSignature'}
@@ -1794,15 +1850,17 @@ components:
       maxProperties: 4
       additionalProperties: {type: string, pattern: '^[0-9]{4}(-[0-9]{2}/[0-9]{4}-[0-9]{2})?$'}
     CoveredParams:
-      description: By item, the periods that requests have to stay within. Required for each item with parameters.
+      description: The permitted periods for each item. Required for every item with parameters.
       type: object
       additionalProperties: {$ref: '#/components/schemas/Params'}
     QuestionSignature:
       type: object
       description: >-
-        A person's SM2 signature of the question, with the key that the department's roster has for them. It is good for one answer within an hour. Signed are the
-        bytes `SM-1`, 00, `xinqiao/question/v1`, 00 and the question as canonical JSON (RFC 8785): without `signatures`, with the members `ledger` (its origin, the first line of a checkpoint), `requester` (this department),
-        `signedBy` and `signedAt`, which are `by` and `at` here. `xinqiao manual examples/sign.sh` does it with jq and openssl.
+        A person's SM2 signature of the request, made with their roster key. It is valid for one response within an
+        hour. Sign the bytes `SM-1`, 00, `xinqiao/question/v1`, 00, followed by the request as canonical JSON (RFC
+        8785). In that JSON, omit `signatures` and add `ledger` (the origin, which is a checkpoint's first line),
+        `requester` (this department), `signedBy` (equal to `by`) and `signedAt` (equal to `at`). `xinqiao manual
+        examples/sign.sh` shows this with jq and openssl.
       additionalProperties: false
       required: [by, at, value]
       properties:
@@ -1831,10 +1889,11 @@ components:
         outcome: {type: string, enum: [allowed, no_record]}
         holder: {$ref: '#/components/schemas/Dept'}
         item: {$ref: '#/components/schemas/Item'}
-        asOf: {type: string, format: date-time, description: 'The time of the data: for an exported file, when it was written.'}
+        asOf: {type: string, format: date-time, description: 'The time at which the data was current. For a file source, the time the file was written.'}
         issuedAt: {type: string, format: date-time}
         fields:
-          description: Of a list, only the totals, such as the predicate `count(property_no)<=0`.
+          description: >-
+            The requested fields. For a list, only the totals, such as the predicate `count(property_no)<=0`.
           type: array
           items: {$ref: '#/components/schemas/Released'}
         rows:
@@ -1848,7 +1907,7 @@ components:
             properties:
               fields: {type: array, items: {$ref: '#/components/schemas/Released'}}
               licence: {$ref: '#/components/schemas/LicenceStanding'}
-        retain: {type: string, description: How long the requester may keep it (ISO 8601 duration).}
+        retain: {type: string, description: 'The period for which the requester may keep the data (ISO 8601 duration).'}
         licence: {$ref: '#/components/schemas/LicenceStanding'}
         manifest: {$ref: '#/components/schemas/Manifest'}
         receipt: {$ref: '#/components/schemas/Receipt'}
@@ -1860,30 +1919,30 @@ components:
       additionalProperties: false
       required: [schema, columns, asOf, rows, invalidRows, unassignedRows]
       properties:
-        area: {type: string, description: The division whose rows these are. Missing for reference data.}
+        area: {type: string, description: 'The administrative division that the rows belong to. Absent for reference data.'}
         schema: {type: integer, minimum: 1, description: The version of the catalogue item.}
         columns: {type: array, items: {$ref: '#/components/schemas/Name'}}
-        asOf: {type: string, format: date-time, description: The time of the data.}
-        rows: {type: integer, minimum: 0, description: 'The rows of the area in the source, and in the file.'}
-        invalidRows: {type: integer, minimum: 0, description: Those of them in which a value could not be read.}
-        unassignedRows: {type: integer, minimum: 0, description: Rows of the source whose area could not be read.}
+        asOf: {type: string, format: date-time, description: 'The time at which the data was current.'}
+        rows: {type: integer, minimum: 0, description: 'The number of rows for the area, both in the source and in the file.'}
+        invalidRows: {type: integer, minimum: 0, description: 'The number of delivered rows with an unreadable value.'}
+        unassignedRows: {type: integer, minimum: 0, description: 'The number of source rows with an unreadable area.'}
         previous:
           description: The ledger entry of the last delivery of this item to this department.
           allOf: [{$ref: '#/components/schemas/ID'}]
     LicenceStanding:
       type: object
-      description: |
-        Of an electronic licence: it is valid by everything up to this index of the ledger. A later change is in GET /api/v1/licences/lapsed.
+      description: >-
+        The electronic licence is valid as of this ledger index. GET /api/v1/licences/lapsed reports later changes.
       additionalProperties: false
       required: [state, position]
       properties:
         state: {type: string, enum: [valid]}
         position: {$ref: '#/components/schemas/Count'}
         validFrom: {type: string, format: date-time}
-        validTo: {type: string, format: date-time, description: The first moment at which it is not valid any more; missing when it has no end.}
+        validTo: {type: string, format: date-time, description: 'The expiry time (exclusive). Absent if the licence does not expire.'}
     ECertID:
       type: string
-      description: 电子证照标识 (GB/T 36904), exactly as it stands on the licence.
+      description: 电子证照标识 (GB/T 36904), exactly as printed on the licence.
       pattern: '^1\.2\.156\.3005\.2\.[0-9A-Z]{18}[0-9]{3}\.[0-9A-Z]{18}\.[0-9A-Z]{1,32}\.[0-9]{3}\.[0-9A-Z]$'
       examples: [1.2.156.3005.2.11100000000013338W011.11110000000021135M.20230329701.003.Y]
     LicenceForm:
@@ -1897,14 +1956,15 @@ components:
           type: string
           pattern: '^[0-9A-Z]{18}[0-9]{3}$'
           description: 证照类型代码. The code of the organisation responsible for the type, and three digits.
-        serial: {type: string, pattern: '^[0-9A-Z]{1,32}$', description: The department's own number; never used for another licence.}
+        serial: {type: string, pattern: '^[0-9A-Z]{1,32}$', description: 'The department''s own serial number. It must not be reused for another licence.'}
         validFrom: {type: string, format: date-time}
-        validTo: {type: string, format: date-time, description: The first moment at which it is not valid any more.}
+        validTo: {type: string, format: date-time, description: 'The expiry time (exclusive).'}
         fields:
           type: array
           minItems: 1
           maxItems: 63
-          description: All fields of the catalogue's entry but `ecert_id`. An empty value certifies that there is none.
+          description: >-
+            All fields of the catalogue item except `ecert_id`. An empty string certifies that the field has no value.
           items:
             type: object
             additionalProperties: false
@@ -1913,7 +1973,7 @@ components:
               field: {$ref: '#/components/schemas/Name'}
               value: {type: string}
         replaces:
-          description: The version in force that this one follows.
+          description: The current version, which this one replaces.
           allOf: [{$ref: '#/components/schemas/ECertID'}]
     DepositForm:
       type: object
@@ -1942,7 +2002,7 @@ components:
           value: {type: string}
     KeepConsent:
       type: object
-      description: The person's consent to the keeping. It permits no disclosure.
+      description: The person's consent to storing the material. It does not permit disclosure.
       additionalProperties: false
       required: [channel, evidence]
       properties:
@@ -1953,7 +2013,7 @@ components:
           minItems: 1
           maxItems: 8
           items: {type: string, pattern: '^[0-9a-f]{64}$'}
-        officers: {type: array, maxItems: 2, items: {type: string}, description: The two witnesses at a window.}
+        officers: {type: array, maxItems: 2, items: {type: string}, description: 'The two witnesses at a service counter.'}
         guardian: {$ref: '#/components/schemas/Subject'}
     Deposit:
       type: object
@@ -1975,11 +2035,11 @@ components:
       required: [id, state, reason]
       properties:
         id: {$ref: '#/components/schemas/ECertID'}
-        state: {type: string, enum: [valid, suspended, revoked], description: 'valid resumes a suspended one; revoked is for good.'}
+        state: {type: string, enum: [valid, suspended, revoked], description: '`valid` resumes a suspended licence. `revoked` is permanent.'}
         reason:
           type: string
           pattern: '^[a-z][a-z0-9_-]{0,63}$'
-          description: A code of the department's own list, never free text. It stays with the department.
+          description: A code from the department's own list, not free text. It is not shared with other departments.
           examples: [court-order]
     LicenceState: {type: string, enum: [valid, suspended, expired, replaced, revoked]}
     Licence:
@@ -1998,7 +2058,7 @@ components:
         validTo: {type: string, format: date-time}
         reason: {type: string}
         material:
-          description: By which the ledger knows this version.
+          description: The ledger's identifier for this version.
           allOf: [{$ref: '#/components/schemas/ID'}]
     LapsedPage:
       type: object
@@ -2018,7 +2078,7 @@ components:
               case: {$ref: '#/components/schemas/CaseNumber'}
               state: {$ref: '#/components/schemas/LicenceState'}
               row: {type: integer, minimum: 1, description: The licence's row if the response was a list.}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
     Undecided:
       type: object
       additionalProperties: false
@@ -2030,7 +2090,7 @@ components:
         item: {$ref: '#/components/schemas/Item'}
     Receipt:
       type: object
-      description: Names the ledger entry. It is this node's statement; the proof of the entry makes it evidence.
+      description: Identifies a ledger entry, as reported by this node. Fetch the entry's proof to verify it.
       additionalProperties: false
       required: [origin, entry, author, index, leafHash, time]
       properties:
@@ -2052,7 +2112,8 @@ components:
     NeedRef:
       type: object
       description: >-
-        One person's need. A party is named by its role, or `child-1`, `child-2` where the role can have several.
+        Identifies a material needed for one party. A party is named by its role, with a number if the role can repeat
+        (`child-1`, `child-2`).
       additionalProperties: false
       required: [party, need]
       properties:
@@ -2070,7 +2131,7 @@ components:
         reason:
           allOf: [{$ref: '#/components/schemas/Name'}]
           description: >-
-            Why paper was taken for a material that can be shared. Required unless its request has failed.
+            The reason for accepting paper although the material can be shared. Required unless its request has failed.
         fields:
           type: array
           items: {$ref: '#/components/schemas/CaseValue'}
@@ -2086,7 +2147,7 @@ components:
     FormValue:
       type: object
       description: >-
-        What a person enters in the form: one line of at most 1,000 characters. An empty value removes it.
+        A value entered in the form: one line of at most 1,000 characters. An empty string removes the value.
       additionalProperties: false
       required: [party, field, value]
       properties:
@@ -2095,8 +2156,7 @@ components:
         value: {type: string}
     CaseDeposit:
       type: object
-      description: >-
-        Where a person has handed in a material before.
+      description: The department where the person previously deposited a material.
       additionalProperties: false
       required: [party, need, holder]
       properties:
@@ -2110,25 +2170,24 @@ components:
       properties:
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
-        parties: {type: array, items: {$ref: '#/components/schemas/CasePerson'}, description: 'The applicant first.'}
-        lang: {type: string, description: 'Of the sheets: `zh-CN`, the default, or `en`.'}
+        parties: {type: array, items: {$ref: '#/components/schemas/CasePerson'}, description: 'The parties, starting with the applicant.'}
+        lang: {type: string, description: 'The language of the consent sheets: `zh-CN` (default) or `en`.'}
         notAfter:
           type: string
           format: date-time
           description: >-
-            Ends the consents earlier than after 30 days. It is rounded down to midnight in Beijing.
+            An earlier expiry for the consents than the default of 30 days. It is rounded down to midnight in Beijing.
         deposits: {type: array, items: {$ref: '#/components/schemas/CaseDeposit'}}
         materials:
           type: array
           items: {$ref: '#/components/schemas/CaseMaterial'}
-          description: >-
-            What is already at hand. It is left off the sheets.
+          description: Materials that are already available. They are omitted from the consent sheets.
         without: {type: array, items: {type: string}, description: 'Optional steps that the applicant does not want.'}
     SignedSheet:
       type: object
       description: >-
-        One person's answer to their sheet. The fields from `channel` on are those of a single consent, and can be left
-        out if nothing is agreed.
+        One person's completed consent sheet. `channel` and the following fields are as in a single consent. Omit them
+        if no line is ticked.
       additionalProperties: false
       required: [party, root, agreed]
       properties:
@@ -2174,8 +2233,8 @@ components:
       required: [for, ledger, requester, root, requests]
       properties:
         for: {type: string, enum: [application, acceptance, retry]}
-        step: {type: string, description: 'Of an acceptance.'}
-        ledger: {type: string, description: 'Its origin.'}
+        step: {type: string, description: 'The step whose acceptance sends this batch.'}
+        ledger: {type: string, description: 'The ledger''s origin.'}
         requester: {$ref: '#/components/schemas/Dept'}
         root:
           type: string
@@ -2195,15 +2254,15 @@ components:
     BatchSignatures:
       type: array
       description: >-
-        The operator's and the supervisor's signatures of this call's batch in `toSign`, for rules that demand them.
-        Each is good for one answer to each request, within an hour. A request that is delayed longer is sent unsigned.
+        The operator's and supervisor's signatures of this call's batch in `toSign`, for rules that require them. Each
+        is valid for one response per request within an hour. A request that is delayed longer is sent unsigned.
       items: {$ref: '#/components/schemas/BatchSignature'}
     BatchSignature:
       type: object
       description: >-
-        An SM2 signature, with the key on the roster, of the bytes `SM-1`, 00, `xinqiao/batch/v1`, 00 and canonical JSON
-        (RFC 8785) with the batch's `ledger`, `requester` and `root`, the call's `operator` and any `supervisor`, and
-        `signedBy` and `signedAt`, which are `by` and `at` here.
+        An SM2 signature made with the roster key. Sign the bytes `SM-1`, 00, `xinqiao/batch/v1`, 00, followed by
+        canonical JSON (RFC 8785) with the batch's `ledger`, `requester` and `root`, the call's `operator` and any
+        `supervisor`, `signedBy` (equal to `by`) and `signedAt` (equal to `at`).
       additionalProperties: false
       required: [by, at, value]
       properties:
@@ -2219,13 +2278,11 @@ components:
         retry:
           type: array
           items: {$ref: '#/components/schemas/NeedRef'}
-          description: >-
-            Needs to request again after a denial, a correction or a revocation.
+          description: The materials to request again after a denial, correction or revocation.
         signatures: {$ref: '#/components/schemas/BatchSignatures'}
         operator:
           allOf: [{$ref: '#/components/schemas/Reference'}]
-          description: >-
-            Who makes the retry, if not the case's officers. Required with `signatures`.
+          description: The operator for the retry. Defaults to the case's officers. Required with `signatures`.
         supervisor: {$ref: '#/components/schemas/Reference'}
     LineWithdrawal:
       type: object
@@ -2236,8 +2293,7 @@ components:
         line: {type: integer, minimum: 0}
         officer:
           allOf: [{$ref: '#/components/schemas/Reference'}]
-          description: >-
-            Who served the person. A system with the scope `portal` can leave it out.
+          description: The officer who served the person. Optional with the scope `portal`.
     StepReport:
       type: object
       additionalProperties: false
@@ -2249,7 +2305,8 @@ components:
         reason:
           type: string
           description: >-
-            For the applicant, at most 500 characters. Required except to accept and to approve.
+            An explanation for the applicant, of at most 500 characters. Required unless the step is accepted or
+            approved.
         operator: {$ref: '#/components/schemas/Reference'}
         supervisor:
           allOf: [{$ref: '#/components/schemas/Reference'}]
@@ -2277,7 +2334,7 @@ components:
         id: {$ref: '#/components/schemas/ID'}
         state: {$ref: '#/components/schemas/CaseState'}
         matter: {$ref: '#/components/schemas/Matter'}
-        version: {type: integer, minimum: 0, description: 'Of the matter''s definition, which the case keeps.'}
+        version: {type: integer, minimum: 0, description: 'The version of the matter definition, which is fixed for the case.'}
         title: {type: string}
         case: {$ref: '#/components/schemas/CaseNumber'}
         lead: {$ref: '#/components/schemas/Dept'}
@@ -2292,7 +2349,7 @@ components:
       required: [cases]
       properties:
         cases: {type: array, items: {$ref: '#/components/schemas/CaseSummary'}}
-        next: {type: string, description: 'The cursor of the next page; missing at the end.'}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
     CaseReport:
       type: object
       description: >-
@@ -2303,7 +2360,7 @@ components:
         id: {$ref: '#/components/schemas/ID'}
         state: {$ref: '#/components/schemas/CaseState'}
         matter: {$ref: '#/components/schemas/Matter'}
-        version: {type: integer, minimum: 0, description: 'Of the matter''s definition, which the case keeps.'}
+        version: {type: integer, minimum: 0, description: 'The version of the matter definition, which is fixed for the case.'}
         title: {type: string}
         case: {$ref: '#/components/schemas/CaseNumber'}
         lead: {$ref: '#/components/schemas/Dept'}
@@ -2315,11 +2372,10 @@ components:
         expires:
           type: string
           format: date-time
-          description: >-
-            When a draft can no longer be submitted, or when the consents of an open case expire.
-        spared: {type: integer, minimum: 0, description: 'How many materials nobody had to bring.'}
+          description: The deadline for submitting a draft, or the expiry of an open case's consents.
+        spared: {type: integer, minimum: 0, description: 'The number of materials that the applicants did not have to bring. It includes this department''s own records. To count only materials from other departments, count the needs with the status `fetched`, `reused` or `no_record`.'}
         parties: {type: array, items: {$ref: '#/components/schemas/CaseParty'}}
-        needs: {type: array, items: {$ref: '#/components/schemas/CaseNeed'}, description: 'This department''s.'}
+        needs: {type: array, items: {$ref: '#/components/schemas/CaseNeed'}, description: 'The materials that this department needs.'}
         bring: {type: array, items: {$ref: '#/components/schemas/ToBring'}}
         form: {type: array, items: {$ref: '#/components/schemas/FormField'}}
         steps: {type: array, items: {$ref: '#/components/schemas/CaseStep'}}
@@ -2331,8 +2387,7 @@ components:
         history:
           type: array
           items: {$ref: '#/components/schemas/HistoryLink'}
-          description: >-
-            Only at the lead of a joint case.
+          description: Present only at the lead department of a joint case.
         anchor: {$ref: '#/components/schemas/HistoryAnchor'}
     CaseParty:
       type: object
@@ -2344,7 +2399,7 @@ components:
         name: {type: string}
         subject: {$ref: '#/components/schemas/Subject'}
         sheet: {$ref: '#/components/schemas/ConsentSheet'}
-        receipt: {type: string, description: 'What the person takes home.'}
+        receipt: {type: string, description: 'The receipt to give to the person.'}
     ConsentSheet:
       type: object
       additionalProperties: false
@@ -2380,13 +2435,11 @@ components:
         authority: {$ref: '#/components/schemas/ID'}
         agree:
           allOf: [{$ref: '#/components/schemas/Hash'}]
-          description: >-
-            In a draft: stands for a tick in a digital signature.
-        decline: {allOf: [{$ref: '#/components/schemas/Hash'}], description: 'In a draft: stands for an empty box.'}
+          description: 'In a draft: the value that represents a ticked line in a digital signature.'
+        decline: {allOf: [{$ref: '#/components/schemas/Hash'}], description: 'In a draft: the value that represents an unticked line.'}
         nonce:
           allOf: [{$ref: '#/components/schemas/ID'}]
-          description: >-
-            In a draft: names the consent in a signed withdrawal.
+          description: 'In a draft: identifies the consent in a signed withdrawal.'
     CaseNeed:
       type: object
       additionalProperties: false
@@ -2403,19 +2456,16 @@ components:
         holders:
           type: array
           items: {$ref: '#/components/schemas/Dept'}
-          description: >-
-            Where a deposit may be, while none is chosen.
+          description: The departments that may hold the deposit. Present until one is chosen.
         status:
           type: string
           enum: [fetched, reused, no_record, supplied, waiting, declined, denied, invalid, bring]
-          description: >-
-            The first four meet the need.
+          description: '`fetched`, `reused`, `no_record` and `supplied` satisfy the need.'
         cause:
           type: string
-          description: >-
-            A code that `xinqiao manual integrate/cases` lists, or that of an error or denial.
-        remedy: {type: string, description: 'What to do, in the language of the request.'}
-        reason: {type: string, description: 'Why paper was taken.'}
+          description: An error code, a denial code, or a cause listed in `xinqiao manual integrate/cases`.
+        remedy: {type: string, description: 'The suggested next step, in the language of the request.'}
+        reason: {type: string, description: 'The reason for accepting paper.'}
         exchange: {$ref: '#/components/schemas/ID'}
         answer: {$ref: '#/components/schemas/Answer'}
     ToBring:
@@ -2443,7 +2493,7 @@ components:
         correctable:
           type: boolean
           description: >-
-            The person has changed a released value. `source` has what `POST /api/v1/corrections` needs.
+            The person has changed a released value. `source` has the inputs for `POST /api/v1/corrections`.
     ValueSource:
       type: object
       description: >-
@@ -2473,10 +2523,10 @@ components:
         reason: {type: string}
         changed: {type: string, format: date-time}
         due: {type: string, format: date-time}
-        overdue: {type: boolean, description: 'It is past its due date, or was when it was decided.'}
-        daysLate: {type: integer, minimum: 0, description: 'Working days.'}
+        overdue: {type: boolean, description: 'The step is overdue, or was decided late.'}
+        daysLate: {type: integer, minimum: 0, description: 'The delay in working days.'}
         overdueReason: {type: string}
-        undelivered: {type: boolean, description: 'A message about it has not reached the other department yet.'}
+        undelivered: {type: boolean, description: 'A message about the step is pending delivery to the other department.'}
     HistoryLink:
       type: object
       additionalProperties: false
@@ -2492,8 +2542,7 @@ components:
         signed: {type: string, contentEncoding: base64}
     HistoryAnchor:
       type: object
-      description: >-
-        Proves that the first links existed when the statement at `index` was recorded.
+      description: Proves that the first links of the history existed when the statement at `index` was recorded.
       additionalProperties: false
       required: [links, index, position, size, path]
       properties:
@@ -2504,8 +2553,7 @@ components:
         path: {type: array, items: {$ref: '#/components/schemas/Hash'}}
     CaseProgress:
       type: object
-      description: >-
-        What one party may see of a case.
+      description: The part of a case that is visible to one party.
       additionalProperties: false
       required: [matter, title, case, lead, state, bring, steps]
       properties:
@@ -2540,7 +2588,7 @@ components:
         notAfter: {type: string, format: date-time}
         params: {$ref: '#/components/schemas/CoveredParams'}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
-        template: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$', description: A text of the department's own; `consent` when missing.}
+        template: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$', description: 'The name of a department''s own notice template. Defaults to `consent`.'}
     Shown:
       type: object
       additionalProperties: false
@@ -2550,7 +2598,8 @@ components:
         text: {type: string}
     Notice:
       type: object
-      description: The text that told the subject who gets what and why (PIPL Art. 17), as `/api/v1/authorities/notice` names it.
+      description: >-
+        Identifies the notice shown to the subject (PIPL Art. 17), as returned by `/api/v1/authorities/notice`.
       additionalProperties: false
       required: [template, version, hash, lang]
       properties:
@@ -2570,7 +2619,7 @@ components:
         periodic: {type: boolean, description: 'Also permits watches. Not for a consent at a service counter.'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
         views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
-        notBefore: {type: string, format: date-time, description: From registration when missing.}
+        notBefore: {type: string, format: date-time, description: 'Defaults to the time of registration.'}
         notAfter: {type: string, format: date-time}
         params: {$ref: '#/components/schemas/CoveredParams'}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
@@ -2578,10 +2627,12 @@ components:
         channel:
           type: string
           enum: [window, authenticated, subject_key]
-          description: 'window: two officers witnessed it. authenticated: the person has logged in to the system themselves. subject_key: the subject has signed it, and neither evidence nor officers belong to it.'
+          description: >-
+            `window`: two officers witnessed the consent at a service counter. `authenticated`: the person logged in to
+            the calling system. `subject_key`: the subject signed digitally; omit `evidence` and `officers`.
         signature: {$ref: '#/components/schemas/OwnSignature'}
         evidence: {type: array, maxItems: 16, items: {$ref: '#/components/schemas/Hash'}}
-        officers: {type: array, maxItems: 4, description: 'Who witnessed it; at a window two people of the roster.', items: {$ref: '#/components/schemas/Reference'}}
+        officers: {type: array, maxItems: 4, description: 'The witnesses. A service counter needs two people on the roster.', items: {$ref: '#/components/schemas/Reference'}}
         guardian: {$ref: '#/components/schemas/Guardian'}
         agent: {$ref: '#/components/schemas/Agent'}
         representative: {$ref: '#/components/schemas/Representative'}
@@ -2611,7 +2662,7 @@ components:
             properties:
               act: {type: string, minLength: 1, examples: [公共租赁住房管理办法]}
               article: {type: string, minLength: 1, examples: [第七条]}
-              duty: {type: string, minLength: 1, description: What it gives the department to do., examples: [审核申请人的婚姻状况]}
+              duty: {type: string, minLength: 1, description: 'The duty that the article assigns to the department.', examples: [审核申请人的婚姻状况]}
     Emergency:
       type: object
       additionalProperties: false
@@ -2623,14 +2674,14 @@ components:
         case: {$ref: '#/components/schemas/CaseNumber'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
         views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
-        notAfter: {type: string, format: date-time, description: 'At most four hours from now, and from the first record of this incident about the person.'}
+        notAfter: {type: string, format: date-time, description: 'At most four hours from now, and at most four hours after the first declaration for this incident and person.'}
         params: {$ref: '#/components/schemas/CoveredParams'}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
         incident: {$ref: '#/components/schemas/Reference'}
         reason:
           type: string
           pattern: '^[a-z][a-z0-9_-]{0,63}$'
-          description: A code of the department's own list, never free text.
+          description: A code from the department's own list, not free text.
           examples: [next-of-kin]
         officer: {$ref: '#/components/schemas/Reference'}
         second: {$ref: '#/components/schemas/Reference'}
@@ -2650,64 +2701,66 @@ components:
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
         relative:
           type: object
-          description: 近亲属. A person of full age.
+          description: 近亲属. The close relative, who must be an adult.
           additionalProperties: false
           required: [subject, evidence]
           properties:
             subject: {$ref: '#/components/schemas/Subject'}
-            evidence: {type: array, minItems: 1, maxItems: 16, description: What proves the kinship., items: {$ref: '#/components/schemas/Hash'}}
-        kinship: {type: string, enum: [spouse, parent, child, sibling, grandparent, grandchild], description: What the relative is to who has died.}
+            evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the proof of kinship.', items: {$ref: '#/components/schemas/Hash'}}
+        kinship: {type: string, enum: [spouse, parent, child, sibling, grandparent, grandchild], description: 'The relative''s relationship to the deceased.'}
         interest:
           type: string
           pattern: '^[a-z][a-z0-9_-]{0,63}$'
-          description: What the relative pursues for themselves. A code of the department's own list, never free text.
+          description: The relative's own lawful interest. A code from the department's own list, not free text.
           examples: [inheritance]
-        evidence: {type: array, minItems: 1, maxItems: 16, description: The proof of death and the signed application., items: {$ref: '#/components/schemas/Hash'}}
-        officers: {type: array, minItems: 2, maxItems: 2, description: Who has seen it. Both are on the roster., items: {$ref: '#/components/schemas/Reference'}}
+        evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the proof of death and the signed application.', items: {$ref: '#/components/schemas/Hash'}}
+        officers: {type: array, minItems: 2, maxItems: 2, description: 'The two officers who checked the documents. Both must be on the roster.', items: {$ref: '#/components/schemas/Reference'}}
     Guardian:
       type: object
-      description: |
-        监护人. Who consents in a minor's place: always for a child under 14, up to 18 where the holder's rule says so. The consent then ends no
-        later than the day on which the minor turns 14, or 18.
+      description: >-
+        监护人. The guardian who consents for a minor. Required under the age of 14, or under 18 if the holder's rule
+        requires it. The consent expires no later than the minor's 14th or 18th birthday, respectively.
       additionalProperties: false
       required: [subject, evidence]
       properties:
         subject: {$ref: '#/components/schemas/Subject'}
-        evidence: {type: array, minItems: 1, maxItems: 16, description: What proves the guardianship., items: {$ref: '#/components/schemas/Hash'}}
+        evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the proof of guardianship.', items: {$ref: '#/components/schemas/Hash'}}
         minorsView:
           type: string
           enum: [agrees, objects, unable]
-          description: |
-            未成年人本人意见. What the minor thinks of it, or that they cannot form or express a view. Required from the age of 8 (Civil Code Art. 35).
+          description: >-
+            未成年人本人意见. The minor's own view, or their inability to form or express one. Required from the age of 8 (Civil
+            Code Art. 35).
     Agent:
       type: object
-      description: |
-        代理人. Another grown-up person who consents for a grown-up subject by a written mandate (Civil Code Arts. 161 to 169), and sends nobody else. The
-        person is told of each access, and so is the agent.
+      description: >-
+        代理人. An adult who consents for another adult under a written mandate (Civil Code Arts. 161 to 169). The agent
+        cannot delegate. Both the subject and the agent are notified of each access.
       additionalProperties: false
       required: [subject, evidence, mandate]
       properties:
         subject: {$ref: '#/components/schemas/Subject'}
-        evidence: {type: array, minItems: 1, maxItems: 16, description: The signed mandate., items: {$ref: '#/components/schemas/Hash'}}
+        evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the signed mandate.', items: {$ref: '#/components/schemas/Hash'}}
         mandate: {$ref: '#/components/schemas/Mandate'}
     Representative:
       type: object
-      description: |
-        法定代表人或经办人. Who consents for an organisation; it needs one. The legal representative has no mandate, any other handler has.
+      description: >-
+        法定代表人或经办人. The person who consents for an organisation. Required if the subject is an organisation. Anyone other
+        than the legal representative needs a mandate.
       additionalProperties: false
       required: [subject, evidence]
       properties:
         subject: {$ref: '#/components/schemas/Subject'}
-        evidence: {type: array, minItems: 1, maxItems: 16, description: The papers with the organisation's seal., items: {$ref: '#/components/schemas/Hash'}}
+        evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the documents that bear the organisation''s seal.', items: {$ref: '#/components/schemas/Hash'}}
         mandate: {$ref: '#/components/schemas/Mandate'}
     Mandate:
       type: object
-      description: 授权委托书. What the written authority lets its bearer agree to; the consent stays within it.
+      description: 授权委托书. The scope of a written mandate. The consent must stay within it.
       additionalProperties: false
       required: [matter, items, notBefore, notAfter]
       properties:
         matter: {$ref: '#/components/schemas/Matter'}
-        items: {type: array, minItems: 1, maxItems: 64, description: Whose disclosure the bearer may agree to., items: {$ref: '#/components/schemas/Item'}}
+        items: {type: array, minItems: 1, maxItems: 64, description: 'The items whose disclosure the agent may consent to.', items: {$ref: '#/components/schemas/Item'}}
         notBefore: {type: string, format: date-time}
         notAfter: {type: string, format: date-time}
     Authority:
@@ -2719,9 +2772,10 @@ components:
         state:
           type: string
           enum: [active, pending_confirmation, withdrawn, invalid, expired, exhausted]
-          description: |
-            pending_confirmation: a rule of the provider wants the person's own word; the provider asks them when a question lacks nothing else. invalid: the person
-            has denied it, or this node lost the record in a restore (`XQ-REQ-LOST`).
+          description: >-
+            `pending_confirmation`: the holder's rule requires confirmation by the person, who is contacted once a
+            request passes all other checks. `invalid`: the person denied giving the consent, or this node lost the
+            record in a restore (`XQ-REQ-LOST`).
         basis: {type: string}
         provider: {$ref: '#/components/schemas/Dept'}
         grantee: {$ref: '#/components/schemas/Dept'}
@@ -2729,18 +2783,20 @@ components:
         notAfter: {type: string, format: date-time}
         maxReads: {type: integer, minimum: 0}
         reads: {type: integer, minimum: 0}
-        confirmation: {type: string, enum: [confirmed, denied], description: What the person has told the provider; missing until then.}
+        confirmation: {type: string, enum: [confirmed, denied], description: 'The person''s reply to the holder. Absent until they reply.'}
         receipt: {$ref: '#/components/schemas/Receipt'}
     GivenSearch:
       type: object
-      description: '`officer` goes with the channel window: who looks, on the roster of this department or unit. `evidence` goes with authenticated: the person has logged in themselves, and nobody else looks.'
+      description: >-
+        With the channel `window`, send `officer`: the person searching, who must be on the department's or unit's
+        roster. With `authenticated`, send `evidence` of the subject's own login.
       additionalProperties: false
       required: [subject, channel]
       properties:
         subject: {$ref: '#/components/schemas/Subject'}
         channel: {type: string, enum: [window, authenticated]}
         officer: {$ref: '#/components/schemas/Reference'}
-        evidence: {type: array, minItems: 1, maxItems: 16, description: 'SM3 of what shows that the person has logged in, such as the assertion of the identity service. Keep that itself: auditors compare it with the record of this search.', items: {$ref: '#/components/schemas/Hash'}}
+        evidence: {type: array, minItems: 1, maxItems: 16, description: 'The SM3 hash of the proof of login, such as the identity service''s assertion. Keep the original, so that auditors can compare it with the audit record.', items: {$ref: '#/components/schemas/Hash'}}
     GivenList:
       type: object
       additionalProperties: false
@@ -2761,26 +2817,26 @@ components:
               views: {type: array, items: {$ref: '#/components/schemas/ConsentView'}}
     Narrowing:
       type: object
-      description: What the consent covers from now on. At least one member beside `officer`.
+      description: The new scope of the consent. Send at least one field besides `officer`.
       additionalProperties: false
       minProperties: 1
       properties:
-        purposes: {type: array, minItems: 1, maxItems: 16, description: Some of those before., items: {$ref: '#/components/schemas/Name'}}
-        views: {type: array, minItems: 1, maxItems: 64, description: 'Each covered before: fewer, or in place of the value a mode that shows less.', items: {$ref: '#/components/schemas/ConsentView'}}
-        notAfter: {type: string, format: date-time, description: No later than before.}
-        maxReads: {type: integer, minimum: 1, maximum: 4294967295, description: No more than before; what was used counts.}
+        purposes: {type: array, minItems: 1, maxItems: 16, description: 'A subset of the current purposes.', items: {$ref: '#/components/schemas/Name'}}
+        views: {type: array, minItems: 1, maxItems: 64, description: 'A subset of the current views. A `value` view can be replaced by a mode that discloses less.', items: {$ref: '#/components/schemas/ConsentView'}}
+        notAfter: {type: string, format: date-time, description: 'No later than the current expiry.'}
+        maxReads: {type: integer, minimum: 1, maximum: 4294967295, description: 'At most the current limit. Reads already used count towards it.'}
         officer: {$ref: '#/components/schemas/Reference'}
     OwnSignature:
       type: object
-      description: What the subject has signed with a key of their own; see `/api/v1/authorities/statement`.
+      description: A signature made with the subject's own key. See `/api/v1/authorities/statement`.
       additionalProperties: false
       required: [certificate, nonce, value]
       properties:
         certificate:
           type: string
-          description: |
-            Whose key it is, PEM: the subject's certificate, then those of its CAs, the root's last. The sharing authority's baseline names the root. To withdraw,
-            the first is enough, and it may have ended.
+          description: >-
+            The PEM certificate chain, from the subject to a root listed in the sharing authority's baseline. A
+            withdrawal needs only the subject's certificate, which may have expired.
         nonce: {$ref: '#/components/schemas/ID'}
         value: {type: string, format: byte, description: 'The signature: DER, or r and s of 32 bytes each.'}
     ToSign:
@@ -2793,12 +2849,13 @@ components:
         consent:
           type: string
           format: byte
-          description: |
-            `SM-1`, a zero byte, `xinqiao/consent/v1`, a zero byte, and the consent as canonical JSON (RFC 8785) with the ledger, the department that asks and the nonce.
-        withdrawal: {type: string, format: byte, description: 'The same with `xinqiao/withdrawal/v1`, of the ledger and the nonce.'}
+          description: >-
+            `SM-1`, a zero byte, `xinqiao/consent/v1`, a zero byte, and the consent as canonical JSON (RFC 8785),
+            including the ledger, the requester and the nonce.
+        withdrawal: {type: string, format: byte, description: 'The same encoding with the domain `xinqiao/withdrawal/v1`, covering only the ledger and the nonce.'}
     Withdrawal:
       type: object
-      description: A reason, or the signature of who has signed the consent.
+      description: Send either a reason, or a signature by the consent's signer.
       additionalProperties: false
       properties:
         officer: {$ref: '#/components/schemas/Reference'}
@@ -2806,7 +2863,7 @@ components:
         reason:
           type: string
           pattern: '^[a-z][a-z0-9_-]{0,63}$'
-          description: A code of the department's own list, never free text.
+          description: A code from the department's own list, not free text.
           examples: [subject-request]
     NoticePage:
       type: object
@@ -2814,25 +2871,27 @@ components:
       required: [notices]
       properties:
         notices: {type: array, items: {$ref: '#/components/schemas/OwedNotice'}}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
     OwedNotice:
       type: object
-      description: Who got what about a person, from whom, why, on which basis and for how long. It holds no value of a field.
+      description: >-
+        A notice of an access: recipient, holder, fields, purpose, legal basis and retention period. It contains no
+        field values.
       additionalProperties: false
       required: [id, state, due, subject, holder, requester, item, fields, outcome, purpose, matter, case, basis, at, receipt, template, text, textEn]
       properties:
         id: {$ref: '#/components/schemas/ID'}
         state: {type: string, enum: [due, deferred, delivered]}
-        due: {type: string, format: date-time, description: 'Since when it is due; of a deferred one, from when on.'}
+        due: {type: string, format: date-time, description: 'The time at which the notice became due or, if deferred, becomes due again.'}
         subject: {$ref: '#/components/schemas/Subject'}
         guardian:
-          description: 监护人. Who has to be told in the subject's place, as they consented in it.
+          description: 监护人. The guardian who consented. Notify them instead of the subject.
           allOf: [{$ref: '#/components/schemas/Subject'}]
         agent:
-          description: 代理人. Who consented for the subject, and has to be told besides.
+          description: 代理人. The agent who consented. Notify them as well as the subject.
           allOf: [{$ref: '#/components/schemas/Subject'}]
         relative:
-          description: 近亲属. Who asked about the subject, who has died, and has to be told in their place.
+          description: 近亲属. The relative who requested a deceased subject's data. Notify them instead of the subject.
           allOf: [{$ref: '#/components/schemas/Subject'}]
         holder: {$ref: '#/components/schemas/Dept'}
         requester: {$ref: '#/components/schemas/Dept'}
@@ -2844,22 +2903,22 @@ components:
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
         basis: {type: string, enum: [consent, statutory_duty, emergency, legal_claim, subject_request, deceased]}
-        at: {type: string, format: date-time, description: When this department got the answer.}
-        retain: {type: string, description: How long it may keep it (ISO 8601 duration).}
+        at: {type: string, format: date-time, description: 'The time at which this department received the response.'}
+        retain: {type: string, description: 'The retention period (ISO 8601 duration).'}
         receipt: {$ref: '#/components/schemas/Receipt'}
         template:
           type: object
-          description: What the texts are made from. A version never changes.
+          description: The template of the texts. Each version is immutable.
           additionalProperties: false
           required: [name, version, hash]
           properties:
             name: {type: string}
             version: {type: integer, minimum: 1}
             hash: {$ref: '#/components/schemas/Hash'}
-        text: {type: string, description: 'Ready to be sent, in Chinese.'}
-        textEn: {type: string, description: The same in English.}
+        text: {type: string, description: 'The Chinese text, ready to send.'}
+        textEn: {type: string, description: 'The English text, ready to send.'}
         deferral: {$ref: '#/components/schemas/Deferral'}
-        deferred: {type: integer, minimum: 1, description: How often it was deferred.}
+        deferred: {type: integer, minimum: 1, description: 'The number of deferrals.'}
         delivery: {$ref: '#/components/schemas/Delivery'}
         exchanges:
           type: array
@@ -2875,9 +2934,9 @@ components:
         channel:
           type: string
           pattern: '^[a-z][a-z0-9_-]{0,63}$'
-          description: 'A code of the department''s own list, never free text.'
+          description: A code from the department's own list, not free text.
           examples: [sms, window, post]
-        at: {type: string, format: date-time, description: 'When the person was told: after the access and not later than now.'}
+        at: {type: string, format: date-time, description: 'The time of notification, between the access and now.'}
     Deferral:
       type: object
       additionalProperties: false
@@ -2886,10 +2945,12 @@ components:
         reason:
           type: string
           enum: [confidentiality, obstructs_duty]
-          description: 'confidentiality: a law demands it (PIPL Art. 18). obstructs_duty: telling would obstruct a statutory duty (Art. 35).'
-        until: {type: string, format: date-time, description: 'When the reason is looked at again, at most a year from now.'}
+          description: >-
+            `confidentiality`: a law requires secrecy (PIPL Art. 18). `obstructs_duty`: notifying would obstruct a
+            statutory duty (Art. 35).
+        until: {type: string, format: date-time, description: 'The end of the deferral, at most a year from now.'}
         supervisor:
-          description: Who approved it, on the roster in the role `supervisor`.
+          description: The approver, who must have the roster role `supervisor`.
           allOf: [{$ref: '#/components/schemas/Reference'}]
     Recall:
       type: object
@@ -2900,12 +2961,12 @@ components:
         holder: {type: string}
         item: {type: string}
         from: {type: string, format: date-time}
-        to: {type: string, format: date-time, description: The first instant after the period.}
+        to: {type: string, format: date-time, description: 'The end of the period (exclusive).'}
         reason: {type: string}
         published: {type: string, format: date-time}
         recipients:
           type: array
-          description: Every recipient at the holder, and otherwise only this department.
+          description: The holder sees all recipients. A recipient sees only itself.
           items: {$ref: '#/components/schemas/RecallRecipient'}
         incomplete: {type: boolean, description: A part of the period is in archives that this node cannot read.}
     RecallRecipient:
@@ -2915,13 +2976,15 @@ components:
       properties:
         department: {type: string}
         responses: {type: integer}
-        confirmed: {type: string, format: date-time, description: Missing until it has confirmed its re-examination.}
+        confirmed: {type: string, format: date-time, description: 'Absent until the recipient confirms its re-examination.'}
         confirmedBy: {type: string}
     RecalledExchange:
       type: object
       additionalProperties: false
       required: [access, time, requester, outcome]
-      description: Without `case`, this node lacks the entry's detail, and it may be about another item of the class.
+      description: >-
+        If `case` is absent, this node lacks the entry's detail, and the exchange may concern another item of the same
+        class.
       properties:
         access: {type: integer, format: int64, description: The index of the ledger entry.}
         time: {type: string, format: date-time}
@@ -2936,7 +2999,7 @@ components:
       properties:
         recall: {$ref: '#/components/schemas/Recall'}
         exchanges: {type: array, items: {$ref: '#/components/schemas/RecalledExchange'}}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
     RecallList:
       type: object
       additionalProperties: false
@@ -2949,19 +3012,19 @@ components:
       required: [corrections]
       properties:
         corrections: {type: array, items: {$ref: '#/components/schemas/Correction'}}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
     CorrectionForm:
       type: object
       additionalProperties: false
       required: [exchange, field, evidence, wish]
       properties:
         exchange:
-          description: The id of the answer.
+          description: The exchange id.
           allOf: [{$ref: '#/components/schemas/ID'}]
         field: {$ref: '#/components/schemas/Name'}
-        value: {type: string, maxLength: 1024, description: 'What it should be, at most 1024 bytes; missing when there should be none.'}
-        evidence: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Hash'}, description: Hashes of the documents that show it.}
-        wish: {type: string, minLength: 1, maxLength: 1000, description: 'What the person wants, at most 1000 bytes.'}
+        value: {type: string, maxLength: 1024, description: 'The correct value, at most 1024 bytes. Omit it if the field should be empty.'}
+        evidence: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Hash'}, description: 'Hashes of the supporting documents.'}
+        wish: {type: string, minLength: 1, maxLength: 1000, description: 'The outcome that the person requests, at most 1000 bytes.'}
     CorrectionRuling:
       type: object
       additionalProperties: false
@@ -2970,11 +3033,15 @@ components:
         state:
           type: string
           enum: [corrected, kept, void]
-          description: 'kept: the value is right. void: nothing here says what is wrong, because the detail did not arrive or was erased.'
-        reason: {type: string, maxLength: 1000, description: 'Why the value is right, exactly with kept; at most 1000 bytes. It tells the other department no value that it did not get.'}
+          description: >-
+            `kept`: the value is correct. `void`: the request cannot be assessed, because its detail did not arrive or
+            was erased.
+        reason: {type: string, maxLength: 1000, description: 'The reason for keeping the value, at most 1000 bytes. Required with `kept`, and forbidden otherwise. Do not include values that the requester has not received.'}
     Correction:
       type: object
-      description: What only the two departments know, from `access` on, is missing when it was erased or has not arrived.
+      description: >-
+        `access` and the following fields are visible only to the two departments. They are absent if the detail was
+        erased or has not arrived.
       additionalProperties: false
       required: [id, state, holder, requester]
       properties:
@@ -2982,35 +3049,35 @@ components:
         state: {type: string, enum: [asked, corrected, kept, void]}
         holder: {$ref: '#/components/schemas/Dept'}
         requester: {$ref: '#/components/schemas/Dept'}
-        filed: {type: string, format: date-time, description: Missing when the requester was told and did not ask.}
-        due: {type: string, format: date-time, description: When the time for the holder's answer ends.}
-        late: {type: integer, minimum: 1, description: 'Working days that the answer is late, or was.'}
+        filed: {type: string, format: date-time, description: 'Absent if the requester was notified of a correction that it did not request.'}
+        due: {type: string, format: date-time, description: 'The deadline for the holder''s ruling.'}
+        late: {type: integer, minimum: 1, description: 'The number of working days by which the ruling is or was late.'}
         answered: {type: string, format: date-time}
         access:
           description: The index of the access on the ledger.
           allOf: [{$ref: '#/components/schemas/Count'}]
         exchange:
-          description: The id of the answer at the requester.
+          description: The requester's exchange id.
           allOf: [{$ref: '#/components/schemas/ID'}]
         item: {$ref: '#/components/schemas/Item'}
         field: {$ref: '#/components/schemas/Name'}
         case:
-          description: The requester's, which rests on the value.
+          description: The requester's case that used the value.
           allOf: [{$ref: '#/components/schemas/Reference'}]
         subject: {$ref: '#/components/schemas/Subject'}
-        value: {type: string, description: 'What it should be, as it was filed.'}
+        value: {type: string, description: 'The proposed value.'}
         evidence: {type: array, items: {$ref: '#/components/schemas/Hash'}}
         wish: {type: string}
-        reason: {type: string, description: Why the holder has kept the value.}
-        others: {type: integer, minimum: 1, description: At the holder. Its other answers that rested on the value.}
-        untold: {type: integer, minimum: 1, description: At the holder. Those of them whose department could not be told yet.}
+        reason: {type: string, description: 'The holder''s reason for keeping the value.'}
+        others: {type: integer, minimum: 1, description: 'Holder only. The number of other responses that depended on the value.'}
+        untold: {type: integer, minimum: 1, description: 'Holder only. The number of those responses whose requester has not been notified yet.'}
     OverduePage:
       type: object
       additionalProperties: false
       required: [overdue]
       properties:
         overdue: {type: array, items: {$ref: '#/components/schemas/Overdue'}}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
     Overdue:
       type: object
       additionalProperties: false
@@ -3021,11 +3088,11 @@ components:
           allOf: [{$ref: '#/components/schemas/Count'}]
         holder: {$ref: '#/components/schemas/Dept'}
         requester:
-          description: Who has the data.
+          description: The department that received the data.
           allOf: [{$ref: '#/components/schemas/Dept'}]
-        until: {type: string, format: date-time, description: When its time was over.}
+        until: {type: string, format: date-time, description: 'The end of the retention period.'}
         exchange:
-          description: The id of the answer at the requester.
+          description: The requester's exchange id.
           allOf: [{$ref: '#/components/schemas/ID'}]
         item: {$ref: '#/components/schemas/Item'}
         case: {$ref: '#/components/schemas/CaseNumber'}
@@ -3043,20 +3110,20 @@ components:
         how:
           type: string
           enum: [destroyed, anonymised, archived]
-          description: 'archived: a law demands that it is kept, and nothing else is done with it.'
+          description: '`archived`: the law requires the data to be kept, and it is not otherwise processed.'
     Certified:
       type: object
       additionalProperties: false
       required: [by]
       properties:
-        by: {type: string, format: date-time, description: When the ledger has all the certificates at the latest.}
+        by: {type: string, format: date-time, description: 'The latest time by which all certificates will be on the ledger.'}
     InquiryPage:
       type: object
       additionalProperties: false
       required: [inquiries]
       properties:
         inquiries: {type: array, items: {$ref: '#/components/schemas/Inquiry'}}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
     Inquiry:
       type: object
       additionalProperties: false
@@ -3073,15 +3140,16 @@ components:
         params: {$ref: '#/components/schemas/CoveredParams'}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
         requester: {$ref: '#/components/schemas/Dept'}
-        assurance: {type: string, enum: [C2, C3, C4, C5, C6, D], description: 'How it says that the consent was given: C2 platform, C3 window, C4 guardian, C5 agent, C6 organisation. D: the subject has died, and a near relative asks.'}
+        assurance: {type: string, enum: [C2, C3, C4, C5, C6, D], description: 'The consent channel, according to the requester: C2 identity platform, C3 service counter, C4 guardian, C5 agent, C6 organisation. D is a close relative''s request about a deceased subject.'}
         deputy:
-          description: |
-            Who it says gave the consent in the subject's place, or at D the relative. A child's guardian is to be asked, as this department knows them; otherwise the subject.
+          description: >-
+            The person who consented for the subject according to the requester, or the relative for D. For a child,
+            contact the guardian in this department's own records; otherwise contact the subject.
           allOf: [{$ref: '#/components/schemas/Subject'}]
-        askBy: {type: string, format: date-time, description: By when the person should have been asked.}
-        given: {type: boolean, description: 'true: a call-back. This department has given something on the consent already.'}
-        text: {type: string, description: 'Ready to be sent, in Chinese.'}
-        textEn: {type: string, description: The same in English.}
+        askBy: {type: string, format: date-time, description: 'The deadline for contacting the person.'}
+        given: {type: boolean, description: 'True for a follow-up check: this department has already released data under the consent.'}
+        text: {type: string, description: 'The Chinese text, ready to send.'}
+        textEn: {type: string, description: 'The English text, ready to send.'}
     Refusal:
       type: object
       additionalProperties: false
@@ -3103,17 +3171,18 @@ components:
       type: object
       additionalProperties: false
       properties:
-        until: {type: string, format: date-time, description: Missing when the person may be asked.}
+        until: {type: string, format: date-time, description: 'The end of the waiting period. Absent if the person may be asked now.'}
     Reply:
       type: object
       additionalProperties: false
       required: [given, channel]
       properties:
-        given: {type: boolean, description: 'true: the consent is theirs.'}
+        given: {type: boolean, description: 'True if the person confirms giving the consent.'}
         channel:
           type: string
           pattern: '^[a-z][a-z0-9_-]{0,63}$'
-          description: How they were asked; a code of the department's own list, never free text. With `window` an officer is named.
+          description: >-
+            The contact channel. A code from the department's own list, not free text. `window` requires an officer.
           examples: [sms]
         officer: {$ref: '#/components/schemas/Reference'}
     CataloguePage:
@@ -3122,11 +3191,13 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/CatalogueItem'}}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
     CatalogueItem:
       type: object
       additionalProperties: false
-      description: The nine attributes of the Government Data Sharing Regulation, Art. 13, and what was settled before it was published.
+      description: >-
+        A catalogue entry: the nine attributes of the Government Data Sharing Regulation, Art. 13, and the assessments
+        and approval made before publication.
       required: [item, holder, title, titleEn, version, fields, sharing, provider, sourceDepartment, about, format, updated, methods, class, grade, noStateSecret,
         noWorkSecret, approval]
       properties:
@@ -3141,12 +3212,15 @@ components:
         sharing:
           type: string
           enum: [unconditional, conditional, denied]
-          description: 'What is denied cannot be asked for; `denial` says why. A share request brings it before the sharing authority.'
-        provider: {type: string, description: Unified social credit code of the unit that provides it.}
+          description: >-
+            An item that is not shared cannot be requested; `denial` gives the reason. A share request for it goes to
+            the sharing authority.
+        provider: {type: string, description: 'The unified social credit code of the providing organisation.'}
         sourceDepartment:
-          description: Where the data arises (数源部门); another than the holder of a copy.
+          description: >-
+            The department where the data originates (数源部门). It differs from the holder if the holder has a copy.
           allOf: [{$ref: '#/components/schemas/Dept'}]
-        about: {type: array, items: {type: string, enum: [person, organisation, area]}, description: Whom it can be asked about.}
+        about: {type: array, items: {type: string, enum: [person, organisation, area]}, description: 'The kinds of subject that the item covers.'}
         table:
           description: The item is delivered as one file. Every request includes the fields that are named here.
           type: object
@@ -3156,12 +3230,12 @@ components:
               description: The field with each row's division code. Without it, every requester receives all rows.
               allOf: [{$ref: '#/components/schemas/Name'}]
             person:
-              description: The field that identifies whom a row is about.
+              description: The field that identifies each row's subject.
               allOf: [{$ref: '#/components/schemas/Name'}]
         format: {type: string, enum: [database, document, spreadsheet, image, media]}
         updated: {type: string, enum: [realtime, daily, weekly, monthly, quarterly, yearly, irregular]}
-        methods: {type: array, items: {type: string, enum: [interface, batch, file]}, description: 'Only `interface` goes through an exchange, unless the item is a table.'}
-        class: {type: string, description: How its department classifies it.}
+        methods: {type: array, items: {type: string, enum: [interface, batch, file]}, description: 'The sharing methods. Exchanges support only `interface`, unless the item is a table.'}
+        class: {type: string, description: 'The holder''s classification of the data.'}
         grade: {type: string, enum: [general, important]}
         rows:
           description: The item is a list. `key` identifies and orders a subject's rows; more than `max` are denied.
@@ -3172,7 +3246,8 @@ components:
             key: {$ref: '#/components/schemas/Name'}
             max: {type: integer, minimum: 1, maximum: 500}
         params:
-          description: Every request gives each of them. It selects the rows whose `field` lies in the period.
+          description: >-
+            Parameters that every request must supply. Each selects the rows whose `field` is within the period.
           type: array
           items:
             type: object
@@ -3196,9 +3271,9 @@ components:
         riskAssessment: {$ref: '#/components/schemas/Assessment'}
         noStateSecret: {type: boolean}
         noWorkSecret: {type: boolean}
-        approval: {type: string, description: Number of the document by which the head of the department agreed.}
+        approval: {type: string, description: 'The document number of the department head''s approval.'}
         nameField:
-          description: The field with the subject's own name. With it a question can state `subjectName`.
+          description: The field that contains the subject's name. If it is set, requests can include `subjectName`.
           allOf: [{$ref: '#/components/schemas/Name'}]
         materialType: {type: string, description: 材料类型. The baseline's code of the paper that the item replaces.}
         issuedCodes:
@@ -3207,7 +3282,7 @@ components:
           items: {type: string}
         documents:
           type: array
-          description: The documents by which the holder can find a person, beside the citizen number.
+          description: The identity documents by which the holder can find a person, besides the citizen number.
           items: {$ref: '#/components/schemas/Document'}
     MatterPage:
       type: object
@@ -3215,7 +3290,7 @@ components:
       required: [matters]
       properties:
         matters: {type: array, items: {$ref: '#/components/schemas/MatterDefinition'}}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
     MatterTitle:
       type: object
       additionalProperties: false
@@ -3230,7 +3305,7 @@ components:
       required: [matter, version, lead, title, purpose, parties, needs]
       properties:
         matter: {type: string}
-        version: {type: integer, minimum: 1, description: Rises whenever the lead publishes its matters.}
+        version: {type: integer, minimum: 1, description: 'Increases whenever the lead department publishes its matters.'}
         lead: {$ref: '#/components/schemas/Dept'}
         title: {$ref: '#/components/schemas/MatterTitle'}
         purpose: {$ref: '#/components/schemas/Name'}
@@ -3262,7 +3337,7 @@ components:
               steps: {type: array, items: {type: string}, description: The steps that receive a declared value.}
         steps:
           type: array
-          description: Each step follows those that it waits for.
+          description: The steps, each listed after its prerequisites.
           items:
             type: object
             additionalProperties: false
@@ -3286,7 +3361,7 @@ components:
         type: {type: string, description: The material type in the baseline.}
         origin: {type: string, enum: [exchange, own, deposit, declared, upload]}
         optional: {type: boolean}
-        step: {type: string, description: The step whose department obtains it; missing means the lead.}
+        step: {type: string, description: 'The step whose department obtains the material. Defaults to the lead department.'}
         holders: {type: array, items: {$ref: '#/components/schemas/Dept'}}
         item: {$ref: '#/components/schemas/Item'}
         views: {type: array, items: {$ref: '#/components/schemas/Field'}}
@@ -3309,7 +3384,7 @@ components:
         provenance: {type: array, items: {type: string, enum: [submitted, original_seen]}}
         exception:
           type: object
-          description: Why people have to bring a material that departments could share, and until when.
+          description: The reason and expiry of an exception that requires people to bring a shareable material.
           additionalProperties: false
           required: [reason, until]
           properties:
@@ -3321,7 +3396,7 @@ components:
       required: [scope, purposes]
       properties:
         scope: {type: array, items: {type: string}}
-        purposes: {type: array, items: {$ref: '#/components/schemas/Name'}, description: The only ones for which it can be asked.}
+        purposes: {type: array, items: {$ref: '#/components/schemas/Name'}, description: 'The only purposes for which the item can be requested.'}
         terms:
           type: array
           items:
@@ -3338,16 +3413,16 @@ components:
       properties:
         kind: {type: string, enum: [law, administrative-regulation, state-council-decision]}
         title: {type: string}
-        document: {type: string, description: The number by which it was promulgated.}
+        document: {type: string, description: 'The promulgation number.'}
         article: {type: string}
     Assessment:
       type: object
       additionalProperties: false
       required: [document, sm3]
-      description: A report that stays with its department.
+      description: A reference to an assessment report, which the department keeps.
       properties:
         document: {type: string}
-        sm3: {type: string, description: Its hash.}
+        sm3: {type: string, description: 'The hash of the report.'}
     CatalogueField:
       type: object
       additionalProperties: false
@@ -3361,11 +3436,13 @@ components:
         category:
           type: string
           enum: [biometric, belief, status, medical, financial, whereabouts, other]
-          description: Of a sensitive field. Without one it counts as biometric or medical, whose value no consent at a window opens.
+          description: >-
+            The category of a sensitive field. Without one, the field is treated as biometric or medical, and a consent
+            given at a service counter does not cover its value.
         predicates: {type: array, items: {type: string}}
-        values: {type: array, items: {type: string}, description: All that a text or code can be.}
+        values: {type: array, items: {type: string}, description: 'The permitted values of a text or code field.'}
         pattern: {type: string, description: A regular expression for the whole value of a text or code.}
-        modes: {type: array, items: {type: string, enum: [exists, compare, predicate, mask, value]}, description: What rules may permit at most.}
+        modes: {type: array, items: {type: string, enum: [exists, compare, predicate, mask, value]}, description: 'The disclosure modes that rules may permit.'}
     LedgerSearch:
       type: object
       additionalProperties: false
@@ -3394,12 +3471,13 @@ components:
         next: {type: string}
         unsearched:
           type: object
-          description: What the search did not reach, entries in archives that the node cannot read. Absent when it reached all.
+          description: >-
+            The entries that were skipped because their archives are unreadable. Absent if the search was complete.
           additionalProperties: false
           required: [entries, before]
           properties:
             entries: {$ref: '#/components/schemas/Count'}
-            before: {type: string, format: date-time, description: All of them are older.}
+            before: {type: string, format: date-time, description: 'All skipped entries are older than this time.'}
     Row:
       type: object
       additionalProperties: false
@@ -3415,10 +3493,10 @@ components:
         requester: {$ref: '#/components/schemas/Dept'}
         class: {type: string}
         outcome: {$ref: '#/components/schemas/EndedOutcome'}
-        emergency: {$ref: '#/components/schemas/ID', description: 'The emergency that an access rested on, or that the entry declares.'}
+        emergency: {$ref: '#/components/schemas/ID', description: 'The emergency that the entry declares, or that is the access''s legal basis.'}
         leafHash: {$ref: '#/components/schemas/Hash'}
-        cosigned: {type: boolean, description: A checkpoint with a quorum of cosignatures covers it.}
-        open: {type: boolean, description: This department is a party and the members from item to reasons are there.}
+        cosigned: {type: boolean, description: 'A checkpoint cosigned by a quorum covers the entry.'}
+        open: {type: boolean, description: 'This department is a party, and the fields from `item` to `reasons` are present.'}
         item: {$ref: '#/components/schemas/Item'}
         fields: {type: array, items: {$ref: '#/components/schemas/Field'}}
         purpose: {$ref: '#/components/schemas/Name'}
@@ -3430,17 +3508,19 @@ components:
           description: The request deferred its notice. Do not tell the subject of the access before this time.
           type: string
           format: date-time
-        authority: {$ref: '#/components/schemas/ID', description: 'The consent, duty or emergency that the access rested on.'}
+        authority: {$ref: '#/components/schemas/ID', description: 'The access''s legal basis (consent, duty or emergency).'}
         signed:
-          description: Those of operator and supervisor with whose signature the question came; one that does not hold is a reason of denial. Who is missing was named by the requester's system.
+          description: >-
+            The operator and supervisor, if their signatures accompanied the request. An invalid signature causes a
+            denial. The calling system asserts the identity of anyone not listed.
           type: array
           items: {$ref: '#/components/schemas/Reference'}
-        rule: {type: string, description: 'The rule of the holder that permitted the access, or came closest to it. Missing where the holder has none for the item.'}
+        rule: {type: string, description: 'The holder''s rule that permitted the access or, for a denial, matched best. Absent if the holder has no rule for the item.'}
         reasons: {type: array, items: {$ref: '#/components/schemas/Reason'}}
         erasure: {$ref: '#/components/schemas/Erasure'}
         disposed:
           type: object
-          description: At both parties of an access. The requester has certified that it has disposed of the data.
+          description: The requester's disposal certificate. Visible to both parties of the access.
           additionalProperties: false
           required: [how, entry, time]
           properties:
@@ -3450,18 +3530,20 @@ components:
         viewing: {$ref: '#/components/schemas/Viewing'}
     Viewing:
       type: object
-      description: Somebody at the author's department has looked at what the ledger says of people and cases. Who, and at what, only that department sees, for as long as it keeps its logs.
+      description: >-
+        An audited read of ledger data about people or cases at the author's department. Only that department sees the
+        reader and the query, for as long as it keeps its logs.
       additionalProperties: false
       required: [action, entries]
       properties:
         action: {type: string, enum: [search, show, export]}
-        entries: {type: integer, minimum: 0, description: How many were shown at first.}
-        sight: {type: string, enum: [officer, system, user], description: 'How it is known who: by the log-in of an administrator, the credentials of a system, or the operating system of the node.'}
-        by: {type: string, description: 'The administrator, system or user. Missing where nobody could tell.'}
-        for: {type: object, additionalProperties: {type: string}, description: 'What was looked for or taken, by name. A person stands there as a mark, the same each time at the same node; `officer` is who was at the window, as the system says.'}
+        entries: {type: integer, minimum: 0, description: 'The number of entries initially shown.'}
+        sight: {type: string, enum: [officer, system, user], description: 'The source of the reader''s identity: an administrator''s login, a system''s credentials or the node''s operating system.'}
+        by: {type: string, description: 'The administrator, system or user. Absent if unknown.'}
+        for: {type: object, additionalProperties: {type: string}, description: 'The search or export parameters, by name. A person appears as a pseudonym that is stable on this node. `officer` is the counter officer, as asserted by the calling system.'}
     Erasure:
       type: object
-      description: The detail of an access was erased. Both entries have it, the access and the one that says so.
+      description: The erasure of an access's detail. It appears on both the access entry and the erasure entry.
       additionalProperties: false
       required: [access, entry, by, reason, time]
       properties:
@@ -3476,8 +3558,8 @@ components:
       required: [flags, asOf]
       properties:
         flags: {type: array, items: {$ref: '#/components/schemas/Flag'}}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
-        asOf: {type: string, format: date-time, description: The first page's is the next poll's `since`.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
+        asOf: {type: string, format: date-time, description: 'Send the first page''s value as `since` in the next poll.'}
     FlagState: {type: string, enum: [open, muted, in_review, closed]}
     Flag:
       type: object
@@ -3486,7 +3568,7 @@ components:
       required: [id, rule, state, department, entries, raised, updated, reasons]
       properties:
         id: {$ref: '#/components/schemas/ID'}
-        rule: {type: string, description: Of the first reason., examples: [case-subjects]}
+        rule: {type: string, description: 'The rule of the first reason.', examples: [case-subjects]}
         state: {$ref: '#/components/schemas/FlagState'}
         department: {$ref: '#/components/schemas/Dept'}
         operator: {type: string}
@@ -3496,8 +3578,8 @@ components:
         truncated: {type: boolean, description: The incident has more entries than are listed.}
         raised: {type: string, format: date-time}
         updated: {type: string, format: date-time}
-        first: {type: string, format: date-time, description: Of the earliest entry.}
-        last: {type: string, format: date-time, description: Of the latest entry.}
+        first: {type: string, format: date-time, description: 'The time of the earliest entry.'}
+        last: {type: string, format: date-time, description: 'The time of the latest entry.'}
         review: {$ref: '#/components/schemas/ID'}
         reasons:
           type: array
@@ -3507,11 +3589,11 @@ components:
             required: [rule, observed, threshold, windowSeconds]
             properties:
               rule: {type: string}
-              variant: {type: string, description: Which of the rule's thresholds applied.}
+              variant: {type: string, description: 'The threshold of the rule that applied.'}
               observed: {type: integer}
               threshold: {type: integer}
               windowSeconds: {type: integer}
-              base: {type: integer, description: What `observed` is compared with.}
+              base: {type: integer, description: 'The reference value for `observed`.'}
         mutes:
           type: array
           items:
@@ -3530,8 +3612,8 @@ components:
       required: [reviews, asOf]
       properties:
         reviews: {type: array, items: {$ref: '#/components/schemas/Review'}}
-        next: {type: string, description: The cursor of the next page; missing at the end.}
-        asOf: {type: string, format: date-time, description: The first page's is the next poll's `since`.}
+        next: {type: string, description: 'The cursor of the next page. Absent on the last page.'}
+        asOf: {type: string, format: date-time, description: 'Send the first page''s value as `since` in the next poll.'}
     ReviewState: {type: string, enum: [open, awaiting_justification, awaiting_signature, closed]}
     Verdict: {type: string, enum: [justified, procedural_lapse, misuse, false_alarm]}
     Review:
@@ -3543,7 +3625,7 @@ components:
         id: {$ref: '#/components/schemas/ID'}
         state: {$ref: '#/components/schemas/ReviewState'}
         flag: {$ref: '#/components/schemas/ID'}
-        rule: {type: string, description: Of the flag.}
+        rule: {type: string, description: 'The rule that raised the flag.'}
         operators:
           type: array
           items:
@@ -3553,17 +3635,18 @@ components:
             properties:
               department: {$ref: '#/components/schemas/Dept'}
               operator: {type: string}
-        viewers: {type: array, description: Whose audited reads are reviewed., items: {type: string}}
+        viewers: {type: array, description: 'The people whose audited reads are under review.', items: {type: string}}
         entries: {type: array, description: Ledger indices., items: {$ref: '#/components/schemas/Count'}}
         opened: {type: string, format: date-time}
         updated: {type: string, format: date-time}
-        due: {type: string, format: date-time, description: Of the justification that is awaited.}
+        due: {type: string, format: date-time, description: 'The deadline for the pending justification.'}
         justification: {type: string}
         verdict: {$ref: '#/components/schemas/Verdict'}
         reason: {type: string}
         commitment:
           type: object
-          description: Lists and erased cases lack `salt` and `signed`, and are `pending` or `recorded`.
+          description: >-
+            In lists and erased cases, `salt` and `signed` are absent, and the state is `pending` or `recorded`.
           additionalProperties: false
           required: [state, digest]
           properties:
@@ -3588,7 +3671,7 @@ components:
               text: {type: string}
               verdict: {$ref: '#/components/schemas/Verdict'}
               due: {type: string, format: date-time}
-              operator: {type: string, description: Who was suspended.}
+              operator: {type: string, description: 'The suspended operator.'}
     Proof:
       type: object
       additionalProperties: false
@@ -3619,7 +3702,7 @@ components:
         kind: {type: string, enum: [complaint, followup]}
         state: {type: string, enum: [open, overdue, closed]}
         subject: {$ref: '#/components/schemas/Subject'}
-        due: {type: string, format: date-time, description: The first instant at which an answer is late.}
+        due: {type: string, format: date-time, description: 'The deadline for the reply (exclusive).'}
     EventPage:
       type: object
       additionalProperties: false
@@ -3681,13 +3764,13 @@ components:
       required: [code]
       properties:
         code: {$ref: '#/components/schemas/Code'}
-        article: {type: string, description: The law or rule it rests on.}
+        article: {type: string, description: 'The legal provision or rule behind the denial.'}
         detail: {type: string, description: The field or name concerned.}
         text: {type: string}
-        remedy: {type: string, description: What to do next.}
+        remedy: {type: string, description: 'The suggested next step.'}
     Problem:
       type: object
-      description: RFC 9457 with stable codes.
+      description: An RFC 9457 problem document with a stable code.
       additionalProperties: false
       required: [type, title, status, kind, code, traceId, retryable]
       properties:
@@ -3700,7 +3783,7 @@ components:
         code: {$ref: '#/components/schemas/Code'}
         hint: {type: string}
         traceId: {$ref: '#/components/schemas/ID'}
-        pointer: {type: string, description: JSON pointer to the offending member.}
+        pointer: {type: string, description: 'A JSON pointer to the invalid field.'}
         reasons: {type: array, items: {$ref: '#/components/schemas/Reason'}}
         retryable: {type: boolean, description: The same request with the same key may succeed later.}
         id: {$ref: '#/components/schemas/ID'}

@@ -278,7 +278,7 @@ func TestEntryShowsReasonsAndProof(t *testing.T) {
 		}
 	}
 	english := g.do(t, "GET", "/console/entries/8", nil, "Accept-Language", "en-US,en;q=0.9").Body.String()
-	for _, want := range []string{"The authority was withdrawn.", "Marital status", "Housing support eligibility", "Proven", "Civil Affairs"} {
+	for _, want := range []string{"The consent or other legal basis was withdrawn.", "Marital status", "Housing support eligibility", "Proven", "Civil Affairs"} {
 		if !strings.Contains(english, want) {
 			t.Errorf("the English page lacks %q", want)
 		}
