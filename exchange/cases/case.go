@@ -35,7 +35,7 @@ type Case struct {
 	Summary
 	// Expires is when a draft can no longer be submitted, or when the consents of an open case expire.
 	Expires time.Time `json:"expires"`
-	// Spared counts the materials that nobody had to bring.
+	// Spared counts the materials that nobody had to bring, including the department's own records.
 	Spared  int         `json:"spared"`
 	Parties []Party     `json:"parties"`
 	Needs   []Need      `json:"needs"`

@@ -3,7 +3,6 @@ package demo
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -24,16 +23,15 @@ var administering = [...]exchange.AdminRole{exchange.OwnerAdmin, exchange.Securi
 
 // keysOf opens the keyring of one of them.
 func (s Site) keysOf(role exchange.AdminRole) (*keyring.Keyring, error) {
-	dir := filepath.Join(filepath.Dir(s.Config), string(role))
+	return openKeys(filepath.Join(filepath.Dir(s.Config), string(role)))
+}
+
+func openKeys(dir string) (*keyring.Keyring, error) {
 	passphrase, err := os.ReadFile(filepath.Join(dir, "passphrase"))
 	if err != nil {
 		return nil, err
 	}
-	keys, err := keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun())
-	if err != nil {
-		return nil, fmt.Errorf("the %s administrator's keys: %w", role, err)
-	}
-	return keys, nil
+	return keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun())
 }
 
 // LogIn returns a one-time link to the site's console, as xinqiao login does.

@@ -2,6 +2,7 @@ package demo
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -85,22 +86,25 @@ func (c *Cluster) Start(dept exchange.Dept, env ...string) error {
 	return nil
 }
 
+// process returns nil if the department's node was never started.
+func (c *Cluster) process(dept exchange.Dept) *process {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.procs[dept]
+}
+
 // Signal sends a signal to a department's node, by its own process id.
 func (c *Cluster) Signal(dept exchange.Dept, s syscall.Signal) error {
-	c.mu.Lock()
-	p := c.procs[dept]
-	c.mu.Unlock()
+	p := c.process(dept)
 	if p == nil {
-		return fmt.Errorf("%s does not run", dept)
+		return fmt.Errorf("%s is not running", dept)
 	}
 	return p.cmd.Process.Signal(s)
 }
 
 // Wait blocks until the department's process has ended.
 func (c *Cluster) Wait(ctx context.Context, dept exchange.Dept) error {
-	c.mu.Lock()
-	p := c.procs[dept]
-	c.mu.Unlock()
+	p := c.process(dept)
 	if p == nil {
 		return nil
 	}
@@ -122,9 +126,7 @@ func (c *Cluster) Kill(ctx context.Context, dept exchange.Dept) error {
 
 // Running reports whether the department's process runs.
 func (c *Cluster) Running(dept exchange.Dept) bool {
-	c.mu.Lock()
-	p := c.procs[dept]
-	c.mu.Unlock()
+	p := c.process(dept)
 	if p == nil {
 		return false
 	}
@@ -139,9 +141,7 @@ func (c *Cluster) Running(dept exchange.Dept) bool {
 // Memory returns the bytes of the department's process that are no file's, 0 when that cannot be
 // told: the store's file is mapped, and its pages go when others need the room.
 func (c *Cluster) Memory(dept exchange.Dept) int {
-	c.mu.Lock()
-	p := c.procs[dept]
-	c.mu.Unlock()
+	p := c.process(dept)
 	if p == nil {
 		return 0
 	}
@@ -182,22 +182,34 @@ func (c *Cluster) Stop() {
 // WaitReady blocks until the departments' nodes are ready.
 func (c *Cluster) WaitReady(ctx context.Context, depts ...exchange.Dept) error {
 	for _, dept := range depts {
-		for {
+		var state string
+		err := poll(ctx, "the node of "+string(dept), func() (bool, error) {
 			status, body, err := c.Get(ctx, dept, "/readyz")
-			if err == nil && status == http.StatusOK {
-				break
+			state = cmp.Or(strings.TrimSpace(body), state)
+			if ready := err == nil && status == http.StatusOK; ready || c.Running(dept) {
+				return ready, nil
 			}
-			if !c.Running(dept) {
-				return fmt.Errorf("the node of %s has ended: %s", dept, c.lastLog(dept))
-			}
-			select {
-			case <-ctx.Done():
-				return fmt.Errorf("%s is not ready: %s: %s", dept, strings.TrimSpace(body), c.lastLog(dept))
-			case <-time.After(30 * time.Millisecond):
-			}
+			return false, fmt.Errorf("the node of %s has ended", dept)
+		})
+		if err != nil {
+			return fmt.Errorf("%w: %s\n%s", err, state, c.lastLog(dept))
 		}
 	}
 	return nil
+}
+
+// poll calls done until it returns true or an error, or ctx ends.
+func poll(ctx context.Context, goal string, done func() (bool, error)) error {
+	for {
+		if ok, err := done(); ok || err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("wait for %s: %w", goal, ctx.Err())
+		case <-time.After(30 * time.Millisecond):
+		}
+	}
 }
 
 func (c *Cluster) lastLog(dept exchange.Dept) string {
@@ -241,22 +253,20 @@ func (c *Cluster) Metric(ctx context.Context, dept exchange.Dept, name string) (
 }
 
 // Leader asks the nodes which of them leads.
-func (c *Cluster) Leader(ctx context.Context) (exchange.Dept, error) {
-	for {
+func (c *Cluster) Leader(ctx context.Context) (leader exchange.Dept, err error) {
+	err = poll(ctx, "a leader", func() (bool, error) {
 		for _, s := range c.Sites {
 			if !c.Running(s.Dept) {
 				continue
 			}
 			if v, err := c.Metric(ctx, s.Dept, `xinqiao_raft_state{state="leader"}`); err == nil && v == "1" {
-				return s.Dept, nil
+				leader = s.Dept
+				break
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return "", fmt.Errorf("find the leader: %w", ctx.Err())
-		case <-time.After(30 * time.Millisecond):
-		}
-	}
+		return leader != "", nil
+	})
+	return leader, err
 }
 
 // Client returns the SDK for a department's node, as its system "counter".

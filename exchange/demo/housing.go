@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"xinqiao/exchange"
@@ -49,9 +48,9 @@ func (s *story) apply(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.say("%s、%s 申请公租房。第 1 次调用: 每人一份同意书, 各 %d 项",
-		"%s and %s apply for public rental housing. Call 1: one consent sheet each, with %d lines",
-		WifeName, HusbandName, len(draft.Parties[0].Sheet.Lines))
+	s.say("%s、%s申请公租房。第 1 次调用生成两人的同意书，分别有 %d 项和 %d 项",
+		"%s and %s apply for public rental housing. API call 1 returns their consent sheets (%d and %d items)",
+		WifeName, HusbandName, len(draft.Parties[0].Sheet.Lines), len(draft.Parties[1].Sheet.Lines))
 	c, err := counter.SubmitCase(ctx, SignOnPaper(draft))
 	if err != nil {
 		return err
@@ -59,8 +58,17 @@ func (s *story) apply(ctx context.Context) error {
 	if !c.Ready {
 		return fmt.Errorf("the housing case is not ready: %+v", c.Needs)
 	}
-	s.say("各签一次名。第 2 次调用: 材料齐全, %d 份免提交", "Each signs once. Call 2: the case is ready, and %d papers are spared",
-		c.Spared)
+	// c.Spared would also count the housing department's own records.
+	fetched, holders := 0, map[exchange.Dept]bool{}
+	for _, n := range c.Needs {
+		if n.Answer != nil && n.Status.Satisfied() {
+			fetched++
+			holders[n.Holder] = true
+		}
+	}
+	s.say("两人各签名一次。第 2 次调用备齐材料，其中 %d 份由其他 %d 个部门提供。%s的材料：",
+		"Each signs once. API call 2 gets %d materials from %d other departments, and the case is ready. For %s:",
+		fetched, len(holders), WifeName)
 	for _, n := range c.Needs {
 		if a := n.Answer; a != nil && n.Party == "applicant" {
 			fmt.Fprintf(s.Out, "           ✓ %s ← %s  #%d  %s\n", n.Title, n.Holder, a.Receipt.Index, s.gist(a))
@@ -79,7 +87,7 @@ func (s *story) writeJSON(name string, v any) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(s.Dir, name), append(pretty, '\n'), 0o600)
+	return os.WriteFile(s.path(name), append(pretty, '\n'), 0o600)
 }
 
 // gist shows the values and truths of a response, and how many rows it has.

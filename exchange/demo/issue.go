@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"sync"
@@ -22,25 +23,13 @@ const issuers = 2
 func Issue(e gm.Engine, s material.Signer, cert gm.Digest, v *source.Vault, dept exchange.Dept, p *Population, now time.Time) (int, error) {
 	records := p.Records(dept)
 	issued := make([]source.Record, len(records))
-	errs := make([]error, issuers)
-	var wg sync.WaitGroup
-	for worker := range issuers {
-		wg.Go(func() {
-			for i := worker; i < len(records); i += issuers {
-				m, err := certify(e, s, cert, dept, records[i], now)
-				if err != nil {
-					errs[worker] = err
-					return
-				}
-				issued[i] = source.Record{Subject: records[i].Subject, Material: m}
-			}
-		})
-	}
-	wg.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return 0, fmt.Errorf("issue the materials of %s: %w", dept, err)
-		}
+	errs := make([]error, len(records))
+	inParallel(len(records), func(i int) {
+		issued[i].Subject = records[i].Subject
+		issued[i].Material, errs[i] = certify(e, s, cert, dept, records[i], now)
+	})
+	if err := cmp.Or(errs...); err != nil {
+		return 0, fmt.Errorf("issue the materials of %s: %w", dept, err)
 	}
 	if err := v.PutAll(issued, issuers); err != nil {
 		return 0, fmt.Errorf("issue the materials of %s: %w", dept, err)
@@ -49,6 +38,19 @@ func Issue(e gm.Engine, s material.Signer, cert gm.Digest, v *source.Vault, dept
 		return 0, fmt.Errorf("store the lists of %s: %w", dept, err)
 	}
 	return len(issued), nil
+}
+
+// inParallel calls do for every index below n, from as many goroutines as there are issuers.
+func inParallel(n int, do func(i int)) {
+	var wg sync.WaitGroup
+	for worker := range issuers {
+		wg.Go(func() {
+			for i := worker; i < n; i += issuers {
+				do(i)
+			}
+		})
+	}
+	wg.Wait()
 }
 
 func certify(e gm.Engine, s material.Signer, cert gm.Digest, dept exchange.Dept, r Record, now time.Time) (material.Material, error) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/client"
 )
 
 // snooper is a case handler who reads about people without a reason.
@@ -25,67 +26,57 @@ func (s *story) snoop(ctx context.Context) error {
 		born, ok := p.Born()
 		return !ok || exchange.FullYears(born, time.Now()) < 25
 	})
-	housing := s.cluster.Client(Zhujian)
-	for i, subject := range adults[len(adults)-victims:] {
-		duty, err := housing.RegisterDuty(ctx, fmt.Sprint("demo-snoop-duty-", i), housingDuty(subject, number))
-		if err != nil {
+	for _, subject := range adults[len(adults)-victims:] {
+		if _, err := s.askByDuty(ctx, subject, number, snooper, exchange.Allowed, exchange.NoRecord); err != nil {
 			return err
-		}
-		q := questionFor(subject, number, duty.ID)
-		q.Operator = snooper
-		answer, err := housing.Ask(ctx, fmt.Sprint("demo-snoop-", i), q)
-		if err != nil {
-			return err
-		}
-		if answer.Outcome == exchange.Refused {
-			return fmt.Errorf("a request under a statutory duty was denied: %s", codesOf(answer.Reasons))
 		}
 	}
-	flag, err := s.awaitFlag(ctx)
+	var flags []exchange.Flag
+	err = poll(ctx, "the operator's flag", func() (bool, error) {
+		page, err := s.cluster.Client(Zhujian).Flags(ctx, exchange.FlagQuery{State: exchange.FlagOpen})
+		flags = slices.DeleteFunc(page.Flags, func(f exchange.Flag) bool { return f.Operator != snooper })
+		return len(flags) > 0, err
+	})
 	if err != nil {
 		return err
 	}
-	s.say("住建 %s 自行登记法定职责, 在一个办件中查询 %d 人: 逐条准予, 节点随即发出预警 %s",
-		"housing's %s registers duties and reads %d people in one case: each is allowed, "+
-			"and the node raises the flag %s",
-		snooper, victims, flag.Rule)
+	s.say("住建经办人 %s 以法定职责为由，在一个办件中查询了 %d 人。每次查询都符合规则，但节点发出预警：%s",
+		"Housing operator %s cites a statutory duty to look up %d people in one case.\n"+
+			"The rules permit each request, but the node raises a flag: %s",
+		snooper, victims, flags[0].Rule)
 	return nil
 }
 
-// awaitFlag waits until housing's node has flagged the snooper.
-func (s *story) awaitFlag(ctx context.Context) (exchange.Flag, error) {
-	for {
-		page, err := s.cluster.Client(Zhujian).Flags(ctx, exchange.FlagQuery{State: exchange.FlagOpen})
-		if err != nil {
-			return exchange.Flag{}, fmt.Errorf("wait for the snooper's flag: %w", err)
-		}
-		if i := slices.IndexFunc(page.Flags, func(f exchange.Flag) bool { return f.Operator == snooper }); i >= 0 {
-			return page.Flags[i], nil
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
-}
-
-func housingDuty(subject exchange.Subject, number exchange.Case) exchange.DutyForm {
-	return exchange.DutyForm{Covered: consentFor(subject, number, 5).Covered,
+// askByDuty has a housing operator register a statutory duty and request a marriage record under it, as ask does.
+func (s *story) askByDuty(ctx context.Context, subject exchange.Subject, number exchange.Case, by exchange.Operator,
+	want ...any) (exchange.Answer, error) {
+	form := exchange.DutyForm{Covered: consentFor(subject, number, 5).Covered,
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}}
+	duty, err := s.cluster.Client(Zhujian).RegisterDuty(ctx, client.NewKey(), form)
+	if err != nil {
+		return exchange.Answer{}, err
+	}
+	q := requestUnder(form.Covered, duty.ID)
+	q.Operator = by
+	return s.ask(ctx, Zhujian, q, want...)
 }
 
 // tryConsole prints how to enter housing's console, where the flag and the emergency wait.
-func (s *story) tryConsole(ctx context.Context, line func(zh, en, command string)) error {
+func (s *story) tryConsole(ctx context.Context) error {
 	site := s.cluster.Site(Zhujian)
 	link, err := site.LogIn(ctx, s.cluster.http, exchange.AuditAdmin)
 	if err != nil {
 		return err
 	}
-	line("审计控制台, 有一条预警和一次应急访问待处理(一次性登录, 10 分钟内有效; 浏览器会提示证书, 除非信任 web-ca.pem):",
-		"The console, where a flag and an emergency wait (one-time login, within 10 minutes; "+
-			"the browser warns unless it trusts web-ca.pem):", link)
-	line("被拒绝条目的页面(登录后):", "The page of the denied entry (after logging in):",
+	s.suggest("在审计控制台处理预警和应急访问（链接限用一次，10 分钟内有效；未信任 web-ca.pem 时浏览器会告警）：",
+		"Review the flag and the emergency in the audit console (one-time link, valid for 10 minutes; "+
+			"the browser warns unless it trusts web-ca.pem):",
+		link)
+	s.suggest("登录后查看被拒绝的查询：",
+		"After logging in, view the denied request:",
 		fmt.Sprintf("%s/console/entries/%d", site.URL, s.denied.Receipt.Index))
-	line(fmt.Sprintf("签署结论须在浏览器中打开签名页, 节点地址为 %s; 两人各用自己的密钥和口令:", site.URL),
-		fmt.Sprintf("To sign a verdict, open the signer page. The node is %s, and two people each have a key:",
-			site.URL),
+	s.suggest("复核结论须由两人签署。打开签名页，填入节点地址 "+site.URL+" ，分别使用下列密钥：",
+		"A verdict needs two signatures. Open the signer page, enter the node "+site.URL+" and use these keys:",
 		s.signerPage())
 	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin} {
 		dir := filepath.Join(filepath.Dir(site.Config), string(role))

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 )
 
@@ -29,13 +27,10 @@ func (s *story) listAccesses(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	path, trust := filepath.Join(s.Dir, "my-accesses.zip"), filepath.Join(s.Dir, "trust.json")
-	if err := os.WriteFile(path, file, 0o600); err != nil { // it has personal data
-		return err
-	}
-	s.say("%s 登录群众门户 %s, 下载“谁查过我的信息”", "%s logs in to the citizen portal at %s and downloads who read her data",
+	s.say("%s登录群众门户 %s ，下载“谁查过我的信息”",
+		"%s logs in to the citizen portal at %s and downloads the list of accesses to her data",
 		WifeName, s.cluster.Portal)
-	return s.showVerdict(ctx, path, trust)
+	return s.verifyFile("my-accesses.zip", file, "")
 }
 
 func (s *story) callPortal(ctx context.Context, method, path, token, body string) ([]byte, error) {
@@ -59,6 +54,6 @@ func (s *story) callPortal(ctx context.Context, method, path, token, body string
 
 // showPortal prints the portal's address and a number to log in with.
 func (s *story) showPortal() {
-	caption := s.text("群众门户(演示登录的号码: %s):", "The citizen portal (demo login with the number %s):")
-	fmt.Fprintf(s.Out, "  %s\n    %s\n", fmt.Sprintf(caption, Wife().ID), s.cluster.Portal)
+	s.suggest("群众门户（演示登录号码 "+Wife().ID+"）：", "Open the citizen portal (demo login: "+Wife().ID+"):",
+		s.cluster.Portal)
 }

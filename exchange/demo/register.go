@@ -64,14 +64,11 @@ func (r *register) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 // attach starts the register and has civil affairs' node ask it. The tax office's node is
 // told of one that does not answer.
 func (r *register) attach(n *Network) error {
-	read := func(parts ...string) []byte {
-		b, err := os.ReadFile(filepath.Join(append([]string{n.Dir}, parts...)...))
-		if err != nil {
-			return nil // and the next step says what is missing
-		}
-		return b
+	caKey, err := os.ReadFile(filepath.Join(n.Dir, "ca", "web-ca.key"))
+	if err != nil {
+		return err
 	}
-	certificate, key, err := cert.IssueWeb(n.WebCA, read("ca", "web-ca.key"), []string{"127.0.0.1"}, time.Now(), year)
+	certificate, key, err := cert.IssueWeb(n.WebCA, caKey, []string{"127.0.0.1"}, time.Now(), year)
 	if err != nil {
 		return err
 	}

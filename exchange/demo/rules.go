@@ -85,8 +85,7 @@ func (p *Population) Subsidy(i int) (exchange.ConsentForm, exchange.Question) {
 	form.Provider, form.Matter, form.Purposes = Shuiwu, "000714003000", []exchange.Purpose{"social-subsidy"}
 	form.Views = []exchange.ItemView{{Item: IncomeCertificate, View: view}}
 	form.NotAfter = form.NotAfter.Truncate(24 * time.Hour)
-	return form, exchange.Question{Holder: Shuiwu, Item: IncomeCertificate, Subject: subject, Purpose: "social-subsidy",
-		Matter: form.Matter, Case: number, Operator: operator, Views: []exchange.View{view}}
+	return form, requestUnder(form.Covered, "")
 }
 
 // Housing is the i-th case like that of the story: 住建 asks 民政 for two fields of
@@ -98,7 +97,8 @@ func (p *Population) Housing(i int) (exchange.ConsentForm, exchange.Question) {
 // HousingAbout is the i-th case, about the person of one of the marriage records.
 func (p *Population) HousingAbout(record, i int) (exchange.ConsentForm, exchange.Question) {
 	subject, number := p.Records(Minzheng)[record].Subject, exchange.Case(fmt.Sprintf("ZJ-2026-%06d", i))
-	return consentFor(subject, number, ReadsPerConsent), questionFor(subject, number, "")
+	form := consentFor(subject, number, ReadsPerConsent)
+	return form, requestUnder(form.Covered, "")
 }
 
 // Sized returns the population with texts of these many bytes in the first marriage records,

@@ -30,13 +30,13 @@ func trials(people *Population) []trial {
 	return []trial{
 		{"allowed", "准予", "allowed", Wife(), "allowed", ReadsPerConsent, false, asIs},
 		{"slow", "提供部门的系统响应慢", "the holder's system is slow", Elder(), "allowed", ReadsPerConsent, false, asIs},
-		{"no-value", "一项数据为空（已离异）", "a field has no value: divorced", people.divorced(), "allowed, no spouse_name", ReadsPerConsent, false, asIs},
+		{"no-value", "一项数据为空（已离异）", "a field is empty (the person is divorced)", people.divorced(), "allowed, no spouse_name", ReadsPerConsent, false, asIs},
 		{"no-record", "没有登记记录", "there is no record", Unmarried(), "no_record", ReadsPerConsent, false, asIs},
-		{"no-consent", "没有授权", "nobody has consented", Husband(), string(exchange.DenyNoAuthority), 0, false, asIs},
+		{"no-consent", "没有授权", "no consent is registered", Husband(), string(exchange.DenyNoAuthority), 0, false, asIs},
 		{"withdrawn", "授权已撤回", "the consent was withdrawn", Husband(), string(exchange.DenyWithdrawn), ReadsPerConsent, true, asIs},
-		{"field", "规则不开放的数据项", "a field that the rule does not open", Widow(), string(exchange.DenyField), ReadsPerConsent, false,
+		{"field", "规则不开放的数据项", "the rule does not permit the field", Widow(), string(exchange.DenyField), ReadsPerConsent, false,
 			func(q *exchange.Question) { q.Views[0].Field = "registry" }},
-		{"identity", "姓名与登记不符，需核实身份", "the name is not the one on record: check who it is", Widow(), string(exchange.DenyIdentity), ReadsPerConsent, false,
+		{"identity", "姓名与登记不符，需核实身份", "the name does not match the record", Widow(), string(exchange.DenyIdentity), ReadsPerConsent, false,
 			func(q *exchange.Question) { q.SubjectName = HusbandName }},
 		{"unavailable", "提供部门的系统不可用", "the holder's system is down", Wife(), string(exchange.CodeSource), ReadsPerConsent, false,
 			func(q *exchange.Question) {
@@ -63,11 +63,13 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	r := &register{token: rand.Text(), people: people, slow: Elder()}
-	end, err := s.found(r.attach)
-	if err != nil {
-		return errors.Join(err, r.close())
+	defer func() { err = errors.Join(err, s.close(), r.close()) }()
+	if err := s.bootstrap(); err != nil {
+		return err
 	}
-	defer func() { err = errors.Join(err, end(), r.close()) }()
+	if err := r.attach(s.cluster.Network); err != nil {
+		return err
+	}
 	ready, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	if err := s.nodesUp(ready); err != nil {
@@ -85,9 +87,9 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 		return nil
 	}
 	site := s.cluster.Site(Zhujian)
-	s.say("每个授权可查询 %d 次。Ctrl-C 结束。", "Each consent is good for %d reads. Ctrl-C ends it.", ReadsPerConsent)
-	fmt.Fprintf(s.Out, "\n%s/docs\n%s ask %s --node %s --ca %s --token-file %s\n", site.URL, s.Exe, filepath.Join(s.Dir, trials(people)[0].name+".json"),
-		site.URL, filepath.Join(s.Dir, "web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token"))
+	s.say("每个授权可查询 %d 次。按 Ctrl-C 退出。", "Each consent permits %d reads. Press Ctrl-C to stop.", ReadsPerConsent)
+	fmt.Fprintf(s.Out, "\n%s/docs\n%s ask %s --node %s --ca %s --token-file %s\n", site.URL, s.Exe, s.path(trials(people)[0].name+".json"),
+		site.URL, s.path("web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token"))
 	s.showPortal()
 	<-ctx.Done()
 	return nil
@@ -96,10 +98,10 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 // try makes what the trial needs, asks once, and says what came of it.
 func (s *story) try(ctx context.Context, t trial) error {
 	c, number := s.cluster.Client(Zhujian), exchange.Case("SB-2026-"+t.name)
-	q := questionFor(t.subject, number, "")
+	form := consentFor(t.subject, number, t.reads)
+	q := requestUnder(form.Covered, "")
 	t.change(&q)
 	if t.reads > 0 {
-		form := consentFor(t.subject, number, t.reads)
 		form.Provider, form.Views = q.Holder, nil
 		for _, v := range q.Views {
 			form.Views = append(form.Views, exchange.ItemView{Item: q.Item, View: v})
@@ -115,8 +117,7 @@ func (s *story) try(ctx context.Context, t trial) error {
 			return err
 		}
 	}
-	path, err := s.writeAs(t.name+".json", q)
-	if err != nil {
+	if err := s.writeRequest(t.name+".json", q); err != nil {
 		return err
 	}
 	a, err := c.Once().Ask(ctx, client.NewKey(), q)
@@ -135,8 +136,8 @@ func (s *story) try(ctx context.Context, t trial) error {
 		got = string(a.Reasons[0].Code) // the code of the API's problem document
 	}
 	if got != t.want {
-		return fmt.Errorf("it gives %s %v, want %s", got, a.Reasons, t.want)
+		return fmt.Errorf("got %s %v, want %s", got, a.Reasons, t.want)
 	}
-	s.say("%s → %s   %s", "%s → %s   %s", path, got, s.text(t.zh, t.en))
+	s.say("%s → %s   %s", "%s → %s   %s", s.path(t.name+".json"), got, s.text(t.zh, t.en))
 	return nil
 }

@@ -180,18 +180,14 @@ func writeAll(files map[string]file) error {
 
 // issue makes both certificates for a department's keys.
 func (f *founder) issue(dept exchange.Dept, k *keyring.Keyring) (sign, enc []byte, err error) {
-	for usage, key := range map[cert.Usage]gm.PublicKey{cert.Signing: k.SignPublic(), cert.Encryption: k.EncPublic()} {
-		der, err := f.ca.Issue(cert.Request{Dept: string(dept), Usage: usage, Key: key, Hosts: []string{"127.0.0.1"}, Lifetime: year}, f.now)
-		if err != nil {
-			return nil, nil, err
-		}
-		if usage == cert.Signing {
-			sign = der
-		} else {
-			enc = der
-		}
+	r := cert.Request{Dept: string(dept), Usage: cert.Signing, Key: k.SignPublic(), Hosts: []string{"127.0.0.1"},
+		Lifetime: year}
+	if sign, err = f.ca.Issue(r, f.now); err != nil {
+		return nil, nil, err
 	}
-	return sign, enc, nil
+	r.Usage, r.Key = cert.Encryption, k.EncPublic()
+	enc, err = f.ca.Issue(r, f.now)
+	return sign, enc, err
 }
 
 func (f *founder) makeAuthority() (err error) {
@@ -212,32 +208,16 @@ func (f *founder) makeSites() (err error) {
 	}
 	ports := f.n.ports.Addrs
 	f.n.Portal = "https://" + ports[len(ports)-1]
-	type made struct {
-		site   Site
-		member node.Admission
-		issued int
-		err    error
-	}
-	results := make([]chan made, len(depts))
-	slots := make(chan struct{}, 2)
+	f.n.Sites, f.members = make([]Site, len(depts)), make([]node.Admission, len(depts))
+	issued, errs := make([]int, len(depts)), make([]error, len(depts))
+	inParallel(len(depts), func(i int) {
+		f.n.Sites[i], f.members[i], issued[i], errs[i] = f.makeSite(depts[i], ports[3*i:3*i+3])
+	})
 	for i, d := range depts {
-		results[i] = make(chan made, 1)
-		go func() {
-			slots <- struct{}{}
-			defer func() { <-slots }()
-			var m made
-			m.site, m.member, m.issued, m.err = f.makeSite(d, ports[3*i:3*i+3])
-			results[i] <- m
-		}()
-	}
-	for i := range depts {
-		m := <-results[i]
-		if m.err != nil {
-			return fmt.Errorf("%s: %w", depts[i].Dept, m.err)
+		if errs[i] != nil {
+			return fmt.Errorf("%s: %w", d.Dept, errs[i])
 		}
-		f.n.Sites = append(f.n.Sites, m.site)
-		f.members = append(f.members, m.member)
-		f.n.Issued += m.issued
+		f.n.Issued += issued[i]
 	}
 	return nil
 }

@@ -2,15 +2,13 @@ package demo
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/ledger/checkpoint"
@@ -31,14 +29,6 @@ func (s *story) readMetrics(ctx context.Context, dept exchange.Dept) (map[string
 		found[name] = v
 	}
 	return found, nil
-}
-
-func (s *story) readKeys() error {
-	s.keys = map[string]gm.PublicKey{}
-	for _, site := range s.cluster.Sites {
-		s.keys[string(site.Dept)] = site.Key
-	}
-	return nil
 }
 
 // traffic is a stream of exchanges between two departments that only
@@ -64,12 +54,11 @@ func (s *story) newTraffic(ctx context.Context) (*traffic, error) {
 	}
 	t := &traffic{s: s}
 	for i := range 2 * trafficWorkers {
-		form, q := people.Subsidy(i)
-		info, err := s.cluster.Client(Renshe).Register(ctx, fmt.Sprintf("demo-traffic-consent-%d", i), form)
+		form, _ := people.Subsidy(i)
+		q, err := s.register(ctx, Renshe, form)
 		if err != nil {
 			return nil, err
 		}
-		q.Authority = info.ID
 		for range ReadsPerConsent {
 			t.questions = append(t.questions, q)
 		}
@@ -90,17 +79,13 @@ func (t *traffic) run(ctx context.Context, stop <-chan struct{}) error {
 	errs := make(chan error, trafficWorkers)
 	for w := range trafficWorkers {
 		wg.Go(func() {
-			c := t.s.cluster.Client(Renshe)
 			for i := w; i < len(t.questions); i += trafficWorkers {
 				select {
 				case <-stop:
 					return
 				default:
 				}
-				a, err := c.Ask(ctx, fmt.Sprintf("demo-traffic-%d", i), t.questions[i])
-				if err == nil && a.Outcome != exchange.Allowed {
-					err = fmt.Errorf("question %d: %s %v", i, a.Outcome, a.Reasons)
-				}
+				a, err := t.s.ask(ctx, Renshe, t.questions[i], exchange.Allowed)
 				if err != nil {
 					errs <- err
 					return
@@ -113,7 +98,7 @@ func (t *traffic) run(ctx context.Context, stop <-chan struct{}) error {
 	}
 	wg.Wait()
 	close(errs)
-	return errors.Join(<-errs)
+	return <-errs
 }
 
 // survive kills the leader under traffic and shows that nothing acknowledged is
@@ -156,15 +141,10 @@ func (s *story) survive(ctx context.Context) error {
 	if s.after, err = s.readMetrics(ctx, Shuiwu); err != nil {
 		return err
 	}
-	s.say("SIGKILL 主节点 %s … %s 在 %.1f 秒后接任, 业务未中断", "SIGKILL the leader %s … %s leads after %.1f s, the exchanges went on", leader, next, gap.Seconds())
-	survivors, root, size, err := s.compare(ctx, t.acked)
-	if err != nil {
-		return err
-	}
-	s.say("已确认 %d 笔(之前 %d, 期间 %d): 在 %d 个存活节点上按编号全部找到, 树根一致 %s… @%d",
-		"%d acknowledged (%d before, %d during): each found by id on all %d survivors, roots equal %s… @%d",
-		t.count(), acked, t.count()-acked, survivors, root[:12], size)
-	return nil
+	s.say("在持续查询中强制终止主节点 %s（SIGKILL）。%s 在 %.1f 秒后接任，所有请求最终都成功",
+		"The leader %s is killed under load (SIGKILL). %s takes over after %.1f s, and every request completes",
+		leader, next, gap.Seconds())
+	return s.compare(ctx, t.acked, acked)
 }
 
 func (t *traffic) until(ctx context.Context, n int, done <-chan error) error {
@@ -180,53 +160,44 @@ func (t *traffic) until(ctx context.Context, n int, done <-chan error) error {
 	return nil
 }
 
-// compare finds every receipt's entry on every node that runs, and waits until
-// their newest cosigned tree heads are the same.
-func (s *story) compare(ctx context.Context, receipts []exchange.Receipt) (survivors int, root string, size uint64, err error) {
-	var alive []exchange.Dept
-	for _, site := range s.cluster.Sites {
-		if s.cluster.Running(site.Dept) {
-			alive = append(alive, site.Dept)
-		}
-	}
-	for {
-		heads := map[string]checkpoint.Checkpoint{}
-		for _, dept := range alive {
-			text, err := s.cluster.Client(dept).Checkpoint(ctx)
+// compare checks that every running node has the entry of every receipt, under the same checkpoint.
+func (s *story) compare(ctx context.Context, receipts []exchange.Receipt, beforeKill int) error {
+	alive := slices.DeleteFunc(slices.Clone(s.cluster.Sites), func(site Site) bool { return site.Dept == s.killed })
+	var head checkpoint.Note
+	err := poll(ctx, "a common checkpoint", func() (bool, error) {
+		heads := map[string]bool{}
+		for _, site := range alive {
+			text, err := s.cluster.Client(site.Dept).Checkpoint(ctx)
+			if err == nil {
+				head, err = checkpoint.Parse([]byte(text))
+			}
 			if err != nil {
-				return 0, "", 0, err
+				return false, err
 			}
-			note, err := checkpoint.Parse([]byte(text))
-			if err != nil {
-				return 0, "", 0, err
-			}
-			heads[string(note.Body())] = note.Checkpoint
+			heads[string(head.Body())] = true
 		}
-		if len(heads) == 1 {
-			for _, head := range heads {
-				root, size = fmt.Sprintf("%x", head.Root), head.Size
-			}
-			break
-		}
-		select {
-		case <-ctx.Done():
-			return 0, "", 0, fmt.Errorf("the nodes' tree heads stay different: %w", ctx.Err())
-		case <-time.After(20 * time.Millisecond):
-		}
+		uncovered := func(r exchange.Receipt) bool { return r.Index >= head.Size }
+		return len(heads) == 1 && !slices.ContainsFunc(receipts, uncovered), nil
+	})
+	if err != nil {
+		return err
 	}
-	for _, dept := range alive {
-		c := s.cluster.Client(dept)
+	for _, site := range alive {
 		for _, r := range receipts {
-			row, err := c.Row(ctx, r.Index)
+			row, err := s.cluster.Client(site.Dept).Row(ctx, r.Index)
 			if err != nil {
-				return 0, "", 0, fmt.Errorf("%s: entry #%d: %w", dept, r.Index, err)
+				return fmt.Errorf("%s: entry #%d: %w", site.Dept, r.Index, err)
 			}
 			if row.Entry != r.Entry || row.Leaf != r.LeafHash {
-				return 0, "", 0, fmt.Errorf("%s has another entry at #%d than was acknowledged", dept, r.Index)
+				return fmt.Errorf("%s: entry #%d does not match its receipt", site.Dept, r.Index)
 			}
 		}
 	}
-	return len(alive), root, size, nil
+	s.say("已确认的 %d 次查询（终止前 %d 次）在其余 %d 个节点上均有记录，根哈希一致：%x…（共 %d 个条目）",
+		"All %d acknowledged requests (%d before the kill) are on the %d remaining nodes,\n"+
+			"which agree on the root hash %x… (%d entries)",
+		len(receipts), beforeKill, len(alive), head.Root[:6], head.Size)
+	return nil
 }
 
 // stayUp brings the killed node back, says what to try, and waits.
@@ -239,12 +210,12 @@ func (s *story) stayUp(ctx context.Context) error {
 	if err := s.cluster.WaitReady(ready, s.killed); err != nil {
 		return err
 	}
-	s.say("%s 已重启并追平台账", "%s is back and has caught up", s.killed)
+	s.say("%s 已重启并就绪。接下来可以试试：", "%s has restarted and is ready. Things to try:", s.killed)
 	if err := s.tryNext(ctx); err != nil {
 		return err
 	}
 	<-ctx.Done()
-	s.say("正在停止", "stopping")
+	s.say("正在停止", "Stopping")
 	return nil
 }
 
@@ -256,61 +227,52 @@ func (s *story) tryNext(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	question, err := s.writeQuestion(ctx)
+	q, err := s.register(ctx, Zhujian, consentFor(Husband(), "ZJ-2026-0418", 5))
 	if err != nil {
 		return err
 	}
-	ca, token := filepath.Join(s.Dir, "web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token")
-	curl := fmt.Sprintf("curl --cacert %s -H \"Authorization: Bearer $(cat %s)\"", ca, token)
-	line := func(zh, en, command string) {
-		fmt.Fprintf(s.Out, "  %s\n    %s\n", s.text(zh, en), command)
-	}
-	fmt.Fprintln(s.Out)
-	line("再看一次被拒绝的查询:", "The denied question again:", curl+" "+site.URL+"/api/v1/exchanges/"+s.denied.ID)
-	fmt.Fprintf(s.Out, "    → %s %s #%d\n", answer.Outcome, codesOf(answer.Reasons), answer.Receipt.Index)
-	line("自己提一个问题(同意书已登记):", "Ask a question of your own (the consent is registered):",
-		curl+" -H 'Content-Type: application/json' -H 'Idempotency-Key: my-first-question' -d @"+question+" "+site.URL+"/api/v1/exchanges")
-	line("自己办一件(先取同意书):", "Start a case of your own (this returns the consent sheets):",
-		curl+" -H 'Content-Type: application/json' -d @"+filepath.Join(s.Dir,
-			"plan.json")+" "+site.URL+"/api/v1/cases/plan")
-	s.showPortal()
-	line("接口文档:", "The API, to read:", site.URL+"/docs")
-	line("检索台账:", "Search the ledger:", fmt.Sprintf("%s ledger search --outcome denied --node %s --ca %s --token-file %s", s.Exe, site.URL, ca, token))
-	if err := s.tryConsole(ctx, line); err != nil {
+	if err := s.writeRequest("question.json", q); err != nil {
 		return err
 	}
-	line("指标(主节点被杀之前 → 之后):", "Metrics (before the leader was killed → after):",
+	ca, token := s.path("web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token")
+	curl := fmt.Sprintf("curl --cacert %s -H \"Authorization: Bearer $(cat %s)\"", ca, token)
+	post := curl + " -H 'Content-Type: application/json'"
+	fmt.Fprintln(s.Out)
+	s.suggest("查看刚才被拒绝的查询：", "Fetch the denied request:", curl+" "+site.URL+"/api/v1/exchanges/"+s.denied.ID)
+	fmt.Fprintf(s.Out, "    → %s %s #%d\n", answer.Outcome, codesOf(answer.Reasons), answer.Receipt.Index)
+	s.suggest("发起一次查询（同意书已登记）：", "Send your own request (its consent is already registered):",
+		post+" -H 'Idempotency-Key: my-first-question' -d @"+s.path("question.json")+" "+site.URL+"/api/v1/exchanges")
+	s.suggest("发起一个办件（返回待签的同意书）：", "Start your own case (returns the consent sheets):",
+		post+" -d @"+s.path("plan.json")+" "+site.URL+"/api/v1/cases/plan")
+	s.showPortal()
+	s.suggest("阅读接口文档：", "Read the API reference:", site.URL+"/docs")
+	s.suggest("检索台账：", "Search the ledger:",
+		fmt.Sprintf("%s ledger search --outcome denied --node %s --ca %s --token-file %s", s.Exe, site.URL, ca, token))
+	if err := s.tryConsole(ctx); err != nil {
+		return err
+	}
+	s.suggest("查看指标（主节点终止前 → 终止后）：", "Read the metrics (before → after the leader was killed):",
 		fmt.Sprintf("curl -s --cacert %s %s/metrics | grep ^xinqiao_", ca, s.cluster.Site(Shuiwu).URL))
 	for _, name := range shownMetrics() {
 		fmt.Fprintf(s.Out, "    %-48s %s → %s\n", name, s.before[name], s.after[name])
 	}
-	line("离线验证:", "Verify offline:", fmt.Sprintf("%s %s --trust %s", s.verifier(), filepath.Join(s.Dir, "evidence.zip"), filepath.Join(s.Dir, "trust.json")))
-	fmt.Fprintln(s.Out, s.text("仅为演示数据和一次性密钥。Ctrl-C 结束。", "Demo data and throw-away keys only. Ctrl-C ends it."))
+	s.suggest("离线核验证据：", "Verify the evidence offline:", s.verifyCommand("evidence.zip"))
+	fmt.Fprintln(s.Out,
+		s.text("数据均为虚构，密钥仅供演示。按 Ctrl-C 退出。", "All data is synthetic and all keys are disposable. Press Ctrl-C to stop."))
 	return nil
 }
 
-// writeQuestion registers a consent of the husband's and writes the question
-// that may now be asked under it.
-func (s *story) writeQuestion(ctx context.Context) (path string, err error) {
-	const number exchange.Case = "ZJ-2026-0418"
-	info, err := s.cluster.Client(Zhujian).Register(ctx, "demo-consent-2", consentFor(Husband(), number, 5))
-	if err != nil {
-		return "", err
-	}
-	return s.writeAs("question.json", questionFor(Husband(), number, info.ID))
+// suggest prints a command or link under its caption.
+func (s *story) suggest(zh, en, command string) {
+	fmt.Fprintf(s.Out, "  %s\n    %s\n", s.text(zh, en), command)
 }
 
-// writeAs writes a question as the body that the API takes.
-func (s *story) writeAs(name string, q exchange.Question) (path string, err error) {
+// writeRequest writes a request as the body that the API takes.
+func (s *story) writeRequest(name string, q exchange.Question) error {
 	wire := api.Question{Holder: q.Holder, Item: q.Item, Subject: api.Subject{Kind: q.Subject.Kind, ID: q.Subject.ID}, SubjectName: q.SubjectName, Purpose: q.Purpose,
 		Matter: q.Matter, Case: q.Case, Operator: q.Operator, Authority: q.Authority}
 	for _, v := range q.Views {
 		wire.Fields = append(wire.Fields, api.Wanted{Field: api.Field(v)})
 	}
-	b, err := json.MarshalIndent(wire, "", "  ")
-	if err != nil {
-		return "", err
-	}
-	path = filepath.Join(s.Dir, name)
-	return path, os.WriteFile(path, b, 0o600)
+	return s.writeJSON(name, wire)
 }

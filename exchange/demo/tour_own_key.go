@@ -2,7 +2,7 @@ package demo
 
 import (
 	"context"
-	"fmt"
+	"errors"
 
 	"xinqiao/exchange"
 )
@@ -26,13 +26,13 @@ func (s *story) ownKey(ctx context.Context) error {
 	wider := consent
 	wider.MaxReads++
 	if _, err := at.Register(ctx, "tour-own-wider", wider); !exchange.Is(err, exchange.Invalid) {
-		return fmt.Errorf("a consent for more than she has signed: %w", err)
+		return errors.Join(errors.New("a consent wider than the signed one was not rejected as invalid"), err)
 	}
-	info, err := at.Register(ctx, "tour-own", consent)
+	q, err := s.register(ctx, Zhujian, consent)
 	if err != nil {
 		return err
 	}
-	a, err := at.Ask(ctx, "tour-own-1", questionFor(Wife(), number, info.ID))
+	a, err := s.ask(ctx, Zhujian, q, exchange.Allowed)
 	if err != nil {
 		return err
 	}
@@ -40,17 +40,16 @@ func (s *story) ownKey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := s.cluster.Client(Minzheng).TakeBack(ctx, info.ID, back); err != nil {
+	if _, err := s.cluster.Client(Minzheng).TakeBack(ctx, q.Authority, back); err != nil {
 		return err
 	}
-	after, err := at.Ask(ctx, "tour-own-2", questionFor(Wife(), number, info.ID))
+	after, err := s.ask(ctx, Zhujian, q, exchange.DenyWithdrawn)
 	if err != nil {
 		return err
 	}
-	if a.Outcome != exchange.Allowed || codesOf(after.Reasons) != string(exchange.DenyWithdrawn) {
-		return fmt.Errorf("signed with her own key: %s %v, taken back: %s %v", a.Outcome, a.Reasons, after.Outcome, after.Reasons)
-	}
-	s.say("住建 → 民政 当事人用本人密钥签名同意, 民政自行验签: 准予, 台账 #%d; 她用同一密钥向民政撤回: 拒绝 %s", "housing → civil affairs, a consent signed with her own key, which the holder verifies: ALLOW, ledger #%d; taken back with the same key, at the holder: DENY %s",
+	s.say("当事人用本人密钥签署同意书，民政验签后准予（台账 #%d）。她用同一密钥撤回后：拒绝 %s",
+		"The applicant signs a consent with her own key, and civil affairs verifies it: ALLOW (ledger #%d).\n"+
+			"After she withdraws it with the same key: DENY %s",
 		a.Receipt.Index, codesOf(after.Reasons))
 	return nil
 }

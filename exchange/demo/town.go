@@ -3,6 +3,7 @@ package demo
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"xinqiao/exchange"
@@ -241,7 +242,7 @@ func (t *town) children(m *marriage) []*resident {
 func (t *town) child(m *marriage, born time.Time) *resident {
 	father := m.husband
 	c := &resident{sex: t.pick(), born: born, ethnicity: father.ethnicity, district: father.district, mother: m.wife, father: father}
-	if given, _, ok := cutDot(father.name); ok {
+	if given, _, ok := strings.Cut(father.name, "·"); ok {
 		c.name = one(t, t.long[c.sex]) + "·" + given
 	} else {
 		c.name = t.surnameOf(father.name) + one(t, t.given[c.sex])

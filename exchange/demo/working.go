@@ -57,8 +57,6 @@ func (t *town) surnameOf(name string) string {
 	return name[:first]
 }
 
-func cutDot(name string) (given, fathers string, ok bool) { return strings.Cut(name, "·") }
-
 // settleCast makes the people whom a story can rely on, and gives them what the
 // story needs: the couple is insured, earns little and owns nothing.
 func (t *town) settleCast() {
