@@ -36,6 +36,13 @@ func demoOnce(t *testing.T, engine string) string {
 	if code, text := verified(t, filepath.Join(dir, "my-accesses.zip"), trust); code != 0 {
 		t.Errorf("xqverify exits with %d on the wife's list of accesses:\n%s", code, text)
 	}
+	code, text := verified(t, filepath.Join(dir, "evidence-tampered.zip"), trust)
+	if code != 3 || !strings.Contains(text, ": inclusion\n") || !strings.Contains(text, "root hash mismatch") {
+		t.Errorf("xqverify exits with %d on the forgery, want 3 and a failed Merkle proof:\n%s", code, text)
+	}
+	if want := "8 份由其他 4 个部门提供"; !bytes.Contains(out, []byte(want)) {
+		t.Errorf("the demo does not print %q:\n%s", want, out)
+	}
 	raw, err := os.ReadFile(evidence)
 	if err != nil {
 		t.Fatal(err)

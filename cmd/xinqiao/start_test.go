@@ -68,7 +68,7 @@ func TestStart(t *testing.T) {
 	}
 
 	for _, want := range []string{"rows 3, repaired 2, quarantined 0", "do not have two signatures",
-		"catalogue: added: [civil/marriage-record]", "decision: made again"} {
+		"catalogue: added: [civil/marriage-record]", "decision: re-evaluated, same result"} {
 		if !strings.Contains(string(log), want) {
 			t.Errorf("the output lacks %q:\n%s", want, log)
 		}
