@@ -49,8 +49,16 @@ func (s *snapshot) record(name string, read func() (string, error), want ...stri
 	s.t.Helper()
 	q := query{name: name, read: read, want: want}
 	response := s.await(q)
-	q.released = jsonValues(s.t, response)
+	q.released = jsonValues(s.t, s.reworded(response))
 	s.queries = append(s.queries, q)
+	return response
+}
+
+// reworded replaces the release's denial explanations with their current wording, which is then compared exactly.
+func (s *snapshot) reworded(response string) string {
+	for released, current := range decode[map[string]string](s.t, readFile(s.t, "testdata/reworded.json")) {
+		response = strings.ReplaceAll(response, released, current)
+	}
 	return response
 }
 
