@@ -107,7 +107,8 @@ func (s *server) piece(r call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	_ = http.NewResponseController(r.w).SetWriteDeadline(time.Now().Add(assembledWithin)) // a writer without deadlines waits for ever
+	// A writer without deadlines waits for ever.
+	_ = http.NewResponseController(r.w).SetWriteDeadline(time.Now().Add(assembledWithin))
 	return s.cfg.Files.Receive(r.Context(), r.sys.Name, r.id, n, raw)
 }
 
