@@ -52,6 +52,7 @@ type Error struct {
 	Reasons []Reason // of a denial, complete
 	Pointer string   // JSON pointer to the offending member, if any
 	Err     error    // the cause, never shown
+	Key     *Message `json:"-"` // Msg in translatable form, if it has one
 }
 
 // Error describes the error for a log, cause included.

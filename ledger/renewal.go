@@ -85,11 +85,13 @@ func errNoKey() error {
 }
 
 func expiredError(dept exchange.Dept, cause error) *exchange.Error {
-	msg := fmt.Sprintf("the certificate of %s is invalid", dept)
+	msg := exchange.Messagef("the certificate of %s is invalid", dept)
 	if end, ok := LastValid(cause); ok {
-		msg = fmt.Sprintf("the certificate of %s is valid only until %s", dept, end.UTC().Format(time.RFC3339))
+		msg = exchange.Messagef("the certificate of %s is valid only until %s", dept, end.UTC().Format(time.RFC3339))
 	}
-	return keyError(msg, "it must be renewed; see xinqiao manual operate/renewal")
+	e := keyError(msg.Error(), "it must be renewed; see xinqiao manual operate/renewal")
+	e.Key = msg
+	return e
 }
 
 // signable fails the entries that this node cannot sign, and returns the others. They would otherwise keep a renewal

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"path/filepath"
 	"time"
 
@@ -174,7 +175,7 @@ func CreateFrom(path string, passphrase []byte, engine gm.Engine, first First) (
 func Open(path string, passphrase []byte, engine gm.Engine) (*Keyring, error) {
 	s, err := openStore(path, passphrase, engine)
 	if err != nil {
-		return nil, fmt.Errorf("open keyring %s: %w", filepath.Base(path), err)
+		return nil, &fs.PathError{Op: "open keyring", Path: filepath.Base(path), Err: err}
 	}
 	return New(engine, s)
 }

@@ -11,6 +11,8 @@ import (
 	"net/url"
 	"path/filepath"
 	"syscall"
+
+	"xinqiao/exchange"
 )
 
 // maxResponse limits a JSON response, in bytes.
@@ -54,7 +56,7 @@ func (op *route) call(ctx context.Context, c *Client, in, out any) error {
 		return err
 	}
 	if err := json.Unmarshal(body, out); err != nil {
-		return fmt.Errorf("decode the node's response: %w", err)
+		return exchange.Errorf("decode the node's response: %w", err)
 	}
 	return nil
 }
@@ -94,7 +96,7 @@ type downloadBody struct{ body io.Reader }
 func (d downloadBody) Read(p []byte) (int, error) {
 	n, err := d.body.Read(p)
 	if err != nil && err != io.EOF {
-		err = fmt.Errorf("%w: %w", ErrInterrupted, explainClose(err))
+		err = exchange.Errorf("%w: %w", ErrInterrupted, explainClose(err))
 	}
 	return n, err
 }
@@ -124,7 +126,7 @@ func (op *route) post(ctx context.Context, c *Client, in any) (*http.Response, e
 	req.Header.Set("Accept", jsonType)
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrUnreachable, explainClose(err))
+		return nil, exchange.Errorf("%w: %w", ErrUnreachable, explainClose(err))
 	}
 	if resp.StatusCode == http.StatusNotFound {
 		return nil, fmt.Errorf("%w: %w", ErrUnknownOperation, readError(resp))

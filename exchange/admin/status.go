@@ -16,6 +16,8 @@ type ClusterStatus struct {
 	Term       uint64        `json:"term"`
 	Entries    uint64        `json:"entries"`
 	Cosigned   uint64        `json:"cosigned"` // entries under the newest checkpoint
+	// ProblemKeys holds the translatable form of each problem that is not a fixed text, by its index in Problems.
+	ProblemKeys map[int]*exchange.Message `json:"problemKeys,omitempty"`
 
 	Voters          int `json:"voters"` // in the Raft configuration
 	ReachableVoters int `json:"reachableVoters"`
@@ -47,6 +49,8 @@ type MemberStatus struct {
 	Reachable  bool   `json:"reachable"`
 	Error      string `json:"error,omitempty"`      // why it is unreachable
 	CannotSign bool   `json:"cannotSign,omitempty"` // its certificate has expired or its key is unavailable
+	// ErrorKey is Error in translatable form, if it has one.
+	ErrorKey *exchange.Message `json:"errorKey,omitempty"`
 
 	// The rest is set only for a reachable member.
 	Version string  `json:"version,omitempty"`

@@ -77,12 +77,12 @@ func (f Format) plausibleDate(raw string) (string, error) {
 		return "", err
 	case "1970-01-01": // also a real date of birth
 		if t, _ := f.Time(raw); t.Unix() == 0 && raw != day {
-			return "", &Error{"the time is Unix time zero, which often means no value",
-				"store NULL or a date without a time, or map the value with codes"}
+			return "", &Error{Cause: "the time is Unix time zero, which often means no value",
+				Remedy: "store NULL or a date without a time, or map the value with codes"}
 		}
 	}
 	if day < "1800" || day > "2200" && !noEnd.MatchString(day) {
-		return "", &Error{"the date is before 1800 or after 2199", "correct it, or give the field the type text"}
+		return "", &Error{Cause: "the date is before 1800 or after 2199", Remedy: "correct it, or give the field the type text"}
 	}
 	return day, nil
 }
@@ -107,8 +107,8 @@ func (f Format) parseNumeric(s string) (timestamp, error) {
 		case f.DateOrder == MonthFirst, f.DateOrder == "" && month > 12:
 			day, month = month, day
 		case f.DateOrder == "" && day <= 12 && day != month:
-			return timestamp{}, &Error{"the order of day and month is ambiguous",
-				"write the date as 2017-05-20, or set date_order to dmy or mdy in the source"}
+			return timestamp{}, &Error{Cause: "the order of day and month is ambiguous",
+				Remedy: "write the date as 2017-05-20, or set date_order to dmy or mdy in the source"}
 		}
 		return newTimestamp(atoi(m[3]), month, day, m[4])
 	}
@@ -116,8 +116,8 @@ func (f Format) parseNumeric(s string) (timestamp, error) {
 	case shortYear.MatchString(s):
 		return timestamp{}, badDate("the year has only two digits")
 	case serialDate.MatchString(s):
-		return timestamp{}, &Error{"the date is a spreadsheet's serial number",
-			"format the column as dates and export again"}
+		return timestamp{}, &Error{Cause: "the date is a spreadsheet's serial number",
+			Remedy: "format the column as dates and export again"}
 	}
 	return timestamp{}, badDate("the value is not a date")
 }
@@ -162,4 +162,4 @@ func validDay(year, month, day int) bool {
 		(day <= 28 || time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC).Day() == day)
 }
 
-func badDate(cause string) error { return &Error{cause, "write the date as 2017-05-20"} }
+func badDate(cause string) error { return &Error{Cause: cause, Remedy: "write the date as 2017-05-20"} }

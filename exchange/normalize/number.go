@@ -53,7 +53,7 @@ func Number(raw string) (string, error) {
 		s = strings.TrimRight(s, "0")
 	}
 	if s = strings.TrimSuffix(s, "."); len(s) > maxNumber {
-		return "", &Error{"the number has more than 18 characters", "round it, or give the field the type text"}
+		return "", &Error{Cause: "the number has more than 18 characters", Remedy: "round it, or give the field the type text"}
 	}
 	return s, nil
 }
@@ -66,10 +66,10 @@ func canonicalNumber(s string) bool {
 }
 
 func badNumber(cause string) error {
-	return &Error{cause, "write the number as 1234.5, without a unit"}
+	return &Error{Cause: cause, Remedy: "write the number as 1234.5, without a unit"}
 }
 
 func roundedValue() error {
-	return &Error{"the value is in scientific notation and may have lost digits",
-		"export the column again as text, or with all its digits"}
+	return &Error{Cause: "the value is in scientific notation and may have lost digits",
+		Remedy: "export the column again as text, or with all its digits"}
 }

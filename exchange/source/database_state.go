@@ -63,7 +63,7 @@ func (tx transaction) state(ctx context.Context, query string, item *mapping, no
 			}
 		case "as_of":
 			if s.asOf, err = item.dataTime(cell, now); err != nil {
-				return s, heldf("the state query has no usable as_of: %v", err)
+				return s, heldf("the state query has no usable as_of: %s", err.Error())
 			}
 		case "row_count":
 			n, err := strconv.Atoi(cell)

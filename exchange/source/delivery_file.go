@@ -83,7 +83,7 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 	report := c.finish(state)
 	if report.Held {
 		t.report.Store(&report)
-		return heldError(report.Incomplete)
+		return heldf("%s", report.Incomplete)
 	} else if report.Incomplete != "" {
 		return fmt.Errorf("%w: %s", ErrIncomplete, report.Incomplete)
 	}

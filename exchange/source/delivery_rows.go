@@ -50,7 +50,7 @@ func (c *rowConverter) convert(r row, area string) bool {
 			var bad *normalize.Error
 			c.values[i], bad = c.item.convert(f, r.values[i])
 			if c.invalid[i] = bad != nil; bad != nil {
-				c.report.add(Finding{BadCell, r.line, c.columns[i], bad.Cause, bad.Remedy})
+				c.report.add(Finding{BadCell, r.line, c.columns[i], bad.Cause, bad.Remedy, bad.CauseKey})
 			}
 		}
 	}
@@ -60,8 +60,8 @@ func (c *rowConverter) convert(r row, area string) bool {
 // assign reads the row's division code, and reports whether the row can be delivered to anybody.
 func (c *rowConverter) assign(r row) bool {
 	if r.malformed {
-		c.report.add(Finding{Unidentified, r.line, "", "the row has too few or too many cells, or a misplaced quote",
-			"give it one cell per column, quote cells that contain the delimiter, and keep it below the header"})
+		c.report.add(newFinding(Unidentified, r.line, "", "the row has too few or too many cells, or a misplaced quote",
+			"give it one cell per column, quote cells that contain the delimiter, and keep it below the header"))
 		return false
 	}
 	if c.area < 0 {
@@ -69,8 +69,8 @@ func (c *rowConverter) assign(r row) bool {
 	}
 	code, ok := c.item.decode(c.item.Fields[c.area], r.values[c.area])
 	if c.values[c.area] = normalize.Division(code); !ok || c.values[c.area] == "" {
-		c.report.add(Finding{Unidentified, r.line, c.columns[c.area], "the cell is not a division code",
-			"use 6, 9 or 12 digits and export the column as text, or map the value with codes"})
+		c.report.add(newFinding(Unidentified, r.line, c.columns[c.area], "the cell is not a division code",
+			"use 6, 9 or 12 digits and export the column as text, or map the value with codes"))
 		return false
 	}
 	return true
@@ -80,7 +80,7 @@ func (c *rowConverter) identify(r row) bool {
 	id := normalize.ParseID(exchange.Person, r.values[c.person], c.item.population)
 	if id.State != normalize.Valid {
 		c.sawRounded = c.sawRounded || id.Rounded()
-		c.report.add(Finding{Quarantined, r.line, c.columns[c.person], id.Cause, remedyReexport})
+		c.report.add(newFinding(Quarantined, r.line, c.columns[c.person], id.Cause, remedyReexport))
 		return false
 	}
 	c.values[c.person], c.sawZeroEnd = id.Key, c.sawZeroEnd || id.Rounded()

@@ -25,7 +25,7 @@ type export struct {
 
 	reading sync.RWMutex // shared during a lookup, so that its version stays open
 	loaded  atomic.Pointer[snapshot]
-	warning atomic.Value // a string that says why loaded is not the file's present content
+	warning atomic.Pointer[exchange.Message] // why loaded is not the file's present content
 }
 
 // snapshot is one version of an export. It is immutable.
@@ -109,6 +109,8 @@ func (x *export) report() Report {
 	}
 	r := s.index.report.withHold(x.item.hold(s.index.size))
 	r.AsOf = s.modified
-	r.Warning, _ = x.warning.Load().(string)
+	if r.WarningKey = x.warning.Load(); r.WarningKey != nil {
+		r.Warning = r.WarningKey.Error()
+	}
 	return r
 }

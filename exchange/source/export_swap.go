@@ -52,7 +52,7 @@ func (x *export) refresh() error {
 		return ErrResting
 	}
 	previous := x.loaded.Load()
-	stale := fmt.Sprintf("%s has changed, and is not loaded until %[1]s.sm3 is written again", x.File)
+	stale := exchange.Messagef("%s has changed, and is not loaded until %s.sm3 is written again", x.File, x.File)
 	v, empty, err := x.readHash()
 	if empty && previous.usable() && previous.large { // hashing a large file takes seconds
 		x.warning.Store(stale)
@@ -75,7 +75,7 @@ func (x *export) refresh() error {
 		x.swap(next)
 	}
 	if err == nil && info.ModTime().Equal(x.loaded.Load().modified) {
-		stale = ""
+		stale = nil
 	}
 	x.warning.Store(stale)
 	return nil
@@ -100,7 +100,7 @@ func (x *export) refreshLarge(v version, info fs.FileInfo, previous *snapshot) e
 	case !previous.usable():
 		return fmt.Errorf("%s: %w", x.File, ErrIndexing)
 	}
-	x.warning.Store(fmt.Sprintf("%s is being indexed; the previous version is served until then", x.File))
+	x.warning.Store(exchange.Messagef("%s is being indexed; the previous version is served until then", x.File))
 	return nil
 }
 
@@ -110,7 +110,7 @@ func (x *export) keepServing(previous *snapshot, err error) error {
 	if !previous.usable() || !errors.Is(err, ErrIndexFile) && !errors.Is(err, errChanged) {
 		return err
 	}
-	x.warning.Store(err.Error())
+	x.warning.Store(exchange.Messagef("%s", err.Error()))
 	return nil
 }
 
@@ -132,7 +132,7 @@ func (x *export) run(ctx context.Context, a *attempt, previous *snapshot) {
 	default:
 		x.running, x.failed, err = nil, nil, next.err
 		x.swap(next)
-		x.warning.Store("")
+		x.warning.Store(nil)
 	}
 	x.loading.Unlock()
 	if wanted && x.office.Indexed != nil {

@@ -27,12 +27,11 @@ const (
 )
 
 // heldError is ErrHeld with its cause.
-type heldError string
+type heldError struct{ *exchange.Message }
 
-func (e heldError) Error() string { return string(e) }
-func (heldError) Unwrap() error   { return ErrHeld }
+func (heldError) Unwrap() error { return ErrHeld }
 
-func heldf(format string, args ...any) error { return heldError(fmt.Sprintf(format, args...)) }
+func heldf(format string, args ...any) error { return heldError{exchange.Messagef(format, args...)} }
 
 // loadSize is the size of an export or a scan.
 type loadSize struct {
@@ -116,22 +115,20 @@ func (c *RowCounts) set(item exchange.Item, next acceptedRows) error {
 // hold returns ErrHeld unless a load of this size may certify absences and totals.
 func (m *mapping) hold(size loadSize) error {
 	last, known := m.counts.get(m.Item)
-	var cause string
+	const remedy = ": load all rows, or run xinqiao source accept %s --rows %d"
 	switch lost := last.Rows - size.rows; {
 	case last.ByOwner && lost == 0:
 		return nil
 	case !known && m.counts.err != nil:
-		cause = fmt.Sprintf("cannot read %s: %v", rowCountsFile, m.counts.err)
+		return heldf("cannot read %s: %v"+remedy, rowCountsFile, m.counts.err.Error(), m.Item, size.rows)
 	case size.stated != size.rows:
-		cause = fmt.Sprintf("the source states %d rows and has %d", size.stated, size.rows)
+		return heldf("the source states %d rows and has %d"+remedy, size.stated, size.rows, m.Item, size.rows)
 	case (lost > fewRows || m.maxShrink == 0) && float64(lost)*100 > m.maxShrink*float64(last.Rows):
-		cause = fmt.Sprintf("the source has shrunk from %d rows to %d", last.Rows, size.rows)
+		return heldf("the source has shrunk from %d rows to %d"+remedy, last.Rows, size.rows, m.Item, size.rows)
 	case size.rows == 0 && !m.allowEmpty:
-		cause = "there are no rows"
-	default:
-		return nil
+		return heldf("there are no rows"+remedy, m.Item, size.rows)
 	}
-	return heldf("%s: load all rows, or run xinqiao source accept %s --rows %d", cause, m.Item, size.rows)
+	return nil
 }
 
 // admit is hold for a new load. One that passes is what the next is compared with.

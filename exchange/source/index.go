@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -156,8 +155,8 @@ func (x *index) addMalformed(r row) (err error) {
 	} else if x.item.NeedsLists() {
 		err = x.note(continued, r.line, x.subjects[0], x.above...)
 	}
-	x.report.add(Finding{kind, r.line, "", "the row has too few or too many cells, or a misplaced quote",
-		"give it one cell per column, quote cells that contain the delimiter, and keep it below the header"})
+	x.report.add(newFinding(kind, r.line, "", "the row has too few or too many cells, or a misplaced quote",
+		"give it one cell per column, quote cells that contain the delimiter, and keep it below the header"))
 	return errors.Join(err, x.searchOtherCells(r))
 }
 
@@ -169,7 +168,7 @@ func (x *index) checkID(id normalize.ID, i int, r row) {
 	case id.State == normalize.Damaged:
 		x.quarantine.add(suspect{id, r.line})
 		x.sawRounded = x.sawRounded || id.Rounded()
-		x.report.add(Finding{Quarantined, r.line, x.subjects[i], id.Cause, remedyReexport})
+		x.report.add(newFinding(Quarantined, r.line, x.subjects[i], id.Cause, remedyReexport))
 	case i > 0 && isNothing(r.subjects[i]): // as for a home without a co-owner
 	default:
 		// Keep every hint at whose the row is: a fragment, or an identifier that has slipped into another column.
@@ -179,8 +178,8 @@ func (x *index) checkID(id normalize.ID, i int, r row) {
 		if id.Key != "" {
 			x.doubtful.add(suspect{id, r.line})
 		}
-		x.report.add(Finding{Unidentified, r.line, x.subjects[i], id.Cause,
-			"fill in the identifier, and check that the columns are in the header's order"})
+		x.report.add(newFinding(Unidentified, r.line, x.subjects[i], id.Cause,
+			"fill in the identifier, and check that the columns are in the header's order"))
 	}
 }
 
@@ -198,15 +197,15 @@ func (x *index) checkValid(id normalize.ID, cell, column string, line int) {
 	switch {
 	case short:
 		x.sawShort = true
-		x.report.add(Finding{Repaired, line, column, "the identifier is in the old short form", "none needed"})
+		x.report.add(newFinding(Repaired, line, column, "the identifier is in the old short form", "none needed"))
 	case id.Key != cell:
-		x.report.add(Finding{Repaired, line, column,
-			"the identifier differs in case, width, spacing or quoting", "none needed"})
+		x.report.add(newFinding(Repaired, line, column,
+			"the identifier differs in case, width, spacing or quoting", "none needed"))
 	}
 	if id.Rounded() {
 		x.zeroEnded.add(suspect{id, line})
-		x.zeroEndedFindings.add(Finding{Quarantined, line, column,
-			"the identifier ends in 000 and the column may have been rounded", remedyReexport})
+		x.zeroEndedFindings.add(newFinding(Quarantined, line, column,
+			"the identifier ends in 000 and the column may have been rounded", remedyReexport))
 	} else if !x.sawExact {
 		x.sawExact = !short && strings.Trim(cell, "0123456789") == ""
 	}
@@ -217,12 +216,12 @@ func (x *index) checkCells(r row, kind rowKind) {
 		return
 	}
 	if kind == unclearRow {
-		x.report.add(Finding{BadCell, r.line, x.columns[x.item.key], unclearCause, unclearRemedy})
+		x.report.add(newFinding(BadCell, r.line, x.columns[x.item.key], unclearCause, unclearRemedy))
 		return
 	}
 	for i, f := range x.item.Fields {
 		if _, bad := x.item.convert(f, r.values[i]); bad != nil {
-			x.report.add(Finding{BadCell, r.line, x.columns[i], bad.Cause, bad.Remedy})
+			x.report.add(Finding{BadCell, r.line, x.columns[i], bad.Cause, bad.Remedy, bad.CauseKey})
 		}
 	}
 }
@@ -248,10 +247,10 @@ func (x *index) finish(ctx context.Context, stated []int) (err error) {
 	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, stated)
 	switch {
 	case cmp.Or(x.quarantine.overflow, x.doubtful.overflow) > 0:
-		r.Incomplete = fmt.Sprintf("more than %d different identifiers are damaged or misplaced: "+
+		r.setIncomplete("more than %d different identifiers are damaged or misplaced: "+
 			"correct column %s, and export it as text", maxSuspects, x.subjects[0])
 	case float64(r.Unidentified)*100 > x.item.maxUnidentified*float64(r.Rows):
-		r.Incomplete = fmt.Sprintf("%d of %d rows have no usable identifier, more than %g%%: "+
+		r.setIncomplete("%d of %d rows have no usable identifier, more than %g%%: "+
 			"check column %s, or raise max_unidentified_percent", r.Unidentified, r.Rows, x.item.maxUnidentified,
 			x.subjects[0])
 	}

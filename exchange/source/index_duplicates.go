@@ -2,8 +2,9 @@ package source
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
+
+	"xinqiao/exchange"
 )
 
 // duplicates finds the subjects with more rows than the item allows. It sees the stored rows group by group, and
@@ -71,9 +72,9 @@ func (d *duplicates) visit(group, stored []byte) bool {
 	if string(listKey) != d.listKey {
 		d.listKey, d.listLine = string(listKey), line
 	} else if d.listKey != "" { // otherwise a cell is bad
-		d.repeated.add(Finding{Duplicate, line, d.index.keyColumn,
-			fmt.Sprintf("line %d has the same subject and key", d.listLine),
-			"remove one of the rows, or choose a rows.key that tells them apart"})
+		d.repeated.add(keyedFinding(Duplicate, line, d.index.keyColumn,
+			exchange.Messagef("line %d has the same subject and key", d.listLine),
+			"remove one of the rows, or choose a rows.key that tells them apart"))
 	}
 	return s.rows <= maxSubjectRows+1
 }
@@ -103,9 +104,9 @@ func (d *duplicates) endGroup() {
 	x := d.index
 	if limit := d.maxRows(); len(d.lines) > limit {
 		slices.Sort(d.lines)
-		d.tooMany.add(Finding{TooManyRows, d.lines[limit], x.subjects[0],
-			fmt.Sprintf("the subject has more than %d rows", limit),
-			"raise rows.max in the catalogue, or declare a parameter that selects fewer"})
+		d.tooMany.add(keyedFinding(TooManyRows, d.lines[limit], x.subjects[0],
+			exchange.Messagef("the subject has more than %d rows", limit),
+			"raise rows.max in the catalogue, or declare a parameter that selects fewer"))
 	}
 	if short := d.spellings[string(d.group)]; short != nil && x.sawShort && !x.item.NeedsLists() {
 		for _, long := range d.spellings {
@@ -123,6 +124,6 @@ func (d *duplicates) endGroup() {
 }
 
 func (d *duplicates) sameSubject(a, b int) Finding {
-	return Finding{Duplicate, max(a, b), d.index.subjects[0], fmt.Sprintf("line %d has the same subject", min(a, b)),
-		`keep one row per subject, or declare a list in the catalogue: "rows": {"key": FIELD, "max": N}`}
+	return keyedFinding(Duplicate, max(a, b), d.index.subjects[0], exchange.Messagef("line %d has the same subject", min(a, b)),
+		`keep one row per subject, or declare a list in the catalogue: "rows": {"key": FIELD, "max": N}`)
 }

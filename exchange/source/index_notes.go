@@ -22,13 +22,13 @@ const (
 func (k entryKind) finding(line int, column string) Finding {
 	switch k {
 	case mentioned:
-		return Finding{Doubtful, line, column, "the column has an identifier and is not declared",
-			"list the column under other_subjects or not_subjects"}
+		return newFinding(Doubtful, line, column, "the column has an identifier and is not declared",
+			"list the column under other_subjects or not_subjects")
 	case continued:
-		return Finding{Doubtful, line, column, "the row has no identifier and may continue the one above",
-			"fill in the identifier, or set continuation_rows for an export"}
+		return newFinding(Doubtful, line, column, "the row has no identifier and may continue the one above",
+			"fill in the identifier, or set continuation_rows for an export")
 	}
-	return Finding{Doubtful, line, column, "the row is labelled as a total", "delete the row"}
+	return newFinding(Doubtful, line, column, "the row is labelled as a total", "delete the row")
 }
 
 // note adds a note for each valid identifier.

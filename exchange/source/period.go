@@ -1,7 +1,6 @@
 package source
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -51,6 +50,7 @@ func (m *mapping) period(p exchange.Param, f exchange.CatalogueField, raw string
 	if bad, ok := err.(*normalize.Error); ok && f.Type == "date" {
 		return "", bad
 	}
-	return "", &normalize.Error{Cause: fmt.Sprintf("parameter %s cannot read the row's year or month", p.Name),
+	cause := exchange.Messagef("parameter %s cannot read the row's year or month", p.Name)
+	return "", &normalize.Error{Cause: cause.Error(), CauseKey: cause,
 		Remedy: "write a year as 2025, a month as 2025-03 or 202503, and a date as 2025-03-17"}
 }

@@ -21,6 +21,9 @@ type Report struct {
 	Held bool `json:"held,omitempty"`
 	// Warning says what the counts below do not cover.
 	Warning string `json:"warning,omitempty"`
+	// IncompleteKey and WarningKey are those texts in translatable form. A fixed text needs none.
+	IncompleteKey *exchange.Message `json:"incompleteKey,omitempty"`
+	WarningKey    *exchange.Message `json:"warningKey,omitempty"`
 
 	// Scanned is true if all rows were read: of an export, or of a database with a scan query.
 	Scanned bool      `json:"scanned"`
@@ -60,6 +63,20 @@ type Finding struct {
 	Column string      `json:"column,omitempty"`
 	Cause  string      `json:"cause"`
 	Remedy string      `json:"remedy"`
+	// CauseKey is Cause in translatable form. A fixed text needs none.
+	CauseKey *exchange.Message `json:"causeKey,omitempty"`
+}
+
+func newFinding(kind FindingKind, line int, column, cause, remedy string) Finding {
+	return Finding{kind, line, column, cause, remedy, nil}
+}
+
+func keyedFinding(kind FindingKind, line int, column string, cause *exchange.Message, remedy string) Finding {
+	return Finding{kind, line, column, cause.Error(), remedy, cause}
+}
+
+func (r *Report) setIncomplete(format string, args ...any) {
+	r.Incomplete, r.IncompleteKey = fmt.Sprintf(format, args...), exchange.Messagef(format, args...)
 }
 
 const maxFindings = 10_000
@@ -127,7 +144,8 @@ func (r Report) Reliable() bool {
 // withHold returns the report with the cause of a hold, if there is one.
 func (r Report) withHold(held error) Report {
 	if held != nil {
-		r.Held, r.Incomplete = true, held.Error()
+		cause, _ := held.(heldError)
+		r.Held, r.Incomplete, r.IncompleteKey = true, held.Error(), cause.Message
 	}
 	return r
 }

@@ -123,9 +123,11 @@ func (e *endpoint) cell(row responseRow, field exchange.Field) (raw string, pres
 	case err != nil:
 		return "", false, err
 	case !present && !slices.Contains(e.Optional, field):
-		return "", false, errors.New("it is missing: correct the path, or list the field under optional")
+		return "", false, &normalize.Error{Cause: "it is missing",
+			Remedy: "correct the path, or list the field under optional"}
 	case !single:
-		return "", true, errors.New("it is an object or a list: extend the path to a single value, or add /*")
+		return "", true, &normalize.Error{Cause: "it is an object or a list",
+			Remedy: "extend the path to a single value, or add /*"}
 	}
 	return raw, present, nil
 }

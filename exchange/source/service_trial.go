@@ -71,6 +71,7 @@ type TrialField struct {
 	Raw    string         `json:"raw"`
 	Value  string         `json:"value"`
 	Error  string         `json:"error,omitempty"`
+	Err    error          `json:"-"` // the error whose text Error is
 }
 
 // Try makes one lookup in the service that has the item, and shows its mapping. Nothing is signed or recorded. It
@@ -89,7 +90,7 @@ func Try(ctx context.Context, sources map[string]Config, o Office, r TrialReques
 		defer cancel()
 		return l.system.(*web).try(ctx, r)
 	}
-	return Trial{}, fmt.Errorf("no service under sources has the item %s", r.Item)
+	return Trial{}, exchange.Errorf("no service under sources has the item %s", r.Item)
 }
 
 func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
@@ -193,7 +194,7 @@ func (t *trial) addRow(row responseRow, id string) error {
 			}
 		}
 		if err != nil {
-			shown.Error, rowErr = err.Error(), cmp.Or(rowErr, fmt.Errorf("%s: %w", f.Name, err))
+			shown.Err, shown.Error, rowErr = err, err.Error(), cmp.Or(rowErr, fmt.Errorf("%s: %w", f.Name, err))
 		}
 		fields = append(fields, shown)
 	}

@@ -74,7 +74,7 @@ type location struct {
 // OpenVault opens the vault in dir and makes the directory if it is missing.
 func OpenVault(dir string, keys LocalKeys, e gm.Engine) (*Vault, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("open vault: %w", err)
+		return nil, exchange.Errorf("open vault: %w", err)
 	}
 	return &Vault{dir: vaultdir.New(dir), keys: keys, engine: e}, nil
 }

@@ -44,6 +44,8 @@ type Finding struct {
 	Need     string          `json:"need,omitempty"`
 	Severity Severity        `json:"severity"`
 	Message  string          `json:"message"`
+	// Key is Message in translatable form, without the need.
+	Key *exchange.Message `json:"key,omitempty"`
 	// Reasons are those with which Holder would deny the need.
 	Holder  exchange.Dept     `json:"holder,omitempty"`
 	Reasons []exchange.Reason `json:"reasons,omitempty"`
@@ -90,12 +92,13 @@ type review struct {
 
 // add records a finding about a need, or about the whole matter if need is empty.
 func (r *review) add(s Severity, need, format string, args ...any) *Finding {
-	message := fmt.Sprintf(format, args...)
+	key := exchange.Messagef(format, args...)
+	message := key.Error()
 	if need != "" {
 		message = "need " + need + ": " + message
 	}
 	r.findings = append(r.findings, Finding{File: r.file.Name, Line: max(1, r.file.Lines[need]), Matter: r.file.Matter,
-		Need: need, Severity: s, Message: message})
+		Need: need, Severity: s, Message: message, Key: key})
 	return &r.findings[len(r.findings)-1]
 }
 
@@ -159,14 +162,17 @@ func (r *review) guard(n Need) {
 	} else if item.Item.Class() == exchange.DepositClass {
 		origin = Deposit
 	}
-	cause := fmt.Sprintf("people are asked to bring %s, which %s has as %s", n.Type, item.Holder, item.Item)
+	const cause = "people are asked to bring %s, which %s has as %s"
 	switch e := n.Exception; {
 	case e == nil:
-		r.add(Refused, n.ID, "%s: use origin: %s, or add an exception with a reason and an end date", cause, origin)
+		r.add(Refused, n.ID, cause+": use origin: %s, or add an exception with a reason and an end date",
+			n.Type, item.Holder, item.Item, origin)
 	case e.Ended(r.facts.At):
-		r.add(Refused, n.ID, "%s, and the exception ended on %s: use origin: %s, or extend it", cause, e.Until, origin)
+		r.add(Refused, n.ID, cause+", and the exception ended on %s: use origin: %s, or extend it",
+			n.Type, item.Holder, item.Item, e.Until, origin)
 	default:
-		r.add(Noted, n.ID, "%s, under a public exception until %s", cause, e.Until)
+		r.add(Noted, n.ID, cause+", under a public exception until %s",
+			n.Type, item.Holder, item.Item, e.Until)
 	}
 }
 

@@ -4,7 +4,6 @@ package backupdir
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -34,7 +33,7 @@ func (d Dir) Add(at time.Time, write func(io.Writer) error, verify func(io.Reade
 	path := filepath.Join(d.Path, string(d.Department)+at.UTC().Format(nameSuffix))
 	f, err := os.OpenFile(path+".partial", os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, os.ErrExist) {
-		return "", fmt.Errorf("another backup is being written to %s", path)
+		return "", exchange.Errorf("another backup is being written to %s", path)
 	} else if err != nil {
 		return "", err
 	}
@@ -61,13 +60,13 @@ func fill(f *os.File, write func(io.Writer) error, verify func(io.Reader) error)
 	}
 	content := io.TeeReader(f, stored)
 	if err := verify(content); err != nil {
-		return fmt.Errorf("verify the new backup: %w", err)
+		return exchange.Errorf("verify the new backup: %w", err)
 	}
 	if _, err := io.Copy(io.Discard, content); err != nil {
 		return err
 	}
 	if !bytes.Equal(written.Sum(nil), stored.Sum(nil)) {
-		return fmt.Errorf("%s differs from what was written: check the disk", f.Name())
+		return exchange.Errorf("%s differs from what was written: check the disk", f.Name())
 	}
 	return nil
 }

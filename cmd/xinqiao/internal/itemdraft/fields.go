@@ -53,7 +53,7 @@ func (d *draft) column(name string) (*column, error) {
 		return nil, fmt.Errorf("there is no column %q", name)
 	}
 	if slices.ContainsFunc(d.columns[i+1:], titled) {
-		return nil, fmt.Errorf("column %q appears twice: rename one of them", name)
+		return nil, exchange.Errorf("column %q appears twice: rename one of them", name)
 	}
 	return d.columns[i], nil
 }

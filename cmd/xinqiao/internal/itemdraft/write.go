@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 )
 
 // file is a file to create or replace.
@@ -89,7 +90,7 @@ func writeAll(files []file, model string) (err error) {
 			}
 		}
 		if err := replaceFile(f.path, f, like, mask); err != nil {
-			return fmt.Errorf("write %s: %w", f.path, err)
+			return exchange.Errorf("write %s: %w", f.path, err)
 		}
 		undo = append(undo, revert)
 		if err := os.Chtimes(f.path, time.Time{}, f.modified); err != nil {

@@ -81,7 +81,7 @@ func (t Trial) Placeholder() string { return t.Path(placeholderFile) }
 func (t Trial) Check() error {
 	_, err := os.Stat(t.Placeholder())
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%w in %s", ErrMissing, t.Dir)
+		return exchange.Errorf("%w in %s", ErrMissing, t.Dir)
 	}
 	return err
 }

@@ -21,7 +21,7 @@ type place struct {
 }
 
 func (p place) errorf(format string, args ...any) error {
-	return fmt.Errorf("sheet %s, row %d, column %s (%s): %s", p.sheet, p.row, columnName(p.index), p.column.header,
+	return exchange.Errorf("sheet %s, row %d, column %s (%s): %s", p.sheet, p.row, columnName(p.index), p.column.header,
 		fmt.Sprintf(format, args...))
 }
 

@@ -196,7 +196,7 @@ func CallBackPercent(c Config) uint8 {
 func Load(path string) (Config, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
-		return Config{}, fmt.Errorf("read the configuration: %w", err)
+		return Config{}, exchange.Errorf("read the configuration: %w", err)
 	}
 	return ParseConfig(path, raw)
 }
@@ -333,7 +333,7 @@ func (c Config) Passphrase() ([]byte, error) {
 	}
 	b, err := os.ReadFile(c.PassphraseFile)
 	if err != nil {
-		return nil, fmt.Errorf("read the passphrase: %w", err)
+		return nil, exchange.Errorf("read the passphrase: %w", err)
 	}
 	return bytes.TrimRight(b, "\r\n"), nil
 }

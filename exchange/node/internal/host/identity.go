@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 )
@@ -46,7 +47,7 @@ func LoadIdentity(c Config, now time.Time, log *slog.Logger) (*Identity, error) 
 	}
 	for _, e := range []gm.Engine{id.Engine, id.Second} {
 		if err := gm.SelfTest(e); err != nil {
-			return nil, fmt.Errorf("self-test of the %s engine: %w", e.Name(), err)
+			return nil, exchange.Errorf("self-test of the %s engine: %w", e.Name(), err)
 		}
 	}
 	id.Engine, id.Second = gm.Count(id.Engine, &id.Counts.Engine), gm.Count(id.Second, &id.Counts.Second)

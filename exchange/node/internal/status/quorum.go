@@ -1,7 +1,6 @@
 package status
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -55,18 +54,26 @@ func (m *Monitor) stalled() bool {
 
 // Cosigning returns how many more nodes may fail by the latest survey, and why checkpoints cannot be cosigned, or "".
 func (m *Monitor) Cosigning() (tolerance int, problem string) {
+	tolerance, key := m.cosigning()
+	if key != nil {
+		problem = key.Error()
+	}
+	return tolerance, problem
+}
+
+func (m *Monitor) cosigning() (tolerance int, problem *exchange.Message) {
 	latest := m.latest.Load()
 	s, missing := m.quorums(latest.members)
 	switch {
 	case s.Witnesses == 0:
-		problem = "this node has not received the ledger yet"
+		problem = exchange.Messagef("this node has not received the ledger yet")
 	case m.host.Ledger.Stats().CosignedTime.After(latest.began): // busy members cosign although they miss a survey
 		s.FailureTolerance = max(s.FailureTolerance, 0)
 	case s.AvailableWitnesses < s.CosignQuorum:
-		problem = fmt.Sprintf("%d of %d witnesses can cosign and %d are needed; missing: %s",
+		problem = exchange.Messagef("%d of %d witnesses can cosign and %d are needed; missing: %s",
 			s.AvailableWitnesses, s.Witnesses, s.CosignQuorum, strings.Join(missing, ", "))
 	case m.stalled():
-		problem = "no quorum has cosigned the latest entries; check the other nodes' clocks and logs"
+		problem = exchange.Messagef("no quorum has cosigned the latest entries; check the other nodes' clocks and logs")
 	}
 	return s.FailureTolerance, problem
 }

@@ -72,7 +72,7 @@ func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
 	s.Department, s.Origin, s.Entries, s.Cosigned = self.Dept, self.Origin, self.Size, self.Cosigned
 	s.Leader, s.Term, s.Members, s.Problems = raft.Leader, raft.Term, members, m.problems()
 	s.Ready, s.WebCertificateExpires = len(s.Problems) == 0, m.host.ID.Web.Load().Leaf.NotAfter
-	s.Expiries = m.expiries.List(ctx)
+	s.Expiries, s.ProblemKeys = m.expiries.List(ctx), m.problemKeys(s.Problems)
 	if at := m.LastBackup(); !at.IsZero() {
 		s.LastBackup = &at
 	}
@@ -152,4 +152,20 @@ func (m *Monitor) certificateExpiry(dept exchange.Dept) (first time.Time) {
 		}
 	}
 	return first
+}
+
+// problemKeys returns the translatable form of the two problems that have arguments: cosigning and the keys.
+func (m *Monitor) problemKeys(problems []string) map[int]*exchange.Message {
+	keys := map[int]*exchange.Message{}
+	_, cosigning := m.cosigning()
+	known := []*exchange.Message{cosigning}
+	if e, ok := errors.AsType[*exchange.Error](m.host.CheckKeys()); ok && e.Key != nil {
+		known = append(known, &exchange.Message{Key: e.Key.Key + ": " + e.Hint, Args: e.Key.Args})
+	}
+	for _, key := range known {
+		if i := slices.IndexFunc(problems, func(p string) bool { return key != nil && p == key.Error() }); i >= 0 {
+			keys[i] = key
+		}
+	}
+	return keys
 }

@@ -3,7 +3,6 @@ package status
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"sync"
 	"time"
@@ -26,7 +25,9 @@ func survey(ctx context.Context, members []admin.MemberStatus,
 	for i := range members {
 		wg.Go(func() {
 			if s, err := query(ctx, members[i].Department); err != nil {
-				members[i].Error = cause(err)
+				err = cause(err)
+				members[i].Error = err.Error()
+				members[i].ErrorKey, _ = err.(*exchange.Message)
 			} else {
 				members[i].Reachable, responses[i] = true, s
 			}
@@ -46,14 +47,14 @@ func survey(ctx context.Context, members []admin.MemberStatus,
 }
 
 // cause drops the peer client's wording, which is about retrying an exchange.
-func cause(err error) string {
+func cause(err error) error {
 	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Sprintf("no response within %d seconds", surveyTimeout/time.Second)
+		return exchange.Errorf("no response within %d seconds", surveyTimeout/time.Second)
 	}
 	if e, ok := errors.AsType[*exchange.Error](err); ok && e.Err != nil {
-		return e.Err.Error()
+		return e.Err
 	}
-	return err.Error()
+	return err
 }
 
 // version returns a peer's version in a form that is safe for a terminal and a metric label.

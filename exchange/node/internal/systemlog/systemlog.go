@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/host"
@@ -82,7 +83,7 @@ func (l *Log) load() error {
 		err = canon.Unmarshal(raw, &pending)
 	}
 	if err != nil {
-		return fmt.Errorf("read %s: %w", l.path(), err)
+		return exchange.Errorf("read %s: %w", l.path(), err)
 	}
 	l.pending = pending
 	return nil
