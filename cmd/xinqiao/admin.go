@@ -19,7 +19,7 @@ import (
 
 // newAdminCommand returns `xinqiao admin`: who signs for a department.
 func newAdminCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "admin",
 		Short: "Manage a department's administrators and their keys",
 		Long: `Manage the administrators who sign for a department. The owner (业务负责人) decides how its data is
@@ -34,9 +34,7 @@ authority's approval:
   1. xinqiao admin apply --dept renshe --standing standing.json --add new.yaml --keyring mine.xq --out change.xq
   2. xinqiao admin apply change.xq --keyring theirs.xq
   3. xinqiao member set renshe --administrators change.xq …`,
-	}
-	cmd.AddCommand(newAdminKey(), newAdminApply())
-	return cmd
+	}, newAdminKey(), newAdminApply())
 }
 
 func newAdminKey() *cobra.Command {
@@ -72,8 +70,7 @@ Run this on the administrator's own machine, not on the node.`,
 		return err
 	}
 	cmd.Flags().StringVar(&id, "id", "", "ID of the position (default: ROLE-1)")
-	cmd.Flags().StringVar(&role, "role", "", "role: owner, security, system or audit")
-	mustRequire(cmd, "role")
+	requiredString(cmd, &role, "role", "role: owner, security, system or audit")
 	return cmd
 }
 
@@ -98,7 +95,7 @@ stolen, set --since to a past time to invalidate everything published with it af
 		Example: `  xinqiao admin apply --dept renshe --standing standing.json --add new.yaml --leave owner-1 --keyring mine.xq --out change.xq
   xinqiao admin apply change.xq --keyring mine.xq`,
 	}, &f.keyringFlags)
-	cmd.Args = usageArgs(cobra.MaximumNArgs(1))
+	cmd.Args = cobra.MaximumNArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return f.run(cmd, first(args)) }
 	flags := cmd.Flags()
 	offerOutput(cmd)
@@ -117,7 +114,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 			errors.New("the first signer must set --dept, --standing and --out; the second passes only the application file"))
 	}
 	engine := gm.Emmansun()
-	a, err := f.application(engine, path, timeNow(cmd))
+	a, err := f.application(cmd, engine, path, timeNow(cmd))
 	if err != nil {
 		return err
 	}
@@ -157,7 +154,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 }
 
 // application is what is to be signed: what the first signs is made, the second's read.
-func (f *applyFlags) application(engine gm.Engine, path string, now time.Time) (a governance.Application, err error) {
+func (f *applyFlags) application(cmd *cobra.Command, engine gm.Engine, path string, now time.Time) (a governance.Application, err error) {
 	if path != "" {
 		b, err := os.ReadFile(path)
 		if err != nil {
@@ -165,7 +162,7 @@ func (f *applyFlags) application(engine gm.Engine, path string, now time.Time) (
 		}
 		return governance.ReadApplication(engine, b)
 	}
-	s, was, err := (&orderFlags{standing: f.standing}).department(f.dept)
+	s, was, err := readDepartment(cmd, f.dept)
 	if err != nil {
 		return a, err
 	}
@@ -177,12 +174,8 @@ func (f *applyFlags) application(engine gm.Engine, path string, now time.Time) (
 	}
 	var add []exchange.Administrator
 	if f.add != "" {
-		text, err := os.ReadFile(f.add)
-		if err != nil {
+		if add, err = parseFile(f.add, os.ReadFile, governance.ReadAdministrators); err != nil {
 			return a, err
-		}
-		if add, err = governance.ReadAdministrators(text); err != nil {
-			return a, fmt.Errorf("%s: %w", f.add, err)
 		}
 	}
 	return was.Apply(engine, s.Origin, add, f.leave, since, now)

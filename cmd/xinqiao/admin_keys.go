@@ -71,5 +71,5 @@ func generatePassphrase(path, keyringPath string) (created bool, err error) {
 			return false, err
 		}
 	}
-	return true, writeFiles(filepath.Dir(path), []file{{filepath.Base(path), 0o600, []byte(rand.Text() + "\n")}})
+	return true, writeWhole(path, 0o600, []byte(rand.Text()+"\n"))
 }

@@ -64,48 +64,64 @@ func loadNode(path string) (node.Config, error) {
 	return cfg, err
 }
 
-// ownNode is what the commands share that have the department's running node do something.
-type ownNode struct{ config string }
+// configFlag adds the required flag --config.
+func configFlag(cmd *cobra.Command) {
+	requiredString(cmd, new(string), "config", "node configuration file")
+}
 
-func (n *ownNode) add(cmd *cobra.Command) {
-	n.flags(cmd)
+// runningNode adds the flags of a command that calls the running node: the required --config, and -o.
+func runningNode(cmd *cobra.Command) {
+	optionalNode(cmd)
 	mustRequire(cmd, "config")
 }
 
-func (n *ownNode) flags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&n.config, "config", "", "configuration file of the running node")
+// optionalNode is runningNode for a command that also works without --config.
+func optionalNode(cmd *cobra.Command) {
+	cmd.Flags().String("config", "", "configuration file of the running node")
 	offerOutput(cmd)
 }
 
-// askOwn is callNode for a command with those flags.
-func askOwn[In, Out any](cmd *cobra.Command, n ownNode, op admin.Operation[In, Out], in In) (out Out, err error) {
-	cfg, err := loadNode(n.config)
+// configPath returns the value of --config.
+func configPath(cmd *cobra.Command) string { return flagValue(cmd, "config") }
+
+// loadConfig reads the file that --config names.
+func loadConfig(cmd *cobra.Command) (node.Config, error) { return loadNode(configPath(cmd)) }
+
+// askOwn runs an admin operation on the node that --config names.
+func askOwn[In, Out any](cmd *cobra.Command, op admin.Operation[In, Out], in In) (out Out, err error) {
+	cfg, err := loadConfig(cmd)
 	if err != nil {
 		return out, err
 	}
 	return callNode(cmd.Context(), cfg, op, in)
 }
 
+// callAndShow runs an admin operation and prints its result, as JSON or with table.
+func callAndShow[In, Out any](cmd *cobra.Command, op admin.Operation[In, Out], in In,
+	table func(*cobra.Command, io.Writer, Out)) error {
+	out, err := askOwn(cmd, op, in)
+	if err != nil {
+		return err
+	}
+	return show(cmd, out, func(w io.Writer) { table(cmd, w, out) })
+}
+
+// queryNode returns the body of a command that prints the result of an admin operation without input.
+func queryNode[Out any](op admin.Operation[admin.None, Out], table func(*cobra.Command, io.Writer, Out)) runFunc {
+	return func(cmd *cobra.Command, _ []string) error { return callAndShow(cmd, op, admin.None{}, table) }
+}
+
 // paged has a command list what the department's running node returns for op, a page at a time. table
 // prints a page and returns where the next one begins.
 func paged[T any](cmd *cobra.Command, op admin.Operation[string, T],
 	table func(cmd *cobra.Command, w io.Writer, page T) (next string)) *cobra.Command {
-	var own ownNode
 	var cursor string
-	cmd.Args = usageArgs(cobra.NoArgs)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		page, err := askOwn(cmd, own, op, cursor)
-		if err != nil {
-			return err
-		}
 		next := ""
-		err = show(cmd, page, func(w io.Writer) { next = table(cmd, w, page) })
-		if next != "" {
-			notef(cmd, "More: add --cursor %s\n", next)
-		}
-		return err
+		defer func() { noteCursor(cmd, next) }()
+		return callAndShow(cmd, op, cursor, func(_ *cobra.Command, w io.Writer, page T) { next = table(cmd, w, page) })
 	}
-	own.add(cmd)
+	runningNode(cmd)
 	cmd.Flags().StringVar(&cursor, "cursor", "", "cursor from the previous page")
 	return cmd
 }

@@ -33,11 +33,10 @@ type asked struct {
 }
 
 func newAskCommand() *cobra.Command {
-	f := &nodeFlags{}
 	var key, table, duty string
 	var atOnce int
 	var paramFlags []string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "ask FILE",
 		Short: "Request data from other departments",
 		Long: `Send requests to other departments through this department's node. FILE (- for standard input)
@@ -55,7 +54,7 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 		Example: `  xinqiao ask question.json
   xinqiao ask --key housing-2026-12 applicants.ndjson > answers.ndjson
   xinqiao ask --key housing-2026-12 question.json --table applicants.csv --duty duty.json > answers.ndjson`,
-		Args: usageArgs(cobra.ExactArgs(1)),
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if atOnce < 1 || atOnce > 64 {
 				return usageError(cmd, fmt.Errorf("--at-once %d: want 1 to 64", atOnce))
@@ -64,7 +63,7 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 			if err != nil {
 				return usageError(cmd, err)
 			}
-			c, err := f.client(cmd)
+			c, err := apiClient(cmd)
 			if err != nil {
 				return err
 			}
@@ -91,8 +90,7 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 			}
 			return askAll(cmd, c, key, questions, atOnce)
 		},
-	}
-	f.add(cmd)
+	}, apiFlags)
 	cmd.Flags().StringVar(&key, "key", "", "idempotency key of the batch; reuse it to resume")
 	cmd.Flags().StringVar(&table, "table", "", "CSV or .xlsx file with one row per request")
 	cmd.Flags().StringVar(&duty, "duty", "", "file with the statutory duty to register for each request")

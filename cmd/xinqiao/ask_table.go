@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 
@@ -99,10 +98,7 @@ func withDuties(bodies []json.RawMessage, file string) (list []question, err err
 		return list, nil
 	}
 	said := map[string]any{}
-	text, err := os.ReadFile(file)
-	if err == nil {
-		text, err = decodeText(file, text)
-	}
+	text, err := readTextFile(file)
 	if err == nil {
 		err = json.Unmarshal(text, &said)
 	}

@@ -18,14 +18,12 @@ import (
 )
 
 func newAuthorityCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "authority", Short: "Renew the sharing authority's certificates and keys"}
-	cmd.AddCommand(newAuthorityRenew())
-	return cmd
+	return parentCommand(&cobra.Command{Use: "authority", Short: "Renew the sharing authority's certificates and keys"}, newAuthorityRenew())
 }
 
 func newAuthorityRenew() *cobra.Command {
 	var f renewalFlags
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "renew --sign-cert FILE --enc-cert FILE --standing FILE --keyring FILE --out FILE",
 		Short: "Sign a change that puts the authority's new certificates in force",
 		Long: `Sign the change with the authority's present key, even if its certificate has expired. Certificates
@@ -33,28 +31,20 @@ under a new root (xinqiao pki init --replaces) also move the exchange to that ro
 trust files stay valid. Keep the old keys in the keyring: they open older access details.`,
 		Example: `  xinqiao authority renew --sign-cert authority/sign.pem --enc-cert authority/enc.pem \
     --standing standing.json --keyring authority/keys.xq --out order.xq`,
-		Args: usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := f.read()
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(readSnapshot, func(cmd *cobra.Command, s governance.Standing, _ []string) error {
 			changes, err := f.renewal(cmd, s)
 			if err != nil {
 				return err
 			}
-			return f.sign(cmd, s, changes...)
-		},
-	}
-	f.add(cmd)
-	f.addCertificates(cmd)
+			return signChange(cmd, s, changes...)
+		}),
+	}, changeFlags, f.addCertificates)
 	mustRequire(cmd, "sign-cert", "enc-cert")
 	return cmd
 }
 
 // renewalFlags are the flags of an order that renews the authority's certificates.
 type renewalFlags struct {
-	orderFlags
 	signCert, encCert string
 }
 
@@ -69,7 +59,7 @@ func (f *renewalFlags) renewal(cmd *cobra.Command, s governance.Standing) ([]led
 	if err != nil {
 		return nil, err
 	}
-	keys, _, err := f.open()
+	keys, _, err := openAuthority(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -78,34 +68,34 @@ func (f *renewalFlags) renewal(cmd *cobra.Command, s governance.Standing) ([]led
 	if keys.Use(sign.Key, enc.Key) != nil {
 		return nil, errors.New("the keyring lacks the keys of the new certificates")
 	}
-	return s.RenewAuthority(gm.Emmansun(), f.ownKeys(cmd, keys, s), pair, timeNow(cmd))
+	return s.RenewAuthority(gm.Emmansun(), ownKeys(cmd, keys, s), pair, timeNow(cmd))
 }
 
 // recoveryFile signs a recovery, after the authority's renewal if certificates were given.
 func (f *renewalFlags) recoveryFile(cmd *cobra.Command, s governance.Standing,
 	recovery []ledger.FactChange) ([]byte, error) {
 	if f.signCert == "" {
-		return f.signed(cmd, s, recovery...)
+		return signedChange(cmd, s, recovery...)
 	}
 	changes, err := f.renewal(cmd, s)
 	if err != nil {
 		return nil, err
 	}
-	first, err := f.signed(cmd, s, changes...)
+	first, err := signedChange(cmd, s, changes...)
 	if err == nil {
 		s, err = s.AfterRenewal(gm.Emmansun(), first)
 	}
 	if err != nil {
 		return nil, err
 	}
-	second, err := f.signed(cmd, s, recovery...)
+	second, err := signedChange(cmd, s, recovery...)
 	return governance.RecoveryAfterRenewal(first, second), err
 }
 
 // ownKeys returns the keys by which the authority recognises its earlier entries: those in its keyring, and retired
 // ones that the root beside the keyring has certified.
-func (f *orderFlags) ownKeys(cmd *cobra.Command, keys *keyring.Keyring, s governance.Standing) []gm.PublicKey {
-	root, _ := readCertificate(filepath.Join(filepath.Dir(f.keys), pkiRoot)) // it is optional
+func ownKeys(cmd *cobra.Command, keys *keyring.Keyring, s governance.Standing) []gm.PublicKey {
+	root, _ := readCertificate(filepath.Join(filepath.Dir(flagValue(cmd, "keyring")), pkiRoot)) // it is optional
 	return append(keys.SignKeys(), governance.AuthorityKeys(root, s.Signed, timeNow(cmd))...)
 }
 

@@ -33,7 +33,7 @@ type backupResult struct {
 // newBackupCommand returns `xinqiao backup`: one file from which a node comes back.
 func newBackupCommand() *cobra.Command {
 	var f backupFlags
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "backup --config FILE (--out FILE | --dir DIR [--keep N])",
 		Short: "Back up a node to an encrypted file",
 		Long: `Write an encrypted backup for xinqiao restore. The node may be running or stopped. The output file
@@ -61,7 +61,6 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 		Example: `  xinqiao backup --config /etc/xinqiao/node.yaml --dir /backup --keep 14
   xinqiao backup --config /etc/xinqiao/node.yaml --out /backup/minzheng.xqb
   xinqiao backup --config node.yaml --to offline.pem --out - | ssh vault 'cat > minzheng.xqb'`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := f.check(cmd); err != nil {
 				return usageError(cmd, err)
@@ -72,15 +71,13 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 				{syscall.ENOSPC, exitFailed, "free some space: older backups are deleted only after a successful one"},
 			})
 		},
-	}
-	cmd.Flags().StringVar(&f.config, "config", "", "node configuration file")
+	}, offerOutput)
+	requiredString(cmd, &f.config, "config", "node configuration file")
 	cmd.Flags().StringVar(&f.out, "out", "", "output file, or - for standard output")
 	cmd.Flags().StringVar(&f.dir, "dir", "", "directory for backups with dated names")
 	cmd.Flags().IntVar(&f.keep, "keep", 0, "number of backups to keep in --dir (default: all)")
 	cmd.Flags().StringArrayVar(&f.to, "to", nil,
 		"recipient certificate or public key (PEM), instead of the department's key; repeatable")
-	offerOutput(cmd)
-	mustRequire(cmd, "config")
 	return cmd
 }
 

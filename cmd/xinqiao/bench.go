@@ -15,17 +15,14 @@ import (
 // newBenchCommand returns `xinqiao bench`: how fast this machine is, against
 // what bounds it.
 func newBenchCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "bench",
 		Short: "Run performance benchmarks",
-	}
-	cmd.AddCommand(newBenchLedger(), newBenchExchange(), newBenchEvidence(), newBenchSearch(), newBenchGrowth(),
+	}, newBenchLedger(), newBenchExchange(), newBenchEvidence(), newBenchSearch(), newBenchGrowth(),
 		newBenchNode())
-	return cmd
 }
 
 type benchFlags struct {
-	dir                string
 	seconds, appenders int
 	entries            int
 	full               bool
@@ -33,7 +30,7 @@ type benchFlags struct {
 
 func newBenchLedger() *cobra.Command {
 	f := &benchFlags{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "ledger",
 		Short: "Measure ledger throughput and latency",
 		Long: `Run three ledger replicas in this process with real keys, Raft over loopback, fsync, verification
@@ -47,12 +44,9 @@ after each entry.
 
 With --entries, fill one ledger instead and measure its storage, restart and proof costs.`,
 		Example: "  xinqiao bench ledger -o json --dir /var/lib/xinqiao",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return benchLedger(cmd, f) },
-	}
+	}, workDirFlags)
 	flags := cmd.Flags()
-	offerOutput(cmd)
-	flags.StringVar(&f.dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
 	flags.IntVar(&f.seconds, "seconds", 30, "duration in seconds, at least 1")
 	flags.IntVar(&f.appenders, "appenders", 64, "number of concurrent writers, 1 to 4096")
 	flags.IntVar(&f.entries, "entries", 0, "measure a ledger with this many entries instead, 1 to 10000000")
@@ -69,56 +63,65 @@ func benchLedger(cmd *cobra.Command, f *benchFlags) error {
 	case f.entries < 0 || f.entries > 10_000_000:
 		return usageError(cmd, fmt.Errorf("--entries %d: want 1 to 10000000", f.entries))
 	}
-	dir, err := os.MkdirTemp(f.dir, "xinqiao-bench-")
+	if f.entries > 0 {
+		return measure(cmd, printSizeBench, func(dir string) (bench.SizeReport, error) {
+			return bench.Size(cmd.Context(), bench.SizeOptions{Dir: dir, Entries: f.entries, Progress: benchProgress(cmd)})
+		})
+	}
+	return measure(cmd, printLedgerBench, func(dir string) (bench.Report, error) {
+		return bench.Run(cmd.Context(), bench.Options{Dir: dir, For: time.Duration(f.seconds) * time.Second, Appenders: f.appenders, Full: f.full, Progress: benchProgress(cmd)})
+	})
+}
+
+func workDirFlags(cmd *cobra.Command) {
+	cmd.Flags().String("dir", "", "working directory on the disk to measure (default: the temporary directory)")
+	offerOutput(cmd)
+}
+
+// measure runs a benchmark in a new directory under --dir, removes the directory and prints the report.
+func measure[R any](cmd *cobra.Command, table func(io.Writer, R), run func(dir string) (R, error)) error {
+	dir, err := os.MkdirTemp(flagValue(cmd, "dir"), "xinqiao-bench-")
 	if err != nil {
 		return fmt.Errorf("create the benchmark directory: %w", err)
 	}
-	progress := func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }
-	if f.entries > 0 {
-		r, err := bench.Size(cmd.Context(), bench.SizeOptions{Dir: dir, Entries: f.entries, Progress: progress})
-		return reportBench(cmd, dir, r, err, printSizeBench)
-	}
-	r, err := bench.Run(cmd.Context(), bench.Options{Dir: dir, For: time.Duration(f.seconds) * time.Second, Appenders: f.appenders, Full: f.full, Progress: progress})
-	return reportBench(cmd, dir, r, err, printLedgerBench)
-}
-
-// reportBench removes what was measured in, and prints what came of it.
-func reportBench[R any](cmd *cobra.Command, dir string, r R, err error, table func(io.Writer, R)) error {
+	r, err := run(dir)
 	if err = errors.Join(err, os.RemoveAll(dir)); err != nil {
 		return err
 	}
 	return show(cmd, r, func(w io.Writer) { table(w, r) })
 }
 
+func benchProgress(cmd *cobra.Command) func(string, ...any) {
+	return func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }
+}
+
+func figure(w io.Writer, name, format string, args ...any) {
+	printRow(w, name, fmt.Sprintf(format, args...))
+}
+
 func printSizeBench(w io.Writer, r bench.SizeReport) {
-	t := newColumnWriter(w)
-	line := func(name, form string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(form, args...)) }
-	line("entries", "%d of %d bytes, %.0f on disk each", r.Entries, r.EntryBytes, r.DiskPerEntry)
-	line("applied", "%.0f/s, verified and on disk", r.ApplyPerSecond)
-	line("restart", "%.2f s until the newest entry is proven, with %.0f MiB on the process's heap", r.RestartSeconds, r.RestartHeapMiB)
-	line("proofs", "%.0f/s on one core; %.0f bytes, and %.0f of the frame's record", r.ProofsPerSec, r.ProofBytes, r.FrameBytes)
-	line("snapshot", "%.2f ms, %d bytes", r.ManifestMillis, r.ManifestBytes)
-	line("scrub", "%.1f s", r.ScrubSeconds)
-	_ = t.Flush()
+	figure(w, "entries", "%d of %d bytes, %.0f on disk each", r.Entries, r.EntryBytes, r.DiskPerEntry)
+	figure(w, "applied", "%.0f/s, verified and on disk", r.ApplyPerSecond)
+	figure(w, "restart", "%.2f s until the newest entry is proven, with %.0f MiB on the process's heap", r.RestartSeconds, r.RestartHeapMiB)
+	figure(w, "proofs", "%.0f/s on one core; %.0f bytes, and %.0f of the frame's record", r.ProofsPerSec, r.ProofBytes, r.FrameBytes)
+	figure(w, "snapshot", "%.2f ms, %d bytes", r.ManifestMillis, r.ManifestBytes)
+	figure(w, "scrub", "%.1f s", r.ScrubSeconds)
 }
 
 func printLedgerBench(w io.Writer, r bench.Report) {
-	t := newColumnWriter(w)
-	line := func(name, form string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(form, args...)) }
-	line("limit ratio", "%.2f of the lower limit, which is %s", r.LimitRatio, r.Limit)
-	line("latency ratio", "%.1f times bare raft, with one appender", r.LatencyRatio)
-	line("entries", "%.0f/s from %d appenders on %d cores, %d bytes each", r.EntriesPerSecond, r.Appenders, r.Cores, r.EntryBytes)
-	line("entry to receipt", "%.1f ms median, %.1f ms at 99 %%", r.P50, r.P99)
-	line("bare raft", "%.0f/s", r.BareRaft)
-	line("cryptography alone", "%.0f/s: %.0f µs of CPU an entry on all nodes, of %.0f µs used", r.Crypto, r.CryptoMicros, r.CPUMicros)
-	line("one appender", "%.2f ms median on the leader, %.2f ms at 99 %%; %.2f ms on another node; bare raft %.2f ms", r.OneP50, r.OneP99, r.ForwardedP50, r.BareOneP50)
-	line("one with rests", "%.2f ms median on the leader; bare raft %.2f ms: %.1f times", r.PacedP50, r.BarePacedP50, r.PacedRatio)
-	line("grouping", "%.1f entries a frame, %.1f frames a command", r.EntriesPerFrame, r.FramesPerBatch)
-	line("done meanwhile", "%d frames, %d verifications, %d second verdicts, %d cosignatures", r.Checked.Frames, r.Checked.Verifications,
+	figure(w, "limit ratio", "%.2f of the lower limit, which is %s", r.LimitRatio, r.Limit)
+	figure(w, "latency ratio", "%.1f times bare raft, with one appender", r.LatencyRatio)
+	figure(w, "entries", "%.0f/s from %d appenders on %d cores, %d bytes each", r.EntriesPerSecond, r.Appenders, r.Cores, r.EntryBytes)
+	figure(w, "entry to receipt", "%.1f ms median, %.1f ms at 99 %%", r.P50, r.P99)
+	figure(w, "bare raft", "%.0f/s", r.BareRaft)
+	figure(w, "cryptography alone", "%.0f/s: %.0f µs of CPU an entry on all nodes, of %.0f µs used", r.Crypto, r.CryptoMicros, r.CPUMicros)
+	figure(w, "one appender", "%.2f ms median on the leader, %.2f ms at 99 %%; %.2f ms on another node; bare raft %.2f ms", r.OneP50, r.OneP99, r.ForwardedP50, r.BareOneP50)
+	figure(w, "one with rests", "%.2f ms median on the leader; bare raft %.2f ms: %.1f times", r.PacedP50, r.BarePacedP50, r.PacedRatio)
+	figure(w, "grouping", "%.1f entries a frame, %.1f frames a command", r.EntriesPerFrame, r.FramesPerBatch)
+	figure(w, "done meanwhile", "%d frames, %d verifications, %d second verdicts, %d cosignatures", r.Checked.Frames, r.Checked.Verifications,
 		r.Checked.SecondVerdicts, r.Checked.Cosignatures)
 	if r.Faults != nil {
-		line("leader crashes", "a writer waits %.0f ms at most, %d times", r.Faults.CrashMax, len(r.Faults.CrashGaps))
-		line("planned restarts", "a writer waits %.0f ms at most, %d times", r.Faults.PlannedMax, len(r.Faults.PlannedGaps))
+		figure(w, "leader crashes", "a writer waits %.0f ms at most, %d times", r.Faults.CrashMax, len(r.Faults.CrashGaps))
+		figure(w, "planned restarts", "a writer waits %.0f ms at most, %d times", r.Faults.PlannedMax, len(r.Faults.PlannedGaps))
 	}
-	_ = t.Flush()
 }

@@ -25,7 +25,6 @@ not exist. It receives evidence.zip with every entry, an archive of the sealed e
 1048576), and trust.json.`,
 		Example: `  xinqiao bench evidence --entries 1000000 --out many
   xqverify many/evidence.zip --trust many/trust.json`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if entries < 1 || entries > 10_000_000 {
 				return usageError(cmd, fmt.Errorf("--entries %d: want 1 to 10000000", entries))
@@ -37,7 +36,7 @@ not exist. It receives evidence.zip with every entry, an archive of the sealed e
 			if err != nil {
 				return err
 			}
-			o := bench.SizeOptions{Dir: in, Entries: entries, Progress: func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }}
+			o := bench.SizeOptions{Dir: in, Entries: entries, Progress: benchProgress(cmd)}
 			err = bench.Evidence(cmd.Context(), o, func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(dir, name)) }, filepath.Join(dir, "archive"))
 			return errors.Join(err, os.RemoveAll(in))
 		},

@@ -17,10 +17,10 @@ import (
 )
 
 func newBenchExchange() *cobra.Command {
-	var dir, profile, profiles string
+	var profile, profiles string
 	var seconds, clients, file, nodes, witnesses int
 	var rate float64
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "exchange",
 		Short: "Measure end-to-end exchanges between nodes",
 		Long: `Run the demo departments as separate processes. One requests two fields of a marriage record from
@@ -34,7 +34,6 @@ cpu_over_crypto_ratio is the CPU time of all nodes divided by that of their cryp
 no overhead.`,
 		Example: `  xinqiao bench exchange -o json
   xinqiao bench exchange --profile realistic --rate 2 --nodes 18`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case seconds < 1:
@@ -60,19 +59,14 @@ no overhead.`,
 			if err != nil {
 				return err
 			}
-			dir, err := os.MkdirTemp(dir, "xinqiao-bench-")
-			if err != nil {
-				return fmt.Errorf("create the benchmark directory: %w", err)
-			}
-			r, err := bench.Run(cmd.Context(), bench.Options{Dir: dir, Exe: exe, For: time.Duration(seconds) * time.Second, Clients: clients, Mix: mix, FileMiB: file, Profiles: profiles,
-				Nodes: nodes, Witnesses: witnesses, Rate: rate,
-				Progress: func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }})
-			return reportBench(cmd, dir, r, err, printExchangeBench)
+			return measure(cmd, printExchangeBench, func(dir string) (bench.Report, error) {
+				return bench.Run(cmd.Context(), bench.Options{Dir: dir, Exe: exe, For: time.Duration(seconds) * time.Second, Clients: clients, Mix: mix, FileMiB: file, Profiles: profiles,
+					Nodes: nodes, Witnesses: witnesses, Rate: rate,
+					Progress: benchProgress(cmd)})
+			})
 		},
-	}
+	}, workDirFlags)
 	flags := cmd.Flags()
-	offerOutput(cmd)
-	flags.StringVar(&dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
 	flags.StringVar(&profile, "profile", "fields",
 		"workload: fields, realistic, 10kb, or xroad (2 KB to 10 MB; use --clients 64 --seconds 90)")
 	flags.StringVar(&profiles, "pprof", "", "directory for each node's CPU and allocation profiles (go tool pprof)")
@@ -86,25 +80,22 @@ no overhead.`,
 }
 
 func printExchangeBench(w io.Writer, r bench.Report) {
-	t := newColumnWriter(w)
-	line := func(name, form string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(form, args...)) }
-	line("nodes", "%d, of which %d cosign", r.Nodes, r.Witnesses)
-	line("exchanges", "%.1f/s from %d clients on %d cores: %d with %d consents", r.ExchangesPerSecond, r.Clients,
+	figure(w, "nodes", "%d, of which %d cosign", r.Nodes, r.Witnesses)
+	figure(w, "exchanges", "%.1f/s from %d clients on %d cores: %d with %d consents", r.ExchangesPerSecond, r.Clients,
 		r.Cores, r.Exchanges, r.Consents)
-	line("question to material", "%.1f ms median, %.1f ms at 99 %%", r.P50, r.P99)
-	line("one client", "%.1f ms median, %.1f ms at 99 %%; the entry takes %.1f ms of it on average", r.OneP50, r.OneP99, r.OneAppend)
-	line("CPU over cryptography", "%.1f: %.1f ms an exchange on all nodes, of which its cryptography needs %.1f ms", r.CPUOverCrypto, r.CPUMillis, r.CryptoMillis)
+	figure(w, "question to material", "%.1f ms median, %.1f ms at 99 %%", r.P50, r.P99)
+	figure(w, "one client", "%.1f ms median, %.1f ms at 99 %%; the entry takes %.1f ms of it on average", r.OneP50, r.OneP99, r.OneAppend)
+	figure(w, "CPU over cryptography", "%.1f: %.1f ms an exchange on all nodes, of which its cryptography needs %.1f ms", r.CPUOverCrypto, r.CPUMillis, r.CryptoMillis)
 	for _, name := range slices.Sorted(maps.Keys(r.Operations)) {
-		line("  "+name, "%.1f an exchange, %.4g µs each", r.Operations[name], r.Prices[name])
+		figure(w, "  "+name, "%.1f an exchange, %.4g µs each", r.Operations[name], r.Prices[name])
 	}
-	line("memory of all nodes", "%d MiB at each quarter of the time", r.MemoryMiB)
+	figure(w, "memory of all nodes", "%d MiB at each quarter of the time", r.MemoryMiB)
 	if f := r.File; f != nil {
-		line("a file", "%d MiB: %.1f s to the holder's node, %.1f s from there; memory from %d to %d MiB at the holder, %d to %d at the requester",
+		figure(w, "a file", "%d MiB: %.1f s to the holder's node, %.1f s from there; memory from %d to %d MiB at the holder, %d to %d at the requester",
 			f.MiB, f.SentSeconds, f.FetchedSeconds, f.HolderMiB[0], f.HolderMiB[1], f.RequesterMiB[0], f.RequesterMiB[1])
 	}
-	line("errors", "%d", r.Errors)
+	figure(w, "errors", "%d", r.Errors)
 	if r.FirstError != "" {
-		line("first error", "%s", r.FirstError)
+		figure(w, "first error", "%s", r.FirstError)
 	}
-	_ = t.Flush()
 }

@@ -12,7 +12,7 @@ import (
 
 func newBenchGrowth() *cobra.Command {
 	var o growth.Options
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "growth",
 		Short: "Measure how heap, start time and disk use grow with history",
 		Long: `Every exchange has its own case, consent and subject.
@@ -30,7 +30,6 @@ the bystander, whichever is larger. start_cpu_seconds is the holder's CPU time f
 until a search by person succeeds. disk_bytes_per_exchange is the holder's, after expiry.
 A million exchanges need about 15 GB of disk.`,
 		Example: "  xinqiao bench growth --exchanges 100000 -o json",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if o.Exchanges < growth.MinExchanges || o.Exchanges > growth.MaxExchanges {
 				return usageError(cmd, fmt.Errorf("--exchanges %d: want %d to %d", o.Exchanges, growth.MinExchanges,
@@ -41,17 +40,13 @@ A million exchanges need about 15 GB of disk.`,
 					return err
 				}
 			}
-			if o.Dir, err = os.MkdirTemp(o.Dir, "xinqiao-bench-"); err != nil {
-				return fmt.Errorf("create the benchmark directory: %w", err)
-			}
-			o.Progress = func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }
-			r, err := growth.Run(cmd.Context(), o)
-			return reportBench(cmd, o.Dir, r, err, printGrowthBench)
+			return measure(cmd, printGrowthBench, func(dir string) (growth.Report, error) {
+				o.Dir, o.Progress = dir, benchProgress(cmd)
+				return growth.Run(cmd.Context(), o)
+			})
 		},
-	}
+	}, workDirFlags)
 	flags := cmd.Flags()
-	offerOutput(cmd)
-	flags.StringVar(&o.Dir, "dir", "", "working directory on the disk to measure (default: the temporary directory)")
 	flags.IntVar(&o.Exchanges, "exchanges", 20_000, "number of exchanges in the history, 10 to 5000000")
 	flags.StringVar(&o.Program, "program", "",
 		"xinqiao binary to start on the histories, no older than this one (default: this one)")
@@ -59,12 +54,10 @@ A million exchanges need about 15 GB of disk.`,
 }
 
 func printGrowthBench(w io.Writer, r growth.Report) {
-	t := newColumnWriter(w)
-	line := func(name, form string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(form, args...)) }
-	line("heap per exchange", "holder %.0f B, bystander %.0f B", r.HolderHeapPerExchange, r.BystanderHeapPerExchange)
+	figure(w, "heap per exchange", "holder %.0f B, bystander %.0f B", r.HolderHeapPerExchange, r.BystanderHeapPerExchange)
 	for _, h := range []growth.History{r.Full, r.Small} {
 		start := func(name string, s growth.Start) {
-			line(fmt.Sprintf("%s, %d exchanges", name, h.Exchanges),
+			figure(w, fmt.Sprintf("%s, %d exchanges", name, h.Exchanges),
 				"%.2f s of CPU until searchable, %.2f s until idle; heap: holder %.1f MiB, bystander %.1f MiB",
 				s.SearchCPU, s.IdleCPU, s.HolderHeap/(1<<20), s.BystanderHeap/(1<<20))
 		}
@@ -72,10 +65,9 @@ func printGrowthBench(w io.Writer, r growth.Report) {
 		start("first start", h.FirstStart)
 	}
 	disk := func(name string, d growth.Roles) {
-		line(name, "holder %.0f B, requester %.0f B, bystander %.0f B per exchange, from %d real exchanges",
+		figure(w, name, "holder %.0f B, requester %.0f B, bystander %.0f B per exchange, from %d real exchanges",
 			d.Holder, d.Requester, d.Bystander, r.Disk.Exchanges)
 	}
 	disk("disk before expiry", r.Disk.BeforeExpiry)
 	disk("disk after expiry", r.Disk.AfterExpiry)
-	_ = t.Flush()
 }

@@ -22,7 +22,6 @@ func newBenchNode() *cobra.Command {
 		Use:    bench.NodeVerb,
 		Short:  "Run a benchmark node with profiling",
 		Hidden: true,
-		Args:   usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			begin := make(chan os.Signal, 1)
 			signal.Notify(begin, bench.ProfileSignal)

@@ -24,10 +24,9 @@ const askWithin = 2 * time.Minute
 const maxCall = 1 << 20
 
 func newCallCommand() *cobra.Command {
-	f := &nodeFlags{}
 	var in, key, get string
 	var later bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "call METHOD PATH",
 		Short: "Send a raw JSON request to the node's API",
 		Long: `Call the API of this department's node and print the response. GET /api/v1/openapi.yaml describes
@@ -38,14 +37,14 @@ The exit code is 4 if the exchange is denied.`,
 		Example: `  xinqiao call GET /api/v1/catalogue
   xinqiao call POST /api/v1/authorities --in consent.json --get id
   xinqiao call POST /api/v1/authorities/0123456789abcdef0123456789abcdef/withdrawal --in - <<< '{"reason": "subject-request"}'`,
-		Args: usageArgs(cobra.ExactArgs(2)),
+		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			method, path := strings.ToUpper(args[0]), args[1]
 			if !slices.Contains([]string{http.MethodGet, http.MethodPost, http.MethodDelete}, method) || !strings.HasPrefix(path, "/api/") {
 				return usageError(cmd,
 					fmt.Errorf("%s %s: want GET, POST or DELETE, and a path that starts with /api/", method, path))
 			}
-			c, err := f.client(cmd)
+			c, err := apiClient(cmd)
 			if err != nil {
 				return err
 			}
@@ -62,7 +61,7 @@ The exit code is 4 if the exchange is denied.`,
 			if key == "" && method == http.MethodPost {
 				key = client.NewKey()
 			}
-			answer, denied, err := f.send(cmd, c, method, path, key, body)
+			answer, denied, err := sendRequest(cmd, c, method, path, key, body)
 			if body == nil && err != nil && exchange.AsError(err).Code == exchange.CodeContentType {
 				return usageError(cmd, fmt.Errorf("%s %s needs a body: pass a JSON file with --in", method, path))
 			}
@@ -84,8 +83,7 @@ The exit code is 4 if the exchange is denied.`,
 			}
 			return err
 		},
-	}
-	f.add(cmd)
+	}, apiFlags)
 	cmd.Flags().StringVar(&in, "in", "", "JSON request body file, or - for standard input")
 	cmd.Flags().BoolVar(&later, "later", false,
 		"do not wait for a delayed response; the node retries in the background")
@@ -95,7 +93,7 @@ The exit code is 4 if the exchange is denied.`,
 }
 
 // send sends a request for as long as somebody waits.
-func (f *nodeFlags) send(cmd *cobra.Command, c *client.Client, method, path, key string, body []byte) (answer []byte, denied bool, err error) {
+func sendRequest(cmd *cobra.Command, c *client.Client, method, path, key string, body []byte) (answer []byte, denied bool, err error) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), askWithin)
 	defer cancel()
 	progress := newRetryProgress(cmd)

@@ -19,27 +19,22 @@ import (
 func newCaseCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "case", Short: "Handle an application: one signature, every material",
 		Long: "Plan, submit, follow and close cases (办件); see xinqiao manual integrate/cases."}
-	for _, e := range append(caseErrands(), jointCaseErrands()...) {
-		cmd.AddCommand(e.command())
-	}
-	cmd.AddCommand(newCaseSheet(), newCaseSign())
-	return cmd
+	cmd.AddCommand(apiCommands(append(caseErrands(), jointCaseErrands()...))...)
+	return parentCommand(cmd, newCaseSheet(), newCaseSign())
 }
 
 func operatorBlank() blank {
-	return blank{"operator", "roster ID of the `operator` who handles the case", "operator", aText(), ""}
+	return newField("operator", "roster ID of the `operator` who handles the case", "operator", aText())
 }
 
 func supervisorBlank() blank {
-	return blank{"supervisor", "roster ID of the approving `supervisor`, if a party is a minor", "supervisor", aText(),
-		""}
+	return newField("supervisor", "roster ID of the approving `supervisor`, if a party is a minor", "supervisor", aText())
 }
 
 func caseErrands() []errand {
 	const path = "/api/v1/cases"
-	material := blank{"material", "a material at hand, as `PARTY/NEED` or PARTY/NEED=REASON; repeatable", "materials",
-		each(parseMaterial), ""}
-	value := blank{"value", "a form value, as `PARTY/FIELD=VALUE`; repeatable", "form", each(parseFormValue), ""}
+	material := newField("material", "a material at hand, as `PARTY/NEED` or PARTY/NEED=REASON; repeatable", "materials", each(parseMaterial))
+	value := newField("value", "a form value, as `PARTY/FIELD=VALUE`; repeatable", "form", each(parseFormValue))
 	return []errand{
 		{use: "plan", short: "Plan a case and get a consent sheet for each person",
 			long: `Store a draft for 24 hours. The file of --form lists the parties, so that no identity number is on the
@@ -47,54 +42,50 @@ command line:
 
   {"parties": [{"role": "applicant", "name": "…", "subject": {"kind": "person", "id": "…"}}]}`,
 			example: "  xinqiao case plan --form parties.json --matter 000725001000 --case ZJ-2026-0001",
-			method:  http.MethodPost, path: path + "/plan", print: printCase,
+			method:  http.MethodPost, path: path + "/plan", print: printed(printCase),
 			form: []blank{
-				{"matter", "`code` of the matter", "matter", aText(), ""},
-				{"case", "this department's case `number`", "case", aText(), ""},
+				newField("matter", "`code` of the matter", "matter", aText()),
+				newField("case", "this department's case `number`", "case", aText()),
 				material,
-				{"deposit", "where a material was handed in before, as `PARTY/NEED=DEPARTMENT`; repeatable", "deposits",
-					each(parseDeposited), ""},
-				{"without", "optional `step` to leave out; repeatable", "without", texts(), ""},
+				newField("deposit", "where a material was handed in before, as `PARTY/NEED=DEPARTMENT`; repeatable", "deposits", each(parseDeposited)),
+				newField("without", "optional `step` to leave out; repeatable", "without", texts()),
 			}},
 		{use: "submit", short: "Submit a planned case with its signed sheets",
 			long: `Register the consents and request every material. The flags describe sheets that were signed on paper.
 For a guardian, an agent or a digital signature, give the sheets in the file of --form instead.`,
 			example: `  xinqiao case submit --plan ID --operator op-1 --sheet applicant=CHECKSUM:1,2,3 \
     --evidence signed.pdf --officer op-1 --officer op-2`,
-			method: http.MethodPost, path: path, print: printCase, finish: witnessSheets,
+			method: http.MethodPost, path: path, print: printed(printCase), finish: witnessSheets,
 			form: []blank{
-				{"plan", "`id` of the plan", "plan", aText(), ""}, operatorBlank(), supervisorBlank(),
-				{"sheet", "a signed sheet and its ticked lines, as `PARTY=CHECKSUM:LINE,LINE`; repeatable", "sheets",
-					each(parseSheet), ""},
-				{"evidence", "evidence `file`, such as the signed form; only its SM3 hash is sent; repeatable",
-					"evidence", hashes(), ""},
-				{"officer", "roster ID of a witnessing `operator`; two are required at a service counter",
-					"officers", texts(), ""},
+				newField("plan", "`id` of the plan", "plan", aText()), operatorBlank(), supervisorBlank(),
+				newField("sheet", "a signed sheet and its ticked lines, as `PARTY=CHECKSUM:LINE,LINE`; repeatable", "sheets", each(parseSheet)),
+				evidenceField("evidence"),
+				witnessesField("officers"),
 				material, value, signatureBlank(),
 			}},
 		{use: "show ID", short: "Show a case with its materials, form and steps",
 			example: "  xinqiao case show ID -o json",
-			method:  http.MethodGet, path: path + "/{id}", print: printCase},
+			method:  http.MethodGet, path: path + "/{id}", print: printed(printCase)},
 		{use: "list", short: "List open cases and new referrals", example: "  xinqiao case list",
-			method: http.MethodGet, path: path, print: printCases,
-			form: []blank{{"cursor", "`cursor` from the previous page", "cursor", aText(), ""}}},
+			method: http.MethodGet, path: path, print: printed(printCases),
+			form: []blank{cursorField()}},
 		{use: "update ID", short: "Add materials or form values to a case, or retry a need",
 			example: "  xinqiao case update ID --material applicant/lease --retry spouse/income",
-			method:  http.MethodPost, path: path + "/{id}/updates", print: printCase,
+			method:  http.MethodPost, path: path + "/{id}/updates", print: printed(printCase),
 			form: []blank{material, value,
-				{"retry", "a need to request again, as `PARTY/NEED`; repeatable", "retry", each(parseRef), ""},
+				newField("retry", "a need to request again, as `PARTY/NEED`; repeatable", "retry", each(parseRef)),
 				operatorBlank(), supervisorBlank(), signatureBlank()}},
 		{use: "withdraw ID", short: "Withdraw one line of a consent sheet",
 			example: "  xinqiao case withdraw ID --party spouse --line 3 --officer op-1",
-			method:  http.MethodPost, path: path + "/{id}/withdrawal", print: printCase,
+			method:  http.MethodPost, path: path + "/{id}/withdrawal", print: printed(printCase),
 			form: []blank{
-				{"party", "`party` whose sheet it is", "party", aText(), ""},
-				{"line", "`number` of the line", "line", aNumber(), ""},
-				{"officer", "roster ID of the `operator` who serves the person", "officer", aText(), ""},
+				newField("party", "`party` whose sheet it is", "party", aText()),
+				newField("line", "`number` of the line", "line", aNumber()),
+				newField("officer", "roster ID of the `operator` who serves the person", "officer", aText()),
 			}},
 		{use: "close ID", short: "Close a case and withdraw its legal bases",
 			example: "  xinqiao case close ID --operator op-1",
-			method:  http.MethodPost, path: path + "/{id}/closing", print: printCase, form: []blank{operatorBlank()}},
+			method:  http.MethodPost, path: path + "/{id}/closing", print: printed(printCase), form: []blank{operatorBlank()}},
 	}
 }
 
@@ -102,34 +93,28 @@ func jointCaseErrands() []errand {
 	return []errand{
 		{use: "report ID", short: "Report on this department's step in a joint case",
 			example: "  xinqiao case report ID --step registration --state decided --result approved --operator op-1",
-			method:  http.MethodPost, path: "/api/v1/cases/{id}/progress", print: printCase,
+			method:  http.MethodPost, path: "/api/v1/cases/{id}/progress", print: printed(printCase),
 			form: []blank{
-				{"step", "`id` of the step", "step", aText(), ""},
-				{"state", "`state`: accepted, supplement_needed, decided or overdue", "state", aText(), ""},
-				{"result", "`result` of a decision: approved or rejected", "result", aText(), ""},
-				{"reason", "`text` for the applicant", "reason", aText(), ""},
+				newField("step", "`id` of the step", "step", aText()),
+				newField("state", "`state`: accepted, supplement_needed, decided or overdue", "state", aText()),
+				newField("result", "`result` of a decision: approved or rejected", "result", aText()),
+				newField("reason", "`text` for the applicant", "reason", aText()),
 				operatorBlank(), supervisorBlank(), signatureBlank(),
 			}},
 		{use: "track", short: "Show one party the progress of their case",
 			example: "  xinqiao case track --case ZJ-2026-0001 --subject-file who",
-			method:  http.MethodPost, path: "/api/v1/cases/search", print: printProgress,
+			method:  http.MethodPost, path: "/api/v1/cases/search", print: printed(printProgress),
 			form: []blank{
-				{"case", "this department's case `number`", "case", aText(), ""},
-				{subjectFlag, "`file` with the subject's identifier, or - for standard input",
-					"subject", whomItIsAbout(), ""},
+				newField("case", "this department's case `number`", "case", aText()),
+				subjectField(),
 			}},
 	}
 }
 
 func newCaseSheet() *cobra.Command {
-	var f nodeFlags
-	cmd := &cobra.Command{Use: "sheet ID PARTY", Short: "Write a person's consent sheet as an HTML page to print",
-		Example: "  xinqiao case sheet ID applicant > sheet.html", Args: usageArgs(cobra.ExactArgs(2)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := f.client(cmd)
-			if err != nil {
-				return err
-			}
+	return newCommand(&cobra.Command{Use: "sheet ID PARTY", Short: "Write a person's consent sheet as an HTML page to print",
+		Example: "  xinqiao case sheet ID applicant > sheet.html", Args: cobra.ExactArgs(2),
+		RunE: withLoaded(apiClient, func(cmd *cobra.Command, c *client.Client, args []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), answerWithin)
 			defer cancel()
 			page, err := c.PrintableSheet(ctx, args[0], args[1])
@@ -139,11 +124,8 @@ func newCaseSheet() *cobra.Command {
 			if forScript(cmd) {
 				return printJSON(cmd.OutOrStdout(), map[string]string{"html": string(page)})
 			}
-			_, err = cmd.OutOrStdout().Write(page)
-			return err
-		}}
-	f.add(cmd)
-	return cmd
+			return writeRaw(cmd, page)
+		})}, apiFlags)
 }
 
 // each reads every use of a repeatable flag.

@@ -18,14 +18,13 @@ import (
 )
 
 func newCaseSign() *cobra.Command {
-	var f nodeFlags
 	var keyFile, step, operator, supervisor, by string
-	cmd := &cobra.Command{Use: "sign ID", Short: "Sign a case's requests with an officer's key",
+	cmd := newCommand(&cobra.Command{Use: "sign ID", Short: "Sign a case's requests with an officer's key",
 		Long: `Sign the requests of a draft, of the step given with --step, or else those that can be retried. The requests
 are listed on standard error. Within an hour, pass the output as --signature to case submit, report or update, with
 the same --operator and --supervisor.`,
 		Example: "  xinqiao case sign ID --operator op-1 --key op-1.key > op-1.json",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			by := cmp.Or(by, operator)
 			if keyFile == "" || operator == "" || by != operator && by != supervisor {
@@ -36,7 +35,7 @@ the same --operator and --supervisor.`,
 			if err != nil {
 				return err
 			}
-			batch, err := fetchBatch(cmd, &f, args[0], step)
+			batch, err := fetchBatch(cmd, args[0], step)
 			if err != nil {
 				return err
 			}
@@ -50,8 +49,7 @@ the same --operator and --supervisor.`,
 				fmt.Fprintln(cmd.ErrOrStderr(), visible(r.Statement))
 			}
 			return printJSON(cmd.OutOrStdout(), signature)
-		}}
-	f.add(cmd)
+		}}, apiFlags)
 	cmd.Flags().StringVar(&keyFile, "key", "", "`file` with the signer's SM2 private key, PEM")
 	cmd.Flags().StringVar(&step, "step", "", "`id` of the step to accept")
 	cmd.Flags().StringVar(&operator, "operator", "", operatorBlank().about)
@@ -61,8 +59,8 @@ the same --operator and --supervisor.`,
 }
 
 // fetchBatch returns the batch for accepting a step or, without one, for submitting a draft or retrying.
-func fetchBatch(cmd *cobra.Command, f *nodeFlags, id, step string) (cases.Batch, error) {
-	c, err := f.client(cmd)
+func fetchBatch(cmd *cobra.Command, id, step string) (cases.Batch, error) {
+	c, err := apiClient(cmd)
 	if err != nil {
 		return cases.Batch{}, err
 	}
@@ -96,5 +94,5 @@ func signatureBlank() blank {
 			return s, err
 		})(cmd, files)
 	}
-	return blank{"signature", "`file` from xinqiao case sign; repeatable", "signatures", read, ""}
+	return newField("signature", "`file` from xinqiao case sign; repeatable", "signatures", read)
 }

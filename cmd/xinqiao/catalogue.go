@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -28,13 +29,11 @@ publishes its department's catalogue file. The sharing authority reviews it with
 days. An item it objects to is disabled on every node until a higher version is published.`,
 	}
 	cmd.AddCommand(newCatalogueCheck(), newCataloguePublish(), newCatalogueList(), newCatalogueShow(), newCatalogueSchema(), newCatalogueStanding(), newCatalogueReview())
-	cmd.AddCommand(newCatalogueExport(), newCatalogueImport())
-	return cmd
+	return parentCommand(cmd, newCatalogueExport(), newCatalogueImport())
 }
 
 func newCatalogueCheck() *cobra.Command {
-	var config string
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "check FILE [--config FILE]",
 		Short: "Validate a catalogue file",
 		Long: `Validate a catalogue file as the node would. Each finding gives the line, item, field and fix. A
@@ -42,30 +41,25 @@ draft needs only a name and a holder.
 
 With --config, also report published items that have changed without a version increase.`,
 		Example: "  xinqiao catalogue check catalogue.json --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			published, drafts, err := governance.ReadCatalogue(args[0], "")
-			if err == nil && config != "" {
-				err = raised(cmd, config, published)
+			if err == nil && configPath(cmd) != "" {
+				err = raised(cmd, published)
 			}
 			if err != nil {
 				return err
 			}
-			return show(cmd, map[string]int{"published": len(published), "drafts": len(drafts)}, func(w io.Writer) {
-				printf(cmd, w, "ok: %d items can be published, %d are drafts\n", len(published), len(drafts))
-			})
+			return showf(cmd, map[string]int{"published": len(published), "drafts": len(drafts)},
+				"ok: %d items can be published, %d are drafts\n", len(published), len(drafts))
 		},
-	}
-	cmd.Flags().StringVar(&config, "config", "", "configuration file of the running node")
-	offerOutput(cmd)
-	return cmd
+	}, optionalNode)
 }
 
 // raised reports items that are to replace another content under the same version, or an
 // older one.
-func raised(cmd *cobra.Command, config string, items []exchange.CatalogueItem) error {
-	from := standingReading{config: config}
-	s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
+func raised(cmd *cobra.Command, items []exchange.CatalogueItem) error {
+	s, err := readCatalogue(cmd)
 	if err != nil {
 		return err
 	}
@@ -79,8 +73,9 @@ func raised(cmd *cobra.Command, config string, items []exchange.CatalogueItem) e
 	return err
 }
 
-// withCatalogue refuses a standing that was taken for something else.
-func withCatalogue(s governance.Standing, err error) (governance.Standing, error) {
+// readCatalogue returns a snapshot with the catalogue, from --standing or the node.
+func readCatalogue(cmd *cobra.Command) (governance.Standing, error) {
+	s, err := readPart(cmd, admin.StandingQuery{Catalogue: true})
 	switch {
 	case err != nil:
 	case s.Catalogue == nil:
@@ -93,19 +88,14 @@ func withCatalogue(s governance.Standing, err error) (governance.Standing, error
 }
 
 func newCatalogueList() *cobra.Command {
-	var from standingReading
 	var late, disputed bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "list [DEPARTMENT] --config FILE",
 		Short: "List catalogue items and their status",
 		Example: `  xinqiao catalogue list --config node.yaml
   xinqiao catalogue list minzheng --standing standing.json --late`,
-		Args: usageArgs(cobra.MaximumNArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
-			if err != nil {
-				return err
-			}
+		Args: cobra.MaximumNArgs(1),
+		RunE: withLoaded(readCatalogue, func(cmd *cobra.Command, s governance.Standing, args []string) error {
 			list := []governance.CatalogueEntry{}
 			for _, e := range s.Catalogue.Items {
 				if (len(args) == 0 || string(e.Holder) == args[0]) && (!late || e.Late > 0) && (!disputed || len(e.Rivals) > 0) {
@@ -115,12 +105,11 @@ func newCatalogueList() *cobra.Command {
 			return show(cmd, list, func(w io.Writer) {
 				printHeader(cmd, w, "HOLDER\tITEM\tVERSION\tSHARING\tGRADE\tSOURCE\tSTATE\tREVIEW BY")
 				for _, e := range list {
-					fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\n", e.Holder, visible(string(e.Item)), e.Version, visible(string(e.Sharing)), visible(e.Grade), sourceOf(e), e.State, reviewOf(e))
+					printRow(w, e.Holder, visible(e.Item), e.Version, visible(e.Sharing), visible(e.Grade), sourceOf(e), e.State, reviewOf(e))
 				}
 			})
-		},
-	}
-	from.add(cmd)
+		}),
+	}, snapshotFlags)
 	cmd.Flags().BoolVar(&late, "late", false, "list only items whose review is overdue")
 	cmd.Flags().BoolVar(&disputed, "disputed", false, "list only data with conflicting source departments")
 	return cmd
@@ -136,9 +125,9 @@ func reviewOf(e governance.CatalogueEntry) string {
 
 // sourceOf names where the data arises, and where else others say that it does.
 func sourceOf(e governance.CatalogueEntry) string {
-	text := visible(string(e.Source))
+	text := visible(e.Source)
 	for _, r := range e.Rivals {
-		text += ", or " + visible(string(r.Source)) + "?"
+		text += ", or " + visible(r.Source) + "?"
 	}
 	return text
 }
@@ -147,7 +136,7 @@ func sourceOf(e governance.CatalogueEntry) string {
 func rivalsOf(cmd *cobra.Command, e governance.CatalogueEntry) (lines []string) {
 	for _, r := range e.Rivals {
 		lines = append(lines, sprintf(cmd, "%s lists %s with the source %s",
-			r.By, visible(string(r.Item)), visible(string(r.Source))))
+			r.By, visible(r.Item), visible(r.Source)))
 	}
 	return lines
 }
@@ -162,31 +151,36 @@ func tellRivals(cmd *cobra.Command, items []governance.CatalogueEntry, dept exch
 		for _, text := range rivalsOf(cmd, e) {
 			notef(cmd,
 				"%s has the source %s, but %s. Art. 19 allows one source: object to the wrong item.\n",
-				visible(string(e.Item)), visible(string(e.Source)), text)
+				visible(e.Item), visible(e.Source), text)
 		}
 	}
 }
 
+// findItem returns the entries of an item, from any holder if holder is empty. It fails if there is none.
+func findItem(cmd *cobra.Command, item, holder string) ([]governance.CatalogueEntry, error) {
+	s, err := readCatalogue(cmd)
+	if err != nil {
+		return nil, err
+	}
+	found := slices.DeleteFunc(s.Catalogue.Items, func(e governance.CatalogueEntry) bool {
+		return string(e.Item) != item || holder != "" && string(e.Holder) != holder
+	})
+	if len(found) == 0 {
+		return nil, &hintError{fmt.Errorf("no department lists %q", item), "see xinqiao catalogue list"}
+	}
+	return found, nil
+}
+
 func newCatalogueShow() *cobra.Command {
-	var from standingReading
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "show ITEM --config FILE",
 		Short:   "Show an item as published by each holder",
 		Example: "  xinqiao catalogue show civil/marriage-record --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
+			list, err := findItem(cmd, args[0], "")
 			if err != nil {
 				return err
-			}
-			var list []governance.CatalogueEntry
-			for _, e := range s.Catalogue.Items {
-				if string(e.Item) == args[0] {
-					list = append(list, e)
-				}
-			}
-			if len(list) == 0 {
-				return &hintError{fmt.Errorf("no department lists %q", args[0]), "see xinqiao catalogue list"}
 			}
 			return show(cmd, list, func(w io.Writer) {
 				for _, e := range list {
@@ -194,52 +188,38 @@ func newCatalogueShow() *cobra.Command {
 				}
 			})
 		},
-	}
-	from.add(cmd)
-	return cmd
+	}, snapshotFlags)
 }
 
 func newCatalogueSchema() *cobra.Command {
-	var from standingReading
 	var holder string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "schema ITEM --config FILE",
 		Short: "Print the JSON Schema of an item's records",
 		Long: `Print the JSON Schema (2020-12) of an item in the published catalogue. The holder's node validates
 issued records and source responses against it.`,
 		Example: "  xinqiao catalogue schema civil/marriage-record --config node.yaml > marriage-record.schema.json",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
+			found, err := findItem(cmd, args[0], holder)
 			if err != nil {
 				return err
 			}
-			var found []governance.CatalogueEntry
-			for _, e := range s.Catalogue.Items {
-				if string(e.Item) == args[0] && (holder == "" || string(e.Holder) == holder) {
-					found = append(found, e)
-				}
-			}
-			switch len(found) {
-			case 0:
-				return &hintError{fmt.Errorf("no department lists %q", args[0]), "see xinqiao catalogue list"}
-			case 1:
+			if len(found) == 1 {
 				return printJSON(cmd.OutOrStdout(), found[0].Schema())
 			}
 			return usageError(cmd, fmt.Errorf("%d departments list %s: choose one with --holder", len(found), args[0]))
 		},
-	}
-	from.add(cmd)
+	}, snapshotFlags)
 	cmd.Flags().StringVar(&holder, "holder", "", "holder department, if several list the item")
 	return cmd
 }
 
-// visible is a text of another department, which may hold anything, for a terminal.
-func visible(text string) string {
-	if !authority.Printable(text) {
-		return strconv.Quote(text)
+func visible[S ~string](text S) string {
+	if !authority.Printable(string(text)) {
+		return strconv.Quote(string(text))
 	}
-	return text
+	return string(text)
 }
 
 func printCatalogueEntry(cmd *cobra.Command, w io.Writer, e governance.CatalogueEntry) {
@@ -295,10 +275,9 @@ func newCatalogueStanding() *cobra.Command {
 }
 
 func newCatalogueReview() *cobra.Command {
-	var order orderFlags
 	var object, lift string
 	var said catalogue.Objection
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "review DEPARTMENT --standing FILE --keyring FILE --out FILE",
 		Short: "Sign a catalogue review as the sharing authority",
 		Long: `Sign a review of a department's catalogue as it appears in the snapshot. Take the snapshot from
@@ -310,12 +289,8 @@ members.`,
 		Example: `  xinqiao catalogue review minzheng --standing standing.json --keyring authority/keys.xq --out order.xq
   xinqiao catalogue review minzheng --object civil/marriage-record --text "the law cited is about something else" --article "809-14" \
     --standing standing.json --keyring authority/keys.xq --out order.xq`,
-		Args: usageArgs(cobra.ExactArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			s, err := withCatalogue(order.read())
-			if err != nil {
-				return err
-			}
+		Args: cobra.ExactArgs(1),
+		RunE: withLoaded(readCatalogue, func(cmd *cobra.Command, s governance.Standing, args []string) error {
 			var objections []catalogue.Objection
 			var lifted []exchange.Item
 			if object != "" {
@@ -330,10 +305,9 @@ members.`,
 				return err
 			}
 			tellRivals(cmd, s.Catalogue.Items, exchange.Dept(args[0]), exchange.Item(object))
-			return order.sign(cmd, s, change)
-		},
-	}
-	order.add(cmd)
+			return signChange(cmd, s, change)
+		}),
+	}, changeFlags)
 	flags := cmd.Flags()
 	flags.StringVar(&object, "object", "", "item to object to")
 	flags.StringVar(&said.Reason, "text", "", "reason for the objection")

@@ -7,23 +7,18 @@ import (
 
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
 )
 
 func newCataloguePublish() *cobra.Command {
-	var config string
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "publish --config FILE",
 		Short: "Publish this department's catalogue",
 		Long: `Publish the current catalogue file through the running node, without a restart or interrupted
 exchanges. Nothing changes if any item is invalid. The catalogue must include every item that a
 source refers to.`,
 		Example: "  xinqiao catalogue publish --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(config)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(loadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			// Here a wrong line has its place in the file.
 			if _, _, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department); err != nil {
 				return &hintError{err, "nothing has changed; validate the file with xinqiao catalogue check"}
@@ -33,10 +28,6 @@ source refers to.`,
 				return &hintError{err, "fix the reported problems and publish again"}
 			}
 			return show(cmd, c, func(w io.Writer) { printReread(cmd, w, c.Added, c.Changed, c.Removed) })
-		},
-	}
-	cmd.Flags().StringVar(&config, "config", "", "node configuration file")
-	offerOutput(cmd)
-	mustRequire(cmd, "config")
-	return cmd
+		}),
+	}, configFlag, offerOutput)
 }

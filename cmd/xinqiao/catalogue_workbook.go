@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -39,7 +38,7 @@ published.`,
 func withConversion(convert func(name string) (out []byte, items int, err error), cmd *cobra.Command) *cobra.Command {
 	var out string
 	var replace bool
-	cmd.Args = usageArgs(cobra.ExactArgs(1))
+	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		content, items, err := convert(args[0])
 		if err != nil {
@@ -52,14 +51,12 @@ func withConversion(convert func(name string) (out []byte, items int, err error)
 		if err := durable.Replace(out, 0o644, durable.Bytes(content), nil); err != nil {
 			return err
 		}
-		return show(cmd, map[string]any{"file": out, "items": items}, func(w io.Writer) {
-			printf(cmd, w, "wrote %d items to %s\n", items, out)
-		})
+		return showf(cmd, map[string]any{"file": out, "items": items},
+			"wrote %d items to %s\n", items, out)
 	}
 	offerOutput(cmd)
-	cmd.Flags().StringVar(&out, "out", "", "output file")
+	requiredString(cmd, &out, "out", "output file")
 	cmd.Flags().BoolVar(&replace, "replace", false, "replace the output file if it exists")
-	mustRequire(cmd, "out")
 	return cmd
 }
 

@@ -23,7 +23,6 @@ type nodeFlags struct {
 	token                 string
 	system, systemKey     string
 	clientCert, clientKey string
-	output                output
 }
 
 // setting is a flag that the environment can stand in for: XINQIAO_ and its name.
@@ -44,14 +43,15 @@ func (f *nodeFlags) settings() []setting {
 	}
 }
 
-func (f *nodeFlags) add(cmd *cobra.Command) {
+// apiFlags adds the flags that select a node's API and the calling system, and -o. Subcommands inherit them.
+func apiFlags(cmd *cobra.Command) {
 	flags := cmd.PersistentFlags()
-	for _, s := range f.settings() {
+	for _, s := range new(nodeFlags).settings() {
 		env := "XINQIAO_" + strings.ToUpper(strings.ReplaceAll(s.name, "-", "_"))
-		flags.StringVar(s.value, s.name, os.Getenv(env), s.help+" (or "+env+")")
+		flags.String(s.name, os.Getenv(env), s.help+" (or "+env+")")
 		flags.Lookup(s.name).DefValue = "" // help does not depend on the environment
 	}
-	f.output.offer(flags)
+	offerOutputToAll(cmd)
 }
 
 // check refuses flags that name no node, or not exactly one system.
@@ -77,7 +77,12 @@ func (f *nodeFlags) check() error {
 	return nil
 }
 
-func (f *nodeFlags) client(cmd *cobra.Command) (*client.Client, error) {
+// apiClient returns the client that the flags of apiFlags describe.
+func apiClient(cmd *cobra.Command) (*client.Client, error) {
+	var f nodeFlags
+	for _, s := range f.settings() {
+		*s.value = flagValue(cmd, s.name)
+	}
 	if err := f.check(); err != nil {
 		return nil, usageError(cmd, err)
 	}
@@ -95,10 +100,7 @@ func (f *nodeFlags) client(cmd *cobra.Command) (*client.Client, error) {
 	var c *client.Client
 	switch {
 	case f.token != "":
-		token, err := os.ReadFile(f.token)
-		if err == nil {
-			token, err = decodeText(f.token, token)
-		}
+		token, err := readTextFile(f.token)
 		if err != nil {
 			return nil, fmt.Errorf("read the token: %w", err)
 		}

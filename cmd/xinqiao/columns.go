@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"strings"
 	"text/tabwriter"
 	"unicode/utf8"
 
@@ -49,4 +50,15 @@ func (w fillerRemover) Write(p []byte) (int, error) {
 // printHeader prints tab-separated column titles in the selected language.
 func printHeader(cmd *cobra.Command, w io.Writer, titles string) {
 	fmt.Fprintln(w, mapParts(titles, "\t", localeOf(cmd).text))
+}
+
+// nextHeader starts a further table after an empty line.
+func nextHeader(cmd *cobra.Command, w io.Writer, titles string) {
+	fmt.Fprintln(w)
+	printHeader(cmd, w, titles)
+}
+
+// printRow prints one row of a table.
+func printRow(w io.Writer, cells ...any) {
+	fmt.Fprintf(w, strings.Repeat("%v\t", len(cells)-1)+"%v\n", cells...)
 }

@@ -12,7 +12,6 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 )
 
@@ -64,27 +63,23 @@ func complete(known offered) cobra.CompletionFunc {
 	}
 }
 
-func only(words ...string) offered {
-	return func(*cobra.Command) []string { return slices.Clone(words) }
-}
-
-// anyOf is only for the words of a type.
+// anyOf offers a fixed list of words.
 func anyOf[T any](list ...T) offered {
 	var words []string
 	for _, w := range list {
 		words = append(words, fmt.Sprint(w))
 	}
-	return only(words...)
+	return func(*cobra.Command) []string { return slices.Clone(words) }
 }
 
 // closedWords are what can follow a flag, in one command or in all.
 func closedWords() map[string]offered {
 	return map[string]offered{
-		"--output": only("table", "json"), "--lang": only("zh", "en"),
+		"--output": anyOf("table", "json"), "--lang": anyOf("zh", "en"),
 		"--outcome": anyOf(exchange.Allowed, exchange.NoRecord, exchange.Refused),
-		"--how":     anyOf(exchange.Destroyed, exchange.Anonymised, exchange.Archived), "--given": only("yes", "no"),
-		"--role": anyOf(exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.SystemAdmin, exchange.AuditAdmin), "--engine": only("auto", "tjfoc"),
-		"--kinship": anyOf(exchange.Kinships()...), "--minors-view": anyOf(exchange.MinorsViews()...), "--channel": only("window", "authenticated", "sms", "post"),
+		"--how":     anyOf(exchange.Destroyed, exchange.Anonymised, exchange.Archived), "--given": anyOf("yes", "no"),
+		"--role": anyOf(exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.SystemAdmin, exchange.AuditAdmin), "--engine": anyOf("auto", "tjfoc"),
+		"--kinship": anyOf(exchange.Kinships()...), "--minors-view": anyOf(exchange.MinorsViews()...), "--channel": anyOf("window", "authenticated", "sms", "post"),
 		"pki revoke --reason": anyOf(cert.Reasons()...), "ledger erase --reason": anyOf(ledger.EraseReasons()...),
 		"notice defer --reason": anyOf(exchange.Confidentiality, exchange.ObstructsDuty),
 		"--department":          departments, "--dept": departments, "--provider": departments, "--holder": departments, "--lost": departments,
@@ -94,10 +89,10 @@ func closedWords() map[string]offered {
 
 // closedArgs are what a command's arguments can be, one after the other.
 func closedArgs() map[string][]offered {
-	nothing := only()
+	nothing := anyOf[string]()
 	return map[string][]offered{
-		"emergency review": {nothing, only("justified", "unjustified", "lifted")}, "correction answer": {nothing, anyOf(exchange.CorrectionDone, exchange.CorrectionKept, exchange.CorrectionVoid)},
-		"call": {only("GET", "POST", "DELETE")}, "member set": {departments}, "member withdraw": {departments}, "catalogue review": {departments},
+		"emergency review": {nothing, anyOf("justified", "unjustified", "lifted")}, "correction answer": {nothing, anyOf(exchange.CorrectionDone, exchange.CorrectionKept, exchange.CorrectionVoid)},
+		"call": {anyOf("GET", "POST", "DELETE")}, "member set": {departments}, "member withdraw": {departments}, "catalogue review": {departments},
 		"catalogue list": {departments}, "catalogue show": {items}, "catalogue schema": {items},
 	}
 }
@@ -125,25 +120,13 @@ func items(cmd *cobra.Command) (names []string) {
 func catalogued(cmd *cobra.Command) (list []exchange.CatalogueItem) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), completeWithin)
 	defer cancel()
-	flag := func(name string) string {
-		if f := cmd.Flag(name); f != nil {
-			return f.Value.String()
-		}
-		return ""
-	}
-	var f nodeFlags
-	for _, s := range f.settings() {
-		*s.value = flag(s.name)
-	}
-	if f.check() == nil {
-		if c, err := f.client(cmd); err == nil {
-			list, _ = c.Catalogue(ctx, "") // a shell has no place for an error
-		}
+	if c, err := apiClient(cmd); err == nil {
+		list, _ = c.Catalogue(ctx, "") // a shell has no place for an error
 		return list
 	}
 	cmd.SetContext(ctx)
-	s, err := (&standingReading{config: flag("config"), standing: flag("standing")}).readFrom(cmd, admin.StandingQuery{Catalogue: true})
-	if err != nil || s.Catalogue == nil {
+	s, err := readCatalogue(cmd)
+	if err != nil {
 		return nil
 	}
 	for _, e := range s.Catalogue.Items {

@@ -24,7 +24,7 @@ import (
 // a key of their own.
 func newConsentCommand() *cobra.Command {
 	f := &ownPen{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "consent",
 		Short: "Register, find and withdraw consents",
 		Long: `Manage consents (同意). At a service counter, use notice to inform the person and register to record
@@ -32,19 +32,16 @@ their consent. Use list, narrow and withdraw to manage it later.
 
 A person or organisation with an SM2 key file can use give and withdraw --key directly. For keys
 on a hardware token or mobile shield, see xinqiao manual privacy/citizen-keys.`,
-	}
+	}, apiFlags)
 	cmd.AddCommand(consentErrands()...)
-	f.add(cmd)
 	cmd.PersistentFlags().StringVar(&f.key, "key", "", "the subject's SM2 private key, PEM")
 	cmd.PersistentFlags().StringVar(&f.certificate, "certificate", "",
 		"the subject's certificate chain, root last, PEM")
-	cmd.AddCommand(newConsentList(&f.nodeFlags), newConsentGive(f), newConsentWithdraw(f))
-	return cmd
+	return parentCommand(cmd, newConsentList(), newConsentGive(f), newConsentWithdraw(f))
 }
 
 // ownPen is what somebody signs with who has a key of their own.
 type ownPen struct {
-	nodeFlags
 	key, certificate string
 }
 
@@ -63,12 +60,9 @@ func (f *ownPen) sign(cmd *cobra.Command, nonce string, statement []byte) (ownSi
 	if err != nil {
 		return ownSignature{}, err
 	}
-	chain, err := os.ReadFile(f.certificate)
+	chain, err := parseFile(f.certificate, os.ReadFile, cert.ToPEM)
 	if err != nil {
 		return ownSignature{}, err
-	}
-	if chain, err = cert.ToPEM(chain); err != nil {
-		return ownSignature{}, fmt.Errorf("%s: %w", f.certificate, err)
 	}
 	sig, err := gm.Emmansun().Sign(key, statement)
 	return ownSignature{string(chain), nonce, sig.ASN1()}, err
@@ -76,7 +70,7 @@ func (f *ownPen) sign(cmd *cobra.Command, nonce string, statement []byte) (ownSi
 
 // post sends a request and reads its answer.
 func (f *ownPen) post(cmd *cobra.Command, path string, body, answer any) (raw []byte, err error) {
-	c, err := f.client(cmd)
+	c, err := apiClient(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +94,7 @@ func newConsentGive(f *ownPen) *cobra.Command {
 the body of POST /api/v1/authorities with the channel "subject_key"; review it before signing. The
 output includes the consent's status and the nonce needed to withdraw it.`,
 		Example: "  xinqiao consent give consent.json --key company.key --certificate company.pem",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			raw, err := readText(cmd, args[0], maxCall)
 			if err != nil {
@@ -181,7 +175,7 @@ and name the witness with --officer, who is recorded. With --key, --ledger and -
 can withdraw it at the requester's or the holder's node, even if their certificate has expired.`,
 		Example: `  xinqiao consent withdraw 0123456789abcdef0123456789abcdef --officer op-0417
   xinqiao consent withdraw 0123456789abcdef0123456789abcdef --ledger example.gov.cn/ledger --nonce 89abcdef0123456789abcdef01234567 --key company.key --certificate company.pem`,
-		Args: usageArgs(cobra.ExactArgs(1)),
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			said := map[string]any{"reason": reason}
 			if officer != "" {

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -11,7 +10,7 @@ import (
 	"xinqiao/exchange"
 )
 
-func newConsentList(f *nodeFlags) *cobra.Command {
+func newConsentList() *cobra.Command {
 	var officer, file string
 	var organisation bool
 	cmd := &cobra.Command{
@@ -21,12 +20,11 @@ func newConsentList(f *nodeFlags) *cobra.Command {
 first. The identifier is read from a file to keep it out of process lists and shell history. The
 lookup is audited: see xinqiao ledger search --kind view.`,
 		Example: "  xinqiao consent list --officer op-0417 --subject-file -",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if officer == "" || file == "" {
 				return usageError(cmd, errors.New("--officer and --subject-file are required"))
 			}
-			c, err := f.client(cmd)
+			c, err := apiClient(cmd)
 			if err != nil {
 				return err
 			}
@@ -49,7 +47,7 @@ lookup is audited: see xinqiao ledger search --kind view.`,
 				for _, g := range list {
 					for i, v := range g.Views {
 						if i == 0 || v.Item != g.Views[i-1].Item {
-							fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", g.ID, g.Provider, visible(string(v.Item)), visible(string(g.Case)), g.State, localTime(g.NotAfter))
+							printRow(w, g.ID, g.Provider, visible(v.Item), visible(g.Case), g.State, localTime(g.NotAfter))
 						}
 					}
 				}

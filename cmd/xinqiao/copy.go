@@ -20,21 +20,18 @@ import (
 
 // newCopyCommand returns `xinqiao copy`: files that answers name.
 func newCopyCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "copy",
 		Short: "Download and verify annotated copies of attachments",
 		Long: `A response can refer to an attachment, such as a scan or an OFD document. The holder releases it
 as an annotated copy (加注件): a ZIP archive with the file and a signed note of its recipient and
 purpose.`,
-	}
-	cmd.AddCommand(newCopyFetch(), newCopyCheck())
-	return cmd
+	}, newCopyFetch(), newCopyCheck())
 }
 
 func newCopyCheck() *cobra.Command {
-	var n ownNode
 	var purpose, matter, root string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "check FILE --config FILE",
 		Short: "Verify an annotated copy's signature and permitted use",
 		Long: `Verify that the holder signed the note for this file, that the copy was made for this department,
@@ -44,22 +41,22 @@ A document with a visible annotation must be the one that the recipient signed f
 With --root, anyone can verify a copy offline, whatever its recipient. Only a node can check
 whether the holder's certificate had been withdrawn.`,
 		Example: "  xinqiao copy check scan.zip --purpose housing-eligibility --matter 000725001000 --config node.yaml\n  xinqiao copy check scan.zip --root root.pem",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if (n.config == "") == (root == "") {
+			if (configPath(cmd) == "") == (root == "") {
 				return usageError(cmd, errors.New("set either --config or --root"))
 			}
 			parts, err := readCopy(args[0])
 			if err != nil {
 				return exitError{exitUnverified, err}
 			}
-			a, here, err := n.checkCopy(cmd, parts.act, parts.holder, root)
+			a, here, err := checkCopy(cmd, parts.act, parts.holder, root)
 			if err != nil {
 				return err
 			}
 			result := checkedCopy{Annotation: a, Readable: parts.readable.Name}
 			if result.Readable != "" {
-				if result.Code, err = n.checkReadable(cmd, parts.readable, root); err != nil {
+				if result.Code, err = checkReadable(cmd, parts.readable, root); err != nil {
 					return err
 				}
 			}
@@ -83,9 +80,7 @@ whether the holder's certificate had been withdrawn.`,
 			}
 			return nil
 		},
-	}
-	cmd.Flags().StringVar(&n.config, "config", "", "configuration file of the running node")
-	offerOutput(cmd)
+	}, optionalNode)
 	cmd.Flags().StringVar(&root, "root", "", "verify offline with this root certificate")
 	cmd.Flags().StringVar(&purpose, "purpose", "", "purpose for which the copy is being used")
 	cmd.Flags().StringVar(&matter, "matter", "", "service matter in which the copy is being used")
@@ -114,7 +109,7 @@ func misused(made, use exchange.Annotation, now time.Time) (err error) {
 
 // checkCopy returns what a copy says of itself, if that is true, and this department where there is
 // one.
-func (n *ownNode) checkCopy(cmd *cobra.Command, act admin.CopyAct, holder []byte, root string) (a exchange.Annotation, here exchange.Dept, err error) {
+func checkCopy(cmd *cobra.Command, act admin.CopyAct, holder []byte, root string) (a exchange.Annotation, here exchange.Dept, err error) {
 	if root != "" {
 		file, err := os.ReadFile(root)
 		if err != nil {
@@ -125,11 +120,11 @@ func (n *ownNode) checkCopy(cmd *cobra.Command, act admin.CopyAct, holder []byte
 		}
 		return a, "", nil
 	}
-	cfg, err := loadNode(n.config)
+	cfg, err := loadConfig(cmd)
 	if err != nil {
 		return a, "", err
 	}
-	a, err = askOwn(cmd, *n, admin.CheckCopy(), act)
+	a, err = askOwn(cmd, admin.CheckCopy(), act)
 	if err != nil && !exchange.Is(err, exchange.Unavailable) { // older nodes report a forgery without a kind
 		return a, "", exitError{exitUnverified, err}
 	}
@@ -137,10 +132,10 @@ func (n *ownNode) checkCopy(cmd *cobra.Command, act admin.CopyAct, holder []byte
 }
 
 // checkReadable verifies the annotated document and returns the text of its QR code.
-func (n *ownNode) checkReadable(cmd *cobra.Command, act admin.ReadableAct, root string) (code string, err error) {
+func checkReadable(cmd *cobra.Command, act admin.ReadableAct, root string) (code string, err error) {
 	var file []byte
 	if root == "" {
-		code, err = askOwn(cmd, *n, admin.CheckReadable(), act)
+		code, err = askOwn(cmd, admin.CheckReadable(), act)
 	} else if file, err = os.ReadFile(root); err == nil {
 		code, err = node.CheckReadableAlone(file, act)
 	}
@@ -287,7 +282,7 @@ func readEntry(f *zip.File, most int64) ([]byte, error) {
 
 // placeFile has the node keep a file that belongs to a licence, and returns the value that
 // names it.
-func placeFile(cmd *cobra.Command, config, name string, f exchange.PartForm) (string, error) {
+func placeFile(cmd *cobra.Command, name string, f exchange.PartForm) (string, error) {
 	in, err := os.Open(name)
 	if err != nil {
 		return "", err
@@ -299,10 +294,6 @@ func placeFile(cmd *cobra.Command, config, name string, f exchange.PartForm) (st
 	if _, err := in.Seek(0, io.SeekStart); err != nil {
 		return "", err
 	}
-	cfg, err := loadNode(config)
-	if err != nil {
-		return "", err
-	}
-	_, err = callNode(cmd.Context(), cfg, admin.Attach(), admin.Attachment{Form: f, Content: in})
+	_, err = askOwn(cmd, admin.Attach(), admin.Attachment{Form: f, Content: in})
 	return f.Part.String(), err
 }

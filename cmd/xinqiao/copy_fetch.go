@@ -16,10 +16,9 @@ import (
 )
 
 func newCopyFetch() *cobra.Command {
-	f := &nodeFlags{}
 	var out string
 	var plain, readable bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "fetch EXCHANGE FIELD --out FILE",
 		Short: "Download an annotated copy",
 		Long: `Download the attachment in FIELD of the response with ID EXCHANGE. The copy of a PDF or OFD
@@ -29,12 +28,8 @@ prints the reason and downloads the plain copy.
 Rerun the command to complete an interrupted download. Attachments are available for one hour
 after the response; after that, send a new request.`,
 		Example: "  xinqiao copy fetch 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 scan --out scan.zip",
-		Args:    usageArgs(cobra.ExactArgs(2)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := f.client(cmd)
-			if err != nil {
-				return err
-			}
+		Args:    cobra.ExactArgs(2),
+		RunE: withLoaded(apiClient, func(cmd *cobra.Command, c *client.Client, args []string) error {
 			d := copyDownload{c, args[0], exchange.Field(args[1]), out}
 			if plain {
 				return d.plain(cmd.Context())
@@ -51,14 +46,12 @@ after the response; after that, send a new request.`,
 			notef(cmd, "the copy has the original but no visible annotation: %s\n",
 				visible(localeOf(cmd).text(exchange.AsError(refused).Msg)))
 			return nil
-		},
-	}
-	f.add(cmd)
-	cmd.Flags().StringVar(&out, "out", "", "output file")
+		}),
+	}, apiFlags)
+	requiredString(cmd, &out, "out", "output file")
 	cmd.Flags().BoolVar(&plain, "plain", false, "omit the document with the visible annotation")
 	cmd.Flags().BoolVar(&readable, "readable", false, "fail if the visible annotation cannot be made")
 	cmd.MarkFlagsMutuallyExclusive("plain", "readable")
-	mustRequire(cmd, "out")
 	return cmd
 }
 

@@ -15,34 +15,26 @@ import (
 
 // newCorrectionCommand returns `xinqiao correction`: values that turned out wrong.
 func newCorrectionCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "correction",
 		Short: "Request and track data corrections",
 		Long: `Manage data corrections (校核纠错, State Council Decree 809 Art. 26). A requester that finds a wrong
 value asks the holder to verify it, and the holder responds within ten working days. All members
 see the status; only the two parties see the content. After a correction, every department that
 received the value is notified.`,
-	}
-	cmd.AddCommand(newCorrectionFile(), newCorrectionList(), newCorrectionShow(), newCorrectionAnswer())
-	return cmd
+	}, newCorrectionFile(), newCorrectionList(), newCorrectionShow(), newCorrectionAnswer())
 }
 
 func newCorrectionList() *cobra.Command {
-	var from standingReading
 	var late bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "list --config FILE",
 		Short: "List correction requests, deadlines and affected cases",
 		Long: `List all departments' correction requests, with case, item and field where this department is a
 party. If the state is corrected, the case used a wrong value: request the data again. Use xinqiao
 correction show for the subject and value.`,
 		Example: "  xinqiao correction list --config node.yaml\n  xinqiao correction list --standing standing.json --late",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			list, err := from.corrections(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(listCorrections, func(cmd *cobra.Command, list []exchange.Correction, _ []string) error {
 			shown := []exchange.Correction{}
 			for _, c := range list {
 				if !late || c.Late > 0 && c.State == exchange.CorrectionAsked {
@@ -50,21 +42,20 @@ correction show for the subject and value.`,
 				}
 			}
 			return printCorrections(cmd, shown, shown...)
-		},
-	}
-	from.add(cmd)
+		}),
+	}, snapshotFlags)
 	cmd.Flags().BoolVar(&late, "late", false, "list only overdue requests")
 	return cmd
 }
 
-// corrections lists them: as the ledger has them in a standing, and with what a running node
+// listCorrections lists them: as the ledger has them in a standing, and with what a running node
 // knows besides.
-func (r *standingReading) corrections(cmd *cobra.Command) ([]exchange.Correction, error) {
-	if r.standing != "" {
-		s, err := r.read(cmd)
+func listCorrections(cmd *cobra.Command) ([]exchange.Correction, error) {
+	if offlineSnapshot(cmd) {
+		s, err := readShares(cmd)
 		return s.Corrections, err
 	}
-	return askOwn(cmd, ownNode{config: r.config}, admin.ListCorrections(), admin.None{})
+	return askOwn(cmd, admin.ListCorrections(), admin.None{})
 }
 
 // printCorrections prints v in JSON, or list as a table.
@@ -80,25 +71,24 @@ func printCorrections(cmd *cobra.Command, v any, list ...exchange.Correction) er
 				entry = fmt.Sprint(c.Access)
 			}
 			printf(cmd, w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d of %d\n",
-				c.ID, c.Requester, c.Holder, c.State, withLate(due, c.Late), dash(string(c.Case)), dash(string(c.Item)),
-				dash(string(c.Field)), entry, c.Untold, c.Others)
+				c.ID, c.Requester, c.Holder, c.State, withLate(due, c.Late), dash(c.Case), dash(c.Item),
+				dash(c.Field), entry, c.Untold, c.Others)
 		}
 	})
 }
 
 func newCorrectionFile() *cobra.Command {
-	var n ownNode
 	var form exchange.CorrectionForm
 	var value string
 	var evidence []string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "file EXCHANGE FIELD --evidence FILE --wish TEXT --config FILE",
 		Short: "Ask a holder to correct a value",
 		Long: `Ask the holder to correct FIELD in the response with ID EXCHANGE. Only the SM3 hashes of the
 evidence files are sent; the holder asks for the documents if needed. Each field of a response can
 be disputed once.`,
 		Example: "  xinqiao correction file 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 marital_status --value-file value.txt --evidence scan.pdf --wish 更正为离异 --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(2)),
+		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			form.Exchange, form.Field = args[0], exchange.Field(args[1])
 			if value != "" {
@@ -115,14 +105,13 @@ be disputed once.`,
 				}
 				form.Evidence = append(form.Evidence, hash)
 			}
-			c, err := askOwn(cmd, n, admin.Correct(), admin.CorrectionAct{File: &form})
+			c, err := askOwn(cmd, admin.Correct(), admin.CorrectionAct{File: &form})
 			if err != nil {
 				return err
 			}
 			return printCorrections(cmd, c, c)
 		},
-	}
-	n.add(cmd)
+	}, runningNode)
 	cmd.Flags().StringVar(&value, "value-file", "", "file with the correct value; omit it if the field should be empty")
 	cmd.Flags().StringArrayVar(&evidence, "evidence", nil, "supporting document; repeatable")
 	cmd.Flags().StringVar(&form.Wish, "wish", "", "the person's request, in their own words")
@@ -131,16 +120,15 @@ be disputed once.`,
 }
 
 func newCorrectionShow() *cobra.Command {
-	var n ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "show CORRECTION --config FILE",
 		Short: "Show a correction request in full",
 		Long: `Show the subject, proposed value and reason of a correction to which this department is a party.
 The read is recorded in the ledger first.`,
 		Example: "  xinqiao correction show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := askOwn(cmd, n, admin.Correct(), admin.CorrectionAct{ID: args[0]})
+			c, err := askOwn(cmd, admin.Correct(), admin.CorrectionAct{ID: args[0]})
 			if err != nil {
 				return err
 			}
@@ -160,15 +148,12 @@ The read is recorded in the ledger first.`,
 			printf(cmd, w, "reason\t%s\n", dash(visible(c.Reason)))
 			return w.Flush()
 		},
-	}
-	n.add(cmd)
-	return cmd
+	}, runningNode)
 }
 
 func newCorrectionAnswer() *cobra.Command {
-	var n ownNode
 	var ruling exchange.CorrectionRuling
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "answer CORRECTION corrected|kept|void --config FILE",
 		Short: "Respond to a correction request",
 		Long: `Report that the record was fixed (corrected), that the value is right (kept, with --reason), or
@@ -176,20 +161,19 @@ that the request does not identify an error (void). Fix the record first, becaus
 notifies every affected department to request it again. Only the requester sees the reason; do not
 quote values that it has not received.`,
 		Example: "  xinqiao correction answer 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 corrected --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(2)),
+		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ruling.State = exchange.CorrectionState(args[1])
 			if err := ruling.Check(); err != nil {
 				return usageError(cmd, &hintError{errors.New(err.Msg), err.Hint})
 			}
-			c, err := askOwn(cmd, n, admin.Correct(), admin.CorrectionAct{ID: args[0], Answer: &ruling})
+			c, err := askOwn(cmd, admin.Correct(), admin.CorrectionAct{ID: args[0], Answer: &ruling})
 			if err != nil {
 				return err
 			}
 			return printCorrections(cmd, c, c)
 		},
-	}
-	n.add(cmd)
+	}, runningNode)
 	cmd.Flags().StringVar(&ruling.Reason, "reason", "", "reason for keeping the value")
 	return cmd
 }

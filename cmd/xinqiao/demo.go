@@ -22,7 +22,6 @@ the housing department requests two fields of their marriage record from civil a
 
 The nodes run until Ctrl-C. With --once they stop after the demo, and the exit code reports
 whether it succeeded.`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error { return runDemo(cmd, o, demo.Run) },
 	}
 	cmd.Flags().BoolVar(&o.Once, "once", false, "stop after the demo; exit 0 on success and 1 on failure")

@@ -17,9 +17,8 @@ import (
 
 func newDepositCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "deposit", Short: "Keep, list and withdraw materials that people hand in"}
-	subject := blank{subjectFlag, "`file` with the subject's identifier, or - for standard input", "subject",
-		whomItIsAbout(), ""}
-	for _, e := range []errand{
+	subject := subjectField()
+	return parentCommand(cmd, apiCommands([]errand{
 		{use: "add", short: "Keep a material that a person has handed in at a service counter",
 			long: `Keep a material (留存材料) so that other departments can reuse it. The person consents to the keeping
 in writing, before two officers. Each reuse needs its own consent.` + sealedSubject,
@@ -29,26 +28,22 @@ in writing, before two officers. Each reuse needs its own consent.` + sealedSubj
 			method: http.MethodPost, path: "/api/v1/deposits", finish: uploadDepositFiles,
 			finishWithin: 10 * time.Minute,
 			form: []blank{
-				{"item", "catalogue `item`, such as deposit/lease", "item", aText(), ""},
+				newField("item", "catalogue `item`, such as deposit/lease", "item", aText()),
 				subject,
-				{"provenance", "`word`: submitted, or original_seen if an officer has compared the original",
-					"provenance", aText(), "submitted"},
-				{"field", "a value, as `FIELD=VALUE`; repeatable", "fields", assignments(), ""},
-				{"file", "a PDF, OFD, PNG or JPEG file, as `FIELD=PATH`; repeatable", depositFiles, assignments(), ""},
-				{"until", "end of the keeping: a `time`, or a duration such as 365d", "keepUntil", aTime(), ""},
-				{"evidence", "evidence `file`, such as the signed form; only its SM3 hash is sent; repeatable",
-					"consent.evidence", hashes(), ""},
-				{"officer", "roster ID of a witnessing `operator`; two are required at a service counter",
-					"consent.officers", texts(), ""},
-				{"guardian-file", "`file` with the identity number of the consenting guardian", "consent.guardian",
-					aSubject(), ""},
+				newField("provenance", "`word`: submitted, or original_seen if an officer has compared the original", "provenance", aText()).withDefault("submitted"),
+				newField("field", "a value, as `FIELD=VALUE`; repeatable", "fields", each(parseFieldValue)),
+				newField("file", "a PDF, OFD, PNG or JPEG file, as `FIELD=PATH`; repeatable", depositFiles, each(parseFieldValue)),
+				newField("until", "end of the keeping: a `time`, or a duration such as 365d", "keepUntil", aTime()),
+				evidenceField("consent.evidence"),
+				witnessesField("consent.officers"),
+				newField("guardian-file", "`file` with the identity number of the consenting guardian", "consent.guardian", aSubject()),
 			}},
 		{use: "list", short: "List a person's deposits",
 			long: `List what this department keeps, or has kept, for a person. The lookup is audited.` +
 				sealedSubject,
 			example: "  xinqiao deposit list --subject-file who --officer op-1",
 			method:  http.MethodPost, path: "/api/v1/deposits/search",
-			form: []blank{subject, {"officer", "roster ID of the officer doing the lookup", "officer", aText(), ""}},
+			form: []blank{subject, newField("officer", "roster ID of the officer doing the lookup", "officer", aText())},
 			finish: func(_ context.Context, _ *client.Client, form map[string]any) error {
 				atWindow(form)
 				return nil
@@ -56,10 +51,7 @@ in writing, before two officers. Each reuse needs its own consent.` + sealedSubj
 		{use: "withdraw ID", short: "Withdraw a deposit and delete its content",
 			example: "  xinqiao deposit withdraw 0123456789abcdef0123456789abcdef",
 			method:  http.MethodDelete, path: "/api/v1/deposits/{id}"},
-	} {
-		cmd.AddCommand(e.command())
-	}
-	return cmd
+	})...)
 }
 
 // depositFiles is where the form has the paths of files until they are uploaded.
@@ -71,18 +63,12 @@ func atWindow(form map[string]any) {
 	}
 }
 
-func assignments() reading {
-	return func(_ *cobra.Command, said []string) (any, error) {
-		var list []any
-		for _, text := range said {
-			name, value, ok := strings.Cut(text, "=")
-			if !ok {
-				return nil, errors.New("want the field's name, =, and its value")
-			}
-			list = append(list, exchange.LicenceField{Field: exchange.Field(name), Value: value})
-		}
-		return list, nil
+func parseFieldValue(text string) (any, error) {
+	name, value, ok := strings.Cut(text, "=")
+	if !ok {
+		return nil, errors.New("want the field's name, =, and its value")
 	}
+	return exchange.LicenceField{Field: exchange.Field(name), Value: value}, nil
 }
 
 // uploadDepositFiles sends the files, and names them among the fields.

@@ -14,15 +14,13 @@ import (
 
 // newDisposalCommand returns `xinqiao disposal`: data that may not be kept any longer.
 func newDisposalCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "disposal",
 		Short: "Track retention deadlines and certify data disposal",
 		Long: `Manage data disposal (妥善处置, State Council Decree 809 Art. 27). Each response has a retention
 period. When it expires or the purpose is fulfilled, the requester disposes of the data in its own
 systems and certifies this in the ledger for the holder.`,
-	}
-	cmd.AddCommand(newDisposalList(), newDisposalCertify())
-	return cmd
+	}, newDisposalList(), newDisposalCertify())
 }
 
 func newDisposalList() *cobra.Command {
@@ -35,16 +33,15 @@ without a disposal certificate. ENTRY is the ledger index of the access. Subject
 	}, admin.ListOverdue(), func(cmd *cobra.Command, w io.Writer, page admin.OverduePage) string {
 		printHeader(cmd, w, "ENTRY\tKEPT BY\tHOLDER\tUNTIL\tITEM\tCASE")
 		for _, o := range page.Overdue {
-			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n", o.Access, o.Requester, o.Holder, localTime(o.Until), dash(string(o.Item)), dash(string(o.Case)))
+			printRow(w, o.Access, o.Requester, o.Holder, localTime(o.Until), dash(o.Item), dash(o.Case))
 		}
 		return page.Next
 	})
 }
 
 func newDisposalCertify() *cobra.Command {
-	var n ownNode
 	var how string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "certify ENTRY... --how destroyed|anonymised|archived --config FILE",
 		Short: "Certify that received data has been disposed of",
 		Long: `Certify that this department has disposed of the data from the accesses at these ledger indices.
@@ -54,7 +51,7 @@ law requires retention and the data is no longer used.
 Certificates are recorded separately over the next day, so that timing does not link the accesses
 of one case. View them with xinqiao ledger show, or export evidence with xinqiao ledger export.`,
 		Example: "  xinqiao disposal certify 42 57 --how destroyed --config node.yaml",
-		Args:    usageArgs(cobra.MinimumNArgs(1)),
+		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			form := exchange.DisposalForm{How: exchange.Disposal(how)}
 			for _, arg := range args {
@@ -67,17 +64,14 @@ of one case. View them with xinqiao ledger show, or export evidence with xinqiao
 			if err := form.Check(); err != nil {
 				return usageError(cmd, &hintError{fmt.Errorf("%s", err.Msg), err.Hint})
 			}
-			certified, err := askOwn(cmd, n, admin.Dispose(), form)
+			certified, err := askOwn(cmd, admin.Dispose(), form)
 			if err != nil {
 				return err
 			}
-			return show(cmd, certified, func(w io.Writer) {
-				printf(cmd, w, "The certificates will be recorded by %s.\n", certified.By.Local().Format(time.RFC3339))
-			})
+			return showf(cmd, certified,
+				"The certificates will be recorded by %s.\n", certified.By.Local().Format(time.RFC3339))
 		},
-	}
-	n.add(cmd)
-	cmd.Flags().StringVar(&how, "how", "", "disposal method: destroyed, anonymised or archived")
-	mustRequire(cmd, "how")
+	}, runningNode)
+	requiredString(cmd, &how, "how", "disposal method: destroyed, anonymised or archived")
 	return cmd
 }

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -18,7 +17,7 @@ import (
 func newDoctorCommand() *cobra.Command {
 	var path string
 	var wait time.Duration
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "doctor --config FILE",
 		Short: "Diagnose a node and suggest fixes",
 		Long: `Check the configuration, keyring, certificates, data directory, disk, ports, peers, clock, ledger
@@ -29,7 +28,6 @@ Each check reports ok, warn or fail; fixes go to standard error. The exit code i
 fails. Use --wait after starting a node to wait until it is healthy.`,
 		Example: `  xinqiao doctor --config /etc/xinqiao/node.yaml
   xinqiao doctor --config /etc/xinqiao/node.yaml -o json | jq '.[] | select(.state != "ok")'`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			end := time.Now().Add(wait)
 			up := wait == 0 || starts(cmd.Context(), path, end)
@@ -50,11 +48,9 @@ fails. Use --wait after starting a node to wait until it is healthy.`,
 			summary := lang.Text{ZH: "%[2]d 项检查中有 %[1]d 项未通过", EN: "%d of %d checks failed"}
 			return fmt.Errorf(summary.In(localeOf(cmd).content()), failed, len(found))
 		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	offerOutput(cmd)
+	}, offerOutput)
+	requiredString(cmd, &path, "config", "node configuration file")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "time to wait for the node to become healthy, such as 1m")
-	mustRequire(cmd, "config")
 	return cmd
 }
 
@@ -96,10 +92,7 @@ func oneLine(s string) string {
 		if r == '\n' || r == '\t' {
 			return ' '
 		}
-		if unicode.IsControl(r) {
-			return unicode.ReplacementChar
-		}
-		return r
+		return quiet(r)
 	}, s)
 }
 

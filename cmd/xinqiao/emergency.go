@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"time"
 
@@ -17,7 +16,7 @@ import (
 // newEmergencyCommand returns `xinqiao emergency`: who has read without consent because it
 // could not wait, and what others say of it.
 func newEmergencyCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "emergency",
 		Short: "Declare and review emergency access",
 		Long: `Manage emergency access (应急访问, PIPL Art. 13(1)(4)). A declaration opens one person's records for
@@ -26,28 +25,18 @@ at most four hours, and another department reviews it within three working days.
 An overdue review blocks the department's further emergency access until it is reviewed. If two
 departments or the sharing authority find the access unjustified, the block lasts until the
 authority lifts it.`,
-	}
-	cmd.AddCommand(newEmergencyDeclare(), newEmergencyList(), newEmergencyReview())
-	return cmd
+	}, newEmergencyDeclare(), newEmergencyList(), newEmergencyReview())
 }
 
 func newEmergencyList() *cobra.Command {
-	var from standingReading
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "list --config FILE",
 		Short:   "List emergency accesses and their review status",
 		Example: "  xinqiao emergency list --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := from.read(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(readShares, func(cmd *cobra.Command, s governance.Standing, _ []string) error {
 			return printEmergencies(cmd, append([]authority.Emergency{}, s.Emergencies...), s.Emergencies...)
-		},
-	}
-	from.add(cmd)
-	return cmd
+		}),
+	}, snapshotFlags)
 }
 
 // printEmergencies prints v in JSON, or list as a table.
@@ -55,16 +44,14 @@ func printEmergencies(cmd *cobra.Command, v any, list ...authority.Emergency) er
 	return show(cmd, v, func(w io.Writer) {
 		printHeader(cmd, w, "EMERGENCY\tUSED BY\tPROVIDER\tDECLARED\tREADS\tSTATE\tREVIEW BY\tREVIEWED BY")
 		for _, e := range list {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s\t%s\n", e.ID, e.Grantee, e.Provider, localTime(e.At), e.Reads, e.State(time.Now()), lastDay(e.Due), e.By)
+			printRow(w, e.ID, e.Grantee, e.Provider, localTime(e.At), e.Reads, e.State(time.Now()), lastDay(e.Due), e.By)
 		}
 	})
 }
 
 func newEmergencyReview() *cobra.Command {
-	var config string
-	var order orderFlags
 	var act governance.ReviewAct
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "review EMERGENCY justified|unjustified|lifted",
 		Short: "Review another department's emergency access",
 		Long: `Record whether another department's emergency access was justified. Examine its incident file and
@@ -75,42 +62,31 @@ submit. It can overrule a department, and only it can lift the suspension after 
 access.`,
 		Example: `  xinqiao emergency review 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 justified --text "file 120-1 seen, two fields read" --config node.yaml
   xinqiao emergency review 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 lifted --text "staff trained, No. 12" --standing standing.json --keyring authority/keys.xq --out order.xq`,
-		Args: usageArgs(cobra.ExactArgs(2)),
+		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			act.Emergency, act.Verdict = args[0], authority.Verdict(args[1])
-			if order.standing != "" {
-				return order.review(cmd, act)
+			if offlineSnapshot(cmd) {
+				return signReview(cmd, act)
 			}
-			return reviewEmergency(cmd, config, act)
+			e, err := askOwn(cmd, admin.ReviewEmergency(), act)
+			if err != nil {
+				return err
+			}
+			return printEmergencies(cmd, e, e)
 		},
-	}
-	order.offer(cmd)
+	}, optionalChangeFlags)
 	flags := cmd.Flags()
-	flags.StringVar(&act.Text, "text", "", "reason, without personal names")
-	flags.StringVar(&config, "config", "", "configuration file of the running node")
-	mustRequire(cmd, "text")
+	requiredString(cmd, &act.Text, "text", "reason, without personal names")
+	flags.String("config", "", "configuration file of the running node")
 	cmd.MarkFlagsOneRequired("config", "standing")
 	cmd.MarkFlagsMutuallyExclusive("config", "standing")
 	cmd.MarkFlagsRequiredTogether("standing", "keyring", "out")
 	return cmd
 }
 
-// reviewEmergency has the department's node say it.
-func reviewEmergency(cmd *cobra.Command, config string, act governance.ReviewAct) error {
-	cfg, err := loadNode(config)
-	if err != nil {
-		return err
-	}
-	e, err := callNode(cmd.Context(), cfg, admin.ReviewEmergency(), act)
-	if err != nil {
-		return err
-	}
-	return printEmergencies(cmd, e, e)
-}
-
-// review signs the authority's word on an emergency.
-func (f *orderFlags) review(cmd *cobra.Command, act governance.ReviewAct) error {
-	s, err := f.readWhole()
+// signReview signs the authority's word on an emergency.
+func signReview(cmd *cobra.Command, act governance.ReviewAct) error {
+	s, err := readShares(cmd)
 	if err != nil {
 		return err
 	}
@@ -118,5 +94,5 @@ func (f *orderFlags) review(cmd *cobra.Command, act governance.ReviewAct) error 
 	if err != nil {
 		return errors.Join(err, errors.New("check its status with xinqiao emergency list"))
 	}
-	return f.sign(cmd, s, change)
+	return signChange(cmd, s, change)
 }

@@ -40,13 +40,31 @@ type blank struct {
 	otherwise   string // what it is when nobody says it; "" leaves it out
 }
 
+// newField returns a field without a default value.
+func newField(flag, usage, name string, read reading) blank {
+	return blank{flag, usage, name, read, ""}
+}
+
+// withDefault returns the field with a default value.
+func (f blank) withDefault(value string) blank {
+	f.otherwise = value
+	return f
+}
+
+// apiCommands returns a command for each operation.
+func apiCommands(operations []errand) (commands []*cobra.Command) {
+	for _, e := range operations {
+		commands = append(commands, e.command())
+	}
+	return commands
+}
+
 // command makes the command.
 func (e errand) command() *cobra.Command {
-	var f nodeFlags
 	var file, get string
 	given := make([][]string, len(e.form))
 	cmd := &cobra.Command{Use: e.use, Short: e.short, Long: e.long, Example: e.example,
-		Args: usageArgs(cobra.ExactArgs(strings.Count(e.path, "{id}")))}
+		Args: cobra.ExactArgs(strings.Count(e.path, "{id}"))}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := e.path
 		for _, id := range args {
@@ -56,7 +74,7 @@ func (e errand) command() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		c, err := f.client(cmd)
+		c, err := apiClient(cmd)
 		if err != nil {
 			return err
 		}
@@ -75,7 +93,7 @@ func (e errand) command() *cobra.Command {
 				return err
 			}
 		}
-		answer, _, err := f.send(cmd, c, e.method, path, client.NewKey(), body)
+		answer, _, err := sendRequest(cmd, c, e.method, path, client.NewKey(), body)
 		if err != nil {
 			return e.explain(err)
 		}
@@ -99,7 +117,7 @@ func (e errand) command() *cobra.Command {
 		}
 		return show(cmd, json.RawMessage(answer), func(w io.Writer) { printAnswer(w, "", answer) })
 	}
-	f.add(cmd)
+	apiFlags(cmd)
 	cmd.Flags().StringVar(&get, "get", "", "print only this `field` of the response, such as id")
 	for i, m := range e.form {
 		cmd.Flags().StringArrayVar(&given[i], m.flag, nil, m.about)

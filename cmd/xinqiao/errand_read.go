@@ -74,36 +74,30 @@ func aTime() reading {
 
 // parts reads what has several members, with a colon between them. The last ones may be missing, down to
 // as many as needed.
-func parts(needed int, names ...string) reading {
-	return func(_ *cobra.Command, said []string) (any, error) {
-		var list []map[string]string
-		for _, text := range said {
-			given := strings.SplitN(text, ":", len(names))
-			if len(given) < needed {
-				return nil, fmt.Errorf("%q: want %s", text, strings.ToUpper(strings.Join(names[:needed], ":")))
-			}
-			one := map[string]string{}
-			for i, part := range given {
-				one[names[i]] = part
-			}
-			list = append(list, one)
-		}
-		return list, nil
+func parts(text string, needed int, names ...string) (map[string]string, error) {
+	given := strings.SplitN(text, ":", len(names))
+	if len(given) < needed {
+		return nil, fmt.Errorf("%q: want %s", text, strings.ToUpper(strings.Join(names[:needed], ":")))
 	}
+	one := map[string]string{}
+	for i, part := range given {
+		one[names[i]] = part
+	}
+	return one, nil
 }
 
-// views reads ITEM:FIELD, which shows the value unless a mode follows.
-func views() reading {
-	read := parts(2, "item", "field", "mode", "predicate")
-	return func(cmd *cobra.Command, said []string) (any, error) {
-		list, err := read(cmd, said)
-		if all, ok := list.([]map[string]string); ok {
-			for _, view := range all {
-				view["mode"] = cmp.Or(view["mode"], exchange.Value.String())
-			}
-		}
-		return list, err
+// parseStatute reads ACT:ARTICLE:DUTY.
+func parseStatute(text string) (map[string]string, error) {
+	return parts(text, 3, "act", "article", "duty")
+}
+
+// parseView reads ITEM:FIELD, which shows the value unless a mode follows.
+func parseView(text string) (map[string]string, error) {
+	view, err := parts(text, 2, "item", "field", "mode", "predicate")
+	if err == nil {
+		view["mode"] = cmp.Or(view["mode"], exchange.Value.String())
 	}
+	return view, err
 }
 
 // hashes reads files of which the node only gets to know the SM3. Nobody could tell later that there was
@@ -157,4 +151,42 @@ func whomItIsAbout() reading {
 		}
 		return subject, err
 	}
+}
+
+// caseField is the case number.
+func caseField() blank { return newField("case", "case `number`", "case", aText()) }
+
+// cursorField is the start of a page.
+func cursorField() blank {
+	return newField("cursor", "`cursor` from the previous page", "cursor", aText())
+}
+
+// evidenceField is the hashes of evidence files.
+func evidenceField(name string) blank {
+	return newField("evidence", "evidence `file`, such as the signed form; only its SM3 hash is sent; repeatable", name, hashes())
+}
+
+// limitField is the size of a page.
+func limitField() blank {
+	return newField("limit", "`number` of rows, at most 200", "limit", aNumber())
+}
+
+// matterField is the government service matter.
+func matterField() blank {
+	return newField("matter", "`code` of the government service matter", "matter", aText())
+}
+
+// providerField is the department that holds the records.
+func providerField() blank {
+	return newField("provider", "`department` that holds the records", "provider", aText())
+}
+
+// subjectField is the person or organisation that a request is about.
+func subjectField() blank {
+	return newField(subjectFlag, "`file` with the subject's identifier, or - for standard input", "subject", whomItIsAbout())
+}
+
+// witnessesField is the witnessing officers.
+func witnessesField(name string) blank {
+	return newField("officer", "roster ID of a witnessing `operator`; two are required at a service counter", name, texts())
 }

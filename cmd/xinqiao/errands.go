@@ -19,21 +19,21 @@ The subject's identifier is read from a file to keep it out of process lists and
 // coveredForm says what an authority record opens: whose records of whom, which, for what, until when.
 func coveredForm(until, reads string) []blank {
 	return append([]blank{
-		{"provider", "`department` that holds the records", "provider", aText(), ""},
-		{subjectFlag, "`file` with the subject's identifier, or - for standard input", "subject", whomItIsAbout(), ""},
-		{"matter", "`code` of the government service matter", "matter", aText(), ""},
-		{"case", "case `number`", "case", aText(), ""},
-		{"param", "period of an item with parameters, as `ITEM:NAME=VALUE`; repeatable", "params", itemParams(), ""},
+		providerField(),
+		subjectField(),
+		matterField(),
+		caseField(),
+		newField("param", "period of an item with parameters, as `ITEM:NAME=VALUE`; repeatable", "params", itemParams()),
 	}, extentForm(until, reads)...)
 }
 
 // extentForm is the part of it that can be narrowed.
 func extentForm(until, reads string) []blank {
 	return []blank{
-		{"purpose", "purpose `code` from the baseline; repeatable", "purposes", texts(), ""},
-		{"view", "data to disclose, as `ITEM:FIELD`[:MODE[:PREDICATE]]; repeatable", "views", views(), ""},
-		{"until", "expiry `time`, or a duration such as 2h or 30d", "notAfter", aTime(), until},
-		{"reads", "maximum `number` of reads", "maxReads", aNumber(), reads},
+		newField("purpose", "purpose `code` from the baseline; repeatable", "purposes", texts()),
+		newField("view", "data to disclose, as `ITEM:FIELD`[:MODE[:PREDICATE]]; repeatable", "views", each(parseView)),
+		newField("until", "expiry `time`, or a duration such as 2h or 30d", "notAfter", aTime()).withDefault(until),
+		newField("reads", "maximum `number` of reads", "maxReads", aNumber()).withDefault(reads),
 	}
 }
 
@@ -48,10 +48,10 @@ field of requests.` + sealedSubject,
     --view civil/marriage-record:spouse_name --incident 120-1 --reason next-of-kin --officer op-1 --second op-2`,
 		method: http.MethodPost, path: "/api/v1/emergencies",
 		form: append(coveredForm("2h", "1"),
-			blank{"incident", "this department's incident `number`", "incident", aText(), ""},
-			blank{"reason", "`code` defined by this department", "reason", aText(), ""},
-			blank{"officer", "roster ID of the declaring `operator`", "officer", aText(), ""},
-			blank{"second", "roster ID of a second `operator` who approves", "second", aText(), ""}),
+			newField("incident", "this department's incident `number`", "incident", aText()),
+			newField("reason", "`code` defined by this department", "reason", aText()),
+			newField("officer", "roster ID of the declaring `operator`", "officer", aText()),
+			newField("second", "roster ID of a second `operator` who approves", "second", aText())),
 	}.command()
 }
 
@@ -65,8 +65,7 @@ the authority field of requests.` + sealedSubject,
     --view civil/marriage-record:marital_status --statute 公共租赁住房管理办法:第七条:审核申请人的婚姻状况`,
 		method: http.MethodPost, path: "/api/v1/duties",
 		form: append(coveredForm("30d", "1"), periodicFlag(),
-			blank{"statute", "legal provision, as `ACT:ARTICLE:DUTY`; repeatable", "statutes",
-				parts(3, "act", "article", "duty"), ""}),
+			newField("statute", "legal provision, as `ACT:ARTICLE:DUTY`; repeatable", "statutes", each(parseStatute))),
 	}.command()
 }
 
@@ -103,19 +102,16 @@ func nameNotice(ctx context.Context, c *client.Client, form map[string]any) erro
 
 // consentErrands are what an officer does about consents at a window.
 func consentErrands() []*cobra.Command {
-	officers := blank{"officer", "roster ID of a witnessing `operator`; two are required at a service counter",
-		"officers", texts(), ""}
-	officer := blank{"officer", "roster ID of the witnessing `operator`", "officer", aText(), ""}
-	evidence := blank{"evidence", "evidence `file`, such as the signed form; only its SM3 hash is sent; repeatable",
-		"evidence", hashes(), ""}
+	officers := witnessesField("officers")
+	officer := newField("officer", "roster ID of the witnessing `operator`", "officer", aText())
+	evidence := evidenceField("evidence")
 	asked := []blank{
-		{"provider", "`department` that holds the records", "provider", aText(), ""},
-		{subjectFlag, "`file` with the subject's identifier, or - for standard input", "subject", whomItIsAbout(), ""},
-		{"purpose", "purpose `code` from the baseline; repeatable", "purposes", texts(), ""},
+		providerField(),
+		subjectField(),
+		newField("purpose", "purpose `code` from the baseline; repeatable", "purposes", texts()),
 	}
-	template := blank{"template", "`name` of a custom notice template (notices in node.yaml)", "template", aText(), ""}
-	var list []*cobra.Command
-	for _, e := range []errand{
+	template := newField("template", "`name` of a custom notice template (notices in node.yaml)", "template", aText())
+	return apiCommands([]errand{
 		{use: "notice", short: "Print the notice to show before taking consent",
 			long: `Print the consent notice: requester, holder, data, purpose, retention period and how to withdraw.
 --form also accepts a complete consent, in the format of xinqiao consent give.` + sealedSubject,
@@ -139,14 +135,10 @@ authority field of requests.` + sealedSubject,
 			method: http.MethodPost, path: "/api/v1/authorities",
 			form: append(coveredForm("30d", "1"), officers, evidence,
 				template, periodicFlag(),
-				blank{"channel", "consent `channel`: window (service counter) or authenticated (self-service login)",
-					"channel", aText(), "window"},
-				blank{"guardian-file", "`file` with the identity number of the consenting guardian",
-					"guardian.subject", aSubject(), ""},
-				blank{"guardian-evidence", "`file` that proves guardianship; repeatable", "guardian.evidence",
-					hashes(), ""},
-				blank{"minors-view", "`view` of a child aged 8 or over: agrees, objects or unable",
-					"guardian.minorsView", aText(), ""}),
+				newField("channel", "consent `channel`: window (service counter) or authenticated (self-service login)", "channel", aText()).withDefault("window"),
+				newField("guardian-file", "`file` with the identity number of the consenting guardian", "guardian.subject", aSubject()),
+				newField("guardian-evidence", "`file` that proves guardianship; repeatable", "guardian.evidence", hashes()),
+				newField("minors-view", "`view` of a child aged 8 or over: agrees, objects or unable", "guardian.minorsView", aText())),
 			finish: nameNotice},
 		{use: "deceased", short: "Register a close relative's request for a deceased person's records",
 			long: `Register a close relative's application for a deceased person's records, made in their own lawful
@@ -156,11 +148,10 @@ authority field of requests; the holder must confirm it first.` + sealedSubject,
     --relative-file relative --kinship child --kinship-evidence register.pdf --interest inheritance --evidence death.pdf --evidence application.pdf --officer op-1 --officer op-2`,
 			method: http.MethodPost, path: "/api/v1/deceased",
 			form: append(coveredForm("30d", "1"), officers, evidence,
-				blank{"relative-file", "`file` with the relative's identity number", "relative.subject", aSubject(), ""},
-				blank{"kinship-evidence", "`file` that proves kinship; repeatable", "relative.evidence", hashes(), ""},
-				blank{"kinship", "`relation` to the deceased: spouse, parent, child, …", "kinship", aText(), ""},
-				blank{"interest", "`code` of the lawful interest, defined by this department", "interest", aText(),
-					""})},
+				newField("relative-file", "`file` with the relative's identity number", "relative.subject", aSubject()),
+				newField("kinship-evidence", "`file` that proves kinship; repeatable", "relative.evidence", hashes()),
+				newField("kinship", "`relation` to the deceased: spouse, parent, child, …", "kinship", aText()),
+				newField("interest", "`code` of the lawful interest, defined by this department", "interest", aText()))},
 		{use: "narrow ID", short: "Reduce the scope of a consent",
 			long: `Reduce a consent's purposes, fields, disclosure modes, read limit or validity. Its ID and
 unspecified settings stay the same. The reduced scope applies as soon as the command returns. The
@@ -185,31 +176,27 @@ for the same purposes and provider for 30 days.` + sealedSubject,
 within the 30 days. The witness given by --officer is recorded.` + sealedSubject,
 			example: "  xinqiao consent agrees --provider minzheng --subject-file - --purpose housing-eligibility --officer op-1", method: http.MethodPost, path: "/api/v1/refusals/end",
 			form: append(slices.Clone(asked), officer)},
-	} {
-		list = append(list, e.command())
-	}
-	return list
+	})
 }
 
 // noticeErrands are what a system that tells people does, by hand.
 func noticeErrands() []*cobra.Command {
-	page := []blank{{"cursor", "`cursor` from the previous page", "cursor", aText(), ""},
-		{"limit", "`number` of rows, at most 200", "limit", aNumber(), ""}}
-	channel := blank{"channel", "channel `code` defined by this department, such as sms", "channel", aText(), ""}
-	var list []*cobra.Command
-	for _, e := range []errand{
+	page := []blank{cursorField(),
+		limitField()}
+	channel := newField("channel", "channel `code` defined by this department, such as sms", "channel", aText())
+	return apiCommands([]errand{
 		{use: "due", short: "List due notices with their recipients and text",
 			example: "  xinqiao notice due", method: http.MethodGet, path: "/api/v1/notices", form: page},
 		{use: "deliver EXCHANGE", short: "Record that a notice was delivered",
 			example: "  xinqiao notice deliver 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --channel window",
 			method:  http.MethodPost, path: "/api/v1/notices/{id}/delivery",
-			form: []blank{channel, {"at", "`time` of delivery", "at", aTime(), "0s"}}},
+			form: []blank{channel, newField("at", "`time` of delivery", "at", aTime()).withDefault("0s")}},
 		{use: "defer EXCHANGE", short: "Defer a notice on legal grounds",
 			example: "  xinqiao notice defer 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --reason obstructs_duty --until 90d --supervisor op-2",
 			method:  http.MethodPost, path: "/api/v1/notices/{id}/deferral",
-			form: []blank{{"reason", "`reason`: confidentiality (PIPL Art. 18) or obstructs_duty (Art. 35)", "reason", aText(), ""},
-				{"until", "`time` of the next review, or a duration such as 30d", "until", aTime(), ""},
-				{"supervisor", "roster ID of the approving `operator`", "supervisor", aText(), ""}}},
+			form: []blank{newField("reason", "`reason`: confidentiality (PIPL Art. 18) or obstructs_duty (Art. 35)", "reason", aText()),
+				newField("until", "`time` of the next review, or a duration such as 30d", "until", aTime()),
+				newField("supervisor", "roster ID of the approving `operator`", "supervisor", aText())}},
 		{use: "inquiries", short: "List consent confirmations to send, with their text",
 			example: "  xinqiao notice inquiries", method: http.MethodGet, path: "/api/v1/confirmations", form: page},
 		{use: "answer CONSENT", short: "Record a person's reply to a consent confirmation",
@@ -217,11 +204,7 @@ func noticeErrands() []*cobra.Command {
 			example: "  xinqiao notice answer 0123456789abcdef0123456789abcdef --given yes --channel sms",
 			method:  http.MethodPost, path: "/api/v1/confirmations/{id}",
 			form: []blank{channel,
-				{"given", "whether the person confirms the consent: `yes` or no", "given", yesOrNo(), ""},
-				{"officer", "roster ID of the `operator` who took the reply at a service counter", "officer", aText(),
-					""}}},
-	} {
-		list = append(list, e.command())
-	}
-	return slices.Clip(list)
+				newField("given", "whether the person confirms the consent: `yes` or no", "given", yesOrNo()),
+				newField("officer", "roster ID of the `operator` who took the reply at a service counter", "officer", aText())}},
+	})
 }

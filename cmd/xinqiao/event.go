@@ -13,16 +13,16 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/client"
 )
 
 func newEventCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "event",
 		Short: "Read events and manage webhooks",
 		Long: `Read the events (事件) that a calling system may see, and manage its webhook's secret and dead
 letters. See xinqiao manual integrate/events.`,
-	}
-	cmd.AddCommand(newEventList(), newEventFollow(), newEventSecret(), newDeadLetterList(),
+	}, newEventList(), newEventFollow(), newEventSecret(), newDeadLetterList(),
 		settlingLetters(&cobra.Command{
 			Use:   "redeliver SYSTEM [EVENT] --config FILE",
 			Short: "Send dead letters to a system's webhook again",
@@ -35,22 +35,15 @@ deleted. The command stops at the first failure.`,
 			Short:   "Delete one or all of a system's dead letters",
 			Example: "  xinqiao event discard case-system 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
 		}, true))
-	return cmd
 }
 
 func newEventList() *cobra.Command {
-	var f nodeFlags
 	var p exchange.Page
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:     "list",
 		Short:   "List a system's events, oldest first",
 		Example: "  xinqiao event list --limit 200",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := f.client(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(apiClient, func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), answerWithin)
 			defer cancel()
 			page, err := c.Events(ctx, p)
@@ -63,52 +56,44 @@ func newEventList() *cobra.Command {
 			return show(cmd, page, func(w io.Writer) {
 				printHeader(cmd, w, "TIME\tTYPE\tREFERENCE\tCURSOR")
 				for _, e := range page.Events {
-					fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", localTime(e.Time), oneCell(string(e.Type)), oneCell(e.Ref),
+					printRow(w, localTime(e.Time), oneCell(string(e.Type)), oneCell(e.Ref),
 						oneCell(e.Cursor))
 				}
 			})
-		},
-	}
-	f.add(cmd)
+		}),
+	}, apiFlags)
 	cmd.Flags().StringVar(&p.Cursor, "cursor", "", "start behind this `cursor`")
 	cmd.Flags().IntVar(&p.Limit, "limit", 0, "`number` of rows, at most 200")
 	return cmd
 }
 
 func newEventFollow() *cobra.Command {
-	var f nodeFlags
 	var cursor string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "follow",
 		Short: "Print a system's events as they happen",
 		Long: `Print each new event as a line of JSON until interrupted, and reconnect if the stream breaks. To
 resume later, pass the cursor of the last line to --cursor.`,
 		Example: "  xinqiao event follow",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := f.client(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(apiClient, func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			lines := json.NewEncoder(cmd.OutOrStdout())
-			_, err = c.Stream(cmd.Context(), cursor, func(e exchange.Event) error { return lines.Encode(e) })
+			_, err := c.Stream(cmd.Context(), cursor, func(e exchange.Event) error { return lines.Encode(e) })
 			if errors.Is(err, context.Canceled) {
 				return nil
 			}
 			return err
-		},
-	}
-	f.add(cmd)
+		}),
+	}, apiFlags)
 	cmd.Flags().StringVar(&cursor, "cursor", "latest", "start behind this `cursor`")
 	return cmd
 }
 
 func newEventSecret() *cobra.Command {
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "secret FILE",
 		Short:   "Write a new webhook secret to a file",
 		Example: "  xinqiao event secret case-system.secret",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var key [32]byte
 			rand.Read(key[:]) // never fails
@@ -118,9 +103,7 @@ func newEventSecret() *cobra.Command {
 			}
 			return done(cmd, map[string]string{"file": args[0]})
 		},
-	}
-	offerOutput(cmd)
-	return cmd
+	}, offerOutput)
 }
 
 func newDeadLetterList() *cobra.Command {
@@ -131,7 +114,7 @@ func newDeadLetterList() *cobra.Command {
 	}, admin.ListDeadLetters(), func(cmd *cobra.Command, w io.Writer, page exchange.DeadLetterPage) string {
 		printHeader(cmd, w, "SYSTEM\tEVENT\tTYPE\tFAILED\tERROR")
 		for _, l := range page.DeadLetters {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", l.System, l.Event.ID, l.Event.Type, localTime(l.Failed),
+			printRow(w, l.System, l.Event.ID, l.Event.Type, localTime(l.Failed),
 				oneCell(l.Error))
 		}
 		return page.Next
@@ -140,8 +123,7 @@ func newDeadLetterList() *cobra.Command {
 
 // settlingLetters completes the command that redelivers or discards dead letters.
 func settlingLetters(cmd *cobra.Command, discard bool) *cobra.Command {
-	var own ownNode
-	cmd.Args = usageArgs(cobra.RangeArgs(1, 2))
+	cmd.Args = cobra.RangeArgs(1, 2)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		act := admin.DeadLetterAct{System: args[0], Discard: discard}
 		if len(args) == 2 {
@@ -149,12 +131,12 @@ func settlingLetters(cmd *cobra.Command, discard bool) *cobra.Command {
 				return usageError(cmd, fmt.Errorf("%q is not an event's id", act.Event))
 			}
 		}
-		settled, err := askOwn(cmd, own, admin.SettleDeadLetters(), act)
+		settled, err := askOwn(cmd, admin.SettleDeadLetters(), act)
 		if err != nil {
 			return err
 		}
-		return show(cmd, settled, func(w io.Writer) { printf(cmd, w, "Dead letters cleared: %d\n", settled.Count) })
+		return showf(cmd, settled, "Dead letters cleared: %d\n", settled.Count)
 	}
-	own.add(cmd)
+	runningNode(cmd)
 	return cmd
 }

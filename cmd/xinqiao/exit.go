@@ -60,6 +60,9 @@ func exitCode(err error) int {
 
 // usageArgs makes a violation of check exit with exitUsage.
 func usageArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
+	if check == nil {
+		check = cobra.NoArgs
+	}
 	return func(cmd *cobra.Command, args []string) error {
 		if err := check(cmd, args); err != nil {
 			return usageError(cmd, err)

@@ -11,35 +11,24 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 )
 
 func newFeatureCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "feature",
 		Short: "List and enable ledger features after an upgrade",
-	}
-	cmd.AddCommand(newFeatureList(), newFeatureEnable())
-	return cmd
+	}, newFeatureList(), newFeatureEnable())
 }
 
 func newFeatureList() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "list --config FILE",
 		Short:   "List ledger features and the version of every member",
 		Example: "  xinqiao feature list --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			report, err := askOwn(cmd, own, admin.ListFeatures(), admin.None{})
-			if err != nil {
-				return err
-			}
-			return show(cmd, report, func(w io.Writer) { printFeatures(cmd, w, report) })
-		},
-	}
-	own.add(cmd)
-	return cmd
+		RunE:    queryNode(admin.ListFeatures(), printFeatures),
+	}, runningNode)
 }
 
 func printFeatures(cmd *cobra.Command, w io.Writer, report admin.FeatureReport) {
@@ -57,16 +46,14 @@ func printFeatures(cmd *cobra.Command, w io.Writer, report admin.FeatureReport) 
 		}
 		printf(cmd, w, "%s\tdisabled\t%s\n", f, cmp.Or(strings.Join(waiting, ", "), "-"))
 	}
-	fmt.Fprintln(w)
-	printHeader(cmd, w, "DEPARTMENT\tVERSION")
+	nextHeader(cmd, w, "DEPARTMENT\tVERSION")
 	for _, m := range report.Members {
 		fmt.Fprintf(w, "%s\t%s\n", m.Department, cmp.Or(strings.Map(quiet, m.Version), "unreachable"))
 	}
 }
 
 func newFeatureEnable() *cobra.Command {
-	f := &orderFlags{}
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "enable [FEATURE…] --standing FILE --keyring FILE --out FILE",
 		Short: "Sign a change that enables features, as the sharing authority",
 		Long: `Sign a change that enables the named features, or all of them. Submitting it is refused while any
@@ -74,11 +61,8 @@ member is too old or unreachable. A feature cannot be disabled again.`,
 		Example: `  xinqiao member list --config node.yaml -o json > standing.json
   xinqiao feature enable --standing standing.json --keyring authority/keys.xq --out order.xq
   xinqiao member submit --config node.yaml order.xq`,
-		RunE: func(cmd *cobra.Command, names []string) error {
-			s, err := f.read()
-			if err != nil {
-				return err
-			}
+		Args: cobra.ArbitraryArgs,
+		RunE: withLoaded(readSnapshot, func(cmd *cobra.Command, s governance.Standing, names []string) error {
 			changes, err := s.EnableFeatures(names...)
 			if err != nil {
 				return usageError(cmd, err)
@@ -86,9 +70,7 @@ member is too old or unreachable. A feature cannot be disabled again.`,
 			if len(changes) == 0 {
 				return errors.New("nothing to sign: the features are already enabled")
 			}
-			return f.sign(cmd, s, changes...)
-		},
-	}
-	f.add(cmd)
-	return cmd
+			return signChange(cmd, s, changes...)
+		}),
+	}, changeFlags)
 }

@@ -15,24 +15,21 @@ import (
 )
 
 func newFlagCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "flag",
 		Short: "List and show misuse flags",
 		Long: `Read the misuse flags (预警) that this node has raised. Each read is recorded in the ledger.
 Officers handle flags in the console; see xinqiao manual govern/flags.`,
-	}
-	cmd.AddCommand(newFlagList(), newFlagShow())
-	return cmd
+	}, newFlagList(), newFlagShow())
 }
 
 // changeFilter holds the options that the lists of flags and reviews share.
 type changeFilter struct {
-	own           ownNode
 	since, cursor string
 }
 
 func (f *changeFilter) add(cmd *cobra.Command) {
-	f.own.add(cmd)
+	runningNode(cmd)
 	cmd.Flags().StringVar(&f.since, "since", "", "only those changed since this date or RFC 3339 time")
 	cmd.Flags().StringVar(&f.cursor, "cursor", "", "cursor from the previous page")
 }
@@ -60,24 +57,22 @@ func noteCursor(cmd *cobra.Command, next string) {
 func newFlagList() *cobra.Command {
 	var filter changeFilter
 	var q exchange.FlagQuery
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:     "list --config FILE",
 		Short:   "List misuse flags, newest first",
 		Example: "  xinqiao flag list --state open --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if q.Since, q.Page, err = filter.parse(cmd); err != nil {
 				return err
 			}
-			page, err := askOwn(cmd, filter.own, admin.ListFlags(), q)
+			page, err := askOwn(cmd, admin.ListFlags(), q)
 			if err != nil {
 				return err
 			}
 			defer noteCursor(cmd, page.Next)
 			return show(cmd, page, func(w io.Writer) { printFlags(cmd, w, page.Flags...) })
 		},
-	}
-	filter.add(cmd)
+	}, filter.add)
 	cmd.Flags().StringVar((*string)(&q.State), "state", "", "only this state: open, muted, in_review or closed")
 	cmd.Flags().StringVar(&q.Rule, "rule", "", "only flags raised by this rule")
 	return cmd
@@ -92,30 +87,22 @@ func printFlags(cmd *cobra.Command, w io.Writer, flags ...exchange.Flag) {
 }
 
 func newFlagShow() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "show ID --config FILE",
 		Short:   "Show a flag with its measurements and ledger entries",
 		Example: "  xinqiao flag show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			f, err := askOwn(cmd, own, admin.ShowFlag(), args[0])
-			if err != nil {
-				return err
-			}
-			return show(cmd, f, func(w io.Writer) { printFlag(cmd, w, f) })
+			return callAndShow(cmd, admin.ShowFlag(), args[0], printFlag)
 		},
-	}
-	own.add(cmd)
-	return cmd
+	}, runningNode)
 }
 
 func printFlag(cmd *cobra.Command, w io.Writer, f exchange.Flag) {
 	printFlags(cmd, w, f)
-	fmt.Fprintln(w)
-	printHeader(cmd, w, "RULE\tOBSERVED\tTHRESHOLD\tWINDOW")
+	nextHeader(cmd, w, "RULE\tOBSERVED\tTHRESHOLD\tWINDOW")
 	for _, r := range f.Reasons {
-		fmt.Fprintf(w, "%s\t%d\t%d\t%s\n", strings.TrimSpace(r.Rule+" "+r.Variant), r.Observed, r.Threshold,
+		printRow(w, strings.TrimSpace(r.Rule+" "+r.Variant), r.Observed, r.Threshold,
 			window(cmd, r.WindowSeconds))
 	}
 	fmt.Fprintln(w)

@@ -18,16 +18,15 @@ import (
 // genesisFlags are the flags of `genesis`.
 type genesisFlags struct {
 	issuer
-	charter, origin, baseline string
-	keys, passphrase, out     string
-	voters                    []string
+	charter, origin, baseline, out string
+	voters                         []string
 }
 
 // newGenesisCommand returns `xinqiao genesis`: the sharing authority's act that
 // founds a ledger.
 func newGenesisCommand() *cobra.Command {
 	f := &genesisFlags{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "genesis --keyring FILE (REQUEST... --origin NAME --baseline FILE --ca DIR | --charter FILE)",
 		Short: "Bootstrap a ledger by signing its genesis file",
 		Long: `Sign the initial members, baseline rules and share grants as the sharing authority.
@@ -41,18 +40,15 @@ instead to add share grants, or if the certificates are issued separately.`,
 		Example: `  xinqiao genesis *.request --origin city.example/ledger --baseline baseline.yaml --ca ca \
     --keyring authority/keys.xq
   xinqiao genesis --charter charter.yaml --keyring authority/keys.xq --passphrase-file pass --out .`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, requests []string) error { return f.run(cmd, requests) },
-	}
-	f.add(cmd)
+	}, f.add, authorityKeyFlags, offerOutput)
 	flags := cmd.Flags()
 	flags.StringVar(&f.charter, "charter", "", "charter file, YAML (see xinqiao manual config/charter.yaml)")
 	flags.StringVar(&f.origin, "origin", "", "permanent name of the ledger, such as city.example/ledger")
 	flags.StringVar(&f.baseline, "baseline", "", "baseline rules, YAML (see xinqiao manual config/baseline.yaml)")
 	flags.StringSliceVar(&f.voters, "voters", nil, "the 3, 5 or 7 departments that vote (default: all)")
-	flags.StringVar(&f.keys, "keyring", "", "the sharing authority's keyring")
-	flags.StringVar(&f.passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 	flags.StringVar(&f.out, "out", ".", "directory for genesis.json and trust.json")
-	offerOutput(cmd)
 	mustRequire(cmd, "keyring")
 	for _, name := range []string{"origin", "baseline", "ca", "voters", "host"} {
 		cmd.MarkFlagsMutuallyExclusive("charter", name)
@@ -72,7 +68,7 @@ func (f *genesisFlags) run(cmd *cobra.Command, requests []string) error {
 	if f.charter == "" {
 		return pkiError(f.fromRequests(cmd, requests, time.Now()))
 	}
-	keys, _, err := (&orderFlags{keys: f.keys, passphrase: f.passphrase}).open()
+	keys, _, err := openAuthority(cmd)
 	if err != nil {
 		return err
 	}

@@ -112,7 +112,7 @@ func (f *genesisFlags) readBaseline(applicants []*applicant) ([]byte, error) {
 func (f *genesisFlags) certifyAll(
 	cmd *cobra.Command, founding *governance.Founding, applicants []*applicant,
 ) (*keyring.Keyring, error) {
-	passphrase, err := readPassphrase(f.passphrase, envPassphrase)
+	passphrase, err := readPassphrase(flagValue(cmd, "passphrase-file"), envPassphrase)
 	if err != nil {
 		return nil, err
 	}
@@ -121,12 +121,12 @@ func (f *genesisFlags) certifyAll(
 		return nil, err
 	}
 	defer store.Close()
-	keys, err := openKeyring(cmd, f.keys, passphrase)
+	keys, err := openKeyring(cmd, flagValue(cmd, "keyring"), passphrase)
 	if err != nil {
 		return nil, fmt.Errorf("open the authority's keyring: %w", err)
 	}
 	founding.Root = store.Root().DER()
-	if err := f.authorityCertificates(store, keys, founding); err != nil {
+	if err := authorityCertificates(filepath.Dir(flagValue(cmd, "keyring")), store, keys, founding); err != nil {
 		return nil, err
 	}
 	for _, a := range applicants {
@@ -142,8 +142,7 @@ func (f *genesisFlags) certifyAll(
 }
 
 // authorityCertificates reads the certificates beside the authority's keyring, or issues them with the root CA.
-func (f *genesisFlags) authorityCertificates(store *ca.Store, keys *keyring.Keyring, to *governance.Founding) error {
-	dir := filepath.Dir(f.keys)
+func authorityCertificates(dir string, store *ca.Store, keys *keyring.Keyring, to *governance.Founding) error {
 	_, err := os.Stat(filepath.Join(dir, pkiSign))
 	if errors.Is(err, fs.ErrNotExist) {
 		if !store.IsRoot() {
@@ -169,12 +168,8 @@ func issueAuthority(store *ca.Store, keys *keyring.Keyring, dir string, now time
 	request := func(usage cert.Usage, key gm.PublicKey) cert.Request {
 		return cert.Request{Dept: string(exchange.Authority), Usage: usage, Key: key, Lifetime: days(pkiDays)}
 	}
-	chains, err := store.IssuePair(
-		ca.PairRequest{Sign: request(cert.Signing, sign.Public()), Enc: request(cert.Encryption, enc.Public())}, now)
-	if err != nil {
-		return err
-	}
-	return writeCertificates(store, dir, chains)
+	pair := ca.PairRequest{Sign: request(cert.Signing, sign.Public()), Enc: request(cert.Encryption, enc.Public())}
+	return writeCertificates(store, pair, dir, now)
 }
 
 func rootPEM(store *ca.Store) string { return string(cert.EncodePEM(store.Root().DER())) }

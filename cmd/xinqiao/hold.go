@@ -9,52 +9,34 @@ import (
 )
 
 func newHoldCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "hold", Short: "Manage what is off since a restore"}
-	cmd.AddCommand(newHoldList(), newHoldConfirm())
-	return cmd
+	return parentCommand(&cobra.Command{Use: "hold", Short: "Manage what is off since a restore"}, newHoldList(), newHoldConfirm())
 }
 
 func newHoldList() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "list --config FILE",
 		Short:   "List the holds and what to do about each",
 		Example: "  xinqiao hold list --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			holds, err := askOwn(cmd, own, admin.ListRestoreHolds(), admin.None{})
-			return showHolds(cmd, holds, err)
-		},
-	}
-	own.add(cmd)
-	return cmd
+		RunE:    queryNode(admin.ListRestoreHolds(), listHolds),
+	}, runningNode)
 }
 
 func newHoldConfirm() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "confirm HOLD --config FILE",
 		Short:   "End a hold after checking its cause",
 		Example: "  xinqiao hold confirm item:civil/assistance-certificate --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			holds, err := askOwn(cmd, own, admin.ConfirmRestoreHold(), args[0])
-			return showHolds(cmd, holds, err)
+			return callAndShow(cmd, admin.ConfirmRestoreHold(), args[0], listHolds)
 		},
-	}
-	own.add(cmd)
-	return cmd
+	}, runningNode)
 }
 
-func showHolds(cmd *cobra.Command, holds []admin.RestoreHold, err error) error {
-	if err != nil {
-		return err
+func listHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
+	if printHolds(cmd, w, holds); len(holds) == 0 {
+		printf(cmd, w, "nothing is on hold\n")
 	}
-	return show(cmd, holds, func(w io.Writer) {
-		if printHolds(cmd, w, holds); len(holds) == 0 {
-			printf(cmd, w, "nothing is on hold\n")
-		}
-	})
 }
 
 func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {

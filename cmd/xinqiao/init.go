@@ -24,7 +24,7 @@ import (
 // the authority has to see.
 func newInitCommand() *cobra.Command {
 	var f nodeInit
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "init --dept D --name N --name-en N --uscc CODE --host HOST [--dir DIR]",
 		Short: "Create a node's keys, certificate requests and configuration",
 		Long: `Set up a node in a directory private to the service user. This creates the keys, a commented
@@ -45,9 +45,8 @@ client system, whose token is in trial.token.`,
 		Example: `  xinqiao init --dir /etc/xinqiao --dept renshe --name 人社局 --name-en "Human Resources" --uscc 11330100MB1234567X \
     --host 10.1.0.7 --data /var/lib/xinqiao --passphrase-file /etc/xinqiao/passphrase --admin-keys /media/usb/keys
   xinqiao init --dir /etc/xinqiao`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd)) },
-	}
+	}, offerOutput)
 	flags := cmd.Flags()
 	flags.StringVar(&f.dir, "dir", "", "node directory, created if missing (default: the department ID)")
 	flags.StringVar(&f.dept, "dept", "", "department ID, as agreed with the sharing authority")
@@ -69,7 +68,6 @@ client system, whose token is in trial.token.`,
 	flags.BoolVar(&f.synthetic, "synthetic", false, "create a trial node with synthetic identities and a client system")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "",
 		"file with the keyring's passphrase; a random one is created if missing")
-	offerOutput(cmd)
 	cmd.MarkFlagsOneRequired("dir", "dept")
 	return cmd
 }
@@ -284,7 +282,7 @@ func (f *nodeInit) keyring(cmd *cobra.Command) (*keyring.Keyring, error) {
 // requests writes the signing requests, unless those that are there are for these
 // keys: they may have been made with more names than are said now.
 func (f *nodeInit) requests(sign *keyring.SignKey, enc *keyring.EncKey) error {
-	files, err := (&csrFlags{dept: f.dept, hosts: f.names()}).requests(sign, enc)
+	files, err := newRequests(f.dept, f.names(), sign, enc)
 	if err != nil {
 		return err
 	}
@@ -294,7 +292,7 @@ func (f *nodeInit) requests(sign *keyring.SignKey, enc *keyring.EncKey) error {
 			f.add(path, "kept", "")
 			continue
 		}
-		if err := writeFiles(f.dir, files[i:i+1]); err != nil {
+		if err := writeFiles(f.dir, files[i]); err != nil {
 			return err
 		}
 		f.add(path, "made", "")
@@ -319,7 +317,7 @@ func (f *nodeInit) texts() error {
 		if err != nil {
 			return err
 		}
-		if err := writeFiles(filepath.Dir(path), []file{{filepath.Base(path), t.mode, []byte(text)}}); err != nil {
+		if err := writeWhole(path, t.mode, []byte(text)); err != nil {
 			return err
 		}
 		f.add(path, "made", "")
@@ -345,19 +343,18 @@ func (f *nodeInit) awaited() (missing bool) {
 func (f *nodeInit) table(cmd *cobra.Command, w io.Writer) {
 	printHeader(cmd, w, "FILE\tSTATE\tCOMES FROM")
 	for _, d := range f.done {
-		fmt.Fprintf(w, "%s\t%s\t%s\n", d.File, d.State, dash(d.From))
+		printRow(w, d.File, d.State, dash(d.From))
 	}
 }
 
 // next says who does what now.
 func (f *nodeInit) next(cmd *cobra.Command, sign *keyring.SignKey, enc *keyring.EncKey, waiting bool) {
-	to := cmd.ErrOrStderr()
 	config := filepath.Join(f.dir, nodeConfig)
 	if !waiting {
-		printf(cmd, to, "next: xinqiao join --config %s\n", config)
+		notef(cmd, "next: xinqiao join --config %s\n", config)
 		return
 	}
-	printf(cmd, to, `Next steps:
+	notef(cmd, `Next steps:
 1. The owner and the security administrator each create a key on their own machine and send
    you the enrolment line for %s:
      xinqiao admin key --keyring owner.xq --role owner

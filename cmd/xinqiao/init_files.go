@@ -108,7 +108,7 @@ func (f *nodeInit) config() (string, error) {
 // trialToken makes the token of a trial's system, and returns its SM3.
 func (f *nodeInit) trialToken() (string, error) {
 	token := rand.Text() + rand.Text()
-	if err := writeFiles(f.dir, []file{{nodeTrial, 0o600, []byte(token + "\n")}}); err != nil {
+	if err := writeFiles(f.dir, privateFile(nodeTrial, []byte(token+"\n"))); err != nil {
 		return "", err
 	}
 	f.add(filepath.Join(f.dir, nodeTrial), "made", "")

@@ -31,7 +31,7 @@ func (f *nodeInit) enrolAdministrators(cmd *cobra.Command) error {
 		return err
 	}
 	f.add(f.adminKeys, "made", "")
-	return writeFiles(f.dir, []file{{nodeAdmins, 0o644, []byte(list)}})
+	return writeFiles(f.dir, publicFile(nodeAdmins, []byte(list)))
 }
 
 // writeRequest packs everything that the authority needs into one file. It returns nil while the administrators are
@@ -68,7 +68,7 @@ func (f *nodeInit) webPublicKey() ([]byte, error) {
 	key, err := readSmall(filepath.Join(f.dir, pkiWebKey))
 	if errors.Is(err, fs.ErrNotExist) {
 		if key, err = cert.NewWebKey(); err == nil {
-			err = writeFiles(f.dir, []file{{pkiWebKey, 0o600, key}})
+			err = writeFiles(f.dir, privateFile(pkiWebKey, key))
 		}
 	}
 	if err != nil {
@@ -82,7 +82,7 @@ func writeJoinFile(path string, f joinfile.File) error {
 	if err != nil {
 		return err
 	}
-	return writeFiles(filepath.Dir(path), []file{{filepath.Base(path), 0o644, b}})
+	return writeWhole(path, 0o644, b)
 }
 
 func (f *nodeInit) printRequestSteps(cmd *cobra.Command, r *joinRequest) {

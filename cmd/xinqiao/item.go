@@ -24,9 +24,7 @@ import (
 )
 
 func newItemCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "item", Short: "Share a new item from a file or a database query"}
-	cmd.AddCommand(newItemAdd(), newItemPublish())
-	return cmd
+	return parentCommand(&cobra.Command{Use: "item", Short: "Share a new item from a file or a database query"}, newItemAdd(), newItemPublish())
 }
 
 func newItemAdd() *cobra.Command {
@@ -44,7 +42,7 @@ The drafts are checked before any file changes. No data is shared until two admi
 have signed the rule (xinqiao policy sign) and it is published (xinqiao item publish).`,
 		Example: `  xinqiao item add civil/marriage-record --config node.yaml --file marriages.xlsx
   xinqiao item add civil/marriage-record --config node.yaml --query 'SELECT * FROM marriage' --url-file db.url`,
-		Args: usageArgs(cobra.ExactArgs(1)),
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.Item = exchange.Item(args[0])
 			for flag, values := range answers {
@@ -55,7 +53,7 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
-	flags.StringVar(&r.ConfigPath, "config", "", "node configuration `file`")
+	requiredString(cmd, &r.ConfigPath, "config", "node configuration `file`")
 	flags.StringVar(&r.File, "file", "", "the CSV or .xlsx `file`; it is copied to the exports directory")
 	flags.StringVar(&r.Sheet, "sheet", "", "the `name` of the sheet, if several contain data")
 	flags.StringVar(&r.Encoding, "encoding", "", "utf-8, utf-16 or gb18030 (default: detected)")
@@ -65,7 +63,6 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 		answers[q.Flag] = flags.StringArray(q.Flag, nil, q.Help)
 	}
 	offerOutput(cmd)
-	mustRequire(cmd, "config")
 	cmd.MarkFlagsOneRequired("file", "query")
 	for _, pair := range [][]string{{"file", "query"}, {"file", "url-file"}, {"query", "sheet"}, {"query", "encoding"}} {
 		cmd.MarkFlagsMutuallyExclusive(pair...)
@@ -74,7 +71,7 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 }
 
 func addItem(cmd *cobra.Command, r itemdraft.Request) error {
-	cfg, standing, err := (&policyFlags{config: r.ConfigPath}).ledger(cmd)
+	cfg, standing, err := loadRulesSnapshot(cmd)
 	if err != nil {
 		return err
 	}
@@ -133,7 +130,7 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r itemdraft.Result) {
 		} else if f.Values != nil {
 			note = " (" + strings.Join(f.Values, ", ") + ")"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\n", f.Name, f.Type, visible(f.Title+note))
+		printRow(w, f.Name, f.Type, visible(f.Title+note))
 	}
 	printSourceReport(localeOf(cmd), w, r.Report)
 	for _, path := range r.Files {
@@ -142,23 +139,19 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r itemdraft.Result) {
 }
 
 func newItemPublish() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "publish --config FILE",
 		Short: "Publish the sources, catalogue and signed rules",
 		Long: `Reload the sources, then publish the catalogue and the signed rules, without a restart.
 All changes in those files are published. Nothing is published while a changed rule lacks a
 signature. The command can safely be repeated.`,
 		Example: "  xinqiao item publish --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return publishItems(cmd, own.config) },
-	}
-	own.add(cmd)
-	return cmd
+		RunE:    publishItems,
+	}, runningNode)
 }
 
-func publishItems(cmd *cobra.Command, config string) error {
-	cfg, standing, err := (&policyFlags{config: config}).ledger(cmd)
+func publishItems(cmd *cobra.Command, _ []string) error {
+	cfg, standing, err := loadRulesSnapshot(cmd)
 	if err != nil {
 		return err
 	}

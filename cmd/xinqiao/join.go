@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -23,7 +22,7 @@ import (
 // sent to a node that can be started.
 func newJoinCommand() *cobra.Command {
 	var f nodeJoin
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "join --config FILE [--from REPLY] [--genesis-sm3 HEX]",
 		Short: "Verify and install a node's certificates and genesis file",
 		Long: `After xinqiao init, verify the sharing authority's reply file, and install its contents at the
@@ -42,21 +41,18 @@ Without --from, the installed files are checked again.`,
 		Example: `  xinqiao join --config /etc/xinqiao/node.yaml --from renshe.reply \
     --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
   xinqiao join --config /etc/xinqiao/node.yaml`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return joinError(f.run(cmd, timeNow(cmd)))
 		},
-	}
+	}, offerOutput)
 	flags := cmd.Flags()
-	flags.StringVar(&f.config, "config", "", "node configuration file")
+	requiredString(cmd, &f.config, "config", "node configuration file")
 	flags.StringVar(&f.from, "from", "", "the reply file, or a directory with the received files")
 	flags.StringVar(&f.adminKeys, "admin-keys", "",
 		"sign the rules and roster with the keys that init created in this `directory`")
 	flags.StringVar(&f.digest, "genesis-sm3", "",
 		"SM3 hash of genesis.json, confirmed by the sharing authority (xinqiao sm hash)")
 	flags.BoolVar(&f.offline, "offline", false, "skip the port and connectivity checks")
-	offerOutput(cmd)
-	mustRequire(cmd, "config")
 	return cmd
 }
 
@@ -126,7 +122,7 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 		if s.place == "" || len(*s.content) == 0 || f.from == "" {
 			continue
 		}
-		if err := writeFiles(filepath.Dir(s.place), []file{{filepath.Base(s.place), s.mode, *s.content}}); err != nil {
+		if err := writeWhole(s.place, s.mode, *s.content); err != nil {
 			return err
 		}
 	}
@@ -135,12 +131,10 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 			return &hintError{err, "the reply is installed; fix this and repeat the command"}
 		}
 	}
-	err = show(cmd, j, func(w io.Writer) {
-		printf(cmd, w,
-			"ledger       %s\ngenesis      %s (SM3)\nauthority    %s\ndepartment   %s, "+
-				"until %s\nreached      %s\nnot reached  %s\n",
-			j.Origin, j.Genesis, j.Authority, j.Department, localTime(j.Until), dash(strings.Join(j.Reached, ", ")), dash(strings.Join(j.Unreachable, ", ")))
-	})
+	err = showf(cmd, j,
+		"ledger       %s\ngenesis      %s (SM3)\nauthority    %s\ndepartment   %s, "+
+			"until %s\nreached      %s\nnot reached  %s\n",
+		j.Origin, j.Genesis, j.Authority, j.Department, localTime(j.Until), dash(strings.Join(j.Reached, ", ")), dash(strings.Join(j.Unreachable, ", ")))
 	if err == nil {
 		f.next(cmd, j)
 	}
@@ -172,31 +166,30 @@ func membersFile(cfg node.Config) string {
 }
 
 func (f *nodeJoin) next(cmd *cobra.Command, j node.Joining) {
-	to := cmd.ErrOrStderr()
 	if f.digest == "" {
-		printf(cmd, to, "The genesis file has not been independently confirmed: compare its SM3 by telephone.\n")
+		notef(cmd, "The genesis file has not been independently confirmed: compare its SM3 by telephone.\n")
 	}
 	if sign := "xinqiao policy sign --config " + f.config + " --keyring "; f.adminKeys == "" {
-		printf(cmd, to,
+		notef(cmd,
 			"The rules take effect once the owner and the security administrator sign them: %sowner.xq, "+
 				"then %ssecurity.xq\n"+
 				"Operators cannot send requests until both have also run xinqiao roster sign\n", sign, sign)
 	} else {
-		printf(cmd, to, "Signed the rules and the roster. Give each administrator their files from %s, "+
+		notef(cmd, "Signed the rules and the roster. Give each administrator their files from %s, "+
 			"then delete it.\nEach should set a new passphrase: xinqiao keyring passphrase\n", f.adminKeys)
 	}
 	serve := "xinqiao serve --config " + f.config
 	switch {
 	case j.Founding:
-		printf(cmd, to, "The genesis admits %s. Next, at every initial member: %s\n", j.Department, serve)
+		notef(cmd, "The genesis admits %s. Next, at every initial member: %s\n", j.Department, serve)
 	case j.Ordered:
-		printf(cmd, to,
+		notef(cmd,
 			"The signed change admits %s. If not yet submitted, run at a member's node: "+
 				"xinqiao member submit --config node.yaml %s\nThen run here: %s\n"+
 				"The node downloads and verifies the ledger. It is ready when /readyz on listen.web returns 200.\n",
 			j.Department, nodeOrder, serve)
 	default:
-		printf(cmd, to,
+		notef(cmd,
 			"These files do not show that %s is admitted; check with xinqiao member list at a member's node.\nThe "+
 				"node waits for admission once started: %s\n", j.Department, serve)
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -21,17 +20,15 @@ import (
 // newKeyringCommand returns `xinqiao keyring`: a department's keys and their
 // generations.
 func newKeyringCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "keyring",
 		Short: "Manage a department's private keys",
 		Long: `A keyring file stores signing, encryption and master keys, encrypted with the passphrase from
 --passphrase-file or XINQIAO_PASSPHRASE. No command prints or exports a private key. Changes
 replace the file atomically and do not interrupt a running node or agent. Back up the file after
 each change.`,
-	}
-	cmd.AddCommand(newKeyringShow(), newKeyringRotate(), newKeyringRetire(), newKeyringPassphrase(), newKeyringImport(),
+	}, newKeyringShow(), newKeyringRotate(), newKeyringRetire(), newKeyringPassphrase(), newKeyringImport(),
 		newKeyringServe(), newKeyringDevice())
-	return cmd
 }
 
 // keyringCostKey is the context key by which tests lower keyringCost.
@@ -50,7 +47,6 @@ type keyringFlags struct{ keyring, passphraseFile string }
 
 // keyringVerb adds them to a verb, and what all verbs have in common.
 func keyringVerb(cmd *cobra.Command, f *keyringFlags) *cobra.Command {
-	cmd.Args = usageArgs(cobra.NoArgs)
 	f.flags(cmd)
 	mustRequire(cmd, "keyring")
 	return cmd
@@ -59,6 +55,12 @@ func keyringVerb(cmd *cobra.Command, f *keyringFlags) *cobra.Command {
 func (f *keyringFlags) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.keyring, "keyring", "", "keyring file")
 	cmd.Flags().StringVar(&f.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+}
+
+// addSigner adds the flags for a command that only previews without a keyring.
+func (f *keyringFlags) addSigner(cmd *cobra.Command) {
+	f.flags(cmd)
+	cmd.Flag("keyring").Usage = "your personal keyring; omit it to preview without signing"
 }
 
 // passphrase reads the passphrase; the caller clears it.
@@ -79,20 +81,12 @@ func (f *keyringFlags) open(engine gm.Engine) (*keyring.Keyring, error) {
 
 // keyringError adds what to do about an error of a keyring.
 func keyringError(err error) error {
-	for _, known := range []struct {
-		is   error
-		hint string
-	}{
-		{fs.ErrNotExist,
+	return withHint(err, []hinted{
+		{fs.ErrNotExist, exitFailed,
 			"create a keyring with `xinqiao pki csr`, or from existing keys with `xinqiao keyring import`"},
-		{fs.ErrExist, "a keyring is never overwritten; choose a new file name"},
-		{keyring.ErrLast, "create the replacement key first: xinqiao keyring rotate"},
-	} {
-		if errors.Is(err, known.is) {
-			return &hintError{err, known.hint}
-		}
-	}
-	return err
+		{fs.ErrExist, exitFailed, "a keyring is never overwritten; choose a new file name"},
+		{keyring.ErrLast, exitFailed, "create the replacement key first: xinqiao keyring rotate"},
+	})
 }
 
 func newKeyringShow() *cobra.Command {
@@ -218,7 +212,7 @@ func showKeys(cmd *cobra.Command, k *keyring.Keyring, now time.Time) error {
 			if r.Active {
 				state = "active"
 			}
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", r.Key, r.Kind, dash(made), dash(r.From), state)
+			printRow(w, r.Key, r.Kind, dash(made), dash(r.From), state)
 		}
 	})
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -15,14 +14,12 @@ import (
 )
 
 func newKeyringDevice() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "device",
 		Short: "Use keys in a cryptographic device (GM/T 0018)",
 		Long: `Test a device through its vendor's SDF library, and choose which of its keys the key agent serves.
 Generate the keys with the vendor's tool. See xinqiao manual operate/devices.`,
-	}
-	cmd.AddCommand(newDeviceTest(), newDeviceBind(), newDeviceUnbind())
-	return cmd
+	}, newDeviceTest(), newDeviceBind(), newDeviceUnbind())
 }
 
 // newSDF finds xinqiao-sdf beside this program.
@@ -39,7 +36,6 @@ func newSDF(engine gm.Engine) (keyring.SDF, error) {
 }
 
 func slotFlags(cmd *cobra.Command, slot *keyring.Slot) {
-	cmd.Args = usageArgs(cobra.NoArgs)
 	cmd.Flags().StringVar(&slot.Library, "library", "", "path of the vendor's SDF library")
 	cmd.Flags().Uint32Var(&slot.Index, "index", 0, "key index in the device")
 	cmd.Flags().StringVar(&slot.PINFile, "pin-file", "", "file with the PIN of the key index, mode 0600")
@@ -84,7 +80,7 @@ func testDevice(cmd *cobra.Command, run func(keyring.SDF) error) error {
 			if step.OK {
 				result = "ok"
 			}
-			fmt.Fprintf(w, "%s\t%s\t%s\n", step.Step, result, dash(step.Detail))
+			printRow(w, step.Step, result, dash(step.Detail))
 		}
 	}))
 }
@@ -131,21 +127,19 @@ PIN file.`,
 		},
 	}
 	slotFlags(cmd, &slot)
-	cmd.Flags().StringVar(&file, "device", "", "device file, created if missing")
-	mustRequire(cmd, "device")
+	requiredString(cmd, &file, "device", "device file, created if missing")
 	return cmd
 }
 
 func newDeviceUnbind() *cobra.Command {
 	var file, id string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "unbind --device FILE --key KEY",
 		Short: "Remove a pair of keys from a device file",
 		Long: `Stop using the signing and encryption keys of one index. Give the ID of either key from xinqiao
 keyring show. Data encrypted to them cannot be decrypted until they are bound again. The keys stay
 in the device.`,
 		Example: "  xinqiao keyring device unbind --device device.json --key 0123456789abcdef0123456789abcdef",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			slot, err := keyring.SDF{Engine: gm.Emmansun()}.Unbind(file, id)
 			if errors.Is(err, keyring.ErrLast) {
@@ -156,11 +150,9 @@ in the device.`,
 			notef(cmd, "unbound the keys at index %d\nnext: run `xinqiao renew` to unload them\n", slot.Index)
 			return done(cmd, slot)
 		},
-	}
-	cmd.Flags().StringVar(&file, "device", "", "device file")
-	cmd.Flags().StringVar(&id, "key", "", "key ID, all 32 digits")
-	offerOutput(cmd)
-	mustRequire(cmd, "device", "key")
+	}, offerOutput)
+	requiredString(cmd, &file, "device", "device file")
+	requiredString(cmd, &id, "key", "key ID, all 32 digits")
 	return cmd
 }
 

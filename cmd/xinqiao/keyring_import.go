@@ -77,13 +77,9 @@ func (f *importFlags) run(cmd *cobra.Command, now time.Time) error {
 
 // add puts an enveloped key into an existing keyring.
 func (f *importFlags) add(cmd *cobra.Command, now time.Time) error {
-	file, err := readSecretFile(f.enveloped)
+	der, err := parseFile(f.enveloped, readSecretFile, gm.EnvelopedDER)
 	if err != nil {
 		return err
-	}
-	der, err := gm.EnvelopedDER(file)
-	if err != nil {
-		return fmt.Errorf("%s: %w", f.enveloped, err)
 	}
 	k, err := f.open(gm.Emmansun())
 	if err != nil {
@@ -98,29 +94,18 @@ func (f *importFlags) add(cmd *cobra.Command, now time.Time) error {
 }
 
 func (f *importFlags) readEnveloped(sign *gm.PrivateKey) (*gm.PrivateKey, error) {
-	file, err := readSecretFile(f.enveloped)
-	if err != nil {
-		return nil, err
-	}
-	der, err := gm.EnvelopedDER(file)
-	if err == nil {
-		var key *gm.PrivateKey
-		if key, err = gm.ParseEnvelopedKey(der, func(c []byte) ([]byte, error) { return gm.Emmansun().Decrypt(sign, c) }); err == nil {
-			return key, nil
+	return parseFile(f.enveloped, readSecretFile, func(file []byte) (*gm.PrivateKey, error) {
+		der, err := gm.EnvelopedDER(file)
+		if err != nil {
+			return nil, err
 		}
-	}
-	return nil, fmt.Errorf("%s: %w", f.enveloped, err)
+		return gm.ParseEnvelopedKey(der, softKey{key: sign}.Unwrap)
+	})
 }
 
 func readKeyFile(path string) (*gm.PrivateKey, error) {
-	file, err := readSecretFile(path)
-	if err != nil {
-		return nil, err
-	}
-	defer clear(file)
-	key, err := gm.ParsePrivatePEM(file)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return key, nil
+	return parseFile(path, readSecretFile, func(file []byte) (*gm.PrivateKey, error) {
+		defer clear(file)
+		return gm.ParsePrivatePEM(file)
+	})
 }

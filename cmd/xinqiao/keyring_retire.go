@@ -37,8 +37,7 @@ decrypted. Give the full key ID from xinqiao keyring show. Existing backups stil
 		return done(cmd, map[string]string{"retired": key.ID.String(), "kind": key.Kind.String()})
 	}
 	offerOutput(cmd)
-	cmd.Flags().StringVar(&name, "key", "", "key ID, all 32 digits")
-	mustRequire(cmd, "key")
+	requiredString(cmd, &name, "key", "key ID, all 32 digits")
 	return cmd
 }
 

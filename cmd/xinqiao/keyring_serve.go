@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,20 +30,16 @@ The passphrase is read once at startup. Store it where the node process cannot r
 		Example: "  xinqiao keyring serve --keyring /etc/xinqiao/keys.xq --socket /run/xinqiao-keyring/agent.sock --passphrase-file pass",
 	}, &f)
 	cmd.Annotations = map[string]string{serverAnnotation: ""}
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return f.serve(cmd.Context(), socket, engine, device) }
-	cmd.Flags().StringVar(&socket, "socket", "",
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return serveKeys(cmd.Context(), f, socket, engine, device) }
+	requiredString(cmd, &socket, "socket",
 		"socket path, in a dedicated directory with mode 0700 (created if missing)")
 	cmd.Flags().StringVar(&engine, "engine", "auto", "crypto engine, matching the node's: auto or tjfoc")
 	cmd.Flags().StringVar(&device, "device", "", "also serve the keys of this device file (see xinqiao keyring device)")
-	mustRequire(cmd, "socket")
 	return cmd
 }
 
-func (f *keyringFlags) serve(ctx context.Context, socket, engine, device string) error {
-	log, err := newLog("")
-	if err != nil {
-		return err
-	}
+func serveKeys(ctx context.Context, f keyringFlags, socket, engine, device string) error {
+	log := logFrom(slog.LevelInfo)
 	e, _, err := gm.ByName(engine)
 	if err != nil {
 		return exitError{exitUsage, err}

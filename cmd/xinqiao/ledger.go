@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -26,14 +27,11 @@ const answerWithin = 15 * time.Second
 
 // newLedgerCommand returns `xinqiao ledger`: the access ledger for people.
 func newLedgerCommand() *cobra.Command {
-	f := &nodeFlags{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "ledger",
 		Short: "Search, export, verify and maintain the ledger",
-	}
-	f.add(cmd)
-	cmd.AddCommand(newLedgerSearch(f), newLedgerTail(f), newLedgerShow(f), newLedgerExport(f), newLedgerErase(), newLedgerDisclose(), newLedgerAudit(f), newLedgerScrub(), newLedgerRepair(), newLedgerArchive(), newLedgerPrune(), newLedgerProve(), newLedgerRead())
-	return cmd
+	}, apiFlags)
+	return parentCommand(cmd, newLedgerSearch(), newLedgerTail(), newLedgerShow(), newLedgerExport(), newLedgerErase(), newLedgerDisclose(), newLedgerAudit(), newLedgerScrub(), newLedgerRepair(), newLedgerArchive(), newLedgerPrune(), newLedgerProve(), newLedgerRead())
 }
 
 // searchFlags are the conditions of a search as they are typed.
@@ -42,7 +40,7 @@ type searchFlags struct {
 	limit                                                                                                        int
 }
 
-func newLedgerSearch(f *nodeFlags) *cobra.Command {
+func newLedgerSearch() *cobra.Command {
 	s := &searchFlags{}
 	cmd := &cobra.Command{
 		Use:   "search",
@@ -57,13 +55,12 @@ reads with --kind view, optionally with --subject-file or --case.
 --operator matches requests, approvals and reads by roster ID, administrator login, system name or
 operating system user. Names are not unique across departments; add --department to select one.`,
 		Example: "  xinqiao ledger search --outcome denied --from 2026-11-23T00:00:00+08:00\n  xinqiao ledger search --operator op-0417",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := s.query(cmd)
 			if err != nil {
 				return usageError(cmd, err)
 			}
-			c, err := f.client(cmd)
+			c, err := apiClient(cmd)
 			if err != nil {
 				return err
 			}
@@ -74,7 +71,7 @@ operating system user. Names are not unique across departments; add --department
 				return err
 			}
 			u := found.Unsearched
-			if f.output == "json" {
+			if forScript(cmd) {
 				all := map[string]any{"entries": found.Rows, "next": found.Next}
 				if u.Entries > 0 {
 					all["unsearched"] = map[string]any{"entries": u.Entries, "before": u.Before}
@@ -88,9 +85,7 @@ operating system user. Names are not unique across departments; add --department
 						"in an archive that the node could not read when it started (xinqiao manual operate/archive)\n",
 					u.Entries, u.Before.Local().Format(time.RFC3339))
 			}
-			if found.Next != "" {
-				notef(cmd, "More: add --cursor %s\n", found.Next)
-			}
+			noteCursor(cmd, found.Next)
 			return nil
 		},
 	}
@@ -169,7 +164,7 @@ func printRows(t io.Writer, rows []exchange.LedgerRow) {
 			what, who = visible(strings.Join(append([]string{v.Action}, lookedFor(*v)...), " ")), v.By
 		}
 		if r.Open {
-			what = visible(string(r.Item))
+			what = visible(r.Item)
 		}
 		if r.Outcome != exchange.Undecided {
 			outcome = r.Outcome.String()
@@ -177,9 +172,9 @@ func printRows(t io.Writer, rows []exchange.LedgerRow) {
 		if r.DeferredUntil.After(time.Now()) {
 			outcome += " (deferred)"
 		}
-		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%v\n", r.Index, localTimestamp(r.Time), r.Kind,
+		printRow(t, r.Index, localTimestamp(r.Time), r.Kind,
 			r.Result, r.Author,
-			dash(string(r.Holder)), dash(visible(strings.TrimSpace(string(r.Requester)+" "+string(r.Unit)))), dash(what), dash(outcome), dash(visible(who)), dash(visible(string(r.Supervisor))), r.Cosigned)
+			dash(r.Holder), dash(visible(strings.TrimSpace(string(r.Requester)+" "+string(r.Unit)))), dash(what), dash(outcome), dash(visible(who)), dash(visible(r.Supervisor)), r.Cosigned)
 	}
 }
 
@@ -191,26 +186,21 @@ func lookedFor(v exchange.Viewing) (list []string) {
 	return list
 }
 
-func dash(s string) string {
-	if s == "" {
-		return "-"
-	}
-	return s
-}
+func dash[S ~string](text S) string { return cmp.Or(string(text), "-") }
 
-func newLedgerShow(f *nodeFlags) *cobra.Command {
-	cmd := &cobra.Command{
+func newLedgerShow() *cobra.Command {
+	return &cobra.Command{
 		Use:   "show INDEX",
 		Short: "Show an entry with its decision and proof",
 		Example: `  xinqiao ledger show 42
   xinqiao ledger show 42 --lang en`,
-		Args: usageArgs(cobra.ExactArgs(1)),
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			at, err := strconv.ParseUint(args[0], 10, 64)
 			if err != nil {
 				return usageError(cmd, fmt.Errorf("INDEX %q is not a ledger index", args[0]))
 			}
-			c, err := f.client(cmd)
+			c, err := apiClient(cmd)
 			if err != nil {
 				return err
 			}
@@ -224,14 +214,13 @@ func newLedgerShow(f *nodeFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if f.output == "json" {
+			if forScript(cmd) {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"entry": row, "proof": proof})
 			}
 			printEntry(cmd, cmd.OutOrStdout(), row, proof)
 			return nil
 		},
 	}
-	return cmd
 }
 
 func printEntry(cmd *cobra.Command, w io.Writer, r exchange.LedgerRow, p exchange.LedgerProof) {

@@ -35,7 +35,6 @@ With --verify, verify a whole archive offline against the trust file. The exit c
 verification fails.`,
 		Example: `  xinqiao ledger archive --config /etc/xinqiao/node.yaml --out /srv/archive
   xinqiao ledger archive --verify /srv/archive --trust trust.json`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if check != "" {
 				return verifyArchive(cmd, check, trust)
@@ -94,15 +93,7 @@ func verifyArchive(cmd *cobra.Command, dir, trustFile string) error {
 }
 
 func readTrust(path string) (verify.Trust, error) {
-	file, err := os.ReadFile(path)
-	if err != nil {
-		return verify.Trust{}, err
-	}
-	trust, err := verify.ParseTrust(file)
-	if err != nil {
-		err = fmt.Errorf("%s: %w", path, err)
-	}
-	return trust, err
+	return parseFile(path, os.ReadFile, verify.ParseTrust)
 }
 
 // archivedNode is a running node as its administrator reaches it.
@@ -131,8 +122,7 @@ func (a archivedNode) Hashes(ctx context.Context, from, to uint64, w io.Writer) 
 
 // newLedgerPrune returns `xinqiao ledger prune`: room on a node's disk.
 func newLedgerPrune() *cobra.Command {
-	var path string
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "prune --config FILE",
 		Short: "Remove archived entries past their retention period from a node",
 		Long: `Remove entries past their retention period from a running node. Entries are removed only after the
@@ -142,12 +132,7 @@ The node keeps all hashes, governance records and certificates, and every access
 stores, so proofs, cosigning and replication continue. It reads pruned entries from the archive
 while that is mounted.`,
 		Example: "  xinqiao ledger prune --config /etc/xinqiao/node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(path)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(loadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			done, err := downloadFromNode(cmd.Context(), cfg, admin.Prune(), admin.None{}, io.Discard)
 			if err != nil {
 				return err
@@ -160,11 +145,8 @@ while that is mounted.`,
 				printf(cmd, cmd.OutOrStdout(), "nothing is old enough\n")
 			}
 			return nil
-		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	mustRequire(cmd, "config")
-	return cmd
+		}),
+	}, configFlag)
 }
 
 // newLedgerProve returns `xinqiao ledger prove`: what anyone can check with nothing but a web
@@ -181,7 +163,7 @@ checkpoint that you saved earlier. The server is not trusted. The exit code is 3
 fails.`,
 		Example: `  xinqiao ledger prove https://archive.example/ --trust trust.json --entry 42 --leaf 4d3c…
   xinqiao ledger prove /srv/archive --trust trust.json --since checkpoint-2026`,
-		Args: usageArgs(cobra.ExactArgs(1)),
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			hash, err := hex.DecodeString(leaf)
 			if leaf != "" && (err != nil || len(hash) != gm.HashSize) {
@@ -206,11 +188,10 @@ fails.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&trust, "trust", "", "trust file from the sharing authority")
+	requiredString(cmd, &trust, "trust", "trust file from the sharing authority")
 	flags.Uint64Var(&index, "entry", 0, "entry index")
 	flags.StringVar(&leaf, "leaf", "", "leaf hash of the entry, 64 hexadecimal digits")
 	flags.StringVar(&since, "since", "", "file with an earlier checkpoint")
-	mustRequire(cmd, "trust")
 	cmd.MarkFlagsRequiredTogether("entry", "leaf")
 	cmd.MarkFlagsOneRequired("entry", "since")
 	cmd.MarkFlagsMutuallyExclusive("entry", "since")
@@ -218,13 +199,9 @@ fails.`,
 }
 
 func continues(tree *archive.Tree, path string) error {
-	b, err := os.ReadFile(path)
+	earlier, err := parseFile(path, os.ReadFile, checkpoint.Parse)
 	if err != nil {
 		return err
-	}
-	earlier, err := checkpoint.Parse(b)
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
 	}
 	return tree.Continues(earlier.Checkpoint)
 }

@@ -4,14 +4,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
-	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
@@ -22,21 +20,20 @@ import (
 )
 
 func newLedgerDisclose() *cobra.Command {
-	var path, since, out string
-	cmd := &cobra.Command{
+	var since, out string
+	cmd := newCommand(&cobra.Command{
 		Use:   "disclose --config FILE --since TIME --out FILE",
 		Short: "Export encrypted access details for the sharing authority",
 		Long: `Export the ledger from --since to the latest cosigned checkpoint, with the details of every access
 to which this department is a party. Only the sharing authority can decrypt the details, and it
 can detect omissions. The export is recorded.`,
 		Example: "  xinqiao ledger disclose --config node.yaml --since 2026-11-01T00:00:00+08:00 --out minzheng.disclosure",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			from, err := time.Parse(time.RFC3339, since)
 			if err != nil {
 				return usageError(cmd, fmt.Errorf("--since: %w", err))
 			}
-			cfg, err := loadNode(path)
+			cfg, err := loadConfig(cmd)
 			if err != nil {
 				return err
 			}
@@ -50,20 +47,15 @@ can detect omissions. The export is recorded.`,
 			notef(cmd, "%s disclosed: %d details in the entries %d to %d\n", d.Department, d.Details, d.First, d.Next-1)
 			return nil
 		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	cmd.Flags().StringVar(&since, "since", "", "start time (inclusive), RFC 3339")
-	cmd.Flags().StringVar(&out, "out", "", "output file, or - for standard output")
-	mustRequire(cmd, "config", "since", "out")
+	}, configFlag)
+	requiredString(cmd, &since, "since", "start time (inclusive), RFC 3339")
+	requiredString(cmd, &out, "out", "output file, or - for standard output")
 	return cmd
 }
 
-// auditFlags are what the authority opens disclosures with.
-type auditFlags struct{ trust, keys, passphrase string }
-
-func newLedgerAudit(out *nodeFlags) *cobra.Command {
-	f, s := &auditFlags{}, &searchFlags{}
-	cmd := &cobra.Command{
+func newLedgerAudit() *cobra.Command {
+	s := &searchFlags{}
+	cmd := newCommand(&cobra.Command{
 		Use:   "audit --trust FILE --keyring FILE --from TIME --to TIME DISCLOSURE…",
 		Short: "Search disclosed accesses and detect omissions",
 		Long: `As the sharing authority, decrypt the files from xinqiao ledger disclose and search their accesses
@@ -74,7 +66,7 @@ The exit code is 3 if the result may be incomplete or a disclosure contradicts t
 report names the departments and entries concerned, and lists erased accesses, whose subjects
 cannot be determined.`,
 		Example: "  xinqiao ledger audit --trust trust.json --keyring authority/keys.xq --subject-file who --from 2026-11-01T00:00:00+08:00 --to 2026-12-01T00:00:00+08:00 *.disclosure",
-		Args:    usageArgs(cobra.MinimumNArgs(1)),
+		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			q, err := s.query(cmd)
 			if err != nil {
@@ -86,7 +78,7 @@ cannot be determined.`,
 					return usageError(cmd, fmt.Errorf("%s contains no citizen number or credit code", s.subjectFile))
 				}
 			}
-			a, err := f.begin()
+			a, err := beginAudit(cmd)
 			if err != nil {
 				return err
 			}
@@ -100,7 +92,7 @@ cannot be determined.`,
 				return err
 			}
 			r := a.Report(audit.Period{From: q.From, To: q.To})
-			if out.output == "json" {
+			if forScript(cmd) {
 				err = printJSON(cmd.OutOrStdout(), map[string]any{"entries": append([]exchange.LedgerRow{}, rows...), "report": r})
 			} else {
 				printLedgerTable(cmd, rows)
@@ -111,19 +103,17 @@ cannot be determined.`,
 			}
 			return err
 		},
-	}
+	}, authorityKeyFlags)
 	flags := cmd.Flags()
-	flags.StringVar(&f.trust, "trust", "", "trust file from the sharing authority")
-	flags.StringVar(&f.keys, "keyring", "", "the sharing authority's keyring")
-	flags.StringVar(&f.passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	flags.String("trust", "", "trust file from the sharing authority")
 	flags.String("enc-cert", "", "ignored: every encryption key in the keyring is tried")
 	s.add(flags)
 	mustRequire(cmd, "trust", "keyring", "from", "to")
 	return cmd
 }
 
-func (f *auditFlags) begin() (*audit.Audit, error) {
-	file, err := os.ReadFile(f.trust)
+func beginAudit(cmd *cobra.Command) (*audit.Audit, error) {
+	file, err := os.ReadFile(flagValue(cmd, "trust"))
 	if err != nil {
 		return nil, err
 	}
@@ -131,17 +121,13 @@ func (f *auditFlags) begin() (*audit.Audit, error) {
 	if err != nil {
 		return nil, err
 	}
-	secret, err := (node.Config{PassphraseFile: f.passphrase}).Passphrase()
+	keys, _, err := openAuthority(cmd)
 	if err != nil {
 		return nil, err
 	}
 	engine := gm.Emmansun()
-	keys, err := keyring.Open(f.keys, secret, engine)
-	if err != nil {
-		return nil, fmt.Errorf("open the authority's keyring: %w", err)
-	}
 	return node.NewAudit(trust, engine, func(entry ledger.ID, sealed []byte) ([]byte, error) {
-		return envelope.OpenAny(engine, anyKey{keys}, ledger.BodyContext(entry), sealed)
+		return envelope.OpenAny(engine, anyKey{keys: keys}, ledger.BodyContext(entry), sealed)
 	}), nil
 }
 
@@ -155,13 +141,9 @@ func addDisclosure(a *audit.Audit, name string) error {
 }
 
 func printAudit(cmd *cobra.Command, w io.Writer, r audit.Report) {
-	names := make([]string, len(r.From))
-	for i, dept := range r.From {
-		names[i] = string(dept)
-	}
 	at := func(t time.Time) string { return t.Local().Format(time.RFC3339) }
 	printf(cmd, w, "%s to %s, disclosed by %s: %d accesses, %d opened, %d erased\n",
-		at(r.Period.From), at(r.Period.To), strings.Join(names, ", "), r.Accesses, r.Opened, len(r.Erased))
+		at(r.Period.From), at(r.Period.To), commaList(r.From), r.Accesses, r.Opened, len(r.Erased))
 	for _, dept := range r.Silent {
 		printf(cmd, w, "%s has disclosed nothing and holds details of these entries\n", dept)
 	}

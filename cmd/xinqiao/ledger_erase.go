@@ -13,8 +13,8 @@ import (
 
 // newLedgerErase returns `xinqiao ledger erase`: the end of an access's detail.
 func newLedgerErase() *cobra.Command {
-	var path, reason string
-	cmd := &cobra.Command{
+	var reason string
+	cmd := newCommand(&cobra.Command{
 		Use:   "erase ENTRY --config FILE --reason REASON",
 		Short: "Erase an access's details at both parties",
 		Long: `Erase an access's subject, item, fields, purpose, case, operator, reasons and stored response,
@@ -29,18 +29,13 @@ Reasons:
 
 ` + reasons(),
 		Example: "  xinqiao ledger erase 42 --config /etc/xinqiao/node.yaml --reason request",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			why, err := ledger.ParseEraseReason(reason)
 			if err != nil {
 				return usageError(cmd, err)
 			}
-			cfg, err := loadNode(path)
-			if err != nil {
-				return err
-			}
-			req := admin.EraseRequest{Entry: args[0], Reason: why}
-			b, err := callNode(cmd.Context(), cfg, admin.Erase().Raw(), req)
+			b, err := askOwn(cmd, admin.Erase().Raw(), admin.EraseRequest{Entry: args[0], Reason: why})
 			if err != nil {
 				return err
 			}
@@ -55,11 +50,8 @@ Reasons:
 			}
 			return sayErased(cmd, list, !forScript(cmd))
 		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	cmd.Flags().StringVar(&reason, "reason", "", "reason: retention, request, court or error")
-	offerOutput(cmd)
-	mustRequire(cmd, "config", "reason")
+	}, configFlag, offerOutput)
+	requiredString(cmd, &reason, "reason", "reason: retention, request, court or error")
 	return cmd
 }
 

@@ -18,11 +18,11 @@ import (
 	"xinqiao/ledger/verify"
 )
 
-func newLedgerExport(f *nodeFlags) *cobra.Command {
+func newLedgerExport() *cobra.Command {
 	var x chosenExport
 	var out string
 	var whole rangeExport
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "export (--entry INDEX… | --of ANSWERS | --subject-file FILE | --config FILE [--first INDEX] [--last INDEX]) --out FILE",
 		Short: "Export an evidence file for xqverify",
 		Long: `Export selected entries or a range as an evidence file. The export is recorded.
@@ -38,11 +38,10 @@ adds the details of accesses to which this department is a party.`,
   xinqiao ledger export --of answers.ndjson --out evidence.zip
   xinqiao ledger export --subject-file who --out accesses.zip
   xinqiao ledger export --config node.yaml --first 1000000 --last 1999999 --out range.zip`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			err := whole.write(cmd, out)
 			if err == nil && whole.config == "" {
-				err = x.write(cmd, f, out)
+				err = x.write(cmd, out)
 			}
 			if err != nil {
 				return err
@@ -51,16 +50,14 @@ adds the details of accesses to which this department is a party.`,
 				out)
 			return nil
 		},
-	}
+	}, whole.add)
 	cmd.Flags().UintSliceVar(&x.entries, "entry", nil, "index of an entry to export; repeatable")
 	cmd.Flags().StringVar(&x.answers, "of", "", "export the entries of the responses in this xinqiao ask output file")
 	cmd.Flags().StringVar(&x.about.subjectFile, "subject-file", "",
 		"export all accesses to the person identified in this file (- for standard input)")
 	cmd.Flags().StringVar(&x.about.from, "from", "", "with --subject-file: start at the month of this time, RFC 3339")
 	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: end time (exclusive)")
-	cmd.Flags().StringVar(&out, "out", "", "output file")
-	whole.add(cmd)
-	mustRequire(cmd, "out")
+	requiredString(cmd, &out, "out", "output file")
 	cmd.MarkFlagsOneRequired("entry", "of", "subject-file", "config")
 	cmd.MarkFlagsMutuallyExclusive("entry", "of", "subject-file", "config")
 	return cmd
@@ -73,8 +70,8 @@ type chosenExport struct {
 	about   searchFlags
 }
 
-func (x *chosenExport) write(cmd *cobra.Command, f *nodeFlags, out string) error {
-	c, err := f.client(cmd)
+func (x *chosenExport) write(cmd *cobra.Command, out string) error {
+	c, err := apiClient(cmd)
 	if err != nil {
 		return err
 	}

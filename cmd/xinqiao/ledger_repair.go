@@ -17,8 +17,7 @@ import (
 // newLedgerRepair returns `xinqiao ledger repair`: what a disk has damaged comes back
 // from the other members.
 func newLedgerRepair() *cobra.Command {
-	var path string
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "repair --config FILE",
 		Short: "Repair a stopped node's ledger from its peers",
 		Long: `Scan a stopped node's storage, and report and repair damage. Damaged entries in sealed files (2^20
@@ -30,12 +29,7 @@ up. Do not repair more voters at once than the cluster can tolerate losing.
 
 The repair ends with a full verification, which takes as long as xinqiao ledger scrub.`,
 		Example: "  systemctl stop xinqiao && xinqiao ledger repair --config /etc/xinqiao/node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(path)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(loadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			done, err := node.Repair(cmd.Context(), cfg, stoppedNode(cmd.Context()), readElsewhere)
 			printRepaired(cmd, cmd.OutOrStdout(), done)
 			if err != nil {
@@ -46,11 +40,8 @@ The repair ends with a full verification, which takes as long as xinqiao ledger 
 				})
 			}
 			return nil
-		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	mustRequire(cmd, "config")
-	return cmd
+		}),
+	}, configFlag)
 }
 
 func printRepaired(cmd *cobra.Command, w io.Writer, r node.Repaired) {
@@ -93,7 +84,7 @@ func newLedgerRead() *cobra.Command {
 		Use:    "read FILE",
 		Short:  "Read a possibly damaged database in a subprocess of repair or scrub",
 		Hidden: true,
-		Args:   usageArgs(cobra.ExactArgs(1)),
+		Args:   cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := node.ReadStored(args[0], bucket, back, cmd.OutOrStdout())
 			return withHint(err, []hinted{{node.ErrRuns, exitDenied, "stop the node first"},

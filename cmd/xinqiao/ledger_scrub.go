@@ -11,8 +11,7 @@ import (
 // newLedgerScrub returns `xinqiao ledger scrub`: whether a stopped node's ledger is
 // still what it was.
 func newLedgerScrub() *cobra.Command {
-	var path string
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "scrub --config FILE",
 		Short: "Verify a stopped node's entire ledger",
 		Long: `Re-evaluate every entry and verify every signature in a stopped node's ledger, then compare the
@@ -22,27 +21,19 @@ a disk fault, a restore or suspected tampering.
 A million entries in frames of 20 take about two minutes on one core, and 400 MB of temporary
 space in the data directory. Smaller frames take longer. The exit code is 3 if verification fails.`,
 		Example: "  systemctl stop xinqiao && xinqiao ledger scrub --config /etc/xinqiao/node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(path)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(loadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			entries, err := node.Scrub(cmd.Context(), cfg, stoppedNode(cmd.Context()), readElsewhere)
 			if err != nil {
 				return withHint(err, []hinted{
 					{node.ErrDamaged, exitUnverified,
 						fmt.Sprintf("%d entries verified before the failure; next: xinqiao ledger repair --config %s",
-							entries, path)},
+							entries, configPath(cmd))},
 					{node.ErrRuns, exitFailed, "stop the node first"},
 				})
 			}
 			printf(cmd, cmd.OutOrStdout(), "%d entries verified, with their signatures, the tree and the state\n",
 				entries)
 			return nil
-		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	mustRequire(cmd, "config")
-	return cmd
+		}),
+	}, configFlag)
 }

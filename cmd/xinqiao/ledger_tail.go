@@ -5,12 +5,14 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"xinqiao/exchange/client"
 )
 
 // tailEvery is the pause before a node without news is asked again.
 const tailEvery = time.Second
 
-func newLedgerTail(f *nodeFlags) *cobra.Command {
+func newLedgerTail() *cobra.Command {
 	var after int64
 	var once bool
 	cmd := &cobra.Command{
@@ -23,12 +25,7 @@ index you stored.
 The command waits while the node is unavailable. It fails if the next entries are in an unreadable
 archive: mount the archive and restart the node, or skip them with the suggested --after.`,
 		Example: "  xinqiao ledger tail -o json --after 41 >> ledger.ndjson",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := f.client(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(apiClient, func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			out := json.NewEncoder(cmd.OutOrStdout())
 			for {
 				rows, err := c.Feed(cmd.Context(), after)
@@ -45,11 +42,11 @@ archive: mount the archive and restart the node, or skip them with the suggested
 					}
 					continue
 				}
-				if f.output == "table" {
+				if flagValue(cmd, "output") == "table" {
 					printLedgerTable(cmd, rows)
 				}
 				for _, r := range rows {
-					if f.output == "json" {
+					if forScript(cmd) {
 						if err := out.Encode(r); err != nil {
 							return err
 						}
@@ -57,7 +54,7 @@ archive: mount the archive and restart the node, or skip them with the suggested
 					after = int64(r.Index)
 				}
 			}
-		},
+		}),
 	}
 	cmd.Flags().Int64Var(&after, "after", -1, "start after this index; -1 starts at the first entry")
 	cmd.Flags().BoolVar(&once, "once", false, "exit when there are no more entries")

@@ -16,31 +16,28 @@ import (
 
 // newLicenceCommand returns `xinqiao licence`: the electronic licences that a department issues.
 func newLicenceCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "licence",
 		Short: "Issue and manage electronic licences",
 		Long: `Manage electronic licences (电子证照). The issuing department maintains their status for all
 departments. An item is issued as a licence if its catalogue entry has the field ecert_id.`,
-	}
-	cmd.AddCommand(newLicenceIssue(), newLicenceImport(), newLicenceShow(), newLicenceLapsing(),
+	}, newLicenceIssue(), newLicenceImport(), newLicenceShow(), newLicenceLapsing(),
 		newLicenceChange("suspend", exchange.LicenceSuspended, "Suspend a licence"),
 		newLicenceChange("resume", exchange.LicenceValid, "Reinstate a suspended licence"),
 		newLicenceChange("revoke", exchange.LicenceRevoked, "Revoke a licence permanently"))
-	return cmd
 }
 
 func newLicenceIssue() *cobra.Command {
-	var n ownNode
 	var replaces string
 	var attached []string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "issue FORM --config FILE",
 		Short: "Issue a licence or a new version of one",
 		Long: `Issue a licence. FORM (- for standard input) is the JSON body of POST /api/v1/licences: item,
 subject, type, serial, fields, and optionally validFrom and validTo. The node assigns the
 identifier and signs the licence.`,
 		Example: "  xinqiao licence issue certificate.json --config node.yaml\n  xinqiao licence issue certificate.json --replaces 1.2.156.3005.2.11100000000013338W011.11110000000021135M.20230329701.003.Y --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			text, err := readText(cmd, args[0], maxInput)
 			if err != nil {
@@ -64,52 +61,46 @@ identifier and signs the licence.`,
 				if !ok {
 					return usageError(cmd, fmt.Errorf("--file %s: want FIELD=PATH", a))
 				}
-				value, err := placeFile(cmd, n.config, name, exchange.PartForm{Subject: form.Subject, Item: form.Item})
+				value, err := placeFile(cmd, name, exchange.PartForm{Subject: form.Subject, Item: form.Item})
 				if err != nil {
 					return err
 				}
 				form.Fields = append(form.Fields, exchange.LicenceField{Field: exchange.Field(field), Value: value})
 			}
-			return actOnLicence(cmd, n, admin.LicenceAct{Issue: &form})
+			return actOnLicence(cmd, admin.LicenceAct{Issue: &form})
 		},
-	}
-	n.add(cmd)
+	}, runningNode)
 	cmd.Flags().StringArrayVar(&attached, "file", nil, "PDF, OFD, PNG or JPEG attachment, as FIELD=PATH; repeatable")
 	cmd.Flags().StringVar(&replaces, "replaces", "", "identifier of the current version to replace")
 	return cmd
 }
 
 func newLicenceShow() *cobra.Command {
-	var n ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "show IDENTIFIER --config FILE",
 		Short: "Show the status of a licence issued by this department",
 		Long: `Show the current version of a licence. IDENTIFIER may refer to an earlier version. The read is
 recorded in the ledger first.`,
 		Example: "  xinqiao licence show 1.2.156.3005.2.11100000000013338W011.11110000000021135M.20230329701.003.Y --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkLicence(cmd, args[0]); err != nil {
 				return err
 			}
-			return actOnLicence(cmd, n, admin.LicenceAct{ID: args[0]})
+			return actOnLicence(cmd, admin.LicenceAct{ID: args[0]})
 		},
-	}
-	n.add(cmd)
-	return cmd
+	}, runningNode)
 }
 
 func newLicenceLapsing() *cobra.Command {
-	var n ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "lapsing --config FILE",
 		Short: "List recently requested licences that are expiring or expired",
 		Long: `List this department's licences that were requested in the last seven days and have expired or
 will expire in the next seven. The read is recorded in the ledger first.`,
 		Example: "  xinqiao licence lapsing --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			list, err := askOwn(cmd, n, admin.ListExpiring(), admin.None{})
+			list, err := askOwn(cmd, admin.ListExpiring(), admin.None{})
 			if err != nil {
 				return err
 			}
@@ -119,20 +110,16 @@ will expire in the next seven. The read is recorded in the ledger first.`,
 			return show(cmd, list, func(w io.Writer) {
 				printHeader(cmd, w, "LICENCE\tITEM\tSUBJECT\tEND\tASKED FOR")
 				for _, l := range list.Licences {
-					fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n",
-						l.ID, l.Item, l.Subject.Key(), localTime(l.ValidTo), localTime(l.Asked))
+					printRow(w, l.ID, l.Item, l.Subject.Key(), localTime(l.ValidTo), localTime(l.Asked))
 				}
 			})
 		},
-	}
-	n.add(cmd)
-	return cmd
+	}, runningNode)
 }
 
 func newLicenceChange(verb string, to exchange.LicenceState, short string) *cobra.Command {
-	var n ownNode
 	var reason string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   verb + " IDENTIFIER --reason CODE --config FILE",
 		Short: short,
 		Long: short + `.
@@ -140,18 +127,16 @@ func newLicenceChange(verb string, to exchange.LicenceState, short string) *cobr
 After the command returns, no node serves the previous status, and every department that received
 the licence can see the change. The reason code is defined by this department and is not shared.`,
 		Example: "  xinqiao licence " + verb + " 1.2.156.3005.2.11100000000013338W011.11110000000021135M.20230329701.003.Y --reason court-order --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			change := exchange.LicenceChange{ID: args[0], State: to, Reason: reason}
 			if err := change.Check(); err != nil {
 				return usageError(cmd, &hintError{errors.New(err.Msg), err.Hint})
 			}
-			return actOnLicence(cmd, n, admin.LicenceAct{Change: &change})
+			return actOnLicence(cmd, admin.LicenceAct{Change: &change})
 		},
-	}
-	n.add(cmd)
-	cmd.Flags().StringVar(&reason, "reason", "", "reason code, kept within this department")
-	mustRequire(cmd, "reason")
+	}, runningNode)
+	requiredString(cmd, &reason, "reason", "reason code, kept within this department")
 	return cmd
 }
 
@@ -163,12 +148,8 @@ func checkLicence(cmd *cobra.Command, id string) error {
 }
 
 // actOnLicence has the node do it, and prints how the licence stands then.
-func actOnLicence(cmd *cobra.Command, n ownNode, act admin.LicenceAct) error {
-	l, err := askOwn(cmd, n, admin.License(), act)
-	if err != nil {
-		return err
-	}
-	return show(cmd, l, func(w io.Writer) {
+func actOnLicence(cmd *cobra.Command, act admin.LicenceAct) error {
+	return callAndShow(cmd, admin.License(), act, func(cmd *cobra.Command, w io.Writer, l exchange.Licence) {
 		until := "no end"
 		if !l.ValidTo.IsZero() {
 			until = localTime(l.ValidTo)

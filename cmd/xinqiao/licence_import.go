@@ -18,14 +18,13 @@ import (
 
 // licenceImport is a table of licences to be issued as it is typed.
 type licenceImport struct {
-	ownNode
 	item, kind string
 	check      bool
 }
 
 func newLicenceImport() *cobra.Command {
 	f := &licenceImport{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "import TABLE --item ITEM --type TYPE --config FILE",
 		Short: "Issue licences in bulk from a table",
 		Long: `Issue licences from a CSV or .xlsx file (- for standard input). The columns are subject, serial,
@@ -37,15 +36,12 @@ Valid rows are issued. Each rejected row is reported with its line, field, cause
 those rows and import the table again; licences already issued are unaffected.`,
 		Example: `  xinqiao licence import certificates.csv --item civil/assistance-certificate --type 11990100MB1A000221001 --check --config node.yaml
   xinqiao licence import certificates.csv --item civil/assistance-certificate --type 11990100MB1A000221001 --config node.yaml`,
-		Args: usageArgs(cobra.ExactArgs(1)),
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
-	}
-	f.add(cmd)
-	cmd.Flags().StringVar(&f.item, "item", "", "catalogue item")
-	cmd.Flags().StringVar(&f.kind, "type", "", "licence type code (证照类型代码): an organisation code and three digits")
+	}, runningNode)
+	requiredString(cmd, &f.item, "item", "catalogue item")
+	requiredString(cmd, &f.kind, "type", "licence type code (证照类型代码): an organisation code and three digits")
 	cmd.Flags().BoolVar(&f.check, "check", false, "validate the rows without issuing licences")
-	mustRequire(cmd, "item")
-	mustRequire(cmd, "type")
 	return cmd
 }
 
@@ -57,7 +53,7 @@ type importedRow struct {
 }
 
 func (f *licenceImport) run(cmd *cobra.Command, path string) error {
-	cfg, err := loadNode(f.config)
+	cfg, err := loadConfig(cmd)
 	if err != nil {
 		return err
 	}
@@ -152,7 +148,7 @@ func (f *licenceImport) issue(cmd *cobra.Command, rows []importedRow) error {
 			in.Forms = append(in.Forms, row.form)
 		}
 	}
-	done, err := askOwn(cmd, f.ownNode, admin.ImportLicences(), in)
+	done, err := askOwn(cmd, admin.ImportLicences(), in)
 	if err != nil {
 		return err
 	}
@@ -169,8 +165,7 @@ func (f *licenceImport) issue(cmd *cobra.Command, rows []importedRow) error {
 
 // entry returns this department's entry of the item.
 func (f *licenceImport) entry(cmd *cobra.Command, cfg node.Config) (exchange.CatalogueItem, error) {
-	from := standingReading{config: f.config}
-	s, err := withCatalogue(from.readFrom(cmd, admin.StandingQuery{Catalogue: true}))
+	s, err := readCatalogue(cmd)
 	if err != nil {
 		return exchange.CatalogueItem{}, err
 	}

@@ -22,7 +22,7 @@ func newManualCommand() *cobra.Command {
 		Example: `  xinqiao manual start --lang zh
   xinqiao manual runbooks/XinqiaoNoLeader
   xinqiao manual examples/marriages.xlsx > marriages.xlsx`,
-		Args: usageArgs(cobra.MaximumNArgs(1)),
+		Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return manualPages(), cobra.ShellCompDirectiveNoFileComp
 		},
@@ -36,8 +36,7 @@ func newManualCommand() *cobra.Command {
 				return exitError{exitUsage, &hintError{fmt.Errorf("the manual has no page %q", args[0]),
 					"run xinqiao manual to list the pages"}}
 			}
-			_, err := cmd.OutOrStdout().Write(page)
-			return err
+			return writeRaw(cmd, page)
 		},
 	}
 }

@@ -15,29 +15,25 @@ import (
 )
 
 func newMatterCommand() *cobra.Command {
-	f := &policyFlags{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "matter",
 		Short: "Check, sign, publish and list matter definitions",
 		Long: `Manage the definitions of the service matters (事项) that this department leads: who applies, which
 materials are needed and where they come from, the form and the steps. Definitions are YAML files
 in the directory matters, inside the rules directory. See xinqiao manual govern/matters.`,
-	}
-	f.add(cmd)
-	cmd.AddCommand(newMatterCheck(f), newMatterSign(f), newMatterPublish(f), newMatterList(f), newMatterShow(f))
-	return cmd
+	}, rulesFlags)
+	return parentCommand(cmd, newMatterCheck(), newMatterSign(), newMatterPublish(), newMatterList(), newMatterShow())
 }
 
-func newMatterSign(f *policyFlags) *cobra.Command {
+func newMatterSign() *cobra.Command {
 	var w signingFlags
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "sign --config FILE [--keyring FILE]",
 		Short: "Review and sign changes of matter definitions",
 		Long: `Show the definitions and their changes from the published version, then sign them all together. The
 owner and the security administrator each sign with a personal key, as for xinqiao policy sign.
 Without --keyring, this is only a preview.`,
 		Example: "  xinqiao matter sign --config node.yaml --keyring owner.xq",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if forScript(cmd) {
 				return usageError(cmd, errors.New("-o json is not supported when signing"))
@@ -46,7 +42,7 @@ Without --keyring, this is only a preview.`,
 			if err != nil {
 				return err
 			}
-			cfg, s, err := f.ledger(cmd)
+			cfg, s, err := loadRulesSnapshot(cmd)
 			if err != nil {
 				return err
 			}
@@ -66,9 +62,7 @@ Without --keyring, this is only a preview.`,
 			}
 			return w.sign(cmd, "matter", []signing{{next, next.Sign}})
 		},
-	}
-	w.add(cmd)
-	return cmd
+	}, w.add)
 }
 
 // showMatterChanges prints the very texts that are signed, and names the files that go.
@@ -88,7 +82,7 @@ func showMatterChanges(cmd *cobra.Command, w io.Writer, next governance.Signing)
 	return nil
 }
 
-func newMatterPublish(f *policyFlags) *cobra.Command {
+func newMatterPublish() *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish --config FILE",
 		Short: "Publish matter definitions signed by two administrators",
@@ -96,7 +90,8 @@ func newMatterPublish(f *policyFlags) *cobra.Command {
 that asks people to bring a material that departments share, unless it states an exception.
 Rejected definitions change nothing.`,
 		Example: "  xinqiao matter publish --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return f.publish(cmd, "matter", admin.PublishMatters()) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return publishSigned(cmd, "matter", admin.PublishMatters())
+		},
 	}
 }

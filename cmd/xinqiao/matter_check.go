@@ -20,7 +20,7 @@ import (
 	"xinqiao/policy/rule"
 )
 
-func newMatterCheck(f *policyFlags) *cobra.Command {
+func newMatterCheck() *cobra.Command {
 	var drafts string
 	cmd := &cobra.Command{
 		Use:   "check (FILE... | --config FILE [FILE...])",
@@ -33,18 +33,19 @@ department's definitions. The exit code is 1 if they cannot be published, and 4 
 holder would deny a need.`,
 		Example: `  xinqiao matter check housing.yaml
   xinqiao matter check --config node.yaml --drafts requests`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, paths []string) error {
-			if f.config == "" && (len(paths) == 0 || drafts != "") {
+			if configPath(cmd) == "" && (len(paths) == 0 || drafts != "") {
 				return usageError(cmd, errors.New("--config is required"))
 			}
 			texts, err := readMatterFiles(cmd, paths)
 			if err != nil {
 				return err
 			}
-			if f.config == "" {
+			if configPath(cmd) == "" {
 				return checkMatterForms(cmd, texts)
 			}
-			return f.reviewMatters(cmd, texts, drafts)
+			return reviewMatters(cmd, texts, drafts)
 		},
 	}
 	cmd.Flags().StringVar(&drafts, "drafts", "", "write the missing share requests into this `directory`")
@@ -74,8 +75,8 @@ func checkMatterForms(cmd *cobra.Command, texts map[string][]byte) error {
 	return done(cmd, []matter.Finding{})
 }
 
-func (f *policyFlags) reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) error {
-	cfg, err := f.load(cmd)
+func reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) error {
+	cfg, err := loadRequiredConfig(cmd)
 	if err == nil && len(texts) == 0 {
 		texts, err = governance.ReadMatters(cfg.Rules)
 	}

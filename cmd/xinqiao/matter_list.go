@@ -14,8 +14,8 @@ import (
 	"xinqiao/policy/matter"
 )
 
-func (f *policyFlags) matters(cmd *cobra.Command) ([]matter.Definition, error) {
-	cfg, err := f.load(cmd)
+func listMatters(cmd *cobra.Command) ([]matter.Definition, error) {
+	cfg, err := loadRequiredConfig(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -27,17 +27,12 @@ func matterTitle(cmd *cobra.Command, t matter.Text) string {
 	return visible(lang.Text{ZH: t.ZH, EN: t.EN}.In(localeOf(cmd).content()))
 }
 
-func newMatterList(f *policyFlags) *cobra.Command {
+func newMatterList() *cobra.Command {
 	return &cobra.Command{
 		Use:     "list --config FILE",
 		Short:   "List all departments' published matters",
 		Example: "  xinqiao matter list --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			list, err := f.matters(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(listMatters, func(cmd *cobra.Command, list []matter.Definition, _ []string) error {
 			return show(cmd, list, func(w io.Writer) {
 				printHeader(cmd, w, "MATTER\tLEAD\tVERSION\tNEEDS\tTO BRING\tEXCEPTIONS\tTITLE")
 				for _, d := range list {
@@ -50,32 +45,28 @@ func newMatterList(f *policyFlags) *cobra.Command {
 							exceptions++
 						}
 					}
-					fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%s\n", d.Matter, d.Lead, d.Version, len(d.Needs), uploads,
+					printRow(w, d.Matter, d.Lead, d.Version, len(d.Needs), uploads,
 						exceptions, matterTitle(cmd, d.Title))
 				}
 			})
-		},
+		}),
 	}
 }
 
-func newMatterShow(f *policyFlags) *cobra.Command {
+func newMatterShow() *cobra.Command {
 	return &cobra.Command{
 		Use:     "show CODE --config FILE",
 		Short:   "Show a published matter with its needs, exceptions and steps",
 		Example: "  xinqiao matter show 000725001000 --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			list, err := f.matters(cmd)
-			if err != nil {
-				return err
-			}
+		Args:    cobra.ExactArgs(1),
+		RunE: withLoaded(listMatters, func(cmd *cobra.Command, list []matter.Definition, args []string) error {
 			i := slices.IndexFunc(list, func(d matter.Definition) bool { return string(d.Matter) == args[0] })
 			if i < 0 {
 				return &hintError{fmt.Errorf("no definition of matter %q is in force", args[0]),
 					"list the matters with xinqiao matter list"}
 			}
 			return show(cmd, list[i], func(w io.Writer) { printMatter(cmd, w, list[i]) })
-		},
+		}),
 	}
 }
 
@@ -85,7 +76,7 @@ func printMatter(cmd *cobra.Command, w io.Writer, d matter.Definition) {
 	for _, n := range d.Needs {
 		holders := strings.Trim(fmt.Sprint(n.Holders), "[]")
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s%s\n", n.ID, strings.Join(n.Parties, " "), n.Origin, dash(holders),
-			dash(string(n.Item)), matterTitle(cmd, n.Title), optionalMark(cmd, n.Optional))
+			dash(n.Item), matterTitle(cmd, n.Title), optionalMark(cmd, n.Optional))
 	}
 	for _, n := range d.Needs {
 		if e := n.Exception; e != nil && e.Ended(time.Now()) {
@@ -95,8 +86,7 @@ func printMatter(cmd *cobra.Command, w io.Writer, d matter.Definition) {
 		}
 	}
 	if len(d.Steps) > 0 {
-		fmt.Fprintln(w)
-		printHeader(cmd, w, "STEP\tDEPARTMENT\tAFTER\tWORKING DAYS\tTITLE")
+		nextHeader(cmd, w, "STEP\tDEPARTMENT\tAFTER\tWORKING DAYS\tTITLE")
 	}
 	for _, s := range d.Steps {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s%s\n", s.ID, s.Department, dash(strings.Join(s.After, " ")), s.WorkingDays,

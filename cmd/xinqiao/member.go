@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
 	"xinqiao/ledger"
 )
 
@@ -16,7 +17,7 @@ import (
 // founding. The authority signs, on a machine without a node; a node tells it how
 // the ledger stands and carries what it has signed.
 func newMemberCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "member",
 		Short: "Manage ledger members and voters",
 		Long: `Manage ledger members and voters. Only the sharing authority can change them. Export a governance
@@ -28,31 +29,22 @@ snapshot at any node, sign the change offline at the authority, then submit it a
 
 A signed change is bound to its snapshot. It has no effect if another change by the authority is
 recorded first.`,
-	}
-	cmd.AddCommand(newMemberList(), newMemberAdmit(), newMemberSet(), newMemberWithdraw(), newMemberRecover(),
+	}, newMemberList(), newMemberAdmit(), newMemberSet(), newMemberWithdraw(), newMemberRecover(),
 		newMemberWitnesses(), newMemberSubmit())
-	return cmd
 }
 
 func newMemberList() *cobra.Command {
-	var path string
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "list --config FILE",
 		Short:   "List the members verified by a running node",
 		Example: "  xinqiao member list --config node.yaml -o json > standing.json",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(path)
-			if err != nil {
-				return err
-			}
-			b, err := fetchStanding(cmd.Context(), cfg, admin.StandingQuery{})
+			b, err := askOwn(cmd, admin.Standing().Raw(), admin.StandingQuery{})
 			if err != nil {
 				return err
 			}
 			if forScript(cmd) {
-				_, err := cmd.OutOrStdout().Write(b)
-				return err
+				return writeRaw(cmd, b)
 			}
 			s, err := governance.ReadStanding(b)
 			if err != nil {
@@ -60,11 +52,7 @@ func newMemberList() *cobra.Command {
 			}
 			return printMembers(cmd, s)
 		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	offerOutput(cmd)
-	mustRequire(cmd, "config")
-	return cmd
+	}, configFlag, offerOutput)
 }
 
 func printMembers(cmd *cobra.Command, s governance.Standing) error {
@@ -72,26 +60,21 @@ func printMembers(cmd *cobra.Command, s governance.Standing) error {
 	printHeader(cmd, w, "DEPARTMENT\tMEMBER\tCERTIFICATES\tVOTE\tRAFT\tPEER\tVERSION\tNAME")
 	state := map[bool]string{true: "in force", false: "withdrawn"}
 	for _, m := range s.Members {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n", m.Department, state[m.Active], state[m.CertActive], m.Vote, m.Raft, m.Peer, m.Version, m.Name)
+		printRow(w, m.Department, state[m.Active], state[m.CertActive], m.Vote, m.Raft, m.Peer, m.Version, m.Name)
 	}
 	if named := s.NamedWitnesses(); named != nil {
-		printf(cmd, w, "\nWitnesses: %s\n", joinDepts(named))
+		printf(cmd, w, "\nWitnesses: %s\n", commaList(named))
 	}
 	return w.Flush()
 }
 
 func newMemberSubmit() *cobra.Command {
-	var path string
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "submit --config FILE ORDER",
 		Short:   "Submit a change signed by the sharing authority",
 		Example: "  xinqiao member submit --config node.yaml order.xq",
-		Args:    usageArgs(cobra.ExactArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			cfg, err := loadNode(path)
-			if err != nil {
-				return err
-			}
+		Args:    cobra.ExactArgs(1),
+		RunE: withLoaded(loadConfig, func(cmd *cobra.Command, cfg node.Config, args []string) error {
 			order, err := os.ReadFile(args[0])
 			if err != nil {
 				return err
@@ -104,12 +87,8 @@ func newMemberSubmit() *cobra.Command {
 				_, err = cmd.OutOrStdout().Write(b)
 			}
 			return submitted(cmd, b, !forScript(cmd), err)
-		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	offerOutput(cmd)
-	mustRequire(cmd, "config")
-	return cmd
+		}),
+	}, configFlag, offerOutput)
 }
 
 // submitted says what became of an order, and fails when not all of it took effect.

@@ -18,14 +18,13 @@ import (
 // admitFlags are the flags of `member admit`.
 type admitFlags struct {
 	issuer
-	order               orderFlags
 	config, dir, digest string
 	vote                bool
 }
 
 func newMemberAdmit() *cobra.Command {
 	f := &admitFlags{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "admit REQUEST --ca DIR --keyring FILE (--standing FILE | --config FILE)",
 		Short: "Admit a department by answering its join request",
 		Long: `As the sharing authority, admit the department that sent a join request (xinqiao init). The command
@@ -34,22 +33,17 @@ issues its certificates, signs its membership and writes the reply file for xinq
 With --standing, it works offline and also writes the signed change for xinqiao member submit. With
 --config, it reads the snapshot from a running node on this machine and submits the change there.`,
 		Example: "  xinqiao member admit renshe.request --ca ca --keyring authority/keys.xq --standing standing.json",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return pkiError(f.run(cmd, args[0], timeNow(cmd)))
 		},
-	}
-	f.issuer.add(cmd)
+	}, f.issuer.add, authorityKeyFlags, offerOutput)
 	flags := cmd.Flags()
-	flags.StringVar(&f.order.keys, "keyring", "", "the sharing authority's keyring")
-	flags.StringVar(&f.order.passphrase, "passphrase-file", "",
-		"file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
-	flags.StringVar(&f.order.standing, "standing", "", "governance snapshot file (xinqiao member list -o json)")
+	flags.String("standing", "", "governance snapshot file (xinqiao member list -o json)")
 	flags.StringVar(&f.config, "config", "", "configuration file of the running node")
 	flags.StringVar(&f.dir, "dir", ".", "directory with genesis.json and trust.json; the reply is written there")
 	flags.StringVar(&f.digest, "request-sm3", "", "hash of the request, confirmed by the department")
 	flags.BoolVar(&f.vote, "vote", false, "make the node a voter")
-	offerOutput(cmd)
 	mustRequire(cmd, "ca", "keyring")
 	cmd.MarkFlagsOneRequired("standing", "config")
 	cmd.MarkFlagsMutuallyExclusive("standing", "config")
@@ -107,7 +101,7 @@ func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) erro
 
 func (f *admitFlags) snapshot(cmd *cobra.Command) (cfg node.Config, s governance.Standing, err error) {
 	if f.config == "" {
-		s, err = f.order.read()
+		s, err = readSnapshot(cmd)
 	} else if cfg, err = loadNode(f.config); err == nil {
 		s, err = callNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{})
 	}
@@ -136,7 +130,7 @@ func (f *admitFlags) check(cmd *cobra.Command, s governance.Standing, a *applica
 func (f *admitFlags) sign(
 	cmd *cobra.Command, s governance.Standing, a *applicant, genesis []byte, now time.Time,
 ) ([]byte, error) {
-	keys, passphrase, err := f.order.open()
+	keys, passphrase, err := openAuthority(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +162,7 @@ func (f *admitFlags) deliver(cmd *cobra.Command, cfg node.Config, order []byte) 
 		b, err := callNode(cmd.Context(), cfg, admin.SubmitOrder().Raw(), order)
 		return submitted(cmd, b, !forScript(cmd), err)
 	}
-	if err := writeFiles(f.dir, []file{{nodeOrder, 0o600, order}}); err != nil {
+	if err := writeFiles(f.dir, privateFile(nodeOrder, order)); err != nil {
 		return err
 	}
 	path := filepath.Join(f.dir, nodeOrder)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -20,7 +19,7 @@ func newMemberRecover() *cobra.Command {
 	var standings, lost []string
 	var decided governance.Lost
 	f := &renewalFlags{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "recover --lost D… --standing FILE… --reason TEXT --keyring FILE --out FILE",
 		Short: "Authorise recovery after permanent loss of quorum",
 		Long: `As the sharing authority, authorise a surviving node to continue the ledger after most voters are
@@ -36,48 +35,37 @@ is ready.
 
 If the authority's certificate has expired, --sign-cert and --enc-cert renew it in the same file.`,
 		Example: `  xinqiao member recover --lost zhujian --lost gongan --standing minzheng.json --reason '12 月 3 日机房失火' --keyring authority/keys.xq --out recovery.xq`,
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var all []governance.Standing
 			for _, path := range standings {
-				b, err := os.ReadFile(path)
+				s, err := parseFile(path, os.ReadFile, governance.ReadStanding)
 				if err != nil {
 					return err
 				}
-				s, err := governance.ReadStanding(b)
-				if err != nil {
-					return fmt.Errorf("%s: %w", path, err)
-				}
 				all = append(all, s)
 			}
-			for _, d := range lost {
-				decided.Voters = append(decided.Voters, exchange.Dept(d))
-			}
+			decided.Voters = convertAll[exchange.Dept](lost)
 			s, changes, err := governance.RecoveryOf(all, decided)
 			if err != nil {
 				return recoverError(err)
 			}
 			return f.signRecovery(cmd, s, changes)
 		},
-	}
+	}, authorityKeyFlags, f.addCertificates, offerOutput)
 	flags := cmd.Flags()
 	flags.StringArrayVar(&standings, "standing", nil,
 		"snapshot from a surviving voter (xinqiao member list -o json); repeat for each")
 	flags.StringArrayVar(&lost, "lost", nil, "permanently lost voter; repeatable")
 	flags.BoolVar(&decided.Withdraw, "withdraw", false, "also withdraw the lost voters' membership")
 	flags.StringVar(&decided.Reason, "reason", "", "one-line reason, recorded in the ledger")
-	flags.StringVar(&f.keys, "keyring", "", "the sharing authority's keyring")
-	flags.StringVar(&f.passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
-	flags.StringVar(&f.out, "out", "", "output file for the signed change")
-	f.addCertificates(cmd)
-	offerOutput(cmd)
+	flags.String("out", "", "output file for the signed change")
 	mustRequire(cmd, "standing", "lost", "reason", "keyring", "out")
 	return cmd
 }
 
 // signRecovery shows what is signed, and signs it.
 func (f *renewalFlags) signRecovery(cmd *cobra.Command, s governance.Standing, changes []ledger.FactChange) error {
-	to := cmd.ErrOrStderr()
+	to, out := cmd.ErrOrStderr(), flagValue(cmd, "out")
 	printf(cmd, to, "Signing for the ledger %s: %s continues as the only voter, from Raft log index %d in term %d\n",
 		s.Origin, s.Node.Department, s.Node.Index, s.Node.Term)
 	var taken []string
@@ -88,15 +76,15 @@ func (f *renewalFlags) signRecovery(cmd *cobra.Command, s governance.Standing, c
 	printf(cmd, to, "Votes or memberships removed: %s\n", dash(strings.Join(taken, ", ")))
 	order, err := f.recoveryFile(cmd, s, changes)
 	if err == nil {
-		err = os.WriteFile(f.out, order, 0o600)
+		err = os.WriteFile(out, order, 0o600)
 	}
 	if err != nil {
 		return err
 	}
 	printf(cmd, to,
 		"Wrote %s. Within nine minutes, with the node of %s stopped: xinqiao recover --config node.yaml %s, "+
-			"then start it\n", f.out, s.Node.Department, f.out)
-	return f.done(cmd, changes)
+			"then start it\n", out, s.Node.Department, out)
+	return showChange(cmd, changes)
 }
 
 // recoverError says what to do about a recovery that is refused.

@@ -19,40 +19,23 @@ import (
 	"xinqiao/ledger"
 )
 
-// orderFlags are what every order of the authority needs.
-type orderFlags struct {
-	standing, keys, passphrase, out string
-}
-
-func (f *orderFlags) add(cmd *cobra.Command) {
-	f.offer(cmd)
+func changeFlags(cmd *cobra.Command) {
+	optionalChangeFlags(cmd)
 	mustRequire(cmd, "standing", "keyring", "out")
 }
 
-// offer adds the flags where there is another way than an order.
-func (f *orderFlags) offer(cmd *cobra.Command) {
+// optionalChangeFlags adds the flags where there is another way than an order.
+func optionalChangeFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.standing, "standing", "", "governance snapshot file (xinqiao member list -o json)")
-	flags.StringVar(&f.keys, "keyring", "", "the sharing authority's keyring")
-	flags.StringVar(&f.passphrase, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
-	flags.StringVar(&f.out, "out", "", "output file for the signed change")
+	flags.String("standing", "", "governance snapshot file (xinqiao member list -o json)")
+	authorityKeyFlags(cmd)
+	flags.String("out", "", "output file for the signed change")
 	offerOutput(cmd)
 }
 
-func (f *orderFlags) read() (governance.Standing, error) {
-	b, err := os.ReadFile(f.standing)
-	if err == nil {
-		b, err = decodeText(f.standing, b)
-	}
-	if err != nil {
-		return governance.Standing{}, err
-	}
-	return governance.ReadStanding(b)
-}
-
-// department returns the standing and one department's part of it.
-func (f *orderFlags) department(name string) (governance.Standing, governance.StandingMember, error) {
-	s, err := f.read()
+// readDepartment returns the standing and one department's part of it.
+func readDepartment(cmd *cobra.Command, name string) (governance.Standing, governance.StandingMember, error) {
+	s, err := readSnapshot(cmd)
 	dept := exchange.Dept(name)
 	if err == nil && (!dept.Valid() || dept == exchange.Authority) {
 		err = fmt.Errorf("%q is not a department ID", name)
@@ -60,23 +43,24 @@ func (f *orderFlags) department(name string) (governance.Standing, governance.St
 	return s, s.Member(dept), err
 }
 
-// sign writes the order and says what is next.
-func (f *orderFlags) sign(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) error {
-	order, err := f.signed(cmd, s, changes...)
+// signChange writes the order and says what is next.
+func signChange(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) error {
+	out := flagValue(cmd, "out")
+	order, err := signedChange(cmd, s, changes...)
 	if err == nil {
-		err = os.WriteFile(f.out, order, 0o600)
+		err = os.WriteFile(out, order, 0o600)
 	}
 	if err != nil {
 		return err
 	}
 	notef(cmd,
 		"Wrote %s. Next, at any node, before the authority signs anything else: "+
-			"xinqiao member submit --config node.yaml %s\n", f.out, f.out)
-	return f.done(cmd, changes)
+			"xinqiao member submit --config node.yaml %s\n", out, out)
+	return showChange(cmd, changes)
 }
 
-// done prints what is in the order, for a script.
-func (f *orderFlags) done(cmd *cobra.Command, changes []ledger.FactChange) error {
+// showChange prints what is in the order, for a script.
+func showChange(cmd *cobra.Command, changes []ledger.FactChange) error {
 	type change struct {
 		Type   string `json:"type"`
 		Key    string `json:"key"`
@@ -86,30 +70,30 @@ func (f *orderFlags) done(cmd *cobra.Command, changes []ledger.FactChange) error
 	for _, c := range changes {
 		list = append(list, change{c.Type.String(), c.Key, c.Action.String()})
 	}
-	return done(cmd, map[string]any{"file": f.out, "changes": list})
+	return done(cmd, map[string]any{"file": flagValue(cmd, "out"), "changes": list})
 }
 
-// open returns the authority's keyring and its passphrase.
-func (f *orderFlags) open() (*keyring.Keyring, []byte, error) {
-	secret, err := (node.Config{PassphraseFile: f.passphrase}).Passphrase()
+// openAuthority returns the authority's keyring and its passphrase.
+func openAuthority(cmd *cobra.Command) (*keyring.Keyring, []byte, error) {
+	secret, err := (node.Config{PassphraseFile: flagValue(cmd, "passphrase-file")}).Passphrase()
 	if err != nil {
 		return nil, nil, err
 	}
-	authority, err := keyring.Open(f.keys, secret, gm.Emmansun())
+	authority, err := keyring.Open(flagValue(cmd, "keyring"), secret, gm.Emmansun())
 	if err != nil {
 		return nil, nil, fmt.Errorf("open the authority's keyring: %w", err)
 	}
 	return authority, secret, nil
 }
 
-// signed returns the order.
-func (f *orderFlags) signed(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) ([]byte, error) {
-	authority, _, err := f.open()
+// signedChange returns the order.
+func signedChange(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) ([]byte, error) {
+	authority, _, err := openAuthority(cmd)
 	if err != nil {
 		return nil, err
 	}
 	engine := gm.Emmansun()
-	if err := s.Proven(engine, f.ownKeys(cmd, authority, s), changes); err != nil {
+	if err := s.Proven(engine, ownKeys(cmd, authority, s), changes); err != nil {
 		return nil, &hintError{err,
 			"take a new snapshot from another department's node, and check that the keyring is the sharing authority's"}
 	}
@@ -118,7 +102,6 @@ func (f *orderFlags) signed(cmd *cobra.Command, s governance.Standing, changes .
 
 // memberFlags are a membership as it is typed; what is left out stays as it is.
 type memberFlags struct {
-	orderFlags
 	ledger.Member
 	signCert, encCert, administrators string
 	readmit                           bool
@@ -126,7 +109,7 @@ type memberFlags struct {
 
 func newMemberSet() *cobra.Command {
 	f := &memberFlags{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "set DEPARTMENT --standing FILE --keyring FILE --out FILE",
 		Short: "Sign a department's admission or membership change",
 		Long: `As the sharing authority, admit a department or change its addresses, vote, certificates or
@@ -142,10 +125,9 @@ administrators approved.`,
 		Example: `  xinqiao member set renshe --vote --standing standing.json --keyring authority/keys.xq --out order.xq
   xinqiao member set renshe --name 人社局 --name-en "Human Resources" --uscc 11330100MB1234567X --raft 10.1.0.7:17403 --peer 10.1.0.7:17404 \
     --administrators renshe/administrators.yaml --sign-cert renshe/sign.pem --enc-cert renshe/enc.pem --standing standing.json --keyring authority/keys.xq --out order.xq`,
-		Args: usageArgs(cobra.ExactArgs(1)),
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
-	}
-	f.add(cmd)
+	}, changeFlags)
 	flags := cmd.Flags()
 	flags.StringVar(&f.Name, "name", "", "department name")
 	flags.StringVar(&f.NameEN, "name-en", "", "department name in English")
@@ -163,7 +145,7 @@ administrators approved.`,
 }
 
 func (f *memberFlags) run(cmd *cobra.Command, name string) error {
-	s, was, err := f.department(name)
+	s, was, err := readDepartment(cmd, name)
 	if err != nil {
 		return err
 	}
@@ -229,7 +211,7 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	if err := printAdministrators(cmd.ErrOrStderr(), next.Administrators); err != nil {
 		return err
 	}
-	return f.sign(cmd, s, changes...)
+	return signChange(cmd, s, changes...)
 }
 
 // appoint takes over the administrators that were named, once they may be.
@@ -331,9 +313,8 @@ func votersAfter(cmd *cobra.Command, s governance.Standing, dept exchange.Dept, 
 }
 
 func newMemberWithdraw() *cobra.Command {
-	f := &orderFlags{}
 	var certs bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "withdraw DEPARTMENT --standing FILE --keyring FILE --out FILE",
 		Short: "Sign the withdrawal of a membership or its certificates",
 		Long: `As the sharing authority, withdraw a department's membership. Nodes stop responding to it,
@@ -342,9 +323,9 @@ accesses that depend on it are no longer recorded, and it is removed from Raft.
 --certificates withdraws only its certificates, for example after key theft. It cannot exchange
 data until the authority sets new ones with xinqiao member set.`,
 		Example: "  xinqiao member withdraw renshe --certificates --standing standing.json --keyring authority/keys.xq --out order.xq",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s, was, err := f.department(args[0])
+			s, was, err := readDepartment(cmd, args[0])
 			if err != nil {
 				return err
 			}
@@ -360,10 +341,9 @@ data until the authority sets new ones with xinqiao member set.`,
 			if slices.Contains(s.NamedWitnesses(), was.Department) {
 				notef(cmd, "%s is a witness. Name another one in its place with xinqiao member witnesses.\n", args[0])
 			}
-			return f.sign(cmd, s, ledger.FactChange{Type: t, Key: args[0], Action: ledger.Withdraw})
+			return signChange(cmd, s, ledger.FactChange{Type: t, Key: args[0], Action: ledger.Withdraw})
 		},
-	}
-	f.add(cmd)
+	}, changeFlags)
 	cmd.Flags().BoolVar(&certs, "certificates", false, "withdraw only the certificates")
 	return cmd
 }

@@ -11,9 +11,8 @@ import (
 )
 
 func newMemberWitnesses() *cobra.Command {
-	f := &orderFlags{}
 	var all bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "witnesses DEPARTMENT… --standing FILE --keyring FILE --out FILE",
 		Short: "Sign a change that names the members that cosign checkpoints",
 		Long: `As the sharing authority, limit cosigning to the named members. Name at least four, including every
@@ -23,18 +22,16 @@ Keep the nodes of the present witnesses running until the change is recorded: a 
 cosign it, or the existing trust file does not verify newer evidence.`,
 		Example: `  xinqiao member witnesses gongan minzheng zhujian renshe \
     --standing standing.json --keyring authority/keys.xq --out order.xq`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, names []string) error {
 			if all == (len(names) > 0) {
 				return usageError(cmd, errors.New("name the witnesses, or use --all"))
 			}
-			s, err := f.read()
+			s, err := readSnapshot(cmd)
 			if err != nil {
 				return err
 			}
-			var depts []exchange.Dept
-			for _, name := range names {
-				depts = append(depts, exchange.Dept(name))
-			}
+			depts := convertAll[exchange.Dept](names)
 			change, err := s.NameWitnesses(depts)
 			if err != nil {
 				return err
@@ -44,18 +41,20 @@ cosign it, or the existing trust file does not verify newer evidence.`,
 				n = len(s.ActiveMembers())
 			}
 			notef(cmd, "A checkpoint will need %d of %d witnesses.\n", checkpoint.Quorum(n), n)
-			return f.sign(cmd, s, change)
+			return signChange(cmd, s, change)
 		},
-	}
-	f.add(cmd)
+	}, changeFlags)
 	cmd.Flags().BoolVar(&all, "all", false, "let all members cosign again")
 	return cmd
 }
 
-func joinDepts(depts []exchange.Dept) string {
-	names := make([]string, len(depts))
-	for i, dept := range depts {
-		names[i] = string(dept)
+// commaList returns names separated by commas.
+func commaList[S ~string](names []S) string { return strings.Join(convertAll[string](names), ", ") }
+
+// convertAll converts a list of strings to another string type.
+func convertAll[To, From ~string](list []From) (converted []To) {
+	for _, s := range list {
+		converted = append(converted, To(s))
 	}
-	return strings.Join(names, ", ")
+	return converted
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -16,8 +15,7 @@ func newNoticeCommand() *cobra.Command {
 		Short: "Track notices to citizens and consent confirmations",
 	}
 	cmd.AddCommand(newNoticeList(), newNoticeUnasked(), newNoticeDenied())
-	cmd.AddCommand(noticeErrands()...)
-	return cmd
+	return parentCommand(cmd, noticeErrands()...)
 }
 
 func newNoticeList() *cobra.Command {
@@ -31,9 +29,9 @@ Subjects are not shown.`,
 	}, admin.ListNotices(), func(cmd *cobra.Command, w io.Writer, page admin.NoticePage) string {
 		printHeader(cmd, w, "INDEX\tHOLDER\tSTATE\tDUE\tREASON\tSUPERVISOR\tDEFERRED\tUNIT\tEXCHANGE")
 		for _, n := range page.Notices {
-			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%d\t%s\t%s\n", n.Index, n.Holder, n.State, localTime(n.Due),
-				dash(string(n.Reason)),
-				dash(string(n.Supervisor)), n.Deferred, dash(string(n.Unit)), n.Exchange)
+			printRow(w, n.Index, n.Holder, n.State, localTime(n.Due),
+				dash(n.Reason),
+				dash(n.Supervisor), n.Deferred, dash(n.Unit), n.Exchange)
 		}
 		return page.Next
 	})

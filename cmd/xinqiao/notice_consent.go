@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -13,20 +12,14 @@ import (
 
 // newNoticeDenied returns `xinqiao notice denied`: what people have said about consents.
 func newNoticeDenied() *cobra.Command {
-	var from standingReading
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "denied --config FILE",
 		Short: "List consents that their subjects deny giving",
 		Long: `List consents that their subjects deny giving, which indicates forgery or mistaken identity at the
 registering department. OF ALL compares the denials with all confirmations requested for that
 department. The sharing authority can run this offline with --standing (xinqiao share standing).`,
 		Example: "  xinqiao notice denied --standing standing.json",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := from.read(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(readShares, func(cmd *cobra.Command, s governance.Standing, _ []string) error {
 			denied := []governance.ConsentAnswer{}
 			for _, a := range s.Answers {
 				if a.Said == exchange.Disowned {
@@ -41,10 +34,8 @@ department. The sharing authority can run this offline with --standing (xinqiao 
 						a.Grantee, a.Holder, localTime(a.At), a.Reads, n, all, a.Index, a.Consent)
 				}
 			})
-		},
-	}
-	from.add(cmd)
-	return cmd
+		}),
+	}, snapshotFlags)
 }
 
 func newNoticeUnasked() *cobra.Command {
@@ -57,7 +48,7 @@ has already been released. Subjects are not shown.`,
 	}, admin.ListInquiries(), func(cmd *cobra.Command, w io.Writer, page admin.InquiryPage) string {
 		printHeader(cmd, w, "REGISTERED BY\tASSURANCE\tDATA GIVEN\tASK BY\tLATE\tCONSENT")
 		for _, q := range page.Inquiries {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", q.Requester, q.Assurance, yesNo(q.Given), localTime(q.AskBy), yesNo(q.Late), q.Consent)
+			printRow(w, q.Requester, q.Assurance, yesNo(q.Given), localTime(q.AskBy), yesNo(q.Late), q.Consent)
 		}
 		return page.Next
 	})

@@ -28,19 +28,28 @@ func (o *output) Set(form string) error {
 	return nil
 }
 
-// offer adds the flag -o.
-func (o *output) offer(flags *pflag.FlagSet) {
-	*o = "table"
-	flags.VarP(o, "output", "o", "output format: table or json")
+func addOutput(flags *pflag.FlagSet) {
+	flags.VarP(new(output("table")), "output", "o", "output format: table or json")
 }
 
-// offerOutput is offer for a command that prints by show or done.
-func offerOutput(cmd *cobra.Command) { new(output).offer(cmd.Flags()) }
+// offerOutput adds the flag -o.
+func offerOutput(cmd *cobra.Command) { addOutput(cmd.Flags()) }
+
+// offerOutputToAll adds the flag -o to a command and its subcommands.
+func offerOutputToAll(cmd *cobra.Command) { addOutput(cmd.PersistentFlags()) }
 
 // forScript reports whether a command was asked for JSON.
-func forScript(cmd *cobra.Command) bool {
-	f := cmd.Flag("output")
-	return f != nil && f.Value.String() == "json"
+func forScript(cmd *cobra.Command) bool { return flagValue(cmd, "output") == "json" }
+
+// showf prints v for -o json, and otherwise a translated message.
+func showf(cmd *cobra.Command, v any, format string, args ...any) error {
+	return show(cmd, v, func(w io.Writer) { printf(cmd, w, format, args...) })
+}
+
+// writeRaw writes bytes to standard output.
+func writeRaw(cmd *cobra.Command, content []byte) error {
+	_, err := cmd.OutOrStdout().Write(content)
+	return err
 }
 
 // show prints what a command has found or done: v for a script, or else the table, whose cells end

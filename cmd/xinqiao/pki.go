@@ -15,6 +15,7 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/crypto/cert"
+	"xinqiao/ledger/durable"
 )
 
 // Files of a CA's directory and of a department's.
@@ -45,7 +46,7 @@ const (
 
 // newPKICommand returns `xinqiao pki`: the exchange's certificates.
 func newPKICommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "pki",
 		Short: "Manage certificate authorities and certificates",
 		Long: `Manage the exchange's SM2 root and issuing CAs, departments' signing and encryption certificates,
@@ -53,9 +54,7 @@ and P-256 certificates for HTTPS.
 
 Keyring passphrases come from --passphrase-file or XINQIAO_PASSPHRASE. If the CA's differs, use
 --ca-passphrase-file or XINQIAO_CA_PASSPHRASE.`,
-	}
-	cmd.AddCommand(newPKIInit(), newPKICSR(), newPKIIssue(), newPKIRenew(), newPKIRevoke(), newPKIList(), newPKIShow())
-	return cmd
+	}, newPKIInit(), newPKICSR(), newPKIIssue(), newPKIRenew(), newPKIRevoke(), newPKIList(), newPKIShow())
 }
 
 func days(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
@@ -75,15 +74,7 @@ func readSmall(path string) ([]byte, error) {
 }
 
 func readCertificate(path string) ([]byte, error) {
-	b, err := readSmall(path)
-	if err != nil {
-		return nil, err
-	}
-	der, err := cert.DecodeChain(b)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return der, nil
+	return parseFile(path, readSmall, cert.DecodeChain)
 }
 
 // readPassphrase reads a file without its last line end, or else the first of the
@@ -112,26 +103,31 @@ type file struct {
 }
 
 // writeFiles writes each file whole or not at all, replacing older ones.
-func writeFiles(dir string, files []file) error {
+func writeFiles(dir string, files ...file) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	for _, f := range files {
-		tmp, err := os.CreateTemp(dir, "."+f.name+"-*")
-		if err != nil {
-			return err
-		}
-		defer os.Remove(tmp.Name())
-		_, err = tmp.Write(f.content)
-		err = errors.Join(err, tmp.Chmod(f.mode), tmp.Sync(), tmp.Close())
-		if err == nil {
-			err = os.Rename(tmp.Name(), filepath.Join(dir, f.name))
-		}
-		if err != nil {
+		if err := durable.ReplaceShared(filepath.Join(dir, f.name), f.mode, durable.Bytes(f.content), nil); err != nil {
 			return fmt.Errorf("write %s: %w", f.name, err)
 		}
 	}
 	return nil
+}
+
+// writeWhole is writeFiles for one file.
+func writeWhole(path string, mode fs.FileMode, content []byte) error {
+	return writeFiles(filepath.Dir(path), file{name: filepath.Base(path), mode: mode, content: content})
+}
+
+// publicFile returns a file that every user may read.
+func publicFile(name string, content []byte) file {
+	return file{name: name, mode: 0o644, content: content}
+}
+
+// privateFile returns a file that only its owner may read.
+func privateFile(name string, content []byte) file {
+	return file{name: name, mode: 0o600, content: content}
 }
 
 // pkiError gives an error its exit code: what the caller can mend is a usage

@@ -4,17 +4,20 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"time"
 
 	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/crypto/cert"
 )
 
-// writeCertificates writes a department's certificates, which are on record already.
-func writeCertificates(o *ca.Store, out string, chains map[cert.Usage][]byte) error {
-	err := writeFiles(out, []file{
-		{pkiSign, 0o644, cert.EncodePEM(chains[cert.Signing])}, {pkiEnc, 0o644, cert.EncodePEM(chains[cert.Encryption])},
-		{pkiRoot, 0o644, cert.EncodePEM(o.Root().DER())},
-	})
+// writeCertificates issues a department's certificates and writes them to the directory out.
+func writeCertificates(o *ca.Store, g ca.PairRequest, out string, now time.Time) error {
+	chains, err := o.IssuePair(g, now)
+	if err != nil {
+		return err
+	}
+	err = writeFiles(out, publicFile(pkiSign, cert.EncodePEM(chains[cert.Signing])), publicFile(pkiEnc, cert.EncodePEM(chains[cert.Encryption])),
+		publicFile(pkiRoot, cert.EncodePEM(o.Root().DER())))
 	if err != nil {
 		return fmt.Errorf("write the registered certificates to %s: %w; fix this and issue them again", out, err)
 	}

@@ -23,7 +23,7 @@ type csrFlags struct {
 
 func newPKICSR() *cobra.Command {
 	var f csrFlags
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "csr --dept D --keyring FILE --out DIR [--host H]",
 		Short: "Create a department's certificate signing requests",
 		Long: `Write sign.csr and enc.csr (PKCS #10) for the department's keys, creating the keyring if needed.
@@ -32,18 +32,15 @@ Send both files to the CA over a tamper-proof channel. The private keys stay in 
 To reuse keys certified by a licensed CA, import them into the keyring and pass their certificates
 here. Copies are written beside the requests.`,
 		Example: "  xinqiao pki csr --dept minzheng --keyring minzheng/keys.xq --host 10.1.0.5 --out minzheng",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd)) },
-	}
+	}, offerOutput)
 	flags := cmd.Flags()
-	flags.StringVar(&f.dept, "dept", "", "department ID")
-	flags.StringVar(&f.keyring, "keyring", "", "department keyring (created if missing), or unix:PATH for a key agent")
-	flags.StringVar(&f.out, "out", "", "output directory, created if missing; existing files are replaced")
+	requiredString(cmd, &f.dept, "dept", "department ID")
+	requiredString(cmd, &f.keyring, "keyring", "department keyring (created if missing), or unix:PATH for a key agent")
+	requiredString(cmd, &f.out, "out", "output directory, created if missing; existing files are replaced")
 	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; repeatable")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase")
 	f.licensed.define(cmd, false)
-	offerOutput(cmd)
-	mustRequire(cmd, "dept", "keyring", "out")
 	return cmd
 }
 
@@ -64,12 +61,12 @@ func (f *csrFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	files, err := f.requests(sign, enc)
+	files, err := newRequests(f.dept, f.hosts, sign, enc)
 	if err != nil {
 		return err
 	}
 	files = append(files, copies...)
-	if err := writeFiles(f.out, files); err != nil {
+	if err := writeFiles(f.out, files...); err != nil {
 		return err
 	}
 	more := ""
@@ -104,19 +101,19 @@ func (f *csrFlags) open(cmd *cobra.Command) (*keyring.Keyring, error) {
 	return openKeyring(cmd, f.keyring, passphrase)
 }
 
-func (f *csrFlags) requests(sign *keyring.SignKey, enc *keyring.EncKey) ([]file, error) {
-	signCSR, err := cert.NewCSR(f.dept, cert.Signing, f.hosts, sign.TLSSigner())
+func newRequests(dept string, hosts []string, sign *keyring.SignKey, enc *keyring.EncKey) ([]file, error) {
+	signCSR, err := cert.NewCSR(dept, cert.Signing, hosts, sign.TLSSigner())
 	if err != nil {
 		return nil, err
 	}
-	encCSR, err := cert.NewCSR(f.dept, cert.Encryption, f.hosts, enc.RequestSigner())
+	encCSR, err := cert.NewCSR(dept, cert.Encryption, hosts, enc.RequestSigner())
 	if errors.Is(err, keyring.ErrRefused) { // a device signs only with signing keys
-		encCSR, err = cert.NewPairedCSR(f.dept, f.hosts, enc.Public(), sign.TLSSigner())
+		encCSR, err = cert.NewPairedCSR(dept, hosts, enc.Public(), sign.TLSSigner())
 	}
 	if err != nil {
 		return nil, err
 	}
-	return []file{{pkiSignCSR, 0o644, cert.EncodeCSR(signCSR)}, {pkiEncCSR, 0o644, cert.EncodeCSR(encCSR)}}, nil
+	return []file{publicFile(pkiSignCSR, cert.EncodeCSR(signCSR)), publicFile(pkiEncCSR, cert.EncodeCSR(encCSR))}, nil
 }
 
 // newestKeys are those that were made last: the ones for which certificates are

@@ -143,12 +143,12 @@ func TestPKIDenies(t *testing.T) {
 		t.Fatal(err)
 	}
 	// minzheng's keys, asked for by gongan; and minzheng's keys the other way round.
-	for dir, f := range map[string]*csrFlags{"g": {dept: "gongan"}} {
+	for dir, dept := range map[string]string{"g": "gongan"} {
 		sign, enc, err := newestKeys(keys)
 		if err != nil {
 			t.Fatal(err)
 		}
-		files, err := f.requests(sign, enc)
+		files, err := newRequests(dept, nil, sign, enc)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -30,7 +30,7 @@ type initFlags struct {
 
 func newPKIInit() *cobra.Command {
 	var f initFlags
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "init --dir DIR --name NAME [--under ROOT | --replaces ROOT]",
 		Short: "Create a root CA or an issuing CA",
 		Long: `Create a root certificate and keyring in a new directory. With --under, create an issuing CA
@@ -41,19 +41,16 @@ With --replaces, create the next root, certified by the present one, which may h
 effect with xinqiao authority renew. root.pem stays the first root, which verifies all later ones.`,
 		Example: `  xinqiao pki init --dir root --name '信桥根 2026' --passphrase-file root.pass
   xinqiao pki init --under root --dir issuing --name '信桥签发 2026' --passphrase-file issuing.pass --ca-passphrase-file root.pass`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, timeNow(cmd))) },
-	}
+	}, offerOutput)
 	flags := cmd.Flags()
-	flags.StringVar(&f.dir, "dir", "", "directory of the new CA, created if missing")
-	flags.StringVar(&f.name, "name", "", "subject name of the new CA")
+	requiredString(cmd, &f.dir, "dir", "directory of the new CA, created if missing")
+	requiredString(cmd, &f.name, "name", "subject name of the new CA")
 	flags.StringVar(&f.under, "under", "", "create an issuing CA under the root in this directory")
 	flags.StringVar(&f.replaces, "replaces", "", "create the successor of the root in this directory")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the new CA's keyring")
 	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "",
 		"with --under or --replaces: file with the root keyring's passphrase, if different")
-	offerOutput(cmd)
-	mustRequire(cmd, "dir", "name")
 	cmd.MarkFlagsMutuallyExclusive("under", "replaces")
 	return cmd
 }
@@ -92,7 +89,7 @@ func (f *initFlags) create(passphrase []byte, now time.Time) (*keyring.Keyring, 
 	}
 	first := keyring.First{At: now, Cost: f.cost}
 	keys, err := keyring.CreateFrom(filepath.Join(f.dir, pkiKeyring), passphrase, gm.Emmansun(), first)
-	return keys, []file{{pkiWebCA, 0o644, webCert}, {pkiWebCAKey, 0o600, webKey}}, err
+	return keys, []file{publicFile(pkiWebCA, webCert), privateFile(pkiWebCAKey, webKey)}, err
 }
 
 func (f *initFlags) initRoot(passphrase []byte, now time.Time) error {
@@ -104,7 +101,7 @@ func (f *initFlags) initRoot(passphrase []byte, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	return writeFiles(f.dir, append(files, file{pkiRoot, 0o644, cert.EncodePEM(root)}))
+	return writeFiles(f.dir, append(files, publicFile(pkiRoot, cert.EncodePEM(root)))...)
 }
 
 func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
@@ -133,7 +130,7 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 			err = errors.Join(err, os.Remove(filepath.Join(f.dir, pkiKeyring)))
 		}
 	}()
-	files = append(files, file{pkiRoot, 0o644, cert.EncodePEM(root.Root().DER())})
+	files = append(files, publicFile(pkiRoot, cert.EncodePEM(root.Root().DER())))
 	if f.replaces != "" {
 		return f.rollOver(cmd, root, keys.SignPublic(), files, now)
 	}
@@ -148,8 +145,8 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	if err := root.Registry.Append(record); err != nil {
 		return err
 	}
-	files = append(files, file{pkiIssuing, 0o644, cert.EncodePEM(der)})
-	if err := writeFiles(f.dir, files); err != nil {
+	files = append(files, publicFile(pkiIssuing, cert.EncodePEM(der)))
+	if err := writeFiles(f.dir, files...); err != nil {
 		return err
 	}
 	notef(cmd, "created %s, valid until %s: back up %s, then take it offline\n"+
@@ -162,7 +159,7 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 func (f *initFlags) rollOver(cmd *cobra.Command, root *ca.Store, key gm.PublicKey, files []file, now time.Time) error {
 	der, err := root.Rollover(f.name, key, now, years(now, pkiRootYears))
 	if err == nil {
-		err = writeFiles(f.dir, append(files, file{pkiIssuing, 0o644, cert.EncodePEM(der)}))
+		err = writeFiles(f.dir, append(files, publicFile(pkiIssuing, cert.EncodePEM(der)))...)
 	}
 	if err != nil {
 		return err

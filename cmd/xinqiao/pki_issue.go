@@ -30,7 +30,7 @@ type issueFlags struct {
 
 func newPKIIssue() *cobra.Command {
 	var f issueFlags
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "issue --ca DIR --out DIR [--dept D (--csr FILE --csr FILE | --csr DIR | --keyring FILE)] [--web --host H]",
 		Short: "Issue department certificates or an HTTPS certificate",
 		Long: `Issue signing and encryption certificates for the two requests from xinqiao pki csr. Approve every
@@ -43,10 +43,8 @@ created if needed.
   xinqiao pki issue --ca issuing --dept minzheng --csr sign.csr --csr enc.csr --host 10.1.0.5 --out minzheng
   xinqiao pki issue --ca ca --dept minzheng --keyring minzheng/keys.xq --out minzheng --host 10.1.0.5
   xinqiao pki issue --ca ca --web --host node.minzheng.example --out minzheng`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, timeNow(cmd))) },
-	}
-	f.define(cmd)
+	}, f.define)
 	cmd.Flags().BoolVar(&f.web, "web", false, "issue a P-256 HTTPS certificate, alone or in addition")
 	return cmd
 }
@@ -54,8 +52,8 @@ created if needed.
 // define declares the flags that issuing and renewing have in common.
 func (f *issueFlags) define(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.ca, "ca", "", "CA directory")
-	flags.StringVar(&f.out, "out", "", "output directory, created if missing; existing files are replaced")
+	requiredString(cmd, &f.ca, "ca", "CA directory")
+	requiredString(cmd, &f.out, "out", "output directory, created if missing; existing files are replaced")
 	flags.StringVar(&f.dept, "dept", "", "department ID")
 	flags.StringArrayVar(&f.csr, "csr", nil,
 		"directory with both requests, or each request file in turn (signing first)")
@@ -67,7 +65,6 @@ func (f *issueFlags) define(cmd *cobra.Command) {
 	flags.StringVar(&f.caPassphraseFile, "ca-passphrase-file", "",
 		"file with the CA keyring's passphrase, if different")
 	offerOutput(cmd)
-	mustRequire(cmd, "ca", "out")
 }
 
 func (f *issueFlags) run(cmd *cobra.Command, now time.Time) error {
@@ -91,15 +88,7 @@ func (f *issueFlags) run(cmd *cobra.Command, now time.Time) error {
 		return err
 	}
 	defer o.Close()
-	g, err := f.grant(cmd, keys, now)
-	if err != nil {
-		return err
-	}
-	chains, err := o.IssuePair(g, now)
-	if err != nil {
-		return err
-	}
-	if err := writeCertificates(o, f.out, chains); err != nil {
+	if err := f.issue(cmd, o, keys, now); err != nil {
 		return err
 	}
 	notef(cmd, "issued %s and %s in %s for %s; older certificates stay valid until the ledger withdraws them\n",
@@ -160,7 +149,7 @@ func (f *issueFlags) issueWeb(cmd *cobra.Command, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	if err := writeFiles(f.out, []file{{pkiWebKey, 0o600, webKey}, {pkiWeb, 0o644, webCert}}); err != nil {
+	if err := writeFiles(f.out, privateFile(pkiWebKey, webKey), publicFile(pkiWeb, webCert)); err != nil {
 		return err
 	}
 	notef(cmd, "issued %s; clients must trust %s\n", filepath.Join(f.out, pkiWeb),
@@ -199,12 +188,16 @@ func (f *issueFlags) open(cmd *cobra.Command, now time.Time) (*ca.Store, *keyrin
 	return o, keys, nil
 }
 
-// grant reads what is asked for, and on whose word.
-func (f *issueFlags) grant(cmd *cobra.Command, keys *keyring.Keyring, now time.Time) (g ca.PairRequest, err error) {
-	if g, err = f.requests(cmd, keys); err == nil {
+// issue checks the requests, then issues and writes a department's two certificates.
+func (f *issueFlags) issue(cmd *cobra.Command, o *ca.Store, keys *keyring.Keyring, now time.Time) error {
+	g, err := f.requests(cmd, keys)
+	if err == nil {
 		g.Licensed, err = f.licensed.verify(cmd, g, now)
 	}
-	return g, err
+	if err != nil {
+		return err
+	}
+	return writeCertificates(o, g, f.out, now)
 }
 
 func (f *issueFlags) requests(cmd *cobra.Command, keys *keyring.Keyring) (ca.PairRequest, error) {

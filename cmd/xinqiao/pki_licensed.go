@@ -80,10 +80,10 @@ func (l *licensedFlags) copies(sign, enc gm.PublicKey) ([]file, error) {
 		} else {
 			chain = between
 		}
-		files = append(files, file{one.name, 0o644, content})
+		files = append(files, publicFile(one.name, content))
 	}
 	if len(chain) > 0 {
-		files = append(files, file{pkiLicensedChain, 0o644, cert.EncodePEM(chain)})
+		files = append(files, publicFile(pkiLicensedChain, cert.EncodePEM(chain)))
 	}
 	return files, nil
 }
@@ -105,15 +105,7 @@ func (l *licensedFlags) read(path string, key gm.PublicKey) (leaf, between []byt
 }
 
 func readBundle(path string) (cert.Bundle, error) {
-	content, err := readSmall(path)
-	if err != nil {
-		return cert.Bundle{}, err
-	}
-	bundle, err := cert.DecodeBundle(content)
-	if err != nil {
-		return bundle, fmt.Errorf("%s: %w", path, err)
-	}
-	return bundle, nil
+	return parseFile(path, readSmall, cert.DecodeBundle)
 }
 
 // verify holds the licensed certificates to the licensed CA's root and to the keys

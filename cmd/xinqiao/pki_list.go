@@ -19,18 +19,15 @@ const pkiListNearEnd = 7 * 24 * time.Hour
 
 func newPKIList() *cobra.Command {
 	var dir string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:     "list --ca DIR",
 		Short:   "List a CA's certificates and their status",
 		Example: "  xinqiao pki list --ca issuing\n  xinqiao pki list --ca issuing -o json",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return listRegister(cmd, dir, time.Now())
 		},
-	}
-	cmd.Flags().StringVar(&dir, "ca", "", "CA directory")
-	offerOutput(cmd)
-	mustRequire(cmd, "ca")
+	}, offerOutput)
+	requiredString(cmd, &dir, "ca", "CA directory")
 	return cmd
 }
 
@@ -78,7 +75,7 @@ func listTable(cmd *cobra.Command, w io.Writer, rows []listed) {
 		if r.Reason != "" {
 			status += " (" + string(r.Reason) + ")"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", r.Serial, r.Name, usage, localTime(r.Until), status, left)
+		printRow(w, r.Serial, r.Name, usage, localTime(r.Until), status, left)
 	}
 }
 

@@ -13,17 +13,15 @@ import (
 func newPKIRenew() *cobra.Command {
 	var f issueFlags
 	var early bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "renew --ca DIR --dept D (--csr FILE --csr FILE | --keyring FILE) --out DIR",
 		Short: "Renew a department's certificates",
 		Long: `Issue certificates that are valid from now, for the same or new keys. The old certificates remain
 valid until they expire. Host names are kept unless --host is given. Renewal in the first half of
 the validity period requires --early.`,
 		Example: "  xinqiao pki renew --ca issuing --dept minzheng --csr sign.csr --csr enc.csr --out minzheng",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.renew(cmd, early, timeNow(cmd))) },
-	}
-	f.define(cmd)
+	}, f.define)
 	cmd.Flags().BoolVar(&early, "early", false, "allow renewal in the first half of the validity period")
 	return cmd
 }
@@ -51,15 +49,7 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 	if len(f.hosts) == 0 {
 		f.hosts = current[0].Hosts
 	}
-	g, err := f.grant(cmd, keys, now)
-	if err != nil {
-		return err
-	}
-	chains, err := o.IssuePair(g, now)
-	if err != nil {
-		return err
-	}
-	if err := writeCertificates(o, f.out, chains); err != nil {
+	if err := f.issue(cmd, o, keys, now); err != nil {
 		return err
 	}
 	f.tellOverlap(cmd, current)
@@ -68,16 +58,15 @@ func (f *issueFlags) renew(cmd *cobra.Command, early bool, now time.Time) error 
 
 // tellOverlap says how long the old certificates hold and what has to happen by then.
 func (f *issueFlags) tellOverlap(cmd *cobra.Command, old []cert.Entry) {
-	w := cmd.ErrOrStderr()
-	printf(cmd, w, "renewed: %s and %s in %s are valid from now\n", pkiSign, pkiEnc, f.out)
+	notef(cmd, "renewed: %s and %s in %s are valid from now\n", pkiSign, pkiEnc, f.out)
 	end := old[0].Until
 	for _, e := range old {
 		if e.Until.Before(end) {
 			end = e.Until
 		}
-		printf(cmd, w, "old %s certificate %s is valid until %s\n", e.Usage, e.Serial, localTime(e.Until))
+		notef(cmd, "old %s certificate %s is valid until %s\n", e.Usage, e.Serial, localTime(e.Until))
 	}
-	printf(cmd, w, "before %s:\n"+
+	notef(cmd, "before %s:\n"+
 		"  1. %s replaces the old files and runs `xinqiao renew --config FILE`; no restart is needed\n"+
 		"  2. if a key was lost or replaced, revoke it: xinqiao pki revoke --ca %s --serial S --reason superseded\n",
 		localTime(end), f.dept, f.ca)

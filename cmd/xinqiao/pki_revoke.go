@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,7 +27,7 @@ type revokeFlags struct {
 
 func newPKIRevoke() *cobra.Command {
 	var f revokeFlags
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "revoke --ca DIR (--serial S --reason R | --refresh)",
 		Short: "Revoke certificates and write the revocation list",
 		Long: `Record a revocation and write crl.pem, the CA's certificate revocation list (CRL). CRLs expire;
@@ -34,37 +35,26 @@ func newPKIRevoke() *cobra.Command {
 valid in the exchange. The CRL lets nodes reject a certificate before its withdrawal is recorded,
 or while the ledger is unavailable.
 
-Reasons: ` + reasonWords() + `.`,
+Reasons: ` + commaList(cert.Reasons()) + `.`,
 		Example: "  xinqiao pki revoke --ca issuing --serial 5f3a… --reason keyCompromise",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return pkiError(f.run(cmd, timeNow(cmd))) },
-	}
+	}, offerOutput)
 	flags := cmd.Flags()
-	flags.StringVar(&f.ca, "ca", "", "CA directory")
+	requiredString(cmd, &f.ca, "ca", "CA directory")
 	flags.StringArrayVar(&f.serials, "serial", nil, "certificate serial number, from pki list; repeatable")
 	flags.StringVar(&f.reason, "reason", "", "revocation reason")
 	flags.BoolVar(&f.refresh, "refresh", false, "write a new CRL without revoking anything")
 	flags.IntVar(&f.days, "days", pkiListDays, "days until the next CRL is due")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the passphrase of the CA's keyring")
-	offerOutput(cmd)
-	mustRequire(cmd, "ca")
 	return cmd
-}
-
-func reasonWords() string {
-	var words []string
-	for _, r := range cert.Reasons() {
-		words = append(words, string(r))
-	}
-	return strings.Join(words, ", ")
 }
 
 func (f *revokeFlags) run(cmd *cobra.Command, now time.Time) error {
 	switch {
 	case f.refresh == (len(f.serials) > 0) || f.refresh && f.reason != "":
 		return usageError(cmd, errors.New("set either --serial and --reason, or --refresh"))
-	case !f.refresh && !validReason(f.reason):
-		return usageError(cmd, fmt.Errorf("--reason must be one of %s", reasonWords()))
+	case !f.refresh && !slices.Contains(cert.Reasons(), cert.Reason(f.reason)):
+		return usageError(cmd, fmt.Errorf("--reason must be one of %s", commaList(cert.Reasons())))
 	case f.days < 1 || f.days > 366:
 		return usageError(cmd, errors.New("--days must be 1 to 366"))
 	}
@@ -88,38 +78,28 @@ func (f *revokeFlags) run(cmd *cobra.Command, now time.Time) error {
 	return wrote(cmd, filepath.Join(f.ca, pkiCRL))
 }
 
-func validReason(word string) bool {
-	for _, r := range cert.Reasons() {
-		if word == string(r) {
-			return true
-		}
-	}
-	return false
-}
-
 // tellNext says what a revocation does not do by itself.
 func (f *revokeFlags) tellNext(cmd *cobra.Command, o *ca.Store, list *cert.Revocations) {
-	w := cmd.ErrOrStderr()
-	printf(cmd, w, "wrote %s: list %d, %d revoked, the next is due by %s\n",
+	notef(cmd, "wrote %s: list %d, %d revoked, the next is due by %s\n",
 		filepath.Join(f.ca, pkiCRL), list.Number, len(list.List), localTime(list.NextUpdate))
-	printf(cmd, w, "next:\n")
+	notef(cmd, "next:\n")
 	for _, serial := range f.serials {
 		switch e, _ := o.Registry.Find(serial); e.Kind {
 		case cert.KindIssuingCA:
-			printf(cmd, w, "  - the authority withdraws, in the ledger, the certificates that %s has issued\n", e.Name)
+			notef(cmd, "  - the authority withdraws, in the ledger, the certificates that %s has issued\n", e.Name)
 		default:
-			printf(cmd, w,
+			notef(cmd,
 				"  - the authority withdraws the certificates of %s in the ledger: from then on no node accepts them\n"+
 					"    (%s certificate, fingerprint %s)\n", e.Name, e.Usage, e.Fingerprint)
 			for _, other := range o.Registry.SameKey(e.Key) {
 				if other.Revoked == nil {
-					printf(cmd, w,
+					notef(cmd,
 						"  - certificate %s is for the same key and not revoked: if the key is lost, revoke it too\n",
 						other.Serial)
 				}
 			}
 		}
 	}
-	printf(cmd, w, "  - give %s to every node (crl in node.yaml); running nodes reload it automatically\n"+
+	notef(cmd, "  - give %s to every node (crl in node.yaml); running nodes reload it automatically\n"+
 		"  - before %s: xinqiao pki revoke --ca %s --refresh\n", pkiCRL, localTime(list.NextUpdate), f.ca)
 }

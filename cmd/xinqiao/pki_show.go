@@ -23,17 +23,15 @@ const (
 const maxShownFile = 64 << 20
 
 func newPKIShow() *cobra.Command {
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "show FILE…",
 		Short:   "Inspect certificates, signing requests and revocation lists",
 		Example: "  xinqiao pki show minzheng/*.pem minzheng/*.csr issuing/crl.pem",
-		Args:    usageArgs(cobra.MinimumNArgs(1)),
+		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return pkiError(showFiles(cmd, args, time.Now()))
 		},
-	}
-	offerOutput(cmd)
-	return cmd
+	}, offerOutput)
 }
 
 // shown is one row of `pki show`.
@@ -149,7 +147,7 @@ func showTable(cmd *cobra.Command, w io.Writer, rows []shown) {
 		if r.Kind == kindRevocations {
 			usage, serial = fmt.Sprintf("%d revoked", len(r.Revoked)), fmt.Sprintf("list %d", r.Number)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.File, r.Kind, r.Name, dash(usage), dash(strings.Join(r.Hosts, ",")),
+		printRow(w, r.File, r.Kind, r.Name, dash(usage), dash(strings.Join(r.Hosts, ",")),
 			localTime(r.NotBefore), localTime(r.NotAfter), r.Status, dash(serial), dash(r.Fingerprint[:min(16, len(r.Fingerprint))]))
 	}
 }

@@ -21,17 +21,10 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// policyFlags are common to the commands about rules.
-type policyFlags struct {
-	config, standing string
-	output           output
-}
-
 // newPolicyCommand returns `xinqiao policy`: what a department's rules say, before
 // and after they are published.
 func newPolicyCommand() *cobra.Command {
-	f := &policyFlags{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "policy",
 		Short: "Check, sign and publish access rules",
 		Long: `Manage a department's access rules. The owner and the security administrator each sign them with a
@@ -44,39 +37,37 @@ personal key, then the node's operator publishes them:
 Rules are read from the configured directory or DIR and checked against the catalogue. Members and
 baseline come from --standing, the running node or the genesis file. Only publish, standing and
 replay need a running node.`,
-	}
-	f.add(cmd)
-	cmd.AddCommand(newPolicyCheck(f), newPolicyExplain(f), newPolicyWho(f), newPolicyDiff(f), newPolicyReplay(f), newPolicySign(f), newPolicyPublish(f), newPolicyStanding(f), newPolicyBaseline(), newPolicyProfile(f))
-	return cmd
+	}, rulesFlags)
+	return parentCommand(cmd, newPolicyCheck(), newPolicyExplain(), newPolicyWho(), newPolicyDiff(), newPolicyReplay(), newPolicySign(), newPolicyPublish(), newPolicyStanding(), newPolicyBaseline(), newPolicyProfile())
 }
 
-func (f *policyFlags) add(cmd *cobra.Command) {
-	cmd.PersistentFlags().StringVar(&f.config, "config", "", "node configuration file")
-	cmd.PersistentFlags().StringVar(&f.standing, "standing", "",
+func rulesFlags(cmd *cobra.Command) {
+	cmd.PersistentFlags().String("config", "", "node configuration file")
+	cmd.PersistentFlags().String("standing", "",
 		"governance snapshot for offline use (xinqiao policy standing)")
-	f.output.offer(cmd.PersistentFlags())
+	offerOutputToAll(cmd)
 }
 
-// check refuses flags that no command takes.
-func (f *policyFlags) check(cmd *cobra.Command) error {
-	if f.config == "" {
+// requireConfig refuses flags that no command takes.
+func requireConfig(cmd *cobra.Command) error {
+	if configPath(cmd) == "" {
 		return usageError(cmd, fmt.Errorf("--config is required"))
 	}
 	return nil
 }
 
-// load returns the node's configuration.
-func (f *policyFlags) load(cmd *cobra.Command) (node.Config, error) {
-	if err := f.check(cmd); err != nil {
+// loadRequiredConfig returns the node's configuration.
+func loadRequiredConfig(cmd *cobra.Command) (node.Config, error) {
+	if err := requireConfig(cmd); err != nil {
 		return node.Config{}, err
 	}
-	return loadNode(f.config)
+	return loadNode(configPath(cmd))
 }
 
-// read reads the rules of a directory, or the configuration's own if it is empty,
+// readRules reads the rules of a directory, or the configuration's own if it is empty,
 // and what they permit today.
-func (f *policyFlags) read(cmd *cobra.Command, dir string) (book governance.RuleBook, can []rule.Access, err error) {
-	cfg, s, err := f.ledger(cmd)
+func readRules(cmd *cobra.Command, dir string) (book governance.RuleBook, can []rule.Access, err error) {
+	cfg, s, err := loadRulesSnapshot(cmd)
 	if err != nil {
 		return book, nil, err
 	}
@@ -91,13 +82,18 @@ func permits(cfg node.Config, dir string, s governance.Standing) (book governanc
 	return book, can, err
 }
 
-// ledger returns the configuration and the newest that is known here of the ledger.
-func (f *policyFlags) ledger(cmd *cobra.Command) (cfg node.Config, s governance.Standing, err error) {
-	if cfg, err = f.load(cmd); err != nil {
-		return cfg, s, err
+// loadRulesSnapshot returns the configuration and the newest that is known here of the ledger.
+func loadRulesSnapshot(cmd *cobra.Command) (cfg node.Config, s governance.Standing, err error) {
+	if cfg, err = loadRequiredConfig(cmd); err == nil {
+		s, err = rulesSnapshot(cmd, cfg)
 	}
-	if f.standing != "" {
-		s, err = (&orderFlags{standing: f.standing}).read()
+	return cfg, s, err
+}
+
+// rulesSnapshot returns a verified snapshot with the rules: from --standing, the running node, or else its first files.
+func rulesSnapshot(cmd *cobra.Command, cfg node.Config) (s governance.Standing, err error) {
+	if offlineSnapshot(cmd) {
+		s, err = readSnapshot(cmd)
 	} else if b, asked := fetchStanding(cmd.Context(), cfg, admin.StandingQuery{Rules: true}); asked == nil {
 		s, err = governance.ReadStanding(b)
 	} else {
@@ -106,7 +102,7 @@ func (f *policyFlags) ledger(cmd *cobra.Command) (cfg node.Config, s governance.
 	if err == nil {
 		err = s.Vouched(cfg.Genesis, cfg.Department, timeNow(cmd))
 	}
-	return cfg, s, withHint(err, []hinted{{governance.ErrUnproven, exitUnverified,
+	return s, withHint(err, []hinted{{governance.ErrUnproven, exitUnverified,
 		"the node reports unproven administrators, or genesis.json belongs to another ledger"}})
 }
 
@@ -117,7 +113,7 @@ func initialStanding(cfg node.Config) (governance.Standing, error) {
 	if err != nil || s.Member(cfg.Department).Active {
 		return s, err
 	}
-	later, err := (&orderFlags{standing: membersFile(cfg)}).read()
+	later, err := decodeSnapshot(readTextFile(membersFile(cfg)))
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, nil
 	}
@@ -128,7 +124,7 @@ func initialStanding(cfg node.Config) (governance.Standing, error) {
 // first is the first argument, or "".
 func first(args []string) string { return strings.Join(args[:min(1, len(args))], "") }
 
-func newPolicyCheck(f *policyFlags) *cobra.Command {
+func newPolicyCheck() *cobra.Command {
 	return &cobra.Command{
 		Use:   "check --config FILE [DIR]",
 		Short: "Validate rules and run their examples",
@@ -136,9 +132,9 @@ func newPolicyCheck(f *policyFlags) *cobra.Command {
 example must give its expected decision, and the built-in and Cedar evaluators must agree on every
 access permitted today. The exit code is 1 if a check fails.`,
 		Example: "  xinqiao policy check --config node.yaml drafts/",
-		Args:    usageArgs(cobra.MaximumNArgs(1)),
+		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			book, can, err := f.read(cmd, first(args))
+			book, can, err := readRules(cmd, first(args))
 			if err != nil {
 				return err
 			}
@@ -146,24 +142,22 @@ access permitted today. The exit code is 1 if a check fails.`,
 			for _, r := range book.Rules {
 				ids = append(ids, r.ID)
 			}
-			return show(cmd, map[string]any{"rules": ids, "restrictions": book.Restrictions.ID, "accesses": len(can)}, func(w io.Writer) {
-				printf(cmd, w,
-					"ok: %d rules (%s) and the restrictions %s; both evaluators permit the same %d accesses\n",
-					len(ids), strings.Join(ids, ", "), book.Restrictions.ID, len(can))
-			})
+			return showf(cmd, map[string]any{"rules": ids, "restrictions": book.Restrictions.ID, "accesses": len(can)},
+				"ok: %d rules (%s) and the restrictions %s; both evaluators permit the same %d accesses\n",
+				len(ids), strings.Join(ids, ", "), book.Restrictions.ID, len(can))
 		},
 	}
 }
 
-func newPolicyExplain(f *policyFlags) *cobra.Command {
+func newPolicyExplain() *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain --config FILE [RULE | CODE]",
 		Short: "Explain a rule or a denial code in plain language",
 		Example: `  xinqiao policy explain --config node.yaml --lang en
   xinqiao policy explain --config node.yaml XQ-DENY-NO-RULE`,
-		Args: usageArgs(cobra.MaximumNArgs(1)),
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := f.check(cmd); err != nil {
+			if err := requireConfig(cmd); err != nil {
 				return err
 			}
 			what := first(args)
@@ -174,7 +168,7 @@ func newPolicyExplain(f *policyFlags) *cobra.Command {
 					fmt.Fprintln(w, strings.Join(slices.DeleteFunc([]string{text, article, remedy}, func(s string) bool { return s == "" }), "\n"))
 				})
 			}
-			book, _, err := f.read(cmd, "")
+			book, _, err := readRules(cmd, "")
 			if err != nil {
 				return err
 			}
@@ -199,14 +193,14 @@ func newPolicyExplain(f *policyFlags) *cobra.Command {
 	}
 }
 
-func newPolicyWho(f *policyFlags) *cobra.Command {
+func newPolicyWho() *cobra.Command {
 	return &cobra.Command{
 		Use:     "who-sees-what --config FILE [DIR]",
 		Short:   "List who may see which fields of this department's items",
 		Example: "  xinqiao policy who-sees-what --config node.yaml",
-		Args:    usageArgs(cobra.MaximumNArgs(1)),
+		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			_, can, err := f.read(cmd, first(args))
+			_, can, err := readRules(cmd, first(args))
 			if err != nil {
 				return err
 			}
@@ -245,7 +239,7 @@ func accessLines(list []rule.Access) (lines []string) {
 	return lines
 }
 
-func newPolicyDiff(f *policyFlags) *cobra.Command {
+func newPolicyDiff() *cobra.Command {
 	return &cobra.Command{
 		Use:   "diff --config FILE OLD NEW",
 		Short: "Compare two versions of the rules",
@@ -253,12 +247,12 @@ func newPolicyDiff(f *policyFlags) *cobra.Command {
 not, and every changed setting of the rules and restrictions, such as limits, retention and
 validity. Comments, examples and the order of lists are ignored.`,
 		Example: "  xinqiao policy diff --config node.yaml rules/ drafts/",
-		Args:    usageArgs(cobra.ExactArgs(2)),
+		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var can [2][]rule.Access
 			var bundles [2]rule.Bundle
 			for i, dir := range args {
-				book, accesses, err := f.read(cmd, dir)
+				book, accesses, err := readRules(cmd, dir)
 				if err != nil {
 					return fmt.Errorf("%s: %w", dir, err)
 				}
@@ -266,7 +260,7 @@ validity. Comments, examples and the order of lists are ignored.`,
 			}
 			gained, lost := rule.Changes(can[0], can[1])
 			changed := rule.SettingChanges(bundles[0], bundles[1])
-			if f.output == "json" {
+			if forScript(cmd) {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"gained": gained, "lost": lost, "changed": changed})
 			}
 			return printChanges(cmd, cmd.OutOrStdout(), gained, lost, changed)
@@ -283,7 +277,7 @@ func printChanges(cmd *cobra.Command, to io.Writer, gained, lost []rule.Access, 
 	printHeader(cmd, w, "SOURCE\tSETTING\tBEFORE\tAFTER")
 	for _, c := range changed {
 		before, after := cmp.Or(visible(c.Before), "(not set)"), cmp.Or(visible(c.After), "(not set)")
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", c.Source, c.Setting, before, after)
+		printRow(w, c.Source, c.Setting, before, after)
 	}
 	if len(gained)+len(lost) > 0 {
 		printHeader(cmd, w, "\n\t"+accessHeader)

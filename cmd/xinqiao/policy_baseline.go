@@ -7,21 +7,20 @@ import (
 )
 
 func newPolicyBaseline() *cobra.Command {
-	f := &orderFlags{}
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "baseline FILE --standing FILE --keyring FILE --out FILE",
 		Short: "Sign new baseline rules as the sharing authority",
 		Long: `Sign a new version of the baseline: code lists, mandatory prohibitions and the working-day
 calendar. The file and its examples are validated first. Department rules that use a removed term
 permit nothing until they are fixed.`,
 		Example: "  xinqiao policy baseline baseline.yaml --standing standing.json --keyring authority/keys.xq --out order.xq",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			text, err := os.ReadFile(args[0])
 			if err != nil {
 				return err
 			}
-			s, err := f.read()
+			s, err := readSnapshot(cmd)
 			if err != nil {
 				return err
 			}
@@ -29,9 +28,7 @@ permit nothing until they are fixed.`,
 			if err != nil {
 				return err
 			}
-			return f.sign(cmd, s, change)
+			return signChange(cmd, s, change)
 		},
-	}
-	f.add(cmd)
-	return cmd
+	}, changeFlags)
 }

@@ -9,7 +9,7 @@ import (
 	law "xinqiao/policy/profile"
 )
 
-func newPolicyProfile(f *policyFlags) *cobra.Command {
+func newPolicyProfile() *cobra.Command {
 	return &cobra.Command{
 		Use:   "profile [NAME]",
 		Short: "Show a jurisdiction's legal limits and their sources",
@@ -20,10 +20,10 @@ Available profiles: ` + strings.Join(law.Names(), ", ") + `.
 
 The line that references the profile in a baseline is printed to standard error.`,
 		Example: "  xinqiao policy profile cn",
-		Args:    usageArgs(cobra.MaximumNArgs(1)),
+		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if f.output != "table" {
-				return usageError(cmd, fmt.Errorf("-o %s is not supported: profiles are printed as YAML", f.output))
+			if flagValue(cmd, "output") != "table" {
+				return usageError(cmd, fmt.Errorf("-o %s is not supported: profiles are printed as YAML", flagValue(cmd, "output")))
 			}
 			name := "cn"
 			if len(args) > 0 {
@@ -39,8 +39,7 @@ The line that references the profile in a baseline is printed to standard error.
 				return err
 			}
 			notef(cmd, "profile: {name: %s, sm3: %s}\n", p.Name, p.SM3)
-			_, err = cmd.OutOrStdout().Write(text)
-			return err
+			return writeRaw(cmd, text)
 		},
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -17,7 +18,7 @@ import (
 
 // newPolicyReplay returns `xinqiao policy replay`: the past under rules that are not
 // published yet.
-func newPolicyReplay(f *policyFlags) *cobra.Command {
+func newPolicyReplay() *cobra.Command {
 	var days int
 	cmd := &cobra.Command{
 		Use:   "replay --config FILE [--days N] DIR",
@@ -27,15 +28,15 @@ change. Incoming requests are evaluated against the rules, and outgoing requests
 restrictions. Other inputs keep their original values. Future rules are treated as effective.
 Decisions that cannot be re-evaluated are counted by reason.`,
 		Example: "  xinqiao policy replay --config node.yaml --days 30 drafts/",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := f.check(cmd); err != nil {
+			if err := requireConfig(cmd); err != nil {
 				return err
 			}
 			if days < 1 {
 				return usageError(cmd, fmt.Errorf("--days %d: want one day or more", days))
 			}
-			cfg, err := loadNode(f.config)
+			cfg, err := loadConfig(cmd)
 			if err != nil {
 				return err
 			}
@@ -48,7 +49,7 @@ Decisions that cannot be re-evaluated are counted by reason.`,
 			if err != nil {
 				return err
 			}
-			if f.output == "json" {
+			if forScript(cmd) {
 				return printJSON(cmd.OutOrStdout(), all)
 			}
 			return printReplayed(cmd, all)
@@ -78,7 +79,7 @@ func printReplayed(cmd *cobra.Command, r admin.Replayed) error {
 		w := newColumnWriter(out)
 		printHeader(cmd, w, "ENTRY\tTIME\tHOLDER\tREQUESTER\tITEM\tWAS\tWOULD BE")
 		for _, f := range r.Flips {
-			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%s\n", f.Index, localTimestamp(f.Time), f.Holder, f.Requester,
+			printRow(w, f.Index, localTimestamp(f.Time), f.Holder, f.Requester,
 				f.Item, outcome(f.Was), outcome(f.Now))
 		}
 		if err := w.Flush(); err != nil {
@@ -94,12 +95,5 @@ func printReplayed(cmd *cobra.Command, r admin.Replayed) error {
 
 // outcome is a decision in a table: the codes of a denial.
 func outcome(codes []exchange.Code) string {
-	if len(codes) == 0 {
-		return "allowed"
-	}
-	var list []string
-	for _, c := range codes {
-		list = append(list, string(c))
-	}
-	return strings.Join(list, ",")
+	return cmp.Or(strings.Join(convertAll[string](codes), ","), "allowed")
 }

@@ -12,44 +12,39 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
 	"xinqiao/policy/rule"
 )
 
-func newPolicyStanding(f *policyFlags) *cobra.Command {
+func newPolicyStanding() *cobra.Command {
 	return &cobra.Command{
 		Use:     "standing --config FILE",
 		Short:   "Export a snapshot for signing rules offline",
 		Example: "  xinqiao policy standing --config node.yaml > standing.json",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := f.load(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(loadRequiredConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			b, err := fetchStanding(cmd.Context(), cfg, admin.StandingQuery{Rules: true})
 			if err == nil {
 				_, err = cmd.OutOrStdout().Write(b)
 			}
 			return err
-		},
+		}),
 	}
 }
 
-func newPolicyPublish(f *policyFlags) *cobra.Command {
+func newPolicyPublish() *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish --config FILE",
 		Short: "Publish rules signed by two administrators",
 		Long: `Publish the signed rules (xinqiao policy sign) from the running node's rules directory, without a
 restart or interrupted exchanges. Rejected rules change nothing.`,
 		Example: "  xinqiao policy publish --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return f.publish(cmd, "policy", admin.PublishRules()) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return publishSigned(cmd, "policy", admin.PublishRules()) },
 	}
 }
 
-// publish has the node put in force what was signed by xinqiao WHAT sign.
-func (f *policyFlags) publish(cmd *cobra.Command, what string, op admin.Operation[admin.None, []admin.Published]) error {
-	cfg, err := f.load(cmd)
+// publishSigned has the node put in force what was signed by xinqiao WHAT sign.
+func publishSigned(cmd *cobra.Command, what string, op admin.Operation[admin.None, []admin.Published]) error {
+	cfg, err := loadRequiredConfig(cmd)
 	if err != nil {
 		return err
 	}
@@ -60,7 +55,7 @@ func (f *policyFlags) publish(cmd *cobra.Command, what string, op admin.Operatio
 	case len(list) == 0:
 		return &hintError{errors.New("nothing to publish: no version has two administrators' signatures"),
 			"xinqiao " + what + " sign must be run by both administrators"}
-	case f.output == "json":
+	case forScript(cmd):
 		return printJSON(cmd.OutOrStdout(), list)
 	}
 	printPublished(cmd, cmd.OutOrStdout(), list)
@@ -77,9 +72,9 @@ func printPublished(cmd *cobra.Command, w io.Writer, list []admin.Published) {
 	}
 }
 
-func newPolicySign(f *policyFlags) *cobra.Command {
+func newPolicySign() *cobra.Command {
 	var w signingFlags
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "sign --config FILE [--keyring FILE] [DIR]",
 		Short: "Review and sign rule changes",
 		Long: `Explain the rules and their changes from the published version, then sign them. The owner and the
@@ -90,9 +85,9 @@ The first signature writes DIR/*.half. The second writes DIR/*.signed for xinqia
 Sign on your own machine, with --standing and copies of the rules, catalogue and configuration: on
 the node, its operator could show you a different text from the one you sign.`,
 		Example: "  xinqiao policy sign --config node.yaml --keyring owner.xq --lang en",
-		Args:    usageArgs(cobra.MaximumNArgs(1)),
+		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if f.output == "json" {
+			if forScript(cmd) {
 				return usageError(cmd,
 					errors.New("-o json is not supported when signing; use xinqiao policy diff -o json"))
 			}
@@ -100,11 +95,9 @@ the node, its operator could show you a different text from the one you sign.`,
 			if err != nil {
 				return err
 			}
-			return f.sign(cmd, first(args), w, end)
+			return signRules(cmd, first(args), w, end)
 		},
-	}
-	w.add(cmd)
-	return cmd
+	}, w.add)
 }
 
 // signingFlags are those of who signs, and until when.
@@ -114,9 +107,7 @@ type signingFlags struct {
 }
 
 func (w *signingFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&w.keys.keyring, "keyring", "", "your personal keyring; omit it to preview without signing")
-	cmd.Flags().StringVar(&w.keys.passphraseFile, "passphrase-file", "",
-		"file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	w.keys.addSigner(cmd)
 	cmd.Flags().StringVar(&w.until, "until", "", "expiry date, set by the first signer (default: in one year)")
 }
 
@@ -176,8 +167,8 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 	return nil
 }
 
-func (f *policyFlags) sign(cmd *cobra.Command, dir string, w signingFlags, until time.Time) error {
-	cfg, s, err := f.ledger(cmd)
+func signRules(cmd *cobra.Command, dir string, w signingFlags, until time.Time) error {
+	cfg, s, err := loadRulesSnapshot(cmd)
 	if err != nil {
 		return err
 	}

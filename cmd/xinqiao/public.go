@@ -11,19 +11,16 @@ import (
 )
 
 func newPublicCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "public",
 		Short: "Build the public site",
-	}
-	cmd.AddCommand(newPublicBuild())
-	return cmd
+	}, newPublicBuild())
 }
 
 func newPublicBuild() *cobra.Command {
-	var own ownNode
 	var out string
 	var checkpoint uint64
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "build --config FILE --out DIR",
 		Short: "Write the public site as static files",
 		Long: `Write the indicators, matters, catalogue, refusals and disclosure register as static HTML and JSON.
@@ -31,12 +28,11 @@ Every node writes the same bytes for one checkpoint. DIR is replaced as a whole,
 or an earlier site.`,
 		Example: `  xinqiao public build --config node.yaml --out site
   xinqiao public build --config node.yaml --out site --checkpoint 1200`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if out == "" {
 				return usageError(cmd, errors.New("--out is required"))
 			}
-			cfg, err := loadNode(own.config)
+			cfg, err := loadConfig(cmd)
 			if err != nil {
 				return err
 			}
@@ -48,12 +44,10 @@ or an earlier site.`,
 			if err != nil {
 				return err
 			}
-			return show(cmd, site, func(w io.Writer) {
-				printf(cmd, w, "wrote %d files to %s for checkpoint %d\n", site.Files, out, site.Checkpoint)
-			})
+			return showf(cmd, site,
+				"wrote %d files to %s for checkpoint %d\n", site.Files, out, site.Checkpoint)
 		},
-	}
-	own.add(cmd)
+	}, runningNode)
 	cmd.Flags().StringVar(&out, "out", "", "directory of the site")
 	cmd.Flags().Uint64Var(&checkpoint, "checkpoint", 0,
 		"number of ledger entries to use (default: the newest checkpoint)")

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -18,13 +17,9 @@ func newRecallCommand() *cobra.Command {
 		Long: `A holder recalls all responses of an item in a period (数据召回), under two signatures. Each
 recipient's open cases stop, and it confirms once it has re-examined what it based on them.`,
 	}
-	subcommand := func(use, short, example string, run func(*cobra.Command, ownNode, []string) error, args int) {
-		var own ownNode
-		sub := &cobra.Command{Use: use + " --config FILE", Short: short, Args: usageArgs(cobra.ExactArgs(args)),
-			Example: "  xinqiao recall " + example + " --config node.yaml",
-			RunE:    func(cmd *cobra.Command, args []string) error { return run(cmd, own, args) }}
-		own.add(sub)
-		cmd.AddCommand(sub)
+	subcommand := func(use, short, example string, run runFunc, args int) {
+		cmd.AddCommand(newCommand(&cobra.Command{Use: use + " --config FILE", Short: short, Args: cobra.ExactArgs(args),
+			Example: "  xinqiao recall " + example + " --config node.yaml", RunE: run}, runningNode))
 	}
 	const id = " 5f1c0e7a9b2d4c6e8a0b1c2d3e4f5a6b"
 	cmd.AddCommand(newRecallSign())
@@ -35,30 +30,26 @@ recipient's open cases stop, and it confirms once it has re-examined what it bas
 	return cmd
 }
 
-func publishRecall(cmd *cobra.Command, own ownNode, args []string) error {
+func publishRecall(cmd *cobra.Command, args []string) error {
 	content, err := readInput(cmd, args[0], rule.MaxBundle)
 	if err != nil {
 		return err
 	}
-	r, err := askOwn(cmd, own, admin.PublishRecall(), content)
-	if err != nil {
-		return err
-	}
-	return show(cmd, r, func(w io.Writer) { printRecalls(cmd, w, r) })
+	return callAndShow(cmd, admin.PublishRecall(), content, printRecall)
 }
 
-func listRecalls(cmd *cobra.Command, own ownNode, _ []string) error {
-	list, err := askOwn(cmd, own, admin.ListRecalls(), admin.None{})
+func listRecalls(cmd *cobra.Command, _ []string) error {
+	list, err := askOwn(cmd, admin.ListRecalls(), admin.None{})
 	if err != nil {
 		return err
 	}
 	return show(cmd, list, func(w io.Writer) { printRecalls(cmd, w, list.Recalls...) })
 }
 
-func showRecall(cmd *cobra.Command, own ownNode, args []string) error {
+func showRecall(cmd *cobra.Command, args []string) error {
 	all := exchange.RecallDetail{Exchanges: []exchange.RecalledExchange{}}
 	for more := true; more; more = all.Next != "" {
-		page, err := askOwn(cmd, own, admin.ShowRecall(), admin.RecallQuery{ID: args[0], Cursor: all.Next})
+		page, err := askOwn(cmd, admin.ShowRecall(), admin.RecallQuery{ID: args[0], Cursor: all.Next})
 		if err != nil {
 			return err
 		}
@@ -67,27 +58,24 @@ func showRecall(cmd *cobra.Command, own ownNode, args []string) error {
 	return show(cmd, all, func(w io.Writer) {
 		printRecallForm(cmd, w, all.Recall.RecallForm)
 		printRecalls(cmd, w, all.Recall)
-		fmt.Fprintln(w)
-		printHeader(cmd, w, "ENTRY\tTIME\tRECIPIENT\tOUTCOME\tCASE\tEXCHANGE")
+		nextHeader(cmd, w, "ENTRY\tTIME\tRECIPIENT\tOUTCOME\tCASE\tEXCHANGE")
 		for _, x := range all.Exchanges {
-			fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n", x.Access, localTime(x.Time), x.Requester, x.Outcome,
-				dash(visible(string(x.Case))), dash(x.Exchange))
+			printRow(w, x.Access, localTime(x.Time), x.Requester, x.Outcome,
+				dash(visible(x.Case)), dash(x.Exchange))
 		}
 	})
 }
 
-func confirmRecall(cmd *cobra.Command, own ownNode, args []string) error {
-	r, err := askOwn(cmd, own, admin.ConfirmRecall(), args[0])
-	if err != nil {
-		return err
-	}
-	return show(cmd, r, func(w io.Writer) { printRecalls(cmd, w, r) })
+func confirmRecall(cmd *cobra.Command, args []string) error {
+	return callAndShow(cmd, admin.ConfirmRecall(), args[0], printRecall)
 }
 
 func printRecallForm(cmd *cobra.Command, w io.Writer, f exchange.RecallForm) {
 	printf(cmd, w, "Recall of the responses of %s from %s to %s\nReason: %s\n\n", f.Item, localTime(f.From),
 		localTime(f.To), visible(f.Reason))
 }
+
+func printRecall(cmd *cobra.Command, w io.Writer, r exchange.Recall) { printRecalls(cmd, w, r) }
 
 func printRecalls(cmd *cobra.Command, w io.Writer, list ...exchange.Recall) {
 	printHeader(cmd, w, "RECALL\tHOLDER\tITEM\tRECIPIENT\tRESPONSES\tCONFIRMED")
@@ -97,7 +85,7 @@ func printRecalls(cmd *cobra.Command, w io.Writer, list ...exchange.Recall) {
 			if !to.Confirmed.IsZero() {
 				confirmed = localTime(to.Confirmed)
 			}
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\n", r.ID, r.Holder, r.Item, to.Department, to.Responses, confirmed)
+			printRow(w, r.ID, r.Holder, r.Item, to.Department, to.Responses, confirmed)
 		}
 		if r.Incomplete {
 			notef(cmd, "Recall %s may have more responses, in archives that this node cannot read.\n", r.ID)

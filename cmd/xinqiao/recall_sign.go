@@ -18,14 +18,13 @@ import (
 )
 
 type recallFlags struct {
-	policyFlags
 	keys                   keyringFlags
 	item, from, to, reason string
 }
 
 func newRecallSign() *cobra.Command {
 	var f recallFlags
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "sign FILE --config FILE --keyring FILE [--item ITEM --from TIME --reason TEXT]",
 		Short: "Create or countersign a recall",
 		Long: `The first signer creates FILE with --item, --from and --reason. The second signs it without them.
@@ -34,27 +33,23 @@ the period are not recalled. Times without a zone are China time.`,
 		Example: `  xinqiao recall sign recall.xq --item housing/homes --from 2026-12-01 --reason 导出缺少两个区 \
     --config node.yaml --keyring owner.xq
   xinqiao recall sign recall.xq --config node.yaml --keyring security.xq`,
-		Args: usageArgs(cobra.ExactArgs(1)),
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.signRecall(cmd, args[0]) },
-	}
+	}, f.keys.addSigner, offerOutput)
 	flags := cmd.Flags()
-	flags.StringVar(&f.config, "config", "", "node configuration file")
-	flags.StringVar(&f.standing, "standing", "", "read this snapshot instead of a node (xinqiao policy standing)")
-	flags.StringVar(&f.keys.keyring, "keyring", "", "your personal keyring; omit it to preview without signing")
-	flags.StringVar(&f.keys.passphraseFile, "passphrase-file", "",
-		"file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	flags.String("config", "", "node configuration file")
+	flags.String("standing", "", "read this snapshot instead of a node (xinqiao policy standing)")
 	flags.StringVar(&f.item, "item", "", "the item whose responses are recalled")
 	flags.StringVar(&f.from, "from", "", "the first day of the period, or its start as 2026-12-01T08:30")
 	flags.StringVar(&f.to, "to", "", "the last day of the period, or its end (default: now)")
 	flags.StringVar(&f.reason, "reason", "", "what was wrong; every member can read it")
-	offerOutput(cmd)
 	mustRequire(cmd, "config")
 	cmd.MarkFlagsRequiredTogether("item", "from", "reason")
 	return cmd
 }
 
 func (f *recallFlags) signRecall(cmd *cobra.Command, path string) error {
-	cfg, standing, err := f.ledger(cmd)
+	cfg, standing, err := loadRulesSnapshot(cmd)
 	if err != nil {
 		return err
 	}

@@ -11,8 +11,7 @@ import (
 // newRejoinCommand returns `xinqiao rejoin`: what a person says when a node that has
 // forgotten may come back.
 func newRejoinCommand() *cobra.Command {
-	var path string
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "rejoin --config FILE",
 		Short: "Rejoin the cluster after a disk loss or rollback",
 		Long: `Prepare a stopped node to rejoin after its disk was lost or rolled back. Such a voter refuses to
@@ -25,12 +24,7 @@ voters at once than the cluster can tolerate losing.
 
 First find the cause of the rollback, and make sure that no other copy of this node is running.`,
 		Example: "  xinqiao rejoin --config /etc/xinqiao/node.yaml && systemctl start xinqiao",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(path)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(loadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			aside, err := node.Rejoin(cfg)
 			if errors.Is(err, node.ErrRuns) {
 				return &hintError{err, "stop the node first; a running node normally catches up without rejoining"}
@@ -42,12 +36,8 @@ First find the cause of the rollback, and make sure that no other copy of this n
 				notef(cmd, "put aside: %s; remove it when the node is ready\n", aside)
 			}
 			notef(cmd,
-				"next: start the node (xinqiao serve --config %s); it logs when it resumes voting\n", path)
+				"next: start the node (xinqiao serve --config %s); it logs when it resumes voting\n", configPath(cmd))
 			return done(cmd, map[string]string{"aside": aside})
-		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
-	offerOutput(cmd)
-	mustRequire(cmd, "config")
-	return cmd
+		}),
+	}, configFlag, offerOutput)
 }

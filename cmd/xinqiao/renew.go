@@ -11,9 +11,8 @@ import (
 
 // newRenewCommand returns `xinqiao renew`: the last step of a rotation.
 func newRenewCommand() *cobra.Command {
-	var path string
 	var forget bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "renew --config FILE",
 		Short: "Load new certificates and keys into a running node",
 		Long: `Reload the keyring and certificates, including the HTTPS certificate, and record the department's
@@ -25,19 +24,13 @@ invalid: stored responses are no longer served, and materials must be reissued.`
 		Example: `  xinqiao keyring rotate --keyring keys.xq --sign --enc
   xinqiao pki csr --keyring keys.xq --dept minzheng --out .   (and the CA: xinqiao pki renew)
   xinqiao renew --config node.yaml`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(path)
-			if err != nil {
-				return err
-			}
-			b, err := callNode(cmd.Context(), cfg, admin.Renew().Raw(), forget)
+			b, err := askOwn(cmd, admin.Renew().Raw(), forget)
 			if err != nil {
 				return err
 			}
 			if forScript(cmd) {
-				_, err := cmd.OutOrStdout().Write(b)
-				return err
+				return writeRaw(cmd, b)
 			}
 			var r admin.Renewed
 			if err := json.Unmarshal(b, &r); err != nil {
@@ -45,11 +38,8 @@ invalid: stored responses are no longer served, and materials must be reissued.`
 			}
 			return sayRenewed(cmd, r)
 		},
-	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file")
+	}, configFlag, offerOutput)
 	cmd.Flags().BoolVar(&forget, "forget", false, "invalidate the previous certificates after a key loss")
-	offerOutput(cmd)
-	mustRequire(cmd, "config")
 	return cmd
 }
 

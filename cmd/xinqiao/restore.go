@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 	"xinqiao/ledger"
@@ -21,7 +20,7 @@ func newRestoreCommand() *cobra.Command {
 	var req node.RestoreRequest
 	var ring keyringFlags
 	var try bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "restore --config FILE --in FILE",
 		Short: "Restore a node from a backup",
 		Long: `Restore a backup into an empty data directory. The configuration and the files it names are
@@ -46,7 +45,6 @@ It reports the time taken and the data missing from the backup, then removes the
   xinqiao restore --config /etc/xinqiao/node.yaml --in minzheng.xqb --key offline.key \
     --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
   xinqiao restore --config /etc/xinqiao/node.yaml --in minzheng.xqb --try`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := readBackupKeys(cmd, key, &ring, &req); err != nil {
 				return err
@@ -73,9 +71,9 @@ It reports the time taken and the data missing from the backup, then removes the
 			}
 			return sayRestored(cmd, req.Config, done)
 		},
-	}
-	cmd.Flags().StringVar(&req.Config, "config", "", "node configuration file; restored from the backup if missing")
-	cmd.Flags().StringVar(&in, "in", "", "backup file")
+	}, offerOutput)
+	requiredString(cmd, &req.Config, "config", "node configuration file; restored from the backup if missing")
+	requiredString(cmd, &in, "in", "backup file")
 	cmd.Flags().StringVar(&req.GenesisSM3, "genesis-sm3", "",
 		"confirmed SM3 hash of genesis.json; required if that file is lost")
 	cmd.Flags().StringVar(&key, "key", "", "decrypt with this private key (PEM) instead of the configured keyring")
@@ -84,9 +82,7 @@ It reports the time taken and the data missing from the backup, then removes the
 		"file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 	cmd.Flags().BoolVar(&req.Verify, "verify", false, "verify every signature and read back the written data")
 	cmd.Flags().BoolVar(&try, "try", false, "test the restore without changing the node")
-	offerOutput(cmd)
 	cmd.MarkFlagsMutuallyExclusive("key", "keyring")
-	mustRequire(cmd, "config", "in")
 	return cmd
 }
 
@@ -147,7 +143,7 @@ func readBackupKeys(cmd *cobra.Command, key string, ring *keyringFlags, req *nod
 		if err != nil {
 			return err
 		}
-		req.Keys = []node.BackupKey{{Public: private.Public(), Unwrap: softKey{gm.Emmansun(), private}.Unwrap}}
+		req.Keys = []node.BackupKey{{Public: private.Public(), Unwrap: softKey{key: private}.Unwrap}}
 	case ring.keyring != "":
 		k, err := ring.openOrDial()
 		if err != nil {
@@ -184,19 +180,18 @@ func restoreError(err error) error {
 
 // sayPlaced lists what was done beside the data directory, also when the rest failed.
 func sayPlaced(cmd *cobra.Command, r node.Restored) {
-	to := cmd.ErrOrStderr()
 	if len(r.Placed) > 0 {
-		printf(cmd, to, "restored missing files: %s\n", strings.Join(r.Placed, ", "))
+		notef(cmd, "restored missing files: %s\n", strings.Join(r.Placed, ", "))
 	}
 	if len(r.Updated) > 0 {
-		printf(cmd, to, "used newer versions from --keyring or the ledger: %s\n", strings.Join(r.Updated, ", "))
+		notef(cmd, "used newer versions from --keyring or the ledger: %s\n", strings.Join(r.Updated, ", "))
 	}
 	if len(r.Differs) > 0 {
-		printf(cmd, to, "kept existing files that differ from the backup: %s\n", strings.Join(r.Differs, ", "))
+		notef(cmd, "kept existing files that differ from the backup: %s\n", strings.Join(r.Differs, ", "))
 	}
 	if len(r.MissingExports) > 0 {
-		printf(cmd, to, "backups contain no source data; put back or export again these files, each .sm3 file last:\n")
-		printf(cmd, to, "  %s\n", strings.Join(r.MissingExports, "\n  "))
+		notef(cmd, "backups contain no source data; put back or export again these files, each .sm3 file last:\n")
+		notef(cmd, "  %s\n", strings.Join(r.MissingExports, "\n  "))
 	}
 }
 
@@ -206,16 +201,15 @@ func sayRestored(cmd *cobra.Command, config string, r node.Restored) error {
 			localTimestamp(r.Until))
 		printLosses(cmd, w, r)
 	})
-	to := cmd.ErrOrStderr()
 	if !r.Proven {
-		printf(cmd, to,
+		notef(cmd,
 			"the backup has no cosigned checkpoint (the node was new or had crashed); "+
 				"it will be checked against peers\n")
 	}
-	printf(cmd, to, "next: xinqiao serve --config %s; the node logs when it resumes voting\n", config)
-	printf(cmd, to, "then: xinqiao hold list --config %s, for systems and licence items that stay off\n", config)
+	notef(cmd, "next: xinqiao serve --config %s; the node logs when it resumes voting\n", config)
+	notef(cmd, "then: xinqiao hold list --config %s, for systems and licence items that stay off\n", config)
 	if !r.Alone {
-		printf(cmd, to, "the other nodes must be running: this backup does not record its position in the Raft log\n")
+		notef(cmd, "the other nodes must be running: this backup does not record its position in the Raft log\n")
 	}
 	return err
 }

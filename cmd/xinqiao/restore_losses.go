@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"io"
 	"text/tabwriter"
 
@@ -49,7 +48,7 @@ func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 		table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 		printHeader(cmd, table, "LOST\tID\tPARTY\tENTRY\tTIME")
 		for _, one := range l.Lost {
-			fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%s\n", one.Kind, one.ID, one.Party, one.Index, localTimestamp(one.Time))
+			printRow(table, one.Kind, one.ID, one.Party, one.Index, localTimestamp(one.Time))
 		}
 		_ = table.Flush() // the caller reports a failed write
 	}

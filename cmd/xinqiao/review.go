@@ -13,37 +13,33 @@ import (
 )
 
 func newReviewCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "review",
 		Short: "List and show reviews",
 		Long: `Read this department's reviews (核查). Each read is recorded in the ledger. Officers handle
 reviews in the console; see xinqiao manual govern/reviews.`,
-	}
-	cmd.AddCommand(newReviewList(), newReviewShow())
-	return cmd
+	}, newReviewList(), newReviewShow())
 }
 
 func newReviewList() *cobra.Command {
 	var filter changeFilter
 	var q exchange.ReviewQuery
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:     "list --config FILE",
 		Short:   "List reviews, newest first",
 		Example: "  xinqiao review list --state closed --since 2026-11-01 --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if q.Since, q.Page, err = filter.parse(cmd); err != nil {
 				return err
 			}
-			page, err := askOwn(cmd, filter.own, admin.ListReviews(), q)
+			page, err := askOwn(cmd, admin.ListReviews(), q)
 			if err != nil {
 				return err
 			}
 			defer noteCursor(cmd, page.Next)
 			return show(cmd, page, func(w io.Writer) { printReviews(cmd, w, page.Reviews...) })
 		},
-	}
-	filter.add(cmd)
+	}, filter.add)
 	cmd.Flags().StringVar((*string)(&q.State), "state", "",
 		"only this state: open, awaiting_justification, awaiting_signature or closed")
 	return cmd
@@ -56,23 +52,21 @@ func printReviews(cmd *cobra.Command, w io.Writer, reviews ...exchange.Review) {
 		for _, o := range r.Operators {
 			people = append(people, string(o.Department)+"/"+string(o.Operator))
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n",
-			r.ID, r.State, oneCell(strings.Join(append(people, r.Viewers...), ",")),
-			dash(string(r.Verdict)), localTime(r.Due), localTime(r.Opened))
+		printRow(w, r.ID, r.State, oneCell(strings.Join(append(people, r.Viewers...), ",")),
+			dash(r.Verdict), localTime(r.Due), localTime(r.Opened))
 	}
 }
 
 func newReviewShow() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "show ID --config FILE",
 		Short: "Show a review and check its verdict against the ledger",
 		Long: `Show a review with its history. For a closed review, verify both signatures and compare the
 verdict with its commitment in the ledger. The command fails if they do not match.`,
 		Example: "  xinqiao review show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r, err := askOwn(cmd, own, admin.ShowReview(), args[0])
+			r, err := askOwn(cmd, admin.ShowReview(), args[0])
 			if err != nil {
 				return err
 			}
@@ -82,17 +76,14 @@ verdict with its commitment in the ledger. The command fails if they do not matc
 			}
 			return err
 		},
-	}
-	own.add(cmd)
-	return cmd
+	}, runningNode)
 }
 
 func printReview(cmd *cobra.Command, w io.Writer, r exchange.Review) {
 	printReviews(cmd, w, r)
-	fmt.Fprintln(w)
-	printHeader(cmd, w, "TIME\tBY\tSTEP\tTEXT")
+	nextHeader(cmd, w, "TIME\tBY\tSTEP\tTEXT")
 	for _, s := range r.Steps {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", localTime(s.At), dash(s.By),
+		printRow(w, localTime(s.At), dash(s.By),
 			strings.TrimSpace(fmt.Sprintf("%s %s%s", s.Action, s.Verdict, s.Operator)), oneCell(s.Text))
 	}
 	fmt.Fprintln(w)

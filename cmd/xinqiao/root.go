@@ -70,6 +70,7 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 // may have meant.
 func helpful(cmd *cobra.Command) {
 	if !cmd.HasSubCommands() {
+		cmd.Args = usageArgs(cmd.Args)
 		return
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

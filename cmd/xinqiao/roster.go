@@ -6,7 +6,7 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -21,8 +21,7 @@ import (
 
 // newRosterCommand returns `xinqiao roster`: who may ask, without a restart.
 func newRosterCommand() *cobra.Command {
-	f := &policyFlags{}
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "roster",
 		Short: "Manage the operators who may request and approve access",
 		Long: `Manage the roster of operators who may request and approve access. The operators list in node.yaml
@@ -33,27 +32,24 @@ is a draft until the owner and the security administrator sign it and it is publ
   3. xinqiao roster publish --config node.yaml
 
 xinqiao roster suspend removes access immediately and needs no signed roster.`,
-	}
-	f.add(cmd)
-	cmd.AddCommand(newRosterSign(f), newRosterPublish(f), newRosterSuspend())
-	return cmd
+	}, rulesFlags)
+	return parentCommand(cmd, newRosterSign(), newRosterPublish(), newRosterSuspend())
 }
 
-func newRosterPublish(f *policyFlags) *cobra.Command {
+func newRosterPublish() *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish --config FILE",
 		Short: "Publish the roster signed by two administrators",
 		Long: `Publish the signed roster (xinqiao roster sign) through the running node. After the command
 returns, every node rejects removed operators and replaced keys. Other operators are unaffected.`,
 		Example: "  xinqiao roster publish --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return f.publish(cmd, "roster", admin.PublishRoster()) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return publishSigned(cmd, "roster", admin.PublishRoster()) },
 	}
 }
 
-func newRosterSign(f *policyFlags) *cobra.Command {
+func newRosterSign() *cobra.Command {
 	var w signingFlags
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "sign --config FILE [--keyring FILE]",
 		Short: "Review and sign roster changes",
 		Long: `Show added and removed operators and changed roles and keys, then sign the roster. The owner and
@@ -63,13 +59,8 @@ this is only a preview.
 Confirm each key's fingerprint with its owner. Roster files are in the rules directory. Pass
 roster.tickets, which contains the names, to the second signer and the node too.`,
 		Example: "  xinqiao roster sign --config node.yaml --keyring owner.xq",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			end, err := w.end(cmd)
-			if err != nil {
-				return err
-			}
-			cfg, s, err := f.ledger(cmd)
+		RunE: withLoaded(w.end, func(cmd *cobra.Command, end time.Time, _ []string) error {
+			cfg, s, err := loadRulesSnapshot(cmd)
 			if err != nil {
 				return err
 			}
@@ -85,10 +76,8 @@ roster.tickets, which contains the names, to the second signer and the node too.
 			showVersion(cmd, cmd.OutOrStdout(), next.Signing)
 			sayRoster(cmd, cmd.OutOrStdout(), next.Change)
 			return w.sign(cmd, "roster", []signing{{&next.Signing, next.Sign}})
-		},
-	}
-	w.add(cmd)
-	return cmd
+		}),
+	}, w.add)
 }
 
 func sayRoster(cmd *cobra.Command, w io.Writer, c governance.RosterChange) {
@@ -119,11 +108,7 @@ func sayRoster(cmd *cobra.Command, w io.Writer, c governance.RosterChange) {
 
 // duties says in which roles somebody is on a roster, for which unit, and with which key.
 func duties(p governance.Listed) string {
-	roles := make([]string, len(p.Roles))
-	for i, r := range p.Roles {
-		roles[i] = string(r)
-	}
-	text := strings.Join(roles, ", ")
+	text := commaList(p.Roles)
 	if p.Unit != "" {
 		text += " of " + string(p.Unit)
 	}
@@ -135,7 +120,6 @@ func duties(p governance.Listed) string {
 
 // suspending is where and by whom people are suspended, and whoever signs with which key.
 type suspending struct {
-	own  ownNode
 	afar fromAfar
 	key  string
 	unit string
@@ -143,7 +127,7 @@ type suspending struct {
 
 func newRosterSuspend() *cobra.Command {
 	var f suspending
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "suspend {--config FILE | --node URL --ca FILE --keyring FILE} [--key FILE] [--unit NAME] [OPERATOR …]",
 		Short: "Suspend operators by name, unit or key",
 		Long: `Suspend operators by name, unit (单位) or compromised key. One person can do this: the node's
@@ -153,6 +137,7 @@ After the command returns, every node denies their requests. To reinstate them, 
 		Example: `  xinqiao roster suspend --node https://10.1.0.5:8443 --ca web-ca.pem --keyring audit.xq op-0417
   xinqiao roster suspend --config node.yaml --key op-0417.pub
   xinqiao roster suspend --config node.yaml --unit 城关镇便民服务中心`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			who, err := f.whom(args)
 			if err != nil {
@@ -171,10 +156,7 @@ After the command returns, every node denies their requests. To reinstate them, 
 				}
 			})
 		},
-	}
-	f.own.flags(cmd)
-	f.afar.add(cmd)
-	f.afar.keyringFlags.flags(cmd)
+	}, optionalNode, f.afar.add, f.afar.keyringFlags.flags)
 	cmd.Flags().StringVar(&f.key, "key", "", "suspend every operator with this public key, PEM")
 	cmd.Flags().StringVar(&f.unit, "unit", "", "suspend every operator in this unit")
 	return cmd
@@ -182,19 +164,13 @@ After the command returns, every node denies their requests. To reinstate them, 
 
 func (f *suspending) whom(names []string) (who admin.Suspension, err error) {
 	who.Unit = exchange.Unit(f.unit)
-	for _, o := range names {
-		who.Operators = append(who.Operators, exchange.Operator(o))
-	}
+	who.Operators = convertAll[exchange.Operator](names)
 	if f.key == "" {
 		return who, nil
 	}
-	file, err := os.ReadFile(f.key)
+	public, err := parseFile(f.key, os.ReadFile, gm.ParsePublicPEM)
 	if err != nil {
 		return who, err
-	}
-	public, err := gm.ParsePublicPEM(file)
-	if err != nil {
-		return who, fmt.Errorf("%s: %w", f.key, err)
 	}
 	who.Key = public.Bytes()
 	return who, nil
@@ -203,11 +179,11 @@ func (f *suspending) whom(names []string) (who admin.Suspension, err error) {
 func (f *suspending) suspend(cmd *cobra.Command, who admin.Suspension) (gone []exchange.Operator, err error) {
 	const names = "use the names under operators in node.yaml; xinqiao roster sign shows the roster"
 	switch {
-	case (f.own.config == "") == (f.afar.keyring == ""):
+	case (configPath(cmd) == "") == (f.afar.keyring == ""):
 		return nil, usageError(cmd,
 			errors.New("use --config on the node, or --keyring with your personal key remotely"))
-	case f.own.config != "":
-		if gone, err = askOwn(cmd, f.own, admin.Suspend(), who); err != nil {
+	case configPath(cmd) != "":
+		if gone, err = askOwn(cmd, admin.Suspend(), who); err != nil {
 			err = &hintError{err, names}
 		}
 		return gone, err

@@ -17,7 +17,6 @@ request for each outcome: success, a slow response, a missing value, no record, 
 denial, an uncertain identity and an unavailable source.
 
 The nodes run until Ctrl-C. With --once they stop after trying every sample.`,
-		Args: usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error { return runDemo(cmd, o, demo.Sandbox) },
 	}
 	cmd.Flags().BoolVar(&o.Once, "once", false, "stop after trying every sample; exit 0 if all results are as expected")

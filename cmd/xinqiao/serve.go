@@ -30,13 +30,9 @@ SIGHUP reloads the calling systems, data sources, keyring and certificates. A pa
 invalid keeps its previous state. The log lists the changed settings that need a restart.`,
 		Annotations: map[string]string{serverAnnotation: ""},
 		Example:     "  xinqiao serve --config /etc/xinqiao/node.yaml",
-		Args:        usageArgs(cobra.NoArgs),
 		RunE:        func(cmd *cobra.Command, _ []string) error { return serve(cmd.Context(), path) },
 	}
-	cmd.Flags().StringVar(&path, "config", "", "node configuration file (see xinqiao manual config/node.yaml)")
-	if err := cmd.MarkFlagRequired("config"); err != nil {
-		panic(err) // the flag is defined above
-	}
+	requiredString(cmd, &path, "config", "node configuration file (see xinqiao manual config/node.yaml)")
 	return cmd
 }
 

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/node"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/calendar"
@@ -43,50 +41,49 @@ member submit.`,
 	return cmd
 }
 
-// standingReading says where it comes from how the ledger stands.
-type standingReading struct{ config, standing string }
-
-func (r *standingReading) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&r.config, "config", "", "configuration file of the running node")
-	cmd.Flags().StringVar(&r.standing, "standing", "", "read this snapshot instead of a node (xinqiao share standing)")
-	offerOutput(cmd)
+// snapshotFlags adds the choice between --config and --standing, and -o.
+func snapshotFlags(cmd *cobra.Command) {
+	optionalNode(cmd)
+	cmd.Flags().String("standing", "", "read this snapshot instead of a node (xinqiao share standing)")
 	cmd.MarkFlagsOneRequired("config", "standing")
 	cmd.MarkFlagsMutuallyExclusive("config", "standing")
 }
 
-func (r *standingReading) read(cmd *cobra.Command) (governance.Standing, error) {
-	s, err := r.readFrom(cmd, admin.StandingQuery{Shares: true})
-	return withShares(s, err)
+// offlineSnapshot reports whether --standing is set.
+func offlineSnapshot(cmd *cobra.Command) bool { return flagValue(cmd, "standing") != "" }
+
+// readSnapshot reads the file that --standing names.
+func readSnapshot(cmd *cobra.Command) (governance.Standing, error) {
+	return decodeSnapshot(readTextFile(flagValue(cmd, "standing")))
 }
 
-// readFrom reads the file or asks the node for that part of its standing.
-func (r *standingReading) readFrom(cmd *cobra.Command, part admin.StandingQuery) (governance.Standing, error) {
-	b, err := os.ReadFile(r.standing)
-	if err == nil {
-		b, err = decodeText(r.standing, b)
-	}
-	if r.standing == "" {
-		var cfg node.Config
-		if cfg, err = loadNode(r.config); err == nil {
-			b, err = fetchStanding(cmd.Context(), cfg, part)
-		}
-	}
+func decodeSnapshot(content []byte, err error) (governance.Standing, error) {
 	if err != nil {
 		return governance.Standing{}, err
 	}
-	return governance.ReadStanding(b)
+	return governance.ReadStanding(content)
 }
 
-// shares lists the share requests.
-func (r *standingReading) shares(cmd *cobra.Command) ([]governance.ShareInfo, error) {
-	s, err := r.read(cmd)
+// readPart reads the file, or asks the node for a part of its snapshot.
+func readPart(cmd *cobra.Command, part admin.StandingQuery) (governance.Standing, error) {
+	if offlineSnapshot(cmd) || cmd.Flag("config") == nil {
+		return readSnapshot(cmd)
+	}
+	return decodeSnapshot(askOwn(cmd, admin.Standing().Raw(), part))
+}
+
+// listShares lists the share requests.
+func listShares(cmd *cobra.Command) ([]governance.ShareInfo, error) {
+	s, err := readShares(cmd)
 	if err != nil {
 		return nil, err
 	}
 	return s.Shares.Shares(timeNow(cmd))
 }
 
-func withShares(s governance.Standing, err error) (governance.Standing, error) {
+// readShares returns a snapshot with share requests, emergencies and corrections, from --standing or the node.
+func readShares(cmd *cobra.Command) (governance.Standing, error) {
+	s, err := readPart(cmd, admin.StandingQuery{Shares: true})
 	if err == nil && s.Shares == nil {
 		err = &hintError{errors.New("the snapshot contains no share requests"),
 			"create it with xinqiao share standing --config node.yaml"}
@@ -101,44 +98,30 @@ func newShareStanding() *cobra.Command {
 
 // newStanding returns the command, under another, that prints a part of the standing.
 func newStanding(short, under string, part admin.StandingQuery) *cobra.Command {
-	var path string
 	cmd := &cobra.Command{
 		Use:     "standing --config FILE",
 		Short:   short,
 		Example: "  xinqiao " + under + " standing --config node.yaml > standing.json",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(path)
+			b, err := askOwn(cmd, admin.Standing().Raw(), part)
 			if err != nil {
 				return err
 			}
-			b, err := fetchStanding(cmd.Context(), cfg, part)
-			if err != nil {
-				return err
-			}
-			_, err = cmd.OutOrStdout().Write(b)
-			return err
+			return writeRaw(cmd, b)
 		},
 	}
-	cmd.Flags().StringVar(&path, "config", "", "configuration file of the running node")
-	mustRequire(cmd, "config")
+	requiredString(cmd, new(string), "config", "configuration file of the running node")
 	return cmd
 }
 
 func newShareList() *cobra.Command {
-	var from standingReading
 	var late bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "list --config FILE",
 		Short: "List share requests and grants with their deadlines",
 		Example: `  xinqiao share list --config node.yaml
   xinqiao share list --standing standing.json --late`,
-		Args: usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			all, err := from.shares(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(listShares, func(cmd *cobra.Command, all []governance.ShareInfo, _ []string) error {
 			list := []governance.ShareInfo{}
 			for _, s := range all {
 				if !late || s.Late > 0 {
@@ -148,12 +131,11 @@ func newShareList() *cobra.Command {
 			return show(cmd, list, func(w io.Writer) {
 				printHeader(cmd, w, "REQUEST\tREQUESTER\tPROVIDER\tITEMS\tSTATE\tTURN\tDUE")
 				for _, s := range list {
-					fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", s.ID, s.Requester, s.Provider, itemNames(s.Items), stateOf(s), s.Turn, dueOf(s))
+					printRow(w, s.ID, s.Requester, s.Provider, itemNames(s.Items), stateOf(s), s.Turn, dueOf(s))
 				}
 			})
-		},
-	}
-	from.add(cmd)
+		}),
+	}, snapshotFlags)
 	cmd.Flags().BoolVar(&late, "late", false, "list only overdue requests")
 	return cmd
 }
@@ -210,58 +192,49 @@ func withLate(day string, late int) string {
 }
 
 func newShareShow() *cobra.Command {
-	var from standingReading
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "show REQUEST --config FILE",
 		Short:   "Show a share request and its history",
 		Example: "  xinqiao share show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			all, err := from.shares(cmd)
-			if err != nil {
-				return err
-			}
+		Args:    cobra.ExactArgs(1),
+		RunE: withLoaded(listShares, func(cmd *cobra.Command, all []governance.ShareInfo, args []string) error {
 			for _, s := range all {
 				if s.ID == args[0] {
-					return printShare(cmd, s)
+					return show(cmd, s, func(w io.Writer) { printShare(cmd, w, s) })
 				}
 			}
 			return &hintError{fmt.Errorf("share request %q not found", args[0]), "see xinqiao share list"}
-		},
-	}
-	from.add(cmd)
-	return cmd
+		}),
+	}, snapshotFlags)
 }
 
-func printShare(cmd *cobra.Command, s governance.ShareInfo) error {
-	return show(cmd, s, func(w io.Writer) {
-		printf(cmd, w, "request\t%s\nof\t%s to %s\nstate\t%s\n", s.ID, s.Requester, s.Provider, stateOf(s))
-		if s.Turn != "" {
-			printf(cmd, w, "next\t%s\t%s\n", s.Turn, dueOf(s))
+func printShare(cmd *cobra.Command, w io.Writer, s governance.ShareInfo) {
+	printf(cmd, w, "request\t%s\nof\t%s to %s\nstate\t%s\n", s.ID, s.Requester, s.Provider, stateOf(s))
+	if s.Turn != "" {
+		printf(cmd, w, "next\t%s\t%s\n", s.Turn, dueOf(s))
+	}
+	if s.Forum != "" {
+		printf(cmd, w, "forum\tthe sharing authority of %s (GB/T 2260)\n", s.Forum)
+	}
+	if s.Missing != "" {
+		printf(cmd, w, "missing\t%s\n", s.Missing)
+	}
+	printf(cmd, w, "basis\t%s\nscenario\t%s\nvalid\t%s to %s\n",
+		s.Basis, s.Scenario, localTime(s.NotBefore), localTime(s.NotAfter))
+	for _, i := range s.Items {
+		var views []string
+		for _, v := range i.Views {
+			views = append(views, strings.TrimSuffix(fmt.Sprintf("%s:%s:%s", v.Field, v.Mode, v.Predicate), ":"))
 		}
-		if s.Forum != "" {
-			printf(cmd, w, "forum\tthe sharing authority of %s (GB/T 2260)\n", s.Forum)
+		printf(cmd, w, "item\t%s for %v: %s\n", i.Item, i.Purposes, strings.Join(views, ", "))
+	}
+	for _, t := range s.Steps {
+		said := strings.Join([]string{t.Text, t.Article, t.Document}, " ")
+		if t.Late > 0 {
+			said = fmt.Sprintf("%d working days late %s", t.Late, said)
 		}
-		if s.Missing != "" {
-			printf(cmd, w, "missing\t%s\n", s.Missing)
-		}
-		printf(cmd, w, "basis\t%s\nscenario\t%s\nvalid\t%s to %s\n",
-			s.Basis, s.Scenario, localTime(s.NotBefore), localTime(s.NotAfter))
-		for _, i := range s.Items {
-			var views []string
-			for _, v := range i.Views {
-				views = append(views, strings.TrimSuffix(fmt.Sprintf("%s:%s:%s", v.Field, v.Mode, v.Predicate), ":"))
-			}
-			printf(cmd, w, "item\t%s for %v: %s\n", i.Item, i.Purposes, strings.Join(views, ", "))
-		}
-		for _, t := range s.Steps {
-			said := strings.Join([]string{t.Text, t.Article, t.Document}, " ")
-			if t.Late > 0 {
-				said = fmt.Sprintf("%d working days late %s", t.Late, said)
-			}
-			fmt.Fprintf(w, "%s\t%s %s\n", localTime(t.At), t.By, strings.Join(append([]string{string(t.Kind)}, strings.Fields(said)...), " "))
-		}
-	})
+		fmt.Fprintf(w, "%s\t%s %s\n", localTime(t.At), t.By, strings.Join(append([]string{string(t.Kind)}, strings.Fields(said)...), " "))
+	}
 }
 
 // shareStep is one command that takes a step.
@@ -292,8 +265,6 @@ func shareSteps() []shareStep {
 }
 
 func newShareStep(s shareStep) *cobra.Command {
-	var config string
-	var order orderFlags
 	act := governance.ShareAct{Kind: s.kind}
 	file := strings.Contains(s.needs, "wanted")
 	use, args := s.kind+" REQUEST", 1
@@ -303,15 +274,15 @@ func newShareStep(s shareStep) *cobra.Command {
 		use = s.kind + " FILE"
 	}
 	cmd := &cobra.Command{
-		Use: use, Short: s.short, Args: usageArgs(cobra.ExactArgs(args)),
+		Use: use, Short: s.short, Args: cobra.ExactArgs(args),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if s.kind != "request" {
 				act.Request = args[0]
 			}
-			if order.standing != "" {
-				return order.share(cmd, act)
+			if offlineSnapshot(cmd) {
+				return signShareStep(cmd, act)
 			}
-			cfg, err := loadNode(config)
+			cfg, err := loadConfig(cmd)
 			if err != nil {
 				return err
 			}
@@ -320,7 +291,7 @@ func newShareStep(s shareStep) *cobra.Command {
 					return err
 				}
 			}
-			return takeShareStep(cmd, cfg, act)
+			return callAndShow(cmd, admin.Share(), act, printShare)
 		},
 	}
 	flags := cmd.Flags()
@@ -342,12 +313,12 @@ func newShareStep(s shareStep) *cobra.Command {
 		flags.BoolVar(&act.Reopens, "reopen", false, "require the provider to respond again")
 	}
 	if s.signs {
-		order.offer(cmd)
+		optionalChangeFlags(cmd)
 	} else {
 		offerOutput(cmd)
 	}
 	if !s.alone {
-		flags.StringVar(&config, "config", "", "configuration file of the running node")
+		flags.String("config", "", "configuration file of the running node")
 	}
 	switch {
 	case s.alone:
@@ -362,23 +333,9 @@ func newShareStep(s shareStep) *cobra.Command {
 	return cmd
 }
 
-// takeShareStep has the department's node take the step.
-func takeShareStep(cmd *cobra.Command, cfg node.Config, act governance.ShareAct) error {
-	info, err := callNode(cmd.Context(), cfg, admin.Share(), act)
-	if err != nil {
-		return err
-	}
-	return printShare(cmd, info)
-}
-
-// readWhole is read for what a plain standing leaves out.
-func (f *orderFlags) readWhole() (governance.Standing, error) {
-	return withShares(f.read())
-}
-
-// share signs a step of the authority.
-func (f *orderFlags) share(cmd *cobra.Command, act governance.ShareAct) error {
-	s, err := f.readWhole()
+// signShareStep signs a step of the authority.
+func signShareStep(cmd *cobra.Command, act governance.ShareAct) error {
+	s, err := readShares(cmd)
 	if err != nil {
 		return err
 	}
@@ -391,5 +348,5 @@ func (f *orderFlags) share(cmd *cobra.Command, act governance.ShareAct) error {
 			notef(cmd, "Signing: the %s %s of %s to %s is withdrawn\n", c.Type, c.Key, c.Provider, c.Grantee)
 		}
 	}
-	return f.sign(cmd, s, changes...)
+	return signChange(cmd, s, changes...)
 }

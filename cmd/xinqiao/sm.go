@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
+	"xinqiao/ledger/durable"
 )
 
 // maxInput bounds a file that sm signs or verifies, in bytes, maxSignature a
@@ -25,7 +25,7 @@ const (
 // that openssl 3 reads and writes. These are tools for people and scripts; a
 // node's own keys live in its keyring.
 func newSMCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "sm",
 		Short: "Hash, sign and encrypt files with SM2, SM3 and SM4",
 		Long: `Hash, sign, verify, encrypt and decrypt files with SM2, SM3 and SM4.
@@ -33,20 +33,7 @@ func newSMCommand() *cobra.Command {
 Keys are written as PEM (PKCS #8, SubjectPublicKeyInfo) and signatures as DER, as in OpenSSL 3.
 DER, base64 and hex keys, compressed points and raw signatures (r and s) are also accepted. The
 signer ID is 1234567812345678. Use - for standard input or output.`,
-	}
-	cmd.AddCommand(newSMHash(), newSMKeygen(), newSMSign(), newSMVerify(), newSMSeal(), newSMOpen())
-	return cmd
-}
-
-// smVerb fills in what the verbs with flags have in common.
-func smVerb(cmd *cobra.Command, required ...string) *cobra.Command {
-	cmd.Args = usageArgs(cobra.NoArgs)
-	for _, name := range required {
-		if err := cmd.MarkFlagRequired(name); err != nil {
-			panic(err) // a flag that is not defined above
-		}
-	}
-	return cmd
+	}, newSMHash(), newSMKeygen(), newSMSign(), newSMVerify(), newSMSeal(), newSMOpen())
 }
 
 func newSMHash() *cobra.Command {
@@ -54,7 +41,7 @@ func newSMHash() *cobra.Command {
 		Use:     "hash FILE…",
 		Short:   "Print the SM3 hash of files",
 		Example: "  xinqiao sm hash report.pdf",
-		Args:    usageArgs(cobra.MinimumNArgs(1)),
+		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, path := range args {
 				hash, err := hashFile(cmd, path)
@@ -103,9 +90,9 @@ owner. Existing files are never overwritten.`,
 			return createFile(pub, gm.MarshalPublicPEM(key.Public()), 0o644)
 		},
 	}
-	cmd.Flags().StringVar(&out, "out", "", "write the private key to this file")
-	cmd.Flags().StringVar(&pub, "pub", "", "write the public key to this file")
-	return smVerb(cmd, "out", "pub")
+	requiredString(cmd, &out, "out", "write the private key to this file")
+	requiredString(cmd, &pub, "pub", "write the public key to this file")
+	return cmd
 }
 
 func newSMSign() *cobra.Command {
@@ -127,13 +114,13 @@ func newSMSign() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return writeOutput(cmd, out, sig.ASN1(), 0o644)
+			return produce(cmd, out, 0o644, durable.Bytes(sig.ASN1()))
 		},
 	}
-	cmd.Flags().StringVar(&keyPath, "key", "", "private key (PEM, DER, base64 or hex)")
-	cmd.Flags().StringVar(&in, "in", "", "file to sign")
-	cmd.Flags().StringVar(&out, "out", "", "write the signature (DER) to this file")
-	return smVerb(cmd, "key", "in", "out")
+	requiredString(cmd, &keyPath, "key", "private key (PEM, DER, base64 or hex)")
+	requiredString(cmd, &in, "in", "file to sign")
+	requiredString(cmd, &out, "out", "write the signature (DER) to this file")
+	return cmd
 }
 
 func newSMVerify() *cobra.Command {
@@ -170,10 +157,10 @@ func newSMVerify() *cobra.Command {
 				errors.New("signature not valid: the file, key or signer ID (1234567812345678) does not match")}
 		},
 	}
-	cmd.Flags().StringVar(&keyPath, "key", "", "public key (PEM, DER, base64 or hex)")
-	cmd.Flags().StringVar(&in, "in", "", "file that was signed")
-	cmd.Flags().StringVar(&sigPath, "sig", "", "signature: DER or raw r and s, as binary, base64 or hex")
-	return smVerb(cmd, "key", "in", "sig")
+	requiredString(cmd, &keyPath, "key", "public key (PEM, DER, base64 or hex)")
+	requiredString(cmd, &in, "in", "file that was signed")
+	requiredString(cmd, &sigPath, "sig", "signature: DER or raw r and s, as binary, base64 or hex")
+	return cmd
 }
 
 func newSMSeal() *cobra.Command {
@@ -218,23 +205,21 @@ func newSMSeal() *cobra.Command {
 	cmd.Flags().StringVar(&in, "in", "", "file to encrypt")
 	cmd.Flags().StringVar(&out, "out", "", "output file")
 	cmd.Flags().StringVar(&context, "context", "", "associated data required for decryption, such as a case number")
-	return smVerb(cmd, "to", "in", "out")
+	mustRequire(cmd, "to", "in", "out")
+	return cmd
 }
 
 // softKey opens envelopes with a key from a file.
-type softKey struct {
-	engine gm.Engine
-	key    *gm.PrivateKey
-}
+type softKey struct{ key *gm.PrivateKey }
 
 func (k softKey) Unwrap(ciphertext []byte) ([]byte, error) {
-	return k.engine.Decrypt(k.key, ciphertext)
+	return gm.Emmansun().Decrypt(k.key, ciphertext)
 }
 
 // unseal opens an envelope while it is read.
 func unseal(to io.Writer, from io.Reader, key *gm.PrivateKey, context []byte) error {
 	engine := gm.Emmansun()
-	r, err := envelope.NewReader(engine, envelope.KeyID(engine, key.Public()), softKey{engine, key}, context, from)
+	r, err := envelope.NewReader(engine, envelope.KeyID(engine, key.Public()), softKey{key: key}, context, from)
 	if err != nil {
 		return err
 	}
@@ -272,11 +257,11 @@ the output is complete.`,
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&keyPath, "key", "", "private key (PEM, DER, base64 or hex)")
-	cmd.Flags().StringVar(&in, "in", "", "encrypted file")
-	cmd.Flags().StringVar(&out, "out", "", "output file, readable only by its owner")
+	requiredString(cmd, &keyPath, "key", "private key (PEM, DER, base64 or hex)")
+	requiredString(cmd, &in, "in", "encrypted file")
+	requiredString(cmd, &out, "out", "output file, readable only by its owner")
 	cmd.Flags().StringVar(&context, "context", "", "associated data given at encryption")
-	return smVerb(cmd, "key", "in", "out")
+	return cmd
 }
 
 func readPrivateKey(cmd *cobra.Command, path string) (*gm.PrivateKey, error) {
@@ -328,19 +313,7 @@ func produce(cmd *cobra.Command, path string, mode os.FileMode, write func(io.Wr
 		}
 		mode = info.Mode().Perm()
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name()) // gone already when all went well
-	err = write(f)
-	if err == nil {
-		err = errors.Join(f.Chmod(mode), f.Sync())
-	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
+	return durable.ReplaceShared(path, mode, write, nil)
 }
 
 // readInput reads a whole file, or standard input for "-", up to a limit in bytes.
@@ -358,14 +331,6 @@ func readInput(cmd *cobra.Command, path string, limit int) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: it is over the limit of %d bytes", path, limit)
 	}
 	return b, nil
-}
-
-// writeOutput has content written as produce does.
-func writeOutput(cmd *cobra.Command, path string, content []byte, mode os.FileMode) error {
-	return produce(cmd, path, mode, func(w io.Writer) error {
-		_, err := w.Write(content)
-		return err
-	})
 }
 
 // createFile writes a file that must not exist yet.

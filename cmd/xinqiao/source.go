@@ -17,15 +17,12 @@ import (
 const findingsShown = 20
 
 func newSourceCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "source", Short: "Check and reload this department's data sources"}
-	cmd.AddCommand(newSourceCheck(), newSourceReload(), newSourceAccept())
-	return cmd
+	return parentCommand(&cobra.Command{Use: "source", Short: "Check and reload this department's data sources"}, newSourceCheck(), newSourceReload(), newSourceAccept())
 }
 
 func newSourceCheck() *cobra.Command {
-	var config string
 	var trial sourceTrial
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "check --config FILE",
 		Short: "Check every source and report irregular rows",
 		Long: `Read every source as the node would. Report repaired, quarantined, unidentified and duplicate
@@ -41,12 +38,7 @@ in the ledger: use a test subject.
 The exit code is 1 if an item cannot be read, or some requests would be denied because of its data.`,
 		Example: `  xinqiao source check --config node.yaml
   xinqiao source check --config node.yaml --item civil/marriage-record --response saved.xml`,
-		Args: usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(config)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(loadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			if trial.requested() {
 				return trial.run(cmd, cfg)
 			}
@@ -75,18 +67,12 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 					"apply the remedies and check again; see xinqiao manual integrate/sources"}
 			}
 			return nil
-		},
-	}
-	cmd.Flags().StringVar(&config, "config", "", "node configuration file")
-	mustRequire(cmd, "config")
-	trial.add(cmd)
-	offerOutput(cmd)
-	return cmd
+		}),
+	}, configFlag, trial.add, offerOutput)
 }
 
 func newSourceReload() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "reload --config FILE",
 		Short: "Reload a running node's sources",
 		Long: `Reload the configured sources with their credentials, exports and scan queries. Requests continue
@@ -94,39 +80,34 @@ meanwhile. Nothing changes if a working item would break.
 
 A new export needs no reload: the node loads it when its .sm3 file is written.`,
 		Example: "  xinqiao source reload --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			reports, err := askOwn(cmd, own, admin.ReloadSources(), admin.None{})
+			reports, err := askOwn(cmd, admin.ReloadSources(), admin.None{})
 			if err != nil {
 				return fmt.Errorf("the sources were not reloaded: %w", err)
 			}
 			return showSourceReports(cmd, reports)
 		},
-	}
-	own.add(cmd)
-	return cmd
+	}, runningNode)
 }
 
 func newSourceAccept() *cobra.Command {
-	var own ownNode
 	var rows int
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "accept ITEM --rows N --config FILE",
 		Short: "Accept a source that has really shrunk",
 		Long: `A source that is empty or has shrunk sharply gives no "no record", list, count or sum. If the
 rows were removed on purpose, accept the present load. xinqiao doctor shows its number of rows.`,
 		Example: "  xinqiao source accept housing/homes --rows 8200 --config node.yaml",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			load := admin.SourceAcceptance{Item: exchange.Item(args[0]), Rows: rows}
-			reports, err := askOwn(cmd, own, admin.AcceptSource(), load)
+			reports, err := askOwn(cmd, admin.AcceptSource(), load)
 			if err != nil {
 				return err
 			}
 			return showSourceReports(cmd, reports)
 		},
-	}
-	own.add(cmd)
+	}, runningNode)
 	cmd.Flags().IntVar(&rows, "rows", 0, "the number of rows in the load that you have examined")
 	mustRequire(cmd, "rows")
 	return cmd
@@ -155,7 +136,7 @@ func printSourceReport(l *locale, w io.Writer, r source.Report) {
 	if !r.Reliable() {
 		state = "UNRELIABLE"
 	}
-	fmt.Fprintf(w, l.text("%s (source %s): %s\n  %s\n"), dash(string(r.Item)), r.Source, l.text(state), summary)
+	fmt.Fprintf(w, l.text("%s (source %s): %s\n  %s\n"), dash(r.Item), r.Source, l.text(state), summary)
 	if r.Skipped > 0 {
 		fmt.Fprintf(w, l.text("  title, repeated header and total rows skipped: %d\n"), r.Skipped)
 	}

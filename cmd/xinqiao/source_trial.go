@@ -96,15 +96,13 @@ func printSourceTrial(cmd *cobra.Command, w io.Writer, t source.Trial) {
 		fmt.Fprintf(w, l.text("  %s: %s\n"), l.text("error"), l.message(visible(t.Error)))
 	}
 	if len(t.Conditions) > 0 {
-		fmt.Fprintln(w)
-		printHeader(cmd, w, "CONDITION\tPATH\tEXPECTED\tRECEIVED")
+		nextHeader(cmd, w, "CONDITION\tPATH\tEXPECTED\tRECEIVED")
 	}
 	for _, c := range t.Conditions {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", c.Key, dash(c.Path), cell(c.Want), cell(c.Got))
+		printRow(w, c.Key, dash(c.Path), cell(c.Want), cell(c.Got))
 	}
 	for _, row := range t.Rows {
-		fmt.Fprintln(w)
-		printHeader(cmd, w, "FIELD\tPATH\tRAW\tCONVERTED")
+		nextHeader(cmd, w, "FIELD\tPATH\tRAW\tCONVERTED")
 		for _, f := range row {
 			raw, value := cell(f.Raw), cell(f.Value)
 			if f.Absent {
@@ -113,7 +111,7 @@ func printSourceTrial(cmd *cobra.Command, w io.Writer, t source.Trial) {
 			if f.Error != "" {
 				value = l.text("error") + ": " + mapParts(visible(f.Error), ": ", l.message)
 			}
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Field, f.Path, raw, value)
+			printRow(w, f.Field, f.Path, raw, value)
 		}
 	}
 	if t.Masked && t.Pages > 0 {

@@ -19,8 +19,7 @@ import (
 const statusTimeout = 10 * time.Second
 
 func newStatusCommand() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "status --config FILE",
 		Short: "Show the cluster as this node sees it",
 		Long: `Show this node's readiness and last backup, the leader, and each member's role, reachability, lag,
@@ -32,12 +31,7 @@ The last table lists everything that expires; see xinqiao manual operate/renewal
 The exit code is 0 whenever this node responds, even if the cluster is unhealthy.`,
 		Example: `  xinqiao status --config /etc/xinqiao/node.yaml
   xinqiao status --config node.yaml -o json | jq -r '.members[] | select(.reachable | not).department'`,
-		Args: usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadNode(own.config)
-			if err != nil {
-				return err
-			}
+		RunE: withLoaded(loadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			s, err := fetchStatus(cmd.Context(), cfg)
 			if err != nil {
 				return err
@@ -47,10 +41,8 @@ The exit code is 0 whenever this node responds, even if the cluster is unhealthy
 				printMemberStatus(cmd, w, s)
 				printExpiries(cmd, w, s.Expiries)
 			})
-		},
-	}
-	own.add(cmd)
-	return cmd
+		}),
+	}, runningNode)
 }
 
 func fetchStatus(ctx context.Context, cfg node.Config) (admin.ClusterStatus, error) {
@@ -100,8 +92,7 @@ func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 }
 
 func printMemberStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
-	fmt.Fprintln(w)
-	printHeader(cmd, w, "DEPARTMENT\tROLE\tSTATE\tLAG\tVERSION\tCERT EXPIRES\tRAFT\tPEER")
+	nextHeader(cmd, w, "DEPARTMENT\tROLE\tSTATE\tLAG\tVERSION\tCERT EXPIRES\tRAFT\tPEER")
 	var causes []string
 	for _, m := range s.Members {
 		role, state, lag, expires := sprintf(cmd, "non-voter"), sprintf(cmd, "up"), "-", "-"
@@ -124,8 +115,7 @@ func printMemberStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 		if !m.CertificateExpires.IsZero() {
 			expires = m.CertificateExpires.Local().Format(time.DateOnly)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
-			m.Department, role, state, lag, cmp.Or(m.Version, "-"), expires, m.Raft, m.Peer)
+		printRow(w, m.Department, role, state, lag, cmp.Or(m.Version, "-"), expires, m.Raft, m.Peer)
 	}
 	if len(causes) > 0 {
 		fmt.Fprintf(w, "\n%s\n", strings.Map(quiet, strings.Join(causes, "\n")))
@@ -133,8 +123,7 @@ func printMemberStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 }
 
 func printExpiries(cmd *cobra.Command, w io.Writer, list []admin.Expiry) {
-	fmt.Fprintln(w)
-	printHeader(cmd, w, "EXPIRES\tSTATE\tKIND\tRENEW WITH\tNAME")
+	nextHeader(cmd, w, "EXPIRES\tSTATE\tKIND\tRENEW WITH\tNAME")
 	for _, e := range list {
 		state := "-"
 		if e.Expires.Before(timeNow(cmd)) {
@@ -142,7 +131,6 @@ func printExpiries(cmd *cobra.Command, w io.Writer, list []admin.Expiry) {
 		} else if e.Due {
 			state = sprintf(cmd, "RENEW NOW")
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n",
-			e.Expires.Local().Format(time.DateOnly), state, e.Kind, e.Renew, oneLine(e.Name))
+		printRow(w, e.Expires.Local().Format(time.DateOnly), state, e.Kind, e.Renew, oneLine(e.Name))
 	}
 }

@@ -13,51 +13,37 @@ import (
 
 // newSystemCommand returns `xinqiao system`: which of the department's systems may call its node.
 func newSystemCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "system",
 		Short: "Manage the client systems that may call the node",
-	}
-	cmd.AddCommand(newSystemList(), newSystemReload(), newSystemHistory())
-	return cmd
+	}, newSystemList(), newSystemReload(), newSystemHistory())
 }
 
 func newSystemList() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "list --config FILE",
 		Short:   "List authorised client systems and their expiry",
 		Example: "  xinqiao system list --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			list, err := askOwn(cmd, own, admin.ListSystems(), admin.None{})
-			if err != nil {
-				return err
-			}
-			return show(cmd, list, func(w io.Writer) {
-				printHeader(cmd, w, "SYSTEM\tKNOWN BY\tUNTIL\tSCOPES\tUNIT")
-				for _, s := range list {
-					until := localTime(s.Ends)
-					if s.Ends.Before(time.Now()) {
-						until += " (ended)"
-					}
-					fmt.Fprintf(w, "%s\t%s\t%s\t%v\t%s\n", s.Name, knownBy(s), until, s.Scopes, s.Unit)
+		RunE: queryNode(admin.ListSystems(), func(cmd *cobra.Command, w io.Writer, list []admin.Caller) {
+			printHeader(cmd, w, "SYSTEM\tKNOWN BY\tUNTIL\tSCOPES\tUNIT")
+			for _, s := range list {
+				until := localTime(s.Ends)
+				if s.Ends.Before(time.Now()) {
+					until += " (ended)"
 				}
-			})
-		},
-	}
-	own.add(cmd)
-	return cmd
+				printRow(w, s.Name, knownBy(s), until, s.Scopes, s.Unit)
+			}
+		}),
+	}, runningNode)
 }
 
 func newSystemHistory() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:     "history --config FILE",
 		Short:   "List the changes of client systems that the ledger records",
 		Example: "  xinqiao system history --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			h, err := askOwn(cmd, own, admin.SystemHistory(), admin.None{})
+			h, err := askOwn(cmd, admin.SystemHistory(), admin.None{})
 			switch {
 			case err != nil:
 				return err
@@ -74,14 +60,12 @@ func newSystemHistory() *cobra.Command {
 					if len(c.Fields) > 0 {
 						change += ": " + strings.Join(c.Fields, ", ")
 					}
-					fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%v\t%s\n", c.Index, localTimestamp(c.Time), c.System, change,
+					printRow(w, c.Index, localTimestamp(c.Time), c.System, change,
 						localTime(c.Expires), c.Scopes, c.Unit)
 				}
 			})
 		},
-	}
-	own.add(cmd)
-	return cmd
+	}, runningNode)
 }
 
 func knownBy(s admin.Caller) string {
@@ -101,17 +85,15 @@ func knownBy(s admin.Caller) string {
 }
 
 func newSystemReload() *cobra.Command {
-	var own ownNode
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "reload --config FILE",
 		Short: "Reload client systems from the configuration",
 		Long: `Reload the configured systems with their keys and certificates. After the command returns, new
 requests with a removed token, key or certificate are rejected. Other systems are unaffected, and
 no other node is needed. An invalid configuration changes nothing.`,
 		Example: "  xinqiao system reload --config node.yaml",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := askOwn(cmd, own, admin.ReloadSystems(), admin.None{})
+			c, err := askOwn(cmd, admin.ReloadSystems(), admin.None{})
 			if err != nil {
 				return fmt.Errorf("reload systems (the previous credentials still work): %w", err)
 			}
@@ -123,7 +105,5 @@ no other node is needed. An invalid configuration changes nothing.`,
 			}
 			return show(cmd, c, func(w io.Writer) { printReread(cmd, w, c.Added, c.Changed, c.Removed) })
 		},
-	}
-	own.add(cmd)
-	return cmd
+	}, runningNode)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -23,4 +24,25 @@ func decodeText(path string, content []byte) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return exchange.Typed(content), nil
+}
+
+// readTextFile reads a UTF-8 file without its byte order mark.
+func readTextFile(path string) ([]byte, error) {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return decodeText(path, content)
+}
+
+// parseFile reads a file with read and parses it. An error of parse gets the path as its prefix.
+func parseFile[T any](path string, read func(string) ([]byte, error), parse func([]byte) (T, error)) (v T, err error) {
+	content, err := read(path)
+	if err != nil {
+		return v, err
+	}
+	if v, err = parse(content); err != nil {
+		err = fmt.Errorf("%s: %w", path, err)
+	}
+	return v, err
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 
@@ -39,13 +38,12 @@ in production.`,
 		cheap := keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}
 		return runCommand(context.WithValue(ctx, keyringCostKey{}, cheap), stdin, args...)
 	}
-	cmd.AddCommand(newTrialStart(t), newTrialShare(t), newTrialAsk(t), newTrialStop(t))
-	return cmd
+	return parentCommand(cmd, newTrialStart(t), newTrialShare(t), newTrialAsk(t), newTrialStop(t))
 }
 
 func newTrialStart(t *trial.Trial) *cobra.Command {
 	var synthetic bool
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "start",
 		Short: "Create the trial if needed, and start its nodes in the background",
 		Long: `Create the trial if needed, and start its nodes in the background. They listen on loopback only, and
@@ -54,11 +52,9 @@ keep their data until you delete the directory.
 A trial accepts either real identity numbers or, with --synthetic, only those with a wrong check
 character. Repeat the command with --synthetic or --synthetic=false to switch.`,
 		Example: "  xinqiao trial start",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return trialError(startTrial(cmd, t, synthetic)) },
-	}
+	}, offerOutput)
 	cmd.Flags().BoolVar(&synthetic, "synthetic", false, "accept only synthetic identity numbers, as in the sample file")
-	offerOutput(cmd)
 	return cmd
 }
 
@@ -105,7 +101,7 @@ func printTrial(cmd *cobra.Command, t *trial.Trial) error {
 	err := show(cmd, members, func(w io.Writer) {
 		printHeader(cmd, w, "DEPARTMENT\tCONFIGURATION\tAPI")
 		for _, m := range members {
-			fmt.Fprintf(w, "%s\t%s\t%s\n", m.Department, visible(m.Config), m.URL)
+			printRow(w, m.Department, visible(m.Config), m.URL)
 		}
 	})
 	notef(cmd, "The nodes run until xinqiao trial stop%s. Next, add a CSV or .xlsx file:\n"+
@@ -126,7 +122,6 @@ func newTrialStop(t *trial.Trial) *cobra.Command {
 		Use:     "stop",
 		Short:   "Stop the trial's nodes and keep their data",
 		Example: "  xinqiao trial stop",
-		Args:    usageArgs(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := t.Check(); err != nil {
 				return trialError(err)

@@ -28,10 +28,17 @@ func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialI
 	if err := t.Check(); err != nil {
 		return item, trialError(err)
 	}
-	if cfg, err := loadNode(t.Config(trial.Holder)); err == nil && !cfg.Runs() {
+	cfg, err := loadNode(t.Config(trial.Holder))
+	if err != nil {
+		return item, err
+	} else if !cfg.Runs() {
 		return item, &hintError{errors.New("the trial is not running"), "start it with xinqiao trial start"}
 	}
-	book, accesses, err := (&policyFlags{config: t.Config(trial.Holder)}).read(cmd, "")
+	standing, err := rulesSnapshot(cmd, cfg)
+	if err != nil {
+		return item, err
+	}
+	book, accesses, err := permits(cfg, "", standing)
 	if err != nil {
 		return item, err
 	}
@@ -65,13 +72,13 @@ func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialI
 }
 
 func newTrialShare(t *trial.Trial) *cobra.Command {
-	cmd := &cobra.Command{
+	return newCommand(&cobra.Command{
 		Use:   "share ITEM",
 		Short: "Sign and publish an item, and grant it to the requester",
 		Long: `Sign the holder's rules as its two administrators, publish the item, and take it through a share
 request. Repeat the command after you edit the rule.`,
 		Example: "  xinqiao trial share my/item",
-		Args:    usageArgs(cobra.ExactArgs(1)),
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			item, err := readTrialItem(cmd, t, args[0])
 			if err != nil {
@@ -91,26 +98,23 @@ request. Repeat the command after you edit the rule.`,
 				"  xinqiao trial ask%s %s ID\n", item.Item, dirFlag(t), item.Item)
 			return done(cmd, map[string]any{"item": item.Item, "requester": trial.Requester})
 		},
-	}
-	offerOutput(cmd)
-	return cmd
+	}, offerOutput)
 }
 
 func newTrialAsk(t *trial.Trial) *cobra.Command {
 	var params []string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "ask ITEM ID",
 		Short: "Request one subject's record, and export the evidence",
 		Long: `As the requester, register the subject's consent, request every field that the rule permits, and
 export the evidence. ID is a citizen number or a credit code. Use - to read it from standard input
 and keep it out of the shell history.`,
 		Example: "  xinqiao trial ask my/item 990102198808080037",
-		Args:    usageArgs(cobra.ExactArgs(2)),
+		Args:    cobra.ExactArgs(2),
 		RunE:    func(cmd *cobra.Command, args []string) error { return askTrial(cmd, t, args[0], args[1], params) },
-	}
+	}, offerOutput)
 	cmd.Flags().StringArrayVar(&params, "param", nil,
 		"parameter of every request, as year=2025 or months=2024-01/2025-12; repeatable")
-	offerOutput(cmd)
 	return cmd
 }
 
@@ -189,7 +193,7 @@ func printReleased(w io.Writer, item trialItem, prefix string, fields []api.Rele
 		}
 		for _, f := range item.Fields {
 			if f.Name == released.Field.Field {
-				fmt.Fprintf(w, "%s\t%s\t%s\n", prefix+visible(cmp.Or(released.Predicate, string(f.Name))),
+				printRow(w, prefix+visible(cmp.Or(released.Predicate, string(f.Name))),
 					visible(f.Title), visible(value))
 			}
 		}

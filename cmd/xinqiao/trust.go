@@ -2,29 +2,23 @@ package main
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
-
-	"xinqiao/ledger/verify"
 )
 
 // newTrustCommand returns `xinqiao trust`: the authority's care of the file with
 // which outsiders check evidence.
 func newTrustCommand() *cobra.Command {
-	cmd := &cobra.Command{
+	return parentCommand(&cobra.Command{
 		Use:   "trust",
 		Short: "Maintain the trust file used to verify evidence",
-	}
-	cmd.AddCommand(newTrustAdd())
-	return cmd
+	}, newTrustAdd())
 }
 
 func newTrustAdd() *cobra.Command {
 	var trust string
-	cmd := &cobra.Command{
+	cmd := newCommand(&cobra.Command{
 		Use:   "add --trust TRUST CERT…",
 		Short: "Add signing certificates to a trust file (rarely needed)",
 		Long: `Joins and renewals do not require this command: evidence files, archives and disclosures carry
@@ -34,15 +28,11 @@ Use it to verify a fork file, or a file that version 0.1.0 exported, if it is si
 certificate. Each certificate must chain to the trust file's root and be valid now. A department
 that joined later does not count towards the trust file's quorum.`,
 		Example: "  xinqiao trust add --trust trust.json minzheng/sign.pem",
-		Args:    usageArgs(cobra.MinimumNArgs(1)),
+		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			raw, err := os.ReadFile(trust)
+			t, err := readTrust(trust)
 			if err != nil {
 				return err
-			}
-			t, err := verify.ParseTrust(raw)
-			if err != nil {
-				return fmt.Errorf("%s: %w", trust, err)
 			}
 			for _, path := range args {
 				der, err := readCertificate(path)
@@ -61,14 +51,12 @@ that joined later does not count towards the trust file's quorum.`,
 			if err != nil {
 				return err
 			}
-			if err := writeFiles(filepath.Dir(trust), []file{{filepath.Base(trust), 0o644, b}}); err != nil {
+			if err := writeWhole(trust, 0o644, b); err != nil {
 				return err
 			}
 			return wrote(cmd, args...)
 		},
-	}
-	cmd.Flags().StringVar(&trust, "trust", "", "trust file to update")
-	offerOutput(cmd)
-	mustRequire(cmd, "trust")
+	}, offerOutput)
+	requiredString(cmd, &trust, "trust", "trust file to update")
 	return cmd
 }

@@ -13,10 +13,9 @@ func newWatchCommand() *cobra.Command {
 		Long: `Manage watches (变更订阅): standing requests to be told that a person's record has changed. See
 xinqiao manual integrate/watches.`,
 	}
-	subject := blank{subjectFlag, "`file` with the subject's identifier, or - for standard input", "subject",
-		whomItIsAbout(), ""}
-	item := blank{"item", "catalogue `item`, as CLASS/NAME", "item", aText(), ""}
-	for _, e := range []errand{
+	subject := subjectField()
+	item := newField("item", "catalogue `item`, as CLASS/NAME", "item", aText())
+	return parentCommand(cmd, apiCommands([]errand{
 		{use: "create", short: "Create a watch",
 			long: `Ask a holder to report each change of the given fields. The legal basis must be periodic, and the
 holder's rule must allow watches. Each report uses one read of the legal basis.` + sealedSubject,
@@ -25,19 +24,19 @@ holder's rule must allow watches. Each report uses one read of the legal basis.`
     --authority 0123456789abcdef0123456789abcdef`,
 			method: http.MethodPost, path: "/api/v1/watches",
 			form: []blank{
-				{"holder", "`department` that holds the records", "holder", aText(), ""}, item, subject,
-				{"field", "`name` of a field to watch; repeatable", "fields", valueViews(), ""},
-				{"purpose", "purpose `code` from the baseline", "purpose", aText(), ""},
-				{"matter", "`code` of the government service matter", "matter", aText(), ""},
-				{"case", "case `number`", "case", aText(), ""},
-				{"operator", "roster ID of the responsible `operator`", "operator", aText(), ""},
-				{"supervisor", "roster ID of the approving `operator`", "supervisor", aText(), ""},
-				{"authority", "`ID` of the periodic consent or duty", "authority", aText(), ""},
+				newField("holder", "`department` that holds the records", "holder", aText()), item, subject,
+				newField("field", "`name` of a field to watch; repeatable", "fields", each(valueView)),
+				newField("purpose", "purpose `code` from the baseline", "purpose", aText()),
+				matterField(),
+				caseField(),
+				newField("operator", "roster ID of the responsible `operator`", "operator", aText()),
+				newField("supervisor", "roster ID of the approving `operator`", "supervisor", aText()),
+				newField("authority", "`ID` of the periodic consent or duty", "authority", aText()),
 			}},
 		{use: "list", short: "List this system's watches", example: "  xinqiao watch list",
 			method: http.MethodGet, path: "/api/v1/watches",
-			form: []blank{{"cursor", "`cursor` from the previous page", "cursor", aText(), ""},
-				{"limit", "`number` of rows, at most 200", "limit", aNumber(), ""}}},
+			form: []blank{cursorField(),
+				limitField()}},
 		{use: "show ID", short: "Show a watch", example: "  xinqiao watch show 0123456789abcdef0123456789abcdef",
 			method: http.MethodGet, path: "/api/v1/watches/{id}"},
 		{use: "cancel ID", short: "Cancel a watch", example: "  xinqiao watch cancel 0123456789abcdef0123456789abcdef",
@@ -47,26 +46,16 @@ holder's rule must allow watches. Each report uses one read of the legal basis.`
 that watch them. The result does not show whether there are any.` + sealedSubject,
 			example: "  xinqiao watch report --item social/insurance-record --field status --subject-file who",
 			method:  http.MethodPost, path: "/api/v1/changes",
-			form: []blank{item, subject, {"field", "`name` of a changed field; repeatable", "fields", texts(), ""}}},
-	} {
-		cmd.AddCommand(e.command())
-	}
-	return cmd
+			form: []blank{item, subject, newField("field", "`name` of a changed field; repeatable", "fields", texts())}},
+	})...)
 }
 
-// valueViews reads names of fields as views in the mode value.
-func valueViews() reading {
-	return func(_ *cobra.Command, names []string) (any, error) {
-		var views []map[string]string
-		for _, name := range names {
-			views = append(views, map[string]string{"field": name, "mode": "value"})
-		}
-		return views, nil
-	}
+// valueView reads the name of a field as a view in the mode value.
+func valueView(name string) (map[string]string, error) {
+	return map[string]string{"field": name, "mode": "value"}, nil
 }
 
 // periodicFlag makes a consent or duty permit watches.
 func periodicFlag() blank {
-	return blank{"periodic", "whether the provider may also report changes (watches): `yes` or no", "periodic",
-		yesOrNo(), ""}
+	return newField("periodic", "whether the provider may also report changes (watches): `yes` or no", "periodic", yesOrNo())
 }

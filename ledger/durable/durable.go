@@ -55,6 +55,27 @@ func Replace(path string, perm fs.FileMode, write func(io.Writer) error, check f
 	return err
 }
 
+// ReplaceShared is Replace for a directory that other users or programs write to. The temporary file has a random name
+// and is private until it is complete, so calls may overlap. The umask does not apply to perm. The directory is not
+// flushed, because it may be unreadable: after a crash, the file is the old or the new one.
+func ReplaceShared(path string, perm fs.FileMode, write func(io.Writer) error, check func(temp string) error) error {
+	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name()) // gone after the rename
+	if err = write(f); err == nil && check != nil {
+		err = check(f.Name())
+	}
+	if err == nil {
+		err = errors.Join(f.Chmod(perm), f.Sync())
+	}
+	if err = errors.Join(err, f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), path)
+}
+
 // Bytes returns a write function for Replace that writes content.
 func Bytes(content []byte) func(io.Writer) error {
 	return func(w io.Writer) error {

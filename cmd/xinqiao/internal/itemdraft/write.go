@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/ledger/durable"
 )
 
 // file is a file to create or replace.
@@ -106,15 +107,6 @@ func replaceFile(path string, f file, model string, mask fs.FileMode) error {
 	if err != nil {
 		return err
 	}
-	tmp, err := os.CreateTemp(filepath.Dir(path), ".item-add-")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(tmp.Name())
-	err = f.writeTo(tmp)
-	err = errors.Join(err, tmp.Chmod(info.Mode()&mask), copyOwner(tmp.Name(), model), tmp.Sync(), tmp.Close())
-	if err != nil {
-		return err
-	}
-	return os.Rename(tmp.Name(), path)
+	chown := func(temp string) error { return copyOwner(temp, model) }
+	return durable.ReplaceShared(path, info.Mode()&mask, f.writeTo, chown)
 }
