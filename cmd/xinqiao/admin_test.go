@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
@@ -28,17 +29,17 @@ func (h *handmade) administrators(t *testing.T) {
 	h.standing()
 	apply := []string{"admin", "apply", "--dept", "minzheng", "--standing", "standing.json", "--add", "new.yaml", "--leave", "owner-1", "--out", "change.xq"}
 	appoint := []string{"member", "set", "minzheng", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq", "--administrators"}
-	h.refused(exitUsage, append(apply[:4:4], "--keyring", "next.xq")...)
+	h.refused(cli.ExitUsage, append(apply[:4:4], "--keyring", "next.xq")...)
 	h.run(append(apply, "--keyring", "minzheng-owner.xq")...)
-	h.refused(exitFailed, append(appoint, "new.yaml")...) // the authority cannot appoint them by itself
-	h.refused(exitFailed, append(appoint, "change.xq")...)
-	h.refused(exitFailed, "admin", "apply", "change.xq", "--keyring", "minzheng-owner.xq")
+	h.refused(cli.ExitFailed, append(appoint, "new.yaml")...) // the authority cannot appoint them by itself
+	h.refused(cli.ExitFailed, append(appoint, "change.xq")...)
+	h.refused(cli.ExitFailed, "admin", "apply", "change.xq", "--keyring", "minzheng-owner.xq")
 	half, err := os.ReadFile(filepath.Join(h.dir, "change.xq"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	h.run("admin", "apply", "change.xq", "--keyring", "next.xq") // who is to come has no say
-	h.refused(exitFailed, append(appoint, "change.xq")...)
+	h.refused(cli.ExitFailed, append(appoint, "change.xq")...)
 	writeFile(t, filepath.Join(h.dir, "change.xq"), string(half))
 	h.run("admin", "apply", "change.xq", "--keyring", "minzheng-security.xq", "-o", "json")
 
@@ -47,7 +48,7 @@ func (h *handmade) administrators(t *testing.T) {
 		t.Fatal(err)
 	}
 	writeFile(t, filepath.Join(h.dir, "lie.json"), strings.Replace(string(standing), `"owner-1"`, `"owner-0"`, -1))
-	h.refused(exitFailed, "member", "set", "minzheng", "--vote=true", "--name", "other", "--standing", "lie.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
+	h.refused(cli.ExitFailed, "member", "set", "minzheng", "--vote=true", "--name", "other", "--standing", "lie.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
 	h.run(append(appoint, "change.xq", "-o", "json")...)
 	h.run("member", "submit", "--config", "minzheng/node.yaml", "order.xq")
 	h.olderAdministrators(t, standing)
@@ -73,10 +74,10 @@ func (h *handmade) administrators(t *testing.T) {
 	if out := h.run(sign...); !strings.Contains(out, "both permit the same") {
 		t.Errorf("what changes is not said:\n%s", out)
 	}
-	h.refused(exitDenied, append(sign, "--keyring", "minzheng-owner.xq")...)
-	h.refused(exitDenied, append(sign, "--keyring", "minzheng/keys.xq")...)
+	h.refused(cli.ExitDenied, append(sign, "--keyring", "minzheng-owner.xq")...)
+	h.refused(cli.ExitDenied, append(sign, "--keyring", "minzheng/keys.xq")...)
 	h.run(append(sign, "--keyring", "next.xq")...)
-	h.refused(exitFailed, append(sign, "--keyring", "next.xq")...)
+	h.refused(cli.ExitFailed, append(sign, "--keyring", "next.xq")...)
 	if out := h.run("policy", "publish", "--config", "minzheng/node.yaml"); strings.Contains(out, "now") {
 		t.Errorf("half signed rules are published:\n%s", out)
 	}
@@ -106,15 +107,15 @@ func (h *handmade) operators(t *testing.T) {
 		}
 		return shown
 	}
-	h.refused(exitUsage, "roster", "publish")
+	h.refused(cli.ExitUsage, "roster", "publish")
 	other := strings.Replace(string(text), "operators: [{id: op-1, role: case_handler}", "operators: [{id: op-2, role: case_handler}, {id: op-3, role: reviewer, key: op-3.pub, unit: 城关镇便民服务中心}", 1)
 	writeFile(t, file, strings.Replace(other, "op-2", `"op 2"`, 1))
-	h.refused(exitFailed, verb("sign")...)
+	h.refused(cli.ExitFailed, verb("sign")...)
 	writeFile(t, file, other)
 	if out := h.run(verb("publish")...); strings.Contains(out, "now") {
 		t.Errorf("who nobody has signed is published:\n%s", out)
 	}
-	h.refused(exitDenied, verb("sign", "--keyring", "minzheng/keys.xq")...) // who runs the node
+	h.refused(cli.ExitDenied, verb("sign", "--keyring", "minzheng/keys.xq")...) // who runs the node
 	if out := signed(); !strings.Contains(out, "- op-1: case_handler, signs nothing\n+ op-2: case_handler, signs nothing\n+ op-3: reviewer of 城关镇便民服务中心, signs with key ") {
 		t.Errorf("who changes is not said:\n%s", out)
 	}
@@ -129,13 +130,13 @@ func (h *handmade) operators(t *testing.T) {
 		t.Fatal(err)
 	}
 	afar := []string{"roster", "suspend", "op-2", "--node", "https://" + string(web), "--ca", "ca/web-ca.pem", "--keyring"}
-	h.refused(exitFailed, append(afar, "minzheng/keys.xq")...) // who runs the node does it there
+	h.refused(cli.ExitFailed, append(afar, "minzheng/keys.xq")...) // who runs the node does it there
 	if out := h.run(append(afar, "audit.xq")...); !strings.HasPrefix(out, "op-2: ") {
 		t.Errorf("suspended from afar are:\n%s", out)
 	}
-	h.refused(exitUsage, append(append(afar, "audit.xq"), "--config", "minzheng/node.yaml")...)
-	h.refused(exitFailed, verb("suspend", "op-2")...)
-	h.refused(exitUsage, verb("suspend")...)
+	h.refused(cli.ExitUsage, append(append(afar, "audit.xq"), "--config", "minzheng/node.yaml")...)
+	h.refused(cli.ExitFailed, verb("suspend", "op-2")...)
+	h.refused(cli.ExitUsage, verb("suspend")...)
 	writeFile(t, file, strings.Replace(string(text), "op-1", "op-2", 1))
 	if out := signed(); !strings.Contains(out, "- op-3: reviewer") || !strings.Contains(out, "+ op-2: case_handler, signs nothing; REINSTATED") {
 		t.Errorf("who comes back is not said:\n%s", out)
@@ -179,7 +180,7 @@ func (h *handmade) olderAdministrators(t *testing.T, before []byte) {
 	if out, err := h.try("member", "submit", "--config", "minzheng/node.yaml", "order.xq"); err == nil {
 		t.Errorf("the administrators of before are back: %s", out)
 	}
-	h.refused(exitFailed, append(lie(func(_ *node.Standing, m *node.StandingMember) { m.Active = false }), "--administrators", "new.yaml")...)
+	h.refused(cli.ExitFailed, append(lie(func(_ *node.Standing, m *node.StandingMember) { m.Active = false }), "--administrators", "new.yaml")...)
 	if m := h.standing().Member(demo.Minzheng); m.Name == "other" || !slices.ContainsFunc(m.Administrators, func(a exchange.Administrator) bool { return a.ID == "owner-2" }) {
 		t.Errorf("the membership is now %+v", m)
 	}

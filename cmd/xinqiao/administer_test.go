@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 )
@@ -47,8 +48,8 @@ func TestNodeErrorExitCodes(t *testing.T) {
 		root := newRoot()
 		root.SetArgs([]string{"system", "list", "--config", config, "--lang", "en"})
 		err := root.ExecuteContext(t.Context())
-		if exitCode(err) != code || strings.Count(errorText(localeOf(root), err), text) != 1 {
-			t.Errorf("exit code %d, %v; want %d and %q once", exitCode(err), err, code, text)
+		if cli.ExitCode(err) != code || strings.Count(cli.ErrorText(cli.LocaleOf(root), err), text) != 1 {
+			t.Errorf("exit code %d, %v; want %d and %q once", cli.ExitCode(err), err, code, text)
 		}
 	}
 	failing := func(err error) string {
@@ -60,22 +61,22 @@ func TestNodeErrorExitCodes(t *testing.T) {
 		return config
 	}
 	for code, kinds := range map[int][]exchange.Kind{
-		exitFailed: {exchange.Internal, exchange.NotFound, exchange.Conflict, exchange.Expired, exchange.Unavailable,
+		cli.ExitFailed: {exchange.Internal, exchange.NotFound, exchange.Conflict, exchange.Expired, exchange.Unavailable,
 			exchange.Undetermined, exchange.Invalid, exchange.TooLarge, exchange.Unsupported},
-		exitUnverified: {exchange.Forged, exchange.Integrity},
-		exitDenied:     {exchange.Denied, exchange.Unauthenticated},
+		cli.ExitUnverified: {exchange.Forged, exchange.Integrity},
+		cli.ExitDenied:     {exchange.Denied, exchange.Unauthenticated},
 	} {
 		for _, kind := range kinds {
 			check(failing(&exchange.Error{Kind: kind, Msg: kind.String(), Hint: "the hint"}), code, "the hint")
 		}
 	}
-	check(failing(errors.New("no kind")), exitFailed, "no kind")
-	check(failing(&exchange.Error{Kind: exchange.Unavailable, Msg: "busy"}), exitFailed, "try again")
+	check(failing(errors.New("no kind")), cli.ExitFailed, "no kind")
+	check(failing(&exchange.Error{Kind: exchange.Unavailable, Msg: "busy"}), cli.ExitFailed, "try again")
 
 	config, plainText := serveAdmin(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "refused\nthe hint", http.StatusConflict)
 	}))
-	check(config, exitFailed, "the hint")
+	check(config, cli.ExitFailed, "the hint")
 	plainText.Close()
-	check(config, exitFailed, "check that the node is running")
+	check(config, cli.ExitFailed, "check that the node is running")
 }

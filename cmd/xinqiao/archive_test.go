@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/ledger/verify"
 )
 
@@ -59,10 +61,10 @@ func TestArchiveDocument(t *testing.T) {
 		{"prove", server.URL, "--trust", "trust.json", "--entry", "1", "--leaf", leaf},
 		{"prove", "archive", "--trust", "trust.json", "--entry", "0", "--leaf", strings.Repeat("ab", 32)},
 	} {
-		h.refused(exitUnverified, append([]string{"ledger"}, args...)...)
+		h.refused(cli.ExitUnverified, append([]string{"ledger"}, args...)...)
 	}
 	writeFile(t, filepath.Join(h.dir, "archive", "checkpoint"), "another ledger\n")
-	h.refused(exitUnverified, "ledger", "archive", "--verify", "archive", "--trust", "trust.json")
+	h.refused(cli.ExitUnverified, "ledger", "archive", "--verify", "archive", "--trust", "trust.json")
 }
 
 // archived returns the hash of the first entry in the archive, and keeps its tree head for later.
@@ -97,16 +99,16 @@ func (h *handmade) exportsRanges(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	trust, err := readTrust(filepath.Join(h.dir, "trust.json"))
+	trust, err := fileio.ReadTrust(filepath.Join(h.dir, "trust.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if r, err := verify.Run(b, trust, nil); err != nil || r.Range.Range != (verify.Range{First: 1, Next: 4}) {
 		t.Errorf("%+v, %v", r.Range, err)
 	}
-	h.refused(exitFailed, "ledger", "export", "--config", "gongan/node.yaml", "--first", "1000000", "--out", "none.zip")
+	h.refused(cli.ExitFailed, "ledger", "export", "--config", "gongan/node.yaml", "--first", "1000000", "--out", "none.zip")
 	for _, args := range [][]string{{"--config", "gongan/node.yaml", "--first", "3", "--last", "2"}, {"--entry", "1", "--last", "2"}, {"--config", "gongan/node.yaml", "--entry", "1"}} {
-		h.refused(exitUsage, append([]string{"ledger", "export", "--out", "none.zip"}, args...)...)
+		h.refused(cli.ExitUsage, append([]string{"ledger", "export", "--out", "none.zip"}, args...)...)
 	}
 	if _, err := os.Stat(filepath.Join(h.dir, "none.zip")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a file that is none: %v", err)

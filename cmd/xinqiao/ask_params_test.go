@@ -4,30 +4,33 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+
+	"xinqiao/cmd/xinqiao/internal/apiform"
+	"xinqiao/cmd/xinqiao/internal/askbatch"
 )
 
 func TestAskParams(t *testing.T) {
 	t.Parallel()
-	params, err := parseParams([]string{"year=2025"})
+	params, err := apiform.ParseParams([]string{"year=2025"})
 	bodies := []json.RawMessage{[]byte(`{"item": "tax/income", "params": {"year": "2020", "months": "2025-01/2025-02"}}`)}
 	if err == nil {
-		err = withParams(bodies, params)
+		err = askbatch.WithParams(bodies, params)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	duty, err := dutyOf(bodies[0], nil)
+	duty, err := askbatch.DutyOf(bodies[0], nil)
 	if want := `"params":{"tax/income":{"months":"2025-01/2025-02","year":"2025"}}`; err != nil ||
 		!strings.Contains(string(duty), want) {
 		t.Errorf("the duty is %s, %v", duty, err)
 	}
 	for _, flags := range [][]string{{"year"}, {"year=25"}, {"year=2024", "year=2025"}} {
-		if _, err := parseParams(flags); err == nil {
+		if _, err := apiform.ParseParams(flags); err == nil {
 			t.Errorf("%q was accepted", flags)
 		}
 	}
 	for _, body := range []string{"null", "[]", `{"params": null}`, `{"params": 1}`} {
-		if withParams([]json.RawMessage{[]byte(body)}, params) == nil {
+		if askbatch.WithParams([]json.RawMessage{[]byte(body)}, params) == nil {
 			t.Errorf("%s was accepted", body)
 		}
 	}

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/askbatch"
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
@@ -65,7 +67,7 @@ func outcomesOf(t *testing.T, said string) string {
 	t.Helper()
 	var outcomes []string
 	for line := range strings.Lines(said) {
-		var a asked
+		var a askbatch.Result
 		if err := json.Unmarshal([]byte(line), &a); err != nil || a.Question != len(outcomes)+1 {
 			t.Fatalf("%v: %s", err, line)
 		}
@@ -92,12 +94,12 @@ func asksATable(t *testing.T, c nodetest.Processes) {
 		demo.Widow().ID+",ZJ-T-3,\"别人\"\"\"\n,ZJ-T-4,\n")
 	run := commandsOf(t, c, demo.Zhujian)
 	ask := []string{"ask", "--key", "a-table", in("question.json"), "--table", in("people.csv"), "--duty", in("duty.json")}
-	first := run(exitFailed, ask...)
+	first := run(cli.ExitFailed, ask...)
 	if got := outcomesOf(t, first); got != "[allowed no_record denied failed]" || !strings.Contains(first, string(exchange.DenyIdentity)) {
 		t.Errorf("outcomes %s: %s", got, first)
 	}
 	before := len(access(t, c.Client(demo.Zhujian), exchange.Allowed))
-	if again := run(exitFailed, ask...); outcomesOf(t, again) != outcomesOf(t, first) || len(access(t, c.Client(demo.Zhujian), exchange.Allowed)) != before {
+	if again := run(cli.ExitFailed, ask...); outcomesOf(t, again) != outcomesOf(t, first) || len(access(t, c.Client(demo.Zhujian), exchange.Allowed)) != before {
 		t.Errorf("asked again: %s", again)
 	}
 }
@@ -112,11 +114,11 @@ func asksAFile(t *testing.T, c nodetest.Processes) {
 	writeFile(t, file, "\ufeff"+questionJSON(t, q)+"\n"+questionJSON(t, denied)+questionJSON(t, subsidy(t, c, 8))+`{"holder":"nobody"}`)
 	run := commandsOf(t, c, demo.Renshe)
 	before := len(access(t, c.Client(demo.Renshe), exchange.Allowed))
-	first := run(exitFailed, "ask", "--key", "a-file-of-four", file)
+	first := run(cli.ExitFailed, "ask", "--key", "a-file-of-four", file)
 	if got := outcomesOf(t, first); got != "[allowed denied allowed failed]" {
 		t.Errorf("outcomes %s: %s", got, first)
 	}
-	if again := run(exitFailed, "ask", "--key", "a-file-of-four", file); again == "" || len(access(t, c.Client(demo.Renshe), exchange.Allowed)) != before+2 {
+	if again := run(cli.ExitFailed, "ask", "--key", "a-file-of-four", file); again == "" || len(access(t, c.Client(demo.Renshe), exchange.Allowed)) != before+2 {
 		t.Errorf("asked again, there are %d accesses, want %d", len(access(t, c.Client(demo.Renshe), exchange.Allowed)), before+2)
 	}
 	answers, evidence := filepath.Join(t.TempDir(), "answers"), filepath.Join(t.TempDir(), "evidence.zip")
@@ -126,13 +128,13 @@ func asksAFile(t *testing.T, c nodetest.Processes) {
 		t.Errorf("the evidence of three answers and a failure: exit code %d\n%s", code, out)
 	}
 	writeFile(t, answers, `{"question":1,"outcome":"failed"}`)
-	run(exitFailed, "ledger", "export", "--of", answers, "--out", evidence)
+	run(cli.ExitFailed, "ledger", "export", "--of", answers, "--out", evidence)
 	writeFile(t, file, questionJSON(t, denied))
-	run(exitDenied, "ask", file)
+	run(cli.ExitDenied, "ask", file)
 	if list := run(0, "call", "GET", "/api/v1/catalogue?q=tax"); !strings.Contains(list, "tax/income-certificate") {
 		t.Errorf("the catalogue: %s", list)
 	}
-	run(exitFailed, "call", "GET", "/api/v1/catalogue", "--get", "nothing")
-	run(exitFailed, "call", "GET", "/api/v1/exchanges/0123456789abcdef0123456789abcdef")
-	run(exitUsage, "call", "PATCH", "/api/v1/catalogue")
+	run(cli.ExitFailed, "call", "GET", "/api/v1/catalogue", "--get", "nothing")
+	run(cli.ExitFailed, "call", "GET", "/api/v1/exchanges/0123456789abcdef0123456789abcdef")
+	run(cli.ExitUsage, "call", "PATCH", "/api/v1/catalogue")
 }

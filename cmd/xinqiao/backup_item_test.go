@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -144,7 +145,7 @@ func (h *handmade) timerRotates() string {
 	for _, name := range kept {
 		writeFile(h.t, filepath.Join(h.dir, name), "older")
 	}
-	var result backupResult
+	var result backupOutput
 	out := h.run(strings.Fields(local.Replace(string(command[1])) + " -o json")...)
 	if err := json.Unmarshal([]byte(out), &result); err != nil || !slices.Equal(result.Deleted, kept[1:2]) {
 		h.t.Fatalf("want only the oldest backup deleted: %v\n%s", err, out)
@@ -208,4 +209,11 @@ func (h *handmade) remove(names ...string) {
 			h.t.Fatal(err)
 		}
 	}
+}
+
+// backupOutput is what `xinqiao backup` prints as JSON.
+type backupOutput struct {
+	admin.Saved
+	File    string   `json:"file"`
+	Deleted []string `json:"deleted,omitempty"` // older backups, by --keep
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
@@ -76,7 +77,7 @@ func TestBackup(t *testing.T) {
 	if _, err := rowAt(t, c, demo.Gongan, after.Receipt.Index); err != nil {
 		t.Fatal(err)
 	}
-	if _, code := p.run("restore", "--config", config, "--in", "gongan.xqb"); code != exitFailed {
+	if _, code := p.run("restore", "--config", config, "--in", "gongan.xqb"); code != cli.ExitFailed {
 		t.Errorf("into the directory of a node that runs: exit code %d", code)
 	}
 	if said := p.must("restore", "--config", config, "--in", "gongan.xqb", "--try", "-o", "json"); !strings.Contains(said, `"department": "gongan"`) || !strings.Contains(said, `"newer": `) {
@@ -88,7 +89,7 @@ func TestBackup(t *testing.T) {
 	if err := c.Kill(ctx, demo.Gongan); err != nil {
 		t.Fatal(err)
 	}
-	if _, code := p.run("restore", "--config", config, "--in", "gongan.xqb"); code != exitFailed {
+	if _, code := p.run("restore", "--config", config, "--in", "gongan.xqb"); code != cli.ExitFailed {
 		t.Errorf("over a ledger: exit code %d", code)
 	}
 	p.must("backup", "--config", config, "--out", "stopped.xqb")
@@ -141,26 +142,26 @@ func (p *people) refusedBackups(dept exchange.Dept) {
 		file []byte
 		code int
 	}{
-		{"nothing", nil, exitUnverified},
-		{"something else", []byte("a letter"), exitUnverified},
-		{"a changed seal", changed(600), exitUnverified},
-		{"a changed byte in the middle", changed(len(good) / 2), exitUnverified},
-		{"a changed byte at the end", changed(len(good) - 1), exitUnverified},
-		{"half of it", good[:len(good)/2], exitUnverified},
-		{"all but a byte", good[:len(good)-1], exitUnverified},
-		{"one byte more", append(bytes.Clone(good), 0), exitUnverified},
+		{"nothing", nil, cli.ExitUnverified},
+		{"something else", []byte("a letter"), cli.ExitUnverified},
+		{"a changed seal", changed(600), cli.ExitUnverified},
+		{"a changed byte in the middle", changed(len(good) / 2), cli.ExitUnverified},
+		{"a changed byte at the end", changed(len(good) - 1), cli.ExitUnverified},
+		{"half of it", good[:len(good)/2], cli.ExitUnverified},
+		{"all but a byte", good[:len(good)-1], cli.ExitUnverified},
+		{"one byte more", append(bytes.Clone(good), 0), cli.ExitUnverified},
 	} {
 		writeFile(t, filepath.Join(p.d, "bad.xqb"), string(c.file))
 		if _, code := p.run("restore", "--config", p.config(dept), "--in", "bad.xqb"); code != c.code {
 			t.Errorf("%s: exit code %d, want %d", c.what, code, c.code)
 		}
 	}
-	if _, code := p.run("restore", "--config", p.config(dept), "--in", "minzheng.xqb"); code != exitFailed {
+	if _, code := p.run("restore", "--config", p.config(dept), "--in", "minzheng.xqb"); code != cli.ExitFailed {
 		t.Errorf("another department's, which this keyring does not open: exit code %d", code)
 	}
 	dir := filepath.Dir(p.config(demo.Minzheng))
 	if _, code := p.run("restore", "--config", p.config(dept), "--in", "minzheng.xqb", "--keyring", filepath.Join(dir, "keys.xq"),
-		"--passphrase-file", filepath.Join(dir, "passphrase")); code != exitDenied {
+		"--passphrase-file", filepath.Join(dir, "passphrase")); code != cli.ExitDenied {
 		t.Errorf("another department's, with its keyring: exit code %d", code)
 	}
 }
@@ -261,17 +262,17 @@ func TestRestoreLostExchange(t *testing.T) {
 		t.Fatal(err)
 	}
 	back := []string{"restore", "--config", config, "--in", "minzheng.xqb", "--key", "offline.key"}
-	if _, code := p.run(back...); code != exitDenied {
+	if _, code := p.run(back...); code != cli.ExitDenied {
 		t.Errorf("with a genesis that nobody vouches for: exit code %d", code)
 	}
 	if _, err := os.Stat(machine); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("something was written: %v", err)
 	}
 	back = append(back, "--genesis-sm3", digest)
-	if _, code := p.run(back[:5]...); code != exitFailed {
+	if _, code := p.run(back[:5]...); code != cli.ExitFailed {
 		t.Errorf("without any key: exit code %d", code)
 	}
-	if _, code := p.run(back...); code != exitFailed {
+	if _, code := p.run(back...); code != cli.ExitFailed {
 		t.Errorf("without the passphrase: exit code %d", code)
 	}
 	writeFile(t, filepath.Join(machine, "passphrase"), string(passphrase))

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/ledger/verify"
 )
 
@@ -26,7 +28,7 @@ func TestBenchEvidence(t *testing.T) {
 	if _, code := runBench(t, "evidence", "--entries", "60", "--out", dir); code != 0 {
 		t.Fatalf("exit %d", code)
 	}
-	trust, err := readTrust(filepath.Join(dir, "trust.json"))
+	trust, err := fileio.ReadTrust(filepath.Join(dir, "trust.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +42,7 @@ func TestBenchEvidence(t *testing.T) {
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 3 {
 		t.Errorf("%v, %v", left, err)
 	}
-	if _, code := runBench(t, "evidence", "--entries", "60", "--out", dir); code != exitFailed {
+	if _, code := runBench(t, "evidence", "--entries", "60", "--out", dir); code != cli.ExitFailed {
 		t.Errorf("into a directory that is there: exit %d", code)
 	}
 }
@@ -48,12 +50,12 @@ func TestBenchEvidence(t *testing.T) {
 func TestBenchUsage(t *testing.T) {
 	t.Parallel()
 	for _, args := range [][]string{{"--seconds", "0"}, {"-o", "xml"}, {"--clients", "0"}, {"--file", "513"}, {"more"}} {
-		if _, code := runBench(t, append([]string{"exchange"}, args...)...); code != exitUsage {
+		if _, code := runBench(t, append([]string{"exchange"}, args...)...); code != cli.ExitUsage {
 			t.Errorf("exchange %v: exit %d", args, code)
 		}
 	}
 	for _, args := range [][]string{{"--seconds", "0"}, {"-o", "xml"}, {"--appenders", "0"}, {"more"}} {
-		if _, code := runBench(t, append([]string{"ledger"}, args...)...); code != exitUsage {
+		if _, code := runBench(t, append([]string{"ledger"}, args...)...); code != cli.ExitUsage {
 			t.Errorf("%v: exit %d", args, code)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -22,7 +23,7 @@ func TestCatalogueByHand(t *testing.T) {
 	h := foundByHand(t)
 	h.run("catalogue", "check", "minzheng/catalogue.json")
 	writeFile(t, filepath.Join(h.dir, "catalogue.json"), "[\n{\"item\": \"civil/marriage-record\"}]\n")
-	h.refused(exitFailed, "catalogue", "check", "catalogue.json")
+	h.refused(cli.ExitFailed, "catalogue", "check", "catalogue.json")
 
 	const item = "civil/marriage-record"
 	stands := func(state node.CatalogueState, reviewed bool) {
@@ -57,7 +58,7 @@ func TestCatalogueByHand(t *testing.T) {
 	h.run("catalogue", "check", "minzheng/catalogue.json", "--config", "minzheng/node.yaml")
 	changed := strings.Replace(string(text), `"updated":"realtime"`, `"updated":"daily"`, 1)
 	writeFile(t, filepath.Join(h.dir, "catalogue.json"), changed)
-	h.refused(exitFailed, "catalogue", "check", "catalogue.json", "--config", "minzheng/node.yaml")
+	h.refused(cli.ExitFailed, "catalogue", "check", "catalogue.json", "--config", "minzheng/node.yaml")
 	writeFile(t, filepath.Join(h.dir, "catalogue.json"), strings.Replace(changed, `"version":1`, `"version":2`, 1))
 	h.run("catalogue", "check", "catalogue.json", "--config", "minzheng/node.yaml")
 	if list := h.run("catalogue", "list", "minzheng", "--config", "zhujian/node.yaml"); !strings.Contains(list, item) {
@@ -65,7 +66,7 @@ func TestCatalogueByHand(t *testing.T) {
 	}
 	review("--object", item, "--text", "使用条件没有依据", "--article", "第十五条")
 	stands(node.ItemObjected, true)
-	h.refused(exitFailed, "share", "request", "wanted.yaml", "--document", "住建函〔2026〕12号", "--config", "zhujian/node.yaml")
+	h.refused(cli.ExitFailed, "share", "request", "wanted.yaml", "--document", "住建函〔2026〕12号", "--config", "zhujian/node.yaml")
 	if shown := h.run("catalogue", "show", item, "--config", "zhujian/node.yaml"); !strings.Contains(shown, "使用条件没有依据") {
 		t.Errorf("it is not said why:\n%s", shown)
 	}
@@ -74,5 +75,5 @@ func TestCatalogueByHand(t *testing.T) {
 	review("--lift", item)
 	stands(node.ItemInForce, true)
 	h.run("share", "request", "wanted.yaml", "--document", "住建函〔2026〕12号", "--config", "zhujian/node.yaml")
-	h.refused(exitFailed, "catalogue", "review", "gongan", "--lift", item, "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
+	h.refused(cli.ExitFailed, "catalogue", "review", "gongan", "--lift", item, "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/xuri/excelize/v2"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/nodetest"
@@ -19,7 +20,7 @@ import (
 
 func TestCatalogueWorkbook(t *testing.T) {
 	t.Parallel()
-	cfg, err := loadNode(nodetest.Bootstrap(t).Site(demo.Minzheng).Config)
+	cfg, err := cli.LoadNode(nodetest.Bootstrap(t).Site(demo.Minzheng).Config)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +39,7 @@ func TestCatalogueWorkbook(t *testing.T) {
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); errors.Join(wantErr, err) != nil || diff != "" {
 		t.Errorf("%v, %v\n%s", wantErr, err, diff)
 	}
-	run(exitFailed, "already exists", "import", book, "--out", file)
+	run(cli.ExitFailed, "already exists", "import", book, "--out", file)
 	run(0, "wrote", "import", book, "--out", file, "--replace")
 
 	before, readErr := os.ReadFile(file)
@@ -49,7 +50,7 @@ func TestCatalogueWorkbook(t *testing.T) {
 	if err := errors.Join(readErr, f.SetCellStr("目录项", "J2", "常常"), f.Save(), f.Close()); err != nil {
 		t.Fatal(err)
 	}
-	run(exitFailed, "工作表“目录项”第 2 行 J 列（更新频率）", "import", book, "--out", file, "--replace", "--lang", "zh")
+	run(cli.ExitFailed, "工作表“目录项”第 2 行 J 列（更新频率）", "import", book, "--out", file, "--replace", "--lang", "zh")
 	if after, err := os.ReadFile(file); err != nil || !bytes.Equal(before, after) {
 		t.Errorf("a failed import changed the catalogue: %v", err)
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
@@ -120,12 +122,12 @@ func items(cmd *cobra.Command) (names []string) {
 func catalogued(cmd *cobra.Command) (list []exchange.CatalogueItem) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), completeWithin)
 	defer cancel()
-	if c, err := apiClient(cmd); err == nil {
+	if c, err := cli.Client(cmd); err == nil {
 		list, _ = c.Catalogue(ctx, "") // a shell has no place for an error
 		return list
 	}
 	cmd.SetContext(ctx)
-	s, err := readCatalogue(cmd)
+	s, err := snapshot.Catalogue(cmd)
 	if err != nil {
 		return nil
 	}

@@ -66,7 +66,7 @@ func TestConfigReference(t *testing.T) {
 		t.Fatalf("%s does not match node.Config:\n%s", configDocsFile, strings.Join(problems, "\n"))
 	}
 	for code, name := range map[string]string{"en": "configuration.md", "zh": "configuration.zh-CN.md"} {
-		path, want := "../../deploy/docs/reference/"+name, docs.render(newLocale(t, code).content(), types)
+		path, want := "../../deploy/docs/reference/"+name, docs.render(newLocale(t, code).Content(), types)
 		if *updateReference {
 			if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 				t.Fatal(err)

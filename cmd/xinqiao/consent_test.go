@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/apiform"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
@@ -39,13 +40,13 @@ func TestSaysTheSame(t *testing.T) {
 		}
 		return gm.Preimage(exchange.DomainConsent, b)
 	}
-	if who, err := saysTheSame(form, statement(), now); err != nil || who != "zhujian on the ledger example/ledger" {
+	if who, err := apiform.CheckStatement(form, statement(), now); err != nil || who != "zhujian on the ledger example/ledger" {
 		t.Errorf("%q, %v", who, err)
 	}
 	for part, other := range map[string]any{"case": "ZJ-CLI-2", "maxReads": 3.0, "views": []any{}, "notAfter": "2036-01-01T00:00:00Z", "provider": "gongan", "notice": nil, "notBefore": now.Add(time.Hour).Format(time.RFC3339)} {
 		was := said[part]
 		said[part] = other
-		if _, err := saysTheSame(form, statement(), now); err == nil {
+		if _, err := apiform.CheckStatement(form, statement(), now); err == nil {
 			t.Errorf("another %s is signed", part)
 		}
 		said[part] = was
@@ -55,11 +56,11 @@ func TestSaysTheSame(t *testing.T) {
 		same       bool
 	}{{nil, true, false}, {false, true, false}, {true, nil, false}, {true, true, true}, {false, nil, true}} {
 		form["periodic"], said["periodic"] = c.form, c.said
-		if _, err := saysTheSame(form, statement(), now); (err == nil) != c.same {
+		if _, err := apiform.CheckStatement(form, statement(), now); (err == nil) != c.same {
 			t.Errorf("periodic is %v in the form and %v in the statement: %v", c.form, c.said, err)
 		}
 	}
-	if _, err := saysTheSame(form, gm.Preimage(exchange.DomainWithdrawal, []byte(`{}`)), now); err == nil {
+	if _, err := apiform.CheckStatement(form, gm.Preimage(exchange.DomainWithdrawal, []byte(`{}`)), now); err == nil {
 		t.Error("a withdrawal is signed for a consent")
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/copyfile"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
@@ -65,7 +67,7 @@ func copiesByHand(t *testing.T, c nodetest.Processes) {
 			t.Fatalf("exit code %d: %s", code, text)
 		}
 	}
-	fetch(exitFailed, "--readable")
+	fetch(cli.ExitFailed, "--readable")
 	fetch(0)
 	whole, err := os.ReadFile(out)
 	if err != nil {
@@ -99,16 +101,16 @@ func copiesByHand(t *testing.T, c nodetest.Processes) {
 	}
 	root := filepath.Join(c.Dir, "ca", "root.pem")
 	alone(0, out, root)
-	alone(exitUnverified, altered, root)
-	alone(exitUnverified, out, filepath.Join(c.Dir, "web-ca.pem"))
+	alone(cli.ExitUnverified, altered, root)
+	alone(cli.ExitUnverified, out, filepath.Join(c.Dir, "web-ca.pem"))
 	for what, wrong := range repacked(t, out) {
-		alone(map[bool]int{true: exitUnverified}[what != "the same"], wrong, root)
+		alone(map[bool]int{true: cli.ExitUnverified}[what != "the same"], wrong, root)
 	}
 	t.Run("openssl checks the seal", func(t *testing.T) { sealedForOpenSSL(t, out) })
 	check(0, out, "--purpose", string(q.Purpose), "--matter", string(q.Matter))
-	check(exitUnverified, out, "--matter", "000714003000")
-	check(exitUnverified, altered)
-	check(exitUnverified, site.Config)
+	check(cli.ExitUnverified, out, "--matter", "000714003000")
+	check(cli.ExitUnverified, altered)
+	check(cli.ExitUnverified, site.Config)
 }
 
 // repacked are copies of a copy, all with what the holder has signed in them and, but for one, with
@@ -121,7 +123,7 @@ func repacked(t *testing.T, copied string) map[string]string {
 	}
 	defer z.Close()
 	original := z.File[len(z.File)-1].Name
-	signed, err := readEntry(z.File[1], maxNote)
+	signed, err := copyfile.ReadEntry(z.File[1], copyfile.MaxNote)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +159,7 @@ func repacked(t *testing.T, copied string) map[string]string {
 		var b bytes.Buffer
 		to := zip.NewWriter(&b)
 		for i, f := range z.File {
-			content, err := readEntry(f, 1<<30)
+			content, err := copyfile.ReadEntry(f, 1<<30)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -203,7 +205,7 @@ func sealedForOpenSSL(t *testing.T, copied string) {
 	}
 	defer z.Close()
 	for _, f := range z.File {
-		b, err := readEntry(f, 1<<30)
+		b, err := copyfile.ReadEntry(f, 1<<30)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/copyfile"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
@@ -96,7 +98,7 @@ func unpackCopy(t *testing.T, name string) (names []string, files map[string][]b
 	defer z.Close()
 	files = map[string][]byte{}
 	for _, f := range z.File {
-		if files[f.Name], err = readEntry(f, exchange.MaxPart); err != nil {
+		if files[f.Name], err = copyfile.ReadEntry(f, exchange.MaxPart); err != nil {
 			t.Fatal(err)
 		}
 		names = append(names, f.Name)
@@ -143,7 +145,7 @@ func TestReadableCopy(t *testing.T) {
 	}
 	r.fetch(t, 0, id, out)
 	otherID := r.ask(t, "2")
-	r.fetch(t, exitFailed, otherID, out) // it holds another copy
+	r.fetch(t, cli.ExitFailed, otherID, out) // it holds another copy
 	r.fetch(t, 0, otherID, otherOut, "--readable")
 	_, files := unpackCopy(t, out)
 	_, other := unpackCopy(t, otherOut)
@@ -156,13 +158,13 @@ func TestReadableCopy(t *testing.T) {
 		want    int
 	}{
 		"unchanged":                {nil, 0},
-		"the original for it":      {map[string][]byte{"readable.pdf": r.original}, exitUnverified},
-		"another original":         {map[string][]byte{"original.pdf": files["readable.pdf"]}, exitUnverified},
-		"the holder's certificate": {map[string][]byte{"recipient.pem": files["holder.pem"]}, exitUnverified},
+		"the original for it":      {map[string][]byte{"readable.pdf": r.original}, cli.ExitUnverified},
+		"another original":         {map[string][]byte{"original.pdf": files["readable.pdf"]}, cli.ExitUnverified},
+		"the holder's certificate": {map[string][]byte{"recipient.pem": files["holder.pem"]}, cli.ExitUnverified},
 		"a statement to match": {map[string][]byte{"readable.pdf": r.original, "readable.tbs": bytes.Replace(
-			files["readable.tbs"], hash(files["readable.pdf"]), hash(r.original), 1)}, exitUnverified},
+			files["readable.tbs"], hash(files["readable.pdf"]), hash(r.original), 1)}, cli.ExitUnverified},
 		"another copy's, signed": {map[string][]byte{"readable.pdf": other["readable.pdf"],
-			"readable.tbs": other["readable.tbs"], "readable.sig": other["readable.sig"]}, exitUnverified},
+			"readable.tbs": other["readable.tbs"], "readable.sig": other["readable.sig"]}, cli.ExitUnverified},
 	} {
 		changed := changedCopy(t, out, c.changes)
 		for flag, file := range map[string]string{"--config": r.Site(demo.Zhujian).Config,

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/copyfile"
 	"xinqiao/exchange"
 )
 
@@ -26,7 +28,7 @@ func TestMisused(t *testing.T) {
 		"by another department": {exchange.Annotation{Recipient: "renshe"}, now, false}, "for another purpose": {exchange.Annotation{Purpose: "social-subsidy"}, now, false},
 		"in another matter": {exchange.Annotation{Matter: "000714003000"}, now, false},
 	} {
-		if err := misused(made, c.use, c.at); (err == nil) != c.good {
+		if err := copyfile.Misused(made, c.use, c.at); (err == nil) != c.good {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -38,7 +40,7 @@ func TestErrorsSpeakToNoTerminal(t *testing.T) {
 	t.Parallel()
 	name := filepath.Join(t.TempDir(), "scan\x1b[2J\rgenuine.zip")
 	writeFile(t, name, "none")
-	if code, text := exits(t, "xinqiao", "copy", "check", name, "--root", name); code != exitUnverified || strings.ContainsAny(text, "\x1b\r") {
+	if code, text := exits(t, "xinqiao", "copy", "check", name, "--root", name); code != cli.ExitUnverified || strings.ContainsAny(text, "\x1b\r") {
 		t.Errorf("exit code %d: %q", code, text)
 	}
 }
@@ -62,7 +64,7 @@ func TestCopyHasNoSecondNames(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return onlyCopied(bytes.NewReader(file), z.File, []string{"holder.pem"}, int64(len(file)))
+		return copyfile.OnlyCopied(bytes.NewReader(file), z.File, []string{"holder.pem"}, int64(len(file)))
 	}
 	good := b.Bytes()
 	if !accepted(good) {

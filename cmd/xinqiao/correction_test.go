@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
@@ -39,8 +40,8 @@ func correctsByHand(t *testing.T, c nodetest.Processes, answer exchange.Answer, 
 		return c
 	}
 	file := []string{"file", answer.ID, "taxable_income", "--value-file", value, "--evidence", scan, "--wish", "put it right", "-o", "json"}
-	as(demo.Gongan, exitFailed, file...)
-	as(demo.Renshe, exitUsage, file[:3]...)
+	as(demo.Gongan, cli.ExitFailed, file...)
+	as(demo.Renshe, cli.ExitUsage, file[:3]...)
 	filed := read(as(demo.Renshe, 0, file...))
 	if filed.State != exchange.CorrectionAsked || filed.Holder != demo.Shuiwu || filed.Access != answer.Receipt.Index {
 		t.Errorf("filed: %+v", filed)
@@ -55,10 +56,10 @@ func correctsByHand(t *testing.T, c nodetest.Processes, answer exchange.Answer, 
 	if detail.Value != "58000.00" || detail.Subject == nil || detail.Subject.ID != q.Subject.ID || len(detail.Evidence) != 1 {
 		t.Fatalf("the holder is shown %+v", detail)
 	}
-	as(demo.Shuiwu, exitUsage, "answer", filed.ID, "kept")
-	as(demo.Renshe, exitFailed, "answer", filed.ID, "corrected")
+	as(demo.Shuiwu, cli.ExitUsage, "answer", filed.ID, "kept")
+	as(demo.Renshe, cli.ExitFailed, "answer", filed.ID, "corrected")
 	as(demo.Shuiwu, 0, "answer", filed.ID, "kept", "--reason", "seen the return")
-	as(demo.Shuiwu, exitFailed, "answer", filed.ID, "corrected")
+	as(demo.Shuiwu, cli.ExitFailed, "answer", filed.ID, "corrected")
 	for _, dept := range []exchange.Dept{demo.Renshe, demo.Shuiwu} {
 		if table := as(dept, 0, "list"); !strings.Contains(table, filed.ID) || !strings.Contains(table, string(q.Case)) || strings.Contains(table, q.Subject.ID) || strings.Contains(table, "58000") {
 			t.Errorf("%s lists\n%s", dept, table)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
@@ -25,9 +26,9 @@ func certifiesDisposal(t *testing.T, c nodetest.Processes, answer exchange.Answe
 		}
 		return out
 	}
-	as(demo.Renshe, exitUsage, "certify", at)
-	as(demo.Renshe, exitUsage, "certify", at, "--how", "lost")
-	as(demo.Shuiwu, exitFailed, "certify", at, "--how", "destroyed")
+	as(demo.Renshe, cli.ExitUsage, "certify", at)
+	as(demo.Renshe, cli.ExitUsage, "certify", at, "--how", "lost")
+	as(demo.Shuiwu, cli.ExitFailed, "certify", at, "--how", "destroyed")
 	var certified exchange.Certified
 	if err := json.Unmarshal([]byte(as(demo.Renshe, 0, "certify", at, "--how", "destroyed", "-o", "json")), &certified); err != nil || certified.By.IsZero() {
 		t.Fatalf("%+v %v", certified, err)

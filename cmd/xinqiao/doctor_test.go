@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/diagnosis"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
@@ -17,8 +19,8 @@ func TestDoctorWords(t *testing.T) {
 	t.Parallel()
 	seen := map[node.Reason]bool{}
 	for _, r := range node.Reasons() {
-		a, ok := doctorAdvice(r)
-		if !ok || a.why == "" || a.do == "" || a.whyEN == "" || a.doEN == "" || seen[r] {
+		a, ok := diagnosis.For(r)
+		if !ok || a.Why == "" || a.Do == "" || a.WhyEN == "" || a.DoEN == "" || seen[r] {
 			t.Errorf("%s: %+v, listed before: %v", r, a, seen[r])
 		}
 		seen[r] = true
@@ -32,10 +34,10 @@ func TestDoctorCommand(t *testing.T) {
 	config := n.Site(demo.Gongan).Config
 	cmd := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "doctor", "--config", config, "-o", "json", "--lang", "en")
 	out, err := cmd.Output()
-	if cmd.ProcessState.ExitCode() != exitFailed {
+	if cmd.ProcessState.ExitCode() != cli.ExitFailed {
 		t.Errorf("nobody runs: %v", err)
 	}
-	var rows []explained
+	var rows []doctorRow
 	if err := json.Unmarshal(out, &rows); err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +52,14 @@ func TestDoctorCommand(t *testing.T) {
 	if _, out := exits(t, "xinqiao", "doctor", "--config", config, "-o", "json", "--wait", "1ms"); !strings.Contains(out, string(node.ReasonNotRunning)) {
 		t.Errorf("it does not miss the node that it was to wait for: %s", out)
 	}
-	if code, out := exits(t, "xinqiao", "doctor", "--config", config, "--lang", "fr"); code != exitUsage {
+	if code, out := exits(t, "xinqiao", "doctor", "--config", config, "--lang", "fr"); code != cli.ExitUsage {
 		t.Errorf("another language: exit code %d: %s", code, out)
 	}
+}
+
+// doctorRow is a finding with its words.
+type doctorRow struct {
+	node.Finding
+	Why string `json:"why,omitempty"`
+	Do  string `json:"do,omitempty"`
 }

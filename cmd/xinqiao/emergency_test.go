@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
@@ -158,7 +159,7 @@ func TestEmergencyByHand(t *testing.T) {
 		return info.ID, a.Receipt.Index
 	}
 	id, at := use()
-	h.refused(exitFailed, "emergency", "review", id, "justified", "--text", "too early", "--config", "gongan/node.yaml")
+	h.refused(cli.ExitFailed, "emergency", "review", id, "justified", "--text", "too early", "--config", "gongan/node.yaml")
 	wait.For(h.t, "a third department sees it", func() error {
 		if list := h.emergencies(demo.Gongan); len(list) != 1 || list[0].ID != id || list[0].Grantee != demo.Zhujian || list[0].Reads != 1 {
 			return fmt.Errorf("%+v", list)
@@ -170,7 +171,7 @@ func TestEmergencyByHand(t *testing.T) {
 	}
 	review := []string{"emergency", "review", id, "unjustified", "--text", "no such incident"}
 	for _, dept := range []string{"zhujian", "minzheng"} {
-		h.refused(exitFailed, append(review, "--config", dept+"/node.yaml")...)
+		h.refused(cli.ExitFailed, append(review, "--config", dept+"/node.yaml")...)
 	}
 	reviewed := func(dept exchange.Dept, want authority.Verdict) {
 		t.Helper()
@@ -204,7 +205,7 @@ func TestEmergencyByHand(t *testing.T) {
 	if _, err := declare(); exchange.AsError(err).Code != exchange.DenyEmergency {
 		t.Errorf("after an unjustified one: %v", err)
 	}
-	h.refused(exitFailed, "emergency", "review", id, "lifted", "--text", "x", "--config", "gongan/node.yaml")
+	h.refused(cli.ExitFailed, "emergency", "review", id, "lifted", "--text", "x", "--config", "gongan/node.yaml")
 
 	time.Sleep(time.Until(h.emergencies(demo.Gongan)[0].Ends) + time.Second)
 	reviewed(demo.Minzheng, authority.Unjustified)

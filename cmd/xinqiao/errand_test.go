@@ -9,6 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/apiform"
+	"xinqiao/cmd/xinqiao/internal/cli"
 )
 
 // TestNoticeIsText: what a node gives somebody to read before they consent hides nothing in their terminal.
@@ -36,16 +41,16 @@ func TestNoticeIsText(t *testing.T) {
 // for another flag.
 func TestNothingIsNoEvidence(t *testing.T) {
 	t.Parallel()
-	cmd := newConsentCommand()
+	cmd := new(cobra.Command)
 	cmd.SetIn(strings.NewReader("990102198808080037\n"))
-	if _, err := aSubject()(cmd, []string{"-"}); err != nil {
+	if _, err := apiform.Subject()(cmd, []string{"-"}); err != nil {
 		t.Fatal(err)
 	}
 	empty, full := filepath.Join(t.TempDir(), "empty"), filepath.Join(t.TempDir(), "full")
 	writeFile(t, empty, "")
 	writeFile(t, full, "signed")
 	for path, want := range map[string]bool{"-": false, empty: false, full: true} {
-		if got, err := hashes()(cmd, []string{path}); (err == nil) != want {
+		if got, err := apiform.Hashes()(cmd, []string{path}); (err == nil) != want {
 			t.Errorf("%s: %v, %v", path, got, err)
 		}
 	}
@@ -55,7 +60,7 @@ func TestNothingIsNoEvidence(t *testing.T) {
 // whom the answer is about.
 func TestSlipNamesNobody(t *testing.T) {
 	t.Parallel()
-	_, err := member([]byte(`{"subject": {"id": "990102198808080037"}, "id": "1"}`), "subjects")
+	_, err := cli.JSONField([]byte(`{"subject": {"id": "990102198808080037"}, "id": "1"}`), "subjects")
 	if err == nil || strings.Contains(err.Error(), "990102198808080037") || !strings.Contains(err.Error(), "id, subject") {
 		t.Errorf("%v", err)
 	}
@@ -65,7 +70,7 @@ func TestSlipNamesNobody(t *testing.T) {
 func TestAnswersHoldNoCommands(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
-	printAnswer(&out, "", json.RawMessage(`{"id": "1", "views": [{"item": "a\u001b[2J", "reads": 12345678901}], "text": "one\nstate  withdrawn\u202e"}`))
+	cli.PrintFields(&out, "", json.RawMessage(`{"id": "1", "views": [{"item": "a\u001b[2J", "reads": 12345678901}], "text": "one\nstate  withdrawn\u202e"}`))
 	if want := "id\t1\nviews.item\t\"a\\x1b[2J\"\nviews.reads\t12345678901\ntext\tone\n\t\"state  withdrawn\\u202e\"\n"; out.String() != want {
 		t.Errorf("%q", out.String())
 	}

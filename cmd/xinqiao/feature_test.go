@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange/demo"
 	"xinqiao/ledger"
 )
@@ -17,8 +18,8 @@ func TestFeaturesOfNewLedger(t *testing.T) {
 	h := foundByHand(t)
 	h.standing()
 	enable := strings.Fields("feature enable --standing standing.json --keyring authority/keys.xq --out order.xq")
-	h.refused(exitFailed, enable...)
-	h.refused(exitUsage, append(enable, "no-such-feature")...)
+	h.refused(cli.ExitFailed, enable...)
+	h.refused(cli.ExitUsage, append(enable, "no-such-feature")...)
 
 	buildsPublicSite(t, h)
 

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/render"
 )
 
 func TestWindowIsWrittenInWords(t *testing.T) {
@@ -11,7 +13,7 @@ func TestWindowIsWrittenInWords(t *testing.T) {
 	cmd.SetContext(t.Context())
 	for seconds, want := range map[int]string{30 * 86400: "30 days", 86400: "24 hours", 3600: "1 hour",
 		600: "10 minutes", 60: "1 minute", 90: "90 seconds"} {
-		if got := window(cmd, seconds); got != want {
+		if got := render.Window(cmd, seconds); got != want {
 			t.Errorf("%d seconds: got %q, want %q", seconds, got, want)
 		}
 	}

@@ -20,6 +20,8 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
@@ -92,7 +94,7 @@ func (h *handmade) appoint(dept exchange.Dept) {
 	for _, role := range []string{"owner", "security"} {
 		lines += h.run("admin", "key", "--keyring", string(dept)+"-"+role+".xq", "--id", role+"-1", "--role", role)
 	}
-	writeFile(h.t, filepath.Join(h.dir, string(dept), nodeAdmins), lines)
+	writeFile(h.t, filepath.Join(h.dir, string(dept), pki.AdminsFile), lines)
 }
 
 // signRules has both sign the department's rules and its roster, as they lie there now.
@@ -197,7 +199,7 @@ func (h *handmade) found(depts []exchange.Dept) {
 		text = strings.ReplaceAll(text, fmt.Sprintf("127.0.0.1:174%d3", 4+i), raft)
 		text = strings.ReplaceAll(text, fmt.Sprintf("127.0.0.1:174%d4", 4+i), peer)
 	}
-	for _, name := range []string{pkiSign, pkiEnc} {
+	for _, name := range []string{pki.SignFile, pki.EncFile} {
 		text = strings.ReplaceAll(text, "gongan/"+name, "post/gongan/"+name)
 	}
 	writeFile(t, filepath.Join(h.dir, "charter.yaml"), text)
@@ -207,7 +209,7 @@ func (h *handmade) found(depts []exchange.Dept) {
 	}
 	writeFile(t, filepath.Join(h.dir, "baseline.yaml"), string(baseline))
 	h.run("genesis", "--charter", "charter.yaml", "--keyring", "authority/keys.xq", "--out", ".", "-o", "json")
-	h.post(demo.Gongan, nodeGenesis, nodeTrust, "issuing/"+pkiCRL)
+	h.post(demo.Gongan, pki.GenesisFile, pki.TrustFile, "issuing/"+pki.CRLFile)
 	h.run("join", "--config", "gongan/node.yaml", "--from", "post/gongan")
 	for _, dept := range depts {
 		h.signRules(dept)
@@ -264,7 +266,7 @@ func TestFoundByHand(t *testing.T) {
 	h.serve(demo.Zhujian)
 	h.ready(demo.Zhujian)
 
-	chain, err := readCertificate(filepath.Join(h.dir, "gongan", pkiSign))
+	chain, err := fileio.ReadCertificate(filepath.Join(h.dir, "gongan", pki.SignFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -315,7 +317,7 @@ func department(t *testing.T, dir string, dept exchange.Dept, raft, peer, web st
 	if err != nil {
 		t.Fatal(err)
 	}
-	writeFile(t, filepath.Join(dir, nodeOwnRule), string(own))
+	writeFile(t, filepath.Join(dir, pki.OwnRuleFile), string(own))
 	if dept == demo.Minzheng { // the rule that the charter's grant is for
 		usual := strings.NewReplacer("[consent, emergency]", "[consent]", "allow: {basis: emergency, ", "allow: {basis: consent, ")
 		writeFile(t, filepath.Join(dir, marriageRule), usual.Replace(urgentRule))

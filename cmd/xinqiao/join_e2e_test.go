@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
@@ -42,17 +44,17 @@ func TestInitAndJoin(t *testing.T) {
 	join := func(more ...string) []string {
 		return append([]string{"join", "--config", config, "--from", "post/renshe"}, more...)
 	}
-	h.refused(exitFailed, join()...) // no genesis has come
+	h.refused(cli.ExitFailed, join()...) // no genesis has come
 
-	h.post(demo.Renshe, nodeGenesis, nodeTrust)
-	genesis, err := os.ReadFile(filepath.Join(h.dir, nodeGenesis))
+	h.post(demo.Renshe, pki.GenesisFile, pki.TrustFile)
+	genesis, err := os.ReadFile(filepath.Join(h.dir, pki.GenesisFile))
 	if err != nil {
 		t.Fatal(err)
 	}
 	sum := gm.Emmansun().Sum(genesis)
 	digest := hex.EncodeToString(sum[:])
 	h.attackOnTheWay(join, digest)
-	for _, name := range []string{nodeGenesis, pkiSign, pkiEnc, pkiWeb, pkiWebKey} {
+	for _, name := range []string{pki.GenesisFile, pki.SignFile, pki.EncFile, pki.WebFile, pki.WebKeyFile} {
 		if _, err := os.Stat(filepath.Join(h.dir, "renshe", name)); !errors.Is(err, os.ErrNotExist) {
 			t.Fatalf("%s was put in place although what was sent did not hold: %v", name, err)
 		}
@@ -63,7 +65,7 @@ func TestInitAndJoin(t *testing.T) {
 		"--administrators", "renshe/administrators.yaml", "--sign-cert", "post/renshe/sign.pem", "--enc-cert", "post/renshe/enc.pem"); err != nil {
 		t.Fatal(err)
 	}
-	h.post(demo.Renshe, nodeOrder)
+	h.post(demo.Renshe, pki.OrderFile)
 	var j node.Joining
 	if err := json.Unmarshal([]byte(h.run(join("--genesis-sm3", digest, "-o", "json")...)), &j); err != nil {
 		t.Fatal(err)
@@ -71,14 +73,14 @@ func TestInitAndJoin(t *testing.T) {
 	if j.Department != demo.Renshe || !j.Ordered || j.Founding || j.Vote || len(j.Reached) != 3 || j.Genesis != digest {
 		t.Errorf("joins as %+v", j)
 	}
-	if info, err := os.Stat(filepath.Join(h.dir, "renshe", pkiWebKey)); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(filepath.Join(h.dir, "renshe", pki.WebKeyFile)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("web.key: %v %v", info, err)
 	}
 
 	h.signRules(demo.Renshe)
 	// Started before the ledger knows it, it waits; then the leader comes to it.
 	h.serve(demo.Renshe)
-	h.run("member", "submit", "--config", "minzheng/node.yaml", nodeOrder)
+	h.run("member", "submit", "--config", "minzheng/node.yaml", pki.OrderFile)
 	h.ready(demo.Renshe)
 	if out := h.run("policy", "publish", "--config", config); !strings.Contains(out, "restrictions version 1: in force already") {
 		t.Errorf("what was signed before the first start is not published: %s", out)
@@ -118,7 +120,7 @@ func (h *handmade) attackOnTheWay(join func(...string) []string, digest string) 
 	if err := h.sign("withdraw", demo.Gongan, "--certificates"); err != nil {
 		h.t.Fatal(err)
 	}
-	stranger := read(filepath.Join(h.dir, nodeOrder))
+	stranger := read(filepath.Join(h.dir, pki.OrderFile))
 	h.run("member", "set", "renshe", "--name", "n", "--name-en", "n", "--uscc", "1", "--raft", "127.0.0.1:1", "--peer", "127.0.0.1:2",
 		"--administrators", "renshe/administrators.yaml", "--sign-cert", "post/renshe/sign.pem", "--enc-cert", "post/renshe/enc.pem", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "elsewhere.xq")
 	// A snapshot with the authority's certificate would have the command refuse another keyring.
@@ -128,32 +130,32 @@ func (h *handmade) attackOnTheWay(join func(...string) []string, digest string) 
 		"--administrators", "renshe/administrators.yaml", "--sign-cert", "post/renshe/sign.pem", "--enc-cert", "post/renshe/enc.pem", "--standing", "standing.json", "--keyring", "evil/keys.xq", "--out", "forged.xq")
 
 	var genesis node.Genesis
-	if err := json.Unmarshal([]byte(read(at(nodeGenesis))), &genesis); err != nil {
+	if err := json.Unmarshal([]byte(read(at(pki.GenesisFile))), &genesis); err != nil {
 		h.t.Fatal(err)
 	}
 	genesis.Origin = "evil.example/ledger"
 	for _, c := range []struct{ what, name, text string }{
-		{"another exchange's certificate", pkiSign, read(filepath.Join(h.dir, "evil/renshe/sign.pem"))},
-		{"another department's certificate", pkiSign, read(filepath.Join(h.dir, "minzheng/sign.pem"))},
-		{"the certificates exchanged", pkiSign, read(at(pkiEnc))},
-		{"another ledger under the same signatures", nodeGenesis, string(mustJSON(h.t, genesis))},
-		{"another ledger's trust file", nodeTrust, strings.Replace(read(at(nodeTrust)), "city.gov", "evil.gov", 1)},
-		{"an order that admits nobody", nodeOrder, stranger},
-		{"an order that another has signed", nodeOrder, read(filepath.Join(h.dir, "forged.xq"))},
-		{"an order with other addresses", nodeOrder, read(filepath.Join(h.dir, "elsewhere.xq"))},
-		{"an order that is none", nodeOrder, "order"},
+		{"another exchange's certificate", pki.SignFile, read(filepath.Join(h.dir, "evil/renshe/sign.pem"))},
+		{"another department's certificate", pki.SignFile, read(filepath.Join(h.dir, "minzheng/sign.pem"))},
+		{"the certificates exchanged", pki.SignFile, read(at(pki.EncFile))},
+		{"another ledger under the same signatures", pki.GenesisFile, string(mustJSON(h.t, genesis))},
+		{"another ledger's trust file", pki.TrustFile, strings.Replace(read(at(pki.TrustFile)), "city.gov", "evil.gov", 1)},
+		{"an order that admits nobody", pki.OrderFile, stranger},
+		{"an order that another has signed", pki.OrderFile, read(filepath.Join(h.dir, "forged.xq"))},
+		{"an order with other addresses", pki.OrderFile, read(filepath.Join(h.dir, "elsewhere.xq"))},
+		{"an order that is none", pki.OrderFile, "order"},
 	} {
 		was, err := os.ReadFile(at(c.name))
 		writeFile(h.t, at(c.name), c.text)
 		h.t.Log(c.what)
-		h.refused(exitUnverified, join()...)
+		h.refused(cli.ExitUnverified, join()...)
 		if err != nil {
 			_ = os.Remove(at(c.name)) // it was not there
 		} else {
 			writeFile(h.t, at(c.name), string(was))
 		}
 	}
-	h.refused(exitUnverified, join("--genesis-sm3", strings.Repeat("0", len(digest)))...)
+	h.refused(cli.ExitUnverified, join("--genesis-sm3", strings.Repeat("0", len(digest)))...)
 }
 
 // leads makes dept the leader of three voters. It lets one voter fall behind and stops the other, so that dept alone
@@ -180,7 +182,7 @@ func TestJoinUnderALeaderOfAnotherGeneration(t *testing.T) {
 		raft, peer := h.initialise(dept)
 		h.order("set", dept, "--administrators", string(dept)+"/administrators.yaml", "--name", "部门", "--name-en", "Department", "--uscc", "11330100MB1234567X", "--raft", raft, "--peer", peer,
 			"--sign-cert", "post/"+string(dept)+"/sign.pem", "--enc-cert", "post/"+string(dept)+"/enc.pem")
-		h.post(dept, nodeGenesis, nodeOrder)
+		h.post(dept, pki.GenesisFile, pki.OrderFile)
 		h.run("join", "--config", string(dept)+"/node.yaml", "--from", "post/"+string(dept))
 		h.serve(dept)
 		h.ready(dept)

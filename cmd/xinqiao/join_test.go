@@ -8,13 +8,16 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/keystore"
+	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 )
 
 // TestInitRefuses holds what init must never do, and that it can be repeated.
 func TestInitRefuses(t *testing.T) {
-	t.Setenv(envPassphrase, "a passphrase for this test")
+	t.Setenv(keystore.EnvPassphrase, "a passphrase for this test")
 	dir := filepath.Join(t.TempDir(), "n")
 	args := func(change ...string) []string {
 		all := []string{"init", "--dir", dir, "--dept", "renshe", "--name", "人社局", "--name-en", "HR", "--uscc", "11330100MB1234567X",
@@ -31,7 +34,7 @@ func TestInitRefuses(t *testing.T) {
 	code := func(args ...string) int { return run(context.Background(), args) }
 	for _, c := range [][]string{{"--dept", "authority"}, {"--dept", "../x"}, {"--raft", "10.1.0.7"}, {"--raft", "0.0.0.0:7443"}, {"--raft", "[::]:7443"},
 		{"--peer", "10.1.0.7:7443"}, {"--web", "10.1.0.7:0"}, {"--web", "10.1.0.7:99999"}, {"--name", ""}, {"--name", "a\nvoter: true"}, {"--uscc", " "}} {
-		if got := code(args(c...)...); got != exitUsage {
+		if got := code(args(c...)...); got != cli.ExitUsage {
 			t.Errorf("%q: exit code %d", c, got)
 		}
 	}
@@ -41,7 +44,7 @@ func TestInitRefuses(t *testing.T) {
 	if got := code(args("--name", `"人社": {voter: true}`)...); got != 0 {
 		t.Fatalf("init: exit code %d", got)
 	}
-	cfg, err := node.Load(filepath.Join(dir, nodeConfig))
+	cfg, err := node.Load(filepath.Join(dir, pki.ConfigFile))
 	if err != nil || cfg.Department != demo.Renshe || cfg.Listen.Raft != "10.1.0.7:7443" {
 		t.Fatalf("its configuration reads as %+v, %v", cfg, err)
 	}
@@ -50,7 +53,7 @@ func TestInitRefuses(t *testing.T) {
 	}
 	before := contents(t, dir)
 	for name, info := range before {
-		if info.mode&0o077 != 0 && !strings.HasSuffix(name, ".csr") && name != nodeAdmission {
+		if info.mode&0o077 != 0 && !strings.HasSuffix(name, ".csr") && name != pki.AdmissionFile {
 			t.Errorf("%s may be read by others: %o", name, info.mode)
 		}
 	}
@@ -59,28 +62,28 @@ func TestInitRefuses(t *testing.T) {
 			t.Errorf("%s again: exit code %d", what, got)
 		}
 	}
-	if got := code(args("--dept", "gongan")...); got != exitUsage {
+	if got := code(args("--dept", "gongan")...); got != cli.ExitUsage {
 		t.Errorf("as another department: exit code %d", got)
 	}
-	if got := code(args("--raft", "10.1.0.8:7443")...); got != exitUsage {
+	if got := code(args("--raft", "10.1.0.8:7443")...); got != cli.ExitUsage {
 		t.Errorf("with another address: exit code %d", got)
 	}
-	if err := os.Remove(filepath.Join(dir, pkiSignCSR)); err != nil {
+	if err := os.Remove(filepath.Join(dir, pki.SignCSRFile)); err != nil {
 		t.Fatal(err)
 	}
 	if got := code("init", "--dir", dir); got != 0 {
 		t.Errorf("without a request: exit code %d", got)
 	}
 	for name, was := range before {
-		if now := contents(t, dir)[name]; now != was && name != pkiSignCSR {
+		if now := contents(t, dir)[name]; now != was && name != pki.SignCSRFile {
 			t.Errorf("%s was changed", name)
 		}
 	}
-	t.Setenv(envPassphrase, "another")
+	t.Setenv(keystore.EnvPassphrase, "another")
 	if got := code("init", "--dir", dir); got == 0 {
 		t.Error("a keyring is used that does not open")
 	}
-	if contents(t, dir)[pkiKeyring] != before[pkiKeyring] {
+	if contents(t, dir)[pki.KeyringFile] != before[pki.KeyringFile] {
 		t.Error("and was replaced")
 	}
 	if err := os.Chmod(dir, 0o755); err != nil {

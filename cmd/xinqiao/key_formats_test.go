@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/crypto/gm"
 )
 
@@ -31,8 +32,8 @@ func TestOpenSSLKeyFormats(t *testing.T) {
 	}
 	for text, want := range map[string]int{
 		string(sig[:]): 0, hex.EncodeToString(sig[:]): 0, base64.StdEncoding.EncodeToString(sig.ASN1()): 0,
-		string(sig[1:]): exitUnverified, strings.Repeat("\x00", 64): exitUnverified,
-		strings.Repeat("\xff", 64): exitUnverified,
+		string(sig[1:]): cli.ExitUnverified, strings.Repeat("\x00", 64): cli.ExitUnverified,
+		strings.Repeat("\xff", 64): cli.ExitUnverified,
 	} {
 		write(t, f("sig"), text)
 		if _, code := runSM(t, "", "verify", "--key", f("pub"), "--in", f("msg"), "--sig", f("sig")); code != want {
@@ -73,10 +74,10 @@ func TestTLSFilesInDER(t *testing.T) {
 	f := files(t)
 	mustOpenssl(t, "ecparam", "-genkey", "-noout", "-name", "prime256v1", "-outform", "DER", "-out", f("key"))
 	mustOpenssl(t, "req", "-x509", "-key", f("key"), "-subj", "/CN=portal", "-outform", "DER", "-out", f("cert"))
-	if pair, err := readWebKeyPair(f("cert"), f("key")); err != nil || pair.Leaf.Subject.CommonName != "portal" {
+	if pair, err := cli.ReadWebKeyPair(f("cert"), f("key")); err != nil || pair.Leaf.Subject.CommonName != "portal" {
 		t.Errorf("key pair: %v", err)
 	}
-	if _, err := readPool(f("cert")); err != nil {
+	if _, err := cli.ReadPool(f("cert")); err != nil {
 		t.Errorf("CA: %v", err)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -66,17 +68,17 @@ func (s deviceSite) renew(n *demo.Network) {
 		}
 	}
 	mustPKI(s.t, "csr", "--dept", string(s.dept), "--keyring", "unix:"+s.socket, "--out", s.dir)
-	sign, enc, err := pairCSR([]string{s.path(pkiEncCSR), s.path(pkiSignCSR)})
+	sign, enc, err := pki.PairCSR([]string{s.path(pki.EncCSRFile), s.path(pki.SignCSRFile)})
 	check(err)
 	caDir := filepath.Join(n.Dir, "ca")
 	caKeys, err := keyring.Open(filepath.Join(caDir, "keys.xq"), []byte(read(s.t, filepath.Join(caDir, "passphrase"))),
 		gm.Emmansun())
 	check(err)
-	root, err := readCertificate(filepath.Join(caDir, "root.pem"))
+	root, err := fileio.ReadCertificate(filepath.Join(caDir, "root.pem"))
 	check(err)
 	ca, err := cert.OpenCA(root, caKeys.TLSSigner())
 	check(err)
-	for name, csr := range map[string]cert.CSR{pkiSign: sign, pkiEnc: enc} {
+	for name, csr := range map[string]cert.CSR{pki.SignFile: sign, pki.EncFile: enc} {
 		der, err := ca.Issue(cert.Request{Dept: csr.Dept, Usage: csr.Usage, Key: csr.Key, Hosts: []string{"127.0.0.1"},
 			Lifetime: 24 * time.Hour}, time.Now())
 		check(err)
@@ -141,14 +143,14 @@ func TestKeysInADevice(t *testing.T) {
 	office := newPKIOffice(t)
 	issue := func(signCSR string) error {
 		_, _, err := runPKI(t, slices.Concat([]string{"issue", "--ca", office.path("issuing"), "--dept", "shuiwu",
-			"--csr", signCSR, "--csr", holder.path(pkiEncCSR), "--out", office.path("out")}, office.ca)...)
+			"--csr", signCSR, "--csr", holder.path(pki.EncCSRFile), "--out", office.path("out")}, office.ca)...)
 		return err
 	}
 	office.csr(t, "shuiwu", "other")
 	if err := issue(office.path("other/sign.csr")); !errors.Is(err, cert.ErrCSR) {
 		t.Errorf("issue with another signing key: %v", err)
 	}
-	if err := issue(holder.path(pkiSignCSR)); err != nil {
+	if err := issue(holder.path(pki.SignCSRFile)); err != nil {
 		t.Error(err)
 	}
 

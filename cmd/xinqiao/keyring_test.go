@@ -15,6 +15,10 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/keystore"
+	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -54,9 +58,9 @@ func keyringDir(t *testing.T) (path func(string) string) {
 	return path
 }
 
-func listedKeys(t *testing.T, args ...string) []shownKey {
+func listedKeys(t *testing.T, args ...string) []keyRow {
 	t.Helper()
-	var rows []shownKey
+	var rows []keyRow
 	if err := json.Unmarshal([]byte(mustKeyring(t, append([]string{"show", "-o", "json"}, args...)...)), &rows); err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +68,7 @@ func listedKeys(t *testing.T, args ...string) []shownKey {
 }
 
 // states returns kind and state of each key, in order.
-func states(rows []shownKey) string {
+func states(rows []keyRow) string {
 	var list []string
 	for _, r := range rows {
 		s := r.Kind
@@ -136,30 +140,30 @@ func TestKeyringRefuses(t *testing.T) {
 		code int
 		is   error
 	}{
-		"no verb's flag":            {[]string{"show"}, exitUsage, nil},
-		"another form of output":    {append([]string{"show", "-o", "xml"}, at...), exitUsage, nil},
-		"no file":                   {[]string{"show", "--keyring", path("none"), "--passphrase-file", path("pass")}, exitFailed, fs.ErrNotExist},
-		"no agent":                  {[]string{"show", "--keyring", "unix:" + path("none")}, exitFailed, keyring.ErrUnavailable},
-		"an empty passphrase":       {[]string{"show", "--keyring", path("keys.xq"), "--passphrase-file", path("empty")}, exitFailed, keyring.ErrPassphrase},
-		"nothing to rotate":         {append([]string{"rotate"}, at...), exitUsage, nil},
-		"an epoch without a tag":    {append([]string{"rotate", "--sign", "--from-epoch", "2999-01"}, at...), exitUsage, nil},
-		"an epoch that has begun":   {append([]string{"rotate", "--tag", "--from-epoch", month}, at...), exitUsage, keyring.ErrEpoch},
-		"no epoch":                  {append([]string{"rotate", "--tag", "--from-epoch", "next"}, at...), exitUsage, nil},
-		"through an agent":          {[]string{"rotate", "--sign", "--keyring", "unix:" + path("none"), "--passphrase-file", path("pass")}, exitFailed, fs.ErrNotExist},
-		"the last signing key":      {append([]string{"retire", "--key", rows[0].Key}, at...), exitFailed, keyring.ErrLast},
-		"part of a name":            {append([]string{"retire", "--key", rows[0].Key[:31]}, at...), exitUsage, keyring.ErrNoKey},
-		"a name in capitals":        {append([]string{"retire", "--key", strings.ToUpper(rows[0].Key)}, at...), exitUsage, keyring.ErrNoKey},
-		"a master":                  {append([]string{"retire", "--key", rows[2].Key}, at...), exitUsage, nil},
-		"an empty new passphrase":   {append([]string{"passphrase", "--new-passphrase-file", path("empty")}, at...), exitFailed, keyring.ErrPassphrase},
-		"import over a keyring":     {append([]string{"import", "--sign-key", path("a.pem"), "--enc-key", path("b.pem")}, at...), exitFailed, fs.ErrExist},
-		"import nothing":            {append([]string{"import"}, at...), exitUsage, nil},
-		"import two ways":           {append([]string{"import", "--sign-key", "a", "--enc-key", "b", "--enveloped", "c"}, at...), exitUsage, nil},
-		"import a public key":       {[]string{"import", "--sign-key", path("pub.pem"), "--enc-key", path("b.pem"), "--keyring", path("i"), "--passphrase-file", path("pass")}, exitFailed, gm.ErrKeyFile},
-		"import one key twice":      {[]string{"import", "--sign-key", path("a.pem"), "--enc-key", path("a.pem"), "--keyring", path("i"), "--passphrase-file", path("pass")}, exitFailed, keyring.ErrRefused},
-		"import no enveloped key":   {[]string{"import", "--sign-key", path("a.pem"), "--enveloped", path("b.pem"), "--keyring", path("i"), "--passphrase-file", path("pass")}, exitFailed, gm.ErrEnveloped},
-		"add no enveloped key":      {append([]string{"import", "--enveloped", path("b.pem")}, at...), exitFailed, gm.ErrEnveloped},
-		"an unknown engine":         {append([]string{"serve", "--engine", "openssl", "--socket", path("x/s")}, at...), exitUsage, nil},
-		"a socket in an open place": {append([]string{"serve", "--socket", path("s")}, at...), exitFailed, keyring.ErrPermissions},
+		"no verb's flag":            {[]string{"show"}, cli.ExitUsage, nil},
+		"another form of output":    {append([]string{"show", "-o", "xml"}, at...), cli.ExitUsage, nil},
+		"no file":                   {[]string{"show", "--keyring", path("none"), "--passphrase-file", path("pass")}, cli.ExitFailed, fs.ErrNotExist},
+		"no agent":                  {[]string{"show", "--keyring", "unix:" + path("none")}, cli.ExitFailed, keyring.ErrUnavailable},
+		"an empty passphrase":       {[]string{"show", "--keyring", path("keys.xq"), "--passphrase-file", path("empty")}, cli.ExitFailed, keyring.ErrPassphrase},
+		"nothing to rotate":         {append([]string{"rotate"}, at...), cli.ExitUsage, nil},
+		"an epoch without a tag":    {append([]string{"rotate", "--sign", "--from-epoch", "2999-01"}, at...), cli.ExitUsage, nil},
+		"an epoch that has begun":   {append([]string{"rotate", "--tag", "--from-epoch", month}, at...), cli.ExitUsage, keyring.ErrEpoch},
+		"no epoch":                  {append([]string{"rotate", "--tag", "--from-epoch", "next"}, at...), cli.ExitUsage, nil},
+		"through an agent":          {[]string{"rotate", "--sign", "--keyring", "unix:" + path("none"), "--passphrase-file", path("pass")}, cli.ExitFailed, fs.ErrNotExist},
+		"the last signing key":      {append([]string{"retire", "--key", rows[0].Key}, at...), cli.ExitFailed, keyring.ErrLast},
+		"part of a name":            {append([]string{"retire", "--key", rows[0].Key[:31]}, at...), cli.ExitUsage, keyring.ErrNoKey},
+		"a name in capitals":        {append([]string{"retire", "--key", strings.ToUpper(rows[0].Key)}, at...), cli.ExitUsage, keyring.ErrNoKey},
+		"a master":                  {append([]string{"retire", "--key", rows[2].Key}, at...), cli.ExitUsage, nil},
+		"an empty new passphrase":   {append([]string{"passphrase", "--new-passphrase-file", path("empty")}, at...), cli.ExitFailed, keyring.ErrPassphrase},
+		"import over a keyring":     {append([]string{"import", "--sign-key", path("a.pem"), "--enc-key", path("b.pem")}, at...), cli.ExitFailed, fs.ErrExist},
+		"import nothing":            {append([]string{"import"}, at...), cli.ExitUsage, nil},
+		"import two ways":           {append([]string{"import", "--sign-key", "a", "--enc-key", "b", "--enveloped", "c"}, at...), cli.ExitUsage, nil},
+		"import a public key":       {[]string{"import", "--sign-key", path("pub.pem"), "--enc-key", path("b.pem"), "--keyring", path("i"), "--passphrase-file", path("pass")}, cli.ExitFailed, gm.ErrKeyFile},
+		"import one key twice":      {[]string{"import", "--sign-key", path("a.pem"), "--enc-key", path("a.pem"), "--keyring", path("i"), "--passphrase-file", path("pass")}, cli.ExitFailed, keyring.ErrRefused},
+		"import no enveloped key":   {[]string{"import", "--sign-key", path("a.pem"), "--enveloped", path("b.pem"), "--keyring", path("i"), "--passphrase-file", path("pass")}, cli.ExitFailed, gm.ErrEnveloped},
+		"add no enveloped key":      {append([]string{"import", "--enveloped", path("b.pem")}, at...), cli.ExitFailed, gm.ErrEnveloped},
+		"an unknown engine":         {append([]string{"serve", "--engine", "openssl", "--socket", path("x/s")}, at...), cli.ExitUsage, nil},
+		"a socket in an open place": {append([]string{"serve", "--socket", path("s")}, at...), cli.ExitFailed, keyring.ErrPermissions},
 	} {
 		for name, write := range map[string]func(*gm.PrivateKey) []byte{"a.pem": gm.MarshalPrivatePEM, "b.pem": gm.MarshalPrivatePEM,
 			"pub.pem": func(k *gm.PrivateKey) []byte { return gm.MarshalPublicPEM(k.Public()) }} {
@@ -170,8 +174,8 @@ func TestKeyringRefuses(t *testing.T) {
 			writeFile(t, path(name), string(write(key)))
 		}
 		_, _, err := runKeyring(t, c.args...)
-		if err == nil || exitCode(err) != c.code || c.is != nil && !errors.Is(err, c.is) {
-			t.Errorf("%s: exit code %d, %v", name, exitCode(err), err)
+		if err == nil || cli.ExitCode(err) != c.code || c.is != nil && !errors.Is(err, c.is) {
+			t.Errorf("%s: exit code %d, %v", name, cli.ExitCode(err), err)
 		}
 	}
 	if _, err := os.Stat(path("i")); !errors.Is(err, fs.ErrNotExist) {
@@ -223,11 +227,11 @@ func TestKeyringImport(t *testing.T) {
 // it would from requests.
 func certify(t *testing.T, path func(string) string, signHex, encHex string) {
 	t.Helper()
-	k, err := keyring.Open(filepath.Join(path("ca"), pkiKeyring), []byte("of the ca"), gm.Emmansun())
+	k, err := keyring.Open(filepath.Join(path("ca"), pki.KeyringFile), []byte("of the ca"), gm.Emmansun())
 	if err != nil {
 		t.Fatal(err)
 	}
-	root, err := readCertificate(filepath.Join(path("ca"), pkiRoot))
+	root, err := fileio.ReadCertificate(filepath.Join(path("ca"), pki.RootFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -311,8 +315,8 @@ func TestKeyringServe(t *testing.T) {
 	}
 	// A request for certificates needs the keys' use, not the keys.
 	mustPKI(t, "csr", "--dept", "minzheng", "--keyring", "unix:"+socket, "--out", path("csr"))
-	for _, name := range []string{pkiSignCSR, pkiEncCSR} {
-		if _, err := readCSR(filepath.Join(path("csr"), name)); err != nil {
+	for _, name := range []string{pki.SignCSRFile, pki.EncCSRFile} {
+		if _, err := pki.ReadCSR(filepath.Join(path("csr"), name)); err != nil {
 			t.Errorf("%s through the agent: %v", name, err)
 		}
 	}
@@ -334,7 +338,17 @@ func TestKeyringCostIsTheDefault(t *testing.T) {
 	t.Parallel()
 	cmd := newRoot()
 	cmd.SetContext(t.Context())
-	if got := keyringCost(cmd); got != keyring.DefaultCost() {
+	if got := keystore.Cost(cmd); got != keyring.DefaultCost() {
 		t.Errorf("got %+v, want %+v", got, keyring.DefaultCost())
 	}
+}
+
+// keyRow is one row of `keyring show`.
+type keyRow struct {
+	Key    string     `json:"key"`
+	Kind   string     `json:"kind"`
+	Made   *time.Time `json:"made,omitempty"`
+	From   string     `json:"from_epoch,omitempty"`
+	Active bool       `json:"active"`
+	Public string     `json:"public_key,omitempty"` // uncompressed point, hexadecimal
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
@@ -140,12 +142,12 @@ func erases(t *testing.T, c nodetest.Processes, as func(exchange.Dept, ...string
 		args []string
 		want int
 	}{
-		{demo.Shuiwu, []string{at}, exitUsage},
-		{demo.Shuiwu, []string{at, "--reason", "because"}, exitUsage},
-		{demo.Shuiwu, []string{"nothing", "--reason", "request"}, exitFailed},
-		{demo.Shuiwu, []string{"0", "--reason", "request"}, exitFailed}, // no access
-		{demo.Shuiwu, []string{at, "--reason", "retention"}, exitFailed},
-		{demo.Gongan, []string{at, "--reason", "court"}, exitDenied},
+		{demo.Shuiwu, []string{at}, cli.ExitUsage},
+		{demo.Shuiwu, []string{at, "--reason", "because"}, cli.ExitUsage},
+		{demo.Shuiwu, []string{"nothing", "--reason", "request"}, cli.ExitFailed},
+		{demo.Shuiwu, []string{"0", "--reason", "request"}, cli.ExitFailed}, // no access
+		{demo.Shuiwu, []string{at, "--reason", "retention"}, cli.ExitFailed},
+		{demo.Gongan, []string{at, "--reason", "court"}, cli.ExitDenied},
 		{demo.Renshe, []string{at, "--reason", "request"}, 0},
 		{demo.Shuiwu, []string{allowed.Receipt.Entry, "--reason", "request"}, 0},
 	} {
@@ -276,7 +278,7 @@ func audited(t *testing.T, c nodetest.Processes, subject string, asked ...exchan
 		from   []exchange.Dept
 		exit   int
 		silent string
-	}{{[]exchange.Dept{demo.Shuiwu, demo.Renshe}, 0, "[]"}, {[]exchange.Dept{demo.Renshe}, exitUnverified, "[shuiwu]"}} {
+	}{{[]exchange.Dept{demo.Shuiwu, demo.Renshe}, 0, "[]"}, {[]exchange.Dept{demo.Renshe}, cli.ExitUnverified, "[shuiwu]"}} {
 		args := []string{"ledger", "audit", "-o", "json", "--trust", filepath.Join(c.Dir, "trust.json"), "--keyring", own("keys.xq"),
 			"--passphrase-file", own("passphrase"), "--enc-cert", own("enc.pem"), "--subject-file", subject,
 			"--from", "2020-01-01T00:00:00+08:00", "--to", until}
@@ -345,7 +347,7 @@ func replaysThePast(t *testing.T, c nodetest.Processes) {
 	}
 	now := map[uint64]string{}
 	for _, f := range all.Flips {
-		now[f.Index] = outcome(f.Was) + " " + outcome(f.Now)
+		now[f.Index] = decision(f.Was) + " " + decision(f.Now)
 	}
 	if now[asked[0].Receipt.Index] != "allowed XQ-DENY-OPERATOR" || now[asked[1].Receipt.Index] != "XQ-DENY-OPERATOR allowed" {
 		t.Errorf("entries %d and %d: %s", asked[0].Receipt.Index, asked[1].Receipt.Index, out)
@@ -355,7 +357,12 @@ func replaysThePast(t *testing.T, c nodetest.Processes) {
 		t.Errorf("exit %d: %s", code, out)
 	}
 	writeFile(t, filepath.Join(draft, "more.yaml"), "rule: [")
-	if out, code := runPolicy(t, "replay", "--config", config, draft); code != exitFailed || !strings.Contains(out, "more.yaml") {
+	if out, code := runPolicy(t, "replay", "--config", config, draft); code != cli.ExitFailed || !strings.Contains(out, "more.yaml") {
 		t.Errorf("a draft that does not read: exit %d: %s", code, out)
 	}
+}
+
+// decision is a decision in a table: the codes of a denial.
+func decision(codes []exchange.Code) string {
+	return cmp.Or(strings.Join(cli.ConvertAll[string](codes), ","), "allowed")
 }

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/licencetable"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
@@ -43,24 +45,24 @@ func licensesByHand(t *testing.T, c nodetest.Processes) {
 	}
 	scan := scanOf(t)
 	writeFile(t, scan+".exe", "MZ")
-	as(exitFailed, "issue", name, "--file", "scan="+scan+".exe")
+	as(cli.ExitFailed, "issue", name, "--file", "scan="+scan+".exe")
 	first := as(0, "issue", name, "--file", "scan="+scan)
 	if first.State != exchange.LicenceValid || first.Subject != demo.Elder() {
 		t.Errorf("issued: %+v", first)
 	}
 	copiesByHand(t, c)
-	as(exitUsage, "suspend", strings.Replace(first.ID, ".001.", ".002.", 1), "--reason", "annual-review") // the check character is another's
+	as(cli.ExitUsage, "suspend", strings.Replace(first.ID, ".001.", ".002.", 1), "--reason", "annual-review") // the check character is another's
 	if l := as(0, "suspend", first.ID, "--reason", "annual-review"); l.State != exchange.LicenceSuspended || l.Reason != "annual-review" {
 		t.Errorf("suspended: %+v", l)
 	}
 	as(0, "resume", first.ID, "--reason", "review-passed")
 	second := as(0, "issue", name, "--replaces", first.ID)
-	as(exitFailed, "revoke", first.ID, "--reason", "court-order")
+	as(cli.ExitFailed, "revoke", first.ID, "--reason", "court-order")
 	as(0, "revoke", second.ID, "--reason", "court-order")
 	if l := as(0, "show", first.ID); l.ID != second.ID || l.State != exchange.LicenceRevoked {
 		t.Errorf("shown: %+v", l)
 	}
-	as(exitFailed, "resume", second.ID, "--reason", "error")
+	as(cli.ExitFailed, "resume", second.ID, "--reason", "error")
 	importsLicences(t, c)
 	if code, out := exits(t, "xinqiao", "licence", "lapsing", "--config", c.Site(demo.Minzheng).Config); code != 0 || strings.Contains(out, first.ID) {
 		t.Errorf("lapsing: %d %s", code, out)
@@ -76,7 +78,7 @@ func importsLicences(t *testing.T, c nodetest.Processes) {
 	good := "\ufeffsubject,serial,validTo,户主姓名,household_size,monthly_amount\r\n" + demo.Widow().ID +
 		fmt.Sprintf(",W1,%d-12-31,\"某,某\",1,1450\r\n", year)
 	bad := demo.Unmarried().ID + ",W2,03/04/2027,某某,1,1450\r\n" + demo.Husband().ID + ",W3,,某某,一,\"1,45\"\r\n" + "9.9E+17,W4,,某某,1,1450\r\n" + demo.Wife().ID + ",W5\r\n"
-	run := func(want int, flags ...string) (rows []importedRow) {
+	run := func(want int, flags ...string) (rows []licencetable.Row) {
 		t.Helper()
 		code, out := exits(t, "xinqiao", append([]string{"licence", "import", name, "--item", string(demo.AssistanceCertificate), "--type", "11990100MB1A000221001",
 			"--config", c.Site(demo.Minzheng).Config, "-o", "json"}, flags...)...)
@@ -89,10 +91,10 @@ func importsLicences(t *testing.T, c nodetest.Processes) {
 		return rows
 	}
 	writeFile(t, name, good+bad)
-	if rows := run(exitFailed, "--check"); len(rows) != 5 || rows[0].Refused != nil || rows[0].Licence != nil {
+	if rows := run(cli.ExitFailed, "--check"); len(rows) != 5 || rows[0].Refused != nil || rows[0].Licence != nil {
 		t.Errorf("checked: %+v", rows)
 	}
-	rows := run(exitFailed)
+	rows := run(cli.ExitFailed)
 	if len(rows) != 5 || rows[0].Licence == nil ||
 		!rows[0].Licence.ValidTo.Equal(time.Date(year, 12, 31, 16, 0, 0, 0, time.UTC)) {
 		t.Fatalf("imported: %+v", rows)
@@ -115,7 +117,7 @@ func importsLicences(t *testing.T, c nodetest.Processes) {
 	writeFile(t, name, good+demo.Husband().ID+",W6"+rest+"990102197101010011,W3"+rest+
 		"99010219900101001x,W7"+rest+"99010219900101001X,W8"+rest+"990102197201010011,W7"+rest)
 	for _, flags := range [][]string{{"--check"}, nil} {
-		if got := refusals(run(exitFailed, flags...)); got != "3/subject 4/serial 6/subject 7/serial" {
+		if got := refusals(run(cli.ExitFailed, flags...)); got != "3/subject 4/serial 6/subject 7/serial" {
 			t.Errorf("%v refuses %s", flags, got)
 		}
 	}

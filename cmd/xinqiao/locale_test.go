@@ -2,25 +2,28 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"io"
+	"io/fs"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/render"
+	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/source"
 )
 
-func newLocale(t testing.TB, code string) *locale {
+func newLocale(t testing.TB, code string) *cli.Locale {
 	t.Helper()
-	l := new(locale)
+	l := cli.LocaleOf(newRoot())
 	if err := l.Set(code); err != nil {
 		t.Fatal(err)
 	}
@@ -38,13 +41,6 @@ func commandTree(cmd *cobra.Command) []*cobra.Command {
 	return all
 }
 
-func requireTranslation(t *testing.T, zh *locale, english string) {
-	t.Helper()
-	if key := strings.Join(strings.Fields(english), " "); key != "" && zh.message(key) == key {
-		t.Errorf("i18n/zh-CN.json lacks %q", key)
-	}
-}
-
 func TestCommandsAreGrouped(t *testing.T) {
 	t.Parallel()
 	root := newRoot()
@@ -57,63 +53,12 @@ func TestCommandsAreGrouped(t *testing.T) {
 	}
 }
 
-func TestHelpIsTranslated(t *testing.T) {
-	t.Parallel()
-	zh := newLocale(t, "zh")
-	numberedCommands := regexp.MustCompile(`^( +\d\. xinqiao .*\n?)+$`)
-	for _, cmd := range commandTree(newRoot()) {
-		requireTranslation(t, zh, cmd.Short)
-		for _, group := range cmd.Groups() {
-			requireTranslation(t, zh, group.Title)
-		}
-		for paragraph := range strings.SplitSeq(cmd.Long, "\n\n") {
-			if !numberedCommands.MatchString(paragraph) {
-				requireTranslation(t, zh, paragraph)
-			}
-		}
-		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			_, usage := pflag.UnquoteUsage(f)
-			requireTranslation(t, zh, usage)
-		})
-	}
-}
-
-func TestTableHeadersAreTranslated(t *testing.T) {
-	t.Parallel()
-	zh, header := newLocale(t, "zh"), regexp.MustCompile(`(Fprintln\(\w+, )?"((?:[A-Z][A-Z /]+\\t)+[A-Z /]*)"`)
-	files, _ := filepath.Glob("*.go") // the pattern is valid
-	for _, name := range slices.DeleteFunc(files, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
-		code, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, match := range header.FindAllStringSubmatch(string(code), -1) {
-			if match[1] != "" {
-				t.Errorf("%s: print %s with printHeader", name, match[2])
-			}
-			for title := range strings.SplitSeq(match[2], `\t`) {
-				requireTranslation(t, zh, title)
-			}
-		}
-	}
-}
-
-func TestTranslationsKeepFormatVerbs(t *testing.T) {
-	t.Parallel()
-	verb := regexp.MustCompile(`%.`)
-	for _, text := range newLocale(t, "zh").messages {
-		if !slices.Equal(verb.FindAllString(text.EN, -1), verb.FindAllString(text.ZH, -1)) {
-			t.Errorf("%q and %q have different verbs", text.EN, text.ZH)
-		}
-	}
-}
-
 func TestEveryCommandAcceptsLang(t *testing.T) {
 	t.Parallel()
 	zh, root := newLocale(t, "zh"), newRoot()
 	execute := func(args string) (string, error) {
 		var out strings.Builder
-		*localeOf(root) = locale{}
+		_ = cli.LocaleOf(root).Set("en") // a valid code
 		root.SetOut(&out)
 		root.SetArgs(strings.Fields(args))
 		err := root.ExecuteContext(t.Context())
@@ -122,15 +67,15 @@ func TestEveryCommandAcceptsLang(t *testing.T) {
 	for _, cmd := range commandTree(newRoot()) {
 		path := strings.TrimPrefix(cmd.CommandPath(), "xinqiao")
 		for args, want := range map[string]string{
-			"--lang zh" + path + " --help": description(zh, cmd),
-			path + " --help --lang zh":     description(zh, cmd),
-			path + " --lang=en --help":     description(new(locale), cmd),
+			"--lang zh" + path + " --help": cli.Description(zh, cmd),
+			path + " --help --lang zh":     cli.Description(zh, cmd),
+			path + " --lang=en --help":     cli.Description(new(cli.Locale), cmd),
 		} {
 			if out, err := execute(args); err != nil || !strings.HasPrefix(out, want) {
 				t.Errorf("%s: %v\n%s", args, err, out)
 			}
 		}
-		if _, err := execute(path + " --help --lang fr"); exitCode(err) != exitUsage {
+		if _, err := execute(path + " --help --lang fr"); cli.ExitCode(err) != cli.ExitUsage {
 			t.Errorf("%s --lang fr: got %v, want a usage error", path, err)
 		}
 	}
@@ -138,12 +83,12 @@ func TestEveryCommandAcceptsLang(t *testing.T) {
 
 func TestDefaultLocale(t *testing.T) {
 	t.Parallel()
-	l := new(locale)
-	if l.content() != lang.ZH || l.text("Flags:") != "Flags:" {
-		t.Errorf("content is in %s, and help says %s", l.content(), l.text("Flags:"))
+	l := new(cli.Locale)
+	if l.Content() != lang.ZH || l.Text("Flags:") != "Flags:" {
+		t.Errorf("content is in %s, and help says %s", l.Content(), l.Text("Flags:"))
 	}
 	for _, cmd := range commandTree(newRoot()) {
-		if got, want := flagList(l, cmd.LocalFlags()), cmd.LocalFlags().FlagUsages(); got != want {
+		if got, want := cli.FlagList(l, cmd, cmd.LocalFlags()), cmd.LocalFlags().FlagUsages(); got != want {
 			t.Errorf("%s lists its flags as\n%s\nwant\n%s", cmd.CommandPath(), got, want)
 		}
 	}
@@ -151,33 +96,48 @@ func TestDefaultLocale(t *testing.T) {
 
 func TestErrorsAreTranslated(t *testing.T) {
 	t.Parallel()
-	_, _, err := runHere(t, "", "serve")
-	want := "缺少必填选项 \"config\"\n参见 xinqiao serve --help"
-	if got := errorText(newLocale(t, "zh"), err); got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func TestForeignErrorsAreNotHalfTranslated(t *testing.T) {
-	t.Parallel()
 	zh := newLocale(t, "zh")
-	for line, want := range map[string]string{
-		"my keys.xq already exists":                           "my keys.xq 已存在",
-		"read a.pem: EOF":                                     "读取 a.pem 失败：EOF",
-		"create keyring: create keys.xq: file already exists": "",
-		"read the raft log: EOF":                              "",
+	for args, want := range map[string]string{
+		"serve":      "缺少必填选项 \"config\"\n参见 xinqiao serve --help",
+		"serve --x":  "未知选项：--x\n参见 xinqiao serve --help",
+		"share list": "必须指定 --config 或 --standing\n参见 xinqiao share list --help",
+		"version x":  "多余的参数 \"x\"（命令 \"xinqiao version\"）\n参见 xinqiao version --help",
 	} {
-		if got, want := zh.message(line), cmp.Or(want, line); got != want {
+		_, _, err := runHere(t, "", strings.Fields(args)...)
+		if got := cli.ErrorText(zh, err); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
 
+func TestErrorsAreTranslatedByKey(t *testing.T) {
+	t.Parallel()
+	zh, exists := newLocale(t, "zh"), cli.Errorf("%s already exists", "my keys.xq")
+	read := &fs.PathError{Op: "read", Path: "a.pem", Err: io.EOF}
+	for err, want := range map[error]string{
+		exists: "my keys.xq 已存在",
+		read:   "读取 a.pem 失败：EOF",
+		cli.Errorf("request %d: %w", 2, errors.Join(exists, read)): "第 2 个请求：my keys.xq 已存在\n读取 a.pem 失败：EOF",
+		// These only resemble keys.
+		errors.New("my keys.xq already exists"):                           "",
+		errors.New("create keyring: create keys.xq: file already exists"): "",
+		errors.New("read the raft log: EOF"):                              "",
+		fmt.Errorf("%w and %w", exists, read):                             "",
+	} {
+		if got, want := zh.Translate(err), cmp.Or(want, err.Error()); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		if got := new(cli.Locale).Translate(err); got != err.Error() {
+			t.Errorf("got %q in English, want %q", got, err)
+		}
+	}
+}
+
 func FuzzMessageKeepsArguments(f *testing.F) {
-	l := &locale{messages: lang.Catalogue{"open %q: 100%% full": {ZH: "%q 已满"}, "open %s": {ZH: "打开 %s"}}}
+	zh := newLocale(f, "zh")
 	f.Add("a (%s)\n$1")
 	f.Fuzz(func(t *testing.T, arg string) {
-		if got, want := l.message(fmt.Sprintf("open %q: 100%% full", arg)), fmt.Sprintf("%q 已满", arg); got != want {
+		if got, want := zh.Translate(cli.Errorf("%q is not a number", arg)), fmt.Sprintf("%q 不是数字", arg); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	})
@@ -186,10 +146,14 @@ func FuzzMessageKeepsArguments(f *testing.F) {
 func TestSourceReportInChinese(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
+	var key *exchange.Message // as a node sends it
+	if err := json.Unmarshal(mustJSON(t, exchange.Messagef("line %d has the same subject", 2_000_000)), &key); err != nil {
+		t.Fatal(err)
+	}
 	at := time.Unix(1_800_000_000, 0)
-	printSourceReport(newLocale(t, "zh"), &out, source.Report{Scanned: true, AsOf: at, Rows: 3, Skipped: 1, Duplicates: 1,
+	render.SourceReport(newLocale(t, "zh"), &out, source.Report{Scanned: true, AsOf: at, Rows: 3, Skipped: 1, Duplicates: 1,
 		Findings: []source.Finding{
-			{Kind: source.Duplicate, Line: 3, Cause: "line 2 has the same subject", Remedy: "keep one row per subject"},
+			{Kind: source.Duplicate, Line: 3, CauseKey: key, Remedy: "keep one row per subject"},
 		}})
 	got := out.String()
 	if regexp.MustCompile(`[A-Za-z]`).MatchString(got) || !strings.Contains(got, at.Local().Format("15:04 -07:00")) {
@@ -200,7 +164,7 @@ func TestSourceReportInChinese(t *testing.T) {
 func TestColumnsAlignWideCharacters(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
-	w := newColumnWriter(&out)
+	w := cli.NewColumnWriter(&out)
 	fmt.Fprint(w, "部门\t状态\nrenshe\tok\n")
 	if err, want := w.Flush(), "部门    状态\nrenshe  ok\n"; err != nil || out.String() != want {
 		t.Errorf("got %q, %v; want %q", out.String(), err, want)

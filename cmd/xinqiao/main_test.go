@@ -11,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/keystore"
 	"xinqiao/crypto/keyring"
 )
 
@@ -23,7 +25,7 @@ func runHere(t *testing.T, stdin string, args ...string) (stdout, stderr string,
 	root.SetOut(&out)
 	root.SetErr(&told)
 	root.SetArgs(args)
-	err = root.ExecuteContext(context.WithValue(t.Context(), keyringCostKey{}, lowestCost))
+	err = root.ExecuteContext(context.WithValue(t.Context(), keystore.CostKey{}, lowestCost))
 	return out.String(), told.String(), err
 }
 
@@ -100,13 +102,13 @@ func TestAdvice(t *testing.T) {
 		typed, want string
 		code        int
 	}{
-		{"serve --config none.yaml", "xinqiao init", exitFailed}, {"ask none.json --node https://h --ca " + ca + "/web-ca.pem --token-file " + ca + ".pass", "the path", exitFailed},
-		{"keyring show --keyring " + ca + "/keys.xq --passphrase-file " + ca + ".other", "its own passphrase", exitFailed}, {"consent registr", "did you mean register?", exitUsage}, {"share list", "--config or --standing", exitUsage},
-		{"emergency list", "--help", exitUsage}, {"duty --view marriage", "ITEM:FIELD", exitUsage}, {"pki list --ca x -o xml", "table or json", exitUsage},
+		{"serve --config none.yaml", "xinqiao init", cli.ExitFailed}, {"ask none.json --node https://h --ca " + ca + "/web-ca.pem --token-file " + ca + ".pass", "the path", cli.ExitFailed},
+		{"keyring show --keyring " + ca + "/keys.xq --passphrase-file " + ca + ".other", "its own passphrase", cli.ExitFailed}, {"consent registr", "did you mean register?", cli.ExitUsage}, {"share list", "--config or --standing", cli.ExitUsage},
+		{"emergency list", "--help", cli.ExitUsage}, {"duty --view marriage", "ITEM:FIELD", cli.ExitUsage}, {"pki list --ca x -o xml", "table or json", cli.ExitUsage},
 	} {
 		_, _, err := runHere(t, "", strings.Fields(c.typed)...)
-		if err == nil || exitCode(err) != c.code || !strings.Contains(err.Error()+hintOf(err), c.want) {
-			t.Errorf("%s: %v, and %q", c.typed, err, hintOf(err))
+		if err == nil || cli.ExitCode(err) != c.code || !strings.Contains(err.Error()+cli.HintOf(err), c.want) {
+			t.Errorf("%s: %v, and %q", c.typed, err, cli.HintOf(err))
 		}
 	}
 }

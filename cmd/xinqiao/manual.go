@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/deploy"
 )
 
@@ -27,16 +28,16 @@ func newManualCommand() *cobra.Command {
 			return manualPages(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			chinese := localeOf(cmd).code == "zh"
+			chinese := cli.LocaleOf(cmd).String() == "zh"
 			if len(args) == 0 {
-				return show(cmd, nil, func(w io.Writer) { listManual(w, chinese) })
+				return cli.Show(cmd, nil, func(w io.Writer) { listManual(w, chinese) })
 			}
 			page, ok := readManual(args[0], chinese)
 			if !ok {
-				return exitError{exitUsage, &hintError{fmt.Errorf("the manual has no page %q", args[0]),
-					"run xinqiao manual to list the pages"}}
+				return cli.Exit(cli.ExitUsage, cli.Hint(cli.Errorf("the manual has no page %q", args[0]),
+					"run xinqiao manual to list the pages"))
 			}
-			return writeRaw(cmd, page)
+			return cli.WriteRaw(cmd, page)
 		},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/ledger/buildinfo"
 )
 
@@ -33,7 +34,7 @@ func TestManual(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"none", "operate", "[", ""} {
-		if _, _, err := runHere(t, "", "manual", name); exitCode(err) != exitUsage {
+		if _, _, err := runHere(t, "", "manual", name); cli.ExitCode(err) != cli.ExitUsage {
 			t.Errorf("manual %q: %v", name, err)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/deploy"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
@@ -28,8 +29,8 @@ func TestMattersAndDepositsByHand(t *testing.T) {
 		if err != nil {
 			stderr += err.Error()
 		}
-		if exitCode(err) != code || !regexp.MustCompile(want).MatchString(stdout+stderr) {
-			t.Fatalf("%v: want exit code %d and %q, got %d:\n%s%s", args, code, want, exitCode(err), stdout, stderr)
+		if cli.ExitCode(err) != code || !regexp.MustCompile(want).MatchString(stdout+stderr) {
+			t.Fatalf("%v: want exit code %d and %q, got %d:\n%s%s", args, code, want, cli.ExitCode(err), stdout, stderr)
 		}
 		return strings.TrimSpace(stdout)
 	}
@@ -46,15 +47,15 @@ func TestMattersAndDepositsByHand(t *testing.T) {
 	file := in("rules", "matters", "subsidy.yaml")
 
 	writeFile(t, file, strings.Replace(example, "marriage.marital_status", "income.taxable_income", 1))
-	run(exitFailed, `subsidy.yaml:27:\d+: .*never fills a field`, "matter", "check", file)
+	run(cli.ExitFailed, `subsidy.yaml:27:\d+: .*never fills a field`, "matter", "check", file)
 	writeFile(t, file, example)
 	run(0, "The form is valid", "matter", "check", file)
-	matter(exitDenied, `(?s)subsidy.yaml:17: gap: need marriage.*XQ-DENY-NO-GRANT.*XQ-DENY-NO-RULE`,
+	matter(cli.ExitDenied, `(?s)subsidy.yaml:17: gap: need marriage.*XQ-DENY-NO-GRANT.*XQ-DENY-NO-RULE`,
 		"check", "--drafts", in("requests"))
 	run(0, "minzheng", "share", "request", in("requests", "000714003000-marriage-minzheng.yaml"),
 		"--document", "人社函〔2026〕30号", "--config", in("node.yaml"))
 	for _, role := range []string{"owner", "security"} {
-		matter(exitFailed, "nothing to publish", "publish")
+		matter(cli.ExitFailed, "nothing to publish", "publish")
 		matter(0, "Signed matters version 1", "sign", "--keyring", in(role, "keys.xq"),
 			"--passphrase-file", in(role, "passphrase"))
 	}
@@ -73,7 +74,7 @@ func TestMattersAndDepositsByHand(t *testing.T) {
 	add := []string{"add", "--item", "deposit/lease", "--subject-file", in("who"), "--field", "address=示例路1号",
 		"--field", "ends_on=2027-12-31", "--file", "scan=" + in("lease.pdf"), "--evidence", in("lease.pdf"),
 		"--officer", "op-0417", "--officer", "op-0502", "--get", "id"}
-	deposit(exitFailed, "check the value of --until", add...)
+	deposit(cli.ExitFailed, "check the value of --until", add...)
 	id := deposit(0, "^[0-9a-f]{32}\n", append(add, "--until", "365d")...)
 	deposit(0, `(?s)`+id+`.*示例路1号`, "list", "--subject-file", in("who"), "--officer", "op-0417")
 	deposit(0, "state +revoked", "withdraw", id)

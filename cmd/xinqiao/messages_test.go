@@ -1,94 +1,233 @@
 package main
 
 import (
+	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"go/types"
+	"io/fs"
+	"maps"
+	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/spf13/pflag"
+
+	"xinqiao/exchange/lang"
 )
+
+// sharedCatalogue has the keys that several packages use, and those of the packages in foreignSources.
+const sharedCatalogue = "i18n"
+
+// foreignSources are the packages outside this program whose messages it translates.
+var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "exchange/governance",
+"exchange/internal/casework", "exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
+"exchange/internal/readable/stamp", "exchange/node", "exchange/node/internal/*", "exchange/normalize",
+"exchange/source", "ledger", "policy/catalogue", "policy/matter"}
+
+// keyArgument gives the position of the key for each function that takes one.
+var keyArgument = map[string]int{"errors.New": 0, "Errorf": 0, "exchange.Errorf": 0, "exchange.Messagef": 0, "line": 0,
+	"l.Text": 0, "Sprintf": 1, "Notef": 1, "Usagef": 1, "Hint": 1, "Hintf": 1, "countArgs": 1, "Printf": 2, "Showf": 2, "On": 2,
+	"Header": 2, "NextHeader": 2}
 
 // TestMessagesAreTranslated reads the commands' source, because no test runs every branch that prints something.
 func TestMessagesAreTranslated(t *testing.T) {
 	t.Parallel()
-	zh, positions := newLocale(t, "zh"), token.NewFileSet()
-	files, _ := filepath.Glob("*.go") // the pattern is valid
-	for _, name := range files {
-		// Benchmark reports are in English, like logs.
-		if strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, "bench") {
-			continue
+	m := messageSet{t, helpKeys(), map[string]bool{}}
+	own, _ := filepath.Glob("internal/*") // the patterns are valid
+	groups, _ := filepath.Glob("internal/command/*")
+	for _, dir := range slices.Concat([]string{"."}, own, groups) {
+		m.scan(dir)
+	}
+	for _, pattern := range foreignSources {
+		dirs, _ := filepath.Glob("../../" + pattern)
+		for _, dir := range dirs {
+			m.scan(dir)
 		}
-		file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
-		if err != nil {
-			t.Fatal(err)
+	}
+	catalogues := readCatalogues(t)
+	for key, where := range m.required {
+		if catalogues[key] == "" && hasWords(key) {
+			t.Errorf("%s: no zh-CN.json has %q", where, key)
 		}
-		for n := range ast.Preorder(file) {
-			for _, key := range catalogueKeys(n) {
-				if _, ok := zh.messages[key]; !ok && hasWords(key) {
-					t.Errorf("%s: i18n/zh-CN.json lacks %q", positions.Position(n.Pos()), key)
-				}
-			}
-			if call, ok := n.(*ast.CallExpr); ok && strings.HasPrefix(types.ExprString(call.Fun), "fmt.Fprint") &&
-				len(call.Args) > 1 && hasWords(formatOf(call.Args[1])) {
-				t.Errorf("%s: print with printf or notef, which translate", positions.Position(n.Pos()))
-			}
+	}
+	for key, dir := range catalogues {
+		if m.required[key] == "" && !m.exists(key, dir) {
+			t.Errorf("%s/zh-CN.json: nothing uses %q", dir, key)
 		}
 	}
 }
 
-// catalogueKeys returns the texts that n prints, or returns in an error or hint.
-func catalogueKeys(n ast.Node) (keys []string) {
-	switch n := n.(type) {
-	case *ast.CallExpr:
-		switch types.ExprString(n.Fun) {
-		case "line":
-			return []string{formatOf(n.Args[0])}
-		case "sprintf", "notef":
-			return []string{formatOf(n.Args[1])}
-		case "printf":
-			return []string{formatOf(n.Args[2])}
-		case "errors.New", "fmt.Errorf":
-			return errorLines(n.Args[0])
+// readCatalogues returns the directory of each key's catalogue. It fails on repeated keys and mismatched verbs.
+func readCatalogues(t *testing.T) map[string]string {
+	dirs := map[string]string{}
+	err := fs.WalkDir(translations, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
 		}
-	case *ast.CompositeLit:
-		switch types.ExprString(n.Type) {
-		case "hintError":
-			return errorLines(n.Elts[1])
-		case "[]hinted":
-			for _, row := range n.Elts {
-				keys = append(keys, errorLines(row.(*ast.CompositeLit).Elts[2])...)
+		messages, err := lang.LoadTranslations(translations, path.Dir(name))
+		for key, text := range messages {
+			if dirs[key] != "" {
+				t.Errorf("%s: %s also has %q; move it to %s", name, dirs[key], key, sharedCatalogue)
+			}
+			if dirs[key] = path.Dir(name); !maps.Equal(verbs(key), verbs(text.ZH)) {
+				t.Errorf("%s: %q and %q have different verbs", name, key, text.ZH)
 			}
 		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dirs
+}
+
+// verbs returns the verbs of a format by the number of their argument.
+func verbs(format string) map[int]string {
+	found, n := map[int]string{}, 0
+	for _, m := range formatVerb.FindAllStringSubmatch(strings.ReplaceAll(format, "%%", ""), -1) {
+		if n++; m[1] != "" {
+			n, _ = strconv.Atoi(m[1])
+		}
+		found[n] = m[2]
+	}
+	return found
+}
+
+// helpKeys returns the keys in the help, each with a command that has it.
+func helpKeys() map[string]string {
+	keys, root := map[string]string{}, newRoot()
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	numberedCommands := regexp.MustCompile(`^( +\d\. xinqiao .*\n?)+$`)
+	for _, cmd := range commandTree(root) {
+		add := func(text string) { keys[strings.Join(strings.Fields(text), " ")] = cmd.CommandPath() }
+		add(cmd.Short)
+		if cmd.Name() == "help" || strings.HasPrefix(cmd.CommandPath(), "xinqiao completion") {
+			continue // the rest is cobra's text
+		}
+		for _, group := range cmd.Groups() {
+			add(group.Title)
+		}
+		for paragraph := range strings.SplitSeq(cmd.Long, "\n\n") {
+			if !numberedCommands.MatchString(paragraph) {
+				add(paragraph)
+			}
+		}
+		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			_, usage := pflag.UnquoteUsage(f)
+			add(usage)
+		})
 	}
 	return keys
 }
 
-// errorLines returns the formats by which errorText finds the lines of an error.
-func errorLines(e ast.Expr) []string {
-	return strings.Split(strings.NewReplacer("%w", "%s", "%v", "%s").Replace(formatOf(e)), "\n")
+// messageSet collects the texts in source code.
+type messageSet struct {
+	t         *testing.T
+	required  map[string]string // keys that need a translation, each with a place that uses it
+	constants map[string]bool   // all constant strings
 }
 
-// formatOf returns a string expression with %s for the parts that are not literals.
-func formatOf(e ast.Expr) string {
+// exists reports whether the source has a key. A node reports a problem with its keys as "message: hint".
+func (m messageSet) exists(key, dir string) bool {
+	message, hint, _ := strings.Cut(key, ": ")
+	return m.constants[key] || dir == sharedCatalogue && m.constants[message] && m.constants[hint]
+}
+
+func (m messageSet) scan(dir string) {
+	names, _ := filepath.Glob(dir + "/*.go") // the pattern is valid
+	positions, files, named := token.NewFileSet(), map[string]*ast.File{}, namedStrings{}
+	for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
+		file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
+		if err != nil {
+			m.t.Fatal(err)
+		}
+		files[name] = file
+		named.add(file)
+	}
+	// Packages that know nothing of the command line report in English, unless they give an error a key.
+	command := false
+	for _, file := range files {
+		command = command || slices.ContainsFunc(file.Imports, func(i *ast.ImportSpec) bool {
+			return strings.HasSuffix(i.Path.Value, `/internal/cli"`) || strings.HasSuffix(i.Path.Value, `/cobra"`)
+		})
+	}
+	for name, file := range files {
+		named.add(file) // its own constants take precedence
+		for n := range ast.Preorder(file) {
+			if e, ok := n.(ast.Expr); ok {
+				m.constants[named.value(e)] = true
+			}
+			call, ok := n.(*ast.CallExpr)
+			// Benchmark reports are in English, like logs.
+			if ok && !strings.HasPrefix(filepath.Base(name), "bench") &&
+				(command || types.ExprString(call.Fun) == "exchange.Errorf") {
+				m.checkCall(call, named, positions.Position(n.Pos()).String())
+			}
+		}
+	}
+}
+
+func (m messageSet) checkCall(call *ast.CallExpr, named namedStrings, where string) {
+	name := strings.TrimPrefix(types.ExprString(call.Fun), "cli.")
+	i, takesKey := keyArgument[name]
+	switch {
+	case name == "fmt.Errorf" && named.value(call.Args[0]) != computed:
+		m.t.Errorf("%s: use cli.Errorf, which keeps the key", where)
+	case strings.HasPrefix(name, "fmt.Fprint") && len(call.Args) > 1 && hasWords(named.value(call.Args[1])):
+		m.t.Errorf("%s: print with cli.Printf, cli.Notef or cli.Header, which translate", where)
+	case takesKey && strings.HasSuffix(name, "Header"):
+		for title := range strings.SplitSeq(named.value(call.Args[i]), "\t") {
+			m.required[title] = where
+		}
+	case takesKey:
+		m.required[named.value(call.Args[i])] = where
+	}
+}
+
+// computed stands for what is known only at run time. No catalogue has it, so a key with such a part is reported.
+const computed = "<?>"
+
+// namedStrings holds the values of a package's constants.
+type namedStrings map[string]string
+
+func (c namedStrings) add(file *ast.File) {
+	for n := range ast.Preorder(file) {
+		if decl, ok := n.(*ast.GenDecl); ok && decl.Tok == token.CONST {
+			for _, spec := range decl.Specs {
+				for i, value := range spec.(*ast.ValueSpec).Values {
+					c[spec.(*ast.ValueSpec).Names[i].Name] = c.value(value)
+				}
+			}
+		}
+	}
+}
+
+func (c namedStrings) value(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.BasicLit:
 		text, _ := strconv.Unquote(e.Value) // empty for a number
 		return text
 	case *ast.BinaryExpr:
-		return formatOf(e.X) + formatOf(e.Y)
+		return c.value(e.X) + c.value(e.Y)
+	case *ast.Ident:
+		return cmp.Or(c[e.Name], computed)
 	case *ast.CallExpr:
 		if types.ExprString(e.Fun) == "fmt.Sprintf" {
-			return formatOf(e.Args[0])
+			return c.value(e.Args[0]) + computed
 		}
 	}
-	return "%s"
+	return computed
 }
 
 var (
+	formatVerb     = regexp.MustCompile(`%(?:\[(\d+)\])?([-+.*\d]*.)`)
 	untranslatable = regexp.MustCompile(`%[-+.*\d]*[a-z]|--[\w-]+|xinqiao`)
 	englishWord    = regexp.MustCompile(`[A-Za-z]{2}`)
 )

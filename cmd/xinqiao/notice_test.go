@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
@@ -29,7 +30,7 @@ func listsNotices(t *testing.T, c nodetest.Processes, answer exchange.Answer, q 
 	if code, table := exits(t, "xinqiao", "notice", "list", "--config", config); code != 0 || !strings.Contains(table, answer.ID) || strings.Contains(said+table, q.Subject.ID) {
 		t.Errorf("exit code %d: %s", code, table)
 	}
-	if code, _ := exits(t, "xinqiao", "notice", "list"); code != exitUsage {
+	if code, _ := exits(t, "xinqiao", "notice", "list"); code != cli.ExitUsage {
 		t.Errorf("without a configuration: exit code %d", code)
 	}
 }

@@ -12,6 +12,10 @@ import (
 	"time"
 
 	"xinqiao/cmd/xinqiao/internal/ca"
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/keystore"
+	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -56,7 +60,7 @@ func (o pkiOffice) args(verb, dept, dir string, more ...string) []string {
 }
 
 // rows reads `pki list -o json`.
-func (o pkiOffice) rows(t *testing.T) (rows []listed) {
+func (o pkiOffice) rows(t *testing.T) (rows []registerRow) {
 	t.Helper()
 	out, _ := mustPKI(t, "list", "--ca", o.path("issuing"), "-o", "json")
 	if err := json.Unmarshal([]byte(out), &rows); err != nil {
@@ -67,7 +71,7 @@ func (o pkiOffice) rows(t *testing.T) (rows []listed) {
 
 func (o pkiOffice) chain(t *testing.T, name string) []byte {
 	t.Helper()
-	chain, err := readCertificate(o.path(name))
+	chain, err := fileio.ReadCertificate(o.path(name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,8 +87,8 @@ func TestPKIBySigningRequest(t *testing.T) {
 	hosts := []string{"--host", "node.example", "--host", "10.1.0.5"}
 	// Names in a request count for nothing until the operator has named them too.
 	_, _, err := runPKI(t, o.args("issue", "minzheng", "m", hosts[:2]...)...)
-	if exitCode(err) != exitDenied || !strings.Contains(err.Error(), "10.1.0.5") {
-		t.Errorf("a name that is not accepted: exit %d, %v", exitCode(err), err)
+	if cli.ExitCode(err) != cli.ExitDenied || !strings.Contains(err.Error(), "10.1.0.5") {
+		t.Errorf("a name that is not accepted: exit %d, %v", cli.ExitCode(err), err)
 	}
 	_, told := mustPKI(t, o.args("issue", "minzheng", "m", hosts...)...)
 	keys, err := keyring.Open(o.path("m/keys.xq"), []byte("of the department"), gm.Emmansun())
@@ -144,16 +148,16 @@ func TestPKIDenies(t *testing.T) {
 	}
 	// minzheng's keys, asked for by gongan; and minzheng's keys the other way round.
 	for dir, dept := range map[string]string{"g": "gongan"} {
-		sign, enc, err := newestKeys(keys)
+		sign, enc, err := keystore.NewestKeys(keys)
 		if err != nil {
 			t.Fatal(err)
 		}
-		files, err := newRequests(dept, nil, sign, enc)
+		files, err := pki.NewRequests(dept, nil, sign, enc)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, file := range files {
-			write(dir+"/"+file.name, file.content)
+			write(dir+"/"+file.Name, file.Content)
 		}
 	}
 	der, err := cert.NewCSR("minzheng", cert.Encryption, nil, keys.TLSSigner())
@@ -189,35 +193,35 @@ func TestPKIDenies(t *testing.T) {
 		exit int
 		kind error
 	}{
-		"another department's keys": {o.args("issue", "gongan", "g"), exitDenied, ca.ErrKeyTaken},
-		"another's request":         {o.args("issue", "gongan", "m"), exitDenied, nil},
-		"a signing key to encrypt":  {o.args("issue", "minzheng", "x"), exitDenied, ca.ErrKeyTaken},
-		"one key for both":          {o.args("issue", "minzheng", "one"), exitUsage, cert.ErrRequest},
-		"not a request":             {o.args("issue", "minzheng", "bad"), exitUnverified, cert.ErrCSR},
-		"a certificate":             {o.args("issue", "minzheng", "cert"), exitFailed, cert.ErrFile},
-		"a huge file":               {o.args("issue", "minzheng", "big"), exitFailed, cert.ErrFile},
-		"no such file":              {o.args("issue", "minzheng", "none"), exitFailed, os.ErrNotExist},
-		"one request":               {append([]string{"issue", "--ca", o.path("issuing"), "--dept", "minzheng", "--csr", o.path("m/sign.csr"), "--out", o.path("m")}, o.ca...), exitUsage, nil},
-		"request and keyring":       {o.args("issue", "minzheng", "m", "--keyring", o.path("m/keys.xq")), exitUsage, nil},
-		"renewed too early":         {o.args("renew", "minzheng", "m"), exitDenied, nil},
-		"nothing to renew":          {o.args("renew", "gongan", "m"), exitFailed, nil},
-		"revoked for no reason":     {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1"}, exitUsage, nil},
-		"revoked on a whim":         {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1", "--reason", "certificateHold"}, exitUsage, nil},
-		"refreshed and revoked":     {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1", "--refresh"}, exitUsage, nil},
-		"an unknown serial":         {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1", "--reason", "superseded", "--passphrase-file", o.path("issuing.pass")}, exitFailed, nil},
-		"not a CA directory":        {[]string{"list", "--ca", o.path("m/nowhere")}, exitFailed, os.ErrNotExist},
-		"list as XML":               {[]string{"list", "--ca", o.path("issuing"), "-o", "xml"}, exitUsage, nil},
-		"a CA below an issuing CA":  {[]string{"init", "--under", o.path("issuing"), "--dir", o.path("third"), "--name", "third", "--passphrase-file", o.path("issuing.pass")}, exitUsage, cert.ErrRequest},
+		"another department's keys": {o.args("issue", "gongan", "g"), cli.ExitDenied, ca.ErrKeyTaken},
+		"another's request":         {o.args("issue", "gongan", "m"), cli.ExitDenied, nil},
+		"a signing key to encrypt":  {o.args("issue", "minzheng", "x"), cli.ExitDenied, ca.ErrKeyTaken},
+		"one key for both":          {o.args("issue", "minzheng", "one"), cli.ExitUsage, cert.ErrRequest},
+		"not a request":             {o.args("issue", "minzheng", "bad"), cli.ExitUnverified, cert.ErrCSR},
+		"a certificate":             {o.args("issue", "minzheng", "cert"), cli.ExitFailed, cert.ErrFile},
+		"a huge file":               {o.args("issue", "minzheng", "big"), cli.ExitFailed, cert.ErrFile},
+		"no such file":              {o.args("issue", "minzheng", "none"), cli.ExitFailed, os.ErrNotExist},
+		"one request":               {append([]string{"issue", "--ca", o.path("issuing"), "--dept", "minzheng", "--csr", o.path("m/sign.csr"), "--out", o.path("m")}, o.ca...), cli.ExitUsage, nil},
+		"request and keyring":       {o.args("issue", "minzheng", "m", "--keyring", o.path("m/keys.xq")), cli.ExitUsage, nil},
+		"renewed too early":         {o.args("renew", "minzheng", "m"), cli.ExitDenied, nil},
+		"nothing to renew":          {o.args("renew", "gongan", "m"), cli.ExitFailed, nil},
+		"revoked for no reason":     {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1"}, cli.ExitUsage, nil},
+		"revoked on a whim":         {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1", "--reason", "certificateHold"}, cli.ExitUsage, nil},
+		"refreshed and revoked":     {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1", "--refresh"}, cli.ExitUsage, nil},
+		"an unknown serial":         {[]string{"revoke", "--ca", o.path("issuing"), "--serial", "1", "--reason", "superseded", "--passphrase-file", o.path("issuing.pass")}, cli.ExitFailed, nil},
+		"not a CA directory":        {[]string{"list", "--ca", o.path("m/nowhere")}, cli.ExitFailed, os.ErrNotExist},
+		"list as XML":               {[]string{"list", "--ca", o.path("issuing"), "-o", "xml"}, cli.ExitUsage, nil},
+		"a CA below an issuing CA":  {[]string{"init", "--under", o.path("issuing"), "--dir", o.path("third"), "--name", "third", "--passphrase-file", o.path("issuing.pass")}, cli.ExitUsage, cert.ErrRequest},
 	} {
 		_, _, err := runPKI(t, test.args...)
-		if exitCode(err) != test.exit || test.kind != nil && !errors.Is(err, test.kind) {
-			t.Errorf("%s: exit %d, %v", name, exitCode(err), err)
+		if cli.ExitCode(err) != test.exit || test.kind != nil && !errors.Is(err, test.kind) {
+			t.Errorf("%s: exit %d, %v", name, cli.ExitCode(err), err)
 		}
 	}
 	// A name that the root does not certify: nothing stands in the way of the next try.
 	again := []string{"init", "--under", o.path("offline"), "--dir", o.path("again"), "--passphrase-file", o.path("issuing.pass"), "--ca-passphrase-file", o.path("ca.pass")}
-	if _, _, err := runPKI(t, append(again, "--name", "信桥根")...); exitCode(err) != exitUsage || !errors.Is(err, cert.ErrRequest) {
-		t.Errorf("an issuing CA of the root's name: exit %d, %v", exitCode(err), err)
+	if _, _, err := runPKI(t, append(again, "--name", "信桥根")...); cli.ExitCode(err) != cli.ExitUsage || !errors.Is(err, cert.ErrRequest) {
+		t.Errorf("an issuing CA of the root's name: exit %d, %v", cli.ExitCode(err), err)
 	}
 	mustPKI(t, append(again, "--name", "信桥签发 2")...)
 	if after := o.rows(t); len(after) != len(before) {
@@ -273,8 +277,8 @@ func TestPKIRevokeAndRenew(t *testing.T) {
 	if err != nil || inspectErr != nil || !strings.Contains(hints, "ledger") || !strings.Contains(hints, "--refresh") || !strings.Contains(hints, renewedID.Serial) {
 		t.Errorf("revoke tells %q, %v", hints, err)
 	}
-	if _, _, err := runPKI(t, o.args("issue", "minzheng", "m", "--host", "10.1.0.5")...); exitCode(err) != exitDenied || !errors.Is(err, ca.ErrKeyCompromised) {
-		t.Errorf("a key that others may have is certified again: exit %d, %v", exitCode(err), err)
+	if _, _, err := runPKI(t, o.args("issue", "minzheng", "m", "--host", "10.1.0.5")...); cli.ExitCode(err) != cli.ExitDenied || !errors.Is(err, ca.ErrKeyCompromised) {
+		t.Errorf("a key that others may have is certified again: exit %d, %v", cli.ExitCode(err), err)
 	}
 	list := func() *cert.Revocations {
 		t.Helper()
@@ -303,7 +307,7 @@ func TestPKIRevokeAndRenew(t *testing.T) {
 	if _, ok := first.Revoked(renewed); ok {
 		t.Error("the renewed certificate is revoked with the old one")
 	}
-	if _, err := revoke("--serial", id.Serial, "--reason", "keyCompromise"); exitCode(err) != exitFailed {
+	if _, err := revoke("--serial", id.Serial, "--reason", "keyCompromise"); cli.ExitCode(err) != cli.ExitFailed {
 		t.Errorf("revoked twice: %v", err)
 	}
 	if _, err := revoke("--refresh"); err != nil {
@@ -324,7 +328,7 @@ func TestPKIRevokeAndRenew(t *testing.T) {
 		t.Errorf("list:\n%s%s", out, hints)
 	}
 	out, _ = mustPKI(t, "show", "-o", "json", o.path("issuing/crl.pem"))
-	var rows []shown
+	var rows []shownRow
 	if err := json.Unmarshal([]byte(out), &rows); err != nil || len(rows) != 1 || rows[0].Number != first.Number+2 || len(rows[0].Revoked) != 1 {
 		t.Errorf("show: %v\n%s", err, out)
 	}
@@ -376,8 +380,8 @@ func TestPKIRegisterAfterACrash(t *testing.T) {
 	}
 	// Damage in the middle is nobody's to mend without a backup.
 	write(append([]byte("x"), whole...))
-	if _, _, err := runPKI(t, o.args("issue", "minzheng", "m")...); exitCode(err) != exitUnverified || !errors.Is(err, cert.ErrRegister) {
-		t.Errorf("damaged: exit %d, %v", exitCode(err), err)
+	if _, _, err := runPKI(t, o.args("issue", "minzheng", "m")...); cli.ExitCode(err) != cli.ExitUnverified || !errors.Is(err, cert.ErrRegister) {
+		t.Errorf("damaged: exit %d, %v", cli.ExitCode(err), err)
 	}
 	if b, err := os.ReadFile(file); err != nil || !bytes.Equal(b, append([]byte("x"), whole...)) {
 		t.Errorf("a damaged register was changed: %v", err)
@@ -393,4 +397,21 @@ func TestPKIRegisterAfterACrash(t *testing.T) {
 	if err := r.Close(); err != nil {
 		t.Error(err)
 	}
+}
+
+// registerRow is one row of `pki list`.
+type registerRow struct {
+	cert.Record
+	Status   string      `json:"status"` // valid, expiring, expired, not_yet_valid or revoked
+	DaysLeft *int        `json:"days_left,omitempty"`
+	Reason   cert.Reason `json:"reason,omitempty"`
+	Revoked  time.Time   `json:"revoked_at,omitzero"`
+}
+
+// shownRow is one row of `pki show`.
+type shownRow struct {
+	cert.Description
+	Status  string
+	Number  uint64
+	Revoked []cert.Revoked
 }

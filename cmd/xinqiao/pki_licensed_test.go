@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/cert"
 )
 
@@ -64,10 +66,10 @@ func TestPKILicensed(t *testing.T) {
 	}
 	csr := append([]string{"csr", "--dept", "minzheng", "--keyring", p("m/keys.xq"), "--out", p("m")}, o.dept...)
 	_, told := mustPKI(t, append(csr, licensed("l/sign.pem", "l/enc.pem", "", "l/sub.pem")...)...)
-	if !strings.Contains(told, "--licensed-chain "+pkiLicensedChain) {
+	if !strings.Contains(told, "--licensed-chain "+pki.LicensedChainFile) {
 		t.Errorf("csr tells %s", told)
 	}
-	_, told = mustPKI(t, o.args("issue", "minzheng", "m", licensed("m/"+pkiLicensedSign, "m/"+pkiLicensedEnc, "l/root.pem", "m/"+pkiLicensedChain)...)...)
+	_, told = mustPKI(t, o.args("issue", "minzheng", "m", licensed("m/"+pki.LicensedSignFile, "m/"+pki.LicensedEncFile, "l/root.pem", "m/"+pki.LicensedChainFile)...)...)
 	if !strings.Contains(told, "Bureau of Civil Affairs") {
 		t.Errorf("the operator is not shown the licensed subject: %s", told)
 	}
@@ -84,22 +86,22 @@ func TestPKILicensed(t *testing.T) {
 		exit int
 		kind error
 	}{
-		"another root":       {licensed("l/sign.pem", "l/enc.pem", "offline/root.pem", "l/sub.pem"), exitUnverified, cert.ErrLicensed},
-		"without the CA":     {licensed("l/sign.pem", "l/enc.pem", "l/root.pem", ""), exitUnverified, cert.ErrLicensed},
-		"swapped":            {licensed("l/enc.pem", "l/sign.pem", "l/root.pem", "l/sub.pem"), exitUnverified, cert.ErrLicensed},
-		"one for both":       {licensed("l/sign.pem", "l/sign.pem", "l/root.pem", "l/sub.pem"), exitUnverified, cert.ErrLicensed},
-		"another's":          {licensed("l/other.pem", "l/enc.pem", "l/root.pem", "l/sub.pem"), exitUnverified, errLicensedKey},
-		"of the other key":   {licensed("l/swapped.pem", "l/enc.pem", "l/root.pem", "l/sub.pem"), exitUnverified, errLicensedKey},
-		"the exchange's own": {licensed("m/sign.pem", "l/enc.pem", "l/root.pem", "l/sub.pem"), exitFailed, nil},
-		"no root":            {licensed("l/sign.pem", "l/enc.pem", "", "l/sub.pem"), exitUsage, nil},
-		"half of them":       {[]string{"--licensed-sign", p("l/sign.pem"), "--licensed-ca", p("l/root.pem")}, exitUsage, nil},
+		"another root":       {licensed("l/sign.pem", "l/enc.pem", "offline/root.pem", "l/sub.pem"), cli.ExitUnverified, cert.ErrLicensed},
+		"without the CA":     {licensed("l/sign.pem", "l/enc.pem", "l/root.pem", ""), cli.ExitUnverified, cert.ErrLicensed},
+		"swapped":            {licensed("l/enc.pem", "l/sign.pem", "l/root.pem", "l/sub.pem"), cli.ExitUnverified, cert.ErrLicensed},
+		"one for both":       {licensed("l/sign.pem", "l/sign.pem", "l/root.pem", "l/sub.pem"), cli.ExitUnverified, cert.ErrLicensed},
+		"another's":          {licensed("l/other.pem", "l/enc.pem", "l/root.pem", "l/sub.pem"), cli.ExitUnverified, pki.ErrLicensedKey},
+		"of the other key":   {licensed("l/swapped.pem", "l/enc.pem", "l/root.pem", "l/sub.pem"), cli.ExitUnverified, pki.ErrLicensedKey},
+		"the exchange's own": {licensed("m/sign.pem", "l/enc.pem", "l/root.pem", "l/sub.pem"), cli.ExitFailed, nil},
+		"no root":            {licensed("l/sign.pem", "l/enc.pem", "", "l/sub.pem"), cli.ExitUsage, nil},
+		"half of them":       {[]string{"--licensed-sign", p("l/sign.pem"), "--licensed-ca", p("l/root.pem")}, cli.ExitUsage, nil},
 	} {
 		_, _, err := runPKI(t, o.args("issue", "minzheng", "m", test.args...)...)
-		if code := exitCode(err); test.exit == exitFailed && code == 0 || test.exit != exitFailed && code != test.exit || test.kind != nil && !errors.Is(err, test.kind) {
-			t.Errorf("%s: exit %d, %v", name, exitCode(err), err)
+		if code := cli.ExitCode(err); test.exit == cli.ExitFailed && code == 0 || test.exit != cli.ExitFailed && code != test.exit || test.kind != nil && !errors.Is(err, test.kind) {
+			t.Errorf("%s: exit %d, %v", name, cli.ExitCode(err), err)
 		}
 	}
-	if _, _, err := runPKI(t, append(csr, licensed("l/other.pem", "l/enc.pem", "", "")...)...); !errors.Is(err, errLicensedKey) {
+	if _, _, err := runPKI(t, append(csr, licensed("l/other.pem", "l/enc.pem", "", "")...)...); !errors.Is(err, pki.ErrLicensedKey) {
 		t.Errorf("csr with another's licensed certificate: %v", err)
 	}
 	if got := o.rows(t); len(got) != 2 {
@@ -111,7 +113,7 @@ func TestPKILicensed(t *testing.T) {
 		"-certfile", p("l/sub.pem"), "-certfile", p("l/sign.pem"), "-outform", "DER", "-out", p("l/all.p7b"))
 	mustOpenssl(t, "x509", "-in", p("l/root.pem"), "-outform", "DER", "-out", p("l/root.cer"))
 	mustPKI(t, append(csr, licensed("l/all.p7b", "l/all.p7b", "", "")...)...)
-	mustPKI(t, o.args("issue", "minzheng", "m", licensed("m/"+pkiLicensedSign, "m/"+pkiLicensedEnc, "l/root.cer", "")...)...)
+	mustPKI(t, o.args("issue", "minzheng", "m", licensed("m/"+pki.LicensedSignFile, "m/"+pki.LicensedEncFile, "l/root.cer", "")...)...)
 	if got := o.rows(t); len(got) != 4 {
 		t.Errorf("%d certificates on the register, want 4", len(got))
 	}

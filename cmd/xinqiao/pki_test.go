@@ -11,6 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -57,7 +60,7 @@ func TestPKI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	root, err := readCertificate(path("ca/root.pem"))
+	root, err := fileio.ReadCertificate(path("ca/root.pem"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +68,7 @@ func TestPKI(t *testing.T) {
 		for i, want := range []cert.Identity{
 			{Dept: "minzheng", Usage: cert.Signing, Key: keys.SignPublic()}, {Dept: "minzheng", Usage: cert.Encryption, Key: keys.EncPublic()},
 		} {
-			der, err := readCertificate(path([]string{"m/sign.pem", "m/enc.pem"}[i]))
+			der, err := fileio.ReadCertificate(path([]string{"m/sign.pem", "m/enc.pem"}[i]))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -112,7 +115,7 @@ func TestPKIShow(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &rows); err != nil || len(rows) != 2 || hints != "" {
 		t.Fatalf("%v, hints %q\n%s", err, hints, out)
 	}
-	der, err := readCertificate(path("m/sign.pem"))
+	der, err := fileio.ReadCertificate(path("m/sign.pem"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,8 +157,8 @@ func TestPKIRefuses(t *testing.T) {
 		"unknown verb":      {"forget"},
 		"days in the ages ": issue("--dept", "minzheng", "--keyring", path("k4"), "--days", "99999"),
 	} {
-		if _, _, err := runPKI(t, args...); exitCode(err) != exitUsage {
-			t.Errorf("%s: exit %d, %v", name, exitCode(err), err)
+		if _, _, err := runPKI(t, args...); cli.ExitCode(err) != cli.ExitUsage {
+			t.Errorf("%s: exit %d, %v", name, cli.ExitCode(err), err)
 		}
 	}
 	if _, err := os.Stat(path("x")); !errors.Is(err, fs.ErrNotExist) {
@@ -165,7 +168,7 @@ func TestPKIRefuses(t *testing.T) {
 		t.Errorf("init over a CA: %v", err)
 	}
 	wrong := []string{"issue", "--ca", path("ca"), "--out", path("x"), "--dept", "minzheng", "--keyring", path("k5"), "--passphrase-file", path("dept.pass")}
-	if _, _, err := runPKI(t, wrong...); !errors.Is(err, keyring.ErrPassphrase) || exitCode(err) != exitFailed {
+	if _, _, err := runPKI(t, wrong...); !errors.Is(err, keyring.ErrPassphrase) || cli.ExitCode(err) != cli.ExitFailed {
 		t.Errorf("the CA under the department's passphrase: %v", err)
 	}
 	if _, _, err := runPKI(t, "show", path("ca.pass")); !errors.Is(err, cert.ErrFile) {
@@ -179,12 +182,12 @@ func TestPKIPassphraseFromEnvironment(t *testing.T) {
 	t.Setenv("XINQIAO_PASSPHRASE", "")
 	t.Setenv("XINQIAO_CA_PASSPHRASE", "")
 	args := []string{"init", "--dir", filepath.Join(dir, "ca"), "--name", "root"}
-	if _, _, err := runPKI(t, args...); exitCode(err) != exitUsage {
+	if _, _, err := runPKI(t, args...); cli.ExitCode(err) != cli.ExitUsage {
 		t.Errorf("without a passphrase: %v", err)
 	}
 	t.Setenv("XINQIAO_PASSPHRASE", "secret")
 	mustPKI(t, args...)
-	if _, err := keyring.Open(filepath.Join(dir, "ca", pkiKeyring), []byte("secret"), gm.Emmansun()); err != nil {
+	if _, err := keyring.Open(filepath.Join(dir, "ca", pki.KeyringFile), []byte("secret"), gm.Emmansun()); err != nil {
 		t.Error(err)
 	}
 	mustPKI(t, "issue", "--ca", filepath.Join(dir, "ca"), "--dept", "minzheng", "--keyring", filepath.Join(dir, "k"), "--out", dir)

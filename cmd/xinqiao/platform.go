@@ -1,11 +1,12 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
 )
 
 // linuxOnly lists the commands that run a node or work on its data directory, with their subcommands.
@@ -16,8 +17,8 @@ var linuxOnly = []string{"backup", "bench", "demo", "doctor", "init", "join", "k
 func checkPlatform(cmd *cobra.Command, goos string) error {
 	for c := cmd; goos != "linux" && c.HasParent(); c = c.Parent() {
 		if slices.Contains(linuxOnly, strings.TrimPrefix(c.CommandPath(), "xinqiao ")) {
-			return exitError{exitUsage, &hintError{fmt.Errorf("%s needs Linux", cmd.CommandPath()),
-				"run it on the node's host; see xinqiao manual operate/install"}}
+			return cli.Exit(cli.ExitUsage, cli.Hint(cli.Errorf("%s needs Linux", cmd.CommandPath()),
+				"run it on the node's host; see xinqiao manual operate/install"))
 		}
 	}
 	return nil

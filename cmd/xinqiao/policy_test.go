@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
@@ -20,7 +22,7 @@ func runPolicy(t *testing.T, args ...string) (string, int) {
 	if err != nil {
 		told += err.Error()
 	}
-	return out + told, exitCode(err)
+	return out + told, cli.ExitCode(err)
 }
 
 // TestPolicyCommands follows an owner who changes a rule: what it permits, a draft
@@ -50,10 +52,10 @@ func TestPolicyCommands(t *testing.T) {
 	if out, code := policy("check", "--config", config); code != 0 {
 		t.Errorf("the shipped rules: exit %d: %s", code, out)
 	}
-	if out, code := policy("check", "--config", config, draft("  photo: never", "  photo: value")); code != exitFailed || !strings.Contains(out, "civil-marriage-record.yaml:27") {
+	if out, code := policy("check", "--config", config, draft("  photo: never", "  photo: value")); code != cli.ExitFailed || !strings.Contains(out, "civil-marriage-record.yaml:27") {
 		t.Errorf("a draft that opens the photo against its own example: exit %d: %s", code, out)
 	}
-	if out, code := policy("check", "--config", config, draft("fields:", "feilds:")); code != exitFailed || !strings.Contains(out, "feilds") {
+	if out, code := policy("check", "--config", config, draft("fields:", "feilds:")); code != cli.ExitFailed || !strings.Contains(out, "feilds") {
 		t.Errorf("an unknown key: exit %d: %s", code, out)
 	}
 	out, code := policy("diff", "--config", config, "-o", "json", rules, draft("basis: [consent, statutory_duty]", "basis: [consent]", "basis: statutory_duty, ", ""))
@@ -77,7 +79,7 @@ func TestPolicyCommands(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &can); err != nil || code != 0 || len(can) != 25 {
 		t.Errorf("exit %d, %v, %d accesses", code, err, len(can))
 	}
-	standing, err := node.FoundingStanding(filepath.Join(n.Dir, nodeGenesis))
+	standing, err := node.FoundingStanding(filepath.Join(n.Dir, pki.GenesisFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +111,7 @@ func TestPolicyCommands(t *testing.T) {
 		standing.Members[i].Administrators = standing.Members[(i+1)%len(standing.Members)].Administrators
 	}
 	writeFile(t, stood, string(mustJSON(t, standing)))
-	if out, code := policy("sign", "--config", config, "--standing", stood, next); code != exitUnverified {
+	if out, code := policy("sign", "--config", config, "--standing", stood, next); code != cli.ExitUnverified {
 		t.Errorf("administrators whom the authority has not admitted: exit %d: %s", code, out)
 	}
 	if half, err := filepath.Glob(filepath.Join(next, "*.half")); err != nil || len(half) > 0 {
@@ -123,11 +125,11 @@ func TestPolicyCommands(t *testing.T) {
 	for _, args := range [][]string{{"check"}, {"check", "--config", config, "--lang", "fr"}, {"diff", "--config", config, rules}, {"who-sees-what", "--config", config, "-o", "xml"},
 		{"replay", "--config", config}, {"replay", "--config", config, "--days", "0", rules},
 		{"sign", "--config", config, "-o", "json"}, {"sign", "--config", config, "--until", "2001-01-01"}} {
-		if _, code := policy(args...); code != exitUsage {
+		if _, code := policy(args...); code != cli.ExitUsage {
 			t.Errorf("%v: exit %d", args, code)
 		}
 	}
-	if _, code := policy("explain", "--config", config, "no-such-rule"); code != exitFailed {
+	if _, code := policy("explain", "--config", config, "no-such-rule"); code != cli.ExitFailed {
 		t.Errorf("an unknown rule: exit %d", code)
 	}
 }

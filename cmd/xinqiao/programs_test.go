@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+
+	"xinqiao/cmd/xinqiao/internal/keystore"
 )
 
 // binaries builds both commands once for all end-to-end tests. They are not
@@ -33,7 +35,7 @@ func binariesDir() string {
 
 func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == "xinqiao" { // see fastProgram
-		os.Exit(run(context.WithValue(context.Background(), keyringCostKey{}, lowestCost), os.Args[1:]))
+		os.Exit(run(context.WithValue(context.Background(), keystore.CostKey{}, lowestCost), os.Args[1:]))
 	}
 	code := m.Run()
 	_ = os.RemoveAll(binariesDir()) // a temporary directory, and none where no test has needed them

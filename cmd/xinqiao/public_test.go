@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange/admin"
 )
 
@@ -23,6 +24,6 @@ func buildsPublicSite(t *testing.T, h *handmade) {
 	if files, err := os.ReadDir(filepath.Join(h.dir, "site")); err != nil || len(files) != site.Files+1 {
 		t.Errorf("%d files were reported, and the directory has %v: %v", site.Files, files, err)
 	}
-	h.refused(exitUsage, build...)
-	h.refused(exitFailed, append(build, "--out", "minzheng")...)
+	h.refused(cli.ExitUsage, build...)
+	h.refused(cli.ExitFailed, append(build, "--out", "minzheng")...)
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
@@ -166,7 +167,7 @@ func TestRecoverLostMajority(t *testing.T) {
 		_, code := p.sign(append(append([]string{"member", "recover", "--standing", standing, "--out", "recovery.xq"}, lost...), more...)...)
 		return code
 	}
-	if signed(healthy) != exitDenied {
+	if signed(healthy) != cli.ExitDenied {
 		t.Error("a ledger with a leader is recovered")
 	}
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Gongan} {
@@ -186,7 +187,7 @@ func TestRecoverLostMajority(t *testing.T) {
 		"one lost that has no vote":        {"--lost", "minzheng", "--lost", "gongan", "--lost", "weijian"},
 		"itself lost":                      {"--lost", "minzheng", "--lost", "zhujian"},
 	} {
-		if _, code := p.sign(append([]string{"member", "recover", "--standing", standing, "--reason", "r", "--out", "recovery.xq"}, args...)...); code != exitDenied {
+		if _, code := p.sign(append([]string{"member", "recover", "--standing", standing, "--reason", "r", "--out", "recovery.xq"}, args...)...); code != cli.ExitDenied {
 			t.Errorf("%s: exit code %d", what, code)
 		}
 	}
@@ -194,7 +195,7 @@ func TestRecoverLostMajority(t *testing.T) {
 		t.Fatalf("member recover exits with %d", code)
 	}
 	config := p.config(demo.Zhujian)
-	if _, code := p.run("recover", "--config", config, "recovery.xq"); code != exitFailed {
+	if _, code := p.run("recover", "--config", config, "recovery.xq"); code != cli.ExitFailed {
 		t.Error("a node that runs is recovered")
 	}
 	stop(t, c, demo.Zhujian)
@@ -218,7 +219,7 @@ func TestRecoverLostMajority(t *testing.T) {
 
 	// Again, now that the ledger has moved on.
 	stop(t, c, demo.Zhujian)
-	if _, code := p.run("recover", "--config", config, "recovery.xq"); code != exitUnverified {
+	if _, code := p.run("recover", "--config", config, "recovery.xq"); code != cli.ExitUnverified {
 		t.Errorf("the order is used twice: exit code %d", code)
 	}
 	if err := c.Start(demo.Zhujian); err != nil {
@@ -240,17 +241,17 @@ func (p *people) refusedRecoveries(standing string) {
 		what, order string
 		code        int
 	}{
-		{"signed by the department itself", p.forge(standing, stranger, time.Now(), none), exitUnverified},
-		{"for another ledger", p.forge(standing, own, time.Now(), func(s *node.Standing, _ []ledger.FactChange) { s.Origin = "evil.example/ledger" }), exitUnverified},
-		{"for another node", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Node = demo.Renshe })), exitUnverified},
-		{"too old", p.forge(standing, own, time.Now().Add(-11*time.Minute), none), exitUnverified},
-		{"of the future", p.forge(standing, own, time.Now().Add(11*time.Minute), none), exitUnverified},
-		{"after another order", p.forge(standing, own, time.Now(), func(s *node.Standing, _ []ledger.FactChange) { s.Seq++ }), exitUnverified},
-		{"from another history", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Root[0] ^= 1 })), exitUnverified},
-		{"from a longer log", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Index++ })), exitUnverified},
-		{"although somebody lost answers", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Lost = []exchange.Dept{demo.Gongan, demo.Weijian} })), exitDenied},
-		{"no order at all", standing, exitUnverified},
-		{"another order", p.forge(standing, own, time.Now(), func(_ *node.Standing, c []ledger.FactChange) { slices.Reverse(c) }), exitUnverified},
+		{"signed by the department itself", p.forge(standing, stranger, time.Now(), none), cli.ExitUnverified},
+		{"for another ledger", p.forge(standing, own, time.Now(), func(s *node.Standing, _ []ledger.FactChange) { s.Origin = "evil.example/ledger" }), cli.ExitUnverified},
+		{"for another node", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Node = demo.Renshe })), cli.ExitUnverified},
+		{"too old", p.forge(standing, own, time.Now().Add(-11*time.Minute), none), cli.ExitUnverified},
+		{"of the future", p.forge(standing, own, time.Now().Add(11*time.Minute), none), cli.ExitUnverified},
+		{"after another order", p.forge(standing, own, time.Now(), func(s *node.Standing, _ []ledger.FactChange) { s.Seq++ }), cli.ExitUnverified},
+		{"from another history", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Root[0] ^= 1 })), cli.ExitUnverified},
+		{"from a longer log", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Index++ })), cli.ExitUnverified},
+		{"although somebody lost answers", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Lost = []exchange.Dept{demo.Gongan, demo.Weijian} })), cli.ExitDenied},
+		{"no order at all", standing, cli.ExitUnverified},
+		{"another order", p.forge(standing, own, time.Now(), func(_ *node.Standing, c []ledger.FactChange) { slices.Reverse(c) }), cli.ExitUnverified},
 	} {
 		if _, code := p.run("recover", "--config", p.config(demo.Zhujian), c.order); code != c.code {
 			t.Errorf("%s: exit code %d, want %d", c.what, code, c.code)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
@@ -119,7 +120,7 @@ func TestOldDisk(t *testing.T) {
 	put := h.backup(demo.Gongan)
 	h.serve(demo.Gongan)
 	h.ready(demo.Gongan)
-	h.refused(exitFailed, "rejoin", "--config", "gongan/node.yaml") // it runs
+	h.refused(cli.ExitFailed, "rejoin", "--config", "gongan/node.yaml") // it runs
 	h.kill(demo.Gongan)
 	h.serve(demo.Gongan) // stopped for a while, and back: nothing is wrong with that
 	h.ready(demo.Gongan)

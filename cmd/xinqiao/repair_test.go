@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange/demo"
 )
 
@@ -17,7 +18,7 @@ func TestLedgerRepair(t *testing.T) {
 	t.Parallel()
 	h := foundByHand(t)
 	h.busy()
-	h.refused(exitFailed, "ledger", "repair", "--config", "gongan/node.yaml") // it runs
+	h.refused(cli.ExitFailed, "ledger", "repair", "--config", "gongan/node.yaml") // it runs
 	h.kill(demo.Gongan)
 	h.run("ledger", "repair", "--config", "gongan/node.yaml") // nothing is wrong
 	if left, err := filepath.Glob(filepath.Join(h.dir, "gongan", "data", "*aside*")); err != nil || len(left) != 0 {

@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/askbatch"
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange/client"
 )
 
@@ -41,8 +43,8 @@ func TestAskRetriesOnlyTemporaryErrors(t *testing.T) {
 		cmd.SetContext(ctx)
 		cmd.SetOut(&stdout)
 		cmd.SetErr(&stderr)
-		err := askAll(cmd, client.New(server.URL, roots, "token"), "key", []question{{body: []byte("{}")}}, 1)
-		if exitCode(err) != exitFailed || !strings.Contains(stdout.String(), "the holder's source") {
+		err := askbatch.Send(cmd, client.New(server.URL, roots, "token"), "key", []askbatch.Request{{Body: []byte("{}")}}, 1)
+		if cli.ExitCode(err) != cli.ExitFailed || !strings.Contains(stdout.String(), "the holder's source") {
 			t.Fatalf("%s: %v: %s", kind, err, &stdout)
 		}
 		temporary := kind == "unavailable"

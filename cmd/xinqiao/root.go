@@ -1,11 +1,20 @@
 package main
 
 import (
-	"fmt"
+	"embed"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/command/audit"
+	"xinqiao/cmd/xinqiao/internal/command/citizen"
+	"xinqiao/cmd/xinqiao/internal/command/govern"
+	"xinqiao/cmd/xinqiao/internal/command/operate"
+	"xinqiao/cmd/xinqiao/internal/command/provide"
+	"xinqiao/cmd/xinqiao/internal/command/request"
+	"xinqiao/cmd/xinqiao/internal/command/start"
+	"xinqiao/cmd/xinqiao/internal/command/tools"
 	"xinqiao/ledger/buildinfo"
 )
 
@@ -21,35 +30,21 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 		Version:           buildinfo.Read().String(),
 		SilenceErrors:     true,
 		SilenceUsage:      true,
-		PersistentPreRunE: usageFlags,
+		PersistentPreRunE: cli.UsageFlags,
 	}
 	root.Flags().Bool("version", false, "print the version and commit")
 	root.SetVersionTemplate("xinqiao {{.Version}}\n")
-	root.SetFlagErrorFunc(usageError)
-	root.SetHelpFunc(printHelp)
-	addLanguageFlag(root)
-	addGroup(root, "start", "Getting started:",
-		newDemoCommand(), newTrialCommand(), newSandboxCommand(), newInitCommand(), newJoinCommand())
-	addGroup(root, "request", "Requesting data (integrators):",
-		newAskCommand(), newCallCommand(), newCopyCommand(), newDutyCommand(),
-		newEventCommand(), newWatchCommand())
-	addGroup(root, "citizen", "Serving citizens (case officers):",
-		newConsentCommand(), newNoticeCommand(), newEmergencyCommand(), newCorrectionCommand(), newRecallCommand(),
-		newDisposalCommand(), newLicenceCommand(), newDepositCommand(), newCaseCommand())
-	addGroup(root, "provide", "Sharing data (department administrators):",
-		newItemCommand(), newSourceCommand(), newCatalogueCommand(), newPolicyCommand(), newShareCommand(),
-		newMatterCommand(), newRosterCommand(), newAdminCommand())
-	addGroup(root, "operate", "Running a node (system administrators):",
-		newServeCommand(), newStatusCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(),
-		newRenewCommand(), newBackupCommand(), newRestoreCommand(), newHoldCommand(), newRejoinCommand(),
-		newRecoverCommand())
-	addGroup(root, "govern", "Governing the exchange (sharing authority):",
-		newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(), newTrustCommand(),
-		newAuthorityCommand(), newPublicCommand())
-	addGroup(root, "audit", "Auditing (auditors):",
-		newLedgerCommand(), newFlagCommand(), newReviewCommand(), newComplaintCommand(), newLoginCommand())
-	addGroup(root, "tools", "Tools and help:",
-		newManualCommand(), newVersionCommand(), newSMCommand(), newBenchCommand(), newExitCodes())
+	root.SetFlagErrorFunc(cli.FlagError)
+	root.SetHelpFunc(cli.PrintHelp)
+	cli.AddLanguageFlag(root, translations)
+	addGroup(root, "start", "Getting started:", start.Commands(newRoot))
+	addGroup(root, "request", "Requesting data (integrators):", request.Commands())
+	addGroup(root, "citizen", "Serving citizens (case officers):", citizen.Commands())
+	addGroup(root, "provide", "Sharing data (department administrators):", provide.Commands())
+	addGroup(root, "operate", "Running a node (system administrators):", operate.Commands())
+	addGroup(root, "govern", "Governing the exchange (sharing authority):", govern.Commands())
+	addGroup(root, "audit", "Auditing (auditors):", audit.Commands())
+	addGroup(root, "tools", "Tools and help:", append(tools.Commands(), newManualCommand(), newVersionCommand()))
 	root.SetHelpCommandGroupID("tools")
 	root.SetCompletionCommandGroupID("tools")
 	helpful(root)
@@ -58,7 +53,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 }
 
 // addGroup adds commands under one heading of the root's help.
-func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command) {
+func addGroup(root *cobra.Command, id, title string, commands []*cobra.Command) {
 	root.AddGroup(&cobra.Group{ID: id, Title: title})
 	for _, cmd := range commands {
 		cmd.GroupID = id
@@ -70,21 +65,27 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 // may have meant.
 func helpful(cmd *cobra.Command) {
 	if !cmd.HasSubCommands() {
-		cmd.Args = usageArgs(cmd.Args)
+		cmd.Args = cli.UsageArgs(cmd.Args)
 		return
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 {
 			return cmd.Help()
 		}
-		err := fmt.Errorf(`unknown command "%s %s"`, cmd.CommandPath(), args[0])
+		err := cli.Errorf(`unknown command "%s %s"`, cmd.CommandPath(), args[0])
 		if near := cmd.SuggestionsFor(args[0]); len(near) > 0 {
-			err = fmt.Errorf("%w; did you mean %s?", err, strings.Join(near, " or "))
+			err = cli.Errorf(`unknown command "%s %s"; did you mean %s?`, cmd.CommandPath(), args[0],
+				strings.Join(near, " or "))
 		}
-		return usageError(cmd, err)
+		return cli.UsageError(cmd, err)
 	}
 	cmd.Args, cmd.SuggestionsMinimumDistance = cobra.ArbitraryArgs, 2
 	for _, sub := range cmd.Commands() {
 		helpful(sub)
 	}
 }
+
+// translations has a catalogue for each package, and i18n for shared and foreign keys. A key is an English text or format. Long help has one key per paragraph, without its line breaks.
+//
+//go:embed i18n/zh-CN.json internal/*/zh-CN.json internal/command/*/zh-CN.json
+var translations embed.FS

@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
 )
 
 // scrubsLedger scrubs the ledger that a node of a demo has left, as it is and
@@ -26,7 +28,7 @@ func scrubsLedger(t *testing.T, dir string) {
 	if err := os.WriteFile(files[0], bad, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if code, out := exits(t, "xinqiao", "ledger", "scrub", "--config", config); code != exitUnverified {
-		t.Errorf("scrub exits with %d on a changed ledger, want %d\n%s", code, exitUnverified, out)
+	if code, out := exits(t, "xinqiao", "ledger", "scrub", "--config", config); code != cli.ExitUnverified {
+		t.Errorf("scrub exits with %d on a changed ledger, want %d\n%s", code, cli.ExitUnverified, out)
 	}
 }

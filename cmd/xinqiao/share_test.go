@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
@@ -61,9 +62,9 @@ func TestShareByHand(t *testing.T) {
 		t.Fatalf("asked: %+v", asked)
 	}
 	id := asked.ID
-	h.refused(exitFailed, "share", "agree", id, "--config", "zhujian/node.yaml", "--document", "x")
-	h.refused(exitFailed, "share", "provide", id, "--config", "minzheng/node.yaml")
-	h.refused(exitUsage, "share", "refuse", id, "--config", "minzheng/node.yaml", "--text", "no")
+	h.refused(cli.ExitFailed, "share", "agree", id, "--config", "zhujian/node.yaml", "--document", "x")
+	h.refused(cli.ExitFailed, "share", "provide", id, "--config", "minzheng/node.yaml")
+	h.refused(cli.ExitUsage, "share", "refuse", id, "--config", "minzheng/node.yaml", "--text", "no")
 	if s := h.share(demo.Minzheng, "missing", id, "--text", "说明复核的依据"); s.Turn != demo.Zhujian {
 		t.Errorf("told what is missing: turn of %q", s.Turn)
 	}
@@ -92,7 +93,7 @@ func TestShareByHand(t *testing.T) {
 			t.Errorf("after the suspension: %+v", s)
 		}
 	}
-	h.refused(exitFailed, "share", "resume", id, "--config", "minzheng/node.yaml", "--text", "x")
+	h.refused(cli.ExitFailed, "share", "resume", id, "--config", "minzheng/node.yaml", "--text", "x")
 	if s := h.share(demo.Zhujian, "dispute", id, "--text", "用途相符"); !s.Disputed || s.Forum != "990100" {
 		t.Errorf("disputed: %+v", s)
 	}
@@ -109,5 +110,5 @@ func TestShareByHand(t *testing.T) {
 		t.Errorf("the calendar of the new baseline is %+v", years)
 	}
 	writeFile(t, filepath.Join(h.dir, "next.yaml"), strings.Replace(baseline, "allow: {", "allow: {dept: nobody, ", 1))
-	h.refused(exitFailed, "policy", "baseline", "next.yaml", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
+	h.refused(cli.ExitFailed, "policy", "baseline", "next.yaml", "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq")
 }

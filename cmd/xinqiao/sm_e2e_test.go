@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
 )
 
 // openssl runs the real tool.
@@ -47,7 +49,7 @@ func TestSMWithOpenssl(t *testing.T) {
 		mustOpenssl(t, "dgst", "-sm3", "-sign", f(key+".key"), "-sigopt", id, "-out", f("sig"), f("in"))
 		mustSM(t, "verify", "--key", f(key+".pub"), "--in", f("in"), "--sig", f("sig"))
 		mustOpenssl(t, "dgst", "-sm3", "-sign", f(key+".key"), "-sigopt", "distid:somebody-else", "-out", f("sig"), f("in"))
-		if _, code := runSM(t, "", "verify", "--key", f(key+".pub"), "--in", f("in"), "--sig", f("sig")); code != exitUnverified {
+		if _, code := runSM(t, "", "verify", "--key", f(key+".pub"), "--in", f("in"), "--sig", f("sig")); code != cli.ExitUnverified {
 			t.Errorf("a signature under another id: exit %d", code)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/crypto/envelope"
 )
 
@@ -17,7 +18,7 @@ func runSM(t *testing.T, stdin string, args ...string) (stdout string, code int)
 	if err != nil {
 		t.Logf("sm %s: %v", strings.Join(args, " "), err)
 	}
-	return out, exitCode(err)
+	return out, cli.ExitCode(err)
 }
 
 func mustSM(t *testing.T, args ...string) string {
@@ -90,7 +91,7 @@ func TestSMSignVerify(t *testing.T) {
 		"trailing byte": {"--key", f("pub"), "--in", f("in"), "--sig", f("longsig")},
 		"no signature":  {"--key", f("pub"), "--in", f("in"), "--sig", f("nosig")},
 	} {
-		if out, code := runSM(t, "", append([]string{"verify"}, args...)...); code != exitUnverified || out != "" {
+		if out, code := runSM(t, "", append([]string{"verify"}, args...)...); code != cli.ExitUnverified || out != "" {
 			t.Errorf("%s: exit %d, printed %q", name, code, out)
 		}
 	}
@@ -120,10 +121,10 @@ func TestSMSealOpen(t *testing.T) {
 		key, in, context string
 		want             int
 	}{
-		"not a recipient": {"c", "sealed", "case 7", exitFailed},
-		"another context": {"a", "sealed", "case 8", exitUnverified},
-		"changed":         {"a", "changed", "case 7", exitUnverified},
-		"not sealed":      {"a", "in", "case 7", exitFailed},
+		"not a recipient": {"c", "sealed", "case 7", cli.ExitFailed},
+		"another context": {"a", "sealed", "case 8", cli.ExitUnverified},
+		"changed":         {"a", "changed", "case 7", cli.ExitUnverified},
+		"not sealed":      {"a", "in", "case 7", cli.ExitFailed},
 	} {
 		_, code := runSM(t, "", "open", "--key", f(c.key), "--context", c.context, "--in", f(c.in), "--out", f("leak"))
 		if code != c.want {
@@ -146,17 +147,17 @@ func TestSMExitCodes(t *testing.T) {
 		want int
 	}{
 		"no verb":               {nil, 0},
-		"unknown verb":          {[]string{"frobnicate"}, exitUsage},
-		"unknown flag":          {[]string{"sign", "--frobnicate"}, exitUsage},
-		"missing flag":          {[]string{"sign", "--key", f("key"), "--in", f("in")}, exitUsage},
-		"stray argument":        {[]string{"sign", "--key", f("key"), "--in", f("in"), "--out", f("o"), "stray"}, exitUsage},
-		"nothing to hash":       {[]string{"hash"}, exitUsage},
-		"nobody to seal to":     {[]string{"seal", "--in", f("in"), "--out", f("o")}, exitUsage},
-		"missing file":          {[]string{"hash", f("missing")}, exitFailed},
-		"public key to sign":    {[]string{"sign", "--key", f("pub"), "--in", f("in"), "--out", f("o")}, exitFailed},
-		"private key to verify": {[]string{"verify", "--key", f("key"), "--in", f("in"), "--sig", f("in")}, exitFailed},
-		"sealed twice to one":   {[]string{"seal", "--to", f("pub"), "--to", f("pub"), "--in", f("in"), "--out", f("o")}, exitFailed},
-		"key file exists":       {[]string{"keygen", "--out", f("key"), "--pub", f("p2")}, exitFailed},
+		"unknown verb":          {[]string{"frobnicate"}, cli.ExitUsage},
+		"unknown flag":          {[]string{"sign", "--frobnicate"}, cli.ExitUsage},
+		"missing flag":          {[]string{"sign", "--key", f("key"), "--in", f("in")}, cli.ExitUsage},
+		"stray argument":        {[]string{"sign", "--key", f("key"), "--in", f("in"), "--out", f("o"), "stray"}, cli.ExitUsage},
+		"nothing to hash":       {[]string{"hash"}, cli.ExitUsage},
+		"nobody to seal to":     {[]string{"seal", "--in", f("in"), "--out", f("o")}, cli.ExitUsage},
+		"missing file":          {[]string{"hash", f("missing")}, cli.ExitFailed},
+		"public key to sign":    {[]string{"sign", "--key", f("pub"), "--in", f("in"), "--out", f("o")}, cli.ExitFailed},
+		"private key to verify": {[]string{"verify", "--key", f("key"), "--in", f("in"), "--sig", f("in")}, cli.ExitFailed},
+		"sealed twice to one":   {[]string{"seal", "--to", f("pub"), "--to", f("pub"), "--in", f("in"), "--out", f("o")}, cli.ExitFailed},
+		"key file exists":       {[]string{"keygen", "--out", f("key"), "--pub", f("p2")}, cli.ExitFailed},
 	} {
 		if _, code := runSM(t, "", c.args...); code != c.want {
 			t.Errorf("%s: exit %d, want %d", name, code, c.want)
@@ -182,7 +183,7 @@ func TestSMWritesWholeFiles(t *testing.T) {
 	}
 	for name, content := range map[string]string{"cut": sealed[:len(sealed)/2], "changed at the end": sealed[:len(sealed)-1] + "x"} {
 		write(t, f("bad"), content)
-		if _, code := runSM(t, "", "open", "--key", f("key"), "--in", f("bad"), "--out", f("out")); code != exitUnverified {
+		if _, code := runSM(t, "", "open", "--key", f("key"), "--in", f("bad"), "--out", f("out")); code != cli.ExitUnverified {
 			t.Errorf("%s: exit %d", name, code)
 		}
 		if got := read(t, f("out")); got != "older" {
@@ -257,7 +258,7 @@ func TestSMBoundsSmallFiles(t *testing.T) {
 		"public key":  {"verify", "--key", f("long.pub"), "--in", f("in"), "--sig", f("sig")},
 		"signature":   {"verify", "--key", f("pub"), "--in", f("in"), "--sig", f("long.sig")},
 	} {
-		if _, code := runSM(t, "", args...); code != exitFailed {
+		if _, code := runSM(t, "", args...); code != cli.ExitFailed {
 			t.Errorf("%s: exit %d", name, code)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
@@ -61,7 +62,7 @@ func TestStatus(t *testing.T) {
 	}
 	var rows []string
 	for _, m := range s.Members {
-		cfg, err := loadNode(h.dir + "/" + string(m.Department) + "/node.yaml")
+		cfg, err := cli.LoadNode(h.dir + "/" + string(m.Department) + "/node.yaml")
 		if err != nil || m.Raft != cfg.Listen.Raft || m.Peer != cfg.Listen.Peer ||
 			m.CertificateExpires.Before(time.Now()) {
 			t.Errorf("%+v, %v", m, err)
@@ -82,7 +83,7 @@ func TestStatus(t *testing.T) {
 		`gongan: .*connection refused`, `zhujian +voter +UNREACHABLE`, `zhujian: no response within 2 seconds`)
 	h.statusShows("zh", `节点 +minzheng，未就绪`, ` +主节点未知`, `gongan +投票节点 +无法连通`, `zhujian: 2 秒内没有响应`)
 
-	said := h.refused(exitFailed, "status", "--config", "gongan/node.yaml")
+	said := h.refused(cli.ExitFailed, "status", "--config", "gongan/node.yaml")
 	if !strings.Contains(said, "gongan is not running") {
 		t.Errorf("status of a stopped node: %s", said)
 	}

@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest/wait"
@@ -167,7 +168,7 @@ func TestFullDisk(t *testing.T) {
 	}
 	log := filepath.Join(h.dir, "gongan", "node.log")
 	untilLogged(t, log, "the disk is full")
-	if _ = h.processes[demo.Gongan].Wait(); h.processes[demo.Gongan].ProcessState.ExitCode() != exitFailed {
+	if _ = h.processes[demo.Gongan].Wait(); h.processes[demo.Gongan].ProcessState.ExitCode() != cli.ExitFailed {
 		t.Errorf("the node ended with %v", h.processes[demo.Gongan].ProcessState)
 	}
 	output, err := os.ReadFile(log)

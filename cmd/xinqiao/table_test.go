@@ -12,6 +12,8 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
+	"xinqiao/cmd/xinqiao/internal/askbatch"
+	"xinqiao/cmd/xinqiao/internal/licencetable"
 	"xinqiao/exchange"
 	"xinqiao/exchange/node"
 )
@@ -45,28 +47,28 @@ func TestAskTable(t *testing.T) {
 	template := []json.RawMessage{json.RawMessage(`{"id": "{身份证号}", "name": "{姓名}"}`)}
 	for format, data := range tableFormats(t, "名单\n身份证号,姓名,备注,备注\n'990102198808080037 ,NULL,,\n共1条") {
 		var notes strings.Builder
-		got, err := eachRow(stderrTo(&notes), template, data)
+		got, err := askbatch.EachRow(stderrTo(&notes), template, data)
 		if err != nil || fmt.Sprintf("%s", got) != `[{"id":"990102198808080037"}]` ||
 			!strings.Contains(notes.String(), "skipped: 2") {
 			t.Errorf("%s: %s, %v, %s", format, got, err, &notes)
 		}
 	}
 	for _, header := range []string{"身份证号,姓名,身份证号", "身份证号 ,姓名,身份证号"} {
-		_, err := eachRow(stderrTo(io.Discard), template, []byte(header+"\n990102198808080037,测二,99010219900101001X"))
+		_, err := askbatch.EachRow(stderrTo(io.Discard), template, []byte(header+"\n990102198808080037,测二,99010219900101001X"))
 		if err == nil || !strings.Contains(err.Error(), `"身份证号" appears twice`) {
 			t.Errorf("%s: %v", header, err)
 		}
 	}
 }
 
-func readLicences(data []byte) ([]importedRow, error) {
+func readLicences(data []byte) ([]licencetable.Row, error) {
 	item := exchange.CatalogueItem{About: []exchange.SubjectKind{exchange.Organisation, exchange.Person},
 		Fields: []exchange.CatalogueField{{Name: "amount", Title: "金额", Type: "number"}}}
-	return licenceTable{item: item, population: exchange.Synthetic}.read(stderrTo(io.Discard), data)
+	return licencetable.Table{Item: item, Population: exchange.Synthetic}.Read(stderrTo(io.Discard), data)
 }
 
 // refusals lists the refused rows by line and pointer.
-func refusals(rows []importedRow) string {
+func refusals(rows []licencetable.Row) string {
 	var list []string
 	for _, row := range rows {
 		if row.Refused != nil {
@@ -87,7 +89,7 @@ func TestLicenceTable(t *testing.T) {
 			if err != nil || len(rows) != 1 || rows[0].Refused != nil {
 				t.Fatalf("%s, %s: %+v, %v", validTo, format, rows, err)
 			}
-			f := rows[0].form
+			f := rows[0].Form
 			if f.Subject != (exchange.Subject{Kind: exchange.Person, ID: "99010219900101001X"}) ||
 				f.ValidTo.Format(time.DateTime) != want || f.Fields[0].Value != "1.50" {
 				t.Errorf("%s, %s: %+v", validTo, format, f)
@@ -104,15 +106,15 @@ func TestLicenceTable(t *testing.T) {
 func TestImportFindsConflictsAcrossBatches(t *testing.T) {
 	t.Parallel()
 	text := "subject,serial,validTo\nA,taken,\nA,1,\nA,2,\nB,1,\nC,3,2020-01-01\nC,4,\n"
-	for i := range 2 * importAtOnce {
+	for i := range 2 * licencetable.BatchSize {
 		text += fmt.Sprintf("S%d,N%d,\n", i, i)
 	}
 	rows, err := readLicences([]byte(text + "A,1,\nA,5,\nD,3,\nB,2,\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = importRows(rows, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), func(batch []importedRow) error {
-		if batch[0].form.Serial == "taken" {
+	err = licencetable.Import(rows, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), func(batch []licencetable.Row) error {
+		if batch[0].Form.Serial == "taken" {
 			batch[0].Refused = &node.Refused{Pointer: "/node"}
 		}
 		return nil
@@ -126,18 +128,18 @@ func TestImportFindsConflictsAcrossBatches(t *testing.T) {
 func TestEachRow(t *testing.T) {
 	t.Parallel()
 	one := []json.RawMessage{json.RawMessage(`{"subject": {"id": "{no}"}, "case": "A-{case}", "authority": "{consent}", "fields": [{"field": "x"}]}`)}
-	got, err := eachRow(stderrTo(io.Discard), one,
+	got, err := askbatch.EachRow(stderrTo(io.Discard), one,
 		[]byte("no,case, consent\n1,{no},\n\"2\"\", \"\"holder\"\": \"\"x\",3,c\n"))
 	want := []string{`{"case":"A-{no}","fields":[{"field":"x"}],"subject":{"id":"1"}}`, `{"authority":"c","case":"A-3","fields":[{"field":"x"}],"subject":{"id":"2\", \"holder\": \"x"}}`}
 	if err != nil || len(got) != 2 || string(got[0]) != want[0] || string(got[1]) != want[1] {
 		t.Errorf("%s, %v", got, err)
 	}
 	for name, table := range map[string]string{"a column is missing": "no,case\n1,2\n", "a cell too many": "no,case,consent\n1,2,3,4\n", "no row": "no,case,consent\n", "nothing": ""} {
-		if got, err := eachRow(stderrTo(io.Discard), one, []byte(table)); err == nil {
+		if got, err := askbatch.EachRow(stderrTo(io.Discard), one, []byte(table)); err == nil {
 			t.Errorf("%s: %s", name, got)
 		}
 	}
-	if _, err := eachRow(stderrTo(io.Discard), append(one, one...), []byte("no,case,consent\n1,2,3\n")); err == nil {
+	if _, err := askbatch.EachRow(stderrTo(io.Discard), append(one, one...), []byte("no,case,consent\n1,2,3\n")); err == nil {
 		t.Error("two questions are asked about one table")
 	}
 }

@@ -3,17 +3,18 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/ledger/buildinfo"
 )
 
 func newVersionCommand() *cobra.Command {
-	return newCommand(&cobra.Command{
+	return cli.New(&cobra.Command{
 		Use:     "version",
 		Short:   "Print the version and commit",
 		Example: "  xinqiao version -o json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			build := buildinfo.Read()
-			return showf(cmd, build, "xinqiao %s\n", build)
+			return cli.Showf(cmd, build, "xinqiao %s\n", build)
 		},
-	}, offerOutput)
+	}, cli.OutputFlag)
 }

@@ -25,6 +25,8 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/keystore"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/gm/gmtest"
 	"xinqiao/exchange/admin"
@@ -241,9 +243,9 @@ func (s *agingSite) try(format string, values ...any) (string, error) {
 	root.SetOut(&out)
 	root.SetErr(&told)
 	root.SetArgs(args)
-	ctx, cancel := context.WithTimeout(context.WithValue(s.Context(), keyringCostKey{}, lowestCost), time.Minute)
+	ctx, cancel := context.WithTimeout(context.WithValue(s.Context(), keystore.CostKey{}, lowestCost), time.Minute)
 	defer cancel()
-	if err := root.ExecuteContext(context.WithValue(ctx, clockKey{}, s.now)); err != nil {
+	if err := root.ExecuteContext(context.WithValue(ctx, cli.ClockKey{}, s.now)); err != nil {
 		return out.String(), fmt.Errorf("xinqiao %s: %w\n%s%s", line, err, &out, &told)
 	}
 	if redirected {

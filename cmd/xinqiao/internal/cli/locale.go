@@ -1,0 +1,85 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"path"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange/lang"
+)
+
+// Locale is the value of --lang. Without the flag, the program's own texts are in English, and content
+// (node responses, rule explanations, diagnoses and the demo) is in Chinese.
+type Locale struct {
+	code       string
+	catalogues fs.FS
+	messages   lang.Catalogue // loaded for --lang zh only
+}
+
+// AddLanguageFlag adds --lang. Each file in catalogues is a zh-CN.json that maps keys to Chinese.
+func AddLanguageFlag(root *cobra.Command, catalogues fs.FS) {
+	root.PersistentFlags().Var(&Locale{catalogues: catalogues}, "lang",
+		"language: zh or en (default: en; zh for node responses, rules, doctor and demos)")
+}
+
+// LocaleOf returns the locale that the command line selects.
+func LocaleOf(cmd *cobra.Command) *Locale {
+	if f := cmd.Root().PersistentFlags().Lookup("lang"); f != nil {
+		return f.Value.(*Locale)
+	}
+	return new(Locale)
+}
+
+// String returns zh or en, or "" without the flag.
+func (l *Locale) String() string { return l.code }
+
+// Type implements pflag.Value.
+func (l *Locale) Type() string { return "string" }
+
+// Set implements pflag.Value.
+func (l *Locale) Set(code string) error {
+	if code != "zh" && code != "en" {
+		return errors.New("want zh or en")
+	}
+	if l.code, l.messages = code, (lang.Catalogue{}); code == "en" {
+		return nil
+	}
+	return fs.WalkDir(l.catalogues, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		messages, err := lang.LoadTranslations(l.catalogues, path.Dir(name))
+		maps.Copy(l.messages, messages)
+		return err
+	})
+}
+
+// Content returns the language of node responses, rule explanations, diagnoses and the demo.
+func (l *Locale) Content() lang.Language { return lang.Of(l.code) }
+
+// Text translates a fixed text or a format string. Without a translation it stays in English.
+func (l *Locale) Text(english string) string { return cmp.Or(l.messages[english].ZH, english) }
+
+// Printf is fmt.Fprintf with the format translated into the command's language.
+func Printf(cmd *cobra.Command, w io.Writer, format string, args ...any) (int, error) {
+	return io.WriteString(w, Sprintf(cmd, format, args...))
+}
+
+// Notef is Printf to standard error, for hints and progress.
+func Notef(cmd *cobra.Command, format string, args ...any) {
+	Printf(cmd, cmd.ErrOrStderr(), format, args...)
+}
+
+// Sprintf is fmt.Sprintf with the format translated into the command's language.
+func Sprintf(cmd *cobra.Command, format string, args ...any) string {
+	if t, ok := LocaleOf(cmd).messages[format]; ok {
+		return fmt.Sprintf(t.ZH, args...)
+	}
+	return fmt.Sprintf(format, args...) // passing format unchanged makes go vet check the callers
+}

@@ -1,0 +1,35 @@
+package cli
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+)
+
+// TerminalPrompt returns a function that asks for one line, or nil if standard input is not a terminal. The function
+// must not be called again after an error.
+func TerminalPrompt(cmd *cobra.Command) func(question string) (string, error) {
+	in, ok := cmd.InOrStdin().(*os.File)
+	if !ok || !term.IsTerminal(int(in.Fd())) {
+		return nil
+	}
+	lines := bufio.NewScanner(in)
+	return func(question string) (string, error) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "\n%s\n> ", strings.Map(SafeRune, question))
+		scanned := make(chan bool, 1)
+		go func() { scanned <- lines.Scan() }() // Ctrl-C cancels the context but does not interrupt the read
+		select {
+		case ok := <-scanned:
+			if ok {
+				return lines.Text(), nil
+			}
+		case <-cmd.Context().Done():
+		}
+		return "", errors.New("cancelled; nothing was written")
+	}
+}

@@ -1,0 +1,96 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+	"syscall"
+
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+)
+
+// Errorf is fmt.Errorf for an error that is translated when it is printed. The format is its key in the catalogue.
+func Errorf(format string, args ...any) error { return exchange.Errorf(format, args...) }
+
+// ErrorText returns an error and its hint, translated and safe to print on a terminal.
+func ErrorText(l *Locale, err error) string {
+	text := l.Translate(err)
+	if hint := HintOf(err); hint != "" {
+		text += "\n" + l.Text(hint)
+	}
+	return strings.Map(SafeRune, text)
+}
+
+// Translate returns the text of an error and of the errors in it. The key of an error of another type, such as one from
+// errors.New, is its fixed text.
+func (l *Locale) Translate(err error) string {
+	switch e := err.(type) {
+	case *exchange.Message:
+		return l.format(e)
+	case exitError:
+		return l.Translate(e.err)
+	case *hintError:
+		return strings.TrimRight(l.Translate(e.err), "\n") + "\n" + l.Translate(e.hint)
+	case *fs.PathError:
+		return l.Translate(pathError(e))
+	case interface{ Unwrap() []error }:
+		if reflect.TypeOf(err) == reflect.TypeOf(errors.Join(err, err)) { // not fmt.Errorf with several %w
+			var lines []string
+			for _, joined := range e.Unwrap() {
+				lines = append(lines, l.Translate(joined))
+			}
+			return strings.Join(lines, "\n")
+		}
+	}
+	return l.Text(err.Error())
+}
+
+func (l *Locale) format(m *exchange.Message) string {
+	args := slices.Clone(m.Args)
+	for i, arg := range args {
+		switch arg := arg.(type) {
+		case error:
+			args[i] = errors.New(l.Translate(arg))
+		case float64:
+			args[i] = jsonNumber(arg)
+		}
+	}
+	return fmt.Errorf(l.Text(m.Key), args...).Error()
+}
+
+// jsonNumber is an argument that may have been an integer before a node sent it.
+type jsonNumber float64
+
+func (n jsonNumber) Format(w fmt.State, verb rune) {
+	var value any = float64(n)
+	if verb == 'd' {
+		value = int64(n)
+	}
+	fmt.Fprintf(w, fmt.FormatString(w, verb), value)
+}
+
+// pathError returns e with a key, and the same English text.
+func pathError(e *fs.PathError) error {
+	switch {
+	case e.Op == "open" && e.Err == syscall.ENOENT && runtime.GOOS != "windows": // which has another text for it
+		return Errorf("open %s: no such file or directory", e.Path)
+	case e.Op == "open" && e.Err == syscall.EACCES:
+		return Errorf("open %s: permission denied", e.Path)
+	case e.Op == "open keyring" && e.Err == keyring.ErrPassphrase:
+		return Errorf("open keyring %s: the passphrase does not open this keyring", e.Path)
+	}
+	return Errorf(e.Op+" %s: %w", e.Path, e.Err)
+}
+
+// Field translates a text in a node's response: by its key if it has one, and otherwise as a fixed text.
+func (l *Locale) Field(english string, key *exchange.Message) string {
+	if key != nil && l.messages[key.Key].ZH != "" {
+		return l.format(key)
+	}
+	return l.Text(english)
+}

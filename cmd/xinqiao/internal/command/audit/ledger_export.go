@@ -1,0 +1,180 @@
+package audit
+
+import (
+	"context"
+	"errors"
+	"io"
+	"math"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/askbatch"
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/client"
+	"xinqiao/ledger"
+	"xinqiao/ledger/verify"
+)
+
+func newLedgerExport() *cobra.Command {
+	var x chosenExport
+	var out string
+	var whole rangeExport
+	cmd := cli.New(&cobra.Command{
+		Use:   "export (--entry INDEX… | --of ANSWERS | --subject-file FILE | --config FILE [--first INDEX] [--last INDEX]) --out FILE",
+		Short: "Export an evidence file for xqverify",
+		Long: `Export selected entries or a range as an evidence file. The export is recorded.
+
+--subject-file selects all accesses to a person that this node can find. Other departments'
+accesses at the same holder in the same month are included without details, so xqverify can detect
+an omission before the last one. The limit is 100 entries; narrow the selection with --from and
+--to.
+
+A range is streamed from the local node (--config) and can contain millions of entries. --details
+adds the details of accesses to which this department is a party.`,
+		Example: `  xinqiao ledger export --entry 42 --entry 43 --out evidence.zip
+  xinqiao ledger export --of answers.ndjson --out evidence.zip
+  xinqiao ledger export --subject-file who --out accesses.zip
+  xinqiao ledger export --config node.yaml --first 1000000 --last 1999999 --out range.zip`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			err := whole.write(cmd, out)
+			if err == nil && whole.config == "" {
+				err = x.write(cmd, out)
+			}
+			if err != nil {
+				return err
+			}
+			cli.Notef(cmd, "Wrote %s. Check it: xqverify %s --trust TRUST\n", out,
+				out)
+			return nil
+		},
+	}, whole.add)
+	cmd.Flags().UintSliceVar(&x.entries, "entry", nil, "index of an entry to export; repeatable")
+	cmd.Flags().StringVar(&x.answers, "of", "", "export the entries of the responses in this xinqiao ask output file")
+	cmd.Flags().StringVar(&x.about.subjectFile, "subject-file", "",
+		"export all accesses to the person identified in this file (- for standard input)")
+	cmd.Flags().StringVar(&x.about.from, "from", "", "with --subject-file: start at the month of this time, RFC 3339")
+	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: end time (exclusive)")
+	cli.RequiredString(cmd, &out, "out", "output file")
+	cmd.MarkFlagsOneRequired("entry", "of", "subject-file", "config")
+	cmd.MarkFlagsMutuallyExclusive("entry", "of", "subject-file", "config")
+	return cmd
+}
+
+// chosenExport says which entries are wanted, in one of three ways.
+type chosenExport struct {
+	entries []uint
+	answers string
+	about   searchFlags
+}
+
+func (x *chosenExport) write(cmd *cobra.Command, out string) error {
+	c, err := cli.Client(cmd)
+	if err != nil {
+		return err
+	}
+	indices := make([]uint64, len(x.entries))
+	for i, e := range x.entries {
+		indices[i] = uint64(e)
+	}
+	ctx, cancel := context.WithTimeout(cmd.Context(), 4*cli.ResponseTimeout)
+	defer cancel()
+	switch {
+	case x.answers != "":
+		indices, err = askbatch.Receipts(x.answers)
+	case x.about.subjectFile != "":
+		indices, err = accessesAbout(ctx, cmd, c, &x.about)
+	}
+	if err != nil {
+		return err
+	}
+	file, err := c.Evidence(ctx, indices...)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(out, file, 0o600)
+}
+
+// accessesAbout lists the accesses about a person that the node finds, and those before them in the same
+// month: what others had, and what was erased, is linked on the ledger although no search finds it here.
+func accessesAbout(ctx context.Context, cmd *cobra.Command, c *client.Client, s *searchFlags) (list []uint64, err error) {
+	s.kind, s.limit = "access", 200
+	q, err := s.query(cmd)
+	if err != nil {
+		return nil, cli.UsageError(cmd, err)
+	}
+	for more := true; more; more = q.Page.Cursor != "" {
+		var rows []exchange.LedgerRow
+		if rows, q.Page.Cursor, err = c.Search(ctx, q); err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			list = append(list, row.Index)
+		}
+	}
+	for i := 0; i < len(list); i++ {
+		proof, err := c.Proof(ctx, list[i])
+		if err != nil {
+			return nil, err
+		}
+		leaf, _, err := ledger.DecodeLeaf(proof.Leaf)
+		if err != nil {
+			return nil, err
+		}
+		if leaf.Back > 0 && !slices.Contains(list, leaf.Back-1) {
+			list = append(list, leaf.Back-1)
+		}
+	}
+	if len(list) == 0 {
+		return nil, errors.New("this node found no access to this person's records")
+	}
+	return list, nil
+}
+
+// rangeExport is how `xinqiao ledger export` is told of a range.
+type rangeExport struct {
+	config      string
+	first, last uint64
+	details     bool
+}
+
+func (x *rangeExport) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&x.config, "config", "", "export a range from the running node with this configuration file")
+	cmd.Flags().Uint64Var(&x.first, "first", 0, "first index of the range")
+	cmd.Flags().Uint64Var(&x.last, "last", math.MaxUint64, "last index of the range (default: the latest entry)")
+	cmd.Flags().Lookup("last").DefValue = "0" // hides the sentinel default from the help
+	cmd.Flags().BoolVar(&x.details, "details", false, "include the details of this department's accesses")
+}
+
+func (x *rangeExport) write(cmd *cobra.Command, out string) error {
+	if x.config == "" {
+		for _, name := range []string{"first", "last", "details"} {
+			if cmd.Flags().Changed(name) {
+				return cli.Usagef(cmd, "--%s requires --config", name)
+			}
+		}
+		return nil
+	}
+	if x.last < x.first {
+		return cli.Usagef(cmd, "--last is before --first")
+	}
+	cfg, err := cli.LoadNode(x.config)
+	if err != nil {
+		return err
+	}
+	var done admin.Exported
+	err = fileio.WriteOutput(cmd, out, 0o600, func(w io.Writer) (err error) {
+		req := admin.ExportRequest{Range: verify.Range{First: x.first, Next: x.last + 1}, Details: x.details}
+		done, err = cli.Download(cmd.Context(), cfg, admin.Export(), req, w)
+		return err
+	})
+	if err == nil {
+		cli.Notef(cmd, "%d entries, %d to %d, with the details of %d\n",
+			done.Entries(), done.First, done.Next-1, done.Details)
+	}
+	return err
+}

@@ -1,0 +1,74 @@
+package citizen
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/exchange/api"
+	"xinqiao/exchange/cases"
+)
+
+func printCase(cmd *cobra.Command, w io.Writer, c api.Case) {
+	printSummaries(cmd, w, c.Summary)
+	if c.State == cases.Draft {
+		cli.NextHeader(cmd, w, "PARTY\tLINES\tCHECKSUM")
+		for _, p := range c.Parties {
+			if p.Sheet != nil {
+				cli.Row(w, p.Party, len(p.Sheet.Lines), p.Sheet.Root)
+			}
+		}
+	}
+	cli.NextHeader(cmd, w, "NEED\tHOLDER\tSTATUS\tREMEDY")
+	for _, n := range c.Needs {
+		fmt.Fprintf(w, "%s/%s\t%s\t%s\t%s\n",
+			n.Party, n.Need.Need, cli.Dash(n.Holder), n.Status, cli.Dash(n.Remedy))
+	}
+	if c.State == cases.Open && len(c.Form) > 0 {
+		cli.NextHeader(cmd, w, "FIELD\tORIGIN\tVALUE")
+		for _, f := range c.Form {
+			fmt.Fprintf(w, "%s/%s\t%s\t%s\n", f.Party, f.Field, cli.Dash(f.Origin), cli.Dash(cli.OneCell(f.Value)))
+		}
+	}
+	printRemaining(cmd, w, c.Steps, c.Bring)
+}
+
+func printCases(cmd *cobra.Command, w io.Writer, page api.CasePage) {
+	printSummaries(cmd, w, page.Cases...)
+	cli.NoteCursor(cmd, page.Next)
+}
+
+func printProgress(cmd *cobra.Command, w io.Writer, p cases.Progress) {
+	fmt.Fprintf(w, "%s  %s  %s\n", p.Case, cli.OneCell(p.Title), p.State)
+	printRemaining(cmd, w, p.Steps, p.Bring)
+}
+
+func printSummaries(cmd *cobra.Command, w io.Writer, list ...cases.Summary) {
+	cli.Header(cmd, w, "ID\tCASE\tLEAD\tSTATE\tREADY\tMATTER")
+	for _, c := range list {
+		cli.Row(w, c.ID, c.Case, c.Lead, c.State, c.Ready, cli.OneCell(c.Title))
+	}
+}
+
+func printRemaining(cmd *cobra.Command, w io.Writer, steps []cases.Step, bring []cases.Bring) {
+	if len(steps) > 0 {
+		cli.NextHeader(cmd, w, "STEP\tDEPARTMENT\tSTATE\tDUE\tREASON")
+	}
+	for _, s := range steps {
+		due := cli.LocalTime(s.Due)
+		if s.Overdue {
+			due = cli.Sprintf(cmd, "%s (overdue)", due)
+		}
+		cli.Row(w, s.ID, s.Department, cmp.Or(s.Result, string(s.State)), due,
+			cli.Dash(cli.OneCell(cmp.Or(s.Reason, s.OverdueReason))))
+	}
+	if len(bring) > 0 {
+		cli.NextHeader(cmd, w, "TO BRING\tDEPARTMENT\tREQUIRED\tTITLE")
+	}
+	for _, b := range bring {
+		fmt.Fprintf(w, "%s/%s\t%s\t%t\t%s\n", b.Party, b.Need, b.Department, b.Required, cli.OneCell(b.Title))
+	}
+}

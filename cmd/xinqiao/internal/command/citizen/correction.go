@@ -1,0 +1,182 @@
+package citizen
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/render"
+	"xinqiao/cmd/xinqiao/internal/snapshot"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+)
+
+// newCorrectionCommand returns `xinqiao correction`: values that turned out wrong.
+func newCorrectionCommand() *cobra.Command {
+	return cli.Parent(&cobra.Command{
+		Use:   "correction",
+		Short: "Request and track data corrections",
+		Long: `Manage data corrections (校核纠错, State Council Decree 809 Art. 26). A requester that finds a wrong
+value asks the holder to verify it, and the holder responds within ten working days. All members
+see the status; only the two parties see the content. After a correction, every department that
+received the value is notified.`,
+	}, newCorrectionFile(), newCorrectionList(), newCorrectionShow(), newCorrectionAnswer())
+}
+
+func newCorrectionList() *cobra.Command {
+	var late bool
+	cmd := cli.New(&cobra.Command{
+		Use:   "list --config FILE",
+		Short: "List correction requests, deadlines and affected cases",
+		Long: `List all departments' correction requests, with case, item and field where this department is a
+party. If the state is corrected, the case used a wrong value: request the data again. Use xinqiao
+correction show for the subject and value.`,
+		Example: "  xinqiao correction list --config node.yaml\n  xinqiao correction list --standing standing.json --late",
+		RunE: cli.With(listCorrections, func(cmd *cobra.Command, list []exchange.Correction, _ []string) error {
+			shown := []exchange.Correction{}
+			for _, c := range list {
+				if !late || c.Late > 0 && c.State == exchange.CorrectionAsked {
+					shown = append(shown, c)
+				}
+			}
+			return printCorrections(cmd, shown, shown...)
+		}),
+	}, snapshot.Flags)
+	cmd.Flags().BoolVar(&late, "late", false, "list only overdue requests")
+	return cmd
+}
+
+// listCorrections lists them: as the ledger has them in a standing, and with what a running node
+// knows besides.
+func listCorrections(cmd *cobra.Command) ([]exchange.Correction, error) {
+	if snapshot.Offline(cmd) {
+		s, err := snapshot.Shares(cmd)
+		return s.Corrections, err
+	}
+	return cli.Call(cmd, admin.ListCorrections(), admin.None{})
+}
+
+// printCorrections prints v in JSON, or list as a table.
+func printCorrections(cmd *cobra.Command, v any, list ...exchange.Correction) error {
+	return cli.Show(cmd, v, func(w io.Writer) {
+		cli.Header(cmd, w, "CORRECTION\tREQUESTER\tHOLDER\tSTATE\tANSWER BY\tCASE\tITEM\tFIELD\tENTRY\tUNTOLD")
+		for _, c := range list {
+			due, entry := "-", "-"
+			if !c.Due.IsZero() {
+				due = c.Due.Add(-time.Second).In(exchange.Zone()).Format(time.DateOnly)
+			}
+			if c.Access > 0 {
+				entry = fmt.Sprint(c.Access)
+			}
+			cli.Printf(cmd, w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d of %d\n",
+				c.ID, c.Requester, c.Holder, c.State, render.WithLate(due, c.Late), cli.Dash(c.Case), cli.Dash(c.Item),
+				cli.Dash(c.Field), entry, c.Untold, c.Others)
+		}
+	})
+}
+
+func newCorrectionFile() *cobra.Command {
+	var form exchange.CorrectionForm
+	var value string
+	var evidence []string
+	cmd := cli.New(&cobra.Command{
+		Use:   "file EXCHANGE FIELD --evidence FILE --wish TEXT --config FILE",
+		Short: "Ask a holder to correct a value",
+		Long: `Ask the holder to correct FIELD in the response with ID EXCHANGE. Only the SM3 hashes of the
+evidence files are sent; the holder asks for the documents if needed. Each field of a response can
+be disputed once.`,
+		Example: "  xinqiao correction file 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 marital_status --value-file value.txt --evidence scan.pdf --wish 更正为离异 --config node.yaml",
+		Args:    cli.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			form.Exchange, form.Field = args[0], exchange.Field(args[1])
+			if value != "" {
+				b, err := fileio.ReadSecretFile(value)
+				if err != nil {
+					return err
+				}
+				form.Value = strings.TrimSpace(string(b))
+			}
+			for _, name := range evidence {
+				hash, err := fileio.HashFile(cmd, name)
+				if err != nil {
+					return err
+				}
+				form.Evidence = append(form.Evidence, hash)
+			}
+			c, err := cli.Call(cmd, admin.Correct(), admin.CorrectionAct{File: &form})
+			if err != nil {
+				return err
+			}
+			return printCorrections(cmd, c, c)
+		},
+	}, cli.NodeFlags)
+	cmd.Flags().StringVar(&value, "value-file", "", "file with the correct value; omit it if the field should be empty")
+	cmd.Flags().StringArrayVar(&evidence, "evidence", nil, "supporting document; repeatable")
+	cmd.Flags().StringVar(&form.Wish, "wish", "", "the person's request, in their own words")
+	cli.Require(cmd, "evidence", "wish")
+	return cmd
+}
+
+func newCorrectionShow() *cobra.Command {
+	return cli.New(&cobra.Command{
+		Use:   "show CORRECTION --config FILE",
+		Short: "Show a correction request in full",
+		Long: `Show the subject, proposed value and reason of a correction to which this department is a party.
+The read is recorded in the ledger first.`,
+		Example: "  xinqiao correction show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml",
+		Args:    cli.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := cli.Call(cmd, admin.Correct(), admin.CorrectionAct{ID: args[0]})
+			if err != nil {
+				return err
+			}
+			if err := printCorrections(cmd, c, c); err != nil || cli.WantsJSON(cmd) {
+				return err
+			}
+			w := cli.NewColumnWriter(cmd.OutOrStdout())
+			if c.Subject == nil {
+				cli.Printf(cmd, w, "\nThe detail has not arrived, or was erased.\n")
+				return w.Flush()
+			}
+			cli.Printf(cmd, w, "\nabout\t%s\nshould be\t%s\nwish\t%s\n",
+				c.Subject.Key(), cli.Dash(cli.Visible(c.Value)), cli.Dash(cli.Visible(c.Wish)))
+			for _, hash := range c.Evidence {
+				cli.Printf(cmd, w, "evidence\tSM3 %s\n", hash)
+			}
+			cli.Printf(cmd, w, "reason\t%s\n", cli.Dash(cli.Visible(c.Reason)))
+			return w.Flush()
+		},
+	}, cli.NodeFlags)
+}
+
+func newCorrectionAnswer() *cobra.Command {
+	var ruling exchange.CorrectionRuling
+	cmd := cli.New(&cobra.Command{
+		Use:   "answer CORRECTION corrected|kept|void --config FILE",
+		Short: "Respond to a correction request",
+		Long: `Report that the record was fixed (corrected), that the value is right (kept, with --reason), or
+that the request does not identify an error (void). Fix the record first, because the node then
+notifies every affected department to request it again. Only the requester sees the reason; do not
+quote values that it has not received.`,
+		Example: "  xinqiao correction answer 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 corrected --config node.yaml",
+		Args:    cli.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ruling.State = exchange.CorrectionState(args[1])
+			if err := ruling.Check(); err != nil {
+				return cli.InvalidInput(cmd, err)
+			}
+			c, err := cli.Call(cmd, admin.Correct(), admin.CorrectionAct{ID: args[0], Answer: &ruling})
+			if err != nil {
+				return err
+			}
+			return printCorrections(cmd, c, c)
+		},
+	}, cli.NodeFlags)
+	cmd.Flags().StringVar(&ruling.Reason, "reason", "", "reason for keeping the value")
+	return cmd
+}

@@ -1,0 +1,109 @@
+package citizen
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/keystore"
+	"xinqiao/cmd/xinqiao/internal/snapshot"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/normalize"
+	"xinqiao/ledger/durable"
+)
+
+type recallFlags struct {
+	keys                   keystore.Flags
+	item, from, to, reason string
+}
+
+func newRecallSign() *cobra.Command {
+	var f recallFlags
+	cmd := cli.New(&cobra.Command{
+		Use:   "sign FILE --config FILE --keyring FILE [--item ITEM --from TIME --reason TEXT]",
+		Short: "Create or countersign a recall",
+		Long: `The first signer creates FILE with --item, --from and --reason. The second signs it without them.
+One is an owner and the other a security administrator. Correct the data first: responses after
+the period are not recalled. Times without a zone are China time.`,
+		Example: `  xinqiao recall sign recall.xq --item housing/homes --from 2026-12-01 --reason 导出缺少两个区 \
+    --config node.yaml --keyring owner.xq
+  xinqiao recall sign recall.xq --config node.yaml --keyring security.xq`,
+		Args: cli.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return f.signRecall(cmd, args[0]) },
+	}, f.keys.AddSigner, cli.OutputFlag)
+	flags := cmd.Flags()
+	flags.String("config", "", "node configuration file")
+	flags.String("standing", "", "read this snapshot instead of a node (xinqiao policy standing)")
+	flags.StringVar(&f.item, "item", "", "the item whose responses are recalled")
+	flags.StringVar(&f.from, "from", "", "the first day of the period, or its start as 2026-12-01T08:30")
+	flags.StringVar(&f.to, "to", "", "the last day of the period, or its end (default: now)")
+	flags.StringVar(&f.reason, "reason", "", "what was wrong; every member can read it")
+	cli.Require(cmd, "config")
+	cmd.MarkFlagsRequiredTogether("item", "from", "reason")
+	return cmd
+}
+
+func (f *recallFlags) signRecall(cmd *cobra.Command, path string) error {
+	cfg, standing, err := snapshot.LoadWithRules(cmd)
+	if err != nil {
+		return err
+	}
+	r, err := f.readOrCreate(path, standing.Origin, cfg.Department)
+	if err != nil {
+		return cli.UsageError(cmd, err)
+	}
+	if printRecallForm(cmd, cmd.ErrOrStderr(), r.Form); f.keys.Keyring == "" {
+		cli.Notef(cmd, "Nothing was signed: add --keyring to sign.\n")
+		return nil
+	}
+	keys, err := f.keys.Open(gm.Emmansun())
+	if err != nil {
+		return err
+	}
+	defer keys.Close()
+	if err := r.Sign(keys, standing.Member(cfg.Department).Administrators, time.Now()); err != nil {
+		return cli.Hint(err, "the owner and the security administrator each run xinqiao recall sign")
+	}
+	content, err := r.Bundle.Encode()
+	if err == nil {
+		err = durable.Replace(path, 0o644, durable.Bytes(content), nil)
+	}
+	if err != nil {
+		return err
+	}
+	cli.Notef(cmd, "%d of 2 signatures. With both, run xinqiao recall publish %s\n",
+		len(r.Bundle.Signatures), cli.Visible(path))
+	return cli.ShowJSON(cmd, map[string]any{"id": r.ID, "signatures": len(r.Bundle.Signatures)})
+}
+
+func (f *recallFlags) readOrCreate(path, origin string, holder exchange.Dept) (none governance.Recall, err error) {
+	switch content, err := os.ReadFile(path); {
+	case err == nil && f.item+f.to == "":
+		return governance.ReadRecall(gm.Emmansun(), content)
+	case err == nil:
+		return none, cli.Errorf("%s exists: countersign it without --item and --to, or name a new file", path)
+	case f.item == "" || !errors.Is(err, fs.ErrNotExist):
+		return none, err
+	}
+	now := time.Now()
+	form := exchange.RecallForm{Item: exchange.Item(f.item), To: now, Reason: f.reason}
+	if form.From, err = (normalize.Format{}).Time(f.from); err != nil {
+		return none, cli.Errorf("--from: %w", err)
+	}
+	if f.to != "" {
+		if form.To, err = (normalize.Format{}).Time(f.to); err != nil {
+			return none, cli.Errorf("--to: %w", err)
+		}
+		if !strings.Contains(f.to, ":") && form.To.Before(now) { // a whole day, as far as it has passed
+			form.To = form.To.Add(min(24*time.Hour, now.Sub(form.To)))
+		}
+	}
+	return governance.NewRecall(gm.Emmansun(), origin, holder, form, now)
+}

@@ -1,0 +1,78 @@
+package govern
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/snapshot"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/ledger"
+)
+
+func newFeatureCommand() *cobra.Command {
+	return cli.Parent(&cobra.Command{
+		Use:   "feature",
+		Short: "List and enable ledger features after an upgrade",
+	}, newFeatureList(), newFeatureEnable())
+}
+
+func newFeatureList() *cobra.Command {
+	return cli.New(&cobra.Command{
+		Use:     "list --config FILE",
+		Short:   "List ledger features and the version of every member",
+		Example: "  xinqiao feature list --config node.yaml",
+		RunE:    cli.Query(admin.ListFeatures(), printFeatures),
+	}, cli.NodeFlags)
+}
+
+func printFeatures(cmd *cobra.Command, w io.Writer, report admin.FeatureReport) {
+	cli.Header(cmd, w, "FEATURE\tSTATE\tWAITING FOR")
+	for _, f := range ledger.Features() {
+		if slices.Contains(report.Enabled, f) {
+			cli.Printf(cmd, w, "%s\tenabled\t-\n", f)
+			continue
+		}
+		var waiting []string
+		for _, m := range report.Members {
+			if !slices.Contains(m.Features, f) {
+				waiting = append(waiting, string(m.Department))
+			}
+		}
+		cli.Printf(cmd, w, "%s\tdisabled\t%s\n", f, cmp.Or(strings.Join(waiting, ", "), "-"))
+	}
+	cli.NextHeader(cmd, w, "DEPARTMENT\tVERSION")
+	for _, m := range report.Members {
+		fmt.Fprintf(w, "%s\t%s\n", m.Department, cmp.Or(strings.Map(cli.SafeRune, m.Version), "unreachable"))
+	}
+}
+
+func newFeatureEnable() *cobra.Command {
+	return cli.New(&cobra.Command{
+		Use:   "enable [FEATURE…] --standing FILE --keyring FILE --out FILE",
+		Short: "Sign a change that enables features, as the sharing authority",
+		Long: `Sign a change that enables the named features, or all of them. Submitting it is refused while any
+member is too old or unreachable. A feature cannot be disabled again.`,
+		Example: `  xinqiao member list --config node.yaml -o json > standing.json
+  xinqiao feature enable --standing standing.json --keyring authority/keys.xq --out order.xq
+  xinqiao member submit --config node.yaml order.xq`,
+		Args: cobra.ArbitraryArgs,
+		RunE: cli.With(snapshot.Read, func(cmd *cobra.Command, s governance.Standing, names []string) error {
+			changes, err := s.EnableFeatures(names...)
+			if err != nil {
+				return cli.UsageError(cmd, err)
+			}
+			if len(changes) == 0 {
+				return errors.New("nothing to sign: the features are already enabled")
+			}
+			return snapshot.SignChange(cmd, s, changes...)
+		}),
+	}, snapshot.ChangeFlags)
+}

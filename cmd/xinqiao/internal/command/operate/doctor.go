@@ -1,0 +1,125 @@
+package operate
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/diagnosis"
+	"xinqiao/exchange/lang"
+	"xinqiao/exchange/node"
+)
+
+// newDoctorCommand returns `xinqiao doctor`: what an operator runs first.
+func newDoctorCommand() *cobra.Command {
+	var path string
+	var wait time.Duration
+	cmd := cli.New(&cobra.Command{
+		Use:   "doctor --config FILE",
+		Short: "Diagnose a node and suggest fixes",
+		Long: `Check the configuration, keyring, certificates, data directory, disk, ports, peers, clock, ledger
+and data sources. Run it before the first start and when troubleshooting. The node may be running.
+Nothing is changed, and only requests that the node itself would make are sent.
+
+Each check reports ok, warn or fail; fixes go to standard error. The exit code is 1 if any check
+fails. Use --wait after starting a node to wait until it is healthy.`,
+		Example: `  xinqiao doctor --config /etc/xinqiao/node.yaml
+  xinqiao doctor --config /etc/xinqiao/node.yaml -o json | jq '.[] | select(.state != "ok")'`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			end := time.Now().Add(wait)
+			up := wait == 0 || starts(cmd.Context(), path, end)
+			found, failed := look(cmd.Context(), path)
+			for failed > 0 && time.Now().Before(end) && cmd.Context().Err() == nil {
+				time.Sleep(min(time.Second, time.Until(end)))
+				found, failed = look(cmd.Context(), path)
+			}
+			if !up {
+				found, failed = append(found, node.Finding{Check: "node", State: node.FindingFail, Reason: node.ReasonNotRunning, Value: path}), failed+1
+			}
+			if err := sayFindings(cmd, path, found); err != nil {
+				return err
+			}
+			if failed == 0 {
+				return nil
+			}
+			summary := lang.Text{ZH: "%[2]d 项检查中有 %[1]d 项未通过", EN: "%d of %d checks failed"}
+			return fmt.Errorf(summary.In(cli.LocaleOf(cmd).Content()), failed, len(found))
+		},
+	}, cli.OutputFlag)
+	cli.RequiredString(cmd, &path, "config", "node configuration file")
+	cmd.Flags().DurationVar(&wait, "wait", 0, "time to wait for the node to become healthy, such as 1m")
+	return cmd
+}
+
+// starts waits until the node runs. To look earlier could take from it the ports and the store
+// that it is about to open.
+func starts(ctx context.Context, path string, end time.Time) bool {
+	cfg, err := cli.LoadNode(path)
+	for err == nil && !cfg.Runs() {
+		if ctx.Err() != nil || !time.Now().Before(end) {
+			return false
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	return err == nil
+}
+
+// look has everything looked at once, and counts what fails.
+func look(ctx context.Context, path string) (found []node.Finding, failed int) {
+	found = node.Doctor(ctx, path, node.Options{Log: slog.New(slog.DiscardHandler), Clock: cli.Clock(ctx)})
+	for _, f := range found {
+		if f.State == node.FindingFail {
+			failed++
+		}
+	}
+	return found, failed
+}
+
+// explained is a finding with its words.
+type explained struct {
+	node.Finding
+	Why string `json:"why,omitempty"`
+	Do  string `json:"do,omitempty"`
+}
+
+func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error {
+	language, asJSON := cli.LocaleOf(cmd).Content(), cli.WantsJSON(cmd)
+	states := map[string]lang.Text{
+		node.FindingOK:   {ZH: "正常", EN: "ok  "},
+		node.FindingWarn: {ZH: "注意", EN: "warn"},
+		node.FindingFail: {ZH: "故障", EN: "FAIL"},
+	}
+	rows := make([]explained, 0, len(found))
+	for _, f := range found {
+		row := explained{Finding: f}
+		if a, ok := diagnosis.For(f.Reason); ok {
+			row.Why = lang.Text{ZH: a.Why, EN: a.WhyEN}.In(language)
+			row.Do = lang.Text{ZH: a.Do, EN: a.DoEN}.In(language)
+			row.Do = strings.ReplaceAll(row.Do, "--config FILE", "--config "+config)
+		}
+		rows = append(rows, row)
+		if asJSON {
+			continue
+		}
+		value := f.Value
+		if row.Why != "" {
+			value = row.Why + " (" + f.Value + ")"
+		}
+		state := states[f.State].In(language)
+		if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s  %-14s %s\n", state, f.Check, cli.OneLine(value)); err != nil {
+			return err
+		}
+		if row.Do != "" {
+			fmt.Fprintf(cmd.ErrOrStderr(), "      → %s\n", row.Do)
+		}
+	}
+	if asJSON {
+		return cli.PrintJSON(cmd.OutOrStdout(), rows)
+	}
+	return nil
+}

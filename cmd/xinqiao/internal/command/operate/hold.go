@@ -1,0 +1,68 @@
+package operate
+
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/exchange/admin"
+)
+
+func newHoldCommand() *cobra.Command {
+	return cli.Parent(&cobra.Command{Use: "hold", Short: "Manage what is off since a restore"}, newHoldList(), newHoldConfirm())
+}
+
+func newHoldList() *cobra.Command {
+	return cli.New(&cobra.Command{
+		Use:     "list --config FILE",
+		Short:   "List the holds and what to do about each",
+		Example: "  xinqiao hold list --config node.yaml",
+		RunE:    cli.Query(admin.ListRestoreHolds(), listHolds),
+	}, cli.NodeFlags)
+}
+
+func newHoldConfirm() *cobra.Command {
+	return cli.New(&cobra.Command{
+		Use:     "confirm HOLD --config FILE",
+		Short:   "End a hold after checking its cause",
+		Example: "  xinqiao hold confirm item:civil/assistance-certificate --config node.yaml",
+		Args:    cli.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return cli.CallAndShow(cmd, admin.ConfirmRestoreHold(), args[0], listHolds)
+		},
+	}, cli.NodeFlags)
+}
+
+func listHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
+	if printHolds(cmd, w, holds); len(holds) == 0 {
+		cli.Printf(cmd, w, "nothing is on hold\n")
+	}
+}
+
+func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
+	for _, h := range holds {
+		switch h.Reason {
+		case admin.HoldReplaced, admin.HoldRemoved:
+			cli.Printf(cmd, w, "%s: refused, because its credentials were replaced or removed after the backup\n"+
+				"  configure its current or new credentials, or delete it; then run xinqiao system reload\n", h.Name)
+			continue
+		case admin.HoldNarrowed:
+			cli.Printf(cmd, w, "%s: limited to the ledger's scopes, expiry, rate and unit\n"+
+				"  configure these and reload, or check that it should have more\n", h.Name)
+		case admin.HoldUnrecorded:
+			cli.Printf(cmd, w, "%s: refused, because the ledger does not record its credentials\n"+
+				"  check that it was not changed or removed after the backup\n", h.Name)
+		case admin.HoldItem:
+			cli.Printf(cmd, w, "%s: gives no \"no record\" or list of licences, because newer records may be lost\n"+
+				"  enter them again, and have the owner check that none is missing\n", h.Name)
+		case admin.HoldIssuing:
+			cli.Printf(cmd, w, "%s: no licence is issued, because a lost licence with an unknown identifier is not valid\n"+
+				"  take the licences revoked, replaced or suspended after the backup out of your import\n", h.Name)
+		case admin.HoldPersonCRL:
+			cli.Printf(cmd, w, "%s: digitally signed consents are refused, because the CRLs are the backup's\n"+
+				"  install the current CRLs\n", h.Name)
+		}
+		cli.Printf(cmd, w, "  then run xinqiao hold confirm %s\n", h.Name)
+	}
+}

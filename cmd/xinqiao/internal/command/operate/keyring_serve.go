@@ -1,0 +1,102 @@
+package operate
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/keystore"
+	"xinqiao/cmd/xinqiao/internal/localnode"
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+)
+
+// countsEvery is how often an agent writes what it did.
+const countsEvery = 5 * time.Minute
+
+func newKeyringServe() *cobra.Command {
+	var f keystore.Flags
+	var socket, engine, device string
+	cmd := keystore.Command(&cobra.Command{
+		Use:   "serve --keyring FILE --socket PATH",
+		Short: "Run a key agent that keeps private keys out of the node",
+		Long: `Sign, decrypt and compute tags for processes of the same user over a Unix socket. A node
+configured with "keyring: unix:PATH" never has the keys in memory, and no request can export or
+change a key. The agent reloads the file when the node does or on SIGHUP, and stops on SIGTERM.
+
+The passphrase is read once at startup. Store it where the node process cannot read it.`,
+		Example: "  xinqiao keyring serve --keyring /etc/xinqiao/keys.xq --socket /run/xinqiao-keyring/agent.sock --passphrase-file pass",
+	}, &f)
+	cmd.Annotations = map[string]string{cli.ServerAnnotation: ""}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return serveKeys(cmd.Context(), f, socket, engine, device) }
+	cli.RequiredString(cmd, &socket, "socket",
+		"socket path, in a dedicated directory with mode 0700 (created if missing)")
+	cmd.Flags().StringVar(&engine, "engine", "auto", "crypto engine, matching the node's: auto or tjfoc")
+	cmd.Flags().StringVar(&device, "device", "", "also serve the keys of this device file (see xinqiao keyring device)")
+	return cmd
+}
+
+func serveKeys(ctx context.Context, f keystore.Flags, socket, engine, device string) error {
+	log := localnode.Logger(slog.LevelInfo)
+	e, _, err := gm.ByName(engine)
+	if err != nil {
+		return cli.Exit(cli.ExitUsage, err)
+	}
+	if err := gm.SelfTest(e); err != nil {
+		return cli.Errorf("self-test of the %s engine: %w", e.Name(), err)
+	}
+	l, err := keyring.Listen(socket)
+	if err != nil {
+		return keystore.Advise(err)
+	}
+	hide(log) // before there is anything to hide
+	k, err := f.Open(e)
+	if err != nil {
+		return errors.Join(err, l.Close())
+	}
+	defer k.Close()
+	if device != "" {
+		if k, err = attachDevice(k, device, e); err != nil {
+			return errors.Join(err, l.Close())
+		}
+		defer k.Close()
+		// The agent keeps running: a supervisor that restarted it would try a wrong PIN until the device locks.
+		if err := k.CheckDevice(); err != nil {
+			log.Error("the device is not available", "err", err)
+		}
+	}
+	defer cli.OnHangup(ctx, func(context.Context) {
+		if err := k.Reload(); err != nil {
+			log.Error("failed to reload the keyring; the previous keys stay in use", "err", err)
+			return
+		}
+		log.Info("keyring reloaded", "keys", len(k.Keys()))
+	})()
+	agent := keyring.NewAgent(k, log)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	counted := make(chan struct{})
+	go func() {
+		defer close(counted)
+		tick := time.NewTicker(countsEvery)
+		defer tick.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-tick.C:
+				agent.LogCounts()
+			}
+		}
+	}()
+	log.Info("keyring agent listens", "socket", socket, "keys", len(k.Keys()))
+	err = agent.Serve(ctx, l)
+	cancel()
+	<-counted
+	agent.LogCounts()
+	return err
+}

@@ -1,0 +1,11 @@
+// Package operate has the commands for running a node.
+package operate
+
+import "github.com/spf13/cobra"
+
+// Commands returns the commands of this help group.
+func Commands() []*cobra.Command {
+	return []*cobra.Command{newServeCommand(), newStatusCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(),
+		newRenewCommand(), newBackupCommand(), newRestoreCommand(), newHoldCommand(), newRejoinCommand(),
+		newRecoverCommand()}
+}

@@ -1,0 +1,80 @@
+package operate
+
+import (
+	"io"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/exchange/node"
+)
+
+// printLosses lists what is newer than the backup: first what the node recovers, then what is lost.
+func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
+	defer cli.Printf(cmd, w, `changes since %s that leave no entry are lost and cannot be listed:
+  new licences, deposits and built-in source records: enter them again
+  cases and their steps, watches, queued requests and their cancellation: tell the client systems
+  events, dead letters and idempotency keys: webhooks may repeat, and a retry counts as a new request
+  refusals, withdrawals of unregistered consents, delivered notices: enter them again
+  complaints, ratings, reviews, watch lists and disclosure drafts: enter them again
+  in restored files, changes of webhooks, CRLs, the HTTPS key, passwords and other settings: repeat them
+`, cli.LocalTimestamp(r.At))
+	l := r.Losses
+	if l == nil {
+		cli.Printf(cmd, w, "cannot list what is lost: %s\n", r.LossesError)
+		cli.Printf(cmd, w, "to list it later, run xinqiao restore --try with this backup while another node is running\n")
+		return
+	}
+	cli.Printf(cmd, w, "compared with %s: %d newer entries\n", l.Peer, l.Entries)
+	if l.RecoverableDetails > 0 {
+		cli.Printf(cmd, w, "recovered from the other parties after the start: %d access details, %d legal bases\n",
+			l.RecoverableDetails, l.RecoverableBases)
+	}
+	if l.ResponsesReceived > 0 {
+		cli.Printf(cmd, w, "lost: %d received responses, with their pending notices and disposal deadlines\n",
+			l.ResponsesReceived)
+	}
+	if l.ResponsesServed > 0 {
+		cli.Printf(cmd, w, "lost: the limit counts, follow-up checks and disposal deadlines of %d served responses\n",
+			l.ResponsesServed)
+	}
+	if l.CaseChanges > 0 {
+		cli.Printf(cmd, w, "lost: the case records behind %d openings and closings of cases\n", l.CaseChanges)
+	}
+	if l.AuditedReads > 0 {
+		cli.Printf(cmd, w, "lost: who read what in %d audited reads\n", l.AuditedReads)
+	}
+	if len(l.Lost) > 0 {
+		table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+		cli.Header(cmd, table, "LOST\tID\tPARTY\tENTRY\tTIME")
+		for _, one := range l.Lost {
+			cli.Row(table, one.Kind, one.ID, one.Party, one.Index, cli.LocalTimestamp(one.Time))
+		}
+		_ = table.Flush() // the caller reports a failed write
+	}
+	explained := map[string]bool{}
+	for _, one := range l.Lost {
+		if kind := string(one.Kind); !explained[kind] {
+			explained[kind] = true
+			explainLoss(cmd, w, kind)
+		}
+	}
+}
+
+func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
+	switch kind {
+	case "legal-basis":
+		cli.Printf(cmd, w, "%s: not used since it was registered or narrowed; withdraw it and register it again\n", kind)
+	case "licence":
+		cli.Printf(cmd, w, "%s: issued after the backup, then revoked, replaced or suspended; it stays so\n", kind)
+	case "licence-version":
+		cli.Printf(cmd, w, "%s: its next version is lost; issue that under a new serial number\n", kind)
+	case "licence-reason":
+		cli.Printf(cmd, w, "%s: the ledger's newer status applies, but its reason is lost\n", kind)
+	case "correction":
+		cli.Printf(cmd, w, "%s: the text of a request or ruling is lost; ask the other department\n", kind)
+	case "file":
+		cli.Printf(cmd, w, "%s: changed after the backup; what was revoked stays revoked; put the newer file back\n", kind)
+	}
+}

@@ -1,0 +1,188 @@
+package provide
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"maps"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/itemdraft"
+	"xinqiao/cmd/xinqiao/internal/render"
+	"xinqiao/cmd/xinqiao/internal/snapshot"
+	"xinqiao/cmd/xinqiao/internal/trial"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/table"
+	"xinqiao/policy/rule"
+)
+
+func newItemCommand() *cobra.Command {
+	return cli.Parent(&cobra.Command{Use: "item", Short: "Share a new item from a file or a database query"}, newItemAdd(), newItemPublish())
+}
+
+func newItemAdd() *cobra.Command {
+	r, answers := itemdraft.Request{Answers: map[string][]string{}}, map[string]*[]string{}
+	cmd := &cobra.Command{
+		Use:   "add CLASS/NAME --config FILE (--file FILE | --query SQL)",
+		Short: "Draft the source mapping, catalogue entry and rule of a new item",
+		Long: `Draft the source mapping, catalogue entry and rule of a new item from a CSV file, an .xlsx
+workbook or a database query. The subject column and the field types are inferred from the data.
+
+On a terminal the command prompts for what it cannot infer. Otherwise it lists every missing
+flag and exits with code 2. Separate list values with commas, or repeat the flag.
+
+The drafts are checked before any file changes. No data is shared until two administrators
+have signed the rule (xinqiao policy sign) and it is published (xinqiao item publish).`,
+		Example: `  xinqiao item add civil/marriage-record --config node.yaml --file marriages.xlsx
+  xinqiao item add civil/marriage-record --config node.yaml --query 'SELECT * FROM marriage' --url-file db.url`,
+		Args: cli.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			r.Item = exchange.Item(args[0])
+			for flag, values := range answers {
+				r.Answers[flag] = *values
+			}
+			return addItem(cmd, r)
+		},
+	}
+	flags := cmd.Flags()
+	flags.SortFlags = false
+	cli.RequiredString(cmd, &r.ConfigPath, "config", "node configuration `file`")
+	flags.StringVar(&r.File, "file", "", "the CSV or .xlsx `file`; it is copied to the exports directory")
+	flags.StringVar(&r.Sheet, "sheet", "", "the `name` of the sheet, if several contain data")
+	flags.StringVar(&r.Encoding, "encoding", "", "utf-8, utf-16 or gb18030 (default: detected)")
+	flags.StringVar(&r.Query, "query", "", "a `SELECT` of all rows, without parameters")
+	flags.StringVar(&r.URLFile, "url-file", "", "the `file` with the database's URL (default: the configured database)")
+	for _, q := range itemdraft.Questions() {
+		answers[q.Flag] = flags.StringArray(q.Flag, nil, q.Help)
+	}
+	cli.OutputFlag(cmd)
+	cmd.MarkFlagsOneRequired("file", "query")
+	for _, pair := range [][]string{{"file", "query"}, {"file", "url-file"}, {"query", "sheet"}, {"query", "encoding"}} {
+		cmd.MarkFlagsMutuallyExclusive(pair...)
+	}
+	return cmd
+}
+
+func addItem(cmd *cobra.Command, r itemdraft.Request) error {
+	cfg, standing, err := snapshot.LoadWithRules(cmd)
+	if err != nil {
+		return err
+	}
+	if r.Book, err = node.ReadRuleBook(cfg, "", standing); err != nil {
+		return cli.Hint(err, "fix the existing catalogue and rules first")
+	}
+	if r.Provider = standing.Member(cfg.Department).USCC; r.Provider == "" {
+		return cli.Hint(cli.Errorf("no membership record found for %s", cfg.Department), "start the node first")
+	}
+	r.Config, r.Now, r.Prompt, r.Progress = cfg, time.Now(), cli.TerminalPrompt(cmd), cmd.ErrOrStderr()
+	t := &trial.Trial{Dir: filepath.Join(filepath.Dir(r.ConfigPath), "..")}
+	if cfg.Department == trial.Holder && t.Check() == nil {
+		r.Trial = &itemdraft.Trial{Requester: trial.Requester, Placeholder: t.Placeholder()}
+	}
+	result, err := itemdraft.Add(cmd.Context(), r)
+	if r.Trial != nil && errors.Is(err, itemdraft.ErrNoSubject) {
+		return cli.Hint(err, render.PopulationHint)
+	}
+	if _, input := errors.AsType[*itemdraft.InputError](err); input {
+		return cli.UsageError(cmd, err)
+	} else if err != nil {
+		return cli.Advise(err, cli.On(table.ErrSheets, cli.ExitUsage, "name the sheet with --sheet"))
+	}
+	dropKeys(cmd, &result.Report)
+	err = cli.Show(cmd, result, func(w io.Writer) { printDraftedItem(cmd, w, result) })
+	if r.Trial != nil {
+		if result.Report.Quarantined > 0 {
+			cli.Notef(cmd, "\nIf the quarantined identifiers are synthetic, run xinqiao trial start --synthetic%s\n",
+				render.TrialDirFlag(t))
+		}
+		cli.Notef(cmd, "\nThis is a trial: decisions that you left out have placeholders. Next:\n"+
+			"  xinqiao trial share%s %s\n", render.TrialDirFlag(t), r.Item)
+		return err
+	}
+	cli.Notef(cmd, `
+Review the files. Defaults: %[2]s is the source department; sharing is conditional on the rule's
+purposes; the rule is valid for one year, with 10 reads per case and 30 days' retention. Then:
+  xinqiao policy sign --config %[1]s --keyring OWNER.xq
+  xinqiao policy sign --config %[1]s --keyring SECURITY.xq
+  xinqiao item publish --config %[1]s
+Each requester also needs a share grant for the item (xinqiao share request).
+`, cli.Visible(r.ConfigPath), cfg.Department)
+	return err
+}
+
+func printDraftedItem(cmd *cobra.Command, w io.Writer, r itemdraft.Result) {
+	for _, column := range append([]string{r.Subject}, r.OtherSubjects...) {
+		cli.Printf(cmd, w, "subject: %s, in column %s\n", r.Entry.About[0], cli.Visible(column))
+	}
+	cli.Header(cmd, w, "FIELD\tTYPE\tCOLUMN")
+	for _, f := range r.Entry.Fields {
+		note := ""
+		if f.Name == r.Entry.NameField {
+			note = cli.Sprintf(cmd, " (nameField: requesters can check a subjectName against it)")
+		} else if rows := r.Entry.Rows; rows != nil && rows.Key == f.Name {
+			note = cli.Sprintf(cmd, " (key of the list; at most %d rows per response)", rows.Max)
+		} else if f.Values != nil {
+			note = " (" + strings.Join(f.Values, ", ") + ")"
+		}
+		cli.Row(w, f.Name, f.Type, cli.Visible(f.Title+note))
+	}
+	render.SourceReport(cli.LocaleOf(cmd), w, r.Report)
+	for _, path := range r.Files {
+		cli.Printf(cmd, w, "wrote %s\n", cli.Visible(path))
+	}
+}
+
+func newItemPublish() *cobra.Command {
+	return cli.New(&cobra.Command{
+		Use:   "publish --config FILE",
+		Short: "Publish the sources, catalogue and signed rules",
+		Long: `Reload the sources, then publish the catalogue and the signed rules, without a restart.
+All changes in those files are published. Nothing is published while a changed rule lacks a
+signature. The command can safely be repeated.`,
+		Example: "  xinqiao item publish --config node.yaml",
+		RunE:    publishItems,
+	}, cli.NodeFlags)
+}
+
+func publishItems(cmd *cobra.Command, _ []string) error {
+	cfg, standing, err := snapshot.LoadWithRules(cmd)
+	if err != nil {
+		return err
+	}
+	if _, err := node.ReadRuleBook(cfg, "", standing); err != nil {
+		return err
+	}
+	now := time.Now()
+	pending, err := governance.Signings(gm.Emmansun(), cfg.Department, cfg.Rules, standing, now, now.AddDate(1, 0, 0))
+	if err != nil {
+		return err
+	}
+	for _, s := range pending {
+		if s.Kind == rule.KindRules && !maps.EqualFunc(s.Files, s.Last, bytes.Equal) { // not merely due for renewal
+			return cli.Hint(errors.New("the changed rules do not have two signatures; nothing was published"),
+				"the owner and the security administrator each run xinqiao policy sign")
+		}
+	}
+	change, err := cli.CallNode(cmd.Context(), cfg, admin.PublishCatalogue(), admin.None{})
+	if err != nil {
+		return cli.Errorf("publish the catalogue: %w", err)
+	}
+	rules, err := cli.CallNode(cmd.Context(), cfg, admin.PublishRules(), admin.None{})
+	if err != nil {
+		return cli.Hint(cli.Errorf("publish the rules: %w", err), "the catalogue is published; fix this and repeat")
+	}
+	return cli.Show(cmd, map[string]any{"catalogue": change, "rules": rules}, func(w io.Writer) {
+		cli.Printf(cmd, w, "catalogue: ")
+		render.Reloaded(cmd, w, change.Added, change.Changed, change.Removed)
+		printPublished(cmd, w, rules)
+	})
+}

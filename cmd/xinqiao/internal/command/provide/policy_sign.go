@@ -1,0 +1,275 @@
+package provide
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/keystore"
+	"xinqiao/cmd/xinqiao/internal/snapshot"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
+	"xinqiao/policy/rule"
+)
+
+func newPolicyStanding() *cobra.Command {
+	return &cobra.Command{
+		Use:     "standing --config FILE",
+		Short:   "Export a snapshot for signing rules offline",
+		Example: "  xinqiao policy standing --config node.yaml > standing.json",
+		RunE: cli.With(snapshot.LoadRequiredConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+			b, err := snapshot.Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true})
+			if err == nil {
+				_, err = cmd.OutOrStdout().Write(b)
+			}
+			return err
+		}),
+	}
+}
+
+func newPolicyPublish() *cobra.Command {
+	return &cobra.Command{
+		Use:   "publish --config FILE",
+		Short: "Publish rules signed by two administrators",
+		Long: `Publish the signed rules (xinqiao policy sign) from the running node's rules directory, without a
+restart or interrupted exchanges. Rejected rules change nothing.`,
+		Example: "  xinqiao policy publish --config node.yaml",
+		RunE:    func(cmd *cobra.Command, _ []string) error { return publishSigned(cmd, "policy", admin.PublishRules()) },
+	}
+}
+
+// publishSigned has the node put in force what was signed by xinqiao WHAT sign.
+func publishSigned(cmd *cobra.Command, what string, op admin.Operation[admin.None, []admin.Published]) error {
+	cfg, err := snapshot.LoadRequiredConfig(cmd)
+	if err != nil {
+		return err
+	}
+	list, err := cli.CallNode(cmd.Context(), cfg, op, admin.None{})
+	switch {
+	case err != nil:
+		return cli.Hintf(err, "the published version is unchanged; sign again: xinqiao %s sign", what)
+	case len(list) == 0:
+		return cli.Hintf(errors.New("nothing to publish: no version has two administrators' signatures"),
+			"xinqiao %s sign must be run by both administrators", what)
+	case cli.WantsJSON(cmd):
+		return cli.PrintJSON(cmd.OutOrStdout(), list)
+	}
+	printPublished(cmd, cmd.OutOrStdout(), list)
+	return nil
+}
+
+func printPublished(cmd *cobra.Command, w io.Writer, list []admin.Published) {
+	for _, p := range list {
+		state := cli.Sprintf(cmd, "in force already")
+		if p.Changed {
+			state = cli.Sprintf(cmd, "in force now, on every node")
+		}
+		cli.Printf(cmd, w, "%s version %d: %s\n", p.Kind, p.Version, state)
+	}
+}
+
+func newPolicySign() *cobra.Command {
+	var w signingFlags
+	return cli.New(&cobra.Command{
+		Use:   "sign --config FILE [--keyring FILE] [DIR]",
+		Short: "Review and sign rule changes",
+		Long: `Explain the rules and their changes from the published version, then sign them. The owner and the
+security administrator each sign with a personal key (xinqiao admin key). Without --keyring, this
+is only a preview.
+
+The first signature writes DIR/*.half. The second writes DIR/*.signed for xinqiao policy publish.
+Sign on your own machine, with --standing and copies of the rules, catalogue and configuration: on
+the node, its operator could show you a different text from the one you sign.`,
+		Example: "  xinqiao policy sign --config node.yaml --keyring owner.xq --lang en",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if cli.WantsJSON(cmd) {
+				return cli.Usagef(cmd,
+					"-o json is not supported when signing; use xinqiao policy diff -o json")
+			}
+			end, err := w.end(cmd)
+			if err != nil {
+				return err
+			}
+			return signRules(cmd, cli.First(args), w, end)
+		},
+	}, w.add)
+}
+
+// signingFlags are those of who signs, and until when.
+type signingFlags struct {
+	keys  keystore.Flags
+	until string
+}
+
+func (w *signingFlags) add(cmd *cobra.Command) {
+	w.keys.AddSigner(cmd)
+	cmd.Flags().StringVar(&w.until, "until", "", "expiry date, set by the first signer (default: in one year)")
+}
+
+func (w *signingFlags) end(cmd *cobra.Command) (time.Time, error) {
+	if w.until == "" {
+		return cli.Now(cmd).AddDate(1, 0, 0), nil
+	}
+	end, err := time.ParseInLocation(time.DateOnly, w.until, time.Local)
+	if err != nil || !end.After(cli.Now(cmd)) {
+		return end, cli.Usagef(cmd, "--until %s: want a future date, such as 2027-12-31", w.until)
+	}
+	return end, nil
+}
+
+// signing is what an administrator is about to sign, and how.
+type signing struct {
+	*governance.Signing
+	by func(rule.Signer) error
+}
+
+// sign signs what was shown, if there is a keyring; xinqiao WHAT publish is what comes after the second.
+func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) error {
+	if w.keys.Keyring == "" {
+		cli.Notef(cmd, "Nothing was signed: add --keyring to sign.\n")
+		return nil
+	}
+	keys, err := w.keys.Open(gm.Emmansun())
+	if err != nil {
+		return err
+	}
+	defer keys.Close()
+	done := 0
+	for _, s := range list {
+		if err := s.by(keys); errors.Is(err, governance.ErrSignedAlready) {
+			continue
+		} else if err != nil {
+			return cli.Advise(err,
+				cli.On(governance.ErrNotSigner, cli.ExitDenied,
+					"list the administrators with xinqiao member list -o json; if they have changed, use a newer --standing"),
+				cli.On(rule.ErrSigners, cli.ExitUnverified,
+					"an owner and a security administrator must sign; if the first signature is wrong, remove its file and restart"))
+		}
+		done++
+		next := cli.Sprintf(cmd, "now the other administrator signs: xinqiao %s sign", what)
+		if s.Second {
+			next = cli.Sprintf(cmd, "signed by two: xinqiao %s publish", what)
+			if s.Kind == rule.KindRules {
+				next += cli.Sprintf(cmd, ", or for a new item: xinqiao item publish")
+			}
+		}
+		cli.Notef(cmd, "Signed %s version %d; %s\n", s.Kind, s.Manifest.Version, next)
+	}
+	if done == 0 {
+		return cli.Hint(governance.ErrSignedAlready, "ask the owner or the security administrator to sign it")
+	}
+	return nil
+}
+
+func signRules(cmd *cobra.Command, dir string, w signingFlags, until time.Time) error {
+	cfg, s, err := snapshot.LoadWithRules(cmd)
+	if err != nil {
+		return err
+	}
+	if dir == "" {
+		dir = cfg.Rules
+	}
+	book, _, err := snapshot.Permits(cfg, dir, s) // its examples hold, and both judges agree
+	if err != nil {
+		return err
+	}
+	list, err := governance.Signings(gm.Emmansun(), cfg.Department, dir, s, cli.Now(cmd), until)
+	if err != nil {
+		return cli.Advise(err,
+			cli.On(rule.ErrBundle, cli.ExitFailed, "remove that file from the rules directory and sign again"))
+	}
+	if len(list) == 0 {
+		cli.Notef(cmd, "Nothing to sign: the rules match the signed version.\n")
+		return nil
+	}
+	waiting := make([]signing, len(list))
+	for i := range list {
+		if err := showRules(cmd, cmd.OutOrStdout(), list[i], book); err != nil {
+			return err
+		}
+		waiting[i] = signing{&list[i], list[i].Sign}
+	}
+	return w.sign(cmd, "policy", waiting)
+}
+
+// showVersion says which version of what is to be signed, and warns of one that leaves others out.
+func showVersion(cmd *cobra.Command, to io.Writer, next governance.Signing) {
+	m := next.Manifest
+	cli.Printf(cmd, to, "== %s of %s, version %d, from %s to %s\n",
+		m.Kind, m.Publisher, m.Version, cli.LocalTime(time.Unix(m.NotBefore, 0)), cli.LocalTime(time.Unix(m.NotAfter, 0)))
+	if m.Version != next.Before+1 {
+		cli.Printf(cmd, to,
+			"!! WARNING: the last provable version signed by two administrators is %d, but this would be %d.\n"+
+				"!! The node's operator could use a high number to override later versions. Sign only if you know the reason.\n", next.Before, m.Version)
+	}
+}
+
+// show says in plain words what is signed, and what it changes. It reads the very bytes
+// that are signed: the directory may have changed since it was checked.
+func showRules(cmd *cobra.Command, to io.Writer, next governance.Signing, book governance.RuleBook) error {
+	showVersion(cmd, to, next)
+	now, err := book.Instead(next.Files)
+	if err != nil {
+		return err
+	}
+	before, err := book.Instead(next.Last)
+	if err != nil { // as when the baseline has dropped a word: they permit nothing any more
+		cli.Printf(cmd, to, "the previous version is no longer valid and permits nothing: %v\n", err)
+		next.Last = nil
+	}
+	if next.Kind == rule.KindRestrictions {
+		return showText(cmd, to, string(next.Last[rule.RestrictionsFile]), string(next.Files[rule.RestrictionsFile]))
+	}
+	for _, r := range now.Rules {
+		fmt.Fprintln(to, rule.Paraphrase(r, book.Words, string(cli.LocaleOf(cmd).Content())))
+	}
+	cli.Printf(cmd, to, "-- what changes\n")
+	can, err := rule.Accesses(now.Rules, book.Baseline, cli.Now(cmd))
+	if err != nil {
+		return err
+	}
+	could, err := rule.Accesses(before.Rules, book.Baseline, cli.Now(cmd))
+	if err != nil {
+		return err
+	}
+	gained, lost := rule.Changes(could, can)
+	changed := rule.SettingChanges(rule.Bundle{Rules: before.Rules}, rule.Bundle{Rules: now.Rules})
+	return printChanges(cmd, to, gained, lost, changed)
+}
+
+// showText prints a text whole, and then the lines from the first to the last in which it
+// differs from the one before. Order and indentation have a meaning in YAML: a line that
+// has only moved is a change.
+func showText(cmd *cobra.Command, to io.Writer, before, now string) error {
+	was, is := strings.SplitAfter(before, "\n"), strings.SplitAfter(now, "\n")
+	cli.Printf(cmd, to, "%s\n-- what changes\n", now)
+	switch before {
+	case now:
+		_, err := cli.Printf(cmd, to, "nothing\n")
+		return err
+	case "":
+		_, err := cli.Printf(cmd, to, "all of it is new\n")
+		return err
+	}
+	for len(was) > 0 && len(is) > 0 && was[0] == is[0] {
+		was, is = was[1:], is[1:]
+	}
+	for len(was) > 0 && len(is) > 0 && was[len(was)-1] == is[len(is)-1] {
+		was, is = was[:len(was)-1], is[:len(is)-1]
+	}
+	for _, line := range was {
+		fmt.Fprintf(to, "- %s\n", strings.TrimRight(line, "\r\n"))
+	}
+	for _, line := range is {
+		fmt.Fprintf(to, "+ %s\n", strings.TrimRight(line, "\r\n"))
+	}
+	return nil
+}

@@ -1,0 +1,137 @@
+package provide
+
+import (
+	"fmt"
+	"io"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/render"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/source"
+)
+
+func newSourceCommand() *cobra.Command {
+	return cli.Parent(&cobra.Command{Use: "source", Short: "Check and reload this department's data sources"}, newSourceCheck(), newSourceReload(), newSourceAccept())
+}
+
+func newSourceCheck() *cobra.Command {
+	var trial sourceTrial
+	return cli.New(&cobra.Command{
+		Use:   "check --config FILE",
+		Short: "Check every source and report irregular rows",
+		Long: `Read every source as the node would. Report repaired, quarantined, unidentified and duplicate
+identifiers and bad cells, each with its line and remedy. No identifier or value is printed.
+
+A database is read in full if its item has a scan query, or if one can be derived from sql.
+Otherwise, and for a service, one test request is made. The node need not be running.
+
+With --item, look up one subject in a service, or read a saved response, and show how each
+field is mapped. Values are masked unless --show-values is given. The lookup is not recorded
+in the ledger: use a test subject.
+
+The exit code is 1 if an item cannot be read, or some requests would be denied because of its data.`,
+		Example: `  xinqiao source check --config node.yaml
+  xinqiao source check --config node.yaml --item civil/marriage-record --response saved.xml`,
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+			if trial.requested() {
+				return trial.run(cmd, cfg)
+			}
+			cli.Notef(cmd, "reading the sources of %s\n", cfg.Department)
+			var printing sync.Mutex
+			reports, err := node.CheckSources(cmd.Context(), cfg, func(item exchange.Item, rows int) {
+				printing.Lock()
+				defer printing.Unlock()
+				cli.Notef(cmd, "%s: %d rows read\n", item, rows)
+			})
+			if err != nil {
+				return err
+			}
+			if err := showSourceReports(cmd, reports); err != nil {
+				return err
+			}
+			unreliable := 0
+			for _, r := range reports {
+				if !r.Reliable() {
+					unreliable++
+				}
+			}
+			if unreliable > 0 {
+				return cli.Hint(cli.Errorf("%d of %d items cannot be answered reliably", unreliable, len(reports)),
+					"apply the remedies and check again; see xinqiao manual integrate/sources")
+			}
+			return nil
+		}),
+	}, cli.ConfigFlag, trial.add, cli.OutputFlag)
+}
+
+func newSourceReload() *cobra.Command {
+	return cli.New(&cobra.Command{
+		Use:   "reload --config FILE",
+		Short: "Reload a running node's sources",
+		Long: `Reload the configured sources with their credentials, exports and scan queries. Requests continue
+meanwhile. Nothing changes if a working item would break.
+
+A new export needs no reload: the node loads it when its .sm3 file is written.`,
+		Example: "  xinqiao source reload --config node.yaml",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			reports, err := cli.Call(cmd, admin.ReloadSources(), admin.None{})
+			if err != nil {
+				return cli.Errorf("the sources were not reloaded: %w", err)
+			}
+			return showSourceReports(cmd, reports)
+		},
+	}, cli.NodeFlags)
+}
+
+func newSourceAccept() *cobra.Command {
+	var rows int
+	cmd := cli.New(&cobra.Command{
+		Use:   "accept ITEM --rows N --config FILE",
+		Short: "Accept a source that has really shrunk",
+		Long: `A source that is empty or has shrunk sharply gives no "no record", list, count or sum. If the
+rows were removed on purpose, accept the present load. xinqiao doctor shows its number of rows.`,
+		Example: "  xinqiao source accept housing/homes --rows 8200 --config node.yaml",
+		Args:    cli.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			load := admin.SourceAcceptance{Item: exchange.Item(args[0]), Rows: rows}
+			reports, err := cli.Call(cmd, admin.AcceptSource(), load)
+			if err != nil {
+				return err
+			}
+			return showSourceReports(cmd, reports)
+		},
+	}, cli.NodeFlags)
+	cmd.Flags().IntVar(&rows, "rows", 0, "the number of rows in the load that you have examined")
+	cli.Require(cmd, "rows")
+	return cmd
+}
+
+func showSourceReports(cmd *cobra.Command, reports []source.Report) error {
+	l := cli.LocaleOf(cmd)
+	for i := range reports {
+		dropKeys(cmd, &reports[i])
+	}
+	return cli.Show(cmd, map[string]any{"items": reports}, func(w io.Writer) {
+		if len(reports) == 0 {
+			fmt.Fprintln(w, l.Text("no sources are configured"))
+		}
+		for _, r := range reports {
+			render.SourceReport(l, w, r)
+		}
+	})
+}
+
+// dropKeys keeps the message keys out of -o json.
+func dropKeys(cmd *cobra.Command, r *source.Report) {
+	if cli.WantsJSON(cmd) {
+		r.IncompleteKey, r.WarningKey = nil, nil
+		for i := range r.Findings {
+			r.Findings[i].CauseKey = nil
+		}
+	}
+}

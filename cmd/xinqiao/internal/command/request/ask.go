@@ -1,0 +1,79 @@
+package request
+
+import (
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/apiform"
+	"xinqiao/cmd/xinqiao/internal/askbatch"
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/tableinput"
+	"xinqiao/exchange/client"
+)
+
+func newAskCommand() *cobra.Command {
+	var key, table, duty string
+	var atOnce int
+	var paramFlags []string
+	cmd := cli.New(&cobra.Command{
+		Use:   "ask FILE",
+		Short: "Request data from other departments",
+		Long: `Send requests to other departments through this department's node. FILE (- for standard input)
+contains a sequence of JSON requests in the API's format (GET /api/v1/openapi.yaml). The output
+has one line per response, in request order, with a receipt or the reasons for denial.
+
+With --table, FILE is a single request template that is sent once per row: {name} is replaced by
+the cell in that column, and an empty cell gives no value. With --duty, a statutory duty is
+registered for each request; that file contains statutes and notAfter, as for POST /api/v1/duties.
+
+Temporary errors are retried for two minutes. After an interruption, rerun with the same --key and
+file: stored responses are returned and no request is repeated. An edited request counts as new.
+
+The exit code is 4 if some requests were denied, and 1 if some failed.`,
+		Example: `  xinqiao ask question.json
+  xinqiao ask --key housing-2026-12 applicants.ndjson > answers.ndjson
+  xinqiao ask --key housing-2026-12 question.json --table applicants.csv --duty duty.json > answers.ndjson`,
+		Args: cli.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if atOnce < 1 || atOnce > 64 {
+				return cli.Usagef(cmd, "--at-once %d: want 1 to 64", atOnce)
+			}
+			params, err := apiform.ParseParams(paramFlags)
+			if err != nil {
+				return cli.UsageError(cmd, err)
+			}
+			c, err := cli.Client(cmd)
+			if err != nil {
+				return err
+			}
+			bodies, err := askbatch.Read(cmd, args[0])
+			if err == nil && table != "" {
+				var rows []byte
+				if rows, err = tableinput.Read(cmd, table); err == nil {
+					bodies, err = askbatch.EachRow(cmd, bodies, rows)
+				}
+			}
+			if err == nil {
+				err = askbatch.WithParams(bodies, params)
+			}
+			if err != nil {
+				return err
+			}
+			questions, err := askbatch.WithDuties(bodies, duty)
+			if err != nil {
+				return err
+			}
+			if key == "" {
+				key = client.NewKey()
+				cli.Notef(cmd, "to resume after an interruption: --key %s\n", key)
+			}
+			return askbatch.Send(cmd, c, key, questions, atOnce)
+		},
+	}, cli.APIFlags)
+	cmd.Flags().StringVar(&key, "key", "", "idempotency key of the batch; reuse it to resume")
+	cmd.Flags().StringVar(&table, "table", "", "CSV or .xlsx file with one row per request")
+	cmd.Flags().StringVar(&duty, "duty", "", "file with the statutory duty to register for each request")
+	cmd.Flags().StringArrayVar(&paramFlags, "param", nil,
+		"parameter of every request, as year=2025 or months=2024-01/2025-12; repeatable")
+	cmd.Flags().IntVar(&atOnce, "at-once", 4, "number of concurrent requests")
+	return cmd
+}

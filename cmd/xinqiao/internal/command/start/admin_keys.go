@@ -1,0 +1,72 @@
+package start
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/keystore"
+)
+
+// adminKeys is a directory with the keyrings of a department's first administrators: ROLE.xq, and its generated
+// passphrase in ROLE.passphrase.
+type adminKeys string
+
+func (d adminKeys) flags(role string) keystore.Flags {
+	base := filepath.Join(string(d), role)
+	return keystore.Flags{Keyring: base + ".xq", PassphraseFile: base + ".passphrase"}
+}
+
+// enrol creates the missing keyrings and returns the administrator list.
+func (d adminKeys) enrol(cmd *cobra.Command) (list string, err error) {
+	for _, role := range []string{"owner", "security", "audit"} {
+		f := d.flags(role)
+		if _, err := generatePassphrase(f.PassphraseFile, f.Keyring); err != nil {
+			return "", err
+		}
+		passphrase, err := f.Passphrase()
+		if err != nil {
+			return "", err
+		}
+		keys, err := keystore.OpenOrCreate(cmd, f.Keyring, passphrase)
+		if err != nil {
+			return "", keystore.Advise(cli.Errorf("%s: %w", f.Keyring, err))
+		}
+		list += keystore.EnrolmentLine(role+"-1", role, keys)
+		keys.Close()
+	}
+	return list, nil
+}
+
+// signAll signs a node's rules and roster as the owner and the security administrator.
+func (d adminKeys) signAll(ctx context.Context, run func(context.Context, string, ...string) ([]byte, error),
+	config string) error {
+	for _, role := range []string{"owner", "security"} {
+		f := d.flags(role)
+		for _, what := range []string{"policy", "roster"} {
+			_, err := run(ctx, "", what, "sign", "--config", config,
+				"--keyring", f.Keyring, "--passphrase-file", f.PassphraseFile)
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// generatePassphrase writes a random passphrase for a keyring that is about to be created, unless either file exists.
+func generatePassphrase(path, keyringPath string) (created bool, err error) {
+	for _, name := range []string{path, keyringPath} {
+		if _, err := os.Lstat(name); !errors.Is(err, fs.ErrNotExist) {
+			return false, err
+		}
+	}
+	return true, fileio.WriteFile(path, 0o600, []byte(rand.Text()+"\n"))
+}

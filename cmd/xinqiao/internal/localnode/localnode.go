@@ -1,0 +1,116 @@
+// Package localnode runs a node in this process, and has the options for opening a stopped node's files.
+package localnode
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"os"
+	"runtime"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
+)
+
+// RecoverError says what to do about a recovery that is refused.
+func RecoverError(err error) error {
+	return cli.Advise(err,
+		cli.On(governance.ErrNotLost, cli.ExitDenied,
+			"recovery would fork a working ledger; start the remaining nodes, or ask the sharing authority to reassess"),
+		cli.On(governance.ErrRecoveryOld, cli.ExitUnverified,
+			"sign a new authorisation from current snapshots (xinqiao member recover)"),
+		cli.On(governance.ErrLedgerShort, cli.ExitUnverified,
+			"another survivor has a newer log; include its snapshot, and run xinqiao rejoin on this node later"),
+		cli.On(governance.ErrRecovery, cli.ExitUnverified, "contact the sharing authority; nothing was changed"),
+		cli.On(node.ErrRuns, cli.ExitFailed, "stop the node first"))
+}
+
+// Serve runs the node that a configuration file describes until ctx ends or the node fails.
+func Serve(ctx context.Context, path string) error {
+	cfg, err := cli.LoadNode(path)
+	if err != nil {
+		return err
+	}
+	log, err := newLog(cfg.LogLevel)
+	if err != nil {
+		return err
+	}
+	crash, err := CrashPoint(os.Getenv("XINQIAO_CRASH_POINT"))
+	if err != nil {
+		return cli.Exit(cli.ExitUsage, err)
+	}
+	n, err := node.Start(ctx, cfg, node.Options{Log: log.With("department", string(cfg.Department)), Crash: crash})
+	if err != nil {
+		return err
+	}
+	defer runtime.KeepAlive(make([]byte, heapRoom))
+	log.Info("node listens", "web", cfg.Listen.Web, "peer", cfg.Listen.Peer, "raft", cfg.Listen.Raft)
+	stopReloading := cli.OnHangup(ctx, n.Reload)
+	var fatal error
+	select {
+	case <-ctx.Done():
+	case fatal = <-n.Fatal():
+		log.Error("the node must stop", "err", fatal)
+	}
+	stopReloading()
+	stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Second)
+	defer cancel()
+	return cmp.Or(fatal, n.Stop(stop)) // after a fatal error, stopping fails for the same reason
+}
+
+// heapRoom is memory that is never touched, so no page of it is ever taken. The garbage
+// collector begins its rounds when the heap has doubled, which a small one does many times a
+// second under load; it counts this with the rest, and lets that much pile up in between.
+const heapRoom = 64 << 20
+
+func newLog(level string) (*slog.Logger, error) {
+	var l slog.Level
+	if level == "" {
+		level = "info"
+	}
+	if err := l.UnmarshalText([]byte(level)); err != nil {
+		return nil, cli.Errorf("log_level %q: want debug, info, warn or error", level)
+	}
+	return Logger(l), nil
+}
+
+// Logger returns a JSON logger on standard error.
+func Logger(level slog.Level) *slog.Logger {
+	return slog.New(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: level}))
+}
+
+// Stopped is for commands that open a stopped node's files themselves. They
+// print their result; the log adds what went wrong on the way.
+func Stopped(ctx context.Context) node.Options {
+	return node.Options{Log: Logger(slog.LevelWarn), Clock: cli.Clock(ctx)}
+}
+
+// CrashPoint reads "name" or "name:n": the process kills itself when it comes
+// to the named point for the nth time. Tests of crashes use it; it can only
+// make a node do less.
+func CrashPoint(spec string) (func(string), error) {
+	if spec == "" {
+		return nil, nil
+	}
+	name, count, many := strings.Cut(spec, ":")
+	at := 1
+	if many {
+		var err error
+		if at, err = strconv.Atoi(count); err != nil || at < 1 {
+			return nil, cli.Errorf("XINQIAO_CRASH_POINT %q: want name or name:n", spec)
+		}
+	}
+	var seen atomic.Int64
+	return func(point string) {
+		if point == name && seen.Add(1) == int64(at) {
+			self, _ := os.FindProcess(os.Getpid()) // always succeeds
+			_ = self.Kill()
+			select {} // the signal is on its way
+		}
+	}, nil
+}

@@ -1,0 +1,52 @@
+// Package tableinput reads the CSV or .xlsx table that a command is given.
+package tableinput
+
+import (
+	"errors"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/exchange/table"
+)
+
+// Read reads a file, or standard input for "-". Open rejects it if it is too large.
+func Read(cmd *cobra.Command, path string) ([]byte, error) {
+	in, err := fileio.OpenInput(cmd, path)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	return table.ReadAll(in)
+}
+
+// Open opens a table for a command that keeps all rows and has no sheet setting.
+func Open(data []byte, columns []string) (*table.Reader, error) {
+	r, err := table.Open(data, table.Options{Columns: columns, CellCost: 128})
+	if errors.Is(err, table.ErrSheets) {
+		return nil, cli.Hint(table.ErrSheets, "put all rows on one sheet, or save the sheet you need as its own file")
+	}
+	return r, err
+}
+
+// ForEachRow calls fn with each data row, then reports skipped rows on standard error.
+func ForEachRow(cmd *cobra.Command, r *table.Reader, fn func(table.Row) error) error {
+	for {
+		row, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err == nil {
+			err = fn(row)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if n := r.Skipped(); n > 0 {
+		cli.Notef(cmd, "title, repeated header and totals rows skipped: %d\n", n)
+	}
+	return nil
+}
