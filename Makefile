@@ -36,7 +36,8 @@ TAGS    = e2e,long
 
 # Packages whose own tests share nothing between goroutines. All others run under the race detector, and so do the
 # commands' tests with nodes in their process.
-SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/*) cmd/xqverify exchange policy \
+SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/* cmd/xinqiao/internal/command/*) \
+	cmd/xqverify exchange policy \
 	$(addprefix crypto/,canon cert gm internal/armor) \
 	$(addprefix exchange/,governance grounds lang material normalize schema table node/internal/systemlog) \
 	$(addprefix exchange/internal/,core/audit privacy/consent supply/delivery citizen/disclosure privacy/notice core/party citizen/public oversight/review oversight/review/emergency \

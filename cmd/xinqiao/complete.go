@@ -80,8 +80,10 @@ func closedWords() map[string]offered {
 		"--output": anyOf("table", "json"), "--lang": anyOf("zh", "en"),
 		"--outcome": anyOf(exchange.Allowed, exchange.NoRecord, exchange.Refused),
 		"--how":     anyOf(exchange.Destroyed, exchange.Anonymised, exchange.Archived), "--given": anyOf("yes", "no"),
-		"--role": anyOf(exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.SystemAdmin, exchange.AuditAdmin), "--engine": anyOf("auto", "tjfoc"),
-		"--kinship": anyOf(exchange.Kinships()...), "--minors-view": anyOf(exchange.MinorsViews()...), "--channel": anyOf("window", "authenticated", "sms", "post"),
+		"--role":    anyOf(exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.SystemAdmin, exchange.AuditAdmin),
+		"--engine":  anyOf("auto", "tjfoc"),
+		"--kinship": anyOf(exchange.Kinships()...), "--minors-view": anyOf(exchange.MinorsViews()...),
+		"--channel":           anyOf("window", "authenticated", "sms", "post"),
 		"pki revoke --reason": anyOf(cert.Reasons()...), "ledger erase --reason": anyOf(ledger.EraseReasons()...),
 		"notice defer --reason": anyOf(exchange.Confidentiality, exchange.ObstructsDuty),
 		"--department":          departments, "--dept": departments, "--provider": departments, "--holder": departments, "--lost": departments,
@@ -93,9 +95,11 @@ func closedWords() map[string]offered {
 func closedArgs() map[string][]offered {
 	nothing := anyOf[string]()
 	return map[string][]offered{
-		"emergency review": {nothing, anyOf("justified", "unjustified", "lifted")}, "correction answer": {nothing, anyOf(exchange.CorrectionDone, exchange.CorrectionKept, exchange.CorrectionVoid)},
-		"call": {anyOf("GET", "POST", "DELETE")}, "member set": {departments}, "member withdraw": {departments}, "catalogue review": {departments},
-		"catalogue list": {departments}, "catalogue show": {items}, "catalogue schema": {items},
+		"emergency review": {nothing, anyOf("justified", "unjustified", "lifted")}, "correction answer": {nothing,
+			anyOf(exchange.CorrectionDone, exchange.CorrectionKept, exchange.CorrectionVoid)},
+		"call": {anyOf("GET", "POST", "DELETE")}, "member set": {departments}, "member withdraw": {departments},
+		"catalogue review": {departments},
+		"catalogue list":   {departments}, "catalogue show": {items}, "catalogue schema": {items},
 	}
 }
 

@@ -147,14 +147,16 @@ func TestSourceReportInChinese(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
 	var key *exchange.Message // as a node sends it
-	if err := json.Unmarshal(mustJSON(t, exchange.Messagef("line %d has the same subject", 2_000_000)), &key); err != nil {
+	if err := json.Unmarshal(mustJSON(t, exchange.Messagef("line %d has the same subject", 2_000_000)),
+		&key); err != nil {
 		t.Fatal(err)
 	}
 	at := time.Unix(1_800_000_000, 0)
-	render.SourceReport(newLocale(t, "zh"), &out, source.Report{Scanned: true, AsOf: at, Rows: 3, Skipped: 1, Duplicates: 1,
-		Findings: []source.Finding{
-			{Kind: source.Duplicate, Line: 3, CauseKey: key, Remedy: "keep one row per subject"},
-		}})
+	render.SourceReport(newLocale(t, "zh"), &out,
+		source.Report{Scanned: true, AsOf: at, Rows: 3, Skipped: 1, Duplicates: 1,
+			Findings: []source.Finding{
+				{Kind: source.Duplicate, Line: 3, CauseKey: key, Remedy: "keep one row per subject"},
+			}})
 	got := out.String()
 	if regexp.MustCompile(`[A-Za-z]`).MatchString(got) || !strings.Contains(got, at.Local().Format("15:04 -07:00")) {
 		t.Errorf("want only Chinese, and local time with its offset:\n%s", got)

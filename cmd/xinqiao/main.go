@@ -23,7 +23,7 @@ func run(ctx context.Context, args []string) int {
 	signal.Notify(hangups, syscall.SIGHUP) // first, so that a server that is still starting survives it
 	root := newRoot()
 	root.SetArgs(args)
-	root.InitDefaultCompletionCmd()
+	root.InitDefaultCompletionCmd() // early, to give cobra's commands a translatable error
 	completion, _, _ := root.Find([]string{"completion"})
 	for _, shell := range completion.Commands() {
 		shell.Args = cli.NoArgs

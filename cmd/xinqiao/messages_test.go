@@ -18,6 +18,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
 )
 
@@ -26,13 +27,14 @@ const sharedCatalogue = "i18n"
 
 // foreignSources are the packages outside this program whose messages it translates.
 var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "exchange/governance",
-"exchange/internal/casework", "exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
-"exchange/internal/readable/stamp", "exchange/node", "exchange/node/internal/*", "exchange/normalize",
-"exchange/source", "ledger", "policy/catalogue", "policy/matter"}
+	"exchange/internal/casework", "exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
+	"exchange/internal/readable/stamp", "exchange/node", "exchange/node/internal/*", "exchange/normalize",
+	"exchange/source", "ledger", "policy/catalogue", "policy/matter"}
 
 // keyArgument gives the position of the key for each function that takes one.
 var keyArgument = map[string]int{"errors.New": 0, "Errorf": 0, "exchange.Errorf": 0, "exchange.Messagef": 0, "line": 0,
-	"l.Text": 0, "Sprintf": 1, "Notef": 1, "Usagef": 1, "Hint": 1, "Hintf": 1, "countArgs": 1, "Printf": 2, "Showf": 2, "On": 2,
+	"l.Text": 0, "Sprintf": 1, "Notef": 1, "Outf": 1, "Usagef": 1, "Hint": 1, "Hintf": 1, "countArgs": 1, "Printf": 2,
+	"Showf": 2, "On": 2,
 	"Header": 2, "NextHeader": 2}
 
 // TestMessagesAreTranslated reads the commands' source, because no test runs every branch that prints something.
@@ -49,6 +51,9 @@ func TestMessagesAreTranslated(t *testing.T) {
 		for _, dir := range dirs {
 			m.scan(dir)
 		}
+	}
+	for _, kind := range []exchange.SubjectKind{exchange.Person, exchange.Organisation} {
+		m.required["the cell is not a valid "+string(kind)+" identifier"] = "exchange/normalize"
 	}
 	catalogues := readCatalogues(t)
 	for key, where := range m.required {
@@ -143,7 +148,8 @@ func (m messageSet) exists(key, dir string) bool {
 func (m messageSet) scan(dir string) {
 	names, _ := filepath.Glob(dir + "/*.go") // the pattern is valid
 	positions, files, named := token.NewFileSet(), map[string]*ast.File{}, namedStrings{}
-	for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
+	for _, name := range slices.DeleteFunc(names,
+		func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
 		file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
 		if err != nil {
 			m.t.Fatal(err)

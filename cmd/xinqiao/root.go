@@ -85,7 +85,8 @@ func helpful(cmd *cobra.Command) {
 	}
 }
 
-// translations has a catalogue for each package, and i18n for shared and foreign keys. A key is an English text or format. Long help has one key per paragraph, without its line breaks.
+// translations has a catalogue for each package, and i18n for shared and foreign keys. A key is an English text or
+// format. Long help has one key per paragraph, without its line breaks.
 //
 //go:embed i18n/zh-CN.json internal/*/zh-CN.json internal/command/*/zh-CN.json
 var translations embed.FS

@@ -82,7 +82,8 @@ func (f Format) plausibleDate(raw string) (string, error) {
 		}
 	}
 	if day < "1800" || day > "2200" && !noEnd.MatchString(day) {
-		return "", &Error{Cause: "the date is before 1800 or after 2199", Remedy: "correct it, or give the field the type text"}
+		return "", &Error{Cause: "the date is before 1800 or after 2199",
+			Remedy: "correct it, or give the field the type text"}
 	}
 	return day, nil
 }

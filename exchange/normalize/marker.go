@@ -22,11 +22,14 @@ func MarkerError(cell string) *Error {
 		return &Error{Cause: "the formula has no reliable stored result",
 			Remedy: "recalculate the workbook in a spreadsheet program, with automatic calculation, and save it again"}
 	case UnknownFormat:
-		return &Error{Cause: "the cell's format changes its text in an unsupported way", Remedy: "store the displayed value as text"}
+		return &Error{Cause: "the cell's format changes its text in an unsupported way",
+			Remedy: "store the displayed value as text"}
 	case MergedAmount:
-		return &Error{Cause: "the number is merged across several rows", Remedy: "unmerge the cell and give each row its own number"}
+		return &Error{Cause: "the number is merged across several rows",
+			Remedy: "unmerge the cell and give each row its own number"}
 	case Unresolved:
-		return &Error{Cause: "the value is an unresolved reference", Remedy: "have the source write out each value in full"}
+		return &Error{Cause: "the value is an unresolved reference",
+			Remedy: "have the source write out each value in full"}
 	case NotMillis:
 		return &Error{Cause: "the number is not a plausible time in milliseconds",
 			Remedy: "check the unit, or remove the field from milliseconds"}

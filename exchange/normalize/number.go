@@ -53,7 +53,8 @@ func Number(raw string) (string, error) {
 		s = strings.TrimRight(s, "0")
 	}
 	if s = strings.TrimSuffix(s, "."); len(s) > maxNumber {
-		return "", &Error{Cause: "the number has more than 18 characters", Remedy: "round it, or give the field the type text"}
+		return "", &Error{Cause: "the number has more than 18 characters",
+			Remedy: "round it, or give the field the type text"}
 	}
 	return s, nil
 }

@@ -56,12 +56,14 @@ func (f Format) Value(field exchange.CatalogueField, raw string) (string, error)
 		return "", &Error{Cause: "the value is binary data or not in the source's encoding",
 			Remedy: "convert it to text in the query or export"}
 	case strings.Contains(s, "\ufffd"):
-		return "", &Error{Cause: "the value has lost a character (U+FFFD)", Remedy: "export it again in UTF-8 or GB 18030"}
+		return "",
+			&Error{Cause: "the value has lost a character (U+FFFD)", Remedy: "export it again in UTF-8 or GB 18030"}
 	case garbled(s), s != raw && garbled(raw): // trimming can remove a garbled character's last byte
 		return "", &Error{Cause: "the text is garbled by a wrong character encoding",
 			Remedy: "correct the encoding of the column, the connection or the export"}
 	case strings.HasPrefix(s, "#") && formulaError.MatchString(s):
-		return "", &Error{Cause: "the value is a spreadsheet error", Remedy: "fix the formula or the column width and export again"}
+		return "", &Error{Cause: "the value is a spreadsheet error",
+			Remedy: "fix the formula or the column width and export again"}
 	case len(s) > 4 && strings.Contains(".Ee", s[1:2]) && roundedText.MatchString(s):
 		return "", roundedValue()
 	case len(s) == longID && s[longID-1] == 'x' && wellFormed(exchange.Person, strings.ToUpper(s)):

@@ -115,7 +115,8 @@ func (e APICommand) Command() *cobra.Command {
 			return e.Print(cmd, answer)
 		}
 		if !json.Valid(answer) { // a receipt to print
-			return Show(cmd, map[string]string{"text": string(answer)}, func(w io.Writer) { _, _ = w.Write(bytes.Map(SafeRune, answer)) })
+			return Show(cmd, map[string]string{"text": string(answer)},
+				func(w io.Writer) { _, _ = w.Write(bytes.Map(SafeRune, answer)) })
 		}
 		return Show(cmd, json.RawMessage(answer), func(w io.Writer) { PrintFields(w, "", answer) })
 	}

@@ -75,7 +75,8 @@ func HintOf(err error) string {
 		return exchangeHint(err)
 	}
 	for _, k := range []Advice{
-		On(keyring.ErrPassphrase, ExitFailed, "each keyring has its own passphrase; check the passphrase file or XINQIAO_PASSPHRASE"),
+		On(keyring.ErrPassphrase, ExitFailed,
+			"each keyring has its own passphrase; check the passphrase file or XINQIAO_PASSPHRASE"),
 		On(keyring.ErrPermissions, ExitFailed,
 			"chown the keyring to the service user, chmod 600 it, and run this command as that user"),
 		On(keyring.ErrUnavailable, ExitFailed, "check that xinqiao keyring serve is running as this user"),

@@ -76,6 +76,11 @@ func Notef(cmd *cobra.Command, format string, args ...any) {
 	Printf(cmd, cmd.ErrOrStderr(), format, args...)
 }
 
+// Outf is Printf to standard output.
+func Outf(cmd *cobra.Command, format string, args ...any) {
+	Printf(cmd, cmd.OutOrStdout(), format, args...)
+}
+
 // Sprintf is fmt.Sprintf with the format translated into the command's language.
 func Sprintf(cmd *cobra.Command, format string, args ...any) string {
 	if t, ok := LocaleOf(cmd).messages[format]; ok {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"io/fs"
@@ -102,6 +103,21 @@ func CallAndShow[In, Out any](cmd *cobra.Command, op admin.Operation[In, Out], i
 		return err
 	}
 	return Show(cmd, out, func(w io.Writer) { table(cmd, w, out) })
+}
+
+// CallRaw is Call for a command whose -o json is the node's response as it was sent, which CallRaw prints.
+func CallRaw[In, Out any](cmd *cobra.Command, op admin.Operation[In, Out], in In) (out Out, err error) {
+	raw, err := Call(cmd, op.Raw(), in)
+	if err != nil {
+		return out, err
+	}
+	if err := json.Unmarshal(raw, &out); err != nil {
+		return out, Errorf("decode the node's response: %w", err)
+	}
+	if WantsJSON(cmd) {
+		err = WriteRaw(cmd, raw)
+	}
+	return out, err
 }
 
 // Query returns the body of a command that prints the result of an admin operation without input.

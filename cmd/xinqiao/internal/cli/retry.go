@@ -67,7 +67,8 @@ func (p *RetryProgress) Send(ctx context.Context, c *client.Client, method, path
 const RetryTimeout = 2 * time.Minute
 
 // Send sends a request, retries it for up to RetryTimeout and reports the causes.
-func Send(cmd *cobra.Command, c *client.Client, method, path, key string, body []byte) (answer []byte, denied bool, err error) {
+func Send(cmd *cobra.Command, c *client.Client, method, path, key string, body []byte) (answer []byte, denied bool,
+	err error) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), RetryTimeout)
 	defer cancel()
 	progress := NewRetryProgress(cmd)

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -52,4 +53,9 @@ func ConvertAll[To, From ~string](list []From) (converted []To) {
 		converted = append(converted, To(s))
 	}
 	return converted
+}
+
+// Filter returns the elements that keep accepts. The result is never nil, so JSON shows an empty list.
+func Filter[T any](list []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(append([]T{}, list...), func(v T) bool { return !keep(v) })
 }

@@ -62,7 +62,8 @@ func Command(cmd *cobra.Command, f *Flags) *cobra.Command {
 // Add adds the flags to a command.
 func (f *Flags) Add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.Keyring, "keyring", "", "keyring file")
-	cmd.Flags().StringVar(&f.PassphraseFile, "passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+	cmd.Flags().StringVar(&f.PassphraseFile, "passphrase-file", "",
+		"file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 }
 
 // AddSigner adds the flags for a command that only previews without a keyring.

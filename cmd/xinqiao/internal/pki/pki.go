@@ -44,7 +44,8 @@ func Advise(err error) error {
 	if errors.Is(err, cert.ErrRequest) {
 		return cli.Exit(cli.ExitUsage, err)
 	}
-	for _, kind := range []error{cert.ErrCSR, cert.ErrForeign, cert.ErrProfile, cert.ErrList, cert.ErrLicensed, cert.ErrRegister, ErrLicensedKey} {
+	for _, kind := range []error{cert.ErrCSR, cert.ErrForeign, cert.ErrProfile, cert.ErrList, cert.ErrLicensed,
+		cert.ErrRegister, ErrLicensedKey} {
 		if errors.Is(err, kind) {
 			return cli.Exit(cli.ExitUnverified, err)
 		}
@@ -93,7 +94,8 @@ func caError(err error) error {
 		cli.On(ca.ErrKeyCompromised, cli.ExitDenied, "ask the department to generate a new key and new requests"),
 		cli.On(ca.ErrUnknownSerial, cli.ExitFailed, "see xinqiao pki list --ca DIR"),
 		cli.On(ca.ErrAlreadyRevoked, cli.ExitFailed, "to write a new CRL, run xinqiao pki revoke --refresh"),
-		cli.On(ca.ErrWriteCRL, cli.ExitFailed, "the revocations are recorded; write the CRL with xinqiao pki revoke --refresh"))
+		cli.On(ca.ErrWriteCRL, cli.ExitFailed,
+			"the revocations are recorded; write the CRL with xinqiao pki revoke --refresh"))
 }
 
 // NewRequests returns the certificate requests for a department's two keys.
@@ -109,7 +111,8 @@ func NewRequests(dept string, hosts []string, sign *keyring.SignKey, enc *keyrin
 	if err != nil {
 		return nil, err
 	}
-	return []fileio.File{fileio.PublicFile(SignCSRFile, cert.EncodeCSR(signCSR)), fileio.PublicFile(EncCSRFile, cert.EncodeCSR(encCSR))}, nil
+	return []fileio.File{fileio.PublicFile(SignCSRFile, cert.EncodeCSR(signCSR)),
+		fileio.PublicFile(EncCSRFile, cert.EncodeCSR(encCSR))}, nil
 }
 
 // ReadCSR reads one signing request.

@@ -20,7 +20,8 @@ import (
 // LedgerTable prints entries under a header.
 func LedgerTable(cmd *cobra.Command, rows []exchange.LedgerRow) {
 	t := cli.NewColumnWriter(cmd.OutOrStdout())
-	cli.Header(cmd, t, "INDEX\tTIME\tKIND\tRESULT\tBY\tHOLDER\tREQUESTER\tCLASS/ITEM\tOUTCOME\tOPERATOR\tSUPERVISOR\tCOSIGNED")
+	cli.Header(cmd, t,
+		"INDEX\tTIME\tKIND\tRESULT\tBY\tHOLDER\tREQUESTER\tCLASS/ITEM\tOUTCOME\tOPERATOR\tSUPERVISOR\tCOSIGNED")
 	LedgerRows(t, rows)
 	t.Flush()
 }
@@ -41,9 +42,9 @@ func LedgerRows(t io.Writer, rows []exchange.LedgerRow) {
 		if r.DeferredUntil.After(time.Now()) {
 			outcome += " (deferred)"
 		}
-		cli.Row(t, r.Index, cli.LocalTimestamp(r.Time), r.Kind,
-			r.Result, r.Author,
-			cli.Dash(r.Holder), cli.Dash(cli.Visible(strings.TrimSpace(string(r.Requester)+" "+string(r.Unit)))), cli.Dash(what), cli.Dash(outcome), cli.Dash(cli.Visible(who)), cli.Dash(cli.Visible(r.Supervisor)), r.Cosigned)
+		cli.Row(t, r.Index, cli.LocalTimestamp(r.Time), r.Kind, r.Result, r.Author, cli.Dash(r.Holder),
+			cli.Dash(cli.Visible(strings.TrimSpace(string(r.Requester)+" "+string(r.Unit)))), cli.Dash(what),
+			cli.Dash(outcome), cli.Dash(cli.Visible(who)), cli.Dash(cli.Visible(r.Supervisor)), r.Cosigned)
 	}
 }
 

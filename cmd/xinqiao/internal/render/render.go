@@ -118,7 +118,8 @@ func SourceReport(l *cli.Locale, w io.Writer, r source.Report) {
 			continue
 		}
 		fmt.Fprintf(w, l.Text("  line %d\t%s\t%s: %s; remedy: %s\n"),
-			f.Line, l.Text(string(f.Kind)), cli.Dash(cli.Visible(f.Column)), l.Field(f.Cause, f.CauseKey), l.Text(f.Remedy))
+			f.Line, l.Text(string(f.Kind)), cli.Dash(cli.Visible(f.Column)), l.Field(f.Cause, f.CauseKey),
+			l.Text(f.Remedy))
 	}
 	if omitted {
 		fmt.Fprintf(w, l.Text("  only the first %d of each kind are listed; -o json has more\n"), findingsShown)

@@ -23,7 +23,8 @@ import (
 // OwnKeys returns the keys by which the authority recognises its earlier entries: those in its keyring, and retired
 // ones that the root beside the keyring has certified.
 func OwnKeys(cmd *cobra.Command, keys *keyring.Keyring, s governance.Standing) []gm.PublicKey {
-	root, _ := fileio.ReadCertificate(filepath.Join(filepath.Dir(cli.Flag(cmd, "keyring")), pki.RootFile)) // it is optional
+	root, _ := fileio.ReadCertificate(filepath.Join(filepath.Dir(cli.Flag(cmd, "keyring")),
+		pki.RootFile)) // it is optional
 	return append(keys.SignKeys(), governance.AuthorityKeys(root, s.Signed, cli.Now(cmd))...)
 }
 

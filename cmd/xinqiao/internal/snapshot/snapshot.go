@@ -26,7 +26,7 @@ func Fetch(ctx context.Context, cfg node.Config, part admin.StandingQuery) ([]by
 
 // Catalogue returns a snapshot with the catalogue, from --standing or the node.
 func Catalogue(cmd *cobra.Command) (governance.Standing, error) {
-	s, err := readPart(cmd, admin.StandingQuery{Catalogue: true})
+	s, err := Part(cmd, admin.StandingQuery{Catalogue: true})
 	switch {
 	case err != nil:
 	case s.Catalogue == nil:
@@ -65,7 +65,8 @@ func LoadRequiredConfig(cmd *cobra.Command) (node.Config, error) {
 }
 
 // Permits reads the rules in dir, or the configured ones if dir is empty, and lists what they permit today.
-func Permits(cfg node.Config, dir string, s governance.Standing) (book governance.RuleBook, can []rule.Access, err error) {
+func Permits(cfg node.Config, dir string, s governance.Standing) (book governance.RuleBook, can []rule.Access,
+	err error) {
 	if book, err = node.ReadRuleBook(cfg, dir, s); err != nil {
 		return book, nil, err
 	}
@@ -135,8 +136,8 @@ func decodeSnapshot(content []byte, err error) (governance.Standing, error) {
 	return governance.ReadStanding(content)
 }
 
-// readPart reads the file, or asks the node for a part of its snapshot.
-func readPart(cmd *cobra.Command, part admin.StandingQuery) (governance.Standing, error) {
+// Part reads the file, or asks the node for a part of its snapshot.
+func Part(cmd *cobra.Command, part admin.StandingQuery) (governance.Standing, error) {
 	if Offline(cmd) || cmd.Flag("config") == nil {
 		return Read(cmd)
 	}
@@ -145,7 +146,7 @@ func readPart(cmd *cobra.Command, part admin.StandingQuery) (governance.Standing
 
 // Shares returns a snapshot with share requests, emergencies and corrections, from --standing or the node.
 func Shares(cmd *cobra.Command) (governance.Standing, error) {
-	s, err := readPart(cmd, admin.StandingQuery{Shares: true})
+	s, err := Part(cmd, admin.StandingQuery{Shares: true})
 	if err == nil && s.Shares == nil {
 		err = cli.Hint(errors.New("the snapshot contains no share requests"),
 			"create it with xinqiao share standing --config node.yaml")

@@ -5,5 +5,6 @@ import "github.com/spf13/cobra"
 
 // Commands returns the commands of this help group.
 func Commands() []*cobra.Command {
-	return []*cobra.Command{newLedgerCommand(), newFlagCommand(), newReviewCommand(), newComplaintCommand(), newLoginCommand()}
+	return []*cobra.Command{newLedgerCommand(), newFlagCommand(), newReviewCommand(), newComplaintCommand(),
+		newLoginCommand()}
 }

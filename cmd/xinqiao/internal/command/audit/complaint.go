@@ -41,7 +41,8 @@ func newComplaintExport() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := fileio.WriteOutput(cmd, out, 0o600, func(w io.Writer) error { return cli.PrintJSON(w, list) }); err != nil {
+			if err := fileio.WriteOutput(cmd, out, 0o600,
+				func(w io.Writer) error { return cli.PrintJSON(w, list) }); err != nil {
 				return err
 			}
 			cli.Notef(cmd, "Sealed complaints exported: %d\n", len(list))
@@ -157,8 +158,7 @@ func newComplaintSubmit() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return cli.Showf(cmd, map[string]string{"id": id},
-				"Complaint %s is closed.\n", id)
+			return cli.Showf(cmd, map[string]string{"id": id}, "Complaint %s is closed.\n", id)
 		},
 	}, cli.NodeFlags)
 }

@@ -46,12 +46,12 @@ verification fails.`,
 			}
 			done, err := archive.Write(cmd.Context(), out, archivedNode{cfg})
 			for _, sh := range done.Shards {
-				cli.Printf(cmd, cmd.OutOrStdout(), "archived: entries %d to %d\n", sh.First, sh.Next-1)
+				cli.Outf(cmd, "archived: entries %d to %d\n", sh.First, sh.Next-1)
 			}
 			if err != nil {
 				return err
 			}
-			cli.Printf(cmd, cmd.OutOrStdout(), "%d entries are under the archive's tree head\n", done.Size)
+			cli.Outf(cmd, "%d entries are under the archive's tree head\n", done.Size)
 			cli.Notef(cmd, "Check it: xinqiao ledger archive --verify %s --trust TRUST\n", out)
 			return nil
 		},
@@ -135,11 +135,10 @@ while that is mounted.`,
 				return err
 			}
 			for _, p := range done {
-				cli.Printf(cmd, cmd.OutOrStdout(), "entries %d to %d: %d pruned, %d kept\n",
-					p.First, p.Next-1, p.Before-p.Kept, p.Kept)
+				cli.Outf(cmd, "entries %d to %d: %d pruned, %d kept\n", p.First, p.Next-1, p.Before-p.Kept, p.Kept)
 			}
 			if len(done) == 0 {
-				cli.Printf(cmd, cmd.OutOrStdout(), "nothing is old enough\n")
+				cli.Outf(cmd, "nothing is old enough\n")
 			}
 			return nil
 		}),
@@ -164,8 +163,7 @@ fails.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			hash, err := hex.DecodeString(leaf)
 			if leaf != "" && (err != nil || len(hash) != gm.HashSize) {
-				return cli.Usagef(cmd,
-					"--leaf: want the 64 hexadecimal digits printed by xinqiao ledger show")
+				return cli.Usagef(cmd, "--leaf: want the 64 hexadecimal digits printed by xinqiao ledger show")
 			}
 			t, err := fileio.ReadTrust(trust)
 			if err != nil {
@@ -180,7 +178,7 @@ fails.`,
 			if err != nil {
 				return cli.Exit(cli.ExitUnverified, cli.Errorf("not proven: %w", err))
 			}
-			cli.Printf(cmd, cmd.OutOrStdout(), "proven under the head of %d entries of %s\n", tree.Size, tree.Origin)
+			cli.Outf(cmd, "proven under the head of %d entries of %s\n", tree.Size, tree.Origin)
 			return nil
 		},
 	}

@@ -49,7 +49,8 @@ can detect omissions. The export is recorded.`,
 			}); err != nil {
 				return err
 			}
-			cli.Notef(cmd, "%s disclosed: %d details in the entries %d to %d\n", d.Department, d.Details, d.First, d.Next-1)
+			cli.Notef(cmd, "%s disclosed: %d details in the entries %d to %d\n", d.Department, d.Details, d.First,
+				d.Next-1)
 			return nil
 		},
 	}, cli.ConfigFlag)
@@ -98,7 +99,8 @@ cannot be determined.`,
 			}
 			r := a.Report(audit.Period{From: q.From, To: q.To})
 			if cli.WantsJSON(cmd) {
-				err = cli.PrintJSON(cmd.OutOrStdout(), map[string]any{"entries": append([]exchange.LedgerRow{}, rows...), "report": r})
+				err = cli.PrintJSON(cmd.OutOrStdout(),
+					map[string]any{"entries": append([]exchange.LedgerRow{}, rows...), "report": r})
 			} else {
 				render.LedgerTable(cmd, rows)
 				printAudit(cmd, cmd.ErrOrStderr(), r)

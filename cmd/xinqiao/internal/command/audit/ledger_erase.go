@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -36,18 +35,9 @@ Reasons:
 			if err != nil {
 				return cli.UsageError(cmd, err)
 			}
-			b, err := cli.Call(cmd, admin.Erase().Raw(), admin.EraseRequest{Entry: args[0], Reason: why})
+			list, err := cli.CallRaw(cmd, admin.Erase(), admin.EraseRequest{Entry: args[0], Reason: why})
 			if err != nil {
 				return err
-			}
-			var list []admin.Ordered
-			if err := json.Unmarshal(b, &list); err != nil {
-				return cli.Errorf("decode the node's response: %w", err)
-			}
-			if cli.WantsJSON(cmd) {
-				if _, err := cmd.OutOrStdout().Write(b); err != nil {
-					return err
-				}
 			}
 			return sayErased(cmd, list, !cli.WantsJSON(cmd))
 		},
@@ -77,9 +67,9 @@ func sayErased(cmd *cobra.Command, list []admin.Ordered, text bool) error {
 				cli.Hint(cli.Errorf("the ledger rejected the erasure in entry %d: %s", o.Index, o.Slot),
 					"only a party to the access or the sharing authority can erase its details"))
 		case text && o.Result == ledger.Committed.String():
-			cli.Printf(cmd, cmd.OutOrStdout(), "erased here; entry %d notifies the other party\n", o.Index)
+			cli.Outf(cmd, "erased here; entry %d notifies the other party\n", o.Index)
 		case text:
-			cli.Printf(cmd, cmd.OutOrStdout(), "already erased; no copy remains on this node\n")
+			cli.Outf(cmd, "already erased; no copy remains on this node\n")
 		}
 	}
 	return nil

@@ -48,8 +48,7 @@ adds the details of accesses to which this department is a party.`,
 			if err != nil {
 				return err
 			}
-			cli.Notef(cmd, "Wrote %s. Check it: xqverify %s --trust TRUST\n", out,
-				out)
+			cli.Notef(cmd, "Wrote %s. Check it: xqverify %s --trust TRUST\n", out, out)
 			return nil
 		},
 	}, whole.add)

@@ -34,13 +34,10 @@ The repair ends with a full verification, which takes as long as xinqiao ledger 
 		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			done, err := node.Repair(cmd.Context(), cfg, localnode.Stopped(cmd.Context()), readElsewhere)
 			printRepaired(cmd, cmd.OutOrStdout(), done)
-			if err != nil {
-				return cli.Advise(err,
-					cli.On(node.ErrRuns, cli.ExitFailed, "stop the node first"),
-					cli.On(os.ErrNotExist, cli.ExitFailed, "there is no ledger to repair: see xinqiao rejoin --help"),
-					cli.On(node.ErrDamaged, cli.ExitUnverified, "retry when more members are reachable"))
-			}
-			return nil
+			return cli.Advise(err,
+				cli.On(node.ErrRuns, cli.ExitFailed, "stop the node first"),
+				cli.On(os.ErrNotExist, cli.ExitFailed, "there is no ledger to repair: see xinqiao rejoin --help"),
+				cli.On(node.ErrDamaged, cli.ExitUnverified, "retry when more members are reachable"))
 		}),
 	}, cli.ConfigFlag)
 }
@@ -50,8 +47,8 @@ func printRepaired(cmd *cobra.Command, w io.Writer, r node.Repaired) {
 		cli.Printf(cmd, w, "repaired: entries %d to %d: %v; fetched %d entries and the records of %d frames\n", s.First,
 			s.Next-1, s.Err, s.Leaves, s.Frames)
 		for _, err := range s.Wrong {
-			cli.Printf(cmd, w, "not used: %v; copy this file from a verified archive (xinqiao ledger archive --verify)\n",
-				err)
+			cli.Printf(cmd, w,
+				"not used: %v; copy this file from a verified archive (xinqiao ledger archive --verify)\n", err)
 		}
 	}
 	switch {
@@ -141,12 +138,12 @@ space in the data directory. Smaller frames take longer. The exit code is 3 if v
 			entries, err := node.Scrub(cmd.Context(), cfg, localnode.Stopped(cmd.Context()), readElsewhere)
 			if errors.Is(err, node.ErrDamaged) {
 				return cli.Exit(cli.ExitUnverified, cli.Hintf(err,
-					"%d entries verified before the failure; next: xinqiao ledger repair --config %s", entries, cli.ConfigPath(cmd)))
+					"%d entries verified before the failure; next: xinqiao ledger repair --config %s", entries,
+					cli.ConfigPath(cmd)))
 			} else if err != nil {
 				return cli.Advise(err, cli.On(node.ErrRuns, cli.ExitFailed, "stop the node first"))
 			}
-			cli.Printf(cmd, cmd.OutOrStdout(), "%d entries verified, with their signatures, the tree and the state\n",
-				entries)
+			cli.Outf(cmd, "%d entries verified, with their signatures, the tree and the state\n", entries)
 			return nil
 		}),
 	}, cli.ConfigFlag)

@@ -99,6 +99,7 @@ func printReview(cmd *cobra.Command, w io.Writer, r exchange.Review) {
 	case c.State == exchange.CommitmentVerified:
 		cli.Printf(cmd, w, "Both signatures are valid, and the verdict matches ledger entry %d.\n", c.Entry)
 	case c.State == exchange.CommitmentRecorded:
-		cli.Printf(cmd, w, "Ledger entry %d cannot be checked: it is archived, or the signed text was erased.\n", c.Entry)
+		cli.Printf(cmd, w, "Ledger entry %d cannot be checked: it is archived, or the signed text was erased.\n",
+			c.Entry)
 	}
 }

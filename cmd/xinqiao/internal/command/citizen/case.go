@@ -20,22 +20,24 @@ import (
 func newCaseCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "case", Short: "Handle an application: one signature, every material",
 		Long: "Plan, submit, follow and close cases (办件); see xinqiao manual integrate/cases."}
-	cmd.AddCommand(cli.APICommands(append(caseErrands(), jointCaseErrands()...))...)
+	cmd.AddCommand(cli.APICommands(append(caseOperations(), jointCaseOperations()...))...)
 	return cli.Parent(cmd, newCaseSheet(), newCaseSign())
 }
 
-func operatorBlank() cli.Field {
-	return cli.NewField("operator", "roster ID of the `operator` who handles the case", "operator", apiform.Text())
+func operatorField() cli.Field {
+	return apiform.TextField("operator", "roster ID of the `operator` who handles the case")
 }
 
-func supervisorBlank() cli.Field {
-	return cli.NewField("supervisor", "roster ID of the approving `supervisor`, if a party is a minor", "supervisor", apiform.Text())
+func supervisorField() cli.Field {
+	return apiform.TextField("supervisor", "roster ID of the approving `supervisor`, if a party is a minor")
 }
 
-func caseErrands() []cli.APICommand {
+func caseOperations() []cli.APICommand {
 	const path = "/api/v1/cases"
-	material := cli.NewField("material", "a material at hand, as `PARTY/NEED` or PARTY/NEED=REASON; repeatable", "materials", apiform.Each(parseMaterial))
-	value := cli.NewField("value", "a form value, as `PARTY/FIELD=VALUE`; repeatable", "form", apiform.Each(parseFormValue))
+	material := cli.NewField("material", "a material at hand, as `PARTY/NEED` or PARTY/NEED=REASON; repeatable",
+		"materials", apiform.Each(parseMaterial))
+	value := cli.NewField("value", "a form value, as `PARTY/FIELD=VALUE`; repeatable", "form",
+		apiform.Each(parseFormValue))
 	return []cli.APICommand{
 		{Use: "plan", Short: "Plan a case and get a consent sheet for each person",
 			Long: `Store a draft for 24 hours. The file of --form lists the parties, so that no identity number is on the
@@ -45,10 +47,11 @@ command line:
 			Example: "  xinqiao case plan --form parties.json --matter 000725001000 --case ZJ-2026-0001",
 			Method:  http.MethodPost, Path: path + "/plan", Print: cli.Decoded(printCase),
 			Fields: []cli.Field{
-				cli.NewField("matter", "`code` of the matter", "matter", apiform.Text()),
-				cli.NewField("case", "this department's case `number`", "case", apiform.Text()),
+				apiform.TextField("matter", "`code` of the matter"),
+				apiform.TextField("case", "this department's case `number`"),
 				material,
-				cli.NewField("deposit", "where a material was handed in before, as `PARTY/NEED=DEPARTMENT`; repeatable", "deposits", apiform.Each(parseDeposited)),
+				cli.NewField("deposit", "where a material was handed in before, as `PARTY/NEED=DEPARTMENT`; repeatable",
+					"deposits", apiform.Each(parseDeposited)),
 				cli.NewField("without", "optional `step` to leave out; repeatable", "without", apiform.Texts()),
 			}},
 		{Use: "submit", Short: "Submit a planned case with its signed sheets",
@@ -58,11 +61,12 @@ For a guardian, an agent or a digital signature, give the sheets in the file of 
     --evidence signed.pdf --officer op-1 --officer op-2`,
 			Method: http.MethodPost, Path: path, Print: cli.Decoded(printCase), Finish: witnessSheets,
 			Fields: []cli.Field{
-				cli.NewField("plan", "`id` of the plan", "plan", apiform.Text()), operatorBlank(), supervisorBlank(),
-				cli.NewField("sheet", "a signed sheet and its ticked lines, as `PARTY=CHECKSUM:LINE,LINE`; repeatable", "sheets", apiform.Each(parseSheet)),
+				apiform.TextField("plan", "`id` of the plan"), operatorField(), supervisorField(),
+				cli.NewField("sheet", "a signed sheet and its ticked lines, as `PARTY=CHECKSUM:LINE,LINE`; repeatable",
+					"sheets", apiform.Each(parseSheet)),
 				apiform.EvidenceField("evidence"),
 				apiform.WitnessesField("officers"),
-				material, value, signatureBlank(),
+				material, value, signatureField(),
 			}},
 		{Use: "show ID", Short: "Show a case with its materials, form and steps",
 			Example: "  xinqiao case show ID -o json",
@@ -74,46 +78,49 @@ For a guardian, an agent or a digital signature, give the sheets in the file of 
 			Example: "  xinqiao case update ID --material applicant/lease --retry spouse/income",
 			Method:  http.MethodPost, Path: path + "/{id}/updates", Print: cli.Decoded(printCase),
 			Fields: []cli.Field{material, value,
-				cli.NewField("retry", "a need to request again, as `PARTY/NEED`; repeatable", "retry", apiform.Each(parseRef)),
-				operatorBlank(), supervisorBlank(), signatureBlank()}},
+				cli.NewField("retry", "a need to request again, as `PARTY/NEED`; repeatable", "retry",
+					apiform.Each(parseRef)),
+				operatorField(), supervisorField(), signatureField()}},
 		{Use: "withdraw ID", Short: "Withdraw one line of a consent sheet",
 			Example: "  xinqiao case withdraw ID --party spouse --line 3 --officer op-1",
 			Method:  http.MethodPost, Path: path + "/{id}/withdrawal", Print: cli.Decoded(printCase),
 			Fields: []cli.Field{
-				cli.NewField("party", "`party` whose sheet it is", "party", apiform.Text()),
+				apiform.TextField("party", "`party` whose sheet it is"),
 				cli.NewField("line", "`number` of the line", "line", apiform.Number()),
-				cli.NewField("officer", "roster ID of the `operator` who serves the person", "officer", apiform.Text()),
+				apiform.TextField("officer", "roster ID of the `operator` who serves the person"),
 			}},
 		{Use: "close ID", Short: "Close a case and withdraw its legal bases",
 			Example: "  xinqiao case close ID --operator op-1",
-			Method:  http.MethodPost, Path: path + "/{id}/closing", Print: cli.Decoded(printCase), Fields: []cli.Field{operatorBlank()}},
+			Method:  http.MethodPost, Path: path + "/{id}/closing", Print: cli.Decoded(printCase),
+			Fields: []cli.Field{operatorField()}},
 	}
 }
 
-func jointCaseErrands() []cli.APICommand {
+func jointCaseOperations() []cli.APICommand {
 	return []cli.APICommand{
 		{Use: "report ID", Short: "Report on this department's step in a joint case",
 			Example: "  xinqiao case report ID --step registration --state decided --result approved --operator op-1",
 			Method:  http.MethodPost, Path: "/api/v1/cases/{id}/progress", Print: cli.Decoded(printCase),
 			Fields: []cli.Field{
-				cli.NewField("step", "`id` of the step", "step", apiform.Text()),
-				cli.NewField("state", "`state`: accepted, supplement_needed, decided or overdue", "state", apiform.Text()),
-				cli.NewField("result", "`result` of a decision: approved or rejected", "result", apiform.Text()),
-				cli.NewField("reason", "`text` for the applicant", "reason", apiform.Text()),
-				operatorBlank(), supervisorBlank(), signatureBlank(),
+				apiform.TextField("step", "`id` of the step"),
+				apiform.TextField("state", "`state`: accepted, supplement_needed, decided or overdue"),
+				apiform.TextField("result", "`result` of a decision: approved or rejected"),
+				apiform.TextField("reason", "`text` for the applicant"),
+				operatorField(), supervisorField(), signatureField(),
 			}},
 		{Use: "track", Short: "Show one party the progress of their case",
 			Example: "  xinqiao case track --case ZJ-2026-0001 --subject-file who",
 			Method:  http.MethodPost, Path: "/api/v1/cases/search", Print: cli.Decoded(printProgress),
 			Fields: []cli.Field{
-				cli.NewField("case", "this department's case `number`", "case", apiform.Text()),
+				apiform.TextField("case", "this department's case `number`"),
 				apiform.SubjectField(),
 			}},
 	}
 }
 
 func newCaseSheet() *cobra.Command {
-	return cli.New(&cobra.Command{Use: "sheet ID PARTY", Short: "Write a person's consent sheet as an HTML page to print",
+	return cli.New(&cobra.Command{Use: "sheet ID PARTY",
+		Short:   "Write a person's consent sheet as an HTML page to print",
 		Example: "  xinqiao case sheet ID applicant > sheet.html", Args: cli.ExactArgs(2),
 		RunE: cli.With(cli.Client, func(cmd *cobra.Command, c *client.Client, args []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), cli.ResponseTimeout)

@@ -31,8 +31,7 @@ the same --operator and --supervisor.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			by := cmp.Or(by, operator)
 			if keyFile == "" || operator == "" || by != operator && by != supervisor {
-				return cli.Usagef(cmd,
-					"--key and --operator are required, and --by is the operator or supervisor")
+				return cli.Usagef(cmd, "--key and --operator are required, and --by is the operator or supervisor")
 			}
 			key, err := fileio.ReadPrivateKey(cmd, keyFile)
 			if err != nil {
@@ -55,8 +54,8 @@ the same --operator and --supervisor.`,
 		}}, cli.APIFlags)
 	cmd.Flags().StringVar(&keyFile, "key", "", "`file` with the signer's SM2 private key, PEM")
 	cmd.Flags().StringVar(&step, "step", "", "`id` of the step to accept")
-	cmd.Flags().StringVar(&operator, "operator", "", operatorBlank().Usage)
-	cmd.Flags().StringVar(&supervisor, "supervisor", "", supervisorBlank().Usage)
+	cmd.Flags().StringVar(&operator, "operator", "", operatorField().Usage)
+	cmd.Flags().StringVar(&supervisor, "supervisor", "", supervisorField().Usage)
 	cmd.Flags().StringVar(&by, "by", "", "roster ID of the `signer`, if not the operator")
 	return cmd
 }
@@ -87,7 +86,7 @@ func fetchBatch(cmd *cobra.Command, id, step string) (cases.Batch, error) {
 	return batch, nil
 }
 
-func signatureBlank() cli.Field {
+func signatureField() cli.Field {
 	read := func(cmd *cobra.Command, files []string) (any, error) {
 		return apiform.Each(func(file string) (s cases.Signature, err error) {
 			text, err := fileio.ReadText(cmd, file, cli.MaxBody)

@@ -34,7 +34,7 @@ their consent. Use list, narrow and withdraw to manage it later.
 A person or organisation with an SM2 key file can use give and withdraw --key directly. For keys
 on a hardware token or mobile shield, see xinqiao manual privacy/citizen-keys.`,
 	}, cli.APIFlags)
-	cmd.AddCommand(consentErrands()...)
+	cmd.AddCommand(consentOperations()...)
 	cmd.PersistentFlags().StringVar(&f.key, "key", "", "the subject's SM2 private key, PEM")
 	cmd.PersistentFlags().StringVar(&f.certificate, "certificate", "",
 		"the subject's certificate chain, root last, PEM")
@@ -70,7 +70,7 @@ func (f *ownPen) sign(cmd *cobra.Command, nonce string, statement []byte) (ownSi
 }
 
 // post sends a request and reads its answer.
-func (f *ownPen) post(cmd *cobra.Command, path string, body, answer any) (raw []byte, err error) {
+func post(cmd *cobra.Command, path string, body, answer any) (raw []byte, err error) {
 	c, err := cli.Client(cmd)
 	if err != nil {
 		return nil, err
@@ -109,7 +109,7 @@ output includes the consent's status and the nonce needed to withdraw it.`,
 				Nonce, NotBefore string
 				Consent          []byte
 			}
-			if _, err := f.post(cmd, "/api/v1/authorities/statement", form, &sign); err != nil {
+			if _, err := post(cmd, "/api/v1/authorities/statement", form, &sign); err != nil {
 				return err
 			}
 			requester, err := apiform.CheckStatement(form, sign.Consent, time.Now())
@@ -123,7 +123,7 @@ output includes the consent's status and the nonce needed to withdraw it.`,
 			}
 			form["notBefore"], form["signature"] = sign.NotBefore, signature
 			given := map[string]any{}
-			if _, err := f.post(cmd, "/api/v1/authorities", form, &given); err != nil {
+			if _, err := post(cmd, "/api/v1/authorities", form, &given); err != nil {
 				return err
 			}
 			given["nonce"] = sign.Nonce
@@ -152,8 +152,7 @@ can withdraw it at the requester's or the holder's node, even if their certifica
 			}
 			if f.key+f.certificate+nonce+ledger != "" {
 				if nonce == "" || ledger == "" {
-					return cli.Usagef(cmd,
-						"--ledger and --nonce are required; xinqiao consent give printed both")
+					return cli.Usagef(cmd, "--ledger and --nonce are required; xinqiao consent give printed both")
 				}
 				signature, err := f.sign(cmd, nonce, gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(ledger, nonce)))
 				if err != nil {
@@ -161,7 +160,7 @@ can withdraw it at the requester's or the holder's node, even if their certifica
 				}
 				said = map[string]any{"signature": signature}
 			}
-			answer, err := f.post(cmd, "/api/v1/authorities/"+url.PathEscape(args[0])+"/withdrawal", said, &struct{}{})
+			answer, err := post(cmd, "/api/v1/authorities/"+url.PathEscape(args[0])+"/withdrawal", said, &struct{}{})
 			if err == nil {
 				_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s\n", answer)
 			}
@@ -197,7 +196,8 @@ lookup is audited: see xinqiao ledger search --kind view.`,
 			if err != nil {
 				return err
 			}
-			q := exchange.GivenSearch{Subject: apiform.TypedSubject(id), Channel: "window", Officer: exchange.Operator(officer)}
+			q := exchange.GivenSearch{Subject: apiform.TypedSubject(id), Channel: "window",
+				Officer: exchange.Operator(officer)}
 			if organisation {
 				q.Subject.Kind = exchange.Organisation
 			}
@@ -212,7 +212,8 @@ lookup is audited: see xinqiao ledger search --kind view.`,
 				for _, g := range list {
 					for i, v := range g.Views {
 						if i == 0 || v.Item != g.Views[i-1].Item {
-							cli.Row(w, g.ID, g.Provider, cli.Visible(v.Item), cli.Visible(g.Case), g.State, cli.LocalTime(g.NotAfter))
+							cli.Row(w, g.ID, g.Provider, cli.Visible(v.Item), cli.Visible(g.Case), g.State,
+								cli.LocalTime(g.NotAfter))
 						}
 					}
 				}

@@ -38,12 +38,9 @@ party. If the state is corrected, the case used a wrong value: request the data 
 correction show for the subject and value.`,
 		Example: "  xinqiao correction list --config node.yaml\n  xinqiao correction list --standing standing.json --late",
 		RunE: cli.With(listCorrections, func(cmd *cobra.Command, list []exchange.Correction, _ []string) error {
-			shown := []exchange.Correction{}
-			for _, c := range list {
-				if !late || c.Late > 0 && c.State == exchange.CorrectionAsked {
-					shown = append(shown, c)
-				}
-			}
+			shown := cli.Filter(list, func(c exchange.Correction) bool {
+				return !late || c.Late > 0 && c.State == exchange.CorrectionAsked
+			})
 			return printCorrections(cmd, shown, shown...)
 		}),
 	}, snapshot.Flags)

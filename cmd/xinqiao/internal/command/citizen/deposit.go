@@ -29,22 +29,26 @@ in writing, before two officers. Each reuse needs its own consent.` + apiform.Su
 			Method: http.MethodPost, Path: "/api/v1/deposits", Finish: uploadDepositFiles,
 			FinishWithin: 10 * time.Minute,
 			Fields: []cli.Field{
-				cli.NewField("item", "catalogue `item`, such as deposit/lease", "item", apiform.Text()),
+				apiform.TextField("item", "catalogue `item`, such as deposit/lease"),
 				subject,
-				cli.NewField("provenance", "`word`: submitted, or original_seen if an officer has compared the original", "provenance", apiform.Text()).Default("submitted"),
+				apiform.TextField("provenance", "`word`: submitted, or original_seen if an officer has compared the original").Default("submitted"),
 				cli.NewField("field", "a value, as `FIELD=VALUE`; repeatable", "fields", apiform.Each(parseFieldValue)),
-				cli.NewField("file", "a PDF, OFD, PNG or JPEG file, as `FIELD=PATH`; repeatable", depositFiles, apiform.Each(parseFieldValue)),
-				cli.NewField("until", "end of the keeping: a `time`, or a duration such as 365d", "keepUntil", apiform.Time()),
+				cli.NewField("file", "a PDF, OFD, PNG or JPEG file, as `FIELD=PATH`; repeatable", depositFiles,
+					apiform.Each(parseFieldValue)),
+				cli.NewField("until", "end of the keeping: a `time`, or a duration such as 365d", "keepUntil",
+					apiform.Time()),
 				apiform.EvidenceField("consent.evidence"),
 				apiform.WitnessesField("consent.officers"),
-				cli.NewField("guardian-file", "`file` with the identity number of the consenting guardian", "consent.guardian", apiform.Subject()),
+				cli.NewField("guardian-file", "`file` with the identity number of the consenting guardian",
+					"consent.guardian", apiform.Subject()),
 			}},
 		{Use: "list", Short: "List a person's deposits",
 			Long: `List what this department keeps, or has kept, for a person. The lookup is audited.` +
 				apiform.SubjectHelp,
 			Example: "  xinqiao deposit list --subject-file who --officer op-1",
 			Method:  http.MethodPost, Path: "/api/v1/deposits/search",
-			Fields: []cli.Field{subject, cli.NewField("officer", "roster ID of the officer doing the lookup", "officer", apiform.Text())},
+			Fields: []cli.Field{subject,
+				apiform.TextField("officer", "roster ID of the officer doing the lookup")},
 			Finish: func(_ context.Context, _ *client.Client, form map[string]any) error {
 				atWindow(form)
 				return nil

@@ -47,7 +47,8 @@ func printEmergencies(cmd *cobra.Command, v any, list ...authority.Emergency) er
 	return cli.Show(cmd, v, func(w io.Writer) {
 		cli.Header(cmd, w, "EMERGENCY\tUSED BY\tPROVIDER\tDECLARED\tREADS\tSTATE\tREVIEW BY\tREVIEWED BY")
 		for _, e := range list {
-			cli.Row(w, e.ID, e.Grantee, e.Provider, cli.LocalTime(e.At), e.Reads, e.State(time.Now()), render.LastDay(e.Due), e.By)
+			cli.Row(w, e.ID, e.Grantee, e.Provider, cli.LocalTime(e.At), e.Reads, e.State(time.Now()),
+				render.LastDay(e.Due), e.By)
 		}
 	})
 }
@@ -78,9 +79,8 @@ access.`,
 			return printEmergencies(cmd, e, e)
 		},
 	}, snapshot.OptionalChangeFlags)
-	flags := cmd.Flags()
 	cli.RequiredString(cmd, &act.Text, "text", "reason, without personal names")
-	flags.String("config", "", "configuration file of the running node")
+	cmd.Flags().String("config", "", "configuration file of the running node")
 	cmd.MarkFlagsOneRequired("config", "standing")
 	cmd.MarkFlagsMutuallyExclusive("config", "standing")
 	cmd.MarkFlagsRequiredTogether("standing", "keyring", "out")

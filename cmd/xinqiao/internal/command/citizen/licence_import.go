@@ -63,15 +63,11 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return cli.Errorf("%s: %w", path, err)
 	}
-	if err := licencetable.Import(rows, time.Now(), func(batch []licencetable.Row) error { return f.issue(cmd, batch) }); err != nil {
+	if err := licencetable.Import(rows, time.Now(),
+		func(batch []licencetable.Row) error { return f.issue(cmd, batch) }); err != nil {
 		return cli.Hint(err, "import the same table again; licences already issued are unaffected")
 	}
-	refused := 0
-	for _, row := range rows {
-		if row.Refused != nil {
-			refused++
-		}
-	}
+	refused := len(cli.Filter(rows, func(row licencetable.Row) bool { return row.Refused != nil }))
 	if err := f.print(cmd, rows); err != nil {
 		return err
 	}
@@ -116,7 +112,8 @@ func (f *licenceImport) entry(cmd *cobra.Command, cfg node.Config) (exchange.Cat
 			return e.CatalogueItem, nil
 		}
 	}
-	return exchange.CatalogueItem{}, cli.Hintf(cli.Errorf("this department's catalogue has no %s", f.item), "see xinqiao catalogue list %s", string(cfg.Department))
+	return exchange.CatalogueItem{}, cli.Hintf(cli.Errorf("this department's catalogue has no %s", f.item),
+		"see xinqiao catalogue list %s", string(cfg.Department))
 }
 
 func (f *licenceImport) print(cmd *cobra.Command, rows []licencetable.Row) error {
@@ -125,7 +122,8 @@ func (f *licenceImport) print(cmd *cobra.Command, rows []licencetable.Row) error
 		for _, r := range rows {
 			switch {
 			case r.Refused != nil:
-				cli.Printf(cmd, w, "%d\trefused\t%s. %s\n", r.Line, strings.Map(cli.SafeRune, r.Refused.Msg), r.Refused.Hint)
+				cli.Printf(cmd, w, "%d\trefused\t%s. %s\n", r.Line, strings.Map(cli.SafeRune, r.Refused.Msg),
+					r.Refused.Hint)
 			case r.Licence != nil:
 				cli.Printf(cmd, w, "%d\tissued\t%s\n", r.Line, r.Licence.ID)
 			default:

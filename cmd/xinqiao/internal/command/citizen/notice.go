@@ -19,7 +19,7 @@ func newNoticeCommand() *cobra.Command {
 		Short: "Track notices to citizens and consent confirmations",
 	}
 	cmd.AddCommand(newNoticeList(), newNoticeUnasked(), newNoticeDenied())
-	return cli.Parent(cmd, noticeErrands()...)
+	return cli.Parent(cmd, noticeOperations()...)
 }
 
 func newNoticeList() *cobra.Command {
@@ -33,9 +33,8 @@ Subjects are not shown.`,
 	}, admin.ListNotices(), func(cmd *cobra.Command, w io.Writer, page admin.NoticePage) string {
 		cli.Header(cmd, w, "INDEX\tHOLDER\tSTATE\tDUE\tREASON\tSUPERVISOR\tDEFERRED\tUNIT\tEXCHANGE")
 		for _, n := range page.Notices {
-			cli.Row(w, n.Index, n.Holder, n.State, cli.LocalTime(n.Due),
-				cli.Dash(n.Reason),
-				cli.Dash(n.Supervisor), n.Deferred, cli.Dash(n.Unit), n.Exchange)
+			cli.Row(w, n.Index, n.Holder, n.State, cli.LocalTime(n.Due), cli.Dash(n.Reason), cli.Dash(n.Supervisor),
+				n.Deferred, cli.Dash(n.Unit), n.Exchange)
 		}
 		return page.Next
 	})
@@ -51,12 +50,9 @@ registering department. OF ALL compares the denials with all confirmations reque
 department. The sharing authority can run this offline with --standing (xinqiao share standing).`,
 		Example: "  xinqiao notice denied --standing standing.json",
 		RunE: cli.With(snapshot.Shares, func(cmd *cobra.Command, s governance.Standing, _ []string) error {
-			denied := []governance.ConsentAnswer{}
-			for _, a := range s.Answers {
-				if a.Said == exchange.Disowned {
-					denied = append(denied, a)
-				}
-			}
+			denied := cli.Filter(s.Answers, func(a governance.ConsentAnswer) bool {
+				return a.Said == exchange.Disowned
+			})
 			return cli.Show(cmd, denied, func(w io.Writer) {
 				cli.Header(cmd, w, "REGISTERED BY\tDATA OF\tDENIED\tREADS\tOF ALL\tINDEX\tCONSENT")
 				for _, a := range denied {

@@ -98,15 +98,6 @@ func (f *issuer) add(cmd *cobra.Command) {
 		"approve a certificate host name that is not in the node's addresses; repeatable")
 }
 
-// open opens the CA, by default with the passphrase of the authority's keyring. The caller closes it.
-func (f *issuer) open(cmd *cobra.Command, passphrase []byte, now time.Time) (*ca.Store, error) {
-	passphrase, err := caPassphrase(f.caPassphraseFile, passphrase)
-	if err != nil {
-		return nil, err
-	}
-	return ca.Open(f.ca, passphrase, cmd.ErrOrStderr(), now)
-}
-
 // certify issues the applicant's three certificates.
 func (f *issuer) certify(store *ca.Store, a *applicant, now time.Time) error {
 	caCert, errCert := os.ReadFile(filepath.Join(f.ca, pki.WebCAFile))

@@ -15,7 +15,8 @@ import (
 )
 
 func newAuthorityCommand() *cobra.Command {
-	return cli.Parent(&cobra.Command{Use: "authority", Short: "Renew the sharing authority's certificates and keys"}, newAuthorityRenew())
+	return cli.Parent(&cobra.Command{Use: "authority", Short: "Renew the sharing authority's certificates and keys"},
+		newAuthorityRenew())
 }
 
 func newAuthorityRenew() *cobra.Command {

@@ -90,7 +90,8 @@ func (f *genesisFlags) run(cmd *cobra.Command, requests []string) error {
 		if m.Member.Voter {
 			votes = "votes"
 		}
-		fmt.Fprintf(w, "  %s\t%s\t%s\t%s\t%s\n", m.Dept, cli.OneLine(m.Member.Name), m.Member.Raft, m.Member.Peer, votes)
+		fmt.Fprintf(w, "  %s\t%s\t%s\t%s\t%s\n", m.Dept, cli.OneLine(m.Member.Name), m.Member.Raft, m.Member.Peer,
+			votes)
 	}
 	cli.Printf(cmd, w, "Send %s to each member and confirm its SM3 hash by telephone (xinqiao sm hash).\n"+
 		"Each member then runs: xinqiao join --config node.yaml --from DIRECTORY\n", path)

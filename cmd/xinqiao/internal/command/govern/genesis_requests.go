@@ -119,7 +119,7 @@ func (f *genesisFlags) certifyAll(
 	if err != nil {
 		return nil, err
 	}
-	store, err := f.open(cmd, passphrase, founding.At)
+	store, err := openCA(cmd, f.ca, f.caPassphraseFile, passphrase, founding.At)
 	if err != nil {
 		return nil, err
 	}
@@ -150,7 +150,8 @@ func authorityCertificates(dir string, store *ca.Store, keys *keyring.Keyring, t
 	if errors.Is(err, fs.ErrNotExist) {
 		if !store.IsRoot() {
 			return cli.Hintf(cli.Errorf("%s has no certificates of the authority", dir),
-				"issue them with the root CA: xinqiao pki issue --ca ROOT --dept authority --keyring FILE --out %s", dir)
+				"issue them with the root CA: xinqiao pki issue --ca ROOT --dept authority --keyring FILE --out %s",
+				dir)
 		}
 		err = issueAuthority(store, keys, dir, to.At)
 	}

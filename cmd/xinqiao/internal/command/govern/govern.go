@@ -5,6 +5,6 @@ import "github.com/spf13/cobra"
 
 // Commands returns the commands of this help group.
 func Commands() []*cobra.Command {
-	return []*cobra.Command{newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(), newTrustCommand(),
-		newAuthorityCommand(), newPublicCommand()}
+	return []*cobra.Command{newGenesisCommand(), newMemberCommand(), newFeatureCommand(), newPKICommand(),
+		newTrustCommand(), newAuthorityCommand(), newPublicCommand()}
 }

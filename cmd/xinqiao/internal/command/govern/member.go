@@ -1,7 +1,6 @@
 package govern
 
 import (
-	"encoding/json"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -74,32 +73,22 @@ func newMemberSubmit() *cobra.Command {
 		Short:   "Submit a change signed by the sharing authority",
 		Example: "  xinqiao member submit --config node.yaml order.xq",
 		Args:    cli.ExactArgs(1),
-		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, args []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, _ node.Config, args []string) error {
 			order, err := os.ReadFile(args[0])
 			if err != nil {
 				return err
 			}
-			b, err := cli.CallNode(cmd.Context(), cfg, admin.SubmitOrder().Raw(), order)
-			if err != nil {
-				return err
-			}
-			if cli.WantsJSON(cmd) {
-				_, err = cmd.OutOrStdout().Write(b)
-			}
-			return submitted(cmd, b, !cli.WantsJSON(cmd), err)
+			list, err := cli.CallRaw(cmd, admin.SubmitOrder(), order)
+			return submitted(cmd, list, err)
 		}),
 	}, cli.ConfigFlag, cli.OutputFlag)
 }
 
 // submitted says what became of an order, and fails when not all of it took effect.
-func submitted(cmd *cobra.Command, b []byte, table bool, err error) error {
-	var list []admin.Ordered
-	if err == nil {
-		err = json.Unmarshal(b, &list)
-	}
+func submitted(cmd *cobra.Command, list []admin.Ordered, err error) error {
 	for _, o := range list {
-		if table {
-			cli.Printf(cmd, cmd.OutOrStdout(), "entry %s at %d: %s %s\n", o.Entry, o.Index, o.Result, o.Slot)
+		if !cli.WantsJSON(cmd) {
+			cli.Outf(cmd, "entry %s at %d: %s %s\n", o.Entry, o.Index, o.Result, o.Slot)
 		}
 		if o.Result != ledger.Committed.String() && err == nil {
 			err = cli.Hint(cli.Errorf("entry %s is %s: %s", o.Entry, o.Result, o.Slot),

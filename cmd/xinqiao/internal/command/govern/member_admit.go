@@ -15,7 +15,6 @@ import (
 	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/node"
 )
 
 // admitFlags are the flags of `member admit`.
@@ -58,7 +57,7 @@ func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) erro
 	if err != nil {
 		return err
 	}
-	cfg, s, err := f.snapshot(cmd)
+	s, err := snapshot.Part(cmd, admin.StandingQuery{})
 	if err != nil {
 		return err
 	}
@@ -91,7 +90,7 @@ func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) erro
 		return err
 	}
 	result := map[string]any{"department": a.Dept, "reply": reply, "submitted": f.config != ""}
-	if err := f.deliver(cmd, cfg, order); err != nil {
+	if err := f.deliver(cmd, order); err != nil {
 		return err
 	}
 	digest, err := fileio.HashFile(cmd, filepath.Join(f.dir, pki.GenesisFile))
@@ -100,15 +99,6 @@ func (f *admitFlags) run(cmd *cobra.Command, request string, now time.Time) erro
 	}
 	cli.Notef(cmd, "Send %s to the department, and confirm the genesis hash by telephone: %s\n", reply, digest)
 	return cli.ShowJSON(cmd, result)
-}
-
-func (f *admitFlags) snapshot(cmd *cobra.Command) (cfg node.Config, s governance.Standing, err error) {
-	if f.config == "" {
-		s, err = snapshot.Read(cmd)
-	} else if cfg, err = cli.LoadNode(f.config); err == nil {
-		s, err = cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{})
-	}
-	return cfg, s, err
 }
 
 func (f *admitFlags) check(cmd *cobra.Command, s governance.Standing, a *applicant) error {
@@ -138,7 +128,7 @@ func (f *admitFlags) sign(
 		return nil, err
 	}
 	defer keys.Close()
-	store, err := f.issuer.open(cmd, passphrase, now)
+	store, err := openCA(cmd, f.ca, f.caPassphraseFile, passphrase, now)
 	if err != nil {
 		return nil, err
 	}
@@ -160,10 +150,10 @@ func (f *admitFlags) sign(
 }
 
 // deliver submits the signed change, or writes it for a node to submit.
-func (f *admitFlags) deliver(cmd *cobra.Command, cfg node.Config, order []byte) error {
+func (f *admitFlags) deliver(cmd *cobra.Command, order []byte) error {
 	if f.config != "" {
-		b, err := cli.CallNode(cmd.Context(), cfg, admin.SubmitOrder().Raw(), order)
-		return submitted(cmd, b, !cli.WantsJSON(cmd), err)
+		list, err := cli.Call(cmd, admin.SubmitOrder(), order)
+		return submitted(cmd, list, err)
 	}
 	if err := fileio.WriteFiles(f.dir, fileio.PrivateFile(pki.OrderFile, order)); err != nil {
 		return err

@@ -69,7 +69,8 @@ If the authority's certificate has expired, --sign-cert and --enc-cert renew it 
 // signRecovery shows what is signed, and signs it.
 func (f *renewalFlags) signRecovery(cmd *cobra.Command, s governance.Standing, changes []ledger.FactChange) error {
 	to, out := cmd.ErrOrStderr(), cli.Flag(cmd, "out")
-	cli.Printf(cmd, to, "Signing for the ledger %s: %s continues as the only voter, from Raft log index %d in term %d\n",
+	cli.Printf(cmd, to,
+		"Signing for the ledger %s: %s continues as the only voter, from Raft log index %d in term %d\n",
 		s.Origin, s.Node.Department, s.Node.Index, s.Node.Term)
 	var taken []string
 	for _, c := range changes[1:] {

@@ -107,11 +107,9 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	}
 	switch {
 	case next.Name == "" || next.NameEN == "" || next.USCC == "" || next.Raft == "" || next.Peer == "":
-		return cli.Usagef(cmd,
-			"%s is not a member yet: set --name, --name-en, --uscc, --raft and --peer", name)
+		return cli.Usagef(cmd, "%s is not a member yet: set --name, --name-en, --uscc, --raft and --peer", name)
 	case !was.CertActive && certs == nil:
-		return cli.Usagef(cmd,
-			"the ledger has no valid certificates for %s: set --sign-cert and --enc-cert", name)
+		return cli.Usagef(cmd, "the ledger has no valid certificates for %s: set --sign-cert and --enc-cert", name)
 	case len(changes) == 0:
 		return cli.Hint(cli.Errorf("nothing to change for %s", name), "see xinqiao member list")
 	}
@@ -180,7 +178,8 @@ func readPair(dept exchange.Dept, signFile, encFile string, now time.Time) (pair
 		id, err := cert.Inspect(der)
 		if err == nil && (id.Dept != string(dept) || id.Usage != usage || now.After(id.NotAfter)) {
 			err = cli.Hint(cli.Errorf("the %s certificate is %s's %s certificate until %s",
-				usage, id.Dept, id.Usage, cli.LocalTime(id.NotAfter)), "use a valid certificate pair of this department")
+				usage, id.Dept, id.Usage, cli.LocalTime(id.NotAfter)),
+				"use a valid certificate pair of this department")
 		}
 		return der, err
 	}
@@ -259,7 +258,8 @@ data until the authority sets new ones with xinqiao member set.`,
 				return cli.Hint(cli.Errorf("%s has no %s in force", args[0], t), "see xinqiao member list")
 			}
 			if slices.Contains(s.NamedWitnesses(), was.Department) {
-				cli.Notef(cmd, "%s is a witness. Name another one in its place with xinqiao member witnesses.\n", args[0])
+				cli.Notef(cmd, "%s is a witness. Name another one in its place with xinqiao member witnesses.\n",
+					args[0])
 			}
 			return snapshot.SignChange(cmd, s, ledger.FactChange{Type: t, Key: args[0], Action: ledger.Withdraw})
 		},

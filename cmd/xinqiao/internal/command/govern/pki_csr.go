@@ -38,7 +38,8 @@ here. Copies are written beside the requests.`,
 	}, cli.OutputFlag)
 	flags := cmd.Flags()
 	cli.RequiredString(cmd, &f.dept, "dept", "department ID")
-	cli.RequiredString(cmd, &f.keyring, "keyring", "department keyring (created if missing), or unix:PATH for a key agent")
+	cli.RequiredString(cmd, &f.keyring, "keyring",
+		"department keyring (created if missing), or unix:PATH for a key agent")
 	cli.RequiredString(cmd, &f.out, "out", "output directory, created if missing; existing files are replaced")
 	flags.StringArrayVar(&f.hosts, "host", nil, "host name or IP address of the node; repeatable")
 	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "file with the keyring's passphrase")
@@ -84,8 +85,7 @@ func (f *csrFlags) run(cmd *cobra.Command) error {
 	cli.Notef(cmd,
 		"wrote %s and %s in %s\nnext, at the CA: xinqiao pki issue --ca DIR --dept %s --csr %s --csr %s%s --out DIR\n",
 		pki.SignCSRFile, pki.EncCSRFile, f.out, f.dept, pki.SignCSRFile, pki.EncCSRFile, more)
-	cli.Notef(cmd,
-		"confirm these fingerprints with the CA to detect tampering:\n  signing    %s\n  encryption %s\n",
+	cli.Notef(cmd, "confirm these fingerprints with the CA to detect tampering:\n  signing    %s\n  encryption %s\n",
 		cert.KeyFingerprint(sign.Public()), cert.KeyFingerprint(enc.Public()))
 	return wrote(cmd, filepath.Join(f.out, pki.SignCSRFile), filepath.Join(f.out, pki.EncCSRFile))
 }
@@ -105,16 +105,12 @@ func (f *csrFlags) open(cmd *cobra.Command) (*keyring.Keyring, error) {
 
 // refusedHosts returns the names that a request asks for and the operator has not
 // named.
-func refusedHosts(csr cert.CSR, hosts []string) (refused []string) {
-	for _, h := range csr.Hosts {
-		if !slices.Contains(hosts, h) {
-			refused = append(refused, h)
-		}
-	}
-	return refused
+func refusedHosts(csr cert.CSR, hosts []string) []string {
+	return cli.Filter(csr.Hosts, func(h string) bool { return !slices.Contains(hosts, h) })
 }
 
 // shownCSR is how the CA's operator sees a request before it is granted.
 func shownCSR(usage cert.Usage, csr cert.CSR) string {
-	return fmt.Sprintf("%s request of %s, names %s, key %s", usage, csr.Dept, cli.Dash(strings.Join(csr.Hosts, ",")), cert.KeyFingerprint(csr.Key))
+	return fmt.Sprintf("%s request of %s, names %s, key %s", usage, csr.Dept, cli.Dash(strings.Join(csr.Hosts, ",")),
+		cert.KeyFingerprint(csr.Key))
 }

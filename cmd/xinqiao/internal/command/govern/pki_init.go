@@ -92,7 +92,8 @@ func (f *initFlags) create(passphrase []byte, now time.Time) (*keyring.Keyring, 
 	}
 	first := keyring.First{At: now, Cost: f.cost}
 	keys, err := keyring.CreateFrom(filepath.Join(f.dir, pki.KeyringFile), passphrase, gm.Emmansun(), first)
-	return keys, []fileio.File{fileio.PublicFile(pki.WebCAFile, webCert), fileio.PrivateFile(pki.WebCAKeyFile, webKey)}, err
+	return keys, []fileio.File{fileio.PublicFile(pki.WebCAFile, webCert), fileio.PrivateFile(pki.WebCAKeyFile, webKey)},
+		err
 }
 
 func (f *initFlags) initRoot(passphrase []byte, now time.Time) error {
@@ -112,11 +113,7 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 	if err != nil {
 		return err
 	}
-	above, err := caPassphrase(f.caPassphraseFile, passphrase)
-	if err != nil {
-		return err
-	}
-	root, err := ca.Open(cmp.Or(f.under, f.replaces), above, cmd.ErrOrStderr(), now)
+	root, err := openCA(cmd, cmp.Or(f.under, f.replaces), f.caPassphraseFile, passphrase, now)
 	if err != nil {
 		return err
 	}
@@ -159,7 +156,8 @@ func (f *initFlags) initIssuing(cmd *cobra.Command, now time.Time) (err error) {
 }
 
 // rollOver certifies the next root's key, and writes its chain with the other files.
-func (f *initFlags) rollOver(cmd *cobra.Command, root *ca.Store, key gm.PublicKey, files []fileio.File, now time.Time) error {
+func (f *initFlags) rollOver(cmd *cobra.Command, root *ca.Store, key gm.PublicKey, files []fileio.File,
+	now time.Time) error {
 	der, err := root.Rollover(f.name, key, now, years(now, pkiRootYears))
 	if err == nil {
 		err = fileio.WriteFiles(f.dir, append(files, fileio.PublicFile(pki.IssuingFile, cert.EncodePEM(der)))...)
@@ -167,8 +165,8 @@ func (f *initFlags) rollOver(cmd *cobra.Command, root *ca.Store, key gm.PublicKe
 	if err != nil {
 		return err
 	}
-	cli.Notef(cmd, "created %s: back it up, issue the authority's certificates with it, and run xinqiao authority renew\n",
-		f.dir)
+	cli.Notef(cmd,
+		"created %s: back it up, issue the authority's certificates with it, and run xinqiao authority renew\n", f.dir)
 	return wrote(cmd, filepath.Join(f.dir, pki.IssuingFile), filepath.Join(f.dir, pki.WebCAFile))
 }
 

@@ -125,13 +125,11 @@ func (f *issueFlags) check(cmd *cobra.Command) error {
 	case f.dept == "" || (f.keyring == "") == (len(f.csr) == 0):
 		return cli.Usagef(cmd, "--dept and either --csr or --keyring are required")
 	case len(f.csr) != 0 && len(f.csr) != 2:
-		return cli.Usagef(cmd,
-			"give --csr once for a directory, or twice for the signing and encryption requests")
+		return cli.Usagef(cmd, "give --csr once for a directory, or twice for the signing and encryption requests")
 	}
 	if !exchange.Dept(f.dept).Valid() {
 		return cli.Usagef(cmd,
-			"--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter",
-			f.dept)
+			"--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter", f.dept)
 	}
 	if err := f.licensed.check(cmd, true); err != nil {
 		return err
@@ -152,7 +150,8 @@ func (f *issueFlags) issueWeb(cmd *cobra.Command, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	if err := fileio.WriteFiles(f.out, fileio.PrivateFile(pki.WebKeyFile, webKey), fileio.PublicFile(pki.WebFile, webCert)); err != nil {
+	if err := fileio.WriteFiles(f.out, fileio.PrivateFile(pki.WebKeyFile, webKey),
+		fileio.PublicFile(pki.WebFile, webCert)); err != nil {
 		return err
 	}
 	cli.Notef(cmd, "issued %s; clients must trust %s\n", filepath.Join(f.out, pki.WebFile),
@@ -164,22 +163,14 @@ func (f *issueFlags) issueWeb(cmd *cobra.Command, now time.Time) error {
 // does not open leaves no new keyring behind. The caller closes the CA.
 func (f *issueFlags) open(cmd *cobra.Command, now time.Time) (*ca.Store, *keyring.Keyring, error) {
 	if f.keyring == "" {
-		passphrase, err := keystore.ReadPassphrase(f.caPassphraseFile, keystore.EnvCAPassphrase, keystore.EnvPassphrase)
-		if err != nil {
-			return nil, nil, err
-		}
-		o, err := ca.Open(f.ca, passphrase, cmd.ErrOrStderr(), now)
+		o, err := openCA(cmd, f.ca, f.caPassphraseFile, nil, now)
 		return o, nil, err
 	}
 	passphrase, err := keystore.ReadPassphrase(f.passphraseFile, keystore.EnvPassphrase)
 	if err != nil {
 		return nil, nil, err
 	}
-	above, err := caPassphrase(f.caPassphraseFile, passphrase)
-	if err != nil {
-		return nil, nil, err
-	}
-	o, err := ca.Open(f.ca, above, cmd.ErrOrStderr(), now)
+	o, err := openCA(cmd, f.ca, f.caPassphraseFile, passphrase, now)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -249,7 +240,8 @@ func writeCertificates(o *ca.Store, g ca.PairRequest, out string, now time.Time)
 	if err != nil {
 		return err
 	}
-	err = fileio.WriteFiles(out, fileio.PublicFile(pki.SignFile, cert.EncodePEM(chains[cert.Signing])), fileio.PublicFile(pki.EncFile, cert.EncodePEM(chains[cert.Encryption])),
+	err = fileio.WriteFiles(out, fileio.PublicFile(pki.SignFile, cert.EncodePEM(chains[cert.Signing])),
+		fileio.PublicFile(pki.EncFile, cert.EncodePEM(chains[cert.Encryption])),
 		fileio.PublicFile(pki.RootFile, cert.EncodePEM(o.Root().DER())))
 	if err != nil {
 		return cli.Errorf("write the registered certificates to %s: %w; fix this and issue them again", out, err)
@@ -257,13 +249,16 @@ func writeCertificates(o *ca.Store, g ca.PairRequest, out string, now time.Time)
 	return nil
 }
 
-// caPassphrase returns the passphrase of a CA's keyring: its own if one is given,
-// else the other keyring's.
-func caPassphrase(file string, other []byte) ([]byte, error) {
-	if file != "" || os.Getenv(keystore.EnvCAPassphrase) != "" {
-		return keystore.ReadPassphrase(file, keystore.EnvCAPassphrase)
+// openCA opens a CA with its own passphrase, from file or the environment. Without one it uses passphrase, that of the
+// command's other keyring, unless that is nil. The caller closes the CA.
+func openCA(cmd *cobra.Command, dir, file string, passphrase []byte, now time.Time) (_ *ca.Store, err error) {
+	if passphrase == nil || file != "" || os.Getenv(keystore.EnvCAPassphrase) != "" {
+		passphrase, err = keystore.ReadPassphrase(file, keystore.EnvCAPassphrase, keystore.EnvPassphrase)
 	}
-	return other, nil
+	if err != nil {
+		return nil, err
+	}
+	return ca.Open(dir, passphrase, cmd.ErrOrStderr(), now)
 }
 
 func newPKIRenew() *cobra.Command {

@@ -110,7 +110,8 @@ func (l *licensedFlags) verify(cmd *cobra.Command, g ca.PairRequest, now time.Ti
 		return nil, err
 	}
 	if len(trusted.Roots) != 1 {
-		return nil, cli.Errorf("%s: %w: want one root certificate, found %d", l.root, cert.ErrLicensed, len(trusted.Roots))
+		return nil,
+			cli.Errorf("%s: %w: want one root certificate, found %d", l.root, cert.ErrLicensed, len(trusted.Roots))
 	}
 	found := map[cert.Usage]*cert.Licensed{}
 	for _, one := range []struct {
@@ -129,7 +130,8 @@ func (l *licensedFlags) verify(cmd *cobra.Command, g ca.PairRequest, now time.Ti
 			return nil, cli.Errorf("%s: %w", one.path, err)
 		}
 		if key != one.Key {
-			return nil, cli.Errorf("%s: %w: the request has a different %s key", one.path, pki.ErrLicensedKey, one.Usage)
+			return nil,
+				cli.Errorf("%s: %w: the request has a different %s key", one.path, pki.ErrLicensedKey, one.Usage)
 		}
 		found[one.Usage] = &licensed
 		cli.Notef(cmd, "licensed %s certificate %s: %s\n", one.Usage, licensed.Serial, licensed.Subject)

@@ -10,7 +10,6 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/ca"
 	"xinqiao/cmd/xinqiao/internal/cli"
-	"xinqiao/cmd/xinqiao/internal/keystore"
 	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/cert"
 )
@@ -59,11 +58,7 @@ func (f *revokeFlags) run(cmd *cobra.Command, now time.Time) error {
 	case f.days < 1 || f.days > 366:
 		return cli.Usagef(cmd, "--days must be 1 to 366")
 	}
-	passphrase, err := keystore.ReadPassphrase(f.passphraseFile, keystore.EnvCAPassphrase, keystore.EnvPassphrase)
-	if err != nil {
-		return err
-	}
-	o, err := ca.Open(f.ca, passphrase, cmd.ErrOrStderr(), now)
+	o, err := openCA(cmd, f.ca, f.passphraseFile, nil, now)
 	if err != nil {
 		return err
 	}

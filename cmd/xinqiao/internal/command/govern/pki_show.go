@@ -151,7 +151,8 @@ func showTable(cmd *cobra.Command, w io.Writer, rows []shown) {
 			usage, serial = fmt.Sprintf("%d revoked", len(r.Revoked)), fmt.Sprintf("list %d", r.Number)
 		}
 		cli.Row(w, r.File, r.Kind, r.Name, cli.Dash(usage), cli.Dash(strings.Join(r.Hosts, ",")),
-			cli.LocalTime(r.NotBefore), cli.LocalTime(r.NotAfter), r.Status, cli.Dash(serial), cli.Dash(r.Fingerprint[:min(16, len(r.Fingerprint))]))
+			cli.LocalTime(r.NotBefore), cli.LocalTime(r.NotAfter), r.Status, cli.Dash(serial),
+			cli.Dash(r.Fingerprint[:min(16, len(r.Fingerprint))]))
 	}
 }
 

@@ -44,8 +44,7 @@ or an earlier site.`,
 			if err != nil {
 				return err
 			}
-			return cli.Showf(cmd, site,
-				"wrote %d files to %s for checkpoint %d\n", site.Files, out, site.Checkpoint)
+			return cli.Showf(cmd, site, "wrote %d files to %s for checkpoint %d\n", site.Files, out, site.Checkpoint)
 		},
 	}, cli.NodeFlags)
 	cmd.Flags().StringVar(&out, "out", "", "directory of the site")

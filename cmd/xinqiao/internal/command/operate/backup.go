@@ -70,7 +70,8 @@ keyring outside the backup. With --to, only the given keys can decrypt it.`,
 			return cli.Advise(f.run(cmd),
 				cli.On(node.ErrRuns, cli.ExitFailed, "the node is starting or stopping: try again in a minute"),
 				cli.On(node.ErrNoLedger, cli.ExitFailed, "start the node and wait until it is ready"),
-				cli.On(syscall.ENOSPC, cli.ExitFailed, "free some space: older backups are deleted only after a successful one"))
+				cli.On(syscall.ENOSPC, cli.ExitFailed,
+					"free some space: older backups are deleted only after a successful one"))
 		},
 	}, cli.OutputFlag)
 	cli.RequiredString(cmd, &f.config, "config", "node configuration file")

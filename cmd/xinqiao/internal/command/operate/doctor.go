@@ -72,12 +72,7 @@ func starts(ctx context.Context, path string, end time.Time) bool {
 // look has everything looked at once, and counts what fails.
 func look(ctx context.Context, path string) (found []node.Finding, failed int) {
 	found = node.Doctor(ctx, path, node.Options{Log: slog.New(slog.DiscardHandler), Clock: cli.Clock(ctx)})
-	for _, f := range found {
-		if f.State == node.FindingFail {
-			failed++
-		}
-	}
-	return found, failed
+	return found, len(cli.Filter(found, func(f node.Finding) bool { return f.State == node.FindingFail }))
 }
 
 // explained is a finding with its words.

@@ -10,7 +10,8 @@ import (
 )
 
 func newHoldCommand() *cobra.Command {
-	return cli.Parent(&cobra.Command{Use: "hold", Short: "Manage what is off since a restore"}, newHoldList(), newHoldConfirm())
+	return cli.Parent(&cobra.Command{Use: "hold", Short: "Manage what is off since a restore"}, newHoldList(),
+		newHoldConfirm())
 }
 
 func newHoldList() *cobra.Command {
@@ -57,8 +58,9 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 			cli.Printf(cmd, w, "%s: gives no \"no record\" or list of licences, because newer records may be lost\n"+
 				"  enter them again, and have the owner check that none is missing\n", h.Name)
 		case admin.HoldIssuing:
-			cli.Printf(cmd, w, "%s: no licence is issued, because a lost licence with an unknown identifier is not valid\n"+
-				"  take the licences revoked, replaced or suspended after the backup out of your import\n", h.Name)
+			cli.Printf(cmd, w,
+				"%s: no licence is issued, because a lost licence with an unknown identifier is not valid\n"+
+					"  take the licences revoked, replaced or suspended after the backup out of your import\n", h.Name)
 		case admin.HoldPersonCRL:
 			cli.Printf(cmd, w, "%s: digitally signed consents are refused, because the CRLs are the backup's\n"+
 				"  install the current CRLs\n", h.Name)

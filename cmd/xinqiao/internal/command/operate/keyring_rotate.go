@@ -74,13 +74,15 @@ func (f *rotateFlags) add(cmd *cobra.Command, k *keyring.Keyring, now time.Time)
 		add    func() (gm.PublicKey, error)
 		next   string
 	}{
-		{f.sign, cli.Sprintf(cmd, "signing key"), func() (gm.PublicKey, error) { return k.AddSign(now) }, certifyNext(cmd)},
+		{f.sign, cli.Sprintf(cmd, "signing key"), func() (gm.PublicKey, error) { return k.AddSign(now) },
+			certifyNext(cmd)},
 		{f.enc, cli.Sprintf(cmd,
 			"encryption key"), func() (gm.PublicKey, error) { return k.AddEnc(now) }, certifyNext(cmd)},
 		{f.tag, cli.Sprintf(cmd,
 			"tag master"), func() (gm.PublicKey, error) { return gm.PublicKey{}, k.AddTag(f.from, now) },
 			cli.Sprintf(cmd, "it applies from epoch %s; run `xinqiao renew` to load it into the running node", f.from)},
-		{f.local, cli.Sprintf(cmd, "local master"), func() (gm.PublicKey, error) { return gm.PublicKey{}, k.AddLocal(now) },
+		{f.local, cli.Sprintf(cmd, "local master"),
+			func() (gm.PublicKey, error) { return gm.PublicKey{}, k.AddLocal(now) },
 			cli.Sprintf(cmd, "run `xinqiao renew` to load it into the running node")},
 	} {
 		if !step.wanted {

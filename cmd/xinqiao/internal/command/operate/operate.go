@@ -5,7 +5,7 @@ import "github.com/spf13/cobra"
 
 // Commands returns the commands of this help group.
 func Commands() []*cobra.Command {
-	return []*cobra.Command{newServeCommand(), newStatusCommand(), newDoctorCommand(), newSystemCommand(), newKeyringCommand(),
-		newRenewCommand(), newBackupCommand(), newRestoreCommand(), newHoldCommand(), newRejoinCommand(),
-		newRecoverCommand()}
+	return []*cobra.Command{newServeCommand(), newStatusCommand(), newDoctorCommand(), newSystemCommand(),
+		newKeyringCommand(), newRenewCommand(), newBackupCommand(), newRestoreCommand(), newHoldCommand(),
+		newRejoinCommand(), newRecoverCommand()}
 }

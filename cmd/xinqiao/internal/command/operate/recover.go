@@ -36,9 +36,9 @@ follow it. Restore votes with xinqiao member set --vote.`,
 			}
 			cli.Notef(cmd,
 				"next, immediately: xinqiao serve --config %s; leave the other nodes running\n", cli.ConfigPath(cmd))
-			return cli.Showf(cmd, map[string]any{"node": rec.Node, "lost": rec.Lost, "entries": rec.Size, "reason": rec.Reason},
-				"%s continues without %v from %d entries: %s\n",
-				rec.Node, rec.Lost, rec.Size, rec.Reason)
+			return cli.Showf(cmd,
+				map[string]any{"node": rec.Node, "lost": rec.Lost, "entries": rec.Size, "reason": rec.Reason},
+				"%s continues without %v from %d entries: %s\n", rec.Node, rec.Lost, rec.Size, rec.Reason)
 		}),
 	}, cli.ConfigFlag, cli.OutputFlag)
 }
@@ -70,8 +70,8 @@ First find the cause of the rollback, and make sure that no other copy of this n
 			if aside != "" {
 				cli.Notef(cmd, "put aside: %s; remove it when the node is ready\n", aside)
 			}
-			cli.Notef(cmd,
-				"next: start the node (xinqiao serve --config %s); it logs when it resumes voting\n", cli.ConfigPath(cmd))
+			cli.Notef(cmd, "next: start the node (xinqiao serve --config %s); it logs when it resumes voting\n",
+				cli.ConfigPath(cmd))
 			return cli.ShowJSON(cmd, map[string]string{"aside": aside})
 		}),
 	}, cli.ConfigFlag, cli.OutputFlag)

@@ -1,8 +1,6 @@
 package operate
 
 import (
-	"encoding/json"
-
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
@@ -25,16 +23,9 @@ invalid: stored responses are no longer served, and materials must be reissued.`
   xinqiao pki csr --keyring keys.xq --dept minzheng --out .   (and the CA: xinqiao pki renew)
   xinqiao renew --config node.yaml`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			b, err := cli.Call(cmd, admin.Renew().Raw(), forget)
-			if err != nil {
+			r, err := cli.CallRaw(cmd, admin.Renew(), forget)
+			if err != nil || cli.WantsJSON(cmd) {
 				return err
-			}
-			if cli.WantsJSON(cmd) {
-				return cli.WriteRaw(cmd, b)
-			}
-			var r admin.Renewed
-			if err := json.Unmarshal(b, &r); err != nil {
-				return cli.Errorf("decode the node's response: %w", err)
 			}
 			return sayRenewed(cmd, r)
 		},

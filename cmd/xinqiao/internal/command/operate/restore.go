@@ -112,8 +112,7 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 	tried := triedBackup{Restored: done, Seconds: time.Since(began).Seconds()}
 	now, err := cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{})
 	if err != nil {
-		cli.Notef(cmd,
-			"the node is not running, so the backup cannot be compared with its current state\n")
+		cli.Notef(cmd, "the node is not running, so the backup cannot be compared with its current state\n")
 	} else {
 		newer := now.Node.Size - min(now.Node.Size, done.Entries)
 		tried.Newer = &newer
@@ -129,8 +128,8 @@ type triedBackup struct {
 }
 
 func (t triedBackup) print(cmd *cobra.Command, w io.Writer) {
-	cli.Printf(cmd, w, "%d entries until %s can be restored; all verified in %.2f s\n", t.Entries, cli.LocalTimestamp(t.Until),
-		t.Seconds)
+	cli.Printf(cmd, w, "%d entries until %s can be restored; all verified in %.2f s\n", t.Entries,
+		cli.LocalTimestamp(t.Until), t.Seconds)
 	if t.Newer != nil {
 		cli.Printf(cmd, w,
 			"%d entries are newer than the backup: they are fetched from other nodes, or lost if none remains\n",
@@ -200,8 +199,8 @@ func sayPlaced(cmd *cobra.Command, r node.Restored) {
 
 func sayRestored(cmd *cobra.Command, config string, r node.Restored) error {
 	err := cli.Show(cmd, r, func(w io.Writer) {
-		cli.Printf(cmd, w, "%s restored as of %s: %d entries until %s\n", r.Department, cli.LocalTimestamp(r.At), r.Entries,
-			cli.LocalTimestamp(r.Until))
+		cli.Printf(cmd, w, "%s restored as of %s: %d entries until %s\n", r.Department, cli.LocalTimestamp(r.At),
+			r.Entries, cli.LocalTimestamp(r.Until))
 		printLosses(cmd, w, r)
 	})
 	if !r.Proven {

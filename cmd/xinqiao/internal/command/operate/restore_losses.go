@@ -23,7 +23,8 @@ func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 	l := r.Losses
 	if l == nil {
 		cli.Printf(cmd, w, "cannot list what is lost: %s\n", r.LossesError)
-		cli.Printf(cmd, w, "to list it later, run xinqiao restore --try with this backup while another node is running\n")
+		cli.Printf(cmd, w,
+			"to list it later, run xinqiao restore --try with this backup while another node is running\n")
 		return
 	}
 	cli.Printf(cmd, w, "compared with %s: %d newer entries\n", l.Peer, l.Entries)
@@ -65,7 +66,8 @@ func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
 	switch kind {
 	case "legal-basis":
-		cli.Printf(cmd, w, "%s: not used since it was registered or narrowed; withdraw it and register it again\n", kind)
+		cli.Printf(cmd, w, "%s: not used since it was registered or narrowed; withdraw it and register it again\n",
+			kind)
 	case "licence":
 		cli.Printf(cmd, w, "%s: issued after the backup, then revoked, replaced or suspended; it stays so\n", kind)
 	case "licence-version":
@@ -75,6 +77,7 @@ func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
 	case "correction":
 		cli.Printf(cmd, w, "%s: the text of a request or ruling is lost; ask the other department\n", kind)
 	case "file":
-		cli.Printf(cmd, w, "%s: changed after the backup; what was revoked stays revoked; put the newer file back\n", kind)
+		cli.Printf(cmd, w, "%s: changed after the backup; what was revoked stays revoked; put the newer file back\n",
+			kind)
 	}
 }

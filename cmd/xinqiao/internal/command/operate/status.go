@@ -86,7 +86,8 @@ func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 	}
 	cli.Printf(cmd, w, "Voters\t%d of %d reachable, %d needed\n", s.ReachableVoters, s.Voters, s.Quorum)
 	if s.Witnesses > 0 { // an older node reports none
-		cli.Printf(cmd, w, "Witnesses\t%d of %d can cosign, %d needed\n", s.AvailableWitnesses, s.Witnesses, s.CosignQuorum)
+		cli.Printf(cmd, w, "Witnesses\t%d of %d can cosign, %d needed\n", s.AvailableWitnesses, s.Witnesses,
+			s.CosignQuorum)
 		cli.Printf(cmd, w, "Spare nodes\t%d more may fail\n", max(s.FailureTolerance, 0))
 	}
 	cli.Printf(cmd, w, "Ledger\t%s, %d entries, %d cosigned\n", s.Origin, s.Entries, s.Cosigned)

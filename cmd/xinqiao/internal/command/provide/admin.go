@@ -67,8 +67,7 @@ Run this on the administrator's own machine, not on the node.`,
 		if list, err := governance.ReadAdministrators([]byte(line)); err != nil || list[0].Check() != nil {
 			return cli.UsageError(cmd, errors.Join(err, list[0].Check()))
 		}
-		cli.Notef(cmd,
-			"Confirm this fingerprint with the sharing authority by telephone: %s\n",
+		cli.Notef(cmd, "Confirm this fingerprint with the sharing authority by telephone: %s\n",
 			cert.KeyFingerprint(keys.SignPublic()))
 		_, err = fmt.Fprint(cmd.OutOrStdout(), line)
 		return err
@@ -154,11 +153,13 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	if err := os.WriteFile(path, b, 0o644); err != nil {
 		return err
 	}
-	return cli.ShowJSON(cmd, map[string]any{"file": path, "department": a.Department, "administrators": a.List, "signatures": len(a.Signatures)})
+	return cli.ShowJSON(cmd, map[string]any{"file": path, "department": a.Department, "administrators": a.List,
+		"signatures": len(a.Signatures)})
 }
 
 // application is what is to be signed: what the first signs is made, the second's read.
-func (f *applyFlags) application(cmd *cobra.Command, engine gm.Engine, path string, now time.Time) (a governance.Application, err error) {
+func (f *applyFlags) application(cmd *cobra.Command, engine gm.Engine, path string,
+	now time.Time) (a governance.Application, err error) {
 	if path != "" {
 		b, err := os.ReadFile(path)
 		if err != nil {

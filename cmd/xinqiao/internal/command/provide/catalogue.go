@@ -82,16 +82,14 @@ func newCatalogueList() *cobra.Command {
   xinqiao catalogue list minzheng --standing standing.json --late`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: cli.With(snapshot.Catalogue, func(cmd *cobra.Command, s governance.Standing, args []string) error {
-			list := []governance.CatalogueEntry{}
-			for _, e := range s.Catalogue.Items {
-				if (len(args) == 0 || string(e.Holder) == args[0]) && (!late || e.Late > 0) && (!disputed || len(e.Rivals) > 0) {
-					list = append(list, e)
-				}
-			}
+			list := cli.Filter(s.Catalogue.Items, func(e governance.CatalogueEntry) bool {
+				return (len(args) == 0 || string(e.Holder) == args[0]) && (!late || e.Late > 0) && (!disputed || len(e.Rivals) > 0)
+			})
 			return cli.Show(cmd, list, func(w io.Writer) {
 				cli.Header(cmd, w, "HOLDER\tITEM\tVERSION\tSHARING\tGRADE\tSOURCE\tSTATE\tREVIEW BY")
 				for _, e := range list {
-					cli.Row(w, e.Holder, cli.Visible(e.Item), e.Version, cli.Visible(e.Sharing), cli.Visible(e.Grade), sourceOf(e), e.State, reviewOf(e))
+					cli.Row(w, e.Holder, cli.Visible(e.Item), e.Version, cli.Visible(e.Sharing), cli.Visible(e.Grade),
+						sourceOf(e), e.State, reviewOf(e))
 				}
 			})
 		}),
@@ -135,8 +133,7 @@ func tellRivals(cmd *cobra.Command, items []governance.CatalogueEntry, dept exch
 			continue
 		}
 		for _, text := range rivalsOf(cmd, e) {
-			cli.Notef(cmd,
-				"%s has the source %s, but %s. Art. 19 allows one source: object to the wrong item.\n",
+			cli.Notef(cmd, "%s has the source %s, but %s. Art. 19 allows one source: object to the wrong item.\n",
 				cli.Visible(e.Item), cli.Visible(e.Source), text)
 		}
 	}
@@ -209,7 +206,8 @@ func printCatalogueEntry(cmd *cobra.Command, w io.Writer, e governance.Catalogue
 	line("title", e.Title+" / "+e.TitleEN)
 	line("holder", cli.Sprintf(cmd, "%s (%s); source: %s", e.Holder, e.Provider, e.Source))
 	line("subjects", fmt.Sprint(e.About))
-	line("format", cli.Sprintf(cmd, "%s, updated %s, provided by %s", e.Format, e.Updated, strings.Join(e.Methods, ", ")))
+	line("format",
+		cli.Sprintf(cmd, "%s, updated %s, provided by %s", e.Format, e.Updated, strings.Join(e.Methods, ", ")))
 	line("class", fmt.Sprintf("%s, %s", e.Class, e.Grade))
 	line("sharing", string(e.Sharing))
 	if c := e.Conditions; c != nil {

@@ -51,8 +51,7 @@ func withConversion(convert func(name string) (out []byte, items int, err error)
 		if err := durable.Replace(out, 0o644, durable.Bytes(content), nil); err != nil {
 			return err
 		}
-		return cli.Showf(cmd, map[string]any{"file": out, "items": items},
-			"wrote %d items to %s\n", items, out)
+		return cli.Showf(cmd, map[string]any{"file": out, "items": items}, "wrote %d items to %s\n", items, out)
 	}
 	cli.OutputFlag(cmd)
 	cli.RequiredString(cmd, &out, "out", "output file")

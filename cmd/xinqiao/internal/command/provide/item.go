@@ -26,7 +26,8 @@ import (
 )
 
 func newItemCommand() *cobra.Command {
-	return cli.Parent(&cobra.Command{Use: "item", Short: "Share a new item from a file or a database query"}, newItemAdd(), newItemPublish())
+	return cli.Parent(&cobra.Command{Use: "item", Short: "Share a new item from a file or a database query"},
+		newItemAdd(), newItemPublish())
 }
 
 func newItemAdd() *cobra.Command {

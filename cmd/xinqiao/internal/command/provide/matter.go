@@ -52,7 +52,8 @@ Without --keyring, this is only a preview.`,
 				return err
 			}
 			if next == nil {
-				cli.Notef(cmd, "Nothing to sign: %s has no new or changed definitions.\n", governance.MattersDir(cfg.Rules))
+				cli.Notef(cmd, "Nothing to sign: %s has no new or changed definitions.\n",
+					governance.MattersDir(cfg.Rules))
 				return nil
 			}
 			if _, err := (rule.Signed{Files: next.Files}).Encode(); err != nil {

@@ -126,7 +126,8 @@ func printFindings(cmd *cobra.Command, w io.Writer, findings []matter.Finding) {
 		if f.Key != nil && f.Need != "" && l.Text(f.Key.Key) != f.Key.Key {
 			f.Key = exchange.Messagef("need %s: %w", f.Need, f.Key)
 		}
-		fmt.Fprintf(w, "%s:%d: %s: %s\n", cli.Visible(f.File), f.Line, f.Severity, cli.Visible(l.Field(f.Message, f.Key)))
+		fmt.Fprintf(w, "%s:%d: %s: %s\n", cli.Visible(f.File), f.Line, f.Severity,
+			cli.Visible(l.Field(f.Message, f.Key)))
 		for _, code := range policy.Codes(f.Reasons) {
 			text, _, remedy := policy.Explain(law.Profile{}, code, string(l.Content()))
 			fmt.Fprintf(w, "  %s: %s %s\n", code, text, remedy)
@@ -162,7 +163,8 @@ func draftShareRequests(cmd *cobra.Command, dir string, files []matter.File, fin
 			return cli.Errorf("write a share request: %w", err)
 		}
 		requester, _ := d.Obtainer(need)
-		cli.Notef(cmd, "%s reviews the draft and sends it: xinqiao share request %s --document NUMBER\n", requester, path)
+		cli.Notef(cmd, "%s reviews the draft and sends it: xinqiao share request %s --document NUMBER\n", requester,
+			path)
 	}
 	return nil
 }

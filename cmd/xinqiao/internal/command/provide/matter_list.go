@@ -91,7 +91,8 @@ func printMatter(cmd *cobra.Command, w io.Writer, d matter.Definition) {
 		cli.NextHeader(cmd, w, "STEP\tDEPARTMENT\tAFTER\tWORKING DAYS\tTITLE")
 	}
 	for _, s := range d.Steps {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s%s\n", s.ID, s.Department, cli.Dash(strings.Join(s.After, " ")), s.WorkingDays,
+		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s%s\n", s.ID, s.Department, cli.Dash(strings.Join(s.After, " ")),
+			s.WorkingDays,
 			matterTitle(cmd, s.Title), optionalMark(cmd, s.Optional))
 	}
 }

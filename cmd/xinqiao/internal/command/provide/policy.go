@@ -36,7 +36,8 @@ Rules are read from the configured directory or DIR and checked against the cata
 baseline come from --standing, the running node or the genesis file. Only publish, standing and
 replay need a running node.`,
 	}, rulesFlags)
-	return cli.Parent(cmd, newPolicyCheck(), newPolicyExplain(), newPolicyWho(), newPolicyDiff(), newPolicyReplay(), newPolicySign(), newPolicyPublish(), newPolicyStanding(), newPolicyBaseline(), newPolicyProfile())
+	return cli.Parent(cmd, newPolicyCheck(), newPolicyExplain(), newPolicyWho(), newPolicyDiff(), newPolicyReplay(),
+		newPolicySign(), newPolicyPublish(), newPolicyStanding(), newPolicyBaseline(), newPolicyProfile())
 }
 
 func rulesFlags(cmd *cobra.Command) {
@@ -74,7 +75,8 @@ access permitted today. The exit code is 1 if a check fails.`,
 			for _, r := range book.Rules {
 				ids = append(ids, r.ID)
 			}
-			return cli.Showf(cmd, map[string]any{"rules": ids, "restrictions": book.Restrictions.ID, "accesses": len(can)},
+			return cli.Showf(cmd,
+				map[string]any{"rules": ids, "restrictions": book.Restrictions.ID, "accesses": len(can)},
 				"ok: %d rules (%s) and the restrictions %s; both evaluators permit the same %d accesses\n",
 				len(ids), strings.Join(ids, ", "), book.Restrictions.ID, len(can))
 		},
@@ -96,7 +98,8 @@ func newPolicyExplain() *cobra.Command {
 			language := string(cli.LocaleOf(cmd).Content())
 			if text, article, remedy := policy.Explain(law.CN(), exchange.Code(strings.ToUpper(what)),
 				language); text != "" {
-				return cli.Show(cmd, map[string]string{"code": strings.ToUpper(what), "text": text, "article": article, "remedy": remedy}, func(w io.Writer) {
+				return cli.Show(cmd, map[string]string{"code": strings.ToUpper(what), "text": text, "article": article,
+					"remedy": remedy}, func(w io.Writer) {
 					fmt.Fprintln(w, strings.Join(slices.DeleteFunc([]string{text, article, remedy}, func(s string) bool { return s == "" }), "\n"))
 				})
 			}
@@ -193,7 +196,8 @@ validity. Comments, examples and the order of lists are ignored.`,
 			gained, lost := rule.Changes(can[0], can[1])
 			changed := rule.SettingChanges(bundles[0], bundles[1])
 			if cli.WantsJSON(cmd) {
-				return cli.PrintJSON(cmd.OutOrStdout(), map[string]any{"gained": gained, "lost": lost, "changed": changed})
+				return cli.PrintJSON(cmd.OutOrStdout(),
+					map[string]any{"gained": gained, "lost": lost, "changed": changed})
 			}
 			return printChanges(cmd, cmd.OutOrStdout(), gained, lost, changed)
 		},
@@ -274,8 +278,7 @@ The line that references the profile in a baseline is printed to standard error.
 			}
 			text, err := law.Text(name)
 			if err != nil {
-				return cli.Usagef(cmd,
-					"unknown profile %q: want one of %s", name, strings.Join(law.Names(), ", "))
+				return cli.Usagef(cmd, "unknown profile %q: want one of %s", name, strings.Join(law.Names(), ", "))
 			}
 			p, err := law.Parse(text)
 			if err != nil {

@@ -26,10 +26,10 @@ func newPolicyStanding() *cobra.Command {
 		Example: "  xinqiao policy standing --config node.yaml > standing.json",
 		RunE: cli.With(snapshot.LoadRequiredConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			b, err := snapshot.Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true})
-			if err == nil {
-				_, err = cmd.OutOrStdout().Write(b)
+			if err != nil {
+				return err
 			}
-			return err
+			return cli.WriteRaw(cmd, b)
 		}),
 	}
 }
@@ -41,7 +41,9 @@ func newPolicyPublish() *cobra.Command {
 		Long: `Publish the signed rules (xinqiao policy sign) from the running node's rules directory, without a
 restart or interrupted exchanges. Rejected rules change nothing.`,
 		Example: "  xinqiao policy publish --config node.yaml",
-		RunE:    func(cmd *cobra.Command, _ []string) error { return publishSigned(cmd, "policy", admin.PublishRules()) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return publishSigned(cmd, "policy", admin.PublishRules())
+		},
 	}
 }
 
@@ -91,8 +93,7 @@ the node, its operator could show you a different text from the one you sign.`,
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cli.WantsJSON(cmd) {
-				return cli.Usagef(cmd,
-					"-o json is not supported when signing; use xinqiao policy diff -o json")
+				return cli.Usagef(cmd, "-o json is not supported when signing; use xinqiao policy diff -o json")
 			}
 			end, err := w.end(cmd)
 			if err != nil {
@@ -203,8 +204,8 @@ func signRules(cmd *cobra.Command, dir string, w signingFlags, until time.Time) 
 // showVersion says which version of what is to be signed, and warns of one that leaves others out.
 func showVersion(cmd *cobra.Command, to io.Writer, next governance.Signing) {
 	m := next.Manifest
-	cli.Printf(cmd, to, "== %s of %s, version %d, from %s to %s\n",
-		m.Kind, m.Publisher, m.Version, cli.LocalTime(time.Unix(m.NotBefore, 0)), cli.LocalTime(time.Unix(m.NotAfter, 0)))
+	cli.Printf(cmd, to, "== %s of %s, version %d, from %s to %s\n", m.Kind, m.Publisher, m.Version,
+		cli.LocalTime(time.Unix(m.NotBefore, 0)), cli.LocalTime(time.Unix(m.NotAfter, 0)))
 	if m.Version != next.Before+1 {
 		cli.Printf(cmd, to,
 			"!! WARNING: the last provable version signed by two administrators is %d, but this would be %d.\n"+

@@ -46,7 +46,9 @@ func newRosterPublish() *cobra.Command {
 		Long: `Publish the signed roster (xinqiao roster sign) through the running node. After the command
 returns, every node rejects removed operators and replaced keys. Other operators are unaffected.`,
 		Example: "  xinqiao roster publish --config node.yaml",
-		RunE:    func(cmd *cobra.Command, _ []string) error { return publishSigned(cmd, "roster", admin.PublishRoster()) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return publishSigned(cmd, "roster", admin.PublishRoster())
+		},
 	}
 }
 
@@ -183,8 +185,7 @@ func (f *suspending) suspend(cmd *cobra.Command, who admin.Suspension) (gone []e
 	const names = "use the names under operators in node.yaml; xinqiao roster sign shows the roster"
 	switch {
 	case (cli.ConfigPath(cmd) == "") == (f.afar.Keyring == ""):
-		return nil, cli.Usagef(cmd,
-			"use --config on the node, or --keyring with your personal key remotely")
+		return nil, cli.Usagef(cmd, "use --config on the node, or --keyring with your personal key remotely")
 	case cli.ConfigPath(cmd) != "":
 		if gone, err = cli.Call(cmd, admin.Suspend(), who); err != nil {
 			err = cli.Hint(err, names)

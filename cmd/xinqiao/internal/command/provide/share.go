@@ -82,12 +82,9 @@ func newShareList() *cobra.Command {
 		Example: `  xinqiao share list --config node.yaml
   xinqiao share list --standing standing.json --late`,
 		RunE: cli.With(listShares, func(cmd *cobra.Command, all []governance.ShareInfo, _ []string) error {
-			list := []governance.ShareInfo{}
-			for _, s := range all {
-				if !late || s.Late > 0 {
-					list = append(list, s)
-				}
-			}
+			list := cli.Filter(all, func(s governance.ShareInfo) bool {
+				return !late || s.Late > 0
+			})
 			return cli.Show(cmd, list, func(w io.Writer) {
 				cli.Header(cmd, w, "REQUEST\tREQUESTER\tPROVIDER\tITEMS\tSTATE\tTURN\tDUE")
 				for _, s := range list {
@@ -176,7 +173,8 @@ func printShare(cmd *cobra.Command, w io.Writer, s governance.ShareInfo) {
 		if t.Late > 0 {
 			said = fmt.Sprintf("%d working days late %s", t.Late, said)
 		}
-		fmt.Fprintf(w, "%s\t%s %s\n", cli.LocalTime(t.At), t.By, strings.Join(append([]string{string(t.Kind)}, strings.Fields(said)...), " "))
+		fmt.Fprintf(w, "%s\t%s %s\n", cli.LocalTime(t.At), t.By,
+			strings.Join(append([]string{string(t.Kind)}, strings.Fields(said)...), " "))
 	}
 }
 

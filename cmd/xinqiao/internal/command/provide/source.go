@@ -16,7 +16,8 @@ import (
 )
 
 func newSourceCommand() *cobra.Command {
-	return cli.Parent(&cobra.Command{Use: "source", Short: "Check and reload this department's data sources"}, newSourceCheck(), newSourceReload(), newSourceAccept())
+	return cli.Parent(&cobra.Command{Use: "source", Short: "Check and reload this department's data sources"},
+		newSourceCheck(), newSourceReload(), newSourceAccept())
 }
 
 func newSourceCheck() *cobra.Command {
@@ -54,12 +55,7 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 			if err := showSourceReports(cmd, reports); err != nil {
 				return err
 			}
-			unreliable := 0
-			for _, r := range reports {
-				if !r.Reliable() {
-					unreliable++
-				}
-			}
+			unreliable := len(cli.Filter(reports, func(r source.Report) bool { return !r.Reliable() }))
 			if unreliable > 0 {
 				return cli.Hint(cli.Errorf("%d of %d items cannot be answered reliably", unreliable, len(reports)),
 					"apply the remedies and check again; see xinqiao manual integrate/sources")

@@ -121,6 +121,7 @@ func printSourceTrial(cmd *cobra.Command, w io.Writer, t source.Trial) {
 		}
 	}
 	if t.Masked && t.Pages > 0 {
-		cli.Printf(cmd, w, "\nValues are masked: 9 is a digit, x a letter, * a non-ASCII character. See --show-values.\n")
+		cli.Printf(cmd, w,
+			"\nValues are masked: 9 is a digit, x a letter, * a non-ASCII character. See --show-values.\n")
 	}
 }

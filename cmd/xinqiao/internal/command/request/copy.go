@@ -66,17 +66,19 @@ whether the holder's certificate had been withdrawn.`,
 					"holder\t%s\nmade for\t%s\npurpose\t%s\nmatter\t%s\nitem\t%s %s\nuntil\t%s\nledger entry\t%s\n",
 					a.Holder, a.Recipient, a.Purpose, a.Matter, a.Item, a.Field, cli.LocalTime(a.Until), a.Entry)
 				if m := a.Manifest; m != nil {
-					cli.Printf(cmd, w, "rows\t%d (%d invalid, %d unassigned)\n", m.Rows, m.InvalidRows, m.UnassignedRows)
+					cli.Printf(cmd, w, "rows\t%d (%d invalid, %d unassigned)\n", m.Rows, m.InvalidRows,
+						m.UnassignedRows)
 				}
 				if result.Readable != "" {
-					cli.Printf(cmd, w, "readable\t%s, signed by %s\nQR code\t%s\n", cli.Visible(result.Readable), a.Recipient,
-						result.Code)
+					cli.Printf(cmd, w, "readable\t%s, signed by %s\nQR code\t%s\n", cli.Visible(result.Readable),
+						a.Recipient, result.Code)
 				}
 			})
 			if err != nil {
 				return err
 			}
-			if err := copyfile.Misused(a, exchange.Annotation{Recipient: here, Purpose: exchange.Purpose(purpose), Matter: exchange.Matter(matter)}, time.Now()); err != nil {
+			if err := copyfile.Misused(a, exchange.Annotation{Recipient: here, Purpose: exchange.Purpose(purpose),
+				Matter: exchange.Matter(matter)}, time.Now()); err != nil {
 				return cli.Exit(cli.ExitUnverified, err)
 			}
 			return nil
@@ -97,7 +99,8 @@ type checkedCopy struct {
 
 // checkCopy returns what a copy says of itself, if that is true, and this department where there is
 // one.
-func checkCopy(cmd *cobra.Command, act admin.CopyAct, holder []byte, root string) (a exchange.Annotation, here exchange.Dept, err error) {
+func checkCopy(cmd *cobra.Command, act admin.CopyAct, holder []byte, root string) (a exchange.Annotation,
+	here exchange.Dept, err error) {
 	if root != "" {
 		file, err := os.ReadFile(root)
 		if err != nil {

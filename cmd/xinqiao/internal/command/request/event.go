@@ -115,8 +115,7 @@ func newDeadLetterList() *cobra.Command {
 	}, admin.ListDeadLetters(), func(cmd *cobra.Command, w io.Writer, page exchange.DeadLetterPage) string {
 		cli.Header(cmd, w, "SYSTEM\tEVENT\tTYPE\tFAILED\tERROR")
 		for _, l := range page.DeadLetters {
-			cli.Row(w, l.System, l.Event.ID, l.Event.Type, cli.LocalTime(l.Failed),
-				cli.OneCell(l.Error))
+			cli.Row(w, l.System, l.Event.ID, l.Event.Type, cli.LocalTime(l.Failed), cli.OneCell(l.Error))
 		}
 		return page.Next
 	})

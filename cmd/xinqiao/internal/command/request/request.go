@@ -31,6 +31,7 @@ the authority field of requests.` + apiform.SubjectHelp,
     --view civil/marriage-record:marital_status --statute 公共租赁住房管理办法:第七条:审核申请人的婚姻状况`,
 		Method: http.MethodPost, Path: "/api/v1/duties",
 		Fields: append(apiform.ScopeFields("30d", "1"), apiform.PeriodicField(),
-			cli.NewField("statute", "legal provision, as `ACT:ARTICLE:DUTY`; repeatable", "statutes", apiform.Each(parseStatute))),
+			cli.NewField("statute", "legal provision, as `ACT:ARTICLE:DUTY`; repeatable", "statutes",
+				apiform.Each(parseStatute))),
 	}.Command()
 }

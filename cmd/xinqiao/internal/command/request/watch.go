@@ -17,7 +17,7 @@ func newWatchCommand() *cobra.Command {
 xinqiao manual integrate/watches.`,
 	}
 	subject := apiform.SubjectField()
-	item := cli.NewField("item", "catalogue `item`, as CLASS/NAME", "item", apiform.Text())
+	item := apiform.TextField("item", "catalogue `item`, as CLASS/NAME")
 	return cli.Parent(cmd, cli.APICommands([]cli.APICommand{
 		{Use: "create", Short: "Create a watch",
 			Long: `Ask a holder to report each change of the given fields. The legal basis must be periodic, and the
@@ -27,14 +27,14 @@ holder's rule must allow watches. Each report uses one read of the legal basis.`
     --authority 0123456789abcdef0123456789abcdef`,
 			Method: http.MethodPost, Path: "/api/v1/watches",
 			Fields: []cli.Field{
-				cli.NewField("holder", "`department` that holds the records", "holder", apiform.Text()), item, subject,
+				apiform.TextField("holder", "`department` that holds the records"), item, subject,
 				cli.NewField("field", "`name` of a field to watch; repeatable", "fields", apiform.Each(valueView)),
-				cli.NewField("purpose", "purpose `code` from the baseline", "purpose", apiform.Text()),
+				apiform.TextField("purpose", "purpose `code` from the baseline"),
 				apiform.MatterField(),
 				apiform.CaseField(),
-				cli.NewField("operator", "roster ID of the responsible `operator`", "operator", apiform.Text()),
-				cli.NewField("supervisor", "roster ID of the approving `operator`", "supervisor", apiform.Text()),
-				cli.NewField("authority", "`ID` of the periodic consent or duty", "authority", apiform.Text()),
+				apiform.TextField("operator", "roster ID of the responsible `operator`"),
+				apiform.TextField("supervisor", "roster ID of the approving `operator`"),
+				apiform.TextField("authority", "`ID` of the periodic consent or duty"),
 			}},
 		{Use: "list", Short: "List this system's watches", Example: "  xinqiao watch list",
 			Method: http.MethodGet, Path: "/api/v1/watches",
@@ -49,7 +49,8 @@ holder's rule must allow watches. Each report uses one read of the legal basis.`
 that watch them. The result does not show whether there are any.` + apiform.SubjectHelp,
 			Example: "  xinqiao watch report --item social/insurance-record --field status --subject-file who",
 			Method:  http.MethodPost, Path: "/api/v1/changes",
-			Fields: []cli.Field{item, subject, cli.NewField("field", "`name` of a changed field; repeatable", "fields", apiform.Texts())}},
+			Fields: []cli.Field{item, subject,
+				cli.NewField("field", "`name` of a changed field; repeatable", "fields", apiform.Texts())}},
 	})...)
 }
 

@@ -183,8 +183,7 @@ func (f *nodeInit) settle(cmd *cobra.Command) error {
 func (f *nodeInit) check(cmd *cobra.Command) error {
 	if d := exchange.Dept(f.dept); !d.Valid() || d == exchange.Authority {
 		return cli.Usagef(cmd,
-			"--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter",
-			f.dept)
+			"--dept %q is not a department ID: want 2 to 32 of a-z, 0-9 and -, starting with a letter", f.dept)
 	}
 	if err := f.checkAddresses(cmd); err != nil {
 		return err
@@ -208,7 +207,8 @@ func (f *nodeInit) directories() error {
 	if f.data == "" {
 		f.data = f.dir
 	}
-	for _, dir := range []string{f.dir, filepath.Join(f.dir, pki.RulesDir), filepath.Join(f.data, "data"), filepath.Join(f.data, "vault")} {
+	for _, dir := range []string{f.dir, filepath.Join(f.dir, pki.RulesDir), filepath.Join(f.data, "data"),
+		filepath.Join(f.data, "vault")} {
 		info, err := os.Stat(dir)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
@@ -315,7 +315,8 @@ func (f *nodeInit) texts() error {
 
 // awaited lists what only others can make, and reports whether some of it is missing.
 func (f *nodeInit) awaited() (missing bool) {
-	for _, c := range [][2]string{{pki.SignFile, "the CA"}, {pki.EncFile, "the CA"}, {pki.WebFile, "the CA"}, {pki.WebKeyFile, "the CA"}, {pki.GenesisFile, "the authority"},
+	for _, c := range [][2]string{{pki.SignFile, "the CA"}, {pki.EncFile, "the CA"}, {pki.WebFile, "the CA"},
+		{pki.WebKeyFile, "the CA"}, {pki.GenesisFile, "the authority"},
 		{pki.AdminsFile, "xinqiao admin key"}} {
 		path, from := filepath.Join(f.dir, c[0]), c[1]
 		if _, err := os.Stat(path); err == nil {

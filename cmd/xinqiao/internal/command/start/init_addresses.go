@@ -48,8 +48,7 @@ func (f *nodeInit) checkAddresses(cmd *cobra.Command) error {
 		}
 		for _, other := range [][2]string{{listening[listen], listen}, {advertised[public], public}} {
 			if other[0] != "" {
-				return cli.Usagef(cmd,
-					"--%s and --%s are both %s: use different ports", flag, other[0], other[1])
+				return cli.Usagef(cmd, "--%s and --%s are both %s: use different ports", flag, other[0], other[1])
 			}
 		}
 		listening[listen], advertised[public] = flag, flag

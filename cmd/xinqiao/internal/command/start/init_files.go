@@ -17,10 +17,7 @@ import (
 
 // quoted writes a text as YAML and JSON alike read it.
 func quoted(s string) string {
-	b, err := json.Marshal(s)
-	if err != nil {
-		return `""` // no string fails
-	}
+	b, _ := json.Marshal(s) // no string fails
 	return string(b)
 }
 

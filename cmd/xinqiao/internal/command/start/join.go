@@ -90,10 +90,13 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 		f.reply = &reply
 	}
 	base := filepath.Dir(f.config)
-	files := []sent{{pki.SignFile, cfg.SignCert, 0o644, true, &in.Sign}, {pki.EncFile, cfg.EncCert, 0o644, true, &in.Enc},
+	files := []sent{{pki.SignFile, cfg.SignCert, 0o644, true, &in.Sign},
+		{pki.EncFile, cfg.EncCert, 0o644, true, &in.Enc},
 		{pki.WebFile, cfg.Web.Cert, 0o644, true, &in.WebCert}, {pki.WebKeyFile, cfg.Web.Key, 0o600, true, &in.WebKey},
-		{pki.GenesisFile, cfg.Genesis, 0o644, true, &in.Genesis}, {pki.TrustFile, filepath.Join(base, pki.TrustFile), 0o644, false, &in.Trust},
-		{pki.OrderFile, "", 0, false, &in.Order}, {pki.CRLFile, cmp.Or(cfg.CRL, filepath.Join(base, pki.CRLFile)), 0o644,
+		{pki.GenesisFile, cfg.Genesis, 0o644, true, &in.Genesis},
+		{pki.TrustFile, filepath.Join(base, pki.TrustFile), 0o644, false, &in.Trust},
+		{pki.OrderFile, "", 0, false, &in.Order},
+		{pki.CRLFile, cmp.Or(cfg.CRL, filepath.Join(base, pki.CRLFile)), 0o644,
 			cfg.CRL != "", &crl},
 		{pki.WebCAFile, filepath.Join(base, pki.WebCAFile), 0o644, false, &webCA},
 		{pki.MembersFile, pki.MembersPath(cfg), 0o644, false, &in.Members}}
@@ -137,7 +140,8 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 	err = cli.Showf(cmd, j,
 		"ledger       %s\ngenesis      %s (SM3)\nauthority    %s\ndepartment   %s, "+
 			"until %s\nreached      %s\nnot reached  %s\n",
-		j.Origin, j.Genesis, j.Authority, j.Department, cli.LocalTime(j.Until), cli.Dash(strings.Join(j.Reached, ", ")), cli.Dash(strings.Join(j.Unreachable, ", ")))
+		j.Origin, j.Genesis, j.Authority, j.Department, cli.LocalTime(j.Until), cli.Dash(strings.Join(j.Reached, ", ")),
+		cli.Dash(strings.Join(j.Unreachable, ", ")))
 	if err == nil {
 		f.next(cmd, j)
 	}
@@ -198,15 +202,18 @@ func joinError(err error) error {
 	return pki.Advise(cli.Advise(err,
 		cli.On(node.ErrGenesisDigest, cli.ExitUnverified,
 			"do not use the file; ask the sharing authority to resend it, and investigate how it was delivered"),
-		cli.On(node.ErrOtherGenesis, cli.ExitUnverified, "a node cannot change ledgers; run xinqiao init in a new directory"),
+		cli.On(node.ErrOtherGenesis, cli.ExitUnverified,
+			"a node cannot change ledgers; run xinqiao init in a new directory"),
 		cli.On(node.ErrNotOurs, cli.ExitUnverified,
 			"inspect it with xinqiao pki show FILE, and ask the CA to certify the requests from xinqiao init"),
 		cli.On(node.ErrAddress, cli.ExitUnverified,
 			"fix listen or advertise in node.yaml, "+
 				"or ask the sharing authority to sign the right address (xinqiao member set)"),
 		cli.On(node.ErrGenesis, cli.ExitUnverified, "do not use the file; get genesis.json from the sharing authority"),
-		cli.On(governance.ErrOrder, cli.ExitUnverified, "order.xq must be the output of xinqiao member set; the file is optional"),
-		cli.On(node.ErrNotAdmitted, cli.ExitUnverified, "contact the sharing authority; do not install these files manually"),
+		cli.On(governance.ErrOrder, cli.ExitUnverified,
+			"order.xq must be the output of xinqiao member set; the file is optional"),
+		cli.On(node.ErrNotAdmitted, cli.ExitUnverified,
+			"contact the sharing authority; do not install these files manually"),
 		cli.On(cert.ErrForeign, cli.ExitUnverified,
 			"the certificate and the genesis file belong to different exchanges; contact the sharing authority"),
 		cli.On(node.ErrUnreached, cli.ExitFailed,

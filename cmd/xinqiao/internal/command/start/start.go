@@ -14,7 +14,8 @@ import (
 
 // Commands returns the commands of this help group. Some run other commands, in a tree that root makes.
 func Commands(root func() *cobra.Command) []*cobra.Command {
-	return []*cobra.Command{newDemoCommand(), newTrialCommand(root), newSandboxCommand(), newInitCommand(), newJoinCommand(root)}
+	return []*cobra.Command{newDemoCommand(), newTrialCommand(root), newSandboxCommand(), newInitCommand(),
+		newJoinCommand(root)}
 }
 
 // program returns a new tree of all commands.

@@ -108,7 +108,8 @@ func printTrial(cmd *cobra.Command, t *trial.Trial) error {
 		}
 	})
 	cli.Notef(cmd, "The nodes run until xinqiao trial stop%s. Next, add a CSV or .xlsx file:\n"+
-		"  xinqiao item add my/item --config %s --file FILE\n", render.TrialDirFlag(t), cli.Visible(t.Config(trial.Holder)))
+		"  xinqiao item add my/item --config %s --file FILE\n", render.TrialDirFlag(t),
+		cli.Visible(t.Config(trial.Holder)))
 	return err
 }
 
@@ -124,7 +125,8 @@ func newTrialStop(t *trial.Trial) *cobra.Command {
 			if err := t.Stop(cmd.Context()); err != nil {
 				return err
 			}
-			cli.Notef(cmd, "Stopped. Resume with xinqiao trial start%s, or delete %s.\n", render.TrialDirFlag(t), cli.Visible(t.Dir))
+			cli.Notef(cmd, "Stopped. Resume with xinqiao trial start%s, or delete %s.\n", render.TrialDirFlag(t),
+				cli.Visible(t.Dir))
 			return nil
 		},
 	}

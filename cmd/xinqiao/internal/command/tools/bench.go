@@ -67,11 +67,13 @@ func benchLedger(cmd *cobra.Command, f *benchFlags) error {
 	}
 	if f.entries > 0 {
 		return measure(cmd, printSizeBench, func(dir string) (bench.SizeReport, error) {
-			return bench.Size(cmd.Context(), bench.SizeOptions{Dir: dir, Entries: f.entries, Progress: benchProgress(cmd)})
+			return bench.Size(cmd.Context(),
+				bench.SizeOptions{Dir: dir, Entries: f.entries, Progress: benchProgress(cmd)})
 		})
 	}
 	return measure(cmd, printLedgerBench, func(dir string) (bench.Report, error) {
-		return bench.Run(cmd.Context(), bench.Options{Dir: dir, For: time.Duration(f.seconds) * time.Second, Appenders: f.appenders, Full: f.full, Progress: benchProgress(cmd)})
+		return bench.Run(cmd.Context(), bench.Options{Dir: dir, For: time.Duration(f.seconds) * time.Second,
+			Appenders: f.appenders, Full: f.full, Progress: benchProgress(cmd)})
 	})
 }
 
@@ -104,8 +106,10 @@ func figure(w io.Writer, name, format string, args ...any) {
 func printSizeBench(w io.Writer, r bench.SizeReport) {
 	figure(w, "entries", "%d of %d bytes, %.0f on disk each", r.Entries, r.EntryBytes, r.DiskPerEntry)
 	figure(w, "applied", "%.0f/s, verified and on disk", r.ApplyPerSecond)
-	figure(w, "restart", "%.2f s until the newest entry is proven, with %.0f MiB on the process's heap", r.RestartSeconds, r.RestartHeapMiB)
-	figure(w, "proofs", "%.0f/s on one core; %.0f bytes, and %.0f of the frame's record", r.ProofsPerSec, r.ProofBytes, r.FrameBytes)
+	figure(w, "restart", "%.2f s until the newest entry is proven, with %.0f MiB on the process's heap",
+		r.RestartSeconds, r.RestartHeapMiB)
+	figure(w, "proofs", "%.0f/s on one core; %.0f bytes, and %.0f of the frame's record", r.ProofsPerSec, r.ProofBytes,
+		r.FrameBytes)
 	figure(w, "snapshot", "%.2f ms, %d bytes", r.ManifestMillis, r.ManifestBytes)
 	figure(w, "scrub", "%.1f s", r.ScrubSeconds)
 }
@@ -113,18 +117,26 @@ func printSizeBench(w io.Writer, r bench.SizeReport) {
 func printLedgerBench(w io.Writer, r bench.Report) {
 	figure(w, "limit ratio", "%.2f of the lower limit, which is %s", r.LimitRatio, r.Limit)
 	figure(w, "latency ratio", "%.1f times bare raft, with one appender", r.LatencyRatio)
-	figure(w, "entries", "%.0f/s from %d appenders on %d cores, %d bytes each", r.EntriesPerSecond, r.Appenders, r.Cores, r.EntryBytes)
+	figure(w, "entries", "%.0f/s from %d appenders on %d cores, %d bytes each", r.EntriesPerSecond, r.Appenders,
+		r.Cores, r.EntryBytes)
 	figure(w, "entry to receipt", "%.1f ms median, %.1f ms at 99 %%", r.P50, r.P99)
 	figure(w, "bare raft", "%.0f/s", r.BareRaft)
-	figure(w, "cryptography alone", "%.0f/s: %.0f µs of CPU an entry on all nodes, of %.0f µs used", r.Crypto, r.CryptoMicros, r.CPUMicros)
-	figure(w, "one appender", "%.2f ms median on the leader, %.2f ms at 99 %%; %.2f ms on another node; bare raft %.2f ms", r.OneP50, r.OneP99, r.ForwardedP50, r.BareOneP50)
-	figure(w, "one with rests", "%.2f ms median on the leader; bare raft %.2f ms: %.1f times", r.PacedP50, r.BarePacedP50, r.PacedRatio)
+	figure(w, "cryptography alone", "%.0f/s: %.0f µs of CPU an entry on all nodes, of %.0f µs used", r.Crypto,
+		r.CryptoMicros, r.CPUMicros)
+	figure(w, "one appender",
+		"%.2f ms median on the leader, %.2f ms at 99 %%; %.2f ms on another node; bare raft %.2f ms", r.OneP50,
+		r.OneP99, r.ForwardedP50, r.BareOneP50)
+	figure(w, "one with rests", "%.2f ms median on the leader; bare raft %.2f ms: %.1f times", r.PacedP50,
+		r.BarePacedP50, r.PacedRatio)
 	figure(w, "grouping", "%.1f entries a frame, %.1f frames a command", r.EntriesPerFrame, r.FramesPerBatch)
-	figure(w, "done meanwhile", "%d frames, %d verifications, %d second verdicts, %d cosignatures", r.Checked.Frames, r.Checked.Verifications,
+	figure(w, "done meanwhile", "%d frames, %d verifications, %d second verdicts, %d cosignatures", r.Checked.Frames,
+		r.Checked.Verifications,
 		r.Checked.SecondVerdicts, r.Checked.Cosignatures)
 	if r.Faults != nil {
-		figure(w, "leader crashes", "a writer waits %.0f ms at most, %d times", r.Faults.CrashMax, len(r.Faults.CrashGaps))
-		figure(w, "planned restarts", "a writer waits %.0f ms at most, %d times", r.Faults.PlannedMax, len(r.Faults.PlannedGaps))
+		figure(w, "leader crashes", "a writer waits %.0f ms at most, %d times", r.Faults.CrashMax,
+			len(r.Faults.CrashGaps))
+		figure(w, "planned restarts", "a writer waits %.0f ms at most, %d times", r.Faults.PlannedMax,
+			len(r.Faults.PlannedGaps))
 	}
 }
 
@@ -179,7 +191,8 @@ delay.`,
 				return cli.Usagef(cmd, "--entries %d: want 1000 to 10000000", f.entries)
 			}
 			return measure(cmd, printSearchBench, func(dir string) (bench.SearchReport, error) {
-				return bench.Search(cmd.Context(), bench.SizeOptions{Dir: dir, Entries: f.entries, Progress: benchProgress(cmd)})
+				return bench.Search(cmd.Context(),
+					bench.SizeOptions{Dir: dir, Entries: f.entries, Progress: benchProgress(cmd)})
 			})
 		},
 	}, workDirFlags)

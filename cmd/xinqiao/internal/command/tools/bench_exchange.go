@@ -41,8 +41,7 @@ no overhead.`,
 			case clients < 1 || clients > 1024:
 				return cli.Usagef(cmd, "--clients %d: want 1 to 1024", clients)
 			case nodes < len(demo.Departments()) || nodes > demo.MaxNodes:
-				return cli.Usagef(cmd, "--nodes %d: want %d to %d", nodes, len(demo.Departments()),
-					demo.MaxNodes)
+				return cli.Usagef(cmd, "--nodes %d: want %d to %d", nodes, len(demo.Departments()), demo.MaxNodes)
 			case witnesses != 0 && witnesses < governance.MinWitnesses:
 				return cli.Usagef(cmd, "--witnesses %d: want at least %d, or 0 for all nodes", witnesses,
 					governance.MinWitnesses)
@@ -60,8 +59,10 @@ no overhead.`,
 				return err
 			}
 			return measure(cmd, printExchangeBench, func(dir string) (bench.Report, error) {
-				return bench.Run(cmd.Context(), bench.Options{Dir: dir, Exe: exe, For: time.Duration(seconds) * time.Second, Clients: clients, Mix: mix, FileMiB: file, Profiles: profiles,
-					Nodes: nodes, Witnesses: witnesses, Rate: rate,
+				return bench.Run(cmd.Context(), bench.Options{Dir: dir, Exe: exe,
+					For: time.Duration(seconds) * time.Second, Clients: clients, Mix: mix, FileMiB: file,
+					Profiles: profiles,
+					Nodes:    nodes, Witnesses: witnesses, Rate: rate,
 					Progress: benchProgress(cmd)})
 			})
 		},
@@ -84,14 +85,18 @@ func printExchangeBench(w io.Writer, r bench.Report) {
 	figure(w, "exchanges", "%.1f/s from %d clients on %d cores: %d with %d consents", r.ExchangesPerSecond, r.Clients,
 		r.Cores, r.Exchanges, r.Consents)
 	figure(w, "question to material", "%.1f ms median, %.1f ms at 99 %%", r.P50, r.P99)
-	figure(w, "one client", "%.1f ms median, %.1f ms at 99 %%; the entry takes %.1f ms of it on average", r.OneP50, r.OneP99, r.OneAppend)
-	figure(w, "CPU over cryptography", "%.1f: %.1f ms an exchange on all nodes, of which its cryptography needs %.1f ms", r.CPUOverCrypto, r.CPUMillis, r.CryptoMillis)
+	figure(w, "one client", "%.1f ms median, %.1f ms at 99 %%; the entry takes %.1f ms of it on average", r.OneP50,
+		r.OneP99, r.OneAppend)
+	figure(w, "CPU over cryptography",
+		"%.1f: %.1f ms an exchange on all nodes, of which its cryptography needs %.1f ms", r.CPUOverCrypto, r.CPUMillis,
+		r.CryptoMillis)
 	for _, name := range slices.Sorted(maps.Keys(r.Operations)) {
 		figure(w, "  "+name, "%.1f an exchange, %.4g µs each", r.Operations[name], r.Prices[name])
 	}
 	figure(w, "memory of all nodes", "%d MiB at each quarter of the time", r.MemoryMiB)
 	if f := r.File; f != nil {
-		figure(w, "a file", "%d MiB: %.1f s to the holder's node, %.1f s from there; memory from %d to %d MiB at the holder, %d to %d at the requester",
+		figure(w, "a file",
+			"%d MiB: %.1f s to the holder's node, %.1f s from there; memory from %d to %d MiB at the holder, %d to %d at the requester",
 			f.MiB, f.SentSeconds, f.FetchedSeconds, f.HolderMiB[0], f.HolderMiB[1], f.RequesterMiB[0], f.RequesterMiB[1])
 	}
 	figure(w, "errors", "%d", r.Errors)

@@ -55,7 +55,8 @@ A million exchanges need about 15 GB of disk.`,
 }
 
 func printGrowthBench(w io.Writer, r growth.Report) {
-	figure(w, "heap per exchange", "holder %.0f B, bystander %.0f B", r.HolderHeapPerExchange, r.BystanderHeapPerExchange)
+	figure(w, "heap per exchange", "holder %.0f B, bystander %.0f B", r.HolderHeapPerExchange,
+		r.BystanderHeapPerExchange)
 	for _, h := range []growth.History{r.Full, r.Small} {
 		start := func(name string, s growth.Start) {
 			figure(w, fmt.Sprintf("%s, %d exchanges", name, h.Exchanges),

@@ -138,7 +138,8 @@ func newSMVerify() *cobra.Command {
 				_, err := cli.Printf(cmd, cmd.OutOrStdout(), "valid\n")
 				return err
 			case gm.Split:
-				return cli.Exit(cli.ExitUnverified, errors.New("signature not valid: the two engines disagree about it, so it may have been crafted; keep the file and report it"))
+				return cli.Exit(cli.ExitUnverified,
+					errors.New("signature not valid: the two engines disagree about it, so it may have been crafted; keep the file and report it"))
 			}
 			return cli.Exit(cli.ExitUnverified,
 				errors.New("signature not valid: the file, key or signer ID (1234567812345678) does not match"))
@@ -226,7 +227,8 @@ the output is complete.`,
 				return err
 			}
 			defer from.Close()
-			err = fileio.WriteOutput(cmd, out, 0o600, func(to io.Writer) error { return unseal(to, from, key, []byte(context)) })
+			err = fileio.WriteOutput(cmd, out, 0o600,
+				func(to io.Writer) error { return unseal(to, from, key, []byte(context)) })
 			if errors.Is(err, envelope.ErrOpen) {
 				return cli.Exit(cli.ExitUnverified,
 					cli.Errorf("decrypt %s: %w: the file was modified, or --context is wrong", in, err))
