@@ -113,8 +113,11 @@ func helpKeys() map[string]string {
 	for _, cmd := range commandTree(root) {
 		add := func(text string) { keys[strings.Join(strings.Fields(text), " ")] = cmd.CommandPath() }
 		add(cmd.Short)
-		if cmd.Name() == "help" || strings.HasPrefix(cmd.CommandPath(), "xinqiao completion") {
-			continue // the rest is cobra's text
+		if strings.HasPrefix(cmd.CommandPath(), "xinqiao completion") {
+			add(strings.Split(cmd.Long, "\n\n")[0])
+			continue // the rest of cobra's own help stays in English
+		} else if cmd.Name() == "help" {
+			continue
 		}
 		for _, group := range cmd.Groups() {
 			add(group.Title)

@@ -36,10 +36,11 @@ type APICommand struct {
 
 // Field binds a flag to a field of the request body, or to a query parameter of a GET.
 type Field struct {
-	flag, Usage string
-	name        string // in the request; "notice.hash" is the hash in its notice
-	read        Parser
-	otherwise   string // the default; "" omits the field
+	flag      string
+	Usage     string
+	name      string // in the request; "notice.hash" is the hash in its notice
+	read      Parser
+	otherwise string // the default; "" omits the field
 }
 
 // NewField returns a field without a default value.

@@ -77,7 +77,7 @@ func FlagList(l *Locale, cmd *cobra.Command, flags *pflag.FlagSet) string {
 		case f.Value.Type() == "string" && f.DefValue != "":
 			usage += fmt.Sprintf(l.Text(" (default %s)"), strconv.Quote(f.DefValue))
 		case f.Value.Type() == "duration" && f.DefValue == "0s":
-		case !slices.Contains([]string{"", "0", "false", "[]"}, f.DefValue):
+		case !slices.Contains([]string{"", "0", "false", "[]"}, f.DefValue), f.Value.Type() == "uintSlice": // as pflag
 			usage += fmt.Sprintf(l.Text(" (default %s)"), f.DefValue)
 		}
 		fmt.Fprintf(w, "  %s\t%s\n", strings.TrimRight(flagNames(f)+" "+value, " "), usage)

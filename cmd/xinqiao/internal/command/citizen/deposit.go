@@ -31,7 +31,8 @@ in writing, before two officers. Each reuse needs its own consent.` + apiform.Su
 			Fields: []cli.Field{
 				apiform.TextField("item", "catalogue `item`, such as deposit/lease"),
 				subject,
-				apiform.TextField("provenance", "`word`: submitted, or original_seen if an officer has compared the original").Default("submitted"),
+				apiform.TextField("provenance",
+					"`word`: submitted, or original_seen if an officer has compared the original").Default("submitted"),
 				cli.NewField("field", "a value, as `FIELD=VALUE`; repeatable", "fields", apiform.Each(parseFieldValue)),
 				cli.NewField("file", "a PDF, OFD, PNG or JPEG file, as `FIELD=PATH`; repeatable", depositFiles,
 					apiform.Each(parseFieldValue)),

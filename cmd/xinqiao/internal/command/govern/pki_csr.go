@@ -77,7 +77,8 @@ func (f *csrFlags) run(cmd *cobra.Command) error {
 		more += " --host " + h
 	}
 	if len(copies) > 0 {
-		more += " --licensed-ca ROOT.pem --licensed-sign " + pki.LicensedSignFile + " --licensed-enc " + pki.LicensedEncFile
+		more += " --licensed-ca ROOT.pem --licensed-sign " + pki.LicensedSignFile +
+			" --licensed-enc " + pki.LicensedEncFile
 	}
 	if len(copies) > 2 {
 		more += " --licensed-chain " + pki.LicensedChainFile

@@ -83,7 +83,8 @@ func newCatalogueList() *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 		RunE: cli.With(snapshot.Catalogue, func(cmd *cobra.Command, s governance.Standing, args []string) error {
 			list := cli.Filter(s.Catalogue.Items, func(e governance.CatalogueEntry) bool {
-				return (len(args) == 0 || string(e.Holder) == args[0]) && (!late || e.Late > 0) && (!disputed || len(e.Rivals) > 0)
+				return (len(args) == 0 || string(e.Holder) == args[0]) && (!late || e.Late > 0) &&
+					(!disputed || len(e.Rivals) > 0)
 			})
 			return cli.Show(cmd, list, func(w io.Writer) {
 				cli.Header(cmd, w, "HOLDER\tITEM\tVERSION\tSHARING\tGRADE\tSOURCE\tSTATE\tREVIEW BY")
