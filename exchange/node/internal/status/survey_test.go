@@ -17,6 +17,7 @@ import (
 func TestSurvey(t *testing.T) {
 	t.Parallel()
 	const timedOut = "no response within 2 seconds"
+	key := exchange.Messagef("no response within %d seconds", surveyTimeout/time.Second)
 	responses := map[exchange.Dept]peer.Status{
 		"ahead":   {Version: "0.2.0", Size: 100, Verified: 100},
 		"behind":  {Version: "0.2.0", Size: 90, Verified: 80, Halted: true},
@@ -29,8 +30,8 @@ func TestSurvey(t *testing.T) {
 		{Department: "release", Reachable: true, Version: "0.1.0", Lag: new(uint64(1))},
 		{Department: "garbled", Reachable: true, Version: "unknown", Lag: new(uint64(0))},
 		{Department: "dead", Error: "connection refused"},
-		{Department: "hangs", Error: timedOut},
-		{Department: "hangs-too", Error: timedOut},
+		{Department: "hangs", Error: timedOut, ErrorKey: key},
+		{Department: "hangs-too", Error: timedOut, ErrorKey: key},
 	}
 	synctest.Test(t, func(t *testing.T) {
 		var got []admin.MemberStatus
