@@ -161,6 +161,7 @@ func TestRecoverLostMajority(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 240*time.Second)
 	defer cancel()
 	before := askUntil(ctx, t, c, "question-before", subsidy(t, c, 1))
+	awaitCosignatures(t, c, demo.Minzheng, demo.Gongan)
 	healthy := p.standing(demo.Zhujian, false)
 	lost := []string{"--lost", "minzheng", "--lost", "gongan", "--reason", "机房失火"}
 	signed := func(standing string, more ...string) int {
@@ -322,5 +323,23 @@ func (p *people) returns(ctx context.Context, dept exchange.Dept) {
 			t.Fatal(err)
 		}
 		return s.Member(dept).Vote == node.Votes
+	})
+}
+
+// awaitCosignatures adds entries until a surviving node has seen each department in a checkpoint. Only its own
+// cosignature proves to an emptied node that it ran before, and a young ledger's few checkpoints may all lack it.
+func awaitCosignatures(t *testing.T, c nodetest.Processes, missing ...exchange.Dept) {
+	t.Helper()
+	last, next := "", 10
+	wait.Until(t, "the voters have cosigned", func() bool {
+		note, err := c.Client(demo.Weijian).Checkpoint(t.Context())
+		if err != nil || note == last {
+			return false
+		}
+		missing = slices.DeleteFunc(missing, func(d exchange.Dept) bool { return strings.Contains(note, "— "+string(d)) })
+		if last, next = note, next+1; len(missing) > 0 {
+			subsidy(t, c, next)
+		}
+		return len(missing) == 0
 	})
 }
