@@ -18,6 +18,6 @@ const (
 // record.
 func Explain(law profile.Profile, code exchange.Code, language string) (text, article, remedy string) {
 	in := func(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(lang.Of(language)) }
-	e, cited := explanationOf(code), law.Denials[string(code)]
+	e, cited := explanations[code], law.Denials[string(code)]
 	return in(e.meaningZH, e.meaningEN), in(cited.ZH, cited.EN), in(e.remedyZH, e.remedyEN)
 }

@@ -188,7 +188,8 @@ func TestRecoverLostMajority(t *testing.T) {
 		"one lost that has no vote":        {"--lost", "minzheng", "--lost", "gongan", "--lost", "weijian"},
 		"itself lost":                      {"--lost", "minzheng", "--lost", "zhujian"},
 	} {
-		if _, code := p.sign(append([]string{"member", "recover", "--standing", standing, "--reason", "r", "--out", "recovery.xq"}, args...)...); code != cli.ExitDenied {
+		if _, code := p.sign(append([]string{"member", "recover", "--standing", standing, "--reason", "r", "--out",
+			"recovery.xq"}, args...)...); code != cli.ExitDenied {
 			t.Errorf("%s: exit code %d", what, code)
 		}
 	}
@@ -243,16 +244,29 @@ func (p *people) refusedRecoveries(standing string) {
 		code        int
 	}{
 		{"signed by the department itself", p.forge(standing, stranger, time.Now(), none), cli.ExitUnverified},
-		{"for another ledger", p.forge(standing, own, time.Now(), func(s *node.Standing, _ []ledger.FactChange) { s.Origin = "evil.example/ledger" }), cli.ExitUnverified},
-		{"for another node", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Node = demo.Renshe })), cli.ExitUnverified},
+		{"for another ledger", p.forge(standing, own, time.Now(), func(s *node.Standing,
+			_ []ledger.FactChange) {
+			s.Origin = "evil.example/ledger"
+		}), cli.ExitUnverified},
+		{"for another node", p.forge(standing, own, time.Now(), edit(t,
+			func(r *ledger.Recovery) { r.Node = demo.Renshe })), cli.ExitUnverified},
 		{"too old", p.forge(standing, own, time.Now().Add(-11*time.Minute), none), cli.ExitUnverified},
 		{"of the future", p.forge(standing, own, time.Now().Add(11*time.Minute), none), cli.ExitUnverified},
-		{"after another order", p.forge(standing, own, time.Now(), func(s *node.Standing, _ []ledger.FactChange) { s.Seq++ }), cli.ExitUnverified},
-		{"from another history", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Root[0] ^= 1 })), cli.ExitUnverified},
-		{"from a longer log", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Index++ })), cli.ExitUnverified},
-		{"although somebody lost answers", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Lost = []exchange.Dept{demo.Gongan, demo.Weijian} })), cli.ExitDenied},
+		{"after another order", p.forge(standing, own, time.Now(), func(s *node.Standing,
+			_ []ledger.FactChange) {
+			s.Seq++
+		}), cli.ExitUnverified},
+		{"from another history", p.forge(standing, own, time.Now(), edit(t,
+			func(r *ledger.Recovery) { r.Root[0] ^= 1 })), cli.ExitUnverified},
+		{"from a longer log", p.forge(standing, own, time.Now(), edit(t, func(r *ledger.Recovery) { r.Index++ })),
+			cli.ExitUnverified},
+		{"although somebody lost answers", p.forge(standing, own, time.Now(), edit(t,
+			func(r *ledger.Recovery) { r.Lost = []exchange.Dept{demo.Gongan, demo.Weijian} })), cli.ExitDenied},
 		{"no order at all", standing, cli.ExitUnverified},
-		{"another order", p.forge(standing, own, time.Now(), func(_ *node.Standing, c []ledger.FactChange) { slices.Reverse(c) }), cli.ExitUnverified},
+		{"another order", p.forge(standing, own, time.Now(), func(_ *node.Standing,
+			c []ledger.FactChange) {
+			slices.Reverse(c)
+		}), cli.ExitUnverified},
 	} {
 		if _, code := p.run("recover", "--config", p.config(demo.Zhujian), c.order); code != c.code {
 			t.Errorf("%s: exit code %d, want %d", c.what, code, c.code)
@@ -336,7 +350,10 @@ func awaitCosignatures(t *testing.T, c nodetest.Processes, missing ...exchange.D
 		if err != nil || note == last {
 			return false
 		}
-		missing = slices.DeleteFunc(missing, func(d exchange.Dept) bool { return strings.Contains(note, "— "+string(d)) })
+		missing = slices.DeleteFunc(missing, func(d exchange.Dept) bool {
+			return strings.Contains(note,
+				"— "+string(d))
+		})
 		if last, next = note, next+1; len(missing) > 0 {
 			subsidy(t, c, next)
 		}
