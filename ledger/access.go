@@ -64,7 +64,7 @@ func (a *Access) check(author exchange.Dept) error {
 	case a.Outcome != exchange.Allowed && a.Outcome != exchange.NoRecord && a.Outcome != exchange.Refused:
 		return bad("unknown outcome")
 	case (a.Outcome == exchange.Refused) != (a.Response == none):
-		return bad("a response is named exactly when one is released")
+		return bad("the response hash does not fit the outcome")
 	case a.Request == none || a.Body == none:
 		return bad("the commitment to request or body is missing")
 	case !isEpoch(a.Epoch):

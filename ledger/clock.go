@@ -196,7 +196,8 @@ func (l *Ledger) checkClock(f *parsedFrame, now time.Time, mayBeLate bool) error
 		return nil
 	}
 	if err := l.verifyClock(proof, now, now.Add(expiryMargin)); err != nil {
-		return refuse(exchange.Forged, exchange.CodeSignature, "the clock entry's cosignatures do not hold", "gather new cosignatures", err)
+		return refuse(exchange.Forged, exchange.CodeSignature, "the clock entry's cosignatures are invalid",
+			"gather new cosignatures", err)
 	}
 	return nil
 }

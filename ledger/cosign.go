@@ -198,7 +198,8 @@ func (l *Ledger) Accept(ctx context.Context, note []byte) error {
 		return err
 	}
 	if n.Origin != l.cfg.Origin {
-		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeBinding, Msg: "the checkpoint is of another ledger"}
+		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeBinding,
+			Msg: "the checkpoint is from a different ledger"}
 	}
 	if l.covers(n.Checkpoint) {
 		return nil
@@ -507,7 +508,7 @@ func (l *Ledger) dated(dept exchange.Dept, at time.Time, size uint64) error {
 		return err
 	}
 	if at.Before(last.At().Add(-ClockBound)) {
-		return fmt.Errorf("it says that it was made at %s, and the last entry is of %s", at, last.At())
+		return fmt.Errorf("it is dated %s, before the last entry (%s)", at, last.At())
 	}
 	l.mu.RLock()
 	cert := l.state.signCert(dept)

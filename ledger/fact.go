@@ -235,21 +235,21 @@ func (c *FactChange) check() error {
 	case !c.Type.pair() && !c.owner().Valid():
 		return bad("the key is not a department, or of its catalogue")
 	case (c.Type == FactBaseline || c.Type == FactRecovery) && c.Key != string(exchange.Authority):
-		return bad("baseline and recovery are the authority's")
+		return bad("the key of a baseline or recovery fact must name the authority")
 	case c.Type == FactWitnesses && (c.Key != string(exchange.Authority) || c.NotBefore != 0 || c.NotAfter != 0):
 		return bad("the witnesses have the authority's key and no validity period")
 	case c.Type.happened() && c.Action != Set:
-		return bad("what has happened is not withdrawn")
+		return bad("this type of fact cannot be withdrawn")
 	case (c.Type == FactMember || c.Type == FactCatalogueReview) && c.Key == string(exchange.Authority):
 		return bad("the authority is not a member")
 	case len(c.Content) > c.Type.room():
 		return bad("content is over the limit")
 	case c.NotBefore < 0 || c.NotAfter < 0 || c.NotAfter > lastSecond:
-		return bad("validity is of no time")
+		return bad("the validity period is out of range")
 	case c.NotAfter != 0 && c.NotAfter <= c.NotBefore:
 		return bad("validity ends before it begins")
 	case c.Action == Withdraw && (len(c.Content) > 0 || c.NotBefore != 0 || c.NotAfter != 0 || c.MaxReads != 0 || c.Replaces != 0 || c.Serial != 0):
-		return bad("a withdrawal names the fact alone")
+		return bad("a withdrawal may have only the fact's type and key")
 	case c.Action == Strike && (len(c.Content) == 0 || len(c.Content)%gm.HashSize != 0 || c.NotBefore != 0 || c.NotAfter != 0 || c.MaxReads != 0 || c.Serial != 0):
 		return bad("of a roster digests are struck, and nothing else is said")
 	case c.Type.pair() != (c.Provider != "") || c.Type.pair() != (c.Grantee != ""):

@@ -200,7 +200,7 @@ func (s Signed) Open(e gm.Engine, key gm.PublicKey) (FrameBody, Entry, error) {
 	}
 	switch {
 	case int(s.Pos) >= len(record.Leaves) || int(body.Count) != len(record.Leaves) || merkle.Root(e, record.Leaves) != body.Root || merkle.LeafHash(e, s.Entry) != record.Leaves[s.Pos]:
-		return body, Entry{}, fmt.Errorf("%w: the frame does not hold the entry", ErrFormat)
+		return body, Entry{}, fmt.Errorf("%w: the frame does not contain the entry", ErrFormat)
 	case !e.Verify(key, gm.Preimage(DomainFrame, record.Body), record.Sig):
 		return body, Entry{}, ErrSignature
 	}

@@ -78,7 +78,7 @@ func NewRebuild(cfg Config, note []byte, disputed []gm.Digest) (*Rebuild, error)
 	var err error
 	r.head, err = checkpoint.Parse(note)
 	if err == nil && r.head.Origin != cfg.Origin {
-		err = fmt.Errorf("%w: the checkpoint is of %q", ErrNotCosigned, r.head.Origin)
+		err = fmt.Errorf("%w: the checkpoint is from the ledger %q", ErrNotCosigned, r.head.Origin)
 	}
 	return r, err
 }

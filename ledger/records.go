@@ -30,7 +30,7 @@ func decodeFact(key, value []byte) (*Fact, error) {
 	f := r.Fact
 	f.Time = time.UnixMilli(r.Time).UTC()
 	if string(key) != string(recordOfFact(&f).Key) {
-		return nil, fmt.Errorf("%w: stored fact: it is another's", ErrFormat)
+		return nil, fmt.Errorf("%w: a stored fact has the wrong key", ErrFormat)
 	}
 	return &f, nil
 }

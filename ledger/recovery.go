@@ -53,7 +53,7 @@ func (r Recovery) check() error {
 	case !r.Node.Valid() || r.Node == exchange.Authority:
 		return bad("no node that goes on")
 	case r.Size == 0 || r.Index == 0 || r.Term == 0:
-		return bad("it does not say from where")
+		return bad("its size, index or term is missing")
 	case len(r.Lost) == 0 || len(r.Lost) > 16 || !slices.IsSorted(r.Lost) || len(slices.Compact(slices.Clone(r.Lost))) != len(r.Lost) || slices.Contains(r.Lost, r.Node):
 		return bad("the lost voters are not listed once, in order, without the one that goes on")
 	case strings.TrimSpace(r.Reason) == "" || len(r.Reason) > maxReason || strings.ContainsFunc(r.Reason, unicode.IsControl):

@@ -57,7 +57,7 @@ func ScrubWith(ctx context.Context, cfg Config, scratch Scratch) (sound uint64, 
 		return l.verified, fmt.Errorf("%w: the stored position is not that of its leaves", ErrFormat)
 	}
 	if _, err := cfg.Storage.Leaf(at.Leaves); !errors.Is(err, ErrNotFound) {
-		return l.verified, fmt.Errorf("%w: a leaf behind the last (%v)", ErrFormat, err)
+		return l.verified, fmt.Errorf("%w: a leaf after the last (%v)", ErrFormat, err)
 	}
 	if err := s.sameState(ctx); err != nil {
 		return l.verified, err

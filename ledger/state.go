@@ -347,7 +347,7 @@ func (s *State) restore(index uint64, b []byte, r FrameRecord) (newLeaf, error) 
 		first = entry
 	}
 	if !s.admits(first, leaf.Time) {
-		return newLeaf{}, bad("nobody has witnessed its time")
+		return newLeaf{}, bad("its time is not witnessed")
 	}
 	var accepted *acceptedFrame
 	if s.authors[entry.Author].Last != leaf.Frame {
@@ -355,7 +355,7 @@ func (s *State) restore(index uint64, b []byte, r FrameRecord) (newLeaf, error) 
 			return newLeaf{}, fmt.Errorf("leaf %d: %w", index, err)
 		}
 		if accepted.Dept != entry.Author {
-			return newLeaf{}, bad("its frame is another department's")
+			return newLeaf{}, bad("its frame is signed by a different department")
 		}
 		s.authors[entry.Author] = authorState{Seq: accepted.Seq, Last: leaf.Frame}
 	}

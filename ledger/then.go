@@ -126,7 +126,7 @@ func (l *Ledger) then(n Named) (*Fact, error) {
 			by = e.ID
 		}
 		if e.Fact == nil || e.Fact.Type != n.Type || e.Fact.Key != n.Key || leaf.Result != Committed {
-			return nil, fmt.Errorf("%w: entry %d is none", ErrFormat, at-1)
+			return nil, fmt.Errorf("%w: entry %d is not a committed version of the fact", ErrFormat, at-1)
 		}
 		if e.Fact.Action == Strike {
 			at = e.Fact.Replaces

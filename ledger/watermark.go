@@ -110,7 +110,7 @@ func (l *Ledger) verifyFrame(items []newLeaf) (*due, error) {
 	}
 	second := l.cfg.Second.Verify(key, msg, f.record.Sig)
 	if !first && !second {
-		return fail(fmt.Errorf("frame %d of %s: its signature does not hold", f.Seq, f.Dept))
+		return fail(fmt.Errorf("frame %d of %s: invalid signature", f.Seq, f.Dept))
 	}
 	if first == second {
 		return nil, nil

@@ -180,7 +180,7 @@ func deptOf(c *tx509.Certificate) (string, error) {
 	for _, name := range c.DNSNames {
 		if !strings.HasSuffix(strings.ToLower(strings.TrimSuffix(name, ".")), nameSuffix) {
 			if !hostForm.MatchString(name) {
-				return "", fmt.Errorf("%w: %q is no host name", ErrProfile, name)
+				return "", fmt.Errorf("%w: %q is not a host name", ErrProfile, name)
 			}
 			continue
 		}

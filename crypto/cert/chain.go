@@ -308,7 +308,7 @@ func checkCA(c *tx509.Certificate, pathLen int) error {
 	slices.Sort(have)
 	switch {
 	case !c.BasicConstraintsValid || !c.IsCA:
-		return fmt.Errorf("%w: it is no CA", ErrChain)
+		return fmt.Errorf("%w: it is not a CA certificate", ErrChain)
 	case !slices.Equal(have, want):
 		return fmt.Errorf("%w: extensions %v, want exactly %v of 2.5.29", ErrProfile, have, want)
 	case c.MaxPathLen != pathLen:

@@ -118,7 +118,7 @@ func parseLicensed(der []byte, usage Usage) (*tx509.Certificate, gm.PublicKey, e
 	}
 	switch {
 	case c.IsCA || c.KeyUsage&rootUsage != 0:
-		return nil, key, fmt.Errorf("%w: it is a CA's", ErrLicensed)
+		return nil, key, fmt.Errorf("%w: it is a CA certificate", ErrLicensed)
 	case permitsUsage(c, usage):
 		return c, key, nil
 	}

@@ -46,10 +46,10 @@ func DecodePEM(file []byte) ([]byte, error) {
 func joinChain(blocks []*pem.Block) ([]byte, error) {
 	extra := func(b *pem.Block) bool { return !isRollover(b.Bytes) }
 	if len(blocks) > maxLinks && slices.ContainsFunc(blocks[maxLinks:], extra) {
-		return nil, fmt.Errorf("%w: it holds more than %d blocks", ErrFile, maxLinks)
+		return nil, fmt.Errorf("%w: it has more than %d blocks", ErrFile, maxLinks)
 	}
 	if len(blocks) > 1 && bytes.Equal(blocks[0].Bytes, blocks[1].Bytes) {
-		return nil, fmt.Errorf("%w: it holds one certificate twice", ErrFile)
+		return nil, fmt.Errorf("%w: it contains a certificate twice", ErrFile)
 	}
 	var chain []byte
 	for _, b := range blocks {
@@ -66,16 +66,16 @@ func decodeBlocks(file []byte, most int, types ...string) ([]*pem.Block, error) 
 		var block *pem.Block
 		if block, rest = pem.Decode(rest); block == nil {
 			if len(blocks) == 0 {
-				return nil, fmt.Errorf("%w: it holds no PEM block", ErrFile)
+				return nil, fmt.Errorf("%w: it contains no PEM block", ErrFile)
 			}
 			return nil, fmt.Errorf("%w: unexpected data after the last block", ErrFile)
 		}
 		in, one := cryptobyte.String(block.Bytes), cryptobyte.String(nil)
 		switch {
 		case !slices.Contains(types, block.Type):
-			return nil, fmt.Errorf("%w: it holds a %q", ErrFile, block.Type)
+			return nil, fmt.Errorf("%w: it contains a %q", ErrFile, block.Type)
 		case len(blocks) == most:
-			return nil, fmt.Errorf("%w: it holds more than %d blocks", ErrFile, most)
+			return nil, fmt.Errorf("%w: it has more than %d blocks", ErrFile, most)
 		case len(block.Headers) > 0 || !in.ReadASN1Element(&one, cbasn1.SEQUENCE) || !in.Empty():
 			return nil, fmt.Errorf("%w: block %d is not one DER element", ErrFile, len(blocks)+1)
 		}

@@ -163,7 +163,7 @@ func checkRoot(c *tx509.Certificate) error {
 	case len(c.SubjectKeyId) == 0:
 		return fmt.Errorf("%w: it has no subject key identifier", ErrProfile)
 	case len(c.ExtKeyUsage)+len(c.UnknownExtKeyUsage) > 0:
-		return fmt.Errorf("%w: it limits the use of what it issues", ErrProfile)
+		return fmt.Errorf("%w: a CA certificate may not have an extended key usage", ErrProfile)
 	}
 	for _, e := range c.Extensions {
 		if number(e.Id) == extNameConstraints {

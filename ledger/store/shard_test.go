@@ -105,7 +105,7 @@ func same(t testing.TB, s *Store, all []ledger.Flush) {
 		t.Fatalf("position %+v, %d leaves, not those that were written", at, len(got))
 	}
 	if _, err := s.Leaf(uint64(len(want))); !errors.Is(err, ledger.ErrNotFound) {
-		t.Errorf("a leaf behind the last: %v", err)
+		t.Errorf("a leaf after the last: %v", err)
 	}
 	if _, err := s.Frame(gm.Digest{7}); !errors.Is(err, ledger.ErrNotFound) {
 		t.Errorf("an unknown frame: %v", err)

@@ -34,12 +34,16 @@ func TestLeftOutAccessesShow(t *testing.T) {
 		want    []*Chain
 		says    string
 	}{
-		"all of them":            {all, []*Chain{answers([]uint64{first, second, third}), refusal, after}, "complete up to the last"},
-		"without the first":      {all[1:], []*Chain{refusal, answers([]uint64{second, third}, first), after}, "omits at least"},
-		"without one in between": {[]uint64{first, third}, []*Chain{answers([]uint64{first, third}, second)}, "omits at least"},
-		"without the last":       {[]uint64{first, second}, []*Chain{answers([]uint64{first, second})}, "complete up to the last"},
-		"the last alone":         {[]uint64{third}, []*Chain{answers([]uint64{third}, second)}, "omits at least"},
-		"no access":              {[]uint64{0}, nil, "Entry 0"},
+		"all of them": {all, []*Chain{answers([]uint64{first, second, third}), refusal, after},
+			"complete up to the last"},
+		"without the first": {all[1:], []*Chain{refusal, answers([]uint64{second, third}, first), after},
+			"omits at least"},
+		"without one in between": {[]uint64{first, third}, []*Chain{answers([]uint64{first, third}, second)},
+			"omits at least"},
+		"without the last": {[]uint64{first, second}, []*Chain{answers([]uint64{first, second})},
+			"complete up to the last"},
+		"the last alone": {[]uint64{third}, []*Chain{answers([]uint64{third}, second)}, "omits at least"},
+		"no access":      {[]uint64{0}, nil, "Entry 0"},
 	} {
 		archive, err := Export(engine, w.depts["minzheng"], w.selection(t, c.entries))
 		if err != nil {

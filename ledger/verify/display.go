@@ -80,7 +80,8 @@ func (r Report) summary() phrase {
 	if r.Members < signers { // a former member cosigned, or the report was decoded from JSON
 		by = phrase{fmt.Sprintf("%d 个部门", signers), fmt.Sprint(signers)}
 	}
-	return phrase{subject.zh + "，该台账经 " + by.zh + "会签。", subject.en + " a ledger that " + by.en + " departments cosigned."}
+	return phrase{subject.zh + "，该台账经 " + by.zh + "会签。",
+		subject.en + " a ledger that " + by.en + " departments cosigned."}
 }
 
 func (d Evidence) entryCount() uint64 {

@@ -110,7 +110,8 @@ func (v *verifier) checkEndings(leaves map[uint64]ledger.Recorded) error {
 }
 
 func signedAfter(dept exchange.Dept, fingerprint gm.Digest, end uint64) error {
-	return fail(ReasonCertificate, certFile(dept, hex.EncodeToString(fingerprint[:])), "the certificate was used after entry %d revoked or replaced it", end)
+	return fail(ReasonCertificate, certFile(dept, hex.EncodeToString(fingerprint[:])),
+		"the certificate was used after entry %d revoked or replaced it", end)
 }
 
 // checkLast holds what was signed behind the last leaf, the tree head and the manifest, to certificates that had not ended. Nor
@@ -122,7 +123,8 @@ func (v *verifier) checkLast(endOf func(exchange.Dept, gm.Digest) (end uint64, e
 			return signedAfter(by.Dept, gm.Digest(b), end)
 		}
 		if tooEarly(at, v.newest) {
-			return fail(ReasonCertificate, certFile(by.Dept, by.Fingerprint), "the signature is dated %s, before the last entry (%s)", at.UTC(), v.newest)
+			return fail(ReasonCertificate, certFile(by.Dept, by.Fingerprint),
+				"the signature is dated %s, before the last entry (%s)", at.UTC(), v.newest)
 		}
 		return nil
 	}

@@ -77,7 +77,8 @@ func (v *verifier) readFork(b []byte) (err error) {
 		return fail(ReasonFork, fileFork, "%w", err)
 	}
 	if v.fork.Origin != v.trust.Origin {
-		return fail(ReasonOrigin, fileFork, "the file is from ledger %q, but the trust file is for %q", v.fork.Origin, v.trust.Origin)
+		return fail(ReasonOrigin, fileFork, "the file is from ledger %q, but the trust file is for %q", v.fork.Origin,
+			v.trust.Origin)
 	}
 	for i, der := range v.fork.Certificates[min(1, len(v.fork.Certificates)):] {
 		if bytes.Compare(v.fork.Certificates[i], der) >= 0 {

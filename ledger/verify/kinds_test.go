@@ -35,7 +35,8 @@ func TestSummedUpDenialsAreToldWithTheirNumber(t *testing.T) {
 		t.Errorf("%+v: %s", got, d)
 	}
 	for lang, words := range map[string][]string{
-		"en": {"summary of denials over the quota", "9900", "zhujian", "2026-03-02 16:30:00 +08:00 – 2026-03-02 16:40:00 +08:00"},
+		"en": {"summary of denials over the quota", "9900", "zhujian",
+			"2026-03-02 16:30:00 +08:00 – 2026-03-02 16:40:00 +08:00"},
 		"zh": {"超出配额的拒绝（汇总）", "9900", "zhujian", "2026-03-02 16:30:00 +08:00 – 2026-03-02 16:40:00 +08:00"},
 	} {
 		for _, word := range words {
@@ -65,7 +66,8 @@ func TestErasureIsToldWithItsReason(t *testing.T) {
 	if d := cmp.Diff(want, r.Entries[0].Erasure); d != "" || r.Entries[0].Kind != "erase" {
 		t.Errorf("%+v: %s", r.Entries[0], d)
 	}
-	for lang, words := range map[string][]string{"en": {"erasure of a detail", "requested by the person (PIPL Art. 47)", of.String()},
+	for lang, words := range map[string][]string{"en": {"erasure of a detail", "requested by the person (PIPL Art. 47)",
+		of.String()},
 		"zh": {"删除详情", "个人请求删除", of.String()}} {
 		for _, word := range words {
 			if text := r.Text(lang); !strings.Contains(text, word) {

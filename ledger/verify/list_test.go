@@ -50,7 +50,10 @@ func TestListCoversThreeYears(t *testing.T) {
 
 func TestListRefusesWhatTheExporterLeftOut(t *testing.T) {
 	for want, change := range map[string]func([]ListStatement, map[uint64]ledger.Recorded){
-		"entry 3, listed in the statement of holder": func(_ []ListStatement, e map[uint64]ledger.Recorded) { delete(e, 3) },
+		"entry 3, listed in the statement of holder": func(_ []ListStatement, e map[uint64]ledger.Recorded) {
+			delete(e,
+				3)
+		},
 		"to which entry 3 links back": func(s []ListStatement, e map[uint64]ledger.Recorded) {
 			delete(e, 2) // with the help of both parties
 			s[0].Accesses, s[1].Accesses = slices.Delete(s[0].Accesses, 1, 2), slices.Delete(s[1].Accesses, 1, 2)

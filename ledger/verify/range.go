@@ -105,7 +105,8 @@ func (w *walk) readProof() error {
 		return fail(ReasonInclusion, fileRangeProof, "%w", err)
 	}
 	if p.First != w.First || p.Next != w.Next || p.Size != w.head.Size || p.Next > p.Size {
-		return fail(ReasonInclusion, fileRangeProof, "the proof is for leaves %d to %d at tree size %d, want %d to %d at size %d", p.First, p.Next, p.Size, w.First, w.Next, w.head.Size)
+		return fail(ReasonInclusion, fileRangeProof,
+			"the proof is for leaves %d to %d at tree size %d, want %d to %d at size %d", p.First, p.Next, p.Size, w.First, w.Next, w.head.Size)
 	}
 	edge, err := hashesIn(p.Edge)
 	if err == nil {
@@ -364,7 +365,8 @@ func (w *walk) arrive() error {
 	}
 	for _, e := range w.engines {
 		if err := merkle.VerifyConsistency(e, w.Next, w.head.Size, w.path, roots[0], w.head.Root); err != nil {
-			return fail(ReasonInclusion, fileRange, "leaves %d to %d do not match the cosigned root: %w", w.First, w.Next-1, err)
+			return fail(ReasonInclusion, fileRange, "leaves %d to %d do not match the cosigned root: %w", w.First,
+				w.Next-1, err)
 		}
 	}
 	return nil

@@ -96,7 +96,8 @@ func TestARangeIsProven(t *testing.T) {
 	if diff := cmp.Diff(want, report.Range); diff != "" {
 		t.Error(diff)
 	}
-	if text := report.Text("en"); !strings.Contains(text, "\nEntries 3 – 7\n") || !strings.Contains(text, "2 access, 1 acknowledgement, 2 audited read") {
+	if text := report.Text("en"); !strings.Contains(text, "\nEntries 3 – 7\n") || !strings.Contains(text,
+		"2 access, 1 acknowledgement, 2 audited read") {
 		t.Errorf("the report says\n%s", text)
 	}
 }

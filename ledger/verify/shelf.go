@@ -310,7 +310,8 @@ func (v *verifier) judgedRange() error {
 		r = v.shelf.rejudged
 	}
 	if first := r.First; len(first) > 0 {
-		return fail(first[0].Reason, rangeLeaf(first[0].Entry), "%d of %d decisions failed re-evaluation: %s", r.Wrong, r.Wrong+r.Judged, first[0].Detail)
+		return fail(first[0].Reason, rangeLeaf(first[0].Entry), "%d of %d decisions failed re-evaluation: %s", r.Wrong,
+			r.Wrong+r.Judged, first[0].Detail)
 	}
 	accesses := uint64(0)
 	for _, n := range v.counted.outcomes {

@@ -49,7 +49,8 @@ func (s Signers) Follow(last, signed time.Time) error {
 		}
 	}
 	if tooEarly(signed, last) {
-		return fail(ReasonCertificate, fileCheckpoint, "a signature is dated %s, before the last entry (%s)", signed.UTC(), last.UTC())
+		return fail(ReasonCertificate, fileCheckpoint, "a signature is dated %s, before the last entry (%s)",
+			signed.UTC(), last.UTC())
 	}
 	return nil
 }

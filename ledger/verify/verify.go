@@ -232,7 +232,8 @@ func (v *verifier) checkManifest() error {
 	case m.Format != FormatEvidence:
 		return fail(ReasonFormat, fileManifest, "format %q: want %q", m.Format, FormatEvidence)
 	case m.Origin != v.trust.Origin:
-		return fail(ReasonOrigin, fileManifest, "the file is from ledger %q, but the trust file is for %q", m.Origin, v.trust.Origin)
+		return fail(ReasonOrigin, fileManifest, "the file is from ledger %q, but the trust file is for %q", m.Origin,
+			v.trust.Origin)
 	case m.Created.Location() != time.UTC || m.Created.Nanosecond() != 0:
 		return fail(ReasonManifest, fileManifest, "the creation time must be in UTC and in whole seconds")
 	case m.Entries == nil || (len(m.Entries) == 0) != (m.Range != nil) || !ascending(m.Entries):
@@ -411,7 +412,8 @@ func (v *verifier) cosigner(file string, c checkpoint.Cosignature) (by []Certifi
 		}
 	}
 	if len(by) == 0 {
-		return nil, key, cmp.Or(err, error(fail(ReasonCosignature, file, "no certificate of %q matches the cosignature's key", c.Name)))
+		return nil, key, cmp.Or(err, error(fail(ReasonCosignature, file,
+			"no certificate of %q matches the cosignature's key", c.Name)))
 	}
 	return by, key, nil
 }
@@ -464,7 +466,8 @@ func (v *verifier) checkInclusion(index uint64, leaf []byte) error {
 		return fail(ReasonInclusion, name, "%w", err)
 	}
 	if p.Index != index || p.Size != v.head.Size {
-		return fail(ReasonInclusion, name, "the proof is for index %d at tree size %d, want %d at size %d", p.Index, p.Size, index, v.head.Size)
+		return fail(ReasonInclusion, name, "the proof is for index %d at tree size %d, want %d at size %d", p.Index,
+			p.Size, index, v.head.Size)
 	}
 	path, err := hashesIn(p.Path)
 	if err != nil {
