@@ -52,18 +52,18 @@ func BenchmarkCase(b *testing.B) {
 		}
 		return p
 	}
-	asCase := func(round int) {
-		draft := must(system.PlanCase(b.Context(), plan(round, "case")))(b)
+	asCase := func(p cases.Plan) {
+		draft := must(system.PlanCase(b.Context(), p))(b)
 		for _, n := range must(system.SubmitCase(b.Context(), demo.SignOnPaper(draft)))(b).Needs {
 			if n.Required && !n.Status.Satisfied() {
 				b.Fatalf("%+v", n)
 			}
 		}
 	}
-	asCase(nodetest.Cases/2 - 1) // opens the connections between the nodes
+	asCase(plan(nodetest.Cases/2-1, "warm-up")) // opens the connections between the nodes
 	var together, separate cost
 	for round := 0; b.Loop(); round++ {
-		together.add(b, c, func() { asCase(round) })
+		together.add(b, c, func() { asCase(plan(round, "case")) })
 		separate.add(b, c, func() { oneByOne(b, system, definition, plan(round, "calls")) })
 	}
 	b.ReportMetric(together.wall.Seconds()*1000/float64(b.N), "case-ms")
