@@ -18,8 +18,8 @@ const (
 // Answer is the holder's side of an exchange. msg is a signed request, and from is the department that the connection
 // has authenticated. The result is an encoded reply for the requester's [Broker.Ask].
 //
-// A denial and "no record" are replies too: they pass through the same steps, so they are signed and recorded. An error
-// means that nothing was released.
+// A denial and "no record" are replies too: they pass through the same steps, so they are signed and recorded. Only
+// denials beyond denialQuota become errors; see countDenial. An error means that nothing was released.
 func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), holderTimeout) // finish even if the requester leaves
 	defer cancel()

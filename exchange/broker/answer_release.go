@@ -29,7 +29,7 @@ func (x *incoming) release(ctx context.Context, p prepared) (_ []byte, err error
 // releaseData returns the encrypted response if the ledger accepts the entry's receipt for it: the receipt is for these
 // exact bytes and has not expired, and nothing that the decision depends on was withdrawn after the commit.
 func (x *incoming) releaseData(ctx context.Context, p prepared) ([]byte, error) {
-	receipt, err := x.cfg.Ledger.Receipt(ctx, p.entry.ID) // only the ledger can construct one
+	receipt, err := x.cfg.Ledger.Receipt(ctx, p.entry.ID) // waits until this node has verified the entry
 	if err != nil {
 		return nil, party.LedgerError(opAnswer, err)
 	}

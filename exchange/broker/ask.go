@@ -11,11 +11,11 @@ import (
 const opAsk = "broker.Ask"
 
 // Ask is the requester's side of an exchange. It sends a request to its holder, and returns the answer once this node's
-// own replica of the ledger has the entry for it. A denial is an Answer, not an error.
+// own replica of the ledger has the entry for it. A recorded denial is an Answer, not an error.
 //
 // system is the calling system, which the API has authenticated, and key is its idempotency key. A retry with the same
-// key and request continues the same exchange, even after a crash of either node. Only if the request expired without
-// an answer does it start a new one, which gets its own entry and counts as another read.
+// key and request continues the same exchange, even after a crash of either node. If the request is unanswered and has
+// expired, or is about to, the retry starts a new exchange, which gets its own entry and counts as another read.
 func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Question) (none exchange.Answer, _ error) {
 	x := &outgoing{Broker: b, system: system, question: q}
 	if err := x.validate(ctx, key); err != nil { // 1. check the request's form

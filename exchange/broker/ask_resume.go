@@ -32,7 +32,7 @@ func (x *outgoing) resume(ctx context.Context) (answer exchange.Answer, done boo
 }
 
 // Answered returns a stored answer to the system that requested it. This appends no entry, so the node first catches up
-// with the leader: after a withdrawal, the answer is refused as a new request would be.
+// with the leader: after a withdrawal, it returns an error instead of the answer.
 func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answer, error) {
 	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Answered",
 		Msg:  "this system has no such exchange, or it has no response yet",

@@ -31,9 +31,8 @@ type Source interface {
 	Fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (material.Material, error)
 }
 
-// Peer carries a signed request to the holder's node and its reply back. An
-// error of kind Unavailable means that the request was not delivered; any other
-// means that it may have been.
+// Peer carries a signed request to the holder's node and its reply back. An error with CodePeerDown means that the
+// request was not sent. After any other error, the holder may have read the data and recorded the access.
 type Peer interface {
 	Ask(ctx context.Context, holder exchange.Dept, request []byte) ([]byte, error)
 	// Tell sends an encrypted message about a correction.

@@ -100,7 +100,8 @@ func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest) error {
 	b.addDenialStats(1, 0)
 	b.cfg.Crash("holder-after-count")
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeQuota, Op: "broker.Answer",
-		Msg: fmt.Sprintf("more than %d requests of this department were denied within %v; this one is counted on the ledger, as number %d", denialQuota, denialWindow, t.Counted),
+		Msg: fmt.Sprintf("more than %d requests of this department were denied within %v; "+
+			"this one will be counted on the ledger, as number %d", denialQuota, denialWindow, t.Counted),
 		Hint: "find out why the earlier requests were denied; " +
 			"denials are reported individually again after that period"}
 }

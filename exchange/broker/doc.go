@@ -25,8 +25,9 @@
 //   - The detail ("body") of an entry names the subject, fields and operator. The ledger has only its hash. It is
 //     sealed (encrypted) for the two parties and the sharing authority, which governs the members.
 //   - In a request, Authority is the legal basis, such as a consent.
-//   - The gate is the ledger's last check before a release, and a ledger.Receipt is the token that it demands. The
-//     exchange.Receipt in an Answer only tells the calling system where the entry is.
+//   - The gate is the ledger's last check before a release, and a ledger.Receipt is the token that it demands. A
+//     ledger.Gate says whether it also demands cosignatures. The exchange.Receipt in an Answer only tells the calling
+//     system where the entry is.
 //
 // The other files handle what follows an exchange: attachments, acknowledgements, retention and erasure. Consents,
 // notices and licences are packages under exchange/internal. They return their record changes to the broker, which

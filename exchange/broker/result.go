@@ -43,7 +43,7 @@ func (d *decision) noRecord() result {
 	return r
 }
 
-// denial returns a denial that uses no quota and reveals nothing about the subject.
+// denial returns a denial that uses no read or guess quota and reveals nothing about the subject.
 func denial(reasons ...exchange.Reason) result {
 	return result{outcome: exchange.Refused, reasons: reasons}
 }

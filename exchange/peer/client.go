@@ -33,7 +33,7 @@ type ClientConfig struct {
 // safe for concurrent use.
 //
 // Its errors are *exchange.Error, but for Forward. Kind Unavailable means that
-// nothing happened at the other node: it could not be reached or said so itself.
+// the other node could not be reached, or returned an error of that kind.
 // Undetermined means that the call may have been carried out.
 type Client struct {
 	cfg       ClientConfig
