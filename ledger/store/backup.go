@@ -14,6 +14,8 @@ import (
 // reader who does not tarry, and not for the ledger: what has been stored of that does
 // not change, and is read by Leaves and Frame.
 func (s *Store) Snapshot(fn func(Record) error) error {
+	s.snapshots.RLock()
+	defer s.snapshots.RUnlock()
 	return s.view(func(tx *bbolt.Tx) error {
 		for _, kind := range Kinds() {
 			c := in(tx, bucketOf(kind)).Cursor()

@@ -59,7 +59,7 @@ func Read(path, bucket string, back bool, w io.Writer) error {
 	if err != nil {
 		return harm(err)
 	}
-	return s.Close()
+	return errors.Join(s.recheck(), s.Close())
 }
 
 // harm tells damage from what else keeps a file from being opened: a full disk, missing

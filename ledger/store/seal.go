@@ -301,7 +301,7 @@ func (s *Store) room(next uint64) error {
 	s.mu.Lock()
 	inside := s.position.Leaves/s.width - next // shards' worth in the file, at least one
 	s.mu.Unlock()
-	used := uint64(fi.Size()) - uint64(s.db.Stats().FreePageN*s.pageSize)
+	used := uint64(fi.Size()) - uint64(s.databaseStats().FreePageN*s.pageSize)
 	if need := 2 * used / inside; disk.Free < need {
 		return fmt.Errorf("%w: %d MiB should be free", errNoRoom, need>>20)
 	}

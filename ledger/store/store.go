@@ -40,7 +40,6 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -101,17 +100,22 @@ type Options struct {
 // Store is a ledger.Storage and a durable key-value store. It is safe for
 // concurrent use.
 type Store struct {
-	path      string
+	path        string
+	markFrom    int64 // see closeDatabase; zero until Open has succeeded
+	lockTimeout time.Duration
+	maxBytes    int
+	openFile    func(name string, flag int, perm os.FileMode) (*os.File, error)
+	crash       func(point string)
+	onFailure   func(error)
+	width       uint64 // leaves of a shard
+	archive     *Archive
+	pageSize    int // of db, which does not tell it any more once it is closed
+
+	deferred  deferredCheck
+	snapshots sync.RWMutex // shared during a Snapshot, so that reclaim can wait for it without blocking others
+	reopening sync.RWMutex // protects db and file, as do turn and deferred: reclaim holds all three
 	db        *bbolt.DB
-	file      *os.File    // of db
-	markFrom  int64       // see closeDatabase; zero until Open has succeeded
-	unchecked atomic.Bool // Open skipped the check of the structure
-	openFile  func(name string, flag int, perm os.FileMode) (*os.File, error)
-	crash     func(point string)
-	onFailure func(error)
-	width     uint64 // leaves of a shard
-	archive   *Archive
-	pageSize  int // of db, which does not tell it any more once it is closed
+	file      *os.File // of db
 
 	sealing sync.Mutex // one at a time moves leaves into shards; taken before turn
 	run     context.Context
@@ -144,8 +148,8 @@ type write struct {
 	err   error
 }
 
-// Open opens or makes the store at path, whose directory exists. Unless the store was closed in good order,
-// opening reads the whole file's page structure, about a second for each gigabyte.
+// Open opens or makes the store at path, whose directory exists. The page structure of a large file is checked in
+// the background, where damage poisons the store.
 func Open(path string, o Options) (*Store, error) {
 	if o.LockTimeout == 0 {
 		o.LockTimeout = time.Second
@@ -158,7 +162,8 @@ func Open(path string, o Options) (*Store, error) {
 	if err := checkWidth(o.ShardLeaves); err != nil {
 		return nil, err
 	}
-	s := &Store{path: path, crash: o.Crash, onFailure: o.OnFailure, openFile: o.OpenFile, width: o.ShardLeaves}
+	s := &Store{path: path, crash: o.Crash, onFailure: o.OnFailure, openFile: o.OpenFile, width: o.ShardLeaves,
+		lockTimeout: o.LockTimeout, maxBytes: o.MaxBytes}
 	s.run, s.stop = context.WithCancel(context.Background())
 	if s.crash == nil {
 		s.crash = func(string) {}
@@ -166,45 +171,23 @@ func Open(path string, o Options) (*Store, error) {
 	if s.openFile == nil {
 		s.openFile = os.OpenFile
 	}
-	skipped, err := checkStructure(path, o.LockTimeout)
-	if err != nil {
-		return nil, fmt.Errorf("open store %s: %w", path, err)
-	}
-	var file *os.File
-	err = guard(func() (err error) {
-		s.db, err = bbolt.Open(path, 0o600, &bbolt.Options{
-			Timeout: o.LockTimeout,
-			// With a synced array freelist every commit rewrites the list of free
-			// pages: 11 times slower on an aged file.
-			NoFreelistSync: true,
-			FreelistType:   bbolt.FreelistMapType,
-			// Remapping waits for readers, and all others for it; address space costs nothing.
-			InitialMmapSize: 1 << 36,
-			MaxSize:         o.MaxBytes,
-			OpenFile: func(name string, flag int, perm os.FileMode) (_ *os.File, err error) {
-				file, err = s.openFile(name, flag, perm)
-				return file, err
-			},
-		})
-		return err
-	})
-	if err != nil && file != nil {
-		_ = file.Close() // bbolt has done so, unless it panicked and would hold the lock for ever
+	err := s.checkStructure()
+	if err == nil {
+		err = s.openDatabase()
 	}
 	if fresh && errors.Is(err, syscall.ENOSPC) {
 		_ = os.Remove(path) // the next start would take the partial file for a damaged one
 	}
-	if errors.Is(err, syscall.ENOMEM) {
-		err = fmt.Errorf("map 64 GiB of address space: %w; raise ulimit -v or LimitAS", err)
-	}
-	if errors.Is(err, bolterrors.ErrTimeout) {
-		return nil, fmt.Errorf("open store %s: %w", path, ErrLocked)
-	}
 	if err != nil {
 		return nil, fmt.Errorf("open store %s: %w", path, err)
 	}
-	s.file, s.pageSize = file, s.db.Info().PageSize
-	err = s.prepare(o.Origin, fresh)
+	s.pageSize = s.db.Info().PageSize
+	if s.deferred.crashPages > 0 {
+		s.deferred.crashed, err = s.db.Begin(false)
+	}
+	if err == nil {
+		err = s.prepare(o.Origin, fresh)
+	}
 	if err == nil {
 		err = s.openShards()
 	}
@@ -212,11 +195,50 @@ func Open(path string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open store %s: %w", path, err), s.Close())
 	}
-	if s.markFrom = markFrom; skipped {
+	if s.markFrom = markFrom; s.deferred.due {
 		s.recheckSoon()
 	}
 	s.sealSoon(0) // goes on with what was begun; the next checkpoint begins more
 	return s, nil
+}
+
+// openDatabase sets s.db and s.file, unless it fails.
+func (s *Store) openDatabase() error {
+	// Remapping waits for readers, and all others for it; address space costs nothing.
+	mapping := 1 << 36
+	if info, err := os.Stat(s.path); err == nil {
+		mapping = max(mapping, 2*int(info.Size()))
+	}
+	var file *os.File
+	err := guard(func() error {
+		db, err := bbolt.Open(s.path, 0o600, &bbolt.Options{
+			Timeout: s.lockTimeout,
+			// With a synced array freelist every commit rewrites the list of free
+			// pages: 11 times slower on an aged file.
+			NoFreelistSync:  true,
+			FreelistType:    bbolt.FreelistMapType,
+			InitialMmapSize: mapping,
+			MaxSize:         s.maxBytes,
+			OpenFile: func(name string, flag int, perm os.FileMode) (_ *os.File, err error) {
+				file, err = s.openFile(name, flag, perm)
+				return file, err
+			},
+		})
+		if err == nil {
+			s.db, s.file = db, file
+		}
+		return err
+	})
+	if err != nil && file != nil {
+		_ = file.Close() // bbolt has done so, unless it panicked and would hold the lock for ever
+	}
+	if errors.Is(err, syscall.ENOMEM) {
+		return fmt.Errorf("map %d GiB of address space: %w; raise ulimit -v or LimitAS", mapping>>30, err)
+	}
+	if errors.Is(err, bolterrors.ErrTimeout) {
+		return ErrLocked
+	}
+	return err
 }
 
 // prepare makes the buckets of a new file, and of an older one those it lacks,
@@ -273,6 +295,9 @@ func (s *Store) Close() error {
 	s.stop() // under mu, so that nobody begins behind it
 	s.mu.Unlock()
 	s.wg.Wait()
+	s.deferred.Lock()
+	defer s.deferred.Unlock()
+	s.deferred.release()
 	s.turn.Lock()
 	defer s.turn.Unlock()
 	s.mu.Lock()
@@ -322,12 +347,18 @@ func (s *Store) Stats() Stats {
 	if st.Failed {
 		return st
 	}
-	b := s.db.Stats()
+	b := s.databaseStats()
 	st.FreePages, st.Readers, st.PageSize = b.FreePageN+b.PendingPageN, b.OpenTxN, s.pageSize
 	if fi, err := os.Stat(s.path); err == nil {
 		st.Bytes += fi.Size()
 	}
 	return st
+}
+
+func (s *Store) databaseStats() bbolt.Stats {
+	s.reopening.RLock()
+	defer s.reopening.RUnlock()
+	return s.db.Stats()
 }
 
 // SealErr returns why the last attempt to write a shard failed, or nil. Unlike Stats, it makes no system call.
@@ -423,8 +454,10 @@ func (s *Store) update(fn func(*bbolt.Tx) error) error {
 	return tx.Commit()
 }
 
-// view runs fn in a read transaction. A damaged record poisons the store.
+// view runs fn in a read transaction. fn must not start another. A damaged record poisons the store.
 func (s *Store) view(fn func(*bbolt.Tx) error) error {
+	s.reopening.RLock()
+	defer s.reopening.RUnlock()
 	if err := s.Err(); err != nil {
 		return err
 	}
@@ -440,6 +473,9 @@ func (s *Store) view(fn func(*bbolt.Tx) error) error {
 
 // poison has every later call fail, and returns with what.
 func (s *Store) poison(cause error) error {
+	if info, err := os.Stat(s.path); err == nil && info.Size() >= markFrom && errors.Is(cause, ErrCorrupt) {
+		_ = os.WriteFile(markPath(s.path), nil, 0o600) // a mark that does not fit makes the next Open check the file
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.failed == nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -13,45 +14,65 @@ import (
 	"xinqiao/ledger/internal/boltfile"
 )
 
-// Checking the structure of the database reads all of its pages, and so does bbolt to find the free ones. A large
-// database is spared both at Open if it was closed in good order: Close stores the freelist, and beside the file a mark
-// of its state. If the mark still fits, the check runs in the background.
+// Checking the structure of the database reads all of its pages, and so does bbolt to find the free ones. Open spares
+// a large database both; see "Startup" in DESIGN.md.
 const (
-	markFrom     = 32 << 20 // bytes of the database
-	recheckAfter = 30 * time.Second
+	markFrom = 32 << 20 // bytes of a large database
+	// maxAttempts bounds the consecutive starts that end before their deferred check. Each of them grows the file.
+	maxAttempts = 3
+	// sparePages are the freelist after a crash. While a reader is open, bbolt reuses only pages that it took from it.
+	sparePages = 16 << 10
 )
 
+// markPath names the file that says how the database was left. After a crash there is none.
 func markPath(path string) string { return path + ".clean" }
 
-// checkStructure returns ErrCorrupt for a file that would crash bbolt, and ErrLocked if another process keeps it
-// locked for longer than timeout. A missing or empty file is a new store. It skips the check of a file whose mark fits.
-func checkStructure(path string, timeout time.Duration) (skipped bool, err error) {
-	f, err := os.Open(path)
+// attemptsPath names a file with one byte for each start after a crash since the last deferred check.
+func attemptsPath(path string) string { return path + ".unchecked" }
+
+// checkStructure returns ErrCorrupt for a file that would crash bbolt, unless it defers the check. It returns
+// ErrLocked if another process keeps the file locked. A missing or empty file is a new store.
+func (s *Store) checkStructure() error {
+	f, err := os.OpenFile(s.path, os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
+		return nil
 	} else if err != nil {
-		return false, err
+		return err
 	}
 	defer f.Close()
-	for end := time.Now().Add(timeout); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(s.lockTimeout); ; time.Sleep(50 * time.Millisecond) {
 		if err = durable.TryLock(f); !errors.Is(err, durable.ErrLocked) {
 			break
 		}
 		if time.Now().After(end) {
-			return false, ErrLocked
+			return ErrLocked
 		}
 	}
 	info, statErr := f.Stat()
 	if err = errors.Join(err, statErr); err != nil || info.Size() == 0 {
-		return false, err
+		return err
 	}
-	if stored, err := os.ReadFile(markPath(path)); err == nil {
-		_ = os.Remove(markPath(path)) // it fits no more after the first commit anyway
-		if mark, err := markOf(f); err == nil && mark == string(stored) {
-			return true, nil
-		}
+	s.deferred.due = info.Size() >= markFrom
+	stored, err := os.ReadFile(markPath(s.path))
+	if errors.Is(err, fs.ErrNotExist) && s.deferred.due && s.beginAttempt(info.Size()) {
+		s.deferred.crashPages, err = boltfile.ResetFreelist(f, info.Size(), sparePages)
+		return asCorrupt(err)
 	}
-	return false, asCorrupt(boltfile.Check(f, info.Size()))
+	if mark, err := markOf(f); err == nil && mark == string(stored) {
+		s.deferred.due = true
+	} else if err := boltfile.Check(f, info.Size()); err != nil {
+		return asCorrupt(err)
+	}
+	_ = os.Remove(markPath(s.path)) // it fits no more after the first commit anyway
+	return nil
+}
+
+// beginAttempt reports whether a crashed database may start without its free pages, and counts that start.
+func (s *Store) beginAttempt(size int64) bool {
+	disk, err := durable.StatDisk(filepath.Dir(s.path))
+	attempts, _ := os.ReadFile(attemptsPath(s.path)) // usually there is none
+	return err == nil && disk.Free >= uint64(size/8+1<<30) && s.maxBytes == 0 && len(attempts) < maxAttempts &&
+		os.WriteFile(attemptsPath(s.path), append(attempts, '.'), 0o600) == nil
 }
 
 func asCorrupt(err error) error {
@@ -70,14 +91,14 @@ func markOf(f *os.File) (string, error) {
 	return fmt.Sprintf("%d %d %016x\n", info.Size(), info.ModTime().UnixNano(), sum), err
 }
 
-// closeDatabase closes the database, and marks it if it is sound and large. Without a mark the next Open is only
-// slower, so a failure to write one is no error. The caller has the turn.
+// closeDatabase closes the database, and marks it if it is sound and large and its freelist is complete. Without a
+// mark the next Open assumes a crash, so a failure to write one is no error. The caller has the turn.
 func (s *Store) closeDatabase(sound bool) error {
 	info, err := s.file.Stat()
-	mark := sound && err == nil && s.markFrom > 0 && info.Size() >= s.markFrom
+	mark := sound && s.deferred.crashPages == 0 && err == nil && s.markFrom > 0 && info.Size() >= s.markFrom
 	if mark {
-		s.db.NoFreelistSync = false
-		mark = guard(func() error { return s.update(func(*bbolt.Tx) error { return nil }) }) == nil
+		_, err := s.storeFreelist()
+		mark = err == nil
 	}
 	if err := s.db.Close(); err != nil || !mark {
 		return err
@@ -91,39 +112,9 @@ func (s *Store) closeDatabase(sound bool) error {
 	return nil
 }
 
-// recheckSoon makes up for a skipped check once the node has started.
-func (s *Store) recheckSoon() {
-	s.unchecked.Store(true)
-	s.wg.Go(func() {
-		select {
-		case <-s.run.Done():
-		case <-time.After(recheckAfter):
-			_ = s.recheck() // damage poisons the store, and so is reported
-		}
-	})
-}
-
-// recheck checks the structure if Open has not.
-func (s *Store) recheck() error {
-	if !s.unchecked.Load() {
-		return nil
-	}
-	return s.view(func(tx *bbolt.Tx) error {
-		size, root := uint64(s.pageSize), uint64(tx.Cursor().Bucket().Root())
-		err := boltfile.CheckTree(untilClosed{s}, size, uint64(tx.Size())/size, root)
-		if err == nil {
-			s.unchecked.Store(false)
-		}
-		return asCorrupt(err)
-	})
-}
-
-// untilClosed reads the database's file, and fails once Close has begun.
-type untilClosed struct{ s *Store }
-
-func (r untilClosed) ReadAt(b []byte, offset int64) (int, error) {
-	if r.s.run.Err() != nil {
-		return 0, ErrClosed
-	}
-	return r.s.file.ReadAt(b, offset)
+// storeFreelist commits the last transaction of s.db, with the freelist, and returns its id. The caller has the turn.
+func (s *Store) storeFreelist() (id int, err error) {
+	s.db.NoFreelistSync = false
+	err = guard(func() error { return s.update(func(tx *bbolt.Tx) error { id = tx.ID(); return nil }) })
+	return id, err
 }

@@ -84,10 +84,10 @@ func TestOpenAfterGoodClose(t *testing.T) {
 	t.Parallel()
 	path, _, _ := closedInGoodOrder(t)
 	s, err := Open(path, Options{})
-	if err != nil || !s.unchecked.Load() {
+	if err != nil || !s.deferred.due {
 		t.Fatalf("the check was not skipped: %v", err)
 	}
-	if _, err := s.Check(); errors.Join(err, s.Close()) != nil || s.unchecked.Load() {
+	if _, err := s.Check(); errors.Join(err, s.Close()) != nil || s.deferred.due {
 		t.Errorf("the check was not made up for: %v", err)
 	}
 
@@ -100,7 +100,7 @@ func TestOpenAfterGoodClose(t *testing.T) {
 	path, _, freelist := closedInGoodOrder(t)
 	flipBit(t, path, freelist+16, 0)
 	if s, err := Open(path, Options{}); err == nil {
-		if s.unchecked.Load() {
+		if s.deferred.due {
 			t.Error("a changed freelist was trusted")
 		}
 		_ = s.Close()

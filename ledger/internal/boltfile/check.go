@@ -1,4 +1,4 @@
-// Package boltfile checks the structure of a bbolt file before bbolt opens it.
+// Package boltfile checks the structure of a bbolt file before bbolt opens it, and replaces its freelist.
 //
 // bbolt maps the file and trusts it. A truncated or overwritten file makes it fault or panic in a goroutine of its
 // own, where no caller can recover.
@@ -29,6 +29,7 @@ const (
 
 	branchPage   = 0x01
 	leafPage     = 0x02
+	metaPage     = 0x04
 	freelistPage = 0x10
 	bucketValue  = 0x01 // flag of a leaf element
 
@@ -38,6 +39,8 @@ const (
 
 type meta struct {
 	pageSize, root, freelist, pages, txid uint64
+
+	raw [metaSize]byte
 }
 
 // Check reads every reachable page of a file of the given size. It returns ErrStructure or a read error. It does not
@@ -46,12 +49,9 @@ func Check(r io.ReaderAt, size int64) error {
 	if size == 0 {
 		return invalid("it is empty")
 	}
-	m, err := newestMeta(r)
+	m, err := completeMeta(r, size)
 	if err != nil {
 		return err
-	}
-	if m.pages > uint64(size)/m.pageSize {
-		return invalid("it is truncated to %d of %d bytes", size, m.pages*m.pageSize)
 	}
 	c := checker{r: r, meta: m, used: make([]bool, m.pages)}
 	if err := c.tree(m.root, nil, nil, 0); err != nil || m.freelist == noFreelist {
@@ -60,21 +60,22 @@ func Check(r io.ReaderAt, size int64) error {
 	return c.freePages()
 }
 
-// CheckTree is Check for the pages of one open transaction, while others write. It does not check the freelist.
-func CheckTree(r io.ReaderAt, pageSize, pages, root uint64) error {
+// CheckTree is Check for the pages of one open transaction, while others write. It ignores the freelist, and
+// returns the pages that the tree does not use.
+func CheckTree(r io.ReaderAt, pageSize, pages, root uint64) (unused []uint64, err error) {
 	c := checker{r: r, meta: meta{pageSize: pageSize, pages: pages}, used: make([]bool, pages)}
-	return c.tree(root, nil, nil, 0)
+	if err := c.tree(root, nil, nil, 0); err != nil {
+		return nil, err
+	}
+	return c.claimed(false), nil
 }
 
 // Fingerprint returns a checksum of what bbolt reads when it opens a file that has a freelist: that list and the
 // header. It returns ErrStructure for a file without one.
 func Fingerprint(r io.ReaderAt, size int64) (uint64, error) {
-	m, err := newestMeta(r)
+	m, err := completeMeta(r, size)
 	if err != nil {
 		return 0, err
-	}
-	if m.pages > uint64(size)/m.pageSize {
-		return 0, invalid("it is truncated")
 	}
 	c := checker{r: r, meta: m, used: make([]bool, m.pages)}
 	freelist, err := c.read(m.freelist, 0)
@@ -82,7 +83,7 @@ func Fingerprint(r io.ReaderAt, size int64) (uint64, error) {
 		return 0, err
 	}
 	sum := fnv.New64a()
-	sum.Write(fmt.Append(nil, m))
+	sum.Write(fmt.Appendf(nil, "{%d %d %d %d %d}", m.pageSize, m.root, m.freelist, m.pages, m.txid))
 	sum.Write(freelist)
 	return sum.Sum64(), nil
 }
@@ -94,6 +95,15 @@ func invalid(format string, args ...any) error {
 func u16(b []byte) uint64 { return uint64(binary.NativeEndian.Uint16(b)) }
 func u32(b []byte) uint64 { return uint64(binary.NativeEndian.Uint32(b)) }
 func u64(b []byte) uint64 { return binary.NativeEndian.Uint64(b) }
+
+// completeMeta is newestMeta for a file that must have all of its pages.
+func completeMeta(r io.ReaderAt, size int64) (meta, error) {
+	m, err := newestMeta(r)
+	if err == nil && m.pages > uint64(size)/m.pageSize {
+		err = invalid("it is truncated to %d of %d bytes", size, m.pages*m.pageSize)
+	}
+	return m, err
+}
 
 // newestMeta returns the meta page that bbolt uses: the valid one of the first two pages with the later transaction.
 func newestMeta(r io.ReaderAt) (meta, error) {
@@ -131,6 +141,7 @@ func readMeta(r io.ReaderAt, offset uint64) (*meta, error) {
 	if u32(b) != magic || u32(b[4:]) != version || u64(b[56:]) != sum.Sum64() || m.pageSize < 1<<10 {
 		return nil, nil
 	}
+	copy(m.raw[:], b)
 	return m, nil
 }
 
@@ -148,6 +159,16 @@ func (c *checker) claim(id uint64) error {
 	}
 	c.used[id] = true
 	return nil
+}
+
+// claimed returns the pages that have been claimed, or those that have not.
+func (c *checker) claimed(want bool) (ids []uint64) {
+	for id := uint64(2); id < c.pages; id++ {
+		if c.used[id] == want {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // read claims a page with its overflow pages. The result is valid until the next read at the same depth.
