@@ -16,6 +16,8 @@ import (
 const (
 	scanInterval = time.Hour
 	scanTimeout  = 10 * time.Minute
+	// firstScanWait is how long a start waits for a scan, so that it can report a wrong query.
+	firstScanWait = 2 * time.Second
 	// scanPause is the pause after a scan in multiples of its duration, which bounds the load on the database.
 	scanPause = 3
 	// A table that has shrunk is scanned again after settleTime, at most settleScans times, until its size is stable.
@@ -69,7 +71,7 @@ func (s *scanner) swap(next *scan) {
 }
 
 // refresh starts a scan if the last one has expired, failed or is held. Unless wait is set, it waits only for the
-// first run of a configured scan query. After an error the previous scan stays in force.
+// first run of a configured scan query, and briefly. After an error the previous scan stays in force.
 func (t *tables) refresh(ctx context.Context, item exchange.Item, wait bool) error {
 	q := t.queries[item]
 	last, status := q.scanned.Load(), q.currentStatus()
@@ -78,8 +80,13 @@ func (t *tables) refresh(ctx context.Context, item exchange.Item, wait bool) err
 		return nil
 	}
 	if done := t.rescan(q); wait || status.took == 0 && !q.derived {
+		var timeout <-chan time.Time
+		if !wait {
+			timeout = time.After(firstScanWait)
+		}
 		select {
 		case <-done:
+		case <-timeout: // lookups are held until the scan ends
 		case <-ctx.Done():
 			return ctx.Err()
 		}
