@@ -8,18 +8,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"xinqiao/exchange"
 )
-
-func cpuTime() time.Duration {
-	var usage syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
-}
 
 // BenchmarkDatabaseLookup asks PostgreSQL about subjects with and without a row. CPU is that of this process.
 func BenchmarkDatabaseLookup(b *testing.B) {

@@ -225,7 +225,7 @@ func (d *Department) Unattached(items []exchange.CatalogueItem) (left []exchange
 	return left, nil
 }
 
-// Close ends the connections to the department's own systems, and deletes the indexes of its exports.
+// Close ends the connections to the department's own systems, and deletes the indexes that are not cached.
 func (d *Department) Close() error {
 	var errs error
 	for _, l := range d.live {

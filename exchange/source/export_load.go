@@ -69,7 +69,8 @@ func (x *export) load(ctx context.Context, v version, previous *snapshot) (*snap
 	if err != nil {
 		return nil, err
 	}
-	index, err := x.parse(ctx, file)
+	damaged := previous != nil && previous.hash == v.hash // or it would have been kept above
+	index, err := x.office.IndexCache.index(ctx, x, file, v.hash, !damaged)
 	next := &snapshot{version: v, modified: modified, large: x.isLarge(file.size), index: index}
 	switch {
 	case err == nil:

@@ -24,7 +24,8 @@ var (
 )
 
 // index records whose the rows of an export or a database scan are, and what is wrong with them. It is built with
-// add, finish and endBuild, and is read-only afterwards.
+// add, finish and endBuild, and is read-only afterwards. Whatever a lookup or a report reads must also be in
+// indexState.
 type index struct {
 	item     *mapping
 	subjects []string // names of the columns with the identifiers
@@ -99,7 +100,7 @@ func (x *index) endBuild() {
 	x.quarantine.seen, x.doubtful.seen = nil, nil
 }
 
-func (x *index) close() { _ = x.rows.Close() } // its file is temporary
+func (x *index) close() { _ = x.rows.Close() } // its file is temporary or read-only
 
 // add indexes the next row, and leaves its identifiers in x.owners. After an error the index must be discarded.
 func (x *index) add(r row) error {
@@ -246,7 +247,7 @@ func (x *index) finish(ctx context.Context, stated []int) (err error) {
 	r.Skipped += x.nonRecords
 	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, stated)
 	switch {
-	case cmp.Or(x.quarantine.overflow, x.doubtful.overflow) > 0:
+	case cmp.Or(x.quarantine.Overflow, x.doubtful.Overflow) > 0:
 		r.setIncomplete("more than %d different identifiers are damaged or misplaced: "+
 			"correct column %s, and export it as text", maxSuspects, x.subjects[0])
 	case float64(r.Unidentified)*100 > x.item.maxUnidentified*float64(r.Rows):

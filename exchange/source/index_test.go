@@ -23,8 +23,8 @@ func TestSuspectsAreBounded(t *testing.T) {
 		t.Errorf("at the limit: %v", err)
 	}
 	s.add(suspect{normalize.ID{State: normalize.Damaged, Key: "B"}, 7})
-	if err := s.check(stranger); !errors.Is(err, ErrQuarantined) || len(s.list) != maxSuspects {
-		t.Errorf("above the limit: %v, %d kept", err, len(s.list))
+	if err := s.check(stranger); !errors.Is(err, ErrQuarantined) || len(s.List) != maxSuspects {
+		t.Errorf("above the limit: %v, %d kept", err, len(s.List))
 	}
 }
 

@@ -45,6 +45,8 @@ type Office struct {
 	// IndexDir is the directory for the encrypted temporary files of large exports and scans. If it is empty, missing
 	// or not writable by this user, they are in /var/tmp, or on Windows in the user's temporary directory.
 	IndexDir string
+	// IndexCache, if set, keeps the indexes of exports across reloads and restarts.
+	IndexCache *IndexCache
 	// Indexed, if set, is called when a large export has been loaded in the background or has failed to load.
 	Indexed func(item exchange.Item, err error)
 	// RowCounts, if set, keeps the sizes of accepted loads across reloads and restarts.

@@ -43,6 +43,7 @@ type holder struct {
 	about exchange.SubjectKind
 
 	indexDir string
+	cache    *source.IndexCache
 	progress func(exchange.Item, int)
 }
 
@@ -67,7 +68,7 @@ func (h *holder) attach(config string, p exchange.Population, fields ...exchange
 	h.t.Cleanup(func() { _ = d.Close() })
 	item := exchange.CatalogueItem{Item: marriage, Holder: "minzheng", Version: 1, Fields: fields, NameField: "name"}
 	return d.Attach("register", c, source.Office{Items: []exchange.CatalogueItem{item}, Engine: gm.Emmansun(),
-		Clock: h.clock.read, Population: p, IndexDir: h.indexDir, Progress: h.progress,
+		Clock: h.clock.read, Population: p, IndexDir: h.indexDir, IndexCache: h.cache, Progress: h.progress,
 		Signer: func() (gm.Digest, source.Signer, error) { return gm.Digest{7}, h.keys, nil }})
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"sync"
@@ -29,7 +30,8 @@ type Set struct {
 
 	configs func() (map[string]source.Config, error)
 	host    *host.Host
-	counts  *source.RowCounts // in the vault's directory, so that backups have them
+	counts  *source.RowCounts  // in the vault's directory, so that backups have them
+	indexes *source.IndexCache // in the data directory, so that backups do not
 	logins  source.Logins
 	indexed chan struct{} // signals that a large export has been loaded or has failed
 }
@@ -37,7 +39,8 @@ type Set struct {
 // New returns a set without sources. Pass the result of Open to Use.
 func New(h *host.Host) *Set {
 	return &Set{host: h, configs: sourceConfigs(h.Config), indexed: make(chan struct{}, 1),
-		counts: source.OpenRowCounts(h.Config.Vault, h.Log)}
+		counts:  source.OpenRowCounts(h.Config.Vault, h.Log),
+		indexes: source.NewIndexCache(filepath.Join(h.Config.Data, "source-index"), h.ID.Keys, h.ID.Engine, h.Log)}
 }
 
 // Silent reports whether a source failed the last probe.
@@ -64,7 +67,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 	}()
 	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock,
 		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed, RowCounts: s.counts,
-		Logins: &s.logins}
+		Logins: &s.logins, IndexCache: s.indexes}
 	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err
@@ -257,6 +260,9 @@ func (s *Set) Use(next *source.Department) error {
 		s.now = &asked{Department: next}
 	}
 	s.mu.Unlock()
+	if next != nil {
+		defer s.indexes.Prune(next)
+	}
 	if before == nil {
 		return nil
 	}

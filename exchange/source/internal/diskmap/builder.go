@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"hash/maphash"
 	"math/bits"
 	"slices"
 
@@ -23,7 +22,7 @@ type limits struct {
 
 // Builder collects the entries of a Map with an external merge sort.
 type Builder struct {
-	seed    maphash.Seed
+	seed    seed
 	records []byte // of the current run; each is a field with the key, then the value
 	slots   []slot
 	runs    *pages
@@ -50,14 +49,14 @@ func newBuilder(e gm.Engine, dir string, l limits) (*Builder, error) {
 		return nil, err
 	}
 	result, err := newPages(e, dir, l)
-	return &Builder{seed: maphash.MakeSeed(), runs: runs, result: result}, err
+	return &Builder{seed: newSeed(), runs: runs, result: result}, err
 }
 
 // Add copies an entry. After an error the builder can only be closed.
 func (b *Builder) Add(key string, value []byte) error {
 	start := len(b.records)
 	b.records = append(Append(grow(b.records, binary.MaxVarintLen64+len(key)+len(value), b.runs.run), key), value...)
-	added := slot{maphash.String(b.seed, key), uint32(start), uint32(len(b.records))}
+	added := slot{hashKey(b.seed, key), uint32(start), uint32(len(b.records))}
 	b.slots = append(grow(b.slots, 1, b.runs.run), added)
 	if len(b.records) < b.runs.run {
 		return nil
@@ -181,7 +180,7 @@ func (b *Builder) advance(ctx context.Context, c *cursor) (err error) {
 	}
 	c.record, c.rest = Cut(c.rest)
 	key, _ := Cut(c.record)
-	c.hash = maphash.Bytes(b.seed, key)
+	c.hash = hashKey(b.seed, key)
 	return nil
 }
 

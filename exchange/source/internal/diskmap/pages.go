@@ -19,6 +19,7 @@ import (
 type pages struct {
 	limits
 	dir  string
+	key  []byte
 	aead cipher.AEAD
 	ends []int64 // offset after each page
 
@@ -32,7 +33,7 @@ func newPages(e gm.Engine, dir string, l limits) (*pages, error) {
 	key := make([]byte, gm.SM4KeySize)
 	rand.Read(key)
 	aead, err := e.NewAEAD(key)
-	return &pages{limits: l, dir: dir, aead: aead}, err
+	return &pages{limits: l, dir: dir, key: key, aead: aead}, err
 }
 
 func nonce(page int) []byte {
