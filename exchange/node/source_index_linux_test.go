@@ -1,0 +1,46 @@
+package node_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/source"
+)
+
+func TestSourceIndexLastsAsLongAsItsItem(t *testing.T) {
+	t.Parallel()
+	c, dir, item := nodetest.NewTLS13(t), t.TempDir(), demo.Catalogue(demo.Minzheng)[0]
+	table := source.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
+	for _, f := range item.Fields {
+		table.Fields[f.Name] = "v"
+	}
+	export := []byte("id,v,note\n" + recipient(0).ID + ",," + strings.Repeat("a", 256<<10) + "\n")
+	check(t, os.WriteFile(filepath.Join(dir, "r.csv"), export, 0o600))
+	check(t, os.WriteFile(filepath.Join(dir, "r.csv.sm3"), fmt.Appendf(nil, "%x", gm.Emmansun().Sum(export)), 0o600))
+	run := func(sources map[string]source.Config) (stored []byte) {
+		c.Configure = func(c *node.Config) { c.Sources = sources }
+		c.Start(t, demo.Minzheng)
+		c.Stop(t, demo.Minzheng)
+		for _, path := range got(filepath.Glob(filepath.Join(c.Config(t, demo.Minzheng).Data, "source-index", "*")))(t) {
+			stored = append(stored, mustRead(t, path)...)
+		}
+		return stored
+	}
+	sources := map[string]source.Config{
+		"exports": {Tables: &source.Tables{Dir: dir, Items: map[exchange.Item]source.Table{item.Item: table}}}}
+	if first := run(sources); first == nil || !bytes.Equal(first, run(sources)) {
+		t.Error("the restart did not reuse the index")
+	}
+	if run(nil) != nil {
+		t.Error("the index of a removed item is still there")
+	}
+}
