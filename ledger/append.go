@@ -25,6 +25,7 @@ type appending struct {
 	tried atomic.Bool   // handed to the replicator with an outcome other than ErrNotProposed
 
 	renewal bool // an expired key may sign it
+	status  statusUse
 
 	// Who stops waiting sets gone and then looks at flying; the append loop sets
 	// flying and then looks at gone. So an entry of which its caller was told that
@@ -47,11 +48,7 @@ type Placed struct {
 // other bytes it is ErrConflict. ErrNotProposed and ErrBusy mean that nothing
 // happened, ErrUndetermined that it may have: append the same entry again.
 func (l *Ledger) Append(ctx context.Context, e Entry) (Placed, error) {
-	placed, err := l.AppendAll(ctx, e)
-	if err != nil {
-		return Placed{}, err
-	}
-	return placed[0], nil
+	return AppendAccess(ctx, l, e, nil)
 }
 
 // maxTogether bounds the entries of one AppendAll. gather leaves room for them.
@@ -60,6 +57,10 @@ const maxTogether = 4
 // AppendAll is Append for up to four small entries, which it places in order and in one frame. Each is judged by
 // itself, and those that are there already are left out. After an error, append all of them again.
 func (l *Ledger) AppendAll(ctx context.Context, entries ...Entry) ([]Placed, error) {
+	return l.appendAll(ctx, nil, entries...)
+}
+
+func (l *Ledger) appendAll(ctx context.Context, unaffected func(*View) bool, entries ...Entry) ([]Placed, error) {
 	placed := make([]Placed, len(entries))
 	var missing []*appending
 	var at []int // of missing, in entries
@@ -72,6 +73,7 @@ func (l *Ledger) AppendAll(ctx context.Context, entries ...Entry) ([]Placed, err
 		if size += len(a.raw); i >= maxTogether || size > MaxEntry {
 			return nil, fmt.Errorf("%w: the entries are too many or too large for one frame", ErrFormat)
 		}
+		a.status = statusUseOf(e, unaffected)
 		l.expect(a)
 		defer l.forgo(a)
 		found := false
@@ -367,6 +369,7 @@ func (l *Ledger) board(batch []*appending) (author authorState, cert gm.Digest, 
 		}
 		left = append(left, a)
 	}
+	left = orderByStatus(&View{state: l.state, now: l.now()}, l.cfg.Self, left)
 	return l.state.authors[l.cfg.Self], l.signingCert(), left
 }
 

@@ -211,6 +211,9 @@ type FactChange struct {
 	// Serial numbers the contents of a fact as their author counts them. It only goes up,
 	// so that an old content never comes back; 0 is for facts that are not numbered.
 	Serial uint64 `cbor:"12,keyasint,omitempty"`
+	// Continues, in a set of a status list, lets accesses commit that name the versions before it. Such a change
+	// goes last in its frame. See AppendAccess.
+	Continues bool `cbor:"13,keyasint,omitempty"`
 }
 
 var keyForm = regexp.MustCompile(`^[a-z0-9-]{2,40}$`)
@@ -223,6 +226,8 @@ func (c *FactChange) check() error {
 		return bad("unknown type")
 	case c.Action != Set && c.Action != Withdraw && (c.Action != Strike || c.Type != FactRoster):
 		return bad("unknown action")
+	case c.Continues && (c.Type != FactStatus || c.Action != Set):
+		return bad("only a set of a status list can continue the previous version")
 	case !keyForm.MatchString(c.Key):
 		return bad("malformed key")
 	case c.Type == FactFeature && !reflect.DeepEqual(*c, Feature(c.Key).Enable()):
@@ -360,7 +365,7 @@ func (f *Fact) In(t time.Time) bool {
 }
 
 // continues reports whether what rested on an earlier version still holds by
-// this one: it is the same, or certificates that were renewed since.
+// this one: it is the same, or certificates that were renewed since, or a status list that was continued.
 func (f *Fact) continues(version uint64) bool {
 	return version >= f.Since && version <= f.Version && version > 0
 }

@@ -51,6 +51,8 @@ const (
 	FeatureCosigners Feature = "cosigners"
 	// FeatureWatchChecks lets a restored node ask whether a watch was cancelled after its backup.
 	FeatureWatchChecks Feature = "watch-checks"
+	// FeatureStatusChanges lets a licence status list change without making its department's other accesses stale.
+	FeatureStatusChanges Feature = "status-changes"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -87,6 +89,7 @@ func gates() []gate {
 		{feature: FeatureRenewals},
 		{feature: FeatureCosigners, changes: (*FactChange).setsPending},
 		{feature: FeatureWatchChecks},
+		{feature: FeatureStatusChanges, changes: func(c *FactChange) bool { return c.Continues }},
 	}
 }
 

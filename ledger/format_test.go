@@ -53,12 +53,16 @@ func TestFormatEntries(t *testing.T) {
 	erase.Erase = &Erase{Holder: "zhujian", Entry: ID{7, 15: 8}, Reason: EraseCourt}
 	statement := oldEntry(KindStatement)
 	statement.Statement = &Statement{Type: "referral", Commitment: run(8), Content: []byte("zhujian")}
-	for name, content := range map[string]any{"access": access.Access, "ack": disposal.Ack, "fact": fact.Fact, "view": view.View,
+	status, everyField := oldEntry(KindFact), *fact.Fact
+	status.Fact = &FactChange{Type: FactStatus, Key: "minzheng", Action: Set, Replaces: 7, Continues: true}
+	everyField.Continues = status.Fact.Continues
+	for name, content := range map[string]any{"access": access.Access, "ack": disposal.Ack, "fact": &everyField, "view": view.View,
 		"clock": clock.Clock, "denials": denials.Denied, "erase": erase.Erase, "statement": statement.Statement} {
 		golden.Filled(t, name, content)
 	}
 	for name, e := range map[string]Entry{"entry-access": access, "entry-ack": ack, "entry-disposal": disposal, "entry-fact": fact, "entry-view": view,
-		"entry-clock": clock, "entry-denials": denials, "entry-erase": erase, "entry-statement": statement} {
+		"entry-clock": clock, "entry-denials": denials, "entry-erase": erase, "entry-statement": statement,
+		"entry-status": status} {
 		golden.Value(t, name, e)
 		b, err := e.Encode()
 		if err != nil || !bytes.Equal(b, golden.Bytes(t, name, func() []byte { return b })) {

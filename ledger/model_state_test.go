@@ -17,6 +17,7 @@ import (
 func inMemory(t rapid.TB, s *State) *State {
 	all := newState(s.engine, s.origin, s.root)
 	all.time, all.witnessed, all.size, all.rooms, all.authors, all.broken = s.time, s.witnessed, s.size, s.rooms, s.authors, s.failure()
+	all.earlierStatus = s.earlierStatus
 	for typ := range factNames {
 		s.eachFact(typ, all.facts.put)
 	}

@@ -168,7 +168,8 @@ func (s *State) stillHolds(a *Access, now time.Time) Slot {
 			return slot
 		}
 	}
-	if !s.slotHolds(a, SlotStatus, now) {
+	// A continued list counts as replaced here: it may have revoked the licence after the commit.
+	if list := s.fact(FactStatus, string(a.Holder)); list.Ref() != *a.Basis.At(SlotStatus) || !list.In(now) {
 		return SlotStatus
 	}
 	return SlotNone

@@ -85,6 +85,10 @@ func (s *State) put(f *Fact) (created bool) {
 		r.author = ""
 		s.rooms.facts[r]++
 	}
+	if f.Type == FactEarlierStatus {
+		dept, _ := cutCatalogueKey(f.Key)
+		s.earlierStatus[dept] = max(s.earlierStatus[dept], f.Version)
+	}
 	s.facts.put(f)
 	return created
 }

@@ -34,6 +34,8 @@ type State struct {
 	disk      recordReader        // where the rest of facts, ids, back and erased is; nil when they are whole
 	root      []byte              // the authority's first certificate, from genesis
 	broken    error               // disk could not be read while the state was brought forward
+
+	earlierStatus map[exchange.Dept]uint64 // see View.EarlierStatusVersion
 }
 
 // factTable holds the present version of each fact, by type and key.
@@ -82,7 +84,8 @@ type tagKey struct {
 
 func newState(e gm.Engine, origin string, authorityCert []byte) *State {
 	return &State{engine: e, origin: origin, root: authorityCert, facts: factTable{}, rooms: rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: dailyCounts{}},
-		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{}, erased: map[authorID]uint64{}}
+		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{}, erased: map[authorID]uint64{},
+		earlierStatus: map[exchange.Dept]uint64{}}
 }
 
 // newLeaf is a leaf that Apply made, with what the ledger needs to go on.
@@ -299,7 +302,7 @@ func (s *State) takeFact(n *newLeaf) *Fact {
 	old := s.fact(c.Type, c.Key)
 	if c.Action != Set { // it names the fact, or a part of it, alone
 		next.withdraws(old)
-	} else if renewal(old, c) {
+	} else if renewal(old, c) || c.Continues && old != nil && old.Active {
 		next.Since = old.Since
 	} else if old != nil && c.Type == FactAuthority {
 		next.Reads = old.Reads // what was used of the wider one stays used

@@ -336,7 +336,7 @@ NUMBER, COUNT, CODE = below(64), below(32), below(8)
 ACCESS = {1: DEPT, 2: DEPT, 3: matching("[a-z][a-z0-9_-]{0,63}"), 4: among(1, 2, 3), 5: many(slot, 13, 13), 6: HASH, 7: HASH,
           8: HASH, 9: ID, 10: ID, 11: CODE, 12: matching(r"\d{4}-(0[1-9]|1[0-2])"), 13: ID}
 FACT = {1: among(*range(1, 26)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
-        8: Opt(COUNT), 9: Opt(blob), 10: HASH, 11: Opt(NUMBER), 12: Opt(NUMBER)}
+        8: Opt(COUNT), 9: Opt(blob), 10: HASH, 11: Opt(NUMBER), 12: Opt(NUMBER), 13: Opt(among(True))}
 ENTRY = {1: among("SM-1"), 2: among(*range(1, 9)), 3: ID, 4: DEPT, 5: integer,
          6: Opt(ACCESS),
          7: Opt({1: DEPT, 2: many(ID, 1, 256), 3: Opt(among("destroyed", "anonymised", "archived"))}),
@@ -414,6 +414,7 @@ def check_fact(fact, _):
     must(kind != 24 or key == "authority" and not fact.keys() & {6, 7}, "witnesses with another key or a validity")
     must(kind != 20 or fact == {1: 20, 2: key, 3: 1, 10: ZERO}, "a feature that is withdrawn or has more than a name")
     must(kind != 22 or fact[10] != ZERO and not fact.keys() & {6, 7, 8, 12}, "a verdict that is not just a commitment")
+    must(13 not in fact or (kind, fact[3]) == (10, 1), "a continuation that is no set of a status list")
     must(kind not in (4, 17) or key != "authority", "the authority as a member")
     must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 25: 4096, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0, 22: 0}.get(kind, 98304), "content that is too large")
     must(0 <= fact.get(6, 0) and 0 <= fact.get(7, 0) < YEAR_10000, "a validity of no time")
