@@ -23,7 +23,7 @@ func (x *incoming) fetch(ctx context.Context, d decision) (result, error) {
 	}
 	q := &sourceQuery{incoming: x, decision: &d, permit: permit, item: d.inputs.Item}
 	r, err := readerFor(q).read(lookup.WithName(ctx, x.req.SubjectName))
-	r.dataTime = q.dataTime
+	r.dataTime, r.suspended = q.dataTime, q.suspended
 	if r.outcome == exchange.Allowed {
 		x.cfg.Crash("holder-after-fetch")
 	}
@@ -53,6 +53,8 @@ type sourceQuery struct {
 	permit   policy.Permit
 	item     exchange.CatalogueItem
 	dataTime int64
+
+	suspended [][16]byte // see responseTerms.Suspended
 }
 
 // noteDataTime notes the time of the source's data if it is older than the decision, as an export is.

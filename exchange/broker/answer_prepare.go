@@ -75,7 +75,7 @@ func (x *incoming) buildResponse(entry ledger.ID, d decision, r result) (p prepa
 	}
 	sealed, err := envelope.Seal(x.cfg.Engine, rand.Reader, sealContext(x.digest, entry), msg, d.recipient)
 	return prepared{Request: x.digest, Sealed: sealed, Gate: d.inputs.Gate,
-		Terms: &responseTerms{Material: c.material, Retain: r.retain, Licences: c.licences}}, err
+		Terms: &responseTerms{Material: c.material, Retain: r.retain, Licences: c.licences, Suspended: r.suspended}}, err
 }
 
 // addEntry adds the ledger entry, which every member can read, and its encrypted detail. The entry contains the hashes

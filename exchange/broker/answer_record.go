@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -13,9 +14,20 @@ import (
 //
 // The ledger orders the access against every withdrawal. If a fact in the entry's basis has changed, or the consent has
 // no reads left, the entry stays on the ledger marked as stale, and its response is never released.
+//
+// The entry does not name its licences, so this node checks them as it appends. Other licences do not matter.
 func (x *incoming) record(ctx context.Context, p prepared) error {
-	placed, err := x.cfg.Ledger.Append(ctx, p.entry)
-	if err != nil {
+	unaffected := x.revalidator.unaffected(x.cfg.Self, p.Terms)
+	placed, err := ledger.AppendAccess(ctx, x.cfg.Ledger, p.entry, unaffected)
+	if errors.Is(err, ledger.ErrStatusChanged) {
+		if err := x.party.Sync(ctx); err != nil { // a replica that is behind may lack an earlier attempt's entry
+			return err
+		}
+		placed, err = ledger.AppendAccess(ctx, x.cfg.Ledger, p.entry, unaffected)
+	}
+	if errors.Is(err, ledger.ErrStatusChanged) {
+		return cmp.Or(x.discard(p), errStale)
+	} else if err != nil {
 		return party.LedgerError(opAnswer, err)
 	}
 	x.cfg.Crash("holder-after-append")
@@ -27,6 +39,14 @@ func (x *incoming) record(ctx context.Context, p prepared) error {
 		return errStale
 	}
 	return nil
+}
+
+// discard deletes a response and the detail of its entry, which frees its quota. The tombstone has no terms, so the
+// entry is never appended, even if its licence becomes valid again.
+func (x *incoming) discard(p prepared) error {
+	x.staleEntry = p.entry.Access.Corrects
+	key := party.BodyKey(x.cfg.Self, p.entry.ID)
+	return x.retention.end([][]byte{key}, x.tables.outbox.Set(x.outboxKey(), p.tombstone()), x.party.Bodies.Unset(key))
 }
 
 // errStale means that a decision's inputs changed before its response was released. Steps 6, 7 and 8 can find this.

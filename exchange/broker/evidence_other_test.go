@@ -69,6 +69,10 @@ func whoSigned(c *cast) map[string]struct {
 		prepare func(w *world)
 		want    verify.Reason
 	}{
+		"continued status list": {func(w *world) {
+			w.revokeOtherLicence()
+			w.sites[holder].once("holder-after-outbox", w.revokeOtherLicence)
+		}, ""},
 		"as it should be":            {func(*world) {}, ""},
 		"rules that two have signed": {rules(same, security, owner), ""},
 		"by somebody of a unit": {func(w *world) {

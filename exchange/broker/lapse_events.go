@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/internal/supply/licence"
+	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )
 
@@ -106,23 +107,24 @@ func (l *lapseEvents) follow(ctx context.Context, list *ledger.Fact) error {
 	if err != nil || read >= list.Version {
 		return err
 	}
-	var changed grounds.Standings
+	var changed []*ledger.Fact
 	err = l.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		parts, err := l.party.Reader.Standings(v, issuer)
-		earlier := v.Parts(ledger.FactEarlierStatus, issuer) // oldest first, while parts has the newest first
-		changed = nil
-		for i, part := range parts {
-			if i == 0 || earlier[len(earlier)-i].Version > read {
-				changed = append(changed, part)
-			}
+		if changed = nil; v.EarlierStatusVersion(issuer) > read {
+			changed = slices.DeleteFunc(v.Parts(ledger.FactEarlierStatus, issuer),
+				func(f *ledger.Fact) bool { return f.Version <= read })
 		}
+		changed = append(changed, v.Fact(ledger.FactStatus, list.Key))
+		_, err := l.party.Reader.Standings(v, issuer)
 		return err
 	})
 	if errors.Is(err, grounds.ErrStandings) {
 		return nil
+	} else if err != nil {
+		return err
 	}
 	var changes []Change
-	for _, part := range changed {
+	for _, f := range changed {
+		part, _ := material.DecodeStandings(f.Content) // Standings has accepted it
 		for id := range slices.Chunk(slices.Concat(part.Suspended, part.Revoked, part.Replaced, part.Resumed), 16) {
 			err = errors.Join(err, l.tables.held.EachFrom(id, func(key, _ []byte) error {
 				if !bytes.HasPrefix(key, id) {

@@ -241,10 +241,14 @@ func (b *Broker) readUses(a *account) error {
 		}
 		if u.Open != 0 {
 			placed, stands, err := b.party.EntryStatus(u.Entry)
+			pending := err == nil && !placed && u.Open > now
+			if pending { // unless the response was discarded
+				_, pending, err = b.party.Bodies.Get(party.BodyKey(b.cfg.Self, u.Entry))
+			}
 			if err != nil {
 				return err
 			}
-			if placed && !stands || !placed && u.Open <= now {
+			if !stands && !pending {
 				continue
 			}
 			if stands {

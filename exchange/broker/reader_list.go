@@ -89,7 +89,11 @@ func (r listReader) validRows(rows []material.Row) (valid []material.Row, licenc
 			if err != nil {
 				return nil, nil, err
 			}
-			if !head.InForce(r.decision.at) || r.decision.inputs.Licences.Of(head.ID) != exchange.LicenceValid {
+			status := r.decision.inputs.Licences.Of(head.ID)
+			if status == exchange.LicenceSuspended {
+				r.suspended = append(r.suspended, head.ID)
+			}
+			if !head.InForce(r.decision.at) || status != exchange.LicenceValid {
 				continue
 			}
 			if !r.party.HasCert(head.Cert) || !r.isRequested(row.Licence, head) {

@@ -15,6 +15,8 @@ type result struct {
 	retain   string            // how long the requester may keep the response, as an ISO 8601 duration
 	dataTime int64             // see response.DataTime
 
+	suspended [][16]byte // see responseTerms.Suspended
+
 	usesQuota        accounts // the counters to charge
 	revealsExistence bool     // the requester learns whether the subject has a record
 }

@@ -27,6 +27,8 @@ type responseTerms struct {
 	Material [16]byte   `cbor:"1,keyasint"`
 	Retain   string     `cbor:"2,keyasint"`
 	Licences [][16]byte `cbor:"3,keyasint,omitempty"` // of a list
+	// Suspended are the licences that a list omits. One that is resumed before the commit makes the list incomplete.
+	Suspended [][16]byte `cbor:"4,keyasint,omitempty"`
 }
 
 // release passes a response through the ledger's gate. If terms is nil, any replaced fact denies the release.
@@ -90,7 +92,22 @@ func (t responseTerms) permittedBy(r grounds.Reading) bool {
 	f.Authority.ReadsLeft = 1
 	f.OfficerReads, f.CaseReads, f.UnitReads, f.Probes = unused, unused, unused, unused
 	d := policy.Decide(f)
-	lapsed := func(id [16]byte) bool { return r.Licences.Of(id) != exchange.LicenceValid }
 	return d.Allow && !party.AddPeriod(f.At, d.Obligations.Retain).Before(party.AddPeriod(f.At, t.Retain)) &&
-		!lapsed(t.Material) && !slices.ContainsFunc(t.Licences, lapsed)
+		t.validIn(r.Licences)
+}
+
+// validIn reports whether every licence in the response is valid.
+func (t responseTerms) validIn(list grounds.Standings) bool {
+	lapsed := func(id [16]byte) bool { return list.Of(id) != exchange.LicenceValid }
+	return !lapsed(t.Material) && !slices.ContainsFunc(t.Licences, lapsed)
+}
+
+// unaffected returns the check that the holder's status list still leads to the same response. It refuses a response
+// without terms.
+func (r revalidator) unaffected(holder exchange.Dept, t *responseTerms) func(*ledger.View) bool {
+	return func(v *ledger.View) bool {
+		list, err := r.reader.Standings(v, holder)
+		changed := func(id [16]byte) bool { return list.Of(id) != exchange.LicenceSuspended }
+		return err == nil && t != nil && t.validIn(list) && !slices.ContainsFunc(t.Suspended, changed)
+	}
 }

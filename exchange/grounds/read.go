@@ -31,6 +31,7 @@ type Reader struct {
 	rosters    cache[authority.Roster]
 	catalogues cache[[]Listed]
 	standings  cache[material.Standings]
+	earlier    map[exchange.Dept]*earlierStatus
 	holds      map[exchange.Dept]*Holdings
 
 	signed signedConsents
@@ -38,7 +39,8 @@ type Reader struct {
 
 // NewReader returns a reader of the ledger with this origin.
 func NewReader(e gm.Engine, origin string, log *slog.Logger) *Reader {
-	return &Reader{engine: e, origin: origin, log: log, holds: map[exchange.Dept]*Holdings{}}
+	return &Reader{engine: e, origin: origin, log: log, holds: map[exchange.Dept]*Holdings{},
+		earlier: map[exchange.Dept]*earlierStatus{}}
 }
 
 // Reading is everything that one decision rests on, read from one view of the
@@ -384,9 +386,7 @@ func (rd *Reader) readStatus(v *ledger.View, q Request, r *Reading) error {
 	*r.Basis.At(ledger.SlotStatus) = v.Fact(ledger.FactStatus, string(q.Holder)).Ref()
 	said, err := rd.Standings(v, q.Holder)
 	if errors.Is(err, ErrStandings) { // and policy denies
-		if i := slices.IndexFunc(v.Parts(ledger.FactEarlierStatus, q.Holder), func(f *ledger.Fact) bool { return !f.In(v.Now()) }); i >= 0 {
-			r.beside(v.Parts(ledger.FactEarlierStatus, q.Holder)[i])
-		}
+		r.beside(rd.earlierStatus(v, q.Holder).notInForce(v.Now()))
 		return nil
 	}
 	r.Licences, r.Facts.MaterialsCurrent = said, err == nil

@@ -70,12 +70,35 @@ func (s Standings) Say(id [16]byte, state exchange.LicenceState) Standings {
 
 // Add returns the standings with what newer ones say instead.
 func (s Standings) Add(newer Standings) Standings {
-	for _, l := range newer.lists() {
-		for ids := range slices.Chunk(*l.ids, idSize) {
-			s = s.Say([16]byte(ids), l.state)
+	for _, l := range s.lists() {
+		for _, n := range newer.lists() {
+			*l.ids = merge(*l.ids, *n.ids, l.state == n.state)
 		}
 	}
 	return s
+}
+
+// merge returns a sorted list with the ids of another added or removed, in linear time. It changes neither.
+func merge(ids, others []byte, add bool) []byte {
+	if len(others) == 0 || len(ids) == 0 && !add {
+		return ids
+	}
+	size := len(ids)
+	if add {
+		size += len(others)
+	}
+	out := make([]byte, 0, size)
+	for id := range slices.Chunk(others, idSize) {
+		at := 0
+		for at < len(ids) && bytes.Compare(ids[at:at+idSize], id) < 0 {
+			at += idSize
+		}
+		out, ids = append(out, ids[:at]...), bytes.TrimPrefix(ids[at:], id)
+		if add {
+			out = append(out, id...)
+		}
+	}
+	return append(out, ids...)
 }
 
 // Len returns of how many licences something is said.
@@ -92,7 +115,7 @@ func DecodeStandings(b []byte) (Standings, error) {
 	if err := canon.Unmarshal(b, &s); err != nil {
 		return Standings{}, fmt.Errorf("%w: standings: %w", ErrForm, err)
 	}
-	seen := map[[16]byte]bool{}
+	seen := make(map[[16]byte]bool, s.Len())
 	for _, l := range s.lists() {
 		ids := *l.ids
 		if len(ids)%idSize != 0 {

@@ -30,6 +30,9 @@ func (r *Registry) PublishStatus(ctx context.Context, list []StatusChange) error
 		return err
 	}
 	defer r.party.DB.Lock("standings")()
+	// Without revalidation, an access that commits after the change would use a read and never be released.
+	continues := r.party.Ledger.Enabled(ledger.FeatureStatusChanges) &&
+		r.party.Ledger.Enabled(ledger.FeatureRevalidation)
 	for range publishAttempts {
 		changes, err := r.standingChanges(ctx, list)
 		if err != nil {
@@ -37,6 +40,7 @@ func (r *Registry) PublishStatus(ctx context.Context, list []StatusChange) error
 		}
 		stale := false
 		for _, c := range changes {
+			c.Continues = continues && c.Type == ledger.FactStatus
 			entry, err := r.party.FactEntry(c)
 			if err == nil {
 				err = r.party.Append(ctx, "broker.Licence", entry)
@@ -69,10 +73,12 @@ func (r *Registry) standingChanges(ctx context.Context, list []StatusChange) (ch
 			return err
 		}
 		recent, earlier, last = said[0], material.Standings{}, nil
-		head, parts = v.Fact(ledger.FactStatus, string(r.party.Self)), len(said)-1
-		room = v.HasStatusRoom(r.party.Self, parts)
-		if parts > 0 {
-			earlier, last = said[1], v.Fact(ledger.FactEarlierStatus, ledger.CatalogueKey(r.party.Self, parts-1))
+		if head = v.Fact(ledger.FactStatus, string(r.party.Self)); recent.Len()+len(list) <= maxRecent {
+			return nil
+		}
+		all := v.Parts(ledger.FactEarlierStatus, r.party.Self)
+		if parts, room = len(all), v.HasStatusRoom(r.party.Self, len(all)); parts > 0 {
+			earlier, last = said[1], all[parts-1]
 		}
 		return nil
 	})
