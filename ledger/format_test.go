@@ -56,7 +56,8 @@ func TestFormatEntries(t *testing.T) {
 	status, everyField := oldEntry(KindFact), *fact.Fact
 	status.Fact = &FactChange{Type: FactStatus, Key: "minzheng", Action: Set, Replaces: 7, Continues: true}
 	everyField.Continues = status.Fact.Continues
-	for name, content := range map[string]any{"access": access.Access, "ack": disposal.Ack, "fact": &everyField, "view": view.View,
+	for name, content := range map[string]any{"access": access.Access, "ack": disposal.Ack, "fact": &everyField,
+		"view":  view.View,
 		"clock": clock.Clock, "denials": denials.Denied, "erase": erase.Erase, "statement": statement.Statement} {
 		golden.Filled(t, name, content)
 	}

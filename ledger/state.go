@@ -84,8 +84,8 @@ type tagKey struct {
 
 func newState(e gm.Engine, origin string, authorityCert []byte) *State {
 	return &State{engine: e, origin: origin, root: authorityCert, facts: factTable{}, rooms: rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: dailyCounts{}},
-		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{}, erased: map[authorID]uint64{},
-		earlierStatus: map[exchange.Dept]uint64{}}
+		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{},
+		erased: map[authorID]uint64{}, earlierStatus: map[exchange.Dept]uint64{}}
 }
 
 // newLeaf is a leaf that Apply made, with what the ledger needs to go on.

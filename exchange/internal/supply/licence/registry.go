@@ -32,6 +32,7 @@ type Registry struct {
 	stage     Stage
 	keepFiles time.Duration
 	mayIssue  func() error // fails while a restore has put issuing on hold
+	statuses  batcher
 
 	licences  records.Table[licence]     // by item and subject, and slot if there are several
 	serials   records.Plain[[]byte]      // key in licences, by serial number; and each subject's slots
@@ -46,7 +47,7 @@ type Registry struct {
 // New returns a Registry and declares its tables. Attachments outlive their licence by keepFiles.
 func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayIssue func() error) *Registry {
 	unsettled := records.NewPlain(p.DB, "unsettled", records.Empty(), records.UntilDone, records.Kept)
-	return &Registry{
+	r := &Registry{
 		party: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue,
 		licences:  newLicences(p.DB),
 		serials:   newSerials(p.DB),
@@ -57,6 +58,8 @@ func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayI
 		uploaded:  records.NewTimed[upload](p.DB, "uploaded", records.UntilExpired, records.Kept),
 		unsettled: jobs.NewQueue(unsettled, p.Clock, jobs.Options[struct{}]{Quiet: party.IsTransient}),
 	}
+	r.statuses = batcher{write: r.writeStatus, size: p.Ledger.Size, clock: p.Clock}
+	return r
 }
 
 // QueueStats describes the queue of uncommitted changes.

@@ -29,7 +29,11 @@ func (r *Registry) PublishStatus(ctx context.Context, list []StatusChange) error
 	if err := r.party.CatchUp(ctx); err != nil { // a replica that is behind may seem to say so already
 		return err
 	}
-	defer r.party.DB.Lock("standings")()
+	return r.statuses.publish(ctx, list)
+}
+
+// writeStatus appends the entries for one batch of changes.
+func (r *Registry) writeStatus(ctx context.Context, list []StatusChange) error {
 	// Without revalidation, an access that commits after the change would use a read and never be released.
 	continues := r.party.Ledger.Enabled(ledger.FeatureStatusChanges) &&
 		r.party.Ledger.Enabled(ledger.FeatureRevalidation)
@@ -52,8 +56,8 @@ func (r *Registry) PublishStatus(ctx context.Context, list []StatusChange) error
 				return err
 			}
 		}
-		if !stale {
-			return nil
+		if !stale { // the batcher times this call, and verification is most of the cost
+			return party.LedgerError("broker.Licence", r.party.Ledger.AwaitVerified(ctx, r.party.Ledger.Size()))
 		}
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStale, Op: "broker.Licence",
