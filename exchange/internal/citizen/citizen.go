@@ -63,6 +63,9 @@ type Logins interface {
 	Login(ctx context.Context, c Credentials) (Login, error)
 }
 
+// OpWithdraw is the operation that withdraws a consent. Unlike the others, it does not yield to exchanges.
+const OpWithdraw = "withdraw"
+
 // A Handler answers one operation about the person whose login this node has verified.
 type Handler func(ctx context.Context, who Login, request []byte) ([]byte, error)
 

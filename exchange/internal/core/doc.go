@@ -1,8 +1,8 @@
 // Package core is the base of the other domains.
 //
-// It owns local records (records), background jobs (jobs), the department's access to the ledger (party), events and
-// webhooks (event), audited reads (viewlog), descriptions of accesses (audit, glossary), feature negotiation (feature),
-// and support for YAML files and web pages (strictyaml, webui).
+// It owns local records (records), background work (jobs, priority), the department's access to the ledger (party),
+// events and webhooks (event), audited reads (viewlog), descriptions of accesses (audit, glossary), feature negotiation
+// (feature), and support for YAML files and web pages (strictyaml, webui).
 //
 // It may import no other domain. assemble.NewCore wires it into a node.
 package core

@@ -19,7 +19,7 @@ import (
 // The operations between members. Responses are JSON.
 const (
 	opConsents = "consents"
-	opWithdraw = "withdraw" // the request is the consent's id
+	opWithdraw = citizen.OpWithdraw // the request is the consent's id
 	opCases    = "cases"
 	opDeposits = "deposits"
 )

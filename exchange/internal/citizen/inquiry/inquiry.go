@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/priority"
 	"xinqiao/policy"
 )
 
@@ -33,6 +34,8 @@ type Config struct {
 	Record func(ctx context.Context, v exchange.Viewing, subject string) error
 	// Sync waits until this node has verified everything that the leader has applied.
 	Sync func(context.Context) error
+	// Queue makes the inquiries of another node yield to exchanges. Those of this node have waited in its portal.
+	Queue *priority.Queue
 }
 
 // A Service implements citizen.Logins and citizen.Network. It is safe for concurrent use.

@@ -119,6 +119,13 @@ func (s *Service) dispatch(ctx context.Context, from exchange.Dept, m message) (
 		return nil, &exchange.Error{Kind: exchange.Unsupported, Code: exchange.CodeMethod, Op: "inquiry.Serve",
 			Msg: "this node does not know the operation"}
 	}
+	if from != s.party.Self && m.Op != citizen.OpWithdraw {
+		done, err := s.cfg.Queue.Admit(ctx)
+		if err != nil {
+			return nil, busy("too many inquiries are waiting")
+		}
+		defer done()
+	}
 	select {
 	case s.running <- struct{}{}:
 		defer func() { <-s.running }()

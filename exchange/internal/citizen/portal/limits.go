@@ -71,6 +71,11 @@ func (c *counter) allow(key string, limit int, now time.Time) bool {
 	return true
 }
 
+const (
+	poolLogin   = "login"
+	poolMembers = "members"
+)
+
 // poolOf groups requests by what they may wait for, so that a slow member or issuer fills only its own slots.
 func poolOf(q *request, rt route) string {
 	switch _, path, _ := strings.Cut(rt.pattern, " "); {
@@ -79,11 +84,13 @@ func poolOf(q *request, rt route) string {
 	case path == "/login" && citizen.Method(q.fields["method"]) == citizen.ByOIDC:
 		return "token " + citizen.ClaimedIssuer(q.fields["idToken"])
 	case strings.HasPrefix(path, "/login"):
-		return "login"
+		return poolLogin
 	case path == "/logout", path == "/language", path == "/{$}":
 		return "local"
+	case strings.HasSuffix(path, "/withdrawal"): // it must not wait behind the exchanges that it stops
+		return "withdrawal"
 	}
-	return "members"
+	return poolMembers
 }
 
 // slots counts the requests in progress by pool.

@@ -17,6 +17,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/priority"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
 )
@@ -39,6 +40,7 @@ type Config struct {
 	Topics   citizen.Topics
 
 	Departments func() map[exchange.Dept]lang.Text
+	Priority    *priority.Gate
 	Engine      gm.Engine
 	Clock       func() time.Time
 	Log         *slog.Logger
@@ -54,6 +56,7 @@ type portal struct {
 	addresses counter  // requests without a session
 	people    counter  // requests with one
 	slots     slots
+	queues    map[string]*priority.Queue // of the pools that yield to exchanges
 }
 
 // A route is a page or a form, and its counterpart in JSON.
@@ -76,7 +79,8 @@ const (
 
 // New returns the portal's handler.
 func New(cfg Config) (http.Handler, error) {
-	p := &portal{Config: cfg, sessions: sessions{engine: cfg.Engine}, slots: slots{used: map[string]int{}}}
+	p := &portal{Config: cfg, sessions: sessions{engine: cfg.Engine}, slots: slots{used: map[string]int{}},
+		queues: map[string]*priority.Queue{poolMembers: cfg.Priority.NewQueue(), poolLogin: cfg.Priority.NewQueue()}}
 	var err error
 	if p.texts, err = lang.Load(files, "i18n"); err != nil {
 		return nil, err
@@ -154,6 +158,13 @@ func (p *portal) serve(q *request, rt route, body *bytes.Buffer) (status int, er
 		return 0, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy}
 	}
 	defer p.slots.add(pool, -1)
+	if queue := p.queues[pool]; queue != nil {
+		done, err := queue.Admit(q.Context())
+		if err != nil {
+			return 0, err
+		}
+		defer done()
+	}
 	result, err := rt.handle(q)
 	if err != nil {
 		return 0, err

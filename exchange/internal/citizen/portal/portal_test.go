@@ -9,11 +9,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/priority"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy"
 )
@@ -26,6 +28,7 @@ type fixture struct {
 	citizen.Records
 
 	t       *testing.T
+	gate    *priority.Gate
 	handler http.Handler
 	now     time.Time
 	list    func() citizen.AccessList
@@ -53,7 +56,8 @@ func newFixture(t *testing.T) *fixture {
 	f := &fixture{t: t, now: time.Date(2026, time.December, 1, 2, 0, 0, 0, time.UTC),
 		list: func() citizen.AccessList { return citizen.AccessList{} }}
 	var err error
-	f.handler, err = New(Config{Logins: f, Accesses: f, Records: f, Engine: gm.Emmansun(),
+	f.gate = priority.NewGate()
+	f.handler, err = New(Config{Logins: f, Accesses: f, Records: f, Engine: gm.Emmansun(), Priority: f.gate,
 		ClientSecrets: map[string]string{"confidential": "secret"},
 		Departments: func() map[exchange.Dept]lang.Text {
 			return map[exchange.Dept]lang.Text{"gongan": {ZH: "公安局"}, "shuiwu": {ZH: "税务局"}}
@@ -212,6 +216,27 @@ func TestLoadIsRefusedBeforeItReachesTheMembers(t *testing.T) {
 	close(release)
 	requests.Wait()
 	f.expect(f.send(token, "GET /accesses", ""), http.StatusOK)
+}
+
+func (*fixture) Withdraw(context.Context, citizen.Login, string) (citizen.Consent, error) {
+	return citizen.Consent{}, nil
+}
+
+func TestPagesYieldToExchangesButWithdrawalsDoNot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		token := f.login("A")
+		f.list = func() citizen.AccessList { return citizen.AccessList{} }
+		f.gate.NoteExchange()
+		var requests sync.WaitGroup
+		for range 1 + maxInProgress { // the first does not wait
+			requests.Go(func() { f.expect(f.send(token, "GET /accesses", ""), http.StatusOK) })
+			synctest.Wait()
+		}
+		f.expect(f.send(token, "POST /api/v1/consents/1/withdrawal", ""), http.StatusOK)
+		f.expect(f.send(token, "GET /api/v1/accesses", ""), http.StatusServiceUnavailable, `"code":"busy"`)
+		requests.Wait()
+	})
 }
 
 func TestIncompleteList(t *testing.T) {

@@ -27,7 +27,7 @@ var files embed.FS
 // pageRows bounds the entries on one page of a list.
 const pageRows = 50
 
-// A Source is a node's ledger and its copies of the register's texts. Every field is required.
+// A Source is a node's ledger and its copies of the register's texts. Every field but Yield is required.
 type Source struct {
 	Origin  string
 	Engine  gm.Engine
@@ -36,6 +36,7 @@ type Source struct {
 	Matters func(*ledger.View) []matter.Definition
 	Text    func(context.Context, disclosure.Item, disclosure.Version) ([]byte, error)
 	Log     *slog.Logger
+	Yield   func(context.Context) // called after each entry; it may pause the build
 }
 
 // A site is one build in progress.

@@ -73,7 +73,9 @@ func readSnapshot(ctx context.Context, src Source, size uint64) (*snapshot, erro
 			if err == nil && leaf.Result == ledger.Committed {
 				s.add(ledger.Recorded{Index: index, Leaf: leaf, Entry: entry})
 			}
-			next = index + 1
+			if next = index + 1; src.Yield != nil {
+				src.Yield(ctx)
+			}
 			return errors.Join(err, ctx.Err())
 		})
 		if errors.Is(err, ledger.ErrArchived) { // pruning keeps every entry that the site reads

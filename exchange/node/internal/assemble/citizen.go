@@ -33,7 +33,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.Pe
 	ready := func() error { return b.Service.Ready("node.Public") }
 
 	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
-		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader})
+		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue()})
 	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
 		Deliveries: b.Broker.Deliveries().About, Sync: b.Cluster.SyncWithLeader})
 	held := holdings.New(holdings.Config{Party: p, Network: network, Consents: b.Broker.Consents(), Cases: work.Cases,
@@ -46,7 +46,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.Pe
 	totals := public.NewDeclarer(p, work.Cases.Spared, complaints)
 	site := query.Site{Ledger: h.Ledger, Ready: ready, Source: public.Source{Origin: h.Ledger.Origin(),
 		Engine: h.ID.Engine, Leaves: h.Store.Leaves, Root: h.Ledger.Root, Matters: b.Publisher.Matters().InForce,
-		Text: register.RawText, Log: h.Log}}
+		Text: register.RawText, Log: h.Log, Yield: h.Priority.Yield}}
 
 	return Citizen{Network: network, Part: Part{
 		Jobs: []Job{h.FetchPersonLists, complaints.Run, b.whenCurrent(register.Run),
@@ -56,7 +56,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.Pe
 			Keep: func(t ledger.Told) bool { return disclosure.IsStatement(t.Entry) }}},
 		Mount: func(f *Frontends) {
 			f.Portal = portal.Config{Logins: network, Accesses: accesses, Records: held, Feedback: complaints,
-				Topics: topics}
+				Topics: topics, Priority: h.Priority}
 			f.API.Feedback = complaints
 			f.Console.Complaints, f.Console.Disclosures, f.Console.Topics = complaints, register, topics
 			f.Peer.Citizen = network.Serve

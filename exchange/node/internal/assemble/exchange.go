@@ -1,6 +1,9 @@
 package assemble
 
 import (
+	"context"
+
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/metrics"
@@ -13,7 +16,7 @@ func NewExchange(b Base) Part {
 		Jobs: []Job{b.Broker.AcknowledgeLoop, b.Broker.SummariseLoop, b.Broker.ForgetLoop,
 			b.whenCurrent(b.whenReconciled(b.Broker.TaskLoop))}, // a queued request's basis may have been erased
 		Mount: func(f *Frontends) {
-			f.Peer.Asked, f.Peer.Files = b.Broker, b.Broker
+			f.Peer.Asked, f.Peer.Files = holder{b}, b.Broker
 			admin.PublishCatalogue().Handle(f.Admin, NoInput(b.Publisher.PublishCatalogue))
 			admin.PublishRules().Handle(f.Admin, NoInput(b.Publisher.Publish))
 			admin.PublishRoster().Handle(f.Admin, NoInput(b.Publisher.PublishRoster))
@@ -38,4 +41,13 @@ func NewExchange(b Base) Part {
 				metrics.Unix(b.Publisher.CalendarEnd()))
 		},
 	}
+}
+
+// holder makes background work yield from the start of an exchange, before its entry exists.
+type holder struct{ base Base }
+
+// Answer implements peer.Asked.
+func (h holder) Answer(ctx context.Context, from exchange.Dept, request []byte) ([]byte, error) {
+	h.base.Host.Priority.NoteExchange()
+	return h.base.Broker.Answer(ctx, from, request)
 }

@@ -18,6 +18,7 @@ import (
 	"xinqiao/crypto/channel"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/priority"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -56,6 +57,7 @@ type Host struct {
 	Peers    *peer.Client
 
 	Subscribers Subscribers
+	Priority    *priority.Gate
 
 	// Recalled is set once a peer has reported which tree heads this node may have cosigned.
 	Recalled atomic.Bool
@@ -87,7 +89,8 @@ func New(c Config, o Options) *Host {
 	if o.Crash == nil {
 		o.Crash = func(string) {}
 	}
-	return &Host{Options: o, Config: c, OnRollback: func([]byte) {}, fatal: make(chan error, 4)}
+	return &Host{Options: o, Config: c, OnRollback: func([]byte) {}, fatal: make(chan error, 4),
+		Priority: priority.NewGate()}
 }
 
 // Close releases everything that OnClose registered, last first.
@@ -179,7 +182,9 @@ func (h *Host) OpenLedger() (err error) {
 	}
 	h.Subscribe(Subscriber{Entry: h.learn, Keep: isFact(ledger.FactCert)},
 		Subscriber{Entry: h.tellRecovery, Keep: isFact(ledger.FactRecovery)})
-	h.Ledger, err = ledger.Open(h.LedgerConfig(forks))
+	if h.Ledger, err = ledger.Open(h.LedgerConfig(forks)); err == nil {
+		h.Subscribe(Subscriber{Batch: prioritize(h.Priority, h.Ledger.Verified)})
+	}
 	return err
 }
 

@@ -180,7 +180,10 @@ func WriteBackup(ctx context.Context, h *host.Host, r admin.BackupRequest, w io.
 	if err := p.put(part{Position: &at}, nil); err != nil {
 		return s, err
 	}
-	if err := ledger.EachFrame(h.Store, at.First, at.Leaves, func(c ledger.Carried) error { return p.put(part{Frame: &c}, nil) }); err != nil {
+	if err := ledger.EachFrame(h.Store, at.First, at.Leaves, func(c ledger.Carried) error {
+		h.Priority.Yield(ctx) // not in Snapshot, whose transaction can block writers
+		return p.put(part{Frame: &c}, nil)
+	}); err != nil {
 		return s, err
 	}
 	if err := h.Store.Snapshot(func(r store.Record) error { return p.put(part{Kind: r.Kind, Key: r.Key}, r.Value) }); err != nil {

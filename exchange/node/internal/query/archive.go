@@ -175,6 +175,7 @@ func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) erro
 			entries = append(entries, at)
 		}
 		at += uint64(len(f.Leaves))
+		a.query.host.Priority.Yield(ctx)
 		return errors.Join(err, ctx.Err())
 	})
 	if err != nil {

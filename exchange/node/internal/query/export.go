@@ -57,6 +57,7 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 		return x, err
 	}
 	detail := func(e ledger.Entry) ([]byte, error) {
+		l.host.Priority.Yield(ctx)
 		if !details || ctx.Err() != nil {
 			return nil, ctx.Err()
 		}

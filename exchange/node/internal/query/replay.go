@@ -35,6 +35,7 @@ func (l *Ledger) Replay(ctx context.Context, req admin.ReplayRequest) (page admi
 	rows, next, err := l.index.Search(exchange.LedgerQuery{Dept: l.host.Config.Department, From: req.From, Page: exchange.Page{Cursor: req.Cursor, Limit: replayPage}})
 	page = admin.Replayed{Flips: []admin.Flip{}, Unjudged: map[broker.Gap]uint64{}, Next: next}
 	for _, row := range rows {
+		l.host.Priority.Yield(ctx)
 		if err := ctx.Err(); err != nil {
 			return page, err
 		}

@@ -59,8 +59,11 @@ func (s *Service) LicenseAll(ctx context.Context, in admin.LicenceRows) ([]admin
 	rows := make([]admin.LicenceRow, len(in.Forms))
 	free := make(chan struct{}, issueAtOnce)
 	var all sync.WaitGroup
+	yielding, cancel := context.WithTimeout(ctx, admin.Timeout/3) // pauses must not make the call time out
+	defer cancel()
 	for i, f := range in.Forms {
 		free <- struct{}{}
+		s.host.Priority.Yield(yielding)
 		all.Go(func() {
 			defer func() { <-free }()
 			rows[i] = s.licenseRow(ctx, f, in.Check)

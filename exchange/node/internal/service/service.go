@@ -47,6 +47,7 @@ func (a answers) Ask(ctx context.Context, system, key string, q exchange.Questio
 	if !a.service.cluster.Current() {
 		return exchange.Answer{}, cluster.NotCurrent("node.Ask")
 	}
+	a.service.host.Priority.NoteExchange()
 	return a.service.broker.Ask(ctx, system, key, q)
 }
 
