@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/ledger/merkle"
 )
 
 // Told is a leaf as Config.Verified is told of it.
@@ -120,14 +121,19 @@ func (l *Ledger) tellStored(ctx context.Context, indices []uint64) bool {
 // before the one that it is about.
 func (l *Ledger) readAll(indices []uint64) ([]Told, error) {
 	read, errs := make([]Told, len(indices)), make([]error, len(indices))
+	stored := l.readRange(indices)
 	var readers sync.WaitGroup
 	cores := runtime.GOMAXPROCS(0)
 	for core := range cores {
 		readers.Go(func() {
 			for i := core; i < len(read); i += cores {
 				t := &read[i]
-				t.Index = indices[i]
-				t.Leaf, t.Entry, t.Hash, errs[i] = l.read(t.Index)
+				if t.Index = indices[i]; i < len(stored) {
+					t.Leaf, t.Entry, errs[i] = DecodeLeaf(stored[i])
+					t.Hash = merkle.LeafHash(l.cfg.Engine, stored[i])
+				} else {
+					t.Leaf, t.Entry, t.Hash, errs[i] = l.read(t.Index)
+				}
 			}
 		})
 	}
@@ -142,4 +148,19 @@ func (l *Ledger) readAll(indices []uint64) ([]Told, error) {
 		}
 	}
 	return kept, nil
+}
+
+// readRange returns the stored leaves at the first of some ascending indices, if those are consecutive. One by one,
+// each leaf of a shard would cost a database lookup and two system calls.
+func (l *Ledger) readRange(indices []uint64) (leaves [][]byte) {
+	from, to := indices[0], indices[len(indices)-1]+1
+	if to-from != uint64(len(indices)) {
+		return nil
+	}
+	// After an error, the caller meets it again when it reads the remaining leaves.
+	_ = l.cfg.Storage.Leaves(from, max(from, min(to, l.Stats().Flushed)), func(_ uint64, leaf []byte) error {
+		leaves = append(leaves, slices.Clone(leaf))
+		return nil
+	})
+	return leaves
 }

@@ -3,6 +3,7 @@ package ledger
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"xinqiao/crypto/gm"
@@ -91,6 +92,38 @@ func TestResumeAndRefeed(t *testing.T) {
 		w.settle()
 		if !slices.Equal(told, upTo(stored+2)) {
 			t.Errorf("told again of %v", told)
+		}
+	})
+}
+
+type leafCounter struct {
+	Storage
+	singles atomic.Int64
+}
+
+func (c *leafCounter) Leaf(index uint64) ([]byte, error) {
+	c.singles.Add(1)
+	return c.Storage.Leaf(index)
+}
+
+func TestReplayReadsRanges(t *testing.T) {
+	t.Parallel()
+	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
+		n, told := w.nodes["gongan"], uint64(0)
+		if err := n.Close(); err != nil {
+			t.Fatal(err)
+		}
+		counter := &leafCounter{Storage: n.storage}
+		again := w.open("gongan", n.storage, func(c *Config) {
+			c.Storage, c.Verified = counter, func(leaves []Told) { told += uint64(len(leaves)) }
+		})
+		w.mu.Lock()
+		w.nodes["gongan"] = again
+		w.mu.Unlock()
+		w.settle()
+		counter.singles.Store(0)
+		if told = 0; !again.Refeed(t.Context()) || told != again.Size() || counter.singles.Load() > 0 {
+			t.Errorf("told of %d leaves; %d were read one by one", told, counter.singles.Load())
 		}
 	})
 }

@@ -273,18 +273,30 @@ func (x *Index) Missing() exchange.Unsearched {
 func (x *Index) Row(index uint64) (exchange.LedgerRow, bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	row, ok, _ := x.rowAt(index) // Guard reports the error
+	row, ok, _ := x.rowAt(index, (*view).row) // Guard reports the error
 	return row, ok
 }
 
 // Lookup returns the row of author's entry. Those who feed the index depend on it, so a failed read damages the index.
 func (x *Index) Lookup(author exchange.Dept, entry string) (row exchange.LedgerRow, ok bool) {
+	return x.lookup(author, entry, (*view).row)
+}
+
+// LookupHeader is Lookup without the row's id, leaf hash and detail, which take most of its time.
+func (x *Index) LookupHeader(author exchange.Dept, entry string) (row exchange.LedgerRow, ok bool) {
+	return x.lookup(author, entry, (*view).header)
+}
+
+// A rowBuilder is view.row or view.header.
+type rowBuilder func(v *view, at int) exchange.LedgerRow
+
+func (x *Index) lookup(author exchange.Dept, entry string, build rowBuilder) (row exchange.LedgerRow, ok bool) {
 	key, _ := keyOf(author, entry)
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	index, ok, err := x.locate(key)
 	if ok && err == nil {
-		row, ok, err = x.rowAt(index)
+		row, ok, err = x.rowAt(index, build)
 	}
 	if err != nil {
 		x.markDamaged(err)
@@ -293,14 +305,14 @@ func (x *Index) Lookup(author exchange.Dept, entry string) (row exchange.LedgerR
 }
 
 // rowAt is Row for a caller who holds mu.
-func (x *Index) rowAt(index uint64) (row exchange.LedgerRow, ok bool, err error) {
+func (x *Index) rowAt(index uint64, build rowBuilder) (row exchange.LedgerRow, ok bool, err error) {
 	if _, ok := slices.BinarySearch(x.numbers, index/x.width); !ok {
 		return row, false, nil
 	}
 	v := x.view(index/x.width, forLookup)
 	at, ok := slices.BinarySearch(v.rows().offsets, uint16(index%x.width))
 	if ok {
-		row = v.row(at)
+		row = build(v, at)
 	}
 	return row, ok && v.err == nil, v.err
 }

@@ -351,3 +351,28 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+type countedLedger struct {
+	numberedLedger
+	treeReads int
+}
+
+func (l *countedLedger) LeafHashes(from, to uint64, fn func(gm.Digest) error) error {
+	l.treeReads++
+	return l.numberedLedger.LeafHashes(from, to, fn)
+}
+
+func TestLookupHeaderDoesNotReadTheTree(t *testing.T) {
+	d, counted := newDisk(t, 4), &countedLedger{}
+	d.fill(20, secret)
+	d.config.Ledger = counted
+	d.restart()
+	for i := range uint64(20) {
+		want := row(i, "minzheng", "minzheng", "zhujian", exchange.Allowed)
+		got, _ := d.LookupHeader(want.Author, want.Entry)
+		want.Entry, want.Leaf = "", ""
+		if diff := cmp.Diff(want, got); diff != "" || counted.treeReads > 0 {
+			t.Fatalf("row %d: %d reads of the tree\n%s", i, counted.treeReads, diff)
+		}
+	}
+}

@@ -85,7 +85,7 @@ func (v *view) index(at int) uint64 { return v.number*v.x.width + uint64(v.rows(
 
 // row builds a row as a person sees it; it shares nothing that changes with the index.
 func (v *view) row(at int) exchange.LedgerRow {
-	sum, rows := v.summary(), v.rows()
+	r := v.header(at)
 	var all ids
 	var private *record
 	if v.held != nil {
@@ -96,17 +96,27 @@ func (v *view) row(at int) exchange.LedgerRow {
 	if v.err != nil {
 		return exchange.LedgerRow{}
 	}
-	g, more, index := sum.groups[rows.groups[at]], rows.rare[uint16(at)], v.index(at)
 	leaf := v.leaf(at)
-	r := exchange.LedgerRow{Index: index, Entry: all[at].String(), Kind: sum.names[g.kind], Result: sum.names[g.result],
-		Time: timeOf(rows.times[at]), Author: sum.dept(g.author), Holder: sum.dept(g.holder),
-		Requester: sum.dept(g.requester), Class: sum.names[g.class], Outcome: g.outcome, Emergency: more.emergency,
-		Leaf: hex.EncodeToString(leaf[:]), Cosigned: index < v.x.cosigned, Viewing: more.viewing}
-	if more.disposed != nil {
-		r.Disposed = new(*more.disposed)
-	}
+	r.Entry, r.Leaf = all[at].String(), hex.EncodeToString(leaf[:])
 	if private != nil && private.state == stateOpen {
 		private.fill(&r)
+	}
+	return r
+}
+
+// header builds the part of a row that the summary and the public columns hold.
+func (v *view) header(at int) exchange.LedgerRow {
+	sum, rows := v.summary(), v.rows()
+	if v.err != nil {
+		return exchange.LedgerRow{}
+	}
+	g, more, index := sum.groups[rows.groups[at]], rows.rare[uint16(at)], v.index(at)
+	r := exchange.LedgerRow{Index: index, Kind: sum.names[g.kind], Result: sum.names[g.result],
+		Time: timeOf(rows.times[at]), Author: sum.dept(g.author), Holder: sum.dept(g.holder),
+		Requester: sum.dept(g.requester), Class: sum.names[g.class], Outcome: g.outcome, Emergency: more.emergency,
+		Cosigned: index < v.x.cosigned, Viewing: more.viewing}
+	if more.disposed != nil {
+		r.Disposed = new(*more.disposed)
 	}
 	return r
 }

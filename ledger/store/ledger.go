@@ -184,6 +184,9 @@ func (s *Store) leaves(from, to uint64) (out [][]byte, err error) {
 		return nil, err
 	}
 	if sh != nil {
+		if sh.kept == sh.leaves && to-from > 1 { // a pruned shard is not read in order
+			sh = sh.buffered()
+		}
 		for ; from < min(to, sh.end()); from++ {
 			leaf, err := s.sealedLeaf(sh, from)
 			if errors.Is(err, ledger.ErrArchived) && len(out) > 0 {

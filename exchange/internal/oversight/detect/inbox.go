@@ -77,7 +77,7 @@ func (d *Detector) enqueue(batch []ledger.Told) int {
 		case e.View != nil && e.View.Action == "show" && e.Author == d.cfg.Self:
 			in.arrivals = append(in.arrivals, arrival{author: e.Author, entry: e.ID})
 		case e.Erase != nil:
-			row, _ := d.cfg.Index.Lookup(e.Erase.Holder, e.Erase.Entry.String())
+			row, _ := d.cfg.Index.LookupHeader(e.Erase.Holder, e.Erase.Entry.String())
 			if row.Holder != d.cfg.Self && row.Requester != d.cfg.Self {
 				continue
 			}
@@ -109,7 +109,7 @@ func (d *Detector) evaluate() error {
 	var early []arrival
 	var failure error
 	for _, a := range arrivals {
-		row, known := d.cfg.Index.Lookup(a.author, a.entry.String())
+		row, known := d.cfg.Index.LookupHeader(a.author, a.entry.String())
 		switch {
 		case !known || row.Index >= through:
 			early = append(early, a)

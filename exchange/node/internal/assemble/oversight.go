@@ -52,7 +52,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h}})
 	noteErasure := func(t ledger.Told) {
 		if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
-			if row, ok := b.Query.Index().Lookup(x.Holder, x.Entry.String()); ok {
+			if row, ok := b.Query.Index().LookupHeader(x.Holder, x.Entry.String()); ok {
 				reviews.NoteErasure(row.Index)
 			}
 		}

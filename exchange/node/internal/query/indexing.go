@@ -145,7 +145,7 @@ func (l *Ledger) indexRow(t ledger.Told) {
 		}
 	}
 	if x := e.Erase; x != nil {
-		of, _ := l.index.Lookup(x.Holder, x.Entry.String())
+		of, _ := l.index.LookupHeader(x.Holder, x.Entry.String())
 		row.Holder, row.Requester, row.Class = x.Holder, of.Requester, of.Class
 	}
 	l.index.Add(row)
@@ -154,7 +154,7 @@ func (l *Ledger) indexRow(t ledger.Told) {
 // applyErasure is a ledger subscriber that deletes this department's copy of an erased detail.
 func (l *Ledger) applyErasure(t ledger.Told) {
 	if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
-		if erased, _ := l.index.Lookup(x.Holder, x.Entry.String()); l.isParty(x.Holder, erased.Requester) {
+		if erased, _ := l.index.LookupHeader(x.Holder, x.Entry.String()); l.isParty(x.Holder, erased.Requester) {
 			l.index.Erase(x.Holder, x.Entry.String())
 			l.unfinished.done(awaitDetail, entryName{x.Holder, x.Entry})
 			l.unfinished.add(awaitDeletion, entryName{x.Holder, x.Entry}, t.Index)

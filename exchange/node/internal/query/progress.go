@@ -20,6 +20,8 @@ import (
 const (
 	// saveAfter is how many entries a start after a kill may have to handle again, plus those of savePause.
 	saveAfter = 16_384
+	// saveAfterBuilding replaces saveAfter during a build. A save writes all of the misuse rules' state.
+	saveAfterBuilding = 32 * saveAfter
 	// savePause is the least time between two saves, and how long an erased detail may stay in a subscriber's state.
 	savePause = 5 * time.Second
 
@@ -177,11 +179,14 @@ func (l *Ledger) trySave() {
 	}
 }
 
-func (l *Ledger) saveDue() bool {
-	p := &l.progress
+func (p *progress) saveDue(delivered uint64, building bool) bool {
+	after := uint64(saveAfter)
+	if building {
+		after = saveAfterBuilding
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.failed.Load() || p.erased.Load() > p.seen || l.host.Subscribers.Delivered() >= p.next+saveAfter
+	return p.failed.Load() || p.erased.Load() > p.seen || delivered >= p.next+after
 }
 
 // MaintainIndex saves the index, rebuilds it when it is damaged and logs how far a build is, until ctx ends.
@@ -207,7 +212,7 @@ func (l *Ledger) MaintainIndex(ctx context.Context) {
 		} else if building {
 			l.host.Log.Info("the search index is complete", "entries", of)
 		}
-		if building = lag > 0; l.saveDue() {
+		if building = lag > 0; l.progress.saveDue(l.host.Subscribers.Delivered(), building) {
 			l.trySave()
 		}
 	}
