@@ -36,6 +36,7 @@ type scanner struct {
 
 type scanStatus struct {
 	running chan struct{} // closed when the scan in progress ends; nil if there is none
+	awaited bool          // a lookup needs that scan
 	ended   realtime.Stopwatch
 	took    time.Duration
 	err     error // of the last scan
@@ -58,6 +59,13 @@ func (s *scanner) update(change func(*scanStatus)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	change(&s.status)
+}
+
+// mayPause reports whether the scan in progress is a routine one, without which lookups succeed.
+func (s *scanner) mayPause(paused time.Duration) bool {
+	status := s.currentStatus()
+	return paused < maxScanPause && s.scanned.Load() != nil && !status.awaited &&
+		cmp.Or(status.err, status.cause, status.held) == nil
 }
 
 // swap puts a scan in force, and closes the previous one.
@@ -99,6 +107,7 @@ func (t *tables) refresh(ctx context.Context, item exchange.Item, wait bool) err
 
 // rescanBriefly starts a scan, and reports whether it has ended within half of the caller's time.
 func (t *tables) rescanBriefly(ctx context.Context, q *query) bool {
+	q.update(func(s *scanStatus) { s.awaited = true })
 	deadline, _ := ctx.Deadline()
 	done, patience := t.rescan(q), realtime.Until(deadline)/2
 	if q.currentStatus().took > patience {
@@ -127,7 +136,7 @@ func (t *tables) rescan(q *query) <-chan struct{} {
 			} else if errors.Is(err, ErrHeld) {
 				err = nil // the lookups report it
 			}
-			q.update(func(s *scanStatus) { s.running, s.ended, s.err = nil, realtime.Start(), err })
+			q.update(func(s *scanStatus) { s.running, s.awaited, s.ended, s.err = nil, false, realtime.Start(), err })
 		})
 	}
 	return q.status.running
@@ -143,8 +152,9 @@ func (t *tables) stableScan(q *query, pause time.Duration) (*scan, error) {
 			return nil, t.ctx.Err()
 		}
 		start := realtime.Start()
-		next, err := t.scan(t.ctx, q)
-		if q.update(func(s *scanStatus) { s.took = start.Elapsed() }); err != nil {
+		ctx, paused := t.office.yielding(t.ctx, q.mayPause)
+		next, err := t.scan(ctx, q)
+		if q.update(func(s *scanStatus) { s.took = start.Elapsed() - *paused }); err != nil {
 			return nil, err
 		}
 		accepted, _ := q.item.counts.get(q.item.Item)

@@ -18,3 +18,19 @@ func TestStartDoesNotWaitForALongScan(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyARoutineScanPauses(t *testing.T) {
+	t.Parallel()
+	var s scanner
+	if s.mayPause(0) {
+		t.Error("the first scan pauses")
+	}
+	if s.scanned.Store(&scan{}); !s.mayPause(0) || s.mayPause(maxScanPause) {
+		t.Error("a routine scan must pause, for a bounded time")
+	}
+	for _, s.status = range []scanStatus{{awaited: true}, {held: ErrHeld}, {cause: ErrHeld}} {
+		if s.mayPause(0) {
+			t.Errorf("a scan pauses with the status %+v", s.status)
+		}
+	}
+}

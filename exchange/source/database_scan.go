@@ -49,7 +49,7 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 		return nil, err
 	}
 	defer s.index.endBuild()
-	if err := q.each(ctx, tx, q.Scan, nil, func(r row) error { return s.add(q, r) }); err != nil {
+	if err := q.each(ctx, tx, q.Scan, nil, func(r row) error { yield(ctx); return s.add(q, r) }); err != nil {
 		return nil, fmt.Errorf("scan query: %w", err)
 	}
 	if err := s.countSample(ctx, tx, q); err != nil {

@@ -35,6 +35,7 @@ type tableItem struct {
 
 	ctx     context.Context // ends with close
 	cancel  context.CancelFunc
+	waiting atomic.Int32 // requests that wait for a preparation
 	workers sync.WaitGroup
 	turn    sync.Mutex // held while a file is written: one at a time bounds memory and the load on the source
 
@@ -102,6 +103,8 @@ func (t *tableItem) fetch(ctx context.Context, want selection) (_ *tableFile, er
 	if want.version, err = t.rows.version(); err != nil {
 		return nil, err
 	}
+	t.waiting.Add(1)
+	defer t.waiting.Add(-1)
 	p, err := t.prepare(want)
 	if err != nil {
 		return nil, err
@@ -141,7 +144,9 @@ func (t *tableItem) prepare(want selection) (*preparation, error) {
 		defer close(p.done)
 		t.turn.Lock()
 		defer t.turn.Unlock()
-		file, err := t.write(t.ctx, want)
+		ctx, _ := t.office.yielding(t.ctx,
+			func(paused time.Duration) bool { return paused < maxScanPause && t.waiting.Load() == 0 })
+		file, err := t.write(ctx, want)
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		p.file, p.err, p.finished = file, err, t.office.Clock()

@@ -66,7 +66,7 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 	}
 	values, invalid := make([]string, len(fields)), make([]bool, len(fields))
 	state, err := t.rows.scan(ctx, func(r row) error {
-		if !c.convert(r, s.area) {
+		if yield(ctx); !c.convert(r, s.area) {
 			return nil
 		}
 		for i, at := range positions {

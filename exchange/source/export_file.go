@@ -41,6 +41,7 @@ func pin(ctx context.Context, file io.ReaderAt, size int64, h hash.Hash) (*pinne
 }
 
 func (p *pinnedFile) load(n int) error {
+	yield(p.ctx)
 	start := int64(n) * pinnedBlock
 	p.number, p.block = n, p.block[:min(p.size-start, pinnedBlock)]
 	switch read, err := p.file.ReadAt(p.block, start); {

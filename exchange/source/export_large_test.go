@@ -86,6 +86,9 @@ func TestLargeExportIsSwappedInTheBackground(t *testing.T) {
 	gate <- true
 	h.must(h.Probe(t.Context()))
 	h.wantVersion("first", first, "")
+	if n := h.yields.Load(); n > 0 {
+		t.Errorf("the first load, which requests need, yielded %d times", n)
+	}
 	h.want(numbered(49_999), "v", "a value that is long enough to fill a file")
 
 	h.must(os.WriteFile(file+".sm3", nil, 0o600))
@@ -100,6 +103,9 @@ func TestLargeExportIsSwappedInTheBackground(t *testing.T) {
 	gate <- true
 	h.must(h.Probe(t.Context()))
 	h.wantVersion("first", first, "changed while it was read")
+	if n := h.yields.Load(); n < 50_000 {
+		t.Errorf("the load of a new version yielded %d times, want once for each row", n)
+	}
 
 	h.exportAt(next, second)
 	h.must(os.Chtimes(file+".sm3", second, second))

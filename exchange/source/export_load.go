@@ -128,7 +128,7 @@ func (x *export) parse(ctx context.Context, file *pinnedFile) (*index, error) {
 		return nil, err
 	}
 	defer rows.Close()
-	if err := rows.each(index.add); err != nil {
+	if err := rows.each(func(r row) error { yield(ctx); return index.add(r) }); err != nil {
 		return nil, err
 	}
 	index.report.Skipped = rows.Skipped()

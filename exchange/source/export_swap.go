@@ -34,6 +34,7 @@ type attempt struct {
 	file    fs.FileInfo
 	cancel  context.CancelFunc
 	done    chan struct{}
+	retry   bool // requests may fail with the last error until it ends
 
 	// Of one that has failed:
 	err   error
@@ -90,7 +91,7 @@ func (x *export) refreshLarge(v version, info fs.FileInfo, previous *snapshot) e
 	if x.running == nil && (f == nil || f.file.Size() != info.Size() || !f.file.ModTime().Equal(info.ModTime()) ||
 		x.office.Clock().Sub(f.ended) >= retryLoad) {
 		ctx, cancel := context.WithCancel(context.Background())
-		a := &attempt{version: v, file: info, cancel: cancel, done: make(chan struct{})}
+		a := &attempt{version: v, file: info, cancel: cancel, done: make(chan struct{}), retry: f != nil}
 		x.running = a
 		x.background.Go(func() { x.run(ctx, a, previous) })
 	}
@@ -117,6 +118,7 @@ func (x *export) keepServing(previous *snapshot, err error) error {
 func (x *export) run(ctx context.Context, a *attempt, previous *snapshot) {
 	defer close(a.done)
 	defer a.cancel()
+	ctx, _ = x.office.yielding(ctx, func(time.Duration) bool { return previous.usable() && !a.retry })
 	next, err := x.load(ctx, a.version, previous)
 	x.loading.Lock()
 	wanted := x.running == a

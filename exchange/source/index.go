@@ -230,7 +230,7 @@ func (x *index) checkCells(r row, kind rowKind) {
 // finish makes the decisions that depend on all rows. stated are the source's own counts of them.
 func (x *index) finish(ctx context.Context, stated []int) (err error) {
 	d := duplicates{index: x}
-	x.rows, err = x.builder.Build(ctx, d.visit)
+	x.rows, err = x.builder.Build(ctx, func(key, value []byte) bool { yield(ctx); return d.visit(key, value) })
 	if err != nil {
 		return err
 	}

@@ -53,6 +53,8 @@ type Office struct {
 	RowCounts *RowCounts
 	// Logins, if set, keeps refused database logins across reloads.
 	Logins *Logins
+	// Yield, if set, is called often by loads and scans that no request waits for. It may pause them briefly.
+	Yield func(context.Context)
 }
 
 // Signer signs materials as they are issued.

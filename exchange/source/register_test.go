@@ -1,11 +1,13 @@
 package source_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -44,6 +46,7 @@ type holder struct {
 
 	indexDir string
 	cache    *source.IndexCache
+	yields   atomic.Int64
 	progress func(exchange.Item, int)
 }
 
@@ -69,6 +72,7 @@ func (h *holder) attach(config string, p exchange.Population, fields ...exchange
 	item := exchange.CatalogueItem{Item: marriage, Holder: "minzheng", Version: 1, Fields: fields, NameField: "name"}
 	return d.Attach("register", c, source.Office{Items: []exchange.CatalogueItem{item}, Engine: gm.Emmansun(),
 		Clock: h.clock.read, Population: p, IndexDir: h.indexDir, IndexCache: h.cache, Progress: h.progress,
+		Yield:  func(context.Context) { h.yields.Add(1) },
 		Signer: func() (gm.Digest, source.Signer, error) { return gm.Digest{7}, h.keys, nil }})
 }
 

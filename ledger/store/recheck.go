@@ -12,7 +12,13 @@ import (
 	"xinqiao/ledger/internal/boltfile"
 )
 
-const recheckAfter = 30 * time.Second
+const (
+	recheckAfter = 30 * time.Second
+	// The check's transaction keeps freed pages from being reused, and blocks a writer that outgrows bbolt's mapping.
+	// So the check yields only while it holds back fewer bytes than maxPinned, in a file smaller than maxYielding.
+	maxPinned   = 256 << 20
+	maxYielding = initialMapping / 2
+)
 
 // deferredCheck is the check of a large database's structure that follows Open.
 type deferredCheck struct {
@@ -57,7 +63,8 @@ func (s *Store) recheck() (err error) {
 	}
 	var unused []uint64
 	check := func(tx *bbolt.Tx, pages uint64) (err error) {
-		unused, err = boltfile.CheckTree(untilClosed{s}, uint64(s.pageSize), pages, uint64(tx.Cursor().Bucket().Root()))
+		file := untilClosed{s, s.yield != nil && tx.Size() < maxYielding}
+		unused, err = boltfile.CheckTree(file, uint64(s.pageSize), pages, uint64(tx.Cursor().Bucket().Root()))
 		return asCorrupt(err)
 	}
 	if c.crashed == nil {
@@ -108,9 +115,15 @@ func (s *Store) reclaim(unused []uint64) error {
 }
 
 // untilClosed reads the database's file, and fails once Close has begun.
-type untilClosed struct{ s *Store }
+type untilClosed struct {
+	s      *Store
+	yields bool
+}
 
 func (r untilClosed) ReadAt(b []byte, offset int64) (int, error) {
+	if r.yields && r.s.db.Stats().PendingPageN*r.s.pageSize < maxPinned {
+		r.s.yield(r.s.run)
+	}
 	if r.s.run.Err() != nil {
 		return 0, ErrClosed
 	}

@@ -254,9 +254,13 @@ func (s *Store) writeShard(ctx context.Context, from shardSource, right func(sha
 	return sh, durable.SyncDir(filepath.Dir(path))
 }
 
-// rest lets others have the processor and the disk for as long as the work since began
+// rest lets others have the processor and the disk: by Options.Yield, or else for as long as the work since began
 // has taken.
 func (s *Store) rest(ctx context.Context, began *time.Time) {
+	if s.yield != nil {
+		s.yield(ctx)
+		return
+	}
 	t := time.NewTimer(min(time.Since(*began), time.Second))
 	defer t.Stop()
 	select {

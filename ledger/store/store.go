@@ -71,6 +71,9 @@ var (
 
 const format = "xinqiao-store/4"
 
+// initialMapping is the address space that bbolt reserves for the database.
+const initialMapping = 1 << 36
+
 // Options are the choices at Open. The zero value is right for a node.
 type Options struct {
 	// Origin binds the file to one ledger: a new file records it, an existing
@@ -95,6 +98,9 @@ type Options struct {
 	Crash func(point string)
 	// OnFailure, if set, is called once with the error that poisons the store. It must not block or use the store.
 	OnFailure func(error)
+	// Yield, if set, is called between the steps of writing a shard and of the background check. It may pause them
+	// briefly.
+	Yield func(context.Context)
 }
 
 // Store is a ledger.Storage and a durable key-value store. It is safe for
@@ -107,7 +113,8 @@ type Store struct {
 	openFile    func(name string, flag int, perm os.FileMode) (*os.File, error)
 	crash       func(point string)
 	onFailure   func(error)
-	width       uint64 // leaves of a shard
+	yield       func(context.Context) // may be nil
+	width       uint64                // leaves of a shard
 	archive     *Archive
 	pageSize    int // of db, which does not tell it any more once it is closed
 
@@ -163,7 +170,7 @@ func Open(path string, o Options) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{path: path, crash: o.Crash, onFailure: o.OnFailure, openFile: o.OpenFile, width: o.ShardLeaves,
-		lockTimeout: o.LockTimeout, maxBytes: o.MaxBytes}
+		lockTimeout: o.LockTimeout, maxBytes: o.MaxBytes, yield: o.Yield}
 	s.run, s.stop = context.WithCancel(context.Background())
 	if s.crash == nil {
 		s.crash = func(string) {}
@@ -205,7 +212,7 @@ func Open(path string, o Options) (*Store, error) {
 // openDatabase sets s.db and s.file, unless it fails.
 func (s *Store) openDatabase() error {
 	// Remapping waits for readers, and all others for it; address space costs nothing.
-	mapping := 1 << 36
+	mapping := initialMapping
 	if info, err := os.Stat(s.path); err == nil {
 		mapping = max(mapping, 2*int(info.Size()))
 	}

@@ -60,7 +60,7 @@ func TestShareOfRequests(t *testing.T) {
 		"idle":       {false, 2, 20 * time.Millisecond, 40_000},
 		"busy":       {true, 2, 20 * time.Millisecond, 1000},
 		"many cores": {true, 20, 20 * time.Millisecond, 10_000},
-		"slow":       {true, 2, time.Second, 400},
+		"slow":       {true, 2, time.Second, 200},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			g := NewGate()
@@ -74,7 +74,7 @@ func TestShareOfRequests(t *testing.T) {
 				}
 				return err == nil
 			})
-			if got > c.want || got < c.want*99/100 { // a new queue starts slowly
+			if got > c.want || got < c.want*98/100 { // a new queue starts slowly
 				t.Errorf("%s: %d requests, want %d", name, got, c.want)
 			}
 		})

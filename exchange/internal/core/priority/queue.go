@@ -13,8 +13,8 @@ const (
 	requestHold = time.Second
 	// coresPerRequest is how many cores a node needs for each request that runs, on average, beside exchanges.
 	coresPerRequest = 10
-	// maxGap is the longest time between two starts. It guarantees a queue four requests a second.
-	maxGap = 250 * time.Millisecond
+	// maxGap is the longest time between two starts. It guarantees a queue two requests a second.
+	maxGap = 500 * time.Millisecond
 )
 
 // A Queue spaces the starts of requests while exchanges run, by how long recent requests took. A request that hangs

@@ -166,7 +166,8 @@ func (h *Host) OpenStore() (err error) {
 
 // OpenStoreUnchecked opens the store without the checks of OpenStore, so that a restore can fill it.
 func (h *Host) OpenStoreUnchecked() (err error) {
-	options := store.Options{Origin: h.ID.Anchors.Origin, ShardLeaves: h.ShardLeaves, Archives: h.Config.Archives}
+	options := store.Options{Origin: h.ID.Anchors.Origin, ShardLeaves: h.ShardLeaves, Archives: h.Config.Archives,
+		Yield: h.Priority.Yield}
 	options.OnFailure = func(err error) { h.Fail(fmt.Errorf("%s: %w", LedgerFile(h.Config), err)) }
 	if h.Store, err = store.Open(LedgerFile(h.Config), options); err == nil {
 		h.OnClose("store", func(context.Context) error { return h.Store.Close() })

@@ -67,7 +67,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 	}()
 	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock,
 		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed, RowCounts: s.counts,
-		Logins: &s.logins, IndexCache: s.indexes}
+		Logins: &s.logins, IndexCache: s.indexes, Yield: s.host.Priority.Yield}
 	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err

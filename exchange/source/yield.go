@@ -1,0 +1,33 @@
+package source
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/exchange/source/internal/realtime"
+)
+
+// maxScanPause bounds the pauses of one scan together, because it may hold a transaction with a timeout.
+const maxScanPause = time.Minute
+
+type yieldKey struct{}
+
+// yielding marks a load as background work, which calls Office.Yield whenever allowed, given its pauses so far, returns
+// true. Only one goroutine may use the results.
+func (o Office) yielding(ctx context.Context, allowed func(time.Duration) bool) (context.Context, *time.Duration) {
+	var paused time.Duration
+	return context.WithValue(ctx, yieldKey{}, func() {
+		if o.Yield != nil && allowed(paused) {
+			start := realtime.Start()
+			o.Yield(ctx)
+			paused += start.Elapsed()
+		}
+	}), &paused
+}
+
+// yield lets background work pause between two rows or blocks.
+func yield(ctx context.Context) {
+	if pause, ok := ctx.Value(yieldKey{}).(func()); ok {
+		pause()
+	}
+}
