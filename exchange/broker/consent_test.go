@@ -342,3 +342,20 @@ func TestTooManyRecords(t *testing.T) {
 		}))
 	})
 }
+
+func TestRegistrationIsOneCommit(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		site, form := w.sites[asker], w.form(5)
+		writes := func() int {
+			site.store.mu.Lock()
+			defer site.store.mu.Unlock()
+			return site.store.writes
+		}
+		before := writes()
+		must[exchange.AuthorityInfo](t)(site.broker.Register(t.Context(), "counter", "c", form))
+		if got := writes() - before; got != 1 {
+			t.Errorf("a consent and its case took %d commits", got)
+		}
+	})
+}

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -32,6 +33,9 @@ type registered struct {
 	Key   string    `cbor:"2,keyasint"` // of the authority fact
 	Entry []byte    `cbor:"3,keyasint"`
 	First []byte    `cbor:"4,keyasint,omitempty"` // an entry that comes before it
+
+	// save commits the record with other changes. It is nil if the record is stored or on the ledger already.
+	save func(with []records.Change) error
 }
 
 // Register records that a subject has consented. It opens the case towards the
@@ -96,13 +100,8 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		if r, err = create(id); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
-		if len(r.Entry) > 0 { // otherwise it is on the ledger already, as whose it was registered
-			if err := m.assign(r.Key, c.Unit); err != nil {
-				return exchange.AuthorityInfo{}, err
-			}
-		}
 		r.Form = digest
-		if err := m.registrations.Put(name[:], r, m.keyTimers.Set(m.keyTimer(name[:], r))); err != nil {
+		if err := m.saveRegistered(ctx, name[:], c, r); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
 	}
@@ -111,6 +110,35 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		return exchange.AuthorityInfo{}, err
 	}
 	return m.Status(ctx, r.Key)
+}
+
+// saveRegistered stores a new registration under its idempotency key, in one transaction with its record and its case.
+func (m *Manager) saveRegistered(ctx context.Context, key []byte, c exchange.Covered, r registered) error {
+	timer := m.keyTimers.Set(m.keyTimer(key, r))
+	if r.save == nil {
+		return m.registrations.Put(key, r, timer)
+	}
+	names, err := m.caseNames(c.Case, c.Provider, c.Subject)
+	if err != nil {
+		return err
+	}
+	defer m.party.DB.Lock(string(names[0]))()
+	_, changes, err := m.caseOf(ctx, names[0], c.Case, c.Provider)
+	if err != nil {
+		return err
+	}
+	if c.Unit != "" {
+		owner, err := m.owners.Set(unitKey(r.Key), c.Unit)
+		if err != nil {
+			return err
+		}
+		changes = append(changes, owner)
+	}
+	registration, err := m.registrations.Set(key, r)
+	if err != nil {
+		return err
+	}
+	return r.save(append(changes, registration, timer))
 }
 
 // appendRegistered opens the case and appends a registration's entries. A record follows its First in a frame of its
@@ -194,7 +222,7 @@ func (m *Manager) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm
 		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.RegisterDuty", Msg: err.Error(),
 			Hint: "see the API description for the fields of a statutory duty", Err: err}
 	}
-	return m.keepRecord(id, record)
+	return m.prepareRecord(id, record)
 }
 
 // RegisterDeceased records that a near relative wants the records of somebody who has died. It
@@ -222,7 +250,7 @@ func (m *Manager) RegisterDeceased(ctx context.Context, system, key string, f ex
 			return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
 				Hint: "see the API description for the fields of a near relative's request", Err: err}
 		}
-		return m.keepRecord(id, record)
+		return m.prepareRecord(id, record)
 	})
 }
 
@@ -271,11 +299,11 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 			return registered{}, err
 		}
 	}
-	return m.keepRecord(id, record)
+	return m.prepareRecord(id, record)
 }
 
-// keepRecord makes a record of authority durable, with the entry that commits to it.
-func (m *Manager) keepRecord(id ledger.ID, record authority.Record) (registered, error) {
+// prepareRecord returns the registration of a legal basis, with the entry that commits to it. It stores nothing.
+func (m *Manager) prepareRecord(id ledger.ID, record authority.Record) (registered, error) {
 	raw, err := record.Encode()
 	if err != nil {
 		return registered{}, err
@@ -294,17 +322,15 @@ func (m *Manager) keepRecord(id ledger.ID, record authority.Record) (registered,
 	if err != nil {
 		return registered{}, err
 	}
-	if record.Basis == policy.Consent {
-		err = m.keepGiven(id, record, stored)
-	} else {
-		err = m.party.DB.Commit(stored)
-	}
-	if err != nil {
-		return registered{}, err
+	save := func(with []records.Change) error {
+		if record.Basis == policy.Consent {
+			return m.keepGiven(id, record, append(with, stored)...)
+		}
+		return m.party.DB.Commit(append(with, stored)...)
 	}
 	entry, err := m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set, Provider: record.Provider,
 		Grantee: m.party.Self, NotBefore: record.NotBefore, NotAfter: record.NotAfter, MaxReads: record.Use.MaxReads, Commitment: commitment})
-	return registered{Key: id.String(), Entry: entry}, err
+	return registered{Key: id.String(), Entry: entry, save: save}, err
 }
 
 // AttachAuthority opens the authority record to the holder. One that this node

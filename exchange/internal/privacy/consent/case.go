@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -37,6 +38,31 @@ func (m *Manager) OpenCase(ctx context.Context, c exchange.Case, holder exchange
 	return m.appendInCase(ctx, "broker.openCase", c, holder, s)
 }
 
+// caseOf returns the case that is stored under name. For a new case it also returns the change that stores it. The
+// caller holds the lock of that name.
+func (m *Manager) caseOf(ctx context.Context, name []byte, c exchange.Case,
+	holder exchange.Dept) (caseRecord, []records.Change, error) {
+	rec, known, err := m.cases.Get(name)
+	if err != nil || known {
+		return rec, nil, err
+	}
+	if err := m.mayRecord(ctx, "broker.openCase"); err != nil {
+		return rec, nil, err
+	}
+	id, err := ledger.NewID()
+	if err != nil {
+		return rec, nil, err
+	}
+	rec = caseRecord{Key: id.String(), Salt: party.Nonce()}
+	rec.Entry, err = m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key, Action: ledger.Set,
+		Provider: holder, Grantee: m.party.Self, Commitment: grounds.CaseCommitment(m.party.Engine, rec.Salt, c, holder)})
+	if err != nil {
+		return rec, nil, err
+	}
+	change, err := m.cases.Set(name, rec)
+	return rec, []records.Change{change}, err
+}
+
 // appendInCase appends entries. If their case is not open yet, the same frame opens it.
 func (m *Manager) appendInCase(ctx context.Context, op string, c exchange.Case, holder exchange.Dept,
 	s exchange.Subject, entries ...ledger.Entry) error {
@@ -44,30 +70,14 @@ func (m *Manager) appendInCase(ctx context.Context, op string, c exchange.Case, 
 	if err != nil {
 		return err
 	}
-	name := names[0]
-	unlock := sync.OnceFunc(m.party.DB.Lock(string(name)))
+	unlock := sync.OnceFunc(m.party.DB.Lock(string(names[0])))
 	defer unlock()
-	rec, known, err := m.cases.Get(name)
+	rec, unsaved, err := m.caseOf(ctx, names[0], c, holder)
+	if err == nil && unsaved != nil {
+		err = m.party.DB.Commit(unsaved...)
+	}
 	if err != nil {
 		return err
-	}
-	if !known {
-		if err := m.mayRecord(ctx, "broker.openCase"); err != nil {
-			return err
-		}
-		id, err := ledger.NewID()
-		if err != nil {
-			return err
-		}
-		rec = caseRecord{Key: id.String(), Salt: party.Nonce()}
-		rec.Entry, err = m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key, Action: ledger.Set, Provider: holder,
-			Grantee: m.party.Self, Commitment: grounds.CaseCommitment(m.party.Engine, rec.Salt, c, holder)})
-		if err != nil {
-			return err
-		}
-		if err := m.cases.Put(name, rec); err != nil {
-			return err
-		}
 	}
 	f, err := m.party.Fact(ctx, ledger.FactCase, rec.Key)
 	if err != nil {

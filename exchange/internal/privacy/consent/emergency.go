@@ -48,7 +48,7 @@ func (m *Manager) newEmergency(ctx context.Context, id ledger.ID, f exchange.Eme
 	if err := m.mayDeclare(ctx, f, tag, law); err != nil {
 		return registered{}, err
 	}
-	r, err := m.keepRecord(id, record)
+	r, err := m.prepareRecord(id, record)
 	if err != nil {
 		return r, err
 	}

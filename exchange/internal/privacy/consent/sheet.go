@@ -79,7 +79,7 @@ func (m *Manager) RegisterSheet(ctx context.Context, system string, unit exchang
 			if err := m.mayAsk(ctx, system, c); err != nil {
 				return registered{}, err
 			}
-			return m.keepRecord(id, r)
+			return m.prepareRecord(id, r)
 		})
 	return err
 }
