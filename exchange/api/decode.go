@@ -117,6 +117,10 @@ func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 		if strings.ContainsRune(token, utf8.RuneError) {
 			return invalid(exchange.CodeJSON, pointer, "a string holds a lone surrogate or a replacement character")
 		}
+		if p := reflect.PointerTo(t); t.Kind() == reflect.String && t != reflect.TypeFor[json.Number]() &&
+			!p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) && !p.Implements(reflect.TypeFor[json.Unmarshaler]()) {
+			return nil // any string fits
+		}
 	}
 	// Tried here already, because only here is the exact pointer known. The
 	// cause is left out: it could quote the value.
