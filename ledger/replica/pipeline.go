@@ -3,6 +3,7 @@ package replica
 import (
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -13,7 +14,8 @@ func (n *network) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddr
 	if err != nil {
 		return nil, err
 	}
-	p := &pipeline{AppendPipeline: to, answers: make(chan raft.AppendFuture), over: make(chan struct{})}
+	p := &pipeline{AppendPipeline: to, answers: make(chan raft.AppendFuture), over: make(chan struct{}),
+		follower: n.follower(id), advanced: make(chan struct{}, 1)}
 	go p.pass()
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -29,13 +31,19 @@ func (n *network) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddr
 
 // committed tells the followers how far the log is committed. Raft does so with the
 // next entry or after CommitTimeout, and until then an entry is unknown to be
-// committed on the very node that wrote it.
-func (n *network) committed(index uint64) {
+// committed on the very node that wrote it. If more commands are queued, their messages carry the news.
+func (n *network) committed(index uint64, more bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for p := range n.pipelines {
 		p.newest.Store(index)
-		go p.committed()
+		select {
+		case p.advanced <- struct{}{}:
+		default:
+		}
+		if !more {
+			go p.committed()
+		}
 	}
 }
 
@@ -45,12 +53,14 @@ func (n *network) committed(index uint64) {
 // more, and Shutdown waits for both for ever.
 type pipeline struct {
 	raft.AppendPipeline
-	answers chan raft.AppendFuture
-	over    chan struct{} // closed by end
-	end     func()
+	answers  chan raft.AppendFuture
+	over     chan struct{} // closed by end
+	end      func()
+	follower *follower
 
-	newest  atomic.Uint64 // position that is known to be committed
-	telling atomic.Bool   // somebody waits for sending, and will take the newest with it
+	newest   atomic.Uint64 // position that is known to be committed
+	advanced chan struct{} // holds one after newest has changed
+	telling  atomic.Bool   // somebody waits for sending, and will take the newest with it
 
 	sending sync.Mutex
 	// sending protects what follows.
@@ -61,16 +71,32 @@ type pipeline struct {
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	p.sending.Lock()
 	defer p.sending.Unlock()
-	p.next = *args
-	p.next.Entries = nil
+	next := *args
 	if n := len(args.Entries); n > 0 {
-		p.next.PrevLogEntry, p.next.PrevLogTerm = args.Entries[n-1].Index, args.Entries[n-1].Term
+		last := args.Entries[n-1]
+		next.PrevLogEntry, next.PrevLogTerm = last.Index, last.Term
+		if p.follower.nonVoter.Load() && last.Type == raft.LogCommand && last.Index > args.LeaderCommitIndex {
+			p.awaitCommit(last.Index)
+		}
 	}
-	future, err := p.AppendPipeline.AppendEntries(args, resp)
-	if p.newest.Load() > args.LeaderCommitIndex {
-		go p.committed() // raft had begun this message when that was committed
+	args.LeaderCommitIndex = max(args.LeaderCommitIndex, min(p.newest.Load(), next.PrevLogEntry))
+	next.Entries, next.LeaderCommitIndex = nil, args.LeaderCommitIndex
+	p.next = next
+	return p.AppendPipeline.AppendEntries(args, resp)
+}
+
+// maxHold bounds awaitCommit, because a node that has just been promoted may be needed for the commit.
+const maxHold = 100 * time.Millisecond
+
+// awaitCommit delays a non-voter's entries until they are committed, so that it gets one message instead of two.
+func (p *pipeline) awaitCommit(index uint64) {
+	for timeout := time.After(maxHold); p.newest.Load() < index; {
+		select {
+		case <-p.advanced:
+		case <-timeout:
+			return
+		}
 	}
-	return future, err
 }
 
 // committed sends a message without entries. It names no position as committed that
@@ -111,6 +137,7 @@ func (p *pipeline) pass() {
 				_ = p.AppendPipeline.Close() // the sender gets ErrPipelineShutdown
 				return
 			}
+			p.follower.responded.Store(new(time.Now()))
 		case <-p.over:
 			return
 		}

@@ -95,7 +95,7 @@ func TestFollowersHearOfACommit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	from.committed(1) // nothing was sent yet, so there is nothing to say
+	from.committed(1, false) // nothing was sent yet, so there is nothing to say
 	args := heartbeat(from.NetworkTransport, "aa", 7)
 	args.PrevLogEntry, args.PrevLogTerm, args.LeaderCommitIndex = 3, 6, 3
 	args.Entries = []*raft.Log{{Index: 4, Term: 7}, {Index: 5, Term: 7}}
@@ -107,7 +107,7 @@ func TestFollowersHearOfACommit(t *testing.T) {
 	}
 	<-p.Consumer()
 	for _, c := range []struct{ committed, want uint64 }{{4, 4}, {4, 0}, {9, 5}, {9, 0}} {
-		from.committed(c.committed)
+		from.committed(c.committed, false)
 		select {
 		case got := <-heard:
 			if len(got.Entries) != 0 || got.Term != 7 || got.PrevLogEntry != 5 || got.PrevLogTerm != 7 || got.LeaderCommitIndex != c.want {
@@ -120,14 +120,12 @@ func TestFollowersHearOfACommit(t *testing.T) {
 			}
 		}
 	}
-	// What was committed while raft made a message that does not say so is said behind it.
+	// What was committed while raft made a message that does not say so is added to that message.
 	args.PrevLogEntry, args.PrevLogTerm, args.Entries = 5, 7, []*raft.Log{{Index: 6, Term: 7}, {Index: 7, Term: 7}}
 	if _, err := p.AppendEntries(args, &raft.AppendEntriesResponse{}); err != nil {
 		t.Fatal(err)
 	}
-	<-heard
-	<-p.Consumer()
-	if got := <-heard; got.LeaderCommitIndex != 7 {
+	if got := <-heard; got.LeaderCommitIndex != 7 || len(got.Entries) != 2 {
 		t.Errorf("the follower hears %+v, want position 7", got)
 	}
 	<-p.Consumer()
@@ -140,8 +138,8 @@ func TestFollowersHearOfACommit(t *testing.T) {
 	<-p.Consumer()
 	sending := &p.(*pipeline).sending
 	sending.Lock()
-	from.committed(10)
-	from.committed(11)
+	from.committed(10, false)
+	from.committed(11, false)
 	sending.Unlock()
 	if got := <-heard; got.LeaderCommitIndex != 11 {
 		t.Errorf("the follower hears %+v, want position 11", got)

@@ -191,9 +191,7 @@ func (r *Replica) commit(frames [][]byte) error {
 	if err := outcome(r.await(future)); err != nil {
 		return err
 	}
-	if len(r.queue) == 0 {
-		r.net.committed(future.Index()) // or the next command says so
-	}
+	r.net.committed(future.Index(), len(r.queue) > 0)
 	if err, failed := future.Response().(error); failed {
 		return fmt.Errorf("%w: %w", ledger.ErrUndetermined, err)
 	}

@@ -31,7 +31,7 @@ type netConfig struct {
 	Dial     func(addr string, timeout time.Duration) (net.Conn, error)
 	PeerOf   func(net.Conn) (exchange.Dept, bool)
 	Voter    func(exchange.Dept) bool
-	// ReplicaPause delays each heartbeat to a node without a vote.
+	// ReplicaPause is how long after its last response a node without a vote gets a heartbeat.
 	ReplicaPause time.Duration
 	// Arriving is asked about a snapshot before raft sees it, and may replace its Reader.
 	Arriving func(from exchange.Dept, rpc *raft.RPC) error
@@ -63,6 +63,7 @@ type network struct {
 	mu        sync.Mutex
 	peers     map[exchange.Dept]*inbound
 	pipelines map[*pipeline]bool // open ones
+	followers map[raft.ServerID]*follower
 }
 
 // inbound is what one department sends.
@@ -77,7 +78,7 @@ func newNetwork(cfg netConfig) *network {
 		cfg.Mute = &mute{}
 	}
 	n := &network{cfg: cfg, rpc: make(chan raft.RPC), done: make(chan struct{}), peers: map[exchange.Dept]*inbound{},
-		pipelines: map[*pipeline]bool{}}
+		pipelines: map[*pipeline]bool{}, followers: map[raft.ServerID]*follower{}}
 	dial := newOpening(cfg.Dial, cfg.Stopping).open
 	n.NetworkTransport = n.transport(&stream{addr: cfg.Addr, dial: dial, done: make(chan struct{})})
 	n.wg.Go(n.acceptLoop)
@@ -91,21 +92,6 @@ func (n *network) transport(s *stream) *raft.NetworkTransport {
 
 // SetHeartbeatHandler does nothing, on purpose.
 func (n *network) SetHeartbeatHandler(func(raft.RPC)) {}
-
-// AppendEntries implements raft.Transport. The library sends about seven heartbeats per timeout to every node, for
-// the sake of the leader's lease. Nodes without a vote are no part of the lease, and in a large exchange they are
-// nearly all nodes, so they get fewer.
-func (n *network) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest,
-	resp *raft.AppendEntriesResponse) error {
-	heartbeat := len(args.Entries) == 0 && args.PrevLogEntry == 0 && args.LeaderCommitIndex == 0
-	if heartbeat && n.cfg.ReplicaPause > 0 && !n.cfg.Voter(exchange.Dept(id)) {
-		select {
-		case <-time.After(n.cfg.ReplicaPause):
-		case <-n.cfg.Stopping:
-		}
-	}
-	return n.NetworkTransport.AppendEntries(id, target, args, resp)
-}
 
 // RequestVote asks nobody for a vote while this node is muted: one that it cast and
 // has forgotten may have been in the same term.
