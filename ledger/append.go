@@ -89,6 +89,8 @@ func (l *Ledger) appendAll(ctx context.Context, unaffected func(*View) bool, ent
 	}
 	missing[0].with = missing[1:]
 	defer missing[0].leave()
+	l.writers.add(1)
+	defer l.writers.add(-1)
 	if err := l.admit(entries, missing[0]); err != nil {
 		return nil, err
 	}
@@ -223,41 +225,13 @@ func (l *Ledger) appendLoop(r Replicator) {
 		case clock := <-l.clocks:
 			l.carry(r, []*appending{clock})
 		case first := <-l.queue:
-			l.pending.Add(-int64(first.size()))
-			batch := l.gather(first, &next)
+			batch, writers := l.gather(first, &next)
+			l.writers.reset()
 			began := time.Now() // a duration is measured, not a time told
 			l.carry(r, l.signable(batch))
-			next.update(len(batch), len(l.queue), time.Since(began))
+			next.update(writers, l.writers.reset(), time.Since(began))
 		}
 	}
-}
-
-func (l *Ledger) gather(first *appending, c *crowd) []*appending {
-	batch, size := append([]*appending{first}, first.with...), first.size()
-	late := c.wait()
-	for len(batch) <= MaxFrameEntries-maxTogether && size < MaxFrame/2 {
-		var a *appending
-		select {
-		case a = <-l.queue:
-		default:
-			if len(batch) >= c.entries {
-				c.came(late)
-				return batch
-			}
-			select {
-			case a = <-l.queue:
-			case <-late.C:
-				c.missed = min(c.missed+1, maxMissed)
-				return batch
-			case <-l.stop:
-				return batch
-			}
-		}
-		l.pending.Add(-int64(a.size()))
-		batch, size = append(append(batch, a), a.with...), size+a.size()
-	}
-	c.came(late)
-	return batch
 }
 
 // carry brings a batch onto this node's replica, or tells each waiter why not.
@@ -338,14 +312,19 @@ func (l *Ledger) sign(batch []*appending, author authorState, cert gm.Digest) ([
 	for i, a := range batch {
 		entries[i], hashes[i] = a.raw, a.hash
 	}
-	return newFrame(l.cfg.Engine, key, FrameBody{Origin: l.cfg.Origin, Dept: l.cfg.Self, Cert: cert, Seq: author.Seq + 1, Prev: author.Last}, entries, hashes)
+	body := FrameBody{Origin: l.cfg.Origin, Dept: l.cfg.Self, Cert: cert, Seq: author.Seq + 1, Prev: author.Last}
+	frame, hash, err := newFrame(l.cfg.Engine, key, body, entries, hashes)
+	if err == nil {
+		l.vouched.addSigned(hash)
+	}
+	return frame, err
 }
 
 // signingCert returns the fingerprint of this department's signing certificate
 // in force; no certificate has the zero one. The caller holds mu.
 func (l *Ledger) signingCert() gm.Digest {
 	if cert := l.state.signCert(l.cfg.Self); cert != nil {
-		return l.cfg.Engine.Sum(cert)
+		return l.state.prints.of(cert)
 	}
 	return gm.Digest{}
 }

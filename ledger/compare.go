@@ -221,7 +221,7 @@ func (l *Ledger) accuse(ctx context.Context, n checkpoint.Note) {
 	l.mu.RLock()
 	_, known := l.heads.forks[forkName(n)]
 	full := !known && !l.heads.room(n, answer)
-	head := checkpoint.Checkpoint{Origin: l.cfg.Origin, Size: l.settled()}
+	head := checkpoint.Checkpoint{Origin: l.cfg.Origin, Size: l.verified}
 	head.Root, _ = l.tree.RootAt(head.Size) // it has that size
 	l.mu.RUnlock()
 	if len(answer.Cosignatures) == 0 && !full {

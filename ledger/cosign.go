@@ -120,9 +120,10 @@ func (l *Ledger) perhapsReleased() (list []release, err error) {
 // than one it cosigned before. The size is on disk before the signature leaves.
 func (l *Ledger) Cosign(ctx context.Context, size uint64, root gm.Digest) (checkpoint.Cosignature, error) {
 	var none checkpoint.Cosignature
-	if err := l.waitFor(ctx, func() bool { return l.settled() >= size }); err != nil {
+	if err := l.waitFor(ctx, func() bool { return l.verified >= size }); err != nil {
 		return none, fmt.Errorf("this node has not verified %d leaves: %w", size, err)
 	}
+	l.settle(size)
 	l.cosigning.Lock()
 	defer l.cosigning.Unlock()
 	lastSize, lastRoot, err := l.cfg.Storage.Cosigned()
@@ -368,7 +369,7 @@ func (l *Ledger) PublishLoop(ctx context.Context, w Witnesses, leading func() bo
 			continue
 		}
 		l.mu.RLock()
-		size, done := l.settled(), l.cosigned.size
+		size, done := l.verified, l.cosigned.size
 		root, err := l.tree.RootAt(size)
 		l.mu.RUnlock()
 		clock := l.wantsClock()

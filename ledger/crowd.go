@@ -1,21 +1,21 @@
 package ledger
 
-import "time"
+import (
+	"sync"
+	"time"
+)
 
-// crowd is whom the next frame waits for. Those whose entries one frame brought
-// learn of it together and come back one by one: without patience the first of
-// them would go alone and all others a whole round later, in half as many
-// entries a frame and with twice the signatures. So a frame waits, for a part of
-// the time that the last one took, until as many are there as the last one carried
-// and found waiting behind it. A lone writer never waits, and writers that do not
-// come back are waited for less and less.
+// crowd decides how long the next frame waits for more writers. The writers of one frame finish together and return
+// one by one. If the first were sent alone, single-entry frames would alternate with full ones. A frame therefore waits
+// for as many writers as were active at once during the previous frame. That is one for a lone writer, however soon it
+// returns. Only the append loop uses a crowd.
 type crowd struct {
-	entries  int
-	patience time.Duration
-	missed   int // times in a row that they did not come
+	writers  int
+	deadline time.Time // counts from the end of the previous frame, so that nobody waits after a pause
+	missed   int       // consecutive frames whose writers did not all come
 
-	peak    float64 // the largest recent number of entries; it decays with each frame
-	backlog int     // rises with each small frame that left entries waiting, and falls with each other one
+	peak    float64 // the largest recent number of writers; it decays with each frame
+	backlog int     // rises with each frame that left writers waiting
 }
 
 const (
@@ -24,37 +24,82 @@ const (
 
 	// From this backlog on, the load counts as sustained. A single burst, such as the requests of a case, stays below.
 	sustainedBacklog     = 6
-	maxSustainedPatience = 40 * time.Millisecond
+	maxSustainedPatience = 80 * time.Millisecond
 	peakDecay            = 0.97
-	// A frame of this size already shares its verifications well, and waiting would leave the CPU idle.
+	// A frame of this size already shares its costs well, and waiting would leave the CPU idle.
 	largeFrame = 16
 )
 
-// update plans the next frame after one that carried some entries, took round, and left others waiting. Under
-// sustained load the next frame waits longer: the CPU is then the limit, and fewer frames lower the latency.
-func (c *crowd) update(carried, waiting int, round time.Duration) {
-	c.expect(carried+waiting, round)
-	c.peak = max(c.peak*peakDecay, float64(c.entries))
-	if waiting == 0 || carried >= largeFrame {
+// update plans the next frame after one that took round and carried some of the active writers. Under sustained load
+// the next frame waits longer: the CPU is then the limit, and fewer frames lower the latency.
+func (c *crowd) update(carried, active int, round time.Duration) {
+	c.peak = max(c.peak*peakDecay, float64(active))
+	switch {
+	case active <= 1:
+		c.backlog = 0
+	case active > carried:
+		c.backlog = min(c.backlog+1, sustainedBacklog)
+	case c.backlog < sustainedBacklog:
 		c.backlog = max(c.backlog-1, 0)
-		return
 	}
-	if c.backlog = min(c.backlog+1, 2*sustainedBacklog); c.backlog >= sustainedBacklog {
-		c.entries, c.patience = min(int(c.peak), largeFrame), min(2*round, maxSustainedPatience)
+	writers, patience := active, min(round/4, maxPatience)>>c.missed
+	if c.backlog == sustainedBacklog && active < largeFrame {
+		writers, patience = min(int(c.peak), largeFrame), min(4*round, maxSustainedPatience)
 	}
+	c.writers, c.deadline = writers, time.Now().Add(patience)
 }
 
-// expect says how many entries are likely, after a round that took so long.
-func (c *crowd) expect(entries int, round time.Duration) {
-	c.entries, c.patience = min(entries, MaxFrameEntries), min(round/4, maxPatience)>>c.missed
+// writerGauge counts the calls that are waiting for their entries. It is safe for concurrent use.
+type writerGauge struct {
+	mu           sync.Mutex
+	active, peak int
 }
 
-// wait starts the time that the frame may wait.
-func (c *crowd) wait() *time.Timer { return time.NewTimer(c.patience) }
+func (g *writerGauge) add(n int) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.active += n
+	g.peak = max(g.peak, g.active)
+}
 
-// came notes that all were there before the time was over.
-func (c *crowd) came(late *time.Timer) {
-	if late.Stop() && c.entries > 1 {
+// reset returns the highest count since the previous reset.
+func (g *writerGauge) reset() (peak int) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	peak, g.peak = g.peak, g.active
+	return peak
+}
+
+// gather returns the entries for the next frame, and the number of their writers.
+func (l *Ledger) gather(first *appending, c *crowd) (batch []*appending, writers int) {
+	size := 0
+	for a := first; a != nil; a = l.nextWriter(writers, c) {
+		l.pending.Add(-int64(a.size()))
+		batch, size, writers = append(append(batch, a), a.with...), size+a.size(), writers+1
+		if len(batch) > MaxFrameEntries-maxTogether || size >= MaxFrame/2 {
+			break
+		}
+	}
+	if writers < c.writers {
+		c.missed = min(c.missed+1, maxMissed)
+	} else if writers > 1 {
 		c.missed = 0
 	}
+	return batch, writers
+}
+
+// nextWriter returns a queued or expected writer's entry, or nil if the frame should leave.
+func (l *Ledger) nextWriter(gathered int, c *crowd) *appending {
+	if len(l.queue) > 0 {
+		return <-l.queue
+	}
+	if gathered < c.writers {
+		select {
+		case a := <-l.queue:
+			return a
+		case <-time.After(time.Until(c.deadline)):
+		case <-l.stop:
+		}
+	}
+	return nil
 }

@@ -132,7 +132,7 @@ func (v electorate) key(dept string) (gm.PublicKey, bool) {
 	if v.certs[dept] == nil {
 		return gm.PublicKey{}, false
 	}
-	certs, err := DecodeCerts(v.certs[dept].Content)
+	certs, err := v.ledger.state.certs.decode(v.certs[dept], DecodeCerts)
 	if err != nil {
 		return gm.PublicKey{}, false
 	}

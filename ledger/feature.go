@@ -53,6 +53,8 @@ const (
 	FeatureWatchChecks Feature = "watch-checks"
 	// FeatureStatusChanges lets a licence status list change without making its department's other accesses stale.
 	FeatureStatusChanges Feature = "status-changes"
+	// FeatureFrameChains has the second engine check only each department's newest frame under a checkpoint.
+	FeatureFrameChains Feature = "frame-chains"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -90,6 +92,7 @@ func gates() []gate {
 		{feature: FeatureCosigners, changes: (*FactChange).setsPending},
 		{feature: FeatureWatchChecks},
 		{feature: FeatureStatusChanges, changes: func(c *FactChange) bool { return c.Continues }},
+		{feature: FeatureFrameChains},
 	}
 }
 

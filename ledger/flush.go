@@ -18,12 +18,16 @@ const (
 func (l *Ledger) flushLoop() {
 	tick := time.NewTicker(flushEvery)
 	defer tick.Stop()
+	var previous uint64 // the watermark at the previous tick
 	for {
 		select {
 		case <-l.stop:
 			return
 		case <-tick.C:
+			l.settle(previous) // newer frames are left to the next cosignature, so that it and the flush share a verdict
+			previous = l.Verified()
 		case <-l.flushNow:
+			l.settle(l.Verified())
 		}
 		if err := l.flush(); err != nil {
 			l.haltWith(fmt.Errorf("flush: %w", err))

@@ -66,25 +66,24 @@ type SigningKey struct {
 
 // NewFrame signs entries as the frame that follows prev.
 func NewFrame(e gm.Engine, s Signer, origin string, dept exchange.Dept, cert gm.Digest, seq uint64, prev gm.Digest, entries [][]byte) ([]byte, error) {
-	return newFrame(e, s, FrameBody{Origin: origin, Dept: dept, Cert: cert, Seq: seq, Prev: prev}, entries, entryHashes(e, entries))
+	body := FrameBody{Origin: origin, Dept: dept, Cert: cert, Seq: seq, Prev: prev}
+	frame, _, err := newFrame(e, s, body, entries, entryHashes(e, entries))
+	return frame, err
 }
 
-// newFrame completes b for entries with these hashes and signs it.
-func newFrame(e gm.Engine, s Signer, b FrameBody, entries [][]byte, hashes []gm.Digest) ([]byte, error) {
+// newFrame completes b for entries with these hashes and signs it. It returns the frame and its FrameHash.
+func newFrame(e gm.Engine, s Signer, b FrameBody, entries [][]byte, hashes []gm.Digest) ([]byte, gm.Digest, error) {
 	b.Suite, b.Root, b.Count = gm.Suite, merkle.Root(e, hashes), uint32(len(entries))
-	body, err := canon.Marshal(b)
-	if err != nil {
-		return nil, err
-	}
+	body := canon.MustMarshal(b)
 	sig, err := s.Sign(DomainFrame, body)
 	if err != nil {
-		return nil, fmt.Errorf("sign frame: %w", err)
+		return nil, gm.Digest{}, fmt.Errorf("sign frame: %w", err)
 	}
 	frame, err := canon.Marshal(Frame{Body: body, Sig: sig, Entries: entries})
 	if err == nil && len(frame) > MaxFrame {
 		err = fmt.Errorf("%w: frame of %d bytes is over the limit of %d", ErrFormat, len(frame), MaxFrame)
 	}
-	return frame, err
+	return frame, FrameHash(e, body, sig), err
 }
 
 func entryHashes(e gm.Engine, entries [][]byte) []gm.Digest {
@@ -108,6 +107,10 @@ type parsedFrame struct {
 	record  FrameRecord
 	entries []Entry
 	raw     [][]byte
+}
+
+func (f *parsedFrame) signedBy(e gm.Engine, key gm.PublicKey) bool {
+	return e.Verify(key, gm.Preimage(DomainFrame, f.record.Body), f.record.Sig)
 }
 
 // parseFrame checks everything about a frame that needs no state: canonical
@@ -168,7 +171,7 @@ func OpenFrame(e gm.Engine, b []byte, key gm.PublicKey) (FrameBody, []Entry, err
 	if err != nil {
 		return FrameBody{}, nil, err
 	}
-	if !e.Verify(key, gm.Preimage(DomainFrame, p.record.Body), p.record.Sig) {
+	if !p.signedBy(e, key) {
 		return FrameBody{}, nil, ErrSignature
 	}
 	return p.FrameBody, p.entries, nil

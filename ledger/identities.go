@@ -12,7 +12,7 @@ import (
 // so one that was checked at two times is good for every time between them; it
 // is never taken beyond what was checked. It is safe for concurrent use.
 type Identities struct {
-	engine   gm.Engine
+	prints   fingerprints
 	identify func(der []byte, at time.Time) (string, gm.PublicKey, error)
 
 	mu    sync.Mutex
@@ -28,7 +28,7 @@ type identity struct {
 // NewIdentities remembers what identify says, which is whose certificate der is
 // and its key, or an error when it is not valid at the time.
 func NewIdentities(e gm.Engine, identify func(der []byte, at time.Time) (string, gm.PublicKey, error)) *Identities {
-	return &Identities{engine: e, identify: identify, known: map[gm.Digest]identity{}}
+	return &Identities{prints: fingerprints{engine: e}, identify: identify, known: map[gm.Digest]identity{}}
 }
 
 // identifyAhead is how far beyond the time in question a certificate is tried,
@@ -37,7 +37,7 @@ const identifyAhead = time.Hour
 
 // At returns whose certificate der is and its key, if it is valid at t.
 func (c *Identities) At(der []byte, t time.Time) (string, gm.PublicKey, error) {
-	print := c.engine.Sum(der)
+	print := c.prints.of(der)
 	c.mu.Lock()
 	id, known := c.known[print]
 	c.mu.Unlock()
@@ -64,4 +64,27 @@ func (c *Identities) At(der []byte, t time.Time) (string, gm.PublicKey, error) {
 	}
 	c.known[print] = next
 	return dept, key, nil
+}
+
+// fingerprints caches the hashes of certificates, which every frame needs several times. It is safe for concurrent use.
+type fingerprints struct {
+	engine gm.Engine
+	mu     sync.Mutex
+	known  map[string]gm.Digest // by DER
+}
+
+const maxFingerprints = 512
+
+func (f *fingerprints) of(der []byte) gm.Digest {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	sum, ok := f.known[string(der)]
+	if !ok {
+		if f.known == nil || len(f.known) >= maxFingerprints {
+			f.known = map[string]gm.Digest{}
+		}
+		sum = f.engine.Sum(der)
+		f.known[string(der)] = sum
+	}
+	return sum
 }

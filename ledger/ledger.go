@@ -67,11 +67,11 @@ type Ledger struct {
 	gates      []gate
 	queue      chan *appending
 	clocks     chan *appending // a clock entry that goes in front of the queue
-	seconds    chan *due       // frames in line for their second verdict
 	pending    atomic.Int64    // bytes of the entries in queue
-	flushNow   signal          // for flushLoop
-	publishNow signal          // for PublishLoop
-	requestNow signal          // for RequestLoop
+	writers    writerGauge
+	flushNow   signal // for flushLoop
+	publishNow signal // for PublishLoop
+	requestNow signal // for RequestLoop
 	halt       chan struct{}
 	stop       chan struct{}
 	once       sync.Once
@@ -83,6 +83,7 @@ type Ledger struct {
 	recording atomic.Pointer[ID] // see RecordCheckpoint
 
 	keeping   sync.Mutex // one fork file at a time; taken before mu, never with cosigning
+	settling  sync.Mutex // one settle at a time; taken before mu
 	cosigning sync.Mutex // one cosignature at a time; taken before mu
 
 	feeding sync.Mutex // one caller of Config.Verified at a time; never with mu
@@ -99,7 +100,7 @@ type Ledger struct {
 	batches   []Position             // after each command since the last flush
 	flushing  bool                   // a flush is under way
 	verified  uint64                 // leaves below it are verified
-	owed      []uint64               // first leaves of the frames that a second verdict is due for, in order
+	owed      []due                  // in ledger order; only settle removes any
 	disputed  map[gm.Digest]struct{} // frames about which the engines disagree
 	expected  map[ID][]*appending    // who waits for an entry of this department
 	changed   chan struct{}          // closed and replaced whenever something above changes
@@ -161,7 +162,7 @@ func Open(cfg Config) (*Ledger, error) {
 }
 
 func newLedger(cfg Config) *Ledger {
-	l := &Ledger{cfg: cfg, queue: make(chan *appending, maxPending), busy: map[Pressure]uint64{}, clocks: make(chan *appending, 1), seconds: make(chan *due, maxDue), clockOld: -1, halt: make(chan struct{}), stop: make(chan struct{}),
+	l := &Ledger{cfg: cfg, queue: make(chan *appending, maxPending), busy: map[Pressure]uint64{}, clocks: make(chan *appending, 1), clockOld: -1, halt: make(chan struct{}), stop: make(chan struct{}),
 		disputed: map[gm.Digest]struct{}{}, expected: map[ID][]*appending{}, witnesses: map[exchange.Dept]witnessed{}, opened: cfg.Clock(), changed: make(chan struct{}),
 		idents: NewIdentities(cfg.Engine, cfg.Identify), gates: gates(),
 		flushNow: newSignal(), publishNow: newSignal(), requestNow: newSignal()}
@@ -201,7 +202,6 @@ func (l *Ledger) takeUp() (err error) {
 func (l *Ledger) Start(r Replicator) {
 	stored := l.stats.Flushed
 	l.wg.Go(l.verifyLoop)
-	l.wg.Go(l.secondLoop)
 	l.wg.Go(func() { l.feedLoop(stored) })
 	l.wg.Go(l.flushLoop)
 	l.wg.Go(func() { l.appendLoop(r) })
@@ -215,6 +215,7 @@ func (l *Ledger) Close() error {
 	if l.Halted() != nil {
 		return nil // the last flush may be what halted it
 	}
+	l.settle(l.Verified())
 	return l.flush()
 }
 

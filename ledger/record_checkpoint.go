@@ -51,9 +51,7 @@ func (l *Ledger) askAll(ctx context.Context, w Witnesses) (checkpoint.Note, erro
 	ctx, cancel := context.WithTimeout(ctx, publishWithin)
 	defer cancel()
 	voters := l.electorate()
-	l.mu.RLock()
-	size := l.settled()
-	l.mu.RUnlock()
+	size := l.Verified()
 	root, err := l.Root(size)
 	if err != nil {
 		return checkpoint.Note{}, err

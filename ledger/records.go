@@ -165,8 +165,7 @@ func (s *State) known(author exchange.Dept, id ID) bool {
 	return ok
 }
 
-// records lists what verified leaves have made of the state, each key once: the
-// last leaf that has a say about it comes first here.
+// records lists what verified leaves have made of the state, each key once, with its last value.
 func records(leaves []newLeaf) []Record {
 	type name struct {
 		of  FactType // 0 for an author
@@ -194,6 +193,7 @@ func records(leaves []newLeaf) []Record {
 			out = append(out, recordOfAuthor(f.Dept, authorState{f.Seq, f.hash}))
 		}
 	}
+	slices.Reverse(out) // an author's ids ascend, and bbolt inserts ascending keys without moving the others
 	return out
 }
 

@@ -78,7 +78,7 @@ func (l *Ledger) wantedSize() uint64 {
 // AwaitCheckpoint blocks until a cosigned checkpoint has size leaves or ctx ends. It has the leader start a round
 // at once, instead of when the next one is due.
 func (l *Ledger) AwaitCheckpoint(ctx context.Context, size uint64) error {
-	if err := l.waitFor(ctx, func() bool { return max(l.settled(), l.cosigned.size) >= size }); err != nil {
+	if err := l.waitFor(ctx, func() bool { return max(l.verified, l.cosigned.size) >= size }); err != nil {
 		return err
 	}
 	l.mu.Lock()

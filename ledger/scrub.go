@@ -112,12 +112,8 @@ func (s scrubber) frameRecord(hash gm.Digest) (FrameRecord, error) {
 // verifyRead verifies the frame that was read last, and spills once at least keep leaves are in memory.
 func (s scrubber) verifyRead(ctx context.Context, keep int) error {
 	if leaves := s.unverified(); len(leaves) > 0 && leaves[0].frame != nil {
-		second, err := s.verifyFrame(leaves)
-		if err != nil {
+		if err := s.verifyFrame(leaves); err != nil {
 			return fmt.Errorf("leaf %d: %w", leaves[0].index, err)
-		}
-		if second != nil {
-			s.secondVerdict(second)
 		}
 	}
 	s.verified = s.state.size
@@ -129,6 +125,7 @@ func (s scrubber) verifyRead(ctx context.Context, keep int) error {
 
 // spill compares the tiles that are complete, and moves the state of the leaves in memory to the scratch space.
 func (s scrubber) spill() error {
+	s.settle(s.verified)
 	for _, t := range s.tree.Complete(s.state.size) {
 		b, err := s.cfg.Storage.Tile(t.Level, t.Index)
 		if err != nil || !bytes.Equal(b, t.Bytes) {

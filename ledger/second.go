@@ -1,97 +1,115 @@
 package ledger
 
 import (
+	"hash/crc32"
+	"slices"
+
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 )
 
-// maxDue is how many frames may wait for their second verdict here: a tenth of a
-// second's work, so that checkpoints and the disk are not further behind. At the bound
-// the watermark waits, and with it whoever appends; were it higher, a busy machine would
-// refuse entries because the disk is behind (maxFlushLag) instead of slowing them down.
-const maxDue = 64
+// This file decides where the second engine runs. DESIGN.md, "Second engine", has the argument.
 
-// scrutiny says which nodes, besides the leader before it proposes, verify a frame with the second engine.
-type scrutiny struct {
-	everywhere bool // it has an entry that every node acts on
-	consents   bool // it has an authority record or a case, which only their provider decides by
-	provider   bool // this node is such a provider
-	chosen     bool // it has other entries, which one witness verifies
+// scrutiny is what this node's second engine does with a committed frame.
+type scrutiny uint8
+
+const (
+	secondSkip     scrutiny = iota
+	secondDeferred          // check it or a later frame of its chain, before cosigning or flushing it
+	secondNow               // check it before the watermark passes
+	secondStrict            // the same, and halt on a split verdict
+)
+
+// governs reports whether the entry needs both engines on every node.
+func (e Entry) governs() bool {
+	return e.Kind.controls() && (e.Kind != KindFact || !e.Fact.Type.perDay())
 }
 
-// scrutinyOf looks at the leaves of the frame that the first of items began.
-func scrutinyOf(items []newLeaf, self exchange.Dept) (need scrutiny) {
+// scrutinyOf classifies the frame that the first of items begins.
+func (l *Ledger) scrutinyOf(items []newLeaf) scrutiny {
+	first, self := items[0], l.cfg.Self
+	signedHere := l.vouched.signedHere(first.frame.hash)
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	feature := l.state.facts.get(FactFeature, string(FeatureFrameChains))
+	chained, onlyFacts := feature != nil && feature.Version <= first.index, true
 	for _, item := range items {
-		switch e := item.entry; {
-		case item.leaf.Frame != items[0].leaf.Frame:
-			return need
-		case e.Kind == KindFact && e.Fact.Type.perDay():
-			need.consents, need.provider = true, need.provider || e.Fact.Provider == self
-		case e.Kind.controls():
-			need.everywhere = true
-		default:
-			need.chosen = true
+		if item.leaf.Frame != first.leaf.Frame {
+			break
 		}
+		e := item.entry
+		if e.governs() || !chained && e.Fact != nil && e.Fact.Provider == self {
+			return secondStrict
+		}
+		onlyFacts = onlyFacts && e.Fact != nil
 	}
-	return need
+	switch author := first.frame.Dept; {
+	case !chained:
+		if !onlyFacts && frameWitness(l.state.witnesses(), first.frame.hash) == self {
+			return secondNow
+		}
+	case author == exchange.Authority, author == self && !signedHere:
+		return secondNow
+	case chainWitness(l.state.witnesses(), author, first.leaf.Time) == self:
+		return secondDeferred
+	}
+	return secondSkip
 }
 
-// due is a frame that the first engine accepts and whose second verdict this node
-// has to give.
+// frameWitness returns the witness that checks a frame without FeatureFrameChains. All versions agree on it.
+func frameWitness(witnesses []exchange.Dept, frame gm.Digest) exchange.Dept {
+	if len(witnesses) == 0 {
+		return ""
+	}
+	return witnesses[(int(frame[0])<<16|int(frame[1])<<8|int(frame[2]))%len(witnesses)]
+}
+
+// chainWitness returns the witness that checks an author's frames at a ledger time. It modifies witnesses.
+func chainWitness(witnesses []exchange.Dept, author exchange.Dept, unixMilli int64) exchange.Dept {
+	others := slices.DeleteFunc(witnesses, func(d exchange.Dept) bool { return d == author })
+	if len(others) == 0 {
+		return author
+	}
+	turn := uint64(crc32.ChecksumIEEE([]byte(author))) + uint64(unixMilli/60_000)
+	return others[turn%uint64(len(others))]
+}
+
+// due is a frame that the first engine accepts, and whose second verdict this node has deferred.
 type due struct {
 	index uint64 // of its first leaf
 	frame *parsedFrame
 	key   gm.PublicKey
 }
 
-// owe puts a frame in line for its second verdict. The watermark may pass it when
-// owe has returned.
-func (l *Ledger) owe(d *due) {
-	l.mu.Lock()
-	l.owed = append(l.owed, d.index)
-	l.mu.Unlock()
-	select {
-	case l.seconds <- d:
-	case <-l.stop:
-	case <-l.halt:
-	}
-}
-
-// settled is the leaf below which no frame is owed a second verdict: what this
-// node cosigns, writes to disk, and hands on of others' entries lies there. So a
-// restart gives every verdict that was still due. The caller holds mu.
+// settled returns the number of leaves that need no more checks here. Only those are cosigned and flushed. The caller
+// holds mu.
 func (l *Ledger) settled() uint64 {
 	if len(l.owed) > 0 {
-		return min(l.owed[0], l.verified)
+		return min(l.owed[0].index, l.verified)
 	}
 	return l.verified
 }
 
-// secondLoop gives the second verdicts one after the other, beside the watermark:
-// each costs more than the whole way of a lone entry, and on one thread they leave
-// the others to it.
-func (l *Ledger) secondLoop() {
-	for {
-		select {
-		case <-l.stop:
-			return
-		case <-l.halt:
-			return
-		case d := <-l.seconds:
-			l.secondVerdict(d)
-			l.mu.Lock()
-			l.owed = l.owed[1:]
-			l.wake()
-			l.mu.Unlock()
-		}
-	}
-}
-
-// secondVerdict marks the frame as disputed when the second engine refuses what
-// the first has accepted.
-func (l *Ledger) secondVerdict(d *due) {
-	if l.cfg.Second.Verify(d.key, gm.Preimage(DomainFrame, d.frame.record.Body), d.frame.record.Sig) {
+// settle gives all deferred verdicts, unless the first size leaves need none. If the engines agree, that costs one
+// verification for each certificate.
+func (l *Ledger) settle(size uint64) {
+	l.settling.Lock()
+	defer l.settling.Unlock()
+	l.mu.RLock()
+	owed := l.owed
+	l.mu.RUnlock()
+	if len(owed) == 0 || owed[0].index >= size {
 		return
 	}
-	l.dispute(d.frame, true, false)
+	covered := map[gm.Digest]bool{} // by certificate
+	for _, d := range slices.Backward(owed) {
+		if f := d.frame; covered[f.Cert] || f.signedBy(l.cfg.Second, d.key) {
+			covered[f.Cert] = true
+		} else {
+			l.dispute(f, true, false)
+		}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.owed = slices.Delete(l.owed, 0, len(owed))
 }

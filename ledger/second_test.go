@@ -2,99 +2,151 @@ package ledger
 
 import (
 	"bytes"
-	"context"
-	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/ledger/merkle"
 )
 
-// doubter is a second engine that takes its time and refuses whatever mentions a
-// department.
-type doubter struct {
-	*holder
-	of exchange.Dept
-}
-
-func (d doubter) config(c *Config) {
-	c.Second = biased{c.Second, func(msg []byte) bool {
-		d.pass()
-		return !bytes.Contains(msg, []byte(d.of))
-	}}
-}
-
-// frameFor returns dept's next frame with e, signed again and again until its hash
-// gives the second verdict to the node of witness: what an author can choose.
-func (w *world) frameFor(dept, witness exchange.Dept, e Entry) []byte {
-	w.t.Helper()
-	for {
-		raw := w.realm.parties[dept].frameOf(w.t, w.last(dept), e)
-		f, err := parseFrame(gm.Emmansun(), raw)
-		if err != nil {
-			w.t.Fatal(err)
-		}
-		if w.node(witness).chosen(f.hash) {
-			return raw
-		}
+// rejecting configures a second engine that rejects the frames that consist of one of the entries.
+func rejecting(t *testing.T, entries ...Entry) func(*Config) {
+	return func(c *Config) {
+		c.Second = biased{c.Second, func(msg []byte) bool {
+			return !slices.ContainsFunc(entries, func(e Entry) bool {
+				root := merkle.LeafHash(c.Engine, encode(t, e))
+				return bytes.Contains(msg, root[:])
+			})
+		}}
 	}
 }
 
-// TestOddSignature: an author crafts a signature that the first engine accepts and
-// the second refuses. It gains no time by the second verdict being late: until the
-// node that has to give it has done so, that node neither hands the entry on nor
-// cosigns it nor writes it to disk, and a crash in between changes nothing.
+func (w *world) witnessOf(author exchange.Dept) exchange.Dept {
+	return chainWitness(w.leader().AppliedWitnesses(), author, w.clock().UnixMilli())
+}
+
+func (n *node) cosignAll(t *testing.T) {
+	t.Helper()
+	root, err := n.Root(n.Size())
+	if err == nil {
+		_, err = n.Cosign(t.Context(), n.Size(), root)
+	}
+	if err != nil {
+		t.Fatalf("%s: %v", n.dept, err)
+	}
+}
+
+func (n *node) disputes(t *testing.T, e Entry) bool {
+	_, _, _, err := n.Await(t.Context(), e.Author, e.ID)
+	return err != nil && exchange.KindOf(err) == exchange.Integrity
+}
+
+func TestSecondVerdictCostsPerCheckpoint(t *testing.T) {
+	t.Parallel()
+	var verdicts atomic.Int64
+	count := func(c *Config) { c.Second = biased{c.Second, func([]byte) bool { verdicts.Add(1); return true }} }
+	inWorld(t, worldConfig{config: count}, func(t *testing.T, w *world) {
+		w.order("chains", FeatureFrameChains.Enable())
+		for round := range 3 {
+			verdicts.Store(0)
+			for i := range 10 {
+				id := label(fmt.Sprint(round, i))
+				for _, e := range []Entry{ackEntry("renshe", id, "minzheng"), factEntry("zhujian", id,
+					FactChange{Type: FactCase, Key: id.String(), Action: Set, Provider: "minzheng", Grantee: "zhujian"})} {
+					if _, err := w.node(e.Author).Append(t.Context(), e); err != nil {
+						t.Fatal(err)
+					}
+				}
+				time.Sleep(roundEvery / 10) // virtual time, in which the nodes flush
+			}
+			for _, n := range w.nodes {
+				n.cosignAll(t)
+			}
+			if got := verdicts.Load(); got != 2 {
+				t.Errorf("round %d: %d verdicts for 20 frames of two departments, want 2", round, got)
+			}
+		}
+		verdicts.Store(0)
+		rules := factEntry("zhujian", label("rules"), FactChange{Type: FactRules, Key: "zhujian", Action: Withdraw})
+		if _, err := w.node("zhujian").Append(t.Context(), rules); err != nil {
+			t.Fatal(err)
+		}
+		if synctest.Wait(); verdicts.Load() != int64(1+len(w.nodes)) {
+			t.Errorf("%d verdicts on a governance entry, want the leader's and then every node's", verdicts.Load())
+		}
+	})
+}
+
+// The witness disputes every frame after the newest valid one before it cosigns or flushes them, even across a crash.
 func TestOddSignature(t *testing.T) {
 	t.Parallel()
-	odd := doubter{newHolder(), "minzheng"}
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-		n := w.reopen("zhujian", odd.config)
-		e := accessEntry("minzheng", "zhujian", label("odd"), w.leader().basis())
-		odd.stop()
-		w.commit(w.frameFor("minzheng", "zhujian", e))
-		w.settle()
-		size := n.Size()
-		if s := n.Stats(); s.Verified != size || s.Settled != size-1 || s.Flushed != size-1 {
-			t.Errorf("%d leaves, %d verified, %d settled, %d on disk", size, s.Verified, s.Settled, s.Flushed)
+		w.order("chains", FeatureFrameChains.Enable())
+		var entries []Entry
+		for _, name := range []string{"valid", "odd", "newest"} {
+			entries = append(entries, accessEntry("minzheng", "zhujian", label(name), w.leader().basis()))
 		}
-		root, err := n.Root(size)
-		if err != nil {
-			t.Fatal(err)
+		witness, config := w.witnessOf("minzheng"), rejecting(t, entries[1:]...)
+		n := w.reopen(witness, config)
+		before := n.Size()
+		for _, e := range entries {
+			w.write(e.Author, e)
 		}
-		soon, cancel := context.WithTimeout(t.Context(), time.Second)
-		defer cancel()
-		if _, _, _, err := n.Await(soon, "minzheng", e.ID); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("handed on before the second verdict: %v", err)
-		}
-		if _, err := n.Cosign(soon, size, root); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("cosigned before the second verdict: %v", err)
+		time.Sleep(flushEvery) // virtual time
+		synctest.Wait()
+		if s := n.Stats(); s.Verified != s.Size || s.Settled != before || s.Flushed != before {
+			t.Errorf("%d leaves, %d verified, %d settled, %d on disk", s.Size, s.Verified, s.Settled, s.Flushed)
 		}
 		crashed := n.storage.(*memStorage).clone()
-
-		refuses := func(when string, n *node) {
+		check := func(when string, n *node) {
 			t.Helper()
-			if _, _, _, err := n.Await(t.Context(), "minzheng", e.ID); exchange.KindOf(err) != exchange.Integrity {
-				t.Errorf("%s: the disputed entry is handed on: %v", when, err)
-			}
-			if _, err := n.Cosign(t.Context(), size, root); err != nil {
-				t.Errorf("%s: one odd signature keeps a node from cosigning: %v", when, err)
+			for i, e := range entries {
+				if got := n.disputes(t, e); got != (i > 0) {
+					t.Errorf("%s: frame %d: disputed = %v", when, i, got)
+				}
 			}
 		}
-		odd.goOn()
-		refuses("after the verdict", n)
-		if s := n.Stats(); s.EngineMismatches != 1 || n.Halted() != nil {
+		n.cosignAll(t)
+		check("after cosigning", n)
+		if s := n.Stats(); s.EngineMismatches != 2 || n.Halted() != nil {
 			t.Errorf("%d mismatches are counted, %v", s.EngineMismatches, n.Halted())
 		}
+		check("after a restart", w.reopen(witness, nil))
+		w.nodes[witness].storage = crashed
+		n = w.reopen(witness, config)
 		w.settle()
-		refuses("after a restart", w.restart("zhujian", n.storage))
-		if err := w.node("zhujian").Close(); err != nil {
-			t.Fatal(err)
-		}
-		w.nodes["zhujian"].storage = crashed
-		refuses("after a crash before the verdict", w.reopen("zhujian", odd.config))
+		check("after a crash and a flush", n)
 	})
+}
+
+// A frame under one key says nothing about those under another.
+func TestEachKeyGetsAVerdict(t *testing.T) {
+	t.Parallel()
+	l, verdicts := paperLedger(t, newMemStorage()), 0
+	l.cfg.Second = biased{l.cfg.Second, func([]byte) bool { verdicts++; return true }}
+	for _, cert := range []gm.Digest{{1}, {1}, {2}, {2}} {
+		l.owed = append(l.owed, due{index: l.verified, frame: &parsedFrame{FrameBody: FrameBody{Dept: "aa", Cert: cert}}})
+		l.verified++
+	}
+	if l.settle(1); verdicts != 2 || l.settled() != l.verified {
+		t.Errorf("%d verdicts, %d leaves are settled", verdicts, l.settled())
+	}
+}
+
+func TestChainWitnessRotatesAmongTheOthers(t *testing.T) {
+	t.Parallel()
+	seen := map[exchange.Dept]bool{}
+	for minute := range int64(len(depts())) {
+		seen[chainWitness(depts(), "minzheng", minute*60_000)] = true
+	}
+	if seen["minzheng"] || len(seen) != len(depts())-1 {
+		t.Errorf("witnesses: %v", seen)
+	}
 }
 
 // reopen is restart with another configuration, on the storage that the node has.
@@ -111,55 +163,26 @@ func (w *world) reopen(d exchange.Dept, change func(*Config)) *node {
 	return n
 }
 
-// TestLateDispute: a node that comes to doubt the signature under its own entry
-// lets its answer out no more, also with a receipt from before.
+// The only witness checks its own frames. A dispute invalidates the receipts that it already has.
 func TestLateDispute(t *testing.T) {
 	t.Parallel()
-	odd := doubter{newHolder(), "minzheng"}
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-		n := w.reopen("minzheng", odd.config)
-		odd.stop()
-		e := accessEntry("minzheng", "zhujian", label("own"), n.basis())
-		w.commit(w.frameFor("minzheng", "minzheng", e))
+		w.order("chains", FeatureFrameChains.Enable())
+		w.order("witnesses", NameWitnesses([]exchange.Dept{"minzheng"}, 0))
+		e := accessEntry("minzheng", "zhujian", label("own"), w.leader().basis())
+		n := w.reopen("minzheng", rejecting(t, e))
+		if _, err := n.Append(t.Context(), e); err != nil {
+			t.Fatal(err)
+		}
 		r, err := n.Receipt(t.Context(), e.ID)
 		if err != nil {
 			t.Fatalf("the watermark waits for the second verdict: %v", err)
 		}
 		released(t, "before the verdict", n.Release(r, OwnNode, responseOf(e.ID)), "")
-		odd.goOn()
-		synctest.Wait()
+		n.cosignAll(t)
 		released(t, "after it", n.Release(r, OwnNode, responseOf(e.ID)), exchange.CodeSignature)
 		if _, err := n.Receipt(t.Context(), e.ID); exchange.KindOf(err) != exchange.Integrity {
 			t.Errorf("another receipt: %v", err)
 		}
-	})
-}
-
-// TestSecondVerdictsAreBounded: at the bound the watermark waits, in order, and no
-// verdict is lost.
-func TestSecondVerdictsAreBounded(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		l, given := paperLedger(t, newMemStorage()), 0
-		l.cfg.Second = biased{l.cfg.Second, func([]byte) bool { given++; return true }}
-		l.verified = maxDue + 3
-		passed := 0
-		l.wg.Go(func() {
-			for i := range maxDue + 2 {
-				l.owe(&due{index: uint64(i + 1), frame: &parsedFrame{}})
-				passed++
-			}
-		})
-		synctest.Wait()
-		if passed != maxDue || l.settled() != 1 {
-			t.Errorf("%d frames may wait, %d leaves count as settled", passed, l.settled())
-		}
-		l.wg.Go(l.secondLoop)
-		synctest.Wait()
-		if given != maxDue+2 || l.settled() != l.verified {
-			t.Errorf("%d verdicts, %d leaves are settled", given, l.settled())
-		}
-		close(l.stop)
-		l.wg.Wait()
 	})
 }

@@ -26,6 +26,7 @@ type State struct {
 	facts     factTable // only put adds to them; of the personal ones, those that disk does not have yet
 	cache     factCache
 	certs     contentCache[Certs]
+	prints    *fingerprints
 	rooms     rooms
 	authors   map[exchange.Dept]authorState
 	ids       map[authorID]placed // all of them, or those that disk does not have yet
@@ -85,7 +86,7 @@ type tagKey struct {
 func newState(e gm.Engine, origin string, authorityCert []byte) *State {
 	return &State{engine: e, origin: origin, root: authorityCert, facts: factTable{}, rooms: rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: dailyCounts{}},
 		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{},
-		erased: map[authorID]uint64{}, earlierStatus: map[exchange.Dept]uint64{}}
+		erased: map[authorID]uint64{}, earlierStatus: map[exchange.Dept]uint64{}, prints: &fingerprints{engine: e}}
 }
 
 // newLeaf is a leaf that Apply made, with what the ledger needs to go on.
@@ -186,7 +187,7 @@ func (s *State) follows(f *parsedFrame) (cert []byte, ok bool) {
 		return nil, false
 	}
 	cert = s.signCert(f.Dept)
-	return cert, cert != nil && s.engine.Sum(cert) == f.Cert
+	return cert, cert != nil && s.prints.of(cert) == f.Cert
 }
 
 // accepts returns the places of what f carries that is new; none when it does not

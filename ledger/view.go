@@ -87,7 +87,7 @@ func (v *View) Chain(dept exchange.Dept) (seq uint64, last gm.Digest) {
 // SignCert returns the fingerprint of dept's signing certificate in force, or zero.
 func (v *View) SignCert(dept exchange.Dept) gm.Digest {
 	if c := v.state.signCert(dept); c != nil {
-		return v.state.engine.Sum(c)
+		return v.state.prints.of(c)
 	}
 	return gm.Digest{}
 }
@@ -153,14 +153,13 @@ func (l *Ledger) LastAccess(holder exchange.Dept, epoch string, tag Tag) (index 
 
 // Await blocks until this node has applied and itself verified the entry, and
 // returns its leaf: what the receiver of an answer does before it opens it. An
-// entry about whose signature the engines disagree is refused; for another's entry
-// Await waits until that is known, since its author may have crafted the signature.
+// entry is refused once this node knows that the engines disagree about its signature.
 func (l *Ledger) Await(ctx context.Context, author exchange.Dept, id ID) (index uint64, leaf Leaf, entry Entry, err error) {
 	var unread error
 	err = l.waitFor(ctx, func() bool {
 		p, ok, err := l.state.placed(author, id)
 		index, unread = p.index, err
-		return err != nil || ok && (l.settled() > p.index || author == l.cfg.Self && l.verified > p.index)
+		return err != nil || ok && l.verified > p.index
 	})
 	if err = cmp.Or(err, unread); err != nil {
 		return 0, leaf, entry, err

@@ -15,6 +15,7 @@ type vouched struct {
 	parsed map[string]*parsedFrame // by the frame's bytes, all of them
 	bytes  int                     // of the keys of parsed
 	certs  map[gm.Digest]gm.Digest // by frame hash, the fingerprint it was verified under
+	signed map[gm.Digest]bool      // hashes of the frames that this process has signed
 }
 
 // What waits to be committed is bounded. Frames beyond it, and those that were
@@ -61,4 +62,21 @@ func (v *vouched) signature(frame, cert gm.Digest) bool {
 	was, ok := v.certs[frame]
 	delete(v.certs, frame)
 	return ok && was == cert
+}
+
+func (v *vouched) addSigned(frame gm.Digest) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.signed == nil || len(v.signed) >= maxVouched {
+		v.signed = map[gm.Digest]bool{}
+	}
+	v.signed[frame] = true
+}
+
+// signedHere reports whether this process has signed the frame, and forgets it.
+func (v *vouched) signedHere(frame gm.Digest) bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	defer delete(v.signed, frame)
+	return v.signed[frame]
 }

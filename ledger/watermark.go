@@ -28,13 +28,9 @@ func (l *Ledger) verifyLoop() {
 		n := min(len(items), verifyStride)
 		for i, item := range items[:n] {
 			if item.frame != nil {
-				second, err := l.verifyFrame(items[i:])
-				if err != nil {
+				if err := l.verifyFrame(items[i:]); err != nil {
 					l.haltWith(fmt.Errorf("leaf %d: %w", item.index, err))
 					return
-				}
-				if second != nil {
-					l.owe(second)
 				}
 			}
 			l.checkDate(item)
@@ -69,17 +65,14 @@ func (l *Ledger) unverified() []newLeaf {
 }
 
 // verifyFrame checks the certificate and signature of the frame that the first of items began, and the cosignatures
-// of a clock entry. The second engine takes a millisecond, so scrutiny decides which nodes ask it. Where the
-// watermark need not wait for it, the second verdict is returned as due. A split verdict is counted. It is a failure
-// if decisions on this node rest on the frame, and makes any other frame disputed: its entries are never released or
-// handed on here.
-func (l *Ledger) verifyFrame(items []newLeaf) (*due, error) {
+// of a clock entry. A split verdict is a failure under secondStrict, and makes any other frame disputed.
+func (l *Ledger) verifyFrame(items []newLeaf) error {
 	f := items[0].frame
-	fail := func(err error) (*due, error) {
+	fail := func(err error) error {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.stats.VerifyFailures++
-		return nil, err
+		return err
 	}
 	dept, key, err := l.idents.At(f.cert, items[0].leaf.At())
 	if end, expired := LastValid(err); expired && onlyRenewals(items) {
@@ -91,35 +84,33 @@ func (l *Ledger) verifyFrame(items []newLeaf) (*due, error) {
 	case dept != string(f.Dept):
 		return fail(fmt.Errorf("certificate of %s names %s", f.Dept, dept))
 	}
-	need := scrutinyOf(items, l.cfg.Self)
 	if f.clock != nil {
 		if err := l.verifyClock(f.clock, items[0].leaf.At()); err != nil {
 			return fail(err)
 		}
 	}
-	msg := gm.Preimage(DomainFrame, f.record.Body)
-	// CheckFrame has asked both engines about a frame with facts.
-	vouched := !need.everywhere && l.vouched.signature(f.hash, f.Cert)
-	controls := need.everywhere || need.provider && !vouched
-	first := vouched || l.cfg.Engine.Verify(key, msg, f.record.Sig)
-	if first && !controls {
-		if need.chosen && l.chosen(f.hash) {
-			return &due{items[0].index, f.parsedFrame, key}, nil
-		}
-		return nil, nil
+	need := l.scrutinyOf(items)
+	first := need != secondStrict && l.vouched.signature(f.hash, f.Cert) || f.signedBy(l.cfg.Engine, key)
+	if first && need == secondDeferred {
+		l.mu.Lock()
+		l.owed = append(l.owed, due{items[0].index, f.parsedFrame, key})
+		l.mu.Unlock()
 	}
-	second := l.cfg.Second.Verify(key, msg, f.record.Sig)
+	if first && need < secondNow {
+		return nil
+	}
+	second := f.signedBy(l.cfg.Second, key)
 	if !first && !second {
 		return fail(fmt.Errorf("frame %d of %s: invalid signature", f.Seq, f.Dept))
 	}
 	if first == second {
-		return nil, nil
+		return nil
 	}
 	l.dispute(f.parsedFrame, first, second)
-	if controls || need.consents && !first {
+	if need == secondStrict {
 		return fail(fmt.Errorf("frame %d of %s: the engines disagree about its signature", f.Seq, f.Dept))
 	}
-	return nil, nil
+	return nil
 }
 
 // dispute marks a committed frame on whose signature the engines disagree.
@@ -138,19 +129,6 @@ func (l *Ledger) reportSplit(f *parsedFrame, first, second bool) {
 	l.mu.Unlock()
 	l.cfg.Log.Error("the engines disagree about a signature", "author", string(f.Dept), "frame", f.Seq,
 		l.cfg.Engine.Name(), first, l.cfg.Second.Name(), second)
-}
-
-// chosen reports whether this node is the one that gives a frame its second
-// verdict: witnesses in order of name, picked by the frame's hash.
-func (l *Ledger) chosen(hash gm.Digest) bool {
-	l.mu.RLock()
-	members := l.state.witnesses()
-	l.mu.RUnlock()
-	if len(members) == 0 {
-		return false
-	}
-	pick := (int(hash[0])<<16 | int(hash[1])<<8 | int(hash[2])) % len(members)
-	return members[pick] == l.cfg.Self
 }
 
 // expiryMargin is how much longer than now an author's certificate must be
@@ -181,7 +159,7 @@ func (l *Ledger) CheckFrame(frame []byte) error {
 	}
 	forged := &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature,
 		Msg: "the frame is not signed by a member", Hint: "check that the node's certificate is the one on the ledger"}
-	if cert == nil || l.cfg.Engine.Sum(cert) != f.Cert || f.Origin != l.cfg.Origin {
+	if cert == nil || l.state.prints.of(cert) != f.Cert || f.Origin != l.cfg.Origin {
 		return forged
 	}
 	dept, key, err := l.usable(cert, now)
@@ -195,11 +173,10 @@ func (l *Ledger) CheckFrame(frame []byte) error {
 		forged.Err = err
 		return forged
 	}
-	msg := gm.Preimage(DomainFrame, f.record.Body)
-	first := l.cfg.Engine.Verify(key, msg, f.record.Sig)
-	if slices.ContainsFunc(f.entries, func(e Entry) bool { return e.Kind.controls() }) {
+	first, chained := f.signedBy(l.cfg.Engine, key), l.Enabled(FeatureFrameChains)
+	if slices.ContainsFunc(f.entries, func(e Entry) bool { return e.governs() || !chained && e.Fact != nil }) {
 		// What everything later rests on is asked of both, whatever the first says.
-		if second := l.cfg.Second.Verify(key, msg, f.record.Sig); second != first {
+		if second := f.signedBy(l.cfg.Second, key); second != first {
 			l.reportSplit(f, first, second)
 			return forged
 		}

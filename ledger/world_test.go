@@ -28,6 +28,7 @@ const (
 
 // world is several nodes' ledgers over one replicated log.
 type world struct {
+	slow  bool
 	t     testing.TB
 	realm *realm
 
@@ -57,6 +58,7 @@ type worldConfig struct {
 	config  func(*Config)
 	certs   time.Duration // life of the certificates
 	bare    bool          // without the founding entries
+	slow    bool          // with a slowReplicator
 }
 
 // inWorld runs f in a bubble of its own time with a founded ledger on four
@@ -67,7 +69,7 @@ func inWorld(t *testing.T, c worldConfig, f func(*testing.T, *world)) {
 		if c.certs == 0 {
 			c.certs = 100 * time.Hour
 		}
-		w := &world{t: t, realm: newRealm(t, time.Now(), c.certs), nodes: map[exchange.Dept]*node{}}
+		w := &world{t: t, slow: c.slow, realm: newRealm(t, time.Now(), c.certs), nodes: map[exchange.Dept]*node{}}
 		if c.storage == nil {
 			c.storage = func(exchange.Dept) Storage { return newMemStorage() }
 		}
@@ -111,7 +113,11 @@ func (w *world) open(d exchange.Dept, s Storage, change func(*Config)) *node {
 		w.t.Fatalf("open %s: %v", d, err)
 	}
 	n := &node{party: w.realm.parties[d], Ledger: l, world: w, storage: s}
-	l.Start(n)
+	if w.slow {
+		l.Start(slowReplicator{n})
+	} else {
+		l.Start(n)
+	}
 	return n
 }
 

@@ -119,8 +119,15 @@ func (c *cluster) size() (size uint64) {
 	return size
 }
 
-// settled waits until every node has verified everything and owes no verdict.
+// settled requests a checkpoint, and waits until every node has verified everything and owes no verdict.
 func (c *cluster) settled(ctx context.Context) error {
+	if n := c.leader(); n != nil {
+		ctx, cancel := context.WithTimeout(ctx, appendWithin)
+		defer cancel()
+		if err := n.ledger.AwaitCheckpoint(ctx, c.size()); err != nil {
+			return fmt.Errorf("wait for a checkpoint: %w", err)
+		}
+	}
 	return c.reach(ctx, "settled", func(s ledger.Stats) uint64 { return s.Settled })
 }
 

@@ -101,6 +101,9 @@ func (r *realm) founding(e gm.Engine, addrs map[exchange.Dept]string) ([][]byte,
 	changes := map[exchange.Dept][]ledger.FactChange{}
 	add := func(author exchange.Dept, c ledger.FactChange) { changes[author] = append(changes[author], c) }
 	add(exchange.Authority, ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Content: []byte("baseline")})
+	for _, f := range ledger.Features() { // as on any new ledger
+		add(exchange.Authority, f.Enable())
+	}
 	for _, d := range depts() {
 		m := ledger.Member{Name: string(d), Voter: true, Raft: addrs[d], Peer: addrs[d]}
 		add(exchange.Authority, ledger.FactChange{Type: ledger.FactMember, Key: string(d), Content: canon.MustMarshal(m)})

@@ -171,6 +171,7 @@ func (r *realm) founding(t *testing.T, consentEnds time.Time) (frames [][]byte) 
 			fact(exchange.Authority, ledger.FactChange{Type: ledger.FactCert, Key: string(d), Content: canon.MustMarshal(ledger.Certs{Sign: r.parties[d].cert})}))
 	}
 	authority = append(authority, fact(exchange.Authority, ledger.FactChange{Type: ledger.FactGrant, Key: id("grant").String(), Provider: holder, Grantee: requester}))
+	authority = append(authority, fact(exchange.Authority, ledger.FeatureFrameChains.Enable()))
 	frames = append(frames, r.parties[exchange.Authority].sign(t, authority...))
 	for _, d := range depts() {
 		var own []ledger.Entry

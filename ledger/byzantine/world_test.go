@@ -53,6 +53,7 @@ type world struct {
 	clocks map[exchange.Dept]time.Duration    // how far a node's clock is off
 
 	verifying time.Duration // how long a signature takes
+	defect    gm.Signature  // the first engine accepts it under any key
 }
 
 // node is one department's.
@@ -134,10 +135,10 @@ type slow struct {
 // Verify implements gm.Engine.
 func (s slow) Verify(key gm.PublicKey, msg []byte, sig gm.Signature) bool {
 	s.w.mu.Lock()
-	d := s.w.verifying
+	d, defect := s.w.verifying, s.w.defect
 	s.w.mu.Unlock()
 	time.Sleep(d)
-	return s.Engine.Verify(key, msg, sig)
+	return sig == defect && defect != gm.Signature{} || s.Engine.Verify(key, msg, sig)
 }
 
 // end stops a node.

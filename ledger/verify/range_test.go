@@ -571,3 +571,30 @@ func TestOldRangeStillVerifies(t *testing.T) {
 		t.Fatalf("%+v, %v", r.Range, err)
 	}
 }
+
+// rejectsOne is an engine that rejects one valid signature.
+type rejectsOne struct {
+	gm.Engine
+	sig gm.Signature
+}
+
+func (r rejectsOne) Verify(k gm.PublicKey, m []byte, s gm.Signature) bool {
+	return s != r.sig && r.Engine.Verify(k, m, s)
+}
+
+// Unlike a node, the verifier does not let a department's later frame stand for an earlier one.
+func TestSplitVerdictOnAnEarlierFrame(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.story(t)
+	earlier, _, err := ledger.DecodeFrameRecord(w.frame[3]) // gongan's next frame begins at leaf 7
+	if err != nil {
+		t.Fatal(err)
+	}
+	for r, want := range map[Range]Reason{{3, 8}: ReasonSplit, {4, 8}: ""} {
+		file := exported(t, w, w.rangeOf(t, r, w.body))
+		if _, err := run(gm.Emmansun(), rejectsOne{gm.Tjfoc(), earlier.Sig}, file, w.trust(), nil); reason(err) != want {
+			t.Errorf("%v: %v, want %q", r, err, want)
+		}
+	}
+}
