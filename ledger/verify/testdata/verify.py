@@ -346,7 +346,7 @@ ENTRY = {1: among("SM-1"), 2: among(*range(1, 9)), 3: ID, 4: DEPT, 5: integer,
          11: Opt({1: DEPT, 2: integer, 3: integer, 4: NUMBER, 5: HASH}),
          12: Opt({1: DEPT, 2: ID, 3: among(1, 2, 3, 4)}),
          13: Opt({1: DEPT, 2: HASH, 3: Opt(blob)})}
-CERTIFICATES = {1: blob, 2: blob, 3: Opt(many({1: blob, 2: blob}, 1, 16))}
+CERTIFICATES = {1: blob, 2: blob, 3: Opt(many({1: blob, 2: blob}, 1, 16)), 4: Opt(among(True))}
 RECOVERY = {1: DEPT, 2: NUMBER, 3: HASH, 4: NUMBER, 5: NUMBER, 6: many(DEPT, 1, 16), 7: text}
 FRAME = {1: blob, 2: SIGNATURE, 3: many(HASH, 1, 256)}
 FRAME_BODY = {1: among("SM-1"), 2: text, 3: DEPT, 4: HASH, 5: NUMBER, 6: HASH, 7: HASH, 8: COUNT}
