@@ -12,7 +12,8 @@ import (
 // follower is what the leader's heartbeats and its pipeline share about one node.
 type follower struct {
 	nonVoter  atomic.Bool               // as of the latest heartbeat
-	responded atomic.Pointer[time.Time] // its latest successful response
+	alive     atomic.Bool               // it responded to that heartbeat
+	responded atomic.Pointer[time.Time] // when it last did to any message, if alive
 }
 
 func (n *network) follower(id raft.ServerID) *follower {
@@ -20,32 +21,40 @@ func (n *network) follower(id raft.ServerID) *follower {
 	defer n.mu.Unlock()
 	if n.followers[id] == nil {
 		n.followers[id] = &follower{}
-		n.followers[id].responded.Store(new(time.Time))
 	}
 	return n.followers[id]
 }
 
-// AppendEntries implements raft.Transport. The library sends about seven heartbeats per timeout to every node, for
-// the sake of the leader's lease. Non-voters are no part of the lease, and in a large exchange they are nearly all
-// nodes, so they get a heartbeat only when they have had no other message for ReplicaPause.
+// AppendEntries implements raft.Transport. The library sends about seven heartbeats per timeout to every node, even
+// while entries flow. Here a heartbeat waits until the node has had no other message for a while.
 func (n *network) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest,
 	resp *raft.AppendEntriesResponse) error {
+	if len(args.Entries) > 0 || args.PrevLogEntry > 0 || args.LeaderCommitIndex > 0 {
+		return n.NetworkTransport.AppendEntries(id, target, args, resp)
+	}
 	f := n.follower(id)
-	for heartbeat := len(args.Entries) == 0 && args.PrevLogEntry == 0 && args.LeaderCommitIndex == 0; heartbeat; {
-		f.nonVoter.Store(!n.cfg.Voter(exchange.Dept(id)))
-		silence := time.Since(*f.responded.Load())
-		if !f.nonVoter.Load() || silence >= n.cfg.ReplicaPause {
-			break
-		}
+	for pause := n.heartbeatPause(id, f); pause > 0; pause = n.heartbeatPause(id, f) {
 		select {
-		case <-time.After(n.cfg.ReplicaPause - silence):
+		case <-time.After(pause):
 		case <-n.cfg.Stopping:
 			return raft.ErrTransportShutdown
 		}
 	}
 	err := n.NetworkTransport.AppendEntries(id, target, args, resp)
-	if err == nil && resp.Success {
-		f.responded.Store(new(time.Now()))
-	}
+	f.responded.Store(new(time.Now()))
+	f.alive.Store(err == nil)
 	return err
+}
+
+// heartbeatPause returns how much longer a heartbeat can wait. Voters renew the leader's lease, and keep the library's
+// longest interval. Non-voters, which are nearly all nodes of a large exchange, only have to remember their leader.
+func (n *network) heartbeatPause(id raft.ServerID, f *follower) time.Duration {
+	interval, voter := n.cfg.Heartbeat/5, n.cfg.Voter(exchange.Dept(id))
+	if f.nonVoter.Store(!voter); !voter {
+		interval *= 3
+	}
+	if !f.alive.Load() { // only a heartbeat makes the library report that the node is back
+		return 0
+	}
+	return interval - time.Since(*f.responded.Load())
 }

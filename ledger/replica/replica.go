@@ -202,7 +202,7 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 	}
 	r.net = newNetwork(netConfig{Addr: string(cfg.Self), Resolver: byDepartment{},
 		Listener: l, Dial: r.dialer(dial), PeerOf: cfg.PeerOf, Voter: r.isVoter, Arriving: r.arriving,
-		Logger: logger, Log: cfg.Log, Count: &r.count, Stopping: r.done, Mute: &r.mute, ReplicaPause: cfg.Heartbeat * 3 / 5,
+		Logger: logger, Log: cfg.Log, Count: &r.count, Stopping: r.done, Mute: &r.mute, Heartbeat: cfg.Heartbeat,
 		BeforeVote: cfg.BeforeVote})
 	notify := make(chan bool, 16)
 	rc := raftConfig(cfg, logger, notify)

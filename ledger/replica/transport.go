@@ -31,8 +31,8 @@ type netConfig struct {
 	Dial     func(addr string, timeout time.Duration) (net.Conn, error)
 	PeerOf   func(net.Conn) (exchange.Dept, bool)
 	Voter    func(exchange.Dept) bool
-	// ReplicaPause is how long after its last response a node without a vote gets a heartbeat.
-	ReplicaPause time.Duration
+	// Heartbeat is Config.Heartbeat. If it is zero, no heartbeat is delayed.
+	Heartbeat time.Duration
 	// Arriving is asked about a snapshot before raft sees it, and may replace its Reader.
 	Arriving func(from exchange.Dept, rpc *raft.RPC) error
 	Logger   hclog.Logger

@@ -1,12 +1,13 @@
 package replica
 
 import (
-	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"xinqiao/exchange"
 )
 
 // recordedPipeline keeps the commit index of each message. It replaces a socket so that the test can use virtual time.
@@ -45,30 +46,20 @@ func TestNonVoterGetsOneMessagePerCommand(t *testing.T) {
 	})
 }
 
-func TestOnlyNonVotersSkipHeartbeats(t *testing.T) {
+func TestHeartbeatWaitsForSilence(t *testing.T) {
 	t.Parallel()
-	from, _ := testNetwork(t, "aa", "127.0.0.1:0")
-	stopped, done := make(chan struct{}), make(chan struct{})
-	defer close(done)
-	close(stopped) // a heartbeat that would wait fails instead
-	from.cfg.ReplicaPause, from.cfg.Stopping = time.Hour, stopped
-	to := stockTransport(t, "bb")
-	go func() {
-		for {
-			select {
-			case rpc := <-to.Consumer():
-				rpc.Respond(&raft.AppendEntriesResponse{Term: 7, Success: true}, nil)
-			case <-done:
-				return
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{cfg: netConfig{Heartbeat: time.Second, Voter: func(d exchange.Dept) bool { return d == "aa" }}}
+		for id, want := range map[raft.ServerID]time.Duration{"aa": 150 * time.Millisecond, "dd": 550 * time.Millisecond} {
+			var f follower
+			f.responded.Store(new(time.Now().Add(-50 * time.Millisecond)))
+			if got := n.heartbeatPause(id, &f); got != 0 {
+				t.Errorf("%s: after a failed heartbeat the next waits %v", id, got)
+			}
+			f.alive.Store(true)
+			if got := n.heartbeatPause(id, &f); got != want || f.nonVoter.Load() != (id == "dd") {
+				t.Errorf("%s: waits %v, want %v; non-voter: %v", id, got, want, f.nonVoter.Load())
 			}
 		}
-	}()
-	for id, second := range map[raft.ServerID]error{"bb": nil, "dd": raft.ErrTransportShutdown} {
-		for i, want := range []error{nil, second} {
-			args := heartbeat(from.NetworkTransport, "aa", 7)
-			if err := from.AppendEntries(id, to.LocalAddr(), args, &raft.AppendEntriesResponse{}); !errors.Is(err, want) {
-				t.Errorf("heartbeat %d to %s: got %v, want %v", i+1, id, err, want)
-			}
-		}
-	}
+	})
 }
