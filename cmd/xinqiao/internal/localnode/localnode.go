@@ -44,6 +44,7 @@ func Serve(ctx context.Context, path string) error {
 	if err != nil {
 		return cli.Exit(cli.ExitUsage, err)
 	}
+	relaxTimers()
 	n, err := node.Start(ctx, cfg, node.Options{Log: log.With("department", string(cfg.Department)), Crash: crash})
 	if err != nil {
 		return err
