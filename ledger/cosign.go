@@ -250,6 +250,9 @@ func (l *Ledger) take(ctx context.Context, n checkpoint.Note, note []byte, valid
 	for _, name := range valid {
 		l.cosigned.by[name] = note
 	}
+	if l.cfg.OnCheckpoint != nil {
+		l.cfg.OnCheckpoint()
+	}
 	l.wake()
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 // An applied entry stays in memory alone until flushEvery has passed, flushLeaves have gathered, or somebody waits
 // for the disk. The replicated log is the write-ahead log: what is lost here is applied again.
 const (
-	flushEvery  = time.Second
+	flushEvery  = roundEvery
 	flushLeaves = 4096
 )
 

@@ -53,6 +53,8 @@ type Config struct {
 	// OnRollback receives a checkpoint with this node's own cosignature that its storage lacks. It is called before
 	// the cosignature is recorded, while Forgotten still accepts the checkpoint as proof. It may be nil.
 	OnRollback func(note []byte)
+	// OnCheckpoint is called after a new checkpoint is accepted. It must not block or call back, and may be nil.
+	OnCheckpoint func()
 	// CheckEntries may refuse a frame with a valid signature before this node proposes it. It may be nil.
 	CheckEntries func([]Entry) error
 }

@@ -25,10 +25,10 @@ func Pressures() []Pressure {
 }
 
 const (
-	maxPending      = 4096     // entries that wait for a frame
-	maxPendingBytes = 32 << 20 // of their bytes
-	maxUnflushed    = 20000    // leaves that are in memory alone
-	maxFlushLag     = flushEvery + 2*time.Second
+	maxPending      = 4096                         // entries that wait for a frame
+	maxPendingBytes = 32 << 20                     // of their bytes
+	maxUnflushed    = 20000                        // leaves that are in memory alone
+	maxFlushLag     = 2*flushEvery + 2*time.Second // a deferred second verdict can skip one flush
 	// maxBehind is how many leaves a node that catches up takes before it has
 	// verified and flushed others; a leader refuses frames long before.
 	maxBehind = 2 * maxUnflushed

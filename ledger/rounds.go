@@ -8,7 +8,7 @@ import (
 const (
 	// roundEvery is the time between two rounds of cosigning while nobody waits for a checkpoint. Without
 	// FeatureRounds it is publishEvery, because older nodes cannot request a round.
-	roundEvery = time.Second
+	roundEvery = 2 * time.Second
 	// publishRest is the longest rest between two rounds of cosigning.
 	publishRest = 500 * time.Millisecond
 )

@@ -38,7 +38,7 @@ func TestRoundsAreRareUnlessSomebodyWaits(t *testing.T) {
 			}
 			synctest.Wait()
 			if rounds := cosigned.Load() / 3; rounds != 3 {
-				t.Errorf("%d rounds in three seconds", rounds)
+				t.Errorf("%d rounds in three intervals", rounds)
 			}
 			for i, n := range []*node{follower, w.leader(), follower} {
 				placed, err := n.ack(fmt.Sprint("proof ", i))

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/node/internal/adminauth"
 	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/cluster"
@@ -127,10 +128,16 @@ func (n *Node) run(ctx context.Context) error {
 // watch ends the node when something below it may not go on, and keeps the
 // index's idea of what is cosigned.
 func (n *Node) watch(ctx context.Context) {
-	tick := time.NewTicker(200 * time.Millisecond)
-	defer tick.Stop()
-	sealing := true
-	for {
+	for sealing := true; ; {
+		if size, _, err := n.host.Ledger.Checkpoint(); err == nil {
+			n.query.Index().SetCosigned(size)
+		}
+		if err := n.host.Store.SealErr(); (err == nil) != sealing {
+			if sealing = err == nil; !sealing {
+				n.host.Log.Warn("failed to write a shard; older entries stay in the database, which keeps growing",
+					"err", err)
+			}
+		}
 		select {
 		case <-ctx.Done():
 			return
@@ -144,16 +151,8 @@ func (n *Node) watch(ctx context.Context) {
 				n.host.Fail(err)
 			}
 			return
-		case <-tick.C:
-			if size, _, err := n.host.Ledger.Checkpoint(); err == nil {
-				n.query.Index().SetCosigned(size)
-			}
-			if err := n.host.Store.SealErr(); (err == nil) != sealing {
-				if sealing = err == nil; !sealing {
-					n.host.Log.Warn("failed to write a shard; older entries stay in the database, which keeps growing",
-						"err", err)
-				}
-			}
+		case <-n.host.Cosigned():
+		case <-jobs.Tick(time.Second):
 		}
 	}
 }

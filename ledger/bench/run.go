@@ -206,7 +206,7 @@ func (m *measuring) round(ctx context.Context) error {
 	return nil
 }
 
-// pace is a rest in which the second verdict on an entry is given, as it is between
+// pace is a rest in which the nodes fall idle, as they do between
 // the accesses of a department that has a few a second.
 const pace = 5 * time.Millisecond
 

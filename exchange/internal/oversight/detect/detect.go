@@ -26,7 +26,7 @@ import (
 )
 
 const (
-	evaluateEvery = 500 * time.Millisecond
+	evaluateEvery = time.Second
 	cursorEvery   = time.Minute
 	sweepEvery    = time.Hour
 )

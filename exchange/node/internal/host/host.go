@@ -69,6 +69,7 @@ type Host struct {
 	agentDown atomic.Bool // the result of the last ProbeKeys
 	addresses addressBook
 	fatal     chan error
+	cosigned  chan struct{}
 
 	renewing sync.Mutex // serializes RecordRenewal
 
@@ -90,7 +91,7 @@ func New(c Config, o Options) *Host {
 		o.Crash = func(string) {}
 	}
 	return &Host{Options: o, Config: c, OnRollback: func([]byte) {}, fatal: make(chan error, 4),
-		Priority: priority.NewGate()}
+		cosigned: make(chan struct{}, 1), Priority: priority.NewGate()}
 }
 
 // Close releases everything that OnClose registered, last first.
@@ -125,6 +126,16 @@ func (h *Host) Fail(err error) {
 
 // Fatal yields the errors passed to Fail.
 func (h *Host) Fatal() <-chan error { return h.fatal }
+
+// Cosigned is ready, for one receiver, after the ledger has accepted a checkpoint.
+func (h *Host) Cosigned() <-chan struct{} { return h.cosigned }
+
+func (h *Host) noteCheckpoint() {
+	select {
+	case h.cosigned <- struct{}{}:
+	default:
+	}
+}
 
 // ErrHalfRestored: a restore began in this data directory and did not end.
 var ErrHalfRestored = errors.New("a restore of the data directory was interrupted: run xinqiao restore again")
@@ -195,7 +206,7 @@ func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
 		Engine: h.ID.Engine, Second: h.ID.Second, Signers: h.ID.Own.Signer, Storage: h.Store,
 		Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Crash: h.Crash, Evidence: forks,
 		Verified: h.Subscribers.deliver, Resume: h.Subscribers.resume, CheckEntries: h.checkEntries,
-		OnRollback: func(note []byte) { h.OnRollback(note) }}
+		OnRollback: func(note []byte) { h.OnRollback(note) }, OnCheckpoint: h.noteCheckpoint}
 }
 
 // ErrForeignData reports a data directory that holds the ledger of another
