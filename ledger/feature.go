@@ -30,7 +30,7 @@ const (
 	FeatureCases Feature = "cases"
 	// FeatureWatches lets a department be told that a record has changed.
 	FeatureWatches Feature = "watches"
-	// FeatureRounds has checkpoints cosigned once a second, and at once when a node requests it.
+	// FeatureRounds has checkpoints cosigned every two seconds, and at once when a node requests it.
 	FeatureRounds Feature = "rounds"
 	// FeatureWitnesses lets the sharing authority name the members that cosign checkpoints.
 	FeatureWitnesses Feature = "witnesses"
