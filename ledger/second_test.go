@@ -57,7 +57,8 @@ func TestSecondVerdictCostsPerCheckpoint(t *testing.T) {
 			for i := range 10 {
 				id := label(fmt.Sprint(round, i))
 				for _, e := range []Entry{ackEntry("renshe", id, "minzheng"), factEntry("zhujian", id,
-					FactChange{Type: FactCase, Key: id.String(), Action: Set, Provider: "minzheng", Grantee: "zhujian"})} {
+					FactChange{Type: FactCase, Key: id.String(), Action: Set,
+						Provider: "minzheng", Grantee: "zhujian"})} {
 					if _, err := w.node(e.Author).Append(t.Context(), e); err != nil {
 						t.Fatal(err)
 					}

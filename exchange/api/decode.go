@@ -118,7 +118,8 @@ func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 			return invalid(exchange.CodeJSON, pointer, "a string holds a lone surrogate or a replacement character")
 		}
 		if p := reflect.PointerTo(t); t.Kind() == reflect.String && t != reflect.TypeFor[json.Number]() &&
-			!p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) && !p.Implements(reflect.TypeFor[json.Unmarshaler]()) {
+			!p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) &&
+			!p.Implements(reflect.TypeFor[json.Unmarshaler]()) {
 			return nil // any string fits
 		}
 	}

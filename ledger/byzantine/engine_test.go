@@ -54,7 +54,8 @@ func TestOnlyOneEngineAccepts(t *testing.T) {
 				if alarms != c.alarms {
 					t.Errorf("%d alarms by the first checkpoint, want %d", alarms, c.alarms)
 				}
-				if _, err := w.node(holder).Receipt(t.Context(), id("forged")); exchange.KindOf(err) != exchange.Integrity {
+				_, err := w.node(holder).Receipt(t.Context(), id("forged"))
+				if exchange.KindOf(err) != exchange.Integrity {
 					t.Errorf("the holder's receipt for the forged entry: %v", err)
 				}
 				if r, err := w.record(w.access("later")); err != nil || w.release(r, ledger.OwnNode, "later") != nil {

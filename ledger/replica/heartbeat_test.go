@@ -33,7 +33,8 @@ func TestNonVoterGetsOneMessagePerCommand(t *testing.T) {
 			began := time.Now()
 			_, err := p.AppendEntries(&raft.AppendEntriesRequest{Entries: []*raft.Log{{Index: index}}}, nil)
 			synctest.Wait()
-			if err != nil || time.Since(began) != wantDelay || len(sent.commits) != int(index) || sent.commits[index-1] != 1 {
+			if err != nil || time.Since(began) != wantDelay ||
+				len(sent.commits) != int(index) || sent.commits[index-1] != 1 {
 				t.Errorf("entry %d: commit indices %v after %v, %v", index, sent.commits, time.Since(began), err)
 			}
 		}
@@ -50,7 +51,8 @@ func TestHeartbeatWaitsForSilence(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := &network{cfg: netConfig{Heartbeat: time.Second, Voter: func(d exchange.Dept) bool { return d == "aa" }}}
-		for id, want := range map[raft.ServerID]time.Duration{"aa": 150 * time.Millisecond, "dd": 550 * time.Millisecond} {
+		pauses := map[raft.ServerID]time.Duration{"aa": 150 * time.Millisecond, "dd": 550 * time.Millisecond}
+		for id, want := range pauses {
 			var f follower
 			f.responded.Store(new(time.Now().Add(-50 * time.Millisecond)))
 			if got := n.heartbeatPause(id, &f); got != 0 {
