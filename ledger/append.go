@@ -26,6 +26,7 @@ type appending struct {
 
 	renewal bool // an expired key may sign it
 	status  statusUse
+	roles   *Roles // those that it sets, with the version that it replaces
 
 	// Who stops waiting sets gone and then looks at flying; the append loop sets
 	// flying and then looks at gone. So an entry of which its caller was told that
@@ -348,7 +349,7 @@ func (l *Ledger) board(batch []*appending) (author authorState, cert gm.Digest, 
 		}
 		left = append(left, a)
 	}
-	left = orderByStatus(&View{state: l.state, now: l.now()}, l.cfg.Self, left)
+	left = orderByStatus(&View{state: l.state, now: l.now()}, l.cfg.Self, l.fence(left))
 	return l.state.authors[l.cfg.Self], l.signingCert(), left
 }
 

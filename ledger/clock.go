@@ -230,6 +230,11 @@ func (l *Ledger) appendClockEntry(ctx context.Context, e Entry) error {
 	if err != nil {
 		return err
 	}
+	return l.appendFirst(ctx, a)
+}
+
+// appendFirst appends an entry in a frame of its own, ahead of the queue.
+func (l *Ledger) appendFirst(ctx context.Context, a *appending) error {
 	l.expect(a)
 	defer l.forgo(a)
 	select {
@@ -237,7 +242,7 @@ func (l *Ledger) appendClockEntry(ctx context.Context, e Entry) error {
 	default:
 		return Busy("ledger.Clock", PressureQueue) // an earlier one is on its way
 	}
-	_, err = l.await(ctx, a)
+	_, err := l.await(ctx, a)
 	return err
 }
 

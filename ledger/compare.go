@@ -196,7 +196,7 @@ func (l *Ledger) weigh(ctx context.Context, n checkpoint.Note) bool {
 // a promise to cosign nothing smaller. It is on disk before it leaves, so a node
 // that does not know it was set back, or its key is used elsewhere.
 func (l *Ledger) recall(n checkpoint.Note) {
-	if !signedBy(n, string(l.cfg.Self)) {
+	if !signedBy(n, string(l.cfg.Self)) || l.sharesKey(n.Size) {
 		return
 	}
 	size, _, err := l.cfg.Storage.Cosigned()

@@ -165,6 +165,9 @@ func (l *Ledger) mayCosign(size uint64, root gm.Digest, lastSize uint64, lastRoo
 	if l.haltErr != nil {
 		return l.haltErr
 	}
+	if l.fenced() {
+		return Fenced("ledger.Cosign")
+	}
 	own, err := l.tree.RootAt(size)
 	if err != nil {
 		return err

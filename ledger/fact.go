@@ -47,6 +47,7 @@ const (
 	FactMatters         FactType = 23 // key department; its own: the signed definitions of the matters that it leads
 	FactWitnesses       FactType = 24 // key "authority"; set by the authority: the members that cosign checkpoints
 	FactRecall          FactType = 25 // key an id; the provider's, to the authority, or a grantee's confirmation
+	FactHost            FactType = 26 // key department; its own, never withdrawn: which of its two hosts is active
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -59,7 +60,7 @@ var factNames = map[FactType]string{
 	FactCatalogue: "catalogue", FactRecovery: "recovery", FactStep: "share-step", FactEmergency: "emergency", FactReview: "emergency-review",
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
-	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall",
+	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall", FactHost: "host",
 }
 
 // String returns the type's name.
@@ -275,6 +276,9 @@ func (c *FactChange) check() error {
 			return err
 		}
 	}
+	if c.Type == FactHost {
+		return c.checkRoles()
+	}
 	if c.Type == FactRecovery {
 		if _, err := DecodeRecovery(c.Content); err != nil {
 			return err
@@ -299,7 +303,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		// the authority sets another. The certificate itself is the authority's word.
 		return author == exchange.Authority || own && (withdraw || old != nil)
 	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus, FactSystems,
-		FactVerdict, FactMatters:
+		FactVerdict, FactMatters, FactHost:
 		return own
 	case FactGrant:
 		return author == exchange.Authority || author == c.Provider || withdraw && author == c.Grantee
@@ -398,6 +402,8 @@ type Member struct {
 	Peer   string `cbor:"6,keyasint" json:"peer"` // host:port
 	// Administrators are those whose signatures count for the department.
 	Administrators []exchange.Administrator `cbor:"7,keyasint,omitempty" json:"administrators,omitempty"`
+	// Standby has the addresses of the second host, if there is one. It needs FeatureStandby.
+	Standby Addresses `cbor:"8,keyasint,omitzero" json:"standby,omitzero"`
 }
 
 // Certs is the content of a FactCert: a department's two certificates, DER.

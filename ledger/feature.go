@@ -55,6 +55,8 @@ const (
 	FeatureStatusChanges Feature = "status-changes"
 	// FeatureFrameChains has the second engine check only each department's newest frame under a checkpoint.
 	FeatureFrameChains Feature = "frame-chains"
+	// FeatureStandby lets a department have a second host, and record which one is active.
+	FeatureStandby Feature = "standby"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -93,6 +95,7 @@ func gates() []gate {
 		{feature: FeatureWatchChecks},
 		{feature: FeatureStatusChanges, changes: func(c *FactChange) bool { return c.Continues }},
 		{feature: FeatureFrameChains},
+		{feature: FeatureStandby, facts: []FactType{FactHost}, changes: (*FactChange).setsStandby},
 	}
 }
 

@@ -57,6 +57,11 @@ type Config struct {
 	OnCheckpoint func()
 	// CheckEntries may refuse a frame with a valid signature before this node proposes it. It may be nil.
 	CheckEntries func([]Entry) error
+	// Host is which of the department's hosts this is; the first if zero.
+	Host Host
+	// Passive reports whether this host is one of two and has not learnt its role yet, or is the standby. Its caller
+	// then judges the department's cosignatures in place of OnRollback. It may be nil.
+	Passive func() bool
 }
 
 // A Ledger is one node's replica: the state, the tree, what waits to be
@@ -68,7 +73,7 @@ type Ledger struct {
 	idents     *Identities
 	gates      []gate
 	queue      chan *appending
-	clocks     chan *appending // a clock entry that goes in front of the queue
+	clocks     chan *appending // a clock entry or change of roles, which goes in front of the queue
 	pending    atomic.Int64    // bytes of the entries in queue
 	writers    writerGauge
 	flushNow   signal // for flushLoop

@@ -48,7 +48,7 @@ func (l *Ledger) scrutinyOf(items []newLeaf) scrutiny {
 		if !onlyFacts && frameWitness(l.state.witnesses(), first.frame.hash) == self {
 			return secondNow
 		}
-	case author == exchange.Authority, author == self && !signedHere:
+	case author == exchange.Authority, author == self && !signedHere && !l.fenced(): // else the active host does
 		return secondNow
 	case chainWitness(l.state.witnesses(), author, first.leaf.Time) == self:
 		return secondDeferred

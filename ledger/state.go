@@ -303,7 +303,7 @@ func (s *State) takeFact(n *newLeaf) *Fact {
 	old := s.fact(c.Type, c.Key)
 	if c.Action != Set { // it names the fact, or a part of it, alone
 		next.withdraws(old)
-	} else if renewal(old, c) || c.Continues && old != nil && old.Active {
+	} else if renewal(old, c) || c.Continues && old != nil && old.Active || s.keepsActive(c) {
 		next.Since = old.Since
 	} else if old != nil && c.Type == FactAuthority {
 		next.Reads = old.Reads // what was used of the wider one stays used

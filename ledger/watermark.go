@@ -154,7 +154,7 @@ func (l *Ledger) CheckFrame(frame []byte) error {
 	switch {
 	case halted != nil:
 		return halted
-	case pressure != "":
+	case pressure != "" && (f.Dept != l.cfg.Self || !f.entries[0].setsRoles()): // see SetRoles
 		return l.refuseBusy("ledger.CheckFrame", pressure)
 	}
 	forged := &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature,

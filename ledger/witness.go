@@ -39,7 +39,8 @@ func (l *Ledger) CaughtUp(dept exchange.Dept) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	member := l.state.facts.get(FactMember, string(dept))
-	return member != nil && member.Active && l.witnesses[dept].size >= max(member.Version, l.cosigned.size)
+	return member != nil && member.Active &&
+		l.witnesses[dept].size >= max(member.Version, l.state.roles(dept).Since, l.cosigned.size)
 }
 
 // lagging lists the witnesses whose cosignature the checkpoints have gone without

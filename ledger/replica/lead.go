@@ -117,7 +117,8 @@ type circle struct {
 // to who is caught up, because one that is not puts the quorum at risk, and before
 // any is taken. It is taken from whoever no signed entry names as a voter, the
 // leader last, as long as the voters that answer stay a quorum of those that
-// remain and one of them is signed.
+// remain and one of them is signed. Between a department's hosts the vote is taken first,
+// so that no department has two.
 func nextChange(conf []Peer, members []Peer, c circle) change {
 	if len(members) == 0 {
 		return change{} // the ledger is empty: nobody has signed anything yet
@@ -126,9 +127,12 @@ func nextChange(conf []Peer, members []Peer, c circle) change {
 		return next
 	}
 	for _, p := range conf {
-		if !p.Voter && hasVote(members, p.Dept) && c.caughtUp(p.Dept) {
+		if !p.Voter && hasVote(members, p.Dept) && !hasVote(conf, sibling(p.Dept)) && c.caughtUp(departmentOf(p.Dept)) {
 			return change{"promote", Peer{Dept: p.Dept, Addr: p.Addr, Voter: true}}
 		}
+	}
+	if hasVote(members, sibling(c.self)) { // frames are forwarded to the active host, so a standby must not lead
+		return change{"demote", Peer{Dept: c.self}}
 	}
 	return dismissal(conf, members, c)
 }
@@ -194,12 +198,13 @@ func hasVote(list []Peer, dept exchange.Dept) bool {
 }
 
 // unsigned lists the voters of the configuration that no signed member entry
-// names as voters.
+// names as voters. Either host of a voting department counts as signed, but not both.
 func unsigned(conf []Peer, members []Peer) []exchange.Dept {
 	var list []exchange.Dept
 	for _, p := range conf {
-		if p.Voter && !hasVote(members, p.Dept) && len(members) > 0 {
-			list = append(list, p.Dept)
+		standsIn := hasVote(members, sibling(p.Dept)) && !hasVote(conf, sibling(p.Dept))
+		if p.Voter && !hasVote(members, p.Dept) && !standsIn && len(members) > 0 {
+			list = append(list, departmentOf(p.Dept))
 		}
 	}
 	return list
@@ -255,10 +260,4 @@ func (r *Replica) configuration() ([]Peer, uint64) {
 		list = append(list, Peer{Dept: exchange.Dept(s.ID), Addr: string(s.Address), Voter: s.Suffrage == raft.Voter})
 	}
 	return list, f.Index()
-}
-
-// Peers returns raft's latest configuration as this node has it.
-func (r *Replica) Peers() []Peer {
-	list, _ := r.configuration()
-	return list
 }

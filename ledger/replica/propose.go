@@ -33,9 +33,9 @@ type pending struct {
 // frame is committed, ledger.ErrNotProposed means that nothing happened, and
 // everything else that it may have.
 func (r *Replica) Propose(ctx context.Context, frame []byte) error {
-	leader := r.Leader()
+	leader := r.OtherLeader()
 	switch {
-	case r.IsLeader() || leader == r.cfg.Self:
+	case r.raft.State() == raft.Leader:
 		return r.ProposeLocal(ctx, frame)
 	case leader == "":
 		r.count.notProposed.Add(1)

@@ -28,13 +28,16 @@ const rejoinFile = "rejoining"
 // in elections before it has all of it. It returns where the old directory is, "" if
 // there was none. A directory that is already marked stays, unless it is damaged.
 func Rejoin(dir string) (aside string, err error) {
-	if exists(filepath.Join(dir, rejoinFile)) {
+	if Rejoining(dir) {
 		if err := Check(dir, 0); !errors.Is(err, ErrLogDamaged) && !errors.Is(err, ErrVotes) {
 			return "", err
 		}
 	}
 	return Reset(dir)
 }
+
+// Rejoining reports whether Rejoin has marked dir, and its node has not caught up since.
+func Rejoining(dir string) bool { return exists(filepath.Join(dir, rejoinFile)) }
 
 // Reset is Rejoin for a node whose ledger is being replaced: it also moves a marked directory aside.
 func Reset(dir string) (aside string, err error) {
@@ -140,15 +143,17 @@ func (r *Replica) forgot(st stores, first bool) error {
 	if len(k.conf.Servers) > 0 {
 		voter = slices.ContainsFunc(k.conf.Servers, func(s raft.Server) bool { return string(s.ID) == string(r.cfg.Self) && s.Suffrage == raft.Voter })
 	}
-	if voter {
+	if voter && !r.cfg.Passive {
 		return ErrForgotten
 	}
 	return r.beginRejoin()
 }
 
 func (r *Replica) beginRejoin() error {
-	if err := markRejoin(r.cfg.Dir); err != nil {
-		return err
+	if !r.cfg.Passive {
+		if err := markRejoin(r.cfg.Dir); err != nil {
+			return err
+		}
 	}
 	r.mute.on.Store(true)
 	r.mute.used.Store(true)
@@ -161,7 +166,8 @@ func (r *Replica) ReportForgotten() error {
 	if r.mute.used.Load() {
 		return nil
 	}
-	if !slices.ContainsFunc(r.Peers(), func(p Peer) bool { return p.Dept == r.cfg.Self && !p.Voter }) {
+	conf, _ := r.configuration()
+	if !r.cfg.Passive && !slices.ContainsFunc(conf, func(p Peer) bool { return p.Dept == r.cfg.Self && !p.Voter }) {
 		return ErrForgotten
 	}
 	return r.beginRejoin()
@@ -191,7 +197,7 @@ func (r *Replica) rejoinLoop() {
 			rounds = 0
 		}
 	}
-	if err := errors.Join(os.Remove(r.mute.path), durable.SyncDir(r.cfg.Dir)); err != nil {
+	if err := errors.Join(os.RemoveAll(r.mute.path), durable.SyncDir(r.cfg.Dir)); err != nil {
 		r.cfg.Log.Error("this node has caught up and stays out of elections", "err", err)
 		return
 	}

@@ -78,8 +78,8 @@ type Peer struct {
 
 // Config is what a Replica needs. Every func must be given.
 type Config struct {
-	Self exchange.Dept
-	Dir  string // holds the raft log and this node's votes; never copied from another node
+	Self exchange.Dept // see ServerID
+	Dir  string        // holds the raft log and this node's votes; never copied from another node
 	// Deprecated: Addr is ignored. Raft identifies a node by its department.
 	Addr string
 	// Locate returns the address at which to dial a department now. If it is nil, Members and Voters decide.
@@ -117,6 +117,9 @@ type Config struct {
 	// Forgotten says that there is proof that this node once knew more than its disk
 	// holds; see ErrForgotten.
 	Forgotten bool
+	// Passive says that the proof may come from the department's other host. It then only keeps this node out of
+	// elections until it has caught up, and is not stored.
+	Passive bool
 	// BeforeVote is called before Raft sees a candidate's request for a vote or a pre-vote. An error refuses the
 	// request. While it runs, only that candidate's messages wait. It may be nil.
 	BeforeVote func(candidate exchange.Dept) error
@@ -225,7 +228,7 @@ func (c Config) check() error {
 			missing = append(missing, name)
 		}
 	}
-	need(c.Self.Valid(), "Self")
+	need(departmentOf(c.Self).Valid(), "Self")
 	need(c.Dir != "", "Dir")
 	need(c.Members != nil, "Members")
 	need(c.CaughtUp != nil, "CaughtUp")
@@ -420,7 +423,7 @@ func (r *Replica) dialer(dial Dial) func(dept string, timeout time.Duration) (ne
 		if !ok {
 			return nil, fmt.Errorf("%s has no raft address", dept)
 		}
-		return dial(context.Background(), addr, exchange.Dept(dept))
+		return dial(context.Background(), addr, departmentOf(exchange.Dept(dept)))
 	}
 }
 
@@ -432,20 +435,14 @@ func (r *Replica) isVoter(dept exchange.Dept) bool {
 	if len(known) == 0 {
 		known = r.cfg.Voters
 	}
-	if hasVote(known, dept) || hasVote(r.cfg.Met(), dept) {
+	if eitherVotes(known, dept) || hasVote(r.cfg.Met(), dept) {
 		return true
 	}
 	if !r.started.Load() {
 		return false
 	}
 	conf, _ := r.configuration()
-	return hasVote(conf, dept)
-}
-
-// Leader returns the department that leads as far as this node knows, or "".
-func (r *Replica) Leader() exchange.Dept {
-	_, id := r.raft.LeaderWithID()
-	return exchange.Dept(id)
+	return eitherVotes(conf, dept)
 }
 
 // IsLeader reports whether this node leads and takes frames.

@@ -76,7 +76,7 @@ func (r *Replica) Stats() Stats {
 		s.Replicas++
 		for _, m := range members {
 			if m.Dept == p.Dept && m.Voter {
-				s.Unpromoted = append(s.Unpromoted, p.Dept)
+				s.Unpromoted = append(s.Unpromoted, departmentOf(p.Dept))
 			}
 		}
 	}

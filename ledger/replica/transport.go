@@ -253,7 +253,7 @@ func acceptable(dept exchange.Dept, command any) error {
 	if !ok {
 		return fmt.Errorf("%w: unknown kind", ErrRPC)
 	}
-	if string(h.GetRPCHeader().ID) != string(dept) {
+	if departmentOf(exchange.Dept(h.GetRPCHeader().ID)) != dept {
 		return fmt.Errorf("%w: sent in another department's name", ErrRPC)
 	}
 	switch c := command.(type) {

@@ -77,6 +77,7 @@ const (
 	KindInquiryLate    = "inquirylate"    // follow-up checks that are past their deadline
 	KindRecall         = "recall"         // who received how many of the responses in each recall
 	KindRestore        = "restore"        // the last restore, and what it has turned off
+	KindStandby        = "standby"        // how far the records are replicated between the department's hosts
 )
 
 // Kinds lists them.
@@ -90,7 +91,7 @@ func Kinds() []string {
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
 		KindDelivery, KindDeliveryIndex, KindDeliveryLast,
-		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore}
+		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby}
 }
 
 // Limits of a record, in bytes.
@@ -132,10 +133,8 @@ func (s *Store) Delete(kind string, key []byte) error {
 // Update makes several changes in one durable transaction, in their order: all
 // of them or none.
 func (s *Store) Update(records []Record) error {
-	for _, r := range records {
-		if err := r.check(); err != nil {
-			return err
-		}
+	if err := CheckRecords(records); err != nil {
+		return err
 	}
 	return s.do(&write{apply: func(tx *bbolt.Tx) error {
 		for _, r := range records {
@@ -145,6 +144,16 @@ func (s *Store) Update(records []Record) error {
 		}
 		return nil
 	}})
+}
+
+// CheckRecords returns ErrRecord if Update would refuse the records.
+func CheckRecords(records []Record) error {
+	for _, r := range records {
+		if err := r.check(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (r Record) apply(tx *bbolt.Tx) error {
