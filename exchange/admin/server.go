@@ -26,6 +26,11 @@ func NewServer(log *slog.Logger) *Server { return &Server{log: log} }
 // ServeHTTP runs the requested operation.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.mux.ServeHTTP(w, r) }
 
+// RefuseOthers makes every operation that is not bound fail with the result of cause.
+func (s *Server) RefuseOthers(cause func() error) {
+	s.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { writeError(w, r, http.StatusConflict, cause()) })
+}
+
 type principalKey struct{}
 
 // WithPrincipal returns the context for requests of a caller whom a listener has authenticated.

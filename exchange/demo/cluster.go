@@ -160,7 +160,7 @@ func (c *Cluster) Memory(dept exchange.Dept) int {
 // Stop ends every process: asked first, killed after a while.
 func (c *Cluster) Stop() {
 	var wg sync.WaitGroup
-	for _, s := range c.Sites {
+	for _, s := range slices.Concat(c.Sites, c.standbys) {
 		if !c.Running(s.Dept) {
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,11 +37,17 @@ type Network struct {
 	Portal string // URL of the citizen portal
 	Issued int    // materials in all vaults
 
-	ports *loopback.Ports // claimed until Close
+	standbys []Site
+	ports    []*loopback.Ports // claimed until Close
 }
 
 // Close gives the network's ports back. Its files stay.
-func (n *Network) Close() error { return n.ports.Close() }
+func (n *Network) Close() (err error) {
+	for _, claimed := range n.ports {
+		err = errors.Join(err, claimed.Close())
+	}
+	return err
+}
 
 // Site is one department's place in the network.
 type Site struct {
@@ -53,7 +60,7 @@ type Site struct {
 
 // Site returns the department's site.
 func (n *Network) Site(dept exchange.Dept) Site {
-	for _, s := range n.Sites {
+	for _, s := range slices.Concat(n.Sites, n.standbys) {
 		if s.Dept == dept {
 			return s
 		}
@@ -203,10 +210,12 @@ func (f *founder) makeAuthority() (err error) {
 // makeSites makes every department's directory, two at a time.
 func (f *founder) makeSites() (err error) {
 	depts := f.depts
-	if f.n.ports, err = loopback.Claim(3*len(depts) + 1); err != nil {
+	claimed, err := loopback.Claim(3*len(depts) + 1)
+	if err != nil {
 		return err
 	}
-	ports := f.n.ports.Addrs
+	f.n.ports = append(f.n.ports, claimed)
+	ports := claimed.Addrs
 	f.n.Portal = "https://" + ports[len(ports)-1]
 	f.n.Sites, f.members = make([]Site, len(depts)), make([]node.Admission, len(depts))
 	issued, errs := make([]int, len(depts)), make([]error, len(depts))

@@ -19,9 +19,7 @@ import (
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/node/internal/sources"
-	"xinqiao/exchange/source"
 	"xinqiao/ledger"
-	"xinqiao/ledger/store"
 	"xinqiao/policy/authority"
 )
 
@@ -40,7 +38,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	}
 	n.sources.Use(opened)
 	h.OnClose("sources", func(context.Context) error { return n.sources.Use(nil) })
-	stage, err := source.OpenVault(h.Config.Vault, h.ID.Keys, h.ID.Engine)
+	stage, err := h.OpenVault()
 	if err != nil {
 		return err
 	}
@@ -59,7 +57,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 		Engine: h.ID.Engine, Ledger: h.Ledger, Keys: h.ID.Keys, Signers: h.ID.Own.Signer, Openers: h.ID.Own.Openers,
 		AuthorityKey: h.AuthorityKey, SigningCert: h.ID.SigningKey, SealingCert: h.ID.SealingKey,
 		PersonRevoked: n.restored.checkPerson, Source: n.sources, Vault: n.sources, Stage: stage, Peer: h.Peers,
-		Store: records{h.Store}, Contact: h.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(h.Config),
+		Store: n.pair.records(), Contact: h.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(h.Config),
 		Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveExchange, Crash: h.Crash,
 		// The publisher and the query need the broker, so these look them up when called.
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
@@ -102,16 +100,4 @@ func readNotices(e gm.Engine, files []string) (list []broker.ConsentNotice, err 
 		list = append(list, n)
 	}
 	return list, nil
-}
-
-// records is the store as the broker writes to it.
-type records struct{ *store.Store }
-
-// Update makes several changes in one durable transaction.
-func (r records) Update(changes []broker.Change) error {
-	list := make([]store.Record, len(changes))
-	for i, c := range changes {
-		list[i] = store.Record(c)
-	}
-	return r.Store.Update(list)
 }

@@ -1,7 +1,7 @@
 package node
 
 import (
-	local "xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/host"
 )
@@ -18,7 +18,7 @@ type domains struct {
 // openDomains wires the domains in the order of their dependencies.
 func (n *Node) openDomains() (err error) {
 	d, base := &n.domains, n.base()
-	d.oversight, err = assemble.NewOversight(base, local.NewDB(records{n.host.Store}, n.host.ID.Keys), n.admins)
+	d.oversight, err = assemble.NewOversight(base, records.NewDB(n.pair.records(), n.host.ID.Keys), n.admins)
 	if err != nil {
 		return err
 	}

@@ -42,6 +42,10 @@ func (n *Node) readiness() []check {
 			keys = e.Msg + ": " + e.Hint
 		}
 	}
+	facts := ""
+	if n.publisher != nil && !n.published.Load() {
+		facts = n.publisher.Blocker()
+	}
 	checks := []check{
 		{Name: "leader", OK: raft.Leader != "", Why: "no leader is known: the voters have no quorum or cannot be reached"},
 		{Name: "archive", OK: !n.cluster.NeedsArchive(),
@@ -50,7 +54,7 @@ func (n *Node) readiness() []check {
 		{Name: "replica", OK: raft.CommitIndex-min(raft.CommitIndex, stats.Applied) < 100, Why: "this node is behind in applying entries"},
 		{Name: "ledger", OK: !stats.Halted, Why: "the ledger has halted: it does not verify, or a write failed"},
 		{Name: "watermark", OK: stats.Size-stats.Verified < 1000, Why: "this node is behind in verifying entries"},
-		{Name: "facts", OK: n.published.Load(), Why: n.publisher.Blocker()},
+		{Name: "facts", OK: facts == "", Why: facts},
 		{Name: "store", OK: n.host.Store.Err() == nil, Why: "the store has failed"},
 		{Name: "checkpoint", OK: n.cluster.Current(), Why: "this node has not verified the leader's latest checkpoint"},
 		{Name: "membership", OK: !n.host.Withdrawn(), Why: "the sharing authority has withdrawn this department"},
@@ -65,7 +69,7 @@ func (n *Node) readiness() []check {
 			checks[i].Why = ""
 		}
 	}
-	return checks
+	return append(checks, n.pair.readiness()...)
 }
 
 // problems returns the reasons of the readiness checks that fail.

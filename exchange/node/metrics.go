@@ -5,13 +5,21 @@ import (
 
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/exchange/node/internal/standby"
 )
 
 // sample reports the node's own metrics, and then those of its domains.
 func (n *Node) sample(s metrics.Scrape) {
 	h := n.host
 	stats := h.Ledger.Stats()
-	lag, _ := n.query.IndexLag()
+	var lag uint64
+	if n.pair.active != nil {
+		lag, _ = n.query.IndexLag()
+		n.backlog.sample(s)
+		s.Gauge("systems_not_after_timestamp_seconds",
+			"Earliest expiry of a calling system's access, Unix time; 0 without systems.", metrics.Unix(n.systemsEnd()))
+	}
+	standby.Sample(s, h, n.pair)
 	s.Ledger(stats, lag)
 	s.Raft(n.cluster.Replica.Stats())
 	s.Store(h.Store.Stats())
@@ -24,8 +32,6 @@ func (n *Node) sample(s metrics.Scrape) {
 	s.Gauge("disk_free_bytes", "Free disk space, in bytes.", float64(free))
 	s.Gauge("backup_last_success_timestamp_seconds", "Start of the last successful backup, Unix time; 0 if none.",
 		metrics.Unix(n.monitor.LastBackup()))
-	s.Gauge("systems_not_after_timestamp_seconds",
-		"Earliest expiry of a calling system's access, Unix time; 0 without systems.", metrics.Unix(n.systemsEnd()))
 	for _, check := range n.readiness() {
 		s.Gauge("ready", "1 if a check of /readyz passes.", metrics.Bool(check.OK), "check", check.Name)
 		if check.Tolerance != nil {
@@ -42,7 +48,6 @@ func (n *Node) sample(s metrics.Scrape) {
 		}
 		seen[e.Kind] = true
 	}
-	n.backlog.sample(s)
 	for _, part := range n.domains.parts {
 		if part.Metrics != nil {
 			part.Metrics(s)

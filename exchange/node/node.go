@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
@@ -22,6 +24,7 @@ import (
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/node/internal/sources"
+	"xinqiao/exchange/node/internal/standby"
 	"xinqiao/exchange/node/internal/status"
 	"xinqiao/exchange/node/internal/systemlog"
 )
@@ -36,6 +39,7 @@ type Node struct {
 	publisher *publish.Publisher
 	systemLog *systemlog.Log
 	restored  restored
+	pair      pair
 	backlog   *backlog
 	service   *service.Service
 	api       *api.Handler
@@ -57,36 +61,68 @@ type Node struct {
 // Start opens everything in its order and returns once the node listens; it
 // becomes ready when it has found a leader and its facts are on the ledger. A
 // failure on the way takes apart what was opened.
+//
+// A host of a pair needs Serve.
 func Start(ctx context.Context, cfg Config, o Options) (*Node, error) {
+	n, err := start(ctx, cfg, o, standby.RoleChange{})
+	if err == nil && n.pair.passive != nil {
+		return nil, errors.Join(errors.New("this department has two hosts: run the node with Serve"), n.Stop(ctx))
+	}
+	return n, err
+}
+
+type step struct {
+	name string
+	do   func() error
+}
+
+func runSteps(steps []step) error {
+	for _, s := range steps {
+		if err := s.do(); err != nil {
+			return fmt.Errorf("start %s: %w", s.name, err)
+		}
+	}
+	return nil
+}
+
+func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) (*Node, error) {
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{host: host.New(cfg, o), cancel: cancel}
+	n.host.Mode, n.pair = role.Mode, pair{node: n, roles: role.Roles}
 	n.codes = console.NewCodes(n.host.Clock)
 	n.systemLog = systemlog.New(n.host)
-	n.admins = adminauth.New(n.host, n.restored.blocked.Load)
-	for _, step := range []struct {
-		name string
-		do   func() error
-	}{
+	n.admins = adminauth.New(n.host, n.blocked)
+	err := runSteps([]step{
 		{"identity", n.host.OpenIdentity},
 		{"store", n.host.OpenStore},
 		{"ledger", n.host.OpenLedger},
+		{"role", n.pair.chooseMode},
 		{"channels", func() error { return n.openChannels(run) }},
-		{"exchange", func() error { return n.openBroker(run) }},
-		{"restore", func() error { return n.restored.open(n) }},
-		{"services", n.openDomains},
-		{"records", func() error { return n.broker.Party().DB.Migrate(ctx, n.host.Log) }},
-		{"web", func() error { return n.openWeb(run) }},
-		{"portal", n.openPortal},
-		{"run", func() error { return n.run(run) }},
-	} {
-		if err := step.do(); err != nil {
-			err = fmt.Errorf("start %s: %w", step.name, err)
-			stopCtx, done := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
-			defer done()
-			return nil, errors.Join(err, n.Stop(stopCtx))
-		}
+	})
+	switch {
+	case err != nil:
+	case n.pair.passive != nil:
+		err = runSteps([]step{{"standby", func() error { return n.pair.runPassive(run) }}})
+	default:
+		err = runSteps([]step{
+			{"exchange", func() error { return n.openBroker(run) }},
+			{"restore", func() error { return n.restored.open(n) }},
+			{"services", n.openDomains},
+			{"records", func() error { return n.broker.Party().DB.Migrate(ctx, n.host.Log) }},
+			{"web", func() error { return n.openWeb(run) }},
+			{"portal", n.openPortal},
+			{"run", func() error { return n.run(run) }},
+		})
+	}
+	if err != nil {
+		return nil, errors.Join(err, n.stopWithin(10*time.Second))
 	}
 	return n, nil
+}
+
+// blocked returns why systems and administrators are refused now, or nil.
+func (n *Node) blocked() *exchange.Error {
+	return cmp.Or(n.pair.unavailable(), n.restored.blocked.Load())
 }
 
 // Fatal yields the reason when the node must stop: a ledger that does not
@@ -129,7 +165,7 @@ func (n *Node) run(ctx context.Context) error {
 // index's idea of what is cosigned.
 func (n *Node) watch(ctx context.Context) {
 	for sealing := true; ; {
-		if size, _, err := n.host.Ledger.Checkpoint(); err == nil {
+		if size, _, err := n.host.Ledger.Checkpoint(); err == nil && n.query != nil {
 			n.query.Index().SetCosigned(size)
 		}
 		if err := n.host.Store.SealErr(); (err == nil) != sealing {

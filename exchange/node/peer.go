@@ -15,6 +15,7 @@ func (n *Node) openChannels(ctx context.Context) error {
 	if err := n.cluster.Open(ctx); err != nil {
 		return err
 	}
+	n.pair.open(ctx)
 	// Everything that goes on in the background starts below here, and ends before what it uses.
 	n.host.OnClose("background work", func(context.Context) error { n.wg.Wait(); return nil })
 	peerListener, err := n.host.Endpoint.Listen(n.host.Config.Listen.Peer)
@@ -22,7 +23,7 @@ func (n *Node) openChannels(ctx context.Context) error {
 		return fmt.Errorf("listen.peer: %w", err)
 	}
 	config := n.cluster.PeerConfig()
-	config.Services = n.peerServices
+	config.Services, config.Standby = n.peerServices, n.pair.Answer
 	server := peer.NewServer(config)
 	n.host.OnClose("peer server", server.Shutdown)
 	n.wg.Go(func() {
@@ -35,6 +36,11 @@ func (n *Node) openChannels(ctx context.Context) error {
 
 // peerServices returns the domains' handlers for other nodes, once this node has published its facts.
 func (n *Node) peerServices() (*peer.ServerConfig, error) {
+	if err := n.pair.unavailable(); err != nil {
+		// The requester's own host is not the one that changes.
+		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "node.Peer",
+			Msg: "the other department is changing its active host", Hint: "retry shortly with the same idempotency key"}
+	}
 	if !n.published.Load() {
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Peer",
 			Msg: "the node is starting", Hint: "retry shortly with the same idempotency key"}

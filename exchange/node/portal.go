@@ -56,7 +56,7 @@ func (n *Node) openPortal() error {
 	server.IdleTimeout = 10 * time.Second                        // an idle connection counts against the limit
 	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, // for old phones
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return certificate(), nil }}
-	h.OnClose("portal", server.Shutdown)
+	h.OnClose("portal", shutdown(server))
 	n.wg.Go(func() { n.served("portal", server.ServeTLS(netutil.LimitListener(l, portal.MaxConnections), "", "")) })
 	return nil
 }

@@ -17,6 +17,10 @@ const reloadTimeout = time.Minute
 // state and does not affect the others. If the configuration file is invalid, nothing is reloaded.
 func (n *Node) Reload(ctx context.Context) {
 	log := n.host.Log
+	if n.pair.passive != nil { // it gets everything else from the active host, or reads it when it becomes active
+		log.Info("reloaded the certificates of a host that does not serve", "err", n.host.ReloadCredentials())
+		return
+	}
 	next, err := host.Load(host.ConfigFile(n.host.Config))
 	if err != nil {
 		log.Error("reload failed; nothing was changed", "err", err)

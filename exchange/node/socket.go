@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"os/user"
@@ -36,7 +35,7 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		return admin.WithPrincipal(ctx, admin.Principal{Via: admin.SocketUser, Name: userOf(c)})
 	}
-	n.host.OnClose("admin", server.Shutdown)
+	n.host.OnClose("admin", shutdown(server))
 	n.wg.Go(func() { n.served("admin", server.Serve(l)) })
 	return nil
 }
@@ -75,15 +74,11 @@ func loginID(text string) string {
 // adminServer returns a server with the operations on the node itself. The domains add theirs.
 func (n *Node) adminServer() *admin.Server {
 	s := admin.NewServer(n.host.Log)
-	admin.Status().Handle(s, assemble.NoInput(n.monitor.Report))
+	n.pair.mount(s)
 	admin.ListSystems().Handle(s, assemble.NoInput(n.Systems))
 	admin.SystemHistory().Handle(s, assemble.NoInput(n.systemLog.History))
 	admin.ReloadSystems().Handle(s, assemble.NoInput(n.ReloadSystems))
 	admin.ListRestoreHolds().Handle(s, assemble.NoInput(n.restored.holds))
 	admin.ConfirmRestoreHold().Handle(s, n.restored.confirm)
-	admin.Backup().Handle(s,
-		func(ctx context.Context, _ admin.Principal, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
-			return n.Backup(ctx, r, w)
-		})
 	return s
 }

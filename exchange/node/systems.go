@@ -56,6 +56,7 @@ func (n *Node) ReloadSystems(context.Context) (admin.SystemsChange, error) {
 	if err == nil {
 		n.host.Log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed,
 			"looser", c.Looser)
+		err = n.host.ReplicateFiles()
 	}
 	return c, err
 }

@@ -51,7 +51,7 @@ func (n *Node) configureFrontends() error {
 	n.front = assemble.Frontends{Admin: n.adminServer(), Routes: http.NewServeMux(),
 		API: n.service.WithBackends(api.Config{Host: h.ReachedAs, Explain: n.explain, Population: h.Config.Population,
 			Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, CursorKey: cursorKey, Observe: n.metrics.ObserveRequest,
-			Unavailable: n.restored.blocked.Load, Remark: n.restored.remark}),
+			Unavailable: n.blocked, Remark: n.restored.remark}),
 		Console: console.Config{Self: h.Config.Department, Population: h.Config.Population,
 			Ledger: n.query.Reader(exchange.ByOfficer), Audit: auditor, State: state, Login: n.codes,
 			Role: n.admins.Role, Read: n.cluster.Read, Engines: []gm.Engine{h.ID.Engine, h.ID.Second},
@@ -84,19 +84,29 @@ func (n *Node) openWeb(ctx context.Context) (err error) {
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusSeeOther))
 	mux.Handle("GET /docs", docs)
 	mux.Handle("GET /docs.css", docs)
-	mux.Handle("GET /metrics", n.metrics.Handler(h.Log))
 	mux.HandleFunc("POST "+loginPath, n.serveLogin)
 	mux.HandleFunc("POST "+suspendPath, n.serveSuspension)
+	secure := &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: n.webTLS}
+	if err := n.listenWeb(faces(n.api, pages, mux), mux, secure); err != nil {
+		return err
+	}
+	return n.openAdmin(ctx)
+}
+
+// listenWeb adds metrics and health to mux, and serves handler, which leads to it.
+func (n *Node) listenWeb(handler http.Handler, mux *http.ServeMux, secure *tls.Config) error {
+	h := n.host
+	mux.Handle("GET /metrics", n.metrics.Handler(h.Log))
 	n.health(mux)
 	l, err := net.Listen("tcp", h.Config.Listen.Web)
 	if err != nil {
 		return fmt.Errorf("listen.web: %w", err)
 	}
-	server := n.serve("web", faces(n.api, pages, mux))
-	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: n.webTLS}
-	h.OnClose("web", server.Shutdown)
+	server := n.serve("web", handler)
+	server.TLSConfig = secure
+	h.OnClose("web", shutdown(server))
 	n.wg.Go(func() { n.served("web", server.ServeTLS(l, "", "")) })
-	return n.openAdmin(ctx)
+	return nil
 }
 
 // webTLS is asked for each connection, so that new certificates need no restart, the node's or its
@@ -192,6 +202,14 @@ func (n *Node) purposeName(p exchange.Purpose, tag string) string {
 func (n *Node) serve(name string, h http.Handler) *http.Server {
 	return &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 20 * time.Second, WriteTimeout: 60 * time.Second,
 		IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 32 << 10, ErrorLog: slog.NewLogLogger(n.host.Log.With("server", name).Handler(), slog.LevelDebug)}
+}
+
+// shutdown lets requests finish until ctx ends, and then closes their connections.
+func shutdown(server *http.Server) func(context.Context) error {
+	return func(ctx context.Context) error {
+		defer server.Close()
+		return server.Shutdown(ctx)
+	}
 }
 
 func (n *Node) served(name string, err error) {

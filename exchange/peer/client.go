@@ -18,15 +18,16 @@ import (
 	"xinqiao/ledger/checkpoint"
 )
 
-// ClientConfig is what a Client needs; every field is required.
+// ClientConfig is what a Client needs; every field but Hosts is required.
 type ClientConfig struct {
-	// Self is this node's department; calls to it are refused.
+	// Self is this node's department; calls to it go to its other host, or are refused.
 	Self exchange.Dept
 	// Dial opens a connection whose other end is dept, or fails. It has to bound its
 	// time itself.
 	Dial func(ctx context.Context, addr string, dept exchange.Dept) (net.Conn, error)
 	// Address returns where dept's node listens for its peers, host:port.
 	Address func(dept exchange.Dept) (addr string, ok bool)
+	Hosts   Hosts
 }
 
 // Client asks other nodes, over connections that it keeps for a while. It is
@@ -39,6 +40,7 @@ type Client struct {
 	cfg       ClientConfig
 	transport *http.Transport
 	turns     turns
+	tenures   tenures
 }
 
 // maxConns bounds the connections to one node.
@@ -50,7 +52,7 @@ const idleTimeout = 80 * time.Second
 
 // NewClient returns a Client.
 func NewClient(cfg ClientConfig) *Client {
-	c := &Client{cfg: cfg}
+	c := &Client{cfg: cfg, tenures: tenures{of: map[exchange.Dept]tenure{}}}
 	c.transport = &http.Transport{
 		DialContext:            c.dial,
 		DisableCompression:     true,
@@ -75,7 +77,11 @@ func (c *Client) dial(ctx context.Context, _, hostport string) (net.Conn, error)
 		return nil, err
 	}
 	dept := exchange.Dept(name)
-	addr, ok := c.cfg.Address(dept)
+	tenure := c.tenure(dept) // before the address, which it may not outlive
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(tenure, cancel)()
+	addr, ok := c.address(dept)
 	if !ok {
 		return nil, fmt.Errorf("the ledger has no address for %s", dept)
 	}
@@ -88,7 +94,7 @@ func (c *Client) dial(ctx context.Context, _, hostport string) (net.Conn, error)
 	if err != nil {
 		return nil, err
 	}
-	return &metered{Conn: conn}, nil
+	return &metered{Conn: conn, release: context.AfterFunc(tenure, func() { _ = conn.Close() })}, nil
 }
 
 // Ask carries a signed request to the holder's node and its signed answer back.
@@ -297,7 +303,7 @@ func (c *Client) Features(ctx context.Context, dept exchange.Dept) ([]ledger.Fea
 // out to be dead before that is no reason to fail.
 func (c *Client) call(ctx context.Context, op string, dept exchange.Dept, path string, body []byte) ([]byte, error) {
 	limit, ok := limitsOf(path)
-	if !ok || !dept.Valid() || dept == exchange.Authority || dept == c.cfg.Self {
+	if !ok || !c.callable(dept) {
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeUnknownDept, Op: op,
 			Msg: "not the ID of another department"}
 	}
@@ -306,6 +312,7 @@ func (c *Client) call(ctx context.Context, op string, dept exchange.Dept, path s
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit.within)
 	defer cancel()
+	defer context.AfterFunc(c.tenure(dept), cancel)()
 	for {
 		resp, sent, kept, err := c.send(ctx, "http://"+string(dept)+path, body)
 		if err == nil {

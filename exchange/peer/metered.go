@@ -10,10 +10,17 @@ import (
 // sending some requests again.
 type metered struct {
 	net.Conn
+	release func() bool // detaches it from its tenure
 
 	mu     sync.Mutex
 	wrote  bool // mu protects these; something was written, or is being written, since begin
 	sealed bool
+}
+
+// Close closes the connection.
+func (m *metered) Close() error {
+	m.release()
+	return m.Conn.Close()
 }
 
 // begin is for the moment in which a request gets the connection.

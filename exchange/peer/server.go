@@ -96,6 +96,9 @@ type ServerConfig struct {
 	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches and Citizen for each
 	// call, or the reason why they are not ready. So a node can replicate the ledger while it starts.
 	Services func() (*ServerConfig, error)
+	// Standby answers a replication message. Only the department Self may send one.
+	Standby func(ctx context.Context, message []byte) ([]byte, error)
+	Self    exchange.Dept
 	// Round blocks until this node has a checkpoint of at least size leaves.
 	Round func(ctx context.Context, size uint64) error
 	// Notes returns the checkpoints that dept should know of: the newest one, and the
@@ -194,6 +197,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	from, known := r.Context().Value(peerKey{}).(exchange.Dept)
 	limit, found := limitsOf(r.URL.Path)
+	found = found && (r.URL.Path != pathStandby || from == s.cfg.Self)
 	if e := door(r, known, found); e != nil {
 		s.refuse(w, r, from, e)
 		return
@@ -302,6 +306,8 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 		return canon.Marshal(notes{Notes: s.cfg.Notes(from)})
 	case path == pathStatus && s.cfg.Status != nil:
 		return canon.Marshal(s.cfg.Status())
+	case path == pathStandby && s.cfg.Standby != nil:
+		return s.cfg.Standby(ctx, body)
 	case path == pathFeatures:
 		return canon.Marshal(supported{Features: ledger.Features()})
 	case path == pathLeaves && s.cfg.Archive != nil:

@@ -31,6 +31,7 @@ const (
 	pathWatch      = "/peer/v1/watch"
 	pathCitizen    = "/peer/v1/citizen"
 	pathRound      = "/peer/v1/round"
+	pathStandby    = "/peer/v1/standby"
 )
 
 const contentType = "application/cbor"
@@ -44,6 +45,7 @@ const (
 	maxSmall      = 4 << 10
 	maxWord       = 16 << 10                    // a sealed word about a correction
 	maxPiece      = exchange.PieceSize + 64<<10 // a sealed piece of a file
+	maxStandby    = 128 << 20                   // a transaction, or the configuration files
 	maxFailure    = 64 << 10
 )
 
@@ -80,6 +82,8 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxAsk, maxSmall, 20 * time.Second}, true
 	case pathEmergency:
 		return limits{maxSmall, maxReply, 6 * time.Second}, true
+	case pathStandby:
+		return limits{maxStandby, maxStandby, 30 * time.Second}, true
 	case pathLeaves, pathDetails:
 		return limits{maxSmall, maxReply, 30 * time.Second}, true
 	}

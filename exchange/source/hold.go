@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
+	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/ledger/durable"
 )
 
@@ -21,7 +22,7 @@ var ErrHeld error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.C
 	Msg: "absences and totals are withheld", Hint: "retry later with the same idempotency key", Err: lookup.ErrHeld}
 
 const (
-	rowCountsFile        = "source-rows.json"
+	rowCountsFile        = vaultdir.RowCountsFile
 	defaultShrinkPercent = 10
 	fewRows              = 3 // a small source may lose so many, whatever their share
 )

@@ -58,9 +58,9 @@ func (v *Vault) Unstage(id [16]byte, pieces int) error {
 	for n := range pieces {
 		name, _, err := v.stagePlace(id, n)
 		if err == nil {
-			err = os.Remove(name)
+			err = v.dir.Remove(name)
 		}
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err != nil {
 			return fmt.Errorf("delete a piece: %w", err)
 		}
 	}

@@ -79,6 +79,12 @@ func OpenVault(dir string, keys LocalKeys, e gm.Engine) (*Vault, error) {
 	return &Vault{dir: vaultdir.New(dir), keys: keys, engine: e}, nil
 }
 
+// Intercept has fn make each change of a file, by calling change. content is the path of a file with the new content,
+// or empty for a removal. Call it before any other method.
+func (v *Vault) Intercept(fn func(path, content string, change func() error) error) {
+	v.dir.Intercept = fn
+}
+
 // Put stores m as the subject's record of its item and replaces an earlier one.
 // When Put returns nil the record is on disk; when it fails, or the machine stops,
 // the earlier record or the new one is there, whole. It does not verify the

@@ -2,7 +2,6 @@
 package localnode
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"os"
@@ -10,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange/governance"
@@ -45,23 +43,12 @@ func Serve(ctx context.Context, path string) error {
 		return cli.Exit(cli.ExitUsage, err)
 	}
 	relaxTimers()
-	n, err := node.Start(ctx, cfg, node.Options{Log: log.With("department", string(cfg.Department)), Crash: crash})
-	if err != nil {
-		return err
-	}
 	defer runtime.KeepAlive(make([]byte, heapRoom))
-	log.Info("node listens", "web", cfg.Listen.Web, "peer", cfg.Listen.Peer, "raft", cfg.Listen.Raft)
-	stopReloading := cli.OnHangup(ctx, n.Reload)
-	var fatal error
-	select {
-	case <-ctx.Done():
-	case fatal = <-n.Fatal():
-		log.Error("the node must stop", "err", fatal)
-	}
-	stopReloading()
-	stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Second)
-	defer cancel()
-	return cmp.Or(fatal, n.Stop(stop)) // after a fatal error, stopping fails for the same reason
+	options := node.Options{Log: log.With("department", string(cfg.Department)), Crash: crash}
+	return node.Serve(ctx, cfg, options, func(reload func(context.Context)) func() {
+		log.Info("node listens", "web", cfg.Listen.Web, "peer", cfg.Listen.Peer, "raft", cfg.Listen.Raft)
+		return cli.OnHangup(ctx, reload)
+	})
 }
 
 // heapRoom is memory that is never touched, so no page of it is ever taken. The garbage

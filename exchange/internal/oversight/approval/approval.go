@@ -48,6 +48,7 @@ type Config struct {
 	Publisher Publisher
 	Drafts    Drafts
 	RulesDir  string
+	Replicate func() error // returns once the standby has the files in RulesDir
 }
 
 // Service is safe for concurrent use.

@@ -246,7 +246,7 @@ func (s *Service) Sign(ctx context.Context, c Change, by exchange.Administrator,
 	}
 	s.cfg.Log.Info("bundle signed", "kind", c.Kind, "version", c.Version, "administrator", by.ID)
 	if c.Stage != HalfSigned {
-		return nil
+		return s.cfg.Replicate()
 	}
 	return s.publish(ctx, c.Kind)
 }

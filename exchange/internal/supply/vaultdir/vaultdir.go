@@ -38,9 +38,15 @@ func Sharded(name string) string {
 	return filepath.Join(name[:shardDigits], name)
 }
 
+// An Interceptor calls change, which replaces the file at path by the one at content. If content is empty, change
+// removes the file.
+type Interceptor = func(path, content string, change func() error) error
+
 // A Dir is the directory of a vault. It is safe for concurrent use.
 type Dir struct {
 	root string
+	// Intercept, if set before the first use, makes each Rename and Remove.
+	Intercept Interceptor
 
 	mu      sync.Mutex      // held during Sync, so that nobody returns while another syncs its change
 	changed map[string]bool // directories
@@ -63,6 +69,17 @@ func (d *Dir) CreateTemp() (*os.File, error) { return os.CreateTemp(d.root, "put
 
 // Rename moves a file to a path from Path, and creates its subdirectory. The change is durable after Sync.
 func (d *Dir) Rename(from, path string) error {
+	return d.change(path, from, func() error { return d.rename(from, path) })
+}
+
+func (d *Dir) change(path, content string, change func() error) error {
+	if d.Intercept == nil {
+		return change()
+	}
+	return d.Intercept(path, content, change)
+}
+
+func (d *Dir) rename(from, path string) error {
 	dir := filepath.Dir(path)
 	err := os.Rename(from, path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -80,6 +97,10 @@ func (d *Dir) Rename(from, path string) error {
 
 // Remove deletes the file at a path from Path, if there is one. The change is durable after Sync.
 func (d *Dir) Remove(path string) error {
+	return d.change(path, "", func() error { return d.remove(path) })
+}
+
+func (d *Dir) remove(path string) error {
 	err := os.Remove(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -106,6 +127,9 @@ func (d *Dir) Sync() error {
 	}
 	return durable.SyncDir(d.root) // it may have a new subdirectory
 }
+
+// RowCountsFile has the accepted sizes of the sources. It is the only file that is not encrypted.
+const RowCountsFile = "source-rows.json"
 
 // ItemSuffix ends the name of the file that says that the vault has records of an item.
 const ItemSuffix = ".item"

@@ -49,7 +49,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 	audited := b.Service.Oversight(flags, reviews)
 	signatures := signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
 	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
-		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h}})
+		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h},
+		Replicate: h.ReplicateFiles})
 	noteErasure := func(t ledger.Told) {
 		if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
 			if row, ok := b.Query.Index().LookupHeader(x.Holder, x.Entry.String()); ok {

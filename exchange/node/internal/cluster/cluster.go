@@ -57,20 +57,26 @@ func (c *Cluster) Open(ctx context.Context) error {
 	}
 	c.host.OnClose("raft listener", func(context.Context) error { return ignoreClosed(raftListener.Close()) })
 	cfg := c.replicaConfig()
-	if cfg.Forgotten, err = c.host.Recall(ctx); err != nil {
-		return err
-	}
-	cfg.BeforeVote = c.beforeVote
+	cfg.Forgotten = c.host.Recall(ctx)
+	cfg.BeforeVote, cfg.Passive = c.beforeVote, c.host.Mode == host.Passive
 	if c.Replica, err = replica.Open(cfg, c.host.Ledger, c.host.Peers, raftListener, c.host.Dial); err != nil {
-		return forgottenError(err)
+		return ForgottenError(err)
 	}
 	c.opened.Store(true)
 	c.host.OnClose("replica", c.Replica.Shutdown)
-	if err := os.Remove(host.ForgottenMarker(c.host.Config)); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := c.unmark(); err != nil {
 		return err // a replica goes on; the mark in its raft directory says until when without a vote
 	}
 	c.host.OnClose("ledger", func(context.Context) error { return c.host.Ledger.Close() })
 	return nil
+}
+
+// unmark removes the proof of a rollback, after Raft has stored it. On a passive host Raft does not.
+func (c *Cluster) unmark() error {
+	if c.host.Mode == host.Passive {
+		return nil
+	}
+	return os.RemoveAll(host.ForgottenMarker(c.host.Config))
 }
 
 // PeerConfig returns the peer server's configuration, without the handlers for exchanges.
@@ -78,7 +84,7 @@ func (c *Cluster) PeerConfig() peer.ServerConfig {
 	h := c.host
 	return peer.ServerConfig{Appender: c.Replica, Witness: witness{c}, Archive: h.Ledger, Notes: h.Ledger.Notes,
 		Round: c.round, Status: c.status, Members: h.SignedMembers, MembersSince: h.SignedMembersSince,
-		PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
+		Self: h.Config.Department, PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
 }
 
 // Run publishes and compares checkpoints and follows the membership, until ctx ends.
@@ -115,7 +121,8 @@ func ignoreClosed(err error) error {
 }
 
 func (c *Cluster) replicaConfig() replica.Config {
-	cfg := replica.Config{Self: c.host.Config.Department, Dir: host.RaftDir(c.host.Config), Locate: c.raftAddress,
+	self := replica.ServerID(c.host.Config.Department, host.Number(c.host.Config))
+	cfg := replica.Config{Self: self, Dir: host.RaftDir(c.host.Config), Locate: c.raftAddress,
 		Members: c.raftMembers, Met: c.host.DiscoveredVoters, Recovered: c.recovered, CaughtUp: c.host.Ledger.CaughtUp, CatchUp: c.catchUp, Genesis: c.host.ID.Anchors.Frames, Check: c.host.Ledger.CheckFrame, PeerOf: peerOf, Clock: c.host.Clock, Log: c.host.Log, KeepLog: c.host.KeepLog,
 		Heartbeat: c.host.Heartbeat}
 	for dept, m := range c.host.ID.Anchors.Members {
@@ -140,15 +147,21 @@ func (c *Cluster) catchUp(ctx context.Context, leader exchange.Dept, manifest []
 	return err
 }
 
-func (c *Cluster) raftAddress(dept exchange.Dept) (string, bool) {
+func (c *Cluster) raftAddress(server exchange.Dept) (string, bool) {
+	dept, number := replica.SplitServerID(server)
 	m, ok := c.host.Locate(dept)
-	return m.Raft, ok
+	return m.Addresses(number).Raft, ok
 }
 
 func (c *Cluster) raftMembers() []replica.Peer {
 	var list []replica.Peer
 	for dept, m := range c.host.Ledger.AppliedMembers() {
-		list = append(list, replica.Peer{Dept: dept, Addr: m.Raft, Voter: m.Voter})
+		second := m.Standby.Raft != "" && c.host.ActiveHost(dept) == ledger.SecondHost
+		list = append(list, replica.Peer{Dept: dept, Addr: m.Raft, Voter: m.Voter && !second})
+		if m.Standby.Raft != "" {
+			list = append(list, replica.Peer{Dept: replica.ServerID(dept, ledger.SecondHost), Addr: m.Standby.Raft,
+				Voter: m.Voter && second})
+		}
 	}
 	sortPeers(list)
 	return list
@@ -158,8 +171,8 @@ func sortPeers(list []replica.Peer) {
 	slices.SortFunc(list, func(a, b replica.Peer) int { return strings.Compare(string(a.Dept), string(b.Dept)) })
 }
 
-// forgottenError says who may go on and how.
-func forgottenError(err error) error {
+// ForgottenError says who may go on and how.
+func ForgottenError(err error) error {
 	if !errors.Is(err, replica.ErrForgotten) && !errors.Is(err, replica.ErrLogBehind) && !errors.Is(err, replica.ErrVotes) {
 		return err
 	}

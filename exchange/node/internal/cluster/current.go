@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"xinqiao/exchange"
@@ -29,7 +28,7 @@ func (c *Cluster) checkRollback(note []byte) error {
 		return nil // the ledger reports a malformed checkpoint
 	}
 	if err = errors.Join(err, c.Replica.ReportForgotten()); err == nil {
-		err = os.Remove(host.ForgottenMarker(c.host.Config))
+		err = c.unmark()
 	}
 	if err != nil {
 		c.rolledBack.Store(true)
@@ -160,8 +159,8 @@ func (c *Cluster) leadersSize(ctx context.Context) (uint64, error) {
 
 // otherLeader returns who leads, to a node that does not.
 func (c *Cluster) otherLeader() (exchange.Dept, error) {
-	leader := c.Replica.Leader()
-	if leader == "" || leader == c.host.Config.Department {
+	leader := c.Replica.OtherLeader()
+	if leader == "" {
 		return "", errors.New("nobody leads")
 	}
 	return leader, nil

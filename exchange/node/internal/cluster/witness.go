@@ -44,7 +44,7 @@ func (w witness) Cosign(ctx context.Context, size uint64, root gm.Digest) (check
 	if err := w.cluster.signedVoters(); err != nil {
 		return checkpoint.Cosignature{}, err
 	}
-	if !w.cluster.recall(ctx) { // it may have cosigned more than it remembers
+	if !w.cluster.recall(ctx) || w.cluster.host.RolledBack() { // it may have cosigned more than it remembers
 		return checkpoint.Cosignature{}, headError("node.Cosign", ledger.ErrClosed)
 	}
 	c, err := w.cluster.host.Ledger.Cosign(ctx, size, root)
@@ -66,8 +66,8 @@ func (w witness) Heads() [][]byte { return w.cluster.host.Ledger.Heads() }
 
 // requestRound asks the leader for a checkpoint. The leader's own PublishLoop needs no request.
 func (c *Cluster) requestRound(ctx context.Context, size uint64) error {
-	leader := c.Replica.Leader()
-	if leader == "" || leader == c.host.Config.Department {
+	leader := c.Replica.OtherLeader()
+	if leader == "" {
 		return nil
 	}
 	return c.host.Peers.RequestRound(ctx, leader, size)

@@ -36,8 +36,8 @@ func Advertised(c Config) Listen {
 
 // CheckAdvertised returns an error if the node advertises other addresses than the authority signed for it.
 func CheckAdvertised(c Config, signed ledger.Member) error {
-	own := Advertised(c)
-	for _, a := range [][3]string{{"raft", own.Raft, signed.Raft}, {"peer", own.Peer, signed.Peer}} {
+	own, want := Advertised(c), signed.Addresses(Number(c))
+	for _, a := range [][3]string{{"raft", own.Raft, want.Raft}, {"peer", own.Peer, want.Peer}} {
 		if a[1] != "" && a[1] != a[2] {
 			return fmt.Errorf("this node's %s address is %s, but the authority signed %s", a[0], a[1], a[2])
 		}

@@ -10,8 +10,11 @@ import (
 	"xinqiao/ledger"
 )
 
-// AppendFact has one change recorded.
+// AppendFact has one change recorded, after the files that it comes from have reached the standby.
 func (h *Host) AppendFact(ctx context.Context, c *ledger.FactChange) error {
+	if err := h.ReplicateFiles(); err != nil {
+		return err
+	}
 	id, err := ledger.NewID()
 	if err != nil {
 		return err
@@ -32,6 +35,8 @@ func (h *Host) Append(ctx context.Context, e ledger.Entry) (ledger.Placed, error
 		placed, err := h.Ledger.Append(within, e)
 		cancel()
 		switch {
+		case errors.Is(err, ledger.ErrFenced):
+			return placed, err
 		case errors.Is(err, ledger.ErrNotProposed), errors.Is(err, ledger.ErrUndetermined), errors.Is(err, ledger.ErrBusy):
 			h.Log.Debug("own entry waits", "kind", KindName(e), "err", err)
 			Sleep(ctx, 200*time.Millisecond)

@@ -54,7 +54,7 @@ func (h *Host) currentRoot() []byte {
 	return cert.Rollovers(certs.Sign)
 }
 
-// checkEntries is the leader's check of the certificates that a frame sets.
+// checkEntries is the leader's check of the certificates and hosts that a frame sets.
 func (h *Host) checkEntries(entries []ledger.Entry) error {
 	enabling := false
 	for _, e := range entries {
@@ -62,6 +62,10 @@ func (h *Host) checkEntries(entries []ledger.Entry) error {
 		case f == nil || f.Action != ledger.Set:
 		case f.Type == ledger.FactFeature:
 			enabling = enabling || e.IsRenewal()
+		case f.Type == ledger.FactMember, f.Type == ledger.FactHost:
+			if err := h.checkHosts(f); err != nil {
+				return err
+			}
 		case f.Type == ledger.FactCert && h.Ledger.Size() >= h.ID.Anchors.Size:
 			if err := h.checkCerts(e.Author, f, enabling); err != nil {
 				return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "node.CheckFrame",

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/exchange/source"
+	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
 	"xinqiao/policy/profile"
 )
@@ -105,7 +106,8 @@ type Config struct {
 	// LogLevel is debug, info (the default), warn or error.
 	LogLevel string `yaml:"log_level"`
 
-	file string // where Load has read it
+	file string      // where Load has read it
+	host ledger.Host // from the LocalFile, if there is one
 }
 
 // Listen holds one address for each listener.
@@ -212,6 +214,9 @@ func ParseConfig(path string, raw []byte) (Config, error) {
 	}
 	c.file = path
 	base := filepath.Dir(path)
+	if err := c.applyLocal(base); err != nil {
+		return Config{}, fmt.Errorf("%s: %w", LocalFile, err)
+	}
 	for _, p := range []*string{&c.Genesis, &c.Data, &c.PassphraseFile, &c.SignCert, &c.EncCert, &c.CRL, &c.PersonCRL, &c.Web.Cert,
 		&c.Web.Key, &c.Rules, &c.Catalogue, &c.Vault} {
 		*p = relative(base, *p)

@@ -19,6 +19,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/priority"
+	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -59,6 +60,13 @@ type Host struct {
 	Subscribers Subscribers
 	Priority    *priority.Gate
 
+	// Mode is final once Recall has returned.
+	Mode Mode
+	// ReplicateFiles returns once a paired standby has the configuration files as they are now.
+	ReplicateFiles func() error
+	// ChangeVault, if set, makes each change of the vault.
+	ChangeVault vaultdir.Interceptor
+
 	// Recalled is set once a peer has reported which tree heads this node may have cosigned.
 	Recalled atomic.Bool
 	// OnRollback is ledger.Config.OnRollback. Set it before the node talks to peers.
@@ -66,7 +74,9 @@ type Host struct {
 
 	met       atomic.Pointer[governance.Membership]
 	authority atomic.Pointer[authorityKey]
-	agentDown atomic.Bool // the result of the last ProbeKeys
+	foreign   atomic.Uint64 // see RolledBack
+	rejoining bool          // the Raft directory was marked at the start
+	agentDown atomic.Bool   // the result of the last ProbeKeys
 	addresses addressBook
 	fatal     chan error
 	cosigned  chan struct{}
@@ -91,7 +101,7 @@ func New(c Config, o Options) *Host {
 		o.Crash = func(string) {}
 	}
 	return &Host{Options: o, Config: c, OnRollback: func([]byte) {}, fatal: make(chan error, 4),
-		cosigned: make(chan struct{}, 1), Priority: priority.NewGate()}
+		cosigned: make(chan struct{}, 1), Priority: priority.NewGate(), ReplicateFiles: func() error { return nil }}
 }
 
 // Close releases everything that OnClose registered, last first.
@@ -193,7 +203,7 @@ func (h *Host) OpenLedger() (err error) {
 		return err
 	}
 	h.Subscribe(Subscriber{Entry: h.learn, Keep: isFact(ledger.FactCert)},
-		Subscriber{Entry: h.tellRecovery, Keep: isFact(ledger.FactRecovery)})
+		Subscriber{Entry: h.tellRecovery, Keep: isFact(ledger.FactRecovery)}, Subscriber{Entry: h.followTakeover})
 	if h.Ledger, err = ledger.Open(h.LedgerConfig(forks)); err == nil {
 		h.Subscribe(Subscriber{Batch: prioritize(h.Priority, h.Ledger.Verified)})
 	}
@@ -206,7 +216,8 @@ func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
 		Engine: h.ID.Engine, Second: h.ID.Second, Signers: h.ID.Own.Signer, Storage: h.Store,
 		Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Crash: h.Crash, Evidence: forks,
 		Verified: h.Subscribers.deliver, Resume: h.Subscribers.resume, CheckEntries: h.checkEntries,
-		OnRollback: func(note []byte) { h.OnRollback(note) }, OnCheckpoint: h.noteCheckpoint}
+		OnRollback: func(note []byte) { h.OnRollback(note) }, OnCheckpoint: h.noteCheckpoint,
+		Host: Number(h.Config), Passive: func() bool { return h.Mode == Passive }}
 }
 
 // ErrForeignData reports a data directory that holds the ledger of another

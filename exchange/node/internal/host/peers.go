@@ -32,7 +32,8 @@ func (h *Host) OpenPeers() error {
 	if err != nil {
 		return err
 	}
-	h.Peers = peer.NewClient(peer.ClientConfig{Self: h.Config.Department, Dial: h.Dial, Address: h.peerAddress})
+	h.Peers = peer.NewClient(peer.ClientConfig{Self: h.Config.Department, Dial: h.Dial, Address: h.peerAddress,
+		Hosts: h})
 	h.OnClose("peer client", func(context.Context) error { h.Peers.Close(); return nil })
 	return nil
 }
@@ -61,7 +62,7 @@ func (h *Host) Withdrawn() bool {
 
 func (h *Host) peerAddress(dept exchange.Dept) (string, bool) {
 	m, ok := h.Locate(dept)
-	return m.Peer, ok
+	return m.Addresses(h.ActiveHost(dept)).Peer, ok
 }
 
 // admit is asked at every handshake: the peer must be an active member and show

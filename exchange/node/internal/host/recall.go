@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
+	"xinqiao/ledger/replica"
 )
 
 // PeerTimeout bounds how long a node that starts asks the others what it may have
@@ -21,15 +23,20 @@ const PeerTimeout = 3 * time.Second
 
 // Recall asks the members for the checkpoints that this node has cosigned, and
 // reports whether one of them is beyond what its disk remembers.
-func (h *Host) Recall(ctx context.Context) (forgotten bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
+func (h *Host) Recall(ctx context.Context) (forgotten bool) {
+	if h.Mode == Active && !h.markedForgotten() { // it has just asked, while it was passive
+		h.Recalled.Store(true)
+		return false
+	}
+	h.rejoining = replica.Rejoining(RaftDir(h.Config))
+	asking, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
 	var mu sync.Mutex
 	var found [][]byte
 	var wg sync.WaitGroup
 	for _, dept := range h.Contacts() {
 		wg.Go(func() {
-			notes, err := h.Peers.Notes(ctx, dept)
+			notes, err := h.Peers.Notes(asking, dept)
 			if err != nil {
 				h.Log.Debug("nothing to recall", "dept", string(dept), "err", err)
 				return
@@ -41,16 +48,34 @@ func (h *Host) Recall(ctx context.Context) (forgotten bool, err error) {
 		})
 	}
 	wg.Wait()
+	if h.Mode == Single && slices.ContainsFunc(found, h.provesRollback) {
+		h.DiscoverMembers(ctx) // this disk may predate the standby
+		if _, paired := h.OtherHost(); paired {
+			h.Mode = Passive
+		}
+	}
 	for _, note := range found {
 		if _, err := h.Remember(note); err != nil {
 			h.Log.Warn("a member sent an invalid checkpoint", "err", err)
 		}
 	}
-	_, err = os.Stat(ForgottenMarker(h.Config))
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	return err == nil, err
+	return h.markedForgotten() || h.Mode == Passive && (h.foreign.Load() > 0 || h.Ledger.Size() == 0)
+}
+
+func (h *Host) markedForgotten() bool {
+	_, err := os.Stat(ForgottenMarker(h.Config))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+func (h *Host) provesRollback(note []byte) bool {
+	_, forgotten, _ := h.Ledger.Forgotten(note, h.ID.Keys.SignKeys()) // Remember reports the error
+	return forgotten
+}
+
+// RolledBack reports whether a passive host has seen a cosignature that only it can have given, and that its disk lacks.
+func (h *Host) RolledBack() bool {
+	roles := h.Roles()
+	return roles.Active == Number(h.Config) && h.foreign.Load() >= max(roles.Since, 1)
 }
 
 // Remember looks for proof in a checkpoint that this node has forgotten, and records
@@ -59,6 +84,13 @@ func (h *Host) Remember(note []byte) (forgotten bool, err error) {
 	head, forgotten, err := h.Ledger.Forgotten(note, h.ID.Keys.SignKeys())
 	if err != nil || !forgotten {
 		return false, err
+	}
+	switch {
+	case h.Mode == Passive && h.rejoining: // the operator has accepted a rollback
+		return true, h.Ledger.Remember(head)
+	case h.Mode == Passive: // it may be the other host's, which shows when the ledger has caught up
+		h.foreign.Store(max(h.foreign.Load(), head.Size))
+		return true, nil
 	}
 	h.Log.Error("this node has cosigned entries that its disk lacks: its data directory is an older copy, "+
 		"or was emptied", "cosigned", head.Size)

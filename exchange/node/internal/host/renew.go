@@ -111,26 +111,13 @@ func older(c *Credentials, held ledger.Certs) (bool, error) {
 // at fault, the node goes on with all that it had; when the ledger does not take the
 // change, it shows the new ones already, and Renew may be called again.
 func (h *Host) Renew(ctx context.Context, forget bool) (admin.Renewed, error) {
-	if err := h.ID.Keys.Reload(); err != nil {
-		return admin.Renewed{}, fmt.Errorf("reload the keyring: %w", err)
-	}
-	creds, err := h.ID.readCredentials(h.Config, h.Clock())
-	if err != nil {
+	if err := h.ReloadCredentials(); err != nil {
 		return admin.Renewed{}, err
 	}
-	web, err := ReadWebCertificate(h.Config)
-	if err != nil {
+	if err := h.ReplicateFiles(); err != nil {
 		return admin.Renewed{}, err
 	}
-	if now := h.Clock(); now.After(web.Leaf.NotAfter) {
-		return admin.Renewed{}, fmt.Errorf("web certificate: expired at %s",
-			web.Leaf.NotAfter.UTC().Format(time.RFC3339))
-	}
-	if err := h.Endpoint.Reload(creds.Channel()); err != nil {
-		return admin.Renewed{}, err
-	}
-	h.ID.use(creds)
-	h.ID.Web.Store(web)
+	creds, web := h.ID.Credentials.Load(), h.ID.Web.Load()
 	changed, err := h.RecordRenewal(ctx, forget)
 	if err != nil {
 		return admin.Renewed{}, fmt.Errorf("put the certificates on the ledger: %w", err)
@@ -138,6 +125,31 @@ func (h *Host) Renew(ctx context.Context, forget bool) (admin.Renewed, error) {
 	h.Log.Info("certificates read again", "serial", creds.Sign.Serial, "changed", changed, "forget", forget)
 	return admin.Renewed{Serial: creds.Sign.Serial, Until: creds.Sign.NotAfter, Web: web.Leaf.NotAfter,
 		Changed: changed}, nil
+}
+
+// ReloadCredentials is Renew without the ledger.
+func (h *Host) ReloadCredentials() error {
+	if err := h.ID.Keys.Reload(); err != nil {
+		return fmt.Errorf("reload the keyring: %w", err)
+	}
+	creds, err := h.ID.readCredentials(h.Config, h.Clock())
+	if err != nil {
+		return err
+	}
+	web, err := ReadWebCertificate(h.Config)
+	if err != nil {
+		return err
+	}
+	if now := h.Clock(); now.After(web.Leaf.NotAfter) {
+		return fmt.Errorf("web certificate: expired at %s",
+			web.Leaf.NotAfter.UTC().Format(time.RFC3339))
+	}
+	if err := h.Endpoint.Reload(creds.Channel()); err != nil {
+		return err
+	}
+	h.ID.use(creds)
+	h.ID.Web.Store(web)
+	return nil
 }
 
 // RecordRenewal appends the RenewalChange, if there is one.

@@ -51,17 +51,14 @@ func recoverLedger(ctx context.Context, h *host.Host, order []byte) (rec ledger.
 	if err := h.OpenPeers(); err != nil {
 		return rec, err
 	}
-	forgotten, err := h.Recall(ctx)
-	if err != nil {
-		return rec, err
-	}
-	if forgotten {
+	if h.Recall(ctx) {
 		return rec, fmt.Errorf("%w: its data directory was rolled back", governance.ErrLedgerShort)
 	}
 	if err := noneAnswers(ctx, h, rec.Lost); err != nil {
 		return rec, err
 	}
-	err = replica.Recover(host.RaftDir(h.Config), replica.Recovery{Self: h.Config.Department, Term: rec.Term, Index: rec.Index, Order: order})
+	self := replica.ServerID(h.Config.Department, host.Number(h.Config))
+	err = replica.Recover(host.RaftDir(h.Config), replica.Recovery{Self: self, Term: rec.Term, Index: rec.Index, Order: order})
 	switch {
 	case errors.Is(err, replica.ErrLocked):
 		err = fmt.Errorf("%w: %w", ErrRuns, err)

@@ -17,25 +17,15 @@ import (
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
-	"xinqiao/ledger/store"
 	"xinqiao/policy/rule"
 )
 
 // flushWithin is how long a peer may take to write the entries that it has verified.
 const flushWithin = 3 * time.Second
 
-// recordStore adapts the store to the typed tables.
-type recordStore struct{ *store.Store }
-
-func (r recordStore) Update(changes []records.Change) error {
-	list := make([]store.Record, len(changes))
-	for i, c := range changes {
-		list[i] = store.Record(c)
-	}
-	return r.Store.Update(list)
+func recordsOf(h *host.Host) *records.DB {
+	return records.NewDB(host.NewRecords(h.Store, h.Store.Update), h.ID.Keys)
 }
-
-func recordsOf(h *host.Host) *records.DB { return records.NewDB(recordStore{h.Store}, h.ID.Keys) }
 
 // findLosses compares the restored records with the longest ledger among the reachable members. It only reads, and
 // takes that member's word: the node verifies the entries when it catches up.

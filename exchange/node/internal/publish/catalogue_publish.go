@@ -49,6 +49,9 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	if err != nil {
 		return admin.CatalogueChange{}, err
 	}
+	if err := p.host.ReplicateFiles(); err != nil {
+		return admin.CatalogueChange{}, err
+	}
 	// Before the ledger: an item that can be asked for has a source.
 	opened, err := p.sources.Open(ctx, slices.Concat(items, drafts))
 	if err != nil {
@@ -267,6 +270,9 @@ func (p *Publisher) ReloadSources(ctx context.Context) ([]source.Report, error) 
 		if !slices.ContainsFunc(items, func(c exchange.CatalogueItem) bool { return c.Item == item.Item }) {
 			items = append(items, item)
 		}
+	}
+	if err := p.host.ReplicateFiles(); err != nil {
+		return nil, err
 	}
 	next, err := p.sources.Open(ctx, items)
 	if err != nil {

@@ -55,7 +55,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 	if err != nil {
 		return nil, err
 	}
-	vault, err := source.OpenVault(s.host.Config.Vault, s.host.ID.Keys, s.host.ID.Engine)
+	vault, err := s.host.OpenVault()
 	if err != nil {
 		return nil, err
 	}
@@ -327,6 +327,9 @@ func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcce
 	}
 	defer done()
 	if err := current.Accept(ctx, a.Item, a.Rows); err != nil {
+		return nil, err
+	}
+	if err := s.host.ReplicateFiles(); err != nil {
 		return nil, err
 	}
 	s.host.Log.Info("source accepted", "item", a.Item, "rows", a.Rows, "by", by.Name)

@@ -43,7 +43,10 @@ type Log struct {
 // New returns the log of a host. The host must be open by the first call of a method.
 func New(h *host.Host) *Log { return &Log{host: h, noted: make(chan struct{}, 1)} }
 
-func (l *Log) path() string { return filepath.Join(l.host.Config.Data, pendingFile) }
+// PendingFile returns the path of the queue.
+func PendingFile(c host.Config) string { return filepath.Join(c.Data, pendingFile) }
+
+func (l *Log) path() string { return PendingFile(l.host.Config) }
 
 // Note queues the systems that are in effect now. It logs a failure, which must not keep a stolen token in use.
 func (l *Log) Note(systems []api.System) {

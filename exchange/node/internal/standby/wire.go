@@ -1,0 +1,105 @@
+// Package standby keeps a department's second host able to take over, with the ledger as the arbiter.
+//
+// The host that serves runs an [Active], which sends every local write to the other host before it commits. The other
+// host, and each host while it starts, runs a [Passive]. DESIGN.md has the rules and their reasons.
+package standby
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"errors"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger/store"
+)
+
+// The order of these times matters only for availability. Safety rests on the ledger.
+const (
+	heartbeatEvery = 500 * time.Millisecond
+	respondWithin  = 3 * time.Second  // then the active host gives the standby up
+	leaseFor       = 4 * time.Second  // the active host admits requests this long after an acknowledged heartbeat
+	takeOverAfter  = 5 * time.Second  // of silence
+	decideWithin   = 10 * time.Second // for a change of roles to commit
+)
+
+// A request has at most one of the fields after Session. With none, it asks for the host's status. Messages are gob,
+// which ignores unknown fields, because the hosts run different releases during an upgrade.
+type request struct {
+	Session uint64
+
+	Begin     *begin
+	Heartbeat *treeHead
+	Write     []store.Record
+	Range     *keyRange
+	Files     *fileQuery
+	Chunk     *chunk
+	Config    *configFiles
+}
+
+type response struct {
+	Error    string
+	Status   admin.HostStatus
+	Position position
+	Differs  bool // of a keyRange, after the request
+	Names    []string
+	Sums     []gm.Digest
+}
+
+// begin opens a session.
+type begin struct {
+	Epoch   uint64 // the version of the host fact, which says that the hosts are not paired
+	Release release
+}
+
+// A treeHead is the active host's verified ledger.
+type treeHead struct {
+	Size uint64
+	Root gm.Digest
+}
+
+func encode(message any) ([]byte, error) {
+	var b bytes.Buffer
+	err := gob.NewEncoder(&b).Encode(message)
+	return b.Bytes(), err
+}
+
+// call sends a request to the other host. A large one gets a second more for each 4 MiB.
+func call(ctx context.Context, h *host.Host, within time.Duration, req request) (resp response, err error) {
+	raw, err := encode(req)
+	if err != nil {
+		return resp, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, within+time.Duration(len(raw)>>22)*time.Second)
+	defer cancel()
+	raw, err = h.Peers.Standby(ctx, raw)
+	switch e, named := errors.AsType[*exchange.Error](err); {
+	case errors.Is(err, context.DeadlineExceeded):
+		return resp, errors.New("the other host did not respond in time")
+	case named && e.Err != nil: // the peer client's own words are about exchanges
+		return resp, exchange.Errorf("cannot reach the other host: %w", e.Err)
+	case err != nil:
+		return resp, err
+	}
+	if err = gob.NewDecoder(bytes.NewReader(raw)).Decode(&resp); err == nil && resp.Error != "" {
+		err = exchange.Errorf("the other host refused: %w", errors.New(resp.Error))
+	}
+	return resp, err
+}
+
+// answer is the other end of call.
+func answer(message []byte, handle func(request) (response, error)) ([]byte, error) {
+	var req request
+	if err := gob.NewDecoder(bytes.NewReader(message)).Decode(&req); err != nil {
+		return nil, err
+	}
+	resp, err := handle(req)
+	if err != nil {
+		resp.Error = err.Error()
+	}
+	return encode(resp)
+}

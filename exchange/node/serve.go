@@ -1,0 +1,59 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/standby"
+)
+
+// Serve runs a node until ctx ends or the node fails. Unlike Start, it also runs either host of a pair: when the host's
+// role changes, it reads the configuration file again and reopens the node.
+//
+// Each time the node has started, Serve calls started with the function that reloads it. It calls the result before the
+// node stops.
+func Serve(ctx context.Context, cfg Config, o Options, started func(reload func(context.Context)) (stop func())) error {
+	for role := (&standby.RoleChange{}); ; {
+		n, err := start(ctx, cfg, o, *role)
+		if err != nil {
+			return err
+		}
+		stopReloading := started(n.Reload)
+		select {
+		case <-ctx.Done():
+		case err = <-n.Fatal():
+		}
+		stopReloading()
+		if !errors.As(err, &role) {
+			if err != nil {
+				o.Log.Error("the node must stop", "err", err)
+			}
+			return cmp.Or(err, n.stopWithin(15*time.Second)) // after a fatal error, stopping fails for the same reason
+		}
+		// Callers that are still connected, such as a frozen host, must not delay the change.
+		if err := n.stopWithin(2 * time.Second); err != nil && !errors.Is(err, context.DeadlineExceeded) {
+			return err
+		}
+		if cfg, err = host.Load(host.ConfigFile(cfg)); err != nil || ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+func (n *Node) stopWithin(limit time.Duration) error {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	return n.Stop(ctx)
+}
+
+// HostNumber returns which of its department's hosts a configuration is for.
+func HostNumber(c Config) int { return int(host.Number(c)) }
+
+// SeedStandby creates dir with the configuration for the other host of the department whose configuration is at path.
+// It returns the files that it left out because they are outside the configuration's directory.
+func SeedStandby(path, dir string, listen, advertise Listen) (outside []string, err error) {
+	return standby.Seed(path, dir, host.Local{Listen: listen, Advertise: advertise})
+}
