@@ -11,6 +11,7 @@ info:
     - 字段名用小驼峰，时间为 UTC（RFC 3339），文本为 UTF-8。含有未知、重复或 null 字段的请求，以及超过 64 KiB 的 JSON 请求体，一律拒收。
     - 错误以问题文档（RFC 9457）返回，其中的 `code` 固定不变，全部代码见 ERRORS.md。`Accept-Language` 选择 zh-CN（默认）或 en。
     - 发起查询或登记同意的 POST 须带 `Idempotency-Key`。收到 202、503 或连接中断后，用同一个键重发同一请求，不会重复执行；但 4.5 分钟后仍未获响应的查询会重新发起。
+    - 部门设有备用主机时，非主用主机返回 503 `XQ-NODE-STANDBY`。请用同一个键向另一台主机重发，签名请求须重新签名。
     - 单位（不设节点的乡镇街道或窗口）的系统只能以本单位经办人的名义查询，也只能查看本单位的记录。
 
     A department's system calls its own node to request certified data from another department, the holder. Every
@@ -23,6 +24,8 @@ info:
     - A POST that starts an exchange or registers a consent needs an `Idempotency-Key`. After a 202, a 503 or a broken
       connection, resend the request with the same key. It takes effect at most once, except that a request which is
       still unanswered after 4.5 minutes starts a new exchange.
+    - In a department with a standby, the host that is not active returns 503 `XQ-NODE-STANDBY`. Resend the request to
+      the other host with the same key and, if it is signed, a new signature.
     - A unit (单位) is a township or service counter without its own node. Its system can act only for the unit's
       operators and read only the unit's records. Other records return 404.
 servers:

@@ -21,6 +21,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"xinqiao/exchange"
@@ -50,6 +51,9 @@ type Client struct {
 	err   *exchange.Error // what is wrong with the arguments of New
 
 	onRetry func(exchange.Error)
+	maxWait time.Duration  // of the backoff
+	standby string         // the other host's address
+	moves   *atomic.Uint64 // changes of host, shared by copies; odd selects standby; nil with one address
 }
 
 // New returns a client of the node at baseURL ("https://node.example:8443"). ca
@@ -74,17 +78,23 @@ func NewMutual(baseURL string, ca *x509.CertPool, cert tls.Certificate) *Client 
 
 // dial returns a client without credentials.
 func dial(baseURL string, ca *x509.CertPool) *Client {
-	c := &Client{base: strings.TrimSuffix(baseURL, "/"), lang: "zh-CN", retry: true, wait: sleep}
-	u, err := url.Parse(baseURL)
-	if err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		c.err = unusable(`the node's address does not have the form "https://host:port"`)
-	}
+	c := &Client{base: strings.TrimSuffix(baseURL, "/"), lang: "zh-CN", retry: true, wait: sleep, maxWait: maxWait,
+		err: checkURL(baseURL)}
 	c.http = &http.Client{Timeout: attemptTimeout, CheckRedirect: stay, Transport: &http.Transport{
 		TLSClientConfig: &tls.Config{RootCAs: ca, MinVersion: tls.VersionTLS13}, TLSHandshakeTimeout: dialTimeout,
 		DialContext:           (&net.Dialer{Timeout: dialTimeout, KeepAlive: 30 * time.Second}).DialContext,
 		ResponseHeaderTimeout: headerTimeout, MaxResponseHeaderBytes: maxHeader, MaxIdleConnsPerHost: maxIdle,
 		IdleConnTimeout: 90 * time.Second, ForceAttemptHTTP2: true, DisableCompression: true}}
 	return c
+}
+
+func checkURL(baseURL string) *exchange.Error {
+	u, err := url.Parse(baseURL)
+	if err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil || u.RawQuery != "" ||
+		u.Fragment != "" {
+		return unusable(`the node's address does not have the form "https://host:port"`)
+	}
+	return nil
 }
 
 func unusable(msg string) *exchange.Error {

@@ -35,9 +35,9 @@ func (c *Client) Stream(ctx context.Context, cursor string, handle func(exchange
 	if c.err != nil {
 		return cursor, c.err
 	}
-	for backoff := firstWait; ; backoff = min(2*backoff, maxWait) {
+	for backoff := firstWait; ; backoff = min(2*backoff, c.maxWait) {
 		s := eventStream{cursor: cursor, handle: handle}
-		a := s.read(ctx, c)
+		a := c.onHost(ctx, func(base string) attempt { return s.read(ctx, c, base) })
 		if cursor = s.cursor; s.heard {
 			backoff = firstWait
 		}
@@ -66,11 +66,11 @@ type eventStream struct {
 	failed error // of handle
 }
 
-func (s *eventStream) read(parent context.Context, c *Client) attempt {
+func (s *eventStream) read(parent context.Context, c *Client, base string) attempt {
 	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
 	in := call{method: http.MethodGet, path: "/api/v1/events/stream?" + pageQuery(exchange.Page{Cursor: s.cursor})}
-	req, err := http.NewRequestWithContext(ctx, in.method, c.base+in.path, http.NoBody)
+	req, err := http.NewRequestWithContext(ctx, in.method, base+in.path, http.NoBody)
 	if err != nil {
 		return attempt{err: unusable("cannot build the request")}
 	}
@@ -104,7 +104,9 @@ func (s *eventStream) read(parent context.Context, c *Client) attempt {
 		defer silence.Reset(streamSilence)
 		return s.frame(id, data)
 	})
-	return unreached(parent, in, err)
+	a := unreached(parent, in, err)
+	a.hostDown = !s.heard // a healthy node ends streams too, and so does handle
+	return a
 }
 
 func (s *eventStream) frame(id, data string) error {

@@ -16,3 +16,8 @@ func (c *Client) SetWait(wait func(context.Context, time.Duration) error) { c.wa
 
 // SetClock replaces the clock of a client that signs.
 func (c *Client) SetClock(now func() time.Time) { c.sign.now = now }
+
+// WithStandbyWithin is WithStandby with another limit for a host's silence.
+func (c *Client) WithStandbyWithin(baseURL string, silence time.Duration) *Client {
+	return c.withStandby(baseURL, silence)
+}

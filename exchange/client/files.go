@@ -40,8 +40,9 @@ func (c *Client) download(ctx context.Context, path string, from int64, resumes 
 		return 0, c.err
 	}
 	in := call{method: http.MethodGet, path: path}
-	for backoff := firstWait; ; backoff = min(2*backoff, maxWait) {
-		got, a := c.rest(ctx, in, from+n, w)
+	for backoff := firstWait; ; backoff = min(2*backoff, c.maxWait) {
+		var got int64
+		a := c.onHost(ctx, func(base string) (a attempt) { got, a = c.rest(ctx, base, in, from+n, w); return a })
 		if n += got; got > 0 {
 			backoff = firstWait
 		}
@@ -55,8 +56,8 @@ func (c *Client) download(ctx context.Context, path string, from int64, resumes 
 }
 
 // rest makes one attempt at the rest of a file.
-func (c *Client) rest(ctx context.Context, in call, from int64, w io.Writer) (n int64, a attempt) {
-	req, err := http.NewRequestWithContext(ctx, in.method, c.base+in.path, nil)
+func (c *Client) rest(ctx context.Context, base string, in call, from int64, w io.Writer) (n int64, a attempt) {
+	req, err := http.NewRequestWithContext(ctx, in.method, base+in.path, nil)
 	if err != nil {
 		return 0, attempt{err: &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "client",
 			Msg: "cannot build the request", Err: err}}

@@ -84,7 +84,7 @@ func (a *attempt) strange(in call) {
 		Msg: fmt.Sprintf("the response with status %d is not from a node", a.status), Hint: "check the node's address"}
 	switch a.status {
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		a.again = true
+		a.again, a.hostDown = true, true
 		a.err.Kind, a.err.Code = exchange.Unavailable, exchange.CodePeerDown
 		if in.writes {
 			a.err.Kind, a.err.Code, a.err.Hint = exchange.Undetermined, exchange.CodeUnknownResult, askAgain

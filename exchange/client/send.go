@@ -53,6 +53,8 @@ type attempt struct {
 	err    *exchange.Error //
 	after  time.Duration   // what the node asks to wait
 	again  bool            // the same request may succeed later
+
+	hostDown bool // the connection failed, or a proxy reports that it did
 }
 
 // do sends the call until it ends or ctx does. Once one attempt may have had
@@ -70,8 +72,8 @@ func (c *Client) do(ctx context.Context, in call) (attempt, error) {
 		}
 	}
 	doubt := false
-	for backoff := firstWait; ; backoff = min(2*backoff, maxWait) {
-		a := c.send(ctx, in, raw)
+	for backoff := firstWait; ; backoff = min(2*backoff, c.maxWait) {
+		a := c.onHost(ctx, func(base string) attempt { return c.send(ctx, base, in, raw) })
 		if a.err != nil {
 			doubt = doubt || in.writes && a.err.Kind == exchange.Undetermined
 			if doubt && a.err.Kind == exchange.Unavailable {
@@ -107,8 +109,8 @@ func (a attempt) failure(ended error) error {
 	return a.err
 }
 
-func (c *Client) send(ctx context.Context, in call, raw []byte) attempt {
-	req, err := http.NewRequestWithContext(ctx, in.method, c.base+in.path, bytes.NewReader(raw))
+func (c *Client) send(ctx context.Context, base string, in call, raw []byte) attempt {
+	req, err := http.NewRequestWithContext(ctx, in.method, base+in.path, bytes.NewReader(raw))
 	if err != nil {
 		return attempt{err: &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "client",
 			Msg: "cannot build the request", Err: err}}
@@ -194,7 +196,7 @@ func unreached(ctx context.Context, in call, cause error) attempt {
 	case in.writes:
 		e.Kind, e.Code, e.Msg, e.Hint = exchange.Undetermined, exchange.CodeUnknownResult, "the connection to the node broke, so the result is not known", askAgain
 	}
-	return attempt{err: e, again: e.Kind != exchange.Forged && ctx.Err() == nil}
+	return attempt{err: e, again: e.Kind != exchange.Forged && ctx.Err() == nil, hostDown: true}
 }
 
 // get sends a call and decodes a successful response into v.

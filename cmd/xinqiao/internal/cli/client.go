@@ -98,21 +98,25 @@ func Client(cmd *cobra.Command) (*client.Client, error) {
 		}
 	}
 	var c *client.Client
+	url, standby, paired := strings.Cut(f.url, ",")
 	switch {
 	case f.token != "":
 		token, err := fileio.ReadTextFile(f.token)
 		if err != nil {
 			return nil, Errorf("read the token: %w", err)
 		}
-		c = client.New(f.url, pool, strings.TrimSpace(string(token)))
+		c = client.New(url, pool, strings.TrimSpace(string(token)))
 	case f.system != "":
 		key, err := fileio.ReadPrivateKey(cmd, f.systemKey)
 		if err != nil {
 			return nil, err
 		}
-		c = client.NewSigned(f.url, pool, f.system, httpsig.NewKey(gm.Emmansun(), key))
+		c = client.NewSigned(url, pool, f.system, httpsig.NewKey(gm.Emmansun(), key))
 	default:
-		return client.NewMutual(f.url, pool, cert).In(language), nil
+		c = client.NewMutual(url, pool, cert)
+	}
+	if paired {
+		c = c.WithStandby(strings.TrimSpace(standby))
 	}
 	if f.clientCert != "" {
 		c = c.WithCertificate(cert)
