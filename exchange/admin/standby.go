@@ -16,6 +16,20 @@ type PairStatus struct {
 	Other  *HostStatus `json:"other"` // nil if the authority has signed no second host
 }
 
+// Hosts returns this host and, if there is one, the other.
+func (s PairStatus) Hosts() []HostStatus {
+	if s.Other == nil {
+		return []HostStatus{s.This}
+	}
+	return []HostStatus{s.This, *s.Other}
+}
+
+// Redundant reports whether one host serves and the other would take over. Paired alone may be out of date.
+func (s PairStatus) Redundant() bool {
+	return s.Paired && s.Other != nil && (s.This.State == HostActive && s.Other.State == HostStandby ||
+		s.This.State == HostStandby && s.Other.State == HostActive)
+}
+
 // HostStatus is what a host reports about itself.
 type HostStatus struct {
 	Host    ledger.Host `json:"host"`

@@ -26,6 +26,14 @@ func (s Standing) EnableFeatures(names ...string) ([]ledger.FactChange, error) {
 	return changes, nil
 }
 
+// CheckStandby returns an error unless members may have a second host.
+func (s Standing) CheckStandby() error {
+	if slices.Contains(s.Features, ledger.FeatureStandby) {
+		return nil
+	}
+	return exchange.Errorf("a second host needs the feature standby: upgrade all nodes, then run xinqiao feature enable")
+}
+
 // checkBaselineFeatures refuses a baseline with keys that older nodes cannot parse while such nodes may be running.
 // They would deny every request.
 func (s Standing) checkBaselineFeatures(baseline []byte) error {

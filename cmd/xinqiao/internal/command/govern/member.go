@@ -60,6 +60,9 @@ func printMembers(cmd *cobra.Command, s governance.Standing) error {
 	state := map[bool]string{true: "in force", false: "withdrawn"}
 	for _, m := range s.Members {
 		cli.Row(w, m.Department, state[m.Active], state[m.CertActive], m.Vote, m.Raft, m.Peer, m.Version, m.Name)
+		if m.Standby.Peer != "" {
+			cli.Row(w, m.Department+"/2", state[m.Active], "-", "-", m.Standby.Raft, m.Standby.Peer, m.Version, m.Name)
+		}
 	}
 	if named := s.NamedWitnesses(); named != nil {
 		cli.Printf(cmd, w, "\nWitnesses: %s\n", cli.CommaList(named))

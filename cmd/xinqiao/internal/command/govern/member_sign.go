@@ -54,6 +54,8 @@ administrators approved.`,
 	flags.StringVar(&f.USCC, "uscc", "", "unified social credit code")
 	flags.StringVar(&f.Raft, "raft", "", "advertised Raft address, host:port")
 	flags.StringVar(&f.Peer, "peer", "", "advertised peer address, host:port")
+	flags.StringVar(&f.Standby.Raft, "standby-raft", "", "advertised Raft address of the second host; empty to remove it")
+	flags.StringVar(&f.Standby.Peer, "standby-peer", "", "advertised peer address of the second host; empty to remove it")
 	flags.BoolVar(&f.Voter, "vote", false, "make the node a voter; --vote=false removes its vote")
 	flags.StringVar(&f.administrators, "administrators", "",
 		"administrator list at admission (xinqiao admin key), or a later application (xinqiao admin apply)")
@@ -86,6 +88,8 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	for flag, put := range map[string]func(){
 		"name": func() { next.Name = f.Name }, "name-en": func() { next.NameEN = f.NameEN }, "uscc": func() { next.USCC = f.USCC },
 		"raft": func() { next.Raft = f.Raft }, "peer": func() { next.Peer = f.Peer }, "vote": func() { next.Voter = f.Voter },
+		"standby-raft": func() { next.Standby.Raft = f.Standby.Raft },
+		"standby-peer": func() { next.Standby.Peer = f.Standby.Peer },
 	} {
 		if changed(flag) {
 			put()
@@ -110,10 +114,14 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 		return cli.Usagef(cmd, "%s is not a member yet: set --name, --name-en, --uscc, --raft and --peer", name)
 	case !was.CertActive && certs == nil:
 		return cli.Usagef(cmd, "the ledger has no valid certificates for %s: set --sign-cert and --enc-cert", name)
+	case (next.Standby.Raft == "") != (next.Standby.Peer == ""):
+		return cli.Usagef(cmd, "set both --standby-raft and --standby-peer, or make both empty")
+	case next.Standby != was.Standby && s.CheckStandby() != nil:
+		return s.CheckStandby()
 	case len(changes) == 0:
 		return cli.Hint(cli.Errorf("nothing to change for %s", name), "see xinqiao member list")
 	}
-	if next.Raft != was.Raft || next.Peer != was.Peer || !was.Active {
+	if next.Raft != was.Raft || next.Peer != was.Peer || next.Standby != was.Standby || !was.Active {
 		if err := governance.CheckAddresses(was.Department, next, s.ActiveMembers()); err != nil {
 			return cli.UsageError(cmd, err)
 		}
@@ -126,6 +134,9 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	}
 	cli.Notef(cmd, "Signing for %s: %s (%s), %s, raft %s, peer %s, vote %v\n",
 		name, next.Name, next.NameEN, next.USCC, next.Raft, next.Peer, next.Voter)
+	if next.Standby.Peer != "" || was.Standby.Peer != "" {
+		cli.Notef(cmd, "  host 2: raft %s, peer %s\n", cli.Dash(next.Standby.Raft), cli.Dash(next.Standby.Peer))
+	}
 	if err := render.Administrators(cmd.ErrOrStderr(), next.Administrators); err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package operate
 import (
 	"io"
 	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -12,14 +13,7 @@ import (
 
 // printLosses lists what is newer than the backup: first what the node recovers, then what is lost.
 func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
-	defer cli.Printf(cmd, w, `changes since %s that leave no entry are lost and cannot be listed:
-  new licences, deposits and built-in source records: enter them again
-  cases and their steps, watches, queued requests and their cancellation: tell the client systems
-  events, dead letters and idempotency keys: webhooks may repeat, and a retry counts as a new request
-  refusals, withdrawals of unregistered consents, delivered notices: enter them again
-  complaints, ratings, reviews, watch lists and disclosure drafts: enter them again
-  in restored files, changes of webhooks, CRLs, the HTTPS key, passwords and other settings: repeat them
-`, cli.LocalTimestamp(r.At))
+	defer printUnlistedLosses(cmd, w, r.At)
 	l := r.Losses
 	if l == nil {
 		cli.Printf(cmd, w, "cannot list what is lost: %s\n", r.LossesError)
@@ -28,6 +22,22 @@ func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 		return
 	}
 	cli.Printf(cmd, w, "compared with %s: %d newer entries\n", l.Peer, l.Entries)
+	printListedLosses(cmd, w, r)
+}
+
+func printUnlistedLosses(cmd *cobra.Command, w io.Writer, since time.Time) {
+	cli.Printf(cmd, w, `changes since %s that leave no entry are lost and cannot be listed:
+  new licences, deposits and built-in source records: enter them again
+  cases and their steps, watches, queued requests and their cancellation: tell the client systems
+  events, dead letters and idempotency keys: webhooks may repeat, and a retry counts as a new request
+  refusals, withdrawals of unregistered consents, delivered notices: enter them again
+  complaints, ratings, reviews, watch lists and disclosure drafts: enter them again
+  in configuration files, changes of webhooks, CRLs, the HTTPS key, passwords and other settings: repeat them
+`, cli.LocalTimestamp(since))
+}
+
+func printListedLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
+	l := r.Losses
 	if l.RecoverableDetails > 0 {
 		cli.Printf(cmd, w, "recovered from the other parties after the start: %d access details, %d legal bases\n",
 			l.RecoverableDetails, l.RecoverableBases)
@@ -69,7 +79,7 @@ func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
 		cli.Printf(cmd, w, "%s: not used since it was registered or narrowed; withdraw it and register it again\n",
 			kind)
 	case "licence":
-		cli.Printf(cmd, w, "%s: issued after the backup, then revoked, replaced or suspended; it stays so\n", kind)
+		cli.Printf(cmd, w, "%s: issued after this copy, then revoked, replaced or suspended; it stays so\n", kind)
 	case "licence-version":
 		cli.Printf(cmd, w, "%s: its next version is lost; issue that under a new serial number\n", kind)
 	case "licence-reason":
@@ -77,7 +87,7 @@ func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
 	case "correction":
 		cli.Printf(cmd, w, "%s: the text of a request or ruling is lost; ask the other department\n", kind)
 	case "file":
-		cli.Printf(cmd, w, "%s: changed after the backup; what was revoked stays revoked; put the newer file back\n",
+		cli.Printf(cmd, w, "%s: changed after this copy; what was revoked stays revoked; put the newer file back\n",
 			kind)
 	}
 }
