@@ -39,7 +39,7 @@ func kinds() []string {
 		"status", "earlier-status", "systems", "verdict", "catalogue", "catalogue-withdrawn", "catalogue-review",
 		"matters", "matters-withdrawn",
 		"share-step", "grant", "grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline",
-		"clock", "recovery", "feature", "statement", "witnesses", "witnesses-withdrawn", "recall"}
+		"clock", "recovery", "feature", "statement", "witnesses", "witnesses-withdrawn", "recall", "host"}
 }
 
 func readFilter(values url.Values) filter {

@@ -8,6 +8,7 @@ import (
 	local "xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/exchange/node/internal/assemble"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -31,7 +32,7 @@ func RepeatDetection(t testing.TB, n *Node, first uint64) func() *detect.Detecto
 	disk, err := store.Open(filepath.Join(t.TempDir(), "flags.db"), store.Options{})
 	check(err)
 	t.Cleanup(func() { check(disk.Close()) })
-	cfg, err := assemble.DetectorConfig(n.base(), local.NewDB(records{disk}, n.host.ID.Keys))
+	cfg, err := assemble.DetectorConfig(n.base(), local.NewDB(host.NewRecords(disk, disk.Update), n.host.ID.Keys))
 	check(err)
 	cfg.Ledger = fromStart{cfg.Ledger}
 	d, err := detect.New(cfg)

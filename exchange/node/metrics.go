@@ -19,7 +19,7 @@ func (n *Node) sample(s metrics.Scrape) {
 		s.Gauge("systems_not_after_timestamp_seconds",
 			"Earliest expiry of a calling system's access, Unix time; 0 without systems.", metrics.Unix(n.systemsEnd()))
 	}
-	standby.Sample(s, h, n.pair)
+	standby.Sample(s, h, n.pair.Role)
 	s.Ledger(stats, lag)
 	s.Raft(n.cluster.Replica.Stats())
 	s.Store(h.Store.Stats())

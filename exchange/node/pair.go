@@ -132,17 +132,20 @@ func (p *pair) runPassive(ctx context.Context) error {
 	h.Subscribe(host.Subscriber{Entry: n.cluster.RecheckPeers})
 	h.SkipStoredEntries()
 	h.Ledger.Start(n.cluster.Replica)
-	for _, job := range []assemble.Job{n.watch, n.monitor.Run, n.cluster.Run, p.passive.Run} {
+	for _, job := range []assemble.Job{n.watch, n.monitor.Run, n.cluster.Run, p.passive.Run, p.passive.WatchExports} {
 		n.wg.Go(func() { job(ctx) })
 	}
 	return n.openAdmin(ctx)
 }
 
-// passiveAdmin has the operations with which the sharing authority repairs a ledger that has lost its quorum.
+// passiveAdmin has the operations that a host needs to become active after an expiry or the loss of a quorum.
 func (p *pair) passiveAdmin() *admin.Server {
 	c, s := p.node.cluster, admin.NewServer(p.node.host.Log)
 	p.mount(s)
 	s.RefuseOthers(p.elsewhere)
+	admin.Renew().Handle(s, func(ctx context.Context, _ admin.Principal, forget bool) (admin.Renewed, error) {
+		return p.node.host.Renew(ctx, forget)
+	})
 	admin.ListFeatures().Handle(s, assemble.NoInput(c.Features))
 	admin.SubmitOrder().Handle(s, func(ctx context.Context, _ admin.Principal, order []byte) ([]admin.Ordered, error) {
 		return c.Submit(ctx, order)

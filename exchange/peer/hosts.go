@@ -66,6 +66,7 @@ func (c *Client) tenure(dept exchange.Dept) context.Context {
 	if active := c.cfg.Hosts.ActiveHost(dept); !known || active != t.host {
 		if known {
 			t.end()
+			c.transport.CloseIdleConnections() // at once, or the next call could still get one
 		}
 		t.host = active
 		t.ctx, t.end = context.WithCancel(context.Background())

@@ -113,6 +113,9 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 	if errors.Is(err, errChanged) || err == nil && gm.Digest(h.Sum(nil)) != hash {
 		err = x.errorf("it does not match %s.sm3: write the hash after the export is complete", x.File)
 	}
+	if err == nil && x.office.UseExport != nil {
+		err = x.office.UseExport(x.item.Item, hash, info.ModTime())
+	}
 	return file, info.ModTime(), f.Close, err
 }
 

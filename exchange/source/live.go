@@ -51,6 +51,8 @@ type Office struct {
 	Indexed func(item exchange.Item, err error)
 	// RowCounts, if set, keeps the sizes of accepted loads across reloads and restarts.
 	RowCounts *RowCounts
+	// UseExport, if set, is called before an export with a verified hash is read. An error refuses the export.
+	UseExport func(item exchange.Item, hash gm.Digest, modified time.Time) error
 	// Logins, if set, keeps refused database logins across reloads.
 	Logins *Logins
 	// Yield, if set, is called often by loads and scans that no request waits for. It may pause them briefly.

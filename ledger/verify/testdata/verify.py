@@ -335,7 +335,7 @@ NUMBER, COUNT, CODE = below(64), below(32), below(8)
 
 ACCESS = {1: DEPT, 2: DEPT, 3: matching("[a-z][a-z0-9_-]{0,63}"), 4: among(1, 2, 3), 5: many(slot, 13, 13), 6: HASH, 7: HASH,
           8: HASH, 9: ID, 10: ID, 11: CODE, 12: matching(r"\d{4}-(0[1-9]|1[0-2])"), 13: ID}
-FACT = {1: among(*range(1, 26)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
+FACT = {1: among(*range(1, 27)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
         8: Opt(COUNT), 9: Opt(blob), 10: HASH, 11: Opt(NUMBER), 12: Opt(NUMBER), 13: Opt(among(True))}
 ENTRY = {1: among("SM-1"), 2: among(*range(1, 9)), 3: ID, 4: DEPT, 5: integer,
          6: Opt(ACCESS),
@@ -355,7 +355,8 @@ BODY = {1: HASH, 2: text, 3: {1: text, 2: text, 3: Opt(text), 4: Opt(text), 5: O
         8: text, 9: Opt(text), 10: Opt(text), 11: Opt(many({1: text, 2: Opt(text), 3: Opt(text)})), 12: Opt(blob), 13: Opt(text), 14: Opt(many(text)),
         15: Opt(many(named)), 16: Opt(seen), 17: Opt(text), 18: Opt(integer), 30: Opt(among(True))}
 
-MEMBER = {1: text, 2: text, 3: text, 4: among(True, False), 5: text, 6: text, 7: Opt(many({1: text, 2: text, 3: text, 4: Opt(integer)}))}
+MEMBER = {1: text, 2: text, 3: text, 4: among(True, False), 5: text, 6: text, 7: Opt(many({1: text, 2: text, 3: text, 4: Opt(integer)})),
+          8: Opt({1: text, 2: text})}
 SIGNED = {1: blob, 2: SIGNATURE}
 PERSON = {1: text, 2: Opt(text), 3: HASH, 4: Opt(some(65)), 5: Opt(integer), 6: Opt(some(64)), 7: Opt(text)}
 REQUEST = {1: text, 2: text, 3: ID, 4: HASH, 5: text, 6: text, 7: HASH, 8: HASH, 9: text, 10: BODY[3], 11: BODY[4], 12: text, 13: text,
@@ -414,6 +415,8 @@ def check_fact(fact, _):
     must(kind != 24 or key == "authority" and not fact.keys() & {6, 7}, "witnesses with another key or a validity")
     must(kind != 20 or fact == {1: 20, 2: key, 3: 1, 10: ZERO}, "a feature that is withdrawn or has more than a name")
     must(kind != 22 or fact[10] != ZERO and not fact.keys() & {6, 7, 8, 12}, "a verdict that is not just a commitment")
+    must(kind != 26 or fact.keys() <= {1, 2, 3, 9, 10, 11} and (fact[3], fact[10]) == (1, ZERO),
+         "a host fact that is withdrawn or has more than content")
     must(13 not in fact or (kind, fact[3]) == (10, 1), "a continuation that is no set of a status list")
     must(kind not in (4, 17) or key != "authority", "the authority as a member")
     must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 25: 4096, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0, 22: 0}.get(kind, 98304), "content that is too large")
@@ -426,6 +429,8 @@ def check_fact(fact, _):
         must(kind == 9 and struck and len(struck) % 32 == 0 and not fact.keys() & {6, 7, 8, 12}, "a strike out of anything but a roster, or of no digests")
     elif kind == 5:
         must(read(fact.get(9), CERTIFICATES)[1], "no signing certificate")
+    elif kind == 26:
+        read(fact.get(9), {1: among(1, 2), 2: Opt(NUMBER)})
     elif kind == 24:
         named = read(fact.get(9), many(DEPT, 1))
         must(named == sorted(set(named)) and "authority" not in named, "the named witnesses")
@@ -1580,7 +1585,7 @@ def ticket_digest(p):
 
 # --- The report for people [8.1] ---------------------------------------------------------------------------------------
 
-FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall".split()
+FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall host".split()
 FACTS = dict(enumerate(FACTS, 1))
 SLOTS = dict(enumerate("baseline holder_rules requester_rules holder_member requester_member holder_cert requester_cert grant "
                        "authority case roster status review".split(), 1))

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"sync"
@@ -32,6 +31,7 @@ type Set struct {
 	host    *host.Host
 	counts  *source.RowCounts  // in the vault's directory, so that backups have them
 	indexes *source.IndexCache // in the data directory, so that backups do not
+	exports sync.Mutex         // held while the ExportsFile changes
 	logins  source.Logins
 	indexed chan struct{} // signals that a large export has been loaded or has failed
 }
@@ -40,7 +40,7 @@ type Set struct {
 func New(h *host.Host) *Set {
 	return &Set{host: h, configs: sourceConfigs(h.Config), indexed: make(chan struct{}, 1),
 		counts:  source.OpenRowCounts(h.Config.Vault, h.Log),
-		indexes: source.NewIndexCache(filepath.Join(h.Config.Data, "source-index"), h.ID.Keys, h.ID.Engine, h.Log)}
+		indexes: newIndexCache(h)}
 }
 
 // Silent reports whether a source failed the last probe.
@@ -67,7 +67,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 	}()
 	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock,
 		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed, RowCounts: s.counts,
-		Logins: &s.logins, IndexCache: s.indexes, Yield: s.host.Priority.Yield}
+		Logins: &s.logins, IndexCache: s.indexes, Yield: s.host.Priority.Yield, UseExport: s.useExport}
 	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
@@ -196,31 +195,4 @@ func notPaired() error {
 
 func refusal(msg, hint string) error {
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStandby, Msg: msg, Hint: hint}
-}
-
-// Switch hands over to the standby.
-func (a *Active) Switch(ctx context.Context, survey func(context.Context) (admin.ClusterStatus, error)) error {
-	s := a.session.Load()
-	if s == nil || queryOther(ctx, a.host).Status.State != admin.HostStandby {
-		return notPaired()
-	}
-	cluster, err := survey(ctx)
-	if err := errors.Join(err, s.sendConfig()); err != nil {
-		return err
-	}
-	if a.host.Members()[cluster.Department].Voter && cluster.ReachableVoters <= cluster.Quorum {
-		return refusal("the ledger would lose its quorum while this department's vote moves",
-			"wait until xinqiao status shows more reachable voters than the quorum")
-	}
-	a.draining.Store(true)
-	defer a.draining.Store(false)
-	// Requests in progress get time to finish. The rest fail with an error that their callers retry.
-	for seen, i := uint64(0), 0; seen != a.writes.Load() && i < 10; i++ {
-		seen = a.writes.Load()
-		host.Sleep(ctx, 200*time.Millisecond)
-	}
-	if err := errors.Join(ctx.Err(), s.heartbeat()); err != nil {
-		return err
-	}
-	return a.setRoles(context.WithoutCancel(ctx), ledger.Roles{Active: host.Number(a.host.Config).Other()})
 }

@@ -23,6 +23,7 @@ import (
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/service"
+	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/node/internal/systemlog"
 	"xinqiao/ledger/durable"
 )
@@ -47,7 +48,7 @@ type configFile struct {
 func configPaths(c host.Config, others map[string]configFile) (files, dirs map[string]string, err error) {
 	files, dirs = maintain.SharedFiles(c)
 	files[mainFile], files["systems-pending"] = host.ConfigFile(c), systemlog.PendingFile(c)
-	files["source-rows"] = filepath.Join(c.Vault, vaultdir.RowCountsFile)
+	files["source-rows"], files["exports"] = filepath.Join(c.Vault, vaultdir.RowCountsFile), sources.ExportsFile(c)
 	for name, dir := range dirs {
 		entries, err := os.ReadDir(dir)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -72,20 +73,37 @@ type configSnapshot struct {
 	configFiles
 	config host.Config
 	paths  map[string]string
-	stamps map[string]string // by path, from before the files were read
+	stamps stamps // from before the files were read
 }
 
-func stamp(path string) string {
-	info, err := os.Stat(path)
-	if err != nil {
-		return ""
+// stamps has the sizes and modification times of files, by path.
+type stamps map[string][2]int64
+
+func stamp(path string) (s [2]int64) {
+	if info, err := os.Stat(path); err == nil {
+		s = [2]int64{info.Size(), info.ModTime().UnixNano()}
 	}
-	return fmt.Sprint(info.Size(), info.ModTime().UnixNano())
+	return s
+}
+
+func (s stamps) add(paths ...string) {
+	for _, path := range paths {
+		s[path] = cmp.Or(s[path], stamp(path))
+	}
+}
+
+func (s stamps) changed() bool {
+	for path, before := range s {
+		if stamp(path) != before {
+			return true
+		}
+	}
+	return false
 }
 
 // readConfig fails if a node would not start with the files.
 func readConfig(path string) (s configSnapshot, err error) {
-	s.Files, s.stamps = map[string]configFile{}, map[string]string{path: stamp(path)}
+	s.Files, s.stamps = map[string]configFile{}, stamps{path: stamp(path)}
 	if s.config, err = host.Load(path); err != nil {
 		return s, err
 	}
@@ -94,10 +112,10 @@ func readConfig(path string) (s configSnapshot, err error) {
 		return s, err
 	}
 	for _, dir := range dirs {
-		s.stamps[dir] = stamp(dir)
+		s.stamps.add(dir)
 	}
 	for name, file := range s.paths {
-		s.stamps[file] = cmp.Or(s.stamps[file], stamp(file))
+		s.stamps.add(file)
 		info, statErr := os.Stat(file)
 		content, err := os.ReadFile(file)
 		if err = cmp.Or(statErr, err); err == nil {
@@ -121,7 +139,7 @@ type sentConfig struct {
 
 	mu      sync.Mutex
 	sums    map[[2]string]gm.Digest // by name and path
-	stamps  map[string]string
+	stamps  stamps
 	invalid problem
 }
 
@@ -145,14 +163,11 @@ func (s *session) sendNewKeys() (err error) {
 // pollConfig sends files that were edited. While they are invalid, as during an edit, the standby keeps the last ones.
 func (s *session) pollConfig() error {
 	s.config.mu.Lock()
-	stamps := s.config.stamps
+	sent := s.config.stamps
 	s.config.mu.Unlock()
-	for path, sent := range stamps {
-		if stamp(path) != sent {
-			if err := s.sendConfig(); s.ctx.Err() == nil && s.config.invalid.set(err) {
-				s.host.Log.Warn("the standby keeps its previous configuration", "err", err)
-			}
-			break
+	if sent.changed() {
+		if err := s.sendConfig(); s.ctx.Err() == nil && s.config.invalid.set(err) {
+			s.host.Log.Warn("the standby keeps its previous configuration", "err", err)
 		}
 	}
 	return context.Cause(s.ctx)

@@ -25,6 +25,7 @@ type Passive struct {
 	cluster *cluster.Cluster
 	current atomic.Bool // the ledger has caught up since the start
 	problem problem
+	exports exports
 
 	changing  sync.Mutex // serializes changes of roles, and protects activated
 	activated bool

@@ -32,12 +32,13 @@ func (p *Passive) Promote(ctx context.Context, by admin.Principal, accepted bool
 	if restored.Pending {
 		own.Entries, own.At = restored.Entries, time.UnixMilli(restored.BackupAt)
 	}
+	_, signed := h.OtherHost() // not if the department was admitted again without its active second host
 	roles, other := h.Roles(), queryOther(ctx, h)
 	switch state := other.Status.State; {
 	case p.activated || p.complete(roles) || state == admin.HostActive || state == admin.HostStandby:
 		return out, refusal("a host with every write is running, so nothing needs to be lost",
 			"see xinqiao standby status; to change the active host, use xinqiao standby switch")
-	case !own.exists() && !restored.Pending:
+	case signed && !own.exists() && !restored.Pending:
 		return out, refusal("this host never had a complete copy",
 			"restore the latest backup on it, start it and promote it")
 	case own.behind(other.Position):

@@ -43,8 +43,9 @@ func Seed(path, dir string, local host.Local) (outside []string, err error) {
 		}
 		now.Files["passphrase"] = configFile{Content: content, Mode: 0o600}
 	}
-	delete(now.Files, "systems-pending")
-	delete(now.Files, "source-rows")
+	for _, state := range []string{"systems-pending", "source-rows", "exports"} {
+		delete(now.Files, state)
+	}
 	base, err := filepath.Abs(filepath.Dir(path))
 	for name, f := range now.Files {
 		file, _ := filepath.Abs(now.paths[name]) // it fails only if the call above has

@@ -64,8 +64,8 @@ func (a *Active) Answer(_ context.Context, message []byte) ([]byte, error) {
 // Status implements Role.
 func (p *Passive) Status() admin.HostStatus {
 	own, _ := readPosition(p.host) // a failed store stops the node
-	s := admin.HostStatus{State: admin.HostIncomplete, Version: buildinfo.Version, Problem: p.problem.get(),
-		CompleteAt: own.At}
+	s := admin.HostStatus{State: admin.HostIncomplete, Version: buildinfo.Version, CompleteAt: own.At,
+		Problem: cmp.Or(p.problem.get(), p.exports.problem.get())}
 	switch roles := p.host.Roles(); {
 	case !p.current.Load() || roles.Active == host.Number(p.host.Config):
 		s.State = admin.HostStarting
@@ -83,7 +83,7 @@ func (p *Passive) Answer(_ context.Context, message []byte) ([]byte, error) {
 		switch {
 		case req.Session == 0:
 			own, err := readPosition(p.host)
-			return response{Status: p.Status(), Position: own}, err
+			return response{Indexing: p.exports.busy(), Status: p.Status(), Position: own}, err
 		case !p.current.Load():
 			return response{}, errors.New("it is catching up with the ledger")
 		case req.Begin != nil:
@@ -124,4 +124,8 @@ func Sample(s metrics.Scrape, h *host.Host, role Role) {
 	s.Gauge("standby_paired", "1 if the standby has every write and would take over.",
 		metrics.Bool(roles.Paired() && (state == admin.HostActive || state == admin.HostStandby)))
 	s.Gauge("standby_active_host", "The number of the department's active host, 1 or 2.", float64(roles.Active))
+	if p, passive := role.(*Passive); passive {
+		s.Gauge("standby_exports_outdated", "Items whose export on this standby is missing or older than the active host's.",
+			float64(p.exports.outdated.Load()))
+	}
 }

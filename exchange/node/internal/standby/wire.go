@@ -45,6 +45,7 @@ type response struct {
 	Error    string
 	Status   admin.HostStatus
 	Position position
+	Indexing bool // Status does not cover the present exports yet
 	Differs  bool // of a keyRange, after the request
 	Names    []string
 	Sums     []gm.Digest

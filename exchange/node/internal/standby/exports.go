@@ -1,0 +1,55 @@
+package standby
+
+import (
+	"context"
+	"strings"
+	"sync/atomic"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/sources"
+)
+
+// exports keeps a standby's exports indexed, and compares them with the active host's.
+type exports struct {
+	checked  atomic.Pointer[stamps] // of the files that the results below are about
+	outdated atomic.Int64
+	problem  problem
+}
+
+// busy reports whether the files have changed since the last check.
+func (x *exports) busy() bool {
+	checked := x.checked.Load()
+	return checked == nil || checked.changed()
+}
+
+// WatchExports checks the exports whenever they or the configuration change, until ctx ends.
+func (p *Passive) WatchExports(ctx context.Context) {
+	for ; ctx.Err() == nil; host.Sleep(ctx, heartbeatEvery) {
+		if p.begun.Load() && p.exports.busy() {
+			p.exports.check(ctx, p.host)
+		}
+	}
+}
+
+func (x *exports) check(ctx context.Context, h *host.Host) {
+	files := stamps{}
+	defer x.checked.Store(&files)
+	files.add(host.ConfigFile(h.Config), sources.ExportsFile(h.Config))
+	c, err := host.Load(host.ConfigFile(h.Config))
+	files.add(c.Catalogue)
+	for _, path := range sources.ExportPaths(c) {
+		files.add(path, path+".sm3")
+	}
+	var outdated []string
+	if err == nil {
+		outdated, err = sources.Prepare(ctx, h, c)
+	}
+	if x.outdated.Store(int64(len(outdated))); len(outdated) > 0 {
+		err = exchange.Errorf("the standby's exports are missing or older than the active host's: %s",
+			strings.Join(outdated, ", "))
+	}
+	if ctx.Err() == nil && x.problem.set(err) {
+		h.Log.Warn("some items would be unavailable after a takeover", "err", err)
+	}
+}

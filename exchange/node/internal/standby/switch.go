@@ -1,0 +1,54 @@
+package standby
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger"
+)
+
+// Switch hands over to the standby.
+func (a *Active) Switch(ctx context.Context, survey func(context.Context) (admin.ClusterStatus, error)) error {
+	s := a.session.Load()
+	if s == nil || !s.paired.Load() {
+		return notPaired()
+	}
+	cluster, err := survey(ctx)
+	if err := errors.Join(err, s.sendConfig(), awaitStandby(ctx, a.host)); err != nil {
+		return err
+	}
+	if a.host.Members()[cluster.Department].Voter && cluster.ReachableVoters <= cluster.Quorum {
+		return refusal("the ledger would lose its quorum while this department's vote moves",
+			"wait until xinqiao status shows more reachable voters than the quorum")
+	}
+	a.draining.Store(true)
+	defer a.draining.Store(false)
+	// Requests in progress get time to finish. The rest fail with an error that their callers retry.
+	for seen, i := uint64(0), 0; seen != a.writes.Load() && i < 10; i++ {
+		seen = a.writes.Load()
+		host.Sleep(ctx, 200*time.Millisecond)
+	}
+	if err := errors.Join(ctx.Err(), s.heartbeat()); err != nil {
+		return err
+	}
+	return a.setRoles(context.WithoutCancel(ctx), ledger.Roles{Active: host.Number(a.host.Config).Other()})
+}
+
+// awaitStandby returns nil once the standby could serve every item at once.
+func awaitStandby(ctx context.Context, h *host.Host) error {
+	for began := time.Now(); time.Since(began) < decideWithin; host.Sleep(ctx, 100*time.Millisecond) {
+		switch other := queryOther(ctx, h); {
+		case other.Indexing, other.Status.State == admin.HostCopying: // its ledger may not have the pairing yet
+		case other.Status.State != admin.HostStandby:
+			return notPaired()
+		case other.Status.Problem != "":
+			return refusal(other.Status.Problem, "correct this on the standby, and switch again")
+		default:
+			return nil
+		}
+	}
+	return refusal("the standby is still indexing its exports", "switch again when it has finished")
+}

@@ -1,0 +1,133 @@
+//go:build long
+
+package node_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/source"
+)
+
+// A pairHost is one host of a pair in the test's process. `make failover` has the trials with real processes.
+type pairHost struct {
+	config string
+	socket *admin.Client
+	stop   func()
+}
+
+func serveHost(t *testing.T, c *nodetest.Cluster, name exchange.Dept) pairHost {
+	ctx, cancel := context.WithCancel(context.Background())
+	cfg, done := c.Config(t, name), make(chan error)
+	go func() {
+		done <- node.Serve(ctx, cfg, c.Options(name), func(func(context.Context)) func() { return func() {} })
+	}()
+	stop := sync.OnceFunc(func() {
+		cancel()
+		if err := <-done; err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	})
+	t.Cleanup(stop)
+	return pairHost{c.Site(name).Config, admin.NewClient(cfg.Data), stop}
+}
+
+// await waits for a state with a problem that contains a text, or with none if that is empty.
+func (h pairHost) await(t *testing.T, state admin.HostState, problem string) {
+	t.Helper()
+	wait.For(t, fmt.Sprintf("the host is %s with the problem %q", state, problem), func() error {
+		s, err := admin.StandbyStatus().Call(t.Context(), h.socket, admin.None{})
+		if s.This.State != state || !strings.Contains(s.This.Problem, problem) || problem == "" && s.This.Problem != "" {
+			return errors.Join(err, fmt.Errorf("%+v", s.This))
+		}
+		return nil
+	})
+}
+
+// deliverExport writes a register beside a configuration. One with more rows is newer.
+func deliverExport(t *testing.T, config string, rows int) {
+	export, path := []byte("id,v\n"), filepath.Join(filepath.Dir(config), "r.csv")
+	for n := range rows {
+		export = fmt.Appendf(export, "%s,\n", recipient(n).ID)
+	}
+	check(t, os.WriteFile(path, export, 0o600))
+	check(t, os.Chtimes(path, time.Time{}, time.Now().Add(time.Duration(rows-9)*time.Hour)))
+	check(t, os.WriteFile(path+".sm3", fmt.Appendf(nil, "%x", gm.Emmansun().Sum(export)), 0o600))
+}
+
+func TestStandbyWithExports(t *testing.T) {
+	t.Parallel()
+	c, item := nodetest.NewTLS13(t), demo.Catalogue(demo.Minzheng)[0]
+	table := source.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
+	for _, f := range item.Fields {
+		table.Fields[f.Name] = "v"
+	}
+	sources := got(yaml.Marshal(map[string]any{"sources": map[string]source.Config{
+		"exports": {Tables: &source.Tables{Dir: ".", Items: map[exchange.Item]source.Table{item.Item: table}}}}}))(t)
+	config := c.Site(demo.Minzheng).Config
+	check(t, os.WriteFile(config, append(mustRead(t, config), sources...), 0o600))
+	deliverExport(t, config, 2)
+	c.Start(t, demo.Gongan, demo.Zhujian, demo.Renshe, demo.Shuiwu)
+	first := serveHost(t, c, demo.Minzheng)
+	first.await(t, admin.HostActive, "")
+	c.Ready(t)
+	second := serveHost(t, c, got(c.AddStandby(t.Context(), demo.Minzheng))(t).Dept)
+
+	second.await(t, admin.HostStandby, string(item.Item))
+	deliverExport(t, second.config, 1)
+	if _, err := admin.SwitchHosts().Call(t.Context(), first.socket, admin.None{}); err == nil ||
+		!strings.Contains(err.Error(), "older than the active host's") {
+		t.Fatalf("a switch to an older export: %v", err)
+	}
+	if _, err := admin.Promote().Call(t.Context(), second.socket, true); err == nil {
+		t.Fatal("the standby was promoted beside a running host")
+	}
+	deliverExport(t, second.config, 2)
+
+	system := c.Clients[demo.Zhujian]
+	consent, question := got(demo.People())(t).Housing(0)
+	question.Authority = got(system.Register(t.Context(), client.NewKey(), consent))(t).ID
+	key := client.NewKey()
+	var asking sync.WaitGroup
+	asking.Go(func() { _, _ = system.Ask(t.Context(), key, question) }) // retried below
+	got(admin.SwitchHosts().Call(t.Context(), first.socket, admin.None{}))(t)
+	first.await(t, admin.HostStandby, "")
+	asking.Wait()
+	if a := got(system.Ask(t.Context(), key, question))(t); a.Outcome != exchange.NoRecord {
+		t.Errorf("after the switch: %+v", a)
+	}
+
+	deliverExport(t, second.config, 3)
+	got(admin.ProbeSources().Call(t.Context(), second.socket, admin.None{}))(t)
+	first.await(t, admin.HostStandby, string(item.Item))
+	check(t, os.WriteFile(second.config, []byte("half: [edited"), 0o600))
+	second.await(t, admin.HostActive, "would not start")
+	second.stop()
+	c.Skew.Add(int64(time.Hour)) // so the takeover first needs a clock entry, as after a quiet night
+	first.await(t, admin.HostActive, "cannot reach")
+	report := got(admin.ProbeSources().Call(t.Context(), first.socket, admin.None{}))(t)[0]
+	if !strings.Contains(report.Error, "older than the one that the department's other host has used") {
+		t.Errorf("the takeover brought an older export back: %+v", report)
+	}
+	deliverExport(t, first.config, 3)
+	if report := got(admin.ProbeSources().Call(t.Context(), first.socket, admin.None{}))(t)[0]; report.Error != "" {
+		t.Errorf("with the current export: %+v", report)
+	}
+}
