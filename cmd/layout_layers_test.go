@@ -45,7 +45,8 @@ func layers() []layer {
 		{"exchange/source/...", logic + folders("supply") + " ledger/durable"},
 		{"exchange/broker", logic + folders("core supply privacy")},
 		{"exchange/console/...", logic + folders("core oversight citizen")},
-		{"exchange/admin", shared + folders("core") + " exchange/api exchange/broker exchange/source ledger/archive"},
+		{"exchange/admin", shared + folders("core") + " exchange/api exchange/broker exchange/source ledger/archive" +
+			" exchange/internal/privacy/recovery"},
 		{"exchange/node/... exchange/nodetest/... exchange/demo exchange/bench/..." + folders("scenario"), all},
 		{"cmd/...", all},
 	}

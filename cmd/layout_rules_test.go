@@ -41,8 +41,9 @@ func house() houseRules {
 			"github.com/cedar-policy":     {"policy/rule"},
 			"github.com/goccy/go-yaml": {"policy/profile", "policy/rule", "exchange/api", "exchange/node",
 				"exchange/source", "exchange/demo", "cmd/xinqiao/internal/itemdraft",
-				"exchange/internal/core/strictyaml",
+				"exchange/internal/core/strictyaml", "exchange/node/internal/standby",
 				"cmd/xinqiao", "exchange/internal/scenario"},
+			"golang.org/x/mod":       {"exchange/node/internal/standby"},
 			"github.com/google/uuid": {"ledger"},
 			"github.com/prometheus":  {"exchange/node/internal/metrics"},
 			"github.com/spf13/cobra": {"cmd/xinqiao/..."},
@@ -75,6 +76,7 @@ func house() houseRules {
 			"unsafe":            {},
 			"math/rand":         {"exchange/demo"},
 			"math/rand/v2": {"exchange/client", "exchange/demo", "exchange/loopback", "exchange/source",
+				"exchange/node/internal/standby",
 				"ledger/bench"}, // jitter, samples, and what to prove; no secret is drawn from it
 			"testing": {"crypto/canon/golden", "crypto/keyring/sdftest", "exchange/nodetest",
 				"exchange/nodetest/wait", "exchange/internal/scenario/e2etest"},

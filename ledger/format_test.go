@@ -102,9 +102,13 @@ func TestFormat(t *testing.T) {
 	pending := certs
 	pending.Pending = true
 	golden.Value(t, "certs-pending", pending)
+	twoHosts := member
+	twoHosts.Standby = Addresses{"c:3", "d:4"}
+	golden.Value(t, "member-standby", twoHosts)
+	golden.Value(t, "roles", Roles{Active: SecondHost, Session: 7})
 	for name, v := range map[string]any{"recovery": recovery, "frame-body": body, "frame": frame,
 		"frame-record": record, "leaf": leaf, "batch": batch, "body": whole,
-		"member": member, "certs": pending} {
+		"member": twoHosts, "certs": pending} {
 		golden.Filled(t, name, v)
 	}
 	golden.Value(t, "frame-body", body)

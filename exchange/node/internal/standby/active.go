@@ -20,6 +20,7 @@ type RoleChange struct {
 	Roles ledger.Roles // under which it may serve, with host.Active
 }
 
+// Error implements error.
 func (*RoleChange) Error() string { return "this host's role has changed" }
 
 // Active is the side of the host that serves. Without a standby it passes writes through.
