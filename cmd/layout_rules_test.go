@@ -128,6 +128,6 @@ func house() houseRules {
 		skips: []string{"standardwebhooks", "openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl",
 			"java", "go", "cc",
 			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe",
-			"oidc-provider", "soap", "pdftoppm", "zbarimg"},
+			"oidc-provider", "soap", "pdftoppm", "zbarimg", "haproxy"},
 	}
 }

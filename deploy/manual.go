@@ -6,7 +6,7 @@ import (
 	"io/fs"
 )
 
-//go:embed CHANGELOG.md docs runbooks config examples grafana nginx
+//go:embed CHANGELOG.md docs runbooks config examples grafana haproxy nginx
 //go:embed prometheus/prometheus.yml prometheus/xinqiao.rules.yml systemd
 var manual embed.FS
 

@@ -80,5 +80,6 @@ if [ "$os" = linux ]; then
 	put share/xinqiao deploy/packaging/create-user.sh deploy/packaging/Containerfile deploy/packaging/compose.yaml
 	put share/xinqiao/prometheus deploy/prometheus/prometheus.yml deploy/prometheus/*.rules.yml
 	put share/xinqiao/grafana deploy/grafana/*.json
+	put share/xinqiao/haproxy deploy/haproxy/*
 	put share/xinqiao/nginx deploy/nginx/*
 fi

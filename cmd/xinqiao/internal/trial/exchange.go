@@ -15,8 +15,8 @@ import (
 )
 
 // Grant takes a published item through a share request: the requester applies for the views, and the holder approves
-// and provides them.
-func (t Trial) Grant(ctx context.Context, item exchange.Item, views []exchange.View) error {
+// and provides them on its active host.
+func (t Trial) Grant(ctx context.Context, active exchange.Dept, item exchange.Item, views []exchange.View) error {
 	var specs []string
 	for _, v := range views {
 		specs = append(specs, viewSpec(v))
@@ -47,8 +47,8 @@ func (t Trial) Grant(ctx context.Context, item exchange.Item, views []exchange.V
 		return err
 	}
 	err = t.runAll(ctx,
-		[]string{"share", "agree", request.ID, "--document", "TRIAL-2", "--config", t.Config(Holder)},
-		[]string{"share", "provide", request.ID, "--config", t.Config(Holder)})
+		[]string{"share", "agree", request.ID, "--document", "TRIAL-2", "--config", t.Config(active)},
+		[]string{"share", "provide", request.ID, "--config", t.Config(active)})
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"time"
 
 	"xinqiao/exchange"
@@ -47,7 +48,7 @@ func (t Trial) SetPopulation(ctx context.Context, p exchange.Population) error {
 		return err
 	}
 	line := regexp.MustCompile(`(?m)^population:.*$`)
-	for _, dept := range []exchange.Dept{Witness, Requester, Holder} { // Population reads the last one
+	for _, dept := range slices.Backward(t.Hosts()) { // Population reads the last one
 		text, err := os.ReadFile(t.Config(dept))
 		if err == nil {
 			err = os.WriteFile(t.Config(dept), line.ReplaceAll(text, []byte("population: "+p)), 0o600)
@@ -63,29 +64,21 @@ func (t Trial) SetPopulation(ctx context.Context, p exchange.Population) error {
 func (t Trial) Start(ctx context.Context, exe string) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	for _, dept := range Departments() {
-		cfg, err := node.Load(t.Config(dept))
-		if err == nil && !cfg.Runs() {
-			err = t.startNode(exe, dept, fail)
+	for _, host := range t.Hosts() {
+		_, err := node.Load(t.Config(host))
+		if err == nil && !t.runs(ctx, host) {
+			err = t.startNode(exe, host, fail)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	ca, err := os.ReadFile(t.Path("ca", "web-ca.pem"))
-	if err != nil {
-		return err
-	}
-	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(ca)
-	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
-	defer client.CloseIdleConnections()
 	for _, dept := range Departments() {
-		url, err := t.URL(dept)
-		if err == nil {
-			err = poll(ctx, readyWithin, func(ctx context.Context) error { return ready(ctx, client, url) })
+		check := func(ctx context.Context) error { return t.ready(ctx, dept) }
+		if dept == Holder && t.HasStandby() {
+			check = t.paired
 		}
-		if err != nil {
+		if err := poll(ctx, readyWithin, check); err != nil {
 			return fmt.Errorf("wait for %s: %w", dept, err)
 		}
 	}
@@ -102,7 +95,7 @@ func (t Trial) startNode(exe string, dept exchange.Dept, exited func(error)) err
 	defer log.Close()
 	cmd := exec.Command(exe, "serve", "--config", t.Config(dept))
 	cmd.Stdout, cmd.Stderr = log, log
-	if err := startDetached(cmd); err != nil {
+	if err := startDetached(cmd, log); err != nil {
 		return err
 	}
 	go func() {
@@ -116,7 +109,37 @@ func (t Trial) startNode(exe string, dept exchange.Dept, exited func(error)) err
 	return nil
 }
 
-func ready(ctx context.Context, client *http.Client, url string) error {
+// runs reports whether a host's process is alive. It waits while that has no socket, as during a change of roles.
+func (t Trial) runs(ctx context.Context, host exchange.Dept) (runs bool) {
+	cfg, err := node.Load(t.Config(host))
+	return err == nil && (poll(ctx, stopWithin, func(context.Context) error {
+		if runs = cfg.Runs(); !runs && locked(t.Path(string(host), "node.log")) {
+			return os.ErrNotExist
+		}
+		return nil
+	}) != nil || runs)
+}
+
+// PID returns the process of a running host.
+func (t Trial) PID(host exchange.Dept) (int, error) {
+	cfg, err := node.Load(t.Config(host))
+	if err != nil {
+		return 0, err
+	}
+	return listenerPID(filepath.Join(cfg.Data, admin.SocketName))
+}
+
+func (t Trial) ready(ctx context.Context, host exchange.Dept) error {
+	url, loadErr := t.URL(host)
+	ca, err := os.ReadFile(t.Path("ca", "web-ca.pem"))
+	if err := errors.Join(loadErr, err); err != nil {
+		return err
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(ca)
+	client := &http.Client{Timeout: 2 * time.Second, // the host may be frozen
+		Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
+	defer client.CloseIdleConnections()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/readyz", nil)
 	if err != nil {
 		return err
@@ -135,8 +158,12 @@ func ready(ctx context.Context, client *http.Client, url string) error {
 
 // sync waits until the holder and the requester have each verified what the other has.
 func (t Trial) sync(ctx context.Context) error {
+	holder, err := t.ActiveHolder(ctx)
+	if err != nil {
+		return err
+	}
 	var target uint64
-	for _, dept := range []exchange.Dept{Holder, Requester, Holder} {
+	for _, dept := range []exchange.Dept{holder, Requester, holder} {
 		cfg, err := node.Load(t.Config(dept))
 		if err != nil {
 			return err
@@ -163,9 +190,9 @@ func (t Trial) sync(ctx context.Context) error {
 // Stop stops the running nodes and waits until their processes have exited.
 func (t Trial) Stop(ctx context.Context) error {
 	var errs []error
-	for _, dept := range Departments() {
+	for _, dept := range t.Hosts() {
 		cfg, err := node.Load(t.Config(dept))
-		if err == nil && cfg.Runs() {
+		if err == nil && t.runs(ctx, dept) {
 			err = stopProcess(ctx, filepath.Join(cfg.Data, admin.SocketName))
 		}
 		if err != nil {

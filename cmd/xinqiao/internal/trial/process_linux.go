@@ -11,10 +11,21 @@ import (
 	"syscall"
 )
 
-// startDetached starts cmd in its own session, so that it outlives the terminal.
-func startDetached(cmd *exec.Cmd) error {
+// startDetached starts cmd in its own session, so that it outlives the terminal. The process inherits a lock on its
+// log, and holds it until it exits.
+func startDetached(cmd *exec.Cmd, log *os.File) error {
+	_ = syscall.Flock(int(log.Fd()), syscall.LOCK_SH) // without locks, the socket alone shows that it runs
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	return cmd.Start()
+}
+
+func locked(path string) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	return errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK)
 }
 
 // stopProcess terminates the process that listens on a Unix socket, and waits for it. Unlike a PID file, the socket

@@ -74,6 +74,19 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 }
 
 func addItem(cmd *cobra.Command, r itemdraft.Request) error {
+	t := &trial.Trial{Dir: filepath.Join(filepath.Dir(r.ConfigPath), "..")}
+	cfg, err := snapshot.LoadRequiredConfig(cmd)
+	if err != nil {
+		return err
+	}
+	inTrial := cfg.Department == trial.Holder && t.Check() == nil
+	if inTrial && t.HasStandby() { // the active host would overwrite an edit on the standby
+		active, err := t.ActiveHolder(cmd.Context())
+		r.ConfigPath = t.Config(active)
+		if err := errors.Join(err, cmd.Flags().Set("config", r.ConfigPath)); err != nil {
+			return err
+		}
+	}
 	cfg, standing, err := snapshot.LoadWithRules(cmd)
 	if err != nil {
 		return err
@@ -85,8 +98,7 @@ func addItem(cmd *cobra.Command, r itemdraft.Request) error {
 		return cli.Hint(cli.Errorf("no membership record found for %s", cfg.Department), "start the node first")
 	}
 	r.Config, r.Now, r.Prompt, r.Progress = cfg, time.Now(), cli.TerminalPrompt(cmd), cmd.ErrOrStderr()
-	t := &trial.Trial{Dir: filepath.Join(filepath.Dir(r.ConfigPath), "..")}
-	if cfg.Department == trial.Holder && t.Check() == nil {
+	if inTrial {
 		r.Trial = &itemdraft.Trial{Requester: trial.Requester, Placeholder: t.Placeholder()}
 	}
 	result, err := itemdraft.Add(cmd.Context(), r)

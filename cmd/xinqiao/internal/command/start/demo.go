@@ -27,7 +27,7 @@ whether it succeeded.`,
 	}
 	cmd.Flags().BoolVar(&o.Once, "once", false, "stop after the demo; exit 0 on success and 1 on failure")
 	cmd.Flags().BoolVar(&o.Tour, "tour", false,
-		"also show a statutory duty, a child's record, a share request and rule changes")
+		"also show a statutory duty, a child's record, a share request, rule changes and a takeover")
 	cmd.Flags().StringVar(&o.Engine, "engine", "auto", "crypto engine: auto or tjfoc")
 	demoFlags(cmd, &o)
 	return cmd

@@ -45,7 +45,7 @@ in production.`,
 }
 
 func newTrialStart(t *trial.Trial) *cobra.Command {
-	var synthetic bool
+	var synthetic, standby bool
 	cmd := cli.New(&cobra.Command{
 		Use:   "start",
 		Short: "Create the trial if needed, and start its nodes in the background",
@@ -55,13 +55,16 @@ keep their data until you delete the directory.
 A trial accepts either real identity numbers or, with --synthetic, only those with a wrong check
 character. Repeat the command with --synthetic or --synthetic=false to switch.`,
 		Example: "  xinqiao trial start",
-		RunE:    func(cmd *cobra.Command, _ []string) error { return trialError(startTrial(cmd, t, synthetic)) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return trialError(startTrial(cmd, t, synthetic, standby))
+		},
 	}, cli.OutputFlag)
 	cmd.Flags().BoolVar(&synthetic, "synthetic", false, "accept only synthetic identity numbers, as in the sample file")
+	cmd.Flags().BoolVar(&standby, "standby", false, "give the holder a second host, which takes over if the first fails")
 	return cmd
 }
 
-func startTrial(cmd *cobra.Command, t *trial.Trial, synthetic bool) error {
+func startTrial(cmd *cobra.Command, t *trial.Trial, synthetic, standby bool) error {
 	exe, err := os.Executable()
 	if err != nil {
 		return err
@@ -81,7 +84,10 @@ func startTrial(cmd *cobra.Command, t *trial.Trial, synthetic bool) error {
 	if err != nil {
 		return err
 	}
-	if err := t.Start(cmd.Context(), exe); err != nil {
+	if err = t.Start(cmd.Context(), exe); err == nil && standby && !t.HasStandby() {
+		err = t.AddStandby(cmd.Context(), exe)
+	}
+	if err != nil {
 		return cli.Hint(err, "fix this and repeat the command, or stop the other nodes: xinqiao trial stop")
 	}
 	return printTrial(cmd, t)
@@ -94,12 +100,16 @@ func printTrial(cmd *cobra.Command, t *trial.Trial) error {
 		URL        string        `json:"url"`
 	}
 	var members []member
-	for _, dept := range trial.Departments() {
-		url, err := t.URL(dept)
+	for _, host := range t.Hosts() {
+		url, err := t.URL(host)
 		if err != nil {
 			return err
 		}
-		members = append(members, member{dept, t.Config(dept), url})
+		dept := host
+		if host == trial.SecondHost {
+			dept = trial.Holder
+		}
+		members = append(members, member{dept, t.Config(host), url})
 	}
 	err := cli.Show(cmd, members, func(w io.Writer) {
 		cli.Header(cmd, w, "DEPARTMENT\tCONFIGURATION\tAPI")
@@ -110,6 +120,19 @@ func printTrial(cmd *cobra.Command, t *trial.Trial) error {
 	cli.Notef(cmd, "The nodes run until xinqiao trial stop%s. Next, add a CSV or .xlsx file:\n"+
 		"  xinqiao item add my/item --config %s --file FILE\n", render.TrialDirFlag(t),
 		cli.Visible(t.Config(trial.Holder)))
+	if err != nil || !t.HasStandby() {
+		return err
+	}
+	active, err := t.ActiveHolder(cmd.Context())
+	if err != nil {
+		return err
+	}
+	pid, err := t.PID(active)
+	if err == nil {
+		cli.Notef(cmd, "The holder's active host is %s. To try a takeover, kill it and repeat xinqiao trial ask:\n"+
+			"  kill -9 %d\nThen xinqiao trial start%s brings it back as the standby.\n",
+			cli.Visible(t.Config(active)), pid, render.TrialDirFlag(t))
+	}
 	return err
 }
 

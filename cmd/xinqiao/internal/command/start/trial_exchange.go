@@ -27,13 +27,17 @@ import (
 type trialItem struct {
 	exchange.CatalogueItem
 	views []exchange.View
+	host  exchange.Dept // the holder's active one
 }
 
 func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialItem, err error) {
 	if err := t.Check(); err != nil {
 		return item, trialError(err)
 	}
-	cfg, err := cli.LoadNode(t.Config(trial.Holder))
+	if item.host, err = t.ActiveHolder(cmd.Context()); err != nil {
+		return item, err
+	}
+	cfg, err := cli.LoadNode(t.Config(item.host))
 	if err != nil {
 		return item, err
 	} else if !cfg.Runs() {
@@ -89,14 +93,14 @@ request. Repeat the command after you edit the rule.`,
 			if err != nil {
 				return err
 			}
-			ctx, config := cmd.Context(), t.Config(trial.Holder)
+			ctx, config := cmd.Context(), t.Config(item.host)
 			if err := adminKeys(t.AdminKeys(trial.Holder)).signAll(ctx, t.Run, config); err != nil {
 				return err
 			}
 			if _, err := t.Run(ctx, "", "item", "publish", "--config", config); err != nil {
 				return err
 			}
-			if err := t.Grant(ctx, item.Item, item.views); err != nil {
+			if err := t.Grant(ctx, item.host, item.Item, item.views); err != nil {
 				return err
 			}
 			cli.Notef(cmd, "Signed, published and granted %s. Next, with an identifier from your file:\n"+
