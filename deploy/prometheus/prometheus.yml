@@ -21,5 +21,6 @@ scrape_configs:
     static_configs:
       # One entry for each node: its web address, by a name that its certificate has, and its department ID.
       # Your own node is enough, because it reports on the other members.
+      # With a standby, list both hosts in one entry, not their shared address: ["host1:8443", "host2:8443"].
       - targets: ["node.minzheng.example:8443"]
         labels: {department: minzheng}

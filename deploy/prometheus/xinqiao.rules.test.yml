@@ -921,3 +921,107 @@ tests:
               summary: "Node minzheng:8443: some requests are denied because of faults in a source's data"
               summary_zh: "节点 minzheng:8443：数据源中的数据有误，部分查询会被拒绝"
               runbook: deploy/runbooks/XinqiaoSourceData.md
+
+  - name: a healthy pair with backups on one host raises no alert
+    interval: 1m
+    input_series:
+      - series: xinqiao_raft_leader{instance="a", job="xinqiao", department="minzheng"}
+        values: 1x70
+      - series: xinqiao_standby_active{instance="a", job="xinqiao", department="minzheng"}
+        values: 1x70
+      - series: xinqiao_standby_active{instance="b", job="xinqiao", department="minzheng"}
+        values: 0x70
+      - series: xinqiao_standby_paired{instance="a", job="xinqiao", department="minzheng"}
+        values: 1x70
+      - series: xinqiao_standby_paired{instance="b", job="xinqiao", department="minzheng"}
+        values: 1x70
+      - series: xinqiao_standby_exports_outdated{instance="b", job="xinqiao", department="minzheng"}
+        values: 0x70
+      - series: xinqiao_ready{instance="b", job="xinqiao", department="minzheng", check="active"}
+        values: 0x70
+      - series: xinqiao_backup_last_success_timestamp_seconds{instance="a", job="xinqiao", department="minzheng"}
+        values: 0x70
+      - series: xinqiao_backup_last_success_timestamp_seconds{instance="b", job="xinqiao", department="minzheng"}
+        values: -100000x70
+    promql_expr_test:
+      - eval_time: 70m
+        expr: ALERTS
+        exp_samples: []
+
+  - name: a standby's other checks count, and another department's backup does not
+    interval: 1m
+    input_series:
+      - series: xinqiao_raft_leader{instance="a", job="xinqiao", department="minzheng"}
+        values: 1x70
+      - series: xinqiao_standby_active{instance="a", job="xinqiao", department="minzheng"}
+        values: 1x70
+      - series: xinqiao_standby_active{instance="b", job="xinqiao", department="minzheng"}
+        values: 0x70
+      - series: xinqiao_ready{instance="b", job="xinqiao", department="minzheng", check="active"}
+        values: 0x70
+      - series: xinqiao_ready{instance="b", job="xinqiao", department="minzheng", check="keys"}
+        values: 0x70
+      - series: xinqiao_backup_last_success_timestamp_seconds{instance="a", job="xinqiao", department="minzheng"}
+        values: -100000x70
+      - series: xinqiao_backup_last_success_timestamp_seconds{instance="b", job="xinqiao", department="minzheng"}
+        values: -100000x70
+      - series: xinqiao_standby_active{instance="c", job="xinqiao", department="gongan"}
+        values: 1x70
+      - series: xinqiao_backup_last_success_timestamp_seconds{instance="c", job="xinqiao", department="gongan"}
+        values: 0x70
+    promql_expr_test:
+      - eval_time: 70m
+        expr: count by (alertname, check) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="XinqiaoNotReady", check="keys"}', value: 1}
+          - {labels: '{alertname="XinqiaoBackupOld"}', value: 2}
+
+  - name: a pair is unpaired, and then loses its active host
+    interval: 1m
+    input_series:
+      - series: xinqiao_standby_active{instance="a", job="xinqiao", department="minzheng"}
+        values: 1x6 stale
+      - series: xinqiao_standby_paired{instance="a", job="xinqiao", department="minzheng"}
+        values: 0x6 stale
+      - series: xinqiao_standby_active{instance="b", job="xinqiao", department="minzheng"}
+        values: 0x9
+      - series: xinqiao_standby_paired{instance="b", job="xinqiao", department="minzheng"}
+        values: 0x9
+      - series: xinqiao_standby_active{instance="c", job="xinqiao", department="gongan"}
+        values: 1x9
+    alert_rule_test:
+      - {eval_time: 4m, alertname: XinqiaoStandbyUnpaired}
+      - eval_time: 5m
+        alertname: XinqiaoStandbyUnpaired
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, job: xinqiao, department: minzheng}
+            exp_annotations:
+              summary: "Node a has no paired standby: losing this host would lose data"
+              summary_zh: "节点 a 没有已配对的备用主机：本机损坏将丢失数据"
+              runbook: deploy/runbooks/XinqiaoStandbyUnpaired.md
+      - {eval_time: 7m30s, alertname: XinqiaoNoActiveHost}
+      - eval_time: 8m
+        alertname: XinqiaoNoActiveHost
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: b, job: xinqiao, department: minzheng}
+            exp_annotations:
+              summary: "Node b: neither host of its department serves"
+              summary_zh: "节点 b：本部门的两台主机均未提供服务"
+              runbook: deploy/runbooks/XinqiaoNoActiveHost.md
+
+  - name: an export does not reach the standby
+    interval: 1m
+    input_series:
+      - series: xinqiao_standby_exports_outdated{instance="b", job="xinqiao", department="minzheng"}
+        values: 1x30 0
+    alert_rule_test:
+      - {eval_time: 29m, alertname: XinqiaoStandbyExportsOutdated}
+      - eval_time: 30m
+        alertname: XinqiaoStandbyExportsOutdated
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b, job: xinqiao, department: minzheng}
+            exp_annotations:
+              summary: "Node b: exports are missing or older than the active host's"
+              summary_zh: "节点 b：导出文件缺失，或旧于主用主机上的文件"
+              runbook: deploy/runbooks/XinqiaoStandbyExportsOutdated.md
+      - {eval_time: 31m, alertname: XinqiaoStandbyExportsOutdated}

@@ -4,7 +4,7 @@
 groups:
   - name: xinqiao
     rules:
-      # A department is unavailable while its one node is down. A normal restart takes less than 30 seconds.
+      # Without a standby, a department is unavailable while its node is down. A restart takes less than 30 seconds.
       - alert: XinqiaoNodeDown
         expr: up{job="xinqiao"} == 0
         for: 30s
@@ -55,7 +55,9 @@ groups:
 
       # A node that has a leader can still be unable to exchange, for example without its key or a cosigning quorum.
       - alert: XinqiaoNotReady
-        expr: xinqiao_ready == 0 unless on (job, instance) xinqiao_raft_leader == 0
+        expr: >-
+          xinqiao_ready == 0 unless on (job, instance) xinqiao_raft_leader == 0
+          unless (xinqiao_ready{check="active"} and on (job, instance) xinqiao_standby_active == 0)
         for: 1m
         labels:
           severity: critical
@@ -63,6 +65,39 @@ groups:
           summary: "Node {{ $labels.instance }} is not ready: the check {{ $labels.check }} fails"
           summary_zh: "节点 {{ $labels.instance }} 未就绪：{{ $labels.check }} 检查未通过"
           runbook: deploy/runbooks/XinqiaoNotReady.md
+
+      # A takeover needs less than 30 seconds.
+      - alert: XinqiaoNoActiveHost
+        expr: xinqiao_standby_active == 0 unless on (job, department) xinqiao_standby_active == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Node {{ $labels.instance }}: neither host of its department serves"
+          summary_zh: "节点 {{ $labels.instance }}：本部门的两台主机均未提供服务"
+          runbook: deploy/runbooks/XinqiaoNoActiveHost.md
+
+      # Longer than a restart of the standby.
+      - alert: XinqiaoStandbyUnpaired
+        expr: xinqiao_standby_paired == 0 and xinqiao_standby_active == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }} has no paired standby: losing this host would lose data"
+          summary_zh: "节点 {{ $labels.instance }} 没有已配对的备用主机：本机损坏将丢失数据"
+          runbook: deploy/runbooks/XinqiaoStandbyUnpaired.md
+
+      # The delay leaves time to deliver an export to both hosts.
+      - alert: XinqiaoStandbyExportsOutdated
+        expr: xinqiao_standby_exports_outdated > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: exports are missing or older than the active host's"
+          summary_zh: "节点 {{ $labels.instance }}：导出文件缺失，或旧于主用主机上的文件"
+          runbook: deploy/runbooks/XinqiaoStandbyExportsOutdated.md
 
       # Longer than the restart of one node.
       - alert: XinqiaoNoSpareNode
@@ -104,8 +139,13 @@ groups:
           runbook: deploy/runbooks/XinqiaoAPISlow.md
 
       # The timer runs nightly, so 26 hours mean a missed run. The metric is 0 if no backup is recorded.
+      # A backup on either host of a pair counts for both.
       - alert: XinqiaoBackupOld
-        expr: time() - xinqiao_backup_last_success_timestamp_seconds > 26 * 3600
+        expr: >-
+          time() - xinqiao_backup_last_success_timestamp_seconds > 26 * 3600
+          unless on (job, department)
+          (time() - xinqiao_backup_last_success_timestamp_seconds{department!=""} <= 26 * 3600
+            and xinqiao_standby_active)
         for: 1h
         labels:
           severity: warning

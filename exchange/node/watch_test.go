@@ -38,6 +38,7 @@ func metricsAsDocumented(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	doc = regexp.MustCompile("(?m)^. `xinqiao_standby_.*").ReplaceAll(doc, nil) // TestTrialTakeover has a standby
 	table := func(re *regexp.Regexp, text []byte) map[string]string {
 		found := map[string]string{}
 		for _, m := range re.FindAllSubmatch(text, -1) {
