@@ -35,13 +35,18 @@ type ClusterStatus struct {
 	WebCertificateExpires time.Time      `json:"webCertificateExpires"`
 	LastBackup            *time.Time     `json:"lastBackup"` // nil if none is recorded
 	Members               []MemberStatus `json:"members"`    // by department, this node included
+
+	// Standby is set on each host of a department that has two. A standby is never Ready; a healthy one has no Problems.
+	Standby *PairStatus `json:"standby,omitempty"`
+	// ConfigWriteError says why such a host could not store the other's configuration.
+	ConfigWriteError string `json:"configWriteError,omitempty"`
 }
 
 // MemberStatus is what a node knows about one member.
 type MemberStatus struct {
 	Department exchange.Dept `json:"department"`
 	Voter      bool          `json:"voter"` // in the Raft configuration
-	Raft       string        `json:"raft"`  // the addresses at which other nodes reach it, as the ledger has them
+	Raft       string        `json:"raft"`  // the addresses of its active host, as the ledger has them
 	Peer       string        `json:"peer"`
 	// CertificateExpires is the earlier expiry of its signing and encryption certificates; zero if they are withdrawn.
 	CertificateExpires time.Time `json:"certificateExpires,omitzero"`

@@ -11,6 +11,9 @@ import (
 
 // Backup writes a backup of the running node to w. Half a backup, after an error, does not open.
 func (n *Node) Backup(ctx context.Context, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
+	if n.pair.active != nil {
+		maintain.BeginBackup(n.host, n.pair.active.Update)
+	}
 	return maintain.WriteBackup(ctx, n.host, r, w, n.cluster.Replica.Place)
 }
 

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange/node/internal/maintain"
 )
 
-// Reasons of Doctor's findings about expiry, membership and quorums.
+// Reasons of Doctor's findings about expiry, membership, quorums and the standby.
 const (
 	ReasonExpiry      = maintain.ReasonExpiry
 	ReasonCertHost    = maintain.ReasonCertHost
@@ -20,6 +20,9 @@ const (
 	ReasonRejected    = maintain.ReasonRejected
 	ReasonNoWitnesses = maintain.ReasonNoWitnesses
 	ReasonNoTolerance = maintain.ReasonNoTolerance
+	ReasonUnpaired    = maintain.ReasonUnpaired
+	ReasonStandby     = maintain.ReasonStandby
+	ReasonConfigWrite = maintain.ReasonConfigWrite
 )
 
 // check is one condition of readiness.

@@ -11,6 +11,10 @@ intro:
 
     Unknown and duplicate keys are errors. Paths are relative to the file. In the tables, `[]` stands for a list
     element and `*` for a map key. A nested key is required only if its parent is present.
+
+    A department with a [standby](../operate/standby.md) has the same file on both hosts. What differs is in
+    `this-host.yaml` beside it, which `xinqiao standby add` writes: `host` (1 or 2), and `listen` and `advertise`, which
+    replace the keys below. It is neither replicated nor backed up. Without it, a host is host 1.
   zh: |
     # 配置参考
 
@@ -21,6 +25,10 @@ intro:
 
     未知或重复的配置项会报错。相对路径以配置文件所在目录为起点。表中 `[]` 表示列表元素，`*` 表示映射的键。
     下级配置项仅在上级存在时才是必填项。
+
+    设有[备用主机](../operate/standby.zh-CN.md)的部门，两台主机的配置文件相同。不同之处写在同目录的 `this-host.yaml` 中，
+    由 `xinqiao standby add` 生成：`host`（1 或 2），以及取代下列同名配置项的 `listen` 和 `advertise`。
+    该文件不复制也不备份；没有它的主机是主机 1。
 sections:
   - title: {en: Identity and keys, zh: 身份与密钥}
     keys:

@@ -15,6 +15,16 @@ func For(r node.Reason) (a Advice, ok bool) {
 var adviceByReason = map[node.Reason]Advice{
 	node.ReasonConfig: {"配置无法使用", "按提示修改配置文件；范例见 xinqiao manual config/node.yaml",
 		"invalid configuration", "fix the reported error; see the example in xinqiao manual config/node.yaml"},
+	node.ReasonUnpaired: {"两台主机未配对，不会自动接管", "确认两台主机都在运行；见 xinqiao standby status --config FILE",
+		"the hosts are not paired, so neither takes over",
+		"check that both are running; see xinqiao standby status --config FILE"},
+	node.ReasonStandby: {"主机存在问题", "见 xinqiao manual operate/standby",
+		"a host has a problem", "see xinqiao manual operate/standby"},
+	node.ReasonConfigWrite: {"本机作为备用主机时无法保存配置",
+		"让服务用户可以写入该目录；使用 systemd 时运行 ln -sfn /etc/xinqiao /etc/xinqiao/replicated，再重启服务",
+		"as a standby, this host cannot store the configuration",
+		"let the service user write to the directory; with systemd, run " +
+			"ln -sfn /etc/xinqiao /etc/xinqiao/replicated and restart the service"},
 	node.ReasonGenesis: {"创世文件缺失或不成立", "向主管部门重新索取 genesis.json，并用电话核对其 SM3",
 		"the genesis file is missing or invalid",
 		"get genesis.json from the sharing authority and confirm its SM3 by telephone"},

@@ -22,8 +22,6 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/internal/privacy/recovery"
-	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
@@ -129,6 +127,9 @@ func Backup(ctx context.Context, c host.Config, r admin.BackupRequest, w io.Writ
 		err = h.OpenStore()
 	}
 	if err == nil {
+		err = beginStoppedBackup(h)
+	}
+	if err == nil {
 		s, err = WriteBackup(ctx, h, r, w, func(at uint64) (replica.Place, error) { return replica.PlaceOf(host.RaftDir(c), at) })
 	}
 	if errors.Is(err, store.ErrLocked) || errors.Is(err, replica.ErrLocked) {
@@ -141,13 +142,6 @@ func Backup(ctx context.Context, c host.Config, r admin.BackupRequest, w io.Writ
 // later one of the local records, as a crash leaves them: the last entries then come from other nodes, and every record
 // that belongs to the earlier ones is there. Half a backup, after an error, does not open.
 func WriteBackup(ctx context.Context, h *host.Host, r admin.BackupRequest, w io.Writer, place func(uint64) (replica.Place, error)) (s admin.Saved, err error) {
-	state, err := recovery.NewRecord(recordsOf(h)).State()
-	if err == nil && !state.Pending { // a restored node needs its backup's epoch until it has reconciled
-		err = licence.BeginBackup(recordsOf(h), h.Clock())
-	}
-	if err != nil { // a node with a full disk must still be saved
-		h.Log.Warn("failed to note the backup; restoring it may put licence items on hold", "err", err)
-	}
 	at, err := choosePosition(ctx, h)
 	if err != nil {
 		return s, err

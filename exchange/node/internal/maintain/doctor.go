@@ -101,7 +101,7 @@ const (
 func Reasons() []Reason {
 	return []Reason{ReasonConfig, ReasonGenesis, ReasonSecretOpen, ReasonKeyring, ReasonKeyringMode, ReasonPassphrase, ReasonAgent, ReasonCert,
 		ReasonCertForeign, ReasonCertKey, ReasonCertEnded, ReasonCertEnds, ReasonCRL, ReasonOwnFiles, ReasonSource, ReasonSourceSilent, ReasonUnsigned, ReasonRulesEnd, ReasonDataWrite,
-		ReasonRestoreHold,
+		ReasonRestoreHold, ReasonUnpaired, ReasonStandby, ReasonConfigWrite,
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
@@ -133,13 +133,15 @@ type doctor struct {
 	recorded  governance.Membership // the members in a stopped node's ledger
 	witnesses []exchange.Dept       // and its witnesses
 	issuers   [][]byte              // the CAs that a running node knows
+
+	activePeers map[exchange.Dept]string // the active hosts' addresses in this node's ledger
 }
 
 // Doctor looks at everything that the node of a configuration file needs, whether it runs
 // or not, and changes nothing. It goes on where it can: one thing that is not well does
 // not hide another.
 func Doctor(ctx context.Context, path string, o host.Options) []Finding {
-	d := &doctor{clock: o.Clock, log: o.Log}
+	d := &doctor{clock: o.Clock, log: o.Log, activePeers: map[exchange.Dept]string{}}
 	var err error
 	if d.cfg, err = host.Load(path); err != nil {
 		d.add("config", FindingFail, ReasonConfig, err.Error())

@@ -27,6 +27,15 @@ func (d *doctor) runningHealth(ctx context.Context) {
 		d.expiries(s.Expiries)
 		d.quorums(s.AvailableWitnesses, s.Witnesses, s.FailureTolerance)
 	}
+	for _, m := range s.Members {
+		d.activePeers[m.Department] = m.Peer
+	}
+	if s.Standby != nil {
+		d.pairing(*s.Standby)
+	}
+	if s.ConfigWriteError != "" { // the service's sandbox may forbid what this process can do
+		d.add("config write", FindingFail, ReasonConfigWrite, s.ConfigWriteError)
+	}
 }
 
 // stoppedHealth reports a stopped node's expiries, and compares its keys with its ledger if that is open.
@@ -36,8 +45,14 @@ func (d *doctor) stoppedHealth(ctx context.Context, h *host.Host) {
 		d.add("expiry", FindingWarn, ReasonConfig, err.Error())
 	}
 	d.expiries(expiry.New(h, nil, func() []api.System { return systems }).List(ctx))
+	if host.HasLocal(d.cfg) || d.recorded.Members[d.cfg.Department].Standby.Peer != "" {
+		d.judge("config write", CheckConfigWritable(d.cfg), ReasonConfigWrite, host.ConfigFile(d.cfg))
+	}
 	if h.Ledger == nil {
 		return
+	}
+	for dept, m := range d.recorded.Members {
+		d.activePeers[dept] = m.Addresses(h.ActiveHost(dept)).Peer
 	}
 	d.witnesses = h.Ledger.AppliedWitnesses()
 	if h.Withdrawn() {

@@ -96,7 +96,7 @@ func (d *doctor) peers(ctx context.Context, id *host.Identity) {
 			Address: func(dept exchange.Dept) (string, bool) { m, ok := members[dept]; return m.Peer, ok }})
 	}
 	members := known.Members
-	first := reach(members)
+	first := reach(d.atActiveHosts(ctx, members))
 	defer first.Close()
 	for _, dept := range slices.Sorted(maps.Keys(members)) { // who belongs to the ledger now
 		within, cancel := context.WithTimeout(ctx, reachWithin)
@@ -112,6 +112,7 @@ func (d *doctor) peers(ctx context.Context, id *host.Identity) {
 			d.add("address", FindingWarn, ReasonAddress, err.Error())
 		}
 	}
+	members = d.atActiveHosts(ctx, members)
 	client := reach(members)
 	defer client.Close()
 	answers := d.ask(ctx, client, members)
@@ -330,7 +331,7 @@ func (d *doctor) running(ctx context.Context, id *host.Identity) {
 	for _, c := range checks {
 		if !c.OK && c.Name == "membership" {
 			d.add(c.Name, FindingFail, ReasonWithdrawn, string(d.cfg.Department))
-		} else if !c.OK {
+		} else if !c.OK && c.Name != "active" { // pairing reports a host that does not serve
 			d.add("node "+c.Name, FindingFail, ReasonNotReady, c.Why)
 		}
 	}

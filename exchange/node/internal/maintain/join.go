@@ -216,7 +216,7 @@ func (j *Joining) admitted(c host.Config, in Invitation, a *governance.Anchors, 
 	} else if listed, ok := j.listed.Certs[c.Department]; ok && !founding && !hasLedger(c) {
 		member, signed, j.Ordered = j.listed.Members[c.Department], listed, true
 	}
-	if !j.Founding && !j.Ordered {
+	if !j.Founding && !j.Ordered || host.HasLocal(c) && len(in.Order) == 0 { // a standby is signed after the admission
 		return nil
 	}
 	j.Vote = member.Voter
@@ -273,6 +273,15 @@ func readAdmission(a *governance.Anchors, raw []byte, dept exchange.Dept) (m led
 // reachWithin bounds one attempt to reach a member.
 const reachWithin = 2 * time.Second
 
+// listening reports whether anything accepts connections at addr, which may be empty.
+func listening(ctx context.Context, addr string) bool {
+	conn, err := (&net.Dialer{Timeout: reachWithin}).DialContext(ctx, "tcp", addr)
+	if err == nil {
+		_ = conn.Close() // nothing was sent
+	}
+	return err == nil
+}
+
 // Reach fills in which members of the genesis answer at their addresses, and fails if
 // this node's own addresses cannot be listened on, or when nobody answers a
 // department that joins a running ledger. The leader comes to a new node by itself;
@@ -292,23 +301,12 @@ func (j *Joining) Reach(ctx context.Context, c host.Config, genesis []byte, now 
 		}
 	}
 	maps.Copy(a.Members, j.listed.Members)
-	var d net.Dialer
 	for dept, m := range a.Members {
 		if dept == c.Department {
 			continue
 		}
-		ok := true
-		for _, addr := range []string{m.Raft, m.Peer} {
-			within, cancel := context.WithTimeout(ctx, reachWithin)
-			conn, err := d.DialContext(within, "tcp", addr)
-			cancel()
-			if err != nil {
-				ok = false
-				continue
-			}
-			_ = conn.Close() // nothing was sent
-		}
-		if ok {
+		if listening(ctx, m.Raft) && listening(ctx, m.Peer) ||
+			listening(ctx, m.Standby.Raft) && listening(ctx, m.Standby.Peer) {
 			j.Reached = append(j.Reached, string(dept))
 		} else {
 			j.Unreachable = append(j.Unreachable, string(dept))

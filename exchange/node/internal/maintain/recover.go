@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"net"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -47,6 +46,9 @@ func recoverLedger(ctx context.Context, h *host.Host, order []byte) (rec ledger.
 	h.Ledger.Start(nobody{})
 	if rec, err = checkRecovery(ctx, h, order); err != nil {
 		return rec, err
+	}
+	if h.Roles().Active != host.Number(h.Config) {
+		return rec, fmt.Errorf("%w: %w", governance.ErrRecovery, ledger.ErrFenced)
 	}
 	if err := h.OpenPeers(); err != nil {
 		return rec, err
@@ -132,13 +134,10 @@ func checkRecovery(ctx context.Context, h *host.Host, order []byte) (ledger.Reco
 // anything listens where they should be: whoever is there could go on beside this node.
 func noneAnswers(ctx context.Context, h *host.Host, lost []exchange.Dept) error {
 	members := h.Members()
-	d := net.Dialer{Timeout: reachWithin} // each: a silent address must not hide the next
 	for _, dept := range lost {
-		for _, addr := range []string{members[dept].Raft, members[dept].Peer} {
-			conn, err := d.DialContext(ctx, "tcp", addr)
-			if err == nil {
-				return errors.Join(fmt.Errorf("%w: %s is still listening at %s",
-					governance.ErrNotLost, dept, addr), conn.Close())
+		for _, addr := range governance.HostAddresses(members[dept]) {
+			if listening(ctx, addr) {
+				return fmt.Errorf("%w: %s is still listening at %s", governance.ErrNotLost, dept, addr)
 			}
 		}
 	}

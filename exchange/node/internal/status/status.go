@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/peer"
+	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 )
 
@@ -79,6 +80,22 @@ func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
 	return s, nil
 }
 
+// ReportWithPair is Report with the state of the department's hosts, if it has two.
+func (m *Monitor) ReportWithPair(ctx context.Context, pair admin.PairStatus) (admin.ClusterStatus, error) {
+	s, err := m.Report(ctx)
+	if pair.Other == nil && m.host.Mode != host.Passive {
+		return s, err
+	}
+	if s.Standby = &pair; pair.Redundant() && pair.This.State == admin.HostStandby {
+		s.Problems = slices.DeleteFunc(s.Problems, func(p string) bool { return p == ledger.ErrFenced.Error() })
+		s.ProblemKeys = m.problemKeys(s.Problems)
+	}
+	if err := maintain.CheckConfigWritable(m.host.Config); err != nil {
+		s.ConfigWriteError = err.Error()
+	}
+	return s, err
+}
+
 // LastBackup returns the time of the last successful backup, or the zero time.
 func (m *Monitor) LastBackup() time.Time {
 	at, err := maintain.LastBackup(m.host.Config)
@@ -111,7 +128,9 @@ func (m *Monitor) survey(ctx context.Context, members []admin.MemberStatus) []ad
 	survey(ctx, members, func(ctx context.Context, dept exchange.Dept) (peer.Status, error) {
 		if dept == m.host.Config.Department {
 			m.host.ProbeKeys(ctx)
-			return m.self(), nil
+			if m.host.Roles().Active == host.Number(m.host.Config) { // a standby asks the active host
+				return m.self(), nil
+			}
 		}
 		return m.host.Peers.Status(ctx, dept)
 	})
@@ -135,8 +154,9 @@ func (m *Monitor) members(depts []exchange.Dept) []admin.MemberStatus {
 		if _, ok := admitted[dept]; !ok {
 			continue
 		}
+		at := admitted[dept].Addresses(m.host.ActiveHost(dept))
 		list = append(list, admin.MemberStatus{Department: dept, Voter: votes[dept],
-			Raft: admitted[dept].Raft, Peer: admitted[dept].Peer, CannotSign: m.host.Ledger.CheckSigner(dept) != nil})
+			Raft: at.Raft, Peer: at.Peer, CannotSign: m.host.Ledger.CheckSigner(dept) != nil})
 	}
 	return list
 }

@@ -102,8 +102,11 @@ func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error 
 			continue
 		}
 		value := f.Value
+		if f.Reason == node.ReasonStandby {
+			value = translateProblem(cmd, value)
+		}
 		if row.Why != "" {
-			value = row.Why + " (" + f.Value + ")"
+			value = row.Why + " (" + value + ")"
 		}
 		state := states[f.State].In(language)
 		if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s  %-14s %s\n", state, f.Check, cli.OneLine(value)); err != nil {

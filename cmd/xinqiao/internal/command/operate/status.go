@@ -73,11 +73,16 @@ func fetchStatus(ctx context.Context, cfg node.Config) (admin.ClusterStatus, err
 func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 	if s.Ready {
 		cli.Printf(cmd, w, "Node\t%s, ready\n", s.Department)
+	} else if s.Standby != nil && len(s.Problems) == 0 {
+		cli.Printf(cmd, w, "Node\t%s, ready to take over\n", s.Department)
 	} else {
 		cli.Printf(cmd, w, "Node\t%s, NOT READY\n", s.Department)
 	}
 	for i, problem := range s.Problems {
 		fmt.Fprintf(w, "\t%s\n", cli.OneLine(cli.LocaleOf(cmd).Field(problem, s.ProblemKeys[i])))
+	}
+	if s.Standby != nil {
+		printPair(cmd, w, *s.Standby)
 	}
 	if s.Leader == "" {
 		cli.Printf(cmd, w, "Leader\tnone\n")
