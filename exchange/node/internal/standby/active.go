@@ -114,6 +114,7 @@ func (a *Active) Run(running, linked context.Context) {
 
 // forgetPair lets a host whose standby was removed start at once again.
 func (a *Active) forgetPair() {
+	a.problem.set(nil)
 	if p, _ := readPosition(a.host); p.exists() {
 		_ = a.host.Store.Delete(store.KindStandby, []byte(positionKey)) // a failed write stops the node
 	}
