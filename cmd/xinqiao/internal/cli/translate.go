@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 )
 
 // Errorf is fmt.Errorf for an error that is translated when it is printed. The format is its key in the catalogue.
@@ -36,6 +37,10 @@ func (l *Locale) Translate(err error) string {
 		return l.Translate(e.err)
 	case *hintError:
 		return strings.TrimRight(l.Translate(e.err), "\n") + "\n" + l.Translate(e.hint)
+	case *admin.Error:
+		if text, ok := strings.CutPrefix(e.Message, string(exchange.CodeStandby)+" "); ok {
+			return string(exchange.CodeStandby) + " " + l.Chain(text)
+		}
 	case *fs.PathError:
 		return l.Translate(pathError(e))
 	case interface{ Unwrap() []error }:
@@ -48,6 +53,17 @@ func (l *Locale) Translate(err error) string {
 		}
 	}
 	return l.Text(err.Error())
+}
+
+// Chain translates an error of the form "step: cause" that has passed between a department's hosts as plain text.
+func (l *Locale) Chain(text string) string {
+	step, cause, _ := strings.Cut(text, ": ")
+	for _, verb := range []string{"%w", "%s"} {
+		if key := step + ": " + verb; cause != "" && l.Text(key) != key {
+			return strings.Replace(l.Text(key), verb, l.Chain(cause), 1)
+		}
+	}
+	return l.Text(text)
 }
 
 func (l *Locale) format(m *exchange.Message) string {

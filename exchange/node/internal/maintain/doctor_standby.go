@@ -39,8 +39,8 @@ func (d *doctor) pairing(s admin.PairStatus) {
 	default:
 		d.add("standby", FindingFail, ReasonUnpaired, value)
 	}
-	for _, h := range s.Hosts() {
-		if h.Problem != "" {
+	for i, h := range s.Hosts() {
+		if h.Problem != "" && (i == 0 || h.Problem != s.This.Problem) {
 			d.add(fmt.Sprintf("host %d", h.Host), FindingWarn, ReasonStandby, h.Problem)
 		}
 	}

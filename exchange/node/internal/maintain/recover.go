@@ -47,9 +47,6 @@ func recoverLedger(ctx context.Context, h *host.Host, order []byte) (rec ledger.
 	if rec, err = checkRecovery(ctx, h, order); err != nil {
 		return rec, err
 	}
-	if h.Roles().Active != host.Number(h.Config) {
-		return rec, fmt.Errorf("%w: %w", governance.ErrRecovery, ledger.ErrFenced)
-	}
 	if err := h.OpenPeers(); err != nil {
 		return rec, err
 	}

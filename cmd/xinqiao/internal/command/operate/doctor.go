@@ -103,7 +103,7 @@ func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error 
 		}
 		value := f.Value
 		if f.Reason == node.ReasonStandby {
-			value = translateProblem(cmd, value)
+			value = cli.LocaleOf(cmd).Chain(value)
 		}
 		if row.Why != "" {
 			value = row.Why + " (" + value + ")"

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -49,7 +48,7 @@ func runStandbyStatus(cmd *cobra.Command, _ []string) error {
 				complete = cli.LocalTimestamp(h.CompleteAt)
 			}
 			cli.Row(w, h.Host, hostState(cmd, h), cli.Dash(h.Peer), cli.Dash(h.Version), complete,
-				cli.Dash(cli.OneLine(translateProblem(cmd, h.Problem))))
+				cli.Dash(cli.OneLine(cli.LocaleOf(cmd).Chain(h.Problem))))
 		}
 	})
 	switch {
@@ -71,15 +70,6 @@ func printPair(cmd *cobra.Command, w io.Writer, s admin.PairStatus) {
 
 func hostState(cmd *cobra.Command, h admin.HostStatus) string {
 	return cli.LocaleOf(cmd).Text(string(h.State))
-}
-
-// translateProblem translates a chain of errors that has passed between the hosts as plain text.
-func translateProblem(cmd *cobra.Command, text string) string {
-	l := cli.LocaleOf(cmd)
-	if step, cause, ok := strings.Cut(text, ": "); ok && l.Text(text) == text {
-		return strings.Replace(l.Text(step+": %w"), "%w", translateProblem(cmd, cause), 1)
-	}
-	return l.Text(text)
 }
 
 func runStandbySwitch(cmd *cobra.Command, _ []string) error {
