@@ -454,7 +454,8 @@ func (l *Ledger) comparedWith() []exchange.Dept {
 	if slices.Contains(list, l.cfg.Self) {
 		list = l.state.members()
 	}
-	return slices.DeleteFunc(list, func(d exchange.Dept) bool { return d == l.cfg.Self })
+	// A standby also asks its own department's active host, which may be the only witness.
+	return slices.DeleteFunc(list, func(d exchange.Dept) bool { return d == l.cfg.Self && !l.fenced() })
 }
 
 // lookAgain weighs the heads that this node has caught up with.
