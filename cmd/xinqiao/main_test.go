@@ -63,6 +63,8 @@ func TestOutput(t *testing.T) {
 		"sm open":            "writes what was sealed",
 		"sm seal":            "writes a file as openssl does",
 		"sm sign":            "writes a file as openssl does",
+		"standby add":        "writes files and prints instructions",
+		"standby switch":     "says it by its exit code",
 		"trial stop":         "changes nothing that can be shown",
 		"sm verify":          "says it by its exit code",
 	}

@@ -151,13 +151,11 @@ func (f *standbyFlags) prepareStart(cmd *cobra.Command) error {
 		cli.Outf(cmd, start, f.out, "xinqiao serve --config "+filepath.Join(f.out, filepath.Base(config)))
 		return err
 	}
-	if err := os.Symlink(packagedDir, filepath.Join(f.out, writableLink)); err != nil {
+	if err := os.Symlink(packagedDir, filepath.Join(packagedDir, writableLink)); err == nil {
+		cli.Outf(cmd, "On this host:\n  %s\n", "systemctl restart xinqiao")
+	} else if !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	cli.Outf(cmd, start, f.out, "cp -a "+f.out+"/. "+packagedDir+"\n  systemctl enable --now xinqiao")
-	if err = os.Symlink(packagedDir, filepath.Join(packagedDir, writableLink)); errors.Is(err, fs.ErrExist) {
-		return nil
-	}
-	cli.Outf(cmd, "On this host:\n  %s\n", "systemctl restart xinqiao")
-	return err
+	return os.Symlink(packagedDir, filepath.Join(f.out, writableLink))
 }
