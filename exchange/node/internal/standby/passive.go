@@ -71,6 +71,8 @@ func (p *Passive) step(ctx context.Context, began time.Time) error {
 		p.host.Log.Warn("the active host is silent: taking over")
 		p.host.Crash("takeover-before-append")
 		return p.claim(ctx, roles)
+	case p.cluster.Replica.Leader() == "" || p.host.Ledger.Halted() != nil:
+		return errors.New("the standby does not follow the ledger, so it cannot take over")
 	}
 	return nil
 }
