@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
@@ -81,6 +82,7 @@ func Stopped(ctx context.Context) node.Options {
 // CrashPoint reads "name" or "name:n": the process kills itself when it comes
 // to the named point for the nth time. Tests of crashes use it; it can only
 // make a node do less.
+// With "@DIR", a test chooses the point while the node runs, by creating a file of that name in DIR.
 func CrashPoint(spec string) (func(string), error) {
 	if spec == "" {
 		return nil, nil
@@ -94,8 +96,12 @@ func CrashPoint(spec string) (func(string), error) {
 		}
 	}
 	var seen atomic.Int64
+	reached := func(point string) bool { return point == name && seen.Add(1) == int64(at) }
+	if dir, ok := strings.CutPrefix(name, "@"); ok {
+		reached = func(point string) bool { _, err := os.Stat(filepath.Join(dir, point)); return err == nil }
+	}
 	return func(point string) {
-		if point == name && seen.Add(1) == int64(at) {
+		if reached(point) {
 			self, _ := os.FindProcess(os.Getpid()) // always succeeds
 			_ = self.Kill()
 			select {} // the signal is on its way
