@@ -152,6 +152,7 @@ func generatePairedHistory(b *testing.B, dir, program string, exchanges int) sav
 	data := filepath.Join(filepath.Dir(second.Config), "data")
 	check(b, exec.Command("cp", "-a", filepath.Join(dir, string(holder), "data"), data).Run())
 	check(b, errors.Join(os.RemoveAll(filepath.Join(data, "raft")), exec.Command("sync").Run()))
+	check(b, exec.Command(program, "rejoin", "--config", second.Config).Run())
 	files := *n.Network
 	files.Sites = append(slices.Clone(files.Sites), second)
 	return savedHistory{exchanges, &files}
