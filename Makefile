@@ -11,6 +11,7 @@ FLIPS       = 200
 GOOD        = 2000
 MUTATED     = 2000
 REQUESTS    = 200000
+FULL        = true
 SEED        = $(shell date +%s)
 
 # The offline pages' programs, which only build for the browser.
@@ -33,6 +34,8 @@ GOTEST  = go test -json -vet=off -timeout $(TIMEOUT) -p $(JOBS) -parallel $(JOBS
 SLOWEST = ./exchange/node ./cmd/xinqiao ./exchange/internal/scenario ./ledger/replica ./ledger ./ledger/verify
 # e2e: tests that need outside programs or many processes. long: fault injection, exhaustive inputs and benchmarks.
 TAGS    = e2e,long
+# Its nodes are processes, which the race detector does not watch, so only `failover` runs it.
+FAILOVER = exchange/internal/scenario/failover
 
 # Packages whose own tests share nothing between goroutines. All others run under the race detector, and so do the
 # commands' tests with nodes in their process.
@@ -66,7 +69,7 @@ RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
 
 .PHONY: install dist test-install
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
-.PHONY: chaos byzantine bitflip evidence-vectors privacy drill decisions
+.PHONY: chaos failover byzantine bitflip evidence-vectors privacy drill decisions
 
 help:
 	@echo 'make demo       six departments, one exchange, on this computer; Ctrl-C ends it'
@@ -77,6 +80,7 @@ help:
 	@echo 'make compat     tests this tree against every release'
 	@echo 'make interop    tests against outside programs: a SOAP service, openssl, pdftoppm and zbarimg'
 	@echo 'make chaos      breaks a cluster of real processes (SECONDS=120 SEED=...)'
+	@echo 'make failover   kills, freezes and separates the hosts of departments with a standby (SEED=... FULL=true)'
 	@echo 'make byzantine  lets one department lie, and checks what the others do'
 	@echo 'make bitflip    flips bits in a stored ledger (FLIPS=200 SEED=...): each must be found'
 	@echo 'make evidence-vectors  two verifiers, two languages, one verdict (GOOD=2000 MUTATED=2000 SEED=...)'
@@ -129,7 +133,7 @@ test-all: test race tagged trials check
 
 race: .ci/node_modules/.package-lock.json
 	@$(TESTSUM) -budget .ci/budgets/race.txt $(RACETEST) $(RACEFLAGS) -tags $(TAGS) \
-		$$(go list -tags $(TAGS) $(SLOWEST) ./... | grep -vxF $(SEQUENTIAL:%=-e xinqiao/%))
+		$$(go list -tags $(TAGS) $(SLOWEST) ./... | grep -vxF $(SEQUENTIAL:%=-e xinqiao/%) -e xinqiao/$(FAILOVER))
 	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) $$(grep -l 'nodetest\.New' cmd/xinqiao/*_test.go)
 	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) -gcflags='github.com/...=$(RACEGC)' -gcflags='math/big=$(RACEGC)' \
 		crypto/gm/contract_test.go
@@ -142,7 +146,7 @@ tagged:
 
 # The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
 trials:
-	@$(MAKE) --no-print-directory -j2 chaos bitflip decisions SECONDS=60 FLIPS=150 SEED=20261217
+	@$(MAKE) --no-print-directory -j2 chaos failover bitflip decisions SECONDS=60 FULL=false FLIPS=150 SEED=20261217
 
 # Checks that download tools or depend on a vulnerability database.
 check: vet check-js
@@ -178,6 +182,10 @@ chaos:
 	@$(TRIAL) ledger/replica/transport_test.go
 	@$(TRIAL) -timeout $$(($(SECONDS)+600))s ./ledger/chaos -args \
 		-chaos.all -chaos.clients 8 -chaos.seconds $(SECONDS) -chaos.seed $(SEED)
+
+# FULL=false runs four trials, without the control and the limits on pauses.
+failover:
+	@$(TRIAL) -timeout 60m ./$(FAILOVER) -args -failover.full=$(FULL) -failover.seed $(SEED)
 
 # The attacks in the table of ledger/DESIGN.md are tests of the packages concerned.
 byzantine:
