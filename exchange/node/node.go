@@ -89,6 +89,7 @@ func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) 
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{host: host.New(cfg, o), cancel: cancel}
 	n.host.Mode, n.pair = role.Mode, pair{node: n, roles: role.Roles}
+	n.host.DiskChecked = role.DiskChecked
 	n.codes = console.NewCodes(n.host.Clock)
 	n.systemLog = systemlog.New(n.host)
 	n.admins = adminauth.New(n.host, n.blocked)

@@ -63,7 +63,7 @@ func (s *suite) freezeActive(t *testing.T, p *pair, old *host) error {
 	s.awaitVotes(t)
 	old.other.signal(t, syscall.SIGSTOP)
 	defer old.other.signal(t, syscall.SIGCONT)
-	before := len(s.readLedger(t))
+	before, logged := len(s.readLedger(t)), len(old.log(t))
 	stopWriting := s.writeTo(t, p, old)
 	old.signal(t, syscall.SIGCONT)
 	wait.Until(t, "the old host has caught up", func() bool {
@@ -80,6 +80,12 @@ func (s *suite) freezeActive(t *testing.T, p *pair, old *host) error {
 	for _, c := range head.Cosignatures {
 		if c.Name == string(p.dept) {
 			found = errors.Join(found, fmt.Errorf("%w at size %d", errCosignature, head.Size))
+		}
+	}
+	if found == nil {
+		// If it still had its vote, the ledger might need that for the election of the leader that moves it.
+		if old.awaitState(t, admin.HostIncomplete); strings.Contains(old.log(t)[logged:], "no part in elections") {
+			return errors.New("the old host took the new one's cosignature for a rollback, and stopped voting")
 		}
 	}
 	return found

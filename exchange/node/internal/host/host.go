@@ -62,6 +62,9 @@ type Host struct {
 
 	// Mode is final once Recall has returned.
 	Mode Mode
+	// DiskChecked is set if this process ruled out a rollback before it changed its role. A deposed host then keeps
+	// voting, which the ledger may need to elect the leader that moves its vote.
+	DiskChecked bool
 	// ReplicateFiles returns once a paired standby has the configuration files as they are now.
 	ReplicateFiles func() error
 	// ChangeVault, if set, makes each change of the vault.

@@ -24,7 +24,7 @@ const PeerTimeout = 3 * time.Second
 // Recall asks the members for the checkpoints that this node has cosigned, and
 // reports whether one of them is beyond what its disk remembers.
 func (h *Host) Recall(ctx context.Context) (forgotten bool) {
-	if h.Mode == Active && !h.markedForgotten() { // it has just asked, while it was passive
+	if h.DiskChecked && !h.markedForgotten() {
 		h.Recalled.Store(true)
 		return false
 	}
@@ -86,6 +86,8 @@ func (h *Host) Remember(note []byte) (forgotten bool, err error) {
 		return false, err
 	}
 	switch {
+	case h.Mode == Passive && h.DiskChecked: // it is the other host's
+		return false, nil
 	case h.Mode == Passive && h.rejoining: // the operator has accepted a rollback
 		return true, h.Ledger.Remember(head)
 	case h.Mode == Passive: // it may be the other host's, which shows when the ledger has caught up

@@ -18,6 +18,8 @@ import (
 type RoleChange struct {
 	Mode  host.Mode
 	Roles ledger.Roles // under which it may serve, with host.Active
+
+	DiskChecked bool // see host.Host
 }
 
 // Error implements error.
@@ -187,7 +189,7 @@ func (a *Active) checkRoles() bool {
 func (a *Active) resign(cause error) {
 	if !a.resigned.Swap(true) {
 		a.host.Log.Info("this host stops serving", "cause", cause)
-		a.host.Fail(&RoleChange{Mode: host.Passive})
+		a.host.Fail(&RoleChange{Mode: host.Passive, DiskChecked: a.host.DiskChecked || a.ready()})
 	}
 }
 

@@ -129,6 +129,6 @@ func (p *Passive) activate(ctx context.Context, roles ledger.Roles) error {
 	}
 	p.activated = true
 	p.host.Log.Info("this host is active", "epoch", roles.Version)
-	p.host.Fail(&RoleChange{Mode: host.Active, Roles: roles})
+	p.host.Fail(&RoleChange{Mode: host.Active, Roles: roles, DiskChecked: true})
 	return nil
 }
