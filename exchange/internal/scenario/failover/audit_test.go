@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -96,9 +95,9 @@ func (c *cluster) checkEvidence(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "evidence.zip")
 		run(t, filepath.Join(c.bin, "xinqiao"), "ledger", "export", "--config", c.awaitPaired(t, p).Config, "--details",
 			"--out", file)
-		verdict, _, _ := strings.Cut(run(t, filepath.Join(c.bin, "xqverify"), file, "--lang", "en",
-			"--trust", filepath.Join(c.Dir, "trust.json")), "\n")
-		t.Logf("%s: %s", p.dept, verdict)
+		report := run(t, filepath.Join(c.bin, "xqverify"), file, "--lang", "en",
+			"--trust", filepath.Join(c.Dir, "trust.json"))
+		t.Logf("%s: %s", p.dept, regexp.MustCompile(`PROVEN.*`).FindString(report))
 	}
 }
 
