@@ -37,9 +37,7 @@ func (n *Node) openChannels(ctx context.Context) error {
 // peerServices returns the domains' handlers for other nodes, once this node has published its facts.
 func (n *Node) peerServices() (*peer.ServerConfig, error) {
 	if err := n.pair.unavailable(); err != nil {
-		// The requester's own host is not the one that changes.
-		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "node.Peer",
-			Msg: "the other department is changing its active host", Hint: "retry shortly with the same idempotency key"}
+		return nil, err
 	}
 	if !n.published.Load() {
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Peer",

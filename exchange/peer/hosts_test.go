@@ -62,3 +62,14 @@ func TestCallsFollowATakeover(t *testing.T) {
 		t.Errorf("the call in progress: %v", err)
 	}
 }
+
+func TestAnotherDepartmentsStandbyIsUnreachable(t *testing.T) {
+	t.Parallel()
+	h := serve(t, &backend{}, func(c *ServerConfig) {
+		c.Services = func() (*ServerConfig, error) { return nil, ledger.Fenced("test") }
+	})
+	_, err := h.client.Ask(t.Context(), "minzheng", nil)
+	if e := exchange.AsError(err); e.Kind != exchange.Unavailable || e.Code != exchange.CodePeerDown {
+		t.Errorf("got %+v", e)
+	}
+}

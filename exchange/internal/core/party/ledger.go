@@ -45,7 +45,8 @@ func LedgerError(op string, err error) error {
 	cause, named := errors.AsType[*exchange.Error](err)
 	switch {
 	case named && !errors.Is(err, ledger.ErrUndetermined) &&
-		(cause.Code == exchange.CodeKeys || cause.Code == exchange.CodeNoQuorum && errors.Is(err, ledger.ErrBusy)):
+		(cause.Code == exchange.CodeKeys || cause.Code == exchange.CodeStandby ||
+			cause.Code == exchange.CodeNoQuorum && errors.Is(err, ledger.ErrBusy)):
 		return cause
 	case errors.Is(err, ledger.ErrHalted):
 		return &exchange.Error{Kind: exchange.Integrity, Code: exchange.CodeLedgerBroken, Op: op,

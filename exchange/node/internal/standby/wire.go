@@ -9,6 +9,7 @@ import (
 	"context"
 	"encoding/gob"
 	"errors"
+	"net"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -82,6 +83,9 @@ func call(ctx context.Context, h *host.Host, within time.Duration, req request) 
 	case errors.Is(err, context.DeadlineExceeded):
 		return resp, errors.New("the other host did not respond in time")
 	case named && e.Err != nil: // the peer client's own words are about exchanges
+		if op, ok := errors.AsType[*net.OpError](err); ok {
+			e.Err = op.Err // without the local port, which would make each attempt a new problem
+		}
 		return resp, exchange.Errorf("cannot reach the other host: %w", e.Err)
 	case err != nil:
 		return resp, err
