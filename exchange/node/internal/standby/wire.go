@@ -42,6 +42,14 @@ type request struct {
 	Config    *configFiles
 }
 
+// A writeRequest decodes as a request. Each gob message describes all of its types, which would cost a write more than
+// its records do.
+type writeRequest struct {
+	Session uint64
+	Write   []store.Record
+}
+
+// A response is left out after a successful write.
 type response struct {
 	Error    string
 	Status   admin.HostStatus
@@ -72,7 +80,11 @@ func encode(message any) ([]byte, error) {
 
 // call sends a request to the other host. A large one gets a second more for each 4 MiB.
 func call(ctx context.Context, h *host.Host, within time.Duration, req request) (resp response, err error) {
-	raw, err := encode(req)
+	var message any = req
+	if req.Write != nil {
+		message = writeRequest{req.Session, req.Write}
+	}
+	raw, err := encode(message)
 	if err != nil {
 		return resp, err
 	}
@@ -87,7 +99,7 @@ func call(ctx context.Context, h *host.Host, within time.Duration, req request) 
 			e.Err = op.Err // without the local port, which would make each attempt a new problem
 		}
 		return resp, exchange.Errorf("cannot reach the other host: %w", e.Err)
-	case err != nil:
+	case err != nil, len(raw) == 0:
 		return resp, err
 	}
 	if err = gob.NewDecoder(bytes.NewReader(raw)).Decode(&resp); err == nil && resp.Error != "" {
@@ -105,6 +117,8 @@ func answer(message []byte, handle func(request) (response, error)) ([]byte, err
 	resp, err := handle(req)
 	if err != nil {
 		resp.Error = err.Error()
+	} else if req.Write != nil {
+		return nil, nil
 	}
 	return encode(resp)
 }
