@@ -269,11 +269,11 @@ func (x *sentIndex) update(s *session) error {
 		return err
 	}
 	manifest, err := indexArea.open(s.host.Config, indexManifest)
-	defer manifest.Close()
-	if err == nil {
-		err = s.copyDir(indexArea, ".")
-	}
 	if err != nil {
+		return err
+	}
+	defer manifest.Close()
+	if err := s.copyDir(indexArea, "."); err != nil {
 		return err
 	}
 	x.manifest = &sum
