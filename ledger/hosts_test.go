@@ -98,10 +98,12 @@ func TestOneOfTwoRivalChangesCommits(t *testing.T) {
 				want.Since = paired.Version
 			}
 			if loser := <-lost; err != nil || got != want || !errors.Is(loser, ErrFenced) || first.Size() != size+1 {
-				t.Errorf("host %d: got %+v, %v; the rival got %v; %d entries", winner, got, err, loser, first.Size()-size)
+				t.Errorf("host %d: got %+v, %v; the rival got %v; %d entries",
+					winner, got, err, loser, first.Size()-size)
 			}
 			w.settle()
-			if stored := w.restart("zhujian", first.storage.(*memStorage).clone()); stored.AppliedRoles("zhujian") != want {
+			stored := w.restart("zhujian", first.storage.(*memStorage).clone())
+			if stored.AppliedRoles("zhujian") != want {
 				t.Errorf("after a restart: %+v", stored.AppliedRoles("zhujian"))
 			}
 		})
@@ -112,7 +114,8 @@ func TestStandbyNeedsItsFeature(t *testing.T) {
 	t.Parallel()
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
 		n := w.leader()
-		if _, err := SetRoles(t.Context(), n.Ledger, Roles{}, Roles{Active: FirstHost}); !errors.Is(err, ErrFeatureDisabled) {
+		_, err := SetRoles(t.Context(), n.Ledger, Roles{}, Roles{Active: FirstHost})
+		if !errors.Is(err, ErrFeatureDisabled) {
 			t.Errorf("the host fact: %v", err)
 		}
 		for standby, want := range map[Addresses]error{{}: nil, {"b:1", "b:2"}: ErrFeatureDisabled} {

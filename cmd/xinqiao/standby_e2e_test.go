@@ -47,7 +47,8 @@ func TestStandbyCommands(t *testing.T) {
 		})
 	}
 	at := func(i int) string {
-		return fmt.Sprintf("127.0.0.1 --raft %s --peer %s --web %s", ports.Addrs[3*i], ports.Addrs[3*i+1], ports.Addrs[3*i+2])
+		return fmt.Sprintf("127.0.0.1 --raft %s --peer %s --web %s",
+			ports.Addrs[3*i], ports.Addrs[3*i+1], ports.Addrs[3*i+2])
 	}
 	for i, dept := range []string{"minzheng", "zhujian", "gongan"} {
 		ok("d=" + dept + "; xinqiao init --dept $d --name $d --name-en $d --uscc 11990100MB1A000221 " +

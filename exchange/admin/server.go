@@ -28,7 +28,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.mux.Serve
 
 // RefuseOthers makes every operation that is not bound fail with the result of cause.
 func (s *Server) RefuseOthers(cause func() error) {
-	s.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { writeError(w, r, http.StatusConflict, cause()) })
+	s.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		writeError(w, r, http.StatusConflict, cause())
+	})
 }
 
 type principalKey struct{}

@@ -25,7 +25,8 @@ func (n *Network) AddStandby(ctx context.Context, dept exchange.Dept) (Site, err
 		return Site{}, err
 	}
 	first := n.Site(dept)
-	second, at := first, node.Listen{Raft: ports.Addrs[0], Peer: ports.Addrs[1], Web: ports.Addrs[2], Portal: ports.Addrs[3]}
+	second := first
+	at := node.Listen{Raft: ports.Addrs[0], Peer: ports.Addrs[1], Web: ports.Addrs[2], Portal: ports.Addrs[3]}
 	second.Dept, second.URL = dept+"-2", "https://"+at.Web
 	second.Config = filepath.Join(n.Dir, string(second.Dept), "node.yaml")
 	n.standbys, n.ports = append(n.standbys, second), append(n.ports, ports)

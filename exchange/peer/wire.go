@@ -103,7 +103,8 @@ type failure struct {
 
 func failureOf(e *exchange.Error) failure {
 	if e.Code == exchange.CodeStandby { // the caller's system would take that for its own department's host
-		return failure{Kind: e.Kind, Code: exchange.CodePeerDown, Msg: "the other department is changing its active host",
+		return failure{Kind: e.Kind, Code: exchange.CodePeerDown,
+			Msg:  "the other department is changing its active host",
 			Hint: "retry shortly with the same idempotency key"}
 	}
 	return failure{e.Kind, e.Code, e.Msg, e.Hint, e.Reasons, e.Pointer}

@@ -28,11 +28,12 @@ func TestVoteMovesBetweenHosts(t *testing.T) {
 		want           string
 		unsigned       int
 	}{
-		"the old vote goes first":   {conf: "+aa +bb +cc cc/2", want: "demote cc"},
-		"then the new one comes":    {conf: "+aa +bb cc cc/2", want: "promote cc/2"},
-		"not before it cosigns":     {conf: "+aa +bb cc cc/2", behind: []exchange.Dept{"cc"}},
-		"not at the quorum's cost":  {conf: "+aa +bb +cc cc/2", silent: []exchange.Dept{"bb"}},
-		"a standby does not lead":   {conf: "+aa +bb +cc cc/2", silent: []exchange.Dept{"bb"}, leader: "cc", want: "demote cc"},
+		"the old vote goes first":  {conf: "+aa +bb +cc cc/2", want: "demote cc"},
+		"then the new one comes":   {conf: "+aa +bb cc cc/2", want: "promote cc/2"},
+		"not before it cosigns":    {conf: "+aa +bb cc cc/2", behind: []exchange.Dept{"cc"}},
+		"not at the quorum's cost": {conf: "+aa +bb +cc cc/2", silent: []exchange.Dept{"bb"}},
+		"a standby does not lead": {conf: "+aa +bb +cc cc/2", silent: []exchange.Dept{"bb"}, leader: "cc",
+			want: "demote cc"},
 		"two votes are not allowed": {conf: "+aa +bb +cc +cc/2", want: "demote cc", unsigned: 1},
 	} {
 		known := circleOf(c.behind, c.silent)
@@ -50,7 +51,8 @@ func TestVoteMovesBetweenHosts(t *testing.T) {
 func TestDepartmentSpeaksForItsTwoHostsOnly(t *testing.T) {
 	t.Parallel()
 	for id, want := range map[string]bool{"aa": true, "aa/2": true, "aa/3": false, "aa/2/2": false, "bb/2": false} {
-		if err := acceptable("aa", &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ID: []byte(id)}}); (err == nil) != want {
+		err := acceptable("aa", &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ID: []byte(id)}})
+		if (err == nil) != want {
 			t.Errorf("%s: %v", id, err)
 		}
 	}

@@ -72,7 +72,7 @@ func (h *Host) provesRollback(note []byte) bool {
 	return forgotten
 }
 
-// RolledBack reports whether a passive host has seen a cosignature that only it can have given, and that its disk lacks.
+// RolledBack reports whether a passive host has seen a cosignature of its own that its disk lacks.
 func (h *Host) RolledBack() bool {
 	roles := h.Roles()
 	return roles.Active == Number(h.Config) && h.foreign.Load() >= max(roles.Since, 1)

@@ -57,7 +57,8 @@ func recoverLedger(ctx context.Context, h *host.Host, order []byte) (rec ledger.
 		return rec, err
 	}
 	self := replica.ServerID(h.Config.Department, host.Number(h.Config))
-	err = replica.Recover(host.RaftDir(h.Config), replica.Recovery{Self: self, Term: rec.Term, Index: rec.Index, Order: order})
+	err = replica.Recover(host.RaftDir(h.Config),
+		replica.Recovery{Self: self, Term: rec.Term, Index: rec.Index, Order: order})
 	switch {
 	case errors.Is(err, replica.ErrLocked):
 		err = fmt.Errorf("%w: %w", ErrRuns, err)

@@ -125,7 +125,8 @@ func Sample(s metrics.Scrape, h *host.Host, role Role) {
 		metrics.Bool(roles.Paired() && (state == admin.HostActive || state == admin.HostStandby)))
 	s.Gauge("standby_active_host", "The number of the department's active host, 1 or 2.", float64(roles.Active))
 	if p, passive := role.(*Passive); passive {
-		s.Gauge("standby_exports_outdated", "Items whose export on this standby is missing or older than the active host's.",
+		s.Gauge("standby_exports_outdated",
+			"Items whose export on this standby is missing or older than the active host's.",
 			float64(p.exports.outdated.Load()))
 	}
 }

@@ -54,8 +54,10 @@ administrators approved.`,
 	flags.StringVar(&f.USCC, "uscc", "", "unified social credit code")
 	flags.StringVar(&f.Raft, "raft", "", "advertised Raft address, host:port")
 	flags.StringVar(&f.Peer, "peer", "", "advertised peer address, host:port")
-	flags.StringVar(&f.Standby.Raft, "standby-raft", "", "advertised Raft address of the second host; empty to remove it")
-	flags.StringVar(&f.Standby.Peer, "standby-peer", "", "advertised peer address of the second host; empty to remove it")
+	flags.StringVar(&f.Standby.Raft, "standby-raft", "",
+		"advertised Raft address of the second host; empty to remove it")
+	flags.StringVar(&f.Standby.Peer, "standby-peer", "",
+		"advertised peer address of the second host; empty to remove it")
 	flags.BoolVar(&f.Voter, "vote", false, "make the node a voter; --vote=false removes its vote")
 	flags.StringVar(&f.administrators, "administrators", "",
 		"administrator list at admission (xinqiao admin key), or a later application (xinqiao admin apply)")
