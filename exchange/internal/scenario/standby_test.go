@@ -1,6 +1,6 @@
 //go:build long
 
-package node_test
+package scenario_test
 
 import (
 	"context"
@@ -64,12 +64,12 @@ func (h pairHost) await(t *testing.T, state admin.HostState, problem string) {
 // deliverExport writes a register beside a configuration. One with more rows is newer.
 func deliverExport(t *testing.T, config string, rows int) {
 	export, path := []byte("id,v\n"), filepath.Join(filepath.Dir(config), "r.csv")
-	for n := range rows {
-		export = fmt.Appendf(export, "%s,\n", recipient(n).ID)
+	for _, s := range []exchange.Subject{demo.Elder(), demo.Unmarried(), demo.Child()}[:rows] {
+		export = fmt.Appendf(export, "%s,\n", s.ID)
 	}
-	check(t, os.WriteFile(path, export, 0o600))
-	check(t, os.Chtimes(path, time.Time{}, time.Now().Add(time.Duration(rows-9)*time.Hour)))
-	check(t, os.WriteFile(path+".sm3", fmt.Appendf(nil, "%x", gm.Emmansun().Sum(export)), 0o600))
+	must(0, os.WriteFile(path, export, 0o600))(t)
+	must(0, os.Chtimes(path, time.Time{}, time.Now().Add(time.Duration(rows-9)*time.Hour)))(t)
+	must(0, os.WriteFile(path+".sm3", fmt.Appendf(nil, "%x", gm.Emmansun().Sum(export)), 0o600))(t)
 }
 
 func TestStandbyWithExports(t *testing.T) {
@@ -79,16 +79,16 @@ func TestStandbyWithExports(t *testing.T) {
 	for _, f := range item.Fields {
 		table.Fields[f.Name] = "v"
 	}
-	sources := got(yaml.Marshal(map[string]any{"sources": map[string]source.Config{
+	sources := must(yaml.Marshal(map[string]any{"sources": map[string]source.Config{
 		"exports": {Tables: &source.Tables{Dir: ".", Items: map[exchange.Item]source.Table{item.Item: table}}}}}))(t)
 	config := c.Site(demo.Minzheng).Config
-	check(t, os.WriteFile(config, append(mustRead(t, config), sources...), 0o600))
+	must(0, os.WriteFile(config, append(must(os.ReadFile(config))(t), sources...), 0o600))(t)
 	deliverExport(t, config, 2)
 	c.Start(t, demo.Gongan, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	first := serveHost(t, c, demo.Minzheng)
 	first.await(t, admin.HostActive, "")
 	c.Ready(t)
-	second := serveHost(t, c, got(c.AddStandby(t.Context(), demo.Minzheng))(t).Dept)
+	second := serveHost(t, c, must(c.AddStandby(t.Context(), demo.Minzheng))(t).Dept)
 
 	second.await(t, admin.HostStandby, string(item.Item))
 	deliverExport(t, second.config, 1)
@@ -102,32 +102,32 @@ func TestStandbyWithExports(t *testing.T) {
 	deliverExport(t, second.config, 2)
 
 	system := c.Clients[demo.Zhujian]
-	consent, question := got(demo.People())(t).Housing(0)
-	question.Authority = got(system.Register(t.Context(), client.NewKey(), consent))(t).ID
+	consent, question := must(demo.People())(t).Housing(0)
+	question.Authority = must(system.Register(t.Context(), client.NewKey(), consent))(t).ID
 	key := client.NewKey()
 	var asking sync.WaitGroup
 	asking.Go(func() { _, _ = system.Ask(t.Context(), key, question) }) // retried below
-	got(admin.SwitchHosts().Call(t.Context(), first.socket, admin.None{}))(t)
+	must(admin.SwitchHosts().Call(t.Context(), first.socket, admin.None{}))(t)
 	first.await(t, admin.HostStandby, "")
 	asking.Wait()
-	if a := got(system.Ask(t.Context(), key, question))(t); a.Outcome != exchange.NoRecord {
+	if a := must(system.Ask(t.Context(), key, question))(t); a.Outcome != exchange.NoRecord {
 		t.Errorf("after the switch: %+v", a)
 	}
 
 	deliverExport(t, second.config, 3)
-	got(admin.ProbeSources().Call(t.Context(), second.socket, admin.None{}))(t)
+	must(admin.ProbeSources().Call(t.Context(), second.socket, admin.None{}))(t)
 	first.await(t, admin.HostStandby, string(item.Item))
-	check(t, os.WriteFile(second.config, []byte("half: [edited"), 0o600))
+	must(0, os.WriteFile(second.config, []byte("half: [edited"), 0o600))(t)
 	second.await(t, admin.HostActive, "would not start")
 	second.stop()
 	c.Skew.Add(int64(time.Hour)) // so the takeover first needs a clock entry, as after a quiet night
 	first.await(t, admin.HostActive, "cannot reach")
-	report := got(admin.ProbeSources().Call(t.Context(), first.socket, admin.None{}))(t)[0]
+	report := must(admin.ProbeSources().Call(t.Context(), first.socket, admin.None{}))(t)[0]
 	if !strings.Contains(report.Error, "older than the one that the department's other host has used") {
 		t.Errorf("the takeover brought an older export back: %+v", report)
 	}
 	deliverExport(t, first.config, 3)
-	if report := got(admin.ProbeSources().Call(t.Context(), first.socket, admin.None{}))(t)[0]; report.Error != "" {
+	if report := must(admin.ProbeSources().Call(t.Context(), first.socket, admin.None{}))(t)[0]; report.Error != "" {
 		t.Errorf("with the current export: %+v", report)
 	}
 }
