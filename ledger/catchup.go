@@ -38,8 +38,11 @@ type Carried struct {
 // means that this node does not have so many on disk.
 func (l *Ledger) Stretch(from, size uint64, bytes int) (s Stretch, err error) {
 	l.mu.RLock()
-	flushed := l.stats.Flushed
+	flushed, verified := l.stats.Flushed, l.verified
 	l.mu.RUnlock()
+	if flushed < size && size <= verified {
+		l.flushNow.raise() // for the caller's next attempt
+	}
 	if size > flushed || from >= size {
 		return s, fmt.Errorf("leaves %d to %d, of %d here: %w", from, size, flushed, ErrNotFound)
 	}

@@ -5,16 +5,12 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 )
-
-// flushWithin is how long signedMembers waits for entries that are new to reach the disk.
-const flushWithin = 2 * time.Second
 
 // SignedMembers returns the authority's entries about members in force, with their
 // proofs.
@@ -41,13 +37,11 @@ func (h *Host) SignedMembersSince(ctx context.Context, size uint64) (list []ledg
 		}
 		return nil
 	})
-	flushed := h.Clock().Add(flushWithin)
+	if err == nil && slices.Max(append(versions, 0)) > h.Ledger.Stats().Flushed {
+		err = h.Ledger.AwaitFlushed(ctx, h.Ledger.AppliedIndex()) // frames are read from the disk
+	}
 	for _, version := range versions {
 		b, err := h.Store.Leaf(version - 1)
-		for errors.Is(err, ledger.ErrNotFound) && h.Clock().Before(flushed) && ctx.Err() == nil {
-			Sleep(ctx, 10*time.Millisecond)
-			b, err = h.Store.Leaf(version - 1)
-		}
 		if errors.Is(err, ledger.ErrNotFound) {
 			continue
 		}
