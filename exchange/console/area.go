@@ -2,6 +2,7 @@ package console
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"xinqiao/exchange"
@@ -9,8 +10,9 @@ import (
 
 // An area is one part of the console. The zero area has no pages.
 type area struct {
-	routes []route
-	menu   []menuItem
+	routes  []route
+	menu    []menuItem
+	section string // the key of the menu items' heading
 	// inMenu, if set, says whether the menu has the area's items now.
 	inMenu func(*http.Request) bool
 	// tasks, if set, lists what waits for the request's officer, whatever their role.
@@ -20,9 +22,14 @@ type area struct {
 }
 
 func (c *console) allAreas() []area {
-	return []area{c.frameArea(), c.todayArea(), c.flagsArea(), c.reviewsArea(), c.complaintsArea(),
-		c.emergenciesArea(), c.approvalsArea(), c.recallsArea(),
-		c.ledgerArea(), c.auditArea(), c.disclosuresArea(), c.signaturesArea()}
+	return slices.Concat(
+		section("", c.frameArea(), c.todayArea(), c.signaturesArea(), c.approvalsArea()),
+		section("menu.section.use"),
+		section("menu.section.provide", c.recallsArea()),
+		section("menu.section.oversight", c.flagsArea(), c.reviewsArea(), c.complaintsArea(), c.emergenciesArea()),
+		section("menu.section.ledger", c.ledgerArea(), c.auditArea()),
+		section("menu.section.organisation", c.disclosuresArea()),
+	)
 }
 
 type route struct {
@@ -59,11 +66,6 @@ func (s roles) has(role exchange.AdminRole) bool {
 		return s&roleGuest != 0
 	}
 	return false
-}
-
-type menuItem struct {
-	Key, Address string
-	roles        roles
 }
 
 // A task is something that waits for an officer. Its texts are in the officer's language.

@@ -14,10 +14,25 @@ import (
 // chartView is the input of the template "chart": stacked bars by outcome.
 type chartView struct {
 	Title  string
-	Scale  string   // says what the tallest bar stands for
+	Levels []level
 	Legend []string // the outcomes that occur
 	Bars   []bar
 	Ticks  []tick
+}
+
+// A level is a grid line of the vertical axis.
+type level struct {
+	Y     string
+	Count int
+}
+
+// axisTop returns the least round, even number that is at least n.
+func axisTop(n int) int {
+	step := 2
+	for n > 10*step {
+		step *= 10
+	}
+	return max(1, (n+step-1)/step) * step
 }
 
 type bar struct {
@@ -47,10 +62,8 @@ func (c *console) chart(r *http.Request, title string, counts []audit.Counts, la
 	for _, n := range counts {
 		tallest = max(tallest, n.Total())
 	}
-	view.Scale = c.text(r, "chart.scale", tallest)
-	if tallest == 0 {
-		view.Scale = c.text(r, "chart.empty")
-	}
+	tallest = axisTop(tallest)
+	view.Levels = []level{{"0", tallest}, {"50%", tallest / 2}, {"100%", 0}}
 	const gap, ticks = 0.15, 6
 	slot, every := 1/float64(len(counts)), int(math.Ceil(float64(len(counts))/ticks))
 	for i, n := range counts {
@@ -98,7 +111,7 @@ func stack(n audit.Counts, tallest int) (segments []segment) {
 	top := 1.0
 	for _, p := range parts(n) {
 		if p.count > 0 {
-			height := max(least, (1-3*least)*float64(p.count)/float64(tallest))
+			height := max(least, float64(p.count)/float64(tallest))
 			top -= height
 			segments = append(segments, segment{p.outcome, percent(top), percent(height)})
 		}

@@ -9,6 +9,7 @@ import (
 	"html/template"
 	"log/slog"
 	"net/http"
+	"net/url"
 	"path"
 	"runtime/debug"
 	"slices"
@@ -83,6 +84,8 @@ type visit struct {
 	role    exchange.AdminRole
 	session *memory
 	lang    lang.Language
+	form    url.Values
+	alert   string
 	status  int
 	err     error
 }
@@ -95,6 +98,9 @@ type recorder struct {
 	http.ResponseWriter
 	visit *visit
 }
+
+// Unwrap is for http.ResponseController.
+func (w *recorder) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 func (w *recorder) WriteHeader(status int) {
 	if w.visit.status == 0 {

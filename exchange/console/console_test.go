@@ -473,7 +473,7 @@ func TestTemplatesHoldNoWordsAndNoStrayKeys(t *testing.T) {
 	}
 	parts, _ := filepath.Glob("templates/parts/*.html")
 	names = append(names, parts...)
-	key := regexp.MustCompile(`\.T "([^"]+)"`)
+	key := regexp.MustCompile(`\.(?:T|Field) "([^"]+)"`)
 	family := regexp.MustCompile(`printf "([a-z_.-]+)\.%s"`)
 	for _, name := range names {
 		raw, err := os.ReadFile(name)

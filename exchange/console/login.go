@@ -9,8 +9,6 @@ import (
 	"xinqiao/exchange/lang"
 )
 
-const maxForm = 64 << 10
-
 // loginView is the log-in page. Opening the one-time link shows a button and
 // uses nothing up, so that what fetches links ahead of people burns no code.
 type loginView struct {
@@ -73,14 +71,6 @@ func (c *console) language(w http.ResponseWriter, r *http.Request) error {
 	}
 	http.SetCookie(w, webui.LanguageCookie(l))
 	http.Redirect(w, r, local(r.PostForm.Get("next")), http.StatusSeeOther)
-	return nil
-}
-
-func form(w http.ResponseWriter, r *http.Request) error {
-	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
-	if err := r.ParseForm(); err != nil {
-		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "the form cannot be read", Err: err}
-	}
 	return nil
 }
 

@@ -67,12 +67,14 @@ type frame struct {
 	Other   lang.Language // the language to switch to
 	Officer string
 	Role    exchange.AdminRole
-	Menu    []menuLink
+	Menu    []menuSection
 	Self    string
 	CSS     string
 	Icon    string
 	Here    string // to come back to after switching the language
 	Page    string
+	Form    url.Values // of formPage
+	Alert   string     // of formPage
 	V       any
 }
 
@@ -92,28 +94,6 @@ func (f frame) T(key string, args ...any) string {
 	return text.In(f.Lang)
 }
 
-type menuLink struct {
-	menuItem
-	Current bool
-}
-
-// menu lists the pages that the request's officer may open.
-func (c *console) menu(r *http.Request) (links []menuLink) {
-	path := r.URL.Path
-	if path == "/console/person" || strings.HasPrefix(path, "/console/entries/") {
-		path = "/console/ledger"
-	}
-	for _, a := range c.areas {
-		for _, item := range a.menu {
-			if item.roles.has(visitOf(r).role) && (a.inMenu == nil || a.inMenu(r)) {
-				below := item.Address != "/console/" && strings.HasPrefix(path, item.Address+"/")
-				links = append(links, menuLink{item, path == item.Address || below})
-			}
-		}
-	}
-	return links
-}
-
 // text is frame.T in the request's language.
 func (c *console) text(r *http.Request, key string, args ...any) string {
 	return c.frame(r).T(key, args...)
@@ -122,7 +102,7 @@ func (c *console) text(r *http.Request, key string, args ...any) string {
 // frame returns a frame that can translate and name things for the request.
 func (c *console) frame(r *http.Request) frame {
 	v := visitOf(r)
-	return frame{console: c, Lang: v.lang, Officer: v.officer, Role: v.role}
+	return frame{console: c, Lang: v.lang, Officer: v.officer, Role: v.role, Form: v.form, Alert: v.alert}
 }
 
 // Deadline formats the end of a period. One that ends at midnight is named by its last day.

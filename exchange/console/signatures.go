@@ -56,7 +56,7 @@ func (c *console) typedForm(r *http.Request, address string) url.Values {
 	return c.cfg.Signatures.Unsent(visitOf(r).officer, address)
 }
 
-// A textError is the key of the text that explains a failure to the officer.
+// A textError is the text that explains a failure to the officer, or its key.
 type textError string
 
 func (e textError) Error() string { return string(e) }

@@ -59,7 +59,7 @@ func newBrowser(t *testing.T) *tab {
 	t.Cleanup(func() { _ = os.RemoveAll(scratch) })
 	ctx, cancel := chromedp.NewExecAllocator(context.Background(), append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.IgnoreCertErrors, chromedp.Env("TMPDIR="+scratch),
-		chromedp.WindowSize(1280, 800), chromedp.Flag("disable-gpu", true), chromedp.Flag("accept-lang", "zh-CN"))...)
+		chromedp.WindowSize(1366, 800), chromedp.Flag("disable-gpu", true), chromedp.Flag("accept-lang", "zh-CN"))...)
 	t.Cleanup(cancel)
 	return openTab(t, ctx)
 }
@@ -83,7 +83,7 @@ func openTab(t *testing.T, parent context.Context) *tab {
 	if err = errors.Join(err, logErr, networkErr); err != nil {
 		t.Fatal(err)
 	}
-	b.do(chromedp.EmulateViewport(1280, 800))
+	b.do(chromedp.EmulateViewport(1366, 800))
 	t.Cleanup(func() {
 		if list := b.takeComplaints(); len(list) > 0 {
 			t.Errorf("the browser reports: %q", list)
@@ -241,7 +241,7 @@ func (b *tab) await(address, text string) {
 	})
 }
 
-// inspect runs axe on the page and checks that it fits 1280 and 375 pixels. It saves screenshots in the directory
+// inspect runs axe on the page and checks that it fits 1366 and 375 pixels. It saves screenshots in the directory
 // that XINQIAO_SCREENSHOTS names.
 func (b *tab) inspect(name string) {
 	b.t.Helper()
@@ -252,7 +252,7 @@ func (b *tab) inspect(name string) {
 	if found := b.violations(); len(found) > 0 {
 		b.t.Errorf("axe on %s:\n%s", name, strings.Join(found, "\n"))
 	}
-	for _, width := range []int64{375, 1280} {
+	for _, width := range []int64{375, 1366} {
 		b.do(chromedp.EmulateViewport(width, 800))
 		if got := eval[int64](b, "document.documentElement.scrollWidth"); got > width {
 			b.t.Errorf("%s is %d pixels wide in a window of %d", name, got, width)

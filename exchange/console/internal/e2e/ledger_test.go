@@ -134,7 +134,7 @@ func (tr traffic) search(b *tab) {
 		e.innerText)).size`); n != 13 {
 		b.t.Errorf("the rows look like %d subjects, want 13", n)
 	}
-	for _, size := range [][2]int64{{375, 667}, {1280, 600}} {
+	for _, size := range [][2]int64{{375, 667}, {1366, 600}} {
 		b.do(chromedp.EmulateViewport(size[0], size[1]))
 		if !eval[bool](b, `document.querySelector(".rows td.when").getBoundingClientRect().bottom <= innerHeight`) {
 			b.t.Errorf("the first row is not on the first screen of %v", size)

@@ -164,7 +164,7 @@ func (b *tab) wantsUnclipped() {
 	if eval[bool](b, `[...document.querySelectorAll(".tablewrap")].some(e => e.scrollWidth > e.clientWidth)`) {
 		b.t.Errorf("a table is clipped at 375 pixels:\n%s", b.text())
 	}
-	b.do(chromedp.EmulateViewport(1280, 800))
+	b.do(chromedp.EmulateViewport(1366, 800))
 }
 
 // sign signs the request for which the console tab b is waiting, after checking that the signer page shows the texts.

@@ -1,0 +1,42 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"testing"
+
+	"xinqiao/exchange"
+)
+
+// A workbench is one cluster, one console tab and one signer page, shared by the tests of the department's jobs.
+type workbench struct {
+	world
+	b *tab
+	s signerTab
+}
+
+// as logs the console and the signer page in as an administrator.
+func (w workbench) as(dept exchange.Dept, role exchange.AdminRole) {
+	w.t.Helper()
+	w.switchUser(w.s, w.b, dept, role)
+}
+
+// job runs a subtest. Each job can also run alone.
+func (w workbench) job(name string, run func(workbench)) {
+	parent := w.t
+	parent.Run(name, func(t *testing.T) {
+		w.t, w.b.t, w.s.t = t, t, t
+		defer func() { w.b.t, w.s.t = parent, parent }()
+		run(w)
+	})
+}
+
+func TestWorkbench(t *testing.T) {
+	t.Parallel()
+	b := newBrowser(t)
+	w := workbench{newWorld(t), b, openSigner(b)}
+	w.job("sidebar", func(w workbench) {
+		w.as("minzheng", exchange.AuditAdmin)
+		w.b.inspectBoth("sidebar")
+	})
+}
