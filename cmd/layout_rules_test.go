@@ -40,7 +40,7 @@ func house() houseRules {
 			"golang.org/x/crypto":         {"crypto/gm", "crypto/cert", "crypto/channel", "crypto/keyring"},
 			"github.com/cedar-policy":     {"policy/rule"},
 			"github.com/goccy/go-yaml": {"policy/profile", "policy/rule", "exchange/api", "exchange/node",
-				"exchange/source", "exchange/demo", "cmd/xinqiao/internal/itemdraft",
+				"exchange/source", "exchange/demo", "exchange/node/internal/fileedit",
 				"exchange/internal/core/strictyaml", "exchange/node/internal/standby",
 				"cmd/xinqiao", "exchange/internal/scenario"},
 			"golang.org/x/mod":       {"exchange/node/internal/standby"},

@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
-	"xinqiao/cmd/xinqiao/internal/itemdraft"
 	"xinqiao/cmd/xinqiao/internal/render"
 	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/cmd/xinqiao/internal/trial"
@@ -31,7 +30,7 @@ func newItemCommand() *cobra.Command {
 }
 
 func newItemAdd() *cobra.Command {
-	r, answers := itemdraft.Request{Answers: map[string][]string{}}, map[string]*[]string{}
+	r, answers := node.ItemDraft{Answers: map[string][]string{}}, map[string]*[]string{}
 	cmd := &cobra.Command{
 		Use:   "add CLASS/NAME --config FILE (--file FILE | --query SQL)",
 		Short: "Draft the source mapping, catalogue entry and rule of a new item",
@@ -62,7 +61,7 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 	flags.StringVar(&r.Encoding, "encoding", "", "utf-8, utf-16 or gb18030 (default: detected)")
 	flags.StringVar(&r.Query, "query", "", "a `SELECT` of all rows, without parameters")
 	flags.StringVar(&r.URLFile, "url-file", "", "the `file` with the database's URL (default: the configured database)")
-	for _, q := range itemdraft.Questions() {
+	for _, q := range r.Questions() {
 		answers[q.Flag] = flags.StringArray(q.Flag, nil, q.Help)
 	}
 	cli.OutputFlag(cmd)
@@ -73,7 +72,7 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 	return cmd
 }
 
-func addItem(cmd *cobra.Command, r itemdraft.Request) error {
+func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 	t := &trial.Trial{Dir: filepath.Join(filepath.Dir(r.ConfigPath), "..")}
 	cfg, err := snapshot.LoadRequiredConfig(cmd)
 	if err != nil {
@@ -99,20 +98,20 @@ func addItem(cmd *cobra.Command, r itemdraft.Request) error {
 	}
 	r.Config, r.Now, r.Prompt, r.Progress = cfg, time.Now(), cli.TerminalPrompt(cmd), cmd.ErrOrStderr()
 	if inTrial {
-		r.Trial = &itemdraft.Trial{Requester: trial.Requester, Placeholder: t.Placeholder()}
+		r.Trial.Requester, r.Trial.Placeholder = trial.Requester, t.Placeholder()
 	}
-	result, err := itemdraft.Add(cmd.Context(), r)
-	if r.Trial != nil && errors.Is(err, itemdraft.ErrNoSubject) {
+	result, err := r.Add(cmd.Context())
+	if inTrial && r.LacksSubject(err) {
 		return cli.Hint(err, render.PopulationHint)
 	}
-	if _, input := errors.AsType[*itemdraft.InputError](err); input {
+	if _, input := errors.AsType[*node.ItemInputError](err); input {
 		return cli.UsageError(cmd, err)
 	} else if err != nil {
 		return cli.Advise(err, cli.On(table.ErrSheets, cli.ExitUsage, "name the sheet with --sheet"))
 	}
 	dropKeys(cmd, &result.Report)
 	err = cli.Show(cmd, result, func(w io.Writer) { printDraftedItem(cmd, w, result) })
-	if r.Trial != nil {
+	if inTrial {
 		if result.Report.Quarantined > 0 {
 			cli.Notef(cmd, "\nIf the quarantined identifiers are synthetic, run xinqiao trial start --synthetic%s\n",
 				render.TrialDirFlag(t))
@@ -132,7 +131,7 @@ Each requester also needs a share grant for the item (xinqiao share request).
 	return err
 }
 
-func printDraftedItem(cmd *cobra.Command, w io.Writer, r itemdraft.Result) {
+func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem) {
 	for _, column := range append([]string{r.Subject}, r.OtherSubjects...) {
 		cli.Printf(cmd, w, "subject: %s, in column %s\n", r.Entry.About[0], cli.Visible(column))
 	}

@@ -1,6 +1,6 @@
 //go:build unix
 
-package itemdraft
+package fileedit
 
 import (
 	"fmt"
@@ -18,3 +18,5 @@ func copyOwner(path, model string) error {
 	}
 	return nil
 }
+
+func openLock(dir string) (*os.File, error) { return os.Open(dir) }

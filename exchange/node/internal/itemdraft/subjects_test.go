@@ -24,7 +24,7 @@ func TestSeveralIdentifierColumns(t *testing.T) {
 			r.Answers[flag] = strings.Fields(answer)
 		}
 		r.Prompt = c.prompt
-		result, err := Add(t.Context(), r)
+		result, err := r.Add(t.Context())
 		check(t, err)
 		config := strings.Join(strings.Fields(snapshot(t, r)["node.yaml"]), " ")
 		if result.Report.Doubtful != c.doubtful || strings.Contains(config, declared) != (c.doubtful == 0) {

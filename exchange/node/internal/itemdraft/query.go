@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/fileedit"
 	"xinqiao/exchange/source"
 )
 
@@ -85,13 +86,13 @@ func (q *query) locate(r Request) error {
 		path = rel
 	}
 	q.urlFile = r.URLFile
-	q.at.source, q.at.settings = unusedSourceName(r.Config.Sources, "database"), mapping{{"url_file", path}}
+	q.at.source, q.at.settings = unusedSourceName(r.Config.Sources, "database"), mapping{pair("url_file", path)}
 	return errors.Join(pathErr, baseErr)
 }
 
-func (q *query) format() string     { return "database" }
-func (q *query) location() location { return q.at }
-func (q *query) files() []file      { return nil }
+func (q *query) format() string         { return "database" }
+func (q *query) location() location     { return q.at }
+func (q *query) files() []fileedit.File { return nil }
 
 // mapping uses the user's query as a subquery, so it need not be parsed. The databases push the condition into a
 // simple subquery and use its indexes.
@@ -130,7 +131,7 @@ func (q *query) mapping(d *draft) mapping {
 		_, err := d.column(c.title())
 		return err == nil && (d.declares(c) || c.mentions[d.subject.kind()] || c.fieldType() == "text" && !c.binary)
 	})
-	return append(mapping{{"sql", lookup + " WHERE " + where}, {"scan", scan}},
+	return append(mapping{pair("sql", lookup+" WHERE "+where), pair("scan", scan)},
 		d.settings(func(c *column) string { return names[c] })...)
 }
 

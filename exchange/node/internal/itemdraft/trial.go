@@ -16,6 +16,8 @@ type Trial struct {
 	Placeholder string // the file that stands for assessment reports
 }
 
+func (d *draft) inTrial() bool { return d.Trial != Trial{} }
+
 // assume supplies an answer that was not given.
 func (d *draft) assume(flag string, answer ...string) {
 	if !d.given(flag) {

@@ -14,7 +14,7 @@ import (
 type Question struct{ Flag, Help string }
 
 // Questions lists the questions in the order in which they are asked.
-func Questions() []Question {
+func (Request) Questions() []Question {
 	return []Question{
 		{"subject", "the `column` that identifies whom a row is about; several for spouses or co-owners"},
 		{"not-subject", "the `columns` with identifiers of others, such as an agent, whom a row is not about"},
@@ -73,7 +73,7 @@ func (v *interview) given(flag string) bool { return len(v.answers[flag]) > 0 }
 
 // ask passes the answer to a question to accept. Repeated flags are joined with commas.
 func (v *interview) ask(flag, choices string, accept func(string) error) {
-	all := Questions()
+	all := Request{}.Questions()
 	help := all[slices.IndexFunc(all, func(q Question) bool { return q.Flag == flag })].Help
 	if choices != "" {
 		help += "\n      " + choices

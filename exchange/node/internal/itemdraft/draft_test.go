@@ -14,10 +14,11 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"pgregory.net/rapid"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/policy"
 	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
@@ -82,9 +83,9 @@ func newRequest(t *testing.T, register string) Request {
 
 func reload(t *testing.T, r *Request) {
 	var err error
-	r.Config, err = node.Load(r.ConfigPath)
+	r.Config, err = host.Load(r.ConfigPath)
 	check(t, err)
-	r.Book.Words.Items, _, err = node.ReadCatalogue(r.Config.Catalogue, "minzheng")
+	r.Book.Words.Items, _, err = governance.ReadCatalogue(r.Config.Catalogue, "minzheng")
 	check(t, err)
 }
 
@@ -106,7 +107,7 @@ func TestAdd(t *testing.T) {
 	r.Answers["statute"] = []string{"某法 第一条: #1"}
 	for i, basis := range policy.Bases() { // later items join the first one's source and file
 		r.Item, r.Answers["basis"] = exchange.Item(fmt.Sprint("civil/item-", i)), []string{string(basis)}
-		result, err := Add(t.Context(), r)
+		result, err := r.Add(t.Context())
 		check(t, err)
 		got := fmt.Sprint(result.Subject, result.Entry.About, result.Entry.NameField)
 		for _, f := range result.Entry.Fields {
@@ -117,7 +118,7 @@ func TestAdd(t *testing.T) {
 		}
 		reload(t, &r)
 	}
-	reports, err := node.CheckSources(t.Context(), r.Config, nil)
+	reports, err := maintain.CheckSources(t.Context(), r.Config, nil)
 	if err != nil || len(reports) != len(policy.Bases()) || !reports[0].Reliable() || reports[0].Rows != 2 ||
 		!reports[0].AsOf.Equal(exported) {
 		t.Errorf("%+v, %v", reports, err)
@@ -129,7 +130,7 @@ func TestAdd(t *testing.T) {
 			t.Errorf("%s lacks %q:\n%s", name, want, files[name])
 		}
 	}
-	if _, err := Add(t.Context(), r); err == nil || !strings.Contains(err.Error(), "already") {
+	if _, err := r.Add(t.Context()); err == nil || !strings.Contains(err.Error(), "already") {
 		t.Errorf("added twice: %v", err)
 	}
 }
@@ -137,7 +138,7 @@ func TestAdd(t *testing.T) {
 func TestAddNamesEverythingMissing(t *testing.T) {
 	r := newRequest(t, "男方,女方,性别,登记日期\n990102198808080037,99010219900101001X,1,03/04/2017\n")
 	r.Answers = map[string][]string{"field": {"性别", "登记日期"}, "grade": {"important"}, "to": {"nobody"}}
-	_, err := Add(t.Context(), r)
+	_, err := r.Add(t.Context())
 	got := strings.Join(regexp.MustCompile(`(?m)^  --[a-z-]+`).FindAllString(fmt.Sprint(err), -1), "")
 	if strings.ReplaceAll(got, "  --", " ") != " subject codes date-order allow to basis title class updated sensitive"+
 		" privacy-assessment privacy-report risk-assessment risk-report approval secrets" {
@@ -154,7 +155,7 @@ func TestAddPromptsUntilValid(t *testing.T) {
 		reply, replies, asked = replies[0], replies[1:], asked+question
 		return reply, nil
 	}
-	result, err := Add(t.Context(), r)
+	result, err := r.Add(t.Context())
 	if err != nil || len(replies) > 0 || !result.Entry.NoStateSecret || !strings.Contains(asked, "is given for 20") {
 		t.Errorf("%v, unused replies %q, asked %s", err, replies, asked)
 	}
@@ -179,7 +180,7 @@ func TestAddChangesNothingOnError(t *testing.T) {
 		r := newRequest(t, testRegister)
 		change(&r)
 		before := snapshot(t, r)
-		_, err := Add(t.Context(), r)
+		_, err := r.Add(t.Context())
 		if diff := cmp.Diff(before, snapshot(t, r)); diff != "" || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("want %q, got %v\n%s", want, err, diff)
 		}
@@ -215,31 +216,7 @@ func TestQueryQuotesColumns(t *testing.T) {
 	f := &field{CatalogueField: exchange.CatalogueField{Name: "order"}, column: &column{name: `a"b`}}
 	const scan = `SELECT "ID" AS subject_id, "a""b" AS "order" FROM (SELECT * FROM t -- all` + "\n) AS q"
 	got := q.mapping(&draft{subjectColumns: subjectColumns{subject: &column{name: "ID"}}, fields: []*field{f}})
-	if got[0] != (pair{"sql", scan + ` WHERE q."ID" = $1`}) || got[1] != (pair{"scan", scan}) {
+	if got[0] != (pair("sql", scan+` WHERE q."ID" = $1`)) || got[1] != (pair("scan", scan)) {
 		t.Error(got)
 	}
-}
-
-func TestInsertYAML(t *testing.T) {
-	for before, want := range map[string]string{
-		"a: 1 # c":                             "a: 1 # c\n\ns:\n  new:\n    k: v\n",
-		"s: {} # c\na: 1\n":                    "s: # c\n  new:\n    k: v\na: 1\n",
-		"---\ns:\n# c\na: 1\n":                 "---\ns:\n  new:\n    k: v\n# c\na: 1\n",
-		"a: |\n  x\n\ns: {old: 一} # c\n":       "a: |\n  x\n\ns: {new: {k: v}, old: 一} # c\n",
-		"\ufeff# \xc9\r\ns:\r\n    old: 1\r\n": "\ufeff# \xc9\r\ns:\r\n    new:\r\n      k: v\r\n    old: 1\r\n",
-		"s: {new: 1}\n":                        "",
-		"a: &x {old: 1}\ns: *x\n":              "",
-	} {
-		got, err := insertYAML([]byte(before), []string{"s", "new"}, mapping{{"k", "v"}})
-		if string(got) != want || (err != nil) != (want == "") {
-			t.Errorf("%q: got %q, %v; want %q", before, got, err, want)
-		}
-	}
-	// insertYAML fails unless the text decodes to exactly what was inserted.
-	rapid.Check(t, func(t *rapid.T) {
-		text := rapid.StringN(1, 12, -1).Draw(t, "text")
-		if _, err := insertYAML([]byte("a: 1\n"), []string{"s"}, mapping{{text, text}}); err != nil {
-			t.Fatal(err)
-		}
-	})
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/fileedit"
 	"xinqiao/policy"
 )
 
@@ -87,30 +88,30 @@ func (d *draft) ruleText(id string) []byte {
 	}
 	t := d.terms
 	line("# Whatever this rule does not list is denied. Review it before signing; see xinqiao manual govern/rules.")
-	line("rule: %s\nitem: %s\nprovider: %s\nto:", id, d.Item, scalar(string(d.Config.Department)))
+	line("rule: %s\nitem: %s\nprovider: %s\nto:", id, d.Item, fileedit.Scalar(string(d.Config.Department)))
 	for _, dept := range t.departments {
-		line("  - {dept: %s, matters: %s, roles: %s}", scalar(dept), sequence(t.matters), sequence(t.roles))
+		line("  - {dept: %s, matters: %s, roles: %s}", fileedit.Scalar(dept), fileedit.Sequence(t.matters), fileedit.Sequence(t.roles))
 	}
-	line("purposes: %s\nbasis: %s", sequence(t.purposes), sequence(t.bases))
+	line("purposes: %s\nbasis: %s", fileedit.Sequence(t.purposes), fileedit.Sequence(t.bases))
 	if len(t.statutes) > 0 {
-		line("statute: %s", sequence(t.statutes))
+		line("statute: %s", fileedit.Sequence(t.statutes))
 	}
 	line("fields:")
 	var open, closed mapping
 	for _, f := range d.fields {
 		modes := f.allowed.String()
-		if totals := "{predicate: " + sequence(f.Predicates) +
+		if totals := "{predicate: " + fileedit.Sequence(f.Predicates) +
 			"}"; len(f.Predicates) > 0 && f.allowed == exchange.Never {
 			modes = totals
 		} else if len(f.Predicates) > 0 {
 			modes = "[" + modes + ", " + totals + "]"
 		}
-		line("  %s: %s", scalar(string(f.Name)), modes)
+		line("  %s: %s", fileedit.Scalar(string(f.Name)), modes)
 		if f.allowed == exchange.Never {
-			closed = append(closed, pair{string(f.Name), "value"})
+			closed = append(closed, pair(string(f.Name), "value"))
 		}
 		if modes != exchange.Never.String() {
-			open = append(open, pair{string(f.Name), encoded(modes)})
+			open = append(open, pair(string(f.Name), fileedit.Encoded(modes)))
 		}
 	}
 	if len(d.params) > 0 {
@@ -119,16 +120,16 @@ func (d *draft) ruleText(id string) []byte {
 	line("limits: {per_case: 10, batch: 1}\nretain: P30D\nonward: deny")
 	line("valid: {from: %s, to: %s}", day(0, 0), day(1, 0))
 	line("examples: # checked whenever the rule is read; update them when you change it")
-	line("  - allow: {views: %s}", open.flow())
-	line("  - allow: {at: %s, views: %s}", day(1, -1), open[:1].flow())
+	line("  - allow: {views: %s}", open.Flow())
+	line("  - allow: {at: %s, views: %s}", day(1, -1), open[:1].Flow())
 	deny := func(condition string, views mapping, reason string) {
-		line("  - deny: {%sviews: %s}\n    because: %s", condition, views[:1].flow(), reason)
+		line("  - deny: {%sviews: %s}\n    because: %s", condition, views[:1].Flow(), reason)
 	}
 	deny("at: "+day(1, 0)+", ", open, "rule_expired")
 	deny("authority: withdrawn, ", open, "withdrawn")
 	deny("grant: missing, ", open, "no_grant")
 	if others := d.otherDepartments(); len(others) > 0 {
-		deny("dept: "+scalar(others[0].Code)+", ", open, "no_rule")
+		deny("dept: "+fileedit.Scalar(others[0].Code)+", ", open, "no_rule")
 	}
 	if closed != nil {
 		deny("", closed, "field")

@@ -10,9 +10,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/fileedit"
 	"xinqiao/exchange/source"
 	"xinqiao/exchange/table"
 )
@@ -22,8 +22,8 @@ type export struct {
 	item       exchange.Item
 	at         location
 	options    table.Options
-	data, hash file
-	missing    []file // those of data and hash that the exports directory lacks
+	data, hash fileedit.File
+	missing    []fileedit.File // those of data and hash that the exports directory lacks
 }
 
 func readExport(r Request) (origin, []*column, error) {
@@ -41,16 +41,17 @@ func readExport(r Request) (origin, []*column, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", r.File, err)
 	}
-	sum, err := copyHashed(io.Discard, r.File)
+	sum, err := fileedit.CopyHashed(io.Discard, r.File)
 	if err != nil {
 		return nil, nil, err
 	}
 	var dir string
 	x.at, dir = exportsDirectory(r)
 	path := filepath.Join(dir, filepath.Base(r.File))
-	x.data, x.hash = file{path: path, from: r.File, sum: sum}, file{path: path + ".sm3", content: []byte(sum + "\n")}
-	x.data.modified, x.hash.modified = info.ModTime(), info.ModTime() // responses state it as the time of the data
-	switch old, err := copyHashed(io.Discard, path); {
+	x.data = fileedit.File{Path: path, From: r.File, Sum: sum}
+	x.hash = fileedit.File{Path: path + ".sm3", Content: []byte(sum + "\n")}
+	x.data.Modified, x.hash.Modified = info.ModTime(), info.ModTime() // responses state it as the time of the data
+	switch old, err := fileedit.CopyHashed(io.Discard, path); {
 	case errors.Is(err, fs.ErrNotExist):
 		x.missing = append(x.missing, x.data)
 	case err != nil:
@@ -58,14 +59,14 @@ func readExport(r Request) (origin, []*column, error) {
 	case old != sum:
 		return nil, nil, fmt.Errorf("%s exists with other content: rename your file", path)
 	}
-	switch old, err := os.ReadFile(x.hash.path); {
+	switch old, err := os.ReadFile(x.hash.Path); {
 	case errors.Is(err, fs.ErrNotExist):
 		x.missing = append(x.missing, x.hash)
 	case err != nil:
 		return nil, nil, err
 	case !bytes.Contains(bytes.ToLower(old), []byte(sum)):
 		return nil, nil, fmt.Errorf("%s does not match the export: if the export is complete, delete the hash file",
-			x.hash.path)
+			x.hash.Path)
 	}
 	return x, columns, nil
 }
@@ -100,37 +101,39 @@ func exportsDirectory(r Request) (at location, dir string) {
 		}
 	}
 	if at.source == "" {
-		at.source, at.settings = unusedSourceName(r.Config.Sources, "exports"), mapping{{"dir", "exports"}}
+		at.source, at.settings = unusedSourceName(r.Config.Sources, "exports"), mapping{pair("dir", "exports")}
 		dir = filepath.Join(filepath.Dir(r.ConfigPath), "exports")
 	}
 	return at, dir
 }
 
-func (x *export) format() string     { return "spreadsheet" }
-func (x *export) location() location { return x.at }
-func (x *export) files() []file      { return x.missing }
+func (x *export) format() string         { return "spreadsheet" }
+func (x *export) location() location     { return x.at }
+func (x *export) files() []fileedit.File { return x.missing }
 
 func (x *export) mapping(d *draft) mapping {
 	var columns mapping
 	for _, f := range d.fields {
-		columns = append(columns, pair{string(f.Name), f.column.name})
+		columns = append(columns, pair(string(f.Name), f.column.name))
 	}
-	m := mapping{{"file", filepath.Base(x.data.path)}}.with("sheet", x.options.Sheet).with("encoding", x.options.Encoding)
-	return slices.Concat(m, mapping{{"subject", d.subject.name}}, d.settings(func(c *column) string { return c.name }),
-		mapping{{"fields", columns}})
+	m := mapping{pair("file", filepath.Base(x.data.Path))}.With("sheet", x.options.Sheet).
+		With("encoding", x.options.Encoding)
+	return slices.Concat(m, mapping{pair("subject", d.subject.name)}, d.settings(func(c *column) string { return c.name }),
+		mapping{pair("fields", columns)})
 }
 
 func (x *export) stage(c source.Config, dir string) error {
 	dir = filepath.Join(dir, "exports")
 	*c.Tables = source.Tables{Dir: dir, Items: map[exchange.Item]source.Table{x.item: c.Tables.Items[x.item]}}
-	path := filepath.Join(dir, filepath.Base(x.data.path))
-	original, err := filepath.Abs(x.data.from)
-	if err := errors.Join(err, os.Mkdir(dir, 0o700), os.WriteFile(path+".sm3", x.hash.content, 0o600)); err != nil {
+	path := filepath.Join(dir, filepath.Base(x.data.Path))
+	original, err := filepath.Abs(x.data.From)
+	if err := errors.Join(err, os.Mkdir(dir, 0o700), os.WriteFile(path+".sm3", x.hash.Content, 0o600)); err != nil {
 		return err
 	}
 	if os.Symlink(original, path) == nil {
 		return nil
 	}
-	// Windows allows links only with a privilege.
-	return errors.Join(replaceFile(path, x.data, path+".sm3", 0o600), os.Chtimes(path, time.Time{}, x.data.modified))
+	copied := x.data // Windows allows links only with a privilege
+	copied.Path = path
+	return fileedit.WriteAll([]fileedit.File{copied}, path+".sm3")
 }

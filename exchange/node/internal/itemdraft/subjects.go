@@ -11,6 +11,9 @@ import (
 var ErrNoSubject = errors.New("no column has valid citizen numbers or credit codes: " +
 	"the data needs at least one row, with its identifier exported as text")
 
+// LacksSubject reports whether an error of Add means that no column has identifiers.
+func (Request) LacksSubject(err error) bool { return errors.Is(err, ErrNoSubject) }
+
 var (
 	otherParty = regexp.MustCompile(`(?i)配偶|监护|代理|代表|经办|联系人|父|母|子女|spouse|guardian|agent|parent`)
 	equalParty = regexp.MustCompile(`(?i)[男女夫妻]方|丈夫|妻子|共有权?人|husband|wife|co.?owner`)
@@ -36,7 +39,7 @@ func (s subjectColumns) settings(name func(*column) string) (m mapping) {
 			names = append(names, name(c))
 		}
 		if names != nil {
-			m = append(m, pair{[]string{"other_subjects", "not_subjects"}[i], names})
+			m = append(m, pair([]string{"other_subjects", "not_subjects"}[i], names))
 		}
 	}
 	return m
@@ -97,7 +100,7 @@ func (d *draft) askRole(c *column) {
 			}
 			return checkChoices([]string{"yes", "no"}, answer)
 		})
-	} else if d.Trial != nil && c.identifies() && equalParty.MatchString(c.name) && !otherParty.MatchString(c.name) {
+	} else if d.inTrial() && c.identifies() && equalParty.MatchString(c.name) && !otherParty.MatchString(c.name) {
 		d.otherSubjects = append(d.otherSubjects, c)
 	}
 }

@@ -80,7 +80,7 @@ func (d *draft) askRows() {
 	if proposal != "" {
 		help = fmt.Sprintf("%d of %d subjects have several rows, at most %d; proposed: %s", r.several, r.subjects,
 			r.most, proposal)
-		if d.Trial != nil {
+		if d.inTrial() {
 			d.assume("rows", proposal)
 		}
 	}

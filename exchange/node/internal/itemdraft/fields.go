@@ -92,7 +92,7 @@ func (d *draft) askFields() {
 	}
 	ambiguous := d.given("date-order")
 	for _, f := range d.fields {
-		if d.Trial != nil && f.column.coded() {
+		if d.inTrial() && f.column.coded() {
 			given[f] = cmp.Or(given[f], "keep")
 		}
 		if f.column.coded() || given[f] != "" {

@@ -6,8 +6,13 @@ import (
 	"os"
 	"slices"
 
+	"xinqiao/exchange/node/internal/fileedit"
 	"xinqiao/exchange/source"
 )
+
+type mapping = fileedit.Mapping
+
+func pair(key string, value any) fileedit.Pair { return fileedit.Pair{Key: key, Value: value} }
 
 // origin is an export or a database query.
 type origin interface {
@@ -18,7 +23,7 @@ type origin interface {
 	// mapping returns the keys that select the columns.
 	mapping(d *draft) mapping
 	// files returns the files to create beside the drafts.
-	files() []file
+	files() []fileedit.File
 	// stage narrows a loaded source to the new item and makes it readable, using the scratch directory dir.
 	stage(c source.Config, dir string) error
 }
@@ -31,27 +36,27 @@ type location struct {
 
 // insertMapping adds the item to the text of the node's configuration.
 func (d *draft) insertMapping(config []byte) ([]byte, error) {
-	item := append(mapping{{"about", string(d.subject.kind())}}, d.origin.mapping(d)...)
+	item := append(mapping{pair("about", string(d.subject.kind()))}, d.origin.mapping(d)...)
 	var coded mapping
 	for _, f := range d.fields {
 		var codes mapping
 		for _, code := range slices.Sorted(maps.Keys(f.codes)) {
-			codes = append(codes, pair{code, f.codes[code]})
+			codes = append(codes, pair(code, f.codes[code]))
 		}
 		if codes != nil {
-			coded = append(coded, pair{string(f.Name), codes})
+			coded = append(coded, pair(string(f.Name), codes))
 		}
 	}
 	if coded != nil {
-		item = append(item, pair{"codes", coded})
+		item = append(item, pair("codes", coded))
 	}
-	item = item.with("date_order", d.dateOrder)
+	item = item.With("date_order", d.dateOrder)
 	at := d.origin.location()
 	if at.settings == nil {
-		return insertYAML(config, []string{"sources", at.source, at.kind, at.list, string(d.Item)}, item)
+		return fileedit.Insert(config, []string{"sources", at.source, at.kind, at.list, string(d.Item)}, item)
 	}
-	settings := slices.Concat(at.settings, mapping{{at.list, mapping{{string(d.Item), item}}}})
-	return insertYAML(config, []string{"sources", at.source}, mapping{{at.kind, settings}})
+	settings := slices.Concat(at.settings, mapping{pair(at.list, mapping{pair(string(d.Item), item)})})
+	return fileedit.Insert(config, []string{"sources", at.source}, mapping{pair(at.kind, settings)})
 }
 
 func unusedSourceName(sources map[string]source.Config, base string) string {

@@ -10,39 +10,41 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/source"
 	"xinqiao/policy/rule"
 )
 
 // save validates the drafts and writes them.
 func (d *draft) save(ctx context.Context) (Result, error) {
-	config, configErr := editFile(d.ConfigPath, d.insertMapping)
-	catalogue, err := editFile(d.Config.Catalogue, func(old []byte) ([]byte, error) { return appendEntry(old, d.entry) })
+	config, configErr := fileedit.Edit(d.ConfigPath, d.insertMapping)
+	catalogue, err := fileedit.Edit(d.Config.Catalogue, func(old []byte) ([]byte, error) { return appendEntry(old, d.entry) })
 	if err := errors.Join(configErr, err); err != nil {
 		return Result{}, err
 	}
 	id, path := d.ruleName()
-	ruleFile := file{path: path, content: d.ruleText(id)}
-	report, err := d.checkSource(ctx, config.content, catalogue.content)
+	ruleFile := fileedit.File{Path: path, Content: d.ruleText(id)}
+	report, err := d.checkSource(ctx, config.Content, catalogue.Content)
 	if err == nil {
 		words := d.Book.Words
 		words.Items = []exchange.CatalogueItem{d.entry}
-		_, err = rule.ParseRule(filepath.Base(path), ruleFile.content, words)
+		_, err = rule.ParseRule(filepath.Base(path), ruleFile.Content, words)
 	}
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return Result{}, fmt.Errorf("check the drafts (nothing was written): %w", err)
 	}
 	// Each file refers only to those before it, so the node can start even after a crash between two of them.
-	files := slices.Concat(d.origin.files(), []file{catalogue, config, ruleFile})
+	files := slices.Concat(d.origin.files(), []fileedit.File{catalogue, config, ruleFile})
 	result := Result{Entry: d.entry, Subject: d.subject.title(), Report: report}
 	for _, c := range d.otherSubjects {
 		result.OtherSubjects = append(result.OtherSubjects, c.title())
 	}
 	for _, f := range files {
-		result.Files = append(result.Files, f.path)
+		result.Files = append(result.Files, f.Path)
 	}
-	return result, writeAll(files, d.ConfigPath)
+	return result, fileedit.WriteAll(files, d.ConfigPath)
 }
 
 // checkSource loads the drafted configuration and catalogue from a scratch directory, and reads the item's data.
@@ -59,7 +61,7 @@ func (d *draft) checkSource(ctx context.Context, config, catalogue []byte) (sour
 	if err != nil {
 		return none, err
 	}
-	cfg, err := node.Load(configPath)
+	cfg, err := host.Load(configPath)
 	if err != nil {
 		return none, err
 	}
@@ -69,7 +71,7 @@ func (d *draft) checkSource(ctx context.Context, config, catalogue []byte) (sour
 	if err := d.origin.stage(cfg.Sources[name], dir); err != nil {
 		return none, err
 	}
-	reports, err := node.CheckSources(ctx, cfg, func(_ exchange.Item, rows int) {
+	reports, err := maintain.CheckSources(ctx, cfg, func(_ exchange.Item, rows int) {
 		fmt.Fprintf(d.Progress, "%d rows read\n", rows)
 	})
 	if err != nil {

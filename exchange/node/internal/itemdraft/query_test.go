@@ -13,7 +13,7 @@ func TestQuerySyntax(t *testing.T) {
 	} {
 		q := query{sql: "SELECT * FROM t", syntax: syntaxOf(url)}
 		d := &draft{subjectColumns: subjectColumns{subject: &column{name: "ID"}}}
-		if got := q.mapping(d)[0].value; got != want {
+		if got := q.mapping(d)[0].Value; got != want {
 			t.Errorf("%s: %s", url, got)
 		}
 	}

@@ -19,12 +19,12 @@ func listRequest(t *testing.T) Request {
 
 func TestAddProposesList(t *testing.T) {
 	r := listRequest(t)
-	if _, err := Add(t.Context(), r); err == nil || !strings.Contains(err.Error(),
+	if _, err := r.Add(t.Context()); err == nil || !strings.Contains(err.Error(),
 		"1 of 2 subjects have several rows, at most 2; proposed: month:20") {
 		t.Fatalf("got %v", err)
 	}
 	r.Answers["rows"] = []string{"none"}
-	result, err := Add(t.Context(), r)
+	result, err := r.Add(t.Context())
 	check(t, err)
 	if result.Entry.Rows != nil || result.Report.Duplicates != 1 ||
 		!strings.Contains(fmt.Sprint(result.Report.Findings), `"rows": {"key"`) {
@@ -36,7 +36,7 @@ func TestAddListWithParameterAndTotals(t *testing.T) {
 	r := listRequest(t)
 	r.Answers["rows"], r.Answers["param"] = []string{"month:24"}, []string{"months:month"}
 	r.Answers["allow"] = []string{"month,count(month)>=12,sum(amount)>=6000"}
-	result, err := Add(t.Context(), r)
+	result, err := r.Add(t.Context())
 	check(t, err)
 	e := result.Entry
 	if got := fmt.Sprint(*e.Rows, e.Params[0].Field, e.Fields[2].Modes,

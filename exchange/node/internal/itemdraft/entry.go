@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/fileedit"
 )
 
 // askEntry completes the catalogue entry. The item is shared on conditions: for the rule's purposes only.
@@ -132,6 +133,6 @@ func appendEntry(text []byte, entry exchange.CatalogueItem) ([]byte, error) {
 	enc.SetEscapeHTML(false) // predicates have < and >
 	enc.SetIndent("  ", "  ")
 	err := enc.Encode(entry)
-	added := matchLineEndings(start+out.String(), string(text))
+	added := fileedit.MatchLineEndings(start+out.String(), string(text))
 	return slices.Concat(text[:last+1], []byte(comma), text[last+1:closing], []byte(added), text[closing:]), err
 }

@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
 
@@ -16,8 +17,8 @@ import (
 type Request struct {
 	Item       exchange.Item
 	ConfigPath string
-	Config     node.Config
-	Book       node.RuleBook
+	Config     host.Config
+	Book       governance.RuleBook
 	Provider   string // the department's unified social credit code
 	Now        time.Time
 
@@ -27,7 +28,7 @@ type Request struct {
 	// Answers holds the values given for Questions, by flag.
 	Answers map[string][]string
 	// Trial is set if the node belongs to a trial.
-	Trial *Trial
+	Trial Trial
 	// Prompt asks the user for a missing answer. If it is nil, missing answers are an *InputError.
 	Prompt func(question string) (string, error)
 	// Progress receives a line before each slow step.
@@ -59,7 +60,7 @@ type draft struct {
 }
 
 // Add drafts the item and writes it to the node's files. On error the files are unchanged.
-func Add(ctx context.Context, r Request) (Result, error) {
+func (r Request) Add(ctx context.Context) (Result, error) {
 	if !r.Item.Valid() {
 		return Result{}, &InputError{[]string{fmt.Sprintf("item %q: use CLASS/NAME, as in civil/marriage-record", r.Item)}}
 	}
@@ -80,12 +81,12 @@ func Add(ctx context.Context, r Request) (Result, error) {
 	if err := d.askSubject(); err != nil {
 		return Result{}, err
 	}
-	if d.Trial != nil {
+	if d.inTrial() {
 		d.assumeFields()
 	}
 	d.askFields()
 	d.askRows()
-	if d.Trial != nil {
+	if d.inTrial() {
 		d.assumeDeclarations()
 	}
 	d.askRule()
