@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
 
@@ -49,8 +50,10 @@ func (c *console) approvalsArea() area {
 }
 
 type approvalsView struct {
-	Waiting, Others []shareView
-	Changes         []approval.Change
+	Waiting  []shareView
+	LackRule []shareView // granted on request, but not permitted by any rule
+	Pager    listPager
+	Changes  []approval.Change
 }
 
 func (c *console) approvals(r *http.Request) (v approvalsView, err error) {
@@ -58,15 +61,20 @@ func (c *console) approvals(r *http.Request) (v approvalsView, err error) {
 	if err != nil {
 		return v, err
 	}
-	names, err := c.titles(r.Context(), visitOf(r).lang)
+	index, err := c.itemIndex(r)
 	if err != nil {
 		return v, err
 	}
 	for _, s := range slices.Backward(shares) {
-		if view := c.viewShare(r, approval.Share{ShareInfo: s}, names); s.Turn == c.cfg.Self {
-			v.Waiting = append(v.Waiting, view)
-		} else {
-			v.Others = append(v.Others, view)
+		switch {
+		case s.Turn == c.cfg.Self:
+			v.Waiting = append(v.Waiting, c.viewShare(r, approval.Share{ShareInfo: s}, index))
+		case s.Provider == c.cfg.Self && s.State == authority.ShareProvided && len(s.Steps) > 0 && c.shares():
+			if permitted, err := c.cfg.Sharing.Permitted(r.Context(), s); err != nil {
+				return v, err
+			} else if len(permitted) == 0 {
+				v.LackRule = append(v.LackRule, c.viewShare(r, approval.Share{ShareInfo: s}, index))
+			}
 		}
 	}
 	slices.SortStableFunc(v.Waiting, func(a, b shareView) int { return a.Deadline.Compare(b.Deadline) })
@@ -79,6 +87,7 @@ func (c *console) approvalsPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	v.Waiting, v.Pager = listPage(r, v.Waiting)
 	return c.page(w, r, http.StatusOK, "approvals", v)
 }
 
@@ -94,6 +103,10 @@ func (c *console) approvalTasks(r *http.Request) (tasks []task, err error) {
 	for _, s := range v.Waiting {
 		tasks = append(tasks, task{Kind: c.text(r, "approvals.task.share"), Title: s.Title,
 			Address: shareAddress(s.ID), Since: s.Steps[len(s.Steps)-1].At, Due: s.Deadline})
+	}
+	for _, s := range v.LackRule {
+		tasks = append(tasks, task{Kind: c.text(r, "grants.task.rule"), Title: s.Title, Address: grantAddress(s.ID),
+			Since: s.Steps[len(s.Steps)-1].At})
 	}
 	for _, change := range v.Changes {
 		if change.WaitsFor(visit.role) && !change.Optional {
@@ -111,6 +124,8 @@ func explainApproval(err error) error {
 	switch {
 	case errors.Is(err, approval.ErrChanged):
 		return textError("approvals.error.changed")
+	case errors.Is(err, approval.ErrDuplicate):
+		return textError("apply.error.duplicate")
 	case errors.Is(err, approval.ErrReadOnly):
 		return textError("approvals.error.read-only")
 	case errors.Is(err, approval.ErrUnpublished):

@@ -8,9 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/signing"
@@ -18,69 +16,40 @@ import (
 
 func shareAddress(id string) string { return "/console/approvals/shares/" + id }
 
-type shareView struct {
-	approval.Share
-	Title    string
-	Period   string
-	Deadline time.Time // the last second; zero if the holder owes nothing
-	Wanted   []wantedItem
-
-	Form  url.Values // what the officer typed
-	Error string     // a text's key
-}
-
-// A wantedItem is an item of a share request, in the officer's language.
-type wantedItem struct {
-	Item             exchange.Item
-	Title            string
-	Fields, Purposes []string
-}
-
-// LastDay is the date of the deadline.
-func (v shareView) LastDay() string { return chinaDate(v.Deadline) }
-
-// Can reports whether an answer is possible.
-func (v shareView) Can(kind approval.AnswerKind) bool { return slices.Contains(v.Answers, kind) }
-
-func (c *console) viewShare(r *http.Request, s approval.Share, names titles) shareView {
-	language := string(visitOf(r).lang)
-	v := shareView{Share: s, Period: chinaDate(s.NotBefore) + " – " + chinaDate(s.NotAfter)}
-	if s.Due != nil {
-		v.Deadline = s.Due.End.Add(-time.Second)
-	}
-	var items []string
-	for _, i := range s.Items {
-		wanted := wantedItem{Item: i.Item, Title: cmp.Or(names.items[i.Item], string(i.Item))}
-		for _, view := range i.Views {
-			mode := strings.TrimSpace(c.text(r, "mode."+view.Mode.String()) + " " + view.Predicate)
-			field := cmp.Or(names.fields[i.Item][view.Field], string(view.Field))
-			wanted.Fields = append(wanted.Fields, c.text(r, "approvals.share.field", field, mode))
-		}
-		for _, p := range i.Purposes {
-			wanted.Purposes = append(wanted.Purposes, c.cfg.Purpose(p, language))
-		}
-		v.Wanted, items = append(v.Wanted, wanted), append(items, wanted.Title)
-	}
-	v.Title = c.text(r, "approvals.share.title", c.cfg.Name(s.Requester, language), strings.Join(items, ", "))
-	return v
-}
-
 func (c *console) readShare(r *http.Request) (shareView, error) {
 	share, err := c.cfg.Approvals.Share(r.Context(), r.PathValue("id"))
 	if err != nil {
 		return shareView{}, err
 	}
-	names, err := c.titles(r.Context(), visitOf(r).lang)
-	return c.viewShare(r, share, names), err
+	if !approvers.has(visitOf(r).role) {
+		share.Answers = nil
+	}
+	index, err := c.itemIndex(r)
+	v := c.viewShare(r, share, index)
+	if err != nil || !c.shares() || !v.Granted() {
+		return v, err
+	}
+	if v.addUse(c.useOf(r, audit.Pair{Requester: v.Requester, Holder: v.Provider}), c.usePeriods()); v.Use != nil {
+		v.Chart = c.useChart(r, v.Use)
+	}
+	if v.Use == nil || v.Use.Unused == 0 || v.Use.Idle {
+		v.Answers = slices.DeleteFunc(v.Answers, func(kind approval.AnswerKind) bool { return kind == approval.Narrow })
+	}
+	err = c.addRules(r, &v)
+	return v, err
 }
 
+// sharePage shows a request or grant. The parameter do opens the form of one action.
 func (c *console) sharePage(w http.ResponseWriter, r *http.Request) error {
 	v, err := c.readShare(r)
-	if err != nil {
-		return err
+	values := c.typedForm(r, r.URL.RequestURI())
+	if v.Do = approval.AnswerKind(r.URL.Query().Get("do")); values == nil && v.Do == approval.Narrow {
+		values = url.Values{"reason": {c.text(r, "grants.narrow.reason")}}
+		for _, field := range v.UnusedFields() {
+			values.Add("remove", field.Value)
+		}
 	}
-	v.Form = c.typedForm(r, shareAddress(v.ID))
-	return c.page(w, r, http.StatusOK, "approvals_share", v)
+	return c.formPage(w, r, "approvals_share", v, values, err)
 }
 
 func (c *console) answerShare(w http.ResponseWriter, r *http.Request) error {
@@ -91,37 +60,54 @@ func (c *console) answerShare(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	v.Form = r.PostForm
-	answer, typed, fault := readAnswer(v.Form)
+	answer, typed, fault := readAnswer(r.PostForm)
+	next := r.URL.Path
+	if v.Do = answer.Kind; answer.Kind == approval.Narrow {
+		var names []string
+		answer.Narrow, names = v.narrowing(r.PostForm["remove"])
+		typed = append(typed, signing.Field{Name: "removed-fields", Value: strings.Join(names, "\n")})
+		next = "/console/grants?tab=given"
+	}
 	switch {
-	case v.Form.Get("revision") != v.Revision || !v.Can(answer.Kind):
-		v.Error = "approvals.error.changed"
+	case r.PostForm.Get("revision") != v.Revision || !v.Can(answer.Kind):
+		visitOf(r).alert, visitOf(r).form = c.text(r, "approvals.error.changed"), r.PostForm
 		return c.page(w, r, http.StatusConflict, "approvals_share", v)
-	case fault == audit.NoText:
-		v.Error = "approvals.error.empty"
-	case fault == audit.Identifier:
-		v.Error = "approvals.error.identifier"
+	case answer.Kind == approval.Narrow && answer.Narrow == nil:
+		return c.formPage(w, r, "approvals_share", v, r.PostForm, textError("grants.narrow.error"))
 	case fault != "" || c.cfg.Approvals.CheckAnswer(v.Share, answer) != nil:
-		v.Error = "approvals.error.text"
+		return c.formPage(w, r, "approvals_share", v, r.PostForm, textError(faultKey(fault)))
 	}
-	if v.Error != "" {
-		return c.page(w, r, http.StatusBadRequest, "approvals_share", v)
-	}
-	address := shareAddress(v.ID)
-	return c.requestSignature(w, r, c.answerStatement(r, v, answer.Kind, typed), address,
-		func(ctx context.Context, signed signing.Signed) (string, error) {
-			return address, explainApproval(c.cfg.Approvals.Answer(ctx, v.ID, v.Revision, answer, signed))
-		})
+	return c.requestSignature(w, r, c.answerStatement(r, v, answer.Kind, typed), r.URL.RequestURI(),
+		c.answerAction(v.Share, answer, next))
 }
 
-// maxAnswerText limits each text of an answer, in characters.
-const maxAnswerText = 600
+func (c *console) answerAction(seen approval.Share, a approval.Answer, next string) signing.Action {
+	return func(ctx context.Context, signed signing.Signed) (string, error) {
+		return next, explainApproval(c.cfg.Approvals.Answer(ctx, seen.ID, seen.Revision, a, signed))
+	}
+}
 
-// readAnswer returns the answer in a form, the texts that its kind requires, and the first fault in them. A step's
-// text is a single line.
+// ledgerText cleans a text of a share request, which is a single line.
+func ledgerText(typed string) (string, audit.TextFault) {
+	const maxCharacters = 600
+	return audit.CleanText(strings.Join(strings.Fields(typed), " "), maxCharacters)
+}
+
+// faultKey returns the key of the text that explains why a ledgerText was refused.
+func faultKey(fault audit.TextFault) string {
+	switch fault {
+	case audit.NoText:
+		return "approvals.error.empty"
+	case audit.Identifier:
+		return "approvals.error.identifier"
+	}
+	return "approvals.error.text"
+}
+
+// readAnswer returns the answer in a form, the texts that its kind requires, and the first fault in them.
 func readAnswer(f url.Values) (a approval.Answer, typed []signing.Field, fault audit.TextFault) {
 	read := func(name string) string {
-		text, found := audit.CleanText(strings.Join(strings.Fields(f.Get(name)), " "), maxAnswerText)
+		text, found := ledgerText(f.Get(name))
 		fault = cmp.Or(fault, found)
 		typed = append(typed, signing.Field{Name: name, Value: text})
 		return text
@@ -131,7 +117,11 @@ func readAnswer(f url.Values) (a approval.Answer, typed []signing.Field, fault a
 		a.Document = read("document")
 	case approval.Missing:
 		a.Text = read("missing")
-	case approval.Refuse:
+	case approval.Resume:
+		a.Text = read("reason")
+	case approval.End, approval.Withdraw, approval.Narrow:
+		a.Text, a.Document = read("reason"), read("filing")
+	case approval.Refuse, approval.Suspend:
 		a.Text, a.Article = read("reason"), read("article")
 	}
 	return a, typed, fault
@@ -143,16 +133,29 @@ func (c *console) answerStatement(r *http.Request, v shareView, kind approval.An
 	s := signing.Statement{Kind: "share-answer", Fields: append([]signing.Field{{Name: "answer", Value: string(kind)}},
 		typed...)}
 	add := func(name, value string) { s.Fields = append(s.Fields, signing.Field{Name: name, Value: value}) }
-	add("requester", c.cfg.Name(v.Requester, string(visitOf(r).lang))+" ("+string(v.Requester)+")")
+	f := c.frame(r)
+	if v.Granted() || !v.Given {
+		s.Kind = "share-step"
+		add("holder", f.Name(v.Provider)+" ("+string(v.Provider)+")")
+	}
+	add("requester", f.Name(v.Requester)+" ("+string(v.Requester)+")")
 	for _, i := range v.Wanted {
-		add("item", i.Title+" ("+string(i.Item)+")")
-		add("fields", strings.Join(i.Fields, "\n"))
+		var lines []string
+		for _, field := range i.Fields {
+			for _, view := range field.Views {
+				lines = append(lines, f.T("approvals.share.field", field.Title, f.ModeTitle(i.Item, view)))
+			}
+		}
+		add("item", i.Title+" ("+string(i.Item.Item)+")")
+		add("fields", strings.Join(lines, "\n"))
 		add("purposes", strings.Join(i.Purposes, "\n"))
 	}
 	add("scenario", v.Scenario)
 	add("basis", v.Basis)
 	add("period", v.Period)
-	add("request", v.ID)
-	add("step", strconv.Itoa(len(v.Steps)+1))
+	if v.ID != "" {
+		add("request", v.ID)
+		add("step", strconv.Itoa(len(v.Steps)+1))
+	}
 	return s
 }

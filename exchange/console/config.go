@@ -93,6 +93,9 @@ type Config struct {
 	// The console leaves out the pages of those that are nil.
 	State       func() audit.NodeState
 	Audit       Audit
+	Sharing     Sharing
+	Traffic     Traffic
+	Health      Health
 	Flags       Flags
 	Reviews     Reviews
 	Complaints  Complaints

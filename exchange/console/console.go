@@ -200,9 +200,9 @@ func redirect(w http.ResponseWriter, r *http.Request, address string) {
 	http.Redirect(w, r, address, http.StatusSeeOther)
 }
 
-// handle runs a route. Logging in and Today, which shows the node's problems, also work on a replica that is behind.
+// handle runs a route. Logging in, and the pages that show the nodes' problems, also work on a replica that is behind.
 func (c *console) handle(w http.ResponseWriter, r *http.Request, rt route) error {
-	if rt.roles == everyone || r.URL.Path == "/console/" || r.Method != http.MethodGet {
+	if rt.roles == everyone || r.URL.Path == "/console/" || r.URL.Path == membersAddress || r.Method != http.MethodGet {
 		return rt.handle(w, r)
 	}
 	return c.cfg.Read(r.Context(), func() error { return rt.handle(w, r) })

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"unicode"
 
-	"golang.org/x/text/width"
-
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy"
@@ -71,11 +69,10 @@ func termName(t policy.Term, l lang.Language) string {
 // lookUp returns the terms whose code or name is text, or failing that, those whose name contains it. Letter case
 // and character width do not matter.
 func lookUp(terms []policy.Term, text string) (found []policy.Term, exact bool) {
-	fold := func(s string) string { return strings.ToLower(width.Fold.String(s)) }
-	text = fold(text)
+	text = foldText(text)
 	var partial []policy.Term
 	for _, t := range terms {
-		zh, en := fold(t.ZH), fold(t.EN)
+		zh, en := foldText(t.ZH), foldText(t.EN)
 		list := &partial
 		if t.Code == text || zh == text || en == text {
 			list = &found

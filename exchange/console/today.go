@@ -31,6 +31,7 @@ type todayView struct {
 	Hours      *chartView
 	Days       *chartView
 	Node       *audit.NodeState
+	Faulty     []audit.Member
 }
 
 type taskView struct {
@@ -67,6 +68,9 @@ func (c *console) today(w http.ResponseWriter, r *http.Request) error {
 	}
 	if c.cfg.State != nil {
 		view.Node = new(c.cfg.State())
+	}
+	if c.cfg.Health != nil {
+		view.Faulty = c.cfg.Health.Faulty()
 	}
 	return c.page(w, r, http.StatusOK, "today", view)
 }

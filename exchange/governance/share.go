@@ -1,6 +1,8 @@
 package governance
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -64,13 +66,23 @@ func (s ShareStanding) follow() ([]authority.Share, terms, error) {
 		}
 	}
 	var list []authority.Share
-	at := map[authority.ID]int{}
+	// Requests and grants are indexed apart, so that neither can hide the other by taking its ID.
+	at, granted := map[authority.ID]int{}, map[authority.ID]int{}
+	for _, g := range s.Grants {
+		if grant, err := authority.DecodeGrant(g.Content); err == nil && grant.Request == (authority.ID{}) {
+			granted[grant.ID] = len(list)
+			list = append(list, authority.GrantedShare(grant, by.law))
+		}
+	}
 	for _, entry := range s.Steps {
 		step, err := authority.DecodeStep(entry.Content)
 		if err != nil {
 			continue
 		}
 		t := authority.Taken{Step: step, By: entry.By, At: entry.At}
+		if i, known := granted[step.Request]; known {
+			list[i], _ = list[i].Take(t, by.days)
+		}
 		if i, known := at[step.Request]; known {
 			list[i], _ = list[i].Take(t, by.days)
 		} else if step.Kind == authority.StepRequest {
@@ -114,6 +126,8 @@ type ShareAct struct {
 	Document string        `json:"document,omitempty"`
 	Days     uint8         `json:"days,omitempty"`
 	Reopens  bool          `json:"reopens,omitempty"`
+	// Narrow, on the holder's step end, first sets a narrower grant in place of the one that ends.
+	Narrow *Narrowing `json:"narrow,omitempty"`
 }
 
 // Act returns what by has to put on the ledger for the step a, in this order, and the
@@ -134,40 +148,60 @@ func (s ShareStanding) Act(a ShareAct, by exchange.Dept, now time.Time) (id stri
 		}
 		step.Wanted = &wanted
 	}
-	var share authority.Share
+	t := authority.Taken{Step: step, By: by, At: now}
 	if step.Kind == authority.StepRequest {
 		if step.Wanted == nil {
 			return "", nil, fmt.Errorf("%w: a share request must list the items that it needs", authority.ErrStep)
 		}
-		step.Request = step.Wanted.ID
-		if share, err = authority.OpenShare(authority.Taken{Step: step, By: by, At: now}, false, terms.law, terms.days); err != nil {
-			return "", nil, err
+		t.Request = step.Wanted.ID
+		share, err := authority.OpenShare(t, false, terms.law, terms.days)
+		if err == nil {
+			changes, err = withStep(nil, t.Step, share)
 		}
-	} else {
-		i := slices.IndexFunc(shares, func(have authority.Share) bool { return ledger.ID(have.Wanted.ID).String() == a.Request })
-		if i < 0 {
-			return "", nil, fmt.Errorf("%w: there is no request %q", authority.ErrStep, a.Request)
-		}
-		if changes, err = s.complete(&step, shares[i]); err != nil {
-			return "", nil, err
-		}
-		if share, err = shares[i].Take(authority.Taken{Step: step, By: by, At: now}, terms.days); err != nil {
-			again := step.Kind == authority.StepSuspend && shares[i].State == authority.ShareSuspended || step.Kind == authority.StepEnd && shares[i].State == authority.ShareEnded
-			if again && len(changes) > 0 {
-				return a.Request, changes, nil // the step was taken, and a grant has outlived it
-			}
-			return "", nil, err
+		return ledger.ID(t.Request).String(), changes, err
+	}
+	err = fmt.Errorf("%w: there is no request %q", authority.ErrStep, a.Request)
+	for _, share := range slices.Backward(shares) {
+		if err != nil && ledger.ID(share.Wanted.ID).String() == a.Request {
+			changes, err = s.take(share, t, a.Narrow, terms.days)
 		}
 	}
+	return a.Request, changes, err
+}
+
+// take returns the changes of a further step.
+func (s ShareStanding) take(share authority.Share, t authority.Taken, narrow *Narrowing, days calendar.Calendar) (
+	[]ledger.FactChange, error) {
+	changes, err := s.complete(&t.Step, share)
+	if err == nil && narrow != nil && t.Kind == authority.StepEnd {
+		var first []ledger.FactChange // so that the remaining fields are never without a grant
+		first, err = s.narrower(share, *narrow, t.By)
+		changes = append(first, changes...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if _, err := share.Take(t, days); err != nil {
+		again := t.Kind == authority.StepSuspend && share.State == authority.ShareSuspended ||
+			t.Kind == authority.StepEnd && share.State == authority.ShareEnded
+		if again && len(changes) > 0 {
+			return changes, nil // the step was taken, and a grant has outlived it
+		}
+		return nil, err
+	}
+	return withStep(changes, t.Step, share)
+}
+
+func withStep(changes []ledger.FactChange, step authority.Step, share authority.Share) ([]ledger.FactChange, error) {
 	content, err := step.Encode()
 	if err != nil {
-		return "", nil, err
+		return nil, err
 	}
 	key, err := ledger.NewID()
 	if err != nil {
-		return "", nil, err
+		return nil, err
 	}
-	return ledger.ID(step.Request).String(), append(changes, ledger.FactChange{Type: ledger.FactStep, Key: key.String(), Action: ledger.Set,
+	return append(changes, ledger.FactChange{Type: ledger.FactStep, Key: key.String(), Action: ledger.Set,
 		Provider: share.Wanted.Provider, Grantee: share.Wanted.Requester, Content: content}), nil
 }
 
@@ -211,8 +245,12 @@ func (s ShareStanding) provide(step *authority.Step, share authority.Share) ([]l
 // withdraw ends every grant that came of the request.
 func (s ShareStanding) withdraw(share authority.Share) (changes []ledger.FactChange) {
 	for _, g := range s.Grants {
+		if !g.Active || !bytes.Contains(g.Content, share.Wanted.ID[:]) { // cheaper than decoding
+			continue
+		}
 		grant, err := authority.DecodeGrant(g.Content)
-		if err == nil && g.Active && grant.Request == share.Wanted.ID && grant.Provider == share.Wanted.Provider && grant.Requester == share.Wanted.Requester {
+		if err == nil && cmp.Or(grant.Request, grant.ID) == share.Wanted.ID &&
+			grant.Provider == share.Wanted.Provider && grant.Requester == share.Wanted.Requester {
 			changes = append(changes, ledger.FactChange{Type: ledger.FactGrant, Key: ledger.ID(grant.ID).String(), Action: ledger.Withdraw,
 				Provider: grant.Provider, Grantee: grant.Requester})
 		}

@@ -1,6 +1,7 @@
 package governance
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -39,7 +40,7 @@ type ShareInfo struct {
 	Basis     string             `json:"basis"`
 	NotBefore time.Time          `json:"notBefore"`
 	NotAfter  time.Time          `json:"notAfter"`
-	Steps     []ShareStepInfo    `json:"steps"` // none of a grant that was not asked for
+	Steps     []ShareStepInfo    `json:"steps"` // without a request, if the grant was not asked for
 }
 
 // ShareStepInfo is one step of a share request.
@@ -63,14 +64,21 @@ func (s ShareStanding) Shares(now time.Time) ([]ShareInfo, error) {
 	list := []ShareInfo{}
 	inForce := map[authority.ID]bool{} // by id of the grant
 	left := map[authority.ID]bool{}    // whether a grant of the request is in force
+	selfMade := map[authority.ID]bool{}
+	byID := map[authority.ID][]authority.Share{}
+	for _, share := range shares {
+		byID[share.Wanted.ID] = append(byID[share.Wanted.ID], share)
+	}
 	for _, g := range s.Grants {
 		grant, err := authority.DecodeGrant(g.Content)
 		if err != nil {
 			continue
 		}
 		inForce[grant.ID] = g.Active
-		left[grant.Request] = left[grant.Request] || g.Active
-		if slices.ContainsFunc(shares, func(have authority.Share) bool { return have.Provides(grant) }) {
+		request := cmp.Or(grant.Request, grant.ID)
+		left[request], selfMade[grant.ID] = left[request] || g.Active, g.By == grant.Provider
+		if grant.Request == (authority.ID{}) ||
+			slices.ContainsFunc(byID[request], func(have authority.Share) bool { return have.Provides(grant) }) {
 			continue
 		}
 		info := infoOf(grant)
@@ -89,6 +97,8 @@ func (s ShareStanding) Shares(now time.Time) ([]ShareInfo, error) {
 		if info.State == authority.ShareProvided && !inForce[share.Grant] {
 			info.State = authority.ShareEnded // its time is over, or it was withdrawn without a word
 		}
+		// A withdrawal replaces a grant's author, so that of a suspended or ended one is not known.
+		info.Unasked = selfMade[share.Wanted.ID] && (len(share.Steps) == 0 || info.State == authority.ShareProvided)
 		info.Outlived = left[share.Wanted.ID] && (info.State == authority.ShareSuspended || info.State == authority.ShareEnded)
 		if !share.Due.End.IsZero() {
 			info.Due, info.Late, info.Left = &share.Due, terms.days.Late(share.Due, now), terms.days.Left(share.Due, now)

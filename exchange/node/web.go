@@ -56,6 +56,7 @@ func (n *Node) configureFrontends() error {
 			Ledger: n.query.Reader(exchange.ByOfficer), Audit: auditor, State: state, Login: n.codes,
 			Role: n.admins.Role, Read: n.cluster.Read, Engines: []gm.Engine{h.ID.Engine, h.ID.Second},
 			Members: n.witnessKeys, Explain: n.explain, Name: n.departmentName, Purpose: n.purposeName,
+			Traffic: auditor, Health: n.monitor,
 			Catalogue: n.broker, Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveRequest}}
 	for _, part := range n.domains.parts {
 		part.Mount(&n.front)

@@ -73,7 +73,7 @@ type Key int32
 type Keys struct {
 	Group                                           Key // rows with the same one have the same parties and outcome
 	Item, Operator, Supervisor, Unit, Subject, Case Key
-	Decision                                        Key // rows with the same one have the same reasons
+	Decision                                        Key // rows with the same one have the same views and reasons
 }
 
 // Keys returns the row's keys.
@@ -128,6 +128,12 @@ func (m Match) Text(k Key) string {
 func (m Match) Reasons() []exchange.Reason {
 	d, _ := unpackRest(m.Text(m.Keys().Decision))
 	return d.Reasons
+}
+
+// Views returns the fields and modes that an open row requested.
+func (m Match) Views() []exchange.View {
+	d, _ := unpackRest(m.Text(m.Keys().Decision))
+	return d.Views
 }
 
 // A keyTable numbers the values of one loop over Matches. It knows words by a 64-bit hash under a random seed, so

@@ -65,6 +65,11 @@ func OpenShare(t Taken, unconditional bool, law profile.Profile, c calendar.Cale
 	return s, nil
 }
 
+// GrantedShare begins the history of a grant that nobody applied for, so that it can be suspended and ended too.
+func GrantedShare(g Grant, law profile.Profile) Share {
+	return Share{Wanted: g, Grant: g.ID, State: ShareProvided, law: law, answer: law.ShareAnswer}
+}
+
 // Turn returns who has to act; nobody when it is over or in force.
 func (s *Share) Turn() exchange.Dept {
 	switch {

@@ -14,7 +14,8 @@ import (
 // roleMatrix lists the routes by the roles that may use them. ID stands for something that does not exist.
 func roleMatrix(entry string) map[string][]string {
 	return map[string][]string{
-		"audit security owner system": {"GET /", "GET /signatures/ID", "POST /signatures/ID/cancel"},
+		"audit security owner system": {"GET /", "GET /signatures/ID", "POST /signatures/ID/cancel",
+			"GET /catalogue", "GET /catalogue/ID/ID/ID", "GET /grants", "GET /grants/ID", "GET /members"},
 		"audit": {"GET /ledger", "POST /ledger", "GET /ledger/csv", "POST /ledger/evidence", "GET /person",
 			"GET /operators",
 			"GET /report", "GET /sample", "GET " + entry, "GET " + entry + "/evidence", "POST " + entry + "/reveal",
@@ -26,6 +27,7 @@ func roleMatrix(entry string) map[string][]string {
 		"audit security owner": {"GET /reviews", "GET /reviews/ID", "POST /reviews/ID"},
 		"security owner": {"GET /approvals", "GET /approvals/shares/ID", "POST /approvals/shares/ID",
 			"GET /approvals/changes/rules", "POST /approvals/changes/rules",
+			"GET /catalogue/ID/ID/ID/apply", "POST /catalogue/ID/ID/ID/apply", "POST /grants/ID",
 			"GET /disclosures", "GET /disclosures/new", "POST /disclosures/new", "GET /disclosures/items/ID",
 			"POST /disclosures/items/ID", "GET /disclosures/edit/ID", "POST /disclosures/edit/ID",
 			"GET /disclosures/drafts/ID", "POST /disclosures/drafts/ID", "GET /disclosures/topics",

@@ -35,8 +35,8 @@ func TestWorkbench(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
 	w := workbench{newWorld(t), b, openSigner(b)}
-	w.job("sidebar", func(w workbench) {
-		w.as("minzheng", exchange.AuditAdmin)
-		w.b.inspectBoth("sidebar")
-	})
+	w.job("apply", applyAndWithdraw)
+	// These come last: they move the clock and stop a node.
+	w.job("grants", manageGrant)
+	w.job("members", seeMembers)
 }

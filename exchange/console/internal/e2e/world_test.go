@@ -73,7 +73,7 @@ func (w world) lookUp(by exchange.Operator, subject exchange.Subject, number exc
 	housing := w.Clients[demo.Zhujian]
 	duty, err := housing.RegisterDuty(w.t.Context(), rand.Text(), exchange.DutyForm{
 		Covered: exchange.Covered{Provider: demo.Minzheng, Subject: subject, Matter: demo.StoryMatter, Case: number,
-			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
+			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: w.Now().Add(72 * time.Hour), MaxReads: 5,
 			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}})
 	if err != nil {

@@ -16,6 +16,8 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/policy"
+	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
 
@@ -24,7 +26,8 @@ var ErrChanged = errors.New("it has changed since it was shown")
 
 // Publisher reads and writes the department's facts on the ledger.
 type Publisher interface {
-	Shares(ctx context.Context) (governance.ShareStanding, error)
+	RulesOf(ctx context.Context, dept exchange.Dept) ([]policy.Rule, error)
+	OwnShares(ctx context.Context) (governance.ShareStanding, error)
 	Share(ctx context.Context, a governance.ShareAct) (governance.ShareInfo, error)
 	RuleStanding(ctx context.Context) (governance.Standing, error)
 	PublishKind(ctx context.Context, kind rule.Kind) error
@@ -46,6 +49,7 @@ type Config struct {
 	Log       *slog.Logger
 	Records   *records.DB
 	Publisher Publisher
+	Matters   func(context.Context) ([]matter.Definition, error) // those in force
 	Drafts    Drafts
 	RulesDir  string
 	Replicate func() error // returns once the standby has the files in RulesDir

@@ -50,7 +50,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 	signatures := signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
 	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
 		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h},
-		Replicate: h.ReplicateFiles})
+		Matters: b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles})
 	noteErasure := func(t ledger.Told) {
 		if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
 			if row, ok := b.Query.Index().LookupHeader(x.Holder, x.Entry.String()); ok {
@@ -69,7 +69,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 		Mount: func(f *Frontends) {
 			f.API.Oversight = audited.By(exchange.BySystem)
 			f.Console.Flags, f.Console.Reviews, f.Console.Emergencies = flags, reviews, emergencies
-			f.Console.Signatures, f.Console.Approvals = signatures, approvals
+			f.Console.Signatures, f.Console.Approvals, f.Console.Sharing = signatures, approvals, approvals
 			f.Peer.Emergencies = emergencies
 			f.Routes.Handle("POST "+signing.CommandPath, admins.SignerEndpoint(stopping, signatures))
 			admin.ReviewEmergency().Handle(f.Admin, caughtUp(b, anyCaller(b.Publisher.Review)))

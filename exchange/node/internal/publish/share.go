@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -18,7 +19,32 @@ import (
 
 // Shares returns the standing of share requests as this node has verified it. What
 // the facts hold is taken apart outside the view, which others wait for.
-func (p *Publisher) Shares(ctx context.Context) (s governance.ShareStanding, err error) {
+func (p *Publisher) Shares(ctx context.Context) (governance.ShareStanding, error) {
+	return p.shares(ctx, func(*ledger.Fact) bool { return false })
+}
+
+// OwnShares is Shares without most facts of other departments, which are slow to decode in a large exchange.
+func (p *Publisher) OwnShares(ctx context.Context) (governance.ShareStanding, error) {
+	self := p.host.Config.Department
+	return p.shares(ctx, func(f *ledger.Fact) bool {
+		// A request's content names its parties, whatever the header says.
+		return f.Provider != self && f.Grantee != self && !bytes.Contains(f.Content, []byte(self))
+	})
+}
+
+// RulesOf returns a department's rules in force.
+func (p *Publisher) RulesOf(ctx context.Context, dept exchange.Dept) (rules []policy.Rule, err error) {
+	reader := p.broker.Party().Reader
+	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		words, err := reader.Words(v)
+		bundle, _ := reader.Bundle(v, v.Fact(ledger.FactRules, string(dept)), words) // a broken one permits nothing
+		rules = bundle.Rules
+		return err
+	})
+	return rules, err
+}
+
+func (p *Publisher) shares(ctx context.Context, skip func(*ledger.Fact) bool) (s governance.ShareStanding, err error) {
 	items, err := p.broker.Catalogue(ctx)
 	if err != nil {
 		return s, err
@@ -43,6 +69,11 @@ func (p *Publisher) Shares(ctx context.Context) (s governance.ShareStanding, err
 	if err != nil {
 		return s, err
 	}
+	grants, steps = slices.DeleteFunc(grants, skip), slices.DeleteFunc(steps, skip)
+	open := map[heldItem]bool{}
+	for _, i := range items {
+		open[heldItem{i.Holder, i.Item}] = i.Sharing == exchange.Unconditional
+	}
 	for _, f := range grants {
 		if _, ok := grounds.GrantOf(f); ok {
 			s.Grants = append(s.Grants, governance.StandingGrant{Content: f.Content, By: f.Author, Active: f.Active && (f.NotAfter == 0 || now.Unix() < f.NotAfter)})
@@ -55,7 +86,7 @@ func (p *Publisher) Shares(ctx context.Context) (s governance.ShareStanding, err
 			continue
 		}
 		s.Steps = append(s.Steps, governance.StandingStep{Content: f.Content, By: f.Author, At: f.Time,
-			Unconditional: d.Kind == authority.StepRequest && unconditional(*d.Wanted, items)})
+			Unconditional: d.Kind == authority.StepRequest && unconditional(*d.Wanted, open)})
 	}
 	return s, nil
 }
@@ -86,12 +117,13 @@ func (p *Publisher) tidy(ctx context.Context, s governance.ShareStanding) error 
 	return err
 }
 
-func unconditional(g authority.Grant, items []exchange.CatalogueItem) bool {
-	return !slices.ContainsFunc(g.Items, func(wanted policy.GrantItem) bool {
-		return !slices.ContainsFunc(items, func(i exchange.CatalogueItem) bool {
-			return i.Item == wanted.Item && i.Holder == g.Provider && i.Sharing == exchange.Unconditional
-		})
-	})
+type heldItem struct {
+	holder exchange.Dept
+	item   exchange.Item
+}
+
+func unconditional(g authority.Grant, open map[heldItem]bool) bool {
+	return !slices.ContainsFunc(g.Items, func(i policy.GrantItem) bool { return !open[heldItem{g.Provider, i.Item}] })
 }
 
 // Share takes a step of a share request in this department's name and returns how the

@@ -35,7 +35,9 @@ type Monitor struct {
 	self     func() peer.Status
 	problems func() []string
 	expiries *expiry.Inventory
-	latest   atomic.Pointer[surveyResult]
+	latest   atomic.Pointer[surveyResult] // of the watched members
+	everyone atomic.Pointer[surveyResult] // nil until somebody asks
+	requests chan chan struct{}           // for a survey of everyone; each is closed when it is done
 }
 
 type surveyResult struct {
@@ -46,7 +48,8 @@ type surveyResult struct {
 // New returns a monitor. self returns what this node tells its peers, and problems why it is not ready.
 func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems func() []string,
 	expiries *expiry.Inventory) *Monitor {
-	m := &Monitor{host: h, replica: r, self: self, problems: problems, expiries: expiries}
+	m := &Monitor{host: h, replica: r, self: self, problems: problems, expiries: expiries,
+		requests: make(chan chan struct{}, 1)}
 	members := m.watched()
 	survey(context.Background(), members, func(_ context.Context, dept exchange.Dept) (peer.Status, error) {
 		if dept != h.Config.Department {
@@ -60,11 +63,7 @@ func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems fun
 
 // Report surveys the members now. It returns within surveyTimeout.
 func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
-	began := m.host.Clock()
-	members := m.survey(ctx, m.members(slices.Collect(maps.Keys(m.host.Members()))))
-	watched := append(m.host.Contacts(), m.host.Config.Department)
-	m.latest.Store(&surveyResult{began, slices.DeleteFunc(slices.Clone(members),
-		func(member admin.MemberStatus) bool { return !slices.Contains(watched, member.Department) })})
+	members := m.surveyAll(ctx)
 	for i := range members {
 		members[i].CertificateExpires = m.certificateExpiry(members[i].Department)
 	}
@@ -78,6 +77,16 @@ func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
 		s.LastBackup = &at
 	}
 	return s, nil
+}
+
+func (m *Monitor) surveyAll(ctx context.Context) []admin.MemberStatus {
+	began := m.host.Clock()
+	members := m.survey(ctx, m.members(slices.Collect(maps.Keys(m.host.Members()))))
+	watched := append(m.host.Contacts(), m.host.Config.Department)
+	m.everyone.Store(&surveyResult{began, slices.Clone(members)})
+	m.latest.Store(&surveyResult{began, slices.DeleteFunc(slices.Clone(members),
+		func(member admin.MemberStatus) bool { return !slices.Contains(watched, member.Department) })})
+	return members
 }
 
 // ReportWithPair is Report with the state of the department's hosts, if it has two.
@@ -108,7 +117,7 @@ func (m *Monitor) LastBackup() time.Time {
 // Run surveys the members periodically until ctx ends, so that a scrape neither waits for peers nor causes traffic.
 func (m *Monitor) Run(ctx context.Context) {
 	pause, before := surveySoon, 0
-	for ; ctx.Err() == nil; host.Sleep(ctx, pause) {
+	for ; ctx.Err() == nil; m.pause(ctx, pause) {
 		m.latest.Store(&surveyResult{m.host.Clock(), m.survey(ctx, m.watched())})
 		switch tolerance, _ := m.Cosigning(); {
 		case tolerance != before:

@@ -1,0 +1,46 @@
+package audit
+
+import (
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// Health is a member's condition, as this node sees it.
+type Health string
+
+// The conditions.
+const (
+	Healthy     Health = "healthy"
+	Unchecked   Health = "unchecked" // no recent survey has the member
+	Unreachable Health = "unreachable"
+	Halted      Health = "halted"
+	CannotSign  Health = "cannot-sign"
+	Lagging     Health = "lagging"
+)
+
+// Faulty reports whether the member is known to have a problem.
+func (h Health) Faulty() bool { return h != Healthy && h != Unchecked }
+
+// A Member is a department's node.
+type Member struct {
+	Department         exchange.Dept
+	Health             Health
+	Voter              bool
+	CertificateExpires time.Time // zero if it is withdrawn
+	CertificateDue     bool
+}
+
+// An Expiry is something with an end date that this node depends on.
+type Expiry struct {
+	Kind, Name string
+	Expires    time.Time
+	Due        bool // it has expired, or is about to
+}
+
+// Exchange is the state of all members.
+type Exchange struct {
+	Members   []Member
+	Tolerance int      // how many more nodes may fail; negative if exchanges have stopped
+	Expiries  []Expiry // earliest first
+}
