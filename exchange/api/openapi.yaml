@@ -2435,6 +2435,7 @@ components:
         kind: {type: string, enum: [main, sensitive, referral]}
         provider: {$ref: '#/components/schemas/Dept'}
         recipient: {$ref: '#/components/schemas/Dept'}
+        optional: {type: boolean, description: The line covers no required need.}
         state: {type: string, enum: [unticked, agreed, declined, withdrawn]}
         authority: {$ref: '#/components/schemas/ID'}
         agree:

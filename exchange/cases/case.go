@@ -102,6 +102,8 @@ type Line struct {
 	Kind      LineKind      `json:"kind"`
 	Provider  exchange.Dept `json:"provider"`
 	Recipient exchange.Dept `json:"recipient"`
+	// Optional is true if the line covers no required need.
+	Optional bool `json:"optional,omitempty"`
 	// State is unticked in a draft, then agreed, declined or withdrawn.
 	State string `json:"state"`
 	// Authority is the id of the consent that the line is part of.

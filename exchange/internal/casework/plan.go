@@ -284,7 +284,8 @@ func (s *Service) dropUnobtainable(ctx context.Context, r *record) error {
 }
 
 // groupBases gives the needs of one person, provider and grantee a common legal basis. A record has one period for
-// each item, so a second period of the same item gets a basis of its own.
+// each item, so a second period of the same item gets a basis of its own. So does the consent to an optional need,
+// which a person can then decline alone.
 func (r *record) groupBases() {
 	for i := range r.Needs {
 		n := &r.Needs[i]
@@ -295,7 +296,7 @@ func (r *record) groupBases() {
 		want := basis{Kind: spec.Basis, Party: n.Party, Provider: n.Holder, Grantee: r.obtainer(n.ID)}
 		shared := find(r.Bases, func(b *basis) bool {
 			if b.Kind != want.Kind || b.Party != want.Party || b.Provider != want.Provider ||
-				b.Grantee != want.Grantee {
+				b.Grantee != want.Grantee || b.Kind == policy.Consent && (spec.Optional || r.optional(b)) {
 				return false
 			}
 			params, taken := r.scope(b).Params[spec.Item]

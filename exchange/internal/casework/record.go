@@ -202,6 +202,11 @@ func (r *record) needsOn(b *basis) (list []*need) {
 	return list
 }
 
+// optional reports whether only optional needs rest on a basis.
+func (r *record) optional(b *basis) bool {
+	return !slices.ContainsFunc(r.needsOn(b), func(n *need) bool { return !r.spec(n.ID).Optional })
+}
+
 // staffFor returns who handles a need. The operator is empty until its step has been accepted.
 func (r *record) staffFor(n *need) staff {
 	if st := r.step(r.spec(n.ID).Step); st != nil {

@@ -60,7 +60,7 @@ func (s *Service) writeSheets(ctx context.Context, r *record) error {
 				}
 				b.MaxReads = min(uint32(readsPerNeed*len(r.needsOn(b))), offer.MaxReads)
 				if b.Kind == policy.Consent {
-					sh.addConsent(w, b, r.scope(b), offer.Retain, catalogue)
+					sh.addConsent(w, r, b, offer.Retain, catalogue)
 				} else {
 					duties = append(duties, w.Duty(r.scope(b)))
 				}
@@ -89,8 +89,9 @@ func (sh *sheet) addLine(l line, text string, terms *authority.Terms) {
 }
 
 // addConsent adds the main line of a basis and, if it has sensitive fields, the line for those.
-func (sh *sheet) addConsent(w notice.SheetWriter, b *basis, scope authority.Record, retain string,
+func (sh *sheet) addConsent(w notice.SheetWriter, r *record, b *basis, retain string,
 	catalogue []exchange.CatalogueItem) {
+	scope := r.scope(b)
 	main := authority.Terms{Subject: scope.Subject, Provider: b.Provider, Grantee: b.Grantee, Matter: scope.Matter,
 		Case: scope.Case, Purposes: scope.Purposes, Params: scope.Params, NotBefore: scope.NotBefore,
 		NotAfter: scope.NotAfter, MaxReads: b.MaxReads}
@@ -104,7 +105,7 @@ func (sh *sheet) addConsent(w notice.SheetWriter, b *basis, scope authority.Reco
 		}
 	}
 	l := line{Kind: cases.MainLine, Provider: b.Provider, Recipient: b.Grantee, Basis: b.ID}
-	sh.addLine(l, w.Main(scope, retain), &main)
+	sh.addLine(l, w.Main(scope, retain, r.optional(b)), &main)
 	if len(second.Views) > 0 {
 		l.Kind, scope.Views = cases.SensitiveLine, second.Views
 		sh.addLine(l, w.Sensitive(scope), &second)
@@ -130,8 +131,10 @@ func (s *Service) reportSheet(r *record, sh *sheet) *cases.Sheet {
 	out := &cases.Sheet{Root: sh.Root, Ledger: s.party.Ledger.Origin()}
 	for i, l := range sh.Lines {
 		shown := cases.Line{Number: i + 1, Kind: l.Kind, Provider: l.Provider, Recipient: l.Recipient, State: l.State}
-		if b := r.basis(l.Basis); b != nil && l.State != declined {
-			shown.Authority = b.Authority
+		if b := r.basis(l.Basis); b != nil {
+			if shown.Optional = r.optional(b); l.State != declined {
+				shown.Authority = b.Authority
+			}
 		}
 		if block := sh.Blocks[i+1]; r.State == cases.Draft {
 			shown.Agree, shown.Decline = fmt.Sprintf("%x", [32]byte(block.Choice(e, true))),

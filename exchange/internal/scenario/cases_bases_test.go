@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"strings"
 	"testing"
 
 	"xinqiao/exchange"
@@ -79,6 +80,42 @@ func (c counter) dutyAndSensitiveLine(t *testing.T) {
 		"household").Exchange); !exchange.Is(err, exchange.Denied) {
 		t.Errorf("the response on the duty, after closing: %v", err)
 	}
+}
+
+// optionalNeeds has one holder for a required need between two optional ones, of which the person declines the first.
+func (c counter) optionalNeeds(t *testing.T) {
+	const need = `
+  - {title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
+     holder: minzheng, item: civil/marriage-history, basis: consent, `
+	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml",
+		oneApplicant("000725001000", "zhujian", "housing-eligibility")+
+			need+"id: spouse, optional: true, views: {spouse_name: value}}"+
+			need+"id: event, views: {event: value}}"+
+			need+"id: registry, optional: true, views: {registry: value}}\n")
+	c.PublishMatters(t, demo.Zhujian)
+	draft := c.planForWife(t, demo.StoryMatter, "ZJ-CASE-OPTIONAL")
+	sheet := draft.Parties[0].Sheet
+	if len(sheet.Lines) != 3 {
+		t.Fatalf("want three boxes:\n%s", sheet.Text)
+	}
+	for i, want := range []bool{true, false, true} {
+		if text := sheet.Blocks[i+1].Text; sheet.Lines[i].Optional != want || strings.Contains(text, "可选材料") != want {
+			t.Errorf("want optional = %t: %+v: %s", want, sheet.Lines[i], text)
+		}
+	}
+	signed := demo.SignOnPaper(draft)
+	untick(&signed.Sheets[0], sheet.Lines[0])
+	got := must(c.SubmitCase(t.Context(), signed))(t)
+	wantNeed(t, got, "applicant", "spouse", cases.Declined, "not-agreed")
+	wantNeed(t, got, "applicant", "registry", cases.Fetched, "")
+	_, err := c.UpdateCase(t.Context(), got.ID, cases.Update{Retry: []cases.Ref{{Party: "applicant", Need: "spouse"}}})
+	wantError(t, err, exchange.CodeField, "/retry/0")
+	got = must(c.WithdrawLine(t.Context(), got.ID, cases.Withdrawal{Party: "applicant", Line: 3, Officer: handler}))(t)
+	wantNeed(t, got, "applicant", "event", cases.Fetched, "")
+	if n := len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)); n != 2 || !got.Ready {
+		t.Errorf("%d accesses, ready = %t; want 2 and true", n, got.Ready)
+	}
+	must(c.CloseCase(t.Context(), got.ID, handler))(t)
 }
 
 // confirmation uses the housing department's rule for property, under which it first asks the person itself.

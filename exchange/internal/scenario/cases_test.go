@@ -173,6 +173,7 @@ func TestPrivacyCases(t *testing.T) {
 	t.Run("AT-2 and AT-5", c.reuseAndRevocation)
 	t.Run("passport", c.passport)
 	t.Run("duty, declaration and sensitive line", c.dutyAndSensitiveLine)
+	t.Run("optional needs", c.optionalNeeds)
 	t.Run("confirmation", c.confirmation)
 	findCanaries(t, cluster, demo.Wife().ID, demo.Husband().ID, demo.WifeName, canaryPhone, "ZJ-CASE-")
 }

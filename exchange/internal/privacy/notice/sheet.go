@@ -23,7 +23,7 @@ type caseTemplate struct {
 
 type caseWording struct {
 	Header, Main, Sensitive, Referral, Duty, Declaration, Signature, Withdraw string
-	Receipt, Line, Recorded, Notice, Access                                   string
+	Receipt, Line, Recorded, Notice, Access, Optional                         string
 
 	Lines  map[cases.LineKind]string
 	States map[string]string
@@ -100,12 +100,16 @@ func (w SheetWriter) Header(name string, s exchange.Subject) string {
 }
 
 // Main returns the text of the line that consents to r.
-func (w SheetWriter) Main(r authority.Record, retain string) string {
+func (w SheetWriter) Main(r authority.Record, retain string, optional bool) string {
+	form := w.form.Main
+	if optional {
+		form = w.form.Optional + form
+	}
 	purposes := make([]string, len(r.Purposes))
 	for i, code := range r.Purposes {
 		purposes[i] = w.term(w.words.Purposes, string(code))
 	}
-	return w.record(w.form.Main, r, "purposes", strings.Join(purposes, w.Comma), "reads", fmt.Sprint(r.Use.MaxReads),
+	return w.record(form, r, "purposes", strings.Join(purposes, w.Comma), "reads", fmt.Sprint(r.Use.MaxReads),
 		"retain", w.span(retain))
 }
 
