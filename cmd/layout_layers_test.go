@@ -44,7 +44,7 @@ func layers() []layer {
 		{"exchange/peer exchange/api exchange/client exchange/internal/demodata", logic},
 		{"exchange/source/...", logic + folders("supply") + " ledger/durable"},
 		{"exchange/broker", logic + folders("core supply privacy")},
-		{"exchange/console/...", logic + folders("core oversight citizen")},
+		{"exchange/console/...", logic + folders("core casework oversight citizen")},
 		{"exchange/admin", shared + folders("core") + " exchange/api exchange/broker exchange/source ledger/archive" +
 			" exchange/internal/privacy/recovery"},
 		{"exchange/node/... exchange/nodetest/... exchange/demo exchange/bench/..." + folders("scenario"), all},

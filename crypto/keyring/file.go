@@ -148,6 +148,28 @@ func CreateWithCost(path string, passphrase []byte, engine gm.Engine, cost Cost)
 // CreateFrom is Create with keys that exist already, or with the time at which
 // they are made.
 func CreateFrom(path string, passphrase []byte, engine gm.Engine, first First) (*Keyring, error) {
+	s, file, err := newFile(passphrase, engine, first)
+	if err == nil {
+		err = writeNew(path, file)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("create keyring: %w", err)
+	}
+	s.path, s.seen = path, hashOf(file)
+	return New(engine, s)
+}
+
+// CreateInMemory is Create for a caller without a file system. It also returns the file's content, which Decode reads.
+func CreateInMemory(passphrase []byte, engine gm.Engine) (*Keyring, []byte, error) {
+	s, file, err := newFile(passphrase, engine, First{})
+	if err != nil {
+		return nil, nil, fmt.Errorf("create keyring: %w", err)
+	}
+	k, err := New(engine, s)
+	return k, file, err
+}
+
+func newFile(passphrase []byte, engine gm.Engine, first First) (*store, []byte, error) {
 	if first.Cost == (Cost{}) {
 		first.Cost = DefaultCost()
 	}
@@ -156,17 +178,10 @@ func CreateFrom(path string, passphrase []byte, engine gm.Engine, first First) (
 		s.lock, err = newLock(engine, passphrase, first.Cost)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("create keyring: %w", err)
+		return nil, nil, err
 	}
 	file, err := s.encode(s.lock, s.keys)
-	if err != nil {
-		return nil, fmt.Errorf("create keyring: %w", err)
-	}
-	if err := writeNew(path, file); err != nil {
-		return nil, fmt.Errorf("create keyring: %w", err)
-	}
-	s.path, s.seen = path, hashOf(file)
-	return New(engine, s)
+	return s, file, err
 }
 
 // Open reads the keyring at path. Besides errors of the file system it returns

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/oversight/signing"
 )
 
 // An area is one part of the console. The zero area has no pages.
@@ -24,7 +25,7 @@ type area struct {
 func (c *console) allAreas() []area {
 	return slices.Concat(
 		section("", c.frameArea(), c.todayArea(), c.signaturesArea(), c.approvalsArea()),
-		section("menu.section.use", c.catalogueArea(), c.grantsArea()),
+		section("menu.section.use", c.catalogueArea(), c.grantsArea(), c.counterArea(), c.inquiryArea()),
 		section("menu.section.provide", c.recallsArea()),
 		section("menu.section.oversight", c.flagsArea(), c.reviewsArea(), c.complaintsArea(), c.emergenciesArea()),
 		section("menu.section.ledger", c.ledgerArea(), c.auditArea()),
@@ -46,10 +47,12 @@ const (
 	roleSecurity
 	roleOwner
 	roleSystem
+	roleClerk // an operator with a key on the roster
 	roleGuest // not logged in
 
 	anyAdministrator = roleAudit | roleSecurity | roleOwner | roleSystem
-	everyone         = anyAdministrator | roleGuest
+	anyOfficer       = anyAdministrator | roleClerk
+	everyone         = anyOfficer | roleGuest
 )
 
 func (s roles) has(role exchange.AdminRole) bool {
@@ -62,6 +65,8 @@ func (s roles) has(role exchange.AdminRole) bool {
 		return s&roleOwner != 0
 	case exchange.SystemAdmin:
 		return s&roleSystem != 0
+	case signing.Clerk:
+		return s&roleClerk != 0
 	case "":
 		return s&roleGuest != 0
 	}

@@ -103,6 +103,9 @@ type Config struct {
 	Approvals   Approvals
 	Signatures  Signatures
 	Disclosures Disclosures
+	Counter     Counter
+	Inquiries   Inquiries
+	PortalURL   string // for Inquiries
 	Topics      Topics
 	Recalls     Recalls
 }

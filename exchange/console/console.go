@@ -72,7 +72,7 @@ func (c *console) frameArea() area {
 		{"POST /console/logout", everyone, c.logout},
 		{"POST /console/language", everyone, c.language},
 		{"GET /console/static/{file}", everyone, c.static},
-		{"/console/", anyAdministrator, c.nowhere},
+		{"/console/", anyOfficer, c.nowhere},
 	}}
 }
 
@@ -176,6 +176,10 @@ func (c *console) dispatch(w http.ResponseWriter, r *http.Request, rt route) {
 			address += "?next=" + template.URLQueryEscaper(r.URL.RequestURI())
 		}
 		http.Redirect(w, r, address, http.StatusSeeOther)
+		return
+	}
+	if roleClerk.has(v.role) && r.URL.Path == "/console/" {
+		redirect(w, r, counterPath)
 		return
 	}
 	if !rt.roles.has(v.role) {

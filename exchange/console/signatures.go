@@ -23,8 +23,8 @@ func (c *console) signaturesArea() area {
 		return area{}
 	}
 	return area{routes: []route{
-		{"GET /console/signatures/{id}", anyAdministrator, c.signaturePage},
-		{"POST /console/signatures/{id}/cancel", anyAdministrator, c.cancelSignature},
+		{"GET /console/signatures/{id}", anyOfficer, c.signaturePage},
+		{"POST /console/signatures/{id}/cancel", anyOfficer, c.cancelSignature},
 	}}
 }
 

@@ -33,10 +33,10 @@ func LogIn(ctx context.Context, c *http.Client, node string, by rule.Signer) (st
 	return fmt.Sprintf("https://%s/console/login?code=%s", host, got.Code), err
 }
 
-// serveLogin gives an administrator in any role a code.
+// serveLogin gives an administrator in any role, or a clerk, a code.
 func (n *Node) serveLogin(w http.ResponseWriter, r *http.Request) {
 	adminauth.AllowSignerPage(w)
-	who, _, ok := n.admins.Authenticate(w, r, DomainLogin)
+	who, _, ok := n.admins.AuthenticateOfficer(w, r, DomainLogin)
 	if !ok {
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/node/internal/adminauth"
 	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/cluster"
@@ -92,7 +93,7 @@ func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) 
 	n.host.DiskChecked = role.DiskChecked
 	n.codes = console.NewCodes(n.host.Clock)
 	n.systemLog = systemlog.New(n.host)
-	n.admins = adminauth.New(n.host, n.blocked)
+	n.admins = adminauth.New(n.host, n.blocked, func() *party.Party { return n.broker.Party() })
 	err := runSteps([]step{
 		{"identity", n.host.OpenIdentity},
 		{"store", n.host.OpenStore},

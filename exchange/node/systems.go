@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/service"
 )
@@ -26,7 +27,7 @@ func (n *Node) Systems(context.Context) ([]admin.Caller, error) {
 // mayAsk reports whether a system could put a question now.
 func (n *Node) mayAsk(system string) bool {
 	systems := slices.Concat(n.restored.systems.Load().Waiting, n.api.Systems())
-	return slices.ContainsFunc(systems, func(s api.System) bool {
+	return casework.IsCounter(system) || slices.ContainsFunc(systems, func(s api.System) bool {
 		return s.Name == system && slices.Contains(s.Scopes, api.ScopeExchange) && n.host.Clock().Before(s.Ends())
 	})
 }

@@ -18,6 +18,8 @@ const (
 	referralPrefix = "j" // the id that a referral has at the other department
 	numberPrefix   = "n" // a keyed digest of the case number
 	personPrefix   = "p" // a keyed digest of a party, and the id of a submitted case that this department leads
+	counterPrefix  = "c" // a counter, and the inverted id of one of its cases
+	witnessPrefix  = "w" // the id of a counter's case; the value is the sealed statement of its witness
 )
 
 func (s *Service) numberKey(number exchange.Case) ([]byte, error) {
@@ -29,6 +31,20 @@ func (s *Service) lookUp(key []byte) (id ledger.ID, found bool, err error) {
 	raw, found, err := s.index.Get(key)
 	copy(id[:], raw)
 	return id, found, err
+}
+
+// scan returns at most limit ids whose keys have a prefix, starting at the key from.
+func (s *Service) scan(prefix, from []byte, limit int) (ids []ledger.ID, err error) {
+	err = s.index.EachFrom(from, func(key, id []byte) error {
+		if !bytes.HasPrefix(key, prefix) || len(ids) == limit {
+			return records.ErrStop
+		}
+		if len(id) == len(ledger.ID{}) {
+			ids = append(ids, ledger.ID(id))
+		}
+		return nil
+	})
+	return ids, err
 }
 
 // reindex returns the changes that bring the index up to date with a case, and notes its keys in the case.
@@ -116,6 +132,9 @@ func (s *Service) Expire(ctx context.Context) error {
 
 func (s *Service) delete(r *record) error {
 	changes := []records.Change{s.cases.Unset(r.ID[:]), s.due.Done(r.ID[:]), s.unanchored.Unset(r.ID[:])}
+	if IsCounter(r.System) {
+		changes = append(changes, s.index.Unset(counterKey(r.System, r.ID[:])), s.index.Unset(witnessKey(r.ID)))
+	}
 	for _, key := range r.Keys {
 		changes = append(changes, s.index.Unset(key))
 	}

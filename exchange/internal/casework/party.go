@@ -1,8 +1,8 @@
 package casework
 
 import (
-	"bytes"
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -32,16 +32,7 @@ func (s *Service) OfPerson(ctx context.Context, who exchange.Subject, limit int)
 	if err != nil {
 		return nil, err
 	}
-	var ids []ledger.ID
-	err = s.index.EachFrom(prefix, func(key, id []byte) error {
-		if !bytes.HasPrefix(key, prefix) {
-			return records.ErrStop
-		}
-		if len(id) == len(ledger.ID{}) {
-			ids = append(ids, ledger.ID(id))
-		}
-		return nil
-	})
+	ids, err := s.scan(prefix, prefix, math.MaxInt)
 	if err != nil {
 		return nil, err
 	}

@@ -25,6 +25,10 @@ func (s *Service) Case(ctx context.Context, by cases.Caller, id string) (cases.C
 	if err != nil {
 		return cases.Case{}, err
 	}
+	return s.read(ctx, by, r)
+}
+
+func (s *Service) read(ctx context.Context, by cases.Caller, r *record) (cases.Case, error) {
 	got := &answers{}
 	if err := s.reread(ctx, r, got); err != nil {
 		return cases.Case{}, err

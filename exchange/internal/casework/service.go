@@ -173,6 +173,9 @@ func (s *Service) commit(r *record, changes ...records.Change) error {
 		}
 		changes = append(changes, people...)
 	}
+	if r.State == cases.Draft && IsCounter(r.System) {
+		changes = append(changes, s.index.Set(counterKey(r.System, r.ID[:]), r.ID[:]))
+	}
 	changes = append(changes, s.reindex(r)...)
 	for _, to := range r.pending.recipients {
 		changes = append(changes,

@@ -38,11 +38,8 @@ func (s *Service) Submit(ctx context.Context, by cases.Caller, a cases.Applicati
 	})
 }
 
-func (s *Service) open(ctx context.Context, by cases.Caller, r *record, a cases.Application) error {
-	law, err := s.party.Law(ctx)
-	if err != nil {
-		return err
-	}
+// apply checks an application and enters it in r. It stores nothing.
+func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a cases.Application) error {
 	planned, err := s.batch(r, cases.ForApplication, "") // before the sheets rule out any need
 	if err != nil {
 		return err
@@ -68,7 +65,15 @@ func (s *Service) open(ctx context.Context, by cases.Caller, r *record, a cases.
 	if err := s.checkStaff(ctx, r, law, a.Staff, ""); err != nil {
 		return err
 	}
-	if err := s.keepSignatures(r, planned, a.Staff, a.Signatures); err != nil {
+	return s.keepSignatures(r, planned, a.Staff, a.Signatures)
+}
+
+func (s *Service) open(ctx context.Context, by cases.Caller, r *record, a cases.Application) error {
+	law, err := s.party.Law(ctx)
+	if err == nil {
+		err = s.apply(ctx, r, law, a)
+	}
+	if err != nil {
 		return err
 	}
 	defer s.cfg.DB.Lock("case number\x00" + string(r.Number))()

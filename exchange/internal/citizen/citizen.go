@@ -37,6 +37,9 @@ type Credentials struct {
 	Signature []byte             // ByKey: DER
 	Subject   exchange.Subject   // AtCounter and InDemo
 	Officers  []OfficerSignature // AtCounter
+
+	// Code, if set, stands for all of these: two clerks have prepared the login in the console.
+	Code string
 }
 
 // An OfficerSignature confirms that an officer has checked the person's identity document.

@@ -125,14 +125,30 @@ func (w world) loginWithSigner(b *tab, dept exchange.Dept, role exchange.AdminRo
 // switchUser unlocks an open signer page with another key and logs b in. It is faster than opening another page.
 func (w world) switchUser(s signerTab, b *tab, dept exchange.Dept, role exchange.AdminRole) {
 	w.t.Helper()
+	b.base = w.Site(dept).URL
+	keyFile, passphrase := w.keyOf(dept, role)
+	s.unlock(keyFile, passphrase, b.base)
+	s.enter(b)
+}
+
+func (s signerTab) lock() {
+	s.t.Helper()
 	if eval[bool](s.tab, `document.querySelector("#locked").hidden`) {
 		s.press("#lock")
 	}
-	b.base = w.Site(dept).URL
-	keyFile, passphrase := w.keyOf(dept, role)
-	if problem := s.submit(keyFile, passphrase, b.base); problem != "" {
-		w.t.Fatalf("unlock the signer page: %s", problem)
+}
+
+func (s signerTab) unlock(keyFile, passphrase, address string) {
+	s.t.Helper()
+	s.lock()
+	if problem := s.submit(keyFile, passphrase, address); problem != "" {
+		s.t.Fatalf("unlock the signer page: %s", problem)
 	}
+}
+
+// enter logs b in with the unlocked key.
+func (s signerTab) enter(b *tab) {
+	s.t.Helper()
 	eval[bool](s.tab, "window.open = () => null, true") // a pop-up blocker: b follows the page's link instead
 	s.press("#login")
 	s.untilShown("#console")

@@ -34,7 +34,11 @@ func (w workbench) job(name string, run func(workbench)) {
 func TestWorkbench(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
-	w := workbench{newWorld(t), b, openSigner(b)}
+	w := workbench{newWorldAfter(t, world.enrolClerks), b, openSigner(b)}
+	w.job("counter family", counterFamily)
+	w.job("counter steps", counterSteps)
+	w.job("counter inquiry", counterInquiry)
+	w.job("counter key", counterKey)
 	w.job("apply", applyAndWithdraw)
 	// These come last: they move the clock and stop a node.
 	w.job("grants", manageGrant)

@@ -32,8 +32,15 @@ type world struct {
 // newWorld starts the four departments that a cosigned checkpoint needs, and any others.
 func newWorld(t *testing.T, others ...exchange.Dept) world {
 	t.Helper()
+	return newWorldAfter(t, func(world) {}, others...)
+}
+
+// newWorldAfter is newWorld with a function that changes the nodes' files first.
+func newWorldAfter(t *testing.T, prepare func(world), others ...exchange.Dept) world {
+	t.Helper()
 	c := nodetest.NewTLS13(t)
 	c.AvoidMidnight()
+	prepare(world{c, t})
 	c.Start(t, append([]exchange.Dept{demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian}, others...)...)
 	c.Ready(t)
 	return world{c, t}

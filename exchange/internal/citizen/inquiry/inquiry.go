@@ -50,6 +50,7 @@ type Service struct {
 	challengeKey []byte // authenticates the challenges of this process
 	used         expiring[struct{}]
 	admitted     expiring[struct{}] // the proofs whose inquiry is recorded
+	prepared     expiring[proof]    // by the hash of their code
 	issuers      issuers
 	counter      party.DailyQuota // by officer
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/hmac"
+	"crypto/rand"
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
@@ -110,7 +111,25 @@ func (s *Service) Login(ctx context.Context, c citizen.Credentials) (citizen.Log
 	return who, nil
 }
 
+// Prepare verifies credentials and returns a code that stands for them at the portal. Like their challenge, it works
+// once.
+func (s *Service) Prepare(ctx context.Context, c citizen.Credentials) (string, error) {
+	p, err := s.newProof(c)
+	if err == nil {
+		_, err = s.verify(ctx, s.party.Self, p)
+	}
+	if err != nil {
+		return "", err
+	}
+	code := rand.Text()
+	_, err = s.prepared.add(s.party.Engine.Sum([]byte(code)), p, p.Challenge.expires(), s.party.Clock())
+	return code, err
+}
+
 func (s *Service) newProof(c citizen.Credentials) (p proof, err error) {
+	if prepared, ok := s.prepared.get(s.party.Engine.Sum([]byte(c.Code))); ok {
+		return prepared, nil
+	}
 	if p.Challenge, err = s.parseToken(c.Challenge); err != nil {
 		return p, err
 	}

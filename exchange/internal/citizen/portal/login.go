@@ -14,7 +14,7 @@ import (
 
 func (p *portal) loginRoutes() []route {
 	credentials := []string{"challenge", "method", "idToken", "certificates", "signature", "subject", "officer1",
-		"signature1", "officer2", "signature2"}
+		"signature1", "officer2", "signature2", "code"}
 	return []route{
 		{pattern: "GET /login", handle: p.methods, page: "login", public: true},
 		{pattern: "GET /login/key", handle: p.challenge, page: "login_key", public: true, only: asHTML},
@@ -59,7 +59,8 @@ func (p *portal) challenge(q *request) (any, error) {
 		Challenge string    `json:"challenge"`
 		Nonce     string    `json:"nonce"`
 		Expires   time.Time `json:"expires"`
-	}{c.Token, c.Nonce, c.Expires}, err
+		Code      string    `json:"-"` // of a link from the console
+	}{c.Token, c.Nonce, c.Expires, q.URL.Query().Get("code")}, err
 }
 
 // subject returns the person whose number an officer or a user of the demo has typed, or the zero subject.
@@ -90,7 +91,7 @@ func (q *request) signature(name string) ([]byte, error) {
 
 func (p *portal) credentials(q *request) (c citizen.Credentials, err error) {
 	c = citizen.Credentials{Challenge: q.fields["challenge"], Method: citizen.Method(q.fields["method"]),
-		IDToken: q.fields["idToken"], Subject: p.subject(q)}
+		IDToken: q.fields["idToken"], Subject: p.subject(q), Code: q.fields["code"]}
 	switch c.Method {
 	case citizen.ByKey:
 		chain, err := cert.DecodePerson([]byte(q.fields["certificates"]))

@@ -23,6 +23,8 @@ var (
 	ErrDamaged    = errors.New("damaged")
 	ErrVersion    = errors.New("version")
 	ErrPassphrase = errors.New("passphrase")
+	ErrWeak       = errors.New("weak")
+	ErrRepeat     = errors.New("repeat")
 	ErrNotNode    = errors.New("not-node")
 	ErrNotShown   = errors.New("not-shown")
 )
@@ -98,7 +100,7 @@ func (s *Session) Receive(reply []byte) (Display, error) {
 		s.shown++
 	}
 	s.latest, s.valid = inbox, false
-	d := Display{Officer: signing.Visible(inbox.Officer), Role: string(inbox.Role)}
+	d := Display{Officer: signing.Visible(string(signing.OperatorOf(inbox.Officer))), Role: string(inbox.Role)}
 	if inbox.ID == "" {
 		return d, nil
 	}

@@ -1,6 +1,7 @@
 package signing
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -30,6 +31,10 @@ type Request struct {
 	// Run is called once the signature is verified, and returns the console address of the result. After an error of
 	// kind exchange.Unavailable the officer can sign again; otherwise Run is called at most once.
 	Run func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (next string, err error)
+	// Signer is the officer who signs, if that is a colleague of the one who made the request.
+	Signer string
+	// Then, if set, takes this request's place once Run has succeeded. It inherits Back and Form.
+	Then *Request
 }
 
 // NewStatementRequest returns the request to sign s and then run an action.
@@ -63,6 +68,8 @@ type Status struct {
 	Until time.Time
 	Next  string // of Done
 	Err   error  // of Failed
+
+	turn string // the ID at the signer page, which changes with each Then
 }
 
 // Requests holds each officer's latest request, in memory. It is safe for concurrent use.
@@ -90,7 +97,7 @@ func (q *Requests) Add(officer string, r Request) string {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	s := &Status{Request: r, ID: rand.Text(), Until: q.clock().Add(Lifetime)}
-	q.latest[officer] = s
+	q.latest[officer], s.turn = s, s.ID
 	q.set(s, Waiting)
 	return s.ID
 }
@@ -117,6 +124,9 @@ func (q *Requests) Decline(officer, id string) State {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	s := q.find(officer, id)
+	if s.State == Unknown {
+		s = q.findTurn(officer, id)
+	}
 	if s.State == Waiting {
 		q.set(s, Declined)
 	}
@@ -126,7 +136,7 @@ func (q *Requests) Decline(officer, id string) State {
 // ErrCommand reports a command that is malformed or whose signature does not match the request.
 var ErrCommand = errors.New("unknown verb, or the signature does not match the request")
 
-// Handle carries out the command of an authenticated administrator. It returns an Inbox or a Receipt.
+// Handle carries out the command of an authenticated officer. It returns an Inbox or a Receipt.
 func (q *Requests) Handle(ctx context.Context, by exchange.Administrator, c Command) (any, error) {
 	switch c.Verb {
 	case VerbFetch:
@@ -143,14 +153,19 @@ func (q *Requests) Handle(ctx context.Context, by exchange.Administrator, c Comm
 	return nil, ErrCommand
 }
 
-// inbox also returns a channel that is closed at the next change.
+// inbox returns the oldest request that awaits an officer, and a channel that is closed at the next change.
 func (q *Requests) inbox(of exchange.Administrator) (Inbox, <-chan struct{}) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	inbox := Inbox{Officer: of.ID, Role: of.Role}
-	if s := q.latest[of.ID]; s != nil {
-		if state := q.find(of.ID, s.ID).State; state == Waiting || state == Running {
-			inbox.ID, inbox.Payload = s.ID, s.Payload
+	var oldest time.Time
+	for owner, s := range q.latest {
+		if cmp.Or(s.Signer, owner) != of.ID || inbox.ID != "" &&
+			cmp.Or(s.Until.Compare(oldest), cmp.Compare(s.turn, inbox.ID)) > 0 {
+			continue
+		}
+		if state := q.find(owner, s.ID).State; state == Waiting || state == Running {
+			inbox.ID, inbox.Payload, oldest = s.turn, s.Payload, s.Until
 		}
 	}
 	return inbox, q.changed
@@ -183,6 +198,11 @@ func (q *Requests) sign(ctx context.Context, by exchange.Administrator, id strin
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	switch {
+	case err == nil && s.Then != nil:
+		s.Then.Back, s.Then.Form = s.Back, s.Form
+		s.Request, s.turn = *s.Then, rand.Text()
+		q.set(s, Waiting)
+		return Done, nil
 	case err == nil:
 		s.Next = next
 		q.set(s, Done)
@@ -199,7 +219,7 @@ func (q *Requests) sign(ctx context.Context, by exchange.Administrator, id strin
 func (q *Requests) start(by exchange.Administrator, id string, sig []byte) (*Status, State, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	s := q.find(by.ID, id)
+	s := q.findTurn(by.ID, id)
 	if s.State != Waiting {
 		return nil, s.State, nil
 	}
@@ -222,6 +242,16 @@ func (q *Requests) find(officer, id string) *Status {
 		q.set(s, Expired)
 	}
 	return s
+}
+
+// findTurn is find for the officer whose signature a request awaits.
+func (q *Requests) findTurn(signer, turn string) *Status {
+	for owner, s := range q.latest {
+		if s.turn == turn && cmp.Or(s.Signer, owner) == signer {
+			return q.find(owner, s.ID)
+		}
+	}
+	return &Status{State: Unknown}
 }
 
 // set changes a state and wakes those who wait. The caller holds q.mu.

@@ -20,7 +20,7 @@ var i18n embed.FS
 
 // Reasons for which a payload cannot be shown, and so must not be signed.
 var (
-	ErrDomain    = errors.New("the payload is neither a statement nor a rule bundle")
+	ErrDomain    = errors.New("the payload is of an unknown kind")
 	ErrMalformed = errors.New("the payload is malformed")
 	ErrMismatch  = errors.New("the attached files do not match the manifest")
 )
@@ -62,6 +62,10 @@ func (v *Viewer) View(p Payload, key string) (View, error) {
 		return v.statement(p.Body)
 	case rule.DomainBundle:
 		return v.bundle(p, key)
+	case exchange.DomainBatch:
+		return v.batch(p)
+	case InquiryDomain:
+		return v.inquiry(p.Body)
 	}
 	return View{}, ErrDomain
 }

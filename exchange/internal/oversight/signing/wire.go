@@ -76,8 +76,8 @@ type Receipt struct {
 
 // A Payload is something to sign.
 type Payload struct {
-	Domain string `json:"domain"` // Domain or rule.DomainBundle
-	Body   []byte `json:"body"`   // the signed bytes: a Statement or a rule.Manifest
-	// Attachment is the Change that a manifest describes.
+	Domain string `json:"domain"` // one that Viewer.View knows
+	Body   []byte `json:"body"`   // the signed bytes, such as a Statement or a rule.Manifest
+	// Attachment is the Change that a manifest describes, or the Batch under a root.
 	Attachment []byte `json:"attachment,omitempty"`
 }

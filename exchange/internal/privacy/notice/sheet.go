@@ -136,6 +136,30 @@ func (w SheetWriter) Referral(to exchange.Dept, steps, fields []string) string {
 		"fields", strings.Join(append([]string{""}, fields...), w.Comma))
 }
 
+// Names returns the names of the codes in a request.
+func (w SheetWriter) Names(q exchange.Question) map[string]string {
+	item := w.item(q.Holder, q.Item)
+	names := map[string]string{string(q.Holder): w.dept(q.Holder), string(q.Matter): w.about.Title,
+		string(q.Item):    w.named(item.Title, item.TitleEN, string(q.Item)),
+		string(q.Purpose): w.term(w.words.Purposes, string(q.Purpose))}
+	for _, v := range q.Views {
+		f, _ := item.Field(v.Field)
+		names[string(v.Field)] = w.named(f.Title, f.TitleEN, string(v.Field))
+	}
+	return names
+}
+
+// Labels words the views and the parameters of a request.
+func (w SheetWriter) Labels(q exchange.Question) (views map[exchange.View]string, period string) {
+	names, views := w.Names(q), map[exchange.View]string{}
+	for _, v := range q.Views {
+		if views[v] = names[string(v.Field)]; v.Mode != exchange.Value {
+			_, views[v] = w.shown(q.Holder, q.Item, []exchange.View{v})
+		}
+	}
+	return views, w.period(q.Holder, q.Item, q.Params)
+}
+
 // Declaration returns the last block of a sheet.
 func (w SheetWriter) Declaration() string { return w.form.Declaration }
 

@@ -19,6 +19,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
@@ -29,13 +30,14 @@ import (
 type Authenticator struct {
 	host    *host.Host
 	blocked func() *exchange.Error
+	party   func() *party.Party
 	key     []byte       // authenticates this process's challenges
 	refused atomic.Int64 // when a refusal was last logged, Unix seconds
 }
 
 // New returns an Authenticator. It refuses everybody while blocked returns an error.
-func New(h *host.Host, blocked func() *exchange.Error) *Authenticator {
-	return &Authenticator{host: h, blocked: blocked, key: []byte(rand.Text())}
+func New(h *host.Host, blocked func() *exchange.Error, p func() *party.Party) *Authenticator {
+	return &Authenticator{host: h, blocked: blocked, party: p, key: []byte(rand.Text())}
 }
 
 const (
@@ -100,6 +102,14 @@ func (a *Authenticator) challenge(at time.Time) string {
 // with a challenge or a refusal.
 func (a *Authenticator) Authenticate(w http.ResponseWriter, r *http.Request, domain string) (
 	who exchange.Administrator, about []byte, ok bool) {
+	return a.authenticate(w, r, domain, a.administrator)
+}
+
+// A finder returns the officer that matches, or the zero value.
+type finder func(context.Context, func(exchange.Administrator) bool) (exchange.Administrator, error)
+
+func (a *Authenticator) authenticate(w http.ResponseWriter, r *http.Request, domain string, find finder) (
+	who exchange.Administrator, about []byte, ok bool) {
 	var in signing.Envelope
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxCommand)).Decode(&in); err != nil {
 		http.Error(w, "the body is not a signed admin command", http.StatusBadRequest)
@@ -109,7 +119,7 @@ func (a *Authenticator) Authenticate(w http.ResponseWriter, r *http.Request, dom
 		Respond(w, signing.Envelope{Challenge: a.challenge(a.host.Clock())})
 		return who, nil, false
 	}
-	who, refusal, err := a.signer(r.Context(), r.Host, domain, in)
+	who, refusal, err := a.signer(r.Context(), r.Host, domain, in, find)
 	if err != nil {
 		// One line a second: whoever reaches the node can try.
 		if now := a.host.Clock().Unix(); a.refused.Swap(now) != now {
@@ -137,8 +147,8 @@ func Respond(w http.ResponseWriter, out any) {
 	_ = json.NewEncoder(w).Encode(out) // the client is gone if it fails
 }
 
-// signer returns the administrator who signed an envelope.
-func (a *Authenticator) signer(ctx context.Context, host, domain string, in signing.Envelope) (
+// signer returns the officer who signed an envelope.
+func (a *Authenticator) signer(ctx context.Context, host, domain string, in signing.Envelope, find finder) (
 	who exchange.Administrator, _ signing.Refusal, err error) {
 	text, _, _ := strings.Cut(in.Challenge, " ")
 	at, err := time.Parse(time.RFC3339, text)
@@ -151,7 +161,7 @@ func (a *Authenticator) signer(ctx context.Context, host, domain string, in sign
 	case len(in.Signature) != gm.SignatureSize:
 		return who, signing.RefusedKey, errors.New("no signature")
 	}
-	if who, err = a.administrator(ctx, func(x exchange.Administrator) bool { return x.Key == in.Key }); err != nil {
+	if who, err = find(ctx, func(x exchange.Administrator) bool { return x.Key == in.Key }); err != nil {
 		return who, signing.RefusedLedger, err
 	}
 	key, err := rule.ReadAdminKey(who.Key)
@@ -187,9 +197,9 @@ func (a *Authenticator) administrator(ctx context.Context, match func(exchange.A
 	return found, err
 }
 
-// Role returns an administrator's role, or "" if their key has expired or the ledger cannot be read.
+// Role returns an officer's role, or "" if their key no longer counts or the ledger cannot be read.
 func (a *Authenticator) Role(ctx context.Context, officer string) exchange.AdminRole {
-	who, err := a.administrator(ctx, func(x exchange.Administrator) bool { return x.ID == officer })
+	who, err := a.officer(ctx, func(x exchange.Administrator) bool { return x.ID == officer })
 	if err != nil {
 		return ""
 	}

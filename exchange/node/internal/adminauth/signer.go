@@ -12,7 +12,7 @@ import (
 func (a *Authenticator) SignerEndpoint(stopping context.Context, requests *signing.Requests) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		AllowSignerPage(w)
-		by, about, ok := a.Authenticate(w, r, signing.CommandDomain)
+		by, about, ok := a.AuthenticateOfficer(w, r, signing.CommandDomain)
 		if !ok {
 			return
 		}

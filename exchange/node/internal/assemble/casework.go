@@ -1,9 +1,14 @@
 package assemble
 
 import (
+	"context"
+	"io"
+
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/casework/definition"
 	"xinqiao/exchange/node/internal/metrics"
 )
 
@@ -24,10 +29,32 @@ func NewCasework(b Base, core Core, privacy Privacy) Casework {
 		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
 		Mount: func(f *Frontends) {
 			f.API.Matters, f.API.Cases = matters, service
+			f.Console.Counter = counter{service, matters, f.API.Files, b}
 			f.Peer.Joint = service
 			admin.PublishMatters().Handle(f.Admin, NoInput(b.Publisher.PublishMatters))
 			admin.ReviewMatters().Handle(f.Admin, anyCaller(matters.Review))
 			admin.ListMatters().Handle(f.Admin, caughtUp(b, NoInput(matters.Definitions)))
 		},
 	}}
+}
+
+// counter gives the console the backends of the API.
+type counter struct {
+	*casework.Service
+	*definition.Registry
+	files api.Files
+	base  Base
+}
+
+// OperatorName implements console.Counter.
+func (c counter) OperatorName(o exchange.Operator) string { return string(o) }
+
+// WriteCopy implements console.Counter.
+func (c counter) WriteCopy(ctx context.Context, system, id string, field exchange.Field,
+	open func(size int64) io.Writer) error {
+	file, err := c.files.Copy(ctx, system, id, field)
+	if err != nil {
+		return err
+	}
+	return file.WriteFrom(ctx, open(file.Size()), 0)
 }

@@ -59,6 +59,9 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.Pe
 				Topics: topics, Priority: h.Priority}
 			f.API.Feedback = complaints
 			f.Console.Complaints, f.Console.Disclosures, f.Console.Topics = complaints, register, topics
+			if h.Config.Listen.Portal != "" {
+				f.Console.Inquiries, f.Console.PortalURL = network, host.PortalURL(h.Config)
+			}
 			f.Peer.Citizen = network.Serve
 			admin.ExportComplaints().Handle(f.Admin, NoInput(complaints.Sealed))
 			admin.SubmitComplaintAnswer().Handle(f.Admin, anyCaller(complaints.Submit))

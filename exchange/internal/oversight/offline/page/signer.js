@@ -151,10 +151,35 @@
     byId('unlocking').hidden = true;
   }
 
+  /** @param {SubmitEvent} event */
+  async function createKey(event) {
+    event.preventDefault();
+    showProblem();
+    const [first, second, button] =
+      ['new-passphrase', 'repeated', 'create'].map((id) => /** @type {HTMLInputElement} */ (byId(id)));
+    const program = new Program();
+    button.disabled = true;
+    try {
+      const key = await program.call('create', first.value, second.value);
+      for (const name of ['file', 'public']) {
+        byId(`save-${name}`).setAttribute('href', `data:application/octet-stream;base64,${key[name]}`);
+      }
+      first.value = second.value = '';
+      byId('new-fingerprint').textContent = key.fingerprint;
+      byId('creating').hidden = true;
+      byId('created').hidden = false;
+      byId('created').focus();
+    } catch (error) {
+      showProblem(error);
+    }
+    program.stop();
+    button.disabled = false;
+  }
+
   /** @param {boolean} unlocked */
   function showUnlocked(unlocked) {
     lastInput = Date.now();
-    byId('locked').hidden = unlocked;
+    byId('locked').hidden = byId('new').hidden = unlocked;
     byId('unlocked').hidden = !unlocked;
     byId('idle').hidden = byId('opened').hidden = byId('outcome').hidden = true;
     byId('request').replaceChildren();
@@ -224,7 +249,7 @@
 
   /** @param {Display} display */
   function show({officer, role, serial, view, refusal}) {
-    const known = ['audit', 'security', 'owner', 'system'].includes(role);
+    const known = ['audit', 'security', 'owner', 'system', 'clerk'].includes(role);
     setText(byId('officer'), message(known ? `role.${role}` : 'role.other', officer));
     if (serial === session.serial) {
       return;
@@ -327,13 +352,14 @@
 
   await startPage();
   if (location.protocol !== 'file:') {
-    byId('locked').hidden = true;
+    byId('locked').hidden = byId('new').hidden = true;
     showProblem(new Problem('served'));
     return;
   }
   session = new Session();
   addressInput.value = recall('address');
   byId('locked').addEventListener('submit', unlock);
+  byId('creating').addEventListener('submit', createKey);
   byId('login').addEventListener('click', logIn);
   byId('lock').addEventListener('click', lock);
   setInterval(lockIfIdle, 1000);

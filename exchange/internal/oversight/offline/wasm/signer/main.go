@@ -17,7 +17,8 @@ func main() {
 			session, err = signer.Unlock(bridge.Bytes(args[0]), []byte(args[1].String()), args[2].String())
 			return session, err
 		},
-		"logIn": func(args []js.Value) (any, error) { return session.LogIn([]byte(args[0].String())) },
+		"create": func(args []js.Value) (any, error) { return signer.CreateKey(args[0].String(), args[1].String()) },
+		"logIn":  func(args []js.Value) (any, error) { return session.LogIn([]byte(args[0].String())) },
 		"poll": func(args []js.Value) (any, error) {
 			return session.Poll([]byte(args[0].String()), args[1].Bool())
 		},

@@ -1,0 +1,133 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+)
+
+// The clerks that enrolClerks adds.
+const (
+	firstClerk  = "counter-1"
+	secondClerk = "counter-2"
+	chiefClerk  = "counter-chief" // a supervisor
+	townClerk   = "owner"         // of a township; an administrator has the same ID
+)
+
+// enrolClerks puts clerks with keys on the rosters of zhujian and of the service centre, before the nodes start.
+func (w world) enrolClerks() {
+	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Renshe} {
+		site, entries := w.Site(dept), "\noperators:\n"
+		for _, c := range [][2]string{{firstClerk, "case_handler"}, {secondClerk, "case_handler"},
+			{chiefClerk, "supervisor"}, {townClerk, "case_handler, unit: east-town"}} {
+			keys := must(keyring.CreateWithCost(w.clerkKey(dept, c[0]), []byte(c[0]), gm.Emmansun(),
+				keyring.Cost{Time: 1, MemoryKiB: 8 << 10, Threads: 1}))
+			must(0, os.WriteFile(w.clerkKey(dept, c[0])+".pem", gm.MarshalPublicPEM(keys.SignPublic()), 0o600))
+			entries += fmt.Sprintf("- {id: %s, role: %s, key: %[1]s.xq.pem}\n", c[0], c[1])
+		}
+		config := strings.Replace(string(must(os.ReadFile(site.Config))), "\noperators:\n", entries, 1)
+		must(0, os.WriteFile(site.Config, []byte(config), 0o600))
+		must(0, site.SignRoster(nil, node.Standing{Origin: w.Origin, Rules: &node.RuleStanding{}}, time.Now()))
+	}
+}
+
+func (w world) clerkKey(dept exchange.Dept, id string) string {
+	return filepath.Join(w.NodeDir(dept), id+".xq")
+}
+
+// publishMatterFor publishes a matter of zhujian for the purpose demo.StoryPurpose. Its one need, "record", is an item
+// that minzheng need not have yet, and the item's field prefills the form field "value".
+func (w world) publishMatterFor(code exchange.Matter, title string, item exchange.Item, field exchange.Field) {
+	w.t.Helper()
+	w.WriteMatter(w.t, demo.Zhujian, string(code)+".yaml", fmt.Sprintf(`matter: %s
+lead: zhujian
+purpose: %s
+title: {zh: %s, en: Rent subsidy}
+parties: [{role: applicant, title: {zh: 申请人, en: Applicant}}]
+needs:
+  - {id: record, title: {zh: 民政记录, en: Civil affairs record}, parties: [applicant], type: income-certificate,
+     origin: exchange, holder: minzheng, item: %s, views: {%s: value}, basis: consent}
+form: [{id: value, title: {zh: 核定依据, en: Finding}, party: applicant, from: record.%[5]s}]
+`, code, demo.StoryPurpose, title, item, field))
+	w.PublishMatters(w.t, demo.Zhujian)
+}
+
+// asClerk logs the console and the signer page in as a clerk.
+func (w workbench) asClerk(dept exchange.Dept, id string) {
+	w.t.Helper()
+	w.b.base = w.Site(dept).URL
+	w.s.unlock(w.clerkKey(dept, id), id, w.b.base)
+	w.s.enter(w.b)
+}
+
+// signInTurn has clerks sign what the console waits for. The signer page must be unlocked as the first, and stays so
+// as the last. Each must be shown the texts.
+func (w workbench) signInTurn(dept exchange.Dept, clerks []string, texts ...string) {
+	w.t.Helper()
+	for _, next := range clerks[1:] {
+		w.s.untilShown("#sign:enabled")
+		w.s.wants(texts...)
+		w.s.press("#sign")
+		w.s.untilShown("#outcome.done")
+		w.s.unlock(w.clerkKey(dept, next), next, w.b.base)
+	}
+	w.s.sign(w.b, texts...)
+}
+
+// fillPerson fills in a slot of a new case, such as applicant-1.
+func (b *tab) fillPerson(slot, name string, who exchange.Subject) {
+	b.t.Helper()
+	b.fill("#"+slot+"-name", name)
+	b.fill("#"+slot+"-number", who.ID)
+}
+
+// fillSheet ticks every line of a party's sheet and chooses its scan.
+func (b *tab) fillSheet(party string) {
+	b.t.Helper()
+	b.require("#" + party + "-scan")
+	eval[bool](b, `document.getElementsByName("`+party+`-agreed").forEach(e => e.checked = true), true`)
+	b.choose("#"+party+"-scan", writeTemp(b.t, "同意书.pdf", []byte("%PDF-1.7 signed by "+party)))
+}
+
+// openCase takes one person's application at zhujian's counter. It ends on the page of the open case.
+func (w workbench) openCase(matter exchange.Matter, number, name string, who exchange.Subject) {
+	w.t.Helper()
+	w.asClerk(demo.Zhujian, firstClerk)
+	w.b.click(`a[href$="/new/` + string(matter) + `"]`)
+	w.b.fillPerson("applicant-1", name, who)
+	w.b.fill("#case", number)
+	w.b.click("#plan")
+	w.b.fillSheet("applicant")
+	w.b.fill("#witness", secondClerk)
+	w.b.click("#submit")
+	w.signInTurn(demo.Zhujian, []string{firstClerk, secondClerk}, number, name, who.ID)
+	w.b.require("#close")
+}
+
+func (w workbench) closeCase() {
+	w.t.Helper()
+	w.b.fill("#filed", "")
+	w.b.click("#close")
+	w.b.wants("已办结")
+}
+
+// citizenSees has a person log in to the portal and find texts in their list of accesses.
+func (w workbench) citizenSees(who exchange.Subject, texts ...string) {
+	w.t.Helper()
+	w.b.open(w.Portal + "/login")
+	w.b.fill("#subject", who.ID)
+	w.b.click("#demo")
+	w.b.click(`a[href="/accesses"]`)
+	w.b.wants(texts...)
+	w.b.click("#logout")
+}

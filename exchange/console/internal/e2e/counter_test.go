@@ -1,0 +1,268 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"bytes"
+	"crypto/rand"
+	"encoding/base64"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+)
+
+const leaseScan = "%PDF-1.7 the lease at the counter"
+
+// counterFamily takes the application of a mother, for whom an agent signs, and her child.
+func counterFamily(w workbench) {
+	b, ctx, keeper := w.b, w.t.Context(), w.Clients[demo.Minzheng]
+	w.PublishMatters(w.t, demo.Zhujian)
+	file := must(keeper.SendFile(ctx, demo.Wife(), demo.Lease, strings.NewReader(leaseScan), int64(len(leaseScan))))
+	lease := exchange.DepositForm{Item: demo.Lease, Subject: demo.Wife(), Provenance: exchange.OriginalSeen,
+		KeepUntil: time.Now().AddDate(1, 0, 0), Fields: []exchange.LicenceField{{Field: "address", Value: "<b>路 1 号"},
+			{Field: "ends_on", Value: "2031-05-31"}, {Field: "scan", Value: file}}}
+	lease.Consent.Channel, lease.Consent.Officers, lease.Consent.Evidence = counterConsent()
+	must(keeper.Deposit(ctx, rand.Text(), lease))
+
+	w.asClerk(demo.Zhujian, firstClerk)
+	w.planFamily()
+	address := eval[string](b, "location.pathname")
+	w.submitFamily()
+	b.wants("材料齐备", demo.HusbandName, "<b>路 1 号", "已核对原件", "18周岁")
+	b.lacks("spouse_name", "original_seen")
+	b.wantsValue("#form-child-1-child-name", demo.ChildName)
+	download := eval[string](b, `document.querySelector("#need-applicant-lease a").pathname`)
+	if status, zip := w.fetch(b, "GET", download, nil); !bytes.Contains(zip, []byte(leaseScan)) {
+		w.t.Errorf("the lease: status %d, %d bytes", status, len(zip))
+	}
+	w.Sync(w.t, demo.Zhujian)
+	rows, _, err := w.Clients[demo.Zhujian].Search(ctx, exchange.LedgerQuery{Case: "ZJ-COUNTER-1", Kind: "access"})
+	if err != nil || len(rows) != 5 {
+		w.t.Errorf("the ledger has %d accesses, want 5: %v", len(rows), err)
+	}
+	for _, row := range rows {
+		if row.Operator != firstClerk || len(row.Signed) != 2 {
+			w.t.Errorf("an access is not signed by the clerk and the supervisor: %+v", row)
+		}
+	}
+	b.click("#applicant-print")
+	b.wants("办件回执", "已同意")
+	b.click("#back")
+	b.fill("#form-applicant-phone", "19900000000")
+	b.click("#save")
+	b.click(`[value="withdraw child-1 1"]`)
+	b.wants("授权已撤回", "材料未齐")
+	b.wantsValue("#form-applicant-phone", "19900000000")
+	b.wantsValue("#form-child-1-child-name", "") // saving the form has not copied it
+	b.inspectBoth("counter-case")
+
+	w.counterGuards(address, download)
+	w.asClerk(demo.Zhujian, secondClerk)
+	b.fill("#search", demo.Child().ID)
+	b.click("#find")
+	if strings.Contains(eval[string](b, "location.href"), demo.Child().ID) {
+		w.t.Error("the identity number is in the address")
+	}
+	b.inspectBoth("counter")
+	b.click(`a[href="` + address + `"]`)
+	w.closeCase()
+	b.click(`a[href="` + address + `"]`)
+	b.lacks(demo.HusbandName, "19900000000")
+	w.counterStatus("GET", download, http.StatusForbidden)
+	w.citizenSees(demo.Wife(), "留存的房屋租赁合同")
+	for _, private := range []string{demo.Wife().ID, demo.Husband().ID, demo.Child().ID, demo.ChildName} {
+		if bytes.Contains(w.Log.Bytes(), []byte(private)) {
+			w.t.Errorf("the log contains %s", private)
+		}
+	}
+}
+
+func (w workbench) planFamily() {
+	b := w.b
+	b.click(`a[href$="/new/` + string(demo.StoryMatter) + `"]`)
+	b.inspectBoth("counter-new")
+	b.fill("#case", "ＺＪ-COUNTER-1")
+	b.fillPerson("applicant-1", demo.WifeName, exchange.Subject{ID: " " + demo.Wife().ID[:6] + " " + demo.Wife().ID[6:]})
+	b.fill("#applicant-1-deposit-lease", "minzheng")
+	for number, want := range map[string]string{"9901": "子女 2：证件号码有误", demo.Wife().ID: "子女 2：证件号码与另一位"} {
+		b.fillPerson("child-2", demo.ChildName, exchange.Subject{ID: number})
+		b.click("#plan")
+		b.wants(want)
+	}
+	b.fill("#child-2-number", demo.Child().ID)
+	b.click("#plan")
+	b.inspectBoth("counter-draft")
+	b.open(eval[string](b, `document.querySelector("#applicant-print").href`))
+	b.wants("个人信息查询同意书", "可选材料", "签名：")
+	b.inspectBoth("counter-sheet")
+	b.click("#back")
+}
+
+// submitFamily makes each mistake once. The form keeps everything else, including the scans.
+func (w workbench) submitFamily() {
+	b := w.b
+	refused := func(why string) {
+		w.t.Helper()
+		b.click("#submit")
+		if got := eval[string](b, `document.querySelector(".alert")?.textContent ?? ""`); !strings.Contains(got, why) {
+			w.t.Fatalf("the refusal is %q, want %q", got, why)
+		}
+	}
+	day := func(after int) string {
+		return w.Now().In(exchange.Zone()).AddDate(0, 0, after).Format(time.DateOnly)
+	}
+	b.fillSheet("applicant")
+	refused(demo.ChildName + "：请照纸面")
+	b.fillSheet("child-1")
+	refused("见证的同事")
+	b.lacks(`value="`+townClerk+`"`, `value="`+firstClerk+`"`, string(clerk))
+	b.fill("#witness", secondClerk)
+	refused("须由监护人签字")
+	b.fill("#child-1-number", demo.Wife().ID)
+	b.fill("#child-1-view", "agrees")
+	b.choose("#child-1-proof", writeTemp(w.t, "empty.jpg", nil))
+	refused("代签资格证明")
+	b.choose("#child-1-proof", writeTemp(w.t, "户口簿.jpg", []byte("register")))
+	b.fill("#applicant-number", demo.Husband().ID)
+	b.choose("#applicant-proof", writeTemp(w.t, "委托书.jpg", []byte("mandate")))
+	b.fill("#applicant-from", day(0))
+	b.fill("#applicant-until", day(1))
+	refused("委托期限须涵盖")
+	b.fill("#applicant-until", day(60))
+	refused("请选择负责人")
+	b.fill("#supervisor", chiefClerk)
+	b.click("#submit")
+	w.s.untilShown("#sign")
+	w.s.inspectOffline("signer-batch")
+	w.signInTurn(demo.Zhujian, []string{firstClerk, chiefClerk, secondClerk}, demo.ChildName, demo.Child().ID, "租赁合同")
+	b.wants("材料未齐", "尚未向本部门共享", "本部门自己的记录")
+	b.click(`[value="paper applicant income"]`)
+	b.click(`[value="paper applicant homes"]`)
+}
+
+func (w workbench) counterStatus(method, address string, want int) {
+	w.t.Helper()
+	if status, _ := w.fetch(w.b, method, address, url.Values{"do": {"close"}}); status != want {
+		w.t.Errorf("%s %s has status %d, want %d", method, address, status, want)
+	}
+}
+
+// counterGuards uses the township's clerk, who has an administrator's ID, against the department's case.
+func (w workbench) counterGuards(address, download string) {
+	ctx, site := w.t.Context(), w.Site(demo.Zhujian)
+	w.asClerk(demo.Zhujian, townClerk)
+	w.b.wants("窗口工作人员", "没有找到办件")
+	w.b.fill("#search", "ZJ-COUNTER-1")
+	w.b.click("#find")
+	w.b.wants("没有找到办件")
+	for _, other := range []string{address, address + "/print/applicant", download} {
+		w.counterStatus("GET", other, http.StatusNotFound)
+	}
+	w.counterStatus("POST", address, http.StatusNotFound)
+	for roles, routes := range roleMatrix("/entries/1") {
+		for _, route := range routes {
+			if method, path, _ := strings.Cut(route, " "); roles != "clerk" && path != "/" &&
+				!strings.HasPrefix(path, "/signatures/") {
+				w.counterStatus(method, "/console"+path, http.StatusForbidden)
+			}
+		}
+	}
+	keys := must(keyring.Open(w.clerkKey(demo.Zhujian, townClerk), []byte(townClerk), gm.Emmansun()))
+	who := admin.Suspension{Operators: []exchange.Operator{townClerk}}
+	if _, err := node.SuspendBy(ctx, w.HTTP, site.URL, keys, who); err == nil {
+		w.t.Error("a clerk has sent an admin command")
+	}
+	must(w.Nodes[demo.Zhujian].Suspend(ctx, who))
+	w.b.open("/console/counter")
+	w.b.require("#code")
+	if _, err := node.LogIn(ctx, w.HTTP, site.URL, keys); err == nil {
+		w.t.Error("a suspended clerk has logged in")
+	}
+}
+
+// counterSteps handles a matter in two steps, whose request the holder denies.
+func counterSteps(w workbench) {
+	const code = "000723009000"
+	w.publishMatterFor(code, "租房补贴", "civil/not-uploaded", "amount")
+	w.WriteMatter(w.t, demo.Zhujian, code+".yaml", "matter: "+code+`
+lead: zhujian
+purpose: housing-eligibility
+title: {zh: 两级审核, en: Two reviews}
+parties: [{role: applicant, title: {zh: 申请人, en: Applicant}}]
+steps:
+  - {id: first, title: {zh: 初审, en: First}, department: zhujian, working_days: 2}
+  - {id: second, title: {zh: 复审, en: Second}, department: zhujian, working_days: 2, after: [first]}
+needs:
+  - {id: one, title: {zh: 户籍, en: Household}, parties: [applicant], type: household-register, origin: exchange,
+     holder: gongan, item: population/household-record, views: {name: value}, basis: consent, step: first}
+  - {id: two, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
+     holder: minzheng, item: civil/marriage-history, views: {event: value}, basis: consent, step: second}
+`)
+	w.PublishMatters(w.t, demo.Zhujian)
+	w.openCase(code, "ZJ-COUNTER-2", demo.ElderName, demo.Elder())
+	w.b.wants("被拒绝", "请管理员排除原因")
+	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), firstClerk, w.b.base)
+	w.b.click(`[value="retry applicant one"]`)
+	w.s.sign(w.b, demo.ElderName)
+	w.b.fill("#first-report", "decided-rejected")
+	w.b.click(`[value="step first"]`)
+	w.b.wants("请填写给申请人的说明")
+	w.b.inspect("counter-steps")
+	w.b.fill("#first-report", "decided-approved")
+	w.b.click(`[value="step first"]`)
+	w.b.click(`[value="step second"]`)
+	w.s.sign(w.b, "civil/marriage-history")
+	w.b.wants("已批准", "已受理")
+	w.b.require("#need-applicant-two[data-status=denied]")
+	w.closeCase()
+}
+
+func counterInquiry(w workbench) {
+	b := w.b
+	w.asClerk(demo.Renshe, firstClerk)
+	b.click(`a[href="/console/inquiry"]`)
+	b.inspectBoth("counter-inquiry")
+	b.fill("#number", demo.Widow().ID)
+	b.fill("#witness", secondClerk)
+	b.click("#submit")
+	w.signInTurn(demo.Renshe, []string{firstClerk, secondClerk}, "当面核对", demo.Widow().ID)
+	link := eval[string](b, `document.querySelector("#portal").href`)
+	b.open(link)
+	b.inspect("counter-portal")
+	b.click("#enter")
+	b.click(`a[href="/accesses"]`)
+	b.wants(demo.Widow().ID[14:], "服务窗口")
+	b.click("#logout")
+	b.open(link)
+	if b.click("#enter"); b.status() != http.StatusUnauthorized {
+		w.t.Errorf("the link's second use has status %d", b.status())
+	}
+}
+
+func counterKey(w workbench) {
+	const passphrase = "窗口 counter 2026"
+	s := w.s
+	s.lock()
+	eval[bool](s.tab, `document.querySelector("#new").open = true`)
+	s.fill("#new-passphrase", passphrase)
+	s.fill("#repeated", passphrase)
+	s.press("#create")
+	s.untilShown("#created")
+	s.inspectOffline("signer-create")
+	saved := func(link string) []byte {
+		return must(base64.StdEncoding.DecodeString(
+			eval[string](s.tab, `document.querySelector("`+link+`").href.split(",")[1]`)))
+	}
+	keys := must(keyring.Decode(saved("#save-file"), []byte(passphrase), gm.Emmansun()))
+	if !bytes.Equal(saved("#save-public"), gm.MarshalPublicPEM(keys.SignPublic())) {
+		w.t.Error("the public key is not that of the key file")
+	}
+}

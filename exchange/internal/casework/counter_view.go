@@ -1,0 +1,83 @@
+package casework
+
+import (
+	"context"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
+	"xinqiao/policy"
+	"xinqiao/policy/matter"
+)
+
+// A View is a case with the names that a clerk needs.
+type View struct {
+	cases.Case
+	People []PersonView
+	// Names has the names of the codes in each need's request.
+	Names map[cases.Ref]map[string]string
+}
+
+// A PersonView is a party with their materials.
+type PersonView struct {
+	cases.Party
+	Title     string // of the role
+	Minor     bool
+	Lines     map[int]string  // the texts of the sheet's lines
+	Items     []exchange.Item // that the sheet can cover
+	Materials []MaterialView
+}
+
+// A MaterialView is a need with the labels of its response.
+type MaterialView struct {
+	cases.Need
+	Labels    map[exchange.View]string
+	Period    string
+	Retriable bool
+}
+
+// View returns one of the counter's own cases. A referral from another department is none.
+func (d Desk) View(ctx context.Context, id string) (View, error) {
+	r, err := d.get(d.Caller, id)
+	if err != nil {
+		return View{}, err
+	} else if r.System != d.Caller.System {
+		return View{}, noCase()
+	}
+	v := View{Names: map[cases.Ref]map[string]string{}}
+	if v.Case, err = d.read(ctx, d.Caller, r); err != nil {
+		return v, err
+	}
+	law, err := d.party.Law(ctx)
+	if err != nil {
+		return v, err
+	}
+	r.Lang = d.Caller.Language // r is not saved
+	w, err := d.sheetWriter(ctx, r)
+	if err != nil {
+		return v, err
+	}
+	for i, p := range r.People {
+		role := find(r.Matter.Parties, func(x *matter.Party) bool { return x.Role == p.Role })
+		out := PersonView{Party: v.Parties[i], Title: title(role.Title, r.Lang), Lines: map[int]string{},
+			Minor: policy.AgeOf(law, p.Subject, v.Created) != policy.Adult}
+		for n := 1; p.Sheet != nil && n <= len(p.Sheet.Lines); n++ {
+			out.Lines[n] = strings.TrimPrefix(p.Sheet.Blocks[n].Text, "□ ")
+		}
+		for _, n := range r.Needs {
+			if n.Party == p.Party && n.Basis != "" {
+				out.Items = union(out.Items, r.spec(n.ID).Item)
+			}
+		}
+		for _, n := range v.Needs {
+			if n.Party == p.Party {
+				m, q := MaterialView{Need: n, Retriable: r.retriable(r.need(n.Ref))}, r.content(r.need(n.Ref))
+				m.Labels, m.Period = w.Labels(q)
+				out.Materials, v.Names[n.Ref] = append(out.Materials, m), w.Names(q)
+				v.Names[n.Ref][p.Subject.Key()] = p.Name
+			}
+		}
+		v.People = append(v.People, out)
+	}
+	return v, nil
+}
