@@ -455,3 +455,6 @@ func DecodeMember(b []byte) (m Member, err error) { return m, canon.Unmarshal(b,
 
 // DecodeCerts reads a certificate fact's content.
 func DecodeCerts(b []byte) (c Certs, err error) { return c, canon.Unmarshal(b, &c) }
+
+// MaxStep bounds the content of a FactStep, in bytes.
+const MaxStep = maxShared

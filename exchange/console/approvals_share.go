@@ -30,7 +30,7 @@ func (c *console) readShare(r *http.Request) (shareView, error) {
 		return v, err
 	}
 	if v.addUse(c.useOf(r, audit.Pair{Requester: v.Requester, Holder: v.Provider}), c.usePeriods()); v.Use != nil {
-		v.Chart = c.useChart(r, v.Use)
+		v.Chart = c.dayChart(r, "grants.use.chart", v.Use.Days)
 	}
 	if v.Use == nil || v.Use.Unused == 0 || v.Use.Idle {
 		v.Answers = slices.DeleteFunc(v.Answers, func(kind approval.AnswerKind) bool { return kind == approval.Narrow })

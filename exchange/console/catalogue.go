@@ -27,7 +27,8 @@ type Sharing interface {
 
 // shares reports whether the node has all that the pages about sharing need.
 func (c *console) shares() bool {
-	return c.cfg.Sharing != nil && c.cfg.Approvals != nil && c.cfg.Catalogue != nil && c.cfg.Traffic != nil
+	return c.cfg.Sharing != nil && c.cfg.Approvals != nil && c.cfg.Catalogue != nil && c.cfg.Traffic != nil &&
+		c.cfg.Audit != nil
 }
 
 func (c *console) catalogueArea() area {

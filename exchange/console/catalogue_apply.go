@@ -41,7 +41,7 @@ type applicationField struct {
 type viewChoice struct {
 	exchange.View
 	Value     string
-	Suggested bool
+	Suggested string // why: needed or least; empty if it is not
 }
 
 // Chosen reports whether the form has a value ticked.
@@ -115,11 +115,14 @@ func viewChoices(field exchange.CatalogueField, needed, ticked []exchange.View) 
 		}
 	}
 	slices.SortStableFunc(views, func(a, b exchange.View) int { return cmp.Compare(a.Mode, b.Mode) })
-	if !slices.ContainsFunc(needed, field.Permits) {
-		needed = views[:min(1, len(views))]
-	}
-	for _, view := range views {
-		choices = append(choices, viewChoice{view, matter.ViewText(view), slices.Contains(needed, view)})
+	for i, view := range views {
+		choice := viewChoice{View: view, Value: matter.ViewText(view)}
+		if slices.Contains(needed, view) {
+			choice.Suggested = "needed"
+		} else if i == 0 && !slices.ContainsFunc(needed, field.Permits) {
+			choice.Suggested = "least"
+		}
+		choices = append(choices, choice)
 	}
 	return choices
 }

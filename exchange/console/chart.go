@@ -140,6 +140,13 @@ func (c *console) timeChart(r *http.Request, title string, f filter, p audit.Per
 	return c.chart(r, title, counts, label, func(i int) string { return f.during(p.At(i), p.At(i+1)).address() })
 }
 
+// dayChart draws the counts of the last days, without links to their rows.
+func (c *console) dayChart(r *http.Request, key string, days []audit.Counts) *chartView {
+	p := c.lastDays(len(days))
+	label := func(i int) (brief, full string) { return p.At(i).Format("01-02"), chinaDate(p.At(i)) }
+	return c.chart(r, c.text(r, key, audit.Sum(days).Total()), days, label, func(int) string { return "" })
+}
+
 // hourChart draws counts by the hour of the day.
 func (c *console) hourChart(r *http.Request, title string, counts [24]audit.Counts) *chartView {
 	label := func(hour int) (brief, full string) {

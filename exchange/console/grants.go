@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/oversight/approval"
@@ -118,4 +119,31 @@ func (c *console) grantsPage(w http.ResponseWriter, r *http.Request) error {
 		v.Rows = append(v.Rows, row)
 	}
 	return c.formPage(w, r, "grants", v, q, nil)
+}
+
+// sharingSummary is the owner's overview on Today.
+type sharingSummary struct {
+	Figures []figure
+	Charts  []*chartView
+}
+
+func (c *console) sharingSummary(r *http.Request) (*sharingSummary, error) {
+	items, itemsErr := c.cfg.Catalogue.Catalogue(r.Context())
+	shares, sharesErr := c.cfg.Approvals.Shares(r.Context())
+	days := c.lastDays(trendDays)
+	sent, sentErr := c.cfg.Audit.Histogram(exchange.LedgerQuery{Kind: "access", Requester: c.cfg.Self}, days)
+	served, err := c.cfg.Audit.Histogram(exchange.LedgerQuery{Kind: "access", Holder: c.cfg.Self}, days)
+	if err := cmp.Or(itemsErr, sharesErr, sentErr, err); err != nil {
+		return nil, err
+	}
+	counts := map[string]int{}
+	for _, s := range shares {
+		counts[c.grantTab(s)]++
+	}
+	figures := []figure{{c.text(r, "grants.summary.items"), len(items), "/console/catalogue"}}
+	for _, tab := range []string{"received", "given", "pending"} {
+		figures = append(figures, figure{c.text(r, "grants.summary."+tab), counts[tab], "/console/grants?tab=" + tab})
+	}
+	return &sharingSummary{figures,
+		[]*chartView{c.dayChart(r, "grants.summary.sent", sent), c.dayChart(r, "grants.summary.served", served)}}, nil
 }

@@ -112,10 +112,3 @@ func (v shareView) narrowing(chosen []string) (n *governance.Narrowing, names []
 	}
 	return n, names
 }
-
-// useChart draws a grant's requests by day.
-func (c *console) useChart(r *http.Request, u *grantUse) *chartView {
-	p := c.usePeriods()
-	label := func(i int) (brief, full string) { return p.At(i).Format("01-02"), chinaDate(p.At(i)) }
-	return c.chart(r, c.text(r, "grants.use.chart", u.Total), u.Days, label, func(int) string { return "" })
-}

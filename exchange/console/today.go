@@ -27,6 +27,7 @@ type todayView struct {
 	Tasks      []taskView
 	More       int  // tasks that are not listed
 	Incomplete bool // a part of the page could not be read
+	Sharing    *sharingSummary
 	Figures    []figure
 	Hours      *chartView
 	Days       *chartView
@@ -65,6 +66,11 @@ func (c *console) today(w http.ResponseWriter, r *http.Request) error {
 	}
 	if c.cfg.Audit != nil && visitOf(r).role == exchange.AuditAdmin {
 		failed(c.todaysTraffic(r, now, &view))
+	}
+	if c.shares() && approvers.has(visitOf(r).role) {
+		var err error
+		view.Sharing, err = c.sharingSummary(r)
+		failed(err)
 	}
 	if c.cfg.State != nil {
 		view.Node = new(c.cfg.State())

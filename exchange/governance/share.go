@@ -197,6 +197,10 @@ func withStep(changes []ledger.FactChange, step authority.Step, share authority.
 	if err != nil {
 		return nil, err
 	}
+	if len(content) > ledger.MaxStep {
+		return nil, fmt.Errorf("%w: it exceeds %d bytes: shorten the texts, or request fewer fields", authority.ErrStep,
+			ledger.MaxStep)
+	}
 	key, err := ledger.NewID()
 	if err != nil {
 		return nil, err

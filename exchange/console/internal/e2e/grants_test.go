@@ -103,7 +103,7 @@ func applyAndWithdraw(w workbench) {
 	b.wants("已撤回", "补充了材料", "签名：业务负责人")
 }
 
-// manageGrant works on a grant that nobody applied for. It moves the clock by three months.
+// manageGrant works on a grant that nobody applied for. It moves the clock by eleven months.
 func manageGrant(w workbench) {
 	b := w.b
 	open := func() {
@@ -125,7 +125,7 @@ func manageGrant(w workbench) {
 	w.act("resume", "reason")
 	wantOutcome("GRANT-2", exchange.Allowed)
 
-	w.Skew.Add(int64(92 * 24 * time.Hour))
+	w.Skew.Add(int64(340 * 24 * time.Hour))
 	w.Ready(w.t)
 	wantOutcome("GRANT-3", exchange.Allowed)
 	w.as(demo.Minzheng, exchange.SecurityAdmin)
@@ -143,17 +143,18 @@ func manageGrant(w workbench) {
 	wantOutcome("GRANT-4", exchange.Allowed)
 	w.act("end", "reason", "filing")
 	wantOutcome("GRANT-5", exchange.Refused)
+	seeMembers(w)
 }
 
 // seeMembers stops a node that cosigning needs.
 func seeMembers(w workbench) {
 	b := w.b
-	w.lookUp(clerk, demo.Wife(), "MEMBERS-1")
 	w.as(demo.Zhujian, exchange.OwnerAdmin)
 	b.wants("税务：无法连接")
 	b.lacks("运行正常")
+	b.inspectBoth("today-owner")
 	b.open("/console/members")
-	b.wants("4 / 6", "民政 → 住建", "再有一个节点故障")
+	b.wants("4 / 6", "民政 → 住建", "再有一个节点故障", "节点证书", "公安向住建共享户籍信息", "即将到期")
 	b.inspectBoth("members")
 	w.Stop(w.t, demo.Renshe)
 	b.await("/console/members", "3 / 6")

@@ -40,7 +40,6 @@ func TestWorkbench(t *testing.T) {
 	w.job("counter inquiry", counterInquiry)
 	w.job("counter key", counterKey)
 	w.job("apply", applyAndWithdraw)
-	// These come last: they move the clock and stop a node.
+	// This comes last: it moves the clock and stops a node.
 	w.job("grants", manageGrant)
-	w.job("members", seeMembers)
 }
