@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"golang.org/x/text/width"
+
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/oversight/signing"
@@ -91,7 +93,7 @@ func (c counter) list() (err error) {
 }
 
 func (c counter) search() error {
-	redirect(c.w, c.r, counterPath+"?q="+visitOf(c.r).session.remember(c.typed("search")))
+	redirect(c.w, c.r, counterPath+"?q="+visitOf(c.r).session.remember(width.Fold.String(c.typed("search"))))
 	return nil
 }
 

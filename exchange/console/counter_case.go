@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
@@ -97,8 +98,8 @@ func (c counter) saveForm(v casework.View) error {
 func (c counter) retry(v casework.View, need cases.Ref) error {
 	u := cases.Update{Retry: []cases.Ref{need}, Operator: c.staff().Operator, Supervisor: c.staff().Supervisor}
 	requests, err := c.batchRequests(v, cases.ForRetry, "", &u.Signatures)
-	if err != nil {
-		return err
+	if len(requests) == 0 {
+		return cmp.Or(err, c.refuse(c.r, "counter.error"))
 	}
 	return c.collect(requests, func(ctx context.Context) (string, error) {
 		_, err := c.desk.Update(ctx, c.desk.Caller, v.ID, u)
@@ -116,6 +117,9 @@ func (c counter) reportStep(v casework.View, step string) (err error) {
 		if requests, err = c.batchRequests(v, cases.ForAcceptance, step, &report.Signatures); err != nil {
 			return err
 		}
+	}
+	if len(requests) == 0 {
+		report.Supervisor = "" // they have not signed
 	}
 	return c.collect(requests, func(ctx context.Context) (string, error) {
 		_, err := c.desk.Report(ctx, c.desk.Caller, v.ID, report)

@@ -105,8 +105,9 @@ func (c counter) submit(v casework.View) error {
 		return err
 	}
 	if len(witnessed) > 0 {
+		head := []signing.Field{{Name: "sheet-case", Value: v.Title + " " + string(v.Case.Case)}}
 		s := signing.Statement{Kind: "witness", Origin: c.cfg.Signatures.Origin(), Department: c.cfg.Self,
-			Fields: append([]signing.Field{{Name: "sheet-case", Value: v.Title + " " + string(v.Case.Case)}}, witnessed...)}
+			Fields: append(head, witnessed...)}
 		witness := signing.NewStatementRequest(s, "", func(ctx context.Context, s signing.Signed) (string, error) {
 			return "", c.desk.KeepWitness(ctx, v.ID, canon.MustMarshal(s))
 		})

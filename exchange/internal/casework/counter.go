@@ -44,7 +44,8 @@ type Desk struct {
 // Desk returns the desk of an operator who is serving. It may register the duties that a published matter cites.
 func (s *Service) Desk(ctx context.Context, o exchange.Operator, l lang.Language) (Desk, error) {
 	t, err := s.party.ActiveTicket(ctx, "casework.Desk", "/operator", o, false)
-	return Desk{s, cases.Caller{System: counterSystem + string(t.Unit), Unit: t.Unit, Duties: true, Language: l}, t}, err
+	by := cases.Caller{System: counterSystem + string(t.Unit), Unit: t.Unit, Duties: true, Language: l}
+	return Desk{s, by, t}, err
 }
 
 // Colleagues lists who can sign as the clerk's witness, or else as their supervisor.

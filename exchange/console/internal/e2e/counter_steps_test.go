@@ -22,6 +22,7 @@ const (
 	secondClerk = "counter-2"
 	chiefClerk  = "counter-chief" // a supervisor
 	townClerk   = "owner"         // of a township; an administrator has the same ID
+	townWitness = "counter-town"
 )
 
 // enrolClerks puts clerks with keys on the rosters of zhujian and of the service centre, before the nodes start.
@@ -29,7 +30,8 @@ func (w world) enrolClerks() {
 	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Renshe} {
 		site, entries := w.Site(dept), "\noperators:\n"
 		for _, c := range [][2]string{{firstClerk, "case_handler"}, {secondClerk, "case_handler"},
-			{chiefClerk, "supervisor"}, {townClerk, "case_handler, unit: east-town"}} {
+			{chiefClerk, "supervisor"}, {townClerk, "case_handler, unit: east-town"},
+			{townWitness, "reviewer, unit: east-town"}} {
 			keys := must(keyring.CreateWithCost(w.clerkKey(dept, c[0]), []byte(c[0]), gm.Emmansun(),
 				keyring.Cost{Time: 1, MemoryKiB: 8 << 10, Threads: 1}))
 			must(0, os.WriteFile(w.clerkKey(dept, c[0])+".pem", gm.MarshalPublicPEM(keys.SignPublic()), 0o600))
@@ -102,15 +104,21 @@ func (b *tab) fillSheet(party string) {
 // openCase takes one person's application at zhujian's counter. It ends on the page of the open case.
 func (w workbench) openCase(matter exchange.Matter, number, name string, who exchange.Subject) {
 	w.t.Helper()
-	w.asClerk(demo.Zhujian, firstClerk)
+	w.openCaseAs(firstClerk, secondClerk, matter, number, name, who)
+}
+
+func (w workbench) openCaseAs(handler, witness string, matter exchange.Matter, number, name string,
+	who exchange.Subject) {
+	w.t.Helper()
+	w.asClerk(demo.Zhujian, handler)
 	w.b.click(`a[href$="/new/` + string(matter) + `"]`)
 	w.b.fillPerson("applicant-1", name, who)
 	w.b.fill("#case", number)
 	w.b.click("#plan")
 	w.b.fillSheet("applicant")
-	w.b.fill("#witness", secondClerk)
+	w.b.fill("#witness", witness)
 	w.b.click("#submit")
-	w.signInTurn(demo.Zhujian, []string{firstClerk, secondClerk}, number, name, who.ID)
+	w.signInTurn(demo.Zhujian, []string{handler, witness}, number, name, who.ID)
 	w.b.require("#close")
 }
 

@@ -5,11 +5,15 @@ package e2e
 import (
 	"bytes"
 	"crypto/rand"
-	"encoding/base64"
 	"net/http"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/chromedp/cdproto/browser"
+	"github.com/chromedp/chromedp"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -17,6 +21,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 const leaseScan = "%PDF-1.7 the lease at the counter"
@@ -90,7 +95,7 @@ func (w workbench) planFamily() {
 	b.click(`a[href$="/new/` + string(demo.StoryMatter) + `"]`)
 	b.inspectBoth("counter-new")
 	b.fill("#case", "ＺＪ-COUNTER-1")
-	b.fillPerson("applicant-1", demo.WifeName, exchange.Subject{ID: " " + demo.Wife().ID[:6] + " " + demo.Wife().ID[6:]})
+	b.fillPerson("applicant-1", demo.WifeName, exchange.Subject{ID: demo.Wife().ID[:6] + " " + demo.Wife().ID[6:]})
 	b.fill("#applicant-1-deposit-lease", "minzheng")
 	for number, want := range map[string]string{"9901": "子女 2：证件号码有误", demo.Wife().ID: "子女 2：证件号码与另一位"} {
 		b.fillPerson("child-2", demo.ChildName, exchange.Subject{ID: number})
@@ -158,8 +163,11 @@ func (w workbench) counterStatus(method, address string, want int) {
 // counterGuards uses the township's clerk, who has an administrator's ID, against the department's case.
 func (w workbench) counterGuards(address, download string) {
 	ctx, site := w.t.Context(), w.Site(demo.Zhujian)
-	w.asClerk(demo.Zhujian, townClerk)
-	w.b.wants("窗口工作人员", "没有找到办件")
+	w.openCaseAs(townClerk, townWitness, demo.StoryMatter, "ZJ-TOWN-1", demo.UnmarriedName, demo.Unmarried())
+	w.b.wantsValue("#form-applicant-name", demo.UnmarriedName)
+	w.b.open("/console/")
+	w.b.wants("窗口工作人员", "ZJ-TOWN-1")
+	w.b.lacks("ZJ-COUNTER-1")
 	w.b.fill("#search", "ZJ-COUNTER-1")
 	w.b.click("#find")
 	w.b.wants("没有找到办件")
@@ -257,9 +265,18 @@ func counterKey(w workbench) {
 	s.press("#create")
 	s.untilShown("#created")
 	s.inspectOffline("signer-create")
-	saved := func(link string) []byte {
-		return must(base64.StdEncoding.DecodeString(
-			eval[string](s.tab, `document.querySelector("`+link+`").href.split(",")[1]`)))
+	dir := w.t.TempDir()
+	must(chromedp.Call(s.ctx, browser.SetDownloadBehavior,
+		browser.SetDownloadBehaviorParams{Behavior: "allow", DownloadPath: dir}))
+	saved := func(link string) (content []byte) {
+		name := eval[string](s.tab, `(a => (a.click(), a.download))(document.querySelector("`+link+`"))`)
+		wait.For(w.t, "the download of "+name, func() error {
+			if content, _ = os.ReadFile(filepath.Join(dir, name)); len(content) == 0 {
+				return os.ErrNotExist
+			}
+			return nil
+		})
+		return content
 	}
 	keys := must(keyring.Decode(saved("#save-file"), []byte(passphrase), gm.Emmansun()))
 	if !bytes.Equal(saved("#save-public"), gm.MarshalPublicPEM(keys.SignPublic())) {

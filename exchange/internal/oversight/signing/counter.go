@@ -66,7 +66,8 @@ func (v *Viewer) batch(p Payload) (View, error) {
 	if want, err := b.Payload(v.engine); err != nil || !bytes.Equal(want.Body, p.Body) {
 		return View{}, ErrMismatch
 	}
-	view, previous := View{Title: v.labels["batch"]}, map[string]string{}
+	view := View{Title: v.labels["batch"], Warnings: []lang.Text{v.labels["warning.batch"]}}
+	previous := map[string]string{}
 	add := func(key, value string) { // a row applies until another with its label follows
 		if previous[key] != value {
 			view.Rows, previous[key] = append(view.Rows, v.row(key, value)), value
