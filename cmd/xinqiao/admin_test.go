@@ -138,7 +138,15 @@ func (h *handmade) operators(t *testing.T) {
 	h.refused(cli.ExitFailed, verb("suspend", "op-2")...)
 	h.refused(cli.ExitUsage, verb("suspend")...)
 	writeFile(t, file, strings.Replace(string(text), "op-1", "op-2", 1))
-	if out := signed(); !strings.Contains(out, "- op-3: reviewer") || !strings.Contains(out, "+ op-2: case_handler, signs nothing; REINSTATED") {
+	if out := signed(); !strings.Contains(out, "- op-3: reviewer") || strings.Contains(out, "+ op-2") {
+		t.Errorf("a new roster brings somebody back:\n%s", out)
+	}
+	h.run(verb("publish")...)
+	h.refused(cli.ExitFailed, verb("sign", "--reinstate", "op-3")...) // who is not listed
+	h.run(verb("sign", "--reinstate", "op-2", "--keyring", "next.xq")...)
+	h.refused(cli.ExitUsage, verb("sign", "--keyring", "minzheng-security.xq")...)
+	out := h.run(verb("sign", "--reinstate", "op-2", "--keyring", "minzheng-security.xq")...)
+	if !strings.Contains(out, "+ op-2: case_handler, signs nothing; REINSTATED") {
 		t.Errorf("who comes back is not said:\n%s", out)
 	}
 	h.run(verb("publish")...)

@@ -109,7 +109,7 @@ func (c *console) approvalTasks(r *http.Request) (tasks []task, err error) {
 			Since: s.Steps[len(s.Steps)-1].At})
 	}
 	for _, change := range v.Changes {
-		if change.WaitsFor(visit.role) && !change.Optional {
+		if change.WaitsFor(visit.role) {
 			title := c.text(r, "approvals.task.title", c.text(r, "approvals.kind."+string(change.Kind)), change.Version,
 				c.text(r, "approvals.stage."+string(change.Stage)))
 			tasks = append(tasks, task{Kind: c.text(r, "approvals.task.change"), Title: title,

@@ -66,22 +66,50 @@ type RosterSigning struct {
 	tickets []authority.Ticket
 }
 
-// NextRoster returns the roster of people for the rules directory dir, when it
-// waits for a signature; nil when it is the one that was signed. Whoever has not changed
-// keeps the salt: a question of theirs that is on its way stays good. Who was suspended
-// gets another, or would never come back.
+// NextRoster returns the roster of people for the rules directory dir if it waits for a signature, or nil if it is the
+// one that was signed. Whoever has not changed keeps their ticket, so their requests in flight stay valid. Whoever is
+// suspended stays so, unless an administrator has already signed this very roster with their reinstatement.
 func NextRoster(
 	e gm.Engine, dept exchange.Dept, dir string, people []authority.Operator, s Standing, now, until time.Time,
 ) (*RosterSigning, error) {
-	known, err := ReadTickets(dir)
-	if err != nil {
-		return nil, err
-	}
+	return NextRosterReinstating(e, dept, dir, people, s, now, until)
+}
+
+// NextRosterReinstating is NextRoster, and lifts the suspensions of the given people.
+func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people []authority.Operator, s Standing,
+	now, until time.Time, reinstate ...exchange.Operator) (*RosterSigning, error) {
 	d, err := newDrafts(e, dept, dir, s, now, until)
 	if err != nil {
 		return nil, err
 	}
-	last, _, _, err := d.last(rule.KindRoster)
+	staff, err := ReadStaff(e, dir, s)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range reinstate {
+		if !slices.ContainsFunc(people, func(p authority.Operator) bool { return p.ID == id && staff.suspension(p) >= 0 }) {
+			return nil, fmt.Errorf("reinstate %s: %w", id, ErrNotSuspended)
+		}
+	}
+	for _, path := range []string{halfFile(dir, rule.KindRoster), signedFile(dir, rule.KindRoster)} {
+		bundle, _, _ := readBundleFile(path) // d.roster reports the error
+		signed := slices.Clone(reinstate)
+		for _, t := range ticketsOn(e, bundle, staff.known) {
+			if !staff.struck(t) && t.Reinstates(e, staff.Suspended) {
+				signed = append(signed, t.Operator)
+			}
+		}
+		if len(signed) > len(reinstate) {
+			if r, err := d.roster(staff, people, signed); r == nil || r.Second {
+				return r, err
+			}
+		}
+	}
+	return d.roster(staff, people, reinstate)
+}
+
+func (d drafts) roster(staff Staff, people []authority.Operator, reinstate []exchange.Operator) (*RosterSigning, error) {
+	last, m, _, err := d.last(rule.KindRoster)
 	if err != nil {
 		return nil, err
 	}
@@ -93,9 +121,9 @@ func NextRoster(
 	} else if len(people) == 0 {
 		return nil, nil // a department that asks nobody anything
 	}
-	struck := s.Rules.Bundles[rule.KindRoster].Suspended()
-	suspended := func(t authority.Ticket) bool { return struck[t.Digest(e)] }
-	roster, tickets, err := authority.NewRoster(e, rand.Reader, people, slices.DeleteFunc(slices.Clone(known), suspended)...)
+	was := ticketsOn(d.engine, last, staff.known)
+	people, reusable := staff.admit(d.engine, people, reinstate, was)
+	roster, tickets, err := authority.NewRoster(d.engine, rand.Reader, people, reusable...)
 	if err != nil {
 		return nil, err
 	}
@@ -107,19 +135,21 @@ func NextRoster(
 	if err != nil || next == nil {
 		return nil, err
 	}
-	was := slices.DeleteFunc(known, func(t authority.Ticket) bool { return !before.Holds(e, t) })
-	r := &RosterSigning{Signing: *next, Change: rosterChange(e, was, tickets, suspended)}
+	r := &RosterSigning{Signing: *next, Change: rosterChange(was, tickets, staff.struck, reinstate), tickets: tickets}
 	r.Change.Unnamed = len(before.Digests) - len(was)
-	for _, t := range was { // the node goes on with them until the new ones are in force
-		if !slices.Contains(tickets, t) {
-			tickets = append(tickets, t)
+	kept := slices.Concat(was, staff.Suspended) // the node uses the old tickets until the new ones are in force
+	if m.Version > d.standing.Rules.Bundles[rule.KindRoster].Serial {
+		kept = append(kept, staff.known...) // the standing may be too old to know who is suspended
+	}
+	for _, t := range kept {
+		if !slices.Contains(r.tickets, t) {
+			r.tickets = append(r.tickets, t)
 		}
 	}
-	r.tickets = tickets
 	return r, nil
 }
 
-// Tickets returns the tickets of everybody on this roster or on the one that it replaces.
+// Tickets returns the tickets of everybody on this roster or on the one that it replaces, and of the suspended.
 func (r *RosterSigning) Tickets() []authority.Ticket { return r.tickets }
 
 // Sign is Signing.Sign, and keeps the names for the second administrator and for the node.
@@ -149,14 +179,15 @@ type RosterChange struct {
 }
 
 // rosterChange compares those of two rosters person by person, in order of their names. Who
-// was suspended counts as added.
-func rosterChange(e gm.Engine, was, now []authority.Ticket, suspended func(authority.Ticket) bool) (c RosterChange) {
+// is reinstated counts as added.
+func rosterChange(was, now []authority.Ticket, suspended func(authority.Ticket) bool,
+	reinstate []exchange.Operator) (c RosterChange) {
 	before, after := listed(was, suspended), listed(now, suspended)
 	for _, a := range after {
 		i := slices.IndexFunc(before, func(b Listed) bool { return b.ID == a.ID })
 		switch {
-		case i < 0 || before[i].Suspended:
-			a.Suspended = i >= 0
+		case i < 0 || slices.Contains(reinstate, a.ID):
+			a.Suspended = slices.Contains(reinstate, a.ID)
 			c.Added = append(c.Added, a)
 		case slices.Equal(before[i].Roles, a.Roles) && before[i].Key == a.Key && before[i].Unit == a.Unit:
 			c.Stay++

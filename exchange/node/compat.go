@@ -316,6 +316,12 @@ func NextRoster(e gm.Engine, c Config, s Standing, now, until time.Time) (*Roste
 	return host.NextRoster(e, c, s, now, until)
 }
 
+// NextRosterReinstating is NextRoster, and lifts the suspensions of the given operators.
+func NextRosterReinstating(e gm.Engine, c Config, s Standing, now, until time.Time,
+	reinstate ...exchange.Operator) (*RosterSigning, error) {
+	return host.NextRoster(e, c, s, now, until, reinstate...)
+}
+
 // ReadRuleBook calls [host.ReadRuleBook].
 func ReadRuleBook(c Config, dir string, s Standing) (book RuleBook, err error) {
 	return host.ReadRuleBook(c, dir, s)

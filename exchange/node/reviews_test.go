@@ -220,13 +220,9 @@ func (w casework) suspendsAndLifts(id string) {
 	if got := outcome("ZJ-R3"); got != exchange.Refused {
 		w.t.Errorf("a suspended operator's request is %v", got)
 	}
-	standing, err := w.Nodes[demo.Zhujian].RuleStanding(soon(w.t))
-	w.check(err)
-	w.check(w.Site(demo.Zhujian).SignRoster(nil, standing, time.Now()))
-	_, err = w.Nodes[demo.Zhujian].PublishRoster(soon(w.t))
-	w.check(err)
+	w.reinstate(w.t, handler)
 	if got := outcome("ZJ-R4"); got != exchange.Allowed {
-		w.t.Errorf("after a new roster, the request is %v", got)
+		w.t.Errorf("after the reinstatement, the request is %v", got)
 	}
 }
 

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
@@ -71,11 +73,16 @@ func rosters(t *testing.T, n *network) {
 		t.Errorf("suspended again: %v", err)
 	}
 	publish(append(slices.Clone(was), node.Operator{ID: came, Role: "case_handler"}))
+	allowed(came, "ZJ-ROSTER-8", false)
+	publish(was)
+	publish(append(slices.Clone(was), node.Operator{ID: came, Role: "case_handler"}, node.Operator{ID: gone, Role: "reviewer"}))
+	allowed(came, "ZJ-ROSTER-9", false)
+	n.reinstate(t, came, node.Operator{ID: came, Role: "case_handler"})
 	allowed(came, "ZJ-ROSTER-6", true)
 	// Signed elsewhere before a suspension, in another role, and published after it.
 	publish(append(slices.Clone(was), node.Operator{ID: promoted, Role: "reviewer"}))
 	held := n.rosterFiles(t)
-	sign(append(slices.Clone(was), node.Operator{ID: promoted, Role: "case_handler"}), time.Now().Add(-2*time.Second))
+	sign(append(slices.Clone(was), node.Operator{ID: promoted, Role: "case_handler"}), time.Now())
 	waits := n.rosterFiles(t)
 	held.write(t)
 	if _, err := here.Suspend(soon(t), node.Suspension{Operators: []exchange.Operator{promoted}}); err != nil {
@@ -91,6 +98,33 @@ func rosters(t *testing.T, n *network) {
 	if answers := wait(); len(answers) == 0 {
 		t.Error("nobody asked meanwhile")
 	}
+}
+
+// reinstate publishes a roster of housing's operators and more, which lifts a suspension.
+func (n *network) reinstate(t *testing.T, id exchange.Operator, more ...node.Operator) {
+	t.Helper()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	cfg := n.Config(t, demo.Zhujian)
+	cfg.Operators = append(cfg.Operators, more...)
+	s, err := n.Nodes[demo.Zhujian].RuleStanding(soon(t))
+	check(err)
+	for _, role := range []string{"owner", "security"} {
+		dir := filepath.Join(filepath.Dir(n.Site(demo.Zhujian).Config), role)
+		passphrase, err := os.ReadFile(filepath.Join(dir, "passphrase"))
+		check(err)
+		keys, err := keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun())
+		check(err)
+		next, err := node.NextRosterReinstating(gm.Emmansun(), cfg, s, time.Now(), time.Now().AddDate(1, 0, 0), id)
+		check(err)
+		check(errors.Join(next.Sign(keys), keys.Close()))
+	}
+	_, err = n.Nodes[demo.Zhujian].PublishRoster(soon(t))
+	check(err)
 }
 
 // signedFiles are those that administrators hand on, by their paths.

@@ -10,7 +10,10 @@ import (
 	"xinqiao/exchange"
 )
 
-const rosterDomain = "xinqiao/roster/v1"
+const (
+	rosterDomain        = "xinqiao/roster/v1"
+	reinstatementDomain = "xinqiao/reinstatement/v1"
+)
 
 // Roster is what the ledger holds of a department's operators and their roles:
 // sorted salted digests, which name nobody. It does tell how many there are.
@@ -129,6 +132,20 @@ func (t *Ticket) valid() bool {
 // under two. What takes two people takes no such two.
 func (t *Ticket) SamePerson(o Ticket) bool {
 	return t.Operator == o.Operator || t.Key != Key{} && t.Key == o.Key
+}
+
+// Successor returns the ticket that reinstates the holder of a struck ticket as o. Its salt derives from the struck
+// one's, so whoever has both can tell a reinstatement from a roster that was signed in ignorance of the suspension.
+func (t *Ticket) Successor(e gm.Engine, o Operator) Ticket {
+	return Ticket{Operator: o.ID, Role: o.Role, Key: o.key(), Unit: o.Unit,
+		Salt: gm.Commit(e, reinstatementDomain, t.Salt[:], []byte(o.Role))}
+}
+
+// Reinstates reports whether the ticket is the Successor of one of the others.
+func (t *Ticket) Reinstates(e gm.Engine, others []Ticket) bool {
+	return slices.ContainsFunc(others, func(o Ticket) bool {
+		return t.SamePerson(o) && o.Successor(e, Operator{Role: t.Role}).Salt == t.Salt
+	})
 }
 
 // Of reports whether the ticket is the operator's in this role and unit, with this key.

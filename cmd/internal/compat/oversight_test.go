@@ -194,7 +194,7 @@ func (o *oversight) reviewCase() exchange.Review {
 	return r
 }
 
-// suspend stops the snooper from a case, and then lets them back in with a new roster.
+// suspend stops the snooper from a case, and then reinstates them.
 func (o *oversight) suspend(address string) {
 	o.security.sign(address, url.Values{"action": {"operator_suspended"}, "operator": {snooper}, "text": {"违规查询"}})
 	a := o.read(snooper, "NEW-2", o.take(1)[0])
@@ -208,7 +208,7 @@ func (o *oversight) suspend(address string) {
 	sh := o.shell(o.current)
 	for _, role := range []string{"owner", "security"} {
 		sh.run("xinqiao roster sign --config zhujian/node.yaml --keyring zhujian/%s/keys.xq "+
-			"--passphrase-file zhujian/%[1]s/passphrase", role)
+			"--passphrase-file zhujian/%[1]s/passphrase --reinstate %[2]s", role, snooper)
 	}
 	sh.run("xinqiao roster publish --config zhujian/node.yaml")
 }

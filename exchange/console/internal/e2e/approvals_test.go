@@ -235,21 +235,19 @@ func signRoster(w world, b *tab, s signerTab) {
 		admin.Suspension{Operators: []exchange.Operator{clerk}}); err != nil {
 		w.t.Fatal(err)
 	}
-	b.open(approvalsPage)
-	b.wants("有经办人被暂停")
 	b.open("/console/")
 	b.lacks(rosterPage) // nobody is urged to lift a suspension
 
 	w.edit("node.yaml", "op-0502", "op-0777")
 	b.open(rosterPage)
-	b.wants("新增", "op-0777", "移除", "op-0502", "解除暂停", string(clerk))
-	b.lacks("指纹")
+	b.wants("新增", "op-0777", "移除", "op-0502")
+	b.lacks("指纹", "解除暂停", string(clerk))
 	b.inspectBoth("roster")
 	b.wantsUnclipped()
 	b.click("#sign")
 	s.untilShown("#sign")
 	s.inspect("signer-roster")
-	s.sign(b, "名册的改动", "op-0777  角色代码", "op-0502", "将恢复权限："+string(clerk))
+	s.sign(b, "名册的改动", "op-0777  角色代码", "op-0502")
 
 	w.switchUser(s, b, demo.Minzheng, exchange.SecurityAdmin)
 	b.click(`a[href="` + rosterPage + `"]`)

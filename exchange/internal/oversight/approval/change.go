@@ -46,8 +46,6 @@ type Change struct {
 	Problem  error  // of Broken
 	Revision string // changes with the texts and with each signature
 	Renewal  bool   // the texts are unchanged, and their signatures expire soon
-	// Optional marks a roster that differs only because operators are suspended. Signing it would reinstate them.
-	Optional bool
 	Since    time.Time
 	Due      time.Time              // zero without a deadline
 	First    exchange.Administrator // who has signed, of HalfSigned
@@ -195,7 +193,6 @@ func (s *Service) describe(c *Change, next *governance.Signing, attached signing
 			c.Due = end
 		}
 	}
-	c.Optional = !next.Second && c.Due.IsZero() && onlyReinstates(c.Roster)
 	// Until the first signature, each reading draws new dates, and new salts for those who join a roster.
 	var content any = next.Files
 	if c.Kind == rule.KindRoster {
@@ -215,11 +212,6 @@ func (s *Service) describe(c *Change, next *governance.Signing, attached signing
 	}
 	c.Revision, err = s.revision(c.Kind, c.Version, next.Manifest.Previous, content)
 	return err
-}
-
-func onlyReinstates(r governance.RosterChange) bool {
-	return len(r.Added) > 0 && len(r.Removed)+len(r.Changed)+r.Unnamed == 0 &&
-		!slices.ContainsFunc(r.Added, func(p governance.Listed) bool { return !p.Suspended })
 }
 
 // Sign adds an administrator's signature of c.Payload to the bundle, and publishes it after the second. It writes the

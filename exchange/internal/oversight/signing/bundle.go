@@ -130,10 +130,15 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 	}
 	oldLines, newLines := slices.Sorted(maps.Values(was)), slices.Sorted(maps.Values(is))
 	// A suspension strikes a digest, so the same line under a new digest lifts it.
-	for _, digest := range next.Digests {
-		if _, same := slices.BinarySearch(oldLines, is[digest]); same && was[digest] == "" {
-			person, _, _ := strings.Cut(is[digest], "  role: ")
-			view.Warnings = append(view.Warnings, v.format("warning.reinstated", Visible(person)))
+	warned := map[exchange.Operator]bool{}
+	for _, t := range tickets {
+		digest := t.Digest(v.engine)
+		if is[digest] == "" || was[digest] != "" || warned[t.Operator] {
+			continue
+		}
+		if _, same := slices.BinarySearch(oldLines, is[digest]); same || t.Reinstates(v.engine, tickets) {
+			warned[t.Operator] = true
+			view.Warnings = append(view.Warnings, v.format("warning.reinstated", Visible(string(t.Operator))))
 		}
 	}
 	file := func(lines []string) map[string][]byte {

@@ -94,11 +94,12 @@ func UnsignedKinds(e gm.Engine, c Config) (list []rule.Kind) {
 	return list
 }
 
-// NextRoster is [governance.NextRoster] for the configured operators.
-func NextRoster(e gm.Engine, c Config, s governance.Standing, now, until time.Time) (*governance.RosterSigning, error) {
+// NextRoster is [governance.NextRosterReinstating] for the configured operators.
+func NextRoster(e gm.Engine, c Config, s governance.Standing, now, until time.Time,
+	reinstate ...exchange.Operator) (*governance.RosterSigning, error) {
 	people, err := operatorsOf(c)
 	if err != nil {
 		return nil, err
 	}
-	return governance.NextRoster(e, c.Department, c.Rules, people, s, now, until)
+	return governance.NextRosterReinstating(e, c.Department, c.Rules, people, s, now, until, reinstate...)
 }

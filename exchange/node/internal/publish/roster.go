@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
@@ -52,61 +51,28 @@ func (p *Publisher) PublishRoster(ctx context.Context) ([]admin.Published, error
 var ErrNobody = errors.New("no operator on the roster matches, or all are already suspended")
 
 // Suspend takes people off the roster. It needs no signature, since it only narrows, and
-// once it returns no node answers a question of theirs. They come back by a roster that two
-// administrators sign after it; one that was signed before does not bring them back.
+// once it returns no node answers a question of theirs. Only a roster that reinstates them brings them back.
 func (p *Publisher) Suspend(ctx context.Context, who admin.Suspension) ([]exchange.Operator, error) {
 	return p.strike(ctx, func(t authority.Ticket) bool {
 		return slices.Contains(who.Operators, t.Operator) || len(who.Key) > 0 && slices.Equal(who.Key, t.Key[:]) || who.Unit != "" && who.Unit == t.Unit
 	})
 }
 
-// suspendAgain sees to it that a roster which waits for its publication brings nobody back who was
-// suspended since it was signed: with another role or key they stand there under another digest.
+// suspendAgain strikes the new tickets of suspended people from a roster that waits for publication, unless it
+// reinstates them. Its signers may not have known of the suspension, and another role or key gives another digest.
 func (p *Publisher) suspendAgain(ctx context.Context) error {
 	if change, _, err := p.signedChange(ctx, rule.KindRoster); change == nil || err != nil {
 		return err
 	}
-	_, m, err := governance.ReadSigned(p.host.Config.Rules, rule.KindRoster)
+	standing, err := p.RuleStanding(ctx)
 	if err != nil {
 		return err
 	}
-	all, err := governance.ReadTickets(p.host.Config.Rules)
+	staff, err := governance.ReadStaff(p.host.ID.Engine, p.host.Config.Rules, standing)
 	if err != nil {
 		return err
 	}
-	struck := map[gm.Digest]uint64{}
-	if err := p.host.Ledger.Read(ctx, func(v *ledger.View) error {
-		if f := v.Fact(ledger.FactRoster, string(p.host.Config.Department)); f != nil {
-			for _, s := range f.Struck {
-				struck[s.Digest] = s.Version
-			}
-		}
-		return nil
-	}); err != nil {
-		return err
-	}
-	var since []authority.Ticket
-	for _, t := range all {
-		version := struck[t.Digest(p.host.ID.Engine)]
-		if version == 0 {
-			continue
-		}
-		raw, err := p.host.Ledger.Leaf(version - 1)
-		if errors.Is(err, ledger.ErrArchived) {
-			continue // longer ago than anything signed can wait
-		}
-		if err != nil {
-			return err
-		}
-		leaf, _, err := ledger.DecodeLeaf(raw)
-		if err != nil {
-			return err
-		}
-		if leaf.At().Add(-governance.ClockSkewAllowance).Unix() > m.NotBefore {
-			since = append(since, t)
-		}
-	}
-	_, err = p.strike(ctx, func(t authority.Ticket) bool { return slices.ContainsFunc(since, t.SamePerson) })
+	_, err = p.strike(ctx, func(t authority.Ticket) bool { return staff.Bars(p.host.ID.Engine, t) })
 	if errors.Is(err, ErrNobody) {
 		return nil
 	}
@@ -119,7 +85,7 @@ func (p *Publisher) strike(ctx context.Context, meant func(authority.Ticket) boo
 	if err != nil {
 		return nil, err
 	}
-	all = append(all, p.Tickets()...) // the file loses those in force when a roster is signed twice before its publication
+	all = append(all, p.Tickets()...) // a signer's copy of the file may lack those in force
 	var ids []exchange.Operator
 	c := &ledger.FactChange{Type: ledger.FactRoster, Key: string(p.host.Config.Department), Action: ledger.Strike}
 	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {

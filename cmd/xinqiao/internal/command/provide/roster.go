@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -54,7 +55,8 @@ returns, every node rejects removed operators and replaced keys. Other operators
 
 func newRosterSign() *cobra.Command {
 	var w signingFlags
-	return cli.New(&cobra.Command{
+	var reinstate []string
+	cmd := cli.New(&cobra.Command{
 		Use:   "sign --config FILE [--keyring FILE]",
 		Short: "Review and sign roster changes",
 		Long: `Show added and removed operators and changed roles and keys, then sign the roster. The owner and
@@ -69,20 +71,43 @@ roster.tickets, which contains the names, to the second signer and the node too.
 			if err != nil {
 				return err
 			}
-			next, err := node.NextRoster(gm.Emmansun(), cfg, s, cli.Now(cmd), end)
+			next, err := node.NextRosterReinstating(gm.Emmansun(), cfg, s, cli.Now(cmd), end,
+				cli.ConvertAll[exchange.Operator](reinstate)...)
 			if err != nil {
 				return cli.Advise(err,
 					cli.On(authority.ErrRoster, cli.ExitFailed, "fix the operators list in the node's configuration"))
 			}
+			saySuspended(cmd, cfg, s, reinstate)
 			if next == nil {
 				cli.Notef(cmd, "Nothing to sign: the operators match the signed roster.\n")
 				return nil
 			}
 			showVersion(cmd, cmd.OutOrStdout(), next.Signing)
 			sayRoster(cmd, cmd.OutOrStdout(), next.Change)
+			for _, p := range next.Change.Added {
+				if p.Suspended && w.keys.Keyring != "" && !slices.Contains(reinstate, string(p.ID)) {
+					return cli.Usagef(cmd, "the first signer reinstates %s; to agree, add --reinstate %s", p.ID, p.ID)
+				}
+			}
 			return w.sign(cmd, "roster", []signing{{&next.Signing, next.Sign}})
 		}),
 	}, w.add)
+	cmd.Flags().StringArrayVar(&reinstate, "reinstate", nil,
+		"lift the suspension of this `operator`; both signers give it; repeatable")
+	return cmd
+}
+
+// saySuspended names those who stay suspended.
+func saySuspended(cmd *cobra.Command, cfg node.Config, s governance.Standing, reinstate []string) {
+	staff, _ := governance.ReadStaff(gm.Emmansun(), cfg.Rules, s) // the roster was made from it
+	said := slices.Clone(reinstate)
+	for _, t := range staff.Suspended {
+		listed := slices.ContainsFunc(cfg.Operators, func(o node.Operator) bool { return o.ID == t.Operator })
+		if id := string(t.Operator); listed && !slices.Contains(said, id) {
+			said = append(said, id)
+			cli.Notef(cmd, "%s stays suspended unless both signers add --reinstate %s\n", id, id)
+		}
+	}
 }
 
 func sayRoster(cmd *cobra.Command, w io.Writer, c governance.RosterChange) {
@@ -137,8 +162,8 @@ func newRosterSuspend() *cobra.Command {
 		Short: "Suspend operators by name, unit or key",
 		Long: `Suspend operators by name, unit (单位) or compromised key. One person can do this: the node's
 operator locally, or any department administrator remotely with a personal key (xinqiao admin).
-After the command returns, every node denies their requests. To reinstate them, sign a new roster
-(xinqiao roster sign).`,
+After the command returns, every node denies their requests. They stay suspended until two
+administrators reinstate them (xinqiao roster sign --reinstate).`,
 		Example: `  xinqiao roster suspend --node https://10.1.0.5:8443 --ca web-ca.pem --keyring audit.xq op-0417
   xinqiao roster suspend --config node.yaml --key op-0417.pub
   xinqiao roster suspend --config node.yaml --unit 城关镇便民服务中心`,
