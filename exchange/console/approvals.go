@@ -42,7 +42,7 @@ func (c *console) approvalsArea() area {
 			{"GET /console/approvals/shares/{id}", approvers, c.sharePage},
 			{"POST /console/approvals/shares/{id}", approvers, c.answerShare},
 			{"GET /console/approvals/changes/{kind}", approvers, c.changePage},
-			{"POST /console/approvals/changes/{kind}", approvers, c.signChange},
+			{"POST /console/approvals/changes/{kind}", approvers, c.changePage},
 		},
 		menu:  []menuItem{{"approvals.title", "/console/approvals", approvers}},
 		tasks: c.approvalTasks,
@@ -126,8 +126,6 @@ func explainApproval(err error) error {
 		return textError("approvals.error.changed")
 	case errors.Is(err, approval.ErrDuplicate):
 		return textError("apply.error.duplicate")
-	case errors.Is(err, approval.ErrReadOnly):
-		return textError("approvals.error.read-only")
 	case errors.Is(err, approval.ErrUnpublished):
 		return textError("approvals.error.unpublished")
 	}

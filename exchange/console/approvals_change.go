@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -13,21 +12,25 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/signing"
-	"xinqiao/exchange/lang"
 	"xinqiao/policy/rule"
 )
 
-const publishTimeout = 30 * time.Second
+const (
+	publishTimeout = 30 * time.Second
+	maxFlips       = 50
+)
 
 func changeAddress(kind rule.Kind) string { return "/console/approvals/changes/" + string(kind) }
 
 type changeView struct {
 	approval.Change
-	View        signing.View
-	Paraphrases []string
-	People      []rosterRow
-	Error       string // a text's key
-	NewKey      bool   // somebody on the roster gets a key that they did not have
+	View   signing.View
+	Cards  []ruleCard
+	Replay *approval.Replay // nil if it failed
+	Flips  []approval.Flip  // the latest
+	titles titles
+	People []rosterRow
+	NewKey bool // somebody on the roster gets a key that they did not have
 }
 
 // A rosterRow is a person whose place on the roster changes.
@@ -37,19 +40,33 @@ type rosterRow struct {
 	Before, After string
 }
 
-func (c *console) readChange(r *http.Request) (v changeView, err error) {
-	if v.Change, err = c.cfg.Approvals.Change(r.Context(), rule.Kind(r.PathValue("kind"))); err != nil {
-		return v, err
-	}
-	if v.Stage != approval.Unsigned && v.Stage != approval.HalfSigned {
+func (c *console) viewChange(r *http.Request, change approval.Change) (v changeView, err error) {
+	if v.Change = change; v.Stage != approval.Unsigned && v.Stage != approval.HalfSigned {
 		return v, nil
 	}
-	for _, changed := range v.Rules {
-		v.Paraphrases = append(v.Paraphrases, rule.Paraphrase(changed, v.Words, string(visitOf(r).lang)))
+	v.Cards, v.People, v.NewKey = c.frame(r).compareRules(change), c.rosterRows(r, change), hasNewKey(change)
+	if v.Kind != rule.KindRoster && c.cfg.Rules != nil {
+		// A failed replay is reported, and does not prevent a signature.
+		if replay, err := c.cfg.Rules.Replay(r.Context(), change); err != nil {
+			visitOf(r).err = err
+		} else {
+			v.Replay, v.Flips = &replay, replay.Flips[:min(len(replay.Flips), maxFlips)]
+		}
+		if v.titles, err = c.titles(r.Context(), visitOf(r).lang); err != nil {
+			return v, err
+		}
 	}
-	v.People, v.NewKey = c.rosterRows(r, v.Change), hasNewKey(v.Change)
 	v.View, err = c.viewPayload(v.Payload)
 	return v, err
+}
+
+// Item returns an item's title.
+func (v changeView) Item(item exchange.Item) string { return v.titles.item(item) }
+
+// Denial explains a code of denial.
+func (f frame) Denial(code exchange.Code) string {
+	text, _, _ := f.console.cfg.Explain(code, string(f.Lang))
+	return text
 }
 
 func hasNewKey(change approval.Change) bool {
@@ -59,15 +76,8 @@ func hasNewKey(change approval.Change) bool {
 }
 
 func (c *console) rosterRows(r *http.Request, change approval.Change) (rows []rosterRow) {
-	roleNames := map[exchange.Role]string{}
-	for _, term := range change.Words.Roles {
-		roleNames[exchange.Role(term.Code)] = lang.Text{ZH: term.ZH, EN: term.EN}.In(visitOf(r).lang)
-	}
 	duties := func(p governance.Listed) string {
-		var lines []string
-		for _, role := range p.Roles {
-			lines = append(lines, cmp.Or(roleNames[role], string(role)))
-		}
+		lines := []string{termNames(c.frame(r), change.Words.Roles, p.Roles)}
 		if p.Unit != "" {
 			lines = append(lines, c.text(r, "approvals.roster.unit", p.Unit))
 		}
@@ -92,41 +102,45 @@ func (c *console) rosterRows(r *http.Request, change approval.Change) (rows []ro
 	return rows
 }
 
+// changePage shows a change. Its form asks for the officer's signature of the version that they saw, or publishes one
+// that has two.
 func (c *console) changePage(w http.ResponseWriter, r *http.Request) error {
-	v, err := c.readChange(r)
-	if err != nil {
-		return err
-	}
-	return c.page(w, r, http.StatusOK, "approvals_change", v)
-}
-
-// signChange asks for the officer's signature of the version that they saw, or publishes one that has two.
-func (c *console) signChange(w http.ResponseWriter, r *http.Request) error {
 	if err := form(w, r); err != nil {
 		return err
 	}
-	v, err := c.readChange(r)
+	change, err := c.cfg.Approvals.Change(r.Context(), rule.Kind(r.PathValue("kind")))
 	if err != nil {
 		return err
 	}
-	address := changeAddress(v.Kind)
+	visit, address, status := visitOf(r), changeAddress(change.Kind), http.StatusConflict
 	switch {
-	case r.PostForm.Get("revision") != v.Revision || !v.WaitsFor(visitOf(r).role):
-		v.Error = "approvals.error.changed"
-	case v.Stage != approval.Unpublished:
-		c.awaitSignature(w, r, signing.Request{Payload: v.Payload, Back: address,
-			Run: func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (string, error) {
-				return address, explainApproval(c.cfg.Approvals.Sign(ctx, v.Change, by, sig))
-			}})
+	case r.Method != http.MethodPost:
+		status = http.StatusOK
+	case r.PostForm.Get("revision") != change.Revision || !change.WaitsFor(visit.role):
+		visit.alert = c.text(r, "approvals.error.changed")
+	case change.Stage != approval.Unpublished:
+		c.requestBundleSignature(w, r, change, address)
 		return nil
 	default:
 		ctx, cancel := context.WithTimeout(r.Context(), publishTimeout)
 		defer cancel()
-		if err = c.cfg.Approvals.Publish(ctx, v.Kind); err == nil {
+		if err = c.cfg.Approvals.Publish(ctx, change.Kind); err == nil {
 			http.Redirect(w, r, address, http.StatusSeeOther)
 			return nil
 		}
-		v.Error, visitOf(r).err = "approvals.error.unpublished", err
+		visit.alert, visit.err = c.text(r, "approvals.error.unpublished"), err
 	}
-	return c.page(w, r, http.StatusConflict, "approvals_change", v)
+	v, err := c.viewChange(r, change)
+	if err != nil {
+		return err
+	}
+	return c.page(w, r, status, "approvals_change", v)
+}
+
+func (c *console) requestBundleSignature(w http.ResponseWriter, r *http.Request, change approval.Change, back string) {
+	f := c.frame(r)
+	c.awaitSignature(w, r, signing.Request{Payload: change.Payload, Back: back,
+		Run: func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (string, error) {
+			return changeAddress(change.Kind), f.explainEdit(c.cfg.Approvals.Sign(ctx, change, by, sig))
+		}})
 }

@@ -26,10 +26,10 @@ func (c *console) allAreas() []area {
 	return slices.Concat(
 		section("", c.frameArea(), c.todayArea(), c.signaturesArea(), c.approvalsArea()),
 		section("menu.section.use", c.catalogueArea(), c.grantsArea(), c.counterArea(), c.inquiryArea()),
-		section("menu.section.provide", c.recallsArea()),
+		section("menu.section.provide", c.rulesArea(), c.recallsArea()),
 		section("menu.section.oversight", c.flagsArea(), c.reviewsArea(), c.complaintsArea(), c.emergenciesArea()),
 		section("menu.section.ledger", c.ledgerArea(), c.auditArea()),
-		section("menu.section.organisation", c.membersArea(), c.disclosuresArea()),
+		section("menu.section.organisation", c.rosterArea(), c.membersArea(), c.disclosuresArea()),
 	)
 }
 

@@ -101,6 +101,8 @@ type Config struct {
 	Complaints  Complaints
 	Emergencies Emergencies
 	Approvals   Approvals
+	Rules       Rules
+	Roster      Roster
 	Signatures  Signatures
 	Disclosures Disclosures
 	Counter     Counter

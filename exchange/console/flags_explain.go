@@ -37,7 +37,7 @@ func explainFlag(page frame, f exchange.Flag) flagView {
 	case f.Officer != "":
 		view.Who = page.T("flag.who.officer", dept, f.Officer)
 	case f.Operator != "":
-		view.Who = page.T("flag.who.operator", dept, string(f.Operator))
+		view.Who = page.T("flag.who.operator", dept, page.OperatorName(f.Department, f.Operator))
 	default:
 		view.Who = page.T("flag.who.erased", dept)
 	}

@@ -133,7 +133,8 @@ func (c *console) operator(w http.ResponseWriter, r *http.Request, dept exchange
 	view.Ranking.Title = c.text(r, "operator.ranking", recentDays)
 	for _, a := range slices.Concat([]audit.Activity{self}, colleagues[:min(len(colleagues), maxFigures-1)]) {
 		view.Ranking.Figures = append(view.Ranking.Figures,
-			figure{string(a.Operator), a.Total(), week(operatorFilter(dept, a.Operator)).address()})
+			figure{c.frame(r).OperatorName(dept, a.Operator), a.Total(),
+				week(operatorFilter(dept, a.Operator)).address()})
 	}
 	return c.page(w, r, http.StatusOK, "operator", view)
 }

@@ -81,7 +81,8 @@ func (c *console) reportTraffic(r *http.Request, days audit.Periods, view *repor
 	delete(usage.Requesters, c.cfg.Self)
 	var operators []figure
 	for _, a := range usage.Operators[:min(len(usage.Operators), maxFigures)] {
-		operators = append(operators, figure{page.Name(a.Department) + " " + string(a.Operator), a.Total(),
+		who := page.Name(a.Department) + " " + page.OperatorName(a.Department, a.Operator)
+		operators = append(operators, figure{who, a.Total(),
 			month.with("department", string(a.Department), "operator", string(a.Operator)).address()})
 	}
 	explain := func(code exchange.Code) string {

@@ -121,7 +121,8 @@ func (c *console) overdue(v exchange.Review) bool {
 func (c *console) caseTitle(r *http.Request, v exchange.Review) string {
 	var people []string
 	for _, o := range v.Operators {
-		people = append(people, c.cfg.Name(o.Department, string(visitOf(r).lang))+" "+string(o.Operator))
+		people = append(people, c.cfg.Name(o.Department, string(visitOf(r).lang))+" "+
+			c.frame(r).OperatorName(o.Department, o.Operator))
 	}
 	switch people = append(people, v.Viewers...); len(people) {
 	case 0:

@@ -87,7 +87,7 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 		return nil, err
 	}
 	for _, id := range reinstate {
-		if !slices.ContainsFunc(people, func(p authority.Operator) bool { return p.ID == id && staff.suspension(p) >= 0 }) {
+		if !slices.ContainsFunc(people, func(p authority.Operator) bool { return p.ID == id && staff.IsSuspended(p) }) {
 			return nil, fmt.Errorf("reinstate %s: %w", id, ErrNotSuspended)
 		}
 	}

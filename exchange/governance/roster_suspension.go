@@ -52,13 +52,20 @@ func ReadStaff(e gm.Engine, dir string, s Standing) (staff Staff, err error) {
 // ticketsOn returns the tickets that are on a bundle's roster. A malformed roster has none.
 func ticketsOn(e gm.Engine, bundle rule.Signed, tickets []authority.Ticket) []authority.Ticket {
 	r, _ := authority.DecodeRoster(bundle.Files[rule.RosterFile])
-	return slices.DeleteFunc(slices.Clone(tickets), func(t authority.Ticket) bool { return !r.Holds(e, t) })
+	on := map[gm.Digest]bool{}
+	for _, digest := range r.Digests {
+		on[digest] = true
+	}
+	return slices.DeleteFunc(slices.Clone(tickets), func(t authority.Ticket) bool { return !on[t.Digest(e)] })
 }
 
 // Bars reports whether a ticket is that of a suspended person, and was not made to reinstate them.
 func (s Staff) Bars(e gm.Engine, t authority.Ticket) bool {
 	return slices.ContainsFunc(s.Suspended, t.SamePerson) && !t.Reinstates(e, s.Suspended)
 }
+
+// IsSuspended reports whether the person's ID or key is that of somebody who is suspended.
+func (s Staff) IsSuspended(p authority.Operator) bool { return s.suspension(p) >= 0 }
 
 // suspension returns the index of a ticket under which the person was suspended, or -1.
 func (s Staff) suspension(p authority.Operator) int {

@@ -99,6 +99,16 @@ func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, unti
 	return list, nil
 }
 
+// RuleSigning returns the given rule files, in place of those in dir, if they need a signature, or nil.
+func RuleSigning(e gm.Engine, dept exchange.Dept, dir string, files map[string][]byte, s Standing,
+	now, until time.Time) (*Signing, error) {
+	d, err := newDrafts(e, dept, dir, s, now, until)
+	if err != nil {
+		return nil, err
+	}
+	return d.next(rule.KindRules, files)
+}
+
 // last returns the newest signed bundle of a kind, zero if there is none that counts, and
 // whether its signatures prove it.
 func (d drafts) last(kind rule.Kind) (last rule.Signed, was rule.Manifest, proven bool, err error) {

@@ -303,6 +303,10 @@ sections:
         default: *none
         en: File with the SM2 public key, PEM, that verifies the officer's signature on requests.
         zh: SM2 公钥文件，PEM 格式，用于验证本人对请求的签名。
+      - key: operators[].name
+        default: *none
+        en: What this department's console calls the officer. It is never on the ledger, and needs no signed roster.
+        zh: 本部门控制台显示的姓名。不记入台账，修改时无需签署名册。
       - key: operators[].unit
         default: *none
         en: The officer's [unit](../integrate/units.md), 2 to 40 characters.

@@ -113,7 +113,7 @@ func TestReviewCase(t *testing.T) {
 	b.wantsValue("#suspend-text", "查询与工作无关的人")
 	b.click("#suspend")
 	signer.sign(b, string(clerk), "查询与工作无关的人")
-	b.wants("op-0417 已无法查询", "此后签署的名册")
+	b.wants("op-0417 已无法查询", "专门签名")
 	w.wantAtTwoHolders(exchange.Refused)
 
 	propose := func(verdict, reason string) {

@@ -40,6 +40,8 @@ func TestWorkbench(t *testing.T) {
 	w.job("counter inquiry", counterInquiry)
 	w.job("counter key", counterKey)
 	w.job("apply", applyAndWithdraw)
+	w.job("rules", editRules)
+	w.job("roster", editRoster)
 	// This comes last: it moves the clock and stops a node.
 	w.job("grants", manageGrant)
 }

@@ -5,10 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"slices"
-	"syscall"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -20,11 +18,8 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// Errors of Service.Sign, besides ErrChanged.
-var (
-	ErrReadOnly    = errors.New("the node cannot write to its rules directory")
-	ErrUnpublished = errors.New("the bundle is signed but not published")
-)
+// ErrUnpublished is an error of Service.Sign.
+var ErrUnpublished = errors.New("the bundle is signed but not published")
 
 // Stage is what a change waits for.
 type Stage string
@@ -53,8 +48,16 @@ type Change struct {
 	Payload signing.Payload         // what the signer page receives
 	Roster  governance.RosterChange // of a roster
 	Rules   []policy.Rule           // those in new or changed files
+	Before  []policy.Rule           // those that were in changed or removed files
+	Files   map[string][]byte
 	Words   rule.Vocabulary
 
+	// Save is set, and nothing else but Kind, for a proposed edit that needs no new version: a name, or a return to what
+	// is signed. It writes the files on one administrator's statement.
+	Save     func(context.Context, signing.Signed) error
+	Replaces bool // a proposed edit voids the signature of the version that waits
+
+	edit *Edit // nil for what the files say
 	sign func(rule.Signer) error
 }
 
@@ -101,18 +104,27 @@ func (s *Service) changes(ctx context.Context, kinds ...rule.Kind) (list []Chang
 }
 
 // read fills in a change of which only the kind is set.
-func (s *Service) read(c *Change, standing governance.Standing) error {
+func (s *Service) read(c *Change, standing governance.Standing) (err error) {
 	now := s.cfg.Clock()
 	until := now.AddDate(1, 0, 0) // as xinqiao policy sign
 	var next *governance.Signing
 	var attached signing.Change
 	if c.Kind == rule.KindRoster {
 		roster, err := s.cfg.Drafts.Roster(standing, now, until)
+		if e := c.edit; e != nil {
+			roster, err = governance.NextRosterReinstating(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, e.People, standing,
+				now, until, e.Reinstate...)
+		}
 		if err != nil {
 			return err
 		}
 		if roster != nil {
 			next, c.sign, c.Roster, attached.Tickets = &roster.Signing, roster.Sign, roster.Change, roster.Tickets()
+		}
+	} else if c.edit != nil {
+		next, err = governance.RuleSigning(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, c.edit.Rules, standing, now, until)
+		if c.sign = next.Sign; err != nil {
+			return err
 		}
 	} else {
 		list, err := governance.Signings(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, standing, now, until)
@@ -140,6 +152,7 @@ func (s *Service) readSigned(c *Change, standing governance.Standing) error {
 		c.Stage, c.Version = Unpublished, m.Version
 		c.Since, c.Due = signedAt(m)
 	}
+	c.Revision = fmt.Sprint(c.Version)
 	return err
 }
 
@@ -158,26 +171,34 @@ func (s *Service) parse(c *Change, next *governance.Signing, standing governance
 		return err
 	}
 	book, err := s.cfg.Drafts.RuleBook(standing)
-	if err != nil {
-		return err
-	}
-	if _, err := rule.Accesses(book.Rules, book.Baseline, s.cfg.Clock()); err != nil || c.Kind != rule.KindRules {
-		return err
-	}
-	changed := map[string][]byte{}
-	for name, text := range next.Files {
-		if !bytes.Equal(text, next.Last[name]) {
-			changed[name] = text
+	if c.edit != nil { // its files take the place of those that were read
+		if err = nil; len(next.Files) > 0 {
+			_, err = rule.ParseBundle(next.Files, book.Words)
 		}
 	}
-	book, err = book.Instead(changed)
-	c.Rules, c.Words = book.Rules, book.Words
+	if err != nil || c.Kind != rule.KindRules {
+		return err
+	}
+	differing := func(files, others map[string][]byte) (governance.RuleBook, error) {
+		files = maps.Clone(files)
+		maps.DeleteFunc(files, func(name string, text []byte) bool { return bytes.Equal(text, others[name]) })
+		return book.Instead(files)
+	}
+	before, _ := differing(next.Last, next.Files) // rules that no longer parse permit nothing
+	after, err := differing(next.Files, next.Last)
+	c.Rules, c.Before, c.Files, c.Words = after.Rules, before.Rules, next.Files, book.Words
+	for i := 0; i < len(c.Rules) && err == nil; i++ { // rules do not overlap, so each can be checked alone
+		_, err = rule.Accesses(c.Rules[i:i+1], book.Baseline, s.cfg.Clock())
+	}
 	return err
 }
 
 func (s *Service) describe(c *Change, next *governance.Signing, attached signing.Change,
 	standing governance.Standing) (err error) {
 	bundle, previous := next.Bundle()
+	if _, err := bundle.Encode(); err != nil { // it may be too large
+		return err
+	}
 	attached.Files, attached.Previous = next.Files, previous
 	if c.Payload, err = signing.NewBundlePayload(bundle.Manifest, attached); err != nil {
 		return err
@@ -223,17 +244,13 @@ func (s *Service) Sign(ctx context.Context, c Change, by exchange.Administrator,
 	}
 	s.files.Lock()
 	defer s.files.Unlock()
-	current, err := s.changes(ctx, c.Kind)
-	if err != nil {
-		return err
-	}
-	if c.sign == nil || current[0].Revision != c.Revision {
+	if c.sign == nil {
 		return ErrChanged
 	}
-	if err := c.sign(presigned{key, sig}); errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
-		s.cfg.Log.Warn("failed to store a signature; let the node write to its rules directory", "err", err)
-		return ErrReadOnly
-	} else if err != nil {
+	if err = s.apply(ctx, c); err == nil {
+		err = c.sign(presigned{key, sig})
+	}
+	if err != nil {
 		return fmt.Errorf("sign %s version %d: %w", c.Kind, c.Version, err)
 	}
 	s.cfg.Log.Info("bundle signed", "kind", c.Kind, "version", c.Version, "administrator", by.ID)

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/exchange/node/internal/policydraft"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/ledger"
 	"xinqiao/policy/calendar"
@@ -51,6 +52,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
 		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h},
 		Matters: b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles})
+	editor := &policydraft.Editor{Host: h, Broker: b.Broker, Publisher: b.Publisher, Query: b.Query,
+		Approvals: approvals}
 	noteErasure := func(t ledger.Told) {
 		if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
 			if row, ok := b.Query.Index().LookupHeader(x.Holder, x.Entry.String()); ok {
@@ -70,6 +73,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 			f.API.Oversight = audited.By(exchange.BySystem)
 			f.Console.Flags, f.Console.Reviews, f.Console.Emergencies = flags, reviews, emergencies
 			f.Console.Signatures, f.Console.Approvals, f.Console.Sharing = signatures, approvals, approvals
+			f.Console.Rules, f.Console.Roster = editor, editor
 			f.Peer.Emergencies = emergencies
 			f.Routes.Handle("POST "+signing.CommandPath, admins.SignerEndpoint(stopping, signatures))
 			admin.ReviewEmergency().Handle(f.Admin, caughtUp(b, anyCaller(b.Publisher.Review)))

@@ -6,4 +6,6 @@ import "os"
 func copyOwner(_, _ string) error { return nil }
 
 // openLock opens a file, because Windows cannot lock a directory.
-func openLock(dir string) (*os.File, error) { return os.OpenFile(dir+`\.edit.lock`, os.O_CREATE|os.O_RDWR, 0o600) }
+func openLock(dir string) (*os.File, error) {
+	return os.OpenFile(dir+`\.edit.lock`, os.O_CREATE|os.O_RDWR, 0o600)
+}

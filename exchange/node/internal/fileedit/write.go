@@ -26,6 +26,7 @@ type File struct {
 	Path     string
 	Content  []byte
 	Old      []byte    // what it replaces; nil for a new file
+	Remove   bool      // the file is deleted instead
 	Modified time.Time // zero for now
 
 	From, Sum string // in place of Content: a file to copy, and its SM3 hash
@@ -94,6 +95,13 @@ func WriteAll(files []File, model string) (err error) {
 	for _, f := range files {
 		if now, _ := os.ReadFile(f.Path); !bytes.Equal(now, f.Old) {
 			return fmt.Errorf("%s %w", f.Path, ErrChanged)
+		}
+		if f.Remove {
+			if err := os.Remove(f.Path); err != nil {
+				return err
+			}
+			undo = append(undo, func() error { return replaceFile(f.Path, File{Content: f.Old}, model, 0o660) })
+			continue
 		}
 		like, mask, revert := model, fs.FileMode(0o660), func() error { return os.Remove(f.Path) }
 		if f.Old != nil {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 )
@@ -240,21 +239,9 @@ func replaceKey(text string, object *ast.MappingNode, i int, value any) string {
 		return text[:offset(key)] + added + text[offset(end):]
 	}
 	first, indent := min(key.Position.Line, len(lines))-1, key.Position.Column-1
-	end, margin := first+1, strings.Repeat(" ", indent)
-	for n := end; n < len(lines); n++ {
-		if code := strings.TrimSpace(lines[n]); code == "" || code[0] == '#' {
-			continue
-		} else if !strings.HasPrefix(lines[n], margin+" ") && !strings.HasPrefix(lines[n], margin+"- ") {
-			break
-		}
-		end = n + 1
-	}
-	added := ""
-	for _, t := range lexer.Tokenize(string(forParser(strings.Join(lines[first:end], "")))) {
-		if t.Type == token.CommentType {
-			added += margin + "#" + t.Value + "\n"
-		}
-	}
+	margin := strings.Repeat(" ", indent)
+	end := lastLine(lines, first+1, margin+" ", margin+"- ")
+	added := comments(strings.Join(lines[first:end], ""), margin)
 	if value != nil {
 		added += Mapping{{key.Value, value}}.block(indent)
 	}

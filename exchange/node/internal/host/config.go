@@ -168,6 +168,8 @@ type Operator struct {
 	// Unit is the part of the department that they are of: a township, a counter (单位). It has
 	// no node; without one they are the department's own.
 	Unit exchange.Unit `yaml:"unit,omitempty" json:"unit,omitempty"`
+	// Name is what this department's console calls them. It is not part of the roster.
+	Name string `yaml:"name,omitempty" json:"name,omitempty"`
 }
 
 func checkOperators(list []Operator) error {

@@ -45,8 +45,8 @@ func ReadAllItems(c Config) ([]exchange.CatalogueItem, error) {
 	return append(published, drafts...), err
 }
 
-// operatorsOf reads the configured people with their keys.
-func operatorsOf(c Config) ([]authority.Operator, error) {
+// ReadOperators reads the configured people with their keys.
+func ReadOperators(c Config) ([]authority.Operator, error) {
 	list := make([]authority.Operator, len(c.Operators))
 	for i, o := range c.Operators {
 		list[i] = authority.Operator{ID: o.ID, Role: o.Role, Unit: o.Unit}
@@ -66,7 +66,7 @@ func operatorsOf(c Config) ([]authority.Operator, error) {
 
 // rosterSigned reports whether those on the signed roster are the configured people.
 func rosterSigned(e gm.Engine, c Config) bool {
-	people, err := operatorsOf(c)
+	people, err := ReadOperators(c)
 	tickets, signedErr := governance.SignedTickets(e, c.Rules)
 	return err == nil && signedErr == nil && len(people) == len(tickets) && !slices.ContainsFunc(people, func(o authority.Operator) bool {
 		return !slices.ContainsFunc(tickets, func(t authority.Ticket) bool { return t.Of(o) })
@@ -97,7 +97,7 @@ func UnsignedKinds(e gm.Engine, c Config) (list []rule.Kind) {
 // NextRoster is [governance.NextRosterReinstating] for the configured operators.
 func NextRoster(e gm.Engine, c Config, s governance.Standing, now, until time.Time,
 	reinstate ...exchange.Operator) (*governance.RosterSigning, error) {
-	people, err := operatorsOf(c)
+	people, err := ReadOperators(c)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,131 @@
+package approval
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/policy"
+	"xinqiao/policy/authority"
+	"xinqiao/policy/rule"
+)
+
+// Why an edit cannot be proposed.
+var (
+	ErrBroken    = errors.New("invalid files")
+	ErrUnchanged = errors.New("the edit changes nothing")
+	ErrOverlap   = errors.New("another rule opens the item to the same department for the same purpose")
+	ErrUnitInUse = errors.New("a calling system belongs to a unit that would have no operators")
+)
+
+// A RuleDraft is what a rule's form starts from. It lasts for one request.
+type RuleDraft struct {
+	Rule     policy.Rule // a new one has no ID
+	Item     exchange.CatalogueItem
+	Words    rule.Vocabulary
+	Bases    []policy.BasisKind
+	Revision string                             // changes with the rule files
+	Propose  func(*policy.Rule) (Change, error) // nil removes the rule
+}
+
+// A RosterDraft is the operators on the ledger and in the configuration. It lasts for one request.
+type RosterDraft struct {
+	governance.Staff
+	Listed    []authority.Operator // in the configuration
+	Roles     []policy.Term
+	Revision  string                       // changes with the configured operators
+	Propose   func(Person) (Change, error) // a person without roles is removed
+	Reinstate func(exchange.Operator) (Change, error)
+}
+
+// A Person is an operator in all their roles.
+type Person struct {
+	ID    exchange.Operator
+	Name  string
+	Roles []exchange.Role
+	Unit  exchange.Unit
+	Key   gm.PublicKey
+}
+
+// A Replay is what a change would have made of the latest decisions.
+type Replay struct {
+	Days               int
+	More               bool // those days have earlier entries, which were not read
+	Decisions, Skipped uint64
+	Flips              []Flip
+}
+
+// A Flip is a decision that would have been different. One without codes is allowed.
+type Flip struct {
+	Time      time.Time
+	Requester exchange.Dept
+	Item      exchange.Item
+	Was, Now  []exchange.Code
+}
+
+// An Edit is new content for the rule files or the configured operators.
+type Edit struct {
+	Kind      rule.Kind
+	Rules     map[string][]byte
+	People    []authority.Operator
+	Reinstate []exchange.Operator
+	Write     func() error // returns ErrChanged if the files have changed since they were read
+}
+
+// Propose returns the change that an edit would make. Nothing is written until an administrator signs.
+func (s *Service) Propose(ctx context.Context, edit Edit) (Change, error) {
+	standing, err := s.cfg.Publisher.RuleStanding(ctx)
+	if err != nil {
+		return Change{}, err
+	}
+	s.files.Lock()
+	defer s.files.Unlock()
+	current, c := Change{Kind: edit.Kind}, Change{Kind: edit.Kind, edit: &edit}
+	_ = s.read(&current, standing) // the edit may be the repair
+	for _, p := range current.Roster.Added {
+		if p.Suspended && edit.Reinstate != nil { // the second signer decides on all of them at once
+			edit.Reinstate = append(edit.Reinstate, p.ID)
+		}
+	}
+	if err := s.read(&c, standing); err != nil {
+		return Change{}, fmt.Errorf("%w: %w", ErrBroken, err)
+	}
+	if c.Stage != Unsigned && edit.Reinstate != nil {
+		return Change{}, ErrUnchanged
+	}
+	if c.Stage != Unsigned || c.Revision == current.Revision {
+		c = Change{Kind: edit.Kind, edit: &edit}
+		c.Save = func(ctx context.Context, signed signing.Signed) error { return s.save(ctx, c, signed) }
+	}
+	c.Revision, c.Replaces = current.Revision, current.Stage == HalfSigned
+	return c, nil
+}
+
+func (s *Service) save(ctx context.Context, c Change, signed signing.Signed) error {
+	s.files.Lock()
+	defer s.files.Unlock()
+	if err := s.apply(ctx, c); err != nil {
+		return err
+	}
+	s.cfg.Log.Info("draft edited", "kind", c.Kind, "administrator", signed.Signer)
+	key := fmt.Appendf(nil, "edit/%d/%.8x", s.cfg.Clock().Unix(), signed.Signature)
+	return errors.Join(s.answers.Put(key, signed), s.cfg.Replicate())
+}
+
+// apply checks that the files are still at the change's revision, and writes its edit, if any.
+func (s *Service) apply(ctx context.Context, c Change) error {
+	switch current, err := s.changes(ctx, c.Kind); {
+	case err != nil:
+		return err
+	case current[0].Revision != c.Revision:
+		return ErrChanged
+	case c.edit == nil:
+		return nil
+	}
+	return c.edit.Write()
+}

@@ -1,0 +1,163 @@
+package policydraft
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/policy"
+	"xinqiao/policy/matter"
+	"xinqiao/policy/rule"
+)
+
+// A book is a department's rule files, with edits that are not written yet.
+type book struct {
+	dir          string
+	words        rule.Vocabulary
+	saved, texts map[string][]byte
+	rules        map[string]policy.Rule // by file name; without those that cannot be parsed
+}
+
+func readBook(c host.Config, words rule.Vocabulary) (b book, err error) {
+	b = book{dir: c.Rules, words: words}
+	if b.words.Items, err = host.ReadAllItems(c); err != nil {
+		return b, err
+	}
+	b.saved, _, err = governance.ReadRules(c.Rules)
+	b.texts, b.rules = maps.Clone(b.saved), parseRules(b.saved, words)
+	return b, err
+}
+
+// parseRules ignores the catalogue, so that a rule which no longer fits it can be shown and repaired.
+func parseRules(texts map[string][]byte, words rule.Vocabulary) map[string]policy.Rule {
+	words.Published, words.Items = true, nil
+	rules := map[string]policy.Rule{}
+	for name, text := range texts {
+		if r, err := rule.ParseRule(name, text, words); err == nil {
+			rules[name] = r
+		}
+	}
+	return rules
+}
+
+// find returns the name of the first file whose rule matches, or "".
+func (b book) find(match func(policy.Rule) bool) string {
+	for _, name := range slices.Sorted(maps.Keys(b.rules)) {
+		if match(b.rules[name]) {
+			return name
+		}
+	}
+	return ""
+}
+
+// overlap returns the file of another rule that opens r's item to one of its departments for one of its purposes.
+func (b book) overlap(r policy.Rule) string {
+	return b.find(func(o policy.Rule) bool {
+		return o.ID != r.ID && o.Item == r.Item &&
+			slices.ContainsFunc(o.Purposes, func(p exchange.Purpose) bool { return slices.Contains(r.Purposes, p) }) &&
+			slices.ContainsFunc(o.To, func(to policy.Recipient) bool { return recipient(r, to.Dept) >= 0 })
+	})
+}
+
+func recipient(r policy.Rule, dept exchange.Dept) int {
+	return slices.IndexFunc(r.To, func(to policy.Recipient) bool { return to.Dept == dept })
+}
+
+func (b book) file(id string) string { return b.find(func(r policy.Rule) bool { return r.ID == id }) }
+
+// put replaces the rule with r's ID, or adds r under a new ID.
+func (b book) put(r policy.Rule) (err error) {
+	name := b.file(r.ID)
+	for n := 1; name == ""; n++ {
+		r.ID = fmt.Sprintf("%.55s-%02d", strings.ReplaceAll(string(r.Item), "/", "-"), n)
+		if b.texts[r.ID+".yaml"] == nil && b.file(r.ID) == "" {
+			name = r.ID + ".yaml"
+		}
+	}
+	b.texts[name], err = rewrite(b.texts[name], b.rules[name], r, b.words)
+	maps.Copy(b.rules, parseRules(map[string][]byte{name: b.texts[name]}, b.words))
+	return err
+}
+
+// changes returns the files to write or remove.
+func (b book) changes() (files []fileedit.File) {
+	for name := range b.rules {
+		if text := b.texts[name]; !slices.Equal(text, b.saved[name]) {
+			files = append(files,
+				fileedit.File{Path: filepath.Join(b.dir, name), Content: text, Old: b.saved[name], Remove: text == nil})
+		}
+	}
+	return files
+}
+
+// newRule returns a rule with the defaults of xinqiao item add, which permits nothing yet.
+func newRule(item exchange.CatalogueItem, from, to time.Time) policy.Rule {
+	r := policy.Rule{Item: item.Item, Provider: item.Holder, Retain: "P30D", NotBefore: from, NotAfter: to,
+		Fields: map[exchange.Field][]exchange.View{}, Params: map[string]policy.ParamLimit{}}
+	if item.Table == nil {
+		r.Limits.PerCase = 10
+	}
+	for _, p := range item.Params {
+		limit := policy.ParamLimit{MaxYearsBack: 3}
+		if p.Type == exchange.ParamMonths {
+			limit.MaxMonths = 24
+		}
+		r.Params[p.Name] = limit
+	}
+	return r
+}
+
+// permit returns a rule under which a requester gets what it wants in those of the matters that need it. Two rules
+// cannot overlap, so the result may be an existing rule, widened.
+func (b book) permit(item exchange.CatalogueItem, requester exchange.Dept, wanted policy.GrantItem, from, to time.Time,
+	matters []matter.Definition) policy.Rule {
+	r := newRule(item, from, to)
+	r.Purposes, r.To = wanted.Purposes, []policy.Recipient{{Dept: requester}}
+	for _, role := range b.words.Roles { // a matter does not say who handles it
+		if role.Code != string(policy.Supervisor) {
+			r.To[0].Roles = append(r.To[0].Roles, exchange.Role(role.Code))
+		}
+	}
+	if name := b.overlap(r); name != "" {
+		r = b.rules[name]
+		r.To, r.Fields, r.Purposes = slices.Clone(r.To), maps.Clone(r.Fields), slices.Concat(r.Purposes, wanted.Purposes)
+		r.NotBefore = slices.MinFunc([]time.Time{r.NotBefore, from}, time.Time.Compare)
+		r.NotAfter = slices.MaxFunc([]time.Time{r.NotAfter, to}, time.Time.Compare)
+	}
+	for _, v := range wanted.Views {
+		if f, _ := item.Field(v.Field); v.Mode == exchange.Predicate && !slices.Contains(f.Predicates, v.Predicate) {
+			v = exchange.View{Field: v.Field, Mode: exchange.Value} // a rule can name only the catalogue's predicates
+		}
+		if !slices.ContainsFunc(r.Fields[v.Field], func(have exchange.View) bool { return have.Covers(v) }) {
+			r.Fields[v.Field] = append(r.Fields[v.Field], v)
+		}
+	}
+	who := &r.To[recipient(r, requester)]
+	for _, d := range matters {
+		for _, n := range d.Needs {
+			if by, purpose := d.Obtainer(n); by == requester && n.Item == item.Item &&
+				slices.Contains(n.Holders, item.Holder) && slices.Contains(wanted.Purposes, purpose) {
+				who.Matters, r.Basis = append(who.Matters, d.Matter), append(r.Basis, n.Basis)
+				for _, s := range n.Statute {
+					r.Statute = sorted(append(slices.Clip(r.Statute), s.Citation()))
+				}
+			}
+		}
+	}
+	return r
+}
+
+// item returns an entry of the department's catalogue, or the zero entry.
+func (b book) item(name exchange.Item) (item exchange.CatalogueItem) {
+	if i := slices.IndexFunc(b.words.Items, func(c exchange.CatalogueItem) bool { return c.Item == name }); i >= 0 {
+		item = b.words.Items[i]
+	}
+	return item
+}

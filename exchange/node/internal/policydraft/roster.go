@@ -1,0 +1,125 @@
+package policydraft
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/cert"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/strictyaml"
+	"xinqiao/exchange/internal/oversight/approval"
+	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/policy/authority"
+	"xinqiao/policy/rule"
+)
+
+// names caches the operators' names for one version of the configuration file.
+type names struct {
+	modified time.Time
+	of       map[exchange.Operator]string
+}
+
+// Name returns an operator's name in the configuration file, or "".
+func (e *Editor) Name(id exchange.Operator) string {
+	path := host.ConfigFile(e.Host.Config)
+	info, err := os.Stat(path)
+	if err != nil {
+		return ""
+	}
+	n := e.names.Load()
+	if n == nil || !n.modified.Equal(info.ModTime()) {
+		n = &names{info.ModTime(), map[exchange.Operator]string{}}
+		cfg, _ := host.Load(path) // the roster page reports an invalid file
+		for _, o := range cfg.Operators {
+			n.of[o.ID] = cmp.Or(n.of[o.ID], o.Name)
+		}
+		e.names.Store(n)
+	}
+	return n.of[id]
+}
+
+// Roster returns the operators on the ledger and in the configuration file.
+func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error) {
+	standing, err := e.Publisher.RuleStanding(ctx)
+	if err != nil {
+		return d, err
+	}
+	path := host.ConfigFile(e.Host.Config)
+	var cfg host.Config
+	file, err := fileedit.Edit(path, func(text []byte) (_ []byte, err error) {
+		if cfg, err = host.ParseConfig(path, text); err == nil {
+			d.Listed, err = host.ReadOperators(cfg)
+		}
+		return text, err
+	})
+	if err == nil {
+		d.Staff, err = governance.ReadStaff(e.Host.ID.Engine, e.Host.Config.Rules, standing)
+	}
+	if err != nil {
+		return d, fmt.Errorf("%w: %w", approval.ErrBroken, err)
+	}
+	if d.Revision = e.revision(cfg.Operators); standing.Rules.Bundles[rule.KindRoster].Content == nil {
+		d.Serving = nil // the roster has expired
+	}
+	d.Reinstate = func(id exchange.Operator) (approval.Change, error) {
+		return e.propose(ctx, approval.Edit{Kind: rule.KindRoster, People: d.Listed, Reinstate: []exchange.Operator{id}}, nil)
+	}
+	d.Propose = func(p approval.Person) (approval.Change, error) {
+		people := slices.DeleteFunc(slices.Clone(d.Listed), func(o authority.Operator) bool { return o.ID == p.ID })
+		for _, role := range p.Roles {
+			people = append(people, authority.Operator{ID: p.ID, Role: role, Unit: p.Unit, Key: p.Key})
+		}
+		for _, s := range cfg.Systems {
+			if s.Unit != "" && !slices.ContainsFunc(people, func(o authority.Operator) bool { return o.Unit == s.Unit }) {
+				return approval.Change{}, approval.ErrUnitInUse
+			}
+		}
+		files, err := rewriteOperator(path, file, d.Listed, p)
+		if err != nil {
+			return approval.Change{}, fmt.Errorf("%w: %w", approval.ErrBroken, err)
+		}
+		return e.propose(ctx, approval.Edit{Kind: rule.KindRoster, People: people}, files)
+	}
+	var book governance.RuleBook
+	err = book.LoadBaseline(cfg.Department, standing)
+	d.Roles = book.Words.Roles
+	return d, err
+}
+
+// rewriteOperator replaces a person's entries in the configuration, whose operators are listed. A new key gets a file.
+func rewriteOperator(path string, config fileedit.File, listed []authority.Operator, p approval.Person) (
+	files []fileedit.File, err error) {
+	var written host.Config // with its paths as they were typed
+	if err := strictyaml.Decode(config.Old, &written); err != nil {
+		return nil, err
+	}
+	var key string
+	if i := slices.IndexFunc(listed, func(o authority.Operator) bool { return o.Key == p.Key }); i >= 0 {
+		key = written.Operators[i].Key
+	} else if !p.Key.IsZero() {
+		key = fmt.Sprintf("operators/%.16s.pem", cert.KeyFingerprint(p.Key))
+		file := fileedit.File{Path: filepath.Join(filepath.Dir(path), key), Content: gm.MarshalPublicPEM(p.Key)}
+		file.Old, _ = os.ReadFile(file.Path) // a removed operator's key stays there
+		files = append(files, file)
+	}
+	var entries []fileedit.Mapping
+	for _, role := range p.Roles {
+		entries = append(entries, fileedit.Mapping{}.With("id", string(p.ID)).With("name", p.Name).
+			With("role", string(role)).With("unit", string(p.Unit)).With("key", key))
+	}
+	config.Content, err = fileedit.EditList(config.Old, "operators",
+		func(e fileedit.Entry) bool { return listed[e.Index].ID == p.ID }, entries...)
+	if err != nil || slices.Equal(config.Content, config.Old) {
+		return nil, err
+	}
+	_, err = host.ParseConfig(path, config.Content)
+	return append(files, config), err
+}

@@ -1,0 +1,182 @@
+// Package policydraft edits a department's rule files and its list of operators, for the console and for trials.
+package policydraft
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/policy"
+	"xinqiao/policy/rule"
+)
+
+const emptyRule = `# Whatever this rule does not list is denied. See xinqiao manual govern/rules.
+rule: %s
+item: %s
+provider: %s
+to: []
+purposes: []
+basis: []
+statute: []
+fields: {}
+params: {}
+limits: {}
+retain: ""
+onward: deny
+valid: {from: "", to: ""}
+examples: []
+`
+
+// rewrite makes the text of the rule was say r instead, and touches only the settings that differ. Without a text, it
+// writes a new file.
+func rewrite(text []byte, was, r policy.Rule, words rule.Vocabulary) (_ []byte, err error) {
+	if text == nil {
+		text = fmt.Appendf(nil, emptyRule, r.ID, r.Item, fileedit.Scalar(string(r.Provider)))
+	}
+	before, after := settings(was), settings(r)
+	all := maps.Clone(before)
+	maps.Copy(all, after)
+	for _, key := range slices.Backward(slices.Sorted(maps.Keys(all))) { // Set adds a key at the top
+		if err == nil && !reflect.DeepEqual(before[key], after[key]) {
+			text, err = fileedit.Set(text, strings.Fields(key), after[key])
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, unused := range []string{"statute: []\n", "params: {}\n", "limits: {}\n"} {
+		text = bytes.Replace(text, []byte(fileedit.MatchLineEndings(unused, string(text))), nil, 1)
+	}
+	if text, err = rewriteRecipients(text, was.To, r.To); err != nil {
+		return nil, err
+	}
+	return repairExamples(text, r, words)
+}
+
+// settings returns a rule's values in YAML, by their paths. It omits those that the rule does not have.
+func settings(r policy.Rule) map[string]any {
+	s := map[string]any{"purposes": sorted(r.Purposes), "basis": sorted(r.Basis), "statute": sorted(r.Statute),
+		"limits per_case": r.Limits.PerCase, "limits per_officer_day": r.Limits.PerOfficerDay, "retain": r.Retain,
+		"valid from": day(r.NotBefore), "valid to": day(r.NotAfter)}
+	if slices.Contains(r.Basis, policy.Consent) { // never edited, but removed together with that basis
+		s["assurance"], s["confirm"], s["minor"] = r.Assurance, r.Confirm, r.GuardianOfYouth
+	}
+	for field, views := range r.Fields {
+		s["fields "+string(field)] = modes(views)
+	}
+	for name, limit := range r.Params {
+		s["params "+name+" max_months"] = limit.MaxMonths
+		s["params "+name+" max_years_back"] = fileedit.Encoded(fmt.Sprint(limit.MaxYearsBack))
+	}
+	maps.DeleteFunc(s, func(_ string, value any) bool { return reflect.ValueOf(value).IsZero() })
+	return s
+}
+
+func sorted[T ~string](list []T) (texts []string) {
+	for _, v := range slices.Sorted(slices.Values(list)) {
+		texts = append(texts, string(v))
+	}
+	return slices.Compact(texts)
+}
+
+func day(t time.Time) fileedit.Encoded {
+	return fileedit.Encoded(t.In(exchange.Zone()).Format(time.DateOnly))
+}
+
+func modes(views []exchange.View) fileedit.Encoded {
+	var list, predicates []string
+	for _, v := range views {
+		if v.Mode == exchange.Predicate {
+			predicates = append(predicates, v.Predicate)
+		} else {
+			list = append(list, v.Mode.String())
+		}
+	}
+	if predicates != nil {
+		list = append(list, "{predicate: "+fileedit.Sequence(sorted(predicates))+"}")
+	}
+	if list = sorted(list); len(list) > 1 {
+		return fileedit.Encoded("[" + strings.Join(list, ", ") + "]")
+	}
+	return fileedit.Encoded(cmp.Or(append(list, "never")...))
+}
+
+func rewriteRecipients(text []byte, was, now []policy.Recipient) ([]byte, error) {
+	entry := func(to policy.Recipient) fileedit.Mapping {
+		m := fileedit.Mapping{{Key: "dept", Value: string(to.Dept)}, {Key: "matters", Value: sorted(to.Matters)},
+			{Key: "roles", Value: sorted(to.Roles)}}
+		if to.Signed {
+			m = append(m, fileedit.Pair{Key: "signed", Value: true})
+		}
+		return m
+	}
+	lacks := func(list []policy.Recipient, to policy.Recipient) bool {
+		return !slices.ContainsFunc(list,
+			func(o policy.Recipient) bool { return o.Dept == to.Dept && entry(o).Flow() == entry(to).Flow() })
+	}
+	var added []fileedit.Mapping
+	for _, to := range now {
+		if lacks(was, to) {
+			added = append(added, entry(to))
+		}
+	}
+	if added == nil && len(was) == len(now) {
+		return text, nil
+	}
+	return fileedit.EditList(text, "to", func(e fileedit.Entry) bool { return lacks(now, was[e.Index]) }, added...)
+}
+
+// repairExamples removes the examples that a rule contradicts, and adds the standard ones if too few are left.
+func repairExamples(text []byte, r policy.Rule, words rule.Vocabulary) ([]byte, error) {
+	for spare := examples(r); ; {
+		// The parser miscounts the lines after a comment that ends in CRLF.
+		_, invalid := rule.ParseRule(r.ID, bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), words)
+		first, ok := errors.AsType[*rule.Error](invalid)
+		if !ok {
+			return text, invalid
+		}
+		removed := false
+		next, err := fileedit.EditList(text, "examples", func(e fileedit.Entry) bool {
+			wrong := e.FirstLine <= first.Line && first.Line <= e.LastLine && !strings.HasPrefix(first.Msg, "too few")
+			removed = removed || wrong
+			return wrong
+		})
+		if !removed && spare == nil {
+			return nil, invalid
+		} else if !removed {
+			next, err = fileedit.EditList(text, "examples", nil, spare...)
+			spare = nil
+		}
+		if text = next; err != nil {
+			return nil, err
+		}
+	}
+}
+
+// examples returns the two permitted and three denied requests that every rule needs.
+func examples(r policy.Rule) (list []fileedit.Mapping) {
+	var views fileedit.Mapping
+	for _, field := range slices.Sorted(maps.Keys(r.Fields)) {
+		if len(r.Fields[field]) > 0 {
+			views = fileedit.Mapping{{Key: string(field), Value: modes(r.Fields[field][:1])}}
+		}
+	}
+	add := func(verdict, key string, value any, because string) {
+		facts := fileedit.Mapping{{Key: key, Value: value}, {Key: "views", Value: views}}
+		list = append(list, fileedit.Mapping{{Key: verdict, Value: facts}}.With("because", because))
+	}
+	add("allow", "at", day(r.NotBefore), "")
+	add("allow", "at", day(r.NotAfter.AddDate(0, 0, -1)), "")
+	add("deny", "at", day(r.NotAfter), "rule_expired")
+	add("deny", "authority", "withdrawn", "withdrawn")
+	add("deny", "grant", "missing", "no_grant")
+	return list
+}
