@@ -60,7 +60,7 @@ func house() houseRules {
 			"github.com/pdfcpu":    {"exchange/internal/readable/stamp"},
 			"github.com/boombuler": {"exchange/internal/readable/stamp"},
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao/internal/workbook", "cmd/xinqiao",
-				"exchange/source"}, // the others in tests only
+				"exchange/source", "exchange/console/internal/e2e"}, // the others in tests only
 			"github.com/standard-webhooks": {"exchange/client", "exchange/internal/core/event/webhook"},
 			"github.com/coreos/go-oidc":    {"exchange/internal/citizen/inquiry", "exchange/internal/citizen/portal"},
 			"golang.org/x/oauth2":          {"exchange/internal/citizen/portal", "exchange/console/internal/e2e"},
@@ -104,8 +104,9 @@ func house() houseRules {
 			"go.yaml.in/yaml/v4":            {},
 			"github.com/go-json-experiment": {},
 
-			"github.com/rogpeppe/go-internal/diff": {"exchange/internal/oversight/signing"},
-			"github.com/emmansun/gmsm/pkcs7":       {"crypto/cert"},
+			"github.com/rogpeppe/go-internal/diff": {"exchange/internal/oversight/signing",
+				"exchange/node/internal/itemdraft"},
+			"github.com/emmansun/gmsm/pkcs7": {"crypto/cert"},
 		},
 		closed: map[string][]string{
 			"cmd/xqverify": {"exchange/node", "exchange/broker", "exchange/api", "exchange/peer", "ledger/store", "ledger/replica",

@@ -20,6 +20,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/source"
 )
 
 // sharedCatalogue has the keys that several packages use, and those of the packages in foreignSources.
@@ -29,7 +30,7 @@ const sharedCatalogue = "i18n"
 var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "exchange/governance",
 	"exchange/internal/casework", "exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
 	"exchange/internal/readable/stamp", "exchange/node", "exchange/node/internal/*", "exchange/normalize",
-	"exchange/source", "ledger", "policy/catalogue", "policy/matter"}
+	"exchange/source", "exchange/table", "ledger", "policy/catalogue", "policy/matter"}
 
 // keyArgument gives the position of the key for each function that takes one.
 var keyArgument = map[string]int{"errors.New": 0, "Errorf": 0, "exchange.Errorf": 0, "exchange.Messagef": 0, "line": 0,
@@ -71,6 +72,12 @@ func TestMessagesAreTranslated(t *testing.T) {
 // readCatalogues returns the directory of each key's catalogue. It fails on repeated keys and mismatched verbs.
 func readCatalogues(t *testing.T) map[string]string {
 	dirs := map[string]string{}
+	readCatalogue(t, source.Translations(), dirs)
+	readCatalogue(t, translations, dirs)
+	return dirs
+}
+
+func readCatalogue(t *testing.T, translations fs.FS, dirs map[string]string) {
 	err := fs.WalkDir(translations, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
@@ -89,7 +96,6 @@ func readCatalogues(t *testing.T) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return dirs
 }
 
 // verbs returns the verbs of a format by the number of their argument.

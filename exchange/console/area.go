@@ -26,7 +26,7 @@ func (c *console) allAreas() []area {
 	return slices.Concat(
 		section("", c.frameArea(), c.todayArea(), c.signaturesArea(), c.approvalsArea()),
 		section("menu.section.use", c.catalogueArea(), c.grantsArea(), c.counterArea(), c.inquiryArea()),
-		section("menu.section.provide", c.rulesArea(), c.recallsArea()),
+		section("menu.section.provide", c.itemsArea(), c.rulesArea(), c.recallsArea()),
 		section("menu.section.oversight", c.flagsArea(), c.reviewsArea(), c.complaintsArea(), c.emergenciesArea()),
 		section("menu.section.ledger", c.ledgerArea(), c.auditArea()),
 		section("menu.section.organisation", c.rosterArea(), c.membersArea(), c.disclosuresArea()),

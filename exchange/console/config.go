@@ -109,6 +109,7 @@ type Config struct {
 	Inquiries   Inquiries
 	PortalURL   string // for Inquiries
 	Topics      Topics
+	Items       Items
 	Recalls     Recalls
 }
 

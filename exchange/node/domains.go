@@ -29,10 +29,14 @@ func (n *Node) openDomains() (err error) {
 		return err
 	}
 	privacy := assemble.NewPrivacy(base, d.core)
+	items, err := assemble.NewItems(base, n.sources, d.oversight, privacy)
+	if err != nil {
+		return err
+	}
 	casework := assemble.NewCasework(base, d.core, privacy)
 	d.citizen = assemble.NewCitizen(base, d.core, d.supply, casework, n.people)
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
-		d.supply.Part, privacy.Part, casework.Part, d.citizen.Part, assemble.NewReadable(base)}
+		d.supply.Part, privacy.Part, items, casework.Part, d.citizen.Part, assemble.NewReadable(base)}
 	_, err = host.ReadSystems(n.host.Config) // fail before the records are migrated
 	return err
 }

@@ -38,19 +38,20 @@ type kind interface {
 
 func (c Config) kind() (kind, error) {
 	var found []kind
+	listed := false // an empty list declares a connection to which items are added later
 	if c.Database != nil {
-		found = append(found, c.Database)
+		found, listed = append(found, c.Database), c.Database.Queries != nil
 	}
 	if c.Service != nil {
-		found = append(found, c.Service)
+		found, listed = append(found, c.Service), c.Service.Items != nil
 	}
 	if c.Tables != nil {
-		found = append(found, c.Tables)
+		found, listed = append(found, c.Tables), c.Tables.Items != nil
 	}
 	switch {
 	case len(found) != 1:
 		return nil, errors.New("a source is one of database, service and tables")
-	case len(found[0].about()) == 0:
+	case !listed:
 		return nil, errors.New("it has no item")
 	case c.Within < 0 || c.Within > maxWithin:
 		return nil, fmt.Errorf("within is not between 0s and %v", maxWithin)

@@ -2,12 +2,21 @@ package source
 
 import (
 	"cmp"
+	"embed"
 	"fmt"
+	"io/fs"
 	"slices"
 	"time"
 
 	"xinqiao/exchange"
 )
+
+//go:embed i18n
+var translations embed.FS
+
+// Translations holds i18n/zh-CN.json for lang.LoadTranslations: the texts of reports, and of packages normalize and
+// table.
+func Translations() fs.FS { return translations }
 
 // Report describes the data that is loaded for one item. It contains no identifier or value.
 type Report struct {

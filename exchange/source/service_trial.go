@@ -93,6 +93,20 @@ func Try(ctx context.Context, sources map[string]Config, o Office, r TrialReques
 	return Trial{}, exchange.Errorf("no service under sources has the item %s", r.Item)
 }
 
+// Sample returns the values of each record at a path in a saved response, by their paths in the record.
+func (s *Service) Sample(saved []byte, record string) (rows []map[string]string, err error) {
+	res, err := parseResponse(http.StatusOK, saved, s.Encoding)
+	if err != nil {
+		return nil, err
+	}
+	found, err := (&endpoint{Question: Question{Record: record}}).rowsOf(res)
+	for i, row := range found {
+		rows = append(rows, map[string]string{})
+		row.value.Leaves("", rows[i])
+	}
+	return rows, err
+}
+
 func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 	e := w.items[r.Item]
 	subject := normalize.Subject(exchange.Subject{Kind: e.item.about, ID: r.ID}, e.item.population)

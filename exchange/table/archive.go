@@ -3,12 +3,13 @@ package table
 import (
 	"archive/zip"
 	"encoding/xml"
-	"fmt"
 	"io"
 	"math"
 	"path"
 	"slices"
 	"strings"
+
+	"xinqiao/exchange"
 )
 
 // archiveFile limits how much of the ZIP directory is read, and keeps read errors apart from damage.
@@ -51,7 +52,8 @@ func openArchive(file io.ReaderAt, size int64, memory *budget) (map[string]*zip.
 		unpacked += min(f.UncompressedSize64, maxUnpacked+1)
 		switch {
 		case unpacked > maxUnpacked:
-			return nil, fmt.Errorf("the workbook is larger than %d MiB when unpacked: export it as CSV", maxUnpacked>>20)
+			return nil, exchange.Errorf("the workbook is larger than %d MiB when unpacked: export it as CSV",
+				maxUnpacked>>20)
 		case f.Name == "content.xml":
 			return nil, unsupported("an OpenDocument (.ods) spreadsheet")
 		case f.Name == "xl/workbook.bin":

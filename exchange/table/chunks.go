@@ -2,10 +2,11 @@ package table
 
 import (
 	"encoding/binary"
-	"fmt"
 	"io"
 	"iter"
 	"slices"
+
+	"xinqiao/exchange"
 )
 
 const (
@@ -42,7 +43,7 @@ func (c *chunks) next() ([]byte, error) {
 			return c.buf[:n], nil
 		}
 		if want >= maxRow {
-			return nil, fmt.Errorf("a line is longer than %d MiB: check that the file is a table", maxRow>>20)
+			return nil, exchange.Errorf("a line is longer than %d MiB: check that the file is a table", maxRow>>20)
 		}
 	}
 }

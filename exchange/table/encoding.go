@@ -3,13 +3,12 @@ package table
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
-	"fmt"
 	"strings"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 )
 
@@ -28,16 +27,16 @@ func newDecoder(c chunks, head []byte, encoding string) (*decoder, error) {
 	d := &decoder{chunks: c, line: 1}
 	switch {
 	case encoding != "" && encoding != "utf-8" && encoding != "utf-16" && encoding != "gb18030":
-		return nil, fmt.Errorf("unknown encoding %q: use utf-8, utf-16 or gb18030", encoding)
+		return nil, exchange.Errorf("unknown encoding %q: use utf-8, utf-16 or gb18030", encoding)
 	case bytes.HasPrefix(head, []byte("\xff\xfe\x00\x00")), bytes.HasPrefix(head, []byte("\x00\x00\xfe\xff")):
-		return nil, errors.New("the file is in UTF-32: save it as UTF-8")
+		return nil, exchange.Errorf("the file is in UTF-32: save it as UTF-8")
 	case c.order != nil && (encoding == "" || encoding == "utf-16"):
 		d.convert = func(data []byte, line int) (string, error) { return decodeUTF16(data, c.order, line) }
 		return d, nil
 	case c.order != nil:
-		return nil, fmt.Errorf("the file is in UTF-16, not %s: remove the encoding setting", encoding)
+		return nil, exchange.Errorf("the file is in UTF-16, not %s: remove the encoding setting", encoding)
 	case encoding == "utf-16":
-		return nil, errors.New("the file is not in UTF-16: remove the encoding setting")
+		return nil, exchange.Errorf("the file is not in UTF-16: remove the encoding setting")
 	}
 	mislabelled := false
 	for data, err := range c.remaining() {
@@ -54,7 +53,7 @@ func newDecoder(c chunks, head []byte, encoding string) (*decoder, error) {
 		d.convert = decodeGB18030
 	}
 	if mislabelled {
-		return nil, errors.New("the file is in UTF-8, not gb18030: remove the encoding setting")
+		return nil, exchange.Errorf("the file is in UTF-8, not gb18030: remove the encoding setting")
 	}
 	return d, nil
 }
@@ -80,7 +79,7 @@ func checkGB18030(c chunks, encoding string, hasBOM bool) error {
 	}
 	damaged := hasBOM || long > invalid || encoding == "" && (3*long >= invalid || mixed || balance < 0)
 	if damaged || encoding == "utf-8" {
-		return fmt.Errorf("line %d: invalid UTF-8: the file is damaged or in another encoding; "+
+		return exchange.Errorf("line %d: invalid UTF-8: the file is damaged or in another encoding; "+
 			"export it again as UTF-8, or set encoding to gb18030 if all of it is in GBK or GB 18030", line)
 	}
 	return nil
@@ -196,7 +195,7 @@ func decodeUTF16(data []byte, order binary.ByteOrder, line int) (string, error) 
 		data = data[size:]
 	}
 	if len(data) > 0 {
-		return "", fmt.Errorf("line %d: invalid UTF-16: export the file again", line+countLines(text.String()))
+		return "", exchange.Errorf("line %d: invalid UTF-16: export the file again", line+countLines(text.String()))
 	}
 	return text.String(), nil
 }

@@ -1,11 +1,12 @@
 package table
 
 import (
-	"fmt"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
+
+	"xinqiao/exchange"
 )
 
 // pairBalance is negative for a single-byte encoding. In Chinese text most bytes above ASCII come in pairs.
@@ -50,7 +51,8 @@ func decodeGB18030(data []byte, line int) (string, error) {
 			r = privateUse(rune(data[0]), rune(data[1]))
 		}
 		if err != nil || r == utf8.RuneError && string(data[:size]) != replacement {
-			return "", fmt.Errorf("line %d: the text is neither UTF-8 nor GB 18030: export the file again as UTF-8",
+			return "", exchange.Errorf("line %d: the text is neither UTF-8 nor GB 18030: "+
+				"export the file again as UTF-8",
 				line+countLines(text.String()))
 		}
 		text.WriteRune(r)

@@ -1,12 +1,12 @@
 package table
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"xinqiao/exchange"
 )
 
 // header is the row that names the columns.
@@ -36,7 +36,7 @@ func newHeader(row Row, score int) header {
 // findHeader returns the first row that has all the columns. On failure the header still carries the best score.
 func findHeader(rows []Row, columns []string) (header, error) {
 	if len(rows) == 0 {
-		return header{}, errors.New("the table is empty: it needs a header row that names the columns")
+		return header{}, exchange.Errorf("the table is empty: it needs a header row that names the columns")
 	}
 	if len(columns) == 0 {
 		return detectHeader(rows)
@@ -62,7 +62,7 @@ func findHeader(rows []Row, columns []string) (header, error) {
 			fewest = missing
 		}
 	}
-	return header{score: len(columns) - len(fewest)}, fmt.Errorf("column %s is missing from the header: "+
+	return header{score: len(columns) - len(fewest)}, exchange.Errorf("column %s is missing from the header: "+
 		"check its name, and that a CSV file uses commas, semicolons or tabs", strings.Join(fewest, ", "))
 }
 
@@ -91,7 +91,7 @@ func detectHeader(rows []Row) (header, error) {
 		}
 	}
 	if best.score == 0 {
-		return best, errors.New("no header row found: add a row that names the columns above the data")
+		return best, exchange.Errorf("no header row found: add a row that names the columns above the data")
 	}
 	return best, nil
 }

@@ -3,6 +3,8 @@ package table
 import (
 	"errors"
 	"fmt"
+
+	"xinqiao/exchange"
 )
 
 // The limits of a workbook. Together they keep a process that reads one below 300 MB.
@@ -26,7 +28,7 @@ type safeError struct{ error }
 func (e safeError) Unwrap() error { return e.error }
 
 func tooLarge(cause string) error {
-	return safeError{fmt.Errorf("the workbook has %s: save the table as CSV", cause)}
+	return safeError{exchange.Errorf("the workbook has %s: save the table as CSV", cause)}
 }
 
 // redact returns errDamaged for any error but a safeError.

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strconv"
 	"strings"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 )
 
@@ -95,7 +95,7 @@ type Reader struct {
 // Open detects the format of data and finds the header row. It fails if one of o.Columns is missing.
 func Open(data []byte, o Options) (*Reader, error) {
 	if len(data) > MaxSize {
-		return nil, fmt.Errorf("the file is larger than %d MiB", MaxSize>>20)
+		return nil, exchange.Errorf("the file is larger than %d MiB", MaxSize>>20)
 	}
 	if err := checkBinaryFormat(data, bytes.NewReader(data)); err != nil {
 		return nil, err
@@ -141,7 +141,7 @@ func CheckSize(file io.ReaderAt, size int64) error {
 
 func readHead(file io.ReaderAt, size int64) ([]byte, error) {
 	if size > MaxStreamSize {
-		return nil, fmt.Errorf("the file is larger than %d GiB: export fewer columns, or use a database source",
+		return nil, exchange.Errorf("the file is larger than %d GiB: export fewer columns, or use a database source",
 			MaxStreamSize>>30)
 	}
 	head := make([]byte, min(size, headSize))
@@ -149,7 +149,7 @@ func readHead(file io.ReaderAt, size int64) ([]byte, error) {
 		return nil, err
 	}
 	if size > MaxSize && isWorkbook(head) {
-		return nil, fmt.Errorf("the workbook is larger than %d MiB: save it as CSV", MaxSize>>20)
+		return nil, exchange.Errorf("the workbook is larger than %d MiB: save it as CSV", MaxSize>>20)
 	}
 	return head, nil
 }
@@ -193,10 +193,10 @@ func (r *Reader) Index(name string) (int, error) {
 	}
 	i := slices.Index(names, key)
 	if i < 0 {
-		return 0, r.explain(fmt.Errorf("line %d: column %q is %w", r.header.line, name, ErrNoColumn))
+		return 0, r.explain(exchange.Errorf("line %d: column %q is %w", r.header.line, name, ErrNoColumn))
 	}
 	if j := slices.Index(names[i+1:], key); j >= 0 {
-		return 0, r.explain(fmt.Errorf("line %d: column %q appears twice (columns %d and %d): rename one of them",
+		return 0, r.explain(exchange.Errorf("line %d: column %q appears twice (columns %d and %d): rename one of them",
 			r.header.line, name, i+1, i+j+2))
 	}
 	r.used[i] = true
@@ -253,7 +253,8 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 		return false, nil
 	case hasIdentifier(rec.Cells):
 		if above {
-			rec.Err = fmt.Errorf("line %d: a row with an identifier is above the header: move or delete it", rec.Line)
+			rec.Err = exchange.Errorf("line %d: a row with an identifier is above the header: move or delete it",
+				rec.Line)
 			return true, nil
 		}
 	case above:
@@ -262,7 +263,7 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 		return false, nil
 	case r.header.resembles(rec.Cells):
 		if !r.header.repeatedBy(rec.Cells, !r.started) {
-			return false, fmt.Errorf("line %d: a second header differs from the one on line %d: "+
+			return false, exchange.Errorf("line %d: a second header differs from the one on line %d: "+
 				"export one table with one order of columns", rec.Line, r.header.line)
 		}
 		r.skip(rec.Cells)
@@ -273,7 +274,8 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 	}
 	for _, c := range rec.bad {
 		if r.used[c.column] && !r.mark {
-			return false, fmt.Errorf("line %d, column %d: %w", rec.Line, c.column+1, normalize.MarkerError(c.marker))
+			return false, exchange.Errorf("line %d, column %d: %w", rec.Line, c.column+1,
+				normalize.MarkerError(c.marker))
 		} else if r.used[c.column] {
 			rec.Cells[c.column] = c.marker
 		}

@@ -3,7 +3,6 @@ package table
 import (
 	"cmp"
 	"encoding/xml"
-	"fmt"
 	"io"
 	"math"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 )
 
@@ -118,7 +118,7 @@ func (s *sheetScanner) scan() (record, error) {
 			}
 		}
 	}
-	return record{}, fmt.Errorf("line %d: %w", max(1, s.line), redact(s.err))
+	return record{}, exchange.Errorf("line %d: %w", max(1, s.line), redact(s.err))
 }
 
 // isSpreadsheetML excludes the anchors of form controls, which also have elements named row.

@@ -1,9 +1,10 @@
 package table
 
 import (
-	"fmt"
 	"io"
 	"strings"
+
+	"xinqiao/exchange"
 )
 
 // splitter splits delimited text into records. encoding/csv cannot do this: it rejects ="…" guards and CR line
@@ -23,7 +24,8 @@ type splitter struct {
 }
 
 func strayQuote(line int) error {
-	return fmt.Errorf("line %d: a stray or unclosed quote hides the lines after it: remove or close the quote", line)
+	return exchange.Errorf("line %d: a stray or unclosed quote hides the lines after it: remove or close the quote",
+		line)
 }
 
 func isLineEnd(r rune) bool { return r == '\r' || r == '\n' }
@@ -49,10 +51,10 @@ func (s *splitter) scan() (record, error) {
 			return rec, err
 		}
 		if s.cells = append(s.cells, unguard(cell)); len(s.cells) > maxColumns {
-			return rec, fmt.Errorf("line %d: the row has more than %d cells", rec.Line, maxColumns)
+			return rec, exchange.Errorf("line %d: the row has more than %d cells", rec.Line, maxColumns)
 		}
 		if !wellFormed {
-			rec.Err = fmt.Errorf("line %d, column %d: text follows a closing quote: "+
+			rec.Err = exchange.Errorf("line %d, column %d: text follows a closing quote: "+
 				"quote the whole cell and double the quotes in it", s.line, len(s.cells))
 		}
 		if s.rest == "" || s.rest[0] != s.delimiter {

@@ -2,10 +2,11 @@ package table
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+
+	"xinqiao/exchange"
 )
 
 var (
@@ -131,7 +132,7 @@ func (t *textTable) scanLoaded() (record, error) {
 		return rec, strayQuote(rec.Line)
 	}
 	if !fits && rec.Err == nil {
-		rec.Err = fmt.Errorf("line %d: the row has %d cells and the header has %d: "+
+		rec.Err = exchange.Errorf("line %d: the row has %d cells and the header has %d: "+
 			"add missing cells, and quote any cell that contains the delimiter", rec.Line, len(rec.Cells), t.header.cells)
 	}
 	if rec.Err != nil {

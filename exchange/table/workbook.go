@@ -4,12 +4,13 @@ import (
 	"archive/zip"
 	"cmp"
 	"encoding/xml"
-	"fmt"
 	"io"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
+
+	"xinqiao/exchange"
 )
 
 // workbook holds what the cells of the sheets refer to. The sheets stay in the file.
@@ -53,7 +54,7 @@ func openWorkbook(file io.ReaderAt, size int64, memory budget, o Options) (_ *Re
 	rows, scanErr := preview(book.scanner(chosen))
 	h, err := findHeader(rows, o.Columns)
 	if err != nil {
-		return nil, fmt.Errorf("sheet %q: %w", chosen.name, cmp.Or(scanErr, err))
+		return nil, exchange.Errorf("sheet %q: %w", chosen.name, cmp.Or(scanErr, err))
 	}
 	r := newReader(book.scanner(chosen), nil, h)
 	r.mark, r.book, r.cellCost = o.MarkBadCells, book, o.CellCost
@@ -130,14 +131,14 @@ func (b *workbook) choose(o Options) (*sheet, error) {
 		names = append(names, s.name)
 	}
 	if o.Sheet != "" {
-		return nil, fmt.Errorf("the workbook has no sheet %q: set sheet to one of %q", o.Sheet, names)
+		return nil, exchange.Errorf("the workbook has no sheet %q: set sheet to one of %q", o.Sheet, names)
 	}
 	chosen, score := b.sheets[0], 0
 	for _, s := range b.sheets {
 		rows, scanErr := preview(b.scanner(s))
 		identified, err := containsIdentifier(b.scanner(s))
 		if err = cmp.Or(scanErr, err); err != nil {
-			return nil, fmt.Errorf("sheet %q: %w", s.name, err)
+			return nil, exchange.Errorf("sheet %q: %w", s.name, err)
 		}
 		h, err := findHeader(rows, o.Columns)
 		if identified || err == nil && len(o.Columns) > 1 && rows[len(rows)-1].Line > h.line {
@@ -147,7 +148,7 @@ func (b *workbook) choose(o Options) (*sheet, error) {
 		}
 	}
 	if len(withData) > 1 {
-		return nil, fmt.Errorf("%w (%q): put all rows on one sheet, or set sheet to the one that has them all",
+		return nil, exchange.Errorf("%w (%q): put all rows on one sheet, or set sheet to the one that has them all",
 			ErrSheets, withData)
 	}
 	return chosen, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/source"
 )
 
 // Locale is the value of --lang. Without the flag, the program's own texts are in English, and content
@@ -49,6 +50,10 @@ func (l *Locale) Set(code string) error {
 	}
 	if l.code, l.messages = code, (lang.Catalogue{}); code == "en" {
 		return nil
+	}
+	var err error
+	if l.messages, err = lang.LoadTranslations(source.Translations(), "i18n"); err != nil {
+		return err
 	}
 	return fs.WalkDir(l.catalogues, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {

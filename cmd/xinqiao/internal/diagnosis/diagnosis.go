@@ -21,10 +21,9 @@ var adviceByReason = map[node.Reason]Advice{
 	node.ReasonStandby: {"主机存在问题", "见 xinqiao manual operate/standby",
 		"a host has a problem", "see xinqiao manual operate/standby"},
 	node.ReasonConfigWrite: {"本机作为备用主机时无法保存配置",
-		"让服务用户可以写入该目录；使用 systemd 时运行 ln -sfn /etc/xinqiao /etc/xinqiao/replicated，再重启服务",
+		"让服务用户可以写入该目录；使用 systemd 时把它加入 ReadWritePaths，再重启服务",
 		"as a standby, this host cannot store the configuration",
-		"let the service user write to the directory; with systemd, run " +
-			"ln -sfn /etc/xinqiao /etc/xinqiao/replicated and restart the service"},
+		"let the service user write to the directory; with systemd, add it to ReadWritePaths and restart"},
 	node.ReasonGenesis: {"创世文件缺失或不成立", "向主管部门重新索取 genesis.json，并用电话核对其 SM3",
 		"the genesis file is missing or invalid",
 		"get genesis.json from the sharing authority and confirm its SM3 by telephone"},

@@ -33,6 +33,8 @@ func roleMatrix(entry string) map[string][]string {
 			"GET /catalogue/ID/ID/ID/apply", "POST /catalogue/ID/ID/ID/apply", "POST /grants/ID",
 			"GET /rules/new", "POST /rules/new", "GET /rules/edit/ID", "POST /rules/edit/ID",
 			"GET /roster/edit", "POST /roster/edit",
+			"GET /items", "GET /items/new", "POST /items/new", "GET /items/view/ID", "POST /items/view/ID",
+			"GET /items/drafts/ID", "POST /items/drafts/ID", "GET /items/drafts/ID/sign", "POST /items/drafts/ID/sign",
 			"GET /disclosures", "GET /disclosures/new", "POST /disclosures/new", "GET /disclosures/items/ID",
 			"POST /disclosures/items/ID", "GET /disclosures/edit/ID", "POST /disclosures/edit/ID",
 			"GET /disclosures/drafts/ID", "POST /disclosures/drafts/ID", "GET /disclosures/topics",

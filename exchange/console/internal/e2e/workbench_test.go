@@ -42,6 +42,10 @@ func TestWorkbench(t *testing.T) {
 	w.job("apply", applyAndWithdraw)
 	w.job("rules", editRules)
 	w.job("roster", editRoster)
+	w.job("items", workbench.items)
+	w.job("item refusals", workbench.itemRefusals)
+	w.job("item from a database", workbench.databaseItem)
+	w.job("item recall", workbench.recallItem)
 	// This comes last: it moves the clock and stops a node.
 	w.job("grants", manageGrant)
 }

@@ -2,6 +2,7 @@ package signing
 
 import (
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -37,7 +38,7 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		return View{}, ErrMalformed
 	}
 	// A change of administrators is signed in the same domain, but the console never asks for one.
-	if !slices.Contains([]rule.Kind{rule.KindRules, rule.KindRestrictions, rule.KindRoster}, m.Kind) {
+	if !slices.Contains([]rule.Kind{rule.KindRules, rule.KindRestrictions, rule.KindRoster, rule.KindRecall}, m.Kind) {
 		return View{}, ErrDomain
 	}
 	previous, version, err := v.previous(m, c.Previous)
@@ -50,6 +51,15 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		v.row("validity", date(m.NotBefore)+" – "+date(m.NotAfter)),
 		v.department(m.Publisher), v.row("origin", m.Origin),
 	}}
+	if m.Kind == rule.KindRecall {
+		var f exchange.RecallForm
+		if len(c.Files) != 1 || json.Unmarshal(c.Files[rule.RecallFile], &f) != nil {
+			return View{}, ErrMalformed
+		}
+		view.Rows = append([]Row{v.row("item", string(f.Item)), v.row("reason", f.Reason),
+			v.row("responses", date(f.From.Unix())+" – "+date(f.To.Unix()))}, view.Rows[1:]...)
+		return view, nil
+	}
 	if m.Version != version+1 {
 		view.Warnings = append(view.Warnings, v.format("warning.version", version, m.Version))
 	}

@@ -30,6 +30,16 @@ type File struct {
 	Modified time.Time // zero for now
 
 	From, Sum string // in place of Content: a file to copy, and its SM3 hash
+	Overwrite bool   // in place of Old, for a large file: it is neither compared nor restored
+}
+
+// Overtaken reports whether a replaced file has been edited since it was written.
+func (f File) Overtaken() bool {
+	if f.Old == nil {
+		return false
+	}
+	now, _ := os.ReadFile(f.Path)
+	return !bytes.Equal(now, f.Content)
 }
 
 func (f File) writeTo(w io.Writer) error {
@@ -93,9 +103,13 @@ func WriteAll(files []File, model string) (err error) {
 		}
 	}()
 	for _, f := range files {
-		if now, _ := os.ReadFile(f.Path); !bytes.Equal(now, f.Old) {
+		if f.Overwrite {
+			continue
+		} else if now, _ := os.ReadFile(f.Path); !bytes.Equal(now, f.Old) {
 			return fmt.Errorf("%s %w", f.Path, ErrChanged)
 		}
+	}
+	for _, f := range files {
 		if f.Remove {
 			if err := os.Remove(f.Path); err != nil {
 				return err
@@ -107,8 +121,14 @@ func WriteAll(files []File, model string) (err error) {
 		if f.Old != nil {
 			like, mask = f.Path, fs.ModePerm
 			revert = func() error { return replaceFile(f.Path, File{Content: f.Old}, like, mask) }
+		} else if _, err := os.Stat(f.Path); err == nil && f.Overwrite {
+			like, mask, revert = f.Path, fs.ModePerm, func() error { return nil }
 		}
-		if dir := filepath.Dir(f.Path); os.Mkdir(dir, 0o750) == nil { // otherwise it exists, or the write fails
+		dir := filepath.Dir(f.Path)
+		if _, err := os.Stat(dir); err != nil {
+			if err := os.Mkdir(dir, 0o750); err != nil {
+				return err
+			}
 			undo = append(undo, func() error { return os.Remove(dir) })
 			if err := copyOwner(dir, model); err != nil {
 				return err
@@ -118,7 +138,7 @@ func WriteAll(files []File, model string) (err error) {
 			return exchange.Errorf("write %s: %w", f.Path, err)
 		}
 		undo = append(undo, revert)
-		if err := os.Chtimes(f.Path, time.Time{}, f.Modified); err != nil {
+		if err := errors.Join(os.Chtimes(f.Path, time.Time{}, f.Modified), durable.SyncDir(dir)); err != nil {
 			return err
 		}
 	}

@@ -180,11 +180,12 @@ func splice(text string, path []string, value any, replace bool) (string, error)
 	if err != nil || len(parsed.Docs) == 0 {
 		return text, err
 	}
-	whole := path
+	whole, inFlow := path, false
 	var parent *ast.MappingValueNode
 	object, _ := parsed.Docs[0].Body.(*ast.MappingNode)
 	for object != nil {
-		i := slices.IndexFunc(object.Values, func(v *ast.MappingValueNode) bool { return v.Key.GetToken().Value == path[0] })
+		i := slices.IndexFunc(object.Values,
+			func(v *ast.MappingValueNode) bool { return v.Key.GetToken().Value == path[0] })
 		if i < 0 {
 			break
 		}
@@ -196,17 +197,18 @@ func splice(text string, path []string, value any, replace bool) (string, error)
 		} else if len(path) == 1 {
 			return "", fmt.Errorf("%s is already configured: remove it, or choose another name", path[0])
 		}
-		parent, path = object.Values[i], path[1:]
+		parent, path, inFlow = object.Values[i], path[1:], object.IsFlowStyle
 		object, _ = parent.Value.(*ast.MappingNode)
 	}
 	added, lines := nest(path, value), strings.SplitAfter(text, "\n")
 	hasKeys := object != nil && len(object.Values) > 0
 	switch {
-	case hasKeys && object.IsFlowStyle:
+	case object != nil && (hasKeys && object.IsFlowStyle || inFlow):
 		at, inner := object.Start.Position, added.Flow()
 		i := min(at.Line, len(lines)) - 1
 		characters := strings.Split(lines[i], "")
-		lines[i] = strings.Join(slices.Insert(characters, min(at.Column, len(characters)), inner[1:len(inner)-1]+", "), "")
+		lines[i] = strings.Join(slices.Insert(characters, min(at.Column, len(characters)), inner[1:len(inner)-1]+", "),
+			"")
 	case parent == nil:
 		lines = append(lines, MatchLineEndings("\n"+added.block(0), text))
 	default:
@@ -227,7 +229,8 @@ func replaceKey(text string, object *ast.MappingNode, i int, value any) string {
 		offset := func(t *token.Token) int {
 			n := min(t.Position.Line, len(lines)) - 1
 			characters := strings.Split(lines[n], "")
-			return len(strings.Join(slices.Concat(lines[:n], characters[:min(t.Position.Column-1, len(characters))]), ""))
+			return len(strings.Join(slices.Concat(lines[:n], characters[:min(t.Position.Column-1, len(characters))]),
+				""))
 		}
 		end, added := object.End, Scalar(key.Value)+": "+flow(value)
 		if i+1 < len(object.Values) {

@@ -107,6 +107,10 @@ func (c *column) mostly(n int) bool { return n > 0 && 4*n >= 3*c.filled }
 // must not lose to an intact column about somebody else.
 func (c *column) identifies() bool { return c.persons+c.creditCodes > 0 || c.mostly(c.orgCodes) }
 
+func (c *column) hasIdentifiers() bool {
+	return c.identifies() || c.mentions[exchange.Person] || c.mentions[exchange.Organisation]
+}
+
 func (c *column) kind() exchange.SubjectKind {
 	if c.orgCodes > c.persons {
 		return exchange.Organisation

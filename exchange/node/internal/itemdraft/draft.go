@@ -4,7 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
+	"maps"
+	"path/filepath"
 	"time"
 
 	"xinqiao/exchange"
@@ -13,7 +14,7 @@ import (
 	"xinqiao/exchange/source"
 )
 
-// Request describes the item to add. Exactly one of File and Query is set.
+// Request describes the item to add. Exactly one of File, Query and Response is set.
 type Request struct {
 	Item       exchange.Item
 	ConfigPath string
@@ -24,6 +25,8 @@ type Request struct {
 
 	File, Sheet, Encoding string
 	Query, URLFile        string
+	Response              string // a file with a service's response
+	Replace               bool   // redraft an existing item
 
 	// Answers holds the values given for Questions, by flag.
 	Answers map[string][]string
@@ -42,12 +45,15 @@ type Result struct {
 	OtherSubjects []string               `json:"otherSubjectColumns,omitempty"`
 	Files         []string               `json:"files"`
 	Report        source.Report          `json:"source"`
+	Diff          string                 `json:"diff,omitempty"` // of the files, after Replace
 }
 
 // draft collects what is inferred and answered.
 type draft struct {
 	Request
 	interview
+	scratch string                 // not the system's temporary directory: it will hold personal data
+	old     exchange.CatalogueItem // that is replaced
 	origin  origin
 	columns []*column
 	subjectColumns
@@ -62,20 +68,17 @@ type draft struct {
 // Add drafts the item and writes it to the node's files. On error the files are unchanged.
 func (r Request) Add(ctx context.Context) (Result, error) {
 	if !r.Item.Valid() {
-		return Result{}, &InputError{[]string{fmt.Sprintf("item %q: use CLASS/NAME, as in civil/marriage-record", r.Item)}}
+		return Result{}, &InputError{[]string{fmt.Sprintf("item %q: use CLASS/NAME, as in civil/marriage-record",
+			r.Item)}}
 	}
-	if slices.ContainsFunc(r.Book.Words.Items, func(c exchange.CatalogueItem) bool { return c.Item == r.Item }) {
-		return Result{}, fmt.Errorf("%s is already in %s: edit it there, or choose another name", r.Item, r.Config.Catalogue)
+	d := &draft{Request: r, scratch: filepath.Dir(r.ConfigPath),
+		interview: interview{answers: map[string][]string{}, prompt: r.Prompt}}
+	maps.Copy(d.answers, r.Answers)
+	if err := d.findOld(); err != nil {
+		return Result{}, err
 	}
-	d := &draft{Request: r, interview: interview{answers: r.Answers, prompt: r.Prompt}}
 	fmt.Fprintln(r.Progress, "reading the data")
-	var err error
-	if r.File != "" {
-		d.origin, d.columns, err = readExport(r)
-	} else {
-		d.origin, d.columns, err = readQuery(ctx, r)
-	}
-	if err != nil {
+	if err := d.read(ctx); err != nil {
 		return Result{}, err
 	}
 	if err := d.askSubject(); err != nil {
@@ -86,6 +89,9 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	}
 	d.askFields()
 	d.askRows()
+	if s, ok := d.origin.(*service); ok {
+		s.askPaging(d)
+	}
 	if d.inTrial() {
 		d.assumeDeclarations()
 	}
@@ -96,4 +102,16 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	}
 	fmt.Fprintln(r.Progress, "checking the drafts")
 	return d.save(ctx)
+}
+
+func (d *draft) read(ctx context.Context) (err error) {
+	switch {
+	case d.File != "":
+		d.origin, d.columns, err = readExport(d.Request)
+	case d.Response != "":
+		d.origin, d.columns, err = d.readResponse()
+	default:
+		d.origin, d.columns, err = readQuery(ctx, d.Request)
+	}
+	return err
 }

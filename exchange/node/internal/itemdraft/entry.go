@@ -16,19 +16,44 @@ import (
 	"xinqiao/exchange/node/internal/fileedit"
 )
 
-// askEntry completes the catalogue entry. The item is shared on conditions: for the rule's purposes only.
-func (d *draft) askEntry() {
-	e := &d.entry
-	*e = exchange.CatalogueItem{Item: d.Item, Version: 1, TitleEN: englishTitle(path.Base(string(d.Item))),
-		Holder: d.Config.Department, Source: d.Config.Department, Provider: d.Provider, Format: d.origin.format(),
-		About: []exchange.SubjectKind{d.subject.kind()}, Methods: []string{"interface"},
-		Sharing: exchange.Conditional, Conditions: &exchange.Conditions{}, Rows: d.rows, Params: d.params}
+// startEntry fills in what follows from the mapping, and what a replaced entry has that nobody is asked for.
+func (d *draft) startEntry() {
+	d.entry = exchange.CatalogueItem{Item: d.Item, Version: d.old.Version + 1, Holder: d.Config.Department,
+		TitleEN: cmp.Or(d.old.TitleEN, englishTitle(path.Base(string(d.Item)))), Format: d.origin.format(),
+		Source: cmp.Or(d.old.Source, d.Config.Department), Provider: cmp.Or(d.old.Provider, d.Provider),
+		About: []exchange.SubjectKind{d.subject.kind()}, Methods: []string{"interface"}, Sharing: exchange.Conditional,
+		Rows: d.rows, Params: d.params, MaterialType: d.old.MaterialType, IssuedCodes: d.old.IssuedCodes}
+}
+
+func (d *draft) conditions(purposes []string) *exchange.Conditions {
+	c := &exchange.Conditions{Terms: cmp.Or(d.old.Conditions, &exchange.Conditions{}).Terms}
 	for _, purpose := range d.Book.Words.Purposes {
-		if slices.Contains(d.terms.purposes, purpose.Code) {
-			e.Conditions.Purposes = append(e.Conditions.Purposes, exchange.Purpose(purpose.Code))
-			e.Conditions.Scope = append(e.Conditions.Scope, cmp.Or(purpose.ZH, purpose.Code))
+		if slices.Contains(purposes, purpose.Code) {
+			c.Purposes = append(c.Purposes, exchange.Purpose(purpose.Code))
+			c.Scope = append(c.Scope, cmp.Or(purpose.ZH, purpose.Code))
 		}
 	}
+	return c
+}
+
+func (d *draft) addFields() {
+	for _, f := range d.fields {
+		if f.Name == "name" && f.Type == "text" && !f.Sensitive && slices.Contains(f.Modes, exchange.Compare) &&
+			d.rows == nil && len(d.otherSubjects) == 0 {
+			d.entry.NameField = f.Name
+		}
+		if len(f.Predicates) > 0 {
+			f.Modes = slices.Sorted(slices.Values(append(f.Modes, exchange.Predicate)))
+		}
+		d.entry.Fields = append(d.entry.Fields, f.CatalogueField)
+	}
+}
+
+// askEntry completes the catalogue entry. The item is shared on conditions: for the rule's purposes only.
+func (d *draft) askEntry() {
+	d.startEntry()
+	e := &d.entry
+	e.Conditions = d.conditions(d.terms.purposes)
 	if d.given("issued-code") {
 		e.IssuedCodes = splitList(strings.ToUpper(d.text("issued-code")))
 	}
@@ -42,17 +67,12 @@ func (d *draft) askEntry() {
 		f.Modes = []exchange.Mode{exchange.Compare, exchange.Value}
 		if f.Sensitive {
 			personal, f.Modes = true, []exchange.Mode{cmp.Or(f.allowed, exchange.Compare)}
-		} else if f.Name == "name" && f.Type == "text" && d.rows == nil && len(d.otherSubjects) == 0 {
-			e.NameField = f.Name
 		}
 		if f.Sensitive && f.allowed == exchange.Never && len(f.Predicates) > 0 {
 			f.Modes = nil
 		}
-		if len(f.Predicates) > 0 {
-			f.Modes = slices.Sorted(slices.Values(append(f.Modes, exchange.Predicate)))
-		}
-		e.Fields = append(e.Fields, f.CatalogueField)
 	}
+	d.addFields()
 	e.Privacy = d.askAssessment("privacy", personal)
 	e.Risk = d.askAssessment("risk", e.Grade == "important")
 	e.Approval = d.text("approval")
@@ -107,8 +127,8 @@ func sm3(data []byte) string {
 	return fmt.Sprintf("%x", sum[:])
 }
 
-// appendEntry adds an entry to the text of a catalogue, and keeps its comments and layout.
-func appendEntry(text []byte, entry exchange.CatalogueItem) ([]byte, error) {
+// putEntry adds or replaces an entry in the text of a catalogue, and keeps the comments and layout around it.
+func putEntry(text []byte, entry exchange.CatalogueItem) ([]byte, error) {
 	var code []byte // text with comment lines blanked, so that offsets agree
 	for line := range bytes.Lines(text) {
 		if bytes.HasPrefix(bytes.TrimSpace(exchange.Typed(line)), []byte("//")) {
@@ -133,6 +153,17 @@ func appendEntry(text []byte, entry exchange.CatalogueItem) ([]byte, error) {
 	enc.SetEscapeHTML(false) // predicates have < and >
 	enc.SetIndent("  ", "  ")
 	err := enc.Encode(entry)
+	opening := max(bytes.IndexByte(code, '['), 0)
+	dec := json.NewDecoder(bytes.NewReader(code[opening:]))
+	for _, _ = dec.Token(); dec.More() && err == nil; { // a broken list fails below
+		var old struct{ Item exchange.Item }
+		from := opening + int(dec.InputOffset())
+		if err = dec.Decode(&old); old.Item == entry.Item {
+			from += bytes.IndexByte(code[from:], '{')
+			added := fileedit.MatchLineEndings(strings.TrimSpace(out.String()), string(text))
+			return slices.Concat(text[:from], []byte(added), text[opening+int(dec.InputOffset()):]), err
+		}
+	}
 	added := fileedit.MatchLineEndings(start+out.String(), string(text))
 	return slices.Concat(text[:last+1], []byte(comma), text[last+1:closing], []byte(added), text[closing:]), err
 }

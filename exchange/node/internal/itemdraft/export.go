@@ -2,6 +2,7 @@ package itemdraft
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -27,17 +28,12 @@ type export struct {
 }
 
 func readExport(r Request) (origin, []*column, error) {
-	in, err := os.Open(r.File)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer in.Close()
-	info, err := in.Stat()
+	info, err := os.Stat(r.File)
 	if err != nil {
 		return nil, nil, err
 	}
 	x := &export{item: r.Item, options: table.Options{Sheet: r.Sheet, Encoding: r.Encoding, MarkBadCells: true}}
-	columns, err := surveyTable(in, info.Size(), x.options, r.Config.Population)
+	columns, err := surveyTable(r.File, x.options, r.Config.Population)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", r.File, err)
 	}
@@ -48,6 +44,9 @@ func readExport(r Request) (origin, []*column, error) {
 	var dir string
 	x.at, dir = exportsDirectory(r)
 	path := filepath.Join(dir, filepath.Base(r.File))
+	if old, err := fileedit.CopyHashed(io.Discard, path); r.Replace && err == nil && old != sum {
+		path = filepath.Join(dir, sum[:8]+"-"+filepath.Base(r.File)) // the node reads the old one until it publishes
+	}
 	x.data = fileedit.File{Path: path, From: r.File, Sum: sum}
 	x.hash = fileedit.File{Path: path + ".sm3", Content: []byte(sum + "\n")}
 	x.data.Modified, x.hash.Modified = info.ModTime(), info.ModTime() // responses state it as the time of the data
@@ -71,7 +70,23 @@ func readExport(r Request) (origin, []*column, error) {
 	return x, columns, nil
 }
 
-func surveyTable(in io.ReaderAt, size int64, o table.Options, p exchange.Population) ([]*column, error) {
+// CheckTable returns the reason why a file cannot be read as a table with these columns.
+func CheckTable(path string, t source.Table, columns []string) error {
+	o := table.Options{Sheet: t.Sheet, Encoding: t.Encoding, Columns: columns, MarkBadCells: true}
+	_, err := surveyTable(path, o, exchange.Real)
+	return err
+}
+
+func surveyTable(path string, o table.Options, p exchange.Population) ([]*column, error) {
+	in, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	size, err := in.Seek(0, io.SeekEnd)
+	if err != nil {
+		return nil, err
+	}
 	r, err := table.Stream(in, size, o)
 	if err != nil {
 		return nil, err
@@ -92,7 +107,7 @@ func surveyTable(in io.ReaderAt, size int64, o table.Options, p exchange.Populat
 	}
 }
 
-// exportsDirectory picks the source whose directory has the file, else the first with tables, else a new one.
+// exportsDirectory picks the source whose directory has the file, else the item's, the first or a new one.
 func exportsDirectory(r Request) (at location, dir string) {
 	at = location{kind: "tables", list: "items"}
 	for _, name := range slices.Sorted(maps.Keys(r.Config.Sources)) {
@@ -100,7 +115,9 @@ func exportsDirectory(r Request) (at location, dir string) {
 			at.source, dir = name, t.Dir
 		}
 	}
-	if at.source == "" {
+	if old := r.oldLocation(); old.kind == at.kind && !sameFile(dir, filepath.Dir(r.File)) {
+		return old, r.Config.Sources[old.source].Tables.Dir
+	} else if at.source == "" {
 		at.source, at.settings = unusedSourceName(r.Config.Sources, "exports"), mapping{pair("dir", "exports")}
 		dir = filepath.Join(filepath.Dir(r.ConfigPath), "exports")
 	}
@@ -118,16 +135,28 @@ func (x *export) mapping(d *draft) mapping {
 	}
 	m := mapping{pair("file", filepath.Base(x.data.Path))}.With("sheet", x.options.Sheet).
 		With("encoding", x.options.Encoding)
-	return slices.Concat(m, mapping{pair("subject", d.subject.name)}, d.settings(func(c *column) string { return c.name }),
+	return slices.Concat(m, mapping{pair("subject", d.subject.name)},
+		d.settings(func(c *column) string { return c.name }),
 		mapping{pair("fields", columns)})
 }
 
+func (x *export) check(ctx context.Context, d *draft, c source.Config) (source.Report, error) {
+	dir, err := os.MkdirTemp(d.scratch, ".item-add-")
+	if err == nil {
+		defer os.RemoveAll(dir)
+		err = x.stage(c, dir)
+	}
+	if err != nil {
+		return source.Report{}, err
+	}
+	return d.scan(ctx, c)
+}
+
 func (x *export) stage(c source.Config, dir string) error {
-	dir = filepath.Join(dir, "exports")
 	*c.Tables = source.Tables{Dir: dir, Items: map[exchange.Item]source.Table{x.item: c.Tables.Items[x.item]}}
 	path := filepath.Join(dir, filepath.Base(x.data.Path))
 	original, err := filepath.Abs(x.data.From)
-	if err := errors.Join(err, os.Mkdir(dir, 0o700), os.WriteFile(path+".sm3", x.hash.Content, 0o600)); err != nil {
+	if err := errors.Join(err, os.WriteFile(path+".sm3", x.hash.Content, 0o600)); err != nil {
 		return err
 	}
 	if os.Symlink(original, path) == nil {

@@ -143,7 +143,8 @@ func (d *draft) setFields(answer string) error {
 }
 
 func defaultName(c *column) exchange.Field {
-	return exchange.Field(cmp.Or(usualNames[c.title()], strings.ToLower(strings.ReplaceAll(c.title(), " ", "_"))))
+	name := strings.NewReplacer(" ", "_", "/*", "", "/", "_", "@", "").Replace(c.title())
+	return exchange.Field(cmp.Or(usualNames[c.title()], strings.ToLower(name)))
 }
 
 func usableName(name exchange.Field) bool {

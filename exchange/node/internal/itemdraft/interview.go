@@ -13,9 +13,14 @@ import (
 // Question is something that Add may need to know. The word in backquotes in Help names the flag's value.
 type Question struct{ Flag, Help string }
 
-// Questions lists the questions in the order in which they are asked.
+// Questions lists the questions that Add may ask.
 func (Request) Questions() []Question {
 	return []Question{
+		{"service", "the `name` of the configured service, if there are several"},
+		{"path", "the request's `path` after the service's URL; {subject} stands for the identifier"},
+		{"body", "the request's JSON or XML `template`, if it is a POST"},
+		{"record", "the `path` of the record or the rows in the response"},
+		{"total", "the `path` of a list's number of rows in the response; or none, if the service never pages"},
 		{"subject", "the `column` that identifies whom a row is about; several for spouses or co-owners"},
 		{"not-subject", "the `columns` with identifiers of others, such as an agent, whom a row is not about"},
 		{"issued-code", "credit `codes` that were really issued although their check character is wrong"},

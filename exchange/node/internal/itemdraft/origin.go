@@ -1,6 +1,7 @@
 package itemdraft
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"os"
@@ -14,7 +15,7 @@ type mapping = fileedit.Mapping
 
 func pair(key string, value any) fileedit.Pair { return fileedit.Pair{Key: key, Value: value} }
 
-// origin is an export or a database query.
+// origin is an export, a database query or a service.
 type origin interface {
 	// format is the catalogue's name for this kind of data.
 	format() string
@@ -24,8 +25,8 @@ type origin interface {
 	mapping(d *draft) mapping
 	// files returns the files to create beside the drafts.
 	files() []fileedit.File
-	// stage narrows a loaded source to the new item and makes it readable, using the scratch directory dir.
-	stage(c source.Config, dir string) error
+	// check narrows a loaded source to the drafted item, and reads it.
+	check(ctx context.Context, d *draft, c source.Config) (source.Report, error)
 }
 
 // location is the path sources.SOURCE.KIND.LIST in the configuration.
@@ -35,7 +36,7 @@ type location struct {
 }
 
 // insertMapping adds the item to the text of the node's configuration.
-func (d *draft) insertMapping(config []byte) ([]byte, error) {
+func (d *draft) insertMapping(config []byte) (_ []byte, err error) {
 	item := append(mapping{pair("about", string(d.subject.kind()))}, d.origin.mapping(d)...)
 	var coded mapping
 	for _, f := range d.fields {
@@ -52,6 +53,14 @@ func (d *draft) insertMapping(config []byte) ([]byte, error) {
 	}
 	item = item.With("date_order", d.dateOrder)
 	at := d.origin.location()
+	if old := d.oldLocation(); d.Replace && old.source != "" {
+		path := []string{"sources", old.source, old.kind, old.list, string(d.Item)}
+		if old.source == at.source {
+			return fileedit.Set(config, path, item)
+		} else if config, err = fileedit.Remove(config, path); err != nil {
+			return nil, err
+		}
+	}
 	if at.settings == nil {
 		return fileedit.Insert(config, []string{"sources", at.source, at.kind, at.list, string(d.Item)}, item)
 	}

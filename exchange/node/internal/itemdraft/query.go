@@ -1,6 +1,7 @@
 package itemdraft
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -139,8 +140,32 @@ func (q *query) identifier(name string) string {
 	return q.quote + strings.ReplaceAll(name, q.quote, q.quote+q.quote) + q.quote
 }
 
-func (q *query) stage(c source.Config, _ string) error {
+func (q *query) check(ctx context.Context, d *draft, c source.Config) (source.Report, error) {
 	only := map[exchange.Item]source.Query{q.item: c.Database.Queries[q.item]}
 	*c.Database = source.Database{URLFile: q.urlFile, Queries: only}
-	return nil
+	return d.scan(ctx, c)
+}
+
+// Tables returns a query of all rows for each table and view that a database's role can see, by name.
+func Tables(ctx context.Context, db *source.Database) (map[string]string, error) {
+	url, err := os.ReadFile(db.URLFile)
+	if err != nil {
+		return nil, err
+	}
+	q := query{syntax: syntaxOf(string(exchange.Typed(url)))}
+	list := "SELECT TABLE_SCHEMA, TABLE_NAME FROM INFORMATION_SCHEMA.TABLES WHERE LOWER(TABLE_SCHEMA) NOT IN " +
+		"('information_schema', 'pg_catalog', 'dbe_perf', 'mysql', 'performance_schema', 'sys')"
+	if q.parameter == ":1" {
+		list = "SELECT owner, object_name FROM all_objects WHERE object_type IN ('TABLE', 'VIEW') " +
+			"AND owner NOT IN ('SYS', 'SYSTEM', 'XDB', 'MDSYS', 'CTXSYS', 'WMSYS')"
+	}
+	_, rows, err := db.Sample(ctx, list, sampleRows)
+	if len(rows) == 0 {
+		return nil, cmp.Or(err, errors.New("the database's role can read no table"))
+	}
+	queries := map[string]string{}
+	for _, row := range rows {
+		queries[row[0]+"."+row[1]] = "SELECT * FROM " + q.identifier(row[0]) + "." + q.identifier(row[1])
+	}
+	return queries, err
 }

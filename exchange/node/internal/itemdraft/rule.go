@@ -67,10 +67,14 @@ func (d *draft) setAllowed(answer string) error {
 	return nil
 }
 
+func (d *draft) slug() string {
+	return fmt.Sprintf("%.58s", strings.ReplaceAll(string(d.Item), "/", "-"))
+}
+
 // ruleName returns an unused rule ID, and the path of an unused file of that name.
 func (d *draft) ruleName() (id, path string) {
 	for n := 1; ; n++ {
-		id = fmt.Sprintf("%.58s-%02d", strings.ReplaceAll(string(d.Item), "/", "-"), n)
+		id = fmt.Sprintf("%s-%02d", d.slug(), n)
 		path = filepath.Join(d.Config.Rules, id+".yaml")
 		_, err := os.Lstat(path)
 		if err != nil && !slices.ContainsFunc(d.Book.Rules, func(r policy.Rule) bool { return r.ID == id }) {
@@ -90,7 +94,8 @@ func (d *draft) ruleText(id string) []byte {
 	line("# Whatever this rule does not list is denied. Review it before signing; see xinqiao manual govern/rules.")
 	line("rule: %s\nitem: %s\nprovider: %s\nto:", id, d.Item, fileedit.Scalar(string(d.Config.Department)))
 	for _, dept := range t.departments {
-		line("  - {dept: %s, matters: %s, roles: %s}", fileedit.Scalar(dept), fileedit.Sequence(t.matters), fileedit.Sequence(t.roles))
+		line("  - {dept: %s, matters: %s, roles: %s}", fileedit.Scalar(dept), fileedit.Sequence(t.matters),
+			fileedit.Sequence(t.roles))
 	}
 	line("purposes: %s\nbasis: %s", fileedit.Sequence(t.purposes), fileedit.Sequence(t.bases))
 	if len(t.statutes) > 0 {

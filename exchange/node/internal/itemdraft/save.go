@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -14,20 +13,37 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/source"
+	"xinqiao/policy/catalogue"
 	"xinqiao/policy/rule"
 )
 
+// files returns the export, the catalogue and the configuration. For a new item, each refers only to those before it,
+// so the node can start even after a crash between two of them.
+func (d *draft) files() ([]fileedit.File, error) {
+	config, configErr := fileedit.Edit(d.ConfigPath, d.insertMapping)
+	entries, err := fileedit.Edit(d.Config.Catalogue,
+		func(old []byte) ([]byte, error) { return putEntry(old, d.entry) })
+	return slices.Concat(d.origin.files(), []fileedit.File{entries, config}), errors.Join(configErr, err)
+}
+
 // save validates the drafts and writes them.
 func (d *draft) save(ctx context.Context) (Result, error) {
-	config, configErr := fileedit.Edit(d.ConfigPath, d.insertMapping)
-	catalogue, err := fileedit.Edit(d.Config.Catalogue, func(old []byte) ([]byte, error) { return appendEntry(old, d.entry) })
-	if err := errors.Join(configErr, err); err != nil {
+	files, err := d.files()
+	if err != nil {
 		return Result{}, err
+	}
+	for _, e := range catalogue.Check(d.entry) {
+		err = errors.Join(err, errors.New(e.Msg+": "+e.Hint))
+	}
+	result := Result{Entry: d.entry, Subject: d.subject.title()}
+	if err == nil {
+		result.Report, err = d.checkSource(ctx)
 	}
 	id, path := d.ruleName()
 	ruleFile := fileedit.File{Path: path, Content: d.ruleText(id)}
-	report, err := d.checkSource(ctx, config.Content, catalogue.Content)
-	if err == nil {
+	if err == nil && d.Replace {
+		ruleFile, err = d.replaceRule(ruleFile)
+	} else if err == nil {
 		words := d.Book.Words
 		words.Items = []exchange.CatalogueItem{d.entry}
 		_, err = rule.ParseRule(filepath.Base(path), ruleFile.Content, words)
@@ -35,9 +51,10 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return Result{}, fmt.Errorf("check the drafts (nothing was written): %w", err)
 	}
-	// Each file refers only to those before it, so the node can start even after a crash between two of them.
-	files := slices.Concat(d.origin.files(), []fileedit.File{catalogue, config, ruleFile})
-	result := Result{Entry: d.entry, Subject: d.subject.title(), Report: report}
+	if files = append(files, ruleFile); d.Replace {
+		files = slices.Insert(files, 0, d.diffFile(files))
+		result.Diff = string(files[0].Content)
+	}
 	for _, c := range d.otherSubjects {
 		result.OtherSubjects = append(result.OtherSubjects, c.title())
 	}
@@ -47,38 +64,28 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 	return result, fileedit.WriteAll(files, d.ConfigPath)
 }
 
-// checkSource loads the drafted configuration and catalogue from a scratch directory, and reads the item's data.
-func (d *draft) checkSource(ctx context.Context, config, catalogue []byte) (source.Report, error) {
-	var none source.Report
-	// Not in the system's temporary directory: it will hold personal data.
-	dir, err := os.MkdirTemp(filepath.Dir(d.ConfigPath), ".item-add-")
+// checkSource loads the drafted configuration, and reads the item's data.
+func (d *draft) checkSource(ctx context.Context) (source.Report, error) {
+	config, err := fileedit.Edit(d.ConfigPath, d.insertMapping)
 	if err != nil {
-		return none, err
+		return source.Report{}, err
 	}
-	defer os.RemoveAll(dir)
-	configPath, cataloguePath := filepath.Join(dir, "node.yaml"), filepath.Join(dir, "catalogue.json")
-	err = errors.Join(os.WriteFile(configPath, config, 0o600), os.WriteFile(cataloguePath, catalogue, 0o600))
+	cfg, err := host.ParseConfig(d.ConfigPath, config.Content)
 	if err != nil {
-		return none, err
+		return source.Report{}, err
 	}
-	cfg, err := host.Load(configPath)
-	if err != nil {
-		return none, err
-	}
-	name := d.origin.location().source
-	cfg.Catalogue, cfg.Sources = cataloguePath, map[string]source.Config{name: cfg.Sources[name]}
-	cfg.Data = d.Config.Data // for the index of a large export
-	if err := d.origin.stage(cfg.Sources[name], dir); err != nil {
-		return none, err
-	}
-	reports, err := maintain.CheckSources(ctx, cfg, func(_ exchange.Item, rows int) {
+	return d.origin.check(ctx, d, cfg.Sources[d.origin.location().source])
+}
+
+// scan reads all rows of a source that has only the drafted item.
+func (d *draft) scan(ctx context.Context, c source.Config) (source.Report, error) {
+	cfg := d.Config
+	cfg.Sources = map[string]source.Config{d.origin.location().source: c}
+	reports, err := maintain.CheckItems(ctx, cfg, []exchange.CatalogueItem{d.entry}, func(_ exchange.Item, rows int) {
 		fmt.Fprintf(d.Progress, "%d rows read\n", rows)
 	})
-	if err != nil {
-		return none, err
-	}
 	if reports[0].Error != "" {
-		return none, errors.New(reports[0].Error)
+		err = errors.New(reports[0].Error)
 	}
-	return reports[0], nil
+	return reports[0], err
 }

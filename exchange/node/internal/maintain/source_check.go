@@ -22,6 +22,12 @@ func CheckSources(ctx context.Context, c host.Config, progress func(exchange.Ite
 	if err != nil {
 		return nil, err
 	}
+	return CheckItems(ctx, c, items, progress)
+}
+
+// CheckItems is CheckSources with a catalogue that need not be on file.
+func CheckItems(ctx context.Context, c host.Config, items []exchange.CatalogueItem,
+	progress func(exchange.Item, int)) ([]source.Report, error) {
 	office := source.Office{Items: items, Engine: gm.Emmansun(), Clock: time.Now, Population: c.Population,
 		Progress: progress, IndexDir: c.Data, RowCounts: source.ReadRowCounts(c.Vault)}
 	var all source.Department

@@ -70,6 +70,22 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	return change, os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config))
 }
 
+// CheckAddition fails if the exchange cannot take an item yet. It reports whether the catalogue or the sources on file
+// differ from those in force, so that publishing the item would publish more.
+func (p *Publisher) CheckAddition(ctx context.Context, item exchange.CatalogueItem) (edited bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
+	defer cancel()
+	if err := cmp.Or(p.cluster.SyncWithLeader(ctx), p.checkFeatures([]exchange.CatalogueItem{item})); err != nil {
+		return false, err
+	}
+	parts, err := p.catalogueParts(ctx)
+	onFile, configErr := host.Load(host.ConfigFile(p.host.Config))
+	items, _, readErr := governance.ReadCatalogue(p.host.Config.Catalogue, p.host.Config.Department)
+	c, compareErr := CompareCatalogues(slices.Concat(parts...), items)
+	return cmp.Or(configErr, readErr, compareErr) != nil || len(c.Added)+len(c.Changed)+len(c.Removed) > 0 ||
+		!reflect.DeepEqual(onFile.Sources, p.sources.Configs()), err
+}
+
 // publishAtStart is publishItems, unless the file may be from a backup: it would offer again what was
 // taken out or narrowed since.
 func (p *Publisher) publishAtStart(ctx context.Context, items []exchange.CatalogueItem) error {

@@ -24,6 +24,19 @@ import (
 // ExportsFile returns the path of those notes, which the standby receives.
 func ExportsFile(c host.Config) string { return filepath.Join(c.Data, "exports.json") }
 
+// UploadsDir returns the directory in which uploads wait for a signature.
+func UploadsDir(c host.Config) string { return filepath.Join(c.Data, "item-uploads") }
+
+// LastExport returns the time of the item's latest export on either host. A time after now does not count.
+func LastExport(c host.Config, item exchange.Item, now time.Time) time.Time {
+	last := time.Unix(0, readExports(c)[item].Modified)
+	info, err := os.Stat(ExportPaths(c)[item])
+	if err == nil && info.ModTime().After(last) && info.ModTime().Before(now) {
+		return info.ModTime()
+	}
+	return last
+}
+
 type usedExport struct {
 	Host     ledger.Host `json:"host"`
 	SM3      []byte      `json:"sm3"`

@@ -2,6 +2,7 @@
 package sources
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -28,6 +29,7 @@ type Set struct {
 	silent atomic.Bool // one of them did not answer when it was asked last, or not as described
 
 	configs func() (map[string]source.Config, error)
+	opened  map[string]source.Config // by the last Open, whose callers take turns
 	host    *host.Host
 	counts  *source.RowCounts  // in the vault's directory, so that backups have them
 	indexes *source.IndexCache // in the data directory, so that backups do not
@@ -87,7 +89,15 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 		return nil, err
 	}
 	s.noteSilence(err)
+	s.opened = configs
 	return all, nil
+}
+
+// Configs describes the sources in use. The caller must not change the result.
+func (s *Set) Configs() map[string]source.Config {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return cmp.Or(s.now, &asked{}).configs
 }
 
 func (s *Set) inUse() bool {
@@ -120,6 +130,7 @@ func (s *Set) noteSilence(err error) {
 
 type asked struct {
 	*source.Department
+	configs   map[string]source.Config
 	questions sync.WaitGroup
 }
 
@@ -198,8 +209,8 @@ func (s *Set) DropRow(subject exchange.Subject, item exchange.Item, slot []byte)
 	return now.Vault.DropRow(subject, item, slot)
 }
 
-// Reports returns the counts of what is loaded, without the single findings.
-func (s *Set) Reports() []source.Report {
+// Reports returns the counts of what is loaded, and the single findings only of the items detailed.
+func (s *Set) Reports(detailed ...exchange.Item) []source.Report {
 	now, done, err := s.take()
 	if err != nil {
 		return nil
@@ -207,7 +218,9 @@ func (s *Set) Reports() []source.Report {
 	defer done()
 	reports := now.Reports()
 	for i := range reports {
-		reports[i].Findings = nil
+		if !slices.Contains(detailed, reports[i].Item) {
+			reports[i].Findings = nil
+		}
 	}
 	return reports
 }
@@ -257,7 +270,7 @@ func (s *Set) Use(next *source.Department) error {
 	s.mu.Lock()
 	before := s.now
 	if s.now = nil; next != nil {
-		s.now = &asked{Department: next}
+		s.now = &asked{Department: next, configs: s.opened}
 	}
 	s.mu.Unlock()
 	if next != nil {

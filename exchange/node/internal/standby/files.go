@@ -17,6 +17,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/ledger/durable"
 )
 
@@ -249,8 +250,9 @@ func makeDir(dir string) error {
 	return errors.Join(os.MkdirAll(dir, 0o700), durable.SyncDir(filepath.Dir(dir)))
 }
 
-// clearIncoming deletes the files of interrupted transfers.
-func clearIncoming(c host.Config) (err error) {
+// clearIncoming deletes the files of interrupted transfers, and the uploads of a host that was active.
+func clearIncoming(c host.Config) error {
+	err := os.RemoveAll(sources.UploadsDir(c))
 	for _, a := range []area{vaultArea, indexArea} {
 		dir := filepath.Join(a.root(c), incomingDir)
 		err = errors.Join(err, makeDir(a.root(c)), os.RemoveAll(dir), makeDir(dir))

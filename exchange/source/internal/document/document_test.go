@@ -127,6 +127,7 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		v.Unmapped([]string{path})
+		v.Leaves("", map[string]string{})
 		absent := Condition{path: Absent}.Matches(v)
 		if got, found, _ := v.Get(path); found && absent && got.Literal() != Absent {
 			t.Errorf("%q is both present and absent", path)

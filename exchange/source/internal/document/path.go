@@ -129,3 +129,27 @@ func (v Value) unmapped(paths [][]string) string {
 	}
 	return ""
 }
+
+// Leaves adds the single values below v to a map, by their paths after prefix. Of the elements of a list, which share
+// the step *, it keeps the first that is not empty.
+func (v Value) Leaves(prefix string, into map[string]string) {
+	text, single := v.Text()
+	if inner, err := v.Open(); err == nil && trim(text) != "" {
+		if _, plain := inner.Text(); !plain {
+			v, single = inner, false
+		}
+	}
+	list, isList := v.v.([]any)
+	for _, element := range list {
+		Value{element, v.charset}.Leaves(prefix+"/*", into)
+	}
+	for name, field := range v.fields() {
+		Value{field, v.charset}.Leaves(prefix+"/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(name), into)
+	}
+	if isList {
+		prefix += "/*"
+	}
+	if (len(list)+len(v.fields()) == 0 || single && trim(text) != "") && into[prefix] == "" {
+		into[prefix] = text
+	}
+}

@@ -3,11 +3,9 @@ package operate
 import (
 	"cmp"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"io/fs"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -22,8 +20,8 @@ import (
 	"xinqiao/ledger"
 )
 
-// xinqiao.service may write to packagedDir only if that contains writableLink, a symbolic link to the directory itself.
-const packagedDir, writableLink = "/etc/xinqiao", "replicated"
+// packagedDir has the configuration of xinqiao.service.
+const packagedDir = "/etc/xinqiao"
 
 // standbyFlags are the flags of standby add.
 type standbyFlags struct {
@@ -97,7 +95,7 @@ func (f *standbyFlags) run(cmd *cobra.Command, cfg node.Config, _ []string) erro
 			cfg.Department, prefix, at.Raft, prefix, at.Peer, standing))
 		cli.Outf(cmd, "On this host:\n  %s\n", "xinqiao member submit --config "+cli.ConfigPath(cmd)+" order.xq")
 	}
-	return f.prepareStart(cmd)
+	return f.printStart(cmd)
 }
 
 // defaultAddresses fills in the addresses that the flags leave out, and checks those that others dial.
@@ -143,19 +141,14 @@ func (f *standbyFlags) warn(cmd *cobra.Command, cfg node.Config, outside []strin
 	}
 }
 
-// prepareStart prints how to start the other host, and lets the packaged service write the configuration on both.
-func (f *standbyFlags) prepareStart(cmd *cobra.Command) error {
+// printStart prints how to start the other host.
+func (f *standbyFlags) printStart(cmd *cobra.Command) error {
 	const start = "On the other host, with a copy of %s:\n  %s\n"
 	config, err := filepath.Abs(cli.ConfigPath(cmd))
 	if filepath.Dir(config) != packagedDir {
 		cli.Outf(cmd, start, f.out, "xinqiao serve --config "+filepath.Join(f.out, filepath.Base(config)))
 		return err
 	}
-	if err := os.Symlink(packagedDir, filepath.Join(packagedDir, writableLink)); err == nil {
-		cli.Outf(cmd, "On this host:\n  %s\n", "systemctl restart xinqiao")
-	} else if !errors.Is(err, fs.ErrExist) {
-		return err
-	}
 	cli.Outf(cmd, start, f.out, "cp -a "+f.out+"/. "+packagedDir+"\n  systemctl enable --now xinqiao")
-	return os.Symlink(packagedDir, filepath.Join(f.out, writableLink))
+	return nil
 }

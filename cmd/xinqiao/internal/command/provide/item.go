@@ -32,10 +32,11 @@ func newItemCommand() *cobra.Command {
 func newItemAdd() *cobra.Command {
 	r, answers := node.ItemDraft{Answers: map[string][]string{}}, map[string]*[]string{}
 	cmd := &cobra.Command{
-		Use:   "add CLASS/NAME --config FILE (--file FILE | --query SQL)",
+		Use:   "add CLASS/NAME --config FILE (--file FILE | --query SQL | --response FILE)",
 		Short: "Draft the source mapping, catalogue entry and rule of a new item",
 		Long: `Draft the source mapping, catalogue entry and rule of a new item from a CSV file, an .xlsx
-workbook or a database query. The subject column and the field types are inferred from the data.
+workbook, a database query or a service's saved response. The subject column and the field types
+are inferred from the data.
 
 On a terminal the command prompts for what it cannot infer. Otherwise it lists every missing
 flag and exits with code 2. Separate list values with commas, or repeat the flag.
@@ -61,12 +62,16 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 	flags.StringVar(&r.Encoding, "encoding", "", "utf-8, utf-16 or gb18030 (default: detected)")
 	flags.StringVar(&r.Query, "query", "", "a `SELECT` of all rows, without parameters")
 	flags.StringVar(&r.URLFile, "url-file", "", "the `file` with the database's URL (default: the configured database)")
+	flags.StringVar(&r.Response, "response", "", "a `file` with a configured service's JSON or XML response")
+	flags.BoolVar(&r.Replace, "replace", false, "redraft an existing item, and show every line that changes")
 	for _, q := range r.Questions() {
 		answers[q.Flag] = flags.StringArray(q.Flag, nil, q.Help)
 	}
 	cli.OutputFlag(cmd)
-	cmd.MarkFlagsOneRequired("file", "query")
-	for _, pair := range [][]string{{"file", "query"}, {"file", "url-file"}, {"query", "sheet"}, {"query", "encoding"}} {
+	cmd.MarkFlagsOneRequired("file", "query", "response")
+	for _, pair := range [][]string{{"file", "query"}, {"file", "url-file"}, {"query", "sheet"}, {"query", "encoding"},
+		{"response", "file"}, {"response", "query"}, {"response", "sheet"}, {"response", "encoding"},
+		{"response", "url-file"}} {
 		cmd.MarkFlagsMutuallyExclusive(pair...)
 	}
 	return cmd
@@ -148,6 +153,9 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem) {
 		cli.Row(w, f.Name, f.Type, cli.Visible(f.Title+note))
 	}
 	render.SourceReport(cli.LocaleOf(cmd), w, r.Report)
+	for line := range strings.Lines(r.Diff) {
+		cli.Row(w, cli.Visible(strings.TrimRight(line, "\r\n")))
+	}
 	for _, path := range r.Files {
 		cli.Printf(cmd, w, "wrote %s\n", cli.Visible(path))
 	}

@@ -133,14 +133,21 @@ func (s *Service) Publish(ctx context.Context, content []byte) (none exchange.Re
 	if _, status, err := s.find(ctx, signed.ID); !exchange.Is(err, exchange.NotFound) {
 		return status, err
 	}
-	r := &recall{RecallForm: signed.Form, holder: s.party.Self}
-	if some, _, err := s.exchanges(ctx, r, exchange.Page{}); err != nil {
+	if err := s.CheckResponses(ctx, signed.Form); err != nil {
 		return none, err
-	} else if len(some) == 0 && !s.incomplete(r) {
-		return none, invalidRecall("this department gave no response of this item in the period",
-			"check the item and the period with xinqiao ledger search")
 	}
 	return s.record(ctx, signed.ID, s.party.Self, exchange.Authority, content)
+}
+
+// CheckResponses returns an error of kind Invalid if there is nothing to recall.
+func (s *Service) CheckResponses(ctx context.Context, f exchange.RecallForm) error {
+	r := &recall{RecallForm: f, holder: s.party.Self}
+	some, _, err := s.exchanges(ctx, r, exchange.Page{})
+	if err == nil && len(some) == 0 && !s.incomplete(r) {
+		return invalidRecall("this department gave no response of this item in the period",
+			"check the item and the period with xinqiao ledger search")
+	}
+	return err
 }
 
 // Confirm records that this department has re-examined its recalled responses. It is idempotent.

@@ -1,0 +1,128 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/loopback"
+)
+
+// editFile replaces a text in a file, as the node's operator would, and returns what restores the file.
+func (w workbench) editFile(path, from, to string) (restore func()) {
+	old := string(must(os.ReadFile(path)))
+	write := func(text string) {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil || !strings.Contains(old, from) {
+			w.t.Fatalf("replace %q in %s: %v", from, path, err)
+		}
+	}
+	write(strings.Replace(old, from, to, 1))
+	return func() { write(old) }
+}
+
+func (w workbench) itemRefusals() {
+	b, cfg := w.b, w.Config(w.t, demo.Minzheng)
+	csv := func(text string) string { return writeTemp(w.t, "a.csv", []byte(text)) }
+	good := "身份证号,状态\n" + strangers(w.t, 1)[0].ID + ",在册\n"
+	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	b.open("/console/items/new")
+	for content, want := range map[string]string{"": "表格为空", "姓名,状态\n甲,在册\n": "没有哪一列", "PK\x03\x04x": "工作簿已损坏"} {
+		w.uploadExport(csv(content))
+		b.wants(want)
+	}
+	w.uploadExport(csv(good))
+	b.click("#next")
+	declarations := eval[string](b, "location.pathname")
+	w.declareItem("在册人员")
+	restore := w.editFile(cfg.Catalogue, `"title": "`, `"title": "新`)
+	b.click("#publish")
+	b.wants("他人的修改")
+	restore()
+	b.click("#publish")
+	w.editFile(cfg.Catalogue, "", "// a note\n")
+	w.s.sign(b)
+	b.wants("已被他人更改")
+	b.open(declarations)
+	w.publishItem("在册人员")
+
+	b.click("#replace")
+	w.uploadExport(csv(strings.Replace(good, "状态", "情况", 1)))
+	b.wants("状态", "标题行中")
+	b.fill("#as-of", "2020-01-01T00:00")
+	b.choose("#file", csv(good))
+	b.click("#upload")
+	b.wants("早于现有数据")
+	b.open(declarations)
+	b.wants("草稿已不存在")
+	if left := must(os.ReadDir(filepath.Join(cfg.Data, "item-uploads"))); len(left) > 0 {
+		w.t.Errorf("uploads are left: %v", left)
+	}
+}
+
+// postgres starts a server, runs SQL in it, and returns its address.
+func (w workbench) postgres(sql string) (address string, stop func()) {
+	bin := must(filepath.Glob("/usr/lib/postgresql/*/bin"))
+	if bin == nil {
+		w.t.Skip("postgresql is not installed")
+	}
+	dir, ports, as := must(os.MkdirTemp("", "xqdb")), must(loopback.Claim(1)), &syscall.SysProcAttr{}
+	w.t.Cleanup(func() { _, _ = os.RemoveAll(dir), ports.Close() })
+	if nobody := 65534; os.Chown(dir, nobody, nobody) == nil { // the server refuses root
+		as.Credential = &syscall.Credential{Uid: uint32(nobody), Gid: uint32(nobody)}
+	}
+	run := func(program string, args ...string) {
+		cmd := exec.Command(filepath.Join(bin[0], program), args...)
+		cmd.Dir, cmd.SysProcAttr = dir, as
+		if out, err := cmd.CombinedOutput(); err != nil {
+			w.t.Fatalf("%s: %v\n%s", program, err, out)
+		}
+	}
+	host, port, _ := strings.Cut(ports.Addrs[0], ":")
+	run("initdb", "--no-sync", "--auth=trust", "--username=reader", "--encoding=UTF8", "--locale=C", "data")
+	run("pg_ctl", "start", "-D", "data", "-l", "log", "-o", fmt.Sprint("-F -h ", host, " -p ", port, " -k ", dir))
+	stop = sync.OnceFunc(func() { run("pg_ctl", "stop", "-D", "data", "-m", "immediate") })
+	w.t.Cleanup(stop)
+	run("psql", "-h", host, "-p", port, "-c", sql, "postgres", "reader")
+	return ports.Addrs[0], stop
+}
+
+func (w workbench) databaseItem() {
+	b, cfg, id := w.b, w.Config(w.t, demo.Minzheng), strangers(w.t, 1)[0].ID
+	address, stop := w.postgres(`CREATE VIEW "低保 ""名册" AS SELECT '` + id + `'::text AS sfzh, 812.5 AS 金额`)
+	urlFile := writeTemp(w.t, "db.url", []byte("postgres://reader@"+address+"/postgres?sslmode=disable"))
+	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
+	from, to := "\nsources:\n", "\nsources:\n  relief: {database: {url_file: "+urlFile+", queries: {}}}\n"
+	if len(cfg.Sources) == 0 {
+		from = ""
+	}
+	defer publish()
+	defer w.editFile(cfg.Catalogue, "", "")()
+	defer w.editFile(w.Site(demo.Minzheng).Config, from, to)()
+	publish()
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	b.open("/console/items/new")
+	b.click("#connect")
+	eval[string](b, `document.querySelector("#table option").value = "(SELECT 1)"`)
+	b.click("#next")
+	b.wants("未填写或有误")
+	b.click("#next")
+	b.lacks(id, "812.5")
+	b.click("#next")
+	w.declareItem("低保名册")
+	w.publishItem(`relief public.低保 "名册`)
+	b.wants("未发现影响查询的问题")
+	stop()
+	b.open("/console/items/new")
+	b.click("#connect")
+	b.wants("无法读取该数据库")
+	b.lacks(address, "reader")
+}

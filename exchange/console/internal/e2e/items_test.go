@@ -1,0 +1,126 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+)
+
+// workbook writes a file in which each of the sheets has the rows, and returns its path.
+func (w workbench) workbook(rows [][]string, sheets ...string) string {
+	book := excelize.NewFile()
+	defer book.Close()
+	for _, sheet := range sheets {
+		_, err := book.NewSheet(sheet)
+		for i, row := range rows {
+			err = errors.Join(err, book.SetSheetRow(sheet, fmt.Sprint("A", i+1), &row))
+		}
+		if err != nil {
+			w.t.Fatal(err)
+		}
+	}
+	return writeTemp(w.t, "名册.xlsx", must(book.WriteToBuffer()).Bytes())
+}
+
+func (w workbench) anHourAgo() string {
+	return w.Now().Add(-time.Hour).In(exchange.Zone()).Format("2006-01-02T15:04")
+}
+
+// uploadExport submits the open upload page.
+func (w workbench) uploadExport(path string) {
+	w.b.fill("#as-of", w.anHourAgo())
+	w.b.choose("#file", path)
+	w.b.click("#upload")
+}
+
+// declareItem fills in the open declarations, for all purposes.
+func (w workbench) declareItem(title string) {
+	for id, value := range map[string]string{"title": title, "class": "社会救助", "grade": "general",
+		"approval": "民发〔2026〕7号", "privacyAssessment": "PIA-7", "noStateSecret input": ""} {
+		w.b.fill("#"+id, value)
+	}
+	eval[bool](w.b, `[...document.querySelectorAll("#conditions input")].every(e => e.checked = true)`)
+	w.b.choose("#privacyReport", writeTemp(w.t, "评估.txt", []byte("评估报告")))
+}
+
+// publishItem signs the open declarations, and returns the item's code.
+func (w workbench) publishItem(shown ...string) exchange.Item {
+	w.b.click("#publish")
+	w.s.sign(w.b, shown...)
+	w.b.wants("已列入共享目录")
+	return exchange.Item(strings.TrimPrefix(eval[string](w.b, "location.pathname"), "/console/items/view/"))
+}
+
+func (w workbench) items() {
+	b, rows := w.b, [][]string{{"身份证号", "姓名", "性别", "月收入", "登记日期"}}
+	for _, person := range strangers(w.t, 12) {
+		rows = append(rows, []string{person.ID, "测试员", "1", "1234.50", "03/04/2017"})
+	}
+	rows[9][3] = "一千多"
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	b.open("/console/items/new")
+	b.inspectBoth("items-new")
+	w.uploadExport(w.workbook(rows, "去年", "今年"))
+	b.fill("#table", "今年")
+	b.click("#next")
+	b.fill("#codes-3", "1=男")
+	b.click("#next")
+	b.wants("“登记日期”列的日期分不清日和月")
+	b.fill("#date-order", "dmy")
+	b.click("#check")
+	b.wants("第 10 行", "该当事人的这一项无法查询")
+	b.lacks(rows[1][0], "测试员", "一千多")
+	b.inspectBoth("items-mapping")
+	b.click("#next")
+	b.inspectBoth("items-declare")
+	w.declareItem("临时救助名册")
+	b.fill("#grade", "important")
+	b.click("#publish")
+	b.wants("“风险评估编号”未填写", "已收到报告")
+	b.fill("#grade", "general")
+	item := w.publishItem("临时救助名册", "1=男", "敏感：金融账户", "日/月/年", "名册.xlsx 今年")
+
+	b.click("#replace")
+	w.uploadExport(w.workbook(rows[:4], "今年"))
+	b.wants("数据源从 12 行缩减到 3 行")
+	b.inspectBoth("items-replace")
+	b.click("#next")
+	w.s.sign(b, "更换数据文件")
+	b.open("/console/")
+	b.click(`a[href="/console/items/view/` + string(item) + `"]`)
+	b.inspectBoth("items-held")
+	b.click("#accept")
+	w.s.sign(b, "确认数据完整")
+	b.wants("未发现影响查询的问题")
+	b.open("/console/items")
+	b.inspectBoth("items")
+}
+
+func (w workbench) recallItem() {
+	b, address := w.b, "/console/items/view/"+string(demo.MarriageRecord)
+	w.lookUp(clerk, strangers(w.t, 40)[39], "ITEMS-RECALL-1")
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	b.open(address)
+	eval[bool](b, `document.querySelector("main details").open = true`)
+	b.fill("#from", w.anHourAgo())
+	b.fill("#reason", "导出缺少两个区")
+	b.click("#recall")
+	w.s.sign(b, "数据召回", "导出缺少两个区")
+	if b.wants("召回等待第二个签名"); b.has("#second") {
+		w.t.Error("the owner is offered the second signature too")
+	}
+	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	b.open("/console/")
+	b.click(`a[href="` + address + `"]`)
+	b.click("#second")
+	w.s.sign(b, "导出缺少两个区")
+	b.wants("ITEMS-RECALL-1")
+}

@@ -1,0 +1,109 @@
+// Package offer describes the items that a department offers, and its administrators' changes to them, in the form
+// that the console may show: without a subject's values, and without a source's address or credentials.
+package offer
+
+import (
+	"context"
+	"net/url"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/lang"
+	"xinqiao/policy"
+)
+
+// An Overview is the department's items, and what an officer can make another from.
+type Overview struct {
+	Items     []Item
+	Databases []string // the sources' names
+	Draft     string   // the ID of the officer's unfinished draft
+	Standby   bool     // the department has a second host, which gets no uploads
+}
+
+// An Item is a catalogue entry with the state of its source.
+type Item struct {
+	*exchange.CatalogueItem
+	Report Report
+	Export bool    // it is read from a file
+	Recall *Recall // that waits for its second signature
+}
+
+// A Report is a source.Report for officers.
+type Report struct {
+	Title     lang.Text // of the item, if a draft has several reports
+	State     string    // ok, findings, held, failed, or vault for an item without a source
+	AsOf      time.Time // zero unless all rows were read
+	Rows      int
+	Irregular int // rows and cells, of which Findings has the first of each kind
+	Notes     []lang.Text
+	Findings  []Finding
+}
+
+// A Finding is an irregular row or cell.
+type Finding struct {
+	Line          int
+	Kind, Column  string
+	Cause, Remedy lang.Text
+}
+
+// A Recall has one of its two signatures.
+type Recall struct {
+	exchange.RecallForm
+	Signed exchange.AdminRole
+	Due    time.Time
+}
+
+// An Origin says where a draft's data is: in a database, or else in the officer's upload.
+type Origin struct {
+	Database, File string
+	AsOf           time.Time     // of the file's data
+	Replaces       exchange.Item // whose export the file is; empty for a new item
+}
+
+// A Draft is a new item or export before it is signed.
+type Draft struct {
+	Origin
+	ID       string
+	Sum      string   // the file's SM3 hash
+	Tables   []string // the sheets, or tables and views, to choose from
+	Table    string
+	Columns  []Column
+	Purposes []policy.Term
+	// Answers has the mapping form's values. Those about a column end in a hyphen and its number.
+	Answers url.Values
+	Reports []Report // empty until the answers have passed the check
+}
+
+// A Column is what a draft's data shows about a column.
+type Column struct {
+	Number      int // from 1
+	Title       string
+	Identifiers bool
+	Codes       string // the codes in it, if it looks coded
+}
+
+// A Change is a complete draft. Apply carries it out, unless the node's files have changed meanwhile.
+type Change struct {
+	Draft
+	Entry exchange.CatalogueItem
+	Apply func(context.Context, signing.Signed) error
+}
+
+// A Refusal is an error that an officer can act on.
+type Refusal struct {
+	Reason string    // names the console's text
+	Field  string    // of the form, if it is about one
+	Detail lang.Text // such as a column's title
+}
+
+// Error returns the reason and the English detail.
+func (r *Refusal) Error() string { return r.Reason + ": " + r.Field + r.Detail.EN }
+
+// Refuse returns a Refusal whose detail needs no translation.
+func Refuse(reason, detail string) error {
+	return &Refusal{Reason: reason, Detail: lang.Text{ZH: detail, EN: detail}}
+}
+
+// Invalid refuses a field's value.
+func Invalid(field string) error { return &Refusal{Reason: "field", Field: field} }

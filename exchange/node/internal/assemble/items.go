@@ -1,0 +1,14 @@
+package assemble
+
+import (
+	"xinqiao/exchange/node/internal/itemdesk"
+	"xinqiao/exchange/node/internal/sources"
+)
+
+// NewItems wires the console's pages about the department's own items.
+func NewItems(b Base, src *sources.Set, oversight Oversight, privacy Privacy) (Part, error) {
+	desk, err := itemdesk.New(itemdesk.Config{Host: b.Host, Party: b.Broker.Party(), Publisher: b.Publisher,
+		Sources: src, Recalls: privacy.Recalls, Records: oversight.DB})
+	return Part{Jobs: []Job{b.hourly("failed to discard abandoned drafts", desk.Expire)},
+		Mount: func(f *Frontends) { f.Console.Items = desk }}, err
+}

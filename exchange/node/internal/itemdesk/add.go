@@ -1,0 +1,124 @@
+package itemdesk
+
+import (
+	"context"
+	"errors"
+	"io"
+	"maps"
+	"net/url"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/itemdraft"
+	"xinqiao/exchange/table"
+	"xinqiao/ledger"
+)
+
+func (d *Desk) listTables(ctx context.Context, w *draft) (err error) {
+	db := d.Sources.Configs()[w.Database].Database
+	if db == nil {
+		return offer.Invalid("database")
+	}
+	w.queries, err = itemdraft.Tables(ctx, db)
+	w.Tables = slices.Sorted(maps.Keys(w.queries))
+	return err
+}
+
+// survey reads a sheet or table, and checks it with the guessed mapping.
+func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
+	if w.Tables != nil && !slices.Contains(w.Tables, name) {
+		return offer.Invalid("table")
+	}
+	self := d.Party.Self
+	standing, err := d.Publisher.RuleStanding(ctx)
+	if err != nil {
+		return err
+	}
+	r := itemdraft.Request{Item: exchange.Item(string(self) + "/item-" + w.ID), Config: d.Host.Config,
+		ConfigPath: host.ConfigFile(d.Host.Config), Provider: standing.Member(self).USCC, Progress: io.Discard}
+	err = errors.Join(d.checkFiles(ctx, exchange.CatalogueItem{}), r.Book.LoadBaseline(self, standing))
+	if err != nil {
+		return err
+	}
+	r.Config.Sources = d.Sources.Configs()
+	if db := r.Config.Sources[w.Database].Database; db != nil {
+		r.Query, r.URLFile = w.queries[name], db.URLFile
+	} else {
+		r.File, r.Sheet = w.path, name
+	}
+	form, err := itemdraft.NewForm(ctx, r, w.dir)
+	if m, ok := errors.AsType[*exchange.Message](err); ok && errors.Is(err, table.ErrSheets) {
+		w.Tables, _ = m.Args[1].([]string)
+		return nil
+	} else if err != nil {
+		return err
+	}
+	w.form, w.Table, w.Purposes = form, name, r.Book.Words.Purposes
+	w.Columns, w.Answers = form.Guess()
+	_ = w.check(ctx) // the officer sees what is open on submitting the form
+	return nil
+}
+
+func (w *draft) check(ctx context.Context) error {
+	report, err := w.form.Check(ctx, w.Answers)
+	if w.Reports = nil; err == nil {
+		w.Reports = []offer.Report{describe(report, w.Database == "")}
+	}
+	return err
+}
+
+// checkFiles refuses an entry that cannot be published, or would take somebody's unpublished edits with it.
+func (d *Desk) checkFiles(ctx context.Context, entry exchange.CatalogueItem) error {
+	edited, err := d.Publisher.CheckAddition(ctx, entry)
+	if errors.Is(err, ledger.ErrFeatureDisabled) {
+		return offer.Refuse("feature", "")
+	} else if err == nil && edited {
+		return offer.Refuse("edited", "")
+	}
+	return err
+}
+
+// Prepare returns what signing a draft does. A new item needs its declarations.
+func (d *Desk) Prepare(ctx context.Context, officer, id string, declarations url.Values) (c offer.Change, err error) {
+	err = d.with(officer, id, func(w *draft) error {
+		if w.final != nil {
+			c = *w.final
+			return nil
+		} else if w.Reports == nil {
+			return offer.Refuse("unchecked", "")
+		}
+		entry, files, err := w.form.Declare(declarations)
+		if _, refused := errors.AsType[*offer.Refusal](err); refused {
+			return err
+		} else if err != nil { // it may quote the configuration
+			d.Host.Log.Warn("failed to add an item to the node's files", "err", err)
+			return offer.Refuse("edited", "")
+		}
+		c = d.change(w, entry, func(ctx context.Context) error { return d.add(ctx, w, &c, files) })
+		return d.checkFiles(ctx, entry)
+	})
+	return c, err
+}
+
+// add writes and publishes an item. If only publishing fails, the same change can be signed again.
+func (d *Desk) add(ctx context.Context, w *draft, c *offer.Change, files []fileedit.File) (err error) {
+	if w.final == nil {
+		if err = d.checkFiles(ctx, c.Entry); err == nil {
+			err = d.write(files)
+		}
+	} else if w.final != c || slices.ContainsFunc(files, fileedit.File.Overtaken) {
+		err = offer.Refuse("edited", "")
+	}
+	if err != nil {
+		return err
+	}
+	w.final = c
+	if _, err := d.Publisher.PublishCatalogue(ctx); err != nil {
+		d.Host.Log.Warn("failed to publish a signed item", "item", c.Entry.Item, "err", err)
+		return offer.Refuse("unpublished", "")
+	}
+	return d.Host.ReplicateFiles() // with the note of the export, from which the standby sees that it lacks it
+}

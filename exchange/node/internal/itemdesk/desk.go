@@ -1,0 +1,96 @@
+// Package itemdesk carries out what administrators decide in the console about their department's items: it shares a
+// new one, replaces an export, accepts a shrunken source and collects a recall's signatures.
+//
+// A draft lives in memory, and its upload in the data directory. Neither survives a restart. The node's files change
+// only in the functions that take a signature.
+package itemdesk
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"sync"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/internal/privacy/correction/recall"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/publish"
+	"xinqiao/exchange/node/internal/sources"
+	"xinqiao/exchange/source"
+)
+
+// Config is what a Desk needs. Every field is required.
+type Config struct {
+	Host      *host.Host
+	Party     *party.Party
+	Publisher *publish.Publisher
+	Sources   *sources.Set
+	Recalls   *recall.Service
+	Records   *records.DB
+}
+
+// Desk implements console.Items. It is safe for concurrent use.
+type Desk struct {
+	Config
+	statements records.Table[signing.Signed]
+	halfSigned records.Table[map[exchange.Item]halfSigned]
+	drafts     sync.Map   // an officer's ID → their *draft
+	applying   sync.Mutex // held while a signed change is carried out
+}
+
+// New returns a Desk, and deletes the uploads that an earlier process has left.
+func New(c Config) (*Desk, error) {
+	d := &Desk{Config: c}
+	d.statements = records.NewTable[signing.Signed](c.Records, "statement", records.Indefinite, records.Kept)
+	d.halfSigned = records.NewTable[map[exchange.Item]halfSigned](c.Records, "statement", records.Indefinite,
+		records.Kept)
+	return d, os.RemoveAll(sources.UploadsDir(c.Host.Config))
+}
+
+// Overview lists the department's published items. Only the report of the item detailed has findings.
+func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.Item) (o offer.Overview, err error) {
+	listed, err := d.Party.Listed(ctx)
+	if err != nil {
+		return o, err
+	}
+	reports, configs := map[exchange.Item]source.Report{}, d.Sources.Configs()
+	for _, r := range d.Sources.Reports(detailed) {
+		reports[r.Item] = r
+	}
+	waiting, err := d.waitingRecalls()
+	for _, l := range listed {
+		if r := reports[l.Item]; l.Holder == d.Party.Self {
+			export := configs[r.Source].Tables != nil
+			o.Items = append(o.Items, offer.Item{CatalogueItem: l.CatalogueItem, Report: describe(r, export),
+				Export: export, Recall: waiting[l.Item].shown})
+		}
+	}
+	o.Databases = slices.DeleteFunc(slices.Sorted(maps.Keys(configs)),
+		func(name string) bool { return configs[name].Database == nil })
+	if w, ok := d.drafts.Load(officer); ok && w.(*draft).begun.Load() {
+		o.Draft = w.(*draft).ID
+	}
+	_, o.Standby = d.Host.OtherHost()
+	return o, err
+}
+
+// Accept ends the hold on an item that still has that many rows.
+func (d *Desk) Accept(ctx context.Context, item exchange.Item, rows int, s signing.Signed) error {
+	err := d.keep(item, s)
+	if err == nil {
+		_, err = d.Sources.Accept(ctx, admin.Principal{Name: s.Signer}, admin.SourceAcceptance{Item: item, Rows: rows})
+	}
+	return err
+}
+
+// keep stores a statement before it is carried out, so that no change lacks one.
+func (d *Desk) keep(item exchange.Item, s signing.Signed) error {
+	return d.statements.Put(fmt.Appendf(nil, "item/%s/%d", item, d.Host.Clock().UnixNano()), s)
+}

@@ -1,0 +1,191 @@
+package itemdesk
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/itemdraft"
+	"xinqiao/exchange/node/internal/sources"
+	"xinqiao/ledger/durable"
+)
+
+const (
+	draftLifetime = 24 * time.Hour
+	applyTimeout  = 10 * time.Minute // publishing scans the databases again
+)
+
+// A draft is one officer's work in progress. Each has at most one.
+type draft struct {
+	officer, dir string
+	created      time.Time
+	begun        atomic.Bool
+
+	mu sync.Mutex
+	offer.Draft
+	path    string            // of the upload
+	queries map[string]string // by table
+	form    *itemdraft.Form
+	final   *offer.Change // set once it can no longer be edited
+}
+
+// Begin replaces the officer's draft. receive says where the data is, and writes it to upload if it is a file.
+func (d *Desk) Begin(ctx context.Context, officer string, receive func(upload io.Writer) (offer.Origin, error)) (
+	id string, err error) {
+	id = strings.ToLower(rand.Text()[:8])
+	w := &draft{officer: officer, dir: filepath.Join(sources.UploadsDir(d.Host.Config), id), created: d.Host.Clock()}
+	w.ID, w.path = id, filepath.Join(w.dir, "upload")
+	if old, ok := d.drafts.Swap(officer, w); ok {
+		d.discard(old.(*draft))
+	}
+	defer func() {
+		if w.begun.Store(err == nil); err != nil {
+			d.discard(w)
+		}
+	}()
+	if err := cmp.Or(os.MkdirAll(w.dir, 0o700), durable.Replace(w.path, 0o600, func(out io.Writer) (err error) {
+		w.Origin, err = receive(out)
+		return err
+	}, nil)); err != nil {
+		return "", err
+	}
+	if w.Database != "" {
+		return id, d.explain(w, d.listTables(ctx, w))
+	}
+	switch w.Sum, err = fileedit.CopyHashed(io.Discard, w.path); {
+	case err != nil:
+		return "", err
+	case w.File == "":
+		return "", offer.Invalid("file")
+	case w.AsOf.Unix() <= 0 || w.AsOf.After(d.Host.Clock()):
+		return "", offer.Invalid("as-of")
+	case w.Replaces != "":
+		return id, d.explain(w, d.checkExport(ctx, w))
+	}
+	name := "item-" + id + ".csv"
+	if strings.EqualFold(filepath.Ext(w.File), ".xlsx") {
+		name = "item-" + id + ".xlsx"
+	}
+	return id, cmp.Or(w.rename(name), d.explain(w, d.survey(ctx, w, "")))
+}
+
+// rename gives the upload the name and the time that it will have as an export.
+func (w *draft) rename(name string) error {
+	from := w.path
+	w.path = filepath.Join(w.dir, name)
+	return errors.Join(os.Rename(from, w.path), os.Chtimes(w.path, time.Time{}, w.AsOf))
+}
+
+// explain turns an error of reading the data into a refusal. That of a database goes only to the log.
+func (d *Desk) explain(w *draft, err error) error {
+	if _, refused := errors.AsType[*offer.Refusal](err); refused || err == nil {
+		return err
+	}
+	if w.Database != "" {
+		d.Host.Log.Warn("failed to read a database for a new item", "source", w.Database, "err", err)
+		return offer.Refuse("database", "")
+	} else if exchange.Is(err, exchange.Unavailable) {
+		return err
+	}
+	return &offer.Refusal{Reason: "unreadable", Detail: translateError(err)}
+}
+
+// with calls do with the officer's draft locked, if it still has that ID.
+func (d *Desk) with(officer, id string, do func(*draft) error) error {
+	if found, ok := d.drafts.Load(officer); ok && found.(*draft).ID == id {
+		w := found.(*draft)
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if w.begun.Load() {
+			return do(w)
+		}
+	}
+	return offer.Refuse("gone", "")
+}
+
+// Draft returns a draft, also beside a refusal. Answers, if any, discard it, choose its table or change its mapping.
+func (d *Desk) Draft(ctx context.Context, officer, id string, answers url.Values) (shown offer.Draft, err error) {
+	err = d.with(officer, id, func(w *draft) (err error) {
+		switch {
+		case answers.Has("discard"):
+			d.discard(w)
+		case len(answers) == 0:
+		case w.final != nil:
+			err = offer.Refuse("unpublished", "")
+		case answers.Has("table") || w.form == nil:
+			err = d.survey(ctx, w, answers.Get("table"))
+		default:
+			w.Answers, w.Reports = answers, nil
+			if err = d.checkFiles(ctx, exchange.CatalogueItem{}); err == nil { // or an error could quote them
+				err = w.check(ctx)
+			}
+		}
+		shown = w.Draft
+		return d.explain(w, err)
+	})
+	return shown, err
+}
+
+// change returns the draft as it is now, with the function that a signature releases.
+func (d *Desk) change(w *draft, entry exchange.CatalogueItem, apply func(context.Context) error) offer.Change {
+	return offer.Change{Draft: w.Draft, Entry: entry, Apply: func(ctx context.Context, s signing.Signed) error {
+		return d.with(w.officer, w.ID, func(*draft) (err error) {
+			d.applying.Lock()
+			defer d.applying.Unlock()
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), applyTimeout)
+			defer cancel()
+			if err = d.keep(entry.Item, s); err == nil {
+				err = apply(ctx)
+			}
+			if err == nil {
+				d.Host.Log.Info("item changed in the console", "item", entry.Item, "administrator", s.Signer)
+				d.discard(w)
+			}
+			return err
+		})
+	}}
+}
+
+func (d *Desk) write(files []fileedit.File) error {
+	err := fileedit.WriteAll(files, host.ConfigFile(d.Host.Config))
+	if at, ok := errors.AsType[*fs.PathError](err); ok && (os.IsPermission(at) || at.Err == syscall.EROFS) {
+		return offer.Refuse("read-only", filepath.Dir(at.Path))
+	} else if errors.Is(err, fileedit.ErrChanged) {
+		return offer.Refuse("changed", "")
+	}
+	return err
+}
+
+func (d *Desk) discard(w *draft) {
+	w.begun.Store(false)
+	d.drafts.CompareAndDelete(w.officer, w)
+	if err := os.RemoveAll(w.dir); err != nil {
+		d.Host.Log.Warn("failed to delete an upload; the next start does", "err", err)
+	}
+}
+
+// Expire discards abandoned drafts.
+func (d *Desk) Expire(context.Context) error {
+	for _, found := range d.drafts.Range {
+		if w := found.(*draft); d.Host.Clock().Sub(w.created) > draftLifetime {
+			d.discard(w)
+		}
+	}
+	return nil
+}

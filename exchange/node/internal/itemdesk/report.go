@@ -1,0 +1,75 @@
+package itemdesk
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/lang"
+	"xinqiao/exchange/source"
+)
+
+const findingsShown = 20 // of each kind
+
+var embeddedTexts = sync.OnceValues(func() (lang.Catalogue, error) {
+	return lang.LoadTranslations(source.Translations(), "i18n")
+})
+
+// translate returns a text in both languages: by its key if it has one, and otherwise as a fixed text.
+func translate(english string, key *exchange.Message) lang.Text {
+	all, _ := embeddedTexts() // the file is embedded, and tested
+	if key == nil {
+		return lang.Text{ZH: cmp.Or(all[english].ZH, english), EN: english}
+	}
+	args := slices.Clone(key.Args)
+	for i, arg := range args {
+		if err, ok := arg.(error); ok {
+			args[i] = errors.New(translateError(err).ZH)
+		}
+	}
+	return lang.Text{ZH: fmt.Errorf(cmp.Or(all[key.Key].ZH, key.Key), args...).Error(), EN: key.Error()}
+}
+
+// translateError leaves out what has been put around the first message, such as the path of an upload.
+func translateError(err error) lang.Text {
+	key, _ := errors.AsType[*exchange.Message](err)
+	for key == nil && errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	return translate(err.Error(), key)
+}
+
+// describe translates a report. It leaves out the texts that could have a database's or a service's address.
+func describe(r source.Report, export bool) offer.Report {
+	out := offer.Report{State: "ok", AsOf: r.AsOf, Rows: r.Rows,
+		Irregular: r.Repaired + r.Quarantined + r.Unidentified + r.Duplicates + r.BadCells + r.TooManyRows + r.Doubtful}
+	switch {
+	case r.Source == "":
+		out.State = "vault"
+	case r.Error != "":
+		out.State = "failed"
+	case r.Held:
+		out.State = "held"
+	case !r.Reliable() || r.Unidentified > 0 || r.Warning != "":
+		out.State = "findings"
+	}
+	for _, note := range []lang.Text{translate(r.Incomplete, r.IncompleteKey), translate(r.Warning, r.WarningKey)} {
+		if note.EN != "" && (export || note.ZH != note.EN) { // what follows a colon is for the operator
+			out.Notes = append(out.Notes,
+				lang.Text{ZH: strings.Split(note.ZH, "：")[0], EN: strings.Split(note.EN, ": ")[0]})
+		}
+	}
+	shown := map[source.FindingKind]int{}
+	for _, f := range r.Findings {
+		if shown[f.Kind]++; shown[f.Kind] <= findingsShown {
+			out.Findings = append(out.Findings, offer.Finding{Line: f.Line, Kind: string(f.Kind), Column: f.Column,
+				Cause: translate(f.Cause, f.CauseKey), Remedy: translate(f.Remedy, nil)})
+		}
+	}
+	return out
+}

@@ -1,0 +1,197 @@
+package itemdraft
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/source"
+	"xinqiao/policy/catalogue"
+)
+
+// sensitiveTitle names its groups after the categories that they suggest.
+var sensitiveTitle = regexp.MustCompile(`(?P<financial>收入|工资|余额|[账帐卡]号)|(?P<medical>病|诊断|残疾|健康)|(?P<belief>宗教)`)
+
+// A Form drafts an item without a rule from the console's forms. It is not safe for concurrent use.
+type Form struct{ d draft }
+
+// NewForm reads the request's data. scratch is a directory for personal data.
+func NewForm(ctx context.Context, r Request, scratch string) (*Form, error) {
+	f := &Form{draft{Request: r, scratch: scratch}}
+	if err := f.d.read(ctx); err != nil {
+		return nil, err
+	}
+	if len(f.d.columns) > 256 { // the form would be too large to submit
+		return nil, offer.Refuse("wide", "")
+	} else if f.d.askSubject() != nil {
+		return nil, offer.Refuse("no-identifiers", "")
+	}
+	return f, nil
+}
+
+// Guess returns the columns, and the answers that the data suggests. It leaves open whom a doubtful column is about.
+func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
+	d, answers := f.d, url.Values{}
+	for i, c := range d.columns {
+		if c.title() == "" {
+			continue
+		}
+		set := func(name string, values ...string) { answers[fmt.Sprint(name, "-", i+1)] = values }
+		shown := offer.Column{Number: i + 1, Title: c.title(), Identifiers: c.hasIdentifiers()}
+		switch {
+		case !shown.Identifiers:
+			set("shared", "yes")
+			d.fields = append(d.fields, &field{column: c,
+				CatalogueField: exchange.CatalogueField{Name: exchange.Field(strconv.Itoa(i + 1)),
+					Type: c.fieldType()}})
+		case c == d.subject && d.problems == nil, equalParty.MatchString(c.name) && !otherParty.MatchString(c.name):
+			set("role", "subject")
+		}
+		if c.coded() {
+			shown.Codes = (&field{column: c}).unmapped()
+		}
+		set("modes", "compare", "value")
+		if m := sensitiveTitle.FindStringSubmatch(c.name); m != nil {
+			set("modes", "compare")
+			set("category", sensitiveTitle.SubexpNames()[1+slices.Index(m[1:], m[0])])
+		}
+		set("label", c.title())
+		set("type", c.fieldType())
+		columns = append(columns, shown)
+	}
+	if r := d.countRepeats(); 100*r.several > listPercent*r.subjects {
+		key, most := cutColon(d.proposeRows(r))
+		answers["key"], answers["most"] = []string{key}, []string{most}
+	}
+	return columns, answers
+}
+
+// Check reads all data with a mapping.
+func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, error) {
+	d := &f.d
+	d.subjectColumns, d.fields, d.rows, d.params = subjectColumns{}, nil, nil, nil
+	if d.dateOrder = answers.Get("date-order"); checkChoices([]string{"", "dmy", "mdy"}, d.dateOrder) != nil {
+		return source.Report{}, offer.Invalid("date-order")
+	}
+	for i := range d.columns {
+		if err := d.mapColumn(i, answers); err != nil {
+			return source.Report{}, err
+		}
+	}
+	if d.subject == nil {
+		return source.Report{}, offer.Refuse("no-subject", "")
+	} else if err := d.mapRows(answers); err != nil {
+		return source.Report{}, err
+	}
+	d.startEntry()
+	if codes := strings.TrimSpace(answers.Get("issuedCodes")); codes != "" {
+		d.entry.IssuedCodes = splitList(strings.ToUpper(codes))
+	}
+	d.addFields()
+	for _, e := range catalogue.Check(d.entry) { // the declarations are still missing
+		var i int
+		if n, _ := fmt.Sscanf(e.Pointer, "/fields/%d", &i); n == 1 {
+			return source.Report{}, offer.Refuse("column", d.fields[i].column.title())
+		} else if name := strings.Split(e.Pointer, "/")[1]; name == "fields" || name == "params" ||
+			name == "issuedCodes" {
+			return source.Report{}, offer.Refuse(name, "")
+		}
+	}
+	return d.checkSource(ctx)
+}
+
+func (d *draft) mapColumn(i int, answers url.Values) error {
+	c, n := d.columns[i], fmt.Sprint("-", i+1)
+	role, shared := answers.Get("role"+n), answers.Has("shared"+n)
+	switch _, err := d.column(c.title()); {
+	case err != nil && (shared || role != ""):
+		return offer.Refuse("twice", c.title())
+	case role == "subject" && d.subject == nil && c.identifies():
+		d.subject = c
+	case role == "subject":
+		d.otherSubjects = append(d.otherSubjects, c)
+	case role == "other":
+		d.notSubjects = append(d.notSubjects, c)
+	case c.hasIdentifiers() && c.title() != "":
+		return offer.Refuse("role", c.title())
+	}
+	if !shared {
+		return nil
+	}
+	f := &field{column: c}
+	f.Name, f.Title, f.Type = defaultName(c), strings.TrimSpace(answers.Get("label"+n)), answers.Get("type"+n)
+	if usableName(f.Name) && !slices.ContainsFunc(d.fields, func(other *field) bool { return other.Name == f.Name }) {
+		f.TitleEN = englishTitle(string(f.Name))
+	} else {
+		f.Name, f.TitleEN = exchange.Field(fmt.Sprint("column_", i+1)), f.Title
+	}
+	f.Category = answers.Get("category" + n)
+	f.Sensitive, d.fields = f.Category != "", append(d.fields, f)
+	for _, name := range answers["modes"+n] {
+		mode, _ := exchange.ParseMode(name) // the catalogue's check refuses the zero value
+		f.Modes = append(f.Modes, mode)
+	}
+	switch codes := strings.TrimSpace(strings.ReplaceAll(answers.Get("codes"+n), "＝", "=")); {
+	case checkChoices([]string{"text", "code", "number", "date"}, f.Type) != nil:
+		return offer.Refuse("column", c.title())
+	case codes != "" && f.setCodes(codes) != nil:
+		return offer.Refuse("codes", c.title())
+	case f.Type == "date" && c.ambiguousDate && d.dateOrder == "":
+		return offer.Refuse("date-order", c.title())
+	}
+	return nil
+}
+
+// mapRows passes the answers about a list to the interview's own checks.
+func (d *draft) mapRows(answers url.Values) error {
+	names := map[string]string{} // by the column's number
+	for _, f := range d.fields {
+		names[strconv.Itoa(slices.Index(d.columns, f.column)+1)] = string(f.Name)
+	}
+	key := names[answers.Get("key")]
+	for _, step := range []struct {
+		field, answer string
+		accept        func(string) error
+	}{
+		{"key", key + ":" + cmp.Or(answers.Get("most"), "20"), d.setRows},
+		{"period", answers.Get("unit") + ":" + names[answers.Get("period")], d.setParams},
+		{"count", "count(" + key + ")<=" + answers.Get("count"), d.allowTotal},
+		{"sum", "sum(" + names[answers.Get("sum")] + ")>=" + answers.Get("least"), d.allowTotal},
+	} {
+		if answers.Get(step.field) != "" && step.accept(step.answer) != nil {
+			return offer.Invalid(step.field)
+		}
+	}
+	return nil
+}
+
+// Declare completes the entry that Check has accepted last, and returns the files to write. The answers are named as
+// the entry's JSON fields.
+func (f *Form) Declare(answers url.Values) (exchange.CatalogueItem, []fileedit.File, error) {
+	d, text := f.d, func(name string) string { return strings.TrimSpace(answers.Get(name)) }
+	assessment := func(kind string) *exchange.Assessment {
+		if a := (exchange.Assessment{Number: text(kind + "Assessment"), Hash: text(kind + "Sum")}); a.Number != "" {
+			return &a
+		}
+		return nil
+	}
+	e := &d.entry
+	e.Title, e.TitleEN, e.Class = text("title"), cmp.Or(text("titleEn"), text("title")), text("class")
+	e.Updated, e.Grade, e.Approval = text("updated"), text("grade"), text("approval")
+	e.Privacy, e.Risk, e.Conditions = assessment("privacy"), assessment("risk"), d.conditions(answers["conditions"])
+	e.NoStateSecret, e.NoWorkSecret = answers.Has("noStateSecret"), answers.Has("noStateSecret")
+	if problems := catalogue.Check(*e); len(problems) > 0 {
+		pointer := strings.Replace(problems[0].Pointer, "Assessment/sm3", "Report", 1)
+		return *e, nil, offer.Invalid(strings.Split(pointer, "/")[1])
+	}
+	files, err := d.files()
+	return *e, files, err
+}

@@ -1,0 +1,87 @@
+package itemdraft
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/rogpeppe/go-internal/diff"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/policy/rule"
+)
+
+// findOld finds the entry to replace. Its description need not be given again, but its declarations must.
+func (d *draft) findOld() error {
+	i := slices.IndexFunc(d.Book.Words.Items, func(c exchange.CatalogueItem) bool { return c.Item == d.Item })
+	switch {
+	case i < 0 && !d.Replace:
+		return nil
+	case i < 0:
+		return fmt.Errorf("%s is not in %s: leave out --replace", d.Item, d.Config.Catalogue)
+	case !d.Replace:
+		return fmt.Errorf("%s is already in %s: add --replace, or choose another name", d.Item, d.Config.Catalogue)
+	}
+	if d.old = d.Book.Words.Items[i]; d.old.Table != nil || d.old.Denial != nil {
+		return fmt.Errorf("%s is a delivered table or is not shared: edit it in %s", d.Item, d.Config.Catalogue)
+	}
+	d.assume("title", d.old.Title)
+	d.assume("class", d.old.Class)
+	d.assume("updated", d.old.Updated)
+	d.assume("grade", d.old.Grade)
+	return nil
+}
+
+// oldLocation returns where the item is mapped now, or the zero value.
+func (r Request) oldLocation() location {
+	for name, c := range r.Config.Sources {
+		switch {
+		case c.Tables != nil && c.Tables.Items[r.Item].About != "":
+			return location{source: name, kind: "tables", list: "items"}
+		case c.Database != nil && c.Database.Queries[r.Item].About != "":
+			return location{source: name, kind: "database", list: "queries"}
+		case c.Service != nil && c.Service.Items[r.Item].About != "":
+			return location{source: name, kind: "service", list: "items"}
+		}
+	}
+	return location{}
+}
+
+// replaceRule puts the drafted rule in the place of the item's only rule, or of the one that was drafted first. The
+// other rules stay, and must fit the new entry.
+func (d *draft) replaceRule(f fileedit.File) (fileedit.File, error) {
+	texts, restrictions, err := governance.ReadRules(d.Config.Rules)
+	if err != nil {
+		return f, err
+	}
+	ids := map[string]string{}
+	for name, text := range texts {
+		if r, err := rule.ParseRule(name, text, d.Book.Words); err == nil && r.Item == d.Item {
+			ids[name] = r.ID
+		}
+	}
+	for name, id := range ids {
+		if len(ids) == 1 || id == d.slug()+"-01" {
+			f = fileedit.File{Path: filepath.Join(d.Config.Rules, name), Old: texts[name], Content: d.ruleText(id)}
+		}
+	}
+	texts[filepath.Base(f.Path)] = f.Content
+	book := governance.RuleBook{Words: d.Book.Words, Baseline: d.Book.Baseline}
+	book.Words.Items = append(slices.DeleteFunc(slices.Clone(book.Words.Items),
+		func(c exchange.CatalogueItem) bool { return c.Item == d.Item }), d.entry)
+	return f, book.Parse(d.Config.Department, texts, restrictions)
+}
+
+// diffFile records every line that the files lose or gain.
+func (d *draft) diffFile(files []fileedit.File) (record fileedit.File) {
+	name := fmt.Sprintf("%s-v%d-%s.diff", d.slug(), d.entry.Version, d.Now.Format("20060102-150405"))
+	record.Path = filepath.Join(filepath.Dir(d.ConfigPath), "replaced", name)
+	for _, f := range files {
+		if f.Old != nil {
+			record.Content = append(record.Content, diff.Diff(f.Path, f.Old, f.Path, f.Content)...)
+		}
+	}
+	return record
+}

@@ -1,0 +1,153 @@
+package itemdraft
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source"
+)
+
+// service is an item's data behind a configured service, of which one response has been saved.
+type service struct {
+	name, record string
+	response     []byte
+	request      mapping
+	rows         []map[string]string // by path
+}
+
+func (d *draft) readResponse() (_ origin, _ []*column, err error) {
+	s := &service{}
+	if s.response, err = os.ReadFile(d.Response); err != nil {
+		return nil, nil, err
+	}
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(d.Config.Sources)),
+		func(name string) bool { return d.Config.Sources[name].Service == nil })
+	if len(names) == 0 {
+		return nil, nil, errors.New("no service is configured: add its url, none and items: {} under sources " +
+			"(xinqiao manual integrate/services)")
+	} else if len(names) == 1 {
+		d.assume("service", names[0])
+	}
+	if s.name = d.oneOf("service", names...); d.err() != nil {
+		return nil, nil, d.err()
+	}
+	if err := s.findRows(d); err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", d.Response, err)
+	}
+	s.request = mapping{pair("path", d.text("path"))}.With("body", strings.Join(d.answers["body"], ","))
+	found := map[string]bool{}
+	for _, row := range s.rows {
+		for at := range row {
+			found[strings.TrimPrefix(at, "/")] = true
+		}
+	}
+	columns := newColumns(slices.Sorted(maps.Keys(found)))
+	for _, c := range columns {
+		for _, row := range s.rows {
+			c.observe(row[pathOf(c)], d.Config.Population)
+		}
+	}
+	return s, columns, nil
+}
+
+// findRows takes the record to be the one object with an identifier, and asks if there are several.
+func (s *service) findRows(d *draft) error {
+	config, p := d.Config.Sources[s.name].Service, d.Config.Population
+	whole, err := config.Sample(s.response, "")
+	if err != nil || len(whole) == 0 {
+		return cmp.Or(err, ErrNoSubject)
+	}
+	identifiers, parents := whole[0], map[string]bool{}
+	maps.DeleteFunc(identifiers, func(_, text string) bool {
+		return normalize.FindIDs(exchange.Person, text, p) == nil &&
+			normalize.FindIDs(exchange.Organisation, text, p) == nil
+	})
+	for at := range identifiers {
+		parents[strings.TrimSuffix(path.Dir(at), "/*")] = true
+	}
+	choices := slices.Sorted(maps.Keys(parents))
+	if len(choices) == 0 {
+		return ErrNoSubject
+	} else if len(choices) == 1 {
+		d.assume("record", choices[0])
+	}
+	d.ask("record", "with identifiers: "+strings.Join(choices, ", "), func(answer string) (err error) {
+		s.record = strings.TrimSuffix(answer, "/")
+		s.rows, err = config.Sample(s.response, s.record)
+		return err
+	})
+	for _, row := range s.rows {
+		for at, id := range identifiers {
+			if !strings.HasPrefix(at, s.record+"/") {
+				row["$"+at] = id
+			}
+		}
+	}
+	return d.err()
+}
+
+// askPaging keeps the first page of a list from passing for all of it.
+func (s *service) askPaging(d *draft) {
+	if d.rows == nil && !d.given("total") {
+		return
+	}
+	if total := d.text("total"); total != "none" {
+		s.request = append(s.request, pair("paging", mapping{pair("total", total)}))
+	}
+}
+
+func pathOf(c *column) string {
+	if strings.HasPrefix(c.name, "$/") {
+		return c.name
+	}
+	return "/" + c.name
+}
+
+func (s *service) format() string { return "database" }
+func (s *service) location() location {
+	return location{source: s.name, kind: "service", list: "items"}
+}
+func (s *service) files() []fileedit.File { return nil }
+
+func (s *service) mapping(d *draft) mapping {
+	var fields mapping
+	var optional, ignored []string
+	used := d.subjects()
+	for _, f := range d.fields {
+		at := pathOf(f.column)
+		fields, used = append(fields, pair(string(f.Name), at)), append(used, f.column)
+		if slices.ContainsFunc(s.rows, func(row map[string]string) bool { _, has := row[at]; return !has }) {
+			optional = append(optional, string(f.Name))
+		}
+	}
+	for _, c := range d.columns {
+		if !slices.Contains(used, c) && pathOf(c)[0] == '/' {
+			ignored = append(ignored, pathOf(c))
+		}
+	}
+	return slices.Concat(s.request.With("record", s.record).With("subject", pathOf(d.subject)), d.settings(pathOf),
+		mapping{pair("fields", fields), pair("optional", optional), pair("ignore", ignored)})
+}
+
+// check maps the saved response. It sends nothing.
+func (s *service) check(ctx context.Context, d *draft, c source.Config) (source.Report, error) {
+	c.Service.Items = map[exchange.Item]source.Question{d.Item: c.Service.Items[d.Item]}
+	office := source.Office{Items: []exchange.CatalogueItem{d.entry}, Clock: time.Now, Population: d.Config.Population}
+	trial, err := source.Try(ctx, map[string]source.Config{s.name: c}, office,
+		source.TrialRequest{Item: d.Item, Response: s.response})
+	if err == nil && trial.Outcome != source.TrialRecord {
+		err = errors.New(cmp.Or(trial.Error, `the service's none reads this response as "no record"`))
+	}
+	return source.Report{Source: s.name, Item: d.Item}, err
+}
