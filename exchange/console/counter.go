@@ -25,7 +25,6 @@ const counterPath = "/console/counter"
 type Counter interface {
 	Desk(ctx context.Context, clerk exchange.Operator, l lang.Language) (casework.Desk, error)
 	Definitions(ctx context.Context) ([]matter.Definition, error)
-	OperatorName(o exchange.Operator) string
 	// WriteCopy writes the annotated copy of a file in a response to system.
 	WriteCopy(ctx context.Context, system, id string, field exchange.Field, open func(size int64) io.Writer) error
 }
@@ -133,10 +132,10 @@ func (c counter) explain(err error, names ...string) error {
 
 // Signer returns what people call an officer.
 func (f frame) Signer(officer string) string {
-	if f.Role != signing.Clerk || f.console.cfg.Counter == nil {
+	if f.Role != signing.Clerk {
 		return officer
 	}
-	return f.console.cfg.Counter.OperatorName(signing.OperatorOf(officer))
+	return f.OperatorName("", signing.OperatorOf(officer))
 }
 
 // Local returns a text of a matter's definition.

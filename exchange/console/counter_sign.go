@@ -18,7 +18,7 @@ func (c counter) colleagues(field string) ([]option, error) {
 	tickets, err := c.desk.Colleagues(c.r.Context(), field == "supervisor")
 	list := []option{{"", c.text(c.r, "counter.choose")}}
 	for _, t := range tickets {
-		list = append(list, option{string(t.Operator), c.cfg.Counter.OperatorName(t.Operator)})
+		list = append(list, option{string(t.Operator), c.frame(c.r).OperatorName("", t.Operator)})
 	}
 	return list, err
 }

@@ -29,7 +29,7 @@ const (
 func (w world) enrolClerks() {
 	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Renshe} {
 		site, entries := w.Site(dept), "\noperators:\n"
-		for _, c := range [][2]string{{firstClerk, "case_handler"}, {secondClerk, "case_handler"},
+		for _, c := range [][2]string{{firstClerk, "case_handler, name: 王敏"}, {secondClerk, "case_handler, name: 赵磊"},
 			{chiefClerk, "supervisor"}, {townClerk, "case_handler, unit: east-town"},
 			{townWitness, "reviewer, unit: east-town"}} {
 			keys := must(keyring.CreateWithCost(w.clerkKey(dept, c[0]), []byte(c[0]), gm.Emmansun(),

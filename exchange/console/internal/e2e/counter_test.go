@@ -241,6 +241,12 @@ func counterInquiry(w workbench) {
 	b.fill("#number", demo.Widow().ID)
 	b.fill("#witness", secondClerk)
 	b.click("#submit")
+	w.s.press("#sign")
+	b.until(`document.querySelector("h1").textContent.includes("等待赵磊")`)
+	b.pause()
+	b.click("#cancel")
+	b.wants("王敏")
+	b.click("#submit") // the form is as it was
 	w.signInTurn(demo.Renshe, []string{firstClerk, secondClerk}, "当面核对", demo.Widow().ID)
 	link := eval[string](b, `document.querySelector("#portal").href`)
 	b.open(link)

@@ -29,7 +29,7 @@ func NewCasework(b Base, core Core, privacy Privacy) Casework {
 		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
 		Mount: func(f *Frontends) {
 			f.API.Matters, f.API.Cases = matters, service
-			f.Console.Counter = counter{service, matters, f.API.Files, b}
+			f.Console.Counter = counter{service, matters, f.API.Files}
 			f.Peer.Joint = service
 			admin.PublishMatters().Handle(f.Admin, NoInput(b.Publisher.PublishMatters))
 			admin.ReviewMatters().Handle(f.Admin, anyCaller(matters.Review))
@@ -43,11 +43,7 @@ type counter struct {
 	*casework.Service
 	*definition.Registry
 	files api.Files
-	base  Base
 }
-
-// OperatorName implements console.Counter.
-func (c counter) OperatorName(o exchange.Operator) string { return string(o) }
 
 // WriteCopy implements console.Counter.
 func (c counter) WriteCopy(ctx context.Context, system, id string, field exchange.Field,
