@@ -68,7 +68,7 @@ for d in minzheng zhujian gongan; do on $d join --from $d.reply --admin-keys $d-
 	}
 	raft, peer := ports.Addrs[9], ports.Addrs[10]
 	ok(strings.NewReplacer("10.1.0.25:7443", raft, "10.1.0.25:7444", peer, "10.1.0.25", at(3),
-		"/etc/xinqiao/", "minzheng/", "/etc/xinqiao", "second", "systemctl restart xinqiao", "",
+		"/etc/xinqiao/", "minzheng/", "/etc/xinqiao", "second",
 		"systemctl enable --now xinqiao", "start second").Replace(setup),
 		"private keys", "--standby-peer "+peer, "host 2: raft "+raft)
 	await("on second status", "ready to take over This host 2, standby, paired")
