@@ -105,7 +105,11 @@ func (sh *sheet) addConsent(w notice.SheetWriter, r *record, b *basis, retain st
 		}
 	}
 	l := line{Kind: cases.MainLine, Provider: b.Provider, Recipient: b.Grantee, Basis: b.ID}
-	sh.addLine(l, w.Main(scope, retain, r.optional(b)), &main)
+	text := w.Main(scope, retain)
+	if r.optional(b) {
+		text = w.Optional() + text
+	}
+	sh.addLine(l, text, &main)
 	if len(second.Views) > 0 {
 		l.Kind, scope.Views = cases.SensitiveLine, second.Views
 		sh.addLine(l, w.Sensitive(scope), &second)

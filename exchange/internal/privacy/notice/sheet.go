@@ -100,18 +100,17 @@ func (w SheetWriter) Header(name string, s exchange.Subject) string {
 }
 
 // Main returns the text of the line that consents to r.
-func (w SheetWriter) Main(r authority.Record, retain string, optional bool) string {
-	form := w.form.Main
-	if optional {
-		form = w.form.Optional + form
-	}
+func (w SheetWriter) Main(r authority.Record, retain string) string {
 	purposes := make([]string, len(r.Purposes))
 	for i, code := range r.Purposes {
 		purposes[i] = w.term(w.words.Purposes, string(code))
 	}
-	return w.record(form, r, "purposes", strings.Join(purposes, w.Comma), "reads", fmt.Sprint(r.Use.MaxReads),
+	return w.record(w.form.Main, r, "purposes", strings.Join(purposes, w.Comma), "reads", fmt.Sprint(r.Use.MaxReads),
 		"retain", w.span(retain))
 }
+
+// Optional returns the text that precedes the main line of an optional need.
+func (w SheetWriter) Optional() string { return w.form.Optional }
 
 // Sensitive returns the text of the line that consents to r, which has only the sensitive views.
 func (w SheetWriter) Sensitive(r authority.Record) string { return w.record(w.form.Sensitive, r) }
