@@ -40,6 +40,11 @@ const Cases = 24
 // than most tests take to run.
 func Bootstrap(t testing.TB) *demo.Network {
 	t.Helper()
+	return bootstrap(t, len(demo.Departments()))
+}
+
+func bootstrap(t testing.TB, members int) *demo.Network {
+	t.Helper()
 	dir, err := os.MkdirTemp("", "xq") // t.TempDir can be too long for the path of the admin socket
 	check(t, err)
 	t.Cleanup(func() { check(t, os.RemoveAll(dir)) })
@@ -52,7 +57,7 @@ func Bootstrap(t testing.TB) *demo.Network {
 		consent, _ := people.Subsidy(i)
 		subjects = append(subjects, consent.Subject)
 	}
-	n, err := demo.SetupFor(dir, "auto", time.Now(), people.Only(subjects...))
+	n, err := demo.SetupCity(dir, "auto", time.Now(), people.Only(subjects...), members, len(demo.Departments()))
 	check(t, err)
 	t.Cleanup(func() { check(t, n.Close()) })
 	return n
@@ -109,6 +114,12 @@ func New(t testing.TB) *Cluster {
 func NewTLS13(t testing.TB) *Cluster {
 	t.Helper()
 	return newCluster(t, BootstrapTLS13(t))
+}
+
+// NewCity is New with more members. The demo's six come first, and are the witnesses.
+func NewCity(t testing.TB, members int) *Cluster {
+	t.Helper()
+	return newCluster(t, bootstrap(t, members))
 }
 
 func newCluster(t testing.TB, n *demo.Network) *Cluster {
