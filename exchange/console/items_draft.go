@@ -32,8 +32,9 @@ func (c *console) newItemPage(w http.ResponseWriter, r *http.Request) error {
 				_, err = io.Copy(upload, part)
 				return err
 			})
+			o.Code = exchange.Item(strings.TrimSpace(r.PostForm.Get("code-1") + r.PostForm.Get("code-2")))
 			if o.File == "" {
-				return offer.Origin{Database: r.PostForm.Get("database")}, err
+				return offer.Origin{Database: r.PostForm.Get("database"), Code: o.Code}, err
 			}
 			o.AsOf, o.Replaces = postedTime(r, "as-of"), exchange.Item(replaces)
 			return o, err
@@ -53,6 +54,12 @@ func (frame) Plain(values []string) (list []option) {
 		list = append(list, option{value, value})
 	}
 	return list
+}
+
+// Labelled returns the field with another label.
+func (f formField) Labelled(label string) formField {
+	f.Label = label
+	return f
 }
 
 // Numbered is Field for the n-th row of a table.
@@ -159,6 +166,9 @@ func (f frame) itemChange(c offer.Change) signing.Statement {
 		}
 		if c.Answers.Has("shared" + n) {
 			line := fmt.Sprint(column.Title, " → ", fields[0].Title, " · ", f.FieldTerms(e, fields[0]))
+			if c.Answers.Get("name"+n) != "" {
+				line += " · " + string(fields[0].Name)
+			}
 			data, fields = append(data, "column", strings.TrimSpace(line+" "+c.Answers.Get("codes"+n))), fields[1:]
 		}
 	}

@@ -199,7 +199,6 @@ func (w workbench) counterGuards(address, download string) {
 // counterSteps handles a matter in two steps, whose request the holder denies.
 func counterSteps(w workbench) {
 	const code = "000723009000"
-	w.publishMatterFor(code, "租房补贴", "civil/not-uploaded", "amount")
 	w.WriteMatter(w.t, demo.Zhujian, code+".yaml", "matter: "+code+`
 lead: zhujian
 purpose: housing-eligibility

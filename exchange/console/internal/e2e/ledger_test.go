@@ -117,7 +117,7 @@ func (b *tab) searchFor(text string) {
 
 func (tr traffic) today(b *tab) {
 	b.open("/console/")
-	b.wants("运行正常")
+	b.wants("本节点可用")
 	b.followCounts(".totals a")
 	if got := b.followCounts(".chart:last-child .plot a"); got != 14 {
 		b.t.Errorf("the chart of 30 days has %d accesses, want 14", got)

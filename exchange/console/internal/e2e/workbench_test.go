@@ -35,6 +35,8 @@ func TestWorkbench(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
 	w := workbench{newWorldAfter(t, world.enrolClerks), b, openSigner(b)}
+	w.publishMatterFor(subsidyMatter, "租房补贴", reliefItem, "amount")
+	w.job("from nothing", shareFromNothing)
 	w.job("counter family", counterFamily)
 	w.job("counter steps", counterSteps)
 	w.job("counter inquiry", counterInquiry)

@@ -58,6 +58,7 @@ type Recall struct {
 type Origin struct {
 	Database, File string
 	AsOf           time.Time     // of the file's data
+	Code           exchange.Item // of a new item; empty to have one made up
 	Replaces       exchange.Item // whose export the file is; empty for a new item
 }
 

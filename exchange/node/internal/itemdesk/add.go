@@ -1,6 +1,7 @@
 package itemdesk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/node/internal/fileedit"
 	"xinqiao/exchange/node/internal/host"
@@ -37,7 +39,7 @@ func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
 	if err != nil {
 		return err
 	}
-	r := itemdraft.Request{Item: exchange.Item(string(self) + "/item-" + w.ID), Config: d.Host.Config,
+	r := itemdraft.Request{Item: cmp.Or(w.Code, exchange.Item(string(self)+"/item-"+w.ID)), Config: d.Host.Config,
 		ConfigPath: host.ConfigFile(d.Host.Config), Provider: standing.Member(self).USCC, Progress: io.Discard}
 	err = errors.Join(d.checkFiles(ctx, exchange.CatalogueItem{}), r.Book.LoadBaseline(self, standing))
 	if err != nil {
@@ -77,6 +79,16 @@ func (d *Desk) checkFiles(ctx context.Context, entry exchange.CatalogueItem) err
 		return offer.Refuse("feature", "")
 	} else if err == nil && edited {
 		return offer.Refuse("edited", "")
+	}
+	return cmp.Or(err, d.checkCode(ctx, entry.Item))
+}
+
+// checkCode refuses a code that is malformed or taken. It may be empty.
+func (d *Desk) checkCode(ctx context.Context, code exchange.Item) error {
+	listed, err := d.Party.Listed(ctx)
+	taken := func(l grounds.Listed) bool { return l.Holder == d.Party.Self && l.Item == code }
+	if code != "" && (!code.Valid() || code.Class() == exchange.DepositClass || slices.ContainsFunc(listed, taken)) {
+		return offer.Invalid("code")
 	}
 	return err
 }

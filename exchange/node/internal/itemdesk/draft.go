@@ -65,6 +65,9 @@ func (d *Desk) Begin(ctx context.Context, officer string, receive func(upload io
 	}, nil)); err != nil {
 		return "", err
 	}
+	if err := d.checkCode(ctx, w.Code); err != nil {
+		return "", err
+	}
 	if w.Database != "" {
 		return id, d.explain(w, d.listTables(ctx, w))
 	}

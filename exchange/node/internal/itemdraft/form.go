@@ -127,9 +127,13 @@ func (d *draft) mapColumn(i int, answers url.Values) error {
 		return nil
 	}
 	f := &field{column: c}
-	f.Name, f.Title, f.Type = defaultName(c), strings.TrimSpace(answers.Get("label"+n)), answers.Get("type"+n)
+	named := exchange.Field(strings.TrimSpace(answers.Get("name" + n)))
+	f.Name = cmp.Or(named, defaultName(c))
+	f.Title, f.Type = strings.TrimSpace(answers.Get("label"+n)), answers.Get("type"+n)
 	if usableName(f.Name) && !slices.ContainsFunc(d.fields, func(other *field) bool { return other.Name == f.Name }) {
 		f.TitleEN = englishTitle(string(f.Name))
+	} else if named != "" {
+		return offer.Refuse("name", c.title())
 	} else {
 		f.Name, f.TitleEN = exchange.Field(fmt.Sprint("column_", i+1)), f.Title
 	}
