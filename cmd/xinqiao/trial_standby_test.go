@@ -81,6 +81,11 @@ func TestTrialTakeover(t *testing.T) {
 	sh.expect("grep -q civil/marriage proxied; grep -q civil/marriage direct;" + kill)
 	writeFile(t, filepath.Join(sh.dir, "later.csv"), "证件号,类别\n990102198808080037,低保\n")
 	sh.expect(add + "my/later --file later.csv; xinqiao trial share my/later")
+	writeFile(t, filepath.Join(sh.dir, "later.yaml"), `{matter: "000799002000", lead: requester, purpose: relief,
+  title: {zh: 救助, en: Relief}, parties: [{role: applicant, title: {zh: 申请人, en: Applicant}}],
+  needs: [{id: kind, title: {zh: 类别, en: Kind}, parties: [applicant], type: relief, origin: exchange,
+    holder: holder, item: my/later, views: {column_2: value}, basis: consent}]}`)
+	sh.expect("xinqiao trial matter later.yaml", "Published")
 
 	sh.expect("xinqiao trial stop; xinqiao trial start", "active host is xinqiao-trial/holder-2/node.yaml")
 	sh.expect("xinqiao standby switch --config xinqiao-trial/holder-2/node.yaml")

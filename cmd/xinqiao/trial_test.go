@@ -87,6 +87,7 @@ func TestTrial(t *testing.T) {
 	sh.expect("!xinqiao trial ask civil/marriag 990102199001010022", "items are: civil/marriage")
 
 	sh.holdAndRecall()
+	sh.ownMatter()
 
 	// The check characters are valid, but the district does not exist.
 	const person, company = "990102198808080036", "91990100MA1A00022M"

@@ -40,7 +40,7 @@ func (c *console) rulesArea() area {
 // A ruleCard is a rule or a restriction in plain language.
 type ruleCard struct {
 	ID, Title, State string
-	Lines            []ruleLine
+	Lines, Limits    []ruleLine
 }
 
 // A ruleLine is one statement of a rule. Op is added or removed in a comparison.
@@ -64,7 +64,11 @@ func (c *console) rulesPage(w http.ResponseWriter, r *http.Request) error {
 	f := c.frame(r)
 	book.Rules, v.Pager = listPage(r, book.Rules)
 	for _, each := range book.Rules {
-		v.Rules = append(v.Rules, f.ruleCard(each, book.Words))
+		card := f.ruleCard(each, book.Words)
+		if i := slices.IndexFunc(card.Lines, func(l ruleLine) bool { return l.Label == f.T("rules.limit") }); i >= 0 {
+			card.Lines, card.Limits = card.Lines[:i], card.Lines[i:] // the list folds them
+		}
+		v.Rules = append(v.Rules, card)
 	}
 	for _, limit := range book.Restrictions.Limit {
 		v.Restrictions = append(v.Restrictions, f.restrictionCard(limit, book.Words))

@@ -21,6 +21,8 @@ type Facts struct {
 	Restrictions map[exchange.Dept]*policy.Restrictions
 	Grants       map[Pair][]policy.Grant
 	Published    []Definition // by all departments
+	// Staff has the roles of the lead's operators. If it is nil, the roster is not checked.
+	Staff map[exchange.Operator][]exchange.Role
 }
 
 // A Pair is the two departments of a request.
@@ -76,6 +78,7 @@ func Review(files []File, facts Facts) []Finding {
 	for _, f := range files {
 		r := review{file: f, facts: facts}
 		r.codes()
+		r.roles()
 		for _, n := range f.Needs {
 			r.need(n)
 		}
@@ -212,9 +215,14 @@ func (r *review) request(n Need, holder exchange.Dept) {
 	if len(r.findings) > before {
 		return
 	}
-	if reasons := r.denial(n, item); len(reasons) > 0 {
+	roles := r.staffedRoles()
+	staffed := slices.DeleteFunc(slices.Clone(r.facts.Baseline.Roles),
+		func(t policy.Term) bool { return !slices.Contains(roles, exchange.Role(t.Code)) })
+	if reasons := r.denial(n, item, r.facts.Baseline.Roles); len(reasons) > 0 {
 		f := r.add(Gap, n.ID, "%s would deny %s to %s", holder, n.Item, requester)
 		f.Holder, f.Reasons = holder, reasons
+	} else if r.facts.Staff != nil && requester == r.file.Lead && (len(staffed) == 0 || r.denial(n, item, staffed) != nil) {
+		r.add(Gap, n.ID, "nobody on the roster has a role that may request %s from %s: see xinqiao roster", n.Item, holder)
 	}
 }
 

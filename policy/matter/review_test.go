@@ -53,6 +53,15 @@ func TestReview(t *testing.T) {
 			f.Needs[1].Exception = &matter.Exception{Reason: "补录", Until: until}
 		}
 	}
+	staff := func(roles ...exchange.Role) func(*matter.File, *matter.Facts) {
+		return func(f *matter.File, w *matter.Facts) {
+			f.Parties[1].Title.ZH, w.Staff = "子女", map[exchange.Operator][]exchange.Role{}
+			w.Baseline.Roles = append(w.Baseline.Roles, policy.Term{Code: "supervisor"})
+			for _, role := range roles {
+				w.Staff[exchange.Operator(role)] = []exchange.Role{role}
+			}
+		}
+	}
 	for name, c := range map[string]struct {
 		change func(*matter.File, *matter.Facts)
 		want   string // the severity and a part of the only finding
@@ -67,6 +76,12 @@ func TestReview(t *testing.T) {
 		"the day after it":        {excepted("2026-11-30"), "refused: the exception ended"},
 		"another type than the item's": {func(f *matter.File, _ *matter.Facts) { f.Needs[0].Type = "photo" },
 			"refused: is of material type household-register"},
+		"a child": {func(f *matter.File, _ *matter.Facts) { f.Parties[1].Role = "child" },
+			"gap: the baseline has no role supervisor"},
+		"a full roster":   {staff("handler", "supervisor"), ""},
+		"no supervisor":   {staff("handler", "clerk"), "gap: the roster has no supervisor"},
+		"no handler":      {staff("clerk", "supervisor"), "gap: nobody on the roster has a role"},
+		"an unknown role": {staff("handler", "supervisor", "typist"), `note: has no role "typist"`},
 		"no such member": {func(_ *matter.File, w *matter.Facts) { w.Members = w.Members[1:] },
 			"refused: not a member"},
 		"no such item": {func(_ *matter.File, w *matter.Facts) { w.Catalogue = nil }, "gap: has no item"},

@@ -8,15 +8,15 @@ import (
 )
 
 // denial returns the reasons with which the item's holder would deny the need, or none. It runs the real evaluator
-// for every role and grant, and keeps the outcome with the fewest reasons.
-func (r *review) denial(n Need, item exchange.CatalogueItem) []exchange.Reason {
+// for each of the roles and every grant, and keeps the outcome with the fewest reasons.
+func (r *review) denial(n Need, item exchange.CatalogueItem, roles []policy.Term) []exchange.Reason {
 	f := r.idealRequest(n, item)
 	grants := r.facts.Grants[Pair{Holder: f.Holder, Requester: f.Requester}]
 	if len(grants) == 0 {
 		grants = []policy.Grant{{}}
 	}
 	var fewest []exchange.Reason
-	for _, role := range r.facts.Baseline.Roles {
+	for _, role := range roles {
 		for _, f.Grant = range grants {
 			f.Role = exchange.Role(role.Code)
 			reasons := policy.Decide(f).Reasons

@@ -23,18 +23,23 @@ func (t Trial) Grant(ctx context.Context, active exchange.Dept, item exchange.It
 	}
 	now := time.Now().Truncate(time.Second)
 	wanted, err := json.Marshal(map[string]any{"provider": Holder, "item": item, "views": specs,
-		"purposes": []string{purpose}, "scenario": "试用", "basis": "政务数据共享条例 第二十条",
+		"purposes": []string{Purpose}, "scenario": "试用", "basis": "政务数据共享条例 第二十条",
 		"from": now.Add(-time.Hour), "to": now.AddDate(1, 0, 0)})
 	if err != nil {
 		return err
 	}
+	return t.Provide(ctx, active, Requester, wanted)
+}
+
+// Provide sends a department's share request, and has the holder approve and provide it on its active host.
+func (t Trial) Provide(ctx context.Context, active, requester exchange.Dept, wanted []byte) error {
 	if err := os.WriteFile(t.Path("wanted.yaml"), wanted, 0o600); err != nil {
 		return err
 	}
-	if err := t.sync(ctx); err != nil {
+	if err := t.Sync(ctx, requester); err != nil {
 		return err
 	}
-	out, err := t.Run(ctx, "", "share", "request", "--document", "TRIAL-1", "--config", t.Config(Requester),
+	out, err := t.Run(ctx, "", "share", "request", "--document", "TRIAL-1", "--config", t.Config(requester),
 		"-o", "json", "--", t.Path("wanted.yaml"))
 	if err != nil {
 		return err
@@ -43,7 +48,7 @@ func (t Trial) Grant(ctx context.Context, active exchange.Dept, item exchange.It
 	if err := json.Unmarshal(out, &request); err != nil {
 		return fmt.Errorf("decode the share request: %w", err)
 	}
-	if err := t.sync(ctx); err != nil {
+	if err := t.Sync(ctx, requester); err != nil {
 		return err
 	}
 	err = t.runAll(ctx,
@@ -52,7 +57,7 @@ func (t Trial) Grant(ctx context.Context, active exchange.Dept, item exchange.It
 	if err != nil {
 		return err
 	}
-	return t.sync(ctx)
+	return t.Sync(ctx, requester)
 }
 
 func viewSpec(v exchange.View) string {
@@ -63,13 +68,13 @@ func viewSpec(v exchange.View) string {
 // xinqiao ask, also if the request was denied.
 func (t Trial) Ask(ctx context.Context, item exchange.Item, views []exchange.View, params exchange.Params,
 	s exchange.Subject) ([]byte, error) {
-	client, err := t.clientFlags()
+	client, err := t.ClientFlags()
 	if err != nil {
 		return nil, err
 	}
 	number := "TRIAL-" + rand.Text()[:8]
 	register := []string{"consent", "register", "--provider", string(Holder), "--subject-file", "-",
-		"--matter", matter, "--purpose", purpose, "--case", number, "--officer", "op-1", "--officer", "op-2",
+		"--matter", matter, "--purpose", Purpose, "--case", number, "--officer", "op-1", "--officer", "op-2",
 		"--evidence", t.Placeholder(), "--get", "id"}
 	if s.Kind == exchange.Organisation {
 		if err := t.writeRepresentative(t.Path("form.json")); err != nil {
@@ -90,7 +95,7 @@ func (t Trial) Ask(ctx context.Context, item exchange.Item, views []exchange.Vie
 		return nil, err
 	}
 	request, err := json.Marshal(map[string]any{"holder": Holder, "item": item, "fields": views,
-		"subject": map[string]any{"kind": s.Kind, "id": s.ID}, "purpose": purpose, "matter": matter, "case": number,
+		"subject": map[string]any{"kind": s.Kind, "id": s.ID}, "purpose": Purpose, "matter": matter, "case": number,
 		"operator": "op-1", "authority": strings.TrimSpace(string(consent))})
 	if err != nil {
 		return nil, err
@@ -117,7 +122,7 @@ func (t Trial) writeRepresentative(path string) error {
 
 // Export writes the evidence for the output of Ask, and returns its path.
 func (t Trial) Export(ctx context.Context, answer []byte) (string, error) {
-	client, err := t.clientFlags()
+	client, err := t.ClientFlags()
 	if err != nil {
 		return "", err
 	}
@@ -130,8 +135,8 @@ func (t Trial) Export(ctx context.Context, answer []byte) (string, error) {
 	return evidence, err
 }
 
-// clientFlags returns the flags with which a command calls the requester's API.
-func (t Trial) clientFlags() ([]string, error) {
+// ClientFlags returns the flags with which a command calls the requester's API.
+func (t Trial) ClientFlags() ([]string, error) {
 	url, err := t.URL(Requester)
 	return []string{"--node", url, "--ca", t.Path("ca", "web-ca.pem"),
 		"--token-file", t.Path(string(Requester), "trial.token")}, err

@@ -156,14 +156,14 @@ func (t Trial) ready(ctx context.Context, host exchange.Dept) error {
 	return err
 }
 
-// sync waits until the holder and the requester have each verified what the other has.
-func (t Trial) sync(ctx context.Context) error {
+// Sync waits until the holder and the requester have each verified what the other has.
+func (t Trial) Sync(ctx context.Context, more ...exchange.Dept) error {
 	holder, err := t.ActiveHolder(ctx)
 	if err != nil {
 		return err
 	}
 	var target uint64
-	for _, dept := range []exchange.Dept{holder, Requester, holder} {
+	for _, dept := range slices.Concat([]exchange.Dept{holder, Requester}, more, []exchange.Dept{holder}) {
 		cfg, err := node.Load(t.Config(dept))
 		if err != nil {
 			return err

@@ -41,15 +41,7 @@ func (t Trial) AddStandby(ctx context.Context, exe string) error {
 	}
 	defer ports.Close()
 	at := node.Listen{Raft: ports.Addrs[0], Peer: ports.Addrs[1], Web: ports.Addrs[2], Portal: ports.Addrs[3]}
-	standing, order := t.Path("authority", "standing.json"), t.Path("authority", "order.xq")
-	members, err := t.Run(ctx, "", "member", "list", "--config", t.Config(Holder), "-o", "json")
-	if err := errors.Join(err, os.WriteFile(standing, members, 0o600)); err != nil {
-		return err
-	}
-	if err := t.runAll(ctx, []string{"member", "set", string(Holder), "--standing", standing, "--out", order,
-		"--standby-raft", at.Raft, "--standby-peer", at.Peer,
-		"--keyring", t.Path("authority", "keys.xq"), "--passphrase-file", t.Path("authority", "passphrase")},
-		[]string{"member", "submit", "--config", t.Config(Holder), "--", order}); err != nil {
+	if err := t.Order(ctx, "member", "set", string(Holder), "--standby-raft", at.Raft, "--standby-peer", at.Peer); err != nil {
 		return err
 	}
 	if _, err := node.SeedStandby(t.Config(Holder), t.Path(string(SecondHost)), at, node.Listen{}); err != nil {

@@ -31,16 +31,16 @@ var (
 	ErrOccupied = errors.New("the directory is not empty and is not a trial")
 )
 
-// The only purpose and matter of the baseline.
+// The purpose and matter that the baseline starts with.
 const (
-	purpose = "trial"
+	Purpose = "trial"
 	matter  = "000000000001"
 )
 
 const baseline = `baseline: trial-baseline-01
 profile: cn
 purposes:
-  - {code: ` + purpose + `, zh: 试用, en: Trial}
+  - {code: ` + Purpose + `, zh: 试用, en: Trial}
 matters:
   - {code: "` + matter + `", zh: 试用事项, en: Trial matter}
 roles:
@@ -153,4 +153,19 @@ func (t Trial) runAll(ctx context.Context, commands ...[]string) error {
 		}
 	}
 	return nil
+}
+
+// Order signs a change with a command of the sharing authority, and submits it.
+func (t Trial) Order(ctx context.Context, command ...string) error {
+	standing, order := t.Path("authority", "standing.json"), t.Path("authority", "order.xq")
+	members, err := t.Run(ctx, "", "member", "list", "--config", t.Config(Requester), "-o", "json")
+	if err := errors.Join(err, os.WriteFile(standing, members, 0o600), os.RemoveAll(order)); err != nil {
+		return err
+	}
+	if err := t.runAll(ctx, append(command, "--standing", standing, "--out", order,
+		"--keyring", t.Path("authority", "keys.xq"), "--passphrase-file", t.Path("authority", "passphrase")),
+		[]string{"member", "submit", "--config", t.Config(Requester), "--", order}); err != nil {
+		return err
+	}
+	return t.Sync(ctx)
 }

@@ -38,7 +38,12 @@ func (r *Registry) facts(v *ledger.View) (matter.Facts, error) {
 	}
 	facts := matter.Facts{At: v.Now(), Baseline: *words.Baseline, Published: r.InForce(v),
 		Rules: map[exchange.Dept][]policy.Rule{}, Restrictions: map[exchange.Dept]*policy.Restrictions{},
-		Grants: map[matter.Pair][]policy.Grant{}}
+		Grants: map[matter.Pair][]policy.Grant{}, Staff: map[exchange.Operator][]exchange.Role{}}
+	for _, t := range r.party.Roster() {
+		if serves, _ := r.party.Reader.Serves(v, r.party.Self, t); serves {
+			facts.Staff[t.Operator] = append(facts.Staff[t.Operator], t.Role)
+		}
+	}
 	for _, m := range v.All(ledger.FactMember) {
 		if !m.In(v.Now()) {
 			continue

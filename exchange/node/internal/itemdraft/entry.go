@@ -127,8 +127,8 @@ func sm3(data []byte) string {
 	return fmt.Sprintf("%x", sum[:])
 }
 
-// putEntry adds or replaces an entry in the text of a catalogue, and keeps the comments and layout around it.
-func putEntry(text []byte, entry exchange.CatalogueItem) ([]byte, error) {
+// PutEntry adds or replaces an entry in the text of a catalogue, and keeps the comments and layout around it.
+func PutEntry(text []byte, entry exchange.CatalogueItem) ([]byte, error) {
 	var code []byte // text with comment lines blanked, so that offsets agree
 	for line := range bytes.Lines(text) {
 		if bytes.HasPrefix(bytes.TrimSpace(exchange.Typed(line)), []byte("//")) {

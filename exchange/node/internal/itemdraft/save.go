@@ -22,7 +22,7 @@ import (
 func (d *draft) files() ([]fileedit.File, error) {
 	config, configErr := fileedit.Edit(d.ConfigPath, d.insertMapping)
 	entries, err := fileedit.Edit(d.Config.Catalogue,
-		func(old []byte) ([]byte, error) { return putEntry(old, d.entry) })
+		func(old []byte) ([]byte, error) { return PutEntry(old, d.entry) })
 	return slices.Concat(d.origin.files(), []fileedit.File{entries, config}), errors.Join(configErr, err)
 }
 

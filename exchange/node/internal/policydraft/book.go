@@ -127,7 +127,8 @@ func (b book) permit(item exchange.CatalogueItem, requester exchange.Dept, wante
 	}
 	if name := b.overlap(r); name != "" {
 		r = b.rules[name]
-		r.To, r.Fields, r.Purposes = slices.Clone(r.To), maps.Clone(r.Fields), slices.Concat(r.Purposes, wanted.Purposes)
+		r.To, r.Fields, r.Params = slices.Clone(r.To), maps.Clone(r.Fields), maps.Clone(r.Params)
+		r.Purposes = slices.Concat(r.Purposes, wanted.Purposes)
 		r.NotBefore = slices.MinFunc([]time.Time{r.NotBefore, from}, time.Time.Compare)
 		r.NotAfter = slices.MaxFunc([]time.Time{r.NotAfter, to}, time.Time.Compare)
 	}
@@ -145,6 +146,7 @@ func (b book) permit(item exchange.CatalogueItem, requester exchange.Dept, wante
 			if by, purpose := d.Obtainer(n); by == requester && n.Item == item.Item &&
 				slices.Contains(n.Holders, item.Holder) && slices.Contains(wanted.Purposes, purpose) {
 				who.Matters, r.Basis = append(who.Matters, d.Matter), append(r.Basis, n.Basis)
+				widenParams(r.Params, n.ParamsAt(from), from)
 				for _, s := range n.Statute {
 					r.Statute = sorted(append(slices.Clip(r.Statute), s.Citation()))
 				}
@@ -152,6 +154,19 @@ func (b book) permit(item exchange.CatalogueItem, requester exchange.Dept, wante
 		}
 	}
 	return r
+}
+
+// widenParams raises the limits until they admit the periods, also after the next turn of the year.
+func widenParams(limits map[string]policy.ParamLimit, periods exchange.Params, at time.Time) {
+	for name, limit := range limits {
+		if p, _, ok := exchange.ParsePeriod(periods[name]); ok {
+			limit.MaxYearsBack = uint32(max(int(limit.MaxYearsBack), at.Year()+1-p.First.Year()))
+			if limit.MaxMonths > 0 {
+				limit.MaxMonths = max(limit.MaxMonths, uint32(p.Months()))
+			}
+			limits[name] = limit
+		}
+	}
 }
 
 // item returns an entry of the department's catalogue, or the zero entry.

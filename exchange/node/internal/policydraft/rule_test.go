@@ -98,12 +98,14 @@ func TestPermitFollowsTheMatters(t *testing.T) {
 		b := testBook(t, handWritten)
 		d := matter.Definition{Matter: "000714003000", Lead: requester, Purpose: "housing", Needs: []matter.Need{{
 			Item: "tax/income", Holders: []exchange.Dept{"shuiwu"}, Basis: policy.StatutoryDuty,
+			Params:  exchange.Params{"months": "last-60-months"},
 			Statute: []exchange.Statute{{Act: "办法", Article: "第七条"}}}}}
 		wanted := policy.GrantItem{Views: []exchange.View{view}, Purposes: []exchange.Purpose{"housing"}}
 		err := b.put(b.permit(b.item("tax/income"), requester, wanted, time.Now(), time.Now().AddDate(1, 0, 0),
 			[]matter.Definition{d}))
 		r := b.rules[file]
 		if err != nil || !slices.Contains(r.To[0].Matters, d.Matter) || len(r.To[0].Roles) != 1 ||
+			!r.PermitsParam("months", d.Needs[0].ParamsAt(time.Now())["months"], time.Now()) ||
 			!slices.Equal(r.Fields["amount"], wanted.Views) || !slices.Equal(r.Statute, []string{"办法 第七条"}) {
 			t.Errorf("%s: %v\n%s", requester, err, b.texts[file])
 		}

@@ -45,12 +45,12 @@ func (d adminKeys) enrol(cmd *cobra.Command) (list string, err error) {
 	return list, nil
 }
 
-// signAll signs a node's rules and roster as the owner and the security administrator.
+// signAll signs a node's rules, roster and any more bundles as the owner and the security administrator.
 func (d adminKeys) signAll(ctx context.Context, run func(context.Context, string, ...string) ([]byte, error),
-	config string) error {
+	config string, more ...string) error {
 	for _, role := range []string{"owner", "security"} {
 		f := d.flags(role)
-		for _, what := range []string{"policy", "roster"} {
+		for _, what := range append([]string{"policy", "roster"}, more...) {
 			_, err := run(ctx, "", what, "sign", "--config", config,
 				"--keyring", f.Keyring, "--passphrase-file", f.PassphraseFile)
 			if err != nil {

@@ -2,6 +2,7 @@ package start
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -20,6 +21,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/trial"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/node"
 	"xinqiao/exchange/normalize"
 )
 
@@ -30,18 +32,33 @@ type trialItem struct {
 	host  exchange.Dept // the holder's active one
 }
 
-func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialItem, err error) {
+// runningHolder returns the holder's active host and its configuration.
+func runningHolder(cmd *cobra.Command, t *trial.Trial) (host exchange.Dept, cfg node.Config, err error) {
 	if err := t.Check(); err != nil {
-		return item, trialError(err)
+		return host, cfg, trialError(err)
 	}
-	if item.host, err = t.ActiveHolder(cmd.Context()); err != nil {
-		return item, err
+	if host, err = t.ActiveHolder(cmd.Context()); err != nil {
+		return host, cfg, err
 	}
-	cfg, err := cli.LoadNode(t.Config(item.host))
-	if err != nil {
+	if cfg, err = cli.LoadNode(t.Config(host)); err == nil && !cfg.Runs() {
+		err = cli.Hint(errors.New("the trial is not running"), "start it with xinqiao trial start")
+	}
+	return host, cfg, err
+}
+
+// publishTrialItems signs and publishes the holder's files on its active host.
+func publishTrialItems(ctx context.Context, t *trial.Trial, host exchange.Dept) error {
+	err := adminKeys(t.AdminKeys(trial.Holder)).signAll(ctx, t.Run, t.Config(host))
+	if err == nil {
+		_, err = t.Run(ctx, "", "item", "publish", "--config", t.Config(host))
+	}
+	return err
+}
+
+func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialItem, err error) {
+	var cfg node.Config
+	if item.host, cfg, err = runningHolder(cmd, t); err != nil {
 		return item, err
-	} else if !cfg.Runs() {
-		return item, cli.Hint(errors.New("the trial is not running"), "start it with xinqiao trial start")
 	}
 	standing, err := snapshot.Rules(cmd, cfg)
 	if err != nil {
@@ -58,7 +75,7 @@ func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialI
 		}
 	}
 	for _, a := range accesses {
-		if a.Item != item.Item || a.Requester != trial.Requester {
+		if a.Item != item.Item || a.Requester != trial.Requester || a.Purpose != trial.Purpose {
 			continue
 		}
 		at := slices.IndexFunc(item.views, func(v exchange.View) bool {
@@ -93,11 +110,8 @@ request. Repeat the command after you edit the rule.`,
 			if err != nil {
 				return err
 			}
-			ctx, config := cmd.Context(), t.Config(item.host)
-			if err := adminKeys(t.AdminKeys(trial.Holder)).signAll(ctx, t.Run, config); err != nil {
-				return err
-			}
-			if _, err := t.Run(ctx, "", "item", "publish", "--config", config); err != nil {
+			ctx := cmd.Context()
+			if err := publishTrialItems(ctx, t, item.host); err != nil {
 				return err
 			}
 			if err := t.Grant(ctx, item.host, item.Item, item.views); err != nil {

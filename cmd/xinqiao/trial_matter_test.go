@@ -1,0 +1,46 @@
+//go:build e2e
+
+package main
+
+import (
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// ownMatter follows the manual's section on matters, with its files, then edits the matter and publishes it again.
+func (sh terminal) ownMatter() {
+	page, files := manualPage(sh.t, "trial"), map[string]string{}
+	for _, m := range regexp.MustCompile("(?ms)^`(\\S+)`\n\n```\\w+\n(.*?)^```").FindAllStringSubmatch(page, -1) {
+		files[m[1]] = m[2]
+		writeFile(sh.t, filepath.Join(sh.dir, m[1]), m[2])
+	}
+	const edited = " allowance.yaml | xinqiao trial matter -"
+	sh.expect("!xinqiao matter check allowance.yaml --config xinqiao-trial/requester/node.yaml",
+		"gap: the baseline has no role supervisor")
+	sh.expect("!xinqiao trial matter allowance.yaml", "run xinqiao item add my/household")
+	sh.expect("!sed s/requester/minzheng/"+edited, "write lead: requester")
+
+	commands := regexp.MustCompile(`(?m)^\$ (.*)$`).FindAllStringSubmatch(page, -1)
+	var out, connection, id string
+	for _, command := range commands {
+		out = sh.expect(strings.NewReplacer("CONNECTION", connection, " ID ", " "+id+" ").Replace(command[1]))
+		switch {
+		case strings.Contains(command[1], "trial matter"):
+			connection = regexp.MustCompile(`--node .*`).FindString(out)
+		case strings.Contains(command[1], "case plan"):
+			id = regexp.MustCompile(`\b[0-9a-f]{32}\b`).FindString(out)
+			for _, root := range regexp.MustCompile(`([0-9a-f]{64})`).FindAllStringSubmatch(out, -1) {
+				files["signed.json"] = strings.Replace(files["signed.json"], "ROOT", root[1], 1)
+			}
+			writeFile(sh.t, filepath.Join(sh.dir, "signed.json"), files["signed.json"])
+		}
+	}
+	if len(commands) > 10 || !regexp.MustCompile(`open +true`).MatchString(out) || !strings.Contains(out, "2025-03-01") {
+		sh.t.Fatalf("the case after %d commands:\n%s", len(commands), out)
+	}
+
+	sh.expect("!sed s/name:/nom:/"+edited, "has no field nom", "name 姓名")
+	sh.expect(`sed 's/60000"]}}, basis: consent/50000"]}}, basis: statutory_duty, `+
+		`statute: [{act: 育儿补贴办法, article: 第一条, duty: 审核}]/'`+edited, "Published")
+}
