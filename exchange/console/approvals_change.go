@@ -24,13 +24,14 @@ func changeAddress(kind rule.Kind) string { return "/console/approvals/changes/"
 
 type changeView struct {
 	approval.Change
-	View   signing.View
-	Cards  []ruleCard
-	Replay *approval.Replay // nil if it failed
-	Flips  []approval.Flip  // the latest
-	titles titles
-	People []rosterRow
-	NewKey bool // somebody on the roster gets a key that they did not have
+	View    signing.View
+	Cards   []ruleCard
+	Replay  *approval.Replay // nil if it failed
+	Further bool             // the officer has asked for the longer replay
+	Flips   []approval.Flip  // the latest
+	titles  titles
+	People  []rosterRow
+	NewKey  bool // somebody on the roster gets a key that they did not have
 }
 
 // A rosterRow is a person whose place on the roster changes.
@@ -46,8 +47,12 @@ func (c *console) viewChange(r *http.Request, change approval.Change) (v changeV
 	}
 	v.Cards, v.People, v.NewKey = c.frame(r).compareRules(change), c.rosterRows(r, change), hasNewKey(change)
 	if v.Kind != rule.KindRoster && c.cfg.Rules != nil {
+		pages := 1 // of 200 entries, each about a millisecond
+		if v.Further = r.PostForm.Get("step") == "further"; v.Further {
+			pages = 25
+		}
 		// A failed replay is reported, and does not prevent a signature.
-		if replay, err := c.cfg.Rules.Replay(r.Context(), change); err != nil {
+		if replay, err := c.cfg.Rules.Replay(r.Context(), change, pages); err != nil {
 			visitOf(r).err = err
 		} else {
 			v.Replay, v.Flips = &replay, replay.Flips[:min(len(replay.Flips), maxFlips)]
@@ -114,7 +119,7 @@ func (c *console) changePage(w http.ResponseWriter, r *http.Request) error {
 	}
 	visit, address, status := visitOf(r), changeAddress(change.Kind), http.StatusConflict
 	switch {
-	case r.Method != http.MethodPost:
+	case r.Method != http.MethodPost || r.PostForm.Get("step") == "further":
 		status = http.StatusOK
 	case r.PostForm.Get("revision") != change.Revision || !change.WaitsFor(visit.role):
 		visit.alert = c.text(r, "approvals.error.changed")

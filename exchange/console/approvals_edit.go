@@ -56,6 +56,7 @@ func (c *console) editPage(w http.ResponseWriter, r *http.Request, page string, 
 	if err != nil {
 		return err
 	}
+	r.PostForm.Del("step") // the preview repeats the other fields
 	return c.formPage(w, r, "approvals_change", v, r.PostForm, nil)
 }
 

@@ -21,7 +21,7 @@ type Rules interface {
 	InForce(ctx context.Context) (governance.RuleBook, error)
 	// Draft returns the rule with an ID, or else a new one for an item or a share request.
 	Draft(ctx context.Context, id string, item exchange.Item, request string) (approval.RuleDraft, error)
-	Replay(ctx context.Context, c approval.Change) (approval.Replay, error)
+	Replay(ctx context.Context, c approval.Change, pages int) (approval.Replay, error)
 }
 
 func (c *console) rulesArea() area {

@@ -80,6 +80,8 @@ func editRules(w workbench) {
 	b.click("#preview")
 	b.click("#edit")
 	b.click("#preview")
+	eval[string](b, `document.querySelector("#edit").value = "further"`) // a busier ledger has this button
+	b.click("#edit")
 	b.require("#replay .denied")
 	b.wants("marital_status: compare", "最近 30 天")
 	b.inspect("rule-preview")

@@ -137,9 +137,9 @@ func (e *Editor) propose(ctx context.Context, edit approval.Edit, files []fileed
 	return e.Approvals.Propose(ctx, edit)
 }
 
-// Replay runs xinqiao policy replay for a change, on the latest entries only.
-func (e *Editor) Replay(ctx context.Context, c approval.Change) (r approval.Replay, err error) {
-	const days, pages = 30, 5
+// Replay runs xinqiao policy replay for a change, on the latest pages of entries only.
+func (e *Editor) Replay(ctx context.Context, c approval.Change, pages int) (r approval.Replay, err error) {
+	const days = 30
 	req, err := admin.ReadDraft(e.Host.Config.Rules)
 	if req.From = e.Host.Clock().AddDate(0, 0, -days); c.Kind == rule.KindRules {
 		req.Rules = c.Files
