@@ -36,7 +36,8 @@ func (sh terminal) ownMatter() {
 			writeFile(sh.t, filepath.Join(sh.dir, "signed.json"), files["signed.json"])
 		}
 	}
-	if len(commands) > 10 || !regexp.MustCompile(`open +true`).MatchString(out) || !strings.Contains(out, "2025-03-01") {
+	if len(commands) > 10 || !regexp.MustCompile(`open +true`).MatchString(out) ||
+		!strings.Contains(out, "2025-03-01") {
 		sh.t.Fatalf("the case after %d commands:\n%s", len(commands), out)
 	}
 

@@ -29,7 +29,8 @@ func (c *console) editPage(w http.ResponseWriter, r *http.Request, page string, 
 	s signing.Statement, propose func(action string) (approval.Change, error)) error {
 	action, step, here := r.PostForm.Get("action"), r.PostForm.Get("step"), r.URL.RequestURI()
 	show := func(refused error) error {
-		return c.formPage(w, r, page, view, url.Values{"revision": {cmp.Or(r.PostForm.Get("revision"), revision)}}, refused)
+		return c.formPage(w, r, page, view,
+			url.Values{"revision": {cmp.Or(r.PostForm.Get("revision"), revision)}}, refused)
 	}
 	switch {
 	case r.Method != http.MethodPost || step == "back":

@@ -66,7 +66,8 @@ func (v *ruleForm) bindRecipients(b *binder, r *policy.Rule) {
 		}
 		to.Dept = cmp.Or(bind(b, field("dept", "select", departments), to.Dept)...)
 		b.check(i < len(v.Rule.To) || r.To != nil || to.Dept != "", "edit.error.required")
-		b.check(!slices.ContainsFunc(r.To, func(o policy.Recipient) bool { return o.Dept == to.Dept }), "rules.error.twice")
+		b.check(!slices.ContainsFunc(r.To, func(o policy.Recipient) bool { return o.Dept == to.Dept }),
+			"rules.error.twice")
 		to.Signed = b.text(field("signed", "select", b.Options("rules.signed", "false", "true")),
 			fmt.Sprint(to.Signed)) == "true"
 		to.Matters = bind(b, field("matters", "checkbox", b.terms(v.Words.Matters, nil)), to.Matters...)
@@ -104,7 +105,8 @@ func (v *ruleForm) bindFields(b *binder, r *policy.Rule) {
 	r.Fields = map[exchange.Field][]exchange.View{}
 	open := false
 	for _, field := range v.Item.Fields {
-		f := formField{Name: "field-" + string(field.Name), Type: "checkbox", Label: b.either(field.Title, field.TitleEN)}
+		f := formField{Name: "field-" + string(field.Name), Type: "checkbox",
+			Label: b.either(field.Title, field.TitleEN)}
 		if field.Sensitive {
 			f.Label = b.T("rules.sensitive", f.Label)
 		}

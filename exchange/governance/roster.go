@@ -87,7 +87,8 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 		return nil, err
 	}
 	for _, id := range reinstate {
-		if !slices.ContainsFunc(people, func(p authority.Operator) bool { return p.ID == id && staff.IsSuspended(p) }) {
+		if !slices.ContainsFunc(people,
+			func(p authority.Operator) bool { return p.ID == id && staff.IsSuspended(p) }) {
 			return nil, fmt.Errorf("reinstate %s: %w", id, ErrNotSuspended)
 		}
 	}
@@ -108,7 +109,8 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 	return d.roster(staff, people, reinstate)
 }
 
-func (d drafts) roster(staff Staff, people []authority.Operator, reinstate []exchange.Operator) (*RosterSigning, error) {
+func (d drafts) roster(staff Staff, people []authority.Operator,
+	reinstate []exchange.Operator) (*RosterSigning, error) {
 	last, m, _, err := d.last(rule.KindRoster)
 	if err != nil {
 		return nil, err

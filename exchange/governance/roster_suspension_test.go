@@ -61,7 +61,8 @@ func TestOnlyAReinstatementLiftsASuspension(t *testing.T) {
 		digest := serving[0].Digest(e)
 		held.Struck = append(held.Struck, digest[:])
 		for _, people := range [][]authority.Operator{same, {{ID: "a", Role: "reviewer", Unit: "城关镇"}},
-			{{ID: "a", Role: "clerk", Key: keys[1].SignPublic()}}, nil, nil, {{ID: "b", Role: "clerk", Key: key}}, same} {
+			{{ID: "a", Role: "clerk", Key: keys[1].SignPublic()}}, nil, nil,
+			{{ID: "b", Role: "clerk", Key: key}}, same} {
 			if len(publish(people)) > 0 {
 				t.Fatalf("%v brings them back", people)
 			}

@@ -75,7 +75,8 @@ func rosters(t *testing.T, n *network) {
 	publish(append(slices.Clone(was), node.Operator{ID: came, Role: "case_handler"}))
 	allowed(came, "ZJ-ROSTER-8", false)
 	publish(was)
-	publish(append(slices.Clone(was), node.Operator{ID: came, Role: "case_handler"}, node.Operator{ID: gone, Role: "reviewer"}))
+	publish(append(slices.Clone(was), node.Operator{ID: came, Role: "case_handler"},
+		node.Operator{ID: gone, Role: "reviewer"}))
 	allowed(came, "ZJ-ROSTER-9", false)
 	n.reinstate(t, came, node.Operator{ID: came, Role: "case_handler"})
 	allowed(came, "ZJ-ROSTER-6", true)

@@ -221,8 +221,10 @@ func (r *review) request(n Need, holder exchange.Dept) {
 	if reasons := r.denial(n, item, r.facts.Baseline.Roles); len(reasons) > 0 {
 		f := r.add(Gap, n.ID, "%s would deny %s to %s", holder, n.Item, requester)
 		f.Holder, f.Reasons = holder, reasons
-	} else if r.facts.Staff != nil && requester == r.file.Lead && (len(staffed) == 0 || r.denial(n, item, staffed) != nil) {
-		r.add(Gap, n.ID, "nobody on the roster has a role that may request %s from %s: see xinqiao roster", n.Item, holder)
+	} else if r.facts.Staff != nil && requester == r.file.Lead &&
+		(len(staffed) == 0 || r.denial(n, item, staffed) != nil) {
+		r.add(Gap, n.ID, "nobody on the roster has a role that may request %s from %s: see xinqiao roster",
+			n.Item, holder)
 	}
 }
 

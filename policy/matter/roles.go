@@ -21,7 +21,8 @@ func (r *review) roles() {
 		return slices.ContainsFunc(r.facts.Baseline.Roles, func(t policy.Term) bool { return t.Code == string(role) })
 	}
 	minors := Noted
-	if slices.ContainsFunc(r.file.Parties, func(p Party) bool { return childlike.MatchString(p.Role + p.Title.ZH + p.Title.EN) }) {
+	if slices.ContainsFunc(r.file.Parties,
+		func(p Party) bool { return childlike.MatchString(p.Role + p.Title.ZH + p.Title.EN) }) {
 		minors = Gap
 	}
 	staffed := r.staffedRoles()
@@ -39,7 +40,8 @@ func (r *review) roles() {
 		}
 	}
 	if r.facts.Staff != nil && len(r.facts.Staff) < 2 {
-		r.add(Noted, "", "the roster has fewer than the two operators who witness a consent on paper: see xinqiao roster")
+		r.add(Noted, "",
+			"the roster has fewer than the two operators who witness a consent on paper: see xinqiao roster")
 	}
 }
 

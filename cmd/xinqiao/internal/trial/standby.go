@@ -41,7 +41,8 @@ func (t Trial) AddStandby(ctx context.Context, exe string) error {
 	}
 	defer ports.Close()
 	at := node.Listen{Raft: ports.Addrs[0], Peer: ports.Addrs[1], Web: ports.Addrs[2], Portal: ports.Addrs[3]}
-	if err := t.Order(ctx, "member", "set", string(Holder), "--standby-raft", at.Raft, "--standby-peer", at.Peer); err != nil {
+	if err := t.Order(ctx, "member", "set", string(Holder),
+		"--standby-raft", at.Raft, "--standby-peer", at.Peer); err != nil {
 		return err
 	}
 	if _, err := node.SeedStandby(t.Config(Holder), t.Path(string(SecondHost)), at, node.Listen{}); err != nil {

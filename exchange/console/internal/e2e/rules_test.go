@@ -161,7 +161,8 @@ func editRoster(w workbench) {
 	b.click("#preview")
 	b.wants("这不是 PEM 格式")
 	b.lacks("a secret")
-	b.choose("#file", writeTemp(w.t, "key.pem", gm.MarshalPublicPEM(must(keyring.Generate(gm.Emmansun())).SignPublic())))
+	b.choose("#file", writeTemp(w.t, "key.pem",
+		gm.MarshalPublicPEM(must(keyring.Generate(gm.Emmansun())).SignPublic())))
 	b.click("#preview")
 	b.wants("新增", "密钥指纹")
 	w.signPreview(id)

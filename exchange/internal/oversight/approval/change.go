@@ -52,8 +52,8 @@ type Change struct {
 	Files   map[string][]byte
 	Words   rule.Vocabulary
 
-	// Save is set, and nothing else but Kind, for a proposed edit that needs no new version: a name, or a return to what
-	// is signed. It writes the files on one administrator's statement.
+	// Save is set, and nothing else but Kind, for a proposed edit that needs no new version: a name, or a return to
+	// what is signed. It writes the files on one administrator's statement.
 	Save     func(context.Context, signing.Signed) error
 	Replaces bool // a proposed edit voids the signature of the version that waits
 

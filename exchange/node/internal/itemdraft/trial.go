@@ -49,7 +49,8 @@ func (d *draft) assumeDeclarations() {
 	}
 	words := d.Book.Words // a matter adds codes after the trial's own
 	for flag, answer := range map[string]string{
-		"purpose": words.Purposes[0].Code, "matter": words.Matters[0].Code, "role": words.Roles[0].Code, "basis": "consent",
+		"purpose": words.Purposes[0].Code, "matter": words.Matters[0].Code, "role": words.Roles[0].Code,
+		"basis": "consent",
 		"allow": strings.Join(names, ","), "to": string(d.Trial.Requester), "title": "试用 " + path.Base(string(d.Item)),
 		"class": "试用", "updated": "irregular", "grade": "general", "sensitive": "none",
 		"privacy-assessment": "TRIAL", "privacy-report": d.Trial.Placeholder, "approval": "TRIAL", "secrets": "none",

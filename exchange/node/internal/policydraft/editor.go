@@ -112,7 +112,8 @@ func (e *Editor) suggest(ctx context.Context, b book, item exchange.Item, reques
 	if err != nil || len(share.Items) == 0 {
 		return policy.Rule{}, err
 	}
-	wanted := share.Items[max(0, slices.IndexFunc(share.Items, func(i policy.GrantItem) bool { return i.Item == item }))]
+	wanted := share.Items[max(0, slices.IndexFunc(share.Items,
+		func(i policy.GrantItem) bool { return i.Item == item }))]
 	matters, err := e.Publisher.Matters().Definitions(ctx)
 	end := share.NotAfter.Add(24*time.Hour - time.Second) // a rule ends at the start of a day
 	return b.permit(b.item(wanted.Item), share.Requester, wanted, share.NotBefore, end, matters), err

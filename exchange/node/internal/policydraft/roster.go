@@ -70,7 +70,8 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 		d.Serving = nil // the roster has expired
 	}
 	d.Reinstate = func(id exchange.Operator) (approval.Change, error) {
-		return e.propose(ctx, approval.Edit{Kind: rule.KindRoster, People: d.Listed, Reinstate: []exchange.Operator{id}}, nil)
+		return e.propose(ctx,
+			approval.Edit{Kind: rule.KindRoster, People: d.Listed, Reinstate: []exchange.Operator{id}}, nil)
 	}
 	d.Propose = func(p approval.Person) (approval.Change, error) {
 		people := slices.DeleteFunc(slices.Clone(d.Listed), func(o authority.Operator) bool { return o.ID == p.ID })
@@ -78,7 +79,8 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 			people = append(people, authority.Operator{ID: p.ID, Role: role, Unit: p.Unit, Key: p.Key})
 		}
 		for _, s := range cfg.Systems {
-			if s.Unit != "" && !slices.ContainsFunc(people, func(o authority.Operator) bool { return o.Unit == s.Unit }) {
+			if s.Unit != "" &&
+				!slices.ContainsFunc(people, func(o authority.Operator) bool { return o.Unit == s.Unit }) {
 				return approval.Change{}, approval.ErrUnitInUse
 			}
 		}

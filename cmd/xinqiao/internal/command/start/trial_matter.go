@@ -44,8 +44,9 @@ the holder of its items holder. Repeat the command after you edit the file.`,
 				return err
 			}
 			client, err := t.ClientFlags()
-			cli.Notef(cmd, "Published. Next, list the parties in parties.json (see xinqiao manual trial), and plan a case:\n"+
-				"  xinqiao case plan --form parties.json --matter %s --case TRIAL-1 %s\n",
+			cli.Notef(cmd,
+				"Published. Next, list the parties in parties.json (see xinqiao manual trial), and plan a case:\n"+
+					"  xinqiao case plan --form parties.json --matter %s --case TRIAL-1 %s\n",
 				m.Definition.Matter, cli.Visible(strings.Join(client, " ")))
 			return errors.Join(err, cli.ShowJSON(cmd, map[string]any{"matter": m.Definition.Matter}))
 		},
@@ -63,8 +64,10 @@ func readTrialMatter(cmd *cobra.Command, t *trial.Trial, path string) (m node.Tr
 		return m, "", err
 	}
 	if m.Definition = file.Definition; file.Lead != trial.Requester ||
-		slices.ContainsFunc(file.Steps, func(s matter.Step) bool { return !slices.Contains(trial.Departments(), s.Department) }) ||
-		slices.ContainsFunc(file.Needs, func(n matter.Need) bool { return len(n.Holders) > 0 && n.Holders[0] != trial.Holder }) {
+		slices.ContainsFunc(file.Steps,
+			func(s matter.Step) bool { return !slices.Contains(trial.Departments(), s.Department) }) ||
+		slices.ContainsFunc(file.Needs,
+			func(n matter.Need) bool { return len(n.Holders) > 0 && n.Holders[0] != trial.Holder }) {
 		return m, "", cli.Hint(errors.New("the matter's departments do not fit the trial"),
 			"write lead: requester and holder: holder; a step's department is requester, holder or witness")
 	}
