@@ -28,7 +28,7 @@ func EditList(text []byte, key string, remove func(Entry) bool, add ...Mapping) 
 	list, _ := nodes[key].(*ast.SequenceNode)
 	old, _ := before[key].([]any)
 	unsupported := fmt.Errorf("cannot edit %s: write it as a list in block style, without anchors", key)
-	if list == nil && before[key] != nil || list != nil && len(list.Entries) != len(old) {
+	if before == nil || list == nil && before[key] != nil || list != nil && len(list.Entries) != len(old) {
 		return nil, unsupported
 	}
 	lines := strings.SplitAfter(strings.TrimRight(string(text), "\r\n")+MatchLineEndings("\n", string(text)), "\n")
