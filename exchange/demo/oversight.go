@@ -15,18 +15,26 @@ import (
 // snooper is a case handler who reads about people without a reason.
 const snooper = exchange.Operator("op-0733")
 
+// adults lists the town's people over 24, except the story's couple.
+func adults() ([]exchange.Subject, error) {
+	people, err := People()
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(slices.Clone(people.Subjects()), func(p exchange.Subject) bool {
+		born, ok := p.Born()
+		return !ok || exchange.FullYears(born, time.Now()) < 25 || p == Wife() || p == Husband()
+	}), nil
+}
+
 // snoop has an operator look up 40 people in one case. Every request is allowed; the nodes flag the pattern.
 func (s *story) snoop(ctx context.Context) error {
 	const number, victims = exchange.Case("ZJ-2026-0666"), 40
-	people, err := People()
+	people, err := adults()
 	if err != nil {
 		return err
 	}
-	adults := slices.DeleteFunc(slices.Clone(people.Subjects()), func(p exchange.Subject) bool {
-		born, ok := p.Born()
-		return !ok || exchange.FullYears(born, time.Now()) < 25
-	})
-	for _, subject := range adults[len(adults)-victims:] {
+	for _, subject := range people[len(people)-victims:] {
 		if _, err := s.askByDuty(ctx, subject, number, snooper, exchange.Allowed, exchange.NoRecord); err != nil {
 			return err
 		}
@@ -68,17 +76,18 @@ func (s *story) tryConsole(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.suggest("在审计控制台处理预警和应急访问（链接限用一次，10 分钟内有效；未信任 web-ca.pem 时浏览器会告警）：",
-		"Review the flag and the emergency in the audit console (one-time link, valid for 10 minutes; "+
+	s.suggest("在控制台处理预警和应急访问（链接限用一次，10 分钟内有效；未信任 web-ca.pem 时浏览器会告警）：",
+		"Review the flag and the emergency in the console (one-time link, valid for 10 minutes; "+
 			"the browser warns unless it trusts web-ca.pem):",
 		link)
 	s.suggest("登录后查看被拒绝的查询：",
 		"After logging in, view the denied request:",
 		fmt.Sprintf("%s/console/entries/%d", site.URL, s.denied.Receipt.Index))
-	s.suggest("复核结论须由两人签署。打开签名页，填入节点地址 "+site.URL+" ，分别使用下列密钥：",
-		"A verdict needs two signatures. Open the signer page, enter the node "+site.URL+" and use these keys:",
+	s.suggest("签署复核结论（须两人），或以业务负责人（owner）身份查找、申请和共享数据：打开签名页，填入节点地址 "+site.URL+" ，分别使用下列密钥：",
+		"To sign a verdict (it needs two people), or to find, apply for and share data as the owner,\n"+
+			"  open the signer page, enter the node "+site.URL+" and use these keys:",
 		s.signerPage())
-	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin} {
+	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin, exchange.OwnerAdmin} {
 		dir := filepath.Join(filepath.Dir(site.Config), string(role))
 		fmt.Fprintf(s.Out, "    %s  %s %s\n", filepath.Join(dir, "keys.xq"), s.text("口令见", "passphrase in"),
 			filepath.Join(dir, "passphrase"))

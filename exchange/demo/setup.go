@@ -370,7 +370,8 @@ func (f *founder) grants() ([]authority.Grant, error) {
 				}
 				i, at[p] = len(list), len(list)
 				list = append(list, authority.Grant{Suite: gm.Suite, ID: id, Provider: p.provider, Requester: p.requester, Class: p.class,
-					Scenario: "demo", Basis: "政务数据共享条例 第二十条", NotBefore: f.now.Add(-time.Hour).Unix(), NotAfter: f.now.Add(year).Unix()})
+					Scenario: "演示授权（虚构）", Basis: "政务数据共享条例 第二十条",
+					NotBefore: f.now.Add(-time.Hour).Unix(), NotAfter: f.now.Add(year).Unix()})
 			}
 			item := policy.GrantItem{Item: r.Item, Purposes: r.Purposes}
 			for _, views := range r.Fields {

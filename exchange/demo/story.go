@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,6 +37,7 @@ type Options struct {
 type story struct {
 	Options
 	start   time.Time
+	founded time.Time // zero without a synthetic history
 	cluster *Cluster
 	engine  gm.Engine
 	allowed exchange.Answer
@@ -52,11 +54,14 @@ type story struct {
 func Run(ctx context.Context, o Options) (err error) {
 	s := &story{Options: o, start: time.Now()}
 	defer func() { err = errors.Join(err, s.close()) }()
+	var scenes []func(context.Context) error
+	if o.Tour { // the history does not fit into the short demo's 15 seconds
+		s.founded, scenes = s.start.AddDate(0, 0, -historyDays), append(scenes, s.makeHistory)
+	}
 	if err := s.bootstrap(); err != nil {
 		return err
 	}
-	scenes := []func(context.Context) error{s.nodesUp, s.apply, s.allow, s.deny, s.withdraw, s.urgent,
-		s.snoop}
+	scenes = append(scenes, s.nodesUp, s.apply, s.allow, s.deny, s.withdraw, s.urgent, s.snoop)
 	if o.Tour {
 		scenes = append(scenes, s.tour()...)
 	}
@@ -90,7 +95,7 @@ func (s *story) bootstrap() (err error) {
 	} else if err := emptyDir(s.Dir); err != nil {
 		return err
 	}
-	network, err := Setup(s.Dir, s.Engine, time.Now())
+	network, err := Setup(s.Dir, s.Engine, cmp.Or(s.founded, s.start))
 	if err != nil {
 		return err
 	}
