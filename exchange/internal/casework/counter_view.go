@@ -44,6 +44,13 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 	} else if r.System != d.Caller.System {
 		return View{}, noCase()
 	}
+	if r.State != cases.Draft && r.Staff.Operator != d.Clerk.Operator { // the accesses name only the case's handler
+		read := exchange.Viewing{Action: "show", Entries: 1, Sight: exchange.BySystem, By: d.Caller.System,
+			For: map[string]string{"case": string(r.Number), exchange.LookedBy: string(d.Clerk.Operator)}}
+		if err := d.cfg.Audit(ctx, read, ""); err != nil {
+			return View{}, err
+		}
+	}
 	v := View{Names: map[cases.Ref]map[string]string{}}
 	if v.Case, err = d.read(ctx, d.Caller, r); err != nil {
 		return v, err

@@ -46,6 +46,8 @@ type Config struct {
 	Send func(ctx context.Context, to exchange.Dept, message []byte) error
 	// Recalled reports whether its holder has recalled a response.
 	Recalled func(context.Context, exchange.Answer) (bool, error)
+	// Audit records a read, by a clerk, of a case that is not theirs.
+	Audit func(ctx context.Context, v exchange.Viewing, subject string) error
 	// KeptUntil returns until when the record of a case that was opened at a time is kept.
 	KeptUntil func(law profile.Profile, at time.Time) time.Time
 }

@@ -82,6 +82,14 @@ func counterFamily(w workbench) {
 	b.click(`a[href="` + address + `"]`)
 	b.lacks(demo.HusbandName, "19900000000")
 	w.counterStatus("GET", download, http.StatusForbidden)
+	w.Sync(w.t, demo.Zhujian)
+	w.login(b, demo.Zhujian, exchange.AuditAdmin)
+	for clerk, reads := range map[string]int{firstClerk: 0, secondClerk: 1} {
+		b.open("/console/ledger?kind=view&operator=" + clerk)
+		if got := strings.Count(b.text(), "ZJ-COUNTER-1"); got != reads {
+			w.t.Errorf("%s has %d audited reads of the case, want %d:\n%s", clerk, got, reads, b.text())
+		}
+	}
 	w.citizenSees(demo.Wife(), "留存的房屋租赁合同")
 	for _, private := range []string{demo.Wife().ID, demo.Husband().ID, demo.Child().ID, demo.ChildName} {
 		if bytes.Contains(w.Log.Bytes(), []byte(private)) {

@@ -22,7 +22,7 @@ type Casework struct {
 func NewCasework(b Base, core Core, privacy Privacy) Casework {
 	p, matters := b.Broker.Party(), b.Publisher.Matters()
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
-		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal,
+		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled})
 	return Casework{Cases: service, Part: Part{
 		Jobs:    []Job{service.Run},
