@@ -108,6 +108,14 @@ func addAccesses(x *index.Index, n int) {
 // returns the address at which it arrives.
 func openConsole(b *testing.B, c *nodetest.Cluster, role exchange.AdminRole) func(*testing.B, string,
 	url.Values) string {
+	link, err := c.Site(demo.Zhujian).LogIn(b.Context(), c.HTTP, role)
+	if err != nil {
+		b.Fatal(err)
+	}
+	return enterConsole(b, c, link)
+}
+
+func enterConsole(b *testing.B, c *nodetest.Cluster, link string) func(*testing.B, string, url.Values) string {
 	site := c.Site(demo.Zhujian)
 	jar, _ := cookiejar.New(nil)
 	client := &http.Client{Transport: c.HTTP.Transport, Jar: jar}
@@ -128,10 +136,6 @@ func openConsole(b *testing.B, c *nodetest.Cluster, role exchange.AdminRole) fun
 			b.Fatalf("%s: status %d, %v\n%s", address, resp.StatusCode, err, body)
 		}
 		return resp.Request.URL.RequestURI()
-	}
-	link, err := site.LogIn(b.Context(), c.HTTP, role)
-	if err != nil {
-		b.Fatal(err)
 	}
 	_, code, _ := strings.Cut(link, "code=")
 	request(b, "/console/login", url.Values{"code": {code}})

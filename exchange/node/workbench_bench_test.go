@@ -1,14 +1,20 @@
 package node_test
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
@@ -16,43 +22,74 @@ import (
 	"xinqiao/exchange/nodetest"
 )
 
-// BenchmarkWorkbench requests the owner's pages in an exchange of 60 members and 3,000 items. Six members run, and hold
-// the items. The department has 300 grants, 50 rules and 1,000,000 accesses. logins/op is a page's time over that of the
-// log-in page.
+// BenchmarkWorkbench requests the owner's and the clerk's pages in an exchange of 60 members and 3,000 items. Six
+// members run, and hold the items. The department has 300 grants and 50 rules, and for the busy pages 1,000,000
+// accesses. logins/op is a page's time over that of the log-in page.
 func BenchmarkWorkbench(b *testing.B) {
 	c := nodetest.NewCity(b, 60)
 	for _, d := range demo.Departments() {
 		fillCatalogue(b, c, d.Dept, 500)
 	}
 	addRules(b, c, 50)
+	clerkKey := addClerk(b, c)
 	c.Start(b, c.All()[:6]...)
 	c.Ready(b)
 	c.PublishMatters(b, demo.Zhujian)
 	grant := addGrants(b, c, 300)
-	addAccesses(node.SearchIndex(c.Nodes[demo.Zhujian]), 1_000_000)
-
-	get := openConsole(b, c, exchange.OwnerAdmin)
-	var login float64
-	for _, page := range [][2]string{{"login", "login"}, {"today", ""}, {"approvals", "approvals"},
-		{"catalogue", "catalogue"}, {"search", "catalogue?q=spouse+date"}, {"item", "catalogue/minzheng/civil/item-1"},
-		{"apply", "catalogue/minzheng/civil/item-1/apply"}, {"grants", "grants"}, {"grant", "grants/" + grant},
-		{"members", "members"}, {"items", "items"}, {"own-item", "items/view/civil/item-1"}, {"upload", "items/new"},
-		{"rules", "rules"}, {"rule", "rules/edit/rule-1"}, {"roster", "roster"}, {"person", "roster/edit"}} {
-		b.Run(page[0], func(b *testing.B) {
-			var slowest time.Duration
-			for b.Loop() {
-				start := time.Now()
-				get(b, "/console/"+page[1], nil)
-				slowest = max(slowest, time.Since(start))
-			}
-			mean := float64(b.Elapsed()) / float64(b.N)
-			if page[0] == "login" {
-				login = mean
-			}
-			b.ReportMetric(mean/login, "logins/op")
-			b.ReportMetric(float64(slowest.Milliseconds()), "max-ms")
-		})
+	link, err := node.LogIn(b.Context(), c.HTTP, c.Site(demo.Zhujian).URL, clerkKey)
+	if err != nil {
+		b.Fatal(err)
 	}
+	owner, clerk := openConsole(b, c, exchange.OwnerAdmin), enterConsole(b, c, link)
+	var login float64
+	measure := func(get func(*testing.B, string, url.Values) string, namesAndAddresses ...string) {
+		for page := range slices.Chunk(namesAndAddresses, 2) {
+			b.Run(page[0], func(b *testing.B) {
+				var slowest time.Duration
+				for b.Loop() {
+					start := time.Now()
+					get(b, "/console/"+page[1], nil)
+					slowest = max(slowest, time.Since(start))
+				}
+				mean := float64(b.Elapsed()) / float64(b.N)
+				login = cmp.Or(login, mean)
+				b.ReportMetric(mean/login, "logins/op")
+				b.ReportMetric(float64(slowest.Milliseconds()), "max-ms")
+			})
+		}
+	}
+	measure(owner, "login", "login", "today", "", "approvals", "approvals", "catalogue", "catalogue",
+		"search", "catalogue?q=spouse+date", "item", "catalogue/minzheng/civil/item-1",
+		"apply", "catalogue/minzheng/civil/item-1/apply", "grants", "grants", "grant", "grants/"+grant,
+		"members", "members", "items", "items", "own-item", "items/view/civil/item-1", "upload", "items/new",
+		"rules", "rules", "rule", "rules/edit/rule-1", "roster", "roster", "person", "roster/edit")
+	newCase := "counter/new/" + string(demo.StoryMatter)
+	draft := clerk(b, "/console/"+newCase, url.Values{"case": {"BENCH-1"}, "applicant-1-name": {demo.WifeName},
+		"applicant-1-number": {demo.Wife().ID}})
+	measure(clerk, "counter", "counter", "new-case", newCase, "case", strings.TrimPrefix(draft, "/console/"))
+	if err := os.Remove(filepath.Join(c.Config(b, demo.Zhujian).Rules, "rule-0.yaml")); err != nil {
+		b.Fatal(err)
+	}
+	measure(owner, "rule-change", "approvals/changes/rules")
+	addAccesses(node.SearchIndex(c.Nodes[demo.Zhujian]), 1_000_000)
+	measure(owner, "busy-today", "", "busy-grants", "grants", "busy-grant", "grants/"+grant, "busy-members", "members")
+}
+
+func addClerk(b *testing.B, c *nodetest.Cluster) *keyring.Keyring {
+	path := filepath.Join(c.NodeDir(demo.Zhujian), "clerk")
+	keys, err := keyring.Create(path+".xq", []byte("the clerk's passphrase"), gm.Emmansun())
+	if err != nil {
+		b.Fatal(err)
+	}
+	site := c.Site(demo.Zhujian)
+	config := strings.Replace(string(mustRead(b, site.Config)), "\noperators:\n",
+		"\noperators:\n- {id: clerk, role: case_handler, key: clerk}\n", 1)
+	if err := errors.Join(os.WriteFile(path, gm.MarshalPublicPEM(keys.SignPublic()), 0o600),
+		os.WriteFile(site.Config, []byte(config), 0o600),
+		site.SignRoster(nil, node.Standing{Origin: c.Origin, Rules: &node.RuleStanding{}}, time.Now())); err != nil {
+		b.Fatal(err)
+	}
+	return keys
 }
 
 // fillCatalogue adds copies of a department's first item until it has n.

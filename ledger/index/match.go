@@ -79,24 +79,42 @@ type Keys struct {
 // Keys returns the row's keys.
 func (m Match) Keys() Keys {
 	c := m.c
+	first := c.groupKeys == nil
+	group := m.groupKey()
+	cells := c.private.cells
+	if first && len(c.terms) == 0 && c.end-c.first > len(cells)/2 {
+		c.table.keyAll(c.private, c.wordKeys)
+	}
+	if !c.private.isOpen(m.at) {
+		return Keys{Group: group}
+	}
+	row := &cells[m.at]
+	return Keys{group, c.key(row[colItem]), c.key(row[colOperator]), c.key(row[colSupervisor]),
+		c.key(row[colUnit]), c.key(row[colSubject]), c.key(row[colCase]), c.key(row[colRest])}
+}
+
+// RequestKeys returns three of Keys. It is much faster, because it does not number subjects and cases.
+func (m Match) RequestKeys() (group, item, decision Key) {
+	c := m.c
+	if group = m.groupKey(); c.private.isOpen(m.at) {
+		item, decision = c.key(c.private.cells[m.at][colItem]), c.key(c.private.cells[m.at][colRest])
+	}
+	return group, item, decision
+}
+
+// groupKey also loads the segment's details.
+func (m Match) groupKey() Key {
+	c := m.c
 	if c.groupKeys == nil {
 		c.private = c.details()
 		c.groupKeys, c.wordKeys = make([]Key, len(c.sum.groups)), make([]Key, len(c.private.ends))
-		if len(c.terms) == 0 && c.end-c.first > len(c.private.cells)/2 {
-			c.table.keyAll(c.private, c.wordKeys)
-		}
 	}
 	group := &c.groupKeys[c.public.groups[m.at]]
 	if *group == 0 {
 		requester, holder := m.Parties()
 		*group = c.table.groupKey(groupName{requester, holder, m.Outcome()})
 	}
-	if !c.private.isOpen(m.at) {
-		return Keys{Group: *group}
-	}
-	cells := &c.private.cells[m.at]
-	return Keys{*group, c.key(cells[colItem]), c.key(cells[colOperator]), c.key(cells[colSupervisor]),
-		c.key(cells[colUnit]), c.key(cells[colSubject]), c.key(cells[colCase]), c.key(cells[colRest])}
+	return *group
 }
 
 func (c *cursor) key(number uint16) Key {

@@ -51,19 +51,20 @@ func UseOf(rows iter.Seq[index.Match], p Periods) Use {
 	type shape struct { // of requests for the same fields of one item, with the same outcome
 		use   ItemUse
 		views []exchange.View
-		last  time.Time
+		last  int64 // Unix ms
 	}
 	items, shapes := map[SharedItem]ItemUse{}, map[[3]index.Key]*shape{}
+	start, length := p.Start.UnixMilli(), p.Length.Milliseconds()
 	for row := range rows {
 		if !row.Committed() {
 			continue
 		}
-		keys := row.Keys()
-		key := [3]index.Key{keys.Group, keys.Item, keys.Decision}
+		group, itemKey, decision := row.RequestKeys()
+		key := [3]index.Key{group, itemKey, decision}
 		s := shapes[key]
 		if s == nil {
 			requester, holder := row.Parties()
-			item := SharedItem{Pair{requester, holder}, exchange.Item(row.Text(keys.Item))}
+			item := SharedItem{Pair{requester, holder}, exchange.Item(row.Text(itemKey))}
 			if items[item].Counts == nil {
 				items[item] = ItemUse{make([]Counts, p.Count), map[exchange.Field]time.Time{}}
 			}
@@ -72,13 +73,13 @@ func UseOf(rows iter.Seq[index.Match], p Periods) Use {
 				s.views = row.Views()
 			}
 		}
-		s.last = row.Time()
-		s.use.Counts[s.last.Sub(p.Start)/p.Length].add(row.Outcome())
+		s.last = row.Time().UnixMilli()
+		s.use.Counts[(s.last-start)/length].add(row.Outcome())
 	}
 	for _, s := range shapes {
 		for _, v := range s.views {
-			if s.last.After(s.use.LastUsed[v.Field]) {
-				s.use.LastUsed[v.Field] = s.last
+			if last := time.UnixMilli(s.last); last.After(s.use.LastUsed[v.Field]) {
+				s.use.LastUsed[v.Field] = last
 			}
 		}
 	}
