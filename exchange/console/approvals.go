@@ -57,7 +57,7 @@ type approvalsView struct {
 }
 
 func (c *console) approvals(r *http.Request) (v approvalsView, err error) {
-	shares, err := c.cfg.Approvals.Shares(r.Context())
+	shares, err := c.ownShares(r)
 	if err != nil {
 		return v, err
 	}
@@ -69,7 +69,7 @@ func (c *console) approvals(r *http.Request) (v approvalsView, err error) {
 		switch {
 		case s.Turn == c.cfg.Self:
 			v.Waiting = append(v.Waiting, c.viewShare(r, approval.Share{ShareInfo: s}, index))
-		case s.Provider == c.cfg.Self && s.State == authority.ShareProvided && len(s.Steps) > 0 && c.shares():
+		case s.Provider == c.cfg.Self && s.State == authority.ShareProvided && len(s.Steps) > 0 && c.hasSharing():
 			if permitted, err := c.cfg.Sharing.Permitted(r.Context(), s); err != nil {
 				return v, err
 			} else if len(permitted) == 0 {

@@ -26,7 +26,7 @@ func (c *console) readShare(r *http.Request) (shareView, error) {
 	}
 	index, err := c.itemIndex(r)
 	v := c.viewShare(r, share, index)
-	if err != nil || !c.shares() || !v.Granted() {
+	if err != nil || !c.hasSharing() || !v.Granted() {
 		return v, err
 	}
 	if v.addUse(c.useOf(r, audit.Pair{Requester: v.Requester, Holder: v.Provider}), c.usePeriods()); v.Use != nil {

@@ -25,14 +25,14 @@ type Sharing interface {
 	Apply(ctx context.Context, a approval.Answer, signed signing.Signed) (id string, err error)
 }
 
-// shares reports whether the node has all that the pages about sharing need.
-func (c *console) shares() bool {
+// hasSharing reports whether the node has all that the pages about sharing need.
+func (c *console) hasSharing() bool {
 	return c.cfg.Sharing != nil && c.cfg.Approvals != nil && c.cfg.Catalogue != nil && c.cfg.Traffic != nil &&
 		c.cfg.Audit != nil
 }
 
 func (c *console) catalogueArea() area {
-	if !c.shares() {
+	if !c.hasSharing() {
 		return area{}
 	}
 	return area{
@@ -118,7 +118,7 @@ func (c *console) cataloguePage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	shares, err := c.cfg.Approvals.Shares(r.Context())
+	shares, err := c.ownShares(r)
 	if err != nil {
 		return err
 	}
@@ -194,7 +194,7 @@ func (c *console) catalogueItemPage(w http.ResponseWriter, r *http.Request) erro
 	if err != nil {
 		return err
 	}
-	shares, err := c.cfg.Approvals.Shares(r.Context())
+	shares, err := c.ownShares(r)
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
 )
@@ -76,7 +77,7 @@ func (c *console) frameArea() area {
 	}}
 }
 
-// visit is what is known about a request. Nothing in it comes from a query.
+// visit is what is known about a request. What is logged of it never comes from a query.
 type visit struct {
 	trace   string
 	route   string
@@ -86,6 +87,7 @@ type visit struct {
 	lang    lang.Language
 	form    url.Values
 	alert   string
+	shares  []governance.ShareInfo // of ownShares
 	status  int
 	err     error
 }

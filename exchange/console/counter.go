@@ -140,11 +140,3 @@ func (f frame) Signer(officer string) string {
 
 // Local returns a text of a matter's definition.
 func (f frame) Local(t matter.Text) string { return lang.Text(t).In(f.Lang) }
-
-// FieldOf is Field for a form that repeats it. prefix is put before its name.
-func (f frame) FieldOf(prefix, key, kind string, options ...[]option) formField {
-	v := f.Field(key, kind, options...)
-	v.Name = prefix + v.Name
-	v.Value, v.values = f.Form.Get(v.Name), f.Form[v.Name]
-	return v
-}

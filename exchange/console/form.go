@@ -1,14 +1,11 @@
 package console
 
 import (
-	"cmp"
 	"errors"
 	"io"
 	"mime/multipart"
 	"net/http"
 	"net/url"
-	"slices"
-	"strings"
 	"time"
 
 	"xinqiao/exchange"
@@ -93,36 +90,4 @@ func (c *console) formPage(w http.ResponseWriter, r *http.Request, name string, 
 	}
 	v.form = values
 	return c.page(w, r, status, name, view)
-}
-
-// An option is one choice of a field.
-type option struct{ Value, Label string }
-
-// formField is the input of the template "field".
-type formField struct {
-	Name, Type, Label, Hint, Value string
-	Required                       bool
-	Options                        []option
-	values                         []string
-}
-
-// Has reports whether an option is chosen.
-func (f formField) Has(value string) bool { return slices.Contains(f.values, value) }
-
-// Field describes a form field. key is that of its label, and key.hint that of its hint, if any. The key's last part is
-// the field's name and ID. kind is an input type, select or textarea, followed by * if the field is required.
-func (f frame) Field(key, kind string, options ...[]option) formField {
-	name := key[strings.LastIndex(key, ".")+1:]
-	v := formField{Name: name, Label: f.T(key), Hint: f.console.words[key+".hint"].In(f.Lang), Value: f.Form.Get(name),
-		Options: slices.Concat(options...), values: f.Form[name]}
-	v.Type, v.Required = strings.CutSuffix(kind, "*")
-	return v
-}
-
-// Options returns choices whose labels have the keys family.VALUE. The key for an empty value is family.none.
-func (f frame) Options(family string, values ...string) (list []option) {
-	for _, value := range values {
-		list = append(list, option{value, f.T(family + "." + cmp.Or(value, "none"))})
-	}
-	return list
 }

@@ -20,7 +20,7 @@ type Traffic interface {
 }
 
 func (c *console) grantsArea() area {
-	if !c.shares() {
+	if !c.hasSharing() {
 		return area{}
 	}
 	return area{
@@ -31,6 +31,15 @@ func (c *console) grantsArea() area {
 			{"POST /console/grants/{id}", approvers, c.answerShare},
 		},
 	}
+}
+
+// ownShares lists the department's requests and grants, and decodes them only once for a page.
+func (c *console) ownShares(r *http.Request) (_ []governance.ShareInfo, err error) {
+	v := visitOf(r)
+	if v.shares == nil {
+		v.shares, err = c.cfg.Approvals.Shares(r.Context())
+	}
+	return v.shares, err
 }
 
 func grantAddress(id string) string { return "/console/grants/" + id }
@@ -79,7 +88,7 @@ type grantsView struct {
 }
 
 func (c *console) grantsPage(w http.ResponseWriter, r *http.Request) error {
-	shares, err := c.cfg.Approvals.Shares(r.Context())
+	shares, err := c.ownShares(r)
 	if err != nil {
 		return err
 	}
@@ -129,7 +138,7 @@ type sharingSummary struct {
 
 func (c *console) sharingSummary(r *http.Request) (*sharingSummary, error) {
 	items, itemsErr := c.cfg.Catalogue.Catalogue(r.Context())
-	shares, sharesErr := c.cfg.Approvals.Shares(r.Context())
+	shares, sharesErr := c.ownShares(r)
 	days := c.lastDays(trendDays)
 	sent, sentErr := c.cfg.Audit.Histogram(exchange.LedgerQuery{Kind: "access", Requester: c.cfg.Self}, days)
 	served, err := c.cfg.Audit.Histogram(exchange.LedgerQuery{Kind: "access", Holder: c.cfg.Self}, days)

@@ -48,28 +48,6 @@ func (c *console) newItemPage(w http.ResponseWriter, r *http.Request) error {
 	return c.formPage(w, r, "items_new", v, r.PostForm, c.frame(r).explainItem(err))
 }
 
-// Plain returns choices that are their own labels.
-func (frame) Plain(values []string) (list []option) {
-	for _, value := range values {
-		list = append(list, option{value, value})
-	}
-	return list
-}
-
-// Labelled returns the field with another label.
-func (f formField) Labelled(label string) formField {
-	f.Label = label
-	return f
-}
-
-// Numbered is Field for the n-th row of a table.
-func (f frame) Numbered(n int, key, kind string, options ...[]option) formField {
-	v := f.Field(key, kind, options...)
-	v.Name = fmt.Sprint(v.Name, "-", n)
-	v.Value, v.values = f.Form.Get(v.Name), f.Form[v.Name]
-	return v
-}
-
 type itemDraftView struct {
 	offer.Draft
 	ColumnOptions, PurposeOptions, Categories []option

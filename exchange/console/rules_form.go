@@ -60,9 +60,7 @@ func (v *ruleForm) bindRecipients(b *binder, r *policy.Rule) {
 	r.To = nil
 	for i, to := range append(slices.Clip(v.Rule.To), policy.Recipient{}) {
 		field := func(key, kind string, options []option) formField {
-			f := b.Field("rules."+key, kind, options)
-			f.Name += fmt.Sprint("-", i)
-			return f
+			return b.Numbered(i, "rules."+key, kind, options)
 		}
 		to.Dept = cmp.Or(bind(b, field("dept", "select", departments), to.Dept)...)
 		b.check(i < len(v.Rule.To) || r.To != nil || to.Dept != "", "edit.error.required")

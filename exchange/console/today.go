@@ -67,7 +67,7 @@ func (c *console) today(w http.ResponseWriter, r *http.Request) error {
 	if c.cfg.Audit != nil && visitOf(r).role == exchange.AuditAdmin {
 		failed(c.todaysTraffic(r, now, &view))
 	}
-	if c.shares() && approvers.has(visitOf(r).role) {
+	if c.hasSharing() && approvers.has(visitOf(r).role) {
 		var err error
 		view.Sharing, err = c.sharingSummary(r)
 		failed(err)

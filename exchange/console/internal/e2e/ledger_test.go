@@ -159,7 +159,7 @@ func (tr traffic) search(b *tab) {
 	b.fill("#q", fmt.Sprint("＃", tr.denied))
 	b.click("#search")
 	b.wants("查询被拒绝")
-	eval[bool](b, "history.back(), true")
+	_, _ = chromedp.Run(b.ctx, chromedp.Evaluate[bool]("history.back(), true")) // the page may leave before it replies
 	b.until(`document.body.innerText.includes("没有名为")`)
 	b.searchFor(demo.Wife().ID[:17])
 	b.wants("这不是身份证号")

@@ -62,6 +62,9 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 		if m := sensitiveTitle.FindStringSubmatch(c.name); m != nil {
 			set("modes", "compare")
 			set("category", sensitiveTitle.SubexpNames()[1+slices.Index(m[1:], m[0])])
+		} else if shown.Identifiers {
+			set("modes", "compare")
+			set("category", "other")
 		}
 		set("label", c.title())
 		set("type", c.fieldType())
