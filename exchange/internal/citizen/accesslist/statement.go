@@ -188,7 +188,8 @@ func (s *Service) detail(e ledger.Entry) (*verify.StatedDetail, error) {
 
 // inquiries lists the latest logins about the person that this node has recorded.
 func (s *Service) inquiries(ctx context.Context, scope verify.ListScope) ([]verify.StatedInquiry, error) {
-	rows, err := s.cfg.Index.About(ctx, scope.Subject, ledger.KindView, scope.Size, maxAccesses)
+	// The current login was recorded after the scope was drawn.
+	rows, err := s.cfg.Index.About(ctx, scope.Subject, ledger.KindView, s.party.Ledger.Verified(), maxAccesses)
 	if err != nil {
 		return nil, err
 	}
