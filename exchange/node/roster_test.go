@@ -94,6 +94,7 @@ func rosters(t *testing.T, n *network) {
 		t.Errorf("%+v, %v", list, err)
 	}
 	allowed(promoted, "ZJ-ROSTER-7", false)
+	n.reinstate(t, promoted, node.Operator{ID: promoted, Role: "case_handler"}) // the scenario runs twice
 	publish(was)
 	stop.Store(true)
 	if answers := wait(); len(answers) == 0 {
