@@ -32,7 +32,8 @@ func TestUnusedFields(t *testing.T) {
 			row.Requester = "third"
 		}
 		if x.Add(row); field != "erased" {
-			x.Open(row.Author, row.Entry, index.Detail{Item: "a/b", Views: []exchange.View{{Field: field, Mode: exchange.Value}}})
+			x.Open(row.Author, row.Entry,
+				index.Detail{Item: "a/b", Views: []exchange.View{{Field: field, Mode: exchange.Value}}})
 		}
 	}
 	for name, c := range map[string]struct {
@@ -54,7 +55,8 @@ func TestUnusedFields(t *testing.T) {
 		}
 		c.change(&v, &use)
 		v.addUse(&use, p)
-		same := slices.EqualFunc(v.UnusedFields(), c.unused, func(o option, f exchange.Field) bool { return o.Label == string(f) })
+		same := slices.EqualFunc(v.UnusedFields(), c.unused,
+			func(o option, f exchange.Field) bool { return o.Label == string(f) })
 		if !same || v.Use.Total != 3 || v.Use.Unknown != 1 {
 			t.Errorf("%s: unused %v, %d requests, %d unknown", name, v.UnusedFields(), v.Use.Total, v.Use.Unknown)
 		}

@@ -125,9 +125,10 @@ func (c *console) addRules(r *http.Request, v *shareView) error {
 		views := permitted[item.Item.Item]
 		item.LacksRule = len(views) == 0
 		for j, field := range item.Fields {
-			item.Fields[j].Forbidden = !item.LacksRule && slices.ContainsFunc(field.Views, func(want exchange.View) bool {
-				return !slices.ContainsFunc(views, func(have exchange.View) bool { return have.Covers(want) })
-			})
+			item.Fields[j].Forbidden = !item.LacksRule && slices.ContainsFunc(field.Views,
+				func(want exchange.View) bool {
+					return !slices.ContainsFunc(views, func(have exchange.View) bool { return have.Covers(want) })
+				})
 		}
 	}
 	return err

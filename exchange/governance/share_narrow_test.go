@@ -77,7 +77,8 @@ func TestNarrowingIsRefused(t *testing.T) {
 	refused("by the requester", "asker", "born")
 	refused("by nothing", "holder", "other")
 	refused("by everything", "holder", "born", "name")
-	_, changes, err := s.Act(ShareAct{Kind: "suspend", Request: id, Text: "t", Article: "a"}, exchange.Authority, time.Now())
+	_, changes, err := s.Act(ShareAct{Kind: "suspend", Request: id, Text: "t", Article: "a"},
+		exchange.Authority, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}

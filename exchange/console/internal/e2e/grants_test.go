@@ -81,7 +81,8 @@ func applyAndWithdraw(w workbench) {
 			values.Set(name, value)
 		}
 		status, page := w.fetch(b, "POST", form, values)
-		if status != http.StatusBadRequest || !strings.Contains(string(page), want) || !strings.Contains(string(page), "13号函") {
+		if status != http.StatusBadRequest || !strings.Contains(string(page), want) ||
+			!strings.Contains(string(page), "13号函") {
 			w.t.Errorf("%q: status %d, want 400 with %q and the typed text", change, status, want)
 		}
 	}

@@ -69,7 +69,8 @@ func (s *Service) Permitted(ctx context.Context, g governance.ShareInfo) (map[ex
 		for _, r := range rules {
 			if r.Item == item.Item && s.cfg.Clock().Before(r.NotAfter) &&
 				slices.ContainsFunc(r.To, func(to policy.Recipient) bool { return to.Dept == g.Requester }) &&
-				slices.ContainsFunc(r.Purposes, func(p exchange.Purpose) bool { return slices.Contains(item.Purposes, p) }) {
+				slices.ContainsFunc(r.Purposes,
+					func(p exchange.Purpose) bool { return slices.Contains(item.Purposes, p) }) {
 				for _, views := range r.Fields {
 					permitted[r.Item] = append(permitted[r.Item], views...)
 				}

@@ -109,7 +109,8 @@ func (s *Service) Share(ctx context.Context, id string) (Share, error) {
 // only keeps the facts that mention a request, so that each check of an answer is cheap.
 func only(s governance.ShareStanding, request string) governance.ShareStanding {
 	id, _ := hex.DecodeString(request)
-	s.Grants = slices.DeleteFunc(s.Grants, func(g governance.StandingGrant) bool { return !bytes.Contains(g.Content, id) })
+	s.Grants = slices.DeleteFunc(s.Grants,
+		func(g governance.StandingGrant) bool { return !bytes.Contains(g.Content, id) })
 	s.Steps = slices.DeleteFunc(s.Steps, func(t governance.StandingStep) bool { return !bytes.Contains(t.Content, id) })
 	return s
 }

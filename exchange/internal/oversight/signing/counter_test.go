@@ -73,7 +73,8 @@ func TestCounterPayloadsAreShownInFull(t *testing.T) {
 	viewer, q := must(NewViewer(gm.Emmansun())), sampleQuestion()
 	good := batchOf(q.BatchLeaf())
 	text := english(must(viewer.View(good, "")))
-	for _, want := range []string{"Tax office (shuiwu)", "tax/income", "A-1", "2025", q.Subject.ID, "income<=9", "op-1"} {
+	for _, want := range []string{"Tax office (shuiwu)", "tax/income", "A-1", "2025", q.Subject.ID,
+		"income<=9", "op-1"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the view lacks %q:\n%s", want, text)
 		}

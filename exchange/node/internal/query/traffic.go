@@ -26,7 +26,8 @@ func (a Auditor) Flows(p audit.Periods) (flows map[audit.Pair]int, err error) {
 // Use counts a pair's accesses by item, or for the zero pair all of this department's. The counts lead to no person,
 // so the read is not recorded.
 func (a Auditor) Use(pair audit.Pair, p audit.Periods) (use audit.Use, err error) {
-	q := exchange.LedgerQuery{Requester: pair.Requester, Holder: pair.Holder, Party: a.reader.query.host.Config.Department}
+	q := exchange.LedgerQuery{Requester: pair.Requester, Holder: pair.Holder,
+		Party: a.reader.query.host.Config.Department}
 	err = a.scan(accessesDuring(q, p), true, func(rows iter.Seq[index.Match]) error {
 		use = audit.UseOf(rows, p)
 		return nil

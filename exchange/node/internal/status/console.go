@@ -36,7 +36,8 @@ func (m *Monitor) Exchange(ctx context.Context) (e audit.Exchange) {
 	for _, s := range m.members(slices.Collect(maps.Keys(m.host.Members()))) {
 		member := audit.Member{Department: s.Department, Voter: s.Voter, Health: audit.Unchecked,
 			CertificateExpires: m.certificateExpiry(s.Department)}
-		if i := slices.IndexFunc(known, func(k admin.MemberStatus) bool { return k.Department == s.Department }); i >= 0 {
+		i := slices.IndexFunc(known, func(k admin.MemberStatus) bool { return k.Department == s.Department })
+		if i >= 0 {
 			member.Health = healthOf(known[i])
 		}
 		member.CertificateDue = member.CertificateExpires.Sub(m.host.Clock()) <= governance.RenewalWindow
