@@ -26,6 +26,16 @@ func (l *Logins) account(u *url.URL) *account {
 	return a.(*account)
 }
 
+// Check logs in to a database, unless its password has been refused and may not be retried yet.
+func (l *Logins) Check(ctx context.Context, d *Database, clock func() time.Time) error {
+	db, err := d.connect(l, clock)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	return db.PingContext(ctx)
+}
+
 type account struct {
 	turn     chan struct{}        // held during a login; protects what follows
 	refused  map[string]error     // by user and password

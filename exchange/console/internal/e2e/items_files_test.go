@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 
 	"xinqiao/exchange"
@@ -35,7 +34,8 @@ func (w workbench) itemRefusals() {
 	good := "身份证号,状态\n" + strangers(w.t, 1)[0].ID + ",在册\n"
 	w.as(demo.Minzheng, exchange.SecurityAdmin)
 	b.open("/console/items/new")
-	for content, want := range map[string]string{"": "表格为空", "姓名,状态\n甲,在册\n": "没有哪一列", "PK\x03\x04x": "工作簿已损坏"} {
+	for content, want := range map[string]string{"": "表格为空", "姓名,状态\n甲,在册\n": "没有哪一列", "PK\x03\x04x": "工作簿已损坏",
+		"身份证号,状态\n": "没有可读取的数据"} {
 		w.uploadExport(csv(content))
 		b.wants(want)
 	}
@@ -68,8 +68,8 @@ func (w workbench) itemRefusals() {
 	}
 }
 
-// postgres starts a server, runs SQL in it, and returns its address.
-func (w workbench) postgres(sql string) (address string, stop func()) {
+// postgres starts a server, runs SQL in it, and returns its address and a reader of its log.
+func (w workbench) postgres(sql string) (address string, log func() string) {
 	bin := must(filepath.Glob("/usr/lib/postgresql/*/bin"))
 	if bin == nil {
 		w.t.Skip("postgresql is not installed")
@@ -89,15 +89,14 @@ func (w workbench) postgres(sql string) (address string, stop func()) {
 	host, port, _ := strings.Cut(ports.Addrs[0], ":")
 	run("initdb", "--no-sync", "--auth=trust", "--username=reader", "--encoding=UTF8", "--locale=C", "data")
 	run("pg_ctl", "start", "-D", "data", "-l", "log", "-o", fmt.Sprint("-F -h ", host, " -p ", port, " -k ", dir))
-	stop = sync.OnceFunc(func() { run("pg_ctl", "stop", "-D", "data", "-m", "immediate") })
-	w.t.Cleanup(stop)
+	w.t.Cleanup(func() { run("pg_ctl", "stop", "-D", "data", "-m", "immediate") })
 	run("psql", "-h", host, "-p", port, "-c", sql, "postgres", "reader")
-	return ports.Addrs[0], stop
+	return ports.Addrs[0], func() string { return string(must(os.ReadFile(filepath.Join(dir, "log")))) }
 }
 
 func (w workbench) databaseItem() {
 	b, cfg, id := w.b, w.Config(w.t, demo.Minzheng), strangers(w.t, 1)[0].ID
-	address, stop := w.postgres(`CREATE VIEW "低保 ""名册" AS SELECT '` + id + `'::text AS sfzh, 812.5 AS 金额`)
+	address, log := w.postgres(`CREATE VIEW "低保 ""名册" AS SELECT '` + id + `'::text AS sfzh, 812.5 AS 金额`)
 	urlFile := writeTemp(w.t, "db.url", []byte("postgres://reader@"+address+"/postgres?sslmode=disable"))
 	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
 	from, to := "\nsources:\n", "\nsources:\n  relief: {database: {url_file: "+urlFile+", queries: {}}}\n"
@@ -120,9 +119,19 @@ func (w workbench) databaseItem() {
 	w.declareItem("低保名册")
 	w.publishItem(`relief public.低保 "名册`)
 	b.wants("未发现影响查询的问题")
-	stop()
+
 	b.open("/console/items/new")
 	b.click("#connect")
-	b.wants("无法读取该数据库")
-	b.lacks(address, "reader")
+	b.click("#next")
+	defer w.editFile(urlFile, "reader@", "stranger@")()
+	b.click("#check")
+	for range 3 {
+		b.wants("无法读取该数据库")
+		b.lacks(address, "stranger")
+		b.open("/console/items/new")
+		b.click("#connect")
+	}
+	if n := strings.Count(log(), `"stranger"`); n != 1 {
+		w.t.Errorf("%d refused logins, want 1: more would lock the account", n)
+	}
 }

@@ -64,7 +64,7 @@ func (w workbench) items() {
 	for _, person := range strangers(w.t, 12) {
 		rows = append(rows, []string{person.ID, "测试员", "1", "1234.50", "03/04/2017"})
 	}
-	rows[9][3] = "一千多"
+	rows[9][3], rows[11][0] = "一千多", "９"+rows[11][0][1:]
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/items/new")
 	b.inspectBoth("items-new")
@@ -76,7 +76,7 @@ func (w workbench) items() {
 	b.wants("“登记日期”列的日期分不清日和月")
 	b.fill("#date-order", "dmy")
 	b.click("#check")
-	b.wants("第 10 行", "该当事人的这一项无法查询")
+	b.wants("第 10 行", "该当事人的这一项无法查询", "无需处理")
 	b.lacks(rows[1][0], "测试员", "一千多")
 	b.inspectBoth("items-mapping")
 	b.click("#next")

@@ -23,6 +23,8 @@ func (d *Desk) listTables(ctx context.Context, w *draft) (err error) {
 	db := d.Sources.Configs()[w.Database].Database
 	if db == nil {
 		return offer.Invalid("database")
+	} else if err := d.Sources.CheckLogin(ctx, w.Database); err != nil {
+		return err
 	}
 	w.queries, err = itemdraft.Tables(ctx, db)
 	w.Tables = slices.Sorted(maps.Keys(w.queries))
@@ -33,6 +35,8 @@ func (d *Desk) listTables(ctx context.Context, w *draft) (err error) {
 func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
 	if w.Tables != nil && !slices.Contains(w.Tables, name) {
 		return offer.Invalid("table")
+	} else if err := d.Sources.CheckLogin(ctx, w.Database); err != nil {
+		return err
 	}
 	self := d.Party.Self
 	standing, err := d.Publisher.RuleStanding(ctx)

@@ -135,7 +135,8 @@ func (d *Desk) Draft(ctx context.Context, officer, id string, answers url.Values
 			err = d.survey(ctx, w, answers.Get("table"))
 		default:
 			w.Answers, w.Reports = answers, nil
-			if err = d.checkFiles(ctx, exchange.CatalogueItem{}); err == nil { // or an error could quote them
+			err = d.checkFiles(ctx, exchange.CatalogueItem{}) // first, or an error could quote them
+			if err = cmp.Or(err, d.Sources.CheckLogin(ctx, w.Database)); err == nil {
 				err = w.check(ctx)
 			}
 		}

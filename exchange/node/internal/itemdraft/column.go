@@ -20,8 +20,8 @@ const (
 )
 
 var (
-	shortCode     = regexp.MustCompile(`^(\d\d?|[A-Z])$`)
-	serialDigits  = regexp.MustCompile(`^(0\d+|\d{11,})$`)
+	shortCode     = regexp.MustCompile(`^([\d０-９]{1,2}|[A-ZＡ-Ｚ])$`)
+	serialDigits  = regexp.MustCompile(`^([0０][\d０-９]+|[\d０-９]{11,})$`)
 	quantityTitle = regexp.MustCompile(`(?i)(数|量|额|价|费|龄|面积|收入|工资|年限|人口|序号|(^|[_ ])(amount|count|size|age))([(（].*)?$`)
 	codeTitle     = regexp.MustCompile(`(?i)(号|码|电话|邮编|(^|[_ ])(id|no|code|phone))$`)
 )

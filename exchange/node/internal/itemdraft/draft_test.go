@@ -192,6 +192,7 @@ func TestColumnInference(t *testing.T) {
 		"日期|20170520|0000-00-00|2017年5月2日": "date", "编号|20170520": "code", "甲|1,450.00|-|0": "number",
 		"甲|0571|1234": "code", "家庭人数|1|2": "number", "性别|1|0": "code coded", "甲|已婚": "text", "甲|": "text",
 		"甲|91990100ma1a000220": "code organisation", "甲|990102198808080037": "code person",
+		"甲|０５７１|１２３４": "code", "性别|１|２": "code coded",
 	} {
 		values := strings.Split(cells, "|")
 		c := newColumns(values[:1])[0]

@@ -31,6 +31,8 @@ func NewForm(ctx context.Context, r Request, scratch string) (*Form, error) {
 	}
 	if len(f.d.columns) > 256 { // the form would be too large to submit
 		return nil, offer.Refuse("wide", "")
+	} else if !slices.ContainsFunc(f.d.columns, func(c *column) bool { return c.filled > 0 }) {
+		return nil, offer.Refuse("no-rows", "")
 	} else if f.d.askSubject() != nil {
 		return nil, offer.Refuse("no-identifiers", "")
 	}

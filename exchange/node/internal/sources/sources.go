@@ -361,3 +361,12 @@ func sourceConfigs(c host.Config) func() (map[string]source.Config, error) {
 	}
 	return func() (map[string]source.Config, error) { return c.Sources, nil }
 }
+
+// CheckLogin logs in to the named source if it is a database. Call it before opening other connections, so that their
+// failed logins cannot lock the account.
+func (s *Set) CheckLogin(ctx context.Context, name string) error {
+	if db := s.Configs()[name].Database; db != nil {
+		return s.logins.Check(ctx, db, s.host.Clock)
+	}
+	return nil
+}
