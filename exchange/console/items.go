@@ -91,9 +91,12 @@ func (c *console) itemTasks(r *http.Request) (tasks []task, err error) {
 		return nil, nil
 	}
 	v, err := c.ownItems(r, "")
+	const maxSourceTasks = 10 // more would bury the other tasks; the list of items shows all
 	for _, item := range v.Items {
 		title, address := f.ItemTitle(item.CatalogueItem), ownItemAddress+string(item.Item)
-		if state := item.Report.State; state == "held" || state == "failed" && item.Export {
+		state := item.Report.State
+		missing := state == "missing" && item.Sharing != exchange.NotShared && len(tasks) < maxSourceTasks
+		if missing || state == "held" || state == "failed" && item.Export {
 			tasks = append(tasks, task{Kind: f.T("items.task"), Title: f.T("items.task."+state, title),
 				Address: address})
 		}

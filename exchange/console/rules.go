@@ -122,6 +122,13 @@ func (f frame) ruleCard(r policy.Rule, words rule.Vocabulary) ruleCard {
 	for _, to := range r.To {
 		text = strings.ReplaceAll(text, " ("+string(to.Dept)+f.either(") ", ")"), "")
 	}
+	for _, views := range r.Fields {
+		for _, v := range views {
+			if v.Mode == exchange.Predicate { // the paraphrase already has totals in words
+				text = strings.ReplaceAll(text, "("+v.Predicate+")", "("+f.ModeTitle(&exchange.CatalogueItem{}, v)+")")
+			}
+		}
+	}
 	for _, line := range strings.Split(strings.TrimSpace(text), "\n")[1:] {
 		label, rest, labelled := strings.Cut(line, f.either("：", ": "))
 		if !labelled {

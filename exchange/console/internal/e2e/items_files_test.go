@@ -105,7 +105,8 @@ func (w workbench) databaseItem() {
 	}
 	defer publish()
 	defer w.editFile(cfg.Catalogue, "", "")()
-	defer w.editFile(w.Site(demo.Minzheng).Config, from, to)()
+	loseSource := w.editFile(w.Site(demo.Minzheng).Config, from, to)
+	defer loseSource()
 	publish()
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/items/new")
@@ -117,13 +118,13 @@ func (w workbench) databaseItem() {
 	b.lacks(id, "812.5")
 	b.click("#next")
 	w.declareItem("低保名册")
-	w.publishItem(`relief public.低保 "名册`)
+	item := w.publishItem(`relief public.低保 "名册`)
 	b.wants("未发现影响查询的问题")
 
 	b.open("/console/items/new")
 	b.click("#connect")
 	b.click("#next")
-	defer w.editFile(urlFile, "reader@", "stranger@")()
+	w.editFile(urlFile, "reader@", "stranger@")
 	b.click("#check")
 	for range 3 {
 		b.wants("无法读取该数据库")
@@ -134,4 +135,12 @@ func (w workbench) databaseItem() {
 	if n := strings.Count(log(), `"stranger"`); n != 1 {
 		w.t.Errorf("%d refused logins, want 1: more would lock the account", n)
 	}
+
+	loseSource()
+	publish()
+	b.open("/console/")
+	b.click(`#tasks a[href$="` + string(item) + `"]`)
+	b.wants("没有数据源", string(item))
+	b.lacks("节点存储")
+	b.inspect("items-missing")
 }

@@ -101,6 +101,7 @@ func (w workbench) items() {
 	w.s.sign(b, "确认数据完整")
 	b.wants("未发现影响查询的问题")
 	b.open("/console/items")
+	b.lacks("没有数据源")
 	b.inspectBoth("items")
 }
 

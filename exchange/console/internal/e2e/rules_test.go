@@ -66,7 +66,9 @@ func (w workbench) nodeFile(dept exchange.Dept, name string) string {
 
 func editRules(w workbench) {
 	const file, form = "rules/civil-marriage-record.yaml", "/console/rules/edit/minzheng-marriage-01"
+	const signed = "rules/rules.signed"
 	b, original := w.b, w.nodeFile(demo.Minzheng, file)
+	backedUp := w.nodeFile(demo.Minzheng, signed)
 	w.lookUp(clerk, demo.Wife(), "ZJ-RULES-1")
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/rules")
@@ -117,12 +119,22 @@ func editRules(w workbench) {
 	if w.nodeFile(demo.Minzheng, "rules/civil-marriage-record-01.yaml") != "" {
 		w.t.Error("the removed rule's file is still there")
 	}
+	b.lacks(`id="outdated"`)
+	undoRestore := w.editFile(filepath.Join(w.NodeDir(demo.Minzheng), signed), w.nodeFile(demo.Minzheng, signed),
+		backedUp)
+	b.open(rulesPage)
+	b.require("#outdated")
+	undoRestore()
 	b.open("/console/rules") // it is in force until the second signature, and can be taken back
 	b.click(added)
 	b.click("#preview")
 	w.s.sign(b, "改回此前已签名的内容")
 	b.require(added)
 	b.lacks(`id="pending"`)
+
+	w.login(b, demo.Gongan, exchange.OwnerAdmin).open("/console/rules")
+	b.wants("≥ 18")
+	b.lacks("age&gt;=18")
 }
 
 // refusedRules submits the open form with one fault at a time.

@@ -41,6 +41,7 @@ type Change struct {
 	Problem  error  // of Broken
 	Revision string // changes with the texts and with each signature
 	Renewal  bool   // the texts are unchanged, and their signatures expire soon
+	Outdated bool   // the signed file is older than the ledger's version, as after a restore
 	Since    time.Time
 	Due      time.Time              // zero without a deadline
 	First    exchange.Administrator // who has signed, of HalfSigned
@@ -207,6 +208,8 @@ func (s *Service) describe(c *Change, next *governance.Signing, attached signing
 		return err
 	}
 	c.Stage, c.Version = Unsigned, next.Manifest.Version
+	_, onFile, _ := governance.ReadSigned(s.cfg.RulesDir, c.Kind) // version 0 if it is lost
+	c.Outdated = onFile.Version < standing.Rules.Bundles[c.Kind].Serial
 	c.Renewal = previous != nil && maps.EqualFunc(next.Files, next.Last, bytes.Equal)
 	if previous != nil {
 		var last rule.Manifest

@@ -32,7 +32,7 @@ type Item struct {
 // A Report is a source.Report for officers.
 type Report struct {
 	Title     lang.Text // of the item, if a draft has several reports
-	State     string    // ok, findings, held, failed, or vault for an item without a source
+	State     string    // ok, findings, held, failed; without a source, vault or missing
 	AsOf      time.Time // zero unless all rows were read
 	Rows      int
 	Irregular int // rows and cells, of which Findings has the first of each kind

@@ -68,7 +68,12 @@ func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.I
 	for _, l := range listed {
 		if r := reports[l.Item]; l.Holder == d.Party.Self {
 			export := configs[r.Source].Tables != nil
-			o.Items = append(o.Items, offer.Item{CatalogueItem: l.CatalogueItem, Report: describe(r, export),
+			report := describe(r, export)
+			_, licence := l.Field(exchange.ECertField) // it is in the vault, even if none is issued yet
+			if r.Source == "" && !licence && !d.Sources.Attached(*l.CatalogueItem) {
+				report.State = "missing"
+			}
+			o.Items = append(o.Items, offer.Item{CatalogueItem: l.CatalogueItem, Report: report,
 				Export: export, Recall: waiting[l.Item].shown})
 		}
 	}

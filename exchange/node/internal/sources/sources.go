@@ -225,6 +225,17 @@ func (s *Set) Reports(detailed ...exchange.Item) []source.Report {
 	return reports
 }
 
+// Attached reports whether an item has a source, or records in the vault. It is false if that cannot be checked.
+func (s *Set) Attached(item exchange.CatalogueItem) bool {
+	now, done, err := s.take()
+	if err != nil {
+		return false
+	}
+	defer done()
+	left, err := now.Unattached([]exchange.CatalogueItem{item})
+	return err == nil && left == nil
+}
+
 // Place implements broker.Vault.
 func (s *Set) Place(subject exchange.Subject, m material.Material) error {
 	now, done, err := s.take()
