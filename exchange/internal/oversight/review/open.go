@@ -59,7 +59,7 @@ func (c *Cases) open(ctx context.Context, o Officer, same func(*record) bool,
 			return err
 		case len(r.Entries) == 0:
 			return ErrNoDetail
-		case slices.Contains(r.Involved, o.ID):
+		case r.involves(o):
 			return ErrOwnAct
 		}
 		return c.save(r)

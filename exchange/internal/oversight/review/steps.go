@@ -39,7 +39,7 @@ func (a Act) NeedsSignature() bool {
 
 // permits returns why an officer cannot take an action now, or nil.
 func (r *record) permits(o Officer, action exchange.ReviewAction) error {
-	if slices.Contains(r.Involved, o.ID) {
+	if r.involves(o) {
 		return ErrOwnAct
 	}
 	role, state := o.investigates(), r.undecided()

@@ -2,7 +2,6 @@ package review
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"xinqiao/exchange"
@@ -54,7 +53,7 @@ func (c *Cases) View(ctx context.Context, o Officer, id string) (View, error) {
 		return View{}, errNoCase()
 	}
 	can := func(action exchange.ReviewAction) bool { return r.permits(o, action) == nil }
-	v := View{OwnAct: slices.Contains(r.Involved, o.ID), CanRecord: can(exchange.StepAsked),
+	v := View{OwnAct: r.involves(o), CanRecord: can(exchange.StepAsked),
 		CanPropose: can(exchange.StepProposed), CanConfirm: can(exchange.StepConfirmed),
 		CanSuspend: can(exchange.StepSuspended), AwaitsFeature: !c.party.Ledger.Enabled(ledger.FeatureVerdicts)}
 	for _, p := range r.Operators {
