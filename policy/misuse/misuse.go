@@ -60,9 +60,36 @@ type Event struct {
 	Case         exchange.Case
 	Outcome      exchange.Outcome
 	Withdrawn    bool // denied because the legal basis was withdrawn
-	Approved     bool // names a supervisor whom the holder accepted
+	Approved     bool // a supervisor has signed it
 	Basis        Basis
+	Unit         exchange.Unit // the operator's
+
+	// Only the requester's node knows the remaining fields.
+
+	System   string // the calling system
+	Role     CaseRole
+	Relation Relation
 }
+
+// CaseRole says what the requester's cases know of an access.
+type CaseRole uint8
+
+// The roles. The zero value means that the node cannot tell.
+const (
+	NoCase   CaseRole = iota + 1 // no case has the number
+	Party                        // the subject is a party to the case
+	Stranger                     // the case exists, and the subject is no party to it
+)
+
+// Relation says what the roster declares about a subject.
+type Relation uint8
+
+// The relations, from the most distant. The zero value is none.
+const (
+	Colleague Relation = iota + 1 // another operator, or their relative
+	Relative                      // of the operator
+	Self
+)
 
 // Basis is the legal basis that an access cited.
 type Basis struct {
