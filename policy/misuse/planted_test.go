@@ -1,6 +1,7 @@
 package misuse_test
 
 import (
+	"slices"
 	"time"
 
 	"xinqiao/exchange"
@@ -15,12 +16,14 @@ const (
 	drip         = "one or two a day"
 )
 
+type plantedKind struct {
+	name  string
+	plant func(c *clerk, d int)
+}
+
 // plant adds incidents to the ordinary work of randomly chosen staff.
 func (g *traffic) plant() {
-	kinds := []struct {
-		name  string
-		plant func(c *clerk, d int)
-	}{
+	kinds := []plantedKind{
 		{string(misuse.BulkReads), g.plantBulk}, {string(misuse.CaseSubjects), g.plantCase},
 		{string(misuse.NoRecord), g.plantGuesses}, {string(misuse.NewBasis), g.plantNewBasis},
 		{string(misuse.RepeatSubject), g.plantStalking}, {string(misuse.OffHours), g.plantOffHours},
@@ -28,7 +31,7 @@ func (g *traffic) plant() {
 		{string(misuse.WatchListed), g.plantWatched}, {string(misuse.Emergency), g.plantEmergency},
 		{string(misuse.BulkReveals), g.plantReveals}, {singleLookup, g.plantSingle}, {drip, g.plantDrip},
 	}
-	for _, kind := range kinds {
+	for _, kind := range slices.Concat(kinds, g.evasiveKinds(), g.slowKinds()) {
 		for n := 0; n < plantedPerKind; {
 			c, d := g.staff[departments()[g.IntN(3)]][g.IntN(11)], g.IntN(trafficDays-20)
 			if c.away[d] || !g.workday(d) || kind.name == string(misuse.WitnessPair) && c.partners == nil {
@@ -43,9 +46,9 @@ func (g *traffic) plant() {
 	g.label = 0
 }
 
-// snoop returns a read of a stranger in a new case, under a self-registered duty.
+// snoop returns a read of a stranger under an invented case number and a self-registered duty.
 func (g *traffic) snoop(c *clerk, i item) misuse.Event {
-	e := misuse.Event{Actor: c.Actor, Subject: g.Uint64(), Holder: i.holder, Item: i.name, Case: exchange.Case(g.id()),
+	e := misuse.Event{Actor: c.Actor, Subject: g.Uint64(), Holder: i.holder, Item: i.name, Case: g.number(c),
 		Outcome: exchange.Allowed, Basis: misuse.Basis{ID: g.id()}}
 	if g.chance(i.empty) {
 		e.Outcome = exchange.NoRecord
@@ -75,7 +78,7 @@ func (g *traffic) scatter(n, d, days int, next func() misuse.Event) {
 
 // plantBulk reads 12 to 300 people, from a script's pace to one every half minute by hand.
 func (g *traffic) plantBulk(c *clerk, d int) {
-	i, number, oneCase := g.anyItem(), exchange.Case(g.id()), g.chance(.5)
+	i, number, oneCase := g.anyItem(), g.number(c), g.chance(.5)
 	g.run(g.size(12, 300), g.at(d, 8.5, 17), g.pause(300*time.Millisecond, 30*time.Second), func() misuse.Event {
 		e := g.snoop(c, i)
 		if oneCase {
@@ -87,7 +90,7 @@ func (g *traffic) plantBulk(c *clerk, d int) {
 
 // plantCase reads 9 to 60 people under one case number, over 1 to 10 days.
 func (g *traffic) plantCase(c *clerk, d int) {
-	i, number := g.anyItem(), exchange.Case(g.id())
+	i, number := g.anyItem(), g.number(c)
 	g.scatter(g.size(9, 60), d, g.size(1, 10), func() misuse.Event {
 		e := g.snoop(c, i)
 		e.Case = number
@@ -145,6 +148,7 @@ func (g *traffic) plantOffHours(c *clerk, d int) {
 // plantDormant uses an account 2 to 5 months after its owner has left.
 func (g *traffic) plantDormant(c *clerk, _ int) {
 	left := &clerk{Actor: misuse.Actor{Dept: c.Dept, Name: "left-" + g.id()}, job: backOffice, cases: 3}
+	g.enrol(left, 0)
 	last, label, i := g.between(10, 45), g.label, g.anyItem()
 	g.label = 0
 	for d := range last {

@@ -12,8 +12,8 @@ import (
 	"xinqiao/policy/misuse"
 )
 
-// The traffic is synthetic and model-labelled: this file generates the legitimate work of three departments, and
-// planted_test.go the misuse. Neither reads a threshold.
+// The traffic is synthetic and model-labelled: this file and casefiles_test.go generate the legitimate work of three
+// departments, planted_test.go and evasive_test.go the misuse. None reads a threshold.
 
 const (
 	day         = 24 * time.Hour
@@ -51,11 +51,16 @@ type clerk struct {
 	partners []*clerk
 	away     [trafficDays]bool
 	recent   [][]uint64 // households that may apply again
+	unit     exchange.Unit
+	system   string
+	family   []uint64 // the clerk, then the declared relatives
+	files    []*caseFile
 }
 
 type labelled struct {
 	misuse.Event
-	incident int // position in traffic.planted plus one; zero for legitimate work
+	incident  int  // position in traffic.planted plus one; zero for legitimate work
+	confirmed bool // part of an unsigned batch that the supervisor confirms afterwards
 }
 
 type traffic struct {
@@ -66,6 +71,12 @@ type traffic struct {
 	planted []string // the kind of each incident
 	label   int
 	serial  int
+
+	accounts map[misuse.Actor]*clerk
+	declared map[uint64]*clerk // by each member of their family
+	files    map[exchange.Case]*caseFile
+	numbers  map[exchange.Dept]int     // the last case number
+	moved    map[exchange.Dept]float64 // share of applications that are cases on the node
 }
 
 func departments() []exchange.Dept { return []exchange.Dept{"zhujian", "renshe", "jiaoyu"} }
@@ -73,6 +84,9 @@ func departments() []exchange.Dept { return []exchange.Dept{"zhujian", "renshe",
 func generate(seed uint64) *traffic {
 	g := &traffic{Rand: rand.New(rand.NewPCG(seed, 0)), days: calendar.Shipped(), staff: map[exchange.Dept][]*clerk{}}
 	g.events = make([]labelled, 0, 1<<19)
+	g.accounts, g.declared = map[misuse.Actor]*clerk{}, map[uint64]*clerk{}
+	g.files, g.numbers = map[exchange.Case]*caseFile{}, map[exchange.Dept]int{}
+	g.moved = map[exchange.Dept]float64{"zhujian": 1, "renshe": g.spread(.3, .7), "jiaoyu": g.spread(.01, .08)}
 	for i, dept := range departments() {
 		g.hire(dept)
 		for d := range trafficDays {
@@ -83,6 +97,7 @@ func generate(seed uint64) *traffic {
 	slices.SortStableFunc(g.events, func(a, b labelled) int { return a.Time.Compare(b.Time) })
 	for i := range g.events {
 		g.events[i].Row = uint64(i + 1)
+		g.annotate(&g.events[i].Event)
 	}
 	return g
 }
@@ -125,6 +140,7 @@ func (g *traffic) hire(dept exchange.Dept) {
 		c := &clerk{Actor: misuse.Actor{Dept: dept, Name: fmt.Sprintf("op-%02d", i)}, job: j,
 			cases: g.spread(load[j][0], load[j][1])}
 		staff = append(staff, c)
+		g.enrol(c, i)
 		if j == portal {
 			continue
 		}
@@ -184,6 +200,7 @@ func (g *traffic) workDay(dept exchange.Dept, d int, opensSaturdays bool) {
 	}
 	if work {
 		g.audit(dept, d)
+		g.teamwork(dept, d)
 	}
 }
 
@@ -219,6 +236,12 @@ func (g *traffic) household(c *clerk) []uint64 {
 	if len(c.recent) > 0 && g.chance(.06) { // comes back, or applies for something else
 		return c.recent[g.IntN(len(c.recent))]
 	}
+	if other := g.staff[c.Dept][g.IntN(12)]; g.chance(.0002) && other != c { // staff and their families apply too
+		return other.family[g.IntN(len(other.family)):]
+	}
+	if c.job != portal && g.chance(.00001) { // nobody else is there to serve a relative
+		return c.family[1:2]
+	}
 	people := make([]uint64, []int{1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 3, 4, 5}[g.IntN(13)])
 	if g.chance(.01) {
 		people = make([]uint64, g.between(6, 8))
@@ -249,7 +272,15 @@ func (g *traffic) witness(c *clerk, d int) string {
 
 // application reads several items for each member of a household, and returns when it is done.
 func (g *traffic) application(c *clerk, d int, at time.Time) time.Time {
-	e := misuse.Event{Actor: c.Actor, Case: exchange.Case(g.id())}
+	people := g.household(c)
+	f := g.openFile(c, at, people)
+	e := misuse.Event{Actor: c.Actor, Case: g.typed(c, f.number)}
+	if c.partners != nil && g.chance(.15) { // a matter of the province's system
+		e.System = "provincial"
+	}
+	if len(people) > 1 && c.job != portal && g.chance(.002) { // a household member is missing from the form
+		f.parties = people[:len(people)-1]
+	}
 	switch {
 	case c.job == portal:
 		e.Basis.Kind = misuse.OnlineConsent
@@ -257,7 +288,7 @@ func (g *traffic) application(c *clerk, d int, at time.Time) time.Time {
 		e.Basis = misuse.Basis{Kind: misuse.CounterConsent, Witnesses: [2]string{c.Name, g.witness(c, d)}}
 	}
 	needed := slices.DeleteFunc(items(), func(i item) bool { return !g.chance(i.used) })
-	for _, e.Subject = range g.household(c) {
+	for _, e.Subject = range people {
 		mistyped := g.chance(.01)
 		for _, i := range needed {
 			e.Holder, e.Item, e.Basis.ID = i.holder, i.name, g.id()
@@ -266,6 +297,7 @@ func (g *traffic) application(c *clerk, d int, at time.Time) time.Time {
 			if mistyped || g.chance(i.empty) {
 				e.Outcome = exchange.NoRecord
 			}
+			f.reads = append(f.reads, e)
 			for again := true; again; again = g.chance(.03) { // the page is loaded again
 				at = at.Add(g.pause(100*time.Millisecond, 3*time.Second))
 				g.emit(e, at)
@@ -276,7 +308,11 @@ func (g *traffic) application(c *clerk, d int, at time.Time) time.Time {
 		e.Subject, e.Organisation, e.Outcome = uint64(g.between(1, 5)), true, exchange.Allowed
 		e.Holder, e.Item, e.Basis.ID = "shuiwu", "tax/employer", g.id()
 		g.emit(e, at)
+		if g.chance(.9) {
+			f.parties = append(slices.Clone(f.parties), e.Subject)
+		}
 	}
+	g.followUp(c, f, d)
 	return at
 }
 
@@ -296,13 +332,14 @@ func (g *traffic) stumble(e misuse.Event, at time.Time) time.Time {
 	return at
 }
 
-// batch checks a list under a supervisor's approval, at any hour, in one case or a case each.
+// batch checks a list at any hour, in one case or a case each. The supervisor signs it, or confirms it afterwards.
 func (g *traffic) batch(c *clerk, d int) {
 	i, at, oneCase := items()[g.IntN(4)], g.at(d, 0, 24), g.chance(.5)
-	e := misuse.Event{Actor: c.Actor, Approved: true, Holder: i.holder, Item: i.name, Case: exchange.Case(g.id())}
+	e := misuse.Event{Actor: c.Actor, Approved: g.chance(.75), Holder: i.holder, Item: i.name, Case: g.number(c),
+		System: "batch"}
 	for range g.size(30, 1500) {
 		if !oneCase {
-			e.Case = exchange.Case(g.id())
+			e.Case = g.number(c)
 		}
 		e.Subject, e.Basis.ID, e.Outcome = g.Uint64(), g.id(), exchange.Allowed
 		if g.chance(i.empty) {
@@ -310,6 +347,7 @@ func (g *traffic) batch(c *clerk, d int) {
 		}
 		at = at.Add(g.pause(10*time.Millisecond, 300*time.Millisecond))
 		g.emit(e, at)
+		g.events[len(g.events)-1].confirmed = !e.Approved
 	}
 }
 
@@ -327,5 +365,5 @@ func (g *traffic) audit(dept exchange.Dept, d int) {
 
 func (g *traffic) emit(e misuse.Event, at time.Time) {
 	e.Time = at
-	g.events = append(g.events, labelled{e, g.label})
+	g.events = append(g.events, labelled{Event: e, incident: g.label})
 }
