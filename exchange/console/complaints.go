@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/complaint"
 )
 
@@ -96,13 +97,13 @@ func (c *console) answerComplaint(w http.ResponseWriter, r *http.Request) error 
 		return refuse(http.StatusBadRequest, "review.refused.verdict")
 	}
 	err := c.cfg.Complaints.Answer(officer, id, typed.Choice == "yes", typed.Typed)
-	switch fault, ok := errors.AsType[complaint.TextError](err); {
+	switch fault, ok := errors.AsType[citizen.Fault](err); {
 	case exchange.Is(err, exchange.TooLarge):
 		return refuse(http.StatusBadRequest, "complaint.refused.long")
-	case ok:
-		return refuse(http.StatusBadRequest, "review.refused."+string(fault))
 	case exchange.Is(err, exchange.Conflict):
 		return refuse(http.StatusConflict, "complaint.refused.answered")
+	case ok:
+		return refuse(http.StatusBadRequest, "review.refused."+string(fault))
 	case err != nil:
 		return err
 	}

@@ -31,6 +31,12 @@ type Feedback interface {
 	Rating(ctx context.Context, who Login, caseID string) (r Rating, found bool, err error)
 }
 
+// A Fault is the cause of a refused form. Front ends have a text for each.
+type Fault string
+
+// Error returns the name of the fault.
+func (f Fault) Error() string { return string(f) }
+
 // A Complaint is about one access.
 type Complaint struct {
 	ID         string        `json:"id"`         // URL-safe

@@ -125,6 +125,7 @@ func (c *city) withdrawConsent(b *tab) {
 func (c *city) complain(b *tab) {
 	b.click("article a")
 	b.inspectPhone("complain")
+	c.refuseComplaints(b)
 	b.fill("#text", markup)
 	b.click("#complain")
 	b.wants("已收到您的投诉", "正在处理", markup)
@@ -151,6 +152,7 @@ func (c *city) rateCase(b *tab, id string) {
 	b.click("article a")
 	b.inspectPhone("case")
 	b.fill(`[name=level][value="2"]`, "")
+	b.refuses("#comment", "护照 E12345678", "#rate", "请删去") // and keeps the level
 	b.fill("#comment", markup)
 	b.click("#rate")
 	b.wants("已收到您的评价", "不满意", "答复您", markup)
@@ -178,8 +180,9 @@ func (c *city) proposeTopic(b *tab) {
 	b.fill("#subject", demo.Widow().ID)
 	b.click("#demo")
 	b.click(`a[href="/topics"]`)
-	b.fill("#title", title)
 	b.fill("#text", markup)
+	b.refuses("#title", "a\u202eb", "#propose", "看不见")
+	b.fill("#title", title)
 	b.click("#propose")
 	b.wants("已收到您的点题", "等待处理", markup)
 
@@ -211,6 +214,7 @@ func (c *city) proposeTopic(b *tab) {
 	b.click("article a")
 	b.wants("轮候名单每月更新一次")
 	b.inspectPhone("disclosure")
+	b.refuses("#text", " ", "#comment", "请填写")
 	b.fill("#text", "希望也在社区张贴。")
 	b.click("#comment")
 	b.wants("对《公租房轮候规则》的意见")
@@ -237,6 +241,7 @@ func (c *city) otherLogins(b *tab) {
 	b.open("/login/key")
 	b.inspectPhone("login-key")
 	own := must(gm.ParsePrivatePEM(must(os.ReadFile(c.citizenFile("wife.key")))))
+	c.refuseFiles(b, own)
 	b.choose("#signature", c.signStatement(b, own)[0])
 	b.choose("#certificates", c.citizenFile("wife.pem"))
 	b.click("#enter")
@@ -244,7 +249,7 @@ func (c *city) otherLogins(b *tab) {
 
 	b.open("/login/counter")
 	b.inspectPhone("login-counter")
-	b.fill("#subject", demo.Elder().ID)
+	c.refuseOfficers(b)
 	for i, file := range c.signStatement(b, c.officers[:]...) {
 		n := "12"[i : i+1]
 		b.fill("#officer"+n, "counter-"+n)
@@ -259,7 +264,8 @@ func (c *city) otherLogins(b *tab) {
 func (c *city) refuseLogins(b *tab) {
 	b.open("/login/oidc/city")
 	b.open("/login/oidc/city/callback?code=stolen&state=foreign")
-	if b.wants("did not begin the login"); b.status() != http.StatusUnauthorized {
+	b.lacks("did not begin")
+	if b.wants("登录没有成功"); b.status() != http.StatusUnauthorized {
 		c.t.Errorf("a callback with another state: %d", b.status())
 	}
 	b.inspect("portal-problem")

@@ -49,10 +49,10 @@ func (d *Desk) checkQuota(next record) error {
 	total := len(all)
 	open := slices.DeleteFunc(all, func(r record) bool { return r.Answer != nil })
 	if slices.ContainsFunc(open, func(r record) bool { return r.About == next.About }) {
-		return conflict("a complaint about this access is still open", "wait for its answer")
+		return conflict("complained", "a complaint about this access is still open", "wait for its answer")
 	}
 	if len(open) >= citizen.MaxOpenComplaints || total >= citizen.MaxComplaints {
-		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
+		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Err: citizen.Fault("quota"),
 			Msg: fmt.Sprintf("a person may have %d open complaints, and %d in all", citizen.MaxOpenComplaints,
 				citizen.MaxComplaints), Hint: "wait for an answer, or write to the sharing authority"}
 	}

@@ -174,13 +174,13 @@ func (d *Desk) aboutTag(parts ...[]byte) (gm.Digest, error) {
 
 func dayOf(t time.Time) time.Time { return audit.Floor(t, audit.Day) }
 
-// cleanText checks a person's or an officer's text. The error's cause is a TextError.
+// cleanText checks a person's or an officer's text. The error's cause is a citizen.Fault.
 func cleanText(text string) (string, error) {
 	text, fault := audit.CleanText(text, citizen.MaxText)
 	if fault == "" {
 		return text, nil
 	}
-	err := &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/text", Err: TextError(fault),
+	err := &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/text", Err: citizen.Fault(fault),
 		Msg:  "the text is empty, or has control characters or an identity number",
 		Hint: "write plain text without identity numbers"}
 	if fault == audit.LongText {
@@ -190,18 +190,12 @@ func cleanText(text string) (string, error) {
 	return "", err
 }
 
-// A TextError is the cause of a refused text.
-type TextError audit.TextFault
-
-// Error returns the name of the fault.
-func (e TextError) Error() string { return string(e) }
-
 func errNotFound() error {
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
 		Msg:  "there is no such complaint or follow-up",
 		Hint: "check the id, and that this node is the service centre's"}
 }
 
-func conflict(msg, hint string) error {
-	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeCaseState, Msg: msg, Hint: hint}
+func conflict(fault citizen.Fault, msg, hint string) error {
+	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeCaseState, Msg: msg, Hint: hint, Err: fault}
 }

@@ -111,7 +111,7 @@ func (d *Desk) close(id string, a answer) error {
 			Msg:  "the sharing authority answers the complaints about the centre, and the centre all others",
 			Hint: "see xinqiao manual privacy/complaints"}
 	case r.Answer != nil:
-		return conflict("it has already been answered", "an answer is final")
+		return conflict("answered", "it has already been answered", "an answer is final")
 	}
 	if a.Text, err = cleanText(a.Text); err != nil {
 		return err

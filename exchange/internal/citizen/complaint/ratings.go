@@ -18,7 +18,8 @@ func (d *Desk) Rate(ctx context.Context, who citizen.Login, caseID string, level
 	comment string) (citizen.Rating, error) {
 	if level < citizen.VeryDissatisfied || level > citizen.VerySatisfied {
 		return citizen.Rating{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/level",
-			Msg: "the level is not a number from 1 to 5", Hint: "1 is very dissatisfied, and 5 very satisfied"}
+			Msg: "the level is not a number from 1 to 5", Hint: "1 is very dissatisfied, and 5 very satisfied",
+			Err: citizen.Fault("level")}
 	}
 	kind, days := plainRating, 0
 	if level <= citizen.Dissatisfied {
@@ -36,7 +37,7 @@ func (d *Desk) Rate(ctx context.Context, who citizen.Login, caseID string, level
 		return citizen.Rating{}, err
 	}
 	if !c.Closed {
-		return citizen.Rating{}, conflict("the case is still open", "rate it once it is closed")
+		return citizen.Rating{}, conflict("case_open", "the case is still open", "rate it once it is closed")
 	}
 	r.Department, r.Content.Level = c.Lead, level
 	if kind == FollowUp { // nobody needs these otherwise
@@ -52,7 +53,7 @@ func (d *Desk) Rate(ctx context.Context, who citizen.Login, caseID string, level
 func (d *Desk) saveRating(r record) error {
 	defer d.party.DB.Lock("satisfaction")()
 	if _, rated, err := d.index.Get(prefixed(casePrefix, r.About)); err != nil || rated {
-		return cmp.Or(err, conflict("the case has been rated", "a case has one rating"))
+		return cmp.Or(err, conflict("rated", "the case has been rated", "a case has one rating"))
 	}
 	key := append(append(monthKey(time.UnixMilli(r.Filed)), byte(r.Content.Level)), r.Department...)
 	count, _, err := d.totals.Get(key)

@@ -68,13 +68,13 @@ func (d *Desk) checkQuota(ctx context.Context, who citizen.Login) error {
 		})) >= citizen.MaxOpenTopics {
 		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeRate, Op: "disclosure.File",
 			Msg: fmt.Sprintf("a person may have %d open requests, and %d in all", citizen.MaxOpenTopics,
-				citizen.MaxTopics), Hint: "wait for an answer"}
+				citizen.MaxTopics), Hint: "wait for an answer", Err: citizen.Fault("quota")}
 	}
 	open, err := d.ids([]byte(byOpen), MaxOpen)
 	if err == nil && len(open) >= MaxOpen {
 		err = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "disclosure.File",
 			Msg:  fmt.Sprintf("%d requests are waiting at the service centre", MaxOpen),
-			Hint: "try again on another day"}
+			Hint: "try again on another day", Err: citizen.Fault("backlog")}
 	}
 	return err
 }
@@ -96,7 +96,8 @@ func invalid(err error) error {
 		msg = fmt.Sprintf("the %s is longer than %d characters", r.Field, r.Limit)
 	}
 	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "disclosure.File", Msg: msg,
-		Pointer: "/" + r.Field}
+		Pointer: "/" + r.Field,
+		Err:     map[Cause]citizen.Fault{Empty: "no_text", TooLong: "long_text", Unprintable: "characters"}[r.Cause]}
 }
 
 // Mine implements citizen.Topics.

@@ -74,7 +74,7 @@ func (p *portal) subject(q *request) exchange.Subject {
 
 func (p *portal) statement(q *request) (any, error) {
 	if citizen.Method(q.fields["method"]) == citizen.AtCounter && q.text("subject") == "" {
-		return nil, errInvalid("subject is missing")
+		return nil, errField("subject", "subject", "subject is missing")
 	}
 	statement, err := p.Logins.ToSign(q.fields["challenge"], p.subject(q))
 	return download{"login.bin", "application/octet-stream", statement}, err
@@ -84,7 +84,7 @@ func (p *portal) statement(q *request) (any, error) {
 func (q *request) signature(name string) ([]byte, error) {
 	sig, err := gm.DecodeSignature([]byte(q.fields[name]))
 	if err != nil {
-		return nil, errInvalid(name + ": want an SM2 signature")
+		return nil, errField(name, "signature", name+": want an SM2 signature")
 	}
 	return sig.ASN1(), nil
 }
@@ -96,7 +96,8 @@ func (p *portal) credentials(q *request) (c citizen.Credentials, err error) {
 	case citizen.ByKey:
 		chain, err := cert.DecodePerson([]byte(q.fields["certificates"]))
 		if err != nil {
-			return c, errInvalid("certificates: want the person's certificate and those of its CAs, as PEM")
+			return c, errField("certificates", "certificates",
+				"certificates: want the person's certificate and those of its CAs, as PEM")
 		}
 		c.Chain = [][]byte{chain}
 		c.Signature, err = q.signature("signature")

@@ -25,13 +25,16 @@ type frame struct {
 	Expires     time.Time // of the session
 	Now         time.Time
 	Done        string // confirms the form that led here
-	V           any
+	V           any    // nil on the page of a refused form
+	ID          string // in the path
+	Fault       string // why the form was refused
+	refusal
 }
 
 func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) error {
 	f := frame{texts: p.texts, departments: p.Departments(), Lang: q.language, Other: lang.EN, Page: page, Here: "/",
 		Expires: q.login.Expires, Now: p.Clock(), Done: p.texts["done."+q.URL.Query().Get("done")].In(q.language),
-		V: view}
+		V: view, ID: q.PathValue("id"), refusal: q.refusal, Fault: p.texts[q.refusal.Key].In(q.language)}
 	if q.language == lang.EN {
 		f.Other = lang.ZH
 	}

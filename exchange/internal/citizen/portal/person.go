@@ -108,7 +108,7 @@ func (p *portal) oneCase(q *request) (any, error) {
 func (p *portal) rate(q *request) (any, error) {
 	level, err := strconv.Atoi(q.fields["level"])
 	if err != nil {
-		return nil, errInvalid("level: want a number from 1 to 5")
+		return nil, errField("level", "level", "level: want a number from 1 to 5")
 	}
 	return p.Feedback.Rate(q.Context(), q.login, q.PathValue("id"), citizen.Level(level), q.text("comment"))
 }

@@ -104,7 +104,11 @@ func New(cfg Config) (http.Handler, error) {
 		w.Header().Set("Cache-Control", "public, max-age=3600")
 		http.ServeFileFS(w, r, files, "static/"+r.PathValue("file"))
 	})
-	protected := http.NewCrossOriginProtection().Handler(mux)
+	origins := http.NewCrossOriginProtection()
+	origins.SetDenyHandler(p.handler(route{public: true, handle: func(*request) (any, error) {
+		return nil, &exchange.Error{Kind: exchange.Denied, Err: citizen.Fault("foreign")}
+	}}, asHTML))
+	protected := origins.Handler(mux)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		webui.SetHeaders(w.Header())
 		if len(r.TransferEncoding) > 0 {
@@ -141,17 +145,24 @@ func (p *portal) serve(q *request, rt route, body *bytes.Buffer) (status int, er
 			err = fmt.Errorf("panic of type %T\n%s", v, debug.Stack())
 		}
 	}()
+	unreadable := q.readFields(rt.fields) // first, so that every refusal can return the text
 	if err := p.checkRate(q); err != nil {
 		return 0, err
 	}
+	if v := q.URL.Query(); v.Has("translate") && q.formPage() != "" { // the language switch of a refused form
+		q.language = lang.Of(v.Get("translate"))
+		q.header.Add("Set-Cookie", webui.LanguageCookie(q.language).String())
+		q.refuse(v.Get("field"), v.Get("key"))
+		return http.StatusOK, p.render(q, q.formPage(), nil, body)
+	}
 	if !rt.public && !q.loggedIn {
-		if q.format == asHTML {
+		if q.format == asHTML && q.formPage() == "" {
 			return p.respond(q, rt, redirect("/login"), body)
 		}
 		return 0, errRefused("the session is missing or has expired")
 	}
-	if err := q.readFields(rt.fields); err != nil {
-		return 0, err
+	if unreadable != nil && rt.pattern != "" { // a missing page or a foreign form has its own error
+		return 0, unreadable
 	}
 	pool := poolOf(q, rt)
 	if !p.slots.add(pool, 1) {

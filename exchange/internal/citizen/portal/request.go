@@ -27,6 +27,7 @@ type request struct {
 	loggedIn bool
 	fields   map[string]string // of a POST
 	header   http.Header       // of the response
+	refusal  refusal
 }
 
 // token returns the session's token. The JSON routes ignore cookies, so no other site can make a browser call them.
@@ -63,9 +64,10 @@ func (q *request) readFields(known []string) error {
 		return nil
 	}
 	body, err := io.ReadAll(io.LimitReader(q.Body, maxBody+1))
-	if len(body) > maxBody {
-		return &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge,
-			Msg: fmt.Sprintf("the request has more than %d bytes", maxBody)}
+	tooLarge := len(body) > maxBody
+	if tooLarge { // the form comes back with its beginning, which must not end inside an escape
+		tail, _, _ := bytes.Cut(body[maxBody-1:], []byte("%"))
+		body = body[:maxBody-1+len(tail)]
 	}
 	q.fields = map[string]string{}
 	media, params, _ := mime.ParseMediaType(q.Header.Get("Content-Type")) // the parser rejects what is not its type
@@ -77,6 +79,10 @@ func (q *request) readFields(known []string) error {
 		err = parseMultipart(body, params["boundary"], q.fields)
 	default:
 		err = parseForm(body, q.fields)
+	}
+	if tooLarge {
+		return &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge,
+			Msg: fmt.Sprintf("the request has more than %d bytes", maxBody)}
 	}
 	if err != nil {
 		return errInvalid("cannot parse the request body")

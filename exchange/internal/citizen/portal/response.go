@@ -59,6 +59,7 @@ type problem struct {
 	Title  string `json:"title"`
 	Hint   string `json:"hint"`
 	Detail string `json:"detail,omitempty"` // in English, for developers
+	Field  string `json:"field,omitempty"`
 }
 
 // classify leaves out the message of NotFound, so that another person's record looks exactly like a missing one.
@@ -95,7 +96,15 @@ func (p *portal) problem(q *request, err error, body *bytes.Buffer) int {
 		e = &exchange.Error{Kind: exchange.Unavailable}
 	}
 	v := classify(e)
-	v.Title, v.Hint = p.texts["problem."+v.Code].In(q.language), p.texts["problem."+v.Code+".hint"].In(q.language)
+	key := "problem." + v.Code + ".hint"
+	if field, fault := q.explain(e); fault != "" {
+		v.Field, key = field, "fault."+string(fault)
+	}
+	if key == "fault.challenge" {
+		fresh, _ := p.Logins.Challenge(q.Context()) // without one, the next attempt is refused in the same way
+		q.fields["challenge"] = fresh.Token
+	}
+	v.Title, v.Hint = p.texts["problem."+v.Code].In(q.language), p.texts[key].In(q.language)
 	switch v.Code {
 	case "internal":
 		p.Log.Error("portal request failed", "route", q.Pattern, "err", err)
@@ -111,7 +120,13 @@ func (p *portal) problem(q *request, err error, body *bytes.Buffer) int {
 	if q.format == asJSON {
 		q.header.Set("Content-Type", "application/problem+json")
 		err = json.NewEncoder(body).Encode(v)
+	} else if page := q.formPage(); page != "" {
+		q.refuse(v.Field, key)
+		err = p.render(q, page, nil, body)
 	} else {
+		if v.Detail != "" { // it is in English, so the page leaves it out
+			p.Log.Info("portal request refused", "route", q.Pattern, "reason", v.Detail)
+		}
 		err = p.render(q, "problem", v, body)
 	}
 	if err != nil {
