@@ -18,6 +18,11 @@ type Complaints interface {
 	Answer(officer, id string, upheld bool, text string) error
 }
 
+// Questions is an optional part of Complaints. A question appears among the other department's Complaints.
+type Questions interface {
+	Ask(id string, to exchange.Dept, text string) error
+}
+
 const (
 	complaintsAddress = "/console/complaints"
 	complaintRoles    = roleAudit | roleSecurity
@@ -63,8 +68,8 @@ type complaintView struct {
 	complaint.View
 	Rows    rowsView
 	Refused string
-	// Typed and Choice are what a refused form had.
-	Typed, Choice string
+	// Typed and Choice are what a refused form had, and To is set if it was a question.
+	Typed, Choice, To string
 }
 
 func (c *console) complaintPage(w http.ResponseWriter, r *http.Request) error {
@@ -75,7 +80,7 @@ func (c *console) showComplaint(w http.ResponseWriter, r *http.Request, status i
 	if v.View, err = c.cfg.Complaints.View(r.Context(), visitOf(r).officer, r.PathValue("id")); err != nil {
 		return err
 	}
-	if v.Kind == complaint.Complaint && !v.Sealed {
+	if v.Entry > 0 {
 		if v.Rows, err = c.rowsAt(r, []uint64{v.Entry}, "complaint", v.ID); err != nil {
 			return err
 		}
@@ -88,22 +93,25 @@ func (c *console) answerComplaint(w http.ResponseWriter, r *http.Request) error 
 		return err
 	}
 	officer, id := visitOf(r).officer, r.PathValue("id")
-	typed := complaintView{Typed: r.PostForm.Get("text"), Choice: r.PostForm.Get("upheld")}
+	typed := complaintView{Typed: r.PostForm.Get("text"), Choice: r.PostForm.Get("upheld"), To: r.PostForm.Get("to")}
 	refuse := func(status int, key string) error {
 		typed.Refused = c.text(r, key)
 		return c.showComplaint(w, r, status, typed)
 	}
-	if typed.Choice != "yes" && typed.Choice != "no" {
+	var err error
+	switch questions, ok := c.cfg.Complaints.(Questions); {
+	case ok && typed.To != "":
+		err = questions.Ask(id, exchange.Dept(typed.To), typed.Typed)
+	case typed.Choice != "yes" && typed.Choice != "no":
 		return refuse(http.StatusBadRequest, "review.refused.verdict")
+	default:
+		err = c.cfg.Complaints.Answer(officer, id, typed.Choice == "yes", typed.Typed)
 	}
-	err := c.cfg.Complaints.Answer(officer, id, typed.Choice == "yes", typed.Typed)
 	switch fault, ok := errors.AsType[citizen.Fault](err); {
-	case exchange.Is(err, exchange.TooLarge):
-		return refuse(http.StatusBadRequest, "complaint.refused.long")
 	case exchange.Is(err, exchange.Conflict):
-		return refuse(http.StatusConflict, "complaint.refused.answered")
+		return refuse(http.StatusConflict, "complaint.refused."+string(fault))
 	case ok:
-		return refuse(http.StatusBadRequest, "review.refused."+string(fault))
+		return refuse(http.StatusBadRequest, "complaint.refused."+string(fault))
 	case err != nil:
 		return err
 	}

@@ -351,11 +351,34 @@ func (w feedbackWorld) consents(t *testing.T) {
 	}
 	wantListed(2, used) // the provider knows a consent only from an access
 	elder.refused(t, withdrawal(deferred), portalFields{}, http.StatusServiceUnavailable)
+	w.duringOutage(t, elder, withdrawal(deferred))
 	portalData[citizen.Consent](t, elder, withdrawal(used), portalFields{})
 	w.Start(t, demo.Zhujian)
 	w.Ready(t)
 	if a := ask(used); !subjectsDenied(a, exchange.DenyWithdrawn) {
 		t.Errorf("after the withdrawal at the provider: %v %v", a.Outcome, a.Reasons)
+	}
+}
+
+// duringOutage uses the forms that need the housing department while its node is down.
+func (w feedbackWorld) duringOutage(t *testing.T, v visitor, withdrawal string) {
+	for path, form := range map[string]url.Values{withdrawal: nil,
+		"/cases/zhujian_" + strings.Repeat("0", 32) + "/rating": {"level": {"1"}, "comment": {grievance}}} {
+		req := must(http.NewRequest(http.MethodPost, w.Portal+path, strings.NewReader(form.Encode())))(t)
+		req.AddCookie(&http.Cookie{Name: "__Host-xinqiao-portal", Value: v.token})
+		resp := must(w.HTTP.Do(req))(t)
+		page := string(must(io.ReadAll(resp.Body))(t))
+		resp.Body.Close()
+		for _, want := range []string{"暂时联系不上", `action="` + path, ">" + form.Get("comment")} {
+			if !strings.Contains(page, want) {
+				t.Errorf("%s lacks %q:\n%s", path, want, page)
+			}
+		}
+	}
+	_, page := w.console(t, demo.Renshe)("/console/complaints/"+w.lastEvent(t, exchange.EventComplaintFiled),
+		url.Values{"to": {string(demo.Zhujian)}, "text": {grievance}})
+	if !strings.Contains(page, "正在发送") {
+		t.Errorf("after a question to a node that is down:\n%s", page)
 	}
 }
 
@@ -382,6 +405,11 @@ func (w feedbackWorld) deadlinesAndStatements(t *testing.T) {
 	if n.State != "overdue" || n.Subject != demo.Wife() {
 		t.Errorf("the gateway learns %+v", n)
 	}
+	accused := w.console(t, demo.Zhujian)
+	wait.Until(t, "the question that was asked during the outage", func() bool {
+		_, today := accused("/console/", nil)
+		return strings.Contains(today, "问询")
+	})
 	const filed, closed = 2 + citizen.MaxOpenComplaints, 2
 	var all []ledger.Statement
 	wait.Until(t, "the statements", func() bool { all = w.statements(t); return len(all) == filed+closed })

@@ -4,7 +4,9 @@ package e2e
 
 import (
 	"crypto/rand"
+	"fmt"
 	"net/http"
+	"net/url"
 	"testing"
 
 	"xinqiao/exchange"
@@ -61,6 +63,7 @@ func TestComplaintsInConsole(t *testing.T) {
 	b.open(readable)
 	b.wants(markup)
 	b.lacks(demo.Wife().ID, demo.WifeName)
+	c.askDepartments(b, readable, accesses[1])
 	b.inspectBoth("complaint-open")
 	b.fill("#upheld-yes", "")
 	b.fill("#answer-text", "属实 "+demo.Wife().ID)
@@ -74,4 +77,40 @@ func TestComplaintsInConsole(t *testing.T) {
 	b.wants("投诉成立", "已回访")
 
 	c.recallInConsole(b)
+}
+
+// askDepartments has the centre ask both parties of an access. Only the holder may learn which access it is.
+func (c *city) askDepartments(b *tab, page string, a citizen.Access) {
+	const question, reply = "<i>为何查询</i>", "<i>为审核公租房申请</i>"
+	b.fill(fmt.Sprintf("[name=to][value=%s]", a.Requester), "")
+	b.fill("#question", demo.Wife().ID)
+	b.click("#ask")
+	b.require(".alert + #question:not(:empty)")
+	b.fill("#question", question)
+	b.click("#ask")
+	for to, want := range map[exchange.Dept]int{a.Requester: http.StatusSeeOther, a.Holder: http.StatusSeeOther,
+		demo.Weijian: http.StatusConflict} {
+		form := url.Values{"to": {string(to)}, "text": {question}}
+		if status, _ := c.fetch(b, http.MethodPost, page, form); status != want {
+			c.t.Errorf("a question to %s: %d, want %d", to, status, want)
+		}
+	}
+	for _, dept := range []exchange.Dept{a.Requester, a.Holder} {
+		c.login(b, dept, exchange.AuditAdmin).await("/console/", "问询")
+		b.click(`main a[href^="/console/complaints/"]`)
+		b.wants(question)
+		b.lacks("我没有申请过", demo.Wife().ID, page)
+		if dept == a.Requester {
+			b.lacks("/console/entries/")
+		} else {
+			b.require(fmt.Sprintf(`a[href^="/console/entries/%d"]`, a.Index))
+			b.inspectBoth("complaint-question")
+		}
+		b.fill("#answer-text", reply+string(dept))
+		b.click("#answer")
+		b.open("/console/")
+		b.lacks("问询") // the repeated question made no second task
+	}
+	c.login(b, demo.Renshe, exchange.SecurityAdmin).await(page, reply+string(a.Requester))
+	b.await(page, reply+string(a.Holder))
 }

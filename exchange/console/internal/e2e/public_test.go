@@ -51,6 +51,7 @@ type publisher struct {
 func TestDisclosureAndPublicSite(t *testing.T) {
 	t.Parallel()
 	p := publisher{b: newBrowser(t), city: &city{world: newWorld(t)}}
+	p.AvoidMidnight()
 	p.PublishMatters(t, demo.Zhujian)
 	p.person = p.session(fields{"method": "demo", "subject": demo.Wife().ID})
 	item := p.publishWithReview()
@@ -255,6 +256,10 @@ func (p publisher) serveAndRefuse() {
 	must(p.Nodes[demo.Minzheng].Share(p.t.Context(), governance.ShareAct{Kind: "refuse", Text: "超出履职所需",
 		Request: path.Base(p.requestShare(demo.Gongan)), Article: "政务数据共享条例 第二十一条"}))
 	p.requestShare(demo.Renshe)
+	for _, s := range strangers(p.t, 13) {
+		p.lookUp(clerk, s, "ZJ-VOLUME")
+		p.ask(clerk, s, "ZJ-VOLUME", "")
+	}
 }
 
 // AT-12: an item past its period is marked, here at a node that has restarted. The finished month is declared.
@@ -294,7 +299,11 @@ func (p publisher) inspectSite(item string) {
 		d[1].ID != demo.Minzheng || d[1].Indicators[0].Figure != (public.Figure{Total: 2, Min: 1, Max: 1}) {
 		p.t.Errorf("the report: %+v", d)
 	}
-	for _, text := range []string{accusation, "停车费", "请写明位置", leakedText, demo.Wife().ID, "<script",
+	// 13 answers are rounded down. Neither the denials count, nor the ten reads of the one applicant.
+	if v := report.Volumes; v.Total != 10 || v.Provided[demo.Minzheng] != 10 || v.Received[demo.Zhujian] != 10 {
+		p.t.Errorf("the volumes: %+v", v)
+	}
+	for _, text := range []string{accusation, "停车费", "请写明位置", leakedText, demo.Wife().ID, "<script>",
 		"<b>申请方式</b>见办事指南。<"} {
 		if names := filesWith(files, text); len(names) > 0 {
 			p.t.Errorf("%q is in %s", text, names)
@@ -311,7 +320,7 @@ func (p publisher) inspectSite(item string) {
 		return hex.EncodeToString(sum[:])
 	}
 	for page, texts := range map[string][]string{
-		"index":               {"台账复算", "部门申报", "50%", "16.6%", "数量少，不公布"},
+		"index":               {"台账复算", "部门申报", "50%", "16.6%", "答复了 10 次", "数量少，不公布"},
 		"department-zhujian":  {"已过期的公开档案：1 项"},
 		"matters":             {"不用带，由部门调取"},
 		"catalogue":           {"婚姻登记", "有条件共享"},
@@ -327,6 +336,15 @@ func (p publisher) inspectSite(item string) {
 			p.b.inspectBoth(name)
 		} else {
 			p.b.inspect(name)
+		}
+	}
+	p.b.open(server.URL + "/catalogue.html")
+	p.b.require(`#portal[href="` + p.Portal + `"]`)
+	for search, found := range map[string]bool{"民政\u3000婚姻": true, "ＭＡＲＲＩＡＧＥ": true, "婚姻 (.*": false} {
+		p.b.fill("#search", search)
+		if text := p.b.text(); strings.Contains(text, string(demo.MarriageRecord)) != found ||
+			strings.Contains(text, string(demo.Lease)) {
+			p.t.Errorf("%s finds:\n%s", search, text)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package complaint keeps the service centre's complaints about accesses, its ratings of cases, and the follow-ups of
-// bad ratings. None of them is ever sent to another member.
+// bad ratings. None of them is ever sent to another member; only an officer's question about one is.
 package complaint
 
 import (
@@ -32,6 +32,9 @@ type Config struct {
 	// Audit records a read, and AuditList that a system was told whom to notify.
 	Audit     func(ctx context.Context, v exchange.Viewing, subject string) error
 	AuditList func(ctx context.Context, system, which string, people int) error
+	// Row finds the holder of an access, and Send calls a member.
+	Row  func(index uint64) (exchange.LedgerRow, error)
+	Send func(ctx context.Context, to exchange.Dept, op string, request []byte) ([]byte, error)
 	// KeptUntil returns until when a record that was made at a time is kept.
 	KeptUntil func(law profile.Profile, at time.Time) time.Time
 }
@@ -45,7 +48,8 @@ type Desk struct {
 	index      records.Plain[[]byte] // record ids, by the keys of record.indexKeys
 	totals     records.Plain[uint64] // ratings, see monthKey
 	deadlines  *records.Timers
-	statements *jobs.Queue[time.Time] // complaints whose filing or closing is not on the ledger yet
+	statements *jobs.Queue[time.Time]   // complaints to record on the ledger, and questions and answers to send
+	due        records.Plain[time.Time] // its table
 }
 
 // New returns a Desk and declares its tables.
@@ -58,8 +62,8 @@ func New(cfg Config) *Desk {
 		totals:  records.NewPlain(db, "satisfaction", records.Numbers[uint64](), records.Indefinite, records.Kept),
 	}
 	d.deadlines = records.NewTimers("complaint-deadline", d.records, nil)
-	due := records.NewPlain(db, "complaintdue", records.Times(), records.UntilDone, records.Kept)
-	d.statements = jobs.NewQueue(due, d.party.Clock, jobs.Options[time.Time]{
+	d.due = records.NewPlain(db, "complaintdue", records.Times(), records.UntilDone, records.Kept)
+	d.statements = jobs.NewQueue(d.due, d.party.Clock, jobs.Options[time.Time]{
 		Due:     func(j jobs.Job[time.Time]) time.Time { return j.Value },
 		Shuffle: true, Quiet: party.IsTransient,
 	})
@@ -122,8 +126,11 @@ func (d *Desk) save(r record, changes ...records.Change) error {
 		nextNoon := dayOf(time.UnixMilli(r.Filed)).Add(36 * time.Hour)
 		changes = append(changes, d.statements.Enqueue(r.ID[:], nextNoon))
 	}
+	if r.Kind == asked && r.Answer == nil || r.Kind == Question && r.Answer != nil {
+		changes = append(changes, d.statements.Enqueue(r.ID[:], d.party.Clock()))
+	}
 	var drafts []event.Draft
-	if r.Kind != plainRating && r.Sealed == nil {
+	if r.notifies() {
 		deadline, progress := records.Timer{At: r.due(), Key: r.ID[:]}, stateOpen
 		if r.Answer == nil {
 			changes = append(changes, d.deadlines.Set(deadline))
@@ -156,7 +163,9 @@ func (d *Desk) newRecord(ctx context.Context, kind Kind, who citizen.Login, work
 	if workingDays > 0 {
 		r.Due = days.After(now, workingDays).End.Unix()
 	}
-	r.Person, err = d.personTag(who)
+	if kind != Question {
+		r.Person, err = d.personTag(who)
+	}
 	return r, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -149,4 +150,22 @@ func TestFormat(t *testing.T) {
 		Answer: &answer{At: 10, By: "audit", Upheld: true, Text: "because", Signed: []byte{11}}})
 	golden.Whole(t, "answer", signedAnswer{ID: ledger.ID{1}, Upheld: true, Text: "because"})
 	golden.Whole(t, "statement", citizen.ComplaintStatement{Department: "zhujian", Due: 3, Upheld: true})
+}
+
+func TestOnlyTheAskedDepartmentAnswersAndOnlyOnce(t *testing.T) {
+	f := newFixture(t)
+	question, other := f.add(1, asked), f.add(2, Complaint)
+	reply := func(from exchange.Dept, r record, text string) error {
+		_, err := f.desk.Receive(t.Context(), from, canon.MustMarshal(message{ID: r.ID, Text: text, By: "audit"}))
+		return err
+	}
+	if reply("gongan", question, "forged") == nil || reply("zhujian", other, "not upheld") == nil ||
+		f.desk.Answer("centre", question.ID.String(), false, "forged") == nil {
+		t.Error("a third department or the centre answered a question, or the accused a complaint")
+	}
+	f.ok(reply("zhujian", question, "first"))
+	f.ok(reply("zhujian", question, "second"))
+	if r, err := f.desk.load(question.ID[:]); err != nil || r.Answer.Text != "first" {
+		t.Errorf("the answer is %+v: %v", r.Answer, err)
+	}
 }

@@ -35,9 +35,13 @@ type View struct {
 	Number exchange.Case
 
 	Answer, AnsweredBy string
+
+	Questions []View // that the centre has asked about it, oldest first
+	Askable   []exchange.Dept
+	Unsent    bool // a question or its answer has not reached the other department yet
 }
 
-// IsCentre reports whether this department takes complaints, or still has some.
+// IsCentre reports whether this department takes complaints, or has some, or questions about them.
 func (d *Desk) IsCentre(ctx context.Context) bool {
 	if n, err := d.records.Count(); err == nil && n > 0 {
 		return true
@@ -71,7 +75,7 @@ func (d *Desk) summary(r record) Summary {
 // View returns a complaint or follow-up, and audits the read.
 func (d *Desk) View(ctx context.Context, officer, id string) (View, error) {
 	r, err := d.byID(id)
-	if err == nil && r.Kind == plainRating {
+	if err == nil && (r.Kind == plainRating || r.Kind == asked) {
 		err = errNotFound()
 	}
 	if err != nil || r.Sealed != nil {
@@ -82,15 +86,28 @@ func (d *Desk) View(ctx context.Context, officer, id string) (View, error) {
 	if err := d.cfg.Audit(ctx, read, ""); err != nil {
 		return View{}, err
 	}
+	v := d.view(r)
+	v.Askable = d.askable(r)
+	questions, err := d.find(prefixed(askedPrefix, d.party.Engine.Sum(r.ID[:])), MaxListed)
+	for _, q := range questions {
+		v.Questions = append(v.Questions, d.view(q))
+	}
+	return v, err
+}
+
+func (d *Desk) view(r record) View {
 	c := r.Content
 	v := View{Summary: d.summary(r), Text: c.Text, Entry: c.Entry, Level: c.Level, Matter: c.Matter, Number: c.Number}
 	if r.Answer != nil {
 		v.Answer, v.AnsweredBy = r.Answer.Text, r.Answer.By
 	}
-	return v, nil
+	_, queued, err := d.due.Get(r.ID[:])
+	v.Unsent = r.Kind != Complaint && (queued || err != nil)
+	return v
 }
 
-// Answer closes a complaint or follow-up with a text for the person. An answer is final.
+// Answer closes a complaint or follow-up with a text for the person, or a question with one for the centre.
+// An answer is final.
 func (d *Desk) Answer(officer, id string, upheld bool, text string) error {
 	return d.close(id, answer{By: officer, Upheld: upheld, Text: text})
 }
@@ -104,7 +121,7 @@ func (d *Desk) close(id string, a answer) error {
 	switch r, err = d.load(r.ID[:]); {
 	case err != nil:
 		return err
-	case r.Kind == plainRating:
+	case r.Kind == plainRating, r.Kind == asked:
 		return errNotFound()
 	case (r.Sealed != nil) != (a.Signed != nil):
 		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
@@ -132,7 +149,7 @@ func (d *Desk) unindex(r record) (changes []records.Change) {
 // Notice tells a calling system whom an event's reference concerns, and audits the read.
 func (d *Desk) Notice(ctx context.Context, system, id string) (exchange.FeedbackNotice, error) {
 	r, err := d.byID(id)
-	if err == nil && (r.Kind == plainRating || r.Sealed != nil) {
+	if err == nil && !r.notifies() {
 		err = errNotFound()
 	}
 	if err == nil {

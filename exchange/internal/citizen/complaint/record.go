@@ -22,9 +22,11 @@ const (
 	Complaint   Kind = "complaint"
 	FollowUp    Kind = "followup" // a bad rating
 	plainRating Kind = "rating"   // any other
+	asked       Kind = "asked"    // a question to Department, at the centre
+	Question    Kind = "question" // a question from Department, the centre
 )
 
-// A record is a complaint or a rating.
+// A record is a complaint, a rating or a question.
 type record struct {
 	ID         ledger.ID     `cbor:"1,keyasint"`
 	Kind       Kind          `cbor:"2,keyasint"`
@@ -68,6 +70,7 @@ type answer struct {
 const (
 	personPrefix = "p" // Person and the id of a complaint
 	casePrefix   = "r" // About of a rating
+	askedPrefix  = "q" // About, which names the complaint, and the time and id of a question
 	openPrefix   = "o" // the deadline and the id
 	sealedPrefix = "s" // the same, of an open complaint that is sealed
 	closedPrefix = "c" // the time of the answer, newest first, and the id
@@ -80,7 +83,12 @@ func (r record) indexKeys() [][]byte {
 		return append(binary.BigEndian.AppendUint64([]byte(prefix), uint64(n)), r.ID[:]...)
 	}
 	keys := [][]byte{prefixed(casePrefix, r.About)}
-	if r.Kind == Complaint {
+	switch r.Kind {
+	case asked:
+		return [][]byte{ordered(string(prefixed(askedPrefix, r.About)), r.Filed)}
+	case Question:
+		keys = nil
+	case Complaint:
 		keys[0] = slices.Concat(prefixed(personPrefix, r.Person), r.ID[:])
 	}
 	switch {
@@ -109,6 +117,11 @@ func (r record) state(now time.Time) string {
 		return stateOverdue
 	}
 	return stateOpen
+}
+
+// notifies reports whether the person is told of the record's progress.
+func (r record) notifies() bool {
+	return (r.Kind == Complaint || r.Kind == FollowUp) && r.Sealed == nil
 }
 
 // event returns the event of reaching a state.

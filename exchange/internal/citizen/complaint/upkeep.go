@@ -25,14 +25,18 @@ const (
 func (d *Desk) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	log := d.party.Log
-	wg.Go(func() { d.statements.Every(ctx, log, 5*time.Second, "failed to record complaints", d.recordDue) })
+	const warning = "failed to record complaints or send questions"
+	wg.Go(func() { d.statements.Every(ctx, log, time.Second, warning, d.recordDue) })
 	jobs.EveryBy(ctx, log, d.party.Clock, time.Minute, "failed to check the deadlines of complaints", d.sweep)
 	wg.Wait()
 }
 
-// recordDue appends the statements that are due, in random order.
+// recordDue appends the statements and sends the questions and answers that are due, in random order.
 func (d *Desk) recordDue(ctx context.Context) error {
 	return d.statements.RunOnce(ctx, func(ctx context.Context, j jobs.Job[time.Time]) error {
+		if r, err := d.load(j.Key); err == nil && r.Kind != Complaint {
+			return d.send(ctx, r)
+		}
 		defer d.party.DB.Lock(lockName(j.Key))()
 		r, found, err := d.records.Get(j.Key)
 		for err == nil && found && (r.Recorded == 0 || r.Recorded == 1 && r.Answer != nil) {

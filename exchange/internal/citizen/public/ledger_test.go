@@ -140,7 +140,10 @@ func (h *history) source(now time.Time) (public.Source, uint64) {
 		raw = append(raw, canon.MustMarshal(leaf))
 	}
 	return public.Source{Origin: "example.test/ledger", Engine: gm.Emmansun(), Log: slog.New(slog.DiscardHandler),
-		Root:    func(uint64) (gm.Digest, error) { return gm.Digest{1}, nil },
+		Root: func(uint64) (gm.Digest, error) { return gm.Digest{1}, nil },
+		Send: func(context.Context, exchange.Dept, string, []byte) ([]byte, error) {
+			return nil, os.ErrDeadlineExceeded
+		},
 		Matters: func(*ledger.View) []matter.Definition { return nil },
 		Text: func(context.Context, disclosure.Item, disclosure.Version) ([]byte, error) {
 			return nil, disclosure.ErrNoText

@@ -19,6 +19,7 @@ type page struct {
 	site                    *site
 	Lang                    lang.Language
 	Template, Section, Name string
+	Portal                  string // its address, or ""
 	V                       any
 
 	// Of a list:

@@ -28,6 +28,7 @@ type Report struct {
 	FirstMonth  string       `json:"firstMonth"`
 	LastMonth   string       `json:"lastMonth"`
 	Departments []Department `json:"departments"`
+	Volumes     Volumes      `json:"volumes"`
 }
 
 // A Department has one member's indicators.
@@ -120,7 +121,7 @@ func (s *snapshot) complaintsClosed() map[exchange.Dept]Figure {
 
 func (s *snapshot) report(origin string, size uint64, root gm.Digest, timely map[cell]Figure) (Report, error) {
 	r := Report{Formulae: formulae, Origin: origin, Checkpoint: size, Root: hex.EncodeToString(root[:]),
-		Time: s.now.UTC(), FirstMonth: monthOf(s.periodStart()), LastMonth: monthOf(s.now)}
+		Time: s.now.UTC(), FirstMonth: monthOf(s.periodStart()), LastMonth: monthOf(s.now), Volumes: s.volumes()}
 	complaints, items := s.complaintsClosed(), s.register.Sorted()
 	for _, f := range s.view().All(ledger.FactMember) {
 		var m ledger.Member

@@ -1,5 +1,6 @@
 // Package public builds the public site from the ledger, and declares the monthly totals that the ledger cannot
-// recompute. The site depends only on the entries up to one checkpoint: it has no wall clock and no node's name.
+// recompute. The site depends only on the entries up to one checkpoint and on the portal's address: it has no wall
+// clock and no node's name.
 package public
 
 import (
@@ -21,8 +22,11 @@ import (
 	"xinqiao/policy/matter"
 )
 
-//go:embed templates i18n site.css
+//go:embed templates i18n site.css search.js
 var files embed.FS
+
+// OpPortal is the member operation that returns the address of the citizen portal.
+const OpPortal = "portal-address"
 
 // pageRows bounds the entries on one page of a list.
 const pageRows = 50
@@ -35,6 +39,7 @@ type Source struct {
 	Root    func(size uint64) (gm.Digest, error)
 	Matters func(*ledger.View) []matter.Definition
 	Text    func(context.Context, disclosure.Item, disclosure.Version) ([]byte, error)
+	Send    func(ctx context.Context, to exchange.Dept, op string, request []byte) ([]byte, error)
 	Log     *slog.Logger
 	Yield   func(context.Context) // called after each entry; it may pause the build
 }
@@ -49,6 +54,7 @@ type site struct {
 	templates *template.Template
 	scanner   *disclosure.Scanner
 	names     map[exchange.Dept]lang.Text
+	portal    string
 }
 
 // Build passes each file of the site for the first size entries to write. File names have no directory.
@@ -79,6 +85,13 @@ func Build(
 	for _, d := range s.report.Departments {
 		s.names[d.ID] = lang.Text{ZH: d.Name, EN: d.NameEN}
 	}
+	if centre := s.baseline().Portal.Centre; centre != "" { // its outage must not delay a takedown
+		if address, err := src.Send(ctx, centre, OpPortal, nil); bytes.HasPrefix(address, []byte("https://")) {
+			s.portal = string(address)
+		} else {
+			src.Log.Warn("the public site has no link to the portal", "centre", string(centre), "err", err)
+		}
+	}
 	for _, part := range []func() error{
 		s.writeIndicators,
 		func() error { return s.writeCatalogue(refusals) },
@@ -94,11 +107,13 @@ func Build(
 
 func (s *site) writeIndicators() error {
 	css, cssErr := files.ReadFile("site.css")
+	script, scriptErr := files.ReadFile("search.js")
 	data, err := json.MarshalIndent(s.report, "", "  ")
-	if err = errors.Join(err, cssErr); err != nil {
+	if err = errors.Join(err, cssErr, scriptErr); err != nil {
 		return err
 	}
-	if err := errors.Join(s.write("site.css", css), s.write("indicators.json", append(data, '\n'))); err != nil {
+	if err := errors.Join(s.write("site.css", css), s.write("search.js", script),
+		s.write("indicators.json", append(data, '\n'))); err != nil {
 		return err
 	}
 	for _, d := range s.report.Departments {
@@ -140,7 +155,8 @@ func (s *site) writeCatalogue(refusals []refusal) error {
 			}
 		}
 	}
-	if err := writeList(s, "catalogue", items); err != nil {
+	// One page, so that both the script and a browser's own search find every item.
+	if err := s.writePage(page{Template: "catalogue", Section: "catalogue", Name: "catalogue", V: items}); err != nil {
 		return err
 	}
 	return writeList(s, "refusals", rows)
@@ -233,7 +249,7 @@ func writeList[T any](s *site, name string, rows []T) error {
 }
 
 func (s *site) writePage(p page) error {
-	p.site = s
+	p.site, p.Portal = s, s.portal
 	for _, p.Lang = range []lang.Language{lang.ZH, lang.EN} {
 		var out bytes.Buffer
 		if err := s.templates.ExecuteTemplate(&out, p.Template, p); err != nil {

@@ -219,7 +219,7 @@ func TestPages(t *testing.T) {
 		t.Error("two builds differ")
 	}
 	link := regexp.MustCompile(`href="([^":]+)"`)
-	faults := regexp.MustCompile(`<script|0013|%!|ZgotmplZ|>[a-z]+\.[a-z_.-]+<`) // the last is a missing text
+	faults := regexp.MustCompile(`<script>|0013|%!|ZgotmplZ|>[a-z]+\.[a-z_.-]+<`) // the last is a missing text
 	for name, page := range files {
 		for _, m := range link.FindAllStringSubmatch(page, -1) {
 			if _, ok := files[m[1]]; !ok {

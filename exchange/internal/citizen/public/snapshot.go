@@ -55,13 +55,14 @@ type snapshot struct {
 	register   disclosure.Index
 	complaints map[gm.Digest]complaint
 	declared   map[cell]Figure
+	flows      map[flow]flowCount
 }
 
 // readSnapshot reads the first size entries in one pass.
 func readSnapshot(ctx context.Context, src Source, size uint64) (*snapshot, error) {
 	s := &snapshot{engine: src.Engine, reader: grounds.NewReader(src.Engine, src.Origin, src.Log),
 		facts: map[factKey]ledger.Recorded{}, register: disclosure.Index{}, complaints: map[gm.Digest]complaint{},
-		declared: map[cell]Figure{}}
+		declared: map[cell]Figure{}, flows: map[flow]flowCount{}}
 	err := src.Leaves(size-1, size, func(_ uint64, raw []byte) error {
 		leaf, _, err := ledger.DecodeLeaf(raw)
 		s.now = leaf.At()
@@ -78,7 +79,7 @@ func readSnapshot(ctx context.Context, src Source, size uint64) (*snapshot, erro
 			}
 			return errors.Join(err, ctx.Err())
 		})
-		if errors.Is(err, ledger.ErrArchived) { // pruning keeps every entry that the site reads
+		if errors.Is(err, ledger.ErrArchived) { // pruning keeps every entry that a current site reads
 			next, err = next+1, ctx.Err()
 		}
 	}
@@ -91,6 +92,9 @@ func readSnapshot(ctx context.Context, src Source, size uint64) (*snapshot, erro
 func (s *snapshot) add(r ledger.Recorded) {
 	if ReadsStatement(r.Entry) {
 		s.addStatement(r)
+	}
+	if r.Entry.Access != nil {
+		s.addAccess(r.Entry.Access, r.Leaf.At())
 	}
 	if r.Entry.Fact == nil {
 		return

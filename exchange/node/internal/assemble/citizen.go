@@ -1,6 +1,7 @@
 package assemble
 
 import (
+	"context"
 	"maps"
 	"slices"
 
@@ -39,14 +40,21 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.Pe
 	held := holdings.New(holdings.Config{Party: p, Network: network, Consents: b.Broker.Consents(), Cases: work.Cases,
 		Deposits: supply.Deposits, About: b.Query.Subjects().About})
 	complaints := complaint.New(complaint.Config{Party: p, Journal: core.Events.Journal, Access: accesses.Find,
-		Case: held.Case, Audit: b.Broker.View, AuditList: b.Broker.Lists, KeptUntil: h.Config.Retention.RecordsUntil})
+		Case: held.Case, Audit: b.Broker.View, AuditList: b.Broker.Lists, KeptUntil: h.Config.Retention.RecordsUntil,
+		Row: b.Query.Reader(exchange.ByOfficer).Peek, Send: network.Send})
+	network.HandleMember(complaint.OpQuestion, complaints.Receive)
+	if h.Config.Listen.Portal != "" {
+		network.HandleMember(public.OpPortal, func(context.Context, exchange.Dept, []byte) ([]byte, error) {
+			return []byte(host.PortalURL(h.Config)), nil
+		})
+	}
 
 	register := disclosure.New(disclosure.Config{Party: p, Network: network, Ready: ready, Members: members})
 	topics := disclosure.NewDesk(register)
 	totals := public.NewDeclarer(p, work.Cases.Spared, complaints)
 	site := query.Site{Ledger: h.Ledger, Ready: ready, Source: public.Source{Origin: h.Ledger.Origin(),
 		Engine: h.ID.Engine, Leaves: h.Store.Leaves, Root: h.Ledger.Root, Matters: b.Publisher.Matters().InForce,
-		Text: register.RawText, Log: h.Log, Yield: h.Priority.Yield}}
+		Text: register.RawText, Send: network.Send, Log: h.Log, Yield: h.Priority.Yield}}
 
 	return Citizen{Network: network, Part: Part{
 		Jobs: []Job{h.FetchPersonLists, complaints.Run, b.whenCurrent(register.Run),
