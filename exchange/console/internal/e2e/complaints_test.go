@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"testing"
 
 	"xinqiao/exchange"
@@ -35,7 +36,8 @@ func TestComplaintsInConsole(t *testing.T) {
 		filed := data[citizen.Complaint](c, wife, "/accesses/"+a.ID+"/complaint", fields{"text": markup})
 		return "/console/complaints/" + filed.ID
 	}
-	sealed, readable := complain(accesses[0]), complain(accesses[1])
+	household := accesses[slices.IndexFunc(accesses, func(a citizen.Access) bool { return a.Holder == demo.Gongan })]
+	sealed, readable := complain(accesses[0]), complain(household)
 	rated := data[citizen.CaseList](c, wife, "/cases", nil).Cases[0].ID
 	data[citizen.Rating](c, wife, "/cases/"+rated+"/rating", fields{"level": "2", "comment": "等了太久"})
 
@@ -63,7 +65,7 @@ func TestComplaintsInConsole(t *testing.T) {
 	b.open(readable)
 	b.wants(markup)
 	b.lacks(demo.Wife().ID, demo.WifeName)
-	c.askDepartments(b, readable, accesses[1])
+	c.askDepartments(b, readable, household)
 	b.inspectBoth("complaint-open")
 	b.fill("#upheld-yes", "")
 	b.fill("#answer-text", "属实 "+demo.Wife().ID)
