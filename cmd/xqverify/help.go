@@ -8,7 +8,7 @@ import (
 	"xinqiao/exchange/lang"
 )
 
-const synopsis = "FILE --trust TRUST [-o text|json] [--lang zh|en]"
+const synopsis = "FILE --trust TRUST [-o text|json] [--lang zh|en] [--full-numbers]"
 
 // printHelp prints the help in English, unless --lang zh was given explicitly.
 func printHelp(w io.Writer, flags *flag.FlagSet) {
@@ -19,12 +19,12 @@ func printHelp(w io.Writer, flags *flag.FlagSet) {
 		}
 	})
 	fmt.Fprintf(w, lang.Text{
-		ZH: "用法：%s %s\n\n离线验证证据文件。\n退出码：0 验证通过，2 用法错误或文件无法读取，3 验证未通过。\n\n",
-		EN: "usage: %s %s\n\nVerify an evidence file offline.\n" +
+		ZH: "用法：%s %s\n\n离线验证证据文件或个人的查询记录。\n退出码：0 验证通过，2 用法错误或文件无法读取，3 验证未通过。\n\n",
+		EN: "usage: %s %s\n\nVerify an evidence file or a person's statement offline.\n" +
 			"Exit codes: 0 proven, 2 invalid usage or unreadable file, 3 not proven.\n\n",
 	}.In(language), flags.Name(), synopsis)
 	chinese := map[string]string{"trust": "主管部门提供的信任文件", "o": "输出格式：text 或 json", "lang": "报告语言：zh 或 en",
-		"version": "显示版本和提交号"}
+		"version": "显示版本和提交号", "full-numbers": "显示当事人的完整证件号码，不加掩码"}
 	flags.VisitAll(func(f *flag.Flag) { f.Usage = lang.Text{ZH: chinese[f.Name], EN: f.Usage}.In(language) })
 	flags.SetOutput(w)
 	flags.PrintDefaults()

@@ -28,7 +28,7 @@ const (
 // call is what the command line asks for.
 type call struct {
 	file, trust, output, lang string
-	version                   bool
+	version, fullNumbers      bool
 }
 
 // run is the program; main only hands it the process's streams.
@@ -56,7 +56,8 @@ func run(name string, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "%s: read the trust file: %v\n", name, err)
 		return exitUsage
 	}
-	report, err := rejudge.Check(file, file.size, trustFile, verify.ProgressTo(stderr, name+": ", time.Now))
+	report, err := rejudge.CheckWith(file, file.size, trustFile,
+		verify.Options{FullNumbers: c.fullNumbers, Progress: verify.ProgressTo(stderr, name+": ", time.Now)})
 	if errors.Is(err, verify.ErrNotZip) {
 		fmt.Fprintf(stderr, "%s: %s: %v\n", name, c.file, err)
 		return exitUsage
@@ -79,6 +80,7 @@ func parse(name string, args []string, stderr io.Writer) (call, error) {
 	f.StringVar(&c.trust, "trust", "", "trust file, obtained from the sharing authority")
 	f.StringVar(&c.output, "o", "text", "output format: text or json")
 	f.StringVar(&c.lang, "lang", "zh", "report language: zh or en")
+	f.BoolVar(&c.fullNumbers, "full-numbers", false, "show the subjects' ID numbers in full instead of masked")
 	f.BoolVar(&c.version, "version", false, "print the version and commit")
 	helpRequested := false
 	var files []string

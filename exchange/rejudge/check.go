@@ -16,13 +16,19 @@ import (
 // Check is [verify.Check] with a trust file's content and with this package's judge. It is the whole check of xqverify
 // and of the offline verify page. progress may be nil.
 func Check(file io.ReaderAt, size int64, trustFile []byte, progress func(done, total uint64)) (verify.Report, error) {
+	return CheckWith(file, size, trustFile, verify.Options{Progress: progress})
+}
+
+// CheckWith is [Check] with options. It ignores their Judge.
+func CheckWith(file io.ReaderAt, size int64, trustFile []byte, o verify.Options) (verify.Report, error) {
+	o.Judge = New()
 	trust, err := verify.ParseTrust(trustFile)
 	if f, ok := errors.AsType[*verify.Failure](err); ok {
 		return verify.Report{Reason: f.Reason, Detail: f.Err.Error()}, err
 	} else if err != nil {
 		return verify.Report{}, err
 	}
-	return verify.Check(file, size, trust, verify.Options{Judge: New(), Progress: progress})
+	return verify.Check(file, size, trust, o)
 }
 
 // Text returns the report in Chinese ("zh") or English ("en"), followed by the meanings of its denial codes. The

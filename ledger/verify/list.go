@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -53,12 +54,14 @@ type ListStatement struct {
 	Tags      []ledger.Tag    `cbor:"4,keyasint"`
 	Accesses  []StatedAccess  `cbor:"5,keyasint,omitempty"` // as holder and as requester
 	Inquiries []StatedInquiry `cbor:"6,keyasint,omitempty"`
+	Names     ListNames       `cbor:"7,keyasint,omitempty"` // of the codes in Accesses
 }
 
 // A StatedAccess names an entry. Detail is nil if the member does not have it.
 type StatedAccess struct {
 	Index  uint64        `cbor:"1,keyasint"`
 	Detail *StatedDetail `cbor:"2,keyasint,omitempty"`
+	Misuse bool          `cbor:"3,keyasint,omitempty"` // the final verdict of a review at this member
 }
 
 // A StatedDetail is the part of an access's detail that the person sees.
@@ -70,7 +73,8 @@ type StatedDetail struct {
 	Case    exchange.Case    `json:"case" cbor:"5,keyasint"`
 	Basis   string           `json:"basis,omitempty" cbor:"6,keyasint,omitempty"`
 	// Area is set if the person's row was part of a table that was delivered for this area.
-	Area string `json:"area,omitempty" cbor:"7,keyasint,omitempty"`
+	Area string   `json:"area,omitempty" cbor:"7,keyasint,omitempty"`
+	Laws []string `json:"laws,omitempty" cbor:"8,keyasint,omitempty"` // that a statutory duty cites
 }
 
 // A StatedInquiry is a login with which the service centre asked about the person.
@@ -102,7 +106,7 @@ func (s ListStatement) HolderTags() ([]ListTag, error) {
 
 // An AccessList is what the members' statements and the ledger say together about one person.
 type AccessList struct {
-	Subject   string          `json:"subject"` // masked
+	Subject   string          `json:"subject"` // masked, except with Options.FullNumbers
 	Since     time.Time       `json:"since"`
 	Until     time.Time       `json:"until"`
 	Accesses  []ListedAccess  `json:"accesses"`  // newest first
@@ -110,6 +114,7 @@ type AccessList struct {
 	Stated    []exchange.Dept `json:"stated"`    // members that gave a statement
 	Silent    []exchange.Dept `json:"silent"`    // members that gave none
 	Omissions []Omission      `json:"omissions"`
+	Names     ListNames       `json:"names,omitempty"` // set if the list was read from a file that has them
 }
 
 // A ListedAccess is one access about the person.
@@ -120,7 +125,8 @@ type ListedAccess struct {
 	Holder    exchange.Dept    `json:"holder"`
 	Outcome   exchange.Outcome `json:"outcome"`
 	Erased    bool             `json:"erased"`
-	Detail    *StatedDetail    `json:"detail,omitempty"` // the holder's, or else the requester's
+	Detail    *StatedDetail    `json:"detail,omitempty"`   // the holder's, or else the requester's
+	MisuseBy  exchange.Dept    `json:"misuseBy,omitempty"` // a party whose review judged it misuse
 }
 
 // An Omission is an access that a party's statement lacks, though the ledger or the other party shows it.
@@ -181,13 +187,13 @@ type accessName struct {
 
 // claims indexes the statements.
 type claims struct {
-	stated map[exchange.Dept]map[uint64]*StatedDetail
+	stated map[exchange.Dept]map[uint64]StatedAccess
 	tags   map[ListTag]bool
 	erased map[accessName]bool
 }
 
 func collect(scope ListScope, statements []ListStatement, entries map[uint64]ledger.Recorded) (claims, error) {
-	c := claims{map[exchange.Dept]map[uint64]*StatedDetail{}, map[ListTag]bool{}, map[accessName]bool{}}
+	c := claims{map[exchange.Dept]map[uint64]StatedAccess{}, map[ListTag]bool{}, map[accessName]bool{}}
 	for _, s := range statements {
 		if s.Scope != scope || c.stated[s.Dept] != nil {
 			return c, fmt.Errorf("the statement of %s belongs to another list, or appears twice", s.Dept)
@@ -199,12 +205,12 @@ func collect(scope ListScope, statements []ListStatement, entries map[uint64]led
 		for _, tag := range tags {
 			c.tags[tag] = true
 		}
-		c.stated[s.Dept] = map[uint64]*StatedDetail{}
+		c.stated[s.Dept] = map[uint64]StatedAccess{}
 		for _, a := range s.Accesses {
 			if _, ok := entries[a.Index]; !ok {
 				return c, fmt.Errorf("entry %d, listed in the statement of %s, is missing", a.Index, s.Dept)
 			}
-			c.stated[s.Dept][a.Index] = a.Detail
+			c.stated[s.Dept][a.Index] = a
 		}
 	}
 	for _, r := range entries {
@@ -218,22 +224,26 @@ func collect(scope ListScope, statements []ListStatement, entries map[uint64]led
 // add lists an access if it has one of the person's tags or a party states it, and notes the parties that omit it.
 func (c claims) add(list *AccessList, r ledger.Recorded, tagged bool) {
 	a := r.Entry.Access
-	detail, byHolder := c.stated[a.Holder][r.Index]
-	requesterDetail, byRequester := c.stated[a.Requester][r.Index]
+	holder, byHolder := c.stated[a.Holder][r.Index]
+	requester, byRequester := c.stated[a.Requester][r.Index]
 	if !tagged && !byHolder && !byRequester {
 		return
 	}
 	erased := c.erased[accessName{a.Holder, r.Entry.ID}]
 	// A requester learns who is in a table only if it downloads the file.
-	delivered := detail != nil && detail.Area != ""
-	if detail == nil {
-		detail = requesterDetail
+	delivered := holder.Detail != nil && holder.Detail.Area != ""
+	var misuseBy exchange.Dept
+	if requester.Misuse {
+		misuseBy = a.Requester
+	} else if holder.Misuse {
+		misuseBy = a.Holder
 	}
+	detail := cmp.Or(holder.Detail, requester.Detail)
 	if erased {
 		detail = nil
 	}
 	list.Accesses = append(list.Accesses, ListedAccess{Index: r.Index, Time: r.Leaf.At(), Requester: a.Requester,
-		Holder: a.Holder, Outcome: a.Outcome, Erased: erased, Detail: detail})
+		Holder: a.Holder, Outcome: a.Outcome, Erased: erased, Detail: detail, MisuseBy: misuseBy})
 	// After an erasure only the holder's tag leads to the entry.
 	if !byHolder && c.stated[a.Holder] != nil && (tagged || !erased) {
 		list.Omissions = append(list.Omissions, Omission{a.Holder, r.Index})

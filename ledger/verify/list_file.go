@@ -23,6 +23,7 @@ func statementFile(dept exchange.Dept) string { return "statements/" + string(de
 type listHead struct {
 	Scope   ListScope       `cbor:"1,keyasint"`
 	Members []exchange.Dept `cbor:"2,keyasint"` // that the exporter has asked
+	Names   ListNames       `cbor:"3,keyasint,omitempty"`
 }
 
 // A ListSelection adds a person's access list to a Selection, which has the entries that Reconcile needs.
@@ -30,6 +31,7 @@ type ListSelection struct {
 	Scope   ListScope
 	Members []exchange.Dept
 	Signed  map[exchange.Dept][]byte // the members' signed statements
+	Names   ListNames                // optional; must include those of every statement
 }
 
 type signedStatement struct {
@@ -48,7 +50,7 @@ func (x *export) addList(list *ListSelection) error {
 	if list == nil {
 		return nil
 	}
-	x.files[fileList] = canon.MustMarshal(listHead{list.Scope, list.Members})
+	x.files[fileList] = canon.MustMarshal(listHead{list.Scope, list.Members, list.Names})
 	for dept, raw := range list.Signed {
 		_, s, err := decodeStatement(raw)
 		if err != nil {
@@ -93,6 +95,7 @@ func listIn(files map[string][]byte, m Manifest, also ...exchange.Dept) (*Access
 	}
 	members := slices.Compact(slices.Sorted(slices.Values(slices.Concat(head.Members, also))))
 	list, err := Reconcile(head.Scope, members, statements, entries)
+	list.Names = head.Names
 	return &list, err
 }
 
@@ -129,9 +132,17 @@ func (v *verifier) checkStatements() error {
 		if err := v.signed(ReasonList, name, key, DomainListStatement, signed.Body, signed.Sig); err != nil {
 			return err
 		}
+		for code, stated := range s.Names {
+			if listed, ok := head.Names[code]; !ok || listed != stated {
+				return fail(ReasonList, name, "the list's names differ from those that %s signed", dept)
+			}
+		}
 	}
 	if v.list, err = listIn(v.files, v.manifest, v.owing()...); err != nil {
 		return fail(ReasonList, fileList, "%w", err)
+	}
+	if v.FullNumbers {
+		v.list.Subject = head.Scope.Subject
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// listWords are the labels of an access list. Like words, they are part of the format.
+// listWords are the labels of an access list without names. Like words, they are part of the format.
 type listWords struct {
 	title, period, count, stated, silent, omitted, exception, deferred string
 	basis, detail, erased, unknown, inquiries, area                    string
@@ -28,6 +28,9 @@ func listWordsOf(lang string) listWords {
 }
 
 func (l AccessList) sections(w words) []section {
+	if l.Names != nil {
+		return l.named(w.lang).sections()
+	}
 	lw := w.list
 	summary := section{lw.title, []line{{w.subject, l.Subject}, {lw.period, clock(l.Since) + " – " + clock(l.Until)},
 		{lw.count, strconv.Itoa(len(l.Accesses))}, {lw.stated, join(l.Stated)}}}

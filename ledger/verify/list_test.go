@@ -73,15 +73,19 @@ func TestListRefusesWhatTheExporterLeftOut(t *testing.T) {
 func TestFormatOfLists(t *testing.T) {
 	scope := ListScope{Origin: "city.gov.example/ledger", Subject: "990101199001010011", Size: 10, At: 1795426200123,
 		Nonce: gm.Digest{1}}
-	golden.Whole(t, "list-head", listHead{scope, []exchange.Dept{"minzheng"}})
+	names := ListNames{"department minzheng": {"民政局", "Civil Affairs"}}
+	golden.Value(t, "list-head", listHead{scope, []exchange.Dept{"minzheng"}, nil})
+	golden.Whole(t, "list-head-names", listHead{scope, []exchange.Dept{"minzheng"}, names})
 	statement := ListStatement{Scope: scope, Dept: "minzheng", Certificate: gm.Digest{2},
 		Tags: []ledger.Tag{{3}}, Inquiries: []StatedInquiry{{Login: "0123456789abcdef", At: 1, Method: "key"}},
-		Accesses: []StatedAccess{{4, &StatedDetail{Item: "civil/marriage-record", Purpose: "housing", Matter: "1",
-			Case: "2", Basis: "consent",
+		Accesses: []StatedAccess{{Index: 4, Detail: &StatedDetail{Item: "civil/marriage-record", Purpose: "housing",
+			Matter: "1", Case: "2", Basis: "consent",
 			Views: []exchange.View{{Field: "age", Mode: exchange.Predicate, Predicate: "age>=18"}}}}}}
 	golden.Value(t, "list-statement", statement)
 	statement.Accesses[0].Detail.Area = "990100"
-	golden.Whole(t, "list-statement-table", statement)
+	golden.Value(t, "list-statement-table", statement)
+	statement.Names, statement.Accesses[0].Misuse, statement.Accesses[0].Detail.Laws = names, true, []string{"某法 第七条"}
+	golden.Whole(t, "list-statement-names", statement)
 }
 
 func FuzzListStatement(f *testing.F) {
@@ -97,9 +101,9 @@ func FuzzListStatement(f *testing.F) {
 		if err != nil {
 			return
 		}
-		for _, s := range list.sections(wordsOf("en")) {
+		for _, s := range append(list.sections(wordsOf("en")), list.named("en").sections()...) {
 			if slices.ContainsFunc(s.lines, func(l line) bool {
-				return strings.ContainsAny(l.label+l.value, "\n\x1b")
+				return strings.ContainsAny(s.title+l.label+l.value, "\n\x1b")
 			}) {
 				t.Errorf("a statement writes lines of the report: %q", s.lines)
 			}

@@ -273,6 +273,9 @@ func (w *walk) check(r inFrame) (s seen) {
 			if s.err = w.committed(name, p.Body, entry); s.err != nil {
 				return s
 			}
+			if w.FullNumbers {
+				s.tally.subjects = append(s.tally.subjects, EntrySubject{r.first + uint64(i), w.fullSubject(p.Body)})
+			}
 		}
 		hash := merkle.LeafHash(w.engines[0], p.Leaf)
 		if hash != merkle.LeafHash(w.engines[1], p.Leaf) {

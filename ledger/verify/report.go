@@ -81,8 +81,7 @@ type Disposal struct {
 	How     exchange.Disposal `json:"how"`
 }
 
-// Detail is what a disclosed body adds. The subject's identifier is masked: who
-// must know it reads the body.
+// Detail is what a disclosed body adds. The subject's identifier is masked, except with Options.FullNumbers.
 type Detail struct {
 	Item       exchange.Item     `json:"item"`
 	Subject    string            `json:"subject"`
@@ -210,7 +209,7 @@ func masked(id string) string {
 // line is one labelled value of the readable report.
 type line struct{ label, value string }
 
-// section is one block of it; the first has no title.
+// section is one block of it. The title is optional.
 type section struct {
 	title string
 	lines []line
@@ -222,9 +221,11 @@ func (d Evidence) Text(lang string) string { return plainText(d.sections(display
 
 func plainText(sections []section) string {
 	var b strings.Builder
-	for _, s := range sections {
+	for i, s := range sections {
 		if s.title != "" {
 			b.WriteString("\n" + s.title + "\n")
+		} else if i > 0 {
+			b.WriteString("\n")
 		}
 		for _, l := range s.lines {
 			b.WriteString("  " + l.label + ": " + l.value + "\n")
@@ -234,6 +235,9 @@ func plainText(sections []section) string {
 }
 
 func (d Evidence) sections(w words) []section {
+	if d.hasNames() {
+		return append(d.List.sections(w), d.List.named(w.lang).proof(d))
+	}
 	out := []section{{lines: []line{
 		{w.ledger, d.Origin},
 		{w.head, fmt.Sprintf("%d, SM3 %s", d.Size, d.Root)},
@@ -350,6 +354,9 @@ func (d Evidence) text() []byte {
 }
 
 func (d Evidence) html() []byte {
+	if d.hasNames() {
+		return d.listPage("zh", "en")
+	}
 	var b strings.Builder
 	b.WriteString("<!DOCTYPE html>\n<html lang=\"zh-CN\">\n<head>\n<meta charset=\"utf-8\">\n<title>" +
 		html.EscapeString(wordsOf("zh").title) + "</title>\n<style>\n" +
@@ -360,21 +367,29 @@ func (d Evidence) html() []byte {
 		"@media print{table{break-inside:avoid}}\n</style>\n</head>\n<body>\n")
 	for _, lang := range []string{"zh", "en"} {
 		w := wordsOf(lang)
-		fmt.Fprintf(&b, "<section lang=%q>\n<h1>%s</h1>\n<p>%s</p>\n", lang, html.EscapeString(w.title), html.EscapeString(w.claim))
-		for _, s := range d.sections(w) {
-			if s.title != "" {
-				b.WriteString("<h2>" + html.EscapeString(s.title) + "</h2>\n")
-			}
-			b.WriteString("<table>\n")
-			for _, l := range s.lines {
-				b.WriteString("<tr><th>" + html.EscapeString(l.label) + "</th><td>" + html.EscapeString(l.value) + "</td></tr>\n")
-			}
-			b.WriteString("</table>\n")
-		}
-		b.WriteString("</section>\n")
+		b.WriteString(htmlSection(lang, w.title, w.claim, d.sections(w)))
 	}
 	b.WriteString("</body>\n</html>\n")
 	return []byte(b.String())
+}
+
+func htmlSection(lang, title, claim string, sections []section) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "<section lang=%q>\n<h1>%s</h1>\n<p>%s</p>\n", lang, html.EscapeString(title),
+		html.EscapeString(claim))
+	for _, s := range sections {
+		if s.title != "" {
+			b.WriteString("<h2>" + html.EscapeString(s.title) + "</h2>\n")
+		}
+		b.WriteString("<table>\n")
+		for _, l := range s.lines {
+			b.WriteString("<tr><th>" + html.EscapeString(l.label) + "</th><td>" +
+				html.EscapeString(l.value) + "</td></tr>\n")
+		}
+		b.WriteString("</table>\n")
+	}
+	b.WriteString("</section>\n")
+	return b.String()
 }
 
 func clock(t time.Time) string {

@@ -27,7 +27,8 @@ type Stretch struct {
 	Details  uint64                   `json:"details"`        // disclosed
 	Idle     []uint64                 `json:"idle,omitempty"` // the first 100 that are stale or refused
 	// Decisions says what became of making them again, when somebody has; no file says it.
-	Decisions *Rejudged `json:"decisions,omitempty"`
+	Decisions *Rejudged      `json:"decisions,omitempty"`
+	Subjects  []EntrySubject `json:"subjects,omitempty"` // only with Options.FullNumbers
 }
 
 // Entries returns how many there are.
@@ -42,6 +43,7 @@ type tally struct {
 	details  uint64
 	stale    uint64 // accesses that took no effect
 	idle     []uint64
+	subjects []EntrySubject
 }
 
 // disposals is where certificates of disposal are counted, behind the kinds of entries.
@@ -86,6 +88,7 @@ func (t *tally) join(o tally) {
 	}
 	t.details += o.details
 	t.stale += o.stale
+	t.subjects = append(t.subjects, o.subjects...)
 	t.idle = append(t.idle, o.idle[:min(len(o.idle), maxIdle-len(t.idle))]...)
 }
 
@@ -155,6 +158,9 @@ func (s Stretch) section(w words) section {
 			list += ", …"
 		}
 		lines = append(lines, line{w.idle, list})
+	}
+	for _, e := range s.Subjects {
+		lines = append(lines, line{fmt.Sprintf("%s %d", w.entry, e.Index), visible(e.Subject)})
 	}
 	return section{fmt.Sprintf("%s %d – %d", w.entries, s.First, s.Next-1), lines}
 }

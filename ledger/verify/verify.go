@@ -51,11 +51,13 @@ type Options struct {
 	Judge Judge // makes the decisions again; nil makes none
 	// Progress is told how many of a range's entries are checked, from time to time.
 	Progress func(done, total uint64)
+	// FullNumbers unmasks the subjects' identifiers. For a range it lists them, so memory grows with the range.
+	FullNumbers bool
 }
 
-// Check checks an evidence file or a fork file of size bytes against t, every signature and
+// Check checks an evidence file, a printable statement or a fork file of size bytes against t, every signature and
 // hash with both engines. The error is nil when it is proven, a *Failure when it is not, and
-// ErrNotZip when it is neither a zip nor a fork file at all. A range of the ledger is read
+// ErrNotZip when it is none of these. A range of the ledger is read
 // piece by piece, so memory does not grow with it.
 func Check(file io.ReaderAt, size int64, t Trust, o Options) (Report, error) {
 	return check(gm.Emmansun(), gm.Tjfoc(), file, size, t, o)
@@ -65,7 +67,7 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 	v := &verifier{engines: [2]gm.Engine{first, second}, trust: t, Options: o, used: map[string]bool{}, pasts: map[uint64]Past{}}
 	steps := []step{
 		{"trust", v.checkTrust},
-		{"archive", func() (err error) { v.archive, err = openZip(file, size); return err }},
+		{"archive", func() error { return v.openFile(file, size) }},
 		{"manifest", v.checkManifest},
 		{"membership", v.checkMembership},
 		{"exporter", v.checkExporter},
@@ -140,6 +142,8 @@ type verifier struct {
 	counted  tally
 	shelf    *shelf // and what became of its decisions
 	fork     fork   // of a fork file
+	page     []byte // of a printable statement: the whole file
+	embedded []byte // and the evidence file in it
 }
 
 func (v *verifier) checkTrust() error {
@@ -597,7 +601,12 @@ func (v *verifier) checkReport() error {
 			return fail(ReasonReport, name, "the report differs from the one generated from the entries")
 		}
 	}
-	v.evidence = d
+	if err := v.checkPrintable(d); err != nil {
+		return err
+	}
+	if v.evidence = d; v.FullNumbers {
+		v.unmask()
+	}
 	if v.list == nil {
 		v.evidence.Chains, err = v.chains()
 	}

@@ -3,7 +3,7 @@ package verify
 // words are the labels of a report in one language. They are part of the
 // evidence format: a changed word changes the report that is compared.
 type words struct {
-	title, claim                                                      string
+	lang, title, claim                                                string
 	ledger, head, cosigned, exported                                  string
 	entry, id, kind, when, signedBy, frame, result, leaf, count, span string
 	asked, of, class, outcome, fact                                   string
@@ -38,7 +38,7 @@ func wordsOf(lang string) words {
 			signed: "with their signature",
 			erased: "detail erased of", because: "because", disposed: "data disposed of", how: "how",
 			entries: "Entries", number: "number of entries", details: "details disclosed", idle: "without effect",
-			list: listWordsOf(lang), terms: map[string]string{
+			lang: lang, list: listWordsOf(lang), terms: map[string]string{
 				"access": "access", "ack": "acknowledgement", "fact": "fact", "view": "viewing by an officer",
 				"clock": "time witnessed by a quorum", "denials": "denials beyond the quota, summed up", "erase": "erasure of a detail",
 				"statement":       "statement",
@@ -61,7 +61,7 @@ func wordsOf(lang string) words {
 		signed: "附本人签名",
 		erased: "删除详情的条目", because: "原因", disposed: "已处置数据的条目", how: "处置方式",
 		entries: "条目", number: "条目数", details: "已披露详情数", idle: "未生效条目",
-		list: listWordsOf(lang), terms: map[string]string{
+		lang: lang, list: listWordsOf(lang), terms: map[string]string{
 			"access": "查询", "ack": "签收", "fact": "事实变更", "view": "人员查阅",
 			"clock": "多数部门见证的时间", "denials": "超出定额的拒绝（汇总）", "erase": "删除详情", "statement": "存证声明",
 			"erase-retention": "保存期限已届满", "erase-request": "个人请求删除",

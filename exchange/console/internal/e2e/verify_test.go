@@ -68,6 +68,11 @@ func TestVerifyPage(t *testing.T) {
 		}
 	}
 
+	b.drop(map[string][]byte{"my-accesses.html": sample("list-zh.html"), "a.json": sample("list-trust.json")})
+	b.until(`document.querySelector("#report").textContent.includes("**************0023")`)
+	b.press("#full-numbers")
+	b.until(`document.querySelector("#report").textContent.includes("990102199403120023")`)
+
 	b.choose("#evidence", writeTemp(t, "letter.txt", []byte("not evidence")))
 	b.untilShown("#problem")
 	b.wants("这不是证据文件")

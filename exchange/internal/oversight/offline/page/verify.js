@@ -7,6 +7,7 @@
   const maxTrust = 4 << 20;
   const evidenceInput = /** @type {HTMLInputElement} */ (byId('evidence'));
   const trustInput = /** @type {HTMLInputElement} */ (byId('trust'));
+  const fullNumbers = /** @type {HTMLInputElement} */ (byId('full-numbers'));
 
   /** @type {Record<string, string>} The message for each reason that does not mean a changed or incomplete file. */
   const explanations = {
@@ -73,7 +74,8 @@
     const run = running = new Program();
     try {
       const verdict = await run.call('check',
-        await readFile(evidence, maxEvidence, 'too-large'), await readFile(trust, maxTrust, 'not-trust'));
+        await readFile(evidence, maxEvidence, 'too-large'), await readFile(trust, maxTrust, 'not-trust'),
+        fullNumbers.checked);
       if (run === running) {
         showVerdict(verdict, evidence.name);
       }
@@ -111,6 +113,7 @@
   await startPage();
   evidenceInput.addEventListener('change', check);
   trustInput.addEventListener('change', check);
+  fullNumbers.addEventListener('change', check);
   document.addEventListener('dragover', (event) => event.preventDefault());
   document.addEventListener('drop', (event) => {
     event.preventDefault();

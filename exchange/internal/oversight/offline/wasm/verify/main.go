@@ -27,10 +27,11 @@ func main() {
 	bridge.Serve(map[string]bridge.Func{"check": check})
 }
 
-// check takes an evidence file and a trust file.
+// check takes an evidence file, a trust file, and whether to show ID numbers in full.
 func check(args []js.Value) (any, error) {
 	file := bridge.Bytes(args[0])
-	r, err := rejudge.Check(bytes.NewReader(file), int64(len(file)), bridge.Bytes(args[1]), nil)
+	r, err := rejudge.CheckWith(bytes.NewReader(file), int64(len(file)), bridge.Bytes(args[1]),
+		verify.Options{FullNumbers: args[2].Truthy()})
 	if errors.Is(err, verify.ErrNotZip) {
 		return nil, errors.New("not-evidence")
 	}
