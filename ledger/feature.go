@@ -57,6 +57,8 @@ const (
 	FeatureFrameChains Feature = "frame-chains"
 	// FeatureStandby lets a department have a second host, and record which one is active.
 	FeatureStandby Feature = "standby"
+	// FeatureListNames adds names, laws and verdicts of misuse to the statements of a person's access list.
+	FeatureListNames Feature = "list-names"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -96,6 +98,7 @@ func gates() []gate {
 		{feature: FeatureStatusChanges, changes: func(c *FactChange) bool { return c.Continues }},
 		{feature: FeatureFrameChains},
 		{feature: FeatureStandby, facts: []FactType{FactHost}, changes: (*FactChange).setsStandby},
+		{feature: FeatureListNames},
 	}
 }
 

@@ -53,9 +53,14 @@ func TestAccessList(t *testing.T) {
 	c := &centre{Cluster: nodetest.NewTLS13(t), people: got(demo.People())(t),
 		made: map[exchange.Subject][]exchange.Receipt{}}
 	c.giveOfficersKeys(t)
+	founder := c.signers(t, demo.Zhujian, "../authority")
+	founder.dropFromGenesis(ledger.FeatureListNames)
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	c.logins, c.network, c.accesses = node.CitizenServices(c.Nodes[demo.Renshe])
+	t.Run("laws and signed names await the feature", func(t *testing.T) { c.enablesNames(t, founder.keys["authority"]) })
+	t.Run("either party's final verdict of misuse shows", c.judgedMisuse)
+	t.Run("nobody can misname alone", c.falseNames)
 	t.Run("every access of a random workload appears", c.randomWorkload)
 	t.Run("a person without accesses", c.emptyList)
 	t.Run("a member that omits an access is named", c.omissions)
@@ -194,7 +199,7 @@ func (c *centre) omissions(t *testing.T) {
 		for i := range s.Tags {
 			s.Tags[i][0] ^= 1
 		}
-		s.Accesses = nil
+		s.Accesses, s.Names = nil, nil
 	}
 	type liars = map[exchange.Dept]func(*verify.ListStatement)
 	for name, lies := range map[string]liars{
@@ -320,7 +325,7 @@ func (c *centre) silent(t *testing.T) {
 	list, report := c.list(t, c.subject(0))
 	c.wantAll(t, c.subject(0), list)
 	if !slices.Equal(list.Silent, []exchange.Dept{demo.Weijian}) || len(list.Omitting) > 0 ||
-		!strings.Contains(report.Text("en"), "NO STATEMENT FROM: weijian") {
+		!strings.Contains(report.Text("en"), "NO STATEMENT FROM: Health") {
 		t.Errorf("%+v\n%s", list, report.Text("en"))
 	}
 }

@@ -23,14 +23,14 @@ func Deliveries(n *Node) *delivery.Log { return n.broker.Deliveries() }
 func AlterStatements(n *Node, alter func(*verify.ListStatement)) {
 	accesslist.New(accesslist.Config{Party: n.broker.Party(), Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader,
 		Deliveries: n.broker.Deliveries().About, Network: alteringNetwork{n.domains.citizen.Network, n.broker.Party(),
-			alter}})
+			alter}, Misused: n.domains.oversight.Misused})
 }
 
 // AlteredDownloads returns the lists of a dishonest service centre, which changes each one before it signs the file.
 func AlteredDownloads(n *Node, alter func(*verify.ListSelection)) citizen.Accesses {
 	return accesslist.New(accesslist.Config{Party: n.broker.Party(), Network: n.domains.citizen.Network,
 		Index: alteringIndex{n.query.Subjects(), alter}, Sync: n.cluster.SyncWithLeader,
-		Deliveries: n.broker.Deliveries().About})
+		Deliveries: n.broker.Deliveries().About, Misused: n.domains.oversight.Misused})
 }
 
 type alteringIndex struct {

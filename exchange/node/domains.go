@@ -34,7 +34,7 @@ func (n *Node) openDomains() (err error) {
 		return err
 	}
 	casework := assemble.NewCasework(base, d.core, privacy)
-	d.citizen = assemble.NewCitizen(base, d.core, d.supply, casework, n.people)
+	d.citizen = assemble.NewCitizen(base, d.core, d.supply, casework, d.oversight, n.people)
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
 		d.supply.Part, privacy.Part, items, casework.Part, d.citizen.Part, assemble.NewReadable(base)}
 	_, err = host.ReadSystems(n.host.Config) // fail before the records are migrated

@@ -17,6 +17,11 @@ type Accesses interface {
 	Download(ctx context.Context, who Login) ([]byte, error)
 }
 
+// Statements gives a person their list as one HTML file in names, which they can print and xqverify can check.
+type Statements interface {
+	Printable(ctx context.Context, who Login, l lang.Language) ([]byte, error)
+}
+
 // An AccessList covers the period from Since to Until. It never shows an access while its notice is deferred.
 type AccessList struct {
 	Since     time.Time       `json:"since"`
@@ -38,6 +43,7 @@ type Access struct {
 	Requester exchange.Dept    `json:"requester"`
 	Holder    exchange.Dept    `json:"holder"`
 	Outcome   exchange.Outcome `json:"outcome"`
+	MisuseBy  exchange.Dept    `json:"misuseBy,omitempty"` // a party whose review judged it misuse
 	Erased    bool             `json:"erased"`
 
 	Item        exchange.Item    `json:"item,omitempty"`
@@ -49,6 +55,7 @@ type Access struct {
 	MatterName  lang.Text        `json:"-"`
 	Case        exchange.Case    `json:"case,omitempty"`
 	Basis       string           `json:"basis,omitempty"` // a policy.BasisKind
+	Laws        []string         `json:"laws,omitempty"`  // that a statutory duty cites
 	Area        string           `json:"area,omitempty"`  // set if the row was delivered in this area's table
 }
 

@@ -136,6 +136,7 @@ func (w workbench) citizenSees(who exchange.Subject, texts ...string) {
 	w.b.fill("#subject", who.ID)
 	w.b.click("#demo")
 	w.b.click(`a[href="/accesses"]`)
+	w.b.unfold("details")
 	w.b.wants(texts...)
 	w.b.click("#logout")
 }

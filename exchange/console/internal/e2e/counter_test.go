@@ -260,6 +260,7 @@ func counterInquiry(w workbench) {
 	b.inspect("counter-portal")
 	b.click("#enter")
 	b.click(`a[href="/accesses"]`)
+	b.unfold("details")
 	b.wants(demo.Widow().ID[14:], "服务窗口")
 	b.click("#logout")
 	b.open(link)

@@ -47,20 +47,21 @@ func TestCitizenPortal(t *testing.T) {
 	b.inspectPhone("home")
 
 	b.click(`a[href="/accesses"]`)
+	b.inspectPrint()
+	b.unfold("details")
 	for _, d := range demo.Departments() {
 		if d.Dept != demo.Weijian {
 			b.wants(d.Name)
 		}
 	}
 	b.wants("所有部门都已答复", "暂缓告知", "只问是否符合条件", "统一身份认证")
-	b.inspectPhone("accesses")
-	b.inspectPrint()
 	if status, file := c.fetch(b, http.MethodGet, "/my-accesses.zip", nil); !bytes.HasPrefix(file, []byte("PK")) {
 		t.Errorf("the download: %d %s", status, file)
 	}
 
 	c.withdrawConsent(b)
 	c.complain(b)
+	c.readLongList(b)
 	c.rateCase(b, filed.ID)
 	c.showDeposit(b)
 	c.proposeTopic(b)
@@ -86,7 +87,7 @@ func (b *tab) inspectPhone(name string) {
 // inspectPrint checks the list of accesses as a counter prints it.
 func (b *tab) inspectPrint() {
 	must(chromedp.Call(b.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "print"}))
-	b.wants("查询时间", "证件号码尾号", "暂缓告知")
+	b.wants("查询时间", "证件号码尾号", "暂缓告知", "只问是否符合条件", "统一身份认证")
 	if text := b.text(); strings.Contains(text, "我要投诉") || strings.Contains(text, "退出登录") {
 		b.t.Errorf("the printed page has buttons:\n%s", text)
 	}
@@ -111,8 +112,18 @@ func (c *city) withdrawConsent(b *tab) {
 		c.t.Fatalf("before the withdrawal: %s %v", a.Outcome, a.Reasons)
 	}
 	b.open("/consents")
-	b.click(`form[action="/consents/` + consent.ID + `/withdrawal"] button`)
-	b.wants("不能再凭这份同意书", "已撤回或已终止")
+	confirm := `form[action="/consents/` + consent.ID + `/withdrawal"] button`
+	if eval[bool](b, "document.querySelector("+quote(confirm)+").checkVisibility()") {
+		c.t.Error("one tap withdraws the consent")
+	}
+	b.unfold("details:has(" + confirm + ")")
+	b.wants("确定撤回吗")
+	b.inspect("portal-withdraw")
+	b.click("details[open] a") // keep it
+	b.lacks("已撤回或已终止")
+	b.click(confirm)
+	b.wants("撤回已经生效", "不能再凭这份同意书")
+	b.require("article:first-of-type .withdrawn")
 	b.inspectPhone("consents")
 	if a := c.ask(clerk, demo.Wife(), number, consent.ID); a.Outcome != exchange.Refused ||
 		a.Reasons[0].Code != exchange.DenyWithdrawn {
@@ -257,6 +268,7 @@ func (c *city) otherLogins(b *tab) {
 	}
 	b.click("#enter")
 	b.click(`a[href="/accesses"]`)
+	b.unfold("details")
 	b.wants(demo.Elder().ID[14:], "共有 0 次查询", "服务窗口")
 	b.click("#logout")
 }

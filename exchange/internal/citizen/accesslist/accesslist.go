@@ -38,6 +38,8 @@ type Config struct {
 	Index   Index
 	// Deliveries returns the indices of the delivered tables that had a row under one of a person's identifiers.
 	Deliveries func(ctx context.Context, identifiers []string) ([]uint64, error)
+	// Misused reports which of the entries have the final verdict of misuse in this department's reviews.
+	Misused func(indices []uint64) (map[uint64]bool, error)
 	// Sync waits until this node has verified everything that the leader has applied.
 	Sync func(context.Context) error
 }

@@ -13,12 +13,12 @@ func describe(list verify.AccessList, g glossary.Glossary) citizen.AccessList {
 		Accesses: []citizen.Access{}, Inquiries: []citizen.Inquiry{}}
 	for _, a := range list.Accesses {
 		access := citizen.Access{ID: accessID(a.Index), Index: a.Index, Time: a.Time, Requester: a.Requester,
-			Holder: a.Holder, Outcome: a.Outcome, Erased: a.Erased}
+			Holder: a.Holder, Outcome: a.Outcome, Erased: a.Erased, MisuseBy: a.MisuseBy}
 		if d := a.Detail; d != nil {
 			access.Item, access.ItemTitle = d.Item, g.Items[a.Holder].Of(string(d.Item))
 			access.Purpose, access.PurposeName = d.Purpose, g.Purposes.Of(string(d.Purpose))
 			access.Matter, access.MatterName = d.Matter, g.Matters.Of(string(d.Matter))
-			access.Case, access.Basis, access.Area = d.Case, d.Basis, d.Area
+			access.Case, access.Basis, access.Laws, access.Area = d.Case, d.Basis, d.Laws, d.Area
 			for _, v := range d.Views {
 				access.Fields = append(access.Fields,
 					citizen.Field{Name: v.Field, Mode: v.Mode, Title: g.Fields(a.Holder, d.Item).Of(string(v.Field))})

@@ -12,6 +12,8 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/glossary"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/lang"
+	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
 
@@ -20,6 +22,7 @@ type gathered struct {
 	verify.ListSelection
 	statements []verify.ListStatement
 	entries    entries
+	glossary   glossary.Glossary
 }
 
 // List implements citizen.Accesses.
@@ -32,8 +35,7 @@ func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.AccessLi
 	if err != nil {
 		return citizen.AccessList{}, err
 	}
-	names, err := glossary.Read(ctx, s.party)
-	return describe(list, names), err
+	return describe(list, g.glossary), nil
 }
 
 // Find implements citizen.Accesses.
@@ -57,6 +59,27 @@ func (s *Service) Download(ctx context.Context, who citizen.Login) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
+	if !slices.ContainsFunc(g.statements, func(s verify.ListStatement) bool { return s.Names != nil }) &&
+		!s.party.Ledger.Enabled(ledger.FeatureListNames) {
+		g.Names = nil // an older xqverify can read the file until the feature is enabled
+	}
+	return s.prove(ctx, g)
+}
+
+// Printable implements citizen.Statements.
+func (s *Service) Printable(ctx context.Context, who citizen.Login, l lang.Language) ([]byte, error) {
+	g, err := s.gather(ctx, who)
+	if err != nil {
+		return nil, err
+	}
+	file, err := s.prove(ctx, g)
+	if err != nil {
+		return nil, err
+	}
+	return verify.Printable(file, string(l))
+}
+
+func (s *Service) prove(ctx context.Context, g gathered) ([]byte, error) {
 	indices := slices.Sorted(maps.Keys(g.entries))
 	if len(indices) > maxAccesses {
 		return nil, tooMany()
@@ -72,12 +95,18 @@ func (s *Service) gather(ctx context.Context, who citizen.Login) (gathered, erro
 		return gathered{}, err
 	}
 	g := gathered{entries: entries{}}
-	g.Signed = map[exchange.Dept][]byte{}
+	g.Signed, g.Names = map[exchange.Dept][]byte{}, verify.ListNames{}
 	g.Scope = verify.ListScope{Origin: s.party.Ledger.Origin(), Subject: who.Subject.Key(),
 		Size: s.party.Ledger.Verified(), At: s.party.Clock().UnixMilli(), Nonce: party.Nonce()}
 	replies, err := s.cfg.Network.CallAll(ctx, who, opStatement, canon.MustMarshal(g.Scope))
 	if err != nil {
 		return g, err
+	}
+	if g.glossary, err = glossary.Read(ctx, s.party); err != nil {
+		return g, err
+	}
+	for dept := range g.glossary.Departments {
+		addName(g.Names, g.glossary.Departments, "department", dept)
 	}
 	for _, reply := range replies {
 		g.Members = append(g.Members, reply.Department)
@@ -122,6 +151,11 @@ func (s *Service) take(ctx context.Context, g *gathered, reply citizen.Reply) er
 			return errors.New("the statement names an entry that is not one of the member's accesses")
 		}
 	}
+	names := namesOf(statement.Accesses, found, g.glossary)
+	if statement.Names != nil && !maps.Equal(statement.Names, names) {
+		return errors.New("the statement's names differ from the published ones")
+	}
+	maps.Copy(g.Names, names)
 	maps.Copy(g.entries, found)
 	g.statements, g.Signed[reply.Department] = append(g.statements, statement), reply.Body
 	return nil

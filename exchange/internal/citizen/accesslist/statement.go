@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/inquiry"
+	"xinqiao/exchange/internal/core/glossary"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
@@ -40,8 +41,11 @@ func (s *Service) state(ctx context.Context, who citizen.Login, request []byte) 
 			statement.Tags = append(statement.Tags, tag)
 		}
 	}
-	var err error
-	if statement.Accesses, err = s.accesses(ctx, who.Subject, statement); err != nil {
+	found, err := s.accesses(ctx, who.Subject, statement)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.addAccesses(ctx, &statement, found); err != nil {
 		return nil, err
 	}
 	if statement.Inquiries, err = s.inquiries(ctx, scope); err != nil {
@@ -83,7 +87,7 @@ func (s *Service) checkScope(ctx context.Context, who citizen.Login, scope verif
 // accesses lists this department's accesses about the subject, as holder and as requester.
 func (s *Service) accesses(
 	ctx context.Context, subject exchange.Subject, statement verify.ListStatement,
-) ([]verify.StatedAccess, error) {
+) (entries, error) {
 	scope, found := statement.Scope, entries{}
 	if err := found.addTagged(s.party, statement); err != nil {
 		return nil, err
@@ -119,17 +123,31 @@ func (s *Service) accesses(
 	if len(rows) > maxAccesses || len(found) > maxAccesses {
 		return nil, tooMany()
 	}
-	var stated []verify.StatedAccess
-	for _, index := range slices.Sorted(maps.Keys(found)) {
-		if r := found[index]; scope.Covers(r) {
-			detail, err := s.detail(r.Entry)
-			if err != nil {
-				return nil, err
-			}
-			stated = append(stated, verify.StatedAccess{Index: index, Detail: detail})
-		}
+	maps.DeleteFunc(found, func(_ uint64, r ledger.Recorded) bool { return !scope.Covers(r) })
+	return found, nil
+}
+
+// addAccesses states the accesses. An older centre cannot read laws, verdicts and names, so they await the feature.
+func (s *Service) addAccesses(ctx context.Context, statement *verify.ListStatement, found entries) error {
+	indices, enabled := slices.Sorted(maps.Keys(found)), s.party.Ledger.Enabled(ledger.FeatureListNames)
+	misused, err := s.cfg.Misused(indices)
+	if err != nil {
+		return err
 	}
-	return stated, nil
+	for _, index := range indices {
+		detail, err := s.detail(found[index].Entry, enabled)
+		if err != nil {
+			return err
+		}
+		statement.Accesses = append(statement.Accesses,
+			verify.StatedAccess{Index: index, Detail: detail, Misuse: enabled && misused[index]})
+	}
+	if !enabled || len(found) == 0 {
+		return nil
+	}
+	g, err := glossary.Read(ctx, s.party)
+	statement.Names = namesOf(statement.Accesses, found, g)
+	return err
 }
 
 // addUnanswered adds the requests whose response has not arrived here. The search index cannot find those by subject.
@@ -162,7 +180,7 @@ func (s *Service) addUnanswered(
 
 // detail returns what the person sees of an access, or nil if this node lacks its detail. It leaves out the officers,
 // the values that were compared, and the reasons of a denial.
-func (s *Service) detail(e ledger.Entry) (*verify.StatedDetail, error) {
+func (s *Service) detail(e ledger.Entry, withLaws bool) (*verify.StatedDetail, error) {
 	raw, ok, err := s.party.Body(e.Author, e.ID)
 	if err != nil || !ok {
 		return nil, err
@@ -181,6 +199,11 @@ func (s *Service) detail(e ledger.Entry) (*verify.StatedDetail, error) {
 		e.Access.Outcome != exchange.Refused {
 		if record, err := authority.Decode(q.Authority.Record); err == nil {
 			d.Basis = string(record.Basis)
+			for _, statute := range record.Statute {
+				if withLaws {
+					d.Laws = append(d.Laws, singleSpaced(statute.Citation()))
+				}
+			}
 		}
 	}
 	return d, nil

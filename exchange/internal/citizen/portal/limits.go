@@ -21,7 +21,7 @@ const (
 	maxCounted        = 100_000
 	requestTimeout    = 30 * time.Second
 	issuerTimeout     = 5 * time.Second
-	accessesPerPage   = 20
+	casesPerPage      = 20
 	ipv6NetworkLength = 64 // one subscriber has a whole network
 
 	// MaxConnections is the most connections that the portal's listener should keep open.

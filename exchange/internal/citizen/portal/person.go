@@ -1,6 +1,7 @@
 package portal
 
 import (
+	"slices"
 	"strconv"
 
 	"xinqiao/exchange/internal/citizen"
@@ -13,13 +14,14 @@ func (p *portal) personRoutes() []route {
 
 		{pattern: "GET /accesses", handle: p.accesses, page: "accesses"},
 		{pattern: "GET /my-accesses.zip", handle: p.proof},
+		{pattern: "GET /my-accesses.html", handle: p.printable},
 		{pattern: "GET /accesses/{id}", handle: p.access, page: "access"},
 		{pattern: "POST /accesses/{id}/complaint", handle: p.complain, fields: []string{"text"},
 			next: "/complaints?done=complaint"},
 		{pattern: "GET /complaints", handle: p.complaints, page: "complaints"},
 
 		{pattern: "GET /consents", handle: p.consents, page: "consents"},
-		{pattern: "POST /consents/{id}/withdrawal", handle: p.withdraw, next: "/consents?done=withdrawal"},
+		{pattern: "POST /consents/{id}/withdrawal", handle: p.withdraw, next: "/consents?done=withdrawal&id={id}"},
 		{pattern: "GET /cases", handle: p.cases, page: "cases"},
 		{pattern: "GET /cases/{id}", handle: p.oneCase, page: "case"},
 		{pattern: "POST /cases/{id}/rating", handle: p.rate, fields: []string{"level", "comment"},
@@ -35,38 +37,6 @@ func (p *portal) personRoutes() []route {
 	}
 }
 
-// An accessesView has one page of the accesses in HTML, and all of them in JSON.
-type accessesView struct {
-	citizen.AccessList
-	Complete bool   `json:"complete"`
-	Notice   string `json:"notice"` // on deferred notices; the same for everybody, so that it tips nobody off
-
-	Total, Page, Pages, Previous, Next int `json:"-"`
-}
-
-func (p *portal) accesses(q *request) (any, error) {
-	list, err := p.Accesses.List(q.Context(), q.login)
-	if err != nil {
-		return nil, err
-	}
-	v := accessesView{AccessList: list, Complete: list.Complete(), Notice: p.texts["accesses.deferred"].In(q.language),
-		Total: len(list.Accesses)}
-	if q.format == asJSON {
-		return v, nil
-	}
-	page, _ := strconv.Atoi(q.URL.Query().Get("page")) // anything else is the first page
-	v.Pages = max(1, (v.Total+accessesPerPage-1)/accessesPerPage)
-	v.Page = min(max(page, 1), v.Pages)
-	v.Previous, v.Next = v.Page-1, (v.Page+1)%(v.Pages+1)
-	v.Accesses = list.Accesses[(v.Page-1)*accessesPerPage : min(v.Page*accessesPerPage, v.Total)]
-	return v, nil
-}
-
-func (p *portal) proof(q *request) (any, error) {
-	file, err := p.Accesses.Download(q.Context(), q.login)
-	return download{"my-accesses.zip", "application/zip", file}, err
-}
-
 func (p *portal) access(q *request) (any, error) {
 	return p.Accesses.Find(q.Context(), q.login, q.PathValue("id"))
 }
@@ -79,7 +49,15 @@ func (p *portal) complaints(q *request) (any, error) {
 	return p.Feedback.Complaints(q.Context(), q.login)
 }
 
-func (p *portal) consents(q *request) (any, error) { return p.Records.Consents(q.Context(), q.login) }
+// consents puts the consent that was just withdrawn first, so that its new state shows under the confirmation.
+func (p *portal) consents(q *request) (any, error) {
+	list, err := p.Records.Consents(q.Context(), q.login)
+	all, id := list.Consents, q.URL.Query().Get("id")
+	if i := slices.IndexFunc(all, func(c citizen.Consent) bool { return c.ID == id }); i > 0 {
+		list.Consents = slices.Concat(all[i:i+1], all[:i], all[i+1:])
+	}
+	return list, err
+}
 
 func (p *portal) withdraw(q *request) (any, error) {
 	return p.Records.Withdraw(q.Context(), q.login, q.PathValue("id"))

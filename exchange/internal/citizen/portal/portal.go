@@ -39,6 +39,7 @@ type Config struct {
 	Feedback citizen.Feedback
 	Topics   citizen.Topics
 
+	Statements  citizen.Statements
 	Departments func() map[exchange.Dept]lang.Text
 	Priority    *priority.Gate
 	Engine      gm.Engine

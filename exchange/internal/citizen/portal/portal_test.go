@@ -243,9 +243,9 @@ func TestIncompleteList(t *testing.T) {
 	f := newFixture(t)
 	token := f.login("A")
 	list := citizen.AccessList{Silent: []exchange.Dept{"gongan"}, Omitting: []exchange.Dept{"shuiwu"}}
-	for i := range accessesPerPage {
+	for i := range casesPerPage {
 		list.Accesses = append(list.Accesses, citizen.Access{ID: fmt.Sprint(i), Item: "civil/marriage-record",
-			ItemTitle: lang.Text{ZH: "<i>婚姻登记"}})
+			ItemTitle: lang.Text{ZH: "<i>婚姻登记"}, Case: exchange.Case(fmt.Sprint(i))})
 	}
 	list.Accesses = append(list.Accesses, citizen.Access{ID: "oldest", Erased: true})
 	f.list = func() citizen.AccessList { return list }
@@ -258,6 +258,10 @@ func TestIncompleteList(t *testing.T) {
 	f.expect(f.send(token, "GET /accesses?page=99", ""), http.StatusOK, "详情已删除", "?page=1", "暂缓告知")
 	f.expect(f.send(token, "GET /api/v1/accesses", ""), http.StatusOK, `"complete":false`, `"id":"oldest"`, "暂缓告知",
 		`"omitting":["shuiwu"]`, `"shuiwu":"税务局"`, `"items":{"civil/marriage-record":`)
+
+	list.Accesses[casesPerPage].MisuseBy = "gongan"
+	f.expect(f.send(token, "GET /accesses", ""), http.StatusOK, "oldest", "其中 1 次", "1 次认定违规", "公安局核查后认定")
+	f.expect(f.send(token, "GET /api/v1/accesses", ""), http.StatusOK, `"misuseBy":"gongan"`)
 }
 
 func TestJointCase(t *testing.T) {

@@ -1,4 +1,4 @@
-// Package glossary gives the published names of items, fields, purposes and matters, in both languages.
+// Package glossary gives the published names of departments, items, fields, purposes and matters.
 package glossary
 
 import (
@@ -22,9 +22,9 @@ func (n Names) Of(id string) lang.Text {
 
 // A Glossary has the names in force at one time.
 type Glossary struct {
-	Items             map[exchange.Dept]Names // by holder
-	Purposes, Matters Names
-	fields            map[itemName]Names
+	Items                          map[exchange.Dept]Names // by holder
+	Departments, Purposes, Matters Names
+	fields                         map[itemName]Names
 }
 
 type itemName struct {
@@ -40,7 +40,7 @@ func (g Glossary) Fields(holder exchange.Dept, item exchange.Item) Names {
 // Read returns the names in the catalogues and the baseline.
 func Read(ctx context.Context, p *party.Party) (Glossary, error) {
 	g := Glossary{Items: map[exchange.Dept]Names{}, fields: map[itemName]Names{}}
-	items, err := p.Catalogue(ctx)
+	items, err := p.Listed(ctx) // an item that is no longer in force keeps its name
 	if err != nil {
 		return g, err
 	}
@@ -56,7 +56,7 @@ func Read(ctx context.Context, p *party.Party) (Glossary, error) {
 		g.fields[itemName{c.Holder, c.Item}] = fields
 	}
 	words, err := p.Words(ctx)
-	g.Purposes, g.Matters = termNames(words.Purposes), termNames(words.Matters)
+	g.Departments, g.Purposes, g.Matters = termNames(words.Depts), termNames(words.Purposes), termNames(words.Matters)
 	return g, err
 }
 

@@ -28,7 +28,7 @@ type Citizen struct {
 }
 
 // NewCitizen wires the citizen domain. people has the revocation lists of personal certificates.
-func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.PersonLists) Citizen {
+func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, people *host.PersonLists) Citizen {
 	h, p := b.Host, b.Broker.Party()
 	members := func() []exchange.Dept { return slices.Collect(maps.Keys(h.Members())) }
 	ready := func() error { return b.Service.Ready("node.Public") }
@@ -36,7 +36,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.Pe
 	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
 		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue()})
 	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
-		Deliveries: b.Broker.Deliveries().About, Sync: b.Cluster.SyncWithLeader})
+		Deliveries: b.Broker.Deliveries().About, Misused: o.Misused, Sync: b.Cluster.SyncWithLeader})
 	held := holdings.New(holdings.Config{Party: p, Network: network, Consents: b.Broker.Consents(), Cases: work.Cases,
 		Deposits: supply.Deposits, About: b.Query.Subjects().About})
 	complaints := complaint.New(complaint.Config{Party: p, Journal: core.Events.Journal, Access: accesses.Find,
@@ -64,7 +64,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.Pe
 			Keep: func(t ledger.Told) bool { return disclosure.IsStatement(t.Entry) }}},
 		Mount: func(f *Frontends) {
 			f.Portal = portal.Config{Logins: network, Accesses: accesses, Records: held, Feedback: complaints,
-				Topics: topics, Priority: h.Priority}
+				Statements: accesses, Topics: topics, Priority: h.Priority}
 			f.API.Feedback = complaints
 			f.Console.Complaints, f.Console.Disclosures, f.Console.Topics = complaints, register, topics
 			if h.Config.Listen.Portal != "" {
@@ -81,4 +81,14 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, people *host.Pe
 				metrics.Unix(people.Latest().Ends()))
 		},
 	}}
+}
+
+// Misused reports which entries have the final verdict of misuse. A citizen learns nothing else of a review.
+func (o Oversight) Misused(indices []uint64) (map[uint64]bool, error) {
+	outcomes, err := o.Reviews.Outcomes(indices...)
+	misused := map[uint64]bool{}
+	for index, outcome := range outcomes {
+		misused[index] = outcome.Verdict == exchange.VerdictMisuse
+	}
+	return misused, err
 }
