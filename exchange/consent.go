@@ -128,6 +128,8 @@ type Unsearched struct {
 // LedgerQuery selects ledger rows. Zero fields select everything. Those from Item on
 // match only rows whose body this node may open. Viewings are among them where Operator asks who
 // has looked, or Kind for viewings: whoever only asks about a person or a case gets accesses.
+//
+// Within a node, Dept, Requester, Holder, Item, Purpose and About may list alternatives, separated by commas.
 type LedgerQuery struct {
 	Dept              Dept // as holder, requester or author; with Operator, the operator's department
 	Requester, Holder Dept
@@ -137,6 +139,7 @@ type LedgerQuery struct {
 	From, To          time.Time
 	Item              Item
 	Purpose           Purpose
+	About             string // an item or a purpose
 	Case              Case
 	Operator          Operator // who asked, approved or looked
 	Unit              Unit     // of the requester's department
@@ -150,7 +153,7 @@ type LedgerQuery struct {
 
 // ByDetail reports whether only rows can match whose body this node may open.
 func (q LedgerQuery) ByDetail() bool {
-	return q.OfPerson() || q.Item != "" || q.Purpose != "" || q.Unit != "" || q.Reason != ""
+	return q.OfPerson() || q.Item != "" || q.Purpose != "" || q.About != "" || q.Unit != "" || q.Reason != ""
 }
 
 // OfPerson reports whether what is looked for leads to one person: such a search is recorded.

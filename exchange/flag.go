@@ -64,5 +64,6 @@ type FlagQuery struct {
 
 	Department Dept
 	Operator   Operator
+	Severity   string    `json:"-"` // of the gravest reason; only the console selects by it
 	From, To   time.Time // raised at or after From, and before To
 }

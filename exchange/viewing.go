@@ -51,7 +51,7 @@ func (v Viewing) Names() (names []Operator) {
 func (q LedgerQuery) Looked() map[string]string {
 	looked := map[string]string{"department": string(q.Dept), "kind": q.Kind, "item": string(q.Item), "purpose": string(q.Purpose), "case": string(q.Case),
 		"operator": string(q.Operator), "unit": string(q.Unit), "authority": q.Authority, "reason": string(q.Reason),
-		"requester": string(q.Requester), "holder": string(q.Holder)}
+		"requester": string(q.Requester), "holder": string(q.Holder), "about": q.About}
 	if q.Outcome != Undecided {
 		looked["outcome"] = q.Outcome.String()
 	}

@@ -75,11 +75,12 @@ func (s roles) has(role exchange.AdminRole) bool {
 
 // A task is something that waits for an officer. Its texts are in the officer's language.
 type task struct {
-	Kind    string // such as "Flag"
-	Title   string
-	Address string
-	Since   time.Time
-	Due     time.Time // zero without a deadline
+	Kind     string // such as "Flag"
+	Title    string
+	Address  string
+	Since    time.Time
+	Due      time.Time // zero without a deadline
+	Severity string    // of a flag
 }
 
 // A figureGroup is a titled list of counts in a report. Its texts are in the officer's language.

@@ -98,6 +98,7 @@ type Config struct {
 	Health      Health
 	Flags       Flags
 	Reviews     Reviews
+	Decisions   Decisions
 	Complaints  Complaints
 	Emergencies Emergencies
 	Approvals   Approvals

@@ -49,17 +49,10 @@ func (d directory) of(parameter string) []policy.Term {
 		return d.items
 	case "purpose":
 		return d.purposes
+	case "about":
+		return slices.Concat(d.items, d.purposes)
 	}
 	return nil
-}
-
-// name returns the name of a parameter's code, or the code if it has none.
-func (d directory) name(parameter, code string, l lang.Language) string {
-	terms := d.of(parameter)
-	if i := slices.IndexFunc(terms, func(t policy.Term) bool { return t.Code == code }); i >= 0 {
-		return termName(terms[i], l)
-	}
-	return code
 }
 
 func termName(t policy.Term, l lang.Language) string {
@@ -104,28 +97,56 @@ func abbreviates(short, name string) bool {
 	return len(letters) == 0
 }
 
-// resolve returns the code that an officer means by text. Items and purposes that are no longer listed can still be
-// found by their codes.
-func (c *console) resolve(r *http.Request, parameter, text string, terms []policy.Term) (string, refusal) {
+// meanings returns the terms that text names. Several words name the terms that match all of them or, if there is no
+// such term, any of them.
+func meanings(terms []policy.Term, text string) []policy.Term {
 	found, _ := lookUp(terms, text)
-	retired := parameter == "item" && exchange.Item(text).Valid() ||
-		parameter == "purpose" && exchange.Purpose(text).Valid()
-	switch {
-	case len(found) == 1:
-		return found[0].Code, ""
-	case len(found) > 1:
-		return "", c.ambiguous(r, text, found)
-	case len(terms) == 0 || retired || text == string(exchange.Authority):
-		return text, ""
+	if len(found) > 0 {
+		return found
 	}
-	return "", refusal(c.text(r, "filter.unknown", c.text(r, "filter."+parameter), text))
+	common := terms
+	for word := range strings.FieldsSeq(text) {
+		some, _ := lookUp(terms, word)
+		if len(some) == 0 {
+			return nil
+		}
+		common, _ = lookUp(common, word)
+		found = append(found, some...)
+	}
+	if len(common) > 0 {
+		return common
+	}
+	return found
 }
 
-func (c *console) ambiguous(r *http.Request, text string, found []policy.Term) refusal {
+// resolve returns the codes that an officer means by text. Items and purposes that are no longer listed can still be
+// found by their codes.
+func (c *console) resolve(r *http.Request, parameter, text string, terms []policy.Term) (codes []string, _ refusal) {
+	for _, t := range meanings(terms, text) {
+		codes = append(codes, t.Code)
+	}
+	valid, retires := map[string]bool{"item": exchange.Item(text).Valid(),
+		"purpose": exchange.Purpose(text).Valid()}[parameter]
+	switch {
+	case len(codes) > 0:
+		return codes, ""
+	case valid, !retires && exchange.Dept(text).Valid() && (len(terms) == 0 || text == string(exchange.Authority)):
+		return []string{text}, ""
+	case len(terms) == 0:
+		return nil, refusal(c.text(r, "filter.bad", c.text(r, "filter."+parameter)))
+	}
+	return nil, refusal(c.text(r, "filter.unknown", c.text(r, "filter."+parameter), text))
+}
+
+// names returns what a parameter's text stands for, or the text if the directory has nothing for it.
+func (d directory) names(page frame, parameter, text string) string {
 	const most = 8
 	var names []string
-	for _, t := range found[:min(len(found), most)] {
-		names = append(names, termName(t, visitOf(r).lang))
+	for _, t := range meanings(d.of(parameter), text) {
+		names = append(names, termName(t, page.Lang))
 	}
-	return refusal(c.text(r, "filter.ambiguous", text, strings.Join(names, c.text(r, "comma"))))
+	if len(names) > most {
+		names = append(names[:most], page.T("filter.others", len(names)-most))
+	}
+	return cmp.Or(strings.Join(names, page.T("filter.or")), text)
 }

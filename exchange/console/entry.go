@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/exchange/internal/oversight/review"
 )
 
 // Limits of the reason for a reveal, in characters.
@@ -30,6 +31,7 @@ type entryView struct {
 	Reason     string // for a reveal, if it was refused
 	Refused    refusal
 	Reviewable bool
+	Decisions  []review.Decision
 }
 
 type reasonView struct {
@@ -69,7 +71,11 @@ func (c *console) readEntry(r *http.Request) (view entryView, err error) {
 	if err != nil {
 		return view, err
 	}
-	view.Row = rows[0]
+	if view.Row = rows[0]; view.Row.Reviewed != (review.Outcome{}) {
+		if view.Decisions, err = c.decisions(review.Scope{Entries: []uint64{index}}); err != nil {
+			return view, err
+		}
+	}
 	view.Reviewable = c.cfg.Reviews != nil &&
 		(row.Open || row.Viewing != nil && row.Viewing.Sight == exchange.ByOfficer && row.Viewing.By != v.officer)
 	for _, reason := range view.Row.Reasons {

@@ -55,11 +55,7 @@ func (c *console) evidence(w http.ResponseWriter, r *http.Request) error {
 // sendEvidence exports ascending rows. The file has their subjects in full, so it counts as revealing them.
 func (c *console) sendEvidence(w http.ResponseWriter, r *http.Request, name string, rows []exchange.LedgerRow,
 	reason string) error {
-	var indices []uint64
-	for _, row := range rows {
-		indices = append(indices, row.Index)
-	}
-	file, err := c.cfg.Ledger.Evidence(r.Context(), visitOf(r).officer, indices)
+	file, err := c.cfg.Ledger.Evidence(r.Context(), visitOf(r).officer, indicesOf(rows))
 	if err == nil && c.cfg.Audit != nil {
 		err = c.cfg.Audit.RecordReveals(r.Context(), visitOf(r).officer, rows, reason)
 	}

@@ -26,7 +26,12 @@ type filter map[string]string
 
 func filterNames() []string {
 	return []string{"person", "department", "requester", "holder", "operator", "unit", "case", "item", "purpose",
-		"authority", "outcome", "reason", "kind", "scope", "from", "to"}
+		"about", "authority", "outcome", "reason", "kind", "scope", "from", "to"}
+}
+
+// namedFilters are the parameters that take names from the directory.
+func namedFilters() []string {
+	return []string{"department", "requester", "holder", "item", "purpose", "about"}
 }
 
 func outcomes() []string { return []string{"allowed", "no_record", "denied"} }
@@ -101,24 +106,27 @@ func parseTime(text string) (start, end time.Time, ok bool) {
 // A refusal tells an officer, in their language, what is wrong with their input.
 type refusal string
 
-// query translates a filter, and replaces the names in it with codes.
+// query translates a filter, and replaces each name in it that has one meaning with its code.
 func (c *console) query(r *http.Request, f filter, d directory) (q exchange.LedgerQuery, refused refusal) {
-	for _, name := range []string{"department", "requester", "holder", "item", "purpose"} {
+	of := filter{} // the codes
+	for _, name := range namedFilters() {
 		if f[name] == "" {
 			continue
 		}
-		code, refused := c.resolve(r, name, f[name], d.of(name))
+		codes, refused := c.resolve(r, name, f[name], d.of(name))
 		if refused != "" {
 			return q, refused
 		}
-		f[name] = code
+		if of[name] = strings.Join(codes, ","); len(codes) == 1 {
+			f[name] = codes[0]
+		}
 	}
-	q = exchange.LedgerQuery{Dept: exchange.Dept(f["department"]), Requester: exchange.Dept(f["requester"]),
-		Holder: exchange.Dept(f["holder"]), Item: exchange.Item(f["item"]), Purpose: exchange.Purpose(f["purpose"]),
+	q = exchange.LedgerQuery{Dept: exchange.Dept(of["department"]), Requester: exchange.Dept(of["requester"]),
+		Holder: exchange.Dept(of["holder"]), Item: exchange.Item(of["item"]), Purpose: exchange.Purpose(of["purpose"]),
 		Authority: f["authority"], Case: normalize.Case(exchange.Case(f["case"])), Reason: exchange.Code(f["reason"]),
-		Operator: exchange.Operator(f["operator"]), Unit: exchange.Unit(f["unit"]), Kind: cmp.Or(f["kind"], "access")}
-	valid := map[string]bool{"department": q.Dept.Valid(), "requester": q.Requester.Valid(), "holder": q.Holder.Valid(),
-		"item": q.Item.Valid(), "purpose": q.Purpose.Valid(), "authority": exchange.ValidID(q.Authority),
+		Operator: exchange.Operator(f["operator"]), Unit: exchange.Unit(f["unit"]), Kind: cmp.Or(f["kind"], "access"),
+		About: of["about"]}
+	valid := map[string]bool{"authority": exchange.ValidID(q.Authority),
 		"case": q.Case.Valid(), "operator": q.Operator.Valid(), "unit": q.Unit.Valid(),
 		"reason": strings.HasPrefix(f["reason"], "XQ-DENY-"), "outcome": slices.Contains(outcomes(), f["outcome"]),
 		"kind": q.Kind == allKinds || slices.Contains(kinds(), q.Kind), "person": true,
@@ -135,7 +143,7 @@ func (c *console) query(r *http.Request, f filter, d directory) (q exchange.Ledg
 	q.From, _, valid["from"] = parseTime(f["from"])
 	_, q.To, valid["to"] = parseTime(f["to"])
 	for _, name := range filterNames() {
-		if f[name] != "" && !valid[name] {
+		if f[name] != "" && of[name] == "" && !valid[name] {
 			return q, refusal(c.text(r, "filter.bad", c.text(r, "filter."+name)))
 		}
 	}

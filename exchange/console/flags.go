@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,7 +32,7 @@ type Flags interface {
 
 const (
 	flagRoles = roleAudit | roleSecurity
-	// maxFlagTasks is how many open flags the Today page names.
+	// maxFlagTasks is how many open flags of a severity the Today page names.
 	maxFlagTasks = 10
 	anyState     = "all"
 )
@@ -80,7 +81,7 @@ func (f flagFilter) address(name, value string) string {
 // query converts the filter, but for its state. It returns the name of a malformed date.
 func (f flagFilter) query() (q exchange.FlagQuery, malformed string) {
 	q = exchange.FlagQuery{Rule: f["rule"], Department: exchange.Dept(f["department"]),
-		Operator: exchange.Operator(f["operator"])}
+		Operator: exchange.Operator(f["operator"]), Severity: f["severity"]}
 	for name, to := range map[string]*time.Time{"from": &q.From, "to": &q.To} {
 		if f[name] == "" {
 			continue
@@ -122,7 +123,8 @@ func (c *console) flagList(w http.ResponseWriter, r *http.Request) error {
 	for _, term := range names.Departments {
 		view.Departments = append(view.Departments, exchange.Dept(term.Code))
 	}
-	for _, name := range []string{"rule", "department", "operator", "from", "to"} {
+	visitOf(r).form = r.URL.Query()
+	for _, name := range []string{"severity", "rule", "department", "operator", "from", "to"} {
 		view.Filter[name] = strings.TrimSpace(r.URL.Query().Get(name))
 		view.Narrowed = view.Narrowed || view.Filter[name] != ""
 	}
@@ -189,31 +191,55 @@ func (c *console) flagTasks(r *http.Request) ([]task, error) {
 	if !flagRoles.has(visitOf(r).role) {
 		return nil, nil
 	}
-	page, open := c.frame(r), exchange.FlagQuery{State: exchange.FlagOpen, Page: exchange.Page{Limit: maxFlagTasks}}
-	list, next, err := c.cfg.Flags.Flags(r.Context(), open)
-	if err != nil {
-		return nil, err
-	}
 	var tasks []task
-	for _, f := range list {
-		if c.aboutOfficer(r, f) {
-			continue
-		}
-		view := explainFlag(page, f)
-		tasks = append(tasks, task{Kind: page.T("flag.kind"), Address: "/console/flags/" + f.ID, Since: f.Raised,
-			Title: page.T("flag.task", view.Who, view.Reasons[0].Text)})
-	}
-	if next != "" {
-		counts, err := c.cfg.Flags.Count(r.Context(), open)
-		if err != nil {
+	for severity := range misuse.Routine + 1 {
+		list, err := c.flagTasksOf(r, severity)
+		if tasks = append(tasks, list...); err != nil {
 			return tasks, err
 		}
-		tasks = append(tasks, task{Kind: page.T("flag.kind"), Address: "/console/flags",
-			Title: page.T("flag.task.more", counts.ByState[exchange.FlagOpen])})
 	}
 	sample, err := c.sampleTasks(r)
 	return append(tasks, sample...), err
 }
+
+// flagTasksOf names the newest open flags of a severity. Routine flags take one line for each rule.
+func (c *console) flagTasksOf(r *http.Request, severity misuse.Severity) (tasks []task, err error) {
+	page, name := c.frame(r), severity.String()
+	add := func(title, address string, since time.Time) {
+		tasks = append(tasks,
+			task{Kind: page.T("flag.kind." + name), Severity: name, Title: title, Address: address, Since: since})
+	}
+	open := exchange.FlagQuery{State: exchange.FlagOpen, Severity: name, Page: exchange.Page{Limit: maxFlagTasks}}
+	all := flagFilter{"state": string(open.State), "severity": name}
+	counts, err := c.cfg.Flags.Count(r.Context(), open)
+	if severity == misuse.Routine || err != nil {
+		for _, rule := range slices.Sorted(maps.Keys(counts.ByRule)) {
+			add(page.T("flag.task.group", page.T("flag.rule."+rule), counts.ByRule[rule]), all.address("rule", rule),
+				time.Time{})
+		}
+		return tasks, err
+	}
+	list, next, err := c.cfg.Flags.Flags(r.Context(), open)
+	for _, f := range list {
+		if view := explainFlag(page, f); !c.aboutOfficer(r, f) {
+			add(page.T("flag.task", view.Who, view.gravest().Text), "/console/flags/"+f.ID, f.Raised)
+		}
+	}
+	if next != "" {
+		add(page.T("flag.task.more", counts.ByState[open.State]), all.address("rule", ""), time.Time{})
+	}
+	return tasks, err
+}
+
+func (f flagView) gravest() flagReasonView {
+	return slices.MinFunc(f.Reasons,
+		func(a, b flagReasonView) int {
+			return int(misuse.Rule(a.Rule).Severity() - misuse.Rule(b.Rule).Severity())
+		})
+}
+
+// Severity returns that of the flag's gravest reason.
+func (f flagView) Severity() misuse.Severity { return misuse.Rule(f.gravest().Rule).Severity() }
 
 func (c *console) flagFigures(r *http.Request, from, to time.Time) ([]figureGroup, error) {
 	counts, err := c.cfg.Flags.Count(r.Context(), exchange.FlagQuery{From: from, To: to})

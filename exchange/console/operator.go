@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/exchange/internal/oversight/review"
 )
 
 // An operator's last week is compared with the eight weeks before it.
@@ -82,6 +83,8 @@ type operatorView struct {
 	Ranking     figureGroup
 	Items       figureGroup
 	Rows, Flags string
+	Decisions   []review.Decision
+	Stopped     bool // suspended, or not on the roster
 }
 
 // A measure compares one aspect of an operator's recent work. A value is empty if there is nothing to measure.
@@ -119,6 +122,15 @@ func (c *console) operator(w http.ResponseWriter, r *http.Request, dept exchange
 	titles, err := c.titles(r.Context(), visitOf(r).lang)
 	if err != nil {
 		return err
+	}
+	who := exchange.ReviewedOperator{Department: dept, Operator: operator}
+	if view.Decisions, err = c.decisions(review.Scope{Operator: who}); err != nil {
+		return err
+	} else if c.cfg.Decisions != nil && !view.Foreign {
+		serving, err := c.cfg.Decisions.Serving(r.Context(), operator)
+		if view.Stopped = !serving; err != nil {
+			return err
+		}
 	}
 	self, past := activityOf(now, operator), activityOf(before, operator)
 	view.Unit = cmp.Or(self.Unit, past.Unit)

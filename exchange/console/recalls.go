@@ -49,7 +49,7 @@ func (c *console) recallPage(w http.ResponseWriter, r *http.Request) error {
 
 func (c *console) recalledItem(r *http.Request, recall exchange.Recall) string {
 	names, _ := c.directory(r) // without it, the code is shown
-	return names.name("item", string(recall.Item), visitOf(r).lang)
+	return names.names(c.frame(r), "item", string(recall.Item))
 }
 
 func (c *console) confirmRecall(w http.ResponseWriter, r *http.Request) error {

@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/exchange/internal/oversight/review"
 )
 
 const monthFormat = "2006-01"
@@ -22,6 +23,7 @@ type reportView struct {
 	Days          *chartView
 	Traffic       []figureGroup
 	Oversight     []figureGroup
+	Decisions     []review.Decision
 	Unsearched    exchange.Unsearched
 }
 
@@ -50,6 +52,9 @@ func (c *console) report(w http.ResponseWriter, r *http.Request) error {
 			}
 			view.Oversight = append(view.Oversight, groups...)
 		}
+	}
+	if view.Decisions, err = c.decisions(review.Scope{From: from, To: to}); err != nil {
+		return err
 	}
 	other, err := c.otherEntries(r, from, to, &view)
 	if err != nil {

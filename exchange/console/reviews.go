@@ -38,6 +38,7 @@ func (c *console) reviewsArea() area {
 		routes: []route{
 			{"GET /console/reviews", investigators | roleOwner, c.reviewList},
 			{"POST /console/reviews", investigators, c.openReview},
+			{"POST /console/ledger/review", roleAudit, c.reviewSearch},
 			{"GET /console/reviews/{id}", investigators | roleOwner, c.reviewPage},
 			{"POST /console/reviews/{id}", investigators | roleOwner, c.reviewStep},
 		},

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/lang"
 )
 
@@ -30,6 +32,7 @@ type rowView struct {
 	Alias          string
 	Basis          string
 	EmergencyState string
+	Reviewed       review.Outcome
 	Fields         []fieldView
 	Erased         timeView // when there is an Erasure
 	Deferred       timeView // until when the subject must not be told
@@ -66,10 +69,17 @@ func (c *console) describe(r *http.Request, rows []exchange.LedgerRow) ([]rowVie
 			return nil, err
 		}
 	}
+	var reviewed map[uint64]review.Outcome
+	if c.cfg.Decisions != nil &&
+		slices.ContainsFunc(rows, func(row exchange.LedgerRow) bool { return row.Open || row.Viewing != nil }) {
+		if reviewed, err = c.cfg.Decisions.Outcomes(indicesOf(rows)...); err != nil {
+			return nil, err
+		}
+	}
 	views := make([]rowView, len(rows))
 	for i, row := range rows {
 		views[i] = titles.row(row)
-		views[i].EmergencyState = states[row.Emergency]
+		views[i].EmergencyState, views[i].Reviewed = states[row.Emergency], reviewed[row.Index]
 		if row.Open && c.cfg.Audit != nil {
 			summary, err := c.cfg.Audit.Summary(row)
 			if err != nil {
@@ -123,12 +133,15 @@ func (f frame) Action(v *exchange.Viewing) string {
 
 // Parameter returns the name for the value of an audited read's parameter.
 func (f frame) Parameter(name, value string) string {
+	if first, rest, several := strings.Cut(value, ","); several && slices.Contains(namedFilters(), name) {
+		return f.Parameter(name, first) + f.T("comma") + f.Parameter(name, rest)
+	}
 	switch name {
 	case "kind", "outcome":
 		return f.T(name + "." + value)
 	case "department", "requester", "holder":
 		return f.Name(exchange.Dept(value))
-	case "purpose":
+	case "purpose", "about":
 		return f.Purpose(exchange.Purpose(value))
 	}
 	return value

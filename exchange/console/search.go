@@ -64,6 +64,7 @@ type searchView struct {
 	Next          string
 	CSV           string
 	Evidence      string
+	Review        string
 	Reason        string // for an export, as it was typed
 	ExportRefused refusal
 }
@@ -79,7 +80,7 @@ func (searchView) Lists() []string {
 func (searchView) Fields() []string {
 	return []string{"operator", "case", "unit", "authority", "reason"}
 }
-func (searchView) Hidden() []string { return []string{"person", "requester", "holder"} }
+func (searchView) Hidden() []string { return []string{"person", "requester", "holder", "about"} }
 
 // Input returns the type of the field for a time, which shows the clock only if the filter has one.
 func (v searchView) Input(name string) string {
@@ -102,7 +103,10 @@ func (v searchView) ItemName() string {
 func (c *console) newSearchView(r *http.Request, f filter, d directory) searchView {
 	view := searchView{Filter: f, Choices: c.choices(r, f, d)}
 	for _, name := range filterNames() {
-		value := d.name(name, f[name], visitOf(r).lang)
+		if f[name] == "" {
+			continue
+		}
+		value := d.names(c.frame(r), name, f[name])
 		switch name {
 		case "outcome", "kind", "scope":
 			value = c.text(r, name+"."+value)
@@ -111,10 +115,8 @@ func (c *console) newSearchView(r *http.Request, f filter, d directory) searchVi
 		case "person":
 			value = audit.Mask(visitOf(r).session.recall(value))
 		}
-		if f[name] != "" {
-			view.Chips = append(view.Chips, link{c.text(r, "filter.chip", c.label(r, name), value), f.with(name,
-				"").address()})
-		}
+		view.Chips = append(view.Chips,
+			link{c.text(r, "filter.chip", c.label(r, name), value), f.with(name, "").address()})
 	}
 	return view
 }
@@ -137,7 +139,7 @@ func (c *console) choices(r *http.Request, f filter, d directory) map[string][]c
 		}
 		if code := f[name]; code != "" && !slices.ContainsFunc(all[name],
 			func(c choice) bool { return c.Code == code }) {
-			all[name] = append(all[name], choice{code, code}) // no longer listed
+			all[name] = append(all[name], choice{code, code}) // several, or no longer listed
 		}
 	}
 	return all
@@ -194,6 +196,9 @@ func (c *console) showSearch(w http.ResponseWriter, r *http.Request, why refusal
 		if view.Chart, err = c.histogram(r, f, q); err != nil {
 			return err
 		}
+	}
+	if c.cfg.Decisions != nil && counts.Rows > 0 {
+		view.Review = f.at("/console/ledger/review")
 	}
 	if why != "" {
 		view.ExportRefused, view.Reason = why, r.PostForm.Get("reason")

@@ -14,7 +14,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
-	"xinqiao/policy"
 )
 
 // submitSearch takes the search form. It is posted because its box takes identity numbers, which must stay out of
@@ -92,9 +91,16 @@ func (c *console) interpretAll(r *http.Request, text string, f filter, d directo
 		return whole, why, err
 	}
 	named := filter{}
-	for i, word := range words {
-		if unknown, err := c.interpret(r, word, named, d); unknown != "" || err != nil || len(named) <= i {
+	for _, word := range words {
+		one := filter{}
+		if unknown, err := c.interpret(r, word, one, d); unknown != "" || err != nil {
 			return whole, why, err
+		}
+		for name, value := range one { // its only parameter
+			if named[name] != "" && d.of(name) == nil {
+				return whole, why, nil
+			}
+			named[name] = strings.TrimSpace(named[name] + " " + value)
 		}
 	}
 	maps.Copy(whole, named)
@@ -124,24 +130,23 @@ func (c *console) interpret(r *http.Request, text string, f filter, d directory)
 		f[name] = value
 		return "", err
 	}
-	var partial []policy.Term
-	var parameter string
+	var parameters []string
 	for _, name := range []string{"department", "item", "purpose"} {
 		found, exact := lookUp(d.of(name), text)
-		if len(found) == 1 && (exact || name == "department") {
-			f[name] = found[0].Code
-			return "", nil
-		}
-		if len(found) > 0 {
-			partial, parameter = append(partial, found...), name
+		if exact || len(found) > 0 && name == "department" {
+			parameters = []string{name}
+			break
+		} else if len(found) > 0 {
+			parameters = append(parameters, name)
 		}
 	}
 	switch {
-	case len(partial) == 1:
-		f[parameter] = partial[0].Code
+	case len(parameters) == 1:
+		f[parameters[0]] = text
 		return "", nil
-	case len(partial) > 1:
-		return c.ambiguous(r, text, partial), nil
+	case len(parameters) > 1:
+		f["about"] = text
+		return "", nil
 	case likeIdentifier.MatchString(strings.ToUpper(strings.Join(strings.Fields(width.Fold.String(text)), ""))):
 		return refusal(c.text(r, "person.bad")), nil
 	}

@@ -59,7 +59,7 @@ func (c *console) today(w http.ResponseWriter, r *http.Request) error {
 			tasks = append(tasks, list...)
 		}
 	}
-	slices.SortStableFunc(tasks, byDeadline)
+	slices.SortStableFunc(tasks, func(a, b task) int { return cmp.Or(a.rank()-b.rank(), byDeadline(a, b)) })
 	view.More = max(0, len(tasks)-maxTasks)
 	for _, t := range tasks[:len(tasks)-view.More] {
 		view.Tasks = append(view.Tasks, taskView{t, !t.Due.IsZero() && !now.Before(t.Due)})
@@ -79,6 +79,14 @@ func (c *console) today(w http.ResponseWriter, r *http.Request) error {
 		view.Faulty = c.cfg.Health.Faulty()
 	}
 	return c.page(w, r, http.StatusOK, "today", view)
+}
+
+// rank puts serious flags first, then deadlines, then notable flags, and routine flags last.
+func (t task) rank() int {
+	if !t.Due.IsZero() {
+		return 1
+	}
+	return map[string]int{"serious": 0, "notable": 2, "": 3, "routine": 4}[t.Severity]
 }
 
 // byDeadline sorts the earliest deadline first, and then the tasks without one, newest first.

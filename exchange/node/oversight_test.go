@@ -22,7 +22,8 @@ func TestOversightRecordKindsHaveRules(t *testing.T) {
 			t.Errorf("kind %q needs a retention rule and an erasure rule", d.Kind)
 		}
 	}
-	want := []string{store.KindFlag, store.KindFlagCursor, store.KindReview, store.KindStatement, store.KindWatch}
+	want := []string{store.KindFlag, store.KindFlagCursor, store.KindReview, store.KindReviewNotice,
+		store.KindStatement, store.KindWatch}
 	slices.Sort(got)
 	if got = slices.Compact(got); !slices.Equal(got, want) {
 		t.Errorf("the oversight components declare the kinds %v, want %v", got, want)

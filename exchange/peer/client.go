@@ -188,6 +188,12 @@ func (c *Client) Details(ctx context.Context, dept exchange.Dept, request []byte
 	return c.call(ctx, "peer.Details", dept, pathDetails, request)
 }
 
+// Verdict tells a holder of a verdict or suspension. A release without the route answers NotFound.
+func (c *Client) Verdict(ctx context.Context, dept exchange.Dept, notice []byte) error {
+	_, err := c.call(ctx, "peer.Verdict", dept, pathVerdict, notice)
+	return err
+}
+
 // Emergency asks a party to an emergency access for its summary. Version 0.1.0 lacks the route and answers NotFound.
 func (c *Client) Emergency(ctx context.Context, dept exchange.Dept, request []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Emergency", dept, pathEmergency, request)

@@ -91,10 +91,12 @@ type ServerConfig struct {
 	Emergencies Emergencies
 	Joint       Joint
 	Watches     Watches
+	// Verdict receives what a requester has decided about its accesses to this department.
+	Verdict func(ctx context.Context, from exchange.Dept, notice []byte) error
 	// Citizen answers a request of the citizen portal or the public site.
 	Citizen func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
-	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches and Citizen for each
-	// call, or the reason why they are not ready. So a node can replicate the ledger while it starts.
+	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict and Citizen
+	// for each call, or the reason why they are not ready. So a node can replicate the ledger while it starts.
 	Services func() (*ServerConfig, error)
 	// Standby answers a replication message. Only the department Self may send one.
 	Standby func(ctx context.Context, message []byte) ([]byte, error)
@@ -335,6 +337,8 @@ func (c *ServerConfig) call(ctx context.Context, from exchange.Dept, path string
 		return c.Details.Details(ctx, from, body)
 	case path == pathJoint && c.Joint != nil:
 		return nil, c.Joint.Receive(ctx, from, body)
+	case path == pathVerdict && c.Verdict != nil:
+		return nil, c.Verdict(ctx, from, body)
 	case path == pathEmergency && c.Emergencies != nil:
 		return c.Emergencies.Emergency(ctx, from, body)
 	case path == pathCitizen && c.Citizen != nil:

@@ -169,7 +169,7 @@ func (d *details) holders(wanted term) (marks []bool) {
 	inside := wanted[0].kind() == wordReason || wanted[0].kind() == wordOperator
 	for n := 1; n < len(d.ends); n++ {
 		w := word(d.text[d.ends[n-1]:d.ends[n]])
-		if w == wanted[0] || w == wanted[1] || inside && slices.Contains(w.inner(), wanted[0]) {
+		if slices.Contains(wanted, w) || inside && slices.Contains(w.inner(), wanted[0]) {
 			if marks == nil {
 				marks = make([]bool, len(d.ends))
 			}

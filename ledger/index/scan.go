@@ -5,13 +5,30 @@ import (
 	"iter"
 	"slices"
 	"sort"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 )
 
-// A term is satisfied by a row that has one of its words. The second may be empty.
-type term [2]word
+// A term is satisfied by a row that has one of its words. All but the first may be empty.
+type term []word
+
+// anyOf returns the term for a list of alternatives, each of which may be a word of any of the kinds.
+func anyOf[T ~string](list T, kinds ...string) (t term) {
+	for text := range strings.SplitSeq(string(list), ",") {
+		for _, kind := range kinds {
+			t = append(t, wordOf(kind, text))
+		}
+	}
+	return t
+}
+
+// among reports whether a list of alternatives is empty or has a department.
+func among(d, list exchange.Dept) bool {
+	first, rest, more := strings.Cut(string(list), ",")
+	return list == "" || first == string(d) || more && rest != "" && among(d, exchange.Dept(rest))
+}
 
 // A matcher is a prepared query.
 type matcher struct {
@@ -24,7 +41,8 @@ type matcher struct {
 func (x *Index) matcher(q exchange.LedgerQuery) *matcher {
 	terms := []term{{x.subject(q.Subject), wordOf(wordPerson, q.Mark)}, {wordOf(wordCase, q.Case)},
 		{wordOf(wordAuthority, q.Authority)}, {wordOf(wordOperator, q.Operator)}, {wordOf(wordReason, q.Reason)},
-		{wordOf(wordUnit, q.Unit)}, {wordOf(wordItem, q.Item)}, {wordOf(wordPurpose, q.Purpose)}}
+		{wordOf(wordUnit, q.Unit)}, anyOf(q.Item, wordItem), anyOf(q.Purpose, wordPurpose),
+		anyOf(q.About, wordItem, wordPurpose)}
 	return &matcher{x, q, slices.DeleteFunc(terms, func(t term) bool { return t[0] == "" })}
 }
 
@@ -66,10 +84,10 @@ func (x *Index) each(q exchange.LedgerQuery, order func([]uint64) iter.Seq2[int,
 
 func (m *matcher) matchesGroup(s *summary, g *group) bool {
 	q, holder, requester, kind := &m.q, s.dept(g.holder), s.dept(g.requester), s.names[g.kind]
-	listed := func(name uint16) bool { return s.dept(name) == q.Dept }
+	listed := func(name uint16) bool { return among(s.dept(name), q.Dept) }
 	var scratch [3]uint16
 	return (q.Dept == "" || slices.ContainsFunc(m.departments(s, g, &scratch), listed)) &&
-		(q.Requester == "" || requester == q.Requester) && (q.Holder == "" || holder == q.Holder) &&
+		among(requester, q.Requester) && among(holder, q.Holder) &&
 		(q.Party == "" || requester == q.Party || holder == q.Party) &&
 		(q.Outcome == exchange.Undecided || g.outcome == q.Outcome) && (q.Kind == "" && m.looks(kind) || kind == q.Kind)
 }

@@ -3,6 +3,7 @@ package index
 import (
 	"encoding/hex"
 	"errors"
+	"slices"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -77,7 +78,7 @@ func (v *view) mayHave(t term) bool {
 		return true
 	}
 	f := stored[filter](v, partFilter)
-	return f.mayHave(t[0]) || f.mayHave(t[1])
+	return slices.ContainsFunc(t, f.mayHave)
 }
 
 // index returns the ledger index of the row at a position.

@@ -48,6 +48,7 @@ const (
 	KindFlagCursor     = "flagcursor"     // how much of the ledger was checked for them
 	KindWatch          = "watch"          // the watch list
 	KindReview         = "review"         // review cases
+	KindReviewNotice   = "reviewnotice"   // verdicts and suspensions that requesters have sent
 	KindStatement      = "statement"      // statements that administrators have signed
 	KindEvent          = "event"          // the event journal
 	KindEventCursor    = "eventcursor"    // how far the journal's producers and subscribers have come
@@ -85,7 +86,7 @@ func Kinds() []string {
 	return []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthority, KindIdempotency, KindAck, KindSession,
 		KindDenials, KindNotice, KindDue, KindUse, KindInquiry, KindCorrection, KindUnsaid, KindRetained, KindDisposed, KindLicence, KindLicenceName, KindUnsettled, KindHeld, KindNamed, KindTask, KindTaskDue,
 		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing,
-		KindFlag, KindFlagCursor, KindWatch, KindReview, KindStatement,
+		KindFlag, KindFlagCursor, KindWatch, KindReview, KindReviewNotice, KindStatement,
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
 		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,

@@ -20,3 +20,6 @@ func (r Rule) Severity() Severity {
 	}
 	return Serious
 }
+
+// String returns the severity's name.
+func (s Severity) String() string { return [...]string{"serious", "notable", "routine"}[s] }

@@ -129,7 +129,11 @@ func (d *Detector) find(op, id string) (*flag, error) {
 
 func (f *flag) matches(q exchange.FlagQuery, now time.Time) bool {
 	raised := fromMillis(f.Raised)
-	return (q.State == "" || f.state(now) == q.State) &&
+	severity := misuse.Routine
+	for _, r := range f.Reasons {
+		severity = min(severity, r.Rule.Severity())
+	}
+	return (q.Severity == "" || q.Severity == severity.String()) && (q.State == "" || f.state(now) == q.State) &&
 		(q.Rule == "" || f.HasRule(misuse.Rule(q.Rule))) &&
 		(q.Department == "" || f.Actor.Dept == q.Department) &&
 		(q.Operator == "" || f.Actor.Name == string(q.Operator)) &&

@@ -58,6 +58,8 @@ type Cases struct {
 	cfg   Config
 	party *party.Party
 	table records.Table[record]
+	// received has the notices of requesters, by "department/review". They are erased and expire like cases.
+	received *Cases
 
 	mu   sync.Mutex         // protects byID and orders the writes; never held while the ledger is written
 	byID map[string]*record // nil until first used; the records are immutable
@@ -68,9 +70,11 @@ type Cases struct {
 	committing sync.Mutex
 }
 
-// New returns the cases in cfg.DB and declares their table.
+// New returns the cases in cfg.DB and declares their tables.
 func New(cfg Config) *Cases {
-	return &Cases{cfg: cfg, party: cfg.Party,
+	received := &Cases{cfg: cfg, party: cfg.Party,
+		table: records.NewTable[record](cfg.DB, "reviewnotice", records.UntilExpired, records.Emptied)}
+	return &Cases{cfg: cfg, party: cfg.Party, received: received,
 		table: records.NewTable[record](cfg.DB, "review", records.UntilExpired, records.Emptied)}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/policy/misuse"
 )
 
 // OpenFlag opens a case about a flag and returns its ID. A flag has at most one case.
@@ -18,19 +19,34 @@ func (c *Cases) OpenFlag(ctx context.Context, o Officer, flagID string) (string,
 
 // OpenEntry opens a case about one ledger entry and returns its ID, or returns the newest case that has the entry.
 func (c *Cases) OpenEntry(ctx context.Context, o Officer, index uint64) (string, error) {
+	return c.openRows(ctx, o, []uint64{index}, func(r *record, _ []uint64) bool { return r.has(index) })
+}
+
+// MaxEntries limits the entries of a case.
+const MaxEntries = misuse.MaxRows
+
+// OpenEntries opens a case about the entries whose detail this node has, or returns the case about exactly those.
+func (c *Cases) OpenEntries(ctx context.Context, o Officer, indices []uint64) (string, error) {
+	return c.openRows(ctx, o, indices, func(r *record, known []uint64) bool { return slices.Equal(r.Entries, known) })
+}
+
+func (c *Cases) openRows(ctx context.Context, o Officer, indices []uint64,
+	same func(r *record, known []uint64) bool) (string, error) {
 	if o.Role != exchange.AuditAdmin { // a case shows its rows, and only this role may read any row
 		return "", ErrRole
+	} else if len(indices) > MaxEntries {
+		return "", ErrTooManyRows
 	}
-	return c.open(ctx, o, func(r *record) bool { return r.has(index) }, func(r *record) error {
-		row, err := c.cfg.Row(index)
-		if err != nil {
-			return err
+	var known []uint64
+	for _, index := range slices.Sorted(slices.Values(indices)) {
+		if row, err := c.cfg.Row(index); err != nil {
+			return "", err
+		} else if row.Open || row.Viewing != nil && row.Viewing.By != "" {
+			known = append(known, index)
 		}
-		if !row.Open && (row.Viewing == nil || row.Viewing.By == "") {
-			return ErrNoDetail
-		}
-		return c.addRow(ctx, r, row)
-	})
+	}
+	return c.open(ctx, o, func(r *record) bool { return len(r.Entries) > 0 && same(r, known) },
+		func(r *record) error { return c.addRows(ctx, r, known) })
 }
 
 func (c *Cases) open(ctx context.Context, o Officer, same func(*record) bool,
@@ -82,7 +98,11 @@ func (c *Cases) addFlag(ctx context.Context, r *record) error {
 	if f.Officer != "" && f.Department == c.party.Self {
 		r.Viewers, r.Involved = include(r.Viewers, f.Officer), include(r.Involved, f.Officer)
 	}
-	for _, index := range f.Entries {
+	return c.addRows(ctx, r, f.Entries)
+}
+
+func (c *Cases) addRows(ctx context.Context, r *record, indices []uint64) error {
+	for _, index := range indices {
 		if r.has(index) {
 			continue
 		}

@@ -14,6 +14,7 @@ const (
 	ErrNotWaiting   Refusal = "not_waiting"
 	ErrState        Refusal = "state"
 	ErrTooManySteps Refusal = "too_many_steps"
+	ErrTooManyRows  Refusal = "too_many_rows"
 	ErrNoDetail     Refusal = "no_detail"
 	ErrNoText               = Refusal(audit.NoText)
 	ErrLongText             = Refusal(audit.LongText)

@@ -169,7 +169,7 @@ func (c *Cases) Statement(ctx context.Context, o Officer, a Act) (statement sign
 	if err != nil || a.Action != exchange.StepSuspended {
 		return statement, err
 	}
-	serving, err := c.serving(ctx, a.Operator)
+	serving, err := c.Serving(ctx, a.Operator)
 	if err == nil && !serving {
 		err = ErrNotServing
 	}
@@ -214,8 +214,8 @@ func (c *Cases) suspend(ctx context.Context, id string, s step) error {
 	return c.update(id, func(r *record) { r.Steps = append(r.Steps, s) })
 }
 
-// serving reports whether an operator is on this department's roster and not suspended.
-func (c *Cases) serving(ctx context.Context, operator exchange.Operator) (bool, error) {
+// Serving reports whether an operator is on this department's roster and not suspended.
+func (c *Cases) Serving(ctx context.Context, operator exchange.Operator) (bool, error) {
 	_, err := c.party.ActiveTicket(ctx, "read the roster", "", operator, false)
 	if exchange.Is(err, exchange.Invalid) {
 		return false, nil

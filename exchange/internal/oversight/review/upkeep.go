@@ -19,13 +19,19 @@ const (
 
 // NoteErasure queues the erasure of the access at a ledger index. Every read of a case applies the queue first.
 func (c *Cases) NoteErasure(index uint64) {
-	c.erasedMu.Lock()
-	defer c.erasedMu.Unlock()
-	c.erased = append(c.erased, index)
+	for _, set := range []*Cases{c, c.received} {
+		set.erasedMu.Lock()
+		set.erased = append(set.erased, index)
+		set.erasedMu.Unlock()
+	}
 }
 
 // ApplyErasures stores the effects of the queued erasures. It also works while the node catches up.
 func (c *Cases) ApplyErasures() error {
+	return errors.Join(c.storeErasures(), c.received.storeErasures())
+}
+
+func (c *Cases) storeErasures() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := c.load(); err != nil {
@@ -67,9 +73,9 @@ func (c *Cases) Run(ctx context.Context) {
 		if c.cfg.Ready() != nil {
 			return nil
 		}
-		err := errors.Join(c.updateFlags(ctx), c.commitVerdicts(ctx))
+		err := errors.Join(c.updateFlags(ctx), c.commitVerdicts(ctx), c.received.storeErasures())
 		if now := c.party.Clock(); now.Sub(expired) >= expireEvery {
-			expired, err = now, errors.Join(err, c.expire(ctx))
+			expired, err = now, errors.Join(err, c.expire(ctx), c.received.expire(ctx))
 		}
 		return err
 	})

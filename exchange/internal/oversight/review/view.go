@@ -59,7 +59,7 @@ func (c *Cases) View(ctx context.Context, o Officer, id string) (View, error) {
 	for _, p := range r.Operators {
 		if p.Department != c.party.Self {
 			v.Foreign = append(v.Foreign, p)
-		} else if serving, err := c.serving(ctx, p.Operator); err != nil {
+		} else if serving, err := c.Serving(ctx, p.Operator); err != nil {
 			return View{}, err
 		} else if serving {
 			v.Serving = append(v.Serving, p.Operator)

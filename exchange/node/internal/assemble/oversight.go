@@ -63,7 +63,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 	}
 	stopping, stop := context.WithCancel(context.Background())
 	return Oversight{DB: db, Flags: flags, Reviews: reviews, Part: Part{
-		Jobs: []Job{flags.Run, reviews.Run, func(ctx context.Context) { <-ctx.Done(); stop() }},
+		Jobs: []Job{flags.Run, reviews.Run, func(ctx context.Context) { <-ctx.Done(); stop() },
+			func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }},
 		Subscribers: []host.Subscriber{
 			{Name: "misuse rules", Batch: flags.Entries, Save: flags.Snapshot, Restore: flags.Restore},
 			{Name: "review cases", Entry: noteErasure,
@@ -74,7 +75,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 			f.Console.Flags, f.Console.Reviews, f.Console.Emergencies = flags, reviews, emergencies
 			f.Console.Signatures, f.Console.Approvals, f.Console.Sharing = signatures, approvals, approvals
 			f.Console.Rules, f.Console.Roster = editor, editor
-			f.Peer.Emergencies = emergencies
+			f.Peer.Emergencies, f.Peer.Verdict, f.Console.Decisions = emergencies, reviews.Receive, reviews
 			f.Routes.Handle("POST "+signing.CommandPath, admins.SignerEndpoint(stopping, signatures))
 			admin.ReviewEmergency().Handle(f.Admin, caughtUp(b, anyCaller(b.Publisher.Review)))
 			admin.ShowFlag().Handle(f.Admin, byName(audited.Flag))

@@ -1,0 +1,119 @@
+package review
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/jobs"
+)
+
+const (
+	retryNotice = time.Minute
+	// repeatNotice lets a holder that was restored from a backup get its notices back.
+	repeatNotice = 24 * time.Hour
+	// maxNotices limits the notices about one entry, and so what another department can store here.
+	maxNotices = 32
+)
+
+// A notice tells a holder what the requester has decided about the holder's entries. Its steps have neither texts nor
+// the administrators' names.
+type notice struct {
+	Review  string   `cbor:"1,keyasint"`
+	Entries []uint64 `cbor:"2,keyasint"`
+	Steps   []step   `cbor:"3,keyasint"`
+}
+
+// accesses returns the readable entries that a department has requested, by holder.
+func (c *Cases) accesses(requester exchange.Dept, entries []uint64) (map[exchange.Dept]*record, error) {
+	byHolder := map[exchange.Dept]*record{}
+	for _, index := range entries {
+		row, err := c.cfg.Row(index)
+		if err != nil && !exchange.Is(err, exchange.NotFound) {
+			return nil, err
+		} else if err == nil && row.Open && row.Requester == requester {
+			r := cmp.Or(byHolder[row.Holder], &record{})
+			byHolder[row.Holder], r.Entries = r, append(r.Entries, index)
+			c.addOperator(r, requester, row.Operator)
+		}
+	}
+	return byHolder, nil
+}
+
+// decisionsIn returns the verdict and the suspensions of r's operators among steps, without their texts and signers.
+func (r *record) decisionsIn(steps []step, by exchange.Dept) (list []step) {
+	for _, s := range steps {
+		if s.Action == exchange.StepConfirmed && slices.Contains(exchange.Verdicts(), s.Verdict) {
+			list = append(list, step{Action: s.Action, At: s.At, Verdict: s.Verdict})
+		} else if slices.Contains(r.Operators, exchange.ReviewedOperator{Department: by, Operator: s.Operator}) {
+			list = append(list, step{Action: exchange.StepSuspended, At: s.At, Operator: s.Operator})
+		}
+	}
+	return list
+}
+
+// NotifyHolders sends each decided case to the holders of its entries until ctx ends.
+func (c *Cases) NotifyHolders(ctx context.Context, send func(context.Context, exchange.Dept, []byte) error) {
+	next := map[*record]time.Time{}       // a case that changes is a new record, and so due at once
+	down := map[exchange.Dept]time.Time{} // until when a holder is not tried
+	jobs.Every(ctx, c.party.Log, settleEvery, "failed to notify holders of verdicts", func(ctx context.Context) error {
+		now := c.party.Clock()
+		maps.DeleteFunc(next, func(_ *record, at time.Time) bool { return !now.Before(at) })
+		due, _ := c.find(func(r *record) bool { // Run reports the error
+			return next[r].IsZero() && len(r.decisionsIn(r.Steps, c.party.Self)) > 0
+		})
+		for _, r := range due {
+			byHolder, err := c.accesses(c.party.Self, r.Entries)
+			if err != nil {
+				return err
+			}
+			next[r] = now.Add(repeatNotice)
+			for holder, held := range byHolder {
+				n := notice{r.ID, held.Entries, held.decisionsIn(r.Steps, c.party.Self)}
+				if now.Before(down[holder]) {
+					next[r] = down[holder]
+				} else if holder == c.party.Self || len(n.Steps) == 0 {
+					continue
+				} else if err := send(ctx, holder, canon.MustMarshal(n)); err != nil {
+					c.party.Log.Info("a verdict or suspension awaits delivery", "holder", holder, "err", err)
+					next[r], down[holder] = now.Add(retryNotice), now.Add(retryNotice)
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// Receive stores a requester's notice. It ignores entries that the sender has not requested from this department.
+func (c *Cases) Receive(_ context.Context, from exchange.Dept, message []byte) error {
+	var n notice
+	if err := canon.Unmarshal(message, &n); err != nil || !exchange.ValidID(n.Review) ||
+		max(len(n.Entries), len(n.Steps)) > MaxEntries {
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "receive a verdict",
+			Msg: "the notice is malformed", Err: err}
+	}
+	return c.received.locked(func() error {
+		slices.Sort(n.Entries)
+		byHolder, err := c.accesses(from, slices.Compact(n.Entries))
+		r, others := byHolder[c.party.Self], 0
+		if r == nil {
+			return err
+		}
+		r.ID, r.Steps = string(from)+"/"+n.Review, r.decisionsIn(n.Steps, from)
+		for _, old := range c.received.byID {
+			if old.ID == r.ID && slices.Equal(old.Steps, r.Steps) && slices.Equal(old.Entries, r.Entries) {
+				return nil
+			} else if old.ID != r.ID && old.has(r.Entries[0]) {
+				others++
+			}
+		}
+		if len(r.Steps) == 0 || others >= maxNotices {
+			return nil
+		}
+		return c.received.save(r)
+	})
+}
