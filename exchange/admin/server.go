@@ -18,6 +18,16 @@ import (
 type Server struct {
 	mux http.ServeMux
 	log *slog.Logger
+	// Around, if set, is called in place of each operation, which it runs with run. in points to the input.
+	Around func(by Principal, path string, in any, run func() error) error
+}
+
+func (s *Server) run(by Principal, op *route, in any, run func() (any, error)) (out any, err error) {
+	if s.Around == nil {
+		return run()
+	}
+	err = s.Around(by, op.path, in, func() error { out, err = run(); return err })
+	return out, err
 }
 
 // NewServer returns a server without operations.
@@ -57,7 +67,7 @@ func (op *route) handle(s *Server, run func(context.Context, Principal, any) (an
 			ctx, cancel = context.WithTimeout(ctx, Timeout)
 			defer cancel()
 		}
-		out, err := run(ctx, by, in)
+		out, err := s.run(by, op, in, func() (any, error) { return run(ctx, by, in) })
 		if err != nil {
 			writeError(w, r, http.StatusConflict, err)
 			return
@@ -76,7 +86,9 @@ func (op *route) handle(s *Server, run func(context.Context, Principal, any) (an
 // JSON. Other clients would take the file for complete, so their connection is aborted.
 func (d Download[In, Out]) Handle(s *Server, write func(context.Context, Principal, In, io.Writer) (Out, error)) {
 	d.route.register(s, func(w http.ResponseWriter, r *http.Request, by Principal, in any) {
-		s.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) { return write(ctx, by, *in.(*In), to) })
+		s.stream(w, r, func(ctx context.Context, to io.Writer) (any, error) {
+			return s.run(by, d.route, in, func() (any, error) { return write(ctx, by, *in.(*In), to) })
+		})
 	})
 }
 

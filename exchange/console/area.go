@@ -28,7 +28,7 @@ func (c *console) allAreas() []area {
 		section("menu.section.use", c.catalogueArea(), c.grantsArea(), c.counterArea(), c.inquiryArea()),
 		section("menu.section.provide", c.itemsArea(), c.rulesArea(), c.recallsArea()),
 		section("menu.section.oversight", c.flagsArea(), c.reviewsArea(), c.complaintsArea(), c.emergenciesArea()),
-		section("menu.section.ledger", c.ledgerArea(), c.auditArea()),
+		section("menu.section.ledger", c.ledgerArea(), c.auditArea(), c.adminLogArea()),
 		section("menu.section.organisation", c.rosterArea(), c.membersArea(), c.disclosuresArea()),
 	)
 }

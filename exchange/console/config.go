@@ -98,6 +98,7 @@ type Config struct {
 	Health      Health
 	Flags       Flags
 	Reviews     Reviews
+	AdminLog    AdminLog
 	Decisions   Decisions
 	Complaints  Complaints
 	Emergencies Emergencies

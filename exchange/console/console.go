@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/webui"
+	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/lang"
 )
 
@@ -88,6 +89,7 @@ type visit struct {
 	form    url.Values
 	alert   string
 	shares  []governance.ShareInfo // of ownShares
+	act     *adminlog.Event        // set if the request is an audited act
 	status  int
 	err     error
 }
@@ -169,6 +171,8 @@ func (c *console) dispatch(w http.ResponseWriter, r *http.Request, rt route) {
 		if officer, memory, ok := c.sessions.officer(r); ok {
 			if role := c.cfg.Role(r.Context(), officer); role != "" {
 				v.officer, v.role, v.session = officer, role, memory
+			} else {
+				c.recordRefusal(r, adminlog.Console, officer)
 			}
 		}
 	}
@@ -185,6 +189,7 @@ func (c *console) dispatch(w http.ResponseWriter, r *http.Request, rt route) {
 		return
 	}
 	if !rt.roles.has(v.role) {
+		c.recordRefusal(r, adminlog.Console, v.officer)
 		c.problem(w, r, &exchange.Error{Kind: exchange.Denied})
 		return
 	}
@@ -208,8 +213,14 @@ func redirect(w http.ResponseWriter, r *http.Request, address string) {
 
 // handle runs a route. Logging in, and the pages that show the nodes' problems, also work on a replica that is behind.
 func (c *console) handle(w http.ResponseWriter, r *http.Request, rt route) error {
-	if rt.roles == everyone || r.URL.Path == "/console/" || r.URL.Path == membersAddress || r.Method != http.MethodGet {
-		return rt.handle(w, r)
+	v, run := visitOf(r), func() error { return rt.handle(w, r) }
+	if act := run; isAct(rt) && !roleClerk.has(v.role) { // the ledger records the work of clerks
+		run = func() error {
+			return c.record(r, adminlog.Console, func(e *adminlog.Event) error { v.act = e; return act() })
+		}
 	}
-	return c.cfg.Read(r.Context(), func() error { return rt.handle(w, r) })
+	if rt.roles == everyone || r.URL.Path == "/console/" || r.URL.Path == membersAddress || r.Method != http.MethodGet {
+		return run()
+	}
+	return c.cfg.Read(r.Context(), run)
 }

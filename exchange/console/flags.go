@@ -4,13 +4,11 @@ import (
 	"context"
 	"maps"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/policy/misuse"
 )
@@ -67,34 +65,7 @@ type flagFilter map[string]string
 
 // address returns the list's address with one parameter replaced.
 func (f flagFilter) address(name, value string) string {
-	f = maps.Clone(f)
-	f[name] = value
-	query := url.Values{}
-	for name, value := range f {
-		if value != "" {
-			query.Set(name, value)
-		}
-	}
-	return strings.TrimSuffix("/console/flags?"+query.Encode(), "?")
-}
-
-// query converts the filter, but for its state. It returns the name of a malformed date.
-func (f flagFilter) query() (q exchange.FlagQuery, malformed string) {
-	q = exchange.FlagQuery{Rule: f["rule"], Department: exchange.Dept(f["department"]),
-		Operator: exchange.Operator(f["operator"]), Severity: f["severity"]}
-	for name, to := range map[string]*time.Time{"from": &q.From, "to": &q.To} {
-		if f[name] == "" {
-			continue
-		}
-		var err error
-		if *to, err = time.ParseInLocation(time.DateOnly, f[name], exchange.Zone()); err != nil {
-			return q, name
-		}
-	}
-	if !q.To.IsZero() {
-		q.To = q.To.Add(audit.Day - time.Nanosecond)
-	}
-	return q, ""
+	return filter(f).with(name, value).at("/console/flags")
 }
 
 type flagListView struct {
@@ -125,8 +96,9 @@ func (c *console) flagList(w http.ResponseWriter, r *http.Request) error {
 	}
 	visitOf(r).form = r.URL.Query()
 	for _, name := range []string{"severity", "rule", "department", "operator", "from", "to"} {
-		view.Filter[name] = strings.TrimSpace(r.URL.Query().Get(name))
-		view.Narrowed = view.Narrowed || view.Filter[name] != ""
+		if value := strings.TrimSpace(r.URL.Query().Get(name)); value != "" {
+			view.Filter[name], view.Narrowed = value, true
+		}
 	}
 	state := r.URL.Query().Get("state")
 	if state == "" { // a link from another page asks for all of somebody's flags
@@ -135,15 +107,13 @@ func (c *console) flagList(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	view.Filter["state"] = state
-	q, malformed := view.Filter.query()
-	if malformed != "" {
-		view.Refused = c.text(r, "flags.bad_date", c.text(r, "flags.filter."+malformed))
-	} else if !q.To.IsZero() && q.To.Before(q.From) {
-		view.Refused = c.text(r, "flags.reversed")
-	}
-	if view.Refused != "" {
+	f := view.Filter
+	period, why := c.query(r, filter{"from": f["from"], "to": f["to"]}, directory{})
+	if view.Refused = string(why); why != "" {
 		return c.page(w, r, http.StatusBadRequest, "flags", view)
 	}
+	q := exchange.FlagQuery{Rule: f["rule"], Severity: f["severity"], Department: exchange.Dept(f["department"]),
+		Operator: exchange.Operator(f["operator"]), From: period.From, To: period.To}
 	counts, err := c.cfg.Flags.Count(r.Context(), q)
 	if err != nil {
 		return err

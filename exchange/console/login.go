@@ -1,11 +1,12 @@
 package console
 
 import (
-	"net"
+	"cmp"
 	"net/http"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/webui"
+	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/lang"
 )
 
@@ -30,13 +31,11 @@ func (c *console) login(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	next, now := local(r.PostForm.Get("next")), c.cfg.Clock()
-	address, _, err := net.SplitHostPort(r.RemoteAddr)
-	if err != nil {
-		address = "unknown"
-	}
+	address := cmp.Or(eventOf(r, "", "").From, "unknown")
 	log := c.cfg.Log.With("remote", address, "trace_id", visitOf(r).trace)
 	if !c.tries.allows(address, now) {
 		log.WarnContext(r.Context(), "console log-in refused", "reason", "rate")
+		c.recordRefusal(r, adminlog.Login, "")
 		w.Header().Set("Retry-After", "60")
 		return c.page(w, r, http.StatusTooManyRequests, "login", loginView{Next: next, Failed: "login.wait"})
 	}
@@ -44,18 +43,23 @@ func (c *console) login(w http.ResponseWriter, r *http.Request) error {
 	if !ok || officer == "" {
 		c.tries.fail(address)
 		log.WarnContext(r.Context(), "console log-in refused", "reason", "code")
+		c.recordRefusal(r, adminlog.Login, "")
 		return c.page(w, r, http.StatusForbidden, "login", loginView{Next: next, Failed: "login.failed"})
 	}
 	log.InfoContext(r.Context(), "console log-in", "officer", officer)
 	visitOf(r).officer = officer
-	c.sessions.end(r)
-	http.SetCookie(w, webui.Cookie(c.sessions.cookie, c.sessions.begin(officer)))
-	http.Redirect(w, r, next, http.StatusSeeOther)
-	return nil
+	return c.record(r, adminlog.Login, func(*adminlog.Event) error {
+		c.sessions.end(r)
+		http.SetCookie(w, webui.Cookie(c.sessions.cookie, c.sessions.begin(officer)))
+		http.Redirect(w, r, next, http.StatusSeeOther)
+		return nil
+	})
 }
 
 func (c *console) logout(w http.ResponseWriter, r *http.Request) error {
-	c.sessions.end(r)
+	if c.sessions.end(r); visitOf(r).officer != "" { // it ends even if the event cannot be stored
+		visitOf(r).err = c.record(r, adminlog.Logout, func(*adminlog.Event) error { return nil })
+	}
 	http.SetCookie(w, webui.Cookie(c.sessions.cookie, ""))
 	http.Redirect(w, r, "/console/login", http.StatusSeeOther)
 	return nil

@@ -50,11 +50,12 @@ func (c *console) auditArea() area {
 }
 
 type searchView struct {
-	Filter  filter
-	Text    string // of the search box, if it was refused
-	Refused refusal
-	Choices map[string][]choice // by parameter
-	Chips   []link              // each leads to the search without one parameter
+	Filter   filter
+	ItemName string // what the item field shows: a name, unless it would mean other items too
+	Text     string // of the search box, if it was refused
+	Refused  refusal
+	Choices  map[string][]option // by parameter
+	Chips    []link              // each leads to the search without one parameter
 
 	Table         rowsView
 	Chart         *chartView
@@ -70,8 +71,6 @@ type searchView struct {
 }
 
 type link struct{ Text, Address string }
-
-type choice struct{ Code, Name string }
 
 // Lists, Fields and Hidden name the parameters that the form has as lists, as text fields, and without showing them.
 func (searchView) Lists() []string {
@@ -90,22 +89,17 @@ func (v searchView) Input(name string) string {
 	return "date"
 }
 
-// ItemName returns what the item field shows.
-func (v searchView) ItemName() string {
-	items := v.Choices["item"]
-	if i := slices.IndexFunc(items, func(c choice) bool { return c.Code == v.Filter["item"] }); i >= 0 &&
-		!slices.ContainsFunc(items, func(c choice) bool { return c.Name == items[i].Name && c.Code != items[i].Code }) {
-		return items[i].Name
-	}
-	return v.Filter["item"]
-}
-
 func (c *console) newSearchView(r *http.Request, f filter, d directory) searchView {
-	view := searchView{Filter: f, Choices: c.choices(r, f, d)}
+	view := searchView{Filter: f, Choices: c.choices(r, f, d), ItemName: f["item"]}
+	if name := d.names(c.frame(r), "item", f["item"]); f["item"] != "" && len(meanings(d.items, name)) == 1 {
+		view.ItemName = name
+	}
+	visitOf(r).form = url.Values{}
 	for _, name := range filterNames() {
 		if f[name] == "" {
 			continue
 		}
+		visitOf(r).form.Set(name, f[name])
 		value := d.names(c.frame(r), name, f[name])
 		switch name {
 		case "outcome", "kind", "scope":
@@ -122,24 +116,20 @@ func (c *console) newSearchView(r *http.Request, f filter, d directory) searchVi
 }
 
 // choices lists the values of each parameter that has a list. The empty code is the default.
-func (c *console) choices(r *http.Request, f filter, d directory) map[string][]choice {
-	anyValue := choice{"", c.text(r, "filter.any")}
-	all := map[string][]choice{"department": {anyValue}, "purpose": {anyValue}, "outcome": {anyValue},
+func (c *console) choices(r *http.Request, f filter, d directory) map[string][]option {
+	anyValue := option{"", c.text(r, "filter.any")}
+	all := map[string][]option{"department": {anyValue}, "purpose": {anyValue}, "outcome": {anyValue},
 		"kind":  {{"", c.text(r, "kind.access")}, {allKinds, c.text(r, "kind.all")}},
 		"scope": {{"", c.text(r, "scope.own")}, {allScopes, c.text(r, "scope.all")}}}
-	for _, o := range outcomes() {
-		all["outcome"] = append(all["outcome"], choice{o, c.text(r, "outcome."+o)})
-	}
-	for _, kind := range kinds()[1:] {
-		all["kind"] = append(all["kind"], choice{kind, c.text(r, "kind."+kind)})
-	}
+	all["outcome"] = append(all["outcome"], c.frame(r).Options("outcome", outcomes()...)...)
+	all["kind"] = append(all["kind"], c.frame(r).Options("kind", kinds()[1:]...)...)
 	for _, name := range []string{"department", "item", "purpose"} {
 		for _, t := range d.of(name) {
-			all[name] = append(all[name], choice{t.Code, termName(t, visitOf(r).lang)})
+			all[name] = append(all[name], option{t.Code, termName(t, visitOf(r).lang)})
 		}
 		if code := f[name]; code != "" && !slices.ContainsFunc(all[name],
-			func(c choice) bool { return c.Code == code }) {
-			all[name] = append(all[name], choice{code, code}) // several, or no longer listed
+			func(c option) bool { return c.Value == code }) {
+			all[name] = append(all[name], option{code, code}) // several, or no longer listed
 		}
 	}
 	return all

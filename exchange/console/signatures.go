@@ -1,11 +1,14 @@
 package console
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"net/url"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/signing"
 )
 
@@ -43,6 +46,17 @@ func (c *console) requestSignature(w http.ResponseWriter, r *http.Request, s sig
 
 func (c *console) awaitSignature(w http.ResponseWriter, r *http.Request, request signing.Request) {
 	request.Form = r.PostForm
+	for step, act := &request, visitOf(r).act; step != nil && act != nil && c.cfg.AdminLog != nil; step = step.Then {
+		view, _ := c.viewPayload(step.Payload) // the waiting page reports the error
+		act.Outcome, act.Title = adminlog.Pending, [2]string{view.Title.ZH, view.Title.EN}
+		run, e := step.Run, adminlog.Event{Kind: adminlog.Signature, Action: act.Action, Title: act.Title,
+			Target: targetOf(r)}
+		step.Run = func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (next string, err error) {
+			e.Who = by.ID
+			err = c.cfg.AdminLog.Do(e, func(*adminlog.Event) error { next, err = run(ctx, by, sig); return err })
+			return next, err
+		}
+	}
 	id := c.cfg.Signatures.Add(visitOf(r).officer, request)
 	http.Redirect(w, r, "/console/signatures/"+id, http.StatusSeeOther)
 }

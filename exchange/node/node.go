@@ -100,6 +100,7 @@ func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) 
 		{"ledger", n.host.OpenLedger},
 		{"role", n.pair.chooseMode},
 		{"channels", func() error { return n.openChannels(run) }},
+		{"audit events", func() error { return openAdminLog(n.host, &n.pair) }},
 	})
 	switch {
 	case err != nil:

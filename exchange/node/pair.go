@@ -134,7 +134,8 @@ func (p *pair) runPassive(ctx context.Context) error {
 	h.Subscribe(host.Subscriber{Entry: n.cluster.RecheckPeers})
 	h.SkipStoredEntries()
 	h.Ledger.Start(n.cluster.Replica)
-	for _, job := range []assemble.Job{n.watch, n.monitor.Run, n.cluster.Run, p.passive.Run, p.passive.WatchExports} {
+	for _, job := range []assemble.Job{n.watch, n.monitor.Run, n.cluster.Run, p.passive.Run, p.passive.WatchExports,
+		p.passive.ForwardActs} {
 		n.wg.Go(func() { job(ctx) })
 	}
 	return n.openAdmin(ctx)
@@ -142,7 +143,7 @@ func (p *pair) runPassive(ctx context.Context) error {
 
 // passiveAdmin has the operations that a host needs to become active after an expiry or the loss of a quorum.
 func (p *pair) passiveAdmin() *admin.Server {
-	c, s := p.node.cluster, admin.NewServer(p.node.host.Log)
+	c, s := p.node.cluster, newAdminServer(p.node.host)
 	p.mount(s)
 	s.RefuseOthers(p.elsewhere)
 	admin.Renew().Handle(s, func(ctx context.Context, _ admin.Principal, forget bool) (admin.Renewed, error) {

@@ -10,6 +10,7 @@ import (
 // CheckRecordKinds compares the store's kinds of record with the tables that a node's domains have declared.
 func CheckRecordKinds(t *testing.T, n *Node) {
 	declared := map[string]bool{store.KindRequest: true, store.KindSession: true} // nothing writes these two
+	declared[store.KindAdminLog], declared[store.KindAdminSpool] = true, true     // each has a DB of its own
 	declared[store.KindStandby] = true                                            // a position, below the tables
 	for _, d := range slices.Concat(n.broker.Party().DB.Declarations(), n.domains.oversight.DB.Declarations()) {
 		declared[d.Kind] = true

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/node/internal/host"
 )
 
@@ -17,6 +18,9 @@ const reloadTimeout = time.Minute
 // state and does not affect the others. If the configuration file is invalid, nothing is reloaded.
 func (n *Node) Reload(ctx context.Context) {
 	log := n.host.Log
+	// Put logs its failure. The reload goes on, because it may be what repairs the keyring.
+	event := adminlog.Event{Kind: adminlog.Command, Action: "SIGHUP", Outcome: adminlog.Succeeded}
+	_ = n.host.AdminLog.Put(&event)
 	if n.pair.passive != nil { // it gets everything else from the active host, or reads it when it becomes active
 		log.Info("reloaded the certificates of a host that does not serve", "err", n.host.ReloadCredentials())
 		return

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/internal/oversight/review/emergency"
 	"xinqiao/exchange/node/internal/assemble"
@@ -14,3 +15,6 @@ func ReviewConfigs(n *Node) (review.Config, emergency.Config) {
 	db := n.domains.oversight.DB
 	return assemble.ReviewConfig(n.base(), db, Detector(n)), assemble.EmergencyConfig(n.base(), db)
 }
+
+// AdminLog lets a test read the logins and acts without a browser.
+func AdminLog(n *Node) *adminlog.Log { return n.host.AdminLog }

@@ -73,7 +73,7 @@ func loginID(text string) string {
 
 // adminServer returns a server with the operations on the node itself. The domains add theirs.
 func (n *Node) adminServer() *admin.Server {
-	s := admin.NewServer(n.host.Log)
+	s := newAdminServer(n.host)
 	n.pair.mount(s)
 	admin.ListSystems().Handle(s, assemble.NoInput(n.Systems))
 	admin.SystemHistory().Handle(s, assemble.NoInput(n.systemLog.History))

@@ -49,6 +49,8 @@ const (
 	KindWatch          = "watch"          // the watch list
 	KindReview         = "review"         // review cases
 	KindReviewNotice   = "reviewnotice"   // verdicts and suspensions that requesters have sent
+	KindAdminLog       = "adminlog"       // logins and administrators' acts
+	KindAdminSpool     = "adminspool"     // those on a passive host, until the active one has them; not replicated
 	KindStatement      = "statement"      // statements that administrators have signed
 	KindEvent          = "event"          // the event journal
 	KindEventCursor    = "eventcursor"    // how far the journal's producers and subscribers have come
@@ -86,7 +88,7 @@ func Kinds() []string {
 	return []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthority, KindIdempotency, KindAck, KindSession,
 		KindDenials, KindNotice, KindDue, KindUse, KindInquiry, KindCorrection, KindUnsaid, KindRetained, KindDisposed, KindLicence, KindLicenceName, KindUnsettled, KindHeld, KindNamed, KindTask, KindTaskDue,
 		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing,
-		KindFlag, KindFlagCursor, KindWatch, KindReview, KindReviewNotice, KindStatement,
+		KindFlag, KindFlagCursor, KindWatch, KindReview, KindReviewNotice, KindStatement, KindAdminLog, KindAdminSpool,
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
 		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,

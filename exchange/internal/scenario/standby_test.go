@@ -6,6 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -72,6 +76,18 @@ func deliverExport(t *testing.T, config string, rows int) {
 	must(0, os.WriteFile(path+".sm3", fmt.Appendf(nil, "%x", gm.Emmansun().Sum(export)), 0o600))(t)
 }
 
+// awaitAct waits until the first host's console lists an act that was done on the second host.
+func awaitAct(t *testing.T, c *nodetest.Cluster, act string) {
+	site, browser := c.Site(demo.Minzheng), http.Client{Transport: c.HTTP.Transport, Jar: must(cookiejar.New(nil))(t)}
+	_, code, _ := strings.Cut(must(site.LogIn(t.Context(), c.HTTP, exchange.AuditAdmin))(t), "code=")
+	must(browser.PostForm(site.URL+"/console/login", url.Values{"code": {code}}))(t).Body.Close()
+	wait.Until(t, "the console lists "+act, func() bool {
+		resp := must(browser.Get(site.URL + "/console/adminlog?kind=command"))(t)
+		defer resp.Body.Close()
+		return strings.Contains(string(must(io.ReadAll(resp.Body))(t)), act)
+	})
+}
+
 func TestStandbyWithExports(t *testing.T) {
 	t.Parallel()
 	c, item := nodetest.NewTLS13(t), demo.Catalogue(demo.Minzheng)[0]
@@ -99,6 +115,7 @@ func TestStandbyWithExports(t *testing.T) {
 	if _, err := admin.Promote().Call(t.Context(), second.socket, true); err == nil {
 		t.Fatal("the standby was promoted beside a running host")
 	}
+	awaitAct(t, c, "检查或提升备用主机")
 	deliverExport(t, second.config, 2)
 
 	system := c.Clients[demo.Zhujian]
@@ -114,6 +131,7 @@ func TestStandbyWithExports(t *testing.T) {
 		t.Errorf("after the switch: %+v", a)
 	}
 
+	must(admin.ReloadSystems().Call(t.Context(), second.socket, admin.None{}))(t)
 	deliverExport(t, second.config, 3)
 	must(admin.ProbeSources().Call(t.Context(), second.socket, admin.None{}))(t)
 	first.await(t, admin.HostStandby, string(item.Item))
@@ -122,6 +140,7 @@ func TestStandbyWithExports(t *testing.T) {
 	second.stop()
 	c.Skew.Add(int64(time.Hour)) // so the takeover first needs a clock entry, as after a quiet night
 	first.await(t, admin.HostActive, "cannot reach")
+	awaitAct(t, c, "重新加载调用系统")
 	report := must(admin.ProbeSources().Call(t.Context(), first.socket, admin.None{}))(t)[0]
 	if !strings.Contains(report.Error, "older than the one that the department's other host has used") {
 		t.Errorf("the takeover brought an older export back: %+v", report)

@@ -22,7 +22,11 @@ func TestFlags(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
 	w := world{nodetest.New(t), t}
-	w.Configure = func(c *node.Config) { c.Flags.Disabled = []misuse.Rule{misuse.OffHours} } // tests run at any hour
+	w.Configure = func(c *node.Config) {
+		if c.Department != demo.Minzheng {
+			c.Flags.Disabled = []misuse.Rule{misuse.OffHours} // tests run at any hour
+		}
+	}
 	// All accesses fall on one day, and their duties outlast it.
 	if left := untilChinaMidnight(time.Now()); left < 20*time.Minute {
 		w.Skew.Store(int64(left))
@@ -41,7 +45,7 @@ func TestFlags(t *testing.T) {
 	b.wants("待处理 1", "批量查询", string(clerk))
 	b.inspectBoth("flags")
 	b.open("/console/flags?from=2026-12-02&to=2026-12-01")
-	b.wants("截止日期早于起始日期")
+	b.wants("起始时间晚于截止时间")
 	b.open("/console/flags?department=renshe&operator=" + string(clerk))
 	b.wants("没有符合条件的预警")
 	b.open("/console/flags?department=zhujian&operator=" + string(clerk))
@@ -60,6 +64,7 @@ func TestFlags(t *testing.T) {
 	b.click("#flags a")
 	b.wants("该预警正在核查中")
 	dailySample(w, b, 13)
+	ranksFlags(w, b, strangers(t, 15)[13:])
 }
 
 func untilChinaMidnight(now time.Time) time.Duration {

@@ -69,7 +69,7 @@ func TestLedgerPages(t *testing.T) {
 		run  func(*tab)
 	}{{"today", tr.today}, {"search", tr.search}, {"why", tr.why}, {"reveal", tr.reveal}, {"person", tr.person},
 		{"operator", tr.operator}, {"export", tr.export}, {"report", tr.report}, {"keyboard", tr.keyboard},
-		{"roles", tr.roles}, {"suspended", tr.suspended}} {
+		{"roles", tr.roles}, {"review", tr.review}, {"suspended", tr.suspended}} {
 		t.Run(job.name, func(sub *testing.T) {
 			b.t = sub
 			defer func() { b.t = t }()
@@ -146,10 +146,18 @@ func (tr traffic) search(b *tab) {
 	}
 	b.followCounts(".counts a")
 	for text, rows := range map[string]int{"民政": 14, " 住建局 ": 14, "civil affairs": 14, "税务": 0, "婚姻登记信": 14,
-		"op-0502": 1, "ＺＪ－３": 12, "000417": 1, "OP-0502": 1, "zj-3": 12, "民政 婚姻登记信 op-0502": 1} {
+		"op-0502": 1, "ＺＪ－３": 12, "000417": 1, "OP-0502": 1, "zj-3": 12, "民政 婚姻登记信 op-0502": 1,
+		"民政 婚姻": 14, "marriage op-0417": 13, "婚姻 登记": 14, "公安 民政": 14, "公安 税务": 0, "登记": 14, "资格": 14,
+		"户籍 婚姻": 14, "公安 婚姻": 0, "security": 0} {
 		b.searchFor(text)
 		b.wantsRows(rows)
 	}
+	b.searchFor("民政 婚姻")
+	b.wants("婚姻登记信息", " 或 ")
+	b.open("/console/ledger?item=婚姻")
+	b.fill("#operator", "op-0502")
+	b.click("#apply")
+	b.wantsRows(1)
 	b.open("/console/ledger?department=民政&outcome=denied")
 	b.wantsRows(1)
 	b.click(".chips li:nth-child(2) a")

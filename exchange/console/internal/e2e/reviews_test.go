@@ -169,6 +169,8 @@ func TestReviewCase(t *testing.T) {
 		f.State != exchange.FlagClosed {
 		t.Errorf("the flag of the closed case is %q: %v", f.State, err)
 	}
+	showsDecisions(w, b, last.Receipt.Index)
+	listsLoginsAndActs(w, b, people[0])
 	reviewAtHolder(w, b, last.Receipt.Index)
 }
 

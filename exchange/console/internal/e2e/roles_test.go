@@ -17,7 +17,7 @@ func roleMatrix(entry string) map[string][]string {
 		"audit security owner system": {"GET /", "GET /signatures/ID", "POST /signatures/ID/cancel",
 			"GET /catalogue", "GET /catalogue/ID/ID/ID", "GET /grants", "GET /grants/ID", "GET /members"},
 		"audit": {"GET /ledger", "POST /ledger", "GET /ledger/csv", "POST /ledger/evidence", "GET /person",
-			"GET /operators",
+			"GET /operators", "GET /adminlog", "POST /ledger/review?case=ID",
 			"GET /report", "GET /sample", "GET " + entry, "GET " + entry + "/evidence", "POST " + entry + "/reveal",
 			"POST " + entry + "/person", "POST " + entry + "/evidence"},
 		"clerk": {"GET /counter", "POST /counter", "GET /counter/new/ID", "POST /counter/new/ID",

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -20,6 +21,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
@@ -120,7 +122,13 @@ func (a *Authenticator) authenticate(w http.ResponseWriter, r *http.Request, dom
 		return who, nil, false
 	}
 	who, refusal, err := a.signer(r.Context(), r.Host, domain, in, find)
+	event := adminlog.Event{Who: string(signing.OperatorOf(who.ID)), Kind: adminlog.Login, Action: r.Pattern,
+		Outcome: adminlog.Succeeded}
+	if event.From, _, _ = net.SplitHostPort(r.RemoteAddr); err == nil && domain == signing.LoginDomain {
+		refusal, err = signing.RefusedLedger, a.host.AdminLog.Put(&event)
+	}
 	if err != nil {
+		a.host.AdminLog.Refuse(adminlog.Event{From: event.From, Kind: event.Kind, Action: event.Action})
 		// One line a second: whoever reaches the node can try.
 		if now := a.host.Clock().Unix(); a.refused.Swap(now) != now {
 			a.host.Log.Warn("refused a signed admin command", "path", r.URL.Path, "remote", r.RemoteAddr, "err", err)

@@ -61,10 +61,17 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 			}
 		}
 	}
+	expire := b.hourly("failed to delete expired audit events", func(ctx context.Context) error {
+		law, err := b.Broker.Law(ctx)
+		if err != nil {
+			return err
+		}
+		return h.AdminLog.Expire(func(at time.Time) time.Time { return h.Config.Retention.LogsUntil(law, at) })
+	})
 	stopping, stop := context.WithCancel(context.Background())
 	return Oversight{DB: db, Flags: flags, Reviews: reviews, Part: Part{
 		Jobs: []Job{flags.Run, reviews.Run, func(ctx context.Context) { <-ctx.Done(); stop() },
-			func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }},
+			func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }, b.whenCurrent(expire)},
 		Subscribers: []host.Subscriber{
 			{Name: "misuse rules", Batch: flags.Entries, Save: flags.Snapshot, Restore: flags.Restore},
 			{Name: "review cases", Entry: noteErasure,
@@ -74,7 +81,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 			f.API.Oversight = audited.By(exchange.BySystem)
 			f.Console.Flags, f.Console.Reviews, f.Console.Emergencies = flags, reviews, emergencies
 			f.Console.Signatures, f.Console.Approvals, f.Console.Sharing = signatures, approvals, approvals
-			f.Console.Rules, f.Console.Roster = editor, editor
+			f.Console.Rules, f.Console.Roster, f.Console.AdminLog = editor, editor, h.AdminLog
 			f.Peer.Emergencies, f.Peer.Verdict, f.Console.Decisions = emergencies, reviews.Receive, reviews
 			f.Routes.Handle("POST "+signing.CommandPath, admins.SignerEndpoint(stopping, signatures))
 			admin.ReviewEmergency().Handle(f.Admin, caughtUp(b, anyCaller(b.Publisher.Review)))

@@ -19,6 +19,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/priority"
+	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
@@ -49,7 +50,8 @@ type Options struct {
 // OpenStore, OpenLedger, OpenPeers. Offline tools stop at the step that they need. Call Close even if a step fails.
 type Host struct {
 	Options
-	Config Config
+	Config   Config
+	AdminLog *adminlog.Log // nil in offline tools
 
 	ID       *Identity
 	Store    *store.Store

@@ -116,7 +116,8 @@ func (r keyRange) sum(e gm.Engine) gm.Digest {
 
 func (s *session) copyRecords() error {
 	for _, kind := range store.Kinds() {
-		for from, more := []byte(nil), kind != store.KindStandby; more; more = len(from) > 0 {
+		shared := kind != store.KindStandby && kind != store.KindAdminSpool
+		for from, more := []byte(nil), shared; more; more = len(from) > 0 {
 			var err error
 			if from, err = s.copyRange(keyRange{Kind: kind, From: from}); err != nil {
 				return err

@@ -55,6 +55,8 @@ func (a *Active) Answer(_ context.Context, message []byte) ([]byte, error) {
 	return answer(message, func(req request) (response, error) {
 		if req.Session != 0 {
 			return response{}, errors.New("it is active")
+		} else if req.Act != nil && a.ready() {
+			return response{Stored: a.host.AdminLog.Put(req.Act) == nil}, nil
 		}
 		own, err := readPosition(a.host)
 		return response{Status: a.Status(), Position: own}, err

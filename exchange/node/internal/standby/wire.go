@@ -15,6 +15,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/store"
 )
@@ -40,6 +43,7 @@ type request struct {
 	Files     *fileQuery
 	Chunk     *chunk
 	Config    *configFiles
+	Act       *adminlog.Event // from the passive host
 }
 
 // A writeRequest decodes as a request. Each gob message describes all of its types, which would cost a write more than
@@ -56,6 +60,7 @@ type response struct {
 	Position position
 	Indexing bool // Status does not cover the present exports yet
 	Differs  bool // of a keyRange, after the request
+	Stored   bool // the Act
 	Names    []string
 	Sums     []gm.Digest
 }
@@ -121,4 +126,16 @@ func answer(message []byte, handle func(request) (response, error)) ([]byte, err
 		return nil, nil
 	}
 	return encode(resp)
+}
+
+// ForwardActs hands the audit events of this host to the active one. They wait while none takes them.
+func (p *Passive) ForwardActs(ctx context.Context) {
+	jobs.Every(ctx, p.host.Log, time.Second, "failed to forward audit events", func(ctx context.Context) error {
+		return p.host.AdminLog.MoveTo(func(e *adminlog.Event) error {
+			if resp, _ := call(ctx, p.host, decideWithin, request{Act: e}); !resp.Stored {
+				return records.ErrStop
+			}
+			return nil
+		})
+	})
 }

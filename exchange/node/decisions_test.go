@@ -1,0 +1,84 @@
+package node_test
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/oversight/adminlog"
+	"xinqiao/exchange/internal/oversight/review"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+func (w casework) awaitOutcome(dept exchange.Dept, access uint64, want review.Outcome) {
+	w.t.Helper()
+	wait.Until(w.t, "the outcome at "+string(dept), func() bool {
+		got, err := node.ReviewCases(w.Nodes[dept]).Outcomes(access)
+		return err == nil && got[access] == want
+	})
+}
+
+// notifiesHolder checks that the holder learns the decisions, and takes them only from the entry's requester.
+func (w casework) notifiesHolder(misused, justified uint64) {
+	notice := canon.MustMarshal(map[int]any{1: strings.Repeat("a", 32), 2: []uint64{justified},
+		3: []map[int]any{{1: exchange.StepConfirmed, 3: 1, 5: exchange.VerdictMisuse}}})
+	w.check(node.ReviewCases(w.Nodes[demo.Minzheng]).Receive(w.t.Context(), demo.Renshe, notice))
+	w.check(node.ReviewCases(w.Nodes[demo.Gongan]).Receive(w.t.Context(), demo.Zhujian, notice))
+	w.awaitOutcome(demo.Minzheng, misused, review.Outcome{Verdict: exchange.VerdictMisuse, Suspended: true})
+	w.awaitOutcome(demo.Minzheng, justified, review.Outcome{Verdict: exchange.VerdictJustified})
+	w.awaitOutcome(demo.Gongan, justified, review.Outcome{})
+}
+
+// reviewsTwoOperators suspends one operator of a review, which must not show on the other's entry.
+func (w casework) reviewsTwoOperators(handlers uint64) {
+	q := question(demo.Wife(), "ZJ-R5", "")
+	q.Operator = reviewer
+	other := w.ask(w.t, demo.Zhujian, q).Receipt.Index
+	wait.For(w.t, "the requester has the detail", func() error {
+		_, err := w.cases().OpenEntry(w.t.Context(), officer("audit"), other)
+		return err
+	})
+	for _, o := range []exchange.Operator{handler, reviewer} {
+		_, err := w.cases().OpenEntries(w.t.Context(), review.Officer{ID: string(o), Role: exchange.AuditAdmin},
+			[]uint64{other, handlers})
+		w.refused(string(o), err, review.ErrOwnAct)
+	}
+	_, err := w.cases().OpenEntries(w.t.Context(), officer("audit"), make([]uint64, review.MaxEntries+1))
+	w.refused("too many entries", err, review.ErrTooManyRows)
+	id, err := w.cases().OpenEntries(w.t.Context(), officer("audit"), []uint64{other, 0, handlers})
+	w.check(err)
+	w.take("security", review.Act{Case: id, Action: exchange.StepSuspended, Operator: reviewer, Text: "违规"})
+	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Minzheng} {
+		w.awaitOutcome(dept, other, review.Outcome{Suspended: true})
+		w.awaitOutcome(dept, handlers, review.Outcome{Verdict: exchange.VerdictJustified})
+	}
+}
+
+// runsCommands returns a check that the commands are on record.
+func (w casework) runsCommands() (check func()) {
+	ctx, socket := soon(w.t), w.Admin(w.t, demo.Zhujian)
+	_, err := admin.ReloadSystems().Call(ctx, socket, admin.None{})
+	w.check(err)
+	_, err = admin.ListSystems().Call(ctx, socket, admin.None{})
+	w.check(err)
+	site := w.Site(demo.Zhujian)
+	_, _ = site.Suspend(ctx, w.HTTP, exchange.OwnerAdmin, node.Suspension{Operators: []exchange.Operator{"op-none"}})
+	_, _ = node.LogIn(ctx, w.HTTP, site.URL, w.keys["authority"]) // both fail, as their events must say
+	return func() {
+		events, _, err := node.AdminLog(w.Nodes[demo.Zhujian]).Search(adminlog.Event{}, time.Time{}, time.Time{},
+			exchange.Page{Limit: 3})
+		var got []string
+		for _, e := range events {
+			got = append(got, strings.TrimSpace(e.Action+" "+e.Outcome+" "+e.Target))
+		}
+		want := []string{"POST /login refused", "/suspensions failed op-none", "/systems/reload succeeded"}
+		if !slices.Equal(got, want) || events[1].Who != "owner" {
+			w.t.Errorf("got %+v, %v; want %q", events, err, want)
+		}
+	}
+}
