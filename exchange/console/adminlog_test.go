@@ -1,4 +1,4 @@
-package console
+package console_test
 
 import (
 	"os"
@@ -30,7 +30,8 @@ func TestEveryActHasAName(t *testing.T) {
 		t.Fatalf("found only %d routes", len(routes))
 	}
 	for _, m := range routes {
-		if words["act."+m[1]] == "" && !regexp.MustCompile(`\W`+regexp.QuoteMeta(m[1])+"[\\s`]").MatchString(unrecorded) {
+		listed := regexp.MustCompile(`\W` + regexp.QuoteMeta(m[1]) + "[\\s`]")
+		if words["act."+m[1]] == "" && !listed.MatchString(unrecorded) {
 			t.Errorf("add the text act.%s to i18n/adminlog", m[1])
 		}
 	}

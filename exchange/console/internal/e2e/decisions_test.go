@@ -3,12 +3,16 @@
 package e2e
 
 import (
+	"errors"
 	"fmt"
 	"net/url"
+	"os"
 	"strings"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
 )
 
 // showsDecisions finds the requester's verdict and suspension on the pages of both parties.
@@ -87,17 +91,30 @@ func (tr traffic) review(b *tab) {
 	}
 }
 
+// addNightShift puts two more case handlers on the housing roster, before its node starts.
+func addNightShift(w world) {
+	site := w.Site(demo.Zhujian)
+	text, readErr := os.ReadFile(site.Config)
+	changed := strings.Replace(string(text), "operators:\n",
+		"operators:\n- {id: night-1, role: case_handler}\n- {id: night-2, role: case_handler}\n", 1)
+	standing, err := node.FoundingStanding(w.Config(w.t, demo.Zhujian).Genesis)
+	if err := errors.Join(readErr, err, os.WriteFile(site.Config, []byte(changed), 0o600),
+		site.SignRoster(nil, standing, time.Now())); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
 // ranksFlags raises night flags after a serious one. The holder's Today page must not let them bury it.
 func ranksFlags(w world, b *tab, people []exchange.Subject) {
-	for i, operator := range []exchange.Operator{"op-0502", "op-0601"} {
+	for i, operator := range []exchange.Operator{"night-1", "night-2"} {
 		w.lookUp(operator, people[i], exchange.Case("ZJ-NIGHT-"+operator))
 	}
 	w.login(b, demo.Minzheng, exchange.SecurityAdmin).await("/console/", "非工作时间查询：2 条待处理")
 	b.require("#tasks li:first-child .serious")
-	if strings.Contains(b.text(), "op-0502") {
+	if strings.Contains(b.text(), "night-1") {
 		b.t.Errorf("a routine flag has a line of its own:\n%s", b.text())
 	}
 	b.inspect("today-ranked")
 	b.click("#tasks li:last-child .routine + a")
-	b.wants("待处理 2", "op-0502", "op-0601")
+	b.wants("待处理 2", "night-1", "night-2")
 }

@@ -31,6 +31,7 @@ func TestFlags(t *testing.T) {
 	if left := untilChinaMidnight(time.Now()); left < 20*time.Minute {
 		w.Skew.Store(int64(left))
 	}
+	addNightShift(w)
 	w.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian)
 	w.Ready(t)
 
