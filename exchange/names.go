@@ -107,6 +107,23 @@ func (c Case) Valid() bool {
 	return caseNumber.MatchString(string(c)) && !strings.ContainsFunc(string(c), again)
 }
 
+// Key returns what the spellings of one case number have in common: its words in upper case and its numbers without
+// leading zeros, whatever separates them.
+func (c Case) Key() string {
+	var key []byte
+	var inWord, inNumber, significant bool
+	for _, r := range c {
+		letter, digit := unicode.IsLetter(r), unicode.IsDigit(r)
+		if letter && !inWord || digit && !inNumber {
+			key, significant = append(key, '-'), false
+		}
+		if inWord, inNumber = letter, digit; letter || digit && (significant || r != '0') {
+			key, significant = utf8.AppendRune(key, unicode.ToUpper(r)), true
+		}
+	}
+	return string(key)
+}
+
 // Valid reports whether u has the form of a unit's name: 2 to 40 letters and digits of any
 // script, and between them single hyphens, points (·) and spaces. Two that look the same
 // for a space, an unseen letter or another form of a letter cannot both be names: whoever

@@ -76,6 +76,8 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 		if unread == nil {
 			r.noteReady(got)
 		}
+	} else {
+		failure = errors.Join(failure, s.releaseNoted(ctx, r))
 	}
 	due := r.nextDeadline()
 	if failure != nil || find(r.Needs, func(n *need) bool { return n.Task != "" }) != nil {

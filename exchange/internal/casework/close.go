@@ -37,7 +37,11 @@ func (s *Service) Close(ctx context.Context, by cases.Caller, id string, c cases
 			s.party.Log.Info("case closed", "system", by.System, "id", id, "operator", string(c.Operator))
 		}
 		closed, err := s.saveAndAdvance(ctx, r, by)
-		if err == nil && slices.ContainsFunc(r.ownBases(), (*basis).live) {
+		if err != nil {
+			return closed, err
+		}
+		noted, err := s.notedFacts(r.ID)
+		if len(noted) > 0 || slices.ContainsFunc(r.ownBases(), func(b *basis) bool { return !b.Ended }) {
 			err = notYetClosed()
 		}
 		return closed, err
@@ -67,12 +71,13 @@ func (s *Service) release(ctx context.Context, r *record, b *basis) error {
 	for _, n := range r.needsOn(b) {
 		errs = append(errs, s.cancelTask(ctx, r, n))
 	}
+	var err error
 	if b.live() {
-		_, err := s.cfg.Consents.Withdraw(ctx, r.System, b.Authority, exchange.Heard{LoggedIn: true}, "case-closed")
-		err = errors.Join(err, s.cfg.Consents.CloseCase(ctx, r.Number, b.Provider, r.person(b.Party).Subject))
-		b.Ended, errs = err == nil, append(errs, err)
+		_, err = s.cfg.Consents.Withdraw(ctx, r.System, b.Authority, exchange.Heard{LoggedIn: true}, "case-closed")
 	}
-	return errors.Join(errs...)
+	err = errors.Join(err, s.cfg.Consents.CloseCase(ctx, r.Number, b.Provider, r.person(b.Party).Subject))
+	b.Ended = b.Ended || err == nil
+	return errors.Join(append(errs, err)...)
 }
 
 // unwanted reports whether a basis serves only steps that were cancelled or left out.

@@ -18,6 +18,8 @@ const (
 	referralPrefix = "j" // the id that a referral has at the other department
 	numberPrefix   = "n" // a keyed digest of the case number
 	personPrefix   = "p" // a keyed digest of a party, and the id of a submitted case that this department leads
+	citedPrefix    = "k" // a keyed digest of the number's Key, and the id of a submitted or referred case
+	factPrefix     = "f" // a case's id, and a case fact that it did not register; the value is the fact's holder
 	counterPrefix  = "c" // a counter, and the inverted id of one of its cases
 	witnessPrefix  = "w" // the id of a counter's case; the value is the sealed statement of its witness
 )
@@ -90,6 +92,16 @@ func (s *Service) reindex(r *record) (changes []records.Change) {
 	return changes
 }
 
+// derive returns the index entries that are not in record.Keys.
+func (s *Service) derive(r record) ([]records.Change, error) {
+	people, err := s.indexPeople(r)
+	if err != nil {
+		return nil, err
+	}
+	number, err := s.indexNumber(r)
+	return append(people, number...), err
+}
+
 // Open returns a page of the caller's open cases and of the referrals that no system has accepted, oldest first.
 // A page may be short although there is a next one.
 func (s *Service) Open(_ context.Context, by cases.Caller, p exchange.Page) ([]cases.Summary, string, error) {
@@ -138,12 +150,19 @@ func (s *Service) delete(r *record) error {
 	for _, key := range r.Keys {
 		changes = append(changes, s.index.Unset(key))
 	}
-	people, err := s.indexPeople(*r)
+	derived, err := s.derive(*r)
 	if err != nil {
 		return err
 	}
-	for _, c := range people {
+	for _, c := range derived {
 		changes = append(changes, s.index.Unset(c.Key))
+	}
+	noted, err := s.notedFacts(r.ID)
+	if err != nil {
+		return err
+	}
+	for fact := range noted {
+		changes = append(changes, s.index.Unset(factKey(r.ID, fact)))
 	}
 	for _, p := range r.Peers {
 		changes = append(changes, s.unsent.Done(unsentKey(r.ID, p.Dept)))

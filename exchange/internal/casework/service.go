@@ -84,6 +84,7 @@ func New(cfg Config) *Service {
 		dueAt:      records.NewPlain(cfg.DB, "casedue", records.Times(), records.UntilDone, records.Kept),
 	}
 	s.cases.Derive("case-people", s.indexPeople)
+	s.cases.Derive("case-numbers", s.indexNumber)
 	s.due = jobs.NewQueue(s.dueAt, s.party.Clock, jobs.Options[time.Time]{
 		Valid:   func(j jobs.Job[time.Time]) bool { return len(j.Key) == len(ledger.ID{}) },
 		Due:     func(j jobs.Job[time.Time]) time.Time { return j.Value },
@@ -169,11 +170,11 @@ func (s *Service) save(r *record, due time.Time) error {
 // commit is save without a change of the schedule.
 func (s *Service) commit(r *record, changes ...records.Change) error {
 	if len(r.Keys) == 0 { // a draft, or a case that is just being submitted
-		people, err := s.indexPeople(*r)
+		derived, err := s.derive(*r)
 		if err != nil {
 			return err
 		}
-		changes = append(changes, people...)
+		changes = append(changes, derived...)
 	}
 	if r.State == cases.Draft && IsCounter(r.System) {
 		changes = append(changes, s.index.Set(counterKey(r.System, r.ID[:]), r.ID[:]))

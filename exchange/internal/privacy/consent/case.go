@@ -105,10 +105,15 @@ func (m *Manager) CloseCase(ctx context.Context, c exchange.Case, holder exchang
 	if err != nil || !known {
 		return err
 	}
-	if f, err := m.party.Fact(ctx, ledger.FactCase, rec.Key); err != nil || f == nil || !f.Active {
+	return m.WithdrawCase(ctx, rec.Key, holder)
+}
+
+// WithdrawCase withdraws a case fact, if it is active.
+func (m *Manager) WithdrawCase(ctx context.Context, fact string, holder exchange.Dept) error {
+	if f, err := m.party.Fact(ctx, ledger.FactCase, fact); err != nil || f == nil || !f.Active {
 		return party.LedgerError("consent.CloseCase", err)
 	}
-	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key, Action: ledger.Withdraw,
+	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactCase, Key: fact, Action: ledger.Withdraw,
 		Provider: holder, Grantee: m.party.Self})
 	if err != nil {
 		return err
@@ -133,6 +138,13 @@ func (m *Manager) AttachCase(r *grounds.Request) error {
 			r.Case.Key, r.Case.Salt = rec.Key, rec.Salt
 			break
 		}
+	}
+	if err != nil || r.Case.Key == "" || m.Admit == nil {
+		return err
+	}
+	open, err := m.Admit(r.Case.Case, r.Holder, subject, r.Case.Key)
+	if !open { // the holder denies the request, which records the attempt
+		r.Case = grounds.CaseProof{Case: r.Case.Case}
 	}
 	return err
 }

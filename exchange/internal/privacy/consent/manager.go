@@ -28,6 +28,8 @@ type Config struct {
 // A Manager keeps one department's legal bases, as requester and as holder. It is safe for concurrent use.
 type Manager struct {
 	UnitQuota party.DailyQuota // registrations, by unit
+	// Admit, if set, reports whether a request under a case number may rest on a case fact. Set it before any request.
+	Admit func(c exchange.Case, holder exchange.Dept, s exchange.Subject, fact string) (bool, error)
 
 	party *party.Party
 	cfg   Config

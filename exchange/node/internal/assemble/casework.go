@@ -24,6 +24,7 @@ func NewCasework(b Base, core Core, privacy Privacy) Casework {
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
 		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled})
+	b.Broker.Consents().Admit = service.Admit
 	return Casework{Cases: service, Part: Part{
 		Jobs:    []Job{service.Run},
 		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
