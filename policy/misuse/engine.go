@@ -24,15 +24,19 @@ type Engine struct {
 
 	actors   cache[Actor, profile]
 	actorIDs uint64
-	cases    topics               // subjects by actor and case
-	subjects topics               // cases by actor and subject
+	cases    topics   // subjects by department and case
+	subjects topics   // cases by actor and subject
+	readDays topics   // days by department and subject
+	visits   []*visit // in progress, by their latest access
+	patterns cache[topic, pattern]
+	crowds   cache[Actor, group]
 	rare     cache[topic, window] // denials, emergencies, watched subjects and witness pairs
 	pairs    cache[uint64, pairHistory]
 	items    cache[topic, answers] // by item, for one actor or for all
 	offices  cache[exchange.Dept, office]
 }
 
-// A topic is something that one rule tracks for one actor.
+// A topic is something that one rule tracks for one actor or department.
 type topic struct {
 	actor, key uint64
 	rule       Rule
@@ -45,6 +49,8 @@ type profile struct {
 	firstAccess, lastAccess int64 // Unix ms; zero before the first
 	longestGap              int64
 	peaks                   peaks
+	visits                  uint64
+	scores                  peaks // of UnknownCase
 	workedUntil             int64 // the latest access in working hours or in the overtime that followed them
 	usualPairDays           int   // of the most frequent pair
 	usualPairAt             int64 // the latest consent witnessed with a usual partner
@@ -65,10 +71,17 @@ func (p *profile) windows() []*window {
 // New returns an engine without history. The thresholds must have passed Check.
 func New(t Thresholds, days calendar.Calendar) *Engine {
 	g := &Engine{limits: t.WithDefaults(), days: days}
-	g.actors.limit, g.offices.limit = maxActors, maxActors
+	g.actors.limit, g.offices.limit, g.crowds.limit = maxActors, maxActors, maxActors
 	g.cases.windows.limit, g.subjects.windows.limit, g.rare.limit = maxTopics, maxTopics, maxTopics
-	g.pairs.limit, g.items.limit = maxTopics, maxTopics
+	g.pairs.limit, g.items.limit, g.readDays.windows.limit = maxTopics, maxTopics, maxTopics
+	g.patterns.limit = maxPatterns
 	return g
+}
+
+func (g *Engine) allTopics() []*topics { return []*topics{&g.cases, &g.subjects, &g.readDays} }
+
+func (g *Engine) allWindows() []*cache[topic, window] {
+	return []*cache[topic, window]{&g.cases.windows, &g.subjects.windows, &g.readDays.windows, &g.rare}
 }
 
 // SetCalendar replaces the working calendar.
@@ -84,10 +97,13 @@ func (g *Engine) Learn(e Event) { g.apply(e, false) }
 type step struct {
 	*Engine
 	Event
-	profile  *profile
-	now      int64 // Event.Time in Unix ms
-	report   bool
-	findings []Finding
+	profile     *profile
+	now         int64 // Event.Time in Unix ms
+	groups      [4]Actor
+	lateSubject bool // the case had accesses before today, and none about this subject
+	newCase     bool // the case had no access before today
+	report      bool
+	findings    []Finding
 }
 
 func (g *Engine) apply(e Event, report bool) []Finding {
@@ -96,18 +112,25 @@ func (g *Engine) apply(e Event, report bool) []Finding {
 		s.bulkReveals()
 		return s.findings
 	}
+	s.groups = e.Groups()
 	s.watchListed()
+	s.ownRecord()
+	s.nonParty()
 	s.emergency()
 	s.witnessPair()
 	s.dormant()
 	if !e.Approved {
 		s.bulkReads()
 		s.caseSubjects()
+		s.groupReads()
 		s.noRecord()
 		s.newBasis()
 		s.repeatSubject()
+		s.rereads()
 		s.offHours()
+		s.noteVisit()
 	}
+	s.endVisits()
 	return s.findings
 }
 
@@ -122,28 +145,41 @@ func (g *Engine) profileOf(a Actor) *profile {
 
 func (s *step) topic(r Rule, key uint64) topic { return topic{s.profile.id, key, r} }
 
+func (s *step) sharedTopic(r Rule, key uint64) topic { return topic{hash(s.Actor.Dept), key, r} }
+
 // count adds the event to a window under a key, and reports a finding if the distinct keys reach the threshold.
-func (s *step) count(w *window, key uint64, r Reason) {
+func (s *step) count(w *window, key uint64, r Reason) { s.countIn(s.Actor, w, key, r) }
+
+// countIn is count for a window of a group.
+func (s *step) countIn(group Actor, w *window, key uint64, r Reason) {
 	if s.add(w, key, r.Window) && w.distinct >= r.Threshold {
 		r.Observed = w.distinct
-		s.found(w, r)
+		s.foundIn(group, w, r)
 	}
 }
 
+func (s *step) mark(key uint64) mark { return mark{Evidence{s.Row, s.now}, key, s.profile.id} }
+
 func (s *step) add(w *window, key uint64, span time.Duration) bool {
-	return !s.Reviewed && w.add(mark{Evidence{s.Row, s.now}, key}, span)
+	return !s.Reviewed && w.add(s.mark(key), span)
 }
 
 func (s *step) reports(r Rule) bool { return s.report && !slices.Contains(s.limits.Disabled, r) }
 
-func (s *step) found(w *window, r Reason) {
+func (s *step) found(w *window, r Reason) { s.foundIn(s.Actor, w, r) }
+
+// foundIn reports a finding about a group, or about the operator if nobody else had a part in it.
+func (s *step) foundIn(actor Actor, w *window, r Reason) {
+	if actor != s.Actor && !w.shared() {
+		actor = s.Actor
+	}
 	if s.reports(r.Rule) {
 		fresh, continues := w.report()
-		s.findings = append(s.findings, Finding{Reason: r, Actor: s.Actor, Evidence: fresh, Continues: continues})
+		s.findings = append(s.findings, Finding{Reason: r, Actor: actor, Evidence: fresh, Continues: continues})
 	}
 }
 
-// Forget stops the given rows from counting as evidence, because they were erased or reviewed. It visits all state,
+// Forget stops the given rows from counting as evidence, because they were erased or reviewed. It readDays all state,
 // so pass many rows at once.
 func (g *Engine) Forget(rows map[uint64]bool) {
 	for _, p := range g.actors.all() {
@@ -152,14 +188,26 @@ func (g *Engine) Forget(rows map[uint64]bool) {
 		}
 		p.lookups = slices.DeleteFunc(p.lookups, func(l lookup) bool { return rows[l.Row] })
 	}
-	for _, t := range []*topics{&g.cases, &g.subjects} {
+	g.visits = slices.DeleteFunc(g.visits, func(v *visit) bool {
+		v.rows.forget(rows)
+		return len(v.rows.marks) == 0
+	})
+	for _, p := range g.patterns.all() {
+		p.forget(rows)
+	}
+	for _, c := range g.crowds.all() {
+		for i := range c {
+			c[i].forget(rows)
+		}
+	}
+	for _, t := range g.allTopics() {
 		t.eachSingle(func(s *single) {
 			if rows[s.Row] {
 				*s = single{}
 			}
 		})
 	}
-	for _, c := range []*cache[topic, window]{&g.cases.windows, &g.subjects.windows, &g.rare} {
+	for _, c := range g.allWindows() {
 		for key, w := range c.all() {
 			if w.forget(rows); len(w.marks) == 0 {
 				c.remove(key)

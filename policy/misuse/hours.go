@@ -35,7 +35,7 @@ func (o *office) organised(actor uint64, now int64) bool {
 		return m.key == actor || now-m.Time >= crewWindow.Milliseconds()
 	})
 	colleagues := len(o.crew)
-	o.crew = append(o.crew[max(0, colleagues-crewSize):], mark{Evidence{Time: now}, actor})
+	o.crew = append(o.crew[max(0, colleagues-crewSize):], mark{Evidence: Evidence{Time: now}, key: actor})
 	return colleagues >= crewSize
 }
 
@@ -49,8 +49,8 @@ func (o *office) open(today int64, hour int) bool {
 }
 
 // offHours counts answered cases outside working hours and the overtime that follows them, until midnight. By day,
-// colleagues or regular opening hours excuse them. The operator does not choose the time of an online consent or an
-// emergency.
+// colleagues, regular opening hours or the subject's case excuse them. The operator does not choose the time of an
+// online consent or an emergency.
 func (s *step) offHours() {
 	if s.Basis.Kind == OnlineConsent || s.Basis.Kind == DeclaredEmergency || s.Outcome == exchange.Refused {
 		return
@@ -68,7 +68,8 @@ func (s *step) offHours() {
 		return
 	}
 	o := s.offices.use(s.Actor.Dept)
-	if organised, open := o.organised(p.id, s.now), o.open(dayOf(s.now), hour); !organised && !open {
+	organised, open := o.organised(p.id, s.now), o.open(dayOf(s.now), hour)
+	if !organised && !open && s.Role != Party {
 		s.count(&p.offHours, hash(s.Case), Reason{Rule: OffHours, Threshold: t.OffHoursCases, Window: shiftWindow})
 	}
 }

@@ -102,3 +102,19 @@ func (n *Incident) Remove(rows map[uint64]bool) bool {
 	}
 	return len(n.Rows) < before
 }
+
+// Excuses reports whether nothing remains of an incident once a supervisor has confirmed all its events but the rest.
+func (g *Engine) Excuses(n *Incident, rest []Event) bool {
+	standing := []Rule{WatchListed, OwnRecord, NonParty, Emergency, WitnessPair} // whoever approves
+	if len(rest) > 0 {
+		standing = append(standing, Dormant, Rereads, UnknownCase) // cannot be applied again without their history
+	}
+	if n.Unlisted.Row != 0 || slices.ContainsFunc(standing, n.HasRule) {
+		return false
+	}
+	again := New(g.limits, g.days)
+	again.limits.SubjectsPerHour /= 2 // the least that a history can make it
+	return !slices.ContainsFunc(rest, func(e Event) bool {
+		return slices.ContainsFunc(again.Observe(e), func(f Finding) bool { return n.HasRule(f.Rule) })
+	})
+}

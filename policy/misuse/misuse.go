@@ -26,20 +26,36 @@ const (
 	Emergency     Rule = "emergency"
 	Dormant       Rule = "dormant"
 	OffHours      Rule = "off-hours"
+	OwnRecord     Rule = "own-record"
+	NonParty      Rule = "non-party"
+	Rereads       Rule = "rereads"
+	UnknownCase   Rule = "unknown-case"
 )
 
 // Rules lists all rules. Of an incident's reasons, the one that comes first here leads.
 func Rules() []Rule {
-	return []Rule{WatchListed, BulkReads, CaseSubjects, NoRecord, NewBasis, RepeatSubject, WitnessPair, BulkReveals,
-		Emergency, Dormant, OffHours}
+	return []Rule{WatchListed, OwnRecord, BulkReads, CaseSubjects, NonParty, NoRecord, NewBasis, RepeatSubject, Rereads,
+		UnknownCase, WitnessPair, BulkReveals, Emergency, Dormant, OffHours}
 }
 
-// An Actor is an operator or an officer. Names are unique only within a department.
+// An Actor is an operator, an officer or a group of operators. Names are unique only within a department.
 type Actor struct {
 	Dept    exchange.Dept `cbor:"1,keyasint"`
 	Name    string        `cbor:"2,keyasint"`
 	Officer bool          `cbor:"3,keyasint"`
+	Scope   Scope         `cbor:"4,keyasint,omitempty"` // empty for one person
 }
+
+// A Scope is what the accesses of a group have in common.
+type Scope string
+
+// The scopes.
+const (
+	CaseScope       Scope = "case"
+	UnitScope       Scope = "unit"
+	SystemScope     Scope = "system"
+	DepartmentScope Scope = "department"
+)
 
 // An Event is one committed access or, if its actor is an officer, one reveal of subjects.
 type Event struct {
@@ -118,17 +134,22 @@ const (
 	ManyCases       Variant = "cases"       // BulkReads: cases are counted
 	AfterWithdrawal Variant = "withdrawal"  // NewBasis: the earlier basis was withdrawn
 	Night           Variant = "night"       // OffHours
+	Together        Variant = "together"    // BulkReads: a group's subjects are counted
+	OfRelative      Variant = "relative"    // OwnRecord
+	OfColleague     Variant = "colleague"   // OwnRecord
+	AnyBasis        Variant = "any-basis"   // Rereads: days with a new application count too
 )
 
 // A Reason is one rule's measurement. Observed and Threshold count subjects, except: cases for RepeatSubject,
-// WitnessPair, OffHours and ManyCases; denials for NewBasis; days for Dormant; reveals for BulkReveals.
+// WitnessPair, OffHours and ManyCases; denials for NewBasis; days for Dormant and Rereads; reveals for BulkReveals.
 type Reason struct {
 	Rule      Rule          `cbor:"1,keyasint"`
 	Variant   Variant       `cbor:"2,keyasint"`
 	Observed  int           `cbor:"3,keyasint"`
 	Threshold int           `cbor:"4,keyasint"`
 	Window    time.Duration `cbor:"5,keyasint"`
-	// Base is, for NoRecord, the number of subjects looked up; for AboveUsual, the operator's usual hourly peak.
+	// Base is, for NoRecord, the number of subjects looked up; for AboveUsual and Together, the usual peak.
+	// For UnknownCase, Observed of the latest Base visits were alike, where Threshold would be usual.
 	Base int `cbor:"6,keyasint"`
 }
 

@@ -46,7 +46,7 @@ func (s *step) noRecord() {
 	if keep := min(t.NoRecordSubjects*100/t.NoRecordPercent, maxMarks); len(p.lookups) >= keep {
 		p.lookups = slices.Delete(p.lookups, 0, 1)
 	}
-	p.lookups = append(p.lookups, lookup{mark: mark{Evidence{s.Row, s.now}, s.Subject}, empty: empty})
+	p.lookups = append(p.lookups, lookup{mark: s.mark(s.Subject), empty: empty})
 	missing := 0
 	for _, l := range p.lookups {
 		if l.empty {
@@ -106,7 +106,7 @@ func (s *step) newBasis() {
 			r.Threshold++ // the first retry is a reflex
 		}
 		inCase := 0
-		s.cases.update(s.topic(CaseSubjects, hash(s.Case)), func(w *window) { inCase = len(w.marks) })
+		s.cases.update(s.caseTopic(), func(w *window) { inCase = len(w.marks) })
 		// Obtaining a consent is the proper answer to a denial, and a case in progress may have lacked one basis.
 		if consent || inCase > len(w.marks)+1 {
 			r.Threshold *= 3

@@ -147,7 +147,7 @@ func TestVolume(t *testing.T) {
 		{"one case over two weeks", func(d *desk) { d.daily(11, func() { d.read(1, 0, oneCase) }) },
 			"11: case-subjects 11/9"},
 		{"one person in many cases", func(d *desk) { d.daily(6, func() { d.read(1, 0, onePerson) }) },
-			"6: repeat-subject 6/4"},
+			"6: repeat-subject 6/4, rereads 6/6"},
 		{"one employer in many cases", func(d *desk) {
 			d.read(9, time.Hour, onePerson, func(e *misuse.Event) { e.Organisation = true })
 		}, ""},

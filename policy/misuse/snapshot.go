@@ -1,6 +1,7 @@
 package misuse
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"slices"
@@ -9,7 +10,7 @@ import (
 )
 
 // snapshotVersion changes with the engine's state.
-const snapshotVersion = 1
+const snapshotVersion = 2
 
 // Snapshot returns the engine's history. It names operators, and has keyed tags of subjects.
 func (g *Engine) Snapshot() []byte {
@@ -113,11 +114,24 @@ func (c *codec) engine(g *Engine) {
 	}
 	numbers(c, &g.actorIDs)
 	entries(c, &g.actors, c.actor, c.profile)
-	for _, windows := range []*cache[topic, window]{&g.cases.windows, &g.subjects.windows, &g.rare} {
+	for _, windows := range g.allWindows() {
 		entries(c, windows, c.topic, c.window)
 	}
-	c.singles(&g.cases)
-	c.singles(&g.subjects)
+	for _, t := range g.allTopics() {
+		c.singles(t)
+	}
+	entries(c, &g.crowds, c.actor, func(g *group) {
+		for i := range g {
+			c.window(&g[i].window)
+			c.peaks(&g[i].peaks)
+		}
+	})
+	list(c, &g.visits, c.visit)
+	entries(c, &g.patterns, c.topic, func(p *pattern) {
+		c.window(&p.window)
+		numbers(c, &p.weight)
+		numbers(c, &p.last)
+	})
 	entries(c, &g.pairs, func(key *uint64) { numbers(c, key) },
 		func(p *pairHistory) { numbers(c, &p.days); numbers(c, &p.lastDay) })
 	entries(c, &g.items, c.topic, func(a *answers) { numbers(c, &a.all, &a.empty) })
@@ -138,12 +152,14 @@ func (c *codec) singles(t *topics) {
 func (c *codec) actor(a *Actor) {
 	text(c, &a.Dept)
 	text(c, &a.Name)
+	text(c, &a.Scope)
 	c.flag(&a.Officer)
 }
 
 // topic codes a rule by its place in a list, so that many topics share one string.
 func (c *codec) topic(t *topic) {
-	rules := [...]Rule{"", CaseSubjects, RepeatSubject, NewBasis, WitnessPair, WatchListed, Emergency}
+	rules := [...]Rule{"", CaseSubjects, RepeatSubject, NewBasis, WitnessPair, WatchListed, Emergency, OwnRecord,
+		NonParty, Rereads, UnknownCase}
 	rule := uint64(slices.Index(rules[:], t.rule))
 	if numbers(c, &t.actor, &t.key, &rule); rule < uint64(len(rules)) {
 		t.rule = rules[rule]
@@ -153,7 +169,7 @@ func (c *codec) topic(t *topic) {
 }
 
 func (c *codec) mark(m *mark) {
-	numbers(c, &m.Row, &m.key)
+	numbers(c, &m.Row, &m.key, &m.actor)
 	numbers(c, &m.Time)
 }
 
@@ -173,10 +189,11 @@ func (c *codec) window(w *window) {
 }
 
 func (c *codec) profile(p *profile) {
-	numbers(c, &p.id)
-	numbers(c, &p.firstAccess, &p.lastAccess, &p.longestGap, &p.workedUntil, &p.usualPairAt, &p.wokeAt, &p.peaks.day)
-	numbers(c, &p.usualPairDays, &p.sleptDays, &p.sleepLimit, &p.peaks.today, &p.peaks.usual)
-	list(c, &p.peaks.earlier, func(n *int) { numbers(c, n) })
+	numbers(c, &p.id, &p.visits)
+	c.peaks(&p.scores)
+	numbers(c, &p.firstAccess, &p.lastAccess, &p.longestGap, &p.workedUntil, &p.usualPairAt, &p.wokeAt)
+	numbers(c, &p.usualPairDays, &p.sleptDays, &p.sleepLimit)
+	c.peaks(&p.peaks)
 	for _, w := range p.windows() {
 		c.window(w)
 	}
@@ -185,6 +202,24 @@ func (c *codec) profile(p *profile) {
 		c.flag(&l.empty)
 		c.flag(&l.reported)
 	})
+}
+
+func (c *codec) visit(at **visit) {
+	v := cmp.Or(*at, &visit{})
+	c.actor(&v.actor)
+	numbers(c, &v.key, &v.items, &v.traits)
+	c.flag(&v.lookup)
+	c.flag(&v.flagged)
+	if c.window(&v.rows); len(v.rows.marks) == 0 {
+		c.fail()
+	}
+	*at = v
+}
+
+func (c *codec) peaks(p *peaks) {
+	numbers(c, &p.day)
+	numbers(c, &p.today, &p.usual)
+	list(c, &p.earlier, func(n *int) { numbers(c, n) })
 }
 
 func (c *codec) office(o *office) {

@@ -27,6 +27,7 @@ func randomEvents(n int) (events []misuse.Event) {
 		events = append(events, misuse.Event{Row: uint64(i), Time: at, Subject: r.Uint64N(30), Revealed: r.IntN(8),
 			Actor: misuse.Actor{Dept: "zhujian", Name: name(12), Officer: r.IntN(20) == 0},
 			Item:  exchange.Item(name(3)), Case: exchange.Case(name(40)), Outcome: exchange.Outcome(1 + r.IntN(3)),
+			Role: misuse.CaseRole(r.IntN(4)), Relation: misuse.Relation(r.IntN(60) / 19 * r.IntN(2)), System: name(2),
 			Watched: r.IntN(50) == 0, Withdrawn: r.IntN(10) == 0,
 			Basis: misuse.Basis{ID: name(9), Kind: misuse.BasisKind(r.IntN(4)),
 				Witnesses: [2]string{name(4), name(14)}}})
@@ -61,7 +62,8 @@ func TestSnapshotAfterErasure(t *testing.T) {
 	const subject = 0x1122334455667788
 	g.Observe(misuse.Event{Row: 1, Time: at.Add(-time.Minute), Actor: misuse.Actor{Name: "regular"}})
 	g.Observe(misuse.Event{Row: 2, Time: at, Actor: misuse.Actor{Name: "regular"}, Subject: subject})
-	g.Observe(misuse.Event{Row: 3, Time: at, Actor: misuse.Actor{Name: "only-once"}, Subject: subject})
+	g.Observe(misuse.Event{Row: 3, Time: at, Actor: misuse.Actor{Name: "only-once"}, Subject: subject,
+		Role: misuse.NoCase})
 	before := g.Snapshot()
 	g.Erase(map[uint64]time.Time{2: at, 3: at})
 	for name, trace := range map[string][]byte{"operator": []byte("only-once"),

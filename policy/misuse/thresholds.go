@@ -27,6 +27,8 @@ type Thresholds struct {
 	NewPairCases     int `yaml:"new_pair_cases,omitempty"`
 	DormantDays      int `yaml:"dormant_days,omitempty"`
 	RevealsPerHour   int `yaml:"reveals_per_hour,omitempty"`
+	RereadDays       int `yaml:"reread_days,omitempty"`
+	UnknownCaseScore int `yaml:"unknown_case_score,omitempty"`
 
 	// The hours are China time, from 1 to 24.
 	NightEnds     int `yaml:"night_ends,omitempty"`
@@ -58,6 +60,8 @@ func (t *Thresholds) settings() []setting {
 		{"new_pair_cases", &t.NewPairCases, 3, 1, 1000},
 		{"dormant_days", &t.DormantDays, 60, 7, 1000},
 		{"reveals_per_hour", &t.RevealsPerHour, 10, 2, 1000},
+		{"reread_days", &t.RereadDays, 6, 2, 90},
+		{"unknown_case_score", &t.UnknownCaseScore, 14, 5, 1000},
 		{"night_ends", &t.NightEnds, 6, 1, 24},
 		{"work_starts", &t.WorkStarts, 7, 1, 24},
 		{"work_ends", &t.WorkEnds, 20, 1, 24},

@@ -3,7 +3,7 @@ package misuse
 import "slices"
 
 // A topics holds one window for each topic of a rule. Nearly every case and subject is seen once, so a window of one
-// mark goes into a table of fixed size, 4 MiB, and only the others into the cache.
+// mark goes into a table of fixed size, 5 MiB, and only the others into the cache.
 type topics struct {
 	windows cache[topic, window]
 	singles [][singleWays]single // by the topic's hash; nil until it is needed

@@ -10,7 +10,7 @@ func TestTopicsKeepSingleMarksInFixedMemory(t *testing.T) {
 	list := topics{windows: cache[topic, window]{limit: maxTopics}}
 	add := func(name, row uint64) (marks int) {
 		list.update(topic{actor: 1, key: name}, func(w *window) {
-			w.add(mark{Evidence{Row: row, Time: int64(row)}, row}, time.Hour)
+			w.add(mark{Evidence{Row: row, Time: int64(row)}, row, 1}, time.Hour)
 			marks = len(w.marks)
 		})
 		return marks

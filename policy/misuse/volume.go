@@ -58,9 +58,17 @@ func (s *step) bulkReads() {
 	}
 }
 
+func (s *step) caseTopic() topic { return s.sharedTopic(CaseSubjects, hash(s.groups[0].Name)) }
+
 func (s *step) caseSubjects() {
-	s.cases.update(s.topic(CaseSubjects, hash(s.Case)), func(w *window) {
-		s.count(w, s.Subject, Reason{Rule: CaseSubjects, Threshold: s.limits.SubjectsPerCase, Window: caseWindow})
+	s.cases.update(s.caseTopic(), func(w *window) {
+		s.newCase = len(w.marks) == 0 || dayOf(w.marks[0].Time) == dayOf(s.now)
+		s.lateSubject = !s.newCase && !w.has(s.Subject)
+		r := Reason{Rule: CaseSubjects, Threshold: s.limits.SubjectsPerCase, Window: caseWindow}
+		if s.Role == Party { // the matter's definition limits the parties
+			r.Threshold *= 3
+		}
+		s.countIn(s.groups[0], w, s.Subject, r)
 	})
 }
 

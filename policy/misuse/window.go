@@ -14,7 +14,8 @@ const (
 // A mark is an event in a window, with the key that the window counts.
 type mark struct {
 	Evidence
-	key uint64
+	key   uint64
+	actor uint64
 }
 
 // A window holds the events of a sliding period and counts their distinct keys.
@@ -65,6 +66,11 @@ func (w *window) has(key uint64) bool {
 		return w.counts[key] > 0
 	}
 	return slices.ContainsFunc(w.marks, func(m mark) bool { return m.key == key })
+}
+
+// shared reports whether the window has the events of several actors.
+func (w *window) shared() bool {
+	return slices.ContainsFunc(w.marks, func(m mark) bool { return m.actor != w.marks[0].actor })
 }
 
 func (w *window) dropOldest() {

@@ -18,7 +18,7 @@ func TestWindow(t *testing.T) {
 		listed := map[uint64]bool{}
 		for row := range uint64(rapid.IntRange(1, 200).Draw(t, "events")) {
 			now += rapid.Int64Range(0, 20).Draw(t, "pause")
-			m := mark{Evidence{row, now}, rapid.Uint64Range(0, 25).Draw(t, "key")}
+			m := mark{Evidence{row, now}, rapid.Uint64Range(0, 25).Draw(t, "key"), 1}
 			w.add(m, span*time.Millisecond)
 			list = slices.DeleteFunc(append(list, m), func(m mark) bool { return now-m.Time >= span })
 			switch rapid.IntRange(0, 9).Draw(t, "action") {
