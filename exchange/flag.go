@@ -34,6 +34,23 @@ type Flag struct {
 	Last      time.Time  `json:"last,omitzero"`
 	Truncated bool       `json:"truncated,omitempty"` // the incident has later entries than Entries has room for
 	Mutes     []FlagMute `json:"mutes,omitempty"`     // oldest first
+
+	Group   *FlagGroup  `json:"group,omitempty"` // instead of Operator, if several operators have raised it
+	Batches []FlagBatch `json:"batches,omitempty"`
+}
+
+// A FlagGroup is what the accesses of several operators have in common.
+type FlagGroup struct {
+	Scope     string     `json:"scope"` // "case", "unit", "system" or "department"
+	Name      string     `json:"name"`
+	Operators []Operator `json:"operators"`
+}
+
+// A FlagBatch counts the entries of a flag that name a supervisor who had not signed them.
+type FlagBatch struct {
+	Supervisor Operator  `json:"supervisor"`
+	Entries    int       `json:"entries"`
+	Confirmed  time.Time `json:"confirmed,omitzero"` // zero until the supervisor confirms them
 }
 
 // A FlagReason is the measurement by which a rule fired. The manual page govern/flags gives each rule's unit.

@@ -19,6 +19,11 @@ func ListFlags() Operation[exchange.FlagQuery, FlagPage] {
 	return declare[FlagPage]("/flags", SocketUser, jsonBody[exchange.FlagQuery](maxBody))
 }
 
+// TagSubjects returns the roster's keyed tag of each identifier. It skips blank ones.
+func TagSubjects() Operation[[]string, []string] {
+	return declare[[]string]("/roster/tags", SocketUser, jsonBody[[]string](maxBody))
+}
+
 // ShowFlag returns the flag with an ID. The read is audited.
 func ShowFlag() Operation[string, exchange.Flag] {
 	return declare[exchange.Flag]("/flag", SocketUser, param[string]("id"))

@@ -3611,6 +3611,26 @@ components:
               until: {type: string, format: date-time}
               reason: {type: string}
               liftedBy: {type: string}
+        group:
+          type: object
+          description: What the accesses of several operators have in common; instead of `operator`.
+          additionalProperties: false
+          required: [scope, name, operators]
+          properties:
+            scope: {type: string, examples: [case, unit, system, department]}
+            name: {type: string}
+            operators: {type: array, items: {type: string}}
+        batches:
+          type: array
+          description: The entries that name a supervisor who had not signed them.
+          items:
+            type: object
+            additionalProperties: false
+            required: [supervisor, entries]
+            properties:
+              supervisor: {type: string}
+              entries: {$ref: '#/components/schemas/Count'}
+              confirmed: {type: string, format: date-time, description: 'Absent until the supervisor confirms them.'}
     ReviewPage:
       type: object
       additionalProperties: false

@@ -22,7 +22,7 @@ func (x *outgoing) store(ctx context.Context, r *recordedReply, answer answerRec
 		return none, err
 	}
 	x.cfg.Crash("requester-after-store")
-	x.indexDetail(entry.Author, entry.ID, r.detail)
+	x.indexDetail(entry.Author, entry.ID, r.detail, x.system)
 	hash, err := x.cfg.Ledger.LeafHash(r.index)
 	if err != nil {
 		return none, err

@@ -37,17 +37,17 @@ func (b *Broker) Reopen(author exchange.Dept, entry ledger.ID) {
 		b.cfg.Log.Warn("failed to decrypt a stored detail", "entry", entry.String(), "err", err)
 		return
 	}
-	b.indexDetail(author, entry, d)
+	b.indexDetail(author, entry, d, "")
 }
 
 // indexDetail passes a decrypted detail to the search index and the misuse rules.
-func (b *Broker) indexDetail(author exchange.Dept, entry ledger.ID, d ledger.Body) {
+func (b *Broker) indexDetail(author exchange.Dept, entry ledger.ID, d ledger.Body, system string) {
 	if b.cfg.BodyOpened == nil {
 		return
 	}
 	b.cfg.BodyOpened(author, entry, Detail{Item: d.Item, Views: d.Views, Purpose: d.Purpose, Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,
 		Signed: d.Signed, Subject: d.Subject, Rule: d.Rule, Reasons: d.Reasons, Request: d.Request,
-		Deferred: d.Deferred})
+		Deferred: d.Deferred, System: system})
 }
 
 // ackEvery is how often a node with unacknowledged responses considers a round of acknowledgements.

@@ -102,6 +102,7 @@ type Detail struct {
 	Reasons    []exchange.Reason
 	Request    []byte // the signed request
 	Deferred   int64  // until when it is kept from its subject, in Unix ms
+	System     string // the calling system; known only when the requester receives the response
 }
 
 // Broker conducts exchanges for one department, as requester and as holder. It

@@ -165,7 +165,7 @@ func (s standing) Receive(ctx context.Context, holder exchange.Dept, digest gm.D
 		return got, err
 	}
 	got.Changes = []Change{r.keepDetail(b.party)}
-	got.Stored = func() { b.indexDetail(holder, entry.ID, detail) }
+	got.Stored = func() { b.indexDetail(holder, entry.ID, detail, "") }
 	if got.Denied, got.Reasons = entry.Access.Outcome == exchange.Refused, detail.Reasons; got.Denied {
 		return got, nil
 	}

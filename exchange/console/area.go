@@ -24,7 +24,7 @@ type area struct {
 
 func (c *console) allAreas() []area {
 	return slices.Concat(
-		section("", c.frameArea(), c.todayArea(), c.signaturesArea(), c.approvalsArea()),
+		section("", c.frameArea(), c.todayArea(), c.signaturesArea(), c.approvalsArea(), c.batchesArea()),
 		section("menu.section.use", c.catalogueArea(), c.grantsArea(), c.counterArea(), c.inquiryArea()),
 		section("menu.section.provide", c.itemsArea(), c.rulesArea(), c.recallsArea()),
 		section("menu.section.oversight", c.flagsArea(), c.reviewsArea(), c.complaintsArea(), c.emergenciesArea()),

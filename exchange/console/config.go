@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/exchange/lang"
 )
 
@@ -105,6 +106,8 @@ type Config struct {
 	Approvals   Approvals
 	Rules       Rules
 	Roster      Roster
+	Batches     Batches
+	Staff       *staff.Directory
 	Signatures  Signatures
 	Disclosures Disclosures
 	Counter     Counter

@@ -83,6 +83,10 @@ func (c counter) list() (err error) {
 		Matters []matter.Definition
 		Cases   []casework.Listed
 		Next    string
+		Batches []task
+	}
+	if c.cfg.Batches != nil {
+		v.Batches, _ = c.batchTasks(c.r) // the counter also works while the flags do not
 	}
 	search := visitOf(c.r).session.recall(c.r.Form.Get("q"))
 	if v.Matters, err = c.matters(); err == nil {

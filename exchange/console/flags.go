@@ -154,7 +154,14 @@ func flagTabs(f flagFilter, counts detect.Counts) (tabs []flagTab) {
 
 // aboutOfficer reports whether a flag is about the request's officer, who then cannot handle it.
 func (c *console) aboutOfficer(r *http.Request, f exchange.Flag) bool {
-	return f.Department == c.cfg.Self && strings.EqualFold(f.Officer+string(f.Operator), visitOf(r).officer)
+	named := []string{f.Officer + string(f.Operator)}
+	if f.Group != nil {
+		named = asTexts[string](f.Group.Operators)
+	}
+	for _, b := range f.Batches {
+		named = append(named, string(b.Supervisor))
+	}
+	return f.Department == c.cfg.Self && c.cfg.Staff.Is(visitOf(r).officer, named...)
 }
 
 func (c *console) flagTasks(r *http.Request) ([]task, error) {

@@ -38,6 +38,8 @@ func explainFlag(page frame, f exchange.Flag) flagView {
 		view.Who = page.T("flag.who.officer", dept, f.Officer)
 	case f.Operator != "":
 		view.Who = page.T("flag.who.operator", dept, page.OperatorName(f.Department, f.Operator))
+	case f.Group != nil:
+		view.Who = page.T("flag.who."+f.Group.Scope, dept, f.Group.Name, len(f.Group.Operators))
 	default:
 		view.Who = page.T("flag.who.erased", dept)
 	}

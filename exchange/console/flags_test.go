@@ -17,6 +17,10 @@ func TestEveryFlagReasonIsExplained(t *testing.T) {
 	reasons := []exchange.FlagReason{
 		{Rule: string(misuse.BulkReads), Variant: string(misuse.AboveUsual)},
 		{Rule: string(misuse.BulkReads), Variant: string(misuse.ManyCases)},
+		{Rule: string(misuse.BulkReads), Variant: string(misuse.Together)},
+		{Rule: string(misuse.OwnRecord), Variant: string(misuse.OfRelative)},
+		{Rule: string(misuse.OwnRecord), Variant: string(misuse.OfColleague)},
+		{Rule: string(misuse.Rereads), Variant: string(misuse.AnyBasis)},
 		{Rule: string(misuse.NewBasis), Variant: string(misuse.AfterWithdrawal)},
 		{Rule: string(misuse.OffHours), Variant: string(misuse.Night)},
 	}

@@ -70,7 +70,7 @@ func TestCompare(t *testing.T) {
 	got := compare(activity(40, 40, 1, 1), activity(400, 200, 100, 40), colleagues)
 	want := []measure{{"per_day", "40.0", "10.0", "14.0", true}, {"subjects_per_day", "40.0", "5.0", "6.0", true},
 		{"subjects_per_case", "40.0", "2.0", "1.0", true}, {"no_record", "0%", "0%", "0%", false},
-		{"denied", "0%", "0%", "0%", false}}
+		{"denied", "0%", "0%", "0%", false}, {"no_case", "0%", "0%", "0%", false}}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

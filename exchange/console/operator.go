@@ -28,6 +28,7 @@ type operatorsView struct {
 type operatorRow struct {
 	audit.Activity
 	Address, Rows string
+	Foreign       bool
 }
 
 func operatorFilter(dept exchange.Dept, operator exchange.Operator) filter {
@@ -65,7 +66,8 @@ func (c *console) operators(w http.ResponseWriter, r *http.Request) error {
 	for _, a := range usage.Operators[:min(view.Total, maxOperators)] {
 		f := operatorFilter(a.Department, a.Operator)
 		view.Operators = append(view.Operators,
-			operatorRow{a, f.at("/console/operators"), f.during(days.Start, days.At(days.Count)).address()})
+			operatorRow{a, f.at("/console/operators"), f.during(days.Start, days.At(days.Count)).address(),
+				a.Department != c.cfg.Self})
 	}
 	return c.page(w, r, http.StatusOK, "operators", view)
 }
@@ -138,6 +140,7 @@ func (c *console) operator(w http.ResponseWriter, r *http.Request, dept exchange
 		return a.Operator == operator || a.Unit != view.Unit
 	})
 	view.Colleagues, view.Measures = len(colleagues), compare(self, past, colleagues)
+	view.Measures = slices.DeleteFunc(view.Measures, func(m measure) bool { return view.Foreign && m.Key == "no_case" })
 	view.Hours = c.hourChart(r, c.text(r, "operator.hours", recentDays), self.Hours)
 	week := func(f filter) filter { return f.during(recent.Start, recent.At(recent.Count)) }
 	view.Items = figureGroup{c.text(r, "operator.items", recentDays), ranking(week(own),
@@ -171,6 +174,7 @@ func compare(recent, earlier audit.Activity, colleagues []audit.Activity) (list 
 		{"subjects_per_case", "%.1f", 1, func(a audit.Activity) float64 { return ratio(a.Subjects, a.Cases) }},
 		{"no_record", "%.0f%%", 10, func(a audit.Activity) float64 { return 100 * ratio(a.NoRecord, a.Total()) }},
 		{"denied", "%.0f%%", 10, func(a audit.Activity) float64 { return 100 * ratio(a.Denied, a.Total()) }},
+		{"no_case", "%.0f%%", 10, audit.Activity.NoCasePercent},
 	} {
 		row := measure{Key: m.key}
 		var usual []float64

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -100,8 +101,23 @@ func (c *console) reportTraffic(r *http.Request, days audit.Periods, view *repor
 		{page.T("report.items"), ranking(own, "item", usage.Items, titles.item)},
 		{page.T("report.operators"), operators},
 		{page.T("report.reasons"), ranking(own, "reason", usage.Reasons, explain)},
+		noCaseShares(page, usage.Operators),
 	}
 	return nil
+}
+
+// noCaseShares lists every operator who has read under a case number that no case had, the largest share first.
+func noCaseShares(page frame, operators []audit.Activity) figureGroup {
+	group := figureGroup{Title: page.T("report.no_case")}
+	slices.SortStableFunc(operators,
+		func(a, b audit.Activity) int { return cmp.Compare(b.NoCasePercent(), a.NoCasePercent()) })
+	for _, a := range operators {
+		if a.NoCase > 0 {
+			group.Figures = append(group.Figures, figure{Count: a.NoCase,
+				Label: page.T("report.no_case.share", page.OperatorName("", a.Operator), a.NoCasePercent(), a.Total())})
+		}
+	}
+	return group
 }
 
 // otherEntries counts the entries besides accesses that a reader of the report asks about.

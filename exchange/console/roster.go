@@ -8,6 +8,7 @@ import (
 	"mime/multipart"
 	"net/http"
 	"slices"
+	"strings"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -155,13 +156,16 @@ func (c *console) editPerson(w http.ResponseWriter, r *http.Request) error {
 	b.check(validKey, "roster.error.key")
 	b.check(p.Key.IsZero() || !slices.ContainsFunc(d.Listed,
 		func(o authority.Operator) bool { return o.Key == p.Key && o.ID != p.ID }), "roster.error.key-taken")
+	p.Ties = c.bindTies(b, d.Ties[row.ID], d.Administrators)
 	view := map[string]any{"Person": row, "Fields": b.take()}
 	if unread != nil {
 		return c.formPage(w, r, "roster_form", view, map[string][]string{"revision": {d.Revision}}, unread)
 	}
 	s := signing.Statement{Kind: "operator-edit", Fields: []signing.Field{{Name: "operator", Value: string(p.ID)},
 		{Name: "operator-name", Value: p.Name}, {Name: "operator-roles", Value: termNames(b.frame, d.Roles, p.Roles)},
-		{Name: "operator-unit", Value: string(p.Unit)}, {Name: "operator-key", Value: fingerprint}}}
+		{Name: "operator-unit", Value: string(p.Unit)}, {Name: "operator-key", Value: fingerprint},
+		{Name: "operator-self", Value: p.Self}, {Name: "operator-relatives", Value: strings.Join(p.Relatives, " ")},
+		{Name: "operator-administrator", Value: p.Administrator}}}
 	if r.PostForm.Get("action") == "remove" {
 		p, s.Kind, s.Fields = approval.Person{ID: p.ID}, "operator-removal", s.Fields[:1]
 	}

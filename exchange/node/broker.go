@@ -61,11 +61,12 @@ func (n *Node) openBroker(ctx context.Context) error {
 		Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveExchange, Crash: h.Crash,
 		// The publisher and the query need the broker, so these look them up when called.
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
-			// The flags come first: the query then stops awaiting the detail.
-			n.domains.oversight.Flags.Opened(author, entry, ledger.Body{Item: d.Item, Subject: d.Subject, Case: d.Case,
-				Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,
-				Reasons: d.Reasons, Request: d.Request})
-			n.query.DetailOpened(author, entry, d)
+			noCase := author != h.Config.Department && n.domains.casework.Cases.Unknown(d.Case)
+			n.query.DetailOpened(author, entry, d, noCase, func() {
+				n.domains.oversight.Flags.Opened(author, entry, ledger.Body{Item: d.Item, Subject: d.Subject,
+					Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,
+					Signed: d.Signed, Reasons: d.Reasons, Request: d.Request}, d.System)
+			})
 		},
 		BodyErased: func(author exchange.Dept, entry ledger.ID) { n.query.DetailDeleted(author, entry) },
 		Roster:     func() []authority.Ticket { return n.publisher.Tickets() },

@@ -11,6 +11,7 @@ type domains struct {
 	parts     []assemble.Part
 	core      assemble.Core
 	supply    assemble.Supply
+	casework  assemble.Casework
 	oversight assemble.Oversight
 	citizen   assemble.Citizen
 }
@@ -18,10 +19,6 @@ type domains struct {
 // openDomains wires the domains in the order of their dependencies.
 func (n *Node) openDomains() (err error) {
 	d, base := &n.domains, n.base()
-	d.oversight, err = assemble.NewOversight(base, records.NewDB(n.pair.records(), n.host.ID.Keys), n.admins)
-	if err != nil {
-		return err
-	}
 	if d.core, err = assemble.NewCore(base); err != nil {
 		return err
 	}
@@ -29,14 +26,18 @@ func (n *Node) openDomains() (err error) {
 		return err
 	}
 	privacy := assemble.NewPrivacy(base, d.core)
+	d.casework = assemble.NewCasework(base, d.core, privacy)
+	db := records.NewDB(n.pair.records(), n.host.ID.Keys)
+	if d.oversight, err = assemble.NewOversight(base, db, n.admins, d.casework); err != nil {
+		return err
+	}
 	items, err := assemble.NewItems(base, n.sources, d.oversight, privacy)
 	if err != nil {
 		return err
 	}
-	casework := assemble.NewCasework(base, d.core, privacy)
-	d.citizen = assemble.NewCitizen(base, d.core, d.supply, casework, d.oversight, n.people)
+	d.citizen = assemble.NewCitizen(base, d.core, d.supply, d.casework, d.oversight, n.people)
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
-		d.supply.Part, privacy.Part, items, casework.Part, d.citizen.Part, assemble.NewReadable(base)}
+		d.supply.Part, privacy.Part, items, d.casework.Part, d.citizen.Part, assemble.NewReadable(base)}
 	_, err = host.ReadSystems(n.host.Config) // fail before the records are migrated
 	return err
 }

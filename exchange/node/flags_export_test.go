@@ -32,7 +32,8 @@ func RepeatDetection(t testing.TB, n *Node, first uint64) func() *detect.Detecto
 	disk, err := store.Open(filepath.Join(t.TempDir(), "flags.db"), store.Options{})
 	check(err)
 	t.Cleanup(func() { check(disk.Close()) })
-	cfg, err := assemble.DetectorConfig(n.base(), local.NewDB(host.NewRecords(disk, disk.Update), n.host.ID.Keys))
+	cfg, err := assemble.DetectorConfig(n.base(), local.NewDB(host.NewRecords(disk, disk.Update), n.host.ID.Keys),
+		n.domains.oversight.Staff, n.domains.casework)
 	check(err)
 	cfg.Ledger = fromStart{cfg.Ledger}
 	d, err := detect.New(cfg)
@@ -55,9 +56,9 @@ func RepeatDetection(t testing.TB, n *Node, first uint64) func() *detect.Detecto
 		var processed time.Time
 		for i, told := range entries {
 			if body, ok := bodies[told.Index]; ok {
-				d.Opened(told.Entry.Author, told.Entry.ID, body)
+				d.Opened(told.Entry.Author, told.Entry.ID, body, "")
 				if told.Entry.Author != cfg.Self { // a requester may get a detail twice
-					d.Opened(told.Entry.Author, told.Entry.ID, body)
+					d.Opened(told.Entry.Author, told.Entry.ID, body, "")
 				}
 			}
 			d.Entries(entries[i : i+1])

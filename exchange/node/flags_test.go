@@ -21,11 +21,14 @@ import (
 	"xinqiao/policy/misuse"
 )
 
-// TestFlagsAtBothParties runs the default thresholds on a new cluster.
+// TestFlagsAtBothParties follows plain and evasive misuse on a new cluster.
 func TestFlagsAtBothParties(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	n.Configure = func(c *node.Config) { c.Flags.Disabled = []misuse.Rule{misuse.OffHours} } // tests run at any hour
+	n.Configure = func(c *node.Config) { // tests run at any hour and at any speed
+		c.Flags = misuse.Thresholds{Disabled: []misuse.Rule{misuse.OffHours}, SubjectsPerTenMinutes: 12}
+	}
+	n.enrolAccomplices(t)
 	n.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian, demo.Weijian)
 	n.Ready(t)
 	people, err := demo.People()
@@ -37,16 +40,14 @@ func TestFlagsAtBothParties(t *testing.T) {
 		n.awaitOpenFlags(t, demo.Minzheng, rule, 0)
 	}
 
-	for _, subject := range strangers[40:60] {
-		n.readOnDuty(t, subject, "ZJ-BATCH", "op-0601")
-	}
 	var run []uint64
 	for _, subject := range strangers[:40] {
-		run = append(run, n.readOnDuty(t, subject, "ZJ-SNOOP", ""))
+		run = append(run, n.readOnDuty(t, subject, "ZJ-SNOOP", handler, "op-0601"))
 	}
 	for _, dept := range parties {
 		f := n.awaitFlag(t, dept, run)
-		if f.Rule != string(misuse.BulkReads) || f.Department != demo.Zhujian || f.Operator != handler {
+		if f.Rule != string(misuse.BulkReads) || f.Department != demo.Zhujian || f.Operator != handler ||
+			!slices.Equal(f.Batches, []exchange.FlagBatch{{Supervisor: "op-0601", Entries: 40}}) {
 			t.Errorf("%s: %+v", dept, f)
 		}
 		n.awaitOpenFlags(t, dept, misuse.BulkReads, 1)
@@ -83,6 +84,10 @@ func TestFlagsAtBothParties(t *testing.T) {
 	if f := n.awaitFlag(t, demo.Weijian, nil); f.Operator != "" || f.State != exchange.FlagClosed {
 		t.Errorf("after the erasure: %+v", f)
 	}
+
+	n.spreadReads(t, strangers[40:])
+	n.readOwnFamily(t, strangers[80], strangers[81])
+	n.readDaily(t, strangers[82])
 }
 
 // awaitFlag waits until a node has evaluated its accesses and has exactly one flag, with the given entries.
@@ -113,16 +118,18 @@ func (n *network) awaitOpenFlags(t *testing.T, dept exchange.Dept, rule misuse.R
 
 // readOnDuty registers a statutory duty, reads under it and returns the entry's index.
 func (n *network) readOnDuty(t *testing.T, subject exchange.Subject, number exchange.Case,
-	supervisor exchange.Operator) uint64 {
+	operator, supervisor exchange.Operator) uint64 {
 	t.Helper()
+	covered := form(subject, number, 1).Covered
+	covered.NotAfter = n.Now().Add(72 * time.Hour)
 	duty, err := n.Clients[demo.Zhujian].RegisterDuty(soon(t), client.NewKey(), exchange.DutyForm{
-		Covered:  form(subject, number, 1).Covered,
+		Covered:  covered,
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	q := question(subject, number, duty.ID)
-	q.Supervisor = supervisor
+	q.Operator, q.Supervisor = operator, supervisor
 	return n.ask(t, demo.Zhujian, q).Receipt.Index
 }
 

@@ -23,6 +23,7 @@ func TestOversightRecordKindsHaveRules(t *testing.T) {
 		}
 	}
 	want := []string{store.KindFlag, store.KindFlagCursor, store.KindReview, store.KindReviewNotice,
+		store.KindStaffLink,
 		store.KindStatement, store.KindWatch}
 	slices.Sort(got)
 	if got = slices.Compact(got); !slices.Equal(got, want) {

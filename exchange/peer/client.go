@@ -194,6 +194,12 @@ func (c *Client) Verdict(ctx context.Context, dept exchange.Dept, notice []byte)
 	return err
 }
 
+// Batch tells a holder of a supervisor's confirmation. A release without the route answers NotFound.
+func (c *Client) Batch(ctx context.Context, dept exchange.Dept, notice []byte) error {
+	_, err := c.call(ctx, "peer.Batch", dept, pathBatch, notice)
+	return err
+}
+
 // Emergency asks a party to an emergency access for its summary. Version 0.1.0 lacks the route and answers NotFound.
 func (c *Client) Emergency(ctx context.Context, dept exchange.Dept, request []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Emergency", dept, pathEmergency, request)

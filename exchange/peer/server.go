@@ -93,10 +93,12 @@ type ServerConfig struct {
 	Watches     Watches
 	// Verdict receives what a requester has decided about its accesses to this department.
 	Verdict func(ctx context.Context, from exchange.Dept, notice []byte) error
+	// Batch receives a supervisor's confirmation of accesses to this department.
+	Batch func(ctx context.Context, from exchange.Dept, notice []byte) error
 	// Citizen answers a request of the citizen portal or the public site.
 	Citizen func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
-	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict and Citizen
-	// for each call, or the reason why they are not ready. So a node can replicate the ledger while it starts.
+	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict, Batch and
+	// Citizen for each call, or the reason why they are not ready. So a node can replicate the ledger while it starts.
 	Services func() (*ServerConfig, error)
 	// Standby answers a replication message. Only the department Self may send one.
 	Standby func(ctx context.Context, message []byte) ([]byte, error)
@@ -339,6 +341,8 @@ func (c *ServerConfig) call(ctx context.Context, from exchange.Dept, path string
 		return nil, c.Joint.Receive(ctx, from, body)
 	case path == pathVerdict && c.Verdict != nil:
 		return nil, c.Verdict(ctx, from, body)
+	case path == pathBatch && c.Batch != nil:
+		return nil, c.Batch(ctx, from, body)
 	case path == pathEmergency && c.Emergencies != nil:
 		return c.Emergencies.Emergency(ctx, from, body)
 	case path == pathCitizen && c.Citizen != nil:

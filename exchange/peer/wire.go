@@ -28,6 +28,7 @@ const (
 	pathDetails    = "/peer/v1/details"
 	pathEmergency  = "/peer/v1/emergency"
 	pathVerdict    = "/peer/v1/verdict"
+	pathBatch      = "/peer/v1/batch"
 	pathJoint      = "/peer/v1/joint"
 	pathWatch      = "/peer/v1/watch"
 	pathCitizen    = "/peer/v1/citizen"
@@ -79,7 +80,7 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxWord, maxSmall, 5 * time.Second}, true
 	case pathPiece:
 		return limits{maxSmall, maxPiece, 30 * time.Second}, true
-	case pathJoint, pathVerdict:
+	case pathJoint, pathVerdict, pathBatch:
 		return limits{maxAsk, maxSmall, 20 * time.Second}, true
 	case pathEmergency:
 		return limits{maxSmall, maxReply, 6 * time.Second}, true

@@ -209,6 +209,9 @@ func packRest(d Detail, viewers []exchange.Operator) string {
 	if d.Deferred != 0 {
 		texts = append(texts, "d", strconv.FormatInt(d.Deferred, 10))
 	}
+	if d.NoCase {
+		texts = append(texts, "n")
+	}
 	for _, o := range viewers {
 		texts = append(texts, "l", string(o))
 	}
@@ -243,6 +246,8 @@ func unpackRest(packed string) (d Detail, viewers []exchange.Operator) {
 			d.Reasons = append(d.Reasons, exchange.Reason{Code: exchange.Code(next()), Article: next(), Detail: next()})
 		case "d":
 			d.Deferred, _ = strconv.ParseInt(next(), 10, 64) // packRest wrote it
+		case "n":
+			d.NoCase = true
 		case "l":
 			viewers = append(viewers, exchange.Operator(next()))
 		}

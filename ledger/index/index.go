@@ -36,6 +36,7 @@ type Detail struct {
 	Rule       string // the holder's that decided
 	Reasons    []exchange.Reason
 	Deferred   int64 // until when it is kept from its subject, in Unix ms
+	NoCase     bool  // this department requested it, and had no case with the number
 }
 
 // Limits.

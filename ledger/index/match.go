@@ -148,6 +148,12 @@ func (m Match) Reasons() []exchange.Reason {
 	return d.Reasons
 }
 
+// NoCase returns the NoCase of an open row's detail. It is the same for rows with one Keys.Decision.
+func (m Match) NoCase() bool {
+	d, _ := unpackRest(m.Text(m.Keys().Decision))
+	return d.NoCase
+}
+
 // Views returns the fields and modes that an open row requested.
 func (m Match) Views() []exchange.View {
 	d, _ := unpackRest(m.Text(m.Keys().Decision))

@@ -41,6 +41,7 @@ const (
 	KindFile           = "file"           // when files of licences go
 	KindUpload         = "upload"         // files that systems are sending
 	KindUploaded       = "uploaded"       // and have sent
+	KindStaffLink      = "stafflink"      // which administrators are also operators
 	KindEnd            = "end"            // when licences end
 	KindAskedFor       = "askedfor"       // when one that lapses was last asked for
 	KindViewing        = "viewing"        // who has looked at the ledger, and at what
@@ -88,7 +89,8 @@ func Kinds() []string {
 	return []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthority, KindIdempotency, KindAck, KindSession,
 		KindDenials, KindNotice, KindDue, KindUse, KindInquiry, KindCorrection, KindUnsaid, KindRetained, KindDisposed, KindLicence, KindLicenceName, KindUnsettled, KindHeld, KindNamed, KindTask, KindTaskDue,
 		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing,
-		KindFlag, KindFlagCursor, KindWatch, KindReview, KindReviewNotice, KindStatement, KindAdminLog, KindAdminSpool,
+		KindFlag, KindFlagCursor, KindWatch, KindReview, KindReviewNotice,
+		KindStaffLink, KindStatement, KindAdminLog, KindAdminSpool,
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
 		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,

@@ -220,6 +220,14 @@ sections:
         default: {en: "`10`", zh: "`10`"}
         en: "`bulk-reveals`: one officer's reveals in one hour."
         zh: "`bulk-reveals`：一名管理员一小时内查看完整号码的次数。"
+      - key: flags.reread_days
+        default: {en: "`6`", zh: "`6`"}
+        en: "`rereads`: days within 90 on which one person is read without a new application."
+        zh: "`rereads`：90 天内没有新申请而查询同一人的天数。"
+      - key: flags.unknown_case_score
+        default: {en: "`14`", zh: "`14`"}
+        en: "`unknown-case`: how unlikely a run of look-ups must be, as a natural logarithm; at least 5."
+        zh: "`unknown-case`：一连串查询的异常程度，以自然对数表示，至少为 5。"
       - key: flags.night_ends
         default: {en: "`6`", zh: "`6`"}
         en: "`off-hours`: hour at which the night ends. The four hours are Beijing time, 1 to 24, in ascending order."
@@ -307,6 +315,18 @@ sections:
         default: *none
         en: What this department's console calls the officer. It is never on the ledger, and needs no signed roster.
         zh: 本部门控制台显示的姓名。不记入台账，修改时无需签署名册。
+      - key: operators[].self
+        default: *none
+        en: Tag of the officer's own number, from `xinqiao roster tag`. Reading that subject is flagged.
+        zh: 本人号码的标记，由 `xinqiao roster tag` 生成。查询本人会产生预警。
+      - key: operators[].relatives
+        default: *none
+        en: Tags of the officer's declared relatives. Reading one is flagged.
+        zh: 所申报亲属的标记列表。查询亲属会产生预警。
+      - key: operators[].administrator
+        default: *none
+        en: The same person's ID as an administrator, who then cannot handle this officer's flags or reviews.
+        zh: 同一人兼任的管理员 ID。该管理员不能处理此人的预警和核查。
       - key: operators[].unit
         default: *none
         en: The officer's [unit](../integrate/units.md), 2 to 40 characters.

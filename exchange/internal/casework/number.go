@@ -51,10 +51,13 @@ func (s *Service) cited(number exchange.Case) (list []*record, err error) {
 	return list, err
 }
 
-// Known reports whether a case has the number.
-func (s *Service) Known(number exchange.Case) (bool, error) {
+// Unknown reports whether no case with the number can be found.
+func (s *Service) Unknown(number exchange.Case) bool {
 	ids, err := s.citedIDs(number)
-	return len(ids) > 0, err
+	if err != nil {
+		s.party.Log.Warn("failed to look up a case number; counting it as unknown", "err", err)
+	}
+	return len(ids) == 0
 }
 
 // Role returns what a subject is to the cases with a number, open or closed.

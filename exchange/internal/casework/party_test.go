@@ -65,12 +65,12 @@ func TestEarlierCasesAreIndexedByParty(t *testing.T) {
 	}
 	check(s.cfg.DB.Commit(earlier...))
 	for starts := 0; migrate(start(1)) != nil; starts++ { // each start is cut off after one write
-		if starts > 10 {
+		if starts > 20 {
 			t.Fatal("the migration makes no progress")
 		}
 	}
 
-	s = start(1)
+	s = start(2)
 	wantCases := func(who exchange.Subject, want int) {
 		t.Helper()
 		if list, err := s.OfPerson(t.Context(), who, 10); err != nil || len(list) != want {
@@ -79,6 +79,10 @@ func TestEarlierCasesAreIndexedByParty(t *testing.T) {
 	}
 	wantCases(led.People[0].Subject, 1)
 	wantCases(exchange.Subject{Kind: exchange.Person, ID: "990102199403120010"}, 0)
+	if ids, err := s.citedIDs(led.Number); len(ids) != 2 {
+		t.Errorf("by number: %v, %v; want the case and the referral", ids, err)
+	}
+	check(s.delete(&referral))
 	check(s.delete(&led))
 	if n, err := s.index.Count(); n != 0 || err != nil {
 		t.Errorf("%d index entries outlast the case: %v", n, err)

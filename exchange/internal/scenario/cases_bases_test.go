@@ -75,7 +75,7 @@ func (c counter) dutyAndSensitiveLine(t *testing.T) {
 		t.Error("the sensitive response can still be read, or the main line has ended too")
 	}
 
-	must(c.CloseCase(t.Context(), got.ID, handler))(t)
+	c.closeWithStrangers(t, got)
 	if _, err := c.Answer(t.Context(), needOf(t, got, "applicant",
 		"household").Exchange); !exchange.Is(err, exchange.Denied) {
 		t.Errorf("the response on the duty, after closing: %v", err)

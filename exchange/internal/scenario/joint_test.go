@@ -166,6 +166,7 @@ func (c counter) fourDepartments(t *testing.T) {
 	if b.at(t, demo.Gongan) != "" || b.at(t, demo.Renshe) != "" {
 		t.Error("a department's case is open after the lead has closed")
 	}
+	wantClosed(t, "a referred department", c.onDuty(t, demo.Renshe, demo.Husband(), b.number)())
 	_, body := c.Call(t, demo.Weijian, http.MethodGet, "/api/v1/cases/"+b.id, "", nil)
 	checkSchema(t, "CaseReport", body)
 	for i, l := range closed.History[1:] {

@@ -31,7 +31,7 @@ func (w world) enrolClerks() {
 		site, entries := w.Site(dept), "\noperators:\n"
 		for _, c := range [][2]string{{firstClerk, "case_handler, name: 王敏"}, {secondClerk, "case_handler, name: 赵磊"},
 			{chiefClerk, "supervisor"}, {townClerk, "case_handler, unit: east-town"},
-			{townWitness, "reviewer, unit: east-town"}} {
+			{townWitness, "reviewer, unit: east-town"}, {"counter-batch", "case_handler"}} {
 			keys := must(keyring.CreateWithCost(w.clerkKey(dept, c[0]), []byte(c[0]), gm.Emmansun(),
 				keyring.Cost{Time: 1, MemoryKiB: 8 << 10, Threads: 1}))
 			must(0, os.WriteFile(w.clerkKey(dept, c[0])+".pem", gm.MarshalPublicPEM(keys.SignPublic()), 0o600))

@@ -15,7 +15,8 @@ import (
 func roleMatrix(entry string) map[string][]string {
 	return map[string][]string{
 		"audit security owner system": {"GET /", "GET /signatures/ID", "POST /signatures/ID/cancel",
-			"GET /catalogue", "GET /catalogue/ID/ID/ID", "GET /grants", "GET /grants/ID", "GET /members"},
+			"GET /catalogue", "GET /catalogue/ID/ID/ID", "GET /grants", "GET /grants/ID", "GET /members",
+			"GET /batches/ID", "POST /batches/ID"},
 		"audit": {"GET /ledger", "POST /ledger", "GET /ledger/csv", "POST /ledger/evidence", "GET /person",
 			"GET /operators", "GET /adminlog", "POST /ledger/review?case=ID",
 			"GET /report", "GET /sample", "GET " + entry, "GET " + entry + "/evidence", "POST " + entry + "/reveal",

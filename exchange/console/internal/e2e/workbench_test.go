@@ -41,6 +41,8 @@ func TestWorkbench(t *testing.T) {
 	w.job("counter steps", counterSteps)
 	w.job("counter inquiry", counterInquiry)
 	w.job("counter key", counterKey)
+	w.job("batch", confirmBatch)
+	w.job("ties", declareTies)
 	w.job("apply", applyAndWithdraw)
 	w.job("rules", editRules)
 	w.job("roster", editRoster)

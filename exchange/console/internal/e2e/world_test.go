@@ -74,7 +74,8 @@ func strangers(t *testing.T, n int) []exchange.Subject {
 }
 
 // lookUp has a housing operator register a statutory duty and read a marriage record under it.
-func (w world) lookUp(by exchange.Operator, subject exchange.Subject, number exchange.Case) exchange.Answer {
+func (w world) lookUp(by exchange.Operator, subject exchange.Subject, number exchange.Case,
+	edits ...func(*exchange.Question)) exchange.Answer {
 	w.t.Helper()
 	view := exchange.View{Field: "marital_status", Mode: exchange.Value}
 	housing := w.Clients[demo.Zhujian]
@@ -86,15 +87,20 @@ func (w world) lookUp(by exchange.Operator, subject exchange.Subject, number exc
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	return w.ask(by, subject, number, duty.ID)
+	return w.ask(by, subject, number, duty.ID, edits...)
 }
 
 // ask reads a marriage record under a legal basis. Without one, the request is denied.
-func (w world) ask(by exchange.Operator, subject exchange.Subject, number exchange.Case, basis string) exchange.Answer {
+func (w world) ask(by exchange.Operator, subject exchange.Subject, number exchange.Case, basis string,
+	edits ...func(*exchange.Question)) exchange.Answer {
 	w.t.Helper()
-	answer, err := w.Clients[demo.Zhujian].Ask(w.t.Context(), rand.Text(), exchange.Question{Holder: demo.Minzheng,
+	q := exchange.Question{Holder: demo.Minzheng,
 		Item: demo.MarriageRecord, Subject: subject, Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: number,
-		Operator: by, Authority: basis, Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}})
+		Operator: by, Authority: basis, Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}}
+	for _, edit := range edits {
+		edit(&q)
+	}
+	answer, err := w.Clients[demo.Zhujian].Ask(w.t.Context(), rand.Text(), q)
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -26,14 +26,20 @@ type Activity struct {
 	Unit       exchange.Unit // at their latest request
 	Counts
 	Subjects, Cases int        // distinct
+	NoCase          int        // under a number that no case had; known only for this department
 	Days            int        // with at least one access
 	Hours           [24]Counts // by the hour in China
+}
+
+// NoCasePercent returns the share of NoCase.
+func (a Activity) NoCasePercent() float64 {
+	return 100 * float64(a.NoCase) / float64(max(a.Total(), 1))
 }
 
 // Tally counts accesses.
 func Tally(rows iter.Seq[index.Match]) Usage {
 	t := tally{staff: map[exchange.Dept]staff{}, items: map[index.Key]*counter[exchange.Item]{},
-		denials: map[index.Key]*counter[[]exchange.Reason]{}}
+		denials: map[index.Key]*counter[[]exchange.Reason]{}, noCase: map[index.Key]bool{}}
 	_, t.offset = time.Time{}.In(exchange.Zone()).Zone()
 	for row := range rows {
 		t.add(row)
@@ -48,7 +54,8 @@ type tally struct {
 	staff   map[exchange.Dept]staff
 	items   map[index.Key]*counter[exchange.Item]
 	denials map[index.Key]*counter[[]exchange.Reason]
-	largest index.Key // of subjects and cases
+	noCase  map[index.Key]bool // by decision
+	largest index.Key          // of subjects and cases
 }
 
 type counter[T any] struct {
@@ -120,6 +127,14 @@ func (t *tally) credit(row index.Match, g *group, who index.Key, k *index.Keys) 
 	}
 	hour := (row.Time().Unix() + int64(t.offset)) / 3600
 	w.Counts.add(row.Outcome())
+	noCase, known := t.noCase[k.Decision]
+	if !known {
+		noCase = row.NoCase()
+		t.noCase[k.Decision] = noCase
+	}
+	if noCase {
+		w.NoCase++
+	}
 	w.Hours[hour%24].add(row.Outcome())
 	w.subjects, w.cases = appendNew(w.subjects, k.Subject), appendNew(w.cases, k.Case)
 	if day := hour / 24; day != w.lastDay {

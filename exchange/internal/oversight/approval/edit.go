@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
@@ -41,6 +42,9 @@ type RosterDraft struct {
 	Revision  string                       // changes with the configured operators
 	Propose   func(Person) (Change, error) // a person without roles is removed
 	Reinstate func(exchange.Operator) (Change, error)
+
+	Ties           map[exchange.Operator]staff.Ties
+	Administrators []string
 }
 
 // A Person is an operator in all their roles.
@@ -50,6 +54,7 @@ type Person struct {
 	Roles []exchange.Role
 	Unit  exchange.Unit
 	Key   gm.PublicKey
+	staff.Ties
 }
 
 // A Replay is what a change would have made of the latest decisions.

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
 	"xinqiao/policy/calendar"
@@ -29,6 +30,8 @@ const (
 	evaluateEvery = time.Second
 	cursorEvery   = time.Minute
 	sweepEvery    = time.Hour
+	deliverEvery  = time.Minute
+	firstDelivery = 3 * time.Second // how long a supervisor waits for the holders
 )
 
 // Config is what a Detector needs. Every field is required.
@@ -43,6 +46,15 @@ type Config struct {
 	Ledger     Ledger
 	// Viewed returns who made one of this department's audited reads, and for what.
 	Viewed func(entry ledger.ID, public exchange.Viewing) (exchange.Viewing, error)
+	Staff  *staff.Directory
+	// Role returns what a subject is to this department's cases with a number.
+	Role func(exchange.Case, exchange.Subject) (misuse.CaseRole, error)
+	// Detail returns the detail of the access at a ledger index.
+	Detail func(index uint64) (ledger.Body, error)
+	// SupervisorKey returns the key of a serving supervisor, in hexadecimal.
+	SupervisorKey func(context.Context, exchange.Operator) (string, error)
+	// Send carries a confirmation to a holder.
+	Send func(context.Context, exchange.Dept, []byte) error
 	// Record records an audited read on the ledger.
 	Record   func(context.Context, exchange.Viewing) error
 	Calendar func(context.Context) (calendar.Calendar, error)
@@ -141,10 +153,13 @@ func load[T any](log *slog.Logger, table records.Table[T], take func(key []byte,
 
 // Run evaluates new accesses and deletes expired records until ctx ends.
 func (d *Detector) Run(ctx context.Context) {
-	var sweeper sync.WaitGroup
-	sweeper.Go(func() { jobs.Every(ctx, d.cfg.Log, sweepEvery, "failed to delete expired flags", d.Sweep) })
+	var upkeep sync.WaitGroup
+	upkeep.Go(func() { jobs.Every(ctx, d.cfg.Log, sweepEvery, "failed to delete expired flags", d.Sweep) })
+	upkeep.Go(func() {
+		jobs.Every(ctx, d.cfg.Log, deliverEvery, "failed to tell a holder of a confirmed batch", d.deliverConfirmations)
+	})
 	jobs.Every(ctx, d.cfg.Log, evaluateEvery, "failed to update the flags", d.Process)
-	sweeper.Wait()
+	upkeep.Wait()
 }
 
 // Process evaluates the inbox and stores what changed. After an error, the next call tries again.

@@ -85,11 +85,15 @@ func newSite(t *testing.T) *site {
 	s.disk = &disk{Store: opened}
 	s.cfg = Config{Self: "zhujian", Population: exchange.Real, Engine: engine, DB: records.NewDB(s.disk, keys),
 		Ledger: s, Clock: func() time.Time { return s.now }, Log: slog.New(slog.DiscardHandler),
-		Record:    func(_ context.Context, v exchange.Viewing) error { s.reads = append(s.reads, v); return nil },
-		Calendar:  func(context.Context) (calendar.Calendar, error) { return calendar.Shipped(), nil },
-		KeptUntil: func(_ context.Context, at time.Time) (time.Time, error) { return at.AddDate(0, 6, 0), nil },
-		Ready:     func() error { return nil },
-		CatchUp:   func(context.Context) error { return nil },
+		Record:        func(_ context.Context, v exchange.Viewing) error { s.reads = append(s.reads, v); return nil },
+		Calendar:      func(context.Context) (calendar.Calendar, error) { return calendar.Shipped(), nil },
+		KeptUntil:     func(_ context.Context, at time.Time) (time.Time, error) { return at.AddDate(0, 6, 0), nil },
+		Role:          func(exchange.Case, exchange.Subject) (misuse.CaseRole, error) { return misuse.NoCase, nil },
+		Detail:        func(index uint64) (ledger.Body, error) { return s.bodies[index], nil },
+		Send:          func(context.Context, exchange.Dept, []byte) error { return nil },
+		SupervisorKey: func(context.Context, exchange.Operator) (string, error) { return "key", nil },
+		Ready:         func() error { return nil },
+		CatchUp:       func(context.Context) error { return nil },
 	}
 	return s
 }
@@ -128,7 +132,9 @@ func (s *site) deliver(told ledger.Told) {
 
 func (s *site) open(told ledger.Told) {
 	if body, ok := s.bodies[told.Index]; ok {
-		s.Opened(told.Entry.Author, told.Entry.ID, body)
+		s.cfg.Index.Open(told.Entry.Author, told.Entry.ID.String(),
+			index.Detail{Operator: body.Operator, Supervisor: body.Supervisor, Signed: body.Signed})
+		s.Opened(told.Entry.Author, told.Entry.ID, body, "")
 	}
 }
 
@@ -215,14 +221,20 @@ func TestDetailsArriveInAnyOrder(t *testing.T) {
 	}
 }
 
+// apart gives an access another operator, who has a case of their own.
+func apart(name string) func(*ledger.Body) {
+	return func(b *ledger.Body) { b.Operator, b.Case = exchange.Operator(name), exchange.Case(name) }
+}
+
 func TestRestarts(t *testing.T) {
 	s := newSite(t)
 	for range maxInbox + 10 {
-		s.access(ledger.Committed, func(b *ledger.Body) { b.Operator = "op-old" })
+		s.access(ledger.Committed, apart("op-old"))
 	}
 	s.start().wants() // an upgrade
 	s.start().wants()
 
+	s.now = s.now.Add(time.Hour)
 	s.read(15)
 	before := s.wants("open bulk-reads 15")
 	if diff := cmp.Diff(before, s.start().wants("open bulk-reads 15")); diff != "" {
@@ -232,14 +244,14 @@ func TestRestarts(t *testing.T) {
 	s.start().wants("open bulk-reads 16")
 
 	s.now = s.now.Add(3 * time.Hour)
-	s.read(3, func(b *ledger.Body) { b.Operator = "op-2" })
+	s.read(3, apart("op-2"))
 	for range 2 {
 		s.now = s.now.Add(cursorEvery)
 		s.ok(s.Process(t.Context()))
 	}
 	s.cfg.Thresholds.SubjectsPerCase = 2
 	s.start().wants("open bulk-reads 16")
-	s.read(1, func(b *ledger.Body) { b.Operator = "op-2" })
+	s.read(1, apart("op-2"))
 	s.wants("open case-subjects 4", "open bulk-reads 16")
 
 	for _, d := range s.cfg.DB.Declarations() {
@@ -393,7 +405,7 @@ func TestWatchList(t *testing.T) {
 func TestQueries(t *testing.T) {
 	s, ctx := newSite(t).start(), t.Context()
 	for i := range 5 {
-		s.read(9+i, func(b *ledger.Body) { b.Operator = exchange.Operator(fmt.Sprint("op-", i)) })
+		s.read(9+i, apart(fmt.Sprint("op-", i)))
 	}
 	var operators []exchange.Operator
 	for q := (exchange.FlagQuery{Rule: "case-subjects", Page: exchange.Page{Limit: 2}}); ; {
@@ -480,7 +492,7 @@ func TestWhatTheRulesAreTold(t *testing.T) {
 	}
 	for code, want := range map[exchange.Code][2]bool{exchange.DenyField: {true, false},
 		exchange.DenySupervisor: {false, false}, exchange.DenyWithdrawn: {true, true}} {
-		e := s.accessEvent(exchange.LedgerRow{}, &ledger.Body{Supervisor: "b",
+		e, _ := s.accessEvent(exchange.LedgerRow{}, &ledger.Body{Supervisor: "b", Signed: []exchange.Operator{"b"},
 			Reasons: []exchange.Reason{{Code: code}}})
 		if got := [2]bool{e.Approved, e.Withdrawn}; got != want {
 			t.Errorf("%s: approved and withdrawn are %v, want %v", code, got, want)

@@ -2,6 +2,7 @@ package detect
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"time"
 
@@ -20,6 +21,10 @@ type flag struct {
 	Mutes           []mute        `cbor:"6,keyasint"`
 	Review          string        `cbor:"7,keyasint"`
 	Closed          bool          `cbor:"8,keyasint"`
+	// Case is the number of a group's case as it was typed, and Operators are those of a group's rows.
+	Case      exchange.Case       `cbor:"9,keyasint,omitempty"`
+	Operators []exchange.Operator `cbor:"10,keyasint,omitempty"`
+	Batches   []batch             `cbor:"11,keyasint,omitempty"`
 }
 
 type mute struct {
@@ -49,6 +54,23 @@ func (f *flag) state(now time.Time) exchange.FlagState {
 	return exchange.FlagOpen
 }
 
+// active reports whether the flag is open or muted.
+func (f *flag) active() bool { return f.Review == "" && !f.Closed && len(f.Rows) > 0 }
+
+// people returns the IDs of everybody whom the flag names.
+func (f *flag) people() (ids []string) {
+	if f.Actor.Scope == "" {
+		ids = append(ids, f.Actor.Name)
+	}
+	for _, o := range f.Operators {
+		ids = append(ids, string(o))
+	}
+	for _, b := range f.Batches {
+		ids = append(ids, string(b.Supervisor))
+	}
+	return ids
+}
+
 // updated returns when the flag last changed. A mute that expires is a change.
 func (f *flag) updated(now time.Time) time.Time {
 	if f.state(now) == exchange.FlagOpen {
@@ -63,10 +85,21 @@ func (f *flag) public(now time.Time) exchange.Flag {
 	out := exchange.Flag{ID: f.ID.String(), Rule: string(f.Reasons[0].Rule), State: f.state(now),
 		Department: f.Actor.Dept, Unit: f.Unit, Entries: make([]uint64, len(f.Rows)), Raised: fromMillis(f.Raised),
 		Updated: f.updated(now), Review: f.Review, Truncated: f.Unlisted.Row != 0}
-	if f.Actor.Officer {
+	switch {
+	case f.Actor.Officer:
 		out.Officer = f.Actor.Name
-	} else {
+	case f.Actor.Scope == "":
 		out.Operator = exchange.Operator(f.Actor.Name)
+	case f.Actor.Name != "":
+		out.Group = &exchange.FlagGroup{Scope: string(f.Actor.Scope), Name: cmp.Or(string(f.Case), f.Actor.Name),
+			Operators: append([]exchange.Operator{}, f.Operators...)}
+	}
+	for _, b := range f.Batches {
+		shown := exchange.FlagBatch{Supervisor: b.Supervisor, Entries: len(b.Rows)}
+		if b.Confirmed != 0 {
+			shown.Confirmed = fromMillis(b.Confirmed)
+		}
+		out.Batches = append(out.Batches, shown)
 	}
 	for i, row := range f.Rows {
 		out.Entries[i] = row.Row
@@ -86,7 +119,7 @@ func (f *flag) public(now time.Time) exchange.Flag {
 }
 
 // record adds a finding to the flag of its incident, or raises one. The caller holds mu.
-func (d *Detector) record(finding misuse.Finding, unit exchange.Unit) error {
+func (d *Detector) record(finding misuse.Finding, e misuse.Event) error {
 	now := d.cfg.Clock()
 	f := d.flagFor(finding, now)
 	if f == nil {
@@ -94,14 +127,28 @@ func (d *Detector) record(finding misuse.Finding, unit exchange.Unit) error {
 		if err != nil {
 			return err
 		}
-		f = &flag{ID: id, Incident: misuse.Incident{Actor: finding.Actor}, Unit: unit, Raised: now.UnixMilli()}
+		f = &flag{ID: id, Incident: misuse.Incident{Actor: finding.Actor}, Raised: now.UnixMilli()}
+		if f.Actor == e.Actor {
+			f.Unit = e.Unit
+		} else if f.Actor.Scope == misuse.CaseScope {
+			f.Case = e.Case
+		}
 		d.insert(f)
 		d.cfg.Log.Info("flag raised", "flag", id.String(), "rule", string(finding.Rule))
 	}
+	fresh := slices.DeleteFunc(slices.Clone(finding.Evidence), func(e misuse.Evidence) bool { return f.Has(e.Row) })
 	if f.Add(finding) {
 		f.Updated, d.unsaved[f] = now.UnixMilli(), true
 	}
+	d.notePeople(f, fresh)
 	return nil
+}
+
+func (d *Detector) notePeople(f *flag, rows []misuse.Evidence) {
+	for _, e := range rows {
+		row, _ := d.cfg.Index.Row(e.Row)
+		f.notePeople(row)
+	}
 }
 
 // flagFor returns the flag that a finding belongs to, or nil. A flag in review takes nothing more, so that the verdict
@@ -111,7 +158,7 @@ func (d *Detector) flagFor(finding misuse.Finding, now time.Time) *flag {
 	var muted, related *flag
 	for _, f := range d.byActor[finding.Actor] {
 		switch state := f.state(now); {
-		case state != exchange.FlagOpen && state != exchange.FlagMuted:
+		case !f.active():
 		case f.HasRule(finding.Rule) && f.Has(latest):
 			return f
 		case state == exchange.FlagMuted && f.HasRule(finding.Rule):

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"xinqiao/exchange"
@@ -27,7 +26,7 @@ func (d *Detector) Mute(_ context.Context, officer, id, reason string, until tim
 	return d.change(op, id, func(f *flag, now time.Time) error {
 		reason, err := cleanText(op, "/reason", reason)
 		switch {
-		case f.Actor.Dept == d.cfg.Self && strings.EqualFold(f.Actor.Name, officer):
+		case f.Actor.Dept == d.cfg.Self && d.cfg.Staff.Is(officer, f.people()...):
 			return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Op: op,
 				Msg: "the flag is about you", Hint: "ask another officer to handle it"}
 		case f.state(now) != exchange.FlagOpen:
@@ -67,7 +66,7 @@ func (d *Detector) SetReview(_ context.Context, id, reviewID string, closed bool
 		case f.Review != "" && f.Review != reviewID:
 			return conflict(op, f, now)
 		}
-		f.Review, f.Closed = reviewID, f.Closed || closed
+		f.Review, f.Closed = reviewID, closed || f.Closed && f.Review != "" // a review reopens a confirmed batch
 		return nil
 	})
 }
@@ -95,18 +94,20 @@ func (d *Detector) change(op, id string, edit func(f *flag, now time.Time) error
 		return fmt.Errorf("store flag %s: %w", id, err)
 	}
 	if f.Review != edited.Review {
-		d.forgetReviewed(f)
+		d.forgetHandled(&edited)
 	}
 	*f = edited
 	return nil
 }
 
-// forgetReviewed stops the rows of flags from counting as evidence. The caller holds mu.
-func (d *Detector) forgetReviewed(flags ...*flag) {
+// forgetHandled stops the reviewed and the confirmed rows of flags from counting as evidence. The caller holds mu.
+func (d *Detector) forgetHandled(flags ...*flag) {
 	rows := map[uint64]bool{}
 	for _, f := range flags {
 		for _, row := range f.Rows {
-			rows[row.Row] = true
+			if f.Review != "" || f.confirmed(row.Row) {
+				rows[row.Row] = true
+			}
 		}
 	}
 	if len(rows) > 0 {

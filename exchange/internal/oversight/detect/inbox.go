@@ -22,8 +22,8 @@ const (
 	maxInbox = 8192
 	// maxEarly bounds the details that wait for their entry. The oldest are dropped; the entry brings them again.
 	maxEarly = 4096
-	// basisHistory is how far back a replay decodes legal bases, which is most of an event's cost.
-	basisHistory = 60 * 24 * time.Hour
+	// basisHistory is how far back a replay decodes legal bases and cases, which is most of an event's cost.
+	basisHistory = 90 * 24 * time.Hour
 )
 
 // An arrival is the detail of an access or, if it has none, an audited read by this department.
@@ -31,6 +31,7 @@ type arrival struct {
 	author exchange.Dept
 	entry  ledger.ID
 	detail *ledger.Body
+	system string
 }
 
 type inbox struct {
@@ -47,11 +48,11 @@ func (in *inbox) length() int {
 }
 
 // Opened takes the detail of an access. It may come before or after its entry, and more than once. Opened only
-// queues it, so an exchange may call it.
-func (d *Detector) Opened(author exchange.Dept, entry ledger.ID, detail ledger.Body) {
+// queues it, so an exchange may call it. system is the calling system, if this node knows it.
+func (d *Detector) Opened(author exchange.Dept, entry ledger.ID, detail ledger.Body, system string) {
 	d.inbox.mu.Lock()
 	defer d.inbox.mu.Unlock()
-	d.inbox.arrivals = append(d.inbox.arrivals, arrival{author, entry, &detail})
+	d.inbox.arrivals = append(d.inbox.arrivals, arrival{author, entry, &detail, system})
 }
 
 // Entries is a ledger subscriber. Call it after the search index has the batch and its details.
@@ -91,11 +92,6 @@ func (d *Detector) enqueue(batch []ledger.Told) int {
 	return len(in.arrivals)
 }
 
-type pendingEvent struct {
-	misuse.Event
-	unit exchange.Unit
-}
-
 // evaluate applies the rules to the arrivals whose entries are known, in ledger order. The caller holds mu.
 func (d *Detector) evaluate() error {
 	in := &d.inbox
@@ -105,9 +101,11 @@ func (d *Detector) evaluate() error {
 	in.mu.Unlock()
 	d.applyErasures()
 
-	var events []pendingEvent
+	var events []misuse.Event
 	var early []arrival
 	var failure error
+	// Of two arrivals of one detail, the one that names its system counts.
+	slices.SortStableFunc(arrivals, func(a, b arrival) int { return cmp.Compare(b.system, a.system) })
 	for _, a := range arrivals {
 		row, known := d.cfg.Index.LookupHeader(a.author, a.entry.String())
 		switch {
@@ -119,18 +117,23 @@ func (d *Detector) evaluate() error {
 			if failure = cmp.Or(failure, err); exchange.Is(err, exchange.Unavailable) {
 				early = append(early, a)
 			} else if err == nil && v.Sight == exchange.ByOfficer && v.For["reveal"] != "" && d.seen.add(row.Index) {
-				events = append(events, pendingEvent{Event: misuse.Event{Row: row.Index, Time: row.Time,
-					Actor: misuse.Actor{Dept: d.cfg.Self, Name: v.By, Officer: true}, Revealed: row.Viewing.Entries}})
+				events = append(events, misuse.Event{Row: row.Index, Time: row.Time,
+					Actor: misuse.Actor{Dept: d.cfg.Self, Name: v.By, Officer: true}, Revealed: row.Viewing.Entries})
 			}
-		case a.detail.Operator != "" && d.seen.add(row.Index): // a request that could not be read names nobody
-			events = append(events, pendingEvent{d.accessEvent(row, a.detail), a.detail.Unit})
+		case a.detail.Operator != "" && !d.seen.has(row.Index): // a request that could not be read names nobody
+			e, err := d.accessEvent(row, a.detail)
+			if failure = cmp.Or(failure, err); exchange.Is(err, exchange.Unavailable) {
+				early = append(early, a)
+			} else if e.System = a.system; d.seen.add(row.Index) {
+				events = append(events, e)
+			}
 		}
 	}
 	in.mu.Lock()
 	in.arrivals = append(early[max(0, len(early)-maxEarly):], in.arrivals...)
 	in.mu.Unlock()
 
-	slices.SortFunc(events, func(a, b pendingEvent) int { return cmp.Compare(a.Row, b.Row) })
+	slices.SortFunc(events, func(a, b misuse.Event) int { return cmp.Compare(a.Row, b.Row) })
 	for _, e := range events {
 		failure = errors.Join(failure, d.observe(e))
 	}
@@ -140,30 +143,38 @@ func (d *Detector) evaluate() error {
 	return nil
 }
 
-func (d *Detector) observe(e pendingEvent) error {
+func (d *Detector) observe(e misuse.Event) error {
 	d.cursor.evaluated = max(d.cursor.evaluated, e.Row+1)
-	e.Reviewed = slices.ContainsFunc(d.byActor[e.Actor], func(f *flag) bool { return f.Review != "" && f.Has(e.Row) })
+	groups := e.Groups()
+	for _, actor := range append(groups[:], e.Actor) {
+		for _, f := range d.byActor[actor] {
+			e.Reviewed, e.Approved = e.Reviewed || f.Review != "" && f.Has(e.Row), e.Approved || f.confirmed(e.Row)
+		}
+	}
 	if e.Row < d.cursor.atStart {
-		d.engine.Learn(e.Event)
+		d.engine.Learn(e)
 		return nil
 	}
-	for _, finding := range d.engine.Observe(e.Event) {
-		if err := d.record(finding, e.unit); err != nil {
+	for _, finding := range d.engine.Observe(e) {
+		if err := d.record(finding, e); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (d *Detector) accessEvent(row exchange.LedgerRow, detail *ledger.Body) misuse.Event {
+func (d *Detector) accessEvent(row exchange.LedgerRow, detail *ledger.Body) (e misuse.Event, err error) {
 	tag := d.tag(detail.Subject.Key())
-	e := misuse.Event{Row: row.Index, Time: row.Time,
+	e = misuse.Event{Row: row.Index, Time: row.Time,
 		Actor:   misuse.Actor{Dept: row.Requester, Name: string(detail.Operator)},
 		Subject: binary.BigEndian.Uint64(tag[:]), Organisation: detail.Subject.Kind != exchange.Person,
 		Holder: row.Holder, Item: detail.Item, Case: detail.Case, Outcome: row.Outcome,
-		Approved: detail.Supervisor != "", Basis: misuse.Basis{ID: detail.Authority}}
+		Unit: detail.Unit, Basis: misuse.Basis{ID: detail.Authority}}
 	if row.Index >= d.cursor.atStart || d.cfg.Clock().Sub(row.Time) < basisHistory {
-		e.Basis = basisOf(detail)
+		if e.Basis = basisOf(detail); row.Requester == d.cfg.Self {
+			e.Relation = d.cfg.Staff.Relation(detail.Operator, detail.Subject)
+			e.Role, err = d.cfg.Role(detail.Case, detail.Subject)
+		}
 	}
 	if w, listed := d.watched[tag]; listed {
 		e.Watched = row.Index >= w.From && row.Time.Before(w.expires())
@@ -171,15 +182,9 @@ func (d *Detector) accessEvent(row exchange.LedgerRow, detail *ledger.Body) misu
 	if row.Emergency != "" {
 		e.Basis.Kind = misuse.DeclaredEmergency
 	}
-	for _, r := range detail.Reasons {
-		switch r.Code {
-		case exchange.DenyWithdrawn:
-			e.Withdrawn = true
-		case exchange.DenySupervisor, exchange.DenyRoster, exchange.DenyUnsigned, exchange.DenyBadMessage:
-			e.Approved = false
-		}
-	}
-	return e
+	_, e.Approved = supervision(detail.Supervisor, detail.Signed, detail.Reasons)
+	e.Withdrawn = slices.Contains(policy.Codes(detail.Reasons), exchange.DenyWithdrawn)
+	return e, err
 }
 
 // basisOf reads the legal basis that the request presented. One that cannot be read counts as self-registered.
@@ -222,9 +227,14 @@ func (d *Detector) applyErasures() {
 			continue
 		}
 		f.Updated, d.unsaved[f] = d.cfg.Clock().UnixMilli(), true
-		if len(f.Rows) == 0 {
+		for i := range f.Batches { // a signed confirmation names operators and items
+			b := &f.Batches[i]
+			b.Rows, b.Signed = slices.DeleteFunc(b.Rows, func(row uint64) bool { return erased[row] }), nil
+		}
+		f.Operators, f.Batches = nil, slices.DeleteFunc(f.Batches, func(b batch) bool { return len(b.Rows) == 0 })
+		if d.notePeople(f, f.Rows); len(f.Rows) == 0 {
 			d.unlink(actor, f)
-			f.Unit, f.Mutes = "", nil // a mute's reason may name the operator or the case
+			f.Unit, f.Case, f.Mutes = "", "", nil // a mute's reason may name the operator or the case
 		}
 	}
 }

@@ -136,7 +136,7 @@ func (f *flag) matches(q exchange.FlagQuery, now time.Time) bool {
 	return (q.Severity == "" || q.Severity == severity.String()) && (q.State == "" || f.state(now) == q.State) &&
 		(q.Rule == "" || f.HasRule(misuse.Rule(q.Rule))) &&
 		(q.Department == "" || f.Actor.Dept == q.Department) &&
-		(q.Operator == "" || f.Actor.Name == string(q.Operator)) &&
+		(q.Operator == "" || slices.Contains(f.people(), string(q.Operator))) &&
 		!f.updated(now).Before(q.Since) && !raised.Before(q.From) && (q.To.IsZero() || raised.Before(q.To))
 }
 

@@ -5,7 +5,6 @@ import (
 	"encoding/gob"
 	"errors"
 	"fmt"
-	"slices"
 )
 
 type snapshot struct {
@@ -38,8 +37,7 @@ func (d *Detector) Restore(state []byte) error {
 		return err
 	}
 	d.seen = s.Seen
-	// A review may have begun after the snapshot.
-	d.forgetReviewed(slices.DeleteFunc(slices.Clone(d.flags), func(f *flag) bool { return f.Review == "" })...)
+	d.forgetHandled(d.flags...) // they may have been handled after the snapshot
 	return nil
 }
 
@@ -50,6 +48,11 @@ const seenWords = 1 << 14
 type seenSet struct {
 	First uint64 // the indices below 64 times First are in the set
 	Words []uint64
+}
+
+func (s *seenSet) has(i uint64) bool {
+	word := i / 64
+	return word < s.First || word-s.First < uint64(len(s.Words)) && s.Words[word-s.First]&(1<<(i%64)) != 0
 }
 
 // add inserts an index and reports whether it was new.

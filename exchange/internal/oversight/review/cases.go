@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
@@ -26,6 +27,7 @@ type Flags interface {
 
 // Config connects Cases to its node. Every field is required.
 type Config struct {
+	Staff *staff.Directory
 	Party *party.Party
 	DB    *records.DB
 	Flags Flags

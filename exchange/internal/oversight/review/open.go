@@ -75,7 +75,7 @@ func (c *Cases) open(ctx context.Context, o Officer, same func(*record) bool,
 			return err
 		case len(r.Entries) == 0:
 			return ErrNoDetail
-		case r.involves(o):
+		case c.cfg.Staff.Is(o.ID, r.Involved...):
 			return ErrOwnAct
 		}
 		return c.save(r)

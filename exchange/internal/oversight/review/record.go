@@ -65,9 +65,6 @@ func (r *record) has(index uint64) bool {
 	return found
 }
 
-// involves reports whether an administrator had a part in what the case is about, and so may take no step in it.
-func (r *record) involves(o Officer) bool { return slices.Contains(r.Involved, o.ID) }
-
 // undecided reports whether nobody has signed a verdict that still stands.
 func (r *record) undecided() bool {
 	return r.State == exchange.ReviewOpen || r.State == exchange.ReviewAwaitingJustification

@@ -92,7 +92,7 @@ func TestPermits(t *testing.T) {
 	} {
 		r := proposed()
 		c.change(r)
-		if err := r.permits(c.by, c.action); !errors.Is(err, c.want) {
+		if err := r.permits(nil, c.by, c.action); !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/internal/oversight/staff"
 )
 
 const (
@@ -38,8 +39,8 @@ func (a Act) NeedsSignature() bool {
 }
 
 // permits returns why an officer cannot take an action now, or nil.
-func (r *record) permits(o Officer, action exchange.ReviewAction) error {
-	if r.involves(o) {
+func (r *record) permits(people *staff.Directory, o Officer, action exchange.ReviewAction) error {
+	if people.Is(o.ID, r.Involved...) {
 		return ErrOwnAct
 	}
 	role, state := o.investigates(), r.undecided()
@@ -88,7 +89,7 @@ func (c *Cases) plan(r *record, o Officer, a Act) (s step, err error) {
 	case a.Seen != len(r.Steps) && a.Action != exchange.StepSuspended: // stopping somebody does not wait for a reload
 		return s, ErrStale
 	}
-	if err := r.permits(o, a.Action); err != nil {
+	if err := r.permits(c.cfg.Staff, o, a.Action); err != nil {
 		return s, err
 	}
 	now := c.party.Clock()

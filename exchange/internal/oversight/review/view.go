@@ -24,7 +24,8 @@ func (c *Cases) Summaries(o Officer) ([]Summary, error) {
 	list := make([]Summary, len(found))
 	for i, r := range found {
 		list[i] = Summary{r.public(),
-			r.permits(o, exchange.StepProposed) == nil || r.permits(o, exchange.StepConfirmed) == nil}
+			r.permits(c.cfg.Staff, o, exchange.StepProposed) == nil ||
+				r.permits(c.cfg.Staff, o, exchange.StepConfirmed) == nil}
 	}
 	return list, err
 }
@@ -52,8 +53,8 @@ func (c *Cases) View(ctx context.Context, o Officer, id string) (View, error) {
 	if !r.visibleTo(o) {
 		return View{}, errNoCase()
 	}
-	can := func(action exchange.ReviewAction) bool { return r.permits(o, action) == nil }
-	v := View{OwnAct: r.involves(o), CanRecord: can(exchange.StepAsked),
+	can := func(action exchange.ReviewAction) bool { return r.permits(c.cfg.Staff, o, action) == nil }
+	v := View{OwnAct: c.cfg.Staff.Is(o.ID, r.Involved...), CanRecord: can(exchange.StepAsked),
 		CanPropose: can(exchange.StepProposed), CanConfirm: can(exchange.StepConfirmed),
 		CanSuspend: can(exchange.StepSuspended), AwaitsFeature: !c.party.Ledger.Enabled(ledger.FeatureVerdicts)}
 	for _, p := range r.Operators {

@@ -10,12 +10,14 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/internal/oversight/review/emergency"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/exchange/node/internal/adminauth"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
@@ -23,6 +25,7 @@ import (
 	"xinqiao/exchange/node/internal/policydraft"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/ledger"
+	"xinqiao/policy"
 	"xinqiao/policy/calendar"
 	"xinqiao/policy/misuse"
 )
@@ -33,12 +36,18 @@ type Oversight struct {
 	DB      *records.DB
 	Flags   *detect.Detector
 	Reviews *review.Cases
+	Staff   *staff.Directory
 }
 
 // NewOversight wires the oversight domain, which keeps its tables in db.
-func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Oversight, error) {
+func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casework Casework) (Oversight, error) {
 	h := b.Host
-	cfg, err := DetectorConfig(b, db)
+	editor := &policydraft.Editor{Host: h, Broker: b.Broker, Publisher: b.Publisher, Query: b.Query}
+	people, err := staff.New(b.Broker.Party(), db, editor.Ties)
+	if err != nil {
+		return Oversight{}, fmt.Errorf("load the links between operators and administrators: %w", err)
+	}
+	cfg, err := DetectorConfig(b, db, people, casework)
 	if err != nil {
 		return Oversight{}, err
 	}
@@ -46,14 +55,16 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 	if err != nil {
 		return Oversight{}, err
 	}
-	reviews, emergencies := review.New(ReviewConfig(b, db, flags)), emergency.New(EmergencyConfig(b, db))
+	reviews, emergencies := review.New(ReviewConfig(b, db, flags, people)), emergency.New(EmergencyConfig(b, db))
 	audited := b.Service.Oversight(flags, reviews)
 	signatures := signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
 	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
 		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h},
 		Matters: b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles})
-	editor := &policydraft.Editor{Host: h, Broker: b.Broker, Publisher: b.Publisher, Query: b.Query,
-		Approvals: approvals}
+	editor.Approvals = approvals
+	rememberLinks := b.whenCurrent(func(ctx context.Context) {
+		jobs.EveryBy(ctx, h.Log, h.Clock, time.Minute, "failed to apply the operators' declarations", people.Remember)
+	})
 	noteErasure := func(t ledger.Told) {
 		if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
 			if row, ok := b.Query.Index().LookupHeader(x.Holder, x.Entry.String()); ok {
@@ -69,8 +80,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 		return h.AdminLog.Expire(func(at time.Time) time.Time { return h.Config.Retention.LogsUntil(law, at) })
 	})
 	stopping, stop := context.WithCancel(context.Background())
-	return Oversight{DB: db, Flags: flags, Reviews: reviews, Part: Part{
-		Jobs: []Job{flags.Run, reviews.Run, func(ctx context.Context) { <-ctx.Done(); stop() },
+	return Oversight{DB: db, Flags: flags, Reviews: reviews, Staff: people, Part: Part{
+		Jobs: []Job{flags.Run, reviews.Run, rememberLinks, func(ctx context.Context) { <-ctx.Done(); stop() },
 			func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }, b.whenCurrent(expire)},
 		Subscribers: []host.Subscriber{
 			{Name: "misuse rules", Batch: flags.Entries, Save: flags.Snapshot, Restore: flags.Restore},
@@ -83,6 +94,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 			f.Console.Signatures, f.Console.Approvals, f.Console.Sharing = signatures, approvals, approvals
 			f.Console.Rules, f.Console.Roster, f.Console.AdminLog = editor, editor, h.AdminLog
 			f.Peer.Emergencies, f.Peer.Verdict, f.Console.Decisions = emergencies, reviews.Receive, reviews
+			f.Console.Staff, f.Console.Batches, f.Peer.Batch = people, flags, flags.ReceiveConfirmation
+			admin.TagSubjects().Handle(f.Admin, anyCaller(people.Tags))
 			f.Routes.Handle("POST "+signing.CommandPath, admins.SignerEndpoint(stopping, signatures))
 			admin.ReviewEmergency().Handle(f.Admin, caughtUp(b, anyCaller(b.Publisher.Review)))
 			admin.ShowFlag().Handle(f.Admin, byName(audited.Flag))
@@ -110,7 +123,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator) (Over
 }
 
 // DetectorConfig connects misuse detection to a node.
-func DetectorConfig(b Base, db *records.DB) (detect.Config, error) {
+func DetectorConfig(b Base, db *records.DB, people *staff.Directory, casework Casework) (detect.Config, error) {
 	shipped := calendar.Shipped()
 	h := b.Host
 	key, err := h.ID.Keys.LocalTag("flags", []byte("subject tags"))
@@ -121,6 +134,14 @@ func DetectorConfig(b Base, db *records.DB) (detect.Config, error) {
 		Self: h.Config.Department, Population: h.Config.Population, Thresholds: h.Config.Flags,
 		Engine: h.ID.Engine, TagKey: key, DB: db, Index: b.Query.Index(), Ledger: h.Ledger,
 		Viewed: b.Broker.Viewed, CatchUp: b.Cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
+		Staff: people, Role: casework.Cases.Role, Send: h.Peers.Batch, Detail: b.Query.Reader(exchange.ByOfficer).Detail,
+		SupervisorKey: func(ctx context.Context, o exchange.Operator) (string, error) {
+			t, err := b.Broker.Party().ActiveTicket(ctx, "confirm a batch", "", o, true)
+			if t.Role != policy.Supervisor {
+				return "", err
+			}
+			return fmt.Sprintf("%x", t.Key), err
+		},
 		Record: func(ctx context.Context, v exchange.Viewing) error { return b.Broker.View(ctx, v, "") },
 		Calendar: func(ctx context.Context) (calendar.Calendar, error) {
 			base, err := b.Broker.Baseline(ctx)
@@ -148,9 +169,9 @@ func DetectorConfig(b Base, db *records.DB) (detect.Config, error) {
 }
 
 // ReviewConfig connects review cases to a node.
-func ReviewConfig(b Base, db *records.DB, flags *detect.Detector) review.Config {
+func ReviewConfig(b Base, db *records.DB, flags *detect.Detector, people *staff.Directory) review.Config {
 	return review.Config{
-		Party: b.Broker.Party(), DB: db, Flags: flags,
+		Party: b.Broker.Party(), DB: db, Flags: flags, Staff: people,
 		Ready: func() error { return b.Service.Ready("node.Reviews") },
 		Row:   b.Query.Reader(exchange.ByOfficer).Peek, Basis: b.Broker.Consents().Record,
 		Append: b.Host.AppendFact, KeptUntil: b.Host.Config.Retention.RecordsUntil,

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/core/strictyaml"
+	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
@@ -170,10 +171,28 @@ type Operator struct {
 	Unit exchange.Unit `yaml:"unit,omitempty" json:"unit,omitempty"`
 	// Name is what this department's console calls them. It is not part of the roster.
 	Name string `yaml:"name,omitempty" json:"name,omitempty"`
+	// Self and Relatives are keyed tags of the subjects that this person must not read, from xinqiao roster tag.
+	Self      string    `yaml:"self,omitempty" json:"self,omitempty"`
+	Relatives *[]string `yaml:"relatives,omitempty" json:"relatives,omitempty"` // a pointer keeps Operator comparable
+	// Administrator is the same person's ID as an administrator.
+	Administrator string `yaml:"administrator,omitempty" json:"administrator,omitempty"`
+}
+
+// DeclaredTies merges what the entries of each operator declare.
+func DeclaredTies(list []Operator) (staff.Declared, error) {
+	d := staff.Declared{Of: map[exchange.Operator]staff.Ties{}, Tagged: map[string]bool{}}
+	for _, o := range list {
+		ties := staff.Ties{Administrator: o.Administrator, Self: o.Self, Relatives: *cmp.Or(o.Relatives, new([]string))}
+		if err := d.Add(o.ID, ties); err != nil {
+			return d, fmt.Errorf("operator %q: %w", o.ID, err)
+		}
+	}
+	return d, nil
 }
 
 func checkOperators(list []Operator) error {
-	var errs []error
+	_, err := DeclaredTies(list)
+	errs := []error{err}
 	for _, o := range list {
 		if !o.ID.Valid() || !exchange.Field(o.Role).Valid() {
 			errs = append(errs, fmt.Errorf("operator %q is malformed", o.ID))

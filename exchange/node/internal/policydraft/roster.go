@@ -3,11 +3,11 @@ package policydraft
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
@@ -15,35 +15,48 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/exchange/internal/oversight/approval"
+	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/exchange/node/internal/fileedit"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
 
-// names caches the operators' names for one version of the configuration file.
+// names caches the operators' names and ties for one version of the configuration file.
 type names struct {
-	modified time.Time
-	of       map[exchange.Operator]string
+	file os.FileInfo
+	of   map[exchange.Operator]string
+	ties staff.Declared
 }
 
 // Name returns an operator's name in the configuration file, or "".
-func (e *Editor) Name(id exchange.Operator) string {
-	path := host.ConfigFile(e.Host.Config)
+func (e *Editor) Name(id exchange.Operator) string { return e.current().of[id] }
+
+// Ties returns what the configuration file declares about the operators.
+func (e *Editor) Ties() staff.Declared { return e.current().ties }
+
+// current keeps the last valid version of a file that cannot be read, which the roster page reports.
+func (e *Editor) current() *names {
+	path, last := host.ConfigFile(e.Host.Config), e.names.Load()
 	info, err := os.Stat(path)
+	if last != nil && (err != nil ||
+		last.file != nil && last.file.ModTime().Equal(info.ModTime()) && last.file.Size() == info.Size()) {
+		return last
+	}
+	n := &names{file: info, of: map[exchange.Operator]string{}}
+	cfg, err := host.Load(path)
 	if err != nil {
-		return ""
+		cfg = e.Host.Config
 	}
-	n := e.names.Load()
-	if n == nil || !n.modified.Equal(info.ModTime()) {
-		n = &names{info.ModTime(), map[exchange.Operator]string{}}
-		cfg, _ := host.Load(path) // the roster page reports an invalid file
-		for _, o := range cfg.Operators {
-			n.of[o.ID] = cmp.Or(n.of[o.ID], o.Name)
-		}
-		e.names.Store(n)
+	for _, o := range cfg.Operators {
+		n.of[o.ID] = cmp.Or(n.of[o.ID], o.Name)
 	}
-	return n.of[id]
+	if n.ties, _ = host.DeclaredTies(cfg.Operators); err != nil && last != nil { // Load has checked them
+		e.Host.Log.Warn("the configuration file is invalid; keeping the operators' names and tags", "err", err)
+		n.of, n.ties = last.of, last.ties
+	}
+	e.names.Store(n)
+	return n
 }
 
 // Roster returns the operators on the ledger and in the configuration file.
@@ -66,7 +79,15 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 	if err != nil {
 		return d, fmt.Errorf("%w: %w", approval.ErrBroken, err)
 	}
-	if d.Revision = e.revision(cfg.Operators); standing.Rules.Bundles[rule.KindRoster].Content == nil {
+	ties, _ := host.DeclaredTies(cfg.Operators) // ParseConfig has checked them
+	listed, _ := json.Marshal(cfg.Operators)    // they are texts
+	d.Ties = ties.Of
+	for _, a := range standing.Member(cfg.Department).Administrators {
+		if a.SignsAt(e.Host.Clock()) {
+			d.Administrators = append(d.Administrators, a.ID)
+		}
+	}
+	if d.Revision = e.revision(listed); standing.Rules.Bundles[rule.KindRoster].Content == nil {
 		d.Serving = nil // the roster has expired
 	}
 	d.Reinstate = func(id exchange.Operator) (approval.Change, error) {
@@ -116,6 +137,12 @@ func rewriteOperator(path string, config fileedit.File, listed []authority.Opera
 	for _, role := range p.Roles {
 		entries = append(entries, fileedit.Mapping{}.With("id", string(p.ID)).With("name", p.Name).
 			With("role", string(role)).With("unit", string(p.Unit)).With("key", key))
+	}
+	if len(entries) > 0 {
+		entries[0] = entries[0].With("administrator", p.Administrator).With("self", p.Self)
+		if len(p.Relatives) > 0 {
+			entries[0] = append(entries[0], fileedit.Pair{Key: "relatives", Value: p.Relatives})
+		}
 	}
 	config.Content, err = fileedit.EditList(config.Old, "operators",
 		func(e fileedit.Entry) bool { return listed[e.Index].ID == p.ID }, entries...)

@@ -157,7 +157,7 @@ func (a Auditor) Usage(ctx context.Context, officer string, q exchange.LedgerQue
 
 // Subject returns the subject of an access, so that the console can search for them. It must not be shown.
 func (a Auditor) Subject(at uint64) (string, error) {
-	body, err := a.openBody(at)
+	body, err := a.reader.Detail(at)
 	return body.Subject.Key(), err
 }
 
@@ -165,7 +165,7 @@ func (a Auditor) Subject(at uint64) (string, error) {
 func (a Auditor) RecordReveals(ctx context.Context, officer string, rows []exchange.LedgerRow, reason string) error {
 	subjects := map[string]bool{}
 	for _, row := range rows {
-		body, ok, err := a.body(row)
+		body, ok, err := a.reader.body(row)
 		if err != nil {
 			return err
 		}

@@ -11,11 +11,14 @@ import (
 	"xinqiao/ledger/index"
 )
 
-// DetailOpened indexes the detail of an access. It may come before or after its entry, and more than once.
-func (l *Ledger) DetailOpened(author exchange.Dept, entry ledger.ID, d broker.Detail) {
+// DetailOpened indexes the detail of an access. It may come before or after its entry, and more than once. It calls
+// indexed before it stops awaiting the detail, so that a stored state never lacks what indexed does.
+func (l *Ledger) DetailOpened(author exchange.Dept, entry ledger.ID, d broker.Detail, noCase bool, indexed func()) {
 	l.index.Open(author, entry.String(), index.Detail{Subject: d.Subject.Key(), Item: d.Item, Views: d.Views,
 		Purpose: d.Purpose, Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor,
-		Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons, Deferred: d.Deferred})
+		Authority: d.Authority, Signed: d.Signed, Rule: d.Rule, Reasons: d.Reasons, Deferred: d.Deferred,
+		NoCase: noCase})
+	indexed()
 	l.unfinished.done(awaitDetail, entryName{author, entry})
 }
 

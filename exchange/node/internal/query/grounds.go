@@ -19,12 +19,12 @@ import (
 )
 
 // body returns the detail of an open row, unless it was erased meanwhile.
-func (a Auditor) body(row exchange.LedgerRow) (body ledger.Body, ok bool, err error) {
+func (r Reader) body(row exchange.LedgerRow) (body ledger.Body, ok bool, err error) {
 	id, err := ledger.ParseID(row.Entry)
 	if err != nil || !row.Open {
 		return body, false, err
 	}
-	raw, ok, err := a.reader.query.broker.Body(row.Author, id)
+	raw, ok, err := r.query.broker.Body(row.Author, id)
 	if err != nil || !ok {
 		return body, false, err
 	}
@@ -32,12 +32,13 @@ func (a Auditor) body(row exchange.LedgerRow) (body ledger.Body, ok bool, err er
 	return body, err == nil, err
 }
 
-func (a Auditor) openBody(at uint64) (ledger.Body, error) {
-	row, err := a.reader.Peek(at)
+// Detail returns the detail of an access without recording the read.
+func (r Reader) Detail(at uint64) (ledger.Body, error) {
+	row, err := r.Peek(at)
 	if err != nil {
 		return ledger.Body{}, err
 	}
-	body, ok, err := a.body(row)
+	body, ok, err := r.body(row)
 	if err == nil && !ok {
 		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "node.Audit",
 			Msg: "this node has no detail of the entry"}
@@ -59,7 +60,7 @@ func requestOf(body ledger.Body) (q grounds.Request, basis *authority.Record) {
 
 // Summary returns the masked subject and the kind of legal basis of a row.
 func (a Auditor) Summary(row exchange.LedgerRow) (audit.Summary, error) {
-	body, ok, err := a.body(row)
+	body, ok, err := a.reader.body(row)
 	if !ok {
 		return audit.Summary{}, err
 	}
@@ -74,7 +75,7 @@ func (a Auditor) Summary(row exchange.LedgerRow) (audit.Summary, error) {
 // Grounds explains the decision on an access by the facts of its time. The caller has recorded the read.
 func (a Auditor) Grounds(ctx context.Context, at uint64, language lang.Language) (g audit.Grounds, err error) {
 	l := a.reader.query
-	body, err := a.openBody(at)
+	body, err := a.reader.Detail(at)
 	if err != nil {
 		return g, err
 	}

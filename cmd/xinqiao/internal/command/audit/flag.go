@@ -77,8 +77,12 @@ func newFlagList() *cobra.Command {
 func printFlags(cmd *cobra.Command, w io.Writer, flags ...exchange.Flag) {
 	cli.Header(cmd, w, "ID\tRULE\tSTATE\tPERSON\tENTRIES\tRAISED")
 	for _, f := range flags {
+		who := cmp.Or(string(f.Operator), f.Officer)
+		if g := f.Group; g != nil {
+			who = g.Scope + " " + g.Name
+		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s/%s\t%d\t%s\n", f.ID, f.Rule, f.State, f.Department,
-			cli.OneCell(cmp.Or(string(f.Operator), f.Officer)), len(f.Entries), cli.LocalTime(f.Raised))
+			cli.OneCell(who), len(f.Entries), cli.LocalTime(f.Raised))
 	}
 }
 
@@ -103,6 +107,10 @@ func printFlag(cmd *cobra.Command, w io.Writer, f exchange.Flag) {
 	}
 	fmt.Fprintln(w)
 	printEntryList(cmd, w, f.Entries)
+	for _, b := range f.Batches {
+		cli.Printf(cmd, w, "Supervisor %s is named in %d unsigned entries; confirmed: %s\n", b.Supervisor, b.Entries,
+			cli.LocalTime(b.Confirmed))
+	}
 	for _, m := range f.Mutes {
 		cli.Printf(cmd, w, "Muted by %s until %s: %s\n", m.By, cli.LocalTime(m.Until), cli.OneCell(m.Reason))
 	}
