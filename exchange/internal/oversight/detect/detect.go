@@ -1,5 +1,5 @@
-// Package detect applies the misuse rules to a node's accesses, and keeps the flags, the watch list and the daily
-// sample.
+// Package detect applies the misuse rules to a node's accesses, and keeps the flags, their supervisors'
+// confirmations, the watch list and the daily sample.
 //
 // The exchange and the ledger only put details into an inbox; Run evaluates them. The rules' state is in memory. The
 // node stores a Snapshot of it with the search index, and replays the later entries at start, or all of them if it

@@ -86,11 +86,16 @@ type Directory struct {
 func New(p *party.Party, db *records.DB, declared func() Declared) (d *Directory, err error) {
 	d = &Directory{party: p, declared: declared,
 		table: records.NewTable[[]link](db, "stafflink", records.UntilExpired, records.Kept)}
-	if d.key, err = p.Keys.LocalTag("flags", []byte("roster tags")); err == nil {
-		d.links, _, err = d.table.Get([]byte(linksKey))
+	if d.key, err = p.Keys.LocalTag("flags", []byte("roster tags")); err != nil {
+		return nil, err
 	}
 	d.prefix = d.tag("")[:4] + "-"
-	return d, err
+	if d.links, _, err = d.table.Get([]byte(linksKey)); exchange.Is(err, exchange.Unavailable) {
+		return nil, err
+	} else if err != nil { // a damaged record must not stop the exchange
+		p.Log.Error("failed to read the earlier links between operators and administrators", "err", err)
+	}
+	return d, nil
 }
 
 var tagForm = regexp.MustCompile(`^[0-9a-f]{4}-[0-9a-f]{32}$`)
@@ -115,8 +120,9 @@ func (d *Directory) Tags(_ context.Context, lines []string) (tags []string, _ er
 		if tag, ok := d.Tag(line); ok {
 			tags = append(tags, tag)
 		} else if strings.TrimSpace(line) != "" || i == len(lines)-1 && tags == nil {
-			return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Hint: "check it for a typo",
-				Msg: fmt.Sprintf("line %d is not a valid citizen number or credit code", i+1)}
+			return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField,
+				Hint: "give one number per line, without a header, in a file saved as UTF-8",
+				Msg:  fmt.Sprintf("line %d is not a valid citizen number or credit code", i+1)}
 		}
 	}
 	return tags, nil
