@@ -186,7 +186,7 @@ func (w workbench) counterGuards(address, download string) {
 	for roles, routes := range roleMatrix("/entries/1") {
 		for _, route := range routes {
 			if method, path, _ := strings.Cut(route, " "); roles != "clerk" && path != "/" &&
-				!strings.HasPrefix(path, "/signatures/") {
+				!strings.HasPrefix(path, "/signatures/") && !strings.HasPrefix(path, "/batches/") {
 				w.counterStatus(method, "/console"+path, http.StatusForbidden)
 			}
 		}
