@@ -78,12 +78,6 @@ func New(t Thresholds, days calendar.Calendar) *Engine {
 	return g
 }
 
-func (g *Engine) allTopics() []*topics { return []*topics{&g.cases, &g.subjects, &g.readDays} }
-
-func (g *Engine) allWindows() []*cache[topic, window] {
-	return []*cache[topic, window]{&g.cases.windows, &g.subjects.windows, &g.readDays.windows, &g.rare}
-}
-
 // SetCalendar replaces the working calendar.
 func (g *Engine) SetCalendar(days calendar.Calendar) { g.days = days }
 
@@ -200,14 +194,14 @@ func (g *Engine) Forget(rows map[uint64]bool) {
 			c[i].forget(rows)
 		}
 	}
-	for _, t := range g.allTopics() {
+	for _, t := range []*topics{&g.cases, &g.subjects, &g.readDays} {
 		t.eachSingle(func(s *single) {
 			if rows[s.Row] {
 				*s = single{}
 			}
 		})
 	}
-	for _, c := range g.allWindows() {
+	for _, c := range []*cache[topic, window]{&g.cases.windows, &g.subjects.windows, &g.readDays.windows, &g.rare} {
 		for key, w := range c.all() {
 			if w.forget(rows); len(w.marks) == 0 {
 				c.remove(key)

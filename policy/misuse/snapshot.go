@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange"
 )
 
-// snapshotVersion changes with the engine's state.
+// snapshotVersion changes with the engine's state. Earlier versions stay readable.
 const snapshotVersion = 2
 
 // Snapshot returns the engine's history. It names operators, and has keyed tags of subjects.
@@ -32,6 +32,7 @@ func (g *Engine) Restore(snapshot []byte) error {
 // A codec writes or reads a snapshot. The same functions do both, so that the two cannot disagree.
 type codec struct {
 	reading bool
+	version int
 	data    []byte // written so far, or yet to be read
 	bad     bool
 }
@@ -108,18 +109,26 @@ func entries[K comparable, V any](c *codec, in *cache[K, V], key func(*K), value
 }
 
 func (c *codec) engine(g *Engine) {
-	version := snapshotVersion
-	if numbers(c, &version); version != snapshotVersion {
+	c.version = snapshotVersion
+	if numbers(c, &c.version); c.version < 1 || c.version > snapshotVersion {
 		c.fail()
 	}
 	numbers(c, &g.actorIDs)
 	entries(c, &g.actors, c.actor, c.profile)
-	for _, windows := range g.allWindows() {
+	for _, windows := range []*cache[topic, window]{&g.cases.windows, &g.subjects.windows, &g.rare} {
 		entries(c, windows, c.topic, c.window)
 	}
-	for _, t := range g.allTopics() {
-		c.singles(t)
+	c.singles(&g.cases)
+	c.singles(&g.subjects)
+	entries(c, &g.pairs, func(key *uint64) { numbers(c, key) },
+		func(p *pairHistory) { numbers(c, &p.days); numbers(c, &p.lastDay) })
+	entries(c, &g.items, c.topic, func(a *answers) { numbers(c, &a.all, &a.empty) })
+	entries(c, &g.offices, func(dept *exchange.Dept) { text(c, dept) }, c.office)
+	if c.version == 1 {
+		return
 	}
+	entries(c, &g.readDays.windows, c.topic, c.window)
+	c.singles(&g.readDays)
 	entries(c, &g.crowds, c.actor, func(g *group) {
 		for i := range g {
 			c.window(&g[i].window)
@@ -132,10 +141,6 @@ func (c *codec) engine(g *Engine) {
 		numbers(c, &p.weight)
 		numbers(c, &p.last)
 	})
-	entries(c, &g.pairs, func(key *uint64) { numbers(c, key) },
-		func(p *pairHistory) { numbers(c, &p.days); numbers(c, &p.lastDay) })
-	entries(c, &g.items, c.topic, func(a *answers) { numbers(c, &a.all, &a.empty) })
-	entries(c, &g.offices, func(dept *exchange.Dept) { text(c, dept) }, c.office)
 }
 
 func (c *codec) singles(t *topics) {
@@ -152,8 +157,9 @@ func (c *codec) singles(t *topics) {
 func (c *codec) actor(a *Actor) {
 	text(c, &a.Dept)
 	text(c, &a.Name)
-	text(c, &a.Scope)
-	c.flag(&a.Officer)
+	if c.flag(&a.Officer); c.version > 1 {
+		text(c, &a.Scope)
+	}
 }
 
 // topic codes a rule by its place in a list, so that many topics share one string.
@@ -169,8 +175,10 @@ func (c *codec) topic(t *topic) {
 }
 
 func (c *codec) mark(m *mark) {
-	numbers(c, &m.Row, &m.key, &m.actor)
-	numbers(c, &m.Time)
+	numbers(c, &m.Row, &m.key)
+	if numbers(c, &m.Time); c.version > 1 {
+		numbers(c, &m.actor)
+	}
 }
 
 func (c *codec) window(w *window) {
@@ -189,11 +197,13 @@ func (c *codec) window(w *window) {
 }
 
 func (c *codec) profile(p *profile) {
-	numbers(c, &p.id, &p.visits)
-	c.peaks(&p.scores)
-	numbers(c, &p.firstAccess, &p.lastAccess, &p.longestGap, &p.workedUntil, &p.usualPairAt, &p.wokeAt)
-	numbers(c, &p.usualPairDays, &p.sleptDays, &p.sleepLimit)
-	c.peaks(&p.peaks)
+	if numbers(c, &p.id); c.version > 1 {
+		numbers(c, &p.visits)
+		c.peaks(&p.scores)
+	}
+	numbers(c, &p.firstAccess, &p.lastAccess, &p.longestGap, &p.workedUntil, &p.usualPairAt, &p.wokeAt, &p.peaks.day)
+	numbers(c, &p.usualPairDays, &p.sleptDays, &p.sleepLimit, &p.peaks.today, &p.peaks.usual)
+	list(c, &p.peaks.earlier, func(n *int) { numbers(c, n) })
 	for _, w := range p.windows() {
 		c.window(w)
 	}

@@ -3,8 +3,11 @@ package misuse_test
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/hex"
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"reflect"
 	"testing"
 	"time"
@@ -53,6 +56,21 @@ func TestRestoredEngineFindsTheSame(t *testing.T) {
 	}
 	if findings == 0 {
 		t.Error("the traffic has no findings")
+	}
+}
+
+// The snapshot has three cases about one person, and then eight people in one case.
+func TestSnapshotOfVersion1(t *testing.T) {
+	text, err := os.ReadFile("testdata/snapshot-1.hex")
+	snapshot, malformed := hex.AppendDecode(nil, bytes.TrimSpace(text))
+	d := newDesk(misuse.Thresholds{}).at("2026-03-04 10:00")
+	if err := errors.Join(err, malformed, d.Restore(snapshot), d.Restore(d.Snapshot())); err != nil {
+		t.Fatal(err)
+	}
+	d.rows = 11
+	d.read(1, 0, onePerson, oneCase)
+	if want := "12: case-subjects 9/9, repeat-subject 4/4"; d.String() != want {
+		t.Errorf("got %q, want %q", d, want)
 	}
 }
 

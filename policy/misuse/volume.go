@@ -62,6 +62,12 @@ func (s *step) caseTopic() topic { return s.sharedTopic(CaseSubjects, hash(s.gro
 
 func (s *step) caseSubjects() {
 	s.cases.update(s.caseTopic(), func(w *window) {
+		if len(w.marks) == 0 { // a snapshot of version 1 has a case under its operator
+			s.cases.update(s.topic(CaseSubjects, hash(s.Case)), func(old *window) { *w, *old = *old, window{} })
+			for i := range w.marks {
+				w.marks[i].actor = s.profile.id
+			}
+		}
 		s.newCase = len(w.marks) == 0 || dayOf(w.marks[0].Time) == dayOf(s.now)
 		s.lateSubject = !s.newCase && !w.has(s.Subject)
 		r := Reason{Rule: CaseSubjects, Threshold: s.limits.SubjectsPerCase, Window: caseWindow}
