@@ -36,9 +36,14 @@ type View struct {
 
 	Answer, AnsweredBy string
 
-	Questions []View // that the centre has asked about it, oldest first
+	Inquiry *Inquiry // may be nil; a pointer keeps View comparable
+	Unsent  bool     // a question or its answer has not reached the other department yet
+}
+
+// An Inquiry is what the centre has asked about a complaint or a rating, and whom it can ask.
+type Inquiry struct {
+	Questions []View // oldest first
 	Askable   []exchange.Dept
-	Unsent    bool // a question or its answer has not reached the other department yet
 }
 
 // IsCentre reports whether this department takes complaints, or has some, or questions about them.
@@ -87,10 +92,10 @@ func (d *Desk) View(ctx context.Context, officer, id string) (View, error) {
 		return View{}, err
 	}
 	v := d.view(r)
-	v.Askable = d.askable(r)
+	v.Inquiry = &Inquiry{Askable: d.askable(r)}
 	questions, err := d.find(prefixed(askedPrefix, d.party.Engine.Sum(r.ID[:])), MaxListed)
 	for _, q := range questions {
-		v.Questions = append(v.Questions, d.view(q))
+		v.Inquiry.Questions = append(v.Inquiry.Questions, d.view(q))
 	}
 	return v, err
 }
