@@ -97,6 +97,7 @@ type step struct {
 	lateSubject bool // the case had accesses before today, and none about this subject
 	newCase     bool // the case had no access before today
 	report      bool
+	counted     map[uint64]bool // see noteCounted
 	findings    []Finding
 }
 
@@ -167,7 +168,7 @@ func (s *step) foundIn(actor Actor, w *window, r Reason) {
 	if actor != s.Actor && !w.shared() {
 		actor = s.Actor
 	}
-	if s.reports(r.Rule) {
+	if s.noteCounted(w, r); s.reports(r.Rule) {
 		fresh, continues := w.report()
 		s.findings = append(s.findings, Finding{Reason: r, Actor: actor, Evidence: fresh, Continues: continues})
 	}

@@ -30,6 +30,17 @@ func TestGroups(t *testing.T) {
 	}
 }
 
+func TestReplayedBurstRaisesNoGroupFlag(t *testing.T) {
+	d := newDesk(misuse.Thresholds{})
+	for d.rows = 1; d.rows <= 40; d.rows++ {
+		d.Learn(misuse.Event{Row: d.rows, Time: d.now, Subject: d.rows,
+			Actor: misuse.Actor{Dept: "zhujian", Name: "old"}})
+	}
+	if d.read(20, time.Second, inTurn); len(d.incidents) > 0 {
+		t.Errorf("got %q", d)
+	}
+}
+
 func TestSlowMisuse(t *testing.T) {
 	work := func(d *desk, role misuse.CaseRole, days, lookups int, edits ...edit) {
 		d.daily(days, func() {

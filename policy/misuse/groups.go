@@ -1,6 +1,8 @@
 package misuse
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"xinqiao/exchange"
@@ -43,7 +45,7 @@ func (s *step) groupReads() {
 		if actor.Name == "" {
 			continue
 		}
-		g, reported := s.crowds.use(actor), s.reportedRows()
+		g, reported := s.crowds.use(actor), maps.Clone(s.counted)
 		for i, r := range periods {
 			w := &g[i]
 			if len(reported) > 1 {
@@ -61,18 +63,18 @@ func (s *step) groupReads() {
 	}
 }
 
-// reportedRows returns the rows that the counts of subjects have reported for this event, or nil.
-func (s *step) reportedRows() (rows map[uint64]bool) {
-	for _, f := range s.findings {
-		if f.Rule != BulkReads && f.Rule != CaseSubjects {
-			continue
-		}
-		if rows == nil {
-			rows = map[uint64]bool{}
-		}
-		for _, e := range f.Evidence {
-			rows[e.Row] = true
+// noteCounted notes the new rows of a window that has reached a threshold of subjects. It also does so for history,
+// which reports nothing: a replay must not leave one operator's burst in the groups' counts.
+func (s *step) noteCounted(w *window, r Reason) {
+	if r.Rule != BulkReads && r.Rule != CaseSubjects || slices.Contains(s.limits.Disabled, r.Rule) {
+		return
+	}
+	if s.counted == nil {
+		s.counted = map[uint64]bool{s.Row: true}
+	}
+	if s.report || r.Observed == r.Threshold {
+		for _, m := range w.marks[w.reported:] {
+			s.counted[m.Row] = true
 		}
 	}
-	return rows
 }

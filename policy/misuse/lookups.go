@@ -71,9 +71,9 @@ func (s *step) noteVisit() {
 		v.traits |= witnessed
 	}
 	s.visits = append(s.visits, v)
-	if reported := s.reportedRows(); reported != nil {
+	if s.counted != nil {
 		for _, v := range s.visits {
-			v.flagged = v.flagged || reported[v.rows.marks[0].Row]
+			v.flagged = v.flagged || s.counted[v.rows.marks[0].Row]
 		}
 	}
 }
