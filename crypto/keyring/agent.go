@@ -217,7 +217,7 @@ func (a *Agent) answer(q request) (r response) {
 	case opKeys:
 		var keys []Key
 		keys, err = a.device.Keys()
-		r.Keys = toWire(keys)
+		r.Keys, r.Body = toWire(keys)
 	case opSign:
 		var sig gm.Signature
 		sig, err = a.device.Sign(q.ID, q.Use, q.Body)

@@ -160,6 +160,9 @@ func (c *client) Keys() ([]Key, error) {
 	if err != nil {
 		return nil, unavailable(err)
 	}
+	for i := range min(len(keys), len(r.Body)) {
+		keys[i].InDevice, keys[i].Wrapped = r.Body[i] == custodyDevice, r.Body[i] == custodyWrapped
+	}
 	return keys, nil
 }
 

@@ -101,6 +101,9 @@ type Key struct {
 	Public gm.PublicKey // of KindSign and KindEnc
 	Made   time.Time    // zero when it is not known
 	From   string       // the first epoch of a KindTag master; empty for the first one
+
+	InDevice bool // the key is used inside a cryptographic device
+	Wrapped  bool // the key's file does not open without a device or a recovery key
 }
 
 // Use is the form of what a key is to sign.

@@ -154,6 +154,9 @@ func (v *view) newest(kind Kind) Key {
 // Keys describes every key that is held, the oldest first.
 func (k *Keyring) Keys() []Key { return slices.Clone(k.view.Load().keys) }
 
+// LiveKeys asks the device for its keys. Unlike Reload, it does not change which keys this Keyring uses.
+func (k *Keyring) LiveKeys() ([]Key, error) { return k.device.Keys() }
+
 // SignKeys returns the public keys that verify what this keyring can sign, the
 // newest first.
 func (k *Keyring) SignKeys() []gm.PublicKey { return k.publics(KindSign) }

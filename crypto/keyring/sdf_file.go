@@ -42,8 +42,8 @@ type binding struct {
 
 func (b binding) describe(engine gm.Engine) []Key {
 	return []Key{
-		{ID: publicID(engine, KindSign, b.keys.Sign), Kind: KindSign, Public: b.keys.Sign, Made: b.Bound},
-		{ID: publicID(engine, KindEnc, b.keys.Enc), Kind: KindEnc, Public: b.keys.Enc, Made: b.Bound},
+		{ID: publicID(engine, KindSign, b.keys.Sign), Kind: KindSign, Public: b.keys.Sign, Made: b.Bound, InDevice: true},
+		{ID: publicID(engine, KindEnc, b.keys.Enc), Kind: KindEnc, Public: b.keys.Enc, Made: b.Bound, InDevice: true},
 	}
 }
 

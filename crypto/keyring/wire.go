@@ -146,9 +146,21 @@ func codeOf(err error) code {
 	return codeFailed
 }
 
-func toWire(keys []Key) []wireKey {
-	list := make([]wireKey, len(keys))
+// The body of the response to opKeys has one of these, or zero, for each key. Older agents send no body, and older
+// clients ignore it; they would refuse a new field.
+const (
+	custodyDevice = 1 + iota
+	custodyWrapped
+)
+
+func toWire(keys []Key) (list []wireKey, custody []byte) {
+	list, custody = make([]wireKey, len(keys)), make([]byte, len(keys))
 	for i, k := range keys {
+		if k.InDevice {
+			custody[i] = custodyDevice
+		} else if k.Wrapped {
+			custody[i] = custodyWrapped
+		}
 		list[i] = wireKey{ID: k.ID, Kind: k.Kind, From: k.From}
 		if !k.Public.IsZero() {
 			list[i].Public = k.Public.Bytes()
@@ -157,7 +169,7 @@ func toWire(keys []Key) []wireKey {
 			list[i].Made = k.Made.Unix()
 		}
 	}
-	return list
+	return list, custody
 }
 
 func fromWire(list []wireKey) ([]Key, error) {

@@ -40,6 +40,16 @@ type ClusterStatus struct {
 	Standby *PairStatus `json:"standby,omitempty"`
 	// ConfigWriteError says why such a host could not store the other's configuration.
 	ConfigWriteError string `json:"configWriteError,omitempty"`
+	// Custody is nil if the node's version does not report it.
+	Custody *Custody `json:"custody,omitempty"`
+}
+
+// Custody says where a node's keys are, as its key agent reports. What is unknown is false.
+type Custody struct {
+	Agent          bool `json:"agent"`          // the keys are outside the node's process
+	SignInDevice   bool `json:"signInDevice"`   // the key of the current signing certificate
+	EncInDevice    bool `json:"encInDevice"`    // the key of the current encryption certificate
+	MastersWrapped bool `json:"mastersWrapped"` // the keyring file is wrapped by a device
 }
 
 // MemberStatus is what a node knows about one member.

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 )
 
 // agentPrefix marks a keyring that another process holds.
@@ -131,4 +133,27 @@ func (h *Host) CheckKeys() error {
 		return errors.New("the keyring lacks the key of this department's encryption certificate in the ledger")
 	}
 	return nil
+}
+
+// Custody asks the key agent, if there is one, where the keys are now.
+func (h *Host) Custody(timeout time.Duration) *admin.Custody {
+	if _, agent := AgentSocket(h.Config.Keyring); !agent {
+		return &admin.Custody{}
+	}
+	listed := make(chan []keyring.Key, 1)
+	go func() {
+		keys, _ := h.ID.Keys.LiveKeys() // the agent logs its failures
+		listed <- keys
+	}()
+	c, current := &admin.Custody{Agent: true}, h.ID.Credentials.Load()
+	select {
+	case keys := <-listed:
+		for _, k := range keys {
+			c.SignInDevice = c.SignInDevice || k.InDevice && k.Public == current.Sign.Key
+			c.EncInDevice = c.EncInDevice || k.InDevice && k.Public == current.Enc.Key
+			c.MastersWrapped = c.MastersWrapped || k.Wrapped
+		}
+	case <-time.After(timeout):
+	}
+	return c
 }

@@ -63,6 +63,8 @@ func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems fun
 
 // Report surveys the members now. It returns within surveyTimeout.
 func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
+	custody := make(chan *admin.Custody, 1)
+	go func() { custody <- m.host.Custody(surveyTimeout) }()
 	members := m.surveyAll(ctx)
 	for i := range members {
 		members[i].CertificateExpires = m.certificateExpiry(members[i].Department)
@@ -72,7 +74,7 @@ func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
 	s.Department, s.Origin, s.Entries, s.Cosigned = self.Dept, self.Origin, self.Size, self.Cosigned
 	s.Leader, s.Term, s.Members, s.Problems = raft.Leader, raft.Term, members, m.problems()
 	s.Ready, s.WebCertificateExpires = len(s.Problems) == 0, m.host.ID.Web.Load().Leaf.NotAfter
-	s.Expiries, s.ProblemKeys = m.expiries.List(ctx), m.problemKeys(s.Problems)
+	s.Expiries, s.ProblemKeys, s.Custody = m.expiries.List(ctx), m.problemKeys(s.Problems), <-custody
 	if at := m.LastBackup(); !at.IsZero() {
 		s.LastBackup = &at
 	}
