@@ -85,6 +85,8 @@ func (s *server) byCertificate(r *http.Request, known *callers) (System, *exchan
 	if i < 0 {
 		return System{}, nil
 	}
+	pinned := known.systems[i].Certificates
+	shown = pinned[slices.IndexFunc(pinned, shown.Equal)] // a forwarded certificate is not parsed
 	if now := s.cfg.Clock(); now.Before(shown.NotBefore) || now.After(shown.NotAfter) {
 		return System{}, stranger("the system's certificate has expired or is not valid yet")
 	}

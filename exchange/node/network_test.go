@@ -15,10 +15,15 @@ type scenario struct {
 }
 
 // play starts the cluster and runs the scenarios one after another.
-func (n *network) play(t *testing.T, scenarios []scenario) {
+func (n *network) play(t *testing.T, scenarios []scenario, configure ...func(*node.Config)) {
 	giveKeys(t, n)
 	giveUnits(t, n)
-	n.Configure = fetchedLists(t, n, ownSystems(t))
+	configure = append(configure, fetchedLists(t, n, ownSystems(t)))
+	n.Configure = func(c *node.Config) {
+		for _, change := range configure {
+			change(c)
+		}
+	}
 	n.Start(t, n.All()...)
 	for _, s := range scenarios {
 		t.Run(s.name, func(t *testing.T) {

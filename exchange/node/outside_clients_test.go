@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -24,16 +23,6 @@ import (
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
-
-func TestOutsideClients(t *testing.T) {
-	t.Parallel()
-	found(t).play(t, []scenario{
-		{"prometheus", scrapedByPrometheus},
-		{"behind nginx", behindNginx},
-		{"curl and openssl", curlAndOpenSSL},
-		{"a module of one's own", ownModule},
-	})
-}
 
 // scrapedByPrometheus has a real Prometheus watch all six nodes with what a
 // department has: the web CA's certificate and the rules that are shipped.
@@ -110,52 +99,6 @@ func scrapedByPrometheus(t *testing.T, n *network) {
 		}
 		return names["XinqiaoNoLeader"] && names["XinqiaoCheckpointStale"] && names["XinqiaoVerificationFailed"]
 	})
-}
-
-// behindNginx runs deploy/nginx/xinqiao.conf, with only its names, addresses and paths replaced.
-func behindNginx(t *testing.T, n *network) {
-	nginx, err := exec.LookPath("nginx")
-	if err != nil {
-		if nginx, err = exec.LookPath("/usr/sbin/nginx"); err != nil {
-			t.Skip("nginx is not installed")
-		}
-	}
-	ports, err := loopback.Claim(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = ports.Close() })
-	dir, cfg, example := t.TempDir(), n.Config(t, demo.Zhujian), string(mustRead(t, "../../deploy/nginx/xinqiao.conf"))
-	for placeholder, value := range map[string]string{
-		"10.1.0.5:8443": cfg.Listen.Web, "listen 443": "listen " + ports.Addrs[0],
-		"xinqiao.zhujian.example": "localhost", "/etc/nginx/xinqiao/web-ca.pem": filepath.Join(dir, "ca.pem"),
-		"/etc/nginx/xinqiao/proxy.pem": cfg.Web.Cert, "/etc/nginx/xinqiao/proxy.key": cfg.Web.Key,
-	} {
-		if !strings.Contains(example, placeholder) {
-			t.Fatalf("the example lacks %q", placeholder)
-		}
-		example = strings.ReplaceAll(example, placeholder, value)
-	}
-	for _, module := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
-		example += fmt.Sprintf("%s_temp_path %[1]s;\n", module)
-	}
-	conf := "daemon off; master_process off; pid nginx.pid; events {} http { access_log off;\n" + example + "}"
-	for name, content := range map[string][]byte{"nginx.conf": []byte(conf), "ca.pem": n.WebCA} {
-		if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	cmd := exec.CommandContext(t.Context(), nginx, "-p", dir, "-c", "nginx.conf", "-e", "stderr")
-	cmd.Stderr = t.Output()
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = cmd.Wait() }) // killed when the test's context ends
-	wait.Until(t, "nginx listens", func() bool {
-		conn, err := net.Dial("tcp", ports.Addrs[0])
-		return err == nil && conn.Close() == nil
-	})
-	n.askInEveryFraming(t, "https://"+ports.Addrs[0], "ZJ-NGINX")
 }
 
 // curlAndOpenSSL runs the script that an integrator starts from, as a system that

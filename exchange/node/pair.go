@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"io"
 	"net/http"
 
@@ -126,8 +125,7 @@ func (p *pair) runPassive(ctx context.Context) error {
 			"This host is the standby. Use the department's shared address, or the active host's.",
 			http.StatusServiceUnavailable)
 	})
-	certificate := func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return h.ID.Web.Load(), nil }
-	if err := n.listenWeb(mux, mux, &tls.Config{MinVersion: tls.VersionTLS13, GetCertificate: certificate}); err != nil {
+	if err := n.listenWeb(mux, mux, h.WebTLS()); err != nil {
 		return err
 	}
 	n.front.Admin = p.passiveAdmin()

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/internal/citizen/portal"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/proxy"
 )
 
 // openPortal opens the citizen portal's listener, if it is configured. It serves nothing else.
@@ -48,11 +49,15 @@ func (n *Node) openPortal() error {
 	if err != nil {
 		return err
 	}
+	proxies, err := proxy.New(h.Config.TrustedProxies, "")
+	if err != nil {
+		return err
+	}
 	l, err := net.Listen("tcp", h.Config.Listen.Portal)
 	if err != nil {
 		return fmt.Errorf("listen.portal: %w", err)
 	}
-	server := n.serve("portal", handler)
+	server := n.serve("portal", proxies.Handler(handler))
 	server.IdleTimeout = 10 * time.Second                        // an idle connection counts against the limit
 	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, // for old phones
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return certificate(), nil }}

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/expiry"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/status"
 	"xinqiao/ledger"
@@ -87,7 +88,8 @@ func (n *Node) openWeb(ctx context.Context) (err error) {
 	mux.Handle("GET /docs.css", docs)
 	mux.HandleFunc("POST "+loginPath, n.serveLogin)
 	mux.HandleFunc("POST "+suspendPath, n.serveSuspension)
-	secure := &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: n.webTLS}
+	secure := h.WebTLS()
+	secure.GetConfigForClient = n.webTLS
 	if err := n.listenWeb(faces(n.api, pages, mux), mux, secure); err != nil {
 		return err
 	}
@@ -99,11 +101,15 @@ func (n *Node) listenWeb(handler http.Handler, mux *http.ServeMux, secure *tls.C
 	h := n.host
 	mux.Handle("GET /metrics", n.metrics.Handler(h.Log))
 	n.health(mux)
+	proxies, err := host.Proxies(h.Config)
+	if err != nil {
+		return err
+	}
 	l, err := net.Listen("tcp", h.Config.Listen.Web)
 	if err != nil {
 		return fmt.Errorf("listen.web: %w", err)
 	}
-	server := n.serve("web", handler)
+	server := n.serve("web", proxies.Handler(handler))
 	server.TLSConfig = secure
 	h.OnClose("web", shutdown(server))
 	n.wg.Go(func() { n.served("web", server.ServeTLS(l, "", "")) })
@@ -113,7 +119,7 @@ func (n *Node) listenWeb(handler http.Handler, mux *http.ServeMux, secure *tls.C
 // webTLS is asked for each connection, so that new certificates need no restart, the node's or its
 // systems'. Whose certificate a caller shows is the API's matter, with each request.
 func (n *Node) webTLS(*tls.ClientHelloInfo) (*tls.Config, error) {
-	c := &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}, Certificates: []tls.Certificate{*n.host.ID.Web.Load()}}
+	c := n.host.WebTLS()
 	if c.ClientCAs = n.api.Issuers(); c.ClientCAs != nil {
 		c.ClientAuth = tls.RequestClientCert
 		c.SessionTicketsDisabled = true // a resumed session goes on with the certificate of then, or without one

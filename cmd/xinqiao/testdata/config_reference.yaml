@@ -148,6 +148,22 @@ sections:
         default: *required
         en: Private key of that certificate, PEM.
         zh: 该证书的私钥，PEM 格式。
+      - key: web.min_tls
+        default: {en: "`1.3`", zh: "`1.3`"}
+        en: Oldest TLS version. `1.2` adds only ECDHE suites with AES-GCM or ChaCha20-Poly1305.
+        zh: 最低 TLS 版本。设为 `1.2` 时只增加采用 AES-GCM 或 ChaCha20-Poly1305 的 ECDHE 套件。
+      - key: web.proxy_host
+        default: *none
+        en: The gateway's name, without a port. Signed requests and logins need it unless `web.cert` has that name.
+        zh: 网关的域名，不含端口。`web.cert` 不含该域名时，签名请求和登录需要此项。
+      - key: web.proxy_cert_header
+        default: *none
+        en: Header with the client certificate that a trusted proxy verified. The proxy must always replace it.
+        zh: 可信代理用于转发已验证的客户端证书的请求头。代理必须始终覆盖该请求头。
+      - key: trusted_proxies
+        default: *none
+        en: IP addresses or CIDR networks of the [gateways](../operate/gateway.md) whose forwarding headers count.
+        zh: "[网关](../operate/gateway.zh-CN.md)的 IP 地址或 CIDR 网段。节点只采信来自这些地址的转发请求头。"
       - key: channel
         default: {en: "`gmtls`", zh: "`gmtls`"}
         en: "Protocol between nodes: `gmtls` (TLCP) or `tls13` (with SM2 authentication). All nodes must agree."

@@ -66,6 +66,8 @@ type Config struct {
 	// Web is the P-256 certificate with which browsers, department systems and
 	// Prometheus reach this node over HTTPS.
 	Web Web `yaml:"web"`
+	// TrustedProxies are the addresses and networks of the gateways whose forwarding headers count.
+	TrustedProxies []string `yaml:"trusted_proxies,omitempty"`
 	// Portal holds the citizen portal's credentials, if it has any of its own.
 	Portal *Portal `yaml:"portal,omitempty"`
 	// Rules is the directory of this department's rules: one YAML file for each
@@ -118,12 +120,6 @@ type Listen struct {
 	Web  string `yaml:"web"`  // exchange API, ledger pages, metrics and health, HTTPS
 
 	Portal string `yaml:"portal,omitempty"` // citizen portal, HTTPS; empty turns it off
-}
-
-// Web names the HTTPS certificate.
-type Web struct {
-	Cert string `yaml:"cert"`
-	Key  string `yaml:"key"`
 }
 
 // DefaultRate of a department system, in requests a second.
@@ -322,7 +318,7 @@ func (c Config) check() error {
 				fmt.Errorf("sources.%s: the name may contain only lower-case letters, digits and hyphens", name))
 		}
 	}
-	errs = append(errs, checkOperators(c.Operators), c.Retention.check(), c.Flags.Check(), checkPortal(c))
+	errs = append(errs, checkOperators(c.Operators), c.Retention.check(), c.Flags.Check(), checkPortal(c), checkWeb(c))
 	for _, s := range c.Systems {
 		if s.Webhook != nil {
 			if err := s.Webhook.Check(); err != nil {

@@ -253,9 +253,3 @@ func (h *Host) CheckGenesis() error {
 	}
 	return nil
 }
-
-// ReachedAs reports whether the web certificate stands for host: callers reach
-// this node under no other.
-func (h *Host) ReachedAs(host string) bool {
-	return h.ID.Web.Load().Leaf.VerifyHostname(host) == nil
-}

@@ -19,14 +19,14 @@ func ReadSystems(c Config) ([]api.System, error) {
 	list := make([]api.System, len(c.Systems))
 	for i, s := range c.Systems {
 		var err error
-		if list[i], err = readSystem(s); err != nil {
+		if list[i], err = readSystem(s, c.Web.ProxyCertHeader != ""); err != nil {
 			return nil, fmt.Errorf("system %s: %w", s.Name, err)
 		}
 	}
 	return list, nil
 }
 
-func readSystem(s System) (api.System, error) {
+func readSystem(s System, forwarded bool) (api.System, error) {
 	until, err := time.Parse(time.RFC3339, s.Expires)
 	if err != nil {
 		return api.System{}, fmt.Errorf("expires: %w", err)
@@ -53,7 +53,7 @@ func readSystem(s System) (api.System, error) {
 		}
 	}
 	for _, path := range s.Certificates {
-		c, err := readClientCertificate(path)
+		c, err := readClientCertificate(path, forwarded)
 		if err != nil {
 			return api.System{}, fmt.Errorf("certificates: %w", err)
 		}
@@ -62,7 +62,8 @@ func readSystem(s System) (api.System, error) {
 	return sys, nil
 }
 
-func readClientCertificate(path string) (*x509.Certificate, error) {
+// readClientCertificate accepts an SM2 certificate only if a gateway forwards certificates.
+func readClientCertificate(path string, forwarded bool) (*x509.Certificate, error) {
 	file, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -75,8 +76,12 @@ func readClientCertificate(path string) (*x509.Certificate, error) {
 		return nil, fmt.Errorf("%s must start with a PEM certificate; do not include the private key", path)
 	}
 	c, err := x509.ParseCertificate(block.Bytes)
+	if err != nil && forwarded {
+		c, err = cert.ParsePinned(block.Bytes)
+	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; TLS 1.3 takes P-256 or RSA here, and an SM2 public key goes under key", path, err)
+		return nil, fmt.Errorf("%s: %w; TLS takes P-256 or RSA here; an SM2 certificate needs a gateway and "+
+			"web.proxy_cert_header, and an SM2 public key goes under key", path, err)
 	}
 	return c, nil
 }
