@@ -83,7 +83,7 @@ func house() houseRules {
 			"os": {"cmd/...", "crypto/canon/golden", "crypto/internal/sdf/...", "crypto/keyring/...", "exchange/demo",
 				"exchange/governance", "exchange/node/...", "exchange/nodetest", "exchange/source/...",
 				"exchange/internal/core/event/webhook", "exchange/internal/oversight/offline/...",
-				"exchange/internal/scenario/...", "exchange/internal/supply/vaultdir",
+				"exchange/internal/scenario/...", "exchange/internal/supply/vaultdir", "exchange/internal/oversight/syslog",
 				"ledger/archive", "ledger/durable", "ledger/index", "ledger/replica", "ledger/store"},
 			"os/exec": {"cmd/xinqiao/...", "crypto/internal/sdf", "crypto/keyring/sdftest", "exchange/demo",
 				"exchange/internal/oversight/offline", "exchange/internal/scenario/..."},
@@ -127,7 +127,7 @@ func house() houseRules {
 			"exchange/internal/oversight/detect", "exchange/internal/oversight/review",
 			"exchange/internal/oversight/approval"},
 		skips: []string{"standardwebhooks", "openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl",
-			"java", "go", "cc",
+			"rsyslog", "java", "go", "cc",
 			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe",
 			"oidc-provider", "soap", "pdftoppm", "zbarimg", "haproxy"},
 	}

@@ -689,6 +689,25 @@ tests:
               runbook: deploy/runbooks/XinqiaoWebhookFailing.md
       - {eval_time: 10m, alertname: XinqiaoWebhookFailing}
 
+  - name: a lasting syslog backlog is an alert, a restart of the collector is not
+    interval: 1m
+    input_series:
+      - series: xinqiao_syslog_oldest_seconds{instance="zhujian:8443", job="xinqiao"}
+        values: 700x7 0x5
+      - series: xinqiao_syslog_oldest_seconds{instance="gongan:8443", job="xinqiao"}
+        values: 120x12
+    alert_rule_test:
+      - {eval_time: 4m, alertname: XinqiaoSyslogBehind}
+      - eval_time: 6m
+        alertname: XinqiaoSyslogBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node zhujian:8443: audit events do not reach the log collector"
+              summary_zh: "节点 zhujian:8443：审计事件未能送达日志平台"
+              runbook: deploy/runbooks/XinqiaoSyslogBehind.md
+      - {eval_time: 10m, alertname: XinqiaoSyslogBehind}
+
   - name: a notice that waits over a weekend is no alert, one that nobody delivers is
     interval: 1m
     input_series:

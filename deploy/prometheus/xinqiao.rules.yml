@@ -359,6 +359,16 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：事件未能送达 Webhook"
           runbook: deploy/runbooks/XinqiaoWebhookFailing.md
 
+      - alert: XinqiaoSyslogBehind
+        expr: xinqiao_syslog_oldest_seconds > 600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: audit events do not reach the log collector"
+          summary_zh: "节点 {{ $labels.instance }}：审计事件未能送达日志平台"
+          runbook: deploy/runbooks/XinqiaoSyslogBehind.md
+
       # People have a right to be told what a department has got about them. Three days
       # are longer than a weekend: nobody fetches the notices, or nobody sends them.
       - alert: XinqiaoNoticeOverdue

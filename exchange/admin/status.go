@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/audit"
 )
 
 // ClusterStatus is the cluster as one node sees it.
@@ -40,6 +41,8 @@ type ClusterStatus struct {
 	Standby *PairStatus `json:"standby,omitempty"`
 	// ConfigWriteError says why such a host could not store the other's configuration.
 	ConfigWriteError string `json:"configWriteError,omitempty"`
+	// Syslog is set on an active host that forwards its audit events.
+	Syslog *SyslogStatus `json:"syslog,omitempty"`
 	// Custody is nil if the node's version does not report it.
 	Custody *Custody `json:"custody,omitempty"`
 }
@@ -81,3 +84,6 @@ type Expiry struct {
 	Due     bool      `json:"due"`   // it has expired, or will within 30 days
 	Renew   string    `json:"renew"` // the commands that renew it
 }
+
+// SyslogStatus is the state of the forwarding of audit events.
+type SyslogStatus = audit.SyslogStatus

@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/oversight/syslog"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/publish"
@@ -489,6 +490,9 @@ func (n *Node) Suspend(ctx context.Context, who Suspension) ([]exchange.Operator
 
 // Webhook is where a calling system receives its events.
 type Webhook = host.Webhook
+
+// Syslog is the collector that receives the audit events.
+type Syslog = syslog.Collector
 
 // ReasonWebhookSilent means that a webhook's address accepts no connection.
 const ReasonWebhookSilent = maintain.ReasonWebhookSilent

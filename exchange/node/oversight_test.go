@@ -24,7 +24,7 @@ func TestOversightRecordKindsHaveRules(t *testing.T) {
 	}
 	want := []string{store.KindFlag, store.KindFlagCursor, store.KindReview, store.KindReviewNotice,
 		store.KindStaffLink,
-		store.KindStatement, store.KindWatch}
+		store.KindStatement, store.KindSyslog, store.KindWatch}
 	slices.Sort(got)
 	if got = slices.Compact(got); !slices.Equal(got, want) {
 		t.Errorf("the oversight components declare the kinds %v, want %v", got, want)

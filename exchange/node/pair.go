@@ -82,7 +82,11 @@ func (p *pair) mount(s *admin.Server) {
 	report := func(ctx context.Context) (admin.PairStatus, error) { return standby.Report(ctx, n.host, p), nil }
 	admin.StandbyStatus().Handle(s, assemble.NoInput(report))
 	admin.Status().Handle(s, assemble.NoInput(func(ctx context.Context) (admin.ClusterStatus, error) {
-		return n.monitor.ReportWithPair(ctx, standby.Report(ctx, n.host, p))
+		status, err := n.monitor.ReportWithPair(ctx, standby.Report(ctx, n.host, p))
+		if p.passive == nil {
+			status.Syslog = n.domains.oversight.Syslog.Status()
+		}
+		return status, err
 	}))
 	admin.Backup().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {

@@ -52,6 +52,7 @@ const (
 	KindReviewNotice   = "reviewnotice"   // verdicts and suspensions that requesters have sent
 	KindAdminLog       = "adminlog"       // logins and administrators' acts
 	KindAdminSpool     = "adminspool"     // those on a passive host, until the active one has them; not replicated
+	KindSyslog         = "syslog"         // how far audit events have reached the collector
 	KindStatement      = "statement"      // statements that administrators have signed
 	KindEvent          = "event"          // the event journal
 	KindEventCursor    = "eventcursor"    // how far the journal's producers and subscribers have come
@@ -90,7 +91,7 @@ func Kinds() []string {
 		KindDenials, KindNotice, KindDue, KindUse, KindInquiry, KindCorrection, KindUnsaid, KindRetained, KindDisposed, KindLicence, KindLicenceName, KindUnsettled, KindHeld, KindNamed, KindTask, KindTaskDue,
 		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing,
 		KindFlag, KindFlagCursor, KindWatch, KindReview, KindReviewNotice,
-		KindStaffLink, KindStatement, KindAdminLog, KindAdminSpool,
+		KindStaffLink, KindStatement, KindAdminLog, KindAdminSpool, KindSyslog,
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
 		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,

@@ -172,6 +172,30 @@ sections:
         default: {en: "`info`", zh: "`info`"}
         en: One of `debug`, `info`, `warn` and `error`. Logs go to standard error.
         zh: 取 `debug`、`info`、`warn` 或 `error`。日志写入标准错误。
+      - key: syslog
+        default: *none
+        en: Sends audit events to a [central log collector](../operate/syslog.md).
+        zh: 把审计事件发送到[集中日志平台](../operate/syslog.zh-CN.md)。
+      - key: syslog.address
+        default: *required
+        en: The collector's `HOST:PORT`.
+        zh: 日志平台的 `HOST:PORT`。
+      - key: syslog.plain_tcp
+        default: {en: "`false`", zh: "`false`"}
+        en: Sends without TLS.
+        zh: 不使用 TLS 发送。
+      - key: syslog.ca
+        default: *none
+        en: The CA of the collector's certificate. Required unless `plain_tcp` is set.
+        zh: 日志平台证书的 CA。未设置 `plain_tcp` 时必填。
+      - key: syslog.cert
+        default: *none
+        en: A client certificate, PEM.
+        zh: 客户端证书，PEM 格式。
+      - key: syslog.key
+        default: *none
+        en: Its private key, PEM.
+        zh: 其私钥，PEM 格式。
 
   - title: {en: Misuse flags, zh: 预警}
     keys:

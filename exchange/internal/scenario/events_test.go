@@ -72,6 +72,7 @@ type eventsReceiver struct {
 	mu       sync.Mutex
 	reject   exchange.EventType
 	accepted []eventsDelivery
+	syslog   []byte // of zhujian and minzheng
 }
 
 func (r *eventsReceiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
@@ -131,10 +132,12 @@ func eventsStart(t *testing.T) eventsWorld {
 	receiver := &eventsReceiver{}
 	server := httptest.NewTLSServer(receiver)
 	t.Cleanup(server.Close) // after the nodes have stopped
+	collector := receiver.collectSyslog(t)
 	w := eventsWorld{nodetest.NewTLS13(t), t, receiver}
 	w.writeSecrets(eventsSecret(1))
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 	w.must(os.WriteFile(filepath.Join(w.NodeDir(demo.Zhujian), "hook.pem"), ca, 0o600))
+
 	hook := func(path string) *node.Webhook {
 		return &node.Webhook{URL: server.URL + path, SecretFile: "hook.secret", CA: "hook.pem"}
 	}
@@ -145,11 +148,12 @@ func eventsStart(t *testing.T) eventsWorld {
 		}
 		cfg.Operators = append(cfg.Operators, node.Operator{ID: "op-east", Role: "case_handler", Unit: "east"})
 		cfg.Systems[0].Webhook = hook("/ok")
+		cfg.Syslog = collector
 		add("sms", "", hook("/hang"), api.ScopeNotice)
 		add("other", "", nil, api.ScopeExchange)
 		add("township", "east", nil, api.ScopeExchange, api.ScopeConsent, api.ScopePortal, api.ScopeNotice)
 	})
-	w.configure(demo.Minzheng, func(cfg *node.Config) { cfg.CallBacks = new(uint8(100)) })
+	w.configure(demo.Minzheng, func(cfg *node.Config) { cfg.CallBacks, cfg.Syslog = new(uint8(100)), collector })
 	w.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe)
 	w.Ready(t)
 	return w
@@ -233,6 +237,7 @@ func TestPrivacyEvents(t *testing.T) {
 	w.run("producers", eventsProducers)
 	w.run("dead letters", eventsDeadLetters)
 	w.run("watches", eventsWatches)
+	w.run("syslog", eventsSyslog)
 	w.run("withdrawn access ends a stream", eventsStreamEnds)
 
 	before := w.all(counter)
@@ -268,6 +273,7 @@ func TestPrivacyEvents(t *testing.T) {
 		_, places["metrics of "+string(dept)] = w.Call(t, dept, "GET", "/metrics", "", nil)
 		maps.Copy(places, nodetest.Files(t, w.Config(t, dept).Data))
 	}
+	places["syslog"] = w.receiver.syslogText()
 	places["webhooks"], _ = json.Marshal(w.receiver.deliveries())
 	for place, content := range places {
 		for _, canary := range []string{demo.Wife().ID, demo.Widow().ID, demo.HusbandName, demo.WidowName, "CANARY-",

@@ -44,3 +44,12 @@ type Exchange struct {
 	Tolerance int      // how many more nodes may fail; negative if exchanges have stopped
 	Expiries  []Expiry // earliest first
 }
+
+// SyslogStatus is the state of the forwarding of audit events.
+type SyslogStatus struct {
+	Address       string    `json:"address"`
+	TLS           bool      `json:"tls"`
+	OldestPending time.Time `json:"oldestPending,omitzero"` // the time of the oldest undelivered event
+	LastDelivery  time.Time `json:"lastDelivery,omitzero"`  // since the node started
+	Error         string    `json:"error,omitempty"`        // of the last attempt
+}

@@ -26,10 +26,10 @@ const (
 // ExactCount is up to where each repeated refusal is stored. Beyond it, only each doubling is.
 const ExactCount = 32
 
-const (
-	minMonths  = 6
-	maxSources = 30 // refusals an hour that keep their address
-)
+// MinMonths is how long events are kept at least.
+const MinMonths = 6
+
+const maxSources = 30 // refusals an hour that keep their address
 
 // An Event is a login or an act.
 type Event struct {
@@ -144,10 +144,21 @@ func (l *Log) Search(like Event, from, to time.Time, page exchange.Page) (list [
 	return list, "", err
 }
 
+// After calls fn for the events behind a sequence number, in order, until it returns false.
+func (l *Log) After(sequence uint64, fn func(sequence uint64, e Event, intact bool) bool) error {
+	return l.table.Raw().EachFrom(binary.BigEndian.AppendUint64(nil, sequence+1), func(key, sealed []byte) error {
+		e, intact, err := l.table.Decode(key, sealed)
+		if err == nil && !fn(binary.BigEndian.Uint64(key), e, intact) {
+			return records.ErrStop
+		}
+		return err
+	})
+}
+
 // Expire deletes the events that are past keptUntil and older than six months.
 func (l *Log) Expire(keptUntil func(time.Time) time.Time) error {
 	return l.table.Raw().Each(func(key, _ []byte) error {
-		if at := timeOf(key); l.clock().Before(at.AddDate(0, minMonths, 0)) || l.clock().Before(keptUntil(at)) {
+		if at := timeOf(key); l.clock().Before(at.AddDate(0, MinMonths, 0)) || l.clock().Before(keptUntil(at)) {
 			return nil
 		}
 		return l.table.Delete(key)

@@ -1,6 +1,7 @@
 package assemble
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/oversight/review/emergency"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/internal/oversight/staff"
+	"xinqiao/exchange/internal/oversight/syslog"
 	"xinqiao/exchange/node/internal/adminauth"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
@@ -37,6 +39,7 @@ type Oversight struct {
 	Flags   *detect.Detector
 	Reviews *review.Cases
 	Staff   *staff.Directory
+	Syslog  *syslog.Forwarder
 }
 
 // NewOversight wires the oversight domain, which keeps its tables in db.
@@ -80,9 +83,13 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 		return h.AdminLog.Expire(func(at time.Time) time.Time { return h.Config.Retention.LogsUntil(law, at) })
 	})
 	stopping, stop := context.WithCancel(context.Background())
-	return Oversight{DB: db, Flags: flags, Reviews: reviews, Staff: people, Part: Part{
+	forwarder := syslog.New(syslog.Config{Collector: h.Config.Syslog, Self: h.Config.Department, DB: db,
+		Acts: h.AdminLog, Index: b.Query.Index(), IndexLag: b.Query.IndexLag, Viewed: b.Broker.Viewed,
+		Restore: b.Broker.Recovery().State, Yield: h.Priority.Yield, Clock: h.Clock, Log: h.Log})
+	return Oversight{DB: db, Flags: flags, Reviews: reviews, Staff: people, Syslog: forwarder, Part: Part{
 		Jobs: []Job{flags.Run, reviews.Run, rememberLinks, func(ctx context.Context) { <-ctx.Done(); stop() },
-			func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }, b.whenCurrent(expire)},
+			func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }, b.whenCurrent(expire),
+			forwarder.Run},
 		Subscribers: []host.Subscriber{
 			{Name: "misuse rules", Batch: flags.Entries, Save: flags.Snapshot, Restore: flags.Restore},
 			{Name: "review cases", Entry: noteErasure,
@@ -112,6 +119,9 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 				})
 		},
 		Metrics: func(s metrics.Scrape) {
+			now, oldest := h.Clock(), cmp.Or(forwarder.Status(), &admin.SyslogStatus{}).OldestPending
+			s.Gauge("syslog_oldest_seconds", "Age of the oldest audit event that syslog has not received.",
+				now.Sub(cmp.Or(oldest, now)).Seconds())
 			open := flags.Open()
 			for _, r := range misuse.Rules() {
 				s.Gauge("review_flags_open",

@@ -57,6 +57,10 @@ func (v *Inventory) addCertificates(d dates) {
 
 // addFiles adds the other TLS certificates and CAs that a configuration names.
 func (d dates) addFiles(c host.Config) {
+	if c.Syslog != nil {
+		d.add("tls-file", "syslog.ca", fileEnd(c.Syslog.CA))
+		d.add("tls-file", "syslog.cert", fileEnd(c.Syslog.Cert))
+	}
 	if c.Portal != nil {
 		d.add("tls-file", "portal.cert", fileEnd(c.Portal.Cert))
 	}

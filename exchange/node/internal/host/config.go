@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/exchange/internal/oversight/staff"
+	"xinqiao/exchange/internal/oversight/syslog"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
@@ -108,6 +109,8 @@ type Config struct {
 	Engine string `yaml:"engine"`
 	// LogLevel is debug, info (the default), warn or error.
 	LogLevel string `yaml:"log_level"`
+	// Syslog, if set, receives the audit events.
+	Syslog *syslog.Collector `yaml:"syslog,omitempty"`
 
 	file string      // where Load has read it
 	host ledger.Host // from the LocalFile, if there is one
@@ -253,6 +256,9 @@ func ParseConfig(path string, raw []byte) (Config, error) {
 		}
 	}
 	c.Portal.resolvePaths(base)
+	if s := c.Syslog; s != nil {
+		s.CA, s.Cert, s.Key = relative(base, s.CA), relative(base, s.Cert), relative(base, s.Key)
+	}
 	c.Keyring = relativeKeyring(base, c.Keyring)
 	for i, s := range c.Systems {
 		c.Systems[i].Key = relative(base, s.Key)
@@ -309,6 +315,7 @@ func (c Config) check() error {
 	if _, err := channel.ParseMode(c.Channel); err != nil {
 		errs = append(errs, err)
 	}
+	errs = append(errs, c.Syslog.Check())
 	for name, own := range c.Sources {
 		if err := own.Check(); err != nil {
 			errs = append(errs, fmt.Errorf("sources.%s: %w", name, err))

@@ -376,6 +376,10 @@ func keptFiles(c host.Config) []keptFile {
 		list = append(list, keptFile{fmt.Sprintf("person_crl_from.%d", i), from.CA, false})
 	}
 	list = append(list, numbered("notices", c.Notices)...)
+	if s := c.Syslog; s != nil {
+		list = append(list, keptFile{"syslog.ca", s.CA, false}, keptFile{"syslog.cert", s.Cert, false},
+			keptFile{"syslog.key", s.Key, false})
+	}
 	for _, s := range c.Systems {
 		list = append(list, keptFile{"systems." + s.Name, s.Key, false})
 		list = append(list, numbered("systems."+s.Name, s.Certificates)...)

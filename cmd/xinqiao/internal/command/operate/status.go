@@ -97,6 +97,9 @@ func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 	}
 	cli.Printf(cmd, w, "Ledger\t%s, %d entries, %d cosigned\n", s.Origin, s.Entries, s.Cosigned)
 	cli.Printf(cmd, w, "HTTPS certificate\tvalid until %s\n", cli.LocalTime(s.WebCertificateExpires))
+	if l := s.Syslog; l != nil {
+		cli.Printf(cmd, w, "Syslog\t%s, %s\n", l.Address, cmp.Or(l.Error, cli.Sprintf(cmd, "sending")))
+	}
 	if s.LastBackup == nil {
 		cli.Printf(cmd, w, "Last backup\tnone recorded\n")
 	} else {
