@@ -19,7 +19,7 @@ func TestAskParams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	duty, err := askbatch.DutyOf(bodies[0], nil)
+	duty, err := askbatch.DutyOf(bodies[0], map[string]any{"params": nil})
 	if want := `"params":{"tax/income":{"months":"2025-01/2025-02","year":"2025"}}`; err != nil ||
 		!strings.Contains(string(duty), want) {
 		t.Errorf("the duty is %s, %v", duty, err)
@@ -29,7 +29,11 @@ func TestAskParams(t *testing.T) {
 			t.Errorf("%q was accepted", flags)
 		}
 	}
-	for _, body := range []string{"null", "[]", `{"params": null}`, `{"params": 1}`} {
+	bodies[0] = []byte(`{"params": null}`)
+	if err := askbatch.WithParams(bodies, params); err != nil || string(bodies[0]) != `{"params":{"year":"2025"}}` {
+		t.Errorf("null params became %s, %v", bodies[0], err)
+	}
+	for _, body := range []string{"null", "[]", `{"params": 1}`} {
 		if askbatch.WithParams([]json.RawMessage{[]byte(body)}, params) == nil {
 			t.Errorf("%s was accepted", body)
 		}

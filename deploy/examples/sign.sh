@@ -59,7 +59,7 @@ json() {
 import json, sys
 path, ledger, department, by, at, *signature = sys.argv[1:]
 with open(path, encoding="utf-8") as f:
-    q = json.load(f)
+    q = json.load(f, object_hook=lambda o: {k: v for k, v in o.items() if v is not None and (k, v) != ("params", {})})
 if signature:
     q["signatures"] = q.get("signatures", []) + [{"by": by, "at": at, "value": signature[0]}]
 else:

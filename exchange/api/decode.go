@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"encoding"
 	"encoding/json"
 	"errors"
@@ -16,6 +17,8 @@ import (
 	"unicode/utf8"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/fieldname"
+	"xinqiao/exchange/normalize"
 )
 
 // Limits of a request body.
@@ -68,8 +71,10 @@ func read(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 // Decode reads exactly one JSON value into v, a pointer to a struct. It is
 // stricter than encoding/json, because two readers of one message must never
 // see two meanings: unknown members, members that differ in case, duplicate
-// members, null, bytes that are not UTF-8, lone surrogates, trailing data and
+// members, bytes that are not UTF-8, lone surrogates, trailing data and
 // deep nesting are each an error with a JSON pointer where there is one.
+//
+// A null map value or optional field is read as absent. A field is optional if its tag has omitempty or omitzero.
 func Decode(raw []byte, v any) error {
 	if !utf8.Valid(raw) {
 		return invalid(exchange.CodeJSON, "", "the body is not UTF-8")
@@ -79,7 +84,7 @@ func Decode(raw []byte, v any) error {
 	}
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.UseNumber()
-	if err := walk(dec, reflect.TypeOf(v).Elem(), "", 0); err != nil {
+	if err := walk(dec, reflect.TypeOf(v).Elem(), "", 0, false); err != nil {
 		if e := (*exchange.Error)(nil); errors.As(err, &e) {
 			return e
 		}
@@ -89,15 +94,31 @@ func Decode(raw []byte, v any) error {
 	if _, err := dec.Token(); !errors.Is(err, io.EOF) {
 		return invalid(exchange.CodeJSON, "", "unexpected data after the JSON value")
 	}
-	if err := json.Unmarshal(raw, v); err != nil {
+	raw, err := withoutNulls(raw)
+	if err != nil || json.Unmarshal(raw, v) != nil {
 		return invalid(exchange.CodeField, "", "a field has the wrong type or format")
 	}
 	return nil
 }
 
+// withoutNulls removes the null fields of every object. json.Unmarshal would keep their keys in a map.
+func withoutNulls(raw []byte) ([]byte, error) {
+	if !bytes.Contains(raw, []byte("null")) {
+		return raw, nil
+	}
+	var tree any
+	dec := json.NewDecoder(bytes.NewReader(raw))
+	dec.UseNumber()
+	if err := dec.Decode(&tree); err != nil {
+		return nil, err
+	}
+	normalize.DeleteNulls(tree)
+	return json.Marshal(tree)
+}
+
 // walk checks the next value of dec against the shape of t: what json.Unmarshal
 // would let pass, and where it would not say exactly what is wrong.
-func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
+func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int, optional bool) error {
 	if depth > maxDepth {
 		return invalid(exchange.CodeJSON, pointer, "the JSON is nested more than %d deep", maxDepth)
 	}
@@ -107,7 +128,11 @@ func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 	}
 	switch token := token.(type) {
 	case nil:
-		return invalid(exchange.CodeField, pointer, "null is not accepted: omit the field")
+		if optional && !strings.HasSuffix(pointer, "/agent/mandate") { // optional only for the other deputies
+			return nil
+		}
+		return invalid(exchange.CodeField, pointer, "%s is missing: it is required and cannot be null",
+			cmp.Or(pointer, "the body"))
 	case json.Delim:
 		if token == '{' {
 			return walkObject(dec, t, pointer, depth)
@@ -153,19 +178,20 @@ func walkObject(dec *json.Decoder, t reflect.Type, pointer string, depth int) er
 		member, known := members[name]
 		if isMap { // its keys are names of items or fields; anything else is not repeated in a pointer
 			if !exchange.Item(name).Valid() && !exchange.Field(name).Valid() {
-				return invalid(exchange.CodeField, pointer, "a key is not the name of an item, a field or a parameter")
+				return invalid(exchange.CodeField, pointer, "%s is not the name of an item, a field or a parameter",
+					fieldname.Quote(pointer+"/", name))
 			}
-			member, known, name = t.Elem(), true, strings.ReplaceAll(name, "/", "~1")
+			member, known, name = jsonField{t.Elem(), true}, true, strings.ReplaceAll(name, "/", "~1")
 		}
 		if !known {
-			return invalid(exchange.CodeJSON, pointer, "unknown field; valid fields: %s",
-				strings.Join(slices.Sorted(maps.Keys(members)), ", "))
+			return invalid(exchange.CodeJSON, pointer, "unknown field %s; valid fields: %s",
+				fieldname.Quote(pointer+"/", name), strings.Join(slices.Sorted(maps.Keys(members)), ", "))
 		}
 		if seen[name] {
 			return invalid(exchange.CodeJSON, pointer+"/"+name, "duplicate field")
 		}
 		seen[name] = true
-		if err := walk(dec, member, pointer+"/"+name, depth+1); err != nil {
+		if err := walk(dec, member.typ, pointer+"/"+name, depth+1, member.optional); err != nil {
 			return err
 		}
 	}
@@ -178,7 +204,7 @@ func walkArray(dec *json.Decoder, t reflect.Type, pointer string, depth int) err
 		return invalid(exchange.CodeField, pointer, "unexpected array")
 	}
 	for i := 0; dec.More(); i++ {
-		if err := walk(dec, t.Elem(), fmt.Sprintf("%s/%d", pointer, i), depth+1); err != nil {
+		if err := walk(dec, t.Elem(), fmt.Sprintf("%s/%d", pointer, i), depth+1, false); err != nil {
 			return err
 		}
 	}
@@ -186,24 +212,29 @@ func walkArray(dec *json.Decoder, t reflect.Type, pointer string, depth int) err
 	return err
 }
 
+type jsonField struct {
+	typ      reflect.Type
+	optional bool
+}
+
 // membersOf returns the JSON members of a struct type, nil for what JSON does
 // not write as an object.
-func membersOf(t reflect.Type) map[string]reflect.Type {
+func membersOf(t reflect.Type) map[string]jsonField {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	if t.Kind() != reflect.Struct || reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) {
 		return nil
 	}
-	members := map[string]reflect.Type{}
+	members := map[string]jsonField{}
 	for i := range t.NumField() {
 		if t.Field(i).Anonymous {
 			maps.Copy(members, membersOf(t.Field(i).Type))
 			continue
 		}
-		name, _, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
+		name, options, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
 		if name != "" && name != "-" {
-			members[name] = t.Field(i).Type
+			members[name] = jsonField{t.Field(i).Type, strings.Contains(options, "omit")}
 		}
 	}
 	return members

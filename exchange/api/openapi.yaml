@@ -8,7 +8,8 @@ info:
   description: |
     部门业务系统通过本部门节点向其他部门查询经认证的材料。每次查询，无论准予或拒绝，均先记入台账，再返回结果。
 
-    - 字段名用小驼峰，时间为 UTC（RFC 3339），文本为 UTF-8。含有未知、重复或 null 字段的请求，以及超过 64 KiB 的 JSON 请求体，一律拒收。
+    - 字段名用小驼峰，时间为 UTC（RFC 3339），文本为 UTF-8。含有未知或重复字段的请求，以及超过 64 KiB 的 JSON 请求体，一律拒收；错误中会指明该字段。
+    - 请求中任何层级的可选字段或映射值为 `null`，等同于未提供，对幂等键和个人签名也是如此。必填字段或数组元素为 `null`，按缺失报错。
     - 错误以问题文档（RFC 9457）返回，其中的 `code` 固定不变，全部代码见 ERRORS.md。`Accept-Language` 选择 zh-CN（默认）或 en。
     - 发起查询或登记同意的 POST 须带 `Idempotency-Key`。收到 202、503 或连接中断后，用同一个键重发同一请求，不会重复执行；但 4.5 分钟后仍未获响应的查询会重新发起。
     - 部门设有备用主机时，非主用主机返回 503 `XQ-NODE-STANDBY`。请用同一个键向另一台主机重发，签名请求须重新签名。
@@ -17,8 +18,10 @@ info:
     A department's system calls its own node to request certified data from another department, the holder. Every
     exchange, allowed or denied, is recorded on the ledger before any data is released.
 
-    - Field names are camelCase, times are UTC in RFC 3339, and text is UTF-8. The node rejects unknown, duplicate or
-      null fields, and JSON bodies over 64 KiB.
+    - Field names are camelCase, times are UTC in RFC 3339, and text is UTF-8. The node rejects unknown or duplicate
+      fields, which the error names, and JSON bodies over 64 KiB.
+    - At any depth of a request, `null` for an optional field or a map's value means absent, also for idempotency keys
+      and personal signatures. `null` for a required field or an array's element is reported as missing.
     - Errors are problem documents (RFC 9457) with a stable `code`; ERRORS.md lists all codes. `Accept-Language` selects
       zh-CN (default) or en.
     - A POST that starts an exchange or registers a consent needs an `Idempotency-Key`. After a 202, a 503 or a broken
@@ -1862,9 +1865,9 @@ components:
       description: >-
         A person's SM2 signature of the request, made with their roster key. It is valid for one response within an
         hour. Sign the bytes `SM-1`, 00, `xinqiao/question/v1`, 00, followed by the request as canonical JSON (RFC
-        8785). In that JSON, omit `signatures` and add `ledger` (the origin, which is a checkpoint's first line),
-        `requester` (this department), `signedBy` (equal to `by`) and `signedAt` (equal to `at`). `xinqiao manual
-        examples/sign.sh` shows this with jq and openssl.
+        8785). In that JSON, omit `signatures`, null fields and empty `params`, and add `ledger` (the origin, which is a
+        checkpoint's first line), `requester` (this department), `signedBy` (equal to `by`) and `signedAt` (equal to
+        `at`). `xinqiao manual examples/sign.sh` shows this with Python and openssl.
       additionalProperties: false
       required: [by, at, value]
       properties:

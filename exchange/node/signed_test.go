@@ -94,12 +94,19 @@ func signedQuestions(t *testing.T, n *network) {
 		sign := exec.CommandContext(t.Context(), "bash", filepath.Join("..", "..", "deploy", "examples", "sign.sh"), "--ledger", n.Origin, "--department", string(demo.Zhujian),
 			"--by", string(handler), "--key", filepath.Join(n.NodeDir(demo.Zhujian), string(handler)+".key"), "-")
 		q.Views = q.Views[:1] // another question, should the second be the same
-		sign.Stdin, sign.Stderr = bytes.NewReader(inJSON(t, q)), os.Stderr
+		withNulls := func(body []byte) []byte {
+			return append([]byte(`{"supervisor":null,"deferral":null,"params":{"year":null},`), body[1:]...)
+		}
+		sign.Stdin, sign.Stderr = bytes.NewReader(withNulls(inJSON(t, q))), os.Stderr
 		body, err := sign.Output()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if status, answer := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", client.NewKey(), body); status != 200 {
+		key := client.NewKey() // nulls change neither what is signed nor which request this is
+		if status, answer := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", key, withNulls(body)); status != 200 {
+			t.Fatalf("with nulls: %d %s", status, answer)
+		}
+		if status, answer := n.Call(t, demo.Zhujian, "POST", "/api/v1/exchanges", key, body); status != 200 {
 			t.Errorf("signed with openssl: %d %s", status, answer)
 		}
 		want++

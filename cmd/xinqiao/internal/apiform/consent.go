@@ -11,6 +11,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 )
 
 // CheckStatement checks that the statement from the node matches the consent form, and returns the requester.
@@ -20,6 +21,7 @@ func CheckStatement(form map[string]any, statement []byte, now time.Time) (reque
 	if !is || json.Unmarshal(body, &said) != nil {
 		return "", errors.New("the node returned a document that is not a consent; nothing was signed")
 	}
+	normalize.DeleteNulls(form)
 	until := func(m map[string]any) int64 {
 		text, _ := m["notAfter"].(string)
 		at, _ := time.Parse(time.RFC3339, text) // of none at all on either side the node says so

@@ -26,10 +26,10 @@ func WithParams(bodies []json.RawMessage, params exchange.Params) error {
 		var request map[string]json.RawMessage
 		own := map[string]any{}
 		err := json.Unmarshal(body, &request)
-		if given := request["params"]; err == nil && given != nil {
+		if given := request["params"]; err == nil && given != nil && string(given) != "null" {
 			err = json.Unmarshal(given, &own)
 		}
-		if err != nil || request == nil || own == nil {
+		if err != nil || request == nil {
 			return cli.Errorf("request %d: it or its params is not a JSON object", i+1)
 		}
 		for name, value := range params {
@@ -169,6 +169,7 @@ func DutyOf(body json.RawMessage, said map[string]any) (json.RawMessage, error) 
 	if q.Params != nil {
 		duty["params"] = map[string]any{q.Item: q.Params}
 	}
+	normalize.DeleteNulls(said)
 	maps.Copy(duty, said)
 	return json.Marshal(duty)
 }

@@ -156,7 +156,7 @@ func (e APICommand) fill(cmd *cobra.Command, file string, given [][]string) (map
 	}
 	for i, m := range e.Fields {
 		said := given[i]
-		if _, there := form[m.name]; len(said) == 0 && m.otherwise != "" && !there {
+		if len(said) == 0 && m.otherwise != "" && form[m.name] == nil {
 			said = []string{m.otherwise}
 		}
 		if len(said) == 0 {

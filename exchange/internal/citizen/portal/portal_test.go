@@ -173,6 +173,10 @@ func TestBadBodies(t *testing.T) {
 		f.expect(f.send(token, "POST /api/v1/topics", body), http.StatusBadRequest, `"code":"invalid"`)
 	}
 	f.expect(f.send(token, "POST /api/v1/cases/1/rating", `{"level": 2.5}`), http.StatusBadRequest, "level")
+	f.expect(f.send(token, "POST /api/v1/cases/1/rating", `{"level": null}`), http.StatusBadRequest, "level")
+	f.expect(f.send(token, "POST /api/v1/topics", `{"titel": null}`), http.StatusBadRequest, "titel")
+	f.expect(f.send("", "POST /api/v1/login", `{"method": "demo", "challenge": "c", "subject": "A", "idToken": null}`),
+		http.StatusOK)
 	f.expect(f.send("", "POST /api/v1/login", `{"method": "key"}`), http.StatusBadRequest, "certificates")
 	f.expect(f.send("", "POST /api/v1/login", `{"method": "counter"}`), http.StatusBadRequest, "signature1")
 }

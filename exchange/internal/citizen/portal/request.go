@@ -15,6 +15,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/fieldname"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
 )
@@ -89,7 +90,7 @@ func (q *request) readFields(known []string) error {
 	}
 	for name := range q.fields {
 		if !slices.Contains(known, name) {
-			return errInvalid(fmt.Sprintf("unknown field; want only %q", known))
+			return errInvalid(fmt.Sprintf("unknown field %s; want only %q", fieldname.Quote("", name), known))
 		}
 	}
 	return nil
@@ -102,6 +103,8 @@ func parseJSON(body []byte, fields map[string]string) error {
 	}
 	for name, value := range object {
 		switch value.(type) {
+		case nil: // an absent field is empty too
+			fields[name] = ""
 		case string, float64:
 			fields[name] = fmt.Sprint(value)
 		default:
