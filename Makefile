@@ -67,7 +67,7 @@ RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
 	$(foreach p,$(CODECS),-gcflags='$(p)=$(RACEGC) -race=false -l') \
 	$(foreach p,$(NOT_INLINED),-gcflags='$(p)=$(RACEGC) -l')
 
-.PHONY: install dist test-install
+.PHONY: install dist java test-install
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
 .PHONY: chaos failover byzantine bitflip evidence-vectors privacy drill decisions
 
@@ -78,7 +78,7 @@ help:
 	@echo 'make check      gofmt, go vet, linters and the vulnerability scan'
 	@echo 'make test-all   both, and the tests tagged e2e and long, the race detector and the trials'
 	@echo 'make compat     tests this tree against every release'
-	@echo 'make interop    tests against outside programs: a SOAP service, openssl, pdftoppm and zbarimg'
+	@echo 'make interop    tests against outside programs: Java, a SOAP service, openssl, pdftoppm and zbarimg'
 	@echo 'make chaos      breaks a cluster of real processes (SECONDS=120 SEED=...)'
 	@echo 'make failover   kills, freezes and separates the hosts of departments with a standby (SEED=... FULL=true)'
 	@echo 'make byzantine  lets one department lie, and checks what the others do'
@@ -88,6 +88,7 @@ help:
 	@echo 'make drill      loses a whole exchange with its disks, and brings it back from backups'
 	@echo 'make decisions  two judges on random requests, one verdict (REQUESTS=200000 SEED=...)'
 	@echo 'make build      xinqiao, xqverify, the signer page and the verify page in bin/'
+	@echo 'make java       the Java library in bin/xinqiao-client.jar (needs a JDK, Bouncy Castle and Gson)'
 	@echo 'make install    installs under PREFIX (default /usr/local), below DESTDIR if set'
 	@echo 'make dist       archives, .deb and .rpm packages and checksums in dist/ (PLATFORMS=linux/amd64 ...)'
 	@echo 'make test-install  runs the demo from make install, the .deb and the container image'
@@ -99,6 +100,18 @@ build:
 	@go build -trimpath -o bin/ ./cmd/xinqiao ./cmd/xqverify
 	@if [ "$$(go env GOOS)" = linux ]; then go build -trimpath -o bin/ ./crypto/internal/sdf/xinqiao-sdf; fi
 	@go run ./exchange/internal/oversight/offline/build bin bin/.wasm
+
+# The examples and the test are compiled too, but stay out of the jar. The path lint is off because the manifest of
+# Debian's bcprov.jar names optional jars.
+JAVA_LIBS = /usr/share/java/bcprov.jar:/usr/share/java/gson.jar
+JAVA_OUT  = bin
+java:
+	@rm -rf '$(JAVA_OUT)/.classes'
+	@javac -J-XX:TieredStopAtLevel=1 --release 8 -encoding UTF-8 -g -Xlint:all,-path -Xdoclint:all,-missing -Werror \
+		-cp '$(JAVA_LIBS)' -d '$(JAVA_OUT)/.classes' \
+		deploy/java/src/main/java/xinqiao/client/*.java deploy/examples/*.java exchange/node/testdata/*.java
+	@jar cf '$(JAVA_OUT)/xinqiao-client.jar' -C '$(JAVA_OUT)/.classes' xinqiao
+	@rm -r '$(JAVA_OUT)/.classes/xinqiao'
 
 install:
 	@deploy/packaging/install.sh '$(DESTDIR)' '$(PREFIX)'

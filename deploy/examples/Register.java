@@ -5,10 +5,12 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.Paths;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.MessageDigest;
@@ -29,19 +31,21 @@ import javax.net.ssl.SSLContext;
  */
 public final class Register {
     public static void main(String[] args) throws Exception {
-        byte[] token = ("Bearer " + Files.readString(Path.of(args[3])).strip()).getBytes(StandardCharsets.UTF_8);
-        JsonObject records = JsonParser.parseString(Files.readString(Path.of(args[4]))).getAsJsonObject();
+        byte[] token = ("Bearer " + read(args[3]).trim()).getBytes(StandardCharsets.UTF_8);
+        JsonObject records = JsonParser.parseString(read(args[4])).getAsJsonObject();
         HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(args[0])), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(identity(Path.of(args[1]), Path.of(args[2]))));
+        server.setHttpsConfigurator(new HttpsConfigurator(identity(Paths.get(args[1]), args[2])));
         server.setExecutor(Executors.newFixedThreadPool(8));
         server.createContext("/search", exchange -> {
-            try (exchange) {
+            try {
                 String who = exchange.getRequestHeaders().getFirst("Authorization");
                 if (who == null || !MessageDigest.isEqual(token, who.getBytes(StandardCharsets.UTF_8))) {
                     exchange.sendResponseHeaders(401, -1);
                     return;
                 }
                 answer(exchange, records);
+            } finally {
+                exchange.close();
             }
         });
         server.start();
@@ -49,8 +53,8 @@ public final class Register {
     }
 
     private static void answer(HttpExchange exchange, JsonObject records) throws IOException {
-        String asked = new String(exchange.getRequestBody().readNBytes(4096), StandardCharsets.UTF_8);
-        String id = JsonParser.parseString(asked).getAsJsonObject().get("id").getAsString();
+        InputStreamReader asked = new InputStreamReader(exchange.getRequestBody(), StandardCharsets.UTF_8);
+        String id = JsonParser.parseReader(asked).getAsJsonObject().get("id").getAsString();
         JsonObject said = new JsonObject();
         said.addProperty("code", records.has(id) ? "OK" : "NO_RECORD");
         if (records.has(id)) {
@@ -62,9 +66,13 @@ public final class Register {
         exchange.getResponseBody().write(body);
     }
 
-    private static SSLContext identity(Path certificate, Path key) throws Exception {
+    private static String read(String file) throws IOException {
+        return new String(Files.readAllBytes(Paths.get(file)), StandardCharsets.UTF_8);
+    }
+
+    private static SSLContext identity(Path certificate, String key) throws Exception {
         Certificate own = CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(Files.readAllBytes(certificate)));
-        String text = Files.readString(key).replaceAll("-----[A-Z ]+-----", "");
+        String text = read(key).replaceAll("-----[A-Z ]+-----", "");
         PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(text));
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);

@@ -34,6 +34,8 @@ mkdir -p "$dir/bin"
 GOOS=$os GOARCH=$arch go build -ldflags='-s -w' -o "$dir/bin/" "$@"
 GOOS=$host_os GOARCH=$host_arch go run ./exchange/internal/oversight/offline/build "$dir/share/xinqiao" "$scratch"
 
+put share/xinqiao/java deploy/java/pom.xml
+put share/xinqiao/java/src/main/java/xinqiao/client deploy/java/src/main/java/xinqiao/client/*.java
 put share/doc/xinqiao README.md README.zh-CN.md LICENSE deploy/CHANGELOG*.md
 {
 	echo "Go $(go env GOROOT)"
