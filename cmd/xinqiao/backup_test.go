@@ -80,9 +80,20 @@ func TestBackup(t *testing.T) {
 	if _, code := p.run("restore", "--config", config, "--in", "gongan.xqb"); code != cli.ExitFailed {
 		t.Errorf("into the directory of a node that runs: exit code %d", code)
 	}
+	assessed := func(facts ...string) {
+		t.Helper()
+		report := p.must("assess", "--config", config)
+		for _, fact := range facts {
+			if !strings.Contains(report, fact) {
+				t.Errorf("the assessment lacks %q:\n%s", fact, report)
+			}
+		}
+	}
+	assessed("【不符合】8.1.4.9 a)", "没有恢复演练记录", "没有备用主机", "私钥保存在软件密钥库中", "未配置网关", "未发往日志平台")
 	if said := p.must("restore", "--config", config, "--in", "gongan.xqb", "--try", "-o", "json"); !strings.Contains(said, `"department": "gongan"`) || !strings.Contains(said, `"newer": `) {
 		t.Errorf("tried while the node runs: %s", said)
 	}
+	assessed("【符合】8.1.4.9 a)")
 	if left, err := filepath.Glob(filepath.Join(filepath.Dir(p.data(demo.Gongan)), "tried-*")); err != nil || len(left) > 0 {
 		t.Errorf("a drill leaves %v, %v", left, err)
 	}

@@ -58,6 +58,7 @@ func TestStandbyCommands(t *testing.T) {
 xinqiao genesis */*.request --origin city.example/ledger --baseline baseline.yaml --ca ca --keyring authority/keys.xq
 for d in minzheng zhujian gongan; do on $d join --from $d.reply --admin-keys $d-keys; start $d; done`)
 	await("on minzheng status", "minzheng, ready")
+	await("on minzheng assess", "没有备用主机")
 	fails("on minzheng standby status", "no second host")
 	fails("on minzheng standby add --out standby --address 127.0.0.1", "already an address of minzheng")
 
@@ -73,6 +74,8 @@ for d in minzheng zhujian gongan; do on $d join --from $d.reply --admin-keys $d-
 		"private keys", "--standby-peer "+peer, "host 2: raft "+raft)
 	await("on second status", "ready to take over This host 2, standby, paired")
 	ok("on second standby status -o json; on second member list", `"paired": true`, "minzheng/2")
+	await("on minzheng assess", "【运营方负责】8.1.4.9 b)")
+	fails("on second assess", "run the command on the active host")
 	fails("on second standby switch", "run the command on the active host")
 	fails("on second standby promote --accept-loss --lang zh", "无须丢失数据")
 
@@ -92,6 +95,7 @@ for d in minzheng zhujian gongan; do on $d join --from $d.reply --admin-keys $d-
 	ok("crash minzheng")
 	await("on second standby status -o json", `"paired": false`)
 	ok("on second doctor --lang en", "warn standby the hosts are not paired")
+	await("on second assess", "【不符合】8.1.4.9 b)")
 	fails("on minzheng backup --out stale.xqb", "a stopped standby")
 	ok("on second standby add --out first --address "+strings.Replace(at(0), "127.0.0.1", "new.example", 1),
 		"member set minzheng --raft new.example:", "certificate does not name new.example")

@@ -26,5 +26,8 @@ func VerifyBackup(c Config, backup io.Reader) error {
 // reports that time in its status and metrics.
 func RecordBackup(c Config, at time.Time) error { return maintain.RecordBackup(c, at) }
 
+// RecordRestoreTest notes that a test restore succeeded, for the node's self-assessment.
+func RecordRestoreTest(c Config, at time.Time) error { return maintain.RecordRestoreTest(c, at) }
+
 // ReasonRestoreHold means that something is off since a restore.
 const ReasonRestoreHold = maintain.ReasonRestoreHold

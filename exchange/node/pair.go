@@ -81,13 +81,7 @@ func (p *pair) mount(s *admin.Server) {
 	n := p.node
 	report := func(ctx context.Context) (admin.PairStatus, error) { return standby.Report(ctx, n.host, p), nil }
 	admin.StandbyStatus().Handle(s, assemble.NoInput(report))
-	admin.Status().Handle(s, assemble.NoInput(func(ctx context.Context) (admin.ClusterStatus, error) {
-		status, err := n.monitor.ReportWithPair(ctx, standby.Report(ctx, n.host, p))
-		if p.passive == nil {
-			status.Syslog = n.domains.oversight.Syslog.Status()
-		}
-		return status, err
-	}))
+	admin.Status().Handle(s, assemble.NoInput(p.clusterStatus))
 	admin.Backup().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
 			if p.passive != nil && p.Status().State != admin.HostStandby {
@@ -105,6 +99,15 @@ func (p *pair) mount(s *admin.Server) {
 	admin.SwitchHosts().Handle(s, assemble.NoInput(func(ctx context.Context) (admin.None, error) {
 		return admin.None{}, p.active.Switch(ctx, n.monitor.Report)
 	}))
+}
+
+func (p *pair) clusterStatus(ctx context.Context) (admin.ClusterStatus, error) {
+	n := p.node
+	s, err := n.monitor.ReportWithPair(ctx, standby.Report(ctx, n.host, p))
+	if p.passive == nil {
+		s.Syslog = n.domains.oversight.Syslog.Status()
+	}
+	return s, err
 }
 
 func (p *pair) elsewhere() error {

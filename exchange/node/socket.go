@@ -75,6 +75,8 @@ func loginID(text string) string {
 func (n *Node) adminServer() *admin.Server {
 	s := newAdminServer(n.host)
 	n.pair.mount(s)
+	admin.Assess().Handle(s,
+		assemble.NoInput(func(ctx context.Context) (admin.Assessment, error) { return assessNode(ctx, n) }))
 	admin.ListSystems().Handle(s, assemble.NoInput(n.Systems))
 	admin.SystemHistory().Handle(s, assemble.NoInput(n.systemLog.History))
 	admin.ReloadSystems().Handle(s, assemble.NoInput(n.ReloadSystems))

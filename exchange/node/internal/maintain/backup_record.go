@@ -12,13 +12,29 @@ import (
 	"xinqiao/ledger/durable"
 )
 
-// lastBackupFile holds an RFC 3339 time. It is outside the store so that the backup command, which alone knows
-// whether the backup reached its destination, can write it whether or not the node runs.
-const lastBackupFile = "last-backup"
+// These files hold an RFC 3339 time. They are outside the store so that the commands, which alone know the outcome, can
+// write them whether or not the node runs.
+const lastBackupFile, lastRestoreTestFile = "last-backup", "last-restore-test"
 
 // RecordBackup notes the time of a successful backup in the data directory.
-func RecordBackup(c host.Config, at time.Time) error {
-	f, err := os.CreateTemp(c.Data, "."+lastBackupFile+"-*")
+func RecordBackup(c host.Config, at time.Time) error { return writeTime(c, lastBackupFile, at) }
+
+// LastBackup returns the time that RecordBackup noted last, or the zero time.
+func LastBackup(c host.Config) (time.Time, error) { return readTime(c, lastBackupFile) }
+
+// RecordRestoreTest notes the time of a successful restore test.
+func RecordRestoreTest(c host.Config, at time.Time) error {
+	if !hasLedger(c) { // the real restore needs an empty directory
+		return nil
+	}
+	return writeTime(c, lastRestoreTestFile, at)
+}
+
+// LastRestoreTest returns the time that RecordRestoreTest noted last, or the zero time.
+func LastRestoreTest(c host.Config) (time.Time, error) { return readTime(c, lastRestoreTestFile) }
+
+func writeTime(c host.Config, name string, at time.Time) error {
+	f, err := os.CreateTemp(c.Data, "."+name+"-*")
 	if err != nil {
 		return err
 	}
@@ -28,12 +44,11 @@ func RecordBackup(c host.Config, at time.Time) error {
 	if err := errors.Join(err, f.Chmod(0o644), f.Sync(), f.Close()); err != nil {
 		return err
 	}
-	return durable.Rename(f.Name(), filepath.Join(c.Data, lastBackupFile))
+	return durable.Rename(f.Name(), filepath.Join(c.Data, name))
 }
 
-// LastBackup returns the time that RecordBackup noted last, or the zero time.
-func LastBackup(c host.Config) (time.Time, error) {
-	text, err := os.ReadFile(filepath.Join(c.Data, lastBackupFile))
+func readTime(c host.Config, name string) (time.Time, error) {
+	text, err := os.ReadFile(filepath.Join(c.Data, name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return time.Time{}, nil
 	} else if err != nil {

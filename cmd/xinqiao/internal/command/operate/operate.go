@@ -7,5 +7,5 @@ import "github.com/spf13/cobra"
 func Commands() []*cobra.Command {
 	return []*cobra.Command{newServeCommand(), newStatusCommand(), newDoctorCommand(), newSystemCommand(),
 		newKeyringCommand(), newRenewCommand(), newBackupCommand(), newRestoreCommand(), newHoldCommand(),
-		newRejoinCommand(), newRecoverCommand(), newStandbyCommand()}
+		newRejoinCommand(), newRecoverCommand(), newStandbyCommand(), newAssessCommand()}
 }

@@ -110,6 +110,9 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 		return restoreError(err)
 	}
 	tried := triedBackup{Restored: done, Seconds: time.Since(began).Seconds()}
+	if err := node.RecordRestoreTest(cfg, began); err != nil {
+		cli.Notef(cmd, "warning: xinqiao assess will not show this test: %v\n", err)
+	}
 	now, err := cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{})
 	if err != nil {
 		cli.Notef(cmd, "the node is not running, so the backup cannot be compared with its current state\n")

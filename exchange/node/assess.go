@@ -1,0 +1,26 @@
+package node
+
+import (
+	"context"
+	"errors"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/assess"
+	"xinqiao/exchange/node/internal/maintain"
+)
+
+// assessNode gathers the facts of the self-assessment from what the node runs with, not from its configuration file.
+func assessNode(ctx context.Context, n *Node) (admin.Assessment, error) {
+	h := n.host
+	status, statusErr := n.pair.clusterStatus(ctx)
+	systems, systemsErr := n.Systems(ctx)
+	tested, err := maintain.LastRestoreTest(h.Config)
+	if err != nil {
+		h.Log.Warn("failed to read the time of the last restore test; the next test replaces it", "err", err)
+	}
+	if err := errors.Join(statusErr, systemsErr); err != nil {
+		return admin.Assessment{}, err
+	}
+	return assess.Report(assess.Facts{Now: h.Clock(), Config: h.Config, Systems: systems, Sources: n.sources.Configs(),
+		Status: status, Member: h.Members()[h.Config.Department], RestoreTest: tested})
+}
