@@ -24,12 +24,7 @@ type loadState struct {
 
 // dataTime reads the time that a source gives for its data: a date, a timestamp, or Unix time.
 func (m *mapping) dataTime(raw string, now time.Time) (time.Time, error) {
-	at, err := m.format.Time(raw)
-	if n, notNumber := strconv.ParseInt(raw, 10, 64); notNumber == nil && len(raw) == len("1700000000") {
-		at, err = time.Unix(n, 0), nil
-	} else if notNumber == nil && len(raw) == len("1700000000000") {
-		at, err = time.UnixMilli(n), nil
-	}
+	at, err := parseTime(m.format, raw)
 	if err == nil && at.Unix() <= 0 {
 		err = errors.New("the time is a placeholder")
 	} else if at.Sub(now) > clockSkew {
@@ -75,4 +70,14 @@ func (tx transaction) state(ctx context.Context, query string, item *mapping, no
 		}
 	}
 	return s, nil
+}
+
+// parseTime also reads Unix time in seconds or milliseconds.
+func parseTime(format normalize.Format, raw string) (time.Time, error) {
+	if n, err := strconv.ParseInt(raw, 10, 64); err == nil && len(raw) == len("1700000000") {
+		return time.Unix(n, 0), nil
+	} else if err == nil && len(raw) == len("1700000000000") {
+		return time.UnixMilli(n), nil
+	}
+	return format.Time(raw)
 }

@@ -11,7 +11,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -26,6 +28,7 @@ type archives struct {
 	dir   string
 	name  string // what the wife's record says
 	write func(name string)
+	admit func(http.ResponseWriter, *http.Request) bool
 }
 
 func (a *archives) put(name string, content []byte) {
@@ -54,7 +57,11 @@ func (a *archives) served() source.Config {
 		fmt.Fprintf(w, `{"id":%q,"scan":%q}`, wife().ID, a.name)
 	})
 	mux.Handle("/api/files/", http.StripPrefix("/api/files/", http.FileServer(http.Dir(a.dir))))
-	srv := httptest.NewUnstartedServer(mux)
+	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if a.admit == nil || a.admit(w, r) {
+			mux.ServeHTTP(w, r)
+		}
+	}))
 	pair, err := tls.LoadX509KeyPair(cert, key)
 	if err != nil {
 		a.t.Fatal(err)
@@ -67,11 +74,29 @@ func (a *archives) served() source.Config {
 		Path: "/of/{subject}", Subject: "/id", Fields: map[exchange.Field]string{"scan": "/scan"}}}}}
 }
 
+// behindLogin has them behind a service whose tokens work once, and which refuses with status 200.
+func (a *archives) behindLogin() source.Config {
+	var valid atomic.Int32
+	a.admit = func(w http.ResponseWriter, r *http.Request) bool {
+		if r.Header.Get("Authorization") == fmt.Sprint("Bearer ", valid.Load()) {
+			valid.Add(1)
+			return true
+		}
+		fmt.Fprintf(w, `{"code":1,"t":%d}`, valid.Load())
+		return false
+	}
+	c := a.served()
+	c.Service.Login = &source.Login{Path: "/login", Token: "/t", Lifetime: time.Hour,
+		Refused: []map[string]source.Literal{{"/code": "1"}}}
+	return c
+}
+
 // TestFiles: a file that the department's own system has is given out in pieces as the vault's
 // are, and what is not what it was, lies elsewhere or could harm somebody is not.
 func TestFiles(t *testing.T) {
 	t.Parallel()
-	for name, kind := range map[string]func(*archives) source.Config{"exported": (*archives).exported, "served": (*archives).served} {
+	for name, kind := range map[string]func(*archives) source.Config{"exported": (*archives).exported,
+		"served": (*archives).served, "login": (*archives).behindLogin} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			top := t.TempDir()
@@ -124,7 +149,7 @@ func TestFiles(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, bad := range []string{"nothing.pdf", "program.pdf", "bomb.ofd", "../secret.pdf", "%2e%2e/secret.pdf", filepath.Join(top, "secret.pdf"), "link.pdf"} {
-				if name == "served" && bad == "link.pdf" {
+				if name != "exported" && bad == "link.pdf" {
 					continue // the service's own business
 				}
 				if _, err := ask(bad); !errors.Is(err, source.ErrAnswer) || strings.Contains(err.Error(), "secret") {

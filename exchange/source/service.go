@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/source/internal/gateway"
+	"xinqiao/exchange/source/internal/session"
 )
 
 // ErrAnswer reports an answer that a service gave and that is neither a record nor "no
@@ -38,6 +39,9 @@ type Service struct {
 	// Headers are sent with every request, also for files.
 	Headers map[string]Literal `yaml:"headers,omitempty"`
 	Gateway *Gateway           `yaml:"gateway,omitempty"`
+	Login   *Login             `yaml:"login,omitempty"`
+	// Signatures gives the values of {signature.NAME}.
+	Signatures map[string]Signature `yaml:"signatures,omitempty"`
 	// Encoding is gbk or gb18030 for a service that takes and sends that instead of UTF-8.
 	Encoding string `yaml:"encoding,omitempty"`
 	// None tells the answer "no record" from every other: each of these members has this
@@ -55,9 +59,9 @@ type Secret struct {
 
 // Gateway holds the credentials with which requests are signed for an API gateway.
 type Gateway struct {
-	Scheme     string  `yaml:"scheme"` // national, x-tif or zhejiang-irs
-	ID         Literal `yaml:"id"`     // rid, PaaS ID or access key
-	SecretFile string  `yaml:"secret_file"`
+	Scheme     string  `yaml:"scheme"`      // national, x-tif or zhejiang-irs
+	ID         Literal `yaml:"id"`          // rid, PaaS ID or access key
+	SecretFile string  `yaml:"secret_file"` // left out, the login's token is the secret
 	ServiceID  Literal `yaml:"service_id,omitempty"`
 	LowerCase  bool    `yaml:"lower_case,omitempty"` // of the x-tif signature
 }
@@ -137,6 +141,10 @@ type web struct {
 	signer   gateway.Signer // the zero value adds no header
 	headers  headerTemplates
 	items    map[exchange.Item]*endpoint
+
+	session    *session.Session // nil without a login
+	refused    []map[string]Literal
+	signatures map[string]Signature
 }
 
 // endpoint is one item of a service.
@@ -149,7 +157,7 @@ type endpoint struct {
 
 func (s *Service) open(o Office, items []*mapping) (finder, error) {
 	w := &web{url: strings.TrimSuffix(s.URL, "/"), clock: o.Clock, encoding: s.Encoding,
-		items: map[exchange.Item]*endpoint{}}
+		items: map[exchange.Item]*endpoint{}, signatures: s.Signatures}
 	switch strings.ToLower(s.Encoding) {
 	case "", "utf-8":
 	case "gbk", "gb18030":
@@ -163,6 +171,11 @@ func (s *Service) open(o Office, items []*mapping) (finder, error) {
 	}
 	if err := w.readCredentials(s); err != nil {
 		return nil, err
+	}
+	if s.Login != nil {
+		if err := w.openLogin(*s); err != nil {
+			return nil, fmt.Errorf("login: %w", err)
+		}
 	}
 	if w.headers, err = w.parseSharedHeaders(s.Headers); err != nil {
 		return nil, err
@@ -239,7 +252,7 @@ func (w *web) readCredentials(s *Service) (err error) {
 		if err := w.signer.Check(); err != nil {
 			return fmt.Errorf("gateway: %w", err)
 		}
-		if w.signer.Secret, err = readSecret(g.SecretFile); err != nil {
+		if w.signer.Secret, err = readSecret(g.SecretFile); err != nil && (g.SecretFile != "" || s.Login == nil) {
 			return fmt.Errorf("gateway.secret_file: %w", err)
 		}
 	}

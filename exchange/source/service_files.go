@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"path"
 	"strings"
+
+	"xinqiao/exchange/source/internal/session"
 )
 
 // A record of a service names a file by its path behind the service's URL. The service says with
@@ -28,12 +30,23 @@ func (w *web) original(ctx context.Context, method, name, stretch string, want i
 	if stretch != "" {
 		req.Header.Set("Range", stretch)
 	}
-	if err := w.addHeaders(req, nil, w.sharedValues(inputs{now: w.clock(), requestID: rand.Text()})); err != nil {
-		return nil, err
-	}
-	res, err := w.client.Do(req)
+	var res *http.Response
+	err = w.session.Do(ctx, func(token string) (err error) {
+		req, in := req.Clone(ctx), inputs{now: w.clock(), requestID: rand.Text(), token: token}
+		if err := w.addHeaders(req, requestTemplate{}, in); err != nil {
+			return err
+		} else if res, err = w.client.Do(req); err != nil {
+			return withoutURL(err)
+		} else if s := res.StatusCode; token != "" && s <= http.StatusForbidden &&
+			(s != want || s == http.StatusOK && res.Header.Get("ETag")+res.Header.Get("Last-Modified") == "") {
+			_ = res.Body.Close()
+			return fmt.Errorf("%w: a file gives status %d, or has neither ETag nor Last-Modified",
+				session.ErrRefused, s)
+		}
+		return nil
+	})
 	if err != nil {
-		return nil, withoutURL(err)
+		return nil, err
 	}
 	if res.StatusCode == want {
 		return res, nil

@@ -25,6 +25,7 @@ import (
 
 // requestTemplate is the parsed request of one item.
 type requestTemplate struct {
+	url     string
 	method  string
 	path    template.Template
 	body    *template.Template
@@ -43,6 +44,7 @@ type inputs struct {
 	cursor       string
 	now          time.Time
 	requestID    string
+	token        string // of the login
 }
 
 // newInputs returns the inputs of a lookup's first request. A probe gets a placeholder name and the current period.
@@ -80,16 +82,31 @@ func parseHeaders(headers map[string]Literal) (parsed headerTemplates, err error
 func (w *web) parseSharedHeaders(headers map[string]Literal) (headerTemplates, error) {
 	parsed, err := parseHeaders(headers)
 	for name, t := range parsed {
-		if _, err := t.Text(w.sharedValues(inputs{})); err != nil {
+		if _, err := t.Text(w.values(nil, inputs{token: w.sampleToken()}, func(string) {})); err != nil {
 			return nil, fmt.Errorf("headers.%s: %w", name, err)
 		}
 	}
 	return parsed, err
 }
 
-// parseRequest parses an item's request, and fills it in once to find unknown placeholders.
-func (w *web) parseRequest(e *endpoint) (r requestTemplate, err error) {
-	r = requestTemplate{method: http.MethodGet, embeds: map[string]template.Template{}, uses: map[string]bool{}}
+func (w *web) sampleToken() string { return map[bool]string{true: "0"}[w.session != nil] }
+
+func (w *web) parseRequest(e *endpoint) (requestTemplate, error) {
+	sample, _ := newInputs(context.Background(), e, nobody(e.item.about), time.Unix(0, 0))
+	sample.cursor, sample.requestID, sample.token = "1", "x", w.sampleToken()
+	r, err := w.parseTemplates(e.Question, sample)
+	if err == nil && !r.uses["subject"] {
+		err = errors.New("the request does not contain {subject}")
+	} else if err == nil && r.uses["subject.name"] && e.item.NameField == "" {
+		err = errors.New("{subject.name} needs a nameField in the catalogue: other items take no name")
+	}
+	return r, err
+}
+
+// parseTemplates parses a request, and fills it in once to find unknown placeholders.
+func (w *web) parseTemplates(e Question, sample inputs) (r requestTemplate, err error) {
+	r = requestTemplate{url: w.url, method: http.MethodGet, embeds: map[string]template.Template{},
+		uses: map[string]bool{}}
 	if r.path, err = template.Path(e.Path, w.charset); err != nil {
 		return r, fmt.Errorf("path: %w", err)
 	}
@@ -112,8 +129,6 @@ func (w *web) parseRequest(e *endpoint) (r requestTemplate, err error) {
 			return r, fmt.Errorf("embed.%s: %w", name, err)
 		}
 	}
-	sample, _ := newInputs(context.Background(), e, nobody(e.item.about), time.Unix(0, 0))
-	sample.cursor, sample.requestID = "1", "x"
 	for _, t := range all {
 		if _, err := t.Text(w.values(r.embeds, sample, func(name string) { r.uses[name] = true })); err != nil {
 			return r, err
@@ -125,10 +140,6 @@ func (w *web) parseRequest(e *endpoint) (r requestTemplate, err error) {
 		return r, errors.New("a request has either body or form")
 	case !slices.Contains([]string{http.MethodGet, http.MethodPost, http.MethodPut}, r.method):
 		return r, errors.New("method must be GET, POST or PUT")
-	case !r.uses["subject"]:
-		return r, errors.New("the request does not contain {subject}")
-	case r.uses["subject.name"] && e.item.NameField == "":
-		return r, errors.New("{subject.name} needs a nameField in the catalogue: other items take no name")
 	}
 	return r, nil
 }
@@ -154,8 +165,10 @@ func (w *web) values(embeds map[string]template.Template, in inputs, used func(s
 	}
 	return func(p template.Placeholder) (string, error) {
 		used(p.Name)
-		if value, ok := plain[p.Name]; ok && p.Format == "" {
+		if value, ok := plain[p.Name]; ok && p.Format == "" && in.id != "" {
 			return value, nil
+		} else if name, ok := strings.CutPrefix(p.Name, "signature."); ok && w.signatures[name].Text != "" {
+			return w.signatures[name].compute(w.values(embeds, in, used))
 		} else if t, ok := months[p.Name]; ok {
 			return formatTime(t, cmp.Or(p.Format, "yyyy-MM"))
 		}
@@ -185,6 +198,14 @@ func (w *web) sharedValues(in inputs) template.Values {
 			return "", fmt.Errorf("{%s:%s} is not a placeholder that can be used here", p.Name, p.Format)
 		case p.Name == "request.id":
 			return in.requestID, nil
+		case p.Name == "request.seconds":
+			return fmt.Sprint(max(in.now.Unix(), 0)), nil
+		case p.Name == "request.milliseconds":
+			return fmt.Sprint(max(in.now.UnixMilli(), 0)), nil
+		case p.Name == "login.token" && in.token == "":
+			return "", errNoToken
+		case p.Name == "login.token":
+			return in.token, nil
 		case isSecret && ok:
 			return secret, nil
 		}
@@ -203,7 +224,16 @@ func formatTime(t time.Time, format string) (string, error) {
 }
 
 // send requests one page.
-func (w *web) send(ctx context.Context, e *endpoint, in inputs) (response, error) {
+func (w *web) send(ctx context.Context, e *endpoint, in inputs) (r response, err error) {
+	err = w.session.Do(ctx, func(token string) (err error) {
+		in.token = token
+		r, err = w.sendOnce(ctx, e, in)
+		return w.refusal(e, r, in.offset == 0, err)
+	})
+	return r, err
+}
+
+func (w *web) sendOnce(ctx context.Context, e *endpoint, in inputs) (response, error) {
 	req, err := w.newRequest(ctx, e.request, in)
 	switch bad, _ := errors.AsType[template.ValueError](err); {
 	case bad.Name == "subject" && e.item.parseID(in.id).State != normalize.Valid:
@@ -213,12 +243,7 @@ func (w *web) send(ctx context.Context, e *endpoint, in inputs) (response, error
 	case err != nil:
 		return response{}, withoutURL(err)
 	}
-	res, err := w.client.Do(req)
-	if err != nil {
-		return response{}, withoutURL(err)
-	}
-	defer res.Body.Close()
-	return readResponse(res, w.encoding)
+	return w.do(req)
 }
 
 func (w *web) newRequest(ctx context.Context, r requestTemplate, in inputs) (*http.Request, error) {
@@ -235,7 +260,7 @@ func (w *web) newRequest(ctx context.Context, r requestTemplate, in inputs) (*ht
 	if err != nil {
 		return nil, err
 	}
-	req, err := http.NewRequestWithContext(ctx, r.method, w.url+path, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, r.method, r.url+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
@@ -245,26 +270,32 @@ func (w *web) newRequest(ctx context.Context, r requestTemplate, in inputs) (*ht
 			req.Header.Set("Accept", "text/xml, application/soap+xml, application/xml")
 		}
 	}
-	return req, w.addHeaders(req, r.headers, values)
+	return req, w.addHeaders(req, r, in)
 }
 
-// addHeaders adds the token, the service's and the item's headers, and the gateway's signature. Each replaces what
-// came before it.
-func (w *web) addHeaders(req *http.Request, own headerTemplates, values template.Values) error {
+// addHeaders adds the service's and the item's headers, the token unless it has a place already, and the gateway's
+// signature. Each replaces what came before it.
+func (w *web) addHeaders(req *http.Request, r requestTemplate, in inputs) error {
 	req.Header.Set("Accept-Encoding", "identity")
-	if w.token != "" {
-		req.Header.Set("Authorization", "Bearer "+w.token)
-	}
-	for _, headers := range []headerTemplates{w.headers, own} {
+	signer, placed := w.signer, r.uses["login.token"] || w.signer.Scheme != "" && w.signer.Secret == ""
+	values := w.values(r.embeds, in, func(name string) { placed = placed || name == "login.token" })
+	for _, headers := range []headerTemplates{w.headers, r.headers} {
 		for name, t := range headers {
-			value, err := t.Text(values)
-			if err != nil {
+			if value, err := t.Text(values); err == nil {
+				setHeader(req, name, value)
+				placed = placed || strings.EqualFold(name, "Authorization")
+			} else if !errors.Is(err, errNoToken) { // the login leaves such a header out
 				return err
 			}
-			setHeader(req, name, value)
 		}
 	}
-	for name, value := range w.signer.Headers(req.Method, req.URL, w.clock()) {
+	if token := w.token + in.token; token != "" && !placed {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	if signer.Secret = cmp.Or(signer.Secret, in.token); signer.Secret == "" {
+		return nil
+	}
+	for name, value := range signer.Headers(req.Method, req.URL, w.clock()) {
 		setHeader(req, name, value)
 	}
 	return nil
@@ -285,7 +316,9 @@ func setHeader(req *http.Request, name, value string) {
 
 // withoutURL removes the URL that net/http quotes in its errors. It may hold an identifier, a name or a secret.
 func withoutURL(err error) error {
-	if quoting, ok := errors.AsType[*url.Error](err); ok {
+	if quotes, _ := regexp.MatchString("malformed (HTTP|MIME)|Location header", err.Error()); quotes {
+		return errors.New("the HTTP response is malformed") // and may repeat the URL
+	} else if quoting, ok := errors.AsType[*url.Error](err); ok {
 		return quoting.Err
 	}
 	return err

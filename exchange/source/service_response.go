@@ -38,11 +38,18 @@ type response struct {
 
 var charsetParam = regexp.MustCompile(`(?i)charset\s*=\s*["']?([\w-]+)`)
 
-// readResponse takes only the character set from Content-Type: services call JSON text/plain or text/html.
-func readResponse(res *http.Response, charset string) (response, error) {
+// do takes only the character set from Content-Type: services call JSON text/plain or text/html. A well-formed response
+// comes with the error of its status.
+func (w *web) do(req *http.Request) (response, error) {
+	res, err := w.client.Do(req)
+	if err != nil {
+		return response{}, withoutURL(err)
+	}
+	defer res.Body.Close()
+	charset, failure := w.encoding, error(nil)
 	switch status := res.StatusCode; {
 	case status >= 500 || status == http.StatusTooManyRequests:
-		return response{}, fmt.Errorf("the service fails with status %d", status)
+		failure = fmt.Errorf("the service fails with status %d", status)
 	case status >= 300 && status < 400:
 		return response{}, badAnswer(status, "it redirects, which is not followed: set url and path to where it is")
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
@@ -51,12 +58,13 @@ func readResponse(res *http.Response, charset string) (response, error) {
 	}
 	raw, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer+1))
 	if err != nil {
-		return response{}, err
+		return response{}, cmp.Or(failure, withoutURL(err))
 	}
 	if m := charsetParam.FindStringSubmatch(res.Header.Get("Content-Type")); m != nil {
 		charset = cmp.Or(charset, m[1])
 	}
-	return parseResponse(res.StatusCode, raw, charset)
+	r, err := parseResponse(res.StatusCode, raw, charset)
+	return r, cmp.Or(failure, err)
 }
 
 func parseResponse(status int, raw []byte, charset string) (response, error) {

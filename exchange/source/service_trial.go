@@ -129,10 +129,11 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 			res, err = w.send(ctx, e, in)
 		case t.Pages == 0:
 			res, err = parseResponse(http.StatusOK, r.Response, w.encoding)
+			err = w.refusal(e, res, true, err)
 		default:
 			err = errors.New("the saved response is not the last page")
 		}
-		if err == nil {
+		if res.status != 0 && (err == nil || errors.Is(err, ErrAnswer)) {
 			last, t.Pages = res, t.Pages+1
 		}
 		return res, err

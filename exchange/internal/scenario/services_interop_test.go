@@ -5,6 +5,7 @@ package scenario_test
 import (
 	"bufio"
 	"bytes"
+	"crypto/md5"
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/json"
@@ -48,6 +49,7 @@ func TestInteropServices(t *testing.T) {
 	mux.HandleFunc("POST /gateway/income", servicesGateway(t, servicesNationalSigned, servicesIncome))
 	mux.HandleFunc("POST /ebus/social/contributions", servicesGateway(t, servicesTIFSigned, servicesContributions))
 	mux.HandleFunc("GET /restapi/prod/IC0001/income", servicesGateway(t, servicesIRSSigned, servicesAnnual))
+	mux.HandleFunc("POST /restapi/prod/app/refreshTokenByKey.htm", servicesGateway(t, servicesIRSSigned, servicesLogin))
 	gateway := httptest.NewTLSServer(mux)
 	t.Cleanup(gateway.Close)
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: gateway.Certificate().Raw})
@@ -126,8 +128,9 @@ func servicesInstall(t *testing.T, c *nodetest.Cluster, dept exchange.Dept, url 
 		config = append(config, regexp.MustCompile(`https://\w+\.example`).ReplaceAll(example, []byte(url))...)
 		files := map[string][]byte{`\w+-ca\.pem`: ca, `\w+\.secret`: []byte(servicesSecret + "\r\n")}
 		for pattern, content := range files {
-			file := filepath.Join(c.NodeDir(dept), string(regexp.MustCompile(pattern).Find(example)))
-			listsMust(t, os.WriteFile(file, content, 0o600))
+			for _, file := range regexp.MustCompile(pattern).FindAllString(string(example), -1) {
+				listsMust(t, os.WriteFile(filepath.Join(c.NodeDir(dept), file), content, 0o600))
+			}
 		}
 	}
 	listsMust(t, os.WriteFile(c.Site(dept).Config, config, 0o600))
@@ -212,7 +215,7 @@ func servicesIRSSigned(r *http.Request, openssl servicesDigest) bool {
 	date := r.Header.Get("X-BG-DATE-TIME")
 	at, _ := time.Parse(http.TimeFormat, date)
 	query := strings.Join(slices.Sorted(strings.SplitSeq(r.URL.RawQuery, "&")), "&")
-	mac := openssl("GET\n/restapi/prod/IC0001/income\n"+query+"\nACCESS-KEY\n"+date+"\n", "-hmac", servicesSecret)
+	mac := openssl(r.Method+"\n"+r.URL.Path+"\n"+query+"\nACCESS-KEY\n"+date+"\n", "-hmac", servicesSecret)
 	return servicesRecent(at) && r.Header.Get("X-BG-HMAC-ACCESS-KEY") == "ACCESS-KEY" &&
 		r.Header.Get("X-BG-HMAC-ALGORITHM") == "hmac-sha256" &&
 		r.Header.Get("X-BG-HMAC-SIGNATURE") == base64.StdEncoding.EncodeToString(mac)
@@ -244,7 +247,23 @@ func servicesContributions(r *http.Request) any {
 	return map[string]any{"errcode": 0, "data": map[string]any{"total": len(rows), "list": page}}
 }
 
+func servicesSignedWith(r *http.Request, secret string) bool {
+	sum := md5.Sum([]byte(r.FormValue("appKey") + secret + r.FormValue("requestTime")))
+	return r.FormValue("sign") == fmt.Sprintf("%x", sum)
+}
+
+func servicesLogin(r *http.Request) any {
+	if !servicesSignedWith(r, servicesSecret) {
+		return map[string]any{"code": "11"}
+	}
+	return map[string]any{"code": "00", "datas": map[string]any{"requestSecret": "canary-token",
+		"requestSecretEndTime": time.Now().Add(15 * time.Minute).UnixMilli()}}
+}
+
 func servicesAnnual(r *http.Request) any {
+	if !servicesSignedWith(r, "canary-token") {
+		return map[string]any{"code": "11", "dataCount": 0}
+	}
 	var rows []any
 	if q := r.URL.Query(); q.Get("idCard") == demo.Wife().ID && q.Get("kind") == "综合所得" {
 		rows = append(rows, map[string]any{"idCard": demo.Wife().ID, "year": q.Get("year"), "income": 60000.01})

@@ -76,7 +76,7 @@ func (f *Forwarder) deliver(ctx context.Context, batch, trailer []byte) error {
 	var conns [2]net.Conn
 	for i := range conns {
 		if conns[i], err = dial(ctx, "tcp", f.cfg.Collector.Address); err != nil {
-			return err
+			return fmt.Errorf("connect to the collector: %w", err)
 		}
 		context.AfterFunc(ctx, func() { _ = conns[i].Close() })
 	}

@@ -74,7 +74,7 @@ func (f *Forwarder) Run(ctx context.Context) {
 			s.Error, s.OldestPending = err.Error(), cmp.Or(s.OldestPending, f.cfg.Clock())
 			limit, pause = minBatch, jobs.Backoff(pause, f.settle, 10*f.settle)
 		} else if s.Error, pause = "", f.settle; b.more {
-			paced := limit * int(f.timeout/4) / int(time.Since(began)+1) // well within the timeout
+			paced := int(time.Duration(limit) * f.timeout / 4 / (time.Since(began) + 1)) // well within the timeout
 			limit, pause = min(max(paced, minBatch), maxBatch), time.Millisecond
 		} else {
 			s.OldestPending = time.Time{}

@@ -58,7 +58,7 @@ func newSite(t *testing.T) *site {
 	t.Cleanup(func() { ok(t, s.Close()) })
 	s.cfg = Config{Self: "zhujian", DB: records.NewDB(s, keys), Index: newIndex(), Clock: time.Now,
 		IndexLag: func() (_, _ uint64) { return 0, s.size.Load() }, Yield: func(context.Context) {},
-		Restore: func() (r recovery.State, _ error) { return r, nil }, Log: slog.New(slog.DiscardHandler)}
+		Restore: func() (r recovery.State, _ error) { return r, nil }, Log: slog.New(slog.NewTextHandler(t.Output(), nil))}
 	s.cfg.Acts, err = adminlog.Open(s.cfg.DB, store.KindAdminLog, time.Now, s.cfg.Log)
 	ok(t, err)
 	return s

@@ -106,6 +106,14 @@ func Header(text string) (Template, error) {
 	return Template{parts: parts}, err
 }
 
+// Plain parses a text that needs no escaping.
+func Plain(text string) Template {
+	parts, _ := split(text, func(int, int) (escaper, error) {
+		return func(s string) (string, bool) { return s, true }, nil
+	})
+	return Template{parts: parts}
+}
+
 // Form parses the fields of a URL-encoded form. A placeholder must be the whole value of a field.
 func Form(fields map[string]string, charset string) (Template, error) {
 	t, escape := Template{mediaType: "application/x-www-form-urlencoded", charset: charset}, queryEscaper(charset)

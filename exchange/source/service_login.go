@@ -1,0 +1,105 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/document"
+	"xinqiao/exchange/source/internal/session"
+)
+
+// Login is the request that gets a service's token. Path to Found are as in Question.
+type Login struct {
+	URL       string               `yaml:"url,omitempty"` // replaces the service's
+	Path      string               `yaml:"path"`
+	Body      string               `yaml:"body,omitempty"`
+	Form      map[string]Literal   `yaml:"form,omitempty"`
+	Method    string               `yaml:"method,omitempty"`
+	Headers   map[string]Literal   `yaml:"headers,omitempty"`
+	Embed     map[string]string    `yaml:"embed,omitempty"`
+	Found     map[string]Literal   `yaml:"found,omitempty"`
+	Token     string               `yaml:"token"`                // its path in the response
+	ExpiresIn string               `yaml:"expires_in,omitempty"` // the path of its lifetime in seconds
+	ExpiresAt string               `yaml:"expires_at,omitempty"` // the path of its expiry
+	Lifetime  time.Duration        `yaml:"lifetime,omitempty"`   // if the response has neither
+	Refused   []map[string]Literal `yaml:"refused,omitempty"`    // the items' responses that refuse the token
+}
+
+var errNoToken = errors.New("{login.token} needs a login, and cannot be part of it")
+
+func (w *web) openLogin(s Service) error {
+	l := s.Login
+	s.URL = cmp.Or(l.URL, s.URL)
+	if _, err := s.tlsConfig(); err != nil {
+		return err
+	} else if l.Token == "" || l.ExpiresIn+l.ExpiresAt == "" && l.Lifetime < time.Second || s.TokenFile != "" {
+		return errors.New("want token with expires_in, expires_at or a lifetime such as 30m, and no token_file")
+	}
+	r, err := w.parseTemplates(Question{Path: l.Path, Body: l.Body, Form: l.Form, Method: l.Method, Headers: l.Headers,
+		Embed: l.Embed}, inputs{requestID: "x"})
+	r.url, w.refused = strings.TrimSuffix(s.URL, "/"), l.Refused
+	w.session = &session.Session{Clock: w.clock, Login: func(ctx context.Context) (string, time.Duration, error) {
+		req, err := w.newRequest(ctx, r, inputs{})
+		if err != nil {
+			return "", 0, withoutURL(err)
+		}
+		res, err := w.do(req)
+		if errors.Is(err, ErrAnswer) || res.status == http.StatusInternalServerError { // such as a SOAP fault
+			return "", 0, fmt.Errorf("%w: %w", session.ErrRejected, err)
+		} else if err != nil {
+			return "", 0, err
+		}
+		return l.read(res, w.clock())
+	}}
+	return err
+}
+
+func (l *Login) read(r response, now time.Time) (token string, lifetime time.Duration, err error) {
+	token, lifetime = textAt(r.body, l.Token), l.Lifetime
+	if d, err := time.ParseDuration(textAt(r.body, l.ExpiresIn) + "s"); err == nil && d > 0 {
+		lifetime = d
+	} else if at, err := parseTime(normalize.Format{}, textAt(r.body, l.ExpiresAt)); err == nil && at.After(now) {
+		lifetime = at.Sub(now)
+	}
+	if r.status >= 300 || token == "" || len(l.Found) > 0 && !document.Condition(texts(l.Found)).Matches(r.body) {
+		err = fmt.Errorf("%w: %w", session.ErrRejected, badAnswer(r.status, "no token: check the secrets and login.token"))
+	} else if lifetime <= 0 {
+		err = badAnswer(r.status, "the token's expiry is missing or past: check its path and the clock, or set lifetime")
+	}
+	return token, lifetime, err
+}
+
+// refusal returns err, or a session.ErrRefused for a response that is not positively a result. Services refuse tokens
+// with login pages and with codes of their own, often beside an empty list.
+func (w *web) refusal(e *endpoint, r response, first bool, err error) error {
+	if w.session == nil {
+		return err
+	} else if r.status != 0 && slices.ContainsFunc(w.refused,
+		func(c map[string]Literal) bool { return document.Condition(texts(c)).Matches(r.body) }) {
+		err = badAnswer(r.status, "it matches login.refused")
+	} else if err == nil {
+		err = e.classify(r)
+		succeeded := len(e.found) > 0
+		for path, want := range e.found {
+			_, replaced := e.none[path]
+			succeeded = succeeded && (replaced || document.Condition{path: want}.Matches(r.body, e.Record))
+		}
+		if rows, _ := e.rowsOf(r); !succeeded && r.status == http.StatusOK &&
+			(errors.Is(err, ErrNoRecord) || err == nil && first && len(rows) == 0) {
+			err = badAnswer(r.status, `with a login, "no record" also needs the service's success code under found`)
+		} else if !errors.Is(err, ErrAnswer) {
+			return nil
+		}
+	}
+	if errors.Is(err, ErrAnswer) {
+		return fmt.Errorf("%w: %w", session.ErrRefused, err)
+	}
+	return err
+}

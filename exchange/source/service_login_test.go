@@ -1,0 +1,132 @@
+package source_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"xinqiao/exchange/source"
+)
+
+const (
+	loginKeys   = "login: {path: /login, token: /t, lifetime: 1h"
+	loginRecord = `{"code":0,"data":{"id":"@ID","status":"20","date":"2017-05-20","note":"x"}}`
+	loginResult = "20|2017-05-20|x"
+)
+
+func TestServiceRefusedToken(t *testing.T) {
+	t.Parallel()
+	const found, empty = `}, found: {/code: "0"}`, `{"code":0,"data":[]}`
+	for name, c := range map[string]struct {
+		status     int
+		body, keys string
+	}{
+		"401": {401, empty, found}, "403": {403, empty, found}, "redirect": {302, empty, found},
+		"login page":        {200, "<!doctype html><p>canary", found},
+		"configured code":   {200, `{"code":0,"data":[],"e":7}`, `, refused: [{/e: 6}, {/e: 7}]` + found},
+		"unknown code":      {200, `{"code":9,"data":[],"msg":"canary1"}`, found},
+		"no found":          {200, `{"code":9,"data":[]}`, "}"},
+		"no found, no list": {200, `{"code":9}`, "}"},
+		"SOAP fault":        {500, "<Fault><code>token</code></Fault>", ", refused: [{/Fault/code: token}]}"},
+	} {
+		for valid, want := range map[string]string{"canary2": loginResult, "none": "failed the service refused the token"} {
+			var logins, lookups atomic.Int32
+			got := newMapped(t, func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == "/login" {
+					fmt.Fprintf(w, `{"t":"canary%d"}`, logins.Add(1))
+				} else if lookups.Add(1); r.Header.Get("Authorization") == "Bearer "+valid {
+					responding(200, "", loginRecord)(w, r)
+				} else {
+					responding(c.status, "", c.body)(w, r)
+				}
+			}, loginKeys+c.keys, `none: {/data: "[]"}`).result(source.TrialRequest{})
+			if !strings.HasPrefix(got, want) || strings.Contains(got, "canary") || logins.Load() != 2 || lookups.Load() != 2 {
+				t.Errorf("%s: %q after %d logins and %d lookups", name, got, logins.Load(), lookups.Load())
+			}
+		}
+	}
+}
+
+func TestServiceLoginRequests(t *testing.T) {
+	t.Parallel()
+	other := httptest.NewServer(responding(200, "", "<Envelope><Body><t>T</t></Body></Envelope>"))
+	defer other.Close()
+	const signed = `, headers: {Authorization: "Basic {signature.s}"}}, signatures: {s: `
+	for _, c := range []struct{ keys, item, want string }{
+		{loginKeys + ", form: {grant_type: c}}", "", "/login[]grant_type=c;/@ID[Bearer a+b];"},
+		{loginKeys + signed + `{text: "id:pw", hash: none, encoding: base64}}`, "", "/login[Basic aWQ6cHc=];"},
+		{loginKeys + signed + `{text: "what do ya want for nothing?", key: Jefe, hash: sha256, encoding: HEX}}`, "",
+			"5BDCC146BF60754E6A042426089575C7"}, // RFC 4231
+		{loginKeys + signed + "{text: abc, hash: sm3}}", "", "66c7f0f462eeedd9d1f2d46bdc10e4e2"}, // GB/T 32905
+		{loginKeys + `, body: '{"at": {request.seconds}}'}`, "", fmt.Sprintf(`{"at": %d}`, now().Unix())},
+		{loginKeys + `}, headers: {Authorization: "{login.token}"}`, "", "/login[];/@ID[a+b];"},
+		{loginKeys + "}", `path: "/{subject}?t={login.token}"`, "/@ID?t=a%2Bb[];"},
+		{`login: {url: "` + other.URL + `", path: /, body: <a/>, token: /Envelope/Body/t, lifetime: 1h}`,
+			`body: "<t>{login.token}</t>"`, "/@ID[]<t>T</t>;"},
+		{loginKeys + "}, gateway: {scheme: x-tif, id: a}", "", "/login[];signed/@ID[];"},
+		{loginKeys + `, found: {/code: "0"}}`, "", "log in for a token: rejected"},
+		{"login: {path: /login, token: /t, expires_in: /e}", "", "expiry is missing"},
+		{"login: {path: /login, token: /t}", "", "want token with"},
+		{loginKeys + `, form: {a: "{subject}"}}`, "", "{subject} is not a placeholder"},
+		{loginKeys + `, form: {a: "{login.token}"}}`, "", "cannot be part of it"},
+		{`headers: {A: "{login.token}"}`, "", "needs a login"},
+		{loginKeys + signed + "{text: a}}", "", "needs the hash"},
+		{loginKeys + signed + `{text: "{signature.s}", hash: md5}}`, "", "cannot contain another"},
+		{loginKeys + "}", `path: "/moved/{subject}"`, "the HTTP response is malformed"},
+	} {
+		var seen strings.Builder
+		trial, err := newMapped(t, func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			if at := r.Header.Get("x-tif-timestamp"); r.Header.Get("x-tif-signature") ==
+				fmt.Sprintf("%X", sha256.Sum256([]byte(at+"a+b"+r.Header.Get("x-tif-nonce")+at))) {
+				seen.WriteString("signed")
+			}
+			fmt.Fprintf(&seen, "%s[%s]%s;", r.URL, r.Header.Get("Authorization"), body)
+			if strings.HasPrefix(r.URL.Path, "/moved") {
+				w.Header().Set("Location", "/%zz?token=a+b")
+				w.WriteHeader(http.StatusFound)
+			}
+			fmt.Fprint(w, `{"t":"a+b"}`)
+		}, c.keys, c.item).try(source.TrialRequest{})
+		got := strings.ReplaceAll(fmt.Sprint(&seen, trial.Error, err), wife().ID, "@ID")
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %s", c.keys, got, c.want)
+		}
+	}
+}
+
+func TestServiceTokenExpiry(t *testing.T) {
+	t.Parallel()
+	end := now().Add(time.Hour)
+	for _, expiry := range []string{`"in":3600`, `"in":"3600"`, `"in":3600.0`, fmt.Sprint(`"at":`, end.Unix()),
+		fmt.Sprint(`"at":`, end.UnixMilli()), end.Format(`"at":"` + time.RFC3339 + `"`),
+		end.UTC().Add(8 * time.Hour).Format(`"at":"` + time.DateTime + `"`)} {
+		var logins atomic.Int32
+		srv := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/api/login" {
+				logins.Add(1)
+			}
+			fmt.Fprintf(w, `{"code":"NO_RECORD","t":"x",%s}`, expiry)
+		}))
+		defer srv.Close()
+		s, at := service(t, srv.Listener.Addr().String()), &clock{now: now()}
+		s.TokenFile = ""
+		s.Login = &source.Login{Path: "/login", Token: "/t", ExpiresIn: "/in", ExpiresAt: "/at", Lifetime: time.Second}
+		d, err := attach(t, newKeys(t), source.Config{Service: s}, at)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, want := range []int32{1, 1, 2} {
+			if err := d.Probe(t.Context()); err != nil || logins.Load() != want {
+				t.Errorf("%s: %v, %d logins, want %d", expiry, err, logins.Load(), want)
+			}
+			at.move(40 * time.Minute)
+		}
+	}
+}
