@@ -3,8 +3,11 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,14 +15,17 @@ import (
 	"time"
 
 	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/keystore"
 	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/crypto/keyring/sdftest"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // deviceSite is a department whose agent serves the keys of a device.
@@ -28,6 +34,7 @@ type deviceSite struct {
 	t           *testing.T
 	dept        exchange.Dept
 	dir, socket string
+	agent       *exec.Cmd
 }
 
 func (s deviceSite) path(name string) string { return filepath.Join(s.dir, name) }
@@ -50,9 +57,14 @@ func (s deviceSite) bind(want int, index string) string {
 func newDeviceSite(t *testing.T, n *demo.Network, dept exchange.Dept) deviceSite {
 	t.Helper()
 	d, config := sdftest.New(t), n.Site(dept).Config
-	s := deviceSite{d, t, dept, filepath.Dir(config), filepath.Join(filepath.Dir(d.Library), "run", "a.sock")}
+	s := deviceSite{d, t, dept, filepath.Dir(config), filepath.Join(filepath.Dir(d.Library), "run", "a.sock"), nil}
+	for _, name := range []string{pki.SignFile, pki.EncFile} { // the vault's materials are signed under these
+		if err := fileio.WriteFiles(s.path("first"), fileio.PublicFile(name, []byte(read(t, s.path(name))))); err != nil {
+			t.Fatal(err)
+		}
+	}
 	s.bind(0, "1")
-	startAgent(t, s.dir, s.socket, "--device", s.path("device.json"))
+	s.agent = startAgent(t, s.dir, s.socket, "--device", s.path("device.json"))
 	writeFile(t, config, strings.Replace(read(t, config),
 		"keyring: keys.xq\npassphrase_file: passphrase\n", "keyring: unix:"+s.socket+"\n", 1))
 	return s
@@ -60,6 +72,12 @@ func newDeviceSite(t *testing.T, n *demo.Network, dept exchange.Dept) deviceSite
 
 // renew has the demo's CA certify the newest keys, and the node use them.
 func (s deviceSite) renew(n *demo.Network) {
+	s.t.Helper()
+	s.certify(n)
+	s.run(0, "renew", "--config", n.Site(s.dept).Config)
+}
+
+func (s deviceSite) certify(n *demo.Network) {
 	s.t.Helper()
 	check := func(err error) {
 		s.t.Helper()
@@ -84,7 +102,56 @@ func (s deviceSite) renew(n *demo.Network) {
 		check(err)
 		writeFile(s.t, s.path(name), string(cert.EncodePEM(der)))
 	}
-	s.run(0, "renew", "--config", n.Site(s.dept).Config)
+}
+
+// keyring runs a keyring command with the site's file and passphrase.
+func (s deviceSite) keyring(want int, args ...string) string {
+	s.t.Helper()
+	return s.run(want, slices.Concat([]string{"keyring"}, args,
+		[]string{"--keyring", s.path("keys.xq"), "--passphrase-file", s.path("passphrase")})...)
+}
+
+func (s deviceSite) wrap(want int, args ...string) string {
+	s.t.Helper()
+	return s.keyring(want, append([]string{"device", "wrap", "--device", s.path("device.json")}, args...)...)
+}
+
+func (s deviceSite) wantCustody(want admin.Custody) {
+	s.t.Helper()
+	var status admin.ClusterStatus
+	_, out := exits(s.t, "xinqiao", "status", "--config", s.path("node.yaml"), "-o", "json")
+	if err := json.NewDecoder(strings.NewReader(out)).Decode(&status); err != nil || *status.Custody != want {
+		s.t.Fatalf("custody %+v, want %+v: %v", status.Custody, want, err)
+	}
+}
+
+// replaceDevice loses the site's device and data, and restores a backup on a device with other keys.
+func (s *deviceSite) replaceDevice(n *demo.Network, c nodetest.Processes) {
+	t, config, backup := s.t, s.path("node.yaml"), s.path("backup.xqb")
+	s.run(0, "backup", "--config", config, "--to", s.path("recovery.pub"), "--out", backup)
+	if err := errors.Join(c.Kill(t.Context(), s.dept), s.agent.Process.Kill(), os.Remove(s.Library),
+		os.Remove(s.path("device.json")), os.RemoveAll(s.path("data")), os.RemoveAll(s.path("vault"))); err != nil {
+		t.Fatal(err)
+	}
+	_ = s.agent.Wait()
+	s.Device = sdftest.New(t)
+	s.bind(0, "1")
+	s.wrap(1)
+	s.wrap(0, "--recovery-key", s.path("recovery.key"))
+	startAgent(t, s.dir, s.socket, "--device", s.path("device.json"))
+	s.certify(n)
+	other, authority := n.Site(demo.Minzheng).Config, filepath.Join(n.Dir, "authority")
+	writeFile(t, s.path("standing.json"), s.run(0, "member", "list", "--config", other, "-o", "json"))
+	s.run(0, "member", "set", string(s.dept), "--sign-cert", s.path(pki.SignFile), "--enc-cert", s.path(pki.EncFile),
+		"--keep", s.path("first"),
+		"--standing", s.path("standing.json"), "--keyring", filepath.Join(authority, "keys.xq"),
+		"--passphrase-file", filepath.Join(authority, "passphrase"), "--out", s.path("order.xq"))
+	s.run(0, "member", "submit", "--config", other, s.path("order.xq"))
+	s.run(0, "restore", "--config", config, "--in", backup, "--key", s.path("recovery.key"), "--verify")
+	if err := c.Start(s.dept); err != nil {
+		t.Fatal(err)
+	}
+	c.Ready(t)
 }
 
 // TestKeysInADevice moves the keys of a running holder and requester into devices, as the manual describes.
@@ -97,6 +164,18 @@ func TestKeysInADevice(t *testing.T) {
 		t.Errorf("bind an empty index:\n%s", out)
 	}
 	c := nodetest.StartProcesses(t, n, bin(t, "xinqiao"))
+	holder.wantCustody(admin.Custody{Agent: true})
+	holder.run(0, "sm", "keygen", "--out", holder.path("recovery.key"), "--pub", holder.path("recovery.pub"))
+	noRecovery := holder.wrap(1)
+	holder.wrap(0, "--recovery", holder.path("recovery.pub"))
+	holder.wantCustody(admin.Custody{Agent: true, MastersWrapped: true})
+	holder.keyring(0, "rotate", "--local", "--device", holder.path("device.json"))
+	for want, out := range map[string]string{"--recovery": noRecovery, "--device": holder.keyring(1, "show"),
+		"keyring device wrap": read(t, holder.path("agent.log"))} {
+		if !strings.Contains(out, want) {
+			t.Errorf("no mention of %s:\n%s", want, out)
+		}
+	}
 	holder.renew(n)
 	requester.renew(n)
 	c.Sync(t)
@@ -135,6 +214,7 @@ func TestKeysInADevice(t *testing.T) {
 
 	holder.Generate(t, 2)
 	holder.bind(0, "2")
+	holder.wrap(0)
 	holder.renew(n)
 	c.Sync(t)
 	answered("question-3")
@@ -159,4 +239,38 @@ func TestKeysInADevice(t *testing.T) {
 		t.Fatal(err)
 	}
 	holder.run(0, "backup", "--config", n.Site(holder.dept).Config, "--dir", backups) // also decrypts it
+
+	// A search by subject needs the accesses' details, which were encrypted to the device.
+	findsAccesses := func(want int) {
+		t.Helper()
+		wait.For(t, "the holder finds the subject's accesses", func() error {
+			rows, _, err := c.Client(holder.dept).Search(t.Context(),
+				exchange.LedgerQuery{Kind: "access", Outcome: exchange.Allowed, Item: q.Item, Subject: q.Subject.Key()})
+			if err == nil && len(rows) != want {
+				err = fmt.Errorf("%d accesses, want %d", len(rows), want)
+			}
+			return err
+		})
+	}
+	tag := func() [keyring.TagSize]byte {
+		keys, err := (&keystore.Flags{Keyring: "unix:" + holder.socket}).OpenOrDial()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer keys.Close()
+		tag, err := keys.Tag("2026-12", "someone")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return tag
+	}
+	findsAccesses(3)
+	oldTag := tag()
+	holder.replaceDevice(n, c)
+	holder.wantCustody(admin.Custody{Agent: true, SignInDevice: true, EncInDevice: true, MastersWrapped: true})
+	if tag() != oldTag {
+		t.Error("the tags have changed")
+	}
+	answered("question-4")
+	findsAccesses(4)
 }

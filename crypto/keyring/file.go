@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
+	"reflect"
 	"time"
 
 	"golang.org/x/crypto/argon2"
@@ -23,19 +24,22 @@ var (
 	ErrPermissions = errors.New("the keyring file is accessible to other users, or belongs to another user")
 	ErrVersion     = errors.New("the keyring file has a format that this version does not know")
 	ErrNotFile     = errors.New("the keyring is not a regular file: name the file itself, no link, directory or pipe")
+	ErrWrapped     = errors.New("the keyring is wrapped, and neither its device key nor a recovery key was given")
 )
 
 // The file is magic, version byte, canonical CBOR of a box, and the SM3 hash of
 // all that. The hash is no protection, the AEAD is; it tells a damaged disk from a
 // wrong passphrase. It ends the file in every version.
 const (
-	magic         = "xinqiao keyring\n"
-	version       = 2
-	fileDomain    = "xinqiao/keyring/v2"
-	checkSize     = 16
-	maxFile       = 64 << 10
-	maxPassphrase = 1 << 10
-	maxMade       = 253402300799 // the last second of the year 9999
+	magic          = "xinqiao keyring\n"
+	version        = 2
+	versionWrapped = 3
+	maxWraps       = 9
+	fileDomain     = "xinqiao/keyring/v2"
+	checkSize      = 16
+	maxFile        = 64 << 10
+	maxPassphrase  = 1 << 10
+	maxMade        = 253402300799 // the last second of the year 9999
 )
 
 // Cost is the price of one guess at the passphrase (Argon2id, RFC 9106).
@@ -65,6 +69,20 @@ type header struct {
 	// Check is derived from the passphrase beside the sealing key. It tells a
 	// wrong passphrase from a changed file, and no more than a trial decryption would.
 	Check [checkSize]byte `cbor:"5,keyasint"`
+	Wraps []wrap          `cbor:"6,keyasint,omitempty"` // for the device, then for each recovery key
+}
+
+// wrap is a file's wrapping key, encrypted to one SM2 key.
+type wrap struct {
+	Public     []byte `cbor:"1,keyasint"`
+	Ciphertext []byte `cbor:"2,keyasint"`
+}
+
+func (h header) version() byte {
+	if len(h.Wraps) > 0 {
+		return versionWrapped
+	}
+	return version
 }
 
 type box struct {
@@ -91,6 +109,17 @@ type lock struct {
 	salt  [32]byte
 	check [checkSize]byte
 	key   [gm.SM4KeySize]byte
+
+	wraps       []wrap // of a wrapped file
+	wrappingKey []byte
+}
+
+// sealingKey depends on the passphrase and on the wrapping key, if there is one.
+func (l *lock) sealingKey(engine gm.Engine) []byte {
+	if len(l.wraps) == 0 {
+		return l.key[:]
+	}
+	return gm.Derive(engine, l.wrappingKey, l.key[:], "xinqiao/keyring/v3\x00seal", gm.SM4KeySize)
 }
 
 // String withholds the key.
@@ -185,10 +214,18 @@ func newFile(passphrase []byte, engine gm.Engine, first First) (*store, []byte, 
 }
 
 // Open reads the keyring at path. Besides errors of the file system it returns
-// ErrPermissions, ErrNotFile, ErrVersion, ErrDamaged or ErrPassphrase. The caller
+// ErrPermissions, ErrNotFile, ErrVersion, ErrDamaged, ErrPassphrase or ErrWrapped. The caller
 // clears the passphrase.
 func Open(path string, passphrase []byte, engine gm.Engine) (*Keyring, error) {
-	s, err := openStore(path, passphrase, engine)
+	return open(path, passphrase, engine, nil)
+}
+
+func open(path string, passphrase []byte, engine gm.Engine, unwrap func([]wrap) ([]byte, error)) (*Keyring, error) {
+	s := &store{engine: engine, path: path, unwrap: unwrap}
+	file, err := readPrivate(path)
+	if err == nil {
+		err = s.decode(file, func(h header) (*lock, error) { return unlock(engine, passphrase, h.Cost, h.Salt) })
+	}
 	if err != nil {
 		return nil, &fs.PathError{Op: "open keyring", Path: filepath.Base(path), Err: err}
 	}
@@ -212,15 +249,6 @@ func Decode(file, passphrase []byte, engine gm.Engine) (*Keyring, error) {
 	return New(engine, s)
 }
 
-func openStore(path string, passphrase []byte, engine gm.Engine) (*store, error) {
-	file, err := readPrivate(path)
-	if err != nil {
-		return nil, err
-	}
-	s := &store{engine: engine, path: path}
-	return s, s.decode(file, func(h header) (*lock, error) { return unlock(engine, passphrase, h.Cost, h.Salt) })
-}
-
 // refresh reads the file again if it is another than the last one. The caller
 // holds s.change.
 func (s *store) refresh() error {
@@ -235,7 +263,7 @@ func (s *store) refresh() error {
 		if h.Salt != s.lock.salt || h.Cost != s.lock.cost {
 			return nil, fmt.Errorf("%w: it was changed since the keyring was opened", ErrPassphrase)
 		}
-		return s.lock, nil
+		return new(*s.lock), nil
 	})
 }
 
@@ -245,7 +273,7 @@ func (s *store) refresh() error {
 func (s *store) replace(next func(keys []*softKey) ([]*softKey, error)) error {
 	s.change.Lock()
 	defer s.change.Unlock()
-	return s.write(nil, next)
+	return s.write(func(*lock) error { return nil }, next)
 }
 
 // rekey seals the same keys under another passphrase.
@@ -254,14 +282,21 @@ func (s *store) rekey(passphrase []byte, cost Cost) error {
 	if err != nil {
 		return err
 	}
-	s.change.Lock()
-	defer s.change.Unlock()
-	return s.write(l, func(keys []*softKey) ([]*softKey, error) { return keys, nil })
+	return s.relock(func(next *lock) error {
+		next.cost, next.salt, next.check, next.key = l.cost, l.salt, l.check, l.key
+		return nil
+	})
 }
 
-// write puts the next keys in place, sealed by l or as before. The caller holds
-// s.change.
-func (s *store) write(l *lock, next func(keys []*softKey) ([]*softKey, error)) error {
+// relock seals the same keys under a changed lock.
+func (s *store) relock(change func(*lock) error) error {
+	s.change.Lock()
+	defer s.change.Unlock()
+	return s.write(change, func(keys []*softKey) ([]*softKey, error) { return keys, nil })
+}
+
+// write puts the next keys in place, sealed by the lock as relock leaves it. The caller holds s.change.
+func (s *store) write(relock func(*lock) error, next func(keys []*softKey) ([]*softKey, error)) error {
 	if s.path == "" {
 		s.mu.RLock()
 		keys, err := next(s.keys)
@@ -279,8 +314,9 @@ func (s *store) write(l *lock, next func(keys []*softKey) ([]*softKey, error)) e
 	if err := s.refresh(); err != nil {
 		return err
 	}
-	if l == nil {
-		l = s.lock
+	l := new(*s.lock)
+	if err := relock(l); err != nil {
+		return err
 	}
 	s.mu.RLock()
 	keys, err := next(s.keys)
@@ -302,7 +338,7 @@ func (s *store) write(l *lock, next func(keys []*softKey) ([]*softKey, error)) e
 
 // encode returns the file of the keys, sealed by l under a fresh nonce.
 func (s *store) encode(l *lock, keys []*softKey) ([]byte, error) {
-	h := header{Suite: gm.Suite, Cost: l.cost, Salt: l.salt, Check: l.check}
+	h := header{Suite: gm.Suite, Cost: l.cost, Salt: l.salt, Check: l.check, Wraps: l.wraps}
 	if _, err := io.ReadFull(rand.Reader, h.Nonce[:]); err != nil {
 		return nil, err
 	}
@@ -322,12 +358,12 @@ func (s *store) encode(l *lock, keys []*softKey) ([]byte, error) {
 	}
 	plain := canon.MustMarshal(secrets{Keys: list})
 	defer clear(plain)
-	aead, err := s.engine.NewAEAD(l.key[:])
+	aead, err := s.engine.NewAEAD(l.sealingKey(s.engine))
 	if err != nil {
 		return nil, err
 	}
 	sealed := aead.Seal(nil, h.Nonce[:], plain, gm.Preimage(fileDomain, head))
-	file := append([]byte(magic), version)
+	file := append([]byte(magic), h.version())
 	file = append(file, canon.MustMarshal(box{Header: head, Sealed: sealed})...)
 	sum := s.engine.Sum(file)
 	return append(file, sum[:]...), nil
@@ -348,13 +384,13 @@ func parse(engine gm.Engine, file []byte) (b box, h header, err error) {
 	if sum := engine.Sum(file[:body]); !bytes.Equal(sum[:], file[body:]) {
 		return b, h, ErrDamaged
 	}
-	if file[len(magic)] != version {
+	if file[len(magic)] != version && file[len(magic)] != versionWrapped {
 		return b, h, ErrVersion
 	}
 	if canon.Unmarshal(file[len(magic)+1:body], &b) != nil || canon.Unmarshal(b.Header, &h) != nil || h.Cost.check() != nil {
 		return b, h, ErrDamaged
 	}
-	if h.Suite != gm.Suite {
+	if h.Suite != gm.Suite || file[len(magic)] != h.version() || len(h.Wraps) > maxWraps {
 		return b, h, ErrVersion
 	}
 	return b, h, nil
@@ -374,7 +410,16 @@ func (s *store) decode(file []byte, open func(header) (*lock, error)) error {
 	if !gm.Equal(l.check[:], h.Check[:]) {
 		return ErrPassphrase
 	}
-	aead, err := s.engine.NewAEAD(l.key[:])
+	if len(h.Wraps) > 0 && !reflect.DeepEqual(h.Wraps, l.wraps) {
+		if s.unwrap == nil {
+			return ErrWrapped
+		}
+		if l.wrappingKey, err = s.unwrap(h.Wraps); err != nil {
+			return err
+		}
+	}
+	l.wraps = h.Wraps
+	aead, err := s.engine.NewAEAD(l.sealingKey(s.engine))
 	if err != nil {
 		return err
 	}

@@ -72,6 +72,9 @@ func (k *Keyring) decrypter() *EncKey { return &EncKey{k.device, k.view.Load().e
 // Public returns the key to which others encrypt for this handle.
 func (d *EncKey) Public() gm.PublicKey { return d.key.Public }
 
+// InDevice reports whether the key is inside a cryptographic device.
+func (d *EncKey) InDevice() bool { return d.key.InDevice }
+
 // Unwrap decrypts an SM2 ciphertext (ASN.1, GM/T 0009). Any failure of the
 // ciphertext is gm.ErrDecrypt.
 func (d *EncKey) Unwrap(ciphertext []byte) ([]byte, error) {

@@ -157,6 +157,9 @@ func (k *Keyring) Keys() []Key { return slices.Clone(k.view.Load().keys) }
 // LiveKeys asks the device for its keys. Unlike Reload, it does not change which keys this Keyring uses.
 func (k *Keyring) LiveKeys() ([]Key, error) { return k.device.Keys() }
 
+// Wrapped reports whether the master keys are wrapped by a device (SDF.Wrap).
+func (k *Keyring) Wrapped() bool { return k.view.Load().newest(KindName).Wrapped }
+
 // SignKeys returns the public keys that verify what this keyring can sign, the
 // newest first.
 func (k *Keyring) SignKeys() []gm.PublicKey { return k.publics(KindSign) }

@@ -36,6 +36,8 @@ type binding struct {
 	Sign  []byte    `json:"sign_public_key"`
 	Enc   []byte    `json:"enc_public_key"`
 	Bound time.Time `json:"bound"`
+	// Keyrings, in the first entry, are the paths of the keyrings that were wrapped or unwrapped with this file.
+	Keyrings []string `json:"keyrings,omitempty"`
 
 	keys sdf.Keys // parsed from Sign and Enc
 }
@@ -131,7 +133,7 @@ func (s SDF) Bind(file string, slot Slot, at time.Time) ([]Key, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := binding{slot, keys.Sign.Bytes(), keys.Enc.Bytes(), at.UTC().Truncate(time.Second), keys}
+	b := binding{slot, keys.Sign.Bytes(), keys.Enc.Bytes(), at.UTC().Truncate(time.Second), nil, keys}
 	err = changeBindings(file, func(list []binding) ([]binding, error) {
 		for _, old := range list {
 			if old.keys != keys && old.Library == slot.Library && old.Index == slot.Index {
@@ -156,7 +158,7 @@ func (s SDF) Bind(file string, slot Slot, at time.Time) ([]Key, error) {
 }
 
 // Unbind removes from a device file the two keys of which one has this ID in hexadecimal, and returns their slot. The
-// keys stay in the device. It returns ErrNoKey for a key that is not bound, and ErrLast for the only pair.
+// keys stay in the device. It returns ErrNoKey for a key that is not bound, ErrLast for the only pair, or ErrWrappingKey.
 func (s SDF) Unbind(file, id string) (slot Slot, err error) {
 	err = changeBindings(file, func(list []binding) ([]binding, error) {
 		i := slices.IndexFunc(list, func(b binding) bool {
@@ -168,8 +170,10 @@ func (s SDF) Unbind(file, id string) (slot Slot, err error) {
 		case len(list) == 1:
 			return nil, ErrLast
 		}
-		slot = list[i].Slot
-		return slices.Delete(list, i, i+1), nil
+		removed, keyrings := list[i], list[0].Keyrings
+		slot, list = removed.Slot, slices.Delete(list, i, i+1)
+		list[0].Keyrings = keyrings
+		return list, s.checkUnbind(keyrings, removed, list)
 	})
 	return slot, err
 }

@@ -135,6 +135,7 @@ func TestSDFFaults(t *testing.T) {
 	t.Parallel()
 	s := SDF{Program: sdftest.BuildProgram(t, t.TempDir()), Engine: gm.Emmansun(), Timeout: time.Minute}
 	for name, test := range map[string]func(*rig){
+		"wrap":   testWrap,
 		"outage": sdfOutage, "hang": sdfHang, "wrong PIN": sdfWrongPIN, "PIN files": sdfPINFiles,
 		"another key": sdfAnotherKey, "rotation": sdfRotation, "self-test": sdfSelfTest, "ciphertexts": sdfCiphertexts,
 		"algorithm": sdfAlgorithm,

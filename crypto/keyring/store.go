@@ -21,8 +21,9 @@ const (
 // replaces. It is not a certified module.
 type store struct {
 	engine gm.Engine
-	path   string                   // empty: memory only
-	step   func(point string) error // tests stop a change at a point; nil otherwise
+	path   string                       // empty: memory only
+	step   func(point string) error     // tests stop a change at a point; nil otherwise
+	unwrap func([]wrap) ([]byte, error) // returns a wrapped file's wrapping key; may be nil
 
 	change sync.Mutex // serialises changes and reloads; protects lock and seen
 	lock   *lock      // how the file is sealed
@@ -163,6 +164,7 @@ func (s *store) Keys() ([]Key, error) {
 	list := make([]Key, len(s.keys))
 	for i, k := range s.keys {
 		list[i] = k.Key
+		list[i].Wrapped = s.lock != nil && len(s.lock.wraps) > 0
 	}
 	return list, nil
 }

@@ -16,6 +16,7 @@ import (
 const (
 	KindOutbox         = "outbox"         // sealed answers, written before their entry is appended
 	KindBody           = "body"           // sealed bodies of entries
+	KindBodyKey        = "bodykey"        // their content keys, where the encryption key is in a device
 	KindRequest        = "request"        // signed requests as received
 	KindAnswer         = "answer"         // answers as received
 	KindAuthority      = "authority"      // what lies behind authority records
@@ -96,7 +97,7 @@ func Kinds() []string {
 		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
-		KindDelivery, KindDeliveryIndex, KindDeliveryLast,
+		KindDelivery, KindDeliveryIndex, KindDeliveryLast, KindBodyKey,
 		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby}
 }
 

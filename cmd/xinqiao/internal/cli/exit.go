@@ -79,6 +79,8 @@ func HintOf(err error) string {
 			"each keyring has its own passphrase; check the passphrase file or XINQIAO_PASSPHRASE"),
 		On(keyring.ErrPermissions, ExitFailed,
 			"chown the keyring to the service user, chmod 600 it, and run this command as that user"),
+		On(keyring.ErrWrapped, ExitFailed, "give xinqiao keyring its --device; give the node, pki csr and restore "+
+			"the key agent (unix:PATH); if the device is lost, see xinqiao manual operate/devices"),
 		On(keyring.ErrUnavailable, ExitFailed, "check that xinqiao keyring serve is running as this user"),
 		On(fs.ErrPermission, ExitFailed, "run this command as the node's service user"),
 		On(fs.ErrNotExist, ExitFailed, "check the path; relative paths start at the current directory"),

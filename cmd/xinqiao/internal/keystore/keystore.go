@@ -3,6 +3,7 @@ package keystore
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/policy/rule"
@@ -49,8 +51,28 @@ func Cost(cmd *cobra.Command) keyring.Cost {
 	return keyring.DefaultCost()
 }
 
-// Flags holds --keyring and --passphrase-file.
-type Flags struct{ Keyring, PassphraseFile string }
+// Flags holds the flags that open a keyring.
+type Flags struct {
+	Keyring, PassphraseFile string
+	keyring.Unwrap
+}
+
+// DeviceCommand is Command with --device.
+func DeviceCommand(cmd *cobra.Command, f *Flags) *cobra.Command {
+	cmd.Flags().StringVar(&f.DeviceFile, "device", "", "device file that opens a wrapped keyring")
+	return Command(cmd, f)
+}
+
+// AddRecoveryKey adds --recovery-key.
+func (f *Flags) AddRecoveryKey(cmd *cobra.Command) {
+	path := cmd.Flags().String("recovery-key", "", "private recovery key that opens a wrapped keyring")
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) (err error) {
+		if *path != "" {
+			f.Recovery, err = fileio.ReadPrivateKey(cmd, *path)
+		}
+		return err
+	}
+}
 
 // Command returns cmd with the flags added and --keyring required.
 func Command(cmd *cobra.Command, f *Flags) *cobra.Command {
@@ -84,8 +106,34 @@ func (f *Flags) Open(engine gm.Engine) (*keyring.Keyring, error) {
 		return nil, err
 	}
 	defer clear(passphrase)
-	k, err := keyring.Open(f.Keyring, passphrase, engine)
-	return k, Advise(err)
+	s, noProgram := SDF(engine)
+	if f.DeviceFile != "" {
+		if _, err := os.Stat(f.DeviceFile); err != nil || noProgram != nil {
+			return nil, cmp.Or(noProgram, err)
+		}
+	}
+	s.Engine = engine
+	k, err := s.Open(f.Keyring, passphrase, f.Unwrap)
+	return k, cli.Advise(Advise(err), DeviceAdvice())
+}
+
+// DeviceAdvice says what to do when a device does not unwrap.
+func DeviceAdvice() cli.Advice {
+	return cli.On(keyring.ErrUnavailable, cli.ExitFailed,
+		"check the device, and the PIN before you try again; if the device is lost, see xinqiao manual operate/devices")
+}
+
+// SDF finds xinqiao-sdf beside this program.
+func SDF(engine gm.Engine) (keyring.SDF, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return keyring.SDF{}, err
+	}
+	program := filepath.Join(filepath.Dir(self), "xinqiao-sdf")
+	if _, err := os.Stat(program); err != nil {
+		return keyring.SDF{}, cli.Hint(err, "install xinqiao-sdf beside xinqiao; it is available for Linux only")
+	}
+	return keyring.SDF{Program: program, Engine: engine}, nil
 }
 
 // Advise adds what to do about an error of a keyring.

@@ -3,6 +3,7 @@ package party
 import (
 	"bytes"
 	"crypto/rand"
+	"errors"
 	"sync"
 
 	"xinqiao/crypto/envelope"
@@ -73,7 +74,14 @@ func (p *Party) UnsealBody(entry ledger.ID, sealed []byte) (ledger.Body, []byte,
 
 // RawBody decrypts a body.
 func (p *Party) RawBody(entry ledger.ID, sealed []byte) ([]byte, error) {
-	return p.unsealWith(func(o Opener) envelope.Unwrapper { return remembered{o, &p.bodyKeys} }, ledger.BodyContext(entry), sealed)
+	cached := func(o Opener) envelope.Unwrapper { return remembered{o, &p.bodyKeys, escrow{p}} }
+	raw, err := p.unsealWith(cached, ledger.BodyContext(entry), sealed)
+	if errors.Is(err, envelope.ErrNotRecipient) {
+		if raw, err := envelope.OpenAny(p.Engine, escrow{p}, ledger.BodyContext(entry), sealed); err == nil {
+			return raw, nil
+		}
+	}
+	return raw, err
 }
 
 // Body returns the exact bytes of an entry's body for evidence: they open the
@@ -148,8 +156,9 @@ type bodyKeys struct {
 const maxBodyKeys = 1024
 
 type remembered struct {
-	envelope.Unwrapper
-	keys *bodyKeys
+	Opener
+	keys   *bodyKeys
+	escrow escrow
 }
 
 // Unwrap implements envelope.Unwrapper. The caller owns, and clears, what it gets.
@@ -161,8 +170,8 @@ func (r remembered) Unwrap(ciphertext []byte) ([]byte, error) {
 		return key, nil
 	}
 	key, err := r.Unwrapper.Unwrap(ciphertext)
-	if err != nil {
-		return nil, err
+	if err != nil || r.escrow.keep(r.Opener, ciphertext, key) != nil {
+		return key, err // not cached, so the next use stores it; a standby cannot write
 	}
 	r.keys.mu.Lock()
 	defer r.keys.mu.Unlock()

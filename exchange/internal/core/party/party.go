@@ -65,20 +65,22 @@ type Party struct {
 	Asker func(request ledger.ID) (event.Audience, error)
 
 	bodyKeys bodyKeys
+	escrowed records.Table[[]byte] // see escrow
 
 	mu      sync.Mutex // protects the caches below
 	listing listing
 	sealers map[string]*envelope.Sealer // of bodies, by requester, its certificate and epoch
 }
 
-// New returns a Party and declares its table.
+// New returns a Party and declares its tables.
 func New(cfg Config) *Party {
 	return &Party{
-		Config:  cfg,
-		Reader:  grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log),
-		Bodies:  records.NewPlain(cfg.DB, "body", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
-		Journal: event.Discard{DB: cfg.DB},
-		Asker:   func(ledger.ID) (event.Audience, error) { return event.Audience{}, nil },
-		sealers: map[string]*envelope.Sealer{},
+		Config:   cfg,
+		Reader:   grounds.NewReader(cfg.Engine, cfg.Ledger.Origin(), cfg.Log),
+		Bodies:   records.NewPlain(cfg.DB, "body", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
+		Journal:  event.Discard{DB: cfg.DB},
+		Asker:    func(ledger.ID) (event.Audience, error) { return event.Audience{}, nil },
+		sealers:  map[string]*envelope.Sealer{},
+		escrowed: records.NewTable[[]byte](cfg.DB, "bodykey", records.Indefinite, records.Kept),
 	}
 }

@@ -24,6 +24,7 @@ import (
 type memberFlags struct {
 	ledger.Member
 	signCert, encCert, administrators string
+	keep                              []string
 	readmit                           bool
 }
 
@@ -65,6 +66,8 @@ administrators approved.`,
 	flags.StringVar(&f.signCert, "sign-cert", "",
 		"signing certificate, PEM; with --enc-cert, replaces the recorded pair")
 	flags.StringVar(&f.encCert, "enc-cert", "", "encryption certificate, PEM")
+	flags.StringArrayVar(&f.keep, "keep", nil,
+		"directory with an earlier sign.pem and enc.pem whose materials stay valid; repeatable, newest first")
 	return cmd
 }
 
@@ -166,19 +169,21 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Standing, was gov
 }
 
 // certificates returns the change that sets the certificates that were named. It
-// leaves the earlier ones out: a department renews its own by xinqiao renew.
+// leaves out the earlier ones, except for --keep: a department renews its own by xinqiao renew.
 func (f *memberFlags) certificates(cmd *cobra.Command, was governance.StandingMember) (*ledger.FactChange, error) {
-	if f.signCert == "" && f.encCert == "" {
+	if f.signCert == "" && f.encCert == "" && len(f.keep) == 0 {
 		return nil, nil
 	}
 	if f.signCert == "" || f.encCert == "" {
 		return nil, cli.Usagef(cmd, "--sign-cert and --enc-cert must be used together")
 	}
 	pair, err := readPair(was.Department, f.signCert, f.encCert, cli.Now(cmd))
-	if err != nil {
-		return nil, err
+	certs := ledger.Certs{Sign: pair.Sign, Enc: pair.Enc}
+	for i := 0; i < len(f.keep) && err == nil; i++ { // these may have expired
+		pair, err = readPair(was.Department, f.keep[i]+"/sign.pem", f.keep[i]+"/enc.pem", time.Time{})
+		certs.Earlier = append(certs.Earlier, pair)
 	}
-	return new(was.Certify(ledger.Certs{Sign: pair.Sign, Enc: pair.Enc})), nil
+	return new(was.Certify(certs)), err
 }
 
 // readPair reads a department's two certificates, and refuses them if they are another's, swapped or expired.

@@ -33,7 +33,7 @@ each change.`,
 func newKeyringShow() *cobra.Command {
 	var f keystore.Flags
 	var certs []string
-	cmd := keystore.Command(&cobra.Command{
+	cmd := keystore.DeviceCommand(&cobra.Command{
 		Use:   "show --keyring FILE",
 		Short: "List a keyring's keys",
 		Long: `List keys, oldest first. Active keys are those used by default: the signing and encryption keys of
@@ -54,6 +54,7 @@ newest local master key.`,
 		return showKeys(cmd, k, time.Now())
 	}
 	cli.OutputFlag(cmd)
+	f.AddRecoveryKey(cmd)
 	cmd.Flags().StringArrayVar(&certs, "cert", nil, "current department certificate, PEM; repeatable")
 	return cmd
 }
@@ -144,7 +145,7 @@ func showKeys(cmd *cobra.Command, k *keyring.Keyring, now time.Time) error {
 func newKeyringPassphrase() *cobra.Command {
 	var f keystore.Flags
 	var newFile string
-	cmd := keystore.Command(&cobra.Command{
+	cmd := keystore.DeviceCommand(&cobra.Command{
 		Use:   "passphrase --keyring FILE --new-passphrase-file FILE",
 		Short: "Change a keyring's passphrase",
 		Long: `Change the passphrase to the one in --new-passphrase-file or XINQIAO_NEW_PASSPHRASE. Existing
@@ -176,7 +177,7 @@ backups still open with the old passphrase, so rotate and retire the keys if it 
 func newKeyringRetire() *cobra.Command {
 	var f keystore.Flags
 	var name string
-	cmd := keystore.Command(&cobra.Command{
+	cmd := keystore.DeviceCommand(&cobra.Command{
 		Use:   "retire --keyring FILE --key KEY",
 		Short: "Destroy a private key that is no longer needed",
 		Long: `Permanently destroy a private signing or encryption key. Data encrypted to it can no longer be

@@ -3,13 +3,12 @@ package operate
 import (
 	"errors"
 	"io"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/keystore"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 )
@@ -20,20 +19,7 @@ func newKeyringDevice() *cobra.Command {
 		Short: "Use keys in a cryptographic device (GM/T 0018)",
 		Long: `Test a device through its vendor's SDF library, and choose which of its keys the key agent serves.
 Generate the keys with the vendor's tool. See xinqiao manual operate/devices.`,
-	}, newDeviceTest(), newDeviceBind(), newDeviceUnbind())
-}
-
-// newSDF finds xinqiao-sdf beside this program.
-func newSDF(engine gm.Engine) (keyring.SDF, error) {
-	self, err := os.Executable()
-	if err != nil {
-		return keyring.SDF{}, err
-	}
-	program := filepath.Join(filepath.Dir(self), "xinqiao-sdf")
-	if _, err := os.Stat(program); err != nil {
-		return keyring.SDF{}, cli.Hint(err, "install xinqiao-sdf beside xinqiao; it is available for Linux only")
-	}
-	return keyring.SDF{Program: program, Engine: engine}, nil
+	}, newDeviceTest(), newDeviceBind(), newDeviceWrap(), newDeviceUnbind())
 }
 
 func slotFlags(cmd *cobra.Command, slot *keyring.Slot) {
@@ -55,7 +41,7 @@ type deviceStep struct {
 
 // testDevice runs a function that tests a device, and prints the steps.
 func testDevice(cmd *cobra.Command, run func(keyring.SDF) error) error {
-	s, err := newSDF(gm.Emmansun())
+	s, err := keystore.SDF(gm.Emmansun())
 	if err != nil {
 		return err
 	}
@@ -121,7 +107,8 @@ PIN file.`,
 			})
 			if err == nil {
 				cli.Notef(cmd, "bound the signing key %s and the encryption key %s; back up %s\n"+
-					"next: run `xinqiao keyring serve --device`, then `xinqiao pki csr --keyring unix:PATH`\n",
+					"next: run `xinqiao keyring device wrap` and `xinqiao keyring serve --device`, "+
+					"then `xinqiao pki csr --keyring unix:PATH`\n",
 					keys[0].ID, keys[1].ID, file)
 			}
 			return err
@@ -146,7 +133,8 @@ in the device.`,
 			if errors.Is(err, keyring.ErrLast) {
 				return cli.Hint(err, "bind the replacement keys first: xinqiao keyring device bind")
 			} else if err != nil {
-				return err
+				return cli.Advise(err, cli.On(keyring.ErrWrappingKey, cli.ExitFailed,
+					"wrap it with a newer key first: xinqiao keyring device wrap"))
 			}
 			cli.Notef(cmd, "unbound the keys at index %d\nnext: run `xinqiao renew` to unload them\n", slot.Index)
 			return cli.ShowJSON(cmd, slot)
@@ -159,7 +147,7 @@ in the device.`,
 
 // attachDevice adds the keys of a device file to a keyring.
 func attachDevice(base *keyring.Keyring, file string, engine gm.Engine) (*keyring.Keyring, error) {
-	s, err := newSDF(engine)
+	s, err := keystore.SDF(engine)
 	if err != nil {
 		return nil, err
 	}

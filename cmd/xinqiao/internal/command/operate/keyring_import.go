@@ -20,7 +20,7 @@ type importFlags struct {
 
 func newKeyringImport() *cobra.Command {
 	var f importFlags
-	cmd := keystore.Command(&cobra.Command{
+	cmd := keystore.DeviceCommand(&cobra.Command{
 		Use:   "import --keyring FILE (--sign-key PEM (--enc-key PEM | --enveloped FILE) | --enveloped FILE)",
 		Short: "Import keys from a licensed CA or key management centre",
 		Long: `Import the keys of certificates issued by a licensed CA. --sign-key creates a keyring from an
@@ -46,6 +46,8 @@ func (f *importFlags) run(cmd *cobra.Command, now time.Time) error {
 	switch {
 	case f.sign == "" && f.enc == "" && f.enveloped != "":
 		return f.add(cmd, now)
+	case f.DeviceFile != "":
+		return cli.Usagef(cmd, "create the keyring without --device, then run xinqiao keyring device wrap")
 	case f.sign == "" || (f.enc == "") == (f.enveloped == ""):
 		return cli.Usagef(cmd, "want --sign-key with either --enc-key or --enveloped, or --enveloped alone")
 	}

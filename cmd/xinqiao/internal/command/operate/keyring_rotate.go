@@ -24,7 +24,7 @@ type rotateFlags struct {
 
 func newKeyringRotate() *cobra.Command {
 	var f rotateFlags
-	cmd := keystore.Command(&cobra.Command{
+	cmd := keystore.DeviceCommand(&cobra.Command{
 		Use:   "rotate --keyring FILE (--sign | --enc | --tag | --local)",
 		Short: "Generate a new key and keep the old ones",
 		Long: `Add a key to the keyring. A signing or encryption key is used once its certificate is in the

@@ -20,7 +20,7 @@ const countsEvery = 5 * time.Minute
 
 func newKeyringServe() *cobra.Command {
 	var f keystore.Flags
-	var socket, engine, device string
+	var socket, engine string
 	cmd := keystore.Command(&cobra.Command{
 		Use:   "serve --keyring FILE --socket PATH",
 		Short: "Run a key agent that keeps private keys out of the node",
@@ -32,15 +32,16 @@ The passphrase is read once at startup. Store it where the node process cannot r
 		Example: "  xinqiao keyring serve --keyring /etc/xinqiao/keys.xq --socket /run/xinqiao-keyring/agent.sock --passphrase-file pass",
 	}, &f)
 	cmd.Annotations = map[string]string{cli.ServerAnnotation: ""}
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return serveKeys(cmd.Context(), f, socket, engine, device) }
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return serveKeys(cmd.Context(), f, socket, engine) }
 	cli.RequiredString(cmd, &socket, "socket",
 		"socket path, in a dedicated directory with mode 0700 (created if missing)")
 	cmd.Flags().StringVar(&engine, "engine", "auto", "crypto engine, matching the node's: auto or tjfoc")
-	cmd.Flags().StringVar(&device, "device", "", "also serve the keys of this device file (see xinqiao keyring device)")
+	cmd.Flags().StringVar(&f.DeviceFile, "device", "",
+		"also serve the keys of this device file (see xinqiao keyring device)")
 	return cmd
 }
 
-func serveKeys(ctx context.Context, f keystore.Flags, socket, engine, device string) error {
+func serveKeys(ctx context.Context, f keystore.Flags, socket, engine string) error {
 	log := localnode.Logger(slog.LevelInfo)
 	e, _, err := gm.ByName(engine)
 	if err != nil {
@@ -53,14 +54,25 @@ func serveKeys(ctx context.Context, f keystore.Flags, socket, engine, device str
 	if err != nil {
 		return keystore.Advise(err)
 	}
-	hide(log) // before there is anything to hide
+	hide(log)                        // before there is anything to hide
+	f.Retry = func(err error) bool { // does not exit, for the same reason as below
+		log.Error("waiting for the device to unwrap the keyring", "err", err)
+		select {
+		case <-ctx.Done():
+		case <-time.After(2 * time.Second):
+		}
+		return ctx.Err() == nil
+	}
 	k, err := f.Open(e)
 	if err != nil {
 		return errors.Join(err, l.Close())
 	}
 	defer k.Close()
-	if device != "" {
-		if k, err = attachDevice(k, device, e); err != nil {
+	if f.DeviceFile != "" {
+		if !k.Wrapped() {
+			log.Warn("the master keys are not wrapped by the device: run xinqiao keyring device wrap")
+		}
+		if k, err = attachDevice(k, f.DeviceFile, e); err != nil {
 			return errors.Join(err, l.Close())
 		}
 		defer k.Close()
