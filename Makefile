@@ -5,6 +5,7 @@ STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 NFPM        = github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 PREFIX     ?= /usr/local
 PLATFORMS   = linux/amd64 linux/arm64 linux/loong64 windows/amd64 darwin/amd64 darwin/arm64
+ARCHS       = arm64 loong64
 TIMEOUT     = 30m
 SECONDS     = 120
 FLIPS       = 200
@@ -67,7 +68,7 @@ RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
 	$(foreach p,$(CODECS),-gcflags='$(p)=$(RACEGC) -race=false -l') \
 	$(foreach p,$(NOT_INLINED),-gcflags='$(p)=$(RACEGC) -l')
 
-.PHONY: install dist java test-install
+.PHONY: install dist java test-install test-arch
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
 .PHONY: chaos failover byzantine bitflip evidence-vectors privacy drill decisions
 
@@ -90,8 +91,9 @@ help:
 	@echo 'make build      xinqiao, xqverify, the signer page and the verify page in bin/'
 	@echo 'make java       the Java library in bin/xinqiao-client.jar (needs a JDK, Bouncy Castle and Gson)'
 	@echo 'make install    installs under PREFIX (default /usr/local), below DESTDIR if set'
-	@echo 'make dist       archives, .deb and .rpm packages and checksums in dist/ (PLATFORMS=linux/amd64 ...)'
+	@echo 'make dist       archives, .deb and .rpm packages and checksums in dist/ (PLATFORMS=linux/amd64 SIGN_KEY=...)'
 	@echo 'make test-install  runs the demo from make install, the .deb and the container image'
+	@echo 'make test-arch  runs the demo and its tour on other CPUs under qemu-user (ARCHS=arm64 loong64)'
 	@echo 'make fmt        formats the Go files'
 
 build:
@@ -122,6 +124,9 @@ dist:
 test-install:
 	@go run .ci/crosscheck.go windows/amd64 darwin/arm64
 	@.ci/installed
+
+test-arch:
+	@.ci/arch $(ARCHS)
 
 demo: build
 	@bin/xinqiao demo $(DEMOFLAGS)

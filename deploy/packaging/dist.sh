@@ -1,5 +1,6 @@
 #!/bin/sh
 # Replaces dist/ with archives, packages and checksums. `make dist` runs it. It needs GNU tar, and zip for Windows.
+# With SIGN_KEY and SIGN_PUB, and SIGN_PASSPHRASE_FILE for an encrypted key, OpenSSL 3 signs a list of SM3 checksums.
 #
 # usage: dist.sh NFPM_MODULE OS/ARCH...
 set -eu
@@ -12,6 +13,20 @@ export VERSION SOURCE_DATE_EPOCH TZ=UTC LC_ALL=C
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+
+# sign FILE writes FILE.sig, if SIGN_PUB verifies the signature.
+sign() {
+	id=distid:1234567812345678 pass=${SIGN_PASSPHRASE_FILE:+file:$SIGN_PASSPHRASE_FILE}
+	openssl pkey -pubin -in "${SIGN_PUB:-}" -noout -text | grep -q 'OID: SM2' &&
+		openssl dgst -sm3 -sigopt $id -sign "${SIGN_KEY:-}" -passin "${pass:-pass:}" -out "$work/sig" "$1" &&
+		openssl dgst -sm3 -sigopt $id -verify "$SIGN_PUB" -signature "$work/sig" "$1" >/dev/null &&
+		mv "$work/sig" "$1.sig" && return
+	echo 'cannot sign: check OpenSSL 3, the SM2 key pair in SIGN_KEY and SIGN_PUB, and SIGN_PASSPHRASE_FILE' >&2
+	exit 1
+}
+signing=${SIGN_KEY:-}${SIGN_PUB:-}${SIGN_PASSPHRASE_FILE:-}
+[ -z "$signing" ] || { echo probe >"$work/probe" && sign "$work/probe"; }
+
 rm -rf dist
 mkdir dist
 dist=$PWD/dist
@@ -44,4 +59,8 @@ for platform; do
 	rm -r "${work:?}/$name"
 done
 (cd dist && sha256sum xinqiao[_-]* >SHA256SUMS)
+if [ -n "$signing" ]; then
+	(cd dist && openssl dgst -sm3 -r xinqiao[_-]* >SM3SUMS)
+	sign dist/SM3SUMS
+fi
 ls dist

@@ -42,6 +42,7 @@ func runDemo(cmd *cobra.Command, o demo.Options, run func(context.Context, demo.
 	if o.Exe, err = os.Executable(); err != nil {
 		return err
 	}
+	o.Exe = cmp.Or(os.Getenv("XINQIAO_DEMO_PROGRAM"), o.Exe) // for make test-arch
 	o.Out = cmd.OutOrStdout()
 	return run(cmd.Context(), o)
 }
