@@ -59,7 +59,8 @@ func newDeviceSite(t *testing.T, n *demo.Network, dept exchange.Dept) deviceSite
 	d, config := sdftest.New(t), n.Site(dept).Config
 	s := deviceSite{d, t, dept, filepath.Dir(config), filepath.Join(filepath.Dir(d.Library), "run", "a.sock"), nil}
 	for _, name := range []string{pki.SignFile, pki.EncFile} { // the vault's materials are signed under these
-		if err := fileio.WriteFiles(s.path("first"), fileio.PublicFile(name, []byte(read(t, s.path(name))))); err != nil {
+		file := fileio.PublicFile(name, []byte(read(t, s.path(name))))
+		if err := fileio.WriteFiles(s.path("first"), file); err != nil {
 			t.Fatal(err)
 		}
 	}

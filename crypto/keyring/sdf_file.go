@@ -158,7 +158,7 @@ func (s SDF) Bind(file string, slot Slot, at time.Time) ([]Key, error) {
 }
 
 // Unbind removes from a device file the two keys of which one has this ID in hexadecimal, and returns their slot. The
-// keys stay in the device. It returns ErrNoKey for a key that is not bound, ErrLast for the only pair, or ErrWrappingKey.
+// keys stay in the device. It returns ErrNoKey for an unbound key, ErrLast for the only pair, or ErrWrappingKey.
 func (s SDF) Unbind(file, id string) (slot Slot, err error) {
 	err = changeBindings(file, func(list []binding) ([]binding, error) {
 		i := slices.IndexFunc(list, func(b binding) bool {

@@ -15,7 +15,7 @@ import (
 
 // Errors that prevent the loss of a wrapped keyring.
 var (
-	ErrRecovery    = errors.New("wrapping needs 1 to 8 recovery keys that are in neither the keyring nor the device file")
+	ErrRecovery    = errors.New("wrapping needs 1 to 8 recovery keys from outside the keyring and the device file")
 	ErrWrappingKey = errors.New("no other bound key opens this wrapped keyring")
 )
 
