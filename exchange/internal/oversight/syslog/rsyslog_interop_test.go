@@ -124,8 +124,12 @@ func outages(t *testing.T, plain bool) {
 	failing := func() bool { return f.Status().Error != "" && pending() }
 	complete := func() bool { return len(r.received()) == want && !pending() }
 
+	signals, freezes := []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM}, []func() bool{pending, failing}
+	if !plain { // each start generates Diffie-Hellman parameters, which can take seconds
+		signals, freezes = signals[:1], nil
+	}
 	restart(r.Collector)
-	for _, signal := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
+	for _, signal := range signals {
 		before := want
 		produce(300)
 		wait.Until(t, "the first events", func() bool { return len(r.received()) > before })
@@ -137,7 +141,7 @@ func outages(t *testing.T, plain bool) {
 		wait.Until(t, "all events after "+signal.String(), complete)
 	}
 	// The kernel accepts data for a frozen process. Until the kill, that looks like a link that drops everything.
-	for _, until := range []func() bool{pending, failing} {
+	for _, until := range freezes {
 		ok(t, r.cmd.Process.Signal(syscall.SIGSTOP))
 		produce(5)
 		wait.Until(t, "an attempt", until)
