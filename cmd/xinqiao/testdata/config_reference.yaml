@@ -579,9 +579,9 @@ sections:
         en: Requester ID, PaaS ID or access key.
         zh: 请求者标识、PaaS ID 或访问密钥标识。
       - key: gateway.secret_file
-        default: *required
-        en: File with the secret or token.
-        zh: 密钥或令牌文件。
+        default: {en: "required without `login`", zh: "无 `login` 时必填"}
+        en: File with the secret or token. Without it, the login's token is the secret.
+        zh: 密钥或令牌文件。未设置时以登录所得的令牌为密钥。
       - key: gateway.service_id
         default: *none
         en: Interface ID. Required for `national`, optional for `x-tif`.
@@ -590,6 +590,82 @@ sections:
         default: {en: "`false`", zh: "`false`"}
         en: Write the `x-tif` signature in lower case.
         zh: "`x-tif` 签名使用小写。"
+      - key: login
+        default: *none
+        en: The request that gets a token, which the node caches and renews.
+        zh: 换取令牌的请求。节点缓存令牌并自动续期。
+      - key: login.url
+        default: *none
+        en: Replaces the service's `url`.
+        zh: 代替服务的 `url`。
+      - key: login.path
+        default: *required
+        en: Path and query.
+        zh: 路径和查询串。
+      - key: login.body
+        default: *none
+        en: A JSON or XML body.
+        zh: JSON 或 XML 请求体。
+      - key: login.form
+        default: *none
+        en: Form fields.
+        zh: 表单字段。
+      - key: login.method
+        default: *none
+        en: GET, POST or PUT. Without it, POST with a body or form, and otherwise GET.
+        zh: GET、POST 或 PUT。未设置时，有请求体或表单用 POST，否则用 GET。
+      - key: login.headers
+        default: *none
+        en: Further headers.
+        zh: 附加的请求头。
+      - key: login.embed
+        default: *none
+        en: Templates for `{embed.NAME}`.
+        zh: 供 `{embed.NAME}` 使用的模板。
+      - key: login.found
+        default: *none
+        en: Paths and values that only a successful login has.
+        zh: 只有登录成功时才有的路径及取值。
+      - key: login.token
+        default: *required
+        en: Path of the token.
+        zh: 令牌的路径。
+      - key: login.expires_in
+        default: *none
+        en: Path of its lifetime in seconds.
+        zh: 令牌有效秒数的路径。
+      - key: login.expires_at
+        default: *none
+        en: Path of its expiry.
+        zh: 令牌到期时间的路径。
+      - key: login.lifetime
+        default: *none
+        en: Its lifetime if the response has neither. One of the three is required.
+        zh: 响应中两者都没有时的有效期。三者至少设置一个。
+      - key: login.refused
+        default: *none
+        en: Responses that refuse a token, each as paths and values.
+        zh: 表示令牌被拒绝的响应，每种写成路径及取值。
+      - key: signatures
+        default: *none
+        en: Values for `{signature.NAME}`, by name.
+        zh: 供 `{signature.NAME}` 使用的值，以名称为键。
+      - key: signatures.*.text
+        default: *required
+        en: The text, with placeholders.
+        zh: 待签名的文本，可含占位符。
+      - key: signatures.*.hash
+        default: *required
+        en: One of `md5`, `sha256`, `sm3` and `none`.
+        zh: 取 `md5`、`sha256`、`sm3` 或 `none`。
+      - key: signatures.*.key
+        default: *none
+        en: An HMAC key, with placeholders.
+        zh: HMAC 密钥，可含占位符。
+      - key: signatures.*.encoding
+        default: {en: "`hex`", zh: "`hex`"}
+        en: One of `hex`, `HEX` and `base64`.
+        zh: 取 `hex`、`HEX` 或 `base64`。
       - key: none
         default: {en: required here or in each item, zh: 此处或各目录项中必填}
         en: Paths and values that identify a "no record" response (status 200 or 404). No error may match.
