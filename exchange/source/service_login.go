@@ -69,7 +69,8 @@ func (l *Login) read(r response, now time.Time) (token string, lifetime time.Dur
 		lifetime = at.Sub(now)
 	}
 	if r.status >= 300 || token == "" || len(l.Found) > 0 && !document.Condition(texts(l.Found)).Matches(r.body) {
-		err = fmt.Errorf("%w: %w", session.ErrRejected, badAnswer(r.status, "no token: check the secrets and login.token"))
+		err = fmt.Errorf("%w: %w", session.ErrRejected,
+			badAnswer(r.status, "no token: check the secrets and login.token"))
 	} else if lifetime <= 0 {
 		err = badAnswer(r.status, "the token's expiry is missing or past: check its path and the clock, or set lifetime")
 	}

@@ -35,7 +35,8 @@ func TestServiceRefusedToken(t *testing.T) {
 		"no found, no list": {200, `{"code":9}`, "}"},
 		"SOAP fault":        {500, "<Fault><code>token</code></Fault>", ", refused: [{/Fault/code: token}]}"},
 	} {
-		for valid, want := range map[string]string{"canary2": loginResult, "none": "failed the service refused the token"} {
+		for valid, want := range map[string]string{"canary2": loginResult,
+			"none": "failed the service refused the token"} {
 			var logins, lookups atomic.Int32
 			got := newMapped(t, func(w http.ResponseWriter, r *http.Request) {
 				if r.URL.Path == "/login" {
@@ -46,7 +47,8 @@ func TestServiceRefusedToken(t *testing.T) {
 					responding(c.status, "", c.body)(w, r)
 				}
 			}, loginKeys+c.keys, `none: {/data: "[]"}`).result(source.TrialRequest{})
-			if !strings.HasPrefix(got, want) || strings.Contains(got, "canary") || logins.Load() != 2 || lookups.Load() != 2 {
+			if !strings.HasPrefix(got, want) || strings.Contains(got, "canary") ||
+				logins.Load() != 2 || lookups.Load() != 2 {
 				t.Errorf("%s: %q after %d logins and %d lookups", name, got, logins.Load(), lookups.Load())
 			}
 		}

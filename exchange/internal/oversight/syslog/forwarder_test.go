@@ -58,7 +58,8 @@ func newSite(t *testing.T) *site {
 	t.Cleanup(func() { ok(t, s.Close()) })
 	s.cfg = Config{Self: "zhujian", DB: records.NewDB(s, keys), Index: newIndex(), Clock: time.Now,
 		IndexLag: func() (_, _ uint64) { return 0, s.size.Load() }, Yield: func(context.Context) {},
-		Restore: func() (r recovery.State, _ error) { return r, nil }, Log: slog.New(slog.NewTextHandler(t.Output(), nil))}
+		Restore: func() (r recovery.State, _ error) { return r, nil },
+		Log:     slog.New(slog.NewTextHandler(t.Output(), nil))}
 	s.cfg.Acts, err = adminlog.Open(s.cfg.DB, store.KindAdminLog, time.Now, s.cfg.Log)
 	ok(t, err)
 	return s
@@ -93,7 +94,8 @@ func TestSourcesAndGaps(t *testing.T) {
 	entry := s.access("gongan", "zhujian", now)
 	ok(t, s.cfg.Acts.Put(&adminlog.Event{Who: "li", Kind: "login", Target: "canary", Title: [2]string{"canary"}}))
 	ok(t, s.Put(store.KindAdminLog, []byte("a damaged record"), []byte("x")))
-	c := s.expect(t, cursor{Drained: now.UnixMilli()}, now, `"actor":"li"`, `"damaged"`, `"archived","index":0,"count":3`)
+	c := s.expect(t, cursor{Drained: now.UnixMilli()}, now,
+		`"actor":"li"`, `"damaged"`, `"archived","index":0,"count":3`)
 	s.expect(t, c, now.Add(detailWait), `"access","actor":"zhujian"`)
 	s.cfg.Index.Open("gongan", entry, index.Detail{Operator: "op-1", Subject: "canary", Case: "canary", Rule: "canary"})
 	c = s.expect(t, c, now, `"access","actor":"op-1"`)
