@@ -143,7 +143,7 @@ type web struct {
 	items    map[exchange.Item]*endpoint
 
 	session    *session.Session // nil without a login
-	refused    []map[string]Literal
+	login      *Login
 	signatures map[string]Signature
 }
 

@@ -30,6 +30,8 @@ type Login struct {
 	ExpiresAt string               `yaml:"expires_at,omitempty"` // the path of its expiry
 	Lifetime  time.Duration        `yaml:"lifetime,omitempty"`   // if the response has neither
 	Refused   []map[string]Literal `yaml:"refused,omitempty"`    // the items' responses that refuse the token
+	// RefusesByStatus declares that status 200 is never a refusal, for a service without a success code.
+	RefusesByStatus bool `yaml:"refuses_by_status,omitempty"`
 }
 
 var errNoToken = errors.New("{login.token} needs a login, and cannot be part of it")
@@ -44,7 +46,7 @@ func (w *web) openLogin(s Service) error {
 	}
 	r, err := w.parseTemplates(Question{Path: l.Path, Body: l.Body, Form: l.Form, Method: l.Method, Headers: l.Headers,
 		Embed: l.Embed}, inputs{requestID: "x"})
-	r.url, w.refused = strings.TrimSuffix(s.URL, "/"), l.Refused
+	r.url, w.login = strings.TrimSuffix(s.URL, "/"), l
 	w.session = &session.Session{Clock: w.clock, Login: func(ctx context.Context) (string, time.Duration, error) {
 		req, err := w.newRequest(ctx, r, inputs{})
 		if err != nil {
@@ -72,7 +74,8 @@ func (l *Login) read(r response, now time.Time) (token string, lifetime time.Dur
 		err = fmt.Errorf("%w: %w", session.ErrRejected,
 			badAnswer(r.status, "no token: check the secrets and login.token"))
 	} else if lifetime <= 0 {
-		err = badAnswer(r.status, "the token's expiry is missing or past: check its path and the clock, or set lifetime")
+		err = badAnswer(r.status,
+			"the token's expiry is missing or past: check its path and the clock, or set lifetime")
 	}
 	return token, lifetime, err
 }
@@ -82,19 +85,20 @@ func (l *Login) read(r response, now time.Time) (token string, lifetime time.Dur
 func (w *web) refusal(e *endpoint, r response, first bool, err error) error {
 	if w.session == nil {
 		return err
-	} else if r.status != 0 && slices.ContainsFunc(w.refused,
+	} else if r.status != 0 && slices.ContainsFunc(w.login.Refused,
 		func(c map[string]Literal) bool { return document.Condition(texts(c)).Matches(r.body) }) {
 		err = badAnswer(r.status, "it matches login.refused")
 	} else if err == nil {
 		err = e.classify(r)
-		succeeded := len(e.found) > 0
+		succeeded := len(e.found) > 0 || w.login.RefusesByStatus
 		for path, want := range e.found {
 			_, replaced := e.none[path]
 			succeeded = succeeded && (replaced || document.Condition{path: want}.Matches(r.body, e.Record))
 		}
 		if rows, _ := e.rowsOf(r); !succeeded && r.status == http.StatusOK &&
 			(errors.Is(err, ErrNoRecord) || err == nil && first && len(rows) == 0) {
-			err = badAnswer(r.status, `with a login, "no record" also needs the service's success code under found`)
+			err = badAnswer(r.status, `with a login, "no record" also needs the service's success code under found, `+
+				"or login.refuses_by_status if it has none")
 		} else if !errors.Is(err, ErrAnswer) {
 			return nil
 		}

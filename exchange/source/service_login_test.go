@@ -132,3 +132,23 @@ func TestServiceTokenExpiry(t *testing.T) {
 		}
 	}
 }
+
+func TestServiceWithoutSuccessCode(t *testing.T) {
+	t.Parallel()
+	result := func(status int, keys string) string {
+		return newMapped(t, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/login" {
+				fmt.Fprint(w, `{"t":"x"}`)
+			} else {
+				responding(status, "", `{"data":[]}`)(w, r)
+			}
+		}, loginKeys+keys, `none: {/data: "[]"}`).result(source.TrialRequest{})
+	}
+	const declared = ", refuses_by_status: true}"
+	for want, got := range map[string]string{"login.refuses_by_status": result(200, "}"),
+		"refused the token": result(401, declared), "no_record": result(200, declared)} {
+		if !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

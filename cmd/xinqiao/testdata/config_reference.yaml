@@ -646,6 +646,10 @@ sections:
         default: *none
         en: Responses that refuse a token, each as paths and values.
         zh: 表示令牌被拒绝的响应，每种写成路径及取值。
+      - key: login.refuses_by_status
+        default: {en: "`false`", zh: "`false`"}
+        en: Declares that the service never refuses a token with status 200, so "no record" needs no success code.
+        zh: 声明该服务从不以状态码 200 拒绝令牌，因此“无记录”不需要成功码。
       - key: signatures
         default: *none
         en: Values for `{signature.NAME}`, by name.
