@@ -79,7 +79,7 @@ help:
 	@echo 'make check      gofmt, go vet, linters and the vulnerability scan'
 	@echo 'make test-all   both, and the tests tagged e2e and long, the race detector and the trials'
 	@echo 'make compat     tests this tree against every release'
-	@echo 'make interop    tests against outside programs: Java, a SOAP service, openssl, pdftoppm and zbarimg'
+	@echo 'make interop    tests against outside programs: Java, nginx, rsyslog, a SOAP service, openssl and others'
 	@echo 'make chaos      breaks a cluster of real processes (SECONDS=120 SEED=...)'
 	@echo 'make failover   kills, freezes and separates the hosts of departments with a standby (SEED=... FULL=true)'
 	@echo 'make byzantine  lets one department lie, and checks what the others do'

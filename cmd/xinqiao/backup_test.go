@@ -82,7 +82,7 @@ func TestBackup(t *testing.T) {
 	}
 	assessed := func(facts ...string) {
 		t.Helper()
-		report := p.must("assess", "--config", config)
+		report := assessment(t, config)
 		for _, fact := range facts {
 			if !strings.Contains(report, fact) {
 				t.Errorf("the assessment lacks %q:\n%s", fact, report)
@@ -301,4 +301,17 @@ func TestRestoreLostExchange(t *testing.T) {
 		p.must("ledger", "prove", hashes, "--trust", filepath.Join(c.Dir, "trust.json"), "--since", head)
 	}
 	p.proven(before.Receipt.Index, askUntil(ctx, t, c, "question-after", subsidy(t, c, 2)).Receipt.Index)
+}
+
+// assessment returns a node's self-assessment, which it gives only while it is ready.
+func assessment(t *testing.T, config string) (report string) {
+	t.Helper()
+	wait.Until(t, "the node is ready", func() bool {
+		_, report = exits(t, "xinqiao", "assess", "--config", config)
+		return !strings.Contains(report, "is not ready")
+	})
+	if !strings.Contains(report, "不表示信桥或本系统通过了任何认证") {
+		t.Fatalf("no report with its disclaimer:\n%s", report)
+	}
+	return report
 }

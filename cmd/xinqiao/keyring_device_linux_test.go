@@ -124,6 +124,11 @@ func (s deviceSite) wantCustody(want admin.Custody) {
 	if err := json.NewDecoder(strings.NewReader(out)).Decode(&status); err != nil || *status.Custody != want {
 		s.t.Fatalf("custody %+v, want %+v: %v", status.Custody, want, err)
 	}
+	report := assessment(s.t, s.path("node.yaml"))
+	if strings.Contains(report, "【符合】8.4 h)") != want.SignInDevice ||
+		strings.Contains(report, "【运营方负责】8.4 e)") != (want.EncInDevice && want.MastersWrapped) {
+		s.t.Errorf("the assessment does not follow custody %+v:\n%s", want, report)
+	}
 }
 
 // replaceDevice loses the site's device and data, and restores a backup on a device with other keys.

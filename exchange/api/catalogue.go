@@ -32,7 +32,8 @@ func query(r *http.Request, repeatable string, allowed ...string) (url.Values, e
 				Msg:  "identifiers must not appear in a URL",
 				Hint: "POST the search to /api/v1/ledger/entries/search"}
 		case name != repeatable && !slices.Contains(allowed, name):
-			return nil, invalid(exchange.CodeField, "", "the query has an unknown parameter %s", fieldname.Quote("", name))
+			return nil, invalid(exchange.CodeField, "", "the query has an unknown parameter %s",
+				fieldname.Quote("", name))
 		case name != repeatable && len(values) > 1:
 			return nil, invalid(exchange.CodeField, "", "the query parameter %s appears twice", name)
 		}

@@ -173,7 +173,8 @@ func (g *gateway) console(t *testing.T, n *network) {
 	const forged = "203.0.113.9"
 	site, officer := n.Site(demo.Zhujian), n.visitor(t, "127.0.0.4")
 	for from, address := range map[string]string{"127.0.0.5": g.web, "127.0.0.6": site.URL} {
-		n.visitor(t, from).expect(t, http.StatusForbidden, address+"/console/login", "code=x", "X-Forwarded-For", forged)
+		n.visitor(t, from).expect(t, http.StatusForbidden, address+"/console/login", "code=x",
+			"X-Forwarded-For", forged)
 	}
 	site.URL = strings.Replace(g.web, "127.0.0.1", "another-node.example", 1)
 	if _, err := site.LogIn(soon(t), officer.Client, exchange.AuditAdmin); err == nil {

@@ -131,7 +131,8 @@ func lossyRelay(t *testing.T, target, trigger string) string {
 		}()
 		const applicationData = 23
 		for header := make([]byte, 5); err == nil; {
-			if _, err = io.ReadFull(back, header); err != nil || header[0] == applicationData && os.Remove(trigger) == nil {
+			if _, err = io.ReadFull(back, header); err != nil ||
+				header[0] == applicationData && os.Remove(trigger) == nil {
 				return
 			}
 			size := int64(len(header)) + int64(binary.BigEndian.Uint16(header[3:]))
@@ -209,8 +210,10 @@ func TestJavaOnBothSides(t *testing.T) {
 	for _, f := range demo.Catalogue(demo.Shuiwu)[0].Fields {
 		fields[f.Name] = "/" + string(f.Name)
 	}
-	service := &source.Service{URL: register(t, n, java, token), CA: ca, TokenFile: token, None: map[string]string{"/code": "NO_RECORD"}, Found: map[string]string{"/code": "OK"},
-		Items: map[exchange.Item]source.Question{demo.IncomeCertificate: {About: exchange.Person, Path: "/search", Body: `{"id": "{subject}"}`,
+	service := &source.Service{URL: register(t, n, java, token), CA: ca, TokenFile: token,
+		None: map[string]string{"/code": "NO_RECORD"}, Found: map[string]string{"/code": "OK"},
+		Items: map[exchange.Item]source.Question{demo.IncomeCertificate: {About: exchange.Person, Path: "/search",
+			Body:   `{"id": "{subject}"}`,
 			Record: "/record", Subject: "/id_no", Fields: fields}}}
 	n.Configure = func(c *node.Config) {
 		if c.Department == demo.Zhujian {

@@ -179,7 +179,8 @@ public final class Interop {
                 for (String name : Arrays.asList("webhook-id", "webhook-timestamp", "webhook-signature")) {
                     for (String value : Arrays.asList(null, "", "v1,", "1", "999999999999", "99999999999999999999")) {
                         String message = fails(VerificationException.class,
-                                () -> verifier.verify(n -> n.equals(name) ? value : header.apply(n), body)).getMessage();
+                                () -> verifier.verify(n -> n.equals(name) ? value : header.apply(n), body))
+                                .getMessage();
                         equal((name + value).matches(".*timestamp\\d{1,12}"), message.contains("tolerance"));
                     }
                 }

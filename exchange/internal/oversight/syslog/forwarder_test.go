@@ -67,7 +67,8 @@ func newSite(t *testing.T) *site {
 
 func (s *site) access(holder, requester exchange.Dept, at time.Time) (entry string) {
 	entry = fmt.Sprintf("%032x", s.size.Load())
-	s.cfg.Index.Add(exchange.LedgerRow{Index: s.size.Load(), Entry: entry, Kind: "access", Result: "committed", Time: at,
+	s.cfg.Index.Add(exchange.LedgerRow{Index: s.size.Load(), Entry: entry, Kind: "access", Result: "committed",
+		Time:   at,
 		Author: holder, Holder: holder, Requester: requester, Outcome: exchange.Allowed})
 	s.size.Add(1)
 	return entry

@@ -5,7 +5,7 @@ import (
 	"xinqiao/exchange/admin"
 )
 
-// cryptography returns the clauses of GB/T 39786 (密评). Whether products are certified is judged once, in its own clause.
+// cryptography returns the clauses of GB/T 39786 (密评). Whether products are certified has its own clause.
 func (f Facts) cryptography() []admin.Clause {
 	signKey, encKey := keyPlace("签名", f.custody().SignInDevice), keyPlace("加密", f.custody().EncInDevice)
 	channel, gateway, outgoing := f.nodeChannel(), f.gateway(), f.outgoingLinks()

@@ -45,7 +45,8 @@ func TestHeaders(t *testing.T) {
 	for want, requests := range map[string][]string{
 		"192.0.2.1:0 node": {forwarded + "192.0.2.1", forwarded + "192.0.2.1:80", forwarded + "::ffff:192.0.2.1",
 			forwarded + "junk, 10.0.0.3, 192.0.2.1,10.0.0.2", forwarded + "192.0.2.9\n" + forwarded + "192.0.2.1"},
-		"[2001:db8::1]:0 node": {forwarded + "2001:db8::1%x", forwarded + "[2001:db8::1]", forwarded + "[2001:db8::1]:4"},
+		"[2001:db8::1]:0 node": {forwarded + "2001:db8::1%x", forwarded + "[2001:db8::1]",
+			forwarded + "[2001:db8::1]:4"},
 		":1 node": {"Forwarded: for=192.0.2.1", "X-Real-IP: 192.0.2.1", "X-Forwarded-Proto: HTTPS, http", certificate,
 			certificate + "(null)"},
 		":1 gw:444": {"X-Forwarded-Host: gw:444", "X-Forwarded-Host: gw:444, inner"},
@@ -72,8 +73,9 @@ func TestHeaders(t *testing.T) {
 }
 
 func TestBadSettings(t *testing.T) {
-	for address, want := range map[string]string{"gateway": "want an IP", "10.0.0.1:443": "want an IP", "": "want an IP",
-		"0.0.0.0/0": "every client", "::/0": "every client", "10.0.0.1/8": "ambiguous", "::1": "not a header name"} {
+	for address, want := range map[string]string{"gateway": "want an IP", "10.0.0.1:443": "want an IP",
+		"": "want an IP", "0.0.0.0/0": "every client", "::/0": "every client",
+		"10.0.0.1/8": "ambiguous", "::1": "not a header name"} {
 		if _, err := proxy.New([]string{address}, "X-Cert:"); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%q: got %v, want %q", address, err, want)
 		}
