@@ -93,7 +93,7 @@ help:
 	@echo 'make install    installs under PREFIX (default /usr/local), below DESTDIR if set'
 	@echo 'make dist       archives, .deb and .rpm packages and checksums in dist/ (PLATFORMS=linux/amd64 SIGN_KEY=...)'
 	@echo 'make test-install  runs the demo from make install, the .deb and the container image'
-	@echo 'make test-arch  runs the demo and its tour on other CPUs under qemu-user (ARCHS=arm64 loong64)'
+	@echo 'make test-arch  runs the demo and its tour on other CPUs under qemu-user 10 (ARCHS="arm64 loong64")'
 	@echo 'make fmt        formats the Go files'
 
 build:

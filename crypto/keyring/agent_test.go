@@ -606,6 +606,11 @@ func FuzzOpen(f *testing.F) {
 	f.Add(file)
 	f.Add(file[:len(file)-gm.HashSize-1])
 	f.Add([]byte(magic))
+	wrapped, err := os.ReadFile("testdata/v3.xq")
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Add(wrapped)
 	f.Fuzz(func(t *testing.T, file []byte) {
 		if len(file) < gm.HashSize || len(file) > maxFile {
 			return
@@ -618,6 +623,7 @@ func FuzzOpen(f *testing.F) {
 			return l, nil
 		})
 		switch {
+		case errors.Is(err, ErrWrapped) && got.keys == nil:
 		case err == nil && checkKeys(got.keys) != nil, err != nil && got.keys != nil,
 			err != nil && !errors.Is(err, ErrDamaged) && !errors.Is(err, ErrVersion) && !errors.Is(err, ErrPassphrase):
 			t.Errorf("got %v", err)

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -65,6 +66,22 @@ func TestFormat(t *testing.T) {
 	}
 	if made := k.Keys()[0].Made; !made.Equal(time.Date(2026, 11, 26, 12, 0, 0, 0, time.UTC)) {
 		t.Errorf("made at %v", made)
+	}
+}
+
+// TestWrappedFormat opens testdata/v3.xq, which is v2.xq after `keyring device wrap`, with its recovery key.
+func TestWrappedFormat(t *testing.T) {
+	t.Parallel()
+	read := func(name string) []byte { return must[[]byte](t)(os.ReadFile("testdata/" + name)) }
+	path := t.TempDir() + "/v3.xq"
+	if err := os.WriteFile(path, read("v3.xq"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	recovery := must[*gm.PrivateKey](t)(gm.ParsePrivatePEM(read("v3-recovery.pem")))
+	k := must[*Keyring](t)(SDF{Engine: gm.Emmansun()}.Open(path, passphrase(), Unwrap{Recovery: recovery}))
+	v2 := must[*Keyring](t)(Decode(read("v2.xq"), passphrase(), gm.Emmansun()))
+	if !slices.EqualFunc(k.Keys(), v2.Keys(), func(a, b Key) bool { return a.Wrapped && a.ID == b.ID }) {
+		t.Error("not the wrapped keys of v2.xq")
 	}
 }
 
