@@ -30,7 +30,11 @@ func Run(t *testing.T, name string, step func(*testing.T), programs ...string) {
 func VerifyInPython(t *testing.T, evidence []byte, trustFile string) {
 	t.Helper()
 	Run(t, "verify.py", func(t *testing.T) {
-		script := inRepository(t, "ledger/verify/testdata/verify.py")
+		goMod, err := exec.Command("go", "env", "GOMOD").Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		script := filepath.Join(filepath.Dir(strings.TrimSpace(string(goMod))), "ledger/verify/testdata/verify.py")
 		file := filepath.Join(t.TempDir(), "evidence.zip")
 		if err := os.WriteFile(file, evidence, 0o600); err != nil {
 			t.Fatal(err)
@@ -39,13 +43,4 @@ func VerifyInPython(t *testing.T, evidence []byte, trustFile string) {
 			t.Errorf("%v\n%s", err, out)
 		}
 	}, "python3")
-}
-
-func inRepository(t *testing.T, path string) string {
-	t.Helper()
-	goMod, err := exec.Command("go", "env", "GOMOD").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return filepath.Join(filepath.Dir(strings.TrimSpace(string(goMod))), path)
 }

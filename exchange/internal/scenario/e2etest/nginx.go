@@ -3,6 +3,7 @@ package e2etest
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
 	"net"
 	"os"
 	"os/exec"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"xinqiao/deploy"
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -39,7 +41,7 @@ func (n Nginx) Start(t *testing.T) (web, portal string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = ports.Close() })
-	example, err := os.ReadFile(inRepository(t, "deploy/nginx/xinqiao.conf"))
+	example, err := fs.ReadFile(deploy.Manual(), "nginx/xinqiao.conf")
 	if err != nil {
 		t.Fatal(err)
 	}
