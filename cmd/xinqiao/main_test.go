@@ -67,6 +67,8 @@ func TestOutput(t *testing.T) {
 		"standby switch":     "says it by its exit code",
 		"trial stop":         "changes nothing that can be shown",
 		"sm verify":          "says it by its exit code",
+
+		"keyring device wrap": "changes nothing that can be shown",
 	}
 	for _, cmd := range commands(newRoot()) {
 		name := strings.TrimPrefix(cmd.CommandPath(), "xinqiao ")
