@@ -20,7 +20,7 @@ import (
 
 // TestNodeChaos kills, upgrades, backs up, restores, moves and adds whole nodes with the operator's commands, while
 // departments register and withdraw consents, change a licence and exchange data through the API. It starts from
-// the last release.
+// the last release, where zhujian has a standby.
 func TestNodeChaos(t *testing.T) {
 	t.Parallel()
 	releases, current := trees(t)
@@ -30,13 +30,15 @@ func TestNodeChaos(t *testing.T) {
 	c := &chaos{cluster: bootstrap(t, release), current: current, rand: rand.New(rand.NewPCG(seed, 0)),
 		versions: map[string]tree{"minzheng": release, "zhujian": release, "gongan": release}}
 	c.start(release, "minzheng", "zhujian", "gongan")
+	c.addStandby("zhujian")
 	c.load = newLoad(c.cluster, current)
 	c.load.start()
 
-	c.inRandomOrder(c.upgrade("minzheng"), c.upgrade("zhujian"), c.upgrade("gongan"), c.killOne())
+	c.inRandomOrder(c.upgrade("minzheng"), c.upgradePair("zhujian"), c.upgrade("gongan"),
+		c.killOne("minzheng", "gongan"))
 	enableNewFeatures(c.shell(current))
-	c.inRandomOrder(c.killOne(), c.killAll(), c.restore("minzheng"), c.restore("zhujian"),
-		c.move("minzheng"), c.move("gongan"), c.join("renshe"))
+	c.inRandomOrder(c.killOne("minzheng", "zhujian", "gongan"), c.killAll(), c.restore("minzheng"),
+		c.restore("zhujian"), c.move("minzheng"), c.move("gongan"), c.join("renshe"))
 	c.load.stop()
 	c.rollBack("gongan", "renshe")
 	c.load.audit()
@@ -65,8 +67,8 @@ func (c *chaos) inRandomOrder(faults ...fault) {
 	c.load.awaitProgress()
 }
 
-func (c *chaos) killOne() fault {
-	dept := []string{"minzheng", "zhujian", "gongan"}[c.rand.IntN(3)]
+func (c *chaos) killOne(depts ...string) fault {
+	dept := depts[c.rand.IntN(len(depts))]
 	return fault{"kill " + dept, func() {
 		c.kill(dept)
 		c.start(c.versions[dept], dept)
@@ -119,10 +121,7 @@ func (c *chaos) move(dept string) fault {
 	return fault{"move " + dept, func() {
 		sh, next := c.shell(c.current), c.freeAddresses(2)
 		named := strings.NewReplacer("127.0.0.1", "localhost")
-		sh.write("standing.json", sh.run("xinqiao member list --config zhujian/node.yaml -o json"))
-		sh.run("xinqiao member set %s --raft %s --peer %s --standing standing.json --keyring authority/keys.xq "+
-			"--out order.xq", dept, named.Replace(next[0]), named.Replace(next[1]))
-		sh.run("xinqiao member submit --config zhujian/node.yaml order.xq")
+		setMember(sh, dept, named.Replace("--raft "+next[0]+" --peer "+next[1]))
 		c.stop(dept)
 		config, cfg := filepath.Join(c.dir, dept, "node.yaml"), c.config(dept)
 		sh.write(dept+"/node.yaml",

@@ -135,7 +135,11 @@ func (c *cluster) client(dept string) *client.Client { return c.sdk(dept).Once()
 // sdk returns an API client that handles temporary errors itself.
 func (c *cluster) sdk(dept string) *client.Client {
 	token := strings.TrimSpace(readFile(c.t, filepath.Join(c.dir, dept, c.tokenFile)))
-	return client.New(c.url(dept), c.roots(), token).In("en")
+	api := client.New(c.url(dept), c.roots(), token).In("en")
+	if c.processes[secondHost(dept)] != nil {
+		return api.WithStandby(c.url(secondHost(dept)))
+	}
+	return api
 }
 
 func (c *cluster) httpClient() *http.Client {

@@ -97,6 +97,16 @@ var seenField = regexp.MustCompile(`name="seen" value="(\d+)"`)
 // sign submits a form of the page at path, signs the request that it causes, and returns the resulting page.
 func (o *officer) sign(path string, form url.Values) page {
 	o.t.Helper()
+	result := o.signAndFollow(path, form)
+	if result.path != path {
+		o.t.Fatalf("signing %v at %s failed:\n%s", form, path, result.text)
+	}
+	return result
+}
+
+// signAndFollow is sign for a form that leads to another page.
+func (o *officer) signAndFollow(path string, form url.Values) page {
+	o.t.Helper()
 	if m := seenField.FindStringSubmatch(o.open(path).text); m != nil {
 		form.Set("seen", m[1])
 	}
@@ -111,11 +121,7 @@ func (o *officer) sign(path string, form url.Values) page {
 	signature, err := o.keys.Sign(inbox.Payload.Domain, inbox.Payload.Body)
 	check(o.t, err)
 	o.command(map[string]any{"verb": "sign", "id": inbox.ID, "signature": signature[:]})
-	result := o.open(waiting.path)
-	if result.path != path {
-		o.t.Fatalf("signing %v at %s failed:\n%s", form, path, result.text)
-	}
-	return result
+	return o.open(waiting.path)
 }
 
 func (o *officer) mute(flag string) {

@@ -57,8 +57,7 @@ sources:
           fields: {division: area, citizen_no: id, name: name, since: since}
 `)
 	for _, role := range []string{"owner", "security"} {
-		sh.run(`xinqiao policy sign --config minzheng/node.yaml --keyring minzheng/%s/keys.xq
-			--passphrase-file minzheng/%[1]s/passphrase`, role)
+		r.signAs(r.release, role, "policy sign")
 	}
 	sh.run("xinqiao item publish --config minzheng/node.yaml")
 	wait.For(r.t, "zhujian sees the item", func() error {

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -36,6 +35,10 @@ func writeRecords(c demoCluster) *records {
 	r.writeDelivery()
 	r.writeDeposit()
 	r.writeDeadLetter(r.writeWatch)
+	if c.release.since("0.3.0") {
+		r.writeRecalls()
+		r.writeHalfSigned()
+	}
 	r.writeDisclosure()
 	r.writeJointCase()
 	r.writeCases()
@@ -114,7 +117,7 @@ func (r *records) writeDisclosure() {
 			"until": {time.Now().AddDate(0, 1, 0).Format(time.DateOnly)}}).path
 	}
 	approve := func(address string) page {
-		revision := regexp.MustCompile(`name="revision" value="(.*?)"`).FindStringSubmatch(security.open(address).text)
+		revision := revisionField.FindStringSubmatch(security.open(address).text)
 		return security.submit(address, url.Values{"action": {"approve"}, "review": {"同意公开"}, "revision": revision[1:]})
 	}
 	published, waiting := approve(draft("房源数量")).path, draft("申请方式")

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/mod/semver"
 )
 
 var (
@@ -24,6 +26,9 @@ var (
 type tree struct{ version, dir string }
 
 func (v tree) path(name string) string { return filepath.Join(v.dir, name) }
+
+// since reports whether a release is the given one or later.
+func (v tree) since(version string) bool { return semver.Compare("v"+v.version, "v"+version) >= 0 }
 
 // bin returns the directory of the tree's programs.
 func (v tree) bin() string { return filepath.Join(*buildDir, v.version, "bin") }

@@ -78,12 +78,10 @@ func upgradeLaterRelease(c demoCluster) {
 	c.requireIndexContinued("zhujian", index)
 
 	c.start(c.current, demoDepts...)
-	for _, dept := range owners {
-		c.restoreBackup(c.current, dept)
-		if dept != centre { // which has no vote
-			c.awaitVote(dept)
-		}
-	}
+	c.restoreBackup(c.current, "minzheng")
+	c.restoreBackup(c.current, centre) // it has no vote, so it need not wait for minzheng's
+	c.awaitVote("minzheng")
+	c.restoreBackup(c.current, "zhujian")
 	enableNewFeatures(c.shell(c.current), "--passphrase-file authority/passphrase")
 	r.requireSame("the restore")
 	requireAccesses()
@@ -91,6 +89,7 @@ func upgradeLaterRelease(c demoCluster) {
 	for _, resume := range r.unfinished {
 		resume()
 	}
+	c.awaitVote("zhujian")
 	c.requireMetrics(metrics)
 }
 

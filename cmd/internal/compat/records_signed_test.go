@@ -1,0 +1,87 @@
+//go:build compat
+
+package compat
+
+import (
+	"net/url"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// signAs runs a signing command as one of minzheng's administrators.
+func (r *records) signAs(v tree, role, command string) {
+	r.t.Helper()
+	r.shell(v).run(`xinqiao %s --config minzheng/node.yaml --keyring minzheng/%s/keys.xq
+		--passphrase-file minzheng/%[2]s/passphrase`, command, role)
+}
+
+// writeRecalls publishes a recall of the delivered table. Two more get one signature, in the console and in a file.
+func (r *records) writeRecalls() {
+	const item = "assistance/recipients"
+	const address = "/console/items/view/" + item
+	from := time.Now().AddDate(0, 0, -2)
+	owner := r.officer("minzheng", "owner")
+	security := r.officer("minzheng", "security")
+	signFirst := func(reason string) {
+		owner.sign(address, url.Values{"from": {from.Format("2006-01-02T15:04")}, "reason": {reason}})
+	}
+	signSecond := func() page { return security.signAndFollow(address, url.Values{"second": {"1"}}) }
+
+	signFirst("导出缺少两个区")
+	id := path.Base(signSecond().path)
+	signFirst("导出已经过期")
+	r.signAs(r.release, "owner", "recall sign recall.xq --reason 列名有误 --item "+item+" --from "+from.Format(time.DateOnly))
+	r.recordAPI("minzheng", "/recalls", "", id, "zhujian")
+	r.recordAPI("zhujian", "/recalls/"+id, "", "导出缺少两个区", "TABLE-1")
+	r.ignore(".next")
+
+	r.unfinished = append(r.unfinished, func() {
+		sh := r.shell(r.current)
+		sh.run("xinqiao recall confirm %s --config zhujian/node.yaml", id)
+		security.logIn()
+		security.requireText(signSecond(), "导出已经过期")
+		r.signAs(r.current, "security", "recall sign recall.xq")
+		sh.run("xinqiao recall publish recall.xq --config minzheng/node.yaml")
+		list := sh.run("xinqiao recall list --config minzheng/node.yaml -o json")
+		if recalls := decode[[]exchange.Recall](r.t, field(r.t, list, "recalls")); len(recalls) != 3 {
+			r.t.Errorf("want three recalls, got %+v", recalls)
+		}
+	})
+}
+
+var revisionField = regexp.MustCompile(`name="revision" value="(.*?)"`)
+
+// signChange signs the waiting change of the rules or the roster.
+func (o *officer) signChange(kind string) {
+	o.t.Helper()
+	address := "/console/approvals/changes/" + kind
+	waiting := o.open(address)
+	o.requireText(waiting, `name="revision"`)
+	o.sign(address, url.Values{"revision": revisionField.FindStringSubmatch(waiting.text)[1:]})
+}
+
+// writeHalfSigned has the owner sign a rule on the command line, and a roster in the console.
+func (r *records) writeHalfSigned() {
+	edit := func(name, from, to string) {
+		r.shell(r.release).write(name, strings.Replace(readFile(r.t, filepath.Join(r.dir, name)), from, to, 1))
+	}
+	edit("minzheng/rules/flow-back.yaml", "2126-01-01", "2125-06-15")
+	r.signAs(r.release, "owner", "policy sign")
+	edit("minzheng/node.yaml", "operators:\n", "operators:\n- {id: op-0999, role: case_handler}\n")
+	r.officer("minzheng", "owner").signChange("roster")
+
+	r.unfinished = append(r.unfinished, func() {
+		security := r.officer("minzheng", "security")
+		for _, kind := range []string{"rules", "roster"} {
+			security.signChange(kind)
+			security.requireText(security.open("/console/approvals/changes/"+kind), `class="success"`)
+		}
+		security.requireText(security.open("/console/rules"), "2125-06-1")
+		security.requireText(security.open("/console/roster"), "op-0999")
+	})
+}
