@@ -12,6 +12,8 @@ FLIPS       = 200
 GOOD        = 2000
 MUTATED     = 2000
 REQUESTS    = 200000
+STEPS       = 500
+REPLAYS     = 8
 FULL        = true
 SEED        = $(shell date +%s)
 
@@ -70,7 +72,7 @@ RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
 
 .PHONY: install dist java test-install test-arch
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
-.PHONY: chaos failover byzantine bitflip evidence-vectors privacy drill decisions
+.PHONY: simulate chaos failover byzantine bitflip evidence-vectors privacy drill decisions
 
 help:
 	@echo 'make demo       six departments, one exchange, on this computer; Ctrl-C ends it'
@@ -80,6 +82,7 @@ help:
 	@echo 'make test-all   both, and the tests tagged e2e and long, the race detector and the trials'
 	@echo 'make compat     tests this tree against every release'
 	@echo 'make interop    tests against outside programs: Java, nginx, rsyslog, a SOAP service, openssl and others'
+	@echo 'make simulate   checks random work, slips and recoveries against a model (SEED=... STEPS=500)'
 	@echo 'make chaos      breaks a cluster of real processes (SECONDS=120 SEED=...)'
 	@echo 'make failover   kills, freezes and separates the hosts of departments with a standby (SEED=... FULL=true)'
 	@echo 'make byzantine  lets one department lie, and checks what the others do'
@@ -194,6 +197,11 @@ compat:
 
 # The remaining targets run one subject's tests with their logs, most at a larger size.
 TRIAL = $(TESTSUM) -v $(GOTEST) -count=1 -tags $(TAGS)
+
+# `tagged` runs a fixed seed. A failure is shortened in at most REPLAYS further runs.
+simulate:
+	@$(TRIAL) -timeout 0 ./exchange/internal/scenario/simulation -args \
+		-simulation.seed $(SEED) -simulation.steps $(STEPS) -simulation.replays $(REPLAYS)
 
 # First the controls, deliberate mistakes that must be found. A failure names the seed and the directory that was kept.
 chaos:

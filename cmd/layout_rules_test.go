@@ -42,7 +42,7 @@ func house() houseRules {
 			"github.com/goccy/go-yaml": {"policy/profile", "policy/rule", "exchange/api", "exchange/node",
 				"exchange/source", "exchange/demo", "exchange/node/internal/fileedit",
 				"exchange/internal/core/strictyaml", "exchange/node/internal/standby",
-				"cmd/xinqiao", "exchange/internal/scenario"},
+				"cmd/xinqiao", "exchange/internal/scenario/..."},
 			"golang.org/x/mod":       {"exchange/node/internal/standby"},
 			"github.com/google/uuid": {"ledger"},
 			"github.com/prometheus":  {"exchange/node/internal/metrics"},

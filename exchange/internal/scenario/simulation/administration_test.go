@@ -1,0 +1,173 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"reflect"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
+)
+
+func bothAdministrators() []exchange.AdminRole {
+	return []exchange.AdminRole{exchange.OwnerAdmin, exchange.SecurityAdmin}
+}
+
+// signers returns the administrators who sign the step's change. It is always the same one who forgets, so that two
+// slips cannot add up to a valid change.
+func (st step) signers() []exchange.AdminRole {
+	if st.slip == "one officer" {
+		return bothAdministrators()[:1]
+	}
+	return bothAdministrators()
+}
+
+func (s *simulation) standing(dept string) governance.Standing {
+	return must(call(s.town, dept, admin.Standing, admin.StandingQuery{Rules: true}))
+}
+
+// checkSigned accepts that an administrator has signed the same change in an earlier step.
+func checkSigned(err error) {
+	if !errors.Is(err, governance.ErrSignedAlready) {
+		check(err)
+	}
+}
+
+// publish reports whether a change takes effect, and checks that one signature puts nothing on the ledger.
+func (s *simulation) publish(st step, dept string, change func() error) bool {
+	before := s.standing(dept).Rules.Bundles
+	err := change()
+	if st.slip == "" {
+		check(err)
+	} else if !reflect.DeepEqual(before, s.standing(dept).Rules.Bundles) {
+		s.violate(twoSign, "one administrator was enough", st)
+	}
+	return st.slip == ""
+}
+
+func (s *simulation) publishRules(dept string, signers []exchange.AdminRole) error {
+	s.writeRules(dept)
+	standing := s.standing(dept)
+	for _, role := range signers {
+		for _, change := range must(node.Signings(gm.Emmansun(), exchange.Dept(dept), s.config(dept).Rules, standing,
+			s.Now(), s.Now().AddDate(0, 6, 0))) {
+			checkSigned(change.Sign(s.keysOf(dept, string(role))))
+		}
+	}
+	_, err := call(s.town, dept, admin.PublishRules, admin.None{})
+	return err
+}
+
+func (s *simulation) publishRoster(dept string, signers []exchange.AdminRole, reinstate ...exchange.Operator) error {
+	s.writeConfig(dept)
+	standing := s.standing(dept)
+	for _, role := range signers {
+		change := must(node.NextRosterReinstating(gm.Emmansun(), s.config(dept), standing, s.Now(),
+			s.Now().AddDate(0, 6, 0), reinstate...))
+		if change != nil {
+			checkSigned(change.Sign(s.keysOf(dept, string(role))))
+		}
+	}
+	_, err := call(s.town, dept, admin.PublishRoster, admin.None{})
+	return err
+}
+
+// changeRule admits other roles to an item. A change with one signature stays in the directory.
+func (s *simulation) changeRule(st step) {
+	it := oneOf(s.rand, append(items(), caseItems()...)...)
+	s.repair(it.holder)
+	before := s.roles[it]
+	s.roles[it] = oneOf(s.rand, filter([][]string{{handler}, {handler, reviewer}, {reviewer, handler}, {reviewer}},
+		func(roles []string) bool { return !slices.Equal(roles, before) })...)
+	s.epoch++
+	if !s.publish(st, it.holder, func() error { return s.publishRules(it.holder, st.signers()) }) {
+		s.roles[it] = before
+	}
+}
+
+// changeRoster reinstates a suspended clerk, or gives a clerk the other role.
+func (s *simulation) changeRoster(st step) {
+	s.repair(requester)
+	name := oneOf(s.rand, append(filter(clerks(), func(name string) bool {
+		return s.operators[name].suspended || s.operators[name].role != handler
+	}), st.clerk)...)
+	o := s.operators[name]
+	before := *o
+	var reinstate []exchange.Operator
+	if o.suspended {
+		st.slip = "" // the next roster's second signature would complete a reinstatement
+		o.suspended = false
+		reinstate = append(reinstate, exchange.Operator(name))
+	} else {
+		o.role = map[string]string{handler: reviewer, reviewer: handler}[o.role]
+	}
+	s.rosterChanged()
+	if !s.publish(st, requester, func() error { return s.publishRoster(requester, st.signers(), reinstate...) }) {
+		*o = before
+	}
+}
+
+func (s *simulation) rosterChanged() {
+	s.epoch++
+	for _, b := range filter(s.bases, func(b *basis) bool { return b.kind == "emergency" }) {
+		b.doubtful = true // it has to be declared again
+	}
+}
+
+func (s *simulation) suspend(st step) {
+	if s.operators[st.clerk].suspended {
+		panic(nothingToDo{})
+	}
+	s.dependOn(requester)
+	must(call(s.town, requester, admin.Suspend,
+		admin.Suspension{Operators: []exchange.Operator{exchange.Operator(st.clerk)}}))
+	s.operators[st.clerk].suspended = true
+	s.rosterChanged()
+}
+
+func (s *simulation) replaceToken(st step) {
+	dept := oneOf(s.rand, voters()...)
+	s.tokens[dept] = append(s.tokens[dept], fmt.Sprint("token-of-step-", st.number))
+	s.writeConfig(dept)
+	must(call(s.town, dept, admin.ReloadSystems, admin.None{}))
+}
+
+// tryTokens calls each node with every token that its partner system has ever had.
+func (s *simulation) tryTokens(step) {
+	for _, dept := range voters() {
+		system := s.browse(s.site(dept).URL)
+		for i, token := range s.tokens[dept] {
+			system.token = token
+			p := system.get("/api/v1/matters")
+			switch current := i == len(s.tokens[dept])-1; {
+			case !current && p.status != http.StatusUnauthorized:
+				s.violate(revoked, "a replaced token is accepted", dept)
+			case current && p.status != http.StatusOK:
+				s.dependencies = []string{dept}
+				s.explain(errors.Join(errors.New(dept), p))
+			}
+		}
+	}
+	s.dependencies = nil
+}
+
+// passTime moves the clock past the end of every emergency. A third department then reviews those.
+func (s *simulation) passTime(step) {
+	ending := filter(s.bases, func(b *basis) bool { return b.kind == "emergency" && s.hour < b.expires })
+	s.Skew.Add(int64(3 * time.Hour))
+	s.hour += 3
+	s.epoch++
+	s.awaitReady()
+	for _, b := range ending {
+		must(call(s.town, centre, admin.ReviewEmergency,
+			governance.ReviewAct{Emergency: b.id, Verdict: "justified", Text: "file seen"}))
+	}
+}

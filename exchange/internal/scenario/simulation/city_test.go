@@ -1,0 +1,300 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/source"
+)
+
+// This file has the simulated city, and writes the model's state into the files that administrators keep.
+
+const (
+	police    = "gongan"
+	civil     = "minzheng"
+	requester = "zhujian"
+	centre    = "renshe" // runs the portal
+
+	area       = "990100" // the requester's
+	supervisor = "op-s"
+	handler    = "case_handler"
+	reviewer   = "reviewer"
+)
+
+func voters() []string { return []string{police, civil, requester} }
+
+func items() []item {
+	return []item{
+		{"register/home", police, registerItem}, // the only one that can check a name
+		{"register/job", civil, registerItem},
+		{"deposit/deed", police, depositItem},
+		{"deposit/will", civil, depositItem},
+		{"licence/driver", police, licenceItem},
+		{"licence/carer", civil, licenceItem},
+		{"table/residents", police, tableItem}, // does not declare its column of people
+		{"table/recipients", civil, tableItem},
+	}
+}
+
+func itemsOf(kinds ...itemKind) []item {
+	return filter(items(), func(it item) bool { return slices.Contains(kinds, it.kind) })
+}
+
+// caseItems are the needs in testdata/matter.yaml. The first is a statutory duty, and the others need consent.
+func caseItems() []item { return items()[:3] }
+
+func people() (list []person) {
+	for i, given := range []rune("甲乙丙丁戊己庚辛壬癸子丑") {
+		digits := fmt.Sprintf("99010219750612%03d", i+1)
+		wrongCheck := "X" // synthetic numbers must be nobody's
+		if exchange.CitizenCheck(digits) == 'X' {
+			wrongCheck = "1"
+		}
+		list = append(list, person{digits + wrongCheck, "测" + string(given)})
+	}
+	return list
+}
+
+func (p person) subject() exchange.Subject { return exchange.Subject{Kind: exchange.Person, ID: p.id} }
+
+// clerks are the operators whose rights change. The witnesses' and the supervisor's do not.
+func clerks() []string { return []string{"op-a", "op-b", "op-c", "op-d", "op-t"} }
+
+func witnesses() []exchange.Operator { return []exchange.Operator{"witness", "second"} }
+
+func newModel() model {
+	m := model{
+		operators: map[string]*operator{
+			"op-a": {role: handler}, "op-b": {role: handler}, "op-c": {role: handler}, "op-d": {role: reviewer},
+			"witness": {role: handler}, "second": {role: handler}, supervisor: {role: "supervisor"},
+			"op-t": {role: handler, unit: "town"}, "townwitness": {role: handler, unit: "town"},
+		},
+		roles: map[item][]string{}, tokens: map[string][]string{}, unrepaired: map[string]bool{},
+		wrongNames: map[person]int{}, accesses: map[access]bool{}, confirmed: map[uint64]bool{},
+		reviewed: map[uint64]bool{},
+	}
+	for _, it := range items() {
+		m.roles[it] = []string{handler}
+	}
+	for i, p := range people() {
+		m.newValue(record{items()[0], p}, "valid")
+		if i%4 != 0 {
+			m.newValue(record{items()[1], p}, "valid")
+		}
+	}
+	for _, dept := range append(voters(), centre) {
+		m.tokens[dept] = []string{"first-token-of-" + dept}
+	}
+	return m
+}
+
+// fields returns those that a request asks for.
+func (it item) fields() []exchange.Field {
+	switch it.kind {
+	case depositItem:
+		return []exchange.Field{"value", "scan", exchange.DepositProvenance, exchange.DepositedOn}
+	case tableItem:
+		return []exchange.Field{"value", "division", "citizen_no", "remark"}
+	}
+	return []exchange.Field{"value"}
+}
+
+func (it item) catalogueEntry() exchange.CatalogueItem {
+	c := demo.Catalogue(exchange.Dept(it.holder))[0] // for the statutory attributes
+	c.Item = exchange.Item(it.name)
+	c.Title = it.name
+	c.TitleEN = it.name
+	c.MaterialType = "lease"
+	c.NameField = ""
+	c.Fields = nil
+	names := it.fields()
+	switch {
+	case it == items()[0]:
+		c.NameField = "name"
+		names = append(names, c.NameField)
+	case it.kind == licenceItem:
+		names = append(names, exchange.ECertField)
+	case it.kind == depositItem:
+		names = append(names, exchange.ECertField)
+		c.Rows = &exchange.RowSpec{Key: exchange.ECertField, Max: 10}
+	case it.kind == tableItem:
+		c.About = []exchange.SubjectKind{exchange.Area}
+		c.Methods = []string{"file"}
+		c.MaterialType = ""
+		c.Conditions.Terms = nil
+		c.Table = &exchange.TableSpec{Area: "division", Person: map[string]exchange.Field{civil: "citizen_no"}[it.holder]}
+	}
+	types := map[exchange.Field]string{"value": "text", "name": "text", "citizen_no": "text", "remark": "text",
+		"scan": exchange.PartType, "division": "code", exchange.ECertField: "code", exchange.DepositProvenance: "code",
+		exchange.DepositedOn: "date"}
+	for _, f := range names {
+		c.Fields = append(c.Fields, exchange.CatalogueField{Name: f, Title: string(f), TitleEN: string(f),
+			Type: types[f], Modes: []exchange.Mode{exchange.Value}})
+	}
+	return c
+}
+
+func (it item) fileName() string { return filepath.Base(it.name) }
+
+func writeFile(path string, content []byte) { check(os.WriteFile(path, content, 0o600)) }
+
+func hashOf(text string) string { return fmt.Sprintf("%x", gm.Emmansun().Sum([]byte(text))) }
+
+func (s *simulation) writeRules(dept string) {
+	for _, it := range filter(items(), func(it item) bool { return it.holder == dept }) {
+		var views []string
+		for _, f := range it.fields() {
+			views = append(views, string(f)+": value")
+		}
+		terms := map[itemKind]string{
+			registerItem: "basis: [consent, statutory_duty, emergency]\nwatch: allowed",
+			licenceItem:  "basis: [consent, statutory_duty]",
+			depositItem:  "basis: [consent, statutory_duty]",
+			tableItem:    "basis: [statutory_duty]",
+		}
+		fill := strings.NewReplacer("RULE", it.fileName(), "ITEM", it.name, "HOLDER", dept, "TERMS", terms[it.kind],
+			"ROLES", strings.Join(s.roles[it], ", "), "VIEWS", strings.Join(views, ", "))
+		text := fill.Replace(string(must(os.ReadFile("testdata/rule.yaml"))))
+		writeFile(filepath.Join(s.config(dept).Rules, it.fileName()+".yaml"), []byte(text))
+	}
+}
+
+// writeExport delivers a file. Both hosts of a pair read the same one, and no rollback affects it.
+func (s *simulation) writeExport(it item, text string) {
+	path := filepath.Join(s.outside, it.fileName()+".csv")
+	writeFile(path, []byte(text))
+	writeFile(path+".sm3", []byte(hashOf(text)))
+}
+
+func (s *simulation) writeRegister(it item) {
+	text := "citizen_no,name,value\n"
+	for _, p := range people() {
+		for _, v := range s.valuesOf(record{it, p}, "valid") {
+			text += fmt.Sprintf("%s,%s,%s\n", p.id, p.name, v.text)
+		}
+	}
+	s.writeExport(it, text)
+}
+
+func (s *simulation) writeConfig(dept string) {
+	var c node.Config // node.Load would make its paths absolute
+	check(yaml.Unmarshal(must(os.ReadFile(s.site(dept).Config)), &c))
+	partner := c.Systems[0]
+	partner.Name = "partner"
+	partner.Token = hashOf(s.tokens[dept][len(s.tokens[dept])-1])
+	c.Systems = []node.System{c.Systems[0], partner}
+	if dept == requester || dept == centre {
+		c.Operators = nil
+		for _, name := range slices.Sorted(maps.Keys(s.operators)) {
+			o := s.operators[name]
+			c.Operators = append(c.Operators, node.Operator{ID: exchange.Operator(name), Role: exchange.Role(o.role),
+				Unit: exchange.Unit(o.unit), Key: filepath.Join(s.outside, name+".pub")})
+		}
+	} else {
+		c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: s.outside, Items: exports(dept)}}}
+	}
+	draft := filepath.Join(s.Dir, "node.yaml") // a standby may copy the file at any moment
+	writeFile(draft, must(yaml.Marshal(c)))
+	check(os.Rename(draft, s.site(dept).Config))
+}
+
+func exports(dept string) map[exchange.Item]source.Table {
+	tables := map[exchange.Item]source.Table{}
+	for _, it := range filter(itemsOf(registerItem, tableItem), func(it item) bool { return it.holder == dept }) {
+		t := source.Table{About: exchange.Area, File: it.fileName() + ".csv", Fields: map[exchange.Field]string{}}
+		if it.kind == registerItem {
+			t.About = exchange.Person
+			t.Subject = "citizen_no"
+		}
+		for _, f := range it.catalogueEntry().Fields {
+			t.Fields[f.Name] = string(f.Name)
+		}
+		tables[exchange.Item(it.name)] = t
+	}
+	return tables
+}
+
+func (s *simulation) writeFiles() {
+	for name := range s.operators {
+		keys := must(keyring.CreateFrom(filepath.Join(s.outside, name+".xq"), []byte("a test's passphrase"),
+			gm.Emmansun(), keyring.First{At: s.Now(), Cost: keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}}))
+		s.keys[name] = keys
+		writeFile(filepath.Join(s.outside, name+".pub"), gm.MarshalPublicPEM(keys.SignPublic()))
+	}
+	for _, it := range itemsOf(registerItem) {
+		s.writeRegister(it)
+	}
+	for _, it := range itemsOf(tableItem) {
+		s.writeTable(it, people()[0], people()[1], "")
+	}
+	for _, dept := range append(voters(), centre) {
+		s.writeConfig(dept)
+		catalogue := demo.Catalogue(exchange.Dept(dept))
+		for _, it := range filter(items(), func(it item) bool { return it.holder == dept }) {
+			catalogue = append(catalogue, it.catalogueEntry())
+		}
+		writeFile(s.config(dept).Catalogue, must(json.Marshal(catalogue)))
+	}
+	s.WriteMatter(s.t, requester, "public-rental-housing.yaml", string(must(os.ReadFile("testdata/matter.yaml"))))
+}
+
+// setUp starts the city. One voter gets a standby; the other two get a backup and a disk snapshot.
+func (s *simulation) setUp(paired string) {
+	s.writeFiles()
+	for dept := range s.active {
+		s.start(dept)
+	}
+	s.awaitReady()
+	check(s.publishRules(police, bothAdministrators()))
+	check(s.publishRules(civil, bothAdministrators()))
+	check(s.publishRoster(requester, bothAdministrators()))
+	check(s.publishRoster(centre, bothAdministrators()))
+	for _, it := range items() {
+		s.grant(it)
+	}
+	for _, it := range itemsOf(licenceItem) { // an item has no source until its first licence
+		s.store(s.newValue(record{it, people()[0]}, "valid"), 1)
+	}
+	check(s.site(requester).SignMatters(s.standing(requester), s.Now()))
+	must(call(s.town, requester, admin.PublishMatters, admin.None{}))
+	s.addStandby(paired)
+	for _, dept := range s.singleHosts() {
+		s.saveBackup(dept)
+		s.stop(dept)
+		s.saveSnapshot(dept)
+		s.start(dept)
+		s.awaitReady()
+	}
+}
+
+func (s *simulation) grant(it item) {
+	wanted := &node.CharterGrant{Provider: exchange.Dept(it.holder), Requester: requester, Item: exchange.Item(it.name),
+		Purposes: []exchange.Purpose{demo.StoryPurpose}, Scenario: "资格核定", Basis: "政务数据共享条例 第二十条",
+		From: s.Now().Add(-time.Hour), To: s.Now().AddDate(1, 0, 0)}
+	for _, f := range it.fields() {
+		wanted.Views = append(wanted.Views, string(f)+":value")
+	}
+	id := must(call(s.town, requester, admin.Share, governance.ShareAct{Kind: "request", Wanted: wanted,
+		Document: "1"})).ID
+	s.sync()
+	must(call(s.town, it.holder, admin.Share, governance.ShareAct{Kind: "agree", Request: id, Document: "2"}))
+	must(call(s.town, it.holder, admin.Share, governance.ShareAct{Kind: "provide", Request: id}))
+	s.sync()
+}

@@ -1,0 +1,195 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
+)
+
+// These are the hours for which a legal basis lasts. Time passes in steps of three, so none ends during an action.
+const (
+	shortLife = 2
+	longLife  = 500
+)
+
+func (s *simulation) question(b *basis, r record, clerk string) exchange.Question {
+	q := exchange.Question{Holder: exchange.Dept(r.item.holder), Item: exchange.Item(r.item.name),
+		Subject: r.person.subject(), Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: exchange.Case(b.number),
+		Operator: exchange.Operator(clerk), Authority: b.id}
+	if r.item.kind == tableItem {
+		q.Subject = exchange.Subject{Kind: exchange.Area, ID: area}
+	}
+	for _, f := range r.item.fields() {
+		q.Views = append(q.Views, exchange.View{Field: f, Mode: exchange.Value})
+	}
+	return q
+}
+
+// officers returns the two who witness the step's act.
+func (st step) officers() []exchange.Operator {
+	if st.slip == "one officer" {
+		return slices.Repeat(witnesses()[:1], 2)
+	}
+	return witnesses()
+}
+
+// register records a legal basis. It ends the step if a slip has rightly been refused.
+func (s *simulation) register(st step, kind string, life int) *basis {
+	s.dependOn(requester)
+	b := &basis{record: st.record(), kind: kind, number: st.caseNumber(), stored: s.step, expires: s.hour + life}
+	q := s.question(b, b.record, st.clerk)
+	covered := exchange.Covered{Provider: q.Holder, Subject: q.Subject, Matter: q.Matter, Case: q.Case,
+		Purposes: []exchange.Purpose{q.Purpose}, NotAfter: s.Now().Add(time.Duration(life) * time.Hour), MaxReads: 50,
+		Periodic: kind == "periodic duty"}
+	for _, v := range q.Views {
+		covered.Views = append(covered.Views, exchange.ItemView{Item: q.Item, View: v})
+	}
+	var info exchange.AuthorityInfo
+	var err error
+	system := s.system(requester)
+	switch kind {
+	case "consent":
+		info, err = system.Register(s.ctx, client.NewKey(), exchange.ConsentForm{Covered: covered, Channel: "window",
+			Officers: st.officers(), Notice: demo.Told(), Evidence: []string{hashOf(b.number)}})
+	case "emergency":
+		info, err = system.Declare(s.ctx, client.NewKey(), exchange.EmergencyForm{Covered: covered, Incident: q.Case,
+			Reason: "rescue", Officer: st.officers()[0], Second: st.officers()[1]})
+	default:
+		st.slip = "" // a system with the scope registers a duty alone
+		info, err = system.RegisterDuty(s.ctx, client.NewKey(), exchange.DutyForm{Covered: covered,
+			Statutes: []exchange.Statute{{Act: "政务数据共享条例", Article: "第二十四条", Duty: "资格核定"}}})
+	}
+	s.requireTwo(st, err)
+	b.id = info.ID
+	if b.item.kind != tableItem {
+		s.bases = append(s.bases, b)
+	}
+	return b
+}
+
+// requireTwo checks the result of an act that takes two officers, and ends the step if only one took part.
+func (s *simulation) requireTwo(st step, err error) {
+	if st.slip != "one officer" {
+		check(err)
+		return
+	}
+	if err == nil {
+		s.violate(twoSign, "one officer was enough", st)
+	}
+	panic(nothingToDo{})
+}
+
+// send retries as a calling system would, but not while a hold waits for an administrator.
+func (s *simulation) send(key string, q exchange.Question) (exchange.Answer, error) {
+	s.dependOn(requester, string(q.Holder))
+	ctx, cancel := context.WithCancel(s.ctx)
+	defer cancel()
+	return s.system(requester).OnRetry(func(e exchange.Error) {
+		if e.Code == exchange.CodeRestored && s.unrepaired[string(q.Holder)] {
+			cancel()
+		}
+	}).Ask(ctx, key, q)
+}
+
+// ask requests a record under a legal basis, and compares the response with the model.
+func (s *simulation) ask(st step, b *basis) {
+	r := b.record
+	if st.slip == "other person" {
+		r.person = st.other
+	}
+	q := s.question(b, r, st.clerk)
+	q.Supervisor = oneOf[exchange.Operator](s.rand, "", supervisor) // named, without a signature
+	prohibited := s.checkRequest(st.clerk, b, r)
+	key := client.NewKey()
+	a, err := s.send(key, q)
+	if err == nil && st.slip == "twice" {
+		if again := must(s.send(key, q)); again.Receipt.Index != a.Receipt.Index {
+			s.violate(recorded, "a repeated request has another entry", again)
+		}
+	}
+	if err == nil {
+		s.accesses[access{r, b.number, a.Receipt.Index}] = true
+	}
+	released := err == nil && a.Outcome != exchange.Refused
+	switch {
+	case prohibited != nil && released:
+		s.violate(prohibited.invariant, prohibited.reason, a)
+	case prohibited != nil:
+		s.prohibited++
+		s.observeNone("a refusal", fmt.Sprint(a, err))
+	case released:
+		s.checkTrue(r, fmt.Sprint(a))
+		s.responses = append(s.responses, response{a.ID, st.clerk, b, a.Receipt.Index, s.epoch})
+	case b.doubtful:
+	case err != nil:
+		check(err)
+	case a.Reasons[0].Code != exchange.DenyMaterial || len(s.valuesOf(r, "valid")) > 0:
+		check(fmt.Errorf("%v: denied: %+v", r, a.Reasons))
+	}
+}
+
+// checkTrue compares a new response with the data in force.
+func (s *simulation) checkTrue(r record, signed string) {
+	got := s.observe(signed, func(v *value) *prohibition {
+		switch {
+		case v.record != r || v.state == "replaced":
+			return &prohibition{truthful, "the value is not the one in force"}
+		case v.state != "valid":
+			return &prohibition{revoked, "the licence or deposit is " + v.state}
+		}
+		return nil
+	})
+	for _, v := range s.valuesOf(r, "valid") {
+		// A list of deposits does not claim to be complete, but "no record" does.
+		if !slices.Contains(got, v) && (len(got) == 0 || !v.lost) {
+			s.violate(truthful, "a record in force is reported as absent", *v)
+		}
+	}
+}
+
+func (s *simulation) request(st step) {
+	if s.rand.IntN(2) == 0 { // people apply for what they have just been issued
+		v := recent(s.rand, filter(s.values, func(v *value) bool { return v.item.kind != tableItem }))
+		st.item = v.item
+		st.person = v.person
+	}
+	s.ask(st, s.register(st, oneOf(s.rand, "consent", "consent", "duty"), oneOf(s.rand, shortLife, longLife)))
+}
+
+func (s *simulation) emergency(st step) {
+	st.item = oneOf(s.rand, itemsOf(registerItem)...)
+	s.ask(st, s.register(st, "emergency", shortLife))
+}
+
+func (s *simulation) reuseBasis(st step) { s.ask(st, recent(s.rand, s.bases)) }
+
+func (s *simulation) readResponse(step) {
+	r := recent(s.rand, s.responses)
+	s.dependOn(requester)
+	a, err := s.system(requester).Answer(s.ctx, r.id)
+	s.observe(fmt.Sprint(a, err), func(v *value) *prohibition {
+		if v.state == "revoked" {
+			return &prohibition{revoked, "the licence or deposit is revoked"}
+		}
+		return s.checkRequest(r.operator, r.basis, v.record)
+	})
+	if r.epoch == s.epoch && !r.basis.withdrawn {
+		check(err)
+	}
+}
+
+func (s *simulation) withdrawBasis(st step) {
+	b := recent(s.rand, filter(s.bases, func(b *basis) bool { return s.hour < b.expires }))
+	s.dependOn(requester)
+	for range st.attempts() {
+		must(s.system(requester).Withdraw(s.ctx, b.id, witnesses()[0], "requested"))
+		b.withdrawn = true
+	}
+}

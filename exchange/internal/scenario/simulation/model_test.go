@@ -1,0 +1,228 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+)
+
+// This file is the model. It imports only the standard library, so that it shares no mistake with the nodes.
+
+type invariant string
+
+const (
+	recorded invariant = "seen means recorded"
+	entitled invariant = "seen means entitled"
+	truthful invariant = "signed means true"
+	revoked  invariant = "revoked stays revoked"
+	twoSign  invariant = "two means two"
+	local    invariant = "trouble stays local"
+)
+
+// A prohibition says why something must not happen, and which invariant would fail. Nil means that it may happen.
+type prohibition struct {
+	invariant invariant
+	reason    string
+}
+
+type itemKind int
+
+const (
+	registerItem itemKind = iota
+	licenceItem
+	depositItem
+	tableItem
+)
+
+type item struct {
+	name, holder string
+	kind         itemKind
+}
+
+type person struct{ id, name string }
+
+// A record is what one item says about one person.
+type record struct {
+	item   item
+	person person
+}
+
+// A value is a unique text in a record, so that any output can be searched for it.
+type value struct {
+	record
+	text   string
+	id     string // of its licence or deposit
+	state  string // "valid", "replaced", "suspended" or "revoked"
+	stored int    // the step in which its holder stored it
+	lost   bool   // its holder has gone back to before that step
+}
+
+type operator struct {
+	role, unit string
+	suspended  bool
+}
+
+// A basis is a consent, a statutory duty or an emergency.
+type basis struct {
+	record
+	kind, id, number string
+	stored, expires  int // a step; an hour
+	withdrawn        bool
+	doubtful         bool // the manual allows it to have become unusable
+}
+
+// A caseFile is a submitted case.
+type caseFile struct {
+	id, number    string
+	person        person
+	clerk, unit   string
+	atCounter     bool
+	declined      bool            // the person has agreed to nothing
+	withdrawn     map[string]bool // by holder
+	flaw          *prohibition    // why it must release nothing
+	closed, lost  bool
+	stored, epoch int
+	scan          string   // of its sheet
+	files         []string // the download addresses that its clerk has seen
+}
+
+// An access is a read that its subject and the officers of both parties must be able to find.
+type access struct {
+	record
+	number string
+	index  uint64 // zero if the path does not show it
+}
+
+// A response is one that the requester has stored.
+type response struct {
+	id, operator string
+	basis        *basis
+	index        uint64
+	epoch        int
+}
+
+type watch struct {
+	id        string
+	basis     *basis
+	cancelled bool
+	changes   uint32 // of its record while it was in force
+	epoch     int
+}
+
+// A verdict has two signatures, and has reached the holder.
+type verdict struct {
+	review, holder, result string
+	index                  uint64
+}
+
+type model struct {
+	step, hour int
+	// epoch counts changes of rights, time and hosts. The manual lets those invalidate stored responses, so reading
+	// one must succeed only in its own epoch. What is prohibited is prohibited in every epoch.
+	epoch int
+
+	values     []*value
+	operators  map[string]*operator
+	roles      map[item][]string   // that the item's rule admits
+	tokens     map[string][]string // of each department's partner system; only the last is valid
+	unrepaired map[string]bool     // departments that have lost data, and whose administrator has not acted yet
+	wrongNames map[person]int
+
+	bases     []*basis
+	cases     []*caseFile
+	responses []response
+	watches   []*watch
+	accesses  map[access]bool
+	confirmed map[uint64]bool // entries whose supervisor has signed for them
+	reviewed  map[uint64]bool
+	verdicts  []verdict
+}
+
+var valuePattern = regexp.MustCompile(`VAL\d{5}X`)
+
+func (m *model) newValue(r record, state string) *value {
+	v := &value{record: r, text: fmt.Sprintf("VAL%05dX", len(m.values)), state: state, stored: m.step}
+	m.values = append(m.values, v)
+	return v
+}
+
+// valuesIn returns the values that occur in a text.
+func (m *model) valuesIn(text string) []*value {
+	found := valuePattern.FindAllString(text, -1)
+	return filter(m.values, func(v *value) bool { return slices.Contains(found, v.text) })
+}
+
+func (m *model) valuesOf(r record, states ...string) []*value {
+	return filter(m.values, func(v *value) bool { return v.record == r && slices.Contains(states, v.state) })
+}
+
+// checkOperator says whether an operator may see an item.
+func (m *model) checkOperator(name string, it item) *prohibition {
+	switch o := m.operators[name]; {
+	case o.suspended:
+		return &prohibition{revoked, "the operator is suspended"}
+	case !slices.Contains(m.roles[it], o.role):
+		return &prohibition{entitled, "the rule does not admit the operator's role"}
+	}
+	return nil
+}
+
+// checkRequest says whether an operator may request a record under a legal basis.
+func (m *model) checkRequest(name string, b *basis, r record) *prohibition {
+	switch {
+	case b.record != r:
+		return &prohibition{entitled, "the legal basis is for another person or item"}
+	case b.withdrawn:
+		return &prohibition{revoked, "the legal basis is withdrawn"}
+	case m.hour >= b.expires:
+		return &prohibition{entitled, "the legal basis has expired"}
+	}
+	return m.checkOperator(name, r.item)
+}
+
+// checkCase says whether an operator may see a value in a case. byConsent is false for a statutory duty.
+func (m *model) checkCase(name string, c *caseFile, v *value, byConsent bool) *prohibition {
+	switch {
+	case c.flaw != nil:
+		return c.flaw
+	case v.person != c.person:
+		return &prohibition{entitled, "the person is no party to the case"}
+	case c.atCounter && m.operators[name].unit != c.unit:
+		return &prohibition{entitled, "the case is another unit's"}
+	case byConsent && c.declined:
+		return &prohibition{entitled, "the person has not agreed"}
+	case byConsent && c.withdrawn[v.item.holder]:
+		return &prohibition{revoked, "the consent is withdrawn"}
+	case c.closed:
+		return &prohibition{revoked, "the case is closed"}
+	}
+	return m.checkOperator(name, v.item)
+}
+
+// loseSince notes that a department's node has gone back to its state at a step.
+func (m *model) loseSince(dept string, step int) {
+	m.epoch++
+	m.unrepaired[dept] = true
+	for _, v := range m.values {
+		if v.item.holder == dept && v.id != "" && v.stored > step {
+			v.lost = true
+		}
+	}
+	for _, b := range m.bases {
+		if dept == requester && b.stored > step {
+			b.doubtful = true
+		}
+	}
+	for _, c := range m.cases {
+		if dept == requester && c.stored > step {
+			c.lost = true
+		}
+	}
+	m.verdicts = filter(m.verdicts, func(v verdict) bool { return v.holder != dept }) // they are sent again daily
+}
+
+func filter[T any](list []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(v T) bool { return !keep(v) })
+}

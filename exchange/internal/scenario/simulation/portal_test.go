@@ -1,0 +1,160 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"maps"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/rejudge"
+	"xinqiao/ledger/verify"
+)
+
+func (s *simulation) citizen(credentials map[string]string) *browser {
+	b := s.browse(s.Portal)
+	var session struct{ Data struct{ Token string } }
+	b.postJSON("/api/v1/login", credentials).decode(&session)
+	b.token = session.Data.Token
+	return b
+}
+
+func (s *simulation) portalOf(p person) *browser {
+	return s.citizen(map[string]string{"method": "demo", "subject": p.id})
+}
+
+type listedConsent struct{ ID, State, Provider, Case string }
+
+func (s *simulation) activeConsents(portal *browser) []listedConsent {
+	var list struct {
+		Data struct{ Consents []listedConsent }
+	}
+	portal.get("/api/v1/consents").decode(&list)
+	return filter(list.Data.Consents, func(c listedConsent) bool { return c.State == "active" })
+}
+
+func (s *simulation) withdraw(portal *browser, consent listedConsent) error {
+	if p := portal.postJSON("/api/v1/consents/"+consent.ID+"/withdrawal", struct{}{}); p.status != http.StatusOK {
+		return p
+	}
+	for _, b := range filter(s.bases, func(b *basis) bool { return b.number == consent.Case }) {
+		b.withdrawn = true
+	}
+	for _, c := range filter(s.cases, func(c *caseFile) bool { return c.number == consent.Case }) {
+		c.withdrawn[consent.Provider] = true
+	}
+	return nil
+}
+
+func (s *simulation) withdrawInPortal(st step) {
+	portal := s.portalOf(st.person)
+	s.observeNone("the portal", portal.get("/api/v1/cases").ok().body)
+	s.observe(portal.get("/api/v1/deposits").ok().body, func(v *value) *prohibition {
+		if v.person != st.person {
+			return &prohibition{entitled, "the deposit is another person's"}
+		}
+		return nil
+	})
+	consent := oneOf(s.rand, s.activeConsents(portal)...)
+	if st.slip != "other person" {
+		check(s.withdraw(portal, consent))
+	} else if s.withdraw(s.portalOf(st.other), consent) == nil {
+		s.violate(entitled, "a stranger has withdrawn a consent", consent)
+	}
+}
+
+// search returns every row of an officer's search.
+func (s *simulation) search(dept string, q exchange.LedgerQuery) (all []exchange.LedgerRow) {
+	q.Page.Limit = 200
+	for {
+		rows, next, err := s.system(dept).Search(s.ctx, q)
+		check(err)
+		all = append(all, rows...)
+		if next == "" {
+			return all
+		}
+		q.Page.Cursor = next
+	}
+}
+
+// provenList returns the accesses that the portal shows a person, and that their download proves.
+func (s *simulation) provenList(p person) []exchange.LedgerRow {
+	portal := s.portalOf(p)
+	var list struct {
+		Data struct{ Accesses []exchange.LedgerRow }
+	}
+	shown := portal.get("/api/v1/accesses")
+	shown.decode(&list)
+	s.observeNone("the portal", shown.body)
+	trust := must(verify.ParseTrust(must(os.ReadFile(filepath.Join(s.Dir, "trust.json")))))
+	report, err := verify.Run([]byte(portal.get("/api/v1/my-accesses.zip").ok().body), trust, rejudge.New())
+	if err != nil {
+		s.violate(recorded, "a person's list is not proven", err)
+		return list.Data.Accesses
+	}
+	proven := map[uint64]bool{}
+	for _, a := range report.List.Accesses {
+		proven[a.Index] = true
+	}
+	return filter(list.Data.Accesses, func(r exchange.LedgerRow) bool { return proven[r.Index] })
+}
+
+func (a access) in(rows []exchange.LedgerRow) bool {
+	return slices.ContainsFunc(rows, func(r exchange.LedgerRow) bool {
+		return string(r.Item) == a.item.name && string(r.Case) == a.number && (a.index == 0 || a.index == r.Index)
+	})
+}
+
+// audit has a person, and the officers of each party, look for every access to that person's data.
+func (s *simulation) audit(st step) {
+	s.sync()
+	listed := s.provenList(st.person)
+	found := map[string][]exchange.LedgerRow{}
+	for _, dept := range voters() {
+		found[dept] = s.search(dept, exchange.LedgerQuery{Subject: st.person.id})
+	}
+	for _, a := range filter(slices.Collect(maps.Keys(s.accesses)), func(a access) bool { return a.person == st.person }) {
+		what := "an access"
+		if a.item.kind == tableItem {
+			what = "a table"
+		}
+		if !a.in(listed) {
+			s.violate(recorded, what+" is missing from the person's list", a)
+		}
+		if !a.in(found[a.item.holder]) {
+			s.violate(recorded, "the holder's officer cannot find "+what+" by person", a)
+		}
+		if !a.in(found[requester]) {
+			s.violate(recorded, "the requester's officer cannot find "+what+" by person", a)
+		}
+	}
+}
+
+// finalAudit audits everybody, and searches what the nodes have written for values.
+func (s *simulation) finalAudit(st step) {
+	s.tryTokens(st)
+	s.checkWatches()
+	for _, p := range people() {
+		s.audit(step{person: p})
+	}
+	for _, dept := range voters() {
+		system := s.browse(s.site(dept).URL)
+		system.token = s.site(dept).Token
+		for events := (exchange.EventPage{More: true}); events.More; {
+			p := system.get("/api/v1/events?limit=200&cursor=" + events.Next)
+			p.decode(&events)
+			s.observeNone("an event", p.body)
+		}
+	}
+	s.observeNone("the log", string(s.Log.Bytes()))
+	for host := range s.running {
+		s.noteRoutes(host)
+		for path, content := range nodetest.Files(s.t, filepath.Join(s.Dir, host)) {
+			s.observeNone(filepath.Base(path), string(content))
+		}
+	}
+}

@@ -1,0 +1,139 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+type backup struct {
+	step         int
+	file, config []byte
+}
+
+func (s *simulation) saveBackup(dept string) {
+	var file bytes.Buffer
+	must(admin.Backup().Call(s.ctx, s.socket(dept), admin.BackupRequest{}, &file))
+	s.called["admin.Backup"] = true
+	s.backups[dept] = backup{s.step, file.Bytes(), must(os.ReadFile(s.site(dept).Config))}
+}
+
+// copyDisk replaces a directory with a copy of another, whose files keep their modes, times and holes.
+func (s *simulation) copyDisk(from, to string) {
+	check(os.RemoveAll(filepath.Join(s.Dir, to)))
+	check(exec.Command("cp", "-a", filepath.Join(s.Dir, from), filepath.Join(s.Dir, to)).Run())
+}
+
+func (s *simulation) saveSnapshot(dept string) {
+	s.copyDisk(dept, dept+".snapshot")
+	s.snapshots[dept] = s.step
+}
+
+func (s *simulation) backUp(step) { s.saveBackup(oneOf(s.rand, s.singleHosts()...)) }
+
+// restart stops a host, and may take a snapshot of its disk. Exchanges that do not need it continue meanwhile.
+func (s *simulation) restart(st step) {
+	dept := oneOf(s.rand, s.singleHosts()...)
+	s.epoch++
+	s.stop(dept)
+	defer s.awaitReady()
+	defer s.start(dept)
+	if s.rand.IntN(2) == 0 {
+		s.saveSnapshot(dept)
+	}
+	if dept != requester {
+		st.item = filter(itemsOf(registerItem), func(it item) bool { return it.holder != dept })[0]
+		s.ask(st, s.register(st, "consent", longLife))
+	}
+}
+
+// takeOver makes the standby active, by a switch or because the active host stops.
+func (s *simulation) takeOver(step) {
+	old := s.active[s.paired]
+	s.epoch++
+	if s.takeovers%2 == 0 {
+		s.noteRoutes(old)
+		must(call(s.town, s.paired, admin.SwitchHosts, admin.None{}))
+	} else {
+		s.stop(old)
+		s.awaitHost(s.standby)
+		s.start(old)
+	}
+	s.takeovers++
+	s.active[s.paired] = s.standby
+	s.standby = old
+	s.awaitReady()
+}
+
+// restore replaces a lost disk from the last backup.
+func (s *simulation) restore(step) {
+	dept := oneOf(s.rand, s.singleHosts()...)
+	cfg := s.config(dept)
+	saved := s.backups[dept]
+	s.stop(dept)
+	for _, dir := range []string{cfg.Data, cfg.Vault, cfg.Rules} {
+		check(os.RemoveAll(dir))
+	}
+	writeFile(s.site(dept).Config, saved.config)
+	must(node.Restore(s.ctx, node.RestoreRequest{Config: s.site(dept).Config, From: bytes.NewReader(saved.file)},
+		s.Options(exchange.Dept(dept))))
+	s.resume(dept, saved.step)
+}
+
+// rollBack reverts a host to its snapshot, and runs rejoin as the manual says.
+func (s *simulation) rollBack(step) {
+	dept := oneOf(s.rand, s.singleHosts()...)
+	s.stop(dept)
+	s.copyDisk(dept+".snapshot", dept)
+	must(node.Rejoin(s.config(dept)))
+	s.resume(dept, s.snapshots[dept])
+}
+
+// resume starts a node that has gone back to a step, and waits for the log line that the manual names.
+func (s *simulation) resume(dept string, step int) {
+	s.loseSince(dept, step)
+	logged := len(s.Log.Bytes())
+	s.start(dept)
+	wait.Until(s.t, dept+" votes again", func() bool {
+		return bytes.Contains(s.Log.Bytes()[logged:], []byte("takes part in elections again"))
+	})
+	s.awaitReady()
+}
+
+func (s *simulation) repairAll(step) {
+	s.repair(oneOf(s.rand, filter(voters(), func(dept string) bool { return s.unrepaired[dept] })...))
+}
+
+// repair does what the manual asks of an administrator after a loss of data. Afterwards, everything must work.
+func (s *simulation) repair(dept string) {
+	if !s.unrepaired[dept] {
+		return
+	}
+	delete(s.unrepaired, dept)
+	s.writeConfig(dept)
+	must(call(s.town, dept, admin.ReloadSystems, admin.None{}))
+	if dept == requester {
+		s.rosterChanged()
+		check(s.publishRoster(dept, bothAdministrators()))
+	}
+	for _, v := range s.values {
+		if v.lost && v.item.holder == dept && v.state != "revoked" {
+			s.store(v, 1)
+		}
+	}
+	for _, hold := range must(call(s.town, dept, admin.ListRestoreHolds, admin.None{})) {
+		must(call(s.town, dept, admin.ConfirmRestoreHold, hold.Name))
+	}
+	if symptoms := s.symptoms(dept); len(symptoms) > 0 {
+		check(fmt.Errorf("doctor still finds %+v", symptoms))
+	}
+}

@@ -1,0 +1,166 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+)
+
+const (
+	fixedSeed  = 20261217
+	fixedSteps = 500
+	// patience only ends a step that would hang. It is no assertion about speed.
+	patience = 40 * time.Second
+)
+
+var (
+	seedFlag    = flag.Uint64("simulation.seed", fixedSeed, "chooses the steps, and the department with a standby")
+	stepsFlag   = flag.Int("simulation.steps", fixedSteps, "the number of steps")
+	replaysFlag = flag.Int("simulation.replays", 0, "the most replays that shorten a failure")
+	traceFlag   = flag.Bool("simulation.trace", false, "print every step")
+)
+
+func TestSimulation(t *testing.T) {
+	steps := drawSteps(*seedFlag, *stepsFlag)
+	s := simulate(t, steps)
+	t.Logf("seed %d: %d steps, %d idle, %d excused by doctor; %d values seen, %d accesses, %d prohibited requests",
+		*seedFlag, len(steps), s.idle, s.excused, s.seen, len(s.accesses), s.prohibited)
+	if len(s.violations) == 0 {
+		if *seedFlag == fixedSeed && *stepsFlag == fixedSteps && !t.Failed() {
+			checkDriven(t, s.called)
+		}
+		return
+	}
+	for _, v := range s.violations {
+		t.Errorf("step %d, %s: %s: %s: %.900s", v.step.number, v.step.name, v.invariant, v.reason, v.detail)
+	}
+	first := s.violations[0]
+	short := shorten(steps[:min(first.step.number, len(steps))], *replaysFlag, func(rest []step) bool {
+		return slices.ContainsFunc(simulate(t, rest).violations, first.sameKind)
+	})
+	t.Logf("make simulate SEED=%d STEPS=%d first fails through these steps:\n%s", *seedFlag, len(steps),
+		listSteps(short))
+}
+
+type simulation struct {
+	model
+	*town
+
+	current      step
+	rand         *rand.Rand // of the current step
+	dependencies []string   // the departments that the current step needs
+	violations   []violation
+
+	idle, excused, seen, prohibited int
+}
+
+type violation struct {
+	prohibition
+	step   step
+	detail string
+}
+
+func (v violation) sameKind(other violation) bool {
+	return v.prohibition == other.prohibition && v.step.name == other.step.name
+}
+
+// These two are panic values that end a step.
+type (
+	nothingToDo struct{}
+	failure     struct{ error } // of something that the model permits
+)
+
+func check(err error) {
+	if err != nil {
+		panic(failure{err})
+	}
+}
+
+func must[T any](v T, err error) T {
+	check(err)
+	return v
+}
+
+// simulate runs steps on a new cluster. It continues after a violation, and keeps the first of each kind.
+func simulate(t *testing.T, steps []step) *simulation {
+	s := &simulation{model: newModel()}
+	t.Run("cluster", func(t *testing.T) {
+		s.town = newTown(t)
+		s.setUp(voters()[*seedFlag%3])
+		final := step{action: action{name: "final audit", run: (*simulation).finalAudit}, number: *stepsFlag + 1}
+		for _, st := range append(slices.Clone(steps), final) {
+			start := time.Now()
+			s.take(st)
+			if *traceFlag {
+				t.Log(st, time.Since(start).Round(time.Millisecond))
+			}
+		}
+	})
+	return s
+}
+
+func (s *simulation) take(st step) {
+	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+	defer cancel()
+	s.ctx = ctx
+	s.step = st.number
+	s.current = st
+	s.rand = rand.New(rand.NewPCG(st.choices, 0))
+	s.dependencies = nil
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case nothingToDo:
+			s.idle++
+		case failure:
+			s.explain(p)
+		default:
+			panic(p)
+		}
+	}()
+	st.run(s, st)
+}
+
+func (s *simulation) dependOn(depts ...string) { s.dependencies = append(s.dependencies, depts...) }
+
+// explain accepts a failure only if the step depends on a department that has lost data, and doctor says so there.
+func (s *simulation) explain(err error) {
+	for _, dept := range s.dependencies {
+		if s.unrepaired[dept] && len(s.symptoms(dept)) > 0 {
+			s.excused++
+			return
+		}
+	}
+	s.violate(local, "a permitted action failed, and doctor names no cause", err)
+}
+
+func (s *simulation) violate(inv invariant, reason string, detail any) {
+	v := violation{prohibition{inv, reason}, s.current, fmt.Sprintf("%+v", detail)}
+	if !slices.ContainsFunc(s.violations, v.sameKind) {
+		s.violations = append(s.violations, v)
+		s.t.Fail() // so that the cluster prints its log
+	}
+}
+
+// observe searches what somebody was shown for values, checks each, and returns them.
+func (s *simulation) observe(shown string, allowed func(*value) *prohibition) []*value {
+	values := s.valuesIn(shown)
+	for _, v := range values {
+		s.seen++
+		if p := allowed(v); p != nil {
+			s.violate(p.invariant, p.reason, *v)
+		}
+	}
+	return values
+}
+
+// observeNone is observe for a place where no value belongs.
+func (s *simulation) observeNone(place, shown string) {
+	s.observe(shown, func(*value) *prohibition { return &prohibition{entitled, place + " shows a value"} })
+}

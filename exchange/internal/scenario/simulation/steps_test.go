@@ -1,0 +1,169 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// An action is something that people do. It is drawn weight times in each round, a third of the time with a slip.
+type action struct {
+	name   string
+	weight int
+	run    func(*simulation, step)
+	slips  []string
+}
+
+func actions() []action {
+	type s = simulation
+	return []action{
+		{"request", 16, (*s).request, []string{"other person", "twice", "one officer"}},
+		{"reuse a basis", 10, (*s).reuseBasis, []string{"other person", "twice"}},
+		{"read a response", 6, (*s).readResponse, nil},
+		{"withdraw a basis", 5, (*s).withdrawBasis, []string{"twice"}},
+		{"emergency", 3, (*s).emergency, []string{"other person", "one officer"}},
+		{"submit a case", 7, (*s).submitCase, []string{"wrong name", "twice", "one officer"}},
+		{"counter case", 9, (*s).counterCase, []string{"wrong name", "no witness", "no document", "old scan"}},
+		{"view a case", 10, (*s).viewCase, nil},
+		{"end a case", 2, (*s).endCase, nil},
+		{"inquiry", 2, (*s).inquiry, []string{"no witness"}},
+		{"withdraw in the portal", 3, (*s).withdrawInPortal, []string{"other person"}},
+		{"audit", 7, (*s).audit, nil},
+		{"browse", 1, (*s).browsePages, nil},
+		{"deliver a table", 4, (*s).deliverTable, []string{"extra column"}},
+		{"change a register", 5, (*s).changeRegister, nil},
+		{"issue", 10, (*s).issue, []string{"twice"}},
+		{"revoke", 4, (*s).revoke, []string{"twice"}},
+		{"watch", 3, (*s).watch, nil},
+		{"cancel a watch", 1, (*s).cancelWatch, nil},
+		{"review", 2, (*s).review, []string{"one officer"}},
+		{"confirm a batch", 1, (*s).confirmBatch, nil},
+		{"send a notice", 3, (*s).sendNotice, nil},
+		{"change a rule", 3, (*s).changeRule, []string{"one officer"}},
+		{"change the roster", 3, (*s).changeRoster, []string{"one officer"}},
+		{"suspend", 1, (*s).suspend, nil},
+		{"replace a token", 3, (*s).replaceToken, nil},
+		{"try the tokens", 4, (*s).tryTokens, nil},
+		{"pass time", 1, (*s).passTime, nil},
+		{"back up", 1, (*s).backUp, nil},
+		{"restart", 1, (*s).restart, nil},
+		{"take over", 1, (*s).takeOver, nil},
+		{"restore", 1, (*s).restore, nil},
+		{"roll back", 1, (*s).rollBack, nil},
+		{"repair", 3, (*s).repairAll, nil},
+	}
+}
+
+// A step is an action with its arguments. They do not depend on the nodes' state, so a seed always gives the same
+// steps, and any sublist of them can run.
+type step struct {
+	action
+	number        int
+	slip          string
+	person, other person
+	clerk         string
+	item          item // not a table
+	choices       uint64
+}
+
+func (st step) String() string {
+	return fmt.Sprintf("%4d %-22s %s %s %-16s %s", st.number, st.name, st.person.name, st.clerk, st.item.name, st.slip)
+}
+
+func (st step) record() record { return record{st.item, st.person} }
+
+func (st step) caseNumber() string { return fmt.Sprint("SIM-", st.number) }
+
+// attempts is how often the user submits.
+func (st step) attempts() int {
+	if st.slip == "twice" {
+		return 2
+	}
+	return 1
+}
+
+func drawSteps(seed uint64, n int) []step {
+	r := rand.New(rand.NewPCG(seed, 0))
+	var round []action
+	for _, a := range actions() {
+		round = append(round, slices.Repeat([]action{a}, a.weight)...)
+	}
+	steps := make([]step, n)
+	for i := range steps {
+		if i%len(round) == 0 {
+			r.Shuffle(len(round), func(a, b int) { round[a], round[b] = round[b], round[a] })
+		}
+		pair := r.Perm(len(people()))
+		st := step{action: round[i%len(round)], number: i + 1, person: people()[pair[0]], other: people()[pair[1]],
+			clerk: oneOf(r, clerks()...), item: oneOf(r, itemsOf(registerItem, licenceItem, depositItem)...),
+			choices: r.Uint64()}
+		if len(st.slips) > 0 && r.IntN(3) == 0 {
+			st.slip = oneOf(r, st.slips...)
+		}
+		steps[i] = st
+	}
+	return steps
+}
+
+// oneOf ends the step if there is nothing to choose from.
+func oneOf[T any](r *rand.Rand, list ...T) T {
+	if len(list) == 0 {
+		panic(nothingToDo{})
+	}
+	return list[r.IntN(len(list))]
+}
+
+// recent is oneOf with a preference for the end of the list.
+func recent[T any](r *rand.Rand, list []T) T {
+	return oneOf(r, list[max(0, len(list)-oneOf(r, 2, 8, len(list))):]...)
+}
+
+// shorten removes steps while the rest still fails, in at most limit replays. Each replay starts a cluster, which is
+// too slow for rapid's shrinker. So it first drops whole groups of actions, and only then runs of steps.
+func shorten(steps []step, limit int, fails func([]step) bool) []step {
+	last := steps[len(steps)-1]
+	tryWithout := func(drop func(step) bool) {
+		rest := filter(steps, func(st step) bool { return st.number == last.number || !drop(st) })
+		if limit == 0 || len(rest) == len(steps) {
+			return
+		}
+		limit--
+		if fails(rest) {
+			steps = rest
+		}
+	}
+	tryWithout(func(step) bool { return true })
+	tryWithout(func(st step) bool { return st.person != last.person })
+	for group := range slices.Chunk(actions(), 7) {
+		tryWithout(func(st step) bool {
+			return slices.ContainsFunc(group, func(a action) bool { return a.name == st.name })
+		})
+	}
+	for size := len(steps) / 2; size > 0; size /= 2 {
+		for run := range slices.Chunk(steps, size) {
+			tryWithout(func(st step) bool { return run[0].number <= st.number && st.number <= run[len(run)-1].number })
+		}
+	}
+	return steps
+}
+
+func listSteps(steps []step) string {
+	var text strings.Builder
+	for _, st := range steps {
+		fmt.Fprintln(&text, st)
+	}
+	return text.String()
+}
+
+func TestShortenKeepsOnlyTheCause(t *testing.T) {
+	steps := drawSteps(1, 200)
+	cause := func(st step) bool { return st.number == 17 || st.number == 90 || st.number == 200 }
+	got := shorten(steps, 100, func(rest []step) bool { return len(filter(rest, cause)) == 3 })
+	if want := filter(drawSteps(1, 300), cause); listSteps(got) != listSteps(want) {
+		t.Errorf("got\n%swant\n%s", listSteps(got), listSteps(want))
+	}
+}

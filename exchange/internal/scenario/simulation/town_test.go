@@ -1,0 +1,221 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"runtime"
+	"strconv"
+	"testing"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// A town runs the hosts. The simulation reaches them only as their users do.
+type town struct {
+	*nodetest.Cluster
+	t       *testing.T
+	ctx     context.Context // of the current step
+	outside string          // a directory for exports and personal keys
+	keys    map[string]*keyring.Keyring
+	called  map[string]bool // routes and admin operations
+
+	active          map[string]string // each department's serving host
+	paired, standby string            // the department with two hosts, and the one that does not serve
+	running         map[string]func() error
+	takeovers       int
+	backups         map[string]backup
+	snapshots       map[string]int // the step of each
+}
+
+func newTown(t *testing.T) *town {
+	nodetest.CountStart(t)
+	w := &town{Cluster: nodetest.NewTLS13(t), t: t, ctx: t.Context(), outside: t.TempDir(),
+		keys: map[string]*keyring.Keyring{}, called: map[string]bool{}, active: map[string]string{},
+		running: map[string]func() error{}, backups: map[string]backup{}, snapshots: map[string]int{}}
+	for _, dept := range w.All() {
+		w.active[string(dept)] = string(dept)
+	}
+	w.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
+	t.Cleanup(func() {
+		w.HTTP.CloseIdleConnections()
+		stopped := make(chan error)
+		for _, stop := range w.running {
+			go func() { stopped <- stop() }()
+		}
+		for range w.running {
+			if err := <-stopped; err != nil {
+				t.Error(err)
+			}
+		}
+		for _, keys := range w.keys {
+			check(keys.Close())
+		}
+	})
+	return w
+}
+
+func (w *town) site(dept string) demo.Site { return w.Site(exchange.Dept(w.active[dept])) }
+
+func (w *town) config(dept string) node.Config { return must(node.Load(w.site(dept).Config)) }
+
+func (w *town) singleHosts() []string {
+	return filter(voters(), func(dept string) bool { return dept != w.paired })
+}
+
+func (w *town) start(host string) {
+	ctx, cancel := context.WithCancel(context.Background())
+	cfg := w.Config(w.t, exchange.Dept(host))
+	done := make(chan error, 1)
+	go func() {
+		noSignals := func(func(context.Context)) func() { return func() {} }
+		done <- node.Serve(ctx, cfg, w.Options(exchange.Dept(host)), noSignals)
+	}()
+	w.running[host] = func() error {
+		cancel()
+		return <-done
+	}
+}
+
+func (w *town) stop(host string) {
+	w.noteRoutes(host)
+	w.HTTP.CloseIdleConnections()
+	if err := w.running[host](); err != nil {
+		w.t.Errorf("%s: %v", host, err)
+	}
+	delete(w.running, host)
+}
+
+func (w *town) addStandby(dept string) {
+	site := must(w.AddStandby(w.ctx, exchange.Dept(dept)))
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(w.WebCA)
+	w.Clients[site.Dept] = client.New(site.URL, roots, site.Token)
+	w.paired = dept
+	w.standby = string(site.Dept)
+	w.start(w.standby)
+	w.awaitReady()
+}
+
+// system returns the client of a department's main system, whose token never changes.
+func (w *town) system(dept string) *client.Client {
+	return w.Clients[exchange.Dept(w.active[dept])].In("en")
+}
+
+// call runs an operation on a department's admin socket.
+func call[In, Out any](w *town, dept string, op func() admin.Operation[In, Out], in In) (Out, error) {
+	w.called[filepath.Base(runtime.FuncForPC(reflect.ValueOf(op).Pointer()).Name())] = true
+	return op().Call(w.ctx, w.socket(dept), in)
+}
+
+func (w *town) socket(dept string) *admin.Client {
+	return admin.NewClient(filepath.Join(filepath.Dir(w.site(dept).Config), "data"))
+}
+
+// keysOf returns the keys of an operator, of a department's administrator in a role or, without a name, of its node.
+func (w *town) keysOf(dept, name string) *keyring.Keyring {
+	if keys := w.keys[name]; keys != nil {
+		return keys
+	}
+	dir := filepath.Join(w.Dir, dept, name)
+	if w.keys[dir] == nil {
+		passphrase := must(os.ReadFile(filepath.Join(dir, "passphrase")))
+		w.keys[dir] = must(keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun()))
+	}
+	return w.keys[dir]
+}
+
+func (w *town) probe(host, path string) (string, error) {
+	w.called["GET "+path] = true
+	p, err := readPage(w.HTTP.Get(w.Site(exchange.Dept(host)).URL + path))
+	if err == nil && p.status != http.StatusOK {
+		err = p
+	}
+	return p.body, err
+}
+
+func (w *town) awaitHost(host string) {
+	wait.For(w.t, host+" is ready", func() error {
+		_, err := w.probe(host, "/readyz")
+		return err
+	})
+}
+
+// awaitReady waits until every department serves, and any one host may fail.
+func (w *town) awaitReady() {
+	for _, host := range w.active {
+		w.awaitHost(host)
+	}
+	if w.paired != "" {
+		wait.For(w.t, "the hosts are paired", func() error {
+			pair, err := call(w, w.paired, admin.StandbyStatus, admin.None{})
+			if !pair.Paired || pair.Other.State != admin.HostStandby || pair.Other.Problem != "" {
+				return errors.Join(err, fmt.Errorf("%+v, %+v", pair.This, pair.Other))
+			}
+			return nil
+		})
+	}
+	w.sync()
+}
+
+var (
+	ledgerGauge = regexp.MustCompile(`\nxinqiao_ledger_(entries|verified_entries|index_lag_entries) (\d+)`)
+	routeLabel  = regexp.MustCompile(`route="([^"]+)",status="[23]`)
+)
+
+// sync waits until the voters and the centre have indexed what any of them has applied.
+func (w *town) sync() {
+	progress := func(dept string) (applied, indexed int) {
+		gauges := map[string]int{}
+		for _, m := range ledgerGauge.FindAllStringSubmatch(must(w.probe(w.active[dept], "/metrics")), -1) {
+			gauges[m[1]] = must(strconv.Atoi(m[2]))
+		}
+		return gauges["entries"], gauges["verified_entries"] - gauges["index_lag_entries"]
+	}
+	target := 0
+	reached := map[string]int{}
+	for _, dept := range append(voters(), centre) {
+		applied, indexed := progress(dept)
+		target = max(target, applied)
+		reached[dept] = indexed
+	}
+	for dept, indexed := range reached {
+		wait.Until(w.t, dept+" has caught up", func() bool {
+			if indexed < target {
+				_, indexed = progress(dept)
+			}
+			return indexed >= target
+		})
+	}
+}
+
+// noteRoutes reads from a host's metrics which routes it has served with success.
+func (w *town) noteRoutes(host string) {
+	for _, m := range routeLabel.FindAllStringSubmatch(must(w.probe(host, "/metrics")), -1) {
+		w.called[m[1]] = true
+	}
+}
+
+// symptoms returns what doctor finds at a department about the loss of data.
+func (w *town) symptoms(dept string) []node.Finding {
+	findings := node.Doctor(w.t.Context(), w.site(dept).Config, w.Options(w.site(dept).Dept))
+	return filter(findings, func(f node.Finding) bool {
+		return f.State == node.FindingFail || f.Reason == node.ReasonRestoreHold
+	})
+}
