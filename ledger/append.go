@@ -81,9 +81,15 @@ func (l *Ledger) appendAll(ctx context.Context, unaffected func(*View) bool, ent
 		if placed[i], found, err = l.find(a); err != nil {
 			return nil, err
 		}
-		if !found {
-			missing, at = append(missing, a), append(at, i)
+		if found {
+			continue
 		}
+		if l.cfg.BeforeAppend != nil {
+			if err := l.cfg.BeforeAppend(e); err != nil {
+				return nil, err
+			}
+		}
+		missing, at = append(missing, a), append(at, i)
 	}
 	if len(missing) == 0 {
 		return placed, nil

@@ -57,6 +57,8 @@ type Config struct {
 	OnCheckpoint func()
 	// CheckEntries may refuse a frame with a valid signature before this node proposes it. It may be nil.
 	CheckEntries func([]Entry) error
+	// BeforeAppend is called before Append or AppendAll sends an entry, and may refuse it. It may be nil.
+	BeforeAppend func(Entry) error
 	// Host is which of the department's hosts this is; the first if zero.
 	Host Host
 	// Passive reports whether this host is one of two and has not learnt its role yet, or is the standby. Its caller

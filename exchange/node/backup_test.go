@@ -3,12 +3,14 @@ package node_test
 import (
 	"bytes"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
+	"xinqiao/ledger/replica"
 )
 
 // TestErasedStaysErased: a detail that was erased after a backup is in the restored node's
@@ -58,4 +60,9 @@ func TestErasedStaysErased(t *testing.T) {
 	if n.keepsDetail(t, demo.Zhujian, a) {
 		t.Error("the restored node keeps the erased detail")
 	}
+	n.Start(t, demo.Zhujian)
+	wait.Until(t, "the restored node votes", func() bool {
+		return !replica.Rejoining(filepath.Join(requester.Data, "raft"))
+	})
+	t.Run("rollbacks", func(t *testing.T) { rollbacks(t, n) })
 }

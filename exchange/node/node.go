@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +22,7 @@ import (
 	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
+	"xinqiao/exchange/node/internal/rollback"
 	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/node/internal/standby"
@@ -98,6 +98,7 @@ func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) 
 		{"identity", n.host.OpenIdentity},
 		{"store", n.host.OpenStore},
 		{"ledger", n.host.OpenLedger},
+		{"rollback", func() error { return rollback.Prepare(n.host) }},
 		{"role", n.pair.chooseMode},
 		{"channels", func() error { return n.openChannels(run) }},
 		{"audit events", func() error { return openAdminLog(n.host, &n.pair) }},
@@ -125,7 +126,10 @@ func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) 
 
 // blocked returns why systems and administrators are refused now, or nil.
 func (n *Node) blocked() *exchange.Error {
-	return cmp.Or(n.pair.unavailable(), n.restored.blocked.Load())
+	if err := n.pair.unavailable(); err != nil {
+		return err
+	}
+	return n.restored.refusal()
 }
 
 // Fatal yields the reason when the node must stop: a ledger that does not
@@ -146,7 +150,8 @@ func (n *Node) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	work := []assemble.Job{n.watch, n.monitor.Run, n.backlog.watchDeadlines, n.backlog.countNotices}
+	work := []assemble.Job{n.watch, n.monitor.Run, n.backlog.watchDeadlines, n.backlog.countNotices,
+		n.restored.tracer.Run, n.restored.advance}
 	for _, part := range n.domains.parts {
 		n.host.Subscribe(part.Subscribers...)
 		work = append(work, part.Jobs...)

@@ -11,23 +11,35 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/recovery"
+	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/rollback"
 	"xinqiao/exchange/node/internal/systemlog"
 )
 
-// remarkFor is how long after a restore "not found" mentions it.
-const remarkFor = 30 * 24 * time.Hour
+const (
+	remarkFor   = 30 * 24 * time.Hour // how long after a restore "not found" mentions it
+	checkWithin = 3 * time.Second     // how long a request waits for the check at the start
 
-// restored reconciles a restored node with the ledger, and keeps systems and administrators out until then.
+	notCaughtUp = "it has not caught up with the other nodes"
+)
+
+// restored checks at every start whether the node has lost records. If so, it reconciles the node with the ledger, and
+// keeps systems and administrators out until then.
 type restored struct {
-	node    *Node
-	state   recovery.State // as at the start
-	guard   systemlog.Guard
-	done    chan struct{}                  // closed when the node may serve
-	blocked atomic.Pointer[exchange.Error] // why it may not yet
-	systems atomic.Pointer[systemlog.Filtered]
+	node     *Node
+	detector *rollback.Detector
+	tracer   rollback.Tracer
+	state    atomic.Pointer[recovery.State] // as before the reconciliation
+	guard    systemlog.Guard
+	checked  chan struct{}                  // closed when blocked reflects the check
+	done     chan struct{}                  // closed when the node may serve
+	blocked  atomic.Pointer[exchange.Error] // why it may not yet
+	systems  atomic.Pointer[systemlog.Filtered]
 
 	// Node.reloading protects these.
 	config   host.Config // whose systems were read last
@@ -36,20 +48,88 @@ type restored struct {
 
 func (r *restored) open(n *Node) (err error) {
 	r.node, r.config, r.done = n, n.host.Config, make(chan struct{})
+	r.checked = make(chan struct{})
 	r.guard = systemlog.NewGuard(n.host, n.broker.Party().DB)
 	r.systems.Store(&systemlog.Filtered{})
-	if r.state, err = n.broker.Recovery().State(); r.state.Pending {
-		r.block("it has not caught up with the other nodes")
-	} else {
-		r.compared = true
-		close(r.done)
+	if r.detector, err = rollback.Open(n.host, records.NewDB(n.pair.records(), n.host.ID.Keys)); err != nil {
+		return err
 	}
-	return err
+	r.tracer.Host = n.host
+	n.host.BeforeAppend = r.detector.BeforeAppend
+	n.broker.Party().Trace = r.tracer.Trace
+	n.broker.Recovery().AwaitCheck = r.awaitCheck
+	if host.RecordsLost(r.config) || n.cluster.Replica.Rejoins() {
+		r.block(notCaughtUp)
+	}
+	return r.readState()
+}
+
+// readState blocks a node that is known to have lost records.
+func (r *restored) readState() error {
+	state, err := r.node.broker.Recovery().State()
+	if err != nil {
+		return err
+	}
+	r.node.reloading.Lock()
+	defer r.node.reloading.Unlock()
+	r.state.Store(&state)
+	r.compared = !state.Pending
+	if state.Pending {
+		r.block(notCaughtUp)
+	}
+	return nil
+}
+
+func (r *restored) isChecked() bool {
+	select {
+	case <-r.checked:
+		return true
+	default:
+		return false
+	}
+}
+
+func (r *restored) awaitCheck() error {
+	select {
+	case <-r.checked:
+		return nil
+	case <-time.After(checkWithin):
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Restore",
+			Msg:  "this node has just started and has not compared its records with the ledger",
+			Hint: "retry shortly; the node must be able to reach the other nodes"}
+	}
+}
+
+// refusal returns why systems and administrators are refused now, or nil. An isolated node cannot check its records.
+// Unless it has cause to doubt them, it stays open for inspection.
+func (r *restored) refusal() *exchange.Error {
+	if !r.isChecked() && r.blocked.Load() == nil && !r.node.cluster.Isolated(context.Background()) {
+		if err := r.awaitCheck(); err != nil {
+			return exchange.AsError(err)
+		}
+	}
+	return r.blocked.Load()
+}
+
+// check catches up with the leader, and blocks the node if it has lost records.
+func (r *restored) check(ctx context.Context) error {
+	if err := r.node.cluster.SyncWithLeader(ctx); err != nil || r.isChecked() {
+		return err
+	}
+	if err := errors.Join(r.detector.Check(ctx, r.node.broker.Party()), r.readState()); err != nil {
+		return err
+	}
+	close(r.checked)
+	return nil
+}
+
+func (r *restored) advance(ctx context.Context) {
+	jobs.Every(ctx, r.node.host.Log, time.Minute, "failed to note that the records are current", r.detector.Advance)
 }
 
 func (r *restored) block(cause string) {
 	r.blocked.Store(&exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRestored, Op: "node.Restore",
-		Msg:  "this node was restored from a backup and has not reconciled with the ledger: " + cause,
+		Msg:  "this node was restored or rolled back and has not reconciled with the ledger: " + cause,
 		Hint: "retry shortly with the same idempotency key; see xinqiao manual operate/backup"})
 }
 
@@ -65,7 +145,7 @@ func (r *restored) await(ctx context.Context) bool {
 // run returns when the node has reconciled or ctx has ended.
 func (r *restored) run(ctx context.Context) {
 	h := r.node.host
-	for last := ""; r.state.Pending && ctx.Err() == nil; host.Sleep(ctx, time.Second) {
+	for last := ""; ctx.Err() == nil; host.Sleep(ctx, time.Second) {
 		r.node.cluster.AwaitCurrent(ctx)
 		err := r.reconcile(ctx)
 		if err == nil {
@@ -75,11 +155,14 @@ func (r *restored) run(ctx context.Context) {
 		}
 		if ctx.Err() == nil && err.Error() != last {
 			last = err.Error()
-			h.Log.Warn("failed to reconcile the restored node with the ledger; retrying", "err", err)
+			h.Log.Warn("failed to reconcile the records with the ledger; retrying", "err", err)
 		}
 		if errors.Is(err, host.ErrOlderKeys) { // other causes are not for unauthenticated callers
 			r.block(last)
 		}
+	}
+	if ctx.Err() != nil {
+		return
 	}
 	if holds, _ := r.holds(ctx); len(holds) > 0 { // it fails if the node is stopping
 		h.Log.Warn("holds after a restore await action: run xinqiao hold list", "holds", holds)
@@ -89,20 +172,24 @@ func (r *restored) run(ctx context.Context) {
 // reconcile can be repeated after a failure or a crash.
 func (r *restored) reconcile(ctx context.Context) error {
 	n, h := r.node, r.node.host
-	if err := n.cluster.SyncWithLeader(ctx); err != nil {
+	if err := r.check(ctx); err != nil {
 		return err
+	}
+	state := *r.state.Load()
+	if !state.Pending {
+		return nil
 	}
 	if held, ok := h.Ledger.AppliedCerts(h.Config.Department); ok {
 		if _, err := h.ID.Superseded(held); err != nil {
 			return err
 		}
 	}
-	items, unidentified, err := n.broker.Licences().Lost(ctx, r.state.Entries, r.state.VaultLost)
+	items, unidentified, err := n.broker.Licences().Lost(ctx, state.Entries, state.VaultLost)
 	if err := errors.Join(err, r.reconcileSystems(ctx), n.domains.supply.Deposits.Reconcile(ctx),
-		n.domains.supply.Watches.MarkRestored(), n.broker.Recovery().Announce(ctx, r.state)); err != nil {
+		n.domains.supply.Watches.MarkRestored(), n.broker.Recovery().Announce(ctx, state)); err != nil {
 		return err
 	}
-	return n.broker.Recovery().Update(func(s *recovery.State) {
+	err = n.broker.Recovery().Update(func(s *recovery.State) {
 		for _, item := range items {
 			s.Holds = append(s.Holds, recovery.HoldItem+string(item))
 		}
@@ -110,6 +197,11 @@ func (r *restored) reconcile(ctx context.Context) error {
 			s.Holds = append(s.Holds, recovery.HoldIssuing)
 		}
 	})
+	if err != nil {
+		return err
+	}
+	// The lost records may have begun a later epoch, whose backup must also notice the licences from now on.
+	return licence.BeginBackup(n.broker.Party().DB, h.Clock())
 }
 
 func (r *restored) reconcileSystems(ctx context.Context) error {
@@ -126,14 +218,14 @@ func (r *restored) reconcileSystems(ctx context.Context) error {
 // filter reads the systems of a configuration that may call. Before the guard can tell, nobody is authenticated.
 func (r *restored) filter(c host.Config, confirmed string) (systemlog.Filtered, error) {
 	systems, err := host.ReadSystems(c)
-	if err != nil || !r.compared || r.state.RestoredAt == 0 {
+	if err != nil || !r.compared || r.state.Load().RestoredAt == 0 {
 		return systemlog.Filtered{Admitted: systems}, err
 	}
 	return r.guard.Filter(systems, confirmed)
 }
 
 func (r *restored) holds(context.Context) ([]admin.RestoreHold, error) {
-	if err := r.blocked.Load(); err != nil {
+	if err := r.refusal(); err != nil {
 		return nil, err
 	}
 	state, err := r.node.broker.Recovery().State()
@@ -182,12 +274,13 @@ func (r *restored) checkPerson(chain []byte, relied time.Time) error {
 
 // remark is api.Config.Remark. The node cannot tell a lost record or credential from one that never existed.
 func (r *restored) remark(code exchange.Code, language string) string {
-	recent := r.node.host.Clock().Sub(time.UnixMilli(r.state.RestoredAt)) < remarkFor
+	state := r.state.Load()
+	recent := r.node.host.Clock().Sub(time.UnixMilli(state.RestoredAt)) < remarkFor
 	switch {
 	case code == exchange.CodeNotFound && recent:
 		text := lang.Text{ZH: "；本节点已从 %s 的备份恢复，此后至恢复前的记录已丢失",
 			EN: "; this node was restored from a backup of %s and lost the records made in between"}
-		return fmt.Sprintf(text.In(lang.Of(language)), time.UnixMilli(r.state.BackupAt).UTC().Format(time.RFC3339))
+		return fmt.Sprintf(text.In(lang.Of(language)), time.UnixMilli(state.BackupAt).UTC().Format(time.RFC3339))
 	case code == exchange.CodeCredentials && len(r.systems.Load().Holds) > 0:
 		return lang.Text{ZH: "；本节点已从备份恢复，部分系统须由管理员重新配置",
 			EN: "; this node was restored from a backup, and some systems await its administrator"}.In(lang.Of(language))

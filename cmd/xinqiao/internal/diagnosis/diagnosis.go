@@ -110,8 +110,8 @@ var adviceByReason = map[node.Reason]Advice{
 	node.ReasonWebhookSilent: {"无法连接 Webhook 接收端", "启动接收端，或检查 webhook.url 和防火墙；事件会重试三天",
 		"the webhook's address accepts no connection",
 		"start the receiver, or check webhook.url and the firewall; events are retried for three days"},
-	node.ReasonRestoreHold: {"恢复后被暂停或受限", "运行 xinqiao hold list",
-		"off or limited since a restore", "run xinqiao hold list"},
+	node.ReasonRestoreHold: {"恢复或回滚后被暂停或受限", "运行 xinqiao hold list",
+		"off or limited since a restore or rollback", "run xinqiao hold list"},
 	node.ReasonForgotten: {"数据目录比节点曾经知道的要旧", "查明原因，然后 xinqiao rejoin：xinqiao manual operate/members",
 		"the data directory was rolled back", "find the cause, then run xinqiao rejoin; " +
 			"see xinqiao manual operate/members"},

@@ -63,6 +63,9 @@ type Party struct {
 	Journal event.Committer
 	// Asker returns the audience of events about a response. It is replaced together with Journal.
 	Asker func(request ledger.ID) (event.Audience, error)
+	// Trace leaves a mark on the ledger after a stored change that has no entry, and that a rollback must not undo
+	// unnoticed. A node replaces it before it serves requests.
+	Trace func(context.Context)
 
 	bodyKeys bodyKeys
 	escrowed records.Table[[]byte] // see escrow
@@ -80,6 +83,7 @@ func New(cfg Config) *Party {
 		Bodies:   records.NewPlain(cfg.DB, "body", records.Bytes[[]byte](), records.Indefinite, records.Emptied),
 		Journal:  event.Discard{DB: cfg.DB},
 		Asker:    func(ledger.ID) (event.Audience, error) { return event.Audience{}, nil },
+		Trace:    func(context.Context) {},
 		sealers:  map[string]*envelope.Sealer{},
 		escrowed: records.NewTable[[]byte](cfg.DB, "bodykey", records.Indefinite, records.Kept),
 	}

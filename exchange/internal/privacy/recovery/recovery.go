@@ -45,6 +45,9 @@ type Config struct {
 // A Service recovers this department's details and serves them to others. It is safe for concurrent use.
 type Service struct {
 	Record
+	// AwaitCheck fails until the node knows whether it has lost records. A node replaces it before it serves requests.
+	AwaitCheck func() error
+
 	party     *party.Party
 	cfg       Config
 	marker    records.Table[uint64]
@@ -74,7 +77,7 @@ func Schedule(db *records.DB, size uint64) error {
 // New returns a Service and declares its table.
 func New(p *party.Party, cfg Config) *Service {
 	return &Service{party: p, cfg: cfg, marker: newMarker(p.DB), attempted: make(chan struct{}),
-		unreachable: map[exchange.Dept]bool{}, Record: NewRecord(p.DB)}
+		unreachable: map[exchange.Dept]bool{}, Record: NewRecord(p.DB), AwaitCheck: func() error { return nil }}
 }
 
 // Await returns nil once nothing more is expected from dept soon, and an Unavailable error otherwise. With an empty

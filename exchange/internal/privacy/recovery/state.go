@@ -76,8 +76,16 @@ func (r Record) CheckHold(name string) error {
 		return err
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRestored, Op: "broker.Restore",
-		Msg:  fmt.Sprintf("the node was restored from a backup that may lack newer data, so %s is on hold", name),
+		Msg:  fmt.Sprintf("the node was restored or rolled back and may lack newer data, so %s is on hold", name),
 		Hint: "retry with the same idempotency key once its department has confirmed it (xinqiao hold list)"}
+}
+
+// CheckHold is Record.CheckHold for a running node, which may be about to discover a rollback.
+func (s *Service) CheckHold(name string) error {
+	if err := s.AwaitCheck(); err != nil && name != HoldPersonCRL { // there, an error would become a denial
+		return err
+	}
+	return s.Record.CheckHold(name)
 }
 
 // Announce journals an event for all systems if the ledger shows that events were lost with the node.

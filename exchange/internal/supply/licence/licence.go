@@ -357,6 +357,7 @@ func (r *Registry) settle(ctx context.Context, key []byte) (l licence, err error
 		if err := r.markIssued(ctx, l.Item); err != nil {
 			return l, err
 		}
+		r.party.Trace(ctx)
 	}
 	l.Unplaced, l.Unsaid = nil, nil
 	return l, r.licences.Put(key, l, r.unsettled.Done(key))

@@ -17,7 +17,7 @@ import (
 	"xinqiao/ledger"
 )
 
-// Issuing a licence leaves no entry. So that a restored node can tell whether it has lost any, the first licence of an
+// No entry names a new licence. So that a restored node can tell whether it has lost any, the first licence of an
 // item after each backup adds a marker to the status list: the id of no material, listed as valid. A marker is a keyed
 // tag of the item followed by the backup's epoch.
 const (

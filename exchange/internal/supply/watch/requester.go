@@ -297,6 +297,7 @@ func (s *Service) Cancel(ctx context.Context, system, id string) (exchange.Watch
 	if err != nil {
 		return exchange.Watch{}, err
 	}
+	s.party.Trace(ctx)
 	brief, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
 	_ = s.sendCancellation(brief, ownKey(w.ID)) // Run retries

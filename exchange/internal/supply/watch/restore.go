@@ -8,7 +8,7 @@ import (
 	"xinqiao/ledger"
 )
 
-// A cancellation leaves no entry, so a restored node asks the other party whether each watch still exists.
+// No entry names a cancelled watch, so a restored node asks the other party whether each watch still exists.
 
 // MarkRestored has Run check every watch with its other party before it reports another change.
 func (s *Service) MarkRestored() error {

@@ -214,6 +214,9 @@ func (s *Service) Watch(ctx context.Context, from exchange.Dept, raw []byte) ([]
 	case m.Reply != nil:
 		return nil, s.receive(ctx, from, m)
 	}
+	if s.serveCheck(from, message{ID: m.ID, Check: heldPrefix}) == nil { // an unknown watch must cost no entry
+		defer s.party.Trace(ctx)
+	}
 	return nil, s.close(ctx, heldKey(from, m.ID))
 }
 

@@ -32,7 +32,7 @@ type Base struct {
 	Query     *query.Ledger
 	Publisher *publish.Publisher
 	Service   *service.Service
-	// Reconciled waits until a restored node may act. It returns false if ctx ends first.
+	// Reconciled waits until the records agree with the ledger. It returns false if ctx ends first.
 	Reconciled func(ctx context.Context) bool
 }
 

@@ -20,7 +20,7 @@ func NewPrivacy(b Base, core Core) Privacy {
 	recalls := recall.New(b.Broker.Party(), b.Query.Reader(exchange.BySystem))
 	return Privacy{Recalls: recalls, Part: Part{
 		Jobs: []Job{b.Broker.EraseLoop, b.Broker.CorrectLoop, b.Broker.VoidLoop, b.Broker.CertifyLoop,
-			b.whenCurrent(func(ctx context.Context) { b.Broker.Recovery().Run(ctx, b.Host.Peers) }),
+			b.whenReconciled(func(ctx context.Context) { b.Broker.Recovery().Run(ctx, b.Host.Peers) }),
 			b.whenCurrent(func(ctx context.Context) { core.Events.Journal.Scan(ctx, recalls.Events()) })},
 		Mount: func(f *Frontends) {
 			f.API.Recalls, f.Console.Recalls = recalls, recalls

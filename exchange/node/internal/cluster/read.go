@@ -34,6 +34,42 @@ func (c *Cluster) Read(ctx context.Context, read func() error) error {
 	return err
 }
 
+// Isolated reports whether this node cannot catch up, because its ledger has halted or it reaches no majority of
+// the voters. A node that only awaits an election is not isolated.
+func (c *Cluster) Isolated(ctx context.Context) bool {
+	if c.host.Ledger.Halted() != nil {
+		return true
+	}
+	if c.Replica.Leader() != "" {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, findLeaderWithin)
+	defer cancel()
+	var asking sync.WaitGroup
+	var margin atomic.Int64 // voters that respond, less those that do not
+	for dept, member := range c.host.Members() {
+		if member.Voter {
+			asking.Go(func() {
+				if c.responds(ctx, dept) {
+					margin.Add(1)
+				} else {
+					margin.Add(-1)
+				}
+			})
+		}
+	}
+	asking.Wait()
+	return margin.Load() <= 0
+}
+
+func (c *Cluster) responds(ctx context.Context, dept exchange.Dept) bool {
+	if dept == c.host.Config.Department {
+		return true
+	}
+	_, err := c.host.Peers.Status(ctx, dept)
+	return err == nil
+}
+
 func behind(msg string) error {
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Read", Msg: msg,
 		Hint: "retry shortly; the node must be able to reach the other nodes"}

@@ -76,6 +76,10 @@ type Host struct {
 	Recalled atomic.Bool
 	// OnRollback is ledger.Config.OnRollback. Set it before the node talks to peers.
 	OnRollback func(note []byte)
+	// BeforeAppend is ledger.Config.BeforeAppend. Set it before the ledger starts.
+	BeforeAppend func(ledger.Entry) error
+	// RecordsChecked is set once the records have been compared with the ledger.
+	RecordsChecked atomic.Bool
 
 	met       atomic.Pointer[governance.Membership]
 	authority atomic.Pointer[authorityKey]
@@ -106,7 +110,8 @@ func New(c Config, o Options) *Host {
 		o.Crash = func(string) {}
 	}
 	return &Host{Options: o, Config: c, OnRollback: func([]byte) {}, fatal: make(chan error, 4),
-		cosigned: make(chan struct{}, 1), Priority: priority.NewGate(), ReplicateFiles: func() error { return nil }}
+		cosigned: make(chan struct{}, 1), Priority: priority.NewGate(), ReplicateFiles: func() error { return nil },
+		BeforeAppend: func(ledger.Entry) error { return nil }}
 }
 
 // Close releases everything that OnClose registered, last first.
@@ -222,7 +227,8 @@ func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
 		Identify: h.ID.SigningKey, Clock: h.Clock, Log: h.Log, Crash: h.Crash, Evidence: forks,
 		Verified: h.Subscribers.deliver, Resume: h.Subscribers.resume, CheckEntries: h.checkEntries,
 		OnRollback: func(note []byte) { h.OnRollback(note) }, OnCheckpoint: h.noteCheckpoint,
-		Host: Number(h.Config), Passive: func() bool { return h.Mode == Passive }}
+		Host: Number(h.Config), Passive: func() bool { return h.Mode == Passive },
+		BeforeAppend: func(e ledger.Entry) error { return h.BeforeAppend(e) }}
 }
 
 // ErrForeignData reports a data directory that holds the ledger of another

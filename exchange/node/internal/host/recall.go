@@ -96,6 +96,11 @@ func (h *Host) Remember(note []byte) (forgotten bool, err error) {
 	}
 	h.Log.Error("this node has cosigned entries that its disk lacks: its data directory is an older copy, "+
 		"or was emptied", "cosigned", head.Size)
+	if !h.RecordsChecked.Load() { // a proof that arrives later must not bring back holds at the next start
+		if err := MarkRecordsLost(h.Config); err != nil {
+			return true, err
+		}
+	}
 	text := fmt.Sprintf("This node has cosigned a checkpoint of %d entries and does not remember it.\nSee xinqiao "+
 		"manual operate/members, \"Rejoin after disk loss or rollback\".\n", head.Size)
 	if err := durable.WriteFile(ForgottenMarker(h.Config), []byte(text)); err != nil {

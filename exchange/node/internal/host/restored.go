@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"time"
 
 	"xinqiao/crypto/cert"
 	"xinqiao/ledger"
+	"xinqiao/ledger/durable"
 )
 
 // ErrOlderKeys reports a restored keyring or certificate that the department has replaced since the backup.
@@ -39,3 +41,26 @@ func ModifiedAfter(path string, t time.Time) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.ModTime().After(t)
 }
+
+// HoldCatalogue keeps the node from publishing its catalogue file, which may be a draft or out of date.
+func HoldCatalogue(c Config) error {
+	const text = "This node publishes no catalogue by itself: see xinqiao manual operate/backup.\n"
+	return durable.WriteFile(RestoredCatalogueMarker(c), []byte(text))
+}
+
+func recordsLostMarker(c Config) string { return filepath.Join(c.Data, "records-lost") }
+
+// MarkRecordsLost has the node reconcile with the ledger even if no entry shows a loss.
+func MarkRecordsLost(c Config) error {
+	const text = "This node may lack records. It reconciles with the ledger before it serves.\n"
+	return durable.WriteFile(recordsLostMarker(c), []byte(text))
+}
+
+// RecordsLost reports whether MarkRecordsLost is in effect.
+func RecordsLost(c Config) bool {
+	_, err := os.Stat(recordsLostMarker(c))
+	return !errors.Is(err, os.ErrNotExist)
+}
+
+// ClearRecordsLost undoes MarkRecordsLost.
+func ClearRecordsLost(c Config) error { return os.RemoveAll(recordsLostMarker(c)) }

@@ -60,6 +60,8 @@ func recoverLedger(ctx context.Context, h *host.Host, order []byte) (rec ledger.
 	err = replica.Recover(host.RaftDir(h.Config),
 		replica.Recovery{Self: self, Term: rec.Term, Index: rec.Index, Order: order})
 	switch {
+	case err == nil: // the proof of a rollback may have been lost with the other voters
+		err = host.MarkRecordsLost(h.Config)
 	case errors.Is(err, replica.ErrLocked):
 		err = fmt.Errorf("%w: %w", ErrRuns, err)
 	case errors.Is(err, replica.ErrLogBehind), errors.Is(err, replica.ErrForgotten), errors.Is(err, replica.ErrNoVoter):

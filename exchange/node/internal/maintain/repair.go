@@ -50,7 +50,11 @@ func Repair(ctx context.Context, c host.Config, o host.Options, read Elsewhere) 
 	}
 	// The mark first: whatever happens in between, the node does not vote with a
 	// ledger that it has lost.
+	lostBefore := host.RecordsLost(c)
 	if _, err = rejoin(c, replica.Reset); err == nil {
+		err = host.MarkRecordsLost(c)
+	}
+	if err == nil {
 		r.Saved, err = store.Rebuild(ctx, host.LedgerFile(c), h.ID.Anchors.Origin, func(ctx context.Context, path, bucket string, back bool, w io.Writer) error {
 			err := read(ctx, path, bucket, back, w)
 			if errors.Is(err, ErrDamaged) {
@@ -58,6 +62,9 @@ func Repair(ctx context.Context, c host.Config, o host.Options, read Elsewhere) 
 			}
 			return err
 		})
+	}
+	if err == nil && len(r.Saved.Lost) == 0 && !lostBefore {
+		err = host.ClearRecordsLost(c)
 	}
 	return r, err
 }

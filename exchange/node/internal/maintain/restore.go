@@ -17,7 +17,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/systemlog"
+	"xinqiao/exchange/node/internal/rollback"
 	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
 	"xinqiao/ledger/replica"
@@ -161,18 +161,9 @@ const restoredVault = ".restored"
 func (s *restoring) schedule() error {
 	c, db := s.host.Config, recordsOf(s.host)
 	_, unmarked := os.Stat(filepath.Join(c.Vault, restoredVault))
-	err := recovery.NewRecord(db).Update(func(state *recovery.State) {
-		if !state.Pending { // otherwise the backup was made before an earlier restore had reconciled
-			state.BackupAt, state.Entries = s.At.UnixMilli(), s.Entries
-		}
-		state.RestoredAt, state.Pending = s.host.Clock().UnixMilli(), true
-		state.VaultLost = unmarked == nil || !filled(c.Vault)
-		if len(c.PersonCRLFrom) == 0 && !slices.Contains(s.Differs, "person_crl") &&
-			host.ModifiedAfter(c.PersonCRL, s.At) {
-			state.Holds = append(state.Holds, recovery.HoldPersonCRL)
-		}
-	})
-	return errors.Join(err, recovery.Schedule(db, s.Entries), systemlog.NewGuard(s.host, db).Begin(s.At))
+	return rollback.Schedule(s.host, db, rollback.Loss{Entries: s.Entries, At: s.At, FilesAsOf: s.At,
+		VaultKept: unmarked != nil && filled(c.Vault),
+		CRLKept:   slices.Contains(s.Differs, "person_crl") || !host.ModifiedAfter(c.PersonCRL, s.At)})
 }
 
 // begin claims the data directory and clears away what an earlier restore has left.
@@ -370,10 +361,6 @@ func (s *restoring) end() error {
 		return err
 	}
 	if err := replica.Restore(host.RaftDir(c), s.at.Place, manifest); err != nil {
-		return err
-	}
-	const marker = "This node was restored. It publishes no catalogue by itself: see xinqiao manual operate/backup.\n"
-	if err := durable.WriteFile(host.RestoredCatalogueMarker(c), []byte(marker)); err != nil {
 		return err
 	}
 	s.Alone = s.at.Place.Term > 0

@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/systemlog"
+	"xinqiao/exchange/node/internal/rollback"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -63,15 +63,10 @@ func (p *Passive) Promote(ctx context.Context, by admin.Principal, accepted bool
 }
 
 func scheduleRecovery(h *host.Host, db *records.DB, last position) error {
-	err := recovery.NewRecord(db).Update(func(s *recovery.State) {
-		s.BackupAt, s.Entries, s.RestoredAt = last.At.UnixMilli(), last.Entries, h.Clock().UnixMilli()
-		s.Pending, s.VaultLost = true, true
-		if h.Config.PersonCRL != "" && len(h.Config.PersonCRLFrom) == 0 {
-			s.Holds = append(s.Holds, recovery.HoldPersonCRL)
-		}
-	})
-	return errors.Join(err, recovery.Schedule(db, last.Entries), systemlog.NewGuard(h, db).Begin(time.Time{}),
-		holdCatalogue(h.Config), removeFile(host.ForgottenMarker(h.Config)))
+	if err := rollback.Schedule(h, db, rollback.Loss{Entries: last.Entries, At: last.At}); err != nil {
+		return err
+	}
+	return removeFile(host.ForgottenMarker(h.Config))
 }
 
 // findLosses compares the records with the ledger's entries from first on.

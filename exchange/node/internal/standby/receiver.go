@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/ledger/durable"
 )
 
 // A receiver is the standby's end of a session.
@@ -41,12 +40,8 @@ func (r *receiver) begin(session uint64, b begin) error {
 	r.heard.Store(new(time.Now()))
 	r.session.Store(session)
 	r.begun.Store(true)
-	return errors.Join(clearIncoming(c), holdCatalogue(c), removeFile(host.ForgottenMarker(c)))
-}
-
-// holdCatalogue keeps a takeover from publishing the catalogue file, which may be a draft or out of date.
-func holdCatalogue(c host.Config) error {
-	return durable.WriteFile(host.RestoredCatalogueMarker(c), []byte("This host publishes no catalogue by itself.\n"))
+	return errors.Join(clearIncoming(c), host.HoldCatalogue(c), host.ClearRecordsLost(c),
+		removeFile(host.ForgottenMarker(c)))
 }
 
 // close returns when the requests in progress have ended, and refuses all others.

@@ -76,7 +76,7 @@ func (g Guard) Begin(backupAt time.Time) error {
 func (g Guard) Reconcile(ctx context.Context, l *Log) error {
 	state, _, getErr := g.table.Get([]byte(guardKey))
 	newest, err := l.version(ctx)
-	if err := errors.Join(getErr, err); err != nil {
+	if err := errors.Join(getErr, err, l.discard()); err != nil {
 		return err
 	}
 	state.Recorded = snapshot{}

@@ -76,6 +76,14 @@ func (l *Log) note(systems []api.System) error {
 	return errors.Join(err, l.save())
 }
 
+// discard empties the queue. After a rollback, its snapshots would record revoked credentials as current.
+func (l *Log) discard() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.pending = nil
+	return l.save()
+}
+
 func (l *Log) load() error {
 	raw, err := os.ReadFile(l.path())
 	if errors.Is(err, fs.ErrNotExist) {
