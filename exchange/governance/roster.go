@@ -86,8 +86,9 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 	if err != nil {
 		return nil, err
 	}
+	unaccounted := staff.unaccounted(people)
 	for _, id := range reinstate {
-		if !slices.ContainsFunc(people,
+		if !slices.Contains(unaccounted, id) && !slices.ContainsFunc(people,
 			func(p authority.Operator) bool { return p.ID == id && staff.IsSuspended(p) }) {
 			return nil, fmt.Errorf("reinstate %s: %w", id, ErrNotSuspended)
 		}
@@ -106,7 +107,14 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 			}
 		}
 	}
-	return d.roster(staff, people, reinstate)
+	r, err := d.roster(staff, people, reinstate)
+	if r == nil {
+		return nil, err
+	}
+	if err := requireVouching(unaccounted, reinstate); err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
 func (d drafts) roster(staff Staff, people []authority.Operator,

@@ -21,6 +21,8 @@ type Staff struct {
 
 	known  []authority.Ticket
 	struck func(authority.Ticket) bool
+	// unidentified is true if the roster has a struck digest whose ticket is not known, as after a restore.
+	unidentified bool
 }
 
 // ReadStaff compares the tickets in a rules directory with the ledger.
@@ -40,6 +42,8 @@ func ReadStaff(e gm.Engine, dir string, s Standing) (staff Staff, err error) {
 	staff.struck = func(t authority.Ticket) bool { return struck[t.Digest(e)] }
 	if m.Version == held.Serial {
 		staff.Serving = slices.DeleteFunc(ticketsOn(e, published, staff.known), staff.struck)
+		staff.unidentified = slices.ContainsFunc(missingTickets(e, published, staff.known),
+			func(digest gm.Digest) bool { return struck[digest] })
 	}
 	for _, t := range staff.known {
 		if staff.struck(t) && !slices.ContainsFunc(staff.Serving, t.SamePerson) {

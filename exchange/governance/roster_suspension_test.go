@@ -2,7 +2,9 @@ package governance
 
 import (
 	"errors"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,5 +75,21 @@ func TestOnlyAReinstatementLiftsASuspension(t *testing.T) {
 	}
 	if publish(nil); len(publish(same)) != 1 {
 		t.Error("a lifted suspension still bars somebody who left and returns")
+	}
+
+	// Two people join after a backup, one is suspended, and the backup is restored.
+	backup := t.TempDir()
+	check(os.CopyFS(backup, os.DirFS(dir)))
+	joined := []authority.Operator{{ID: "c", Role: "clerk"}, {ID: "d", Role: "clerk"}}
+	digest := publish(joined)[0].Digest(e)
+	held.Struck = append(held.Struck, digest[:])
+	dir = backup
+	_, err := NextRoster(e, "zhujian", dir, joined, standing(), now, now.Add(time.Hour))
+	if err == nil || !strings.Contains(err.Error(), "may concern c, d:") {
+		t.Errorf("signing without the suspended person's ticket: %v", err)
+	}
+	next, err := NextRosterReinstating(e, "zhujian", dir, joined[1:], standing(), now, now.Add(time.Hour), "d")
+	if err != nil || len(next.Change.Added) != 1 || !Outdated(dir, rule.KindRoster, standing()) {
+		t.Errorf("vouching for the other: %+v, %v", next, err)
 	}
 }

@@ -132,7 +132,8 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 	if err != nil {
 		return nil, err
 	}
-	same := maps.EqualFunc(last.Files, files, bytes.Equal)
+	// An outdated file cannot be published, so it is signed again even if nothing differs from the ledger.
+	same := maps.EqualFunc(last.Files, files, bytes.Equal) && !Outdated(d.dir, kind, d.standing)
 	if same && (was.Version == 0 || d.now.Add(RenewalWindow).Before(time.Unix(was.NotAfter, 0))) {
 		return nil, nil // nothing was written, or nothing has changed
 	}

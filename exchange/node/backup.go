@@ -31,3 +31,6 @@ func RecordRestoreTest(c Config, at time.Time) error { return maintain.RecordRes
 
 // ReasonRestoreHold means that something is off since a restore.
 const ReasonRestoreHold = maintain.ReasonRestoreHold
+
+// ReasonOutdated means that a signed file is older than the version on the ledger.
+const ReasonOutdated = maintain.ReasonOutdated

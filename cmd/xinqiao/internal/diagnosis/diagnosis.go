@@ -112,6 +112,10 @@ var adviceByReason = map[node.Reason]Advice{
 		"start the receiver, or check webhook.url and the firewall; events are retried for three days"},
 	node.ReasonRestoreHold: {"恢复或回滚后被暂停或受限", "运行 xinqiao hold list",
 		"off or limited since a restore or rollback", "run xinqiao hold list"},
+	node.ReasonOutdated: {"已签署的文件比账本上的版本旧；如为名册，此后新增或变更的经办人无法查询",
+		"放回最新的文件，或重做此后的修改，再签署并发布：xinqiao manual operate/backup",
+		"the signed file is older than the ledger's; of a roster, operators added or changed since cannot work",
+		"put the newest files back, or repeat the changes, sign and publish; see xinqiao manual operate/backup"},
 	node.ReasonForgotten: {"数据目录比节点曾经知道的要旧", "查明原因，然后 xinqiao rejoin：xinqiao manual operate/members",
 		"the data directory was rolled back", "find the cause, then run xinqiao rejoin; " +
 			"see xinqiao manual operate/members"},

@@ -66,12 +66,21 @@ func (s *simulation) publishRules(dept string, signers []exchange.AdminRole) err
 	return err
 }
 
+// publishRoster signs the model's operators, and reinstates those whom only the node takes for suspended.
 func (s *simulation) publishRoster(dept string, signers []exchange.AdminRole, reinstate ...exchange.Operator) error {
 	s.writeConfig(dept)
 	standing := s.standing(dept)
+	for _, t := range must(governance.ReadStaff(gm.Emmansun(), s.config(dept).Rules, standing)).Suspended {
+		if !s.operators[string(t.Operator)].suspended {
+			reinstate = append(reinstate, t.Operator)
+		}
+	}
 	for _, role := range signers {
-		change := must(node.NextRosterReinstating(gm.Emmansun(), s.config(dept), standing, s.Now(),
-			s.Now().AddDate(0, 6, 0), reinstate...))
+		change, err := node.NextRosterReinstating(gm.Emmansun(), s.config(dept), standing, s.Now(),
+			s.Now().AddDate(0, 6, 0), reinstate...)
+		if err != nil {
+			return err
+		}
 		if change != nil {
 			checkSigned(change.Sign(s.keysOf(dept, string(role))))
 		}
@@ -101,16 +110,15 @@ func (s *simulation) changeRoster(st step) {
 	}), st.clerk)...)
 	o := s.operators[name]
 	before := *o
-	var reinstate []exchange.Operator
 	if o.suspended {
 		st.slip = "" // the next roster's second signature would complete a reinstatement
 		o.suspended = false
-		reinstate = append(reinstate, exchange.Operator(name))
+		o.removed = false
 	} else {
 		o.role = map[string]string{handler: reviewer, reviewer: handler}[o.role]
 	}
 	s.rosterChanged()
-	if !s.publish(st, requester, func() error { return s.publishRoster(requester, st.signers(), reinstate...) }) {
+	if !s.publish(st, requester, func() error { return s.publishRoster(requester, st.signers()) }) {
 		*o = before
 	}
 }

@@ -204,6 +204,9 @@ func (s *simulation) writeConfig(dept string) {
 		c.Operators = nil
 		for _, name := range slices.Sorted(maps.Keys(s.operators)) {
 			o := s.operators[name]
+			if o.removed {
+				continue
+			}
 			c.Operators = append(c.Operators, node.Operator{ID: exchange.Operator(name), Role: exchange.Role(o.role),
 				Unit: exchange.Unit(o.unit), Key: filepath.Join(s.outside, name+".pub")})
 		}

@@ -62,6 +62,7 @@ type value struct {
 type operator struct {
 	role, unit string
 	suspended  bool
+	removed    bool // from the configuration, while suspended
 }
 
 // A basis is a consent, a statutory duty or an emergency.

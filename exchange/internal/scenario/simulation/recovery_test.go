@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
@@ -122,8 +123,9 @@ func (s *simulation) repair(dept string) {
 	s.writeConfig(dept)
 	must(call(s.town, dept, admin.ReloadSystems, admin.None{}))
 	if dept == requester {
-		s.rosterChanged()
-		check(s.publishRoster(dept, bothAdministrators()))
+		s.repairRoster()
+	} else {
+		check(s.publishRules(dept, bothAdministrators()))
 	}
 	for _, v := range s.values {
 		if v.lost && v.item.holder == dept && v.state != "revoked" {
@@ -135,5 +137,21 @@ func (s *simulation) repair(dept string) {
 	}
 	if symptoms := s.symptoms(dept); len(symptoms) > 0 {
 		check(fmt.Errorf("doctor still finds %+v", symptoms))
+	}
+}
+
+// repairRoster signs the roster again without thinking of suspensions, and follows the advice if that is refused.
+func (s *simulation) repairRoster() {
+	s.rosterChanged()
+	err := s.publishRoster(requester, bothAdministrators())
+	var vouched []exchange.Operator
+	for name, o := range s.operators {
+		o.removed = o.suspended
+		if err != nil && !o.suspended && strings.Contains(err.Error(), name) {
+			vouched = append(vouched, exchange.Operator(name))
+		}
+	}
+	if err != nil {
+		check(s.publishRoster(requester, bothAdministrators(), vouched...))
 	}
 }

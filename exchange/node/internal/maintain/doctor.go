@@ -101,7 +101,7 @@ const (
 func Reasons() []Reason {
 	return []Reason{ReasonConfig, ReasonGenesis, ReasonSecretOpen, ReasonKeyring, ReasonKeyringMode, ReasonPassphrase, ReasonAgent, ReasonCert,
 		ReasonCertForeign, ReasonCertKey, ReasonCertEnded, ReasonCertEnds, ReasonCRL, ReasonOwnFiles, ReasonSource, ReasonSourceSilent, ReasonUnsigned, ReasonRulesEnd, ReasonDataWrite,
-		ReasonRestoreHold, ReasonUnpaired, ReasonStandby, ReasonConfigWrite,
+		ReasonRestoreHold, ReasonOutdated, ReasonUnpaired, ReasonStandby, ReasonConfigWrite,
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
@@ -162,6 +162,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.sources(ctx)
 	d.webhooks(ctx)
 	d.restoreHolds(ctx)
+	d.outdatedFiles(ctx)
 	return d.found
 }
 

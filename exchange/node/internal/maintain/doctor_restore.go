@@ -4,10 +4,33 @@ import (
 	"context"
 
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/policy/rule"
 )
 
 // ReasonRestoreHold means that something is off since a restore.
 const ReasonRestoreHold Reason = "restore-hold"
+
+// ReasonOutdated means that a signed file is older than the version on the ledger.
+const ReasonOutdated Reason = "signed-outdated"
+
+// outdatedFiles compares a running node's signed files with the ledger. The ledger's rules apply anyway, but operators
+// need their tickets from the roster's files.
+func (d *doctor) outdatedFiles(ctx context.Context) {
+	standing, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{Rules: true})
+	if err != nil {
+		return // other findings report a node that does not serve
+	}
+	for _, kind := range governance.BundleKinds() {
+		state := FindingWarn
+		if kind == rule.KindRoster {
+			state = FindingFail
+		}
+		if governance.Outdated(d.cfg.Rules, kind, standing) {
+			d.add("restore", state, ReasonOutdated, string(kind))
+		}
+	}
+}
 
 // restoreHolds reports each hold of a running node.
 func (d *doctor) restoreHolds(ctx context.Context) {
