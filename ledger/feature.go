@@ -59,6 +59,10 @@ const (
 	FeatureStandby Feature = "standby"
 	// FeatureListNames adds names, laws and verdicts of misuse to the statements of a person's access list.
 	FeatureListNames Feature = "list-names"
+	// FeatureNameChecks has holders charge only wrong names to a quota, and lets a matter require that a record exists.
+	FeatureNameChecks Feature = "name-checks"
+	// FeatureSignedReviews sends holders the officer's signature with each batch confirmation and verdict.
+	FeatureSignedReviews Feature = "signed-reviews"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -99,6 +103,8 @@ func gates() []gate {
 		{feature: FeatureFrameChains},
 		{feature: FeatureStandby, facts: []FactType{FactHost}, changes: (*FactChange).setsStandby},
 		{feature: FeatureListNames},
+		{feature: FeatureNameChecks},
+		{feature: FeatureSignedReviews},
 	}
 }
 
