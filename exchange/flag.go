@@ -51,6 +51,8 @@ type FlagBatch struct {
 	Supervisor Operator  `json:"supervisor"`
 	Entries    int       `json:"entries"`
 	Confirmed  time.Time `json:"confirmed,omitzero"` // zero until the supervisor confirms them
+	// Unverified is when the requester reported a confirmation whose signature this node could not verify.
+	Unverified time.Time `json:"unverified,omitzero"`
 }
 
 // A FlagReason is the measurement by which a rule fired. The manual page govern/flags gives each rule's unit.

@@ -32,7 +32,7 @@ func (r tableReader) read(ctx context.Context) (result, error) {
 		manifest.AsOf = r.decision.at
 	}
 	manifest.AsOf = manifest.AsOf.Truncate(time.Millisecond).UTC()
-	table := &delivery.Table{Spec: *r.item.Table, Manifest: manifest, File: file,
+	table := &delivery.Table{Spec: *r.item.Table, Manifest: manifest, File: file, Operator: r.req.Operator.Operator,
 		Piece: func(n int) ([]byte, error) { return r.cfg.Vault.Piece(r.req.Subject, r.item.Item, file, n) }}
 	return r.decision.allowed(content{table: table, files: []attachment{{exchange.TableField, file}}}), nil
 }

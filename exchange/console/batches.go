@@ -55,7 +55,8 @@ func (c *console) batchPage(w http.ResponseWriter, r *http.Request) error {
 	}
 	fields = append(fields, signing.Field{Name: "batch-digest",
 		Value: fmt.Sprintf("%x", [32]byte(c.cfg.Engines[0].Sum(fmt.Append(nil, list[i].Entries))))})
-	return c.requestSignature(w, r, signing.Statement{Kind: "batch", Fields: fields}, r.URL.Path,
+	statement := signing.Statement{Kind: signing.KindBatch, Fields: fields, Split: list[i].Split}
+	return c.requestSignature(w, r, statement, r.URL.Path,
 		func(ctx context.Context, s signing.Signed) (string, error) {
 			return r.URL.Path, c.cfg.Batches.Confirm(ctx, list[i], s)
 		})

@@ -20,6 +20,8 @@ func TestEveryFlagReasonIsExplained(t *testing.T) {
 		{Rule: string(misuse.BulkReads), Variant: string(misuse.Together)},
 		{Rule: string(misuse.OwnRecord), Variant: string(misuse.OfRelative)},
 		{Rule: string(misuse.OwnRecord), Variant: string(misuse.OfColleague)},
+		{Rule: string(misuse.OwnRecord), Variant: string(misuse.InTable)},
+		{Rule: string(misuse.WatchListed), Variant: string(misuse.InTable)},
 		{Rule: string(misuse.Rereads), Variant: string(misuse.AnyBasis)},
 		{Rule: string(misuse.NewBasis), Variant: string(misuse.AfterWithdrawal)},
 		{Rule: string(misuse.OffHours), Variant: string(misuse.Night)},

@@ -1,16 +1,19 @@
 package node_test
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/review"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -32,6 +35,59 @@ func (w casework) notifiesHolder(misused, justified uint64) {
 	w.awaitOutcome(demo.Minzheng, misused, review.Outcome{Verdict: exchange.VerdictMisuse, Suspended: true})
 	w.awaitOutcome(demo.Minzheng, justified, review.Outcome{Verdict: exchange.VerdictJustified})
 	w.awaitOutcome(demo.Gongan, justified, review.Outcome{})
+}
+
+// keepsEveryVerdict sends the holder further notices under the ID of a review that has found misuse.
+func (w casework) keepsEveryVerdict(id string, access uint64) {
+	holder := node.ReviewCases(w.Nodes[demo.Minzheng])
+	cfg, _ := node.ReviewConfigs(w.Nodes[demo.Zhujian])
+	statement := review.NewStatement(cfg.Party, signing.KindVerdict, signing.Field{Name: "review", Value: id},
+		signing.Field{Name: "verdict", Value: string(exchange.VerdictJustified)})
+	statement.Split = signing.NewSplit(map[exchange.Dept][]uint64{demo.Minzheng: {access}, demo.Gongan: {1}})
+	send := func(verdict exchange.Verdict, at int, signers ...string) error {
+		notice := map[int]any{1: id, 2: []uint64{access},
+			3: []map[int]any{{1: exchange.StepConfirmed, 3: at, 5: verdict}}}
+		var signed []*signing.Signed
+		for _, signer := range signers {
+			signed = append(signed, new(w.signStatement(signer, statement)))
+			_, notice[4] = signing.Prove(gm.Emmansun(), demo.Minzheng, signed...)
+		}
+		return holder.Receive(w.t.Context(), demo.Zhujian, canon.MustMarshal(notice))
+	}
+	for name, err := range map[string]error{
+		"one signature":    send(exchange.VerdictJustified, 1, "audit"),
+		"one person twice": send(exchange.VerdictJustified, 1, "audit", "audit"),
+		"another verdict":  send(exchange.VerdictFalseAlarm, 1, "audit", "owner"),
+	} {
+		if !exchange.Is(err, exchange.Forged) {
+			w.t.Errorf("%s: %v", name, err)
+		}
+	}
+	w.check(send(exchange.VerdictJustified, 1, "audit", "authority")) // no administrator of the requester
+	w.check(send(exchange.VerdictJustified, 2, "owner", "audit"))     // an owner cannot propose
+	w.check(send(exchange.VerdictJustified, 3, "audit", "owner"))
+	w.check(send(exchange.VerdictJustified, 4, "audit", "owner")) // a replay
+	for at := range 34 {
+		w.check(send(exchange.VerdictFalseAlarm, at))
+	}
+	w.check(send(exchange.VerdictMisuse, 5))
+	w.check(send(exchange.VerdictMisuse, 5))
+	w.check(send(exchange.VerdictJustified, 5))
+
+	decisions, err := holder.Decisions(review.Scope{Entries: []uint64{access}})
+	w.check(err)
+	counts := map[review.Outcome]int{}
+	for _, d := range decisions {
+		counts[d.Outcome]++
+	}
+	want := map[review.Outcome]int{{Verdict: exchange.VerdictMisuse}: 1, {Suspended: true}: 1,
+		{Verdict: exchange.VerdictJustified}: 1, {UnverifiedVerdict: exchange.VerdictJustified}: 3,
+		{UnverifiedVerdict: exchange.VerdictFalseAlarm}: 32, {UnverifiedVerdict: exchange.VerdictMisuse}: 1}
+	if !maps.Equal(counts, want) {
+		w.t.Errorf("the holder has %+v, want %+v", counts, want)
+	}
+	w.awaitOutcome(demo.Minzheng, access,
+		review.Outcome{Verdict: exchange.VerdictMisuse, Suspended: true, UnverifiedVerdict: exchange.VerdictMisuse})
 }
 
 // reviewsTwoOperators suspends one operator of a review, which must not show on the other's entry.

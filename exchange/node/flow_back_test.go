@@ -158,6 +158,7 @@ func TestPrivacyFlowBack(t *testing.T) {
 	t.Run("the next delivery names the previous one", f.chained)
 	t.Run("an outsider can verify the access", f.rejudged)
 	t.Run("other areas and other bases are refused", f.refused)
+	t.Run("people in other columns are listed, found and flagged", f.mentioned)
 	t.Run("no row is stored or logged", f.confidential)
 	t.Run("erasure deletes the index", f.erased)
 }

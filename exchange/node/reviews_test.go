@@ -98,7 +98,8 @@ func (w casework) sign(id string, a review.Act) signing.Signed {
 
 func (w casework) signStatement(id string, statement signing.Statement) signing.Signed {
 	w.t.Helper()
-	signature, err := w.keys[id].Sign(signing.Domain, statement.Encode())
+	payload := statement.Payload(gm.Emmansun())
+	signature, err := w.keys[id].Sign(payload.Domain, payload.Body)
 	w.check(err)
 	return signing.Signed{Statement: statement.Encode(), Signer: id, Role: exchange.AdminRole(id),
 		Key: rule.AdminKey(w.keys[id].SignPublic()), Signature: signature[:]}
@@ -150,6 +151,7 @@ func TestReviewCases(t *testing.T) {
 	w.provesInPython(t, w.get(first).Commitment.Entry)
 	w.servesLogPlatform(first, second)
 	w.notifiesHolder(access, secondAccess)
+	w.keepsEveryVerdict(first, access)
 	w.reviewsTwoOperators(secondAccess)
 	onRecord := w.runsCommands()
 	w.restoresAndErases(first, second, secondAccess)

@@ -34,10 +34,14 @@ type Asked func(a *ledger.Access, d ledger.Body, by Signed) error
 
 // An Audit is what departments have disclosed so far. It is not safe for concurrent use.
 type Audit struct {
+	// Identifiers returns the keys under which a table's index may have a subject. New sets it to the subject alone.
+	Identifiers func(subject string) []string
+
 	trust  verify.Trust
 	engine gm.Engine
 	open   Opener
 	asked  Asked
+	only   *string // see Restrict
 
 	next     uint64 // the one after the last entry that anybody has disclosed
 	covered  map[exchange.Dept][]span
@@ -60,6 +64,9 @@ type access struct {
 	proof  proof // of detail
 	from   map[exchange.Dept]word
 	later  uint64 // the entry by which the holder says that the detail was erased later on
+
+	table   []index.TablePart
+	indexed bool // a party has disclosed the index of all the table's columns
 }
 
 // word is what a department has disclosed of a detail. The better one of two files counts.
@@ -83,7 +90,9 @@ const (
 
 // New begins an audit.
 func New(t verify.Trust, e gm.Engine, open Opener, asked Asked) *Audit {
-	return &Audit{trust: t, engine: e, open: open, asked: asked, covered: map[exchange.Dept][]span{}, accesses: map[uint64]*access{}, erased: map[erased]Erasure{}}
+	return &Audit{trust: t, engine: e, open: open, asked: asked, covered: map[exchange.Dept][]span{},
+		Identifiers: func(subject string) []string { return []string{subject} },
+		accesses:    map[uint64]*access{}, erased: map[erased]Erasure{}}
 }
 
 // Add takes in one department's disclosure. After an error nothing of it counts.
@@ -125,6 +134,9 @@ func (a *Audit) Add(r io.Reader) error {
 		switch {
 		case e.Access != nil:
 			accesses[at] = a.read(h.Dept, at, leaf, e, hash, x, signers)
+			if err := a.readTable(d, h.Dept, accesses[at], x.TableParts); err != nil {
+				return err
+			}
 		case e.Erase != nil && leaf.Result == ledger.Committed:
 			gone[erased{e.Erase.Holder, e.Erase.Entry}] = Erasure{Order: at, By: e.Author, Time: leaf.At(), Reason: e.Erase.Reason.String()}
 		}
@@ -199,6 +211,8 @@ func (a *Audit) merge(by exchange.Dept, has span, accesses map[uint64]*access, g
 		}
 		known.from[by] = max(known.from[by], x.from[by])
 		known.later = max(known.later, x.later)
+		known.table = append(known.table, x.table...)
+		known.indexed = known.indexed || x.indexed
 		if x.detail != nil {
 			known.detail, known.proof = x.detail, max(known.proof, x.proof)
 		}
@@ -227,8 +241,9 @@ func (a *Audit) Search(q exchange.LedgerQuery) (all []exchange.LedgerRow, err er
 		}
 	}
 	x.SetCosigned(a.next)
+	finder := x.WithTables(a.tablesWith(q.Subject))
 	for {
-		rows, next, err := x.Search(q)
+		rows, next, err := finder.Search(q)
 		if err != nil {
 			return nil, err
 		}

@@ -44,6 +44,8 @@ type Disclosed struct {
 	// Erased is the index of an entry after the last that follows, by which the detail was
 	// erased. Whoever has a file up to there sees whether that is so.
 	Erased uint64 `cbor:"3,keyasint,omitempty"`
+	// TableParts is the number of sealed TableParts that follow, if the access has delivered a table.
+	TableParts uint32 `cbor:"4,keyasint,omitempty"`
 }
 
 // Domain separates the department's signature, over the SM3 hash of all before it.
@@ -68,6 +70,9 @@ func NewWriter(e gm.Engine, w io.Writer, h Head) (*Writer, error) {
 
 // Put adds the next leaf.
 func (w *Writer) Put(d Disclosed) error { return w.put(d) }
+
+// PutTablePart adds one of the parts that the last leaf has announced, sealed like its detail.
+func (w *Writer) PutTablePart(sealed []byte) error { return w.put(sealed) }
 
 func (w *Writer) put(v any) error {
 	b, err := canon.Marshal(v)

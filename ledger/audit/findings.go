@@ -57,12 +57,15 @@ type Report struct {
 	Opened   int             `json:"opened"` // of them, with their detail
 	Erased   []Erasure       `json:"erased"` // of them, whose detail was erased, as the ledger says
 	Findings []Finding       `json:"findings"`
+	// Unindexed are the delivered tables that may name the subject although the search does not find them.
+	Unindexed []uint64 `json:"unindexed,omitempty"`
 }
 
 // Complete reports whether a search leaves nothing out, and nobody has been caught. What was
 // erased may have been about anybody.
 func (r Report) Complete() bool {
-	return len(r.From) > 0 && r.Opened == r.Accesses && len(r.Silent)+len(r.Short)+len(r.Findings) == 0
+	return len(r.From) > 0 && r.Opened == r.Accesses &&
+		len(r.Silent)+len(r.Short)+len(r.Findings)+len(r.Unindexed) == 0
 }
 
 // Report judges what was disclosed so far of a period. Without an end nobody has shown it all.

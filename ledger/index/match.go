@@ -14,9 +14,14 @@ import (
 // Matches yields every row that matches q, oldest first, whatever its page. The loop runs under the index's read
 // lock, so it must be quick and must not call the index.
 func (x *Index) Matches(q exchange.LedgerQuery) iter.Seq[Match] {
+	return x.WithTables(nil).Matches(q)
+}
+
+// Matches is like Index.Matches.
+func (f Finder) Matches(q exchange.LedgerQuery) iter.Seq[Match] {
 	return func(yield func(Match) bool) {
 		keys := &keyTable{seed: maphash.MakeSeed(), slots: make([]keySlot, 1024)}
-		x.each(q, slices.All, func(m *matcher, number uint64) bool {
+		f.each(q, slices.All, func(m *matcher, number uint64) bool {
 			s := m.begin(number)
 			if s == nil || !m.load(s) {
 				return true

@@ -32,9 +32,10 @@ func among(d, list exchange.Dept) bool {
 
 // A matcher is a prepared query.
 type matcher struct {
-	x     *Index
-	q     exchange.LedgerQuery
-	terms []term // a row must satisfy each; those that few rows do come first
+	x      *Index
+	q      exchange.LedgerQuery
+	terms  []term   // a row must satisfy each; those that few rows do come first
+	tables []uint64 // see Finder
 }
 
 // matcher prepares a query. The caller holds mu.
@@ -43,7 +44,7 @@ func (x *Index) matcher(q exchange.LedgerQuery) *matcher {
 		{wordOf(wordAuthority, q.Authority)}, {wordOf(wordOperator, q.Operator)}, {wordOf(wordReason, q.Reason)},
 		{wordOf(wordUnit, q.Unit)}, anyOf(q.Item, wordItem), anyOf(q.Purpose, wordPurpose),
 		anyOf(q.About, wordItem, wordPurpose)}
-	return &matcher{x, q, slices.DeleteFunc(terms, func(t term) bool { return t[0] == "" })}
+	return &matcher{x: x, q: q, terms: slices.DeleteFunc(terms, func(t term) bool { return t[0] == "" })}
 }
 
 func (m *matcher) early(ms int64) bool { return timeOf(ms).Before(m.q.From) }
@@ -64,10 +65,14 @@ func (m *matcher) segments() []uint64 {
 
 // each visits the segments of a query's period in an order, until visit returns false or a read fails. It holds the
 // read lock for one segment at a time, because new entries wait for that lock.
-func (x *Index) each(q exchange.LedgerQuery, order func([]uint64) iter.Seq2[int, uint64],
+func (f Finder) each(q exchange.LedgerQuery, order func([]uint64) iter.Seq2[int, uint64],
 	visit func(m *matcher, number uint64) bool) {
+	x := f.index
 	x.mu.RLock()
 	faults, m := x.faults.Load(), x.matcher(q)
+	if q.Subject != "" {
+		m.tables = f.tables
+	}
 	numbers := m.segments()
 	x.mu.RUnlock()
 	locked := func(number uint64) bool {
@@ -117,6 +122,7 @@ type scan struct {
 	*view
 	groups     []bool   // by number: whether it matches
 	terms      [][]bool // by term and number of a word: whether it satisfies the term
+	tables     []uint64 // the subject's deliveries in this segment
 	public     *rows
 	private    *details
 	first, end int // the positions in the query's period
@@ -124,9 +130,11 @@ type scan struct {
 
 // begin returns nil if the filter or the summary rules the segment out. The caller holds mu.
 func (m *matcher) begin(number uint64) *scan {
-	s := &scan{view: m.x.view(number, forScan)}
-	if slices.ContainsFunc(m.terms, func(t term) bool { return !s.mayHave(t) }) {
-		return nil
+	s := &scan{view: m.x.view(number, forScan), tables: m.tablesIn(number)}
+	for i, t := range m.terms {
+		if !s.widened(i) && !s.mayHave(t) {
+			return nil
+		}
 	}
 	sum := s.summary()
 	s.groups = make([]bool, len(sum.groups))
@@ -141,9 +149,12 @@ func (m *matcher) begin(number uint64) *scan {
 
 // load prepares a scan for matches, and reports whether a row can match.
 func (m *matcher) load(s *scan) bool {
-	for _, t := range m.terms {
+	for i, t := range m.terms {
 		s.private = s.details()
 		marks := s.private.holders(t)
+		if marks == nil && s.widened(i) {
+			marks = make([]bool, len(s.private.ends))
+		}
 		if marks == nil {
 			return false
 		}
@@ -161,8 +172,8 @@ func (s *scan) matches(at int) bool {
 	if !s.groups[s.public.groups[at]] {
 		return false
 	}
-	for _, marks := range s.terms {
-		if !s.satisfies(at, marks) {
+	for i, marks := range s.terms {
+		if !s.satisfies(at, marks) && !(s.widened(i) && s.delivers(at)) {
 			return false
 		}
 	}

@@ -13,6 +13,12 @@ import (
 // short, even empty, while next is set: it then looked at as many rows as one
 // page may. A malformed cursor or limit is an *exchange.Error of kind Invalid.
 func (x *Index) Search(q exchange.LedgerQuery) (rows []exchange.LedgerRow, next string, err error) {
+	return x.WithTables(nil).Search(q)
+}
+
+// Search is like Index.Search.
+func (f Finder) Search(q exchange.LedgerQuery) (rows []exchange.LedgerRow, next string, err error) {
+	x := f.index
 	p := page{limit: q.Page.Limit, upTo: ^uint64(0)}
 	if p.limit == 0 {
 		p.limit = defaultPage
@@ -26,7 +32,7 @@ func (x *Index) Search(q exchange.LedgerQuery) (rows []exchange.LedgerRow, next 
 		}
 	}
 	check := x.Guard()
-	x.each(q, slices.Backward, func(m *matcher, number uint64) bool {
+	f.each(q, slices.Backward, func(m *matcher, number uint64) bool {
 		if number <= p.upTo/x.width {
 			p.fill(m, number)
 		}
@@ -74,12 +80,18 @@ func (p *page) fill(m *matcher, number uint64) {
 // Count says how many rows match, and how they fall among what a search can be narrowed by.
 // The page of the query counts for nothing.
 func (x *Index) Count(q exchange.LedgerQuery) exchange.LedgerCounts {
+	return x.WithTables(nil).Count(q)
+}
+
+// Count is like Index.Count.
+func (f Finder) Count(q exchange.LedgerQuery) exchange.LedgerCounts {
+	x := f.index
 	n := exchange.LedgerCounts{Depts: map[exchange.Dept]int{}, Outcomes: map[exchange.Outcome]int{},
 		Kinds: map[string]int{}, Purposes: map[exchange.Purpose]int{}}
 	if missing := x.Missing(); q.From.Before(missing.Before) {
 		n.Unsearched = missing
 	}
-	x.each(q, slices.All, func(m *matcher, number uint64) bool {
+	f.each(q, slices.All, func(m *matcher, number uint64) bool {
 		if s := m.begin(number); s != nil {
 			m.count(s, &n)
 		}

@@ -105,7 +105,7 @@ func (n *Incident) Remove(rows map[uint64]bool) bool {
 
 // Excuses reports whether nothing remains of an incident once a supervisor has confirmed all its events but the rest.
 func (g *Engine) Excuses(n *Incident, rest []Event) bool {
-	standing := []Rule{WatchListed, OwnRecord, NonParty, Emergency, WitnessPair} // whoever approves
+	standing := []Rule{WatchListed, OwnRecord, NonParty, Emergency, WitnessPair, Children} // whoever approves
 	if len(rest) > 0 {
 		standing = append(standing, Dormant, Rereads, UnknownCase) // cannot be applied again without their history
 	}

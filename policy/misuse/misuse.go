@@ -30,12 +30,13 @@ const (
 	NonParty      Rule = "non-party"
 	Rereads       Rule = "rereads"
 	UnknownCase   Rule = "unknown-case"
+	Children      Rule = "children"
 )
 
 // Rules lists all rules. Of an incident's reasons, the one that comes first here leads.
 func Rules() []Rule {
 	return []Rule{WatchListed, OwnRecord, BulkReads, CaseSubjects, NonParty, NoRecord, NewBasis, RepeatSubject, Rereads,
-		UnknownCase, WitnessPair, BulkReveals, Emergency, Dormant, OffHours}
+		UnknownCase, WitnessPair, BulkReveals, Emergency, Children, Dormant, OffHours}
 }
 
 // An Actor is an operator, an officer or a group of operators. Names are unique only within a department.
@@ -138,6 +139,7 @@ const (
 	OfRelative      Variant = "relative"    // OwnRecord
 	OfColleague     Variant = "colleague"   // OwnRecord
 	AnyBasis        Variant = "any-basis"   // Rereads: days with a new application count too
+	InTable         Variant = "table"       // WatchListed, OwnRecord: the person is in a delivered table
 )
 
 // A Reason is one rule's measurement. Observed and Threshold count subjects, except: cases for RepeatSubject,
@@ -150,6 +152,7 @@ type Reason struct {
 	Window    time.Duration `cbor:"5,keyasint"`
 	// Base is, for NoRecord, the number of subjects looked up; for AboveUsual and Together, the usual peak.
 	// For UnknownCase, Observed of the latest Base visits were alike, where Threshold would be usual.
+	// For Children, Observed of a table's Base rows name a minor.
 	Base int `cbor:"6,keyasint"`
 }
 

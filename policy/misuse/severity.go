@@ -15,7 +15,7 @@ func (r Rule) Severity() Severity {
 	switch r {
 	case OffHours, Dormant:
 		return Routine
-	case Emergency, WitnessPair, RepeatSubject, NoRecord, Rereads, UnknownCase:
+	case Emergency, WitnessPair, RepeatSubject, NoRecord, Rereads, UnknownCase, Children:
 		return Notable
 	}
 	return Serious

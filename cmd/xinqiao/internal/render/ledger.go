@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy"
 	law "xinqiao/policy/profile"
@@ -107,7 +108,9 @@ func LedgerEntry(cmd *cobra.Command, w io.Writer, r exchange.LedgerRow, p exchan
 			line("authority", r.Authority)
 		}
 		for _, who := range r.Signed {
-			line("signed by", who)
+			if !grounds.SignatureRejected(r, who) {
+				line("signed by", who)
+			}
 		}
 		if r.Rule != "" {
 			line("rule", r.Rule)

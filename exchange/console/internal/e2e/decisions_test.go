@@ -24,7 +24,7 @@ func showsDecisions(w world, b *tab, entry uint64) {
 			"flag": "flags/" + w.awaitFlag(dept)} {
 			b.await("/console/"+address, "结论：违规使用")
 			b.wants("经办人被暂停")
-			b.lacks("与任何办件都无关", "查询与工作无关的人")
+			b.lacks("与任何办件都无关", "查询与工作无关的人", "未经验证")
 			if b.has(".decisions a") != (dept == demo.Zhujian) {
 				b.t.Errorf("%s at %s: only the requester should have a link to the review", name, dept)
 			}

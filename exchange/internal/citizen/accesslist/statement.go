@@ -108,7 +108,7 @@ func (s *Service) accesses(
 			return nil, err
 		}
 	}
-	delivered, err := s.cfg.Deliveries(ctx, normalize.Keys(subject))
+	delivered, err := s.cfg.Deliveries(ctx, normalize.MentionKeys(subject.Key()))
 	if err != nil {
 		return nil, err
 	}

@@ -2,23 +2,27 @@ package detect
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
-	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/policy"
+	"xinqiao/policy/authority"
 	"xinqiao/policy/misuse"
 )
 
-// A batch is rows of a flag that name one supervisor, who had not signed them. A holder gets the first three fields.
+// A batch is rows of a flag that name one supervisor, who had not signed them.
 type batch struct {
 	Supervisor exchange.Operator `cbor:"1,keyasint"`
 	Rows       []uint64          `cbor:"2,keyasint"`           // ascending
 	Confirmed  int64             `cbor:"3,keyasint,omitempty"` // Unix ms
 	Signed     *signing.Signed   `cbor:"4,keyasint,omitempty"`
 	Delivered  bool              `cbor:"5,keyasint,omitempty"` // to all holders
+	// Ticket is the supervisor's place on the roster when they signed. Release 0.3.0 did not store it.
+	Ticket *authority.Ticket `cbor:"6,keyasint,omitempty"`
+	// Unverified is the time of a confirmation that the requester has reported and not proved, in Unix ms.
+	Unverified int64 `cbor:"7,keyasint,omitempty"`
 }
 
 func (b batch) has(row uint64) bool {
@@ -40,7 +44,9 @@ func supervision(named exchange.Operator, signed []exchange.Operator,
 
 // unconfirmed returns the position of the batch that waits for a supervisor, or -1.
 func (f *flag) unconfirmed(supervisor exchange.Operator) int {
-	return slices.IndexFunc(f.Batches, func(b batch) bool { return b.Supervisor == supervisor && b.Confirmed == 0 })
+	return slices.IndexFunc(f.Batches, func(b batch) bool {
+		return b.Supervisor == supervisor && b.Confirmed == 0 && b.Unverified == 0
+	})
 }
 
 func (f *flag) confirmed(row uint64) bool {
@@ -70,6 +76,7 @@ type Batch struct {
 	Flag       exchange.Flag
 	Supervisor exchange.Operator
 	Entries    []uint64
+	Split      *signing.Split // for the statement that the supervisor signs
 }
 
 // Batches returns what waits for a clerk or an administrator as supervisor.
@@ -83,7 +90,7 @@ func (d *Detector) Batches(officer string) (list []Batch, err error) {
 		for _, b := range f.Batches {
 			if b.Confirmed == 0 && f.Actor.Dept == d.cfg.Self && f.active() &&
 				d.cfg.Staff.Is(string(signing.OperatorOf(officer)), string(b.Supervisor)) {
-				list = append(list, Batch{f.public(now), b.Supervisor, slices.Clone(b.Rows)})
+				list = append(list, Batch{f.public(now), b.Supervisor, slices.Clone(b.Rows), d.split(b.Rows)})
 			}
 		}
 	}
@@ -93,14 +100,16 @@ func (d *Detector) Batches(officer string) (list []Batch, err error) {
 // Confirm records a supervisor's signed confirmation of a batch. The caller has verified the signature.
 func (d *Detector) Confirm(ctx context.Context, b Batch, s signing.Signed) error {
 	const op = "confirm a batch"
-	if key, err := d.cfg.SupervisorKey(ctx, b.Supervisor); err != nil {
+	ticket, err := d.cfg.Ticket(ctx, b.Supervisor)
+	if err != nil {
 		return err
-	} else if key != s.Key {
+	}
+	if !supervises(ticket, b.Supervisor, s.Key) {
 		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Op: op,
 			Msg: "the roster does not have this key for the supervisor"}
 	}
-	found, err := d.confirm(d.cfg.Self,
-		batch{Supervisor: b.Supervisor, Rows: b.Entries, Confirmed: d.cfg.Clock().UnixMilli(), Signed: &s})
+	found, err := d.confirm(d.cfg.Self, batch{Supervisor: b.Supervisor, Rows: b.Entries,
+		Confirmed: d.cfg.Clock().UnixMilli(), Signed: &s, Ticket: &ticket})
 	if err == nil && !found {
 		err = &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: op,
 			Msg: "the batch is already confirmed or in review"}
@@ -111,38 +120,54 @@ func (d *Detector) Confirm(ctx context.Context, b Batch, s signing.Signed) error
 	return err
 }
 
-// ReceiveConfirmation takes a requester's notice that its supervisor has confirmed requests to this department.
-func (d *Detector) ReceiveConfirmation(ctx context.Context, from exchange.Dept, notice []byte) error {
-	var b batch
-	if err := canon.Unmarshal(notice, &b); err != nil || b.Confirmed <= 0 || b.Signed != nil {
-		return invalid("receive a confirmation", "", "the notice is malformed", "")
-	}
-	if err := d.Process(ctx); err != nil {
-		return err
-	}
-	_, err := d.confirm(from, b)
-	return err
+// supervises reports whether a ticket is that of a supervisor with a key, given in hexadecimal.
+func supervises(t authority.Ticket, supervisor exchange.Operator, key string) bool {
+	return t.Operator == supervisor && t.Role == policy.Supervisor && fmt.Sprintf("%x", t.Key) == key
 }
 
-// confirm marks a requester's rows as confirmed, and closes each flag that they alone have caused.
+// withConfirmation returns the flag's batches after a confirmation, and whether it covers any of their rows. A verified
+// confirmation replaces an unverified one; nothing replaces a verified one.
+func (f *flag) withConfirmation(b batch) (batches []batch, changed bool) {
+	covered := b
+	covered.Rows = nil
+	for _, old := range f.Batches {
+		if old.Supervisor == b.Supervisor && old.Confirmed == 0 && (old.Unverified == 0 || b.Confirmed != 0) {
+			for _, row := range old.Rows {
+				if b.has(row) {
+					covered.Rows = append(covered.Rows, row)
+				}
+			}
+			old.Rows = slices.DeleteFunc(slices.Clone(old.Rows), b.has)
+		}
+		if len(old.Rows) > 0 {
+			batches = append(batches, old)
+		}
+	}
+	slices.Sort(covered.Rows)
+	return append(batches, covered), len(covered.Rows) > 0
+}
+
+// confirm records a confirmation of a requester's rows. A verified one closes each flag that they alone have caused.
 func (d *Detector) confirm(requester exchange.Dept, b batch) (found bool, err error) {
 	if err := d.lock(); err != nil {
 		return false, err
 	}
 	defer d.mu.Unlock()
 	for _, f := range d.flags {
-		i := f.unconfirmed(b.Supervisor)
-		if i < 0 || f.Actor.Dept != requester || !f.active() || !slices.ContainsFunc(f.Batches[i].Rows, b.has) {
+		if f.Actor.Dept != requester || !f.active() {
 			continue
 		}
-		edited, part, rest := *f, b, f.Batches[i]
-		part.Rows = slices.DeleteFunc(slices.Clone(rest.Rows), func(row uint64) bool { return !b.has(row) })
-		edited.Batches, edited.Updated = slices.Clone(f.Batches), d.cfg.Clock().UnixMilli()
-		edited.Batches[i] = part
-		if rest.Rows = slices.DeleteFunc(slices.Clone(rest.Rows), b.has); len(rest.Rows) > 0 {
-			edited.Batches = append(edited.Batches, rest)
+		batches, changed := f.withConfirmation(b)
+		if !changed {
+			continue
 		}
-		if edited.Closed, err = d.excused(&edited); err == nil {
+		edited := *f
+		edited.Batches = batches
+		edited.Updated = d.cfg.Clock().UnixMilli()
+		if b.Confirmed != 0 {
+			edited.Closed, err = d.excused(&edited)
+		}
+		if err == nil {
 			err = d.tables.flags.Put(f.ID[:], edited)
 		}
 		if err != nil {
@@ -173,53 +198,4 @@ func (d *Detector) excused(f *flag) (bool, error) {
 		rest = append(rest, e)
 	}
 	return d.engine.Excuses(&f.Incident, rest), nil
-}
-
-// deliverConfirmations tells each holder which of its entries a supervisor has confirmed.
-func (d *Detector) deliverConfirmations(ctx context.Context) error {
-	if d.lock() != nil {
-		return nil // the node is catching up
-	}
-	due := map[*signing.Signed]batch{}
-	d.eachUndelivered(func(_ *flag, b *batch) {
-		due[b.Signed] = batch{Supervisor: b.Supervisor, Confirmed: b.Confirmed,
-			Rows: append(due[b.Signed].Rows, b.Rows...)}
-	})
-	d.mu.Unlock()
-	var failure error
-	for signed, b := range due {
-		byHolder := map[exchange.Dept][]uint64{}
-		for _, index := range slices.Sorted(slices.Values(b.Rows)) {
-			if row, ok := d.cfg.Index.Row(index); ok {
-				byHolder[row.Holder] = append(byHolder[row.Holder], index)
-			}
-		}
-		for holder, rows := range byHolder {
-			b.Rows = rows
-			// An earlier release lacks the route, and has not flagged the batch.
-			err := d.cfg.Send(ctx, holder, canon.MustMarshal(b))
-			if err != nil && !exchange.Is(err, exchange.NotFound) {
-				failure = errors.Join(failure, err)
-				delete(due, signed)
-			}
-		}
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.eachUndelivered(func(f *flag, b *batch) {
-		if _, b.Delivered = due[b.Signed]; b.Delivered {
-			d.unsaved[f] = true
-		}
-	})
-	return failure
-}
-
-func (d *Detector) eachUndelivered(fn func(*flag, *batch)) {
-	for _, f := range d.flags {
-		for i := range f.Batches {
-			if b := &f.Batches[i]; b.Signed != nil && !b.Delivered {
-				fn(f, b)
-			}
-		}
-	}
 }

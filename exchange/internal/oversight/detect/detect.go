@@ -22,6 +22,7 @@ import (
 	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
+	"xinqiao/policy/authority"
 	"xinqiao/policy/calendar"
 	"xinqiao/policy/misuse"
 )
@@ -37,6 +38,7 @@ const (
 // Config is what a Detector needs. Every field is required.
 type Config struct {
 	Self       exchange.Dept
+	Origin     string // of the ledger
 	Population exchange.Population
 	Thresholds misuse.Thresholds
 	Engine     gm.Engine
@@ -51,8 +53,12 @@ type Config struct {
 	Role func(exchange.Case, exchange.Subject) (misuse.CaseRole, error)
 	// Detail returns the detail of the access at a ledger index.
 	Detail func(index uint64) (ledger.Body, error)
-	// SupervisorKey returns the key of a serving supervisor, in hexadecimal.
-	SupervisorKey func(context.Context, exchange.Operator) (string, error)
+	// Ticket returns the roster ticket of a serving operator of this department, as a supervisor if they are one.
+	Ticket func(context.Context, exchange.Operator) (authority.Ticket, error)
+	// Serves reports whether a department's roster on the ledger has a ticket, and has not struck it.
+	Serves func(context.Context, exchange.Dept, authority.Ticket) (bool, error)
+	// HoldersVerify reports whether ledger.FeatureSignedReviews is enabled.
+	HoldersVerify func() bool
 	// Send carries a confirmation to a holder.
 	Send func(context.Context, exchange.Dept, []byte) error
 	// Record records an audited read on the ledger.
@@ -123,7 +129,10 @@ func New(cfg Config) (*Detector, error) {
 		load(cfg.Log, d.tables.cursor, func(_ []byte, next uint64) {
 			d.cursor.stored, d.cursor.unsaved = next, false
 		}),
-		load(cfg.Log, d.tables.flags, func(_ []byte, f flag) { d.insert(&f) }),
+		load(cfg.Log, d.tables.flags, func(_ []byte, f flag) {
+			d.markUnverified(&f)
+			d.insert(&f)
+		}),
 		load(cfg.Log, d.tables.watched, func(key []byte, w watch) { d.watched[subjectTag(key)] = w }))
 	if err != nil {
 		return nil, fmt.Errorf("load the flags: %w", err)

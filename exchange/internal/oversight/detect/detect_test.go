@@ -43,6 +43,8 @@ type site struct {
 	entries []ledger.Told
 	bodies  map[uint64]ledger.Body
 	reads   []exchange.Viewing
+	keys    *keyring.Keyring // also the supervisor's
+	chief   authority.Ticket
 }
 
 type disk struct {
@@ -82,16 +84,23 @@ func newSite(t *testing.T) *site {
 	t.Cleanup(func() { s.ok(opened.Close()) })
 	keys, err := keyring.Generate(engine)
 	s.ok(err)
+	s.keys = keys
+	s.chief = authority.Ticket{Operator: "chief", Role: policy.Supervisor,
+		Key: authority.Key(keys.SignPublic().Bytes())}
 	s.disk = &disk{Store: opened}
 	s.cfg = Config{Self: "zhujian", Population: exchange.Real, Engine: engine, DB: records.NewDB(s.disk, keys),
 		Ledger: s, Clock: func() time.Time { return s.now }, Log: slog.New(slog.DiscardHandler),
-		Record:        func(_ context.Context, v exchange.Viewing) error { s.reads = append(s.reads, v); return nil },
-		Calendar:      func(context.Context) (calendar.Calendar, error) { return calendar.Shipped(), nil },
-		KeptUntil:     func(_ context.Context, at time.Time) (time.Time, error) { return at.AddDate(0, 6, 0), nil },
-		Role:          func(exchange.Case, exchange.Subject) (misuse.CaseRole, error) { return misuse.NoCase, nil },
-		Detail:        func(index uint64) (ledger.Body, error) { return s.bodies[index], nil },
-		Send:          func(context.Context, exchange.Dept, []byte) error { return nil },
-		SupervisorKey: func(context.Context, exchange.Operator) (string, error) { return "key", nil },
+		Record:    func(_ context.Context, v exchange.Viewing) error { s.reads = append(s.reads, v); return nil },
+		Calendar:  func(context.Context) (calendar.Calendar, error) { return calendar.Shipped(), nil },
+		KeptUntil: func(_ context.Context, at time.Time) (time.Time, error) { return at.AddDate(0, 6, 0), nil },
+		Role:      func(exchange.Case, exchange.Subject) (misuse.CaseRole, error) { return misuse.NoCase, nil },
+		Detail:    func(index uint64) (ledger.Body, error) { return s.bodies[index], nil },
+		Send:      func(context.Context, exchange.Dept, []byte) error { return nil },
+		Ticket:    func(context.Context, exchange.Operator) (authority.Ticket, error) { return s.chief, nil },
+		Serves: func(_ context.Context, _ exchange.Dept, t authority.Ticket) (bool, error) {
+			return t == s.chief, nil
+		},
+		HoldersVerify: func() bool { return true },
 		Ready:         func() error { return nil },
 		CatchUp:       func(context.Context) error { return nil },
 	}

@@ -99,6 +99,9 @@ func (f *flag) public(now time.Time) exchange.Flag {
 		if b.Confirmed != 0 {
 			shown.Confirmed = fromMillis(b.Confirmed)
 		}
+		if b.Unverified != 0 {
+			shown.Unverified = fromMillis(b.Unverified)
+		}
 		out.Batches = append(out.Batches, shown)
 	}
 	for i, row := range f.Rows {

@@ -5,9 +5,11 @@ import (
 	"time"
 
 	"xinqiao/crypto/canon/golden"
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/ledger"
+	"xinqiao/policy/authority"
 	"xinqiao/policy/misuse"
 )
 
@@ -20,9 +22,17 @@ func TestFormat(t *testing.T) {
 				Window: time.Hour, Base: 10}}}}
 	golden.Value(t, "flag", f)
 	f.Actor.Scope, f.Case, f.Operators = misuse.CaseScope, "ZJ-1", []exchange.Operator{"op-2"}
-	f.Batches = []batch{{"chief", []uint64{6}, 10,
-		&signing.Signed{Statement: []byte{1}, Signer: "chief", Role: "clerk", Key: "04", Signature: []byte{2}}, true}}
-	golden.Whole(t, "group-flag", f)
+	f.Batches = []batch{{Supervisor: "chief", Rows: []uint64{6}, Confirmed: 10, Delivered: true,
+		Signed: &signing.Signed{Statement: []byte{1}, Signer: "chief", Role: "clerk", Key: "04", Signature: []byte{2}}}}
+	golden.Value(t, "group-flag", f)
+	ticket := &authority.Ticket{Operator: "chief", Role: "supervisor", Salt: [32]byte{1},
+		Key: authority.Key{4}, Unit: "a"}
+	f.Batches[0].Ticket = ticket
+	f.Batches[0].Unverified = 11
+	golden.Whole(t, "verified-flag", f)
+	golden.Whole(t, "notice", notice{Supervisor: "chief", Rows: []uint64{6}, Confirmed: 10, Ticket: ticket,
+		Proof: &signing.Proof{Salt: gm.Digest{1}, Leaves: []gm.Digest{{2}},
+			Signatures: []signing.KeySignature{{Key: "04", Signature: []byte{3}}}}})
 	golden.Whole(t, "watch", watch{ID: ledger.ID{1}, Mask: "1101**002X", Note: "note", By: "security",
 		Added: 2, From: 3})
 }

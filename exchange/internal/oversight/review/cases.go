@@ -60,7 +60,7 @@ type Cases struct {
 	cfg   Config
 	party *party.Party
 	table records.Table[record]
-	// received has the notices of requesters, by "department/review". They are erased and expire like cases.
+	// received has the decisions of requesters, by receivedID. They are erased and expire like cases.
 	received *Cases
 
 	mu   sync.Mutex         // protects byID and orders the writes; never held while the ledger is written

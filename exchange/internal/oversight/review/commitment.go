@@ -28,16 +28,12 @@ func (o Opening) Commitment(e gm.Engine) gm.Digest {
 // Proves reports whether the opening matches a commitment and has only valid signatures of the statement, made with
 // the keys that the ledger lists for this department's administrators.
 func (o Opening) Proves(ctx context.Context, p *party.Party, commitment gm.Digest, s signing.Statement) (bool, error) {
-	fact, err := p.Fact(ctx, ledger.FactMember, string(p.Self))
-	if err != nil || fact == nil {
-		return false, err
-	}
-	member, err := ledger.DecodeMember(fact.Content)
+	known, err := administrators(ctx, p, p.Self)
 	if err != nil {
 		return false, err
 	}
 	for _, signed := range o.Signed {
-		listed := slices.ContainsFunc(member.Administrators, func(a exchange.Administrator) bool {
+		listed := slices.ContainsFunc(known, func(a exchange.Administrator) bool {
 			return a.ID == signed.Signer && a.Key == signed.Key
 		})
 		if !listed || !bytes.Equal(signed.Statement, s.Encode()) || signed.Verify(p.Engine) != nil {
@@ -45,6 +41,16 @@ func (o Opening) Proves(ctx context.Context, p *party.Party, commitment gm.Diges
 		}
 	}
 	return len(o.Signed) > 0 && o.Commitment(p.Engine) == commitment, nil
+}
+
+// administrators returns those whom the ledger lists for a department, former ones included.
+func administrators(ctx context.Context, p *party.Party, dept exchange.Dept) ([]exchange.Administrator, error) {
+	fact, err := p.Fact(ctx, ledger.FactMember, string(dept))
+	if err != nil || fact == nil {
+		return nil, err
+	}
+	member, err := ledger.DecodeMember(fact.Content)
+	return member.Administrators, err
 }
 
 // checked returns a case with the opening of its commitment, compared with the ledger entry if that is possible.

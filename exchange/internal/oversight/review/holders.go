@@ -10,14 +10,13 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/oversight/signing"
 )
 
 const (
 	retryNotice = time.Minute
 	// repeatNotice lets a holder that was restored from a backup get its notices back.
 	repeatNotice = 24 * time.Hour
-	// maxNotices limits the notices about one entry, and so what another department can store here.
-	maxNotices = 32
 )
 
 // A notice tells a holder what the requester has decided about the holder's entries. Its steps have neither texts nor
@@ -26,6 +25,8 @@ type notice struct {
 	Review  string   `cbor:"1,keyasint"`
 	Entries []uint64 `cbor:"2,keyasint"`
 	Steps   []step   `cbor:"3,keyasint"`
+	// Proof has the signatures of the only step. It needs ledger.FeatureSignedReviews.
+	Proof *signing.Proof `cbor:"4,keyasint,omitempty"`
 }
 
 // accesses returns the readable entries that a department has requested, by holder.
@@ -73,14 +74,14 @@ func (c *Cases) NotifyHolders(ctx context.Context, send func(context.Context, ex
 			}
 			next[r] = now.Add(repeatNotice)
 			for holder, held := range byHolder {
-				n := notice{r.ID, held.Entries, held.decisionsIn(r.Steps, c.party.Self)}
-				if now.Before(down[holder]) {
-					next[r] = down[holder]
-				} else if holder == c.party.Self || len(n.Steps) == 0 {
-					continue
-				} else if err := send(ctx, holder, canon.MustMarshal(n)); err != nil {
-					c.party.Log.Info("a verdict or suspension awaits delivery", "holder", holder, "err", err)
-					next[r], down[holder] = now.Add(retryNotice), now.Add(retryNotice)
+				for _, n := range c.notices(r, holder, held) {
+					if now.Before(down[holder]) {
+						next[r] = down[holder]
+					} else if err := send(ctx, holder, canon.MustMarshal(n)); err != nil {
+						c.party.Log.Info("a verdict or suspension awaits delivery", "holder", holder, "err", err)
+						down[holder] = now.Add(retryNotice)
+						next[r] = down[holder]
+					}
 				}
 			}
 		}
@@ -88,32 +89,30 @@ func (c *Cases) NotifyHolders(ctx context.Context, send func(context.Context, ex
 	})
 }
 
-// Receive stores a requester's notice. It ignores entries that the sender has not requested from this department.
-func (c *Cases) Receive(_ context.Context, from exchange.Dept, message []byte) error {
-	var n notice
-	if err := canon.Unmarshal(message, &n); err != nil || !exchange.ValidID(n.Review) ||
-		max(len(n.Entries), len(n.Steps)) > MaxEntries {
-		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "receive a verdict",
-			Msg: "the notice is malformed", Err: err}
+// notices returns a notice for each decision that a holder can verify, and one for all others: an earlier release
+// keeps only a review's last notice. held is the holder's part of the case.
+func (c *Cases) notices(r *record, holder exchange.Dept, held *record) (list []notice) {
+	if holder == c.party.Self {
+		return nil
 	}
-	return c.received.locked(func() error {
-		slices.Sort(n.Entries)
-		byHolder, err := c.accesses(from, slices.Compact(n.Entries))
-		r, others := byHolder[c.party.Self], 0
-		if r == nil {
-			return err
+	unsigned := notice{Review: r.ID, Entries: held.Entries}
+	for _, s := range r.Steps {
+		decision := held.decisionsIn([]step{s}, c.party.Self)
+		if len(decision) == 0 {
+			continue
 		}
-		r.ID, r.Steps = string(from)+"/"+n.Review, r.decisionsIn(n.Steps, from)
-		for _, old := range c.received.byID {
-			if old.ID == r.ID && slices.Equal(old.Steps, r.Steps) && slices.Equal(old.Entries, r.Entries) {
-				return nil
-			} else if old.ID != r.ID && old.has(r.Entries[0]) {
-				others++
-			}
+		signed := []*signing.Signed{s.Signed}
+		if s.Action == exchange.StepConfirmed {
+			signed = []*signing.Signed{r.proposal().Signed, s.Signed}
 		}
-		if len(r.Steps) == 0 || others >= maxNotices {
-			return nil
+		if entries, proof := signing.Prove(c.party.Engine, holder, signed...); proof != nil {
+			list = append(list, notice{Review: r.ID, Entries: entries, Steps: decision, Proof: proof})
+		} else {
+			unsigned.Steps = append(unsigned.Steps, decision...)
 		}
-		return c.received.save(r)
-	})
+	}
+	if len(unsigned.Steps) > 0 {
+		list = append(list, unsigned)
+	}
+	return list
 }

@@ -14,17 +14,26 @@ import (
 type Outcome struct {
 	Verdict   exchange.Verdict // empty until two people have signed one
 	Suspended bool             // a review of the entry suspended its operator
+
+	// What the requester has reported without signatures that this node could verify:
+	UnverifiedVerdict    exchange.Verdict
+	UnverifiedSuspension bool
 }
 
 // merge combines the outcomes of two reviews. The graver verdict stands, so a later review cannot hide an earlier one.
 func (o Outcome) merge(other Outcome) Outcome {
+	return Outcome{Verdict: graver(o.Verdict, other.Verdict), Suspended: o.Suspended || other.Suspended,
+		UnverifiedVerdict:    graver(o.UnverifiedVerdict, other.UnverifiedVerdict),
+		UnverifiedSuspension: o.UnverifiedSuspension || other.UnverifiedSuspension}
+}
+
+func graver(a, b exchange.Verdict) exchange.Verdict {
 	gravity := []exchange.Verdict{exchange.VerdictFalseAlarm, exchange.VerdictJustified,
 		exchange.VerdictProceduralLapse, exchange.VerdictMisuse}
-	if slices.Index(gravity, other.Verdict) > slices.Index(gravity, o.Verdict) {
-		o.Verdict = other.Verdict
+	if slices.Index(gravity, b) > slices.Index(gravity, a) {
+		return b
 	}
-	o.Suspended = o.Suspended || other.Suspended
-	return o
+	return a
 }
 
 // Outcomes returns what this department, or the requester of an entry that it holds, has decided about ledger entries.
@@ -73,14 +82,20 @@ func (c *Cases) Decisions(in Scope) (list []Decision, err error) {
 		}
 		for _, s := range r.decisionsIn(r.Steps, base.By) {
 			d := base
-			if d.Outcome, d.At = (Outcome{s.Verdict, s.Operator != ""}), party.FromMillis(s.At); d.Suspended {
+			d.At = party.FromMillis(s.At)
+			suspended := s.Operator != ""
+			d.Outcome = Outcome{UnverifiedVerdict: s.Verdict, UnverifiedSuspension: suspended}
+			if d.Review != "" || r.Verified {
+				d.Outcome = Outcome{Verdict: s.Verdict, Suspended: suspended}
+			}
+			if suspended {
 				d.Operators, d.Viewers = []exchange.ReviewedOperator{{Department: d.By, Operator: s.Operator}}, nil
 			}
 			if d.At.Before(in.From) || !in.To.IsZero() && !d.At.Before(in.To) ||
 				in.Operator.Operator != "" && !slices.Contains(d.Operators, in.Operator) {
 				continue
 			}
-			if d.Suspended && len(r.Operators)+len(r.Viewers) > 1 {
+			if suspended && len(r.Operators)+len(r.Viewers) > 1 {
 				d.Entries = slices.DeleteFunc(slices.Clone(d.Entries), func(index uint64) bool {
 					row, err := c.cfg.Row(index)
 					if !exchange.Is(err, exchange.NotFound) { // archived

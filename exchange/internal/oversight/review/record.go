@@ -30,6 +30,8 @@ type record struct {
 	Version    uint64    `cbor:"13,keyasint,omitempty"` // of the fact that has the commitment
 	// FlagState is the state that the flag was last given.
 	FlagState exchange.FlagState `cbor:"14,keyasint,omitempty"`
+	// Verified marks a requester's decision whose signatures this node has verified.
+	Verified bool `cbor:"15,keyasint,omitempty"`
 }
 
 type step struct {

@@ -57,7 +57,9 @@ func proposed() *record {
 func TestFormat(t *testing.T) {
 	r := proposed()
 	r.Salt, r.Commitment, r.Version, r.FlagState = gm.Digest{1}, gm.Digest{2}, 40, exchange.FlagClosed
-	golden.Whole(t, "case", *r)
+	golden.Value(t, "case", *r)
+	r.Verified = true
+	golden.Whole(t, "verified-case", *r)
 	opening := Opening{Salt: r.Salt, Signed: []signing.Signed{*r.Steps[0].Signed}}
 	golden.Whole(t, "opening", opening)
 	golden.Value(t, "commitment", opening.Commitment(gm.Emmansun()))
@@ -135,7 +137,7 @@ func TestErase(t *testing.T) {
 }
 
 func TestRanges(t *testing.T) {
-	if got, want := ranges([]uint64{0, 1, 2, 5, 7, 8}), "0-2, 5, 7-8"; got != want {
+	if got, want := signing.Ranges([]uint64{0, 1, 2, 5, 7, 8}), "0-2, 5, 7-8"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/ledger"
 )
 
 // NewStatement returns a department's statement, without the fields that are empty.
@@ -20,7 +21,7 @@ func NewStatement(p *party.Party, kind string, fields ...signing.Field) signing.
 func (c *Cases) statement(r *record, next step) signing.Statement {
 	switch next.Action {
 	case exchange.StepSuspended:
-		return NewStatement(c.party, "suspension",
+		return NewStatement(c.party, signing.KindSuspension,
 			signing.Field{Name: "review", Value: r.ID},
 			signing.Field{Name: "operator", Value: string(next.Operator)},
 			signing.Field{Name: "reason", Value: next.Text})
@@ -38,29 +39,31 @@ func (c *Cases) verdictStatement(r *record) signing.Statement {
 	}
 	justification, _ := r.last(exchange.StepJustified)
 	proposal, number := r.last(exchange.StepProposed)
-	return NewStatement(c.party, "verdict",
+	statement := NewStatement(c.party, signing.KindVerdict,
 		signing.Field{Name: "review", Value: r.ID},
 		signing.Field{Name: "operator", Value: strings.Join(append(people, r.Viewers...), ", ")},
-		signing.Field{Name: "entries", Value: ranges(r.Entries)},
+		signing.Field{Name: "entries", Value: signing.Ranges(r.Entries)},
 		signing.Field{Name: "justification", Value: justification.Text},
 		signing.Field{Name: "verdict", Value: string(proposal.Verdict)},
 		signing.Field{Name: "reason", Value: proposal.Text},
 		signing.Field{Name: "proposer", Value: proposal.By},
 		signing.Field{Name: "step", Value: strconv.Itoa(number)})
+	statement.Split = proposal.Signed.Decoded().Split
+	return statement
 }
 
-// ranges writes ascending numbers as "40-45, 51".
-func ranges(numbers []uint64) string {
-	var parts []string
-	for i := 0; i < len(numbers); i++ {
-		part, first := strconv.FormatUint(numbers[i], 10), i
-		for i+1 < len(numbers) && numbers[i+1] == numbers[i]+1 {
-			i++
-		}
-		if i > first {
-			part += "-" + strconv.FormatUint(numbers[i], 10)
-		}
-		parts = append(parts, part)
+// split divides a case's entries among the other departments that will be notified of a proposal or a suspension.
+func (c *Cases) split(r *record, next step) (*signing.Split, error) {
+	if !c.party.Ledger.Enabled(ledger.FeatureSignedReviews) {
+		return nil, nil
 	}
-	return strings.Join(parts, ", ")
+	byHolder, err := c.accesses(c.party.Self, r.Entries)
+	entries := map[exchange.Dept][]uint64{}
+	for holder, held := range byHolder {
+		concerned := next.Action == exchange.StepProposed || len(held.decisionsIn([]step{next}, c.party.Self)) > 0
+		if concerned && holder != c.party.Self {
+			entries[holder] = held.Entries
+		}
+	}
+	return signing.NewSplit(entries), err
 }

@@ -163,9 +163,12 @@ func (c *Cases) Statement(ctx context.Context, o Officer, a Act) (statement sign
 	if !a.NeedsSignature() {
 		return statement, ErrState
 	}
-	err = c.withStep(o, a, func(r *record, s step) error {
+	err = c.withStep(o, a, func(r *record, s step) (err error) {
 		statement = c.statement(r, s)
-		return nil
+		if a.Action != exchange.StepConfirmed { // the second signer signs the proposer's split
+			statement.Split, err = c.split(r, s)
+		}
+		return err
 	})
 	if err != nil || a.Action != exchange.StepSuspended {
 		return statement, err
@@ -184,7 +187,11 @@ func (c *Cases) Sign(ctx context.Context, a Act, signed signing.Signed) error {
 	}
 	var taken step
 	err := c.withStep(Officer{signed.Signer, signed.Role}, a, func(r *record, s step) error {
-		if !bytes.Equal(signed.Statement, c.statement(r, s).Encode()) {
+		want := c.statement(r, s)
+		if a.Action != exchange.StepConfirmed {
+			want.Split = signed.Decoded().Split // its seed is random
+		}
+		if !bytes.Equal(signed.Statement, want.Encode()) {
 			return ErrStale
 		}
 		taken, taken.Signed = s, &signed

@@ -40,7 +40,7 @@ type Request struct {
 // NewStatementRequest returns the request to sign s and then run an action.
 func NewStatementRequest(s Statement, back string, run Action) Request {
 	body := s.Encode()
-	return Request{Payload: Payload{Domain: Domain, Body: body}, Back: back,
+	return Request{Payload: s.Payload(gm.Emmansun()), Back: back,
 		Run: func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (string, error) {
 			return run(ctx, Signed{Statement: body, Signer: by.ID, Role: by.Role, Key: by.Key, Signature: sig[:]})
 		}}

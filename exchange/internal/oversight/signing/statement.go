@@ -4,6 +4,8 @@ package signing
 import (
 	"context"
 	"errors"
+	"strconv"
+	"strings"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
@@ -26,9 +28,11 @@ type Statement struct {
 	Origin     string        `cbor:"2,keyasint"` // of the ledger
 	Department exchange.Dept `cbor:"3,keyasint"`
 	Fields     []Field       `cbor:"4,keyasint"`
+	// Split, if set, lets holders verify the decision. It needs ledger.FeatureSignedReviews.
+	Split *Split `cbor:"5,keyasint,omitempty"`
 }
 
-// Encode returns the bytes that are signed.
+// Encode returns the statement's canonical bytes.
 func (s Statement) Encode() []byte { return canon.MustMarshal(s) }
 
 // Signed is a statement with one administrator's signature.
@@ -42,12 +46,27 @@ type Signed struct {
 
 // Verify checks the signature against Key. The caller checks whose key that is.
 func (s Signed) Verify(e gm.Engine) error {
-	key, err := rule.ReadAdminKey(s.Key)
+	p := Payload{Domain: Domain, Body: s.Statement}
+	if statement := s.Decoded(); statement.Split != nil {
+		p = statement.Payload(e)
+	}
+	return p.verify(e, s.Key, s.Signature)
+}
+
+// Decoded returns the statement, which is zero if it was erased or cannot be read.
+func (s *Signed) Decoded() (statement Statement) {
+	if s == nil || canon.Unmarshal(s.Statement, &statement) != nil {
+		return Statement{}
+	}
+	return statement
+}
+
+func (p Payload) verify(e gm.Engine, hexKey string, signature []byte) error {
+	key, err := rule.ReadAdminKey(hexKey)
 	if err != nil {
 		return err
 	}
-	if len(s.Signature) != gm.SignatureSize ||
-		!e.Verify(key, gm.Preimage(Domain, s.Statement), gm.Signature(s.Signature)) {
+	if len(signature) != gm.SignatureSize || !e.Verify(key, gm.Preimage(p.Domain, p.Body), gm.Signature(signature)) {
 		return errors.New("the signature does not match the statement")
 	}
 	return nil
@@ -55,3 +74,19 @@ func (s Signed) Verify(e gm.Engine) error {
 
 // An Action carries out a statement once its signature is verified. It returns the console address of the result.
 type Action func(ctx context.Context, s Signed) (next string, err error)
+
+// Ranges writes ascending numbers as "40-45, 51".
+func Ranges(numbers []uint64) string {
+	var parts []string
+	for i := 0; i < len(numbers); i++ {
+		part, first := strconv.FormatUint(numbers[i], 10), i
+		for i+1 < len(numbers) && numbers[i+1] == numbers[i]+1 {
+			i++
+		}
+		if i > first {
+			part += "-" + strconv.FormatUint(numbers[i], 10)
+		}
+		parts = append(parts, part)
+	}
+	return strings.Join(parts, ", ")
+}

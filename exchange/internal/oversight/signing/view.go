@@ -1,6 +1,7 @@
 package signing
 
 import (
+	"bytes"
 	"embed"
 	"errors"
 	"fmt"
@@ -59,7 +60,9 @@ func NewViewer(e gm.Engine) (*Viewer, error) {
 func (v *Viewer) View(p Payload, key string) (View, error) {
 	switch p.Domain {
 	case Domain:
-		return v.statement(p.Body)
+		return v.statement(p, p.Body)
+	case RootDomain:
+		return v.statement(p, p.Attachment)
 	case rule.DomainBundle:
 		return v.bundle(p, key)
 	case exchange.DomainBatch:
@@ -70,10 +73,13 @@ func (v *Viewer) View(p Payload, key string) (View, error) {
 	return View{}, ErrDomain
 }
 
-func (v *Viewer) statement(body []byte) (View, error) {
+func (v *Viewer) statement(p Payload, body []byte) (View, error) {
 	var s Statement
 	if err := canon.Unmarshal(body, &s); err != nil {
 		return View{}, fmt.Errorf("%w: %w", ErrMalformed, err)
+	}
+	if want := s.Payload(v.engine); want.Domain != p.Domain || !bytes.Equal(want.Body, p.Body) {
+		return View{}, ErrMismatch
 	}
 	view := View{Title: v.label("kind.", s.Kind)}
 	if _, known := v.labels["kind."+s.Kind]; !known {
@@ -88,6 +94,11 @@ func (v *Viewer) statement(body []byte) (View, error) {
 			row.Department = dept
 		}
 		view.Rows = append(view.Rows, row)
+	}
+	for _, x := range s.Excerpts() {
+		view.Rows = append(view.Rows,
+			Row{Label: v.labels["field.holder"], Value: literal(string(x.Holder)), Department: x.Holder},
+			Row{Label: v.labels["field.entries"], Value: literal(Ranges(x.Entries))})
 	}
 	view.Rows = append(view.Rows, v.department(s.Department), v.row("origin", s.Origin))
 	return view, nil

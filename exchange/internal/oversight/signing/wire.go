@@ -78,6 +78,6 @@ type Receipt struct {
 type Payload struct {
 	Domain string `json:"domain"` // one that Viewer.View knows
 	Body   []byte `json:"body"`   // the signed bytes, such as a Statement or a rule.Manifest
-	// Attachment is the Change that a manifest describes, or the Batch under a root.
+	// Attachment is the Change that a manifest describes, or the Batch or Statement under a root.
 	Attachment []byte `json:"attachment,omitempty"`
 }

@@ -144,6 +144,15 @@ func (d *Directory) Relation(o exchange.Operator, subject exchange.Subject) misu
 	return misuse.Colleague
 }
 
+// Family returns a test of whether a subject's key is that of an operator or of their declared relative.
+func (d *Directory) Family(o exchange.Operator) func(key string) bool {
+	var tags []string
+	if d != nil {
+		tags = d.declared().Of[o].tags()
+	}
+	return func(key string) bool { return len(tags) > 0 && slices.Contains(tags, d.tag(key)) }
+}
+
 // Is reports whether an administrator is one of the people with the given IDs.
 func (d *Directory) Is(administrator string, ids ...string) bool {
 	named := slices.ContainsFunc(ids, func(id string) bool { return strings.EqualFold(id, administrator) })

@@ -1,7 +1,7 @@
 // Package delivery checks delivered tables, and remembers whose rows each contained.
 //
 // A delivery is one access about an area, so no person's tag leads to its entry. Both parties therefore keep an
-// encrypted index of the people in it, from which they answer for a person's access list.
+// encrypted index of the people in it, from which they answer for a person's access list and officers' searches.
 package delivery
 
 import (
@@ -9,13 +9,14 @@ import (
 	"context"
 	"errors"
 	"io"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/tablefile"
 	"xinqiao/ledger"
+	search "xinqiao/ledger/index"
+	"xinqiao/policy/misuse"
 )
 
 // A Table is a file with its description.
@@ -25,6 +26,8 @@ type Table struct {
 	File     exchange.Part
 	// Piece returns a verified piece of File.
 	Piece func(n int) ([]byte, error)
+	// Operator has requested the table. Accept sets it.
+	Operator exchange.Operator
 }
 
 // A Log keeps a department's records of the tables that it has delivered and received. It is safe for concurrent use.
@@ -32,6 +35,9 @@ type Log struct {
 	party *party.Party
 	index *index
 	last  records.Table[lastDeliveries] // by a keyed tag of recipient and item
+
+	screen     func(exchange.Operator) func(*misuse.Table, string) // optional; see ScreenWith
+	unreported *records.Timers                                     // see Report
 }
 
 // lastDeliveries names two entries, because the newer one is stored before it is committed and may never be.
@@ -42,7 +48,8 @@ type lastDeliveries struct {
 
 // New returns a Log and declares its tables.
 func New(p *party.Party) *Log {
-	return &Log{party: p, index: newIndex(p.DB, p.Engine),
+	x := newIndex(p.DB, p.Engine)
+	return &Log{party: p, index: x, unreported: records.NewTimers("deliveryflag", x.headers, nil),
 		last: records.NewTable[lastDeliveries](p.DB, "deliverylast", records.Indefinite, records.Kept)}
 }
 
@@ -69,7 +76,7 @@ func (l *Log) Prepare(t *Table, to exchange.Dept, item exchange.Item, entry ledg
 	if err != nil {
 		return nil, err
 	}
-	changes, err := l.check(*t, party.BodyKey(l.party.Self, entry))
+	changes, err := l.check(*t, to, party.BodyKey(l.party.Self, entry))
 	return append(changes, chained), err
 }
 
@@ -81,7 +88,12 @@ func (l *Log) Accept(t Table, holder exchange.Dept, entry ledger.ID) error {
 	if known, err := l.index.has(key); known || err != nil {
 		return err
 	}
-	changes, err := l.check(t, key)
+	operator, err := l.operatorOf(holder, entry)
+	if err != nil {
+		return err
+	}
+	t.Operator = operator
+	changes, err := l.check(t, l.party.Self, key)
 	if errors.Is(err, tablefile.ErrMismatch) {
 		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeMaterial, Op: op, Msg: err.Error(),
 			Hint: "the table was discarded; notify the operators of this node and the holder's"}
@@ -97,34 +109,51 @@ func (l *Log) Accept(t Table, holder exchange.Dept, entry ledger.ID) error {
 func lockName(key []byte) string { return "delivery\x00" + string(key) }
 
 // check reads the whole table, and returns the changes that store its index.
-func (l *Log) check(t Table, key []byte) ([]records.Change, error) {
+func (l *Log) check(t Table, requester exchange.Dept, key []byte) ([]records.Change, error) {
+	if requester != l.party.Self {
+		t.Operator = "" // the ID may also be that of one of this department's operators
+	}
 	people := l.index.newSet()
-	if err := tablefile.Check(&pieceReader{table: t}, t.Spec, t.Manifest, people.add); err != nil {
+	addRow, err := l.collector(people, t.Operator)
+	if err != nil {
 		return nil, err
 	}
-	expires := l.party.Clock().Add(24 * time.Hour) // without people, it only marks the table as checked
-	if t.Spec.Person != "" {
-		expires = l.party.Clock().AddDate(3, 2, 0) // an access list covers the current month and the 36 before it
+	if err := tablefile.Check(&pieceReader{table: t}, t.Spec, t.Manifest, l.party.Population, addRow); err != nil {
+		return nil, err
 	}
-	return l.index.store(key, people, expires)
+	// An index of the person column alone has no more buckets than this one, which therefore overwrites it.
+	now := l.party.Clock()
+	changes, err := l.index.store(key, people, now)
+	return append(changes, l.unreported.Set(records.Timer{At: now, Key: key})), err
 }
 
-// About returns the ledger indices of the deliveries that had a row under one of a person's identifiers.
+// About returns the ledger indices of the deliveries that have one of a subject's normalize.MentionKeys.
 func (l *Log) About(ctx context.Context, identifiers []string) (indices []uint64, err error) {
 	keys, err := l.index.find(ctx, identifiers)
 	if err != nil {
 		return nil, err
 	}
 	for _, key := range keys {
-		var id ledger.ID
-		holder := exchange.Dept(key[copy(id[:], key):])
-		if at, ok, err := l.committed(holder, id); err != nil {
+		if at, ok, err := l.committed(splitKey(key)); err != nil {
 			return nil, err
 		} else if ok {
 			indices = append(indices, at)
 		}
 	}
 	return indices, nil
+}
+
+// splitKey is the inverse of party.BodyKey.
+func splitKey(key []byte) (holder exchange.Dept, entry ledger.ID) {
+	n := copy(entry[:], key)
+	return exchange.Dept(key[n:]), entry
+}
+
+// Disclose returns the index of an access for the sharing authority, or nothing if it has none.
+func (l *Log) Disclose(holder exchange.Dept, entry ledger.ID) ([]search.TablePart, error) {
+	key := party.BodyKey(holder, entry)
+	defer l.party.DB.Lock(lockName(key))()
+	return l.index.parts(key)
 }
 
 // committed returns the ledger index of an entry, and whether it was committed.
@@ -150,6 +179,10 @@ func (l *Log) Erase(holder exchange.Dept, entry ledger.ID) error {
 // Expire deletes the indexes that no access list needs any more.
 func (l *Log) Expire(ctx context.Context) error {
 	return l.index.timers.Fire(ctx, l.party.Clock(), lockName, func(t records.Timer) ([]records.Change, error) {
+		h, _, err := l.index.headers.Get(t.Key)
+		if err != nil || l.party.Clock().Before(h.expires()) { // the timer of an index that Accept has replaced
+			return nil, err
+		}
 		return l.index.remove(t.Key)
 	})
 }

@@ -10,16 +10,19 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/internal/core/records"
+	search "xinqiao/ledger/index"
+	"xinqiao/policy/misuse"
 )
 
 const (
-	// hashSize makes it about one in 10^13 that a person is wrongly found in a delivery of a million others.
-	hashSize = 8
+	// partBuckets is the number of buckets in one part of a disclosure, about 1 MiB.
+	partBuckets = 128
 	// bucketSize is the average number of hashes in a bucket. A lookup decrypts one bucket per delivery.
 	bucketSize = 1024
 )
 
-// index stores, for each delivery, salted hashes of the identifiers in it.
+// index stores, for each delivery, salted hashes of the identifiers in it. With 8 bytes, about one in 10^13 people
+// is wrongly found in a delivery of a million others.
 type index struct {
 	engine  gm.Engine
 	headers records.Table[header] // by party.BodyKey
@@ -30,7 +33,13 @@ type index struct {
 type header struct {
 	Salt    [16]byte `cbor:"1,keyasint"`
 	Buckets uint32   `cbor:"2,keyasint"` // zero if nobody is in the delivery
+	// Indexed is when all columns were indexed, in Unix ms. It is zero if release 0.3.0 has indexed the person column.
+	Indexed int64        `cbor:"3,keyasint,omitempty"`
+	Summary misuse.Table `cbor:"4,keyasint,omitzero"`
 }
+
+// expires returns when no access list needs the index any more. A list covers the current month and the 36 before it.
+func (h header) expires() time.Time { return time.UnixMilli(h.Indexed).UTC().AddDate(3, 2, 0) }
 
 func newIndex(db *records.DB, e gm.Engine) *index {
 	x := &index{engine: e,
@@ -44,16 +53,12 @@ func bucketKey(key []byte, n uint32) []byte {
 	return binary.BigEndian.AppendUint32(slices.Clone(key), n)
 }
 
-func hash(e gm.Engine, salt [16]byte, id string) uint64 {
-	sum := e.Sum(salt[:], []byte(id))
-	return binary.BigEndian.Uint64(sum[:hashSize])
-}
-
 // set collects the people of one delivery.
 type set struct {
-	engine gm.Engine
-	salt   [16]byte
-	hashes []uint64
+	engine  gm.Engine
+	salt    [16]byte
+	hashes  []uint64
+	summary misuse.Table
 }
 
 func (x *index) newSet() *set {
@@ -62,12 +67,13 @@ func (x *index) newSet() *set {
 	return s
 }
 
-func (s *set) add(id string) { s.hashes = append(s.hashes, hash(s.engine, s.salt, id)) }
+func (s *set) add(id string) { s.hashes = append(s.hashes, search.TableHash(s.engine, s.salt, id)) }
 
-func (x *index) store(key []byte, s *set, expires time.Time) ([]records.Change, error) {
+func (x *index) store(key []byte, s *set, now time.Time) ([]records.Change, error) {
 	slices.Sort(s.hashes)
 	hashes := slices.Compact(s.hashes)
-	h := header{Salt: s.salt, Buckets: uint32((len(hashes) + bucketSize - 1) / bucketSize)}
+	h := header{Salt: s.salt, Buckets: uint32((len(hashes) + bucketSize - 1) / bucketSize),
+		Indexed: now.UnixMilli(), Summary: s.summary}
 	buckets := make([][]byte, h.Buckets)
 	for _, sum := range hashes {
 		n := sum % uint64(h.Buckets)
@@ -77,7 +83,7 @@ func (x *index) store(key []byte, s *set, expires time.Time) ([]records.Change, 
 	if err != nil {
 		return nil, err
 	}
-	changes := []records.Change{head, x.timers.Set(records.Timer{At: expires, Key: key})}
+	changes := []records.Change{head, x.timers.Set(records.Timer{At: h.expires(), Key: key})}
 	for n, bucket := range buckets {
 		change, err := x.buckets.Set(bucketKey(key, uint32(n)), bucket)
 		if err != nil {
@@ -88,9 +94,10 @@ func (x *index) store(key []byte, s *set, expires time.Time) ([]records.Change, 
 	return changes, nil
 }
 
+// has reports whether all columns of a delivery are indexed.
 func (x *index) has(key []byte) (bool, error) {
-	_, found, err := x.headers.Get(key)
-	return found, err
+	h, _, err := x.headers.Get(key)
+	return h.Indexed != 0, err
 }
 
 // find returns the keys of the deliveries that contain one of the identifiers.
@@ -118,15 +125,13 @@ func (x *index) contains(key []byte, identifiers []string) (bool, error) {
 		return false, err
 	}
 	for _, id := range identifiers {
-		sum := hash(x.engine, h.Salt, id)
+		sum := search.TableHash(x.engine, h.Salt, id)
 		bucket, _, err := x.buckets.Get(bucketKey(key, uint32(sum%uint64(h.Buckets))))
 		if err != nil {
 			return false, err
 		}
-		for ; len(bucket) >= hashSize; bucket = bucket[hashSize:] {
-			if binary.BigEndian.Uint64(bucket) == sum {
-				return true, nil
-			}
+		if (search.TablePart{Salt: h.Salt, Hashes: bucket}).Has(x.engine, id) {
+			return true, nil
 		}
 	}
 	return false, nil
@@ -143,4 +148,22 @@ func (x *index) remove(key []byte) ([]records.Change, error) {
 		changes = append(changes, x.buckets.Unset(bucketKey(key, n)))
 	}
 	return changes, nil
+}
+
+// parts returns a delivery's index in at least one part, or none if there is no index.
+func (x *index) parts(key []byte) ([]search.TablePart, error) {
+	h, found, err := x.headers.Get(key)
+	if err != nil || !found {
+		return nil, err
+	}
+	parts := slices.Repeat([]search.TablePart{{Salt: h.Salt, Partial: h.Indexed == 0}}, int(h.Buckets/partBuckets)+1)
+	for n := range h.Buckets {
+		bucket, _, err := x.buckets.Get(bucketKey(key, n))
+		if err != nil {
+			return nil, err
+		}
+		part := &parts[n/partBuckets]
+		part.Hashes = append(part.Hashes, bucket...)
+	}
+	return parts, nil
 }

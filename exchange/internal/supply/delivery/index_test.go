@@ -62,9 +62,11 @@ func TestIndexFindsEveryoneUntilItExpires(t *testing.T) {
 	for n := range people {
 		set.add(fmt.Sprint(n))
 	}
-	changes, err := l.index.store([]byte("entry"), set, now.Add(time.Hour))
+	changes, err := l.index.store([]byte("entry"), set, now)
 	must(err)
 	must(db.Commit(changes...))
+	// Release 0.3.0 gave a table without a person column a timer of one day, which must not delete the new index.
+	must(db.Commit(l.index.timers.Set(records.Timer{At: now, Key: []byte("entry")})))
 	must(l.Expire(t.Context()))
 	for n := range people + 100 {
 		found, err := l.index.find(t.Context(), []string{"another spelling", fmt.Sprint(n)})
@@ -72,7 +74,18 @@ func TestIndexFindsEveryoneUntilItExpires(t *testing.T) {
 			t.Fatalf("person %d: %q, %v", n, found, err)
 		}
 	}
-	now = now.Add(time.Hour)
+	must(l.index.headers.Put([]byte("old"), header{}, l.index.timers.Set(records.Timer{At: now, Key: []byte("old")})))
+	for key, whole := range map[string]bool{"entry": true, "old": false} {
+		parts, err := l.index.parts([]byte(key))
+		must(err)
+		indexed, err := l.index.has([]byte(key))
+		must(err)
+		if len(parts) != 1 || parts[0].Partial == whole || parts[0].Has(gm.Emmansun(), "7") != whole ||
+			indexed != whole {
+			t.Errorf("%s: %d parts, indexed: %t", key, len(parts), indexed)
+		}
+	}
+	now = now.UTC().AddDate(3, 2, 0)
 	must(l.Expire(t.Context()))
 	if len(store.rows) > 0 {
 		t.Errorf("%d records are left", len(store.rows))

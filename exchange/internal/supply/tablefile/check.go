@@ -8,14 +8,16 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 )
 
 // ErrMismatch reports a file that contradicts its manifest. Its errors quote no cell.
 var ErrMismatch = errors.New("the table does not match its manifest")
 
-// Check reads a whole file and compares its columns, counts and division codes with the manifest. It calls person
-// with the identifier in each personal row. Any error but ErrMismatch is r's.
-func Check(r io.Reader, spec exchange.TableSpec, m exchange.Manifest, person func(id string)) error {
+// Check reads a whole file and compares its columns, counts and division codes with the manifest. For each row it calls
+// found with the identifiers in all its cells, in a slice that it reuses. Any error but ErrMismatch is r's.
+func Check(r io.Reader, spec exchange.TableSpec, m exchange.Manifest, p exchange.Population,
+	found func(identifiers []string)) error {
 	areaAt, personAt := slices.Index(m.Columns, spec.Area), slices.Index(m.Columns, spec.Person)
 	if spec.Area != "" && areaAt < 0 || spec.Person != "" && personAt < 0 {
 		return fmt.Errorf("%w: the column with the area or the person is missing", ErrMismatch)
@@ -31,6 +33,7 @@ func Check(r io.Reader, spec exchange.TableSpec, m exchange.Manifest, person fun
 		return fmt.Errorf("%w: it has other columns", ErrMismatch)
 	}
 	rows, invalid := 0, 0
+	var identifiers []string
 	for {
 		cells, err := file.Read()
 		if err == io.EOF {
@@ -44,13 +47,20 @@ func Check(r io.Reader, spec exchange.TableSpec, m exchange.Manifest, person fun
 		if spec.Area != "" && !exchange.InArea(cells[areaAt], m.Area) {
 			return fmt.Errorf("%w: row %d belongs to another area", ErrMismatch, rows)
 		}
+		identifiers = identifiers[:0]
 		switch {
 		case spec.Person == "":
 		case cells[personAt] != "":
-			person(cells[personAt])
+			identifiers = append(identifiers, cells[personAt])
 		case hasValues(cells[:len(m.Columns)], areaAt):
 			return fmt.Errorf("%w: row %d has personal data but identifies nobody", ErrMismatch, rows)
 		}
+		for i, cell := range cells {
+			if i != areaAt {
+				identifiers = normalize.AppendMentions(identifiers, cell, p)
+			}
+		}
+		found(slices.Compact(identifiers))
 	}
 	if rows != m.Rows || invalid != m.InvalidRows {
 		return fmt.Errorf("%w: it has %d rows, %d of them invalid, but %d and %d are signed",

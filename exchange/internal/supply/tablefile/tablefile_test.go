@@ -18,8 +18,8 @@ const sample = "area,id,note,_invalid\n990102,P1,a,\n990105001,,,id note\n"
 
 func check(r io.Reader) (people []string, err error) {
 	m := exchange.Manifest{Area: "990100", Columns: []exchange.Field{"area", "id", "note"}, Rows: 2, InvalidRows: 1}
-	err = tablefile.Check(r, exchange.TableSpec{Area: "area", Person: "id"}, m,
-		func(id string) { people = append(people, id) })
+	err = tablefile.Check(r, exchange.TableSpec{Area: "area", Person: "id"}, m, exchange.Real,
+		func(ids []string) { people = append(people, ids...) })
 	return people, err
 }
 
@@ -45,6 +45,16 @@ func TestCheck(t *testing.T) {
 	broken := errors.New("the connection broke")
 	if _, err := check(io.MultiReader(strings.NewReader(sample[:30]), iotest.ErrReader(broken))); err != broken {
 		t.Errorf("a failed read: %v", err)
+	}
+}
+
+func TestCheckWithoutPersonColumn(t *testing.T) {
+	m := exchange.Manifest{Columns: []exchange.Field{"note"}, Rows: 1}
+	var people []string
+	err := tablefile.Check(strings.NewReader("note,_invalid\n户主110105491231002,\n"), exchange.TableSpec{}, m,
+		exchange.Real, func(ids []string) { people = append(people, ids...) })
+	if err != nil || !slices.Equal(people, []string{"11010519491231002X"}) {
+		t.Error(people, err)
 	}
 }
 

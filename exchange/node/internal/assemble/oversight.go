@@ -27,7 +27,7 @@ import (
 	"xinqiao/exchange/node/internal/policydraft"
 	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/ledger"
-	"xinqiao/policy"
+	"xinqiao/policy/authority"
 	"xinqiao/policy/calendar"
 	"xinqiao/policy/misuse"
 )
@@ -58,6 +58,12 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	if err != nil {
 		return Oversight{}, err
 	}
+	b.Broker.Deliveries().ScreenWith(flags.Screen)
+	flagTables := b.whenCurrent(func(ctx context.Context) {
+		jobs.Every(ctx, h.Log, time.Second, "failed to flag delivered tables", func(ctx context.Context) error {
+			return b.Broker.Deliveries().Report(ctx, flags.FlagTable)
+		})
+	})
 	reviews, emergencies := review.New(ReviewConfig(b, db, flags, people)), emergency.New(EmergencyConfig(b, db))
 	audited := b.Service.Oversight(flags, reviews)
 	signatures := signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
@@ -89,7 +95,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	return Oversight{DB: db, Flags: flags, Reviews: reviews, Staff: people, Syslog: forwarder, Part: Part{
 		Jobs: []Job{flags.Run, reviews.Run, rememberLinks, func(ctx context.Context) { <-ctx.Done(); stop() },
 			func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }, b.whenCurrent(expire),
-			forwarder.Run},
+			forwarder.Run, flagTables},
 		Subscribers: []host.Subscriber{
 			{Name: "misuse rules", Batch: flags.Entries, Save: flags.Snapshot, Restore: flags.Restore},
 			{Name: "review cases", Entry: noteErasure,
@@ -145,12 +151,16 @@ func DetectorConfig(b Base, db *records.DB, people *staff.Directory, casework Ca
 		Engine: h.ID.Engine, TagKey: key, DB: db, Index: b.Query.Index(), Ledger: h.Ledger,
 		Viewed: b.Broker.Viewed, CatchUp: b.Cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
 		Staff: people, Role: casework.Cases.Role, Send: h.Peers.Batch, Detail: b.Query.Reader(exchange.ByOfficer).Detail,
-		SupervisorKey: func(ctx context.Context, o exchange.Operator) (string, error) {
-			t, err := b.Broker.Party().ActiveTicket(ctx, "confirm a batch", "", o, true)
-			if t.Role != policy.Supervisor {
-				return "", err
-			}
-			return fmt.Sprintf("%x", t.Key), err
+		Origin: h.Ledger.Origin(), HoldersVerify: func() bool { return h.Ledger.Enabled(ledger.FeatureSignedReviews) },
+		Ticket: func(ctx context.Context, o exchange.Operator) (authority.Ticket, error) {
+			return b.Broker.Party().ActiveTicket(ctx, "confirm a batch", "", o, true)
+		},
+		Serves: func(ctx context.Context, dept exchange.Dept, t authority.Ticket) (serves bool, err error) {
+			err = h.Ledger.Read(ctx, func(v *ledger.View) error {
+				serves, _ = b.Broker.Party().Reader.Serves(v, dept, t)
+				return nil
+			})
+			return serves, err
 		},
 		Record: func(ctx context.Context, v exchange.Viewing) error { return b.Broker.View(ctx, v, "") },
 		Calendar: func(ctx context.Context) (calendar.Calendar, error) {

@@ -77,11 +77,12 @@ func (a Auditor) Rows(ctx context.Context, officer string, indices []uint64,
 func (a Auditor) Export(ctx context.Context, officer string, q exchange.LedgerQuery,
 	limit int) (rows []exchange.LedgerRow, err error) {
 	l := a.reader.query
-	if q, err = a.prepare(q, true); err != nil {
+	finder, err := a.prepare(ctx, &q, true)
+	if err != nil {
 		return nil, err
 	}
 	for q.Page = (exchange.Page{Limit: 200}); len(rows) < limit; {
-		page, next, err := l.index.Search(q)
+		page, next, err := finder.Search(q)
 		if err = cmp.Or(err, l.shown(page), ctx.Err()); err != nil {
 			return nil, err
 		}
@@ -100,25 +101,24 @@ func (a Auditor) Export(ctx context.Context, officer string, q exchange.LedgerQu
 }
 
 // prepare checks that the index can answer q in full. Details count only once erasures are known.
-func (a Auditor) prepare(q exchange.LedgerQuery, details bool) (exchange.LedgerQuery, error) {
+func (a Auditor) prepare(ctx context.Context, q *exchange.LedgerQuery, details bool) (index.Finder, error) {
 	if err := a.reader.query.whole("node.Audit"); err != nil {
-		return q, err
+		return index.Finder{}, err
 	}
 	if (details || q.ByDetail()) && !a.reader.query.cluster.Current() {
-		return q, cluster.NotCurrent("node.Audit")
+		return index.Finder{}, cluster.NotCurrent("node.Audit")
 	}
-	return a.reader.marked(q)
+	return a.reader.finder(ctx, q)
 }
 
 // scan passes the rows that match q to read. After an error, read may have got only some of them.
 func (a Auditor) scan(q exchange.LedgerQuery, details bool, read func(iter.Seq[index.Match]) error) error {
-	x := a.reader.query.index
-	check := x.Guard()
-	q, err := a.prepare(q, details)
+	check := a.reader.query.index.Guard()
+	finder, err := a.prepare(context.Background(), &q, details)
 	if err != nil {
 		return err
 	}
-	return cmp.Or(read(x.Matches(q)), check())
+	return cmp.Or(read(finder.Matches(q)), check())
 }
 
 // Span returns the times of the first and last row that match q, or zero times.

@@ -8,12 +8,14 @@ import (
 	"sort"
 	"time"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/ledger/audit"
 	"xinqiao/ledger/verify"
@@ -39,7 +41,7 @@ func (l *Ledger) Disclose(ctx context.Context, by admin.Principal, since time.Ti
 		return d, err
 	}
 	d.First -= min(d.First, 1)
-	if err := l.eachDetail(ctx, &d, nil, func(audit.Disclosed) error { return nil }); err != nil {
+	if err := l.eachDetail(ctx, &d, nil, func(ledger.Entry, audit.Disclosed) error { return nil }); err != nil {
 		return d, err
 	}
 	if err := l.RecordView(ctx, by, "export", d.Details, map[string]string{"disclosed": since.UTC().Format(time.RFC3339)}); err != nil {
@@ -68,12 +70,40 @@ func (l *Ledger) Disclose(ctx context.Context, by admin.Principal, since time.Ti
 	}
 	out, err := audit.NewWriter(l.host.ID.Engine, w, h)
 	if err == nil {
-		err = l.eachDetail(ctx, &d, sealer, out.Put)
+		err = l.eachDetail(ctx, &d, sealer, func(e ledger.Entry, x audit.Disclosed) error {
+			return l.putWithTable(out, sealer, e, x)
+		})
 	}
 	if err == nil {
 		err = out.Sign(key)
 	}
 	return d, err
+}
+
+// putWithTable writes a leaf and, if it has delivered a table, this department's index of the table. An older program
+// cannot read that, so it waits until the authority has enabled a feature of the same release.
+func (l *Ledger) putWithTable(out *audit.Writer, to *envelope.Sealer, e ledger.Entry, x audit.Disclosed) error {
+	if len(x.Detail) == 0 || !l.host.Ledger.Enabled(ledger.FeatureSignedReviews) {
+		return out.Put(x)
+	}
+	parts, err := l.broker.Deliveries().Disclose(e.Author, e.ID)
+	if err != nil {
+		return err
+	}
+	x.TableParts = uint32(len(parts))
+	if err := out.Put(x); err != nil {
+		return err
+	}
+	for _, part := range parts {
+		sealed, err := to.Seal(ledger.BodyContext(e.ID), canon.MustMarshal(part))
+		if err != nil {
+			return err
+		}
+		if err := out.PutTablePart(sealed); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // disclosureHead returns a cosigned tree head that has all that is recorded by now.
@@ -96,7 +126,8 @@ func (l *Ledger) disclosureHead(ctx context.Context, first uint64) (size uint64,
 // eachDetail goes through the entries that are disclosed, and counts the details. With a
 // sealer they are sealed by it: the authority's key may be another than when they were made,
 // and the one who made them may have sealed them to nobody.
-func (l *Ledger) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelope.Sealer, do func(audit.Disclosed) error) error {
+func (l *Ledger) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelope.Sealer,
+	do func(ledger.Entry, audit.Disclosed) error) error {
 	d.Details = 0
 	for at := d.First; at < d.Next; at++ {
 		raw, err := l.host.Ledger.Leaf(at)
@@ -123,7 +154,7 @@ func (l *Ledger) eachDetail(ctx context.Context, d *admin.Disclosed, to *envelop
 		if len(x.Detail) > 0 {
 			d.Details++
 		}
-		if err := errors.Join(ctx.Err(), do(x)); err != nil {
+		if err := errors.Join(ctx.Err(), do(e, x)); err != nil {
 			return err
 		}
 	}
@@ -154,7 +185,9 @@ func (l *Ledger) detail(e ledger.Entry, to *envelope.Sealer) ([]byte, error) {
 
 // NewAudit begins an audit of what departments disclose to the authority.
 func NewAudit(t verify.Trust, e gm.Engine, open audit.Opener) *audit.Audit {
-	return audit.New(t, e, open, func(a *ledger.Access, d ledger.Body, by audit.Signed) error {
+	started := audit.New(t, e, open, func(a *ledger.Access, d ledger.Body, by audit.Signed) error {
 		return grounds.Asked(e, t.Origin, a, d, by)
 	})
+	started.Identifiers = normalize.MentionKeys
+	return started
 }

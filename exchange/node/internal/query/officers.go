@@ -13,7 +13,9 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
+	"xinqiao/ledger/index"
 	"xinqiao/ledger/verify"
 )
 
@@ -34,11 +36,11 @@ func (a Reader) Search(ctx context.Context, who string, q exchange.LedgerQuery) 
 	if byDetail && !a.query.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.Search")
 	}
-	q, err := a.marked(q)
+	finder, err := a.finder(ctx, &q)
 	if err != nil {
 		return nil, "", err
 	}
-	rows, next, err := a.query.index.Search(q)
+	rows, next, err := finder.Search(q)
 	if err == nil {
 		err = a.query.shown(rows)
 	}
@@ -67,11 +69,23 @@ func (a Reader) marked(q exchange.LedgerQuery) (exchange.LedgerQuery, error) {
 	return q, err
 }
 
+// finder marks an officer's query, and returns the index with the delivered tables that name its subject.
+func (a Reader) finder(ctx context.Context, q *exchange.LedgerQuery) (_ index.Finder, err error) {
+	if *q, err = a.marked(*q); err != nil {
+		return index.Finder{}, err
+	}
+	var tables []uint64
+	if q.Subject != "" {
+		tables, err = a.query.broker.Deliveries().About(ctx, normalize.MentionKeys(q.Subject))
+	}
+	return a.query.index.WithTables(tables), err
+}
+
 // Unsearched says what no search finds here.
 func (a Reader) Unsearched() exchange.Unsearched { return a.query.index.Missing() }
 
 // Count says how many rows match.
-func (a Reader) Count(_ context.Context, q exchange.LedgerQuery) (exchange.LedgerCounts, error) {
+func (a Reader) Count(ctx context.Context, q exchange.LedgerQuery) (exchange.LedgerCounts, error) {
 	check, err := a.query.guard("node.Count")
 	if err != nil {
 		return exchange.LedgerCounts{}, err
@@ -79,10 +93,11 @@ func (a Reader) Count(_ context.Context, q exchange.LedgerQuery) (exchange.Ledge
 	if q.ByDetail() && !a.query.cluster.Current() {
 		return exchange.LedgerCounts{}, cluster.NotCurrent("node.Count")
 	}
-	if q, err = a.marked(q); err != nil {
+	finder, err := a.finder(ctx, &q)
+	if err != nil {
 		return exchange.LedgerCounts{}, err
 	}
-	counts := a.query.index.Count(q)
+	counts := finder.Count(q)
 	if err := check(); err != nil {
 		return exchange.LedgerCounts{}, err
 	}

@@ -110,6 +110,9 @@ func printFlag(cmd *cobra.Command, w io.Writer, f exchange.Flag) {
 	for _, b := range f.Batches {
 		cli.Printf(cmd, w, "Supervisor %s is named in %d unsigned entries; confirmed: %s\n", b.Supervisor, b.Entries,
 			cli.LocalTime(b.Confirmed))
+		if !b.Unverified.IsZero() {
+			cli.Printf(cmd, w, "Unverified: the requester reported a confirmation on %s\n", cli.LocalTime(b.Unverified))
+		}
 	}
 	for _, m := range f.Mutes {
 		cli.Printf(cmd, w, "Muted by %s until %s: %s\n", m.By, cli.LocalTime(m.Until), cli.OneCell(m.Reason))

@@ -88,6 +88,7 @@ cannot be determined.`,
 			if err != nil {
 				return err
 			}
+			a.Restrict(q.Subject)
 			for _, name := range files {
 				if err := addDisclosure(a, name); err != nil {
 					return cli.Errorf("%s: %w", name, err)
@@ -97,7 +98,7 @@ cannot be determined.`,
 			if err != nil {
 				return err
 			}
-			r := a.Report(audit.Period{From: q.From, To: q.To})
+			r := a.ReportFor(q)
 			if cli.WantsJSON(cmd) {
 				err = cli.PrintJSON(cmd.OutOrStdout(),
 					map[string]any{"entries": append([]exchange.LedgerRow{}, rows...), "report": r})
@@ -162,6 +163,9 @@ func printAudit(cmd *cobra.Command, w io.Writer, r audit.Report) {
 		cli.Printf(cmd, w,
 			"entry %d, %s at %s, has an unknown subject: %s erased its detail on %s, reason: %s (entry %d)\n",
 			x.Access, x.Requester, x.Holder, x.By, at(x.Time), x.Reason, x.Order)
+	}
+	for _, entry := range r.Unindexed {
+		cli.Printf(cmd, w, "entry %d delivered a table that may name the subject: no file has its full index\n", entry)
 	}
 	for _, x := range r.Findings {
 		fmt.Fprintln(w, findingText(cmd, x))

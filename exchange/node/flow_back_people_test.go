@@ -1,0 +1,72 @@
+package node_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/policy/misuse"
+)
+
+// mentioned delivers a table that names a spouse by her short number, and a child, both in free text.
+func (f *flowBack) mentioned(t *testing.T) {
+	n := &network{f.Cluster}
+	began := time.Now().Add(-time.Hour)
+	spouse := recipient(50_000)
+	child := exchange.PersonOf(wrongCheck(fmt.Sprintf("990102%d0101001", began.Year()-5)))
+	text := "区划,身份证号,姓名,起始日期\n"
+	notes := []string{"配偶" + spouse.ID[:6] + " " + spouse.ID[8:17] + "；子" + child.ID, child.ID, "甲", "乙", "丙"}
+	for i, note := range notes {
+		text += fmt.Sprintf("990102,%s,%s,2024/3/1\n", recipient(i).ID, note)
+	}
+	path := filepath.Join(f.exports, "recipients.csv")
+	check(t, os.WriteFile(path, []byte(text), 0o600))
+	check(t, os.WriteFile(path+".sm3", fmt.Appendf(nil, "%x\n", gm.Emmansun().Sum([]byte(text))), 0o600))
+	check(t, node.Detector(f.Nodes[demo.Minzheng]).Watch(t.Context(), "security", spouse.ID, "证人"))
+	tags := got(admin.TagSubjects().Call(t.Context(), f.Admin(t, demo.Zhujian), []string{child.ID}))(t)
+	n.editOperators(t, "\noperators:\n", "\noperators:\n- {id: op-0417, role: reviewer, relatives: ["+tags[0]+"]}\n")
+	answer := f.request(t)
+	f.file(t, answer)
+	entry := answer.Receipt.Index
+
+	n.awaitRule(t, demo.Minzheng, misuse.WatchListed, entry)
+	n.awaitRule(t, demo.Zhujian, misuse.OwnRecord, entry)
+	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+		reasons := n.awaitRule(t, dept, misuse.Children, entry).Reasons
+		if !slices.ContainsFunc(reasons, func(r exchange.FlagReason) bool { return r.Observed == 2 && r.Base == 5 }) {
+			t.Errorf("%s: %+v, want children in 2 of 5 rows", dept, reasons)
+		}
+		var disclosure bytes.Buffer
+		got(f.Nodes[dept].Disclose(soon(t), began, &disclosure))(t)
+		audit := node.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
+		check(t, audit.Add(&disclosure))
+		for subject, want := range map[string]int{spouse.ID: 1, child.ID: 1, recipient(50_001).ID: 0} {
+			q := exchange.LedgerQuery{Subject: subject}
+			rows, _, err := f.Clients[dept].Search(t.Context(), q)
+			check(t, err)
+			found := map[string][]exchange.LedgerRow{"officer": rows, "authority": got(audit.Search(q))(t)}
+			for by, rows := range found {
+				if len(rows) != want || want == 1 && rows[0].Index != entry {
+					t.Errorf("%s, %s: got %+v, want %d rows", dept, by, rows, want)
+				}
+			}
+		}
+		// The requester has not downloaded one of the earlier tables.
+		unindexed := audit.ReportFor(exchange.LedgerQuery{Subject: spouse.ID, To: time.Now()}).Unindexed
+		if len(unindexed) != map[exchange.Dept]int{demo.Zhujian: 1}[dept] {
+			t.Errorf("%s has disclosed no index of %v", dept, unindexed)
+		}
+	}
+	if have := f.deliveriesTo(t, spouse); !slices.Equal(have, []uint64{entry}) {
+		t.Errorf("the spouse's list has %v, want %d", have, entry)
+	}
+}
