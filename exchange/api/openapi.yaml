@@ -3634,6 +3634,10 @@ components:
               supervisor: {type: string}
               entries: {$ref: '#/components/schemas/Count'}
               confirmed: {type: string, format: date-time, description: 'Absent until the supervisor confirms them.'}
+              unverified:
+                type: string
+                format: date-time
+                description: When the requester reported a confirmation whose signature this node could not verify.
     ReviewPage:
       type: object
       additionalProperties: false

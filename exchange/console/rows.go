@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/lang"
 )
@@ -180,7 +181,7 @@ func (v rowView) EmergencyTone() string {
 
 // Shown returns the key of the text that says what shows that somebody asked or approved.
 func (v rowView) Shown(who exchange.Operator) string {
-	if slices.Contains(v.Signed, who) {
+	if slices.Contains(v.Signed, who) && !grounds.SignatureRejected(v.LedgerRow, who) {
 		return "entry.signed"
 	}
 	return "entry.asserted"
