@@ -43,17 +43,12 @@ func TestCaseSurvivesCrashes(t *testing.T) {
 	// it does not vote, so its death costs no election
 	c := clusterWithMatters(t, nodetest.BootstrapTLS13(t), demo.Renshe)
 	lead := c.Client(demo.Renshe)
-	people, err := demo.People()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, point := range []string{"case-after-store", "register-before-append", "requester-before-send",
+	for _, point := range []string{"case-after-store", "register-before-append", "requester-before-send",
 		"requester-after-reply", "requester-after-store", "case-after-requests", "joint-after-send"} {
 		t.Run(point, func(t *testing.T) {
-			form, _ := people.Subsidy(i)
 			number := exchange.Case("RS-" + point)
 			draft, err := lead.PlanCase(t.Context(), cases.Plan{Matter: demo.RetirementMatter, Case: number,
-				Parties:   []cases.Person{{Role: "applicant", Name: "申请人", Subject: form.Subject}},
+				Parties:   []cases.Person{{Role: "applicant", Name: demo.HusbandName, Subject: demo.Husband()}},
 				Materials: []cases.Material{{Ref: cases.Ref{Party: "applicant", Need: "contributions"}}},
 				Without:   []string{"award"}})
 			if err != nil {
@@ -168,7 +163,7 @@ func TestCaseCommands(t *testing.T) {
 	root := draft.Parties[0].Sheet.Root
 	xinqiao(root, "sheet", draft.ID, "applicant")
 	signature := write("signature.json", xinqiao("op-0417", "sign", draft.ID, "--operator", "op-0417", "--key", key))
-	xinqiao("applicant/household gongan fetched", "submit", "--plan", draft.ID, "--operator", "op-0417",
+	xinqiao("applicant differs", "submit", "--plan", draft.ID, "--operator", "op-0417",
 		"--signature", signature,
 		"--sheet", "applicant="+root+":1,2，3", "--evidence", parties, "--officer", "op-0417", "--officer", "op-0502")
 	c.Sync(t, demo.Gongan)
@@ -176,6 +171,8 @@ func TestCaseCommands(t *testing.T) {
 	if err != nil || len(rows) != 1 || !slices.Equal(rows[0].Signed, []exchange.Operator{"op-0417"}) {
 		t.Errorf("%v; the holder has not recorded the signature: %+v", err, rows)
 	}
+	xinqiao("applicant confirmed", "update", draft.ID, "--confirm-name", "applicant=changed-name:op-0417,op-0502")
+	xinqiao("applicant/household gongan fetched", "update", draft.ID, "--retry", "applicant/household")
 	xinqiao("open true", "update", draft.ID, "--material", "applicant/contributions", "--value",
 		"applicant/account=6222 0000")
 	xinqiao("applicant/account declared 6222 0000", "show", draft.ID)

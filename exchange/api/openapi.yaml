@@ -2286,6 +2286,17 @@ components:
           type: array
           items: {$ref: '#/components/schemas/NeedRef'}
           description: The materials to request again after a denial, correction or revocation.
+        names:
+          type: array
+          description: Names that a holder has not accepted, and that two officers confirm from the identity document.
+          items:
+            type: object
+            additionalProperties: false
+            required: [party, reason, officers]
+            properties:
+              party: {type: string}
+              reason: {type: string, enum: [rare-character, changed-name, quota]}
+              officers: {type: array, minItems: 2, maxItems: 2, items: {$ref: '#/components/schemas/Reference'}}
         signatures: {$ref: '#/components/schemas/BatchSignatures'}
         operator:
           allOf: [{$ref: '#/components/schemas/Reference'}]
@@ -2407,6 +2418,22 @@ components:
         subject: {$ref: '#/components/schemas/Subject'}
         sheet: {$ref: '#/components/schemas/ConsentSheet'}
         receipt: {type: string, description: 'The receipt to give to the person.'}
+        nameCheck: {$ref: '#/components/schemas/NameCheck'}
+    NameCheck:
+      type: object
+      additionalProperties: false
+      required: [state]
+      properties:
+        state:
+          type: string
+          enum: [matched, confirmed, unchecked, pending, differs, incomparable, refused]
+          description: Only in the first three states are the party's other materials requested.
+        remedy: {type: string, description: 'The suggested next step, in the language of the request.'}
+        holder: {$ref: '#/components/schemas/Dept'}
+        confirmable: {type: boolean, description: 'An update can confirm the name now.'}
+        reason: {type: string, description: 'Why the officers confirmed the name.'}
+        officers: {type: array, items: {$ref: '#/components/schemas/Reference'}}
+        at: {type: string, format: date-time}
     ConsentSheet:
       type: object
       additionalProperties: false
@@ -2414,6 +2441,7 @@ components:
       properties:
         root: {$ref: '#/components/schemas/Hash'}
         ledger: {type: string, description: 'The origin that a digital signature covers.'}
+        evidenceReused: {type: boolean, description: 'An earlier case of the department has one of the same scans.'}
         text: {type: string, description: 'In a draft: the sheet to show or print.'}
         blocks:
           type: array
@@ -3389,6 +3417,7 @@ components:
               article: {type: string}
               duty: {type: string}
         maxAgeDays: {type: integer}
+        mustExist: {type: boolean, description: '"No record" leaves the need unmet.'}
         provenance: {type: array, items: {type: string, enum: [submitted, original_seen]}}
         exception:
           type: object

@@ -58,6 +58,7 @@ const entryWithin = party.RequestLife + grounds.ClockSkew
 // whether there is a record.
 type accounts struct {
 	reads, probes *account // nil where nothing is limited
+	names         *account // wrong names stated for the subject
 	inCase        *account // reads about the subject in the case
 	unit          *account // reads by the operator's part of the department
 	incident      *account // of an emergency: the tags under which it was read on
@@ -65,7 +66,7 @@ type accounts struct {
 }
 
 func (a accounts) all() (list []*account) {
-	for _, one := range append([]*account{a.reads, a.inCase, a.unit, a.probes, a.incident}, a.signatures...) {
+	for _, one := range append([]*account{a.reads, a.inCase, a.unit, a.probes, a.names, a.incident}, a.signatures...) {
 		if one != nil {
 			list = append(list, one)
 		}
@@ -113,9 +114,18 @@ func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
 			return a, err
 		}
 	}
-	if draws := b.guesses(q, ends); (len(draws) > 0 || f.Named) && f.Baseline != nil {
+	if f.Named && f.Baseline != nil && b.cfg.Ledger.Enabled(ledger.FeatureNameChecks) {
+		a.names, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), nil, "names", string(q.Requester),
+			party.SubjectKey(q.Subject), string(q.Item))
+		if err != nil {
+			return a, err
+		}
+		a.names.tries = this
+	}
+	nameIsProbe := f.Named && a.names == nil
+	if draws := b.guesses(q, ends); (len(draws) > 0 || nameIsProbe) && f.Baseline != nil {
 		a.probes, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), draws, "probes", string(q.Requester), party.SubjectKey(q.Subject), string(q.Item))
-		if f.Named {
+		if nameIsProbe {
 			a.probes.tries = this // a right one is free, however often it is stated
 		}
 	}
@@ -200,6 +210,9 @@ func (b *Broker) count(a accounts, f *policy.Facts) error {
 	}
 	if a.probes != nil {
 		f.Probes = policy.Count{Known: true, N: a.probes.withDraws()}
+	}
+	if a.names != nil { // the rule's one limit applies to each of the two counters
+		f.Probes = policy.Count{Known: true, N: max(f.Probes.N, a.names.withDraws())}
 	}
 	if a.incident != nil && a.incident.withDraws() > 1 {
 		b.cfg.Log.Warn("an emergency has a second subject tag: the requester may be concealing its expiry",

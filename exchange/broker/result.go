@@ -1,6 +1,8 @@
 package broker
 
 import (
+	"cmp"
+
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/exchange/material"
@@ -70,12 +72,13 @@ func dataDenial(why exchange.Reason) result {
 func (d *decision) guessDenial(why exchange.Reason) result {
 	r := dataDenial(why)
 	r.usesQuota.probes = d.inputs.accounts.probes
+	r.usesQuota.names = d.inputs.accounts.names
 	return r
 }
 
 // nameDenial is a dataDenial for a wrong subject name. It rules out one name, so it counts as exactly one guess.
 func (d *decision) nameDenial(why exchange.Reason) result {
 	r := dataDenial(why)
-	r.usesQuota.probes = d.inputs.accounts.probes.forWrongName()
+	r.usesQuota.probes = cmp.Or(d.inputs.accounts.names, d.inputs.accounts.probes).forWrongName()
 	return r
 }

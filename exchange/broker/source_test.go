@@ -55,7 +55,8 @@ func TestComparisonsIgnoreSpelling(t *testing.T) {
 		}
 		ask("当事人\ue863", "配偶 甲", exchange.DenyIncomparable)
 		ask("", "配偶\ue863", exchange.DenyIncomparable)
-		ask("", "配偶\ue864", exchange.DenyProbes) // each of the three was a guess
+		ask("", "配偶\ue864", exchange.DenyIncomparable) // the name has used a quota of its own
+		ask("", "配偶\ue865", exchange.DenyProbes)       // each of the three values was a guess
 		if n := w.reads(id); n != 1 {
 			t.Errorf("%d reads were used up", n)
 		}

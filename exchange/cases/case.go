@@ -63,6 +63,8 @@ func (c Case) Batch(call Call, step string) (Batch, bool) {
 type Party struct {
 	Party string `json:"party"`
 	Person
+	// NameCheck is nil only in the responses of releases up to 0.3.0.
+	NameCheck *NameCheck `json:"nameCheck,omitempty"`
 	// Sheet is nil if nothing about the person needs consent, and at the other departments of a joint case.
 	Sheet *Sheet `json:"sheet,omitempty"`
 	// Receipt is the text that the person takes home after signing.
@@ -77,6 +79,8 @@ type Sheet struct {
 	Blocks []Block `json:"blocks,omitempty"`
 	Lines  []Line  `json:"lines"`
 	Ledger string  `json:"ledger"` // the origin that a digital signature covers
+	// EvidenceReused is true if an earlier case of the department has one of the same scans.
+	EvidenceReused bool `json:"evidenceReused,omitempty"`
 }
 
 // A Block is one paragraph of a sheet, with what it takes to recompute the root. Hashes are hexadecimal.

@@ -108,6 +108,8 @@ type SignedSheet struct {
 type Update struct {
 	Materials []Material  `json:"materials,omitempty"`
 	Form      []FormValue `json:"form,omitempty"`
+	// Names confirms names that a holder has not accepted.
+	Names []NameConfirmation `json:"names,omitempty"`
 	// Retry lists needs to request again after a denial, a correction or a revocation.
 	Retry []Ref `json:"retry,omitempty"`
 	// Signatures cover the batch for a retry. Operator and Supervisor, if given, replace the case's in it.

@@ -113,9 +113,11 @@ type Config struct {
 	Counter     Counter
 	Inquiries   Inquiries
 	PortalURL   string // for Inquiries
-	Topics      Topics
-	Items       Items
-	Recalls     Recalls
+	// EndInquiry ends the portal session that a clerk has opened with Inquiries.
+	EndInquiry func(clerk exchange.Operator)
+	Topics     Topics
+	Items      Items
+	Recalls    Recalls
 }
 
 func (c *Config) check() error {

@@ -35,12 +35,12 @@ func (c counter) showCase() (err error) {
 	if v.Supervisors, err = c.colleagues("supervisor"); err != nil {
 		return err
 	}
+	if v.Witnesses, err = c.colleagues("witness"); err != nil {
+		return err
+	}
 	page := "counter_case"
 	if v.State == cases.Draft {
 		page = "counter_draft"
-		if v.Witnesses, err = c.colleagues("witness"); err != nil {
-			return err
-		}
 	}
 	return c.formPage(c.w, c.r, page, v, c.typedForm(c.r, c.r.URL.Path), refused)
 }
@@ -51,11 +51,13 @@ func (c counter) changeCase(v casework.View) (err error) {
 	party, part, _ := strings.Cut(target, " ")
 	switch need := (cases.Ref{Party: party, Need: part}); {
 	case hasFiles(c.r):
-		if err = c.hashScans(); err == nil && v.State == cases.Draft { // otherwise it was sent twice
+		if err = c.acceptScans(); err == nil && v.State == cases.Draft { // otherwise it was sent twice
 			return c.submit(v)
 		}
 	case action == "retry":
 		return c.retry(v, need)
+	case action == "name":
+		return c.confirmName(v, party)
 	case action == "step":
 		return c.reportStep(v, target)
 	case action == "form":

@@ -35,6 +35,9 @@ func (c counter) inquiry() error {
 	if c.cfg.Inquiries == nil {
 		return c.nowhere(c.w, c.r)
 	}
+	if c.r.Method == http.MethodPost || c.r.Form.Get("code") == "" { // the next person
+		c.endInquiry(c.r)
+	}
 	witnesses, err := c.colleagues("witness")
 	if err == nil && c.r.Method == http.MethodPost {
 		if err = c.beginInquiry(); err == nil {
@@ -43,6 +46,14 @@ func (c counter) inquiry() error {
 	}
 	v := map[string]any{"Witnesses": witnesses, "Portal": c.cfg.PortalURL, "Code": c.r.Form.Get("code")}
 	return c.formPage(c.w, c.r, "counter_inquiry", v, c.typedForm(c.r, inquiryPath), err)
+}
+
+// endInquiry ends the portal session that the request's clerk has opened for a person, if there is one.
+func (c *console) endInquiry(r *http.Request) {
+	officer := visitOf(r).officer
+	if clerk := signing.OperatorOf(officer); c.cfg.EndInquiry != nil && string(clerk) != officer {
+		c.cfg.EndInquiry(clerk)
+	}
 }
 
 func (c counter) beginInquiry() error {

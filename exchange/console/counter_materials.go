@@ -81,6 +81,9 @@ func (c counter) download() error {
 	if _, _, ok := field.CutRow(); !ok || !exchange.ValidID(id) {
 		return c.nowhere(c.w, c.r)
 	}
+	if err := c.desk.AdmitDownload(c.r.Context(), id); err != nil {
+		return err
+	}
 	err := c.cfg.Counter.WriteCopy(c.r.Context(), c.desk.Caller.System, id, field, func(size int64) io.Writer {
 		_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(uploadTimeout)) // or the server's applies
 		c.w.Header().Set("Content-Type", "application/zip")

@@ -42,6 +42,7 @@ func (c counter) newCase() error {
 	v := newPlanView(c.frame(c.r), all[i])
 	values := url.Values{"case": {when(c.cfg.Clock()).Date() + "-" + rand.Text()[:6]}}
 	if c.r.Method == http.MethodPost {
+		c.endInquiry(c.r)
 		values = c.r.PostForm
 		if err = c.cfg.Read(c.r.Context(), func() error { return c.plan(v) }); err == nil {
 			return nil

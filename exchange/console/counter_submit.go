@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"context"
-	"encoding/hex"
 	"io"
 	"maps"
 	"mime/multipart"
@@ -24,25 +23,41 @@ const (
 	maxScans     = 16       // in one field, as in the API
 )
 
-// hashScans replaces each uploaded file with its hash, which a refused form carries on. The node keeps no scan.
-func (c counter) hashScans() error {
-	hashes := url.Values{}
+// acceptScans replaces each uploaded file with its token, which a refused form carries on.
+func (c counter) acceptScans() error {
+	tokens := url.Values{}
+	var refused error
 	err := c.upload(c.w, c.r, maxScanBytes, func(part *multipart.Part) error {
-		h := c.cfg.Engines[0].NewHash()
-		size, err := io.Copy(h, part)
-		if size > 0 {
-			hashes.Add(part.FormName()+"-hash", hex.EncodeToString(h.Sum(nil)))
+		content, err := io.ReadAll(part)
+		if err != nil || len(content) == 0 {
+			return err
 		}
+		token, err := c.desk.AcceptScan(c.r.PathValue("id"), part.FileName(), content)
+		if exchange.Is(err, exchange.Invalid) { // read on, so that the form keeps its other fields
+			refused = c.refuse(c.r, "counter.no-document", part.FileName())
+			return nil
+		}
+		tokens.Add(part.FormName()+"-hash", token)
 		return err
 	})
-	maps.Copy(c.r.PostForm, hashes)
-	return err
+	maps.Copy(c.r.PostForm, tokens)
+	return cmp.Or(err, refused)
+}
+
+// files returns the names of the accepted files in a field, by hash.
+func (c counter) files(p casework.PersonView, field string) map[string]string {
+	files := map[string]string{}
+	for _, token := range c.r.PostForm[p.Party.Party+"-"+field+"-hash"] {
+		if hash, name, ok := c.desk.Scan(c.r.PathValue("id"), token); ok {
+			files[hash] = name
+		}
+	}
+	return files
 }
 
 func (c counter) scans(p casework.PersonView, field string) ([]string, error) {
-	list := slices.Compact(slices.Sorted(slices.Values(c.r.PostForm[p.Party.Party+"-"+field+"-hash"])))
-	malformed := func(hash string) bool { return !exchange.ValidHash(hash) }
-	if len(list) == 0 || len(list) > maxScans || slices.ContainsFunc(list, malformed) {
+	list := slices.Sorted(maps.Keys(c.files(p, field)))
+	if len(list) == 0 || len(list) > maxScans {
 		return nil, c.refuse(c.r, "counter.no-scan", p.Name, c.text(c.r, "counter."+field), maxScans)
 	}
 	return list, nil
@@ -84,13 +99,14 @@ func (c counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.
 	return s, err
 }
 
-// submit opens a draft once the staff have signed its requests and a witness has confirmed its sheets.
+// submit opens a draft once the staff have signed its requests and a witness has confirmed its sheets and duties.
 func (c counter) submit(v casework.View) error {
 	a := cases.Application{Plan: v.ID, Staff: c.staff()}
 	var names []string
 	var witnessed []signing.Field
 	for _, p := range v.People {
 		if p.Sheet == nil {
+			witnessed = append(witnessed, c.witnessFields(p, cases.SignedSheet{})...)
 			continue
 		}
 		sheet, err := c.signedSheet(v.Matter, p)
@@ -98,16 +114,14 @@ func (c counter) submit(v casework.View) error {
 			return err
 		}
 		a.Sheets, names = append(a.Sheets, sheet), append(names, p.Name)
-		witnessed = append(witnessed, witnessFields(p, sheet)...)
+		witnessed = append(witnessed, c.witnessFields(p, sheet)...)
 	}
 	requests, err := c.batchRequests(v, cases.ForApplication, "", &a.Signatures)
 	if err != nil {
 		return err
 	}
 	if len(witnessed) > 0 {
-		head := []signing.Field{{Name: "sheet-case", Value: v.Title + " " + string(v.Case.Case)}}
-		s := signing.Statement{Kind: "witness", Origin: c.cfg.Signatures.Origin(), Department: c.cfg.Self,
-			Fields: append(head, witnessed...)}
+		s := c.statement("witness", v, witnessed...)
 		witness := signing.NewStatementRequest(s, "", func(ctx context.Context, s signing.Signed) (string, error) {
 			return "", c.desk.KeepWitness(ctx, v.ID, canon.MustMarshal(s))
 		})
@@ -127,11 +141,26 @@ func (c counter) submit(v casework.View) error {
 	})
 }
 
-func witnessFields(p casework.PersonView, s cases.SignedSheet) []signing.Field {
-	if len(s.Agreed) == 0 {
+// statement returns a statement about a case.
+func (c counter) statement(kind string, v casework.View, fields ...signing.Field) signing.Statement {
+	head := []signing.Field{{Name: "sheet-case", Value: v.Title + " " + string(v.Case.Case)}}
+	return signing.Statement{Kind: kind, Origin: c.cfg.Signatures.Origin(), Department: c.cfg.Self,
+		Fields: append(head, fields...)}
+}
+
+func (c counter) witnessFields(p casework.PersonView, s cases.SignedSheet) []signing.Field {
+	if len(s.Agreed) == 0 && len(p.Duties) == 0 {
 		return nil
 	}
 	fields := []signing.Field{{Name: "sheet-person", Value: p.Name + " " + p.Subject.Key()}}
+	if len(p.Duties) > 0 {
+		fields = append(fields, signing.Field{Name: "sheet-duties", Value: strings.Join(p.Duties, "\n")})
+	}
+	if len(s.Agreed) == 0 {
+		return fields
+	}
+	files := c.files(p, "scan")
+	maps.Copy(files, c.files(p, "proof"))
 	if d := cmp.Or(s.Guardian, s.Agent, s.Representative); d != nil {
 		fields = append(fields, signing.Field{Name: "sheet-deputy", Value: d.Subject.Key()})
 	}
@@ -140,5 +169,6 @@ func witnessFields(p casework.PersonView, s cases.SignedSheet) []signing.Field {
 		lines = append(lines, p.Lines[n])
 	}
 	return append(fields, signing.Field{Name: "sheet-lines", Value: strings.Join(lines, "\n")},
-		signing.Field{Name: "sheet-root", Value: s.Root})
+		signing.Field{Name: "sheet-root", Value: s.Root},
+		signing.Field{Name: "sheet-scans", Value: strings.Join(slices.Sorted(maps.Values(files)), "\n")})
 }

@@ -47,6 +47,7 @@ func (c *console) login(w http.ResponseWriter, r *http.Request) error {
 		return c.page(w, r, http.StatusForbidden, "login", loginView{Next: next, Failed: "login.failed"})
 	}
 	log.InfoContext(r.Context(), "console log-in", "officer", officer)
+	c.endInquiry(r) // of the clerk who was logged in at this browser
 	visitOf(r).officer = officer
 	return c.record(r, adminlog.Login, func(*adminlog.Event) error {
 		c.sessions.end(r)
@@ -57,6 +58,7 @@ func (c *console) login(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (c *console) logout(w http.ResponseWriter, r *http.Request) error {
+	c.endInquiry(r)
 	if c.sessions.end(r); visitOf(r).officer != "" { // it ends even if the event cannot be stored
 		visitOf(r).err = c.record(r, adminlog.Logout, func(*adminlog.Event) error { return nil })
 	}

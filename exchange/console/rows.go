@@ -142,6 +142,10 @@ func (f frame) Parameter(name, value string) string {
 		return f.T(name + "." + value)
 	case "department", "requester", "holder":
 		return f.Name(exchange.Dept(value))
+	case "name-confirmed":
+		return f.T("counter.name-reason." + value)
+	case "citizen-act":
+		return f.T("counter.act." + value)
 	case "purpose", "about":
 		return f.Purpose(exchange.Purpose(value))
 	}

@@ -74,6 +74,8 @@ type Need struct {
 	MaxAgeDays int `cbor:"14,keyasint,omitempty" json:"maxAgeDays,omitempty"`
 	// Provenance lists what a deposit may be: exchange.Submitted, exchange.OriginalSeen or both.
 	Provenance []exchange.Provenance `cbor:"15,keyasint,omitempty" json:"provenance,omitempty"`
+	// MustExist makes "no record" leave the need unmet. It applies to the origin Exchange.
+	MustExist bool `cbor:"17,keyasint,omitempty" json:"mustExist,omitempty"`
 
 	// Exception applies to the origin Upload.
 	Exception *Exception `cbor:"16,keyasint,omitempty" json:"exception,omitempty"`

@@ -29,7 +29,7 @@ func originKeys(o Origin) []string {
 	request := []string{"item!", "views!", "params", "basis!", "statute", "max_age_days"}
 	switch o {
 	case Exchange:
-		return append(request, "holder!")
+		return append(request, "holder!", "must_exist")
 	case Deposit:
 		return append(request, "holders!", "provenance!")
 	case Upload:
@@ -59,6 +59,8 @@ func (p *parser) need(n rule.Node) {
 	switch origin {
 	case Exchange:
 		need.Holders = []exchange.Dept{p.holder(o["holder"], need)}
+		need.MustExist = o["must_exist"].Bool()
+		p.UsesMustExist = p.UsesMustExist || o["must_exist"].Present()
 		readRequest(&need, o)
 	case Deposit:
 		for _, e := range o["holders"].List() {
@@ -75,6 +77,9 @@ func (p *parser) need(n rule.Node) {
 			e := o["exception"].Object("reason!", "until!")
 			need.Exception = &Exception{Reason: e["reason"].Text(), Until: e["until"].Date().Format(time.DateOnly)}
 		}
+	}
+	if need.MustExist && !slices.ContainsFunc(need.Views, func(v exchange.View) bool { return !v.IsTotal() }) {
+		o["must_exist"].Fail("totals do not show whether a record exists: add a field of the rows to views")
 	}
 	if len(need.Views) > exchange.MaxViews {
 		o["views"].Fail("%d views are over the limit of %d: split the need", len(need.Views), exchange.MaxViews)

@@ -382,6 +382,10 @@ sections:
         default: *none
         en: Files with the department's own consent texts, in the format of `policy/profile/cn/consent-1.json`.
         zh: 本部门自定的同意告知书文件，格式同 `policy/profile/cn/consent-1.json`。
+      - key: counter_duties
+        default: {en: "`true`", zh: "`true`"}
+        en: Whether the console's counter may request materials on a statutory duty, with a witness.
+        zh: 是否允许控制台的窗口在有人见证时依法定职责查询材料。
       - key: call_backs
         default: {en: "`10`", zh: "`10`"}
         en: Percentage of used consents that are sampled for a follow-up check, 0 to 100.

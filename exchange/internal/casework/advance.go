@@ -65,13 +65,14 @@ func (r *record) ownBases() (list []*basis) {
 // idempotency key that follows from the stored case, so an interrupted call can be repeated. The caller holds the lock.
 func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	before, got := slices.Clone(r.Needs), &answers{}
-	failure := concurrently(r.ownBases(), func(b *basis) error { return s.pursue(ctx, r, b, got) })
+	failure := s.pursue(ctx, r, got)
 	s.party.Crash("case-after-requests")
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout) // its own, since a silent holder uses up that of pursue
 	defer cancel()
 	unread := s.reread(ctx, r, got)
 	failure = errors.Join(failure, unread, s.combineNotices(r, before), s.noteOverdue(r))
 	if r.State == cases.Open {
+		s.forwardNames(r)
 		r.noteChanges(before) // even if a response is unread: the next call compares with what is saved now
 		if unread == nil {
 			r.noteReady(got)
@@ -95,18 +96,62 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	return got, errors.Join(s.save(r, due), unread)
 }
 
-// pursue does what is left to do for one legal basis and its needs.
-func (s *Service) pursue(ctx context.Context, r *record, b *basis, got *answers) error {
+// pursue does what is left to do for each party. Parties share no need and no legal basis.
+func (s *Service) pursue(ctx context.Context, r *record, got *answers) error {
+	bases := map[string][]*basis{}
+	for _, b := range r.ownBases() {
+		bases[b.Party] = append(bases[b.Party], b)
+	}
+	return concurrently(r.People, func(p person) error { return s.pursueParty(ctx, r, p.Party, bases[p.Party], got) })
+}
+
+// pursueParty checks a party's name, and then sends at once the requests that the result permits.
+func (s *Service) pursueParty(ctx context.Context, r *record, party string, bases []*basis, got *answers) error {
+	tried, checkErr := s.checkName(ctx, r, party, got)
+	name := r.nameOf(party)
+	due := map[string][]*need{} // by basis
+	for _, n := range r.ownNeedsOf(party) {
+		switch {
+		case slices.Contains(tried, n):
+		case name.State.Cleared() || !r.sendable(n):
+			due[n.Basis] = append(due[n.Basis], n)
+		default:
+			n.Cause = awaitsName
+		}
+	}
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout)
 	defer cancel()
+	err := concurrently(bases, func(b *basis) error {
+		if r.State == cases.Closed {
+			return s.closeBasis(ctx, r, b, name)
+		}
+		if b.waitsFor(name) {
+			return nil
+		}
+		return errors.Join(s.registerAndRequest(ctx, r, b, due[b.ID], got), s.dropUnwanted(ctx, r, b))
+	})
+	for _, n := range r.ownNeedsOf(party) {
+		r.noteName(n)
+	}
+	return errors.Join(checkErr, err)
+}
+
+// sendable reports whether a need is waiting, still wanted, and has an officer.
+func (r *record) sendable(n *need) bool {
+	return n.requested() && !r.stepEnded(n) && r.staffFor(n).Operator != ""
+}
+
+// waitsFor reports whether a basis stays off the ledger because it may be about somebody else. A digital signature
+// proves whose consent it is, and has to be registered within a day.
+func (b *basis) waitsFor(name nameResult) bool {
+	return name.failed() && !b.Registered && (b.Consent == nil || b.Consent.Collection.Own == nil)
+}
+
+func (s *Service) registerAndRequest(ctx context.Context, r *record, b *basis, needs []*need, got *answers) error {
 	if err := s.register(ctx, r, b); err != nil {
 		return err
 	}
-	if r.State == cases.Closed {
-		return s.release(ctx, r, b)
-	}
-	err := concurrently(r.needsOn(b), func(n *need) error { return s.request(ctx, r, b, n, got) })
-	return errors.Join(err, s.dropUnwanted(ctx, r, b))
+	return concurrently(needs, func(n *need) error { return s.request(ctx, r, b, n, got) })
 }
 
 // advanceAndReport is advance for a caller, whose going away does not interrupt it.
@@ -127,12 +172,13 @@ func final(err error) bool {
 // register puts a legal basis on the ledger: a consent at once, so that it can be withdrawn, and a duty when an officer
 // has taken on one of its needs. If it is refused, its needs have to be brought.
 func (s *Service) register(ctx context.Context, r *record, b *basis) (err error) {
+	takenOn := func(n *need) bool { return (n.requested() || n.Cause == nameConfirmed) && r.staffFor(n).Operator != "" }
 	switch needs := r.needsOn(b); {
 	case b.Registered || b.Ended:
 		return nil
 	case b.Consent != nil:
 		err = s.cfg.Consents.RegisterSheet(ctx, r.System, r.Unit, *b.Consent)
-	case slices.ContainsFunc(needs, func(n *need) bool { return n.requested() && r.staffFor(n).Operator != "" }):
+	case slices.ContainsFunc(needs, takenOn):
 		scope := r.scope(b)
 		var info exchange.AuthorityInfo
 		info, err = s.cfg.Consents.RegisterDuty(ctx, r.System,
@@ -187,9 +233,11 @@ func (s *Service) request(ctx context.Context, r *record, b *basis, n *need, got
 		}
 	case a.Outcome == exchange.Refused:
 		n.Task, n.Exchange = "", a.ID
+		n.verdict = verdictOf(a)
 		n.set(cases.Denied, cause(a.Reasons[0].Code))
 	default:
 		n.Task, n.Exchange = "", a.ID
+		n.verdict = verdictOf(a)
 		r.take(n, a, got)
 	}
 	return nil

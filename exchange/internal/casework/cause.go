@@ -33,6 +33,10 @@ const (
 	corrected         cause = "corrected"
 	revoked           cause = "revoked"
 	unavailable       cause = "no-longer-available"
+	awaitsName        cause = "name-check"
+	nameConfirmed     cause = "name-confirmed"
+	recordMissing     cause = "record-missing"
+	dutySwitchedOff   cause = "duty-not-at-counter"
 )
 
 func remedies() map[cause]lang.Text {
@@ -51,6 +55,13 @@ func remedies() map[cause]lang.Text {
 			EN: "The legal basis was withdrawn. The person can bring it."},
 		refusedEarlier: {ZH: "当事人近期拒绝过此项查询，不得再次征求同意，可以自行提交。",
 			EN: "The person recently refused this request and may not be asked again. They can bring it."},
+		awaitsName: {ZH: "核对当事人姓名后即可查询。", EN: "It is requested once the person's name has been checked."},
+		nameConfirmed: {ZH: "姓名已确认。请重新签名查询，此次不再比对姓名。",
+			EN: "The name is confirmed. Sign and request it again; the name is then not compared."},
+		recordMissing: {ZH: "本事项要求有此记录，但提供部门查无记录。请核对证件号码，或者请当事人提交。",
+			EN: "The matter requires this record, and the holder has none. Check the number, or take paper."},
+		dutySwitchedOff: {ZH: "本部门不在窗口依法定职责查询，请当事人提交。",
+			EN: "This department's counter requests nothing on a statutory duty. The person has to bring it."},
 		notShared: {ZH: "该材料无法共享，请当事人提交。", EN: "This material cannot be shared. The person has to bring it."},
 		toDeclare: {ZH: "请当事人作出声明。", EN: "The person has to declare it."},
 		noRule: {ZH: "提供部门尚未向本部门共享该目录项，请当事人提交，并运行 xinqiao matter check。",

@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/ledger"
 	"xinqiao/policy"
 )
 
@@ -64,6 +65,25 @@ func (r *record) close() {
 
 // live reports whether a basis is on the ledger, or is about to be.
 func (b *basis) live() bool { return !b.Ended && (b.Registered || b.Consent != nil) }
+
+// closeBasis releases a basis. It registers it first, since an earlier attempt may still be committed. One that a
+// rejected name has kept off the ledger stays off, so that it never appears on a stranger's list.
+func (s *Service) closeBasis(ctx context.Context, r *record, b *basis, name nameResult) error {
+	if b.waitsFor(name) && !b.Ended {
+		if err := s.party.Sync(ctx); err != nil {
+			return err
+		}
+		fact, err := s.party.Fact(ctx, ledger.FactAuthority, b.Authority)
+		if err != nil {
+			return err
+		}
+		b.Ended = fact == nil
+	}
+	if err := s.register(ctx, r, b); err != nil {
+		return err
+	}
+	return s.release(ctx, r, b)
+}
 
 // release withdraws a legal basis of a closed case, and the case fact that goes with it.
 func (s *Service) release(ctx context.Context, r *record, b *basis) error {

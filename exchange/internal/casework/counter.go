@@ -41,10 +41,10 @@ type Desk struct {
 	Clerk  authority.Ticket
 }
 
-// Desk returns the desk of an operator who is serving. It may register the duties that a published matter cites.
+// Desk returns the desk of an operator who is serving.
 func (s *Service) Desk(ctx context.Context, o exchange.Operator, l lang.Language) (Desk, error) {
 	t, err := s.party.ActiveTicket(ctx, "casework.Desk", "/operator", o, false)
-	by := cases.Caller{System: counterSystem + string(t.Unit), Unit: t.Unit, Duties: true, Language: l}
+	by := cases.Caller{System: counterSystem + string(t.Unit), Unit: t.Unit, Duties: s.cfg.CounterDuties, Language: l}
 	return Desk{s, by, t}, err
 }
 
@@ -57,7 +57,7 @@ func (d Desk) Colleagues(ctx context.Context, supervising bool) (list []authorit
 			if supervising {
 				fits = t.Role == policy.Supervisor && (fits || t.Unit == "")
 			}
-			if !fits || seen[t.Operator] || t.Key == (authority.Key{}) {
+			if !fits || seen[t.Operator] || t.Key == (authority.Key{}) || t.SamePerson(d.Clerk) {
 				return true
 			}
 			seen[t.Operator], _ = d.party.Reader.Serves(v, d.party.Self, t)
@@ -82,11 +82,13 @@ type Listed struct {
 }
 
 // List returns a page of the counter's cases, newest first, and the cursor of the next. With a search, it returns the
-// submitted cases that have this case number or a party with this identifier.
+// submitted cases that have this case number or a party with this identifier. A search is an audited read.
 func (d Desk) List(search, cursor string) (list []Listed, next string, err error) {
 	var ids []ledger.ID
 	if search != "" {
-		ids, err = d.search(search)
+		if ids, err = d.search(context.Background(), search); err != nil { // Audit has its own timeout
+			return nil, "", err
+		}
 	} else {
 		from := counterKey(d.Caller.System, nil)
 		if id, err := ledger.ParseID(cursor); err == nil {
@@ -106,20 +108,31 @@ func (d Desk) List(search, cursor string) (list []Listed, next string, err error
 	return list, next, err
 }
 
-func (d Desk) search(text string) ([]ledger.ID, error) {
+func (d Desk) search(ctx context.Context, text string) ([]ledger.ID, error) {
 	key, err := d.numberKey(exchange.Case(text))
 	if err != nil {
 		return nil, err
 	}
-	if id, found, err := d.lookUp(key); found || err != nil {
-		return []ledger.ID{id}, err
+	id, found, err := d.lookUp(key)
+	if err != nil {
+		return nil, err
 	}
-	if key, err = d.personKey(normalize.ParseSubject(text, d.party.Population)); err != nil {
+	read := viewing("search", d.Caller.System, d.Clerk.Operator)
+	if found {
+		read.For["case"] = text
+		return []ledger.ID{id}, d.cfg.Audit(ctx, read, "")
+	}
+	who := normalize.ParseSubject(text, d.party.Population)
+	if key, err = d.personKey(who); err != nil {
 		return nil, err
 	}
 	ids, err := d.scan(key, key, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
 	slices.Reverse(ids)
-	return ids, err
+	read.Entries = len(ids)
+	return ids, d.cfg.Audit(ctx, read, who.Key())
 }
 
 // Check returns the error that submitting a draft would give, so that nobody is asked to sign in vain.
@@ -135,7 +148,13 @@ func (d Desk) Check(ctx context.Context, a cases.Application) error {
 	if err != nil {
 		return err
 	}
-	return d.apply(ctx, r, law, a)
+	if err := d.apply(ctx, r, law, a); err != nil {
+		return err
+	}
+	if err := r.checkDuties(d.Caller, ""); err != nil {
+		return err
+	}
+	return d.checkScans(r, a.Sheets)
 }
 
 // KeepWitness stores the signed statement of a draft's witness for as long as the case.

@@ -14,18 +14,52 @@ import (
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
+	"xinqiao/policy"
 )
 
-func TestCounterListsItsCasesNewestFirst(t *testing.T) {
-	t.Parallel()
+// newLocalService returns a service with a store and keys, and without a ledger.
+func newLocalService(t *testing.T) *Service {
+	t.Helper()
 	file, err := store.Open(filepath.Join(t.TempDir(), "ledger.db"), store.Options{})
 	keys, keyErr := keyring.Generate(gm.Emmansun())
 	if err := errors.Join(err, keyErr); err != nil {
 		t.Fatal(err)
 	}
-	defer file.Close()
-	s := New(Config{DB: records.NewDB(flakyStore{file, new(1000)}, keys),
-		Party: &party.Party{Config: party.Config{Keys: keys, Clock: time.Now}}})
+	t.Cleanup(func() { file.Close() })
+	return New(Config{DB: records.NewDB(flakyStore{file, new(1000)}, keys),
+		Party: &party.Party{Config: party.Config{Keys: keys, Clock: time.Now, Engine: gm.Emmansun()}}})
+}
+
+func TestCounterDutiesNeedWitnessAndPermission(t *testing.T) {
+	t.Parallel()
+	s := newLocalService(t)
+	r, _ := sample()
+	r.Self = "gongan"
+	r.Matter.Needs[0].Basis = policy.StatutoryDuty
+	on := cases.Caller{System: counterSystem, Duties: true}
+	off := cases.Caller{System: counterSystem}
+	all := func(*need) bool { return true }
+	if s.checkCounterDuties(&r, on, all) == nil {
+		t.Error("a duty without a witness is permitted")
+	}
+	if err := s.cfg.DB.Commit(s.index.Set(witnessKey(r.ID), []byte("statement"))); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.checkCounterDuties(&r, on, all); err != nil {
+		t.Errorf("with a witness: %v", err)
+	}
+	if s.checkCounterDuties(&r, off, all) == nil {
+		t.Error("a duty is permitted although it is switched off")
+	}
+	r.dropCounterDuties(off)
+	if n := r.Needs[0]; n.Status != cases.MustBring || n.Cause != dutySwitchedOff {
+		t.Errorf("a new plan has the need %+v", n)
+	}
+}
+
+func TestCounterListsItsCasesNewestFirst(t *testing.T) {
+	t.Parallel()
+	s := newLocalService(t)
 	r, _ := sample()
 	var want, got []string
 	var changes []records.Change

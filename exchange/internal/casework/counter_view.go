@@ -2,6 +2,7 @@ package casework
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"xinqiao/exchange"
@@ -26,6 +27,7 @@ type PersonView struct {
 	Lines     map[int]string  // the texts of the sheet's lines
 	Items     []exchange.Item // that the sheet can cover
 	Materials []MaterialView
+	Duties    []string // the titles of the needs that are to be requested on a statutory duty
 }
 
 // A MaterialView is a need with the labels of its response.
@@ -44,15 +46,15 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 	} else if r.System != d.Caller.System {
 		return View{}, noCase()
 	}
-	if r.State != cases.Draft && r.Staff.Operator != d.Clerk.Operator { // the accesses name only the case's handler
-		read := exchange.Viewing{Action: "show", Entries: 1, Sight: exchange.BySystem, By: d.Caller.System,
-			For: map[string]string{"case": string(r.Number), exchange.LookedBy: string(d.Clerk.Operator)}}
+	if r.State != cases.Draft {
+		read := viewing("show", d.Caller.System, d.Clerk.Operator)
+		read.For["case"] = string(r.Number)
 		if err := d.cfg.Audit(ctx, read, ""); err != nil {
 			return View{}, err
 		}
 	}
 	v := View{Names: map[cases.Ref]map[string]string{}}
-	if v.Case, err = d.read(ctx, d.Caller, r); err != nil {
+	if v.Case, err = d.permitted(ctx, r); err != nil {
 		return v, err
 	}
 	law, err := d.party.Law(ctx)
@@ -72,6 +74,9 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 			out.Lines[n] = strings.TrimPrefix(p.Sheet.Blocks[n].Text, "□ ")
 		}
 		for _, n := range r.Needs {
+			if n.Party == p.Party && r.onDuty(&n) {
+				out.Duties = append(out.Duties, title(r.spec(n.ID).Title, r.Lang))
+			}
 			if n.Party == p.Party && n.Basis != "" {
 				out.Items = union(out.Items, r.spec(n.ID).Item)
 			}
@@ -87,4 +92,24 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 		v.People = append(v.People, out)
 	}
 	return v, nil
+}
+
+// permitted reports a case without the materials that the clerk may not read, or the form values that come from them.
+func (d Desk) permitted(ctx context.Context, r *record) (cases.Case, error) {
+	got, err := d.read(ctx, r)
+	if err != nil {
+		return cases.Case{}, err
+	}
+	hidden, err := d.withhold(ctx, r, got)
+	if err != nil {
+		return cases.Case{}, err
+	}
+	c, err := d.report(ctx, r, got, d.Caller.Language)
+	for i, n := range c.Needs {
+		if slices.Contains(hidden, n.Ref) {
+			c.Needs[i] = cases.Need{Ref: n.Ref, Title: n.Title, Origin: n.Origin, Required: n.Required, Step: n.Step,
+				Holder: n.Holder, Item: n.Item, Status: withheld}
+		}
+	}
+	return c, err
 }

@@ -63,6 +63,11 @@ func TestFormat(t *testing.T) {
 	r, m := sample()
 	golden.Value(t, "case", r)
 	golden.Value(t, "message", m)
+	name := nameResult{State: cases.NameConfirmed, Holder: "gongan", Reason: cases.ChangedName,
+		Officers: r.People[0].Sheet.Witnesses, At: 1}
+	golden.Value(t, "names", record{Outbox: []message{{Names: map[string]nameResult{"mother": name}}},
+		Names: []nameCheck{{Party: "mother", Needs: []string{"marriage"}, Early: "marriage", Result: name,
+			DecidedBy: "marriage", Lead: name, Statements: [][]byte{{2}}}}})
 	golden.Whole(t, "link", link{Previous: gm.Digest{1}, At: 2, Step: "s", State: "decided", Result: "rejected",
 		Reason: "why", By: "gongan", Report: []byte{3}, Case: "WJ-1"})
 }

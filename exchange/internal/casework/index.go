@@ -22,6 +22,7 @@ const (
 	factPrefix     = "f" // a case's id, and a case fact that it did not register; the value is the fact's holder
 	counterPrefix  = "c" // a counter, and the inverted id of one of its cases
 	witnessPrefix  = "w" // the id of a counter's case; the value is the sealed statement of its witness
+	scanPrefix     = "s" // a keyed digest of the hash of a sheet's scan, and the id of a submitted case
 )
 
 func (s *Service) numberKey(number exchange.Case) ([]byte, error) {
@@ -99,7 +100,11 @@ func (s *Service) derive(r record) ([]records.Change, error) {
 		return nil, err
 	}
 	number, err := s.indexNumber(r)
-	return append(people, number...), err
+	if err != nil {
+		return nil, err
+	}
+	scans, err := s.indexScans(r)
+	return slices.Concat(people, number, scans), err
 }
 
 // Open returns a page of the caller's open cases and of the referrals that no system has accepted, oldest first.

@@ -26,12 +26,20 @@ func (r *record) take(n *need, a exchange.Answer, got *answers) {
 	case r.tooOld(spec, a.AsOf):
 		n.set(cases.MustBring, tooOld)
 		return
+	case spec.MustExist && findsNothing(spec, a):
+		n.set(cases.MustBring, recordMissing)
+		return
 	case a.Outcome == exchange.NoRecord:
 		n.set(cases.NoRecord, "")
 	default:
 		n.set(cases.Fetched, "")
 	}
 	got.put(n, a)
+}
+
+// findsNothing reports whether the holder has no record. A list that has totals is answered even without rows.
+func findsNothing(spec *matter.Need, a exchange.Answer) bool {
+	return a.Outcome == exchange.NoRecord || len(a.Rows) == 0 && slices.ContainsFunc(spec.Views, exchange.View.IsTotal)
 }
 
 // tooOld measures from the day of the application, so that a material does not age while the case is handled.

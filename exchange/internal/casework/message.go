@@ -50,6 +50,8 @@ type message struct {
 	Form     []formValue `cbor:"8,keyasint,omitempty"`
 	Withdraw *lineRef    `cbor:"9,keyasint,omitempty"`
 	Close    bool        `cbor:"10,keyasint,omitempty"`
+
+	Names map[string]nameResult `cbor:"11,keyasint,omitempty"` // by party; needs ledger.FeatureNameChecks
 }
 
 type lineRef struct {

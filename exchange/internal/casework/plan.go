@@ -51,7 +51,11 @@ func (s *Service) Plan(ctx context.Context, by cases.Caller, p cases.Plan) (case
 	if err := s.dropUnobtainable(ctx, r); err != nil {
 		return cases.Case{}, err
 	}
+	r.dropCounterDuties(by)
 	r.groupBases()
+	if err := s.planNameChecks(ctx, r); err != nil {
+		return cases.Case{}, err
+	}
 	if err := r.checkDuties(by, ""); err != nil {
 		return cases.Case{}, err
 	}
@@ -318,12 +322,13 @@ func (r *record) groupBases() {
 // The empty step stands for every need of this department.
 func (r *record) checkDuties(by cases.Caller, step string) error {
 	duty := find(r.Needs, func(n *need) bool {
-		spec := r.spec(n.ID)
-		return n.requested() && spec.Basis == policy.StatutoryDuty && r.obtainer(n.ID) == r.Self &&
-			(step == "" || spec.Step == step)
+		return r.onDuty(n) && (step == "" || r.spec(n.ID).Step == step)
 	})
 	if duty == nil || by.Duties {
 		return nil
+	}
+	if IsCounter(by.System) {
+		return dutyRefused()
 	}
 	return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
 		Msg: "the need " + duty.ID + " rests on a statutory duty, and the system does not have the scope duty"}

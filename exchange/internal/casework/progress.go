@@ -147,11 +147,18 @@ func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *record, s
 		if err := r.checkDuties(by, st.ID); err != nil {
 			return err
 		}
+		accepted := func(n *need) bool { return r.spec(n.ID).Step == st.ID }
+		if err := s.checkCounterDuties(r, by, accepted); err != nil {
+			return err
+		}
 		return s.checkStaff(ctx, r, law, who, st.ID)
 	}
 	if _, err := s.party.ActiveTicket(ctx, "casework.Report", "/operator", who.Operator, false); err != nil ||
 		n.Result != cases.Approved {
 		return err
+	}
+	if p := r.doubtedParty(); p != nil {
+		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is in doubt", p.Party)
 	}
 	probe := *r
 	probe.Needs = slices.Clone(r.Needs) // advance finds the change itself, and emits the event

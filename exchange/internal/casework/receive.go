@@ -94,6 +94,9 @@ func (s *Service) receiveNews(ctx context.Context, r *record, from exchange.Dept
 
 // receiveOrder applies a message from the lead.
 func (s *Service) receiveOrder(ctx context.Context, r *record, m message) error {
+	if err := s.receiveNames(ctx, r, m.Names); err != nil {
+		return err
+	}
 	for _, told := range m.Steps {
 		st := r.step(told.ID)
 		if st == nil {

@@ -48,6 +48,7 @@ type record struct {
 	Anchor  *anchor   `cbor:"26,keyasint,omitempty"`
 
 	Signed []signedAttempt `cbor:"40,keyasint,omitempty"`
+	Names  []nameCheck     `cbor:"41,keyasint,omitempty"`
 
 	pending pending
 }
@@ -76,6 +77,7 @@ type sheet struct {
 	Signature  string             `cbor:"6,keyasint"` // the text below the blocks
 	Evidence   []string           `cbor:"7,keyasint,omitempty"`
 	Witnesses  []authority.Ticket `cbor:"8,keyasint,omitempty"`
+	Reused     bool               `cbor:"9,keyasint,omitempty"` // an earlier case has one of its scans
 }
 
 // The states of a line.
@@ -123,6 +125,8 @@ type need struct {
 	Attempt  uint32 `cbor:"9,keyasint,omitempty"`  // part of the idempotency key
 	Task     string `cbor:"10,keyasint,omitempty"` // the broker's, while it retries
 	Exchange string `cbor:"11,keyasint,omitempty"`
+
+	verdict cases.NameState // of a response that has just arrived, until noteName applies it
 }
 
 type formValue struct {
@@ -207,12 +211,14 @@ func (r *record) optional(b *basis) bool {
 	return !slices.ContainsFunc(r.needsOn(b), func(n *need) bool { return !r.spec(n.ID).Optional })
 }
 
-// staffFor returns who handles a need. The operator is empty until its step has been accepted.
+// staffFor returns who handles a need. The operator is empty until its step has been accepted, unless the need
+// has to check a name before that.
 func (r *record) staffFor(n *need) staff {
-	if st := r.step(r.spec(n.ID).Step); st != nil {
-		return st.Staff
+	st := r.step(r.spec(n.ID).Step)
+	if st == nil || r.nameCheck(n.Party).Early == n.ID {
+		return r.Staff
 	}
-	return r.Staff
+	return st.Staff
 }
 
 // scope returns the record that covers every need on a basis, without its id and evidence.

@@ -92,6 +92,7 @@ func (s *Service) startJoint(ctx context.Context, r *record) error {
 			st.Staff, err = r.Staff, s.setStep(r, st, cases.Accepted, "")
 		}
 	}
+	r.markNamesSent()
 	for _, dept := range r.departments()[1:] {
 		if err == nil {
 			err = s.refer(r, dept)
@@ -127,7 +128,7 @@ func (s *Service) refer(r *record, to exchange.Dept) error {
 		Statement: &ledger.Statement{Type: typeReferral, Commitment: f.commitment(s.party.Engine), Content: []byte(to)},
 	}.Encode()
 	r.Peers = append(r.Peers, peer{Dept: to, Referral: id, Statement: statement})
-	r.send(to, message{Refer: f})
+	r.send(to, message{Refer: f, Names: s.namesFor(r, to)})
 	return err
 }
 

@@ -25,18 +25,26 @@ func (s *Service) Case(ctx context.Context, by cases.Caller, id string) (cases.C
 	if err != nil {
 		return cases.Case{}, err
 	}
-	return s.read(ctx, by, r)
+	got, err := s.read(ctx, r)
+	if err != nil {
+		return cases.Case{}, err
+	}
+	return s.report(ctx, r, got, by.Language)
 }
 
-func (s *Service) read(ctx context.Context, by cases.Caller, r *record) (cases.Case, error) {
+// read brings r up to date without saving it, and returns its responses.
+func (s *Service) read(ctx context.Context, r *record) (*answers, error) {
+	if err := s.planNameChecks(ctx, r); err != nil {
+		return nil, err
+	}
 	got := &answers{}
 	if err := s.reread(ctx, r, got); err != nil {
-		return cases.Case{}, err
+		return nil, err
 	}
 	if r.State == cases.Open {
 		r.Ready = r.ready(got)
 	}
-	return s.report(ctx, r, got, by.Language)
+	return got, nil
 }
 
 // Progress returns what one party may see of a case that this department leads. A case of other people gives the same
@@ -106,7 +114,7 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 		}
 		c.Needs = append(c.Needs, out)
 	}
-	if c.Parties, err = s.reportParties(ctx, r); err != nil {
+	if c.Parties, err = s.reportParties(ctx, r, l); err != nil {
 		return c, err
 	}
 	if c.History, c.Anchor, err = s.reportHistory(r); err != nil {
@@ -119,11 +127,13 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 	return c, err
 }
 
-func (s *Service) reportParties(ctx context.Context, r *record) (list []cases.Party, err error) {
+func (s *Service) reportParties(ctx context.Context, r *record, l lang.Language) (list []cases.Party, err error) {
 	for _, p := range r.People {
-		out := cases.Party{Party: p.Party, Person: cases.Person{Role: p.Role, Name: p.Name, Subject: p.Subject}}
+		out := cases.Party{Party: p.Party, Person: cases.Person{Role: p.Role, Name: p.Name, Subject: p.Subject},
+			NameCheck: r.reportName(p.Party, l)}
 		if p.Sheet != nil {
 			out.Sheet = s.reportSheet(r, p.Sheet)
+			out.Sheet.EvidenceReused = p.Sheet.Reused
 		}
 		list = append(list, out)
 	}
@@ -160,7 +170,7 @@ func (r *record) toBring(l lang.Language) []cases.Bring {
 		spec := r.spec(n.ID)
 		// A corrected value is requested again; nobody has to bring it.
 		if r.State != cases.Closed && !n.Status.Satisfied() && n.Status != cases.Waiting && n.Cause != corrected &&
-			!r.stepEnded(n) {
+			n.Cause != nameConfirmed && !r.stepEnded(n) {
 			list = append(list, cases.Bring{Ref: n.ref(), Title: title(spec.Title, l), Required: !spec.Optional,
 				Department: r.obtainer(n.ID)})
 		}
@@ -176,6 +186,9 @@ func (r *record) current(id string) bool {
 
 // ready reports whether this department can decide.
 func (r *record) ready(got *answers) bool {
+	if r.doubtedParty() != nil {
+		return false
+	}
 	if !r.leads() && find(r.Steps, func(st *step) bool { return st.Staff.Operator != "" }) == nil {
 		return false
 	}

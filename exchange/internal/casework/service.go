@@ -46,10 +46,12 @@ type Config struct {
 	Send func(ctx context.Context, to exchange.Dept, message []byte) error
 	// Recalled reports whether its holder has recalled a response.
 	Recalled func(context.Context, exchange.Answer) (bool, error)
-	// Audit records a read, by a clerk, of a case that is not theirs.
+	// Audit records a clerk's read, or an officer's confirmation of a name.
 	Audit func(ctx context.Context, v exchange.Viewing, subject string) error
 	// KeptUntil returns until when the record of a case that was opened at a time is kept.
 	KeptUntil func(law profile.Profile, at time.Time) time.Time
+	// CounterDuties lets the counter request materials on a statutory duty.
+	CounterDuties bool
 }
 
 // A Service handles one department's cases. It is safe for concurrent use.
@@ -85,6 +87,7 @@ func New(cfg Config) *Service {
 	}
 	s.cases.Derive("case-people", s.indexPeople)
 	s.cases.Derive("case-numbers", s.indexNumber)
+	s.cases.Derive("case-scans", s.indexScans)
 	s.due = jobs.NewQueue(s.dueAt, s.party.Clock, jobs.Options[time.Time]{
 		Valid:   func(j jobs.Job[time.Time]) bool { return len(j.Key) == len(ledger.ID{}) },
 		Due:     func(j jobs.Job[time.Time]) time.Time { return j.Value },
@@ -147,6 +150,9 @@ func (s *Service) change(ctx context.Context, by cases.Caller, id string,
 	unlock := sync.OnceFunc(s.lock(parsed))
 	defer unlock()
 	r, err := s.owned(by, parsed)
+	if err == nil {
+		err = s.planNameChecks(ctx, r)
+	}
 	if err != nil {
 		return cases.Case{}, err
 	}

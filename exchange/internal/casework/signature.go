@@ -32,15 +32,23 @@ type batch struct {
 func (r *record) content(n *need) exchange.Question {
 	spec := r.spec(n.ID)
 	_, purpose := r.Matter.Obtainer(*spec)
-	return exchange.Question{Holder: n.Holder, Item: spec.Item, Subject: r.person(n.Party).Subject, Views: spec.Views,
+	q := exchange.Question{Holder: n.Holder, Item: spec.Item, Subject: r.person(n.Party).Subject, Views: spec.Views,
 		Params: r.params(spec), Purpose: purpose, Matter: r.Matter.Matter, Case: r.Number, Unit: r.Unit}
+	if r.carriesName(n) {
+		q.SubjectName = r.person(n.Party).Name
+	}
+	return q
+}
+
+// signedAttempt returns the officers of the current attempt at a need, or nil if they are those of the case.
+func (r *record) signedAttempt(n *need) *signedAttempt {
+	return find(r.Signed, func(a *signedAttempt) bool { return a.Need == n.ref() && a.Attempt == n.Attempt })
 }
 
 // question returns the request for the current attempt at a need, with its signatures if it has any.
 func (r *record) question(n *need, b *basis) exchange.Question {
 	q, by := r.content(n), r.staffFor(n)
-	signed := find(r.Signed, func(a *signedAttempt) bool { return a.Need == n.ref() && a.Attempt == n.Attempt })
-	if signed != nil {
+	if signed := r.signedAttempt(n); signed != nil {
 		by = signed.Staff
 		if len(signed.Signatures) > 0 {
 			q.Batch, q.Signatures = &signed.Proof, signed.Signatures
@@ -55,13 +63,16 @@ func (r *record) sentBy(call cases.Call, step string, n *need) bool {
 	if r.obtainer(n.ID) != r.Self {
 		return false
 	}
+	early := r.nameCheck(n.Party).Early == n.ID
 	switch own := r.spec(n.ID).Step; call {
 	case cases.ForApplication: // it accepts the steps that wait for no other
-		return n.requested() && (own == "" || len(r.stepSpec(own).After) == 0)
+		return n.requested() && (r.startsAtOnce(n.ID) || early)
 	case cases.ForAcceptance:
-		return n.requested() && own == step
+		return n.requested() && own == step && !early
 	}
-	return r.retriable(n)
+	// A retry that clears a name also sends the requests that have waited for it.
+	held := n.Cause == awaitsName && n.Task == ""
+	return r.retriable(n) || held && slices.ContainsFunc(r.ownNeedsOf(n.Party), r.retriable)
 }
 
 func (s *Service) batch(r *record, call cases.Call, step string) (batch, error) {
@@ -74,7 +85,7 @@ func (s *Service) batch(r *record, call cases.Call, step string) (batch, error) 
 			continue
 		}
 		attempt := n.Attempt
-		if call == cases.ForRetry {
+		if call == cases.ForRetry && !n.requested() {
 			attempt++
 		}
 		salt, err := s.party.Keys.LocalTag("batch", fmt.Appendf(nil, "%s\x00%s\x00%s\x00%d",

@@ -76,6 +76,16 @@ func (s *Service) open(ctx context.Context, by cases.Caller, r *record, a cases.
 	if err != nil {
 		return err
 	}
+	if err := r.checkDuties(by, ""); err != nil { // the right may have ended since the plan
+		return err
+	}
+	if err := s.checkCounterDuties(r, by, func(*need) bool { return true }); err != nil {
+		return err
+	}
+	defer s.lockScans(r)()
+	if err := s.checkScans(r, a.Sheets); err != nil {
+		return err
+	}
 	defer s.cfg.DB.Lock("case number\x00" + string(r.Number))()
 	if r.NumberKey, err = s.unusedNumber(r.Number); err != nil {
 		return err
@@ -191,15 +201,19 @@ func (s *Service) checkSigner(ctx context.Context, r *record, law profile.Profil
 		return invalid("/guardian", "name the guardian who signed", "%s is under %d", p.Party, law.ConsentAge)
 	}
 	p.Sheet.Evidence = signed.Evidence
-	if p.Sheet.Witnesses, err = s.cfg.Consents.Witnesses(ctx, "casework.Submit", signed.Officers); err != nil {
-		return err
-	}
-	for i, t := range p.Sheet.Witnesses {
+	p.Sheet.Witnesses, err = s.witnesses(ctx, r, signed.Officers)
+	return err
+}
+
+// witnesses returns the roster entries of officers, who must be different people and serve in the case's unit.
+func (s *Service) witnesses(ctx context.Context, r *record, officers []exchange.Operator) ([]authority.Ticket, error) {
+	tickets, err := s.cfg.Consents.Witnesses(ctx, "casework.witnesses", officers)
+	for i, t := range tickets {
 		if r.Unit != "" && t.Unit != r.Unit {
-			return otherUnit(fmt.Sprintf("/officers/%d", i))
+			return nil, otherUnit(fmt.Sprintf("/officers/%d", i))
 		}
 	}
-	return nil
+	return tickets, err
 }
 
 func otherUnit(pointer string) error {

@@ -3,6 +3,7 @@ package casework
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"xinqiao/exchange"
@@ -10,36 +11,49 @@ import (
 	"xinqiao/policy/matter"
 )
 
-// Update adds materials and form values to an open case, and requests needs again.
+// Update adds materials and form values to an open case, confirms names, and requests needs again.
 func (s *Service) Update(ctx context.Context, by cases.Caller, id string, u cases.Update) (cases.Case, error) {
-	return s.change(ctx, by, id, func(r *record) (cases.Case, error) {
-		if err := r.requireOpen(); err != nil {
+	return s.change(ctx, by, id, func(r *record) (cases.Case, error) { return s.update(ctx, by, r, u) })
+}
+
+func (s *Service) update(ctx context.Context, by cases.Caller, r *record, u cases.Update) (cases.Case, error) {
+	if err := r.requireOpen(); err != nil {
+		return cases.Case{}, err
+	}
+	confirmed, err := s.checkConfirmations(ctx, r, u.Names)
+	if err != nil {
+		return cases.Case{}, err
+	}
+	if len(u.Retry) > 0 { // a revocation may not have reached the stored case yet
+		if err := s.reread(ctx, r, &answers{}); err != nil {
 			return cases.Case{}, err
 		}
-		if len(u.Retry) > 0 { // a revocation may not have reached the stored case yet
-			if err := s.reread(ctx, r, &answers{}); err != nil {
-				return cases.Case{}, err
-			}
-		}
-		failed, err := s.batch(r, cases.ForRetry, "") // as the officers saw it, before any paper is taken
-		if err != nil {
-			return cases.Case{}, err
-		}
-		if err := r.supply(u.Materials); err != nil {
-			return cases.Case{}, err
-		}
-		if err := r.enter(u.Form); err != nil {
-			return cases.Case{}, err
-		}
-		if err := r.retry(u.Retry); err != nil {
-			return cases.Case{}, err
-		}
-		if err := s.signRetry(ctx, r, failed, u); err != nil {
-			return cases.Case{}, err
-		}
-		r.forwardForm(u.Form)
-		return s.saveAndAdvance(ctx, r, by)
-	})
+	}
+	failed, err := s.batch(r, cases.ForRetry, "") // as the officers saw it, before any paper is taken
+	if err != nil {
+		return cases.Case{}, err
+	}
+	if err := r.supply(u.Materials); err != nil {
+		return cases.Case{}, err
+	}
+	if err := r.enter(u.Form); err != nil {
+		return cases.Case{}, err
+	}
+	if err := r.retry(u.Retry); err != nil {
+		return cases.Case{}, err
+	}
+	if err := s.signRetry(ctx, r, failed, u); err != nil {
+		return cases.Case{}, err
+	}
+	retried := func(n *need) bool { return slices.Contains(u.Retry, n.ref()) }
+	if err := s.checkCounterDuties(r, by, retried); err != nil {
+		return cases.Case{}, err
+	}
+	if err := s.recordConfirmations(ctx, r, confirmed); err != nil {
+		return cases.Case{}, err
+	}
+	r.forwardForm(u.Form)
+	return s.saveAndAdvance(ctx, r, by)
 }
 
 // saveAndAdvance makes a caller's change durable before it acts on it.

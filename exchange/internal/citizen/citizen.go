@@ -66,6 +66,23 @@ type Logins interface {
 	Login(ctx context.Context, c Credentials) (Login, error)
 }
 
+// An Act is something that a person sends from the portal.
+type Act struct {
+	Kind    string // complaint, withdrawal, rating, topics or feedback
+	Target  string // the ID of what it is about, if anything
+	Title   string // for the witnesses, like Details
+	Details string // everything that is sent
+}
+
+// Visits restricts the logins AtCounter, which are in the hands of a clerk.
+type Visits interface {
+	// Active reports whether the clerk is still serving the person.
+	Active(who Login) bool
+	// Permit returns nil, once, for an act that both officers of the login have signed. Otherwise it asks them to
+	// sign, and returns an error of kind Denied.
+	Permit(ctx context.Context, who Login, act Act) error
+}
+
 // OpWithdraw is the operation that withdraws a consent. Unlike the others, it does not yield to exchanges.
 const OpWithdraw = "withdraw"
 

@@ -164,6 +164,8 @@ func TestPrivacyCases(t *testing.T) {
 	t.Run("bad input", c.badInput)
 	t.Run("declined lines", c.declinedLines)
 	t.Run("digital signature and withdrawal", c.digitalSignature)
+	t.Run("wrong name", c.wrongName)
+	t.Run("rare character and reused scan", c.rareCharacter)
 	t.Run("correction", c.correction)
 	t.Run("recall", c.recall)
 	t.Run("denial and another operator", c.denial)
@@ -175,6 +177,7 @@ func TestPrivacyCases(t *testing.T) {
 	t.Run("duty, declaration and sensitive line", c.dutyAndSensitiveLine)
 	t.Run("optional needs", c.optionalNeeds)
 	t.Run("confirmation", c.confirmation)
+	t.Run("name quota and missing record", c.nameQuota)
 	findCanaries(t, cluster, demo.Wife().ID, demo.Husband().ID, demo.WifeName, canaryPhone, "ZJ-CASE-")
 }
 
@@ -204,7 +207,8 @@ func (c counter) twoCalls(t *testing.T) {
 	const number = "ZJ-CASE-1"
 	plan := demo.HousingPlan(number)
 	plan.Parties[1].Name = "<b>" + demo.HusbandName
-	draft := must(c.PlanCase(t.Context(), plan))(t)
+	marked := must(c.PlanCase(t.Context(), plan))(t)
+	draft := must(c.PlanCase(t.Context(), demo.HousingPlan(number)))(t)
 	for _, p := range draft.Parties {
 		if err := p.Sheet.Verify(gm.Emmansun()); err != nil || !strings.Contains(p.Sheet.Text, p.Name) ||
 			strings.Count(p.Sheet.Text, "□") != len(p.Sheet.Lines) || !strings.HasSuffix(p.Sheet.Text, p.Sheet.Root) {
@@ -216,9 +220,9 @@ func (c counter) twoCalls(t *testing.T) {
 			}
 		}
 	}
-	if page := string(must(c.PrintableSheet(t.Context(), draft.ID, "spouse"))(t)); !strings.Contains(page,
+	if page := string(must(c.PrintableSheet(t.Context(), marked.ID, "spouse"))(t)); !strings.Contains(page,
 		"&lt;b&gt;") ||
-		!strings.Contains(page, draft.Parties[1].Sheet.Root) {
+		!strings.Contains(page, marked.Parties[1].Sheet.Root) {
 		t.Errorf("the printable sheet is\n%s", page)
 	}
 	if len(draft.Bring) != 1 || draft.Bring[0].Need != "lease" || draft.Ready || len(accessesIn(t, c.Cluster,

@@ -39,6 +39,7 @@ func TestPrivacyJointCases(t *testing.T) {
 	t.Run("withdrawal and rejection", lead.withdrawalAndRejection)
 	t.Run("a referral is withdrawn before it arrives", lead.withdrawnOnTheWay)
 	t.Run("the father is listed first", lead.fatherFirst)
+	t.Run("a wrong name holds every department", lead.jointName)
 	draft := must(lead.PlanCase(t.Context(), birthPlan("WJ-CASE-9")))(t)
 	t.Run("a cancelled step and an ended consent", lead.cancelledStep)
 	t.Run("AT-9 progress", lead.progress)

@@ -139,11 +139,11 @@ func (c signingCounter) checkWhoSigned(t *testing.T, indexes []uint64) {
 func (c signingCounter) signedRetry(t *testing.T) {
 	application := demo.SignOnPaper(c.alone(t, "ZJ-SIGNED-2", onPaper("contributions")))
 	got := must(c.SubmitCase(t.Context(), application))(t)
-	wantNeed(t, got, "applicant", "marriage", cases.Fetched, "")
-	wantNeed(t, got, "applicant", "income", cases.Denied, string(exchange.DenyUnsigned))
+	wantNeed(t, got, "applicant", "marriage", cases.Waiting, "name-check")
+	wantNeed(t, got, "applicant", "household", cases.Denied, string(exchange.DenyUnsigned))
 	household, income := needOf(t, got, "applicant", "household"), needOf(t, got, "applicant", "income")
-	if !strings.Contains(income.Remedy, "xinqiao case sign") {
-		t.Errorf("the remedy is %q", income.Remedy)
+	if !strings.Contains(household.Remedy, "xinqiao case sign") {
+		t.Errorf("the remedy is %q", household.Remedy)
 	}
 	retry := cases.Update{Retry: []cases.Ref{household.Ref, income.Ref},
 		Signatures: c.sign(t, got, cases.ForRetry, "", bothOfficers(), time.Now())}
@@ -158,7 +158,7 @@ func (c signingCounter) signedRetry(t *testing.T) {
 	retry.Operator, retry.Supervisor = handler, supervisor // the application named no supervisor
 	must(c.UpdateCase(t.Context(), got.ID, retry))(t)
 	got = must(c.UpdateCase(t.Context(), got.ID, retry))(t)
-	if rows := accessesIn(t, c.Cluster, demo.Zhujian, got.Case); !got.Ready || len(rows) != 5 {
+	if rows := accessesIn(t, c.Cluster, demo.Zhujian, got.Case); !got.Ready || len(rows) != 4 {
 		t.Errorf("after retrying twice there are %d accesses: %+v", len(rows), got.Needs)
 	}
 }

@@ -21,6 +21,7 @@ const (
 	firstClerk  = "counter-1"
 	secondClerk = "counter-2"
 	chiefClerk  = "counter-chief" // a supervisor
+	usherClerk  = "counter-usher" // no rule names the role
 	townClerk   = "owner"         // of a township; an administrator has the same ID
 	townWitness = "counter-town"
 )
@@ -31,7 +32,7 @@ func (w world) enrolClerks() {
 		site, entries := w.Site(dept), "\noperators:\n"
 		for _, c := range [][2]string{{firstClerk, "case_handler, name: 王敏"}, {secondClerk, "case_handler, name: 赵磊"},
 			{chiefClerk, "supervisor"}, {townClerk, "case_handler, unit: east-town"},
-			{townWitness, "reviewer, unit: east-town"}, {"counter-batch", "case_handler"}} {
+			{townWitness, "reviewer, unit: east-town"}, {"counter-batch", "case_handler"}, {usherClerk, "reviewer"}} {
 			keys := must(keyring.CreateWithCost(w.clerkKey(dept, c[0]), []byte(c[0]), gm.Emmansun(),
 				keyring.Cost{Time: 1, MemoryKiB: 8 << 10, Threads: 1}))
 			must(0, os.WriteFile(w.clerkKey(dept, c[0])+".pem", gm.MarshalPublicPEM(keys.SignPublic()), 0o600))
@@ -98,8 +99,10 @@ func (b *tab) fillSheet(party string) {
 	b.t.Helper()
 	b.require("#" + party + "-scan")
 	eval[bool](b, `document.getElementsByName("`+party+`-agreed").forEach(e => e.checked = true), true`)
-	b.choose("#"+party+"-scan", writeTemp(b.t, "同意书.pdf", []byte("%PDF-1.7 signed by "+party)))
+	b.choose("#"+party+"-scan", writeTemp(b.t, "同意书.pdf", scanOf(party+eval[string](b, "location.pathname"))))
 }
+
+func scanOf(what string) []byte { return fmt.Appendf(nil, "%%PDF-1.7\n%% %64s\n%%%%EOF\n", what) }
 
 // openCase takes one person's application at zhujian's counter. It ends on the page of the open case.
 func (w workbench) openCase(matter exchange.Matter, number, name string, who exchange.Subject) {

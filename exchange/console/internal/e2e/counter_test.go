@@ -69,6 +69,14 @@ func counterFamily(w workbench) {
 	b.wantsValue("#form-child-1-child-name", "") // saving the form has not copied it
 	b.inspectBoth("counter-case")
 
+	w.asClerk(demo.Zhujian, usherClerk)
+	b.open(address)
+	b.require("#need-applicant-marriage[data-status=withheld]")
+	b.lacks(demo.HusbandName, "路 1 号", download)
+	b.wantsValue("#form-applicant-address", "")
+	b.inspect("counter-withheld")
+	w.counterStatus("GET", download, http.StatusForbidden)
+
 	w.counterGuards(address, download)
 	w.asClerk(demo.Zhujian, secondClerk)
 	b.fill("#search", demo.Child().ID)
@@ -84,11 +92,15 @@ func counterFamily(w workbench) {
 	w.counterStatus("GET", download, http.StatusForbidden)
 	w.Sync(w.t, demo.Zhujian)
 	w.login(b, demo.Zhujian, exchange.AuditAdmin)
-	for clerk, reads := range map[string]int{firstClerk: 0, secondClerk: 1} {
+	for clerk, reads := range map[string]int{firstClerk: 2, secondClerk: 1} { // the first has downloaded too
 		b.open("/console/ledger?kind=view&operator=" + clerk)
 		if got := strings.Count(b.text(), "ZJ-COUNTER-1"); got != reads {
 			w.t.Errorf("%s has %d audited reads of the case, want %d:\n%s", clerk, got, reads, b.text())
 		}
+	}
+	rows, _, err = w.Clients[demo.Zhujian].Search(ctx, exchange.LedgerQuery{Kind: "view", Operator: secondClerk})
+	if err != nil || len(rows) != 2 {
+		w.t.Errorf("%v; want the second clerk's search and read, got %+v", err, rows)
 	}
 	w.citizenSees(demo.Wife(), "留存的房屋租赁合同")
 	for _, private := range []string{demo.Wife().ID, demo.Husband().ID, demo.Child().ID, demo.ChildName} {
@@ -143,9 +155,11 @@ func (w workbench) submitFamily() {
 	b.fill("#child-1-view", "agrees")
 	b.choose("#child-1-proof", writeTemp(w.t, "empty.jpg", nil))
 	refused("代签资格证明")
-	b.choose("#child-1-proof", writeTemp(w.t, "户口簿.jpg", []byte("register")))
+	b.choose("#child-1-proof", writeTemp(w.t, "text.jpg", []byte("a text")))
+	refused("“text.jpg”不是扫描件")
+	b.choose("#child-1-proof", writeTemp(w.t, "户口簿.jpg", scanOf("register")))
 	b.fill("#applicant-number", demo.Husband().ID)
-	b.choose("#applicant-proof", writeTemp(w.t, "委托书.jpg", []byte("mandate")))
+	b.choose("#applicant-proof", writeTemp(w.t, "委托书.jpg", scanOf("mandate")))
 	b.fill("#applicant-from", day(0))
 	b.fill("#applicant-until", day(1))
 	refused("委托期限须涵盖")
@@ -227,6 +241,7 @@ needs:
 	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), firstClerk, w.b.base)
 	w.b.click(`[value="retry applicant one"]`)
 	w.s.sign(w.b, demo.ElderName)
+	w.b.require("[data-name=pending]")
 	w.b.fill("#first-report", "decided-rejected")
 	w.b.click(`[value="step first"]`)
 	w.b.wants("请填写给申请人的说明")
@@ -262,11 +277,79 @@ func counterInquiry(w workbench) {
 	b.click(`a[href="/accesses"]`)
 	b.unfold("details")
 	b.wants(demo.Widow().ID[14:], "服务窗口")
-	b.click("#logout")
+	w.witnessedAct()
+	b.open("/console/inquiry") // the next person
+	b.open(w.Portal + "/accesses")
+	b.require("#demo")
 	b.open(link)
 	if b.click("#enter"); b.status() != http.StatusUnauthorized {
 		w.t.Errorf("the link's second use has status %d", b.status())
 	}
+}
+
+// witnessedAct sends a form from an inquiry. The signatures cover one text, once.
+func (w workbench) witnessedAct() {
+	b := w.b
+	propose := func(text string, want int) {
+		w.t.Helper()
+		b.open(w.Portal + "/topics")
+		b.fill("#title", "养老金")
+		b.fill("#text", text)
+		b.click("#propose")
+		if b.status() != want {
+			w.t.Fatalf("%s has status %d, want %d:\n%s", text, b.status(), want, b.text())
+		}
+	}
+	sign := func(text string, clerks ...string) {
+		for _, clerk := range clerks {
+			w.s.unlock(w.clerkKey(demo.Renshe, clerk), clerk, b.base)
+			w.s.untilShown("#sign:enabled")
+			w.s.wants(text, demo.Widow().ID)
+			w.s.press("#sign")
+			w.s.untilShown("#outcome.done")
+		}
+	}
+	propose("发放标准", http.StatusForbidden)
+	b.inspect("counter-unwitnessed")
+	sign("发放标准", firstClerk)
+	propose("发放标准", http.StatusForbidden)
+	sign("发放标准", firstClerk, secondClerk)
+	propose("发放时间", http.StatusForbidden)
+	sign("发放时间", firstClerk, secondClerk)
+	propose("发放时间", http.StatusOK)
+	propose("发放时间", http.StatusForbidden)
+}
+
+// counterName confirms a changed name, and then offers that case's scan for another.
+func counterName(w workbench) {
+	b := w.b
+	w.PublishMatters(w.t, demo.Zhujian)
+	w.openCase(demo.StoryMatter, "ZJ-NAME-1", "李新名", demo.Husband())
+	scan := scanOf("applicant" + eval[string](b, "location.pathname"))
+	b.wants("姓名不符", "材料未齐")
+	b.lacks(demo.HusbandName, demo.WifeName)
+	b.inspectBoth("counter-name")
+	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), firstClerk, b.base)
+	b.fill("#applicant-name-reason", "changed-name")
+	b.fill("#applicant-witness", secondClerk)
+	b.click(`[value="name applicant"]`)
+	w.signInTurn(demo.Zhujian, []string{firstClerk, secondClerk}, "李新名", demo.Husband().ID, "已改名")
+	b.wants("姓名已经两人确认", "赵磊", demo.WifeName)
+	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), firstClerk, b.base)
+	b.click(`[value="retry applicant household"]`)
+	w.s.sign(b, "李新名")
+	b.require("#need-applicant-household[data-status=fetched]")
+	w.closeCase()
+
+	b.click(`a[href$="/new/` + string(demo.StoryMatter) + `"]`)
+	b.fillPerson("applicant-1", demo.ElderName, demo.Elder())
+	b.click("#plan")
+	b.fillSheet("applicant")
+	b.choose("#applicant-scan", writeTemp(w.t, "other.pdf", scan))
+	b.fill("#witness", secondClerk)
+	b.click("#submit")
+	b.wants("该扫描件属于另一个办件")
+	b.click("#discard")
 }
 
 func counterKey(w workbench) {

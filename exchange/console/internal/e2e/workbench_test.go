@@ -38,6 +38,7 @@ func TestWorkbench(t *testing.T) {
 	w.publishMatterFor(subsidyMatter, "租房补贴", reliefItem, "amount")
 	w.job("from nothing", shareFromNothing)
 	w.job("counter family", counterFamily)
+	w.job("counter name", counterName)
 	w.job("counter steps", counterSteps)
 	w.job("counter inquiry", counterInquiry)
 	w.job("counter key", counterKey)

@@ -40,6 +40,8 @@ type Config struct {
 
 // A Service implements citizen.Logins and citizen.Network. It is safe for concurrent use.
 type Service struct {
+	Visits *Visits
+
 	cfg      Config
 	party    *party.Party
 	handlers map[string]citizen.Handler
@@ -60,7 +62,8 @@ func New(cfg Config) *Service {
 	return &Service{cfg: cfg, party: cfg.Party, handlers: map[string]citizen.Handler{},
 		members: map[string]citizen.MemberHandler{}, running: make(chan struct{}, maxRunning),
 		challengeKey: []byte(rand.Text()), issuers: issuers{clock: cfg.Party.Clock, engine: cfg.Party.Engine},
-		counter: party.DailyQuota{Limit: counterQuota}}
+		counter: party.DailyQuota{Limit: counterQuota},
+		Visits:  &Visits{record: cfg.Record, byClerk: map[exchange.Operator]*visit{}}}
 }
 
 // Settings implements citizen.Logins.

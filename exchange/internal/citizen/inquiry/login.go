@@ -108,6 +108,11 @@ func (s *Service) Login(ctx context.Context, c citizen.Credentials) (citizen.Log
 	if !fresh {
 		return citizen.Login{}, refused("its challenge was used before", nil)
 	}
+	if c.Code == "" {
+		s.Visits.begin(p)
+	} else if who.Method == citizen.AtCounter && !s.Visits.Active(who) {
+		return citizen.Login{}, visitEnded()
+	}
 	return who, nil
 }
 
@@ -121,6 +126,7 @@ func (s *Service) Prepare(ctx context.Context, c citizen.Credentials) (string, e
 	if err != nil {
 		return "", err
 	}
+	s.Visits.begin(p)
 	code := rand.Text()
 	_, err = s.prepared.add(s.party.Engine.Sum([]byte(code)), p, p.Challenge.expires(), s.party.Clock())
 	return code, err

@@ -34,6 +34,7 @@ type Config struct {
 	Population    exchange.Population
 
 	Logins   citizen.Logins
+	Visits   citizen.Visits
 	Accesses citizen.Accesses
 	Records  citizen.Records
 	Feedback citizen.Feedback
@@ -127,7 +128,7 @@ func (p *portal) handler(rt route, f format) http.Handler {
 		ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
 		defer cancel()
 		q := &request{Request: r.WithContext(ctx), format: f, language: webui.Language(r), header: w.Header()}
-		q.login, q.loggedIn = p.sessions.find(q.token(), start)
+		q.login, q.loggedIn = p.session(q.token(), start)
 		var body bytes.Buffer
 		status, err := p.serve(q, rt, &body)
 		if err != nil {
@@ -176,6 +177,9 @@ func (p *portal) serve(q *request, rt route, body *bytes.Buffer) (status int, er
 			return 0, err
 		}
 		defer done()
+	}
+	if err := p.requireWitnesses(q, rt); err != nil {
+		return 0, err
 	}
 	result, err := rt.handle(q)
 	if err != nil {

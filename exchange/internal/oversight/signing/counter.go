@@ -87,6 +87,9 @@ func (v *Viewer) batch(p Payload) (View, error) {
 		add("subject", strings.TrimSpace(name(q.Subject.Key())+" "+q.Subject.BirthDate))
 		row := v.row("request", name(q.Holder)+" · "+name(q.Item))
 		line := func(t lang.Text) { row.Value.ZH, row.Value.EN = row.Value.ZH+"\n"+t.ZH, row.Value.EN+"\n"+t.EN }
+		if q.SubjectName != "" {
+			line(v.format("batch.name", Visible(q.SubjectName)))
+		}
 		for _, w := range q.Views {
 			line(v.format("batch."+w.Mode.String(), Visible(strings.TrimSpace(name(w.Field)+" "+w.Predicate))))
 		}
@@ -110,7 +113,7 @@ func parseLeaf(text string) (q exchange.Question, ok bool) {
 	}
 	err := json.Unmarshal([]byte(text), &leaf)
 	q = exchange.Question{Holder: leaf.Holder, Item: leaf.Item, Subject: leaf.Subject, Views: leaf.Fields,
-		Params: leaf.Params, Purpose: leaf.Purpose, Matter: leaf.Matter, Case: leaf.Case}
+		Params: leaf.Params, Purpose: leaf.Purpose, Matter: leaf.Matter, Case: leaf.Case, SubjectName: leaf.SubjectName}
 	return q, err == nil && string(q.BatchLeaf()) == text &&
 		!slices.ContainsFunc(q.Views, func(v exchange.View) bool { return !v.Valid() })
 }

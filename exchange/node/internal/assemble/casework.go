@@ -21,9 +21,11 @@ type Casework struct {
 // NewCasework wires the casework domain.
 func NewCasework(b Base, core Core, privacy Privacy) Casework {
 	p, matters := b.Broker.Party(), b.Publisher.Matters()
+	duties := b.Host.Config.CounterDuties
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
 		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
-		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled})
+		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
+		CounterDuties: duties == nil || *duties})
 	b.Broker.Consents().Admit = service.Admit
 	return Casework{Cases: service, Part: Part{
 		Jobs:    []Job{service.Run},

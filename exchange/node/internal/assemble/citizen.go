@@ -70,6 +70,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 			if h.Config.Listen.Portal != "" {
 				f.Console.Inquiries, f.Console.PortalURL = network, host.PortalURL(h.Config)
 			}
+			mountVisits(f, p.Self, network.Visits)
 			f.Peer.Citizen = network.Serve
 			admin.ExportComplaints().Handle(f.Admin, NoInput(complaints.Sealed))
 			admin.SubmitComplaintAnswer().Handle(f.Admin, anyCaller(complaints.Submit))

@@ -100,6 +100,8 @@ type Config struct {
 	// CallBacks is about how many in a hundred of the consents on which this node has given
 	// something people are asked afterwards: 10 when it is missing.
 	CallBacks *uint8 `yaml:"call_backs,omitempty"`
+	// CounterDuties, if false, keeps the console's counter from requesting anything on a statutory duty.
+	CounterDuties *bool `yaml:"counter_duties,omitempty"`
 	// Flags holds the thresholds of the misuse rules. What is left out takes its default.
 	Flags misuse.Thresholds `yaml:"flags,omitempty"`
 	// Channel is the protocol between nodes: "gmtls" (the default) or "tls13". All

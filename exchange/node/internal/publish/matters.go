@@ -55,6 +55,14 @@ func (p *Publisher) publishMatters(ctx context.Context, change *ledger.FactChang
 	if err != nil {
 		return err
 	}
+	files, err := matter.ParseBundle(p.host.Config.Department, 0, signed.Files)
+	if err != nil {
+		return err
+	}
+	if !p.host.Ledger.Enabled(ledger.FeatureNameChecks) &&
+		slices.ContainsFunc(files, func(f matter.File) bool { return f.UsesMustExist }) {
+		return disabled("publishing a matter with must_exist", ledger.FeatureNameChecks)
+	}
 	findings, err := p.matters.Review(ctx, signed.Files)
 	if err == nil {
 		err = matter.Refusal(findings)

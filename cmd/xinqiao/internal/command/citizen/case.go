@@ -80,6 +80,9 @@ For a guardian, an agent or a digital signature, give the sheets in the file of 
 			Fields: []cli.Field{material, value,
 				cli.NewField("retry", "a need to request again, as `PARTY/NEED`; repeatable", "retry",
 					apiform.Each(parseRef)),
+				cli.NewField("confirm-name",
+					"a name that two officers saw on the document, as `PARTY=REASON:OFFICER,OFFICER`; repeatable",
+					"names", apiform.Each(parseNameConfirmation)),
 				operatorField(), supervisorField(), signatureField()}},
 		{Use: "withdraw ID", Short: "Withdraw one line of a consent sheet",
 			Example: "  xinqiao case withdraw ID --party spouse --line 3 --officer op-1",
@@ -163,6 +166,18 @@ func parseDeposited(text string) (cases.Deposited, error) {
 func parseFormValue(text string) (cases.FormValue, error) {
 	ref, value, err := parseAssignment(text)
 	return cases.FormValue{Party: ref.Party, Field: ref.Need, Value: value}, err
+}
+
+func parseNameConfirmation(text string) (cases.NameConfirmation, error) {
+	party, rest, _ := strings.Cut(text, "=")
+	reason, officers, _ := strings.Cut(rest, ":")
+	first, second, ok := strings.Cut(officers, ",")
+	if !ok {
+		return cases.NameConfirmation{}, errors.New(
+			"want PARTY=REASON:OFFICER,OFFICER; the reason is rare-character, changed-name or quota")
+	}
+	return cases.NameConfirmation{Party: party, Reason: cases.NameReason(reason),
+		Officers: []exchange.Operator{exchange.Operator(first), exchange.Operator(second)}}, nil
 }
 
 func parseSheet(text string) (api.SignedSheet, error) {

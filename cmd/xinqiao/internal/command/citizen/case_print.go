@@ -22,6 +22,14 @@ func printCase(cmd *cobra.Command, w io.Writer, c api.Case) {
 			}
 		}
 	}
+	cli.NextHeader(cmd, w, "PARTY\tNAME CHECK\tREMEDY")
+	for _, p := range c.Parties {
+		check := cmp.Or(p.NameCheck, &cases.NameCheck{State: cases.NameUnchecked})
+		cli.Row(w, p.Party, check.State, cli.Dash(check.Remedy))
+		if p.Sheet != nil && p.Sheet.EvidenceReused {
+			cli.Notef(cmd, "The scan for %s was already used in another case.\n", p.Party)
+		}
+	}
 	cli.NextHeader(cmd, w, "NEED\tHOLDER\tSTATUS\tREMEDY")
 	for _, n := range c.Needs {
 		fmt.Fprintf(w, "%s/%s\t%s\t%s\t%s\n",

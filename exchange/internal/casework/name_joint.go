@@ -1,0 +1,76 @@
+package casework
+
+import (
+	"context"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
+	"xinqiao/ledger"
+	"xinqiao/policy/authority"
+)
+
+// namesFor returns the lead's results for the parties that another department knows.
+func (s *Service) namesFor(r *record, dept exchange.Dept) map[string]nameResult {
+	if !s.party.Ledger.Enabled(ledger.FeatureNameChecks) {
+		return nil
+	}
+	names := map[string]nameResult{}
+	for _, p := range r.People {
+		if r.involves(dept, &p) {
+			names[p.Party] = r.nameOf(p.Party)
+		}
+	}
+	return names
+}
+
+// markNamesSent notes the lead's current results, and reports whether one has changed.
+func (r *record) markNamesSent() (changed bool) {
+	for i := range r.Names {
+		c := &r.Names[i]
+		name := r.nameOf(c.Party)
+		changed = changed || name.State != c.Lead.State
+		c.Lead = name
+	}
+	return changed
+}
+
+// forwardNames sends changed results to the departments that still have work in a joint case.
+func (s *Service) forwardNames(r *record) {
+	if !r.leads() || len(r.Peers) == 0 || !r.markNamesSent() {
+		return
+	}
+	for _, p := range r.Peers {
+		atWork := slices.ContainsFunc(r.stepsOf(p.Dept), func(st *step) bool { return !st.State.Ended() })
+		if names := s.namesFor(r, p.Dept); atWork && len(names) > 0 {
+			r.send(p.Dept, message{Names: names})
+		}
+	}
+}
+
+// receiveNames applies the lead's results. A confirmation turns this department's own comparisons off, so it counts
+// only if two people on the lead's roster have made it.
+func (s *Service) receiveNames(ctx context.Context, r *record, names map[string]nameResult) error {
+	if err := s.planNameChecks(ctx, r); err != nil {
+		return err
+	}
+	for party, name := range names {
+		c := r.nameCheck(party)
+		if name.State != c.Lead.State && r.System != "" {
+			r.emit(exchange.EventCaseChanged)
+		}
+		c.Lead = name
+		if name.State != cases.NameConfirmed || c.Result.State == cases.NameConfirmed || len(name.Officers) != 2 {
+			continue
+		}
+		pair := authority.Collection{Officer: name.Officers[0].Operator, Second: name.Officers[1].Operator}
+		witnessed, err := s.witnessedByLead(ctx, r.Matter.Lead, pair, name.Officers)
+		if err == nil && witnessed {
+			err = s.confirm(ctx, r, party, name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

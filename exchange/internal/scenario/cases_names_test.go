@@ -1,0 +1,153 @@
+package scenario_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
+	"xinqiao/exchange/demo"
+)
+
+func wantName(t *testing.T, c cases.Case, want cases.NameState) {
+	t.Helper()
+	if got := c.Parties[0].NameCheck; got.State != want || c.Ready && !want.Cleared() {
+		t.Fatalf("the name is %+v and ready is %t, want %s; needs: %+v", got, c.Ready, want, c.Needs)
+	}
+}
+
+func confirmName(reason cases.NameReason, officers ...exchange.Operator) cases.Update {
+	return cases.Update{Names: []cases.NameConfirmation{{Party: "applicant", Reason: reason, Officers: officers}}}
+}
+
+// underName plans a case with the husband's number, and takes paper for some needs.
+func (c counter) underName(t *testing.T, number exchange.Case, name string, paper ...string) cases.Application {
+	t.Helper()
+	return demo.SignOnPaper(c.alone(t, number, func(p *cases.Plan) {
+		p.Parties[0] = cases.Person{Role: "applicant", Name: name, Subject: demo.Husband()}
+		onPaper(paper...)(p)
+	}))
+}
+
+func (c counter) wrongName(t *testing.T) {
+	got := must(c.SubmitCase(t.Context(), c.underName(t, "ZJ-CASE-70", "张三")))(t)
+	wantName(t, got, cases.NameDiffers)
+	household := needOf(t, got, "applicant", "household").Ref
+	for _, u := range []cases.Update{{Retry: []cases.Ref{household}}, {Materials: []cases.Material{{Ref: household}}}} {
+		got = must(c.UpdateCase(t.Context(), got.ID, u))(t)
+		wantName(t, got, cases.NameDiffers)
+		wantNeed(t, got, "applicant", "marriage", cases.Waiting, "name-check")
+	}
+	for pointer, u := range map[string]cases.Update{
+		"/names/0/officers":   confirmName(cases.ChangedName, handler),
+		"/names/0/officers/1": confirmName(cases.ChangedName, handler, handler),
+		"/names/0/reason":     confirmName(cases.QuotaSpent, handler, supervisor),
+	} {
+		_, err := c.UpdateCase(t.Context(), got.ID, u)
+		wantError(t, err, exchange.CodeField, pointer)
+	}
+	must(c.CloseCase(t.Context(), got.ID, handler))(t)
+	rows := accessesIn(t, c.Cluster, demo.Zhujian, got.Case)
+	if len(rows) != 2 || rows[0].Outcome != exchange.Refused || rows[1].Outcome != exchange.Refused {
+		t.Errorf("want only two denials, got %+v", rows)
+	}
+	marriage := lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian)
+	if _, err := c.Authority(t.Context(), marriage.Authority); !exchange.Is(err, exchange.NotFound) {
+		t.Errorf("a consent was registered under the stranger's number: %v", err)
+	}
+}
+
+func (c counter) rareCharacter(t *testing.T) {
+	scan := []string{strings.Repeat("d8", 32)}
+	confirmation := confirmName(cases.RareCharacter, handler, supervisor)
+	a := c.underName(t, "ZJ-CASE-71", "李浩\ue863", "contributions", "income")
+	a.Sheets[0].Evidence = scan
+	got := must(c.SubmitCase(t.Context(), a))(t)
+	wantName(t, got, cases.NameIncomparable)
+	must(c.UpdateCase(t.Context(), got.ID, confirmation))(t)
+	got = must(c.UpdateCase(t.Context(), got.ID, confirmation))(t)
+	wantName(t, got, cases.NameConfirmed)
+	if !got.Ready || got.Parties[0].Sheet.EvidenceReused || len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)) != 3 {
+		t.Errorf("after confirming twice: %+v", got)
+	}
+	rows, _, err := c.Search(t.Context(), exchange.LedgerQuery{Kind: "view", Operator: supervisor})
+	if err != nil || len(rows) != 1 {
+		t.Errorf("%v; the second officer is on the ledger with %+v", err, rows)
+	}
+
+	a = c.underName(t, "ZJ-CASE-72", demo.HusbandName, "household", "contributions", "income")
+	a.Sheets[0].Evidence = scan
+	got = must(c.SubmitCase(t.Context(), a))(t)
+	wantName(t, got, cases.NameUnchecked)
+	wantNeed(t, got, "applicant", "marriage", cases.Fetched, "")
+	if !got.Parties[0].Sheet.EvidenceReused {
+		t.Error("the reused scan is not marked")
+	}
+	_, err = c.UpdateCase(t.Context(), got.ID, confirmation)
+	wantError(t, err, exchange.CodeField, "/names/0/party")
+}
+
+func (c counter) submitFor(t *testing.T, m exchange.Matter, number, name string, who exchange.Subject) cases.Case {
+	t.Helper()
+	draft := must(c.PlanCase(t.Context(), cases.Plan{Matter: m, Case: exchange.Case(number),
+		Parties: []cases.Person{{Role: "applicant", Name: name, Subject: who}}}))(t)
+	return must(c.SubmitCase(t.Context(), demo.SignOnPaper(draft)))(t)
+}
+
+const householdNeed = `
+  - {id: household, title: {zh: 户籍, en: Household}, parties: [applicant], type: household-register, origin: exchange,
+     holder: gongan, item: population/household-record, basis: consent, `
+
+func (c counter) nameQuota(t *testing.T) {
+	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml",
+		oneApplicant("000725001000", "zhujian", "housing-eligibility")+householdNeed+
+			`must_exist: true, views: {birth_date: {predicate: ["age>=18"]}}}`)
+	c.PublishMatters(t, demo.Zhujian)
+	submit := func(n int, name string) cases.Case {
+		return c.submitFor(t, demo.StoryMatter, fmt.Sprint("ZJ-CASE-", 40+n), name, demo.Elder())
+	}
+	wantName(t, submit(0, "欧阳 德顺"), cases.NameMatched) // neither the name nor the predicate uses the quota
+	for n := 1; n <= 12; n++ {
+		wantName(t, submit(n, "张三"), cases.NameDiffers)
+	}
+	wantName(t, submit(13, "张三"), cases.NameRefused)
+	got := submit(14, demo.ElderName)
+	wantName(t, got, cases.NameRefused)
+	got = must(c.UpdateCase(t.Context(), got.ID, confirmName(cases.QuotaSpent, handler, supervisor)))(t)
+	wantNeed(t, got, "applicant", "household", cases.Fetched, "")
+
+	nobody := exchange.Subject{Kind: exchange.Person, ID: "990102197506120017"}
+	got = c.submitFor(t, demo.StoryMatter, "ZJ-CASE-60", "张三", nobody)
+	wantName(t, got, cases.NameUnchecked)
+	wantNeed(t, got, "applicant", "household", cases.MustBring, "record-missing")
+}
+
+// jointName has another department's step start at once, while the lead's only check belongs to a later step.
+func (c counter) jointName(t *testing.T) {
+	c.WriteMatter(t, demo.Renshe, "retirement.yaml",
+		oneApplicant(string(demo.RetirementMatter), "renshe", "retirement")+householdNeed+
+			`views: {name: value}, step: last}
+  - {id: insurance, title: {zh: 参保, en: Insurance}, parties: [applicant], type: insurance-record, origin: exchange,
+     holder: renshe, item: social/insurance-record, views: {status: value}, basis: consent, step: fund}
+steps:
+  - {id: fund, title: {zh: 提取, en: Fund}, department: zhujian, working_days: 3}
+  - {id: last, title: {zh: 核定, en: Pension}, department: renshe, working_days: 3, after: [fund]}
+`)
+	c.PublishMatters(t, demo.Renshe)
+	lead := counter{c.Cluster, c.Clients[demo.Renshe]}
+	got := lead.submitFor(t, demo.RetirementMatter, "RS-CASE-1", "张三", demo.Husband())
+	wantName(t, got, cases.NameDiffers)
+	joint := birth{lead, got.ID, got.Case}
+	referral := joint.accept(t, demo.Zhujian, "fund")
+	wantName(t, referral, cases.NameDiffers)
+	wantNeed(t, referral, "applicant", "insurance", cases.Waiting, "name-check")
+	_, err := joint.report(t, demo.Zhujian, cases.Report{Step: "fund", State: cases.Decided, Result: cases.Approved})
+	wantError(t, err, exchange.CodeCaseState, "")
+
+	must(lead.UpdateCase(t.Context(), got.ID, confirmName(cases.ChangedName, handler, supervisor)))(t)
+	other := counter{c.Cluster, c.Clients[demo.Zhujian]}
+	referral = other.await(t, referral.ID, "the confirmation arrives", func(c cases.Case) bool { return c.Ready })
+	wantName(t, referral, cases.NameConfirmed)
+	must(lead.CloseCase(t.Context(), got.ID, handler))(t)
+}
