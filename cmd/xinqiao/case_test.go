@@ -43,7 +43,7 @@ func TestCaseSurvivesCrashes(t *testing.T) {
 	// it does not vote, so its death costs no election
 	c := clusterWithMatters(t, nodetest.BootstrapTLS13(t), demo.Renshe)
 	lead := c.Client(demo.Renshe)
-	for _, point := range []string{"case-after-store", "register-before-append", "requester-before-send",
+	for i, point := range []string{"case-after-store", "register-before-append", "requester-before-send",
 		"requester-after-reply", "requester-after-store", "case-after-requests", "joint-after-send"} {
 		t.Run(point, func(t *testing.T) {
 			number := exchange.Case("RS-" + point)

@@ -44,11 +44,18 @@ func BenchmarkCase(b *testing.B) {
 	c.PublishMatters(b, demo.Zhujian)
 	system, people := c.Clients[demo.Zhujian], must(demo.People())(b)
 	definition := must(system.Matter(b.Context(), demo.StoryMatter))(b)
+	names := map[exchange.Subject]string{}
+	for _, r := range people.Records(demo.Gongan) {
+		if r.Item == demo.HouseholdRecord {
+			names[r.Subject] = r.Value("name")
+		}
+	}
 	plan := func(round int, way string) cases.Plan {
 		p := demo.HousingPlan(exchange.Case(fmt.Sprint("ZJ-", way, round)))
 		for i := range p.Parties {
 			form, _ := people.Subsidy((2*round + i) % nodetest.Cases)
 			p.Parties[i].Subject = form.Subject
+			p.Parties[i].Name = names[form.Subject]
 		}
 		return p
 	}

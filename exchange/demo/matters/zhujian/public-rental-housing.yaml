@@ -17,6 +17,7 @@ needs:
     holder: gongan
     item: population/household-record
     views: {name: value, birth_date: {predicate: ["age>=18"]}}
+    must_exist: true
     basis: consent
   - id: marriage
     title: {zh: 婚姻状况, en: Marital status}
