@@ -63,6 +63,8 @@ const (
 	FeatureNameChecks Feature = "name-checks"
 	// FeatureSignedReviews sends holders the officer's signature with each batch confirmation and verdict.
 	FeatureSignedReviews Feature = "signed-reviews"
+	// FeatureTableIndexes sends the index of the people in a table to a restored party and to the sharing authority.
+	FeatureTableIndexes Feature = "table-indexes"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -105,6 +107,7 @@ func gates() []gate {
 		{feature: FeatureListNames},
 		{feature: FeatureNameChecks},
 		{feature: FeatureSignedReviews},
+		{feature: FeatureTableIndexes},
 	}
 }
 

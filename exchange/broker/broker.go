@@ -168,7 +168,8 @@ func New(cfg Config) *Broker {
 			return b.recovery.Await(ctx, provider)
 		},
 	})
-	b.recovery = recovery.New(p, recovery.Config{Adopt: b.consents.Adopt, Stored: b.detailRecovered})
+	b.recovery = recovery.New(p, recovery.Config{Adopt: b.consents.Adopt, Stored: b.detailRecovered,
+		Tables: b.deliveries})
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: p.Reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{party: p}
 	return b

@@ -2,7 +2,7 @@
 // lists what none of them holds.
 //
 // Both parties of an access keep the same encrypted detail. It contains the signed request, and so the legal basis
-// and the case that the request opened. Everything fetched is checked against the ledger's commitments.
+// and the case that the request opened. Every detail is checked against the ledger's commitments.
 package recovery
 
 import (
@@ -40,6 +40,7 @@ type Config struct {
 	Adopt func(ctx context.Context, access ledger.Entry, body ledger.Body) error
 	// Stored is called after a detail has been stored.
 	Stored func(holder exchange.Dept, entry ledger.ID)
+	Tables Tables
 }
 
 // A Service recovers this department's details and serves them to others. It is safe for concurrent use.
@@ -185,7 +186,7 @@ func (r *run) scan(ctx context.Context, first uint64) (map[exchange.Dept][]uint6
 		}
 		if _, stored, err := r.party.Bodies.Get(party.BodyKey(e.Author, e.ID)); err != nil {
 			return nil, err
-		} else if !stored {
+		} else if !stored || r.isTable(e) { // a requester stores a table's index later than its detail
 			missing[other] = append(missing[other], index)
 		}
 	}
@@ -241,6 +242,9 @@ func (r *run) store(ctx context.Context, indices []uint64, details [][]byte) err
 			continue
 		}
 		if err := r.cfg.Adopt(ctx, e, body); err != nil {
+			return err
+		}
+		if err := r.recoverTable(ctx, indices[i], e, body); err != nil {
 			return err
 		}
 		entries, changes = append(entries, e), append(changes,

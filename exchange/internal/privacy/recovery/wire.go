@@ -19,6 +19,8 @@ const (
 // detailsRequest names accesses by their ledger indices.
 type detailsRequest struct {
 	Indices []uint64 `cbor:"1,keyasint"`
+	// TablePart, counted from 1, asks for that part of the first access's table index instead.
+	TablePart uint32 `cbor:"2,keyasint,omitempty"`
 }
 
 // detailsResponse has the encrypted details of the first accesses of a request, at least one. A detail is empty if the
@@ -36,6 +38,9 @@ func (s *Service) Details(ctx context.Context, from exchange.Dept, request []byt
 	}
 	if err := s.party.CatchUp(ctx); err != nil { // so that no erased detail is sent
 		return nil, err
+	}
+	if q.TablePart > 0 {
+		return s.tablePart(from, q.Indices[0], q.TablePart-1)
 	}
 	var out detailsResponse
 	size := 0
@@ -68,7 +73,7 @@ func (s *Service) detailFor(dept exchange.Dept, index uint64) ([]byte, error) {
 }
 
 func fetch(ctx context.Context, peers Peers, dept exchange.Dept, indices []uint64) ([][]byte, error) {
-	raw, err := peers.Details(ctx, dept, canon.MustMarshal(detailsRequest{indices}))
+	raw, err := peers.Details(ctx, dept, canon.MustMarshal(detailsRequest{Indices: indices}))
 	if err != nil {
 		return nil, err
 	}

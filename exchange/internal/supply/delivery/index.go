@@ -36,6 +36,8 @@ type header struct {
 	// Indexed is when all columns were indexed, in Unix ms. It is zero if release 0.3.0 has indexed the person column.
 	Indexed int64        `cbor:"3,keyasint,omitempty"`
 	Summary misuse.Table `cbor:"4,keyasint,omitzero"`
+	// Recovered is true if the index is the other party's. This node has then not checked the file.
+	Recovered bool `cbor:"5,keyasint,omitempty"`
 }
 
 // expires returns when no access list needs the index any more. A list covers the current month and the 36 before it.
@@ -59,6 +61,9 @@ type set struct {
 	salt    [16]byte
 	hashes  []uint64
 	summary misuse.Table
+
+	recovered bool
+	partial   bool // only the person column was indexed
 }
 
 func (x *index) newSet() *set {
@@ -73,7 +78,11 @@ func (x *index) store(key []byte, s *set, now time.Time) ([]records.Change, erro
 	slices.Sort(s.hashes)
 	hashes := slices.Compact(s.hashes)
 	h := header{Salt: s.salt, Buckets: uint32((len(hashes) + bucketSize - 1) / bucketSize),
-		Indexed: now.UnixMilli(), Summary: s.summary}
+		Indexed: now.UnixMilli(), Summary: s.summary, Recovered: s.recovered}
+	expires := h.expires()
+	if s.partial {
+		h.Indexed = 0
+	}
 	buckets := make([][]byte, h.Buckets)
 	for _, sum := range hashes {
 		n := sum % uint64(h.Buckets)
@@ -83,7 +92,7 @@ func (x *index) store(key []byte, s *set, now time.Time) ([]records.Change, erro
 	if err != nil {
 		return nil, err
 	}
-	changes := []records.Change{head, x.timers.Set(records.Timer{At: h.expires(), Key: key})}
+	changes := []records.Change{head, x.timers.Set(records.Timer{At: expires, Key: key})}
 	for n, bucket := range buckets {
 		change, err := x.buckets.Set(bucketKey(key, uint32(n)), bucket)
 		if err != nil {
@@ -94,10 +103,10 @@ func (x *index) store(key []byte, s *set, now time.Time) ([]records.Change, erro
 	return changes, nil
 }
 
-// has reports whether all columns of a delivery are indexed.
+// has reports whether this node has indexed all columns of a delivery.
 func (x *index) has(key []byte) (bool, error) {
 	h, _, err := x.headers.Get(key)
-	return h.Indexed != 0, err
+	return h.Indexed != 0 && !h.Recovered, err
 }
 
 // find returns the keys of the deliveries that contain one of the identifiers.
@@ -151,19 +160,29 @@ func (x *index) remove(key []byte) ([]records.Change, error) {
 }
 
 // parts returns a delivery's index in at least one part, or none if there is no index.
-func (x *index) parts(key []byte) ([]search.TablePart, error) {
+func (x *index) parts(key []byte) (parts []search.TablePart, err error) {
+	for n := uint32(0); ; n++ {
+		part, err := x.part(key, n)
+		if part == nil {
+			return parts, err
+		}
+		parts = append(parts, *part)
+	}
+}
+
+// part returns one of the parts, or nil after the last.
+func (x *index) part(key []byte, n uint32) (*search.TablePart, error) {
 	h, found, err := x.headers.Get(key)
-	if err != nil || !found {
+	if err != nil || !found || n > h.Buckets/partBuckets {
 		return nil, err
 	}
-	parts := slices.Repeat([]search.TablePart{{Salt: h.Salt, Partial: h.Indexed == 0}}, int(h.Buckets/partBuckets)+1)
-	for n := range h.Buckets {
-		bucket, _, err := x.buckets.Get(bucketKey(key, n))
+	part := &search.TablePart{Salt: h.Salt, Partial: h.Indexed == 0}
+	for i := n * partBuckets; i < min(h.Buckets, (n+1)*partBuckets); i++ {
+		bucket, _, err := x.buckets.Get(bucketKey(key, i))
 		if err != nil {
 			return nil, err
 		}
-		part := &parts[n/partBuckets]
 		part.Hashes = append(part.Hashes, bucket...)
 	}
-	return parts, nil
+	return part, nil
 }

@@ -1,7 +1,9 @@
 package delivery
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -9,6 +11,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/ledger"
 )
 
 // memory is a records.Store for one goroutine.
@@ -43,6 +46,31 @@ func (m memory) Each(kind string, fn func(key, value []byte) error) error {
 		}
 	}
 	return nil
+}
+
+func TestRecoveredIndexHasEveryPart(t *testing.T) {
+	keys, err := keyring.Generate(gm.Emmansun())
+	if err != nil {
+		t.Fatal(err)
+	}
+	db := records.NewDB(memory{rows: map[[2]string][]byte{}}, keys)
+	l := New(&party.Party{Config: party.Config{DB: db, Engine: gm.Emmansun()}})
+	sent := l.index.newSet()
+	for n := range uint64(partBuckets*bucketSize + 1) {
+		sent.hashes = append(sent.hashes, n)
+	}
+	changes, err := l.index.store(party.BodyKey("holder", ledger.ID{1}), sent, time.Now())
+	if err := errors.Join(err, db.Commit(changes...)); err != nil {
+		t.Fatal(err)
+	}
+	got, err := fetchSet(func(n uint32) ([]byte, error) { return l.Part("holder", ledger.ID{1}, n) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	slices.Sort(got.hashes)
+	if got.salt != sent.salt || !slices.Equal(got.hashes, sent.hashes) {
+		t.Errorf("got %d of %d hashes", len(got.hashes), len(sent.hashes))
+	}
 }
 
 func TestIndexFindsEveryoneUntilItExpires(t *testing.T) {

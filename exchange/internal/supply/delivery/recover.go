@@ -1,0 +1,74 @@
+package delivery
+
+import (
+	"encoding/binary"
+	"errors"
+	"slices"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/ledger"
+	search "xinqiao/ledger/index"
+)
+
+// maxParts is above the index of a largest table that consists of identifiers alone.
+const maxParts = 512
+
+// Part returns an encoded part of an access's index for its other party, or nothing after the last.
+func (l *Log) Part(holder exchange.Dept, entry ledger.ID, n uint32) ([]byte, error) {
+	part, err := l.index.part(party.BodyKey(holder, entry), n)
+	if part == nil {
+		return nil, err
+	}
+	return canon.Marshal(part)
+}
+
+// Recover stores the other party's index of a delivery, unless this node has one. fetch calls that party's Part.
+func (l *Log) Recover(holder exchange.Dept, entry ledger.ID, fetch func(n uint32) ([]byte, error)) error {
+	key := party.BodyKey(holder, entry)
+	defer l.party.DB.Lock(lockName(key))()
+	if _, found, err := l.index.headers.Get(key); found || err != nil {
+		return err
+	}
+	people, err := fetchSet(fetch)
+	if people == nil {
+		return err
+	}
+	if _, erased, err := l.party.Ledger.Erased(holder, entry); erased || err != nil {
+		return err
+	}
+	changes, err := l.index.store(key, people, l.party.Clock())
+	if err != nil {
+		return err
+	}
+	return l.party.DB.Commit(changes...)
+}
+
+// fetchSet returns nil if the other party has no index: a requester has none of a file that it never downloaded.
+func fetchSet(fetch func(n uint32) ([]byte, error)) (*set, error) {
+	var people *set
+	for n := range uint32(maxParts) {
+		raw, err := fetch(n)
+		if err != nil {
+			return nil, err
+		}
+		if len(raw) == 0 {
+			return people, nil
+		}
+		var part search.TablePart
+		if err := canon.Unmarshal(raw, &part); err != nil {
+			return nil, err
+		}
+		if people == nil {
+			people = &set{salt: part.Salt, partial: part.Partial, recovered: true}
+		}
+		if part.Salt != people.salt || len(part.Hashes)%8 != 0 {
+			return nil, errors.New("the parts of a table's index do not fit together")
+		}
+		for hash := range slices.Chunk(part.Hashes, 8) {
+			people.hashes = append(people.hashes, binary.BigEndian.Uint64(hash))
+		}
+	}
+	return nil, errors.New("a table's index has too many parts")
+}
