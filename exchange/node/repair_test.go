@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestRepair damages the sealed entries of a stopped node in a network that goes on,
@@ -64,7 +65,9 @@ func (n *network) seal(t *testing.T, dept exchange.Dept) {
 			return
 		}
 		if round == 40 {
-			t.Fatal("nothing is sealed")
+			// A fast machine gets here before the checkpoint that allows sealing.
+			wait.For(t, "the shard is sealed", func() error { _, err := os.Stat(shard); return err })
+			return
 		}
 		var wg sync.WaitGroup
 		for i := range 16 {
