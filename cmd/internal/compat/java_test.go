@@ -15,7 +15,7 @@ const javaLibraries = "/usr/share/java/bcprov.jar:/usr/share/java/gson.jar"
 func TestJavaAPI(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("javac"); err != nil {
-		t.Skip("javac is not installed (Debian: default-jdk-headless, libbcprov-java, libgoogle-gson-java)")
+		t.Skip("java is not installed (Debian: default-jdk-headless, libbcprov-java, libgoogle-gson-java)")
 	}
 	releases, current := trees(t)
 	declarations := javaDeclarations(t, current)

@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"golang.org/x/mod/semver"
 )
 
 var (
@@ -28,7 +26,10 @@ type tree struct{ version, dir string }
 func (v tree) path(name string) string { return filepath.Join(v.dir, name) }
 
 // since reports whether a release is the given one or later.
-func (v tree) since(version string) bool { return semver.Compare("v"+v.version, "v"+version) >= 0 }
+func (v tree) since(version string) bool {
+	order := strings.Fields(*versions)
+	return slices.Index(order, v.version) >= slices.Index(order, version)
+}
 
 // bin returns the directory of the tree's programs.
 func (v tree) bin() string { return filepath.Join(*buildDir, v.version, "bin") }
