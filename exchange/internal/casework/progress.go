@@ -158,7 +158,8 @@ func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *record, s
 		return err
 	}
 	if p := r.doubtedParty(); p != nil {
-		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is in doubt", p.Party)
+		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is in doubt",
+			p.Party)
 	}
 	probe := *r
 	probe.Needs = slices.Clone(r.Needs) // advance finds the change itself, and emits the event
