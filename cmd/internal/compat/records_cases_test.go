@@ -60,9 +60,14 @@ func (r *records) writeCases() {
 	r.recordAPI("zhujian", "/cases/"+open.ID, "", `"fetched"`, `"reused"`, "示例路1号")
 	r.ignore(".licence.position") // the ledger's size at the time of the read
 	r.recordAPI("zhujian", "/cases/"+draft.ID, "", `"draft"`)
+	r.ignore(".toSign[0].root", ".toSign[0].requests[0].statement") // the unsent request gains the name
 	r.recordAPI("zhujian", "/cases", "", "OPEN-1", "JOINT-1")
 	r.unfinished = append(r.unfinished, func() {
-		fetchLease(r.submit("zhujian", draft), "restored-lease.zip")
+		submitted := r.submit("zhujian", draft)
+		if name := submitted.Parties[0].NameCheck; name == nil || name.State != cases.NameMatched {
+			r.t.Errorf("the name in the release's draft was not checked: %+v", name)
+		}
+		fetchLease(submitted, "restored-lease.zip")
 		sh.run("xinqiao case close %s --operator op-0417", open.ID)
 	})
 }
@@ -90,6 +95,7 @@ func (r *records) writeJointCase() {
 	})
 	r.awaitStep("zhujian", referral, "fund", "referred")
 	r.recordAPI("zhujian", "/cases/"+referral, "", `"referred"`)
+	r.ignore(".toSign[0].root", ".toSign[0].requests[0].statement") // the unsent request gains the name
 	r.recordAPI(centre, "/cases/"+c.ID, "", `"referred"`, `"history"`)
 	r.ignore(".anchor") // renewed after midnight
 	r.unfinished = append(r.unfinished, func() {
