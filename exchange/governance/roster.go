@@ -86,10 +86,11 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 	if err != nil {
 		return nil, err
 	}
-	unaccounted := staff.unaccounted(people)
+	// After a restore, the first signer may have remade a ticket that is in force. Both signers give the same names.
+	unsure := staff.unidentified || Outdated(dir, rule.KindRoster, s)
 	for _, id := range reinstate {
-		if !slices.Contains(unaccounted, id) && !slices.ContainsFunc(people,
-			func(p authority.Operator) bool { return p.ID == id && staff.IsSuspended(p) }) {
+		if !slices.ContainsFunc(people,
+			func(p authority.Operator) bool { return p.ID == id && (unsure || staff.IsSuspended(p)) }) {
 			return nil, fmt.Errorf("reinstate %s: %w", id, ErrNotSuspended)
 		}
 	}
@@ -111,7 +112,7 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 	if r == nil {
 		return nil, err
 	}
-	if err := requireVouching(unaccounted, reinstate); err != nil {
+	if err := requireVouching(staff.unaccounted(people), reinstate); err != nil {
 		return nil, err
 	}
 	return r, nil
