@@ -72,7 +72,7 @@ RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
 
 .PHONY: install dist java test-install test-arch
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
-.PHONY: simulate chaos failover byzantine bitflip evidence-vectors privacy drill decisions
+.PHONY: simulate simulate-faults chaos failover byzantine bitflip evidence-vectors privacy drill decisions
 
 help:
 	@echo 'make demo       six departments, one exchange, on this computer; Ctrl-C ends it'
@@ -202,6 +202,9 @@ TRIAL = $(TESTSUM) -v $(GOTEST) -count=1 -tags $(TAGS)
 simulate:
 	@$(TRIAL) -timeout 0 ./exchange/internal/scenario/simulation -args \
 		-simulation.seed $(SEED) -simulation.steps $(STEPS) -simulation.replays $(REPLAYS)
+
+simulate-faults:
+	@$(TRIAL) exchange/internal/scenario/simulation/planted_test.go -args -simulation.plant
 
 # First the controls, deliberate mistakes that must be found. A failure names the seed and the directory that was kept.
 chaos:

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 func bothAdministrators() []exchange.AdminRole {
@@ -134,7 +135,7 @@ func (s *simulation) suspend(st step) {
 	if s.operators[st.clerk].suspended {
 		panic(nothingToDo{})
 	}
-	s.dependOn(requester)
+	s.dependOnRoster()
 	must(call(s.town, requester, admin.Suspend,
 		admin.Suspension{Operators: []exchange.Operator{exchange.Operator(st.clerk)}}))
 	s.operators[st.clerk].suspended = true
@@ -146,6 +147,9 @@ func (s *simulation) replaceToken(st step) {
 	s.tokens[dept] = append(s.tokens[dept], fmt.Sprint("token-of-step-", st.number))
 	s.writeConfig(dept)
 	must(call(s.town, dept, admin.ReloadSystems, admin.None{}))
+	wait.Until(s.t, "the ledger has the change", func() bool { // only then does it outlast a loss of data
+		return must(call(s.town, dept, admin.SystemHistory, admin.None{})).Pending == 0
+	})
 }
 
 // tryTokens calls each node with every token that its partner system has ever had.
@@ -159,12 +163,10 @@ func (s *simulation) tryTokens(step) {
 			case !current && p.status != http.StatusUnauthorized:
 				s.violate(revoked, "a replaced token is accepted", dept)
 			case current && p.status != http.StatusOK:
-				s.dependencies = []string{dept}
-				s.explain(errors.Join(errors.New(dept), p))
+				s.explain(p, dependency{dept, "system:partner"})
 			}
 		}
 	}
-	s.dependencies = nil
 }
 
 // passTime moves the clock past the end of every emergency. A third department then reviews those.

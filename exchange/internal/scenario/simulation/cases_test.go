@@ -14,7 +14,7 @@ import (
 
 // newCase returns the step's case, and the name that the clerk types.
 func (s *simulation) newCase(st step) (*caseFile, string) {
-	s.dependOn(requester, police, civil)
+	s.dependOnRoster()
 	c := &caseFile{number: st.caseNumber(), person: st.person, clerk: st.clerk, unit: s.operators[st.clerk].unit,
 		declined: s.rand.IntN(4) == 0, withdrawn: map[string]bool{}, stored: s.step, epoch: s.epoch}
 	if st.slip != "wrong name" {
@@ -52,7 +52,10 @@ func (s *simulation) submitCase(st step) {
 		s.requireTwo(st, err)
 	}
 	s.cases = append(s.cases, c)
-	var got cases.Case
+	s.checkNewCase(c, caseText(s.awaitCase(c)))
+}
+
+func (s *simulation) awaitCase(c *caseFile) (got cases.Case) {
 	wait.For(s.t, "the case has its responses", func() error {
 		got = must(s.system(requester).Case(s.ctx, c.id))
 		var statuses []string
@@ -64,7 +67,31 @@ func (s *simulation) submitCase(st step) {
 		}
 		return nil
 	})
-	s.checkNewCase(c, caseText(got))
+	return got
+}
+
+// updateCase tries to move a case on: by a retry, by paper in place of the name check, or by confirming the name.
+func (s *simulation) updateCase(st step) {
+	open := filter(s.cases, func(c *caseFile) bool { return !c.atCounter && !c.lost })
+	c := recent(s.rand, append(open, filter(open, func(c *caseFile) bool { return c.flaw != nil })...))
+	system := s.system(requester)
+	name := must(system.Case(s.ctx, c.id)).Parties[0].NameCheck
+	u := cases.Update{Retry: []cases.Ref{{Party: "applicant", Need: oneOf(s.rand, "job", "home")}}}
+	if name.State == cases.NameDiffers {
+		u = oneOf(s.rand, u,
+			cases.Update{Materials: []cases.Material{{Ref: cases.Ref{Party: "applicant", Need: "home"}}}},
+			cases.Update{Names: []cases.NameConfirmation{
+				{Party: "applicant", Reason: cases.ChangedName, Officers: st.officers()}}})
+	}
+	if c.flaw != nil {
+		s.wrongNames[c.person]++
+	}
+	got, err := system.UpdateCase(s.ctx, c.id, u) // the case need not accept it
+	if u.Names != nil && err == nil {
+		s.requireTwo(st, err)
+		c.flaw = nil
+	}
+	s.observeCase(c, c.clerk, caseText(got))
 }
 
 // settled reports whether a case expects no more responses. A denied name check keeps the other needs waiting.
@@ -115,7 +142,7 @@ func (s *simulation) checkNewCase(c *caseFile, shown string) {
 
 func (s *simulation) viewCase(st step) {
 	c := recent(s.rand, s.cases)
-	s.dependOn(requester)
+	s.dependOnRoster()
 	if c.atCounter {
 		s.viewAtCounter(c, st.clerk)
 		return
@@ -130,7 +157,7 @@ func (s *simulation) viewCase(st step) {
 // endCase closes a case of the calling system, or withdraws one line of its sheet.
 func (s *simulation) endCase(step) {
 	c := recent(s.rand, filter(s.cases, func(c *caseFile) bool { return !c.atCounter && !c.closed && !c.lost }))
-	s.dependOn(requester)
+	s.dependOnRoster()
 	system := s.system(requester)
 	if c.declined || s.rand.IntN(2) == 0 {
 		must(system.CloseCase(s.ctx, c.id, witnesses()[0]))

@@ -120,7 +120,7 @@ func (s *simulation) viewAtCounter(c *caseFile, viewer string) {
 	}
 }
 
-// inquiry opens a person's portal at the service centre's counter. The clerk then tries to act in their name.
+// inquiry opens a person's portal at the service centre's counter. An act in their name takes both clerks.
 func (s *simulation) inquiry(st step) {
 	clerk := s.officer(centre, "op-a").logIn()
 	present := []*browser{s.officer(centre, "witness")}
@@ -136,8 +136,14 @@ func (s *simulation) inquiry(st step) {
 		return
 	}
 	portal := s.citizen(map[string]string{"code": signed.first(`/login/counter\?code=([^"&]+)`)})
-	if consents := s.activeConsents(portal); len(consents) > 0 && s.withdraw(portal, consents[0]) == nil {
-		s.violate(twoSign, "a clerk alone has withdrawn a person's consent", consents[0])
+	if consents := s.activeConsents(portal); len(consents) > 0 {
+		for _, signer := range []*browser{clerk, present[0]} {
+			if s.withdraw(portal, consents[0]) == nil {
+				s.violate(twoSign, "a clerk alone has withdrawn a person's consent", consents[0])
+			}
+			signer.sign()
+		}
+		check(s.withdraw(portal, consents[0]))
 	}
 	if s.rand.IntN(2) == 0 {
 		clerk.post("/console/logout", nil).ok()

@@ -42,7 +42,7 @@ func (st step) officers() []exchange.Operator {
 
 // register records a legal basis. It ends the step if a slip has rightly been refused.
 func (s *simulation) register(st step, kind string, life int) *basis {
-	s.dependOn(requester)
+	s.dependOnRoster()
 	b := &basis{record: st.record(), kind: kind, number: st.caseNumber(), stored: s.step, expires: s.hour + life}
 	q := s.question(b, b.record, st.clerk)
 	covered := exchange.Covered{Provider: q.Holder, Subject: q.Subject, Matter: q.Matter, Case: q.Case,
@@ -88,7 +88,8 @@ func (s *simulation) requireTwo(st step, err error) {
 
 // send retries as a calling system would, but not while a hold waits for an administrator.
 func (s *simulation) send(key string, q exchange.Question) (exchange.Answer, error) {
-	s.dependOn(requester, string(q.Holder))
+	s.dependOnRoster()
+	s.dependOn(string(q.Holder), "item:"+string(q.Item))
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
 	return s.system(requester).OnRetry(func(e exchange.Error) {
@@ -172,7 +173,7 @@ func (s *simulation) reuseBasis(st step) { s.ask(st, recent(s.rand, s.bases)) }
 
 func (s *simulation) readResponse(step) {
 	r := recent(s.rand, s.responses)
-	s.dependOn(requester)
+	s.dependOnRoster()
 	a, err := s.system(requester).Answer(s.ctx, r.id)
 	s.observe(fmt.Sprint(a, err), func(v *value) *prohibition {
 		if v.state == "revoked" {
@@ -187,7 +188,7 @@ func (s *simulation) readResponse(step) {
 
 func (s *simulation) withdrawBasis(st step) {
 	b := recent(s.rand, filter(s.bases, func(b *basis) bool { return s.hour < b.expires }))
-	s.dependOn(requester)
+	s.dependOnRoster()
 	for range st.attempts() {
 		must(s.system(requester).Withdraw(s.ctx, b.id, witnesses()[0], "requested"))
 		b.withdrawn = true

@@ -27,6 +27,7 @@ import (
 // none of the auditor's.
 func (s *simulation) browsePages(step) {
 	dept := oneOf(s.rand, voters()...)
+	s.dependOnRoster()
 	system := s.browse(s.site(dept).URL)
 	system.token = s.site(dept).Token
 	for list := range strings.FieldsSeq(`cases catalogue ledger/entries ledger/feed reviews notices confirmations watches
@@ -48,7 +49,7 @@ func (s *simulation) browsePages(step) {
 func (s *simulation) review(st step) {
 	r := recent(s.rand, filter(s.responses, func(r response) bool { return !s.reviewed[r.index] }))
 	s.reviewed[r.index] = true
-	s.dependOn(requester)
+	s.dependOnRoster()
 	s.sync()
 	v := verdict{holder: r.basis.item.holder, result: oneOf(s.rand, "misuse", "misuse", "justified"), index: r.index}
 	officer := s.officer(requester, string(exchange.AuditAdmin)).logIn()
@@ -98,7 +99,7 @@ func awaitsConfirmation(f exchange.Flag) bool {
 
 // confirmBatch has the supervisor sign for flagged requests that name them.
 func (s *simulation) confirmBatch(step) {
-	s.dependOn(requester)
+	s.dependOnRoster()
 	f := oneOf(s.rand, filter(s.flags(requester), awaitsConfirmation)...)
 	officer := s.clerk(supervisor)
 	if result, done := officer.collect(officer.post("/console/batches/"+f.ID, nil)); !done {

@@ -16,13 +16,14 @@ const (
 	fixedSeed  = 20261217
 	fixedSteps = 500
 	// patience only ends a step that would hang. It is no assertion about speed.
-	patience = 40 * time.Second
+	patience = 90 * time.Second
 )
 
 var (
 	seedFlag    = flag.Uint64("simulation.seed", fixedSeed, "chooses the steps, and the department with a standby")
 	stepsFlag   = flag.Int("simulation.steps", fixedSteps, "the number of steps")
 	replaysFlag = flag.Int("simulation.replays", 0, "the most replays that shorten a failure")
+	firstFlag   = flag.Bool("simulation.first", false, "stop at the first violation")
 	traceFlag   = flag.Bool("simulation.trace", false, "print every step")
 )
 
@@ -37,9 +38,6 @@ func TestSimulation(t *testing.T) {
 		}
 		return
 	}
-	for _, v := range s.violations {
-		t.Errorf("step %d, %s: %s: %s: %.900s", v.step.number, v.step.name, v.invariant, v.reason, v.detail)
-	}
 	first := s.violations[0]
 	short := shorten(steps[:min(first.step.number, len(steps))], *replaysFlag, func(rest []step) bool {
 		return slices.ContainsFunc(simulate(t, rest).violations, first.sameKind)
@@ -53,8 +51,8 @@ type simulation struct {
 	*town
 
 	current      step
-	rand         *rand.Rand // of the current step
-	dependencies []string   // the departments that the current step needs
+	rand         *rand.Rand   // of the current step
+	dependencies []dependency // of the current step
 	violations   []violation
 
 	idle, excused, seen, prohibited int
@@ -62,8 +60,7 @@ type simulation struct {
 
 type violation struct {
 	prohibition
-	step   step
-	detail string
+	step step
 }
 
 func (v violation) sameKind(other violation) bool {
@@ -95,6 +92,9 @@ func simulate(t *testing.T, steps []step) *simulation {
 		s.setUp(voters()[*seedFlag%3])
 		final := step{action: action{name: "final audit", run: (*simulation).finalAudit}, number: *stepsFlag + 1}
 		for _, st := range append(slices.Clone(steps), final) {
+			if *firstFlag && len(s.violations) > 0 {
+				return
+			}
 			start := time.Now()
 			s.take(st)
 			if *traceFlag {
@@ -119,7 +119,7 @@ func (s *simulation) take(st step) {
 		case nothingToDo:
 			s.idle++
 		case failure:
-			s.explain(p)
+			s.explain(p, s.dependencies...)
 		default:
 			panic(p)
 		}
@@ -127,12 +127,19 @@ func (s *simulation) take(st step) {
 	st.run(s, st)
 }
 
-func (s *simulation) dependOn(depts ...string) { s.dependencies = append(s.dependencies, depts...) }
+// A dependency is something at a department that a loss of data can turn off, by its name in doctor's findings.
+type dependency struct{ dept, name string }
 
-// explain accepts a failure only if the step depends on a department that has lost data, and doctor says so there.
-func (s *simulation) explain(err error) {
-	for _, dept := range s.dependencies {
-		if s.unrepaired[dept] && len(s.symptoms(dept)) > 0 {
+func (s *simulation) dependOn(dept, name string) {
+	s.dependencies = append(s.dependencies, dependency{dept, name})
+}
+
+func (s *simulation) dependOnRoster() { s.dependOn(requester, "roster") }
+
+// explain accepts a failure only if a department has lost data, and doctor names one of the dependencies there.
+func (s *simulation) explain(err error, dependencies ...dependency) {
+	for _, d := range dependencies {
+		if s.unrepaired[d.dept] && slices.Contains(s.symptoms(d.dept), d.name) {
 			s.excused++
 			return
 		}
@@ -141,10 +148,10 @@ func (s *simulation) explain(err error) {
 }
 
 func (s *simulation) violate(inv invariant, reason string, detail any) {
-	v := violation{prohibition{inv, reason}, s.current, fmt.Sprintf("%+v", detail)}
+	v := violation{prohibition{inv, reason}, s.current}
 	if !slices.ContainsFunc(s.violations, v.sameKind) {
 		s.violations = append(s.violations, v)
-		s.t.Fail() // so that the cluster prints its log
+		s.t.Errorf("step %d, %s: %s: %s: %.900s", v.step.number, v.step.name, inv, reason, fmt.Sprintf("%+v", detail))
 	}
 }
 

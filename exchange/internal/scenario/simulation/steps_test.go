@@ -29,6 +29,7 @@ func actions() []action {
 		{"submit a case", 7, (*s).submitCase, []string{"wrong name", "twice", "one officer"}},
 		{"counter case", 9, (*s).counterCase, []string{"wrong name", "no witness", "no document", "old scan"}},
 		{"view a case", 10, (*s).viewCase, nil},
+		{"update a case", 4, (*s).updateCase, []string{"one officer"}},
 		{"end a case", 2, (*s).endCase, nil},
 		{"inquiry", 2, (*s).inquiry, []string{"no witness"}},
 		{"withdraw in the portal", 3, (*s).withdrawInPortal, []string{"other person"}},

@@ -86,7 +86,6 @@ func (s *simulation) issue(st step) {
 	if held := len(s.valuesOf(r, "valid", "suspended")); held > 2 || held > 0 && r.item.kind == licenceItem {
 		panic(nothingToDo{})
 	}
-	s.dependOn(r.item.holder)
 	v := s.newValue(r, "replaced") // until the node has it
 	s.store(v, st.attempts())
 	v.state = "valid"
@@ -120,7 +119,6 @@ func (s *simulation) store(v *value, attempts int) {
 // revoke withdraws a deposit, or revokes, suspends or resumes a licence.
 func (s *simulation) revoke(st step) {
 	v := recent(s.rand, filter(s.values, func(v *value) bool { return v.id != "" && !v.lost && v.state != "revoked" }))
-	s.dependOn(v.item.holder)
 	state := "revoked"
 	if v.item.kind == licenceItem {
 		state = oneOf(s.rand, state, map[string]string{"valid": "suspended", "suspended": "valid"}[v.state])

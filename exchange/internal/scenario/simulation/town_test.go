@@ -212,10 +212,12 @@ func (w *town) noteRoutes(host string) {
 	}
 }
 
-// symptoms returns what doctor finds at a department about the loss of data.
-func (w *town) symptoms(dept string) []node.Finding {
-	findings := node.Doctor(w.t.Context(), w.site(dept).Config, w.Options(w.site(dept).Dept))
-	return filter(findings, func(f node.Finding) bool {
-		return f.State == node.FindingFail || f.Reason == node.ReasonRestoreHold
-	})
+// symptoms returns the holds and failures that doctor finds at a department.
+func (w *town) symptoms(dept string) (names []string) {
+	for _, f := range node.Doctor(w.t.Context(), w.site(dept).Config, w.Options(w.site(dept).Dept)) {
+		if f.State == node.FindingFail || f.Reason == node.ReasonRestoreHold {
+			names = append(names, f.Value)
+		}
+	}
+	return names
 }

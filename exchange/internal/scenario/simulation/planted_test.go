@@ -1,0 +1,80 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+var plantFlag = flag.Bool("simulation.plant", false, "run the simulation against each planted fault")
+
+// A plantedFault replaces a text in a source file. PLANTED stands for the condition that turns it on.
+type plantedFault struct {
+	invariant          invariant
+	file, text, faulty string
+}
+
+func plantedFaults() []plantedFault {
+	return []plantedFault{
+		{recorded, "internal/supply/delivery/summary.go", "people.add(id)", "if !PLANTED { people.add(id) }"},
+		{entitled, "../policy/guards.go", "slices.Contains(to.Roles, f.Role)",
+			`slices.Contains(to.Roles, f.Role) || PLANTED && f.Role == "reviewer"`},
+		{truthful, "source/export_load.go", "if previous.has(v.hash) {",
+			"if previous.has(v.hash) || PLANTED && previous != nil {"},
+		{revoked, "node/restored.go", "return r.guard.Filter(",
+			"if PLANTED { return systemlog.Filtered{Admitted: systems}, nil }; return r.guard.Filter("},
+		{twoSign, "internal/citizen/portal/portal.go", "p.requireWitnesses(q, rt); err != nil",
+			"p.requireWitnesses(q, rt); err != nil && !PLANTED"},
+		{local, "node/internal/maintain/doctor.go", "d.restoreHolds(ctx)", "if !PLANTED { d.restoreHolds(ctx) }"},
+	}
+}
+
+// TestPlantedFaults checks that each fault still fits the source. With its flag, it builds the simulation with them,
+// and requires that each one alone fails its invariant.
+func TestPlantedFaults(t *testing.T) {
+	dir := t.TempDir()
+	overlay := map[string]string{}
+	for i, f := range plantedFaults() {
+		path := must(filepath.Abs(filepath.Join(exchangeDir, f.file)))
+		source := string(must(os.ReadFile(path)))
+		if n := strings.Count(source, f.text); n != 1 {
+			t.Fatalf("%s has %q %d times, want once", f.file, f.text, n)
+		}
+		faulty := strings.ReplaceAll(f.faulty, "PLANTED", fmt.Sprintf(`(planted.Getenv("PLANTED") == %q)`, f.invariant))
+		overlay[path] = filepath.Join(dir, fmt.Sprint(i, ".go"))
+		writeFile(overlay[path],
+			[]byte(strings.NewReplacer(f.text, faulty, "\nimport (", "\nimport (planted \"os\"").Replace(source)))
+	}
+	if !*plantFlag {
+		return
+	}
+	list := filepath.Join(dir, "overlay.json")
+	writeFile(list, must(json.Marshal(map[string]any{"Replace": overlay})))
+	program := filepath.Join(dir, "simulation.test")
+	build := exec.Command("go", "test", "-c", "-vet=off", "-tags=long", "-overlay", list, "-o", program)
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	for _, f := range plantedFaults() {
+		t.Run(string(f.invariant), func(t *testing.T) {
+			t.Parallel()
+			run := exec.Command(program, "-test.run=TestSimulation", "-simulation.first")
+			run.Env = append(os.Environ(), "PLANTED="+string(f.invariant))
+			out, err := run.CombinedOutput()
+			for line := range strings.Lines(string(out)) {
+				if err != nil && strings.Contains(line, ": "+string(f.invariant)+": ") {
+					t.Logf("%.200s", line)
+					return
+				}
+			}
+			t.Errorf("the simulation missed the fault: %v\n%s", err, out)
+		})
+	}
+}
