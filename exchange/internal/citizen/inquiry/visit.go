@@ -15,7 +15,7 @@ import (
 // safe for concurrent use.
 type Visits struct {
 	// Ask has two officers sign an act, and then calls signed. It is set before the node serves.
-	Ask func(officers [2]authority.Ticket, who exchange.Subject, act citizen.Act, signed func())
+	Ask func(officers [2]authority.Ticket, who exchange.Subject, act citizen.Act, signed func()) (waiting func() bool)
 
 	record func(ctx context.Context, v exchange.Viewing, subject string) error
 
@@ -26,6 +26,8 @@ type Visits struct {
 type visit struct {
 	challenge gm.Digest
 	signed    *citizen.Act // and not yet sent
+	asked     citizen.Act
+	waiting   func() bool // whether the officers can still sign asked
 }
 
 // begin makes a verified login its clerk's current one.
@@ -74,6 +76,17 @@ func (v *Visits) swap(current *visit, act *citizen.Act) *citizen.Act {
 	return previous
 }
 
+// ask requests the signatures of an act. Sending a form again too early must not discard the first of them.
+func (v *Visits) ask(current *visit, officers [2]authority.Ticket, who exchange.Subject, act citizen.Act) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if current.waiting != nil && current.asked == act && current.waiting() {
+		return
+	}
+	current.asked = act
+	current.waiting = v.Ask(officers, who, act, func() { v.swap(current, &act) })
+}
+
 // Permit implements citizen.Visits. It records a permitted act under each officer.
 func (v *Visits) Permit(ctx context.Context, who citizen.Login, act citizen.Act) error {
 	current, p := v.find(who)
@@ -82,7 +95,7 @@ func (v *Visits) Permit(ctx context.Context, who citizen.Login, act citizen.Act)
 	}
 	officers := [2]authority.Ticket{p.Officers[0].Ticket(), p.Officers[1].Ticket()}
 	if signed := v.swap(current, nil); signed == nil || *signed != act {
-		v.Ask(officers, who.Subject, act, func() { v.swap(current, &act) })
+		v.ask(current, officers, who.Subject, act)
 		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Err: citizen.Fault("unwitnessed"),
 			Msg: "at a counter, both officers must sign this in their signer pages; then send it again"}
 	}

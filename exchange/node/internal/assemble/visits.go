@@ -14,7 +14,7 @@ import (
 func mountVisits(f *Frontends, self exchange.Dept, visits *inquiry.Visits) {
 	f.Portal.Visits = visits
 	f.Console.EndInquiry = visits.End
-	visits.Ask = func(officers [2]authority.Ticket, who exchange.Subject, act citizen.Act, signed func()) {
+	visits.Ask = func(officers [2]authority.Ticket, who exchange.Subject, act citizen.Act, signed func()) func() bool {
 		s := signing.Statement{Kind: "citizen-act", Origin: f.Console.Signatures.Origin(), Department: self,
 			Fields: []signing.Field{{Name: "sheet-person", Value: who.Key()}, {Name: "act", Value: act.Title},
 				{Name: "act-details", Value: act.Details}}}
@@ -27,6 +27,11 @@ func mountVisits(f *Frontends, self exchange.Dept, visits *inquiry.Visits) {
 			return "", nil
 		})
 		first.Then = &second
-		f.Console.Signatures.Add(signing.ClerkID(officers[0]), first)
+		clerk := signing.ClerkID(officers[0])
+		id := f.Console.Signatures.Add(clerk, first)
+		return func() bool {
+			state := f.Console.Signatures.Status(clerk, id).State
+			return state == signing.Waiting || state == signing.Running
+		}
 	}
 }
