@@ -120,7 +120,8 @@ func (r rollback) whileStopped(use func(s *store.Store, all []store.Record)) {
 func (r rollback) issue(subject exchange.Subject, serial string) {
 	_, err := r.Clients[demo.Minzheng].IssueLicence(soon(r.t), exchange.LicenceForm{Item: demo.AssistanceCertificate,
 		Subject: subject, Type: "11990100MB1A000221001", Serial: serial, Fields: []exchange.LicenceField{
-			{Field: "name", Value: "测一"}, {Field: "household_size", Value: "2"}, {Field: "monthly_amount", Value: "1"}}})
+			{Field: "name", Value: "测一"}, {Field: "household_size", Value: "2"},
+			{Field: "monthly_amount", Value: "1"}}})
 	r.check(err)
 }
 

@@ -28,7 +28,8 @@ func TestWrappedKeyring(t *testing.T) {
 
 func upgradeWrappedKeyring(t *testing.T, release, current tree) {
 	const purpose, secret = "record", "sealed by the release"
-	sh := shell{t: t, version: release, dir: t.TempDir(), env: []string{"XINQIAO_PASSPHRASE=a passphrase for this test"}}
+	sh := shell{t: t, version: release, dir: t.TempDir(),
+		env: []string{"XINQIAO_PASSPHRASE=a passphrase for this test"}}
 	sh.run("xinqiao admin key --keyring keys.xq --role owner")
 	sh.run("xinqiao sm keygen --out recovery.key --pub recovery.pub")
 	wrapWithNewDevice(sh, "first.json", "--recovery recovery.pub")
@@ -38,7 +39,8 @@ func upgradeWrappedKeyring(t *testing.T, release, current tree) {
 
 	sh.version = current
 	upgraded := startAgent(sh, "first.json")
-	if !slices.Equal(released.SignKeys(), upgraded.SignKeys()) || !slices.Equal(released.EncKeys(), upgraded.EncKeys()) {
+	if !slices.Equal(released.SignKeys(), upgraded.SignKeys()) ||
+		!slices.Equal(released.EncKeys(), upgraded.EncKeys()) {
 		t.Error("the upgraded agent has other keys than the release's")
 	}
 	wrapWithNewDevice(sh, "second.json", "--recovery-key recovery.key")

@@ -35,7 +35,8 @@ func (r *records) writeRecalls() {
 	signFirst("导出缺少两个区")
 	id := path.Base(signSecond().path)
 	signFirst("导出已经过期")
-	r.signAs(r.release, "owner", "recall sign recall.xq --reason 列名有误 --item "+item+" --from "+from.Format(time.DateOnly))
+	r.signAs(r.release, "owner",
+		"recall sign recall.xq --reason 列名有误 --item "+item+" --from "+from.Format(time.DateOnly))
 	r.recordAPI("minzheng", "/recalls", "", id, "zhujian")
 	r.recordAPI("zhujian", "/recalls/"+id, "", "导出缺少两个区", "TABLE-1")
 	r.ignore(".next")
