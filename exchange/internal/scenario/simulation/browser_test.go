@@ -90,7 +90,7 @@ type browser struct {
 }
 
 func (w *town) browse(base string) *browser {
-	return &browser{town: w, base: base, client: http.Client{Transport: w.HTTP.Transport, Jar: must(cookiejar.New(nil))}}
+	return &browser{town: w, base: base, client: http.Client{Transport: w, Jar: must(cookiejar.New(nil))}}
 }
 
 func (w *town) officer(dept, name string) *browser {
@@ -134,7 +134,6 @@ func (b *browser) upload(path string, form url.Values, field, content string) pa
 
 // command sends a signed command, as the signer page does.
 func (b *browser) command(path, domain string, about []byte) page {
-	b.town.called["POST "+path] = true
 	var e signing.Envelope
 	b.postJSON(path, e).decode(&e)
 	e.Key = rule.AdminKey(b.keys.SignPublic())

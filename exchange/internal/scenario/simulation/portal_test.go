@@ -152,7 +152,6 @@ func (s *simulation) finalAudit(st step) {
 	}
 	s.observeNone("the log", string(s.Log.Bytes()))
 	for host := range s.running {
-		s.noteRoutes(host)
 		for path, content := range nodetest.Files(s.t, filepath.Join(s.Dir, host)) {
 			s.observeNone(filepath.Base(path), string(content))
 		}

@@ -62,7 +62,6 @@ func (s *simulation) takeOver(step) {
 	old := s.active[s.paired]
 	s.epoch++
 	if s.takeovers%2 == 0 {
-		s.noteRoutes(old)
 		must(call(s.town, s.paired, admin.SwitchHosts, admin.None{}))
 	} else {
 		s.stop(old)

@@ -44,10 +44,14 @@ func TestModelImportsOnlyTheStandardLibrary(t *testing.T) {
 }
 
 // checkDriven fails for a route that is listed as driven, and that a run has not called with success.
-func checkDriven(t *testing.T, called map[string]bool) {
+func checkDriven(t *testing.T, w *town) {
+	called := slices.Collect(maps.Keys(w.called))
+	for _, m := range apiLogLine.FindAllStringSubmatch(string(w.Log.Bytes()), -1) {
+		called = append(called, m[2]+" "+m[1])
+	}
 	for route, driven := range listedRoutes(t) {
-		asJSON := strings.Replace(route, " /", " /api/v1/", 1)
-		if driven && !called[route] && !(strings.HasPrefix(route, "portal ") && called[asJSON]) {
+		pattern := regexp.MustCompile("^" + wildcard.ReplaceAllString(strings.TrimSuffix(route, "{$}"), "[^/]+") + "$")
+		if driven && !slices.ContainsFunc(called, pattern.MatchString) {
 			t.Errorf("no step has called %s", route)
 		}
 	}
@@ -70,6 +74,8 @@ func listedRoutes(t *testing.T) map[string]bool {
 }
 
 var (
+	apiLogLine     = regexp.MustCompile(`"route":"([^"]+)","method":"(\w+)","status":2`)
+	wildcard       = regexp.MustCompile(`\{[^}]+\}`)
 	contractLine   = regexp.MustCompile(`(?m)^  (/\S+):$|^    (get|put|post|patch|delete):$`)
 	adminOperation = regexp.MustCompile(`(?m)^func ([A-Z]\w*)\(\) (?:Operation|Download)\[`)
 	routePattern   = regexp.MustCompile(`^(GET|PUT|POST|PATCH|DELETE|ANY) /\S*$`)

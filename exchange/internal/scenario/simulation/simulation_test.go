@@ -34,7 +34,7 @@ func TestSimulation(t *testing.T) {
 		*seedFlag, len(steps), s.idle, s.excused, s.seen, len(s.accesses), s.prohibited)
 	if len(s.violations) == 0 {
 		if *seedFlag == fixedSeed && *stepsFlag == fixedSteps && !t.Failed() {
-			checkDriven(t, s.called)
+			checkDriven(t, s.town)
 		}
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"runtime"
 	"strconv"
+	"strings"
 	"testing"
 
 	"xinqiao/crypto/gm"
@@ -94,7 +95,6 @@ func (w *town) start(host string) {
 }
 
 func (w *town) stop(host string) {
-	w.noteRoutes(host)
 	w.HTTP.CloseIdleConnections()
 	if err := w.running[host](); err != nil {
 		w.t.Errorf("%s: %v", host, err)
@@ -174,10 +174,7 @@ func (w *town) awaitReady() {
 	w.sync()
 }
 
-var (
-	ledgerGauge = regexp.MustCompile(`\nxinqiao_ledger_(entries|verified_entries|index_lag_entries) (\d+)`)
-	routeLabel  = regexp.MustCompile(`route="([^"]+)",status="[23]`)
-)
+var ledgerGauge = regexp.MustCompile(`\nxinqiao_ledger_(entries|verified_entries|index_lag_entries) (\d+)`)
 
 // sync waits until the voters and the centre have indexed what any of them has applied.
 func (w *town) sync() {
@@ -205,11 +202,18 @@ func (w *town) sync() {
 	}
 }
 
-// noteRoutes reads from a host's metrics which routes it has served with success.
-func (w *town) noteRoutes(host string) {
-	for _, m := range routeLabel.FindAllStringSubmatch(must(w.probe(host, "/metrics")), -1) {
-		w.called[m[1]] = true
+// RoundTrip sends a browser's request, and notes it if it succeeds.
+func (w *town) RoundTrip(r *http.Request) (*http.Response, error) {
+	resp, err := w.HTTP.Transport.RoundTrip(r)
+	if err != nil || resp.StatusCode >= http.StatusBadRequest {
+		return resp, err
 	}
+	if path, ok := strings.CutPrefix(r.URL.String(), w.Portal+"/api/v1"); ok {
+		w.called["portal "+r.Method+" "+path] = true
+	} else {
+		w.called[r.Method+" "+r.URL.Path] = true
+	}
+	return resp, nil
 }
 
 // symptoms returns the holds and failures that doctor finds at a department.
