@@ -131,7 +131,8 @@ func (s *simulation) checkNewCase(c *caseFile, shown string) {
 	}
 	for i, it := range caseItems() {
 		want := s.valuesOf(record{it, c.person}, "valid")
-		if len(want) == 0 || s.checkCase(c.clerk, c, want[0], i > 0) != nil || it.kind == depositItem && !s.usesDeposit() {
+		if len(want) == 0 || s.checkCase(c.clerk, c, want[0], i > 0) != nil ||
+			it.kind == depositItem && !s.usesDeposit() {
 			continue
 		}
 		if !slices.ContainsFunc(seen, func(v *value) bool { return v.item == it }) {

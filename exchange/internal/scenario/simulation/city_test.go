@@ -139,7 +139,10 @@ func (it item) catalogueEntry() exchange.CatalogueItem {
 		c.Methods = []string{"file"}
 		c.MaterialType = ""
 		c.Conditions.Terms = nil
-		c.Table = &exchange.TableSpec{Area: "division", Person: map[string]exchange.Field{civil: "citizen_no"}[it.holder]}
+		c.Table = &exchange.TableSpec{Area: "division"}
+		if it.holder == civil {
+			c.Table.Person = "citizen_no"
+		}
 	}
 	types := map[exchange.Field]string{"value": "text", "name": "text", "citizen_no": "text", "remark": "text",
 		"scan": exchange.PartType, "division": "code", exchange.ECertField: "code", exchange.DepositProvenance: "code",

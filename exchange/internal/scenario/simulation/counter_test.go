@@ -114,7 +114,8 @@ func (s *simulation) viewAtCounter(c *caseFile, viewer string) {
 		return
 	}
 	s.sync()
-	reads := s.search(requester, exchange.LedgerQuery{Kind: "view", Dept: requester, Operator: exchange.Operator(viewer)})
+	reads := s.search(requester,
+		exchange.LedgerQuery{Kind: "view", Dept: requester, Operator: exchange.Operator(viewer)})
 	if !slices.ContainsFunc(reads, func(r exchange.LedgerRow) bool { return r.Viewing.For["case"] == c.number }) {
 		s.violate(recorded, "a clerk has seen a case's material without an audited read", c.number)
 	}

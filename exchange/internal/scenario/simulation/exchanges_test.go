@@ -21,8 +21,8 @@ const (
 
 func (s *simulation) question(b *basis, r record, clerk string) exchange.Question {
 	q := exchange.Question{Holder: exchange.Dept(r.item.holder), Item: exchange.Item(r.item.name),
-		Subject: r.person.subject(), Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: exchange.Case(b.number),
-		Operator: exchange.Operator(clerk), Authority: b.id}
+		Subject: r.person.subject(), Purpose: demo.StoryPurpose, Matter: demo.StoryMatter,
+		Case: exchange.Case(b.number), Operator: exchange.Operator(clerk), Authority: b.id}
 	if r.item.kind == tableItem {
 		q.Subject = exchange.Subject{Kind: exchange.Area, ID: area}
 	}

@@ -30,8 +30,8 @@ func (s *simulation) browsePages(step) {
 	s.dependOnRoster()
 	system := s.browse(s.site(dept).URL)
 	system.token = s.site(dept).Token
-	for list := range strings.FieldsSeq(`cases catalogue ledger/entries ledger/feed reviews notices confirmations watches
-		disposals licences/lapsed`) {
+	for list := range strings.FieldsSeq(`cases catalogue ledger/entries ledger/feed reviews notices confirmations
+		watches disposals licences/lapsed`) {
 		s.observeNone(list, system.get("/api/v1/"+list).ok().body)
 	}
 	auditor := s.officer(dept, string(exchange.AuditAdmin)).logIn()
@@ -118,8 +118,8 @@ func (s *simulation) sendNotice(st step) {
 		return
 	}
 	v := recent(s.rand, s.verdicts)
-	s.sendAsRequester(v.holder, "verdict", map[int]any{1: oneOf(s.rand, v.review, client.NewKey()), 2: []uint64{v.index},
-		3: []map[int]any{{1: exchange.StepConfirmed, 3: s.Now().UnixMilli(), 5: "false_alarm"}}})
+	s.sendAsRequester(v.holder, "verdict", map[int]any{1: oneOf(s.rand, v.review, client.NewKey()),
+		2: []uint64{v.index}, 3: []map[int]any{{1: exchange.StepConfirmed, 3: s.Now().UnixMilli(), 5: "false_alarm"}}})
 	shown := s.signedVerdicts(s.officer(v.holder, string(exchange.AuditAdmin)).logIn(), v.index)
 	if !slices.Contains(shown, v.result) {
 		s.violate(twoSign, "an unsigned verdict has replaced a signed one", shown)

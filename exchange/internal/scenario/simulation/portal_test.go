@@ -3,7 +3,6 @@
 package simulation
 
 import (
-	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -117,7 +116,10 @@ func (s *simulation) audit(st step) {
 	for _, dept := range voters() {
 		found[dept] = s.search(dept, exchange.LedgerQuery{Subject: st.person.id})
 	}
-	for _, a := range filter(slices.Collect(maps.Keys(s.accesses)), func(a access) bool { return a.person == st.person }) {
+	for a := range s.accesses {
+		if a.person != st.person {
+			continue
+		}
 		what := "an access"
 		if a.item.kind == tableItem {
 			what = "a table"

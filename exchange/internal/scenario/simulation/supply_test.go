@@ -104,7 +104,8 @@ func (s *simulation) store(v *value, attempts int) {
 		scan := strings.NewReader("%PDF-1.4\n%" + v.text + "\n%%EOF\n")
 		file := must(system.SendFile(s.ctx, v.person.subject(), name, scan, scan.Size()))
 		form := exchange.DepositForm{Item: name, Subject: v.person.subject(), Provenance: exchange.Submitted,
-			Fields: append(fields, exchange.LicenceField{Field: "scan", Value: file}), KeepUntil: s.Now().AddDate(1, 0, 0),
+			Fields:    append(fields, exchange.LicenceField{Field: "scan", Value: file}),
+			KeepUntil: s.Now().AddDate(1, 0, 0),
 			Consent: exchange.KeepConsent{Channel: "window", Evidence: []string{hashOf(v.text)},
 				Officers: []exchange.Operator{"op-0417", "op-0502"}}}
 		key := client.NewKey()
