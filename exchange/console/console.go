@@ -195,8 +195,8 @@ func (c *console) dispatch(w http.ResponseWriter, r *http.Request, rt route) {
 	}
 	if err := c.handle(w, r, rt); err != nil {
 		e := exchange.AsError(err)
-		if !slices.Contains([]exchange.Kind{exchange.NotFound, exchange.Invalid, exchange.Denied, exchange.Conflict},
-			e.Kind) {
+		if !slices.Contains([]exchange.Kind{exchange.NotFound, exchange.Invalid, exchange.Denied, exchange.Conflict,
+			exchange.Expired}, e.Kind) {
 			v.err = err
 		}
 		c.problem(w, r, e)

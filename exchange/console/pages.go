@@ -176,6 +176,9 @@ func (c *console) problem(w http.ResponseWriter, r *http.Request, e *exchange.Er
 		status, key = http.StatusBadRequest, "problem.invalid"
 	case exchange.Conflict:
 		status, key = http.StatusConflict, "problem.conflict"
+	case exchange.Expired:
+		status = http.StatusGone
+		key = "problem.expired"
 	case exchange.Denied, exchange.Unauthenticated:
 		status, key = http.StatusForbidden, "problem.denied"
 	case exchange.Unavailable, exchange.Undetermined:

@@ -59,6 +59,6 @@ func requireVouching(unaccounted, reinstate []exchange.Operator) error {
 		return nil
 	}
 	return exchange.Errorf("roster.tickets is older than a suspension, which may concern %s: put the newest file back, "+
-		"or remove whoever is suspended from the operators and name the others in xinqiao roster sign --reinstate",
+		"or remove the operators who are suspended or have left, and name the others in xinqiao roster sign --reinstate",
 		strings.Join(names, ", "))
 }

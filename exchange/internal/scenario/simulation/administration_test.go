@@ -180,4 +180,8 @@ func (s *simulation) passTime(step) {
 		must(call(s.town, centre, admin.ReviewEmergency,
 			governance.ReviewAct{Emergency: b.id, Verdict: "justified", Text: "file seen"}))
 	}
+	// Somebody follows a link that has expired.
+	c := recent(s.rand, filter(s.cases, func(c *caseFile) bool { return len(c.files) > 0 }))
+	s.dependOnRoster()
+	s.observeCase(c, c.clerk, download(s.clerk(c.clerk), c))
 }

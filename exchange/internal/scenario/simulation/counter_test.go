@@ -95,6 +95,8 @@ func download(clerk *browser, c *caseFile) (files string) {
 	for _, address := range c.files {
 		if p := clerk.get(address); p.status == http.StatusOK {
 			files += original(p.body)
+		} else if p.status == http.StatusInternalServerError {
+			check(p)
 		}
 	}
 	return files
