@@ -25,7 +25,7 @@ func plantedFaults() []plantedFault {
 	return []plantedFault{
 		{recorded, "internal/supply/delivery/summary.go", "people.add(id)", "if !PLANTED { people.add(id) }"},
 		{entitled, "../policy/guards.go", "slices.Contains(to.Roles, f.Role)",
-			`slices.Contains(to.Roles, f.Role) || PLANTED && f.Role == "reviewer"`},
+			`slices.Contains(to.Roles, f.Role) || PLANTED && f.Role == "reviewer" && f.Item.Class() == "register"`},
 		{truthful, "source/export_load.go", "if previous.has(v.hash) {",
 			"if previous.has(v.hash) || PLANTED && previous != nil {"},
 		{revoked, "node/restored.go", "return r.guard.Filter(",

@@ -107,6 +107,14 @@ func (s *simulation) resume(dept string, step int) {
 		return bytes.Contains(s.Log.Bytes()[logged:], []byte("takes part in elections again"))
 	})
 	s.awaitReady()
+
+	// Callers do not wait for the administrator.
+	st := s.current
+	s.tryTokens(st)
+	v := recent(s.rand, filter(s.values, func(v *value) bool { return v.item.holder == dept && v.id != "" }))
+	st.item = v.item
+	st.person = v.person
+	s.ask(st, s.register(st, "duty", shortLife))
 }
 
 func (s *simulation) repairAll(step) {
