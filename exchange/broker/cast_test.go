@@ -117,11 +117,18 @@ func (c *cast) issue(t testing.TB, subject exchange.Subject, item exchange.Item)
 
 func (c *cast) issueBy(t testing.TB, dept exchange.Dept, subject exchange.Subject, item exchange.Item) material.Material {
 	t.Helper()
+	return c.issueNamed(t, dept, subject, item, holderName)
+}
+
+func (c *cast) issueNamed(t testing.TB, dept exchange.Dept, subject exchange.Subject, item exchange.Item,
+	name string) material.Material {
+	t.Helper()
 	m := c.members[dept]
 	return must[material.Material](t)(material.Issue(c.engine, m.keys, rand.Reader, material.Draft{Item: item, Schema: 1,
 		Subject: subject, Issuer: dept, Cert: c.engine.Sum(m.sign), IssuedAt: c.base.Add(-24 * time.Hour),
 		Fields: []material.FieldValue{{Field: "marital_status", Value: "married"}, {Field: "spouse_name", Value: spouseName},
-			{Field: "registered_on", Value: "2019-05-20"}, {Field: "remarks", Value: "none"}, {Field: "holder_name", Value: holderName}}}))
+			{Field: "registered_on", Value: "2019-05-20"}, {Field: "remarks", Value: "none"},
+			{Field: "holder_name", Value: name}}}))
 }
 
 // upgradedCast is a cast whose ledger was created by version 0.1.0, so that no feature is enabled.

@@ -62,6 +62,11 @@ func TestNames(t *testing.T) {
 		w.wantRejudged(w.draft(holder), "allowed", "allowed", string(GapWithheld), string(GapWithheld))
 		w.wantJudged("", "", verify.GapWithheld, verify.GapWithheld)
 		w.wantRange("", "", verify.GapWithheld, verify.GapWithheld)
+
+		w.sites[holder].source.put(wife(), w.issueNamed(t, holder, wife(), marriage, ""))
+		q := question(id)
+		q.SubjectName = holderName
+		w.wantCodes(codesIn(must[exchange.Answer](t)(w.askWith("empty", q)).Reasons), exchange.DenyIncomparable)
 	})
 }
 

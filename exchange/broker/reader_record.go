@@ -114,7 +114,8 @@ func (r recordReader) nameDiffers(value func(exchange.Field) (string, bool)) (wh
 	field := r.decision.inputs.NameField
 	stored, present := value(field) // a source omits a damaged cell
 	equal, err := normalize.Equal("text", stored, r.req.SubjectName)
-	if err != nil || !present {
+	empty := stored == "" && r.cfg.Ledger.Enabled(ledger.FeatureNameChecks)
+	if err != nil || !present || empty {
 		return exchange.Reason{Code: exchange.DenyIncomparable, Detail: string(field)}, !equal
 	}
 	return exchange.Reason{Code: exchange.DenyIdentity, Detail: "name"}, !equal

@@ -113,8 +113,8 @@ type Config struct {
 	Counter     Counter
 	Inquiries   Inquiries
 	PortalURL   string // for Inquiries
-	// EndInquiry ends the portal session that a clerk has opened with Inquiries.
-	EndInquiry func(clerk exchange.Operator)
+	// EndInquiry ends the portal session that a clerk has opened with Inquiries, unless its person is in serving.
+	EndInquiry func(clerk exchange.Operator, serving ...exchange.Subject)
 	Topics     Topics
 	Items      Items
 	Recalls    Recalls

@@ -20,10 +20,21 @@ type counterCase struct {
 	Witnesses, Supervisors []option
 }
 
+// openCase returns the request's case, and ends the clerk's inquiry for anybody who is not a party to it.
+func (c counter) openCase() (casework.View, error) {
+	v, err := c.desk.View(c.r.Context(), c.r.PathValue("id"))
+	var parties []exchange.Subject
+	for _, p := range v.Parties {
+		parties = append(parties, p.Subject)
+	}
+	c.endInquiry(c.r, parties...)
+	return v, err
+}
+
 // showCase shows a case, and takes its forms.
 func (c counter) showCase() (err error) {
 	var v counterCase
-	if v.View, err = c.desk.View(c.r.Context(), c.r.PathValue("id")); err != nil {
+	if v.View, err = c.openCase(); err != nil {
 		return err
 	}
 	var refused error

@@ -48,11 +48,11 @@ func (c counter) inquiry() error {
 	return c.formPage(c.w, c.r, "counter_inquiry", v, c.typedForm(c.r, inquiryPath), err)
 }
 
-// endInquiry ends the portal session that the request's clerk has opened for a person, if there is one.
-func (c *console) endInquiry(r *http.Request) {
+// endInquiry ends the portal session that the request's clerk has opened for a person, unless that is in serving.
+func (c *console) endInquiry(r *http.Request, serving ...exchange.Subject) {
 	officer := visitOf(r).officer
 	if clerk := signing.OperatorOf(officer); c.cfg.EndInquiry != nil && string(clerk) != officer {
-		c.cfg.EndInquiry(clerk)
+		c.cfg.EndInquiry(clerk, serving...)
 	}
 }
 

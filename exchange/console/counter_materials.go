@@ -59,7 +59,7 @@ func (f frame) Remedy(n cases.Need) string {
 
 // print shows a person's consent sheet or, once it is submitted, their receipt.
 func (c counter) print() error {
-	v, err := c.desk.View(c.r.Context(), c.r.PathValue("id"))
+	v, err := c.openCase()
 	if err != nil {
 		return err
 	}

@@ -73,6 +73,7 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	failure = errors.Join(failure, unread, s.combineNotices(r, before), s.noteOverdue(r))
 	if r.State == cases.Open {
 		s.forwardNames(r)
+		s.reportMismatches(r)
 		r.noteChanges(before) // even if a response is unread: the next call compares with what is saved now
 		if unread == nil {
 			r.noteReady(got)

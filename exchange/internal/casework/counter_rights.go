@@ -101,7 +101,7 @@ func (d Desk) opens(rule policy.Rule, r *record, n *need) bool {
 func (d Desk) withhold(ctx context.Context, r *record, got *answers) (hidden []cases.Ref, err error) {
 	for i := range r.Needs {
 		n := &r.Needs[i]
-		if !n.inUse() && !slices.Contains([]cause{recordMissing, unsuitableDeposit, revoked}, n.Cause) {
+		if !n.answered() {
 			continue
 		}
 		ok, err := d.mayRead(ctx, r, n)
@@ -114,6 +114,42 @@ func (d Desk) withhold(ctx context.Context, r *record, got *answers) (hidden []c
 		}
 	}
 	return hidden, nil
+}
+
+// permittedFields leaves out the fields that were prefilled from a response that the clerk may not read. An amended
+// value reveals that response, even after it has become invalid.
+func (d Desk) permittedFields(ctx context.Context, r *record, form []cases.FormField) ([]cases.FormField, error) {
+	var list []cases.FormField
+	for _, f := range form {
+		n := r.need(cases.Ref{Party: f.Party, Need: r.field(f.Party, f.Field).Need})
+		if n != nil && n.Exchange != "" && n.Status != cases.Denied {
+			ok, err := d.mayRead(ctx, r, n)
+			if err != nil {
+				return nil, err
+			}
+			if !ok || r.heldBack(n) {
+				continue
+			}
+		}
+		list = append(list, f)
+	}
+	return list, nil
+}
+
+// recordView records the opening of a submitted case, under each party whose material is shown.
+func (d Desk) recordView(ctx context.Context, r *record, shown []cases.Need) error {
+	var subjects []string
+	for _, n := range shown {
+		if n.Answer != nil {
+			subjects = union(subjects, r.person(n.Party).Subject.Key())
+		}
+	}
+	read := viewing("show", d.Caller.System, d.Clerk.Operator)
+	read.For["case"] = string(r.Number)
+	if len(subjects) == 0 {
+		return d.cfg.Audit(ctx, read, "")
+	}
+	return concurrently(subjects, func(subject string) error { return d.cfg.Audit(ctx, read, subject) })
 }
 
 // AdmitDownload checks that the clerk may download the files of a response, and records that they do.
@@ -139,7 +175,7 @@ func (d Desk) AdmitDownload(ctx context.Context, response string) error {
 	n := find(r.Needs, func(n *need) bool { return n.Exchange == response && got.of(n) != nil })
 	if n == nil {
 		return &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
-			Msg: "the material is no longer valid, or is not shared with the clerk's role"}
+			Msg: "the material is no longer valid, waits for a name check, or is not shared with the clerk's role"}
 	}
 	v := viewing("export", d.Caller.System, d.Clerk.Operator)
 	v.For["case"] = string(r.Number)

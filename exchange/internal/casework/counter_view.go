@@ -46,16 +46,14 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 	} else if r.System != d.Caller.System {
 		return View{}, noCase()
 	}
-	if r.State != cases.Draft {
-		read := viewing("show", d.Caller.System, d.Clerk.Operator)
-		read.For["case"] = string(r.Number)
-		if err := d.cfg.Audit(ctx, read, ""); err != nil {
-			return View{}, err
-		}
-	}
 	v := View{Names: map[cases.Ref]map[string]string{}}
 	if v.Case, err = d.permitted(ctx, r); err != nil {
 		return v, err
+	}
+	if r.State != cases.Draft {
+		if err := d.recordView(ctx, r, v.Needs); err != nil {
+			return View{}, err
+		}
 	}
 	law, err := d.party.Law(ctx)
 	if err != nil {
@@ -83,7 +81,9 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 		}
 		for _, n := range v.Needs {
 			if n.Party == p.Party {
-				m, q := MaterialView{Need: n, Retriable: r.retriable(r.need(n.Ref))}, r.content(r.need(n.Ref))
+				m := MaterialView{Need: n}
+				m.Retriable = r.retriable(r.need(n.Ref)) && out.NameCheck.State != cases.NameDiffers
+				q := r.content(r.need(n.Ref))
 				m.Labels, m.Period = w.Labels(q)
 				out.Materials, v.Names[n.Ref] = append(out.Materials, m), w.Names(q)
 				v.Names[n.Ref][p.Subject.Key()] = p.Name
@@ -105,11 +105,15 @@ func (d Desk) permitted(ctx context.Context, r *record) (cases.Case, error) {
 		return cases.Case{}, err
 	}
 	c, err := d.report(ctx, r, got, d.Caller.Language)
+	if err != nil {
+		return cases.Case{}, err
+	}
 	for i, n := range c.Needs {
 		if slices.Contains(hidden, n.Ref) {
 			c.Needs[i] = cases.Need{Ref: n.Ref, Title: n.Title, Origin: n.Origin, Required: n.Required, Step: n.Step,
 				Holder: n.Holder, Item: n.Item, Status: withheld}
 		}
 	}
+	c.Form, err = d.permittedFields(ctx, r, c.Form)
 	return c, err
 }

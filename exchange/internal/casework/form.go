@@ -80,6 +80,10 @@ func (r *record) form(got *answers, l lang.Language) []cases.FormField {
 			out := cases.FormField{FormValue: cases.FormValue{Party: p.Party, Field: f.ID}, Title: title(f.Title, l),
 				Required: f.Required}
 			if n := r.need(cases.Ref{Party: p.Party, Need: f.Need}); n != nil {
+				if r.heldBack(n) { // an amended value would reveal the response
+					list = append(list, out)
+					continue
+				}
 				r.prefill(&out, f, n, got.of(n))
 			}
 			entered := find(r.Form, func(v *formValue) bool { return v.Party == p.Party && v.Field == f.ID })

@@ -3,6 +3,7 @@ package casework
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -13,6 +14,11 @@ import (
 
 // inUse reports whether a need is met by a response.
 func (n *need) inUse() bool { return n.Status.Satisfied() && n.Status != cases.Supplied }
+
+// answered reports whether a need's status tells something about the holder's record.
+func (n *need) answered() bool {
+	return n.inUse() || slices.Contains([]cause{recordMissing, unsuitableDeposit, revoked}, n.Cause)
+}
 
 // take judges whether a response meets a need.
 func (r *record) take(n *need, a exchange.Answer, got *answers) {
@@ -73,7 +79,8 @@ func valueOf(fields []exchange.Disclosed, field exchange.Field) (string, bool) {
 }
 
 // reread reads from the broker every response that got lacks, and updates the needs whose response is no longer
-// available. A suspended licence is read again too, since it can be reinstated.
+// available. A suspended licence is read again too, since it can be reinstated. Responses that are held back are
+// removed from got.
 func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 	var stored []*need
 	for i := range r.Needs {
@@ -96,7 +103,9 @@ func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 		}
 		return nil
 	})
-	return errors.Join(err, s.dropRecalled(ctx, r, got))
+	err = errors.Join(err, s.dropRecalled(ctx, r, got))
+	maps.DeleteFunc(got.byNeed, func(ref cases.Ref, _ *exchange.Answer) bool { return r.heldBack(r.need(ref)) })
+	return err
 }
 
 // dropRecalled does not rely on the recall's event, which may come before a case has its response or after its next

@@ -43,7 +43,7 @@ type message struct {
 	Referral ledger.ID     `cbor:"3,keyasint"`
 	Number   uint32        `cbor:"4,keyasint"`
 
-	News *news `cbor:"5,keyasint,omitempty"` // to the lead; the others are from it
+	News *news `cbor:"5,keyasint,omitempty"` // to the lead, like Mismatches; the others are from it
 
 	Refer    *referral   `cbor:"6,keyasint,omitempty"`
 	Steps    []step      `cbor:"7,keyasint,omitempty"`
@@ -52,7 +52,11 @@ type message struct {
 	Close    bool        `cbor:"10,keyasint,omitempty"`
 
 	Names map[string]nameResult `cbor:"11,keyasint,omitempty"` // by party; needs ledger.FeatureNameChecks
+	// Mismatches tells the lead which holder has another name for a party. It needs the same feature.
+	Mismatches map[string]exchange.Dept `cbor:"12,keyasint,omitempty"`
 }
+
+func (m message) forLead() bool { return m.News != nil || len(m.Mismatches) > 0 }
 
 type lineRef struct {
 	Basis string         `cbor:"1,keyasint"`

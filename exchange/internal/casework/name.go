@@ -26,6 +26,7 @@ type nameCheck struct {
 	Lead nameResult `cbor:"6,keyasint,omitzero"`
 	// Statements are the signed confirmations of two clerks at the counter.
 	Statements [][]byte `cbor:"7,keyasint,omitempty"`
+	Reported   bool     `cbor:"8,keyasint,omitempty"` // a mismatch was sent to the lead
 }
 
 // A nameResult is a holder's verdict on a name, or its confirmation by two officers.
@@ -120,8 +121,8 @@ func (r *record) nameOf(party string) nameResult {
 	return nameResult{State: cases.NameUnchecked}
 }
 
-// canStillCompare reports whether a party's other needs have to wait for this one. A required need that was denied
-// counts until it is retried or replaced by paper: otherwise any denial would turn the check off.
+// canStillCompare reports whether a party's other needs have to wait for this one. A need that was denied counts
+// until it is retried, withdrawn or replaced by paper: otherwise any denial would turn the check off.
 func (r *record) canStillCompare(n *need) bool {
 	if !r.carriesName(n) || r.stepEnded(n) {
 		return false
@@ -129,7 +130,7 @@ func (r *record) canStillCompare(n *need) bool {
 	if n.requested() {
 		return r.State == cases.Draft || r.staffFor(n).Operator != ""
 	}
-	return r.retriable(n) && !r.spec(n.ID).Optional && strings.HasPrefix(string(n.Cause), "XQ-")
+	return r.retriable(n) && strings.HasPrefix(string(n.Cause), "XQ-")
 }
 
 // mayRequest is the guard of every request. Until a name is cleared, only a request that compares it goes out. Once a
@@ -187,13 +188,16 @@ func verdictOf(a exchange.Answer) cases.NameState {
 	return ""
 }
 
-// noteName applies the verdict that a need has just received. A mismatch overrides another holder's match.
+// noteName applies the verdict that a need has just received. A mismatch overrides another holder's match, and
+// only a match at the same holder overrides a mismatch.
 func (r *record) noteName(n *need) {
 	if n.verdict == "" || !r.carriesName(n) {
 		return
 	}
 	c := r.nameCheck(n.Party)
-	if c.Result.State == "" || n.verdict == cases.NameDiffers || c.Result.failed() && c.DecidedBy == n.ID {
+	revised := c.Result.failed() && c.DecidedBy == n.ID &&
+		(c.Result.State != cases.NameDiffers || n.verdict == cases.NameMatched)
+	if c.Result.State == "" || n.verdict == cases.NameDiffers || revised {
 		c.Result = nameResult{State: n.verdict, Holder: n.Holder}
 		c.DecidedBy = n.ID
 	}
@@ -202,8 +206,11 @@ func (r *record) noteName(n *need) {
 
 // doubtedParty returns a party whose name keeps this department from deciding, or nil.
 func (r *record) doubtedParty() *person {
-	return find(r.People, func(p *person) bool { return r.nameOf(p.Party).failed() || r.heldByLead(p.Party) })
+	return find(r.People, func(p *person) bool { return !r.nameOf(p.Party).State.Cleared() })
 }
+
+// heldBack reports whether a need's response came before the name failed, and so may be about somebody else.
+func (r *record) heldBack(n *need) bool { return n.answered() && r.nameOf(n.Party).failed() }
 
 func (r *record) reportName(party string, l lang.Language) *cases.NameCheck {
 	name := r.nameOf(party)
@@ -231,11 +238,14 @@ func nameRemedies() map[cases.NameState]lang.Text {
 			EN: "No material of this case could check the name. Compare name and number with the document."},
 		cases.NamePending: {ZH: "提供部门核对姓名后，才查询其余材料。",
 			EN: "The other materials are requested once a holder has checked the name."},
-		cases.NameDiffers: {ZH: "该号码登记的是另一个姓名。如录入有误，请办结后重新受理；如系改名或者生僻字，请两名工作人员对照证件确认。",
+		cases.NameDiffers: {ZH: "该号码登记的是另一个姓名。如录入有误，请办结后用新的办件编号重新受理；" +
+			"如系改名或者生僻字，请两名工作人员对照证件确认。",
 			EN: "This number is registered under another name. After a typing error, close the case and start " +
-				"again. For a changed name or a rare character, two officers confirm from the document."},
-		cases.NameIncomparable: {ZH: "姓名含生僻字或者登记不全，无法比对。请两名工作人员对照证件确认。",
-			EN: "A rare or damaged character prevents the comparison. Two officers confirm from the document."},
+				"again with a new case number. For a changed name or a rare character, " +
+				"two officers confirm from the document."},
+		cases.NameIncomparable: {ZH: "姓名含生僻字或者登记不全，无法比对。请先核对号码，再由两名工作人员对照证件确认。",
+			EN: "A rare character or an incomplete record prevents the comparison. " +
+				"Check the number; then two officers confirm from the document."},
 		cases.NameRefused: {ZH: "对该号码的比对次数已用完，提供部门不再核对任何姓名。请两名工作人员对照证件确认。",
 			EN: "The holder's quota for this number is spent, so it checks no name. " +
 				"Two officers confirm from the document."},

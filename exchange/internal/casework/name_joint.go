@@ -74,3 +74,37 @@ func (s *Service) receiveNames(ctx context.Context, r *record, names map[string]
 	}
 	return nil
 }
+
+// reportMismatches tells the lead, once, about each name that differs at this department.
+func (s *Service) reportMismatches(r *record) {
+	if r.leads() || !s.party.Ledger.Enabled(ledger.FeatureNameChecks) {
+		return
+	}
+	for i := range r.Names {
+		if c := &r.Names[i]; c.Result.State == cases.NameDiffers && !c.Reported {
+			c.Reported = true
+			r.send(r.Matter.Lead, message{Mismatches: map[string]exchange.Dept{c.Party: c.Result.Holder}})
+		}
+	}
+}
+
+// receiveMismatches makes another department's mismatches the lead's own, which only its officers can confirm.
+func (s *Service) receiveMismatches(ctx context.Context, r *record, from exchange.Dept,
+	holders map[string]exchange.Dept) error {
+	if err := s.planNameChecks(ctx, r); err != nil {
+		return err
+	}
+	for party, holder := range holders {
+		asked := func(n need) bool { return n.Party == party && n.Holder == holder && r.obtainer(n.ID) == from }
+		if !slices.ContainsFunc(r.Needs, asked) {
+			return invalid("", "", "the sender requests nothing about this party from this holder")
+		}
+		if c := r.nameCheck(party); c.Result.State != cases.NameConfirmed {
+			c.Result = nameResult{State: cases.NameDiffers, Holder: holder}
+			c.DecidedBy = ""
+			r.Ready = false
+			r.emit(exchange.EventCaseChanged)
+		}
+	}
+	return nil
+}

@@ -158,7 +158,7 @@ func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *record, s
 		return err
 	}
 	if p := r.doubtedParty(); p != nil {
-		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is in doubt",
+		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is not cleared",
 			p.Party)
 	}
 	probe := *r

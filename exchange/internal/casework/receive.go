@@ -18,27 +18,29 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 		return err
 	}
 	id := m.Referral
-	if m.News != nil {
+	if m.forLead() {
 		if id, _, err = s.lookUp([]byte(referralPrefix + m.Referral.String())); err != nil {
 			return err
 		}
 	}
 	defer s.lock(id)()
 	r, err := s.load(id)
-	if exchange.Is(err, exchange.NotFound) && m.Refer != nil && m.News == nil {
+	if exchange.Is(err, exchange.NotFound) && m.Refer != nil && !m.forLead() {
 		r, err = s.acceptReferral(ctx, from, id, m.Refer)
 	}
 	if err != nil {
 		return err
 	}
 	p := r.peer(from)
-	if p == nil || p.Referral != m.Referral || r.leads() != (m.News != nil) {
+	if p == nil || p.Referral != m.Referral || r.leads() != m.forLead() {
 		return noCase()
 	}
 	if m.Number > p.Received && r.State == cases.Open {
 		p.Received = m.Number
 		if m.News != nil {
 			err = s.receiveNews(ctx, r, from, *m.News, signed)
+		} else if m.forLead() {
+			err = s.receiveMismatches(ctx, r, from, m.Mismatches)
 		} else {
 			err = s.receiveOrder(ctx, r, m)
 		}

@@ -99,6 +99,9 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 		if r.obtainer(n.ID) != r.Self || r.dropped(n) {
 			continue
 		}
+		if r.heldBack(n) {
+			n = &need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting, Cause: awaitsName}
+		}
 		out := cases.Need{Ref: n.ref(), Title: title(spec.Title, l), Origin: string(spec.Origin),
 			Required: !spec.Optional,
 			Step:     spec.Step, Holder: n.Holder, Item: spec.Item, Status: n.Status, Cause: string(n.Cause),

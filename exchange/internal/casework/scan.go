@@ -6,6 +6,10 @@ import (
 	"crypto/subtle"
 	"encoding/hex"
 	"fmt"
+	"image"
+	"image/jpeg"
+	"image/png"
+	"io"
 	"slices"
 	"strings"
 
@@ -16,6 +20,15 @@ import (
 // minScan is fewer bytes than any picture or document has.
 const minScan = 64
 
+// minPageSide is fewer pixels than either side of a legible page has.
+const minPageSide = 100
+
+// tooSmall reports whether a picture's header shows that it cannot be a page.
+func tooSmall(content []byte, header func(io.Reader) (image.Config, error)) bool {
+	size, err := header(bytes.NewReader(content)) // fails for some valid encodings
+	return err == nil && min(size.Width, size.Height) < minPageSide
+}
+
 // isDocument reports whether content has the structure of a file that a scanner or camera writes.
 func isDocument(content []byte) bool {
 	if len(content) < minScan {
@@ -25,12 +38,12 @@ func isDocument(content []byte) bool {
 	has := func(mark string) bool { return bytes.Contains(content, []byte(mark)) }
 	switch {
 	case at(0, "\xff\xd8\xff"): // JPEG
-		return has("\xff\xda") && has("\xff\xd9")
+		return has("\xff\xda") && has("\xff\xd9") && !tooSmall(content, jpeg.DecodeConfig)
 	case at(0, "\x89PNG\r\n\x1a\n"):
-		return has("IDAT") && has("IEND")
+		return has("IDAT") && has("IEND") && !tooSmall(content, png.DecodeConfig)
 	case at(0, "PK\x03\x04"):
 		return has("OFD.xml") && has("PK\x05\x06")
-	case at(0, "II*\x00"), at(0, "MM\x00*"): // TIFF
+	case at(0, "II*\x00"), at(0, "MM\x00*"), at(0, "II+\x00"), at(0, "MM\x00+"): // TIFF and BigTIFF
 		return true
 	case at(0, "BM") && at(6, "\x00\x00\x00\x00"), at(0, "RIFF") && at(8, "WEBP"), at(4, "ftyphei"), at(4, "ftypmif1"):
 		return true

@@ -13,9 +13,9 @@ import (
 	"xinqiao/crypto/gm"
 )
 
-func documents(t testing.TB) [][]byte {
+func documents(t testing.TB, side int) [][]byte {
 	var asPNG, asJPEG bytes.Buffer
-	page := image.NewGray(image.Rect(0, 0, 400, 400))
+	page := image.NewGray(image.Rect(0, 0, side, side))
 	if err := errors.Join(png.Encode(&asPNG, page), jpeg.Encode(&asJPEG, page, nil)); err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +26,11 @@ func TestScansMustBeDocuments(t *testing.T) {
 	t.Parallel()
 	d := Desk{Service: newLocalService(t)}
 	others := [][]byte{nil, []byte("%PDF-1"), bytes.Repeat([]byte("BMW "), 50), bytes.Repeat([]byte("PK\x03\x04"), 50)}
-	for _, content := range documents(t) {
+	others = append(others, documents(t, 1)[:2]...)
+	if !isDocument(append([]byte("II+\x00\x08\x00\x00\x00"), make([]byte, minScan)...)) {
+		t.Error("BigTIFF is refused")
+	}
+	for _, content := range documents(t, 400) {
 		others = append(others, content[:len(content)/2])
 		token, err := d.AcceptScan("draft", "同意书\n1", content)
 		hash, name, ok := d.Scan("draft", token)
@@ -48,7 +52,7 @@ func TestScansMustBeDocuments(t *testing.T) {
 }
 
 func FuzzIsDocument(f *testing.F) {
-	for _, content := range documents(f) {
+	for _, content := range documents(f, 400) {
 		f.Add(content)
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {

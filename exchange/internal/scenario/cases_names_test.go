@@ -108,10 +108,15 @@ func (c counter) nameQuota(t *testing.T) {
 		return c.submitFor(t, demo.StoryMatter, fmt.Sprint("ZJ-CASE-", 40+n), name, demo.Elder())
 	}
 	wantName(t, submit(0, "欧阳 德顺"), cases.NameMatched) // neither the name nor the predicate uses the quota
-	for n := 1; n <= 12; n++ {
+	wrong := submit(1, "张三")
+	wantName(t, wrong, cases.NameDiffers)
+	for n := 2; n <= 12; n++ {
 		wantName(t, submit(n, "张三"), cases.NameDiffers)
 	}
 	wantName(t, submit(13, "张三"), cases.NameRefused)
+	wrong = must(c.UpdateCase(t.Context(), wrong.ID, cases.Update{Retry: []cases.Ref{wrong.Needs[0].Ref}}))(t)
+	wantNeed(t, wrong, "applicant", "household", cases.Denied, string(exchange.DenyProbes))
+	wantName(t, wrong, cases.NameDiffers)
 	got := submit(14, demo.ElderName)
 	wantName(t, got, cases.NameRefused)
 	got = must(c.UpdateCase(t.Context(), got.ID, confirmName(cases.QuotaSpent, handler, supervisor)))(t)
@@ -150,4 +155,64 @@ steps:
 	referral = other.await(t, referral.ID, "the confirmation arrives", func(c cases.Case) bool { return c.Ready })
 	wantName(t, referral, cases.NameConfirmed)
 	must(lead.CloseCase(t.Context(), got.ID, handler))(t)
+}
+
+// lateMismatch replaces a denied optional check with paper, so that a material arrives before the name fails.
+func (c counter) lateMismatch(t *testing.T) {
+	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml",
+		oneApplicant("000725001000", "zhujian", "housing-eligibility")+
+			householdNeed+"views: {name: value}, optional: true, step: first}"+
+			strings.Replace(householdNeed, "household", "again", 1)+`views: {name: value}, step: last}
+  - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
+     holder: minzheng, item: civil/marriage-history, views: {spouse_name: value}, basis: consent, step: first}
+form: [{id: spouse, title: {zh: 配偶, en: Spouse}, party: applicant, from: marriage.spouse_name}]
+steps:
+  - {id: first, title: {zh: 初审, en: First}, department: zhujian, working_days: 3}
+  - {id: last, title: {zh: 复审, en: Last}, department: zhujian, working_days: 3, after: [first]}
+`)
+	c.PublishMatters(t, demo.Zhujian)
+	a := demo.SignOnPaper(must(c.PlanCase(t.Context(), cases.Plan{Matter: demo.StoryMatter, Case: "ZJ-CASE-73",
+		Parties: []cases.Person{{Role: "applicant", Name: "张三", Subject: demo.Husband()}}}))(t))
+	a.Operator = "op-0502" // a reviewer, whom no rule lets ask
+	got := must(c.SubmitCase(t.Context(), a))(t)
+	wantName(t, got, cases.NamePending)
+	staff := cases.Staff{Operator: handler, Supervisor: supervisor}
+	approval := cases.Report{Step: "first", State: cases.Decided, Result: cases.Approved, Staff: staff}
+	_, err := c.ReportStep(t.Context(), got.ID, approval)
+	wantError(t, err, exchange.CodeCaseState, "")
+
+	update := func(u cases.Update) cases.Case { return must(c.UpdateCase(t.Context(), got.ID, u))(t) }
+	retry := cases.Update{Retry: []cases.Ref{got.Needs[2].Ref}, Operator: handler, Supervisor: supervisor}
+	wantNeed(t, update(retry), "applicant", "marriage", cases.Waiting, "name-check")
+	update(cases.Update{Materials: []cases.Material{{Ref: got.Needs[0].Ref}}})
+	wantNeed(t, update(retry), "applicant", "marriage", cases.Fetched, "")
+	must(c.ReportStep(t.Context(), got.ID, approval))(t)
+	got = must(c.ReportStep(t.Context(), got.ID, cases.Report{Step: "last", State: cases.Accepted, Staff: staff}))(t)
+	wantNeed(t, got, "applicant", "marriage", cases.Waiting, "name-check")
+	if got.Needs[2].Answer != nil || got.Form[0].Value != "" {
+		t.Errorf("a stranger's material is shown: %+v", got)
+	}
+	got = update(confirmName(cases.ChangedName, handler, supervisor))
+	if got.Form[0].Value != demo.WifeName {
+		t.Errorf("after the confirmation: %+v", got.Form)
+	}
+}
+
+func (c counter) mismatchElsewhere(t *testing.T) {
+	c.WriteMatter(t, demo.Weijian, "birth.yaml",
+		oneApplicant(string(demo.BirthMatter), "weijian", "birth-registration")+`
+  - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
+     holder: minzheng, item: civil/marriage-record, views: {marital_status: value}, basis: consent, step: register}
+steps:
+  - {id: own, title: {zh: 初审, en: Review}, department: weijian, working_days: 3}
+  - {id: register, title: {zh: 登记, en: Register}, department: gongan, working_days: 3}
+`)
+	c.PublishMatters(t, demo.Weijian)
+	got := c.submitFor(t, demo.BirthMatter, "WJ-CASE-20", "张三", demo.Wife())
+	wantName(t, got, cases.NameUnchecked)
+	referral := birth{c, got.ID, got.Case}.accept(t, demo.Gongan, "register")
+	wantName(t, must(c.Case(t.Context(), got.ID))(t), cases.NameDiffers)
+	must(c.UpdateCase(t.Context(), got.ID, confirmName(cases.ChangedName, handler, supervisor)))(t)
+	other := counter{c.Cluster, c.Clients[demo.Gongan]}
+	other.await(t, referral.ID, "the confirmation arrives", func(c cases.Case) bool { return c.Ready })
 }

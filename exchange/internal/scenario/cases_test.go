@@ -178,6 +178,7 @@ func TestPrivacyCases(t *testing.T) {
 	t.Run("optional needs", c.optionalNeeds)
 	t.Run("confirmation", c.confirmation)
 	t.Run("name quota and missing record", c.nameQuota)
+	t.Run("denied check and late mismatch", c.lateMismatch)
 	findCanaries(t, cluster, demo.Wife().ID, demo.Husband().ID, demo.WifeName, canaryPhone, "ZJ-CASE-")
 }
 

@@ -62,6 +62,7 @@ func counterFamily(w workbench) {
 	b.wants("办件回执", "已同意")
 	b.click("#back")
 	b.fill("#form-applicant-phone", "19900000000")
+	b.fill("#form-applicant-address", "路 1 号 2 室")
 	b.click("#save")
 	b.click(`[value="withdraw child-1 1"]`)
 	b.wants("授权已撤回", "材料未齐")
@@ -73,7 +74,13 @@ func counterFamily(w workbench) {
 	b.open(address)
 	b.require("#need-applicant-marriage[data-status=withheld]")
 	b.lacks(demo.HusbandName, "路 1 号", download)
-	b.wantsValue("#form-applicant-address", "")
+	_, page := w.fetch(b, "GET", address, nil)
+	if bytes.Contains(page, []byte("路 1 号")) {
+		w.t.Error("the usher sees the amended address")
+	}
+	eval[string](b, `document.querySelector("#form-applicant-phone").name = "form-applicant-address"`)
+	eval[string](b, `document.querySelector("[name=shown-applicant-phone]").value = ""`)
+	b.click("#save")
 	b.inspect("counter-withheld")
 	w.counterStatus("GET", download, http.StatusForbidden)
 
@@ -86,21 +93,28 @@ func counterFamily(w workbench) {
 	}
 	b.inspectBoth("counter")
 	b.click(`a[href="` + address + `"]`)
+	b.wantsValue("#form-applicant-address", "路 1 号 2 室")
 	w.closeCase()
 	b.click(`a[href="` + address + `"]`)
 	b.lacks(demo.HusbandName, "19900000000")
 	w.counterStatus("GET", download, http.StatusForbidden)
 	w.Sync(w.t, demo.Zhujian)
 	w.login(b, demo.Zhujian, exchange.AuditAdmin)
-	for clerk, reads := range map[string]int{firstClerk: 2, secondClerk: 1} { // the first has downloaded too
+	// The first has seen two people's materials and a file; the second, one person's and the closed case.
+	for clerk, reads := range map[string]int{firstClerk: 3, secondClerk: 2} {
 		b.open("/console/ledger?kind=view&operator=" + clerk)
 		if got := strings.Count(b.text(), "ZJ-COUNTER-1"); got != reads {
 			w.t.Errorf("%s has %d audited reads of the case, want %d:\n%s", clerk, got, reads, b.text())
 		}
 	}
 	rows, _, err = w.Clients[demo.Zhujian].Search(ctx, exchange.LedgerQuery{Kind: "view", Operator: secondClerk})
+	if err != nil || len(rows) != 3 {
+		w.t.Errorf("%v; want the second clerk's search and reads, got %+v", err, rows)
+	}
+	rows, _, err = w.Clients[demo.Zhujian].Search(ctx,
+		exchange.LedgerQuery{Kind: "view", Operator: firstClerk, Subject: demo.Wife().Key()})
 	if err != nil || len(rows) != 2 {
-		w.t.Errorf("%v; want the second clerk's search and read, got %+v", err, rows)
+		w.t.Errorf("%v; want the read and the download under the applicant, got %+v", err, rows)
 	}
 	w.citizenSees(demo.Wife(), "留存的房屋租赁合同")
 	for _, private := range []string{demo.Wife().ID, demo.Husband().ID, demo.Child().ID, demo.ChildName} {
@@ -246,6 +260,7 @@ needs:
 	w.b.click(`[value="step first"]`)
 	w.b.wants("请填写给申请人的说明")
 	w.b.inspect("counter-steps")
+	w.b.click(`[value="paper applicant one"]`)
 	w.b.fill("#first-report", "decided-approved")
 	w.b.click(`[value="step first"]`)
 	w.b.click(`[value="step second"]`)
@@ -328,6 +343,9 @@ func counterName(w workbench) {
 	scan := scanOf("applicant" + eval[string](b, "location.pathname"))
 	b.wants("姓名不符", "材料未齐")
 	b.lacks(demo.HusbandName, demo.WifeName)
+	if eval[bool](b, `!!document.querySelector("[value^=retry]")`) {
+		w.t.Error("a retry is offered beside a mismatch")
+	}
 	b.inspectBoth("counter-name")
 	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), firstClerk, b.base)
 	b.fill("#applicant-name-reason", "changed-name")

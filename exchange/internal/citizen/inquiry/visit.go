@@ -2,6 +2,7 @@ package inquiry
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"xinqiao/crypto/canon"
@@ -25,26 +26,30 @@ type Visits struct {
 
 type visit struct {
 	challenge gm.Digest
+	subject   exchange.Subject
 	signed    *citizen.Act // and not yet sent
 	asked     citizen.Act
 	waiting   func() bool // whether the officers can still sign asked
 }
 
-// begin makes a verified login its clerk's current one.
+// begin makes a verified login its clerk's current one, and ends its witness's.
 func (v *Visits) begin(p proof) {
 	if p.Method != citizen.AtCounter {
 		return
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.byClerk[p.Officers[0].Operator] = &visit{challenge: p.Challenge.Random}
+	delete(v.byClerk, p.Officers[1].Operator)
+	v.byClerk[p.Officers[0].Operator] = &visit{challenge: p.Challenge.Random, subject: p.Subject}
 }
 
-// End ends a clerk's current login, and the link to it if that is unused.
-func (v *Visits) End(clerk exchange.Operator) {
+// End ends a clerk's current login, and the link to it if that is unused, unless they are still serving its person.
+func (v *Visits) End(clerk exchange.Operator, serving ...exchange.Subject) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	delete(v.byClerk, clerk)
+	if current := v.byClerk[clerk]; current != nil && !slices.Contains(serving, current.subject) {
+		delete(v.byClerk, clerk)
+	}
 }
 
 // find returns a login's visit, or nil if that has ended.

@@ -46,6 +46,8 @@ type Result struct {
 	Files         []string               `json:"files"`
 	Report        source.Report          `json:"source"`
 	Diff          string                 `json:"diff,omitempty"` // of the files, after Replace
+	// NamesUnchecked is true if the source has names, and the entry has no nameField.
+	NamesUnchecked bool `json:"namesUnchecked,omitempty"`
 }
 
 // draft collects what is inferred and answered.

@@ -221,3 +221,24 @@ func TestQueryQuotesColumns(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestNameField(t *testing.T) {
+	for titles, want := range map[string]exchange.Field{
+		"身份证号,姓名,配偶姓名":     "who",
+		"身份证号,参保人姓名,经办人姓名": "who",
+		"儿童身份证号,儿童姓名,姓名":   "who",
+		"身份证号,申请人姓名,姓名":    "",
+		"身份证号,男方姓名,女方姓名":   "",
+		"户主身份证号,姓名,备注":     "",
+	} {
+		r := newRequest(t, titles+"\n99010219900101001X,测一,测二\n")
+		delete(r.Answers, "codes")
+		r.Answers["field"] = []string{"who=2"}
+		r.Answers["allow"] = []string{"who"}
+		r.Answers["sensitive"] = []string{"none"}
+		got, err := r.Add(t.Context())
+		if err != nil || got.Entry.NameField != want || got.NamesUnchecked != (want == "") {
+			t.Errorf("%s: nameField %q, unchecked %t, %v", titles, got.Entry.NameField, got.NamesUnchecked, err)
+		}
+	}
+}

@@ -38,7 +38,8 @@ func (d *draft) conditions(purposes []string) *exchange.Conditions {
 
 func (d *draft) addFields() {
 	for _, f := range d.fields {
-		if f.Name == "name" && f.Type == "text" && !f.Sensitive && slices.Contains(f.Modes, exchange.Compare) &&
+		own := d.isOwnName(f.column) || f.Name == "name" && d.entry.NameField == ""
+		if own && f.Type == "text" && !f.Sensitive && slices.Contains(f.Modes, exchange.Compare) &&
 			d.rows == nil && len(d.otherSubjects) == 0 {
 			d.entry.NameField = f.Name
 		}

@@ -35,7 +35,7 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 	for _, e := range catalogue.Check(d.entry) {
 		err = errors.Join(err, errors.New(e.Msg+": "+e.Hint))
 	}
-	result := Result{Entry: d.entry, Subject: d.subject.title()}
+	result := Result{Entry: d.entry, Subject: d.subject.title(), NamesUnchecked: d.namesUnchecked()}
 	if err == nil {
 		result.Report, err = d.checkSource(ctx)
 	}

@@ -152,6 +152,9 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem) {
 		}
 		cli.Row(w, f.Name, f.Type, cli.Visible(f.Title+note))
 	}
+	if r.NamesUnchecked {
+		cli.Printf(cmd, w, "This item cannot check names: it has no nameField. See xinqiao manual govern/catalogue.\n")
+	}
 	render.SourceReport(cli.LocaleOf(cmd), w, r.Report)
 	for line := range strings.Lines(r.Diff) {
 		cli.Row(w, cli.Visible(strings.TrimRight(line, "\r\n")))
