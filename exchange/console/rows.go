@@ -31,6 +31,7 @@ type rowView struct {
 	Outcome        string
 	Subject        string // masked
 	Alias          string
+	Table          bool
 	Basis          string
 	EmergencyState string
 	Reviewed       review.Outcome
@@ -87,6 +88,7 @@ func (c *console) describe(r *http.Request, rows []exchange.LedgerRow) ([]rowVie
 				return nil, err
 			}
 			views[i].Subject, views[i].Alias = summary.Subject, summary.Alias
+			views[i].Table = summary.Table
 			views[i].Basis = cmp.Or(string(summary.Basis), "none")
 		}
 	}

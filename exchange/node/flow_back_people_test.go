@@ -3,9 +3,14 @@ package node_test
 import (
 	"bytes"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +19,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
 )
 
@@ -68,5 +74,37 @@ func (f *flowBack) mentioned(t *testing.T) {
 	}
 	if have := f.deliveriesTo(t, spouse); !slices.Equal(have, []uint64{entry}) {
 		t.Errorf("the spouse's list has %v, want %d", have, entry)
+	}
+	f.showsTable(t, entry, spouse)
+
+	// Like a restored node, the requester has no index of this delivery.
+	receipt := f.request(t).Receipt
+	id := got(ledger.ParseID(receipt.Entry))(t)
+	check(t, node.Deliveries(f.Nodes[demo.Zhujian]).Recover(demo.Minzheng, id, func(part uint32) ([]byte, error) {
+		return node.Deliveries(f.Nodes[demo.Minzheng]).Part(demo.Minzheng, id, part)
+	}))
+	n.awaitRule(t, demo.Zhujian, misuse.Children, receipt.Index)
+}
+
+// showsTable reads a table's entry, and the timeline of a person in it, in the console.
+func (f *flowBack) showsTable(t *testing.T, entry uint64, person exchange.Subject) {
+	site := f.Site(demo.Zhujian)
+	browser := &http.Client{Transport: f.HTTP.Transport, Jar: got(cookiejar.New(nil))(t)}
+	read := func(resp *http.Response, err error) string {
+		check(t, err)
+		defer resp.Body.Close()
+		return string(got(io.ReadAll(resp.Body))(t))
+	}
+	_, code, _ := strings.Cut(got(site.LogIn(t.Context(), f.HTTP, exchange.AuditAdmin))(t), "code=")
+	read(browser.PostForm(site.URL+"/console/login", url.Values{"code": {code}}))
+	page := read(browser.Get(fmt.Sprint(site.URL, "/console/entries/", entry)))
+	for text, want := range map[string]bool{"整张数据表": true, "保存期限": true, "未成年人：": false, `id="timeline"`: false} {
+		if strings.Contains(page, text) != want {
+			t.Errorf("the entry's page has %s: want %t", text, want)
+		}
+	}
+	page = read(browser.PostForm(site.URL+"/console/ledger", url.Values{"q": {person.ID}}))
+	if !strings.Contains(page, "表中含有该主体的号码") {
+		t.Errorf("the timeline does not explain the table:\n%s", page)
 	}
 }

@@ -10,8 +10,11 @@ import (
 	"xinqiao/exchange"
 )
 
-// minDocumentDigits is the number of digits from which a word may be the number of a document.
-const minDocumentDigits = 4
+const (
+	// minDocumentDigits is the number of digits from which a word may be the number of a document.
+	minDocumentDigits = 4
+	maxDocumentLength = len(exchange.SyntheticPrefix) + 15
+)
 
 var (
 	// documentKey matches a document's name, the country if there is one, and the number.
@@ -34,6 +37,13 @@ func AppendMentions(keys []string, text string, p exchange.Population) []string 
 	if strings.ContainsAny(text, "×\u03a7\u0425") {
 		text = checkSigns.Replace(text)
 	}
+	if spellsDigits(text) { // read it both ways: the 三 of 张三 is no part of the number after it
+		keys = appendIdentifiers(keys, withDigits(text), p)
+	}
+	return appendIdentifiers(keys, text, p)
+}
+
+func appendIdentifiers(keys []string, text string, p exchange.Population) []string {
 	keys = appendCitizens(keys, text, p)
 	for _, id := range FindIDs(exchange.Organisation, text, p) {
 		if id.State == Valid {
@@ -60,11 +70,11 @@ func mayMention(text string) bool {
 	count := 0
 	for _, r := range text {
 		switch {
-		case r >= '0' && r <= '9':
+		case r >= '0' && r <= '9', r > unicode.MaxASCII && digitFor(r) != r:
 			count++
 		case r >= 0x4e00 && r <= 0x9fff, r < 'A': // Chinese characters and ASCII punctuation
 		default:
-			return strings.ContainsFunc(text, unicode.IsNumber)
+			return strings.ContainsFunc(text, unicode.IsNumber) || spellsDigits(text)
 		}
 	}
 	return count >= shortOrg || count >= minDocumentDigits && namesDocument(text)
@@ -104,7 +114,7 @@ func appendCitizens(keys []string, text string, p exchange.Population) []string 
 func leadingCitizen(text string) (number string) {
 	joined := make([]byte, 0, longID)
 	for i, r := range text {
-		if unicode.IsSpace(r) || strings.ContainsRune("-=,./_·'\"`‘’“”", r) {
+		if separatesGroups(r) {
 			continue
 		}
 		if len(joined) == longID || (r < '0' || r > '9') && r != 'X' {
@@ -124,6 +134,12 @@ func leadingCitizen(text string) (number string) {
 	return number
 }
 
+func separatesGroups(r rune) bool {
+	return outsideWord(r) && (unicode.IsSpace(r) || strings.ContainsRune("-=,./_·'\"`‘’“”()[]{}<>【】〔〕《》「」", r))
+}
+
+func outsideWord(r rune) bool { return (r < '0' || r > '9') && (r < 'A' || r > 'Z') }
+
 // appendCompleted gives a citizen number its check character. A synthetic person may have any.
 func appendCompleted(keys []string, number string, p exchange.Population) []string {
 	if p != exchange.Synthetic {
@@ -142,7 +158,18 @@ func appendCompleted(keys []string, number string, p exchange.Population) []stri
 // count only if the text names a document: any amount or date would be somebody's number.
 func appendDocuments(keys []string, text string, p exchange.Population) []string {
 	named := namesDocument(text)
+	birth := named && (strings.Contains(text, "出生") || strings.Contains(text, "BIRTH"))
+	add := func(word string) {
+		distinctive := len(word) >= minFragment && !digits(word)
+		if possibleDigits(word) >= minDocumentDigits && (named || distinctive) && exchange.Passport.ValidNumber(word) {
+			keys = append(keys, reissued[exchange.HKMacaoPermit].ReplaceAllString(word, "$1"), word)
+		}
+		if birth && exchange.BirthCertificate.ValidNumber(word) {
+			keys = append(keys, RowKey(string(exchange.BirthCertificate), "", word))
+		}
+	}
 	if named {
+		joinGroups(text, add)
 		if id, _ := parseDocumentID(text, p); id.State == Valid {
 			keys = append(keys, id.Key)
 		}
@@ -155,19 +182,32 @@ func appendDocuments(keys []string, text string, p exchange.Population) []string
 			return " "
 		})
 	}
-	separates := func(r rune) bool { return (r < '0' || r > '9') && (r < 'A' || r > 'Z') }
-	for word := range strings.FieldsFuncSeq(text, separates) {
-		distinctive := len(word) >= minFragment && !digits(word)
-		if possibleDigits(word) >= minDocumentDigits && (named || distinctive) && exchange.Passport.ValidNumber(word) {
-			keys = append(keys, reissued[exchange.HKMacaoPermit].ReplaceAllString(word, "$1"), word)
-		}
+	for word := range strings.FieldsFuncSeq(text, outsideWord) {
+		add(word)
 	}
 	return keys
+}
+
+// joinGroups calls add with every run of two or more words that is short enough for a document's number.
+func joinGroups(text string, add func(string)) {
+	endsPhrase := func(r rune) bool { return outsideWord(r) && !separatesGroups(r) }
+	for phrase := range strings.FieldsFuncSeq(text, endsPhrase) {
+		groups := strings.FieldsFunc(phrase, outsideWord)
+		for i, joined := range groups {
+			for _, group := range groups[i+1:] {
+				if len(joined)+len(group) > maxDocumentLength {
+					break
+				}
+				joined += group
+				add(joined)
+			}
+		}
+	}
 }
 
 // namesDocument is a quick test that every name of a document without a citizen number passes.
 func namesDocument(text string) bool {
 	parts := []string{"护照", "通行证", "回乡证", "台胞证", "永久居留", "出生医学", "PASSPORT", "_PERMIT", "_RESIDENT",
-		"_CERTIFICATE"}
+		"_CERTIFICATE", "出生证", "BIRTH CERTIFICATE"}
 	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
 }

@@ -23,10 +23,13 @@ func TestMentions(t *testing.T) {
 			`'="11010519491231002X"`, "110105\u200b19491231\ufeff002X", "110105  1949—12—31\n002 X", "110105491231002",
 			"110,105,491,231,002.00", "11010519491231002", "配偶（" + mentioned + "）已迁出", "ID" + mentioned + "A",
 			other + "、" + mentioned, other + mentioned, mentioned + other, "13800138000" + mentioned,
-			"440524 18800101 0014 110105 19491231 002X 2024", "1 110105491231002 2", "身份证:" + mentioned},
-		"passport:FRA:12AB34567":    {"passport:fr:12ab 34567", "配偶 护照：FRA：12AB34567，已离境", "12ab34567"},
-		"hk_macao_permit:H12345678": {"回乡证:H1234567801", "配偶H1234567801"},
-		"taiwan_permit:01234567":    {"台胞证号码 01234567"},
+			"440524 18800101 0014 110105 19491231 002X 2024", "1 110105491231002 2", "身份证:" + mentioned,
+			"110105(19491231)002X", "【110105】（491231）002", "11O1o519491231OO2X", "一一〇一〇五一九四九一二三一〇〇二X",
+			"壹壹零壹零伍肆玖壹贰叁壹零零贰", "配偶：一一零一零五四九一二三一零零二", "张三110105491231002", "NO110105491231002"},
+		"passport:FRA:12AB34567": {"passport:fr:12ab 34567", "配偶 护照：FRA：12AB34567，已离境", "12ab34567",
+			"护照 12AB 34567", "护照No.12-AB-34567 2024"},
+		"hk_macao_permit:H12345678": {"回乡证:H1234567801", "配偶H1234567801", "回乡证 H 12345678"},
+		"taiwan_permit:01234567":    {"台胞证号码 01234567", "台胞证 O123 4567", "台胞证零一二三四五六七"},
 		"91350100M000100Y43":        {"单位91350100m000100y43。", "M000100Y-4"},
 	} {
 		for _, text := range texts {
@@ -50,6 +53,7 @@ func TestMentions(t *testing.T) {
 
 func FuzzMentions(f *testing.F) {
 	f.Add("护照:FRA:1 110105 4912", "1X")
+	f.Add("出生证 Z 99O(〇一)", "二三\xffO")
 	f.Fuzz(func(t *testing.T, before, after string) {
 		if text := before + mentioned + " " + after; !mentions(text, mentioned, exchange.Real) {
 			t.Errorf("%q hides the number", text)

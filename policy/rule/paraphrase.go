@@ -48,7 +48,9 @@ func Paraphrase(r policy.Rule, v Vocabulary, language string) string {
 	if guesses(r, c) {
 		fmt.Fprintf(&b, w.probes, r.Limits.MostProbes(v.Law), w.period(v.Law.GuessesCount))
 	}
-	b.WriteString(w.minors)
+	if c.Table == nil { // a table is about an area, which has no age
+		b.WriteString(w.minors)
+	}
 	if slices.Contains(r.Basis, policy.Consent) {
 		fmt.Fprintf(&b, w.guardian, guardianUnder(r, v.Law))
 	}

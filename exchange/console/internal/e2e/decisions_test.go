@@ -29,6 +29,7 @@ func showsDecisions(w world, b *tab, entry uint64) {
 				b.t.Errorf("%s at %s: only the requester should have a link to the review", name, dept)
 			}
 			if dept == demo.Minzheng && name == "flag" {
+				b.wants("本节点已验证签名")
 				b.inspect("decided-" + name)
 			}
 		}

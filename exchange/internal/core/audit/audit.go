@@ -24,6 +24,7 @@ type Summary struct {
 	Subject string           // masked
 	Alias   string           // a short code that tells subjects with the same mask apart
 	Basis   policy.BasisKind // empty if the request named none
+	Table   bool             // the subject is an area
 }
 
 // Names lists the terms that officers can search by.

@@ -59,6 +59,12 @@ func TestConfirmation(t *testing.T) {
 	if sent != 1 {
 		t.Errorf("after the restart the holder was told %d times, want 1", sent)
 	}
+	s.ok(s.start().deliverConfirmations(t.Context()))
+	s.now = s.now.Add(repeatEvery)
+	s.ok(s.deliverConfirmations(t.Context()))
+	if sent != 3 {
+		t.Errorf("after another restart and a day the holder was told %d times, want 3", sent)
+	}
 	s.ok(s.SetReview(t.Context(), b.Flag.ID, "review", false))
 	s.erase(0, 21)
 	if f := s.wants("in_review bulk-reads 0")[0]; f.Batches != nil {

@@ -32,6 +32,7 @@ const (
 	cursorEvery   = time.Minute
 	sweepEvery    = time.Hour
 	deliverEvery  = time.Minute
+	repeatEvery   = 24 * time.Hour  // lets a restored holder get its confirmations back
 	firstDelivery = 3 * time.Second // how long a supervisor waits for the holders
 )
 
@@ -94,6 +95,8 @@ type Detector struct {
 	unsaved map[*flag]bool
 	watched map[subjectTag]watch
 	cursor  cursor
+
+	repeatAt time.Time // when all confirmations are sent again
 }
 
 type tables struct {

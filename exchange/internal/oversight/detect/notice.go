@@ -97,6 +97,7 @@ func (d *Detector) deliverConfirmations(ctx context.Context) error {
 	if d.lock() != nil {
 		return nil // the node is catching up
 	}
+	d.repeatIfDue()
 	due := map[*signing.Signed]batch{}
 	d.eachUndelivered(func(_ *flag, b *batch) {
 		due[b.Signed] = batch{Supervisor: b.Supervisor, Confirmed: b.Confirmed, Ticket: b.Ticket,
@@ -104,8 +105,13 @@ func (d *Detector) deliverConfirmations(ctx context.Context) error {
 	})
 	d.mu.Unlock()
 	var failure error
+	down := map[exchange.Dept]bool{}
 	for signed, b := range due {
 		for holder, rows := range d.byHolder(b.Rows) {
+			if down[holder] {
+				delete(due, signed)
+				continue
+			}
 			n := notice{Supervisor: b.Supervisor, Rows: rows, Confirmed: b.Confirmed}
 			if entries, proof := signing.Prove(d.cfg.Engine, holder, signed); proof != nil {
 				n.Rows = entries
@@ -115,6 +121,7 @@ func (d *Detector) deliverConfirmations(ctx context.Context) error {
 			// An earlier release lacks the route, and has not flagged the batch.
 			err := d.cfg.Send(ctx, holder, canon.MustMarshal(n))
 			if err != nil && !exchange.Is(err, exchange.NotFound) {
+				down[holder] = exchange.Is(err, exchange.Unavailable)
 				failure = errors.Join(failure, err)
 				delete(due, signed)
 			}
@@ -128,6 +135,20 @@ func (d *Detector) deliverConfirmations(ctx context.Context) error {
 		}
 	})
 	return failure
+}
+
+// repeatIfDue marks every confirmation as undelivered, after a start and then daily. The caller holds mu.
+func (d *Detector) repeatIfDue() {
+	now := d.cfg.Clock()
+	if now.Before(d.repeatAt) {
+		return
+	}
+	d.repeatAt = now.Add(repeatEvery)
+	for _, f := range d.flags {
+		for i := range f.Batches {
+			f.Batches[i].Delivered = false
+		}
+	}
 }
 
 func (d *Detector) eachUndelivered(fn func(*flag, *batch)) {

@@ -9,9 +9,13 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
+	"xinqiao/policy/misuse"
+	"xinqiao/policy/profile"
 )
 
 // memory is a records.Store for one goroutine.
@@ -56,6 +60,7 @@ func TestRecoveredIndexHasEveryPart(t *testing.T) {
 	db := records.NewDB(memory{rows: map[[2]string][]byte{}}, keys)
 	l := New(&party.Party{Config: party.Config{DB: db, Engine: gm.Emmansun()}})
 	sent := l.index.newSet()
+	sent.summary = misuse.Table{Rows: 5, Children: 2, Watched: true, Own: true}
 	for n := range uint64(partBuckets*bucketSize + 1) {
 		sent.hashes = append(sent.hashes, n)
 	}
@@ -67,9 +72,23 @@ func TestRecoveredIndexHasEveryPart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if got.summary != (misuse.Table{Rows: 5, Children: 2}) {
+		t.Errorf("got %+v, want the counts alone", got.summary)
+	}
 	slices.Sort(got.hashes)
 	if got.salt != sent.salt || !slices.Equal(got.hashes, sent.hashes) {
 		t.Errorf("got %d of %d hashes", len(got.hashes), len(sent.hashes))
+	}
+}
+
+func TestNamedBirthCertificateIsAChild(t *testing.T) {
+	isMinor := minorsAt(profile.CN(), time.Now())
+	for text, want := range map[string]bool{"出生医学证明 Z990000001": true, "出生证号：Z990000002": true,
+		"出生医学证明编号Z990000003": true, "Birth certificate Z 99OOOOOO4": true, "护照 Z990000001": false,
+		"出生证 2024-03-01 补发": false} {
+		if keys := normalize.AppendMentions(nil, text, exchange.Real); slices.ContainsFunc(keys, isMinor) != want {
+			t.Errorf("%s: got %q, want a child: %t", text, keys, want)
+		}
 	}
 }
 

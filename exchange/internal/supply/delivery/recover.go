@@ -8,20 +8,35 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	search "xinqiao/ledger/index"
+	"xinqiao/policy/misuse"
 )
 
 // maxParts is above the index of a largest table that consists of identifiers alone.
 const maxParts = 512
 
+// A sentPart is a part of an index with the table's counts. The rest of the summary would reveal the sender's watch
+// list and its operators' families.
+type sentPart struct {
+	search.TablePart `cbor:"1,keyasint"`
+	Rows             uint32 `cbor:"2,keyasint"`
+	Children         uint32 `cbor:"3,keyasint"`
+}
+
 // Part returns an encoded part of an access's index for its other party, or nothing after the last.
 func (l *Log) Part(holder exchange.Dept, entry ledger.ID, n uint32) ([]byte, error) {
-	part, err := l.index.part(party.BodyKey(holder, entry), n)
+	key := party.BodyKey(holder, entry)
+	part, err := l.index.part(key, n)
 	if part == nil {
 		return nil, err
 	}
-	return canon.Marshal(part)
+	h, _, err := l.index.headers.Get(key)
+	if err != nil {
+		return nil, err
+	}
+	return canon.Marshal(sentPart{TablePart: *part, Rows: uint32(h.Summary.Rows), Children: uint32(h.Summary.Children)})
 }
 
 // Recover stores the other party's index of a delivery, unless this node has one. fetch calls that party's Part.
@@ -42,6 +57,9 @@ func (l *Log) Recover(holder exchange.Dept, entry ledger.ID, fetch func(n uint32
 	if err != nil {
 		return err
 	}
+	if people.summary.Children > 0 {
+		changes = append(changes, l.unreported.Set(records.Timer{At: l.party.Clock(), Key: key}))
+	}
 	return l.party.DB.Commit(changes...)
 }
 
@@ -56,14 +74,15 @@ func fetchSet(fetch func(n uint32) ([]byte, error)) (*set, error) {
 		if len(raw) == 0 {
 			return people, nil
 		}
-		var part search.TablePart
+		var part sentPart
 		if err := canon.Unmarshal(raw, &part); err != nil {
 			return nil, err
 		}
 		if people == nil {
-			people = &set{salt: part.Salt, partial: part.Partial, recovered: true}
+			people = &set{salt: part.Salt, partial: part.Partial, recovered: true,
+				summary: misuse.Table{Rows: int(part.Rows), Children: int(part.Children)}}
 		}
-		if part.Salt != people.salt || len(part.Hashes)%8 != 0 {
+		if part.Salt != people.salt || len(part.Hashes)%8 != 0 || part.Children > part.Rows {
 			return nil, errors.New("the parts of a table's index do not fit together")
 		}
 		for hash := range slices.Chunk(part.Hashes, 8) {
