@@ -328,7 +328,7 @@ func (w workbench) witnessedAct() {
 	b.inspect("counter-unwitnessed")
 	sign("发放标准", firstClerk)
 	propose("发放标准", http.StatusForbidden)
-	sign("发放标准", firstClerk, secondClerk)
+	sign("发放标准", secondClerk)
 	propose("发放时间", http.StatusForbidden)
 	sign("发放时间", firstClerk, secondClerk)
 	propose("发放时间", http.StatusOK)
