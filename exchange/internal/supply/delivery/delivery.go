@@ -36,8 +36,9 @@ type Log struct {
 	index *index
 	last  records.Table[lastDeliveries] // by a keyed tag of recipient and item
 
-	screen     func(exchange.Operator) func(*misuse.Table, string) // optional; see ScreenWith
-	unreported *records.Timers                                     // see Report
+	// screen is optional; see ScreenWith. A pointer keeps Log comparable, as it was released.
+	screen     *func(exchange.Operator) func(*misuse.Table, string)
+	unreported *records.Timers // see Report
 }
 
 // lastDeliveries names two entries, because the newer one is stored before it is committed and may never be.

@@ -25,7 +25,7 @@ const (
 // ScreenWith shows every identifier of a table to the function that screen returns for the table's operator. Call it
 // before the first delivery.
 func (l *Log) ScreenWith(screen func(exchange.Operator) func(t *misuse.Table, id string)) {
-	l.screen = screen
+	l.screen = &screen
 }
 
 // collector returns a function that adds a row's identifiers to a set and to its summary.
@@ -38,7 +38,7 @@ func (l *Log) collector(people *set, operator exchange.Operator) (func(identifie
 	}
 	note := func(*misuse.Table, string) {}
 	if l.screen != nil {
-		note = l.screen(operator)
+		note = (*l.screen)(operator)
 	}
 	isMinor := minorsAt(law, l.party.Clock())
 	return func(identifiers []string) {
