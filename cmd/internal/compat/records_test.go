@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -49,11 +50,28 @@ func writeRecords(c demoCluster) *records {
 	r.ignore(".next")
 	r.recordAPI(centre, "/events?limit=200", "", "complaint.", "followup.")
 	r.ignore(".next")
-	for _, filter := range []string{`"case": "OPEN-1"`, `"operator": "op-0733"`, `"item": "assistance/recipients"`,
-		`"outcome": "denied"`, fmt.Sprintf(`"subject": %q`, demo.Wife().ID)} {
-		r.recordAPI("zhujian", "/ledger/entries/search", `{"kind": "access", `+filter+`}`, `"index"`)
+	search := func(filter string) string {
+		return r.recordAPI("zhujian", "/ledger/entries/search", `{"kind": "access", `+filter+`}`, `"index"`)
 	}
+	search(`"case": "OPEN-1"`)
+	search(`"operator": "op-0733"`)
+	search(`"outcome": "denied"`)
+	tables := search(`"item": "assistance/recipients"`)
+	r.expectTables(search(fmt.Sprintf(`"subject": %q`, demo.Wife().ID)), tables)
 	return r
+}
+
+// expectTables corrects the last query, a search by subject. Up to 0.3.0 it missed the tables that name the subject,
+// so it must now give the rows of both of the release's responses, newest first.
+func (r *records) expectTables(bySubject, tables string) {
+	page := decode[map[string]any](r.t, r.reworded(bySubject))
+	rows := append(page["rows"].([]any), decode[struct{ Rows []any }](r.t, tables).Rows...)
+	index := func(row any) int { return int(row.(map[string]any)["index"].(float64)) }
+	slices.SortFunc(rows, func(a, b any) int { return index(b) - index(a) })
+	page["rows"] = slices.CompactFunc(rows, func(a, b any) bool { return index(a) == index(b) })
+	want, err := json.Marshal(page)
+	check(r.t, err)
+	r.queries[len(r.queries)-1].released = jsonValues(r.t, string(want))
 }
 
 func (r *records) writeDeposit() {
