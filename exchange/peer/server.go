@@ -103,6 +103,8 @@ type ServerConfig struct {
 	// Standby answers a replication message. Only the department Self may send one.
 	Standby func(ctx context.Context, message []byte) ([]byte, error)
 	Self    exchange.Dept
+	// Health answers a health check.
+	Health func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
 	// Round blocks until this node has a checkpoint of at least size leaves.
 	Round func(ctx context.Context, size uint64) error
 	// Notes returns the checkpoints that dept should know of: the newest one, and the
@@ -312,6 +314,8 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 		return canon.Marshal(s.cfg.Status())
 	case path == pathStandby && s.cfg.Standby != nil:
 		return s.cfg.Standby(ctx, body)
+	case path == pathHealth && s.cfg.Health != nil:
+		return s.cfg.Health(ctx, from, body)
 	case path == pathFeatures:
 		return canon.Marshal(supported{Features: ledger.Features()})
 	case path == pathLeaves && s.cfg.Archive != nil:

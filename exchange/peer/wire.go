@@ -34,6 +34,7 @@ const (
 	pathCitizen    = "/peer/v1/citizen"
 	pathRound      = "/peer/v1/round"
 	pathStandby    = "/peer/v1/standby"
+	pathHealth     = "/peer/v1/health"
 )
 
 const contentType = "application/cbor"
@@ -74,7 +75,7 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxSmall, maxReply, 5 * time.Second}, true
 	case pathNotes:
 		return limits{maxSmall, 2 * maxCheckpoint, 3 * time.Second}, true
-	case pathStatus, pathFeatures:
+	case pathStatus, pathFeatures, pathHealth:
 		return limits{maxSmall, maxSmall, 3 * time.Second}, true
 	case pathCorrection:
 		return limits{maxWord, maxSmall, 5 * time.Second}, true

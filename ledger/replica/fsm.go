@@ -41,6 +41,8 @@ type fsm struct {
 	// delivered is the highest position known to be committed, durable or not:
 	// below it nothing may be taken back.
 	delivered atomic.Uint64
+	finished  atomic.Uint64 // the position last applied since the start
+	applying  atomic.Bool
 	done      <-chan struct{} // closed when the replica ends
 }
 
@@ -53,6 +55,8 @@ func newFSM(a Applier, f *fault, done <-chan struct{}) *fsm {
 // ApplyBatch implements raft.BatchingFSM. A response is nil or the error after
 // which this node stops.
 func (m *fsm) ApplyBatch(logs []*raft.Log) []any {
+	m.applying.Store(true)
+	defer m.applying.Store(false)
 	if last := logs[len(logs)-1].Index; last > m.delivered.Load() {
 		m.delivered.Store(last)
 	}
@@ -65,6 +69,7 @@ func (m *fsm) ApplyBatch(logs []*raft.Log) []any {
 		if err := m.apply(l); err != nil {
 			responses[i] = err
 		}
+		m.finished.Store(l.Index)
 	}
 	return responses
 }

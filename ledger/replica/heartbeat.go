@@ -29,6 +29,9 @@ func (n *network) follower(id raft.ServerID) *follower {
 // while entries flow. Here a heartbeat waits until the node has had no other message for a while.
 func (n *network) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest,
 	resp *raft.AppendEntriesResponse) error {
+	if n.silentIn(args.Term) {
+		return errResigned
+	}
 	if len(args.Entries) > 0 || args.PrevLogEntry > 0 || args.LeaderCommitIndex > 0 {
 		return n.NetworkTransport.AppendEntries(id, target, args, resp)
 	}

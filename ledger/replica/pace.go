@@ -2,6 +2,7 @@ package replica
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -19,6 +20,8 @@ const (
 
 // pace is how long writes to the raft log take.
 type pace struct {
+	writing atomic.Bool // a write is in progress
+
 	mu     sync.Mutex
 	mean   time.Duration // later writes weigh more
 	writes int           // since reset
@@ -72,6 +75,8 @@ type timed struct {
 
 // StoreLogs implements raft.LogStore.
 func (t timed) StoreLogs(logs []*raft.Log) error {
+	t.pace.writing.Store(true)
+	defer t.pace.writing.Store(false)
 	began := time.Now()
 	defer func() { t.pace.took(time.Since(began)) }()
 	t.stop("log-before-write")

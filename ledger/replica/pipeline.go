@@ -15,7 +15,7 @@ func (n *network) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddr
 		return nil, err
 	}
 	p := &pipeline{AppendPipeline: to, answers: make(chan raft.AppendFuture), over: make(chan struct{}),
-		follower: n.follower(id), advanced: make(chan struct{}, 1)}
+		follower: n.follower(id), silentIn: n.silentIn, advanced: make(chan struct{}, 1)}
 	go p.pass()
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -57,6 +57,7 @@ type pipeline struct {
 	over     chan struct{} // closed by end
 	end      func()
 	follower *follower
+	silentIn func(term uint64) bool
 
 	newest   atomic.Uint64 // position that is known to be committed
 	advanced chan struct{} // holds one after newest has changed
@@ -69,6 +70,9 @@ type pipeline struct {
 
 // AppendEntries implements raft.AppendPipeline.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	if p.silentIn(args.Term) {
+		return nil, errResigned
+	}
 	p.sending.Lock()
 	defer p.sending.Unlock()
 	next := *args

@@ -446,7 +446,9 @@ func (r *Replica) isVoter(dept exchange.Dept) bool {
 }
 
 // IsLeader reports whether this node leads and takes frames.
-func (r *Replica) IsLeader() bool { return r.leading.Load() && r.raft.State() == raft.Leader }
+func (r *Replica) IsLeader() bool {
+	return r.leading.Load() && r.raft.State() == raft.Leader && !r.resigned()
+}
 
 // Rejoins reports whether this node has forgotten what it once knew and has not caught
 // up since.

@@ -57,6 +57,9 @@ func (r *Replica) Peers() (list []Peer) {
 
 // Leader returns the department that leads as far as this node knows, or "".
 func (r *Replica) Leader() exchange.Dept {
+	if r.resigned() {
+		return ""
+	}
 	_, id := r.raft.LeaderWithID()
 	return departmentOf(exchange.Dept(id))
 }

@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -60,6 +61,9 @@ type network struct {
 	done chan struct{}
 	wg   sync.WaitGroup
 
+	silentBelow atomic.Uint64 // no entries or heartbeats of earlier terms are sent; see Replica.Resign
+	abstaining  atomic.Bool
+
 	mu        sync.Mutex
 	peers     map[exchange.Dept]*inbound
 	pipelines map[*pipeline]bool // open ones
@@ -93,19 +97,18 @@ func (n *network) transport(s *stream) *raft.NetworkTransport {
 // SetHeartbeatHandler does nothing, on purpose.
 func (n *network) SetHeartbeatHandler(func(raft.RPC)) {}
 
-// RequestVote asks nobody for a vote while this node is muted: one that it cast and
-// has forgotten may have been in the same term.
+// RequestVote asks nobody for a vote while this node must not lead.
 func (n *network) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	if n.cfg.Mute.muted() {
-		return ErrForgotten
+	if err := n.checkCandidacy(); err != nil {
+		return err
 	}
 	return n.NetworkTransport.RequestVote(id, target, args, resp)
 }
 
 // RequestPreVote is as RequestVote.
 func (n *network) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	if n.cfg.Mute.muted() {
-		return ErrForgotten
+	if err := n.checkCandidacy(); err != nil {
+		return err
 	}
 	return n.NetworkTransport.RequestPreVote(id, target, args, resp)
 }
@@ -235,7 +238,10 @@ func (n *network) checkElection(from exchange.Dept, command any) error {
 	if !election(command) {
 		return nil
 	}
-	if _, transfer := command.(*raft.TimeoutNowRequest); !transfer && n.cfg.BeforeVote != nil {
+	if _, transfer := command.(*raft.TimeoutNowRequest); transfer {
+		return n.checkCandidacy()
+	}
+	if n.cfg.BeforeVote != nil {
 		if err := n.cfg.BeforeVote(from); err != nil {
 			return err
 		}

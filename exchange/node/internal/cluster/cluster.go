@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/feature"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
@@ -27,11 +28,13 @@ import (
 // Cluster is one node's part in replication.
 type Cluster struct {
 	Replica *replica.Replica // set by Open
+	Health  *health.Monitor  // set by Open
 
 	host    *host.Host
 	recheck chan struct{} // signals that a peer's admission may have changed
 	current atomic.Bool   // see AwaitCurrent
 	lacking atomic.Uint64 // the ledger size that this node cannot reach without an archive
+	rounds  atomic.Uint64 // iterations of the loop that publishes checkpoints
 
 	rollbackMu sync.Mutex  // serializes checkRollback
 	rolledBack atomic.Bool // this node must stop; see checkRollback
@@ -62,6 +65,7 @@ func (c *Cluster) Open(ctx context.Context) error {
 	if c.Replica, err = replica.Open(cfg, c.host.Ledger, c.host.Peers, raftListener, c.host.Dial); err != nil {
 		return ForgottenError(err)
 	}
+	c.Health = c.newHealthMonitor()
 	c.opened.Store(true)
 	c.host.OnClose("replica", c.Replica.Shutdown)
 	if err := c.unmark(); err != nil {
@@ -84,14 +88,18 @@ func (c *Cluster) PeerConfig() peer.ServerConfig {
 	h := c.host
 	return peer.ServerConfig{Appender: c.Replica, Witness: witness{c}, Archive: h.Ledger, Notes: h.Ledger.Notes,
 		Round: c.round, Status: c.status, Members: h.SignedMembers, MembersSince: h.SignedMembersSince,
-		Self: h.Config.Department, PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
+		Health: c.Health.Answer, Self: h.Config.Department, PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
 }
 
-// Run publishes and compares checkpoints and follows the membership, until ctx ends.
+// Run publishes and compares checkpoints, follows the membership and checks this node's health, until ctx ends.
 func (c *Cluster) Run(ctx context.Context) {
 	h := c.host
-	mayPublish := func() bool { return c.Replica.IsLeader() && c.signedVoters() == nil }
+	mayPublish := func() bool {
+		c.rounds.Add(1)
+		return c.Replica.IsLeader() && c.signedVoters() == nil
+	}
 	var wg sync.WaitGroup
+	wg.Go(func() { c.Health.Run(ctx) })
 	wg.Go(func() { h.Ledger.PublishLoop(ctx, h.Peers, mayPublish) })
 	wg.Go(func() { h.Ledger.RequestLoop(ctx, c.requestRound) })
 	wg.Go(func() { h.Ledger.CompareLoop(ctx, h.Peers) })

@@ -116,6 +116,9 @@ func (h *Host) ProbeKeys(ctx context.Context) {
 	}
 }
 
+// AgentDown reports whether the latest ProbeKeys failed.
+func (h *Host) AgentDown() bool { return h.agentDown.Load() }
+
 // CheckKeys returns why this node cannot sign or decrypt as the department that the ledger knows, or nil.
 func (h *Host) CheckKeys() error {
 	if err := h.Ledger.CheckSigner(h.Config.Department); err != nil {

@@ -1,0 +1,12 @@
+package peer
+
+import (
+	"context"
+
+	"xinqiao/exchange"
+)
+
+// Health sends a health check to dept's node. Releases up to 0.3.0 lack the route and answer NotFound.
+func (c *Client) Health(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error) {
+	return c.call(ctx, "peer.Health", dept, pathHealth, message)
+}
