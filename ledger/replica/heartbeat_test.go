@@ -26,7 +26,8 @@ func TestNonVoterGetsOneMessagePerCommand(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sent := &recordedPipeline{}
-		p := &pipeline{AppendPipeline: sent, follower: &follower{}, advanced: make(chan struct{}, 1)}
+		p := &pipeline{AppendPipeline: sent, follower: &follower{}, advanced: make(chan struct{}, 1),
+			silentIn: new(network).silentIn}
 		n := &network{pipelines: map[*pipeline]bool{p: true}}
 		send := func(index uint64, wantDelay time.Duration) {
 			t.Helper()

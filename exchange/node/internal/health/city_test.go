@@ -1,0 +1,162 @@
+package health
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/ledger/replica"
+)
+
+// A city runs real monitors on a simulated network, in a synctest bubble. Raft is reduced to who leads: the failover
+// trials run the monitors with real nodes.
+type city struct {
+	mu      sync.Mutex
+	voters  []exchange.Dept
+	members map[exchange.Dept]*member
+	leader  exchange.Dept
+	calls   int
+}
+
+type member struct {
+	*Monitor
+	city *city
+	dept exchange.Dept
+
+	writeTime  time.Duration
+	latency    time.Duration
+	skew       time.Duration
+	noKeys     bool
+	peerClosed bool
+	raftClosed bool
+	mute       bool   // its calls go nowhere
+	oldRelease bool   // it has no health route
+	lie        string // sent in place of its report
+	busy       bool
+	stuck      bool
+	position   uint64
+
+	resignations int
+	abstains     bool
+}
+
+// startCity starts the voters aa, bb and cc, of which aa leads, and the non-voter dd.
+func startCity(t *testing.T) *city {
+	c := &city{voters: []exchange.Dept{"aa", "bb", "cc"}, members: map[exchange.Dept]*member{}, leader: "aa"}
+	for _, dept := range []exchange.Dept{"aa", "bb", "cc", "dd"} {
+		m := &member{city: c, dept: dept}
+		m.Monitor = New(Config{Self: dept, Raft: m, Peers: m, Log: slog.New(slog.DiscardHandler),
+			Clock: func() time.Time { return time.Now().Add(m.now().skew) },
+			Probes: []Probe{
+				{Disk, func(ctx context.Context) bool { return sleep(ctx, m.now().writeTime) == nil }},
+				{Keys, func(context.Context) bool { return !m.now().noKeys }}}})
+		c.members[dept] = m
+	}
+	for _, m := range c.members {
+		go m.Run(t.Context())
+		time.Sleep(330 * time.Millisecond) // real nodes' rounds do not coincide
+	}
+	time.Sleep(10 * time.Second)
+	return c
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
+}
+
+func (c *city) locked(do func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	do()
+}
+
+func (c *city) change(change func(*member), depts ...exchange.Dept) {
+	for _, dept := range depts {
+		c.locked(func() { change(c.members[dept]) })
+	}
+}
+
+func (m *member) now() (state member) {
+	m.city.locked(func() { state = *m })
+	return state
+}
+
+func (m *member) Health(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error) {
+	m.city.locked(func() { m.city.calls++ })
+	from := m.now()
+	to := m.city.members[dept].now()
+	if to.peerClosed || from.mute || from.oldRelease {
+		to.latency = time.Hour
+	}
+	if err := sleep(ctx, to.latency); err != nil {
+		return nil, err
+	}
+	switch {
+	case to.oldRelease:
+		return nil, &exchange.Error{Kind: exchange.NotFound}
+	case to.lie != "":
+		return []byte(to.lie), nil
+	}
+	return to.Answer(ctx, m.dept, message)
+}
+
+func (m *member) Peers() (list []replica.Peer) {
+	for _, dept := range m.city.voters {
+		list = append(list, replica.Peer{Dept: dept, Voter: true})
+	}
+	return append(list, replica.Peer{Dept: "dd"})
+}
+
+func (m *member) Leader() (leader exchange.Dept) {
+	m.city.locked(func() {
+		if !m.raftClosed || m.city.leader == m.dept {
+			leader = m.city.leader
+		}
+	})
+	return leader
+}
+
+func (m *member) OtherLeader() exchange.Dept {
+	if leader := m.Leader(); leader != m.dept {
+		return leader
+	}
+	return ""
+}
+
+func (m *member) CommitIndex() uint64 { return 0 }
+
+func (m *member) Progress(uint64) (position uint64, pending bool) {
+	m.city.mu.Lock()
+	defer m.city.mu.Unlock()
+	if m.busy {
+		m.position++
+	}
+	return m.position, m.busy || m.stuck && m.city.leader == m.dept
+}
+
+func (m *member) Resign(healthy func(exchange.Dept) bool) bool {
+	m.city.mu.Lock()
+	defer m.city.mu.Unlock()
+	var able []exchange.Dept
+	for _, dept := range m.city.voters {
+		if dept != m.dept && healthy(dept) {
+			able = append(able, dept)
+		}
+	}
+	if m.city.leader != m.dept || len(able) < 2 {
+		return false
+	}
+	m.city.leader = able[0]
+	m.resignations++
+	return true
+}
+
+func (m *member) Abstain(on bool) { m.city.locked(func() { m.abstains = on }) }
