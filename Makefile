@@ -84,7 +84,7 @@ help:
 	@echo 'make interop    tests against outside programs: Java, nginx, rsyslog, a SOAP service, openssl and others'
 	@echo 'make simulate   checks random work, slips and recoveries against a model (SEED=... STEPS=500)'
 	@echo 'make chaos      breaks a cluster of real processes (SECONDS=120 SEED=...)'
-	@echo 'make failover   kills, freezes and separates the hosts of departments with a standby (SEED=... FULL=true)'
+	@echo 'make failover   kills, freezes and separates hosts, and breaks their disks, ports and keys (SEED=... FULL=true)'
 	@echo 'make byzantine  lets one department lie, and checks what the others do'
 	@echo 'make bitflip    flips bits in a stored ledger (FLIPS=200 SEED=...): each must be found'
 	@echo 'make evidence-vectors  two verifiers, two languages, one verdict (GOOD=2000 MUTATED=2000 SEED=...)'
@@ -212,9 +212,9 @@ chaos:
 	@$(TRIAL) -timeout $$(($(SECONDS)+600))s ./ledger/chaos -args \
 		-chaos.all -chaos.clients 8 -chaos.seconds $(SECONDS) -chaos.seed $(SEED)
 
-# FULL=false runs four trials, without the control and the limits on pauses.
+# FULL=false runs six trials, without the control and the limits on pauses.
 failover:
-	@$(TRIAL) -timeout 60m ./$(FAILOVER) -args -failover.full=$(FULL) -failover.seed $(SEED)
+	@$(TRIAL) -timeout 90m ./$(FAILOVER) -args -failover.full=$(FULL) -failover.seed $(SEED)
 
 # The attacks in the table of ledger/DESIGN.md are tests of the packages concerned.
 byzantine:

@@ -59,7 +59,7 @@ func (r *Replica) yield() {
 	}
 	r.yielded = time.Now() // a duration is measured, not a time told
 	r.cfg.Log.Warn("the disk of this node is slow: it hands leadership over", "mean write", mean)
-	if err := r.await(r.raft.LeadershipTransfer()); err != nil {
+	if err := r.transfer(); err != nil {
 		r.cfg.Log.Warn("leadership was not handed over", "err", err)
 		return
 	}

@@ -495,7 +495,7 @@ func (r *Replica) Shutdown(ctx context.Context) error {
 	if r.raft.State() == raft.Leader && r.fault.get() == nil {
 		r.setLeading(false)
 		transfer := make(chan error, 1)
-		go func() { transfer <- r.raft.LeadershipTransfer().Error() }()
+		go func() { transfer <- r.transfer() }()
 		select {
 		case err := <-transfer:
 			if err != nil {

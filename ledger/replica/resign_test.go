@@ -5,8 +5,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/hashicorp/raft"
-
 	"xinqiao/exchange"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -69,10 +67,13 @@ func TestLeaderResignsDuringAHungWrite(t *testing.T) {
 		t.Error("the old leader acknowledged a frame after it had resigned")
 	}
 	c.wantSame([]string{"before", "after"}, "aa", "bb", "cc")
-	transfer := c.node(c.leader()).raft.LeadershipTransferToServer("aa", raft.ServerAddress(sick.addr))
-	if transfer.Error() == nil {
+	// The library offers the leadership to aa, the first of the voters that have caught up.
+	wait.For(t, "the leadership is transferred", func() error { return c.node(c.leader()).transfer() })
+	if c.leader() == "aa" {
 		t.Error("a node that abstains took the leadership over")
 	}
+	c.propose("aa", "last")
+	c.wantSame([]string{"last"}, "aa", "bb", "cc")
 	c.kill(c.leader())
 	if c.leader() == "aa" { // the election needs its vote
 		t.Error("a node that abstains was elected")

@@ -45,6 +45,8 @@ type cluster struct {
 	roots             *x509.CertPool
 	people            *demo.Population
 	holder, requester *pair
+	observer, witness *host
+	keyAgents         bool
 	serial            atomic.Int64      // numbers cases, licences and subjects
 	entries           []ledger.Recorded // as far as readLedger has read
 }
@@ -58,12 +60,14 @@ type pair struct {
 
 type host struct {
 	demo.Site
-	cluster           *cluster
-	other             *host
-	dir               string
-	listen, advertise node.Listen
-	api               *client.Client // does not retry
-	socket            *admin.Client
+	cluster            *cluster
+	other              *host
+	dir                string
+	listen, advertise  node.Listen
+	api                *client.Client // does not retry
+	socket             *admin.Client
+	raftPort, peerPort port
+	agent              *os.Process // with cluster.keyAgents
 }
 
 // Suffixes of the files and directories beside a host's directory.
@@ -74,7 +78,10 @@ const (
 	activeCopy   = ".active"   // of host 1, from when it was first paired
 )
 
-func startCluster(t *testing.T, bin string) *cluster {
+// withKeyAgents gives each host a key agent. Such a host cannot be restarted or replaced.
+func withKeyAgents(c *cluster) { c.keyAgents = true }
+
+func startCluster(t *testing.T, bin string, options ...func(*cluster)) *cluster {
 	dir := must(os.MkdirTemp("", "failover"))(t)
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -84,6 +91,9 @@ func startCluster(t *testing.T, bin string) *cluster {
 		}
 	})
 	c := &cluster{bin: bin, roots: x509.NewCertPool(), people: must(demo.People())(t).Only(demo.Wife(), demo.Husband())}
+	for _, option := range options {
+		option(c)
+	}
 	n := must(demo.SetupFor(dir, "auto", time.Now(), c.people))(t)
 	t.Cleanup(func() { check(t, n.Close()) })
 	signMatter(t, n)
@@ -91,6 +101,8 @@ func startCluster(t *testing.T, bin string) *cluster {
 	c.Cluster = must(demo.NewCluster(n, filepath.Join(bin, "xinqiao")))(t)
 	t.Cleanup(c.Stop)
 	c.holder, c.requester = c.startFirstHost(t, holder), c.startFirstHost(t, requester)
+	c.observer = c.startHost(t, observer, &link{})
+	c.witness = c.startHost(t, demo.Weijian, &link{})
 	for _, site := range n.Sites {
 		if !c.Running(site.Dept) {
 			check(t, c.Start(site.Dept))
@@ -119,18 +131,27 @@ func (c *cluster) otherPair(p *pair) *pair { return c.pairs()[1-slices.Index(c.p
 func (c *cluster) startFirstHost(t *testing.T, dept exchange.Dept) *pair {
 	certificate, _ := pem.Decode(must(os.ReadFile(filepath.Join(c.Dir, string(dept), "sign.pem")))(t))
 	p := &pair{dept: dept, link: &link{certificate: certificate.Bytes}}
-	h := c.newHost(t, c.Site(dept), p.link)
-	replaceInFile(t, h.Config, h.advertise.Peer, h.listen.Peer)
-	replaceInFile(t, h.Config, "\nlisten:", "\nadvertise:\n  peer: "+h.advertise.Peer+"\nlisten:")
-	p.hosts[0] = h
-	p.target.Store(h)
-	h.start(t)
+	p.hosts[0] = c.startHost(t, dept, p.link)
+	p.target.Store(p.hosts[0])
 	return p
+}
+
+func (c *cluster) startHost(t *testing.T, dept exchange.Dept, l *link) *host {
+	h := c.newHost(t, c.Site(dept), l)
+	replaceInFile(t, h.Config, h.advertise.Raft, h.listen.Raft)
+	replaceInFile(t, h.Config, h.advertise.Peer, h.listen.Peer)
+	replaceInFile(t, h.Config, "\nlisten:",
+		fmt.Sprintf("\nadvertise:\n  raft: %s\n  peer: %s\nlisten:", h.advertise.Raft, h.advertise.Peer))
+	if c.keyAgents {
+		replaceInFile(t, h.Config, "keyring: keys.xq", "keyring: unix:"+agentSocket)
+	}
+	h.start(t)
+	return h
 }
 
 func (c *cluster) startSecondHost(t *testing.T, p *pair) {
 	first := p.hosts[0]
-	if *full {
+	if *full && !c.keyAgents {
 		first.snapshot(t, unpairedCopy)
 	}
 	second := c.newHost(t, must(c.AddStandby(t.Context(), p.dept))(t), p.link)
@@ -139,18 +160,24 @@ func (c *cluster) startSecondHost(t *testing.T, p *pair) {
 	second.replace(t)
 }
 
-// newHost puts the link's proxy at a site's peer address.
+// newHost puts proxies at a site's addresses. The peer port's is that of the link.
 func (c *cluster) newHost(t *testing.T, site demo.Site, l *link) *host {
-	cfg, port := must(node.Load(site.Config))(t), must(loopback.Claim(1))(t)
+	cfg, port := must(node.Load(site.Config))(t), must(loopback.Claim(2))(t)
 	t.Cleanup(func() { check(t, port.Close()) })
 	h := &host{Site: site, cluster: c, dir: filepath.Dir(site.Config), listen: cfg.Listen,
 		api: client.New(site.URL, c.roots, site.Token).In("en").Once(), socket: admin.NewClient(cfg.Data)}
 	h.advertise.Peer, h.listen.Peer = h.listen.Peer, port.Addrs[0]
-	l.proxy(t, h.advertise.Peer, h.listen.Peer)
+	l.proxy(t, &h.peerPort, h.advertise.Peer, h.listen.Peer)
+	h.advertise.Raft = h.listen.Raft
+	h.listen.Raft = port.Addrs[1]
+	new(link).proxy(t, &h.raftPort, h.advertise.Raft, h.listen.Raft)
 	return h
 }
 
 func (h *host) start(t *testing.T) {
+	if h.cluster.keyAgents {
+		h.startAgent(t)
+	}
 	check(t, errors.Join(os.RemoveAll(h.dir+crashPoints), os.Mkdir(h.dir+crashPoints, 0o700)))
 	check(t, h.cluster.Start(h.Dept, "XINQIAO_CRASH_POINT=@"+h.dir+crashPoints))
 }

@@ -39,24 +39,32 @@ type suite struct {
 	reached map[string]bool            // by crash point
 }
 
-func newSuite(t *testing.T, bin string) *suite {
-	return &suite{load: newLoad(t, startCluster(t, bin)), random: rand.New(rand.NewPCG(*seed, 0)),
+func newSuite(t *testing.T, c *cluster) *suite {
+	return &suite{load: newLoad(t, c), random: rand.New(rand.NewPCG(*seed, 0)),
 		pauses: map[string][]time.Duration{}, reached: map[string]bool{}}
 }
 
 func TestFailover(t *testing.T) {
-	if *full {
-		t.Run("control", control)
+	if !*full {
+		s := newSuite(t, startCluster(t, build(t)))
+		s.underLoad(s.runShort)
+		return
 	}
-	s := newSuite(t, build(t))
+	t.Run("control", control)
+	t.Run("losses", func(t *testing.T) {
+		s := newSuite(t, startCluster(t, build(t)))
+		s.underLoad(s.runAll)
+	})
+	t.Run("partial", partialFaults)
+}
+
+// underLoad runs trials, and then checks that nothing acknowledged is lost.
+func (s *suite) underLoad(trials func()) {
+	t := s.t
 	t.Cleanup(s.workers.Wait)
 	defer s.summarise()
 	s.start()
-	if *full {
-		s.runAll()
-	} else {
-		s.runShort()
-	}
+	trials()
 	s.stop()
 	s.checkWrites(t)
 	s.checkEntries(t)
@@ -77,6 +85,9 @@ func (s *suite) runShort() {
 		check(t, s.freezeActive(t, p, s.awaitPaired(t, p)))
 	})
 	s.trial("switch", s.holder, s.switchHosts)
+	s.partialFault(closedPorts(), asLeader)
+	s.partialFault(hungDisk(), asActive)
+	s.awaitHealthy(s.t)
 }
 
 func (s *suite) runAll() {
@@ -143,9 +154,13 @@ func (s *suite) awaitTakeover(t *testing.T, p *pair, standby *host, since time.T
 // awaitService records the pause from a fault until a new consent and an exchange under it have succeeded.
 func (s *suite) awaitService(t *testing.T, cause string, since time.Time, limit time.Duration) {
 	check(t, s.exchangeOnce())
-	pause := time.Since(since).Round(100 * time.Millisecond)
+	s.recordPause(t, cause, time.Since(since), limit)
+}
+
+func (s *suite) recordPause(t *testing.T, cause string, pause, limit time.Duration) {
+	pause = pause.Round(100 * time.Millisecond)
 	s.pauses[cause] = append(s.pauses[cause], pause)
-	t.Logf("%s at %s: pause %v", cause, since.Format(time.TimeOnly), pause)
+	t.Logf("%s: pause %v, recorded at %s", cause, pause, time.Now().Format(time.TimeOnly))
 	if *full && pause > limit {
 		s.t.Errorf("%s: the pause of %v exceeds %v", t.Name(), pause, limit)
 	}
@@ -154,7 +169,7 @@ func (s *suite) awaitService(t *testing.T, cause string, since time.Time, limit 
 func (s *suite) summarise() {
 	for _, cause := range slices.Sorted(maps.Keys(s.pauses)) {
 		pauses := slices.Sorted(slices.Values(s.pauses[cause]))
-		s.t.Logf("%-15s %3d times, median pause %v, longest %v", cause, len(pauses), pauses[len(pauses)/2],
+		s.t.Logf("%-35s %3d times, median pause %v, longest %v", cause, len(pauses), pauses[len(pauses)/2],
 			slices.Max(pauses))
 	}
 	s.locked(func() { s.t.Logf("seed %d; errors that callers retried: %v", *seed, s.retried) })

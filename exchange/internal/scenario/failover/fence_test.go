@@ -46,7 +46,7 @@ func control(t *testing.T) {
 	}
 	file := filepath.Join(dir, "overlay.json")
 	check(t, os.WriteFile(file, must(json.Marshal(map[string]any{"Replace": overlay}))(t), 0o600))
-	s := newSuite(t, build(t, "-overlay", file))
+	s := newSuite(t, startCluster(t, build(t, "-overlay", file)))
 	err := s.freezeActive(t, s.requester, s.awaitPaired(t, s.requester))
 	if !errors.Is(err, errWrite) || !errors.Is(err, errFrame) {
 		t.Fatalf("without the fence, the trial found only: %v", err)

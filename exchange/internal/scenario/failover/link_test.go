@@ -18,8 +18,17 @@ type link struct {
 	down        atomic.Bool
 }
 
+// A port is an inbound port of a host, behind a proxy.
+type port struct{ closed atomic.Bool }
+
+// close holds back all that arrives, on old and new connections, until the test ends.
+func (p *port) close(t *testing.T) {
+	p.closed.Store(true)
+	t.Cleanup(func() { p.closed.Store(false) })
+}
+
 // proxy forwards connections until the test ends.
-func (l *link) proxy(t *testing.T, from, to string) {
+func (l *link) proxy(t *testing.T, p *port, from, to string) {
 	listener := must(net.Listen("tcp", from))(t)
 	t.Cleanup(func() { check(t, listener.Close()) })
 	go func() {
@@ -28,12 +37,12 @@ func (l *link) proxy(t *testing.T, from, to string) {
 			if err != nil {
 				return
 			}
-			go l.forward(conn, to)
+			go l.forward(p, conn, to)
 		}
 	}()
 }
 
-func (l *link) forward(in net.Conn, to string) {
+func (l *link) forward(p *port, in net.Conn, to string) {
 	const handshakeSize = 8 << 10
 	defer in.Close()
 	out, err := net.Dial("tcp", to)
@@ -48,7 +57,7 @@ func (l *link) forward(in net.Conn, to string) {
 		if len(handshake) < handshakeSize {
 			handshake = append(handshake, buf[:n]...)
 		}
-		for l.down.Load() && bytes.Contains(handshake, l.certificate) {
+		for p.closed.Load() || l.down.Load() && bytes.Contains(handshake, l.certificate) {
 			time.Sleep(50 * time.Millisecond) // as with a cut cable, the bytes arrive late and nothing is reset
 		}
 		if _, failed := out.Write(buf[:n]); err != nil || failed != nil {

@@ -1,5 +1,5 @@
 // Package health finds out whether a running node does its work, and keeps a sick node from leading. Each node judges
-// only itself, so no member can depose another. See "Sick members" in ledger/DESIGN.md.
+// only itself, so no member can depose another. See DESIGN.md.
 package health
 
 import (
@@ -25,8 +25,8 @@ const (
 
 	roundTicks = 2 * second // between two probes or polls
 	slowTicks  = second     // a probe that takes this long has failed
-	// restTicks is how long a leader that has resigned stays out of elections, as its fault may show only while it leads.
-	restTicks = 30 * second
+	// restTicks is how long a node abstains after it has resigned. Its fault may show only while it leads.
+	restTicks = 15 * second
 	// lastResortTicks is how long the others have to elect a leader. Then a sick node stands too: its log may be needed.
 	lastResortTicks = 8 * second
 )

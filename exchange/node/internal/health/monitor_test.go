@@ -94,7 +94,7 @@ func TestOtherFaults(t *testing.T) {
 		c.change(func(m *member) { m.stuck = true }, "aa")
 		time.Sleep(11 * time.Second)
 		c.wantResignations(t, 1)
-		time.Sleep(20 * time.Second)
+		time.Sleep(10 * time.Second)
 		if !c.members["aa"].now().abstains {
 			t.Error("the old leader stands again at once")
 		}
