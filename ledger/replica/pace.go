@@ -13,6 +13,8 @@ import (
 const (
 	slowWrite  = 30 * time.Millisecond // ten times the usual fsync of a busy disk
 	paceWrites = 16                    // that the mean is taken over, before it counts
+	// erraticWrite is the mean at which a disk is slow although some of its writes are fast.
+	erraticWrite = 500 * time.Millisecond
 	// yieldPause is how long a node keeps the leadership that came back to it: when
 	// all disks are slow, handing it round helps nobody.
 	yieldPause = 5 * time.Minute
@@ -25,6 +27,7 @@ type pace struct {
 	mu     sync.Mutex
 	mean   time.Duration // later writes weigh more
 	writes int           // since reset
+	streak int           // slow writes in a row
 }
 
 func (p *pace) took(d time.Duration) {
@@ -34,6 +37,10 @@ func (p *pace) took(d time.Duration) {
 		p.mean = d
 	}
 	p.mean += (d - p.mean) / paceWrites
+	p.streak++
+	if d <= slowWrite {
+		p.streak = 0
+	}
 }
 
 // reset begins again, as this node begins to lead.
@@ -43,11 +50,12 @@ func (p *pace) reset() {
 	p.writes = 0
 }
 
-// now returns the mean, and whether it is that of a slow disk.
+// now returns the mean, and whether it is that of a slow disk. Waiting for a busy CPU raises the mean too, but
+// leaves some writes fast.
 func (p *pace) now() (mean time.Duration, slow bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.mean, p.writes >= paceWrites && p.mean > slowWrite
+	return p.mean, p.writes >= paceWrites && (p.streak >= paceWrites || p.mean > erraticWrite)
 }
 
 // yield hands leadership over when this node's disk is slow, and not again

@@ -66,6 +66,16 @@ func TestPace(t *testing.T) {
 	p.took(5 * slowWrite)
 	is("with one stall", false)
 	for range 2 * paceWrites {
+		p.took(10 * slowWrite)
+		p.took(time.Millisecond)
+	}
+	is("with a busy CPU", false)
+	for range paceWrites / 2 {
+		p.took(3 * time.Second)
+		p.took(time.Millisecond)
+	}
+	is("with a disk that stalls at every other write", true)
+	for range 2 * paceWrites {
 		p.took(2 * slowWrite)
 	}
 	is("with a slow disk", true)
