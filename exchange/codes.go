@@ -48,6 +48,7 @@ const (
 	CodeArchived      Code = "XQ-LEDGER-ARCHIVED"     // the entries lie in an archive that the node cannot read
 	CodeErased        Code = "XQ-LEDGER-ERASED"       // the detail of the exchange was erased, and its answer with it
 	CodePeerDown      Code = "XQ-PEER-UNREACHABLE"    //
+	CodePeerFault     Code = "XQ-PEER-FAULT"          // the other department's node responded that it has failed
 	CodeSource        Code = "XQ-SOURCE-UNAVAILABLE"  //
 	CodeMaterial      Code = "XQ-MATERIAL-INVALID"    // a material does not verify
 	CodeKeys          Code = "XQ-KEYS-UNAVAILABLE"    // whatever holds this node's keys does not answer

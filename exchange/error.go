@@ -53,6 +53,7 @@ type Error struct {
 	Pointer string   // JSON pointer to the offending member, if any
 	Err     error    // the cause, never shown
 	Key     *Message `json:"-"` // Msg in translatable form, if it has one
+	Peer    Dept     `json:"-"` // the other department, if the error describes its node and not this one
 }
 
 // Error describes the error for a log, cause included.

@@ -12,6 +12,7 @@
 package channel
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -80,6 +81,7 @@ type Config struct {
 	HandshakeTimeout time.Duration    // 20 s if zero; a real time span, whatever Clock says
 	MaxHandshakes    int              // of one listener at one moment; 64 if zero
 	MaxPerPeer       int              // channels that one department may open to this node; 512 if zero
+	Resolver         *net.Resolver    // the system's if nil
 	Log              *slog.Logger     // discarded if nil
 }
 
@@ -92,6 +94,7 @@ type Endpoint struct {
 	tls   tls.Certificate             // of TLS 1.3: made for this endpoint, names nobody
 	conns connections
 	known known
+	names resolver
 }
 
 // New checks that the certificates are valid now, belong together, and belong to
@@ -120,6 +123,7 @@ func New(cfg Config) (*Endpoint, error) {
 		}
 	}
 	e := &Endpoint{cfg: cfg, root: root, conns: connections{open: map[*Conn]struct{}{}, accepted: map[string]int{}}}
+	e.names = resolver{dns: cmp.Or(cfg.Resolver, net.DefaultResolver), hosts: map[string]lookup{}}
 	if cfg.Mode == TLS13 {
 		if e.tls, err = ephemeral(); err != nil {
 			return nil, fmt.Errorf("channel: %w", err)
@@ -215,15 +219,10 @@ func (e *Endpoint) admit(id cert.Identity) error {
 }
 
 // Dial connects to addr and returns once the peer has proven to be dept and was
-// admitted. It takes no longer than HandshakeTimeout and ctx allow; which of the
-// two ended it, the error says.
+// admitted. The lookup, the connection and the handshake each have their own time limit, within that of ctx. If DNS
+// fails or is too slow, the error wraps a *net.DNSError.
 func (e *Endpoint) Dial(ctx context.Context, addr, dept string) (*Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, e.cfg.HandshakeTimeout)
-	defer cancel()
 	c, err := e.dial(ctx, addr, dept)
-	if err != nil && ctx.Err() != nil {
-		err = context.Cause(ctx)
-	}
 	if err == nil {
 		err = e.keep(c)
 	}
@@ -238,11 +237,12 @@ func (e *Endpoint) dial(ctx context.Context, addr, dept string) (*Conn, error) {
 	if dept == "" {
 		return nil, fmt.Errorf("%w: no department named", ErrIdentity)
 	}
-	dialer := net.Dialer{Timeout: connectWithin}
-	raw, err := dialer.DialContext(ctx, "tcp", addr)
+	raw, err := e.names.connect(ctx, addr)
 	if err != nil {
 		return nil, err
 	}
+	ctx, cancel := context.WithTimeout(ctx, e.cfg.HandshakeTimeout)
+	defer cancel()
 	// Closing reaches a handshake that waits. If ctx ends in the very moment of
 	// success, stop reports that the connection is already lost.
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
@@ -252,7 +252,7 @@ func (e *Endpoint) dial(ctx context.Context, addr, dept string) (*Conn, error) {
 	}
 	if err != nil {
 		raw.Close()
-		return nil, err
+		return nil, cmp.Or(context.Cause(ctx), err)
 	}
 	return c, nil
 }

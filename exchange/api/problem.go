@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
@@ -80,8 +81,25 @@ func (s *server) document(r *http.Request, e *exchange.Error) Problem {
 	if l == lang.ZH && e.Kind != exchange.Invalid && known && !exact(e.Code) {
 		p.Detail = text.Title // the exact words exist in English only
 	}
+	if e.Peer != "" {
+		return s.aboutPeer(p, e, l)
+	}
 	if s.cfg.Remark != nil {
 		p.Detail += s.cfg.Remark(e.Code, string(l))
+	}
+	return p
+}
+
+// aboutPeer adapts a code's texts, which describe this node, to an error of another department's node.
+func (s *server) aboutPeer(p Problem, e *exchange.Error, l lang.Language) Problem {
+	other := strings.NewReplacer("本节点", "对方节点", "This node", "The other node", "this node", "the other node",
+		"The node", "The other node", "the node", "the other node")
+	p.Title = other.Replace(p.Title)
+	if p.Detail != e.Msg { // replaced by the Chinese title
+		p.Detail = string(e.Peer) + " 的节点：" + p.Title
+	}
+	if p.Retryable {
+		p.Hint = s.texts[exchange.CodePeerFault][l].Hint
 	}
 	return p
 }

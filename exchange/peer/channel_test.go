@@ -39,6 +39,7 @@ func overChannel(t *testing.T, mode channel.Mode) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	dns := &net.Resolver{PreferGo: true}
 	endpoint := func(dept string) *channel.Endpoint {
 		sign, enc := key(), key()
 		issue := func(u cert.Usage, k *gm.PrivateKey) []byte {
@@ -48,12 +49,13 @@ func overChannel(t *testing.T, mode channel.Mode) {
 			}
 			return der
 		}
-		e, err := channel.New(channel.Config{Root: root, Mode: mode, Admit: func(cert.Identity) error { return nil }, Credentials: channel.Credentials{
-			SignCert: issue(cert.Signing, sign), EncCert: issue(cert.Encryption, enc),
-			Signer: gm.NewSigner(gm.Emmansun(), sign), Decrypter: gm.NewDecrypter(gm.Emmansun(), enc),
-			Sign: func(domain string, body []byte) (gm.Signature, error) {
-				return gm.Emmansun().Sign(sign, gm.Preimage(domain, body))
-			}}})
+		e, err := channel.New(channel.Config{Root: root, Mode: mode, Resolver: dns,
+			Admit: func(cert.Identity) error { return nil }, Credentials: channel.Credentials{
+				SignCert: issue(cert.Signing, sign), EncCert: issue(cert.Encryption, enc),
+				Signer: gm.NewSigner(gm.Emmansun(), sign), Decrypter: gm.NewDecrypter(gm.Emmansun(), enc),
+				Sign: func(domain string, body []byte) (gm.Signature, error) {
+					return gm.Emmansun().Sign(sign, gm.Preimage(domain, body))
+				}}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -96,6 +98,7 @@ func overChannel(t *testing.T, mode channel.Mode) {
 			t.Fatalf("%q, %v", got, err)
 		}
 	}
+	checkHungDNS(t, caller, dns)
 	// Whoever answers there is not renshe, so nothing was sent.
 	if _, err := c.Ask(t.Context(), "renshe", []byte("request")); exchange.KindOf(err) != exchange.Unavailable {
 		t.Errorf("wrong department at the address: %v", err)

@@ -35,12 +35,14 @@ type ClientConfig struct {
 //
 // Its errors are *exchange.Error, but for Forward. Kind Unavailable means that
 // the other node could not be reached, or returned an error of that kind.
-// Undetermined means that the call may have been carried out.
+// Undetermined means that the call may have been carried out. An error wraps a *net.DNSError if DNS kept the call from
+// connecting.
 type Client struct {
 	cfg       ClientConfig
 	transport *http.Transport
 	turns     turns
 	tenures   tenures
+	lookups   lookups
 }
 
 // maxConns bounds the connections to one node.
@@ -90,6 +92,8 @@ func (c *Client) dial(ctx context.Context, _, hostport string) (net.Conn, error)
 		return nil, fmt.Errorf("another connection to %s is being opened: %w", dept, err)
 	}
 	defer done()
+	ctx, dialed := c.lookups.trace(ctx, dept)
+	defer dialed()
 	conn, err := c.cfg.Dial(ctx, addr, dept)
 	if err != nil {
 		return nil, err
@@ -329,7 +333,10 @@ func (c *Client) call(ctx context.Context, op string, dept exchange.Dept, path s
 		resp, sent, kept, err := c.send(ctx, "http://"+string(dept)+path, body)
 		if err == nil {
 			defer resp.Body.Close()
-			return receive(op, resp, limit.out)
+			return receive(op, dept, path, resp, limit.out)
+		}
+		if !sent {
+			err = c.lookups.explain(dept, err)
 		}
 		if sent || !kept || ctx.Err() != nil {
 			return nil, unanswered(op, sent, err)
@@ -363,7 +370,7 @@ func (c *Client) send(ctx context.Context, url string, body []byte) (resp *http.
 }
 
 // receive reads an answer or the error in its place.
-func receive(op string, resp *http.Response, limit int64) ([]byte, error) {
+func receive(op string, dept exchange.Dept, path string, resp *http.Response, limit int64) ([]byte, error) {
 	if resp.StatusCode != http.StatusOK {
 		limit = maxFailure
 	}
@@ -382,7 +389,7 @@ func receive(op string, resp *http.Response, limit int64) ([]byte, error) {
 	if err := canon.Unmarshal(b, &f); err != nil {
 		return nil, unreadable(op, err)
 	}
-	return nil, f.err(op)
+	return nil, attribute(f.err(op), dept, path)
 }
 
 func unanswered(op string, sent bool, err error) error {

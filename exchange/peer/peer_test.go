@@ -238,7 +238,7 @@ func TestErrorsCrossWithoutTheirCause(t *testing.T) {
 	}
 	for _, req := range []string{"panic", "plain"} {
 		_, err := h.client.Ask(t.Context(), "minzheng", []byte(req))
-		if exchange.KindOf(err) != exchange.Internal || strings.Contains(err.Error(), "citizens") {
+		if exchange.AsError(err).Code != exchange.CodePeerFault || strings.Contains(err.Error(), "citizens") {
 			t.Errorf("%s: %v", req, err)
 		}
 	}
