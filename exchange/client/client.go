@@ -50,10 +50,12 @@ type Client struct {
 	wait  func(ctx context.Context, d time.Duration) error
 	err   *exchange.Error // what is wrong with the arguments of New
 
-	onRetry func(exchange.Error)
-	maxWait time.Duration  // of the backoff
-	standby string         // the other host's address
-	moves   *atomic.Uint64 // changes of host, shared by copies; odd selects standby; nil with one address
+	onRetry    func(exchange.Error)
+	maxWait    time.Duration  // of the backoff
+	standby    string         // the other host's address
+	moves      *atomic.Uint64 // changes of host, shared by copies; odd selects standby; nil with one address
+	probes     *[2]hostProbe  // shared like moves
+	maxSilence time.Duration  // hostSilence, or less in tests
 }
 
 // New returns a client of the node at baseURL ("https://node.example:8443"). ca

@@ -37,7 +37,7 @@ func (c *Client) Stream(ctx context.Context, cursor string, handle func(exchange
 	}
 	for backoff := firstWait; ; backoff = min(2*backoff, c.maxWait) {
 		s := eventStream{cursor: cursor, handle: handle}
-		a := c.onHost(ctx, func(base string) attempt { return s.read(ctx, c, base) })
+		a := c.onHost(ctx, func(ctx context.Context, base string) attempt { return s.read(ctx, c, base) })
 		if cursor = s.cursor; s.heard {
 			backoff = firstWait
 		}
@@ -105,7 +105,8 @@ func (s *eventStream) read(parent context.Context, c *Client, base string) attem
 		return s.frame(id, data)
 	})
 	a := unreached(parent, in, err)
-	a.hostDown = !s.heard // a healthy node ends streams too, and so does handle
+	// A healthy node ends streams too, and so does handle.
+	a.hostDown = !s.heard || errors.Is(context.Cause(parent), errHostReplaced)
 	return a
 }
 

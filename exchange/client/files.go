@@ -42,7 +42,10 @@ func (c *Client) download(ctx context.Context, path string, from int64, resumes 
 	in := call{method: http.MethodGet, path: path}
 	for backoff := firstWait; ; backoff = min(2*backoff, c.maxWait) {
 		var got int64
-		a := c.onHost(ctx, func(base string) (a attempt) { got, a = c.rest(ctx, base, in, from+n, w); return a })
+		a := c.onHost(ctx, func(ctx context.Context, base string) (a attempt) {
+			got, a = c.rest(ctx, base, in, from+n, w)
+			return a
+		})
 		if n += got; got > 0 {
 			backoff = firstWait
 		}

@@ -73,7 +73,7 @@ func (c *Client) do(ctx context.Context, in call) (attempt, error) {
 	}
 	doubt := false
 	for backoff := firstWait; ; backoff = min(2*backoff, c.maxWait) {
-		a := c.onHost(ctx, func(base string) attempt { return c.send(ctx, base, in, raw) })
+		a := c.onHost(ctx, func(ctx context.Context, base string) attempt { return c.send(ctx, base, in, raw) })
 		if a.err != nil {
 			doubt = doubt || in.writes && a.err.Kind == exchange.Undetermined
 			if doubt && a.err.Kind == exchange.Unavailable {

@@ -11,15 +11,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
 /** Sends requests over HTTPS, and retries those for which that is safe. */
 final class Transport {
-    private final List<String> hosts;
-    private final AtomicInteger active = new AtomicInteger();
+    private final List<String> addresses;
+    private final Hosts hosts;
     private final Map<String, String> headers;
     private final BiConsumer<Request, HttpURLConnection> signing;
     private final SSLSocketFactory sockets;
@@ -28,7 +28,8 @@ final class Transport {
     private final long retryMillis;
 
     Transport(XinqiaoClient.Builder settings) {
-        hosts = new ArrayList<>(settings.hosts);
+        addresses = new ArrayList<>(settings.hosts);
+        hosts = new Hosts(addresses.size(), this::readyz);
         headers = new HashMap<>(settings.headers);
         signing = settings.signing;
         sockets = settings.sockets == null ? HttpsURLConnection.getDefaultSSLSocketFactory() : settings.sockets;
@@ -40,16 +41,19 @@ final class Transport {
     byte[] send(Request request) {
         long start = System.nanoTime();
         boolean inDoubt = false;
-        for (long backoff = 200; ; backoff = Math.min(2 * backoff, 5000)) {
-            int host = active.get();
+        long maxBackoff = addresses.size() > 1 ? 2000 : 5000;
+        for (long backoff = 200; ; backoff = Math.min(2 * backoff, maxBackoff)) {
+            int host = hosts.active();
             try {
-                return attempt(hosts.get(host), request, true);
+                return attempt(host, request, true);
             } catch (XinqiaoException e) {
                 boolean undetermined = e instanceof UndeterminedException;
                 boolean outage = e instanceof UnavailableException;
                 inDoubt |= undetermined;
                 if (outage && (e.getCode() == null ? e.getStatus() != 202 : e.getCode().equals("XQ-NODE-STANDBY"))) {
-                    active.compareAndSet(host, (host + 1) % hosts.size());
+                    hosts.leave(host);
+                } else if (outage) {
+                    hosts.probe(host); // a sick host may not know that it has been replaced
                 }
                 long delay = Math.max(backoff, e.response == null ? 0 : e.response.retryAfterMillis)
                         + ThreadLocalRandom.current().nextLong(backoff / 2);
@@ -78,34 +82,20 @@ final class Transport {
     }
 
     /** Unless a write is streamed, the JDK silently resends it. If it is, the JDK discards the body of a 401. */
-    private byte[] attempt(String host, Request request, boolean streamed) {
-        HttpsURLConnection connection = null;
-        boolean written = false;
+    private byte[] attempt(int host, Request request, boolean streamed) {
+        // Set by the write or by the failure, whichever is first, so that an abandoned attempt starts no write.
+        AtomicBoolean claimed = new AtomicBoolean();
         try {
-            connection = (HttpsURLConnection) URI.create(host + request.path).toURL().openConnection(Proxy.NO_PROXY);
-            configure(connection, request);
-            if (request.writes) {
-                if (streamed) {
-                    connection.setFixedLengthStreamingMode(request.body.length);
-                }
-                connection.connect();
-                written = true;
-                try (OutputStream out = connection.getOutputStream()) {
-                    out.write(request.body);
-                }
-            }
-            Response response = new Response(connection);
+            Response response = roundTrip(host, request, streamed, claimed);
             if (response.status / 100 == 2 && (response.status != 202 || request.headers.containsKey("prefer"))) {
                 return response.body;
-            } else if (response.status == 401 && written && streamed && request.repeatable) {
+            } else if (response.status == 401 && request.writes && streamed && request.repeatable) {
                 return attempt(host, request, false);
             }
-            throw response.failure(written);
+            throw response.failure(request.writes);
         } catch (IOException e) {
-            if (connection != null) {
-                connection.disconnect();
-            }
-            String message = host + ": " + e;
+            boolean written = claimed.getAndSet(true);
+            String message = addresses.get(host) + ": " + e;
             if (e.getCause() instanceof CertificateException) {
                 throw new VerificationException(message + "; check the address and the CA", e);
             }
@@ -113,16 +103,59 @@ final class Transport {
         }
     }
 
-    private void configure(HttpsURLConnection connection, Request request) throws IOException {
+    private Response roundTrip(int host, Request request, boolean streamed, AtomicBoolean claimed) throws IOException {
+        HttpsURLConnection connection = open(host, request.path);
+        configure(connection, request);
+        if (request.writes && streamed) {
+            connection.setFixedLengthStreamingMode(request.body.length);
+        }
+        try {
+            return hosts.watch(host, unused -> {
+                if (request.writes) {
+                    write(connection, request.body, claimed);
+                }
+                return new Response(connection);
+            });
+        } catch (IOException e) {
+            hosts.discard(connection::disconnect);
+            throw e;
+        }
+    }
+
+    private static void write(HttpsURLConnection connection, byte[] body, AtomicBoolean claimed) throws IOException {
+        connection.connect();
+        if (claimed.getAndSet(true)) {
+            connection.disconnect();
+            throw new IOException("the attempt was abandoned");
+        }
+        try (OutputStream out = connection.getOutputStream()) {
+            out.write(body);
+        }
+    }
+
+    private Response readyz(int host) throws IOException {
+        HttpsURLConnection connection = open(host, "/readyz");
+        connection.setConnectTimeout(Hosts.PROBE_MILLIS);
+        connection.setReadTimeout(Hosts.PROBE_MILLIS);
+        return new Response(connection);
+    }
+
+    private HttpsURLConnection open(int host, String path) throws IOException {
+        HttpsURLConnection connection =
+                (HttpsURLConnection) URI.create(addresses.get(host) + path).toURL().openConnection(Proxy.NO_PROXY);
         connection.setSSLSocketFactory(sockets);
-        connection.setConnectTimeout(connectMillis);
-        connection.setReadTimeout(readMillis);
         connection.setInstanceFollowRedirects(false);
         connection.setUseCaches(false);
-        connection.setRequestMethod(request.method);
-        connection.setDoOutput(request.writes);
         connection.setRequestProperty("Accept", "*/*");
         headers.forEach(connection::setRequestProperty);
+        return connection;
+    }
+
+    private void configure(HttpsURLConnection connection, Request request) throws IOException {
+        connection.setConnectTimeout(connectMillis);
+        connection.setReadTimeout(readMillis);
+        connection.setRequestMethod(request.method);
+        connection.setDoOutput(request.writes);
         request.headers.forEach(connection::setRequestProperty);
         signing.accept(request, connection);
     }

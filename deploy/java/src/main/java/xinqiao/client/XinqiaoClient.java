@@ -164,7 +164,7 @@ public final class XinqiaoClient {
 
         private Builder() {}
 
-        /** Adds the department's other host. The client changes hosts when one is unreachable or not active. */
+        /** Adds the department's other host. The client changes hosts when one is unreachable, silent or not active. */
         public Builder standby(String url) {
             // A signature covers the address in lower case and without the default port.
             String origin = url.trim().toLowerCase(Locale.ROOT).replaceFirst("(:443)?/*$", "");
