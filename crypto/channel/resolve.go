@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http/httptrace"
 	"net/netip"
 	"sync"
 	"time"
@@ -33,7 +32,19 @@ type lookup struct {
 	started time.Time
 }
 
-// connect opens a TCP connection. It reports the lookup to the DNS hooks of an httptrace.ClientTrace in ctx.
+type lookupTraceKey struct{}
+
+// WithLookupTrace makes Dial report the state of its DNS lookup: a *net.DNSError while it waits or if it has failed,
+// and nil after success. It is for callers that may give up before the dial does.
+func WithLookupTrace(ctx context.Context, report func(error)) context.Context {
+	return context.WithValue(ctx, lookupTraceKey{}, report)
+}
+
+func noAnswer(host string, cause error) error {
+	return &net.DNSError{Name: host, Err: "no answer from DNS", IsTimeout: true, UnwrapErr: cause}
+}
+
+// connect opens a TCP connection.
 func (r *resolver) connect(ctx context.Context, addr string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
@@ -42,14 +53,13 @@ func (r *resolver) connect(ctx context.Context, addr string) (net.Conn, error) {
 	if _, err := netip.ParseAddr(host); err == nil || host == "" {
 		return connectAny(ctx, []string{host}, port)
 	}
-	trace := cmp.Or(httptrace.ContextClientTrace(ctx), &httptrace.ClientTrace{})
-	if trace.DNSStart != nil {
-		trace.DNSStart(httptrace.DNSStartInfo{Host: host})
+	report, ok := ctx.Value(lookupTraceKey{}).(func(error))
+	if !ok {
+		report = func(error) {}
 	}
+	report(noAnswer(host, nil))
 	found := r.resolve(ctx, host)
-	if trace.DNSDone != nil {
-		trace.DNSDone(httptrace.DNSDoneInfo{Err: found.err})
-	}
+	report(found.err)
 	if len(found.ips) == 0 {
 		return nil, found.err
 	}
@@ -71,8 +81,7 @@ func (r *resolver) resolve(ctx context.Context, host string) lookup {
 	case <-l.running:
 	case <-fallback:
 	case <-ctx.Done():
-		return lookup{err: &net.DNSError{Name: host, Err: "no answer from DNS", IsTimeout: true,
-			UnwrapErr: context.Cause(ctx)}}
+		return lookup{err: noAnswer(host, context.Cause(ctx))}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -101,7 +110,7 @@ func (r *resolver) refresh(host string, previous lookup) {
 	if len(ips) == 0 {
 		ips = previous.ips // safe even if the name is gone: the handshake proves who answers
 		if !errors.As(err, new(*net.DNSError)) {
-			err = &net.DNSError{Name: host, Err: "no address from DNS", UnwrapErr: err}
+			err = noAnswer(host, err)
 		}
 	}
 	r.mu.Lock()

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http/httptrace"
 	"sync"
 
+	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
 )
 
@@ -18,12 +18,8 @@ type lookups struct {
 
 // trace returns the context for a dial. The caller calls done after the dial.
 func (l *lookups) trace(ctx context.Context, dept exchange.Dept) (traced context.Context, done func()) {
-	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		DNSStart: func(info httptrace.DNSStartInfo) {
-			l.failures.Store(dept, &net.DNSError{Name: info.Host, Err: "no answer from DNS", IsTimeout: true})
-		},
-		DNSDone: func(info httptrace.DNSDoneInfo) { l.failures.Store(dept, info.Err) },
-	}), func() { l.failures.Delete(dept) }
+	traced = channel.WithLookupTrace(ctx, func(err error) { l.failures.Store(dept, err) })
+	return traced, func() { l.failures.Delete(dept) }
 }
 
 // explain adds the pending or failed lookup to the error of a call that got no connection.

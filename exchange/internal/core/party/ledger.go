@@ -50,7 +50,8 @@ func LedgerError(op string, err error) error {
 		return cause
 	case errors.Is(err, ledger.ErrHalted):
 		return &exchange.Error{Kind: exchange.Integrity, Code: exchange.CodeLedgerBroken, Op: op,
-			Msg: "this node's ledger does not verify, so it releases nothing", Hint: "tell the node's operator", Err: err}
+			Msg:  "this node's ledger has halted because a write failed or it does not verify, so it releases nothing",
+			Hint: "tell the node's operator", Err: err}
 	case errors.Is(err, ledger.ErrBusy):
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: op,
 			Msg:  "too many exchanges are waiting to be recorded",
