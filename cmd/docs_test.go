@@ -23,6 +23,25 @@ func TestDocsAnchorsResolve(t *testing.T) {
 	}
 }
 
+// Messages and generated files cite the manual as `"Heading" in xinqiao manual PAGE` or `manual PAGE, "Heading"`.
+func TestCitedManualSectionsExist(t *testing.T) {
+	t.Parallel()
+	files := repository(t)
+	cited := regexp.MustCompile(`(?:"([^"\\\n]+)\\?" in[\s#/]+xinqiao )?` +
+		`manual ((?:operate|govern|integrate|privacy|reference)/[a-z-]+)(?:, \\?"([A-Z][^"\\]+))?`)
+	for name, text := range files {
+		if strings.HasSuffix(name, "_test.go") || !strings.Contains(string(text), "manual ") {
+			continue
+		}
+		for _, match := range cited.FindAllStringSubmatch(string(text), -1) {
+			page := string(files["deploy/docs/"+match[2]+".md"])
+			if !strings.Contains(page, "# "+match[1]+match[3]) {
+				t.Errorf("%s cites what the manual lacks: %s", name, match[0])
+			}
+		}
+	}
+}
+
 func TestDocsChecksFindMistakes(t *testing.T) {
 	t.Parallel()
 	const headings = "# The `key` file (密钥)\n## Limits\n## Limits\n```sh\n# comment\n```\n"

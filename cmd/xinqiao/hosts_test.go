@@ -133,6 +133,20 @@ func (h *hosts) requireHealthy(want map[string]string) {
 	}
 }
 
+// renewCertificates follows the manual for minzheng. Unlike TestTenYearsOfRenewals, it supplies no passphrase flags.
+func (h *hosts) renewCertificates() {
+	h.t.Helper()
+	_, text, _ := strings.Cut(manualPage(h.t, "operate/renewal"), "\n## HTTPS certificate")
+	text, _, _ = strings.Cut(text, "\n## Revocation lists")
+	text = strings.NewReplacer("--ca issuing", "--ca ca", "node.minzheng.example", "10.1.0.5").Replace(text)
+	h.expect("mkdir usb old; ln -s ../usb minzheng/minzheng; ln -s ../usb authority/minzheng; cp minzheng/etc/*.pem old")
+	for _, step := range strings.Split(shellBlocks(text), "# On ")[1:] {
+		host, commands, _ := strings.Cut(step, "\n")
+		h.expect(h.script(host, commands))
+	}
+	h.expect("for name in web sign enc; do if cmp old/$name.pem minzheng/etc/$name.pem; then exit 1; fi; done")
+}
+
 // TestRealHosts follows the manual on four hosts: one has a host name, one is behind a port forward, one joins later,
 // and a founding voter moves.
 func TestRealHosts(t *testing.T) {
@@ -152,6 +166,8 @@ func TestRealHosts(t *testing.T) {
 	h.follow(admit)
 	peers["renshe"] = "10.1.0.8:7444"
 	h.requireHealthy(peers)
+
+	h.renewCertificates()
 
 	// renshe misses the move. Afterwards, minzheng's old address is gone.
 	h.expect(h.script("renshe", "systemctl stop xinqiao"))

@@ -1,64 +1,61 @@
 package main
 
 import (
+	"errors"
 	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 )
 
-// TestKeysDocument reads every command of deploy/docs/operate/keys.md, deploy/docs/operate/recovery.md and deploy/docs/operate/backup.md as the
-// program would: each verb exists, each flag is known, and none that is required is
-// missing. What the commands do together is TestFoundByHand's, and
-// TestRecoverLostMajority's and TestBackup's.
-func TestKeysDocument(t *testing.T) {
+// TestOperatorManualCommands parses the commands in the code blocks of the operator's pages, in both languages. What
+// they do together is for TestRealHosts, TestFoundByHand, TestRecoverLostMajority and TestBackup.
+func TestOperatorManualCommands(t *testing.T) {
 	t.Parallel()
-	var text []byte
-	for _, name := range []string{"docs/operate/keys.md", "docs/operate/recovery.md", "docs/operate/backup.md"} {
-		b, err := os.ReadFile("../../deploy/" + name)
+	pages, _ := filepath.Glob("../../deploy/docs/operate/*.md")
+	runbooks, _ := filepath.Glob("../../deploy/runbooks/*.md")
+	command := regexp.MustCompile(`(?m)^ *(?:sudo -u xinqiao )?xinqiao ([^>|#\n]*)`)
+	joinLines := strings.NewReplacer("\\\n", "", `"`, "'")
+	pageOf := map[string]string{}
+	for _, page := range append(pages, runbooks...) {
+		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
 		}
-		text = append(text, b...)
-	}
-	commands, inside := 0, false
-	for line := range strings.Lines(string(text)) {
-		line = strings.TrimSpace(line)
-		if strings.HasPrefix(line, "```") {
-			inside = line == "```sh"
-			continue
-		}
-		if !inside || strings.HasPrefix(line, "systemctl ") {
-			continue
-		}
-		commands++
-		words := shellWords(line)
-		if words[0] != "xinqiao" {
-			t.Errorf("not a command of ours: %s", line)
-			continue
-		}
-		cmd, rest, err := newRoot().Find(words[1:])
-		if err == nil && !cmd.Runnable() || cmd.HasSubCommands() {
-			t.Errorf("no such command: %s", line)
-			continue
-		}
-		if err == nil {
-			err = cmd.ParseFlags(rest)
-		}
-		if err == nil {
-			err = cmd.ValidateRequiredFlags()
-		}
-		if err == nil {
-			err = validateArgs(cmd)
-		}
-		if err != nil {
-			t.Errorf("%s: %v", line, err)
+		for _, match := range command.FindAllStringSubmatch(joinLines.Replace(string(text)), -1) {
+			pageOf[match[1]] = page
 		}
 	}
-	if commands < 23 {
-		t.Errorf("only %d commands are found", commands)
+	for line, page := range pageOf {
+		if err := checkCommand(line); err != nil {
+			t.Errorf("%s: xinqiao %s: %v", page, line, err)
+		}
 	}
+	if len(pageOf) < 90 {
+		t.Errorf("only %d commands are found", len(pageOf))
+	}
+}
+
+func checkCommand(line string) error {
+	cmd, rest, err := newRoot().Find(shellWords(line))
+	if err != nil {
+		return err
+	}
+	if err := cmd.ParseFlags(rest); err != nil {
+		return err
+	}
+	if !cmd.Runnable() || cmd.HasSubCommands() && cmd.Flags().NArg() > 0 {
+		return errors.New("no such command")
+	}
+	// The pages export XINQIAO_PASSPHRASE only at the authority.
+	keys, _ := cmd.Flags().GetString("keyring")
+	if strings.HasSuffix(keys, ".xq") && keys != "authority/keys.xq" && !cmd.Flags().Changed("passphrase-file") {
+		return errors.New("--passphrase-file is missing")
+	}
+	return errors.Join(cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups(), validateArgs(cmd))
 }
 
 func validateArgs(cmd *cobra.Command) error {

@@ -59,7 +59,7 @@ func (s *agingSite) follow(dept, kind string) {
 			dept = "holder"
 		}
 		line = strings.NewReplacer("node.minzheng.example", "127.0.0.1", "minzheng", dept,
-			"node.yaml", dept+"/node.yaml",
+			"/etc/xinqiao", dept, "--ca ca ", "--ca first-ca ",
 			"owner.xq", "people/"+dept+"/owner.xq", "security.xq", "people/"+dept+"/security.xq", "REQUEST", request,
 			" 2'", fmt.Sprintf(" %d'", s.serial)).Replace(line)
 		if strings.HasPrefix(line, "share request") {
@@ -323,7 +323,7 @@ func TestTenYearsOfNeglect(t *testing.T) {
 	s.refused("the authority's certificate expired", "feature enable"+orderFiles)
 	_, commands := s.manual()
 	for _, line := range commands["authority"] {
-		s.run("%s", strings.ReplaceAll(line, "node.yaml", "holder/node.yaml"))
+		s.run("%s", strings.ReplaceAll(line, "/etc/xinqiao/node.yaml", "holder/node.yaml"))
 		if strings.HasPrefix(line, "authority renew") {
 			s.moveTo(s.now().Add(2 * time.Hour)) // the file is carried across town
 		}

@@ -162,7 +162,7 @@ enc_cert: enc.pem
 
 listen:
   # Between departments. To change how others reach these two, see "Move a node" in
-  # xinqiao manual operate/members.
+  # xinqiao manual operate/hosts.
   raft: {raft}
   peer: {peer}
   # This department's systems, officers and Prometheus, HTTPS.
