@@ -72,6 +72,9 @@ func TestStatus(t *testing.T) {
 	}
 	h.statusShows("en", append(rows, `Node +minzheng, ready`, `\w+ +leader +up`, `Last backup +none`)...)
 
+	closedRaftPort(t, h)
+	failingDisk(t, h)
+
 	// One peer is dead and the other hangs, so there is no quorum.
 	h.kill(demo.Gongan)
 	if err := h.processes[demo.Zhujian].Process.Signal(syscall.SIGSTOP); err != nil {

@@ -1044,3 +1044,103 @@ tests:
               summary_zh: "节点 b：导出文件缺失，或旧于主用主机上的文件"
               runbook: deploy/runbooks/XinqiaoStandbyExportsOutdated.md
       - {eval_time: 31m, alertname: XinqiaoStandbyExportsOutdated}
+
+  - name: a leader's hung disk is named, and its victim is not
+    interval: 15s
+    input_series:
+      - series: xinqiao_ledger_given_up_entries_total{instance="a", job="xinqiao"}
+        values: 0 1x60
+      - series: xinqiao_member_leader{instance="a", job="xinqiao", member="gongan"}
+        values: 1 1 0x60
+      - series: xinqiao_member_sick{instance="a", job="xinqiao", member="gongan", fault="disk"}
+        values: 0 0 0 1x8 0x50
+    alert_rule_test:
+      - {eval_time: 30s, alertname: XinqiaoLeaderSuspect}
+      - {eval_time: 1m, alertname: XinqiaoLeaderSuspect}
+      - {eval_time: 5m, alertname: XinqiaoLeaderSuspect}
+      - {eval_time: 10m, alertname: XinqiaoLeaderSuspect}
+      - {eval_time: 12m, alertname: XinqiaoLeaderSuspect}
+      - eval_time: 2m
+        alertname: XinqiaoMemberSick
+        exp_alerts:
+          - exp_labels: {severity: warning, job: xinqiao, instance: gongan, member: gongan, fault: disk}
+            exp_annotations:
+              summary: "The node of gongan runs but does not work: check its disk"
+              summary_zh: "gongan 的节点在运行但无法正常工作，请检查其磁盘"
+              runbook: deploy/runbooks/XinqiaoMemberSick.md
+      - {eval_time: 5m, alertname: XinqiaoMemberSick}
+
+  - name: a follower's closed Raft port does not excuse the leader
+    interval: 15s
+    input_series:
+      - series: xinqiao_ledger_given_up_entries_total{instance="a", job="xinqiao"}
+        values: 0 1x60
+      - series: xinqiao_member_leader{instance="a", job="xinqiao", member="gongan"}
+        values: 0x60
+      - series: xinqiao_member_sick{instance="a", job="xinqiao", member="gongan", fault="raft-port"}
+        values: 1x60
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: XinqiaoMemberSick
+        exp_alerts:
+          - exp_labels: {severity: warning, job: xinqiao, instance: gongan, member: gongan, fault: raft-port}
+            exp_annotations:
+              summary: "The node of gongan runs but does not work: check its Raft port"
+              summary_zh: "gongan 的节点在运行但无法正常工作，请检查其 Raft 端口"
+              runbook: deploy/runbooks/XinqiaoMemberSick.md
+      - eval_time: 2m
+        alertname: XinqiaoLeaderSuspect
+        exp_alerts:
+          - exp_labels: {severity: warning, job: xinqiao, instance: a, kind: withheld}
+            exp_annotations:
+              summary: "Node a: the leader does not do its work as it should (withheld)"
+              summary_zh: "节点 a：主节点工作不正常（withheld）"
+              runbook: deploy/runbooks/XinqiaoLeaderSuspect.md
+
+  - name: a broken link to the leader is named
+    interval: 15s
+    input_series:
+      - series: xinqiao_ledger_given_up_entries_total{instance="a", job="xinqiao"}
+        values: 0 1x60
+      - series: xinqiao_member_leader{instance="a", job="xinqiao", member="gongan"}
+        values: 1x60
+      - series: xinqiao_member_up{instance="a", job="xinqiao", member="gongan"}
+        values: 0x60
+      - series: xinqiao_member_sick{instance="a", job="xinqiao", member="minzheng", fault="leader-link"}
+        values: 1x60
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: XinqiaoMemberSick
+        exp_alerts:
+          - exp_labels: {severity: warning, job: xinqiao, instance: minzheng, member: minzheng, fault: leader-link}
+            exp_annotations:
+              summary: "The node of minzheng runs but does not work: check its link to the leader"
+              summary_zh: "minzheng 的节点在运行但无法正常工作，请检查其与主节点之间的链路"
+              runbook: deploy/runbooks/XinqiaoMemberSick.md
+      - {eval_time: 5m, alertname: XinqiaoLeaderSuspect}
+
+  - name: a failed lookup is not blamed on the member
+    interval: 15s
+    input_series:
+      - series: xinqiao_member_up{instance="a", job="xinqiao", member="gongan"}
+        values: 0x10
+      - series: xinqiao_member_lookup_failed{instance="a", job="xinqiao", member="gongan"}
+        values: 1x10
+    alert_rule_test:
+      - {eval_time: 2m, alertname: XinqiaoMemberUnreachable}
+      - eval_time: 2m
+        alertname: XinqiaoDNSFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: xinqiao, instance: a, member: gongan}
+            exp_annotations:
+              summary: "Node a: DNS does not resolve the address of gongan"
+              summary_zh: "节点 a：DNS 无法解析 gongan 的地址"
+              runbook: deploy/runbooks/XinqiaoDNSFailing.md
+
+  - name: a sick node that reports only its health is still scraped
+    interval: 15s
+    input_series:
+      - series: xinqiao_ready{instance="a", job="xinqiao", check="health"}
+        values: 0x10
+    alert_rule_test:
+      - {eval_time: 2m, alertname: XinqiaoNotScraped}

@@ -21,6 +21,8 @@ groups:
         expr: >-
           max by (job, member) (xinqiao_member_up) == 0
           unless on (job, member) label_replace(up == 0, "member", "$1", "department", "(.+)")
+          unless on (job, member) xinqiao_member_sick == 1
+          unless on (job, member) xinqiao_member_lookup_failed == 1
         for: 30s
         labels:
           severity: warning
@@ -30,9 +32,48 @@ groups:
           summary_zh: "{{ $labels.member }} 的节点已停机，或受监控的节点均无法连通"
           runbook: deploy/runbooks/XinqiaoMemberUnreachable.md
 
+      # Nodes report no fault for the victims of a sick member.
+      - alert: XinqiaoMemberSick
+        expr: max by (job, member, fault) (xinqiao_member_sick) == 1
+        for: 30s
+        labels:
+          severity: warning
+          instance: "{{ $labels.member }}"
+        annotations:
+          summary: >-
+            The node of {{ $labels.member }} runs but does not work: check its
+            {{ if eq $labels.fault "disk" }}disk
+            {{- else if eq $labels.fault "keys" }}key agent and key device
+            {{- else if eq $labels.fault "peer-port" }}peer port
+            {{- else if eq $labels.fault "raft-port" }}Raft port
+            {{- else if eq $labels.fault "leader-link" }}link to the leader
+            {{- else if eq $labels.fault "clock" }}clock
+            {{- else }}log{{ end }}
+          summary_zh: >-
+            {{ $labels.member }} 的节点在运行但无法正常工作，请检查其
+            {{- if eq $labels.fault "disk" }}磁盘
+            {{- else if eq $labels.fault "keys" }}密钥代理和密码设备
+            {{- else if eq $labels.fault "peer-port" }}通信端口
+            {{- else if eq $labels.fault "raft-port" }} Raft 端口
+            {{- else if eq $labels.fault "leader-link" }}与主节点之间的链路
+            {{- else if eq $labels.fault "clock" }}时钟
+            {{- else }}日志{{ end }}
+          runbook: deploy/runbooks/XinqiaoMemberSick.md
+
+      # The member may be healthy, so the instance is the node whose lookup fails.
+      - alert: XinqiaoDNSFailing
+        expr: xinqiao_member_lookup_failed == 1
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: DNS does not resolve the address of {{ $labels.member }}"
+          summary_zh: "节点 {{ $labels.instance }}：DNS 无法解析 {{ $labels.member }} 的地址"
+          runbook: deploy/runbooks/XinqiaoDNSFailing.md
+
       # Without a target, every other alert would stay silent.
       - alert: XinqiaoNotScraped
-        expr: absent(xinqiao_raft_leader) unless on () up{job="xinqiao"} == 0
+        expr: absent(xinqiao_raft_leader) unless on () up{job="xinqiao"} == 0 unless on () xinqiao_ready
         for: 1m
         labels:
           severity: critical
@@ -213,12 +254,19 @@ groups:
           runbook: deploy/runbooks/XinqiaoForkEvidence.md
 
       # What a leader does that withholds entries or dates them wrongly, and what a fault
-      # looks like as well.
+      # looks like as well. Lost entries are no surprise after the leader or the node itself was sick, or without a
+      # quorum. The delay leaves time to find that out.
       - alert: XinqiaoLeaderSuspect
         expr: >-
           label_replace(increase(xinqiao_ledger_given_up_entries_total[10m]) > 0, "kind", "withheld", "", "")
+            unless on (job, instance) (
+              (max_over_time(xinqiao_member_sick[11m]) == 1 or min_over_time(xinqiao_member_up[11m]) == 0)
+              and on (job, instance, member) max_over_time(xinqiao_member_leader[11m]) == 1
+            )
+            unless on (job, instance) min_over_time(xinqiao_ready{check=~"health|leader"}[11m]) == 0
           or label_replace(increase(xinqiao_ledger_backdated_entries_total[10m]) > 0, "kind", "backdated", "", "")
           or label_replace(increase(xinqiao_ledger_late_frames_total[10m]) > 0, "kind", "forward-dated", "", "")
+        for: 45s
         labels:
           severity: warning
         annotations:
@@ -235,6 +283,7 @@ groups:
             (time() - xinqiao_ledger_checkpoint_timestamp_seconds < 240 or xinqiao_raft_state{state="leader"} == 1)
           ) == 1
           unless max by (job, member) (xinqiao_member_up) == 0
+          unless on (job, member) xinqiao_member_sick == 1
         for: 5m
         labels:
           severity: warning

@@ -19,13 +19,16 @@ type ClusterStatus struct {
 	Cosigned   uint64        `json:"cosigned"` // entries under the newest checkpoint
 	// ProblemKeys holds the translatable form of each problem that is not a fixed text, by its index in Problems.
 	ProblemKeys map[int]*exchange.Message `json:"problemKeys,omitempty"`
+	// Fault is this host's own; see MemberStatus. If it keeps the node from reading its state, only Department and the
+	// problems are set with it.
+	Fault string `json:"fault,omitempty"`
 
 	Voters          int `json:"voters"` // in the Raft configuration
 	ReachableVoters int `json:"reachableVoters"`
 	Quorum          int `json:"quorum"` // voters needed for a leader
 
 	Witnesses          int `json:"witnesses"`          // members that cosign checkpoints
-	AvailableWitnesses int `json:"availableWitnesses"` // those that are reachable and can sign
+	AvailableWitnesses int `json:"availableWitnesses"` // those that are reachable, healthy and can sign
 	CosignQuorum       int `json:"cosignQuorum"`
 	// FailureTolerance is how many more nodes, whichever they are, may fail before exchanges stop. It is negative when
 	// they have stopped.
@@ -69,6 +72,14 @@ type MemberStatus struct {
 	CannotSign bool   `json:"cannotSign,omitempty"` // its certificate has expired or its key is unavailable
 	// ErrorKey is Error in translatable form, if it has one.
 	ErrorKey *exchange.Message `json:"errorKey,omitempty"`
+	// LookupFailed means that the member is unreachable because this node cannot resolve its host name.
+	LookupFailed bool `json:"lookupFailed,omitempty"`
+
+	// Fault says why a running member does not do its work: disk, keys, peer-port, raft-port, stalled, leader-link or
+	// clock. Problem describes it, and ProblemKey is Problem in translatable form.
+	Fault      string            `json:"fault,omitempty"`
+	Problem    string            `json:"problem,omitempty"`
+	ProblemKey *exchange.Message `json:"problemKey,omitempty"`
 
 	// The rest is set only for a reachable member.
 	Version string  `json:"version,omitempty"`

@@ -1,15 +1,20 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/node/internal/status"
 )
 
 // Reasons of Doctor's findings about expiry, membership, quorums and the standby.
@@ -25,6 +30,23 @@ const (
 	ReasonConfigWrite = maintain.ReasonConfigWrite
 )
 
+// Reasons of Doctor's findings about members that run but do not work.
+const (
+	ReasonSick     = maintain.ReasonSick
+	ReasonRaftPort = maintain.ReasonRaftPort
+	ReasonDNS      = maintain.ReasonDNS
+)
+
+// How long a sick node may take for a full report, before it reports only its fault.
+const (
+	readinessTimeout = time.Second
+	metricsTimeout   = 3 * time.Second
+	statusTimeout    = 7 * time.Second // the members and the other host may take two seconds each
+)
+
+// reportBreakers has a breaker for each report, because a fault may block only one of them.
+type reportBreakers struct{ readiness, metrics, status health.Breaker }
+
 // check is one condition of readiness.
 type check struct {
 	Name string `json:"name"`
@@ -36,6 +58,32 @@ type check struct {
 
 // readiness lists why this node can or cannot conduct exchanges now.
 func (n *Node) readiness() []check {
+	return status.Promptly(n.monitor, &n.breakers.readiness, readinessTimeout, n.allChecks,
+		func() []check { return []check{{Name: "health", Why: n.healthProblem()}} })
+}
+
+func (n *Node) healthProblem() string {
+	if _, problem := n.monitor.Fault(); problem != nil {
+		return problem.Error()
+	}
+	return ""
+}
+
+// promptStatus serves xinqiao status.
+func (n *Node) promptStatus(ctx context.Context) (admin.ClusterStatus, error) {
+	type result struct {
+		status admin.ClusterStatus
+		err    error
+	}
+	r := status.Promptly(n.monitor, &n.breakers.status, statusTimeout, func() result {
+		s, err := n.pair.clusterStatus(ctx)
+		return result{s, err}
+	}, func() result { return result{status: n.monitor.FaultReport()} })
+	return r.status, r.err
+}
+
+func (n *Node) allChecks() []check {
+	sick := n.healthProblem()
 	stats, raft := n.host.Ledger.Stats(), n.cluster.Replica.Stats()
 	tolerance, cosigning := n.monitor.Cosigning()
 	keys := ""
@@ -50,7 +98,9 @@ func (n *Node) readiness() []check {
 		facts = n.publisher.Blocker()
 	}
 	checks := []check{
-		{Name: "leader", OK: raft.Leader != "", Why: "no leader is known: the voters have no quorum or cannot be reached"},
+		{Name: "health", OK: sick == "", Why: sick},
+		{Name: "leader", OK: raft.Leader != "",
+			Why: cmp.Or(sick, "no leader is known: the voters have no quorum or cannot be reached")},
 		{Name: "archive", OK: !n.cluster.NeedsArchive(),
 			Why: "the other nodes have pruned entries that this node lacks, and no readable archive has them: " +
 				"add an archive under archives in the configuration and restart (xinqiao manual operate/archive)"},
@@ -78,7 +128,7 @@ func (n *Node) readiness() []check {
 // problems returns the reasons of the readiness checks that fail.
 func (n *Node) problems() (reasons []string) {
 	for _, c := range n.readiness() {
-		if !c.OK {
+		if !c.OK && !slices.Contains(reasons, c.Why) {
 			reasons = append(reasons, c.Why)
 		}
 	}

@@ -6,10 +6,27 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/standby"
+	"xinqiao/exchange/node/internal/status"
 )
 
-// sample reports the node's own metrics, and then those of its domains.
+// sample reports the node's health, and its other metrics unless a fault blocks them.
 func (n *Node) sample(s metrics.Scrape) {
+	fault, _ := n.monitor.Fault()
+	s.Faults(n.host.Config.Department, fault, n.cluster.Replica.Leader(), n.monitor.Latest())
+	for _, check := range n.readiness() {
+		s.Gauge("ready", "1 if a check of /readyz passes.", metrics.Bool(check.OK), "check", check.Name)
+		if check.Tolerance != nil {
+			s.Gauge("failure_tolerance",
+				"Nodes that may still fail before exchanges stop; negative if they have stopped.",
+				float64(*check.Tolerance))
+		}
+	}
+	s.Replay(status.Promptly(n.monitor, &n.breakers.metrics, metricsTimeout,
+		func() metrics.Recording { return metrics.Record(n.sampleState) }, func() metrics.Recording { return nil }))
+}
+
+// sampleState reports the node's own metrics, and then those of its domains.
+func (n *Node) sampleState(s metrics.Scrape) {
 	h := n.host
 	stats := h.Ledger.Stats()
 	var lag uint64
@@ -32,14 +49,6 @@ func (n *Node) sample(s metrics.Scrape) {
 	s.Gauge("disk_free_bytes", "Free disk space, in bytes.", float64(free))
 	s.Gauge("backup_last_success_timestamp_seconds", "Start of the last successful backup, Unix time; 0 if none.",
 		metrics.Unix(n.monitor.LastBackup()))
-	for _, check := range n.readiness() {
-		s.Gauge("ready", "1 if a check of /readyz passes.", metrics.Bool(check.OK), "check", check.Name)
-		if check.Tolerance != nil {
-			s.Gauge("failure_tolerance",
-				"Nodes that may still fail before exchanges stop; negative if they have stopped.",
-				float64(*check.Tolerance))
-		}
-	}
 	seen := map[string]bool{}
 	for _, e := range n.expiries.List(context.Background()) {
 		if !seen[e.Kind] {

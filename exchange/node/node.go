@@ -47,6 +47,7 @@ type Node struct {
 	front     assemble.Frontends
 	metrics   *metrics.Registry
 	monitor   *status.Monitor
+	breakers  reportBreakers
 	expiries  *expiry.Inventory
 	codes     *console.Codes
 	admins    *adminauth.Authenticator

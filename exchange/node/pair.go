@@ -81,7 +81,7 @@ func (p *pair) mount(s *admin.Server) {
 	n := p.node
 	report := func(ctx context.Context) (admin.PairStatus, error) { return standby.Report(ctx, n.host, p), nil }
 	admin.StandbyStatus().Handle(s, assemble.NoInput(report))
-	admin.Status().Handle(s, assemble.NoInput(p.clusterStatus))
+	admin.Status().Handle(s, assemble.NoInput(n.promptStatus))
 	admin.Backup().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
 			if p.passive != nil && p.Status().State != admin.HostStandby {
@@ -120,7 +120,7 @@ func (p *pair) runPassive(ctx context.Context) error {
 	n, h := p.node, p.node.host
 	n.metrics = metrics.New(h.ID.Engine.Name(), n.sample)
 	n.expiries = expiry.New(h, nil, func() []api.System { return nil })
-	n.monitor = status.New(h, n.cluster.Replica, n.cluster.PeerConfig().Status, n.problems, n.expiries)
+	n.monitor = status.New(h, n.cluster, n.problems, n.expiries)
 	refuse, err := api.Refuse(p.unavailable(), h.Log)
 	if err != nil {
 		return err

@@ -48,7 +48,7 @@ func (n *Node) configureFrontends() error {
 		return audit.NodeState{Problems: n.problems(), Entries: h.Ledger.Size(), Cosigned: cosigned}
 	}
 	n.expiries = expiry.New(h, n.people, func() []api.System { return n.api.Systems() })
-	n.monitor = status.New(h, n.cluster.Replica, n.cluster.PeerConfig().Status, n.problems, n.expiries)
+	n.monitor = status.New(h, n.cluster, n.problems, n.expiries)
 	n.front = assemble.Frontends{Admin: n.adminServer(), Routes: http.NewServeMux(),
 		API: n.service.WithBackends(api.Config{Host: h.ReachedAs, Explain: n.explain, Population: h.Config.Population,
 			Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, CursorKey: cursorKey, Observe: n.metrics.ObserveRequest,

@@ -6,7 +6,7 @@ import (
 	"xinqiao/exchange"
 )
 
-// Health is a member's condition, as this node sees it.
+// Health is a member's condition, as this node sees it: one of the constants, or the fault of a sick member.
 type Health string
 
 // The conditions.

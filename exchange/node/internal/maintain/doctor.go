@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/durable"
 	"xinqiao/policy/rule"
@@ -28,6 +29,8 @@ type Finding struct {
 	State  string `json:"state"` // FindingOK, FindingWarn or FindingFail
 	Reason Reason `json:"reason,omitempty"`
 	Value  string `json:"value,omitempty"` // what was measured, or the error
+	// ValueKey is Value in translatable form, if it has one.
+	ValueKey *exchange.Message `json:"-"`
 }
 
 // States of a Finding.
@@ -105,7 +108,7 @@ func Reasons() []Reason {
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
-		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent,
+		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance}
 }
 
@@ -126,6 +129,9 @@ type doctor struct {
 	log   *slog.Logger
 	found []Finding
 	runs  bool // a node answers its administrator in the data directory
+
+	status    admin.ClusterStatus // of a running node
+	diskHangs bool
 
 	anchors *governance.Anchors // nil when the genesis does not hold
 	keys    *keyring.Keyring    // nil when it does not open
@@ -149,8 +155,14 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	}
 	d.add("config", FindingOK, "", path)
 	d.runs = d.cfg.Runs()
+	if d.runs {
+		d.fetchStatus(ctx)
+	}
 	d.genesis()
-	d.keyring()
+	agentHangs := d.agentHangs(ctx)
+	if !agentHangs {
+		d.keyring()
+	}
 	if d.keys != nil {
 		defer d.keys.Close()
 	}
@@ -158,6 +170,10 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.ownFiles()
 	d.data()
 	d.ports(ctx)
+	d.runningHealth()
+	if agentHangs || d.diskHangs { // the remaining checks would hang too, or blame other members
+		return d.found
+	}
 	d.others(ctx)
 	d.sources(ctx)
 	d.webhooks(ctx)
@@ -355,7 +371,15 @@ func (d *doctor) data() {
 	for _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) && dir != filepath.Dir(dir); _, err = os.Stat(dir) {
 		dir = filepath.Dir(dir)
 	}
-	took, err := syncTime(dir)
+	took, err := d.timeDisk(dir)
+	if d.diskHangs {
+		site := health.Site{Member: c.Department, Dirs: c.Data + ", " + c.Vault}
+		d.addMessage("data", FindingFail, ReasonSick, health.Disk.Describe(site))
+		if free, err := host.FreeSpace(c); err == nil {
+			d.found = append(d.found, judgeSpace(free))
+		}
+		return
+	}
 	if err == nil && len(filepath.Join(c.Data, admin.SocketName)) > admin.MaxSocketPath {
 		err = errors.New("the path is too long for a socket")
 	}

@@ -15,15 +15,20 @@ import (
 	"xinqiao/ledger/checkpoint"
 )
 
-// runningHealth reports a running node's expiries and quorums. Its keys are among the readiness checks.
-func (d *doctor) runningHealth(ctx context.Context) {
+func (d *doctor) fetchStatus(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 5*reachWithin)
 	defer cancel()
 	s, err := admin.Status().Call(ctx, admin.NewClient(d.cfg.Data), admin.None{})
-	switch {
-	case err != nil:
+	if err != nil {
 		d.add("expiry", FindingWarn, ReasonNotReady, err.Error())
-	case s.Witnesses > 0: // none on an older node, or before the ledger has arrived
+	}
+	d.status = s
+}
+
+// runningHealth reports a running node's expiries and quorums. Its keys are among the readiness checks.
+func (d *doctor) runningHealth() {
+	s := d.status
+	if s.Witnesses > 0 { // none on an older node, or before the ledger has arrived
 		d.expiries(s.Expiries)
 		d.quorums(s.AvailableWitnesses, s.Witnesses, s.FailureTolerance)
 	}
@@ -68,7 +73,7 @@ func (d *doctor) stoppedHealth(ctx context.Context, h *host.Host) {
 func (d *doctor) stoppedQuorums(answers map[exchange.Dept]told, spareVoters int) {
 	available := 0
 	for _, dept := range d.witnesses {
-		if a, asked := answers[dept]; dept == d.cfg.Department || asked && a.err == nil && !a.Halted && !a.NoKey {
+		if a, asked := answers[dept]; dept == d.cfg.Department || asked && a.err == nil && a.cosigns() {
 			available++
 		}
 	}

@@ -24,6 +24,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
@@ -66,7 +67,13 @@ type told struct {
 	peer.Status
 	err   error
 	ahead time.Duration // its clock, of this node's
+
+	fault      health.Fault
+	lookup     *exchange.Message // a failed or slow DNS lookup
+	closedRaft string            // its Raft address, if that accepts no connection
 }
+
+func (t told) cosigns() bool { return !t.Halted && !t.NoKey && t.fault == "" }
 
 // peers asks every member's node how it is, as this node would.
 func (d *doctor) peers(ctx context.Context, id *host.Identity) {
@@ -166,26 +173,52 @@ func (d *doctor) ask(ctx context.Context, client *peer.Client, members map[excha
 			continue
 		}
 		all[dept] = told{}
-		go func() {
-			ctx, cancel := context.WithTimeout(ctx, 2*reachWithin)
-			defer cancel()
-			a := answer{dept: dept}
-			if conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", m.Peer); err != nil {
-				a.err = errors.Join(errSilent, err)
-			} else if a.err = conn.Close(); a.err == nil {
-				_, _ = client.Status(ctx, dept) // the next one does not pay for the handshake
-				asked := d.clock()
-				a.Status, a.err = client.Status(ctx, dept)
-				a.ahead = time.UnixMilli(a.Time).Sub(asked.Add(d.clock().Sub(asked) / 2))
-			}
-			answers <- a
-		}()
+		go func() { answers <- answer{dept, d.probe(ctx, client, dept, m, members[d.cfg.Department].Voter)} }()
 	}
 	for range len(all) {
 		a := <-answers
 		all[a.dept] = a.told
 	}
 	return all
+}
+
+// probe checks one member. Only a voter needs to reach the Raft ports.
+func (d *doctor) probe(ctx context.Context, client *peer.Client, dept exchange.Dept, m ledger.Member, voter bool) told {
+	open, lookup := probePort(ctx, m.Peer)
+	t := told{lookup: lookup}
+	if !open && lookup == nil { // the channel may still get through a slow lookup
+		return told{err: errSilent}
+	}
+	report, _ := health.Query(ctx, client, dept) // the next call reports the error, and does not pay for the handshake
+	t.fault = report.Fault
+	asked := d.clock()
+	t.Status, t.err = client.Status(ctx, dept)
+	t.ahead = time.UnixMilli(t.Time).Sub(asked.Add(d.clock().Sub(asked) / 2))
+	if raft := activeRaft(m); voter && t.lookup == nil {
+		open, t.lookup = probePort(ctx, raft)
+		if !open && t.lookup == nil {
+			t.closedRaft = raft
+		}
+	}
+	return t
+}
+
+// probePort reports whether addr accepts a connection, or describes the DNS lookup that failed.
+func probePort(ctx context.Context, addr string) (open bool, lookup *exchange.Message) {
+	conn, err := (&net.Dialer{Timeout: 2 * reachWithin}).DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return false, health.DescribeLookup(err)
+	}
+	_ = conn.Close() // nothing was sent
+	return true, nil
+}
+
+// activeRaft returns the Raft address of the host that atActiveHosts has chosen.
+func activeRaft(m ledger.Member) string {
+	if m.Peer == m.Standby.Peer {
+		return m.Standby.Raft
+	}
+	return m.Raft
 }
 
 // errSilent: nothing listens at a peer's address, or the network is closed.
@@ -205,7 +238,9 @@ func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[ex
 			}
 			continue
 		}
+		explained := d.memberFaults(dept, members[dept], t)
 		switch {
+		case t.err != nil && explained:
 		case errors.Is(t.err, errSilent):
 			d.add(check, FindingWarn, ReasonPeerSilent, members[dept].Peer)
 		case t.err != nil:
@@ -237,7 +272,7 @@ func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[ex
 func (d *doctor) clocks(answers map[exchange.Dept]told) {
 	var ahead []time.Duration
 	for _, t := range answers {
-		if t.err == nil {
+		if t.err == nil && t.fault != health.Clock {
 			ahead = append(ahead, t.ahead)
 		}
 	}
@@ -262,7 +297,6 @@ func (d *doctor) clocks(answers map[exchange.Dept]told) {
 // does, which compares its end and its root with what was cosigned.
 func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	if d.runs {
-		d.runningHealth(ctx)
 		d.running(ctx, id)
 		return
 	}
@@ -332,8 +366,11 @@ func (d *doctor) running(ctx context.Context, id *host.Identity) {
 		if !c.OK && c.Name == "membership" {
 			d.add(c.Name, FindingFail, ReasonWithdrawn, string(d.cfg.Department))
 		} else if !c.OK && c.Name != "active" { // pairing reports a host that does not serve
-			d.add("node "+c.Name, FindingFail, ReasonNotReady, c.Why)
+			d.notReady(c.Name, c.Why)
 		}
+	}
+	if d.status.Fault != "" { // its own checkpoint says nothing about the others
+		return
 	}
 	// An entry may just have ended a long quiet: its checkpoint is there a moment later.
 	for again := range 2 {

@@ -81,10 +81,26 @@ type sampler func(Scrape)
 
 func (sampler) Describe(chan<- *prometheus.Desc) {}
 
-func (sample sampler) Collect(out chan<- prometheus.Metric) { sample(Scrape{out}) }
+func (sample sampler) Collect(out chan<- prometheus.Metric) {
+	for _, m := range Record(sample) {
+		out <- m
+	}
+}
 
 // A Scrape receives current values. Names get the prefix "xinqiao_", and labels are pairs of name and value.
-type Scrape struct{ out chan<- prometheus.Metric }
+type Scrape struct{ out *Recording }
+
+// A Recording holds sampled values.
+type Recording []prometheus.Metric
+
+// Record returns what sample reports.
+func Record(sample func(Scrape)) (r Recording) {
+	sample(Scrape{&r})
+	return r
+}
+
+// Replay reports recorded values.
+func (s Scrape) Replay(r Recording) { *s.out = append(*s.out, r...) }
 
 // Gauge reports a value that can fall.
 func (s Scrape) Gauge(name, help string, value float64, labels ...string) {
@@ -101,7 +117,8 @@ func (s Scrape) add(kind prometheus.ValueType, name, help string, value float64,
 	for pair := range slices.Chunk(pairs, 2) {
 		labels[pair[0]] = pair[1]
 	}
-	s.out <- prometheus.MustNewConstMetric(prometheus.NewDesc("xinqiao_"+name, help, nil, labels), kind, value)
+	desc := prometheus.NewDesc("xinqiao_"+name, help, nil, labels)
+	*s.out = append(*s.out, prometheus.MustNewConstMetric(desc, kind, value))
 }
 
 // Unix is t in seconds, 0 for the zero time.

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
@@ -80,6 +81,21 @@ func (s Scrape) Members(self exchange.Dept, members []admin.MemberStatus, laggin
 			gauge("member_lag_entries", "Entries that a reachable member has not verified yet.", float64(*m.Lag))
 			gauge("member_version_info", "Always 1; the version of a reachable member.", 1, "version", m.Version)
 		}
+	}
+}
+
+// Faults reports what is wrong with each member. This host's own fault counts for its department.
+func (s Scrape) Faults(self exchange.Dept, own health.Fault, leader exchange.Dept, members []admin.MemberStatus) {
+	for _, m := range members {
+		name := string(m.Department)
+		for _, f := range health.Faults() {
+			s.Gauge("member_sick", "1 if the member's node runs but has this fault.",
+				Bool(m.Fault == string(f) || m.Department == self && own == f), "member", name, "fault", string(f))
+		}
+		s.Gauge("member_leader", "1 if this node knows the member as the leader.",
+			Bool(m.Department == leader), "member", name)
+		s.Gauge("member_lookup_failed", "1 if this node cannot resolve the member's host name.",
+			Bool(m.LookupFailed), "member", name)
 	}
 }
 

@@ -62,6 +62,8 @@ func (m *Monitor) Faulty() (list []audit.Member) {
 
 func healthOf(s admin.MemberStatus) audit.Health {
 	switch {
+	case s.Fault != "" && !s.Halted && !s.CannotSign:
+		return audit.Health(s.Fault)
 	case !s.Reachable:
 		return audit.Unreachable
 	case s.Halted:

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -18,8 +19,13 @@ const cosignWithin = 10 * time.Second
 func (m *Monitor) quorums(members []admin.MemberStatus) (s admin.ClusterStatus, missing []string) {
 	witnesses := m.host.Ledger.AppliedWitnesses()
 	down := map[exchange.Dept]bool{}
+	replicating := 0
 	for _, member := range members {
-		down[member.Department] = !member.Reachable || member.Halted || member.CannotSign
+		works := member.Reachable && !member.Halted && member.Fault == ""
+		down[member.Department] = !works || member.CannotSign
+		if member.Voter && works {
+			replicating++
+		}
 		if member.Voter && member.Reachable {
 			s.ReachableVoters++
 		}
@@ -31,8 +37,8 @@ func (m *Monitor) quorums(members []admin.MemberStatus) (s admin.ClusterStatus, 
 	}
 	s.Voters, s.Witnesses, s.AvailableWitnesses = m.replica.Stats().Voters, len(witnesses), len(witnesses)-len(missing)
 	s.Quorum, s.CosignQuorum = s.Voters/2+1, checkpoint.Quorum(s.Witnesses)
-	s.FailureTolerance = min(s.ReachableVoters-s.Quorum, s.AvailableWitnesses-s.CosignQuorum)
-	if m.stalled() {
+	s.FailureTolerance = min(replicating-s.Quorum, s.AvailableWitnesses-s.CosignQuorum)
+	if own, _ := m.Fault(); own == "" && m.stalled() { // a sick node misses the checkpoints of the others
 		s.FailureTolerance = min(s.FailureTolerance, -1)
 	}
 	return s, missing
@@ -73,7 +79,17 @@ func (m *Monitor) cosigning() (tolerance int, problem *exchange.Message) {
 		problem = exchange.Messagef("%d of %d witnesses can cosign and %d are needed; missing: %s",
 			s.AvailableWitnesses, s.Witnesses, s.CosignQuorum, strings.Join(missing, ", "))
 	case m.stalled():
-		problem = exchange.Messagef("no quorum has cosigned the latest entries; check the other nodes' clocks and logs")
+		_, own := m.Fault()
+		problem = cmp.Or(own, latest.stallCause())
 	}
 	return s.FailureTolerance, problem
+}
+
+// stallCause says why entries get no checkpoint although enough witnesses are available.
+func (d diagnosis) stallCause() *exchange.Message {
+	if d.leader == "" {
+		return exchange.Messagef("no quorum has cosigned the latest entries")
+	}
+	return cmp.Or(d.member(d.leader).ProblemKey,
+		exchange.Messagef("no quorum has cosigned the latest entries; run xinqiao doctor at the leader, %s", d.leader))
 }

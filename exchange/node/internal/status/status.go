@@ -3,6 +3,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -13,7 +14,9 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/expiry"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/peer"
@@ -32,6 +35,8 @@ const surveySoon = 100 * time.Millisecond
 type Monitor struct {
 	host     *host.Host
 	replica  *replica.Replica
+	health   *health.Monitor
+	symptoms symptoms
 	self     func() peer.Status
 	problems func() []string
 	expiries *expiry.Inventory
@@ -41,23 +46,22 @@ type Monitor struct {
 }
 
 type surveyResult struct {
-	began   time.Time
-	members []admin.MemberStatus
+	began time.Time
+	diagnosis
 }
 
-// New returns a monitor. self returns what this node tells its peers, and problems why it is not ready.
-func New(h *host.Host, r *replica.Replica, self func() peer.Status, problems func() []string,
-	expiries *expiry.Inventory) *Monitor {
-	m := &Monitor{host: h, replica: r, self: self, problems: problems, expiries: expiries,
-		requests: make(chan chan struct{}, 1)}
+// New returns a monitor. problems returns why this node is not ready.
+func New(h *host.Host, c *cluster.Cluster, problems func() []string, expiries *expiry.Inventory) *Monitor {
+	m := &Monitor{host: h, replica: c.Replica, health: c.Health, self: c.PeerConfig().Status, problems: problems,
+		expiries: expiries, symptoms: symptoms{of: map[exchange.Dept]symptom{}}, requests: make(chan chan struct{}, 1)}
 	members := m.watched()
-	survey(context.Background(), members, func(_ context.Context, dept exchange.Dept) (peer.Status, error) {
+	survey(context.Background(), members, func(_ context.Context, dept exchange.Dept) (response, error) {
 		if dept != h.Config.Department {
-			return peer.Status{}, errors.New("not surveyed yet")
+			return response{}, errors.New("not surveyed yet")
 		}
-		return self(), nil
+		return response{Status: m.self()}, nil
 	})
-	m.latest.Store(&surveyResult{h.Clock(), members})
+	m.latest.Store(&surveyResult{h.Clock(), diagnosis{members: members}})
 	return m
 }
 
@@ -75,20 +79,34 @@ func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
 	s.Leader, s.Term, s.Members, s.Problems = raft.Leader, raft.Term, members, m.problems()
 	s.Ready, s.WebCertificateExpires = len(s.Problems) == 0, m.host.ID.Web.Load().Leaf.NotAfter
 	s.Expiries, s.ProblemKeys, s.Custody = m.expiries.List(ctx), m.problemKeys(s.Problems), <-custody
+	fault, _ := m.Fault()
+	s.Fault = string(fault)
 	if at := m.LastBackup(); !at.IsZero() {
 		s.LastBackup = &at
 	}
 	return s, nil
 }
 
+// FaultReport is the report of a host whose fault blocks Report.
+func (m *Monitor) FaultReport() admin.ClusterStatus {
+	fault, problem := m.Fault()
+	s := admin.ClusterStatus{Department: m.host.Config.Department, Fault: string(fault)}
+	if problem != nil {
+		s.Problems = []string{problem.Error()}
+		s.ProblemKeys = map[int]*exchange.Message{0: problem}
+	}
+	return s
+}
+
 func (m *Monitor) surveyAll(ctx context.Context) []admin.MemberStatus {
 	began := m.host.Clock()
-	members := m.survey(ctx, m.members(slices.Collect(maps.Keys(m.host.Members()))))
+	all := m.survey(ctx, m.members(slices.Collect(maps.Keys(m.host.Members()))))
 	watched := append(m.host.Contacts(), m.host.Config.Department)
-	m.everyone.Store(&surveyResult{began, slices.Clone(members)})
-	m.latest.Store(&surveyResult{began, slices.DeleteFunc(slices.Clone(members),
-		func(member admin.MemberStatus) bool { return !slices.Contains(watched, member.Department) })})
-	return members
+	m.everyone.Store(&surveyResult{began, all})
+	members := slices.DeleteFunc(slices.Clone(all.members),
+		func(member admin.MemberStatus) bool { return !slices.Contains(watched, member.Department) })
+	m.latest.Store(&surveyResult{began, diagnosis{members, all.leader}})
+	return slices.Clone(all.members)
 }
 
 // ReportWithPair is Report with the state of the department's hosts, if it has two.
@@ -100,6 +118,9 @@ func (m *Monitor) ReportWithPair(ctx context.Context, pair admin.PairStatus) (ad
 	if s.Standby = &pair; pair.Redundant() && pair.This.State == admin.HostStandby {
 		s.Problems = slices.DeleteFunc(s.Problems, func(p string) bool { return p == ledger.ErrFenced.Error() })
 		s.ProblemKeys = m.problemKeys(s.Problems)
+	}
+	if m.health.Report().Suspected == health.Disk { // the next check writes
+		return s, err
 	}
 	if err := maintain.CheckConfigWritable(m.host.Config); err != nil {
 		s.ConfigWriteError = err.Error()
@@ -124,7 +145,7 @@ func (m *Monitor) Run(ctx context.Context) {
 		switch tolerance, _ := m.Cosigning(); {
 		case tolerance != before:
 			pause, before = surveySoon, tolerance
-		case tolerance < 0 || m.host.CheckKeys() != nil:
+		case tolerance < 0 || m.health.Report().Suspected != "" || m.host.CheckKeys() != nil:
 			pause = min(pause+surveySoon, surveyTimeout)
 		default:
 			pause = min(2*pause, surveyEvery)
@@ -135,17 +156,42 @@ func (m *Monitor) Run(ctx context.Context) {
 // Latest returns the result of Run's last survey. Before the first, only this node counts as reachable.
 func (m *Monitor) Latest() []admin.MemberStatus { return m.latest.Load().members }
 
-func (m *Monitor) survey(ctx context.Context, members []admin.MemberStatus) []admin.MemberStatus {
-	survey(ctx, members, func(ctx context.Context, dept exchange.Dept) (peer.Status, error) {
-		if dept == m.host.Config.Department {
-			m.host.ProbeKeys(ctx)
-			if m.host.Roles().Active == host.Number(m.host.Config) { // a standby asks the active host
-				return m.self(), nil
-			}
+func (m *Monitor) survey(ctx context.Context, members []admin.MemberStatus) diagnosis {
+	responses := survey(ctx, members, m.query)
+	d := diagnosis{members, m.replica.Leader()}
+	for _, r := range responses {
+		d.leader = cmp.Or(d.leader, r.health.Leader)
+	}
+	var notCosigning []exchange.Dept
+	if m.replica.IsLeader() { // only the leader sees the cosignatures that come too late for a checkpoint
+		notCosigning = m.host.Ledger.Stats().Lagging
+	}
+	for i, member := range members {
+		cosigns := !slices.Contains(notCosigning, member.Department)
+		fault := cmp.Or(responses[i].health.Fault, m.symptoms.observe(member, responses[i], d.leader != "", cosigns))
+		if member.Department == m.host.Config.Department {
+			fault = d.refine(fault)
 		}
-		return m.host.Peers.Status(ctx, dept)
-	})
-	return members
+		members[i].Fault = string(fault)
+	}
+	d.members = d.describe()
+	return d
+}
+
+func (m *Monitor) query(ctx context.Context, dept exchange.Dept) (r response, err error) {
+	if dept == m.host.Config.Department {
+		if m.health.Report().Suspected != health.Keys {
+			m.host.ProbeKeys(ctx)
+		}
+		if m.host.Roles().Active == host.Number(m.host.Config) { // a standby asks the active host
+			return response{m.self(), m.health.Report()}, nil
+		}
+	}
+	if r.health, err = health.Query(ctx, m.host.Peers, dept); err != nil {
+		return r, err
+	}
+	r.Status, err = m.host.Peers.Status(ctx, dept)
+	return r, err
 }
 
 // watched returns the members of the background survey: this node and its contacts.
@@ -185,11 +231,12 @@ func (m *Monitor) certificateExpiry(dept exchange.Dept) (first time.Time) {
 	return first
 }
 
-// problemKeys returns the translatable form of the two problems that have arguments: cosigning and the keys.
+// problemKeys returns the translatable form of the problems that have arguments.
 func (m *Monitor) problemKeys(problems []string) map[int]*exchange.Message {
 	keys := map[int]*exchange.Message{}
 	_, cosigning := m.cosigning()
-	known := []*exchange.Message{cosigning}
+	_, fault := m.Fault()
+	known := []*exchange.Message{cosigning, fault}
 	if e, ok := errors.AsType[*exchange.Error](m.host.CheckKeys()); ok && e.Key != nil {
 		known = append(known, &exchange.Message{Key: e.Key.Key + ": " + e.Hint, Args: e.Key.Args})
 	}

@@ -9,27 +9,38 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/peer"
 )
 
 // surveyTimeout is how long a member has to respond.
 const surveyTimeout = 2 * time.Second
 
-// survey queries all members concurrently and fills in their reachability, version and lag.
+// A response is what a member says of itself. One with a hung disk may send only its health.
+type response struct {
+	peer.Status
+	health health.Report
+}
+
+// survey queries all members concurrently and fills in their reachability, version, lag and fault.
 func survey(ctx context.Context, members []admin.MemberStatus,
-	query func(context.Context, exchange.Dept) (peer.Status, error)) {
+	query func(context.Context, exchange.Dept) (response, error)) []response {
 	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
-	responses := make([]peer.Status, len(members))
+	responses := make([]response, len(members))
 	var wg sync.WaitGroup
 	for i := range members {
 		wg.Go(func() {
-			if s, err := query(ctx, members[i].Department); err != nil {
-				err = cause(err)
-				members[i].Error = err.Error()
-				members[i].ErrorKey, _ = err.(*exchange.Message)
-			} else {
-				members[i].Reachable, responses[i] = true, s
+			m := &members[i]
+			r, err := query(ctx, m.Department)
+			responses[i] = r
+			m.Fault = string(r.health.Fault)
+			m.Reachable = err == nil
+			if err != nil {
+				m.LookupFailed = health.DescribeLookup(err) != nil
+				err = cause(err, m.Peer)
+				m.Error = err.Error()
+				m.ErrorKey, _ = err.(*exchange.Message)
 			}
 		})
 	}
@@ -40,16 +51,20 @@ func survey(ctx context.Context, members []admin.MemberStatus,
 	}
 	for i, s := range responses {
 		if m := &members[i]; m.Reachable {
-			m.Version, m.Halted, m.Lag = version(s), s.Halted, new(longest-min(longest, s.Verified))
+			m.Version, m.Halted, m.Lag = version(s.Status), s.Halted, new(longest-min(longest, s.Verified))
 			m.CannotSign = m.CannotSign || s.NoKey
 		}
 	}
+	return responses
 }
 
 // cause drops the peer client's wording, which is about retrying an exchange.
-func cause(err error) error {
+func cause(err error, addr string) error {
+	if lookup := health.DescribeLookup(err); lookup != nil {
+		return lookup
+	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return exchange.Errorf("no response within %d seconds", surveyTimeout/time.Second)
+		return exchange.Errorf("no response within %d seconds at the peer port, %s", surveyTimeout/time.Second, addr)
 	}
 	if e, ok := errors.AsType[*exchange.Error](err); ok && e.Err != nil {
 		return e.Err

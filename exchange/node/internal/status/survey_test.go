@@ -2,6 +2,7 @@ package status
 
 import (
 	"context"
+	"net"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -11,13 +12,15 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/peer"
 )
 
 func TestSurvey(t *testing.T) {
 	t.Parallel()
-	const timedOut = "no response within 2 seconds"
-	key := exchange.Messagef("no response within %d seconds", surveyTimeout/time.Second)
+	const timedOut = "no response within 2 seconds at the peer port, h:7444"
+	key := exchange.Messagef("no response within %d seconds at the peer port, %s", surveyTimeout/time.Second, "h:7444")
+	slowDNS := &net.DNSError{Name: "h", Server: "10.0.0.53:53", Err: "i/o timeout", UnwrapErr: context.DeadlineExceeded}
 	responses := map[exchange.Dept]peer.Status{
 		"ahead":   {Version: "0.2.0", Size: 100, Verified: 100},
 		"behind":  {Version: "0.2.0", Size: 90, Verified: 80, Halted: true},
@@ -30,24 +33,29 @@ func TestSurvey(t *testing.T) {
 		{Department: "release", Reachable: true, Version: "0.1.0", Lag: new(uint64(1))},
 		{Department: "garbled", Reachable: true, Version: "unknown", Lag: new(uint64(0))},
 		{Department: "dead", Error: "connection refused"},
-		{Department: "hangs", Error: timedOut, ErrorKey: key},
-		{Department: "hangs-too", Error: timedOut, ErrorKey: key},
+		{Department: "hangs", Peer: "h:7444", Error: timedOut, ErrorKey: key},
+		{Department: "hangs-too", Peer: "h:7444", Error: timedOut, ErrorKey: key},
+		{Department: "named", LookupFailed: true, ErrorKey: health.DescribeLookup(slowDNS),
+			Error: "the DNS server 10.0.0.53:53 did not resolve h: i/o timeout"},
 	}
 	synctest.Test(t, func(t *testing.T) {
 		var got []admin.MemberStatus
 		for _, m := range want {
-			got = append(got, admin.MemberStatus{Department: m.Department})
+			got = append(got, admin.MemberStatus{Department: m.Department, Peer: m.Peer})
 		}
 		start := time.Now()
-		survey(t.Context(), got, func(ctx context.Context, dept exchange.Dept) (peer.Status, error) {
+		survey(t.Context(), got, func(ctx context.Context, dept exchange.Dept) (response, error) {
 			if s, ok := responses[dept]; ok {
-				return s, nil
+				return response{Status: s}, nil
 			}
 			if dept == "dead" {
-				return peer.Status{}, &exchange.Error{Msg: "no request was sent", Err: syscall.ECONNREFUSED}
+				return response{}, &exchange.Error{Msg: "no request was sent", Err: syscall.ECONNREFUSED}
 			}
 			<-ctx.Done()
-			return peer.Status{}, ctx.Err()
+			if dept == "named" {
+				return response{}, &exchange.Error{Msg: "no request was sent", Err: slowDNS}
+			}
+			return response{}, ctx.Err()
 		})
 		if diff := cmp.Diff(want, got); diff != "" || time.Since(start) != surveyTimeout {
 			t.Errorf("after %v (-want +got):\n%s", time.Since(start), diff)

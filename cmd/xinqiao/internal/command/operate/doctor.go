@@ -104,6 +104,8 @@ func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error 
 		value := f.Value
 		if f.Reason == node.ReasonStandby {
 			value = cli.LocaleOf(cmd).Chain(value)
+		} else if f.ValueKey != nil {
+			value = cli.LocaleOf(cmd).Field(value, f.ValueKey)
 		}
 		if row.Why != "" {
 			value = row.Why + " (" + value + ")"

@@ -41,9 +41,14 @@ The exit code is 0 whenever this node responds, even if the cluster is unhealthy
 				s.ProblemKeys = nil
 				for i := range s.Members {
 					s.Members[i].ErrorKey = nil
+					s.Members[i].ProblemKey = nil
 				}
 			}
 			return cli.Show(cmd, s, func(w io.Writer) {
+				printReadiness(cmd, w, s)
+				if s.Origin == "" { // its fault keeps the node from reporting more
+					return
+				}
 				printNodeStatus(cmd, w, s)
 				printMemberStatus(cmd, w, s)
 				printExpiries(cmd, w, s.Expiries)
@@ -70,7 +75,7 @@ func fetchStatus(ctx context.Context, cfg node.Config) (admin.ClusterStatus, err
 	return s, err
 }
 
-func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
+func printReadiness(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 	if s.Ready {
 		cli.Printf(cmd, w, "Node\t%s, ready\n", s.Department)
 	} else if s.Standby != nil && len(s.Problems) == 0 {
@@ -81,6 +86,9 @@ func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 	for i, problem := range s.Problems {
 		fmt.Fprintf(w, "\t%s\n", cli.OneLine(cli.LocaleOf(cmd).Field(problem, s.ProblemKeys[i])))
 	}
+}
+
+func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 	if s.Standby != nil {
 		printPair(cmd, w, *s.Standby)
 	}
@@ -117,7 +125,14 @@ func printMemberStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 		} else if m.Voter {
 			role = cli.Sprintf(cmd, "voter")
 		}
-		if !m.Reachable {
+		if m.Fault != "" {
+			state = cli.Sprintf(cmd, "SICK")
+			if m.Fault == "leader-link" { // either end may be the cause
+				state = cli.Sprintf(cmd, "CUT OFF")
+			}
+			causes = append(causes, cli.LocaleOf(cmd).Field(m.Problem, m.ProblemKey))
+		}
+		if !m.Reachable && m.Fault == "" {
 			state = cli.Sprintf(cmd, "UNREACHABLE")
 			causes = append(causes, fmt.Sprintf("%s: %s", m.Department, cli.LocaleOf(cmd).Field(m.Error, m.ErrorKey)))
 		} else if m.Halted {

@@ -1,0 +1,95 @@
+//go:build e2e
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// closedRaftPort has gongan listen at another Raft port than the ledger names. Its peer port still works.
+func closedRaftPort(t *testing.T, h *handmade) {
+	path := filepath.Join(h.dir, "gongan", "node.yaml")
+	cfg, err := cli.LoadNode(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	original, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.kill(demo.Gongan)
+	h.statusShows("en", `Leader +(minzheng|zhujian)`)
+	moved := h.address()
+	writeFile(t, path, strings.Replace(string(original), cfg.Listen.Raft, moved, 1))
+	defer writeFile(t, path, string(original))
+	h.serve(demo.Gongan)
+
+	const problem = "nothing from the leader arrives at the Raft port of gongan, "
+	awaitSickGongan(t, h, "raft-port", problem+cfg.Listen.Raft)
+	h.statusShows("zh", `gongan +投票节点 +故障`, `gongan 的 Raft 端口 `+cfg.Listen.Raft)
+	doctorShows(t, h, demo.Minzheng, `warn +raft gongan .*`+cfg.Listen.Raft, `warn +member gongan .*`+problem,
+		`warn +spare nodes`)
+	doctorShows(t, h, demo.Gongan, `FAIL +node health .*`+problem+moved)
+}
+
+// failingDisk makes the health check's writes to gongan's vault fail, and then lets them succeed.
+func failingDisk(t *testing.T, h *handmade) {
+	cfg, err := cli.LoadNode(filepath.Join(h.dir, "gongan", "node.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.kill(demo.Gongan)
+	obstacle := filepath.Join(cfg.Vault, ".disk-probe")
+	if err := os.MkdirAll(obstacle, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	h.serve(demo.Gongan)
+	awaitSickGongan(t, h, "disk", "the disk of gongan hangs")
+	doctorShows(t, h, demo.Gongan, `FAIL +data .*the disk of gongan .*`+filepath.Base(cfg.Vault))
+
+	if err := os.Remove(obstacle); err != nil {
+		t.Fatal(err)
+	}
+	h.ready(demo.Gongan)
+	h.statusShows("en", `Spare nodes +1`)
+}
+
+// awaitSickGongan waits until every node names the fault and counts no spare node, and only gongan is not ready.
+func awaitSickGongan(t *testing.T, h *handmade, fault, problem string) {
+	t.Helper()
+	metric := fmt.Sprintf(`xinqiao_member_sick{fault=%q,member="gongan"} 1`, fault)
+	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian, demo.Gongan} {
+		wait.For(t, string(dept)+" names the fault", func() error {
+			if page, err := h.get(dept, "/metrics"); !strings.Contains(page, metric) {
+				return fmt.Errorf("no %s: %v", metric, err)
+			}
+			s := h.status(dept)
+			_, err := h.get(dept, "/readyz")
+			if ready := dept != demo.Gongan; s.FailureTolerance != 0 || s.Ready != ready || (err == nil) != ready {
+				return fmt.Errorf("%+v; /readyz: %v", s, err)
+			}
+			return nil
+		})
+	}
+	h.statusShows("en", `gongan +voter +SICK`, problem, `Witnesses +2 of 3`)
+}
+
+func doctorShows(t *testing.T, h *handmade, dept exchange.Dept, patterns ...string) {
+	t.Helper()
+	out, _ := h.try("doctor", "--config", string(dept)+"/node.yaml", "--lang", "en")
+	for _, pattern := range patterns {
+		if !regexp.MustCompile("(?m)^" + pattern).MatchString(out) {
+			t.Errorf("no line of the doctor of %s matches %q:\n%s", dept, pattern, out)
+		}
+	}
+}

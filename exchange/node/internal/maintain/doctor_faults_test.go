@@ -1,0 +1,32 @@
+package maintain
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/health"
+	"xinqiao/ledger"
+)
+
+func TestDoctorNamesDNS(t *testing.T) {
+	t.Parallel()
+	const name = "no..such" // the resolver rejects it without a query
+	_, lookup := probePort(t.Context(), name+":7444")
+	d := &doctor{}
+	d.reached(map[exchange.Dept]ledger.Member{"gongan": {Voter: true}},
+		map[exchange.Dept]told{"gongan": {err: errSilent, lookup: lookup}}, "")
+	if len(d.found) != 2 || d.found[0].Reason != ReasonDNS || !strings.Contains(d.found[0].Value, name) {
+		t.Errorf("got %+v, want only DNS and the voters", d.found)
+	}
+}
+
+func TestDoctorIgnoresAnotherMembersWrongClock(t *testing.T) {
+	t.Parallel()
+	d := &doctor{}
+	d.clocks(map[exchange.Dept]told{"gongan": {ahead: time.Minute, fault: health.Clock}, "zhujian": {}})
+	if d.found[0].State != FindingOK {
+		t.Errorf("got %+v", d.found)
+	}
+}
