@@ -272,7 +272,7 @@ func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[ex
 func (d *doctor) clocks(answers map[exchange.Dept]told) {
 	var ahead []time.Duration
 	for _, t := range answers {
-		if t.err == nil && t.fault != health.Clock {
+		if t.err == nil && t.fault != health.Clock && t.lookup == nil { // a slow lookup distorts the round trip
 			ahead = append(ahead, t.ahead)
 		}
 	}
