@@ -132,6 +132,7 @@ type doctor struct {
 
 	status    admin.ClusterStatus // of a running node
 	diskHangs bool
+	nodeHangs bool // it runs, but has not sent its status
 
 	anchors *governance.Anchors // nil when the genesis does not hold
 	keys    *keyring.Keyring    // nil when it does not open
@@ -175,6 +176,9 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 		return d.found
 	}
 	d.others(ctx)
+	if d.nodeHangs { // the remaining checks would wait for it
+		return d.found
+	}
 	d.sources(ctx)
 	d.webhooks(ctx)
 	d.restoreHolds(ctx)

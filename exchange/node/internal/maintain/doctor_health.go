@@ -2,6 +2,7 @@ package maintain
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -19,7 +20,10 @@ func (d *doctor) fetchStatus(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 5*reachWithin)
 	defer cancel()
 	s, err := admin.Status().Call(ctx, admin.NewClient(d.cfg.Data), admin.None{})
-	if err != nil {
+	d.nodeHangs = errors.Is(err, context.DeadlineExceeded)
+	if d.nodeHangs {
+		d.add("node status", FindingFail, ReasonNotReady, err.Error())
+	} else if err != nil {
 		d.add("expiry", FindingWarn, ReasonNotReady, err.Error())
 	}
 	d.status = s
