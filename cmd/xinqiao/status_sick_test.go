@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
@@ -56,12 +57,34 @@ func failingDisk(t *testing.T, h *handmade) {
 	h.serve(demo.Gongan)
 	awaitSickGongan(t, h, "disk", "the disk of gongan hangs")
 	doctorShows(t, h, demo.Gongan, `FAIL +data .*the disk of gongan .*`+filepath.Base(cfg.Vault))
+	hangingRead(t, h, filepath.Join(cfg.Data, "last-backup"))
 
 	if err := os.Remove(obstacle); err != nil {
 		t.Fatal(err)
 	}
 	h.ready(demo.Gongan)
 	h.statusShows("en", `Spare nodes +1`)
+}
+
+// hangingRead puts a pipe in the place of a file that sick gongan reads for its metrics and status.
+func hangingRead(t *testing.T, h *handmade, path string) {
+	if err := syscall.Mkfifo(path, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	pipe, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer pipe.Close()
+	defer os.Remove(path)
+	page, err := h.get(demo.Gongan, "/metrics")
+	if !strings.Contains(page, `xinqiao_ready{check="health"} 0`) || strings.Contains(page, "xinqiao_backup_last") {
+		t.Errorf("want only the health metrics, got %v:\n%s", err, page)
+	}
+	out := h.run("status", "--config", "gongan/node.yaml", "--lang", "en")
+	if !strings.Contains(out, "the disk of gongan hangs") || strings.Contains(out, "Voters") {
+		t.Errorf("want only the fault, got:\n%s", out)
+	}
 }
 
 // awaitSickGongan waits until every node names the fault and counts no spare node, and only gongan is not ready.

@@ -40,7 +40,7 @@ const (
 // How long a sick node may take for a full report, before it reports only its fault.
 const (
 	readinessTimeout = time.Second
-	metricsTimeout   = 3 * time.Second
+	metricsTimeout   = 2 * time.Second
 	statusTimeout    = 7 * time.Second // the members and the other host may take two seconds each
 )
 
@@ -58,32 +58,33 @@ type check struct {
 
 // readiness lists why this node can or cannot conduct exchanges now.
 func (n *Node) readiness() []check {
-	return status.Promptly(n.monitor, &n.breakers.readiness, readinessTimeout, n.allChecks,
-		func() []check { return []check{{Name: "health", Why: n.healthProblem()}} })
+	return status.Promptly(n.monitor, &n.breakers.readiness, readinessTimeout, func() []check { return allChecks(n) },
+		func() []check { return []check{{Name: "health", Why: healthProblem(n.monitor)}} })
 }
 
-func (n *Node) healthProblem() string {
-	if _, problem := n.monitor.Fault(); problem != nil {
+func healthProblem(m *status.Monitor) string {
+	if _, problem := m.Fault(); problem != nil {
 		return problem.Error()
 	}
 	return ""
 }
 
 // promptStatus serves xinqiao status.
-func (n *Node) promptStatus(ctx context.Context) (admin.ClusterStatus, error) {
+func (p *pair) promptStatus(ctx context.Context) (admin.ClusterStatus, error) {
 	type result struct {
 		status admin.ClusterStatus
 		err    error
 	}
+	n := p.node
 	r := status.Promptly(n.monitor, &n.breakers.status, statusTimeout, func() result {
-		s, err := n.pair.clusterStatus(ctx)
+		s, err := p.clusterStatus(ctx)
 		return result{s, err}
 	}, func() result { return result{status: n.monitor.FaultReport()} })
 	return r.status, r.err
 }
 
-func (n *Node) allChecks() []check {
-	sick := n.healthProblem()
+func allChecks(n *Node) []check {
+	sick := healthProblem(n.monitor)
 	stats, raft := n.host.Ledger.Stats(), n.cluster.Replica.Stats()
 	tolerance, cosigning := n.monitor.Cosigning()
 	keys := ""

@@ -22,11 +22,12 @@ func (n *Node) sample(s metrics.Scrape) {
 		}
 	}
 	s.Replay(status.Promptly(n.monitor, &n.breakers.metrics, metricsTimeout,
-		func() metrics.Recording { return metrics.Record(n.sampleState) }, func() metrics.Recording { return nil }))
+		func() metrics.Recording { return metrics.Record(func(s metrics.Scrape) { sampleState(n, s) }) },
+		func() metrics.Recording { return nil }))
 }
 
 // sampleState reports the node's own metrics, and then those of its domains.
-func (n *Node) sampleState(s metrics.Scrape) {
+func sampleState(n *Node, s metrics.Scrape) {
 	h := n.host
 	stats := h.Ledger.Stats()
 	var lag uint64

@@ -81,7 +81,7 @@ func (p *pair) mount(s *admin.Server) {
 	n := p.node
 	report := func(ctx context.Context) (admin.PairStatus, error) { return standby.Report(ctx, n.host, p), nil }
 	admin.StandbyStatus().Handle(s, assemble.NoInput(report))
-	admin.Status().Handle(s, assemble.NoInput(n.promptStatus))
+	admin.Status().Handle(s, assemble.NoInput(p.promptStatus))
 	admin.Backup().Handle(s,
 		func(ctx context.Context, _ admin.Principal, r admin.BackupRequest, w io.Writer) (admin.Saved, error) {
 			if p.passive != nil && p.Status().State != admin.HostStandby {
