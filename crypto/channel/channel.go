@@ -266,6 +266,8 @@ type attempt struct {
 	waiting atomic.Int64  // now minus all that was waited, in Unix nanoseconds; 0 while this side computes
 	over    atomic.Bool   // the handshake is
 	shed    atomic.Bool   // cut off to make room for others
+	heard   bool          // the peer has sent a byte
+	hungUp  bool          // it has closed the connection
 }
 
 // Read reads from the network.
@@ -277,6 +279,8 @@ func (a *attempt) Read(p []byte) (int, error) {
 	a.waiting.Store(start.Add(-a.spent).UnixNano())
 	n, err := a.Conn.Read(p)
 	a.waiting.Store(0)
+	a.heard = a.heard || n > 0
+	a.hungUp = errors.Is(err, io.EOF)
 	a.spent += time.Since(start)
 	return n, err
 }

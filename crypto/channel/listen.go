@@ -126,6 +126,10 @@ func (l *listener) serve(a *attempt) {
 	if err == nil {
 		err = l.endpoint.keep(c)
 	}
+	if a.hungUp && !a.heard { // a port check, such as doctor's
+		a.Close()
+		return
+	}
 	l.endpoint.conns.count(err)
 	if err != nil {
 		a.Close()
