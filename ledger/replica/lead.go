@@ -101,7 +101,7 @@ func (r *Replica) prepare() bool {
 
 // change is one step towards the signed membership.
 type change struct {
-	what string // "add", "move", "promote", "demote", "remove", or "" for none
+	what string // "add", "move", "promote", "demote", "remove", "transfer" (of the leadership), or "" for none
 	peer Peer   // as it is to be, or was
 }
 
@@ -118,7 +118,7 @@ type circle struct {
 // any is taken. It is taken from whoever no signed entry names as a voter, the
 // leader last, as long as the voters that answer stay a quorum of those that
 // remain and one of them is signed. Between a department's hosts the vote is taken first,
-// so that no department has two.
+// so that no department has two, except in handOver.
 func nextChange(conf []Peer, members []Peer, c circle) change {
 	if len(members) == 0 {
 		return change{} // the ledger is empty: nobody has signed anything yet
@@ -131,8 +131,14 @@ func nextChange(conf []Peer, members []Peer, c circle) change {
 			return change{"promote", Peer{Dept: p.Dept, Addr: p.Addr, Voter: true}}
 		}
 	}
-	if hasVote(members, sibling(c.self)) { // frames are forwarded to the active host, so a standby must not lead
-		return change{"demote", Peer{Dept: c.self}}
+	if hasVote(members, sibling(c.self)) {
+		return c.handOver(conf, members)
+	}
+	for _, p := range conf { // a second vote goes before any other, whose loss it would otherwise make up for
+		second := p.Voter && hasVote(conf, sibling(p.Dept)) && hasVote(members, sibling(p.Dept))
+		if second && c.goesOnWithout(p.Dept, conf, members) {
+			return change{"demote", p}
+		}
 	}
 	return dismissal(conf, members, c)
 }
@@ -165,7 +171,7 @@ func dismissal(conf, members []Peer, c circle) change {
 			next.what = "demote"
 		}
 		switch {
-		case next.what == "demote" && (!p.Voter || hasVote(members, p.Dept)):
+		case next.what == "demote" && (!p.Voter || hasVote(members, p.Dept) || c.keepsVote(p.Dept, conf, members)):
 		case p.Voter && !c.goesOnWithout(p.Dept, conf, members):
 		case p.Dept == c.self:
 			own = next
@@ -218,11 +224,16 @@ func (r *Replica) reconcile() bool {
 	if bad := unsigned(conf, members); len(bad) > 0 {
 		r.cfg.Log.Warn("the raft configuration has voters that no signed member entry names", "voters", bad)
 	}
-	c := nextChange(conf, members, circle{r.cfg.Self, r.cfg.CaughtUp, r.heard.silent})
+	c := nextChange(conf, members, circle{r.cfg.Self, r.cfg.CaughtUp, r.silent})
 	id, addr := raft.ServerID(c.peer.Dept), raft.ServerAddress(c.peer.Addr)
 	var f raft.Future
 	switch {
 	case c.what == "":
+		return false
+	case c.what == "transfer":
+		if err := r.await(r.raft.LeadershipTransferToServer(id, addr)); err != nil {
+			r.cfg.Log.Warn("this standby failed to transfer the leadership", "dept", string(id), "err", err)
+		}
 		return false
 	case c.peer.Dept == r.cfg.Self && c.what != "move":
 		f = r.raft.LeadershipTransfer() // the next leader makes the change
@@ -247,6 +258,16 @@ func (r *Replica) reconcile() bool {
 		}
 	}
 	return true
+}
+
+// silent reports whether a server has not just answered this leader. The absence of a failure is not enough: a new
+// leader has seen none yet, and would take a vote that the quorum needs.
+func (r *Replica) silent(id exchange.Dept) bool {
+	if id == r.cfg.Self {
+		return false
+	}
+	f := r.net.follower(raft.ServerID(id))
+	return !f.alive.Load() || time.Since(*f.responded.Load()) > r.cfg.Heartbeat
 }
 
 // configuration returns raft's latest configuration and its position in the log.

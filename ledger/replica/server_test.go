@@ -33,8 +33,10 @@ func TestVoteMovesBetweenHosts(t *testing.T) {
 		"not before it cosigns":    {conf: "+aa +bb cc cc/2", behind: []exchange.Dept{"cc"}},
 		"not at the quorum's cost": {conf: "+aa +bb +cc cc/2", silent: []exchange.Dept{"bb"}},
 		"a standby does not lead": {conf: "+aa +bb +cc cc/2", silent: []exchange.Dept{"bb"}, leader: "cc",
-			want: "demote cc"},
-		"two votes are not allowed": {conf: "+aa +bb +cc +cc/2", want: "demote cc", unsigned: 1},
+			want: "transfer aa"},
+		"nor before it can be given": {conf: "+aa +bb +cc cc/2", behind: []exchange.Dept{"cc"}},
+		"nor for a silent host":      {conf: "+aa +bb +cc cc/2", silent: []exchange.Dept{"cc/2"}},
+		"two votes are not allowed":  {conf: "+aa +bb +cc +cc/2", want: "demote cc", unsigned: 1},
 	} {
 		known := circleOf(c.behind, c.silent)
 		known.self = c.leader
@@ -44,6 +46,32 @@ func TestVoteMovesBetweenHosts(t *testing.T) {
 		}
 		if got := unsigned(servers(c.conf), members); len(got) != c.unsigned {
 			t.Errorf("%s: unsigned voters %v", name, got)
+		}
+	}
+}
+
+func TestOnlyStandbysVote(t *testing.T) {
+	t.Parallel()
+	members := servers("+aa bb +bb/2 cc +cc/2")
+	for _, c := range []struct {
+		conf   string
+		leader exchange.Dept
+		silent []exchange.Dept // besides aa
+		want   string
+	}{
+		{"+aa +bb bb/2 +cc cc/2", "cc", nil, "promote cc/2"},
+		{"+aa +bb bb/2 +cc +cc/2", "cc", nil, "transfer cc/2"},
+		{"+aa +bb bb/2 +cc +cc/2", "cc/2", nil, "demote cc"},
+		{"+aa +bb bb/2 cc +cc/2", "cc/2", nil, ""},
+		{"+aa +bb bb/2 +cc cc/2", "cc", []exchange.Dept{"bb"}, ""},
+		{"+aa +bb bb/2 +cc cc/2", "cc", []exchange.Dept{"cc/2"}, "transfer bb"},
+		{"+aa +bb bb/2 +cc cc/2", "cc", []exchange.Dept{"cc/2", "bb/2"}, ""},
+	} {
+		known := circleOf(nil, append(c.silent, "aa"))
+		known.self = c.leader
+		got := nextChange(servers(c.conf), members, known)
+		if strings.TrimSpace(got.what+" "+string(got.peer.Dept)) != c.want {
+			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
 }

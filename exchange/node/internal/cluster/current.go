@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/replica"
 )
 
@@ -113,6 +114,10 @@ func (c *Cluster) hearLeader(ctx context.Context) error {
 	defer cancel()
 	notes, err := c.host.Peers.Notes(asking, leader)
 	for _, note := range notes { // none where too few members run to have ever cosigned one
+		if head, malformed := checkpoint.Parse(note); malformed == nil && c.host.Mode == host.Passive {
+			// The entries that show whose cosignature it has may be on their way. Without them, Accept stops the voting.
+			_ = c.host.Ledger.AwaitVerified(asking, head.Size)
+		}
 		err = errors.Join(err, witness{c}.Accept(ctx, note))
 	}
 	return err

@@ -23,6 +23,7 @@ import (
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
+	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/store"
 )
 
@@ -89,6 +90,8 @@ type Host struct {
 	addresses addressBook
 	fatal     chan error
 	cosigned  chan struct{}
+
+	unapplied map[checkpoint.Checkpoint]ledger.Roles // see previewLog
 
 	renewing sync.Mutex // serializes RecordRenewal
 

@@ -54,6 +54,9 @@ func (h *Host) Recall(ctx context.Context) (forgotten bool) {
 			h.Mode = Passive
 		}
 	}
+	if h.Mode == Passive {
+		h.previewLog()
+	}
 	for _, note := range found {
 		if _, err := h.Remember(note); err != nil {
 			h.Log.Warn("a member sent an invalid checkpoint", "err", err)
@@ -90,6 +93,8 @@ func (h *Host) Remember(note []byte) (forgotten bool, err error) {
 		return false, nil
 	case h.Mode == Passive && h.rejoining: // the operator has accepted a rollback
 		return true, h.Ledger.Remember(head)
+	case h.Mode == Passive && h.cosignedBySibling(head):
+		return false, nil
 	case h.Mode == Passive: // it may be the other host's, which shows when the ledger has caught up
 		h.foreign.Store(max(h.foreign.Load(), head.Size))
 		return true, nil
