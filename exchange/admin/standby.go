@@ -26,8 +26,11 @@ func (s PairStatus) Hosts() []HostStatus {
 
 // Redundant reports whether one host serves and the other would take over. Paired alone may be out of date.
 func (s PairStatus) Redundant() bool {
-	return s.Paired && s.Other != nil && (s.This.State == HostActive && s.Other.State == HostStandby ||
-		s.This.State == HostStandby && s.Other.State == HostActive)
+	if !s.Paired || s.Other == nil || s.This.Unfit || s.Other.Unfit {
+		return false
+	}
+	return s.This.State == HostActive && s.Other.State == HostStandby ||
+		s.This.State == HostStandby && s.Other.State == HostActive
 }
 
 // HostStatus is what a host reports about itself.
@@ -39,6 +42,8 @@ type HostStatus struct {
 	// CompleteAt is when a host that does not serve last had every write. It is zero if it never had.
 	CompleteAt time.Time `json:"completeAt,omitzero"`
 	Problem    string    `json:"problem,omitempty"` // why it is unreachable, does not serve, or is not paired
+	// Unfit is set if a host that does not serve could not take over even with every write. Problem says why.
+	Unfit bool `json:"unfit,omitempty"`
 }
 
 // HostState is what a host is doing.
@@ -51,8 +56,19 @@ const (
 	HostStandby     HostState = "standby"    // it has every write and would take over
 	HostCopying     HostState = "copying"    // it is receiving what it lacks
 	HostIncomplete  HostState = "incomplete" // it may lack writes and does not take over by itself
+	HostDeposed     HostState = "deposed"    // it was active, and has not become the standby yet
 	HostUnreachable HostState = "unreachable"
 )
+
+// HostVote says which of a member's two hosts has its vote.
+type HostVote struct {
+	Host    ledger.Host `json:"host"`
+	Raft    string      `json:"raft"`
+	Standby bool        `json:"standby"` // the vote has not moved to the active host
+	// These are set only for a standby. MemberStatus describes the active host.
+	Unreachable bool   `json:"unreachable,omitempty"`
+	Fault       string `json:"fault,omitempty"`
+}
 
 // Promotion is what an incomplete host lacks.
 type Promotion struct {

@@ -90,7 +90,7 @@ func runSteps(steps []step) error {
 func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) (*Node, error) {
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{host: host.New(cfg, o), cancel: cancel}
-	n.host.Mode, n.pair = role.Mode, pair{node: n, roles: role.Roles}
+	n.host.Mode, n.pair = role.Mode, pair{node: n, start: role}
 	n.host.DiskChecked = role.DiskChecked
 	n.codes = console.NewCodes(n.host.Clock)
 	n.systemLog = systemlog.New(n.host)

@@ -26,7 +26,7 @@ type pair struct {
 	node    *Node
 	active  *standby.Active
 	passive *standby.Passive
-	roles   ledger.Roles // under which an active node starts
+	start   standby.RoleChange // with which the node was opened
 }
 
 // chooseMode makes a host passive that may be one of two and has not just learnt that it is active.
@@ -36,7 +36,8 @@ func (p *pair) chooseMode() error {
 		return nil
 	}
 	inPair, err := standby.InPair(h)
-	if p.roles = h.Roles(); inPair || p.roles.Active != ledger.FirstHost {
+	p.start.Roles = h.Roles()
+	if inPair || p.start.Roles.Active != ledger.FirstHost {
 		h.Mode = host.Passive
 	}
 	return err
@@ -50,7 +51,7 @@ func (p *pair) open(running context.Context) {
 		p.Role = p.passive
 		return
 	}
-	p.active = standby.NewActive(n.host, p.roles, n.published.Load)
+	p.active = standby.NewActive(n.host, p.start, n.published.Load, n.cluster.Health.Report)
 	p.Role = p.active
 	linked, unlink := context.WithCancel(context.WithoutCancel(running))
 	done := make(chan struct{})
@@ -79,7 +80,7 @@ func (p *pair) readiness() (checks []check) {
 // mount adds the operations that both hosts have.
 func (p *pair) mount(s *admin.Server) {
 	n := p.node
-	report := func(ctx context.Context) (admin.PairStatus, error) { return standby.Report(ctx, n.host, p), nil }
+	report := func(ctx context.Context) (admin.PairStatus, error) { return standby.Report(ctx, n.host, p.Role), nil }
 	admin.StandbyStatus().Handle(s, assemble.NoInput(report))
 	admin.Status().Handle(s, assemble.NoInput(p.promptStatus))
 	admin.Backup().Handle(s,
@@ -103,7 +104,7 @@ func (p *pair) mount(s *admin.Server) {
 
 func (p *pair) clusterStatus(ctx context.Context) (admin.ClusterStatus, error) {
 	n := p.node
-	s, err := n.monitor.ReportWithPair(ctx, standby.Report(ctx, n.host, p))
+	s, err := n.monitor.ReportWithPair(ctx, standby.Report(ctx, n.host, p.Role))
 	if p.passive == nil {
 		s.Syslog = n.domains.oversight.Syslog.Status()
 	}

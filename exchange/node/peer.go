@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"net"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/cluster"
@@ -24,6 +25,14 @@ func (n *Node) openChannels(ctx context.Context) error {
 	}
 	config := n.cluster.PeerConfig()
 	config.Services, config.Standby = n.peerServices, n.pair.Answer
+	identify := config.PeerOf
+	config.PeerOf = func(conn net.Conn) (exchange.Dept, bool) {
+		dept, known := identify(conn)
+		if known && n.pair.active != nil {
+			n.pair.active.NoteCaller(dept)
+		}
+		return dept, known
+	}
 	server := peer.NewServer(config)
 	n.host.OnClose("peer server", server.Shutdown)
 	n.wg.Go(func() {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"xinqiao/crypto/keyring"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/standby"
 )
@@ -18,6 +19,14 @@ import (
 func Serve(ctx context.Context, cfg Config, o Options, started func(reload func(context.Context)) (stop func())) error {
 	for role := (&standby.RoleChange{}); ; {
 		n, err := start(ctx, cfg, o, *role)
+		if role.Mode == host.Passive && errors.Is(err, keyring.ErrUnavailable) { // it may have yielded for that
+			o.Log.Warn("this host waits for its keys", "err", err)
+			host.Sleep(ctx, 3*time.Second)
+			if ctx.Err() != nil {
+				return nil
+			}
+			continue
+		}
 		if err != nil {
 			return err
 		}

@@ -227,6 +227,9 @@ func Load(path string) (Config, error) {
 
 // ParseConfig is Load for a file that may not be there yet.
 func ParseConfig(path string, raw []byte) (Config, error) {
+	if len(raw) == 0 {
+		return Config{}, fmt.Errorf("%s: %w", filepath.Base(path), errEmptyFile)
+	}
 	var c Config
 	if err := strictyaml.Decode(raw, &c); err != nil {
 		return Config{}, fmt.Errorf("%s: %w", filepath.Base(path), err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -30,6 +31,9 @@ func OpenKeyring(c Config, engine gm.Engine) (*keyring.Keyring, error) {
 			return nil, fmt.Errorf("reach the keyring agent: %w", err)
 		}
 		return keyring.New(engine, keyDevice{device})
+	}
+	if info, err := os.Stat(c.Keyring); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
+		return nil, fmt.Errorf("%s: %w: %w", filepath.Base(c.Keyring), keyring.ErrDamaged, errEmptyFile)
 	}
 	passphrase, err := c.Passphrase()
 	if err != nil {

@@ -19,6 +19,9 @@ import (
 // LocalFile is the name of the file beside the configuration that holds a Local. It is not replicated or backed up.
 const LocalFile = "this-host.yaml"
 
+var errEmptyFile = errors.New(
+	"the file is empty, as after a power cut during a copy; copy the node's files again and run sync")
+
 // Local is what differs between a department's two hosts. Without it, a host is the first.
 type Local struct {
 	Host      ledger.Host `yaml:"host"`
@@ -33,6 +36,9 @@ func (c *Config) applyLocal(dir string) error {
 		return nil
 	} else if err != nil {
 		return err
+	}
+	if len(raw) == 0 {
+		return errEmptyFile
 	}
 	var local Local
 	if err := strictyaml.Decode(raw, &local); err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -19,7 +20,8 @@ type RoleChange struct {
 	Mode  host.Mode
 	Roles ledger.Roles // under which it may serve, with host.Active
 
-	DiskChecked bool // see host.Host
+	DiskChecked bool         // see host.Host
+	Yielded     health.Fault // for which the other host gave way, if it did
 }
 
 // Error implements error.
@@ -27,8 +29,12 @@ func (*RoleChange) Error() string { return "this host's role has changed" }
 
 // Active is the side of the host that serves. Without a standby it passes writes through.
 type Active struct {
-	host  *host.Host
-	ready func() bool
+	host   *host.Host
+	ready  func() bool
+	health func() health.Report
+
+	yielded  health.Fault // see RoleChange
+	yielding yieldRule    // used only by heartbeats
 
 	// Writers hold gate for reading, so that each write either precedes a session's copy or is sent in that session.
 	gate     sync.RWMutex
@@ -43,8 +49,9 @@ type Active struct {
 }
 
 // NewActive routes a host's vault and configuration through the result. Records go through Update.
-func NewActive(h *host.Host, roles ledger.Roles, ready func() bool) *Active {
-	a := &Active{host: h, roles: roles, ready: ready}
+func NewActive(h *host.Host, start RoleChange, ready func() bool, report func() health.Report) *Active {
+	a := &Active{host: h, roles: start.Roles, ready: ready, health: report, yielded: start.Yielded,
+		yielding: yieldRule{began: time.Now(), inherited: start.Yielded}}
 	h.ReplicateFiles = func() error {
 		return a.write(func() error { return nil }, func(s *session) error { return s.settle(s.sendConfig()) })
 	}
@@ -138,7 +145,7 @@ func (a *Active) replicate(running, linked context.Context) (paired bool, err er
 	defer close(s.released)
 	defer a.session.Store(nil)
 	copied := make(chan struct{})
-	workers.Go(func() { s.end(s.heartbeats()) })
+	workers.Go(func() { s.end(a.heartbeats(s)) })
 	workers.Go(func() { s.end(s.copyAndFollow(copied)) })
 	select {
 	case <-s.ctx.Done():
@@ -188,9 +195,13 @@ func (a *Active) checkRoles() bool {
 
 func (a *Active) resign(cause error) {
 	if !a.resigned.Swap(true) {
-		a.host.Log.Info("this host stops serving", "cause", cause)
-		a.host.Fail(&RoleChange{Mode: host.Passive, DiskChecked: a.host.DiskChecked || a.ready()})
+		a.reopen(cause)
 	}
+}
+
+func (a *Active) reopen(cause error) {
+	a.host.Log.Info("this host stops serving", "cause", cause)
+	a.host.Fail(&RoleChange{Mode: host.Passive, DiskChecked: a.host.DiskChecked || a.ready()})
 }
 
 func notPaired() error {

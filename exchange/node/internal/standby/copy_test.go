@@ -81,7 +81,7 @@ func newLink(t *testing.T) *link {
 	active.Peers = peer.NewClient(peer.ClientConfig{Self: "minzheng", Hosts: l,
 		Dial: func(_ context.Context, addr string, _ exchange.Dept) (net.Conn, error) { return net.Dial("tcp", addr) }})
 	t.Cleanup(func() { active.Peers.Close(); check(t, server.Shutdown(context.Background())) })
-	l.session, err = NewActive(active, ledger.Roles{}, nil).beginSession(t.Context())
+	l.session, err = NewActive(active, RoleChange{}, nil, nil).beginSession(t.Context())
 	check(t, err)
 	l.config.keys.Store(new(keyIDs(active)))
 	return l

@@ -27,6 +27,8 @@ type Passive struct {
 	problem problem
 	exports exports
 
+	quarantine quarantine
+
 	changing  sync.Mutex // serializes changes of roles, and protects activated
 	activated bool
 }
@@ -71,8 +73,11 @@ func (p *Passive) step(ctx context.Context, began time.Time) error {
 		p.host.Log.Warn("the active host is silent: taking over")
 		p.host.Crash("takeover-before-append")
 		return p.claim(ctx, roles)
-	case p.cluster.Replica.Leader() == "" || p.host.Ledger.Halted() != nil:
-		return errors.New("the standby does not follow the ledger, so it cannot take over")
+	case p.complete(roles) && p.yielded.Load() != nil:
+		p.host.Log.Warn("the active host is sick: taking over", "fault", string(*p.yielded.Load()))
+		return p.claim(ctx, roles)
+	default:
+		return p.checkFit()
 	}
 	return nil
 }
@@ -85,8 +90,9 @@ func (p *Passive) resume(ctx context.Context, roles ledger.Roles, patient bool) 
 	}
 	_, signed := p.host.OtherHost()
 	other := queryOther(ctx, p.host)
-	switch state := other.Status.State; {
-	case signed && roles.Paired() && (state == admin.HostStandby || patient && state == admin.HostUnreachable):
+	takesOver := other.Status.State == admin.HostStandby && (patient || !other.Status.Unfit)
+	switch {
+	case signed && roles.Paired() && (takesOver || patient && other.Status.State == admin.HostUnreachable):
 		return errors.New("waiting for the standby to take over")
 	case p.host.RolledBack() && !signed:
 		err := cluster.ForgottenError(replica.ErrForgotten)
@@ -129,6 +135,10 @@ func (p *Passive) activate(ctx context.Context, roles ledger.Roles) error {
 	}
 	p.activated = true
 	p.host.Log.Info("this host is active", "epoch", roles.Version)
-	p.host.Fail(&RoleChange{Mode: host.Active, Roles: roles, DiskChecked: true})
+	change := &RoleChange{Mode: host.Active, Roles: roles, DiskChecked: true}
+	if fault := p.yielded.Load(); fault != nil {
+		change.Yielded = *fault
+	}
+	p.host.Fail(change)
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
 )
 
@@ -21,6 +22,7 @@ type receiver struct {
 	session atomic.Uint64
 	begun   atomic.Bool // there has been a session
 	heard   atomic.Pointer[time.Time]
+	yielded atomic.Pointer[health.Fault] // set if the active host has resigned in this session
 
 	headsMu        sync.Mutex
 	oldest, newest treeHead // of those that the ledger here has not reached
@@ -38,6 +40,7 @@ func (r *receiver) begin(session uint64, b begin) error {
 			b.Release.Version)
 	}
 	r.heard.Store(new(time.Now()))
+	r.yielded.Store(nil)
 	r.session.Store(session)
 	r.begun.Store(true)
 	return errors.Join(clearIncoming(c), host.HoldCatalogue(c), host.ClearRecordsLost(c),
@@ -63,6 +66,8 @@ func (r *receiver) handle(req request) (resp response, err error) {
 	case req.Heartbeat != nil:
 		r.heard.Store(new(time.Now()))
 		err = r.compareHeads(req.Heartbeat)
+	case req.Yield != "":
+		r.yielded.Store(&req.Yield)
 	case req.Range != nil:
 		resp.Differs, err = req.Range.receive(h)
 	case req.Files != nil:

@@ -16,7 +16,7 @@ const (
 	pollEvery = 2 * time.Second // for changes of files that no write announces
 	// readWithin bounds the requests of a copy for which no write waits.
 	readWithin = 30 * time.Second
-	// stallWithin is how long a commit may take before this host lets the standby take over.
+	// stallWithin is how long a commit may take before this host counts as stalled.
 	stallWithin = 10 * time.Second
 )
 
@@ -32,6 +32,7 @@ type session struct {
 
 	complete   atomic.Bool               // the copy has finished
 	paired     atomic.Bool               // the ledger may name this session
+	unfit      atomic.Bool               // the standby, at the last heartbeat
 	confirmed  atomic.Pointer[time.Time] // when the last acknowledged heartbeat was sent
 	committing atomic.Pointer[time.Time] // when the local commit in progress began
 
@@ -102,27 +103,17 @@ func (s *session) leaseExpired() bool {
 	return s.paired.Load() && time.Since(*s.confirmed.Load()) > leaseFor
 }
 
-func (s *session) heartbeat() (err error) {
+func (s *session) heartbeat() (standby condition, err error) {
 	sent, head := time.Now(), treeHead{Size: s.host.Ledger.Verified()}
 	if head.Root, err = s.host.Ledger.Root(head.Size); err != nil {
-		return err
+		return standby, err
 	}
-	if err = s.send(request{Heartbeat: &head}); err == nil {
+	resp, err := s.call(respondWithin, request{Heartbeat: &head})
+	if err == nil {
 		s.confirmed.Store(&sent)
+		s.unfit.Store(resp.Condition.Unfit)
 	}
-	return err
-}
-
-func (s *session) heartbeats() error {
-	for ; s.ctx.Err() == nil; host.Sleep(s.ctx, heartbeatEvery) {
-		if began := s.committing.Load(); began != nil && time.Since(*began) > stallWithin {
-			continue
-		}
-		if err := s.heartbeat(); err != nil {
-			return err
-		}
-	}
-	return nil
+	return resp.Condition, err
 }
 
 // copyAndFollow brings the standby up to date and closes copied. It then sends what changes without a write.

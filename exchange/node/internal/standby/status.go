@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/ledger"
 	"xinqiao/ledger/buildinfo"
 )
 
@@ -41,10 +42,17 @@ func (p *problem) get() string {
 // Status implements Role.
 func (a *Active) Status() admin.HostStatus {
 	s := admin.HostStatus{State: admin.HostStarting, Version: buildinfo.Version, Problem: a.problem.get()}
-	if a.ready() && !a.resigned.Load() {
+	session := a.session.Load()
+	switch {
+	case a.resigned.Load():
+		s.State = admin.HostDeposed
+	case a.ready() && (session == nil || !session.leaseExpired()):
 		s.State = admin.HostActive
 	}
-	if session := a.session.Load(); session != nil {
+	if fault := a.health().Fault; fault != "" {
+		s.Problem = ownFault(a.host, fault).Error()
+	}
+	if session != nil {
 		s.Problem = cmp.Or(s.Problem, session.config.invalid.get())
 	}
 	return s
@@ -59,7 +67,7 @@ func (a *Active) Answer(_ context.Context, message []byte) ([]byte, error) {
 			return response{Stored: a.host.AdminLog.Put(req.Act) == nil}, nil
 		}
 		own, err := readPosition(a.host)
-		return response{Status: a.Status(), Position: own}, err
+		return response{Status: a.Status(), Position: own, Roles: a.host.Roles()}, err
 	})
 }
 
@@ -68,6 +76,10 @@ func (p *Passive) Status() admin.HostStatus {
 	own, _ := readPosition(p.host) // a failed store stops the node
 	s := admin.HostStatus{State: admin.HostIncomplete, Version: buildinfo.Version, CompleteAt: own.At,
 		Problem: cmp.Or(p.problem.get(), p.exports.problem.get())}
+	if err := p.checkFit(); err != nil {
+		s.Unfit = true
+		s.Problem = err.Error()
+	}
 	switch roles := p.host.Roles(); {
 	case !p.current.Load() || roles.Active == host.Number(p.host.Config):
 		s.State = admin.HostStarting
@@ -80,18 +92,27 @@ func (p *Passive) Status() admin.HostStatus {
 }
 
 // Answer implements Role.
-func (p *Passive) Answer(_ context.Context, message []byte) ([]byte, error) {
+func (p *Passive) Answer(ctx context.Context, message []byte) ([]byte, error) {
 	return answer(message, func(req request) (response, error) {
 		switch {
 		case req.Session == 0:
 			own, err := readPosition(p.host)
-			return response{Indexing: p.exports.busy(), Status: p.Status(), Position: own}, err
+			return response{Indexing: p.exports.busy(), Status: p.Status(), Position: own, Roles: p.host.Roles()}, err
 		case !p.current.Load():
 			return response{}, errors.New("it is catching up with the ledger")
 		case req.Begin != nil:
+			if fault := p.quarantine.check(p.cluster.Health.Report()); fault != "" {
+				return response{}, ownFault(p.host, fault)
+			}
 			return response{}, p.begin(req.Session, *req.Begin)
+		case req.CountVoters:
+			return response{VoteSpare: p.voteSpare(ctx)}, nil
 		}
-		return p.handle(req)
+		resp, err := p.handle(req)
+		if req.Heartbeat != nil {
+			resp.Condition = p.condition()
+		}
+		return resp, err
 	})
 }
 
@@ -110,10 +131,31 @@ func Report(ctx context.Context, h *host.Host, role Role) admin.PairStatus {
 	s := admin.PairStatus{Active: roles.Active, Paired: roles.Paired(), Epoch: roles.Version, This: role.Status()}
 	s.This.Host, s.This.Peer = me, member.Addresses(me).Peer
 	if addr, signed := h.OtherHost(); signed {
-		s.Other = new(queryOther(ctx, h).Status)
+		other := queryOther(ctx, h)
+		s.Other = &other.Status
 		s.Other.Host, s.Other.Peer = me.Other(), addr
+		markDeposed(&s, other.Roles)
+		// A host that has yielded responds again only when its disk and keys let it reopen.
+		a, active := role.(*Active)
+		if active && a.yielded != "" && roles.Version == roles.Since && s.Other.State == admin.HostUnreachable {
+			s.Other.State = admin.HostDeposed
+			s.Other.Problem = faultError(h, me.Other(), a.yielded).Error()
+		}
 	}
 	return s
+}
+
+// markDeposed corrects the state of a host whose ledger lacks the takeover. other is zero if the other host is
+// unreachable or runs an older release.
+func markDeposed(s *admin.PairStatus, other ledger.Roles) {
+	bothClaim := s.Active == s.This.Host && (other.Active == s.Other.Host || s.Other.State == admin.HostActive)
+	switch {
+	case !bothClaim:
+	case other.Version > s.Epoch:
+		s.This.State = admin.HostDeposed
+	default:
+		s.Other.State = admin.HostDeposed
+	}
 }
 
 // Sample reports the pair's metrics, if the department has a second host.
@@ -121,10 +163,16 @@ func Sample(s metrics.Scrape, h *host.Host, role Role) {
 	if _, signed := h.OtherHost(); !signed {
 		return
 	}
-	roles, state := h.Roles(), role.Status().State
-	s.Gauge("standby_active", "1 if this host serves its department.", metrics.Bool(state == admin.HostActive))
+	roles := h.Roles()
+	own := role.Status()
+	covered := own.State == admin.HostStandby && !own.Unfit
+	if a, active := role.(*Active); active {
+		session := a.session.Load()
+		covered = own.State == admin.HostActive && session != nil && !session.unfit.Load()
+	}
+	s.Gauge("standby_active", "1 if this host serves its department.", metrics.Bool(own.State == admin.HostActive))
 	s.Gauge("standby_paired", "1 if the standby has every write and would take over.",
-		metrics.Bool(roles.Paired() && (state == admin.HostActive || state == admin.HostStandby)))
+		metrics.Bool(roles.Paired() && covered))
 	s.Gauge("standby_active_host", "The number of the department's active host, 1 or 2.", float64(roles.Active))
 	if p, passive := role.(*Passive); passive {
 		s.Gauge("standby_exports_outdated",

@@ -31,7 +31,8 @@ func (a *Active) Switch(ctx context.Context, survey func(context.Context) (admin
 		seen = a.writes.Load()
 		host.Sleep(ctx, 200*time.Millisecond)
 	}
-	if err := errors.Join(ctx.Err(), s.heartbeat()); err != nil {
+	_, err = s.heartbeat()
+	if err := errors.Join(ctx.Err(), err); err != nil {
 		return err
 	}
 	return a.setRoles(context.WithoutCancel(ctx), ledger.Roles{Active: host.Number(a.host.Config).Other()})

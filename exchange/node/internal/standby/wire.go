@@ -18,7 +18,9 @@ import (
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/adminlog"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
 
@@ -44,6 +46,10 @@ type request struct {
 	Chunk     *chunk
 	Config    *configFiles
 	Act       *adminlog.Event // from the passive host
+
+	// These go only to a standby that has said that it is Ready, and so knows them.
+	CountVoters bool
+	Yield       health.Fault // the active host has resigned
 }
 
 // A writeRequest decodes as a request. Each gob message describes all of its types, which would cost a write more than
@@ -63,6 +69,10 @@ type response struct {
 	Stored   bool // the Act
 	Names    []string
 	Sums     []gm.Digest
+
+	Roles     ledger.Roles // with Status
+	Condition condition    // after a Heartbeat
+	VoteSpare bool         // after CountVoters
 }
 
 // begin opens a session.

@@ -56,6 +56,8 @@ func runStandbyStatus(cmd *cobra.Command, _ []string) error {
 		return err
 	case s.Other == nil:
 		return cli.Hint(errors.New("the ledger lists no second host"), "see xinqiao manual operate/standby")
+	case s.Paired && (s.This.Unfit || s.Other.Unfit):
+		return cli.Hint(errors.New("the standby cannot take over"), "see xinqiao manual operate/standby")
 	}
 	return cli.Hint(errors.New("the hosts are not paired"), "see xinqiao manual operate/standby")
 }

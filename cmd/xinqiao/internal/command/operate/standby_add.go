@@ -146,9 +146,9 @@ func (f *standbyFlags) printStart(cmd *cobra.Command) error {
 	const start = "On the other host, with a copy of %s:\n  %s\n"
 	config, err := filepath.Abs(cli.ConfigPath(cmd))
 	if filepath.Dir(config) != packagedDir {
-		cli.Outf(cmd, start, f.out, "xinqiao serve --config "+filepath.Join(f.out, filepath.Base(config)))
+		cli.Outf(cmd, start, f.out, "sync\n  xinqiao serve --config "+filepath.Join(f.out, filepath.Base(config)))
 		return err
 	}
-	cli.Outf(cmd, start, f.out, "cp -a "+f.out+"/. "+packagedDir+"\n  systemctl enable --now xinqiao")
+	cli.Outf(cmd, start, f.out, "cp -a "+f.out+"/. "+packagedDir+" && sync\n  systemctl enable --now xinqiao")
 	return nil
 }
