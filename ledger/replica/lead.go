@@ -231,7 +231,7 @@ func (r *Replica) reconcile() bool {
 	case c.what == "":
 		return false
 	case c.what == "transfer":
-		if err := r.await(r.raft.LeadershipTransferToServer(id, addr)); err != nil {
+		if err := r.transferTo(c.peer); err != nil {
 			r.cfg.Log.Warn("this standby failed to transfer the leadership", "dept", string(id), "err", err)
 		}
 		return false
