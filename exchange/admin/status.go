@@ -64,6 +64,8 @@ type MemberStatus struct {
 	Voter      bool          `json:"voter"` // in the Raft configuration
 	Raft       string        `json:"raft"`  // the addresses of its active host, as the ledger has them
 	Peer       string        `json:"peer"`
+	// Vote is set for a voter with two hosts.
+	Vote HostVote `json:"vote,omitzero"`
 	// CertificateExpires is the earlier expiry of its signing and encryption certificates; zero if they are withdrawn.
 	CertificateExpires time.Time `json:"certificateExpires,omitzero"`
 

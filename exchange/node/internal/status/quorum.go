@@ -23,10 +23,11 @@ func (m *Monitor) quorums(members []admin.MemberStatus) (s admin.ClusterStatus, 
 	for _, member := range members {
 		works := member.Reachable && !member.Halted && member.Fault == ""
 		down[member.Department] = !works || member.CannotSign
-		if member.Voter && works {
+		reachable, replicates := votingHost(member)
+		if replicates {
 			replicating++
 		}
-		if member.Voter && member.Reachable {
+		if reachable {
 			s.ReachableVoters++
 		}
 	}

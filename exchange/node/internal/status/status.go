@@ -157,7 +157,9 @@ func (m *Monitor) Run(ctx context.Context) {
 func (m *Monitor) Latest() []admin.MemberStatus { return m.latest.Load().members }
 
 func (m *Monitor) survey(ctx context.Context, members []admin.MemberStatus) diagnosis {
+	awaitVotes := m.surveyVotes(ctx, members)
 	responses := survey(ctx, members, m.query)
+	awaitVotes()
 	d := diagnosis{members, m.replica.Leader()}
 	for _, r := range responses {
 		d.leader = cmp.Or(d.leader, r.health.Leader)

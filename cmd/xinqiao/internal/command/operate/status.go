@@ -98,6 +98,7 @@ func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 		cli.Printf(cmd, w, "Leader\t%s, term %d\n", s.Leader, s.Term)
 	}
 	cli.Printf(cmd, w, "Voters\t%d of %d reachable, %d needed\n", s.ReachableVoters, s.Voters, s.Quorum)
+	printVotes(cmd, w, s)
 	if s.Witnesses > 0 { // an older node reports none
 		cli.Printf(cmd, w, "Witnesses\t%d of %d can cosign, %d needed\n", s.AvailableWitnesses, s.Witnesses,
 			s.CosignQuorum)
