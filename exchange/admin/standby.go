@@ -3,6 +3,7 @@ package admin
 import (
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/ledger"
 )
@@ -42,6 +43,8 @@ type HostStatus struct {
 	// CompleteAt is when a host that does not serve last had every write. It is zero if it never had.
 	CompleteAt time.Time `json:"completeAt,omitzero"`
 	Problem    string    `json:"problem,omitempty"` // why it is unreachable, does not serve, or is not paired
+	// ProblemKey is Problem in translatable form, if it has arguments.
+	ProblemKey *exchange.Message `json:"problemKey,omitempty"`
 	// Unfit is set if a host that does not serve could not take over even with every write. Problem says why.
 	Unfit bool `json:"unfit,omitempty"`
 }

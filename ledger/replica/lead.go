@@ -69,8 +69,8 @@ func (r *Replica) lead(ctx context.Context) {
 	}
 	r.mu.Unlock()
 	r.cfg.Log.Info("this node leads")
-	for {
-		for ctx.Err() == nil && r.reconcile() {
+	for round := 0; ; round++ {
+		for ctx.Err() == nil && r.reconcile(round) {
 		}
 		r.yield()
 		select {
@@ -110,6 +110,7 @@ type circle struct {
 	self     exchange.Dept
 	caughtUp func(exchange.Dept) bool // has shown that it has the whole ledger
 	silent   func(exchange.Dept) bool // does not answer now
+	round    int                      // of reconciliation in this term
 }
 
 // nextChange compares the raft configuration with the signed members and
@@ -218,13 +219,13 @@ func unsigned(conf []Peer, members []Peer) []exchange.Dept {
 
 // reconcile makes at most one change, waits for it, and reports whether it was
 // made: then there may be another.
-func (r *Replica) reconcile() bool {
+func (r *Replica) reconcile(round int) bool {
 	conf, index := r.configuration()
 	members := r.cfg.Members()
 	if bad := unsigned(conf, members); len(bad) > 0 {
 		r.cfg.Log.Warn("the raft configuration has voters that no signed member entry names", "voters", bad)
 	}
-	c := nextChange(conf, members, circle{r.cfg.Self, r.cfg.CaughtUp, r.silent})
+	c := nextChange(conf, members, circle{r.cfg.Self, r.cfg.CaughtUp, r.silent, round})
 	id, addr := raft.ServerID(c.peer.Dept), raft.ServerAddress(c.peer.Addr)
 	var f raft.Future
 	switch {

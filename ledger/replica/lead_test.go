@@ -18,7 +18,7 @@ import (
 // circleOf is that of aa, with those who are behind and those who are silent.
 func circleOf(behind, silent []exchange.Dept) circle {
 	return circle{"aa", func(d exchange.Dept) bool { return !slices.Contains(behind, d) },
-		func(d exchange.Dept) bool { return slices.Contains(silent, d) }}
+		func(d exchange.Dept) bool { return slices.Contains(silent, d) }, 0}
 }
 
 func TestLeaderFollowsTheSignedMembers(t *testing.T) {

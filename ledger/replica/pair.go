@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"math/rand/v2"
 	"slices"
 
 	"xinqiao/exchange"
@@ -40,7 +39,7 @@ func (c circle) handOver(conf, members []Peer) change {
 		}
 	}
 	if len(actives) > 0 {
-		return change{"transfer", actives[rand.N(len(actives))]} // at random, because a sick one refuses
+		return change{"transfer", actives[c.round%len(actives)]} // in turn, because a sick one refuses
 	}
 	for _, p := range conf {
 		p.Voter = true

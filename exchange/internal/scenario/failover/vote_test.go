@@ -122,7 +122,8 @@ func (s *suite) deafStandby(t *testing.T, p *pair) {
 	for _, h := range p.hosts {
 		wait.Until(t, string(h.Dept)+" reports no redundancy", func() bool {
 			status := must(h.status(t))(t)
-			return status.Paired && !status.Redundant() && s.metric(t, h.Dept, "standby_paired") == "0"
+			named := strings.Contains(status.This.Problem+status.Other.Problem, "Raft port")
+			return named && status.Paired && !status.Redundant() && s.metric(t, h.Dept, "standby_paired") == "0"
 		})
 	}
 }

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
@@ -50,7 +52,7 @@ func (a *Active) Status() admin.HostStatus {
 		s.State = admin.HostActive
 	}
 	if fault := a.health().Fault; fault != "" {
-		s.Problem = ownFault(a.host, fault).Error()
+		setProblem(&s, ownFault(a.host, fault))
 	}
 	if session != nil {
 		s.Problem = cmp.Or(s.Problem, session.config.invalid.get())
@@ -62,7 +64,7 @@ func (a *Active) Status() admin.HostStatus {
 func (a *Active) Answer(_ context.Context, message []byte) ([]byte, error) {
 	return answer(message, func(req request) (response, error) {
 		if req.Session != 0 {
-			return response{}, errors.New("it is active")
+			return response{}, errors.New("it has not become the standby yet")
 		} else if req.Act != nil && a.ready() {
 			return response{Stored: a.host.AdminLog.Put(req.Act) == nil}, nil
 		}
@@ -78,7 +80,7 @@ func (p *Passive) Status() admin.HostStatus {
 		Problem: cmp.Or(p.problem.get(), p.exports.problem.get())}
 	if err := p.checkFit(); err != nil {
 		s.Unfit = true
-		s.Problem = err.Error()
+		setProblem(&s, err)
 	}
 	switch roles := p.host.Roles(); {
 	case !p.current.Load() || roles.Active == host.Number(p.host.Config):
@@ -101,8 +103,8 @@ func (p *Passive) Answer(ctx context.Context, message []byte) ([]byte, error) {
 		case !p.current.Load():
 			return response{}, errors.New("it is catching up with the ledger")
 		case req.Begin != nil:
-			if fault := p.quarantine.check(p.cluster.Health.Report()); fault != "" {
-				return response{}, ownFault(p.host, fault)
+			if p.quarantine.holds(p.cluster.Health.Report()) {
+				return response{}, errors.New("its disk or its keys have not worked for long enough")
 			}
 			return response{}, p.begin(req.Session, *req.Begin)
 		case req.CountVoters:
@@ -114,6 +116,16 @@ func (p *Passive) Answer(ctx context.Context, message []byte) ([]byte, error) {
 		}
 		return resp, err
 	})
+}
+
+func setProblem(s *admin.HostStatus, err error) {
+	s.Problem = err.Error()
+	if m, ok := err.(*exchange.Message); ok {
+		s.ProblemKey = &exchange.Message{Key: m.Key}
+		for _, arg := range m.Args {
+			s.ProblemKey.Args = append(s.ProblemKey.Args, fmt.Sprint(arg)) // gob carries no named type in an interface
+		}
+	}
 }
 
 func queryOther(ctx context.Context, h *host.Host) response {
@@ -139,7 +151,7 @@ func Report(ctx context.Context, h *host.Host, role Role) admin.PairStatus {
 		a, active := role.(*Active)
 		if active && a.yielded != "" && roles.Version == roles.Since && s.Other.State == admin.HostUnreachable {
 			s.Other.State = admin.HostDeposed
-			s.Other.Problem = faultError(h, me.Other(), a.yielded).Error()
+			setProblem(s.Other, faultError(h, me.Other(), a.yielded))
 		}
 	}
 	return s

@@ -159,24 +159,19 @@ func (p *Passive) checkFit() error {
 // A quarantine keeps a standby out of sessions while the active host's writes would wait for it.
 type quarantine struct {
 	mu    sync.Mutex
-	fault health.Fault
 	until time.Time
 }
 
-// check takes this host's health, and returns the fault for which it must begin no session, if any.
-func (q *quarantine) check(r health.Report) health.Fault {
+// holds takes this host's health, and reports whether it must begin no session.
+func (q *quarantine) holds(r health.Report) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	confined := time.Now().Before(q.until)
-	if r.Suspected == health.Disk || r.Suspected == health.Keys {
-		q.fault = r.Suspected
-		if confined || r.Fault == r.Suspected {
-			q.until = time.Now().Add(recoverFor)
-		}
-	} else if !confined {
-		return ""
+	failing := r.Suspected == health.Disk || r.Suspected == health.Keys
+	if failing && (confined || r.Fault == r.Suspected) {
+		q.until = time.Now().Add(recoverFor)
 	}
-	return q.fault
+	return confined || failing
 }
 
 // faultError describes the fault of one of this department's hosts.

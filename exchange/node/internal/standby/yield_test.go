@@ -70,8 +70,8 @@ func TestSlowStandbyDoesNotFlap(t *testing.T) {
 			{blip, false}, {health.Report{}, true}, {sick(health.Clock), true}, {sick(health.Disk), false},
 			{blip, false}, {health.Report{}, false}, {health.Report{}, true},
 		} {
-			if fault := q.check(step.report); (fault == "") != step.pairs {
-				t.Errorf("step %d: %q", i, fault)
+			if q.holds(step.report) == step.pairs {
+				t.Errorf("step %d: want pairs=%t", i, step.pairs)
 			}
 			time.Sleep(recoverFor * 2 / 3) // virtual time
 		}

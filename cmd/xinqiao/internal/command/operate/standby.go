@@ -39,6 +39,9 @@ func runStandbyStatus(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
+	if cli.WantsJSON(cmd) {
+		dropProblemKeys(&s)
+	}
 	err = cli.Show(cmd, s, func(w io.Writer) {
 		printPair(cmd, w, s)
 		cli.NextHeader(cmd, w, "HOST\tSTATE\tPEER\tVERSION\tCOMPLETE AT\tPROBLEM")
@@ -48,7 +51,7 @@ func runStandbyStatus(cmd *cobra.Command, _ []string) error {
 				complete = cli.LocalTimestamp(h.CompleteAt)
 			}
 			cli.Row(w, h.Host, hostState(cmd, h), cli.Dash(h.Peer), cli.Dash(h.Version), complete,
-				cli.Dash(cli.OneLine(cli.LocaleOf(cmd).Chain(h.Problem))))
+				cli.Dash(cli.OneLine(hostProblem(cmd, h))))
 		}
 	})
 	switch {
@@ -67,6 +70,24 @@ func printPair(cmd *cobra.Command, w io.Writer, s admin.PairStatus) {
 		cli.Printf(cmd, w, "This host\t%d, %s, paired\n", s.This.Host, hostState(cmd, s.This))
 	} else {
 		cli.Printf(cmd, w, "This host\t%d, %s, NOT PAIRED\n", s.This.Host, hostState(cmd, s.This))
+	}
+}
+
+func hostProblem(cmd *cobra.Command, h admin.HostStatus) string {
+	if h.ProblemKey != nil {
+		return cli.LocaleOf(cmd).Field(h.Problem, h.ProblemKey)
+	}
+	return cli.LocaleOf(cmd).Chain(h.Problem)
+}
+
+// dropProblemKeys prepares a status, which may be nil, for JSON output.
+func dropProblemKeys(s *admin.PairStatus) {
+	if s == nil {
+		return
+	}
+	s.This.ProblemKey = nil
+	if s.Other != nil {
+		s.Other.ProblemKey = nil
 	}
 }
 

@@ -39,6 +39,7 @@ The exit code is 0 whenever this node responds, even if the cluster is unhealthy
 			}
 			if cli.WantsJSON(cmd) { // which has no message keys
 				s.ProblemKeys = nil
+				dropProblemKeys(s.Standby)
 				for i := range s.Members {
 					s.Members[i].ErrorKey = nil
 					s.Members[i].ProblemKey = nil
