@@ -63,7 +63,10 @@ func (s *suite) voteAtStandby(t *testing.T, p *pair) {
 		t.Errorf("an intact host was taken for rolled back:\n%s", log)
 	}
 
-	voter.awaitState(t, admin.HostStandby)
+	size := must(s.witness.clusterStatus(t))(t).Entries
+	wait.Until(t, "a checkpoint is newer than the copy", func() bool {
+		return must(s.witness.clusterStatus(t))(t).Cosigned >= size
+	})
 	voter.kill(t)
 	voter.loseDisk(t)
 	check(t, os.Rename(voter.dir+oldCopy, voter.dir))
@@ -82,7 +85,10 @@ func (s *suite) checkNoVote(t *testing.T, h *host, start func(*testing.T)) {
 	leaderless := func() bool { return must(s.witness.clusterStatus(t))(t).Leader == "" }
 	wait.Until(t, "the leader has stepped down", leaderless)
 	start(t)
-	h.awaitState(t, admin.HostStarting)
+	wait.Until(t, "the host says why it cannot vote", func() bool {
+		status, _ := h.status(t) // fails until it listens
+		return strings.Contains(status.This.Problem, "cannot vote")
+	})
 	for end := time.Now().Add(4 * time.Second); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
 		if !leaderless() {
 			t.Fatal("a host that has forgotten entries has elected a leader")
