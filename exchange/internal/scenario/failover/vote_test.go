@@ -42,6 +42,14 @@ func (s *suite) strandVotes(t *testing.T, pairs ...*pair) (voters []*host) {
 	return voters
 }
 
+// restoreObserver starts the observer, and lets the cases finish that have waited for its records.
+func (s *suite) restoreObserver(t *testing.T) {
+	s.observer.start(t)
+	s.awaitHealthy(t)
+	s.stop()
+	s.start()
+}
+
 // voteAtStandby restarts a standby whose vote the quorum needs: from its own disk, and then from an old copy.
 func (s *suite) voteAtStandby(t *testing.T, p *pair) {
 	const oldCopy = ".voting"
@@ -76,8 +84,7 @@ func (s *suite) voteAtStandby(t *testing.T, p *pair) {
 		voter.loseDisk(t)
 		s.checkNoVote(t, voter, voter.replace)
 	}
-	s.observer.start(t)
-	s.awaitHealthy(t)
+	s.restoreObserver(t)
 }
 
 // checkNoVote starts a host that has forgotten entries, and watches for longer than an election takes.
@@ -118,8 +125,7 @@ func (s *suite) onlyStandbysVote(t *testing.T, p *pair) {
 	voters := s.strandVotes(t, p, s.otherPair(p))
 	s.restart(t, syscall.SIGKILL, voters[0], voters[1].other, voters[1], voters[0].other)
 	s.awaitService(t, "restart of a needed voter", time.Now(), takeoverLimit)
-	s.observer.start(t)
-	s.awaitHealthy(t)
+	s.restoreObserver(t)
 }
 
 // deafStandby closes a standby's Raft port. It still gets every write, but could not take over.
