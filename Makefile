@@ -212,7 +212,7 @@ chaos:
 	@$(TRIAL) -timeout $$(($(SECONDS)+600))s ./ledger/chaos -args \
 		-chaos.all -chaos.clients 8 -chaos.seconds $(SECONDS) -chaos.seed $(SEED)
 
-# FULL=false runs six trials, without the control and the limits on pauses.
+# FULL=false runs eight trials, without the control and the limits on pauses.
 failover:
 	@$(TRIAL) -timeout 90m ./$(FAILOVER) -args -failover.full=$(FULL) -failover.seed $(SEED)
 

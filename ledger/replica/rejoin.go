@@ -20,6 +20,9 @@ import (
 // forgotten, so it does not come back as a voter by itself.
 var ErrForgotten = errors.New("this node's data directory was rolled back or emptied")
 
+// errRejoining refuses an election message. It names no cause: a standby that has merely been stopped rejoins too.
+var errRejoining = errors.New("this node does not vote until it has caught up")
+
 // rejoinFile marks a directory whose node has forgotten, until it has caught up.
 const rejoinFile = "rejoining"
 

@@ -53,7 +53,7 @@ func (n *network) silentIn(term uint64) bool { return term < n.silentBelow.Load(
 func (n *network) checkCandidacy() error {
 	switch {
 	case n.cfg.Mute.muted():
-		return ErrForgotten
+		return errRejoining
 	case n.abstaining.Load():
 		return errAbstaining
 	}

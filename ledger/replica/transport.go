@@ -247,7 +247,7 @@ func (n *network) checkElection(from exchange.Dept, command any) error {
 		}
 	}
 	if n.cfg.Mute.muted() { // checked last, because BeforeVote can mute the node
-		return ErrForgotten
+		return errRejoining
 	}
 	return nil
 }

@@ -85,6 +85,8 @@ func (s *suite) runShort() {
 		check(t, s.freezeActive(t, p, s.awaitPaired(t, p)))
 	})
 	s.trial("switch", s.holder, s.switchHosts)
+	s.trial("deaf standby", s.holder, s.deafStandby)
+	s.trial("vote at standby", s.holder, s.voteAtStandby)
 	s.partialFault(closedPorts(), asLeader)
 	s.partialFault(hungDisk(), asActive)
 	s.awaitHealthy(s.t)
@@ -103,6 +105,9 @@ func (s *suite) runAll() {
 		s.trial("switch", p, s.switchHosts)
 		s.trial("frozen standby", p, s.freezeStandby)
 	}
+	s.trial("deaf standby", s.holder, s.deafStandby)
+	s.trial("vote at standby", s.holder, s.voteAtStandby)
+	s.trial("only standbys vote", s.requester, s.onlyStandbysVote)
 	bothWays(func(p *pair, leads bool) {
 		s.trial("frozen active as "+role(leads), p, func(t *testing.T, p *pair) {
 			check(t, s.freezeActive(t, p, s.awaitRole(t, p, leads)))

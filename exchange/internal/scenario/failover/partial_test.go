@@ -45,6 +45,8 @@ func partialFaults(t *testing.T) {
 			s.partialFault(faults[i/len(roles)], roles[i%len(roles)])
 		}
 		s.awaitHealthy(t)
+		s.trial("shared key device", s.holder, s.sharedKeyDevice)
+		s.awaitHealthy(t)
 	})
 }
 
