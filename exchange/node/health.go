@@ -62,8 +62,9 @@ func (n *Node) readiness() []check {
 		func() []check { return []check{{Name: "health", Why: healthProblem(n.monitor)}} })
 }
 
+// healthProblem leaves out a wrong clock, with which a node can still append.
 func healthProblem(m *status.Monitor) string {
-	if _, problem := m.Fault(); problem != nil {
+	if fault, problem := m.Fault(); problem != nil && fault != health.Clock {
 		return problem.Error()
 	}
 	return ""

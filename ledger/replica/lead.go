@@ -62,7 +62,6 @@ func (r *Replica) lead(ctx context.Context) {
 		}
 	}
 	r.pace.reset()
-	r.heard.reset()
 	r.mu.Lock()
 	if ctx.Err() == nil {
 		r.leading.Store(true)
@@ -237,7 +236,10 @@ func (r *Replica) reconcile(round int) bool {
 		}
 		return false
 	case c.peer.Dept == r.cfg.Self && c.what != "move":
-		f = r.raft.LeadershipTransfer() // the next leader makes the change
+		if err := r.transfer(); err != nil { // the next leader makes the change
+			r.cfg.Log.Warn("failed to transfer leadership before losing the vote", "err", err)
+		}
+		return false
 	case c.what == "remove":
 		f = r.raft.RemoveServer(id, index, changeWithin)
 	case c.what == "demote":
@@ -254,7 +256,7 @@ func (r *Replica) reconcile(round int) bool {
 	r.cfg.Log.Info("raft configuration changed", "change", c.what, "dept", string(c.peer.Dept))
 	if c.what == "move" && c.peer.Dept == r.cfg.Self {
 		// The others now forward frames to an address at which this node may not listen until it restarts.
-		if err := r.await(r.raft.LeadershipTransfer()); err != nil {
+		if err := r.transfer(); err != nil {
 			r.cfg.Log.Warn("failed to transfer leadership after a change of address", "err", err)
 		}
 	}

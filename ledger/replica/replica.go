@@ -160,7 +160,6 @@ type Replica struct {
 
 	pace     pace
 	mute     mute
-	heard    heard
 	fetching atomic.Bool // the ledger is being fetched up to a snapshot
 	yielded  time.Time   // when this node last handed over for its disk; the leader's duties alone use it
 
@@ -196,7 +195,7 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 	if a == nil || f == nil || l == nil || dial == nil {
 		return nil, fmt.Errorf("%w: applier, forwarder, listener and dial must be given", ErrConfig)
 	}
-	r := &Replica{cfg: cfg, applier: a, heard: heard{failed: map[exchange.Dept]struct{}{}}, forward: f, fault: newFault(), queue: make(chan *pending, maxQueue), done: make(chan struct{})}
+	r := &Replica{cfg: cfg, applier: a, forward: f, fault: newFault(), queue: make(chan *pending, maxQueue), done: make(chan struct{})}
 	logger := newRaftLogger(cfg.Log)
 	st, err := r.openStores(logger)
 	if err != nil {
@@ -351,7 +350,6 @@ func (r *Replica) start(rc *raft.Config, st stores) error {
 	if err != nil {
 		return fmt.Errorf("start raft: %w", err)
 	}
-	r.raft.RegisterObserver(r.heard.observer())
 	r.started.Store(true)
 	return nil
 }

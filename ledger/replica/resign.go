@@ -29,7 +29,7 @@ func (r *Replica) Resign(healthy func(exchange.Dept) bool) bool {
 			continue
 		}
 		voters++
-		if p.Dept != r.cfg.Self && !r.heard.silent(p.Dept) && healthy(departmentOf(p.Dept)) {
+		if p.Dept != r.cfg.Self && !r.silent(p.Dept) && healthy(departmentOf(p.Dept)) {
 			able++
 		}
 	}

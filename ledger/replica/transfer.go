@@ -16,7 +16,7 @@ func (r *Replica) transfer() error {
 		if err == nil || r.raft.State() != raft.Leader {
 			break
 		}
-		if p.Voter && p.Dept != r.cfg.Self && !r.heard.silent(p.Dept) {
+		if p.Voter && p.Dept != r.cfg.Self && !r.silent(p.Dept) {
 			err = r.transferTo(p)
 		}
 	}

@@ -20,7 +20,13 @@ func (a *Active) Switch(ctx context.Context, survey func(context.Context) (admin
 	if err := errors.Join(err, s.sendConfig(), awaitStandby(ctx, a.host)); err != nil {
 		return err
 	}
-	if a.host.Members()[cluster.Department].Voter && cluster.ReachableVoters <= cluster.Quorum {
+	working := cluster.ReachableVoters
+	for _, m := range cluster.Members {
+		if m.Voter && m.Reachable && m.Fault != "" && m.Department != cluster.Department {
+			working--
+		}
+	}
+	if a.host.Members()[cluster.Department].Voter && working <= cluster.Quorum {
 		return refusal("the ledger would lose its quorum while this department's vote moves",
 			"wait until xinqiao status shows more reachable voters than the quorum")
 	}

@@ -161,7 +161,7 @@ func (m *Monitor) Fault() (health.Fault, *exchange.Message) {
 // Promptly returns the result of report. On a sick host, where any file or lock may block, it returns that of fallback
 // after the timeout.
 func Promptly[T any](m *Monitor, b *health.Breaker, timeout time.Duration, report, fallback func() T) T {
-	if !m.health.Report().Fault.Local() {
+	if fault := m.health.Report().Fault; !fault.Local() || fault == health.Clock {
 		return report()
 	}
 	if result, ok := health.Within(b, timeout, report); ok {

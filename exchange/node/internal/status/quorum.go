@@ -2,11 +2,13 @@ package status
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/health"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -19,8 +21,14 @@ const cosignWithin = 10 * time.Second
 func (m *Monitor) quorums(members []admin.MemberStatus) (s admin.ClusterStatus, missing []string) {
 	witnesses := m.host.Ledger.AppliedWitnesses()
 	down := map[exchange.Dept]bool{}
-	replicating := 0
+	var replicating, skewed int
 	for _, member := range members {
+		if member.Fault == string(health.Clock) { // it may still cosign, so it costs a spare node but no quorum
+			member.Fault = ""
+			if member.Voter || slices.Contains(witnesses, member.Department) {
+				skewed++
+			}
+		}
 		works := member.Reachable && !member.Halted && member.Fault == ""
 		down[member.Department] = !works || member.CannotSign
 		reachable, replicates := votingHost(member)
@@ -39,6 +47,7 @@ func (m *Monitor) quorums(members []admin.MemberStatus) (s admin.ClusterStatus, 
 	s.Voters, s.Witnesses, s.AvailableWitnesses = m.replica.Stats().Voters, len(witnesses), len(witnesses)-len(missing)
 	s.Quorum, s.CosignQuorum = s.Voters/2+1, checkpoint.Quorum(s.Witnesses)
 	s.FailureTolerance = min(replicating-s.Quorum, s.AvailableWitnesses-s.CosignQuorum)
+	s.FailureTolerance -= min(skewed, max(s.FailureTolerance, 0))
 	if own, _ := m.Fault(); own == "" && m.stalled() { // a sick node misses the checkpoints of the others
 		s.FailureTolerance = min(s.FailureTolerance, -1)
 	}
