@@ -57,12 +57,13 @@ func (s *suite) partialFault(f fault, role hostRole) {
 		s.awaitHealthy(t)
 		sick := s.hostIn(t, p, role)
 		leads := role == asLeader || role == asLeadingActive
+		before := s.termAndActiveHosts(t)
 		s.burst()
 		f.inject(t, sick)
 		since := time.Now()
 		switch {
 		case leads && f.sparesLeader:
-			s.observe(t, cause)
+			s.observe(t, cause, before)
 			return
 		case role == asActive || role == asLeadingActive:
 			p.awaitReady(t, sick.other)
@@ -71,7 +72,7 @@ func (s *suite) partialFault(f fault, role hostRole) {
 			wait.Until(t, "another voter leads", func() bool { return s.leader(t) != nil })
 			s.awaitService(t, cause, since, sickMemberLimit)
 		default:
-			s.observe(t, cause)
+			s.observe(t, cause, before)
 		}
 		s.checkReported(t, sick)
 	})
@@ -114,16 +115,16 @@ func (s *suite) hostIn(t *testing.T, p *pair, role hostRole) *host {
 	return s.awaitRole(t, p, role == asLeadingActive)
 }
 
-// observe records the slowest of a series of exchanges, during which neither the leader nor an active host may change.
-func (s *suite) observe(t *testing.T, cause string) {
-	roles := func() []string {
-		list := []string{s.metric(t, bystander, "raft_term")}
-		for _, p := range s.pairs() {
-			list = append(list, s.metric(t, p.target.Load().Dept, "standby_active_host"))
-		}
-		return list
+func (s *suite) termAndActiveHosts(t *testing.T) []string {
+	list := []string{s.metric(t, bystander, "raft_term")}
+	for _, p := range s.pairs() {
+		list = append(list, s.metric(t, p.target.Load().Dept, "standby_active_host"))
 	}
-	before := roles()
+	return list
+}
+
+// observe records the slowest of a series of exchanges, during which neither the leader nor an active host may change.
+func (s *suite) observe(t *testing.T, cause string, before []string) {
 	var slowest time.Duration
 	for end := time.Now().Add(observeFor); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
 		began := time.Now()
@@ -131,7 +132,7 @@ func (s *suite) observe(t *testing.T, cause string) {
 		slowest = max(slowest, time.Since(began))
 	}
 	s.recordPause(t, cause, slowest, sickMemberLimit)
-	if after := roles(); !slices.Equal(before, after) {
+	if after := s.termAndActiveHosts(t); !slices.Equal(before, after) {
 		t.Errorf("the term and the active hosts changed from %v to %v", before, after)
 	}
 }
