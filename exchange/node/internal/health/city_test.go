@@ -90,6 +90,9 @@ func (m *member) now() (state member) {
 }
 
 func (m *member) Health(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error) {
+	if dept == m.dept {
+		return nil, &exchange.Error{Kind: exchange.Invalid} // no department has two hosts
+	}
 	m.city.locked(func() { m.city.calls++ })
 	from := m.now()
 	to := m.city.members[dept].now()

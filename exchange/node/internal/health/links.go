@@ -15,6 +15,9 @@ const (
 	callTimeout = 3 * time.Second
 	// maxSkew is how far ledger time may be ahead of a witness's clock before it refuses to cosign.
 	maxSkew = 5 * time.Second
+	// minOpinions is how many nodes must agree. While fewer voters respond, maxSubstitutes others count too.
+	minOpinions    = 2
+	maxSubstitutes = 3
 
 	// After so many responses without a call from that voter, this node:
 	askAfter    = 1 // asks to be called back
@@ -138,5 +141,5 @@ func (v view) count(match func(link) bool) (n int) {
 // is sick, or lie.
 func (v view) most(match func(link) bool) bool {
 	n := v.count(match)
-	return n >= 2 && 2*n > v.count(func(l link) bool { return !l.report.Time.IsZero() })
+	return n >= minOpinions && 2*n > v.count(func(l link) bool { return !l.report.Time.IsZero() })
 }

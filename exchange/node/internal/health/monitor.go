@@ -176,10 +176,21 @@ func (m *Monitor) targets(voters view) (depts []exchange.Dept) {
 	if leader != "" && !l.failed && !l.skewed && l.oneSided < doubtAfter && m.latest.Load().Suspected == "" {
 		return []exchange.Dept{leader}
 	}
+	substitutes := []exchange.Dept{m.cfg.Self} // the other host, if there is one
+	responding := 0
 	for _, p := range m.cfg.Raft.Peers() {
-		if p.Dept == leader || p.Voter && (p.Dept != m.cfg.Self || m.cfg.Passive) {
+		switch {
+		case p.Dept == leader, p.Voter && (p.Dept != m.cfg.Self || m.cfg.Passive):
 			depts = append(depts, p.Dept)
+			if !voters[p.Dept].failed {
+				responding++
+			}
+		case p.Dept != m.cfg.Self && len(substitutes) < maxSubstitutes:
+			substitutes = append(substitutes, p.Dept)
 		}
+	}
+	if responding < minOpinions {
+		return append(depts, substitutes...)
 	}
 	return depts
 }

@@ -90,6 +90,14 @@ func TestOtherFaults(t *testing.T) {
 		c.wantFault(t, "cc", RaftPort)
 		c.wantResignations(t, 0)
 	})
+	inCity(t, "closed peer port while a voter is down", func(t *testing.T, c *city) {
+		c.change(func(m *member) { m.mute = true }, "bb")
+		c.change(func(m *member) { m.peerClosed = true }, "bb", "cc")
+		time.Sleep(20 * time.Second)
+		if got := c.members["cc"].Report().Fault; got != PeerPort {
+			t.Errorf("got %q, want %q", got, PeerPort)
+		}
+	})
 	inCity(t, "stalls only while it leads", func(t *testing.T, c *city) {
 		c.change(func(m *member) { m.stuck = true }, "aa")
 		time.Sleep(11 * time.Second)

@@ -28,7 +28,7 @@ func (a *Active) Switch(ctx context.Context, survey func(context.Context) (admin
 	}
 	if a.host.Members()[cluster.Department].Voter && working <= cluster.Quorum {
 		return refusal("the ledger would lose its quorum while this department's vote moves",
-			"wait until xinqiao status shows more reachable voters than the quorum")
+			"first repair the voters that xinqiao status shows as sick or unreachable")
 	}
 	a.draining.Store(true)
 	defer a.draining.Store(false)

@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -105,7 +106,11 @@ func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error 
 		if f.Reason == node.ReasonStandby {
 			value = cli.LocaleOf(cmd).Chain(value)
 		} else if f.ValueKey != nil {
-			value = cli.LocaleOf(cmd).Field(value, f.ValueKey)
+			locale := *cli.LocaleOf(cmd) // without --lang it is English, and the findings are Chinese
+			if err := locale.Set(cmp.Or(locale.String(), "zh")); err != nil {
+				return err
+			}
+			value = locale.Field(value, f.ValueKey)
 		}
 		if row.Why != "" {
 			value = row.Why + " (" + value + ")"
