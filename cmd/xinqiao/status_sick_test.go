@@ -41,6 +41,9 @@ func closedRaftPort(t *testing.T, h *handmade) {
 	doctorShows(t, h, demo.Minzheng, `warn +raft gongan .*`+cfg.Listen.Raft, `warn +member gongan .*`+problem,
 		`warn +spare nodes`)
 	doctorShows(t, h, demo.Gongan, `FAIL +node health .*`+problem+moved)
+	if out, _ := h.try("doctor", "--config", "minzheng/node.yaml"); !strings.Contains(out, "gongan 的 Raft 端口") {
+		t.Errorf("doctor does not describe the fault in its default language:\n%s", out)
+	}
 }
 
 // failingDisk makes the health check's writes to gongan's vault fail, and then lets them succeed.
