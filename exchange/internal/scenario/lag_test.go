@@ -64,6 +64,7 @@ func (c counter) holderBehind(t *testing.T) {
 	gate.Lock()
 	resume := sync.OnceFunc(gate.Unlock)
 	defer resume()
+	checkRenewal := resubmitRenewal(t, c.Cluster, demo.Shuiwu)
 	draft := c.alone(t, "ZJ-CASE-34", onPaper("marriage", "contributions"))
 	got := must(c.SubmitCase(t.Context(), demo.SignOnPaper(draft)))(t)
 	wantNeed(t, got, "applicant", "income", cases.Waiting, "holder-unavailable")
@@ -72,6 +73,7 @@ func (c counter) holderBehind(t *testing.T) {
 		t.Errorf("an entry that the node has not received: %d %s", status, body)
 	}
 	resume()
+	checkRenewal()
 	c.await(t, got.ID, "the retry succeeds", func(got cases.Case) bool { return got.Ready })
 	if rows := accessesIn(t, c.Cluster, demo.Shuiwu, got.Case); len(rows) != 1 || rows[0].Outcome != exchange.Allowed {
 		t.Errorf("the holder's entries: %+v", rows)

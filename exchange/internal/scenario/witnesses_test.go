@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
@@ -26,9 +25,7 @@ func TestNamedWitnesses(t *testing.T) {
 	ctx, socket := t.Context(), c.Admin(t, demo.Weijian)
 	standing := must(admin.Standing().Call(ctx, socket, admin.StandingQuery{}))(t)
 	change := must(standing.NameWitnesses([]exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe}))(t)
-	dir := filepath.Join(c.Dir, "authority")
-	passphrase := must(os.ReadFile(filepath.Join(dir, "passphrase")))(t)
-	keys := must(keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun()))(t)
+	keys := openKeyring(t, c, "authority")
 	order := must(standing.Order(gm.Emmansun(), keys, time.Now(), change))(t)
 	named := must(admin.SubmitOrder().Call(ctx, socket, order))(t)[0]
 

@@ -92,8 +92,7 @@ func (c *Cluster) Submit(ctx context.Context, order []byte) ([]admin.Ordered, er
 		return nil, err
 	}
 	if err := c.proposeOrder(ctx, order, entries[0].ID); err != nil {
-		return nil, fmt.Errorf(
-			"the leader rejected the change; if the snapshot was out of date, sign again with a new one: %w", err)
+		return nil, err
 	}
 	var list []admin.Ordered
 	for _, e := range entries {
@@ -112,23 +111,49 @@ func (c *Cluster) Submit(ctx context.Context, order []byte) ([]admin.Ordered, er
 	return list, nil
 }
 
-// proposeOrder hands an order on until a leader has taken it or has refused it for
-// what it is: an election passes.
+// proposeOrder retries an order until it is committed or rejected. The leader also rejects an order that it has
+// already committed, so a rejection is final only if this node has caught up and still lacks the order.
 func (c *Cluster) proposeOrder(ctx context.Context, order []byte, first ledger.ID) error {
+	var rejection error
 	for {
 		if _, known, err := c.host.Ledger.Lookup(exchange.Authority, first); known || err != nil {
 			return err
 		}
-		err := c.Replica.Propose(ctx, order)
-		switch exchange.KindOf(err) {
-		case exchange.Invalid, exchange.Forged, exchange.Conflict:
-			return err
+		if rejection != nil {
+			return fmt.Errorf(
+				"the leader rejected the change; if the snapshot was out of date, sign again with a new one: %w",
+				rejection)
 		}
-		if err == nil || ctx.Err() != nil {
-			return err
+		err := c.Replica.Propose(ctx, order)
+		if err == nil {
+			return nil
+		}
+		if cause := c.rejectionCause(order, err); cause != nil {
+			err = c.SyncWithLeader(ctx)
+			if err == nil {
+				rejection = cause
+				continue
+			}
 		}
 		host.Sleep(ctx, orderRetry)
+		if ctx.Err() != nil {
+			return fmt.Errorf("this node cannot confirm whether the change is committed; "+
+				"check with xinqiao member list, or submit the same file again at any node: %w", err)
+		}
 	}
+}
+
+// rejectionCause returns why an order whose proposal failed cannot be accepted, or nil if a retry may succeed.
+func (c *Cluster) rejectionCause(order []byte, failure error) error {
+	switch exchange.KindOf(failure) {
+	case exchange.Invalid, exchange.Forged, exchange.Conflict:
+		return failure
+	}
+	// The peer protocol reports a sequence number that is already used as a temporary failure.
+	if err := c.host.Ledger.CheckFrame(order); exchange.Is(err, exchange.Conflict) {
+		return err
+	}
+	return nil
 }
 
 // orderRetry is the pause between two attempts to reach a leader.
