@@ -310,7 +310,7 @@ func (r *Replica) openStores(logger hclog.Logger) (s stores, err error) {
 	g := &guard{WAL: timed{r.log, &r.pace, r.cfg.Crash}, applied: &r.fsm.delivered, kept: kept, votes: s.votes,
 		self: r.cfg.Self, addr: string(r.cfg.Self), fault: r.fault, crash: r.cfg.Crash}
 	g.dir = dir
-	s.logs, err = raft.NewLogCache(logCache, g)
+	s.logs, err = raft.NewLogCache(logCache, boundaryLog{g, s.snapshots})
 	return s, err
 }
 

@@ -33,6 +33,8 @@ type snapshots struct {
 	count *counters
 	fault *fault
 	crash func(point string)
+
+	boundary atomic.Pointer[raft.Log] // of the newest durable snapshot; see boundaryLog
 }
 
 // openSnapshots opens the snapshots below dir and returns the newest, or nil.
@@ -41,12 +43,13 @@ func openSnapshots(dir string, log hclog.Logger, kept *atomic.Uint64, c *counter
 	if err != nil {
 		return nil, nil, fmt.Errorf("open the raft snapshots: %w", err)
 	}
-	s := &snapshots{store, kept, c, f, crash}
+	s := &snapshots{FileSnapshotStore: store, kept: kept, count: c, fault: f, crash: crash}
 	list, err := store.List()
 	if err != nil || len(list) == 0 {
 		return s, nil, err
 	}
 	kept.Store(list[0].Index)
+	s.boundary.Store(boundaryEntry(list[0].Index, list[0].Term))
 	return s, list[0], nil
 }
 
@@ -77,7 +80,7 @@ func (s *snapshots) Create(v raft.SnapshotVersion, index, term uint64, c raft.Co
 	if err != nil {
 		return nil, s.fault.set(fmt.Errorf("snapshot: %w: %w", ErrDisk, err))
 	}
-	return &snapshotSink{to, s, index}, nil
+	return &snapshotSink{to, s, index, term}, nil
 }
 
 // snapshotSink is a snapshot that is being written.
@@ -85,6 +88,7 @@ type snapshotSink struct {
 	raft.SnapshotSink
 	store *snapshots
 	index uint64
+	term  uint64
 }
 
 // Write implements io.Writer.
@@ -104,7 +108,10 @@ func (k *snapshotSink) Close() error {
 	}
 	k.store.crash("snapshot-after-close")
 	k.store.count.snapshots.Add(1)
-	k.store.kept.Store(max(k.store.kept.Load(), k.index))
+	if k.index >= k.store.kept.Load() {
+		k.store.kept.Store(k.index)
+		k.store.boundary.Store(boundaryEntry(k.index, k.term))
+	}
 	return nil
 }
 
