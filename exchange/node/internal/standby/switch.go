@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/status"
 	"xinqiao/ledger"
 )
 
@@ -20,13 +21,7 @@ func (a *Active) Switch(ctx context.Context, survey func(context.Context) (admin
 	if err := errors.Join(err, s.sendConfig(), awaitStandby(ctx, a.host)); err != nil {
 		return err
 	}
-	working := cluster.ReachableVoters
-	for _, m := range cluster.Members {
-		if m.Voter && m.Reachable && m.Fault != "" && m.Department != cluster.Department {
-			working--
-		}
-	}
-	if a.host.Members()[cluster.Department].Voter && working <= cluster.Quorum {
+	if a.host.Members()[cluster.Department].Voter && !othersHaveQuorum(cluster) {
 		return refusal("the ledger would lose its quorum while this department's vote moves",
 			"first repair the voters that xinqiao status shows as sick or unreachable")
 	}
@@ -42,6 +37,23 @@ func (a *Active) Switch(ctx context.Context, survey func(context.Context) (admin
 		return err
 	}
 	return a.setRoles(context.WithoutCancel(ctx), ledger.Roles{Active: host.Number(a.host.Config).Other()})
+}
+
+// othersHaveQuorum reports whether the other healthy voters are a majority of all voters. This department counts
+// towards the total even while neither host has its vote, as happens briefly after a takeover.
+func othersHaveQuorum(cluster admin.ClusterStatus) bool {
+	voters := 1
+	healthy := 0
+	for _, m := range cluster.Members {
+		if !m.Voter || m.Department == cluster.Department {
+			continue
+		}
+		voters++
+		if status.Replicates(m) {
+			healthy++
+		}
+	}
+	return healthy > voters/2
 }
 
 // awaitStandby returns nil once the standby could serve every item at once.

@@ -50,6 +50,12 @@ func (m *Monitor) queryStandby(ctx context.Context, dept exchange.Dept, addr str
 	return health.Query(ctx, client, dept)
 }
 
+// Replicates reports whether the host that has a member's vote is reachable and healthy.
+func Replicates(m admin.MemberStatus) bool {
+	_, replicates := votingHost(m)
+	return replicates
+}
+
 // votingHost reports whether the host that has a member's vote responds, and whether it also replicates.
 func votingHost(m admin.MemberStatus) (reachable, replicates bool) {
 	if m.Vote.Standby {
