@@ -30,11 +30,6 @@ func stranger(msg string) *exchange.Error {
 // authenticate returns the system that sent the request. Which one a request with a signature and a
 // token comes from, or with one's certificate and another's token, would depend on who reads it.
 func (s *server) authenticate(w http.ResponseWriter, r *http.Request, known *callers) (System, *exchange.Error) {
-	if s.cfg.Unavailable != nil {
-		if err := s.cfg.Unavailable(); err != nil {
-			return System{}, err
-		}
-	}
 	signed, bearer := httpsig.Carries(r.Header), len(r.Header.Values("Authorization")) > 0
 	connected, refused := s.byCertificate(r, known)
 	sys := connected

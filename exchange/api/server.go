@@ -150,7 +150,9 @@ func New(cfg Config) (*Handler, error) {
 		byPath[rt.path][rt.method] = rt
 	}
 	for pattern, methods := range byPath {
-		h.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { s.dispatch(w, r, h.callers.Load(), pattern, methods) })
+		h.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			s.dispatch(w, r, h.callers.Load, pattern, methods)
+		})
 	}
 	h.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		s.problem(w, r, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
@@ -278,7 +280,9 @@ func method(r *http.Request) string {
 	return "other"
 }
 
-func (s *server) dispatch(w http.ResponseWriter, r *http.Request, known *callers, pattern string, methods map[string]route) {
+func (s *server) dispatch(
+	w http.ResponseWriter, r *http.Request, loadCallers func() *callers, pattern string, methods map[string]route,
+) {
 	in := infoOf(r)
 	in.route = pattern
 	m := r.Method
@@ -305,6 +309,13 @@ func (s *server) dispatch(w http.ResponseWriter, r *http.Request, known *callers
 		}
 		defer done()
 	}
+	if rt.scope != "" && s.cfg.Unavailable != nil {
+		if err := s.cfg.Unavailable(); err != nil {
+			s.problem(w, r, err)
+			return
+		}
+	}
+	known := loadCallers() // after Unavailable, which can wait while a restored node removes revoked credentials
 	var sys System
 	if rt.scope != "" {
 		var refused *exchange.Error

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 )
 
@@ -106,5 +107,22 @@ func TestAdmit(t *testing.T) {
 	want("without the portal", 401, 429, 401)
 	if w := r.serve(t, signedRequest(t, newKey(t, 4), by("both", 2), "GET", "/api/v1/catalogue", "")); w.Code != 200 {
 		t.Errorf("a new signature: %d", w.Code)
+	}
+}
+
+// A restored node makes requests wait while it finds out which credentials were revoked.
+func TestSystemRemovedWhileRequestWaits(t *testing.T) {
+	t.Parallel()
+	var r *rig
+	r = newRig(t, func(c *api.Config) {
+		c.Unavailable = func() *exchange.Error {
+			if err := r.handler.Admit(r.handler.Systems()[1:]); err != nil {
+				t.Error(err)
+			}
+			return nil
+		}
+	})
+	if w := r.call(t, "GET", "/api/v1/catalogue", ""); w.Code != http.StatusUnauthorized {
+		t.Errorf("got status %d, want 401", w.Code)
 	}
 }
