@@ -190,7 +190,9 @@ func askedAgain(t *testing.T, p pair) func(*testing.T) {
 	for _, e := range entries[1:] {
 		_, err := p.node().Append(ctx, e)
 		p.write(t, p.access(t, "after "+e.ID.String())) // an author's frames follow each other: e is not on its way any more
-		if _, there, _ := p.node().Lookup(p.holder, e.ID); there && !errors.Is(err, ledger.ErrUndetermined) || err == nil {
+		_, there, _ := p.node().Lookup(p.holder, e.ID)
+		// The commit can finish before Append notices the cancellation. Any definite result must be true.
+		if !errors.Is(err, ledger.ErrUndetermined) && there != (err == nil) {
 			t.Errorf("given up at once, it is there: %t; its author was told %v", there, err)
 		}
 	}
