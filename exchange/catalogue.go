@@ -48,6 +48,8 @@ type CatalogueItem struct {
 	Table *TableSpec `json:"table,omitempty" cbor:"32,keyasint,omitempty"`
 	// IssuedCodes lists credit codes that were really issued although their check character is wrong.
 	IssuedCodes []string `json:"issuedCodes,omitempty" cbor:"33,keyasint,omitempty"`
+	// Keywords are the holder's own search words for the item. They affect no decision.
+	Keywords []string `json:"keywords,omitempty" cbor:"34,keyasint,omitempty"`
 }
 
 // Sharing is how an item is shared (共享属性, Art. 14). The zero value shares nothing.

@@ -65,6 +65,8 @@ const (
 	FeatureSignedReviews Feature = "signed-reviews"
 	// FeatureTableIndexes sends the index of the people in a table to a restored party and to the sharing authority.
 	FeatureTableIndexes Feature = "table-indexes"
+	// FeatureKeywords lets a catalogue item have search words.
+	FeatureKeywords Feature = "keywords"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -108,6 +110,7 @@ func gates() []gate {
 		{feature: FeatureNameChecks},
 		{feature: FeatureSignedReviews},
 		{feature: FeatureTableIndexes},
+		{feature: FeatureKeywords},
 	}
 }
 

@@ -649,7 +649,9 @@ paths:
       parameters:
         - name: q
           in: query
-          description: Part of a name or title.
+          description: >-
+            Words that must all occur in the names of the item, its holder or its fields, or in its keywords.
+            Everyday words such as 社保 also find the official terms.
           schema: {type: string}
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -3312,6 +3314,10 @@ components:
           description: The field that contains the subject's name. If it is set, requests can include `subjectName`.
           allOf: [{$ref: '#/components/schemas/Name'}]
         materialType: {type: string, description: 材料类型. The baseline's code of the paper that the item replaces.}
+        keywords:
+          type: array
+          description: The holder's own search words for the item.
+          items: {type: string}
         issuedCodes:
           type: array
           description: Credit codes that can be requested although their check character is wrong.

@@ -6,6 +6,7 @@ import (
 	"regexp/syntax"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"xinqiao/exchange"
 	"xinqiao/policy/authority"
@@ -113,6 +114,7 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 		return exchange.Subject{Kind: exchange.Organisation, ID: code}.Check(exchange.Synthetic) != nil
 	}), "/issuedCodes", "not a list of credit codes with a wrong check character",
 		"list at most 1000 codes, each with 18 digits and capital letters")
+	c.keywords()
 	c.fields()
 	c.unless(c.NameField == "" || slices.ContainsFunc(first(c.Fields), func(f exchange.CatalogueField) bool {
 		return f.Type == "text" && f.Permits(exchange.View{Field: c.NameField, Mode: exchange.Compare})
@@ -128,6 +130,19 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 }
 
 const maxIssuedCodes = 1000
+
+func (c *item) keywords() {
+	const maxWords, maxLength = 20, 20
+	c.unless(len(c.Keywords) <= maxWords, "/keywords", "there are too many", fmt.Sprintf("list at most %d", maxWords))
+	for i, word := range first(c.Keywords) {
+		at := fmt.Sprintf("/keywords/%d", i)
+		fits := word != "" && utf8.RuneCountInString(word) <= maxLength
+		c.unless(fits, at, "it is empty or too long", fmt.Sprintf("write 1 to %d characters", maxLength))
+		if fits {
+			c.text(at, word)
+		}
+	}
+}
 
 func credit(code string) bool {
 	s := exchange.Subject{Kind: exchange.Organisation, ID: code}

@@ -39,9 +39,12 @@ func TestCheck(t *testing.T) {
 		"a name not to be compared": {func(c *exchange.CatalogueItem) {
 			c.Fields[4].Modes = []exchange.Mode{exchange.Exists}
 		}, []string{"/nameField"}},
-		"no title":                  {func(c *exchange.CatalogueItem) { c.Title = "" }, []string{"/title"}},
-		"a title that hides":        {func(c *exchange.CatalogueItem) { c.TitleEN = "Marriage\u202e record" }, []string{"/titleEn"}},
-		"no version":                {func(c *exchange.CatalogueItem) { c.Version = 0 }, []string{"/version"}},
+		"no title":           {func(c *exchange.CatalogueItem) { c.Title = "" }, []string{"/title"}},
+		"a title that hides": {func(c *exchange.CatalogueItem) { c.TitleEN = "Marriage\u202e record" }, []string{"/titleEn"}},
+		"no version":         {func(c *exchange.CatalogueItem) { c.Version = 0 }, []string{"/version"}},
+		"bad keywords": {func(c *exchange.CatalogueItem) {
+			c.Keywords = []string{"红本", "", "a\nb", strings.Repeat("字", 21)}
+		}, []string{"/keywords/1", "/keywords/2", "/keywords/3"}},
 		"no providing unit":         {func(c *exchange.CatalogueItem) { c.Provider = "民政局" }, []string{"/provider"}},
 		"no source department":      {func(c *exchange.CatalogueItem) { c.Source = "" }, []string{"/sourceDepartment"}},
 		"unknown format":            {func(c *exchange.CatalogueItem) { c.Format = "paper" }, []string{"/format"}},

@@ -107,7 +107,9 @@ func read(data []byte) ([]*entry, error) {
 func (r *reading) readSheet(data []byte, s sheet) error {
 	const cellCost = 512 // a value, its place and perhaps a finding
 	rows, err := table.Open(data, table.Options{Sheet: s.name, Columns: s.headers(), CellCost: cellCost})
-	if last := len(s.columns) - 1; err != nil && s.columns[last].header == issuedCodesHeader {
+	all := s.columns
+	incomplete := err
+	for last := len(s.columns) - 1; err != nil && s.columns[last].optional(); last-- {
 		s.columns = s.columns[:last]
 		rows, err = table.Open(data, table.Options{Sheet: s.name, Columns: s.headers(), CellCost: cellCost})
 	}
@@ -115,6 +117,11 @@ func (r *reading) readSheet(data []byte, s sheet) error {
 		return err
 	}
 	defer rows.Close()
+	for _, c := range all[len(s.columns):] {
+		if _, err := rows.Index(c.header); err == nil { // no release wrote it without the columns before it
+			return incomplete
+		}
+	}
 	places := make([]place, len(s.columns))
 	for i, c := range s.columns {
 		places[i] = place{sheet: s.name, column: c}

@@ -46,8 +46,8 @@ func (k kind) yesOrNo() bool { return k == flag || k == decided || k == present 
 
 const yes, no = "是", "否"
 
-// issuedCodesHeader names the one column that a workbook may lack.
-const issuedCodesHeader = "校验位有误的已发代码"
+// optional reports whether the workbooks of earlier releases lack the column. Such columns come last, oldest first.
+func (c column) optional() bool { return c.pointer == "/issuedCodes" || c.pointer == "/keywords" }
 
 func sheets() []sheet {
 	owner := column{"目录项代码", "", code, nil}
@@ -105,7 +105,8 @@ func itemColumns() []column {
 		{"整表人员数据项", "/table/person", code, nil},
 		{"整表交付", "/table", present, nil},
 		{"草稿", "/draft", flag, nil},
-		{issuedCodesHeader, "/issuedCodes", codes, nil},
+		{"校验位有误的已发代码", "/issuedCodes", codes, nil},
+		{"检索词", "/keywords", lines, nil},
 	}
 }
 

@@ -119,15 +119,26 @@ func TestImportAsClerksEdit(t *testing.T) {
 	}
 }
 
-func TestImportWithoutIssuedCodes(t *testing.T) {
+func TestImportWithoutNewerColumns(t *testing.T) {
 	t.Parallel()
 	items := manualItems(t)
-	got, err := Import(edited(t, items, func(f *excelize.File) error { // as 0.2.0 exports it
-		last, err := excelize.ColumnNumberToName(len(itemColumns()))
-		return errors.Join(err, f.RemoveCol("目录项", last))
-	}))
-	if diff := cmp.Diff(items, got); err != nil || diff != "" {
-		t.Errorf("%v\n%s", err, diff)
+	without := func(fromEnd ...int) []byte {
+		return edited(t, items, func(f *excelize.File) (err error) {
+			for _, n := range fromEnd {
+				name, nameErr := excelize.ColumnNumberToName(len(itemColumns()) - n)
+				err = errors.Join(err, nameErr, f.RemoveCol("目录项", name))
+			}
+			return err
+		})
+	}
+	for release, data := range map[string][]byte{"0.3.0": without(0), "0.2.0": without(0, 1)} {
+		got, err := Import(data)
+		if diff := cmp.Diff(items, got); err != nil || diff != "" {
+			t.Errorf("%s: %v\n%s", release, err, diff)
+		}
+	}
+	if _, err := Import(without(1)); err == nil {
+		t.Error("a deleted column silently drops the keywords after it")
 	}
 }
 

@@ -22,6 +22,7 @@ func (p *Publisher) checkFeatures(items []exchange.CatalogueItem) error {
 			{len(c.Documents) > 0, "documents", ledger.FeatureDocuments},
 			{c.Table != nil, "table", ledger.FeatureDeliveries},
 			{len(c.IssuedCodes) > 0, "issuedCodes", ledger.FeatureIssuedCodes},
+			{len(c.Keywords) > 0, "keywords", ledger.FeatureKeywords},
 		} {
 			if use.used && !p.host.Ledger.Enabled(use.feature) {
 				return disabled(fmt.Sprintf("%s: %s", c.Item, use.keys), use.feature)
