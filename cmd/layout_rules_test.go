@@ -40,7 +40,7 @@ func house() houseRules {
 			"golang.org/x/crypto":         {"crypto/gm", "crypto/cert", "crypto/channel", "crypto/keyring"},
 			"github.com/cedar-policy":     {"policy/rule"},
 			"github.com/goccy/go-yaml": {"policy/profile", "policy/rule", "exchange/api", "exchange/node",
-				"exchange/source", "exchange/demo", "exchange/node/internal/fileedit",
+				"exchange/source", "exchange/demo", "exchange/node/internal/editing/fileedit",
 				"exchange/internal/core/strictyaml", "exchange/node/internal/standby",
 				"cmd/xinqiao", "exchange/internal/scenario/..."},
 			"golang.org/x/mod":       {"exchange/node/internal/standby"},
@@ -106,7 +106,7 @@ func house() houseRules {
 			"github.com/go-json-experiment": {},
 
 			"github.com/rogpeppe/go-internal/diff": {"exchange/internal/oversight/signing",
-				"exchange/node/internal/itemdraft"},
+				"exchange/node/internal/editing/itemdraft"},
 			"github.com/emmansun/gmsm/pkcs7": {"crypto/cert"},
 		},
 		closed: map[string][]string{

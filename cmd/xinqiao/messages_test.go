@@ -29,7 +29,8 @@ const sharedCatalogue = "i18n"
 // foreignSources are the packages outside this program whose messages it translates.
 var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "exchange/governance",
 	"exchange/internal/casework", "exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
-	"exchange/internal/readable/stamp", "exchange/node", "exchange/node/internal/*", "exchange/normalize",
+	"exchange/internal/readable/stamp", "exchange/node", "exchange/node/internal/*",
+	"exchange/node/internal/editing/*", "exchange/normalize",
 	"exchange/source", "exchange/table", "ledger", "policy/catalogue", "policy/matter"}
 
 // keyArgument gives the position of the key for each function that takes one.

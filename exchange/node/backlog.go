@@ -10,9 +10,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
-	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/policy/authority"
 )
 

@@ -1,6 +1,6 @@
 package node
 
-import "xinqiao/exchange/node/internal/itemdraft"
+import "xinqiao/exchange/node/internal/editing/itemdraft"
 
 type (
 	// ItemDraft describes an item to add to a node's files; its Add method drafts and writes it.

@@ -1,7 +1,7 @@
 package assemble
 
 import (
-	"xinqiao/exchange/node/internal/itemdesk"
+	"xinqiao/exchange/node/internal/editing/itemdesk"
 	"xinqiao/exchange/node/internal/sources"
 )
 

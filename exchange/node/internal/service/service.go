@@ -9,8 +9,8 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/node/internal/cluster"
+	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/query"
 )
 

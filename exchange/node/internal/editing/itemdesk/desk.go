@@ -20,8 +20,8 @@ import (
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/internal/privacy/correction/recall"
+	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/publish"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 )

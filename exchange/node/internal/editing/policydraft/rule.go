@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )

@@ -13,7 +13,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
 )
 
 // startEntry fills in what follows from the mapping, and what a replaced entry has that nobody is asked for.

@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/source"
 	"xinqiao/policy/catalogue"
 )

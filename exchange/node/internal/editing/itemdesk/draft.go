@@ -19,9 +19,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/internal/oversight/signing"
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/itemdraft"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/ledger/durable"
 )

@@ -16,7 +16,7 @@ import (
 	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/staff"
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"

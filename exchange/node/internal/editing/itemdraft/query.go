@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/source"
 )
 

@@ -62,7 +62,7 @@ func newRequest(t *testing.T, register string) Request {
 		os.WriteFile(filepath.Join(dir, "catalogue.json"), []byte("[\n// none [yet]\n]\n// end ]"), 0o600))
 	words := rule.Vocabulary{Published: true,
 		Depts: []policy.Term{{Code: "minzheng"}, {Code: "zhujian"}, {Code: "gongan"}}}
-	tutorial, err := os.ReadFile("../../../../deploy/docs/start.md")
+	tutorial, err := os.ReadFile("../../../../../deploy/docs/start.md")
 	check(t, err)
 	text := regexp.MustCompile(`(?s)\n(baseline: trial.*?)EOF`).FindSubmatch(tutorial)[1]
 	law, err := profile.Text("cn")

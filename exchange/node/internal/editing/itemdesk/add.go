@@ -12,9 +12,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/oversight/offer"
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/itemdraft"
 	"xinqiao/exchange/table"
 	"xinqiao/ledger"
 )

@@ -9,9 +9,9 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/itemdraft"
 	"xinqiao/policy"
 	"xinqiao/policy/catalogue"
 	"xinqiao/policy/matter"

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/source"

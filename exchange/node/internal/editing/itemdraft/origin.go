@@ -7,7 +7,7 @@ import (
 	"os"
 	"slices"
 
-	"xinqiao/exchange/node/internal/fileedit"
+	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/source"
 )
 
